@@ -55,7 +55,7 @@ encode_string(struct buffer *buffer, const char *bytes, size_t length)
 void
 encode_integer(struct buffer *buffer, int64_t number)
 {
-	char text[INTEGER_MAX], *end = text + sizeof(text), *at = end;
+	char text[2 * INTEGER_MAX] = "", *end = text + INTEGER_MAX, *at = end;
 	uint64_t rest = number < 0 ? -(uint64_t)number : (uint64_t)number;
 
 	do
@@ -63,7 +63,8 @@ encode_integer(struct buffer *buffer, int64_t number)
 	while ((rest /= 10) > 0);
 	if (number < 0)
 		*--at = '-';
-	buffer_append(buffer, at, (size_t)(end - at));
+	memcpy(buffer_reserve(buffer, INTEGER_MAX), at, INTEGER_MAX); /* with a fixed size this is no call */
+	buffer->length += (size_t)(end - at);
 }
 
 static void

@@ -36,7 +36,7 @@ checked(void *memory, size_t size)
 void *
 memory_alloc(size_t size)
 {
-	return checked(malloc(size > 0 ? size : 1), size);
+	return size > 0 && size < LARGE ? checked(malloc(size), 0) : memory_resize(NULL, size, 1);
 }
 
 void *
