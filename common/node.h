@@ -263,7 +263,9 @@ struct request;
  *   from a peer that was ahead of it. If that may have happened, the deadline
  *   is NODE_LATEST_MS after the earliest time at which the client can have sent
  *   the request, if that comes first. A request that may be NODE_SILENCE_MS old
- *   when it is read reaches no handler and gets no answer.
+ *   when it is read reaches no handler and gets no answer. To tell a quiet
+ *   network from a slow one, the runtime adds "_sent_ms" to the first message to
+ *   a peer after 3 s without any, and the peer's runtime takes it off again.
  * - If the process stood still for more than NODE_STALL_MS, all open requests of
  *   clients are dropped without an answer.
  * - If NODE_REQUESTS_MAX requests are deferred already, this one is answered

@@ -96,12 +96,16 @@ struct backlog {
 	int64_t line_ms;        /* when the last line came */
 	int64_t from_ms, to_ms; /* the last silence that ended with a message from a peer or service */
 	bool loose;             /* there was a gap between lines since then */
+	int64_t *told_ms;       /* for each node: when this one last sent it anything but a reply */
 };
 
 /* Called at init. */
 void backlog_begin(struct node *);
-/* Called for each message that comes, with its sender. */
-void backlog_line(struct node *, const char *src);
+void backlog_free(struct node *);
+/* Adds the time to the last line of the output, which is no reply, if it may end a long silence at a peer. */
+void backlog_stamp(struct node *, const char *dest);
+/* Called for each message that comes. Takes that time out of its body, which may be NULL. */
+void backlog_line(struct node *, const struct message *);
 /* Returns the earliest time at which a client can have sent the message that came last. */
 int64_t backlog_sent_ms(const struct node *);
 
@@ -307,6 +311,8 @@ void timer_count_one(struct node *);
 void rpc_begin(struct node *);
 /* Passes a reply to the RPC that waits for it; logs and drops it if there is none. */
 void rpc_answered(struct node *, const struct message *);
+/* Returns when the RPC began that waits for this reply, or INT64_MIN if none does. */
+int64_t rpc_begun_ms(struct node *, const struct message *);
 
 /* ---- durable state (storage.c) --------------------------------------------- */
 

@@ -111,7 +111,7 @@ answer_malformed(struct node *node, const struct decoded *decoded, const char *w
 	}
 	if (message.type == NULL || strcmp(message.type, "init") != 0)
 		startup_queue_heard(node, message.src);
-	backlog_line(node, message.src);
+	backlog_line(node, &message);
 	if (request_is_late(node, &message))
 		return;
 	node_error(node, &message, ERROR_MALFORMED_REQUEST, "%s", why);

@@ -128,7 +128,7 @@ node_dispatch(struct node *node, const struct message *message)
 		return;
 	}
 	startup_queue_heard(node, message->src);
-	backlog_line(node, message->src);
+	backlog_line(node, message);
 	if (message->in_reply_to != -1)
 		rpc_answered(node, message);
 	else if (!request_is_late(node, message))
@@ -243,6 +243,7 @@ node_free(struct node *node)
 	requests_free(node);
 	tasks_free(node);
 	startup_queue_free(node);
+	backlog_free(node);
 	storage_free(node);
 	node_options_free(node);
 	init_free(node);

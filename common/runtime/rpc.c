@@ -17,7 +17,7 @@ struct rpc {
 	struct alarm alarm;
 	RB_ENTRY(rpc) entry; /* in node->rpcs, if `sent` */
 	uint64_t handle;
-	int64_t msg_id;
+	int64_t msg_id, begun_ms;
 	bool sent; /* false if there were too many RPCs: then it is only a timer */
 	reply_fn *reply;
 	void *arg;
@@ -85,13 +85,29 @@ rpc_cancel(struct node *node, struct alarm *alarm)
 		drop(arg);
 }
 
-void
-rpc_answered(struct node *node, const struct message *message)
+static struct rpc *
+waiting_for(struct node *node, const struct message *message)
 {
 	struct rpc key = {.msg_id = message->in_reply_to};
 	struct rpc *rpc = RB_FIND(rpc_tree, &node->rpcs, &key);
 
-	if (rpc != NULL && strcmp(rpc->dest, message->src) == 0)
+	return rpc != NULL && strcmp(rpc->dest, message->src) == 0 ? rpc : NULL;
+}
+
+int64_t
+rpc_begun_ms(struct node *node, const struct message *message)
+{
+	const struct rpc *rpc = waiting_for(node, message);
+
+	return rpc != NULL ? rpc->begun_ms : INT64_MIN;
+}
+
+void
+rpc_answered(struct node *node, const struct message *message)
+{
+	struct rpc *rpc = waiting_for(node, message);
+
+	if (rpc != NULL)
 		rpc_end(node, rpc, message);
 	else
 		node_log(node, LOG_LEVEL_DEBUG, "dropped a reply nobody waits for: %s from %s to %lld", message->type,
@@ -142,6 +158,7 @@ attempt(struct node *node, struct rpc *rpc)
 	}
 	if (rpc->sent && !startup_queue_has(node, rpc->dest)) {
 		buffer_append(&node->output, rpc->line, rpc->length);
+		backlog_stamp(node, rpc->dest);
 		send_line(node, rpc->dest, start);
 	}
 	set_next_attempt(node, rpc);
@@ -169,6 +186,7 @@ rpc_new(struct node *node, const char *dest, reply_fn *reply, void *arg, drop_fn
 
 	*rpc = (struct rpc){
 	    .alarm.kind = &rpc_kind, .msg_id = node->next_msg_id++, .reply = reply, .arg = arg, .drop = drop};
+	rpc->begun_ms = node->now_ms;
 	rpc->handle = handle_new(&node->handles, &rpc->alarm);
 	rpc->dest = memory_copy(dest, strlen(dest));
 	take_place(node, rpc);

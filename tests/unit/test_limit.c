@@ -48,7 +48,7 @@ examples(void **state)
 	    {TAKE(1999, 1999, fail, 79), "()"},
 	    {TAKE(2000, 2000, fail, 79), "(:needless-refusal)"},
 	    {TAKE(500, 500, ok, 1) TAKE(2000, 7000, info, 79), "(:needless-refusal)"},
-	    {TAKE(2000, 7000, info, 79), "()"},
+	    {TAKE(2000, 7000, info, 79), "(:needless-refusal)"},
 	    {TAKE(2000, 2000, fail, 80), "()"},
 	    {NEMESIS(1, kill, "nil") TAKE(2000, 2000, fail, 1), "()"},
 	    {TAKE(2000, 2000, fail, 1) NEMESIS(2000, kill, "nil"), "(:needless-refusal)"},

@@ -56,8 +56,15 @@ answer(struct node *node, const struct message *message)
 	node_reply_type(node, message, "answer_ok");
 }
 
-static const struct route routes[] = {{"defer", defer}, {"ignore", ignore}, {"hurry", hurry}, {"answer", answer},
-    {"defer_and_reply", defer_and_reply}, {"reply_and_defer", reply_and_defer}, {NULL, NULL}};
+static void
+bare(struct node *node, const struct message *message)
+{
+	(void)node;
+	assert_int_equal(json_object_size(message->body), 1);
+}
+
+static const struct route routes[] = {{"bare", bare}, {"defer", defer}, {"ignore", ignore}, {"hurry", hurry},
+    {"answer", answer}, {"defer_and_reply", defer_and_reply}, {"reply_and_defer", reply_and_defer}, {NULL, NULL}};
 static const struct program program = {.name = "late", .state_size = sizeof(struct state), .routes = routes};
 
 #define TIMED_OUT(id) "{'type':'error','code':0,'text':'no answer within 4000 ms','in_reply_to':" #id "}"
@@ -383,6 +390,91 @@ all_lines_of_a_burst_have_waited(void **unused)
 	fake_close(&fake);
 }
 
+/* After a minute of silence, a peer's message with this stamp comes, and then a request. Is that answered? */
+static bool
+is_answered_behind(const char *stamp)
+{
+	struct fake fake;
+	char body[100];
+	bool answered;
+
+	begin(&fake);
+	fake.wall_ms = 100000;
+	node_turn(fake.node, READ + 60000);
+	snprintf(body, sizeof(body), "{'type':'bare','_sent_ms':%s}", stamp);
+	fake_from(&fake, "n1", body);
+	fake_from(&fake, "c1", "{'type':'answer','msg_id':1}");
+	answered = !fake_logged(&fake, "dropped c1's 1");
+	if (answered)
+		fake_expect_to(&fake, "c1", "{'type':'answer_ok','in_reply_to':1}");
+	fake_close(&fake);
+	return answered;
+}
+
+static void
+a_request_is_younger_than_the_message_before_it(void **unused)
+{
+	(void)unused;
+	assert_true(is_answered_behind("100000"));
+	assert_true(is_answered_behind("95501"));
+	assert_false(is_answered_behind("95500"));
+	assert_false(is_answered_behind("100001")); /* the clocks differ */
+	assert_false(is_answered_behind("-9223372036854775808"));
+	assert_false(is_answered_behind("'now'"));
+}
+
+static void
+replied(struct node *node, const struct message *reply, void *arg)
+{
+	(void)arg;
+	ignore(node, reply);
+}
+
+static void
+a_reply_is_younger_than_its_request(void **unused)
+{
+	(void)unused;
+	for (int ms = NODE_SILENCE_MS - 1; ms <= NODE_SILENCE_MS; ms++) {
+		struct fake fake;
+
+		begin(&fake);
+		fake.node->next_msg_id = 7;
+		node_rpc(fake.node, "lin-kv", type_body("read"), 60000, replied, NULL, NULL);
+		fake_expect_to(&fake, "lin-kv", "{'type':'read','msg_id':7}");
+		node_turn(fake.node, READ + ms);
+		fake_from(&fake, "lin-kv", "{'type':'read_ok','in_reply_to':7}");
+		fake_from(&fake, "c1", "{'type':'answer','msg_id':1}");
+		if (ms < NODE_SILENCE_MS)
+			fake_expect_to(&fake, "c1", "{'type':'answer_ok','in_reply_to':1}");
+		fake_expect_nothing(&fake);
+		fake_close(&fake);
+	}
+}
+
+static void
+the_first_message_after_a_pause_tells_its_time(void **unused)
+{
+	struct fake fake;
+
+	(void)unused;
+	begin(&fake);
+	fake.wall_ms = 5;
+	fake.node->next_msg_id = 7;
+	node_send(fake.node, "n1", json_object());
+	fake_expect_to(&fake, "n1", "{'_sent_ms':5}");
+	node_turn(fake.node, READ + 3000);
+	node_send(fake.node, "n1", type_body("a"));
+	fake_expect_to(&fake, "n1", "{'type':'a'}");
+	node_rpc(fake.node, "n0", type_body("b"), 100, replied, NULL, NULL);
+	fake_expect_to(&fake, "n0", "{'type':'b','msg_id':7,'_sent_ms':5}");
+	node_turn(fake.node, READ + 6001);
+	node_rpc_retry(fake.node, "n1", type_body("c"), &(struct retry){2, 2, 0}, replied, NULL, NULL);
+	fake_expect_to(&fake, "n1", "{'type':'c','msg_id':8,'_sent_ms':5}");
+	node_turn(fake.node, READ + 6003);
+	fake_expect_to(&fake, "n1", "{'type':'c','msg_id':8}");
+	fake_close(&fake);
+}
+
 /* ---- stalls ----------------------------------------------------------------- */
 
 static void
@@ -505,6 +597,9 @@ main(void)
 	    cmocka_unit_test(drops_what_may_have_waited_too_long),
 	    cmocka_unit_test(a_request_without_a_peers_message_did_not_wait),
 	    cmocka_unit_test(all_lines_of_a_burst_have_waited),
+	    cmocka_unit_test(a_request_is_younger_than_the_message_before_it),
+	    cmocka_unit_test(a_reply_is_younger_than_its_request),
+	    cmocka_unit_test(the_first_message_after_a_pause_tells_its_time),
 	    cmocka_unit_test(a_stall_drops_open_requests),
 	    cmocka_unit_test(sends_nothing_after_a_long_stall),
 	    cmocka_unit_test(asks_for_turns_while_clients_wait),

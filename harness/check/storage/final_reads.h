@@ -1,6 +1,7 @@
 /*
  * Final reads that must be answered. A right node may drop a request that comes just behind a peer's message after a
- * long silence (NODE_SILENCE_MS), as at the end of the recovery. So clients try again.
+ * long silence, as at the end of the recovery, if it cannot tell the message's age (node_defer()). So clients try
+ * again.
  */
 #ifndef FINAL_READS_H
 #define FINAL_READS_H

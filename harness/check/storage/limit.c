@@ -136,15 +136,6 @@ is_steady(const struct event *events, size_t at)
 	return demand(events, at, asked - S_NS) <= field(event, BURST);
 }
 
-/* Whether demand has only just begun: no take ended from 2 s to 1 s before this one was asked. */
-static bool
-follows_silence(const struct event *events, size_t at)
-{
-	int64_t asked = events[at].take->time;
-
-	return demand(events, at, asked - 2 * S_NS) == demand(events, at, asked - S_NS);
-}
-
 static void
 judge_answer(struct limits *l, const struct event *events, size_t at)
 {
@@ -154,9 +145,7 @@ judge_answer(struct limits *l, const struct event *events, size_t at)
 	if ((l->fault != NULL && op > l->fault) || !is_steady(events, at))
 		return;
 	l->steady++;
-	/* After a long silence a node cannot tell whether its client still waits (node.h), so it may leave that open.
-	 */
-	if (op->type == OP_OK || (op->type == OP_INFO && follows_silence(events, at)))
+	if (op->type == OP_OK)
 		return;
 	map = value_collection(l->arena, VALUE_MAP);
 	value_put_int(l->arena, map, "demand", demand(events, at, events[at].take->time - 2 * S_NS));
