@@ -161,6 +161,8 @@ bool error_is_definite(int code);
 /* Replies with an error; its text is formatted as by printf(3). */
 void node_error(struct node *, const struct message *, enum error, const char *fmt, ...)
     __attribute__((format(printf, 4, 5)));
+/* Returns the body of such a reply (a new reference). If the text is not UTF-8, its bytes beyond ASCII become '?'. */
+json_t *node_error_body(enum error, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
 /*
  * Reads members of the message's body, as json_unpack(3) does. Returns false if

@@ -4,29 +4,23 @@
  * other messages and tasks. So the node's state may change during every wait:
  * read again afterwards what you had read from it before.
  *
- * A handler often gives a task the request that it must answer. This one reads a
- * key of the service seq-kv (kv.h):
+ * A handler often lets a task find the answer. This one reads a key of the service
+ * seq-kv (kv.h):
  *
- *	static void
- *	read_total(struct node *n, void *arg)
+ *	static json_t *
+ *	read_key(struct node *n, json_t *key)
  *	{
- *		struct request *request = arg;
- *		json_t *key = json_string("total"), *value;
+ *		json_t *value;
  *
- *		if (task_kv_read(n, SEQ_KV, key, 1000, &value) == KV_OK)
- *			request_reply(request, json_pack("{s:s, s:o}", "type", "read_ok", "value", value));
- *		else
- *			request_error(request, ERROR_TEMPORARILY_UNAVAILABLE, "seq-kv has no total");
- *		json_decref(key);
+ *		if (task_kv_read(n, SEQ_KV, key, 1000, &value) != KV_OK)
+ *			return node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "seq-kv has no value");
+ *		return json_pack("{s:s, s:o}", "type", "read_ok", "value", value);
  *	}
  *
  *	static void
  *	handle_read(struct node *n, const struct message *m)
  *	{
- *		struct request *request = node_defer(n, m);
- *
- *		if (!node_task(n, read_total, request))
- *			request_error(request, ERROR_TEMPORARILY_UNAVAILABLE, "too many tasks");
+ *		node_answer_by_task(n, m, read_key, json_string("total"));
  *	}
  *
  * If the node ends while a task waits, the wait returns TASK_CANCELLED. The task
@@ -55,6 +49,15 @@ typedef void task_fn(struct node *, void *arg);
  * ending, fn is not called and the result is false.
  */
 bool node_task(struct node *, task_fn *, void *arg);
+
+/* Returns the body of a reply (a new reference), or NULL for error 0. The argument is borrowed until then. */
+typedef json_t *task_answer_fn(struct node *, json_t *arg);
+
+/*
+ * Defers a request (node_defer()), and answers it with what fn(node, arg) returns in a task.
+ * Steals `arg`. If no task can be started, the request gets error 11.
+ */
+void node_answer_by_task(struct node *, const struct message *, task_answer_fn *, json_t *arg);
 
 /* ---- only inside a task ------------------------------------------------- */
 

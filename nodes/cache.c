@@ -27,15 +27,10 @@
 #define ADMIT_TRIES   4
 #define FILTER_DIGITS 2048 /* enough for 800 keys a node; with more, it spares the service fewer reads */
 
-struct entry {
-	int64_t asked_ms;
-	char value[]; /* as JSON */
-};
-
 struct cache {
 	int64_t max_age_ms, bytes;
 	struct ring ring;
-	struct lru *entries;
+	struct lru *entries; /* as JSON text: [when it was asked for, the value] */
 	struct breaker breaker;
 	bool loaded;                    /* the filter has been read since the start */
 	char stored[FILTER_DIGITS + 1]; /* the latest filter that the service is known to have */
@@ -44,9 +39,8 @@ struct cache {
 
 /* Reads a key of the service. Returns its value, JSON's null if it has none, or NULL if that is unknown. */
 static json_t *
-fetch(struct node *n, json_t *key)
+fetch(struct node *n, struct cache *s, json_t *key)
 {
-	struct cache *s = node_state(n);
 	json_t *read = json_pack("{s:s, s:O}", "type", "read", "key", key);
 	json_auto_t *reply = NULL;
 
@@ -56,21 +50,17 @@ fetch(struct node *n, json_t *key)
 }
 
 static bool
-load_filter(struct node *n)
+load_filter(struct node *n, struct cache *s)
 {
-	struct cache *s = node_state(n);
-	json_auto_t *key = json_pack("{s:s}", "filter", node_id(n)), *filter = fetch(n, key);
+	json_auto_t *key = json_pack("{s:s}", "filter", node_id(n)), *filter = fetch(n, s, key);
 
-	s->loaded |= json_is_null(filter) || bloom_merge(s->stored, json_string_value(filter));
-	return s->loaded;
+	return s->loaded |= json_is_null(filter) || bloom_merge(s->stored, json_string_value(filter));
 }
 
 /* Returns whether the stored filter has the key now. With a plain write, a late request could remove other keys. */
 static bool
-admit(struct node *n, const char *name)
+admit(struct node *n, struct cache *s, const char *name)
 {
-	struct cache *s = node_state(n);
-
 	for (int i = 0; i < ADMIT_TRIES && !bloom_may_have(s->stored, name); i++) {
 		json_auto_t *cas = NULL, *reply = NULL;
 		int outcome;
@@ -82,7 +72,7 @@ admit(struct node *n, const char *name)
 		outcome = breaker_call(n, &s->breaker, LIN_KV, json_incref(cas), SERVICE_MS, &reply);
 		if (outcome == TASK_OK)
 			bloom_merge(s->stored, json_string_value(json_object_get(cas, "to")));
-		else if (outcome != ERROR_PRECONDITION_FAILED || !load_filter(n))
+		else if (outcome != ERROR_PRECONDITION_FAILED || !load_filter(n, s))
 			break;
 	}
 	return bloom_may_have(s->stored, name);
@@ -90,23 +80,21 @@ admit(struct node *n, const char *name)
 
 /* Like fetch(), but asks the service only if it must. */
 static json_t *
-look_up(struct node *n, json_t *key, const char *name)
+look_up(struct node *n, struct cache *s, json_t *key, const char *name)
 {
-	struct cache *s = node_state(n);
-	struct entry *entry = lru_get(s->entries, name);
-	int64_t asked_ms = node_now_ms(n);
+	json_auto_t *entry = json_loads(lru_get(s->entries, name), JSON_ALLOW_NUL, NULL);
+	json_int_t asked_ms = node_now_ms(n), age_ms = asked_ms - json_integer_value(json_array_get(entry, 0));
 	json_t *value;
 
-	if (entry != NULL && asked_ms - entry->asked_ms < s->max_age_ms * 95 / 100) /* the clock may be slow */
-		return json_loads(entry->value, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
-	if ((s->loaded || load_filter(n)) && !bloom_may_have(s->stored, name))
+	if (entry != NULL && age_ms < s->max_age_ms * 95 / 100) /* the clock may be slow */
+		return json_incref(json_array_get(entry, 1));
+	if ((s->loaded || load_filter(n, s)) && !bloom_may_have(s->stored, name))
 		return json_null();
-	if ((value = fetch(n, key)) != NULL) {
-		char *text = canonical_text(value);
+	if ((value = fetch(n, s, key)) != NULL) {
+		json_auto_t *fresh = json_pack("[I, O]", asked_ms, value);
+		char *text = canonical_text(fresh);
 
-		entry = lru_put(s->entries, name, sizeof(*entry) + strlen(text) + 1);
-		entry->asked_ms = asked_ms;
-		strcpy(entry->value, text);
+		strcpy(lru_put(s->entries, name, strlen(text) + 1), text);
 		free(text);
 	}
 	return value;
@@ -114,9 +102,8 @@ look_up(struct node *n, json_t *key, const char *name)
 
 /* Has the key's owner do a "get" or an "admit". Returns the body of its answer, or NULL if it could not. */
 static json_t *
-at_owner(struct node *n, const char *type, json_t *key)
+at_owner(struct node *n, struct cache *s, const char *type, json_t *key)
 {
-	struct cache *s = node_state(n);
 	char *name = canonical_text(key);
 	int owner = ring_owner(&s->ring, name);
 	json_t *answer = NULL;
@@ -124,22 +111,20 @@ at_owner(struct node *n, const char *type, json_t *key)
 	if (owner != node_index(n))
 		task_call(n, node_peer(n, owner), json_pack("{s:s, s:O}", "type", type, "key", key), OWNER_MS, &answer);
 	else if (strcmp(type, "get") == 0) /* without a value, json_pack() returns NULL */
-		answer = json_pack("{s:s, s:o}", "type", "get_ok", "value", look_up(n, key, name));
-	else if (admit(n, name))
+		answer = json_pack("{s:s, s:o}", "type", "get_ok", "value", look_up(n, s, key, name));
+	else if (admit(n, s, name))
 		answer = json_pack("{s:s}", "type", "admit_ok");
 	free(name);
 	return answer;
 }
 
-static void
-serve(struct node *n, void *arg)
+static json_t *
+serve(struct node *n, json_t *body)
 {
 	struct cache *s = node_state(n);
-	const struct message *m = arg; /* valid until the first wait */
-	struct request *request = node_defer(n, m);
-	bool is_put = strcmp(m->type, "put") == 0;
-	json_auto_t *body = json_copy(m->body), *reply = NULL;
-	json_auto_t *answer = at_owner(n, is_put ? "admit" : m->type, json_object_get(body, "key"));
+	const char *type = json_string_value(json_object_get(body, "type"));
+	bool is_put = strcmp(type, "put") == 0;
+	json_auto_t *reply = NULL, *answer = at_owner(n, s, is_put ? "admit" : type, json_object_get(body, "key"));
 	int outcome = answer != NULL ? TASK_OK : ERROR_TEMPORARILY_UNAVAILABLE;
 
 	if (is_put && outcome == TASK_OK) {
@@ -147,25 +132,23 @@ serve(struct node *n, void *arg)
 		outcome = breaker_call(n, &s->breaker, LIN_KV, json_incref(body), SERVICE_MS, &reply);
 	}
 	if (outcome == TASK_OK)
-		request_reply(request, is_put ? json_pack("{s:s}", "type", "put_ok") : json_incref(answer));
-	else if (error_is_definite(outcome))
-		request_error(request, ERROR_TEMPORARILY_UNAVAILABLE, "lin-kv or the key's owner is not available");
-	else
-		request_error(request, ERROR_TIMEOUT, "lin-kv did not answer: the value may have been written");
+		return is_put ? json_pack("{s:s}", "type", "put_ok") : json_incref(answer);
+	if (error_is_definite(outcome))
+		return node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "lin-kv or the key's owner is not available");
+	return node_error_body(ERROR_TIMEOUT, "lin-kv did not answer: the value may have been written");
 }
 
 static void
 handle(struct node *n, const struct message *m)
 {
-	struct message copy = *m;
 	json_t *key, *value;
 
 	if (!node_unpack(n, m, strcmp(m->type, "put") == 0 ? "{s:o, s:o}" : "{s:o, s?o}", "key", &key, "value", &value))
 		return;
 	if (!json_is_integer(key) && !json_is_string(key)) /* so it is never that of a filter */
 		node_error(n, m, ERROR_MALFORMED_REQUEST, "a key is an integer or a string");
-	else if (!node_task(n, serve, &copy))
-		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, "too many requests are waiting");
+	else
+		node_answer_by_task(n, m, serve, json_copy(m->body));
 }
 
 static void
@@ -191,8 +174,7 @@ stop(struct node *n)
 static const struct route routes[] = {{"get", handle}, {"put", handle}, {"admit", handle}, {NULL, NULL}};
 
 static const struct option_spec options[] = {
-    {"max-age", "how old a value may be, in ms", OPTION_INT, offsetof(struct cache, max_age_ms), 2000, 0, 86400000,
-	NULL},
+    {"max-age", "of a value, in ms", OPTION_INT, offsetof(struct cache, max_age_ms), 2000, 0, 86400000, NULL},
     {"bytes", "memory for keys and values", OPTION_INT, offsetof(struct cache, bytes), 1 << 20, 0, 1 << 30, NULL},
     {0},
 };

@@ -67,8 +67,7 @@ total(struct node *n)
 static json_t *
 overflow(void)
 {
-	return json_pack("{s:s, s:i, s:s}", "type", "error", "code", ERROR_PRECONDITION_FAILED, "text",
-	    "the counter would overflow");
+	return node_error_body(ERROR_PRECONDITION_FAILED, "the counter would overflow");
 }
 
 /* ---- adding ---------------------------------------------------------------------- */

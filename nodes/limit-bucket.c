@@ -163,43 +163,33 @@ note_demand(struct node *n, struct limit *l, json_t *name, int64_t tokens)
 
 /* ---- clients --------------------------------------------------------------- */
 
-/* A task. Its argument is the message, which is valid until the first wait. */
-static void
-take(struct node *n, void *arg)
+static json_t *
+take(struct node *n, json_t *body)
 {
 	struct limiter *s = node_state(n);
-	json_t *body = ((struct message *)arg)->body;
-	struct request *request = node_defer(n, arg);
 	json_auto_t *reply = NULL, *name = json_pack("[O, O, O]", json_object_get(body, "key"),
 				       json_object_get(body, "rate"), json_object_get(body, "burst"));
 	json_int_t tokens = json_integer_value(json_object_get(body, "tokens"));
 	struct limit *l = find(n, name);
 	int outcome;
 
-	if (l == NULL || tokens < 1 || tokens > NUMBER_MAX) {
-		request_error(
-		    request, ERROR_MALFORMED_REQUEST, "give a key, and tokens, rate and burst from 1 to 10^9");
-		return;
-	}
+	if (l == NULL || tokens < 1 || tokens > NUMBER_MAX)
+		return node_error_body(
+		    ERROR_MALFORMED_REQUEST, "give a key, and tokens, rate and burst from 1 to 10^9");
 	note_demand(n, l, name, tokens);
 	outcome = bucket_take(&l->bucket, node_now_ms(n), SHARES * tokens) ? TASK_OK : ERROR_TEMPORARILY_UNAVAILABLE;
 	if (outcome != TASK_OK && l->home != node_index(n))
 		outcome =
 		    breaker_call(n, &s->breakers[l->home], node_peer(n, l->home), json_copy(body), ANSWER_MS, &reply);
 	if (outcome == TASK_OK)
-		request_reply_type(request, "take_ok");
-	else
-		request_error(
-		    request, ERROR_TEMPORARILY_UNAVAILABLE, "too few tokens are within reach: ask again later");
+		return json_pack("{s:s}", "type", "take_ok");
+	return node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "too few tokens are within reach: ask again later");
 }
 
 static void
 handle_take(struct node *n, const struct message *m)
 {
-	struct message copy = *m;
-
-	if (!node_task(n, take, &copy))
-		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, "too many takes are waiting");
+	node_answer_by_task(n, m, take, json_incref(m->body));
 }
 
 static void

@@ -9,6 +9,7 @@
 #include <sys/param.h>
 
 #include "common/json/canonical.h"
+#include "common/state/kv_machine.h"
 #include "common/state/kv_register.h"
 #include "raft.h"
 #include "ring.h"
@@ -29,8 +30,8 @@ struct store {
 	struct ring to_shard, to_group;
 	struct raft_groups *groups;
 	struct raft *raft[GROUPS + 1];
-	json_t
-	    *shards[GROUPS + 1]; /* each group's state, by shard: {step, serves, values}, in CONFIG {step, from, to} */
+	/* Each group's state, by shard: {step, serves, values}; in CONFIG {step, from, to}. */
+	json_t *shards[GROUPS + 1];
 };
 
 static uint64_t
@@ -56,8 +57,7 @@ apply(void *shards, json_t *command)
 		return json_pack("{s:o?}", "shard", json_deep_copy(shard));
 	}
 	if (!json_is_true(json_object_get(shard, "serves")))
-		return json_pack("{s:s, s:i, s:s}", "type", "error", "code", ERROR_TEMPORARILY_UNAVAILABLE, "text",
-		    "the key's shard is moving");
+		return node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "the key's shard is moving");
 	reply = register_apply(command, json_object_get(values, key), &change);
 	if (change != NULL)
 		json_object_set(values, key, change);
@@ -147,17 +147,13 @@ keep_moving(struct node *n, void *arg)
 /* ---- messages, and the program ------------------------------------------- */
 
 /* Error 11 promises that nothing has happened, so the request may be tried again, perhaps at another group. */
-static void
-serve(struct node *n, void *message)
+static json_t *
+serve(struct node *n, json_t *command)
 {
 	struct store *s = node_state(n);
-	json_t *key, *reply = NULL, *command = register_command(n, message, &key);
 	int64_t end = node_now_ms(n) + PATIENCE_MS;
-
-	if (command == NULL)
-		return;
-	struct request *request = node_defer(n, message);
-	char *text = canonical_text(key);
+	char *text = canonical_text(json_object_get(command, "key"));
+	json_t *reply = NULL;
 	int shard = ring_owner(&s->to_shard, text);
 
 	json_object_update_new(command, json_pack("{s:i, s:s}", "shard", shard, "key", text));
@@ -168,17 +164,17 @@ serve(struct node *n, void *message)
 		reply = (register_reads(command) ? task_raft_query : task_raft_propose)(group, json_incref(command));
 	} while (number(reply, "code") == ERROR_TEMPORARILY_UNAVAILABLE && node_now_ms(n) < end &&
 		 task_sleep(n, RETRY_MS) == TASK_OK);
-	if (reply != NULL)
-		request_reply(request, reply);
-	json_decref(command);
 	free(text);
+	return reply;
 }
 
 static void
 handle_client(struct node *n, const struct message *m)
 {
-	if (!node_task(n, serve, (void *)(uintptr_t)m)) /* serve() is done with the message before it waits */
-		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, "too many requests are waiting");
+	json_t *command = kv_machine_command(n, m);
+
+	if (command != NULL)
+		node_answer_by_task(n, m, serve, command);
 }
 
 static void

@@ -57,8 +57,7 @@ put(struct node *n, const json_t *command, json_t *value)
 static json_t *
 refusal(void)
 {
-	return json_pack(
-	    "{s:s, s:i, s:s}", "type", "error", "code", ERROR_MALFORMED_REQUEST, "text", "that is no command");
+	return node_error_body(ERROR_MALFORMED_REQUEST, "that is no command");
 }
 
 static json_t *

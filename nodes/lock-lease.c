@@ -71,8 +71,7 @@ apply_claim(struct node *n, json_int_t after, json_int_t ttl)
 	struct lock *lock = node_state(n);
 
 	if (after != lock->token)
-		return json_pack("{s:s, s:i, s:s}", "type", "error", "code", ERROR_TEMPORARILY_UNAVAILABLE, "text",
-		    "another client was faster");
+		return node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "another client was faster");
 	set_claim(n, after + 1, ttl);
 	return json_pack("{s:s, s:I}", "type", "acquire_ok", "token", lock->token);
 }
@@ -93,8 +92,7 @@ apply_write(struct node *n, json_int_t token)
 	struct lock *lock = node_state(n);
 
 	if (token <= 0 || token < lock->written || token > lock->token)
-		return json_pack("{s:s, s:i, s:s}", "type", "error", "code", ERROR_PRECONDITION_FAILED, "text",
-		    "the token is too old, or nobody has it yet");
+		return node_error_body(ERROR_PRECONDITION_FAILED, "the token is too old, or nobody has it yet");
 	lock->written = token;
 	return json_pack("{s:s}", "type", "write_ok");
 }

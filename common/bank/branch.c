@@ -136,7 +136,7 @@ branch_reply(struct node *n, const char *id, json_t *body)
 void
 branch_error(struct node *n, const char *id, enum error code, const char *text)
 {
-	branch_reply(n, id, json_pack("{s:s, s:i, s:s}", "type", "error", "code", (int)code, "text", text));
+	branch_reply(n, id, node_error_body(code, "%s", text));
 }
 
 /* ---- the node --------------------------------------------------------------------------- */

@@ -80,12 +80,6 @@ raft_trace(struct raft *r, const char *fmt, ...)
 	node_log(r->node, LOG_LEVEL_DEBUG, "raft%s%s: %s", r->name[0] != '\0' ? " " : "", r->name, text);
 }
 
-json_t *
-raft_error_body(enum error code, const char *text)
-{
-	return json_pack("{s:s, s:i, s:s}", "type", "error", "code", (int)code, "text", text);
-}
-
 /* ---- terms and roles ----------------------------------------------------- */
 
 bool

@@ -43,8 +43,6 @@ void raft_wake(struct raft *);
 void raft_send(struct raft *, int peer, json_t *body);
 /* Logs one decision of the protocol, at level debug. */
 void raft_trace(struct raft *, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-/* The body of an error reply (a new reference). */
-json_t *raft_error_body(enum error code, const char *text);
 int64_t raft_now(const struct raft *);
 
 /* ---- latency.c: time-outs that follow the network ------------------------ */

@@ -55,7 +55,7 @@ raft_request_answer(struct raft *r, struct raft_request *request, json_t *body)
 static void
 fail(struct raft *r, struct raft_request *request, enum error code, const char *text)
 {
-	raft_request_answer(r, request, raft_error_body(code, text));
+	raft_request_answer(r, request, node_error_body(code, "%s", text));
 }
 
 /* ---- the way to the leader, and into the log ----------------------------- */
@@ -155,18 +155,17 @@ void
 raft_request_submit(struct raft *r, bool is_query, struct raft_client client, json_t *command)
 {
 	struct raft_request *request;
-	char text[64];
 
 	assert((client.request != NULL || client.call != NULL) && command != NULL);
 	if (r->groups->incarnations.over) {
 		json_decref(command);
-		answer_client(client, raft_error_body(ERROR_TEMPORARILY_UNAVAILABLE, RETIRED));
+		answer_client(client, node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, RETIRED));
 		return;
 	}
 	if (r->request_count >= r->limits.requests) {
 		json_decref(command);
-		snprintf(text, sizeof(text), "%zu requests are waiting", r->request_count);
-		answer_client(client, raft_error_body(ERROR_TEMPORARILY_UNAVAILABLE, text));
+		answer_client(client,
+		    node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "%zu requests are waiting", r->request_count));
 		return;
 	}
 	request = raft_request_new(r, is_query, command);

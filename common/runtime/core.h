@@ -252,8 +252,7 @@ void reply_before_init(struct node *, const struct message *, enum error, const 
  */
 bool send_mark_answered(struct node *, const struct message *);
 
-/* Makes {"type": "error", ...}. The text may hold any bytes: if they are not UTF-8, those beyond ASCII become '?'. */
-json_t *error_body(int code, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/* Like node_error_body(). */
 json_t *error_body_v(int code, const char *fmt, va_list) __attribute__((format(printf, 2, 0)));
 json_t *type_body(const char *type);
 

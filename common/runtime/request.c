@@ -73,7 +73,7 @@ request_fire(struct node *node, struct alarm *alarm)
 {
 	struct request *request = (struct request *)alarm;
 	json_t *body =
-	    error_body(request->code, "no answer within %lld ms", (long long)(alarm->due - request->read_ms));
+	    node_error_body(request->code, "no answer within %lld ms", (long long)(alarm->due - request->read_ms));
 
 	node_log(node, LOG_LEVEL_DEBUG, "%s's %lld met its deadline", request->src, (long long)request->msg_id);
 	answer(request, body);
@@ -162,9 +162,9 @@ defer(struct node *node, const struct message *message)
 	struct request *request = request_new(node, message);
 
 	if (request->latest_ms <= node->now_ms)
-		refuse(request, error_body(ERROR_TIMEOUT, "it came too late to be answered in time"));
+		refuse(request, node_error_body(ERROR_TIMEOUT, "it came too late to be answered in time"));
 	else if (node->request_count >= node->limits.requests)
-		refuse(request, error_body(ERROR_TIMEOUT, "%zu requests are waiting", node->request_count));
+		refuse(request, node_error_body(ERROR_TIMEOUT, "%zu requests are waiting", node->request_count));
 	else
 		request_open(request);
 	return request;

@@ -40,7 +40,7 @@ error_body_v(int code, const char *fmt, va_list ap)
 }
 
 json_t *
-error_body(int code, const char *fmt, ...)
+node_error_body(enum error code, const char *fmt, ...)
 {
 	json_t *body;
 	va_list ap;
@@ -113,7 +113,7 @@ reply_before_init(struct node *node, const struct message *message, enum error c
 
 	if (message->msg_id == -1)
 		return;
-	body = error_body(code, "%s", text);
+	body = node_error_body(code, "%s", text);
 	send_message(node, message->dest, message->src, body, "in_reply_to", message->msg_id);
 	json_decref(body);
 }

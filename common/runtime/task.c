@@ -199,6 +199,33 @@ node_task(struct node *node, task_fn *fn, void *arg)
 	return true;
 }
 
+struct question {
+	struct request *request;
+	task_answer_fn *fn;
+	json_t *arg;
+};
+
+static void
+find_answer(struct node *node, void *arg)
+{
+	const struct question question = *(struct question *)arg; /* the original ends at the first wait */
+	json_t *body = question.fn(node, question.arg);
+
+	request_reply(question.request, body != NULL ? body : node_error_body(ERROR_TIMEOUT, "the outcome is unknown"));
+	json_decref(question.arg);
+}
+
+void
+node_answer_by_task(struct node *node, const struct message *message, task_answer_fn *fn, json_t *arg)
+{
+	struct question question = {node_defer(node, message), fn, arg};
+
+	if (node_task(node, find_answer, &question))
+		return;
+	request_error(question.request, ERROR_TEMPORARILY_UNAVAILABLE, "too many requests are waiting");
+	json_decref(arg);
+}
+
 /* ---- waiting --------------------------------------------------------------- */
 
 /* Whether the running task may wait. It may not when the node is ending. */

@@ -23,7 +23,7 @@ apply(void *values, json_t *command)
 	char *name;
 
 	if (key == NULL)
-		return json_pack("{s:s, s:i, s:s}", "type", "error", "code", ERROR_MALFORMED_REQUEST, "text", "no key");
+		return node_error_body(ERROR_MALFORMED_REQUEST, "no key");
 	name = canonical_text(key);
 	reply = register_apply(command, json_object_get(values, name), &change);
 	if (change != NULL)

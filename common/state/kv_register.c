@@ -27,18 +27,12 @@ register_reads(const json_t *command)
 }
 
 static json_t *
-error_reply(enum error code, const char *text)
-{
-	return json_pack("{s:s, s:i, s:s}", "type", "error", "code", (int)code, "text", text);
-}
-
-static json_t *
 apply_cas(const json_t *command, json_t *value, json_t **change)
 {
 	if (value == NULL && !json_is_true(json_object_get(command, "create_if_not_exists")))
-		return error_reply(ERROR_KEY_DOES_NOT_EXIST, "no such key");
+		return node_error_body(ERROR_KEY_DOES_NOT_EXIST, "no such key");
 	if (value != NULL && !json_equal(value, json_object_get(command, "from")))
-		return error_reply(ERROR_PRECONDITION_FAILED, "the value is another");
+		return node_error_body(ERROR_PRECONDITION_FAILED, "the value is another");
 	*change = json_incref(json_object_get(command, "to"));
 	return json_pack("{s:s}", "type", "cas_ok");
 }
@@ -54,5 +48,5 @@ register_apply(const json_t *command, json_t *value, json_t **change)
 		return json_pack("{s:s}", "type", "write_ok");
 	}
 	return value != NULL ? json_pack("{s:s, s:O}", "type", "read_ok", "value", value)
-			     : error_reply(ERROR_KEY_DOES_NOT_EXIST, "no such key");
+			     : node_error_body(ERROR_KEY_DOES_NOT_EXIST, "no such key");
 }

@@ -11,8 +11,7 @@
 static json_t *
 refusal(void)
 {
-	return json_pack(
-	    "{s:s, s:i, s:s}", "type", "error", "code", ERROR_MALFORMED_REQUEST, "text", "that is no transaction");
+	return node_error_body(ERROR_MALFORMED_REQUEST, "that is no transaction");
 }
 
 static json_t *

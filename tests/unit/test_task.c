@@ -373,6 +373,44 @@ ends_parts_first(void **state)
 	buffer_free(&seen);
 }
 
+/* ---- answers ------------------------------------------------------------------ */
+
+static json_t *
+echo_later(struct node *node, json_t *body)
+{
+	task_sleep(node, 10);
+	return json_incref(json_object_get(body, "reply"));
+}
+
+static void
+handle_ask(struct node *node, const struct message *message)
+{
+	node_answer_by_task(node, message, echo_later, json_incref(message->body));
+}
+
+static void
+answers_requests(void **state)
+{
+	static const struct route routes[] = {{"ask", handle_ask}, {NULL, NULL}};
+	static const struct program asked = {.name = "asked", .routes = routes};
+	struct fake fake;
+
+	(void)state;
+	fake_init(&fake, &asked);
+	fake.node->limits.tasks = 2;
+	fake_from(&fake, "c1", "{'type':'ask','msg_id':1,'reply':{'type':'yes'}}");
+	fake_from(&fake, "c2", "{'type':'ask','msg_id':2}");
+	fake_from(&fake, "c3", "{'type':'ask','msg_id':3}");
+	fake_expect_to(
+	    &fake, "c3", "{'type':'error','code':11,'text':'too many requests are waiting','in_reply_to':3}");
+	fake_expect_nothing(&fake);
+	fake_until(&fake, 2000);
+	fake_expect_to(&fake, "c1", "{'type':'yes','in_reply_to':1}");
+	fake_expect_to(&fake, "c2", "{'type':'error','code':0,'text':'the outcome is unknown','in_reply_to':2}");
+	fake_from(&fake, "c1", "{'type':'ask','msg_id':4}"); /* still waits at the end */
+	fake_close(&fake);
+}
+
 int
 main(void)
 {
@@ -388,6 +426,7 @@ main(void)
 	    cmocka_unit_test(waits_for_all_of_them),
 	    cmocka_unit_test(calls_in_turn_beyond_the_limit),
 	    cmocka_unit_test(ends_parts_first),
+	    cmocka_unit_test(answers_requests),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
