@@ -95,6 +95,7 @@ struct shape {
 	const struct value *txn;  /* a transaction with more than reads, or else any; NULL: none */
 	const struct value *read; /* what a successful read returned, other than nil; NULL: none did */
 	const struct value *written;
+	bool writes;  /* `txn` has more than reads */
 	bool final;   /* some operation has :final? */
 	bool unkeyed; /* some value is not a pair */
 	bool expires; /* some acquire has a number: a time to live, or a token */
@@ -156,8 +157,11 @@ look_at(struct shape *shape, const struct op *op, unsigned function)
 	if ((function & (F(READ) | F(WRITE) | F(CAS) | F(GET) | F(PUT))) != 0)
 		shape->unkeyed |= !is_keyed(op);
 	shape->expires |= function == F(ACQUIRE) && value_is_integer(op->value);
-	if (is_txn(op->value) && (shape->txn == NULL || (only_reads(shape->txn) && !only_reads(op->value))))
-		shape->txn = op->value;
+	if (!shape->writes && is_txn(op->value)) {
+		shape->writes = !only_reads(op->value);
+		if (shape->txn == NULL || shape->writes)
+			shape->txn = op->value;
+	}
 	if (function == F(READ) && op->type == OP_OK && op->value->type != VALUE_NIL && shape->read == NULL)
 		shape->read = op->value;
 	if (function == F(WRITE) && shape->written == NULL)
@@ -321,7 +325,7 @@ check_model_misfit(struct arena *arena, const struct history *history, const cha
 	unsigned expected = functions_of(name);
 	const char *f = NULL;
 
-	for (size_t i = 0; i < history->count; i++) {
+	for (size_t i = 0; i < history->count && (f == NULL || expected != ~0U); i++) {
 		const struct op *op = &history->ops[i];
 
 		if (!op_is_client(op))

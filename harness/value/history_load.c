@@ -16,7 +16,7 @@ op_lacks_answer(const struct op *op)
 {
 	const struct value *mop;
 
-	if (op->type != OP_OK || strcmp(op->f, "poll") != 0 || !value_is_sequence(op->value) || op->value->count != 1)
+	if (strcmp(op->f, "poll") != 0 || op->type != OP_OK || !value_is_sequence(op->value) || op->value->count != 1)
 		return false;
 	mop = op->value->items[0];
 	return value_is_sequence(mop) && mop->count == 1 && value_is_keyword(mop->items[0], "poll");
@@ -74,7 +74,7 @@ find_answers(struct history *history, const char *path)
 
 	buffer_printf(&name, "%.*shistory.txt", slash != NULL ? (int)(slash + 1 - path) : 0, path);
 	if ((file = fopen(buffer_string(&name), "r")) != NULL) {
-		if (history_read_text(&text, file, &error) && text.length > 0)
+		if (lacks_answers(history) && history_read_text(&text, file, &error) && text.length > 0)
 			take_values(history, &text);
 		fclose(file);
 	}
@@ -174,7 +174,7 @@ history_load(struct history *history, const char *path, struct buffer *error)
 	if (!good)
 		buffer_printf(
 		    error, "%s: %s", standard ? "standard input" : buffer_string(&name), buffer_string(&reason));
-	else if (!standard && lacks_answers(history))
+	else if (!standard)
 		find_answers(history, buffer_string(&name));
 	buffer_free(&name);
 	buffer_free(&reason);

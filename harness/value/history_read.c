@@ -7,12 +7,17 @@
 #include "history_reader.h"
 
 #define READ_PIECE ((size_t)65536)
+#define AHEAD      2048L /* bytes; the processor does not fetch the next page of a file by itself */
 
 static bool
 skip(struct history_reader *reader)
 {
 	const char *error;
 
+	if (reader->end - reader->cursor >= 2 && memcmp(reader->cursor, "\n{", 2) == 0) {
+		reader->cursor++;
+		return true;
+	}
 	if (edn_skip(&reader->pool, &reader->cursor, reader->end, &error))
 		return true;
 	return history_refuse(reader, error, NULL);
@@ -42,34 +47,46 @@ has_text(const char **cursor, const char *end, const char *text)
 	return true;
 }
 
-/* Reads all members before :f, if they are written as Jepsen writes most of them. Otherwise it reads nothing. */
-static bool
-read_usual_start(struct history_reader *reader, struct history_pending *pending)
+static inline bool
+read_usual_type(const char **cursor, const char *end, struct op *op)
 {
-	const char *p = reader->cursor, *end = reader->end;
-	int64_t index, time;
-	bool invokes;
+	if (has_text(cursor, end, ", :type :invoke"))
+		op->type = OP_INVOKE;
+	else if (has_text(cursor, end, ", :type :ok"))
+		op->type = OP_OK;
+	else if (has_text(cursor, end, ", :type :fail"))
+		op->type = OP_FAIL;
+	else
+		return false;
+	return true;
+}
 
-	if (!has_text(&p, end, ":index ") || !edn_small_number(&p, end, &index) || !has_text(&p, end, ", :time ") ||
-	    !edn_small_number(&p, end, &time))
+/* Reads all members up to :value, if they are written as Jepsen writes most of them. Otherwise the cursor stays. */
+static bool
+read_usual_start(struct history_reader *reader, struct op *op)
+{
+	const char *p = reader->cursor, *end = reader->end, *error;
+	const struct value *f;
+
+	if (!has_text(&p, end, ":index ") || !edn_small_number(&p, end, &op->index) || !has_text(&p, end, ", :time ") ||
+	    !edn_small_number(&p, end, &op->time) || !read_usual_type(&p, end, op) ||
+	    !has_text(&p, end, ", :process ") || !edn_small_number(&p, end, &op->process) ||
+	    !has_text(&p, end, ", :f "))
 		return false;
-	invokes = has_text(&p, end, ", :type :invoke, :process ");
-	if ((!invokes && !has_text(&p, end, ", :type :ok, :process ")) ||
-	    !edn_small_number(&p, end, &pending->op.process))
+	f = edn_read_shared(&reader->pool, &p, end, &error);
+	if (f == NULL || f->type != VALUE_KEYWORD || strlen(f->text) != f->length || !has_text(&p, end, ", :value ") ||
+	    (op->value = edn_read_shared(&reader->pool, &p, end, &error)) == NULL)
 		return false;
-	pending->op.index = index;
-	pending->op.time = time;
-	pending->op.type = invokes ? OP_INVOKE : OP_OK;
-	pending->has_type = pending->has_process = true;
+	op->f = f->text;
 	reader->cursor = p;
 	return true;
 }
 
-/* Reads the keys and values of an operation. Returns false if there is anything unusual. */
+/* Reads the keys and values of an operation, which has those before `member`. Returns false if there is anything
+ * unusual. */
 static bool
-read_members(struct history_reader *reader, struct history_pending *pending)
+read_members(struct history_reader *reader, struct history_pending *pending, enum history_member member)
 {
-	enum history_member member = read_usual_start(reader, pending) ? HISTORY_F : HISTORY_INDEX;
 	const struct value *key, *value;
 	const char *error;
 	unsigned seen = (1U << member) - 1;
@@ -105,10 +122,25 @@ read_members(struct history_reader *reader, struct history_pending *pending)
 static bool
 read_quickly(struct history_reader *reader)
 {
-	struct history_pending pending = history_op_begin(reader);
+	static const struct op empty;
 	const char *start = reader->cursor;
+	struct history_pending pending;
+	struct op op = empty;
+	bool usual;
 
-	if (*reader->cursor++ == '{' && read_members(reader, &pending) && history_op_end(reader, &pending))
+	if (!has_text(&reader->cursor, reader->end, "{"))
+		return false;
+	usual = !reader->anonymous && read_usual_start(reader, &op);
+	if (usual && has_text(&reader->cursor, reader->end, "}")) {
+		history_append_indexed(reader->history, &op);
+		history_reader_advance(reader);
+		return true;
+	}
+	pending = history_op_begin(reader);
+	pending.has_type = pending.has_process = usual;
+	if (usual)
+		pending.op = op;
+	if (read_members(reader, &pending, usual ? HISTORY_ERROR : HISTORY_INDEX) && history_op_end(reader, &pending))
 		return true;
 	reader->cursor = start;
 	reader->error->length = 0;
@@ -130,6 +162,10 @@ read_ops(struct history_reader *reader, char close)
 		if (close != '\0' && *reader->cursor == close) {
 			reader->cursor++;
 			return true;
+		}
+		if (reader->end - reader->cursor > 2 * AHEAD) {
+			__builtin_prefetch(reader->cursor + AHEAD);
+			__builtin_prefetch(reader->cursor + AHEAD + 64);
 		}
 		if (read_quickly(reader))
 			continue;

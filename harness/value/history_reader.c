@@ -5,7 +5,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#define RELEASED_MIN ((size_t)1 << 20) /* free the text in pieces of this size or more */
+#define RELEASED_MIN ((size_t)1 << 18) /* free the text in pieces of this size or more */
 #define SHOWN_MAX    60                /* bytes of a bad value shown in an error */
 
 /* ---- errors ---------------------------------------------------------------------- */
@@ -34,10 +34,18 @@ show(struct buffer *out, const struct value *value)
 static size_t
 count_lines(const struct history_reader *reader)
 {
+	const char *p = reader->text;
 	size_t lines = 0;
 
-	for (const char *p = reader->text; (p = memchr(p, '\n', (size_t)(reader->cursor - p))) != NULL; p++)
-		lines++;
+	for (; reader->cursor - p >= 240; p += 240) { /* a compiler makes vector instructions of this */
+		uint8_t some = 0;
+
+		for (int i = 0; i < 240; i++)
+			some += p[i] == '\n';
+		lines += some;
+	}
+	for (; p < reader->cursor; p++)
+		lines += *p == '\n';
 	return lines;
 }
 
@@ -96,7 +104,8 @@ release_text(struct history_reader *reader)
 void
 history_reader_advance(struct history_reader *reader)
 {
-	arena_clear(&reader->scratch);
+	if (reader->scratch.used > 0)
+		arena_clear(&reader->scratch);
 	if (reader->owned && (size_t)(reader->cursor - reader->text) >= RELEASED_MIN)
 		release_text(reader);
 }

@@ -9,7 +9,7 @@
 #include "memory.h"
 
 #define SLOTS_FIRST 256
-#define RECENT      4096 /* slots for short collections, since an operation soon repeats what it was asked */
+#define RECENT      1024 /* slots for short collections, since an operation soon repeats what it was asked */
 #define STACK_FIRST 256
 #define LONG_ITEMS  32 /* so many items make a collection long */
 
@@ -60,7 +60,7 @@ make_room(struct value_cache *cache)
 }
 
 const struct value *
-value_pool_number(struct value_pool *pool, int64_t integer)
+value_pool_new_number(struct value_pool *pool, int64_t integer)
 {
 	const struct value **slot;
 
@@ -68,8 +68,6 @@ value_pool_number(struct value_pool *pool, int64_t integer)
 		return value_int(pool->arena, integer);
 	make_room(&pool->numbers);
 	slot = slot_of(&pool->numbers, (uint64_t)integer);
-	if (*slot != NULL && (*slot)->integer == integer)
-		return *slot;
 	pool->numbers.used += *slot == NULL;
 	return *slot = value_int(pool->arena, integer);
 }
@@ -153,17 +151,20 @@ value_pool_grow(struct value_pool *pool)
 static struct value *
 collection_of(struct value_pool *pool, enum value_type type, const struct value **items, size_t count)
 {
-	struct value *collection = value_collection(pool->arena, type);
+	struct value *collection = arena_alloc(pool->arena, sizeof(*collection));
 
-	collection->items = items;
-	collection->count = count;
+	*collection = (struct value){.type = type, .items = items, .count = count};
 	return collection;
 }
 
 static const struct value **
 copy_items(struct value_pool *pool, const struct value *const *items, size_t count)
 {
-	return memcpy(arena_alloc(pool->arena, count * sizeof(*items)), items, count * sizeof(*items));
+	const struct value **copy = arena_alloc(pool->arena, count * sizeof(*items));
+
+	for (size_t i = 0; i < count; i++) /* they are few, and were only just written: memcpy(3) would wait for that */
+		copy[i] = items[i];
+	return copy;
 }
 
 static bool
@@ -194,7 +195,8 @@ value_pool_collect(struct value_pool *pool, enum value_type type, size_t depth)
 	if (count >= LONG_ITEMS)
 		return collection_of(pool, type, share_items(pool, items, count), count);
 	for (size_t i = 0; i < count; i++)
-		hash = digest_number(hash, (uintptr_t)items[i]);
+		hash = hash * 31 + (uintptr_t)items[i];
+	hash = digest_number(0, hash);
 	recent = &pool->recent[hash % RECENT];
 	if (recent->hash == hash && recent->value != NULL && recent->value->type == type &&
 	    recent->value->count == count && has_items(recent->value, items, count))

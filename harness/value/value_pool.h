@@ -28,7 +28,7 @@ struct value_pool {
 		uint64_t hash;
 		const struct value *value;
 	} * recent;              /* short collections, by their hashes */
-	struct edn_known *known; /* short vectors, by their text in EDN (edn_read.c); may be NULL */
+	struct edn_known *known; /* short values, by their text in EDN (text/edn_known.h); may be NULL */
 	/* The last one used comes first. Its items can be part of several values, all of which begin alike. */
 	struct value_pool_list {
 		const struct value **items;
@@ -38,7 +38,17 @@ struct value_pool {
 	size_t depth, stack_capacity;
 };
 
-const struct value *value_pool_number(struct value_pool *, int64_t);
+const struct value *value_pool_new_number(struct value_pool *, int64_t); /* only for value_pool_number() */
+/* An integer. */
+static inline const struct value *
+value_pool_number(struct value_pool *pool, int64_t integer)
+{
+	const struct value_cache *cache = &pool->numbers;
+	const struct value *known =
+	    cache->slots != NULL ? cache->slots[(uint64_t)integer & (cache->slot_count - 1)] : NULL;
+
+	return known != NULL && known->integer == integer ? known : value_pool_new_number(pool, integer);
+}
 /* A string, keyword or symbol. */
 const struct value *value_pool_text(struct value_pool *, enum value_type, const char *, size_t length);
 void value_pool_grow(struct value_pool *); /* only for value_pool_push() */

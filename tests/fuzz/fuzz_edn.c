@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "harness/value/value.h"
+#include "harness/value/value_pool.h"
 
 /* Ends the fuzzer's run, in any build. */
 #define check(truth) ((truth) ? (void)0 : abort())
@@ -62,14 +62,35 @@ orders(const struct value *a, const struct value *b)
 		check(order == 0 && value_hash(a) == value_hash(b));
 }
 
+/* A pool remembers texts. Whatever it has seen before, it must read what edn_read() does, and refuse the rest. */
+static void
+pool_agrees(struct value_pool *pool, const char *cursor, const char *end)
+{
+	const char *plain = cursor, *error, *plain_error;
+	const struct value *value, *expected;
+
+	do {
+		value = edn_read_shared(pool, &cursor, end, &error);
+		expected = edn_read(pool->arena, &plain, end, &plain_error);
+		if (expected != NULL && has_nan(expected)) /* as keys, two that are shared are the same */
+			return;
+		check((value == NULL) == (expected == NULL));
+		check(value == NULL || (cursor == plain && value_equal(value, expected)));
+	} while (value != NULL);
+}
+
 int
 LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
 	const char *cursor = (const char *)bytes, *end = cursor + length, *error, *before;
 	const struct value *value, *previous = NULL;
 	struct arena arena = {0};
+	struct value_pool pool = {.arena = &arena};
 	struct buffer json = {0};
 
+	pool_agrees(&pool, cursor, end);
+	pool_agrees(&pool, cursor, end);
+	value_pool_free(&pool);
 	while (before = cursor, (value = edn_read(&arena, &cursor, end, &error)) != NULL) {
 		check(cursor > before && cursor <= end);
 		comes_back(&arena, value, edn_write);

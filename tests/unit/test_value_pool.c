@@ -133,6 +133,26 @@ known_vectors_are_read_as_the_first_time(void **state)
 	buffer_free(&text);
 }
 
+/* Digits are read several at a time, and words are remembered by how they begin. */
+static void
+numbers_and_words_of_every_length(void **state)
+{
+	static const char *const wholes[] = {"9081726354453627189", "1000000000000000000", ":abcdefghij", "nilpotent"};
+
+	(void)state;
+	for (size_t w = 0; w < sizeof(wholes) / sizeof(wholes[0]); w++)
+		for (int n = w < 2 ? 1 : 2; n <= (int)strlen(wholes[w]); n++) {
+			const char *word = arena_copy(&arena, wholes[w], (size_t)n), *error;
+			const char *vector = arena_printf(&arena, "[%s %s [%s]]", word, word, word);
+			const char *text = arena_printf(&arena, "%-300s", vector);
+			struct buffer written = {0};
+
+			edn_write(&written, edn_read_shared(&pool, &text, text + 300, &error));
+			assert_string_equal(buffer_string(&written), vector);
+			buffer_free(&written);
+		}
+}
+
 int
 main(void)
 {
@@ -142,6 +162,7 @@ main(void)
 	    cmocka_unit_test_setup_teardown(all_numbers_are_right, setup, teardown),
 	    cmocka_unit_test_setup_teardown(long_reads_share_how_they_begin, setup, teardown),
 	    cmocka_unit_test_setup_teardown(known_vectors_are_read_as_the_first_time, setup, teardown),
+	    cmocka_unit_test_setup_teardown(numbers_and_words_of_every_length, setup, teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

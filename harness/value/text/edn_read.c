@@ -3,20 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "edn_reader.h"
-#include "harness/value/digest.h"
+#include "edn_known.h"
 #include "harness/value/value_table.h"
 #include "memory.h"
 
-#define KNOWN       512 /* short vectors that a pool remembers ... */
-#define KNOWN_BYTES 120 /* ... and how long their text may be */
-
-struct edn_known {
-	const struct value *value;
-	char text[KNOWN_BYTES]; /* ends with its first closing bracket */
-};
-
 static const struct value *read_value(struct edn_reader *);
+static const struct value *read_collection(struct edn_reader *, enum value_type, char close);
 
 /* ---- between values -------------------------------------------------------- */
 
@@ -39,8 +31,11 @@ read_required(struct edn_reader *reader)
 static void
 skip_space(struct edn_reader *reader)
 {
-	while (reader->cursor < reader->end && edn_is(*reader->cursor, EDN_SPACE))
-		reader->cursor++;
+	const char *p = reader->cursor;
+
+	while (p < reader->end && edn_is(*p, EDN_SPACE))
+		p++;
+	reader->cursor = p;
 }
 
 static bool
@@ -62,7 +57,7 @@ skip_more(struct edn_reader *reader)
 }
 
 /* Moves to the next value, past white space, comments and whatever #_ discards. Returns false on a fault. */
-static inline bool
+__attribute__((always_inline)) static inline bool
 skip_blank(struct edn_reader *reader)
 {
 	skip_space(reader);
@@ -74,7 +69,7 @@ skip_blank(struct edn_reader *reader)
 /* ---- collections ------------------------------------------------------------- */
 
 /* Returns NULL if there is none. */
-static inline const struct value *
+__attribute__((always_inline)) static inline const struct value *
 read_small_number(struct edn_reader *reader)
 {
 	int64_t number;
@@ -98,6 +93,65 @@ collect(struct edn_reader *reader, enum value_type type, size_t depth)
 	return value_pool_collect(reader->pool, type, depth);
 }
 
+static inline const struct value *
+read_known_vector(struct edn_reader *reader)
+{
+	const char *text = reader->cursor;
+	uint32_t hash = text[1] != '[' ? edn_known_hash(text) : 0;
+	struct edn_known_vector *known = &reader->pool->known->vectors[hash % EDN_KNOWN_VECTORS];
+	const struct value *vector;
+
+	if (hash != 0 && known->hash == hash && memcmp(known->text, text, known->length) == 0) {
+		reader->cursor += known->length;
+		return known->value;
+	}
+	reader->depth++;
+	vector = read_collection(reader, VALUE_VECTOR, ']');
+	reader->depth--;
+	if (hash != 0 && vector != NULL && reader->cursor - text <= EDN_KNOWN_BYTES) {
+		known->value = vector;
+		known->hash = hash;
+		known->length = (uint32_t)(reader->cursor - text);
+		memcpy(known->text, text, EDN_KNOWN_BYTES);
+	}
+	return vector;
+}
+
+/* Like read_value(), but takes a short way to what histories are made of. */
+__attribute__((always_inline)) static inline const struct value *
+read_item(struct edn_reader *reader)
+{
+	const struct value *number;
+
+	if (reader->pool->known != NULL && reader->end - reader->cursor >= EDN_KNOWN_BYTES &&
+	    reader->depth + EDN_KNOWN_BYTES < EDN_DEPTH_MAX) {
+		if (*reader->cursor == '[')
+			return read_known_vector(reader);
+		if (*reader->cursor == ':' || *reader->cursor == 'n')
+			return edn_known_token(reader);
+	}
+	return (number = read_small_number(reader)) != NULL ? number : read_value(reader);
+}
+
+/* Adds small numbers to the collection that is being made, as long as each has just a space behind it. */
+static inline void
+read_numbers(struct edn_reader *reader)
+{
+	struct value_pool *pool = reader->pool;
+	const char *p = reader->cursor, *end = reader->end;
+
+	while (end - p >= 8 && *p >= '1' && *p <= '9') {
+		uint64_t number;
+		int digits = edn_word_digits(edn_word(p), &number);
+
+		if (p[digits] != ' ')
+			break;
+		value_pool_push(pool, value_pool_number(pool, (int64_t)number));
+		p += digits + 1;
+	}
+	reader->cursor = p;
+}
+
 /* Reads items up to the closing bracket. The cursor is at the opening one. */
 static const struct value *
 read_collection(struct edn_reader *reader, enum value_type type, char close)
@@ -107,48 +161,20 @@ read_collection(struct edn_reader *reader, enum value_type type, char close)
 
 	reader->cursor++;
 	for (;;) {
+		if (reader->cursor < reader->end)
+			reader->cursor += *reader->cursor == ' ';
+		read_numbers(reader);
 		if (!skip_blank(reader))
 			return NULL;
 		if (reader->cursor < reader->end && *reader->cursor == close)
 			break;
-		if ((item = read_small_number(reader)) == NULL && (item = read_required(reader)) == NULL)
-			return NULL;
+		if ((item = read_item(reader)) == NULL)
+			return edn_fail(reader, "unexpected end");
 		value_pool_push(reader->pool, item);
 	}
 	if ((item = collect(reader, type, depth)) != NULL)
 		reader->cursor++;
 	return item;
-}
-
-/* A history repeats its innermost vectors, such as [:r 7 nil]. One whose text is known is not read again. */
-static const struct value *
-read_vector(struct edn_reader *reader)
-{
-	struct value_pool *pool = reader->pool;
-	const char *text = reader->cursor, *close;
-	const struct value *vector;
-	struct edn_known *known;
-	uint64_t first, last;
-	size_t length;
-
-	if (pool->forgets || reader->end - text < KNOWN_BYTES || reader->depth + KNOWN_BYTES > EDN_DEPTH_MAX ||
-	    text[1] == '[' || (close = memchr(text, ']', KNOWN_BYTES)) == NULL ||
-	    (length = (size_t)(close + 1 - text)) < sizeof(first))
-		return read_collection(reader, VALUE_VECTOR, ']');
-	if (pool->known == NULL)
-		pool->known = memory_zero(KNOWN * sizeof(*pool->known));
-	memcpy(&first, text, sizeof(first));
-	memcpy(&last, text + length - sizeof(last), sizeof(last));
-	known = &pool->known[(digest_number(digest_number(length, first), last) >> 48) % KNOWN];
-	if (memcmp(known->text, text, length) == 0) {
-		reader->cursor += length;
-		return known->value;
-	}
-	if ((vector = read_collection(reader, VALUE_VECTOR, ']')) != NULL && reader->cursor == text + length) {
-		known->value = vector;
-		memcpy(known->text, text, KNOWN_BYTES);
-	}
-	return vector;
 }
 
 /* Whether a text would be read as a name again, not as a number, a keyword, nil or a boolean. */
@@ -283,7 +309,7 @@ read_form(struct edn_reader *reader)
 	case '(':
 		return read_collection(reader, VALUE_LIST, ')');
 	case '[':
-		return read_vector(reader);
+		return read_collection(reader, VALUE_VECTOR, ']');
 	case ':':
 		return edn_read_token(reader);
 	case '{':
@@ -331,8 +357,11 @@ edn_read_shared(struct value_pool *pool, const char **cursor, const char *end, c
 {
 	struct edn_reader reader = {.pool = pool, .cursor = *cursor, .end = end};
 	size_t depth = pool->depth;
-	const struct value *value = read_value(&reader);
+	const struct value *value;
 
+	if (pool->known == NULL && !pool->forgets)
+		pool->known = memory_zero(sizeof(*pool->known));
+	value = read_item(&reader);
 	pool->depth = depth; /* a fault can leave items behind */
 	*cursor = reader.cursor;
 	*error = reader.error;
