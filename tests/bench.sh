@@ -370,12 +370,17 @@ part_checkers() {
 
 # ---- histories ------------------------------------------------------------------------
 
-# judge FORM COUNT: measures `eddy check`. Sets size_mb, seconds and mib.
+# judge FORM COUNT: measures `eddy check`. Sets size_mb, seconds and mib. Figures that have a bound are medians.
 judge() {
+	local runs=1
+
+	case $1 in broadcast | g-set | list-append) runs=$rounds ;; esac
 	"$build/bench/histories" "$1" "$2" >"$scratch/history"
 	size_mb=$(calc %.1f "$(wc -c <"$scratch/history") / 1e6")
-	usage "$eddy" check -q "$scratch/history"
-	seconds=$(calc %.2f "$(field 1) + $(field 2)")
+	seconds=$(for _ in $(seq "$runs"); do
+		usage "$eddy" check -q "$scratch/history"
+		calc '%.2f\n' "$(field 1) + $(field 2)"
+	done | median)
 	mib=$(calc %.0f "$(field 3) / 1024")
 	grep -q 'true$' "$scratch/output" || seconds=
 }

@@ -45,7 +45,7 @@
 #include "harness/check/graph.h"
 
 #define ELLE_NONE      UINT32_MAX
-#define ELLE_EDGES_MAX ((size_t)1 << 26)
+#define ELLE_EDGES_MAX ((size_t)1 << 26) /* a power of two, as the capacity of their array is */
 
 /* ---- transactions -------------------------------------------------------------- */
 
@@ -55,11 +55,11 @@
  * element, and a read of a register has one, or none if it returned nil.
  */
 struct elle_mop {
-	uint32_t key;   /* numbered from 0 */
-	uint32_t first; /* its versions are elle->elements[first] ... elements[first + count - 1] */
-	uint32_t count;
-	bool write;
-	bool nil; /* a read that returned nil; for lists, that differs from [] */
+	uint32_t key;        /* numbered from 0 */
+	uint32_t first;      /* its versions are elle->elements[first] ... elements[first + count - 1] */
+	uint32_t count : 30; /* a history's text has no room for more */
+	bool write : 1;
+	bool nil : 1; /* a read that returned nil; for lists, that differs from [] */
 };
 
 /* The micro-operations of one operation in the history: elle->mops[first] ... mops[first + count - 1]. */
@@ -141,7 +141,7 @@ struct elle {
 	struct graph_edge *edges; /* collected by elle_link(); elle_search() makes the graph of them */
 	size_t edge_count, edge_capacity;
 	bool has_dependencies; /* the graph does not count as empty, even without edges */
-	struct graph graph;    /* made by elle_search() */
+	struct graph graph;    /* made by elle_search(), if there is a cycle */
 
 	/* For each anomaly, a list with a map for each occurrence; NULL: none. */
 	struct value *anomalies[ANOMALY_COUNT];
@@ -194,11 +194,21 @@ void elle_report(struct elle *, enum anomaly, const struct value *);
 /* Whether the result will show this anomaly. Other anomalies matter only because of the models that they rule out. */
 bool elle_is_reportable(const struct elle *, enum anomaly);
 
+void elle_link_slowly(struct elle *, uint32_t from, uint32_t to, enum elle_type); /* only for elle_link() */
 /*
  * Adds a dependency: `to` depends on `from`. Does nothing if both are the same. More than
  * ELLE_EDGES_MAX dependencies are an error, which elle_result() reports.
  */
-void elle_link(struct elle *, uint32_t from, uint32_t to, enum elle_type);
+static inline void
+elle_link(struct elle *elle, uint32_t from, uint32_t to, enum elle_type type)
+{
+	if (elle->edge_count < elle->edge_capacity) {
+		elle->edges[elle->edge_count] = (struct graph_edge){from, to, type};
+		elle->edge_count += from != to;
+	} else if (from != to) {
+		elle_link_slowly(elle, from, to, type);
+	}
+}
 /*
  * Adds a dependency of a transaction on itself. By Elle's rules, such an edge only counts if the
  * transaction is also in a cycle with others.

@@ -88,4 +88,9 @@ const struct value *elle_op_map(const struct value *op);
  */
 void elle_write_files(const struct elle *);
 
+/* ---- elle_replay.c ---------------------------------------------------------------- */
+
+/* Whether the transactions have an order that fits elle->edges, and real time if wanted. Then there is no cycle. */
+bool elle_replay(const struct elle *, bool realtime);
+
 #endif

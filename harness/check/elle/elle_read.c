@@ -9,6 +9,8 @@
 #define SLOTS_FIRST 1024
 #define NEIGHBOURS  64
 #define LASTS       256
+#define AHEAD       ((size_t)16) /* operations */
+#define RECENTS     512
 
 /* What elle_read() needs to number keys and versions, and to let arrays grow. */
 struct elle_reader {
@@ -20,6 +22,11 @@ struct elle_reader {
 		const struct value *list;
 		uint32_t key, first;
 	} lasts[LASTS];
+	/* By address: a history shares equal values, so that most micro-operations were read just before. */
+	struct recent_mop {
+		const struct value *value;
+		struct elle_mop mop;
+	} recents[RECENTS];
 	size_t mop_capacity, element_capacity, version_capacity;
 };
 
@@ -54,7 +61,7 @@ find_slot(const struct elle *elle, uint32_t key, const struct value *value)
 	while ((number = reader->slots[i]) != 0) {
 		if (elle->version_keys[number - 1] == key && same_value(elle->version_values[number - 1], value))
 			break;
-		i = (i + 1) & mask;
+		i = (i + NEIGHBOURS + 1) & mask; /* the next slots have the neighbours of the version that is here */
 	}
 	return &reader->slots[i];
 }
@@ -151,9 +158,8 @@ read_versions(struct elle *elle, struct elle_mop *mop, const struct value *value
 }
 
 static bool
-read_mop(struct elle *elle, const struct op *op, const struct value *value)
+read_mop(struct elle *elle, const struct op *op, const struct value *value, struct elle_mop *mop)
 {
-	struct elle_mop *mop;
 	bool write;
 
 	if (!value_is_sequence(value))
@@ -162,8 +168,6 @@ read_mop(struct elle *elle, const struct op *op, const struct value *value)
 	if (write && !value_is_keyword(item(value, 0), elle->workload->write))
 		return elle_fail(elle, "operation %lld contains something other than :r and :%s", (long long)op->index,
 		    elle->workload->write);
-	ARRAY_GROW(elle->mops, elle->mop_count, elle->reader->mop_capacity);
-	mop = &elle->mops[elle->mop_count++];
 	*mop = (struct elle_mop){
 	    .key = (uint32_t)value_table_add(&elle->reader->keys, item(value, 1)),
 	    .first = elle->element_count,
@@ -178,60 +182,87 @@ read_mops(struct elle *elle, const struct op *op, struct elle_mops *mops)
 	*mops = (struct elle_mops){elle->mop_count, 0};
 	if (!value_is_sequence(op->value))
 		return elle_fail(elle, "operation %lld has no transaction as its value", (long long)op->index);
-	for (size_t i = 0; i < op->value->count; i++)
-		if (!read_mop(elle, op, op->value->items[i]))
+	for (size_t i = 0; i < op->value->count; i++) {
+		const struct value *value = op->value->items[i];
+		struct recent_mop *recent = &elle->reader->recents[(uintptr_t)value / 32 % RECENTS];
+
+		if (recent->value != value && !read_mop(elle, op, value, &recent->mop))
 			return false;
+		recent->value = value;
+		ARRAY_GROW(elle->mops, elle->mop_count, elle->reader->mop_capacity);
+		elle->mops[elle->mop_count++] = recent->mop;
+	}
 	mops->count = elle->mop_count - mops->first;
 	return true;
 }
 
 /* ---- transactions ------------------------------------------------------------------------ */
 
+/* Until now, txn_at[invoke] tells where the micro-operations of the invocation are. */
 static void
-add_txn(struct elle *elle, const struct op *op, int64_t invoke, int64_t complete)
+add_txn(struct elle *elle, const struct op *op, uint32_t invoke, uint32_t complete, struct elle_mops done)
 {
-	elle->txns[elle->txn_count] = (struct elle_txn){
-	    .type = op->type,
-	    .process = op->process,
-	    .invoke = invoke >= 0 ? (uint32_t)invoke : ELLE_NONE,
-	    .complete = complete >= 0 ? (uint32_t)complete : ELLE_NONE,
-	};
-	if (invoke >= 0)
+	struct elle_txn *txn = &elle->txns[elle->txn_count];
+
+	*txn = (struct elle_txn){
+	    .type = op->type, .process = op->process, .invoke = invoke, .complete = complete, .done = done};
+	if (invoke != ELLE_NONE) {
+		txn->asked =
+		    (struct elle_mops){elle->txn_at[invoke], (uint32_t)elle->history->ops[invoke].value->count};
 		elle->txn_at[invoke] = elle->txn_count;
-	if (complete >= 0)
+	}
+	if (complete != ELLE_NONE)
 		elle->txn_at[complete] = elle->txn_count;
 	elle->txn_count++;
 }
 
-/* Numbers the transactions that completed, in the order of their completions, and then the others. */
-static void
-number_txns(struct elle *elle)
+/* A long history fits into no cache. The items of a value mostly lie just before it. */
+__attribute__((always_inline)) static inline void
+fetch_ahead(const struct elle *elle, size_t at)
 {
-	const struct history *history = elle->history;
-	const struct op *op;
-	size_t i;
+	uintptr_t value = (uintptr_t)elle->history->ops[at + AHEAD].value;
 
-	elle->txns = memory_alloc(history->count * sizeof(*elle->txns));
-	elle->txn_at = elle_array(history->count, sizeof(*elle->txn_at));
-	for (i = 0; i < history->count; i++) {
-		op = &history->ops[i];
-		if (op_is_client(op) && op->type != OP_INVOKE)
-			add_txn(elle, op, op->pair, (int64_t)i);
+	__builtin_prefetch(&elle->history->ops[at + 2 * AHEAD].value);
+	__builtin_prefetch(&elle->history->ops[at + 2 * AHEAD].pair);
+	for (uintptr_t before = 0; before <= 128; before += 64)
+		__builtin_prefetch((const void *)(value - before));
+}
+
+/* Numbers the transactions that completed, in the order of their completions, and then the others. */
+static bool
+read_txns(struct elle *elle)
+{
+	const struct op *ops = elle->history->ops;
+	uint32_t count = (uint32_t)elle->history->count, first_open = count;
+	struct elle_mops mops;
+
+	elle->txns = memory_alloc(count * sizeof(*elle->txns));
+	elle->txn_at = elle_array(count, sizeof(*elle->txn_at));
+	for (uint32_t i = 0; i < count; i++) {
+		if (i + 2 * AHEAD < count)
+			fetch_ahead(elle, i);
+		if (!op_is_client(&ops[i]))
+			continue;
+		if (!read_mops(elle, &ops[i], &mops))
+			return false;
+		if (ops[i].type == OP_INVOKE)
+			elle->txn_at[i] = mops.first;
+		else
+			add_txn(elle, &ops[i], ops[i].pair >= 0 ? (uint32_t)ops[i].pair : ELLE_NONE, i, mops);
+		if (ops[i].pair < 0 && i < first_open)
+			first_open = i;
 	}
 	elle->completed = elle->txn_count;
-	for (i = 0; i < history->count; i++) {
-		op = &history->ops[i];
-		if (op_is_client(op) && op->type == OP_INVOKE && op->pair < 0)
-			add_txn(elle, op, (int64_t)i, -1);
-	}
+	for (uint32_t i = first_open; i < count; i++)
+		if (ops[i].pair < 0 && op_is_client(&ops[i]) && ops[i].type == OP_INVOKE)
+			add_txn(elle, &ops[i], i, ELLE_NONE, (struct elle_mops){0});
+	return true;
 }
 
 bool
 elle_read(struct elle *elle)
 {
 	const struct history *history = elle->history;
-	struct elle_txn *txn;
-	bool good;
 
 	if (history->clash != NULL)
 		elle_fail(elle, "%s", history->clash);
@@ -243,15 +274,10 @@ elle_read(struct elle *elle)
 	elle->reader = memory_zero(sizeof(*elle->reader));
 	/* Makes room in any case, so that the elements of an empty list have an address. */
 	ARRAY_GROW(elle->elements, elle->element_count, elle->reader->element_capacity);
-	number_txns(elle);
-	for (size_t i = 0; i < history->count; i++) {
-		if (elle->txn_at[i] == ELLE_NONE)
-			continue;
-		txn = &elle->txns[elle->txn_at[i]];
-		good = read_mops(elle, &history->ops[i], i == txn->invoke ? &txn->asked : &txn->done);
-		if (!good)
-			return false;
-	}
+	if (!read_txns(elle))
+		return false;
+	free(elle->reader->slots);
+	elle->reader->slots = NULL;
 	elle->keys = elle->reader->keys.values;
 	elle->key_count = (uint32_t)elle->reader->keys.count;
 	return true;

@@ -260,8 +260,8 @@ kinds_with(uint8_t type)
 	return anomalies;
 }
 
-static void
-add_edge(struct elle *elle, uint32_t from, uint32_t to, enum elle_type type)
+void
+elle_link_slowly(struct elle *elle, uint32_t from, uint32_t to, enum elle_type type)
 {
 	if (elle->edge_count == ELLE_EDGES_MAX) {
 		elle_fail(elle, "more than %zu dependencies", ELLE_EDGES_MAX);
@@ -272,25 +272,22 @@ add_edge(struct elle *elle, uint32_t from, uint32_t to, enum elle_type type)
 }
 
 void
-elle_link(struct elle *elle, uint32_t from, uint32_t to, enum elle_type type)
-{
-	if (from != to)
-		add_edge(elle, from, to, type);
-}
-
-void
 elle_link_loop(struct elle *elle, uint32_t txn, enum elle_type type)
 {
-	add_edge(elle, txn, txn, type);
+	elle_link_slowly(elle, txn, txn, type);
 }
 
 void
 elle_search(struct elle *elle)
 {
-	if ((elle->reportable & kinds_with(ELLE_REALTIME)) != 0)
-		elle_link_realtime(elle);
-	else if ((elle->reportable & kinds_with(ELLE_PROCESS)) != 0)
+	bool realtime = (elle->reportable & kinds_with(ELLE_REALTIME)) != 0;
+
+	if (!realtime && (elle->reportable & kinds_with(ELLE_PROCESS)) != 0)
 		elle_link_processes(elle);
+	if (elle->edge_count > 0 && elle_replay(elle, realtime))
+		return;
+	if (realtime)
+		elle_link_realtime(elle);
 	if (elle->edge_count == 0 && !elle->has_dependencies)
 		elle_report(elle, ANOMALY_EMPTY_TRANSACTION_GRAPH, &value_true);
 	if (elle->error != NULL)

@@ -21,87 +21,43 @@
 
 /* ---- indices ------------------------------------------------------------------------------------------ */
 
-/* The version that a micro-operation read or wrote, with a number for each key's empty list (struct list_state). */
-static size_t
-state_read(const struct elle *elle, const struct elle_mop *mop)
-{
-	if (mop->count > 0)
-		return elle->elements[mop->first + mop->count - 1];
-	return (size_t)elle->version_count + mop->key;
-}
-
-/* Whether it is a read with a result. If the outcome is unknown, a nil is only that of the invocation. */
-static bool
-is_observed(const struct elle_txn *txn, const struct elle_mop *mop)
-{
-	return !mop->write && !(mop->nil && txn->type == OP_INFO);
-}
-
 static void
 index_writers(struct list_state *state, const struct elle *elle)
 {
-	const struct elle_mop *mop;
-	uint32_t t, m;
-
-	state->writer = elle_array(elle->version_count, sizeof(*state->writer));
-	for (t = 0; t < elle->completed; t++) {
-		for (m = 0; elle_is_possible(&elle->txns[t]) && m < elle->txns[t].done.count; m++) {
-			mop = elle_mop(elle, elle->txns[t].done, m);
-			if (mop->write)
-				state->writer[elle->elements[mop->first]] = t;
-		}
-	}
-}
-
-/* Counts the readers of each version. With `place`, puts each reader where it belongs instead. */
-static void
-go_through_readers(struct list_state *state, const struct elle *elle, size_t *place)
-{
-	const struct elle_mop *mop;
-	const struct elle_txn *txn;
-	uint32_t t, m;
-
-	for (t = 0; t < elle->completed; t++) {
-		txn = &elle->txns[t];
-		for (m = 0; elle_is_possible(txn) && m < txn->done.count; m++) {
-			mop = elle_mop(elle, txn->done, m);
-			if (!is_observed(txn, mop))
-				continue;
-			if (place == NULL)
-				state->first_reader[state_read(elle, mop) + 1]++;
-			else
-				state->readers[place[state_read(elle, mop)]++] = t;
-		}
-	}
+	state->writer = elle_array((size_t)elle->version_count + elle->key_count, sizeof(*state->writer));
+	LIST_EACH (append, state->index.appends[LIST_POSSIBLE])
+		state->writer[append->version] = append->txn;
 }
 
 static void
 index_readers(struct list_state *state, const struct elle *elle)
 {
-	size_t states = (size_t)elle->version_count + elle->key_count, i;
-	size_t *place = memory_alloc((states + 1) * sizeof(*place));
+	const struct list_accesses reads = state->index.reads[LIST_POSSIBLE];
+	size_t versions = (size_t)elle->version_count + elle->key_count;
+	uint32_t *first = memory_zero((versions + 1) * sizeof(*first));
 
-	state->first_reader = memory_zero((states + 1) * sizeof(*state->first_reader));
-	go_through_readers(state, elle, NULL);
-	for (i = 0; i < states; i++)
-		state->first_reader[i + 1] += state->first_reader[i];
-	memcpy(place, state->first_reader, (states + 1) * sizeof(*place));
-	state->readers = memory_alloc(state->first_reader[states] * sizeof(*state->readers));
-	go_through_readers(state, elle, place);
-	free(place);
+	/* Each version's readers are filled in from their end. */
+	LIST_EACH (read, reads)
+		first[read->version]++;
+	for (size_t v = 0; v < versions; v++)
+		first[v + 1] += first[v];
+	state->readers = memory_alloc(reads.count * sizeof(*state->readers));
+	LIST_EACH (read, reads)
+		state->readers[--first[read->version]] = read->txn;
+	state->first_reader = first;
 }
 
 /* ---- dependencies ------------------------------------------------------------------------------------------ */
 
 /* Links an append to the transactions that wrote or read the version before. */
 static void
-link_append(struct elle *elle, const struct list_state *state, uint32_t txn, const struct elle_mop *mop)
+link_append(struct elle *elle, const struct list_state *state, uint32_t txn, uint32_t version)
 {
-	uint32_t previous = list_previous(&state->orders, elle, elle->elements[mop->first]), reader = ELLE_NONE;
-	size_t read = previous != ELLE_NONE ? previous : (size_t)elle->version_count + mop->key, i;
+	uint32_t previous = list_previous(&state->orders, elle, version), reader = ELLE_NONE;
+	size_t read = previous != ELLE_NONE ? previous : (size_t)elle->version_count + elle->version_keys[version], i;
 
-	if (previous != ELLE_NONE && state->writer[previous] != ELLE_NONE)
-		elle_link(elle, state->writer[previous], txn, ELLE_WW);
+	if (state->writer[read] != ELLE_NONE)
+		elle_link(elle, state->writer[read], txn, ELLE_WW);
 	for (i = state->first_reader[read]; i < state->first_reader[read + 1]; i++) {
 		if (state->readers[i] != reader)
 			elle_link(elle, state->readers[i], txn, ELLE_RW);
@@ -109,31 +65,15 @@ link_append(struct elle *elle, const struct list_state *state, uint32_t txn, con
 	}
 }
 
-/* Links a read to the transaction that appended the last element it returned. */
-static void
-link_read(struct elle *elle, const struct list_state *state, uint32_t txn, const struct elle_mop *mop)
-{
-	uint32_t writer = mop->count > 0 ? state->writer[state_read(elle, mop)] : ELLE_NONE;
-
-	if (writer != ELLE_NONE)
-		elle_link(elle, writer, txn, ELLE_WR);
-}
-
+/* A read depends on the transaction that appended the last element it returned. */
 static void
 link_all(struct elle *elle, const struct list_state *state)
 {
-	const struct elle_mop *mop;
-	uint32_t t, m;
-
-	for (t = 0; t < elle->completed; t++) {
-		for (m = 0; elle_is_possible(&elle->txns[t]) && m < elle->txns[t].done.count; m++) {
-			mop = elle_mop(elle, elle->txns[t].done, m);
-			if (mop->write)
-				link_append(elle, state, t, mop);
-			else
-				link_read(elle, state, t, mop);
-		}
-	}
+	LIST_EACH (append, state->index.appends[LIST_POSSIBLE])
+		link_append(elle, state, append->txn, append->version);
+	LIST_EACH (read, state->index.reads[LIST_POSSIBLE])
+		if (state->writer[read->version] != ELLE_NONE)
+			elle_link(elle, state->writer[read->version], read->txn, ELLE_WR);
 }
 
 /* ---- explanations -------------------------------------------------------------------------------------------- */
@@ -150,7 +90,7 @@ find_mop(const struct elle *elle, uint32_t txn, uint32_t key, uint32_t version, 
 
 	for (uint32_t m = 0; m < elle->txns[txn].done.count; m++) {
 		mop = elle_mop(elle, elle->txns[txn].done, m);
-		if (mop->write == write && mop->key == key && state_read(elle, mop) == state)
+		if (mop->write == write && mop->key == key && list_version(elle, mop) == state)
 			return m;
 	}
 	return ELLE_NONE;
@@ -275,41 +215,38 @@ list_describe(const struct elle *elle, uint32_t version)
 
 /* If an element was appended to a key twice, nothing can be inferred. Elle refuses such a history. */
 static bool
-appends_are_unique(struct elle *elle)
+appends_are_unique(struct elle *elle, const struct list_index *index)
 {
 	bool *appended = memory_zero(elle->version_count), good = true;
-	const struct elle_mop *mop;
-	uint32_t t, m;
 
-	for (t = 0; t < elle->txn_count && good; t++) {
-		for (m = 0; m < elle->txns[t].asked.count && good; m++) {
-			mop = elle_mop(elle, elle->txns[t].asked, m);
-			if (!mop->write)
-				continue;
-			if (appended[elle->elements[mop->first]])
-				good = elle_fail(
-				    elle, "appended twice: %s", list_describe(elle, elle->elements[mop->first]));
-			appended[elle->elements[mop->first]] = true;
-		}
+	LIST_EACH (append, index->appends[LIST_ASKED]) {
+		if (appended[append->version] && good)
+			good = elle_fail(elle, "appended twice: %s", list_describe(elle, append->version));
+		appended[append->version] = true;
 	}
 	free(appended);
 	return good;
 }
 
+/* Reports the anomalies that need no graph, and adds all dependencies. */
 static void
 find_all(struct elle *elle, struct list_state *state)
 {
-	list_orders_find(&state->orders, elle, LIST_POSSIBLE);
-	list_find_internal(elle);
-	list_find_aborted(elle);
-	list_find_intermediate(elle);
-	list_find_duplicates(elle);
-	list_find_lost_updates(elle);
-	list_find_incompatible_orders(elle, &state->orders);
+	struct list_index *index = &state->index;
+
+	list_index_make(index, elle);
+	list_orders_find(&state->orders, elle, index);
+	if (!appends_are_unique(elle, index) || !list_find_dirty_updates(elle, index, &state->orders))
+		return;
+	list_find_internal(elle, index);
+	list_find_aborted(elle, index);
+	list_find_intermediate(elle, index);
+	list_find_lost_updates(elle, index);
+	if (!list_find_incompatible_orders(elle, index, &state->orders))
+		list_find_duplicates(elle, index);
 	index_writers(state, elle);
 	index_readers(state, elle);
 	link_all(elle, state);
-	elle_search(elle);
 }
 
 const struct value *
@@ -320,16 +257,16 @@ check_list_append(struct arena *arena, const struct history *history, const stru
 	struct elle elle;
 
 	elle_init(&elle, arena, history, options, &workload, &state);
-	if (elle_read(&elle) && appends_are_unique(&elle) && list_find_dirty_updates(&elle)) {
+	if (elle_read(&elle))
 		find_all(&elle, &state);
-		result = elle_result(&elle);
-	} else {
-		result = elle_failed(&elle);
-	}
-	list_orders_free(&state.orders);
-	free(state.writer);
+	list_index_free(&state.index);
 	free(state.first_reader);
 	free(state.readers);
+	if (elle.error == NULL)
+		elle_search(&elle);
+	result = elle_result(&elle);
+	list_orders_free(&state.orders);
+	free(state.writer);
 	elle_free(&elle);
 	return result;
 }

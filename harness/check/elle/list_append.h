@@ -12,6 +12,50 @@
 
 #include "elle.h"
 
+/* ---- list_index.c: all appends and all reads -------------------------------------------------------- */
+
+/* Where a micro-operation stands in the history. */
+enum list_source {
+	LIST_POSSIBLE, /* in the completion of a transaction that took effect, or may have */
+	LIST_FAILED,   /* in that of one that failed */
+	LIST_ASKED,    /* in an invocation */
+	LIST_SOURCES
+};
+
+struct list_access {
+	uint32_t txn;
+	uint32_t mop;     /* its number in elle->mops */
+	uint32_t version; /* list_version() */
+};
+
+/* In the order of the transactions. */
+struct list_accesses {
+	struct list_access *items;
+	size_t count;
+};
+
+#define LIST_EACH(access, accesses)                                                                                 \
+	for (const struct list_access *access = (accesses).items, *end_ = access + (accesses).count; access < end_; \
+	     access++)
+
+/* Most checks are about appends or reads alone, and a loop over one kind is much faster than one over transactions. */
+struct list_index {
+	struct list_accesses appends[LIST_SOURCES];
+	struct list_accesses reads[LIST_SOURCES]; /* with a result: nil is none, unless the transaction succeeded */
+	uint32_t *revisits;                       /* the successful transactions that use some key more than once */
+	uint32_t revisit_count;
+};
+
+void list_index_make(struct list_index *, const struct elle *);
+void list_index_free(struct list_index *);
+
+/* The version that was appended, or the last one that was read. Key k's empty list is elle->version_count + k. */
+static inline uint32_t
+list_version(const struct elle *elle, const struct elle_mop *mop)
+{
+	return mop->count > 0 ? elle->elements[mop->first + mop->count - 1] : elle->version_count + mop->key;
+}
+
 /* ---- list_orders.c: the order of a key's versions ------------------------------------------------- */
 
 /* The versions of one key, in the order in which they were appended: order[first] ... order[first + count - 1]. */
@@ -19,7 +63,7 @@ struct list_key {
 	size_t first;
 	uint32_t count;
 	const struct elle_mop *longest; /* the read that shows the order; NULL: no read returned an element */
-	uint32_t appends;               /* 0, 1, or 2 for more */
+	uint32_t appends;               /* how many there were */
 	uint32_t single;                /* if there was only one append, its version */
 };
 
@@ -30,34 +74,35 @@ struct list_orders {
 	uint32_t *position; /* the place of each version in its key's order; ELLE_NONE: no read returned it */
 };
 
-/* Which transactions are used to find the orders. */
-enum list_scope {
-	LIST_POSSIBLE, /* those that took effect, or may have */
-	LIST_ALL,      /* also those that failed, and all invocations */
-};
-
-void list_orders_find(struct list_orders *, const struct elle *, enum list_scope);
+/* Finds them from LIST_POSSIBLE. */
+void list_orders_find(struct list_orders *, const struct elle *, const struct list_index *);
+/* Finds them from all sources, given those from LIST_POSSIBLE. */
+void list_orders_widen(
+    struct list_orders *, const struct elle *, const struct list_index *, const struct list_orders *possible);
 void list_orders_free(struct list_orders *);
 /*
  * The version that was appended before this one. If no read returned this one, it must be younger
  * than all versions that were read, so the result is the last of those. ELLE_NONE: there is none.
  */
 uint32_t list_previous(const struct list_orders *, const struct elle *, uint32_t version);
-/* Reports reads of one key of which neither is the beginning of the other (:incompatible-order). */
-void list_find_incompatible_orders(struct elle *, const struct list_orders *);
+/*
+ * Reports reads of one key of which neither is the beginning of the other (:incompatible-order). Returns whether every
+ * read is a beginning of its key's order, so that none has an element twice.
+ */
+bool list_find_incompatible_orders(struct elle *, const struct list_index *, const struct list_orders *);
 
 /* ---- list_append.c: dependencies -------------------------------------------------------------------- */
 
 /* What the dependencies are inferred from. */
 struct list_state {
+	struct list_index index;
 	struct list_orders orders; /* for LIST_POSSIBLE */
 	uint32_t *writer;          /* for each version, the transaction that appended it; ELLE_NONE: none */
 	/*
 	 * The transactions that read a list ending with version v: readers[first_reader[v]] ...
-	 * readers[first_reader[v + 1] - 1]. An empty list of key k counts as version
-	 * elle->version_count + k.
+	 * readers[first_reader[v + 1] - 1], by list_version().
 	 */
-	size_t *first_reader;
+	uint32_t *first_reader;
 	uint32_t *readers;
 };
 
@@ -66,15 +111,15 @@ const char *list_describe(const struct elle *, uint32_t version);
 
 /* ---- list_internal.c, list_dirty.c: anomalies that need no graph -------------------------------------- */
 
-void list_find_internal(struct elle *);     /* :internal and :future-read */
-void list_find_duplicates(struct elle *);   /* :duplicate-elements */
-void list_find_aborted(struct elle *);      /* :G1a */
-void list_find_intermediate(struct elle *); /* :G1b */
-void list_find_lost_updates(struct elle *); /* :lost-update */
+void list_find_internal(struct elle *, const struct list_index *);     /* :internal and :future-read */
+void list_find_duplicates(struct elle *, const struct list_index *);   /* :duplicate-elements */
+void list_find_aborted(struct elle *, const struct list_index *);      /* :G1a */
+void list_find_intermediate(struct elle *, const struct list_index *); /* :G1b */
+void list_find_lost_updates(struct elle *, const struct list_index *); /* :lost-update */
 /*
  * Reports :dirty-update. Returns false and sets elle->error if a list contains an element that
  * nobody appended, because then nothing can be inferred.
  */
-bool list_find_dirty_updates(struct elle *);
+bool list_find_dirty_updates(struct elle *, const struct list_index *, const struct list_orders *possible);
 
 #endif

@@ -10,12 +10,13 @@
 
 /* Reports that a read returned a version that the operation at position `writer` had appended. */
 static void
-report_read(struct elle *elle, enum anomaly anomaly, uint32_t txn, uint32_t m, uint32_t writer, uint32_t version)
+report_read(struct elle *elle, enum anomaly anomaly, const struct list_access *read, uint32_t writer, uint32_t version)
 {
 	struct value *map = value_collection(elle->arena, VALUE_MAP);
 
-	value_put_keyword(elle->arena, map, "op", elle_txn_value(elle, txn));
-	value_put_keyword(elle->arena, map, "mop", elle_mop_value(elle, txn, m));
+	value_put_keyword(elle->arena, map, "op", elle_txn_value(elle, read->txn));
+	value_put_keyword(
+	    elle->arena, map, "mop", elle_mop_value(elle, read->txn, read->mop - elle->txns[read->txn].done.first));
 	value_put_keyword(elle->arena, map, "writer", op_value(elle->arena, &elle->history->ops[writer]));
 	value_put_keyword(elle->arena, map, "element", elle->version_values[version]);
 	elle_report(elle, anomaly, map);
@@ -23,106 +24,67 @@ report_read(struct elle *elle, enum anomaly anomaly, uint32_t txn, uint32_t m, u
 
 /* ---- :G1a: reads of what an aborted transaction appended ------------------------------------------- */
 
-/* Finds, for each version, the position of the failed operation that appended it. Returns whether there is any. */
-static bool
-find_failed(const struct elle *elle, uint32_t *failed)
-{
-	const struct elle_mop *mop;
-	bool any = false;
-	uint32_t t, m;
-
-	for (t = 0; t < elle->completed; t++) {
-		for (m = 0; elle->txns[t].type == OP_FAIL && m < elle->txns[t].done.count; m++) {
-			mop = elle_mop(elle, elle->txns[t].done, m);
-			if (mop->write)
-				failed[elle->elements[mop->first]] = elle->txns[t].complete;
-			any |= mop->write;
-		}
-	}
-	return any;
-}
-
-static void
-check_aborted(struct elle *elle, uint32_t txn, const uint32_t *failed)
-{
-	const struct elle_mop *mop;
-	uint32_t m, i, version;
-
-	for (m = 0; m < elle->txns[txn].done.count; m++) {
-		mop = elle_mop(elle, elle->txns[txn].done, m);
-		for (i = 0; !mop->write && i < mop->count; i++) {
-			version = elle->elements[mop->first + i];
-			if (failed[version] != ELLE_NONE)
-				report_read(elle, ANOMALY_G1A, txn, m, failed[version], version);
-		}
-	}
-}
-
 void
-list_find_aborted(struct elle *elle)
+list_find_aborted(struct elle *elle, const struct list_index *index)
 {
-	uint32_t *failed = elle_array(elle->version_count, sizeof(*failed)), t;
+	uint32_t *failed; /* for each version, the position of the failed operation that appended it */
 
-	if (find_failed(elle, failed))
-		for (t = 0; t < elle->completed; t++)
-			if (elle->txns[t].type == OP_OK)
-				check_aborted(elle, t, failed);
+	if (index->appends[LIST_FAILED].count == 0)
+		return;
+	failed = elle_array(elle->version_count, sizeof(*failed));
+	LIST_EACH (append, index->appends[LIST_FAILED])
+		failed[append->version] = elle->txns[append->txn].complete;
+	LIST_EACH (read, index->reads[LIST_POSSIBLE]) {
+		const struct elle_mop *mop = &elle->mops[read->mop];
+
+		for (uint32_t i = 0; i < mop->count; i++) {
+			uint32_t version = elle->elements[mop->first + i];
+
+			if (failed[version] != ELLE_NONE && elle->txns[read->txn].type == OP_OK)
+				report_read(elle, ANOMALY_G1A, read, failed[version], version);
+		}
+	}
 	free(failed);
 }
 
 /* ---- :G1b: reads of a state between two appends of one transaction ----------------------------------- */
 
-/* The last append to a key. */
-struct last {
-	uint32_t position; /* the operation's position in the history; ELLE_NONE: there was no append yet */
-	uint32_t version;
-};
-
-/* Finds, for each version, the position of the operation that appended it and then something else to the same key. */
+/* Notes, for each version, the position of the last operation that appended it and then more to the same key. */
 static void
-find_intermediate(const struct elle *elle, uint32_t *intermediate)
+find_intermediate(const struct elle *elle, const struct list_index *index, enum list_source source, uint32_t *positions)
 {
-	struct last *last = elle_array(elle->key_count, sizeof(*last));
-	const struct elle_txn *txn;
-	const struct elle_mop *mop;
-	struct elle_mops mops;
-	uint32_t at, m;
+	struct list_access *lasts = elle_array(elle->key_count, sizeof(*lasts)); /* the last append to each key */
 
-	for (at = 0; at < elle->history->count; at++) {
-		if (elle->txn_at[at] == ELLE_NONE)
-			continue;
-		txn = &elle->txns[elle->txn_at[at]];
-		mops = at == txn->invoke ? txn->asked : txn->done;
-		for (m = 0; m < mops.count; m++) {
-			mop = elle_mop(elle, mops, m);
-			if (!mop->write)
-				continue;
-			if (last[mop->key].position == at)
-				intermediate[last[mop->key].version] = at;
-			last[mop->key] = (struct last){at, elle->elements[mop->first]};
+	LIST_EACH (append, index->appends[source]) {
+		struct list_access *last = &lasts[elle->version_keys[append->version]];
+
+		if (last->txn == append->txn) {
+			const struct elle_txn *txn = &elle->txns[append->txn];
+			uint32_t at = source == LIST_ASKED ? txn->invoke : txn->complete;
+
+			if (positions[last->version] == ELLE_NONE || positions[last->version] < at)
+				positions[last->version] = at;
 		}
+		*last = *append;
 	}
-	free(last);
+	free(lasts);
 }
 
 void
-list_find_intermediate(struct elle *elle)
+list_find_intermediate(struct elle *elle, const struct list_index *index)
 {
-	uint32_t *intermediate = elle_array(elle->version_count, sizeof(*intermediate)), t, m, version;
-	const struct elle_mop *mop;
+	uint32_t *positions = elle_array((size_t)elle->version_count + elle->key_count, sizeof(*positions));
 
-	find_intermediate(elle, intermediate);
-	for (t = 0; t < elle->completed; t++) {
-		for (m = 0; elle->txns[t].type == OP_OK && m < elle->txns[t].done.count; m++) {
-			mop = elle_mop(elle, elle->txns[t].done, m);
-			if (mop->write || mop->count == 0)
-				continue;
-			version = elle->elements[mop->first + mop->count - 1];
-			if (intermediate[version] != ELLE_NONE && intermediate[version] != elle->txns[t].complete)
-				report_read(elle, ANOMALY_G1B, t, m, intermediate[version], version);
-		}
+	for (enum list_source source = 0; source < LIST_SOURCES; source++)
+		find_intermediate(elle, index, source, positions);
+	LIST_EACH (read, index->reads[LIST_POSSIBLE]) {
+		const struct elle_txn *txn = &elle->txns[read->txn];
+		uint32_t at = positions[read->version];
+
+		if (at != ELLE_NONE && at != txn->complete && txn->type == OP_OK)
+			report_read(elle, ANOMALY_G1B, read, at, read->version);
 	}
-	free(intermediate);
+	free(positions);
 }
 
 /* ---- :dirty-update: appends behind an element that an aborted transaction had left -------------------- */
@@ -184,30 +146,18 @@ walk_key(struct elle *elle, const struct list_orders *orders, const uint32_t *wr
 	return true;
 }
 
-static void
-find_writers(const struct elle *elle, uint32_t *writer)
-{
-	const struct elle_mop *mop;
-	uint32_t t, m;
-
-	for (t = 0; t < elle->completed; t++) {
-		for (m = 0; m < elle->txns[t].done.count; m++) {
-			mop = elle_mop(elle, elle->txns[t].done, m);
-			if (mop->write)
-				writer[elle->elements[mop->first]] = t;
-		}
-	}
-}
-
 bool
-list_find_dirty_updates(struct elle *elle)
+list_find_dirty_updates(struct elle *elle, const struct list_index *index, const struct list_orders *possible)
 {
 	uint32_t *writer = elle_array(elle->version_count, sizeof(*writer)), k;
 	struct list_orders orders;
 	bool good = true;
 
-	find_writers(elle, writer);
-	list_orders_find(&orders, elle, LIST_ALL);
+	for (enum list_source source = 0; source <= LIST_FAILED; source++)
+		LIST_EACH (append, index->appends[source])
+			if (writer[append->version] == ELLE_NONE || writer[append->version] < append->txn)
+				writer[append->version] = append->txn;
+	list_orders_widen(&orders, elle, index, possible);
 	for (k = 0; k < elle->key_count && good; k++)
 		good = walk_key(elle, &orders, writer, k);
 	list_orders_free(&orders);
@@ -296,15 +246,14 @@ report_lost(struct elle *elle, const struct update *updates, size_t count)
 }
 
 void
-list_find_lost_updates(struct elle *elle)
+list_find_lost_updates(struct elle *elle, const struct list_index *index)
 {
 	struct first_read *reads = elle_array(elle->key_count, sizeof(*reads));
 	struct updates updates = {.elle = elle};
 	size_t at, end;
 
-	for (uint32_t t = 0; t < elle->completed; t++)
-		if (elle->txns[t].type == OP_OK)
-			gather_updates(&updates, t, reads);
+	for (uint32_t i = 0; i < index->revisit_count; i++)
+		gather_updates(&updates, index->revisits[i], reads);
 	if (updates.count > 0)
 		qsort_r(updates.items, updates.count, sizeof(*updates.items), by_read, elle);
 	for (at = 0; at < updates.count; at = end) {

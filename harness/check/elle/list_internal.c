@@ -14,14 +14,15 @@
 struct expected {
 	uint32_t txn;                /* the transaction; ELLE_NONE: none */
 	const struct elle_mop *read; /* its last read; NULL: it has not read the key yet */
-	uint32_t first, last;        /* its first and last append since then, as numbers in elle->mops, or ELLE_NONE */
+	uint32_t first, last;        /* its first and last append since then, as numbers in `mops`, or ELLE_NONE */
 	uint32_t appends;            /* how many appends there are */
 };
 
 struct internal {
 	struct elle *elle;
 	struct expected *by_key;
-	uint32_t *next; /* for each append, the next one of that transaction to that key */
+	const struct elle_mop *mops; /* of the transaction that is checked */
+	uint32_t *next;              /* for each append, the next one of that transaction to that key */
 };
 
 /* Whether these elements are the expected appends. */
@@ -31,7 +32,7 @@ are_appends(const struct internal *internal, const struct expected *expected, co
 	const struct elle *elle = internal->elle;
 
 	for (uint32_t m = expected->first; m != ELLE_NONE; m = internal->next[m])
-		if (elle->elements[elle->mops[m].first] != *elements++)
+		if (elle->elements[internal->mops[m].first] != *elements++)
 			return false;
 	return true;
 }
@@ -71,7 +72,7 @@ expected_value(const struct internal *internal, const struct expected *expected)
 	for (i = 0; base != NULL && i < base->count; i++)
 		value_push(elle->arena, list, elle->version_values[elle->elements[base->first + i]]);
 	for (m = expected->first; m != ELLE_NONE; m = internal->next[m])
-		value_push(elle->arena, list, elle->version_values[elle->elements[elle->mops[m].first]]);
+		value_push(elle->arena, list, elle->version_values[elle->elements[internal->mops[m].first]]);
 	return list;
 }
 
@@ -107,8 +108,9 @@ check_internal(struct internal *internal, uint32_t txn)
 	const struct elle_mop *mop;
 	struct expected *expected;
 
+	internal->mops = elle_mop(internal->elle, mops, 0);
 	for (uint32_t m = 0; m < mops.count; m++) {
-		mop = elle_mop(internal->elle, mops, m);
+		mop = &internal->mops[m];
 		expected = &internal->by_key[mop->key];
 		if (!mop->write && expected->txn == txn && !is_as_expected(internal, expected, mop)) {
 			report_internal(internal, txn, m, expected);
@@ -117,7 +119,7 @@ check_internal(struct internal *internal, uint32_t txn)
 		if (!mop->write || expected->txn != txn)
 			*expected = (struct expected){txn, mop->write ? NULL : mop, ELLE_NONE, ELLE_NONE, 0};
 		if (mop->write)
-			expect_append(internal, expected, mops.first + m);
+			expect_append(internal, expected, m);
 	}
 }
 
@@ -162,18 +164,16 @@ check_future(struct elle *elle, uint32_t txn, struct seen *seen)
 }
 
 void
-list_find_internal(struct elle *elle)
+list_find_internal(struct elle *elle, const struct list_index *index)
 {
 	struct internal internal = {.elle = elle};
 	struct seen *seen = elle_array(elle->version_count, sizeof(*seen));
 
 	internal.by_key = elle_array(elle->key_count, sizeof(*internal.by_key));
 	internal.next = memory_alloc(elle->mop_count * sizeof(*internal.next));
-	for (uint32_t t = 0; t < elle->completed; t++) {
-		if (elle->txns[t].type != OP_OK)
-			continue;
-		check_internal(&internal, t);
-		check_future(elle, t, seen);
+	for (uint32_t i = 0; i < index->revisit_count; i++) {
+		check_internal(&internal, index->revisits[i]);
+		check_future(elle, index->revisits[i], seen);
 	}
 	free(internal.by_key);
 	free(internal.next);
@@ -242,20 +242,12 @@ report_duplicates(struct elle *elle, uint32_t txn, uint32_t m, struct count *cou
 }
 
 void
-list_find_duplicates(struct elle *elle)
+list_find_duplicates(struct elle *elle, const struct list_index *index)
 {
 	struct count *counts = memory_zero(elle->version_count * sizeof(*counts));
-	const struct elle_mop *mop;
-	uint32_t t, m;
 
-	for (t = 0; t < elle->completed; t++) {
-		if (!elle_is_possible(&elle->txns[t]))
-			continue;
-		for (m = 0; m < elle->txns[t].done.count; m++) {
-			mop = elle_mop(elle, elle->txns[t].done, m);
-			if (!mop->write && has_duplicates(elle, mop, counts))
-				report_duplicates(elle, t, m, counts);
-		}
-	}
+	LIST_EACH (read, index->reads[LIST_POSSIBLE])
+		if (has_duplicates(elle, &elle->mops[read->mop], counts))
+			report_duplicates(elle, read->txn, read->mop - elle->txns[read->txn].done.first, counts);
 	free(counts);
 }

@@ -17,10 +17,11 @@ list_value(const struct elle *elle, const struct elle_mop *mop, struct arena *ar
 }
 
 static bool
-same_list(const struct elle *elle, const struct elle_mop *a, const struct elle_mop *b)
+is_prefix(const struct elle *elle, const struct elle_mop *a, const struct elle_mop *b)
 {
-	return a->count == b->count &&
-	       memcmp(&elle->elements[a->first], &elle->elements[b->first], a->count * sizeof(*elle->elements)) == 0;
+	return a->count <= b->count &&
+	       (a->first == b->first || memcmp(&elle->elements[a->first], &elle->elements[b->first],
+					    a->count * sizeof(*elle->elements)) == 0);
 }
 
 /*
@@ -40,14 +41,6 @@ comes_later(const struct elle *elle, const struct elle_mop *a, const struct elle
 /* ---- longest reads ---------------------------------------------------------------------------------- */
 
 static void
-note_append(struct list_key *key, uint32_t version)
-{
-	if (key->appends++ > 0)
-		key->appends = 2;
-	key->single = version;
-}
-
-static void
 note_read(const struct elle *elle, struct list_key *key, const struct elle_mop *mop)
 {
 	const struct elle_mop *longest = key->longest;
@@ -55,36 +48,23 @@ note_read(const struct elle *elle, struct list_key *key, const struct elle_mop *
 	if (mop->count == 0 || (longest != NULL && mop->count < longest->count))
 		return;
 	if (longest != NULL && mop->count == longest->count &&
-	    (same_list(elle, mop, longest) || comes_later(elle, longest, mop)))
+	    (is_prefix(elle, mop, longest) || !comes_later(elle, mop, longest)))
 		return;
 	key->longest = mop;
 }
 
 static void
-note(struct list_orders *orders, const struct elle *elle, struct elle_mops mops)
+note_source(struct list_key *keys, const struct elle *elle, const struct list_index *index, enum list_source source)
 {
-	const struct elle_mop *mop;
-
-	for (uint32_t m = 0; m < mops.count; m++) {
-		mop = elle_mop(elle, mops, m);
-		if (mop->write)
-			note_append(&orders->keys[mop->key], elle->elements[mop->first]);
-		else
-			note_read(elle, &orders->keys[mop->key], mop);
+	LIST_EACH (append, index->appends[source]) {
+		keys[elle->version_keys[append->version]].appends++;
+		keys[elle->version_keys[append->version]].single = append->version;
 	}
-}
+	/* Backwards, since later lists are mostly longer. */
+	for (size_t i = index->reads[source].count; i-- > 0;) {
+		const struct elle_mop *mop = &elle->mops[index->reads[source].items[i].mop];
 
-static void
-note_all(struct list_orders *orders, const struct elle *elle, enum list_scope scope)
-{
-	const struct elle_txn *txn;
-
-	for (uint32_t t = 0; t < elle->txn_count; t++) {
-		txn = &elle->txns[t];
-		if (scope == LIST_ALL)
-			note(orders, elle, txn->asked);
-		if (scope == LIST_ALL || elle_is_possible(txn))
-			note(orders, elle, txn->done);
+		note_read(elle, &keys[mop->key], mop);
 	}
 }
 
@@ -101,25 +81,44 @@ place(struct list_orders *orders, struct list_key *key, size_t at, uint32_t vers
 	return at + 1;
 }
 
-void
-list_orders_find(struct list_orders *orders, const struct elle *elle, enum list_scope scope)
+static void
+place_all(struct list_orders *orders, const struct elle *elle)
 {
-	struct list_key *key;
 	size_t at = 0;
 
-	orders->keys = memory_zero(elle->key_count * sizeof(*orders->keys));
 	orders->order = memory_alloc(elle->version_count * sizeof(*orders->order));
 	orders->position = elle_array(elle->version_count, sizeof(*orders->position));
-	note_all(orders, elle, scope);
 	for (uint32_t k = 0; k < elle->key_count; k++) {
-		key = &orders->keys[k];
+		struct list_key *key = &orders->keys[k];
+
 		key->first = at;
+		key->count = 0;
 		if (key->longest != NULL)
 			for (uint32_t i = 0; i < key->longest->count; i++)
 				at = place(orders, key, at, elle->elements[key->longest->first + i]);
 		else if (key->appends == 1)
 			at = place(orders, key, at, key->single);
 	}
+}
+
+void
+list_orders_find(struct list_orders *orders, const struct elle *elle, const struct list_index *index)
+{
+	orders->keys = memory_zero(elle->key_count * sizeof(*orders->keys));
+	note_source(orders->keys, elle, index, LIST_POSSIBLE);
+	place_all(orders, elle);
+}
+
+void
+list_orders_widen(struct list_orders *orders, const struct elle *elle, const struct list_index *index,
+    const struct list_orders *possible)
+{
+	size_t size = elle->key_count * sizeof(*orders->keys);
+
+	orders->keys = memcpy(memory_alloc(size), possible->keys, size);
+	note_source(orders->keys, elle, index, LIST_FAILED);
+	note_source(orders->keys, elle, index, LIST_ASKED);
+	place_all(orders, elle);
 }
 
 void
@@ -143,13 +142,6 @@ list_previous(const struct list_orders *orders, const struct elle *elle, uint32_
 
 /* ---- different orders ------------------------------------------------------------------------------------ */
 
-static bool
-is_prefix(const struct elle *elle, const struct elle_mop *a, const struct elle_mop *b)
-{
-	return a->count <= b->count &&
-	       memcmp(&elle->elements[a->first], &elle->elements[b->first], a->count * sizeof(*elle->elements)) == 0;
-}
-
 static void
 report_orders(struct elle *elle, const struct elle_mop *a, const struct elle_mop *b)
 {
@@ -168,27 +160,27 @@ report_orders(struct elle *elle, const struct elle_mop *a, const struct elle_mop
  * they do not agree, this reports the longest read together with the shortest one that is not its
  * beginning.
  */
-void
-list_find_incompatible_orders(struct elle *elle, const struct list_orders *orders)
+bool
+list_find_incompatible_orders(struct elle *elle, const struct list_index *index, const struct list_orders *orders)
 {
-	const struct elle_mop **shortest = memory_zero(elle->key_count * sizeof(*shortest)), *mop;
-	const struct elle_txn *txn;
-	uint32_t t, m, k;
+	const struct elle_mop **shortest = memory_zero(elle->key_count * sizeof(*shortest));
+	bool in_order = true;
 
-	for (t = 0; t < elle->completed; t++) {
-		txn = &elle->txns[t];
-		if (!elle_is_possible(txn))
+	LIST_EACH (read, index->reads[LIST_POSSIBLE]) {
+		const struct elle_mop *mop = &elle->mops[read->mop];
+
+		if (mop->count == 0 || is_prefix(elle, mop, orders->keys[mop->key].longest))
 			continue;
-		for (m = 0; m < txn->done.count; m++) {
-			mop = elle_mop(elle, txn->done, m);
-			if (mop->write || mop->count == 0 || is_prefix(elle, mop, orders->keys[mop->key].longest))
-				continue;
-			if (shortest[mop->key] == NULL || mop->count < shortest[mop->key]->count)
-				shortest[mop->key] = mop;
-		}
+		if (shortest[mop->key] == NULL || mop->count < shortest[mop->key]->count)
+			shortest[mop->key] = mop;
 	}
-	for (k = 0; k < elle->key_count; k++)
+	for (uint32_t k = 0; k < elle->key_count; k++) {
+		const struct list_key *key = &orders->keys[k];
+
 		if (shortest[k] != NULL)
-			report_orders(elle, shortest[k], orders->keys[k].longest);
+			report_orders(elle, shortest[k], key->longest);
+		in_order &= shortest[k] == NULL && (key->longest == NULL || key->longest->count == key->count);
+	}
 	free(shortest);
+	return in_order;
 }
