@@ -229,12 +229,12 @@ test-more: all $(BUILD)/test-deps $(patsubst tests/%.c,$(BUILD)/%,$(wildcard tes
 with_sanitizers = $(MAKE) BUILD=$(BUILD)/sanitize \
 	CFLAGS='-O1 -g -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=undefined'
 sanitize:
-	@$(with_sanitizers) test
+	+@$(with_sanitizers) test
 # One program: eddy proposes it where one has crashed.
 $(BUILD)/sanitize/bin/%: FORCE
-	@$(with_sanitizers) $@
+	+@$(with_sanitizers) $@
 $(BUILD)/sanitize/broken/%: FORCE
-	@$(with_sanitizers) $@
+	+@$(with_sanitizers) $@
 
 # With shared libraries: it can put nothing in place of functions that are linked in.
 valgrind:
