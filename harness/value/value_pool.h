@@ -45,7 +45,7 @@ value_pool_number(struct value_pool *pool, int64_t integer)
 {
 	const struct value_cache *cache = &pool->numbers;
 	const struct value *known =
-	    cache->slots != NULL ? cache->slots[(uint64_t)integer & (cache->slot_count - 1)] : NULL;
+	    cache->slot_count > 0 ? cache->slots[(uint64_t)integer & (cache->slot_count - 1)] : NULL;
 
 	return known != NULL && known->integer == integer ? known : value_pool_new_number(pool, integer);
 }

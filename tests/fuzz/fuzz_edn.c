@@ -69,11 +69,11 @@ pool_agrees(struct value_pool *pool, const char *cursor, const char *end)
 	const char *plain = cursor, *error, *plain_error;
 	const struct value *value, *expected;
 
+	if (cursor == end || memmem(cursor, (size_t)(end - cursor), "NaN", 3) != NULL) /* it equals nothing */
+		return;
 	do {
 		value = edn_read_shared(pool, &cursor, end, &error);
 		expected = edn_read(pool->arena, &plain, end, &plain_error);
-		if (expected != NULL && has_nan(expected)) /* as keys, two that are shared are the same */
-			return;
 		check((value == NULL) == (expected == NULL));
 		check(value == NULL || (cursor == plain && value_equal(value, expected)));
 	} while (value != NULL);

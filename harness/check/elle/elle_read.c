@@ -198,7 +198,7 @@ read_mops(struct elle *elle, const struct op *op, struct elle_mops *mops)
 
 /* ---- transactions ------------------------------------------------------------------------ */
 
-/* Until now, txn_at[invoke] tells where the micro-operations of the invocation are. */
+/* Before the call, txn_at[invoke] is where the micro-operations of the invocation begin. */
 static void
 add_txn(struct elle *elle, const struct op *op, uint32_t invoke, uint32_t complete, struct elle_mops done)
 {
@@ -249,7 +249,7 @@ read_txns(struct elle *elle)
 			elle->txn_at[i] = mops.first;
 		else
 			add_txn(elle, &ops[i], ops[i].pair >= 0 ? (uint32_t)ops[i].pair : ELLE_NONE, i, mops);
-		if (ops[i].pair < 0 && i < first_open)
+		if (first_open == count && ops[i].pair < 0)
 			first_open = i;
 	}
 	elle->completed = elle->txn_count;

@@ -50,12 +50,12 @@ static inline uint32_t
 edn_known_hash(const char *text)
 {
 	const char *close = memchr(text, ']', EDN_KNOWN_BYTES);
+	uint64_t hash;
 
 	if (close == NULL || close - text < 7)
 		return 0;
-	return digest_number(digest_number(edn_word(text), edn_word(close - 7) * 3),
-		   close - text >= 15 ? edn_word(text + 8) : 0) >>
-	       32;
+	hash = digest_number(edn_word(text), edn_word(close - 7) * 3); /* equal words must not cancel each other */
+	return digest_number(hash, close - text >= 15 ? edn_word(text + 8) : 0) >> 32;
 }
 
 #endif

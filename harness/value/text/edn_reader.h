@@ -40,7 +40,7 @@ edn_word(const char *text)
 	return from_little_endian(word);
 }
 
-/* Returns how many digits a word begins with, at most 7, and their value. The first byte must be one. */
+/* Returns how many digits a word begins with, at most 7, and their value. The first byte must be a digit. */
 __attribute__((always_inline)) static inline int
 edn_word_digits(uint64_t word, uint64_t *value)
 {
