@@ -64,7 +64,7 @@ backlog_stamp(struct node *node, const char *dest)
 static int64_t
 take_stamp(struct node *node, json_t *body)
 {
-	const json_t *stamp = json_object_getn(body, STAMP, sizeof(STAMP) - 1);
+	const json_t *stamp = json_object_get(body, STAMP);
 	int64_t then, now;
 
 	if (stamp == NULL)

@@ -1,4 +1,4 @@
-/* Parses the flags, and finds the programs, which come with eddy. */
+/* Parses the flags of `eddy cases`, and finds the programs that come with eddy. */
 #include "cases_options.h"
 #include "harness/exit.h"
 

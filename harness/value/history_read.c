@@ -82,8 +82,7 @@ read_usual_start(struct history_reader *reader, struct op *op)
 	return true;
 }
 
-/* Reads the keys and values of an operation, which has those before `member`. Returns false if there is anything
- * unusual. */
+/* Reads the rest of an operation that has all members before `member`. Returns false if anything is unusual. */
 static bool
 read_members(struct history_reader *reader, struct history_pending *pending, enum history_member member)
 {
