@@ -142,6 +142,7 @@ struct storage {
 	struct storing storing; /* what the host must store at the end of this turn */
 	size_t stored;          /* bytes of all records, those of this turn included */
 	uint64_t syncs;         /* how many are done */
+	bool unsynced;          /* a power failure may still take the last line */
 };
 
 STAILQ_HEAD(early_list, early);
@@ -320,10 +321,6 @@ bool storage_load(struct node *);
 /* Called after start(): frees what was loaded. */
 void storage_loaded(struct node *);
 void storage_free(struct node *);
-
-#define STORAGE_HEAD_BYTES 9 /* before the JSON of a stored line: the checksum and a space */
-/* Appends the line of a record. Returns the length of its JSON. */
-size_t storage_line(struct buffer *, json_t *record);
 
 /* ---- options (options.c) --------------------------------------------------- */
 

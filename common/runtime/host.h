@@ -81,6 +81,7 @@ struct storing {
 	struct buffer bytes;
 	bool replace; /* false: append the bytes; true: replace all that is stored by them, completely or not at all */
 	bool sync;    /* the bytes, and all before them, must be durable before the output is sent */
+	struct buffer cut; /* with `replace`: an unfinished write at the old end, to be saved beside the file first */
 };
 
 /* Returns what must be stored before the output of this turn is sent, or NULL. */

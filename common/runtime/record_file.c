@@ -4,10 +4,8 @@
  * a process that opens the file while it is replaced finds a locked file, or
  * sees that its file no longer has the name, and opens the new one.
  *
- * If an append or its sync fails, the file is cut off where it was last synced.
- * The node has promised nothing that depends on the rest. Cutting it off keeps
- * the next start from reading data that may not be on the disk: storage.c
- * explains how that can happen, and does not rely on the cut.
+ * The first write replaces the empty file. So a power failure never leaves a hole
+ * in the first line, where no line before it could tell that from damage.
  */
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -28,9 +26,9 @@
 
 struct record_file {
 	int dir, fd;
-	off_t length, synced; /* bytes in the file, and how many of them were there at the last sync */
-	char *path;           /* for error messages */
-	char *name, *temp;    /* names in dir: the file, and the new one while it is written */
+	bool is_empty;
+	char *path;        /* for error messages */
+	char *name, *temp; /* names in dir: the file, and the new one while it is written */
 };
 
 /* ---- system calls ------------------------------------------------------------ */
@@ -177,7 +175,7 @@ load(struct record_file *file, struct buffer *bytes, struct buffer *why)
 		return failed(file, "cannot be read", why);
 	if (!sync_fd(file->dir, fsync))
 		return failed(file, "the directory cannot be synced", why);
-	file->length = file->synced = (off_t)bytes->length;
+	file->is_empty = bytes->length == 0;
 	return true;
 }
 
@@ -199,28 +197,31 @@ record_file_open(const char *dir, const char *id, struct buffer *bytes, struct b
 
 /* ---- storing --------------------------------------------------------------------- */
 
-/* Explains the failure first, because cutting off may fail as well and change errno. */
+/* Appends to the file of all that was ever cut off, with a newline between two pieces. */
 static bool
-cut_off(struct record_file *file, const char *what, struct buffer *why)
+save_cut(struct record_file *file, const struct buffer *cut, struct buffer *why)
 {
-	failed(file, what, why);
-	if (ftruncate(file->fd, file->synced) == -1)
-		failed(file, ", and what was written of it cannot be cut off", why);
-	return false;
+	char name[RECORD_FILE_ID_MAX + sizeof(".records.cut")];
+	bool saved;
+	int fd;
+
+	snprintf(name, sizeof(name), "%s.cut", file->name);
+	fd = openat(file->dir, name, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
+	saved = fd != -1 && (lseek(fd, 0, SEEK_END) == 0 || write_all(fd, "\n", 1)) &&
+		write_all(fd, cut->bytes, cut->length) && sync_fd(fd, fsync) && sync_fd(file->dir, fsync);
+	if (!saved)
+		failed(file, "its unfinished end cannot be saved beside it", why);
+	if (fd != -1)
+		close(fd);
+	return saved;
 }
 
 static bool
 append(struct record_file *file, const struct storing *storing, struct buffer *why)
 {
 	if (!write_all(file->fd, storing->bytes.bytes, storing->bytes.length))
-		return cut_off(file, "cannot be written", why);
-	file->length += (off_t)storing->bytes.length;
-	if (!storing->sync)
-		return true;
-	if (!sync_fd(file->fd, fdatasync))
-		return cut_off(file, "cannot be synced", why);
-	file->synced = file->length;
-	return true;
+		return failed(file, "cannot be written", why);
+	return !storing->sync || sync_fd(file->fd, fdatasync) || failed(file, "cannot be synced", why);
 }
 
 static bool
@@ -250,14 +251,16 @@ replace(struct record_file *file, const struct storing *storing, struct buffer *
 	}
 	close(file->fd);
 	file->fd = fd;
-	file->length = file->synced = (off_t)storing->bytes.length;
+	file->is_empty = storing->bytes.length == 0;
 	return sync_fd(file->dir, fsync) || failed(file, "the directory cannot be synced", why);
 }
 
 bool
 record_file_store(struct record_file *file, const struct storing *storing, struct buffer *why)
 {
-	return storing->replace ? replace(file, storing, why) : append(file, storing, why);
+	if (storing->cut.length > 0 && !save_cut(file, &storing->cut, why))
+		return false;
+	return storing->replace || file->is_empty ? replace(file, storing, why) : append(file, storing, why);
 }
 
 void

@@ -1,16 +1,6 @@
 /*
- * The durable state of a node. Each record is one line, which people can read as
- * well:
- *
- *	CRC-32 of the JSON in eight hexadecimal digits, a space, compact JSON, a newline
- *
- * This file makes lines of records, and records of lines. The host stores the
- * lines at the end of the turn, before it sends the turn's messages.
- *
- * Damaged lines at the end of the file are a write that was not finished. The
- * node has promised nothing that depends on them, so they are cut off. A damaged
- * line with an intact one behind it was intact once, and the node may have
- * promised something that depends on it. So the node fails.
+ * The durable state of a node. Records become lines (record_line.h), and the host
+ * stores them at the end of the turn, before it sends the turn's messages.
  *
  * A record that can be read is not always on the disk. The node may have been
  * killed before its sync, or have ended because its sync failed. In that case the
@@ -19,105 +9,43 @@
  * Recover from fsync Failures?, 2020). So at each start all records are written
  * anew, and synced, before the node promises anything that depends on them.
  */
-#include <assert.h>
-#include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
-#include <zlib.h>
-
-#include "common/json/encode.h"
 #include "core.h"
+#include "record_line.h"
 
 #define KEPT_BYTES ((size_t)1 << 20) /* a larger buffer is freed after its turn */
 
-/* ---- lines ------------------------------------------------------------------ */
-
-static void
-write_head(char *head, const char *json, size_t length)
+/* The kind of line number i among `count` that replace the file. */
+static enum record_kind
+replaced_kind(size_t i, size_t count)
 {
-	char text[STORAGE_HEAD_BYTES + 1];
-
-	snprintf(text, sizeof(text), "%08" PRIx32 " ", (uint32_t)crc32_z(0, (const unsigned char *)json, length));
-	memcpy(head, text, STORAGE_HEAD_BYTES);
-}
-
-/* `line` is without its newline. */
-static bool
-is_intact(const char *line, size_t length)
-{
-	char head[STORAGE_HEAD_BYTES];
-
-	if (length <= STORAGE_HEAD_BYTES || length > STORAGE_HEAD_BYTES + NODE_RECORD_MAX)
-		return false;
-	write_head(head, line + STORAGE_HEAD_BYTES, length - STORAGE_HEAD_BYTES);
-	return memcmp(head, line, STORAGE_HEAD_BYTES) == 0;
-}
-
-size_t
-storage_line(struct buffer *bytes, json_t *record)
-{
-	size_t start = bytes->length, length;
-
-	assert(record != NULL && "the arguments of json_pack(3) were wrong if the record is NULL");
-	buffer_append(bytes, "         ", STORAGE_HEAD_BYTES);
-	encode_value(bytes, record);
-	length = bytes->length - start - STORAGE_HEAD_BYTES;
-	write_head(bytes->bytes + start, bytes->bytes + start + STORAGE_HEAD_BYTES, length);
-	buffer_append_char(bytes, '\n');
-	return length;
-}
-
-static void
-append_line(struct node *node, json_t *record)
-{
-	size_t length = storage_line(&node->storage.storing.bytes, record);
-
-	if (length > node->limits.record)
-		node_fail(node, "a record of %zu bytes is longer than %zu", length, node->limits.record);
-	node->storage.stored += STORAGE_HEAD_BYTES + length + 1;
+	return i + 1 < count ? RECORD_REPLACED : RECORD_REPLACED_LAST;
 }
 
 /* ---- loading ---------------------------------------------------------------- */
 
-/* Measures the line at `at`, without its newline. Returns false if it has none, because the file ends before. */
-static bool
-line_at(const struct buffer *bytes, size_t at, size_t *length)
+/* Has the host replace the file by its intact lines, and save the rest. */
+static void
+write_anew(struct storage *storage, struct record_survey intact)
 {
-	const char *end = memchr(bytes->bytes + at, '\n', bytes->length - at);
+	struct storing *storing = &storage->storing;
+	struct buffer *loaded = &storage->loaded;
 
-	*length = end != NULL ? (size_t)(end - bytes->bytes) - at : bytes->length - at;
-	return end != NULL;
-}
+	storing->replace = storing->sync = true;
+	buffer_append(&storing->cut, loaded->bytes + intact.bytes, loaded->length - intact.bytes);
+	loaded->length = intact.bytes;
+	for (size_t i = 0, at = 0; i < intact.lines; i++) {
+		struct record_line line = record_line_next(loaded, &at);
 
-/* Returns how many bytes there are before the first damaged line, or SIZE_MAX if an intact line follows it. */
-static size_t
-intact_bytes(struct node *node)
-{
-	struct buffer *loaded = &node->storage.loaded;
-	size_t intact = 0, length, lines = 0, bad = 0;
-
-	for (size_t at = 0; at < loaded->length; at += length + 1) {
-		bool good = line_at(loaded, at, &length) && is_intact(loaded->bytes + at, length);
-
-		lines++;
-		if (good && bad > 0) {
-			node_fail(node, "record %zu is damaged, and record %zu is not: somebody must look at this file",
-			    bad, lines);
-			return SIZE_MAX;
-		}
-		if (good)
-			intact = at + length + 1;
-		else if (bad == 0)
-			bad = lines;
+		record_line_copy(&storing->bytes, replaced_kind(i, intact.lines), &line);
 	}
-	return intact;
+	storage->stored = storing->bytes.length;
 }
 
 bool
 storage_load(struct node *node)
 {
 	struct storage *storage = &node->storage;
-	size_t intact;
+	struct record_survey survey;
 
 	if (storage->dir == NULL)
 		return true;
@@ -125,15 +53,19 @@ storage_load(struct node *node)
 		node->failed = true;
 		return false;
 	}
-	intact = intact_bytes(node);
-	if (intact == SIZE_MAX)
+	survey = record_line_survey(&storage->loaded);
+	if (survey.damage != NULL) {
+		node_fail(node,
+		    "%s/%s.records: line %zu is damaged: %s. The file is left alone: mend it as docs/data.md says",
+		    storage->dir, node->id, survey.lines + 1, survey.damage);
 		return false;
-	if (intact < storage->loaded.length)
-		node_log(node, LOG_LEVEL_WARN, "cut off %zu bytes of records: their write was not finished",
-		    storage->loaded.length - intact);
-	storage->storing.replace = storage->storing.sync = storage->loaded.length > 0;
-	storage->loaded.length = storage->stored = intact;
-	buffer_append(&storage->storing.bytes, storage->loaded.bytes, intact);
+	}
+	if (survey.bytes < storage->loaded.length)
+		node_log(node, LOG_LEVEL_WARN,
+		    "cut off %zu bytes of records: their write was not finished. They are kept in %s/%s.records.cut",
+		    storage->loaded.length - survey.bytes, storage->dir, node->id);
+	if (storage->loaded.length > 0)
+		write_anew(storage, survey);
 	return true;
 }
 
@@ -148,19 +80,16 @@ json_t *
 node_next_record(struct node *node)
 {
 	struct storage *storage = &node->storage;
-	const char *line;
-	size_t length;
+	struct record_line line;
 
 	forget_record(storage);
 	if (storage->at >= storage->loaded.length || node->failed)
 		return NULL;
-	line_at(&storage->loaded, storage->at, &length);
-	line = storage->loaded.bytes + storage->at;
-	storage->at += length + 1;
-	storage->record = decode_json(line + STORAGE_HEAD_BYTES, length - STORAGE_HEAD_BYTES);
+	line = record_line_next(&storage->loaded, &storage->at);
+	storage->record = decode_json(line.json, line.json_length);
 	if (storage->record == NULL)
 		node_fail(node, "a record is no JSON, though its checksum is right: %.*s",
-		    length < 200 ? (int)length : 200, line);
+		    line.length < 200 ? (int)line.length : 200, line.start);
 	return storage->record;
 }
 
@@ -179,11 +108,24 @@ node_is_durable(const struct node *node)
 	return node->storage.dir != NULL;
 }
 
+static void
+append_line(struct node *node, enum record_kind kind, json_t *record)
+{
+	struct storage *storage = &node->storage;
+	size_t before = storage->storing.bytes.length;
+	size_t length = record_line_write(&storage->storing.bytes, kind, record);
+
+	if (length > node->limits.record)
+		node_fail(node, "a record of %zu bytes is longer than %zu", length, node->limits.record);
+	storage->stored += storage->storing.bytes.length - before;
+	storage->unsynced = !storage->storing.replace;
+}
+
 void
 node_append(struct node *node, json_t *record)
 {
 	if (node_is_durable(node))
-		append_line(node, record);
+		append_line(node, node->storage.unsynced ? RECORD_OVERTAKING : RECORD_APPENDED, record);
 	json_decref(record);
 }
 
@@ -204,7 +146,7 @@ node_rewrite(struct node *node, json_t *records)
 		storage->storing.replace = storage->storing.sync = true;
 		storage->storing.bytes.length = storage->stored = 0;
 		json_array_foreach (records, i, record)
-			append_line(node, record);
+			append_line(node, replaced_kind(i, json_array_size(records)), record);
 	}
 	json_decref(records);
 }
@@ -237,7 +179,9 @@ node_has_stored(struct node *node)
 	struct storing *storing = &node->storage.storing;
 
 	node->storage.syncs += storing->sync;
+	node->storage.unsynced &= !storing->sync;
 	storing->replace = storing->sync = false;
+	buffer_free(&storing->cut);
 	storing->bytes.length = 0;
 	if (storing->bytes.capacity > KEPT_BYTES)
 		buffer_free(&storing->bytes);
@@ -248,4 +192,5 @@ storage_free(struct node *node)
 {
 	storage_loaded(node);
 	buffer_free(&node->storage.storing.bytes);
+	buffer_free(&node->storage.storing.cut);
 }

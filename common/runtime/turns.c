@@ -11,6 +11,7 @@
 
 #include "common/json/fnv.h"
 #include "core.h"
+#include "record_line.h"
 
 struct turns {
 	struct node *node;
@@ -48,7 +49,7 @@ turn_load(void *arg, const char *dir, const char *id, struct buffer *bytes)
 
 	(void)dir, (void)id;
 	json_array_foreach (records, i, record)
-		storage_line(bytes, record);
+		record_line_write(bytes, RECORD_APPENDED, record);
 	return true;
 }
 
@@ -64,13 +65,13 @@ write_records(struct turns *t, const struct storing *storing)
 		return;
 	if (storing->replace)
 		fputs("replace [", stdout);
-	for (const char *line = buffer_string(&t->unsynced); *line != '\0'; line += strcspn(line, "\n") + 1) {
-		const char *json = line + STORAGE_HEAD_BYTES;
+	for (size_t at = 0; at < t->unsynced.length;) {
+		struct record_line line = record_line_next(&t->unsynced, &at);
 
 		if (storing->replace)
-			printf("%s%.*s", separator, (int)strcspn(json, "\n"), json);
+			printf("%s%.*s", separator, (int)line.json_length, line.json);
 		else
-			printf("store %.*s\n", (int)strcspn(json, "\n"), json);
+			printf("store %.*s\n", (int)line.json_length, line.json);
 		separator = ",";
 	}
 	if (storing->replace)

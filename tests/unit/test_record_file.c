@@ -268,16 +268,16 @@ explains_a_full_disk(void **state)
 
 	(void)state;
 	assert_int_equal(mkdir(dir, 0777), 0);
-	assert_int_equal(symlink("/dev/full", path_of("n0.records.new")), 0);
 	file = open_file();
 	assert_true(store(file, "old\n", false, true));
+	assert_int_equal(symlink("/dev/full", path_of("n0.records.new")), 0);
 	assert_false(store(file, "new\n", true, true));
 	assert_non_null(strstr(buffer_string(&why), "what replaces it cannot be written: "));
 	record_file_close(file);
 	expect_content("old\n");
 }
 
-/* Only a part of the record can be written. It is removed again. */
+/* Only a part of the record can be written. The next start will cut it off. */
 static void
 explains_a_size_limit(void **state)
 {
@@ -296,15 +296,12 @@ explains_a_size_limit(void **state)
 	signal(SIGXFSZ, handler);
 	assert_non_null(strstr(buffer_string(&why), "cannot be written: File too large"));
 	record_file_close(file);
-	expect_content("0123\n");
+	expect_content("0123\n567");
 }
 
-/*
- * If a sync fails, the next process must not find what was written since the last one that succeeded, although the
- * system would still show it.
- */
+/* A disk that fails could not save what is cut off. So nothing is. */
 static void
-cuts_off_what_cannot_be_synced(void **state)
+leaves_what_cannot_be_synced(void **state)
 {
 	struct record_file *file = open_file();
 
@@ -316,19 +313,12 @@ cuts_off_what_cannot_be_synced(void **state)
 	syncs_fail = false;
 	assert_non_null(strstr(buffer_string(&why), "n0.records: cannot be synced: Input/output error"));
 	record_file_close(file);
-	expect_content("one\n");
-	file = open_file();
-	assert_true(store(file, "four\nfive\n", true, true));
-	syncs_fail = true;
-	assert_false(store(file, "six\n", false, true));
-	syncs_fail = false;
-	record_file_close(file);
-	expect_content("four\nfive\n");
+	expect_content("one\ntwo\nthree\n");
 }
 
 /* ---- a node ------------------------------------------------------------------------------ */
 
-#define UNLUCKY 1000 /* the sync of this record fails */
+#define UNLUCKY 1000 /* added to a number: the sync of its record fails */
 
 static void
 start(struct node *node)
@@ -346,8 +336,8 @@ keep(struct node *node, const struct message *message)
 
 	if (!node_unpack(node, message, "{s:I}", "number", &number))
 		return;
-	syncs_fail = number == UNLUCKY;
-	node_append(node, json_integer(number));
+	syncs_fail = number >= UNLUCKY;
+	node_append(node, json_integer(number % UNLUCKY));
 	node_sync(node);
 	node_reply(node, message, json_pack("{s:s, s:I}", "type", "keep_ok", "number", number));
 }
@@ -464,7 +454,32 @@ a_node_ends_without_its_file(void **state)
 	expect_end(&child, "no safe name");
 	write_file(path_of("n0.records"), "bad\n83dcefb7 1\n");
 	begin(&child, "n0");
-	expect_end(&child, "record 1 is damaged");
+	expect_end(&child, "n0.records: line 1 is damaged");
+	expect_content("bad\n83dcefb7 1\n");
+}
+
+static void
+a_node_saves_what_it_cuts_off(void **state)
+{
+	struct child child;
+	char saved[64];
+	FILE *cut;
+
+	(void)state;
+	assert_int_equal(mkdir(dir, 0777) + mkdir(path_of("n0.records.cut"), 0777), 0);
+	write_file(path_of("n0.records"), "f4dbdf21 0\n83dc");
+	begin(&child, "n0");
+	expect_end(&child, "its unfinished end cannot be saved");
+	expect_content("f4dbdf21 0\n83dc");
+	assert_int_equal(rmdir(path_of("n0.records.cut")), 0);
+	assert_int_equal(count_found(), 1);
+	write_file(path_of("n0.records"), "f4dbdf21 0\n83dcefb7 1");
+	assert_int_equal(count_found(), 1);
+	cut = fopen(path_of("n0.records.cut"), "r");
+	assert_non_null(cut);
+	read_all(fileno(cut), saved, sizeof(saved));
+	fclose(cut);
+	assert_string_equal(saved, "83dc\n83dcefb7 1");
 }
 
 static void
@@ -482,11 +497,11 @@ a_node_ends_when_its_disk_is_full(void **state)
 	setrlimit(RLIMIT_FSIZE, &before);
 	expect_init_ok(&child);
 	say_keep(&child, 0);
-	expect_end(&child, "n0.records: cannot be written: File too large");
+	expect_end(&child, "cannot be written: File too large");
 	assert_int_equal(count_found(), 0);
 }
 
-/* If a sync fails, the node promises nothing, and its next incarnation does not find the record. */
+/* If a sync fails, the node promises nothing. Its next incarnation writes the record anew if it finds it. */
 static void
 a_node_ends_when_a_sync_fails(void **state)
 {
@@ -501,9 +516,9 @@ a_node_ends_when_a_sync_fails(void **state)
 		assert_non_null(strstr(child.text, "keep_ok"));
 		child.length = 0;
 	}
-	say_keep(&child, UNLUCKY);
+	say_keep(&child, UNLUCKY + 3);
 	expect_end(&child, "n0.records: cannot be synced: Input/output error");
-	assert_int_equal(count_found(), 3);
+	assert_int_equal(count_found(), 4);
 }
 
 int
@@ -519,7 +534,8 @@ main(int argc, char *argv[])
 	    cmocka_unit_test_setup_teardown(explains_why_it_cannot_be_opened, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(explains_a_full_disk, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(explains_a_size_limit, set_up, tear_down),
-	    cmocka_unit_test_setup_teardown(cuts_off_what_cannot_be_synced, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(leaves_what_cannot_be_synced, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(a_node_saves_what_it_cuts_off, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(a_killed_node_keeps_its_promises, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(a_node_ends_without_its_file, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(a_node_ends_when_its_disk_is_full, set_up, tear_down),

@@ -121,10 +121,21 @@ put(struct fake_disk *disk, const char *bytes)
 	buffer_append_string(&disk->bytes, bytes);
 }
 
-/* The checksums are the usual CRC-32, as in zip files. */
+/* Lines of formats 1 and 2. The checksums are the usual CRC-32, as in zip files. */
 #define FIRST  "561bacaf {\"a\":1}\n"
 #define SECOND "3adb329c [\"two\",2.5,null]\n"
 #define THIRD  "83dcefb7 1\n"
+
+/* The same records, indented. */
+#define FIRST_APPENDED    "5723ceee  {\"a\":1}\n"
+#define THIRD_APPENDED    "85833667  1\n"
+#define SECOND_OVERTAKING "c29e3c4e   [\"two\",2.5,null]\n"
+#define THIRD_OVERTAKING  "0356bb6a   1\n"
+#define FIRST_REPLACED    "1c27f882    {\"a\":1}\n"
+#define SECOND_REPLACED   "59094c78    [\"two\",2.5,null]\n"
+#define FIRST_LAST        "12b6aecf     {\"a\":1}\n"
+#define SECOND_LAST       "96284e91     [\"two\",2.5,null]\n"
+#define THIRD_LAST        "5bc6155f     1\n"
 
 /* ---- tests ---------------------------------------------------------------------- */
 
@@ -138,7 +149,7 @@ writes_lines_that_people_can_read(void **state)
 	assert_true(node_is_durable(disk.fake.node));
 	assert_false(end_turn(&disk));
 	node_append(disk.fake.node, json_pack("{s:i}", "a", 1));
-	assert_int_equal(node_stored(disk.fake.node), strlen(FIRST));
+	assert_int_equal(node_stored(disk.fake.node), strlen(FIRST_APPENDED));
 	assert_true(end_turn(&disk));
 	assert_false(disk.synced || disk.replaced);
 	node_append(disk.fake.node, json_pack("[s, f, n]", "two", 2.5));
@@ -148,15 +159,15 @@ writes_lines_that_people_can_read(void **state)
 	assert_true(end_turn(&disk));
 	assert_true(disk.synced);
 	assert_int_equal(node_syncs(disk.fake.node), 1);
-	assert_string_equal(buffer_string(&disk.bytes), FIRST SECOND THIRD);
+	assert_string_equal(buffer_string(&disk.bytes), FIRST_APPENDED SECOND_OVERTAKING THIRD_OVERTAKING);
 	assert_int_equal(node_stored(disk.fake.node), disk.bytes.length);
 	end(&disk);
 	begin(&disk);
 	expect_records(&disk, "[{\"a\":1},[\"two\",2.5,null],1]");
-	assert_int_equal(node_stored(disk.fake.node), disk.bytes.length);
 	end_turn(&disk);
+	assert_int_equal(node_stored(disk.fake.node), disk.bytes.length);
 	assert_true(disk.synced && disk.replaced); /* a record that can be read may not be on the disk yet */
-	assert_string_equal(buffer_string(&disk.bytes), FIRST SECOND THIRD);
+	assert_string_equal(buffer_string(&disk.bytes), FIRST_REPLACED SECOND_REPLACED THIRD_LAST);
 	end(&disk);
 	buffer_free(&disk.bytes);
 }
@@ -192,10 +203,10 @@ replaces_all(void **state)
 	node_append(disk.fake.node, json_integer(7)); /* replaced below */
 	node_rewrite(disk.fake.node, json_pack("[{s:i}]", "a", 1));
 	node_append(disk.fake.node, json_integer(1));
-	assert_int_equal(node_stored(disk.fake.node), strlen(FIRST THIRD));
+	assert_int_equal(node_stored(disk.fake.node), strlen(FIRST_LAST THIRD_APPENDED));
 	end_turn(&disk);
 	assert_true(disk.synced && disk.replaced);
-	assert_string_equal(buffer_string(&disk.bytes), FIRST THIRD);
+	assert_string_equal(buffer_string(&disk.bytes), FIRST_LAST THIRD_APPENDED);
 	node_rewrite(disk.fake.node, json_array());
 	assert_true(end_turn(&disk));
 	assert_int_equal(disk.bytes.length, 0);
@@ -214,6 +225,8 @@ cuts_off_a_torn_tail(void **state)
 		const char *bytes, *records;
 	} whole[] = {{"", "[]"}, {FIRST, "[{\"a\":1}]"}, {FIRST SECOND, "[{\"a\":1},[\"two\",2.5,null]]"},
 	    {FIRST SECOND THIRD, "[{\"a\":1},[\"two\",2.5,null],1]"}};
+	static const char *const anew[] = {
+	    "", FIRST_LAST, FIRST_REPLACED SECOND_LAST, FIRST_REPLACED SECOND_REPLACED THIRD_LAST};
 	size_t left = 0; /* index of the longest one that is left */
 
 	(void)state;
@@ -227,24 +240,23 @@ cuts_off_a_torn_tail(void **state)
 		begin(&disk);
 		expect_records(&disk, whole[left].records);
 		assert_int_equal(fake_logged(&disk.fake, "cut off"), length > strlen(whole[left].bytes));
-		assert_int_equal(node_stored(disk.fake.node), strlen(whole[left].bytes));
+		assert_int_equal(node_stored(disk.fake.node), strlen(anew[left]));
 		node_append(disk.fake.node, json_integer(1));
 		end_turn(&disk);
 		assert_int_equal(disk.replaced, length > 0);
 		assert_int_equal(disk.synced, length > 0);
-		snprintf(expected, sizeof(expected), "%s" THIRD, whole[left].bytes);
+		snprintf(expected, sizeof(expected), "%s" THIRD_APPENDED, anew[left]);
 		assert_string_equal(buffer_string(&disk.bytes), expected);
 		end(&disk);
 		buffer_free(&disk.bytes);
 	}
 }
 
-/* The damaged end may have several lines. The node has promised nothing that depends on them. */
+/* What has never been a record may have several lines. The node has promised nothing that depends on them. */
 static void
-cuts_off_a_damaged_tail(void **state)
+cuts_off_what_is_no_record(void **state)
 {
-	static const char *const tails[] = {"83dcefb8 1\n", "83dcefb7 2\n", "\n", "\n\n", "x", "83dcefb7\n",
-	    "83dcefb7  1\n", "83DCEFB7 1\n", "x\ny\nz\n", SECOND "83dcefb7 1"};
+	static const char *const tails[] = {"\n", "\n\n", "x", "x\ny\nz\n", SECOND "83dcefb7 1"};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(tails) / sizeof(tails[0]); i++) {
@@ -261,12 +273,12 @@ cuts_off_a_damaged_tail(void **state)
 	}
 }
 
-/* Changes each bit of all records but the last. */
+/* Changes each bit of all records. */
 static void
 refuses_what_is_damaged(void **state)
 {
 	(void)state;
-	for (size_t at = 0; at < strlen(FIRST SECOND) - 1; at++)
+	for (size_t at = 0; at < strlen(FIRST SECOND THIRD); at++)
 		for (int bit = 0; bit < 8; bit++) {
 			struct fake_disk disk = {0};
 
@@ -391,7 +403,7 @@ main(void)
 	    cmocka_unit_test(stores_before_it_replies),
 	    cmocka_unit_test(replaces_all),
 	    cmocka_unit_test(cuts_off_a_torn_tail),
-	    cmocka_unit_test(cuts_off_a_damaged_tail),
+	    cmocka_unit_test(cuts_off_what_is_no_record),
 	    cmocka_unit_test(refuses_what_is_damaged),
 	    cmocka_unit_test(refuses_what_is_no_json),
 	    cmocka_unit_test(fails_with_its_disk),

@@ -1,0 +1,216 @@
+/*
+ * A power failure touches only what was appended since the last sync. Of that it may lose the end, from any byte on,
+ * and any sectors before, which then read as zeros. The node has promised nothing that depends on such a tail. All
+ * else that is wrong with a file was right once, and the node may have promised something that depends on it.
+ */
+#include "record_line.h"
+
+#include <assert.h>
+#include <ctype.h>
+#include <inttypes.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <zlib.h>
+
+#include "common/json/decode.h"
+#include "common/json/encode.h"
+
+#define HEAD_BYTES   9 /* the checksum and a space */
+#define SECTOR_BYTES 512
+
+/* ---- writing ---------------------------------------------------------------- */
+
+/* Computes the head for a line of that length, without its newline. */
+static void
+make_head(char *head, const char *line, size_t length)
+{
+	uint32_t sum = (uint32_t)crc32_z(0, (const unsigned char *)line + HEAD_BYTES, length - HEAD_BYTES);
+	char text[HEAD_BYTES + 1];
+
+	snprintf(text, sizeof(text), "%08" PRIx32 " ", sum);
+	memcpy(head, text, HEAD_BYTES);
+}
+
+/* Leaves room for the head, and indents. Returns where the line begins. */
+static size_t
+begin_line(struct buffer *bytes, enum record_kind kind)
+{
+	size_t start = bytes->length, spaces = HEAD_BYTES + (size_t)kind;
+
+	memset(buffer_reserve(bytes, spaces), ' ', spaces);
+	bytes->length += spaces;
+	return start;
+}
+
+static void
+end_line(struct buffer *bytes, size_t start)
+{
+	make_head(bytes->bytes + start, bytes->bytes + start, bytes->length - start);
+	buffer_append_char(bytes, '\n');
+}
+
+size_t
+record_line_write(struct buffer *bytes, enum record_kind kind, json_t *record)
+{
+	size_t start = begin_line(bytes, kind), json = bytes->length;
+
+	assert(record != NULL && "the arguments of json_pack(3) were wrong if the record is NULL");
+	encode_value(bytes, record);
+	end_line(bytes, start);
+	return bytes->length - 1 - json;
+}
+
+void
+record_line_copy(struct buffer *bytes, enum record_kind kind, const struct record_line *line)
+{
+	size_t start = begin_line(bytes, kind);
+
+	buffer_append(bytes, line->json, line->json_length);
+	end_line(bytes, start);
+}
+
+/* ---- reading ---------------------------------------------------------------- */
+
+struct record_line
+record_line_next(const struct buffer *bytes, size_t *at)
+{
+	struct record_line line = {.start = bytes->bytes + *at};
+	const char *end;
+
+	assert(*at < bytes->length);
+	end = memchr(line.start, '\n', bytes->length - *at);
+	if (end == NULL)
+		end = bytes->bytes + bytes->length;
+	line.length = (size_t)(end - line.start);
+	line.json = line.length > HEAD_BYTES ? line.start + HEAD_BYTES : end;
+	for (; line.json < end && *line.json == ' ' && line.kind < RECORD_REPLACED_LAST; line.json++)
+		line.kind++;
+	line.json_length = (size_t)(end - line.json);
+	*at += line.length + 1;
+	return line;
+}
+
+static bool
+has_its_checksum(const char *line, size_t length)
+{
+	char head[HEAD_BYTES];
+
+	if (length <= HEAD_BYTES)
+		return false;
+	make_head(head, line, length);
+	return memcmp(head, line, HEAD_BYTES) == 0;
+}
+
+/* ---- unfinished, or damaged? ------------------------------------------------- */
+
+/* Counts the bytes at `at` that would fit into a head. */
+static int
+head_bytes(const struct buffer *file, size_t at)
+{
+	int count = 0;
+
+	for (size_t i = 0; i < HEAD_BYTES && at + i < file->length; i++) {
+		unsigned char c = (unsigned char)file->bytes[at + i];
+
+		count += i < HEAD_BYTES - 1 ? isxdigit(c) != 0 : c == ' ';
+	}
+	return count;
+}
+
+/* A sector that also holds earlier lines keeps them, so the zeros at the beginning of a line may be fewer. */
+static bool
+lacks_a_sector(const struct record_line *line)
+{
+	static const char sector[SECTOR_BYTES];
+
+	return line->start[0] == '\0' || memmem(line->start, line->length, sector, sizeof(sector)) != NULL;
+}
+
+static bool
+is_json(const char *text, size_t length)
+{
+	json_auto_t *value = decode_json(text, length);
+
+	return value != NULL;
+}
+
+/*
+ * Returns whether a line begins with a whole record that has another byte in place of its newline. What follows is
+ * then no longer a line of its own, and may be unfinished.
+ */
+static bool
+has_a_wrong_newline(const struct record_line *line)
+{
+	char head[HEAD_BYTES] = "";
+	unsigned long wanted, sum = 0;
+
+	if (line->length <= HEAD_BYTES)
+		return false;
+	memcpy(head, line->start, HEAD_BYTES - 1);
+	wanted = strtoul(head, NULL, 16);
+	for (size_t at = HEAD_BYTES; at + 1 < line->length && line->start[at + 1] != '\0'; at++) {
+		sum = crc32_z(sum, (const unsigned char *)line->start + at, 1);
+		if (sum == wanted && is_json(line->start + HEAD_BYTES, at + 1 - HEAD_BYTES))
+			return true;
+	}
+	return false;
+}
+
+/* Returns whether a line from `at` on shows that all before it was on the disk. */
+static bool
+was_synced(const struct buffer *file, size_t at)
+{
+	while (at < file->length) {
+		struct record_line line = record_line_next(file, &at);
+
+		if (line.kind != RECORD_OVERTAKING && has_its_checksum(line.start, line.length))
+			return true;
+	}
+	return false;
+}
+
+/* Judges the first line that is not intact. `before` is the kind of the line before it. */
+static const char *
+damage_at(const struct buffer *file, size_t at, enum record_kind before)
+{
+	int head = head_bytes(file, at);
+	struct record_line line = record_line_next(file, &at);
+	bool ends_as_json = line.length > 0 && memchr("]}", line.start[line.length - 1], 2) != NULL;
+
+	if (before == RECORD_REPLACED || (head == HEAD_BYTES && line.kind >= RECORD_REPLACED))
+		return "it was whole when the file got its name";
+	if (was_synced(file, at))
+		return "records follow that were written after it";
+	if (has_a_wrong_newline(&line))
+		return "its newline has changed";
+	if (at > file->length) /* the file ends within it */
+		return NULL;
+	/* Where lines are unmarked, this one may be the snapshot of a rewritten file. */
+	if (lacks_a_sector(&line) && before != RECORD_UNMARKED)
+		return NULL;
+	if (head < HEAD_BYTES - 1 && !ends_as_json) /* it has never been a record */
+		return NULL;
+	return "it was written to its end, but its checksum is wrong";
+}
+
+struct record_survey
+record_line_survey(const struct buffer *file)
+{
+	struct record_survey survey = {0};
+	enum record_kind before = RECORD_UNMARKED;
+
+	for (size_t at = 0; at < file->length;) {
+		struct record_line line = record_line_next(file, &at);
+
+		if (at > file->length || !has_its_checksum(line.start, line.length)) {
+			survey.damage = damage_at(file, survey.bytes, before);
+			return survey;
+		}
+		before = line.kind;
+		survey.bytes = at;
+		survey.lines++;
+	}
+	if (before == RECORD_REPLACED)
+		survey.damage = "it is missing, but was there when the file got its name";
+	return survey;
+}
