@@ -14,7 +14,7 @@
  * Clients get linearizable answers if the service keeps the configuration, and if clocks keep to CHAIN_CLOCK_DRIFT.
  * With --data-dir any node may be killed. Without it a killed node joins again as a new member; if the last member is
  * killed, the data is lost, and all requests get error 11. All values together must fit into one message, for a node
- * that joins (NODE_LINE_MAX).
+ * that joins: give commands a limit with capacity_bound(). A chain that has outgrown a message takes no new members.
  *
  * Sources: van Renesse and Schneider, Chain Replication for Supporting High Throughput and Availability (OSDI 2004);
  * Terrace and Freedman, Object Storage on CRAQ (USENIX ATC 2009). Begin to read at common/chain/chain_internal.h.

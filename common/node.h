@@ -401,6 +401,9 @@ bool node_claims(const struct node *);
 
 /* ---- limits ------------------------------------------------------------------------------- */
 
+/* Returns how many bytes of data the node should take from its clients: --state-bytes, or else `usual`. */
+size_t node_state_limit(const struct node *, size_t usual);
+
 /* What happens beyond a limit is said at the function that meets it, or else here. */
 #define NODE_LINE_MAX          ((size_t)64 << 20) /* bytes of a line without its newline; longer input is skipped */
 #define NODE_DEPTH_MAX         1024               /* nesting of objects and arrays; clients get error 12 beyond it */

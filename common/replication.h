@@ -63,9 +63,9 @@ struct replication_program {
 	enum replication_outcome (*apply)(struct node *, const struct replication_entry *);
 
 	/*
-	 * May be NULL. Gets the stored records that are not arrays of entries: what replication_store() has stored, and
-	 * what former versions of the program have. Returns the entries in such a record as a new array, which may be
-	 * empty, or NULL if it is of no known form.
+	 * May be NULL. Gets each stored record, for the sake of what replication_store() has stored, and what former
+	 * versions of the program have. Returns the entries in such a record as a new array, which may be empty, or
+	 * NULL for any other record.
 	 */
 	json_t *(*load)(struct node *, json_t *record);
 
@@ -138,6 +138,12 @@ int replication_star(struct node *);
  * survive a kill together. Steals the array.
  */
 void replication_append(struct node *, json_t *entries);
+/*
+ * The same for a client's request, unless the entries would take the state beyond CAPACITY_MESSAGE_BYTES (capacity.h):
+ * then it refuses the request and returns false. A node counts only what it has heard of. With `copies` each node has
+ * an equal share for its own entries.
+ */
+bool replication_admit(struct node *, const struct message *, json_t *entries);
 /* Stores a record that is no entry and concerns this node alone. Steals it. */
 void replication_store(struct node *, json_t *record);
 /* Tells the linked peers now what they lack, however long that could wait. */

@@ -46,8 +46,8 @@ handle_broadcast(struct node *n, const struct message *m)
 
 	if (!node_unpack(n, m, "{s:o}", "message", &value))
 		return;
-	replication_append(n, json_pack("[O]", value));
-	node_reply_type(n, m, "broadcast_ok");
+	if (replication_admit(n, m, json_pack("[O]", value)))
+		node_reply_type(n, m, "broadcast_ok");
 }
 
 static void

@@ -104,7 +104,8 @@ handle_broadcast(struct node *n, const struct message *m)
 	if (!node_unpack(n, m, "{s:o}", "message", &value))
 		return;
 	is_new = !json_set_has(&b->values, value);
-	replication_append(n, json_pack("[O]", value));
+	if (!replication_admit(n, m, json_pack("[O]", value)))
+		return;
 	if (b->direct && is_new)
 		push(n, value);
 	node_reply_type(n, m, "broadcast_ok");

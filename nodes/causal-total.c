@@ -113,8 +113,9 @@ handle_post(struct node *n, const struct message *m)
 
 	if (!node_unpack(n, m, "{s:o}", "post", &post))
 		return;
-	replication_append(n, json_pack("[{s:I, s:O}]", "time", (json_int_t)lamport_tick(&c->clock), "post", post));
-	node_reply_type(n, m, "post_ok");
+	if (replication_admit(
+		n, m, json_pack("[{s:I, s:O}]", "time", (json_int_t)lamport_tick(&c->clock), "post", post)))
+		node_reply_type(n, m, "post_ok");
 }
 
 static void

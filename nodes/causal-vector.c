@@ -100,8 +100,8 @@ handle_post(struct node *n, const struct message *m)
 	c->clock[node_index(n)]++;
 	clock = vector_pack(c->clock, node_count(n));
 	c->clock[node_index(n)]--; /* until apply() shows it */
-	replication_append(n, json_pack("[[O, o]]", post, clock));
-	node_reply_type(n, m, "post_ok");
+	if (replication_admit(n, m, json_pack("[[O, o]]", post, clock)))
+		node_reply_type(n, m, "post_ok");
 }
 
 static void

@@ -44,8 +44,8 @@ handle_add(struct node *n, const struct message *m)
 
 	if (!node_unpack(n, m, "{s:o}", "element", &element))
 		return;
-	replication_append(n, json_pack("[O]", element));
-	node_reply_type(n, m, "add_ok");
+	if (replication_admit(n, m, json_pack("[O]", element)))
+		node_reply_type(n, m, "add_ok");
 }
 
 static void

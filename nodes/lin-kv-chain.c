@@ -10,6 +10,7 @@
  * Without --data-dir, that the last member is not killed.
  */
 #include "chain.h"
+#include "common/state/capacity.h"
 #include "common/state/kv_register.h"
 
 struct store {
@@ -28,8 +29,11 @@ handle_client(struct node *n, const struct message *m)
 {
 	json_t *key, *command = register_command(n, m, &key);
 
-	if (command != NULL)
-		chain_submit(chain_of(n), node_defer(n, m), key, command, register_reads(command));
+	if (command == NULL)
+		return;
+	if (!register_reads(command))
+		capacity_bound(n, command, CAPACITY_MESSAGE_BYTES);
+	chain_submit(chain_of(n), node_defer(n, m), key, command, register_reads(command));
 }
 
 static void

@@ -13,7 +13,7 @@
 
 struct store {
 	struct paxos *paxos;
-	json_t *values;
+	struct kv_map map;
 	int64_t keep; /* option */
 };
 
@@ -39,8 +39,8 @@ start(struct node *n)
 	struct store *store = node_state(n);
 	struct state_machine machine;
 
-	store->values = json_object();
-	machine = kv_machine(store->values);
+	store->map.values = json_object();
+	machine = kv_machine_bounded(&store->map);
 	store->paxos = paxos_new(n, &machine, store->keep);
 }
 
@@ -50,7 +50,7 @@ stop(struct node *n)
 	struct store *store = node_state(n);
 
 	paxos_free(store->paxos);
-	json_decref(store->values);
+	json_decref(store->map.values);
 }
 
 static json_t *

@@ -14,7 +14,7 @@
 
 struct store {
 	struct pbft *pbft;
-	json_t *values;
+	struct kv_map map;
 };
 
 static void
@@ -39,8 +39,8 @@ start(struct node *n)
 	struct store *store = node_state(n);
 	struct state_machine machine;
 
-	store->values = json_object();
-	machine = kv_machine(store->values);
+	store->map.values = json_object();
+	machine = kv_machine_bounded(&store->map);
 	store->pbft = pbft_new(n, &machine);
 }
 
@@ -50,7 +50,7 @@ stop(struct node *n)
 	struct store *store = node_state(n);
 
 	pbft_free(store->pbft);
-	json_decref(store->values);
+	json_decref(store->map.values);
 }
 
 static json_t *

@@ -13,9 +13,7 @@
  * it a node keeps everything in memory, and one that was killed is lost. If it is started again, it answers with error
  * 11 once a node that it had met before has told it so (raft.h has the details).
  */
-#include <stdlib.h>
-
-#include "common/json/canonical.h"
+#include "common/state/kv_machine.h"
 #include "common/state/kv_register.h"
 #include "node.h"
 #include "raft.h"
@@ -25,63 +23,25 @@
 struct store {
 	bool lease; /* option */
 	struct raft *raft;
-	json_t *values; /* by key, as canonical JSON text */
+	struct kv_map map;
 };
 
-/* ---- the map ------------------------------------------------------------- */
-
-static json_t *
-find(struct node *n, const json_t *command)
-{
-	struct store *store = node_state(n);
-	char *key = canonical_text(json_object_get(command, "key"));
-	json_t *value = json_object_get(store->values, key);
-
-	free(key);
-	return value;
-}
-
-static void
-put(struct node *n, const json_t *command, json_t *value)
-{
-	struct store *store = node_state(n);
-	char *key = canonical_text(json_object_get(command, "key"));
-
-	json_object_set(store->values, key, value);
-	free(key);
-}
-
 /* ---- the state machine --------------------------------------------------- */
-
-/* Only a faulty peer gets this answer: handle_client() has checked what clients send. */
-static json_t *
-refusal(void)
-{
-	return node_error_body(ERROR_MALFORMED_REQUEST, "that is no command");
-}
 
 static json_t *
 apply(struct node *n, json_t *command)
 {
-	json_t *change, *reply;
+	struct store *store = node_state(n);
 
-	if (json_object_get(command, "key") == NULL)
-		return refusal();
-	reply = register_apply(command, find(n, command), &change);
-	if (change != NULL)
-		put(n, command, change);
-	json_decref(change);
-	return reply;
+	return kv_machine_apply(&store->map, command);
 }
 
+/* Only a faulty peer gets the error: handle_client() has checked what clients send. */
 static json_t *
 query(struct node *n, json_t *command)
 {
-	json_t *change;
-
-	if (json_object_get(command, "key") == NULL || !register_reads(command))
-		return refusal();
-	return register_apply(command, find(n, command), &change);
+	return register_reads(command) ? apply(n, command)
+				       : node_error_body(ERROR_MALFORMED_REQUEST, "that is no read");
 }
 
 /* A shallow copy is enough, because values are replaced and never changed. */
@@ -90,7 +50,7 @@ snapshot(struct node *n)
 {
 	struct store *store = node_state(n);
 
-	return json_copy(store->values);
+	return json_copy(store->map.values);
 }
 
 static bool
@@ -98,11 +58,7 @@ restore(struct node *n, json_t *snapshot)
 {
 	struct store *store = node_state(n);
 
-	if (!json_is_object(snapshot))
-		return false;
-	json_decref(store->values);
-	store->values = json_incref(snapshot);
-	return true;
+	return kv_map_restore(&store->map, snapshot);
 }
 
 static const struct raft_machine machine = {apply, query, snapshot, restore};
@@ -113,17 +69,16 @@ static void
 handle_client(struct node *n, const struct message *m)
 {
 	struct store *store = node_state(n);
-	json_t *key, *change = register_command(n, m, &key), *command;
+	json_t *command = kv_machine_command(n, m);
 
-	if (change == NULL)
+	if (command == NULL)
 		return;
-	command = json_pack("{s:O}", "key", key);
-	json_object_update(command, change);
-	if (register_reads(change))
+	if (register_reads(command)) {
 		raft_query(store->raft, node_defer(n, m), command);
-	else
+	} else {
+		capacity_bound(n, command, CAPACITY_RAFT_BYTES);
 		raft_propose(store->raft, node_defer(n, m), command);
-	json_decref(change);
+	}
 }
 
 static void
@@ -142,7 +97,7 @@ start(struct node *n)
 	struct store *store = node_state(n);
 	struct raft_options options = {.patience_ms = PATIENCE_MS, .lease = store->lease};
 
-	store->values = json_object();
+	store->map.values = json_object();
 	store->raft = raft_new(n, &machine, &options);
 }
 
@@ -152,7 +107,7 @@ stop(struct node *n)
 	struct store *store = node_state(n);
 
 	raft_free(store->raft);
-	json_decref(store->values);
+	json_decref(store->map.values);
 }
 
 static json_t *

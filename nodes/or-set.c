@@ -6,6 +6,11 @@
  * the highest number of that node that they have seen. If a tag is missing, but
  * its number was seen, it was removed. So nobody has to remember removed ones.
  *
+ * If a node told all its tags at each add, an add would cost as much as the set is
+ * large. So it acts under several names, each with its own numbers and a few tags:
+ * its parts. Only parts that have changed are told. A part that removes have
+ * emptied is filled again, so there are no more than the largest set has needed.
+ *
  * Promises: total availability; strong eventual consistency: messages lost,
  * repeated or reordered change nothing, and within a few seconds after the
  * network lets them through all nodes have the same set. Elements are any JSON.
@@ -13,8 +18,8 @@
  * Kills: with --data-dir the promises hold through kills of any nodes. Without,
  * a killed node forgets, and gets back within seconds what others have.
  *
- * Assumes: all nodes have been told of the same nodes; what one node has added
- * fits into a message.
+ * Assumes: all nodes have been told of the same nodes; what a peer lacks fits
+ * into a message.
  *
  * Source: Bieniusa et al., An Optimized Conflict-free Replicated Set (arXiv
  * 1210.3368, 2012). replication.h has the logs and acknowledgements.
@@ -23,17 +28,19 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "common/json/json_set.h"
+#include "common/json/canonical.h"
 #include "replication.h"
 
 #define ACK_MS     1000
+#define PART_TAGS  16
 #define NUMBER_MAX ((json_int_t)1 << 62) /* no node gets there by counting */
 
 struct or_set {
 	struct replication replication; /* first */
 	int64_t gossip_ms;              /* option */
-	char name[24];                  /* in tags: this node's incarnation */
 	json_t *parts;                  /* {name: the newest entry of this name, ...} */
+	json_t *holders; /* {canonical text of an element: {name of a part that has it: the element, ...}, ...} */
+	json_t *roomy;   /* {name of a part of this node with fewer than PART_TAGS tags: true, ...} */
 };
 
 /* ---- entries: [name, the highest number seen of it, {number: element, ...}] ------------- */
@@ -74,6 +81,83 @@ join(json_t *ours, json_t *theirs)
 	    highest(ours) > highest(theirs) ? highest(ours) : highest(theirs), kept);
 }
 
+/* ---- parts --------------------------------------------------------------------------------- */
+
+/* A name begins with the incarnation of its node. */
+static bool
+is_own(struct node *n, const char *name)
+{
+	return strtoll(name, NULL, 10) == replication_incarnation(n);
+}
+
+/* Notes that a part has, or no longer has, the elements whose tags are in one entry and not in the other. */
+static void
+note_holder(struct or_set *s, const char *name, bool holds, json_t *entry, json_t *other)
+{
+	const char *number;
+	json_t *element;
+
+	json_object_foreach (tags(entry), number, element) {
+		json_t *names;
+		char *text;
+
+		if (json_object_get(tags(other), number) != NULL)
+			continue;
+		text = canonical_text(element);
+		if (json_object_get(s->holders, text) == NULL)
+			json_object_set_new(s->holders, text, json_object());
+		names = json_object_get(s->holders, text);
+		if (holds)
+			json_object_set(names, name, element);
+		else
+			json_object_del(names, name);
+		if (json_object_size(names) == 0)
+			json_object_del(s->holders, text);
+		free(text);
+	}
+}
+
+static void
+replace_part(struct node *n, const char *name, json_t *entry)
+{
+	struct or_set *s = node_state(n);
+	json_t *old = json_object_get(s->parts, name);
+
+	note_holder(s, name, false, old, entry);
+	note_holder(s, name, true, entry, old);
+	json_object_set(s->parts, name, entry);
+	if (is_own(n, name) && json_object_size(tags(entry)) < PART_TAGS)
+		json_object_set_new(s->roomy, name, json_true());
+	else
+		json_object_del(s->roomy, name);
+}
+
+static json_t *
+holders_of(const struct or_set *s, const json_t *element)
+{
+	char *text = canonical_text(element);
+	json_t *names = json_object_get(s->holders, text);
+
+	free(text);
+	return names;
+}
+
+/* Returns the name of the part for an add (a new reference): the one with the element, one with room, or a new one. */
+static json_t *
+choose_part(struct node *n, const json_t *element)
+{
+	struct or_set *s = node_state(n);
+	json_t *names = holders_of(s, element), *held;
+	const char *name;
+
+	json_object_foreach (names, name, held)
+		if (is_own(n, name))
+			return json_string(name);
+	if (json_object_size(s->roomy) > 0)
+		return json_string(json_object_iter_key(json_object_iter(s->roomy)));
+	return json_sprintf("%" PRId64 "/%zu", replication_incarnation(n), json_object_size(s->parts));
+}
+
 static enum replication_outcome
 apply(struct node *n, const struct replication_entry *entry)
 {
@@ -91,7 +175,7 @@ apply(struct node *n, const struct replication_entry *entry)
 	is_known = ours != NULL && json_equal(joined, ours);
 	is_newer = json_equal(joined, entry->json);
 	if (!is_known && is_newer)
-		json_object_set(s->parts, name, joined);
+		replace_part(n, name, joined);
 	else if (!is_known) /* each of the two has what the other lacks: others should hear of both */
 		replication_append(n, json_pack("[O]", joined));
 	json_decref(joined);
@@ -117,32 +201,38 @@ static void
 handle_add(struct node *n, const struct message *m)
 {
 	struct or_set *s = node_state(n);
-	json_t *own = json_object_get(s->parts, s->name), *element, *left;
-	json_int_t number = highest(own) + 1;
+	json_t *name, *own, *element, *left;
+	json_int_t number;
 	char text[24];
 
 	if (!node_unpack(n, m, "{s:o}", "element", &element))
 		return;
+	name = choose_part(n, element);
+	own = json_object_get(s->parts, json_string_value(name));
+	number = highest(own) + 1;
 	left = without(own, element);
 	snprintf(text, sizeof(text), "%" JSON_INTEGER_FORMAT, number);
 	json_object_set(left, text, element);
-	replication_append(n, json_pack("[[s, I, o]]", s->name, number, left));
-	node_reply_type(n, m, "add_ok");
+	if (replication_admit(n, m, json_pack("[[o, I, o]]", name, number, left)))
+		node_reply_type(n, m, "add_ok");
 }
 
 static void
 handle_remove(struct node *n, const struct message *m)
 {
 	struct or_set *s = node_state(n);
-	json_t *element, *entries = json_array(), *entry;
+	json_t *element, *entries, *names, *held;
 	const char *name;
 
-	if (!node_unpack(n, m, "{s:o}", "element", &element)) {
-		json_decref(entries);
+	if (!node_unpack(n, m, "{s:o}", "element", &element))
 		return;
-	}
-	json_object_foreach (s->parts, name, entry)
+	entries = json_array();
+	names = holders_of(s, element);
+	json_object_foreach (names, name, held) {
+		json_t *entry = json_object_get(s->parts, name);
+
 		json_array_append_new(entries, json_pack("[s, I, o]", name, highest(entry), without(entry, element)));
+	}
 	replication_append(n, entries);
 	node_reply_type(n, m, "remove_ok");
 }
@@ -151,16 +241,12 @@ static void
 handle_read(struct node *n, const struct message *m)
 {
 	struct or_set *s = node_state(n);
-	const char *name, *number;
-	struct json_set elements;
-	json_t *entry, *element;
+	json_t *elements = json_array(), *names;
+	const char *text;
 
-	json_set_init(&elements);
-	json_object_foreach (s->parts, name, entry)
-		json_object_foreach (tags(entry), number, element)
-			json_set_add(&elements, element);
-	node_reply(n, m, json_pack("{s:s, s:O}", "type", "read_ok", "value", elements.items));
-	json_set_free(&elements);
+	json_object_foreach (s->holders, text, names)
+		json_array_append(elements, json_object_iter_value(json_object_iter(names)));
+	node_reply(n, m, json_pack("{s:s, s:o}", "type", "read_ok", "value", elements));
 }
 
 /* ---- the program ------------------------------------------------------------------------------ */
@@ -179,11 +265,12 @@ start(struct node *n)
 	struct or_set *s = node_state(n);
 
 	s->parts = json_object();
+	s->holders = json_object();
+	s->roomy = json_object();
 	s->replication.pause_ms = s->gossip_ms;
 	s->replication.ack_ms = ACK_MS;
 	replication_start(n, &replicated);
 	replication_star(n);
-	snprintf(s->name, sizeof(s->name), "%" PRId64, replication_incarnation(n));
 }
 
 static void
@@ -193,6 +280,8 @@ stop(struct node *n)
 
 	replication_stop(n);
 	json_decref(s->parts);
+	json_decref(s->holders);
+	json_decref(s->roomy);
 }
 
 static const struct route routes[] = {

@@ -25,6 +25,7 @@
  */
 #include <stdlib.h>
 
+#include "common/json/canonical.h"
 #include "common/state/txn.h"
 #include "replication.h"
 
@@ -71,44 +72,56 @@ apply(struct node *n, const struct replication_entry *entry)
 	return REPLICATION_NEW;
 }
 
-/* What a transaction wrote becomes known together. */
-static void
-commit(struct node *n, const json_t *txn)
+/* What a transaction wrote becomes known together. Returns false if it was refused. */
+static bool
+commit(struct node *n, const struct message *m, json_t *changes)
 {
 	struct hat *hat = node_state(n);
-	json_t *versions = json_array();
-	int64_t time = hat->clock + 1;
+	json_t *versions = json_array(), *value;
+	json_int_t time = hat->clock + 1, origin = replication_incarnation(n);
+	const char *key;
 
-	for (size_t i = 0; i < json_array_size(txn); i++) {
-		struct txn_op op = txn_op(txn, i);
-		char *key = txn_key(op.key);
-
-		if (op.f == TXN_WRITE)
-			json_array_append_new(
-			    versions, json_pack("[s, O, I, I]", key, json_object_get(hat->values, key),
-					  (json_int_t)time, (json_int_t)replication_incarnation(n)));
-		free(key);
-	}
-	replication_append(n, versions);
+	json_object_foreach (changes, key, value)
+		json_array_append_new(versions, json_pack("[s, O, I, I]", key, value, time, origin));
+	return replication_admit(n, m, versions);
 }
 
 static void
 handle_txn(struct node *n, const struct message *m)
 {
 	struct hat *hat = node_state(n);
-	json_t *txn = txn_unpack(n, m, TXN_WRITE), *done;
+	json_t *txn = txn_unpack(n, m, TXN_WRITE);
+	json_auto_t *changes = json_object(), *done = NULL;
 
 	if (txn == NULL)
 		return;
-	done = txn_run(hat->values, txn);
-	if (!txn_reads_only(txn))
-		commit(n, txn);
-	node_reply(n, m, txn_ok(done));
+	done = txn_try(hat->values, txn, changes);
+	if (txn_reads_only(txn) || commit(n, m, changes))
+		node_reply(n, m, txn_ok(json_incref(done)));
 }
 
 /* ---- the program --------------------------------------------------------------- */
 
-static const struct replication_program replicated = {.apply = apply, .key = 1};
+/* An older store may spell its keys otherwise. */
+static json_t *
+load(struct node *n, json_t *record)
+{
+	struct version version;
+	json_t *entry;
+	size_t i;
+
+	(void)n;
+	json_array_foreach (record, i, entry) {
+		char *key = version_unpack(entry, &version) ? canonical_respell(version.key) : NULL;
+
+		if (key != NULL)
+			json_array_set_new(entry, 0, json_string(key));
+		free(key);
+	}
+	return json_incref(record);
+}
+
+static const struct replication_program replicated = {.apply = apply, .load = load, .key = 1};
 
 static void
 start(struct node *n)

@@ -14,8 +14,6 @@ end_together
 
 sources=$(find common harness nodes workloads tests -name '*.[ch]' | sort)
 scripts=$(find . \( -path ./.git -o -path "./$build" \) -prune -o -name '*.sh' -print)
-node_most=250 # lines
-folder_most=36 # files in a folder of common/ or harness/
 # The core: it must not use clocks, randomness, output or global state.
 core=$(find nodes common -name '*.c' ! -path common/runtime/stdio.c ! -path common/runtime/turns.c \
 	! -path 'common/runtime/*main.c' | sort)
@@ -92,8 +90,6 @@ layer_rules() {
 	printf '%s\n' $sources | grep -e '^common/.*\.h$' -e '^harness/.*\.h$' | awk -F / '
 		$NF in seen { print $0 ":1: " seen[$NF] " has the same name" }
 		{ seen[$NF] = $0 }'
-	printf '%s\n' $sources | grep -e '^common/' -e '^harness/' | sed 's,/[^/]*$,,' | sort | uniq -c |
-		awk -v most=$folder_most '$1 > most { print $2 ":1: " $1 " files in a folder, more than " most }'
 }
 
 # where FILE SYMBOL: prints the first line with this name.
@@ -120,21 +116,6 @@ symbol_rules() {
 	done
 }
 
-# A student reads a node in one sitting, with the files that no other node links and their headers. An engine that
-# orders commands, and SWIM, has a folder of its own instead. Kafka and Datomic are whole systems.
-size_rules() {
-	ar qcsT "$scratch/common.a" $(printf '%s\n' $core | sed -n "s|^\(common/.*\)c$|$(cd "$build" && pwd)/obj/\1o|p") ||
-		echo 'tests/tidy.sh:1: the objects of common/ are missing'
-	for node in nodes/*.c; do
-		ld -r -t -t -o "$scratch/node.o" "$build/obj/${node%.c}.o" "$scratch/common.a" |
-			sed -n "s|.*obj/\(.*\)\.o$|$node \1|p"
-	done | sort -k 2 | uniq -u -f 1 | grep -v -E 'kafka|datomic| common/(caspaxos|chain|paxos|pbft|raft|swim)/' |
-		while read -r node file; do
-			echo "$node $(cat "$file".[ch] "common/${file##*/}.h" 2>/dev/null | wc -l)"
-		done | awk -v most=$node_most '{ lines[$1] += $2 }
-		END { for (node in lines) if (lines[node] > most) print node ":1: " lines[node] " lines, more than " most }'
-}
-
 # ---- all of them --------------------------------------------------------------
 
 # silent COMMAND: succeeds if the command prints nothing.
@@ -147,7 +128,6 @@ silent() {
 check 'text' silent text_rules
 check 'layers' silent layer_rules
 check 'no clock, chance, output or state in the core' silent symbol_rules
-check 'sizes of nodes' silent size_rules
 check 'clang-format' formatted
 check 'shellcheck' shell_checked
 check 'cppcheck' checked

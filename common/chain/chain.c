@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "chain_internal.h"
+#include "common/state/capacity.h"
 #include "memory.h"
 #include "task.h"
 
@@ -41,6 +42,16 @@ static const struct {
     {"chain_version_ok", chain_on_version_ok}, /* ... how far it has committed */
 };
 
+/* A node wants to join. If its copy could never reach it, it would only hold up the chain. */
+static void
+on_ping(struct chain *c, const struct message *m)
+{
+	if (c->bytes <= (int64_t)CAPACITY_REQUEST_BYTES)
+		node_reply_type(c->node, m, "chain_ping_ok");
+	else
+		node_error(c->node, m, ERROR_ABORT, "the values do not fit into a message: make them smaller");
+}
+
 /* A message of another epoch counts as lost. The node that is behind learns more at its next poll. */
 void
 chain_receive(struct chain *c, const struct message *m)
@@ -50,7 +61,7 @@ chain_receive(struct chain *c, const struct message *m)
 	if (peer == -1 || peer == node_index(c->node))
 		node_error(c->node, m, ERROR_NOT_SUPPORTED, "%s is for the cluster's nodes", m->type);
 	else if (strcmp(m->type, "chain_ping") == 0)
-		node_reply_type(c->node, m, "chain_ping_ok");
+		on_ping(c, m);
 	else if (c->epoch != -1 && chain_number(m->body, "epoch") == c->epoch)
 		for (size_t i = 0; i < sizeof(handlers) / sizeof(handlers[0]); i++)
 			if (strcmp(handlers[i].type, m->type) == 0)

@@ -39,6 +39,7 @@ struct chain {
 	int64_t incarnation;
 	bool is_new;       /* this incarnation does not know yet whether it is the node's first one */
 	json_t *values;    /* committed, by key; NULL: this node has no copy */
+	int64_t bytes;     /* capacity_used() of them */
 	int64_t committed; /* the number of the last update in them */
 	json_t *pending;   /* the updates after it: {number, key, command, origin: [epoch, node, id]} */
 	size_t live_bytes; /* of the records when they were last rewritten */

@@ -1,6 +1,6 @@
 /*
  * A node writes mostly small bodies. json_dump_callback(3) makes a call for every
- * comma, which is slow for them. So this file writes all but reals itself.
+ * comma, which is slow for them. So this file writes the text itself.
  */
 #include "encode.h"
 
@@ -8,21 +8,28 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "real.h"
+
 /* A value that is nested deeper must contain itself: jansson's parser stops at 2048. */
 #define DEPTH_MAX 10000
 
 #define INTEGER_MAX 20 /* bytes of -9223372036854775808 */
-#define REAL_MAX    64 /* bytes of a real; jansson's longest is 25 */
 
 /* ---- strings ------------------------------------------------------------- */
+
+static const char letters[] = {
+    ['"'] = '"', ['\\'] = '\\', ['\b'] = 'b', ['\f'] = 'f', ['\n'] = 'n', ['\r'] = 'r', ['\t'] = 't'};
+
+static bool
+needs_escape(unsigned char c)
+{
+	return c < 0x20 || c == '"' || c == '\\';
+}
 
 /* Appends the escape of a quote, a backslash or a control character. */
 static void
 append_escape(struct buffer *buffer, unsigned char c)
 {
-	static const char letters[] = {
-	    ['"'] = '"', ['\\'] = '\\', ['\b'] = 'b', ['\f'] = 'f', ['\n'] = 'n', ['\r'] = 'r', ['\t'] = 't'};
-
 	if (letters[c] == '\0') {
 		buffer_printf(buffer, "\\u%04x", c);
 		return;
@@ -40,7 +47,7 @@ encode_string(struct buffer *buffer, const char *bytes, size_t length)
 	for (size_t i = 0; i < length; i++) {
 		unsigned char c = (unsigned char)bytes[i];
 
-		if (c >= 0x20 && c != '"' && c != '\\')
+		if (!needs_escape(c))
 			continue;
 		buffer_append(buffer, bytes + done, i - done);
 		append_escape(buffer, c);
@@ -70,9 +77,8 @@ encode_integer(struct buffer *buffer, int64_t number)
 static void
 encode_real(struct buffer *buffer, const json_t *real)
 {
-	size_t length = json_dumpb(real, buffer_reserve(buffer, REAL_MAX), REAL_MAX, JSON_ENCODE_ANY);
+	size_t length = real_text(buffer_reserve(buffer, REAL_TEXT_MAX), json_real_value(real));
 
-	assert(length > 0 && length <= REAL_MAX);
 	buffer->length += length;
 }
 
@@ -158,4 +164,58 @@ encode_members(struct buffer *buffer, json_t *object, const char *skip)
 	bool first = buffer->length == 0 || buffer->bytes[buffer->length - 1] == '{';
 
 	members(buffer, object, skip, first, 0);
+}
+
+/* ---- lengths -------------------------------------------------------------- */
+
+static size_t
+string_length(const char *bytes, size_t length)
+{
+	size_t total = length + 2;
+
+	for (size_t i = 0; i < length; i++) {
+		unsigned char c = (unsigned char)bytes[i];
+
+		if (needs_escape(c))
+			total += letters[c] != '\0' ? 1 : 5;
+	}
+	return total;
+}
+
+size_t
+encode_member_length(const char *key, json_t *value)
+{
+	return string_length(key, strlen(key)) + encode_length(value) + 2;
+}
+
+size_t
+encode_length(json_t *json)
+{
+	char text[REAL_TEXT_MAX];
+	size_t length = 1, i;
+	json_int_t number;
+	const char *key;
+	json_t *value;
+
+	switch (json_typeof(json)) {
+	case JSON_OBJECT:
+		json_object_foreach (json, key, value)
+			length += encode_member_length(key, value);
+		return length + (length == 1);
+	case JSON_ARRAY:
+		json_array_foreach (json, i, value)
+			length += encode_length(value) + 1;
+		return length + (length == 1);
+	case JSON_STRING:
+		return string_length(json_string_value(json), json_string_length(json));
+	case JSON_INTEGER:
+		number = json_integer_value(json);
+		for (length += number < 0; (number /= 10) != 0;)
+			length++;
+		return length;
+	case JSON_REAL:
+		return real_text(text, json_real_value(json));
+	default:
+		return json_is_false(json) ? 5 : 4;
+	}
 }

@@ -21,4 +21,9 @@ void encode_value(struct buffer *, json_t *);
  */
 void encode_members(struct buffer *, json_t *object, const char *skip);
 
+/* Returns how many bytes encode_value() would append. */
+size_t encode_length(json_t *);
+/* The same for one member of an object, with its colon and a comma. */
+size_t encode_member_length(const char *key, json_t *value);
+
 #endif

@@ -3,6 +3,7 @@
  * client of the paper: it signs the request, sends it to all, and waits for f + 1 equal results. One of them is
  * honest.
  */
+#include "common/json/encode.h"
 #include "common/toolkit/array.h"
 #include "pbft_internal.h"
 
@@ -117,7 +118,7 @@ pbft_on_request(struct pbft *p, int signer, json_t *m)
 			return;
 		of_signer += lanes_owner(p->pending[i].id) == signer;
 	}
-	if (of_signer == PBFT_PENDING_MAX || lanes_bytes(m) > PBFT_BATCH_BYTES)
+	if (of_signer == PBFT_PENDING_MAX || encode_length(m) > PBFT_BATCH_BYTES)
 		return;
 	ARRAY_GROW(p->pending, p->pending_count, p->pending_capacity);
 	p->pending[p->pending_count++] = (struct pbft_pending){json_incref(m), id, node_now_ms(p->node), false};

@@ -9,6 +9,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "common/json/encode.h"
 #include "memory.h"
 #include "raft_internal.h"
 
@@ -72,7 +73,7 @@ log_append(struct raft_log *log, int64_t term, json_t *command)
 
 	assert(term > 0 && (log->count == 0 || term >= log_term(log, log_last(log))));
 	if (command != NULL)
-		bytes += json_dumpb(command, NULL, 0, JSON_ENCODE_ANY | JSON_COMPACT);
+		bytes += encode_length(command);
 	if (log->count == log->capacity)
 		grow(log);
 	mark_changed(log, log_last(log) + 1);

@@ -1,6 +1,8 @@
 /* What a node learns: applied once, stored before anybody hears of it, and kept in the log for its peers. */
 #include <stdlib.h>
 
+#include "common/json/encode.h"
+#include "common/state/capacity.h"
 #include "memory.h"
 #include "replication_internal.h"
 
@@ -67,6 +69,30 @@ replication_append(struct node *n, json_t *entries)
 	if (r->program->progress != NULL)
 		r->program->progress(n);
 	replication_schedule(n);
+}
+
+bool
+replication_admit(struct node *n, const struct message *m, json_t *entries)
+{
+	const struct replication *r = replication_of(n);
+	size_t limit = node_state_limit(n, CAPACITY_MESSAGE_BYTES), added = 0, replaced = 0, i;
+	json_t *entry;
+
+	if (r->program->copies)
+		limit /= (size_t)node_count(n);
+	json_array_foreach (entries, i, entry) {
+		const struct entry *old = r->log->key > 0 ? entry_log_newest(r->log, entry) : NULL;
+
+		added += encode_length(entry) + 1;
+		replaced += old != NULL ? old->bytes + 1 : 0;
+	}
+	if (added > replaced && r->log->bytes + (added - replaced) > limit) {
+		json_decref(entries);
+		node_reply(n, m, capacity_refusal(limit));
+		return false;
+	}
+	replication_append(n, entries);
+	return true;
 }
 
 void

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "common/json/encode.h"
 #include "memory.h"
 
 #define REPLACED_MIN 64 /* fewer entries are not worth the move */
@@ -100,6 +101,7 @@ replace(struct entry_log *log, json_t *json)
 		json_decref(old->json);
 		old->json = NULL;
 		log->replaced++;
+		log->bytes -= old->bytes + 1;
 	}
 	json_object_set_new(log->newest, key, json_integer(log->end));
 	free(key);
@@ -108,6 +110,8 @@ replace(struct entry_log *log, json_t *json)
 void
 entry_log_append(struct entry_log *log, json_t *json, int source)
 {
+	size_t bytes = encode_length(json);
+
 	if (log->key > 0)
 		replace(log, json);
 	if (log->replaced > REPLACED_MIN && log->replaced > log->count / 2)
@@ -116,8 +120,7 @@ entry_log_append(struct entry_log *log, json_t *json, int source)
 		log->capacity = 2 * log->capacity + 64;
 		log->entries = memory_resize(log->entries, log->capacity, sizeof(*log->entries));
 	}
-	log->entries[log->count++] = (struct entry){.place = log->end++,
-	    .json = json_incref(json),
-	    .bytes = log->key == 0 ? json_dumpb(json, NULL, 0, JSON_ENCODE_ANY | JSON_COMPACT) : 0,
-	    .source = source};
+	log->entries[log->count++] =
+	    (struct entry){.place = log->end++, .json = json_incref(json), .bytes = bytes, .source = source};
+	log->bytes += bytes + 1;
 }

@@ -14,13 +14,14 @@
 struct entry {
 	int64_t place;
 	json_t *json; /* owned; NULL: a newer entry has replaced it */
-	size_t bytes; /* of its text; not counted if entries have keys */
+	size_t bytes; /* of its text */
 	int source;   /* the index of the node that told us, or our own */
 };
 
 struct entry_log {
 	struct entry *entries;
 	size_t count, capacity, replaced;
+	size_t bytes;   /* of all entries that were not replaced, with a comma for each */
 	int64_t end;    /* the next place */
 	size_t key;     /* how many elements of an entry are its key; 0: entries have none */
 	json_t *newest; /* {text of a key: place} */

@@ -54,7 +54,7 @@ lanes_open(struct lanes *l, struct request *client, json_t *command)
 	json_auto_t *stolen = command;
 	struct lane *lane = l->own;
 
-	if (lanes_bytes(command) > MACHINE_COMMAND_BYTES) {
+	if (encode_length(command) > MACHINE_COMMAND_BYTES) {
 		request_error(
 		    client, ERROR_MALFORMED_REQUEST, "too long: send at most %zu bytes", MACHINE_COMMAND_BYTES);
 		return NULL;
@@ -133,18 +133,6 @@ int
 lanes_owner(struct request_id id)
 {
 	return (int)(id.lane / MACHINE_REQUESTS_MAX);
-}
-
-size_t
-lanes_bytes(json_t *object)
-{
-	struct buffer text = {0};
-	size_t length;
-
-	encode_members(&text, object, NULL);
-	length = text.length + 2;
-	buffer_free(&text);
-	return length;
 }
 
 bool

@@ -66,8 +66,6 @@ void lanes_resend(struct lanes *, int64_t ms, void (*send)(void *arg, json_t *re
 bool lanes_read(const struct lanes *, json_t *request, struct request_id *);
 /* Returns the index of the node that a request's lane belongs to. */
 int lanes_owner(struct request_id);
-/* Returns the length of a request or command as JSON. */
-size_t lanes_bytes(json_t *object);
 /* Returns whether that request, or a later one of its lane, was performed. */
 bool lanes_done(const struct lanes *, struct request_id);
 /* Returns the result of a request (borrowed), or NULL unless it is the last one that was performed in its lane. */

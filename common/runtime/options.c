@@ -1,4 +1,4 @@
-/* The command line of a node: the program's own options, and --help, --log-level and --data-dir. */
+/* The command line of a node: the program's own options, and --help, --log-level, --data-dir and --state-bytes. */
 #include <assert.h>
 #include <getopt.h>
 #include <stdlib.h>
@@ -9,7 +9,7 @@
 #define HELP_COLUMN 26 /* where the explanations begin */
 
 /* What getopt_long(3) returns for the runtime's options. The program's own follow from FIRST_OPTION on. */
-enum { OWN_HELP = 256, OWN_LOG_LEVEL, OWN_DATA_DIR, FIRST_OPTION };
+enum { OWN_HELP = 256, OWN_LOG_LEVEL, OWN_DATA_DIR, OWN_STATE_BYTES, FIRST_OPTION };
 
 static const char *const levels[] = {"error", "warn", "info", "debug", "trace"};
 #define LEVELS (sizeof(levels) / sizeof(levels[0]))
@@ -102,6 +102,24 @@ set_data_dir(struct node *node, const char *value, struct buffer *text)
 	return CONFIGURE_OK;
 }
 
+static enum configure
+set_state_bytes(struct node *node, const char *value, struct buffer *text)
+{
+	const char *error;
+
+	node->limits.state = (size_t)strtonum(value, 1, NODE_RECORD_MAX, &error);
+	if (error == NULL)
+		return CONFIGURE_OK;
+	buffer_printf(text, "--state-bytes %s: not a number from 1 to %zu", value, NODE_RECORD_MAX);
+	return CONFIGURE_BAD;
+}
+
+size_t
+node_state_limit(const struct node *node, size_t usual)
+{
+	return node->limits.state > 0 ? node->limits.state : usual;
+}
+
 /* ---- help ------------------------------------------------------------------ */
 
 static void
@@ -140,6 +158,7 @@ help(const struct program *program, struct buffer *text)
 	for (size_t i = 0; i < option_count(program); i++)
 		help_option(text, &program->options[i]);
 	help_line(text, "data-dir", "DIR", "keep what must outlive this process in a file there (default: nowhere)\n");
+	help_line(text, "state-bytes", "N", "refuse writes beyond so much data, if the node has such a limit\n");
 	help_line(text, "log-level", "LEVEL", "error, warn, info, debug or trace (default info)\n");
 	help_line(text, "help", "", "show this\n");
 	return CONFIGURE_HELP;
@@ -151,7 +170,7 @@ static struct option *
 make_table(const struct program *program)
 {
 	size_t count = option_count(program);
-	struct option *table = memory_zero((count + 4) * sizeof(*table));
+	struct option *table = memory_zero((count + 5) * sizeof(*table));
 
 	table[0] = (struct option){"help", no_argument, NULL, OWN_HELP};
 	table[1] = (struct option){"log-level", required_argument, NULL, OWN_LOG_LEVEL};
@@ -162,6 +181,7 @@ make_table(const struct program *program)
 
 		table[3 + i] = (struct option){option->name, argument, NULL, FIRST_OPTION + (int)i};
 	}
+	table[3 + count] = (struct option){"state-bytes", required_argument, NULL, OWN_STATE_BYTES};
 	return table;
 }
 
@@ -175,6 +195,8 @@ apply(struct node *node, int found, const char *word, struct buffer *text)
 		return set_log_level(node, optarg, text);
 	case OWN_DATA_DIR:
 		return set_data_dir(node, optarg, text);
+	case OWN_STATE_BYTES:
+		return set_state_bytes(node, optarg, text);
 	case ':':
 		buffer_printf(text, "%s: needs a value", word);
 		return CONFIGURE_BAD;

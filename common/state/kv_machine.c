@@ -11,42 +11,69 @@ kv_machine_command(struct node *n, const struct message *m)
 {
 	json_t *key, *command = register_command(n, m, &key);
 
-	if (command != NULL)
-		json_object_set(command, "key", key);
+	if (command == NULL)
+		return NULL;
+	json_object_set(command, "key", key);
+	if (!register_reads(command))
+		capacity_bound(n, command, CAPACITY_MESSAGE_BYTES);
 	return command;
 }
 
-static json_t *
-apply(void *values, json_t *command)
+json_t *
+kv_machine_apply(void *map, json_t *command)
 {
-	json_t *key = json_object_get(command, "key"), *change, *reply;
+	json_t *key = json_object_get(command, "key"), *reply;
 	char *name;
 
 	if (key == NULL)
 		return node_error_body(ERROR_MALFORMED_REQUEST, "no key");
 	name = canonical_text(key);
-	reply = register_apply(command, json_object_get(values, name), &change);
-	if (change != NULL)
-		json_object_set_new(values, name, change);
+	reply = kv_map_apply(map, name, register_apply, command);
 	free(name);
 	return reply;
 }
 
 /* A shallow copy is enough, because values are replaced and never changed. */
 static json_t *
-snapshot(void *values)
+snapshot(void *map)
+{
+	return json_copy(((struct kv_map *)map)->values);
+}
+
+static bool
+restore(void *map, json_t *copy)
+{
+	return kv_map_restore(map, copy);
+}
+
+struct state_machine
+kv_machine_bounded(struct kv_map *map)
+{
+	return (struct state_machine){map, kv_machine_apply, snapshot, restore};
+}
+
+/* ---- without a limit: the size is forgotten after each command ------------- */
+
+static json_t *
+apply_unbounded(void *values, json_t *command)
+{
+	return kv_machine_apply(&(struct kv_map){.values = values}, command);
+}
+
+static json_t *
+snapshot_unbounded(void *values)
 {
 	return json_copy(values);
 }
 
 static bool
-restore(void *values, json_t *copy)
+restore_unbounded(void *values, json_t *copy)
 {
-	return json_is_object(copy) && json_object_clear(values) == 0 && json_object_update(values, copy) == 0;
+	return kv_map_restore(&(struct kv_map){.values = values}, copy);
 }
 
 struct state_machine
 kv_machine(json_t *values)
 {
-	return (struct state_machine){values, apply, snapshot, restore};
+	return (struct state_machine){values, apply_unbounded, snapshot_unbounded, restore_unbounded};
 }

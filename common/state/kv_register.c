@@ -3,12 +3,16 @@
 
 #include <string.h>
 
+#include "capacity.h"
+
 json_t *
 register_command(struct node *n, const struct message *m, json_t **key)
 {
 	json_t *value, *from, *to;
 	int creates = 0;
 
+	if (!capacity_admits(n, m, CAPACITY_REQUEST_BYTES))
+		return NULL;
 	if (strcmp(m->type, "read") == 0)
 		return node_unpack(n, m, "{s:o}", "key", key) ? json_object() : NULL;
 	if (strcmp(m->type, "write") == 0)

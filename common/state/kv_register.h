@@ -9,8 +9,8 @@
 
 /*
  * Makes the command of a request "read", "write" or "cas" (a new reference). *key
- * becomes the request's key (borrowed). Returns NULL if the request is malformed;
- * it has then been answered with an error.
+ * becomes the request's key (borrowed). Returns NULL if the request is malformed or
+ * too long; it has then been answered with an error.
  */
 json_t *register_command(struct node *, const struct message *, json_t **key);
 

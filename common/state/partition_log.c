@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/json/encode.h"
 #include "common/toolkit/array.h"
 #include "memory.h"
 
@@ -66,12 +67,6 @@ partition_logs_get(struct partition_logs *logs, const char *key)
 	return log;
 }
 
-static size_t
-size_of(const json_t *message)
-{
-	return json_dumpb(message, NULL, 0, JSON_ENCODE_ANY | JSON_COMPACT);
-}
-
 int64_t
 partition_logs_append(struct partition_log *log, json_t *message)
 {
@@ -80,7 +75,7 @@ partition_logs_append(struct partition_log *log, json_t *message)
 	ARRAY_GROW(log->messages, log->count, log->capacity);
 	next = &log->messages[log->count];
 	next->pair = json_pack("[I, O]", (json_int_t)log->count, message);
-	next->bytes = size_of(next->pair);
+	next->bytes = encode_length(next->pair);
 	return log->count++;
 }
 
@@ -105,7 +100,7 @@ partition_logs_unpack_send(struct node *n, const struct message *m, const char *
 
 	if (!node_unpack(n, m, "{s:s%, s:o}", "key", key, &length, "msg", message))
 		return false;
-	if (strlen(*key) == length && length + size_of(*message) <= PARTITION_LOGS_MESSAGE_BYTES_MAX)
+	if (strlen(*key) == length && length + encode_length(*message) <= PARTITION_LOGS_MESSAGE_BYTES_MAX)
 		return true;
 	node_error(n, m, ERROR_MALFORMED_REQUEST, "the key has a NUL character, or the message is too long");
 	return false;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "capacity.h"
 #include "common/json/canonical.h"
 
 static const char *const names[] = {[TXN_READ] = "r", [TXN_APPEND] = "append", [TXN_WRITE] = "w"};
@@ -45,7 +46,7 @@ txn_unpack(struct node *n, const struct message *m, enum txn_f writes)
 {
 	json_t *txn;
 
-	if (!node_unpack(n, m, "{s:o}", "txn", &txn))
+	if (!node_unpack(n, m, "{s:o}", "txn", &txn) || !capacity_admits(n, m, CAPACITY_REQUEST_BYTES))
 		return NULL;
 	if (txn_is_valid(txn, writes))
 		return txn;
@@ -100,16 +101,18 @@ appended(json_t *list, json_t *element)
 }
 
 static void
-run_op(json_t *values, const struct txn_op *op, json_t *unchanged, json_t *completed)
+run_op(json_t *values, json_t *changes, const struct txn_op *op, json_t *unchanged, json_t *completed)
 {
 	char *key = txn_key(op->key);
-	json_t *value = json_object_get(values, key), *result;
+	json_t *value = json_object_get(changes, key), *result;
 
+	if (value == NULL)
+		value = json_object_get(values, key);
 	result = op->f == TXN_READ ? txn_read(op->key, value) : json_incref(unchanged);
 	if (op->f == TXN_APPEND)
-		json_object_set_new(values, key, appended(value, op->value));
+		json_object_set_new(changes, key, appended(value, op->value));
 	else if (op->f == TXN_WRITE)
-		json_object_set_new(values, key, json_incref(op->value));
+		json_object_set_new(changes, key, json_incref(op->value));
 	json_array_append_new(completed, result);
 	free(key);
 }
@@ -117,12 +120,18 @@ run_op(json_t *values, const struct txn_op *op, json_t *unchanged, json_t *compl
 json_t *
 txn_run(json_t *values, const json_t *txn)
 {
+	return txn_try(values, txn, values);
+}
+
+json_t *
+txn_try(json_t *values, const json_t *txn, json_t *changes)
+{
 	json_t *completed = json_array();
 
 	for (size_t i = 0; i < json_array_size(txn); i++) {
 		struct txn_op op = txn_op(txn, i);
 
-		run_op(values, &op, json_array_get(txn, i), completed);
+		run_op(values, changes, &op, json_array_get(txn, i), completed);
 	}
 	return completed;
 }

@@ -32,7 +32,7 @@ struct txn_op {
 /* Returns whether a transaction is well-formed, with no operations but reads and `writes`: TXN_APPEND or TXN_WRITE. */
 bool txn_is_valid(const json_t *txn, enum txn_f writes);
 
-/* Returns the transaction of a request (borrowed). If it is malformed, replies with error 12 and returns NULL. */
+/* Returns the transaction of a request (borrowed). If it is malformed or too long, refuses it and returns NULL. */
 json_t *txn_unpack(struct node *, const struct message *, enum txn_f writes);
 
 /* ---- for well-formed transactions --------------------------------------------- */
@@ -51,6 +51,8 @@ char *txn_key(const json_t *key);
  * them, so a shallow copy of the object stays as it is.
  */
 json_t *txn_run(json_t *values, const json_t *txn);
+/* The same, but leaves `values` alone: the new values go into `changes`, an empty object. */
+json_t *txn_try(json_t *values, const json_t *txn, json_t *changes);
 
 /* Returns the operation ["r", key, value] of a reply (a new reference). Both are borrowed; value NULL means none. */
 json_t *txn_read(json_t *key, json_t *value);

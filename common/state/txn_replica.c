@@ -1,6 +1,8 @@
 /* A transaction is a command of Raft's log, or a query if it only reads. */
 #include "txn_replica.h"
 
+#include "capacity.h"
+#include "common/json/canonical.h"
 #include "raft.h"
 
 #define PATIENCE_MS 3500 /* shorter than NODE_DEADLINE_MS, so that Raft can still answer with a definite error */
@@ -14,18 +16,32 @@ refusal(void)
 	return node_error_body(ERROR_MALFORMED_REQUEST, "that is no transaction");
 }
 
+/* A command is {"txn", "limit"}. A query, and a command in an older log, is the bare transaction. */
 static json_t *
-apply(struct node *n, json_t *txn)
+apply(struct node *n, json_t *command)
 {
 	struct txn_replica *replica = node_state(n);
+	json_t *txn = json_is_object(command) ? json_object_get(command, "txn") : command, *value, *full;
+	json_auto_t *changes = json_object(), *completed = NULL;
+	int64_t growth = 0;
+	const char *key;
 
-	return txn_is_valid(txn, replica->writes) ? txn_ok(txn_run(replica->values, txn)) : refusal();
+	if (!txn_is_valid(txn, replica->writes))
+		return refusal();
+	completed = txn_try(replica->values, txn, changes);
+	json_object_foreach (changes, key, value)
+		growth += capacity_growth(replica->values, key, value);
+	full = capacity_take(command, &replica->bytes, growth);
+	if (full != NULL)
+		return full;
+	json_object_update(replica->values, changes);
+	return txn_ok(json_incref(completed));
 }
 
 static json_t *
 query(struct node *n, json_t *txn)
 {
-	return txn_reads_only(txn) ? apply(n, txn) : refusal();
+	return json_is_array(txn) && txn_reads_only(txn) ? apply(n, txn) : refusal();
 }
 
 /* Values are replaced, never changed, so a shallow copy is enough. */
@@ -50,13 +66,23 @@ restore(struct node *n, json_t *snapshot)
 	if (!json_is_object(snapshot))
 		return false;
 	json_decref(replica->values);
-	replica->values = json_incref(snapshot);
+	replica->values = canonical_respell_keys(snapshot);
+	replica->bytes = capacity_used(replica->values);
 	return true;
 }
 
 static const struct raft_machine machine = {apply, query, snapshot, restore};
 
 /* ---- messages --------------------------------------------------------------------- */
+
+static json_t *
+command_of(struct node *n, json_t *txn)
+{
+	json_t *command = json_pack("{s:O}", "txn", txn);
+
+	capacity_bound(n, command, CAPACITY_RAFT_BYTES);
+	return command;
+}
 
 static void
 handle_txn(struct node *n, const struct message *m)
@@ -69,7 +95,7 @@ handle_txn(struct node *n, const struct message *m)
 	if (txn_reads_only(txn))
 		raft_query(replica->raft, node_defer(n, m), json_incref(txn));
 	else
-		raft_propose(replica->raft, node_defer(n, m), json_incref(txn));
+		raft_propose(replica->raft, node_defer(n, m), command_of(n, txn));
 }
 
 static void

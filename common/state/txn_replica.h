@@ -21,6 +21,7 @@ struct txn_replica {
 	bool lease; /* the option --lease */
 	struct raft *raft;
 	json_t *values; /* the map, with txn_key() as keys; owned */
+	int64_t bytes;  /* capacity_used() of it */
 };
 
 /* Call it in start(). `writes` is TXN_APPEND or TXN_WRITE. A transaction with the other one is malformed. */

@@ -326,7 +326,7 @@ def or_set(cluster: Cluster) -> list[Read]:
 
 def plain_registers(cluster: Cluster) -> list[Read]:
     """Every key is written twice by one client, with a restart in between. Then a node is away, so hints are left."""
-    stored = list(zip(VALUES, reversed(VALUES)))[::2]
+    stored = list(zip(VALUES, reversed(VALUES)))[1::2]
     for i, (key, _) in enumerate(stored):
         cluster.until(NODES[i % 2], {"type": "write", "key": key, "value": "before"}, {"type": "write_ok"})
     cluster.restart()

@@ -38,8 +38,8 @@ kept_bytes(void)
 	fake.node = node_new(program, &host, &fake);
 	assert_int_equal(node_configure(fake.node, 2, argv, &text), CONFIGURE_OK);
 	node_turn(fake.node, 1000);
-	fake_say(&fake,
-	    "{'src':'c0','dest':'n1','body':{'type':'init','msg_id':1,'node_id':'n1','node_ids':['n0','n1','n2']}}");
+	fake_say(&fake, "{\"src\":\"c0\",\"dest\":\"n1\",\"body\":{\"type\":\"init\",\"msg_id\":1,\"node_id\":\"n1\","
+			"\"node_ids\":[\"n0\",\"n1\",\"n2\"]}}");
 	if (node_has_failed(fake.node)) {
 		assert_true(fake_logged(&fake, "is damaged"));
 		assert_null(node_storing(fake.node));

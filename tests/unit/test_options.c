@@ -163,6 +163,7 @@ helps(void **unused)
 	    "  --path TEXT             where to keep it\n"
 	    "  --name TEXT             what to say (default nobody)\n"
 	    "  --data-dir DIR          keep what must outlive this process in a file there (default: nowhere)\n"
+	    "  --state-bytes N         refuse writes beyond so much data, if the node has such a limit\n"
 	    "  --log-level LEVEL       error, warn, info, debug or trace (default info)\n"
 	    "  --help                  show this\n");
 	fake_close(&fake);

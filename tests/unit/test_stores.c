@@ -7,6 +7,8 @@
 #include <cmocka.h>
 
 #include "channel.h"
+#include "common/json/encode.h"
+#include "common/json/ordinal.h"
 #include "common/state/tables.h"
 #include "harness/run/registry.h"
 #include "quorum.h"
@@ -222,6 +224,174 @@ a_read_repairs(void **state)
 	ask(1, "{'type':'write','key':7}", 0, "'code':12");
 }
 
+static size_t
+siblings_after(const char *client, const char *type)
+{
+	world_ask_from(&w, client, 0, json_pack("{s:s, s:i, s:s}", "type", type, "key", 7, "value", client));
+	return json_array_size(tables_get(w.nodes[0].node, "versions", "7"));
+}
+
+static void
+a_write_replaces_only_what_its_client_saw(void **state)
+{
+	(void)state;
+	begin(registry_find("register-dynamo"), 1);
+	assert_int_equal(siblings_after("c1", "write"), 1);
+	assert_int_equal(siblings_after("c2", "write"), 2);
+	assert_int_equal(siblings_after("c2", "write"), 2);
+	assert_int_equal(siblings_after("c3", "read"), 2);
+	assert_int_equal(siblings_after("c3", "write"), 1);
+	restart(0);
+	assert_int_equal(siblings_after("c1", "write"), 2);
+	ask(0, "{'type':'read','key':7}", 0, "'value':'c1'");
+}
+
+static void
+clients_that_have_left_take_no_room(void **state)
+{
+	size_t sizes[2];
+
+	(void)state;
+	begin(registry_find("register-dynamo"), 1);
+	for (int i = 0; i < 200; i++) {
+		char client[16];
+
+		snprintf(client, sizeof(client), "c%d", 100 + i);
+		siblings_after(client, "read");
+		assert_int_equal(siblings_after(client, "write"), 1);
+		sizes[i / 100] = encode_length(((struct tables *)node_state(w.nodes[0].node))->all);
+	}
+	assert_int_equal(sizes[1], sizes[0]);
+}
+
+static void
+hints_for_a_silent_home_wait(void **state)
+{
+	uint64_t sent;
+
+	(void)state;
+	begin(registry_find("register-dynamo"), 3);
+	world_partition(&w, 1 << 2);
+	for (int key = 200; key > 0; key--)
+		world_ask(&w, 0, json_pack("{s:s, s:i, s:i}", "type", "write", "key", key, "value", 1));
+	world_run(&w, 10000);
+	sent = w.server_messages;
+	world_run(&w, 30000);
+	assert_in_range(w.server_messages - sent, 1, 15);
+	world_partition(&w, 0);
+	world_run(&w, 4000);
+	assert_true(has(2, "versions") && !has(0, "hints"));
+}
+
+/* ---- sizes ---------------------------------------------------------------------------- */
+
+/* Asks n0 with a request in which K stands for the key and V for a text. Returns the code of its error, or 0. */
+static int
+outcome(const char *request, int key, int length)
+{
+	struct buffer text = {0};
+	int64_t id;
+
+	for (const char *at = request; *at != '\0'; at++)
+		if (*at == 'K')
+			buffer_printf(&text, "%d", key);
+		else if (*at == 'V')
+			buffer_printf(&text, "\"%*d\"", length, key);
+		else
+			buffer_append_char(&text, *at == '\'' ? '"' : *at);
+	id = world_ask(&w, 0, json_loads(buffer_string(&text), 0, NULL));
+	buffer_free(&text);
+	while (world_reply(&w, id) == NULL)
+		world_run(&w, 50);
+	assert_int_not_equal(ordinal(world_reply(&w, id), "code"), ERROR_TIMEOUT);
+	return (int)json_integer_value(json_object_get(world_reply(&w, id), "code"));
+}
+
+static void
+restart_with_limit(const char *limit)
+{
+	char option[64];
+
+	snprintf(option, sizeof(option), "--state-bytes=%s", limit);
+	for (int i = 0; i < w.count; i++)
+		world_restart(&w, w.options.program, i, (char *[]){disk[0], disk[1], disk[2], option, NULL});
+	world_run(&w, 8000);
+}
+
+/* What was taken stays, and what was refused stays refused, also if the log is loaded under another limit. */
+static void
+a_full_store_refuses_to_grow(void **state)
+{
+	static const char write[] = "{'type':'write','key':K,'value':V}", read[] = "{'type':'read','key':K}";
+	static const struct {
+		const char *node, *request;
+		int most; /* values of 1000 bytes */
+		bool overwrites;
+	} stores[] = {
+	    {"lin-kv", write, 6, true},
+	    {"lin-kv-chain", write, 6, true},
+	    {"lin-kv-paxos", write, 6, true},
+	    {"lin-kv-pbft", write, 6, true},
+	    {"lin-kv-sharded", write, 8 * 6, true},
+	    {"txn-rw-register", "{'type':'txn','txn':[['w',K,V]]}", 6, true},
+	    {"txn-rw-register-hat", "{'type':'txn','txn':[['w',K,V]]}", 6, true},
+	    {"txn-list-append", "{'type':'txn','txn':[['append',0,V]]}", 6, false},
+	    {"g-set", "{'type':'add','element':V}", 6, false},
+	    {"or-set", "{'type':'add','element':V}", 6, false},
+	    {"broadcast", "{'type':'broadcast','message':V}", 6, false},
+	    {"broadcast-flood", "{'type':'broadcast','message':V}", 6, false},
+	    {"causal-vector", "{'type':'post','post':V}", 2, false},
+	    {"causal-total", "{'type':'post','post':V}", 2, false},
+	};
+
+	for (size_t i = 0; i < sizeof(stores) / sizeof(stores[0]); i++) {
+		const char *request = stores[i].request;
+		int taken = 0;
+
+		begin(registry_find(stores[i].node), 3);
+		restart_with_limit("6500");
+		while (taken <= stores[i].most && outcome(request, taken, 1000) == 0)
+			taken++;
+		assert_in_range(taken, stores[i].most < 6 ? stores[i].most : 6, stores[i].most);
+		restart_with_limit("6500");
+		assert_int_equal(outcome(request, taken, 1000), ERROR_ABORT);
+		restart_with_limit("10");
+		assert_true(request != write || outcome(read, taken - 1, 0) == 0);
+		assert_true(!stores[i].overwrites || outcome(request, 0, 900) == 0);
+		restart_with_limit("100000");
+		assert_true(request != write || outcome(read, taken, 0) == ERROR_KEY_DOES_NOT_EXIST);
+		assert_int_equal(outcome(request, taken, 1000), 0);
+		end(state);
+	}
+}
+
+/* An add stores what it tells. Removes make room for later adds, and leave nothing else. */
+static void
+an_add_costs_the_same_in_a_large_set(void **state)
+{
+	size_t parts[2];
+
+	(void)state;
+	begin(registry_find("or-set"), 1);
+	for (int round = 0; round < 2; round++) {
+		json_auto_t *described = NULL;
+
+		for (int i = 0; i < 500; i++) {
+			size_t before = node_stored(w.nodes[0].node);
+
+			outcome("{'type':'add','element':K}", round * 500 + i, 0);
+			assert_true(node_stored(w.nodes[0].node) < before + 300);
+		}
+		for (int i = 0; i < 500; i++)
+			outcome("{'type':'remove','element':K}", round * 500 + i, 0);
+		restart(0);
+		ask(0, "{'type':'read'}", 0, "'value':[]");
+		described = node_describe(w.nodes[0].node);
+		parts[round] = json_object_size(described);
+	}
+	assert_int_equal(parts[1], parts[0]);
+}
+
 /* ---- banks ---------------------------------------------------------------------------- */
 
 static void
@@ -267,6 +437,11 @@ main(void)
 	    cmocka_unit_test_teardown(channels_keep_order_through_losses_and_kills, end),
 	    cmocka_unit_test_teardown(a_stand_in_hands_off_for_a_dead_writer, end),
 	    cmocka_unit_test_teardown(a_read_repairs, end),
+	    cmocka_unit_test_teardown(a_write_replaces_only_what_its_client_saw, end),
+	    cmocka_unit_test_teardown(clients_that_have_left_take_no_room, end),
+	    cmocka_unit_test_teardown(hints_for_a_silent_home_wait, end),
+	    cmocka_unit_test_teardown(an_add_costs_the_same_in_a_large_set, end),
+	    cmocka_unit_test(a_full_store_refuses_to_grow),
 	    cmocka_unit_test_teardown(participants_wait_for_a_dead_coordinator, end),
 	    cmocka_unit_test_teardown(sagas_are_seen_under_way_and_undone, end),
 	};
