@@ -10,6 +10,9 @@
  * that node had allowed for before. Every acknowledged post is on all nodes within
  * a few seconds after all nodes can talk again.
  *
+ * A post is acknowledged when its node shows it, so clients read their own posts.
+ * Only if another node is silent, it is acknowledged before.
+ *
  * Kills: with --data-dir all this holds through kills of any nodes. Without,
  * nodes must not be started again: their clocks would begin anew.
  *
@@ -21,12 +24,22 @@
  * brings what each node says to all others, in its order.
  */
 #include <stdlib.h>
+#include <sys/queue.h>
 
 #include "clocks.h"
 #include "memory.h"
 #include "replication.h"
 
-#define ACK_MS 300
+#define ACK_MS  300
+#define WAIT_MS 3000 /* for a post to be shown, before it is acknowledged all the same */
+
+/* A client that waits for its post. */
+struct author {
+	TAILQ_ENTRY(author) entry;
+	struct request *request;
+	int64_t time;
+	uint64_t timer; /* owns it */
+};
 
 struct causal {
 	struct replication replication; /* first */
@@ -35,6 +48,8 @@ struct causal {
 	int64_t *heard;  /* the last time that each node has said: all that it says later is later */
 	json_t *shown;   /* posts, in order */
 	json_t *waiting; /* [[time, node, post], ...], in the same order */
+	TAILQ_HEAD(authors, author)
+	authors; /* by time */
 };
 
 /* ---- what nodes say: {"time": T} or {"time": T, "post": P} ------------------------------ */
@@ -58,12 +73,20 @@ keep(struct causal *c, struct lamport_stamp stamp, json_t *post)
 		memory_exhausted();
 }
 
+static void
+acknowledge(struct node *n, struct author *author)
+{
+	TAILQ_REMOVE(&((struct causal *)node_state(n))->authors, author, entry);
+	request_reply_type(author->request, "post_ok");
+}
+
 /* Shows the posts up to the time that all nodes have passed. */
 static void
 show(struct node *n)
 {
 	struct causal *c = node_state(n);
 	int64_t passed = LAMPORT_MAX;
+	struct author *author;
 
 	for (int i = 0; i < node_count(n); i++)
 		passed = c->heard[i] < passed ? c->heard[i] : passed;
@@ -71,6 +94,10 @@ show(struct node *n)
 		if (json_array_append(c->shown, json_array_get(json_array_get(c->waiting, 0), 2)) == -1)
 			memory_exhausted();
 		json_array_remove(c->waiting, 0);
+	}
+	while ((author = TAILQ_FIRST(&c->authors)) != NULL && author->time <= passed) {
+		acknowledge(n, author);
+		node_cancel(n, author->timer);
 	}
 }
 
@@ -104,6 +131,28 @@ tell_time(struct node *n)
 
 /* ---- clients ------------------------------------------------------------------------------ */
 
+static void
+stop_waiting(struct node *n, void *author)
+{
+	acknowledge(n, author);
+	free(author);
+}
+
+static void
+await_post(struct node *n, const struct message *m, int64_t time)
+{
+	struct causal *c = node_state(n);
+	struct author *author = memory_alloc(sizeof(*author));
+	bool all_answer = true;
+
+	for (int i = 0; i < node_count(n); i++)
+		all_answer &= i == node_index(n) || !replication_is_silent(n, i);
+	*author = (struct author){.request = node_defer(n, m), .time = time};
+	author->timer = node_after(n, all_answer ? WAIT_MS : 0, stop_waiting, author, free);
+	TAILQ_INSERT_TAIL(&c->authors, author, entry);
+	show(n);
+}
+
 /* Which posts it answers makes no difference: this node has shown them, so their times are earlier. */
 static void
 handle_post(struct node *n, const struct message *m)
@@ -115,7 +164,7 @@ handle_post(struct node *n, const struct message *m)
 		return;
 	if (replication_admit(
 		n, m, json_pack("[{s:I, s:O}]", "time", (json_int_t)lamport_tick(&c->clock), "post", post)))
-		node_reply_type(n, m, "post_ok");
+		await_post(n, m, c->heard[node_index(n)]);
 }
 
 static void
@@ -144,6 +193,7 @@ start(struct node *n)
 {
 	struct causal *c = node_state(n);
 
+	TAILQ_INIT(&c->authors);
 	c->heard = memory_zero((size_t)node_count(n) * sizeof(*c->heard));
 	c->shown = memory_made(json_array());
 	c->waiting = memory_made(json_array());

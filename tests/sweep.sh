@@ -93,6 +93,8 @@ for range in $(ranges); do
 	tail -n 1 "$file" 2>/dev/null | grep -q "^seeds $range: .*valid$" || continue
 	done=$((done + 1)) runs=$((runs + ${range#*..} - ${range%..*} + 1))
 	sed -n 's/^\(first \)\{0,1\}failing seed \([0-9]*\); again with: /\2 /p' "$file" >>"$dir/found"
+	# In this chunk a kind of operation never succeeded. Its first seed stands for it.
+	sed -n "s/^to see one run: /${range%..*} /p" "$file" >>"$dir/found"
 done
 sort -n "$dir/found" >"$dir/failing"
 rm -f "$dir/found"

@@ -31,16 +31,23 @@ struct check_options {
 	bool latest_elle;
 	/* Whether each key of a register by itself may be assumed to be sequentially consistent, or linearizable. */
 	bool sequential_keys, linearizable_keys;
-	bool negative_balances;      /* accounts of a bank may be overdrawn */
-	int64_t total_amount;        /* the money in a bank; 0: what the first read shows */
-	int64_t group_size;          /* how many keys each read of long-fork asks for; 0: any number */
-	int64_t ordered_ids_ms;      /* ids this far apart must be in order (unique_ids.c); 0: in any order */
+	bool negative_balances; /* accounts of a bank may be overdrawn */
+	int64_t total_amount;   /* the money in a bank; 0: what the first read shows */
+	int64_t group_size;     /* how many keys each read of long-fork asks for; 0: any number */
+	int64_t ordered_ids_ms; /* ids this far apart must be in order (unique_ids.c); 0: in any order */
+	bool strict;            /* what Jepsen's checker overlooks decides, and is not just a warning */
+	/* Of the run, for checkers that allow nodes some time (calm.h). */
+	int64_t latency_ms, node_count;
+	double recovery_s;
 	const struct net_stats *net; /* NULL: messages were not counted, and the results have no :net */
 	const char *directory;       /* where a checker may write explanations and pictures; NULL: nowhere */
 };
 
 /* Whether the only consistency model is `eventual`: a workload that has it then judges only how things end. */
 bool check_is_eventual(const struct check_options *);
+
+/* Whether this is one of the consistency models. */
+bool check_has_model(const struct check_options *, const char *name);
 
 /* The result is allocated in the arena and may refer to values of the history, which must live as long. */
 typedef const struct value *check_fn(struct arena *, const struct history *, const struct check_options *);
@@ -103,6 +110,11 @@ const char *verdict_name(enum verdict); /* "valid", "unknown", "invalid" */
 
 /* Whether the only fault of a run is that it had too few transactions for any of them to depend on another. */
 bool results_lack_transactions(const struct value *results);
+
+/* Why the verdict of these results is unknown, in words; NULL if no part of them is. */
+const char *results_unknown_reason(const struct value *results);
+/* The workload's :eddy/warning: what its verdict does not tell. NULL: there is none. */
+const char *results_warning(const struct value *results);
 
 /* A result for where Jepsen's checker would throw: {:valid? :unknown, :error text}. */
 const struct value *check_failed(struct arena *, const char *fmt, ...) __attribute__((format(printf, 2, 3)));

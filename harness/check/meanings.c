@@ -24,6 +24,7 @@ static const struct {
     {"eddy/duplicated", "Elements that a single read returned more than once, and how often."},
     {"eddy/duplicated-count", "How many elements a single read returned more than once."},
     {"eddy/explanation", "What is wrong, in words."},
+    {"eddy/warning", "What the verdict does not tell."},
     {"error", "Why the history could not be judged."},
     {"error-types", "The names of all errors that were found, whether they are allowed or not."},
     {"errors", "Operations with a result that is not possible."},
@@ -204,6 +205,22 @@ static const struct {
 	"Some cycle of transactions rules out strong-session-snapshot-isolation."},
     {"strong-snapshot-isolation-cycle-exists", "Some cycle of transactions rules out strong-snapshot-isolation."},
 
+    /* Errors of nodes that do too little. */
+    {"dead-leader", "A majority did not replace a leader that it had lost."},
+    {"falling-term", "A client was told of an earlier term than before."},
+    {"false-refusal", "A transfer was refused for lack of money that was there."},
+    {"free-lock-refused", "A free lock was not granted."},
+    {"holder-refused", "The holder of the lock could not write."},
+    {"impossible-balance", "A balance does not follow from the transfers."},
+    {"invented-read", "A read returned a value that nobody had written."},
+    {"leaderless", "A majority found no leader."},
+    {"lock-stuck", "Nobody got the lock for a long time, without any fault."},
+    {"no-order", "The bank is not strict serializable."},
+    {"own-write-unseen", "A client did not see its own write."},
+    {"release-ignored", "Releases do not free the lock."},
+    {"unseen-write", "A write was still not seen after a long time without faults."},
+    {"unstored-value", "A put was acknowledged, but never reached the store."},
+
     /* Reasons why there is no verdict. */
     {"cycle-search-timeout", "The search for cycles took too long and was given up, so there may be more anomalies."},
     {"empty-transaction-graph",
@@ -303,6 +320,10 @@ meanings_add_example(struct arena *arena, struct value *lines, const struct valu
 	    value_get(errors->items[0], "type") != NULL)
 		return;
 	map = errors->items[0];
+	if (value_get(map, "seen") != NULL) {
+		value_push(arena, lines, value_printf(arena, "  for example: %s", value_get(map, "seen")->text));
+		return;
+	}
 	buffer_append_string(&text, "  for example");
 	for (size_t i = 0; i < map->count; i += 2) {
 		key = map->items[i]->text;

@@ -19,8 +19,9 @@
  * is only counted as never read. An element that is missing for a while is counted as stale, which
  * is not an error. Elements that nobody added are ignored.
  *
- * Jepsen's own test for duplicates finds none. So there is an additional result, for information:
- * :eddy/duplicated has the elements that a single read returned more than once.
+ * Jepsen's own test for duplicates finds none. So there is an additional result:
+ * :eddy/duplicated has the elements that a single read returned more than once. They are a warning,
+ * and with --strict an error.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -253,13 +254,15 @@ duplicated(struct set *set)
 }
 
 static const struct value *
-report(struct set *set)
+report(struct set *set, bool strict)
 {
 	struct value *result = value_collection(set->arena, VALUE_MAP);
 	const struct value *lost = list(set, LOST), *repeated = duplicated(set);
 	size_t stable = list(set, STABLE | STALE)->count;
 	enum verdict verdict = lost->count > 0 ? VERDICT_INVALID : stable == 0 ? VERDICT_UNKNOWN : VERDICT_VALID;
 
+	if (strict && repeated->count > 0)
+		verdict = VERDICT_INVALID;
 	value_put_keyword(set->arena, result, "valid?", verdict_value(verdict));
 	value_put_int(set->arena, result, "attempt-count", (int64_t)set->count);
 	value_put_int(set->arena, result, "stable-count", (int64_t)stable);
@@ -273,11 +276,16 @@ report(struct set *set)
 	value_put_keyword(set->arena, result, "duplicated", value_collection(set->arena, VALUE_MAP));
 	value_put_int(set->arena, result, "eddy/duplicated-count", (int64_t)repeated->count / 2);
 	value_put_keyword(set->arena, result, "eddy/duplicated", repeated);
+	if (repeated->count > 0)
+		value_put_keyword(set->arena, result, "eddy/warning",
+		    value_printf(set->arena,
+			"a read returned %s more than once. Jepsen ignores that; --strict does not",
+			check_text(set->arena, repeated->items[0])));
 	return result;
 }
 
 static const struct value *
-check_set(struct arena *arena, const struct history *history, const char *add)
+check_set(struct arena *arena, const struct history *history, const char *add, bool strict)
 {
 	struct set_elements elements = {.arena = arena, .add = add};
 	struct set set = {.arena = arena, .elements = &elements};
@@ -288,7 +296,7 @@ check_set(struct arena *arena, const struct history *history, const char *add)
 	else if (!judge_added(&set))
 		result = check_failed(arena, "the elements cannot be compared: they are not of one kind");
 	else
-		result = report(&set);
+		result = report(&set, strict);
 	free(set.added);
 	set_elements_free(&elements);
 	return result;
@@ -297,13 +305,11 @@ check_set(struct arena *arena, const struct history *history, const char *add)
 const struct value *
 check_set_full(struct arena *arena, const struct history *history, const struct check_options *options)
 {
-	(void)options;
-	return check_set(arena, history, "add");
+	return check_set(arena, history, "add", options->strict);
 }
 
 const struct value *
 check_broadcast(struct arena *arena, const struct history *history, const struct check_options *options)
 {
-	(void)options;
-	return check_set(arena, history, "broadcast");
+	return check_set(arena, history, "broadcast", options->strict);
 }

@@ -1,5 +1,6 @@
 /* Verdicts: their names, and how several become one (jepsen.checker/merge-valid). */
 #include <stdarg.h>
+#include <string.h>
 
 #include "check.h"
 #include "harness/value/excerpt.h"
@@ -99,4 +100,52 @@ results_lack_transactions(const struct value *results)
 
 	return workload != NULL && (is_only(value_get(workload, "anomaly-types"), "empty-transaction-graph") ||
 				       is_only(value_get(workload, "bad-error-types"), "empty-transaction-graph"));
+}
+
+bool
+check_has_model(const struct check_options *options, const char *name)
+{
+	for (const char *const *model = options->consistency_models; model != NULL && *model != NULL; model++)
+		if (strcmp(*model, name) == 0)
+			return true;
+	return false;
+}
+
+/* Results in Jepsen's form have no place for a reason, so it is read from their figures. */
+static const char *
+unknown_reason(const struct value *result)
+{
+	const struct value *error = value_get(result, "error"), *keys = value_get(result, "results");
+	const struct value *anomalies = value_get(result, "anomaly-types");
+
+	if (error != NULL && error->type == VALUE_STRING)
+		return error->text;
+	for (size_t i = 1; keys != NULL && i < keys->count; i += 2)
+		if (verdict_of(keys->items[i]) == VERDICT_UNKNOWN)
+			return unknown_reason(value_get(keys->items[i], "linearizable"));
+	if (value_get(result, "stable-count") != NULL)
+		return "no read returned an element that was added, and none had to";
+	for (size_t i = 0; anomalies != NULL && i < anomalies->count; i++)
+		if (value_is_keyword(anomalies->items[i], "empty-transaction-graph"))
+			return "no transaction depends on another one: more of them must succeed";
+	if (anomalies != NULL)
+		return "the search for cycles reached its limit: a shorter history has fewer";
+	return "the search for an order reached its limit: too many operations overlap or have no answer";
+}
+
+const char *
+results_unknown_reason(const struct value *results)
+{
+	for (size_t i = 1; i < results->count; i += 2)
+		if (value_is_keyword(value_get(results->items[i], "valid?"), "unknown"))
+			return unknown_reason(results->items[i]);
+	return NULL;
+}
+
+const char *
+results_warning(const struct value *results)
+{
+	const struct value *warning = value_get(value_get(results, "workload"), "eddy/warning");
+
+	return warning != NULL && warning->type == VALUE_STRING ? warning->text : NULL;
 }

@@ -12,6 +12,7 @@
 #include "check_words.h"
 #include "harness/check/models.h"
 #include "harness/exit.h"
+#include "harness/run/run.h"
 #include "harness/run/workload.h"
 #include "harness/search/in_child.h"
 #include "memory.h"
@@ -68,14 +69,15 @@ judge(struct history *history, const struct options *options, const char *name)
 	const struct workload *workload = name != NULL ? workload_find(name) : NULL;
 	const struct check_model *model = name != NULL ? check_model_find(name) : NULL;
 	struct arena *arena = &history->arena;
+	const struct check_options check = run_check_options(&options->test);
 	const char *misfit;
 
 	if ((misfit = check_model_misfit(arena, history, name)) != NULL)
 		return unjudged(arena, misfit);
 	if (workload != NULL && (model == NULL || needs_workload(history, options)))
-		return check_all(arena, history, &options->test.check, workload->check);
+		return check_all(arena, history, &check, workload->check);
 	assert(model != NULL);
-	return check_one(arena, history, &options->test.check, model->check);
+	return check_one(arena, history, &check, model->check);
 }
 
 /* ---- answers ---------------------------------------------------------------------------- */

@@ -9,19 +9,6 @@
 
 /* ---- the reasons ----------------------------------------------------------------------- */
 
-/* Why there is no verdict, or NULL. */
-static const char *
-reason_of(const struct value *results)
-{
-	for (size_t i = 0; i < results->count; i += 2) {
-		const struct value *error = value_get(results->items[i + 1], "error");
-
-		if (error != NULL && error->type == VALUE_STRING)
-			return error->text;
-	}
-	return NULL;
-}
-
 /* Some explanations are only the meaning of what was found, as "lost: Elements that ...". Shows the values, too. */
 static void
 add_evidence(struct buffer *text, const struct value *workload, const char *line)
@@ -98,15 +85,17 @@ check_words(struct buffer *text, const char *path, const char *model, const stru
     const struct value *results)
 {
 	const struct value *workload = value_get(results, "workload");
-	const char *reason = reason_of(results);
+	const char *reason = results_unknown_reason(results);
 
 	buffer_printf(text, "%s: %s\n", path, verdict_name(verdict_of(results)));
 	if (reason != NULL)
 		buffer_printf(text, "  %s\n", reason);
 	add_explanation(text, workload);
+	if (results_warning(results) != NULL)
+		buffer_printf(text, "  warning: %s\n", results_warning(results));
 	add_stats(text, value_get(results, "stats"));
 	add_availability(text, value_get(results, "availability"));
-	if (model == NULL || reason != NULL)
+	if (model == NULL || value_get(workload, "error") != NULL)
 		return;
 	buffer_printf(text, "judged as %s; operations: ", model);
 	add_counts(text, history);
@@ -119,7 +108,7 @@ check_line(struct buffer *text, const char *path, const struct value *results)
 	static const char *const words[] = {
 	    [VERDICT_VALID] = "true", [VERDICT_UNKNOWN] = "unknown", [VERDICT_INVALID] = "false"};
 	enum verdict verdict = verdict_of(results);
-	const char *reason = reason_of(results);
+	const char *reason = results_unknown_reason(results);
 
 	buffer_printf(text, "%s\t%s", path, words[verdict]);
 	if (verdict == VERDICT_UNKNOWN && reason != NULL) {

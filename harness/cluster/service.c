@@ -325,12 +325,16 @@ deliver(void *arg, const struct envelope *envelope)
 	struct services *all = service->services;
 	const char *cursor = envelope->body, *error;
 	const struct value *body;
+	int64_t before = service->stores[0].last;
 
 	body = json_read(&all->ask.arena, &cursor, envelope->body + envelope->length, &error);
 	all->answer.length = 0;
 	if (body != NULL)
 		ask_read(&all->ask, envelope, body);
 	if (body != NULL && service->kind->handle(service, &all->ask, &all->answer)) {
+		if (service->kind->handle == lin_kv && service->stores[0].last != before)
+			net_stored(all->net,
+			    buffer_string(value_is_string(all->ask.type, "cas") ? &all->ask.to : &all->ask.value));
 		buffer_append_string(&all->answer, ",\"in_reply_to\":");
 		json_write(&all->answer, all->ask.id);
 		buffer_append_char(&all->answer, '}');

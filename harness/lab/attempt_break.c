@@ -21,6 +21,8 @@ write_head(struct buffer *text, const struct submission *s, const struct stage *
 	const char *program = mystery ? stage->wrong : stage->right;
 	struct options options;
 
+	shell_words_add(&words, "--strict");
+	shell_words_add_flag(&words, "--transit", "0"); /* students work out the times themselves */
 	attempt_add(&words, stage->run->flags);
 	shell_words_add_flag(
 	    &words, "--node", program != NULL ? program : arena_printf(s->arena, "lab:%s", s->lab->name));

@@ -27,6 +27,7 @@ run_seed(const struct submission *s, const struct stage *stage, const struct she
 	enum verdict verdict;
 	const char *why;
 
+	shell_words_add(&words, "--strict");
 	attempt_add(&words, stage->run->flags);
 	shell_words_add_flag(&words, "--seed", arena_printf(s->arena, "%" PRIu64, seed));
 	attempt_add(&words, program->items);

@@ -118,7 +118,9 @@ explain(struct arena *arena, const struct run *run, const struct test_options *t
 	if ((why = stalled(arena, run)) != NULL)
 		return why;
 	if (run->verdict == VERDICT_UNKNOWN)
-		return "the checker cannot decide: too few answers count, or too many operations have none";
+		return arena_printf(arena, "the checker cannot decide: %s", results_unknown_reason(run->results));
+	if (results_warning(run->results) != NULL)
+		printf("Note: %s.\n", results_warning(run->results));
 	failure_of_run(failure, run);
 	return arena_printf(arena, "a promise was broken: %s", failure);
 }

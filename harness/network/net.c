@@ -275,6 +275,18 @@ draw_latency(struct net *net)
 	return net->latency.mean_ms * MS_NS;
 }
 
+/* From a quarter of the mean to seven quarters. It is never 0, so no exchange of messages can stop the clock. */
+static int64_t
+draw_departure(struct net *net, struct endpoint *src, int64_t now)
+{
+	if (net->transit_ns == 0)
+		return now;
+	now += net->transit_ns / 4 + (int64_t)random_below(&net->transit, (uint64_t)net->transit_ns * 3 / 2);
+	if (now > src->departure)
+		src->departure = now;
+	return src->departure;
+}
+
 struct packet *
 packet_make(struct net *net, int64_t now, struct endpoint *src, struct endpoint *dest, const char *body, size_t length)
 {
@@ -284,7 +296,7 @@ packet_make(struct net *net, int64_t now, struct endpoint *src, struct endpoint 
 	packet->src = src;
 	packet->untrue = false;
 	packet->between_servers = !src->is_client && !dest->is_client;
-	packet->deadline = now + (packet->between_servers ? draw_latency(net) : 0);
+	packet->deadline = draw_departure(net, src, now) + (packet->between_servers ? draw_latency(net) : 0);
 	dest->bytes += packet_size(packet->length);
 	net->bytes += packet_size(packet->length);
 	return packet;

@@ -166,6 +166,15 @@ void net_slow(struct net *, const char *node, int64_t delay_ms);
  * their replies are delayed, as by net_slow(). false and 0 end the fault.
  */
 void net_disturb_services(struct net *, const char *node, bool silent, int64_t delay_ms);
+/*
+ * Lets each message of a simulation take about so long before its latency begins, as pipes and the scheduler do between
+ * real processes. It applies to clients, too. The messages of one sender leave in their order.
+ */
+#define NET_TRANSIT_US 200 /* the usual mean */
+void net_transit(struct net *, int64_t mean_us);
+/* Calls fn(arg, json) with each value that the service lin-kv takes, which the service reports by net_stored(). */
+void net_on_stored(struct net *, void (*fn)(void *arg, const char *json), void *arg);
+void net_stored(struct net *, const char *json);
 /* Calls fn(arg, node) whenever a node sends something to a silent service. */
 void net_on_unanswered(struct net *, void (*fn)(void *arg, const char *node), void *arg);
 /* Until it is set to 0, the node lies in this many per thousand of its messages to other nodes (liar.h). */

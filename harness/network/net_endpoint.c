@@ -262,6 +262,27 @@ net_log(struct net *net, bool send, bool receive)
 	net->message_log.show_received = receive;
 }
 
+void
+net_transit(struct net *net, int64_t mean_us)
+{
+	net->transit_ns = mean_us * 1000;
+	random_seed(&net->transit, net->seed, "transit", 0);
+}
+
+void
+net_on_stored(struct net *net, void (*fn)(void *, const char *), void *arg)
+{
+	net->stored = fn;
+	net->stored_arg = arg;
+}
+
+void
+net_stored(struct net *net, const char *json)
+{
+	if (net->stored != NULL)
+		net->stored(net->stored_arg, json);
+}
+
 struct invariants *
 net_invariants(struct net *net)
 {

@@ -48,6 +48,7 @@ struct endpoint {
 	bool slept;
 	bool is_client, is_node; /* neither: a service */
 	struct beginning src, dest;
+	int64_t departure; /* of its last message; see net_transit() */
 
 	RB_ENTRY(endpoint) entry;
 	uint64_t hash;   /* of the id */
@@ -85,6 +86,8 @@ struct net {
 	struct latency latency;
 	uint64_t seed;
 	struct random random, chances[CHANCES];
+	int64_t transit_ns;
+	struct random transit;
 	bool shaped; /* loss, duplicates or delays are, or were, switched on */
 	struct endpoint_tree endpoints;
 	struct endpoint *cache[CACHE_SIZE];
@@ -97,6 +100,8 @@ struct net {
 	struct invariants invariants;
 	void (*unanswered)(void *arg, const char *node); /* may be NULL */
 	void *unanswered_arg;
+	void (*stored)(void *arg, const char *json); /* may be NULL */
+	void *stored_arg;
 
 	bool holds;
 	struct held *held; /* in the order of sending, except for delayed ones */

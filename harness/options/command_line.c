@@ -121,6 +121,7 @@ put_world(const struct options *o, struct buffer *line)
 	put_integer(line, "latency", o->test.latency.mean_ms, 0);
 	if (o->test.latency.dist != LATENCY_CONSTANT)
 		put_text(line, "latency-dist", latency_dist_name(o->test.latency.dist));
+	put_integer(line, "transit", o->test.transit_us, o->transit_given ? -1 : NET_TRANSIT_US);
 	put_faults(o, line);
 	put_number(line, "nemesis-interval", o->test.nemesis.interval_s, 10);
 	if (o->test.topology != TOPOLOGY_GRID)
@@ -140,6 +141,8 @@ put_checks(const struct options *o, struct buffer *line)
 		put_number(line, "availability", o->test.check.availability_fraction, -1);
 	if (models != NULL && models[0] != NULL && (models[1] != NULL || strcmp(models[0], "strict-serializable") != 0))
 		put_list(line, "consistency-models", models);
+	if (o->test.check.strict)
+		buffer_append_string(line, " --strict");
 	if (o->test.check.sequential_keys)
 		buffer_append_string(line, " --sequential-keys");
 	if (o->test.check.linearizable_keys)

@@ -288,6 +288,13 @@ parse_concurrency(struct parsing *p, const struct flag *flag, const char *value)
 }
 
 static bool
+parse_transit(struct parsing *p, const struct flag *flag, const char *value)
+{
+	p->options->transit_given = true;
+	return parse_integer(p, flag, value);
+}
+
+static bool
 parse_latency_dist(struct parsing *p, const struct flag *flag, const char *value)
 {
 	int i = parse_one_of(p, flag, value, latency_dists, 3);
@@ -388,13 +395,15 @@ const struct flag flags[] = {
 	"how long clients do operations [60]"},
     {"init-timeout", 0, IN_RUN, "SECONDS", parse_number, AT(test.cluster.init_timeout_s), 0.001, SECONDS_MAX,
 	"how long a node may take to start and answer init [10]"},
-    {"recovery", 0, IN_RUN, "SECONDS", parse_number, AT(test.schedule.recovery_s), 0, SECONDS_MAX,
+    {"recovery", 0, IN_ALL, "SECONDS", parse_number, AT(test.schedule.recovery_s), 0, SECONDS_MAX,
 	"pause before the final reads [10]"},
     {"liveness", 0, IN_RUN, "SECONDS", parse_number, AT(test.schedule.liveness_s), 0, SECONDS_MAX,
 	"after the faults, time for every node to do every kind of operation; 0: no such check [0]"},
-    {"latency", 0, IN_RUN, "MILLIS", parse_integer, AT(test.latency.mean_ms), 0, LATENCY_MS_MAX,
+    {"latency", 0, IN_ALL, "MILLIS", parse_integer, AT(test.latency.mean_ms), 0, LATENCY_MS_MAX,
 	"mean latency of messages between servers [0]"},
     {"latency-dist", 0, IN_RUN, "TYPE", parse_latency_dist, 0, 0, 0, "constant, uniform or exponential [constant]"},
+    {"transit", 0, IN_SIM, "MICROS", parse_transit, AT(test.transit_us), 0, 1e6,
+	"mean time that every message takes beside its latency, as between real processes [200; 0 in a scenario]"},
     {"nemesis", 0, IN_RUN, "FAULTS", parse_faults, AT(test.nemesis.faults), 0, 0,
 	"faults, separated by commas: partition, loss, duplicate, slow, service, pause, kill, lie; in `eddy sim` also "
 	"clock, disk"},
@@ -410,6 +419,9 @@ const struct flag flags[] = {
 	"the fraction of operations that must succeed, or total for all"},
     {"consistency-models", 0, IN_ALL, "MODELS", parse_models, 0, 0, 0,
 	"consistency models that transactions must satisfy; eventual for register and bank [strict-serializable]"},
+    {"strict", 0, IN_ALL, NULL, parse_bool, AT(test.check.strict), 0, 0,
+	"wrong answers that Jepsen's checker overlooks make the verdict invalid, not just a warning [in swarms and "
+	"labs]"},
     {"anomalies", 0, IN_CHECK, "NAMES", parse_anomalies, 0, 0, 0,
 	"anomalies of transactions that must not occur; without --consistency-models, only these are looked for"},
     {"elle", 0, IN_CHECK, "VERSION", parse_elle, 0, 0, 0,

@@ -320,6 +320,8 @@ finish(struct parsing *p)
 		return flag_bad(p, "--store: expected a directory");
 	if (o->explore.wanted && (o->swarm || o->sweep))
 		return flag_bad(p, "--explore searches one test: it goes with neither --swarm nor --seeds");
+	if (o->explore.wanted) /* it chooses the order of messages itself */
+		o->test.transit_us = 0;
 	return finish_program(p) && names_finish(p) && finish_concurrency(p) && finish_liveness(p) && finish_liars(p);
 }
 
@@ -335,6 +337,7 @@ options_parse(struct options *o, enum command command, int argc, char *argv[], s
 	    .test =
 		{
 		    .seed = 1,
+		    .transit_us = NET_TRANSIT_US,
 		    .cluster.node.turn_limit_s = VTIME_TURN_LIMIT_S,
 		    .schedule = {.rate = 5, .time_limit_s = 60, .recovery_s = 10},
 		    .nemesis = {.partitions = PARTITIONS_USUAL, .interval_s = 10},

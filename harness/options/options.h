@@ -49,6 +49,7 @@ struct options {
 	const char *source;       /* the C file of --node, if it has yet to be compiled (node_source.h) */
 	const char *junit;        /* the file for a report in JUnit's XML; NULL: none */
 	bool seed_given;
+	bool transit_given;
 	int64_t test_count; /* run the test this many times, or until it is not valid */
 
 	/* Runs over many seeds. */

@@ -12,6 +12,7 @@
 #include "harness/run/workload.h"
 #include "harness/value/excerpt.h"
 #include "report.h"
+#include "tried.h"
 
 #define COLUMN    14
 #define VALUE_MAX 100
@@ -128,7 +129,8 @@ print_details(const struct value *result)
 		}
 		if (is_empty(value) || (value->type == VALUE_LIST && says_nothing(value->items[0])) ||
 		    value_is_keyword(key, "valid?") || value_is_keyword(key, "worst-stale") ||
-		    value_is_keyword(key, "results") || (explained && value_is_keyword(key, "anomalies")))
+		    value_is_keyword(key, "eddy/warning") || value_is_keyword(key, "results") ||
+		    (explained && value_is_keyword(key, "anomalies")))
 			continue;
 		printf("  %*s", COLUMN + 2, "");
 		print_value(key);
@@ -273,7 +275,7 @@ print_faults(const struct run *run)
 /* ---- the whole ----------------------------------------------------------------------- */
 
 const char *
-report_verdict(const struct run *run)
+report_verdict(struct arena *arena, const struct run *run)
 {
 	if (run->signal != 0)
 		return "Interrupted: there is no verdict.";
@@ -281,9 +283,9 @@ report_verdict(const struct run *run)
 		return "Crashed: there is no verdict.";
 	switch (run->verdict) {
 	case VERDICT_VALID:
-		return "Valid: everything that was promised was kept.";
+		return "Valid: the checkers found no broken promise.";
 	case VERDICT_UNKNOWN:
-		return "Unknown: the checkers could not tell.";
+		return arena_printf(arena, "Unknown: %s.", results_unknown_reason(run->results));
 	case VERDICT_INVALID:
 		break;
 	}
@@ -294,6 +296,7 @@ void
 report_run(const struct run *run, const struct test_options *options)
 {
 	const struct value *results = run->results;
+	struct arena arena = {0};
 
 	for (size_t i = 0; results != NULL && !options->quiet && i + 1 < results->count; i += 2) {
 		const char *name = results->items[i]->text;
@@ -310,7 +313,15 @@ report_run(const struct run *run, const struct test_options *options)
 		printf("%.*s", (int)run->report.length, run->report.bytes);
 	if (results != NULL)
 		report_story(run, options, options->quiet ? NULL : stdout);
-	printf("%s\n", report_verdict(run));
+	if (results != NULL && results_warning(results) != NULL)
+		fprintf(options->quiet ? stderr : stdout, "warning: %s\n", results_warning(results));
+	if (run_exit_status(run) == 0 && !options->quiet) {
+		struct tried tried = tried_of_run(run, options->workload);
+
+		tried_print(&tried, options);
+	}
+	printf("%s\n", report_verdict(&arena, run));
+	arena_free(&arena);
 	if (run->store_path.length > 0)
 		printf("%.*s\n", (int)run->store_path.length, run->store_path.bytes);
 	if (server_is_simulated(&options->cluster.node))

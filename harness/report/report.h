@@ -7,7 +7,7 @@
 /* Prints the report on stdout, with the reason if the run is invalid. Adds pages to a stored run. */
 void report_run(const struct run *, const struct test_options *);
 /* The verdict in a sentence. */
-const char *report_verdict(const struct run *);
+const char *report_verdict(struct arena *, const struct run *);
 /* Appends the figures of a checker's result that people look at first. */
 void report_figures(struct buffer *, const char *checker, const struct value *result);
 

@@ -74,7 +74,7 @@ report_story(const struct run *run, const struct test_options *options, FILE *ou
 	struct recording recording = {
 	    .workload = options->workload,
 	    .program = options->program_name,
-	    .verdict = report_verdict(run),
+	    .verdict = report_verdict(&arena, run),
 	    .history = &run->history,
 	    .results = run->results,
 	    .trace = &trace,

@@ -151,6 +151,8 @@ has_final(const struct generator *g)
 static void
 end(struct generator *g)
 {
+	if (g->options->workload->uses_store)
+		nemesis_tell_stored(&g->nemesis, generator_elapsed(g));
 	g->progress.phase = PHASE_DONE;
 	loop_cancel(g->loop, g->timer);
 	g->timer = 0;
@@ -277,6 +279,8 @@ make_nemesis(struct generator *g, struct cluster *cluster)
 	plan.long_kills = o->workload->long_kills;
 	nemesis_init(&g->nemesis, &world, &plan, g->history, o->seed);
 	net_on_unanswered(g->net, on_unanswered, g);
+	if (o->workload->uses_store)
+		net_on_stored(g->net, nemesis_stored, &g->nemesis);
 	/* The invariants of an algorithm that trusts its peers say nothing here. Clients show what comes of lies. */
 	if ((g->nemesis.faults & FAULT_BIT(FAULT_LIE)) != 0 &&
 	    !promise_includes(promise_find(o->workload, o->program_name), "lie"))

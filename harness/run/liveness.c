@@ -85,17 +85,12 @@ liveness_is_proven(const struct liveness *l)
 
 /* ---- judging an operation ------------------------------------------------------- */
 
-/*
- * Returns whether an error has one of these names. It is a keyword, or a vector that begins with one
- * (maelstrom.client/with-errors).
- */
+/* Returns whether the operation's error has one of these names. */
 static bool
-is_named(const struct value *error, const char *const *names)
+is_named(const struct op *op, const char *const *names)
 {
-	if (error != NULL && error->type == VALUE_VECTOR && error->count > 0)
-		error = error->items[0];
-	for (int i = 0; error != NULL && names != NULL && names[i] != NULL; i++)
-		if (value_is_keyword(error, names[i]))
+	for (int i = 0; names != NULL && names[i] != NULL; i++)
+		if (op_error_is(op, names[i]))
 			return true;
 	return false;
 }
@@ -135,9 +130,9 @@ liveness_learn(struct liveness *l, struct arena *arena, int node, const struct o
 	l->probes++;
 	cell->tries++;
 	cell->answered = in_words(arena, op);
-	if (op->type == OP_OK || (op->type == OP_FAIL && is_named(op->error, workload->alive.answers)))
+	if (op->type == OP_OK || (op->type == OP_FAIL && is_named(op, workload->alive.answers)))
 		cell->proven = true;
-	else if (op->type != OP_FAIL || !is_named(op->error, workload->alive.collisions))
+	else if (op->type != OP_FAIL || !is_named(op, workload->alive.collisions))
 		begin_again(l, node);
 }
 

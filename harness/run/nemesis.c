@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "harness/network/loop.h"
 
@@ -25,6 +26,30 @@ nemesis_unanswered(struct nemesis *nemesis, int64_t now, const char *node)
 		return;
 	note(nemesis->history, now, "unanswered", &value_nil);
 	note(nemesis->history, now, "unanswered", value_string(&nemesis->history->arena, node));
+}
+
+void
+nemesis_stored(void *arg, const char *json)
+{
+	struct nemesis *nemesis = arg;
+
+	for (char *end; (json = strpbrk(json, "0123456789")) != NULL; json = end) {
+		const struct value number = {.type = VALUE_INT, .integer = strtoll(json, &end, 10)};
+
+		if (value_table_find(&nemesis->stored, &number) == VALUE_TABLE_NONE)
+			value_table_add(&nemesis->stored, value_int(&nemesis->history->arena, number.integer));
+	}
+}
+
+void
+nemesis_tell_stored(struct nemesis *nemesis, int64_t now)
+{
+	struct value *numbers = value_collection(&nemesis->history->arena, VALUE_VECTOR);
+
+	for (size_t i = 0; i < nemesis->stored.count; i++)
+		value_push(&nemesis->history->arena, numbers, nemesis->stored.values[i]);
+	note(nemesis->history, now, "stored", &value_nil);
+	note(nemesis->history, now, "stored", numbers);
 }
 
 void
@@ -214,5 +239,6 @@ nemesis_init(struct nemesis *nemesis, const struct fault_world *world, const str
 void
 nemesis_free(struct nemesis *nemesis)
 {
+	value_table_free(&nemesis->stored);
 	free(nemesis->done.events);
 }

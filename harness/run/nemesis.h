@@ -11,6 +11,7 @@
 
 #include "fault.h"
 #include "harness/value/history.h"
+#include "harness/value/value_table.h"
 
 /* How long long kills last, in seconds. */
 #define LONG_KILL_S 20
@@ -43,7 +44,8 @@ struct nemesis {
 	size_t next; /* index in the list */
 	struct history *history;
 	size_t unanswered;
-	struct fault_list done; /* all events so far, except for those of nemesis_heal() */
+	struct value_table stored; /* see nemesis_stored() */
+	struct fault_list done;    /* all events so far, except for those of nemesis_heal() */
 };
 
 /* Initialises the nemesis. It writes its events to the history, and allocates them in the arena of that. */
@@ -60,6 +62,9 @@ void nemesis_heal(struct nemesis *, int64_t now);
 
 /* Writes to the history that a node has sent a request to a silent service: :unanswered, with the node's id. */
 void nemesis_unanswered(struct nemesis *, int64_t now, const char *node);
+/* Notes the numbers in a value that the service lin-kv has taken; and writes all of them to the history. */
+void nemesis_stored(void *nemesis, const char *json);
+void nemesis_tell_stored(struct nemesis *, int64_t now);
 
 /*
  * Returns the node itself, or for a liar the next honest one, if there is any. Clients ask that one: a liar could do

@@ -376,6 +376,8 @@ run_test(struct run *run, const struct test_options *options)
 	*run = (struct run){0};
 	test.loop = loop_new(server_is_simulated(&options->cluster.node) ? CLOCK_VIRTUAL : CLOCK_WALL);
 	test.net = net_new(test.loop, &options->latency, options->seed);
+	if (loop_is_virtual(test.loop) && options->scheduler == NULL)
+		net_transit(test.net, options->transit_us);
 	test.clients = (struct clients){.loop = test.loop, .net = test.net, .protocol = &run->protocol};
 	run->protocol = (struct protocol){.arena = &run->history.arena, .notice = on_notice, .arg = &test};
 	loop_trace_to(test.loop, options->trace ? stdout : NULL);

@@ -53,6 +53,8 @@ int run_exit_status(const struct run *);
 
 /* ---- run_check.c ------------------------------------------------------------------ */
 
+/* Returns what checkers must know of a test. */
+struct check_options run_check_options(const struct test_options *);
 /*
  * Judges a run that has ended without a crash: sets its results and its verdict. `liveness` is the result of the
  * liveness phase; NULL: there was none.

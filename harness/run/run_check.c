@@ -37,11 +37,22 @@ judge(const struct run *run, bool brief, const struct value *results)
 	return verdict_worse(verdict, verdict_under(results, "availability"));
 }
 
+struct check_options
+run_check_options(const struct test_options *test)
+{
+	struct check_options options = test->check;
+
+	options.latency_ms = test->latency.mean_ms + test->transit_us / 1000;
+	options.node_count = test->cluster.node_count;
+	options.recovery_s = test->schedule.recovery_s;
+	return options;
+}
+
 void
 run_check(struct run *run, const struct test_options *test, const struct value *liveness)
 {
 	struct arena *arena = &run->history.arena;
-	struct check_options options = test->check;
+	struct check_options options = run_check_options(test);
 	struct value *all = value_collection(arena, VALUE_MAP);
 	const struct value *results;
 

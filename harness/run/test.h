@@ -29,6 +29,7 @@ struct test_options {
 	const char *program_name; /* the node's name in the registry, or the last part of its file's path */
 	struct cluster_options cluster;
 	struct latency latency;
+	int64_t transit_us; /* see net_transit(); a simulation with a scheduler has none */
 	uint64_t seed;
 
 	/* The clients. */

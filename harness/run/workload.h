@@ -117,6 +117,18 @@ struct op_template {
 /* All that can happen to honest nodes. */
 #define EVERYTHING "partition,kill,pause,loss,duplicate,clock,slow,disk"
 
+/* The clusters and networks in which a node keeps its promises. */
+struct reach {
+	int nodes;      /* from 1 to so many */
+	int latency_ms; /* constant, from 0 to so much */
+	int random_ms;  /* the same for the mean of uniform and exponential latencies, of which some are far longer */
+};
+
+#define REACH_USUAL                                              \
+	{                                                        \
+		.nodes = 25, .latency_ms = 500, .random_ms = 250 \
+	}
+
 /* The faults that a node solves the workload in spite of. `eddy sim --swarm` draws its runs from them. */
 struct promise {
 	const char *node;   /* its name, as --node takes it */
@@ -129,6 +141,8 @@ struct promise {
 	struct variant {
 		const char *args, *unless;
 	} variants[VARIANTS_MAX];
+	struct reach reach; /* a member that is 0 is that of REACH_USUAL */
+	int rounds;         /* to recover, it also needs the time for a message to pass all nodes so often */
 };
 
 /* ---- the workload ------------------------------------------------------------ */
@@ -215,6 +229,8 @@ struct workload {
 
 	bool long_kills; /* some kills last long enough for the others to notice (nemesis.h) */
 
+	bool uses_store; /* the history ends with :stored, all numbers in the values that the service lin-kv took */
+
 	check_fn *check;
 	bool may_be_eventual; /* the checker knows --consistency-models eventual */
 
@@ -248,6 +264,8 @@ void call_start(struct client *, const struct workload *, const char *dest, stru
  * Returns what a node promises in a workload. A node without an entry is assumed to withstand partitions. Never NULL.
  */
 const struct promise *promise_find(const struct workload *, const char *node);
+/* Returns its reach, with all members filled in. */
+struct reach promise_reach(const struct promise *);
 /* Returns whether the promise covers the fault of that name. */
 bool promise_includes(const struct promise *, const char *fault);
 

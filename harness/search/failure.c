@@ -69,6 +69,28 @@ failure_has(const char *failure, const char *section)
 	return false;
 }
 
+bool
+failure_is_signature(const char *text)
+{
+	static const char sections[] = "workload protocol availability liveness crash signal";
+
+	for (const char *word = text; *word != '\0'; word += strspn(word, " ")) {
+		if (!has_word(sections, word, strcspn(word, ": ")))
+			return strcmp(text, "valid") == 0;
+		word += strcspn(word, " ");
+	}
+	return text[0] != '\0';
+}
+
+bool
+failure_is_as_recorded(const char *failure, const char *recorded, bool roughly)
+{
+	char first[FAILURE_MAX];
+
+	snprintf(first, sizeof(first), "%.*s", (int)strcspn(recorded, roughly ? ": " : " "), recorded);
+	return failure_has(failure, first);
+}
+
 /* ---- causes -------------------------------------------------------------------- */
 
 /* Returns the text after a quoted string. */

@@ -21,6 +21,13 @@ void failure_of_end(char failure[FAILURE_MAX], int status, const char *output);
 /* Returns whether `other` is the same failure: it has the first word of `failure`, and no words that `failure` lacks.
  */
 bool failure_is_same(const char *failure, const char *other);
+/* Returns whether a text is a signature, or "valid". */
+bool failure_is_signature(const char *text);
+/*
+ * Returns whether a failure includes the first word of a recorded signature. Checkers may have learned to find more
+ * since. `roughly` compares only sections, for signatures whose kinds had other names.
+ */
+bool failure_is_as_recorded(const char *failure, const char *recorded, bool roughly);
 /* Returns whether a section of the results ("availability") is in the signature. */
 bool failure_has(const char *failure, const char *section);
 

@@ -160,6 +160,8 @@ misfit(const struct run *run, const struct value *key, const struct value *resul
 	size_t end = (size_t)value_get(op, "index")->integer;
 	bool refused = false, written = value->type == VALUE_NIL; /* a register begins with nil */
 
+	if (value_is_keyword(value_get(op, "type"), "fail"))
+		return "false-error";
 	if (!value_is_keyword(value_get(op, "f"), "read"))
 		return "cas-of-another-value";
 	for (size_t i = 0; i < end; i++) {
@@ -180,8 +182,8 @@ misfit(const struct run *run, const struct value *key, const struct value *resul
 static void
 add_misfits(char failure[FAILURE_MAX], const struct run *run, const struct value *results)
 {
-	static const char *const kinds[] = {
-	    "read-of-nothing-written", "read-of-refused-write", "lost-write", "cas-of-another-value", "stale-read"};
+	static const char *const kinds[] = {"read-of-nothing-written", "read-of-refused-write", "lost-write",
+	    "cas-of-another-value", "stale-read", "false-error"};
 	bool found[sizeof(kinds) / sizeof(kinds[0])] = {false};
 
 	for (size_t i = 0; i + 1 < results->count; i += 2) {
@@ -254,7 +256,8 @@ failure_of_workload(char failure[FAILURE_MAX], const struct run *run, const stru
 		add_sums(failure, some(result, "final-reads"), some(result, "acceptable"));
 	else if (some(result, "errors") != NULL)
 		add_echoes(failure, run, some(result, "errors"));
-	if (some(result, "duplicated") != NULL)
+	if (some(result, "duplicated") != NULL ||
+	    (strlen(failure) == before && some(result, "eddy/duplicated") != NULL))
 		failure_add(failure, "workload", "duplicated");
 	if (strlen(failure) == before)
 		failure_add(failure, "workload", "");

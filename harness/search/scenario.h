@@ -20,6 +20,7 @@
  *	format; its nodes start as with --strict-start.
  * run	the flags of `eddy sim`, 'quoted' as for a shell. Only `format` may come
  *	before it. With --explore among them the operations are those of a search.
+ *	Without --transit messages take no time beside their latency.
  * op	an operation: its time, the number of its worker, its f, its value, and a
  *	map of its further keys, if any (EDN).
  * final	the same, in the final phase after recovery.
@@ -57,6 +58,8 @@ struct scenario {
 	struct controlled_scheduler scheduler;
 	struct arena arena;
 	char **words;
+	const char *comment; /* on the first line, where the minimiser records the failure; NULL: there is none */
+	int format;          /* 0: it does not say */
 };
 
 /*

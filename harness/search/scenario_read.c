@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "failure.h"
 #include "harness/run/workload.h"
 #include "harness/value/shell_words.h"
 #include "memory.h"
@@ -240,6 +241,8 @@ finish(struct scenario *scenario)
 	options->test.schedule.operations = &scenario->operations;
 	options->test.nemesis.list = &scenario->faults;
 	options->test.brief = true;
+	if (!options->transit_given)
+		options->test.transit_us = 0;
 	if (scenario->choices.count == 0)
 		return;
 	scenario->scheduler = (struct controlled_scheduler){choices_follow, &scenario->choices};
@@ -254,6 +257,14 @@ scenario_parse(struct scenario *scenario, const char *text, size_t length, char 
 	scenario->operations.end = -1;
 	if (!read_lines(&r, text, length))
 		return false;
+	if (length > 2 && memcmp(text, "# ", 2) == 0) {
+		char *comment =
+		    arena_copy(&scenario->arena, text + 2, length - 2 < FAILURE_MAX ? length - 2 : FAILURE_MAX);
+
+		comment[strcspn(comment, "\r\n")] = '\0';
+		scenario->comment = comment;
+	}
+	scenario->format = (int)r.format;
 	if (r.format < 2) /* choices of the first format rely on the order in which its nodes started */
 		scenario->options.test.cluster.strict_start = true;
 	finish(scenario);

@@ -3,12 +3,31 @@
 #include <sys/stat.h>
 
 #include "explore.h"
+#include "failure.h"
 #include "harness/compile/node_source.h"
 #include "harness/exit.h"
 #include "harness/report/report.h"
 #include "harness/run/run.h"
 #include "scenario.h"
 #include "sweep.h"
+
+/* A scenario fixes operations and faults, but not what nodes make of them. So a failure may be gone by mere chance. */
+static void
+compare_with_record(const char *path, const struct scenario *scenario, const struct run *run)
+{
+	char failure[FAILURE_MAX];
+	const char *now;
+
+	if (scenario->comment == NULL || !failure_is_signature(scenario->comment) || run->signal != 0)
+		return;
+	failure_of_run(failure, run);
+	now = failure[0] != '\0' ? failure : verdict_name(run->verdict);
+	if (!failure_is_as_recorded(now, scenario->comment, scenario->format < 2))
+		fprintf(stderr,
+		    "eddy: %s was recorded as '%s', but now ends as '%s'. The node, the flags or eddy have changed. "
+		    "Another timing can hide a bug: sweep again to be sure\n",
+		    path, scenario->comment, now);
+}
 
 static int
 run_once(const char *path, const struct scenario *scenario)
@@ -21,6 +40,7 @@ run_once(const char *path, const struct scenario *scenario)
 		fprintf(stderr, "eddy: %s: %zu of %zu choices could not be made\n", path, scenario->choices.missed,
 		    scenario->choices.count);
 	report_run(&run, &scenario->options.test);
+	compare_with_record(path, scenario, &run);
 	status = run_exit_status(&run);
 	run_free(&run);
 	return status;

@@ -127,9 +127,11 @@ scenario_recorder(FILE *file)
 void
 scenario_write_run(struct buffer *text, const struct options *options)
 {
+	struct options written = *options;
 	struct buffer command = {0};
 
-	options_replay(options, options->test.seed, &command);
+	written.transit_given = true; /* a scenario has another default */
+	options_replay(&written, options->test.seed, &command);
 	buffer_printf(text, "format %d\nrun%s\n", SCENARIO_FORMAT, buffer_string(&command) + strlen("sim"));
 	buffer_free(&command);
 }

@@ -11,6 +11,12 @@
 
 #define CHOICES_MAX 12
 
+/* The greatest values in the table below. Runs beyond them cost more, so only one in so many goes there. */
+#define NODES_LISTED      7
+#define LATENCY_LISTED_MS 100
+#define LARGE_EVERY       16
+#define SLOW_EVERY        6
+
 /* Flags of which every run has one value. A value that is listed more often is more likely. */
 static const struct {
 	const char *flag;
@@ -29,7 +35,8 @@ static const struct {
 #define DIMENSIONS (sizeof(dimensions) / sizeof(dimensions[0]))
 
 /* What a node without an entry in its workload's `promises` is assumed to withstand. */
-static const struct promise unlisted = {.faults = "partition"};
+static const struct promise unlisted = {
+    .faults = "partition", .reach = {NODES_LISTED, LATENCY_LISTED_MS, LATENCY_LISTED_MS}};
 
 const struct promise *
 promise_find(const struct workload *workload, const char *node)
@@ -46,6 +53,17 @@ promise_of(const struct options *o)
 {
 	return o->test.cluster.node.simulator != NULL ? &unlisted
 						      : promise_find(o->test.workload, o->test.program_name);
+}
+
+struct reach
+promise_reach(const struct promise *promise)
+{
+	struct reach reach = REACH_USUAL, own = promise->reach;
+
+	reach.nodes = own.nodes > 0 ? own.nodes : reach.nodes;
+	reach.latency_ms = own.latency_ms > 0 ? own.latency_ms : reach.latency_ms;
+	reach.random_ms = own.random_ms > 0 ? own.random_ms : reach.random_ms;
+	return reach;
 }
 
 bool
@@ -116,6 +134,36 @@ draw_dimensions(struct drawing *d, const struct options *o)
 		shell_words_add_flag(
 		    &d->words, dimensions[i].flag, dimensions[i].values[draw(d, dimensions[i].flag, count)]);
 	}
+}
+
+/* Sometimes gives a flag a value above `listed` and up to `most`; a quarter of those are `most` itself. */
+static void
+draw_beyond(struct drawing *d, const char *flag, int every, int listed, int most)
+{
+	struct random random;
+
+	random_seed(&random, d->seed, flag, 0);
+	if (most <= listed || random_below(&random, (uint64_t)every) > 0)
+		return;
+	if (random_below(&random, 4) > 0)
+		most -= (int)random_below(&random, (uint64_t)(most - listed));
+	shell_words_add_flag(&d->words, flag, arena_printf(d->words.arena, "%d", most));
+}
+
+/* Keeps the network within the node's reach, and gives the node the time that it asks for. */
+static void
+fit_latency(struct drawing *d, const struct promise *promise, const struct test_options *so_far)
+{
+	double latency_s = (double)so_far->latency.mean_ms / 1000;
+
+	if (promise != &unlisted && so_far->latency.mean_ms > promise_reach(promise).random_ms)
+		shell_words_add_flag(&d->words, "--latency-dist", "constant");
+	else if (so_far->latency.dist != LATENCY_CONSTANT)
+		latency_s *= 2;
+	if (promise->rounds > 0)
+		shell_words_add_flag(&d->words, "--recovery",
+		    arena_printf(d->words.arena, "%.0f",
+			so_far->schedule.recovery_s + promise->rounds * so_far->cluster.node_count * latency_s));
 }
 
 /* Draws the number of operations and the time for them, so that a high rate does not make a run long. */
@@ -237,7 +285,11 @@ draw_flags(struct drawing *d, const struct options *o, const struct promise *pro
 {
 	shell_words_add_flag(&d->words, "--liveness", arena_printf(d->words.arena, "%d", SWARM_LIVENESS_S));
 	shell_words_add_flag(&d->words, "--message-budget", arena_printf(d->words.arena, "%d", SWARM_MESSAGE_BUDGET));
+	shell_words_add(&d->words, "--strict");
 	draw_dimensions(d, o);
+	draw_beyond(d, "--latency", SLOW_EVERY, LATENCY_LISTED_MS, promise_reach(promise).latency_ms);
+	if (!are_named(o))
+		draw_beyond(d, "--node-count", LARGE_EVERY, NODES_LISTED, promise_reach(promise).nodes);
 	if (o->test.nemesis.liars > 0 && !are_named(o))
 		shell_words_add_flag(
 		    &d->words, "--node-count", arena_printf(d->words.arena, "%d", 3 * (int)o->test.nemesis.liars + 1));
@@ -266,6 +318,7 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 		shell_words_add_flag(&d.words, "--concurrency", "2n");
 	if (has_fault(&swarm->options, "lie") && swarm->options.test.cluster.node_count < 4 && !are_named(o))
 		shell_words_add_flag(&d.words, "--node-count", "4"); /* among fewer nobody lies */
+	fit_latency(&d, promise, &swarm->options.test);
 	if (!has_fault(&swarm->options, promise->unless))
 		add_all(&d, promise->flags);
 	add_given(&d, o);

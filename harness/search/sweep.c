@@ -39,6 +39,10 @@ struct sweep {
 		struct workers_result result;
 	} ahead[AHEAD_MAX];      /* results that were not handled yet, by the seed's index modulo AHEAD_MAX */
 	uint64_t messages, most; /* messages delivered in all runs, and the most in one run */
+	struct tried tried;
+	uint64_t warnings;     /* of valid seeds */
+	struct buffer warning; /* the first one */
+	struct buffer in_vain; /* what succeeded in no seed */
 	uint64_t failures, first_failing;
 	int status;            /* the exit status of the first failing seed; 0: none has failed */
 	int signal;            /* the signal that interrupted the sweep; 0: none */
@@ -51,10 +55,10 @@ struct sweep {
 
 /*
  * Runs one test, with the configuration that its seed draws if it is of a swarm. Reports it if it is not valid, or if
- * `always`. Sets the number of delivered messages, and returns the exit status.
+ * `always`. Sets the figures, and returns the exit status.
  */
 static int
-run_and_report(const struct options *options, bool always, uint64_t *messages)
+run_and_report(const struct options *options, bool always, struct workers_figures *figures)
 {
 	struct swarm swarm = {0};
 	const struct options *o = options->swarm ? &swarm.options : options;
@@ -64,7 +68,10 @@ run_and_report(const struct options *options, bool always, uint64_t *messages)
 	if (options->swarm && !swarm_draw(&swarm, options, options->test.seed))
 		return EXIT_ARGUMENTS;
 	run_test(&run, &o->test);
-	*messages = run.net.all.received;
+	figures->messages = run.net.all.received;
+	figures->tried = tried_of_run(&run, o->test.workload);
+	if (run.results != NULL && results_warning(run.results) != NULL)
+		strlcpy(figures->warning, results_warning(run.results), sizeof(figures->warning));
 	status = run_exit_status(&run);
 	if (status != 0 || always) {
 		report_run(&run, &o->test);
@@ -79,14 +86,14 @@ run_and_report(const struct options *options, bool always, uint64_t *messages)
 
 /* Runs in a worker. */
 static int
-run_seed(void *arg, uint64_t seed, uint64_t *messages)
+run_seed(void *arg, uint64_t seed, struct workers_figures *figures)
 {
 	const struct sweep *sweep = arg;
 	struct options one = *sweep->options;
 
 	one.test.seed = seed;
 	one.test.brief = true;
-	return run_and_report(&one, false, messages);
+	return run_and_report(&one, false, figures);
 }
 
 /* ---- output ------------------------------------------------------------------------- */
@@ -152,7 +159,8 @@ write_junit(struct sweep *sweep, int status)
 	buffer_printf(&name, "%s seeds %" PRIu64 "..%" PRIu64, o->test.program_name, o->test.seed,
 	    o->test.seed + (sweep->taken > 0 ? sweep->taken - 1 : 0));
 	if (sweep->failures == 0)
-		junit_add_run(&sweep->junit, o->test.workload->name, buffer_string(&name), status, NULL);
+		junit_add_run(&sweep->junit, o->test.workload->name, buffer_string(&name), status,
+		    sweep->in_vain.length > 0 ? buffer_string(&sweep->in_vain) : NULL);
 	buffer_free(&name);
 	return junit_save(&sweep->junit, "eddy", o->junit);
 }
@@ -215,6 +223,8 @@ write_summary(const struct sweep *sweep)
 		    sweep->options->test.seed, sweep->taken, sweep->messages, sweep->failures);
 		if (sweep->failures > 0)
 			fprintf(file, ", \"first_failing_seed\": %" PRIu64, sweep->first_failing);
+		if (sweep->in_vain.length > 0)
+			fputs(", \"never_succeeded\": true", file);
 		fputs("}\n", file);
 		written = fclose(file) == 0;
 	}
@@ -251,9 +261,12 @@ take(struct sweep *sweep)
 		const struct workers_result *result = &sweep->ahead[sweep->taken % AHEAD_MAX].result;
 
 		sweep->ahead[sweep->taken++ % AHEAD_MAX].done = false;
-		sweep->messages += result->figure;
-		if (sweep->most < result->figure)
-			sweep->most = result->figure;
+		sweep->messages += result->figures.messages;
+		if (sweep->most < result->figures.messages)
+			sweep->most = result->figures.messages;
+		tried_add(&sweep->tried, &result->figures.tried);
+		if (result->status == 0 && result->figures.warning[0] != '\0' && sweep->warnings++ == 0)
+			buffer_printf(&sweep->warning, "seed %" PRIu64 ": %s", result->task, result->figures.warning);
 		if (result->status == 0)
 			continue;
 		if (sweep->failures++ == 0)
@@ -307,6 +320,27 @@ minimise_first(const struct sweep *sweep)
 		minimise_report(&one, NULL);
 }
 
+/* One short run may have no success of some kind. All of them together must, or nothing was put to the test. */
+static void
+judge_all(struct sweep *sweep)
+{
+	const struct options *o = sweep->options;
+
+	if (sweep->warnings > 0)
+		fprintf(o->test.quiet ? stderr : stdout, "warning in %" PRIu64 " of %" PRIu64 " runs, first in %s\n",
+		    sweep->warnings, sweep->taken, buffer_string(&sweep->warning));
+	if (sweep->status != 0 || sweep->signal != 0)
+		return;
+	if (tried_in_vain(&sweep->tried, o->test.workload, &sweep->in_vain)) {
+		sweep->status = verdict_exit_status(VERDICT_INVALID);
+		buffer_append_string(&sweep->in_vain, "to see one run: ");
+		options_command(o, o->test.seed, &sweep->in_vain);
+		puts(buffer_string(&sweep->in_vain));
+	} else if (!o->test.quiet) {
+		tried_print(&sweep->tried, &o->test);
+	}
+}
+
 static void
 run_all(struct sweep *sweep)
 {
@@ -334,12 +368,15 @@ run_sweep(const struct options *options)
 	if (!workers_stop(sweep->pool) && sweep->status == 0)
 		sweep->status = EXIT_CRASH;
 	minimise_first(sweep);
+	judge_all(sweep);
 	summarize(sweep);
 	if (!write_summary(sweep) && sweep->status == 0)
 		sweep->status = EXIT_CRASH;
 	status = sweep->signal != 0 ? 128 + sweep->signal : sweep->status;
 	if (!write_junit(sweep, status) && status == 0)
 		status = EXIT_CRASH;
+	buffer_free(&sweep->warning);
+	buffer_free(&sweep->in_vain);
 	free(sweep);
 	return status;
 }
@@ -388,12 +425,12 @@ static int
 run_one(const struct options *options)
 {
 	struct options one = *options;
-	uint64_t messages;
+	struct workers_figures figures;
 	int status;
 
 	if (one.command == COMMAND_TEST && !one.seed_given)
 		arc4random_buf(&one.test.seed, sizeof(one.test.seed));
-	status = run_and_report(&one, true, &messages);
+	status = run_and_report(&one, true, &figures);
 	if (status != 0 && one.minimise)
 		minimise_report(&one, NULL);
 	return status;

@@ -40,7 +40,7 @@ struct worker_pool {
 /* The message in which a worker reports the outcome of a task. */
 struct outcome {
 	int status;
-	uint64_t figure;
+	struct workers_figures figures;
 };
 
 static const int end_signals[] = {SIGINT, SIGTERM, SIGHUP};
@@ -76,8 +76,8 @@ work(const struct worker_pool *pool, int socket)
 	while (outcome.status == 0 && recv(socket, &task, sizeof(task), MSG_WAITALL) == (ssize_t)sizeof(task)) {
 		if (ftruncate(STDOUT_FILENO, 0) == -1 || lseek(STDOUT_FILENO, 0, SEEK_SET) == -1)
 			err(EXIT_CRASH, "output of a worker");
-		outcome.figure = 0;
-		outcome.status = pool->run(pool->arg, task, &outcome.figure);
+		outcome.figures = (struct workers_figures){0};
+		outcome.status = pool->run(pool->arg, task, &outcome.figures);
 		fflush(NULL);
 		if (send(socket, &outcome, sizeof(outcome), MSG_NOSIGNAL) == -1)
 			_exit(EXIT_CRASH);
@@ -152,7 +152,7 @@ receive(struct worker_pool *pool, struct worker *worker, struct workers_result *
 	*result = (struct workers_result){.task = worker->task, .status = WORKERS_CRASHED, .output = -1};
 	if (received) {
 		result->status = outcome.status;
-		result->figure = outcome.figure;
+		result->figures = outcome.figures;
 	}
 	if (result->status == 0)
 		return;

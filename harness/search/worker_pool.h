@@ -10,15 +10,24 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "harness/report/tried.h"
+
 #define WORKERS_MAX 1024
 
 struct worker_pool;
 
+/* What a task tells of its run. */
+struct workers_figures {
+	uint64_t messages;
+	struct tried tried;
+	char warning[256]; /* the beginning of results_warning(); empty: there is none */
+};
+
 /* The outcome of a task. */
 struct workers_result {
 	uint64_t task;
-	int status;      /* what the task returned, or WORKERS_CRASHED */
-	uint64_t figure; /* a number that the task has set; 0 if it crashed */
+	int status;                     /* what the task returned, or WORKERS_CRASHED */
+	struct workers_figures figures; /* all zero if it crashed */
 	/*
 	 * If status is not 0: a file with the output of the task, and with how it crashed. The caller closes it. -1
 	 * otherwise.
@@ -28,7 +37,7 @@ struct workers_result {
 #define WORKERS_CRASHED (-1)
 
 /* Runs in a worker. Its output is discarded if it returns 0. */
-typedef int workers_fn(void *arg, uint64_t task, uint64_t *figure);
+typedef int workers_fn(void *arg, uint64_t task, struct workers_figures *);
 
 /* Starts `count` workers, each a copy of this process, which must have only one thread. */
 struct worker_pool *workers_start(int count, workers_fn *, void *arg);

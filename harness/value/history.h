@@ -110,6 +110,8 @@ const struct value *op_value(struct arena *, const struct op *);
 const char *op_type_name(enum op_type);
 /* Whether it is a poll of a log that succeeded, but whose answer is missing: see history_load(). */
 bool op_lacks_answer(const struct op *);
+/* Whether its error is this keyword, or a vector that begins with it (maelstrom.client/with-errors). */
+bool op_error_is(const struct op *, const char *name);
 /* False for the nemesis and for processes that are not numbers. */
 static inline bool
 op_is_client(const struct op *op)

@@ -260,3 +260,11 @@ history_take(struct history_reader *reader, const struct value *map)
 		history_refuse(reader, "an operation must have :type, :process and :f", map);
 	return false;
 }
+
+bool
+op_error_is(const struct op *op, const char *name)
+{
+	const struct value *error = op->error;
+
+	return value_is_keyword(value_is_sequence(error) && error->count > 0 ? error->items[0] : error, name);
+}

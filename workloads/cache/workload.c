@@ -96,6 +96,7 @@ const struct workload cache_workload = {
     .catches_errors = true,
     .idempotent = idempotent,
     .alive = {.kinds = kinds},
+    .uses_store = true,
     .check = check_cache,
     .promises = promises,
     /* Long enough for values to grow old, and for breakers to open. */

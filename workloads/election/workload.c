@@ -81,7 +81,7 @@ refuse(struct arena *arena, const struct test_options *options)
 static const char *const idempotent[] = {"leader", NULL};
 
 static const struct promise promises[] = {
-    {.node = "election-raft", .faults = EVERYTHING},
+    {.node = "election-raft", .faults = EVERYTHING, .flags = "--consistency-models monotonic-reads"},
     {.node = "election-bully", .faults = "partition,pause,loss,duplicate,clock,slow"},
     {.node = "election-ring", .faults = "partition,pause,loss,duplicate,clock,slow"},
     {0},
@@ -105,6 +105,9 @@ const struct workload election_workload = {
     .idempotent = idempotent,
     .reusable = true,
     .alive = {.kinds = kinds},
+    .long_kills = true,
     .check = check_election,
     .promises = promises,
+    /* Long enough for a majority to last. */
+    .swarm_flags = "--time-limit 30 --rate 5 --message-budget 10000",
 };

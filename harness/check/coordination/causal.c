@@ -4,8 +4,10 @@
  * - Every read must return a post behind all posts that it answers, and only once.
  * - It must return no post that no client has asked for, or that was refused before.
  * - A client's reads must not lose a post that it has read before.
+ * - A client must read its own posts, and those of others once they have had time to spread (calm.h).
  * - Final reads must return every acknowledged post.
- * - With the consistency model "prefix", of any two reads one must be the beginning of the other.
+ * - With the consistency model "prefix", of any two reads one must be the beginning of the other. A node
+ *   that is cut off cannot know the place of a new post, so its own clients wait like all others.
  *
  * An example that is wrong:
  *
@@ -22,14 +24,15 @@
 #include <string.h>
 
 #include "common/toolkit/array.h"
+#include "harness/check/calm.h"
 #include "harness/check/named_errors.h"
 #include "harness/value/value_table.h"
 
 struct post {
-	const struct op *asked;   /* NULL: nobody asked for it, or it was refused */
-	const struct value *read; /* what its client had read last; NULL: nothing */
-	bool acknowledged;
-	size_t in_read, place; /* the number of the last read that returned it, and where it stood there */
+	const struct op *asked;        /* NULL: nobody asked for it, or it was refused */
+	const struct value *read;      /* what its client had read last; NULL: nothing */
+	const struct op *acknowledged; /* NULL: it was not */
+	size_t in_read, place;         /* the number of the last read that returned it, and where it stood there */
 };
 
 struct reader {
@@ -37,7 +40,7 @@ struct reader {
 	const struct value *read; /* its last read */
 };
 
-enum { EARLY_ANSWER, REPEATED, UNASKED, FORGOTTEN, LOST, OTHER_ORDER, ERRORS };
+enum { EARLY_ANSWER, REPEATED, UNASKED, FORGOTTEN, LOST, OTHER_ORDER, OWN_UNSEEN, UNSEEN, ERRORS };
 
 struct forum {
 	struct arena *arena;
@@ -48,6 +51,7 @@ struct forum {
 	struct reader *readers;
 	size_t reader_count, reader_capacity;
 	size_t reads;
+	struct calm calm;
 	bool one_order;
 	const struct op *longest; /* read; NULL: there was none */
 	struct named_error errors[ERRORS];
@@ -146,9 +150,28 @@ judge_memory(struct forum *forum, const struct op *read)
 		if (post_of(forum, reader->read->items[i])->in_read != forum->reads)
 			complain(forum, FORGOTTEN, reader->read->items[i], read);
 	reader->read = read->value;
-	for (size_t i = 0; read->final && i < forum->table.count; i++)
-		if (forum->posts[i].acknowledged && forum->posts[i].in_read != forum->reads)
+}
+
+static void
+judge_missing(struct forum *forum, const struct op *read)
+{
+	const struct op *asked = read->pair >= 0 ? &forum->history->ops[read->pair] : read;
+
+	for (size_t i = 0; i < forum->table.count; i++) {
+		const struct op *posted = forum->posts[i].acknowledged;
+		bool is_own = posted != NULL && posted->process == read->process && !forum->one_order;
+
+		if (posted == NULL || forum->posts[i].in_read == forum->reads)
+			continue;
+		if (read->final)
 			complain(forum, LOST, forum->table.values[i], read);
+		else if (is_own || calm_has_spread(&forum->calm, posted, asked))
+			named_error_tell(forum->arena, &forum->errors[is_own ? OWN_UNSEEN : UNSEEN], posted, read,
+			    "Post %s of process %lld was acknowledged at %.3f s. Process %lld did not read it at %.3f "
+			    "s.",
+			    check_text(forum->arena, forum->table.values[i]), (long long)posted->process,
+			    named_error_seconds(posted), (long long)read->process, named_error_seconds(read));
+	}
 }
 
 /* All reads are beginnings of each other if all are beginnings of the longest one. */
@@ -183,7 +206,7 @@ judge_post(struct forum *forum, const struct op *op)
 		post->asked = op;
 		post->read = reader_of(forum, op)->read;
 	} else if (op->type == OP_OK) {
-		post->acknowledged = true;
+		post->acknowledged = op;
 	} else if (op->type == OP_FAIL) {
 		post->asked = NULL;
 	}
@@ -200,6 +223,7 @@ judge_read(struct forum *forum, const struct op *op)
 	find_places(forum, op);
 	judge_answers(forum, op);
 	judge_memory(forum, op);
+	judge_missing(forum, op);
 	judge_order(forum, op);
 	return NULL;
 }
@@ -214,6 +238,7 @@ judge(struct forum *forum)
 	for (size_t i = 0; error == NULL && i < history->count; i++) {
 		const struct op *op = &history->ops[i];
 
+		calm_note(&forum->calm, op);
 		if (op_is_client(op))
 			error = strcmp(op->f, "read") == 0 ? judge_read(forum, op) : judge_post(forum, op);
 	}
@@ -225,7 +250,7 @@ report(struct forum *forum)
 {
 	struct value *result = value_collection(forum->arena, VALUE_MAP);
 
-	named_errors_put(forum->arena, result, forum->errors, ERRORS, forum->reads > 0);
+	named_errors_put(forum->arena, result, forum->errors, ERRORS, forum->reads > 0 ? NULL : "no read succeeded");
 	value_put_int(forum->arena, result, "post-count", (int64_t)forum->table.count);
 	return result;
 }
@@ -241,13 +266,15 @@ check_causal(struct arena *arena, const struct history *history, const struct ch
 		[UNASKED] = {"unasked-post"},
 		[FORGOTTEN] = {"forgotten-post"},
 		[LOST] = {"lost-post"},
-		[OTHER_ORDER] = {"other-order"}},
+		[OTHER_ORDER] = {"other-order"},
+		[OWN_UNSEEN] = {"own-write-unseen"},
+		[UNSEEN] = {"unseen-write"}},
+	    .calm = calm_begin(options),
+	    .one_order = check_has_model(options, "prefix"),
 	};
 	const struct value *result;
 	const char *error;
 
-	for (const char *const *model = options->consistency_models; model != NULL && *model != NULL; model++)
-		forum.one_order |= strcmp(*model, "prefix") == 0;
 	error = judge(&forum);
 	result = error != NULL ? check_failed(arena, "%s", error) : report(&forum);
 	free(forum.posts);

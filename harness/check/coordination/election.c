@@ -3,6 +3,8 @@
  *
  * - A term has one leader, whoever is asked, and whenever.
  * - In the end every node names a leader: the same one each time, which is a node that answers itself.
+ * - Once a majority has lasted (majority.h), its nodes name one of themselves, and their terms do not fall.
+ * - With the consistency model "monotonic-reads" the terms that a client is told never fall.
  *
  * An example that is wrong:
  *
@@ -10,8 +12,7 @@
  *	process 1  leader	ok, ["n2" 4]
  *
  * What it cannot see: whether a leader still is one when it is named. Two nodes may lead at the same time,
- * in different terms, and neither need know of the other before the end. A node that never names a leader
- * before the end is right.
+ * in different terms. While faults keep changing, a node may name any old leader, or none.
  */
 #include "election.h"
 
@@ -21,8 +22,9 @@
 #include "common/toolkit/array.h"
 #include "harness/check/named_errors.h"
 #include "harness/value/value_table.h"
+#include "majority.h"
 
-enum { TWO_LEADERS, OTHER_LEADER, NO_LEADER, ABSENT_LEADER, ERRORS };
+enum { TWO_LEADERS, OTHER_LEADER, NO_LEADER, ABSENT_LEADER, DEAD_LEADER, LEADERLESS, FALLING_TERM, ERRORS };
 
 struct election {
 	struct arena *arena;
@@ -32,6 +34,14 @@ struct election {
 	size_t capacity;
 	struct value_table present;  /* the nodes that named a leader in the end */
 	const struct op *first_last; /* the first answer in the end; NULL: there is none */
+	struct majority majority;
+	bool monotonic;
+	struct value_table clients;
+	struct asker {
+		const struct op *told;  /* its last answer with a leader; NULL: there is none */
+		const struct op *waits; /* the first of its answers without one, since then and in a majority */
+	} * askers;                     /* by number of the client */
+	size_t asker_capacity;
 	struct named_error errors[ERRORS];
 };
 
@@ -82,6 +92,72 @@ judge_end(struct election *election, const struct op *op)
 		complain(election, OTHER_LEADER, election->first_last, op);
 }
 
+static struct asker *
+asker_of(struct election *election, const struct op *op)
+{
+	size_t known = election->clients.count;
+	size_t number = value_table_add(&election->clients, value_int(election->arena, op->process));
+
+	ARRAY_GROW(election->askers, number, election->asker_capacity);
+	if (number == known)
+		election->askers[number] = (struct asker){0};
+	return &election->askers[number];
+}
+
+/* Returns whether an operation asked a node of a majority that had lasted, and still lasts. */
+static bool
+is_settled(struct election *election, const struct op *op)
+{
+	const struct majority *m = &election->majority;
+
+	if (op->pair < 0 || !majority_has_lasted(m, election->history->ops[op->pair].time))
+		return false;
+	if (op->node == NULL) /* a node that answers is at least running */
+		return m->deaf == NULL && (op->type == OP_OK || m->calm.lasting == 0);
+	return majority_absence(m, value_string(election->arena, op->node)) == NULL;
+}
+
+/* A late heartbeat can start an election at any time. So a node may know no leader for a moment, but not for long. */
+static void
+judge_refusal(struct election *election, const struct op *op)
+{
+	struct asker *asker = asker_of(election, op);
+
+	if (op->final || !is_settled(election, op))
+		return;
+	if (asker->waits == NULL || !is_settled(election, asker->waits))
+		asker->waits = op;
+	else if (op->time >= 0 && op->time - election->majority.calm.settle_ns / 2 >= asker->waits->time)
+		named_error_tell(election->arena, &election->errors[LEADERLESS], asker->waits, op,
+		    "Process %lld was told of no leader from %.3f s to %.3f s. Its node had been in a majority since "
+		    "%.3f s.",
+		    (long long)op->process, named_error_seconds(asker->waits), named_error_seconds(op),
+		    (double)election->majority.calm.changed / (double)S_NS);
+}
+
+static void
+judge_leader(struct election *election, const struct op *op)
+{
+	struct arena *arena = election->arena;
+	struct asker *asker = asker_of(election, op);
+	const struct op *before = asker->told;
+	const char *absence = majority_absence(&election->majority, election_node(op->value));
+	bool comparable = true;
+
+	*asker = (struct asker){.told = op};
+	if (absence != NULL && is_settled(election, op))
+		named_error_tell(arena, &election->errors[DEAD_LEADER], NULL, op,
+		    "At %.3f s a node of the majority named %s, which was %s. Nothing had changed since %.3f s.",
+		    named_error_seconds(op), check_text(arena, election_node(op->value)), absence,
+		    (double)election->majority.calm.changed / (double)S_NS);
+	if (before == NULL || !(election->monotonic || is_settled(election, before)))
+		return;
+	if (value_compare(election_term(op->value), election_term(before->value), &comparable) < 0 && comparable)
+		named_error_tell(arena, &election->errors[FALLING_TERM], before, op,
+		    "Process %lld was told of term %s, and then of term %s.", (long long)op->process,
+		    check_text(arena, election_term(before->value)), check_text(arena, election_term(op->value)));
+}
+
 /* Returns why the history cannot be judged, or NULL. */
 static const char *
 judge(struct election *election)
@@ -91,12 +167,17 @@ judge(struct election *election)
 	for (size_t i = 0; i < h->count; i++) {
 		const struct op *op = &h->ops[i];
 
+		majority_note(&election->majority, op);
 		if (!op_is_client(op) || op->type == OP_INVOKE)
 			continue;
 		if (op->type == OP_OK && election_node(op->value) == NULL)
 			return "the value of an answer is not [node term]";
-		if (op->type == OP_OK)
+		if (op->type == OP_OK) {
 			judge_term(election, op);
+			judge_leader(election, op);
+		} else {
+			judge_refusal(election, op);
+		}
 		if (op->final)
 			judge_end(election, op);
 	}
@@ -120,7 +201,7 @@ report(struct election *election)
 {
 	struct value *result = value_collection(election->arena, VALUE_MAP);
 
-	named_errors_put(election->arena, result, election->errors, ERRORS, true);
+	named_errors_put(election->arena, result, election->errors, ERRORS, NULL);
 	value_put_int(election->arena, result, "term-count", (int64_t)election->terms.count);
 	return result;
 }
@@ -134,12 +215,16 @@ check_election(struct arena *arena, const struct history *history, const struct 
 	    .errors = {[TWO_LEADERS] = {"two-leaders"},
 		[OTHER_LEADER] = {"other-leader"},
 		[NO_LEADER] = {"no-leader"},
-		[ABSENT_LEADER] = {"absent-leader"}},
+		[ABSENT_LEADER] = {"absent-leader"},
+		[DEAD_LEADER] = {"dead-leader"},
+		[LEADERLESS] = {"leaderless"},
+		[FALLING_TERM] = {"falling-term"}},
+	    .monotonic = check_has_model(options, "monotonic-reads"),
 	};
 	const struct value *result;
 	const char *fault = history->fault;
 
-	(void)options;
+	majority_begin(&election.majority, arena, history, options);
 	if (fault == NULL)
 		fault = judge(&election);
 	if (fault == NULL)
@@ -148,5 +233,8 @@ check_election(struct arena *arena, const struct history *history, const struct 
 	value_table_free(&election.terms);
 	value_table_free(&election.present);
 	free(election.first);
+	free(election.askers);
+	value_table_free(&election.clients);
+	majority_free(&election.majority);
 	return result;
 }

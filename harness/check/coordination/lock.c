@@ -20,16 +20,17 @@
  * before it, and each token with the greatest that was known when the request was sent.
  *
  * What it cannot see: who holds the lock in the nodes' opinion. An acquire without an answer claims
- * nothing, and a write without one is ignored. A node that never gives the lock to anybody is right.
+ * nothing, and a write without one is ignored. lock_progress.c looks for needless refusals.
  */
 #include <stdlib.h>
 #include <string.h>
 
 #include "harness/check/named_errors.h"
 #include "harness/network/loop.h"
+#include "lock_progress.h"
 #include "memory.h"
 
-enum { OVERLAP, OLD_TOKEN, STALE_WRITE, ERRORS };
+enum { OVERLAP, OLD_TOKEN, STALE_WRITE, PROGRESS, ERRORS = PROGRESS + LOCK_PROGRESS_ERRORS };
 
 /* The completed operations with the greatest tokens so far. NULL: there is none. */
 struct greatest {
@@ -169,7 +170,7 @@ report(const struct lock *lock)
 {
 	struct value *result = value_collection(lock->arena, VALUE_MAP);
 
-	named_errors_put(lock->arena, result, lock->errors, ERRORS, true);
+	named_errors_put(lock->arena, result, lock->errors, ERRORS, NULL);
 	value_put_int(lock->arena, result, "claim-count", lock->claims);
 	value_put_int(lock->arena, result, "write-count", lock->writes);
 	return result;
@@ -185,12 +186,13 @@ check_lock(struct arena *arena, const struct history *history, const struct chec
 	};
 	bool whole;
 
-	(void)options;
 	if (history->fault != NULL)
 		return check_failed(arena, "%s", history->fault);
 	lock.before = memory_alloc(history->count * sizeof(*lock.before));
 	whole = scan(&lock);
 	free(lock.before);
+	if (whole)
+		lock_progress_judge(arena, history, options, &lock.errors[PROGRESS]);
 	return whole
 		   ? report(&lock)
 		   : check_failed(arena, "an operation lacks its time, its time to live, its token, or its invocation");

@@ -18,6 +18,7 @@
 #include <string.h>
 
 #include "common/toolkit/array.h"
+#include "harness/check/calm.h"
 #include "harness/check/named_errors.h"
 #include "harness/network/loop.h"
 #include "harness/value/value_table.h"
@@ -26,30 +27,14 @@
 
 enum { DEAD_MEMBER, MISSING_MEMBER, UNKNOWN_MEMBER, NO_ANSWER, ERRORS };
 
-/* Faults that last, and make answers worthless as long as they do. */
-static const struct {
-	const char *begin, *end;
-} disturbances[] = {
-    {"start-partition", "stop-partition"},
-    {"start-loss", "stop-loss"},
-    {"start-duplicate", "stop-duplicate"},
-    {"start-slow", "stop-slow"},
-    {"disturb-service", "restore-service"},
-    {"start-disk", "stop-disk"},
-    {"bump-clock", "reset-clock"},
-    {"pause", "resume"},
-};
-#define DISTURBANCES (sizeof(disturbances) / sizeof(disturbances[0]))
-
 struct members {
 	struct arena *arena;
 	const struct history *history;
 	struct value_table nodes;
 	bool *dead; /* by number of the node */
 	size_t capacity;
-	bool asked;         /* the history says whom clients asked */
-	unsigned disturbed; /* which disturbances last now */
-	int64_t changed;    /* when a fault last began or ended; 0: none has */
+	bool asked; /* the history says whom clients asked */
+	struct calm calm;
 	int64_t judged;
 	struct named_error errors[ERRORS];
 };
@@ -99,15 +84,9 @@ note_nodes(struct members *members, const struct op *op)
 static void
 note_fault(struct members *members, const struct op *op)
 {
-	for (size_t i = 0; i < DISTURBANCES; i++) {
-		if (strcmp(op->f, disturbances[i].begin) == 0)
-			members->disturbed |= 1U << i;
-		if (strcmp(op->f, disturbances[i].end) == 0)
-			members->disturbed &= ~(1U << i);
-	}
+	calm_note(&members->calm, op);
 	if (strcmp(op->f, "kill") == 0 || strcmp(op->f, "start") == 0)
 		note_nodes(members, op);
-	members->changed = op->time;
 }
 
 /* ---- answers ----------------------------------------------------------------------------------- */
@@ -176,7 +155,8 @@ judge(struct members *members)
 			continue;
 		if (op->type == OP_OK && !value_is_sequence(op->value))
 			return "the value of an answer is not a list of nodes";
-		if (members->disturbed != 0 || h->ops[op->pair].time - QUIET_NS < members->changed)
+		if ((members->calm.lasting & ~(CALM_KILL | CALM_FOREIGN)) != 0 ||
+		    h->ops[op->pair].time - QUIET_NS < members->calm.changed)
 			continue;
 		members->judged++;
 		if (op->type == OP_OK)
@@ -192,7 +172,8 @@ report(struct members *members)
 {
 	struct value *result = value_collection(members->arena, VALUE_MAP);
 
-	named_errors_put(members->arena, result, members->errors, ERRORS, members->judged > 0);
+	named_errors_put(members->arena, result, members->errors, ERRORS,
+	    members->judged > 0 ? NULL : "no client asked 10 s or more after the start and the last fault");
 	value_put_int(members->arena, result, "judged-count", members->judged);
 	return result;
 }

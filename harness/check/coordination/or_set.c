@@ -1,11 +1,14 @@
 /*
- * Checks a set from which elements can be removed, by what clients read in the end.
+ * Checks a set from which elements can be removed, by what clients read. In the end:
  *
  * - An element must be there if an add of it was acknowledged that had been asked for after every
  *   remove of it had ended. A remove without an answer never ends.
  * - It must not be there if each add of it that may have taken effect was acknowledged, and the node
  *   that did so was later asked for a remove, and acknowledged that, too.
  * - All final reads must return the same elements.
+ *
+ * The first two rules also hold for earlier reads, with the changes that they must know of: those of their own client,
+ * and those that have had time to spread (calm.h).
  *
  * An example that is wrong:
  *
@@ -14,12 +17,13 @@
  *	read      ok, [5]
  *
  * What it cannot see: where an add and a remove overlap, or different nodes did them, the element
- * may be there or not, as long as all nodes agree. Reads before the end are not judged.
+ * may be there or not, as long as all nodes agree.
  */
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/toolkit/array.h"
+#include "harness/check/calm.h"
 #include "harness/check/named_errors.h"
 #include "harness/value/value_table.h"
 
@@ -32,11 +36,11 @@ struct change {
 
 struct element {
 	struct change *adds, *removes;
-	uint64_t read; /* the number of the last final read that returned it */
+	uint64_t read; /* the number of the last read that returned it */
 	bool in_first; /* the first final read returned it */
 };
 
-enum { MISSING, REMOVED, UNEQUAL, ERRORS };
+enum { MISSING, REMOVED, UNEQUAL, OWN_UNSEEN, UNSEEN, INVENTED, ERRORS };
 
 struct set {
 	struct arena *arena;
@@ -44,7 +48,8 @@ struct set {
 	struct value_table table;
 	struct element *elements; /* by number in the table */
 	size_t capacity;
-	uint64_t reads;
+	uint64_t reads, final_reads;
+	struct calm calm;
 	struct named_error errors[ERRORS];
 };
 
@@ -84,37 +89,59 @@ is_after_all(const struct change *add, const struct change *remove)
 	return true;
 }
 
+/* Returns whether a read must know of a change. A final read, or NULL for one, must know of all. */
 static bool
-must_be_there(const struct element *element)
+is_known(const struct set *set, const struct change *change, const struct op *read)
 {
-	for (const struct change *add = element->adds; add != NULL; add = add->next)
-		if (add->acknowledged != NULL && is_after_all(add, element->removes))
-			return true;
-	return false;
+	const struct op *done = change->acknowledged;
+
+	if (done == NULL || read == NULL || read->final)
+		return done != NULL;
+	return done->process == read->process ||
+	       (read->pair >= 0 && calm_has_spread(&set->calm, done, &set->history->ops[read->pair]));
 }
 
-/* Returns whether the node that acknowledged the add has removed the element later. */
-static bool
-is_undone(const struct change *add, const struct change *remove)
+/* Returns the add for which the read must return the element, or NULL. */
+static const struct op *
+must_be_there(const struct set *set, const struct element *element, const struct op *read)
 {
-	for (; remove != NULL && add->acknowledged != NULL; remove = remove->next)
-		if (remove->acknowledged != NULL && remove->asked->index > add->acknowledged->index &&
-		    add->asked->node != NULL && remove->asked->node != NULL &&
-		    strcmp(add->asked->node, remove->asked->node) == 0)
-			return true;
-	return false;
+	for (const struct change *add = element->adds; add != NULL; add = add->next)
+		if (is_known(set, add, read) && is_after_all(add, element->removes))
+			return add->acknowledged;
+	return NULL;
+}
+
+/* Returns whether the node of a remove knew of an add, because it had acknowledged that itself. */
+static bool
+has_observed(const struct change *remove, const struct change *add)
+{
+	const struct op *a = add->asked, *r = remove->asked;
+
+	if (add->acknowledged == NULL || r->index <= add->acknowledged->index)
+		return false;
+	return a->node != NULL && r->node != NULL ? strcmp(a->node, r->node) == 0 : a->process == r->process;
+}
+
+/* Returns a remove that the read must know of, and that has undone the add; or NULL. */
+static const struct op *
+undone_by(const struct set *set, const struct change *add, const struct change *remove, const struct op *read)
+{
+	for (; remove != NULL; remove = remove->next)
+		if (is_known(set, remove, read) && has_observed(remove, add))
+			return remove->acknowledged;
+	return NULL;
 }
 
 static bool
-must_be_gone(const struct element *element)
+must_be_gone(const struct set *set, const struct element *element, const struct op *read)
 {
 	for (const struct change *add = element->adds; add != NULL; add = add->next)
-		if (!is_undone(add, element->removes))
+		if (undone_by(set, add, element->removes, read) == NULL)
 			return false;
 	return true;
 }
 
-/* ---- final reads --------------------------------------------------------------------------- */
+/* ---- reads --------------------------------------------------------------------------------- */
 
 static void
 complain(struct set *set, int error, size_t element, const struct op *read)
@@ -127,24 +154,51 @@ complain(struct set *set, int error, size_t element, const struct op *read)
 }
 
 static void
+judge_final(struct set *set, size_t number, bool there, const struct op *read)
+{
+	struct element *element = &set->elements[number];
+
+	if (!there && must_be_there(set, element, read) != NULL)
+		complain(set, MISSING, number, read);
+	if (there && must_be_gone(set, element, read))
+		complain(set, REMOVED, number, read);
+	if (set->final_reads == 1)
+		element->in_first = there;
+	else if (there != element->in_first)
+		complain(set, UNEQUAL, number, read);
+}
+
+static void
+judge_early(struct set *set, size_t number, bool there, const struct op *read)
+{
+	const struct element *element = &set->elements[number];
+	const struct op *missed = NULL;
+
+	if (!there)
+		missed = must_be_there(set, element, read);
+	else if (element->adds == NULL)
+		named_error_tell(set->arena, &set->errors[INVENTED], NULL, read,
+		    "A read returned %s. No add of it can have happened by then.",
+		    check_text(set->arena, set->table.values[number]));
+	else if (must_be_gone(set, element, read))
+		missed = undone_by(set, element->adds, element->removes, read);
+	if (missed != NULL)
+		named_error_tell(set->arena, &set->errors[missed->process == read->process ? OWN_UNSEEN : UNSEEN],
+		    missed, read,
+		    "The %s of %s by process %lld was acknowledged at %.3f s. Process %lld %s it at %.3f s.", missed->f,
+		    check_text(set->arena, missed->value), (long long)missed->process, named_error_seconds(missed),
+		    (long long)read->process, there ? "still read" : "did not read", named_error_seconds(read));
+}
+
+static void
 judge_read(struct set *set, const struct op *read)
 {
 	set->reads++;
+	set->final_reads += read->final;
 	for (size_t i = 0; i < read->value->count; i++)
 		element_of(set, read->value->items[i])->read = set->reads;
-	for (size_t i = 0; i < set->table.count; i++) {
-		struct element *element = &set->elements[i];
-		bool there = element->read == set->reads;
-
-		if (!there && must_be_there(element))
-			complain(set, MISSING, i, read);
-		if (there && must_be_gone(element))
-			complain(set, REMOVED, i, read);
-		if (set->reads == 1)
-			element->in_first = there;
-		else if (there != element->in_first)
-			complain(set, UNEQUAL, i, read);
-	}
+	for (size_t i = 0; i < set->table.count; i++)
+		(read->final ? judge_final : judge_early)(set, i, set->elements[i].read == set->reads, read);
 }
 
 /* ---- the result ---------------------------------------------------------------------------- */
@@ -156,20 +210,15 @@ report(struct set *set)
 	int64_t there = 0, gone = 0;
 
 	for (size_t i = 0; i < set->table.count; i++) {
-		there += must_be_there(&set->elements[i]);
-		gone += must_be_gone(&set->elements[i]);
+		there += must_be_there(set, &set->elements[i], NULL) != NULL;
+		gone += must_be_gone(set, &set->elements[i], NULL);
 	}
-	named_errors_put(set->arena, result, set->errors, ERRORS, set->reads > 0);
+	named_errors_put(
+	    set->arena, result, set->errors, ERRORS, set->final_reads > 0 ? NULL : "no final read succeeded");
 	value_put_int(set->arena, result, "element-count", (int64_t)set->table.count);
 	value_put_int(set->arena, result, "must-be-there-count", there);
 	value_put_int(set->arena, result, "must-be-gone-count", gone);
 	return result;
-}
-
-static bool
-is_final_read(const struct op *op)
-{
-	return op_is_client(op) && op->final && op->type == OP_OK && strcmp(op->f, "read") == 0;
 }
 
 /* Returns why the history cannot be judged, or NULL. */
@@ -180,16 +229,18 @@ judge(struct set *set)
 
 	if (history->fault != NULL)
 		return history->fault;
-	for (size_t i = 0; i < history->count; i++)
-		if (op_is_client(&history->ops[i]) && history->ops[i].type == OP_INVOKE &&
-		    strcmp(history->ops[i].f, "read") != 0)
-			note_change(set, &history->ops[i]);
 	for (size_t i = 0; i < history->count; i++) {
-		if (!is_final_read(&history->ops[i]))
-			continue;
-		if (!value_is_sequence(history->ops[i].value))
+		const struct op *op = &history->ops[i];
+		bool reads = strcmp(op->f, "read") == 0;
+
+		if (!op_is_client(op))
+			calm_note(&set->calm, op);
+		else if (!reads && op->type == OP_INVOKE)
+			note_change(set, op);
+		else if (reads && op->type == OP_OK && !value_is_sequence(op->value))
 			return "a read of something that is not a list";
-		judge_read(set, &history->ops[i]);
+		else if (reads && op->type == OP_OK)
+			judge_read(set, op);
 	}
 	return NULL;
 }
@@ -200,12 +251,17 @@ check_or_set(struct arena *arena, const struct history *history, const struct ch
 	struct set set = {
 	    .arena = arena,
 	    .history = history,
-	    .errors = {[MISSING] = {"missing-element"}, [REMOVED] = {"removed-element"}, [UNEQUAL] = {"unequal-reads"}},
+	    .errors = {[MISSING] = {"missing-element"},
+		[REMOVED] = {"removed-element"},
+		[UNEQUAL] = {"unequal-reads"},
+		[OWN_UNSEEN] = {"own-write-unseen"},
+		[UNSEEN] = {"unseen-write"},
+		[INVENTED] = {"invented-read"}},
+	    .calm = calm_begin(options),
 	};
 	const char *error = judge(&set);
 	const struct value *result = error != NULL ? check_failed(arena, "%s", error) : report(&set);
 
-	(void)options;
 	free(set.elements);
 	value_table_free(&set.table);
 	return result;

@@ -17,8 +17,11 @@
  * objects is (Herlihy and Wing 1990). Values are [key value] pairs, and for a compare-and-set [key
  * [from to]]. A register begins with nil.
  *
- * What it cannot see: a read of nil may have read anything, as in knossos. Where the limited work
- * does not suffice, mostly because of many crashed writes, the verdict is unknown.
+ * To knossos a read of nil may have read anything, and an error tells nothing. But nil and error 20 say
+ * that the key has no value, and error 22 that it has another than the expected one. A second, exact
+ * search takes them at their word. What it finds is a warning, or with --strict the result.
+ *
+ * Where the limited work does not suffice, mostly because of many crashed writes, the verdict is unknown.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -51,7 +54,8 @@ struct keys {
 	struct key *keys; /* by number in the table */
 	size_t capacity;
 	const char *error; /* why the history as a whole cannot be judged; NULL: it can */
-	uint64_t work;     /* done so far */
+	bool exact;
+	uint64_t work; /* done so far */
 };
 
 /* ---- splitting the history by key -------------------------------------------------------- */
@@ -75,6 +79,16 @@ find_key(struct keys *keys, const struct value *name)
 	return &keys->keys[number];
 }
 
+/* Returns whether an operation has failed because of what it found. */
+static bool
+has_looked(const struct op *end)
+{
+	if (end->type != OP_FAIL || strcmp(end->f, "write") == 0)
+		return false;
+	return op_error_is(end, "key-does-not-exist") ||
+	       (strcmp(end->f, "cas") == 0 && op_error_is(end, "precondition-failed"));
+}
+
 static void
 add_op(struct keys *keys, size_t at)
 {
@@ -84,17 +98,22 @@ add_op(struct keys *keys, size_t at)
 
 	if (invocation->pair >= 0)
 		end = &keys->history->ops[invocation->pair];
-	if (end != NULL && end->type == OP_FAIL)
+	if (end != NULL && end->type == OP_FAIL && !(keys->exact && has_looked(end)))
 		return;
 	if (end != NULL && end->type == OP_OK)
 		source = end;
-	if (!register_translate(&key->values, source->f, source->value->items[1], keys->history->exact, &op)) {
+	if (!register_translate(&key->values, source->f, source->value->items[1], keys->exact, &op)) {
 		key->error = arena_printf(keys->arena, "operation %lld (:%s) is not a read, a write or a cas",
 		    (long long)source->index, source->f);
 		return;
 	}
+	if (end != NULL && end->type == OP_FAIL) {
+		op.differs = op_error_is(end, "precondition-failed");
+		op.from = op.differs ? op.from : REGISTER_INITIAL;
+		op.to = REGISTER_ANY;
+	}
 	op.invoked = at;
-	op.completed = source == end ? (size_t)invocation->pair : REGISTER_NEVER;
+	op.completed = end != NULL && end->type != OP_INFO ? (size_t)invocation->pair : REGISTER_NEVER;
 	ARRAY_GROW(key->ops, key->count, key->capacity);
 	key->ops[key->count++] = op;
 }
@@ -234,13 +253,12 @@ check_keys(struct keys *keys)
 	return result;
 }
 
-const struct value *
-check_linearizable(struct arena *arena, const struct history *history, const struct check_options *options)
+static const struct value *
+check_history(struct arena *arena, const struct history *history, bool exact)
 {
-	struct keys keys = {.arena = arena, .history = history};
+	struct keys keys = {.arena = arena, .history = history, .exact = exact};
 	const struct value *result;
 
-	(void)options;
 	result = split(&keys) ? check_keys(&keys) : check_failed(arena, "%s", keys.error);
 	for (size_t i = 0; i < keys.table.count; i++) {
 		free(keys.keys[i].ops);
@@ -249,4 +267,42 @@ check_linearizable(struct arena *arena, const struct history *history, const str
 	value_table_free(&keys.table);
 	free(keys.keys);
 	return result;
+}
+
+/* ---- beyond Jepsen ----------------------------------------------------------------------- */
+
+static bool
+tells_more(const struct history *history)
+{
+	for (size_t i = 0; i < history->count; i++) {
+		const struct op *op = &history->ops[i];
+
+		if (has_looked(op) ||
+		    (op->type == OP_OK && is_pair(op->value) && op->value->items[1]->type == VALUE_NIL))
+			return true;
+	}
+	return false;
+}
+
+const struct value *
+check_linearizable(struct arena *arena, const struct history *history, const struct check_options *options)
+{
+	const struct value *result = check_history(arena, history, history->exact), *exact;
+	struct value *warned;
+
+	if (history->exact || verdict_of(result) == VERDICT_INVALID || !tells_more(history))
+		return result;
+	exact = check_history(arena, history, true);
+	if (options->strict)
+		return exact;
+	if (verdict_of(exact) != VERDICT_INVALID)
+		return result;
+	warned = value_collection(arena, VALUE_MAP);
+	for (size_t i = 0; i < result->count; i += 2)
+		value_put(arena, warned, result->items[i], result->items[i + 1]);
+	value_put_keyword(arena, warned, "eddy/warning",
+	    value_printf(arena,
+		"%s, if reads of null and errors 20 and 22 are true. Jepsen ignores these; --strict does not",
+		value_get(exact, "eddy/explanation")->items[0]->text));
+	return warned;
 }

@@ -124,6 +124,11 @@ say_misfit(const struct register_report *r, struct buffer *text, uint32_t state)
 	const struct value *const *values = r->values;
 	bool reads = strcmp(r->history->ops[op->invoked].f, "read") == 0;
 
+	if (!reads && op->to == REGISTER_ANY) {
+		buffer_append_string(text, "can't fail a CAS of ");
+		edn_write(text, values[state]);
+		return;
+	}
 	buffer_append_string(text, reads ? "can't read " : "can't CAS ");
 	edn_write(text, values[reads ? op->from : state]);
 	buffer_append_string(text, reads ? " from register " : " from ");
@@ -303,6 +308,8 @@ say_op(const struct register_report *r, struct value *lines, size_t number, cons
 	struct buffer value = {0}, end = {0};
 
 	edn_write(&value, value_get(shown, "value"));
+	if (op->completed != REGISTER_NEVER && r->history->ops[op->completed].type == OP_FAIL)
+		buffer_append_string(&value, op->differs ? ", found another value" : ", found no value");
 	if (op->completed != REGISTER_NEVER)
 		buffer_printf(&end, "%lld", (long long)r->history->ops[op->completed].index);
 	say(r, lines, "  %6lld-%-6s process %lld %s %s%s", (long long)r->history->ops[op->invoked].index,

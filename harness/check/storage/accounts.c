@@ -8,15 +8,16 @@
  *	transfer 2 from account 1 to 2   no answer
  *	read                             ok, final: account 1 must have from 13 to 15
  *
- * What it cannot see: a wrong balance within these bounds, and a stale read or snapshot with the right total. With
+ * ledger.h bounds all other balances and the refusals in the same way, and looks for one order of everything. With
  * --total-amount, or with other accounts, the first balances are unknown, and only totals and signs are judged.
  */
 #include "accounts.h"
 
 #include "final_reads.h"
 #include "harness/check/named_errors.h"
+#include "ledger.h"
 
-enum { WRONG_TOTAL, WRONG_SNAPSHOT, NEGATIVE, WRONG_BALANCE, ERRORS };
+enum { WRONG_TOTAL, WRONG_SNAPSHOT, NEGATIVE, WRONG_BALANCE, IMPOSSIBLE, FALSE_REFUSAL, NO_ORDER, ERRORS };
 
 struct audit {
 	struct arena *arena;
@@ -141,6 +142,21 @@ take(struct audit *a, const struct history *history, const struct op *op)
 	return true;
 }
 
+/* Any other error rules out an order anyway. Returns where the search for one gave up, or NULL. */
+static const struct op *
+follow_accounts(struct audit *a, const struct history *history)
+{
+	struct ledger ledger;
+
+	if (!ledger_read(&ledger, a->arena, history, a->options))
+		return NULL;
+	ledger_check_bounds(&ledger, &a->errors[IMPOSSIBLE], &a->errors[FALSE_REFUSAL]);
+	for (int i = 0; i < ERRORS; i++)
+		if (a->errors[i].count > 0)
+			return NULL;
+	return ledger.is_strict ? ledger_check_order(&ledger, &a->errors[NO_ORDER]) : NULL;
+}
+
 const struct value *
 check_accounts(struct arena *arena, const struct history *history, const struct check_options *options)
 {
@@ -148,10 +164,12 @@ check_accounts(struct arena *arena, const struct history *history, const struct 
 	    .arena = arena,
 	    .options = options,
 	    .errors = {{.name = "wrong-total"}, {.name = "wrong-snapshot"}, {.name = "negative-value"},
-		{.name = "wrong-balance"}},
+		{.name = "wrong-balance"}, {.name = "impossible-balance"}, {.name = "false-refusal"},
+		{.name = "no-order"}},
 	    .total = options->total_amount != 0 ? options->total_amount : (int64_t)ACCOUNTS * ACCOUNTS_BALANCE,
 	};
 	struct value *result = value_collection(arena, VALUE_MAP);
+	const struct op *given_up;
 
 	for (size_t i = 0; i < history->count; i++) {
 		const struct op *op = &history->ops[i];
@@ -160,9 +178,15 @@ check_accounts(struct arena *arena, const struct history *history, const struct 
 			return check_failed(
 			    arena, "operation %lld is no transfer, read or snapshot of accounts", (long long)op->index);
 	}
-	named_errors_put(arena, result, a.errors, ERRORS, final_reads_answered(arena, history) && a.reads > 0);
-	if (verdict_of(result) == VERDICT_UNKNOWN)
-		return check_failed(arena, "a final read failed, or there is none");
+	given_up = follow_accounts(&a, history);
+	named_errors_put(arena, result, a.errors, ERRORS,
+	    final_reads_answered(arena, history) && a.reads > 0 ? NULL : "a final read failed, or there is none");
+	if (given_up != NULL)
+		value_put_keyword(arena, result, "eddy/warning",
+		    value_printf(arena,
+			"from operation %lld on, balances were checked but not the order: too many transfers overlap. "
+			"Lower --concurrency to check both",
+			(long long)given_up->index));
 	value_put_int(arena, result, "read-count", a.reads);
 	value_put_int(arena, result, "snapshot-count", a.snapshots);
 	value_put_int(arena, result, "under-way-count", a.moving);

@@ -13,6 +13,9 @@
  * precede each other (Gibbons and Korach, Testing Shared Memories, 1997).
  *
  * Nodes must also leave a silent service alone. The nemesis writes to the history what they send it.
+ *
+ * And a cache is no store. In the end the history says which numbers were ever written to the service, in whatever
+ * form. The last value of each key must be among them.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -28,7 +31,7 @@
 #define NOTICE_NS       (2 * S_NS)
 #define PROBE_GAP_NS    S_NS
 
-enum { STALE_VALUE, HIDDEN_KEY, INVENTED_VALUE, WRONG_ERROR, EAGER_PROBE, ERRORS };
+enum { STALE_VALUE, HIDDEN_KEY, INVENTED_VALUE, WRONG_ERROR, EAGER_PROBE, UNSTORED, ERRORS };
 
 /* The operations on one value of one key. The block of nil has no put, and precedes all others. */
 struct block {
@@ -202,6 +205,46 @@ judge_block(struct cache *c, struct block *first, struct block *block)
 		complain(c, old->first_end == INT64_MIN ? HIDDEN_KEY : STALE_VALUE, block->first, old->last);
 }
 
+/* A put that another one may have replaced at once need not reach the store. */
+static void
+judge_store(struct cache *c, const struct op *stored)
+{
+	struct last_put {
+		const struct op *asked;
+		int64_t others_end; /* the place in the history where all earlier puts had ended */
+		int64_t end;
+	} *last = arena_zero(c->arena, (c->keys.count + 1) * sizeof(*last));
+	const struct op *ops = c->history->ops;
+	struct value_table numbers = {0};
+
+	if (!value_is_sequence(stored->value))
+		return;
+	for (const struct op *op = ops; op < stored; op++) {
+		enum op_type outcome = op->pair >= 0 ? ops[op->pair].type : OP_INFO;
+		struct last_put *put;
+
+		if (!op_is_client(op) || op->type != OP_INVOKE || outcome == OP_FAIL || strcmp(op->f, "put") != 0)
+			continue;
+		put = &last[value_table_find(&c->keys, op->value->items[0])];
+		put->others_end = put->end > put->others_end ? put->end : put->others_end;
+		put->end = outcome == OP_OK ? op->pair : INT64_MAX;
+		put->asked = op;
+	}
+	for (size_t i = 0; i < stored->value->count; i++)
+		value_table_add(&numbers, stored->value->items[i]);
+	for (const struct last_put *put = last; put < last + c->keys.count; put++) {
+		const struct value *value = put->asked != NULL ? put->asked->value->items[1] : &value_nil;
+
+		if (value->type == VALUE_INT && value->integer >= 0 && put->end != INT64_MAX &&
+		    put->others_end <= put->asked - ops && value_table_find(&numbers, value) == VALUE_TABLE_NONE)
+			named_error_tell(c->arena, &c->errors[UNSTORED], NULL, &ops[put->end],
+			    "The put of %lld was the last one of key %s. No value that lin-kv took has this number in "
+			    "it.",
+			    (long long)value->integer, check_text(c->arena, put->asked->value->items[0]));
+	}
+	value_table_free(&numbers);
+}
+
 static const struct value *
 judge(struct cache *c)
 {
@@ -215,6 +258,8 @@ judge(struct cache *c)
 			fault = "an operation has no time";
 		else if (op_is_client(op))
 			fault = note_op(c, op);
+		else if (strcmp(op->f, "stored") == 0)
+			judge_store(c, op);
 		else
 			note_fault(c, op);
 	}
@@ -227,7 +272,7 @@ judge(struct cache *c)
 			first = i;
 		judge_block(c, &c->blocks[first], &c->blocks[i]);
 	}
-	named_errors_put(c->arena, result, c->errors, ERRORS, true);
+	named_errors_put(c->arena, result, c->errors, ERRORS, NULL);
 	value_put_int(c->arena, result, "probe-count", c->probes);
 	return result;
 }
@@ -242,7 +287,8 @@ check_cache(struct arena *arena, const struct history *history, const struct che
 		[HIDDEN_KEY] = {"hidden-key"},
 		[INVENTED_VALUE] = {"invented-value"},
 		[WRONG_ERROR] = {"wrong-error"},
-		[EAGER_PROBE] = {"eager-probe"}},
+		[EAGER_PROBE] = {"eager-probe"},
+		[UNSTORED] = {"unstored-value"}},
 	};
 	const struct value *result = judge(&c);
 

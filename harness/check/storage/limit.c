@@ -8,10 +8,11 @@
  *	at 0 s	take 20		ok
  *	at 1 s	take 11		ok
  *
- * Until the first fault, a take must be granted if demand has been steady for 2 s: see is_steady().
+ * In calm stretches (calm.h), a take must be granted if demand has been steady for 2 s: see is_steady().
  */
 #include <stdlib.h>
 
+#include "harness/check/calm.h"
 #include "harness/check/named_errors.h"
 #include "harness/network/loop.h"
 #include "harness/value/value_table.h"
@@ -28,6 +29,7 @@ struct event {
 	size_t limit;
 	const struct op *op, *take; /* take: the invocation */
 	int64_t asked, ended;       /* the tokens of the limit's takes that were asked, and had ended, before it */
+	bool is_calm;               /* since its take was asked */
 };
 
 /*
@@ -45,8 +47,8 @@ struct limits {
 	const struct history *history;
 	struct event *events; /* by limit, then in the order of the history */
 	size_t count;
-	size_t *places;         /* of each operation among its limit's events */
-	const struct op *fault; /* the first one; NULL: there is none */
+	size_t *places; /* of each operation among its limit's events */
+	struct calm calm;
 	int64_t steady;
 	struct named_error errors[ERRORS];
 };
@@ -142,7 +144,7 @@ judge_answer(struct limits *l, const struct event *events, size_t at)
 	const struct op *op = events[at].op;
 	struct value *map;
 
-	if ((l->fault != NULL && op > l->fault) || !is_steady(events, at))
+	if (!events[at].is_calm || !is_steady(events, at))
 		return;
 	l->steady++;
 	if (op->type == OP_OK)
@@ -220,7 +222,7 @@ find_events(struct limits *l, struct value_table *names)
 		const struct value *name;
 
 		if (!op_is_client(op)) {
-			l->fault = l->fault != NULL ? l->fault : op;
+			calm_note(&l->calm, op);
 			continue;
 		}
 		if (op->time < time)
@@ -228,7 +230,10 @@ find_events(struct limits *l, struct value_table *names)
 		if ((name = name_of(l->arena, take->value)) == NULL)
 			return "the value of a take is not [key tokens rate burst], with integers from 1 to 10^9";
 		time = op->time;
-		l->events[l->count++] = (struct event){.limit = value_table_add(names, name), .op = op, .take = take};
+		l->events[l->count++] = (struct event){.limit = value_table_add(names, name),
+		    .op = op,
+		    .take = take,
+		    .is_calm = calm_has_recovered(&l->calm, take->time)};
 	}
 	return h->fault;
 }
@@ -252,7 +257,7 @@ judge(struct limits *l)
 			end++;
 		judge_limit(l, &l->events[first], end - first);
 	}
-	named_errors_put(l->arena, result, l->errors, ERRORS, true);
+	named_errors_put(l->arena, result, l->errors, ERRORS, NULL);
 	value_put_int(l->arena, result, "steady-count", l->steady);
 	return result;
 }
@@ -263,6 +268,7 @@ check_limit(struct arena *arena, const struct history *history, const struct che
 	struct limits l = {
 	    .arena = arena,
 	    .history = history,
+	    .calm = calm_begin(options),
 	    .events = memory_alloc(history->count * sizeof(*l.events)),
 	    .places = memory_alloc(history->count * sizeof(*l.places)),
 	    .errors = {[OVER_LIMIT] = {"over-limit"}, [NEEDLESS_REFUSAL] = {"needless-refusal"}},
@@ -271,7 +277,6 @@ check_limit(struct arena *arena, const struct history *history, const struct che
 	const char *fault = find_events(&l, &names);
 	const struct value *result = fault != NULL ? check_failed(arena, "%s", fault) : judge(&l);
 
-	(void)options;
 	value_table_free(&names);
 	free(l.events);
 	free(l.places);

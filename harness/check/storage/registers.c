@@ -1,7 +1,8 @@
 /*
  * Judges registers under keys. They must be linearizable, and a read of nil means that nothing was written yet.
  *
- * With the model `eventual` only the final reads are judged. Those of a key must be equal, and return a value that may
+ * With the model `eventual` any read may be stale. But it returns no value that nobody wrote, and not nil once a write
+ * has had time to spread (calm.h). The final reads of a key must be equal, and return a value that may
  * have been written; nil only if no write was acknowledged. And nobody may have overwritten that value knowingly:
  *
  *	process 0  write 1  ok
@@ -14,17 +15,18 @@
 #include <string.h>
 
 #include "final_reads.h"
+#include "harness/check/calm.h"
 #include "harness/check/named_errors.h"
 #include "harness/value/value_table.h"
 
-enum { UNWRITTEN, OVERWRITTEN, DIVERGED, ERRORS };
+enum { UNWRITTEN, OVERWRITTEN, DIVERGED, INVENTED, UNSEEN, ERRORS };
 
 struct key {
-	const struct op *final;        /* the first final read; NULL: there is none */
-	size_t writes;                 /* of its value, other than refused ones */
-	const struct op *acknowledged; /* the last such write of any value */
-	const struct op *overwrite;    /* the last one of a process that had read the final value */
-	struct value_table readers;    /* those processes */
+	const struct op *final;                /* the first final read; NULL: there is none */
+	size_t writes;                         /* of its value, other than refused ones */
+	const struct op *first, *acknowledged; /* the first and the last acknowledged write of any value */
+	const struct op *overwrite;            /* the last one of a process that had read the final value */
+	struct value_table readers;            /* those processes */
 };
 
 struct registers {
@@ -32,6 +34,8 @@ struct registers {
 	struct value_table names;
 	struct key *keys; /* by number in `names` */
 	struct named_error errors[ERRORS];
+	struct value_table written; /* each [key value] that may have been written so far */
+	struct calm calm;
 	bool proven;
 };
 
@@ -66,19 +70,43 @@ take_final(struct registers *r, const struct op *op)
 }
 
 static void
+judge_read(struct registers *r, const struct op *asked, const struct op *read)
+{
+	const struct value *name = read->value->items[0], *value = read->value->items[1];
+	const struct op *first = key_of(r, read)->first;
+
+	if (value_table_find(&r->written, read->value) != VALUE_TABLE_NONE)
+		return;
+	if (value->type != VALUE_NIL)
+		named_error_tell(r->arena, &r->errors[INVENTED], NULL, read,
+		    "A read of key %s returned %s. No write of that value can have happened by then.",
+		    check_text(r->arena, name), check_text(r->arena, value));
+	else if (first != NULL && calm_has_spread(&r->calm, first, asked))
+		named_error_tell(r->arena, &r->errors[UNSEEN], first, read,
+		    "Key %s was written at %.3f s, and a read found nothing at %.3f s.", check_text(r->arena, name),
+		    named_error_seconds(first), named_error_seconds(read));
+}
+
+static void
 take(struct registers *r, const struct history *history, const struct op *op)
 {
 	struct key *key = key_of(r, op);
 	bool is_final_value = key->final != NULL && value_equal(op->value, key->final->value);
 
 	if (strcmp(op->f, "read") == 0) {
+		if (op->type == OP_OK && !op->final && op->pair >= 0)
+			judge_read(r, &history->ops[op->pair], op);
 		if (op->type == OP_OK && is_final_value)
 			value_table_add(&key->readers, value_int(r->arena, op->process));
 	} else if (op->type == OP_INVOKE) {
-		key->writes += is_final_value && (op->pair < 0 || history->ops[op->pair].type != OP_FAIL);
+		if (op->pair >= 0 && history->ops[op->pair].type == OP_FAIL)
+			return;
+		key->writes += is_final_value;
+		value_table_add(&r->written, op->value);
 	} else if (op->type == OP_OK) {
 		const struct value process = {.type = VALUE_INT, .integer = op->process};
 
+		key->first = key->first != NULL ? key->first : op;
 		key->acknowledged = op;
 		if (!is_final_value && value_table_find(&key->readers, &process) != VALUE_TABLE_NONE)
 			key->overwrite = op;
@@ -122,14 +150,15 @@ judge(struct registers *r, const struct history *history)
 	for (size_t i = 0; i < history->count; i++)
 		if (op_is_client(&ops[i]))
 			take(r, history, &ops[i]);
+		else
+			calm_note(&r->calm, &ops[i]);
 	for (size_t i = 0; i < r->names.count; i++) {
 		judge_key(r, &r->keys[i]);
 		value_table_free(&r->keys[i].readers);
 	}
-	named_errors_put(r->arena, result, r->errors, ERRORS, r->proven);
+	named_errors_put(r->arena, result, r->errors, ERRORS,
+	    r->proven ? NULL : "a final read failed, or a key that was written has none");
 	value_put_int(r->arena, result, "key-count", (int64_t)r->names.count);
-	if (verdict_of(result) == VERDICT_UNKNOWN)
-		return check_failed(r->arena, "a final read failed, or a key that was written has none");
 	return result;
 }
 
@@ -138,7 +167,9 @@ check_registers(struct arena *arena, const struct history *history, const struct
 {
 	struct registers r = {
 	    .arena = arena,
-	    .errors = {{.name = "unwritten-value"}, {.name = "overwritten-value"}, {.name = "diverged"}},
+	    .errors = {{.name = "unwritten-value"}, {.name = "overwritten-value"}, {.name = "diverged"},
+		{.name = "invented-read"}, {.name = "unseen-write"}},
+	    .calm = calm_begin(options),
 	    .proven = final_reads_answered(arena, history),
 	};
 	struct history exact = *history;
@@ -149,5 +180,6 @@ check_registers(struct arena *arena, const struct history *history, const struct
 		return check_linearizable(arena, &exact, options);
 	result = judge(&r, history);
 	value_table_free(&r.names);
+	value_table_free(&r.written);
 	return result;
 }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "harness/check/meanings.h"
 #include "memory.h"
 
 /* ---- evidence ------------------------------------------------------------------------- */
@@ -374,6 +375,29 @@ why_liveness(struct story *story, const struct evidence *evidence)
 
 /* ---- the explanation ------------------------------------------------------------------------ */
 
+/* An error that its checker has put into words (named_error_tell()). It names no cause. */
+static bool
+why_told(struct story *story, const struct evidence *evidence)
+{
+	const char *name = "";
+	const struct value *error = evidence_error(evidence, &name);
+	const struct value *seen = value_get(error, "seen"), *ops = value_get(error, "ops");
+	const char *meaning = meaning_of(name);
+
+	if (seen == NULL || seen->type != VALUE_STRING || !value_is_sequence(ops) || meaning == NULL)
+		return false;
+	story_printf(story, title, "%.*s", (int)strcspn(meaning, "."), meaning);
+	story_printf(story, seen, "%s", seen->text);
+	for (size_t i = 0; i < ops->count; i++) {
+		const struct op *op = evidence_op(evidence, ops->items[i]);
+
+		story_op(story, op);
+		if (op != NULL)
+			story_message(story, trace_exchange(evidence->trace, evidence->history, op).reply);
+	}
+	return true;
+}
+
 static const struct {
 	check_fn *check;
 	why_fn *why;
@@ -426,6 +450,8 @@ tell_lies(struct story *story, const struct trace *trace)
 bool
 why_explain(struct story *story, const struct evidence *evidence, const struct value *subject)
 {
+	if (subject == NULL && why_told(story, evidence))
+		return true;
 	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
 		if (kinds[i].check == evidence->check && (subject != NULL || is_invalid(evidence, "workload")) &&
 		    kinds[i].why(story, evidence, subject)) {

@@ -251,14 +251,21 @@ why_register(struct story *story, const struct evidence *evidence, const struct 
 	if (!find_misfit(evidence, &misfit))
 		return false;
 	node = misfit.op->node != NULL ? misfit.op->node : "A node";
-	story_printf(story, title, "Key %s: a %s found %s where %s was", story_value(arena, misfit.key), misfit.op->f,
-	    story_value(arena, misfit.wanted), misfit.held != NULL ? story_value(arena, misfit.held) : "nothing");
+	if (misfit.op->type == OP_FAIL)
+		story_printf(story, title, "Key %s: a %s got error %s", story_value(arena, misfit.key), misfit.op->f,
+		    op_error_is(misfit.op, "precondition-failed") ? "22, but the key had the expected value"
+								  : "20, but the key had a value");
+	else
+		story_printf(story, title, "Key %s: a %s found %s where %s was", story_value(arena, misfit.key),
+		    misfit.op->f, story_value(arena, misfit.wanted),
+		    misfit.held != NULL ? story_value(arena, misfit.held) : "nothing");
 	story_printf(
 	    story, promised, "Each key behaves like one register: an operation sees all that ended before it began.");
 	story_printf(story, seen, "%s answered the %s at %s. No order of the operations explains its answer.", node,
 	    misfit.op->f, story_time(arena, misfit.op->time));
 	story_op(story, misfit.last);
 	story_op(story, misfit.op);
-	explain(story, evidence, &misfit);
+	if (misfit.op->type != OP_FAIL)
+		explain(story, evidence, &misfit);
 	return true;
 }

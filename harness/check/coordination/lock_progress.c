@@ -1,0 +1,241 @@
+/*
+ * In calm stretches (calm.h) a lock must also be of use.
+ *
+ *	holder-refused		a write did not succeed within its client's claim
+ *	free-lock-refused	an acquire was refused, although nobody else had or wanted the lock
+ *	lock-stuck		clients kept asking, and nobody got the lock for the time of calm.h
+ *	release-ignored		no release ever let another client in before the time to live had passed
+ *
+ * Clients do not see all that holds the lock. A node may refuse an acquire after a long wait, and get the lock for it
+ * just then. And two clients that ask together may both lose. So a single refusal is only an error where there is no
+ * such excuse. The last two rules catch the nodes that always have one.
+ */
+#include "lock_progress.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "harness/check/calm.h"
+#include "memory.h"
+
+#define TIME_MAX        (INT64_MAX / 8) /* sums of a few times do not overflow */
+#define WORK_NS         (100 * MS_NS)   /* what nodes may take beside their messages */
+#define STUCK_REFUSALS  10
+#define WASTED_RELEASES 5
+
+enum { HOLDER_REFUSED, FREE_REFUSED, STUCK, RELEASE_IGNORED };
+
+struct acquire {
+	const struct op *asked, *ended;
+	int64_t ttl_ns;
+	const struct op *released; /* the answer to its release; NULL: there is none */
+	bool is_calm;
+};
+
+struct progress {
+	struct arena *arena;
+	struct named_error *errors;
+	struct calm calm;
+	int64_t lag_ns;           /* for news to reach every node, and for nodes to agree on a claim */
+	struct acquire *acquires; /* in the order of their invocations */
+	size_t count;
+	int64_t longest_ns; /* of all times to live */
+};
+
+static bool
+is_granted(const struct acquire *a)
+{
+	return a->ended->type == OP_OK;
+}
+
+/* When the client's claim runs out. */
+static int64_t
+expiry(const struct acquire *a)
+{
+	return a->asked->time + a->ttl_ns;
+}
+
+/* Returns until when an acquire may keep others from the lock. Nodes add a margin for their clocks. */
+static int64_t
+blocks_until(const struct progress *p, const struct acquire *a)
+{
+	int64_t end = a->ended->time + a->ttl_ns + a->ttl_ns / 4;
+
+	if (a->ended->type == OP_FAIL && a->ended->time - a->asked->time < MIN(a->ttl_ns / 2, p->lag_ns))
+		return a->ended->time;
+	return (a->released != NULL ? MIN(end, a->released->time) : end) + p->lag_ns;
+}
+
+/* ---- what clients did ------------------------------------------------------------------------ */
+
+static bool
+has_time(const struct op *op)
+{
+	return op->time >= 0 && op->time < TIME_MAX;
+}
+
+/* Follows a client from the grant to the end of its claim. */
+static void
+follow_claim(struct progress *p, const struct history *history, struct acquire *a)
+{
+	struct calm calm = p->calm;
+
+	for (const struct op *op = a->asked; op < history->ops + history->count && op->time < expiry(a); op++) {
+		calm_note(&calm, op);
+		if (op <= a->ended || op->process != a->asked->process || op->type == OP_INVOKE || !has_time(op))
+			continue;
+		if (strcmp(op->f, "release") == 0) {
+			a->released = op->type == OP_OK ? op : NULL;
+			return;
+		}
+		if (strcmp(op->f, "write") == 0 && op->type != OP_OK && calm_has_recovered(&calm, a->asked->time))
+			named_error_tell(p->arena, &p->errors[HOLDER_REFUSED], a->ended, op,
+			    "Process %lld had the lock from %.3f s to %.3f s. Its write got an error at %.3f s.",
+			    (long long)op->process, named_error_seconds(a->ended), (double)expiry(a) / (double)S_NS,
+			    named_error_seconds(op));
+	}
+}
+
+/* Returns false if an acquire lacks its answer, its times or its time to live. */
+static bool
+find_acquires(struct progress *p, const struct history *history)
+{
+	struct acquire **ending = arena_zero(p->arena, (history->count + 1) * sizeof(struct acquire *));
+
+	for (size_t i = 0; i < history->count; i++) {
+		const struct op *op = &history->ops[i];
+		struct acquire *a = &p->acquires[p->count];
+
+		calm_note(&p->calm, op);
+		if (ending[i] != NULL)
+			ending[i]->is_calm = calm_has_recovered(&p->calm, ending[i]->asked->time);
+		if (!op_is_client(op) || op->type != OP_INVOKE || strcmp(op->f, "acquire") != 0)
+			continue;
+		if (op->pair < 0 || !has_time(op) || !has_time(&history->ops[op->pair]) ||
+		    op->value->type != VALUE_INT || op->value->integer < 0 || op->value->integer > TIME_MAX / MS_NS)
+			return false;
+		*a = (struct acquire){
+		    .asked = op, .ended = &history->ops[op->pair], .ttl_ns = op->value->integer * MS_NS};
+		ending[op->pair] = a;
+		p->count++;
+		p->longest_ns = MAX(p->longest_ns, a->ttl_ns);
+		if (is_granted(a))
+			follow_claim(p, history, a);
+	}
+	return true;
+}
+
+/* ---- refusals ---------------------------------------------------------------------------------- */
+
+/* Returns whether the lock was refused without a fault, to a client that had time enough to wait for it. */
+static bool
+is_plain_refusal(const struct progress *p, const struct acquire *a)
+{
+	return a->is_calm && !is_granted(a) && a->ttl_ns > 2 * p->lag_ns;
+}
+
+/* Until the first grant the nodes may still be starting. */
+static void
+judge_refusals(struct progress *p)
+{
+	const struct acquire *first = NULL; /* of the refusals since the last grant or fault */
+	int64_t blocked = 0;
+	size_t refusals = 0;
+	bool has_started = false;
+
+	for (const struct acquire *a = p->acquires; a < p->acquires + p->count; a++) {
+		bool has_rival = a + 1 < p->acquires + p->count && a[1].asked < a->ended;
+
+		if (is_granted(a) || !a->is_calm)
+			refusals = 0;
+		if (is_plain_refusal(p, a)) {
+			if (refusals++ == 0)
+				first = a;
+			if (has_started && !has_rival && a->asked->time > blocked)
+				named_error_tell(p->arena, &p->errors[FREE_REFUSED], NULL, a->ended,
+				    "Process %lld asked at %.3f s, and did not get the lock. All earlier claims were "
+				    "released or over, and nobody else was asking.",
+				    (long long)a->asked->process, named_error_seconds(a->asked));
+			if (refusals >= STUCK_REFUSALS &&
+			    a->asked->time - first->asked->time - p->longest_ns > p->calm.settle_ns)
+				named_error_tell(p->arena, &p->errors[STUCK], first->ended, a->ended,
+				    "None of the acquires from %.3f s to %.3f s was granted.",
+				    named_error_seconds(first->asked), named_error_seconds(a->asked));
+		}
+		has_started |= is_granted(a);
+		blocked = MAX(blocked, blocks_until(p, a));
+	}
+}
+
+/* ---- releases ---------------------------------------------------------------------------------- */
+
+/* Returns whether a client asked between a release and the expiry, so that it could have had the lock. */
+static bool
+was_wanted(const struct progress *p, const struct acquire *claim)
+{
+	int64_t from = claim->released->time + p->lag_ns, to = expiry(claim) - p->lag_ns;
+
+	for (const struct acquire *a = claim + 1; from < to && a < p->acquires + p->count && a->asked->time < to; a++)
+		if (a->is_calm && a->ttl_ns > 2 * p->lag_ns && a->ended->time > from)
+			return true;
+	return false;
+}
+
+static int
+by_end(const void *a, const void *b)
+{
+	const struct op *x = ((const struct acquire *)a)->ended, *y = ((const struct acquire *)b)->ended;
+
+	return (x > y) - (x < y);
+}
+
+/* Changes the order of the acquires. */
+static void
+judge_releases(struct progress *p)
+{
+	struct acquire example = {0};
+	int64_t unexpired = 0;
+	size_t wasted = 0;
+
+	for (const struct acquire *a = p->acquires; a < p->acquires + p->count; a++)
+		if (a->released != NULL && a->is_calm && was_wanted(p, a) && wasted++ == 0)
+			example = *a;
+	if (wasted < WASTED_RELEASES)
+		return;
+	qsort(p->acquires, p->count, sizeof(*p->acquires), by_end);
+	for (const struct acquire *a = p->acquires; a < p->acquires + p->count; a++) {
+		if (is_granted(a) && a->ended->time < unexpired)
+			return;
+		if (is_granted(a))
+			unexpired = MAX(unexpired, expiry(a));
+	}
+	named_error_tell(p->arena, &p->errors[RELEASE_IGNORED], example.ended, example.released,
+	    "%zu times the lock was released early while others wanted it. Nobody ever got it before the last claim "
+	    "would have run out anyway.",
+	    wasted);
+}
+
+/* Twenty latencies allow for a few round trips, some of them slow; two for each node allow for a ring. */
+void
+lock_progress_judge(struct arena *arena, const struct history *history, const struct check_options *options,
+    struct named_error errors[LOCK_PROGRESS_ERRORS])
+{
+	struct progress p = {
+	    .arena = arena,
+	    .errors = errors,
+	    .calm = calm_begin(options),
+	    .lag_ns = WORK_NS + MIN((20 + 2 * options->node_count) * options->latency_ms, TIME_MAX / MS_NS) * MS_NS,
+	    .acquires = memory_alloc((history->count + 1) * sizeof(*p.acquires)),
+	};
+
+	errors[HOLDER_REFUSED].name = "holder-refused";
+	errors[FREE_REFUSED].name = "free-lock-refused";
+	errors[STUCK].name = "lock-stuck";
+	errors[RELEASE_IGNORED].name = "release-ignored";
+	if (find_acquires(&p, history)) {
+		judge_refusals(&p);
+		judge_releases(&p);
+	}
+	free(p.acquires);
+}

@@ -1,0 +1,119 @@
+/* The nemesis writes each event twice: first what it means to do, then what it has done to which nodes. */
+#include "majority.h"
+
+#include <string.h>
+
+/* Returns the map by node in an operation of the nemesis, or NULL. */
+static const struct value *
+by_node(const struct op *op)
+{
+	const struct value *map =
+	    value_is_sequence(op->value) && op->value->count == 2 ? op->value->items[1] : op->value;
+
+	return !op_is_client(op) && map->type == VALUE_MAP ? map : NULL;
+}
+
+void
+majority_begin(
+    struct majority *m, struct arena *arena, const struct history *history, const struct check_options *options)
+{
+	*m = (struct majority){.calm = calm_begin(options), .exists = true};
+	for (size_t at = 0; at < history->count; at++) {
+		const struct op *op = &history->ops[at];
+		const struct value *map = by_node(op);
+
+		if (op->type == OP_INVOKE && op->node != NULL)
+			value_table_add(&m->nodes, value_string(arena, op->node));
+		for (size_t i = 0; map != NULL && i < map->count; i += 2)
+			value_table_add(&m->nodes, map->items[i]);
+	}
+	m->stopped = arena_zero(arena, (m->nodes.count + 1) * sizeof(*m->stopped));
+	m->inside = arena_alloc(arena, (m->nodes.count + 1) * sizeof(*m->inside));
+	for (size_t i = 0; i < m->nodes.count; i++)
+		m->inside[i] = true;
+}
+
+void
+majority_free(struct majority *m)
+{
+	value_table_free(&m->nodes);
+}
+
+/* Counts the running nodes that a node does not hear: all of them, or those inside the majority. */
+static size_t
+unheard(const struct majority *m, size_t node, bool inside)
+{
+	const struct value *others = m->deaf != NULL ? value_find(m->deaf, m->nodes.values[node]) : NULL;
+	size_t count = 0;
+
+	for (size_t i = 0; others != NULL && others->type == VALUE_SET && i < others->count; i++) {
+		size_t other = value_table_find(&m->nodes, others->items[i]);
+
+		count += other != VALUE_TABLE_NONE && m->stopped[other] == 0 && (!inside || m->inside[other]);
+	}
+	return count;
+}
+
+/* Only nodes that hear a majority can belong to it. */
+static bool
+find(struct majority *m)
+{
+	size_t count = m->nodes.count, running = 0, size = 0;
+
+	for (size_t i = 0; i < count; i++)
+		running += m->stopped[i] == 0;
+	for (size_t i = 0; i < count; i++) {
+		m->inside[i] = m->stopped[i] == 0 && running - unheard(m, i, false) > count / 2;
+		size += m->inside[i];
+	}
+	for (size_t i = 0; i < count; i++) {
+		if (m->inside[i] && (unheard(m, i, true) > 0 || unheard(m, i, false) != running - size))
+			return false;
+		if (!m->inside[i] && m->stopped[i] == 0 && unheard(m, i, true) != size)
+			return false;
+	}
+	return size > count / 2 && (m->deaf == NULL || m->is_clean);
+}
+
+void
+majority_note(struct majority *m, const struct op *op)
+{
+	const struct value *map = by_node(op);
+
+	if (op_is_client(op))
+		return;
+	calm_note(&m->calm, op);
+	if (strcmp(op->f, "start-partition") == 0 && map == NULL)
+		m->is_clean =
+		    m->deaf == NULL && op->value->type == VALUE_KEYWORD && !value_is_keyword(op->value, "flaky");
+	else if (strcmp(op->f, "start-partition") == 0 || strcmp(op->f, "stop-partition") == 0)
+		m->deaf = map;
+	for (size_t i = 0; map != NULL && i < map->count; i += 2) {
+		size_t node = value_table_find(&m->nodes, map->items[i]);
+
+		if (node != VALUE_TABLE_NONE && value_is_keyword(map->items[i + 1], "killed"))
+			m->stopped[node] = CALM_KILL; /* a pause ends with the process */
+		else if (node != VALUE_TABLE_NONE && value_is_keyword(map->items[i + 1], "paused") &&
+			 m->stopped[node] == 0)
+			m->stopped[node] = CALM_PAUSE;
+	}
+	for (size_t i = 0; i < m->nodes.count; i++)
+		m->stopped[i] &= m->calm.lasting;
+	m->exists = find(m) && (m->calm.lasting & ~(CALM_KILL | CALM_PAUSE | CALM_PARTITION)) == 0;
+}
+
+bool
+majority_has_lasted(const struct majority *m, int64_t time)
+{
+	return m->exists && time >= 0 && time - m->calm.settle_ns >= m->calm.changed;
+}
+
+const char *
+majority_absence(const struct majority *m, const struct value *node)
+{
+	size_t number = value_table_find(&m->nodes, node);
+
+	if (number == VALUE_TABLE_NONE || m->inside[number])
+		return NULL;
+	return m->stopped[number] == CALM_KILL ? "dead" : m->stopped[number] == CALM_PAUSE ? "paused" : "cut off";
+}

@@ -1,0 +1,27 @@
+/* What runs have tried. "Valid" is worth no more than that. */
+#ifndef TRIED_H
+#define TRIED_H
+
+#include "harness/run/run.h"
+
+#define TRIED_KINDS_MAX 8
+
+/* Plain numbers, so that worker processes can send them. All zero: nothing. */
+struct tried {
+	uint64_t operations, successes;
+	uint64_t overlapping; /* successes before the final phase that were open together with another success */
+	uint64_t faults;      /* that began */
+	struct tried_kind {
+		uint64_t operations, successes;
+	} kinds[TRIED_KINDS_MAX]; /* those that should succeed: the workload's alive.kinds */
+};
+
+struct tried tried_of_run(const struct run *, const struct workload *);
+void tried_add(struct tried *sum, const struct tried *);
+
+/* Prints one line with the figures and, where they are low, the flags that raise them. */
+void tried_print(const struct tried *, const struct test_options *);
+/* Appends a line for each kind of operation that was asked for and never succeeded. Returns whether there is one. */
+bool tried_in_vain(const struct tried *, const struct workload *, struct buffer *);
+
+#endif
