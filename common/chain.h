@@ -8,8 +8,9 @@
  * The order of the members is kept in the service lin-kv. Members remove silent neighbours from it, and other nodes
  * join at the end. There are no majorities: one living member is enough, because it has all committed updates.
  *
- * A member that was removed may not know it yet. So it answers reads only on a lease: while it asked for the
- * configuration less than `lease_ms` ago. After a change the new chain commits nothing until all old leases are over.
+ * A member that was removed may not know it yet. So it answers reads only on a lease: those that came at most
+ * `lease_ms` after it last asked for the configuration. After a change the new chain commits nothing until all old
+ * leases are over.
  *
  * Clients get linearizable answers if the service keeps the configuration, and if clocks keep to CHAIN_CLOCK_DRIFT.
  * With --data-dir any node may be killed. Without it a killed node joins again as a new member; if the last member is
@@ -26,10 +27,11 @@
 
 struct chain; /* one node's part */
 
-#define CHAIN_REQUESTS_MAX 4096 /* client requests that wait at one node: more are refused with error 11 */
-#define CHAIN_PENDING_MAX  1024 /* uncommitted updates: further requests wait at their nodes */
-#define CHAIN_PATIENCE_MS  900  /* a request that has certainly not happened by then gets error 11 */
-#define CHAIN_NUMBER_MAX   ((int64_t)1 << 60) /* messages with higher numbers are dropped as impossible */
+#define CHAIN_REQUESTS_MAX   4096 /* client requests that wait at one node: more are refused with error 11 */
+#define CHAIN_PENDING_MAX    1024 /* uncommitted updates: further requests wait at their nodes */
+#define CHAIN_PATIENCE_MS    900  /* a request that has certainly not happened by then gets error 11 ... */
+#define CHAIN_PATIENCE_TRIPS 4    /* ... or after so many round trips to the service, if that is later */
+#define CHAIN_NUMBER_MAX     ((int64_t)1 << 60) /* messages with higher numbers are dropped as impossible */
 
 #define CHAIN_POLLS        4 /* between two polls of the configuration a node waits for lease_ms / CHAIN_POLLS */
 #define CHAIN_SILENT_POLLS 5 /* a neighbour that is silent for so many polls is removed */
@@ -42,8 +44,9 @@ struct chain; /* one node's part */
 typedef json_t *chain_apply_fn(const json_t *command, json_t *value, json_t **change);
 
 /*
- * Starts this node's part, in the program's start(). All nodes must have the same lease_ms, well above two round trips
- * to the service. With --data-dir this restores the registers; records of another program end the process.
+ * Starts this node's part, in the program's start(). All nodes must have the same lease_ms. Below two round trips
+ * to the service, reads wait for the next poll. With --data-dir this restores the registers; records of another program
+ * end the process.
  */
 struct chain *chain_new(struct node *, chain_apply_fn *, int64_t lease_ms);
 /* Ends it, in the program's stop(). Requests are left unanswered. */

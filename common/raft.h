@@ -89,7 +89,8 @@ struct raft_options {
 	/*
 	 * How long a request may wait, in milliseconds, before it gets error 11 instead of an answer. This ends only
 	 * requests that certainly were not performed: queries, and commands that no leader was asked to perform. Others
-	 * wait for NODE_DEADLINE_MS, which is also the longest patience, and what 0 stands for.
+	 * wait for NODE_DEADLINE_MS, which is also the longest patience, and what 0 stands for. A slow network
+	 * gets more: see raft_patience_ms().
 	 */
 	int64_t patience_ms;
 	/*
@@ -146,6 +147,11 @@ void raft_query(struct raft *, struct request *, json_t *query);
  */
 json_t *task_raft_propose(struct raft *, json_t *command);
 json_t *task_raft_query(struct raft *, json_t *query);
+
+/* Returns the election time-out as it is now: at least RAFT_TIMEOUT_MIN_MS, and three round trips. */
+int64_t raft_timeout_ms(const struct raft *);
+/* Returns the patience of the options, or one and a half such time-outs if that is more and a client still waits. */
+int64_t raft_patience_ms(const struct raft *);
 
 /* Returns whether this node takes itself for the leader. Another node may do so, too: use it only to save work. */
 bool raft_leads(const struct raft *);

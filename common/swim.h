@@ -7,7 +7,7 @@
  * a little later. Such news travels on the answers to pings. A node that hears of
  * a suspicion against itself refutes it with a greater incarnation number.
  *
- * A node notices every death by itself within 4.5 s plus 0.1 s for each node of
+ * A node notices every death by itself within 4.5 s plus 0.2 s for each node of
  * the cluster; just after its start, within 6.5 s if that is more. It usually hears
  * of it from others after about 4.5 s.
  *

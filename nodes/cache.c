@@ -22,8 +22,8 @@
 #include "lru.h"
 #include "ring.h"
 
-#define SERVICE_MS    1000 /* how long to wait for the service ... */
-#define OWNER_MS      2500 /* ... and for an owner */
+#define SERVICE_MS    1200 /* how long to wait for the service ... */
+#define OWNER_MS      3500 /* ... and for an owner */
 #define ADMIT_TRIES   4
 #define FILTER_DIGITS 2048 /* enough for 800 keys a node; with more, it spares the service fewer reads */
 

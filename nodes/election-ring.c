@@ -12,20 +12,26 @@
  * skipped: the one behind it gets the message, too. So each side of a partition closes its own ring, and has a leader.
  * Both may have the same number. That is why a term, as clients get it, consists of the number and the leader.
  *
- * Promises: a term has one leader. Within 10 s after faults have stopped, all nodes name the same one, and keep to it.
+ * A round takes as many latencies as there are nodes. So nodes measure their acknowledgements, and wait accordingly.
+ *
+ * Promises: a term has one leader. Within 10 s and four rounds after faults have stopped, all nodes name the same one,
+ * and keep to it.
  * Nodes must not be started again after a kill: they would use the same numbers once more.
  *
  * Source: Chang and Roberts, An Improved Algorithm for Decentralized Extrema-Finding in Circular Configurations of
  * Processes (1979). Its ring never breaks, and so it needs neither acknowledgements nor numbers.
  */
 #include <stdlib.h>
+#include <sys/param.h>
 
+#include "common/toolkit/rtt.h"
 #include "memory.h"
 #include "node.h"
 
 #define BEAT_MS   500  /* between two messages of a leader */
-#define WAIT_MS   3000 /* how long a node waits for them, and for its own name */
-#define SILENT_MS 500  /* how long it waits for an acknowledgement */
+#define WAIT_MS   3000 /* how long a node waits for them, and for its own name, beside their time under way */
+#define SILENT_MS 200  /* the same for an acknowledgement */
+#define LATE_MS   4000 /* a later one is not even measured */
 #define NOBODY    (-1)
 #define LAST_MAX  ((json_int_t)1 << 40) /* elections; no cluster gets there by counting */
 
@@ -35,7 +41,9 @@ struct election {
 	json_int_t round;   /* how often the leader has said so */
 	json_int_t last;    /* the greatest number that this node has heard of */
 	json_int_t *passed; /* by node: the last election in which its name has left this node */
-	int64_t due_ms;     /* when this node has waited long enough */
+	int64_t heard_ms;   /* when it last passed on a name or the word of a leader */
+	bool *silent;       /* by node: its last acknowledgement is overdue */
+	struct rtt rtt;
 };
 
 /* Whether this node is a candidate. */
@@ -48,42 +56,74 @@ stands(struct node *n)
 }
 
 static void lead(struct node *, json_int_t number);
-static void pass(struct node *, json_t *);
+static void pass_behind(struct node *, int node, json_t *body);
+
+/* A message on its way to the next node. It belongs to its RPC. */
+struct hop {
+	json_t *body;
+	int to;
+	int64_t sent_ms;
+	uint64_t timer; /* skips that node */
+};
 
 static void
-drop(void *body)
+drop(void *arg)
 {
-	json_decref(body);
+	struct hop *hop = arg;
+
+	json_decref(hop->body);
+	free(hop);
 }
 
 static void
 acknowledged(struct node *n, const struct message *reply, void *arg)
 {
-	json_t *body = arg, *skipped = json_object_get(body, "skipped");
+	struct election *e = node_state(n);
+	struct hop *hop = arg;
 
-	if (reply == NULL) {
-		json_integer_set(skipped, json_integer_value(skipped) + 1);
-		pass(n, body);
-	} else {
-		json_decref(body);
+	if (reply != NULL) {
+		e->silent[hop->to] = false;
+		rtt_sample(&e->rtt, node_now_ms(n) - hop->sent_ms);
 	}
+	node_cancel(n, hop->timer);
+	drop(hop);
 }
 
-/* Sends a message to the next node that is not silent. Steals the body, which counts the nodes that were skipped. */
+static void
+skip(struct node *n, void *arg)
+{
+	struct election *e = node_state(n);
+	struct hop *hop = arg;
+
+	e->silent[hop->to] = true;
+	pass_behind(n, hop->to, json_incref(hop->body));
+}
+
+/* Sends a message to the next node behind that one. Nobody waits for a node that was silent before. Steals the body. */
+static void
+pass_behind(struct node *n, int node, json_t *body)
+{
+	struct election *e = node_state(n);
+	int next = (node + 1) % node_count(n);
+	int64_t wait_ms = MIN(SILENT_MS + rtt_mean(&e->rtt) * 3 / 2, LATE_MS / 2);
+	struct hop *hop;
+
+	if (next == node_index(n)) { /* this node is alone */
+		json_decref(body);
+		if (stands(n))
+			lead(n, e->passed[node_index(n)]);
+		return;
+	}
+	hop = memory_alloc(sizeof(*hop));
+	*hop = (struct hop){.body = body, .to = next, .sent_ms = node_now_ms(n)};
+	hop->timer = node_after(n, e->silent[next] ? 0 : wait_ms, skip, hop, NULL);
+	node_rpc(n, node_peer(n, next), json_copy(body), LATE_MS, acknowledged, hop, drop);
+}
+
 static void
 pass(struct node *n, json_t *body)
 {
-	struct election *e = node_state(n);
-	int skipped = (int)json_integer_value(json_object_get(body, "skipped"));
-	int next = (node_index(n) + skipped + 1) % node_count(n);
-
-	if (next != node_index(n)) {
-		node_rpc(n, node_peer(n, next), json_copy(body), SILENT_MS, acknowledged, body, drop);
-		return;
-	}
-	json_decref(body);
-	if (stands(n)) /* this node is alone */
-		lead(n, e->passed[node_index(n)]);
+	pass_behind(n, node_index(n), body);
 }
 
 static void
@@ -91,8 +131,8 @@ pass_leader(struct node *n)
 {
 	struct election *e = node_state(n);
 
-	pass(n, json_pack("{s:s, s:i, s:I, s:I, s:i}", "type", "lead", "node", e->leader, "number", e->number, "round",
-		    e->round, "skipped", 0));
+	pass(n, json_pack(
+		    "{s:s, s:i, s:I, s:I}", "type", "lead", "node", e->leader, "number", e->number, "round", e->round));
 }
 
 static void
@@ -101,7 +141,8 @@ pass_name(struct node *n, int candidate, json_int_t number)
 	struct election *e = node_state(n);
 
 	e->passed[candidate] = number;
-	pass(n, json_pack("{s:s, s:i, s:I, s:i}", "type", "elect", "node", candidate, "number", number, "skipped", 0));
+	e->heard_ms = node_now_ms(n);
+	pass(n, json_pack("{s:s, s:i, s:I}", "type", "elect", "node", candidate, "number", number));
 }
 
 static void
@@ -120,8 +161,16 @@ call_election(struct node *n)
 {
 	struct election *e = node_state(n);
 
-	e->due_ms = node_now_ms(n) + WAIT_MS;
 	pass_name(n, node_index(n), ++e->last);
+}
+
+/* The messages of a leader follow each other closely. The outcome of an election has the whole ring before it. */
+static int64_t
+patience_ms(struct node *n)
+{
+	struct election *e = node_state(n);
+
+	return WAIT_MS + rtt_mean(&e->rtt) * (e->last > e->number ? node_count(n) : 2);
 }
 
 static void
@@ -134,7 +183,7 @@ beat(struct node *n, void *arg)
 		e->round++;
 		pass_leader(n);
 	}
-	if (node_now_ms(n) >= e->due_ms && (e->leader != node_index(n) || stands(n)))
+	if (node_now_ms(n) - e->heard_ms >= patience_ms(n) && (e->leader != node_index(n) || stands(n)))
 		call_election(n);
 }
 
@@ -184,7 +233,7 @@ handle_lead(struct node *n, const struct message *m)
 		e->leader = node;
 		e->number = number;
 		e->round = round;
-		e->due_ms = node_now_ms(n) + WAIT_MS;
+		e->heard_ms = node_now_ms(n);
 		pass_leader(n);
 	}
 	if ((node != e->leader || node < node_index(n)) && !stands(n))
@@ -212,15 +261,19 @@ start(struct node *n)
 	struct election *e = node_state(n);
 
 	e->leader = NOBODY;
+	e->silent = memory_zero((size_t)node_count(n) * sizeof(*e->silent));
 	e->passed = memory_zero((size_t)node_count(n) * sizeof(*e->passed));
-	e->due_ms = node_now_ms(n) + WAIT_MS;
+	e->heard_ms = node_now_ms(n);
 	node_every(n, BEAT_MS, beat, NULL, NULL);
 }
 
 static void
 stop(struct node *n)
 {
-	free(((struct election *)node_state(n))->passed);
+	struct election *e = node_state(n);
+
+	free(e->passed);
+	free(e->silent);
 }
 
 static json_t *

@@ -74,7 +74,7 @@ chain_describe(const struct chain *c)
 	json_auto_t *copy = chain_replica_copy(c);
 
 	return memory_made(json_pack("{s:O?, s:b, s:b, s:o}", "configuration", kv_cell_value(&c->cell), "may read",
-	    chain_may_read(c), "may commit", chain_may_commit(c), "copy", json_deep_copy(copy)));
+	    chain_may_read(c, node_now_ms(c->node)), "may commit", chain_may_commit(c), "copy", json_deep_copy(copy)));
 }
 
 struct chain *

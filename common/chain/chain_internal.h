@@ -13,6 +13,7 @@
 #include "chain.h"
 #include "common/services/kv_cell.h"
 #include "common/toolkit/dedup.h"
+#include "common/toolkit/rtt.h"
 
 /* A request of one of this node's clients. */
 struct chain_request {
@@ -22,6 +23,7 @@ struct chain_request {
 	json_t *command;
 	bool reads;
 	int64_t id;
+	int64_t came_ms;
 	int64_t epoch; /* in which the head or the tail was asked; -1: not yet */
 };
 
@@ -51,6 +53,7 @@ struct chain {
 	struct chain_neighbour predecessor, successor;
 	int64_t lease_until; /* no later configuration commits anything before then */
 	int64_t wait_until;  /* leases of earlier configurations may last until then */
+	struct rtt polls;    /* how long the service takes to answer */
 
 	/* propagation.c */
 	json_t *early;           /* updates that have overtaken others, by number */
@@ -96,8 +99,8 @@ void chain_configure(struct node *, void *chain);
 int chain_member(const struct chain *, int place);
 /* Returns whether this node is a member with a copy, and the leases of earlier configurations are over. */
 bool chain_may_commit(const struct chain *);
-/* Returns whether it is a member with a copy and a lease. */
-bool chain_may_read(const struct chain *);
+/* Returns whether it is a member with a copy, and a lease for a read that came at that time. */
+bool chain_may_read(const struct chain *, int64_t came_ms);
 
 /* ---- replica.c: this node's copy, in memory and on disk ----------------------- */
 

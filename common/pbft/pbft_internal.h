@@ -68,6 +68,7 @@ struct pbft {
 	size_t pending_count, pending_capacity;
 
 	int64_t patience_ms;
+	int64_t view_ms;    /* the time for a new view until it executes a request; 0: it has, and patience_ms counts */
 	int64_t waiting_ms; /* since when it waits for the oldest request, or for the new view */
 	int64_t moved_ms;   /* when it last made progress, or had nothing to wait for */
 	int64_t status_ms;  /* when it last sent its status */

@@ -133,6 +133,7 @@ pbft_forget_done(struct pbft *p)
 	p->moved_ms = node_now_ms(p->node);
 	if (p->pending_count > 0 && lanes_done(&p->lanes, p->pending[0].id)) {
 		p->patience_ms = patience_learn(p->patience_ms, p->moved_ms - p->pending[0].came_ms);
+		p->view_ms = 0;
 		p->waiting_ms = p->moved_ms;
 	}
 	for (size_t i = 0; i < p->pending_count; i++)

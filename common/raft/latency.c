@@ -9,7 +9,8 @@
  */
 #include "raft_internal.h"
 
-#define HEARTBEATS 3 /* in one election time-out */
+#define HEARTBEATS      3                        /* in one election time-out */
+#define PATIENCE_MAX_MS (NODE_DEADLINE_MS - 200) /* so that the error is still a definite one */
 
 void
 raft_round_trip(struct raft *r, int64_t sent_ms)
@@ -34,6 +35,17 @@ raft_timeout_ms(const struct raft *r)
 	if (ms < RAFT_TIMEOUT_MIN_MS)
 		return RAFT_TIMEOUT_MIN_MS;
 	return ms < RAFT_TIMEOUT_MAX_MS ? ms : RAFT_TIMEOUT_MAX_MS;
+}
+
+/* A query at a follower takes two round trips: to the leader, and from there to a majority. */
+int64_t
+raft_patience_ms(const struct raft *r)
+{
+	int64_t ms = raft_timeout_ms(r) * 3 / 2;
+
+	if (ms > PATIENCE_MAX_MS)
+		ms = PATIENCE_MAX_MS;
+	return ms > r->options.patience_ms ? ms : r->options.patience_ms;
 }
 
 int64_t

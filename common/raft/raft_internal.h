@@ -49,8 +49,6 @@ int64_t raft_now(const struct raft *);
 
 /* The answer to a message that left at `sent_ms` has come. Times that cannot be are ignored. */
 void raft_round_trip(struct raft *, int64_t sent_ms);
-/* The shortest election time-out, RAFT_TIMEOUT_MIN_MS ... RAFT_TIMEOUT_MAX_MS. */
-int64_t raft_timeout_ms(const struct raft *);
 /* The time between two heartbeats. */
 int64_t raft_heartbeat_ms(const struct raft *);
 /*

@@ -298,8 +298,10 @@ expire(struct raft *r, struct raft_request *request)
 {
 	int64_t age = raft_now(r) - request->born_ms;
 
-	if (is_undone(request) && age >= r->options.patience_ms)
-		fail(r, request, ERROR_TEMPORARILY_UNAVAILABLE, "no leader was found in time");
+	if (is_undone(request) && age >= raft_patience_ms(r))
+		fail(r, request, ERROR_TEMPORARILY_UNAVAILABLE,
+		    request->stage == REQUEST_WAITING ? "no leader was found in time"
+						      : "the read was not confirmed in time");
 	else if (age >= NODE_DEADLINE_MS ||
 		 (request->client.request != NULL && request_closed(request->client.request)))
 		fail(r, request, ERROR_TIMEOUT, "no majority was found in time");

@@ -19,7 +19,7 @@
 
 #include "kv.h"
 
-#define KV_CELL_PATIENCE_MS 1000 /* how long the first attempt waits for an answer */
+#define KV_CELL_PATIENCE_MS 1200 /* how long the first attempt waits for an answer: enough at 500 ms of latency */
 
 /* When other nodes were faster KV_CELL_RACES times in a row, a node pauses for a random time up to KV_CELL_PAUSE_MS. */
 #define KV_CELL_RACES     3

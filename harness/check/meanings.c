@@ -31,6 +31,7 @@ static const struct {
     {"failures", "Keys whose operations fit no order in which each takes effect at one moment."},
     {"final-reads", "What each client read in the end."},
     {"info-txn-causes", "The errors that left the outcome of operations open."},
+    {"loose-count", "How many transfers of a bank were not tried in every order, since too many were open."},
     {"lost", "Elements that were acknowledged, or read once, and that are missing in all later reads."},
     {"lost-count", "How many elements were lost."},
     {"lost-latencies", "How long lost elements could be read, in ms, as quantiles."},

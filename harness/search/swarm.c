@@ -63,6 +63,7 @@ promise_reach(const struct promise *promise)
 	reach.nodes = own.nodes > 0 ? own.nodes : reach.nodes;
 	reach.latency_ms = own.latency_ms > 0 ? own.latency_ms : reach.latency_ms;
 	reach.random_ms = own.random_ms > 0 ? own.random_ms : reach.random_ms;
+	reach.path_ms = own.path_ms;
 	return reach;
 }
 
@@ -95,6 +96,12 @@ add_all(struct drawing *d, const char *text)
 		shell_words_add(&d->words, arena_copy(d->words.arena, text, length));
 		text += length;
 	}
+}
+
+static void
+add_number(struct drawing *d, const char *flag, double number)
+{
+	shell_words_add_flag(&d->words, flag, arena_printf(d->words.arena, "%.0f", number));
 }
 
 /* ---- draws --------------------------------------------------------------------------- */
@@ -147,23 +154,35 @@ draw_beyond(struct drawing *d, const char *flag, int every, int listed, int most
 		return;
 	if (random_below(&random, 4) > 0)
 		most -= (int)random_below(&random, (uint64_t)(most - listed));
-	shell_words_add_flag(&d->words, flag, arena_printf(d->words.arena, "%d", most));
+	add_number(d, flag, most);
 }
 
-/* Keeps the network within the node's reach, and gives the node the time that it asks for. */
+/*
+ * Keeps the network within the node's reach. A large, slow cluster gets more time to show that it is alive: its nodes
+ * may have to take turns, for a lock or a key.
+ */
 static void
 fit_latency(struct drawing *d, const struct promise *promise, const struct test_options *so_far)
 {
-	double latency_s = (double)so_far->latency.mean_ms / 1000;
+	const struct reach reach = promise_reach(promise);
+	int count = so_far->cluster.node_count;
+	double ms = (double)so_far->latency.mean_ms, round_s;
 
-	if (promise != &unlisted && so_far->latency.mean_ms > promise_reach(promise).random_ms)
+	if (promise == &unlisted)
+		return;
+	if (reach.path_ms > 0 && ms * count > reach.path_ms) {
+		ms = (double)reach.path_ms / count;
+		add_number(d, "--latency", ms);
+	}
+	if (ms > reach.random_ms)
 		shell_words_add_flag(&d->words, "--latency-dist", "constant");
 	else if (so_far->latency.dist != LATENCY_CONSTANT)
-		latency_s *= 2;
+		ms *= 2;
+	round_s = count * ms / 1000;
 	if (promise->rounds > 0)
-		shell_words_add_flag(&d->words, "--recovery",
-		    arena_printf(d->words.arena, "%.0f",
-			so_far->schedule.recovery_s + promise->rounds * so_far->cluster.node_count * latency_s));
+		add_number(d, "--recovery", so_far->schedule.recovery_s + promise->rounds * round_s);
+	if (count > NODES_LISTED || so_far->latency.mean_ms > LATENCY_LISTED_MS)
+		add_number(d, "--liveness", SWARM_LIVENESS_S * (1 + round_s + (double)count / NODES_LISTED));
 }
 
 /* Draws the number of operations and the time for them, so that a high rate does not make a run long. */
@@ -174,7 +193,7 @@ draw_rate(struct drawing *d)
 	int count = operations[draw(d, "operations", 5)], time = seconds[draw(d, "--time-limit", 5)];
 
 	shell_words_add_flag(&d->words, "--rate", arena_printf(d->words.arena, "%d", count / time));
-	shell_words_add_flag(&d->words, "--time-limit", arena_printf(d->words.arena, "%d", time));
+	add_number(d, "--time-limit", time);
 }
 
 static void
@@ -283,8 +302,8 @@ add_given(struct drawing *d, const struct options *o)
 static void
 draw_flags(struct drawing *d, const struct options *o, const struct promise *promise)
 {
-	shell_words_add_flag(&d->words, "--liveness", arena_printf(d->words.arena, "%d", SWARM_LIVENESS_S));
-	shell_words_add_flag(&d->words, "--message-budget", arena_printf(d->words.arena, "%d", SWARM_MESSAGE_BUDGET));
+	add_number(d, "--liveness", SWARM_LIVENESS_S);
+	add_number(d, "--message-budget", SWARM_MESSAGE_BUDGET);
 	shell_words_add(&d->words, "--strict");
 	draw_dimensions(d, o);
 	draw_beyond(d, "--latency", SLOW_EVERY, LATENCY_LISTED_MS, promise_reach(promise).latency_ms);

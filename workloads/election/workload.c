@@ -83,7 +83,7 @@ static const char *const idempotent[] = {"leader", NULL};
 static const struct promise promises[] = {
     {.node = "election-raft", .faults = EVERYTHING, .flags = "--consistency-models monotonic-reads"},
     {.node = "election-bully", .faults = "partition,pause,loss,duplicate,clock,slow"},
-    {.node = "election-ring", .faults = "partition,pause,loss,duplicate,clock,slow"},
+    {.node = "election-ring", .faults = "partition,pause,loss,duplicate,clock,slow", .rounds = 4},
     {0},
 };
 

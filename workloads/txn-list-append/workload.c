@@ -220,7 +220,10 @@ static const struct promise promises[] = {
     {.node = "txn-list-append-datomic",
 	.faults = EVERYTHING,
 	.variants = {{.args = ""}, {.args = "--recent 0"}, {.args = "--recent 4"}}},
-    {.node = "txn-list-append-mvcc", .faults = EVERYTHING, .flags = "--consistency-models strong-snapshot-isolation"},
+    {.node = "txn-list-append-mvcc",
+	.reach = {.latency_ms = 300, .random_ms = 150},
+	.faults = EVERYTHING,
+	.flags = "--consistency-models strong-snapshot-isolation"},
     {0},
 };
 

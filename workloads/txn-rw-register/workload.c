@@ -32,7 +32,10 @@ static const struct promise promises[] = {
 	.faults = EVERYTHING,
 	.flags = "--consistency-models causal-cerone",
 	.variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}}},
-    {.node = "txn-rw-register-mvcc", .faults = EVERYTHING, .flags = "--consistency-models strong-snapshot-isolation"},
+    {.node = "txn-rw-register-mvcc",
+	.reach = {.latency_ms = 300, .random_ms = 150},
+	.faults = EVERYTHING,
+	.flags = "--consistency-models strong-snapshot-isolation"},
     {0},
 };
 

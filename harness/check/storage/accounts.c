@@ -25,6 +25,7 @@ struct audit {
 	__int128 least[ACCOUNTS], most[ACCOUNTS]; /* by how much the transfers have changed each account */
 	struct named_error errors[ERRORS];
 	int64_t total, reads, snapshots, moving;
+	size_t loose;
 };
 
 static bool
@@ -154,7 +155,7 @@ follow_accounts(struct audit *a, const struct history *history)
 	for (int i = 0; i < ERRORS; i++)
 		if (a->errors[i].count > 0)
 			return NULL;
-	return ledger.is_strict ? ledger_check_order(&ledger, &a->errors[NO_ORDER]) : NULL;
+	return ledger.is_strict ? ledger_check_order(&ledger, &a->errors[NO_ORDER], &a->loose) : NULL;
 }
 
 const struct value *
@@ -184,11 +185,12 @@ check_accounts(struct arena *arena, const struct history *history, const struct 
 	if (given_up != NULL)
 		value_put_keyword(arena, result, "eddy/warning",
 		    value_printf(arena,
-			"from operation %lld on, balances were checked but not the order: too many transfers overlap. "
+			"from operation %lld on, balances were checked but not the order: too many operations overlap. "
 			"Lower --concurrency to check both",
 			(long long)given_up->index));
 	value_put_int(arena, result, "read-count", a.reads);
 	value_put_int(arena, result, "snapshot-count", a.snapshots);
 	value_put_int(arena, result, "under-way-count", a.moving);
+	value_put_int(arena, result, "loose-count", (int64_t)a.loose);
 	return result;
 }

@@ -40,7 +40,10 @@ bool ledger_read(struct ledger *, struct arena *, const struct history *, const 
 
 /* Checks each balance, and each refusal for lack of money, against the least and the most that the account can have. */
 void ledger_check_bounds(const struct ledger *, struct named_error *impossible, struct named_error *false_refusal);
-/* Looks for one order of transfers, refusals and reads. Returns the operation at which it gave up, or NULL. */
-const struct op *ledger_check_order(const struct ledger *, struct named_error *);
+/*
+ * Looks for one order of transfers, refusals and reads, and counts the transfers that were too many to try in every
+ * order. Returns the operation at which it gave up, or NULL.
+ */
+const struct op *ledger_check_order(const struct ledger *, struct named_error *, size_t *loose);
 
 #endif
