@@ -51,12 +51,13 @@ list(int argc, char *argv[])
 	for (const struct workload *const *w = workloads; *w != NULL; w++)
 		for (const struct promise *p = (*w)->promises; p != NULL && p->node != NULL; p++)
 			printf("  %-20s %-24s %s\n", (*w)->name, p->node, p->faults);
-	printf("how far they reach (nodes; latency in ms: constant, uniform or exponential):\n");
+	printf("how far they reach (nodes; latency in ms: constant, uniform or exponential; nodes times latency):\n");
 	for (const struct workload *const *w = workloads; *w != NULL; w++)
 		for (const struct promise *p = (*w)->promises; p != NULL && p->node != NULL; p++) {
 			struct reach reach = promise_reach(p);
 
-			printf("  %-24s %4d %5d %5d\n", p->node, reach.nodes, reach.latency_ms, reach.random_ms);
+			printf("  %-20s %-24s %4d %5d %5d %6d\n", (*w)->name, p->node, reach.nodes, reach.latency_ms,
+			    reach.random_ms, reach.path_ms);
 		}
 	return 0;
 }

@@ -11,7 +11,7 @@
  * a few seconds after all nodes can talk again.
  *
  * A post is acknowledged when its node shows it, so clients read their own posts.
- * Only if another node is silent, it is acknowledged before.
+ * Only if another node keeps it waiting, it is acknowledged before.
  *
  * Kills: with --data-dir all this holds through kills of any nodes. Without,
  * nodes must not be started again: their clocks would begin anew.
@@ -49,7 +49,8 @@ struct causal {
 	json_t *shown;   /* posts, in order */
 	json_t *waiting; /* [[time, node, post], ...], in the same order */
 	TAILQ_HEAD(authors, author)
-	authors; /* by time */
+	authors;       /* by time */
+	bool is_stuck; /* an author has waited in vain, and nothing was shown since */
 };
 
 /* ---- what nodes say: {"time": T} or {"time": T, "post": P} ------------------------------ */
@@ -94,6 +95,7 @@ show(struct node *n)
 		if (json_array_append(c->shown, json_array_get(json_array_get(c->waiting, 0), 2)) == -1)
 			memory_exhausted();
 		json_array_remove(c->waiting, 0);
+		c->is_stuck = false;
 	}
 	while ((author = TAILQ_FIRST(&c->authors)) != NULL && author->time <= passed) {
 		acknowledge(n, author);
@@ -134,6 +136,7 @@ tell_time(struct node *n)
 static void
 stop_waiting(struct node *n, void *author)
 {
+	((struct causal *)node_state(n))->is_stuck = true;
 	acknowledge(n, author);
 	free(author);
 }
@@ -143,12 +146,9 @@ await_post(struct node *n, const struct message *m, int64_t time)
 {
 	struct causal *c = node_state(n);
 	struct author *author = memory_alloc(sizeof(*author));
-	bool all_answer = true;
 
-	for (int i = 0; i < node_count(n); i++)
-		all_answer &= i == node_index(n) || !replication_is_silent(n, i);
 	*author = (struct author){.request = node_defer(n, m), .time = time};
-	author->timer = node_after(n, all_answer ? WAIT_MS : 0, stop_waiting, author, free);
+	author->timer = node_after(n, c->is_stuck ? 0 : WAIT_MS, stop_waiting, author, free);
 	TAILQ_INSERT_TAIL(&c->authors, author, entry);
 	show(n);
 }

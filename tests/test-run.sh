@@ -144,6 +144,14 @@ check 'a bad number' is 254 'not a number from 1' cases 'echo valid' --seeds 0
 check 'an unknown flag' is 254 'unknown argument: --bogus' cases 'echo valid' --bogus
 check 'a workload that Maelstrom lacks' is 0 '^skipped lock: Maelstrom has no such workload' \
 	one_line "$build/bin/eddy" cases --workload lock --compare --maelstrom /bogus
+fake maelstrom-4 'exit 4'
+faulty='--node-count 1 --time-limit 1 --nemesis kill,partition,loss --liveness 5'
+check 'the faults that Maelstrom was given' is 1 ' 1  partition  ' \
+	cases "echo valid $faulty" --harness maelstrom --maelstrom "$scratch/bin/maelstrom-4"
+check 'eddy is given the same' is 1 'eddy test .* --node-count 1 --time-limit 1 --nemesis partition$' \
+	cases "echo valid $faulty" --compare --recovery 1 --maelstrom "$scratch/bin/maelstrom-4"
+check 'a bug that needs other faults' is 0 '^skipped a case of echo: Maelstrom has no --nemesis kill' \
+	cases "echo invalid $faulty" --compare --maelstrom /bogus
 check 'Maelstrom without one' is 254 'no maelstrom given' cases 'echo valid' --compare
 
 # ---- nothing is left running ------------------------------------------------

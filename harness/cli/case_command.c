@@ -1,4 +1,4 @@
-/* Builds the commands that run test cases. Flags that only eddy knows are kept from Maelstrom. */
+/* Builds the commands that run test cases. */
 #include "case_run.h"
 
 #include <string.h>
@@ -6,11 +6,6 @@
 #include "harness/value/shell_words.h"
 
 #define HANG_MS 300000 /* the time that a run may take beyond its length */
-
-/* Flags with a value that Maelstrom lacks, or for which it accepts fewer values. */
-static const char *const own_flags[] = {"--nemesis", "--partitions", "--recovery", "--liveness", "--seed", "--seeds",
-    "--message-budget", "--time-budget", "--jobs", "--failures", "--minimise-budget", "--store", "--ordered-ids",
-    "--live-keys", "--liars", NULL};
 
 /* ---- commands ------------------------------------------------------------- */
 
@@ -57,46 +52,11 @@ number_text(struct arena *arena, double number)
 	return arena_printf(arena, "%g", number);
 }
 
-static bool
-is_own_flag(const char *flag)
-{
-	for (const char *const *own = own_flags; *own != NULL; own++) {
-		size_t length = strlen(*own);
-
-		if (strncmp(flag, *own, length) == 0 && (flag[length] == '\0' || flag[length] == '='))
-			return true;
-	}
-	return false;
-}
-
 static void
 add_flags(struct shell_words *words, const struct test_case *c)
 {
 	for (char *const *flag = c->flags; *flag != NULL; flag++)
 		shell_words_add(words, *flag);
-}
-
-/* Maelstrom's releases only have partitions. Without the other faults a run has the same verdict. */
-static void
-add_foreign_faults(struct shell_words *words, const struct test_case *c)
-{
-	const char *faults = case_flag(c, "--nemesis");
-
-	if (faults != NULL && strstr(faults, "partition") != NULL)
-		shell_words_add_flag(words, "--nemesis", "partition");
-}
-
-/* Adds the case's flags, except for those that Maelstrom lacks. */
-static void
-add_foreign_flags(struct shell_words *words, const struct test_case *c)
-{
-	for (char *const *flag = c->flags; *flag != NULL; flag++) {
-		if (!is_own_flag(*flag))
-			shell_words_add(words, *flag);
-		else if (strchr(*flag, '=') == NULL)
-			flag++;
-	}
-	add_foreign_faults(words, c);
 }
 
 static void
@@ -118,7 +78,7 @@ command_maelstrom(const struct case_run *run, struct shell_words *words)
 	shell_words_add_flag(words, run->options->maelstrom, "test");
 	shell_words_add_flag(words, "-w", run->test->workload);
 	shell_words_add_flag(words, "--bin", binary(run));
-	add_foreign_flags(words, run->test);
+	add_flags(words, run->test);
 	add_default(words, run->test, "--time-limit", number_text(run->arena, CASE_TIME_LIMIT_S));
 }
 

@@ -63,4 +63,10 @@ const char *case_flag(const struct test_case *, const char *name);
 /* Returns the value of a flag as a number, or `otherwise`. */
 double case_number(const struct test_case *, const char *flag, double otherwise);
 
+/*
+ * Takes from a case the flags and faults that Maelstrom lacks, so that what is run, shown and compared is the same.
+ * Returns the first of them on which a failure may depend, or NULL.
+ */
+const char *case_fit_to_maelstrom(struct arena *, struct test_case *);
+
 #endif

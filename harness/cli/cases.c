@@ -178,7 +178,7 @@ maelstrom_lacks(const char *name)
 	return workload != NULL && workload->maelstrom_lacks;
 }
 
-/* Removes the cases that the harness cannot run, and says so, in one line for each workload. */
+/* Removes the cases that the harness cannot run, and says so. Fits the others to it. */
 static void
 skip_cases(struct batch *b)
 {
@@ -187,12 +187,17 @@ skip_cases(struct batch *b)
 
 	if (b->options.harness != HARNESS_MAELSTROM && b->options.harness != HARNESS_COMPARE)
 		return;
+	b->options.run.recovery = NULL; /* Maelstrom always takes 10 s */
 	for (c = STAILQ_FIRST(&b->cases); c != NULL; c = next) {
+		const char *lacking = case_fit_to_maelstrom(&b->arena, c);
+
 		next = STAILQ_NEXT(c, link);
-		if (!maelstrom_lacks(c->workload))
+		if (!maelstrom_lacks(c->workload) && (lacking == NULL || c->expected == OUTCOME_VALID))
 			continue;
 		STAILQ_REMOVE(&b->cases, c, test_case, link);
-		if (strcmp(skipped, c->workload) != 0)
+		if (!maelstrom_lacks(c->workload))
+			fprintf(stderr, "skipped a case of %s: Maelstrom has no %s\n", c->node, lacking);
+		else if (strcmp(skipped, c->workload) != 0)
 			fprintf(stderr, "skipped %s: Maelstrom has no such workload\n", c->workload);
 		skipped = c->workload;
 	}

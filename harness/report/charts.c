@@ -129,13 +129,21 @@ latency_ms(const struct history *history, const struct op *op)
 		   : -1;
 }
 
+/* Not with fmax(3): gcc 12 for arm64 crashes when it vectorises a loop over that. */
+static void
+make_room(struct chart *chart, double value)
+{
+	if (value > chart->high)
+		chart->high = value;
+}
+
 static struct chart
 latency_chart(const struct history *history, FILE *out)
 {
 	struct chart chart = {out, history_end(history), 0.1, 10, true};
 
 	for (size_t i = 0; i < history->count; i++)
-		chart.high = fmax(chart.high, latency_ms(history, &history->ops[i]));
+		make_room(&chart, latency_ms(history, &history->ops[i]));
 	return chart;
 }
 
@@ -276,7 +284,7 @@ chart_rate(const struct history *history, FILE *out)
 
 	for (size_t k = 0; k < count; k++)
 		for (int w = 0; w < WINDOWS; w++)
-			chart.high = fmax(chart.high, rates[k].counts[w] / window_s);
+			make_room(&chart, rates[k].counts[w] / window_s);
 	begin(&chart, history, "Completions a second");
 	for (size_t k = 0; k < count; k++) {
 		const char *dash = dashes[k % (sizeof(dashes) / sizeof(dashes[0]))],

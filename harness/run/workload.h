@@ -122,7 +122,7 @@ struct reach {
 	int nodes;      /* from 1 to so many */
 	int latency_ms; /* constant, from 0 to so much */
 	int random_ms;  /* the same for the mean of uniform and exponential latencies, of which some are far longer */
-	int path_ms;    /* for a request that passes all nodes: the most of their number times the latency; 0: any */
+	int path_ms;    /* where nodes take turns: the most of their number times the latency; 0: any */
 };
 
 #define REACH_USUAL                                              \

@@ -130,7 +130,10 @@ scenario_write_run(struct buffer *text, const struct options *options)
 	struct options written = *options;
 	struct buffer command = {0};
 
-	written.transit_given = true; /* a scenario has another default */
+	/* In a scenario the default is 0. Any other value is written, and that one is left out like a default. */
+	written.transit_given = options->test.transit_us != 0;
+	if (!written.transit_given)
+		written.test.transit_us = NET_TRANSIT_US;
 	options_replay(&written, options->test.seed, &command);
 	buffer_printf(text, "format %d\nrun%s\n", SCENARIO_FORMAT, buffer_string(&command) + strlen("sim"));
 	buffer_free(&command);

@@ -63,7 +63,7 @@ promise_reach(const struct promise *promise)
 	reach.nodes = own.nodes > 0 ? own.nodes : reach.nodes;
 	reach.latency_ms = own.latency_ms > 0 ? own.latency_ms : reach.latency_ms;
 	reach.random_ms = own.random_ms > 0 ? own.random_ms : reach.random_ms;
-	reach.path_ms = own.path_ms;
+	reach.path_ms = own.path_ms > 0 ? own.path_ms : reach.nodes * reach.latency_ms;
 	return reach;
 }
 
@@ -170,7 +170,7 @@ fit_latency(struct drawing *d, const struct promise *promise, const struct test_
 
 	if (promise == &unlisted)
 		return;
-	if (reach.path_ms > 0 && ms * count > reach.path_ms) {
+	if (ms * count > reach.path_ms) {
 		ms = (double)reach.path_ms / count;
 		add_number(d, "--latency", ms);
 	}

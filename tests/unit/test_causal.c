@@ -18,8 +18,10 @@ post(struct world *w, int i, const char *text, const char *answers)
 {
 	json_t *body =
 	    json_pack("{s:s, s:s, s:o}", "type", "post", "post", text, "answers", json_loads(answers, 0, NULL));
+	int64_t id = world_ask(w, i, body);
 
-	assert_non_null(world_reply(w, world_ask(w, i, body))); /* at once */
+	if (w->options.program == registry_find("causal-vector")) /* the other one waits until it shows the post */
+		assert_non_null(world_reply(w, id));
 }
 
 static void
@@ -77,6 +79,7 @@ post_on_both_sides(struct world *w, const char *name)
 	post(w, 1, "right", "[]");
 	post(w, 0, "left", "[]");
 	world_run(w, QUIET);
+	assert_string_equal(json_string_value(json_object_get(world_reply(w, w->next_msg_id), "type")), "post_ok");
 }
 
 static void

@@ -20,7 +20,7 @@ what_cannot_be_judged(void **state)
 {
 	(void)state;
 	assert_result(check_causal, POST(0, "[1 0]"), "valid?", ":unknown");
-	assert_result(check_causal, POST(0, "[1 0]") READ(0, "[]"), "valid?", "true");
+	assert_result(check_causal, POST(0, "[1 0]") READ(1, "[]"), "valid?", "true");
 	assert_fails(check_causal, POST(0, "1"));
 	assert_fails(check_causal, READ(0, "1"));
 	assert_fails(check_causal, ASK(0, read, "nil") ASK(0, read, "nil"));
@@ -53,7 +53,7 @@ posts_stay(void **state)
 {
 	(void)state;
 	assert_result(
-	    check_causal, POST(0, "[1 0]") READ(0, "[1]") READ(0, "[]"), "bad-error-types", "(:forgotten-post)");
+	    check_causal, POST(0, "[1 0]") READ(1, "[1]") READ(1, "[]"), "bad-error-types", "(:forgotten-post)");
 	assert_result(check_causal, POST(0, "[1 0]") READ(0, "[1]") READ(1, "[]"), "valid?", "true");
 	assert_result(check_causal, POST(0, "[1 0]") FINAL(1, "[]"), "bad-error-types", "(:lost-post)");
 	assert_result(check_causal, ASK(0, post, "[1 0]") END(0, info, post, "[1 0]") FINAL(1, "[]"), "valid?", "true");
@@ -141,7 +141,7 @@ is_behind_questions(const struct story *story, int post, const struct past *read
 }
 
 static bool
-is_right_read(const struct story *story, int number)
+is_right_read(const struct story *story, int number, bool one_order)
 {
 	const struct past *read = &story->past[number];
 
@@ -153,7 +153,9 @@ is_right_read(const struct story *story, int number)
 
 		if (earlier->post >= 0 && earlier->type == OP_FAIL && place_in(read, earlier->post) >= 0)
 			return false;
-		if (earlier->post >= 0 && earlier->type == OP_OK && read->final && place_in(read, earlier->post) < 0)
+		if (earlier->post >= 0 && earlier->type == OP_OK &&
+		    (read->final || (earlier->client == read->client && !one_order)) &&
+		    place_in(read, earlier->post) < 0)
 			return false;
 		for (int k = 0; earlier->post < 0 && earlier->client == read->client && k < earlier->count; k++)
 			if (place_in(read, earlier->posts[k]) < 0)
@@ -174,7 +176,7 @@ is_right(const struct story *story, bool one_order)
 	for (int i = 0; i < story->count; i++) {
 		if (story->past[i].post >= 0)
 			continue;
-		if (!is_right_read(story, i))
+		if (!is_right_read(story, i, one_order))
 			return false;
 		for (int k = 0; one_order && k < i; k++)
 			if (story->past[k].post < 0 && !is_beginning(&story->past[i], &story->past[k]) &&

@@ -177,7 +177,8 @@ as_by_trying_everything(void **state)
 		static const char *const errors[] = {"overlap", "old-token", "stale-write"};
 
 		result = check_lock(&history.arena, &history, &(const struct check_options){0});
-		assert_int_equal(verdict_of(result) == VERDICT_INVALID, expected[0] || expected[1] || expected[2]);
+		assert_int_equal(verdict_of(result) == VERDICT_INVALID,
+		    expected[0] || expected[1] || expected[2] || value_get(result, "holder-refused") != NULL);
 		for (int k = 0; k < 3; k++) {
 			assert_int_equal(value_get(result, errors[k]) != NULL, expected[k]);
 			seen[expected[k]][k]++;

@@ -18,7 +18,7 @@ nothing_read_is_unknown(void **state)
 {
 	(void)state;
 	assert_result(check_or_set, DO(0, add, "1"), "valid?", ":unknown");
-	assert_result(check_or_set, DO(0, add, "1") DO(0, read, "[]"), "valid?", ":unknown");
+	assert_result(check_or_set, DO(0, add, "1") DO(1, read, "[]"), "valid?", ":unknown");
 	assert_result(check_or_set, FINAL(0, "[]"), "valid?", "true");
 	assert_fails(check_or_set, FINAL(0, "1"));
 	assert_fails(check_or_set, ASK(0, add, "1") ASK(0, add, "1"));

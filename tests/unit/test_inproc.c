@@ -522,7 +522,7 @@ test_it_may_lose_what_was_not_synced(void **state)
 	init();
 	for (int i = 0; i < 60; i++) {
 		struct buffer bytes = {0};
-		size_t before, after;
+		size_t before, after, line = strlen("00000000    \"a record\"\n"); /* the last one has a space more */
 
 		disk_load(disk, &bytes);
 		before = bytes.length;
@@ -532,8 +532,8 @@ test_it_may_lose_what_was_not_synced(void **state)
 		bytes.length = 0;
 		disk_load(disk, &bytes);
 		after = bytes.length;
-		found[(after - before) / strlen("00000000 \"a record\"\n")]++;
-		assert_int_equal((after - before) % strlen("00000000 \"a record\"\n"), 0); /* torn ones were cut off */
+		found[after / line - before / line]++;
+		assert_int_equal(after % line, after > 0); /* torn ones were cut off */
 		buffer_free(&bytes);
 	}
 	for (int i = 0; i < 4; i++)

@@ -617,6 +617,21 @@ assert_values(struct world *w, json_int_t value)
 		assert_value(w, i, value);
 }
 
+#define REQUESTS_MAX 4096
+static json_int_t deltas[REQUESTS_MAX]; /* by msg_id */
+
+/* The counter on seq-kv refuses adds that have waited for too long. */
+static json_int_t
+counter_refused(struct world *w)
+{
+	json_int_t sum = 0;
+
+	for (int64_t id = 0; id <= w->next_msg_id; id++)
+		if (error_is_definite((int)json_integer_value(json_object_get(world_reply(w, id), "code"))))
+			sum += deltas[id];
+	return sum;
+}
+
 static json_int_t
 counter_add_some(struct world *w, bool shrinks, int count)
 {
@@ -624,8 +639,10 @@ counter_add_some(struct world *w, bool shrinks, int count)
 
 	while (count-- > 0) {
 		json_int_t delta = (json_int_t)random_below(&w->random, 10) - (shrinks ? 5 : 0);
+		int64_t id = counter_add(w, (int)random_below(&w->random, (uint64_t)w->count), delta);
 
-		counter_add(w, (int)random_below(&w->random, (uint64_t)w->count), delta);
+		assert_in_range(id, 0, REQUESTS_MAX - 1);
+		deltas[id] = delta;
 		sum += delta;
 		world_run(w, (int64_t)random_below(&w->random, 100));
 	}
@@ -653,6 +670,8 @@ test_counters_on_bad_networks(void **state)
 				sum += counter_add_some(&w, shrinks, 40);
 				good_network(&w);
 				world_run(&w, strcmp(counters[k], "g-counter-seq-kv") == 0 ? 60000 : 5000);
+				if (strcmp(counters[k], "g-counter-seq-kv") == 0)
+					sum -= counter_refused(&w);
 				assert_values(&w, sum);
 				assert_silence(&w);
 				world_free(&w);

@@ -461,7 +461,8 @@ step_disk(struct scenario *s, char **words, int count)
 	disk_load(s->world.nodes[node_of(s, words[1])].disk, &bytes);
 	rest = copy = strdup(buffer_string(&bytes));
 	while ((line = strsep(&rest, "\n")) != NULL && (rest != NULL || line[0] != '\0'))
-		buffer_printf(&s->output, "%s%s\n", strlen(line) > 9 ? line + 9 : line, rest == NULL ? " (torn)" : "");
+		buffer_printf(&s->output, "%s%s\n", strlen(line) > 9 ? line + 9 + strspn(line + 9, " ") : line,
+		    rest == NULL ? " (torn)" : "");
 	free(copy);
 	buffer_free(&bytes);
 }

@@ -64,6 +64,7 @@ static void
 test_everything_is_drawn(void **state)
 {
 	unsigned with = 0, without = 0, partitions = 0, dists = 0, sizes = 0;
+	int64_t slowest = 0;
 	int leases = 0;
 
 	(void)state;
@@ -76,6 +77,8 @@ test_everything_is_drawn(void **state)
 		without |= ~o->test.nemesis.faults;
 		partitions |= o->test.nemesis.partitions;
 		dists |= 1u << o->test.latency.dist;
+		slowest = o->test.latency.mean_ms > slowest ? o->test.latency.mean_ms : slowest;
+		assert_true(o->test.check.strict);
 		sizes |= 1u << o->test.cluster.node_count;
 		leases += has_argument(o, "--lease");
 		assert_null(o->test.workload->refuse(&swarm.arena, &o->test));
@@ -90,7 +93,8 @@ test_everything_is_drawn(void **state)
 		assert_true(((with & FAULT_BIT(i)) != 0) == (strstr(EVERYTHING, faults[i].name) != NULL) &&
 			    (without & FAULT_BIT(i)) != 0);
 	assert_int_equal(dists, 7);
-	assert_int_equal(sizes, 0xfe); /* 1 to 7 */
+	assert_int_equal(sizes, 0x7fe); /* 1 to 10 */
+	assert_int_equal(slowest, 500);
 	assert_true(leases > 50 && leases < 250);
 }
 

@@ -24,10 +24,10 @@ assert_no_children(void)
 
 /* Tasks succeed, fail, abort or exit, by their number modulo 5. */
 static int
-do_task(void *arg, uint64_t task, uint64_t *figure)
+do_task(void *arg, uint64_t task, struct workers_figures *figures)
 {
 	(void)arg;
-	*figure = 10 * task;
+	figures->messages = 10 * task;
 	printf("task %d\n", (int)task);
 	switch (task % 5) {
 	case 1:
@@ -74,7 +74,7 @@ check_result(const struct workers_result *result)
 	default:
 		assert_int_equal(result->status, 0);
 		assert_int_equal(result->output, -1);
-		assert_int_equal(result->figure, 10 * result->task);
+		assert_int_equal(result->figures.messages, 10 * result->task);
 	}
 }
 
@@ -102,10 +102,10 @@ test_every_task_is_done_once(void **state)
 
 /* A task that lasts until it is killed. */
 static int
-sleep_on(void *arg, uint64_t task, uint64_t *figure)
+sleep_on(void *arg, uint64_t task, struct workers_figures *figures)
 {
 	(void)arg, (void)task;
-	*figure = 0;
+	figures->messages = 0;
 	while (pause() == -1)
 		;
 	return 0;
@@ -142,10 +142,10 @@ end_badly(void)
 }
 
 static int
-exit_badly_later(void *arg, uint64_t task, uint64_t *figure)
+exit_badly_later(void *arg, uint64_t task, struct workers_figures *figures)
 {
 	(void)arg, (void)task;
-	*figure = 0;
+	figures->messages = 0;
 	atexit(end_badly);
 	return 0;
 }

@@ -23,7 +23,8 @@ static const struct {
     {"-w g-set --node broken:g-set-once --node-count 5 --rate 20 --time-limit 6 --nemesis partition "
      "--nemesis-interval 1",
 	"the partition dropped the message (delta)"},
-    {"-w g-set --node broken:g-set-overwrites --node-count 3 --rate 30 --time-limit 3", "and is missing in its answer"},
+    {"-w g-set --node broken:g-set-overwrites --node-count 3 --rate 30 --time-limit 3 --transit 0",
+	"and is missing in its answer"},
     {"-w causal --node broken:causal-arrival --node-count 3 --rate 50 --time-limit 3 --latency 50 "
      "--latency-dist exponential",
 	"did not wait for it."},

@@ -133,7 +133,7 @@ invoke(struct call *call)
 static const char *const idempotent[] = {"read", "snapshot", NULL};
 
 static const struct promise promises[] = {
-    {.node = "bank-2pc", .faults = EVERYTHING},
+    {.node = "bank-2pc", .faults = EVERYTHING, .reach.path_ms = 2500},
     {.node = "bank-saga",
 	.faults = EVERYTHING,
 	.flags = "--consistency-models eventual",
