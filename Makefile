@@ -17,6 +17,7 @@ compat	:= harness/os/portable/include
 BUILD	?= build$(and $(linux),$(portable),/portable)
 PREFIX	?= /usr/local
 CC	?= cc
+OBJCOPY	?= objcopy
 
 warnings = -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wcast-qual -Wwrite-strings
 CFLAGS	?= -O2 -g
@@ -120,8 +121,8 @@ $(BUILD)/main/%.o: common/runtime/main.c $(BUILD)/config.mk
 forgive = { rm -f $@; $(if $(filter $@,$(MAKECMDGOALS)),exit 1,:); }
 define build_node
 @mkdir -p $(@D)
-$(call say,CC,$<)$(compile) && { [ -z '$(linux)' ] || ! command -v objcopy >/dev/null || \
-	objcopy --keep-global-symbol=$(call symbol,$*) $@; } || $(forgive)
+$(call say,CC,$<)$(compile) && { [ -z '$(linux)' ] || ! command -v $(OBJCOPY) >/dev/null || \
+	$(OBJCOPY) --keep-global-symbol=$(call symbol,$*) $@; } || $(forgive)
 endef
 define link_node
 @mkdir -p $(@D)
@@ -242,7 +243,8 @@ valgrind:
 	@$(MAKE) BUILD=$(BUILD)/valgrind STATIC=no all
 	@BUILD=$(BUILD)/valgrind tests/valgrind.sh
 
-soak: all $(BUILD)/unit/test_lin_kv_availability $(BUILD)/unit/test_lin_kv_memory $(BUILD)/unit/test_out_of_memory
+soak: all $(BUILD)/unit/test_lin_kv_availability $(BUILD)/unit/test_lin_kv_memory $(BUILD)/unit/test_out_of_memory \
+	$(BUILD)/unit/more_first_command
 	@BUILD=$(BUILD) tests/soak.sh
 
 # NAME='one another' for some of them; BRIEF=1 without the sweeps of right nodes; TABLE=1 for the table in Markdown;

@@ -125,6 +125,11 @@ look_packages() {
 	have mmdebstrap || need mmdebstrap mmdebstrap '' ''
 }
 
+look_arm64() {
+	have aarch64-linux-gnu-gcc || need 'gcc for arm64' 'gcc-aarch64-linux-gnu libc6-dev-arm64-cross' '' ''
+	have qemu-aarch64 || need qemu qemu-user qemu-user ''
+}
+
 look_more() {
 	look_test
 	look_fuzz
@@ -134,6 +139,7 @@ look_more() {
 	look_sweep
 	look_manual
 	! have dpkg || look_packages
+	! have dpkg || look_arm64
 }
 
 look_tidy() {

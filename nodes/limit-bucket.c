@@ -22,13 +22,14 @@
 #include "memory.h"
 #include "ring.h"
 
-#define SHARES     32   /* of a limit; buckets count in such parts of a token */
-#define BORROW_MS  300  /* how often a node borrows, if it had ... */
-#define HOT_TAKES  4    /* ... so many takes since the last time */
-#define USE_MS     900  /* a borrower uses shares for so long after it asked ... */
-#define LOAN_MS    1000 /* ... and the home does without them for so long after it answered */
-#define ANSWER_MS  3000 /* how long a take waits for the home */
-#define NUMBER_MAX 1000000000
+#define SHARES      32                /* of a limit; buckets count in such parts of a token */
+#define BORROW_MS   300               /* how often a node borrows, if it had ... */
+#define HOT_TAKES   4                 /* ... so many takes since the last time */
+#define USE_MS      900               /* a borrower uses shares for so long after it asked ... */
+#define LOAN_MS     1000              /* ... and the home does without them for so long after it answered */
+#define ANSWER_MS   3000              /* how long a take waits for the home */
+#define TAKES_BYTES ((size_t)1 << 20) /* for recognising takes that the network repeats: about 10,000 */
+#define NUMBER_MAX  1000000000
 
 struct limit {
 	json_int_t rate, burst;
@@ -44,6 +45,7 @@ struct limiter {
 	struct ring ring;
 	int64_t bytes;
 	struct lru *limits;
+	struct lru *takes;        /* by peer and msg_id: until when the same again is a copy */
 	int64_t forgot_ms;        /* a limit that is not in memory may have been used until then */
 	struct breaker *breakers; /* by node */
 };
@@ -186,10 +188,26 @@ take(struct node *n, json_t *body)
 	return node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "too few tokens are within reach: ask again later");
 }
 
+/* A copy of a peer's take would use up tokens that no client gets. */
+static bool
+is_copy(struct node *n, const struct message *m)
+{
+	struct limiter *s = node_state(n);
+	json_auto_t *name = json_sprintf("%s %lld", m->src, (long long)m->msg_id);
+	int64_t *until_ms = lru_get(s->takes, json_string_value(name));
+
+	if (until_ms != NULL && node_now_ms(n) < *until_ms)
+		return true;
+	until_ms = lru_put(s->takes, json_string_value(name), sizeof(*until_ms));
+	*until_ms = node_now_ms(n) + 2 * ANSWER_MS;
+	return false;
+}
+
 static void
 handle_take(struct node *n, const struct message *m)
 {
-	node_answer_by_task(n, m, take, json_incref(m->body));
+	if (is_client(m->src) || !is_copy(n, m))
+		node_answer_by_task(n, m, take, json_incref(m->body));
 }
 
 static void
@@ -205,6 +223,7 @@ start(struct node *n)
 
 	ring_init(&s->ring, node_count(n));
 	s->limits = lru_new((size_t)s->bytes, forget, s);
+	s->takes = lru_new(TAKES_BYTES, NULL, NULL);
 	s->forgot_ms = node_now_ms(n);
 	s->breakers = memory_zero((size_t)node_count(n) * sizeof(*s->breakers));
 }
@@ -216,6 +235,7 @@ stop(struct node *n)
 
 	ring_free(&s->ring);
 	lru_free(s->limits);
+	lru_free(s->takes);
 	free(s->breakers);
 }
 

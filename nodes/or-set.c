@@ -27,6 +27,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "common/json/canonical.h"
 #include "replication.h"
@@ -184,6 +185,23 @@ apply(struct node *n, const struct replication_entry *entry)
 
 /* ---- clients -------------------------------------------------------------------------------- */
 
+/* As in `holders` the text decides: 0.0 and -0.0 are equal numbers, but two elements. */
+static bool
+is_same(const json_t *a, const json_t *b)
+{
+	char *x, *y;
+	bool same;
+
+	if (!json_equal(a, b))
+		return false;
+	x = canonical_text(a);
+	y = canonical_text(b);
+	same = strcmp(x, y) == 0;
+	free(x);
+	free(y);
+	return same;
+}
+
 /* Returns a copy of an entry's tags without those of this element. */
 static json_t *
 without(json_t *entry, json_t *element)
@@ -192,7 +210,7 @@ without(json_t *entry, json_t *element)
 	const char *number;
 
 	json_object_foreach (tags(entry), number, other)
-		if (!json_equal(other, element))
+		if (!is_same(other, element))
 			json_object_set(left, number, other);
 	return left;
 }

@@ -4,6 +4,7 @@
 #   swarm         SWARM (50000) seeds, split evenly over all nodes, each with faults and sizes of its own
 #   partitions    SEEDS (20000) seeds under partitions of each node that promises an order, half as many of the
 #                 others, with the consistency that it promises
+#   first-command 1,000 seeds of each case of ./run.sh
 #   availability  how soon lin-kv is available after a partition
 #   memory        whether an hour of lin-kv takes more memory than some minutes
 #   out-of-memory what every node does when any of its allocations fails
@@ -17,11 +18,11 @@ SWARM=${SWARM:-50000}
 SEEDS=${SEEDS:-20000}
 FAILURES=20 # the sweep of a node ends after this many
 
-[ $# -gt 0 ] || set -- swarm partitions availability memory out-of-memory
+[ $# -gt 0 ] || set -- swarm partitions first-command availability memory out-of-memory
 for part in "$@"; do
 	case $part in
-	swarm | partitions | availability | memory | out-of-memory) ;;
-	*) echo "soak.sh: not swarm, partitions, availability, memory or out-of-memory: $part" >&2 && exit 254 ;;
+	swarm | partitions | first-command | availability | memory | out-of-memory) ;;
+	*) echo "soak.sh: not swarm, partitions, first-command, availability, memory or out-of-memory: $part" >&2 && exit 254 ;;
 	esac
 done
 
@@ -79,6 +80,10 @@ show() {
 	name=$1
 	shift
 	if "$@"; then pass "$name"; else fail "$name: $*"; fi
+}
+
+part_first_command() {
+	show "the cases of run.sh do not depend on luck" env SEEDS=1000 "$build/unit/more_first_command"
 }
 
 part_availability() {

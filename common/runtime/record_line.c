@@ -15,8 +15,9 @@
 #include "common/json/decode.h"
 #include "common/json/encode.h"
 
-#define HEAD_BYTES   9 /* the checksum and a space */
-#define SECTOR_BYTES 512
+#define HEAD_BYTES        9 /* the checksum and a space */
+#define SECTOR_BYTES      512
+#define FIRST_WRITE_BYTES 256 /* in formats 1 and 2 it was appended: a record or two, such as the incarnation */
 
 /* ---- writing ---------------------------------------------------------------- */
 
@@ -119,11 +120,35 @@ head_bytes(const struct buffer *file, size_t at)
 
 /* A sector that also holds earlier lines keeps them, so the zeros at the beginning of a line may be fewer. */
 static bool
-lacks_a_sector(const struct record_line *line)
+lacks_a_sector(const struct buffer *file, const struct record_line *line)
 {
-	static const char sector[SECTOR_BYTES];
+	static const char zeros[SECTOR_BYTES];
+	size_t rest = SECTOR_BYTES - (size_t)(line->start - file->bytes) % SECTOR_BYTES;
 
-	return line->start[0] == '\0' || memmem(line->start, line->length, sector, sizeof(sector)) != NULL;
+	return (line->length >= rest && memcmp(line->start, zeros, rest) == 0) ||
+	       memmem(line->start, line->length, zeros, sizeof(zeros)) != NULL;
+}
+
+/* Returns whether a line has bytes that are neither of JSON in UTF-8 nor of a lost sector. */
+static bool
+is_overwritten(const struct record_line *line)
+{
+	for (size_t i = 0; i < line->length; i++) {
+		unsigned char c = (unsigned char)line->start[i];
+
+		if ((c > 0 && c < ' ') || c > 0xf4)
+			return true;
+	}
+	return false;
+}
+
+/* Returns whether a file may be a first write that was not finished: its beginning, or a few zeros. */
+static bool
+begins_as_records(const struct buffer *file)
+{
+	if (file->bytes[0] == '\0')
+		return file->length <= FIRST_WRITE_BYTES;
+	return (size_t)head_bytes(file, 0) == (file->length < HEAD_BYTES ? file->length : HEAD_BYTES);
 }
 
 static bool
@@ -183,10 +208,14 @@ damage_at(const struct buffer *file, size_t at, enum record_kind before)
 		return "records follow that were written after it";
 	if (has_a_wrong_newline(&line))
 		return "its newline has changed";
+	if (line.start == file->bytes && !begins_as_records(file))
+		return "the file does not begin with a record";
+	if (is_overwritten(&line) && head == HEAD_BYTES)
+		return "it has bytes that no record has";
 	if (at > file->length) /* the file ends within it */
 		return NULL;
 	/* Where lines are unmarked, this one may be the snapshot of a rewritten file. */
-	if (lacks_a_sector(&line) && before != RECORD_UNMARKED)
+	if (lacks_a_sector(file, &line) && before != RECORD_UNMARKED)
 		return NULL;
 	if (head < HEAD_BYTES - 1 && !ends_as_json) /* it has never been a record */
 		return NULL;

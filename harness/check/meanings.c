@@ -108,7 +108,7 @@ static const struct {
     {"unknown-member", "A node was named that is not in the cluster."},
 
     /* Rate limits. */
-    {"needless-refusal", "A take was not granted, although there was no fault and demand had been low for 2 s."},
+    {"needless-refusal", "A take was not granted, although no fault stood in the way and demand had been low for 2 s."},
     {"over-limit", "Within some window, more tokens were granted than the burst and the rate allow."},
     {"steady-count", "How many takes had to be granted, since there was no fault and demand had been low for 2 s."},
 
@@ -207,6 +207,8 @@ static const struct {
     {"strong-snapshot-isolation-cycle-exists", "Some cycle of transactions rules out strong-snapshot-isolation."},
 
     /* Errors of nodes that do too little. */
+    {"changing-leader", "A majority did not keep to one leader."},
+    {"kept-element", "A remove left an add that its node had shown."},
     {"dead-leader", "A majority did not replace a leader that it had lost."},
     {"falling-term", "A client was told of an earlier term than before."},
     {"false-refusal", "A transfer was refused for lack of money that was there."},

@@ -90,6 +90,9 @@ probing_is_over(struct generator *g)
 		int64_t due = earlier(earlier(listed, draw_due(g)), g->cutoff);
 
 		g->liveness.ended = now;
+		if (!list_is_given(g) && g->free_count == g->options->concurrency && is_proven(g) &&
+		    liveness_encore(&g->liveness, g->history))
+			continue;
 		if (now >= g->cutoff || is_proven(g))
 			return g->free_count == g->options->concurrency || generator_wake_at(g, NEVER);
 		if (due > now)

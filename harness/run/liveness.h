@@ -22,6 +22,7 @@ struct liveness {
 	struct liveness_cell *cells; /* by node, then by kind of operation */
 	int kinds;
 	bool asked_only; /* a kind that was never tried at a node need not be proven there */
+	int encores;     /* see liveness_encore() */
 	uint64_t probes, failures;
 	int64_t began, ended; /* nanoseconds on the run's clock */
 };
@@ -41,6 +42,13 @@ bool liveness_lacks(const struct liveness *, int node, const char *f);
 bool liveness_lacks_any(const struct liveness *, int node);
 /* Returns whether all nodes have proven all kinds of operations. */
 bool liveness_is_proven(const struct liveness *);
+
+/*
+ * For when all is proven. An error such as "no such key" proves that a node is alive, but :stats wants a success of
+ * each kind. If the history lacks one, this asks for all operations once more and returns true, a limited number of
+ * times. The proof stands whatever comes of them.
+ */
+bool liveness_encore(struct liveness *, const struct history *);
 
 /* Takes a completed operation at a node into account. What it keeps is in the arena. */
 void liveness_learn(struct liveness *, struct arena *, int node, const struct op *);

@@ -15,6 +15,7 @@
 #define NODES_LISTED      7
 #define LATENCY_LISTED_MS 100
 #define LARGE_EVERY       16
+#define LASTING_EVERY     3
 #define SLOW_EVERY        6
 
 /* Flags of which every run has one value. A value that is listed more often is more likely. */
@@ -307,6 +308,8 @@ draw_flags(struct drawing *d, const struct options *o, const struct promise *pro
 	shell_words_add(&d->words, "--strict");
 	draw_dimensions(d, o);
 	draw_beyond(d, "--latency", SLOW_EVERY, LATENCY_LISTED_MS, promise_reach(promise).latency_ms);
+	if (o->test.workload->long_kills) /* its checker waits until faults have lasted */
+		draw_beyond(d, "--nemesis-interval", LASTING_EVERY, LONG_KILL_S / 2, LONG_KILL_S);
 	if (!are_named(o))
 		draw_beyond(d, "--node-count", LARGE_EVERY, NODES_LISTED, promise_reach(promise).nodes);
 	if (o->test.nemesis.liars > 0 && !are_named(o))

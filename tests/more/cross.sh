@@ -25,17 +25,10 @@ find_zig() {
 	"$zig" version || { [ -z "${ZIG:-}" ] && micromamba create -y -q -p "$cached" -c conda-forge zig=0.15.2 && "$zig" version; }
 }
 
-# apt with lists of its own: the machine's stay as they are, and nobody needs to be root.
-own_apt() {
-	apt-get -qq -o Dir::Etc::SourceList="$scratch/sources" -o Dir::Etc::SourceParts=- -o Dir::Cache="$scratch" \
-		-o Dir::State::Lists="$scratch/lists" "$@"
-}
-
 fetch_sources() (
 	[ ! -d "$cross/source" ] || return 0
-	mkdir -p "$scratch/lists/partial" "$scratch/source/jansson" "$scratch/source/zlib" && cd "$scratch" || return
-	echo "deb-src [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $(debian_mirror) bookworm main" >sources
-	own_apt update && own_apt source --download-only jansson zlib &&
+	mkdir -p "$scratch/source/jansson" "$scratch/source/zlib" && cd "$scratch" || return
+	own_sources deb-src && own_apt update && own_apt source --download-only jansson zlib &&
 		tar -xf jansson_*.orig.tar.*[z2] -C source/jansson --strip-components=1 &&
 		tar -xf zlib_*.orig.tar.*[z2] -C source/zlib --strip-components=1 &&
 		sed 's/@json_inline@/inline/; s/@json_[a-z_]*@/1/' source/jansson/src/jansson_config.h.in \

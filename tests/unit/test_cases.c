@@ -354,8 +354,9 @@ static const struct case_run_options options = {.eddy = "bin/eddy",
 static struct case_run *
 make_run(const char *line, enum engine engine)
 {
-	struct test_case *c = one_case(line);
+	struct test_case *c = arena_alloc(&arena, sizeof(*c));
 
+	*c = *one_case(line);
 	if (engine == ENGINE_MAELSTROM)
 		case_fit_to_maelstrom(&arena, c);
 	return case_run_new(&arena, &options, c, engine, directory);

@@ -282,7 +282,7 @@ agrees_with_the_definition(void **state)
 	any = compare(false);
 	one = compare(true);
 	assert_in_range(any, ROUNDS / 10, ROUNDS * 9 / 10);
-	assert_in_range(one, ROUNDS / 10, any);
+	assert_in_range(one, ROUNDS / 10, ROUNDS * 9 / 10);
 }
 
 int

@@ -100,6 +100,18 @@ flip_a_bit(void)
 	assert_int_equal(kept_bytes(), -1);
 }
 
+static void
+overwrite(void)
+{
+	size_t from = line_start(between(0, whole.length)) + 10;
+
+	cut_at(whole.length);
+	memset(file.bytes + from, 0xff, file.length - from);
+	assert_int_equal(kept_bytes(), -1);
+	memset(file.bytes, file.length > SECTOR ? 0 : 'x', file.length);
+	assert_int_equal(kept_bytes(), -1);
+}
+
 /* Of the bytes from `synced` on, the end and some sectors never reach the disk. */
 static void
 fail_the_power(size_t synced, size_t sectors)
@@ -154,6 +166,7 @@ test_store(void **state)
 	}
 	for (int i = 0; i < TRIALS; i++) {
 		flip_a_bit();
+		overwrite();
 		fail_the_power(synced, replaced > 0 ? between(0, 3) : 0);
 		if (replaced > 0)
 			damage_the_replacement(replaced);

@@ -618,7 +618,7 @@ assert_values(struct world *w, json_int_t value)
 }
 
 #define REQUESTS_MAX 4096
-static json_int_t deltas[REQUESTS_MAX]; /* by msg_id */
+static json_int_t added[REQUESTS_MAX]; /* by msg_id */
 
 /* The counter on seq-kv refuses adds that have waited for too long. */
 static json_int_t
@@ -628,7 +628,7 @@ counter_refused(struct world *w)
 
 	for (int64_t id = 0; id <= w->next_msg_id; id++)
 		if (error_is_definite((int)json_integer_value(json_object_get(world_reply(w, id), "code"))))
-			sum += deltas[id];
+			sum += added[id];
 	return sum;
 }
 
@@ -642,7 +642,7 @@ counter_add_some(struct world *w, bool shrinks, int count)
 		int64_t id = counter_add(w, (int)random_below(&w->random, (uint64_t)w->count), delta);
 
 		assert_in_range(id, 0, REQUESTS_MAX - 1);
-		deltas[id] = delta;
+		added[id] = delta;
 		sum += delta;
 		world_run(w, (int64_t)random_below(&w->random, 100));
 	}

@@ -23,8 +23,7 @@ static const struct {
     {"-w g-set --node broken:g-set-once --node-count 5 --rate 20 --time-limit 6 --nemesis partition "
      "--nemesis-interval 1",
 	"the partition dropped the message (delta)"},
-    {"-w g-set --node broken:g-set-overwrites --node-count 3 --rate 30 --time-limit 3 --transit 0",
-	"and is missing in its answer"},
+    {"-w g-set --node broken:g-set-overwrites --node-count 3 --rate 30 --time-limit 3", "and is missing in its answer"},
     {"-w causal --node broken:causal-arrival --node-count 3 --rate 50 --time-limit 3 --latency 50 "
      "--latency-dist exponential",
 	"did not wait for it."},
@@ -90,7 +89,7 @@ static const struct {
 	"no chain of messages led from n1 to n0 in time."},
     {"-w election --node broken:election-island --node-count 2 --time-limit 3", "n1 had not heard of it"},
     {"-w election --node election-raft --node-count 3 --time-limit 20 --nemesis kill,partition --nemesis-interval 2",
-	"sent vote to n0 in the same term."},
+	"sent vote to n2 in the same term."},
     {"-w election --node election-raft --node-count 3 --time-limit 3 --latency 3000", "answered with error at"},
     {"-w limit --node broken:limit-island --node-count 3 --rate 20 --key-count 1 --time-limit 8",
 	"tokens of key 0, and the limit allows"},
@@ -116,7 +115,7 @@ explain(const char *command)
 		struct run run;
 		FILE *out;
 
-		snprintf(words, sizeof(words), "%s --seed %d", command, seed);
+		snprintf(words, sizeof(words), "--transit 0 %s --seed %d", command, seed);
 		parse(&line, COMMAND_SIM, words);
 		run_test(&run, &line.options.test);
 		if (run_exit_status(&run) != 0) {

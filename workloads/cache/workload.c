@@ -3,7 +3,8 @@
 
 #include "harness/run/workload.h"
 
-#define HOT_KEYS 4 /* without --key-count */
+#define HOT_KEYS   4    /* without --key-count */
+#define VALUE_STEP 1009 /* so that no key or counter in the store is taken for a value */
 
 static const struct rpc get = {"get", "get_ok", {{"value", SCHEMA_ANY}}};
 static const struct rpc put = {"put", "put_ok", {{0}}};
@@ -35,8 +36,10 @@ generate(
 		state->first++;
 	else if (kind >= 4)
 		key = (int64_t)random_below(random, 2 * ((uint64_t)state->first + hot));
+	if (kind == 0)
+		state->value += VALUE_STEP;
 	next->f = kind == 0 ? "put" : "get";
-	next->value = pair(arena, value_int(arena, key), kind == 0 ? value_int(arena, ++state->value) : &value_nil);
+	next->value = pair(arena, value_int(arena, key), kind == 0 ? value_int(arena, state->value) : &value_nil);
 	return true;
 }
 

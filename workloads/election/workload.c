@@ -105,6 +105,7 @@ const struct workload election_workload = {
     .idempotent = idempotent,
     .reusable = true,
     .alive = {.kinds = kinds},
+    .uses_store = true,
     .long_kills = true,
     .check = check_election,
     .promises = promises,

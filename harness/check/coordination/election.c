@@ -3,7 +3,7 @@
  *
  * - A term has one leader, whoever is asked, and whenever.
  * - In the end every node names a leader: the same one each time, which is a node that answers itself.
- * - Once a majority has lasted (majority.h), its nodes name one of themselves, and their terms do not fall.
+ * - Once a majority has lasted (majority.h), its nodes agree on one of themselves, and their terms do not fall.
  * - With the consistency model "monotonic-reads" the terms that a client is told never fall.
  *
  * An example that is wrong:
@@ -24,7 +24,9 @@
 #include "harness/value/value_table.h"
 #include "majority.h"
 
-enum { TWO_LEADERS, OTHER_LEADER, NO_LEADER, ABSENT_LEADER, DEAD_LEADER, LEADERLESS, FALLING_TERM, ERRORS };
+#define REST_NS (2 * S_NS)
+
+enum { TWO_LEADERS, OTHER_LEADER, NO_LEADER, ABSENT_LEADER, DEAD_LEADER, LEADERLESS, RESTLESS, FALLING_TERM, ERRORS };
 
 struct election {
 	struct arena *arena;
@@ -36,6 +38,8 @@ struct election {
 	const struct op *first_last; /* the first answer in the end; NULL: there is none */
 	struct majority majority;
 	bool monotonic;
+	const struct op *named;                 /* the last answer of a lasting majority; NULL: there is none */
+	const struct op *first_change, *change; /* the answers that began and last continued a series of other names */
 	struct value_table clients;
 	struct asker {
 		const struct op *told;  /* its last answer with a leader; NULL: there is none */
@@ -135,6 +139,24 @@ judge_refusal(struct election *election, const struct op *op)
 		    (double)election->majority.calm.changed / (double)S_NS);
 }
 
+/* One election may happen at any time. Names that keep changing mean that the nodes do not agree, or never rest. */
+static void
+judge_change(struct election *e, const struct op *op)
+{
+	const struct op *before = e->named;
+
+	e->named = op;
+	if (before == NULL || !is_settled(e, before) || agree(before, op) || op->time < 0)
+		return;
+	if (e->change == NULL || op->time - e->change->time > REST_NS)
+		e->first_change = op;
+	e->change = op;
+	if (op->time - e->first_change->time >= e->majority.calm.settle_ns / 2)
+		named_error_tell(e->arena, &e->errors[RESTLESS], before, op,
+		    "From %.3f s to %.3f s the nodes of a lasting majority never named one leader for %d s.",
+		    named_error_seconds(e->first_change), named_error_seconds(op), (int)(REST_NS / S_NS));
+}
+
 static void
 judge_leader(struct election *election, const struct op *op)
 {
@@ -145,6 +167,8 @@ judge_leader(struct election *election, const struct op *op)
 	bool comparable = true;
 
 	*asker = (struct asker){.told = op};
+	if (!op->final && is_settled(election, op))
+		judge_change(election, op);
 	if (absence != NULL && is_settled(election, op))
 		named_error_tell(arena, &election->errors[DEAD_LEADER], NULL, op,
 		    "At %.3f s a node of the majority named %s, which was %s. Nothing had changed since %.3f s.",
@@ -218,6 +242,7 @@ check_election(struct arena *arena, const struct history *history, const struct 
 		[ABSENT_LEADER] = {"absent-leader"},
 		[DEAD_LEADER] = {"dead-leader"},
 		[LEADERLESS] = {"leaderless"},
+		[RESTLESS] = {"changing-leader"},
 		[FALLING_TERM] = {"falling-term"}},
 	    .monotonic = check_has_model(options, "monotonic-reads"),
 	};

@@ -21,6 +21,7 @@
 
 #define TIME_MAX        (INT64_MAX / 8) /* sums of a few times do not overflow */
 #define WORK_NS         (100 * MS_NS)   /* what nodes may take beside their messages */
+#define WAIT_NS         (5 * S_NS)      /* no client waits longer */
 #define STUCK_REFUSALS  10
 #define WASTED_RELEASES 5
 
@@ -56,11 +57,18 @@ expiry(const struct acquire *a)
 	return a->asked->time + a->ttl_ns;
 }
 
+/* When it runs out for nodes, which may count from the grant. */
+static int64_t
+lease_end(const struct acquire *a)
+{
+	return a->ended->time + a->ttl_ns;
+}
+
 /* Returns until when an acquire may keep others from the lock. Nodes add a margin for their clocks. */
 static int64_t
 blocks_until(const struct progress *p, const struct acquire *a)
 {
-	int64_t end = a->ended->time + a->ttl_ns + a->ttl_ns / 4;
+	int64_t end = lease_end(a) + a->ttl_ns / 2;
 
 	if (a->ended->type == OP_FAIL && a->ended->time - a->asked->time < MIN(a->ttl_ns / 2, p->lag_ns))
 		return a->ended->time;
@@ -81,15 +89,18 @@ follow_claim(struct progress *p, const struct history *history, struct acquire *
 {
 	struct calm calm = p->calm;
 
-	for (const struct op *op = a->asked; op < history->ops + history->count && op->time < expiry(a); op++) {
+	for (const struct op *op = a->asked; op < history->ops + history->count && op->time < lease_end(a); op++) {
 		calm_note(&calm, op);
 		if (op <= a->ended || op->process != a->asked->process || op->type == OP_INVOKE || !has_time(op))
 			continue;
+		if (strcmp(op->f, "acquire") == 0 && op->type == OP_OK) /* it has another token now */
+			return;
 		if (strcmp(op->f, "release") == 0) {
 			a->released = op->type == OP_OK ? op : NULL;
 			return;
 		}
-		if (strcmp(op->f, "write") == 0 && op->type != OP_OK && calm_has_recovered(&calm, a->asked->time))
+		if (strcmp(op->f, "write") == 0 && op->type != OP_OK && op->time < expiry(a) &&
+		    calm_has_recovered(&calm, a->asked->time))
 			named_error_tell(p->arena, &p->errors[HOLDER_REFUSED], a->ended, op,
 			    "Process %lld had the lock from %.3f s to %.3f s. Its write got an error at %.3f s.",
 			    (long long)op->process, named_error_seconds(a->ended), (double)expiry(a) / (double)S_NS,
@@ -128,11 +139,11 @@ find_acquires(struct progress *p, const struct history *history)
 
 /* ---- refusals ---------------------------------------------------------------------------------- */
 
-/* Returns whether the lock was refused without a fault, to a client that had time enough to wait for it. */
+/* Returns whether the lock was refused without a fault, and not just because the time to live was below `needed_ns`. */
 static bool
-is_plain_refusal(const struct progress *p, const struct acquire *a)
+is_plain_refusal(const struct acquire *a, int64_t needed_ns)
 {
-	return a->is_calm && !is_granted(a) && a->ttl_ns > 2 * p->lag_ns;
+	return a->is_calm && !is_granted(a) && (a->ttl_ns > needed_ns || a->ended->time < expiry(a) - a->ttl_ns / 8);
 }
 
 /* Until the first grant the nodes may still be starting. */
@@ -149,10 +160,10 @@ judge_refusals(struct progress *p)
 
 		if (is_granted(a) || !a->is_calm)
 			refusals = 0;
-		if (is_plain_refusal(p, a)) {
+		if (is_plain_refusal(a, p->lag_ns / 2)) {
 			if (refusals++ == 0)
 				first = a;
-			if (has_started && !has_rival && a->asked->time > blocked)
+			if (has_started && !has_rival && a->asked->time > blocked && is_plain_refusal(a, 2 * p->lag_ns))
 				named_error_tell(p->arena, &p->errors[FREE_REFUSED], NULL, a->ended,
 				    "Process %lld asked at %.3f s, and did not get the lock. All earlier claims were "
 				    "released or over, and nobody else was asking.",
@@ -174,9 +185,12 @@ judge_refusals(struct progress *p)
 static bool
 was_wanted(const struct progress *p, const struct acquire *claim)
 {
-	int64_t from = claim->released->time + p->lag_ns, to = expiry(claim) - p->lag_ns;
+	int64_t from = claim->released->time + p->lag_ns, to = lease_end(claim) - 2 * p->lag_ns;
+	const struct acquire *a = claim;
 
-	for (const struct acquire *a = claim + 1; from < to && a < p->acquires + p->count && a->asked->time < to; a++)
+	while (a > p->acquires && a[-1].asked->time > from - WAIT_NS)
+		a--;
+	for (; from < to && a < p->acquires + p->count && a->asked->time < to; a++)
 		if (a->is_calm && a->ttl_ns > 2 * p->lag_ns && a->ended->time > from)
 			return true;
 	return false;
@@ -208,7 +222,7 @@ judge_releases(struct progress *p)
 		if (is_granted(a) && a->ended->time < unexpired)
 			return;
 		if (is_granted(a))
-			unexpired = MAX(unexpired, expiry(a));
+			unexpired = MAX(expiry(a), lease_end(a) - p->lag_ns);
 	}
 	named_error_tell(p->arena, &p->errors[RELEASE_IGNORED], example.ended, example.released,
 	    "%zu times the lock was released early while others wanted it. Nobody ever got it before the last claim "
@@ -229,6 +243,7 @@ lock_progress_judge(struct arena *arena, const struct history *history, const st
 	    .acquires = memory_alloc((history->count + 1) * sizeof(*p.acquires)),
 	};
 
+	p.calm.ignored = 0; /* late copies look like a slow network, and nodes may then take their time */
 	errors[HOLDER_REFUSED].name = "holder-refused";
 	errors[FREE_REFUSED].name = "free-lock-refused";
 	errors[STUCK].name = "lock-stuck";

@@ -22,6 +22,8 @@ majority_begin(
 		const struct op *op = &history->ops[at];
 		const struct value *map = by_node(op);
 
+		if (strcmp(op->f, "stored") == 0 && value_is_sequence(op->value) && op->value->count > 0)
+			m->uses_service = true;
 		if (op->type == OP_INVOKE && op->node != NULL)
 			value_table_add(&m->nodes, value_string(arena, op->node));
 		for (size_t i = 0; map != NULL && i < map->count; i += 2)
@@ -72,7 +74,7 @@ find(struct majority *m)
 		if (!m->inside[i] && m->stopped[i] == 0 && unheard(m, i, true) != size)
 			return false;
 	}
-	return size > count / 2 && (m->deaf == NULL || m->is_clean);
+	return size > count / 2 && (m->deaf == NULL || (m->is_clean && !m->uses_service));
 }
 
 void

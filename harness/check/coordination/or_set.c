@@ -10,6 +10,8 @@
  * The first two rules also hold for earlier reads, with the changes that they must know of: those of their own client,
  * and those that have had time to spread (calm.h).
  *
+ * A remove also takes away an add of another node, if its own node has shown that add to a client before.
+ *
  * An example that is wrong:
  *
  *	add 5     ok, by n1
@@ -34,13 +36,20 @@ struct change {
 	const struct op *acknowledged; /* NULL: it was not */
 };
 
-struct element {
-	struct change *adds, *removes;
-	uint64_t read; /* the number of the last read that returned it */
-	bool in_first; /* the first final read returned it */
+/* A read that returned an element while there was only one add of it. */
+struct sighting {
+	struct sighting *next;
+	const struct op *read;
 };
 
-enum { MISSING, REMOVED, UNEQUAL, OWN_UNSEEN, UNSEEN, INVENTED, ERRORS };
+struct element {
+	struct change *adds, *removes;
+	struct sighting *sightings; /* the first at each node */
+	uint64_t read;              /* the number of the last read that returned it */
+	bool in_first;              /* the first final read returned it */
+};
+
+enum { MISSING, REMOVED, UNEQUAL, OWN_UNSEEN, UNSEEN, INVENTED, KEPT, ERRORS };
 
 struct set {
 	struct arena *arena;
@@ -111,23 +120,26 @@ must_be_there(const struct set *set, const struct element *element, const struct
 	return NULL;
 }
 
-/* Returns whether the node of a remove knew of an add, because it had acknowledged that itself. */
+/* A history from elsewhere may not name nodes. But a process stays with its node. */
 static bool
-has_observed(const struct change *remove, const struct change *add)
+is_same_node(const struct op *a, const struct op *b)
 {
-	const struct op *a = add->asked, *r = remove->asked;
-
-	if (add->acknowledged == NULL || r->index <= add->acknowledged->index)
-		return false;
-	return a->node != NULL && r->node != NULL ? strcmp(a->node, r->node) == 0 : a->process == r->process;
+	return a->node != NULL && b->node != NULL ? strcmp(a->node, b->node) == 0 : a->process == b->process;
 }
 
-/* Returns a remove that the read must know of, and that has undone the add; or NULL. */
+/* Returns whether the node of a remove had given this answer before. It may be NULL. */
+static bool
+has_observed(const struct change *remove, const struct op *answer)
+{
+	return answer != NULL && answer->index < remove->asked->index && is_same_node(answer, remove->asked);
+}
+
+/* Returns a remove that the read must know of, and that has undone the add that an answer told of; or NULL. */
 static const struct op *
-undone_by(const struct set *set, const struct change *add, const struct change *remove, const struct op *read)
+undone_by(const struct set *set, const struct op *answer, const struct change *remove, const struct op *read)
 {
 	for (; remove != NULL; remove = remove->next)
-		if (is_known(set, remove, read) && has_observed(remove, add))
+		if (is_known(set, remove, read) && has_observed(remove, answer))
 			return remove->acknowledged;
 	return NULL;
 }
@@ -136,7 +148,7 @@ static bool
 must_be_gone(const struct set *set, const struct element *element, const struct op *read)
 {
 	for (const struct change *add = element->adds; add != NULL; add = add->next)
-		if (undone_by(set, add, element->removes, read) == NULL)
+		if (undone_by(set, add->acknowledged, element->removes, read) == NULL)
 			return false;
 	return true;
 }
@@ -181,7 +193,7 @@ judge_early(struct set *set, size_t number, bool there, const struct op *read)
 		    "A read returned %s. No add of it can have happened by then.",
 		    check_text(set->arena, set->table.values[number]));
 	else if (must_be_gone(set, element, read))
-		missed = undone_by(set, element->adds, element->removes, read);
+		missed = undone_by(set, element->adds->acknowledged, element->removes, read);
 	if (missed != NULL)
 		named_error_tell(set->arena, &set->errors[missed->process == read->process ? OWN_UNSEEN : UNSEEN],
 		    missed, read,
@@ -190,13 +202,46 @@ judge_early(struct set *set, size_t number, bool there, const struct op *read)
 		    (long long)read->process, there ? "still read" : "did not read", named_error_seconds(read));
 }
 
+/* A read has returned the element. If there is only one add, it has shown that one. */
+static void
+judge_sighting(struct set *set, struct element *element, const struct op *read)
+{
+	struct sighting *seen;
+	bool is_new = true;
+
+	if (element->adds == NULL || element->adds->next != NULL || must_be_gone(set, element, read))
+		return;
+	for (seen = element->sightings; seen != NULL; seen = seen->next) {
+		const struct op *remove = undone_by(set, seen->read, element->removes, read);
+
+		is_new &= !is_same_node(seen->read, read);
+		if (remove == NULL)
+			continue;
+		named_error_tell(set->arena, &set->errors[KEPT], remove, read,
+		    "%s was added once. A node showed it at %.3f s and removed it at %.3f s. It was still read at %.3f "
+		    "s.",
+		    check_text(set->arena, remove->value), named_error_seconds(seen->read), named_error_seconds(remove),
+		    named_error_seconds(read));
+		return;
+	}
+	if (is_new) {
+		seen = arena_alloc(set->arena, sizeof(*seen));
+		*seen = (struct sighting){.next = element->sightings, .read = read};
+		element->sightings = seen;
+	}
+}
+
 static void
 judge_read(struct set *set, const struct op *read)
 {
 	set->reads++;
 	set->final_reads += read->final;
-	for (size_t i = 0; i < read->value->count; i++)
-		element_of(set, read->value->items[i])->read = set->reads;
+	for (size_t i = 0; i < read->value->count; i++) {
+		struct element *element = element_of(set, read->value->items[i]);
+
+		element->read = set->reads;
+		judge_sighting(set, element, read);
+	}
 	for (size_t i = 0; i < set->table.count; i++)
 		(read->final ? judge_final : judge_early)(set, i, set->elements[i].read == set->reads, read);
 }
@@ -256,7 +301,8 @@ check_or_set(struct arena *arena, const struct history *history, const struct ch
 		[UNEQUAL] = {"unequal-reads"},
 		[OWN_UNSEEN] = {"own-write-unseen"},
 		[UNSEEN] = {"unseen-write"},
-		[INVENTED] = {"invented-read"}},
+		[INVENTED] = {"invented-read"},
+		[KEPT] = {"kept-element"}},
 	    .calm = calm_begin(options),
 	};
 	const char *error = judge(&set);

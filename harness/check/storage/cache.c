@@ -14,8 +14,8 @@
  *
  * Nodes must also leave a silent service alone. The nemesis writes to the history what they send it.
  *
- * And a cache is no store. In the end the history says which numbers were ever written to the service, in whatever
- * form. The last value of each key must be among them.
+ * And a cache is no store. In the end the history says which numbers were ever written to the service, anywhere in
+ * a value. The last value of each key must be among them.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -238,7 +238,7 @@ judge_store(struct cache *c, const struct op *stored)
 		if (value->type == VALUE_INT && value->integer >= 0 && put->end != INT64_MAX &&
 		    put->others_end <= put->asked - ops && value_table_find(&numbers, value) == VALUE_TABLE_NONE)
 			named_error_tell(c->arena, &c->errors[UNSTORED], NULL, &ops[put->end],
-			    "The put of %lld was the last one of key %s. No value that lin-kv took has this number in "
+			    "The put of %lld was the last one of key %s. No value that lin-kv took has these digits in "
 			    "it.",
 			    (long long)value->integer, check_text(c->arena, put->asked->value->items[0]));
 	}

@@ -38,7 +38,7 @@ read_balances(struct posting *p)
 		if (!add_money(&p->seen, value_get(value, "under-way")))
 			return false;
 	}
-	return add_money(&p->seen, balances) && balances->count / 2 == ACCOUNTS;
+	return add_money(&p->seen, balances) && add_money(&p->booked, balances) && balances->count / 2 == ACCOUNTS;
 }
 
 static bool

@@ -22,7 +22,8 @@ struct posting {
 	enum posting_kind kind;
 	const struct op *asked, *ended; /* ended: NULL if there is no completion */
 	struct accounts_transfer transfer;
-	struct balances seen; /* a snapshot's include the money under way */
+	struct balances seen;   /* a snapshot's include the money under way */
+	struct balances booked; /* ... and these do not */
 };
 
 struct ledger {

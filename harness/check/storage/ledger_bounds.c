@@ -5,6 +5,8 @@
  *
  * In a strict bank a transfer is certain once it is acknowledged. In any other it is once it has had time to spread
  * (calm.h). An aborted transfer counts as one whose money may have moved, and is then certain to be back.
+ *
+ * A second pass judges snapshots without their money under way: that must arrive in the time to spread.
  */
 #include "harness/check/calm.h"
 #include "ledger.h"
@@ -15,6 +17,7 @@ struct sums {
 
 struct bounds {
 	const struct ledger *ledger;
+	bool booked; /* this is the second pass */
 	struct calm calm;
 	struct sums asked, certain;
 	size_t spread;         /* the completions before this place of the history are certain */
@@ -39,7 +42,7 @@ begin(struct bounds *b, const struct posting *p)
 
 		if (earlier == NULL || earlier->ended != &l->history->ops[b->spread])
 			continue;
-		if (!l->is_strict && !calm_has_spread(&b->calm, earlier->ended, p->asked))
+		if ((!l->is_strict || b->booked) && !calm_has_spread(&b->calm, earlier->ended, p->asked))
 			break;
 		t = &earlier->transfer;
 		if (earlier->kind == POSTING_DONE)
@@ -70,24 +73,25 @@ static void
 judge_balances(const struct bounds *b, const struct posting *p, struct named_error *error)
 {
 	for (int account = 0; account < ACCOUNTS; account++) {
-		long long seen = p->seen.of[account], low = least(b, p, account), high = most(b, p, account);
+		long long seen = b->booked ? p->booked.of[account] : p->seen.of[account];
+		long long low = least(b, p, account), high = most(b, p, account);
 
 		if (seen >= low && seen <= high)
 			continue;
 		named_error_tell(b->ledger->arena, error, NULL, p->ended,
 		    "The %s at %.3f s has %lld for account %d%s. The transfers until then leave at %s %lld in it.",
 		    p->asked->f, named_error_seconds(p->ended), seen, account,
-		    p->kind == POSTING_SNAPSHOT ? ", with its money under way" : "", seen < low ? "least" : "most",
-		    seen < low ? low : high);
+		    p->kind == POSTING_SNAPSHOT && !b->booked ? ", with its money under way" : "",
+		    seen < low ? "least" : "most", seen < low ? low : high);
 		return;
 	}
 }
 
 /* accounts.c has tighter bounds for final reads. */
-void
-ledger_check_bounds(const struct ledger *l, struct named_error *impossible, struct named_error *false_refusal)
+static void
+pass(const struct ledger *l, bool booked, struct named_error *impossible, struct named_error *false_refusal)
 {
-	struct bounds b = {.ledger = l, .calm = calm_begin(l->options)};
+	struct bounds b = {.ledger = l, .booked = booked, .calm = calm_begin(l->options)};
 
 	b.at_start = arena_alloc(l->arena, (l->count + 1) * sizeof(*b.at_start));
 	for (size_t i = 0; i < l->history->count; i++) {
@@ -98,6 +102,8 @@ ledger_check_bounds(const struct ledger *l, struct named_error *impossible, stru
 			calm_note(&b.calm, op);
 		else if (op == p->asked)
 			begin(&b, p);
+		else if (booked && p->kind != POSTING_SNAPSHOT)
+			continue;
 		else if (p->kind == POSTING_SNAPSHOT || (p->kind == POSTING_READ && !op->final))
 			judge_balances(&b, p, impossible);
 		else if (p->kind == POSTING_TOO_POOR && least(&b, p, p->transfer.from) >= p->transfer.amount)
@@ -107,4 +113,12 @@ ledger_check_bounds(const struct ledger *l, struct named_error *impossible, stru
 			    (long long)p->transfer.amount, (long long)p->transfer.from, named_error_seconds(op),
 			    least(&b, p, p->transfer.from));
 	}
+}
+
+void
+ledger_check_bounds(const struct ledger *l, struct named_error *impossible, struct named_error *false_refusal)
+{
+	pass(l, false, impossible, false_refusal);
+	if (impossible->count == 0)
+		pass(l, true, impossible, false_refusal);
 }

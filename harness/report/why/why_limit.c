@@ -115,7 +115,8 @@ explain_refusal(struct story *story, const struct evidence *evidence, const stru
 	size_t end;
 
 	story->title = "A take was refused although demand was low";
-	story->promised = "Without faults, nothing is refused after 2 s of steady demand below 80 % of the rate.";
+	story->promised =
+	    "Duplicates and long past faults excuse no refusal after 2 s of steady demand below 80 % of the rate.";
 	story->next = "Look at how a node gets tokens that other nodes do not need.";
 	story_printf(story, seen,
 	    "%s did not grant a take at %s. Clients had asked for %s tokens in 2 s, and the rate is %s a second.",

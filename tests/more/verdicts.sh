@@ -1,0 +1,92 @@
+#!/bin/sh
+#
+# "Valid" can be trusted: nodes that shirk fail, eddy says what it has tried and
+# why it cannot tell, and right nodes pass in slow networks and large clusters.
+
+set -u
+cd "$(dirname "$0")/../.." || exit 1
+. tests/lib.sh
+about='verdicts: '
+
+# says STATUS PATTERN FLAG...: eddy sim must end with this status, and print a line that matches.
+says() {
+	says_status=$1 pattern=$2
+	shift 2
+	expect "$says_status" "$build/bin/eddy" sim --minimise-budget 0 "$@" >"$scratch/out" 2>&1 &&
+		grep -q -e "$pattern" "$scratch/out" && return
+	cat "$scratch/out"
+	return 1
+}
+
+# shirks STATUS PATTERN WORKLOAD VICE [FLAG...]
+shirks() {
+	status=$1 pattern=$2 workload=$3 vice=$4
+	shift 4
+	check "$workload $vice $*" says "$status" "$pattern" -w "$workload" --bin tests/vtime/shirker.py --cooperative \
+		--node-count 1 --concurrency 4n --rate 30 --time-limit 30 "$@" -- "$workload" "$vice"
+}
+
+for workload in lin-kv bank lock; do
+	shirks 0 'all valid$' $workload '' --seeds 1..3 --strict
+done
+shirks 1 '^no read succeeded in any seed' lin-kv refuses --seeds 1..3
+shirks 1 '^no cas succeeded in any seed' lin-kv no-cas --seeds 1..3 --junit "$scratch/junit"
+check 'the report for CI says so' grep -q 'no cas succeeded' "$scratch/junit"
+shirks 0 '^warning: key .*--strict' lin-kv null
+shirks 0 '^warning in 2 of 2 runs' lin-kv false-22 --seeds 1..2
+shirks 1 'a read found n.* where' lin-kv null --strict
+shirks 1 'a cas got error 22, but' lin-kv false-22 --swarm --seeds 1..3
+shirks 1 'The read at .* leave at' bank cached
+shirks 1 'The snapshot at .*, with its money' bank frozen
+shirks 1 'The snapshot at .* account .\. ' bank never-arrives --rate 1 --time-limit 200
+shirks 1 ':false-refusal' bank keeps-one
+shirks 1 ':release-ignored' lock deaf
+shirks 1 ':lock-stuck' lock tires --latency 100
+shirks 1 ':unstored-value' cache alone
+shirks 1 ':changing-leader' election spins --node-count 3
+shirks 1 'which was dead' election constant --node-count 3 --rate 5 --nemesis kill --seeds 1..100
+shirks 1 'which was cut off' election constant --node-count 3 --rate 5 --swarm --seeds 1..100
+
+# Messages take time.
+shirks 1 'first failing seed [123];' g-counter races --node-count 3 --rate 100 --time-limit 5 --seeds 1..3
+shirks 0 '^Valid' g-counter races --node-count 3 --rate 100 --time-limit 5 --transit 0
+shirks 0 '^Valid' echo rally --node-count 2 --concurrency 1 --time-limit 1
+
+shirks 2 '^Unknown: no read succeeded\.' causal refuses --seeds 1..2
+shirks 2 '^Unknown: no read returned an element' g-set refuses --seeds 1..2
+check 'too soon for members' says 2 '^Unknown: no client asked' -w members --node members-swim --time-limit 2 --recovery 1
+check 'little was tried' says 0 '^Tried: .* 0 faults\. For more: --rate 100 --nemesis partition$' -w echo --node echo
+check 'much was tried' says 0 '^Tried: .* faults\.$' -w register --node register-abd --latency 50 --rate 50 \
+	--nemesis partition --seeds 1..2
+
+printf '%s\n' 'format 2' 'run -w register --node register-abd --node-count 2 --latency 10' 'op 3 0 write [0 1]' \
+	'op 3.001 1 write [0 2]' 'op 4 0 read [0 nil]' 'fault 5 start kill - {"n0" []}' 'op 6 1 read [0 nil]' >"$scratch/four"
+check 'what a scenario tried' says 0 '^Tried: 3 of 4 operations succeeded, 2 of them overlapping; 1 fault\.$' \
+	--replay "$scratch/four"
+old=tests/data/1/scenarios
+check 'a replay that ends otherwise' says 0 "recorded as 'workload:lost', but now ends as 'valid'" \
+	--replay $old/g-set-faults --node g-set -- --data-dir disk
+for scenario in "$old"/*-*; do
+	check "${scenario##*/} ends as recorded" test -z "$("$build/bin/eddy" sim --replay "$scenario" 2>&1 | grep recorded)"
+done
+check 'an old scenario keeps its timing' says 1 '^hash 3ed43836c506c148 ' --replay $old/broadcast-lost
+
+# serves WORKLOAD NODE FLAG...
+serves() {
+	workload=$1 node=$2
+	shift 2
+	check "$node $*" says 0 'all valid$' -w "$workload" --node "$node" --strict --seeds 1..5 "$@"
+}
+
+for latency in 250 300 400 500; do
+	for node in lin-kv lin-kv-sharded lin-kv-chain; do
+		serves lin-kv $node --concurrency 2n --latency $latency --liveness 60
+	done
+	serves lock lock-lease --latency $latency --liveness 60
+done
+for pair in election:election-ring cache:cache causal:causal-total g-counter:g-counter-seq-kv kafka:kafka-lin-kv; do
+	serves "${pair%:*}" "${pair#*:}" --latency 500 --liveness 60
+	serves "${pair%:*}" "${pair#*:}" --latency 500 --node-count 25
+done
+serves limit limit-bucket --rate 30 --nemesis duplicate
+finish

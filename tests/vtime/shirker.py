@@ -1,0 +1,106 @@
+#!/usr/bin/env python3
+"""Nodes that shirk, for tests/more/verdicts.sh. The arguments are a workload and a vice; without a vice it is right.
+
+One node is the whole cluster, except in election, g-counter and the rally. It cooperates (docs/cooperation.md).
+"""
+import json
+import sys
+
+workload, vice = (sys.argv + [""])[1:3]
+me, nodes, now = "", [], 0
+values, money, waiting = {}, dict.fromkeys("0123456789", 10), {}
+token = free_at = 0
+
+
+def send(dest, **body):
+    print(json.dumps({"src": me, "dest": dest, "body": body}))
+
+
+def refuse(code):
+    return {"type": "error", "code": code}
+
+
+def registers(kind, body):
+    old = values.get(body["key"])
+    if kind == "read":
+        return {"value": None if vice == "null" else old}
+    if kind == "cas" and (old != body["from"] or vice == "no-cas" or vice == "false-22" and now % 3 == 0):
+        return refuse(22)
+    values[body["key"]] = body["to" if kind == "cas" else "value"]
+    return {}
+
+
+def bank(kind, body):
+    if kind == "read":
+        return {"value": values.setdefault(now // 1000, dict(money)) if vice == "cached" else money}
+    if kind == "snapshot":
+        late = {account: money[account] - 10 for account in money}
+        frozen = {"value": dict.fromkeys(money, 10), "under_way": late if vice == "never-arrives" else {}}
+        return frozen if vice in ("frozen", "never-arrives") else {"value": money, "under_way": {}}
+    if money[str(body["from"])] < body["amount"] + (vice == "keeps-one"):
+        return refuse(22)
+    money[str(body["from"])] -= body["amount"]
+    money[str(body["to"])] += body["amount"]
+    return {}
+
+
+def lock(kind, body):
+    global token, free_at
+    if kind == "acquire":
+        if now < free_at or vice == "tires" and token == 10:
+            return refuse(11)
+        token, free_at = token + 1, now + body["ttl"] + 1
+        return {"token": token}
+    if kind == "release" and body["token"] == token and vice != "deaf":
+        free_at = 0
+    return refuse(22) if kind == "write" and body["token"] != token else {}
+
+
+def election(kind, body):
+    term = now // 400 if vice == "spins" else 0
+    return {"node": nodes[term % len(nodes)], "term": term}
+
+
+def cache(kind, body):
+    return registers("read" if kind == "get" else "write", body)
+
+
+def counter(message):
+    """It reads the sum from lin-kv, and writes the next one without a cas."""
+    body = message["body"]
+    asked = waiting.pop(body.get("in_reply_to"), message)
+    request = asked["body"]
+    if asked is message:
+        step = {"type": "read"}
+    elif request["type"] == "add" and body["type"] != "write_ok":
+        step = {"type": "write", "value": body.get("value", 0) + request["delta"]}
+    else:
+        value = {"value": body.get("value", 0)} if request["type"] == "read" else {}
+        return send(asked["src"], type=request["type"] + "_ok", in_reply_to=request["msg_id"], **value)
+    number = max(waiting, default=0) + 1
+    waiting[number] = asked
+    send("lin-kv", key="sum", msg_id=number, **step)
+
+
+def echo(kind, body):
+    if body["msg_id"] == 1:
+        send(nodes[nodes.index(me) - 1], type="ball")
+    return {"echo": body["echo"]}
+
+
+SERVERS = {"lin-kv": registers, "bank": bank, "lock": lock, "election": election, "cache": cache, "echo": echo}
+
+for message in map(json.loads, sys.stdin):
+    body, now = message["body"], message["now"]
+    kind = body["type"]
+    if kind == "init":
+        me, nodes = body["node_id"], body["node_ids"]
+        send(message["src"], type="init_ok", in_reply_to=body["msg_id"])
+    elif kind == "ball":
+        send(message["src"], type="ball")
+    elif workload == "g-counter":
+        counter(message)
+    else:
+        answer = refuse(11) if vice == "refuses" else SERVERS[workload](kind, body)
+        send(message["src"], **{"type": kind + "_ok", "in_reply_to": body["msg_id"], **answer})
+    print("done", flush=True)
