@@ -33,8 +33,8 @@ usage: ./run.sh                     a case of each node and a planted bug of eac
   --install-maelstrom   the same, after downloading its release 0.2.4 to a cache directory if there is none
   --compare             run both harnesses and lay the verdicts side by side
   --deps WHAT           only check (and install) what is needed to build, test, tidy, valgrind, bench or deb, or for
-                        `make test-more` (more), parts of which are fuzz, gallery, sweep, pages, languages, manual
-                        and packages
+                        `make test-more` (more), parts of which are fuzz, gallery, sweep, pages, languages, manual,
+                        arm64 and packages
 
 Exit status: 0 if every verdict is as expected (or both harnesses agree), 1 if not, 254 for bad arguments.
 END

@@ -10,7 +10,7 @@ cd "$(dirname "$0")/.." || exit 1
 . tests/lib.sh
 eddy=$build/bin/eddy
 rounds=5 # of what is repeated
-parts="machine echo start saturation delivered simulation traced large raft checkers histories pages class messages"
+parts="machine echo start saturation delivered simulation traced large raft checkers histories pages class messages length"
 
 # ---- help -------------------------------------------------------------------
 
@@ -448,6 +448,34 @@ part_class() {
 part_messages() {
 	heading "Messages"
 	tests/bench/messages.sh
+}
+
+# ---- length ----------------------------------------------------------------------------
+
+# cost WORKLOAD NODE SECONDS FLAG...: prints the messages between servers, and the us of processor time, per operation.
+cost() {
+	"$build/bench/usage" "$scratch/usage" "$eddy" sim -w "$1" --node "$2" --time-limit "$3" "${@:4}" >"$scratch/output" 2>&1
+	echo "$(sed -n 's/^  net .*between servers //p' "$scratch/output")" \
+		"$(calc %.0f "($(field 1) + $(field 2)) * 1e6 / $(stat operations)")"
+}
+
+# The partition begins at once and lasts for the whole run. The times include eddy and its checker.
+part_length() {
+	local flags=(--concurrency 4n --rate 50 --latency 5) cut=(--nemesis partition --partitions one --nemesis-interval 1000000)
+	local workload node model short long cut_short cut_long us_short us_long
+
+	heading "An operation's cost in 20 s and in 200 s"
+	table "node: messages between servers; the same in a partition; us of processor time. Growth of the messages"
+	"$eddy" cases --list --brief --no-broken | while read -r workload node line; do
+		read -ra model <<<"$(grep -o -e '--consistency-models [^ ]*' <<<"$line")"
+		read -r short us_short <<<"$(cost "$workload" "$node" 20 "${flags[@]}" "${model[@]}")"
+		read -r long us_long <<<"$(cost "$workload" "$node" 200 "${flags[@]}" "${model[@]}")"
+		read -r cut_short _ <<<"$(cost "$workload" "$node" 20 "${flags[@]}" "${cut[@]}" "${model[@]}")"
+		read -r cut_long _ <<<"$(cost "$workload" "$node" 200 "${flags[@]}" "${cut[@]}" "${model[@]}")"
+		row "$node: $short, $long; $cut_short, $cut_long; $us_short, $us_long" \
+			"$(calc %.2f "($short + $cut_short == 0 ? 1 : ($long + $cut_long) / ($short + $cut_short))")" times '<=' 1.5
+	done
+	command_line "$eddy sim -w WORKLOAD --node NODE ${flags[*]} --time-limit 20|200 [${cut[*]}]"
 }
 
 # ---- all of it --------------------------------------------------------------------------

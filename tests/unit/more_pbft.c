@@ -299,10 +299,24 @@ eddy_signs_for_the_liar_only(void **state)
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
+/* A view needs three latencies to execute a request. No fixed time-out of a few seconds would ever let it. */
+static void
+time_outs_double_until_a_view_works(void **state)
+{
+	(void)state;
+	w.loss = 0;
+	w.latency_min_ms = w.latency_max_ms = 10000;
+	world_ask(&w, 2, json_pack("{s:s, s:i, s:i}", "type", "write", "key", 1, "value", 1));
+	world_run(&w, 600000);
+	assert_true(p->executed > 0);
+	assert_in_range(p->wanted, 1, 8);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test_setup_teardown(time_outs_double_until_a_view_works, begin, end),
 	    TEST(prepares_one_batch_of_the_primary),
 	    TEST(counts_equal_votes_of_different_nodes),
 	    TEST(follows_two_and_votes_no_more),

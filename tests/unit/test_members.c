@@ -184,10 +184,40 @@ swim_asks_others_and_lets_suspects_refute(void **state)
 	world_free(&w);
 }
 
+/* The pings of n0 are still on their way, in the order in which it has sent them. */
+static void
+swim_probes_in_a_new_order_each_round(void **state)
+{
+	int order[64], count = 0, repeats = 0, probes[5] = {0};
+	struct world w;
+
+	(void)state;
+	begin(&w, "members-swim", 1);
+	w.latency_min_ms = w.latency_max_ms = 0;
+	world_run(&w, 1000);
+	w.latency_min_ms = w.latency_max_ms = QUIET;
+	world_run(&w, 1400);
+	for (size_t i = 0; i < net_held(w.net); i++) {
+		struct envelope m = net_held_at(w.net, i);
+
+		if (strcmp(m.src, "n0") == 0 && memmem(m.body, m.length, "\"ping\"", 6) != NULL)
+			order[count++] = world_find(&w, m.dest);
+	}
+	for (int i = 0; i < count; i++) {
+		repeats += i >= 4 && order[i] == order[i - 4];
+		probes[order[i]]++;
+	}
+	assert_true(repeats < count - 4);
+	for (int i = 1; i < 5; i++)
+		assert_in_range(probes[i], 2, 5);
+	world_free(&w);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(swim_probes_in_a_new_order_each_round),
 	    cmocka_unit_test(the_dead_are_noticed),
 	    cmocka_unit_test(the_unreachable_come_back),
 	    cmocka_unit_test(old_messages_prove_nothing),
