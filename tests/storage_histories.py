@@ -11,7 +11,7 @@ import subprocess
 import sys
 from types import SimpleNamespace as Op
 
-COUNT = 600
+COUNT = 2000
 draw = random.Random(1)
 
 
@@ -76,6 +76,10 @@ def converged(ops):
         own = [op for op in ops if op.value[0] == key]
         first, *others = [op.value for op in own if op.final]
         reads, writes = ([op for op in own if op.f == f and op.type == "ok"] for f in ("read", "write"))
+        for read in (op for op in reads if not op.final and op.value[1] is not None):
+            if not any(w.f == "write" and w.value == read.value and w.type != "fail" and w.began < read.ended
+                       for w in own):
+                errors.add("invented-read")
         if any(other != first for other in others):
             errors.add("diverged")
         if first[1] is None:
@@ -110,7 +114,7 @@ def accounts():
     return schedule(draw.sample(main, len(main)), finals)
 
 
-def bank(ops):
+def totals(ops):
     ends = [after(op.value for op in world) for world in worlds([op for op in ops if op.f == "transfer"])]
     errors = set()
     for op in (op for op in ops if op.type == "ok" and op.f != "transfer"):
@@ -126,8 +130,39 @@ def bank(ops):
     return errors
 
 
+def bounds(ops, strict):
+    """Any of the transfers that were asked for may have happened; in a strict bank those that had ended are decided."""
+    for op in (op for op in ops if op.type == "ok" and op.f != "transfer" and not op.final):
+        asked = [t for t in ops if t.f == "transfer" and t.began < op.ended]
+        for with_under_way in (True, False) if op.f == "snapshot" else (True,):
+            decided = [t for t in asked if strict and with_under_way and t.type != "info" and t.ended < op.began]
+            done = [t for t in decided if t.type == "ok"]
+            ends = [after(t.value for t in [*done, *some]) for some in subsets([t for t in asked if t not in decided])]
+            for account, balance in op.value.get("balances", op.value).items():
+                seen = balance + with_under_way * op.value.get("under-way", {}).get(account, 0)
+                if not min(end[account] for end in ends) <= seen <= max(end[account] for end in ends):
+                    return {"impossible-balance"}
+    return set()
+
+
+def can_serialize(ops, done):
+    for op in ops:
+        if any(other.type == "ok" and other.ended < op.began for other in ops):
+            continue
+        then = done + [op.value] * (op.f == "transfer")
+        if min(after(then).values()) >= 0 and (op.f == "transfer" or op.value == after(done)):
+            if can_serialize([other for other in ops if other is not op], then):
+                return True
+    return not ops
+
+
+def bank(ops):
+    ordered = any(can_serialize(world, []) for world in worlds([op for op in ops if op.f != "snapshot"]))
+    return totals(ops) | bounds(ops, True) or (set() if ordered else {"no-order"})
+
+
 def saga(ops):
-    return bank([op for op in ops if op.f != "read" or op.final])
+    return totals([op for op in ops if op.f != "read" or op.final]) | bounds(ops, False)
 
 
 def edn(value):
@@ -150,9 +185,9 @@ def write(path, ops):
 def main(eddy, directory, name):
     generate, judge, model, kinds = {
         "linearizable": (registers, linearizable, "linearizable", 1),
-        "converged": (registers, converged, "eventual", 3),
-        "bank": (accounts, bank, "strict-serializable", 4),
-        "saga": (accounts, saga, "eventual", 4),
+        "converged": (registers, converged, "eventual", 4),
+        "bank": (accounts, bank, "strict-serializable", 6),
+        "saga": (accounts, saga, "eventual", 5),
     }[name]
     histories = {f"{directory}/{name}-{i}.edn": generate() for i in range(COUNT)}
     for path, ops in histories.items():

@@ -52,9 +52,11 @@ struct lane *
 lanes_open(struct lanes *l, struct request *client, json_t *command)
 {
 	json_auto_t *stolen = command;
+	json_t *limit = json_object_get(command, "limit"); /* of capacity_bound(), not of the client */
+	size_t added = json_is_integer(limit) ? encode_member_length("limit", limit) : 0;
 	struct lane *lane = l->own;
 
-	if (encode_length(command) > MACHINE_COMMAND_BYTES) {
+	if (encode_length(command) - added > MACHINE_COMMAND_BYTES) {
 		request_error(
 		    client, ERROR_MALFORMED_REQUEST, "too long: send at most %zu bytes", MACHINE_COMMAND_BYTES);
 		return NULL;

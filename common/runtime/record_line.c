@@ -202,7 +202,8 @@ damage_at(const struct buffer *file, size_t at, enum record_kind before)
 	struct record_line line = record_line_next(file, &at);
 	bool ends_as_json = line.length > 0 && memchr("]}", line.start[line.length - 1], 2) != NULL;
 
-	if (before == RECORD_REPLACED || (head == HEAD_BYTES && line.kind >= RECORD_REPLACED))
+	if (before == RECORD_REPLACED ||
+	    (line.start == file->bytes && head == HEAD_BYTES && line.kind >= RECORD_REPLACED))
 		return "it was whole when the file got its name";
 	if (was_synced(file, at))
 		return "records follow that were written after it";

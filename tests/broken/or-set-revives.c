@@ -9,7 +9,7 @@
 #include "memory.h"
 #include "node.h"
 
-#define GOSSIP_MS 500
+#define GOSSIP_MS 50
 
 struct or_set {
 	json_t *elements; /* by their texts */
