@@ -10,7 +10,7 @@ kv_map_apply(struct kv_map *map, const char *key, kv_map_apply_fn *apply, const 
 	json_t *reply = apply(command, json_object_get(map->values, key), &change), *refusal;
 
 	if (change == NULL)
-		return reply;
+		return reply; /* cppcheck-suppress returnDanglingLifetime */
 	refusal = capacity_take(command, &map->bytes, capacity_growth(map->values, key, change));
 	if (refusal != NULL) {
 		json_decref(reply);

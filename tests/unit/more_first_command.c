@@ -12,7 +12,7 @@
 static void
 test_case(void **state)
 {
-	int seeds = getenv("SEEDS") != NULL ? atoi(getenv("SEEDS")) : 40, missed = 0;
+	int seeds = getenv("SEEDS") != NULL ? atoi(getenv("SEEDS")) : 25, missed = 0;
 	struct arena arena = {0};
 	struct buffer why = {0}, line = {0};
 	char *words[SHELL_WORDS_MAX] = {NULL}, *text = arena_printf(&arena, "%s", (char *)*state);

@@ -7,9 +7,10 @@
 static const struct value *
 by_node(const struct op *op)
 {
-	const struct value *map =
-	    value_is_sequence(op->value) && op->value->count == 2 ? op->value->items[1] : op->value;
+	const struct value *map = op->value;
 
+	if (map->type == VALUE_VECTOR && map->count == 2) /* [:isolated {...}] */
+		map = map->items[1];
 	return !op_is_client(op) && map->type == VALUE_MAP ? map : NULL;
 }
 
