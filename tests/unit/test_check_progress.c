@@ -16,7 +16,8 @@
 	    history, "bad-error-types", errors)
 
 #define LEADS(time, process, node, term) DO(time, process, leader, "nil", "[\"" node "\" " #term "]")
-#define KILL(nodes)                      NEMESIS(1, start, "{\"a\" :up, \"b\" :up, \"c\" :up}") NEMESIS(1000, kill, nodes)
+
+#define KILL(nodes) NEMESIS(1, start, "{\"a\" :up, \"b\" :up, \"c\" :up}") NEMESIS(1000, kill, nodes)
 
 static void
 election(void **state)
