@@ -11,8 +11,8 @@
  * meet again, all go over to one of the leaders, and then to the strongest node.
  *
  * Promises: a term has one leader. Within 10 s after faults have stopped, all nodes name the same one, and keep to it.
- * A node names the last leader it has heard of, which may be out of reach. While it knows none, it answers with error
- * 11.
+ * So do the nodes on one side of a lasting partition. A node names the last leader it has heard of, which may be out of
+ * reach. While it knows none, it answers with error 11.
  *
  * Nodes must not be started again after a kill: they would use the same terms once more.
  *
@@ -109,13 +109,21 @@ beat(struct node *n, void *arg)
 
 /* ---- messages of other nodes ------------------------------------------------------ */
 
+/*
+ * The weaker node may be the only one that has heard of a term, just before its leader died. It would never follow a
+ * leader of an earlier one. So this node takes that term over, and whoever wins begins a later one.
+ */
 static void
 handle_elect(struct node *n, const struct message *m)
 {
+	struct election *e = node_state(n);
 	int peer = node_find(n, m->src);
+	json_int_t term;
 
-	if (peer == -1 || peer >= node_index(n))
+	if (peer == -1 || peer >= node_index(n) || !node_unpack(n, m, "{s:I}", "term", &term) || term > TERM_MAX)
 		return;
+	if (term > e->term)
+		e->term = term;
 	tell(n, peer, "alive");
 	if (leader(n) != node_index(n))
 		stand(n);

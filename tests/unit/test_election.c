@@ -159,6 +159,32 @@ every_side_has_a_leader(void **state)
 	}
 }
 
+/* The last word of a leader reaches only the weakest node, which then knows of a later term than its new leader. */
+static void
+a_term_that_one_node_heard_of_is_passed(void **state)
+{
+	struct answer after;
+	struct world w;
+
+	(void)state;
+	foreach_strongest(name)
+	{
+		begin(&w, *name, 3, 1);
+		world_kill(&w, 2);
+		world_run(&w, QUIET);
+		assert_int_equal(ask_all(&w, 3).leader, 1);
+		world_tell(&w, "n2", 0,
+		    json_pack(
+			"{s:s, s:i, s:i, s:i, s:i}", "type", "lead", "term", 101, "node", 2, "number", 33, "round", 0));
+		assert_int_equal(ask(&w, 0).leader, 2);
+		world_run(&w, QUIET);
+		after = ask_all(&w, 3);
+		assert_int_equal(after.leader, 1);
+		assert_true(after.term > 101);
+		world_free(&w);
+	}
+}
+
 /* ---- messages that no node sends ------------------------------------------------------- */
 
 static void
@@ -203,6 +229,7 @@ main(void)
 	    cmocka_unit_test(majorities_elect),
 	    cmocka_unit_test(votes_are_remembered),
 	    cmocka_unit_test(every_side_has_a_leader),
+	    cmocka_unit_test(a_term_that_one_node_heard_of_is_passed),
 	    cmocka_unit_test(malformed_messages_do_no_harm),
 	};
 
