@@ -22,11 +22,12 @@
 #include "memory.h"
 #include "node.h"
 
-#define BEAT_MS  200  /* between two messages of a leader */
-#define WAIT_MS  2000 /* a node waits for them once to twice as long */
-#define VOTES_MS 500  /* the least time that a node waits for votes */
-#define NOBODY   (-1)
-#define TERM_MAX ((json_int_t)1 << 53) /* no cluster gets there by counting */
+#define BEAT_MS   200  /* between two messages of a leader */
+#define WAIT_MS   3000 /* the least time that a node waits for them; one late message holds up those behind it */
+#define VOTES_MS  500  /* the least time that a node waits for votes */
+#define SPREAD_MS 2000 /* it waits for up to this much longer, by chance */
+#define NOBODY    (-1)
+#define TERM_MAX  ((json_int_t)1 << 53) /* no cluster gets there by counting */
 
 struct election {
 	/* Stored, so that no node votes twice in a term: */
@@ -43,7 +44,7 @@ wait_for_leader(struct node *n, int64_t least_ms)
 {
 	struct election *e = node_state(n);
 
-	e->due_ms = node_now_ms(n) + least_ms + (int64_t)node_random(n, WAIT_MS);
+	e->due_ms = node_now_ms(n) + least_ms + (int64_t)node_random(n, SPREAD_MS);
 }
 
 /* Tells all others {"type": type, "term": T}. */
