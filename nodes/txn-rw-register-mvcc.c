@@ -16,8 +16,8 @@
  *
  * Promises: strong snapshot isolation: a transaction reads what was committed when
  * it began, and of two that overlap and write the same key only one commits. Write
- * skew is possible. Nobody is answered while the services are silent. Error 11:
- * nothing has happened and nothing will; 0: nobody knows.
+ * skew is possible. Nobody is answered while the services are silent. Error 11, or
+ * 30 if others were in the way: nothing has happened and nothing will; 0: nobody knows.
  *
  * Source: Peng and Dabek, Large-scale Incremental Processing Using Distributed
  * Transactions and Notifications (OSDI 2010), section 2.2.

@@ -124,6 +124,13 @@ await_unlock(struct node *n, struct kv_cell *row, int64_t start)
 
 /* ---- steps of a transaction, each for one row ---------------------------------------------- */
 
+/* Another transaction is in the way. If time runs out, the client learns that, and not that the node is unavailable. */
+static void
+note_conflict(const struct transaction *t)
+{
+	request_deadline(t->work->request, NODE_DEADLINE_MS, ERROR_TXN_CONFLICT);
+}
+
 /* Reads a row. Earlier transactions that have locked it may be committed before our start, so it waits for them. */
 static void
 read_row(struct node *n, void *arg)
@@ -131,8 +138,10 @@ read_row(struct node *n, void *arg)
 	struct row *row = arg;
 	int outcome = kv_cell_read(n, &row->cell);
 
-	while (outcome == TASK_OK && locked_by(&row->cell) != 0 && locked_by(&row->cell) < row->transaction->start)
+	while (outcome == TASK_OK && locked_by(&row->cell) != 0 && locked_by(&row->cell) < row->transaction->start) {
+		note_conflict(row->transaction);
 		outcome = await_unlock(n, &row->cell, locked_by(&row->cell));
+	}
 }
 
 /* Locks a row that is written, unless another transaction has locked it, or changed it since our start. */
@@ -210,6 +219,8 @@ attempt(struct node *n, struct transaction *t)
 		each_row(n, t, lock_row);
 	for (size_t i = 0; i < t->count; i++)
 		locked = locked && (!t->rows[i].writes || locked_by(&t->rows[i].cell) == t->start);
+	if (!locked)
+		note_conflict(t);
 	if (locked && task_kv_timestamp(n, KV_CELL_PATIENCE_MS, &time) == KV_OK && !request_closed(t->work->request)) {
 		request_deadline(t->work->request, NODE_DEADLINE_MS, ERROR_TIMEOUT); /* from now on it may happen */
 		end_lock(n, &t->primary->cell, t->start, time + 1);
