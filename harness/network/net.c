@@ -226,10 +226,19 @@ endpoint_pause(struct endpoint *dest)
 	dest->paused = true;
 }
 
+/* Simulations without transit keep the order that older scenario files rely on. */
 void
 endpoint_revive(struct endpoint *endpoint)
 {
+	struct net *net = endpoint->net;
+
 	endpoint->dead = false;
+	if (endpoint->taken == NULL || (loop_is_virtual(net->loop) && net->transit_ns == 0))
+		return;
+	loop_cancel(net->loop, endpoint->event);
+	endpoint->event = 0;
+	packet_push(&endpoint->queue, endpoint->taken);
+	endpoint->taken = NULL;
 }
 
 void
