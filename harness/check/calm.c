@@ -29,7 +29,12 @@ calm_begin(const struct check_options *options)
 
 	seconds += ROUNDS * (double)options->node_count * (double)options->latency_ms / 1000;
 	seconds = seconds < SETTLE_S_MAX ? seconds : SETTLE_S_MAX;
-	return (struct calm){.ignored = CALM_DUPLICATE, .settle_ns = (int64_t)(seconds * (double)S_NS)};
+	return (struct calm){
+	    .ignored = CALM_DUPLICATE,
+	    .lasting = options->is_never_calm ? CALM_FOREIGN : 0,
+	    .disturbed = options->is_never_calm,
+	    .settle_ns = (int64_t)(seconds * (double)S_NS),
+	};
 }
 
 void

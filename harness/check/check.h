@@ -39,6 +39,8 @@ struct check_options {
 	/* Of the run, for checkers that allow nodes some time (calm.h). */
 	int64_t latency_ms, node_count;
 	double recovery_s;
+	bool is_never_calm; /* a scheduler has delayed or dropped messages at will, and the history does not show where
+			     */
 	const struct net_stats *net; /* NULL: messages were not counted, and the results have no :net */
 	const char *directory;       /* where a checker may write explanations and pictures; NULL: nowhere */
 };

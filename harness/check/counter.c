@@ -14,11 +14,15 @@
  * list of ranges. It cannot see wrong reads before the final ones, or two errors that cancel each
  * other out. Sums are 64-bit integers as in Jepsen, and an overflow makes the verdict unknown. So
  * do acceptable sums that form too many separate ranges to be listed.
+ *
+ * If all final reads fail, nothing is judged, and to Jepsen that is valid. It is a warning here, and
+ * with --strict the verdict is unknown.
  */
 #include <stdlib.h>
 #include <string.h>
 
 #include "check.h"
+#include "final_reads.h"
 #include "memory.h"
 
 #define RANGES_MAX 100000   /* separate ranges of acceptable sums */
@@ -211,6 +215,10 @@ report(struct arena *arena, const struct history *history, struct sums *sums)
 	value_put_keyword(arena, result, "errors", errors->count > 0 ? errors : &value_nil);
 	value_put_keyword(arena, result, "final-reads", reads);
 	value_put_keyword(arena, result, "acceptable", ranges_list(arena, sums));
+	if (reads->count == 0 && final_reads_all_failed(history))
+		value_put_keyword(arena, result, "eddy/warning",
+		    value_string(arena,
+			"no final read succeeded, so no sum was judged. Jepsen ignores that; --strict does not"));
 	return result;
 }
 
@@ -220,7 +228,8 @@ check_counter(struct arena *arena, const struct history *history, const struct c
 	const struct value *result = NULL;
 	struct sums sums = {0};
 
-	(void)options;
+	if (options->strict && final_reads_all_failed(history))
+		return check_failed(arena, "no final read succeeded");
 	if (find_acceptable(&sums, history))
 		result = report(arena, history, &sums);
 	if (result == NULL)

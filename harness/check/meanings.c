@@ -207,13 +207,14 @@ static const struct {
     {"strong-snapshot-isolation-cycle-exists", "Some cycle of transactions rules out strong-snapshot-isolation."},
 
     /* Errors of nodes that do too little. */
+    {"always-refused", "One kind of operation kept failing without any fault."},
     {"changing-leader", "A majority did not keep to one leader."},
     {"kept-element", "A remove left an add that its node had shown."},
     {"dead-leader", "A majority did not replace a leader that it had lost."},
     {"falling-term", "A client was told of an earlier term than before."},
     {"false-refusal", "A transfer was refused for lack of money that was there."},
     {"free-lock-refused", "A free lock was not granted."},
-    {"holder-refused", "The holder of the lock could not write."},
+    {"holder-refused", "The holder of the lock could not write, or not release it."},
     {"impossible-balance", "A balance does not follow from the transfers."},
     {"invented-read", "A read returned a value that nobody had written."},
     {"leaderless", "A majority found no leader."},

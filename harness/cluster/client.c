@@ -91,6 +91,12 @@ client_latency_ms(const struct client *client)
 	return net_latency_mean_ms(client->all->net);
 }
 
+bool
+client_knows_node(const struct client *client, const char *id)
+{
+	return net_has_node(client->all->net, id);
+}
+
 struct written *
 client_written(struct client *client)
 {

@@ -43,6 +43,8 @@ int client_number(const struct client *); /* 7 for c7 */
 void *client_memory(struct client *, struct arena *, size_t size);
 /* Returns the network's mean latency in milliseconds, from which some workloads derive their time-outs. */
 int64_t client_latency_ms(const struct client *);
+/* Returns whether the id is that of one of the cluster's nodes. */
+bool client_knows_node(const struct client *, const char *id);
 /* Returns the values that any client has asked nodes to write. */
 struct written *client_written(struct client *);
 /*

@@ -332,8 +332,8 @@ deliver(void *arg, const struct envelope *envelope)
 	if (body != NULL)
 		ask_read(&all->ask, envelope, body);
 	if (body != NULL && service->kind->handle(service, &all->ask, &all->answer)) {
-		if (service->kind->handle == lin_kv && service->stores[0].last != before)
-			net_stored(all->net,
+		if (service->kind->stores == 1 && service->stores[0].last != before)
+			net_stored(all->net, service->kind->name,
 			    buffer_string(value_is_string(all->ask.type, "cas") ? &all->ask.to : &all->ask.value));
 		buffer_append_string(&all->answer, ",\"in_reply_to\":");
 		json_write(&all->answer, all->ask.id);

@@ -109,6 +109,8 @@ struct endpoint *net_add(struct net *, const char *id, deliver_fn *, void *arg);
 void net_remove(struct net *, struct endpoint *);
 /* Whether the id is registered now. */
 bool net_knows(const struct net *, const char *id);
+/* Whether the id is that of a node, dead or alive. */
+bool net_has_node(const struct net *, const char *id);
 /* Continues delivery after endpoint_pause(), or after the receiver refused a message. */
 void endpoint_resume(struct endpoint *);
 /* Stops delivery until endpoint_resume(). Messages wait meanwhile, and do not count as received yet. */
@@ -118,6 +120,10 @@ void endpoint_pause(struct endpoint *);
  * with unread input. The message log calls what arrives later dropped, too, until endpoint_revive().
  */
 void endpoint_lose(struct endpoint *);
+/*
+ * The next message that is sent to the receiver becomes the first that it gets, before all that are under way. Send it
+ * at once: they wait for it.
+ */
 void endpoint_revive(struct endpoint *);
 const char *endpoint_id(const struct endpoint *);
 /* How often this id had been registered before: 0 the first time. */
@@ -172,9 +178,9 @@ void net_disturb_services(struct net *, const char *node, bool silent, int64_t d
  */
 #define NET_TRANSIT_US 200 /* the usual mean */
 void net_transit(struct net *, int64_t mean_us);
-/* Calls fn(arg, json) with each value that the service lin-kv takes, which the service reports by net_stored(). */
-void net_on_stored(struct net *, void (*fn)(void *arg, const char *json), void *arg);
-void net_stored(struct net *, const char *json);
+/* Calls fn(arg, service, json) with each value that a service takes, which the service reports by net_stored(). */
+void net_on_stored(struct net *, void (*fn)(void *arg, const char *service, const char *json), void *arg);
+void net_stored(struct net *, const char *service, const char *json);
 /* Calls fn(arg, node) whenever a node sends something to a silent service. */
 void net_on_unanswered(struct net *, void (*fn)(void *arg, const char *node), void *arg);
 /* Until it is set to 0, the node lies in this many per thousand of its messages to other nodes (liar.h). */

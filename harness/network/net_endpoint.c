@@ -182,6 +182,14 @@ net_knows(const struct net *net, const char *id)
 	return endpoint != NULL && endpoint->deliver != NULL;
 }
 
+bool
+net_has_node(const struct net *net, const char *id)
+{
+	const struct endpoint *endpoint = endpoint_find(&net->endpoints, id);
+
+	return endpoint != NULL && endpoint->is_node && endpoint->registered > 0;
+}
+
 static void
 endpoint_free(struct net *net, struct endpoint *endpoint)
 {
@@ -270,17 +278,17 @@ net_transit(struct net *net, int64_t mean_us)
 }
 
 void
-net_on_stored(struct net *net, void (*fn)(void *, const char *), void *arg)
+net_on_stored(struct net *net, void (*fn)(void *, const char *, const char *), void *arg)
 {
 	net->stored = fn;
 	net->stored_arg = arg;
 }
 
 void
-net_stored(struct net *net, const char *json)
+net_stored(struct net *net, const char *service, const char *json)
 {
 	if (net->stored != NULL)
-		net->stored(net->stored_arg, json);
+		net->stored(net->stored_arg, service, json);
 }
 
 struct invariants *

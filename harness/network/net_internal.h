@@ -100,7 +100,7 @@ struct net {
 	struct invariants invariants;
 	void (*unanswered)(void *arg, const char *node); /* may be NULL */
 	void *unanswered_arg;
-	void (*stored)(void *arg, const char *json); /* may be NULL */
+	void (*stored)(void *arg, const char *service, const char *json); /* may be NULL */
 	void *stored_arg;
 
 	bool holds;

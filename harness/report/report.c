@@ -272,6 +272,20 @@ print_faults(const struct run *run)
 	putchar('\n');
 }
 
+/* A short run is valid even if a kind of operation never succeeded in it. */
+static void
+print_tried(const struct run *run, const struct test_options *options)
+{
+	const struct tried tried = tried_of_run(run, options->workload);
+	struct buffer in_vain = {0};
+
+	tried_in_vain(&tried, options->workload, "this run", &in_vain);
+	for (const char *line = buffer_string(&in_vain); *line != '\0'; line = strchr(line, '\n') + 1)
+		printf("warning: %.*s\n", (int)strcspn(line, "\n"), line);
+	buffer_free(&in_vain);
+	tried_print(&tried, options);
+}
+
 /* ---- the whole ----------------------------------------------------------------------- */
 
 const char *
@@ -315,11 +329,8 @@ report_run(const struct run *run, const struct test_options *options)
 		report_story(run, options, options->quiet ? NULL : stdout);
 	if (results != NULL && results_warning(results) != NULL)
 		fprintf(options->quiet ? stderr : stdout, "warning: %s\n", results_warning(results));
-	if (run_exit_status(run) == 0 && !options->quiet) {
-		struct tried tried = tried_of_run(run, options->workload);
-
-		tried_print(&tried, options);
-	}
+	if (run_exit_status(run) == 0 && !options->quiet)
+		print_tried(run, options);
 	printf("%s\n", report_verdict(&arena, run));
 	arena_free(&arena);
 	if (run->store_path.length > 0)

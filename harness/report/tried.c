@@ -1,18 +1,55 @@
 /* Counts operations and faults, and says which flag gives more of them. */
 #include "tried.h"
 
+#include <assert.h>
 #include <inttypes.h>
+#include <math.h>
 #include <string.h>
 
 #include "harness/run/workload.h"
 
-#define SUCCESSES_FEW 100
-#define OVERLAP_FEW   10 /* percent of the successes */
+#define SUCCESSES_FEW    100
+#define OVERLAP_FEW      10 /* percent of the successes */
+#define INTERVALS_ENOUGH 6  /* of --nemesis-interval in a run, as by default */
 
-static const char *
-kind_name(const struct workload *workload, int kind)
+/* Returns the kind of operation with that number: first those of alive.kinds, then the subkinds; then a NULL name. */
+static struct subkind
+kind_at(const struct workload *workload, int number)
 {
-	return workload->alive.kinds != NULL && kind < TRIED_KINDS_MAX ? workload->alive.kinds[kind] : NULL;
+	const struct subkind *subkind = workload->subkinds;
+
+	assert(number < TRIED_KINDS_MAX);
+	for (const char *const *f = workload->alive.kinds; f != NULL && *f != NULL; f++)
+		if (number-- == 0)
+			return (struct subkind){.name = *f};
+	return subkind != NULL ? subkind[number] : (struct subkind){0};
+}
+
+static void
+count_operation(struct tried *tried, const struct workload *workload, const struct op *asked, bool has_succeeded)
+{
+	tried->operations++;
+	tried->successes += has_succeeded;
+	for (int i = 0; kind_at(workload, i).name != NULL; i++) {
+		const struct subkind kind = kind_at(workload, i);
+
+		if (kind.includes != NULL ? kind.includes(asked) : strcmp(asked->f, kind.name) == 0) {
+			tried->kinds[i].operations++;
+			tried->kinds[i].successes += has_succeeded;
+		}
+	}
+}
+
+/* A lie needs a liar, and a partition two sides. */
+static bool
+has_effect(const struct fault_event *fault)
+{
+	if (fault->partition == NULL)
+		return fault->target_count > 0;
+	for (int i = 0; i < fault->partition->n * fault->partition->n; i++)
+		if (fault->partition->drops[i])
+			return true;
+	return false;
 }
 
 /* Final reads all begin at once, and change nothing. */
@@ -44,18 +81,11 @@ tried_of_run(const struct run *run, const struct workload *workload)
 	for (size_t i = 0; i < run->history.count; i++) {
 		const struct op *op = &run->history.ops[i];
 
-		if (!op_is_client(op) || op->type == OP_INVOKE)
-			continue;
-		tried.operations++;
-		tried.successes += op->type == OP_OK;
-		for (int kind = 0; kind_name(workload, kind) != NULL; kind++)
-			if (strcmp(op->f, kind_name(workload, kind)) == 0) {
-				tried.kinds[kind].operations++;
-				tried.kinds[kind].successes += op->type == OP_OK;
-			}
+		if (op_is_client(op) && op->type == OP_INVOKE && op->pair >= 0)
+			count_operation(&tried, workload, op, run->history.ops[op->pair].type == OP_OK);
 	}
 	for (size_t i = 0; i < run->fault_count; i++)
-		tried.faults += run->faults[i].start;
+		tried.faults += run->faults[i].start && has_effect(&run->faults[i]);
 	return tried;
 }
 
@@ -72,20 +102,38 @@ tried_add(struct tried *sum, const struct tried *more)
 	}
 }
 
-/* Operations only overlap if several workers do them, and often enough. Partitions need two nodes. */
+/* Partitions need two nodes. */
+static const char *
+hardship(const struct test_options *o)
+{
+	if (o->workload->hardship != NULL)
+		return o->workload->hardship;
+	return o->cluster.node_count > 1 ? "--nemesis partition" : "--nemesis pause";
+}
+
+/*
+ * Operations only overlap if several workers do them, and often enough. And a run must outlast several faults: if one
+ * lasts throughout, even a right node may have no success.
+ */
 static void
 suggest(const struct tried *tried, const struct test_options *o, struct buffer *flags)
 {
 	bool is_serial = tried->overlapping * 100 < tried->successes * OVERLAP_FEW;
+	bool needs_faults = tried->faults == 0 && o->nemesis.faults == 0;
+	double seconds = (double)o->schedule.time_limit_s;
 
-	if (is_serial && o->concurrency == 1)
+	if (is_serial && o->concurrency == 1 && !(needs_faults && strstr(hardship(o), "--concurrency") != NULL))
 		buffer_append_string(flags, " --concurrency 4");
 	if (is_serial || o->schedule.rate == 0)
 		buffer_printf(flags, " --rate %.0f", o->schedule.rate < 10 ? 100 : 10 * o->schedule.rate);
 	else if (tried->successes < SUCCESSES_FEW)
-		buffer_printf(flags, " --time-limit %" PRId64, 5 * o->schedule.time_limit_s);
-	if (tried->faults == 0 && o->nemesis.faults == 0)
-		buffer_append_string(flags, o->cluster.node_count > 1 ? " --nemesis partition" : " --nemesis pause");
+		seconds *= 5;
+	if (needs_faults && seconds < INTERVALS_ENOUGH * o->nemesis.interval_s)
+		seconds = INTERVALS_ENOUGH * o->nemesis.interval_s;
+	if (seconds > (double)o->schedule.time_limit_s)
+		buffer_printf(flags, " --time-limit %.0f", ceil(seconds));
+	if (needs_faults)
+		buffer_printf(flags, " %s", hardship(o));
 }
 
 /* No flag changes what a scenario lists. */
@@ -104,13 +152,13 @@ tried_print(const struct tried *tried, const struct test_options *options)
 }
 
 bool
-tried_in_vain(const struct tried *tried, const struct workload *workload, struct buffer *text)
+tried_in_vain(const struct tried *tried, const struct workload *workload, const char *where, struct buffer *text)
 {
 	size_t before = text->length;
 
-	for (int kind = 0; kind_name(workload, kind) != NULL; kind++)
-		if (tried->kinds[kind].operations > 0 && tried->kinds[kind].successes == 0)
-			buffer_printf(text, "no %s succeeded in any seed, of %" PRIu64 " that were tried\n",
-			    kind_name(workload, kind), tried->kinds[kind].operations);
+	for (int i = 0; kind_at(workload, i).name != NULL; i++)
+		if (tried->kinds[i].operations > 0 && tried->kinds[i].successes == 0)
+			buffer_printf(text, "no %s succeeded in %s, of %" PRIu64 " that were tried\n",
+			    kind_at(workload, i).name, where, tried->kinds[i].operations);
 	return text->length > before;
 }

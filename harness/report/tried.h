@@ -10,10 +10,10 @@
 struct tried {
 	uint64_t operations, successes;
 	uint64_t overlapping; /* successes before the final phase that were open together with another success */
-	uint64_t faults;      /* that began */
+	uint64_t faults;      /* that began, and hit some node */
 	struct tried_kind {
 		uint64_t operations, successes;
-	} kinds[TRIED_KINDS_MAX]; /* those that should succeed: the workload's alive.kinds */
+	} kinds[TRIED_KINDS_MAX]; /* those that should succeed: the workload's alive.kinds and subkinds */
 };
 
 struct tried tried_of_run(const struct run *, const struct workload *);
@@ -21,7 +21,10 @@ void tried_add(struct tried *sum, const struct tried *);
 
 /* Prints one line with the figures and, where they are low, the flags that raise them. */
 void tried_print(const struct tried *, const struct test_options *);
-/* Appends a line for each kind of operation that was asked for and never succeeded. Returns whether there is one. */
-bool tried_in_vain(const struct tried *, const struct workload *, struct buffer *);
+/*
+ * Appends a line for each kind of operation that was asked for and never succeeded in `where` ("any seed"). Returns
+ * whether there is one.
+ */
+bool tried_in_vain(const struct tried *, const struct workload *, const char *where, struct buffer *);
 
 #endif

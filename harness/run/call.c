@@ -53,6 +53,12 @@ call_latency_ms(const struct call *call)
 	return client_latency_ms(call->client);
 }
 
+bool
+call_is_node(const struct call *call, const struct value *id)
+{
+	return id->type == VALUE_STRING && strlen(id->text) == id->length && client_knows_node(call->client, id->text);
+}
+
 /* ---- ends --------------------------------------------------------------------- */
 
 static void

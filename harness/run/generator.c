@@ -151,7 +151,7 @@ has_final(const struct generator *g)
 static void
 end(struct generator *g)
 {
-	if (g->options->workload->uses_store)
+	if (g->options->workload->stores != NULL)
 		nemesis_tell_stored(&g->nemesis, generator_elapsed(g));
 	g->progress.phase = PHASE_DONE;
 	loop_cancel(g->loop, g->timer);
@@ -261,6 +261,16 @@ widest_gap(double rate)
 }
 
 static void
+on_stored(void *arg, const char *service, const char *json)
+{
+	struct generator *g = arg;
+
+	for (const char *const *store = g->options->workload->stores; *store != NULL; store++)
+		if (strcmp(*store, service) == 0)
+			nemesis_stored(&g->nemesis, json);
+}
+
+static void
 on_unanswered(void *arg, const char *node)
 {
 	struct generator *g = arg;
@@ -279,8 +289,8 @@ make_nemesis(struct generator *g, struct cluster *cluster)
 	plan.long_kills = o->workload->long_kills;
 	nemesis_init(&g->nemesis, &world, &plan, g->history, o->seed);
 	net_on_unanswered(g->net, on_unanswered, g);
-	if (o->workload->uses_store)
-		net_on_stored(g->net, nemesis_stored, &g->nemesis);
+	if (o->workload->stores != NULL)
+		net_on_stored(g->net, on_stored, g);
 	/* The invariants of an algorithm that trusts its peers say nothing here. Clients show what comes of lies. */
 	if ((g->nemesis.faults & FAULT_BIT(FAULT_LIE)) != 0 &&
 	    !promise_includes(promise_find(o->workload, o->program_name), "lie"))

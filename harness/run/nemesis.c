@@ -29,10 +29,8 @@ nemesis_unanswered(struct nemesis *nemesis, int64_t now, const char *node)
 }
 
 void
-nemesis_stored(void *arg, const char *json)
+nemesis_stored(struct nemesis *nemesis, const char *json)
 {
-	struct nemesis *nemesis = arg;
-
 	for (char *end; (json = strpbrk(json, "0123456789")) != NULL; json = end) {
 		const struct value number = {.type = VALUE_INT, .integer = strtoll(json, &end, 10)};
 

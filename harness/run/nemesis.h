@@ -62,8 +62,8 @@ void nemesis_heal(struct nemesis *, int64_t now);
 
 /* Writes to the history that a node has sent a request to a silent service: :unanswered, with the node's id. */
 void nemesis_unanswered(struct nemesis *, int64_t now, const char *node);
-/* Notes the numbers in a value that the service lin-kv has taken; and writes all of them to the history. */
-void nemesis_stored(void *nemesis, const char *json);
+/* Notes the numbers in a value that a service has taken; and writes all of them to the history. */
+void nemesis_stored(struct nemesis *, const char *json);
 void nemesis_tell_stored(struct nemesis *, int64_t now);
 
 /*

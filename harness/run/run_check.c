@@ -45,6 +45,7 @@ run_check_options(const struct test_options *test)
 	options.latency_ms = test->latency.mean_ms + test->transit_us / 1000;
 	options.node_count = test->cluster.node_count;
 	options.recovery_s = test->schedule.recovery_s;
+	options.is_never_calm = test->scheduler != NULL;
 	return options;
 }
 

@@ -45,6 +45,8 @@ struct arena *call_arena(struct call *);
 void *call_memory(struct call *, size_t size);
 /* Returns the mean latency of messages between servers, in milliseconds. */
 int64_t call_latency_ms(const struct call *);
+/* Returns whether a value is the id of one of the cluster's nodes. */
+bool call_is_node(const struct call *, const struct value *);
 
 /*
  * Sends {"type": rpc->request, "msg_id": ...} to the client's node, with the
@@ -228,9 +230,23 @@ struct workload {
 		const char *const *collisions; /* definite errors that prove nothing: another operation interfered */
 	} alive;
 
+	/*
+	 * Where one kind of operation does different things: each of them must succeed in some seed of a sweep, as each
+	 * of alive.kinds must. Ends with a NULL name; may be NULL.
+	 */
+	const struct subkind {
+		const char *name;                    /* "txn that writes" */
+		bool (*includes)(const struct op *); /* gets the invocation */
+	} * subkinds;
+
 	bool long_kills; /* some kills last long enough for the others to notice (nemesis.h) */
 
-	bool uses_store; /* the history ends with :stored, all numbers in the values that the service lin-kv took */
+	/* The history ends with :stored, all numbers in the values that these services took. Ends with NULL; may be
+	 * NULL. */
+	const char *const *stores;
+
+	/* The flags for the faults that put its nodes to the test, for advice to users. NULL: partitions do. */
+	const char *hardship;
 
 	check_fn *check;
 	bool may_be_eventual; /* the checker knows --consistency-models eventual */

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "harness/report/tried.h"
 #include "harness/run/generator.h"
 #include "harness/run/run.h"
 #include "harness/value/stopwatch.h"
@@ -290,6 +291,8 @@ run_path(struct explorer *x)
 	one.test.scheduler = &scheduler;
 	run_test(&run, &one.test);
 	status = run_exit_status(&run);
+	if (!x->explored->has_success)
+		x->explored->has_success = tried_of_run(&run, one.test.workload).successes > 0;
 	run_free(&run);
 	x->explored->runs++;
 	x->explored->states = x->visited.count;

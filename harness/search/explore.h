@@ -39,6 +39,7 @@ struct explored {
 	enum explore_end end;
 	uint64_t states, runs, steps; /* steps: the choices made, without those that were repeated to reach a state */
 	uint64_t unknown;             /* runs that the checkers could not judge */
+	bool has_success;             /* some operation has succeeded in some run */
 	int delays;                   /* the most departures in a path of the last round */
 	int status;                   /* the exit status of the path that was found: 1, 255, or 128 + a signal */
 	int depth;                    /* the length of `path` */

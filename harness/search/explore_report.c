@@ -28,6 +28,8 @@ print_effort(const struct explored *explored)
 	}
 	if (explored->unknown > 0)
 		printf("none is invalid, but %" PRIu64 " are unknown\n", explored->unknown);
+	else if (!explored->has_success)
+		printf("unknown: no operation succeeded on any path. If the node is right, give it more --ops\n");
 	else
 		printf("all %svalid\n", explored->end == EXPLORE_ALL ? "" : "were ");
 }
@@ -59,7 +61,7 @@ run_explore(const struct options *options)
 	explored = memory_zero(sizeof(*explored));
 	explore(explored, options);
 	print_effort(explored);
-	status = verdict_exit_status(explored->unknown > 0 ? VERDICT_UNKNOWN : VERDICT_VALID);
+	status = verdict_exit_status(explored->unknown > 0 || !explored->has_success ? VERDICT_UNKNOWN : VERDICT_VALID);
 	if (explored->end == EXPLORE_FOUND) {
 		status = explored->status == 1 ? 1 : EXIT_CRASH;
 		print_path(explored);

@@ -223,6 +223,8 @@ write_summary(const struct sweep *sweep)
 		    sweep->options->test.seed, sweep->taken, sweep->messages, sweep->failures);
 		if (sweep->failures > 0)
 			fprintf(file, ", \"first_failing_seed\": %" PRIu64, sweep->first_failing);
+		if (sweep->warnings > 0)
+			fprintf(file, ", \"warnings\": %" PRIu64, sweep->warnings);
 		if (sweep->in_vain.length > 0)
 			fputs(", \"never_succeeded\": true", file);
 		fputs("}\n", file);
@@ -331,7 +333,7 @@ judge_all(struct sweep *sweep)
 		    sweep->warnings, sweep->taken, buffer_string(&sweep->warning));
 	if (sweep->status != 0 || sweep->signal != 0)
 		return;
-	if (tried_in_vain(&sweep->tried, o->test.workload, &sweep->in_vain)) {
+	if (tried_in_vain(&sweep->tried, o->test.workload, "any seed", &sweep->in_vain)) {
 		sweep->status = verdict_exit_status(VERDICT_INVALID);
 		buffer_append_string(&sweep->in_vain, "to see one run: ");
 		options_command(o, o->test.seed, &sweep->in_vain);

@@ -32,14 +32,24 @@ done
 shirks 1 '^no read succeeded in any seed' lin-kv refuses --seeds 1..3
 shirks 1 '^no cas succeeded in any seed' lin-kv no-cas --seeds 1..3 --junit "$scratch/junit"
 check 'the report for CI says so' grep -q 'no cas succeeded' "$scratch/junit"
+shirks 1 '^no txn that writes succeeded in any seed' txn-list-append reads --seeds 1..2
+shirks 0 '^warning: no cas succeeded in this run' lin-kv refuses --swarm --seed 1 --liveness 0
+shirks 2 'no operation succeeded on any path' lin-kv refuses --concurrency 2 --explore --ops 2
+shirks 0 '^warning: no final read succeeded' pn-counter forgets
+shirks 2 '^Unknown: no final read succeeded' pn-counter forgets --strict
+shirks 1 'a write got error 20, but' lin-kv false-20 --strict
 shirks 0 '^warning: key .*--strict' lin-kv null
-shirks 0 '^warning in 2 of 2 runs' lin-kv false-22 --seeds 1..2
+shirks 0 '^warning in 2 of 2 runs' lin-kv false-22 --seeds 1..2 --summary "$scratch/summary"
+check 'the summary counts them' grep -q '"warnings": 2' "$scratch/summary"
 shirks 1 'a read found n.* where' lin-kv null --strict
 shirks 1 'a cas got error 22, but' lin-kv false-22 --swarm --seeds 1..3
 shirks 1 'The read at .* leave at' bank cached
 shirks 1 'The snapshot at .*, with its money' bank frozen
 shirks 1 'The snapshot at .* account .\. ' bank never-arrives --rate 1 --time-limit 200
 shirks 1 ':false-refusal' bank keeps-one
+shirks 1 'No transfer succeeded from' bank tires
+shirks 1 'It asked for a release' lock clings
+shirks 1 'which is not in node_ids' election ghost
 shirks 1 ':release-ignored' lock deaf
 shirks 1 ':lock-stuck' lock tires --latency 100
 shirks 1 ':unstored-value' cache alone
@@ -51,11 +61,21 @@ shirks 1 'which was cut off' election constant --node-count 3 --rate 5 --swarm -
 shirks 1 'first failing seed [123];' g-counter races --node-count 3 --rate 100 --time-limit 5 --seeds 1..3
 shirks 0 '^Valid' g-counter races --node-count 3 --rate 100 --time-limit 5 --transit 0
 shirks 0 '^Valid' echo rally --node-count 2 --concurrency 1 --time-limit 1
+for latency in 0 100; do # but none overtakes init
+	shirks 0 'all valid$' echo gossips --node-count 2 --latency $latency --rate 2000 --time-limit 2 --nemesis kill \
+		--nemesis-interval 0.1 --concurrency 100 --seeds 1..5
+done
 
-shirks 2 '^Unknown: no read succeeded\.' causal refuses --seeds 1..2
+shirks 2 '^Unknown: no read succeeded\.' causal refuses --time-limit 5 --seeds 1..2
 shirks 2 '^Unknown: no read returned an element' g-set refuses --seeds 1..2
+check 'a search asks for no progress' says 0 'all were valid$' -w limit --node limit-bucket --node-count 2 \
+	--concurrency 2n --explore --states 200
 check 'too soon for members' says 2 '^Unknown: no client asked' -w members --node members-swim --time-limit 2 --recovery 1
 check 'little was tried' says 0 '^Tried: .* 0 faults\. For more: --rate 100 --nemesis partition$' -w echo --node echo
+check 'faults need time' says 0 'For more: --rate 100 --time-limit 60 --nemesis partition$' -w bank --node bank-2pc \
+	--time-limit 10
+check 'members need kills' says 0 'For more: .*--nemesis kill$' -w members --node members-swim
+check 'faults that hit nobody' says 0 '; 0 faults\.' -w echo --node echo --node-count 1 --nemesis partition,lie
 check 'much was tried' says 0 '^Tried: .* faults\.$' -w register --node register-abd --latency 50 --rate 50 \
 	--nemesis partition --seeds 1..2
 
@@ -88,5 +108,7 @@ for pair in election:election-ring cache:cache causal:causal-total g-counter:g-c
 	serves "${pair%:*}" "${pair#*:}" --latency 500 --liveness 60
 	serves "${pair%:*}" "${pair#*:}" --latency 500 --node-count 25
 done
+serves election election-raft --swarm --latency 250 --latency-dist exponential --seeds 1..600
+serves txn-list-append txn-list-append-mvcc --swarm --latency 300 --key-count 2 --max-txn-length 8 --seeds 1..20
 serves limit limit-bucket --rate 30 --nemesis duplicate
 finish

@@ -206,7 +206,8 @@ as_by_trying_every_pair(void **state)
 				    value_equal(a->value, b->value) && old >= 3 && b > a && b->time < a->time + S_NS;
 			}
 		}
-		assert_int_equal(verdict_of(check_cache(&h.arena, &h, NULL)), eager ? VERDICT_INVALID : VERDICT_VALID);
+		assert_int_equal(verdict_of(check_cache(&h.arena, &h, &(const struct check_options){0})),
+		    eager ? VERDICT_INVALID : VERDICT_VALID);
 		invalid += eager;
 		history_free(&h);
 	}

@@ -6,6 +6,9 @@
 	OP(time, process, invoke, f, value)                                                                         \
 	"{:time " #time "000000, :process " #process ", :type :fail, :f :" #f ", :value " value ", :error [:" error \
 	"]}\n"
+#define ENDS(time, process, type, f, value, error)                                                   \
+	"{:time " #time "000000, :process " #process ", :type :" #type ", :f :" #f ", :value " value \
+	", :error :" error "}\n"
 #define EVENT(time, f) "{:time " #time "000000, :process :nemesis, :type :info, :f :" f "}\n"
 #define FAULT(time)    EVENT(time, "start-loss")
 #define HEAL(time)     EVENT(time, "stop-loss")
@@ -33,6 +36,10 @@ election(void **state)
 	finds(check_election, REFUSED(10000, 0, leader, "nil", "x") REFUSED(15000, 0, leader, "nil", "x"),
 	    "(:leaderless)");
 	finds(check_election, REFUSED(10000, 0, leader, "nil", "x") REFUSED(14000, 0, leader, "nil", "x"), "()");
+	finds(check_election, OP(10000, 0, invoke, leader, "nil") ENDS(15000, 0, fail, leader, "nil", "net-timeout"),
+	    "(:leaderless)");
+	finds(check_election, OP(9000, 0, invoke, leader, "nil") ENDS(14000, 0, fail, leader, "nil", "net-timeout"),
+	    "()");
 }
 
 #define GRANT(time, process, token) DO(time, process, acquire, "1000", #token)
@@ -49,6 +56,73 @@ lock(void **state)
 	finds(check_lock, GRANT(1, 0, 1) FAULT(2) HEAL(3) DENY(11000, 1), "(:free-lock-refused)");
 	finds(check_lock, GRANT(1, 0, 1) REFUSED(999, 0, write, "nil", "precondition-failed"), "(:holder-refused)");
 	finds(check_lock, GRANT(1, 0, 1) REFUSED(1002, 0, write, "nil", "precondition-failed"), "()");
+}
+
+/* Returns a history in which each of these lines is repeated every `ms`. A line has its time in ms, and then the rest.
+ */
+static const char *
+repeated(int count, int ms, const char *const lines[])
+{
+	static struct buffer text;
+
+	text.length = 0;
+	for (int i = 0; i < count; i++)
+		for (const char *const *line = lines; *line != NULL; line++) {
+			char *rest;
+			long time = strtol(*line, &rest, 10) + (long)i * ms;
+
+			buffer_printf(&text, "{:time %ld000000, :process %d, ", time, i);
+			buffer_printf(&text, rest, i + 1);
+			buffer_append_string(&text, "}\n");
+		}
+	return buffer_string(&text);
+}
+
+#define LINES(...)    ((const char *const[]){__VA_ARGS__, NULL})
+#define ASKS_FOR_LOCK "1 :type :invoke, :f :acquire, :value 1000"
+
+static void
+late_answers_of_a_lock(void **state)
+{
+	const char *const *late_grant = LINES(ASKS_FOR_LOCK, "1002 :type :ok, :f :acquire, :value %d");
+	const char *const *late_error = LINES(ASKS_FOR_LOCK, "2 :type :ok, :f :acquire, :value %d",
+	    "3 :type :invoke, :f :write", "1500 :type :fail, :f :write");
+	const char *const *asked_late = LINES(ASKS_FOR_LOCK, "2 :type :ok, :f :acquire, :value %d",
+	    "950 :type :invoke, :f :write", "1500 :type :fail, :f :write");
+
+	(void)state;
+	assert_result(check_lock, repeated(10, 2000, late_grant), "valid?", ":unknown");
+	assert_result(check_lock, repeated(9, 2000, late_grant), "valid?", "true");
+	finds(check_lock, repeated(5, 2000, late_error), "(:holder-refused)");
+	finds(check_lock, repeated(4, 2000, late_error), "()");
+	finds(check_lock, repeated(5, 2000, asked_late), "()");
+}
+
+#define REFUSES(f, value, error)                                                                                 \
+	LINES("1 :type :invoke, :f :" f ", :value " value, "2 :type :fail, :f :" f ", :value " value ", :error " \
+							   ":" error)
+#define TRANSFER "{:from 0, :to 1, :amount 1}"
+
+static void
+lasting_refusals(void **state)
+{
+	const char *const *read = REFUSES("read", "[0 nil]", "temporarily-unavailable");
+	struct buffer faulty = {0};
+
+	(void)state;
+	finds(check_or_set, repeated(20, 1000, read), "(:always-refused)");
+	finds(check_or_set, repeated(19, 1000, read), "()");
+	finds(check_or_set, repeated(100, 100, read), "()");
+	finds(check_causal, repeated(20, 1000, read), "(:always-refused)");
+	finds_with("eventual", check_registers, repeated(20, 1000, read), "(:always-refused)");
+	finds(
+	    check_cache, repeated(20, 1000, REFUSES("get", "[0 nil]", "temporarily-unavailable")), "(:always-refused)");
+	finds(check_accounts, repeated(20, 1000, REFUSES("transfer", TRANSFER, "abort")), "(:always-refused)");
+	finds_with("eventual", check_accounts, repeated(20, 1000, REFUSES("transfer", TRANSFER, "abort")), "()");
+	finds(check_accounts, repeated(20, 1000, REFUSES("transfer", TRANSFER, "txn-conflict")), "()");
+	buffer_printf(&faulty, FAULT(1) HEAL(1) "%s", repeated(29, 1000, read));
+	finds(check_or_set, buffer_string(&faulty), "()");
+	buffer_free(&faulty);
 }
 
 #define ADD(time, process)         DO(time, process, add, "5", "5")
@@ -69,6 +143,10 @@ sets_and_posts(void **state)
 	finds(check_or_set, ADD(1, 0) READ(10001, 1, "[]"), "(:unseen-write)");
 	finds(check_or_set, ADD(1, 0) FAULT(2) READ(20000, 1, "[]"), "()");
 	finds(check_causal, POST READ(2, 0, "[]"), "(:own-write-unseen)");
+	assert_result(check_causal,
+	    POST READ(2, 0, "[1]") OP(3, 0, invoke, read, "nil, :final? true")
+		OP(4, 0, fail, read, "nil, :final? true"),
+	    "valid?", ":unknown");
 	finds_with("prefix", check_causal, POST READ(2, 0, "[]"), "()");
 	finds_with("prefix", check_causal, POST READ(10001, 0, "[]"), "(:unseen-write)");
 }
@@ -87,9 +165,10 @@ registers_caches_and_limits(void **state)
 	finds_with("eventual", check_registers, WRITE GET(10001, "nil"), "(:unseen-write)");
 	finds(check_cache, PUT(1, "7") PUT(2, "8") NEMESIS(3, stored, "[7]"), "(:unstored-value)");
 	finds(check_cache, PUT(1, "7") PUT(2, "8") NEMESIS(3, stored, "[8]"), "()");
-	finds(check_limit, EVENT(1, "start-duplicate") NO_TAKE(3000), "(:needless-refusal)");
-	finds(check_limit, FAULT(1) HEAL(2) NO_TAKE(3000), "()");
-	finds(check_limit, FAULT(1) HEAL(2) NO_TAKE(13000), "(:needless-refusal)");
+	finds(check_limit, NO_TAKE(1) EVENT(1, "start-duplicate") NO_TAKE(3000), "(:needless-refusal)");
+	finds(check_limit, NO_TAKE(3000) NO_TAKE(4999), "()"); /* it may be empty at its first take */
+	finds(check_limit, NO_TAKE(1) FAULT(1) HEAL(2) NO_TAKE(3000), "()");
+	finds(check_limit, NO_TAKE(1) FAULT(1) HEAL(2) NO_TAKE(13000), "(:needless-refusal)");
 }
 
 /* Jepsen's verdict stands, with a warning, unless the check is strict. */
@@ -105,6 +184,8 @@ beyond_jepsen(void **state)
 	    {check_linearizable, GET(1, "nil") WRITE, false},
 	    {check_linearizable, WRITE REFUSED(2, 1, read, "[0 nil]", "key-does-not-exist"), true},
 	    {check_linearizable, WRITE REFUSED(2, 1, read, "[0 nil]", "temporarily-unavailable"), false},
+	    {check_linearizable, WRITE REFUSED(2, 1, write, "[0 2]", "key-does-not-exist"), true},
+	    {check_linearizable, WRITE REFUSED(2, 1, write, "[0 2]", "precondition-failed"), false},
 	    {check_linearizable, WRITE REFUSED(2, 1, cas, "[0 [2 3]]", "key-does-not-exist"), true},
 	    {check_linearizable, WRITE REFUSED(2, 1, cas, "[0 [1 3]]", "precondition-failed"), true},
 	    {check_linearizable, WRITE REFUSED(2, 1, cas, "[0 [2 3]]", "precondition-failed"), false},
@@ -135,6 +216,8 @@ main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(election),
 	    cmocka_unit_test(lock),
+	    cmocka_unit_test(late_answers_of_a_lock),
+	    cmocka_unit_test(lasting_refusals),
 	    cmocka_unit_test(sets_and_posts),
 	    cmocka_unit_test(registers_caches_and_limits),
 	    cmocka_unit_test(beyond_jepsen),

@@ -35,6 +35,8 @@ buckets_fill_and_spill(void **state)
 /* A take of key 0, with a rate of 100 and a burst of 200. */
 #define TAKE(asked, answered, type, tokens) \
 	OP(asked, 0, invoke, take, "[0 " #tokens " 100 200]") OP(answered, 0, type, take, "[0 " #tokens " 100 200]")
+/* The limit may be empty then. */
+#define FIRST TAKE(1, 1, fail, 1)
 
 static void
 examples(void **state)
@@ -45,13 +47,14 @@ examples(void **state)
 	    {TAKE(0, 0, ok, 200) TAKE(1000, 1000, ok, 106), "(:over-limit)"},
 	    {TAKE(0, 900, ok, 200) TAKE(900, 1000, ok, 105), "()"},
 	    {TAKE(0, 0, info, 200) TAKE(1, 1, ok, 200), "()"},
-	    {TAKE(1999, 1999, fail, 79), "()"},
-	    {TAKE(2000, 2000, fail, 79), "(:needless-refusal)"},
-	    {TAKE(500, 500, ok, 1) TAKE(2000, 7000, info, 79), "(:needless-refusal)"},
-	    {TAKE(2000, 7000, info, 79), "(:needless-refusal)"},
-	    {TAKE(2000, 2000, fail, 80), "()"},
-	    {NEMESIS(1, kill, "nil") TAKE(2000, 2000, fail, 1), "()"},
-	    {TAKE(2000, 2000, fail, 1) NEMESIS(2000, kill, "nil"), "(:needless-refusal)"},
+	    {FIRST TAKE(2000, 2000, fail, 79), "()"},
+	    {FIRST TAKE(2001, 2001, fail, 79), "(:needless-refusal)"},
+	    {TAKE(5000, 5000, fail, 1), "()"},
+	    {FIRST TAKE(500, 500, ok, 1) TAKE(2001, 7000, info, 79), "(:needless-refusal)"},
+	    {FIRST TAKE(2001, 7000, info, 79), "(:needless-refusal)"},
+	    {FIRST TAKE(2001, 2001, fail, 80), "()"},
+	    {FIRST NEMESIS(1, kill, "nil") TAKE(2001, 2001, fail, 1), "()"},
+	    {FIRST TAKE(2001, 2001, fail, 1) NEMESIS(2001, kill, "nil"), "(:needless-refusal)"},
 	};
 
 	(void)state;
@@ -108,6 +111,10 @@ exceeds(const struct history *h, int64_t key, int64_t from, int64_t to)
 static bool
 is_steady(const struct history *h, const struct op *answer)
 {
+	const struct op *first = h->ops;
+
+	while (KEY(first) != KEY(answer))
+		first++;
 	for (int ticks = 10; ticks <= 20; ticks++) {
 		int64_t from = h->ops[answer->pair].time - ticks * TICK, tokens = 0;
 
@@ -115,7 +122,7 @@ is_steady(const struct history *h, const struct op *answer)
 			if (op->type == OP_INVOKE && KEY(op) == KEY(answer) &&
 			    (op->pair < 0 || h->ops[op->pair].time >= from))
 				tokens += op->value->items[1]->integer;
-		if (from < 0 || 100 * tokens >= 8 * RATE * ticks ||
+		if (from < first->time || 100 * tokens >= 8 * RATE * ticks ||
 		    (ticks == 10 && tokens > answer->value->items[3]->integer))
 			return false;
 	}

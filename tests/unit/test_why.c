@@ -88,8 +88,9 @@ static const struct {
     {"-w lock --node broken:lock-island --node-count 2 --rate 20 --time-limit 3",
 	"no chain of messages led from n1 to n0 in time."},
     {"-w election --node broken:election-island --node-count 2 --time-limit 3", "n1 had not heard of it"},
-    {"-w election --node election-raft --node-count 3 --time-limit 20 --nemesis kill,partition --nemesis-interval 2",
-	"sent vote to n2 in the same term."},
+    {"-w election --node election-raft --node-count 3 --time-limit 20 --nemesis kill,partition --nemesis-interval 2 "
+     "--seed 15",
+	"sent vote to n0 in the same term."},
     {"-w election --node election-raft --node-count 3 --time-limit 3 --latency 3000", "answered with error at"},
     {"-w limit --node broken:limit-island --node-count 3 --rate 20 --key-count 1 --time-limit 8",
 	"tokens of key 0, and the limit allows"},

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Nodes that shirk, for tests/more/verdicts.sh. The arguments are a workload and a vice; without a vice it is right.
 
-One node is the whole cluster, except in election, g-counter and the rally. It cooperates (docs/cooperation.md).
+One node is the whole cluster, except in election, g-counter and echo. It cooperates (docs/cooperation.md).
 """
 import json
 import sys
@@ -24,6 +24,8 @@ def registers(kind, body):
     old = values.get(body["key"])
     if kind == "read":
         return {"value": None if vice == "null" else old}
+    if kind == "write" and vice == "false-20" and now % 3 == 0:
+        return refuse(20)
     if kind == "cas" and (old != body["from"] or vice == "no-cas" or vice == "false-22" and now % 3 == 0):
         return refuse(22)
     values[body["key"]] = body["to" if kind == "cas" else "value"]
@@ -37,6 +39,8 @@ def bank(kind, body):
         late = {account: money[account] - 10 for account in money}
         frozen = {"value": dict.fromkeys(money, 10), "under_way": late if vice == "never-arrives" else {}}
         return frozen if vice in ("frozen", "never-arrives") else {"value": money, "under_way": {}}
+    if vice == "tires" and now > 2000:
+        return refuse(14)
     if money[str(body["from"])] < body["amount"] + (vice == "keeps-one"):
         return refuse(22)
     money[str(body["from"])] -= body["amount"]
@@ -51,6 +55,8 @@ def lock(kind, body):
             return refuse(11)
         token, free_at = token + 1, now + body["ttl"] + 1
         return {"token": token}
+    if kind == "release" and vice == "clings" and token > 1:
+        return refuse(22)
     if kind == "release" and body["token"] == token and vice != "deaf":
         free_at = 0
     return refuse(22) if kind == "write" and body["token"] != token else {}
@@ -58,7 +64,17 @@ def lock(kind, body):
 
 def election(kind, body):
     term = now // 400 if vice == "spins" else 0
-    return {"node": nodes[term % len(nodes)], "term": term}
+    return {"node": "n99" if vice == "ghost" and now < 5000 else nodes[term % len(nodes)], "term": term}
+
+
+def pn_counter(kind, body):
+    """It forgets all adds, and dodges the final reads."""
+    return {} if kind == "add" else refuse(11) if now > 35000 else {"value": 0}
+
+
+def transactions(kind, body):
+    """It only reads."""
+    return {"txn": body["txn"]} if all(op[0] == "r" for op in body["txn"]) else refuse(30)
 
 
 def cache(kind, body):
@@ -83,21 +99,27 @@ def counter(message):
 
 
 def echo(kind, body):
-    if body["msg_id"] == 1:
+    if vice == "gossips":
+        send(nodes[nodes.index(me) - 1], type="news")
+    elif body["msg_id"] == 1:
         send(nodes[nodes.index(me) - 1], type="ball")
     return {"echo": body["echo"]}
 
 
-SERVERS = {"lin-kv": registers, "bank": bank, "lock": lock, "election": election, "cache": cache, "echo": echo}
+SERVERS = {"lin-kv": registers, "bank": bank, "lock": lock, "election": election, "cache": cache, "echo": echo,
+           "pn-counter": pn_counter, "txn-list-append": transactions}
 
 for message in map(json.loads, sys.stdin):
     body, now = message["body"], message["now"]
     kind = body["type"]
+    assert me or kind == "init"
     if kind == "init":
         me, nodes = body["node_id"], body["node_ids"]
         send(message["src"], type="init_ok", in_reply_to=body["msg_id"])
     elif kind == "ball":
         send(message["src"], type="ball")
+    elif kind == "news":
+        pass
     elif workload == "g-counter":
         counter(message)
     else:

@@ -2,8 +2,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "harness/check/final_reads.h"
 #include "harness/check/storage/accounts.h"
-#include "harness/check/storage/final_reads.h"
 #include "harness/run/workload.h"
 
 #define AMOUNT_MAX 5

@@ -83,6 +83,8 @@ static const struct promise promises[] = {
 };
 
 static const char *const idempotent[] = {"get", NULL};
+static const char *const stores[] = {"lin-kv", NULL};
+
 static const char *const kinds[] = {"get", "put", NULL};
 
 static const struct op_kind ops[] = {{"get", OP_SCHEMA_KEYED}, {"put", OP_SCHEMA_KEYED}, {NULL, OP_SCHEMA_ANY}};
@@ -99,7 +101,8 @@ const struct workload cache_workload = {
     .catches_errors = true,
     .idempotent = idempotent,
     .alive = {.kinds = kinds},
-    .uses_store = true,
+    .stores = stores,
+    .hardship = "--nemesis service --concurrency 4n", /* a node's only client never asks twice in a second */
     .check = check_cache,
     .promises = promises,
     /* Long enough for values to grow old, and for breakers to open. */

@@ -57,6 +57,8 @@ answered(struct call *call, const struct value *reply)
 		call_malformed(call, reply, "a leader is the id of a node, and a term is a 64-bit integer");
 		return;
 	}
+	if (!call_is_node(call, node))
+		call_breach(call, reply, "named %s, which is not in node_ids", call_text(call, node));
 	call_ok(call, election_value(call_arena(call), node, term));
 }
 
@@ -87,6 +89,9 @@ static const struct promise promises[] = {
     {0},
 };
 
+/* Their compare-and-set can elect a leader. */
+static const char *const stores[] = {"lin-kv", "seq-kv", NULL};
+
 static const char *const kinds[] = {"leader", NULL};
 
 static const struct op_kind ops[] = {{"leader", OP_SCHEMA_NIL}, {NULL, OP_SCHEMA_ANY}};
@@ -105,7 +110,7 @@ const struct workload election_workload = {
     .idempotent = idempotent,
     .reusable = true,
     .alive = {.kinds = kinds},
-    .uses_store = true,
+    .stores = stores,
     .long_kills = true,
     .check = check_election,
     .promises = promises,

@@ -74,6 +74,7 @@ const struct workload members_workload = {
     .reusable = true,
     .alive = {.kinds = kinds},
     .long_kills = true,
+    .hardship = "--nemesis kill",
     .check = check_members,
     .promises = promises,
     /* Long enough for long kills, and for all messages of that time. More operations would show no more. */

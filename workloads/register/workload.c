@@ -1,7 +1,7 @@
 /* Registers under keys, without compare-and-set. No value is written twice. In the end every node reads every key. */
 #include <string.h>
 
-#include "harness/check/storage/final_reads.h"
+#include "harness/check/final_reads.h"
 #include "harness/network/loop.h"
 #include "harness/run/key_pool.h"
 #include "harness/run/workload.h"

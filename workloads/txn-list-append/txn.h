@@ -26,6 +26,8 @@ bool txn_generate(const struct txn_kind *, struct txn_state *, struct random *, 
 void txn_skip(void *state, struct arena *, const struct test_options *, const char *f, const struct value *txn);
 /* Limits of --key-count and --max-txn-length; a `refuse` of a workload. */
 const char *txn_refuse(struct arena *, const struct test_options *);
+/* Transactions that read, and those that write. Either alone shows no anomaly. */
+extern const struct subkind txn_subkinds[];
 
 /* Sends the operation's transaction; `answered` is called with a reply and passes it on to txn_answered(). */
 void txn_invoke(struct call *, call_fn *answered);

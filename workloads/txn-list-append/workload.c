@@ -94,6 +94,30 @@ is_read(const struct value *mop)
 	return strcmp(mop->items[0]->text, "r") == 0;
 }
 
+static size_t
+count_reads(const struct value *txn)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < txn->count; i++)
+		count += is_read(txn->items[i]);
+	return count;
+}
+
+static bool
+reads(const struct op *op)
+{
+	return count_reads(op->value) > 0;
+}
+
+static bool
+writes(const struct op *op)
+{
+	return count_reads(op->value) < op->value->count;
+}
+
+const struct subkind txn_subkinds[] = {{"txn that reads", reads}, {"txn that writes", writes}, {0}};
+
 void
 txn_invoke(struct call *call, call_fn *answered)
 {
@@ -245,6 +269,7 @@ const struct workload txn_list_append_workload = {
     .catches_errors = true,
     .reusable = true,
     .alive = {.kinds = kinds, .collisions = collisions},
+    .subkinds = txn_subkinds,
     .check = check_list_append,
     .promises = promises,
 };

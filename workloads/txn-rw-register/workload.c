@@ -56,6 +56,7 @@ const struct workload txn_rw_register_workload = {
     .catches_errors = true,
     .reusable = true,
     .alive = {.kinds = kinds, .collisions = collisions},
+    .subkinds = txn_subkinds,
     .check = check_rw_register,
     .promises = promises,
 };

@@ -25,7 +25,9 @@
 
 #include "common/toolkit/array.h"
 #include "harness/check/calm.h"
+#include "harness/check/final_reads.h"
 #include "harness/check/named_errors.h"
+#include "harness/check/refusals.h"
 #include "harness/value/value_table.h"
 
 struct post {
@@ -40,7 +42,7 @@ struct reader {
 	const struct value *read; /* its last read */
 };
 
-enum { EARLY_ANSWER, REPEATED, UNASKED, FORGOTTEN, LOST, OTHER_ORDER, OWN_UNSEEN, UNSEEN, ERRORS };
+enum { EARLY_ANSWER, REPEATED, UNASKED, FORGOTTEN, LOST, OTHER_ORDER, OWN_UNSEEN, UNSEEN, REFUSED, ERRORS };
 
 struct forum {
 	struct arena *arena;
@@ -245,12 +247,20 @@ judge(struct forum *forum)
 	return error;
 }
 
+static const char *
+unproven(const struct forum *forum)
+{
+	if (forum->reads == 0)
+		return "no read succeeded";
+	return final_reads_all_failed(forum->history) ? "no final read succeeded" : NULL;
+}
+
 static const struct value *
 report(struct forum *forum)
 {
 	struct value *result = value_collection(forum->arena, VALUE_MAP);
 
-	named_errors_put(forum->arena, result, forum->errors, ERRORS, forum->reads > 0 ? NULL : "no read succeeded");
+	named_errors_put(forum->arena, result, forum->errors, ERRORS, unproven(forum));
 	value_put_int(forum->arena, result, "post-count", (int64_t)forum->table.count);
 	return result;
 }
@@ -268,13 +278,15 @@ check_causal(struct arena *arena, const struct history *history, const struct ch
 		[LOST] = {"lost-post"},
 		[OTHER_ORDER] = {"other-order"},
 		[OWN_UNSEEN] = {"own-write-unseen"},
-		[UNSEEN] = {"unseen-write"}},
+		[UNSEEN] = {"unseen-write"},
+		[REFUSED] = {REFUSALS_ERROR}},
 	    .calm = calm_begin(options),
 	    .one_order = check_has_model(options, "prefix"),
 	};
 	const struct value *result;
 	const char *error;
 
+	refusals_judge(arena, history, options, NULL, &forum.errors[REFUSED]);
 	error = judge(&forum);
 	result = error != NULL ? check_failed(arena, "%s", error) : report(&forum);
 	free(forum.posts);

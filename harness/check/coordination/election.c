@@ -121,7 +121,10 @@ is_settled(struct election *election, const struct op *op)
 	return majority_absence(m, value_string(election->arena, op->node)) == NULL;
 }
 
-/* A late heartbeat can start an election at any time. So a node may know no leader for a moment, but not for long. */
+/*
+ * A late heartbeat can start an election at any time. So a node may know no leader for a moment, but not for long, and
+ * it must say so.
+ */
 static void
 judge_refusal(struct election *election, const struct op *op)
 {
@@ -129,7 +132,12 @@ judge_refusal(struct election *election, const struct op *op)
 
 	if (op->final || !is_settled(election, op))
 		return;
-	if (asker->waits == NULL || !is_settled(election, asker->waits))
+	if (op_error_is(op, "net-timeout"))
+		named_error_tell(election->arena, &election->errors[LEADERLESS], NULL, op,
+		    "Process %lld had no answer from %.3f s to %.3f s. Its node had been in a majority since %.3f s.",
+		    (long long)op->process, named_error_seconds(&election->history->ops[op->pair]),
+		    named_error_seconds(op), (double)election->majority.calm.changed / (double)S_NS);
+	else if (asker->waits == NULL || !is_settled(election, asker->waits))
 		asker->waits = op;
 	else if (op->time >= 0 && op->time - election->majority.calm.settle_ns / 2 >= asker->waits->time)
 		named_error_tell(election->arena, &election->errors[LEADERLESS], asker->waits, op,

@@ -166,11 +166,11 @@ scan(struct lock *lock)
 }
 
 static const struct value *
-report(const struct lock *lock)
+report(const struct lock *lock, const char *unproven)
 {
 	struct value *result = value_collection(lock->arena, VALUE_MAP);
 
-	named_errors_put(lock->arena, result, lock->errors, ERRORS, NULL);
+	named_errors_put(lock->arena, result, lock->errors, ERRORS, unproven);
 	value_put_int(lock->arena, result, "claim-count", lock->claims);
 	value_put_int(lock->arena, result, "write-count", lock->writes);
 	return result;
@@ -191,9 +191,8 @@ check_lock(struct arena *arena, const struct history *history, const struct chec
 	lock.before = memory_alloc(history->count * sizeof(*lock.before));
 	whole = scan(&lock);
 	free(lock.before);
-	if (whole)
-		lock_progress_judge(arena, history, options, &lock.errors[PROGRESS]);
-	return whole
-		   ? report(&lock)
-		   : check_failed(arena, "an operation lacks its time, its time to live, its token, or its invocation");
+	if (!whole)
+		return check_failed(
+		    arena, "an operation lacks its time, its time to live, its token, or its invocation");
+	return report(&lock, lock_progress_judge(arena, history, options, &lock.errors[PROGRESS]));
 }

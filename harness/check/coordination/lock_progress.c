@@ -1,7 +1,7 @@
 /*
  * In calm stretches (calm.h) a lock must also be of use.
  *
- *	holder-refused		a write did not succeed within its client's claim
+ *	holder-refused		a write or release did not succeed within its client's claim
  *	free-lock-refused	an acquire was refused, although nobody else had or wanted the lock
  *	lock-stuck		clients kept asking, and nobody got the lock for the time of calm.h
  *	release-ignored		no release ever let another client in before the time to live had passed
@@ -9,6 +9,9 @@
  * Clients do not see all that holds the lock. A node may refuse an acquire after a long wait, and get the lock for it
  * just then. And two clients that ask together may both lose. So a single refusal is only an error where there is no
  * such excuse. The last two rules catch the nodes that always have one.
+ *
+ * A grant after the time to live gives its client no claim. It may be the fate of all who stand in a long queue, so it
+ *is no error there. But a run with nothing else has not put the lock to the test.
  */
 #include "lock_progress.h"
 
@@ -24,6 +27,7 @@
 #define WAIT_NS         (5 * S_NS)      /* no client waits longer */
 #define STUCK_REFUSALS  10
 #define WASTED_RELEASES 5
+#define LATE_FAILURES   5
 
 enum { HOLDER_REFUSED, FREE_REFUSED, STUCK, RELEASE_IGNORED };
 
@@ -41,7 +45,8 @@ struct progress {
 	int64_t lag_ns;           /* for news to reach every node, and for nodes to agree on a claim */
 	struct acquire *acquires; /* in the order of their invocations */
 	size_t count;
-	int64_t longest_ns; /* of all times to live */
+	int64_t longest_ns;             /* of all times to live */
+	int late_writes, late_releases; /* of holders, in a row, that failed only after the end of the claim */
 };
 
 static bool
@@ -55,6 +60,12 @@ static int64_t
 expiry(const struct acquire *a)
 {
 	return a->asked->time + a->ttl_ns;
+}
+
+static bool
+gives_a_claim(const struct acquire *a)
+{
+	return is_granted(a) && a->ended->time < expiry(a);
 }
 
 /* When it runs out for nodes, which may count from the grant. */
@@ -83,28 +94,50 @@ has_time(const struct op *op)
 	return op->time >= 0 && op->time < TIME_MAX;
 }
 
+/*
+ * Judges a write or release that a holder has asked for in a calm stretch. A failure that comes after the claim has run
+ * out may be due to a node that stood still for a moment. But not every time.
+ */
+static void
+judge_use(struct progress *p, const struct acquire *a, const struct op *asked, const struct op *ended)
+{
+	int *late = strcmp(asked->f, "write") == 0 ? &p->late_writes : &p->late_releases;
+
+	if (ended->type == OP_OK) {
+		*late = 0;
+		return;
+	}
+	if (ended->time >= expiry(a) && (asked->time >= expiry(a) - p->lag_ns || ++*late < LATE_FAILURES))
+		return;
+	named_error_tell(p->arena, &p->errors[HOLDER_REFUSED], a->ended, ended,
+	    "Process %lld had the lock from %.3f s to %.3f s. It asked for a %s at %.3f s, and had no success.",
+	    (long long)asked->process, named_error_seconds(a->ended), (double)expiry(a) / (double)S_NS, asked->f,
+	    named_error_seconds(asked));
+}
+
 /* Follows a client from the grant to the end of its claim. */
 static void
 follow_claim(struct progress *p, const struct history *history, struct acquire *a)
 {
 	struct calm calm = p->calm;
 
-	for (const struct op *op = a->asked; op < history->ops + history->count && op->time < lease_end(a); op++) {
+	for (const struct op *op = a->asked; op < history->ops + history->count; op++) {
+		const struct op *asked = op->pair >= 0 ? &history->ops[op->pair] : op;
+
 		calm_note(&calm, op);
+		if (op->time >= lease_end(a) + WAIT_NS + S_NS)
+			return;
 		if (op <= a->ended || op->process != a->asked->process || op->type == OP_INVOKE || !has_time(op))
 			continue;
-		if (strcmp(op->f, "acquire") == 0 && op->type == OP_OK) /* it has another token now */
-			return;
+		if (asked->time >= lease_end(a) || (strcmp(op->f, "acquire") == 0 && op->type == OP_OK))
+			return; /* it is over, or the client has another token now */
+		if (strcmp(op->f, "acquire") != 0 && asked->time < expiry(a) &&
+		    calm_has_recovered(&calm, a->asked->time))
+			judge_use(p, a, asked, op);
 		if (strcmp(op->f, "release") == 0) {
-			a->released = op->type == OP_OK ? op : NULL;
+			a->released = op->type == OP_OK && op->time < lease_end(a) ? op : NULL;
 			return;
 		}
-		if (strcmp(op->f, "write") == 0 && op->type != OP_OK && op->time < expiry(a) &&
-		    calm_has_recovered(&calm, a->asked->time))
-			named_error_tell(p->arena, &p->errors[HOLDER_REFUSED], a->ended, op,
-			    "Process %lld had the lock from %.3f s to %.3f s. Its write got an error at %.3f s.",
-			    (long long)op->process, named_error_seconds(a->ended), (double)expiry(a) / (double)S_NS,
-			    named_error_seconds(op));
 	}
 }
 
@@ -179,6 +212,19 @@ judge_refusals(struct progress *p)
 	}
 }
 
+static bool
+is_always_late(const struct progress *p)
+{
+	size_t late = 0;
+
+	for (const struct acquire *a = p->acquires; a < p->acquires + p->count; a++) {
+		if (gives_a_claim(a))
+			return false;
+		late += is_granted(a) && a->is_calm && a->ttl_ns > 2 * p->lag_ns;
+	}
+	return late >= STUCK_REFUSALS;
+}
+
 /* ---- releases ---------------------------------------------------------------------------------- */
 
 /* Returns whether a client asked between a release and the expiry, so that it could have had the lock. */
@@ -231,7 +277,7 @@ judge_releases(struct progress *p)
 }
 
 /* Twenty latencies allow for a few round trips, some of them slow; two for each node allow for a ring. */
-void
+const char *
 lock_progress_judge(struct arena *arena, const struct history *history, const struct check_options *options,
     struct named_error errors[LOCK_PROGRESS_ERRORS])
 {
@@ -242,6 +288,7 @@ lock_progress_judge(struct arena *arena, const struct history *history, const st
 	    .lag_ns = WORK_NS + MIN((20 + 2 * options->node_count) * options->latency_ms, TIME_MAX / MS_NS) * MS_NS,
 	    .acquires = memory_alloc((history->count + 1) * sizeof(*p.acquires)),
 	};
+	const char *unproven = NULL;
 
 	p.calm.ignored = 0; /* late copies look like a slow network, and nodes may then take their time */
 	errors[HOLDER_REFUSED].name = "holder-refused";
@@ -251,6 +298,9 @@ lock_progress_judge(struct arena *arena, const struct history *history, const st
 	if (find_acquires(&p, history)) {
 		judge_refusals(&p);
 		judge_releases(&p);
+		if (is_always_late(&p))
+			unproven = "every grant came after its time to live, so no client ever had the lock";
 	}
 	free(p.acquires);
+	return unproven;
 }

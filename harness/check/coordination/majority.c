@@ -18,7 +18,7 @@ void
 majority_begin(
     struct majority *m, struct arena *arena, const struct history *history, const struct check_options *options)
 {
-	*m = (struct majority){.calm = calm_begin(options), .exists = true};
+	*m = (struct majority){.calm = calm_begin(options), .exists = !options->is_never_calm};
 	for (size_t at = 0; at < history->count; at++) {
 		const struct op *op = &history->ops[at];
 		const struct value *map = by_node(op);

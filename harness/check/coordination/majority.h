@@ -12,7 +12,7 @@ struct majority {
 	const struct value *deaf; /* the partition, {node #{those that it does not hear}}; NULL: there is none */
 	bool is_clean;            /* the partition is of a kind that drops all these messages */
 	bool *inside;             /* by number of the node: it belongs to the majority */
-	bool uses_service;        /* nodes write to lin-kv, from which no partition cuts them off */
+	bool uses_service;        /* nodes write to a service, from which no partition cuts them off */
 	bool exists;
 };
 

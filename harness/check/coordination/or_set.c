@@ -27,6 +27,7 @@
 #include "common/toolkit/array.h"
 #include "harness/check/calm.h"
 #include "harness/check/named_errors.h"
+#include "harness/check/refusals.h"
 #include "harness/value/value_table.h"
 
 /* An add or a remove that may have taken effect. */
@@ -49,7 +50,7 @@ struct element {
 	bool in_first;              /* the first final read returned it */
 };
 
-enum { MISSING, REMOVED, UNEQUAL, OWN_UNSEEN, UNSEEN, INVENTED, KEPT, ERRORS };
+enum { MISSING, REMOVED, UNEQUAL, OWN_UNSEEN, UNSEEN, INVENTED, KEPT, REFUSED, ERRORS };
 
 struct set {
 	struct arena *arena;
@@ -302,12 +303,15 @@ check_or_set(struct arena *arena, const struct history *history, const struct ch
 		[OWN_UNSEEN] = {"own-write-unseen"},
 		[UNSEEN] = {"unseen-write"},
 		[INVENTED] = {"invented-read"},
-		[KEPT] = {"kept-element"}},
+		[KEPT] = {"kept-element"},
+		[REFUSED] = {REFUSALS_ERROR}},
 	    .calm = calm_begin(options),
 	};
 	const char *error = judge(&set);
-	const struct value *result = error != NULL ? check_failed(arena, "%s", error) : report(&set);
+	const struct value *result;
 
+	refusals_judge(arena, history, options, NULL, &set.errors[REFUSED]);
+	result = error != NULL ? check_failed(arena, "%s", error) : report(&set);
 	free(set.elements);
 	value_table_free(&set.table);
 	return result;

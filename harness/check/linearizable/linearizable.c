@@ -83,7 +83,7 @@ find_key(struct keys *keys, const struct value *name)
 static bool
 has_looked(const struct op *end)
 {
-	if (end->type != OP_FAIL || strcmp(end->f, "write") == 0)
+	if (end->type != OP_FAIL)
 		return false;
 	return op_error_is(end, "key-does-not-exist") ||
 	       (strcmp(end->f, "cas") == 0 && op_error_is(end, "precondition-failed"));

@@ -125,7 +125,7 @@ say_misfit(const struct register_report *r, struct buffer *text, uint32_t state)
 	bool reads = strcmp(r->history->ops[op->invoked].f, "read") == 0;
 
 	if (!reads && op->to == REGISTER_ANY) {
-		buffer_append_string(text, "can't fail a CAS of ");
+		buffer_printf(text, "can't fail a %s of ", r->history->ops[op->invoked].f);
 		edn_write(text, values[state]);
 		return;
 	}

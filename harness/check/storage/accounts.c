@@ -13,11 +13,16 @@
  */
 #include "accounts.h"
 
-#include "final_reads.h"
+#include "harness/check/final_reads.h"
 #include "harness/check/named_errors.h"
+#include "harness/check/refusals.h"
 #include "ledger.h"
 
-enum { WRONG_TOTAL, WRONG_SNAPSHOT, NEGATIVE, WRONG_BALANCE, IMPOSSIBLE, FALSE_REFUSAL, NO_ORDER, ERRORS };
+enum { WRONG_TOTAL, WRONG_SNAPSHOT, NEGATIVE, WRONG_BALANCE, IMPOSSIBLE, FALSE_REFUSAL, NO_ORDER, REFUSED, ERRORS };
+
+/* The ledger judges error 22. Under heavy demand a kind may lose every conflict, and a saga may refund any transfer. */
+static const char *const excuses[] = {"precondition-failed", "txn-conflict", NULL};
+static const char *const saga_excuses[] = {"precondition-failed", "txn-conflict", "abort", NULL};
 
 struct audit {
 	struct arena *arena;
@@ -166,7 +171,7 @@ check_accounts(struct arena *arena, const struct history *history, const struct 
 	    .options = options,
 	    .errors = {{.name = "wrong-total"}, {.name = "wrong-snapshot"}, {.name = "negative-value"},
 		{.name = "wrong-balance"}, {.name = "impossible-balance"}, {.name = "false-refusal"},
-		{.name = "no-order"}},
+		{.name = "no-order"}, {.name = REFUSALS_ERROR}},
 	    .total = options->total_amount != 0 ? options->total_amount : (int64_t)ACCOUNTS * ACCOUNTS_BALANCE,
 	};
 	struct value *result = value_collection(arena, VALUE_MAP);
@@ -180,6 +185,8 @@ check_accounts(struct arena *arena, const struct history *history, const struct 
 			    arena, "operation %lld is no transfer, read or snapshot of accounts", (long long)op->index);
 	}
 	given_up = follow_accounts(&a, history);
+	refusals_judge(
+	    arena, history, options, check_is_eventual(options) ? saga_excuses : excuses, &a.errors[REFUSED]);
 	named_errors_put(arena, result, a.errors, ERRORS,
 	    final_reads_answered(arena, history) && a.reads > 0 ? NULL : "a final read failed, or there is none");
 	if (given_up != NULL)

@@ -22,6 +22,7 @@
 
 #include "common/toolkit/array.h"
 #include "harness/check/named_errors.h"
+#include "harness/check/refusals.h"
 #include "harness/network/loop.h"
 #include "harness/value/value_table.h"
 
@@ -31,7 +32,7 @@
 #define NOTICE_NS       (2 * S_NS)
 #define PROBE_GAP_NS    S_NS
 
-enum { STALE_VALUE, HIDDEN_KEY, INVENTED_VALUE, WRONG_ERROR, EAGER_PROBE, UNSTORED, ERRORS };
+enum { STALE_VALUE, HIDDEN_KEY, INVENTED_VALUE, WRONG_ERROR, EAGER_PROBE, UNSTORED, REFUSED, ERRORS };
 
 /* The operations on one value of one key. The block of nil has no put, and precedes all others. */
 struct block {
@@ -288,11 +289,13 @@ check_cache(struct arena *arena, const struct history *history, const struct che
 		[INVENTED_VALUE] = {"invented-value"},
 		[WRONG_ERROR] = {"wrong-error"},
 		[EAGER_PROBE] = {"eager-probe"},
-		[UNSTORED] = {"unstored-value"}},
+		[UNSTORED] = {"unstored-value"},
+		[REFUSED] = {REFUSALS_ERROR}},
 	};
-	const struct value *result = judge(&c);
+	const struct value *result;
 
-	(void)options;
+	refusals_judge(arena, history, options, NULL, &c.errors[REFUSED]);
+	result = judge(&c);
 	value_table_free(&c.keys);
 	value_table_free(&c.values);
 	value_table_free(&c.nodes);

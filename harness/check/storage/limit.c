@@ -124,7 +124,8 @@ demand(const struct event *events, size_t last, int64_t since)
 /*
  * Demand is steady if it was below 80 % of the rate over the last 1.0, 1.1, ... 2.0 s before the take was asked, and
  * within the burst over the last second. Takes that overlap these spans or this take count, since they may have got
- * their tokens at any time while they were open.
+ * their tokens at any time while they were open. The spans must begin after the limit's first take: nodes know nothing
+ * of it before, and it may begin empty.
  */
 static bool
 is_steady(const struct event *events, size_t at)
@@ -133,7 +134,8 @@ is_steady(const struct event *events, size_t at)
 	int64_t asked = event->take->time;
 
 	for (int64_t span = S_NS; span <= 2 * S_NS; span += S_NS / 10)
-		if (asked < span || demand(events, at, asked - span) * TOKEN >= allowance(event, 80, span))
+		if (asked - events[0].take->time < span ||
+		    demand(events, at, asked - span) * TOKEN >= allowance(event, 80, span))
 			return false;
 	return demand(events, at, asked - S_NS) <= field(event, BURST);
 }

@@ -14,12 +14,13 @@
  */
 #include <string.h>
 
-#include "final_reads.h"
 #include "harness/check/calm.h"
+#include "harness/check/final_reads.h"
 #include "harness/check/named_errors.h"
+#include "harness/check/refusals.h"
 #include "harness/value/value_table.h"
 
-enum { UNWRITTEN, OVERWRITTEN, DIVERGED, INVENTED, UNSEEN, ERRORS };
+enum { UNWRITTEN, OVERWRITTEN, DIVERGED, INVENTED, UNSEEN, REFUSED, ERRORS };
 
 struct key {
 	const struct op *final;                /* the first final read; NULL: there is none */
@@ -168,7 +169,7 @@ check_registers(struct arena *arena, const struct history *history, const struct
 	struct registers r = {
 	    .arena = arena,
 	    .errors = {{.name = "unwritten-value"}, {.name = "overwritten-value"}, {.name = "diverged"},
-		{.name = "invented-read"}, {.name = "unseen-write"}},
+		{.name = "invented-read"}, {.name = "unseen-write"}, {.name = REFUSALS_ERROR}},
 	    .calm = calm_begin(options),
 	    .proven = final_reads_answered(arena, history),
 	};
@@ -178,6 +179,7 @@ check_registers(struct arena *arena, const struct history *history, const struct
 	exact.exact = true;
 	if (!check_is_eventual(options))
 		return check_linearizable(arena, &exact, options);
+	refusals_judge(arena, history, options, NULL, &r.errors[REFUSED]);
 	result = judge(&r, history);
 	value_table_free(&r.names);
 	value_table_free(&r.written);

@@ -304,7 +304,7 @@ explain_request(struct story *story, const struct evidence *evidence, const stru
 	} else if (request->ended == TRACE_NEVER) {
 		story_add(story, "The first %s was still on its way to %s.", type, node);
 	} else {
-		story_add(story, "%s got the first %s at %s, and never answered.", node, type,
+		story_add(story, "%s got the first %s at %s, and the client had no answer in time.", node, type,
 		    story_time(story->arena, request->ended_ns));
 		story->culprit = node;
 	}

@@ -76,7 +76,7 @@ explain_answer(struct story *story, const struct evidence *evidence, const char 
 	else if (kill != NULL)
 		story_printf(story, seen, "%s named %s at %s, which had been killed at %s.", op->node, member->text,
 		    when, story_time(story->arena, kill->time));
-	if (exchange.reply != NULL)
+	if (exchange.reply != NULL && strcmp(op->node, member->text) != 0)
 		explain_news(story, evidence, op->node, member, exchange.reply->sent);
 }
 

@@ -1,8 +1,9 @@
-/* Goes through the history backwards, and looks at each process once. */
+/* Operations of the final phase have :final? true. */
 #include "final_reads.h"
 
 #include "harness/value/value_table.h"
 
+/* Goes through the history backwards, and looks at each process once. */
 bool
 final_reads_answered(struct arena *arena, const struct history *history)
 {
@@ -18,4 +19,19 @@ final_reads_answered(struct arena *arena, const struct history *history)
 	}
 	value_table_free(&seen);
 	return answered;
+}
+
+bool
+final_reads_all_failed(const struct history *history)
+{
+	bool asked = false;
+
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
+		if (!op_is_client(op) || !op->final)
+			continue;
+		if (op->type == OP_OK)
+			return false;
+		asked = true;
+	}
+	return asked;
 }

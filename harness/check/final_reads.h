@@ -12,5 +12,7 @@
 
 /* Returns whether the last final operation of every process has succeeded. */
 bool final_reads_answered(struct arena *, const struct history *);
+/* Returns whether there are final operations, and none of them has succeeded. */
+bool final_reads_all_failed(const struct history *);
 
 #endif

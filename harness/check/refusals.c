@@ -1,0 +1,69 @@
+/* One pass over the history, with a series of failures for each kind of operation. */
+#include "refusals.h"
+
+#include <string.h>
+
+#include "calm.h"
+
+#define KINDS_MAX 8 /* no workload has more */
+
+struct series {
+	const char *f;          /* NULL: the place is free */
+	const struct op *first; /* failure; NULL: there is no series */
+	size_t count;
+	bool is_reported;
+};
+
+/* Returns NULL if there are too many kinds. */
+static struct series *
+series_of(struct series all[KINDS_MAX], const char *f)
+{
+	for (struct series *series = all; series < all + KINDS_MAX; series++) {
+		if (series->f == NULL)
+			series->f = f;
+		if (strcmp(series->f, f) == 0)
+			return series;
+	}
+	return NULL;
+}
+
+static bool
+is_excused(const struct op *op, const char *const *excused)
+{
+	for (; excused != NULL && *excused != NULL; excused++)
+		if (op_error_is(op, *excused))
+			return true;
+	return false;
+}
+
+void
+refusals_judge(struct arena *arena, const struct history *history, const struct check_options *options,
+    const char *const *excused, struct named_error *error)
+{
+	struct series all[KINDS_MAX] = {{0}};
+	struct calm calm = calm_begin(options);
+
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
+		const struct op *asked = op->pair >= 0 ? &history->ops[op->pair] : NULL;
+		struct series *series;
+
+		calm_note(&calm, op);
+		if (!op_is_client(op) || op->type == OP_INVOKE || asked == NULL || is_excused(op, excused))
+			continue;
+		series = series_of(all, op->f);
+		if (series == NULL)
+			continue;
+		if (op->type == OP_OK || (series->first != NULL && !calm_has_recovered(&calm, series->first->time)))
+			*series = (struct series){.f = op->f};
+		if (op->type == OP_OK || op->final || !calm_has_recovered(&calm, asked->time))
+			continue;
+		if (series->count++ == 0)
+			series->first = op;
+		if (series->count < REFUSALS_MAX || series->is_reported || !calm_has_spread(&calm, series->first, op))
+			continue;
+		series->is_reported = true;
+		named_error_tell(arena, error, series->first, op,
+		    "No %s succeeded from %.3f s to %.3f s, although there was no fault. %zu failed or had no answer.",
+		    op->f, named_error_seconds(series->first), named_error_seconds(op), series->count);
+	}
+}
