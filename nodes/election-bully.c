@@ -22,7 +22,7 @@
 #include "node.h"
 
 #define BEAT_MS   200                   /* between two messages of a leader */
-#define WAIT_MS   2000                  /* how long a node waits for them */
+#define WAIT_MS   3000                  /* how long a node waits for them */
 #define ANSWER_MS 1000                  /* how long it waits for stronger nodes */
 #define TERM_MAX  ((json_int_t)1 << 53) /* no cluster gets there by counting */
 

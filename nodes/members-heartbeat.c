@@ -14,7 +14,7 @@
  * other for ever that a third one is alive. The ages add up instead, so that news grows old wherever it travels.
  *
  * Promises: from 10 s after the last fault on, every node names exactly those that are alive, if messages take up to
- * 100 ms. Each node sends about ten messages a second, however many nodes there are. But they grow with the cluster.
+ * 500 ms. Each node sends about ten messages a second, however many nodes there are. But they grow with the cluster.
  *
  * Source: van Renesse, Minsky and Hayden, A Gossip-Style Failure Detection Service (Middleware 1998). There, nodes pass
  * on counters of heartbeats. Those need no answers, but a node that was started again must not begin at 0.

@@ -2,7 +2,7 @@
  * Who is alive? SWIM (swim.h) finds out, and this node tells its clients.
  *
  * Promises: from 10 s after the last fault on, every node names exactly those that are alive, if messages take up to
- * 100 ms. A node that is the only survivor keeps this time in clusters of up to 50. Each node sends about twenty short
+ * 500 ms. A node that is the only survivor keeps this time in clusters of up to 50. Each node sends about twenty short
  * messages a second, however many nodes there are.
  *
  * Source: Das, Gupta and Motivala, SWIM (DSN 2002).

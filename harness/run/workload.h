@@ -121,10 +121,11 @@ struct op_template {
 
 /* The clusters and networks in which a node keeps its promises. */
 struct reach {
-	int nodes;      /* from 1 to so many */
-	int latency_ms; /* constant, from 0 to so much */
-	int random_ms;  /* the same for the mean of uniform and exponential latencies, of which some are far longer */
-	int path_ms;    /* where nodes take turns: the most of their number times the latency; 0: any */
+	int nodes;        /* from 1 to so many */
+	int latency_ms;   /* constant, from 0 to so much */
+	int random_ms;    /* the same for the mean of uniform and exponential latencies, of which some are far longer */
+	int random_nodes; /* with these, from 1 to so many; 0: as `nodes` */
+	int path_ms;      /* where nodes take turns: the most of their number times the latency; 0: any */
 };
 
 #define REACH_USUAL                                              \

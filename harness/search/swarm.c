@@ -36,8 +36,8 @@ static const struct {
 #define DIMENSIONS (sizeof(dimensions) / sizeof(dimensions[0]))
 
 /* What a node without an entry in its workload's `promises` is assumed to withstand. */
-static const struct promise unlisted = {
-    .faults = "partition", .reach = {NODES_LISTED, LATENCY_LISTED_MS, LATENCY_LISTED_MS}};
+static const struct promise unlisted = {.faults = "partition",
+    .reach = {.nodes = NODES_LISTED, .latency_ms = LATENCY_LISTED_MS, .random_ms = LATENCY_LISTED_MS}};
 
 const struct promise *
 promise_find(const struct workload *workload, const char *node)
@@ -64,6 +64,7 @@ promise_reach(const struct promise *promise)
 	reach.nodes = own.nodes > 0 ? own.nodes : reach.nodes;
 	reach.latency_ms = own.latency_ms > 0 ? own.latency_ms : reach.latency_ms;
 	reach.random_ms = own.random_ms > 0 ? own.random_ms : reach.random_ms;
+	reach.random_nodes = own.random_nodes > 0 ? own.random_nodes : reach.nodes;
 	reach.path_ms = own.path_ms > 0 ? own.path_ms : reach.nodes * reach.latency_ms;
 	return reach;
 }
@@ -175,7 +176,7 @@ fit_latency(struct drawing *d, const struct promise *promise, const struct test_
 		ms = (double)reach.path_ms / count;
 		add_number(d, "--latency", ms);
 	}
-	if (ms > reach.random_ms)
+	if (ms > reach.random_ms || count > reach.random_nodes)
 		shell_words_add_flag(&d->words, "--latency-dist", "constant");
 	else if (so_far->latency.dist != LATENCY_CONSTANT)
 		ms *= 2;

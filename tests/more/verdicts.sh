@@ -110,5 +110,7 @@ for pair in election:election-ring cache:cache causal:causal-total g-counter:g-c
 done
 serves election election-raft --swarm --latency 250 --latency-dist exponential --seeds 1..600
 serves txn-list-append txn-list-append-mvcc --swarm --latency 300 --key-count 2 --max-txn-length 8 --seeds 1..20
+serves broadcast broadcast-flood --swarm --latency 500 --node-count 25 --topology line --seeds 1..100
+serves members members-phi --swarm --latency 200 --latency-dist exponential --node-count 5 --seeds 1..1000
 serves limit limit-bucket --rate 30 --nemesis duplicate
 finish

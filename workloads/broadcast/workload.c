@@ -177,7 +177,7 @@ static const struct promise promises[] = {
 	.faults = EVERYTHING,
 	.variants = {{.args = ""}, {.args = "--batch-ms 0"}, {.args = "--batch-ms 1000"}}},
     {.node = "broadcast-direct", .faults = EVERYTHING},
-    {.node = "broadcast-flood", .faults = EVERYTHING, .flags = "--rate 5 --message-budget 1000"},
+    {.node = "broadcast-flood", .faults = EVERYTHING, .flags = "--rate 5 --message-budget 1000", .rounds = 2},
     {0},
 };
 

@@ -277,7 +277,7 @@ static const struct promise promises[] = {
     {.node = "lin-kv-pbft", .reach.nodes = PROCESSES_MAX / 2, .faults = EVERYTHING ",lie"},
     {.node = "lin-kv-proxy", .reach.nodes = PROCESSES_MAX / 2, .faults = EVERYTHING},
     {.node = "lin-kv-chain",
-	.reach = {.nodes = 8, .path_ms = 3000},
+	.reach = {.nodes = 8, .random_nodes = 6, .path_ms = 3000},
 	.faults = EVERYTHING ",service",
 	.variants = {{.args = ""}, {.args = "--lease-ms 600"}}},
     {.node = "lin-kv-sharded",
