@@ -124,7 +124,10 @@ await_unlock(struct node *n, struct kv_cell *row, int64_t start)
 
 /* ---- steps of a transaction, each for one row ---------------------------------------------- */
 
-/* Another transaction is in the way. If time runs out, the client learns that, and not that the node is unavailable. */
+/*
+ * Another transaction has gone first. If time runs out now, the client learns that, and not that the node is
+ * unavailable. A lock that just stays where it is does not count.
+ */
 static void
 note_conflict(const struct transaction *t)
 {
@@ -139,8 +142,8 @@ read_row(struct node *n, void *arg)
 	int outcome = kv_cell_read(n, &row->cell);
 
 	while (outcome == TASK_OK && locked_by(&row->cell) != 0 && locked_by(&row->cell) < row->transaction->start) {
-		note_conflict(row->transaction);
 		outcome = await_unlock(n, &row->cell, locked_by(&row->cell));
+		note_conflict(row->transaction);
 	}
 }
 
