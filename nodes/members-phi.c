@@ -14,7 +14,7 @@
  * the node to wait for minutes: at worst, it names a dead node for about 6 s.
  *
  * Promises: from 10 s after the last fault on, every node names exactly those that are alive, if messages take up to
- * 500 ms. In a cluster of n nodes each one sends 2(n - 1) messages a second.
+ * 500 ms, or 100 ms on average if their times vary. In a cluster of n nodes each one sends 2(n - 1) messages a second.
  *
  * Source: Hayashibara, Defago, Yared and Katayama, The phi Accrual Failure Detector (SRDS 2004). There, nodes send
  * heartbeats that nobody asks for, and the last so many silences are kept. Here old ones fade away.
@@ -29,7 +29,7 @@
 #define PHI_MAX 8
 
 #define SILENCE_MAX_MS   2500 /* longer silences count as one of this length */
-#define DEVIATION_MIN_MS 500
+#define DEVIATION_MIN_MS 250
 #define WEIGHT           (1 / 20.0) /* of the last silence in the mean and the variance */
 
 struct peer {

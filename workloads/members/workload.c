@@ -51,7 +51,7 @@ static const char *const idempotent[] = {"members", NULL};
 
 static const struct promise promises[] = {
     {.node = "members-heartbeat", .faults = EVERYTHING},
-    {.node = "members-phi", .faults = EVERYTHING, .reach.random_ms = 200},
+    {.node = "members-phi", .faults = EVERYTHING, .reach.random_ms = 100},
     {.node = "members-swim", .faults = EVERYTHING},
     {0},
 };
