@@ -26,7 +26,9 @@ final_reads_all_failed(const struct history *history)
 {
 	bool asked = false;
 
-	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
+	for (size_t i = 0; i < history->count; i++) {
+		const struct op *op = &history->ops[i];
+
 		if (!op_is_client(op) || !op->final)
 			continue;
 		if (op->type == OP_OK)

@@ -43,8 +43,8 @@ refusals_judge(struct arena *arena, const struct history *history, const struct 
 	struct series all[KINDS_MAX] = {{0}};
 	struct calm calm = calm_begin(options);
 
-	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
-		const struct op *asked = op->pair >= 0 ? &history->ops[op->pair] : NULL;
+	for (size_t i = 0; i < history->count; i++) {
+		const struct op *op = &history->ops[i], *asked = op->pair >= 0 ? &history->ops[op->pair] : NULL;
 		struct series *series;
 
 		calm_note(&calm, op);

@@ -234,8 +234,11 @@ judge_store(struct cache *c, const struct op *stored)
 	for (size_t i = 0; i < stored->value->count; i++)
 		value_table_add(&numbers, stored->value->items[i]);
 	for (const struct last_put *put = last; put < last + c->keys.count; put++) {
-		const struct value *value = put->asked != NULL ? put->asked->value->items[1] : &value_nil;
+		const struct value *value;
 
+		if (put->asked == NULL)
+			continue;
+		value = put->asked->value->items[1];
 		if (value->type == VALUE_INT && value->integer >= 0 && put->end != INT64_MAX &&
 		    put->others_end <= put->asked - ops && value_table_find(&numbers, value) == VALUE_TABLE_NONE)
 			named_error_tell(c->arena, &c->errors[UNSTORED], NULL, &ops[put->end],

@@ -49,13 +49,13 @@ find_relapse(const struct evidence *evidence, const struct op *first, const stru
 		relapse->before = first_about(trace, term, node, node == one ? -1 : one, 0);
 		if (relapse->before == NULL)
 			continue;
-		relapse->after = first_about(trace, term, node, other, relapse->before->sent);
-		if (relapse->after == NULL)
-			continue;
-		relapse->kill =
-		    evidence_kill(evidence, trace_name(trace, node), relapse->before->sent_ns, relapse->after->sent_ns);
-		if (relapse->kill != NULL)
-			return true;
+		relapse->after = relapse->before;
+		while ((relapse->after = first_about(trace, term, node, other, relapse->after->sent)) != NULL) {
+			relapse->kill = evidence_kill(
+			    evidence, trace_name(trace, node), relapse->before->sent_ns, relapse->after->sent_ns);
+			if (relapse->kill != NULL)
+				return true;
+		}
 	}
 	return false;
 }
