@@ -181,12 +181,15 @@ all_parts() {
 }
 
 more_parts() {
-	./run.sh --deps more || echo 'Going on without what is missing.'
+	for what in more languages; do # at once: several parts skip a language that is not there yet
+		./run.sh --deps $what || echo 'Going on without what is missing.'
+	done
+	# The longest parts begin first. Many wait for the clock or for downloads, so there are more than processors.
 	{
-		printf '%s\n' languages 'script readme --python' pages gallery 'cases 10' 'swarm 100'
+		printf '%s\n' 'more packages' gallery 'more labs' pages languages 'script readme --python' 'cases 10' 'swarm 100'
 		for script in tests/more/*.sh; do echo "more $(basename "$script" .sh)"; done
 		names tests/unit/more_ | sed 's/^/unit /'
-	} | run_parts 2 &
+	} | awk '!seen[$0]++' | run_parts 3 &
 	if ! ./run.sh --deps fuzz 2>/dev/null; then
 		names tests/fuzz/fuzz_ | sed 's/$/: no clang with libFuzzer/; s/^/skipped /' | tee "$TEST_OUT/part-fuzz"
 	elif ${MAKE:-make} --no-print-directory BUILD="$build" fuzzers; then

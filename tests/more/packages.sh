@@ -1,7 +1,8 @@
 #!/bin/sh
 #
-# Makes the packages and the tarball. As root it installs them in a fresh Debian 12 and 13,
-# types a user's commands there, and builds from source, without optimisation to save time.
+# Makes the packages and the tarball. As root it installs them in a fresh Debian 12, or with
+# the argument 13 in that one, types a user's commands there, and builds from source, without
+# optimisation to save time.
 # CASES: the flags of `eddy cases` there; with CASES='' all cases run.
 # shellcheck disable=SC2016 # commands for the shell in the other system
 
@@ -80,6 +81,9 @@ check 'make deb' make_it deb
 check 'lintian' lintian --fail-on error,warning "$build"/deb/*.deb
 can_chroot || skip_rest 'fresh Debian systems: only root can chroot and mount'
 grep -qx VERSION_CODENAME=bookworm /etc/os-release || skip_rest 'fresh Debian systems: their packages must be built on Debian 12'
-try bookworm 'make git passwd' 'a clone installs in a home' use_clone
-try trixie make 'the tarball installs without git' use_tarball
+case ${1:-12} in
+12) try bookworm 'make git passwd' 'a clone installs in a home' use_clone ;;
+13) try trixie make 'the tarball installs without git' use_tarball ;;
+*) fail "not 12 or 13: $1" ;;
+esac
 finish

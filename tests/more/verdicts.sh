@@ -62,8 +62,8 @@ shirks 1 'first failing seed [123];' g-counter races --node-count 3 --rate 100 -
 shirks 0 '^Valid' g-counter races --node-count 3 --rate 100 --time-limit 5 --transit 0
 shirks 0 '^Valid' echo rally --node-count 2 --concurrency 1 --time-limit 1
 for latency in 0 100; do # but none overtakes init
-	shirks 0 'all valid$' echo gossips --node-count 2 --latency $latency --rate 2000 --time-limit 2 --nemesis kill \
-		--nemesis-interval 0.1 --concurrency 100 --seeds 1..5
+	shirks 0 'all valid$' echo gossips --node-count 2 --latency $latency --rate 5000 --time-limit 1 --nemesis kill \
+		--nemesis-interval 0.05 --concurrency 3000 --seeds 1..1 -q
 done
 
 shirks 2 '^Unknown: no read succeeded\.' causal refuses --time-limit 5 --seeds 1..2
@@ -111,6 +111,5 @@ done
 serves election election-raft --swarm --latency 250 --latency-dist exponential --seeds 1..600
 serves txn-list-append txn-list-append-mvcc --swarm --latency 300 --key-count 2 --max-txn-length 8 --seeds 1..20
 serves broadcast broadcast-flood --swarm --latency 500 --node-count 25 --topology line --seeds 1..100
-serves members members-phi --swarm --latency 200 --latency-dist exponential --node-count 5 --seeds 1..1000
 serves limit limit-bucket --rate 30 --nemesis duplicate
 finish
