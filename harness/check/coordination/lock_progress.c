@@ -11,7 +11,7 @@
  * such excuse. The last two rules catch the nodes that always have one.
  *
  * A grant after the time to live gives its client no claim. It may be the fate of all who stand in a long queue, so it
- *is no error there. But a run with nothing else has not put the lock to the test.
+ * is no error there. But a run with nothing else has not put the lock to the test.
  */
 #include "lock_progress.h"
 
