@@ -1,0 +1,1 @@
+../../docs/cooperation/turns.py
