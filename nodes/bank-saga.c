@@ -122,12 +122,13 @@ static void
 handle_transfer(struct node *n, const struct message *m)
 {
 	json_auto_t *id = NULL;
+	size_t most = node_limit(n, "sagas", SAGAS_MAX, 4);
 	struct transfer t;
 
 	if (!branch_transfer(n, m, &t))
 		return;
-	if (json_object_size(branch_part(n, "open")) >= SAGAS_MAX) {
-		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, "%d transfers wait for other nodes", SAGAS_MAX);
+	if (json_object_size(branch_part(n, "open")) >= most) {
+		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, "%zu transfers wait for other nodes", most);
 		return;
 	}
 	id = branch_new_id(n);

@@ -155,11 +155,12 @@ static void
 start(struct node *n)
 {
 	struct cache *s = node_state(n);
+	size_t digits = node_limit(n, "filter digits", FILTER_DIGITS, 2);
 
 	ring_init(&s->ring, node_count(n));
-	s->entries = lru_new((size_t)s->bytes, NULL, NULL);
-	memset(s->stored, '0', FILTER_DIGITS);
-	memset(s->wanted, '0', FILTER_DIGITS);
+	s->entries = lru_new(node_limit(n, "cache bytes", (size_t)s->bytes, 200), NULL, NULL);
+	memset(s->stored, '0', digits);
+	memset(s->wanted, '0', digits);
 }
 
 static void

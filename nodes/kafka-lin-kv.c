@@ -46,6 +46,12 @@ struct kafka {
 	struct work_queue commits; /* and questions about them */
 };
 
+static json_int_t
+chunk_size(const struct node *n)
+{
+	return (json_int_t)node_limit(n, "chunk", CHUNK, 4);
+}
+
 /* ---- the service ------------------------------------------------------------------- */
 
 /* Writes a chunk, or reads it (`write` NULL) into `*found`. */
@@ -85,7 +91,7 @@ static int
 catch_up(struct node *n, struct topic *t)
 {
 	while (t->log->count < root_start(t)) {
-		json_int_t start = t->log->count / CHUNK * CHUNK;
+		json_int_t start = t->log->count / chunk_size(n) * chunk_size(n);
 		json_t *messages;
 
 		if (ask_chunk(n, t, start, NULL, &messages) == TASK_CANCELLED)
@@ -132,12 +138,12 @@ append(struct node *n, struct topic *t, struct batch *batch)
 
 	batch_try(batch);
 	json_array_extend(messages, root_messages(t));
-	if (json_array_size(messages) >= CHUNK) {
+	if (json_array_size(messages) >= (size_t)chunk_size(n)) {
 		if (ask_chunk(n, t, start, messages, &none) == TASK_CANCELLED) {
 			json_decref(messages);
 			return TASK_CANCELLED;
 		}
-		start += CHUNK;
+		start += chunk_size(n);
 		json_array_clear(messages);
 	}
 	for (size_t i = 0; i < batch->count; i++) {
@@ -145,7 +151,7 @@ append(struct node *n, struct topic *t, struct batch *batch)
 
 		json_decref(work->result);
 		work->result = NULL;
-		if (is(work, "send") && json_array_size(messages) < CHUNK) {
+		if (is(work, "send") && json_array_size(messages) < (size_t)chunk_size(n)) {
 			work->result = json_integer(start + (json_int_t)json_array_size(messages));
 			json_array_append(messages, json_object_get(work->body, "msg"));
 		}

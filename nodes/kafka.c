@@ -159,7 +159,7 @@ handle_send(struct node *n, const struct message *m)
 	if (!partition_logs_unpack_send(n, m, &key, &message))
 		return;
 	owner = rendezvous(n, key);
-	if (k->waiting >= SENDS_MAX)
+	if ((size_t)k->waiting >= node_limit(n, "sends", SENDS_MAX, 4))
 		why = "too many sends are waiting";
 	else if (replication_is_silent(n, owner))
 		why = "the owner is cut off";

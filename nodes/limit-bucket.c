@@ -223,7 +223,7 @@ start(struct node *n)
 
 	ring_init(&s->ring, node_count(n));
 	s->limits = lru_new((size_t)s->bytes, forget, s);
-	s->takes = lru_new(TAKES_BYTES, NULL, NULL);
+	s->takes = lru_new(node_limit(n, "takes bytes", TAKES_BYTES, 1024), NULL, NULL);
 	s->forgot_ms = node_now_ms(n);
 	s->breakers = memory_zero((size_t)node_count(n) * sizeof(*s->breakers));
 }

@@ -127,7 +127,7 @@ replace_part(struct node *n, const char *name, json_t *entry)
 	note_holder(s, name, false, old, entry);
 	note_holder(s, name, true, entry, old);
 	json_object_set(s->parts, name, entry);
-	if (is_own(n, name) && json_object_size(tags(entry)) < PART_TAGS)
+	if (is_own(n, name) && json_object_size(tags(entry)) < node_limit(n, "part tags", PART_TAGS, 1))
 		json_object_set_new(s->roomy, name, json_true());
 	else
 		json_object_del(s->roomy, name);

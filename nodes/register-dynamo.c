@@ -64,6 +64,12 @@ struct dynamo {
 
 /* ---- replicas ----------------------------------------------------------------------------- */
 
+static size_t
+hand_off_bytes(const struct node *n)
+{
+	return node_limit(n, "hand-off bytes", HAND_OFF_BYTES, 64);
+}
+
 static int
 home_count(const struct node *n)
 {
@@ -189,7 +195,7 @@ hand_off(struct node *n, struct home *home)
 
 		json_object_set(home->sent, key, versions);
 		bytes += encode_member_length(key, versions);
-		if (home->silent || bytes >= HAND_OFF_BYTES)
+		if (home->silent || bytes >= hand_off_bytes(n))
 			break;
 	}
 	node_rpc(n, home->id, json_pack("{s:s, s:O}", "type", "hand_off", "keys", home->sent), QUORUM_GIVE_UP_MS,
@@ -201,7 +207,7 @@ handed_off(struct node *n, const struct message *reply, void *arg)
 {
 	struct home *home = arg;
 	json_auto_t *sent = home->sent;
-	bool was_a_part = home->silent || encode_length(sent) > HAND_OFF_BYTES;
+	bool was_a_part = home->silent || encode_length(sent) > hand_off_bytes(n);
 	const char *key;
 	json_t *versions;
 
@@ -398,7 +404,7 @@ start(struct node *n)
 	d->homes = memory_zero((size_t)node_count(n) * sizeof(*d->homes));
 	for (int i = 0; i < node_count(n); i++)
 		d->homes[i] = (struct home){.id = node_peer(n, i), .lacks = json_object()};
-	d->contexts = lru_new(CONTEXT_BYTES, drop_context, NULL);
+	d->contexts = lru_new(node_limit(n, "context bytes", CONTEXT_BYTES, 512), drop_context, NULL);
 	tables_respell(n, "versions", keep_with_hint); /* another text has other homes */
 	tables_respell(n, "hints", keep_with_hint);
 	load_tables(n);

@@ -74,9 +74,9 @@ get_part(struct node *n, json_t *name, size_t part, json_t **found)
 
 /* The name of a key's bucket: a decimal number. */
 static const char *
-bucket_of(const char *key, char bucket[BUCKET_SIZE])
+bucket_of(const struct node *n, const char *key, char bucket[BUCKET_SIZE])
 {
-	snprintf(bucket, BUCKET_SIZE, "%d", (int)(fnv_text(FNV_BASIS, key) % BUCKETS));
+	snprintf(bucket, BUCKET_SIZE, "%d", (int)(fnv_text(FNV_BASIS, key) % node_limit(n, "buckets", BUCKETS, 1)));
 	return bucket;
 }
 
@@ -101,7 +101,7 @@ load(struct node *n, json_t *txn, enum txn_f f, json_t *lists)
 		if (txn_op(txn, i).f == f) {
 			outcome = get_part(n, root_segment(d), 0, &map);
 			if (outcome == TASK_OK)
-				outcome = get_part(n, json_object_get(map, bucket_of(key, bucket)), 1, &buckets);
+				outcome = get_part(n, json_object_get(map, bucket_of(n, key, bucket)), 1, &buckets);
 			json_object_update(lists, json_object_get(buckets, bucket));
 		}
 		free(key);
@@ -125,7 +125,7 @@ fold(struct node *n, json_t *recent, json_t *name)
 		json_object_update(map, old);
 	json_decref(txn_run(lists, recent));
 	json_object_foreach (lists, key, list) {
-		if (json_object_get(buckets, bucket_of(key, bucket)) == NULL)
+		if (json_object_get(buckets, bucket_of(n, key, bucket)) == NULL)
 			json_object_set_new(buckets, bucket, json_object());
 		json_object_set(json_object_get(buckets, bucket), key, list);
 		json_object_set(map, bucket, name);
@@ -198,7 +198,7 @@ perform(struct node *n, void *arg, struct batch *batch)
 	bool reads_only = true;
 	int outcome = TASK_OK;
 
-	if (json_object_size(d->segments) > SEGMENTS_MAX)
+	if (json_object_size(d->segments) > node_limit(n, "segments", SEGMENTS_MAX, 4))
 		json_object_clear(d->segments);
 	for (size_t i = 0; i < batch->count; i++)
 		reads_only = reads_only && txn_reads_only(txn_of(batch->works[i]));

@@ -136,7 +136,8 @@ acceptor_sync(struct caspaxos *paxos)
 	if (!paxos->dirty)
 		return;
 	paxos->dirty = false;
-	if (node_stored(paxos->node) > 2 * paxos->rewritten + CASPAXOS_GARBAGE)
+	if (node_stored(paxos->node) >
+	    2 * paxos->rewritten + node_limit(paxos->node, "caspaxos garbage", CASPAXOS_GARBAGE, 256))
 		rewrite(paxos);
 	else
 		node_sync(paxos->node);

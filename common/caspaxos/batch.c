@@ -46,7 +46,7 @@ operation_queue(struct operation *op)
 		return;
 	}
 	reg = reg_get(op->paxos, op->key);
-	if (reg->queued == CASPAXOS_QUEUE_MAX) {
+	if (reg->queued == node_limit(op->paxos->node, "caspaxos queue", CASPAXOS_QUEUE_MAX, 4)) {
 		request_error(
 		    op->request, ERROR_TEMPORARILY_UNAVAILABLE, "%zu operations wait for this key", reg->queued);
 		operation_free(op);
@@ -108,13 +108,13 @@ void
 batch_fill(struct reg *reg)
 {
 	struct operation *op;
-	size_t count = 0;
+	size_t count = 0, most = node_limit(reg->paxos->node, "caspaxos batch", CASPAXOS_BATCH_MAX, 2);
 
 	if (reg->attempt_count > 0)
 		return;
 	STAILQ_FOREACH (op, &reg->batch, entry)
 		count++;
-	while (count++ < CASPAXOS_BATCH_MAX && (op = STAILQ_FIRST(&reg->queue)) != NULL) {
+	while (count++ < most && (op = STAILQ_FIRST(&reg->queue)) != NULL) {
 		STAILQ_REMOVE_HEAD(&reg->queue, entry);
 		STAILQ_INSERT_TAIL(&reg->batch, op, entry);
 		reg->queued--;

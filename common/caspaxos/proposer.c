@@ -348,7 +348,7 @@ begin(struct reg *reg)
 	json_t *state;
 
 	assert(reg->phase == PHASE_IDLE);
-	if (reg->attempt_count == CASPAXOS_ATTEMPTS_MAX) {
+	if (reg->attempt_count == node_limit(reg->paxos->node, "caspaxos attempts", CASPAXOS_ATTEMPTS_MAX, 3)) {
 		batch_finish(reg, NULL);
 		proposer_work(reg);
 	} else if (worth_reading(reg, has_promise)) {

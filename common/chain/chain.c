@@ -84,6 +84,7 @@ chain_new(struct node *node, chain_apply_fn *apply, int64_t lease_ms)
 
 	assert(lease_ms >= CHAIN_POLLS);
 	*c = (struct chain){.node = node, .apply = apply, .lease_ms = lease_ms, .epoch = -1};
+	c->pending_max = node_limit(node, "chain pending", CHAIN_PENDING_MAX, 4);
 	c->early = json_object();
 	c->forwarded = memory_zero((size_t)node_count(node) * sizeof(*c->forwarded));
 	TAILQ_INIT(&c->requests);

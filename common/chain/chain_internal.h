@@ -36,6 +36,7 @@ struct chain {
 	struct node *node;
 	chain_apply_fn *apply;
 	int64_t lease_ms;
+	size_t pending_max; /* CHAIN_PENDING_MAX, or less: see node_limit() */
 
 	/* replica.c: durable */
 	int64_t incarnation;

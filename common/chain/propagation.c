@@ -34,7 +34,7 @@ chain_on_forward(struct chain *c, int peer, json_t *body)
 	int64_t id = chain_number(body, "id");
 	json_auto_t *update = NULL;
 
-	if (c->predecessor.node != -1 || json_array_size(c->pending) >= CHAIN_PENDING_MAX || id <= 0 ||
+	if (c->predecessor.node != -1 || json_array_size(c->pending) >= c->pending_max || id <= 0 ||
 	    !dedup_first(&c->forwarded[peer], c->epoch, id))
 		return;
 	update = json_pack("{s:I, s:O*, s:O*, s:[I, i, I]}", "number", (json_int_t)chain_replica_last(c) + 1, "key",
@@ -52,7 +52,7 @@ chain_on_update(struct chain *c, int peer, json_t *body)
 	int64_t number = chain_number(update, "number"), last = chain_replica_last(c);
 	char name[24];
 
-	if (peer != c->predecessor.node || last == -1 || number <= last || number > last + CHAIN_PENDING_MAX)
+	if (peer != c->predecessor.node || last == -1 || number <= last || number > last + (int64_t)c->pending_max)
 		return;
 	snprintf(name, sizeof(name), "%" PRId64, number);
 	json_object_set(c->early, name, update);

@@ -95,8 +95,9 @@ paxos_new(struct node *n, const struct state_machine *machine, int64_t keep)
 
 	assert(keep >= 0 && keep <= PAXOS_KEEP_MAX);
 	p->node = n;
-	p->keep = keep;
-	p->slots = memory_zero((size_t)(keep + PAXOS_WINDOW) * sizeof(*p->slots));
+	p->keep = (int64_t)node_limit(n, "paxos keep", (size_t)keep, 0);
+	p->window = (int64_t)node_limit(n, "paxos window", PAXOS_WINDOW, 4);
+	p->slots = memory_zero((size_t)(p->keep + p->window) * sizeof(*p->slots));
 	p->queue = json_array();
 	p->patience_ms = PATIENCE_FIRST_MS;
 	p->timer = node_every(n, PATIENCE_TICK_MS, tick, p, NULL);
@@ -112,7 +113,7 @@ paxos_free(struct paxos *p)
 {
 	node_cancel(p->node, p->timer);
 	paxos_resign(p);
-	for (int64_t i = 0; i < p->keep + PAXOS_WINDOW; i++)
+	for (int64_t i = 0; i < p->keep + p->window; i++)
 		json_decref(p->slots[i].value);
 	free(p->slots);
 	json_decref(p->queue);

@@ -33,8 +33,9 @@ struct paxos {
 
 	/* The acceptor. */
 	int64_t ballot;           /* the promise: it accepts nothing in a lower one */
-	struct paxos_slot *slots; /* a ring of those after `base`, up to applied + PAXOS_WINDOW */
+	struct paxos_slot *slots; /* a ring of those after `base`, up to applied + window */
 	int64_t base, keep;
+	int64_t window; /* PAXOS_WINDOW, or less: see node_limit() */
 
 	/* The replica. */
 	struct lanes lanes;

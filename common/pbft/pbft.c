@@ -20,7 +20,7 @@ pbft_leads(const struct pbft *p)
 struct pbft_slot *
 pbft_slot(struct pbft *p, int64_t slot)
 {
-	return slot > p->stable && slot <= p->stable + PBFT_WINDOW ? &p->slots[slot % PBFT_WINDOW] : NULL;
+	return slot > p->stable && slot <= p->stable + p->window ? &p->slots[slot % p->window] : NULL;
 }
 
 void
@@ -113,8 +113,10 @@ pbft_new(struct node *n, const struct state_machine *machine)
 	p->node = n;
 	p->faulty = (node_count(n) - 1) / 3;
 	p->quorum = (node_count(n) + p->faulty) / 2 + 1;
+	p->interval = (int64_t)node_limit(n, "pbft checkpoint", PBFT_CHECKPOINT, 1);
+	p->window = p->interval * (int64_t)node_limit(n, "pbft window", PBFT_WINDOW / PBFT_CHECKPOINT, 2);
 	p->peers = memory_zero((size_t)node_count(n) * sizeof(*p->peers));
-	for (int i = 0; i < PBFT_WINDOW; i++)
+	for (int i = 0; i < p->window; i++)
 		p->slots[i].votes = memory_zero((size_t)node_count(n) * sizeof(*p->slots[i].votes));
 	p->checkpoint = json_null();
 	p->patience_ms = PATIENCE_FIRST_MS;
@@ -129,7 +131,7 @@ void
 pbft_free(struct pbft *p)
 {
 	node_cancel(p->node, p->timer);
-	for (int i = 0; i < PBFT_WINDOW; i++) {
+	for (int i = 0; i < p->window; i++) {
 		pbft_clear_slot(p, &p->slots[i]);
 		free(p->slots[i].votes);
 	}

@@ -50,6 +50,7 @@ struct pbft_peer {
 struct pbft {
 	struct node *node;
 	int faulty, quorum;
+	int64_t interval, window; /* PBFT_CHECKPOINT and PBFT_WINDOW, or less: see node_limit() */
 	struct lanes lanes;
 	struct record_log records;
 	struct pbft_peer *peers; /* by node, with this one */

@@ -46,7 +46,7 @@ all_records(void *arg)
 		json_array_append_new(records, json_pack("{s:O, s:O}", "stable", p->checkpoint, "state", p->state));
 	if (p->view > 0)
 		json_array_append(records, p->new_view);
-	for (json_int_t slot = p->stable + 1; slot <= p->stable + PBFT_WINDOW; slot++) {
+	for (json_int_t slot = p->stable + 1; slot <= p->stable + p->window; slot++) {
 		const struct pbft_slot *s = pbft_slot(p, slot);
 
 		if (s->batch != NULL)

@@ -105,7 +105,7 @@ void
 pbft_on_request(struct pbft *p, int signer, json_t *m)
 {
 	struct request_id id;
-	int of_signer = 0;
+	size_t of_signer = 0;
 
 	if (!pbft_is_request(p, m, &id))
 		return;
@@ -118,7 +118,8 @@ pbft_on_request(struct pbft *p, int signer, json_t *m)
 			return;
 		of_signer += lanes_owner(p->pending[i].id) == signer;
 	}
-	if (of_signer == PBFT_PENDING_MAX || encode_length(m) > PBFT_BATCH_BYTES)
+	if (of_signer == node_limit(p->node, "pbft pending", PBFT_PENDING_MAX, 4) ||
+	    encode_length(m) > PBFT_BATCH_BYTES)
 		return;
 	ARRAY_GROW(p->pending, p->pending_count, p->pending_capacity);
 	p->pending[p->pending_count++] = (struct pbft_pending){json_incref(m), id, node_now_ms(p->node), false};
@@ -161,7 +162,7 @@ pbft_execute(struct pbft *p)
 		if (lanes_perform(&p->lanes, request, &id))
 			reply(p, id);
 	pbft_forget_done(p);
-	if (p->executed % PBFT_CHECKPOINT == 0)
+	if (p->executed % p->interval == 0)
 		pbft_take_checkpoint(p);
 	return true;
 }

@@ -35,7 +35,7 @@ send_missed(struct pbft *p, int peer, int64_t stable, int64_t executed)
 	json_auto_t *committed = json_array();
 	json_t *m;
 
-	for (int64_t slot = p->stable + 1; slot <= p->stable + PBFT_WINDOW; slot++)
+	for (int64_t slot = p->stable + 1; slot <= p->stable + p->window; slot++)
 		if (slot > executed && pbft_slot(p, slot)->committed != NULL)
 			json_array_append(committed, pbft_slot(p, slot)->committed);
 	if (stable >= p->stable && json_array_size(committed) == 0)
@@ -76,7 +76,7 @@ pbft_on_status(struct pbft *p, int signer, json_t *m)
 	if (p->wanted > p->view && p->wanted > view && p->wanted > ordinal(wanted, node_id(p->node)))
 		pbft_send(p, signer, json_incref(p->peers[node_index(p->node)].view_change));
 	send_missed(p, signer, stable, executed);
-	for (int64_t slot = p->stable + 1; slot <= p->stable + PBFT_WINDOW; slot++) {
+	for (int64_t slot = p->stable + 1; slot <= p->stable + p->window; slot++) {
 		if (slot > stable)
 			pbft_vote_again(p, signer, VOTE_CHECKPOINT, slot);
 		if (slot > executed && votes)

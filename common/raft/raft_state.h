@@ -128,9 +128,11 @@ struct raft_peer {
 
 /* ---- limits -------------------------------------------------------------- */
 
-/* The limits of raft.h as variables, so that tests can make them small. */
+/* The limits of raft.h as variables, so that tests and --small-limits can make them small. */
 struct raft_limits {
-	size_t requests, log_entries, log_bytes, unapplied_bytes, chunk_bytes, batch_entries, stash, stored_bytes;
+	size_t requests, log_entries, log_bytes, unapplied_bytes, chunk_bytes, stash, stored_bytes;
+	size_t batch_entries, batch_bytes;
+	int64_t window;
 	bool patient; /* hold no elections but those that a test asks for */
 };
 

@@ -118,7 +118,7 @@ batch(struct raft *r, int64_t first, int64_t *after)
 		const struct raft_entry *entry = log_at(&r->log, index);
 		json_t *packed = json_pack("[I]", (json_int_t)entry->term);
 
-		if (index > first && bytes + entry->bytes > RAFT_BATCH_BYTES) {
+		if (index > first && bytes + entry->bytes > r->limits.batch_bytes) {
 			json_decref(packed);
 			break;
 		}
@@ -236,9 +236,9 @@ flush_replicate(struct raft *r, int peer)
 	if (!is_heartbeat_due(r, p) && !p->must_send && !thrifty_asks(r, peer) && !thrifty_lags(r, p))
 		return;
 	p->must_send = false;
-	if (p->next_index > log_last(&r->log) || p->next_index - 1 - p->match_index >= RAFT_WINDOW)
+	if (p->next_index > log_last(&r->log) || p->next_index - 1 - p->match_index >= r->limits.window)
 		send_append(r, peer, match + 1, false);
-	while (p->next_index <= log_last(&r->log) && p->next_index - 1 - p->match_index < RAFT_WINDOW) {
+	while (p->next_index <= log_last(&r->log) && p->next_index - 1 - p->match_index < r->limits.window) {
 		if (p->match_index == p->next_index - 1)
 			p->moved_ms = raft_now(r);
 		p->next_index = send_append(r, peer, p->next_index, true);

@@ -59,7 +59,9 @@ durable_start(
 static bool
 is_overgrown(const struct durable *d, const struct node *n)
 {
-	return d->records != NULL && node_stored(n) / (DURABLE_GARBAGE + 1) > d->live + DURABLE_GARBAGE_FREE;
+	size_t spare = node_limit(n, "durable garbage", DURABLE_GARBAGE_FREE, 32);
+
+	return d->records != NULL && node_stored(n) / (DURABLE_GARBAGE + 1) > d->live + spare;
 }
 
 static void

@@ -187,7 +187,7 @@ replication_start(struct node *n, const struct replication_program *program)
 	struct replication *r = replication_of(n);
 
 	r->program = program;
-	r->log = entry_log_new(program->key);
+	r->log = entry_log_new(program->key, node_limit(n, "replaced entries", ENTRY_LOG_REPLACED_MIN, 1));
 	r->unwritten = json_array();
 	r->hub = -1;
 	r->asked = node_index(n);

@@ -6,14 +6,13 @@
 #include "common/json/encode.h"
 #include "memory.h"
 
-#define REPLACED_MIN 64 /* fewer entries are not worth the move */
-
 struct entry_log *
-entry_log_new(size_t key)
+entry_log_new(size_t key, size_t replaced_min)
 {
 	struct entry_log *log = memory_zero(sizeof(*log));
 
 	log->key = key;
+	log->replaced_min = replaced_min;
 	log->newest = json_object();
 	return log;
 }
@@ -114,7 +113,7 @@ entry_log_append(struct entry_log *log, json_t *json, int source)
 
 	if (log->key > 0)
 		replace(log, json);
-	if (log->replaced > REPLACED_MIN && log->replaced > log->count / 2)
+	if (log->replaced > log->replaced_min && log->replaced > log->count / 2)
 		squeeze(log);
 	if (log->count == log->capacity) {
 		log->capacity = 2 * log->capacity + 64;

@@ -11,6 +11,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#define ENTRY_LOG_REPLACED_MIN 64 /* fewer gaps are not worth moving the entries */
+
 struct entry {
 	int64_t place;
 	json_t *json; /* owned; NULL: a newer entry has replaced it */
@@ -20,14 +22,15 @@ struct entry {
 
 struct entry_log {
 	struct entry *entries;
-	size_t count, capacity, replaced;
+	size_t count, capacity, replaced, replaced_min;
 	size_t bytes;   /* of all entries that were not replaced, with a comma for each */
 	int64_t end;    /* the next place */
 	size_t key;     /* how many elements of an entry are its key; 0: entries have none */
 	json_t *newest; /* {text of a key: place} */
 };
 
-struct entry_log *entry_log_new(size_t key);
+/* The gaps are closed when they are most of the log, and more than `replaced_min`. */
+struct entry_log *entry_log_new(size_t key, size_t replaced_min);
 void entry_log_free(struct entry_log *);
 
 /* Borrows the entry. */

@@ -61,7 +61,7 @@ lanes_open(struct lanes *l, struct request *client, json_t *command)
 		    client, ERROR_MALFORMED_REQUEST, "too long: send at most %zu bytes", MACHINE_COMMAND_BYTES);
 		return NULL;
 	}
-	if (l->busy == MACHINE_REQUESTS_MAX) {
+	if ((size_t)l->busy == node_limit(l->node, "lanes", MACHINE_REQUESTS_MAX, 3)) {
 		request_error(
 		    client, ERROR_TEMPORARILY_UNAVAILABLE, "%d requests wait already: try again later", l->busy);
 		return NULL;

@@ -88,7 +88,8 @@ struct alarm *handle_find(const struct handles *, uint64_t handle);
 /* The limits of node.h as variables, so that tests can lower them before init. */
 struct limits {
 	size_t line, rpcs, timers, requests, early, queued, tasks, record;
-	size_t state; /* --state-bytes; 0: not given */
+	size_t state;  /* --state-bytes; 0: not given */
+	uint64_t seed; /* --small-limits; 0: the usual limits */
 };
 
 /* ---- backlog (backlog.c): how long a request may have waited in Maelstrom ---- */

@@ -1,15 +1,16 @@
-/* The command line of a node: the program's own options, and --help, --log-level, --data-dir and --state-bytes. */
+/* The command line of a node: the program's own options, and those that every node has. */
 #include <assert.h>
 #include <getopt.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/json/fnv.h"
 #include "core.h"
 
 #define HELP_COLUMN 26 /* where the explanations begin */
 
 /* What getopt_long(3) returns for the runtime's options. The program's own follow from FIRST_OPTION on. */
-enum { OWN_HELP = 256, OWN_LOG_LEVEL, OWN_DATA_DIR, OWN_STATE_BYTES, FIRST_OPTION };
+enum { OWN_HELP = 256, OWN_LOG_LEVEL, OWN_DATA_DIR, OWN_STATE_BYTES, OWN_SMALL_LIMITS, FIRST_OPTION };
 
 static const char *const levels[] = {"error", "warn", "info", "debug", "trace"};
 #define LEVELS (sizeof(levels) / sizeof(levels[0]))
@@ -120,6 +121,33 @@ node_state_limit(const struct node *node, size_t usual)
 	return node->limits.state > 0 ? node->limits.state : usual;
 }
 
+static enum configure
+set_small_limits(struct node *node, const char *value, struct buffer *text)
+{
+	const char *error;
+
+	node->limits.seed = (uint64_t)strtonum(value, 0, INT64_MAX, &error);
+	if (error == NULL)
+		return CONFIGURE_OK;
+	buffer_printf(text, "--small-limits %s: not a number from 0 to %lld", value, (long long)INT64_MAX);
+	return CONFIGURE_BAD;
+}
+
+size_t
+node_limit(const struct node *node, const char *name, size_t usual, size_t least)
+{
+	uint64_t hash;
+	size_t small;
+
+	if (node->limits.seed == 0 || usual <= least)
+		return usual;
+	hash = fnv_mix(fnv_text(fnv_mix(node->limits.seed), name));
+	if (hash % 3 == 0)
+		return usual;
+	small = hash % 3 == 1 ? least : least + 1 + (size_t)(hash / 3 % (4 * least + 4));
+	return small < usual ? small : usual;
+}
+
 /* ---- help ------------------------------------------------------------------ */
 
 static void
@@ -159,6 +187,7 @@ help(const struct program *program, struct buffer *text)
 		help_option(text, &program->options[i]);
 	help_line(text, "data-dir", "DIR", "keep what must outlive this process in a file there (default: nowhere)\n");
 	help_line(text, "state-bytes", "N", "refuse writes beyond so much data, if the node has such a limit\n");
+	help_line(text, "small-limits", "SEED", "for tests: shrink windows, batches and caches (default 0: none)\n");
 	help_line(text, "log-level", "LEVEL", "error, warn, info, debug or trace (default info)\n");
 	help_line(text, "help", "", "show this\n");
 	return CONFIGURE_HELP;
@@ -170,7 +199,7 @@ static struct option *
 make_table(const struct program *program)
 {
 	size_t count = option_count(program);
-	struct option *table = memory_zero((count + 5) * sizeof(*table));
+	struct option *table = memory_zero((count + 6) * sizeof(*table));
 
 	table[0] = (struct option){"help", no_argument, NULL, OWN_HELP};
 	table[1] = (struct option){"log-level", required_argument, NULL, OWN_LOG_LEVEL};
@@ -182,6 +211,7 @@ make_table(const struct program *program)
 		table[3 + i] = (struct option){option->name, argument, NULL, FIRST_OPTION + (int)i};
 	}
 	table[3 + count] = (struct option){"state-bytes", required_argument, NULL, OWN_STATE_BYTES};
+	table[4 + count] = (struct option){"small-limits", required_argument, NULL, OWN_SMALL_LIMITS};
 	return table;
 }
 
@@ -197,6 +227,8 @@ apply(struct node *node, int found, const char *word, struct buffer *text)
 		return set_data_dir(node, optarg, text);
 	case OWN_STATE_BYTES:
 		return set_state_bytes(node, optarg, text);
+	case OWN_SMALL_LIMITS:
+		return set_small_limits(node, optarg, text);
 	case ':':
 		buffer_printf(text, "%s: needs a value", word);
 		return CONFIGURE_BAD;

@@ -21,6 +21,12 @@
  */
 #define LOCKED ((json_int_t)INT64_MAX)
 
+static size_t
+values_max(const struct node *n)
+{
+	return node_limit(n, "percolator values", VALUES_MAX, 1);
+}
+
 struct row {
 	struct transaction *transaction;
 	struct kv_cell cell;
@@ -66,6 +72,7 @@ committed(const struct kv_cell *primary, int64_t start)
 static int
 end_lock(struct node *n, struct kv_cell *row, int64_t start, int64_t commit)
 {
+	size_t kept = values_max(n);
 	int outcome = TASK_OK;
 
 	while (outcome != TASK_CANCELLED && locked_by(row) == start) {
@@ -76,9 +83,8 @@ end_lock(struct node *n, struct kv_cell *row, int64_t start, int64_t commit)
 			    next, 0, json_pack("[I, I, O]", (json_int_t)commit, (json_int_t)start, value));
 		else
 			json_array_remove(next, 0);
-		if (json_array_size(next) > VALUES_MAX)
-			json_array_set_new(next, VALUES_MAX,
-			    json_pack("[I, I]", number(row, VALUES_MAX, 0), number(row, VALUES_MAX, 1)));
+		if (json_array_size(next) > kept)
+			json_array_set_new(next, kept, json_pack("[I, I]", number(row, kept, 0), number(row, kept, 1)));
 		outcome = kv_cell_change(n, row, next);
 	}
 	return outcome == TASK_CANCELLED ? outcome : TASK_OK;
@@ -182,7 +188,7 @@ each_row(struct node *n, struct transaction *t, task_fn *step)
 
 /* Performs it on its snapshot: of each row the newest version before the start. False: that one is too old. */
 static bool
-run(struct transaction *t)
+run(struct node *n, struct transaction *t)
 {
 	json_object_clear(t->values);
 	for (size_t i = 0; i < t->count; i++) {
@@ -191,7 +197,7 @@ run(struct transaction *t)
 
 		while (number(row, k, 0) > t->start)
 			k++;
-		if (k >= VALUES_MAX)
+		if (k >= values_max(n))
 			return false;
 		json_object_set(
 		    t->values, json_string_value(row->key), json_array_get(json_array_get(kv_cell_value(row), k), 2));
@@ -213,7 +219,7 @@ attempt(struct node *n, struct transaction *t)
 		return false;
 	t->start = time + 1; /* they begin with 0 */
 	each_row(n, t, read_row);
-	if (!run(t))
+	if (!run(n, t))
 		return false;
 	if (t->primary == NULL)
 		return true;

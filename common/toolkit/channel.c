@@ -101,6 +101,12 @@ load(struct node *n, json_t *stored)
 
 /* ---- sending ------------------------------------------------------------------------ */
 
+static size_t
+window(const struct node *n)
+{
+	return node_limit(n, "channel window", CHANNEL_WINDOW, 8);
+}
+
 /* Sends at most so many messages; with none, only the acknowledgement. */
 static void
 transmit(struct node *n, int peer, size_t most)
@@ -123,7 +129,7 @@ tick(struct node *n, void *unused)
 	(void)unused;
 	for (int i = 0; i < node_count(n); i++)
 		if (channel_backlog(n, i) > 0 && node_now_ms(n) >= channel_of(n, i)->resend_ms)
-			transmit(n, i, CHANNEL_WINDOW);
+			transmit(n, i, window(n));
 		else if (channel_of(n, i)->must_acknowledge)
 			transmit(n, i, 0);
 }
@@ -155,7 +161,7 @@ channel_step(struct node *n)
 		struct channel *c = channel_of(n, i);
 
 		if (c->fresh > 0 && json_array_size(c->queue) - c->fresh <= EAGER_MAX)
-			transmit(n, i, CHANNEL_WINDOW);
+			transmit(n, i, window(n));
 		c->fresh = 0;
 		c->has_received = false;
 	}
@@ -197,7 +203,7 @@ channel_handle(struct node *n, const struct message *m)
 	if (c->has_received)
 		channel_step(n);
 	if (advances && c->transmitted < c->sent)
-		transmit(n, from, CHANNEL_WINDOW);
+		transmit(n, from, window(n));
 	else if (c->must_acknowledge && json_array_size(messages) > EAGER_MAX)
 		transmit(n, from, 0);
 }

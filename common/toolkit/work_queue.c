@@ -92,13 +92,14 @@ static struct batch
 take(struct node *n, struct work_queue *queue)
 {
 	struct batch batch = {0}, all = queue->waiting;
+	size_t most = node_limit(n, "work batch", WORK_BATCH_MAX, 2);
 
 	queue->waiting = (struct batch){0};
 	for (size_t i = 0; i < all.count; i++)
 		if (request_closed(all.works[i]->request))
 			leave(n, all.works[i]);
 		else
-			append(batch.count < WORK_BATCH_MAX ? &batch : &queue->waiting, all.works[i]);
+			append(batch.count < most ? &batch : &queue->waiting, all.works[i]);
 	free(all.works);
 	return batch;
 }

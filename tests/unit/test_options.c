@@ -127,6 +127,7 @@ refuses_in_one_clear_line(void **unused)
 	    {"node --eager word", "word: not an option"},
 	    {"node -- word", "word: not an option"},
 	    {"node --log-level loud", "--log-level loud: not one of error, warn, info, debug, trace"},
+	    {"node --small-limits -1", "--small-limits -1: not a number from 0 to 9223372036854775807"},
 	};
 	struct buffer text = {0};
 
@@ -164,6 +165,7 @@ helps(void **unused)
 	    "  --name TEXT             what to say (default nobody)\n"
 	    "  --data-dir DIR          keep what must outlive this process in a file there (default: nowhere)\n"
 	    "  --state-bytes N         refuse writes beyond so much data, if the node has such a limit\n"
+	    "  --small-limits SEED     for tests: shrink windows, batches and caches (default 0: none)\n"
 	    "  --log-level LEVEL       error, warn, info, debug or trace (default info)\n"
 	    "  --help                  show this\n");
 	fake_close(&fake);
@@ -172,6 +174,48 @@ helps(void **unused)
 	assert_non_null(strstr(text.bytes, "usage: bare [options]\n\nA node"));
 	fake_close(&fake);
 	buffer_free(&text);
+}
+
+static size_t
+limit_with(const char *line, const char *name, size_t usual, size_t least)
+{
+	struct buffer text = {0};
+	struct fake fake;
+	size_t limit;
+
+	fake_open(&fake, &bare);
+	assert_int_equal(configure(&fake, line, &text), CONFIGURE_OK);
+	limit = node_limit(fake.node, name, usual, least);
+	fake_close(&fake);
+	buffer_free(&text);
+	return limit;
+}
+
+static void
+draws_small_limits(void **unused)
+{
+	int usual = 0, least = 0, differ = 0;
+	char line[40];
+
+	(void)unused;
+	assert_int_equal(limit_with("node", "window", 1000, 2), 1000);
+	assert_int_equal(limit_with("node --small-limits 0", "window", 1000, 2), 1000);
+	for (int seed = 1; seed <= 300; seed++) {
+		size_t limit;
+
+		snprintf(line, sizeof(line), "node --small-limits %d", seed);
+		limit = limit_with(line, "window", 1000, 2);
+		assert_int_equal(limit_with(line, "window", 1000, 2), limit);
+		assert_true(limit == 1000 || (limit >= 2 && limit <= 14));
+		assert_in_range(limit_with(line, "window", 3, 2), 2, 3);
+		assert_int_equal(limit_with(line, "window", 1, 2), 1);
+		usual += limit == 1000;
+		least += limit == 2;
+		differ += limit != limit_with(line, "batch", 1000, 2);
+	}
+	assert_in_range(usual, 70, 130);
+	assert_in_range(least, 70, 130);
+	assert_true(differ > 150);
 }
 
 static void
@@ -197,6 +241,7 @@ main(void)
 	    cmocka_unit_test(knows_log_levels),
 	    cmocka_unit_test(refuses_in_one_clear_line),
 	    cmocka_unit_test(helps),
+	    cmocka_unit_test(draws_small_limits),
 	    cmocka_unit_test(takes_an_empty_command_line),
 	};
 
