@@ -56,15 +56,25 @@ is_chosen(const struct raft *r, int peer)
 	return reliable < wanted || (is_reliable(r, &r->peers[peer]) && before < wanted);
 }
 
-/* A follower that is to take over leadership is always asked until it has the whole log. */
+static bool
+is_window_full(const struct raft *r, const struct raft_peer *p)
+{
+	return p->progress == PROGRESS_REPLICATE && p->next_index - 1 - p->match_index >= r->limits.window;
+}
+
+/*
+ * A follower that is to take over leadership is always asked until it has the whole log. Nobody is asked about entries
+ * behind a full window: if those in it were lost, each answer would only bring the same question again.
+ */
 bool
 thrifty_asks(const struct raft *r, int peer)
 {
 	const struct raft_peer *p = &r->peers[peer];
-	bool entries = r->urgent_index > r->commit_index && r->urgent_index > p->asked_index;
+	int64_t reach = is_window_full(r, p) ? p->next_index - 1 : log_last(&r->log);
+	bool entries = r->urgent_index > r->commit_index && r->urgent_index > p->asked_index && reach > p->asked_index;
 
 	if (r->transfer_to == peer)
-		return p->asked_index < log_last(&r->log);
+		return p->asked_index < reach;
 	return (entries || r->round > p->round_sent) && is_chosen(r, peer);
 }
 
@@ -72,8 +82,7 @@ thrifty_asks(const struct raft *r, int peer)
 bool
 thrifty_lags(const struct raft *r, const struct raft_peer *p)
 {
-	return p->next_index - 1 - p->match_index < RAFT_WINDOW &&
-	       log_last(&r->log) - p->next_index + 1 >= (int64_t)r->limits.batch_entries;
+	return !is_window_full(r, p) && log_last(&r->log) - p->next_index + 1 >= (int64_t)r->limits.batch_entries;
 }
 
 int64_t

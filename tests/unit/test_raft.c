@@ -343,6 +343,32 @@ keeps_up_with_much(void **state)
 	world_free(&w);
 }
 
+/* A full window of entries was lost. Until they are sent again, the leader has nothing to ask its followers. */
+static void
+waits_behind_a_full_window(void **state)
+{
+	struct world w;
+	uint64_t before;
+	int64_t id;
+	int leader;
+
+	(void)state;
+	open_world(&w, 3, 1, false);
+	w.latency_min_ms = w.latency_max_ms = 1;
+	leader = elect(&w);
+	raft_of(&w, leader)->limits.window = 1;
+	world_partition(&w, bit(leader));
+	ask(&w, leader, write_body(0, 1), 20);
+	world_partition(&w, 0);
+	before = w.server_messages;
+	id = world_ask(&w, leader, write_body(0, 2));
+	world_run(&w, 50);
+	assert_in_range(w.server_messages - before, 0, 12);
+	world_run(&w, 1000);
+	assert_string_equal(type_of(world_reply(&w, id)), "write_ok");
+	world_free(&w);
+}
+
 static int
 by_value(const void *a, const void *b)
 {
@@ -814,6 +840,7 @@ main(void)
 	    cmocka_unit_test(stays_stable),
 	    cmocka_unit_test(idles_with_heartbeats_only),
 	    cmocka_unit_test(keeps_up_with_much),
+	    cmocka_unit_test(waits_behind_a_full_window),
 	    cmocka_unit_test(recovers_from_a_partition),
 	    cmocka_unit_test(goes_on_in_a_ring),
 	    cmocka_unit_test(refuses_beyond_its_limits),
