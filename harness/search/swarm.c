@@ -348,6 +348,8 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 	shell_words_add(&d.words, "--");
 	if (o->test.cluster.node.simulator == NULL)
 		draw_disk(&d, &swarm->options);
+	if (o->test.cluster.node.simulator == NULL && draw(&d, "small", 3) > 0)
+		add_number(&d, "--small-limits", (double)(1 + draw(&d, "--small-limits", 9999)));
 	draw_variant(&d, promise, &swarm->options);
 	for (char *const *arg = o->test.cluster.node.args; *arg != NULL; arg++)
 		shell_words_add(&d.words, *arg);
