@@ -1,4 +1,7 @@
-/* Walks down into a body, changes what it comes to, and renews the liar's signatures on the way back. */
+/*
+ * Chooses whom a liar deceives, and how. To garble a body it walks down into it, changes what it comes to, and renews
+ * the liar's signatures on the way back.
+ */
 #include "liar.h"
 
 #include <stdlib.h>
@@ -8,9 +11,13 @@
 #include "common/json/fingerprint.h"
 #include "common/json/fnv.h"
 #include "memory.h"
+#include "twin.h"
 
 struct liar {
-	json_t *said; /* true bodies, the oldest first */
+	enum liar_tactic tactic;
+	json_t *said; /* for garbling: true bodies, the oldest first */
+	json_t *kept; /* for replays: {type: [bodies]} */
+	struct twin *twin;
 	uint64_t seed;
 	int64_t story, told; /* the number of the story, and how many lies it has had */
 };
@@ -27,6 +34,8 @@ liar_new(uint64_t seed)
 	struct liar *liar = memory_zero(sizeof(*liar));
 
 	liar->said = json_array();
+	liar->kept = json_object();
+	liar->twin = twin_new();
 	liar->seed = seed;
 	return liar;
 }
@@ -34,9 +43,18 @@ liar_new(uint64_t seed)
 void
 liar_free(struct liar *liar)
 {
-	if (liar != NULL)
-		json_decref(liar->said);
+	if (liar == NULL)
+		return;
+	json_decref(liar->said);
+	json_decref(liar->kept);
+	twin_free(liar->twin);
 	free(liar);
+}
+
+void
+liar_set_tactic(struct liar *liar, enum liar_tactic tactic)
+{
+	liar->tactic = tactic;
 }
 
 /* ---- changes ------------------------------------------------------------- */
@@ -141,39 +159,113 @@ similar(const struct liar *liar, json_t *body)
 	return NULL;
 }
 
-enum lie
-liar_lie(struct liar *liar, int64_t now_ns, int permille, const struct envelope *envelope, struct buffer *text)
+static void
+add_body(struct buffer *bodies, json_t *body)
+{
+	buffer_append_string(bodies, bodies->length > 0 ? "\n{" : "{");
+	encode_members(bodies, body, NULL);
+	buffer_append_char(bodies, '}');
+}
+
+static enum lie
+garble(struct liar *liar, struct change *change, json_t *body, struct buffer *bodies)
 {
 	static const enum lie lies[] = {LIE_WITHHOLD, LIE_ALTER, LIE_ALTER, LIE_FORGE};
-	struct change change = {.envelope = envelope};
+	enum lie lie = lies[random_below(&change->random, sizeof(lies) / sizeof(lies[0]))];
 	json_auto_t *untrue = NULL;
-	json_t *body;
-	enum lie lie;
+
+	if (json_array_size(liar->said) == LIAR_MEMORY)
+		json_array_remove(liar->said, 0);
+	json_array_append(liar->said, body);
+	if (lie == LIE_WITHHOLD)
+		return lie;
+	if (lie == LIE_FORGE && one_in(change, 2))
+		body = json_array_get(liar->said, (size_t)random_below(&change->random, json_array_size(liar->said)));
+	untrue = changed_object(change, body, similar(liar, body));
+	if (json_equal(untrue, body))
+		return LIE_NONE;
+	add_body(bodies, untrue);
+	return lie;
+}
+
+static enum lie
+equivocate(struct liar *liar, struct change *change, json_t *body, struct buffer *bodies)
+{
+	const struct envelope *e = change->envelope;
+	json_auto_t *retold = twin_retell(liar->twin, random_next(&change->random), e->src, e->dest, body);
+
+	for (size_t i = 0; i < json_array_size(retold); i++)
+		add_body(bodies, json_array_get(retold, i));
+	return json_array_size(retold) > 0 ? LIE_ALTER : LIE_NONE;
+}
+
+/* Keeps some of each type, so that frequent messages do not crowd out the rare ones. Which one goes is chance. */
+static void
+keep(struct liar *liar, json_t *body)
+{
+	const char *type = json_string_value(json_object_get(body, "type"));
+	json_t *kept = json_object_get(liar->kept, type);
+
+	if (kept == NULL && type != NULL && json_object_size(liar->kept) < LIAR_TYPES)
+		json_object_set_new(liar->kept, type, kept = json_array());
+	if (json_array_size(kept) == LIAR_OF_TYPE)
+		json_array_remove(kept, (size_t)fingerprint(body) % LIAR_OF_TYPE);
+	json_array_append(kept, body);
+}
+
+void
+liar_hear(struct liar *liar, const struct envelope *envelope)
+{
+	json_auto_t *body = liar->tactic == LIAR_REPLAY ? decode_json(envelope->body, envelope->length) : NULL;
+
+	if (fingerprint_signer(body) != NULL)
+		keep(liar, body);
+}
+
+/* A story replays messages of one type, either beside the true messages or in place of those of that type. */
+static enum lie
+replay(struct liar *liar, struct change *change, json_t *body, struct buffer *bodies)
+{
+	uint64_t salt = random_next(&change->random), best = 0;
+	json_t *kept, *chosen = NULL, *old;
+	const char *type;
+
+	keep(liar, body);
+	json_object_foreach (liar->kept, type, kept) {
+		if (fnv_mix(fnv_text(salt, type)) >= best) {
+			best = fnv_mix(fnv_text(salt, type));
+			chosen = kept;
+		}
+	}
+	if (chosen == NULL)
+		return LIE_NONE;
+	old = json_array_get(chosen, fnv_mix(salt ^ (uint64_t)fingerprint(body)) % json_array_size(chosen));
+	if (json_equal(old, body))
+		return LIE_NONE;
+	add_body(bodies, old);
+	return json_equal(json_object_get(old, "type"), json_object_get(body, "type")) && one_in(change, 2) ? LIE_ALTER
+													    : LIE_FORGE;
+}
+
+enum lie
+liar_lie(struct liar *liar, int64_t now_ns, int permille, const struct envelope *envelope, struct buffer *bodies)
+{
+	static enum lie (*const tactics[LIAR_TACTICS])(struct liar *, struct change *, json_t *, struct buffer *) = {
+	    [LIAR_GARBLE] = garble, [LIAR_TWIN] = equivocate, [LIAR_REPLAY] = replay};
+	struct change change = {.envelope = envelope};
+	json_auto_t *body = NULL;
 
 	if (liar->story != now_ns / LIAR_STORY_NS) {
 		liar->story = now_ns / LIAR_STORY_NS;
 		liar->told = 0;
 	}
-	random_seed(&change.random, liar->seed, "lie", (uint64_t)liar->story);
+	random_seed(&change.random, liar->seed, "lie",
+	    (uint64_t)liar->story / (liar->tactic == LIAR_TWIN ? LIAR_TWIN_STORIES : 1));
 	if (fnv_mix(fnv_text(random_next(&change.random), envelope->dest)) % 1000 >= (uint64_t)permille ||
 	    ++liar->told > LIAR_STORY_LIES)
 		return LIE_NONE;
 	body = decode_json(envelope->body, envelope->length);
 	if (body == NULL)
 		return LIE_WITHHOLD; /* jansson cannot hold it */
-	if (json_array_size(liar->said) == LIAR_MEMORY)
-		json_array_remove(liar->said, 0);
-	json_array_append_new(liar->said, body);
-	lie = lies[random_below(&change.random, sizeof(lies) / sizeof(lies[0]))];
-	if (lie == LIE_WITHHOLD)
-		return lie;
-	if (lie == LIE_FORGE && one_in(&change, 2))
-		body = json_array_get(liar->said, (size_t)random_below(&change.random, json_array_size(liar->said)));
-	untrue = changed_object(&change, body, similar(liar, body));
-	if (json_equal(untrue, body))
-		return LIE_NONE;
-	buffer_append_char(text, '{');
-	encode_members(text, untrue, NULL);
-	buffer_append_char(text, '}');
-	return lie;
+	return tactics[liar->tactic](liar, &change, body, bodies);
 }

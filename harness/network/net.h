@@ -184,7 +184,7 @@ void net_stored(struct net *, const char *service, const char *json);
 /* Calls fn(arg, node) whenever a node sends something to a silent service. */
 void net_on_unanswered(struct net *, void (*fn)(void *arg, const char *node), void *arg);
 /* Until it is set to 0, the node lies in this many per thousand of its messages to other nodes (liar.h). */
-void net_lie(struct net *, const char *node, int permille);
+void net_lie(struct net *, const char *node, int permille, int tactic); /* an enum liar_tactic */
 
 /* If the id is one of Maelstrom's services, returns its name as a constant that is never freed; else NULL. */
 const char *net_service(const char *id);

@@ -171,13 +171,15 @@ travel(struct endpoint *dest, struct packet *packet)
 /* ---- lies ---------------------------------------------------------------- */
 
 void
-net_lie(struct net *net, const char *node, int permille)
+net_lie(struct net *net, const char *node, int permille, int tactic)
 {
 	struct endpoint *endpoint = net_endpoint(net, node);
 
 	endpoint->lies = permille;
 	if (permille > 0 && endpoint->liar == NULL)
 		endpoint->liar = liar_new(net->seed);
+	if (endpoint->liar != NULL)
+		liar_set_tactic(endpoint->liar, (enum liar_tactic)tactic);
 	net->shaped = true;
 }
 
@@ -188,18 +190,22 @@ send_lie(struct endpoint *dest, struct packet *packet)
 	const struct envelope envelope = packet_envelope(packet, dest);
 	struct net *net = dest->net;
 	int64_t now = loop_now(net->loop);
-	struct buffer body = {0};
-	enum lie lie = liar_lie(packet->src->liar, now, packet->src->lies, &envelope, &body);
+	struct buffer bodies = {0};
+	enum lie lie = liar_lie(packet->src->liar, now, packet->src->lies, &envelope, &bodies);
 
-	if (body.length > 0 && has_room(dest, packet_size(packet->body + body.length + 1))) {
-		struct packet *untrue = packet_make(net, now, packet->src, dest, body.bytes, body.length);
+	for (size_t at = 0, length; at < bodies.length; at += length + 1) {
+		struct packet *untrue;
 
+		length = strcspn(buffer_string(&bodies) + at, "\n");
+		if (!has_room(dest, packet_size(packet->body + length + 1)))
+			break;
+		untrue = packet_make(net, now, packet->src, dest, bodies.bytes + at, length);
 		untrue->untrue = true;
 		net->stats.untrue++;
 		packet_sent(dest, untrue, now);
 		travel(dest, untrue);
 	}
-	buffer_free(&body);
+	buffer_free(&bodies);
 	if (lie == LIE_WITHHOLD || lie == LIE_ALTER)
 		packet_lose(dest, packet, "lie");
 	else
@@ -209,6 +215,11 @@ send_lie(struct endpoint *dest, struct packet *packet)
 void
 packet_shape(struct endpoint *dest, struct packet *packet)
 {
+	if (dest->lies > 0 && packet->src->is_node) {
+		const struct envelope envelope = packet_envelope(packet, dest);
+
+		liar_hear(dest->liar, &envelope);
+	}
 	if (packet->src->lies > 0 && dest->is_node && dest != packet->src)
 		send_lie(dest, packet);
 	else

@@ -4,6 +4,7 @@
 #include "common/toolkit/array.h"
 #include "harness/cluster/cluster.h"
 #include "harness/cluster/node_clocks.h"
+#include "harness/network/liar.h"
 
 /* ---- faults of the network ------------------------------------------------- */
 
@@ -74,12 +75,13 @@ static void
 draw_lie(struct random *random, int64_t values[FAULT_VALUES])
 {
 	values[0] = ONE_OF(random, 200, 500, 700, 1000);
+	values[1] = ONE_OF(random, LIAR_GARBLE, LIAR_GARBLE, LIAR_TWIN, LIAR_TWIN, LIAR_TWIN, LIAR_REPLAY);
 }
 
 static bool
 lie(const struct fault_world *world, const struct fault_target *target)
 {
-	net_lie(world->net, world->nodes[target->node], (int)target->values[0]);
+	net_lie(world->net, world->nodes[target->node], (int)target->values[0], (int)target->values[1]);
 	return true;
 }
 
@@ -217,8 +219,9 @@ const struct fault faults[FAULT_KINDS] = {
     [FAULT_LIE] = {.name = "lie",
 	.start_f = "start-lie",
 	.stop_f = "stop-lie",
-	.values = {"permille"},
-	.ranges = {{0, 1000}},
+	.values = {"permille", "tactic"},
+	.ranges = {{0, 1000}, {0, LIAR_TACTICS - 1}},
+	.last_is_optional = true,
 	.draw = draw_lie,
 	.start = lie},
 };
@@ -238,6 +241,16 @@ fault_list_lies(const struct fault_list *list, int node)
 			if (list->events[i].targets[k].node == node)
 				return true;
 	return false;
+}
+
+int
+fault_value_count(const struct fault *fault, const struct fault_target *target)
+{
+	int count = 0;
+
+	while (count < FAULT_VALUES && fault->values[count] != NULL)
+		count++;
+	return count > 0 && fault->last_is_optional && target->values[count - 1] == 0 ? count - 1 : count;
 }
 
 bool
@@ -284,7 +297,7 @@ outcome(const struct fault *fault, const struct fault_target *target, struct are
 	if (fault->values[0] == NULL)
 		return value_keyword(arena, fault->did);
 	map = value_collection(arena, VALUE_MAP);
-	for (int i = 0; i < FAULT_VALUES && fault->values[i] != NULL; i++)
+	for (int i = 0; i < fault_value_count(fault, target); i++)
 		value_put_int(arena, map, fault->values[i], target->values[i]);
 	return map;
 }

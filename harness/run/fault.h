@@ -99,7 +99,8 @@ struct fault {
 	 * nothing to end ("already-running"). NULL: the parameters at the start, and "healed" at the end.
 	 */
 	const char *did, *undid, *was_so;
-	bool stalls; /* it can stall a node, so that late replies are excused */
+	bool last_is_optional; /* its last parameter is not written if it is 0 */
+	bool stalls;           /* it can stall a node, so that late replies are excused */
 	/* Draws the parameters of one target; NULL: it has none. */
 	void (*draw)(struct random *, int64_t values[FAULT_VALUES]);
 	/*
@@ -111,6 +112,9 @@ struct fault {
 };
 
 extern const struct fault faults[FAULT_KINDS];
+
+/* Returns how many of a target's parameters histories and scenarios show. */
+int fault_value_count(const struct fault *, const struct fault_target *);
 
 /*
  * Draws the start of a fault. Its nodes are chosen as by jepsen.nemesis.combined/db-nodes; a partition is one of the

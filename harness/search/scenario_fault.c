@@ -26,6 +26,8 @@ read_target(struct scenario_reader *r, enum fault_kind kind, const struct value 
 
 	while (wanted < FAULT_VALUES && faults[kind].values[wanted] != NULL)
 		wanted++;
+	if (faults[kind].last_is_optional && values->type == VALUE_VECTOR && values->count == wanted - 1)
+		wanted--;
 	if (values->type != VALUE_VECTOR || values->count != wanted)
 		return line_bad(r, "%s: expected a vector of %zu numbers for each node", faults[kind].name, wanted);
 	for (size_t i = 0; i < wanted; i++) {

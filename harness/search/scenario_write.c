@@ -34,7 +34,7 @@ target_value(struct arena *arena, const struct fault_event *event, const struct 
 {
 	struct value *values = value_collection(arena, VALUE_VECTOR);
 
-	for (int i = 0; i < FAULT_VALUES && faults[event->kind].values[i] != NULL; i++)
+	for (int i = 0; i < fault_value_count(&faults[event->kind], target); i++)
 		value_push(arena, values, value_int(arena, target->values[i]));
 	return values;
 }

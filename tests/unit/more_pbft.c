@@ -297,6 +297,97 @@ eddy_signs_for_the_liar_only(void **state)
 	free(text);
 }
 
+/* Returns the bodies that the liar n0 sends to n2 in this story, beside or in place of a true one (stolen). */
+static json_t *
+lies_about(struct liar *liar, int story, json_t *truth)
+{
+	char *text = json_dumps(truth, 0);
+	const struct envelope envelope = {.src = "n0", .dest = "n2", .body = text, .length = strlen(text)};
+	struct buffer bodies = {0};
+	json_t *lies = json_array();
+
+	liar_lie(liar, story * LIAR_TWIN_STORIES * LIAR_STORY_NS, 1000, &envelope, &bodies);
+	for (size_t at = 0, length; at < bodies.length; at += length + 1) {
+		length = strcspn(buffer_string(&bodies) + at, "\n");
+		json_array_append_new(lies, json_loadb(bodies.bytes + at, length, 0, NULL));
+	}
+	buffer_free(&bodies);
+	json_decref(truth);
+	free(text);
+	return lies;
+}
+
+static json_t *
+vote_of_liar(const char *type, json_t *for_batch)
+{
+	return by(0, json_pack("{s:s, s:i, s:i, s:I}", "type", type, "view", 0, "slot", 1, "digest",
+			 (json_int_t)digest(for_batch)));
+}
+
+/* The prepare leaves before the batch that it is for, so the twin must correct it. */
+static void
+a_twin_votes_for_what_it_proposes(void **state)
+{
+	struct liar *liar = liar_new(1);
+	int empty = 0, forged = 0;
+
+	(void)state;
+	liar_set_tactic(liar, LIAR_TWIN);
+	for (int story = 0; story < 30; story++) {
+		json_auto_t *before = lies_about(liar, story, vote_of_liar("pbft_prepare", batch(1)));
+		json_auto_t *proposal = lies_about(liar, story, pre_prepare(0, 0, 1, batch(1)));
+		json_auto_t *after = lies_about(liar, story, vote_of_liar("pbft_commit", batch(1)));
+		json_t *other = json_object_get(json_array_get(proposal, 0), "batch");
+		json_auto_t *coherent = NULL;
+
+		if (other == NULL)
+			continue;
+		coherent = json_pack("[o, o, o]", pre_prepare(0, 0, 1, json_incref(other)),
+		    vote_of_liar("pbft_prepare", json_incref(other)), vote_of_liar("pbft_commit", json_incref(other)));
+		assert_int_equal(json_array_size(before), 0);
+		json_array_extend(proposal, after);
+		assert_true(json_equal(proposal, coherent));
+		empty += json_array_size(other) == 0;
+		forged += json_array_size(other) == 1;
+	}
+	assert_true(empty > 0 && forged > 0);
+	liar_free(liar);
+}
+
+static void
+hear(struct liar *liar, json_t *body)
+{
+	char *text = json_dumps(body, 0);
+
+	liar_hear(liar, &(struct envelope){.src = "n3", .dest = "n0", .body = text, .length = strlen(text)});
+	free(text);
+}
+
+static void
+a_liar_replays_its_own_and_what_others_signed(void **state)
+{
+	json_auto_t *own = pre_prepare(0, 0, 1, batch(1)), *honest = request(1);
+	json_auto_t *not_signed = json_pack("{s:s}", "type", "hello");
+	struct liar *liar = liar_new(1);
+	int own_count = 0, honest_count = 0;
+
+	(void)state;
+	liar_set_tactic(liar, LIAR_REPLAY);
+	hear(liar, honest);
+	hear(liar, not_signed);
+	json_decref(lies_about(liar, 0, json_incref(own)));
+	for (int story = 1; story < 30; story++) {
+		json_auto_t *lies = lies_about(liar, story, vote_of_liar("pbft_commit", batch(1)));
+		json_t *lie = json_array_get(lies, 0);
+
+		own_count += json_equal(lie, own);
+		honest_count += json_equal(lie, honest);
+		assert_true(lie == NULL || json_equal(lie, own) || json_equal(lie, honest));
+	}
+	assert_true(own_count > 0 && honest_count > 0);
+	liar_free(liar);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 /* A view needs three latencies to execute a request. No fixed time-out of a few seconds would ever let it. */
@@ -324,6 +415,8 @@ main(void)
 	    TEST(catches_up_on_proof_only),
 	    TEST(leaves_a_primary_that_starves_a_request),
 	    TEST(eddy_signs_for_the_liar_only),
+	    TEST(a_twin_votes_for_what_it_proposes),
+	    TEST(a_liar_replays_its_own_and_what_others_signed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
