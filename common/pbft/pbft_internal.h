@@ -153,6 +153,12 @@ pbft_handler pbft_on_view_change, pbft_on_new_view;
 void pbft_status_tick(struct pbft *); /* asks for help while nothing moves */
 pbft_handler pbft_on_status, pbft_on_missed;
 
+/* ---- safety.c ------------------------------------------------------------ */
+
+void pbft_claim_committed(const struct pbft *, json_t *certificate);
+/* Ends a simulation if an earlier view has committed another batch than this view carries over (NULL: none). */
+void pbft_check_carried(const struct pbft *, int64_t slot, json_t *certificate);
+
 /* ---- records.c ----------------------------------------------------------- */
 
 void pbft_load(struct pbft *); /* takes up what an earlier process has stored */

@@ -1,0 +1,36 @@
+/*
+ * In a simulation: checks across nodes what the view change is there for (PBFT §4.5.1). A batch that was committed in
+ * one view keeps its slot in all later ones. If a view drops it, clients seldom notice, since most nodes have executed
+ * it by then.
+ */
+#include <err.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "pbft_internal.h"
+
+#define FACT  "batch committed in slot and view"
+#define VIEWS 4 /* how many earlier views are looked at */
+
+/* Two batches for one slot come to light when they are executed: lanes_claim(). */
+void
+pbft_claim_committed(const struct pbft *p, json_t *certificate)
+{
+	(void)node_claim(p->node, FACT, ordinal(certificate, "slot"), ordinal(certificate, "view"),
+	    (uint64_t)ordinal(certificate, "digest"));
+}
+
+void
+pbft_check_carried(const struct pbft *p, int64_t slot, json_t *certificate)
+{
+	for (int64_t view = p->view > VIEWS ? p->view - VIEWS : 0; view < p->view && node_claims(p->node); view++) {
+		uint64_t digest = node_claim(p->node, FACT, slot, view, 0);
+
+		if (digest == 0 || digest == (uint64_t)ordinal(certificate, "digest"))
+			continue;
+		warnx("invariant broken: value of slot (%" PRId64 ") was committed in view %" PRId64
+		      ", and view %" PRId64 " at %s drops it",
+		    slot, view, p->view, node_id(p->node));
+		abort();
+	}
+}
