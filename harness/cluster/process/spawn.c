@@ -168,7 +168,7 @@ exec(char *const argv[], size_t argc)
 }
 
 static _Noreturn void
-child(int pipes[PIPES][2], char *const argv[], size_t argc)
+child(int pipes[PIPES][2], char *const argv[], size_t argc, int shared)
 {
 	int fault = pipes[PIPE_FAULT][WRITING];
 
@@ -176,6 +176,8 @@ child(int pipes[PIPES][2], char *const argv[], size_t argc)
 	dup2(pipes[PIPE_OUT][WRITING], STDOUT_FILENO);
 	dup2(pipes[PIPE_ERR][WRITING], STDERR_FILENO);
 	os_close_from(STDERR_FILENO + 1, true);
+	if (shared != -1 && dup2(shared, STDERR_FILENO + 1) != -1)
+		fcntl(STDERR_FILENO + 1, F_SETFD, 0);
 	reset_signals();
 	affinity_release();
 	if (chdir(NODE_DIRECTORY) == -1)
@@ -186,7 +188,7 @@ child(int pipes[PIPES][2], char *const argv[], size_t argc)
 
 /* Forks with signals blocked, so that no handler runs while the child is not yet in `groups`. */
 static pid_t
-fork_child(int pipes[PIPES][2], char *const argv[], size_t argc, size_t place)
+fork_child(int pipes[PIPES][2], char *const argv[], size_t argc, int shared, size_t place)
 {
 	sigset_t all, saved;
 	pid_t pid;
@@ -195,7 +197,7 @@ fork_child(int pipes[PIPES][2], char *const argv[], size_t argc, size_t place)
 	sigprocmask(SIG_SETMASK, &all, &saved);
 	pid = os_fork_group();
 	if (pid == 0)
-		child(pipes, argv, argc);
+		child(pipes, argv, argc, shared);
 	if (pid > 0)
 		groups[place] = pid;
 	sigprocmask(SIG_SETMASK, &saved, NULL);
@@ -231,12 +233,12 @@ adopt_pipes(struct spawned *spawned, int pipes[PIPES][2])
 }
 
 static bool
-start(struct spawned *spawned, char *const argv[], size_t argc, struct buffer *error)
+start(struct spawned *spawned, char *const argv[], size_t argc, int shared, struct buffer *error)
 {
 	struct fault fault;
 	int pipes[PIPES][2];
 
-	if (!open_pipes(pipes) || (spawned->pid = fork_child(pipes, argv, argc, spawned->place)) == -1) {
+	if (!open_pipes(pipes) || (spawned->pid = fork_child(pipes, argv, argc, shared, spawned->place)) == -1) {
 		buffer_printf(error, "cannot start %s: %s", argv[0], strerror(errno));
 		close_pipes(pipes);
 		spawned->pid = 0;
@@ -263,6 +265,12 @@ start(struct spawned *spawned, char *const argv[], size_t argc, struct buffer *e
 bool
 spawn(struct spawned *spawned, const char *bin, char *const args[], struct buffer *error)
 {
+	return spawn_sharing(spawned, bin, args, -1, error);
+}
+
+bool
+spawn_sharing(struct spawned *spawned, const char *bin, char *const args[], int shared, struct buffer *error)
+{
 	size_t argc = 1;
 	bool started;
 	char **argv, *path;
@@ -281,7 +289,7 @@ spawn(struct spawned *spawned, const char *bin, char *const args[], struct buffe
 	argv[0] = path;
 	for (size_t i = 1; i < argc; i++)
 		argv[i] = args[i - 1];
-	started = start(spawned, argv, argc, error);
+	started = start(spawned, argv, argc, shared, error);
 	free(argv);
 	free(path);
 	return started;

@@ -25,6 +25,8 @@ struct spawned {
  * with one line in `error`, if it cannot be started.
  */
 bool spawn(struct spawned *, const char *bin, char *const args[], struct buffer *error);
+/* The same, but the program gets the descriptor `shared` as its descriptor 3. */
+bool spawn_sharing(struct spawned *, const char *bin, char *const args[], int shared, struct buffer *error);
 
 /* Sends a signal to the whole process group, if there is one. */
 void spawned_signal(const struct spawned *, int signal);
