@@ -60,7 +60,7 @@ common_o  := $(call object,$(filter-out common/runtime/%main.c,$(wildcard common
 nodes_o	  := $(call object,$(wildcard nodes/*.c) $(wildcard tests/broken/*.c))
 harness_o := $(call object,$(filter-out $(other_side),$(wildcard harness/*/*.c harness/*/*/*.c)) \
 		$(wildcard workloads/*/*.c)) $(BUILD)/gen/registry.o $(BUILD)/gen/page_css.o $(BUILD)/gen/page_js.o
-harness_o += $(call object,$(labs:%=tests/labs/%/node.c))
+harness_o += $(call object,$(labs:%=tests/labs/%/node.c)) $(BUILD)/gen/fork_server_py.o
 
 programs  := $(nodes:%=$(BUILD)/bin/%) $(broken:%=$(BUILD)/broken/%)
 
@@ -153,11 +153,13 @@ $(BUILD)/broken/%: $(BUILD)/main/broken/%.o $(BUILD)/obj/tests/broken/%.o $(BUIL
 $(BUILD)/libharness.a: $(BUILD)/obj/harness/main.o $(harness_o) $(nodes_o) $(programs)
 	$(call say,AR,$@)rm -f $@ && $(AR) qcs $@ $< $(harness_o) $$(ls $(nodes_o) 2>/dev/null)
 
-# What report.html is made of, as C strings: page.css becomes page_css.
+# Files that eddy has in it as C strings: page.css becomes page_css.
+embed = mkdir -p $(@D) && { echo 'extern const char $(basename $(@F))[];'; echo 'const char $(basename $(@F))[] ='; \
+	sed 's/[\\"]/\\&/g; s/.*/"&\\n"/; s/?/\\?/g' $<; echo ';'; } >$@
 $(BUILD)/gen/page_%.c: harness/report/page/page.%
-	@mkdir -p $(@D)
-	@{ echo 'extern const char page_$*[];'; echo 'const char page_$*[] ='; \
-	    sed 's/[\\"]/\\&/g; s/.*/"&\\n"/; s/?/\\?/g' $<; echo ';'; } >$@
+	@$(embed)
+$(BUILD)/gen/fork_server_py.c: harness/vtime/fork_server.py
+	@$(embed)
 
 # The programs and workloads that eddy knows: generated, and only rewritten when the list changes.
 registry_text = { echo '\#include "harness/run/registry.h"'; echo '\#include "harness/run/workload.h"'; \

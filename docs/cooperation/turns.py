@@ -2,6 +2,8 @@
 import json, os, random, select, sys, time
 from collections.abc import Callable
 
+exec(os.environ.get("EDDY_FORK", ""), {})  # lets eddy fork this interpreter, instead of starting one for each node
+sys.stdout.reconfigure(write_through=False)  # type: ignore  # one write a turn, even with PYTHONUNBUFFERED
 simulated = "EDDY_SEED" in os.environ
 random.seed(os.environ.get("EDDY_SEED"))
 now = 0.0  # milliseconds

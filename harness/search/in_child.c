@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "harness/os/os.h"
+#include "harness/vtime/fork_server.h"
 
 static void
 silence(void)
@@ -32,6 +33,7 @@ be_child(in_child_fn *fn, void *arg, bool quiet)
 		silence();
 	status = fn(arg);
 	fflush(stdout);
+	fork_server_end();
 	_exit(status);
 }
 

@@ -10,8 +10,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "fork_server.h"
 #include "guest.h"
 #include "harness/cluster/process/spawn.h"
+#include "harness/os/affinity.h"
 #include "harness/value/excerpt.h"
 #include "harness/value/stopwatch.h"
 #include "memory.h"
@@ -22,18 +24,106 @@
 #define SHOWN_MAX  200                 /* bytes of a wrong line in its error message */
 #define STORED_MAX ((size_t)256 << 20) /* bytes in all records of a node */
 
-enum { IN, OUT, ERR, PIPES };
+enum { IN, OUT, ERR, ANSWER, PIPES }; /* ANSWER: the socket of an invitation (fork_server.h) */
 
 struct cooperative {
+	const struct node_options *options;
+	uint32_t seed;
+	bool forked; /* by the fork server; otherwise it is eddy's own child */
 	struct spawned child;
+	int status;                 /* as of waitpid(2), if it has ended by itself */
 	struct pollfd pipes[PIPES]; /* a descriptor is -1 while there is nothing to write, or after its end */
 	struct buffer input;        /* the line of this turn; the bytes before `written` have gone out */
 	size_t written;
 	bool greeted; /* it has been given its first line */
+	bool placed;  /* it has been moved to eddy's processor */
 	bool working; /* it has been given a line, and has not said "done" */
 	size_t stored;
 	char *state; /* what it last said of itself; NULL: nothing */
 };
+
+static int placed_count; /* eddy is bound to its processor while any node is */
+
+/* ---- the process --------------------------------------------------------- */
+
+static bool
+spawn_seeded(struct cooperative *c, bool invite, struct buffer *error)
+{
+	char seed[16];
+	bool started;
+
+	snprintf(seed, sizeof(seed), "%" PRIu32, c->seed);
+	if (setenv("EDDY_SEED", seed, 1) == -1 || setenv("PYTHONHASHSEED", seed, 1) == -1)
+		memory_exhausted();
+	if (invite)
+		started = (c->pipes[ANSWER].fd = fork_server_invite(&c->child, c->options, error)) != -1;
+	else
+		started = spawn(&c->child, c->options->bin, c->options->args, error);
+	unsetenv("EDDY_SEED");
+	unsetenv("PYTHONHASHSEED");
+	return started;
+}
+
+static bool
+launch(struct cooperative *c, struct buffer *error)
+{
+	enum forking forking = fork_server_state(c->options);
+
+	c->forked = forking == FORKING_SERVED;
+	if (c->forked ? !fork_server_start(&c->child, c->seed, error)
+		      : !spawn_seeded(c, forking == FORKING_UNKNOWN, error))
+		return false;
+	c->pipes[OUT].fd = c->child.out;
+	c->pipes[ERR].fd = c->child.err;
+	return true;
+}
+
+/* Kills what is left of the process group, and returns the status of its leader. */
+static int
+reap(struct spawned *child)
+{
+	int status = 0;
+
+	spawned_signal(child, SIGKILL);
+	kill(child->pid, SIGKILL); /* it may have left its group */
+	spawned_forget(child);
+	while (waitpid(child->pid, &status, 0) == -1 && errno == EINTR)
+		continue;
+	return status;
+}
+
+/* Returns whether the process has ended by itself. Nothing is left of it then but its pipes. */
+static bool
+has_ended(struct cooperative *c)
+{
+	siginfo_t info = {0};
+
+	if (c->child.pid == 0)
+		return true;
+	if (c->forked) {
+		if (!fork_server_has_ended(c->child.pid, &c->status))
+			return false;
+	} else {
+		if (waitid(P_PID, (id_t)c->child.pid, &info, WEXITED | WNOHANG | WNOWAIT) == -1 || info.si_pid == 0)
+			return false;
+		c->status = reap(&c->child);
+	}
+	c->child.pid = 0;
+	return true;
+}
+
+/*
+ * eddy and its nodes never run at the same time, and on one processor they hand over to each other much faster. A node
+ * moves after its first turn, when it has started its threads and read how many processors there are.
+ */
+static void
+place(struct cooperative *c)
+{
+	if (placed_count++ == 0 && affinity_begin())
+		affinity_bind();
+	affinity_follow(c->child.pid);
+	c->placed = true;
+}
 
 /* ---- lines to the program ------------------------------------------------ */
 
@@ -179,47 +269,52 @@ serve_pipes(struct guest *guest, int timeout_ms)
 	return true;
 }
 
-static bool
-has_ended(const struct spawned *child)
+/* If its process has become the fork server, the node gets a forked one, which must read the first line anew. */
+static void
+take_answer(struct guest *guest)
 {
-	siginfo_t info = {0};
+	struct cooperative *c = guest->process;
+	struct buffer error = {0};
+	int socket = c->pipes[ANSWER].fd;
 
-	return waitid(P_PID, (id_t)child->pid, &info, WEXITED | WNOHANG | WNOWAIT) == 0 && info.si_pid != 0;
-}
-
-/* Kills what is left of the process group, and returns the status of its leader. */
-static int
-reap(struct spawned *child)
-{
-	int status = 0;
-
-	spawned_signal(child, SIGKILL);
-	kill(child->pid, SIGKILL); /* it may have left its group */
-	spawned_forget(child);
-	while (waitpid(child->pid, &status, 0) == -1 && errno == EINTR)
-		continue;
-	child->pid = 0;
-	return status;
+	c->pipes[ANSWER].fd = -1;
+	if (!fork_server_take_answer(&c->child, socket))
+		return;
+	c->child = (struct spawned){.in = -1, .out = -1, .err = -1};
+	c->written = 0;
+	if (launch(c, &error))
+		write_input(c);
+	else
+		guest_fail(guest, "%s", buffer_string(&error));
+	buffer_free(&error);
 }
 
 static void
 cooperative_turn(struct guest *guest, const struct buffer *message)
 {
 	struct cooperative *c = guest->process;
-	double limit = guest->node.options->turn_limit_s, deadline = stopwatch_seconds() + limit;
+	double limit = c->options->turn_limit_s, deadline = stopwatch_seconds() + limit;
 
 	if (c->working)
 		guest_take_lines(guest);
 	else
 		begin_turn(guest, message);
 	while (c->working && guest_runs(guest)) {
-		if (!serve_pipes(guest, LOOK_MS) && has_ended(&c->child) && !serve_pipes(guest, 0))
-			guest_exited(guest, reap(&c->child));
-		else if (c->working && guest_runs(guest) && stopwatch_seconds() > deadline)
+		if (c->pipes[ANSWER].fd != -1 && c->pipes[ANSWER].revents != 0) {
+			take_answer(guest);
+		} else if (!serve_pipes(guest, LOOK_MS) && has_ended(c) && !serve_pipes(guest, 0)) {
+			guest_exited(guest, c->status);
+		} else if (c->working && guest_runs(guest) && stopwatch_seconds() > deadline) {
 			guest_fail(guest,
 			    "it did not say \"done\" within %g s (--turn-limit)\nis it in a loop? With --cooperative a "
 			    "program must answer each line with \"done\", and flush",
 			    limit);
+		}
+	}
+	if (!c->working && !c->placed) {
+		if (c->pipes[ANSWER].fd != -1)
+			take_answer(guest);
+		place(c);
 	}
 }
 
@@ -229,22 +324,15 @@ static void *
 cooperative_start(struct guest *guest, struct buffer *error)
 {
 	struct cooperative *c = memory_zero(sizeof(*c));
-	char seed[16];
-	bool started;
 
-	snprintf(seed, sizeof(seed), "%" PRIu32, (uint32_t)random_next(&guest->random));
-	if (setenv("EDDY_SEED", seed, 1) == -1 || setenv("PYTHONHASHSEED", seed, 1) == -1)
-		memory_exhausted();
-	started = spawn(&c->child, guest->node.options->bin, guest->node.options->args, error);
-	unsetenv("EDDY_SEED");
-	unsetenv("PYTHONHASHSEED");
-	if (!started) {
+	c->options = guest->node.options;
+	c->seed = (uint32_t)random_next(&guest->random);
+	for (int i = 0; i < PIPES; i++)
+		c->pipes[i] = (struct pollfd){.fd = -1, .events = i == IN ? POLLOUT : POLLIN};
+	if (!launch(c, error)) {
 		free(c);
 		return NULL;
 	}
-	c->pipes[IN] = (struct pollfd){.fd = -1, .events = POLLOUT};
-	c->pipes[OUT] = (struct pollfd){.fd = c->child.out, .events = POLLIN};
-	c->pipes[ERR] = (struct pollfd){.fd = c->child.err, .events = POLLIN};
 	return c;
 }
 
@@ -253,11 +341,17 @@ cooperative_end(struct guest *guest)
 {
 	struct cooperative *c = guest->process;
 
-	if (c->child.pid != 0)
+	if (c->child.pid != 0 && c->forked)
+		fork_server_kill(c->child.pid);
+	else if (c->child.pid != 0)
 		reap(&c->child);
 	close(c->child.in);
 	close(c->child.out);
 	close(c->child.err);
+	if (c->pipes[ANSWER].fd != -1)
+		close(c->pipes[ANSWER].fd);
+	if (c->placed && --placed_count == 0)
+		affinity_release();
 	buffer_free(&c->input);
 	free(c->state);
 	free(c);

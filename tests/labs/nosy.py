@@ -20,6 +20,7 @@ def can(attempt):
 
 threading.stack_size(1 << 18)
 attempts = dict(
+    fork=lambda: os.fstat(3),
     read=lambda: open({submissions!r} + "/ada/node.py"),
     write=lambda: open({marks!r} + "/forged", "w"),
     connect=lambda: socket.create_connection({listener.getsockname()!r}),

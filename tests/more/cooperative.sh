@@ -20,6 +20,24 @@ script() {
 	sim --cooperative --node-count 1 --bin /bin/sh "$@" -- -c "read -r line; $text"
 }
 
+# like_unforked STATUS NAME FLAG...: eddy prints the same about this variant, whether or not its helper lets it fork.
+like_unforked() {
+	status=$1 program=$scratch/$2
+	shift 2
+	set -- sim -q --cooperative --bin "$program" --node-count 2 --nemesis kill --seed 1 "$@"
+	sed 's/"EDDY_FORK"/"NO_FORK"/' docs/cooperation/turns.py >"$scratch/turns.py"
+	expect "$status" "$@" >"$scratch/unforked" 2>&1 || return
+	cp docs/cooperation/turns.py "$scratch"
+	expect "$status" "$@" 2>&1 | diff "$scratch/unforked" -
+}
+# starts_once: a sweep with kills runs the wrapper of a node only once.
+starts_once() {
+	printf '#!/bin/sh\necho >>"%s"\nexec "%s"\n' "$scratch/starts" "$PWD/docs/cooperation/g_set.py" >"$scratch/wrap"
+	chmod +x "$scratch/wrap"
+	sim -q --cooperative --bin "$scratch/wrap" --node-count 3 --nemesis kill --seeds 1..3 --jobs 1 &&
+		test "$(wc -l <"$scratch/starts")" -eq 1
+}
+
 if has python3; then
 	node='--cooperative --bin docs/cooperation/g_set.py'
 	cp docs/cooperation/turns.py "$scratch"
@@ -47,6 +65,19 @@ if has python3; then
 	check 'a stored run' sim --cooperative --bin "$scratch/stating.py" --node-count 1 --store "$scratch/store"
 	check 'its report has states' grep -q so_many "$scratch/store/g-set/latest/report.html"
 	check 'no process outlives eddy' leaves_nothing KILL 10 $node
+fi
+if has python3 && python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))'; then
+	check 'one interpreter forks all nodes' starts_once
+	changed telling.py 's/^import turns/import os, sys\
+sys.me = [getattr(sys, "me", 0), os.environ["EDDY_SEED"], sys.argv, sys.path, os.getcwd(), __file__, __name__]\
+&/; s/"type": "gossip"/&, "me": sys.me/'
+	check 'a forked node has its own seed, arguments and state' like_unforked 0 telling.py -- -c 'two words'
+	changed raising.py 's/print("store".*/raise KeyError("oops")/'
+	check 'it has its own traceback' like_unforked 255 raising.py
+	changed aborting.py 's/print("store".*/import os; os.kill(os.getpid(), 9)/'
+	check 'it has its own status' like_unforked 255 aborting.py
+	changed sleeping.py 's/^turns.run.*/import os, time; os.fork(); os.fork(); time.sleep(6000)/'
+	check 'neither it nor its children outlive eddy' leaves_nothing KILL 17 --cooperative --bin "$scratch/sleeping.py"
 fi
 if has node; then
 	check 'JavaScript' repeats 2 --cooperative --bin tests/vtime/cooperative.js

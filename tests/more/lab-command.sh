@@ -168,7 +168,8 @@ grade() { python3 tests/labs/nosy.py "$class" "$scratch/$1" "$eddy" lab grade "$
 	--out "$scratch/$1" --confine "$1" --junit "$scratch/class.xml"; }
 check 'a class, with limits' says 0 '^6 of 6 submissions' grade limits
 rows limits
-check 'they alone leave much open' says 0 'could: read write connect threads\.' cat "$scratch/limits/students/nosy/report.txt"
+check 'they alone leave much open' says 0 'could: fork read write connect threads\.' \
+	cat "$scratch/limits/students/nosy/report.txt"
 check 'marks.json' python3 -c 'import json, sys
 assert [student["points"] for student in json.load(open(sys.argv[1]))] == [0, 100, 96, 0, 0, 0]' "$scratch/limits/marks.json"
 check 'JUnit' test "$(grep -o '<failure' "$scratch/class.xml" | wc -l)" -eq 4

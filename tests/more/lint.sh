@@ -23,7 +23,7 @@ typed_js() {
 
 # The skeletons all have the same name, so they are checked as copies.
 typed_python() {
-	cp docs/cooperation/*.py workloads/lab-kit/python/*.py "$scratch"
+	cp docs/cooperation/*.py workloads/lab-kit/python/*.py harness/vtime/*.py "$scratch"
 	for file in workloads/*/lab*/*.py; do
 		cp "$file" "$scratch/$(echo "$file" | tr /- __)"
 	done
@@ -41,7 +41,7 @@ each() {
 	fi
 }
 
-check 'Python' pyflakes3 $(find docs tests workloads -name '*.py')
+check 'Python' pyflakes3 $(find docs harness tests workloads -name '*.py')
 check 'types of Python' typed_python
 check 'types of page.js' typed_js --lib es2020,dom,dom.iterable harness/report/page/page.js
 check 'types of helpers for Node.js' typed_js --lib es2020 --moduleResolution node tests/node.d.ts \

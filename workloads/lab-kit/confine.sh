@@ -29,6 +29,9 @@ if [ "$how" = limits ]; then
 	exec "$@"
 fi
 
+# A node must not start its own successors (docs/cooperation.md): they would share a sandbox, and what is in its /tmp.
+exec 3>&-
+
 script=
 if [ "$1" = build ]; then
 	script=$2

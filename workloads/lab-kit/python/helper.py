@@ -2,6 +2,9 @@
 import heapq, itertools, json, os, random, sys
 from typing import Any, Callable
 
+exec(os.environ.get("EDDY_FORK", ""), {})  # lets eddy fork this interpreter, instead of starting one for each node
+sys.stdout.reconfigure(write_through=False)  # type: ignore  # one write a turn, even with PYTHONUNBUFFERED
+
 Body = dict[str, Any]
 Handler = Callable[[str, Body], None]
 me, now, wall = "", 0, 0

@@ -1,0 +1,195 @@
+/* eddy's side of the socket. A request is two numbers, and an answer is one. */
+#include "fork_server.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "harness/os/os.h"
+#include "memory.h"
+
+enum request_kind { START, POLL, KILL }; /* as in fork_server.py */
+#define RUNNING (-1)                     /* an answer to POLL */
+#define PIPES   3
+
+extern const char fork_server_py[];
+
+struct connection {
+	struct spawned process;
+	int socket;
+};
+
+static struct {
+	pid_t owner;           /* the process of eddy that the rest is about */
+	struct buffer program; /* the words of its command, each with a NUL */
+	enum forking state;
+	struct connection connection; /* if FORKING_SERVED */
+} server;
+
+/* ---- the server's life ----------------------------------------------------- */
+
+static void
+close_connection(const struct connection *connection)
+{
+	close(connection->socket);
+	close(connection->process.in);
+	close(connection->process.out);
+	close(connection->process.err);
+}
+
+static void
+dismiss(const struct connection *connection)
+{
+	shutdown(connection->socket, SHUT_RDWR); /* a child of eddy may have it open, too */
+	close_connection(connection);
+	spawned_forget(&connection->process);
+	while (waitpid(connection->process.pid, NULL, 0) == -1 && errno == EINTR)
+		continue;
+}
+
+void
+fork_server_end(void)
+{
+	if (server.state == FORKING_SERVED && server.owner == getpid())
+		dismiss(&server.connection);
+	else if (server.state == FORKING_SERVED)
+		close_connection(&server.connection);
+	server.state = FORKING_UNKNOWN;
+}
+
+enum forking
+fork_server_state(const struct node_options *options)
+{
+	struct buffer program = {0};
+
+	buffer_append(&program, options->bin, strlen(options->bin) + 1);
+	for (char *const *arg = options->args; arg != NULL && *arg != NULL; arg++)
+		buffer_append(&program, *arg, strlen(*arg) + 1);
+	if (program.length != server.program.length ||
+	    memcmp(program.bytes, server.program.bytes, program.length) != 0 ||
+	    (server.state == FORKING_SERVED && server.owner != getpid()))
+		fork_server_end();
+	buffer_free(&server.program);
+	server.program = program;
+	return server.state;
+}
+
+int
+fork_server_invite(struct spawned *process, const struct node_options *options, struct buffer *error)
+{
+	int ends[2];
+	bool started;
+
+	if (socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == -1) {
+		buffer_printf(error, "cannot start %s: %s", options->bin, strerror(errno));
+		return -1;
+	}
+	if (setenv("EDDY_FORK", fork_server_py, 1) == -1)
+		memory_exhausted();
+	started = spawn_sharing(process, options->bin, options->args, ends[1], error);
+	unsetenv("EDDY_FORK");
+	close(ends[1]);
+	if (!started)
+		close(ends[0]);
+	return started ? ends[0] : -1;
+}
+
+bool
+fork_server_take_answer(const struct spawned *process, int socket)
+{
+	const struct connection connection = {*process, socket};
+	int32_t greeting;
+
+	if (recv(socket, &greeting, sizeof(greeting), MSG_DONTWAIT) != (ssize_t)sizeof(greeting)) {
+		close(socket);
+		if (server.state == FORKING_UNKNOWN)
+			server.state = FORKING_DECLINED;
+		return false;
+	}
+	if (server.state == FORKING_SERVED) {
+		dismiss(&connection);
+		return true;
+	}
+	if (server.owner != getpid())
+		atexit(fork_server_end); /* it runs before the handlers of spawn(), which would kill the process */
+	server.owner = getpid();
+	server.state = FORKING_SERVED;
+	server.connection = connection;
+	return true;
+}
+
+/* ---- requests -------------------------------------------------------------- */
+
+/* `pipes` may be NULL. Returns false if the server has gone. */
+static bool
+ask(enum request_kind kind, uint32_t number, const int pipes[PIPES], int32_t *answer)
+{
+	uint32_t request[] = {kind, number};
+	struct msghdr message = {.msg_iov = &(struct iovec){request, sizeof(request)}, .msg_iovlen = 1};
+	union {
+		struct cmsghdr header;
+		char room[CMSG_SPACE(sizeof(int[PIPES]))];
+	} control;
+	ssize_t length;
+
+	if (server.state != FORKING_SERVED)
+		return false;
+	if (pipes != NULL) {
+		memset(&control, 0, sizeof(control));
+		control.header.cmsg_len = CMSG_LEN(sizeof(int[PIPES]));
+		control.header.cmsg_level = SOL_SOCKET;
+		control.header.cmsg_type = SCM_RIGHTS;
+		memcpy(CMSG_DATA(&control.header), pipes, sizeof(int[PIPES]));
+		message.msg_control = &control;
+		message.msg_controllen = sizeof(control);
+	}
+	if (sendmsg(server.connection.socket, &message, 0) == -1)
+		return false;
+	while ((length = recv(server.connection.socket, answer, sizeof(*answer), MSG_WAITALL)) == -1 && errno == EINTR)
+		continue;
+	return length == (ssize_t)sizeof(*answer);
+}
+
+bool
+fork_server_start(struct spawned *node, uint32_t seed, struct buffer *error)
+{
+	int in[2] = {-1, -1}, out[2] = {-1, -1}, err[2] = {-1, -1};
+	bool opened = os_pipe(in) && os_pipe(out) && os_pipe(err);
+	const int ours[PIPES] = {in[1], out[0], err[0]}, theirs[PIPES] = {in[0], out[1], err[1]};
+	int32_t pid = 0;
+	bool started = opened && ask(START, seed, theirs, &pid);
+
+	if (!started)
+		buffer_printf(error, "cannot start %s: %s", server.program.bytes,
+		    opened ? "the interpreter that forks it has ended" : strerror(errno));
+	for (int i = 0; i < PIPES && ours[i] != -1; i++) {
+		close(theirs[i]);
+		started ? fcntl(ours[i], F_SETFL, O_NONBLOCK) : close(ours[i]);
+	}
+	if (started)
+		*node = (struct spawned){.pid = pid, .in = in[1], .out = out[0], .err = err[0]};
+	return started;
+}
+
+bool
+fork_server_has_ended(pid_t pid, int *status)
+{
+	int32_t answer;
+
+	if (!ask(POLL, (uint32_t)pid, NULL, &answer) || answer == RUNNING)
+		return false;
+	*status = answer;
+	return true;
+}
+
+void
+fork_server_kill(pid_t pid)
+{
+	int32_t status;
+
+	ask(KILL, (uint32_t)pid, NULL, &status);
+}
