@@ -64,15 +64,15 @@ harness_o += $(call object,$(labs:%=tests/labs/%/node.c)) $(BUILD)/gen/fork_serv
 
 programs  := $(nodes:%=$(BUILD)/bin/%) $(broken:%=$(BUILD)/broken/%)
 
-.PHONY: all test test-more fuzzers sanitize valgrind soak gallery load bench bench-count tidy format rewrite install \
-	uninstall deb dist check-macos clean help programs FORCE
+.PHONY: all test test-more fuzzers sanitize valgrind soak gallery coverage load bench bench-count tidy format rewrite \
+	install uninstall deb dist check-macos clean help programs FORCE
 all programs: $(programs) $(BUILD)/bin/eddy
 	@missing=; for program in $(programs); do [ -e $$program ] || missing="$$missing $${program##*/}"; done; \
 	[ -z "$$missing" ] || { echo "make: not built, because of the errors above:$$missing (all else is)" >&2; exit 1; }
 
 help:
-	@echo 'make [all] test test-more sanitize valgrind soak gallery load bench bench-count tidy format rewrite install' \
-	    'uninstall deb dist handout check-macos clean'
+	@echo 'make [all] test test-more sanitize valgrind soak gallery coverage load bench bench-count tidy format' \
+	    'rewrite install uninstall deb dist handout check-macos clean'
 
 # ---- build ---------------------------------------------------------------------
 
@@ -255,6 +255,17 @@ gallery: all
 	@./run.sh --deps gallery >&2
 	@BUILD=$(BUILD) COMPILE='$(CC) -std=c11 $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(LDFLAGS)' LIBRARIES='$(pkg_libs)' \
 	    tests/gallery.sh $(if $(RUN),--run $(RUN) $(FLAGS),$(if $(TABLE),--table,$(if $(BRIEF),--brief)) $(NAME))
+
+# Only nodes and engines count their lines: they are linked before the libraries, which have the rest at full speed.
+coverage_o := $(patsubst %.c,$(BUILD)/coverage/%.o,$(sort $(wildcard nodes/*.c) \
+	$(filter-out common/runtime/% common/json/%,$(wildcard common/*/*.c))))
+$(BUILD)/coverage/%.o: %.c $(BUILD)/config.mk
+	@mkdir -p $(@D)
+	$(call say,CC,$<)$(compile) -O0 --coverage
+$(BUILD)/coverage/eddy: $(BUILD)/obj/harness/main.o $(coverage_o) $(BUILD)/libharness.a $(BUILD)/libcommon.a
+	$(call say,LD,$@)$(link) --coverage
+coverage: all $(BUILD)/coverage/eddy
+	@BUILD=$(BUILD) tests/coverage.sh $(coverage_o)
 
 load: all
 	@BUILD=$(BUILD) tests/load.sh
