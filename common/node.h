@@ -95,7 +95,7 @@ struct program {
 	const struct option_spec *options; /* may be NULL */
 	/*
 	 * Describes the state for people, as a new JSON value; it must change nothing. May be NULL. `eddy sim --store`
-	 * calls it after each message and timer, and report.html shows what it returned, event by event.
+	 * calls it after each message and timer, less often once that has cost megabytes. report.html shows the result.
 	 */
 	json_t *(*describe)(struct node *);
 };

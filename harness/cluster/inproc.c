@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/json/encode.h"
 #include "common/runtime/host.h"
 #include "memory.h"
 #include "node_clocks.h"
@@ -30,6 +31,7 @@ struct inproc {
 	uint64_t syncing; /* the event that ends the sync it waits for; 0: none */
 	struct node_clocks clocks;
 	char *state;                /* what the node last said of its state; NULL: nothing */
+	int64_t described;          /* bytes of all that it said, less what its turns have earned */
 	struct invariants asserted; /* cross-node invariants of this turn, which hold once the turn is stored */
 };
 
@@ -224,20 +226,32 @@ take_records(struct inproc *inproc)
 
 /* ---- what the node says of itself ---------------------------------------- */
 
+/*
+ * A state that grows, described after every turn, would make the cost of a run quadratic. So a node may describe so
+ * many bytes at first, and so many more for each turn. Beyond that, it skips turns.
+ */
+#define DESCRIBED_AT_FIRST ((int64_t)4 << 20)
+#define DESCRIBED_PER_TURN 512
+
 static void
 tell_state(struct inproc *inproc)
 {
-	json_t *state = inproc->server.events.state != NULL ? node_describe(inproc->node) : NULL;
-	char *text = state != NULL ? json_dumps(state, JSON_COMPACT | JSON_ENCODE_ANY) : NULL;
+	struct buffer text = {0};
+	json_t *state;
 
-	json_decref(state);
-	if (text == NULL || (inproc->state != NULL && strcmp(text, inproc->state) == 0)) {
-		free(text);
+	inproc->described -= DESCRIBED_PER_TURN;
+	if (inproc->server.events.state == NULL || inproc->described > DESCRIBED_AT_FIRST ||
+	    (state = node_describe(inproc->node)) == NULL)
 		return;
+	encode_value(&text, state);
+	json_decref(state);
+	inproc->described += (int64_t)text.length;
+	if (inproc->state == NULL || strcmp(buffer_string(&text), inproc->state) != 0) {
+		free(inproc->state);
+		inproc->state = memory_copy(text.bytes, text.length);
+		inproc->server.events.state(inproc->server.events.arg, &inproc->server, inproc->state);
 	}
-	free(inproc->state);
-	inproc->state = text;
-	inproc->server.events.state(inproc->server.events.arg, &inproc->server, text);
+	buffer_free(&text);
 }
 
 /* ---- turns --------------------------------------------------------------- */

@@ -133,6 +133,7 @@ draw_message(FILE *out, const struct recording *r, const struct trace_message *m
 	bool lost = m->dropped != NULL || m->ended == TRACE_NEVER;
 	int x1 = x_of_place(first, m->sent), x2 = x_of_place(first, m->ended == TRACE_NEVER ? m->sent + 1 : m->ended);
 	int y1 = ROW * lines[m->src] + ROW, y2 = ROW * lines[m->dest] + ROW;
+	struct buffer body = {0};
 
 	fprintf(out, "<path class=\"%s%s\" marker-end=\"url(#%s)\" d=\"M%d %dL%d %d\"><title>", lost ? "lost" : "sent",
 	    is_told(r, m) ? " told" : "", lost ? "cross" : "arrow", x1, y1, x2, lost ? (y1 + y2) / 2 : y2);
@@ -141,7 +142,9 @@ draw_message(FILE *out, const struct recording *r, const struct trace_message *m
 	fputs(" to ", out);
 	markup_text(out, trace_name(r->trace, m->dest));
 	fputs(": ", out);
-	markup_value(out, m->body, BODY_MAX);
+	trace_excerpt(&body, m, TRACE_EXCERPT_MAX);
+	markup_text(out, buffer_string(&body));
+	buffer_free(&body);
 	fputs("</title></path>\n", out);
 }
 

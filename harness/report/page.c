@@ -70,6 +70,8 @@ add_endpoints(struct buffer *json, const struct trace *trace)
 static void
 add_message(struct buffer *json, const struct trace_message *m, size_t index)
 {
+	struct buffer body = {0};
+
 	begin_item(json, index);
 	buffer_printf(json, "%d,%d,", m->src, m->dest);
 	add_string(json, m->type);
@@ -80,7 +82,9 @@ add_message(struct buffer *json, const struct trace_message *m, size_t index)
 			 : m->copies > 1           ? "twice"
 						   : "");
 	buffer_append_char(json, ',');
-	add_excerpt(json, m->body);
+	trace_excerpt(&body, m, BODY_MAX);
+	add_string(json, buffer_string(&body));
+	buffer_free(&body);
 	buffer_printf(json, ",%zu,%zu]", m->sent, m->ended == TRACE_NEVER ? m->sent : m->ended);
 }
 

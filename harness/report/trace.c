@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "harness/value/excerpt.h"
 #include "memory.h"
 
 /* ---- endpoints --------------------------------------------------------------------- */
@@ -20,10 +21,12 @@ kind_of(const char *name)
 static int
 add_endpoint(struct trace *trace, const struct value *name)
 {
-	size_t index = value_table_add(&trace->names, name);
+	size_t index = value_table_find(&trace->names, name);
 
-	if (index < trace->endpoint_count)
+	if (index != VALUE_TABLE_NONE)
 		return (int)index;
+	name = value_string_n(&trace->arena, name->text, name->length);
+	index = value_table_add(&trace->names, name);
 	if (trace->endpoint_count == trace->endpoint_capacity) {
 		trace->endpoint_capacity = trace->endpoint_capacity * 2 + 16;
 		trace->endpoints = memory_resize(trace->endpoints, trace->endpoint_capacity, sizeof(*trace->endpoints));
@@ -78,6 +81,36 @@ find_message(const struct trace *trace, int64_t id)
 }
 
 static const char *
+keep_text(struct trace *trace, const struct value *value, const char *otherwise)
+{
+	return value != NULL && value->type == VALUE_STRING ? arena_copy(&trace->arena, value->text, value->length)
+							    : otherwise;
+}
+
+static void
+keep_body(struct trace *trace, struct trace_message *message, const struct value *body)
+{
+	struct buffer text = {0};
+
+	if (trace->brief) {
+		excerpt_json(&text, body, TRACE_EXCERPT_MAX);
+		message->excerpt = arena_copy(&trace->arena, text.bytes, text.length);
+	} else {
+		message->body = value_copy(&trace->arena, body);
+	}
+	buffer_free(&text);
+}
+
+void
+trace_excerpt(struct buffer *to, const struct trace_message *message, size_t max)
+{
+	if (message->body != NULL)
+		excerpt_json(to, message->body, max);
+	else
+		excerpt_text(to, message->excerpt, strlen(message->excerpt), max);
+}
+
+static const char *
 add_sent(struct trace *trace, int64_t id, int64_t time, const struct value *message, bool untrue)
 {
 	const struct value *src = value_get(message, "src"), *dest = value_get(message, "dest"),
@@ -96,12 +129,12 @@ add_sent(struct trace *trace, int64_t id, int64_t time, const struct value *mess
 	*added = (struct trace_message){.id = id,
 	    .src = add_endpoint(trace, src),
 	    .dest = add_endpoint(trace, dest),
-	    .type = type != NULL && type->type == VALUE_STRING ? type->text : "",
-	    .body = body,
+	    .type = keep_text(trace, type, ""),
 	    .untrue = untrue,
 	    .sent_ns = time,
 	    .ended_ns = time,
 	    .ended = TRACE_NEVER};
+	keep_body(trace, added, body);
 	added->sent = add_event(trace, trace->message_count++, TRACE_SEND);
 	if (strcmp(added->type, "init") == 0)
 		trace->endpoints[added->dest].kind = ENDPOINT_NODE;
@@ -139,14 +172,14 @@ add_line(struct trace *trace, const struct value *line)
 	if (value_is_string(type, "recv"))
 		add_end(trace, id->integer, time->integer, NULL);
 	else if (value_is_string(type, "drop"))
-		add_end(
-		    trace, id->integer, time->integer, why != NULL && why->type == VALUE_STRING ? why->text : "loss");
+		add_end(trace, id->integer, time->integer, keep_text(trace, why, "loss"));
 	return NULL;
 }
 
 bool
 trace_read(struct trace *trace, FILE *file, struct buffer *error)
 {
+	struct arena scratch = {0}; /* for one line: each message is in the file twice, and only one copy is kept */
 	char *line = NULL;
 	size_t capacity = 0, number = 0;
 	ssize_t length;
@@ -156,12 +189,14 @@ trace_read(struct trace *trace, FILE *file, struct buffer *error)
 		trace->limit = TRACE_MESSAGES_MAX;
 	while (why == NULL && trace->message_count < trace->limit && (length = getline(&line, &capacity, file)) != -1) {
 		const char *at = line;
-		const struct value *value = json_read(&trace->arena, &at, line + length, &why);
+		const struct value *value = json_read(&scratch, &at, line + length, &why);
 
 		number++;
 		if (value != NULL)
 			why = add_line(trace, value);
+		arena_clear(&scratch);
 	}
+	arena_free(&scratch);
 	free(line);
 	if (why == NULL && ferror(file) != 0)
 		why = "it cannot be read";

@@ -14,6 +14,7 @@
 #include "harness/value/value_table.h"
 
 #define TRACE_MESSAGES_MAX 1000000
+#define TRACE_EXCERPT_MAX  300
 #define TRACE_NEVER        SIZE_MAX
 
 enum endpoint_kind { ENDPOINT_CLIENT, ENDPOINT_NODE, ENDPOINT_SERVICE };
@@ -25,9 +26,10 @@ struct trace_endpoint {
 
 struct trace_message {
 	int64_t id;
-	int src, dest;    /* indices of endpoints */
-	const char *type; /* the body's; "" if it has none */
-	const struct value *body;
+	int src, dest;            /* indices of endpoints */
+	const char *type;         /* the body's; "" if it has none */
+	const struct value *body; /* NULL in a brief trace */
+	const char *excerpt;      /* only there: the body as JSON, cut to about TRACE_EXCERPT_MAX bytes */
 	int64_t sent_ns, ended_ns;
 	size_t sent, ended; /* places; `ended`: when it was first received, or dropped; TRACE_NEVER: it was under way */
 	const char *dropped; /* why it was dropped: "partition", "loss", "lie" or "killed"; NULL: it was not */
@@ -40,9 +42,10 @@ struct trace_event {
 	enum { TRACE_SEND, TRACE_RECEIVE, TRACE_DROP } what;
 };
 
-/* Zero-initialise before use; `limit` may be set. */
+/* Zero-initialise before use; `limit` and `brief` may be set. */
 struct trace {
 	size_t limit; /* the most messages that are read; 0: TRACE_MESSAGES_MAX */
+	bool brief;   /* keep only excerpts of bodies: enough for pictures, but not for explanations */
 	struct arena arena;
 	struct trace_message *messages; /* in the order in which they were sent */
 	size_t message_count, message_capacity;
@@ -57,6 +60,9 @@ struct trace {
  * with the line's number to `error`. */
 bool trace_read(struct trace *, FILE *, struct buffer *error);
 void trace_free(struct trace *);
+
+/* Appends the body as JSON, cut to about `max` bytes, at most TRACE_EXCERPT_MAX. It works in any trace. */
+void trace_excerpt(struct buffer *, const struct trace_message *, size_t max);
 
 /* The index of an endpoint with that name, or -1. */
 int trace_endpoint(const struct trace *, const char *name);

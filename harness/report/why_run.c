@@ -67,7 +67,7 @@ void
 report_story(const struct run *run, const struct test_options *options, FILE *out)
 {
 	bool stored = run->store_path.length > 0, invalid = run->verdict == VERDICT_INVALID;
-	struct trace trace = {.limit = invalid ? TRACE_MESSAGES_MAX : PAGE_MESSAGES};
+	struct trace trace = {.limit = invalid ? TRACE_MESSAGES_MAX : PAGE_MESSAGES, .brief = !invalid};
 	struct arena arena = {0};
 	struct story story = {.arena = &arena};
 	const struct evidence evidence = {options->workload->check, &run->history, run->results, &trace};

@@ -239,13 +239,13 @@
   }
 
   /**
-   * The last known state of each node at that time.
+   * The last known state of each node at that time. It may be old: long runs keep only some states.
    * @param {number} time
    */
   function states(time) {
     /** @type {Map<string, string>} */
     const known = new Map();
-    for (const [when, name, state] of run.states) if (when <= time) known.set(name, state);
+    for (const [when, name, state] of run.states) if (when <= time) known.set(name, `${state}  (${seconds(when)})`);
     return [...known].sort().map(([name, state]) => `\n${name}: ${state}`).join("");
   }
 

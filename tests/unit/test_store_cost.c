@@ -1,0 +1,94 @@
+/* What a stored run costs grows no faster than the run: counted in bytes that are described, and that are kept. */
+#include "runs.h"
+
+#include <stdio.h>
+
+#include "harness/report/trace.h"
+
+static void
+simulate_stored(struct run *run, const char *flags)
+{
+	char command[512];
+
+	snprintf(command, sizeof(command), "%s --node-count 1 --store %s/store", flags, directory);
+	simulate(run, command);
+	assert_int_equal(run_exit_status(run), 0);
+}
+
+/* All of its states together have 15 MB. */
+static void
+test_a_growing_state_is_described_less_often(void **state)
+{
+	struct run run;
+	size_t bytes = 0;
+
+	(void)state;
+	simulate_stored(&run, "-w txn-list-append --node txn-list-append --rate 200 --time-limit 12");
+	for (size_t i = 0; i < run.state_count; i++)
+		bytes += strlen(run.states[i].json);
+	assert_in_range(bytes, 1, (4 << 20) + 512 * run.net.all.received);
+	assert_true(run.states[run.state_count - 1].time > 11 * S_NS);
+	run_free(&run);
+}
+
+static void
+test_a_short_run_has_every_state(void **state)
+{
+	struct run run;
+	size_t added = 0;
+
+	(void)state;
+	simulate_stored(&run, "-w g-set --node g-set --rate 100 --time-limit 10");
+	for (size_t i = 0; i < run.history.count; i++)
+		added += run.history.ops[i].type == OP_OK && strcmp(run.history.ops[i].f, "add") == 0;
+	assert_in_range(added, 300, 700);
+	assert_int_equal(run.state_count, 1 + added);
+	run_free(&run);
+}
+
+static void
+read_latest(struct trace *trace)
+{
+	struct buffer error = {0};
+	char path[512];
+	FILE *file;
+
+	snprintf(path, sizeof(path), "%s/store/latest/messages.jsonl", directory);
+	assert_non_null(file = fopen(path, "r"));
+	assert_true(trace_read(trace, file, &error));
+	fclose(file);
+}
+
+static void
+test_pictures_need_only_excerpts(void **state)
+{
+	struct trace whole = {0}, brief = {.brief = true};
+	struct buffer expected = {0}, got = {0};
+	struct run run;
+
+	(void)state;
+	simulate_stored(&run, "-w broadcast --node broadcast --rate 100 --time-limit 6");
+	run_free(&run);
+	read_latest(&whole);
+	read_latest(&brief);
+	assert_int_equal(brief.message_count, whole.message_count);
+	assert_in_range(brief.arena.used, 1, brief.message_count * TRACE_EXCERPT_MAX);
+	for (size_t i = 0; i < whole.message_count; i++) {
+		trace_excerpt(&expected, &whole.messages[i], 200);
+		trace_excerpt(&got, &brief.messages[i], 200);
+	}
+	assert_string_equal(buffer_string(&got), buffer_string(&expected));
+	buffer_free(&expected);
+	buffer_free(&got);
+	trace_free(&whole);
+	trace_free(&brief);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {cmocka_unit_test(test_a_growing_state_is_described_less_often),
+	    cmocka_unit_test(test_a_short_run_has_every_state), cmocka_unit_test(test_pictures_need_only_excerpts)};
+
+	return cmocka_run_group_tests(tests, make_directory, remove_directory);
+}
