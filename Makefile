@@ -323,6 +323,7 @@ install: all
 	    mkdir -p $(to)/bin $(to)/lib/eddy/bin $(to)/lib/eddy/broken $(to)/lib/pkgconfig \
 	    $(foreach file,$(manual),$(to)/$(dir $(file)))
 	$(quiet)install $(BUILD)/bin/eddy $(to)/bin
+	$(quiet)install harness/search/eddy-sweep.sh $(to)/bin/eddy-sweep
 	$(quiet)install $(nodes:%=$(BUILD)/bin/%) $(to)/lib/eddy/bin
 	$(quiet)install $(broken:%=$(BUILD)/broken/%) $(to)/lib/eddy/broken
 	$(quiet)for name in $(commands); do ln -sf ../lib/eddy/bin/$$name $(to)/bin || exit; done
@@ -356,7 +357,8 @@ handout: all
 
 uninstall:
 	$(call say,UNINSTALL,$(DESTDIR)$(prefix))cd $(to)/ && rm -rf lib/eddy include/eddy share/eddy && \
-	    rm -f bin/eddy $(commands:%=bin/%) lib/libeddy.a lib/libeddy-node.a lib/pkgconfig/eddy-node.pc $(manual)
+	    rm -f bin/eddy bin/eddy-sweep $(commands:%=bin/%) lib/libeddy.a lib/libeddy-node.a lib/pkgconfig/eddy-node.pc \
+	    $(manual)
 
 deb: all
 	@./run.sh --deps deb >&2

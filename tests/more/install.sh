@@ -122,6 +122,10 @@ fi
 moved() { mv "$prefix" 'new home' && same_run 'new home/bin/eddy' my-node.c && mv 'new home' "$prefix"; }
 uninstalls() { make_it uninstall && ! find "$prefix" ! -type d | grep .; }
 
+if command -v parallel >/dev/null; then
+	check 'eddy-sweep finds eddy, and files in this folder' says 0 '4 passed, 0 failed' \
+		eddy-sweep --seeds 1..4 --chunk 2 -- -w g-set --bin ./my-node --cooperative --time-limit 1
+fi
 check 'nodes are commands' answers lin-kv
 check "the system's echo is not hidden" test ! -e "$prefix/bin/echo"
 check 'an installation may be moved' moved

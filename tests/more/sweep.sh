@@ -1,15 +1,15 @@
 #!/bin/sh
 #
-# Tests tests/sweep.sh: it finds the seeds that fail, on whichever machine they run,
+# Tests eddy-sweep: it finds the seeds that fail, on whichever machine they run,
 # continues where it stopped, and gives the work of a lost machine to another one.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
-about='sweep.sh: '
+about='eddy-sweep: '
 
 if ! command -v parallel >/dev/null; then
-	echo 'skipped tests/sweep.sh: no GNU parallel'
+	echo 'skipped eddy-sweep: no GNU parallel'
 	finish
 	exit
 fi
@@ -28,6 +28,7 @@ SHELL=/bin/sh exec sh -c "$*"
 END
 chmod +x "$ssh"
 
+script=harness/search/eddy-sweep.sh
 flags='-w g-set --node broken:g-set-once --time-limit 4 --rate 5 --nemesis partition --nemesis-interval 1 --availability 0.5'
 
 # sweep DIR STATUS OPTION...: sweeps over seeds 1 to 23, seven at a time.
@@ -35,7 +36,7 @@ sweep() {
 	dir=$scratch/$1 status=$2
 	shift 2
 	# shellcheck disable=SC2086 # words
-	expect "$status" env PARALLEL_SSH="$ssh" tests/sweep.sh --dir "$dir" --seeds 1..23 --chunk 7 "$@" -- $flags
+	expect "$status" env PARALLEL_SSH="$ssh" "$script" --dir "$dir" --seeds 1..23 --chunk 7 "$@" -- $flags
 }
 
 seeds_of() { sed 's/ .*//' "$1"; }
@@ -71,13 +72,13 @@ goes_on() {
 }
 check 'it goes on where it stopped' goes_on
 
-is_refused() { expect 254 tests/sweep.sh "$@"; }
+is_refused() { expect 254 "$script" "$@"; }
 check 'another sweep in the same directory' is_refused --dir "$scratch/here" --seeds 1..5 -- -w echo --node echo
 check 'bad flags' is_refused --dir "$scratch/bad" --seeds 1..5 -- -w echo --node bogus
 check 'a bad range' is_refused --dir "$scratch/bad" --seeds 5 -- -w echo --node echo
 check 'an empty range' is_refused --dir "$scratch/bad" --seeds 5..4 -- -w echo --node echo
 check 'no machine at all' sweep gone 2 --sshlogin 1/lost
-check 'all valid' sh -c "tests/sweep.sh --dir '$scratch/valid' --seeds 1..20 --chunk 10 -- -w echo --node echo \
-	--time-limit 1 | grep -q '^seeds 1..20: 20 passed, 0 failed'"
+check 'all valid, by its old path' sh -c "tests/sweep.sh --dir '$scratch/valid' --seeds 1..20 --chunk 10 -- \
+	-w echo --node echo --time-limit 1 | grep -q '^seeds 1..20: 20 passed, 0 failed'"
 
 finish
