@@ -24,7 +24,7 @@
 #include "harness/run/workload.h"
 #include "harness/search/scenario.h"
 #include "harness/search/sweep.h"
-#include "memory.h"
+#include "harness/value/json_blocks.h"
 
 #define VERSION "0.1"
 
@@ -206,7 +206,7 @@ int
 main(int argc, char *argv[])
 {
 	os_arguments = argv;
-	memory_serve_json();
+	json_blocks_serve();
 	node_source_begin();
 	keep_standard_descriptors();
 	allow_descriptors();
