@@ -3,7 +3,7 @@ package main
 
 import ("bufio"; "encoding/json"; "fmt"; "math/rand"; "os"; "sort"; "strconv")
 
-type Message struct { Now int64; Src, Dest string; Body json.RawMessage }
+type Message struct { Now int64; Src, Dest string; Body json.RawMessage; Stored []json.RawMessage }
 type timer struct { due int64; callback func() }
 
 var seed, _ = strconv.ParseInt(os.Getenv("EDDY_SEED"), 10, 64)
