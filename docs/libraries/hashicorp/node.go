@@ -65,9 +65,9 @@ func configure(name string) *raft.Config {
 	config.HeartbeatTimeout = 400 * time.Millisecond
 	config.ElectionTimeout = config.HeartbeatTimeout
 	config.LeaderLeaseTimeout = config.HeartbeatTimeout
-	config.SnapshotInterval = time.Second
-	config.SnapshotThreshold = 10
-	config.TrailingLogs = 10
+	config.SnapshotInterval = 300 * time.Millisecond
+	config.SnapshotThreshold = 5
+	config.TrailingLogs = 2
 	return config
 }
 
