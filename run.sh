@@ -34,7 +34,7 @@ usage: ./run.sh                     a case of each node and a planted bug of eac
   --compare             run both harnesses and lay the verdicts side by side
   --deps WHAT           only check (and install) what is needed to build, test, tidy, valgrind, bench or deb, or for
                         `make test-more` (more), parts of which are fuzz, gallery, sweep, pages, languages, manual,
-                        arm64 and packages
+                        arm64 and packages; or the libraries of docs/libraries.md (libraries)
 
 Exit status: 0 if every verdict is as expected (or both harnesses agree), 1 if not, 254 for bad arguments.
 END
@@ -109,6 +109,15 @@ look_languages() {
 	have go || need Go golang-go golang go
 	have rustc || need Rust rustc rust rust
 	have javac || need Java default-jdk-headless java-devel openjdk
+}
+
+look_libraries() {
+	look_gallery
+	have go || need Go golang-go golang go
+	sources=/usr/share/gocode/src
+	[ -d $sources/go.etcd.io/etcd/raft ] || need "etcd's Raft" golang-etcd-server-dev '' ''
+	[ -d $sources/github.com/hashicorp/raft-boltdb ] ||
+		need "HashiCorp's Raft" 'golang-github-hashicorp-raft-dev golang-github-hashicorp-raft-boltdb-dev' '' ''
 }
 
 look_manual() {

@@ -8,6 +8,7 @@
 #   availability  how soon lin-kv is available after a partition
 #   memory        whether an hour of lin-kv takes more memory than some minutes
 #   out-of-memory what every node does when any of its allocations fails
+#   libraries     etcd's and HashiCorp's Raft behind the adapters of docs/libraries.md
 #   debian-13     the packages and the tarball in a fresh Debian 13, as root
 # Each failure is printed with the command that repeats it.
 
@@ -19,11 +20,15 @@ SWARM=${SWARM:-50000}
 SEEDS=${SEEDS:-20000}
 FAILURES=20 # the sweep of a node ends after this many
 
-[ $# -gt 0 ] || set -- swarm partitions first-command availability memory out-of-memory debian-13
+[ $# -gt 0 ] || set -- swarm partitions first-command availability memory out-of-memory libraries debian-13
 for part in "$@"; do
 	case $part in
-	swarm | partitions | first-command | availability | memory | out-of-memory | debian-13) ;;
-	*) echo "soak.sh: not swarm, partitions, first-command, availability, memory, out-of-memory or debian-13: $part" >&2 && exit 254 ;;
+	swarm | partitions | first-command | availability | memory | out-of-memory | libraries | debian-13) ;;
+	*)
+		echo "soak.sh: not swarm, partitions, first-command, availability, memory, out-of-memory, libraries" \
+			"or debian-13: $part" >&2
+		exit 254
+		;;
 	esac
 done
 
@@ -97,6 +102,10 @@ part_memory() {
 
 part_out_of_memory() {
 	show "every allocation that fails is told of" env EVERY=1 "$build/unit/test_out_of_memory"
+}
+
+part_libraries() {
+	show "real libraries pass, and mistakes in their adapters do not" tests/libraries.sh
 }
 
 part_debian_13() {

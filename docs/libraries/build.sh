@@ -13,7 +13,10 @@ adapter=$1 program=$2
 shift 2
 case $adapter in
 etcd) library=go.etcd.io/etcd/raft packages=golang-etcd-server-dev ;;
-hashicorp) library=github.com/hashicorp/raft-boltdb packages=golang-github-hashicorp-raft-boltdb-dev ;;
+hashicorp)
+	library=github.com/hashicorp/raft-boltdb
+	packages='golang-github-hashicorp-raft-dev golang-github-hashicorp-raft-boltdb-dev'
+	;;
 *) echo "$usage" >&2 && exit 254 ;;
 esac
 if ! command -v go >/dev/null || [ ! -d "$GOPATH/src/$library" ]; then

@@ -52,6 +52,7 @@ if command -v go >/dev/null; then
 	for files in "$scratch/*.go" tests/vtime/set.go tests/bench/echo.go; do
 		check "go vet ${files##*/}" env GOCACHE="$scratch/cache" go vet $files
 	done
+	check 'gofmt' test -z "$(gofmt -l docs/libraries 2>&1)"
 else
 	echo 'skipped the lint of .go: no go'
 fi
