@@ -105,5 +105,4 @@ func (kv *KV) Restore(snapshot []byte) {
 	kv.mutex.Lock()
 	defer kv.mutex.Unlock()
 	kv.state = decode[replicated](snapshot)
-	fmt.Fprintln(os.Stderr, "@reached snapshot restored")
 }
