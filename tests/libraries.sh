@@ -31,18 +31,21 @@ vetted() {
 		GO111MODULE=off GOPATH=/usr/share/gocode CGO_ENABLED=0 go vet "$scratch/vet-$1"/*.go
 }
 
-# swarm STATUS REGEX FAULTS SEEDS
-swarm() { says "$1" "$2" "$eddy" sim -w lin-kv $node --swarm --nemesis "$3" --seeds "1..$4" --minimise-budget 0; }
+# swarm FAULTS SEEDS
+swarm() { "$eddy" sim -w lin-kv $node --swarm --nemesis "$1" --seeds "1..$2" --minimise-budget 0; }
+
+# caught FAULTS: a seed fails, by a verdict or because the library panics.
+caught() { ! swarm "$1" 100 >"$said" 2>&1 && grep -q '^first failing seed' "$said"; }
 
 # right ADAPTER TYPE: the type is that of a message with a snapshot.
 right() {
 	build "$1"
 	check "go vet $1" vetted "$1"
-	busy="-w lin-kv $node --node-count 3 --concurrency 4n --rate 40 --nemesis $kills --nemesis-interval 1.5 --seed 1"
+	busy="-w lin-kv $node --node-count 3 --concurrency 4n --rate 40 --nemesis $kills --seed 1"
 	check "$1 repeats its runs" repeats 2 $busy
 	check "$1 sends snapshots" says 0 "deliver .*\"type\":\"$2\"" sim $busy --trace
 	for faults in $kills $all; do
-		check "$1 under $faults" swarm 0 ': all valid$' "$faults" "$seeds"
+		check "$1 under $faults" says 0 ': all valid$' swarm "$faults" "$seeds"
 		tail -n 1 "$said"
 	done
 }
@@ -50,7 +53,7 @@ right() {
 # mistake ADAPTER MISTAKE FAULTS: the right adapter passes the same swarm.
 mistake() {
 	build "$1" "$2"
-	check "$1 with $2 is caught" swarm 1 '^first failing seed' "$3" 100
+	check "$1 with $2 is caught" caught "$3"
 	tail -n 1 "$said"
 }
 
@@ -59,7 +62,8 @@ replay() { "$eddy" sim --replay docs/libraries/hashicorp/snapshot-loop $node "$@
 # The scenario needs n0 as the first leader, which it is in one seed of three.
 loops() {
 	for seed in $(seq 30); do
-		[ "$(replay --seed "$seed" --trace 2>&1 | grep -c 'deliver .*"install_snapshot_ok"')" -gt 100 ] || continue
+		installed=$(replay --seed "$seed" --trace 2>&1 | grep -c 'deliver .*"install_snapshot_ok"')
+		[ "$installed" -gt 100 ] || continue
 		says 1 'Too few operations succeeded' replay --seed "$seed"
 		return
 	done
