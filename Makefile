@@ -249,11 +249,14 @@ soak: all $(BUILD)/unit/test_lin_kv_availability $(BUILD)/unit/test_lin_kv_memor
 	$(BUILD)/unit/more_first_command
 	@BUILD=$(BUILD) tests/soak.sh
 
+# How tests/patches.sh builds an eddy with a planted bug.
+patching = COMPILE='$(CC) -std=c11 $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(LDFLAGS)' LIBRARIES='$(pkg_libs)'
+
 # NAME='one another' for some of them; BRIEF=1 without the sweeps of right nodes; TABLE=1 for the table in Markdown;
 # RUN=NAME FLAGS='--seed 7' for one run of one.
 gallery: all
 	@./run.sh --deps gallery >&2
-	@BUILD=$(BUILD) COMPILE='$(CC) -std=c11 $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(LDFLAGS)' LIBRARIES='$(pkg_libs)' \
+	@BUILD=$(BUILD) $(patching) \
 	    tests/gallery.sh $(if $(RUN),--run $(RUN) $(FLAGS),$(if $(TABLE),--table,$(if $(BRIEF),--brief)) $(NAME))
 
 # Only nodes and engines count their lines: they are linked before the libraries, which have the rest at full speed.
@@ -271,7 +274,12 @@ load: all
 	@BUILD=$(BUILD) tests/load.sh
 
 bench: all $(benches:%=$(BUILD)/bench/%)
-	@BUILD=$(BUILD) CC='$(CC)' tests/bench.sh
+	@BUILD=$(BUILD) CC='$(CC)' $(patching) tests/bench.sh
+
+# Where tests/bench/search.sh gets its flags when it is run alone.
+.PHONY: bench-search
+bench-search: all
+	@BUILD=$(BUILD) $(patching) tests/bench/search.sh
 
 bench-count: all $(BUILD)/bench/transactions
 	@./run.sh --deps valgrind >&2

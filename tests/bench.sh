@@ -3,51 +3,18 @@
 # `make bench`: measures what the runtime, the simulator, eddy and the checkers
 # cost. Prints each figure with its command and the limit that it must reach, also
 # to build/bench.md. PARTS="NAME..." runs only these parts, which are the functions
-# part_NAME below. Each figure with a limit counts as a check.
+# part_NAME below. Each figure with a limit counts as a check. The part "search"
+# takes hours, and only runs if it is named.
 
 set -u
 cd "$(dirname "$0")/.." || exit 1
 . tests/lib.sh
+. tests/bench/figures.sh
 eddy=$build/bin/eddy
 rounds=5 # of what is repeated
 parts="machine echo start saturation delivered simulation traced large raft checkers histories pages class messages length"
 
 # ---- help -------------------------------------------------------------------
-
-heading() { printf '\n## %s\n\n' "$1"; }
-
-command_line() { printf '\n    %s\n' "$*"; }
-
-table() {
-	printf '| %s | measured | to reach | |\n|---|---|---|---|\n' "$1"
-}
-
-# row WHAT MEASURED UNIT OPERATOR LIMIT: OPERATOR is <= or >=; without it the figure is only shown.
-row() {
-	if [ -z "$2" ]; then
-		printf '| %s | NOT measured | | NOT reached |\n' "$1"
-		return
-	fi
-	if [ $# -lt 5 ]; then
-		printf '| %s | %s %s | | |\n' "$1" "$2" "$3"
-		return
-	fi
-	case $2 in
-	*[!0-9.e+-]* | -*)
-		printf '| %s | NOT measured (%s) | | NOT reached |\n' "$1" "$2"
-		return
-		;;
-	esac
-	verdict=$(awk -v x="$2" -v op="$4" -v y="$5" 'BEGIN { print (op == "<=" ? x <= y : x >= y) ? "reached" : "NOT reached" }')
-	printf '| %s | %s %s | %s %s | %s |\n' "$1" "$2" "$3" "$([ "$4" = '<=' ] && echo 'at most' || echo 'at least')" "$5" \
-		"$verdict"
-}
-
-# Prints the line in the middle.
-median() { sort -n | awk '{ v[NR] = $0 } END { print v[int((NR + 1) / 2)] }'; }
-
-# calc FORMAT EXPRESSION
-calc() { awk "BEGIN { printf \"$1\", $2 }"; }
 
 has() { command -v "$1" >/dev/null 2>&1; }
 
@@ -476,6 +443,13 @@ part_length() {
 			"$(calc %.2f "($short + $cut_short == 0 ? 1 : ($long + $cut_long) / ($short + $cut_short))")" times '<=' 1.5
 	done
 	command_line "$eddy sim -w WORKLOAD --node NODE ${flags[*]} --time-limit 20|200 [${cut[*]}]"
+}
+
+# ---- search ----------------------------------------------------------------------------
+
+part_search() {
+	heading "Finding bugs"
+	tests/bench/search.sh
 }
 
 # ---- all of it --------------------------------------------------------------------------

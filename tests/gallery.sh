@@ -23,41 +23,16 @@
 set -u
 cd "$(dirname "$0")/.." || exit 1
 . tests/lib.sh
+. tests/patches.sh
 seeds=${SEEDS:-2000}
 # Minimising ends after a number of runs. The clock must not end it sooner, or the scenario depends on the machine.
 unhurried=(--minimise-budget 3600)
-read -ra compile <<<"${COMPILE:-}" # these two come from make gallery
-read -ra libraries <<<"${LIBRARIES:-}"
 
 # field NAME KEY: prints a field of a patch's description.
-field() { sed -n "/^--- /q;s/^$2:[[:space:]]*//p" "tests/broken/$1.patch"; }
+field() { patch_field "tests/broken/$1.patch" "$2"; }
 
-# ---- building -----------------------------------------------------------------
-
-# build_broken NAME: builds an eddy with the bug. Compiles the patched files, and links them before the libraries.
-# Headers that the patch does not change are found beside the original.
-build_broken() {
-	local patch=tests/broken/$1.patch directory=$build/gallery/$1 file object objects=()
-
-	rm -rf "$directory" && mkdir -p "$directory" || return 1
-	while read -r file; do
-		mkdir -p "$directory/$(dirname "$file")"
-		cp "$file" "$directory/$file" || return 1
-		# Some nodes include the source of another one.
-		grep -l "^#include \"$(basename "$file")\"" nodes/*.c | grep '\.c$' | while read -r user; do
-			[ "${file##*.}" = h ] || cp "$user" "$directory/$user"
-		done
-	done < <(sed -n 's,^+++ b/\([^[:space:]]*\).*,\1,p' "$patch")
-	patch -s -p1 -F0 --no-backup-if-mismatch -d "$directory" <"$patch" || return 1
-	[ ${#compile[@]} -gt 0 ] || { echo 'to be called by make gallery' && return 1; }
-	while read -r file; do
-		object=${file%.c}.o
-		"${compile[@]}" -w -iquote "$(dirname "${file#"$directory/"}")" -c -o "$object" "$file" || return 1
-		objects+=("$object")
-	done < <(find "$directory" -name '*.c')
-	"${compile[@]}" -o "$directory/eddy" "$build/obj/harness/main.o" "${objects[@]}" "$build/libharness.a" \
-		"$build/libcommon.a" "${libraries[@]}"
-}
+# build_broken NAME: builds an eddy with the bug.
+build_broken() { patch_copies "tests/broken/$1.patch" "$build/gallery/$1" && patch_link "$build/gallery/$1" "$build"; }
 
 # ---- running ------------------------------------------------------------------
 

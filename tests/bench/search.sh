@@ -1,0 +1,204 @@
+#!/bin/bash
+#
+# `make bench PARTS=search`: how soon a swarm finds planted bugs, beside the swarm of an earlier commit. Prints
+# Markdown, and fails if a limit is missed. It takes hours.
+#
+#	ROUNDS=3		ranges of seeds, which start at 1, 1000001, ...; the figures are their medians
+#	SEEDS=1000		seeds in a range; a bug that none of them shows is missed
+#	BASE=3e6fb81		the earlier commit; left out if this is empty, or if git does not have it
+#	MUTANTS='DIR...'	folders of patches in place of tests/search/mutants; these may apply with fuzz
+#	NAMES='NAME...'		only these patches
+#	JOBS=1			seeds at a time; with more, the times include runs beyond the failing one
+#
+# A mutant patches an engine or a node. It begins with lines "Key: value":
+#
+#	Bug:		one sentence
+#	Node:		the node that has the bug
+#	Run:		-w WORKLOAD and flags of eddy sim [-- of the node]
+#	Breaks:		an execution in which the node breaks a promise
+#	Harmless:	why there is no such execution; the patch is then listed, and not counted
+#
+# The patches in tests/search/raft/ are for tests/search/raft.py, which runs once plain and once with claims.
+
+set -u
+cd "$(dirname "$0")/../.." || exit 1
+[ -n "${COMPILE:-}" ] || exec make -s bench-search # which builds, and comes back with the compiler's flags
+. tests/lib.sh
+. tests/patches.sh
+. tests/bench/figures.sh
+rounds=${ROUNDS:-3}
+seeds=${SEEDS:-1000}
+base=${BASE-3e6fb81}
+stride=1000000 # from the first seed of a range to that of the next
+sweep_flags=(--minimise-budget 0 -q --jobs "${JOBS:-1}")
+python_flags=(-w lin-kv --cooperative --swarm --nemesis 'partition,kill,pause,loss,duplicate,slow')
+built=$(realpath "$build")
+base_tree=''
+# Not "build": make reads all dependency files below its own directory, and must not take these for its own.
+base_build='base-build'
+
+# ---- one bug ----------------------------------------------------------------------
+
+# sweep FIRST LAST EDDY ARGUMENT...: sweeps these seeds until one fails, and returns the exit status of eddy.
+sweep() {
+	rm -f "$scratch/summary"
+	"$3" sim --seeds "$1..$2" --summary "$scratch/summary" "${sweep_flags[@]}" "${@:4}" \
+		>"$scratch/output" 2>&1 </dev/null
+}
+
+# Prints the failing seed of the last sweep. There is none if the sweep only failed because nothing succeeded.
+failing_seed() { sed -n 's/.*"first_failing_seed": \([0-9]*\).*/\1/p' "$scratch/summary"; }
+
+# search FIRST: sweeps a range with the command in $broken. Prints the runs and CPU seconds until the bug is found, or
+# "inf inf". It goes on behind a run that is unknown, and behind one that also fails with the command in $right.
+search() {
+	local first=$1 last=$(($1 + seeds - 1)) seed=$(($1 - 1)) status TIMEFORMAT='%U %S'
+
+	: >"$scratch/times"
+	while [ "$seed" -lt $last ]; do
+		{ time sweep $((seed + 1)) $last "${broken[@]}"; } 2>>"$scratch/times"
+		status=$?
+		if [ ! -e "$scratch/summary" ] || { [ $status -gt 2 ] && [ $status -ne 255 ]; }; then
+			cat "$scratch/output" >&2
+			return 1
+		fi
+		seed=$(failing_seed)
+		[ -n "$seed" ] || break
+		[ $status -ne 2 ] || continue
+		sweep "$seed" "$seed" "${right[@]}"
+		if [ -z "$(failing_seed)" ]; then
+			awk -v runs=$((seed - first + 1)) '{ s += $1 + $2 } END { print runs, s }' "$scratch/times"
+			return
+		fi
+		echo "seed $seed also fails without the bug: ${right[*]}" >&2
+	done
+	echo inf inf
+}
+
+# middle COLUMN: prints the median over the rounds. Of two in the middle it takes the worse one.
+middle() { cut -d ' ' -f "$1" "$scratch/rounds" | sort -g | sed -n "$((rounds / 2 + 1))p"; }
+
+# Prints the two cells of a bug: its median runs and CPU seconds.
+measure() {
+	local round
+
+	for ((round = 0; round < rounds; round++)); do
+		search $((round * stride + 1)) || return
+	done >"$scratch/rounds"
+	if [ "$(middle 1)" = inf ]; then
+		echo 'missed | '
+	else
+		echo "$(middle 1) | $(calc %.1f "$(middle 2)")"
+	fi
+}
+
+# mutant TREE BUILD PATCH FUZZ: measures a mutant of the sources in that tree.
+mutant() (
+	local arguments
+
+	cd "$1" && patch_copies "$3" "$scratch/mutant" "$4" >/dev/null 2>&1 && patch_link "$scratch/mutant" "$2" >&2 ||
+		return
+	read -ra arguments <<<"--node $(patch_field "$3" Node) $(patch_field "$3" Run)"
+	broken=("$scratch/mutant/eddy" "${arguments[@]}")
+	right=("$2/bin/eddy" "${arguments[@]}")
+	measure
+)
+
+# python_bug TREE BUILD PATCH [-- ARGUMENT]: measures a bug of this tree's Python Raft with the eddy of that build.
+python_bug() {
+	patch_copies "$3" "$scratch/python" >&2 && cp tests/search/turns.py "$scratch/python/tests/search" || return
+	broken=("$2/bin/eddy" "${python_flags[@]}" --bin "$scratch/python/tests/search/raft.py" "${@:4}")
+	right=("$2/bin/eddy" "${python_flags[@]}" --bin tests/search/raft.py "${@:4}")
+	measure
+}
+
+# ---- tables -----------------------------------------------------------------------
+
+# Prints the head of a table of bugs.
+bug_table() {
+	printf '\n| %s | runs | CPU s |%s\n' "$1" "${base_tree:+ runs of $base | CPU s |}"
+	echo "|---|---|---|${base_tree:+---|---|}"
+}
+
+# bug_row GROUP mutant|python_bug PATCH [ARGUMENT...]: prints the row of a bug, if NAMES selects it. The rows that count
+# are also kept in the file of their group.
+bug_row() {
+	local group=$1 kind=$2 patch name harmless cells
+	patch=$(realpath "$3")
+	name=$(basename "$3" .patch)
+	shift 3
+
+	[[ -z ${NAMES:-} || " $NAMES " == *" $name "* ]] || return 0
+	harmless=$(patch_field "$patch" Harmless)
+	if [ -n "$harmless" ]; then
+		echo "| $name (harmless: $harmless) | | |${base_tree:+ | |}"
+		return
+	fi
+	cells=$("$kind" . "$built" "$patch" "$@" || echo 'NOT measured | ')
+	[ -z "$base_tree" ] ||
+		cells+=" | $("$kind" "$base_tree" "$base_tree/$base_build" "$patch" "$@" || echo '- | -')"
+	echo "| $name | $cells |" | tee -a "$scratch/group-$group"
+}
+
+# found GROUP COLUMN RUNS: prints how many bugs were found within so many runs, and of how many. A dash is not counted.
+found() {
+	awk -F ' *[|] *' -v column="$2" -v most="$3" '
+		$column != "-" { all++; found += $column ~ /^[0-9]+$/ && $column <= most }
+		END { print found + 0, all + 0 }' "$scratch/group-$1"
+}
+
+# share GROUP WHAT RUNS PERCENT: prints the row of a limit, unless NAMES has left the group empty.
+share() {
+	local count all before=''
+
+	[ -e "$scratch/group-$1" ] || return 0
+	if [ -n "$base_tree" ]; then
+		read -r count all < <(found "$1" 5 "$3")
+		before="; $base: $count of $all"
+	fi
+	read -r count all < <(found "$1" 3 "$3")
+	row "$2 within $3 seeds" "$(calc %.1f "100 * $count / $all")" "% ($count of $all$before)" '>=' "$4"
+}
+
+# ---- all of it --------------------------------------------------------------------
+
+# Sets $base_tree to the built sources of BASE, if there is such a commit.
+build_base() {
+	local commit
+
+	[ -n "$base" ] && commit=$(git rev-parse -q --verify "$base^{commit}" 2>/dev/null) || return 0
+	base_tree=$built/base/$commit
+	[ ! -e "$base_tree/$base_build/bin/eddy" ] || return 0
+	mkdir -p "$base_tree" && git archive "$commit" | tar -x -C "$base_tree" &&
+		make -s -C "$base_tree" BUILD=$base_build $base_build/bin/eddy >&2
+}
+
+build_base || { row "the build of $base" '' && exit 1; }
+echo "Runs and CPU seconds until a swarm finds a bug: medians of $rounds ranges of at most $seeds seeds."
+bug_table mutant
+for folder in ${MUTANTS:-tests/search/mutants}; do
+	for patch in "$folder"/*.patch; do
+		bug_row mutants mutant "$patch" "$([ "$folder" -ef tests/search/mutants ] && echo 0 || echo 2)"
+	done
+done
+bug_table 'Raft in Python'
+for patch in tests/search/raft/*.patch; do
+	bug_row plain python_bug "$patch"
+done
+bug_table 'Raft in Python, with claims'
+for patch in tests/search/raft/*.patch; do
+	bug_row claims python_bug "$patch" -- --claims
+done
+echo
+table found
+{
+	share mutants mutants 1000 95
+	share mutants mutants 300 85
+	share plain 'bugs in Python' 300 100
+	share claims 'bugs in Python, with claims,' 100 100
+} >"$scratch/shares"
+[ -s "$scratch/shares" ] || row "no bug to count${NAMES:+ among $NAMES}" '' >"$scratch/shares"
+cat "$scratch/shares"
+command_line "eddy sim --node NODE -w WORKLOAD --swarm --seeds 1..$seeds ${sweep_flags[*]} --summary FILE"
+command_line "eddy sim ${python_flags[*]} --bin raft.py ... [-- --claims]"
+! grep -q 'NOT reached' "$scratch/shares"
