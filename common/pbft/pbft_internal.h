@@ -158,6 +158,8 @@ pbft_handler pbft_on_status, pbft_on_missed;
 void pbft_claim_committed(const struct pbft *, json_t *certificate);
 /* Ends a simulation if an earlier view has committed another batch than this view carries over (NULL: none). */
 void pbft_check_carried(const struct pbft *, int64_t slot, json_t *certificate);
+/* Ends it if another node's state had another digest after the slot that this one has just executed. */
+void pbft_check_state(const struct pbft *, int64_t digest);
 
 /* ---- records.c ----------------------------------------------------------- */
 

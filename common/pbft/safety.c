@@ -34,3 +34,14 @@ pbft_check_carried(const struct pbft *p, int64_t slot, json_t *certificate)
 		abort();
 	}
 }
+
+/* One node with a false state is outvoted, so clients notice nothing. But it uses up a fault that PBFT may need. */
+void
+pbft_check_state(const struct pbft *p, int64_t digest)
+{
+	if (node_claim(p->node, "state after slot", p->executed, 0, (uint64_t)digest) == (uint64_t)digest)
+		return;
+	warnx("invariant broken: state after slot (%" PRId64 ") is another at %s than elsewhere", p->executed,
+	    node_id(p->node));
+	abort();
+}
