@@ -176,7 +176,7 @@ all_parts() {
 		echo script test-traced
 	} | run_parts "$processors"
 	"$0" --part cases 3 --no-broken
-	"$0" --part swarm 20
+	"$0" --part swarm 8
 	wait
 }
 
@@ -186,7 +186,7 @@ more_parts() {
 	done
 	# The longest parts begin first. Many wait for the clock or for downloads, so there are more than processors.
 	{
-		printf '%s\n' 'more packages' gallery 'more labs' pages languages 'script readme --python' 'cases 10' 'swarm 100'
+		printf '%s\n' 'more packages' gallery 'more labs' pages languages 'script readme --python' 'cases 10' 'swarm 50'
 		for script in tests/more/*.sh; do echo "more $(basename "$script" .sh)"; done
 		names tests/unit/more_ | sed 's/^/unit /'
 	} | awk '!seen[$0]++' | run_parts 3 &

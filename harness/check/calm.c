@@ -20,6 +20,11 @@ static const struct {
     {"disturb-service", "restore-service", CALM_FOREIGN << 3},
     {"start-disk", "stop-disk", CALM_FOREIGN << 4},
     {"bump-clock", "reset-clock", CALM_FOREIGN << 5},
+    {"hold", "release-all", CALM_FOREIGN << 6},
+    /* These act once, and nothing lasts. */
+    {"drop", "drop", CALM_FOREIGN << 7},
+    {"release", "release", CALM_FOREIGN << 7},
+    {"copy", "copy", CALM_DUPLICATE},
 };
 
 struct calm

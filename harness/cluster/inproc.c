@@ -132,14 +132,15 @@ set_wake(struct inproc *inproc)
 }
 
 /*
- * Commits the cross-node invariants that the node has asserted in this turn. A contradiction aborts eddy, with the same
- * message as for a node that finds it by itself.
+ * Commits the claims and cross-node invariants of this turn. A contradiction among the invariants aborts eddy, with the
+ * same message as for a node that finds it by itself.
  */
 static void
 commit_invariants(struct inproc *inproc)
 {
 	struct buffer contradiction = {0};
 
+	server_commit_claims(&inproc->server);
 	if (inproc->asserted.count == 0 ||
 	    invariants_commit(net_invariants(inproc->server.net), &inproc->asserted, &contradiction))
 		return;
@@ -166,8 +167,8 @@ synced(void *arg)
 	inproc->syncing = 0;
 	disk_sync(inproc->disk, node_storing(inproc->node));
 	node_has_stored(inproc->node);
-	commit_invariants(inproc);
 	server_enter(&inproc->server);
+	commit_invariants(inproc);
 	take_output(inproc);
 	go_on(inproc);
 	server_leave(&inproc->server);
@@ -186,6 +187,7 @@ inproc_kill(struct server *server)
 	loop_cancel(server->loop, inproc->syncing);
 	inproc->syncing = 0;
 	invariants_free(&inproc->asserted);
+	server_discard_claims(server);
 	if (!server_stopped(server))
 		endpoint_lose(server->endpoint);
 	go_on(inproc);

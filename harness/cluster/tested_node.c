@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "claims.h"
 #include "common/json/encode.h"
 #include "memory.h"
 #include "node.h"
@@ -107,12 +108,38 @@ server_tail(const struct server *server, struct buffer *text)
 void
 server_log(struct server *server, const char *line, size_t length)
 {
-	tail_add(&server->err, line, length);
+	const char *claim = server->events.claim != NULL ? claims_find(line, length) : NULL;
+
+	if (claim != NULL) {
+		buffer_append(&server->claims, claim, length - (size_t)(claim - line));
+		buffer_append_char(&server->claims, '\n');
+	} else {
+		tail_add(&server->err, line, length);
+	}
 	if (!server->log_stderr)
 		return;
 	fprintf(stderr, "%s: ", server->id);
 	fwrite(line, 1, length, stderr);
 	fputc('\n', stderr);
+}
+
+void
+server_commit_claims(struct server *server)
+{
+	for (size_t at = 0; at < server->claims.length && !server_stopped(server);) {
+		const char *text = server->claims.bytes + at;
+		size_t length = (size_t)((const char *)memchr(text, '\n', server->claims.length - at) - text);
+
+		server->events.claim(server->events.arg, server, text, length);
+		at += length + 1;
+	}
+	server_discard_claims(server);
+}
+
+void
+server_discard_claims(struct server *server)
+{
+	server->claims.length = 0;
 }
 
 void
@@ -289,6 +316,7 @@ server_end(struct server *server)
 	assert(server->entered == 0 && server_stopped(server));
 	envelope_free(&server->parsed);
 	buffer_free(&server->cause);
+	buffer_free(&server->claims);
 	tail_free(&server->out);
 	tail_free(&server->err);
 	free(server->id);

@@ -40,6 +40,7 @@ struct node_options {
 	const char *advice;            /* a line on how to find the cause of a crash; NULL: none */
 	server_simulator *simulator;   /* runs the process in virtual time; NULL: it runs in real time */
 	bool cooperative;              /* the simulator is the one for programs that cooperate */
+	bool slow_stores;              /* a simulated process can be killed between a message and a store behind it */
 	double turn_limit_s;           /* how long a simulated process may take for one message or timer */
 };
 
@@ -70,6 +71,8 @@ struct server_events {
 	void *disk_arg;
 	/* A simulated node's state has changed, as its program describes it: a line of JSON. May be NULL. */
 	void (*state)(void *arg, struct server *, const char *json);
+	/* The node has claimed something, or reached a place: the text for claims_take(). May be NULL. */
+	void (*claim)(void *arg, struct server *, const char *text, size_t length);
 };
 
 /* The place of a simulated process in its run. The members are the arguments of server_inproc(). */

@@ -58,6 +58,7 @@ struct server {
 	struct parsed_envelope parsed;
 	struct buffer cause;
 	struct tail out, err;
+	struct buffer claims; /* lines that wait for server_commit_claims() */
 	bool log_stderr;
 	bool died;   /* events.died() has been called */
 	int entered; /* calls of server_enter() without their server_leave() */
@@ -82,8 +83,14 @@ bool server_stopped(const struct server *);
 void server_output(struct server *, const char *line, size_t length);
 /* The same for a line that was too long to be kept; `length` is its size. */
 void server_output_oversized(struct server *, size_t length);
-/* Handles a line of its stderr: keeps it for reports, and shows it if that is wanted. */
+/* Handles a line of its stderr: keeps it for reports or as a claim (claims.h), and shows it if that is wanted. */
 void server_log(struct server *, const char *line, size_t length);
+/*
+ * Passes the claims so far to events.claim(). A simulated node's count when its turn is over and stored. If it is
+ * killed before that, they are of something that never happened.
+ */
+void server_commit_claims(struct server *);
+void server_discard_claims(struct server *);
 /* Calls events.died(), unless that has been done or the server is stopped. */
 void server_died(struct server *, const char *how);
 

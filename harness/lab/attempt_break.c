@@ -74,7 +74,7 @@ check_rules(struct arena *arena, const struct stage *stage, const struct scenari
 	for (size_t i = 0; i < scenario->faults.count; i++) {
 		const struct fault_event *event = &scenario->faults.events[i];
 
-		if ((scenario->options.test.nemesis.faults & FAULT_BIT(event->kind)) == 0)
+		if (!faults_allow(scenario->options.test.nemesis.faults, event->kind))
 			return arena_printf(
 			    arena, "%s: this stage does not allow the fault '%s'", name, faults[event->kind].name);
 	}

@@ -189,7 +189,7 @@ attempt_run(const struct submission *s, const struct stage *stage, struct option
 	folder_remove(test->store);
 	run_test(&run, test);
 	*verdict = run.crashed ? VERDICT_UNKNOWN : run.verdict;
-	if (run.crashed || run.results == NULL) {
+	if (run.crashed || run.results == NULL || run.claims.broken != NULL) {
 		const char *report = buffer_string(&run.report);
 
 		fputs(report, stdout);

@@ -69,6 +69,10 @@ tell(struct net *net, int64_t now, enum happening what, const struct packet *pac
 		loop_mix_number(net->loop, (uint64_t)now);
 		loop_mix_number(net->loop, (uint64_t)packet->id << 2 | what);
 	}
+	if (net->watcher.sent != NULL && what == HAPPENS_SEND && packet->src->is_node)
+		net->watcher.sent(net->watcher.arg, &envelope);
+	if (net->watcher.received != NULL && what == HAPPENS_RECEIVE && dest->is_node && !dest->dead)
+		net->watcher.received(net->watcher.arg, &envelope);
 	if (what == HAPPENS_SEND)
 		message_log_sent(&net->message_log, now, &envelope);
 	else if (what == HAPPENS_RECEIVE && !dest->dead)
@@ -149,6 +153,19 @@ take_next(struct endpoint *dest)
 {
 	while (dest->taken == NULL && dest->queue.count > 0)
 		take(dest, packet_pop(&dest->queue));
+}
+
+struct packet *
+packet_untake(struct endpoint *dest)
+{
+	struct packet *packet = dest->taken;
+
+	loop_cancel(dest->net->loop, dest->event);
+	dest->event = 0;
+	dest->taken = NULL;
+	take_next(dest);
+	schedule(dest);
+	return packet;
 }
 
 /* Returns false if the receiver is gone or can take no more. */

@@ -186,6 +186,27 @@ void net_on_unanswered(struct net *, void (*fn)(void *arg, const char *node), vo
 /* Until it is set to 0, the node lies in this many per thousand of its messages to other nodes (liar.h). */
 void net_lie(struct net *, const char *node, int permille, int tactic); /* an enum liar_tactic */
 
+/* What can be done to the messages that are under way from one node to another at this moment. */
+enum interception {
+	INTERCEPT_HOLD,    /* they wait for INTERCEPT_RELEASE, while later ones pass */
+	INTERCEPT_COPY,    /* they go on, and copies of them wait */
+	INTERCEPT_DROP,    /* they are lost */
+	INTERCEPT_RELEASE, /* those that wait go on */
+};
+/* No copies are made for a receiver while so many messages wait for it: copies of copies would multiply. */
+#define NET_COPIES_MAX 32
+/* Never call it while a receiver handles a message. */
+void net_intercept(struct net *, const char *src, const char *dest, enum interception);
+
+/* Sees each message that a node sends, and each one just before a running node gets it. */
+struct net_watcher {
+	void (*sent)(void *arg, const struct envelope *);
+	void (*received)(void *arg, const struct envelope *);
+	void *arg;
+};
+/* The watcher is copied. NULL: nobody watches any more. */
+void net_watch(struct net *, const struct net_watcher *);
+
 /* If the id is one of Maelstrom's services, returns its name as a constant that is never freed; else NULL. */
 const char *net_service(const char *id);
 

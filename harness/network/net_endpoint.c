@@ -169,6 +169,8 @@ net_remove(struct net *net, struct endpoint *endpoint)
 		packet_forget(endpoint, packet_pop(&endpoint->queue));
 	while (endpoint->late.count > 0)
 		packet_forget(endpoint, packet_pop(&endpoint->late));
+	while (endpoint->withheld.count > 0)
+		packet_forget(endpoint, packet_pop(&endpoint->withheld));
 	loop_cancel(net->loop, endpoint->late_event);
 	endpoint->late_event = 0;
 	endpoint->delivering = endpoint->blocked = endpoint->paused = false;
@@ -198,6 +200,7 @@ endpoint_free(struct net *net, struct endpoint *endpoint)
 	RB_REMOVE(endpoint_tree, &net->endpoints, endpoint);
 	packet_queue_free(&endpoint->queue);
 	packet_queue_free(&endpoint->late);
+	packet_queue_free(&endpoint->withheld);
 	liar_free(endpoint->liar);
 	free(endpoint->drops);
 	free(endpoint);

@@ -123,21 +123,27 @@ has_room(const struct endpoint *dest, size_t size)
 	return dest->bytes + size <= dest->net->endpoint_bytes_max && dest->net->bytes + size <= dest->net->bytes_max;
 }
 
-/* The copy has the same id as the message. */
-static void
-duplicate(struct endpoint *dest, const struct packet *packet, int64_t mean_ms)
+struct packet *
+packet_duplicate(struct endpoint *dest, const struct packet *packet)
 {
 	size_t size = packet_size(packet->length);
 	struct net *net = dest->net;
-	struct packet *copy;
 
 	if (!has_room(dest, size))
-		return;
-	copy = packet_copy(&net->pool, packet);
+		return NULL;
 	dest->bytes += size;
 	net->bytes += size;
 	net->stats.duplicated++;
-	hold_back(dest, copy, CHANCE_DUPLICATE, mean_ms);
+	return packet_copy(&net->pool, packet);
+}
+
+static void
+duplicate(struct endpoint *dest, const struct packet *packet, int64_t mean_ms)
+{
+	struct packet *copy = packet_duplicate(dest, packet);
+
+	if (copy != NULL)
+		hold_back(dest, copy, CHANCE_DUPLICATE, mean_ms);
 }
 
 static void

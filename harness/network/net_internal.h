@@ -1,7 +1,7 @@
 /*
  * What the parts of the network share. net.c sends and delivers, net_endpoint.c keeps the
- * addresses, net_fault.c applies partitions, loss, duplicates and delays, and net_hold.c keeps
- * messages for the controlled scheduler.
+ * addresses, net_fault.c applies partitions, loss, duplicates and delays, net_intercept.c takes
+ * back messages that are under way, and net_hold.c keeps messages for the controlled scheduler.
  */
 #ifndef NET_INTERNAL_H
 #define NET_INTERNAL_H
@@ -66,6 +66,8 @@ struct endpoint {
 	int lies;          /* per thousand messages from it */
 	struct liar *liar; /* NULL: it has never lied */
 
+	struct packet_queue withheld; /* by net_intercept() */
+
 	uint64_t *drops;   /* a bit for each endpoint, by number: whether messages from it are dropped */
 	int drop_permille; /* how many of those, per thousand */
 
@@ -102,6 +104,7 @@ struct net {
 	void *unanswered_arg;
 	void (*stored)(void *arg, const char *service, const char *json); /* may be NULL */
 	void *stored_arg;
+	struct net_watcher watcher; /* all NULL: there is none */
 
 	bool holds;
 	struct held *held; /* in the order of sending, except for delayed ones */
@@ -119,6 +122,8 @@ struct endpoint *net_endpoint(struct net *, const char *id);
 
 /* Passes a message on to the receiver's reader, or to its queue if the reader is busy. */
 void packet_post(struct endpoint *dest, struct packet *);
+/* Returns the message that the reader has taken, and lets it take the next one. */
+struct packet *packet_untake(struct endpoint *dest);
 /* Counts and logs a message as dropped, and frees it. */
 void packet_lose(struct endpoint *dest, struct packet *, const char *why);
 void packet_forget(struct endpoint *dest, struct packet *); /* frees it without a word */
@@ -139,6 +144,8 @@ uint64_t packet_digest(uint64_t digest, const struct packet *);
 bool net_drops(struct endpoint *dest, const struct endpoint *src);
 /* Applies lies, loss, duplicates and delays to a message, and posts what is left of it, now or later. */
 void packet_shape(struct endpoint *dest, struct packet *);
+/* Returns a copy with the same id, counted as a duplicate; NULL if the receiver has no room for it. */
+struct packet *packet_duplicate(struct endpoint *dest, const struct packet *);
 /* Sets the event that posts the receiver's late messages when they are due. */
 void packet_await_late(struct endpoint *dest);
 

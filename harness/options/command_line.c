@@ -88,6 +88,21 @@ put_faults(const struct options *o, struct buffer *line)
 	if (count > 0 && o->test.nemesis.partitions != PARTITIONS_USUAL)
 		put_list(line, "partitions", kinds);
 	put_integer(line, "liars", o->test.nemesis.liars, 0);
+	if (o->test.nemesis.adversary != TACTIC_NONE)
+		put_text(line, "adversary", tactic_names[o->test.nemesis.adversary]);
+}
+
+static void
+put_habits(const struct options *o, struct buffer *line)
+{
+	const char *names[HABITS + 1] = {NULL};
+	int count = 0;
+
+	for (int i = 0; i < HABITS; i++)
+		if ((o->test.schedule.habits & HABIT_BIT(i)) != 0)
+			names[count++] = habit_names[i];
+	if (count > 0)
+		put_list(line, "clients", names);
 }
 
 static void
@@ -122,6 +137,7 @@ put_world(const struct options *o, struct buffer *line)
 	if (o->test.latency.dist != LATENCY_CONSTANT)
 		put_text(line, "latency-dist", latency_dist_name(o->test.latency.dist));
 	put_integer(line, "transit", o->test.transit_us, o->transit_given ? -1 : NET_TRANSIT_US);
+	put_habits(o, line);
 	put_faults(o, line);
 	put_number(line, "nemesis-interval", o->test.nemesis.interval_s, 10);
 	if (o->test.topology != TOPOLOGY_GRID)

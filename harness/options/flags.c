@@ -218,6 +218,18 @@ parse_partitions(struct parsing *p, const struct flag *flag, const char *value)
 	return parse_set(p, flag, value, words, PARTITION_KINDS);
 }
 
+static bool
+parse_habits(struct parsing *p, const struct flag *flag, const char *value)
+{
+	const char *words[HABITS + 1] = {[HABITS] = "plain"};
+	bool parsed;
+
+	memcpy(words, habit_names, sizeof(habit_names));
+	parsed = parse_set(p, flag, value, words, HABITS + 1);
+	p->options->test.schedule.habits &= ~HABIT_BIT(HABITS);
+	return parsed;
+}
+
 /* ---- flags with rules of their own ----------------------------------------- */
 
 static bool
@@ -301,6 +313,16 @@ parse_latency_dist(struct parsing *p, const struct flag *flag, const char *value
 
 	if (i >= 0)
 		p->options->test.latency.dist = (enum latency_dist)i;
+	return i >= 0;
+}
+
+static bool
+parse_tactic(struct parsing *p, const struct flag *flag, const char *value)
+{
+	int i = parse_one_of(p, flag, value, tactic_names, TACTICS);
+
+	if (i >= 0)
+		p->options->test.nemesis.adversary = (enum tactic)i;
 	return i >= 0;
 }
 
@@ -409,6 +431,12 @@ const struct flag flags[] = {
 	"clock, disk"},
     {"partitions", 0, IN_RUN, "KINDS", parse_partitions, AT(test.nemesis.partitions), 0, 0,
 	"kinds of partitions; also one-way, flaky [one,minority-third,majority,majorities-ring]"},
+    {"adversary", 0, IN_SIM, "TACTIC", parse_tactic, 0, 0, 0,
+	"faults of --nemesis strike at rare steps of the nodes, not by the clock: isolate, restart, echo, mixed "
+	"[none]"},
+    {"clients", 0, IN_RUN, "HABITS", parse_habits, AT(test.schedule.habits), 0, 0,
+	"what clients do beyond Maelstrom's, separated by commas: unique, chain, recall, chase, crowd, "
+	"bursts, audit [plain]"},
     {"liars", 0, IN_RUN, "N", parse_integer, AT(test.nemesis.liars), 1, 999,
 	"how many nodes the fault lie makes liars [as many as are less than a third]"},
     {"nemesis-interval", 0, IN_RUN, "SECONDS", parse_number, AT(test.nemesis.interval_s), 0.001, SECONDS_MAX,

@@ -12,6 +12,7 @@
 #include "flags.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/run/partition.h"
+#include "harness/run/strikes.h"
 #include "harness/run/workload.h"
 #include "harness/value/pasted.h"
 #include "harness/vtime/vtime.h"
@@ -246,6 +247,22 @@ finish_liveness(struct parsing *p)
 		   o->test.cluster.node_count, o->test.concurrency);
 }
 
+/* It follows nodes in sets of bits, and leaves the order of messages to the network. */
+static bool
+finish_adversary(struct parsing *p)
+{
+	const struct options *o = p->options;
+
+	if (o->test.nemesis.adversary == TACTIC_NONE)
+		return true;
+	if (o->explore.wanted)
+		return flag_bad(p, "--explore chooses its faults itself: leave out --adversary");
+	if (o->test.nemesis.faults == 0 && !o->swarm)
+		return flag_bad(p, "--adversary needs faults to strike with: add --nemesis partition,kill or others");
+	return o->test.cluster.node_count <= NODE_SET_MAX ||
+	       flag_bad(p, "--adversary follows at most %d nodes: give it a lower --node-count", NODE_SET_MAX);
+}
+
 /* Clients need an honest node. A swarm has not drawn its nodes yet. */
 static bool
 finish_liars(struct parsing *p)
@@ -322,7 +339,8 @@ finish(struct parsing *p)
 		return flag_bad(p, "--explore searches one test: it goes with neither --swarm nor --seeds");
 	if (o->explore.wanted) /* it chooses the order of messages itself */
 		o->test.transit_us = 0;
-	return finish_program(p) && names_finish(p) && finish_concurrency(p) && finish_liveness(p) && finish_liars(p);
+	return finish_program(p) && names_finish(p) && finish_concurrency(p) && finish_liveness(p) &&
+	       finish_adversary(p) && finish_liars(p);
 }
 
 enum parse

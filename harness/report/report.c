@@ -249,7 +249,7 @@ static void
 print_faults(const struct run *run)
 {
 	const char *separator = "";
-	uint64_t counts[FAULT_KINDS] = {0};
+	uint64_t counts[FAULT_ROWS] = {0};
 	bool liars = false;
 
 	for (size_t i = 0; i < run->fault_count; i++) {
@@ -259,7 +259,7 @@ print_faults(const struct run *run)
 	if (run->fault_count == 0)
 		return;
 	printf("  %-*s %-8s ", COLUMN, "faults", "");
-	for (int kind = 0; kind < FAULT_KINDS; kind++) {
+	for (int kind = 0; kind < FAULT_ROWS; kind++) {
 		if (counts[kind] == 0)
 			continue;
 		printf("%s%s %" PRIu64, separator, faults[kind].name, counts[kind]);

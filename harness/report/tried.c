@@ -76,7 +76,7 @@ count_overlapping(const struct run *run)
 struct tried
 tried_of_run(const struct run *run, const struct workload *workload)
 {
-	struct tried tried = {.overlapping = count_overlapping(run)};
+	struct tried tried = {.overlapping = count_overlapping(run), .places = run->claims.places};
 
 	for (size_t i = 0; i < run->history.count; i++) {
 		const struct op *op = &run->history.ops[i];
@@ -96,6 +96,7 @@ tried_add(struct tried *sum, const struct tried *more)
 	sum->successes += more->successes;
 	sum->overlapping += more->overlapping;
 	sum->faults += more->faults;
+	places_add(&sum->places, &more->places);
 	for (int kind = 0; kind < TRIED_KINDS_MAX; kind++) {
 		sum->kinds[kind].operations += more->kinds[kind].operations;
 		sum->kinds[kind].successes += more->kinds[kind].successes;
@@ -136,6 +137,18 @@ suggest(const struct tried *tried, const struct test_options *o, struct buffer *
 		buffer_printf(flags, " %s", hardship(o));
 }
 
+static void
+print_places(const struct places *places)
+{
+	if (places->count > 0)
+		printf("Reached:\n  %10s %8s  place\n", "times", "runs");
+	for (size_t i = 0; i < places->count; i++)
+		printf("  %10" PRIu64 " %8" PRIu64 "  %s\n", places->items[i].times, places->items[i].runs,
+		    places->items[i].name);
+	if (places->others > 0)
+		printf("  %10" PRIu64 " %8s  places beyond the first %d\n", places->others, "", PLACES_MAX);
+}
+
 /* No flag changes what a scenario lists. */
 void
 tried_print(const struct tried *tried, const struct test_options *options)
@@ -149,6 +162,7 @@ tried_print(const struct tried *tried, const struct test_options *options)
 	    tried->successes, tried->operations, tried->overlapping, tried->faults, tried->faults == 1 ? "" : "s",
 	    flags.length > 0 ? " For more:" : "", buffer_string(&flags));
 	buffer_free(&flags);
+	print_places(&tried->places);
 }
 
 bool

@@ -14,12 +14,13 @@ struct tried {
 	struct tried_kind {
 		uint64_t operations, successes;
 	} kinds[TRIED_KINDS_MAX]; /* those that should succeed: the workload's alive.kinds and subkinds */
+	struct places places;
 };
 
 struct tried tried_of_run(const struct run *, const struct workload *);
 void tried_add(struct tried *sum, const struct tried *);
 
-/* Prints one line with the figures and, where they are low, the flags that raise them. */
+/* Prints one line with the figures and, where they are low, the flags that raise them; then the places reached. */
 void tried_print(const struct tried *, const struct test_options *);
 /*
  * Appends a line for each kind of operation that was asked for and never succeeded in `where` ("any seed"). Returns

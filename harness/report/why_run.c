@@ -63,10 +63,25 @@ write_pages(const struct run *run, const struct test_options *options, struct re
 	buffer_free(&directory);
 }
 
+/* For the page. The run's own report has said the same on the terminal. */
+static const struct story *
+tell_claim(struct story *story, const struct claims *claims)
+{
+	const struct claim *sides = claims->sides;
+
+	story_printf(story, title, "two values were claimed for %s", claims->broken);
+	story->promised = "All nodes that speak of a key name the same value.";
+	story_printf(story, seen, "At %s %s claimed %s. At %s %s claimed %s, which ended the run.",
+	    story_time(story->arena, sides[0].time), sides[0].node, sides[0].value,
+	    story_time(story->arena, sides[1].time), sides[1].node, sides[1].value);
+	return story;
+}
+
 void
 report_story(const struct run *run, const struct test_options *options, FILE *out)
 {
-	bool stored = run->store_path.length > 0, invalid = run->verdict == VERDICT_INVALID;
+	bool stored = run->store_path.length > 0,
+	     invalid = run->verdict == VERDICT_INVALID && run->claims.broken == NULL;
 	struct trace trace = {.limit = invalid ? TRACE_MESSAGES_MAX : PAGE_MESSAGES, .brief = !invalid};
 	struct arena arena = {0};
 	struct story story = {.arena = &arena};
@@ -93,6 +108,8 @@ report_story(const struct run *run, const struct test_options *options, FILE *ou
 		recording.story = &story;
 	if (recording.story != NULL && out != NULL)
 		story_print(&story, &trace, out);
+	if (run->claims.broken != NULL)
+		recording.story = tell_claim(&story, &run->claims);
 	if (stored)
 		write_pages(run, options, &recording);
 	buffer_free(&error);

@@ -106,7 +106,7 @@ do_wait(const struct world *world, const struct choice *choice)
 	int64_t end = loop_now(world->loop) + CHOICE_WAIT_MS * MS_NS;
 	bool done = false;
 
-	while (!*world->crashed && net_stats(world->net)->all.sent == sent && loop_due(world->loop) <= end)
+	while (!*world->ended && net_stats(world->net)->all.sent == sent && loop_due(world->loop) <= end)
 		done |= do_time(world, choice);
 	return done;
 }
@@ -146,9 +146,9 @@ choice_do(const struct world *world, const struct choice *choice)
 	    [CHOICE_CRASH] = do_crash,
 	};
 
-	if (*world->crashed || !doers[choice->kind](world, choice))
+	if (*world->ended || !doers[choice->kind](world, choice))
 		return false;
-	if (!*world->crashed)
+	if (!*world->ended)
 		loop_run_until(world->loop, loop_now(world->loop));
 	return true;
 }
@@ -166,7 +166,7 @@ choices_follow(void *arg, const struct world *world)
 	struct choice_list *list = arg;
 
 	list->missed = 0;
-	for (size_t i = 0; i < list->count && !*world->crashed; i++)
+	for (size_t i = 0; i < list->count && !*world->ended; i++)
 		list->missed += !choice_do(world, &list->items[i]);
 	return true;
 }

@@ -25,7 +25,7 @@ struct world {
 	struct generator *generator;
 	const struct history *history;
 	const struct test_options *options;
-	const bool *crashed;
+	const bool *ended; /* by a crash or a broken claim */
 };
 
 struct controlled_scheduler {

@@ -149,7 +149,7 @@ disturb_disk(const struct fault_world *world, const struct fault_target *target)
 
 /* ---- the table ----------------------------------------------------------- */
 
-const struct fault faults[FAULT_KINDS] = {
+const struct fault faults[FAULT_ROWS] = {
     [FAULT_PARTITION] = {.name = "partition", .start_f = "start-partition", .stop_f = "stop-partition"},
     [FAULT_LOSS] = {.name = "loss",
 	.start_f = "start-loss",
@@ -224,7 +224,31 @@ const struct fault faults[FAULT_KINDS] = {
 	.last_is_optional = true,
 	.draw = draw_lie,
 	.start = lie},
+    [FAULT_HOLD] = {.name = "hold",
+	.start_f = "hold",
+	.stop_f = "release-all",
+	.case_of = FAULT_BIT(FAULT_SLOW),
+	.interception = INTERCEPT_HOLD},
+    [FAULT_COPY] = {.name = "copy",
+	.start_f = "copy",
+	.stop_f = "release-all",
+	.case_of = FAULT_BIT(FAULT_DUPLICATE),
+	.interception = INTERCEPT_COPY},
+    [FAULT_DROP] = {.name = "drop",
+	.start_f = "drop",
+	.case_of = FAULT_BIT(FAULT_LOSS) | FAULT_BIT(FAULT_PARTITION),
+	.interception = INTERCEPT_DROP},
+    [FAULT_RELEASE] = {.name = "release",
+	.start_f = "release",
+	.case_of = FAULT_BIT(FAULT_SLOW) | FAULT_BIT(FAULT_DUPLICATE),
+	.interception = INTERCEPT_RELEASE},
 };
+
+bool
+faults_allow(unsigned kinds, enum fault_kind kind)
+{
+	return (kinds & (FAULT_BIT(kind) | faults[kind].case_of)) != 0;
+}
 
 void
 fault_list_add(struct fault_list *list, const struct fault_event *event)
@@ -288,6 +312,20 @@ apply_partition(const struct fault_world *world, const struct fault_event *event
 	return isolated;
 }
 
+/* A stop releases the messages of all links. */
+static const struct value *
+apply_interception(const struct fault_world *world, const struct fault_event *event, struct arena *arena)
+{
+	enum interception what = event->start ? faults[event->kind].interception : INTERCEPT_RELEASE;
+	int n = world->node_count;
+
+	for (int dest = 0; dest < n; dest++)
+		for (int src = 0; src < n; src++)
+			if (!event->start || event->partition->drops[dest * n + src])
+				net_intercept(world->net, world->nodes[src], world->nodes[dest], what);
+	return event->start ? partition_value(event->partition, arena, world->nodes) : value_keyword(arena, "released");
+}
+
 /* Returns what the history says of a node: a word, or the fault's parameters. */
 static const struct value *
 outcome(const struct fault *fault, const struct fault_target *target, struct arena *arena)
@@ -345,5 +383,7 @@ fault_apply(const struct fault_world *world, const struct fault_event *event, st
 {
 	if (event->kind == FAULT_PARTITION)
 		return apply_partition(world, event, arena);
+	if (faults[event->kind].case_of != 0)
+		return apply_interception(world, event, arena);
 	return event->start ? begin(world, event, arena) : end(world, event, arena);
 }

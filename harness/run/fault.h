@@ -31,8 +31,14 @@ enum fault_kind {
 	FAULT_PAUSE,     /* the targets are paused (SIGSTOP, then SIGCONT) */
 	FAULT_KILL,      /* the targets are killed (SIGKILL), and started again at the end */
 	FAULT_LIE,       /* the targets' messages to other nodes are altered, forged or withheld (liar.h) */
+	/* Interceptions act once, on the messages that are under way between some nodes (net_intercept()). */
+	FAULT_HOLD,    /* they wait; the stop releases all that wait */
+	FAULT_COPY,    /* they go on, and copies of them wait; the same stop */
+	FAULT_DROP,    /* they are lost; there is no stop */
+	FAULT_RELEASE, /* those that wait go on; there is no stop */
 };
-#define FAULT_KINDS 10
+#define FAULT_KINDS 10 /* those that --nemesis names */
+#define FAULT_ROWS  14 /* with interceptions */
 
 #define FAULT_BIT(kind) (1u << (kind)) /* a kind in a set of kinds */
 #define FAULT_VALUES    2              /* the most parameters that a target has */
@@ -58,7 +64,7 @@ struct fault_event {
 	const char *spec; /* for a start: how its nodes were chosen ("majority"); NULL: a random subset */
 	const struct fault_target *targets; /* for a start: the nodes, by ascending index; none for a partition */
 	int target_count;
-	const struct partition *partition; /* for the start of a partition; otherwise NULL */
+	const struct partition *partition; /* the links of a partition or an interception; otherwise NULL */
 };
 
 /*
@@ -88,9 +94,9 @@ struct fault_range {
 };
 
 struct fault {
-	const char *name; /* "kill" */
-	bool simulated;   /* only `eddy sim` has it */
-	const char *start_f, *stop_f;
+	const char *name;                 /* "kill" */
+	bool simulated;                   /* only `eddy sim` has it */
+	const char *start_f, *stop_f;     /* in the history; NULL: it has no stop */
 	const char *stop_spec;            /* the value of a stop's invocation in the history ("all"); NULL: nil */
 	const char *values[FAULT_VALUES]; /* names of a target's parameters; NULL: no further ones */
 	struct fault_range ranges[FAULT_VALUES]; /* the ranges of these parameters */
@@ -99,19 +105,24 @@ struct fault {
 	 * nothing to end ("already-running"). NULL: the parameters at the start, and "healed" at the end.
 	 */
 	const char *did, *undid, *was_so;
+	unsigned case_of; /* an interception: the kinds of which it is a case; otherwise 0 */
+	enum interception interception;
 	bool last_is_optional; /* its last parameter is not written if it is 0 */
 	bool stalls;           /* it can stall a node, so that late replies are excused */
 	/* Draws the parameters of one target; NULL: it has none. */
 	void (*draw)(struct random *, int64_t values[FAULT_VALUES]);
 	/*
-	 * Begins the fault at one node. Returns whether that changed anything. NULL for a partition, which is no fault
-	 * of a node.
+	 * Begins the fault at one node. Returns whether that changed anything. NULL for partitions and
+	 * interceptions, which are faults of links.
 	 */
 	bool (*start)(const struct fault_world *, const struct fault_target *);
 	bool (*stop)(const struct fault_world *, int node); /* ends it; NULL: start() with parameters of 0 does */
 };
 
-extern const struct fault faults[FAULT_KINDS];
+extern const struct fault faults[FAULT_ROWS];
+
+/* Returns whether a set of the kinds that --nemesis names allows this kind. An interception is a case of them. */
+bool faults_allow(unsigned kinds, enum fault_kind);
 
 /* Returns how many of a target's parameters histories and scenarios show. */
 int fault_value_count(const struct fault *, const struct fault_target *);

@@ -12,6 +12,7 @@
  *
  *	generator_op.c		operations: which worker does the next one, its outcome
  *	generator_list.c	listed operations, and control by a scheduler
+ *	generator_reaction.c	operations that follow an answer or a fault at once
  *	generator_probe.c	the liveness phase
  *	generator_final.c	the final phase
  */
@@ -40,11 +41,17 @@ act(struct generator *g)
 		list_invoke(g, generator_take(g, list_place(g, false)), false);
 		return;
 	}
-	if (!workload->generate(g->state, &g->random, &g->history->arena, g->options, &next)) {
+	if (g->reaction_due <= now) {
+		reaction_act(g);
+		return;
+	}
+	if (!habits_recall(&g->habits, &next) &&
+	    !workload->generate(g->state, &g->random, &g->history->arena, g->options, &next)) {
 		g->exhausted = true;
 		return;
 	}
-	g->due = now + (g->gap_ns > 0 ? (int64_t)random_below(&g->random, (uint64_t)g->gap_ns) : 0);
+	g->due =
+	    now + (g->gap_ns > 0 ? habits_gap(&g->habits, (int64_t)random_below(&g->random, (uint64_t)g->gap_ns)) : 0);
 	generator_invoke(g,
 	    generator_take(g, workload->each_thread ? generator_any_place(g) : generator_place(g, &next)), &next,
 	    false);
@@ -60,7 +67,7 @@ client_due(struct generator *g)
 		return g->cutoff; /* no operations: Jepsen sleeps until the time limit */
 	if (g->exhausted || g->free_count == 0)
 		return NEVER;
-	return g->due;
+	return g->reaction_due < g->due ? g->reaction_due : g->due;
 }
 
 static int64_t
@@ -100,10 +107,24 @@ note_fault(struct generator *g)
 		    &g->nemesis.done.events[g->nemesis.done.count - 1], g->options->cluster.nodes);
 }
 
+/*
+ * The adversary's faults follow steps so closely that they meet other events at the very same time. They come last
+ * then, in its run and in the replay alike.
+ */
+static bool
+must_yield(const struct generator *g)
+{
+	int64_t now = loop_now(g->loop);
+
+	return g->options->nemesis.adversary != TACTIC_NONE && fault_due(g) <= now && loop_due(g->loop) <= now;
+}
+
 /* Does everything that is due. Returns whether the main phase is over. */
 static bool
 main_is_over(struct generator *g)
 {
+	if (must_yield(g))
+		return generator_wake_at(g, loop_now(g->loop));
 	for (;;) {
 		int64_t now = loop_now(g->loop), client = client_due(g);
 		int64_t fault = fault_due(g);
@@ -126,6 +147,7 @@ main_is_over(struct generator *g)
 		if (fault <= now) {
 			nemesis_act(&g->nemesis, generator_elapsed(g));
 			note_fault(g);
+			reaction_to_fault(g, &g->nemesis.done.events[g->nemesis.done.count - 1]);
 			generator_next_turn(g);
 		} else {
 			act(g);
@@ -138,6 +160,8 @@ main_is_over(struct generator *g)
 static void
 end_main(struct generator *g)
 {
+	adversary_free(g->adversary);
+	g->adversary = NULL;
 	if (g->options->schedule.recorder != NULL)
 		g->options->schedule.recorder->end(g->options->schedule.recorder->arg, generator_elapsed(g));
 }
@@ -145,7 +169,9 @@ end_main(struct generator *g)
 static bool
 has_final(const struct generator *g)
 {
-	return g->options->workload->final.f != NULL || g->options->workload->final.due != NULL;
+	const struct workload *workload = g->options->workload;
+
+	return workload->final.f != NULL || workload->final.due != NULL || has_habit(g->options, HABIT_AUDIT);
 }
 
 static void
@@ -167,20 +193,21 @@ heal(struct generator *g)
 }
 
 static void
-begin_recovery(struct generator *g)
+begin_recovery(struct generator *g, double seconds)
 {
 	g->progress.phase = PHASE_RECOVERY;
 	loop_cancel(g->loop, g->timer);
-	g->timer = loop_after(g->loop, (int64_t)(g->options->schedule.recovery_s * (double)S_NS), final_begin, g);
+	g->timer = loop_after(g->loop, (int64_t)(seconds * (double)S_NS), final_begin, g);
 }
 
 /* ---- one after the other ----------------------------------------------------------------- */
 
+/* An audit only needs nodes that answer, which they have just shown. */
 static void
 conclude_liveness(struct generator *g)
 {
 	if (has_final(g))
-		begin_recovery(g);
+		begin_recovery(g, has_habit(g->options, HABIT_AUDIT) ? 0 : g->options->schedule.recovery_s);
 	else
 		end(g);
 }
@@ -194,7 +221,7 @@ conclude_main(struct generator *g)
 		probing_begin(g);
 	} else if (has_final(g)) {
 		heal(g);
-		begin_recovery(g);
+		begin_recovery(g, g->options->schedule.recovery_s);
 	} else {
 		end(g);
 	}
@@ -239,6 +266,7 @@ make_workers(struct generator *g)
 	g->workers = memory_zero((size_t)count * sizeof(*g->workers));
 	g->free = memory_zero((size_t)count * sizeof(*g->free));
 	g->is_free = memory_zero((size_t)count * sizeof(*g->is_free));
+	g->alone = memory_zero((size_t)count * sizeof(*g->alone));
 	g->processes = memory_zero((size_t)count * sizeof(*g->processes));
 	g->answers = memory_zero((size_t)g->options->cluster.node_count * sizeof(*g->answers));
 	for (int i = 0; i < count; i++) {
@@ -279,6 +307,20 @@ on_unanswered(void *arg, const char *node)
 	generator_trace(g);
 }
 
+/* The nemesis does what the adversary orders, just as it does what a scenario lists. */
+static void
+on_strike(void *arg, const struct fault_event *ordered)
+{
+	struct generator *g = arg;
+	struct fault_event event = *ordered;
+
+	if (g->over)
+		return;
+	event.time = generator_elapsed(g) + 1;
+	nemesis_order(&g->nemesis, &event);
+	generator_wake_at(g, fault_due(g));
+}
+
 static void
 make_nemesis(struct generator *g, struct cluster *cluster)
 {
@@ -288,6 +330,10 @@ make_nemesis(struct generator *g, struct cluster *cluster)
 
 	plan.long_kills = o->workload->long_kills;
 	nemesis_init(&g->nemesis, &world, &plan, g->history, o->seed);
+	if (plan.adversary != TACTIC_NONE && plan.list == NULL) {
+		g->adversary = adversary_new(g->loop, &world, &plan, o->seed, &g->history->arena, on_strike, g);
+		g->nemesis.clocked &= ~adversary_kinds(g->adversary);
+	}
 	net_on_unanswered(g->net, on_unanswered, g);
 	if (o->workload->stores != NULL)
 		net_on_stored(g->net, on_stored, g);
@@ -313,12 +359,14 @@ generator_start(struct clients *clients, struct cluster *cluster, const struct t
 	g->progress.started = loop_now(g->loop);
 	g->progress.final_from = SIZE_MAX;
 	g->due = g->progress.started;
+	g->reaction_due = NEVER;
 	g->cutoff = g->progress.started + options->schedule.time_limit_s * S_NS;
 	g->gap_ns = widest_gap(options->schedule.rate);
 	g->state = memory_zero(options->workload->state_size);
 	random_seed(&g->random, options->seed, "workload", 0);
 	make_nemesis(g, cluster);
 	make_workers(g);
+	habits_init(&g->habits, options, history);
 	list_begin(g);
 	g->timer = loop_at(g->loop, g->progress.started, generator_advance, g);
 	return g;
@@ -356,11 +404,14 @@ generator_free(struct generator *g)
 	loop_cancel(g->loop, g->timer);
 	for (int i = 0; i < g->options->concurrency; i++)
 		client_close(g->workers[i].client);
+	adversary_free(g->adversary);
 	nemesis_free(&g->nemesis);
 	liveness_free(&g->liveness);
+	habits_free(&g->habits);
 	free(g->workers);
 	free(g->free);
 	free(g->is_free);
+	free(g->alone);
 	free(g->processes);
 	free(g->answers);
 	free(g->state);

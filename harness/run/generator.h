@@ -14,6 +14,7 @@
 #ifndef GENERATOR_H
 #define GENERATOR_H
 
+#include "habits.h"
 #include "harness/cluster/client.h"
 #include "harness/network/loop.h"
 #include "harness/network/net.h"
@@ -40,6 +41,7 @@ struct schedule {
 	double recovery_s;       /* the pause before the final operations */
 	double liveness_s;       /* the longest duration of the liveness phase; 0: there is no such phase */
 	uint64_t message_budget; /* the main phase ends after this many deliveries; 0: only with the time limit */
+	unsigned habits;         /* a set of HABIT_BIT */
 
 	/*
 	 * The operations come from one of these. `operations`: a given list. draw_ops: a list of this many, drawn from

@@ -1,4 +1,4 @@
-/* The final phase: each worker does one operation, or a sequence of its own, or what is listed. */
+/* The final phase: each worker does one operation, a sequence of its own, an audit, or what is listed. */
 #include "generator_internal.h"
 
 static int64_t
@@ -11,6 +11,8 @@ final_due(struct generator *g, const struct worker *worker)
 		op = op_cursor_peek(&g->listed, worker->index, true);
 		return op != NULL ? op->time : NEVER;
 	}
+	if (has_habit(g->options, HABIT_AUDIT))
+		return habits_audit_is_due(&g->habits, worker->node) ? 0 : NEVER;
 	if (workload->final.due != NULL)
 		return workload->final.due(g->state, worker->index);
 	return worker->concluded ? NEVER : 0;
@@ -53,7 +55,9 @@ conclude(struct generator *g, struct worker *worker)
 		list_invoke(g, worker, true);
 		return;
 	}
-	if (workload->final.generate != NULL)
+	if (has_habit(g->options, HABIT_AUDIT))
+		habits_audit(&g->habits, worker->node, &next);
+	else if (workload->final.generate != NULL)
 		workload->final.generate(g->state, &g->random, &g->history->arena, worker->index, &next);
 	worker->concluded = true;
 	generator_invoke(g, worker, &next, workload->final.flagged);

@@ -2,6 +2,7 @@
 #ifndef GENERATOR_INTERNAL_H
 #define GENERATOR_INTERNAL_H
 
+#include "adversary.h"
 #include "generator.h"
 #include "harness/value/random.h"
 #include "liveness.h"
@@ -16,6 +17,8 @@ struct worker {
 	int index, node;
 	struct client *client;
 	bool replace;   /* its client is replaced before the next operation */
+	bool chases;    /* its operation chases another one, and is not chased in turn */
+	bool crowds;    /* it begins an operation at `reaction_due` */
 	bool concluded; /* it has done its one final operation */
 };
 
@@ -32,17 +35,21 @@ struct generator {
 	struct random random;
 	void *state; /* the workload's generator state */
 	int64_t cutoff, gap_ns, due;
+	int64_t reaction_due; /* NEVER: no reaction waits */
 	int64_t final_cutoff;
 	bool advancing;       /* generator_advance() is running */
 	bool exhausted, over; /* the workload has no operation left; the main phase is over */
 	struct nemesis nemesis;
+	struct adversary *adversary; /* NULL: there is none, or the main phase has ended */
 	struct liveness liveness;
+	struct habits habits;
 	int probed; /* the worker that the liveness phase asks next */
 	uint64_t timer;
 
 	struct worker *workers;
 	int *free, free_count; /* the numbers of the workers without an operation under way */
 	bool *is_free;
+	bool *alone; /* all false, except within generator_draw_for() */
 	int64_t *processes;
 	int turn; /* whose turn it is: the number of a worker, or `concurrency` for the nemesis */
 	struct generator_answers *answers;
@@ -70,6 +77,8 @@ int64_t generator_elapsed(const struct generator *); /* nanoseconds since the st
 void generator_trace(struct generator *);
 void generator_prepare(struct generator *, struct worker *); /* opens its client if it needs a new one */
 void generator_invoke(struct generator *, struct worker *, const struct op_template *, bool final);
+/* Draws an operation as if only this worker were free. Returns false if the workload has none left. */
+bool generator_draw_for(struct generator *, const struct worker *, struct op_template *);
 
 /* Moves the turn on by one. Called for every operation and fault, whoever does it. */
 void generator_next_turn(struct generator *);
@@ -94,9 +103,17 @@ bool list_is_due(struct generator *);
 bool list_is_done(struct generator *);
 void list_invoke(struct generator *, struct worker *, bool final_phase);
 
+/* ---- generator_reaction.c ------------------------------------------------------------- */
+
+/* These may set `reaction_due`, when reaction_act() is to be called. */
+void reaction_to_answer(struct generator *, struct worker *, const struct op *);
+void reaction_to_fault(struct generator *, const struct fault_event *);
+void reaction_act(struct generator *);
+
 /* ---- generator_probe.c ---------------------------------------------------------------- */
 
 void probing_begin(struct generator *);
+void probing_learn(struct generator *, const struct worker *, const struct op *); /* of a completed operation */
 bool probing_is_over(struct generator *); /* does what is due, and returns whether the phase is over */
 
 /* ---- generator_final.c ---------------------------------------------------------------- */

@@ -41,17 +41,28 @@ list_place(struct generator *g, bool final_phase)
 	return place;
 }
 
+/* Returns when a worker's next operation is due; NEVER if it has none. */
+static int64_t
+due_of(struct generator *g, int worker)
+{
+	const struct listed_op *op = op_cursor_peek(&g->listed, worker, false);
+
+	return op != NULL ? g->progress.started + op->time : NEVER;
+}
+
+/* A phase is not over while a busy worker has more to do in it, even if free ones only have later operations. */
 int64_t
 list_due(struct generator *g)
 {
 	int place = list_place(g, false);
+	int64_t due = place >= 0 ? due_of(g, g->free[place]) : NEVER;
 
-	if (place >= 0)
-		return g->progress.started + op_cursor_peek(&g->listed, g->free[place], false)->time;
+	if (due <= g->cutoff)
+		return due;
 	for (int i = 0; i < g->options->concurrency; i++)
-		if (op_cursor_peek(&g->listed, i, false) != NULL)
+		if (place >= 0 ? due_of(g, i) <= g->cutoff : due_of(g, i) < NEVER)
 			return g->cutoff;
-	return g->listed.list->end >= 0 ? g->cutoff : NEVER;
+	return place >= 0 || g->listed.list->end < 0 ? due : g->cutoff;
 }
 
 /* Returns whether a listed operation is due now. One at the very end of the main phase counts. */
@@ -59,8 +70,9 @@ bool
 list_is_due(struct generator *g)
 {
 	int64_t now = loop_now(g->loop);
+	int place = list_is_given(g) && now <= g->cutoff ? list_place(g, false) : -1;
 
-	return list_is_given(g) && now <= g->cutoff && list_place(g, false) >= 0 && list_due(g) <= now;
+	return place >= 0 && due_of(g, g->free[place]) <= now;
 }
 
 bool

@@ -67,9 +67,10 @@ completed(void *arg, const struct op *completion)
 	record(g, &op);
 	count_completion(g, worker, &op);
 	if (g->progress.phase == PHASE_LIVENESS)
-		liveness_learn(&g->liveness, &g->history->arena, worker->node, &op);
+		probing_learn(g, worker, &op);
 	if (g->options->workload->update != NULL && !list_has_finals(g))
 		g->options->workload->update(g->state, &g->history->arena, worker->index, &op);
+	reaction_to_answer(g, worker, &op);
 	if (op.type == OP_INFO) {
 		g->processes[worker->index] += g->options->concurrency;
 		worker->replace = !g->options->workload->reusable;
@@ -131,6 +132,20 @@ generator_invoke(struct generator *g, struct worker *worker, const struct op_tem
 	g->progress.invoked++;
 	call_start(worker->client, g->options->workload, g->options->cluster.nodes[worker->node], &g->history->arena,
 	    &op, completed, worker);
+}
+
+bool
+generator_draw_for(struct generator *g, const struct worker *worker, struct op_template *next)
+{
+	const struct workers workers = {g->options->concurrency, g->alone, g->processes};
+	bool drawn;
+
+	*next = (struct op_template){.workers = &workers, .now = generator_elapsed(g)};
+	g->alone[worker->index] = true;
+	drawn = g->options->workload->generate(g->state, &g->random, &g->history->arena, g->options, next);
+	g->alone[worker->index] = false;
+	next->workers = NULL;
+	return drawn;
 }
 
 /* ---- turns ---------------------------------------------------------------------------- */

@@ -3,7 +3,7 @@
 
 /* The mean time between operations of this phase, and how many are drawn to find one that is needed. */
 #define PROBE_GAP_NS (20 * MS_NS)
-#define PROBE_DRAWS  4096
+#define PROBE_DRAWS  32
 
 /* Returns whether a worker is free, its node still has something to prove, and no listed operation comes first. */
 static bool
@@ -20,14 +20,10 @@ is_wanted(struct generator *g, int worker)
 static struct worker *
 draw_probe(struct generator *g, struct op_template *next)
 {
-	const struct workload *workload = g->options->workload;
 	int count = g->options->concurrency;
-	bool *only = arena_zero(&g->history->arena, sizeof(*only) * (size_t)count);
-	const struct workers workers = {count, only, g->processes};
 
 	for (int tries = 0, idle = 0; tries < PROBE_DRAWS && idle < count;) {
 		struct worker *worker = &g->workers[g->probed];
-		bool drawn;
 
 		g->probed = (g->probed + 1) % count;
 		if (!is_wanted(g, worker->index)) {
@@ -36,11 +32,7 @@ draw_probe(struct generator *g, struct op_template *next)
 		}
 		idle = 0;
 		tries++;
-		*next = (struct op_template){.workers = &workers, .now = generator_elapsed(g)};
-		only[worker->index] = true;
-		drawn = workload->generate(g->state, &g->random, &g->history->arena, g->options, next);
-		only[worker->index] = false;
-		if (!drawn)
+		if (!generator_draw_for(g, worker, next))
 			return NULL;
 		if (generator_may_do(next, worker->index) && liveness_lacks(&g->liveness, worker->node, next->f))
 			return worker;
@@ -79,6 +71,15 @@ static bool
 is_proven(struct generator *g)
 {
 	return list_has_probes(g) ? list_is_done(g) : liveness_is_proven(&g->liveness);
+}
+
+/* The next probe comes later than this completion, so that a recorded list keeps their order. */
+void
+probing_learn(struct generator *g, const struct worker *worker, const struct op *op)
+{
+	liveness_learn(&g->liveness, &g->history->arena, worker->node, op);
+	if (g->due <= loop_now(g->loop))
+		g->due = loop_now(g->loop) + 1;
 }
 
 /* Operations under way are waited for, since they may still fail. */

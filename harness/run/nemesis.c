@@ -81,11 +81,10 @@ perform(struct nemesis *nemesis, const struct fault_event *event, int64_t now)
 }
 
 /* Draws the next start or stop of a kind. */
-static const struct fault_event *
-next_event(struct nemesis *nemesis, enum fault_kind kind, int64_t now)
+static void
+draw_event(struct nemesis *nemesis, struct fault_event *event, enum fault_kind kind, int64_t now)
 {
 	struct arena *arena = &nemesis->history->arena;
-	struct fault_event *event = arena_zero(arena, sizeof(*event));
 
 	if (nemesis->streams[kind].event != NULL)
 		event->kind = kind;
@@ -96,7 +95,6 @@ next_event(struct nemesis *nemesis, enum fault_kind kind, int64_t now)
 		fault_draw(
 		    event, kind, nemesis->partitions, nemesis->world.node_count, &nemesis->streams[kind].random, arena);
 	event->time = now;
-	return event;
 }
 
 /* Returns the kind whose event comes next, the first among equals; -1: none. */
@@ -106,22 +104,31 @@ next_kind(const struct nemesis *nemesis)
 	int next = -1;
 
 	for (int kind = 0; kind < FAULT_KINDS; kind++)
-		if ((nemesis->faults & FAULT_BIT(kind)) != 0 &&
+		if ((nemesis->clocked & FAULT_BIT(kind)) != 0 &&
 		    (next < 0 || nemesis->streams[kind].due < nemesis->streams[next].due))
 			next = kind;
 	return next;
 }
 
+static int64_t
+listed_due(const struct nemesis *nemesis)
+{
+	return nemesis->next < nemesis->list->count ? nemesis->list->events[nemesis->next].time : NEVER;
+}
+
 int64_t
 nemesis_due(const struct nemesis *nemesis)
 {
-	const struct fault_list *list = nemesis->list;
-	int kind;
+	int kind = next_kind(nemesis);
 
-	if (list != NULL)
-		return nemesis->next < list->count ? list->events[nemesis->next].time : NEVER;
-	kind = next_kind(nemesis);
-	return kind >= 0 ? nemesis->streams[kind].due : NEVER;
+	return kind >= 0 && nemesis->streams[kind].due < listed_due(nemesis) ? nemesis->streams[kind].due
+									     : listed_due(nemesis);
+}
+
+void
+nemesis_order(struct nemesis *nemesis, const struct fault_event *event)
+{
+	fault_list_add(&nemesis->ordered, event);
 }
 
 /* Makes the kill that begins now a long one: the other faults end at once. */
@@ -151,25 +158,27 @@ schedule(struct nemesis *nemesis, const struct fault_event *event, int64_t now)
 void
 nemesis_act(struct nemesis *nemesis, int64_t now)
 {
-	const struct fault_event *event;
+	struct fault_event *event = arena_zero(&nemesis->history->arena, sizeof(*event));
+	bool listed = listed_due(nemesis) == nemesis_due(nemesis);
 
-	if (nemesis->list != NULL)
-		event = &nemesis->list->events[nemesis->next++];
+	if (listed)
+		*event = nemesis->list->events[nemesis->next++];
 	else
-		event = next_event(nemesis, (enum fault_kind)next_kind(nemesis), now);
+		draw_event(nemesis, event, (enum fault_kind)next_kind(nemesis), now);
 	perform(nemesis, event, now);
 	fault_list_add(&nemesis->done, event);
-	if (nemesis->list == NULL)
+	nemesis->faults |= FAULT_BIT(event->kind);
+	if (!listed)
 		schedule(nemesis, event, now);
 }
 
 void
 nemesis_heal(struct nemesis *nemesis, int64_t now)
 {
-	for (int kind = 0; kind < FAULT_KINDS; kind++) {
+	for (int kind = 0; kind < FAULT_ROWS; kind++) {
 		const struct fault_event stop = {.time = now, .kind = (enum fault_kind)kind};
 
-		if ((nemesis->faults & FAULT_BIT(kind)) != 0)
+		if ((nemesis->faults & FAULT_BIT(kind)) != 0 && faults[kind].stop_f != NULL)
 			perform(nemesis, &stop, now);
 	}
 }
@@ -223,8 +232,9 @@ nemesis_init(struct nemesis *nemesis, const struct fault_world *world, const str
 	    .faults = plan->faults,
 	    .partitions = plan->partitions,
 	    .gap_ns = (int64_t)(2 * plan->interval_s * (double)S_NS),
-	    .long_kills = plan->long_kills,
-	    .list = list,
+	    .clocked = list == NULL ? plan->faults : 0,
+	    .long_kills = plan->long_kills && plan->adversary == TACTIC_NONE,
+	    .list = list != NULL ? list : &nemesis->ordered,
 	    .history = history,
 	};
 	for (int kind = 0; kind < FAULT_KINDS; kind++)
@@ -238,5 +248,6 @@ void
 nemesis_free(struct nemesis *nemesis)
 {
 	value_table_free(&nemesis->stored);
+	free(nemesis->ordered.events);
 	free(nemesis->done.events);
 }

@@ -4,7 +4,8 @@
  * whose mean is --nemesis-interval. Every kind draws from a random stream of
  * its own, so that adding a kind does not change the others. (In Jepsen kill
  * and pause share one stream of gaps.) If a list of events is given, nothing is
- * drawn.
+ * drawn. With --adversary some kinds are left to adversary.h, which orders
+ * their events as the run goes on.
  */
 #ifndef NEMESIS_H
 #define NEMESIS_H
@@ -12,6 +13,7 @@
 #include "fault.h"
 #include "harness/value/history.h"
 #include "harness/value/value_table.h"
+#include "tactics.h"
 
 /* How long long kills last, in seconds. */
 #define LONG_KILL_S 20
@@ -24,14 +26,16 @@ struct nemesis_plan {
 	unsigned partitions; /* a set of kinds (PARTITION_BIT) */
 	double interval_s;
 	const struct fault_list *list; /* a borrowed list of events; NULL: draw them */
-	bool long_kills; /* a quarter of the kills last LONG_KILL_S or more, and are the only fault for so long */
-	int64_t liars;   /* how many nodes lie, fewer than all; 0: as many as are less than a third */
+	bool long_kills;       /* a quarter of the kills last LONG_KILL_S or more, and are the only fault for so long */
+	int64_t liars;         /* how many nodes lie, fewer than all; 0: as many as are less than a third */
+	enum tactic adversary; /* with one, faults follow what nodes do (adversary.h), unless they are listed */
 };
 
 struct nemesis {
 	struct fault_world world;
 	unsigned faults, partitions;
-	int64_t gap_ns; /* gaps are uniform in [0, gap_ns) */
+	unsigned clocked; /* the kinds that begin and end by the clock */
+	int64_t gap_ns;   /* gaps are uniform in [0, gap_ns) */
 	bool long_kills;
 	int64_t quiet_until; /* no fault begins before this time, which is the end of a long kill */
 	bool *liars;         /* by node: whether it lies at any time of the run */
@@ -39,19 +43,24 @@ struct nemesis {
 		struct random random;
 		int64_t due;                     /* when the next event of this kind happens */
 		const struct fault_event *event; /* the fault that lasts now, or NULL */
-	} streams[FAULT_KINDS];
-	const struct fault_list *list;
-	size_t next; /* index in the list */
+	} streams[FAULT_ROWS];
+	const struct fault_list *list; /* the plan's, or else `ordered` */
+	size_t next;                   /* index in the list */
+	struct fault_list ordered;     /* see nemesis_order() */
 	struct history *history;
 	size_t unanswered;
 	struct value_table stored; /* see nemesis_stored() */
 	struct fault_list done;    /* all events so far, except for those of nemesis_heal() */
 };
 
-/* Initialises the nemesis. It writes its events to the history, and allocates them in the arena of that. */
+/* Initialises the nemesis, which must not move afterwards. It writes its events to the history, and allocates them in
+ * the arena of that. */
 void nemesis_init(
     struct nemesis *, const struct fault_world *, const struct nemesis_plan *, struct history *, uint64_t seed);
 void nemesis_free(struct nemesis *);
+
+/* Adds an event to those that are drawn. Its time must be no earlier than that of the last one added. */
+void nemesis_order(struct nemesis *, const struct fault_event *);
 
 /* Returns the time of the next event, in nanoseconds since the start; INT64_MAX: there is none. */
 int64_t nemesis_due(const struct nemesis *);

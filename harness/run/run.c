@@ -40,6 +40,7 @@ struct test {
 	struct placement *placement; /* for processes, once they are set up */
 	struct clients clients;
 	struct cluster_options cluster_options;
+	bool ended;     /* early, by a crash or a broken claim */
 	bool abandoned; /* the scheduler has abandoned the run: there is no verdict */
 };
 
@@ -48,7 +49,7 @@ struct test {
 static void
 crash(struct test *test)
 {
-	test->run->crashed = true;
+	test->ended = test->run->crashed = true;
 	loop_stop(test->loop);
 }
 
@@ -104,12 +105,52 @@ on_late(void *arg, struct server *server, const char *client)
 }
 
 /* Times count from the moment when operations begin, as in the history. */
+static int64_t
+elapsed(const struct test *test)
+{
+	return test->generator != NULL ? loop_now(test->loop) - generator_progress(test->generator)->started : 0;
+}
+
+static bool
+is_liar(const struct test *test, const struct server *server)
+{
+	for (int i = 0; test->generator != NULL && i < test->options->cluster.node_count; i++)
+		if (generator_nemesis(test->generator)->liars[i] && cluster_server(test->cluster, i) == server)
+			return true;
+	return false;
+}
+
+/* A liar believes what it has sent, which is not what the others got. */
+static void
+on_claim(void *arg, struct server *server, const char *text, size_t length)
+{
+	const struct breach malformed = {.rule = "claim",
+	    .cause = "made a claim without ' = ', which is not checked: write @claim KEY = VALUE",
+	    .line = text,
+	    .length = length,
+	    .warning = true};
+	struct test *test = arg;
+
+	if (is_liar(test, server))
+		return;
+	loop_trace(test->loop, "claim   %s  %.*s", server_id(server), (int)length, text);
+	switch (claims_take(&test->run->claims, server_id(server), elapsed(test), text, length)) {
+	case CLAIM_TAKEN:
+		return;
+	case CLAIM_MALFORMED:
+		on_breach(test, server, &malformed);
+		return;
+	case CLAIM_BROKEN:
+		test->ended = true;
+		loop_stop(test->loop);
+	}
+}
+
 static void
 on_state(void *arg, struct server *server, const char *json)
 {
 	struct test *test = arg;
 	struct run *run = test->run;
-	int64_t began = test->generator != NULL ? generator_progress(test->generator)->started : loop_now(test->loop);
 
 	if (run->state_count == NODE_STATES_MAX)
 		return;
@@ -117,7 +158,7 @@ on_state(void *arg, struct server *server, const char *json)
 		run->state_capacity = run->state_capacity * 2 + 256;
 		run->states = memory_resize(run->states, run->state_capacity, sizeof(*run->states));
 	}
-	run->states[run->state_count++] = (struct node_state){loop_now(test->loop) - began,
+	run->states[run->state_count++] = (struct node_state){elapsed(test),
 	    arena_printf(&run->history.arena, "%s", server_id(server)), arena_printf(&run->history.arena, "%s", json)};
 }
 
@@ -130,7 +171,7 @@ report_silence(struct test *test)
 {
 	bool first = true;
 
-	for (int i = 0; test->generator != NULL && !test->run->crashed && i < test->options->cluster.node_count; i++) {
+	for (int i = 0; test->generator != NULL && !test->ended && i < test->options->cluster.node_count; i++) {
 		struct generator_answers answers = generator_answers(test->generator, i);
 
 		if (answers.answered > 0 || answers.unanswered == 0 || cluster_was_stopped(test->cluster, i))
@@ -187,17 +228,17 @@ on_ready(void *arg)
 static void
 run_scheduled(struct test *test)
 {
-	const struct world world = {test->loop, test->net, test->cluster, test->generator, &test->run->history,
-	    test->options, &test->run->crashed};
+	const struct world world = {
+	    test->loop, test->net, test->cluster, test->generator, &test->run->history, test->options, &test->ended};
 	const struct controlled_scheduler *scheduler = test->options->scheduler;
 
-	if (scheduler == NULL || test->run->crashed || test->generator == NULL)
+	if (scheduler == NULL || test->ended || test->generator == NULL)
 		return;
 	net_hold(test->net);
 	test->abandoned = !scheduler->schedule(scheduler->arg, &world);
 	net_release(test->net);
 	generator_release(test->generator);
-	if (!test->run->crashed && !test->abandoned)
+	if (!test->ended && !test->abandoned)
 		loop_run(test->loop);
 }
 
@@ -281,6 +322,7 @@ prepare_cluster(struct test *test, struct cluster_setup *setup)
 	struct buffer command = {0};
 
 	test->cluster_options = o->cluster;
+	test->cluster_options.node.slow_stores = o->nemesis.adversary != TACTIC_NONE;
 	if (!server_is_simulated(&o->cluster.node) && o->repeat != NULL && o->repeat(o, true, &command))
 		test->cluster_options.node.advice =
 		    arena_printf(arena, "to see where, under AddressSanitizer: %s\n", buffer_string(&command));
@@ -303,7 +345,8 @@ run_phases(struct test *test)
 		.died = on_died,
 		.arg = test,
 		.late = faults_stall(o->nemesis.faults) ? on_late : NULL,
-		.state = test->store != NULL ? on_state : NULL},
+		.state = test->store != NULL ? on_state : NULL,
+		.claim = on_claim},
 	};
 	bool real = !loop_is_virtual(test->loop);
 
@@ -386,7 +429,9 @@ run_test(struct run *run, const struct test_options *options)
 		run_phases(&test);
 		run->net = *net_stats(test.net);
 		run->hash = loop_hash(test.loop);
-		if (!run->crashed && run->signal == 0 && !test.abandoned)
+		if (!run->crashed && run->signal == 0 && run->claims.broken != NULL)
+			run_check_claims(run);
+		else if (!run->crashed && run->signal == 0 && !test.abandoned)
 			run_check(run, options, generator_liveness(test.generator, &run->history.arena));
 		progress_say(test.progress, "%s",
 		    run->crashed       ? "crashed"
@@ -408,6 +453,7 @@ run_free(struct run *run)
 	history_free(&run->history);
 	buffer_free(&run->report);
 	buffer_free(&run->store_path);
+	claims_free(&run->claims);
 	free(run->states);
 	*run = (struct run){0};
 }

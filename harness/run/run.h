@@ -7,6 +7,7 @@
 #define RUN_H
 
 #include "harness/check/check.h"
+#include "harness/cluster/claims.h"
 #include "harness/cluster/protocol.h"
 #include "harness/value/history.h"
 #include "test.h"
@@ -29,6 +30,7 @@ struct run {
 	int signal;               /* the signal that interrupted the run; 0: none */
 	struct buffer report;     /* text for people: why the run crashed, and which nodes never answered */
 	struct protocol protocol; /* the nodes' violations of the protocol */
+	struct claims claims;     /* a broken one has ended the run: the results have nothing else */
 	uint64_t late;            /* replies to closed clients that were excused, since faults may stall nodes */
 	const struct fault_event *faults; /* what the nemesis did, in the history's arena: can be replayed as a list */
 	size_t fault_count;
@@ -60,5 +62,7 @@ struct check_options run_check_options(const struct test_options *);
  * liveness phase; NULL: there was none.
  */
 void run_check(struct run *, const struct test_options *, const struct value *liveness);
+/* The same for a run that a broken claim has ended. Its history is not whole, so no checker sees it. */
+void run_check_claims(struct run *);
 
 #endif

@@ -72,3 +72,17 @@ run_check(struct run *run, const struct test_options *test, const struct value *
 	value_put_keyword(arena, all, "valid?", verdict_value(run->verdict));
 	run->results = all;
 }
+
+void
+run_check_claims(struct run *run)
+{
+	struct arena *arena = &run->history.arena;
+	struct value *all = value_collection(arena, VALUE_MAP);
+
+	run->verdict = VERDICT_INVALID;
+	claims_describe(&run->claims, &run->report);
+	value_put_keyword(arena, all, "claims", claims_result(&run->claims, arena));
+	value_put_keyword(arena, all, "protocol", protocol_result(&run->protocol));
+	value_put_keyword(arena, all, "valid?", verdict_value(run->verdict));
+	run->results = all;
+}

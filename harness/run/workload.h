@@ -172,6 +172,12 @@ struct workload {
 	 */
 	void (*skip)(void *state, struct arena *, const struct test_options *, const char *f, const struct value *);
 
+	/*
+	 * For --clients (habits.h): sets `f` and `value` to an operation that only reads a key of a completed one,
+	 * which any worker may do. Returns false if there is none. May be NULL.
+	 */
+	bool (*read_back)(struct arena *, const struct op *, struct op_template *);
+
 	/* Learns of a completed operation and the number of its worker. May be NULL. */
 	void (*update)(void *state, struct arena *, int worker, const struct op *);
 

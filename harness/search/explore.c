@@ -252,7 +252,7 @@ follow_path(void *arg, const struct world *world)
 
 	x->explored->depth = 0;
 	memset(x->used, 0, sizeof(x->used));
-	for (int i = 0; !*world->crashed; i++) {
+	for (int i = 0; !*world->ended; i++) {
 		if (i >= x->replay) {
 			if (!visited_add(&x->visited, state_digest(world, x->used), limit - i, delays_left(x)))
 				return false;

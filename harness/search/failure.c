@@ -72,7 +72,7 @@ failure_has(const char *failure, const char *section)
 bool
 failure_is_signature(const char *text)
 {
-	static const char sections[] = "workload protocol availability liveness crash signal";
+	static const char sections[] = "workload protocol availability liveness claim crash signal";
 
 	for (const char *word = text; *word != '\0'; word += strspn(word, " ")) {
 		if (!has_word(sections, word, strcspn(word, ": ")))
@@ -247,6 +247,8 @@ failure_of_run(char failure[FAILURE_MAX], const struct run *run)
 		add_crash(failure, &run->report);
 	if (run->results == NULL)
 		return;
+	if (run->claims.broken != NULL)
+		add_cause(failure, "claim", run->claims.broken, CAUSE_ENDS);
 	workload = value_get(run->results, "workload");
 	if (is_invalid(workload) && !results_lack_transactions(run->results))
 		failure_of_workload(failure, run, workload);

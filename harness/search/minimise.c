@@ -255,8 +255,10 @@ make_fair(struct minimiser *m)
 {
 	const char *failure = m->minimised->failure;
 	const struct workload *workload = m->now.options.test.workload;
-	bool broke_off = failure_has(failure, "crash") || failure_has(failure, "signal");
-	bool finals = workload->final.due != NULL || (workload->final.f != NULL && broke_off);
+	bool broke_off =
+	    failure_has(failure, "crash") || failure_has(failure, "signal") || failure_has(failure, "claim");
+	bool finals = workload->final.due != NULL || (workload->final.f != NULL && broke_off) ||
+		      has_habit(&m->now.options.test, HABIT_AUDIT);
 	bool liveness = m->now.options.test.schedule.liveness_s > 0;
 
 	if (!failure_has(failure, "availability"))
@@ -281,6 +283,22 @@ write_recording(struct buffer *text, const struct options *options, const struct
 		text->length += got;
 	for (size_t i = 0; choices != NULL && i < choices->count; i++)
 		scenario_write_choice(text, &choices->items[i]);
+}
+
+/* A run that broke off has recorded no end of its main phase. It must last until the failure, or the faults would end.
+ */
+static void
+outlast_events(struct scenario *scenario)
+{
+	const struct op_list *ops = &scenario->operations;
+	const struct fault_list *events = &scenario->faults;
+	int64_t last = ops->count > 0 ? ops->ops[ops->count - 1].time : 0;
+
+	if (ops->end >= 0 || events->count == 0)
+		return;
+	if (last < events->events[events->count - 1].time)
+		last = events->events[events->count - 1].time;
+	scenario->operations.end = last + RECOVERY_S * S_NS;
 }
 
 static FILE *
@@ -317,6 +335,8 @@ record(struct minimiser *m, const struct options *options, const struct choice_l
 	write_recording(&text, options, choices, lines);
 	fclose(lines);
 	parsed = scenario_parse(&m->minimised->scenario, text.bytes, text.length, NULL, error);
+	if (parsed)
+		outlast_events(&m->minimised->scenario);
 	buffer_free(&text);
 	return parsed;
 }

@@ -97,8 +97,8 @@ parts_continuing(const struct parts *from, bool probes, bool finals)
 static size_t
 number_faults(const struct parts *parts, size_t *numbers)
 {
-	size_t count = 0, last[FAULT_KINDS] = {0};
-	bool open[FAULT_KINDS] = {false};
+	size_t count = 0, last[FAULT_ROWS] = {0};
+	bool open[FAULT_ROWS] = {false};
 
 	for (size_t i = 0; i < parts->faults.count; i++) {
 		const struct fault_event *event = &parts->faults.events[i];

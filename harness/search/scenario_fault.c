@@ -99,7 +99,8 @@ read_partition(struct scenario_reader *r, struct fault_event *event, const struc
 			return false;
 	}
 	line_skip_blanks(r);
-	if (r->cursor < r->end && !line_integer(r, "the permille of lost messages", 1000, &permille))
+	if (event->kind == FAULT_PARTITION && r->cursor < r->end &&
+	    !line_integer(r, "the permille of lost messages", 1000, &permille))
 		return false;
 	partition->permille = (int)permille;
 	event->partition = partition;
@@ -114,13 +115,14 @@ read_fault_kind(struct scenario_reader *r, struct fault_event *event)
 
 	if (what == NULL || name == NULL || (strcmp(what, "start") != 0 && strcmp(what, "stop") != 0))
 		return line_bad(r, "expected start or stop, and a fault");
-	while (kind < FAULT_KINDS && strcmp(faults[kind].name, name) != 0)
+	while (kind < FAULT_ROWS && strcmp(faults[kind].name, name) != 0)
 		kind++;
-	if (kind == FAULT_KINDS)
+	if (kind == FAULT_ROWS)
 		return line_bad(r, "there is no fault '%s'", name);
 	event->start = strcmp(what, "start") == 0;
 	event->kind = (enum fault_kind)kind;
-	return true;
+	return event->start || faults[kind].stop_f != NULL ||
+	       line_bad(r, "'%s' acts once, and has no stop: remove this line", name);
 }
 
 static bool
@@ -154,7 +156,7 @@ scenario_read_fault(struct scenario_reader *r)
 		return false;
 	if (map == NULL || map->type != VALUE_MAP)
 		return line_bad(r, "expected a map from nodes to parameters");
-	if (event.kind == FAULT_PARTITION ? !read_partition(r, &event, map) : !read_targets(r, &event, map))
+	if (faults[event.kind].start == NULL ? !read_partition(r, &event, map) : !read_targets(r, &event, map))
 		return false;
 	return add_event(r, &event);
 }

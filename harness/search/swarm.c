@@ -1,28 +1,29 @@
 /* Draws a command line from tables of flags and their values. */
 #include "swarm.h"
 
+#include <sys/param.h>
+
 #include <stdio.h>
 #include <string.h>
 
 #include "harness/run/fault.h"
+#include "harness/run/strikes.h"
 #include "harness/run/workload.h"
 #include "harness/value/random.h"
 #include "harness/value/shell_words.h"
+#include "styles.h"
 
-#define CHOICES_MAX 12
-
-/* The greatest values in the table below. Runs beyond them cost more, so only one in so many goes there. */
+/* The greatest values in the table below. Runs beyond them cost more, so one in so many short ones does. */
 #define NODES_LISTED      7
 #define LATENCY_LISTED_MS 100
-#define LARGE_EVERY       16
-#define LASTING_EVERY     3
-#define SLOW_EVERY        6
+#define LARGE_EVERY       5
+#define LASTING_EVERY     2
+#define SLOW_EVERY        3
 
-/* Flags of which every run has one value. A value that is listed more often is more likely. */
-static const struct {
-	const char *flag;
-	const char *values[CHOICES_MAX];
-} dimensions[] = {
+#define SMALL_LIMITS_PATH_MS 200 /* the most of latency times nodes with --small-limits */
+
+/* Flags of which every run has one value. */
+static const struct dimension dimensions[] = {
     {"--node-count", {"1", "2", "3", "3", "3", "4", "5", "5", "5", "6", "7"}},
     {"--concurrency", {"1n", "1n", "2n", "2n", "3n"}},
     {"--latency", {"0", "0", "1", "5", "10", "20", "50", "100"}},
@@ -30,7 +31,7 @@ static const struct {
     {"--nemesis-interval", {"0.2", "0.5", "1", "2", "4"}},
     {"--key-count", {"1", "2", "4", "8", "10"}},
     {"--max-txn-length", {"1", "2", "4", "4", "8"}},
-    {"--max-writes-per-key", {"2", "4", "16", "16", "64"}},
+    {"--max-writes-per-key", {"1", "2", "4", "16", "16", "64"}},
     {"--topology", {"line", "grid", "tree2", "tree3", "tree4", "total"}},
 };
 #define DIMENSIONS (sizeof(dimensions) / sizeof(dimensions[0]))
@@ -86,6 +87,8 @@ promise_includes(const struct promise *promise, const char *fault)
 struct drawing {
 	struct shell_words words;
 	uint64_t seed;
+	const struct style *style;
+	unsigned faults; /* those of this run */
 };
 
 /* Adds the words of a text, which are separated by blanks. NULL is allowed. */
@@ -120,28 +123,33 @@ draw(const struct drawing *d, const char *name, uint64_t bound)
 	return random_below(&random, bound);
 }
 
-/* Returns whether the user has named the nodes. */
+/* Returns whether the user has given a flag that begins like this. */
 static bool
-are_named(const struct options *o)
+is_given(const struct options *o, const char *flag)
 {
 	for (const char *const *word = o->given; *word != NULL; word++)
-		if (strncmp(*word, "--nodes", strlen("--nodes")) == 0)
+		if (strncmp(*word, flag, strlen(flag)) == 0)
 			return true;
 	return false;
 }
 
-static void
-draw_dimensions(struct drawing *d, const struct options *o)
+static bool
+are_named(const struct options *o)
 {
-	for (size_t i = 0; i < DIMENSIONS; i++) {
+	return is_given(o, "--nodes");
+}
+
+static void
+draw_dimensions(struct drawing *d, const struct options *o, const struct dimension *list, size_t length)
+{
+	for (size_t i = 0; i < length && list[i].flag != NULL; i++) {
 		uint64_t count = 0;
 
-		if (strcmp(dimensions[i].flag, "--node-count") == 0 && are_named(o))
+		if (strcmp(list[i].flag, "--node-count") == 0 && are_named(o))
 			continue;
-		while (count < CHOICES_MAX && dimensions[i].values[count] != NULL)
+		while (count < CHOICES_MAX && list[i].values[count] != NULL)
 			count++;
-		shell_words_add_flag(
-		    &d->words, dimensions[i].flag, dimensions[i].values[draw(d, dimensions[i].flag, count)]);
+		shell_words_add_flag(&d->words, list[i].flag, list[i].values[draw(d, list[i].flag, count)]);
 	}
 }
 
@@ -189,13 +197,29 @@ fit_latency(struct drawing *d, const struct promise *promise, const struct test_
 
 /* Draws the number of operations and the time for them, so that a high rate does not make a run long. */
 static void
-draw_rate(struct drawing *d)
+draw_short_length(struct drawing *d)
 {
 	static const int operations[] = {30, 60, 100, 200, 300}, seconds[] = {2, 3, 5, 10, 20};
 	int count = operations[draw(d, "operations", 5)], time = seconds[draw(d, "--time-limit", 5)];
 
 	shell_words_add_flag(&d->words, "--rate", arena_printf(d->words.arena, "%d", count / time));
 	add_number(d, "--time-limit", time);
+	add_number(d, "--message-budget", SWARM_MESSAGE_BUDGET);
+}
+
+static void
+draw_style_length(struct drawing *d)
+{
+	const struct style *style = d->style;
+	uint64_t count = 0;
+	int rate;
+
+	while (count < CHOICES_MAX && style->rates[count] > 0)
+		count++;
+	rate = style->rates[draw(d, "--rate", count)];
+	add_number(d, "--rate", rate);
+	add_number(d, "--time-limit", MIN(style->seconds, style->operations / rate));
+	add_number(d, "--message-budget", style->messages);
 }
 
 static void
@@ -204,18 +228,66 @@ append_name(struct buffer *list, const char *name)
 	buffer_printf(list, "%s%s", list->length > 0 ? "," : "", name);
 }
 
-/* Draws a quarter, half or three quarters of the faults that the node withstands. */
-static void
-draw_faults(struct drawing *d, const struct promise *promise)
+/* Returns the faults that the user allows, or else those that the node withstands. */
+static unsigned
+allowed_faults(const struct options *o)
 {
-	uint64_t quarters = 1 + draw(d, "density", 3);
+	unsigned kinds = o->test.nemesis.faults;
+
+	for (int i = 0; o->test.nemesis.faults == 0 && i < FAULT_KINDS; i++)
+		if (promise_includes(promise_of(o), faults[i].name))
+			kinds |= FAULT_BIT(i);
+	return kinds;
+}
+
+/*
+ * Draws a quarter, half or three quarters of the allowed faults. A style that names its faults gets few others, which
+ * would be in its way. Lies are the point of a node that withstands them, so they come in half of all runs at least.
+ * Only a short run may have no fault at all, and only if the user has asked for none.
+ */
+static unsigned
+draw_faults(const struct drawing *d, const struct options *o)
+{
+	uint64_t eighths = d->style->faults != 0 ? 1 : 2 * (1 + draw(d, "density", 3));
+	unsigned allowed = allowed_faults(o), kinds = d->style->faults;
+
+	for (int i = 0; i < FAULT_KINDS; i++)
+		if (draw(d, faults[i].name, 8) < (i == FAULT_LIE ? MAX(eighths, 4) : eighths))
+			kinds |= FAULT_BIT(i);
+	if (o->test.nemesis.liars > 0)
+		kinds |= FAULT_BIT(FAULT_LIE);
+	if ((kinds & allowed) == 0 && (o->test.nemesis.faults != 0 || d->style->rates[0] > 0))
+		return allowed;
+	return kinds & allowed;
+}
+
+static void
+add_faults(struct drawing *d)
+{
 	struct buffer list = {0};
 
 	for (int i = 0; i < FAULT_KINDS; i++)
-		if (promise_includes(promise, faults[i].name) && draw(d, faults[i].name, 4) < quarters)
+		if ((d->faults & FAULT_BIT(i)) != 0)
 			append_name(&list, faults[i].name);
 	if (list.length > 0)
 		shell_words_add_flag(&d->words, "--nemesis", buffer_string(&list));
+	buffer_free(&list);
+}
+
+/* Some short runs keep Maelstrom's clients. The others get new values, an audit, and most other habits. */
+static void
+draw_habits(struct drawing *d)
+{
+	struct buffer list = {0};
+
+	if (d->style->rates[0] == 0 && draw(d, "plain", 3) == 0)
+		return;
+	append_name(&list, habit_names[draw(d, "values", 2) == 0 ? HABIT_UNIQUE : HABIT_CHAIN]);
+	append_name(&list, habit_names[HABIT_AUDIT]);
+	for (int habit = HABIT_RECALL; habit <= HABIT_BURSTS; habit++)
+		if (draw(d, habit_names[habit], 4) >= (habit == HABIT_BURSTS ? 2 : 1))
+			append_name(&list, habit_names[habit]);
+	shell_words_add_flag(&d->words, "--clients", buffer_string(&list));
 	buffer_free(&list);
 }
 
@@ -276,6 +348,14 @@ draw_disk(struct drawing *d, const struct options *so_far)
 		shell_words_add_flag(&d->words, "--data-dir", "swarm");
 }
 
+/* In a large, slow cluster a small window lets so little through that clients give up. */
+static void
+draw_limits(struct drawing *d, const struct test_options *so_far)
+{
+	if (so_far->latency.mean_ms * so_far->cluster.node_count <= SMALL_LIMITS_PATH_MS && draw(d, "small", 3) > 0)
+		add_number(d, "--small-limits", (double)(1 + draw(d, "--small-limits", 9999)));
+}
+
 /* ---- the command line ------------------------------------------------------------------------ */
 
 /* Parses the line. It lacks the flags that do not define a run, so these options come from the user's. */
@@ -293,31 +373,57 @@ parse(struct swarm *swarm, struct drawing *d, const struct options *o, struct bu
 	return true;
 }
 
-/* Appends the user's flags, which override the ones before them. */
+/* Appends the user's flags, which override the ones before them. Their --nemesis only says what to draw from. */
 static void
 add_given(struct drawing *d, const struct options *o)
 {
 	for (const char *const *word = o->given; *word != NULL; word++)
 		shell_words_add(&d->words, *word);
+	add_faults(d);
+}
+
+/*
+ * The adversary needs faults, and cannot follow any number of nodes. A checker that waits until faults have lasted
+ * sees little under it, so such a workload gets it half as often.
+ */
+static const struct style *
+draw_style(const struct drawing *d, const struct options *o)
+{
+	bool adversary =
+	    !is_given(o, "--adversary") && allowed_faults(o) != 0 && o->test.cluster.node_count <= NODE_SET_MAX;
+
+	if (o->test.nemesis.adversary != TACTIC_NONE)
+		return style_for(o->test.nemesis.adversary);
+	return style_of(d->seed, adversary && (!o->test.workload->long_kills || draw(d, "lasting", 2) == 0));
+}
+
+static void
+draw_short(struct drawing *d, const struct options *o, const struct promise *promise)
+{
+	draw_short_length(d);
+	draw_beyond(d, "--latency", SLOW_EVERY, LATENCY_LISTED_MS, promise_reach(promise).latency_ms);
+	if (o->test.workload->long_kills) /* its checker waits until faults have lasted */
+		draw_beyond(d, "--nemesis-interval", LASTING_EVERY, LONG_KILL_S / 2, LONG_KILL_S);
+	if (!are_named(o))
+		draw_beyond(d, "--node-count", LARGE_EVERY, NODES_LISTED, promise_reach(promise).nodes);
 }
 
 static void
 draw_flags(struct drawing *d, const struct options *o, const struct promise *promise)
 {
 	add_number(d, "--liveness", SWARM_LIVENESS_S);
-	add_number(d, "--message-budget", SWARM_MESSAGE_BUDGET);
 	shell_words_add(&d->words, "--strict");
-	draw_dimensions(d, o);
-	draw_beyond(d, "--latency", SLOW_EVERY, LATENCY_LISTED_MS, promise_reach(promise).latency_ms);
-	if (o->test.workload->long_kills) /* its checker waits until faults have lasted */
-		draw_beyond(d, "--nemesis-interval", LASTING_EVERY, LONG_KILL_S / 2, LONG_KILL_S);
-	if (!are_named(o))
-		draw_beyond(d, "--node-count", LARGE_EVERY, NODES_LISTED, promise_reach(promise).nodes);
+	shell_words_add_flag(&d->words, "--adversary", tactic_names[d->style->tactic]);
+	draw_dimensions(d, o, dimensions, DIMENSIONS);
+	draw_dimensions(d, o, d->style->settings, STYLE_SETTINGS);
+	if (d->style->rates[0] > 0)
+		draw_style_length(d);
+	else
+		draw_short(d, o, promise);
 	if (o->test.nemesis.liars > 0 && !are_named(o))
 		shell_words_add_flag(
 		    &d->words, "--node-count", arena_printf(d->words.arena, "%d", 3 * (int)o->test.nemesis.liars + 1));
-	draw_rate(d);
-	draw_faults(d, promise);
+	draw_habits(d);
 	draw_partitions(d);
 	add_all(d, o->test.workload->swarm_flags);
 }
@@ -331,6 +437,8 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 	const char *why;
 	int drawn;
 
+	d.style = draw_style(&d, o);
+	d.faults = draw_faults(&d, o);
 	draw_flags(&d, o, promise);
 	drawn = d.words.count;
 	add_given(&d, o);
@@ -346,10 +454,10 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 		add_all(&d, promise->flags);
 	add_given(&d, o);
 	shell_words_add(&d.words, "--");
-	if (o->test.cluster.node.simulator == NULL)
+	if (o->test.cluster.node.simulator == NULL) {
 		draw_disk(&d, &swarm->options);
-	if (o->test.cluster.node.simulator == NULL && draw(&d, "small", 3) > 0)
-		add_number(&d, "--small-limits", (double)(1 + draw(&d, "--small-limits", 9999)));
+		draw_limits(&d, &swarm->options.test);
+	}
 	draw_variant(&d, promise, &swarm->options);
 	for (char *const *arg = o->test.cluster.node.args; *arg != NULL; arg++)
 		shell_words_add(&d.words, *arg);
@@ -388,7 +496,7 @@ swarm_explain(const struct options *o)
 			append_name(&others, faults[i].name);
 	fprintf(stderr,
 	    "eddy: workloads/%s/workload.c does not say which faults %s withstands, so only partitions are drawn. "
-	    "To have others in every run: --nemesis partition,%s\n",
+	    "To draw others, too: --nemesis partition,%s\n",
 	    o->test.workload->name, o->test.program_name, buffer_string(&others));
 	buffer_free(&others);
 }

@@ -3,8 +3,9 @@
  * configuration of its own, in which many features are left out, rather than
  * one with all of them. It varies faults, sizes, latencies, rates, and options
  * of the node. A configuration is drawn as a command line, to which the user's
- * own flags are added: they override the drawn ones. The draws depend only on
- * the seed, and each flag has a random stream of its own.
+ * own flags are added: they override the drawn ones, but of their faults a
+ * subset is drawn. The draws depend only on the seed, and each flag has a
+ * random stream of its own. Some flags are drawn together: see styles.h.
  */
 #ifndef SWARM_H
 #define SWARM_H
@@ -13,7 +14,7 @@
 
 /* What a run of a swarm has unless the user's flags say otherwise. */
 #define SWARM_LIVENESS_S     60
-#define SWARM_MESSAGE_BUDGET 3000 /* in the main phase; with the later phases few runs exceed 5,000 messages */
+#define SWARM_MESSAGE_BUDGET 3000 /* in the main phase of a short run */
 
 struct swarm {
 	struct options options; /* as parsed from the drawn flags and the user's */

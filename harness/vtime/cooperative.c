@@ -251,7 +251,10 @@ cooperative_intercept(struct guest *guest, const char *text, size_t length)
 
 /* ---- turns --------------------------------------------------------------- */
 
-/* Serves the pipes that are ready within this time. Returns false if there were none. */
+/*
+ * Serves the pipes that are ready within this time. Returns false if there were none. stderr is read behind stdout,
+ * ready or not: a claim that was written before "done" belongs to this turn.
+ */
 static bool
 serve_pipes(struct guest *guest, int timeout_ms)
 {
@@ -262,9 +265,10 @@ serve_pipes(struct guest *guest, int timeout_ms)
 		return ready == -1;
 	if (c->pipes[IN].revents != 0)
 		write_input(c);
-	for (int i = OUT; i <= ERR; i++)
-		if (c->pipes[i].revents != 0 && guest_read(i == OUT ? &guest->out : &guest->err, c->pipes[i].fd) == 0)
-			c->pipes[i].fd = -1;
+	if (c->pipes[OUT].revents != 0 && guest_read(&guest->out, c->pipes[OUT].fd) == 0)
+		c->pipes[OUT].fd = -1;
+	if (c->pipes[ERR].fd != -1 && guest_read(&guest->err, c->pipes[ERR].fd) == 0)
+		c->pipes[ERR].fd = -1;
 	guest_take_lines(guest);
 	return true;
 }

@@ -8,7 +8,8 @@
 #include "harness/cluster/watchdog.h"
 #include "memory.h"
 
-#define LOG_LINE_MAX ((size_t)1 << 20) /* a longer line of stderr is left out */
+#define SLOW_STORE_NS 1000
+#define LOG_LINE_MAX  ((size_t)1 << 20) /* a longer line of stderr is left out */
 
 bool
 guest_runs(const struct guest *guest)
@@ -63,6 +64,7 @@ end_process(struct guest *guest)
 	if (guest->process == NULL || guest->in_turn)
 		return;
 	guest->driver->end(guest);
+	server_discard_claims(&guest->server);
 	guest->process = NULL;
 }
 
@@ -73,13 +75,15 @@ turn(struct guest *guest, const struct buffer *message)
 
 	server_enter(&guest->server);
 	watchdog_enter(guest->server.id, "a timer", message != NULL ? message->bytes : NULL, guest->line.length);
-	guest->unfinished = false;
+	guest->unfinished = guest->has_sent = false;
 	guest->in_turn = true;
 	guest->driver->turn(guest, message);
 	guest->in_turn = false;
 	watchdog_leave();
 	if (guest->killed)
 		end_process(guest);
+	else if (!guest->unfinished)
+		server_commit_claims(&guest->server);
 	set_wake(guest);
 	if (continued)
 		admit_messages(guest);
@@ -170,6 +174,16 @@ synced(void *arg)
 	set_wake(guest);
 }
 
+/* The adversary strikes a nanosecond after it has seen a message. A store behind that message must not be done by then.
+ */
+static int64_t
+sync_time(struct guest *guest)
+{
+	int64_t time = disk_sync_time(guest->node.disk);
+
+	return time == 0 && guest->has_sent && guest->node.options->slow_stores ? SLOW_STORE_NS : time;
+}
+
 void
 guest_store(struct guest *guest)
 {
@@ -183,7 +197,7 @@ guest_store(struct guest *guest)
 		guest_kill(server);
 		if (server->events.disk_failed != NULL)
 			server->events.disk_failed(server->events.disk_arg);
-	} else if ((time = disk_sync_time(guest->node.disk)) > 0) {
+	} else if ((time = sync_time(guest)) > 0) {
 		endpoint_pause(server->endpoint);
 		guest->unfinished = true;
 		guest->syncing = loop_after(server->loop, time, synced, guest);

@@ -46,6 +46,7 @@ struct guest {
 	struct node_clocks clocks;
 	bool killed, paused, in_turn;
 	bool unfinished;        /* a sync has interrupted its turn */
+	bool has_sent;          /* a message, in this turn and since its last sync */
 	uint64_t wake, syncing; /* events; 0: none */
 	int status;             /* as of waitpid(2), if it has ended by itself */
 	size_t logged;          /* bytes in its log */

@@ -48,10 +48,12 @@ guest_take_lines(struct guest *guest)
 			guest_log(guest, line, length);
 	}
 	while (guest_runs(guest) && (frame = framing_next(&guest->out, &line, &length)) != FRAME_NONE) {
-		if (frame == FRAME_OVERSIZED)
+		if (frame == FRAME_OVERSIZED) {
 			server_output_oversized(&guest->server, length);
-		else if (guest->driver->intercept == NULL || !guest->driver->intercept(guest, line, length))
+		} else if (guest->driver->intercept == NULL || !guest->driver->intercept(guest, line, length)) {
+			guest->has_sent = true;
 			server_output(&guest->server, line, length);
+		}
 	}
 }
 

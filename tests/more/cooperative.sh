@@ -53,6 +53,20 @@ if has python3; then
 	check 'its scenario fails' says 1 'fault .*disk' "$eddy" sim --replay "$scratch/scenario" --trace
 	check 'the right node loses nothing' sim -q $node --node-count 1 --nemesis disk --seeds 1..5
 
+	check 'without that fault, by the adversary' says 1 'Invalid' \
+		sim --cooperative --bin "$scratch/hasty.py" --node-count 1 --nemesis kill --adversary restart --rate 50 \
+		--minimise-budget 0 --seeds 1..50
+
+	claim='print("@claim first =", min(elements), file=__import__("sys").stderr)'
+	changed claiming.py "s/print(\"store\".*/$claim; &/"
+	check 'claims whose records were lost do not count' sim -q --cooperative --bin "$scratch/claiming.py" \
+		--node-count 1 --nemesis disk --seeds 1..40
+	check 'a broken claim' says 1 'still claim:first' sim --cooperative --bin "$scratch/claiming.py" --node-count 2 \
+		--nemesis partition --seeds 1..5
+	check 'its scenario fails, too' says 1 'n[01] claimed: ' "$eddy" sim --replay "$scratch/scenario"
+	changed claiming.py 's/print("store".*/&; print("@claim last =", max(elements), file=__import__("sys").stderr)/'
+	check 'a broken claim in real time' says 1 'A claim was broken' real --bin "$scratch/claiming.py"
+
 	changed replacing.py 's/print("store".*/print("replace", sorted(elements))/'
 	check 'records that are replaced' sim -q --cooperative --bin "$scratch/replacing.py" --node-count 1 --nemesis disk
 	changed erasing.py 's/print("store".*/&; print("replace [ ]")/'

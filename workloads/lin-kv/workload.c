@@ -3,15 +3,19 @@
  * jepsen.tests.linearizable-register with jepsen.independent's concurrent
  * generator): the workers are split into groups of two for each node; a group
  * works on a key of its own, until so many processes have had to do with the
- * key that the group goes on to the next one.
+ * key that the group goes on to the next one. With --clients unique all
+ * workers share a pool of keys, as in transactions; for chain see cas_chain.h.
  */
 #include <string.h>
 
+#include "cas_chain.h"
+#include "harness/run/key_pool.h"
 #include "harness/run/workload.h"
 
 #define VALUES        5  /* 0 to 4 */
 #define PROCESSES_MAX 20 /* of one key */
 #define TIMEOUT_MS    1000
+#define WRITES_MAX    8 /* to a key, of unique values: each that times out may double the checker's work */
 
 static const struct rpc read_key = {"read", "read_ok", {{"value", SCHEMA_ANY}}};
 static const struct rpc write_key = {"write", "write_ok", {{0}}};
@@ -23,12 +27,13 @@ struct group {
 	int64_t key;
 	int process_count;
 	int64_t processes[PROCESSES_MAX]; /* that have had to do with the key */
-	int64_t counted[PROCESSES_MAX];   /* those of its workers when they were last counted */
 };
 
 struct state {
 	struct group *groups; /* NULL: nothing has been asked for yet */
 	int64_t next_key;
+	struct key_pool pool; /* in place of groups, for unique values */
+	struct cas_chain chain;
 };
 
 static int
@@ -43,6 +48,9 @@ refuse(struct arena *arena, const struct test_options *options)
 {
 	int size = group_size(options), workers = options->concurrency;
 
+	if (has_habit(options, HABIT_UNIQUE) && options->key_count > KEY_POOL_COUNT_MAX)
+		return arena_printf(
+		    arena, "lin-kv uses at most %d keys at a time: give it a lower --key-count", KEY_POOL_COUNT_MAX);
 	if (workers < size)
 		return arena_printf(arena,
 		    "lin-kv cannot run a key with %d workers, two for each node, when there are only %d: give it "
@@ -69,21 +77,12 @@ begin_groups(struct state *state, struct arena *arena, int count)
 		state->groups[i].key = state->next_key++;
 }
 
-/* Processes change rarely, and the liveness phase draws thousands of operations to find one that it needs. */
-static bool
-are_counted(const struct group *group, const int64_t *processes, int count)
-{
-	return group->process_count > 0 && memcmp(group->counted, processes, (size_t)count * sizeof(*processes)) == 0;
-}
-
 /* Counts the processes of a group's workers in. False if they are too many for its key. */
 static bool
 count_processes(struct group *group, const int64_t *processes, int count)
 {
 	int old = group->process_count;
 
-	if (are_counted(group, processes, count))
-		return true;
 	for (int i = 0; i < count; i++) {
 		int k = 0;
 
@@ -96,7 +95,6 @@ count_processes(struct group *group, const int64_t *processes, int count)
 		if (k == group->process_count)
 			group->processes[group->process_count++] = processes[i];
 	}
-	memcpy(group->counted, processes, (size_t)count * sizeof(*processes));
 	return true;
 }
 
@@ -180,6 +178,79 @@ draw(struct random *random, struct arena *arena, const struct value *key, bool r
 	next->value = pair(arena, key, value);
 }
 
+static struct key_pool *
+pool_of(struct state *state, struct arena *arena, const struct test_options *options)
+{
+	int64_t writes = options->max_writes_per_key;
+
+	if (state->pool.count == 0)
+		key_pool_init(&state->pool, arena, options->key_count, writes < WRITES_MAX ? writes : WRITES_MAX);
+	return &state->pool;
+}
+
+/*
+ * The values of a key are 1, 2, 3, ..., and each comes from a write, or from a compare-and-set of the one before. A few
+ * reads are compare-and-sets from 1 to 1, so that keys with one write have some, too.
+ */
+static void
+draw_unique(struct key_pool *pool, struct random *random, struct arena *arena, struct op_template *next)
+{
+	const struct key_draw drawn = key_pool_draw(pool, random);
+	const struct value *value = drawn.writes ? value_int(arena, drawn.value) : &value_nil;
+
+	next->f = drawn.writes ? "write" : "read";
+	if (drawn.writes && drawn.value > 1 && random_below(random, 3) == 0) {
+		next->f = "cas";
+		value = pair(arena, value_int(arena, drawn.value - 1), value);
+	} else if (!drawn.writes && random_below(random, 8) == 0) {
+		next->f = "cas";
+		value = pair(arena, value_int(arena, 1), value_int(arena, 1));
+	}
+	next->value = pair(arena, value_int(arena, drawn.key), value);
+}
+
+static void
+draw_chained(struct cas_chain *chain, struct random *random, struct arena *arena, struct op_template *next)
+{
+	const struct cas_link link = cas_chain_draw(chain, random);
+	const struct value *value = link.to > 0 ? value_int(arena, link.to) : &value_nil;
+
+	next->f = link.to == 0 ? "read" : link.from == 0 ? "write" : "cas";
+	if (link.from > 0)
+		value = pair(arena, value_int(arena, link.from), value);
+	next->value = pair(arena, value_int(arena, link.key), value);
+}
+
+static void
+update(void *state, struct arena *arena, int worker, const struct op *op)
+{
+	(void)arena;
+	(void)worker;
+	cas_chain_update(&((struct state *)state)->chain, op);
+}
+
+static void
+skip(void *state, struct arena *arena, const struct test_options *options, const char *f, const struct value *keyed)
+{
+	const struct value *key = keyed->items[0];
+	const struct value *value = strcmp(f, "cas") == 0 ? keyed->items[1]->items[1] : keyed->items[1];
+
+	if (key->type != VALUE_INT || value->type != VALUE_INT)
+		return;
+	if (has_habit(options, HABIT_CHAIN))
+		cas_chain_skip(&((struct state *)state)->chain, key->integer, value->integer);
+	else if (has_habit(options, HABIT_UNIQUE))
+		key_pool_skip(pool_of(state, arena, options), key->integer, value->integer);
+}
+
+static bool
+read_back(struct arena *arena, const struct op *op, struct op_template *next)
+{
+	next->f = "read";
+	next->value = pair(arena, op->value->items[0], &value_nil);
+	return true;
+}
+
 /*
  * In each group Jepsen reserves the first half of the workers for reads. But
  * it counts from the first worker of all, so that only the first group has
@@ -194,6 +265,14 @@ generate(
 	int size = group_size(options), group, first, readers;
 	bool reads;
 
+	if (has_habit(options, HABIT_CHAIN)) {
+		draw_chained(&state->chain, random, arena, next);
+		return true;
+	}
+	if (has_habit(options, HABIT_UNIQUE)) {
+		draw_unique(pool_of(state, arena, options), random, arena, next);
+		return true;
+	}
 	if (state->groups == NULL)
 		begin_groups(state, arena, workers->count / size);
 	renew_keys(state, workers, size);
@@ -299,6 +378,9 @@ const struct workload lin_kv_workload = {
     .summary = "a key-value store that behaves as if there were one copy: linearizable reads, writes, compare-and-sets",
     .state_size = sizeof(struct state),
     .generate = generate,
+    .skip = skip,
+    .update = update,
+    .read_back = read_back,
     .refuse = refuse,
     .ops = ops,
     .invoke = invoke,

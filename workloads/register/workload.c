@@ -81,6 +81,14 @@ skip(void *arg, struct arena *arena, const struct test_options *options, const c
 		state->next_value = value->integer + 1;
 }
 
+static bool
+read_back(struct arena *arena, const struct op *op, struct op_template *next)
+{
+	next->f = "read";
+	next->value = keyed(arena, op->value->items[0], &value_nil);
+	return true;
+}
+
 static void
 update(void *arg, struct arena *arena, int worker, const struct op *op)
 {
@@ -162,6 +170,7 @@ const struct workload register_workload = {
     .generate = generate,
     .each_thread = true,
     .skip = skip,
+    .read_back = read_back,
     .update = update,
     .final = {.flagged = true, .due = final_due, .generate = final_generate},
     .refuse = refuse,

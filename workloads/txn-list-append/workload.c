@@ -72,6 +72,29 @@ txn_skip(void *state, struct arena *arena, const struct test_options *options, c
 	}
 }
 
+/* A node's answer may have any form, so the key is taken only if it is one that a client could have sent. */
+bool
+txn_read_back(struct arena *arena, const struct op *op, struct op_template *next)
+{
+	const struct value *key = NULL;
+	struct value *txn;
+
+	for (size_t i = 0; value_is_sequence(op->value) && i < op->value->count; i++) {
+		const struct value *mop = op->value->items[i];
+
+		if (value_is_sequence(mop) && mop->count == 3 && mop->items[1]->type == VALUE_INT &&
+		    (key == NULL || !value_is_keyword(mop->items[0], "r")))
+			key = mop->items[1];
+	}
+	if (key == NULL)
+		return false;
+	txn = value_collection(arena, VALUE_VECTOR);
+	value_push(arena, txn, make_mop(arena, "r", key, &value_nil));
+	next->f = "txn";
+	next->value = txn;
+	return true;
+}
+
 const char *
 txn_refuse(struct arena *arena, const struct test_options *options)
 {
@@ -263,6 +286,7 @@ const struct workload txn_list_append_workload = {
     .state_size = sizeof(struct txn_state),
     .generate = generate,
     .skip = txn_skip,
+    .read_back = txn_read_back,
     .refuse = txn_refuse,
     .ops = ops,
     .invoke = invoke,

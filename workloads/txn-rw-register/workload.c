@@ -50,6 +50,7 @@ const struct workload txn_rw_register_workload = {
     .state_size = sizeof(struct txn_state),
     .generate = generate,
     .skip = txn_skip,
+    .read_back = txn_read_back,
     .refuse = txn_refuse,
     .ops = ops,
     .invoke = invoke,

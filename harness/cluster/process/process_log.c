@@ -92,6 +92,7 @@ take_line(struct process *process)
 {
 	keep_report(process, process->line.bytes, process->line.length);
 	server_log(&process->server, process->line.bytes, process->line.length);
+	server_commit_claims(&process->server);
 	process->line.length = 0;
 }
 

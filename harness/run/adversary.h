@@ -1,0 +1,31 @@
+/*
+ * Faults at the moment that hurts (--adversary). A deep bug needs several faults, each within a round trip of a rare
+ * event, and faults by the clock almost never land there. The adversary knows no protocol. It sees what a node has
+ * handled and what it sends in the same step, and takes the shapes of the two messages for the kind of the step:
+ * "handled a vote, sent an append" is a node that has just become leader. For each kind it draws one plan for the whole
+ * run, and carries it out whenever that kind comes up while it is rare. Striking in the same way again and again is
+ * what builds histories like Figure 8 of the Raft paper.
+ *
+ * It only orders ordinary events of the nemesis. So a scenario lists them, and replays without it.
+ */
+#ifndef ADVERSARY_H
+#define ADVERSARY_H
+
+#include "nemesis.h"
+#include "strikes.h"
+
+struct adversary;
+
+/*
+ * Watches the world's network from now on, and passes the faults that the plan allows to the strike_fn (strikes.h).
+ * They last about as long as the plan's interval.
+ */
+struct adversary *adversary_new(struct loop *, const struct fault_world *, const struct nemesis_plan *, uint64_t seed,
+    struct arena *, strike_fn *, void *arg);
+/* NULL is allowed. */
+void adversary_free(struct adversary *);
+
+/* Returns the kinds of faults that it has taken over. The nemesis must not start or stop them by the clock. */
+unsigned adversary_kinds(const struct adversary *);
+
+#endif

@@ -1,0 +1,94 @@
+/* The numbers were tuned on planted bugs; `make bench PARTS=search` shows what a change does to them. */
+#include "styles.h"
+
+#include <assert.h>
+
+#include "harness/run/fault.h"
+
+#define PARTITION FAULT_BIT(FAULT_PARTITION)
+#define KILL      FAULT_BIT(FAULT_KILL)
+#define PAUSE     FAULT_BIT(FAULT_PAUSE)
+#define OLD       (FAULT_BIT(FAULT_SLOW) | FAULT_BIT(FAULT_DUPLICATE)) /* messages can come back later */
+
+/* Most consensus bugs show best among three nodes. Some need a minority of two. */
+static const struct style styles[] = {
+    /* Short runs, which go to the ends of what a node serves. */
+    {.share = 5},
+    /* Long runs, with faults in quick succession. */
+    {.share = 1,
+	.faults = PARTITION | KILL | FAULT_BIT(FAULT_LOSS),
+	.settings = {{"--node-count", {"3", "4", "5"}}, {"--concurrency", {"4n"}}, {"--latency", {"2", "10"}},
+	    {"--nemesis-interval", {"0.7"}}},
+	.rates = {20, 40},
+	.operations = 1500,
+	.seconds = 60,
+	.messages = 10000},
+    {.share = 7,
+	.tactic = TACTIC_ISOLATE,
+	.faults = PARTITION | OLD,
+	.settings = {{"--node-count", {"3", "3", "3", "4", "5", "5", "5", "5"}}, {"--concurrency", {"4n"}},
+	    {"--latency", {"0", "1", "2", "5", "20"}}, {"--nemesis-interval", {"0.5", "0.5", "1", "1", "3"}}},
+	.rates = {1, 2, 3, 10, 20},
+	.operations = 600,
+	.seconds = 60,
+	.messages = 6000},
+    {.share = 4,
+	.tactic = TACTIC_RESTART,
+	.faults = PARTITION | KILL,
+	.settings = {{"--node-count", {"3", "3", "3", "3", "3", "4", "5"}}, {"--concurrency", {"2n", "4n"}},
+	    {"--latency", {"0", "1", "2", "5", "20"}}, {"--nemesis-interval", {"0.5", "1", "1", "3"}}},
+	.rates = {3, 5, 10},
+	.operations = 600,
+	.seconds = 60,
+	.messages = 5000},
+    {.share = 3,
+	.tactic = TACTIC_ECHO,
+	.faults = PARTITION | KILL | PAUSE | OLD,
+	.settings = {{"--node-count", {"3", "3", "3", "3", "3", "4", "5"}}, {"--concurrency", {"4n"}},
+	    {"--latency", {"0", "1", "2", "5"}}, {"--nemesis-interval", {"0.3", "0.5", "0.5", "1", "3"}}},
+	.rates = {50, 100, 200},
+	.operations = 1500,
+	.seconds = 30,
+	.messages = 10000},
+    {.share = 4,
+	.tactic = TACTIC_MIXED,
+	.settings = {{"--node-count", {"2", "3", "3", "3", "4", "5", "5", "7"}}, {"--concurrency", {"2n", "4n"}},
+	    {"--latency", {"0", "1", "5", "10", "20", "50"}}, {"--nemesis-interval", {"0.3", "0.7", "1.5", "4"}}},
+	.rates = {3, 10, 30, 60},
+	.operations = 600,
+	.seconds = 40,
+	.messages = 5000},
+};
+#define STYLES (sizeof(styles) / sizeof(styles[0]))
+
+static int
+share_of(const struct style *style, bool adversary)
+{
+	return adversary || style->tactic == TACTIC_NONE ? style->share : 0;
+}
+
+const struct style *
+style_of(uint64_t seed, bool adversary)
+{
+	const struct style *style = styles;
+	struct random random;
+	int sum = 0, left;
+
+	for (size_t i = 0; i < STYLES; i++)
+		sum += share_of(&styles[i], adversary);
+	random_seed(&random, seed, "swarm style", 0);
+	for (left = (int)random_below(&random, (uint64_t)sum); left >= share_of(style, adversary); style++)
+		left -= share_of(style, adversary);
+	return style;
+}
+
+const struct style *
+style_for(enum tactic tactic)
+{
+	const struct style *style = styles;
+
+	assert(tactic != TACTIC_NONE);
+	while (style->tactic != tactic)
+		style++;
+	return style;
+}

@@ -1,0 +1,37 @@
+/*
+ * The styles of a swarm's runs. Flags that are drawn one by one seldom fit together: an adversary that waits for
+ * snapshots needs many operations, and one that waits for an unlucky election needs few. A style fixes such flags
+ * together, and swarm.c draws the others as always.
+ */
+#ifndef STYLES_H
+#define STYLES_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "harness/run/tactics.h"
+
+#define CHOICES_MAX    12
+#define STYLE_SETTINGS 5
+
+/* A flag and the values to draw from; one that is listed more often is more likely. */
+struct dimension {
+	const char *flag;
+	const char *values[CHOICES_MAX];
+};
+
+struct style {
+	int share; /* of the runs, relative to the other styles */
+	enum tactic tactic;
+	unsigned faults; /* the kinds that it always has, if they are allowed; others are drawn */
+	struct dimension settings[STYLE_SETTINGS]; /* in place of the usual draws; end with a NULL flag */
+	int rates[CHOICES_MAX];                    /* to draw from; none: the run is a short one */
+	int operations, seconds, messages;         /* with rates: the main phase ends at the first of these */
+};
+
+/* Returns the style of a seed. Without `adversary` it is one whose faults come by the clock. */
+const struct style *style_of(uint64_t seed, bool adversary);
+/* Returns the style that goes with a tactic other than TACTIC_NONE. */
+const struct style *style_for(enum tactic);
+
+#endif
