@@ -273,14 +273,23 @@ handle_poll(struct node *n, const struct message *m)
 	work_ready(n, poll);
 }
 
+/*
+ * A commit never gets a definite error. Maelstrom's client would count the poll before it as failed, and yet go on
+ * behind its messages, which the checker takes for a skip.
+ */
 static void
 handle_committed(struct node *n, const struct message *m)
 {
 	struct kafka *k = node_state(n);
 	bool commits = strcmp(m->type, "commit_offsets") == 0;
+	struct work *work;
 
-	if ((commits ? partition_logs_unpack_offsets(n, m) : partition_logs_unpack_keys(n, m)) != NULL)
-		work_queue_add(n, &k->commits, work_new(n, m, answer));
+	if ((commits ? partition_logs_unpack_offsets(n, m) : partition_logs_unpack_keys(n, m)) == NULL)
+		return;
+	work = work_new(n, m, answer);
+	if (commits)
+		request_deadline(work->request, NODE_DEADLINE_MS, ERROR_TIMEOUT);
+	work_queue_add(n, &k->commits, work);
 }
 
 /* ---- the program ---------------------------------------------------------------------------- */
