@@ -178,7 +178,7 @@ registry_text = { echo '\#include "harness/run/registry.h"'; echo '\#include "ha
 	echo '0};'; }
 $(BUILD)/gen/registry.c: $(programs) FORCE
 	@mkdir -p $(@D)
-	@$(registry_text) >$@.new; cmp -s $@.new $@ && rm $@.new || mv $@.new $@
+	@new=$@.$$$$; $(registry_text) >$$new; cmp -s $$new $@ && rm $$new || mv $$new $@
 FORCE:
 
 -include $(shell find $(BUILD) -name '*.d' 2>/dev/null)
