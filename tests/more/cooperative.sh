@@ -64,7 +64,7 @@ if has python3; then
 	check 'a broken claim' says 1 'still claim:first' sim --cooperative --bin "$scratch/claiming.py" --node-count 2 \
 		--nemesis partition --seeds 1..5
 	check 'its scenario fails, too' says 1 'n[01] claimed: ' "$eddy" sim --replay "$scratch/scenario"
-	changed claiming.py 's/print("store".*/&; print("@claim last =", max(elements), file=__import__("sys").stderr)/'
+	changed claiming.py "s/elements.add.*/&; ${claim%%min*}max${claim#*min}/"
 	check 'a broken claim in real time' says 1 'A claim was broken' real --bin "$scratch/claiming.py"
 
 	changed replacing.py 's/print("store".*/print("replace", sorted(elements))/'

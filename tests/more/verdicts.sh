@@ -33,7 +33,7 @@ shirks 1 '^no read succeeded in any seed' lin-kv refuses --seeds 1..3
 shirks 1 '^no cas succeeded in any seed' lin-kv no-cas --seeds 1..3 --junit "$scratch/junit"
 check 'the report for CI says so' grep -q 'no cas succeeded' "$scratch/junit"
 shirks 1 '^no txn that writes succeeded in any seed' txn-list-append reads --seeds 1..2
-shirks 0 '^warning: no cas succeeded in this run' lin-kv refuses --swarm --seed 1 --liveness 0
+shirks 0 '^warning: no cas succeeded in this run' lin-kv refuses --swarm --seed 1 --liveness 0 --clients plain
 shirks 2 'no operation succeeded on any path' lin-kv refuses --concurrency 2 --explore --ops 2
 shirks 0 '^warning: no final read succeeded' pn-counter forgets
 shirks 2 '^Unknown: no final read succeeded' pn-counter forgets --strict
@@ -110,6 +110,9 @@ for pair in election:election-ring cache:cache causal:causal-total g-counter:g-c
 done
 serves election election-raft --swarm --latency 250 --latency-dist exponential --seeds 1..600
 serves txn-list-append txn-list-append-mvcc --swarm --latency 300 --key-count 2 --max-txn-length 8 --seeds 1..20
+# A definite error for commit_offsets makes Maelstrom's client skip messages.
+serves kafka kafka-lin-kv --node-count 1 --concurrency 4 --key-count 1 --nemesis service --nemesis-interval 5 \
+	--seeds 1..40
 serves broadcast broadcast-flood --swarm --latency 500 --node-count 25 --topology line --seeds 1..100
 serves limit limit-bucket --rate 30 --nemesis duplicate
 finish
