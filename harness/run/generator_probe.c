@@ -5,6 +5,8 @@
 #define PROBE_GAP_NS (20 * MS_NS)
 #define PROBE_DRAWS  32
 
+#define PROBE_SLOW_COUNT 30
+
 /* Returns whether a worker is free, its node still has something to prove, and no listed operation comes first. */
 static bool
 is_wanted(struct generator *g, int worker)
@@ -40,13 +42,26 @@ draw_probe(struct generator *g, struct op_template *next)
 	return NULL;
 }
 
+/*
+ * A node that is alive, but slower than the probes come, would fail some of them for ever. So once a quarter of the
+ * time is gone, they become rare: each node gets about PROBE_SLOW_COUNT in as much time as has passed.
+ */
+static int64_t
+mean_gap(const struct generator *g)
+{
+	int64_t passed = loop_now(g->loop) - g->liveness.began;
+	int64_t slow = passed / PROBE_SLOW_COUNT / g->options->cluster.node_count;
+
+	return passed > (g->cutoff - g->liveness.began) / 4 && slow > PROBE_GAP_NS ? slow : PROBE_GAP_NS;
+}
+
 static void
 probe(struct generator *g)
 {
 	struct op_template next;
 	struct worker *worker = draw_probe(g, &next);
 
-	g->due = loop_now(g->loop) + (int64_t)random_below(&g->random, 2 * PROBE_GAP_NS);
+	g->due = loop_now(g->loop) + (int64_t)random_below(&g->random, 2 * (uint64_t)mean_gap(g));
 	if (worker != NULL)
 		generator_invoke(g, generator_take(g, generator_place_of(g, worker)), &next, false);
 }

@@ -113,6 +113,9 @@ serves txn-list-append txn-list-append-mvcc --swarm --latency 300 --key-count 2 
 # A definite error for commit_offsets makes Maelstrom's client skip messages.
 serves kafka kafka-lin-kv --node-count 1 --concurrency 4 --key-count 1 --nemesis service --nemesis-interval 5 \
 	--seeds 1..40
+# It takes three requests at a time, and is slower than the first probes of --liveness come.
+serves lin-kv lin-kv-pbft --node-count 4 --concurrency 4n --latency 50 --nemesis lie --time-limit 1 --liveness 60 \
+	--clients unique --seeds 1..5 -- --small-limits 9063
 serves broadcast broadcast-flood --swarm --latency 500 --node-count 25 --topology line --seeds 1..100
 serves limit limit-bucket --rate 30 --nemesis duplicate
 finish
