@@ -1,4 +1,4 @@
-/* The first node to speak of a key fixes its value. */
+/* Reads claims and places from lines of stderr. The first node to speak of a key fixes its value. */
 #include "claims.h"
 
 #include <assert.h>

@@ -285,8 +285,7 @@ write_recording(struct buffer *text, const struct options *options, const struct
 		scenario_write_choice(text, &choices->items[i]);
 }
 
-/* A run that broke off has recorded no end of its main phase. It must last until the failure, or the faults would end.
- */
+/* A run that broke off has recorded no end of its main phase. That must last until the failure, with its faults. */
 static void
 outlast_events(struct scenario *scenario)
 {

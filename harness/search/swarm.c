@@ -123,6 +123,12 @@ draw(const struct drawing *d, const char *name, uint64_t bound)
 	return random_below(&random, bound);
 }
 
+static bool
+is_short(const struct style *style)
+{
+	return style->rates[0] == 0;
+}
+
 /* Returns whether the user has given a flag that begins like this. */
 static bool
 is_given(const struct options *o, const char *flag)
@@ -256,7 +262,7 @@ draw_faults(const struct drawing *d, const struct options *o)
 			kinds |= FAULT_BIT(i);
 	if (o->test.nemesis.liars > 0)
 		kinds |= FAULT_BIT(FAULT_LIE);
-	if ((kinds & allowed) == 0 && (o->test.nemesis.faults != 0 || d->style->rates[0] > 0))
+	if ((kinds & allowed) == 0 && (o->test.nemesis.faults != 0 || !is_short(d->style)))
 		return allowed;
 	return kinds & allowed;
 }
@@ -280,7 +286,7 @@ draw_habits(struct drawing *d)
 {
 	struct buffer list = {0};
 
-	if (d->style->rates[0] == 0 && draw(d, "plain", 3) == 0)
+	if (is_short(d->style) && draw(d, "plain", 3) == 0)
 		return;
 	append_name(&list, habit_names[draw(d, "values", 2) == 0 ? HABIT_UNIQUE : HABIT_CHAIN]);
 	append_name(&list, habit_names[HABIT_AUDIT]);
@@ -416,10 +422,10 @@ draw_flags(struct drawing *d, const struct options *o, const struct promise *pro
 	shell_words_add_flag(&d->words, "--adversary", tactic_names[d->style->tactic]);
 	draw_dimensions(d, o, dimensions, DIMENSIONS);
 	draw_dimensions(d, o, d->style->settings, STYLE_SETTINGS);
-	if (d->style->rates[0] > 0)
-		draw_style_length(d);
-	else
+	if (is_short(d->style))
 		draw_short(d, o, promise);
+	else
+		draw_style_length(d);
 	if (o->test.nemesis.liars > 0 && !are_named(o))
 		shell_words_add_flag(
 		    &d->words, "--node-count", arena_printf(d->words.arena, "%d", 3 * (int)o->test.nemesis.liars + 1));

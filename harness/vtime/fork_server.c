@@ -1,4 +1,4 @@
-/* eddy's side of the socket. A request is two numbers, and an answer is one. */
+/* eddy's side of the socket to fork_server.py. A request is two numbers, and an answer is one. */
 #include "fork_server.h"
 
 #include <errno.h>

@@ -174,8 +174,7 @@ synced(void *arg)
 	set_wake(guest);
 }
 
-/* The adversary strikes a nanosecond after it has seen a message. A store behind that message must not be done by then.
- */
+/* The adversary strikes a nanosecond after a message. A store behind that message must not be done by then. */
 static int64_t
 sync_time(struct guest *guest)
 {

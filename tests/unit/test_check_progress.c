@@ -1,4 +1,6 @@
 /* What checkers ask of nodes that do too little, and what they must not ask. Each rule has a history on either side. */
+#include <stdlib.h>
+
 #include "check_help.h"
 
 #define DO(time, process, f, asked, got) OP(time, process, invoke, f, asked) OP(time, process, ok, f, got)

@@ -276,7 +276,8 @@ static void
 init(struct world *world, double interval, unsigned kinds, const struct fault_list *list)
 {
 	const struct fault_world faulty = {world->net, NULL, nodes, 5};
-	const struct nemesis_plan plan = {kinds, PARTITIONS_USUAL, interval, list, false, 0};
+	const struct nemesis_plan plan = {
+	    .faults = kinds, .partitions = PARTITIONS_USUAL, .interval_s = interval, .list = list};
 
 	nemesis_init(&world->nemesis, &faulty, &plan, &world->history, 11);
 }
