@@ -15,6 +15,18 @@
 /* In rising order: of several verdicts, the worst counts (jepsen.checker/merge-valid). */
 enum verdict { VERDICT_VALID, VERDICT_UNKNOWN, VERDICT_INVALID };
 
+/* In which order the operations of a file happened. */
+enum reading_order { ORDER_UNSAID, ORDER_FILE, ORDER_TIME, ORDER_INDEX };
+
+/* How to read somebody else's history, where the file leaves that open. Zero means that nobody has said it. */
+struct reading {
+	const char *key;            /* the field that names an operation's object */
+	const char *const *values;  /* fields that stand for :value; ends with NULL */
+	const char *const *ignored; /* fields and functions that do not matter; ends with NULL */
+	enum reading_order order;
+	enum { PAIRS_UNSAID, PAIRS_KEYED, PAIRS_PLAIN } pairs; /* whether a value [k v] is v of the object k */
+};
+
 /* What checkers need to know besides the history. Zero means the default. */
 struct check_options {
 	enum { AVAILABILITY_ANY, AVAILABILITY_TOTAL, AVAILABILITY_FRACTION } availability;
@@ -32,11 +44,14 @@ struct check_options {
 	bool latest_elle;
 	/* Whether each key of a register by itself may be assumed to be sequentially consistent, or linearizable. */
 	bool sequential_keys, linearizable_keys;
-	bool negative_balances; /* accounts of a bank may be overdrawn */
-	int64_t total_amount;   /* the money in a bank; 0: what the first read shows */
-	int64_t group_size;     /* how many keys each read of long-fork asks for; 0: any number */
-	int64_t ordered_ids_ms; /* ids this far apart must be in order; 0: in any order */
-	bool strict;            /* what Jepsen's checker overlooks decides, and is not just a warning */
+	bool negative_balances;      /* accounts of a bank may be overdrawn */
+	int64_t total_amount;        /* the money in a bank; 0: what the first read shows */
+	int64_t group_size;          /* how many keys each read of long-fork asks for; 0: any number */
+	int64_t ordered_ids_ms;      /* ids this far apart must be in order; 0: in any order */
+	bool strict;                 /* what Jepsen's checker overlooks decides, and is not just a warning */
+	int64_t search_budget;       /* a search for a linearization may do this many times its usual work; 0: once */
+	const struct value *initial; /* what a register, a key, a counter or a set holds at first; NULL: nothing */
+	struct reading reading;      /* only for `eddy check` */
 	/* Of the run, for checkers that allow nodes some time (calm.h). */
 	int64_t latency_ms, node_count;
 	double recovery_s;
