@@ -27,6 +27,9 @@ struct reading {
 	enum { PAIRS_UNSAID, PAIRS_KEYED, PAIRS_PLAIN } pairs; /* whether a value [k v] is v of the object k */
 };
 
+#define SEARCH_BUDGET_DEFAULT 100
+#define SEARCH_BUDGET_MAX     1000000
+
 /* What checkers need to know besides the history. Zero means the default. */
 struct check_options {
 	enum { AVAILABILITY_ANY, AVAILABILITY_TOTAL, AVAILABILITY_FRACTION } availability;
@@ -49,7 +52,7 @@ struct check_options {
 	int64_t group_size;          /* how many keys each read of long-fork asks for; 0: any number */
 	int64_t ordered_ids_ms;      /* ids this far apart must be in order; 0: in any order */
 	bool strict;                 /* what Jepsen's checker overlooks decides, and is not just a warning */
-	int64_t search_budget;       /* a search for a linearization may do this many times its usual work; 0: once */
+	int64_t search_budget;       /* millions of steps for each search for a linearization; 0: the default */
 	const struct value *initial; /* what a register, a key, a counter or a set holds at first; NULL: nothing */
 	struct reading reading;      /* only for `eddy check` */
 	/* Of the run, for checkers that allow nodes some time (calm.h). */
@@ -82,6 +85,7 @@ check_fn check_linearizable;     /* jepsen.tests.linearizable-register's checker
 check_fn check_register;         /* knossos.model/cas-register: the same for a single register */
 check_fn check_mutex;            /* knossos.model/mutex */
 check_fn check_fifo_queue;       /* knossos.model/fifo-queue */
+check_fn check_strings;          /* Porcupine's get, put and append */
 check_fn check_multi_register;   /* knossos.model/multi-register */
 check_fn check_bank;             /* jepsen.tests.bank/checker */
 check_fn check_bounds;           /* jepsen.checker/counter */
