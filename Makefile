@@ -23,6 +23,10 @@ BUILD	?= build$(and $(linux),$(portable),/portable)
 PREFIX	?= /usr/local
 CC	?= cc
 OBJCOPY	?= objcopy
+STRIP	?= strip
+# They differ in a cross build: the compiler that `eddy build` will call, and an eddy that runs on this machine.
+NODE_CC	?= $(CC)
+HOST_EDDY ?= $(BUILD)/bin/eddy
 
 warnings = -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wcast-qual -Wwrite-strings
 CFLAGS	?= -O2 -g
@@ -70,14 +74,14 @@ harness_o += $(call object,$(labs:%=tests/labs/%/node.c)) $(BUILD)/gen/fork_serv
 programs  := $(nodes:%=$(BUILD)/bin/%) $(broken:%=$(BUILD)/broken/%)
 
 .PHONY: all test test-more fuzzers sanitize valgrind soak gallery coverage load bench bench-count tidy format rewrite \
-	install uninstall handout deb dist check-macos clean help programs FORCE
+	install uninstall handout deb dist archive release arm64 test-arm check-macos clean help programs FORCE
 all programs: $(programs) $(BUILD)/bin/eddy
 	@missing=; for program in $(programs); do [ -e $$program ] || missing="$$missing $${program##*/}"; done; \
 	[ -z "$$missing" ] || { echo "make: not built, because of the errors above:$$missing (all else is)" >&2; exit 1; }
 
 help:
 	@echo 'make [all] test test-more sanitize valgrind soak gallery coverage load bench bench-count tidy format' \
-	    'rewrite install uninstall deb dist handout check-macos clean'
+	    'rewrite install uninstall deb dist archive release handout arm64 test-arm check-macos clean'
 
 # ---- build ---------------------------------------------------------------------
 
@@ -90,12 +94,15 @@ $(BUILD)/config.mk: Makefile run.sh harness/make/config.sh
 	@harness/make/config.sh $@ '$(STATIC)' '$(libraries)' $(CC) $(CFLAGS) $(LDFLAGS)
 
 # What `eddy build` and pkg-config tell the compiler of a node outside this tree; $(1) is the folder of the headers.
-node_cflags = -D_GNU_SOURCE $(if $(portable),-I$(1)/$(compat) -ffp-contract=off) $(pkg_cflags)
+node_cflags = -D_GNU_SOURCE $(if $(portable),-I$(1)/$(compat) -ffp-contract=off) $(call on_target,$(pkg_cflags))
+# A cross build has its libraries under a root of their own.
+on_target   = $(subst $(PKG_CONFIG_SYSROOT_DIR),,$(1))
 sanitizers  = $(filter -fsanitize=% --coverage,$(CFLAGS))
 $(BUILD)/obj/harness/compile/node_source.o $(BUILD)/fuzz/obj/harness/compile/node_source.o: $(BUILD)/gen/toolchain.h
 $(BUILD)/gen/toolchain.h: harness/make/toolchain.sh $(BUILD)/config.mk
 	@mkdir -p $(@D)
-	@$< '$(CC)' '$(sanitizers)' '$(call node_cflags,"$$home")' '$(filter-out -static,$(program_libs))' >$@
+	@$< '$(NODE_CC)' '$(sanitizers)' '$(call node_cflags,"$$home")' \
+	    '$(call on_target,$(filter-out -static,$(program_libs)))' >$@
 
 $(BUILD)/obj/%.o: %.c $(BUILD)/config.mk
 	@mkdir -p $(@D)
@@ -141,7 +148,7 @@ $(BUILD)/obj/tests/labs/%.o $(BUILD)/fuzz/obj/tests/labs/%.o: \
 	override CPPFLAGS += -Dnode_program=lab_$(call symbol,$(@D))
 
 .SECONDARY: $(patsubst %,$(BUILD)/gen/page_%.c,css html js) $(nodes:%=$(BUILD)/main/nodes/%.o) $(broken:%=$(BUILD)/main/broken/%.o)
-$(BUILD)/bin/eddy: $(BUILD)/obj/harness/main.o $(BUILD)/libharness.a $(BUILD)/libcommon.a
+$(BUILD)/bin/eddy: $(BUILD)/obj/harness/main.o $(BUILD)/gen/version.o $(BUILD)/libharness.a $(BUILD)/libcommon.a
 	@mkdir -p $(@D)
 	$(call say,LD,$@)$(link)
 $(BUILD)/bin/%: $(BUILD)/main/nodes/%.o $(BUILD)/obj/nodes/%.o $(BUILD)/libcommon.a
@@ -167,6 +174,10 @@ $(BUILD)/gen/fork_server_py.c: harness/vtime/fork_server.py harness/make/embed.s
 $(BUILD)/gen/registry.c: $(programs) FORCE
 	@mkdir -p $(@D)
 	@harness/make/registry.sh $(BUILD) '$(nodes)' '$(broken)' '$(labs)' '$(workloads)'
+$(BUILD)/gen/version.c: FORCE
+	@mkdir -p $(@D)
+	@version=$$(harness/make/version.sh) && line="const char *const version_of_eddy = \"$$version\";" && \
+	    { grep -qsxF "$$line" $@ || echo "$$line" >$@; }
 FORCE:
 
 -include $(shell find $(BUILD) -name '*.d' 2>/dev/null)
@@ -273,6 +284,14 @@ bench-count: all $(BUILD)/bench/transactions
 	@./run.sh --deps valgrind >&2
 	@BUILD=$(BUILD) CC='$(CC)' CFLAGS='$(CFLAGS)' tests/bench/count.sh
 
+# All programs for Linux on arm64, in $(BUILD)/cross/arm64.
+arm64:
+	+@MAKE='$(MAKE)' harness/package/cross.sh $(BUILD) arm64 all
+
+# The tracer there, in an emulated machine.
+test-arm: all
+	@BUILD=$(BUILD) MAKE='$(MAKE)' tests/arm/traced.sh
+
 check-macos:
 	@BUILD=$(BUILD) MAKE='$(MAKE)' tests/more/cross.sh aarch64-macos x86_64-macos
 
@@ -295,17 +314,19 @@ clean:
 
 # ---- install -------------------------------------------------------------------
 
-version	:= $(shell sed -n 's/^.define VERSION "\(.*\)"/\1/p' harness/main.c)
+# That of the finished build.
+version	 = $(shell cut -d '"' -f 2 $(BUILD)/gen/version.c)
 prefix	 = $(patsubst ~/%,$(HOME)/%,$(PREFIX))
 # Nodes are commands, too. But `echo` would hide the system's.
 commands = $(filter-out echo,$(nodes))
 
 # What harness/package/install.sh needs to know of the build.
 installing = VERSION='$(version)' COMMANDS='$(commands)' COMPAT_HEADERS='$(if $(portable),$(compat)/sys/tree.h)' \
-	NODE_CFLAGS='$(call node_cflags,$${home})' NODE_LIBS='$(pkg_libs)' SANITIZERS='$(sanitizers)'
+	NODE_CFLAGS='$(call node_cflags,$${home})' NODE_LIBS='$(call on_target,$(pkg_libs))' \
+	SANITIZERS='$(sanitizers)' STRIP='$(STRIP)' HOST_EDDY='$(HOST_EDDY)'
 
 install: all
-	$(call say,INSTALL,$(DESTDIR)$(prefix))$(installing) \
+	$(call say,INSTALL,$(DESTDIR)$(prefix))$(installing) SMALL='$(SMALL)' \
 	    harness/package/install.sh $(BUILD) '$(DESTDIR)' '$(prefix)'
 
 uninstall:
@@ -323,4 +344,14 @@ deb: all
 	@MAKE='$(MAKE)' harness/package/deb.sh $(BUILD) $(version)
 
 dist:
-	@harness/package/dist.sh $(BUILD) $(version)
+	@harness/package/dist.sh $(BUILD)
+
+# An installation in one download: for the processor of this build, and for both.
+processor = $(firstword $(subst -, ,$(shell $(CC) -dumpmachine)))
+ARCHIVES ?= $(BUILD)/release
+archive: all
+	@$(installing) harness/package/archive.sh $(BUILD) $(ARCHIVES) $(processor)
+
+release: archive
+	+@MAKE='$(MAKE)' harness/package/cross.sh $(BUILD) $(if $(filter aarch64,$(processor)),amd64,arm64) \
+	    ARCHIVES=$(ARCHIVES) archive

@@ -34,7 +34,8 @@ usage: ./run.sh                     a case of each node and a planted bug of eac
   --compare             run both harnesses and lay the verdicts side by side
   --deps WHAT           only check (and install) what is needed to build, test, tidy, valgrind, bench or deb, or for
                         `make test-more` (more), parts of which are fuzz, gallery, sweep, pages, languages, manual,
-                        arm64 and packages; or the libraries of docs/libraries.md (libraries)
+                        arm64 and packages; or for `make test-arm` (arm_system) or `make release` (cross_arm64,
+                        cross_amd64); or the libraries of docs/libraries.md (libraries)
 
 Exit status: 0 if every verdict is as expected (or both harnesses agree), 1 if not, 254 for bad arguments.
 END
@@ -110,6 +111,7 @@ look_languages() {
 	have go || need Go golang-go golang go
 	have rustc || need Rust rustc rust rust
 	have javac || need Java default-jdk-headless java-devel openjdk
+	have escript || need Erlang erlang-base erlang erlang
 }
 
 look_libraries() {
@@ -135,9 +137,25 @@ look_packages() {
 	have mmdebstrap || need mmdebstrap mmdebstrap '' ''
 }
 
+# need_cross PROCESSOR ARCHITECTURE PACKAGE: a compiler for Linux on that processor, with its C library.
+need_cross() {
+	echo '#include <stdlib.h>' | "$1-linux-gnu-gcc" -E - >/dev/null 2>&1 ||
+		need "gcc for $2" "$3 libc6-dev-$2-cross" '' ''
+}
+
+look_cross_arm64() { need_cross aarch64 arm64 gcc-aarch64-linux-gnu; }
+look_cross_amd64() { need_cross x86_64 amd64 gcc-x86-64-linux-gnu; }
+
 look_arm64() {
-	have aarch64-linux-gnu-gcc || need 'gcc for arm64' 'gcc-aarch64-linux-gnu libc6-dev-arm64-cross' '' ''
+	look_cross_arm64
 	have qemu-aarch64 || need qemu qemu-user qemu-user ''
+}
+
+look_arm_system() {
+	look_arm64
+	have qemu-system-aarch64 || need 'qemu for whole machines' qemu-system-arm qemu-system-aarch64 qemu
+	have cpio || need cpio cpio cpio cpio
+	have go || need Go golang-go golang go
 }
 
 look_more() {

@@ -1,6 +1,7 @@
 /* eddy: tests distributed systems that speak Maelstrom's protocol. */
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,6 +9,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "common/runtime/host.h"
 #include "exit.h"
 #include "harness/cases/cases.h"
 #include "harness/cli/build_command.h"
@@ -18,6 +20,7 @@
 #include "harness/lab/lab_command.h"
 #include "harness/options/options.h"
 #include "harness/os/os.h"
+#include "harness/os/version.h"
 #include "harness/report/junit.h"
 #include "harness/run/registry.h"
 #include "harness/run/run.h"
@@ -25,8 +28,6 @@
 #include "harness/search/scenario.h"
 #include "harness/search/sweep.h"
 #include "harness/value/json_blocks.h"
-
-#define VERSION "0.1"
 
 /* ---- eddy list ------------------------------------------------------------------------ */
 
@@ -157,7 +158,7 @@ dispatch(int argc, char *argv[])
 	if (strcmp(command, "--help") == 0 || strcmp(command, "-h") == 0)
 		return usage(stdout);
 	if (strcmp(command, "--version") == 0)
-		return puts("eddy " VERSION), 0;
+		return printf("eddy %s\n", version_of_eddy), 0;
 	if (argc > 1)
 		fprintf(stderr, "eddy: unknown command '%s'\n", command);
 	return usage(stderr);
@@ -203,9 +204,38 @@ allow_descriptors(void)
 	setrlimit(RLIMIT_NOFILE, &limit);
 }
 
+/*
+ * Returns the node that this program is called as, or NULL. eddy has all nodes in it, so a small installation has only
+ * links to eddy in their place. A simulator that a user has built may have any name.
+ */
+static const struct program *
+node_called(const char *name)
+{
+	char broken[NAME_MAX + sizeof("broken:")];
+	const struct program *program = registry_find(name);
+
+	if (node_source_path != NULL)
+		return NULL;
+	snprintf(broken, sizeof(broken), "broken:%s", name);
+	return program != NULL ? program : registry_find(broken);
+}
+
+static const char *
+last_name(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+
+	return slash != NULL ? slash + 1 : path;
+}
+
 int
 main(int argc, char *argv[])
 {
+	const char *name = argc > 0 ? last_name(argv[0]) : "eddy";
+	const struct program *node = node_called(name);
+
+	if (node != NULL)
+		return node_main(node, argc, argv);
 	os_arguments = argv;
 	json_blocks_serve();
 	node_source_begin();

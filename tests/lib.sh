@@ -56,22 +56,3 @@ finish() {
 end_together() {
 	trap 'rm -rf "$scratch"; trap - TERM; kill 0' INT TERM HUP
 }
-
-# Prints the address from which this machine gets Debian's packages; nothing if apt has no lists of them.
-debian_mirror() {
-	# shellcheck disable=SC2016 # for apt-get, not for us
-	apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Label: Debian' 2>/dev/null | head -n 1
-}
-
-# apt with lists of its own: the machine's stay as they are, and nobody needs to be root.
-own_apt() {
-	apt-get -qq -o Dir::Etc::SourceList="$scratch/sources" -o Dir::Etc::SourceParts=- -o Dir::Cache="$scratch" \
-		-o Dir::State::Lists="$scratch/lists" "$@"
-}
-
-# own_sources deb|deb-src: gives it Debian 12's packages, or their sources.
-own_sources() {
-	mkdir -p "$scratch/lists/partial" &&
-		echo "$1 [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $(debian_mirror) bookworm main" \
-			>"$scratch/sources"
-}

@@ -17,6 +17,7 @@
 #include "harness/exit.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
+#include "harness/os/version.h"
 #include "harness/shell/shell_words.h"
 
 /* The node's struct program is compiled under this name: eddy may have a node of the same name in it. */
@@ -153,6 +154,7 @@ write_glue(struct build *b)
 		    out);
 	} else {
 		fputs("const struct program *const node_source_program = &" SYMBOL ";\n", out);
+		define_text(out, "version_of_eddy", version_of_eddy);
 		define_text(out, "node_source_path", b->source);
 		define_text(out, "node_source_folder", b->output == NULL ? b->folder : NULL);
 	}

@@ -29,8 +29,8 @@ grep -v '"broken:' "$build/gen/registry.c" | $COMPILE -c -o "$handout/table.o" -
 rm "$library"
 $AR qcs "$library" "$build/obj/harness/main.o" "$handout/table.o" "$@"
 rm "$handout/table.o"
-strip -S "$library" "$handout"/lib/eddy/bin/*
-$LINK -o "$handout/bin/eddy" "$library" "$build/libcommon.a" $PROGRAM_LIBS
+$STRIP -S "$library"
+$LINK -o "$handout/bin/eddy" "$build/gen/version.o" "$library" "$build/libcommon.a" $PROGRAM_LIBS
 
 cp LICENSE "$handout"
 cp workloads/lab-kit/handout.md "$handout/README.md"

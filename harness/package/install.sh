@@ -9,6 +9,11 @@
 #	NODE_CFLAGS	the flags that compile a node; ${home} is the folder of the headers
 #	NODE_LIBS	the libraries that a node needs
 #	SANITIZERS	the flags of the sanitizers that the build has
+#	STRIP		the command that takes symbols out of programs
+#	HOST_EDDY	an eddy that runs on this machine, which is asked for the flags in the manual
+#	SMALL		if "yes", the nodes are no programs of their own, but further names of eddy (harness/main.c)
+#
+# With an empty PREFIX the file for pkg-config goes by its own path, too.
 #
 # shellcheck disable=SC2046,SC2086 # paths in this tree have no spaces
 
@@ -22,12 +27,9 @@ to=$2$prefix
 copy() {
 	folder=$1
 	shift
-	find "$@" -type f ! -name '*.pyc' | while read -r file; do
-		mode=644
-		[ ! -x "$file" ] || mode=755
-		install -d "$folder/$(dirname "$file")"
-		install -m $mode "$file" "$folder/$file"
-	done
+	mkdir -p "$folder"
+	find "$@" -type f ! -name '*.pyc' | tar -chf - -T - | tar -xmof - -C "$folder"
+	chmod -R u=rwX,go=rX "$folder"
 }
 
 # programs SOURCES FOLDER: prints the program in the build's folder for each C file in SOURCES.
@@ -38,12 +40,30 @@ programs() {
 	done
 }
 
+# strip_files FLAG-OR-FILE...: reports of sanitizers need the symbols.
+strip_files() {
+	[ -n "$SANITIZERS" ] || ! command -v "${STRIP%% *}" >/dev/null || $STRIP "$@"
+}
+
+# install_nodes SOURCES FOLDER. The links are hard ones: harnesses follow a symbolic link, and its name is lost.
+install_nodes() {
+	if [ "${SMALL:-}" = yes ]; then
+		for program in $(programs "$1" "$2"); do
+			ln "$to/bin/eddy" "$to/lib/eddy/$2/${program##*/}"
+		done
+	else
+		install $(programs "$1" "$2") "$to/lib/eddy/$2"
+		strip_files "$to/lib/eddy/$2"/*
+	fi
+}
+
 install_programs() {
 	mkdir -p "$to/bin" "$to/lib/eddy/bin" "$to/lib/eddy/broken"
 	install "$build/bin/eddy" "$to/bin"
+	strip_files "$to/bin/eddy"
 	install harness/search/eddy-sweep.sh "$to/bin/eddy-sweep"
-	install $(programs nodes bin) "$to/lib/eddy/bin"
-	install $(programs tests/broken broken) "$to/lib/eddy/broken"
+	install_nodes nodes bin
+	install_nodes tests/broken broken
 	for name in $COMMANDS; do
 		ln -sf "../lib/eddy/bin/$name" "$to/bin"
 	done
@@ -52,6 +72,7 @@ install_programs() {
 install_libraries() {
 	install -m 644 "$build/libcommon.a" "$to/lib/libeddy-node.a"
 	install -m 644 "$build/libharness.a" "$to/lib/libeddy.a"
+	strip_files -S "$to/lib/libeddy-node.a" "$to/lib/libeddy.a"
 	copy "$to/include/eddy" $(printf '%s\n' common/*.h common/*/*.h | grep -v '_internal\.h$') $COMPAT_HEADERS
 }
 
@@ -63,7 +84,7 @@ install_data() {
 # generate WHAT PATH: writes a manual page or a completion to this path under the prefix.
 generate() {
 	mkdir -p "$to/${2%/*}"
-	harness/package/generate.sh "$build/bin/eddy" "$1" >"$to/$2"
+	harness/package/generate.sh "$HOST_EDDY" "$1" >"$to/$2"
 }
 
 install_manual() {
@@ -78,7 +99,8 @@ install_manual() {
 # pkg-config needs an absolute prefix, with a backslash before each space.
 install_pkg_config() {
 	case $prefix in
-	'' | /*) absolute=$prefix ;;
+	'') absolute=\${pcfiledir}/../.. ;;
+	/*) absolute=$prefix ;;
 	*) absolute=$(pwd -P)/$prefix ;;
 	esac
 	mkdir -p "$to/${pkg_config_file%/*}"

@@ -3,6 +3,8 @@
 # Minimal Debian systems in folders, for root only. Read it after tests/lib.sh. All mounts
 # are in namespaces that end with their commands, so a system is removed like any folder.
 
+. harness/package/own_apt.sh
+
 can_chroot() { [ "$(id -u)" = 0 ] && unshare --mount --pid --fork --mount-proc chroot / true 2>/dev/null; }
 
 # new_root SUITE FOLDER: makes a system with nothing but apt, which gets its packages where this machine does.

@@ -8,6 +8,7 @@
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
+. harness/package/own_apt.sh
 about='cross: '
 mkdir -p "$build/cross" && cross=$(cd "$build/cross" && pwd) || exit 1
 export ZIG_GLOBAL_CACHE_DIR="$scratch/zig" ZIG_LOCAL_CACHE_DIR="$scratch/zig"

@@ -1,0 +1,42 @@
+#!/bin/sh
+#
+# cross.sh BUILD arm64|amd64 [ARGUMENT...] runs make for Linux on that processor, with Debian's cross compiler, in
+# BUILD/cross/arm64 or amd64. Debian's libraries for it are unpacked beside that folder: the machine's packages stay as
+# they are. The exit status is 69 if the compiler or the libraries cannot be had.
+
+set -eu
+. harness/package/own_apt.sh
+build=$1 architecture=$2
+shift 2
+case $architecture in
+arm64) triple=aarch64-linux-gnu ;;
+amd64) triple=x86_64-linux-gnu ;;
+*) echo "cross.sh: not arm64 or amd64: $architecture" >&2 && exit 254 ;;
+esac
+mkdir -p "$build/cross"
+root=$(cd "$build/cross" && pwd)/$architecture-root
+
+lacks() {
+	echo "cannot build for $architecture: $1. On a machine with that processor, \`make archive\` needs neither" >&2
+	exit 69
+}
+
+fetch_libraries() (
+	scratch=$(mktemp -d) || exit
+	trap 'rm -rf "$scratch"' EXIT
+	cd "$scratch" && own_sources deb || exit
+	set -- -o APT::Architecture="$architecture" -o APT::Architectures="$architecture" -o Dir::State::status=/dev/null
+	own_apt "$@" update && own_apt "$@" download libjansson-dev libbsd-dev libmd-dev zlib1g-dev || exit
+	for package in ./*.deb; do
+		dpkg-deb -x "$package" root || exit
+	done
+	mv root "$root"
+)
+
+./run.sh --deps "cross_$architecture" >&2 || lacks "it takes Debian's cross compiler and libraries"
+[ -d "$root" ] || fetch_libraries >&2 || lacks "it takes Debian's cross compiler and libraries, and apt did not get those"
+
+export PKG_CONFIG_PATH='' PKG_CONFIG_LIBDIR="$root/usr/lib/$triple/pkgconfig" PKG_CONFIG_SYSROOT_DIR="$root"
+exec ${MAKE:-make} --no-print-directory BUILD="$build/cross/$architecture" HOST_EDDY="$build/bin/eddy" \
+	CC=$triple-gcc AR=$triple-ar OBJCOPY=$triple-objcopy STRIP=$triple-strip NODE_CC=cc CFLAGS=-O2 PORTABLE=no \
+	STATIC=yes "$@"
