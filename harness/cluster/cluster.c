@@ -173,6 +173,31 @@ init_body(struct cluster *cluster, const char *id)
 static void disk_failed(void *arg);
 
 static void
+start_simulated_process(struct member *member, const char *id, const struct server_events *events, struct buffer *error)
+{
+	struct cluster *cluster = member->cluster;
+	struct simulated_node node = {.loop = cluster->loop,
+	    .net = cluster->net,
+	    .options = &cluster->options->node,
+	    .id = id,
+	    .seed = cluster->seed,
+	    .index = member->index,
+	    .count = cluster->options->node_count,
+	    .disk = member->disk,
+	    .log = member->log,
+	    .events = *events};
+	struct buffer files = {0};
+
+	if (cluster->events.files_path != NULL) {
+		cluster->events.files_path(cluster->events.arg, id, &files);
+		buffer_string(&files);
+		node.files = files.bytes;
+	}
+	member->server = node.options->simulator(&node, error);
+	buffer_free(&files);
+}
+
+static void
 start_server(struct member *member, const char *id, struct buffer *error)
 {
 	struct cluster *cluster = member->cluster;
@@ -189,10 +214,7 @@ start_server(struct member *member, const char *id, struct buffer *error)
 	} else if (path.length > 0 && (member->log = fopen(buffer_string(&path), "w")) == NULL) {
 		buffer_printf(error, "%s: %s", buffer_string(&path), strerror(errno));
 	} else if (cluster->options->node.program == NULL) {
-		const struct simulated_node node = {cluster->loop, cluster->net, &cluster->options->node, id,
-		    cluster->seed, member->index, member->disk, member->log, events};
-
-		member->server = node.options->simulator(&node, error);
+		start_simulated_process(member, id, &events, error);
 	} else {
 		member->server = server_inproc(cluster->loop, cluster->net, &cluster->options->node, id, cluster->seed,
 		    member->index, member->disk, member->log, &events, error);

@@ -55,6 +55,8 @@ struct cluster_events {
 	void (*failed)(void *arg, int node, const char *why);
 	/* Appends the path of the file for a node's log. NULL: nodes have no log files. */
 	void (*log_path)(void *arg, const char *node, struct buffer *path);
+	/* The same for the directory that keeps the files of a traced node. */
+	void (*files_path)(void *arg, const char *node, struct buffer *path);
 	void *arg;
 	struct server_events server;
 };

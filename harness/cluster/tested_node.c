@@ -98,9 +98,9 @@ server_tail(const struct server *server, struct buffer *text)
 {
 	tail_write(&server->out, "stdout", text);
 	unfinished_write(server, text);
-	if (server->kind->crash_report == NULL || !server->kind->crash_report(server, text))
+	if (!crash_report_write(&server->report, text))
 		tail_write(&server->err, "stderr", text);
-	if (server->kind->advise != NULL)
+	if (server->kind->advise != NULL && !server->report.whole)
 		server->kind->advise(server, text);
 }
 
@@ -120,6 +120,29 @@ trace_text(const struct server *server, const char *what, const char *text, size
 	buffer_free(&shown);
 }
 
+static void
+convict(void *arg)
+{
+	struct server *server = arg;
+
+	server->convicting = 0;
+	server_enter(server);
+	server->kind->kill(server);
+	server_died(server, "its race detector has found a data race");
+	server_leave(server);
+}
+
+/* A race detector only reports, and lets the program go on. */
+static void
+look_for_report(struct server *server, const char *line, size_t length)
+{
+	crash_report_take(&server->report, line, length);
+	if (server->report.whole && server->events.tolerates_races)
+		server->report.whole = false;
+	else if (server->report.whole && server->convicting == 0 && !server_stopped(server))
+		server->convicting = loop_after(server->loop, 0, convict, server);
+}
+
 void
 server_log(struct server *server, const char *line, size_t length)
 {
@@ -136,6 +159,7 @@ server_log(struct server *server, const char *line, size_t length)
 		buffer_append_char(&server->claims, '\n');
 	} else {
 		tail_add(&server->err, line, length);
+		look_for_report(server, line, length);
 		trace_text(server, "print", line, length);
 		if (events->print != NULL)
 			events->print(events->arg, server, line, length);
@@ -351,6 +375,7 @@ server_end(struct server *server)
 	envelope_free(&server->parsed);
 	buffer_free(&server->cause);
 	buffer_free(&server->claims);
+	buffer_free(&server->report.text);
 	tail_free(&server->out);
 	tail_free(&server->err);
 	free(server->id);
@@ -428,6 +453,7 @@ server_stop(struct server *server)
 {
 	if (server == NULL || server_stopped(server))
 		return;
+	loop_cancel(server->loop, server->convicting);
 	net_remove(server->net, server->endpoint);
 	server->endpoint = NULL;
 	server->kind->stop(server);

@@ -31,18 +31,27 @@ struct simulated_node;
 /* Starts a process in virtual time. Returns NULL, with a message in `error`, if it cannot be started. */
 typedef struct server *server_simulator(const struct simulated_node *, struct buffer *error);
 
+/* Where the seed may switch between the threads of a traced program: at system calls, or at locks as well. */
+enum race_points { RACES_NONE, RACES_CALLS, RACES_LOCKS };
+/* The longest that this delays a message or stalls a thread at a time. */
+#define RACES_DELAY_MS 100
+
 /* How to start a node. */
 struct node_options {
 	const char *bin;               /* for a process: a path, or a name that is looked up in PATH */
 	const struct program *program; /* the linked program; NULL: it is a process */
 	char *const *args;             /* the node's own arguments, NULL-terminated; may be NULL */
+	const char *const *env;        /* for a process: "NAME=value" or "NAME", NULL-terminated; may be NULL */
 	bool log_stderr;               /* copy its stderr to eddy's */
 	const char *advice;            /* a line on how to find the cause of a crash; NULL: none */
 	server_simulator *simulator;   /* runs the process in virtual time; NULL: it runs in real time */
 	bool cooperative;              /* the simulator is the one for programs that cooperate */
 	bool no_files;                 /* such a program cannot write files (os_forbid_files()) */
 	bool slow_stores;              /* a simulated process can be killed between a message and a store behind it */
-	double turn_limit_s;           /* how long a simulated process may take for one message or timer */
+	bool keep_unsynced;            /* a traced program's files lose nothing, whatever the faults */
+	bool power_fails;              /* they may lose what was not synced, when it is killed */
+	enum race_points races;
+	double turn_limit_s; /* how long a simulated process may take for one message or timer */
 };
 
 /* Returns whether such nodes run in virtual time. */
@@ -76,18 +85,23 @@ struct server_events {
 	void (*print)(void *arg, struct server *, const char *line, size_t length);
 	/* The node has claimed something, or reached a place: the text for claims_take(). May be NULL. */
 	void (*claim)(void *arg, struct server *, const char *text, size_t length);
+	/* The node uses a file that is left from before the run. Must not stop the server. May be NULL. */
+	void (*leak)(void *arg, const struct server *, const char *path);
+	/* A race detector's report on stderr is only text. Otherwise the node is killed, and died() is called. */
+	bool tolerates_races;
 };
 
-/* The place of a simulated process in its run. The members are the arguments of server_inproc(). */
+/* The place of a simulated process in its run. Most members are the arguments of server_inproc(). */
 struct simulated_node {
 	struct loop *loop;
 	struct net *net;
 	const struct node_options *options;
 	const char *id;
 	uint64_t seed;
-	int index;
+	int index, count; /* its place among so many nodes */
 	struct disk *disk;
 	FILE *log;
+	char *files; /* the directory that gets a copy of its files in the end; NULL: none does */
 	struct server_events events;
 };
 

@@ -8,6 +8,7 @@
 #define SERVER_SHARED_H
 
 #include "harness/network/envelope.h"
+#include "process/crash.h"
 #include "tested_node.h"
 
 /* Bytes of a line that a tail keeps. */
@@ -38,11 +39,6 @@ struct server_kind {
 	 * there never are any.
 	 */
 	size_t (*unfinished)(const struct server *, const char **text);
-	/*
-	 * Appends the first lines of the last crash report on stderr, which say more than its last lines. Returns false
-	 * if there is no such report. May be NULL.
-	 */
-	bool (*crash_report)(const struct server *, struct buffer *);
 	/* Appends advice, in whole lines, that follows from the node's silence or end. May be NULL. */
 	void (*advise)(const struct server *, struct buffer *);
 };
@@ -58,6 +54,8 @@ struct server {
 	struct parsed_envelope parsed;
 	struct buffer cause;
 	struct tail out, err;
+	struct crash_report report;
+	uint64_t convicting;  /* the event that ends it after the report of a data race; 0: none */
 	struct buffer claims; /* lines that wait for server_commit_claims() */
 	bool log_stderr;
 	bool cut_off; /* by server_cut_off() */

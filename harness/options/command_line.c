@@ -120,6 +120,12 @@ put_program(const struct options *o, struct buffer *line)
 		buffer_append_string(line, " --cooperative");
 	if (node->no_files)
 		buffer_append_string(line, " --no-files");
+	for (const char *const *variable = node->env; variable != NULL && *variable != NULL; variable++)
+		put_text(line, "env", *variable);
+	if (node->races != RACES_NONE)
+		put_text(line, "races", race_points_name(node->races));
+	if (node->keep_unsynced)
+		buffer_append_string(line, " --keep-unsynced");
 	put_number(line, "turn-limit", node->turn_limit_s, VTIME_TURN_LIMIT_S);
 }
 

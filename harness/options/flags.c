@@ -16,6 +16,7 @@
 
 static const char *const topologies[] = {"line", "grid", "tree2", "tree3", "tree4", "total"};
 static const char *const latency_dists[] = {"constant", "uniform", "exponential"};
+static const char *const race_points[] = {"none", "calls", "locks"};
 
 const char *
 topology_name(enum topology topology)
@@ -27,6 +28,12 @@ const char *
 latency_dist_name(enum latency_dist dist)
 {
 	return latency_dists[dist];
+}
+
+const char *
+race_points_name(enum race_points points)
+{
+	return race_points[points];
 }
 
 /* ---- values --------------------------------------------------------------- */
@@ -331,6 +338,29 @@ parse_latency_dist(struct parsing *p, const struct flag *flag, const char *value
 }
 
 static bool
+parse_races(struct parsing *p, const struct flag *flag, const char *value)
+{
+	int i = parse_one_of(p, flag, value, race_points, 3);
+
+	if (i >= 0)
+		p->options->test.cluster.node.races = (enum race_points)i;
+	return i >= 0;
+}
+
+static bool
+parse_variable(struct parsing *p, const struct flag *flag, const char *value)
+{
+	if (value[0] == '\0' || value[0] == '=')
+		return bad_value(p, flag, "NAME or NAME=VALUE", value);
+	if (strchr(value, '=') == NULL && getenv(value) == NULL)
+		return flag_bad(
+		    p, "--%s: %s is not set: export it, or write --%s %s=VALUE", flag->name, value, flag->name, value);
+	names_add(p, &p->env, value);
+	p->options->test.cluster.node.env = p->env.items;
+	return true;
+}
+
+static bool
 parse_tactic(struct parsing *p, const struct flag *flag, const char *value)
 {
 	int i = parse_one_of(p, flag, value, tactic_names, TACTICS);
@@ -421,6 +451,13 @@ const struct flag flags[] = {
 	"the program of --bin takes its time from eddy, and says when it is done with a message"},
     {"no-files", 0, IN_SIM, NULL, parse_bool, AT(test.cluster.node.no_files), 0, 0,
 	"a cooperative program cannot write files, so its nodes cannot share any [in labs]"},
+    {"env", 0, IN_RUN, "NAME[=VALUE]", parse_variable, 0, 0, 0,
+	"a variable for the program of --bin, with this value or eddy's own; may be repeated"},
+    {"races", 0, IN_SIM, "WHERE", parse_races, 0, 0, 0,
+	"the seed switches between the threads of a traced program: at system calls, or also at locks: none, calls, "
+	"locks [none]"},
+    {"keep-unsynced", 0, IN_SIM, NULL, parse_bool, AT(test.cluster.node.keep_unsynced), 0, 0,
+	"under the fault disk a traced program's files lose nothing: shows whether a failure needs that"},
     {"turn-limit", 0, IN_SIM, "SECONDS", parse_number, AT(test.cluster.node.turn_limit_s), 0.001, SECONDS_MAX,
 	"how long the program of --bin may work on one message or timer [10]"},
     {"node-count", 0, IN_ALL, "NUM", names_parse_count, 0, 0, 0,

@@ -26,6 +26,7 @@ struct parsing {
 	const char *concurrency;
 	int64_t node_count;
 	struct names hosts, list, file; /* --node, --nodes, --nodes-file */
+	struct names env;
 };
 
 struct flag;

@@ -297,6 +297,19 @@ finish_script(struct options *o)
 	free(path);
 }
 
+/* A flag that would silently do nothing could make a test look harder than it is. */
+static bool
+finish_tracing(struct parsing *p)
+{
+	const struct node_options *node = &p->options->test.cluster.node;
+
+	if (node->races != RACES_NONE && node->simulator != vtime_traced)
+		return flag_bad(p, "--races is for a traced program: use --bin without --cooperative, or leave it out");
+	if (node->env != NULL && (node->program != NULL || p->options->source != NULL))
+		return flag_bad(p, "--env is for the program of --bin: give the node arguments instead, behind --");
+	return true;
+}
+
 static bool
 finish_program(struct parsing *p)
 {
@@ -372,8 +385,8 @@ finish(struct parsing *p)
 		return flag_bad(p, "--explore searches one test: it goes with neither --swarm nor --seeds");
 	if (o->explore.wanted) /* it chooses the order of messages itself */
 		o->test.transit_us = 0;
-	return finish_program(p) && names_finish(p) && finish_concurrency(p) && finish_liveness(p) &&
-	       finish_adversary(p) && finish_liars(p);
+	return finish_program(p) && finish_tracing(p) && names_finish(p) && finish_concurrency(p) &&
+	       finish_liveness(p) && finish_adversary(p) && finish_liars(p);
 }
 
 enum parse

@@ -105,5 +105,6 @@ bool options_repeat(const struct test_options *, bool sanitized, struct buffer *
 /* Return the names that --topology and --latency-dist take. */
 const char *topology_name(enum topology);
 const char *latency_dist_name(enum latency_dist);
+const char *race_points_name(enum race_points);
 
 #endif

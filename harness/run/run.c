@@ -102,6 +102,32 @@ on_breach(void *arg, struct server *server, const struct breach *breach)
 	protocol_add(&test->run->protocol, server_id(server), &told);
 }
 
+static void
+on_leak(void *arg, const struct server *server, const char *path)
+{
+	struct run *run = ((struct test *)arg)->run;
+	struct breach warning = {.rule = "leak", .line = "", .warning = true};
+
+	if (run->leak != NULL)
+		return;
+	warning.cause = arena_printf(&run->history.arena,
+	    "reads and writes %s, which is left from before this run: keep data under a relative path", path);
+	run->leak =
+	    arena_printf(&run->history.arena, "data leaks between runs: %s %s", server_id(server), warning.cause);
+	protocol_add(&run->protocol, server_id(server), &warning);
+}
+
+/* A run that began with the data of another may fail for that alone, so its failure does not count. */
+static void
+note_leak(struct run *run)
+{
+	if (run->leak == NULL || run->signal != 0 || run_exit_status(run) == 0)
+		return;
+	buffer_printf(&run->report, "%s\nthe run has failed, but that may be the only reason\n", run->leak);
+	run->crashed = true;
+	run->results = NULL;
+}
+
 /* Announces a violation at once, since the run may take long. The report has all of them. */
 static void
 on_notice(void *arg, const struct protocol_entry *entry)
@@ -215,6 +241,12 @@ static void
 log_path(void *arg, const char *node, struct buffer *path)
 {
 	store_node_log(((struct test *)arg)->store, node, path);
+}
+
+static void
+files_path(void *arg, const char *node, struct buffer *path)
+{
+	buffer_printf(path, "%s/node-files/%s", store_path(((struct test *)arg)->store), node);
 }
 
 /* ---- phases ---------------------------------------------------------------------- */
@@ -352,6 +384,7 @@ prepare_cluster(struct test *test, struct cluster_setup *setup)
 
 	test->cluster_options = o->cluster;
 	test->cluster_options.node.slow_stores = o->nemesis.adversary != TACTIC_NONE;
+	test->cluster_options.node.power_fails = test_has_power_failures(o);
 	if (!server_is_simulated(&o->cluster.node) && o->repeat != NULL && o->repeat(o, true, &command))
 		test->cluster_options.node.advice =
 		    arena_printf(arena, "to see where, under AddressSanitizer: %s\n", buffer_string(&command));
@@ -369,14 +402,17 @@ run_phases(struct test *test)
 	    .ready = on_ready,
 	    .failed = on_failed,
 	    .log_path = test->store != NULL ? log_path : NULL,
+	    .files_path = test->store != NULL ? files_path : NULL,
 	    .arg = test,
 	    .server = {.breach = on_breach,
 		.died = on_died,
 		.arg = test,
-		.late = faults_stall(o->nemesis.faults) ? on_late : NULL,
+		.late = run_may_stall(o) ? on_late : NULL,
 		.state = test->store != NULL ? on_state : NULL,
 		.print = test->store != NULL ? on_print : NULL,
-		.claim = on_claim},
+		.claim = on_claim,
+		.leak = on_leak,
+		.tolerates_races = o->as_maelstrom},
 	};
 	bool real = !loop_is_virtual(test->loop);
 
@@ -466,6 +502,7 @@ run_test(struct run *run, const struct test_options *options)
 		else if (!run->crashed && run->signal == 0 && !test.abandoned)
 			run_check(run, options, generator_liveness(test.generator, &run->history.arena));
 		note_workload_failure(&test);
+		note_leak(run);
 		progress_say(test.progress, "%s",
 		    run->crashed       ? "crashed"
 		    : run->signal != 0 ? "interrupted"

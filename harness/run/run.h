@@ -22,6 +22,7 @@ struct run {
 	enum verdict verdict;
 	bool crashed;             /* Maelstrom would exit with status 255 here, without results */
 	bool workload_failed;     /* it has crashed since the workload broke down: no node is to blame */
+	const char *leak;         /* one line on data that an earlier run has left to this one; NULL: there is none */
 	int signal;               /* the signal that interrupted the run; 0: none */
 	struct buffer report;     /* text for people: why the run crashed, and which nodes never answered */
 	struct protocol protocol; /* the nodes' violations of the protocol */
@@ -50,6 +51,8 @@ int run_exit_status(const struct run *);
 
 /* ---- run_check.c ------------------------------------------------------------------ */
 
+/* Returns whether nodes may be held up through no fault of their own, so that their replies come late. */
+bool run_may_stall(const struct test_options *);
 /* Returns what checkers must know of a test. */
 struct check_options run_check_options(const struct test_options *);
 /*

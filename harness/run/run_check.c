@@ -3,12 +3,18 @@
 #include "run.h"
 #include "workload.h"
 
+bool
+run_may_stall(const struct test_options *options)
+{
+	return faults_stall(options->nemesis.faults) || options->cluster.node.races != RACES_NONE;
+}
+
 static const struct value *
 protocol_part(struct run *run, const struct test_options *options)
 {
 	struct value *map = protocol_result(&run->protocol);
 
-	if (faults_stall(options->nemesis.faults))
+	if (run_may_stall(options))
 		value_put_int(&run->history.arena, map, "late-replies", (int64_t)run->late);
 	return map;
 }
@@ -43,6 +49,8 @@ run_check_options(const struct test_options *test)
 	struct check_options options = test->check;
 
 	options.latency_ms = test->latency.mean_ms + test->transit_us / 1000;
+	if (test->cluster.node.races != RACES_NONE)
+		options.latency_ms += RACES_DELAY_MS;
 	options.node_count = test->cluster.node_count;
 	options.recovery_s = test->schedule.recovery_s;
 	options.is_never_calm = test->scheduler != NULL;

@@ -11,6 +11,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "fault.h"
 #include "generator.h"
 #include "harness/check/check.h"
 #include "harness/cluster/cluster.h"
@@ -60,5 +61,15 @@ struct test_options {
 	 */
 	bool (*repeat)(const struct test_options *, bool sanitized, struct buffer *command);
 };
+
+/* Returns whether a kill may take from a traced program's files what it has not synced. */
+static inline bool
+test_has_power_failures(const struct test_options *test)
+{
+	const struct node_options *node = &test->cluster.node;
+
+	return node->simulator != NULL && !node->cooperative && !node->keep_unsynced &&
+	       (test->nemesis.faults & FAULT_BIT(FAULT_DISK)) != 0;
+}
 
 #endif

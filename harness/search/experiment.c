@@ -38,7 +38,7 @@ try_parts(struct experiment *e, struct parts parts)
 		return OUTCOME_VALID;
 	if (failure_is_same(e->failure, e->rerun->failure))
 		return OUTCOME_SAME;
-	return e->rerun->failure[0] == '\0' && e->rerun->workload_failure[0] == '\0' ? OUTCOME_GONE : OUTCOME_OTHER;
+	return e->rerun->failure[0] == '\0' && e->rerun->obstacle[0] == '\0' ? OUTCOME_GONE : OUTCOME_OTHER;
 }
 
 static const char *
@@ -222,6 +222,42 @@ blame_service(struct experiment *e)
 		    "\nseq-kv may show a node any state since the last one that this node has read or changed.");
 }
 
+/* ---- traced programs ------------------------------------------------------------------ */
+
+static void
+blame_races(struct experiment *e)
+{
+	struct parts parts;
+	enum outcome outcome;
+
+	if (e->scenario->options.test.cluster.node.races == RACES_NONE)
+		return;
+	parts = parts_of(e->scenario, e->arena);
+	parts.options.test.cluster.node.races = RACES_NONE;
+	if ((outcome = try_parts(e, parts)) >= OUTCOME_GONE)
+		buffer_printf(&e->text,
+		    "\nIt takes messages that reach a node together, or threads that stall. With --races none %s."
+		    "\nIf two handlers race, --trace shows when one stalls. But the delays also shift all later times.",
+		    relief(outcome));
+}
+
+static void
+blame_power(struct experiment *e)
+{
+	struct parts parts;
+	enum outcome outcome;
+
+	if (!test_has_power_failures(&e->scenario->options.test))
+		return;
+	parts = parts_of(e->scenario, e->arena);
+	parts.options.test.cluster.node.keep_unsynced = true;
+	if ((outcome = try_parts(e, parts)) >= OUTCOME_GONE)
+		buffer_printf(&e->text,
+		    "\nIt takes a power failure that loses what was not synced. With --keep-unsynced %s."
+		    "\n--trace shows which file loses what.",
+		    relief(outcome));
+}
+
 const char *
 experiment_cause(struct arena *arena, const struct scenario *scenario, const char *failure, double budget_s)
 {
@@ -235,6 +271,8 @@ experiment_cause(struct arena *arena, const struct scenario *scenario, const cha
 		else
 			blame_faults(&e, stopwatch_seconds() + budget_s);
 		blame_service(&e);
+		blame_races(&e);
+		blame_power(&e);
 		cause = arena_copy(arena, e.text.bytes, e.text.length);
 	}
 	rerun_free(e.rerun);

@@ -1,6 +1,7 @@
 /*
  * Finds the cause of a failure by experiment. A simulation can be run again, so nothing has to be guessed: the scenario
- * is run without any fault, without each one, and with services that have no old values. Something is blamed only if
+ * is run without any fault, without each one, with services that have no old values, without races
+ * and without power failures. Something is blamed only if
  * the failure goes when it goes.
  */
 #ifndef EXPERIMENT_H

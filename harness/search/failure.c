@@ -290,7 +290,7 @@ failure_of_run(char failure[FAILURE_MAX], const struct run *run)
 	const struct value *workload;
 
 	failure[0] = '\0';
-	if (run->crashed)
+	if (run->crashed && run->leak == NULL)
 		add_crash(failure, &run->report);
 	if (run->results == NULL)
 		return;

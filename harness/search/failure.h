@@ -13,7 +13,8 @@
 /*
  * Sets `failure` to the signature of a run: the sections of its results that are not valid, each with the kind of
  * error, the gravest first. For example "workload:lost-at-some protocol:dest-is-not-there", "workload:lost-update",
- * "liveness:write" or "crash:exited-with-status-1". It is empty if the run is valid, or if only :stats is not.
+ * "liveness:write" or "crash:exited-with-status-1". It is empty if the run is valid, if only :stats is not, or if
+ * data has leaked into it.
  */
 void failure_of_run(char failure[FAILURE_MAX], const struct run *);
 /* The same for a run that ended its process with EXIT_CRASH or 128 + a signal, after writing `output` to stderr. */

@@ -228,6 +228,21 @@ shrink_services(struct minimiser *m)
 		m->now = parts;
 }
 
+/* Takes away the switches between threads, and the losses of files, if the run fails without them. */
+static void
+shrink_machines(struct minimiser *m)
+{
+	struct parts parts = m->now;
+
+	parts.options.test.cluster.node.races = RACES_NONE;
+	if (m->now.options.test.cluster.node.races != RACES_NONE && still_fails(m, &parts))
+		m->now = parts;
+	parts = m->now;
+	parts.options.test.cluster.node.keep_unsynced = true;
+	if (test_has_power_failures(&m->now.options.test) && still_fails(m, &parts))
+		m->now = parts;
+}
+
 /* Returns whether one of a few faults could be left out, under any seed. */
 static bool
 shrink_by_chance(struct minimiser *m)
@@ -251,6 +266,7 @@ shrink_all(struct minimiser *m)
 	/* Even a correct node may miss the required fraction of fewer operations, so all of them stay. */
 	bool whole = m->now.options.test.check.availability == AVAILABILITY_FRACTION, any;
 
+	shrink_machines(m);
 	shrink_kinds(m);
 	shrink_services(m);
 	if (!whole)
@@ -469,7 +485,7 @@ minimise(struct minimised *minimised, const struct options *options, const struc
 	} else {
 		parts_free(&m.now);
 	}
-	strlcpy(minimised->workload_failure, m.rerun->workload_failure, MINIMISE_LINE_MAX);
+	strlcpy(minimised->obstacle, m.rerun->obstacle, MINIMISE_LINE_MAX);
 	rerun_free(m.rerun);
 	return recorded;
 }

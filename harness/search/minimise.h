@@ -35,8 +35,9 @@ struct minimised {
 	size_t runs;              /* the attempts */
 	bool ended;               /* a limit ended it, so that an even smaller scenario may exist */
 	struct minimised_size before, after;
-	/* The first line with which an attempt blamed the workload; empty: none did. Such attempts do not count. */
-	char workload_failure[MINIMISE_LINE_MAX];
+	/* Why the first attempt that does not count told nothing of the node: the workload broke down, or data leaked.
+	 */
+	char obstacle[MINIMISE_LINE_MAX];
 };
 
 /*

@@ -116,8 +116,8 @@ minimise_report(const struct options *options, const struct choice_list *choices
 		return;
 	recorded =
 	    minimise(&minimised, options->swarm ? &swarm.options : options, choices, options->minimise_s, &error);
-	if (minimised.workload_failure[0] != '\0')
-		printf("while minimising, %s\n", minimised.workload_failure);
+	if (minimised.obstacle[0] != '\0')
+		printf("while minimising, %s\n", minimised.obstacle);
 	if (!recorded) {
 		fprintf(stderr, "eddy: the run could not be recorded: %s\n", buffer_string(&error));
 	} else if (minimised.failure[0] != '\0') {
@@ -127,7 +127,7 @@ minimise_report(const struct options *options, const struct choice_list *choices
 			save(options, &minimised);
 		else
 			printf("--minimise writes such a run to a scenario file\n");
-	} else if (asked && minimised.workload_failure[0] == '\0') {
+	} else if (asked && minimised.obstacle[0] == '\0') {
 		printf("nothing to minimise: no checker but :stats complains, or there is too little to judge\n");
 	}
 	fflush(stdout);

@@ -44,6 +44,7 @@ run_in_child(void *arg)
 	const struct rlimit limit = {MINIMISE_RUN_S, MINIMISE_RUN_S};
 	struct rerun *rerun = arg;
 	struct test_options test = *rerun->test;
+	const char *obstacle;
 	struct run run;
 
 	setrlimit(RLIMIT_CPU, &limit);
@@ -58,10 +59,11 @@ run_in_child(void *arg)
 		fflush(test.messages);
 	rerun->valid = run_exit_status(&run) == 0;
 	rerun->hash = run.hash;
-	if (!run.workload_failed)
+	obstacle = run.workload_failed ? workload_failure(test.workload) : run.crashed ? run.leak : NULL;
+	if (obstacle == NULL)
 		failure_of_run(rerun->failure, &run);
-	else if (rerun->workload_failure[0] == '\0')
-		strlcpy(rerun->workload_failure, workload_failure(test.workload), MINIMISE_LINE_MAX);
+	else if (rerun->obstacle[0] == '\0')
+		strlcpy(rerun->obstacle, obstacle, MINIMISE_LINE_MAX);
 	run_free(&run);
 	return 0;
 }

@@ -6,11 +6,11 @@
 
 /* The outcome of the last run, in memory that is shared with the child. */
 struct rerun {
-	char failure[FAILURE_MAX]; /* its signature; empty: it has none, or the workload has broken down */
+	char failure[FAILURE_MAX]; /* its signature; empty: it has none, or there is an obstacle */
 	bool valid;
-	double seconds;                           /* of real time */
-	uint64_t hash;                            /* of its events; 0: it has ended its process */
-	char workload_failure[MINIMISE_LINE_MAX]; /* as in struct minimised: it stays for later runs */
+	double seconds;                   /* of real time */
+	uint64_t hash;                    /* of its events; 0: it has ended its process */
+	char obstacle[MINIMISE_LINE_MAX]; /* as in struct minimised: it stays for later runs */
 
 	const struct test_options *test;
 	FILE *output; /* the child's stderr */

@@ -40,6 +40,9 @@ static const struct dimension dimensions[] = {
 };
 #define DIMENSIONS (sizeof(dimensions) / sizeof(dimensions[0]))
 
+/* The same for traced programs. */
+static const struct dimension races = {"--races", {"none", "none", "none", "calls", "calls", "locks"}};
+
 /* What a node without an entry in its workload's `promises` is assumed to withstand. */
 static const struct promise unlisted = {.faults = "partition",
     .reach = {.nodes = NODES_LISTED, .latency_ms = LATENCY_LISTED_MS, .random_ms = LATENCY_LISTED_MS}};
@@ -463,6 +466,8 @@ draw_flags(struct drawing *d, const struct options *o, const struct promise *pro
 	shell_words_add_flag(&d->words, "--adversary", tactic_names[d->style->tactic]);
 	draw_dimensions(d, o, dimensions, DIMENSIONS);
 	draw_dimensions(d, o, d->style->settings, STYLE_SETTINGS);
+	if (o->test.cluster.node.simulator != NULL && !o->test.cluster.node.cooperative)
+		draw_dimensions(d, o, &races, 1);
 	if (is_short(d->style))
 		draw_short(d, o, promise);
 	else

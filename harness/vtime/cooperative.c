@@ -353,8 +353,10 @@ cooperative_end(struct guest *guest)
 struct server *
 vtime_cooperative(const struct simulated_node *node, struct buffer *error)
 {
-	static const struct guest_driver driver = {
-	    cooperative_start, cooperative_turn, cooperative_end, cooperative_intercept};
+	static const struct guest_driver driver = {.start = cooperative_start,
+	    .turn = cooperative_turn,
+	    .end = cooperative_end,
+	    .intercept = cooperative_intercept};
 
 	return guest_new(&driver, node, error);
 }

@@ -70,6 +70,8 @@ fork_server_state(const struct node_options *options)
 	buffer_append_char(&program, options->no_files ? '-' : '+');
 	for (char *const *arg = options->args; arg != NULL && *arg != NULL; arg++)
 		buffer_append(&program, *arg, strlen(*arg) + 1);
+	for (const char *const *variable = options->env; variable != NULL && *variable != NULL; variable++)
+		buffer_append(&program, *variable, strlen(*variable) + 1);
 	if (program.length != server.program.length ||
 	    memcmp(program.bytes, server.program.bytes, program.length) != 0 ||
 	    (server.state == FORKING_SERVED && server.owner != getpid()))

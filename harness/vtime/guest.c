@@ -261,7 +261,10 @@ guest_free(struct server *server)
 {
 	struct guest *guest = (struct guest *)server;
 
+	if (guest->driver->finish != NULL)
+		guest->driver->finish(guest);
 	server_end(server);
+	free(guest->node.files);
 	framing_free(&guest->out);
 	framing_free(&guest->err);
 	buffer_free(&guest->line);
@@ -287,6 +290,8 @@ guest_new(const struct guest_driver *driver, const struct simulated_node *node, 
 	struct guest *guest = memory_zero(sizeof(*guest));
 
 	guest->node = *node;
+	if (node->files != NULL)
+		guest->node.files = memory_copy(node->files, strlen(node->files));
 	guest->driver = driver;
 	guest->incarnation = -1;
 	guest->storing.sync = true;

@@ -29,6 +29,8 @@ struct guest_driver {
 	void (*end)(struct guest *);
 	/* Sees each line of stdout first, and returns true if it was no message. May be NULL. */
 	bool (*intercept)(struct guest *, const char *line, size_t length);
+	/* Frees `lasting`, after the last process of the run has ended. May be NULL. */
+	void (*finish)(struct guest *);
 };
 
 struct guest {
@@ -36,6 +38,7 @@ struct guest {
 	struct simulated_node node;
 	const struct guest_driver *driver;
 	void *process;        /* from the driver's start(); NULL: there is none */
+	void *lasting;        /* what the driver keeps from one incarnation to the next; NULL: nothing */
 	int incarnation;      /* how often it was restarted */
 	struct random random; /* of this incarnation */
 	int64_t due;          /* when to wake it, on its monotonic clock, in ns; or GUEST_NEVER */
@@ -78,6 +81,8 @@ ssize_t guest_read(struct framing *, int fd);
 void guest_take_lines(struct guest *);
 /* Writes a line to its log. */
 void guest_log(struct guest *, const char *line, size_t length);
+/* Gives a warning in the report of the run. The text follows the name of the node. */
+void guest_warn(struct guest *, const char *rule, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 /* The `unfinished` and `advise` of struct server_kind. */
 size_t guest_unfinished(const struct server *, const char **text);
 void guest_advise(const struct server *, struct buffer *);

@@ -34,6 +34,21 @@ guest_log(struct guest *guest, const char *line, size_t length)
 }
 
 void
+guest_warn(struct guest *guest, const char *rule, const char *fmt, ...)
+{
+	struct server *server = &guest->server;
+	struct buffer cause = {0};
+	va_list ap;
+
+	va_start(ap, fmt);
+	buffer_vprintf(&cause, fmt, ap);
+	va_end(ap);
+	server->events.breach(server->events.arg, server,
+	    &(struct breach){.rule = rule, .cause = buffer_string(&cause), .line = "", .warning = true});
+	buffer_free(&cause);
+}
+
+void
 guest_take_lines(struct guest *guest)
 {
 	static const char omitted[] = "(a line that was too long)";

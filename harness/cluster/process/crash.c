@@ -4,6 +4,10 @@
 #include <signal.h>
 #include <string.h>
 
+#define REPORT_LINES    40   /* lines of a report that are shown ... */
+#define REPORT_LINE_MAX 1000 /* ... and bytes of each */
+#define REPORT_STALE    1000 /* lines of stderr after which a report is out of date */
+
 const char *
 crash_cause(int signal)
 {
@@ -23,18 +27,64 @@ crash_cause(int signal)
 	}
 }
 
-bool
-crash_begins_report(const char *line, size_t length)
+static bool
+has(const char *line, size_t length, const char *text)
+{
+	return memmem(line, length, text, strlen(text)) != NULL;
+}
+
+static bool
+begins(const char *line, size_t length, const char *text)
+{
+	return length >= strlen(text) && memcmp(line, text, strlen(text)) == 0;
+}
+
+static bool
+begins_report(const char *line, size_t length)
 {
 	static const char *const inside[] = {"ERROR: AddressSanitizer", "ERROR: LeakSanitizer",
 	    "WARNING: ThreadSanitizer", "WARNING: MemorySanitizer", ": runtime error: "};
 	static const char *const first[] = {"panic: ", "fatal error: ", "Exception in thread "};
 
 	for (size_t i = 0; i < sizeof(inside) / sizeof(inside[0]); i++)
-		if (memmem(line, length, inside[i], strlen(inside[i])) != NULL)
+		if (has(line, length, inside[i]))
 			return true;
 	for (size_t i = 0; i < sizeof(first) / sizeof(first[0]); i++)
-		if (length >= strlen(first[i]) && memcmp(line, first[i], strlen(first[i])) == 0)
+		if (begins(line, length, first[i]))
 			return true;
 	return false;
+}
+
+/* Go's detector is ThreadSanitizer, too. Both end a report with a line of equals signs. */
+void
+crash_report_take(struct crash_report *report, const char *line, size_t length)
+{
+	bool race =
+	    begins(line, length, "WARNING: DATA RACE") || begins(line, length, "WARNING: ThreadSanitizer: data race");
+
+	if (report->whole)
+		return;
+	if (race || begins_report(line, length)) {
+		report->text.length = report->lines = 0;
+		report->of_race = race;
+	} else if (report->lines == 0) {
+		return;
+	}
+	report->whole = report->of_race && begins(line, length, "==================");
+	if (report->lines++ < REPORT_LINES && !report->whole)
+		buffer_printf(
+		    &report->text, "  %.*s\n", (int)(length < REPORT_LINE_MAX ? length : REPORT_LINE_MAX), line);
+}
+
+bool
+crash_report_write(const struct crash_report *report, struct buffer *text)
+{
+	if (report->lines == 0 || report->lines > REPORT_STALE)
+		return false;
+	buffer_append_string(text, "its report on stderr begins:\n");
+	buffer_append(text, report->text.bytes, report->text.length);
+	if (report->of_race)
+		buffer_append_string(
+		    text, "two threads use this memory, one of them writes, and no lock orders them\n");
+	return true;
 }

@@ -5,13 +5,25 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "common/runtime/buffer.h"
+
 /* Returns the usual mistakes of a program that this signal has ended, to follow "most likely"; NULL: unknown. */
 const char *crash_cause(int signal);
 
 /*
- * Returns whether a line of stderr begins a crash report whose first lines say more than its last ones: a sanitizer's
- * report, a panic in Go, or an exception in Java.
+ * The last crash report on a program's stderr, whose first lines say more than its last ones: a sanitizer's report, a
+ * panic in Go, or an exception in Java. Zero-initialise it before use.
  */
-bool crash_begins_report(const char *line, size_t length);
+struct crash_report {
+	struct buffer text; /* its first lines */
+	size_t lines;       /* of stderr since it began; 0: there is none */
+	bool of_race;       /* it is a race detector's ... */
+	bool whole;         /* ... and has ended. It then stays, whatever follows */
+};
+
+/* Takes the next line of stderr. */
+void crash_report_take(struct crash_report *, const char *line, size_t length);
+/* Appends the report with a title. Returns false if there is none, or if much has been written since. */
+bool crash_report_write(const struct crash_report *, struct buffer *);
 
 #endif

@@ -189,7 +189,6 @@ process_free(struct server *server)
 	framing_free(&process->framing);
 	buffer_free(&process->input);
 	buffer_free(&process->line);
-	buffer_free(&process->report);
 	free(process);
 }
 
@@ -219,7 +218,6 @@ static const struct server_kind process_kind = {
     .stop = process_stop,
     .free = process_free,
     .unfinished = pipes_unfinished,
-    .crash_report = log_report,
     .advise = process_advise,
 };
 

@@ -91,7 +91,7 @@ advise_ended(const struct process *process, struct buffer *text)
 	struct buffer lost = {0};
 	char *path;
 
-	if (process->report_lines == 0)
+	if (process->server.report.lines == 0)
 		advise_crashed(process, signal, text);
 	if (signal != 0)
 		return;

@@ -33,11 +33,9 @@ struct process {
 	struct framing framing;
 
 	/* process_log.c */
-	int log;              /* the log file; -1: none */
-	size_t logged;        /* bytes of stderr so far */
-	struct buffer line;   /* the unfinished last line of stderr */
-	struct buffer report; /* the first lines of the last crash report on stderr */
-	size_t report_lines;  /* lines since that report began; 0: there is none */
+	int log;            /* the log file; -1: none */
+	size_t logged;      /* bytes of stderr so far */
+	struct buffer line; /* the unfinished last line of stderr */
 };
 
 /* ---- process_pipes.c ------------------------------------------------------- */
@@ -74,8 +72,6 @@ void log_close(struct process *);
 void log_read(struct process *, enum reading, int reads);
 /* Treats an unfinished last line as a whole one. */
 void log_rest(struct process *);
-/* The `crash_report` of struct server_kind. */
-bool log_report(const struct server *, struct buffer *);
 
 /* ---- process_advice.c -------------------------------------------------------- */
 

@@ -5,11 +5,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "crash.h"
 #include "process_internal.h"
 
-#define REPORT_LINES 40                 /* lines of a crash report that are shown */
-#define REPORT_STALE 1000               /* lines of stderr after which a report is out of date */
 #define LOG_LINE_MAX ((size_t)64 << 10) /* a longer line of stderr is split, in reports and on the terminal */
 
 bool
@@ -62,35 +59,8 @@ write_log(struct process *process, const char *bytes, size_t length)
 }
 
 static void
-keep_report(struct process *process, const char *line, size_t length)
-{
-	if (crash_begins_report(line, length)) {
-		process->report.length = 0;
-		process->report_lines = 0;
-	} else if (process->report_lines == 0) {
-		return;
-	}
-	if (process->report_lines++ < REPORT_LINES)
-		buffer_printf(
-		    &process->report, "  %.*s\n", (int)(length < TAIL_LINE_MAX ? length : TAIL_LINE_MAX), line);
-}
-
-bool
-log_report(const struct server *server, struct buffer *text)
-{
-	const struct process *process = (const struct process *)server;
-
-	if (process->report_lines == 0 || process->report_lines > REPORT_STALE)
-		return false;
-	buffer_append_string(text, "its report on stderr begins:\n");
-	buffer_append(text, process->report.bytes, process->report.length);
-	return true;
-}
-
-static void
 take_line(struct process *process)
 {
-	keep_report(process, process->line.bytes, process->line.length);
 	server_log(&process->server, process->line.bytes, process->line.length);
 	server_commit_claims(&process->server);
 	process->line.length = 0;

@@ -133,6 +133,7 @@ struct launch {
 	size_t argc;
 	int shared; /* becomes its descriptor 3; -1: none does */
 	bool no_files;
+	const char *const *env; /* as in struct node_options */
 };
 
 /* Why the child could not start the program. */
@@ -159,6 +160,15 @@ reset_signals(void)
 		signal(i, SIG_DFL);
 	sigemptyset(&none);
 	sigprocmask(SIG_SETMASK, &none, NULL);
+}
+
+/* A variable without a value is inherited anyway. */
+static void
+set_variables(const char *const *env)
+{
+	for (; env != NULL && *env != NULL; env++)
+		if (strchr(*env, '=') != NULL)
+			putenv(memory_copy(*env, strlen(*env)));
 }
 
 static void
@@ -192,6 +202,7 @@ child(int pipes[PIPES][2], const struct launch *launch)
 		give_up(fault, (struct fault){FAULT_DIRECTORY, errno});
 	if (launch->no_files)
 		os_forbid_files();
+	set_variables(launch->env);
 	exec(launch->argv, launch->argc);
 	give_up(fault, (struct fault){FAULT_EXEC, errno});
 }
@@ -307,6 +318,6 @@ spawn(struct spawned *spawned, const char *bin, char *const args[], struct buffe
 bool
 spawn_node(struct spawned *spawned, const struct node_options *node, int shared, struct buffer *error)
 {
-	return find_and_start(
-	    spawned, node->bin, node->args, (struct launch){.shared = shared, .no_files = node->no_files}, error);
+	return find_and_start(spawned, node->bin, node->args,
+	    (struct launch){.shared = shared, .no_files = node->no_files, .env = node->env}, error);
 }

@@ -8,6 +8,7 @@
 #include <sys/prctl.h>
 
 /* Numbers that older headers lack. */
+#define CALL_OPENAT2      437
 #define CALL_EPOLL_PWAIT2 441
 #define CALL_FUTEX_WAITV  449
 #define CALL_FUTEX_WAIT   455
@@ -39,11 +40,11 @@ sys_signalfd(struct thread *t)
 	return thread_refuse(t, "it uses signalfd");
 }
 
-/* A machine has one processor, number 0. Runtimes then start fewer threads, and do not spin on locks. */
+/* Threads always run on the processor with the number 0. */
 static bool
 sys_processor(struct thread *t)
 {
-	const uint64_t set = 1;
+	uint64_t set;
 	const unsigned zero = 0;
 
 	if (t->call == SYS_sched_setaffinity)
@@ -52,6 +53,7 @@ sys_processor(struct thread *t)
 		thread_write(t, t->args[1], &zero, sizeof(zero));
 		return thread_answer_with(t, 0, t->args[0], &zero, sizeof(zero));
 	}
+	set = (UINT64_C(1) << machine_processors(t->machine)) - 1;
 	return t->args[1] < sizeof(set) || thread_answer_with(t, sizeof(set), t->args[2], &set, sizeof(set));
 }
 
@@ -72,6 +74,14 @@ static sys_fn *const handlers[] = {
     [SYS_epoll_pwait] = sys_epoll_wait,
     [SYS_fsync] = sys_sync,
     [SYS_fdatasync] = sys_sync,
+    [SYS_sync] = sys_sync,
+    [SYS_syncfs] = sys_sync,
+    [SYS_msync] = sys_sync,
+    [SYS_open] = sys_open,
+    [SYS_openat] = sys_open,
+    [SYS_rename] = sys_rename,
+    [SYS_renameat] = sys_rename,
+    [SYS_renameat2] = sys_rename,
     [SYS_futex] = sys_futex,
 
     [SYS_clock_gettime] = sys_time,
@@ -127,6 +137,7 @@ static sys_fn *const handlers[] = {
 
     [SYS_clone3] = sys_missing,
     [SYS_rseq] = sys_missing,
+    [CALL_OPENAT2] = sys_missing,
     [SYS_io_uring_setup] = sys_missing,
     [SYS_io_setup] = sys_missing,
     [SYS_pidfd_open] = sys_missing,
@@ -157,6 +168,19 @@ calls_handle(struct thread *t)
 	return (size_t)t->call >= CALLS || handlers[t->call] == NULL || handlers[t->call](t);
 }
 
+/* Programs open many files when they start, but few for writing. The low half of an argument comes first. */
+static void
+filter_open(struct sock_fprog *program, unsigned call)
+{
+	const unsigned flags = offsetof(struct seccomp_data, args) + (call == SYS_openat ? 2 : 1) * sizeof(uint64_t);
+	const struct sock_filter code[] = {BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 4),
+	    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, flags), BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, OPEN_WRITING, 0, 1),
+	    BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE), BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
+
+	memcpy(program->filter + program->len, code, sizeof(code));
+	program->len += sizeof(code) / sizeof(code[0]);
+}
+
 bool
 calls_filter(void)
 {
@@ -165,7 +189,9 @@ calls_filter(void)
 	struct sock_fprog program = {1, code};
 
 	for (unsigned call = 0; call < CALLS; call++) {
-		if (handlers[call] == NULL)
+		if (handlers[call] == sys_open)
+			filter_open(&program, call);
+		if (handlers[call] == NULL || handlers[call] == sys_open)
 			continue;
 		code[program.len++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 1);
 		code[program.len++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE);

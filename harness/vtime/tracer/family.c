@@ -22,6 +22,7 @@ family_add(struct machine *m, struct tracee *tracee, pid_t tid)
 		m->tracee_count++;
 	}
 	*t = (struct thread){.machine = m, .tracee = tracee, .tid = tid, .id = m->state.next_id++};
+	t->racer.stalled_until = INT64_MIN;
 	TAILQ_INSERT_TAIL(&m->threads, t, link);
 	m->thread_count++;
 	return t;
@@ -79,7 +80,7 @@ family_executed(struct thread *t)
 {
 	release_parents(t->machine, t->tid);
 	alarms_delete(t->tracee, 1);
-	t->clear_tid = t->tracee->clock = 0;
+	t->clear_tid = t->tracee->clock = t->racer.breakpoint = 0;
 	if (thread_resume(t, PTRACE_SYSCALL, 0) != STOP_RETURN)
 		return;
 	thread_load(t);

@@ -53,45 +53,18 @@ become_traced(struct progress *progress)
 	prctl(PR_SET_TSC, (long)PR_TSC_SIGSEGV);
 }
 
-static int
-by_text(const void *a, const void *b)
-{
-	return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
-/*
- * The environment lies on the stack, so each variable moves addresses. Only those that runtimes need are passed on.
- * Two more keep Python and Java from leaving files that the next run would find.
- */
 static void
-choose_environment(struct shell_words *chosen)
-{
-	static const char *const prefixes[] = {"PATH=", "HOME=", "LANG=", "LC_", "TZ=", "LD_", "PYTHON", "PYENV_",
-	    "VIRTUAL_ENV=", "RUBY", "RBENV_", "GEM_", "BUNDLE_", "NODE_", "GODEBUG=", "GOGC=", "GOMAXPROCS=", "JAVA_",
-	    "CLASSPATH=", "RUST_", "ASAN_", "UBSAN_"};
-
-	setenv("PYTHONDONTWRITEBYTECODE", "1", 1);
-	shell_words_add(chosen, "_JAVA_OPTIONS=-XX:-UsePerfData");
-	for (char **variable = environ; *variable != NULL; variable++)
-		for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++)
-			if (strncmp(*variable, prefixes[i], strlen(prefixes[i])) == 0)
-				shell_words_add(chosen, *variable);
-	qsort(chosen->items, (size_t)chosen->count, sizeof(*chosen->items), by_text);
-	chosen->items[chosen->count] = NULL;
-}
-
-static void
-execute(struct progress *progress, const char *path, char *const *args)
+execute(struct progress *progress, const char *path, const struct node_options *options)
 {
 	struct arena arena = {0};
 	struct shell_words words = {.arena = &arena}, environment = {.arena = &arena};
 
 	shell_words_add(&words, "/bin/sh");
 	shell_words_add(&words, path);
-	for (; args != NULL && *args != NULL; args++)
+	for (char *const *args = options->args; args != NULL && *args != NULL; args++)
 		shell_words_add(&words, *args);
 	words.items[words.count] = NULL;
-	choose_environment(&environment);
+	environment_choose(&environment, options);
 	become_traced(progress);
 	execve(path, words.items + 1, environment.items);
 	if (errno == ENOEXEC && program_is_text(path))
@@ -214,7 +187,7 @@ launch_program(struct machine *m, const char *directory, struct buffer *error)
 			dup2(theirs[i], i);
 		os_close_from(STDERR_FILENO + 1, true);
 		require(progress, "chdir", chdir(directory) == 0);
-		execute(progress, path, m->guest->node.options->args);
+		execute(progress, path, m->guest->node.options);
 	}
 	if (follow(pid, progress) != STOP_EXIT) {
 		family_add(m, NULL, m->root = pid);

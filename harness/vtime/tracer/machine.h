@@ -20,17 +20,22 @@
 
 #if TRACER
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/ptrace.h>
 #include <sys/queue.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/user.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "memory.h"
+#include "races.h"
+
+struct shell_words;
 
 #define MACHINE_THREADS_MAX 2000
 #define TRACEE_ALARMS_MAX   32
@@ -58,10 +63,11 @@ struct tracee {
 
 enum thread_state {
 	THREAD_READY,
-	THREAD_HELD,    /* in a system call, whose handler is asked again when something has changed */
-	THREAD_WAITING, /* for the end of a child */
-	THREAD_VFORKED, /* until its child has called execve(2) or has ended */
-	THREAD_EXITED,  /* a main thread, which is kept until the others have ended */
+	THREAD_PREEMPTED, /* at a system call that its handler has not seen yet */
+	THREAD_HELD,      /* in a system call, whose handler is asked again when something has changed */
+	THREAD_WAITING,   /* for the end of a child */
+	THREAD_VFORKED,   /* until its child has called execve(2) or has ended */
+	THREAD_EXITED,    /* a main thread, which is kept until the others have ended */
 };
 
 /* What a held thread waits for. It is zeroed for each system call. */
@@ -89,7 +95,10 @@ struct thread {
 	struct user_regs_struct regs; /* at the beginning of its system call */
 	long call;
 	uint64_t args[6];
+	bool answered; /* the kernel is to skip the call */
 	struct hold hold;
+	struct racer racer;
+	bool missed_signal; /* one may have come while it was preempted */
 	int spins;          /* how often in a row it has looked for something in vain, without waiting */
 	uint64_t clear_tid; /* the futex that its end wakes */
 	pid_t vforked;      /* THREAD_VFORKED: the child */
@@ -99,6 +108,7 @@ struct thread {
 struct machine_state {
 	int pipes[3];   /* eddy's ends of stdin, stdout and stderr, non-blocking */
 	pid_t next_id;  /* for the next thread or process */
+	int processors; /* that it has been told of; 0: it has not asked */
 	uint64_t ticks; /* of the processor's time-stamp counter, on top of the time */
 };
 
@@ -111,6 +121,7 @@ struct machine {
 	struct machine_state state;
 	int64_t now, wall;
 	struct random random;
+	struct races races;
 	bool loaded;          /* its first process still stands at its exec */
 	bool starting;        /* time and chance are not yet those of this seed: see snapshot.c */
 	bool signalled;       /* a held thread may have a pending signal */
@@ -128,6 +139,8 @@ typedef bool sys_fn(struct thread *);
 int64_t machine_run(struct machine *);
 /* Serves the pipes, and notes which held threads have ready descriptors. Returns false if nothing was ready. */
 bool machine_poll(struct machine *);
+/* Returns how many processors a program is told of. Call it only to tell it: a snapshot then depends on the number. */
+int machine_processors(struct machine *);
 
 /* ---- thread.c: a stopped thread -------------------------------------------------- */
 
@@ -204,7 +217,24 @@ bool descriptors_ready(struct thread *);
 void descriptors_drain(int fd);
 /* Closes the thread's copies. */
 void descriptors_forget(struct thread *);
-sys_fn sys_poll, sys_select, sys_epoll_wait, sys_read, sys_write, sys_socket, sys_sync;
+sys_fn sys_poll, sys_select, sys_epoll_wait, sys_read, sys_write, sys_socket;
+
+/* ---- files.c: what outlasts an incarnation --------------------------------------- */
+
+/* The filter lets open(2) pass unless it has one of these flags. */
+#define OPEN_WRITING (O_WRONLY | O_RDWR | O_CREAT)
+
+/* Gives a node its empty directory, which is borrowed, for one run. Returns false with a message in `error`. */
+bool files_begin(struct guest *, const char *directory, struct buffer *error);
+/* To be called when the node has been killed. Under the fault disk it loses what was not synced. */
+void files_lose(struct guest *);
+/* To be called when the run is over. Copies the files to the store, if there is one. */
+void files_end(struct guest *);
+/* To be called when a thread reads from a descriptor, with its fstat(2). */
+void files_read(const struct thread *, const struct stat *);
+/* Finishes the sync that has interrupted the last turn, if there is one. */
+void files_synced(struct machine *);
+sys_fn sys_open, sys_rename, sys_sync;
 
 /* ---- vclock.c: time; vdso.c: time without system calls; alarms.c: timers ---------- */
 
@@ -263,12 +293,15 @@ sys_fn sys_kill, sys_suspend, sys_sigtimedwait;
 int64_t entropy_fill(struct thread *, uint64_t address, uint64_t length);
 sys_fn sys_getrandom;
 
-/* ---- launch.c, snapshot.c, workdir.c: the first process -------------------------- */
+/* ---- launch.c, environment.c, snapshot.c, workdir.c: the first process ----------- */
 
 /* Returns whether this system allows tracing. If not, `error` says what to change. Warns of what will not repeat. */
 bool launch_probe(struct buffer *error);
 /* Starts the guest's program in a directory, up to its execve(2). Returns false with a message in `error`. */
 bool launch_program(struct machine *, const char *directory, struct buffer *error);
+
+/* Fills an empty list with the variables of a program, sorted, and ends it with NULL. */
+void environment_choose(struct shell_words *, const struct node_options *);
 
 /* Gives the machine its first process, a new one or a copy. Returns false with a message in `error`. */
 bool snapshot_start(struct machine *, struct buffer *error);
@@ -285,6 +318,10 @@ char *workdir_new(struct buffer *error);
 /* Removes all that is in it. */
 void workdir_clear(const char *);
 bool workdir_is_empty(const char *);
+/* Calls fn with the path of each regular file in it, at any depth, in the order of names. */
+void workdir_each_file(const char *, void (*fn)(void *arg, const char *path), void *arg);
+/* Copies its regular files, if it has any, to a new directory. Returns false with a message in `error`. */
+bool workdir_copy(const char *, const char *to, struct buffer *error);
 
 /* ---- overtime.c: --turn-limit ---------------------------------------------------- */
 
@@ -292,8 +329,12 @@ bool workdir_is_empty(const char *);
 void overtime_watch(bool on);
 /* Begins a turn that may take so long. */
 void overtime_begin(double limit_s);
-/* Names the thread that runs, or NULL. Its process is killed when the time is up. */
+/*
+ * Names the thread that is about to run, or NULL. Its process is killed when the time is up. If another thread is
+ * `kept_waiting`, this one gets SIGSTOP after half a second of computing: it may be spinning on a lock of the other.
+ */
 void overtime_running(const struct thread *);
+void overtime_keep_waiting(bool kept_waiting);
 /* Ends the run if that has happened in this turn. */
 void overtime_report(struct guest *);
 

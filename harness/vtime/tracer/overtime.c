@@ -9,6 +9,7 @@
 #include <time.h>
 
 #define TICK_NS (100 * MS_NS)
+#define SPIN_NS (500 * MS_NS)
 
 enum overtime { IN_TIME, COMPUTED, SLEPT };
 
@@ -17,6 +18,8 @@ static volatile struct {
 	pid_t seen;          /* the process that ran at the last tick of this turn */
 	int64_t seen_time;   /* its processor time then */
 	int64_t limit, used; /* of this turn */
+	int64_t unbroken;    /* the part of `used` since the last stop */
+	bool kept_waiting;
 	enum overtime verdict;
 } turn;
 
@@ -25,20 +28,24 @@ look(pid_t pid, int state)
 {
 	struct timespec spec = {0};
 	clockid_t clock;
-	int64_t time;
+	int64_t time, spent;
 	bool asleep;
 
 	if (clock_getcpuclockid(pid, &clock) == 0)
 		clock_gettime(clock, &spec);
 	time = spec.tv_sec * S_NS + spec.tv_nsec;
 	asleep = turn.seen == pid && time == turn.seen_time && state == 'S';
-	if (turn.seen == pid)
-		turn.used += asleep ? TICK_NS : time - turn.seen_time;
+	spent = turn.seen != pid ? 0 : asleep ? TICK_NS : time - turn.seen_time;
+	turn.used += spent;
+	turn.unbroken += spent;
 	turn.seen = pid;
 	turn.seen_time = time;
 	if (turn.used >= turn.limit) {
 		turn.verdict = asleep ? SLEPT : COMPUTED;
 		kill(pid, SIGKILL);
+	} else if (turn.kept_waiting && !asleep && turn.unbroken >= SPIN_NS) {
+		turn.kept_waiting = false;
+		syscall(SYS_tgkill, pid, turn.tid, SIGSTOP);
 	}
 }
 
@@ -77,6 +84,13 @@ overtime_running(const struct thread *t)
 {
 	turn.tid = t != NULL ? t->tid : 0;
 	turn.pid = t != NULL ? t->tracee->pid : 0;
+	turn.unbroken = 0;
+}
+
+void
+overtime_keep_waiting(bool kept_waiting)
+{
+	turn.kept_waiting = kept_waiting;
 }
 
 void

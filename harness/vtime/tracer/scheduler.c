@@ -1,4 +1,7 @@
-/* The tracer's loop. Threads take turns, first come, first served, and each runs until it has to wait. */
+/*
+ * The tracer's loop. Threads take turns, first come, first served, and each runs until it has to wait, unless races.h
+ * decides otherwise.
+ */
 #include "machine.h"
 
 #if TRACER
@@ -13,11 +16,13 @@ feed(struct machine *m)
 {
 	ssize_t put;
 
-	if (m->input.length == 0 || m->starting)
+	if (m->input.length == 0 || m->starting || m->now < m->races.input_due)
 		return false;
 	put = write(m->state.pipes[STDIN_FILENO], m->input.bytes, m->input.length);
-	if (put > 0)
+	if (put > 0) {
 		buffer_consume(&m->input, (size_t)put);
+		races_fed(m);
+	}
 	if (m->input.length > UNREAD_MAX)
 		guest_fail(m->guest, "it has stopped reading, and %zu MiB of messages wait for it", UNREAD_MAX >> 20);
 	return put > 0;
@@ -50,6 +55,12 @@ machine_poll(struct machine *m)
 	return ready;
 }
 
+int
+machine_processors(struct machine *m)
+{
+	return m->state.processors = races_processors(m->guest->node.options);
+}
+
 /* ---- one thread ---------------------------------------------------------- */
 
 /* Asks the handler of the thread's call whether it may go on. */
@@ -58,6 +69,8 @@ try_call(struct thread *t)
 {
 	descriptors_forget(t);
 	t->state = THREAD_READY;
+	t->machine->signalled |= t->missed_signal;
+	t->missed_signal = false;
 	if (calls_handle(t)) {
 		descriptors_forget(t);
 		return;
@@ -67,76 +80,137 @@ try_call(struct thread *t)
 	t->hold.stirred = t->hold.interrupted = false;
 }
 
-/* Runs a thread to its next stop that is no signal, and handles that. Returns false if it has ended. */
-static bool
-step(struct thread *t)
+/* How a step has ended. */
+enum step { STEP_GO_ON, STEP_GIVE_WAY, STEP_GONE };
+
+/*
+ * A thread gives way before its call is handled, or after eddy has answered it. In between it must not: the kernel is
+ * to do the call since it will not wait now, and another thread could change that.
+ */
+static enum step
+take_call(struct thread *t)
+{
+	t->hold = (struct hold){0};
+	if (t->machine->starting)
+		snapshot_consider(t);
+	if (t->state == THREAD_READY && races_preempt(t))
+		t->state = THREAD_PREEMPTED;
+	if (t->state == THREAD_READY)
+		try_call(t);
+	if (t->state != THREAD_READY)
+		return STEP_GIVE_WAY;
+	return t->call == SYS_futex && t->answered && races_preempt(t) ? STEP_GIVE_WAY : STEP_GO_ON;
+}
+
+/* Runs a thread to its next stop that is no signal, and returns that; or 0 if it is to give way where it stands. */
+static int
+run_to_stop(struct thread *t)
 {
 	int stop, signal = 0;
 
 	overtime_running(t);
-	while ((stop = thread_resume(t, PTRACE_CONT, signal)) < NSIG)
-		signal = signals_deliver(t, stop);
+	while ((stop = thread_resume(t, races_resume(t), signal)) < NSIG) {
+		enum trap trap = stop == SIGTRAP ? races_trapped(t) : TRAP_OF_PROGRAM;
+
+		if (stop == SIGSTOP) /* from overtime.c */
+			races_give_up(t->machine);
+		if (stop == SIGSTOP || trap == TRAP_STALLED)
+			return 0;
+		signal = trap == TRAP_OF_PROGRAM ? signals_deliver(t, stop) : 0;
+	}
+	return stop;
+}
+
+static enum step
+step(struct thread *t)
+{
+	int stop = run_to_stop(t);
+
 	thread_load(t);
 	switch (stop) {
+	case 0:
+		return STEP_GIVE_WAY;
 	case STOP_CALL:
-		t->hold = (struct hold){0};
-		if (t->machine->starting)
-			snapshot_consider(t);
-		if (t->state == THREAD_READY)
-			try_call(t);
-		return true;
+		return take_call(t);
 	case STOP_EVENT(PTRACE_EVENT_EXEC):
 		family_executed(t);
-		return true;
+		return STEP_GO_ON;
 	case STOP_EXIT:
 		family_exiting(t);
-		return false;
+		return STEP_GONE;
 	default:
 		family_cloned(t, stop == STOP_EVENT(PTRACE_EVENT_VFORK));
-		return true;
+		return races_preempt(t) ? STEP_GIVE_WAY : STEP_GO_ON;
 	}
 }
 
+/* A thread that has been preempted may have printed before, and others may wait for what it has written. */
 static void
 run_slice(struct machine *m, struct thread *t)
 {
+	enum step outcome = STEP_GO_ON;
 	int left = SLICE_CALLS;
 
-	if (t->state == THREAD_HELD)
+	if (t->state == THREAD_HELD || t->state == THREAD_PREEMPTED)
 		try_call(t);
-	for (; left > 0 && t->state == THREAD_READY && guest_runs(m->guest); left--)
-		if (!step(t))
+	for (; left > 0 && outcome == STEP_GO_ON && t->state == THREAD_READY && guest_runs(m->guest); left--)
+		if ((outcome = step(t)) == STEP_GONE)
 			return;
 	TAILQ_REMOVE(&m->threads, t, link);
 	TAILQ_INSERT_TAIL(&m->threads, t, link);
-	if (left == 0 || t->spins > 1)
+	if (left == 0 || t->spins > 0)
+		races_demote(t);
+	if (left == 0 || t->spins > 1 || t->state == THREAD_PREEMPTED)
 		machine_poll(m);
 }
 
 /* ---- all of them --------------------------------------------------------- */
 
+static int64_t
+earlier(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+/* Returns the time from which a thread may be able to go on. */
+static int64_t
+due_time(const struct thread *t)
+{
+	if (t->state == THREAD_READY || t->state == THREAD_PREEMPTED)
+		return t->racer.stalled_until;
+	if (t->state != THREAD_HELD)
+		return GUEST_NEVER;
+	if (t->hold.stirred)
+		return INT64_MIN;
+	return t->hold.timed ? t->hold.deadline : GUEST_NEVER;
+}
+
 /* Returns a thread that may be able to go on. If there is none, sets when the first one is due. */
 static struct thread *
 choose(struct machine *m, int64_t *due)
 {
-	struct thread *t;
+	struct thread *t, *chosen = NULL;
+	int running = 0;
 
-	*due = GUEST_NEVER;
+	*due = m->input.length > 0 && m->races.input_due > m->now ? m->races.input_due : GUEST_NEVER;
+	TAILQ_FOREACH (t, &m->threads, link)
+		if (t->tid == t->tracee->pid)
+			*due = earlier(*due, alarms_fire(m, t->tracee));
 	TAILQ_FOREACH (t, &m->threads, link) {
-		int64_t next = t->tid == t->tracee->pid ? alarms_fire(m, t->tracee) : GUEST_NEVER;
+		int64_t next = due_time(t);
 
-		*due = next < *due ? next : *due;
+		running += t->state == THREAD_READY || t->state == THREAD_PREEMPTED;
+		t->missed_signal |= m->signalled && t->state == THREAD_PREEMPTED;
+		if (next > m->now)
+			*due = earlier(*due, next);
+		else if (chosen == NULL || races_prefers(t, chosen))
+			chosen = t;
 	}
 	if (m->signalled && (t = signals_interrupt(m)) != NULL)
-		return t;
-	TAILQ_FOREACH (t, &m->threads, link) {
-		int64_t next = t->state == THREAD_HELD && t->hold.timed ? t->hold.deadline : GUEST_NEVER;
-
-		if (t->state == THREAD_READY || next <= m->now || (t->state == THREAD_HELD && t->hold.stirred))
-			return t;
-		*due = next < *due ? next : *due;
-	}
-	return NULL;
+		chosen = t;
+	overtime_keep_waiting(
+	    m->races.points != RACES_NONE && chosen != NULL && running > (chosen->state != THREAD_HELD));
+	return chosen;
 }
 
 int64_t
@@ -144,7 +218,6 @@ machine_run(struct machine *m)
 {
 	int64_t due = GUEST_NEVER;
 
-	vclock_update(m);
 	while (guest_runs(m->guest)) {
 		struct thread *t = choose(m, &due);
 

@@ -260,7 +260,19 @@ key_of(const struct simulated_node *node)
 	key = digest_bytes(key, node->options->bin, strlen(node->options->bin));
 	for (char *const *arg = node->options->args; arg != NULL && *arg != NULL; arg++)
 		key = digest_bytes(key, *arg, strlen(*arg) + 1);
+	for (const char *const *variable = node->options->env; variable != NULL && *variable != NULL; variable++)
+		key = digest_bytes(key, *variable, strlen(*variable) + 1);
 	return key;
+}
+
+/* Returns whether a new process of this machine would start as the snapshot did. */
+static bool
+fits(const struct place *place, const struct machine *m)
+{
+	const struct simulated_node *node = &m->guest->node;
+
+	return place->thread.tid != 0 && place->key == key_of(node) &&
+	       (place->state.processors == 0 || place->state.processors == races_processors(node->options));
 }
 
 bool
@@ -278,7 +290,9 @@ snapshot_start(struct machine *m, struct buffer *error)
 	if (!place->reused && (place->directory = workdir_new(error)) == NULL)
 		return false;
 	workdir_clear(place->directory);
-	if (place->thread.tid != 0 && place->key == key_of(node) && restore(place, m))
+	if (!files_begin(m->guest, place->directory, error))
+		return false;
+	if (fits(place, m) && restore(place, m))
 		return true;
 	discard(place);
 	place->key = key_of(node);

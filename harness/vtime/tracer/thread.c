@@ -65,6 +65,7 @@ thread_load(struct thread *t)
 	const struct user_regs_struct *r = &t->regs;
 
 	thread_ptrace(PTRACE_GETREGS, t->tid, 0, (uintptr_t)&t->regs);
+	t->answered = false;
 	t->call = (long)r->orig_rax;
 	memcpy(t->args, (uint64_t[]){r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9}, sizeof(t->args));
 }
@@ -85,7 +86,7 @@ bool
 thread_answer(struct thread *t, int64_t result)
 {
 	skip_call(t, t->regs.rip, result);
-	return true;
+	return t->answered = true;
 }
 
 bool

@@ -47,6 +47,7 @@ traced_start(struct guest *guest, struct buffer *error)
 
 	*m = (struct machine){.guest = guest, .state.pipes = {-1, -1, -1}};
 	TAILQ_INIT(&m->threads);
+	races_begin(m);
 	count_machine(1);
 	if (snapshot_start(m, error))
 		return m;
@@ -59,7 +60,10 @@ traced_turn(struct guest *guest, const struct buffer *message)
 {
 	struct machine *m = guest->process;
 
+	files_synced(m);
+	vclock_update(m);
 	if (message != NULL) {
+		races_message(m);
 		buffer_append(&m->input, message->bytes, message->length);
 		buffer_append_char(&m->input, '\n');
 	}
@@ -74,6 +78,8 @@ static void
 traced_end(struct guest *guest)
 {
 	machine_free(guest->process);
+	if (!server_stopped(&guest->server))
+		files_lose(guest);
 }
 
 bool
@@ -95,7 +101,8 @@ vtime_can_trace(struct buffer *error)
 struct server *
 vtime_traced(const struct simulated_node *node, struct buffer *error)
 {
-	static const struct guest_driver driver = {traced_start, traced_turn, traced_end, NULL};
+	static const struct guest_driver driver = {
+	    .start = traced_start, .turn = traced_turn, .end = traced_end, .finish = files_end};
 
 	return vtime_can_trace(error) ? guest_new(&driver, node, error) : NULL;
 }

@@ -1,4 +1,4 @@
-/* Reading, writing and syncing. A thread is held until the kernel can do its call without waiting. */
+/* Reading and writing. A thread is held until the kernel can do its call without waiting. */
 #include "machine.h"
 
 #if TRACER
@@ -66,12 +66,9 @@ has_waited(struct thread *t, int copy)
 
 /* Returns whether it is /dev/random or /dev/urandom. */
 static bool
-is_random(int fd)
+is_random(const struct stat *file)
 {
-	struct stat file;
-
-	return fstat(fd, &file) == 0 && S_ISCHR(file.st_mode) &&
-	       (file.st_rdev == makedev(1, 8) || file.st_rdev == makedev(1, 9));
+	return S_ISCHR(file->st_mode) && (file->st_rdev == makedev(1, 8) || file->st_rdev == makedev(1, 9));
 }
 
 bool
@@ -79,12 +76,16 @@ sys_read(struct thread *t)
 {
 	int copy = descriptors_watch(t, (int)t->args[0], POLLIN);
 	struct pieces pieces;
+	struct stat file;
 
 	if (copy == -1 || (t->call == SYS_read && t->args[2] == 0))
 		return true;
 	if (!descriptors_ready(t))
 		return has_waited(t, copy);
-	if (t->hold.again || !is_random(copy) || !read_pieces(t, &pieces))
+	if (t->hold.again || fstat(copy, &file) == -1)
+		return true;
+	files_read(t, &file);
+	if (!is_random(&file) || !read_pieces(t, &pieces))
 		return true;
 	for (size_t i = 0; i < pieces.count; i++)
 		if (pieces.items[i].length > 0)
@@ -155,19 +156,5 @@ sys_socket(struct thread *t)
 		if (strstr(name.sun_path, daemons[i]) != NULL)
 			return thread_answer(t, -ENOENT);
 	return thread_refuse(t, "it uses sockets");
-}
-
-/* The files are real, but the simulated disk decides how long a sync takes and whether it ends the node. */
-bool
-sys_sync(struct thread *t)
-{
-	struct machine *m = t->machine;
-
-	if (descriptors_watch(t, (int)t->args[0], 0) == -1)
-		return true;
-	machine_poll(m);
-	if (guest_runs(m->guest))
-		guest_store(m->guest);
-	return thread_answer(t, 0);
 }
 #endif

@@ -5,13 +5,15 @@
 #include "machine.h"
 
 #if TRACER
+#include <fts.h>
 #include <ftw.h>
 #include <sys/prctl.h>
 
 #include "harness/os/os.h"
 
-#define OPEN_FOLDERS 16 /* for nftw(3) */
-#define SWEEPS       50 /* attempts to remove it, 20 ms apart: a dying node may still make a file */
+#define OPEN_FOLDERS 16                  /* for nftw(3) */
+#define COPY_MAX     ((size_t)256 << 20) /* bytes of one node that go to the store */
+#define SWEEPS       50                  /* attempts to remove it, 20 ms apart: a dying node may still make a file */
 
 static char *root;
 static pid_t owner, janitor;
@@ -45,6 +47,97 @@ workdir_is_empty(const char *path)
 	return nftw(path, is_entry, OPEN_FOLDERS, FTW_PHYS) == 0;
 }
 
+static int
+by_name(const FTSENT **a, const FTSENT **b)
+{
+	return strcmp((*a)->fts_name, (*b)->fts_name);
+}
+
+void
+workdir_each_file(const char *directory, void (*fn)(void *arg, const char *path), void *arg)
+{
+	char *roots[] = {memory_copy(directory, strlen(directory)), NULL};
+	FTS *walk = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, by_name);
+	const FTSENT *entry;
+
+	if (walk == NULL)
+		memory_exhausted();
+	while ((entry = fts_read(walk)) != NULL)
+		if (entry->fts_info == FTS_F)
+			fn(arg, entry->fts_path);
+	fts_close(walk);
+	free(roots[0]);
+}
+
+/* ---- copying ------------------------------------------------------------- */
+
+struct copying {
+	const char *from, *to;
+	size_t bytes;
+	struct buffer *error; /* the first one */
+};
+
+/* Creates a file, and the directories above it. */
+static int
+create_deep(char *path)
+{
+	for (char *slash = strchr(path + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
+		*slash = '\0';
+		mkdir(path, 0777);
+		*slash = '/';
+	}
+	return open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+}
+
+static bool
+pour(int from, int to)
+{
+	char chunk[GUEST_CHUNK];
+	ssize_t got;
+
+	errno = ENOSPC; /* a short write sets none */
+	while ((got = read(from, chunk, sizeof(chunk))) > 0)
+		if (write(to, chunk, (size_t)got) != got)
+			return false;
+	return got == 0;
+}
+
+static void
+copy_file(void *arg, const char *path)
+{
+	struct copying *c = arg;
+	const char *name = path + strlen(c->from) + 1;
+	struct buffer target = {0};
+	struct stat file;
+	int from, to;
+
+	if (stat(path, &file) == 0 && c->bytes + (size_t)file.st_size > COPY_MAX) {
+		if (c->error->length == 0)
+			buffer_printf(c->error, "%s: a node's files may have %zu MiB", name, COPY_MAX >> 20);
+		return;
+	}
+	buffer_printf(&target, "%s/%s", c->to, name);
+	buffer_string(&target);
+	from = open(path, O_RDONLY | O_CLOEXEC);
+	to = from != -1 ? create_deep(target.bytes) : -1;
+	if (to != -1 && pour(from, to))
+		c->bytes += (size_t)file.st_size;
+	else if (c->error->length == 0)
+		buffer_printf(c->error, "%s: %s", name, strerror(errno));
+	close(from);
+	close(to);
+	buffer_free(&target);
+}
+
+bool
+workdir_copy(const char *directory, const char *to, struct buffer *error)
+{
+	workdir_each_file(directory, copy_file, &(struct copying){.from = directory, .to = to, .error = error});
+	return error->length == 0;
+}
+
+/* ---- making and removing them -------------------------------------------- */
+
 static _Noreturn void
 be_janitor(int fd)
 {
@@ -75,18 +168,19 @@ dismiss_janitor(void)
 		thread_wait(janitor);
 }
 
+/* The path has no symbolic links, so that it can be compared with those of files. */
 static char *
 make_below(const char *parent, struct buffer *error)
 {
-	char *path;
+	char *path, *real = NULL;
 
 	if (asprintf(&path, "%s/eddy-XXXXXX", parent) == -1)
 		memory_exhausted();
-	if (mkdtemp(path) != NULL)
-		return path;
-	buffer_printf(error, "cannot make a directory in %s: %s; set TMPDIR to another place", parent, strerror(errno));
+	if (mkdtemp(path) == NULL || (real = realpath(path, NULL)) == NULL)
+		buffer_printf(
+		    error, "cannot make a directory in %s: %s; set TMPDIR to another place", parent, strerror(errno));
 	free(path);
-	return NULL;
+	return real;
 }
 
 bool

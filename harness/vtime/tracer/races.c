@@ -1,0 +1,243 @@
+/* Draws priorities, delays and stalls. The numbers were tuned on the programs in tests/races/. */
+#include "breakpoints.h"
+#include "machine.h"
+
+#if TRACER
+
+#define CHANGE_ODDS  6 /* one in so many system calls is a change point */
+#define COMPANY_ODDS 3 /* one in so many messages waits for others */
+#define BUSY_MS      2 /* after a message; a runtime's own threads sleep for shorter times than this */
+#define CALM_FACTOR  1 /* a delay is followed by none for so many times its length, so that no work piles up */
+#define PRIORITIES   (INT64_C(1) << 62)
+
+/* A lock that nobody holds takes no system call. Its instruction is found by running a few stretches one by one. */
+#define STEPS_MAX    30000 /* in one incarnation; each costs as much as a traced system call */
+#define STRETCH_ODDS 4     /* one in so many system calls begins a stretch */
+
+#define ONE_OF(random, ...) \
+	((const int[]){__VA_ARGS__}[random_below(random, sizeof((const int[]){__VA_ARGS__}) / sizeof(int))])
+
+static bool
+happens(struct races *races, uint64_t odds)
+{
+	return random_below(&races->random, odds) == 0;
+}
+
+int
+races_processors(const struct node_options *options)
+{
+	return options->races != RACES_NONE ? 2 : 1;
+}
+
+/* Finding locks is slow, and one node is enough to show a race. */
+void
+races_begin(struct machine *m)
+{
+	const struct simulated_node *node = &m->guest->node;
+	struct races *races = &m->races;
+	struct random of_run;
+
+	races->points = node->options->races;
+	races->input_due = races->busy_until = INT64_MIN;
+	random_seed(&races->random, node->seed, "races", (uint64_t)m->guest->incarnation << 32 | (uint32_t)node->index);
+	random_seed(&of_run, node->seed, "races at locks", 0);
+	if (races->points == RACES_LOCKS && breakpoints_work() &&
+	    random_below(&of_run, (uint64_t)node->count) == (uint64_t)node->index)
+		races->steps_left = STEPS_MAX;
+}
+
+static bool
+are_on(const struct machine *m)
+{
+	return m->races.points != RACES_NONE && !m->starting;
+}
+
+/* ---- delays -------------------------------------------------------------- */
+
+/* Go takes a goroutine off its processor after 10 to 20 ms, and Python a thread off its interpreter after 5 ms. */
+static int64_t
+draw_delay_end(struct machine *m)
+{
+	struct races *races = &m->races;
+	int64_t span = ONE_OF(&races->random, 1, 10, 40, 40, RACES_DELAY_MS, RACES_DELAY_MS) * MS_NS;
+
+	races->calm_until = m->now + span + CALM_FACTOR * span;
+	return m->now + span;
+}
+
+/* The first message is init, which gets no company. */
+void
+races_message(struct machine *m)
+{
+	struct races *races = &m->races;
+	int64_t calm_until = races->calm_until;
+
+	if (!are_on(m) || races->busy_until == INT64_MIN)
+		return;
+	if (m->input.length > 0) { /* company has come, and a stall may follow at once */
+		races->input_due = races->calm_until = m->now;
+	} else if (m->now >= calm_until && happens(races, COMPANY_ODDS)) {
+		races->input_due = draw_delay_end(m);
+	}
+}
+
+static void
+draw_site(struct races *races)
+{
+	if (races->site_count == 0)
+		return;
+	races->site = races->sites[random_below(&races->random, races->site_count)];
+	races->passes = (uint64_t)ONE_OF(&races->random, 0, 0, 0, 0, 1, 1, 2, 3, 5, 8);
+}
+
+void
+races_fed(struct machine *m)
+{
+	struct races *races = &m->races;
+
+	if (!are_on(m))
+		return;
+	races->busy_until = m->now + BUSY_MS * MS_NS;
+	races->stall_odds = (uint64_t)ONE_OF(&races->random, 2, 6, 20, 60);
+	draw_site(races);
+}
+
+static bool
+is_busy(const struct machine *m)
+{
+	return are_on(m) && m->thread_count > 1 && m->now <= m->races.busy_until;
+}
+
+static bool
+may_stall(const struct machine *m)
+{
+	return is_busy(m) && m->now >= m->races.calm_until;
+}
+
+static void
+stall(struct thread *t, const char *where)
+{
+	struct machine *m = t->machine;
+	const struct server *server = &m->guest->server;
+
+	t->racer.stalled_until = draw_delay_end(m);
+	loop_trace(server->loop, "stall   %s  thread %d at %s, for %d ms", server->id, t->id - t->tracee->id, where,
+	    (int)((t->racer.stalled_until - m->now) / MS_NS));
+}
+
+void
+races_give_up(struct machine *m)
+{
+	struct thread *t;
+
+	m->races.points = RACES_NONE;
+	TAILQ_FOREACH (t, &m->threads, link)
+		t->racer.stalled_until = INT64_MIN;
+}
+
+/* ---- priorities ---------------------------------------------------------- */
+
+static int64_t
+priority_of(struct thread *t)
+{
+	if (t->racer.priority == 0)
+		t->racer.priority = 1 + (int64_t)random_below(&t->machine->races.random, PRIORITIES);
+	return t->racer.priority;
+}
+
+bool
+races_prefers(struct thread *t, struct thread *other)
+{
+	int64_t priority;
+
+	if (!are_on(t->machine))
+		return false;
+	priority = priority_of(t);
+	return priority > priority_of(other);
+}
+
+void
+races_demote(struct thread *t)
+{
+	t->racer.priority = --t->machine->races.last_priority;
+}
+
+static void
+begin_stretch(struct thread *t)
+{
+	struct races *races = &t->machine->races;
+	int length = ONE_OF(&races->random, 300, 1000, 3000, 6000);
+
+	t->racer.steps = length < races->steps_left ? length : races->steps_left;
+	races->steps_left -= t->racer.steps;
+}
+
+/* The node that is tried at locks keeps its time for those. */
+bool
+races_preempt(struct thread *t)
+{
+	struct machine *m = t->machine;
+	struct races *races = &m->races;
+
+	if (!is_busy(m))
+		return false;
+	if (races->steps_left > 0 && t->racer.steps == 0 && happens(races, STRETCH_ODDS))
+		begin_stretch(t);
+	if (races->site_count == 0 && may_stall(m) && happens(races, races->stall_odds))
+		stall(t, "a system call");
+	else if (!happens(races, CHANGE_ODDS))
+		return false;
+	races_demote(t);
+	return true;
+}
+
+/* ---- locks --------------------------------------------------------------- */
+
+int
+races_resume(struct thread *t)
+{
+	const struct machine *m = t->machine;
+	uint64_t wanted = t->racer.steps == 0 && may_stall(m) ? m->races.site : 0;
+
+	if (wanted != t->racer.breakpoint)
+		breakpoints_set(t, t->racer.breakpoint = wanted);
+	return t->racer.steps > 0 ? PTRACE_SINGLESTEP : PTRACE_CONT;
+}
+
+static void
+note_site(struct races *races, uint64_t site)
+{
+	for (size_t i = 0; i < races->site_count; i++)
+		if (races->sites[i] == site)
+			return;
+	if (site != 0 && races->site_count < LOCK_SITES_MAX)
+		races->sites[races->site_count++] = site;
+}
+
+enum trap
+races_trapped(struct thread *t)
+{
+	struct races *races = &t->machine->races;
+
+	switch (breakpoints_cause(t)) {
+	case CAUSE_PROGRAM:
+		return TRAP_OF_PROGRAM;
+	case CAUSE_STEP:
+		if (t->racer.steps == 0) {
+			breakpoints_end_steps(t);
+			return TRAP_GO_ON;
+		}
+		t->racer.steps--;
+		note_site(races, breakpoints_atomic_site(t));
+		return TRAP_GO_ON;
+	default:
+		if (races->passes > 0) {
+			races->passes--;
+			return TRAP_GO_ON;
+		}
+		stall(t, "a lock");
+		races_demote(t);
+		return TRAP_STALLED;
+	}
+}
+#endif
