@@ -1,6 +1,7 @@
 #!/bin/sh
 #
-# `eddy sim --bin` with a set in each language: ten runs must have one hash.
+# `eddy sim --bin` with a set in each language: ten runs must have one hash. So must DOCKER_RUNS (2) short
+# ones under Docker's restrictions.
 # shellcheck disable=SC2046,SC2086 # flags that are words
 
 set -u
@@ -11,12 +12,26 @@ about='traced: '
 . tests/vtime/lib.sh
 needs_tracing
 
-for tool in python3 ruby rustc go node javac; do
-	runs=10
+# Debian has neither tsx nor .NET. They are fetched into the build directory, if the machine has the means.
+runtimes=$build_path/runtimes
+PATH=$PATH:$runtimes/node_modules/.bin:$runtimes/dotnet/lib/dotnet
+{
+	command -v tsx || npm install --prefix "$runtimes" --no-audit --no-fund --ignore-scripts tsx@4
+	command -v dotnet || micromamba create -y -p "$runtimes/dotnet" -c conda-forge dotnet-sdk=8
+} >/dev/null 2>&1
+
+brief='--node-count 1 --time-limit 1 --recovery 0.5'
+for tool in python3 ruby rustc go node javac escript tsx dotnet; do
+	runs=10 size=''
+	has $tool || continue
+	case $tool in escript | tsx | dotnet) size=$brief ;; esac # they take long to start
 	if [ $tool = go ] && grep -q 'time-stamp counter' "$scratch/probe"; then
 		echo "skipped ${about}equal hashes in Go: this machine cannot hide the time-stamp counter"
 		runs=1
 	fi
-	has $tool && check "$tool, $runs runs" repeats $runs $(set_in $tool)
+	flags=$(set_in $tool)
+	check "$tool, $runs runs" repeats $runs $size $flags
+	runs=$((runs > 1 ? ${DOCKER_RUNS:-2} : 1))
+	check "$tool, $runs runs as in Docker" in_docker repeats $runs $brief $flags
 done
 finish

@@ -13,16 +13,7 @@ needs_tracing
 export TMPDIR="$scratch/tmp"
 mkdir "$TMPDIR"
 
-# calls FUNCTION FLAG...: runs one function of calls.py.
-calls() { sim -w echo --node-count 1 --time-limit 1 --init-timeout 10000 --bin tests/vtime/calls.py "$@"; }
 ids() { sim -q -w unique-ids --node-count 3 --time-limit 8 --nemesis kill --bin tests/vtime/ids.py "$@"; }
-
-# as_in_sweep FLAG...: the last seed of a sweep, which starts from snapshots, has the messages that it has alone.
-as_in_sweep() {
-	sim -q --node-count 2 --time-limit 2 --store "$scratch/sweep" --seeds 30..34 --jobs 1 "$@" &&
-		sim -q --node-count 2 --time-limit 2 --store "$scratch/alone" --seed 34 "$@" &&
-		cmp "$scratch/sweep/g-set/latest/messages.jsonl" "$scratch/alone/g-set/latest/messages.jsonl"
-}
 
 raft="-w lin-kv --bin $build/bin/lin-kv --concurrency 2n --rate 20"
 check 'Raft under all faults' repeats 3 $raft --nemesis partition,loss,duplicate,slow,pause,kill,clock,disk -- --data-dir data
@@ -34,6 +25,10 @@ check 'a search' says 0 ' states, ' sim $(set_in cc) --node-count 2 --explore --
 check 'a wrapper and a pipeline' repeats 2 --bin sh -- -c "cat | ${eddy%eddy}g-set"
 check 'snapshots of C' as_in_sweep $(set_in cc)
 has ruby && check 'snapshots of Ruby' as_in_sweep $(set_in ruby)
+if has ruby; then
+	check 'an exception in a thread of Ruby' says 255 'exited with status 1' calls --bin tests/vtime/dies.rb
+	check 'it is shown' grep -q 'the real cause (RuntimeError)' "$said"
+fi
 check 'no program' says 255 'chmod +x' sim --bin README.md --seeds 1..2
 check 'an exit' says 255 'exited with status 3' sim --bin sh -- -c 'sleep 600 & exit 3'
 check 'endless output' says 255 'without waiting' sim --turn-limit 0.05 --bin sh -- -c 'while :; do echo >&2; done'
@@ -43,21 +38,29 @@ for signal in KILL TERM; do
 done
 
 if has python3; then
-	for function in clocks descriptors long_writes busy_waits signals timers children main_thread_ends; do
+	for function in $kernel_functions; do
 		check $function calls $function
 	done
 	check 'each run has empty directories' calls files --node-count 2 --seeds 1..3 --jobs 1 -q
 	check 'sockets' says 255 'it uses sockets' calls sockets
+	check 'the socket is named' grep -q 'python.* binds one to mine$' "$said"
+	for function in tcp_server udp_server raw_socket; do
+		check $function says 255 'it uses sockets' calls $function
+	done
+	for function in tcp_client udp_client; do
+		check "$function reaches nobody" says 255 'python.* to 127.0.0.1:[0-9]*$' tests/vtime/unreached.py \
+			"$eddy" sim -w echo --node-count 1 --turn-limit 600 --bin tests/vtime/calls.py -- $function
+	done
 	check 'shared memory' says 255 'shared memory between processes' calls shared_memory
 	check 'spinning' says 255 'computed for 1 s without waiting' calls spinning --turn-limit 1
 	check 'a call that waits in the kernel' says 255 'in a system call that cannot' calls file_lock --turn-limit 5
 	check 'a crash in a thread' says 255 'killed by signal 11' calls crash
 	check 'a kill from outside' says 255 'killed by signal 9' calls killed
-	for call in 101:ptrace 135:personality 438:pidfd_getfd; do
-		check "a system that forbids ${call#*:}" says 255 "trace programs (${call#*:}: " \
-			tests/vtime/forbid.py ${call%:*} "$eddy" sim -w g-set $(set_in cc) --seeds 1..2
+	for call in ptrace process_vm_readv; do
+		check "a system that forbids $call" says 255 "trace programs ($call: " \
+			tests/vtime/forbid.py $call "$eddy" sim -w g-set $(set_in cc) --seeds 1..2
 	done
-	check 'cooperation works there' tests/vtime/forbid.py 101 "$eddy" sim -w g-set --node-count 1 --turn-limit 600 \
+	check 'cooperation works there' tests/vtime/forbid.py ptrace "$eddy" sim -w g-set --node-count 1 --turn-limit 600 \
 		--cooperative --bin docs/cooperation/g_set.py
 
 	check 'snapshots of Python' as_in_sweep $(set_in python3)

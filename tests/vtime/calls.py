@@ -3,18 +3,22 @@
 are exact only under the tracer, or does something that the tracer must refuse."""
 import contextlib
 import ctypes
+import errno
 import fcntl
 import json
 import os
+import resource
 import select
 import signal
 import socket
+import struct
 import subprocess
 import sys
 import threading
 import time
 
 libc = ctypes.CDLL(None)
+ARM = os.uname().machine == "aarch64"
 
 
 @contextlib.contextmanager
@@ -58,6 +62,49 @@ def descriptors():
         assert os.read(r, 9) == b""
 
 
+def transfers():
+    """The other calls that read or write, and may have to wait."""
+    r, w = os.pipe()
+    room = bytearray(9)
+    with takes(1):
+        later(1, os.write, w, b"x")
+        assert os.preadv(r, [room], -1, os.RWF_HIPRI) == 1
+    with takes(1):
+        later(1, open(r, "rb", closefd=False).read, 1 << 20)
+        assert os.pwritev(w, [bytes(1 << 19)] * 2, -1, os.RWF_HIPRI) == 1 << 20
+    here, there = socket.socketpair()
+    with takes(2):
+        later(1, there.send, b"ab")
+        later(2, there.send, b"cde")
+        assert here.recv(4, socket.MSG_WAITALL) == b"abcd" and here.recv(4) == b"e"
+    here.setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack("ll", 3, 0))
+    with takes(3), contextlib.suppress(BlockingIOError):
+        assert not here.recv(1)
+
+
+def reused_descriptors():
+    """A number stands for another pipe once it has been closed, in whichever way, and a reader sees the end."""
+    null = os.open(os.devnull, os.O_RDONLY)
+    for close in os.close, lambda fd: os.closerange(fd, 2000), lambda fd: os.dup2(null, fd), lambda fd: os.dup2(null, fd, False):
+        r, w = os.pipe()
+        os.write(w, b"x")
+        close(w)
+        assert os.read(r, 9) == b"x" and os.read(r, 9) == b""
+    for fd in range(3, 1100):
+        with contextlib.suppress(OSError):
+            os.set_inheritable(fd, False)
+    assert subprocess.check_output("echo x", shell=True, close_fds=False) == b"x\n"
+    for fd in range(3, 1100):
+        libc.close(fd)
+    descriptors()
+
+
+def time_left():
+    """select() changes its time limit only by the time that has passed."""
+    limit = (ctypes.c_long * 2)(5, 0)
+    assert libc.select(2, None, (ctypes.c_long * 16)(2), None, limit) == 1 and list(limit) == [5, 0]
+
+
 def long_writes():
     data = os.urandom(1 << 20)
     for r, w in os.pipe(), [end.detach() for end in socket.socketpair()]:
@@ -71,7 +118,10 @@ def busy_waits():
         end = time.time() + 0.05
         while time.time() < end:
             pass
-    for look in os.sched_yield, lambda: time.sleep(0), lambda: select.select([], [], [], 0):
+    always = select.poll()
+    always.register(os.pipe()[1], select.POLLOUT)
+    for look in (os.sched_yield, lambda: time.sleep(0), lambda: select.select([], [], [], 0), always.poll,
+                 lambda: always.poll() and os.sched_yield()):
         flag = []
         with takes(0.05):
             later(0.05, flag.append, 1)
@@ -120,9 +170,66 @@ def children():
     assert int(subprocess.check_output("echo $PPID", shell=True)) == os.getpid()
 
 
+def own_ids():
+    """Calls take the ids that getpid() and gettid() have told."""
+    me, files = os.getpid(), resource.RLIMIT_NOFILE
+    assert resource.prlimit(me, files) == resource.getrlimit(files)
+    assert os.sched_rr_get_interval(threading.get_native_id()) >= 0
+    assert libc.clock_getcpuclockid(me, ctypes.byref(ctypes.c_int())) == 0
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+    main = ctypes.c_ulong(threading.get_ident())
+    for queue, target in (libc.sigqueue, me), (libc.pthread_sigqueue, main):
+        with takes(1):
+            later(1, queue, target, signal.SIGUSR1, None)
+            assert signal.sigtimedwait([signal.SIGUSR1], 5).si_pid == me
+    assert libc.sigqueue(1, 0, None) == -1
+
+
+def robust_mutex():
+    attributes, mutex = ctypes.create_string_buffer(16), ctypes.create_string_buffer(64)
+    assert libc.pthread_mutexattr_setrobust(attributes, 1) == libc.pthread_mutex_init(mutex, attributes) == 0
+
+    def hold(seconds):
+        libc.pthread_mutex_lock(mutex)
+        time.sleep(seconds)
+
+    def inherit(seconds):
+        with takes(seconds):
+            assert libc.pthread_mutex_lock(mutex) == errno.EOWNERDEAD
+        assert libc.pthread_mutex_consistent(mutex) == libc.pthread_mutex_unlock(mutex) == 0
+
+    for held, waited in (3, 2), (0, 0):
+        later(0, hold, held)
+        time.sleep(1)
+        inherit(waited)
+    later(1, lambda: inherit(1) or serve())
+    hold(2)
+    libc.syscall(93 if ARM else 60, 0)
+
+
+def computer():
+    """One processor, idle since a boot 1000 s before the run, by whichever way one asks."""
+    def read(path):
+        with open(path, "rb", 0) as file:
+            return b"".join(iter(lambda: file.read(7), b"")).decode()
+
+    time.sleep(50)
+    assert os.cpu_count() == len(os.sched_getaffinity(0)) == os.sysconf("SC_NPROCESSORS_CONF") == 1
+    assert {read("/sys/devices/system/cpu/" + name) for name in ["online", "present", "possible"]} == {"0\n"}
+    assert read("/proc/cpuinfo").count("processor\t") == read("/proc/stat").count("\ncpu") == 1
+    assert "MHz" not in read("/proc/cpuinfo") and os.getloadavg() == (0, 0, 0)
+    assert abs(int(read("/proc/stat").split("btime")[1].split()[0]) + 1050 - time.time()) < 2
+    info = (ctypes.c_long * 16)()
+    assert libc.sysinfo(info) == 0 and info[0] == int(float(read("/proc/uptime").split()[0])) == 1050
+    assert info[4] // 2 == info[5] and f"MemAvailable: {info[5] // 1024} kB" in read("/proc/meminfo")
+    began = time.monotonic_ns()
+    assert {libc.sched_getcpu() for _ in range(16)} == {0}
+    assert 1000 < time.monotonic_ns() - began < 1000000
+
+
 def main_thread_ends():
     later(1, serve)
-    libc.syscall(60, 0)
+    libc.syscall(93 if ARM else 60, 0)
 
 
 def files():
@@ -132,6 +239,26 @@ def files():
 
 def sockets():
     socket.socket(socket.AF_UNIX).bind("mine")
+
+
+def tcp_client():
+    socket.create_connection(("127.0.0.1", int(sys.argv[2])))
+
+
+def udp_client():
+    socket.socket(socket.AF_INET, socket.SOCK_DGRAM).sendmsg([b"x"], [], 0, ("127.0.0.1", int(sys.argv[2])))
+
+
+def tcp_server():
+    socket.socket().listen()
+
+
+def udp_server():
+    socket.socket(socket.AF_INET, socket.SOCK_DGRAM).bind(("", 0))
+
+
+def raw_socket():
+    socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_UDP)
 
 
 def shared_memory():
@@ -157,11 +284,14 @@ def crash():
 
 
 def killed():
-    """As by the kernel, for want of memory: the tracer does not see sigqueue()."""
-    pid = int(os.readlink("/proc/self"))
+    """As by the kernel, for want of memory: the tracer does not see the signal that a pipe sends to its owner."""
+    r, w = os.pipe()
+    fcntl.fcntl(r, fcntl.F_SETOWN, int(os.readlink("/proc/self")))
+    fcntl.fcntl(r, fcntl.F_SETSIG, signal.SIGKILL)
+    fcntl.fcntl(r, fcntl.F_SETFL, os.O_ASYNC)
     later(5, print)
     if os.fork() == 0:
-        libc.sigqueue(pid, signal.SIGKILL, None)
+        os.write(w, b"x")
         sum(range(3000000))
     time.sleep(2)
 

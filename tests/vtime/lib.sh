@@ -2,9 +2,10 @@
 #
 # What the tests of `eddy sim --bin` share. They read this file after tests/lib.sh.
 
-eddy=$(cd "$build/bin" && pwd)/eddy
+build_path=$(cd "$build" && pwd)
+eddy=$build_path/bin/eddy
 export PYTHONDONTWRITEBYTECODE=1
-export GOCACHE="${eddy%/bin/eddy}/go-cache"
+export GOCACHE="$build_path/go-cache"
 # A version manager's wrapper around Python takes longer than a whole run.
 if python=$(python3 -c 'import sys; print(sys.executable)' 2>/dev/null); then
 	mkdir "$scratch/path" && ln -s "$python" "$scratch/path/python3" && PATH=$scratch/path:$PATH
@@ -22,6 +23,12 @@ sim() {
 	"$eddy" sim -w g-set --node-count 5 --time-limit 20 --nemesis partition --nemesis-interval 2 --latency 10 \
 		--turn-limit 600 --minimise-budget 3600 --scenario "$scratch/scenario" "$@"
 }
+
+# calls FUNCTION FLAG...: runs one function of calls.py. These are the ones that must pass.
+calls() { sim -w echo --node-count 1 --time-limit 1 --init-timeout 10000 --bin tests/vtime/calls.py "$@"; }
+# shellcheck disable=SC2034 # for the scripts that read this file
+kernel_functions='clocks descriptors transfers reused_descriptors time_left long_writes busy_waits signals timers children
+	own_ids robust_mutex computer main_thread_ends'
 
 # says STATUS REGEX COMMAND...: the command ends with this status, and prints such a line. Its output stays in $said.
 said=$scratch/said
@@ -41,6 +48,13 @@ repeats() {
 		says 0 "$hash" sim -q "$@" || { echo "expected: $hash" && return 1; }
 		hash=$(grep '^hash ' "$said") left=$((left - 1))
 	done
+}
+
+# as_in_sweep FLAG...: the last seed of a sweep, which starts from snapshots, has the messages that it has alone.
+as_in_sweep() {
+	sim -q --node-count 2 --time-limit 2 --store "$scratch/sweep" --seeds 30..34 --jobs 1 "$@" &&
+		sim -q --node-count 2 --time-limit 2 --store "$scratch/alone" --seed 34 "$@" &&
+		cmp "$scratch/sweep/g-set/latest/messages.jsonl" "$scratch/alone/g-set/latest/messages.jsonl"
 }
 
 # eventually COMMAND...: it succeeds before it has been tried for ten minutes.
@@ -82,6 +96,31 @@ needs_tracing() {
 	exit
 }
 
+# in_docker FUNCTION ARGUMENT...: its eddy runs under a filter that refuses what Docker's default profile does.
+in_docker() (
+	printf '#!/bin/sh\nexec "%s" docker "%s" "$@"\n' "$PWD/tests/vtime/forbid.py" "$eddy" >"$scratch/docker"
+	chmod +x "$scratch/docker"
+	eddy=$scratch/docker
+	"$@"
+)
+
+# prints_the_same WORD PROGRAM: in two runs a program prints the same line, which ends with this word.
+prints_the_same() {
+	for run in first second; do
+		says 0 " $1\$" sim --node-count 1 --time-limit 1 --log-stderr --bin sh -- \
+			-c "$2 >&2 && exec $build_path/bin/g-set" || return 2
+		grep " $1\$" "$said" >"$scratch/$run"
+	done
+	diff "$scratch/first" "$scratch/second"
+}
+
+# starts_twice: ten seeds start a program only twice, and then use its snapshot.
+starts_twice() {
+	rm -f "$scratch/starts"
+	sim -q -w unique-ids --node-count 1 --time-limit 1 --seeds 1..10 --jobs 1 --bin tests/vtime/ids.py \
+		"open('$scratch/starts', 'a').write('x')" && grep -qx xx "$scratch/starts"
+}
+
 # set_in TOOL: builds the set in the language of this tool, and prints the flags that run it.
 set_in() {
 	case $1 in
@@ -92,5 +131,20 @@ set_in() {
 	go) go build -o "$scratch/set-go" tests/vtime/set.go && echo "--bin $scratch/set-go" ;;
 	rustc) rustc -O -o "$scratch/set-rust" tests/vtime/set.rs && echo "--bin $scratch/set-rust" ;;
 	javac) javac -d "$scratch" tests/vtime/GrowingSet.java && echo "--bin java -- -cp $scratch GrowingSet" ;;
+	escript) echo '--bin tests/vtime/set.escript' ;;
+	tsx) echo "--bin tsx -- $PWD/tests/vtime/set.ts" ;;
+	dotnet) compile_csharp GrowingSet && echo "--bin dotnet -- $scratch/GrowingSet.dll" ;;
 	esac
+}
+
+# compile_csharp NAME: calls the compiler itself, since `dotnet build` takes long and looks for packages.
+compile_csharp() {
+	home=$(dirname "$(realpath "$(command -v dotnet)")")
+	compiler=$(find "$home/sdk" -name csc.dll | sort | tail -n 1)
+	libraries=$(find "$home/packs/Microsoft.NETCore.App.Ref" -path '*/ref/net*' -type d | sort | tail -n 1)
+	printf -- '-r:"%s"\n' "$libraries"/System*.dll >"$scratch/references"
+	echo '{"runtimeOptions": {"framework": {"name": "Microsoft.NETCore.App", "version": "6.0.0"},
+		"rollForward": "LatestMajor", "configProperties": {"System.Globalization.Invariant": true}}}' \
+		>"$scratch/$1.runtimeconfig.json"
+	dotnet "$compiler" -nologo -out:"$scratch/$1.dll" "@$scratch/references" "tests/vtime/$1.cs" >&2
 }

@@ -179,7 +179,7 @@ sys_timer_create(struct thread *t)
 bool
 sys_timerfd_create(struct thread *t)
 {
-	int fd = (int)thread_execute(t, SYS_eventfd2, (uint64_t[6]){0, t->args[1]});
+	int fd = (int)thread_inject(t, SYS_eventfd2, (uint64_t[6]){0, t->args[1]});
 	struct alarm *alarm = find(t->tracee, true, fd);
 
 	if (alarm != NULL)

@@ -7,11 +7,7 @@
 #include <linux/seccomp.h>
 #include <sys/prctl.h>
 
-/* Numbers that older headers lack. */
-#define CALL_OPENAT2      437
-#define CALL_EPOLL_PWAIT2 441
-#define CALL_FUTEX_WAITV  449
-#define CALL_FUTEX_WAIT   455
+#define X32_CALLS 0x40000000 /* the numbers from here on are those of x32 */
 
 /* For calls that only snapshot.c wants to see. */
 static bool
@@ -40,30 +36,15 @@ sys_signalfd(struct thread *t)
 	return thread_refuse(t, "it uses signalfd");
 }
 
-/* Threads always run on the processor with the number 0. */
-static bool
-sys_processor(struct thread *t)
-{
-	uint64_t set;
-	const unsigned zero = 0;
-
-	if (t->call == SYS_sched_setaffinity)
-		return thread_answer(t, 0);
-	if (t->call == SYS_getcpu) {
-		thread_write(t, t->args[1], &zero, sizeof(zero));
-		return thread_answer_with(t, 0, t->args[0], &zero, sizeof(zero));
-	}
-	set = (UINT64_C(1) << machine_processors(t->machine)) - 1;
-	return t->args[1] < sizeof(set) || thread_answer_with(t, sizeof(set), t->args[2], &set, sizeof(set));
-}
-
 static sys_fn *const handlers[] = {
     [SYS_read] = sys_read,
     [SYS_readv] = sys_read,
+    [SYS_preadv2] = sys_read,
     [SYS_recvfrom] = sys_read,
     [SYS_recvmsg] = sys_read,
     [SYS_write] = sys_write,
     [SYS_writev] = sys_write,
+    [SYS_pwritev2] = sys_write,
     [SYS_sendto] = sys_write,
     [SYS_sendmsg] = sys_write,
     [SYS_poll] = sys_poll,
@@ -108,6 +89,8 @@ static sys_fn *const handlers[] = {
     [SYS_kill] = sys_kill,
     [SYS_tkill] = sys_kill,
     [SYS_tgkill] = sys_kill,
+    [SYS_rt_sigqueueinfo] = sys_kill,
+    [SYS_rt_tgsigqueueinfo] = sys_kill,
     [SYS_pause] = sys_suspend,
     [SYS_rt_sigsuspend] = sys_suspend,
     [SYS_rt_sigtimedwait] = sys_sigtimedwait,
@@ -128,9 +111,21 @@ static sys_fn *const handlers[] = {
     [SYS_sched_setparam] = sys_with_id,
     [SYS_sched_getscheduler] = sys_with_id,
     [SYS_sched_setscheduler] = sys_with_id,
-    [SYS_sched_getaffinity] = sys_processor,
-    [SYS_sched_setaffinity] = sys_processor,
-    [SYS_getcpu] = sys_processor,
+    [SYS_sched_getattr] = sys_with_id,
+    [SYS_sched_setattr] = sys_with_id,
+    [SYS_sched_rr_get_interval] = sys_with_id,
+    [SYS_ioprio_get] = sys_with_id,
+    [SYS_ioprio_set] = sys_with_id,
+    [SYS_prlimit64] = sys_with_id,
+    [SYS_get_robust_list] = sys_with_id,
+    [SYS_process_vm_readv] = sys_with_id,
+    [SYS_process_vm_writev] = sys_with_id,
+    [SYS_clock_getres] = sys_clock_resolution,
+
+    [SYS_sched_getaffinity] = sys_affinity,
+    [SYS_sched_setaffinity] = sys_affinity,
+    [SYS_getcpu] = sys_getcpu,
+    [SYS_sysinfo] = sys_sysinfo,
     [SYS_clone] = sys_pass,
     [SYS_epoll_create] = sys_pass,
     [SYS_epoll_create1] = sys_pass,
@@ -143,16 +138,23 @@ static sys_fn *const handlers[] = {
     [SYS_pidfd_open] = sys_missing,
     [SYS_pidfd_send_signal] = sys_missing,
     [SYS_splice] = sys_missing,
+    [SYS_tee] = sys_missing,
+    [SYS_vmsplice] = sys_missing,
     [SYS_sendfile] = sys_missing,
     [SYS_sendmmsg] = sys_missing,
     [SYS_recvmmsg] = sys_missing,
     [CALL_EPOLL_PWAIT2] = sys_missing,
     [CALL_FUTEX_WAITV] = sys_missing,
+    [CALL_FUTEX_WAKE] = sys_missing,
     [CALL_FUTEX_WAIT] = sys_missing,
+    [CALL_FUTEX_REQUEUE] = sys_missing,
+    [SYS_adjtimex] = sys_missing,
+    [SYS_clock_adjtime] = sys_missing,
 
-    [SYS_connect] = sys_socket,
-    [SYS_bind] = sys_socket,
-    [SYS_listen] = sys_socket,
+    [SYS_socket] = sys_socket,
+    [SYS_connect] = sys_address,
+    [SYS_bind] = sys_address,
+    [SYS_listen] = sys_listen,
     [SYS_shmget] = sys_shared,
     [SYS_semget] = sys_shared,
     [SYS_msgget] = sys_shared,
@@ -165,6 +167,10 @@ static sys_fn *const handlers[] = {
 bool
 calls_handle(struct thread *t)
 {
+	if (!t->hold.again) {
+		t->repeats = t->call == t->last_call ? t->repeats + 1 : 0;
+		t->last_call = t->call;
+	}
 	return (size_t)t->call >= CALLS || handlers[t->call] == NULL || handlers[t->call](t);
 }
 
@@ -181,17 +187,25 @@ filter_open(struct sock_fprog *program, unsigned call)
 	program->len += sizeof(code) / sizeof(code[0]);
 }
 
+/* Calls in the manner of a 32-bit program have other numbers, and would pass unseen. */
 bool
 calls_filter(void)
 {
-	struct sock_filter code[2 * CALLS + 2] = {
-	    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr))};
-	struct sock_fprog program = {1, code};
+	const struct sock_filter beginning[] = {
+	    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, arch)),
+	    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, cpu.audit_arch, 0, 2),
+	    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+	    BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, X32_CALLS, 0, 1),
+	    BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS),
+	};
+	struct sock_filter code[2 * CALLS];
+	struct sock_fprog program = {sizeof(beginning) / sizeof(beginning[0]), code};
 
+	memcpy(code, beginning, sizeof(beginning));
 	for (unsigned call = 0; call < CALLS; call++) {
 		if (handlers[call] == sys_open)
 			filter_open(&program, call);
-		if (handlers[call] == NULL || handlers[call] == sys_open)
+		if ((handlers[call] == NULL && !courier_watches(call)) || handlers[call] == sys_open)
 			continue;
 		code[program.len++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 1);
 		code[program.len++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE);

@@ -29,8 +29,6 @@ descriptors_ready(struct thread *t)
 
 	while ((ready = poll(t->hold.fds, t->hold.fd_count, 0)) == -1 && errno == EINTR)
 		continue;
-	if (ready > 0)
-		t->spins = 0;
 	return ready > 0;
 }
 
@@ -64,25 +62,45 @@ refuse_many(struct thread *t)
 	return thread_refuse(t, "it polls more than 1024 descriptors");
 }
 
+/*
+ * Lets the kernel do a call with a time limit at this address. The kernel would take the real time that it needs from
+ * that limit, unless personality(2) has told it not to.
+ */
+static bool
+pass_timed(struct thread *t, uint64_t address)
+{
+	int64_t limit[2];
+
+	if (!t->hold.interrupted && !vclock_spin(t))
+		return false;
+	if (!launch_has_personality() && address != 0 && thread_read(t, address, limit, sizeof(limit))) {
+		thread_execute(t, t->call, t->args);
+		thread_write(t, address, limit, sizeof(limit));
+	}
+	return true;
+}
+
 bool
 sys_poll(struct thread *t)
 {
-	int64_t span = t->call == SYS_poll ? milliseconds(t->args[2]) : vclock_read(t, t->args[2], 1);
+	uint64_t limit = t->call == SYS_poll ? 0 : t->args[2];
+	int64_t span = t->call == SYS_poll ? milliseconds(t->args[2]) : vclock_read(t, limit, 1);
 	struct pollfd fds[DESCRIPTORS_MAX];
 	size_t count = (unsigned)t->args[1];
 
 	if (count > DESCRIPTORS_MAX)
 		return refuse_many(t);
 	if (span < 0 || t->hold.interrupted || !thread_read(t, t->args[0], fds, count * sizeof(*fds)))
-		return true;
+		return pass_timed(t, limit);
 	for (size_t i = 0; i < count; i++) {
 		fds[i].revents = 0;
 		if (fds[i].fd >= 0 && descriptors_watch(t, fds[i].fd, fds[i].events) == -1)
-			return true;
+			return pass_timed(t, limit);
 	}
 	signals_mask(t, t->call == SYS_ppoll ? t->args[3] : 0);
-	return descriptors_ready(t) ||
-	       (vclock_waited(t, span) && thread_answer_with(t, 0, t->args[0], fds, count * sizeof(*fds)));
+	if (descriptors_ready(t))
+		return pass_timed(t, limit);
+	return vclock_waited(t, span) && thread_answer_with(t, 0, t->args[0], fds, count * sizeof(*fds));
 }
 
 /* Watches the descriptors in a set of select(2). Returns false if the kernel would refuse it. */
@@ -113,11 +131,11 @@ sys_select(struct thread *t)
 
 	if (count > DESCRIPTORS_MAX)
 		return refuse_many(t);
-	if (t->hold.timed)
+	if (t->hold.timed && !t->hold.pausing)
 		vclock_write(t, t->args[4], unit, vclock_left(t));
 	if (span < 0 || t->hold.interrupted || !watch_set(t, t->args[1], count, POLLIN) ||
 	    !watch_set(t, t->args[2], count, POLLOUT) || descriptors_ready(t))
-		return true;
+		return pass_timed(t, t->args[4]);
 	if (t->call == SYS_pselect6 && t->args[5] != 0 && thread_read(t, t->args[5], &mask, sizeof(mask)))
 		signals_mask(t, mask);
 	if (!vclock_waited(t, span))
@@ -133,7 +151,7 @@ bool
 sys_epoll_wait(struct thread *t)
 {
 	if (descriptors_watch(t, (int)t->args[0], POLLIN) == -1 || descriptors_ready(t) || t->hold.interrupted)
-		return true;
+		return pass_timed(t, 0);
 	signals_mask(t, t->call == SYS_epoll_pwait ? t->args[4] : 0);
 	return vclock_waited(t, milliseconds(t->args[3])) && thread_answer(t, 0);
 }

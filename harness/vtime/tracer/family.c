@@ -6,9 +6,11 @@
 
 #if TRACER
 #include <dirent.h>
+#include <limits.h>
 #include <sched.h>
 
-#define CODE_SEGMENT_64 0x33
+/* The id of a clock of processor time holds the complement of a process id, above three bits that tell its kind. */
+#define CLOCK_KIND_BITS 3
 
 struct thread *
 family_add(struct machine *m, struct tracee *tracee, pid_t tid)
@@ -50,7 +52,7 @@ family_cloned(struct thread *parent, bool vfork)
 		return;
 	thread_wait((pid_t)tid);
 	child = family_add(m, (flags & CLONE_THREAD) != 0 ? parent->tracee : NULL, (pid_t)tid);
-	child->clear_tid = (flags & CLONE_CHILD_CLEARTID) != 0 ? parent->args[3] : 0;
+	child->clear_tid = (flags & CLONE_CHILD_CLEARTID) != 0 ? parent->args[cpu.clear_tid_argument] : 0;
 	if (child->tracee != parent->tracee) {
 		child->tracee->clock = parent->tracee->clock;
 		child->tracee->parent_id = parent->tracee->id;
@@ -80,13 +82,13 @@ family_executed(struct thread *t)
 {
 	release_parents(t->machine, t->tid);
 	alarms_delete(t->tracee, 1);
+	courier_forget(t->tracee, 0, UINT_MAX);
 	t->clear_tid = t->tracee->clock = t->racer.breakpoint = 0;
 	if (thread_resume(t, PTRACE_SYSCALL, 0) != STOP_RETURN)
 		return;
-	thread_load(t);
-	if (t->regs.cs != CODE_SEGMENT_64)
+	if (!thread_load(t))
 		thread_refuse(t, "it is a 32-bit program");
-	else if (!vdso_install(t))
+	else if (!start_program(t))
 		thread_refuse(t, "it is a program whose memory eddy may not change");
 	vclock_update(t->machine);
 }
@@ -148,6 +150,7 @@ bury(struct machine *m, struct tracee *tracee)
 
 	overtime_running(NULL);
 	close(tracee->pidfd);
+	courier_forget(tracee, 0, UINT_MAX);
 	status = reap_process(tracee->pid);
 	release_parents(m, tracee->pid);
 	TAILQ_FOREACH_SAFE (t, &m->threads, link, next)
@@ -167,8 +170,7 @@ bury(struct machine *m, struct tracee *tracee)
 void
 family_kill(struct machine *m, struct tracee *tracee)
 {
-	syscall(SYS_pidfd_send_signal, tracee->pidfd, SIGKILL, NULL, 0);
-	if (tracee->pidfd == -1)
+	if (syscall(SYS_pidfd_send_signal, tracee->pidfd, SIGKILL, NULL, 0) == -1 && errno != ESRCH)
 		kill(tracee->pid, SIGKILL);
 	bury(m, tracee);
 }
@@ -187,6 +189,7 @@ has_siblings(const struct thread *t)
 void
 family_exiting(struct thread *t)
 {
+	futex_abandon(t);
 	if (t->call != SYS_exit || !has_siblings(t)) {
 		bury(t->machine, t->tracee);
 		return;
@@ -212,25 +215,41 @@ sys_identity(struct thread *t)
 	return thread_answer(t, t->call == SYS_getpid ? t->tracee->id : t->id);
 }
 
-static void
+/* Returns whether it was a told id. */
+static bool
 make_real(const struct machine *m, uint64_t *id)
 {
 	const struct thread *t = family_find(m, (pid_t)*id);
 
-	if (t != NULL)
-		*id = (uint64_t)t->tid;
+	if (t == NULL || t->tid == (pid_t)*id)
+		return false;
+	*id = (uint64_t)t->tid;
+	return true;
 }
 
 /* For calls whose first or second argument is the id of a thread or process. */
 bool
 sys_with_id(struct thread *t)
 {
-	bool second = t->call == SYS_getpriority || t->call == SYS_setpriority;
+	bool second = t->call == SYS_getpriority || t->call == SYS_setpriority || t->call == SYS_ioprio_get ||
+		      t->call == SYS_ioprio_set;
+	bool changed = make_real(t->machine, &t->args[second]);
 
-	make_real(t->machine, &t->args[second]);
 	if (t->call == SYS_setpgid)
-		make_real(t->machine, &t->args[1]);
-	return thread_answer(t, thread_execute(t, t->call, t->args));
+		changed |= make_real(t->machine, &t->args[1]);
+	return !changed || thread_answer(t, thread_execute(t, t->call, t->args));
+}
+
+/* clock_getcpuclockid(3) asks for it, to see whether a process exists. */
+bool
+sys_clock_resolution(struct thread *t)
+{
+	int clock = (int)t->args[0];
+
+	if (clock >= 0 || family_find(t->machine, ~clock >> CLOCK_KIND_BITS) == NULL)
+		return true;
+	vclock_write(t, t->args[1], 1, 1);
+	return thread_answer(t, 0);
 }
 
 /* wait4(2) and waitid(2) are done with WNOHANG, and again whenever a process has ended. */
@@ -261,7 +280,9 @@ sys_wait(struct thread *t)
 bool
 sys_exec(struct thread *t)
 {
-	return (t->tid == t->tracee->pid && !has_siblings(t)) ||
-	       thread_refuse(t, "it calls exec while it has other threads");
+	if (t->tid != t->tracee->pid || has_siblings(t))
+		return thread_refuse(t, "it calls exec while it has other threads");
+	courier_keep_open(t);
+	return true;
 }
 #endif

@@ -6,6 +6,8 @@
 #include <linux/futex.h>
 #include <time.h>
 
+#define ROBUST_MAX 2048 /* mutexes in the list of a thread, as in the kernel */
+
 /* Wakes at most `most` threads that wait at an address, or moves them to `requeue` if that is not 0. Returns how many.
  */
 static int
@@ -32,6 +34,41 @@ void
 futex_wake_all(struct thread *t, uint64_t address)
 {
 	wake(t, address, FUTEX_BITSET_MATCH_ANY, INT_MAX, 0);
+}
+
+static void
+abandon(struct thread *t, uint64_t address)
+{
+	uint32_t value, owner;
+
+	thread_read(t, address, &value, sizeof(value));
+	owner = value & FUTEX_TID_MASK;
+	value = (value & FUTEX_WAITERS) | FUTEX_OWNER_DIED;
+	if ((owner == (uint32_t)t->tid || owner == (uint32_t)t->id) && thread_write(t, address, &value, sizeof(value)))
+		wake(t, address, FUTEX_BITSET_MATCH_ANY, 1, 0);
+}
+
+/*
+ * The kernel would do this, but it knows neither the told id nor the held threads. The list is a ring through its head.
+ * The lowest bit of a link is a flag.
+ */
+void
+futex_abandon(struct thread *t)
+{
+	struct { /* struct robust_list_head */
+		uint64_t first, offset;
+	} head;
+	uint64_t address = 0, size, link;
+
+	if (syscall(SYS_get_robust_list, t->tid, &address, &size) == -1 ||
+	    !thread_read(t, address, &head, sizeof(head)))
+		return;
+	link = head.first & ~UINT64_C(1);
+	for (int i = 0; i < ROBUST_MAX && link != address && link != 0; i++) {
+		abandon(t, link + head.offset);
+		thread_read(t, link, &link, sizeof(link));
+		link &= ~UINT64_C(1);
+	}
 }
 
 /* Returns whether another process may have the futex, too. A line of the map is "7f00-7f10 rw-s ...". */

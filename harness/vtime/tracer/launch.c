@@ -21,7 +21,10 @@
 struct progress {
 	const char *step; /* what it has tried last; NULL: the exec */
 	int error;
+	bool has_personality;
 };
+
+static bool has_personality;
 
 /* ---- the child ----------------------------------------------------------- */
 
@@ -29,7 +32,7 @@ static void
 require(struct progress *progress, const char *step, bool done)
 {
 	if (!done) {
-		*progress = (struct progress){step, errno};
+		*progress = (struct progress){.step = step, .error = errno};
 		_exit(127);
 	}
 }
@@ -46,7 +49,7 @@ become_traced(struct progress *progress)
 	sigemptyset(&none);
 	sigprocmask(SIG_SETMASK, &none, NULL);
 	setrlimit(RLIMIT_CORE, &(struct rlimit){0});
-	require(progress, "personality", personality(ADDR_NO_RANDOMIZE | STICKY_TIMEOUTS) != -1);
+	progress->has_personality = personality(ADDR_NO_RANDOMIZE | STICKY_TIMEOUTS) != -1;
 	require(progress, "ptrace", thread_ptrace(PTRACE_TRACEME, 0, 0, 0) == 0);
 	raise(SIGSTOP);
 	require(progress, "seccomp", calls_filter());
@@ -92,7 +95,7 @@ follow(pid_t pid, struct progress *progress)
 	int stop;
 
 	if (pid == -1)
-		*progress = (struct progress){"fork", errno};
+		*progress = (struct progress){.step = "fork", .error = errno};
 	if (pid == -1 || !WIFSTOPPED(thread_wait(pid)))
 		return STOP_EXIT;
 	thread_ptrace(PTRACE_SETOPTIONS, pid, 0, OPTIONS);
@@ -103,26 +106,60 @@ follow(pid_t pid, struct progress *progress)
 	return stop;
 }
 
+/* Returns whether eddy can take a copy of a descriptor from a child. */
+static bool
+can_take(pid_t pid, int fd)
+{
+	int pidfd = (int)syscall(SYS_pidfd_open, pid, 0);
+	int copy = pidfd != -1 ? (int)syscall(SYS_pidfd_getfd, pidfd, fd, 0) : -1;
+
+	close(copy);
+	close(pidfd);
+	return copy != -1;
+}
+
 /* Tries on a stopped child what the tracer needs beside ptrace(2), and ends it. */
 static void
 try_access(pid_t pid, struct progress *progress)
 {
 	const struct thread child = {.tid = pid};
-	int pidfd = (int)syscall(SYS_pidfd_open, pid, 0), word;
-	int copy = pidfd != -1 ? (int)syscall(SYS_pidfd_getfd, pidfd, STDERR_FILENO, 0) : -1;
+	int word;
 
-	if (copy == -1)
-		*progress = (struct progress){"pidfd_getfd", errno};
-	else if (!thread_read(&child, (uintptr_t)progress, &word, sizeof(word)))
-		*progress = (struct progress){"process_vm_readv", errno};
+	has_personality = progress->has_personality;
+	if (!can_take(pid, STDERR_FILENO))
+		courier_employ();
+	if (!thread_read(&child, (uintptr_t)progress, &word, sizeof(word)))
+		*progress = (struct progress){.step = "process_vm_readv", .error = errno};
 	else if (access("/proc/self/task", R_OK) == -1)
-		*progress = (struct progress){"/proc", errno};
+		*progress = (struct progress){.step = "/proc", .error = errno};
 	else
 		progress->step = NULL;
-	close(copy);
-	close(pidfd);
 	kill(pid, SIGKILL);
 	family_reap(pid);
+}
+
+static void
+explain_refusal(const struct progress *progress, struct buffer *error)
+{
+	buffer_printf(error, "this system does not let eddy trace programs (%s: %s)\n", progress->step,
+	    strerror(progress->error));
+	if (!emulation_explain(error))
+		buffer_append_string(error,
+		    "  in Docker:  docker run --cap-add SYS_PTRACE --security-opt seccomp=unconfined\n"
+		    "  with Yama:  sysctl kernel.yama.ptrace_scope=1\n"
+		    "  otherwise:  it takes Linux 5.6 or later with /proc, and no `strace -f` around eddy\n");
+}
+
+static void
+warn_of_gaps(bool hides_counter)
+{
+	if (!hides_counter && cpu.counter_readers != NULL)
+		warnx(
+		    "warning: this machine cannot hide the time-stamp counter: %s may not repeat", cpu.counter_readers);
+	if (!has_personality)
+		warnx("warning: this system refuses personality(2), as Docker does, so eddy fixes addresses itself. "
+		      "Seeds "
+		      "repeat here, but a program that orders or hashes by address may run otherwise outside");
 }
 
 bool
@@ -133,26 +170,28 @@ launch_probe(struct buffer *error)
 	pid_t pid;
 	int stop;
 
-	*progress = (struct progress){"ptrace", EPERM}; /* a strict filter kills the child without a word */
+	*progress = (struct progress){.step = "ptrace", .error = EPERM}; /* a strict filter kills without a word */
 	if ((pid = os_fork(SIGKILL)) == 0) {
 		become_traced(progress);
-		__asm__ volatile("rdtsc; int3" : : : "rax", "rdx");
+		cpu_read_counter();
+		raise(SIGTRAP);
 		_exit(0);
 	}
 	if ((stop = follow(pid, progress)) != STOP_EXIT)
 		try_access(pid, progress);
 	allowed = progress->step == NULL;
-	if (!allowed)
-		buffer_printf(error,
-		    "this system does not let eddy trace programs (%s: %s)\n"
-		    "  in Docker:  docker run --cap-add SYS_PTRACE --security-opt seccomp=unconfined\n"
-		    "  with Yama:  sysctl kernel.yama.ptrace_scope=1\n"
-		    "  otherwise:  it takes Linux 5.6 or later with /proc, and no `strace -f` around eddy\n",
-		    progress->step, strerror(progress->error));
-	else if (stop != SIGSEGV)
-		warnx("warning: this machine cannot hide the time-stamp counter: programs in Go may not repeat");
+	if (allowed)
+		warn_of_gaps(stop == SIGSEGV);
+	else
+		explain_refusal(progress, error);
 	munmap(progress, sizeof(*progress));
 	return allowed;
+}
+
+bool
+launch_has_personality(void)
+{
+	return has_personality;
 }
 
 /* Gives the machine eddy's ends of three new pipes, and `theirs` the others. */
@@ -175,17 +214,19 @@ bool
 launch_program(struct machine *m, const char *directory, struct buffer *error)
 {
 	char *path = program_find(m->guest->node.options->bin, error);
-	int theirs[3] = {-1, -1, -1};
+	int theirs[3] = {-1, -1, -1}, channel = courier_channel(), socket = channel != -1 ? courier_open() : 0;
 	struct progress *progress;
 	pid_t pid;
 
 	if (path == NULL)
 		return false;
 	progress = progress_new();
-	if ((pid = open_pipes(m, theirs) ? os_fork(SIGKILL) : -1) == 0) {
+	if ((pid = socket != -1 && open_pipes(m, theirs) ? os_fork(SIGKILL) : -1) == 0) {
 		for (int i = 0; i < 3; i++)
 			dup2(theirs[i], i);
 		os_close_from(STDERR_FILENO + 1, true);
+		require(progress, "dup2",
+		    channel == -1 || (dup2(socket, channel) != -1 && fcntl(channel, F_SETFD, 0) != -1));
 		require(progress, "chdir", chdir(directory) == 0);
 		execute(progress, path, m->guest->node.options);
 	}

@@ -12,7 +12,7 @@
 
 #include "harness/vtime/guest.h"
 
-#if defined(__linux__) && defined(__x86_64__) && !defined(OS_PORTABLE)
+#if defined(__linux__) && (defined(__x86_64__) || defined(__aarch64__)) && !defined(OS_PORTABLE)
 #define TRACER 1
 #else
 #define TRACER 0
@@ -28,10 +28,10 @@
 #include <sys/queue.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
-#include <sys/user.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "cpu.h"
 #include "memory.h"
 #include "races.h"
 
@@ -39,7 +39,17 @@ struct shell_words;
 
 #define MACHINE_THREADS_MAX 2000
 #define TRACEE_ALARMS_MAX   32
+#define TRACEE_COPIES_MAX   64 /* courier.c keeps the copies of descriptors below this */
 #define MACHINE_START_SEEDS 32 /* so many seeds in a row share the start of a node: see snapshot.c */
+
+/* Numbers of system calls that older headers lack. They are the same on all processors. */
+#define CALL_CLOSE_RANGE   436
+#define CALL_OPENAT2       437
+#define CALL_EPOLL_PWAIT2  441
+#define CALL_FUTEX_WAITV   449
+#define CALL_FUTEX_WAKE    454
+#define CALL_FUTEX_WAIT    455
+#define CALL_FUTEX_REQUEUE 456
 
 /* A timer of setitimer(2), timer_create(2) or timerfd_create(2). */
 struct alarm {
@@ -59,6 +69,7 @@ struct tracee {
 	int pidfd;
 	uint64_t clock;                         /* the address of its struct vdso_clock */
 	struct alarm alarms[TRACEE_ALARMS_MAX]; /* the first one is ITIMER_REAL */
+	int copies[TRACEE_COPIES_MAX];          /* for courier.c; 0 or less: none */
 };
 
 enum thread_state {
@@ -72,7 +83,8 @@ enum thread_state {
 
 /* What a held thread waits for. It is zeroed for each system call. */
 struct hold {
-	bool again; /* the handler has held this call before */
+	bool again;   /* the handler has held this call before */
+	bool pausing; /* it could go on, but has done so too often without waiting */
 	bool timed;
 	int64_t deadline;
 	struct pollfd *fds; /* eddy's copies of descriptors */
@@ -83,7 +95,7 @@ struct hold {
 	uint64_t mask, awaited; /* `awaited`: the signals of sigtimedwait(2) */
 	uint64_t futex;
 	uint32_t bitset;
-	size_t written; /* bytes of a long write so far */
+	size_t done; /* bytes that eddy has read or written for it so far */
 };
 
 struct thread {
@@ -100,6 +112,9 @@ struct thread {
 	struct racer racer;
 	bool missed_signal; /* one may have come while it was preempted */
 	int spins;          /* how often in a row it has looked for something in vain, without waiting */
+	long last_call;
+	uint64_t repeats;   /* how many calls in a row before this one were of the same kind */
+	int slow_readings;  /* so many of its next readings of the clock take time */
 	uint64_t clear_tid; /* the futex that its end wakes */
 	pid_t vforked;      /* THREAD_VFORKED: the child */
 };
@@ -109,7 +124,7 @@ struct machine_state {
 	int pipes[3];   /* eddy's ends of stdin, stdout and stderr, non-blocking */
 	pid_t next_id;  /* for the next thread or process */
 	int processors; /* that it has been told of; 0: it has not asked */
-	uint64_t ticks; /* of the processor's time-stamp counter, on top of the time */
+	uint64_t ticks; /* of the processor's cycle counter, on top of the time */
 };
 
 struct machine {
@@ -158,25 +173,55 @@ int thread_wait(pid_t);
 int thread_kernel_state(pid_t);
 /* Runs a thread to its next stop, and returns that. STOP_EXIT also stands for a thread that is gone. */
 int thread_resume(const struct thread *, int request, int signal);
-/* Reads the registers into `regs`, `call` and `args`. */
-void thread_load(struct thread *);
+/* Reads the registers into `regs`, `call` and `args`. Returns false if it runs 32-bit code. */
+bool thread_load(struct thread *);
+/* Read and change a register in `regs`. */
+uint64_t thread_get(const struct thread *, enum cpu_register);
+void thread_set(struct thread *, enum cpu_register, uint64_t);
 /* Makes the system call return this, without the kernel doing it. Returns true, for a sys_fn to return. */
 bool thread_answer(struct thread *, int64_t result);
 /* The same, after copying bytes to an address unless that is 0. A bad address gives EFAULT. */
 bool thread_answer_with(struct thread *, int64_t result, uint64_t address, const void *, size_t);
 /* Makes the thread begin its system call anew when it goes on. */
-void thread_rewind(struct thread *);
+void thread_rewind(const struct thread *);
 /* Has the kernel do this call in place of the thread's own, and returns its result. Then answer or rewind. */
-int64_t thread_execute(struct thread *, long call, const uint64_t args[6]);
+int64_t thread_execute(const struct thread *, long call, const uint64_t args[6]);
+/* Brings it back to the beginning of its call, as `regs` have it, and leaves its signals pending. */
+void thread_call_again(const struct thread *);
+/* Has the kernel do this call before the thread's own, at which it then stands again. Returns the result. */
+int64_t thread_inject(const struct thread *, long call, const uint64_t args[6]);
 /* Copy from and to its memory. They return false for a bad address. */
 bool thread_read(const struct thread *, uint64_t address, void *, size_t);
 bool thread_write(const struct thread *, uint64_t address, const void *, size_t);
-/* Returns eddy's own copy of one of its descriptors, or -1. */
+/* The same for code, which it may not be allowed to write itself. */
+bool thread_patch(const struct thread *, uint64_t address, const void *, size_t);
+/* Returns eddy's own copy of one of its descriptors, or -1. It must stand at the beginning of a call. */
 int thread_descriptor(const struct thread *, int fd);
 /* Returns the text of a file in /proc/TID, which the caller frees; "" if it cannot be read. */
 char *thread_proc(const struct thread *, const char *name);
 /* Ends the run, since the program does what cannot be simulated: "it uses sockets". Returns false. */
 bool thread_refuse(struct thread *, const char *what);
+/* The same, with lines that say more. */
+bool thread_refuse_with(struct thread *, const char *what, const char *lines);
+
+/* ---- courier.c: copies of descriptors without pidfd_getfd(2) --------------------- */
+
+/* Has all programs that start from now on served by the courier. */
+void courier_employ(void);
+/* Returns the number that the courier's socket has in each traced process, or -1 if the courier is not employed. */
+int courier_channel(void);
+/* Returns the socket that a new program is to get under that number, or -1 with errno set. It stays the courier's. */
+int courier_open(void);
+/* Does the work of thread_descriptor(). */
+int courier_copy(const struct thread *, int fd);
+/* Closes the copies that it keeps of these descriptors, which are about to be closed. */
+void courier_forget(struct tracee *, unsigned first, unsigned last);
+/* Returns whether the filter must stop this call for the courier. */
+bool courier_watches(long call);
+/* For a thread at STOP_CALL: if it is such a call, handles it and returns true. */
+bool courier_intercept(const struct thread *);
+/* To be called before execve(2), so that the new program has the socket. */
+void courier_keep_open(const struct thread *);
 
 /* ---- family.c: threads and processes come and go --------------------------------- */
 
@@ -192,7 +237,7 @@ void family_exiting(struct thread *);
 void family_kill(struct machine *, struct tracee *);
 /* Waits until a dying thread is gone, and returns its status. */
 int family_reap(pid_t);
-sys_fn sys_identity, sys_with_id, sys_wait, sys_exec;
+sys_fn sys_identity, sys_with_id, sys_clock_resolution, sys_wait, sys_exec;
 
 /* ---- calls.c: the table of system calls ------------------------------------------ */
 
@@ -205,6 +250,8 @@ sys_fn calls_handle;
 
 /* Wakes all threads of the same process that wait at an address. */
 void futex_wake_all(struct thread *, uint64_t address);
+/* For a thread that ends: marks the robust mutexes that it holds, and wakes their waiters. */
+void futex_abandon(struct thread *);
 sys_fn sys_futex;
 
 /* ---- descriptors.c: waiting for them; transfer.c: reading and writing them ------- */
@@ -217,7 +264,17 @@ bool descriptors_ready(struct thread *);
 void descriptors_drain(int fd);
 /* Closes the thread's copies. */
 void descriptors_forget(struct thread *);
-sys_fn sys_poll, sys_select, sys_epoll_wait, sys_read, sys_write, sys_socket;
+sys_fn sys_poll, sys_select, sys_epoll_wait, sys_read, sys_write;
+
+/* ---- sockets.c: no network; hardware.c: the computer that a program sees ---------- */
+
+/* Handles a call that has the address of a socket at this address. */
+bool sockets_address(struct thread *, uint64_t address, size_t length);
+sys_fn sys_socket, sys_address, sys_listen;
+
+/* If eddy's descriptor is a file in /proc or /sys that has another text for programs, appends that and returns true. */
+bool hardware_text(struct machine *, int fd, struct buffer *);
+sys_fn sys_affinity, sys_getcpu, sys_sysinfo;
 
 /* ---- files.c: what outlasts an incarnation --------------------------------------- */
 
@@ -264,12 +321,19 @@ void vclock_write(const struct thread *, uint64_t address, int unit, int64_t tim
 bool vclock_waited(struct thread *, int64_t span);
 /* Returns how much of that span is left. */
 int64_t vclock_left(const struct thread *);
-/* If the thread got SIGSEGV for reading the time-stamp counter, does that for it and returns true. */
+/* For a wait that is over before it began. Returns true, unless the thread does little else: then time passes first. */
+bool vclock_spin(struct thread *);
+/* Lets the next few readings of the clock take time, for a thread that computes until they differ by some. */
+void vclock_slow_down(struct thread *);
+/* If the thread got SIGSEGV for reading the cycle counter, does that for it and returns true. */
 bool vclock_read_counter(struct thread *);
 sys_fn sys_time, sys_sleep, sys_yield;
 
-/* Gives a program that has just been loaded its struct vdso_clock. Returns false if that fails. */
-bool vdso_install(struct thread *);
+/* Gives a new program its struct vdso_clock. `library` is the address of vdso(7), or 0. Returns false if that fails. */
+bool vdso_install(struct thread *, uint64_t library);
+/* Return free places beside that clock: for an instruction, and for the arguments of a call that eddy has it do. */
+uint64_t vdso_spare_code(const struct thread *);
+uint64_t vdso_room(const struct thread *);
 
 /* Fires the timers of a process that are due, and returns when the next one is. */
 int64_t alarms_fire(struct machine *, struct tracee *);
@@ -293,10 +357,32 @@ sys_fn sys_kill, sys_suspend, sys_sigtimedwait;
 int64_t entropy_fill(struct thread *, uint64_t address, uint64_t length);
 sys_fn sys_getrandom;
 
+/* ---- start.c, layout.c: a program that has just been loaded ---------------------- */
+
+/* How it is going to start. */
+struct start {
+	uint64_t entry, stack; /* its first instruction and stack pointer */
+	uint64_t *words;       /* a copy of its stack, up to the strings */
+	size_t length;
+	uint64_t *auxiliary; /* among them: the pairs of getauxval(3) */
+};
+
+/* Prepares a thread that has returned from execve(2). Returns false if eddy may not change its memory. */
+bool start_program(struct thread *);
+/* Returns what getauxval(3) would. */
+uint64_t start_value(const struct start *, uint64_t key);
+
+/* Moves the program to fixed addresses, and changes the start to fit. Returns false if it can no longer run. */
+bool layout_fix(const struct thread *, struct start *);
+
 /* ---- launch.c, environment.c, snapshot.c, workdir.c: the first process ----------- */
 
 /* Returns whether this system allows tracing. If not, `error` says what to change. Warns of what will not repeat. */
 bool launch_probe(struct buffer *error);
+/* Returns whether personality(2) is allowed. It gives fixed addresses, and keeps real time out of select(2). */
+bool launch_has_personality(void);
+/* If eddy runs under an emulator, appends lines that say so and returns true. It is in emulation.c. */
+bool emulation_explain(struct buffer *);
 /* Starts the guest's program in a directory, up to its execve(2). Returns false with a message in `error`. */
 bool launch_program(struct machine *, const char *directory, struct buffer *error);
 

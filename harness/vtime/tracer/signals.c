@@ -42,8 +42,8 @@ signals_interrupt(struct machine *m)
 		return NULL;
 	chosen->hold.interrupted = true;
 	if (chosen->state == THREAD_WAITING) {
-		chosen->regs.rax = (uint64_t)-ERESTARTSYS;
-		thread_ptrace(PTRACE_SETREGS, chosen->tid, 0, (uintptr_t)&chosen->regs);
+		thread_set(chosen, CPU_RESULT, (uint64_t)-ERESTARTSYS);
+		cpu_store(chosen->tid, &chosen->regs, chosen->call);
 		chosen->state = THREAD_READY;
 	}
 	return chosen;
@@ -87,11 +87,30 @@ is_meant(const struct thread *sender, pid_t id, const struct thread *t)
 	return id == 0 ? getpgid(t->tid) == getpgid(sender->tid) : -t->id == id || -getpgid(t->tid) == id;
 }
 
+/* Sends what the call wants, with the arguments from the id on, to a thread or its process. */
+static int
+send_signal(const struct thread *sender, const uint64_t *args, const struct thread *t)
+{
+	int signal = (int)args[1];
+	siginfo_t info;
+	long result;
+
+	if (sender->call != SYS_rt_sigqueueinfo && sender->call != SYS_rt_tgsigqueueinfo)
+		result = syscall(sender->call == SYS_kill ? SYS_kill : SYS_tkill, t->tid, signal);
+	else if (!thread_read(sender, args[2], &info, sizeof(info)))
+		return -EFAULT;
+	else if (sender->call == SYS_rt_sigqueueinfo)
+		result = syscall(SYS_rt_sigqueueinfo, t->tid, signal, &info);
+	else
+		result = syscall(SYS_rt_tgsigqueueinfo, t->tracee->pid, t->tid, signal, &info);
+	return result == 0 ? 0 : -errno;
+}
+
 /* Only the processes of the same machine exist for the sender. */
 bool
 sys_kill(struct thread *sender)
 {
-	const uint64_t *args = sender->call == SYS_tgkill ? sender->args + 1 : sender->args;
+	const uint64_t *args = sender->args + (sender->call == SYS_tgkill || sender->call == SYS_rt_tgsigqueueinfo);
 	int id = (int)args[0], signal = (int)args[1], result = -ESRCH;
 	struct machine *m = sender->machine;
 	struct thread *t = TAILQ_FIRST(&m->threads);
@@ -108,8 +127,7 @@ sys_kill(struct thread *sender)
 			next = TAILQ_FIRST(&m->threads);
 			result = 0;
 		} else {
-			result =
-			    syscall(sender->call == SYS_kill ? SYS_kill : SYS_tkill, t->tid, signal) == 0 ? 0 : -errno;
+			result = send_signal(sender, args, t);
 		}
 	}
 	return thread_answer(sender, result);

@@ -81,27 +81,26 @@ find_place(int index)
 
 /* ---- copying ------------------------------------------------------------- */
 
-static void
-call_again(struct thread *t)
-{
-	thread_rewind(t);
-	while (thread_resume(t, PTRACE_CONT, 0) < NSIG)
-		continue;
-}
-
-/* Forks a process that stands at a system call. Both stand there afterwards. Returns the new one, or 0. */
+/*
+ * Forks a process that stands at a system call. Both stand there afterwards. Returns the new one, or 0. On arm64 a
+ * filter like Docker's judges the fork by the first argument that the thread itself has given, so it gives that first.
+ */
 static pid_t
-duplicate(struct thread *t)
+duplicate(const struct thread *t)
 {
+	const uint64_t flags = CLONE_PARENT | SIGCHLD;
 	struct thread copy = *t;
+	pid_t pid;
 
-	copy.tid = (pid_t)thread_execute(t, SYS_clone, (uint64_t[6]){CLONE_PARENT | SIGCHLD});
-	call_again(t);
-	if (copy.tid <= 0)
+	thread_set(&copy, CPU_ARGUMENT, flags);
+	thread_call_again(&copy);
+	if ((pid = (pid_t)thread_inject(t, SYS_clone, (uint64_t[6]){flags})) <= 0)
 		return 0;
-	thread_wait(copy.tid);
-	call_again(&copy);
-	return copy.tid;
+	copy = *t;
+	copy.tid = pid;
+	thread_wait(pid);
+	thread_call_again(&copy);
+	return pid;
 }
 
 static void
@@ -120,6 +119,8 @@ can_share(const struct thread *t, int fd)
 	char name[32], *info;
 	bool can;
 
+	if (fd == courier_channel())
+		return true;
 	if (fd < 3) {
 		snprintf(name, sizeof(name), "/proc/%d/fd/%d", t->tid, fd);
 		return stat(name, &theirs) == 0 && fstat(t->machine->state.pipes[fd], &ours) == 0 &&
@@ -193,6 +194,7 @@ restore(struct place *place, struct machine *m)
 	t->state = THREAD_HELD;
 	t->hold = place->thread.hold;
 	t->spins = place->thread.spins;
+	t->slow_readings = place->thread.slow_readings;
 	t->clear_tid = place->thread.clear_tid;
 	t->tracee->clock = place->tracee.clock;
 	memcpy(t->tracee->alarms, place->tracee.alarms, sizeof(place->tracee.alarms));

@@ -7,8 +7,6 @@
 
 #include "harness/exit.h"
 
-#define SYSCALL_LENGTH 2 /* bytes of the instruction */
-
 long
 thread_ptrace(int request, pid_t tid, uint64_t address, uint64_t data)
 {
@@ -46,8 +44,8 @@ thread_kernel_state(pid_t tid)
  * A main thread that was killed while it was stopped may pass its last stop unseen. The kernel then keeps its end back
  * until the other threads are reaped, and only a signal ends the wait.
  */
-int
-thread_resume(const struct thread *t, int request, int signal)
+static int
+resume(const struct thread *t, int request, int signal)
 {
 	int status = SIGKILL;
 
@@ -57,35 +55,51 @@ thread_resume(const struct thread *t, int request, int signal)
 	return WIFSTOPPED(status) ? status >> 8 : STOP_EXIT;
 }
 
-/* ---- system calls -------------------------------------------------------- */
-
-void
-thread_load(struct thread *t)
+int
+thread_resume(const struct thread *t, int request, int signal)
 {
-	const struct user_regs_struct *r = &t->regs;
+	int stop = resume(t, request, signal);
 
-	thread_ptrace(PTRACE_GETREGS, t->tid, 0, (uintptr_t)&t->regs);
-	t->answered = false;
-	t->call = (long)r->orig_rax;
-	memcpy(t->args, (uint64_t[]){r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9}, sizeof(t->args));
+	while (stop == STOP_CALL && courier_intercept(t))
+		stop = resume(t, request, 0);
+	return stop;
 }
 
-/* The kernel skips the call with the number -1, and never restarts it. */
-static void
-skip_call(const struct thread *t, uint64_t rip, int64_t rax)
-{
-	struct user_regs_struct regs = t->regs;
+/* ---- system calls -------------------------------------------------------- */
 
-	regs.orig_rax = (uint64_t)-1;
-	regs.rax = (uint64_t)rax;
-	regs.rip = rip;
-	thread_ptrace(PTRACE_SETREGS, t->tid, 0, (uintptr_t)&regs);
+uint64_t
+thread_get(const struct thread *t, enum cpu_register which)
+{
+	uint64_t value;
+
+	memcpy(&value, (const char *)&t->regs + cpu.offsets[which], sizeof(value));
+	return value;
+}
+
+void
+thread_set(struct thread *t, enum cpu_register which, uint64_t value)
+{
+	memcpy((char *)&t->regs + cpu.offsets[which], &value, sizeof(value));
+}
+
+bool
+thread_load(struct thread *t)
+{
+	bool wide = cpu_load(t->tid, &t->regs, &t->call);
+
+	for (int i = 0; i < 6; i++)
+		t->args[i] = thread_get(t, CPU_ARGUMENT + i);
+	t->answered = false;
+	return wide;
 }
 
 bool
 thread_answer(struct thread *t, int64_t result)
 {
-	skip_call(t, t->regs.rip, result);
+	struct thread changed = *t;
+
+	thread_set(&changed, CPU_RESULT, (uint64_t)result);
+	cpu_store(t->tid, &changed.regs, -1);
 	return t->answered = true;
 }
 
@@ -96,35 +110,68 @@ thread_answer_with(struct thread *t, int64_t result, uint64_t address, const voi
 }
 
 void
-thread_rewind(struct thread *t)
+thread_rewind(const struct thread *t)
 {
-	skip_call(t, t->regs.rip - SYSCALL_LENGTH, t->call);
+	struct thread changed = *t;
+
+	thread_set(&changed, CPU_PC, thread_get(t, CPU_PC) - cpu.call.length);
+	thread_set(&changed, CPU_NUMBER, (uint64_t)t->call);
+	cpu_store(t->tid, &changed.regs, -1);
 }
 
 int64_t
-thread_execute(struct thread *t, long call, const uint64_t args[6])
+thread_execute(const struct thread *t, long call, const uint64_t args[6])
 {
-	struct user_regs_struct regs = t->regs;
+	struct thread changed = *t;
 	int stop;
 
-	regs.orig_rax = (uint64_t)call;
-	regs.rdi = args[0], regs.rsi = args[1], regs.rdx = args[2];
-	regs.r10 = args[3], regs.r8 = args[4], regs.r9 = args[5];
-	thread_ptrace(PTRACE_SETREGS, t->tid, 0, (uintptr_t)&regs);
-	while ((stop = thread_resume(t, PTRACE_SYSCALL, 0)) != STOP_RETURN)
+	for (int i = 0; i < 6; i++)
+		thread_set(&changed, CPU_ARGUMENT + i, args[i]);
+	cpu_store(t->tid, &changed.regs, call);
+	while ((stop = resume(t, PTRACE_SYSCALL, 0)) != STOP_RETURN)
 		if (stop == STOP_EXIT)
 			return -ESRCH;
-	thread_ptrace(PTRACE_GETREGS, t->tid, 0, (uintptr_t)&regs);
-	return (int64_t)regs.rax;
+	thread_load(&changed);
+	return (int64_t)thread_get(&changed, CPU_RESULT);
+}
+
+/* On its way the thread is outside the kernel for one instruction, where a signal's handler would run. */
+void
+thread_call_again(const struct thread *t)
+{
+	const uint64_t all = UINT64_MAX;
+	uint64_t blocked = 0;
+
+	thread_ptrace(PTRACE_GETSIGMASK, t->tid, sizeof(blocked), (uintptr_t)&blocked);
+	thread_ptrace(PTRACE_SETSIGMASK, t->tid, sizeof(all), (uintptr_t)&all);
+	thread_rewind(t);
+	while (resume(t, PTRACE_CONT, 0) < NSIG)
+		continue;
+	thread_ptrace(PTRACE_SETSIGMASK, t->tid, sizeof(blocked), (uintptr_t)&blocked);
+}
+
+int64_t
+thread_inject(const struct thread *t, long call, const uint64_t args[6])
+{
+	int64_t result = thread_execute(t, call, args);
+
+	thread_call_again(t);
+	return result;
+}
+
+bool
+thread_refuse_with(struct thread *t, const char *what, const char *lines)
+{
+	machine_poll(t->machine);
+	guest_fail(t->machine->guest, "%s, which cannot be simulated\n%s`eddy test` runs such a program in real time",
+	    what, lines);
+	return false;
 }
 
 bool
 thread_refuse(struct thread *t, const char *what)
 {
-	machine_poll(t->machine);
-	guest_fail(
-	    t->machine->guest, "%s, which cannot be simulated\n`eddy test` runs such a program in real time", what);
-	return false;
+	return thread_refuse_with(t, what, "");
 }
 
 /* ---- what it owns -------------------------------------------------------- */
@@ -150,12 +197,29 @@ thread_write(const struct thread *t, uint64_t address, const void *bytes, size_t
 	return copy_memory(SYS_process_vm_writev, t->tid, address, (uintptr_t)bytes, length);
 }
 
+/* Only ptrace(2) also tells the processor's cache of instructions. It writes whole words. */
+bool
+thread_patch(const struct thread *t, uint64_t address, const void *bytes, size_t length)
+{
+	for (size_t at = 0; at < length; at += sizeof(uint64_t)) {
+		uint64_t word = 0;
+
+		if (length - at < sizeof(word))
+			thread_read(t, address + at, &word, sizeof(word));
+		memcpy(&word, (const char *)bytes + at, length - at < sizeof(word) ? length - at : sizeof(word));
+		if (thread_ptrace(PTRACE_POKETEXT, t->tid, address + at, word) == -1)
+			return false;
+	}
+	return true;
+}
+
 int
 thread_descriptor(const struct thread *t, int fd)
 {
-	int copy = (int)syscall(SYS_pidfd_getfd, t->tracee->pidfd, fd, 0);
+	bool direct = courier_channel() == -1;
+	int copy = direct ? (int)syscall(SYS_pidfd_getfd, t->tracee->pidfd, fd, 0) : courier_copy(t, fd);
 
-	if (copy == -1 && (errno == EMFILE || t->tracee->pidfd == -1))
+	if (copy == -1 && (errno == EMFILE || (direct && t->tracee->pidfd == -1)))
 		errx(EXIT_CRASH, "too many open files for so many nodes: raise the limit with `ulimit -n`");
 	return copy;
 }

@@ -7,16 +7,23 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
-#include <sys/un.h>
+#include <sys/time.h>
+#include <sys/uio.h>
 
 /* The buffers of a call, laid out as struct iovec. */
 struct pieces {
 	size_t count, length;
-	bool addressed; /* the call names the address of a socket */
+	uint64_t name, name_length; /* of the socket that it sends to; name 0: none */
 	struct {
 		uint64_t address, length;
 	} items[IOV_MAX];
 };
+
+static bool
+has_offset(const struct thread *t)
+{
+	return t->call == SYS_preadv2 || t->call == SYS_pwritev2;
+}
 
 /* Returns false if the kernel would refuse the arguments. */
 static bool
@@ -25,14 +32,16 @@ read_pieces(const struct thread *t, struct pieces *pieces)
 	uint64_t address = t->args[1], count = t->args[2];
 	struct msghdr header;
 
-	pieces->addressed = t->call == SYS_sendto && t->args[4] != 0;
+	pieces->name = t->call == SYS_sendto ? t->args[4] : 0;
+	pieces->name_length = (socklen_t)t->args[5];
 	if (t->call == SYS_sendmsg) {
 		if (!thread_read(t, address, &header, sizeof(header)))
 			return false;
 		address = (uintptr_t)header.msg_iov;
 		count = header.msg_iovlen;
-		pieces->addressed = header.msg_name != NULL;
-	} else if (t->call != SYS_readv && t->call != SYS_writev) {
+		pieces->name = header.msg_namelen > 0 ? (uintptr_t)header.msg_name : 0;
+		pieces->name_length = header.msg_namelen;
+	} else if (t->call != SYS_readv && t->call != SYS_writev && !has_offset(t)) {
 		pieces->count = 1;
 		pieces->items[0].address = address;
 		pieces->items[0].length = pieces->length = count;
@@ -45,70 +54,21 @@ read_pieces(const struct thread *t, struct pieces *pieces)
 	return true;
 }
 
+/* Returns those of send(2) and recv(2), or the one of them that a flag of preadv2(2) stands for. */
+static uint64_t
+flags_of(const struct thread *t)
+{
+	if (t->call == SYS_recvfrom || t->call == SYS_sendto)
+		return t->args[3];
+	if (t->call == SYS_recvmsg || t->call == SYS_sendmsg)
+		return t->args[2];
+	return has_offset(t) && (t->args[5] & RWF_NOWAIT) != 0 ? MSG_DONTWAIT : 0;
+}
+
 static bool
 is_blocking(const struct thread *t, int copy)
 {
-	uint64_t flags = 0;
-
-	if (t->call == SYS_recvfrom || t->call == SYS_sendto)
-		flags = t->args[3];
-	else if (t->call == SYS_recvmsg || t->call == SYS_sendmsg)
-		flags = t->args[2];
-	return (flags & MSG_DONTWAIT) == 0 && (fcntl(copy, F_GETFL) & O_NONBLOCK) == 0;
-}
-
-/* For a descriptor that is not ready. A call that does not block fails after the other threads have had their turn. */
-static bool
-has_waited(struct thread *t, int copy)
-{
-	return t->hold.interrupted || vclock_waited(t, is_blocking(t, copy) ? GUEST_NEVER : 0);
-}
-
-/* Returns whether it is /dev/random or /dev/urandom. */
-static bool
-is_random(const struct stat *file)
-{
-	return S_ISCHR(file->st_mode) && (file->st_rdev == makedev(1, 8) || file->st_rdev == makedev(1, 9));
-}
-
-bool
-sys_read(struct thread *t)
-{
-	int copy = descriptors_watch(t, (int)t->args[0], POLLIN);
-	struct pieces pieces;
-	struct stat file;
-
-	if (copy == -1 || (t->call == SYS_read && t->args[2] == 0))
-		return true;
-	if (!descriptors_ready(t))
-		return has_waited(t, copy);
-	if (t->hold.again || fstat(copy, &file) == -1)
-		return true;
-	files_read(t, &file);
-	if (!is_random(&file) || !read_pieces(t, &pieces))
-		return true;
-	for (size_t i = 0; i < pieces.count; i++)
-		if (pieces.items[i].length > 0)
-			return thread_answer(t, entropy_fill(t, pieces.items[i].address, pieces.items[i].length));
-	return true;
-}
-
-/* Writes the next bytes of the thread's buffers, as many as a ready pipe is sure to take. Returns false on an error. */
-static bool
-write_chunk(struct thread *t, int copy, const struct pieces *pieces)
-{
-	size_t offset = t->hold.written, i = 0, length;
-	char chunk[PIPE_BUF];
-	ssize_t put;
-
-	while (i + 1 < pieces->count && offset >= pieces->items[i].length)
-		offset -= pieces->items[i++].length;
-	length = pieces->items[i].length - offset < sizeof(chunk) ? pieces->items[i].length - offset : sizeof(chunk);
-	if (!thread_read(t, pieces->items[i].address + offset, chunk, length) ||
-	    (put = write(copy, chunk, length)) <= 0)
-		return false;
-	t->hold.written += (size_t)put;
-	return true;
+	return (flags_of(t) & MSG_DONTWAIT) == 0 && (fcntl(copy, F_GETFL) & O_NONBLOCK) == 0;
 }
 
 static bool
@@ -120,7 +80,152 @@ is_stream(int fd)
 	return type == SOCK_STREAM || fcntl(fd, F_GETPIPE_SZ) > 0;
 }
 
-/* In a long write the kernel might wait for a reader that is held. So eddy does that write itself, piece by piece. */
+/* To read or write something is progress: the thread does not spin. */
+static bool
+is_ready(struct thread *t)
+{
+	bool ready = descriptors_ready(t);
+
+	if (ready)
+		t->spins = 0;
+	return ready;
+}
+
+/* Returns how long a blocking call waits. A socket may have a limit, SO_RCVTIMEO or SO_SNDTIMEO. */
+static int64_t
+patience(int copy, int option)
+{
+	struct timeval limit = {0};
+
+	getsockopt(copy, SOL_SOCKET, option, &limit, &(socklen_t){sizeof(limit)});
+	return timerisset(&limit) && limit.tv_sec < INT32_MAX ? limit.tv_sec * S_NS + limit.tv_usec * 1000
+							      : GUEST_NEVER;
+}
+
+/*
+ * For a descriptor that is not ready. A call that does not block fails after the other threads have had their turn. One
+ * that eddy has begun returns what it has done so far.
+ */
+static bool
+has_waited(struct thread *t, int copy, int option)
+{
+	bool blocking = is_blocking(t, copy);
+
+	if (!t->hold.interrupted && !vclock_waited(t, blocking ? patience(copy, option) : 0))
+		return false;
+	if (t->hold.done > 0)
+		return thread_answer(t, (int64_t)t->hold.done);
+	return t->hold.interrupted || !blocking || thread_answer(t, -EAGAIN);
+}
+
+/* ---- reading ------------------------------------------------------------- */
+
+/* Returns whether it is /dev/random or /dev/urandom. */
+static bool
+is_random(const struct stat *file)
+{
+	return S_ISCHR(file->st_mode) && (file->st_rdev == makedev(1, 8) || file->st_rdev == makedev(1, 9));
+}
+
+static bool
+read_random(struct thread *t, const struct pieces *pieces)
+{
+	for (size_t i = 0; i < pieces->count; i++)
+		if (pieces->items[i].length > 0)
+			return thread_answer(t, entropy_fill(t, pieces->items[i].address, pieces->items[i].length));
+	return true;
+}
+
+/* Answers from the text that a file has for programs, if it has one. The real file keeps the position. */
+static bool
+read_hardware(struct thread *t, int copy, const struct pieces *pieces)
+{
+	struct buffer text = {0};
+	size_t begin, at;
+
+	if (!hardware_text(t->machine, copy, &text))
+		return true;
+	begin = at = (size_t)lseek(copy, 0, SEEK_CUR);
+	for (size_t i = 0; i < pieces->count && at < text.length; i++) {
+		size_t length = pieces->items[i].length < text.length - at ? pieces->items[i].length : text.length - at;
+
+		if (!thread_write(t, pieces->items[i].address, text.bytes + at, length))
+			break;
+		at += length;
+	}
+	lseek(copy, (off_t)at, SEEK_SET);
+	buffer_free(&text);
+	return thread_answer(t, (int64_t)(at - begin));
+}
+
+/* With MSG_WAITALL the kernel might wait for a writer that is held. So eddy reads, piece by piece. */
+static bool
+read_all(struct thread *t, int copy)
+{
+	while (t->hold.done < t->args[2]) {
+		char chunk[PIPE_BUF];
+		size_t length = t->args[2] - t->hold.done < sizeof(chunk) ? t->args[2] - t->hold.done : sizeof(chunk);
+		ssize_t got;
+
+		if (!is_ready(t))
+			return has_waited(t, copy, SO_RCVTIMEO);
+		if ((got = read(copy, chunk, length)) <= 0 ||
+		    !thread_write(t, t->args[1] + t->hold.done, chunk, (size_t)got))
+			break;
+		t->hold.done += (size_t)got;
+	}
+	return t->hold.done == 0 || thread_answer(t, (int64_t)t->hold.done);
+}
+
+/* Only files can be read at an offset, and they never wait. Those in /proc and /sys take no room. */
+bool
+sys_read(struct thread *t)
+{
+	int copy = descriptors_watch(t, (int)t->args[0], POLLIN);
+	bool positioned = has_offset(t) && (int64_t)t->args[3] != -1;
+	struct pieces pieces;
+	struct stat file;
+
+	if (copy == -1 || (t->call == SYS_read && t->args[2] == 0))
+		return true;
+	if (t->call == SYS_recvfrom && flags_of(t) == MSG_WAITALL && is_blocking(t, copy) && is_stream(copy))
+		return read_all(t, copy);
+	if (!is_ready(t))
+		return positioned || has_waited(t, copy, SO_RCVTIMEO);
+	if (t->hold.again || fstat(copy, &file) == -1)
+		return true;
+	files_read(t, &file);
+	if (is_random(&file))
+		return !read_pieces(t, &pieces) || read_random(t, &pieces);
+	if (S_ISREG(file.st_mode) && file.st_blocks == 0 && !positioned)
+		return !read_pieces(t, &pieces) || read_hardware(t, copy, &pieces);
+	return true;
+}
+
+/* ---- writing ------------------------------------------------------------- */
+
+/* Writes the next bytes of the thread's buffers, as many as a ready pipe is sure to take. Returns false on an error. */
+static bool
+write_chunk(struct thread *t, int copy, const struct pieces *pieces)
+{
+	size_t offset = t->hold.done, i = 0, length;
+	char chunk[PIPE_BUF];
+	ssize_t put;
+
+	while (i + 1 < pieces->count && offset >= pieces->items[i].length)
+		offset -= pieces->items[i++].length;
+	length = pieces->items[i].length - offset < sizeof(chunk) ? pieces->items[i].length - offset : sizeof(chunk);
+	if (!thread_read(t, pieces->items[i].address + offset, chunk, length) ||
+	    (put = write(copy, chunk, length)) <= 0)
+		return false;
+	t->hold.done += (size_t)put;
+	return true;
+}
+
+/*
+ * In a long write the kernel might wait for a reader that is held. So eddy does that write itself, piece by piece. A
+ * write that is to sync is refused as by an older kernel, since files.c would not hear of it.
+ */
 bool
 sys_write(struct thread *t)
 {
@@ -129,32 +234,20 @@ sys_write(struct thread *t)
 
 	if (copy == -1 || !read_pieces(t, &pieces))
 		return true;
-	if (pieces.addressed)
-		return sys_socket(t);
-	if (t->hold.written == 0 && (pieces.length <= PIPE_BUF || !is_blocking(t, copy) || !is_stream(copy)))
-		return descriptors_ready(t) || has_waited(t, copy);
-	while (t->hold.written < pieces.length && !t->hold.interrupted) {
-		if (!descriptors_ready(t))
-			return false;
+	if (pieces.name != 0)
+		return sockets_address(t, pieces.name, pieces.name_length);
+	if (has_offset(t) && (t->args[5] & (RWF_DSYNC | RWF_SYNC)) != 0)
+		return thread_answer(t, -EOPNOTSUPP);
+	if (has_offset(t) && (int64_t)t->args[3] != -1)
+		return true;
+	if (t->hold.done == 0 && (pieces.length <= PIPE_BUF || !is_blocking(t, copy) || !is_stream(copy)))
+		return is_ready(t) || has_waited(t, copy, SO_SNDTIMEO);
+	while (t->hold.done < pieces.length) {
+		if (t->hold.interrupted || !is_ready(t))
+			return has_waited(t, copy, SO_SNDTIMEO);
 		if (!write_chunk(t, copy, &pieces))
 			break;
 	}
-	return t->hold.written == 0 || thread_answer(t, (int64_t)t->hold.written);
-}
-
-/* The C library asks daemons for the names of users, and reads /etc/passwd if they are not there. */
-bool
-sys_socket(struct thread *t)
-{
-	static const char *const daemons[] = {"/nscd/", "/systemd/", "/sss/"};
-	struct sockaddr_un name = {0};
-	size_t length = (socklen_t)t->args[2];
-
-	if (t->call == SYS_connect)
-		thread_read(t, t->args[1], &name, length < sizeof(name) ? length : sizeof(name) - 1);
-	for (size_t i = 0; name.sun_family == AF_UNIX && i < sizeof(daemons) / sizeof(daemons[0]); i++)
-		if (strstr(name.sun_path, daemons[i]) != NULL)
-			return thread_answer(t, -ENOENT);
-	return thread_refuse(t, "it uses sockets");
+	return t->hold.done == 0 || thread_answer(t, (int64_t)t->hold.done);
 }
 #endif

@@ -10,10 +10,11 @@
 /* From one node's clocks to the next one's. Nodes that restart together must not seed themselves with the same time. */
 #define SKEW_NS INT64_C(1000)
 /* A sleeper wakes this much late, as under Linux. Ruby would spin if it were woken exactly at its deadline. */
-#define SLACK_NS   50000
-#define SPINS_FREE 20 /* looks in vain that take no time; each further one takes twice as long, from 1 us ... */
-#define DOUBLINGS  10 /* ... to 1 ms */
-#define TIME_S_MAX INT64_C(8000000000) /* a longer time is cut to this, so that sums do not overflow */
+#define SLACK_NS      50000
+#define SPINS_FREE    20 /* looks in vain that take no time; each further one takes twice as long, from 1 us ... */
+#define DOUBLINGS     10 /* ... to 1 ms */
+#define SLOW_READINGS 4  /* after a timed loop: enough to end it, and to time another one beside it */
+#define TIME_S_MAX    INT64_C(8000000000) /* a longer time is cut to this, so that sums do not overflow */
 
 void
 vclock_update(struct machine *m)
@@ -68,8 +69,9 @@ vclock_waited(struct thread *t, int64_t span)
 {
 	int64_t now = t->machine->now;
 
-	if (t->hold.again)
+	if (t->hold.again && !t->hold.pausing)
 		return t->hold.timed && t->hold.deadline <= now;
+	t->hold.pausing = false;
 	t->hold.timed = span != GUEST_NEVER;
 	if (span > 0) {
 		t->spins = 0;
@@ -78,6 +80,21 @@ vclock_waited(struct thread *t, int64_t span)
 		t->spins += t->spins < SPINS_FREE + DOUBLINGS;
 		t->hold.deadline = now + (t->spins < SPINS_FREE ? 0 : INT64_C(1000) << (t->spins - SPINS_FREE));
 	}
+	return false;
+}
+
+bool
+vclock_spin(struct thread *t)
+{
+	if (t->hold.again)
+		return true;
+	if (t->spins < SPINS_FREE) {
+		t->spins++;
+		return true;
+	}
+	descriptors_forget(t);
+	vclock_waited(t, 0);
+	t->hold.pausing = true;
 	return false;
 }
 
@@ -113,17 +130,37 @@ sys_yield(struct thread *t)
 
 /* ---- telling the time ---------------------------------------------------- */
 
-/* Does what the code in vdso.c does. A program that keeps asking waits for time to pass. */
+static int64_t
+get_readings(const struct thread *t)
+{
+	int64_t readings;
+
+	thread_read(t, t->tracee->clock + offsetof(struct vdso_clock, readings), &readings, sizeof(readings));
+	return readings;
+}
+
+/* A slow reading gets a number that the code of cpu.h leaves to sys_time(). */
+static void
+set_readings(const struct thread *t, int64_t readings)
+{
+	if (t->slow_readings > 0)
+		readings |= VCLOCK_READINGS - 1;
+	thread_write(t, t->tracee->clock + offsetof(struct vdso_clock, readings), &readings, sizeof(readings));
+}
+
+/* Does what that code does. A program that keeps asking waits for time to pass. */
 bool
 sys_time(struct thread *t)
 {
-	uint64_t address = t->tracee->clock + offsetof(struct vdso_clock, readings);
-	int64_t readings, time;
+	int64_t readings = get_readings(t) + 1, time;
 
-	thread_read(t, address, &readings, sizeof(readings));
-	if (++readings % VCLOCK_READINGS == 0 && !t->hold.again)
+	if (!t->hold.again && t->slow_readings > 0) {
+		t->slow_readings--;
+		return vclock_waited(t, 1);
+	}
+	if (!t->hold.again && readings % VCLOCK_READINGS == 0)
 		return vclock_waited(t, 0);
-	thread_write(t, address, &readings, sizeof(readings));
+	set_readings(t, readings);
 	time = readings + vclock_shown(t->machine, t->call == SYS_clock_gettime ? (int)t->args[0] : CLOCK_REALTIME);
 	switch (t->call) {
 	case SYS_clock_gettime:
@@ -143,27 +180,26 @@ sys_time(struct thread *t)
 	}
 }
 
+void
+vclock_slow_down(struct thread *t)
+{
+	t->slow_readings = SLOW_READINGS;
+	set_readings(t, get_readings(t));
+}
+
 bool
 vclock_read_counter(struct thread *t)
 {
-	static const uint8_t rdtsc[] = {0x0f, 0x31}, rdtscp[] = {0x0f, 0x01, 0xf9};
-	uint8_t code[sizeof(rdtscp)];
-	uint64_t ticks;
+	struct machine_state *state = &t->machine->state;
+	uint32_t code;
 
 	thread_load(t);
-	thread_read(t, t->regs.rip, code, sizeof(code));
-	if (memcmp(code, rdtsc, sizeof(rdtsc)) == 0) {
-		t->regs.rip += sizeof(rdtsc);
-	} else if (memcmp(code, rdtscp, sizeof(rdtscp)) == 0) {
-		t->regs.rip += sizeof(rdtscp);
-		t->regs.rcx = 0;
-	} else {
+	thread_read(t, thread_get(t, CPU_PC), &code, sizeof(code));
+	if (!cpu_emulate_counter(
+		&t->regs, code, (uint64_t)vclock_shown(t->machine, CLOCK_MONOTONIC) + state->ticks + 1))
 		return false;
-	}
-	ticks = (uint64_t)vclock_shown(t->machine, CLOCK_MONOTONIC) + ++t->machine->state.ticks;
-	t->regs.rax = (uint32_t)ticks;
-	t->regs.rdx = ticks >> 32;
-	thread_ptrace(PTRACE_SETREGS, t->tid, 0, (uintptr_t)&t->regs);
+	state->ticks++;
+	cpu_store(t->tid, &t->regs, -1);
 	return true;
 }
 #endif

@@ -1,0 +1,82 @@
+/* What the tracer must know of the processor. cpu_x86_64.c and cpu_arm64.c each define all of it. */
+#ifndef CPU_H
+#define CPU_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/syscall.h>
+#include <sys/types.h>
+#include <sys/user.h>
+
+/* Old system calls that newer processors never had get numbers there that no call has. */
+#ifndef SYS_poll
+enum {
+	SYS_alarm = 300,
+	SYS_creat,
+	SYS_dup2,
+	SYS_epoll_create,
+	SYS_epoll_wait,
+	SYS_link,
+	SYS_mkdir,
+	SYS_mknod,
+	SYS_open,
+	SYS_pause,
+	SYS_poll,
+	SYS_rename,
+	SYS_rmdir,
+	SYS_select,
+	SYS_signalfd,
+	SYS_symlink,
+	SYS_time,
+	SYS_unlink,
+};
+#endif
+
+/* Registers by their use. Two of them may be the same one. */
+enum cpu_register {
+	CPU_PC,
+	CPU_STACK,
+	CPU_NUMBER, /* of the system call that the next instruction makes */
+	CPU_RESULT,
+	CPU_ARGUMENT, /* the first of six */
+	CPU_REGISTERS = CPU_ARGUMENT + 6,
+};
+
+/* A few bytes of code, in the low end of a word. */
+struct cpu_instruction {
+	uint64_t bytes;
+	size_t length;
+};
+
+/* A function of vdso(7), and where in `code` its replacement begins. */
+struct cpu_function {
+	const char *name, *code;
+};
+
+#define CPU_CLOCK_OFFSET 4096 /* `code` finds its struct vdso_clock so many bytes behind its own beginning */
+
+extern const struct cpu {
+	const char *name;                     /* as uname(1) has it */
+	uint32_t audit_arch;                  /* as a seccomp filter sees it */
+	size_t offsets[CPU_REGISTERS];        /* in struct user_regs_struct */
+	struct cpu_instruction call;          /* makes a system call */
+	int clear_tid_argument;               /* of clone(2) */
+	uint64_t jump_reach;                  /* of cpu_jump(), in bytes */
+	const char *code, *code_end;          /* works at any address */
+	const struct cpu_function *functions; /* up to one without a name */
+	const char *counter_readers;          /* the common programs that read its cycle counter, or NULL */
+} cpu;
+
+/* Reads the registers of a stopped thread, and the system call that it is in, or -1. Returns false for 32-bit code. */
+bool cpu_load(pid_t, struct user_regs_struct *, long *call);
+/* Writes them. With the call -1 the kernel skips the one that the thread is in, and never restarts it. */
+void cpu_store(pid_t, const struct user_regs_struct *, long call);
+/* Returns code for the beginning of a function that jumps so many bytes from there. */
+struct cpu_instruction cpu_jump(int64_t distance);
+/* Reads the cycle counter in this process. */
+void cpu_read_counter(void);
+/* If the next instruction, which begins with `code`, reads that counter, does it with this value and returns true. */
+bool cpu_emulate_counter(struct user_regs_struct *, uint32_t code, uint64_t ticks);
+
+#endif

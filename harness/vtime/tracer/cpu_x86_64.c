@@ -1,0 +1,117 @@
+/* cpu.h for x86-64. */
+#include "machine.h"
+
+#if TRACER && defined(__x86_64__)
+#include <linux/audit.h>
+
+#define CODE_SEGMENT_64 0x33
+#define JUMP            0xe9 /* and four bytes of distance from its end */
+#define JUMP_LENGTH     5
+#define RDTSC           0x310f
+#define RDTSCP          0xf9010f
+
+#define AT(member) offsetof(struct user_regs_struct, member)
+#define QUOTE(x)   #x
+#define TEXT(x)    QUOTE(x)
+
+/* clang-format off */
+__asm__(".pushsection .rodata\n"
+	".globl vdso_code, vdso_gettimeofday, vdso_time, vdso_getcpu, vdso_getrandom, vdso_end\n"
+	"vdso_code:\n" /* clock_gettime(edi, rsi) */
+	"0:	lea 0b + " TEXT(CPU_CLOCK_OFFSET) "(%rip), %r8\n"
+	"	mov 16(%r8), %rax\n" /* readings */
+	"	inc %rax\n"
+	"	test $" TEXT(VCLOCK_READINGS) " - 1, %eax\n"
+	"	jz 2f\n"
+	"	mov %rax, 16(%r8)\n"
+	"	xor %edx, %edx\n" /* 0: monotonic, 1: wall */
+	"	cmp $16, %edi\n"
+	"	jae 1f\n"
+	"	mov $" TEXT(VCLOCK_WALL_CLOCKS) ", %ecx\n"
+	"	bt %edi, %ecx\n"
+	"	setc %dl\n"
+	"1:	add (%r8, %rdx, 8), %rax\n"
+	"	xor %edx, %edx\n"
+	"	mov $1000000000, %ecx\n"
+	"	div %rcx\n"
+	"	mov %rax, (%rsi)\n"
+	"	mov %rdx, 8(%rsi)\n"
+	"	xor %eax, %eax\n"
+	"	ret\n"
+	"2:	mov $" TEXT(SYS_clock_gettime) ", %eax; syscall; ret\n"
+	"vdso_gettimeofday: mov $" TEXT(SYS_gettimeofday) ", %eax; syscall; ret\n"
+	"vdso_time:	mov $" TEXT(SYS_time) ", %eax; syscall; ret\n"
+	"vdso_getcpu:	mov $" TEXT(SYS_getcpu) ", %eax; syscall; ret\n"
+	"vdso_getrandom: mov $-" TEXT(ENOSYS) ", %rax; ret\n"
+	"vdso_end:\n"
+	".popsection");
+/* clang-format on */
+extern const char vdso_code[], vdso_gettimeofday[], vdso_time[], vdso_getcpu[], vdso_getrandom[], vdso_end[];
+
+static const struct cpu_function functions[] = {
+    {"__vdso_clock_gettime", vdso_code},
+    {"__vdso_gettimeofday", vdso_gettimeofday},
+    {"__vdso_time", vdso_time},
+    {"__vdso_getcpu", vdso_getcpu},
+    {"__vdso_getrandom", vdso_getrandom},
+    {NULL, NULL},
+};
+
+const struct cpu cpu = {
+    .name = "x86_64",
+    .audit_arch = AUDIT_ARCH_X86_64,
+    .offsets = {AT(rip), AT(rsp), AT(rax), AT(rax), AT(rdi), AT(rsi), AT(rdx), AT(r10), AT(r8), AT(r9)},
+    .call = {0x050f, 2}, /* syscall */
+    .clear_tid_argument = 3,
+    .jump_reach = INT32_MAX - JUMP_LENGTH,
+    .code = vdso_code,
+    .code_end = vdso_end,
+    .functions = functions,
+    .counter_readers = "programs in Go",
+};
+
+bool
+cpu_load(pid_t tid, struct user_regs_struct *regs, long *call)
+{
+	thread_ptrace(PTRACE_GETREGS, tid, 0, (uintptr_t)regs);
+	*call = (long)regs->orig_rax;
+	return regs->cs == CODE_SEGMENT_64;
+}
+
+void
+cpu_store(pid_t tid, const struct user_regs_struct *regs, long call)
+{
+	struct user_regs_struct changed = *regs;
+
+	changed.orig_rax = (uint64_t)call;
+	thread_ptrace(PTRACE_SETREGS, tid, 0, (uintptr_t)&changed);
+}
+
+struct cpu_instruction
+cpu_jump(int64_t distance)
+{
+	return (struct cpu_instruction){(uint64_t)(distance - JUMP_LENGTH) << 8 | JUMP, JUMP_LENGTH};
+}
+
+void
+cpu_read_counter(void)
+{
+	__asm__ volatile("rdtsc" : : : "rax", "rdx");
+}
+
+bool
+cpu_emulate_counter(struct user_regs_struct *regs, uint32_t code, uint64_t ticks)
+{
+	if ((code & 0xffff) == RDTSC) {
+		regs->rip += 2;
+	} else if ((code & 0xffffff) == RDTSCP) {
+		regs->rip += 3;
+		regs->rcx = 0; /* the processor's number */
+	} else {
+		return false;
+	}
+	regs->rax = (uint32_t)ticks;
+	regs->rdx = ticks >> 32;
+	return true;
+}
+#endif
