@@ -1,4 +1,5 @@
 /* Writes the commands that repeat a test: as it was, or with the node rebuilt for AddressSanitizer. */
+#include <inttypes.h>
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
@@ -39,7 +40,7 @@ put_words(struct buffer *line, const char *const *words)
 	}
 }
 
-/* Appends the flags that were given, but with another program. */
+/* Appends the flags that were given, with this program and the seed. */
 static void
 put_test(const struct options *o, const char *program, struct buffer *line)
 {
@@ -52,6 +53,7 @@ put_test(const struct options *o, const char *program, struct buffer *line)
 		else if (strncmp(*word, "--bin=", strlen("--bin=")) != 0)
 			put_words(line, (const char *const[]){*word, NULL});
 	}
+	buffer_printf(line, " --seed %" PRIu64, o->test.seed);
 	if (o->test.cluster.node.args != NULL && o->test.cluster.node.args[0] != NULL)
 		buffer_append_string(line, " --");
 	put_words(line, (const char *const *)o->test.cluster.node.args);
@@ -135,6 +137,9 @@ options_repeat(const struct test_options *test, bool sanitized, struct buffer *c
 		(o->command == COMMAND_TEST ? put_sanitized_node : put_sanitized_eddy)(o, command);
 		return command->length > before;
 	}
-	options_command(o, test->seed, command);
+	if (o->command == COMMAND_TEST)
+		put_test(o, test->cluster.node.bin, command);
+	else
+		options_command(o, test->seed, command);
 	return true;
 }
