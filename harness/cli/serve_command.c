@@ -1,17 +1,14 @@
 /*
- * A small HTTP server for files. It listens on 127.0.0.1 only, answers only requests that name this machine (a page
- * from elsewhere could otherwise read the store through the visitor's browser), and sends nothing from outside the
- * store.
+ * A small HTTP server for files. It listens on 127.0.0.1 unless it is told otherwise, answers only requests that name
+ * this machine (serve_address.h), and sends nothing from outside the store.
  */
 #include "serve_command.h"
 
-#include <arpa/inet.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <getopt.h>
 #include <limits.h>
-#include <netinet/in.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,40 +20,55 @@
 #include "harness/exit.h"
 #include "harness/report/markup.h"
 #include "harness/report/store_index.h"
+#include "serve_address.h"
 
 #define PORT        8080
 #define REQUEST_MAX 8192
 #define TIMEOUT_S   10
 
-static const char usage[] = "usage: eddy serve [--store DIR] [--port N]\n"
-			    "Shows the stored runs in a browser, on this machine only.\n"
-			    "  --store DIR   the folder with all runs (default store)\n"
-			    "  --port N      the port on 127.0.0.1 (default 8080; 0: any free one)\n";
+static const char usage[] =
+    "usage: eddy serve [--store DIR] [-p N] [-b ADDRESS]\n"
+    "Shows the stored runs in a browser, by default on this machine only.\n"
+    "  --store DIR          the folder with all runs (default store)\n"
+    "  -p, --port N         the port (default 8080; 0: any free one)\n"
+    "  -b, --host ADDRESS   where to listen (default 127.0.0.1; 0.0.0.0: for all who can reach this machine)\n";
+
+struct site {
+	char store[PATH_MAX];
+	struct serve_address address;
+};
+
+struct reply {
+	FILE *out;
+	bool has_body; /* the request was not HEAD */
+};
 
 /* ---- replies -------------------------------------------------------------------------- */
 
-static void
-begin_reply(FILE *out, const char *status, const char *type)
+/* Writes the head. Returns whether the body is to follow. */
+static bool
+begin_reply(const struct reply *reply, const char *status, const char *type)
 {
-	fprintf(out,
+	fprintf(reply->out,
 	    "HTTP/1.0 %s\r\nContent-Type: %s\r\nX-Content-Type-Options: nosniff\r\nCache-Control: no-cache\r\n"
 	    "Content-Security-Policy: default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; "
 	    "img-src 'self' data:\r\n\r\n",
 	    status, type);
+	return reply->has_body;
 }
 
 static void
-refuse(FILE *out, const char *status)
+refuse(const struct reply *reply, const char *status, const char *advice)
 {
-	begin_reply(out, status, "text/plain; charset=utf-8");
-	fprintf(out, "%s\n", status);
+	if (begin_reply(reply, status, "text/plain; charset=utf-8"))
+		fprintf(reply->out, "%s\n%s", status, advice);
 }
 
 static const char *
 type_of(const char *path)
 {
-	static const char *const types[][2] = {
-	    {".html", "text/html; charset=utf-8"}, {".svg", "image/svg+xml"}, {".json", "application/json"}};
+	static const char *const types[][2] = {{".html", "text/html; charset=utf-8"}, {".svg", "image/svg+xml"},
+	    {".png", "image/png"}, {".json", "application/json"}};
 	const char *dot = strrchr(path, '.');
 
 	for (size_t i = 0; dot != NULL && i < sizeof(types) / sizeof(types[0]); i++)
@@ -66,30 +78,34 @@ type_of(const char *path)
 }
 
 static void
-send_file(FILE *out, const char *path)
+send_file(const struct reply *reply, const char *path)
 {
 	char buffer[65536];
 	FILE *file = fopen(path, "re");
 	size_t length;
 
 	if (file == NULL) {
-		refuse(out, "404 Not Found");
+		refuse(reply, "404 Not Found", "");
 		return;
 	}
-	begin_reply(out, "200 OK", type_of(path));
-	while ((length = fread(buffer, 1, sizeof(buffer), file)) > 0 && fwrite(buffer, 1, length, out) == length)
-		continue;
+	if (begin_reply(reply, "200 OK", type_of(path)))
+		while ((length = fread(buffer, 1, sizeof(buffer), file)) > 0 &&
+		       fwrite(buffer, 1, length, reply->out) == length)
+			continue;
 	fclose(file);
 }
 
 /* A folder without index.html: its files, as links. */
 static void
-send_listing(FILE *out, const char *path)
+send_listing(const struct reply *reply, const char *path)
 {
 	struct dirent **entries;
-	int count = scandir(path, &entries, NULL, alphasort);
+	FILE *out = reply->out;
+	int count;
 
-	begin_reply(out, "200 OK", "text/html; charset=utf-8");
+	if (!begin_reply(reply, "200 OK", "text/html; charset=utf-8"))
+		return;
+	count = scandir(path, &entries, NULL, alphasort);
 	fputs("<!DOCTYPE html><html lang=\"en\"><meta charset=\"utf-8\"><title>Files</title><ul>\n", out);
 	for (int i = 0; i < count; i++) {
 		if (entries[i]->d_name[0] != '.') {
@@ -143,8 +159,9 @@ find_file(const char *store, const char *path, char found[PATH_MAX])
 
 /* Relative links in a folder's page need the slash at the end of its address. */
 static void
-answer_folder(FILE *out, const char *store, const char *path, const char *folder)
+answer_folder(const struct reply *reply, const char *store, const char *path, const char *folder)
 {
+	FILE *out = reply->out;
 	char page[PATH_MAX];
 	size_t length = strlen(path);
 
@@ -156,43 +173,42 @@ answer_folder(FILE *out, const char *store, const char *path, const char *folder
 		fputs("/\r\n\r\n", out);
 	} else if (snprintf(page, sizeof(page), "%s/index.html", path) < (int)sizeof(page) &&
 		   find_file(store, page, page)) {
-		send_file(out, page);
+		send_file(reply, page);
 	} else {
-		send_listing(out, folder);
+		send_listing(reply, folder);
 	}
 }
 
 static void
-answer(FILE *out, const char *store, char *request)
+answer(FILE *out, const struct site *site, char *request)
 {
-	const char *host = strcasestr(request, "\r\nHost:");
-	char *path = request + 4, found[PATH_MAX];
+	const struct reply *reply = &(struct reply){out, strncmp(request, "HEAD ", 5) != 0};
+	const char *host = strcasestr(request, "\r\nHost:"), *store = site->store;
+	char *path = request + strcspn(request, "/"), found[PATH_MAX];
 	struct stat status;
 
-	if (strncmp(request, "GET /", 5) != 0) {
-		refuse(out, "405 Method Not Allowed");
+	if (strncmp(request, "GET /", 5) != 0 && strncmp(request, "HEAD /", 6) != 0) {
+		refuse(reply, "405 Method Not Allowed", "");
 		return;
 	}
-	host += host != NULL ? strspn(host + 7, " ") + 7 : 0;
-	if (host == NULL || (strncmp(host, "127.0.0.1", 9) != 0 && strncmp(host, "localhost", 9) != 0) ||
-	    strchr(":\r", host[9]) == NULL) {
-		refuse(out, "403 Forbidden");
+	if (host == NULL || !serve_address_answers(&site->address, host + strlen("\r\nHost:"))) {
+		refuse(reply, "403 Forbidden", "Ask for this machine as localhost, or by its address in numbers.\n");
 		return;
 	}
 	path[strcspn(path, " \r\n")] = '\0';
 	decode_path(path);
 	if (!find_file(store, path, found) || stat(found, &status) != 0 ||
 	    (!S_ISDIR(status.st_mode) && !S_ISREG(status.st_mode)))
-		refuse(out, "404 Not Found");
+		refuse(reply, "404 Not Found", "");
 	else if (S_ISDIR(status.st_mode))
-		answer_folder(out, store, path, found);
+		answer_folder(reply, store, path, found);
 	else
-		send_file(out, found);
+		send_file(reply, found);
 }
 
 /* Reads up to the empty line that ends the request. */
 static void
-serve_client(int client, const char *store)
+serve_client(int client, const struct site *site)
 {
 	const struct timeval timeout = {.tv_sec = TIMEOUT_S};
 	char request[REQUEST_MAX + 1];
@@ -208,7 +224,7 @@ serve_client(int client, const char *store)
 		request[length] = '\0';
 	} while (got > 0 && length < REQUEST_MAX && strstr(request, "\r\n\r\n") == NULL);
 	if (out != NULL && strstr(request, "\r\n\r\n") != NULL)
-		answer(out, store, request);
+		answer(out, site, request);
 	if (out != NULL)
 		fclose(out);
 }
@@ -216,41 +232,36 @@ serve_client(int client, const char *store)
 /* ---- the server ---------------------------------------------------------------------------- */
 
 static int
-listen_here(int port, int *chosen)
+serve(const char *directory, const char *host, int port)
 {
-	struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons((uint16_t)port)};
-	socklen_t size = sizeof(address);
-	int listener = socket(AF_INET, SOCK_STREAM, 0), yes = 1;
-
-	address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-	setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes));
-	if (listener == -1 || bind(listener, (struct sockaddr *)&address, sizeof(address)) != 0 ||
-	    listen(listener, 16) != 0 || getsockname(listener, (struct sockaddr *)&address, &size) != 0)
-		return -1;
-	*chosen = ntohs(address.sin_port);
-	return listener;
-}
-
-static int
-serve(const char *directory, int port)
-{
-	char store[PATH_MAX];
+	struct site site;
 	struct buffer error = {0};
-	int listener, chosen;
+	char *store = site.store;
+	int listener;
 
+	if (!serve_address_parse(&site.address, host, port)) {
+		fprintf(stderr, "eddy serve: --host %s: expected localhost, or numbers like 127.0.0.1 or ::1\n", host);
+		return EXIT_ARGUMENTS;
+	}
 	if (realpath(directory, store) == NULL) {
 		fprintf(stderr, "eddy serve: %s: %s (eddy test makes it; --store DIR names another one)\n", directory,
 		    strerror(errno));
 		return EXIT_ARGUMENTS;
 	}
-	if ((listener = listen_here(port, &chosen)) == -1) {
-		fprintf(stderr, "eddy serve: port %d: %s (--port 0 takes a free one)\n", port, strerror(errno));
+	if ((listener = serve_address_listen(&site.address, &port)) == -1) {
+		fprintf(stderr, "eddy serve: port %d: %s (%s)\n", port, strerror(errno),
+		    errno == EADDRNOTAVAIL || errno == EAFNOSUPPORT ? "--host must be an address of this machine"
+								    : "--port 0 takes a free one");
 		return EXIT_ARGUMENTS;
 	}
 	if (!index_write(store, &error))
 		fprintf(stderr, "eddy serve: %s\n", buffer_string(&error));
 	buffer_free(&error);
-	printf("%s is at http://127.0.0.1:%d/ until you press Ctrl-C\n", directory, chosen);
+	printf(
+	    strchr(host, ':') != NULL ? "%s is at http://[%s]:%d/" : "%s is at http://%s:%d/", directory, host, port);
+	printf(" until you press Ctrl-C\n");
+	if (!site.address.is_loopback)
+		printf("Whoever can reach this machine can read it.\n");
 	fflush(stdout);
 	signal(SIGCHLD, SIG_IGN); /* children need not be waited for */
 	for (;;) {
@@ -259,7 +270,7 @@ serve(const char *directory, int port)
 		/* Browsers open connections that they may never use: none must block another. */
 		if (client != -1 && fork() == 0) {
 			close(listener);
-			serve_client(client, store);
+			serve_client(client, &site);
 			_exit(0);
 		}
 		if (client != -1)
@@ -271,17 +282,20 @@ int
 serve_main(int argc, char *argv[])
 {
 	static const struct option flags[] = {{"store", required_argument, NULL, 's'},
-	    {"port", required_argument, NULL, 'p'}, {"help", no_argument, NULL, 'h'}, {0}};
-	const char *store = "store";
+	    {"port", required_argument, NULL, 'p'}, {"host", required_argument, NULL, 'b'},
+	    {"help", no_argument, NULL, 'h'}, {0}};
+	const char *store = "store", *host = "127.0.0.1";
 	long port = PORT;
 	char *end;
 	int flag;
 
-	while ((flag = getopt_long(argc, argv, "h", flags, NULL)) != -1) {
+	while ((flag = getopt_long(argc, argv, "hp:b:", flags, NULL)) != -1) {
 		if (flag == 'h')
 			return fputs(usage, stdout), 0;
 		if (flag == 's')
 			store = optarg;
+		else if (flag == 'b')
+			host = optarg;
 		else if (flag == 'p')
 			port = strtol(optarg, &end, 10), port = *end != '\0' || *optarg == '\0' ? -1 : port;
 		else
@@ -289,5 +303,5 @@ serve_main(int argc, char *argv[])
 	}
 	if (optind < argc || port < 0 || port > 65535)
 		return fputs(usage, stderr), EXIT_ARGUMENTS;
-	return serve(store, (int)port);
+	return serve(store, host, (int)port);
 }

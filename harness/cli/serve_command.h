@@ -1,4 +1,4 @@
-/* `eddy serve`: shows the store in a browser on the same machine. */
+/* `eddy serve`: shows the store in a browser. */
 #ifndef SERVE_COMMAND_H
 #define SERVE_COMMAND_H
 
