@@ -14,11 +14,13 @@
 #include "harness/cases/cases.h"
 #include "harness/cli/build_command.h"
 #include "harness/cli/check_command.h"
+#include "harness/cli/maelstrom_command.h"
 #include "harness/cli/serve_command.h"
 #include "harness/cli/why_command.h"
 #include "harness/compile/node_source.h"
 #include "harness/lab/lab_command.h"
 #include "harness/options/options.h"
+#include "harness/os/home.h"
 #include "harness/os/os.h"
 #include "harness/os/version.h"
 #include "harness/report/junit.h"
@@ -116,6 +118,7 @@ run_command(enum command command, int argc, char *argv[])
 
 	switch (options_parse(&options, command, argc - 1, argv + 1, &text)) {
 	case PARSE_OK:
+		options.test.called_maelstrom = maelstrom_is_called() && !options.sweep;
 		status = command == COMMAND_CHECK ? check_command(&options) : run_tests(&options);
 		break;
 	case PARSE_HELP:
@@ -220,23 +223,15 @@ node_called(const char *name)
 	return program != NULL ? program : registry_find(broken);
 }
 
-static const char *
-last_name(const char *path)
-{
-	const char *slash = strrchr(path, '/');
-
-	return slash != NULL ? slash + 1 : path;
-}
-
 int
 main(int argc, char *argv[])
 {
-	const char *name = argc > 0 ? last_name(argv[0]) : "eddy";
-	const struct program *node = node_called(name);
+	const struct program *node;
 
-	if (node != NULL)
+	if (argc > 0)
+		os_arguments = argv;
+	if ((node = node_called(home_called())) != NULL)
 		return node_main(node, argc, argv);
-	os_arguments = argv;
 	json_blocks_serve();
 	node_source_begin();
 	keep_standard_descriptors();
@@ -244,5 +239,5 @@ main(int argc, char *argv[])
 	/* Writing to a closed pipe, or to a file at its size limit, then returns an error and does not end eddy. */
 	signal(SIGPIPE, SIG_IGN);
 	signal(SIGXFSZ, SIG_IGN);
-	return close_output(dispatch(argc, argv));
+	return close_output(maelstrom_is_called() ? maelstrom_main(argc, argv, dispatch) : dispatch(argc, argv));
 }

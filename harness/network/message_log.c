@@ -69,6 +69,10 @@ show(struct message_log *log, const char *type, const struct envelope *envelope)
 	buffer_append_string(line, type);
 	buffer_append_char(line, ' ');
 	envelope_write(line, envelope);
+	if (log->show != NULL) {
+		log->show(log->show_arg, line->bytes, line->length);
+		return;
+	}
 	buffer_append_char(line, '\n');
 	fwrite(line->bytes, 1, line->length, stderr);
 }

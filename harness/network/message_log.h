@@ -25,6 +25,8 @@
 struct message_log {
 	FILE *file; /* borrowed; NULL: no file is written */
 	bool show_sent, show_received;
+	net_show_fn *show; /* NULL: they are shown on stderr */
+	void *show_arg;
 	bool old; /* see net_mark_old() */
 	struct buffer line;
 	size_t lines; /* in the file and in `early` */

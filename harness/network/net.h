@@ -96,6 +96,9 @@ void net_message_log_begin(struct net *, int64_t time_ns);
 size_t net_message_log_lines(const struct net *);
 /* Shows sent, or received, messages on stderr (--log-net-send, --log-net-recv). */
 void net_log(struct net *, bool send, bool receive);
+/* Gives those lines to a function instead, without their newlines. */
+typedef void net_show_fn(void *arg, const char *line, size_t length);
+void net_log_to(struct net *, net_show_fn *, void *arg);
 
 /*
  * Announces that `id` will be registered later. From now on messages to it are accepted, and wait

@@ -280,6 +280,13 @@ net_log(struct net *net, bool send, bool receive)
 }
 
 void
+net_log_to(struct net *net, net_show_fn *show, void *arg)
+{
+	net->message_log.show = show;
+	net->message_log.show_arg = arg;
+}
+
+void
 net_transit(struct net *net, int64_t mean_us)
 {
 	net->transit_ns = mean_us * 1000;

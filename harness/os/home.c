@@ -56,6 +56,14 @@ home_checkout(const char *path)
 	return NULL;
 }
 
+const char *
+home_called(void)
+{
+	const char *slash = strrchr(os_arguments[0], '/');
+
+	return slash != NULL ? slash + 1 : os_arguments[0];
+}
+
 bool
 home_is_installed(void)
 {

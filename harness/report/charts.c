@@ -7,7 +7,6 @@
 
 #include "bands.h"
 #include "harness/network/loop.h"
-#include "markup.h"
 #include "memory.h"
 
 /* Units of the picture. */
@@ -19,23 +18,16 @@
 #define BOTTOM (HEIGHT - 28)
 #define CELLS  ((size_t)WIDTH * HEIGHT)
 
-#define WINDOWS 60 /* for what is counted over time */
-#define LINES   12 /* of the chart of rates */
+#define WINDOWS   60 /* for what is counted over time */
+#define LABEL_MAX 64
+#define LINES     12 /* of the chart of rates */
 
 struct chart {
-	FILE *out;
+	struct canvas canvas;
 	int64_t end;      /* of the run, in nanoseconds */
 	double low, high; /* values at the bottom and at the top */
 	bool log;         /* the scale is logarithmic; low is above 0 */
 };
-
-static const char style[] =
-    "<style>.chart{font:12px system-ui,sans-serif;color:#222;background:#fff}.chart text{fill:currentColor}"
-    ".chart .grid{stroke:currentColor;opacity:.15}.chart .fault{fill:#c60;opacity:.14}"
-    ".chart path{fill:none;stroke-width:1.5}.chart .dots{stroke-width:3;stroke-linecap:round;opacity:.7}"
-    ".chart .ok{stroke:#2878b8}.chart .info{stroke:#d89000}.chart .fail{stroke:#c03040}"
-    "@media(prefers-color-scheme:dark){.chart{color:#ddd;background:#181a1c}.chart .ok{stroke:#6ab0e8}"
-    ".chart .fail{stroke:#f06070}}</style>\n";
 
 static double
 x_of(const struct chart *chart, int64_t time)
@@ -69,35 +61,41 @@ round_step(double range, int count)
 }
 
 static void
-draw_line_of_grid(const struct chart *chart, double value)
+draw_level_line(struct chart *chart, struct pen pen, double from, double to, double y)
 {
-	double y = y_of(chart, value);
-
-	fprintf(chart->out,
-	    "<path class=\"grid\" d=\"M%d %.1fH%d\"/><text x=\"%d\" y=\"%.1f\" text-anchor=\"end\">%g</text>\n", LEFT,
-	    y, RIGHT, LEFT - 6, y + 4, value);
+	canvas_path_begin(&chart->canvas, pen);
+	canvas_path_point(&chart->canvas, from, y);
+	canvas_path_point(&chart->canvas, to, y);
+	canvas_path_end(&chart->canvas);
 }
 
 static void
-begin(const struct chart *chart, const struct history *history, const char *title)
+draw_line_of_grid(struct chart *chart, double value)
+{
+	char label[LABEL_MAX];
+
+	snprintf(label, sizeof(label), "%g", value);
+	draw_level_line(chart, (struct pen){.ink = INK_GRID}, LEFT, RIGHT, y_of(chart, value));
+	canvas_text(&chart->canvas, LEFT - 6, y_of(chart, value) + 4, ANCHOR_END, label);
+}
+
+static void
+begin(struct chart *chart, const struct history *history, const char *title, enum picture_format format, FILE *out)
 {
 	struct band bands[BANDS_MAX];
 	size_t count = bands_find(history, bands);
 	double seconds = (double)chart->end / S_NS, step = round_step(seconds, 8);
+	char label[LABEL_MAX];
 
-	fprintf(chart->out,
-	    "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"chart\" viewBox=\"0 0 %d %d\" role=\"img\" "
-	    "aria-label=\"%s\">\n%s",
-	    WIDTH, HEIGHT, title, style);
-	fprintf(chart->out, "<text x=\"%d\" y=\"14\">%s</text>\n", LEFT, title);
+	canvas_begin(&chart->canvas, format, WIDTH, HEIGHT, title, out);
+	canvas_text(&chart->canvas, LEFT, 14, ANCHOR_START, title);
 	for (size_t i = 0; i < count; i++)
-		fprintf(chart->out,
-		    "<rect class=\"fault\" x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\"><title>%s</title></rect>\n",
-		    x_of(chart, bands[i].from), TOP, x_of(chart, bands[i].to) - x_of(chart, bands[i].from),
-		    BOTTOM - TOP, bands[i].name);
-	for (int i = 0; i * step <= seconds; i++)
-		fprintf(chart->out, "<text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%g s</text>\n",
-		    x_of(chart, (int64_t)(i * step * S_NS)), BOTTOM + 18, i * step);
+		canvas_shade(&chart->canvas, x_of(chart, bands[i].from), TOP,
+		    x_of(chart, bands[i].to) - x_of(chart, bands[i].from), BOTTOM - TOP, bands[i].name);
+	for (int i = 0; i * step <= seconds; i++) {
+		snprintf(label, sizeof(label), "%g s", i * step);
+		canvas_text(&chart->canvas, x_of(chart, (int64_t)(i * step * S_NS)), BOTTOM + 18, ANCHOR_MIDDLE, label);
+	}
 	if (chart->log) {
 		for (int power = (int)ceil(log10(chart->low)); pow(10, power) <= chart->high; power++)
 			draw_line_of_grid(chart, pow(10, power));
@@ -108,14 +106,20 @@ begin(const struct chart *chart, const struct history *history, const char *titl
 		draw_line_of_grid(chart, chart->low + i * step);
 }
 
-/* Names a colour, as the `index`th entry from the right. */
+/* Names a pen, as the `index`th entry from the right. */
 static void
-name_line(const struct chart *chart, int index, const char *name, const char *class, const char *colour)
+name_line(struct chart *chart, int index, const char *name, struct pen pen)
 {
-	fprintf(chart->out, "<path class=\"%s\" style=\"%s\" d=\"M%d 10h14\"/><text x=\"%d\" y=\"14\">", class, colour,
-	    RIGHT - 108 * (index + 1), RIGHT - 108 * (index + 1) + 18);
-	markup_text(chart->out, name);
-	fputs("</text>\n", chart->out);
+	int x = RIGHT - 108 * (index + 1);
+
+	draw_level_line(chart, pen, x, x + 14, 10);
+	canvas_text(&chart->canvas, x + 18, 14, ANCHOR_START, name);
+}
+
+static enum ink
+ink_of(enum op_type type)
+{
+	return type == OP_OK ? INK_OK : type == OP_FAIL ? INK_FAIL : INK_INFO;
 }
 
 /* ---- operations ------------------------------------------------------------------------- */
@@ -138,9 +142,9 @@ make_room(struct chart *chart, double value)
 }
 
 static struct chart
-latency_chart(const struct history *history, FILE *out)
+latency_chart(const struct history *history)
 {
-	struct chart chart = {out, history_end(history), 0.1, 10, true};
+	struct chart chart = {.end = history_end(history), .low = 0.1, .high = 10, .log = true};
 
 	for (size_t i = 0; i < history->count; i++)
 		make_room(&chart, latency_ms(history, &history->ops[i]));
@@ -149,11 +153,11 @@ latency_chart(const struct history *history, FILE *out)
 
 /* Dots at the same place are drawn once, so the picture stays small, however many operations there are. */
 static void
-draw_dots(const struct chart *chart, const struct history *history, enum op_type type)
+draw_dots(struct chart *chart, const struct history *history, enum op_type type)
 {
 	bool *taken = memory_zero(CELLS);
 
-	fprintf(chart->out, "<path class=\"dots %s\" d=\"", op_type_name(type));
+	canvas_path_begin(&chart->canvas, (struct pen){.ink = ink_of(type), .dots = true});
 	for (size_t i = 0; i < history->count; i++) {
 		const struct op *op = &history->ops[i];
 		double latency = latency_ms(history, op);
@@ -166,23 +170,23 @@ draw_dots(const struct chart *chart, const struct history *history, enum op_type
 		if (taken[(size_t)y * WIDTH + (size_t)x])
 			continue;
 		taken[(size_t)y * WIDTH + (size_t)x] = true;
-		fprintf(chart->out, "M%d %dh0", x, y);
+		canvas_path_point(&chart->canvas, x, y);
 	}
-	fputs("\"/>\n", chart->out);
+	canvas_path_end(&chart->canvas);
 	free(taken);
 }
 
 void
-chart_latencies(const struct history *history, FILE *out)
+chart_latencies(const struct history *history, enum picture_format format, FILE *out)
 {
-	const struct chart chart = latency_chart(history, out);
+	struct chart chart = latency_chart(history);
 
-	begin(&chart, history, "Latency of each operation, ms");
+	begin(&chart, history, "Latency of each operation, ms", format, out);
 	for (enum op_type type = OP_OK; type <= OP_INFO; type++) {
 		draw_dots(&chart, history, type);
-		name_line(&chart, OP_INFO - (int)type, op_type_name(type), op_type_name(type), "");
+		name_line(&chart, OP_INFO - (int)type, op_type_name(type), (struct pen){.ink = ink_of(type)});
 	}
-	fputs("</svg>\n", out);
+	canvas_end(&chart.canvas);
 }
 
 /* ---- quantiles ------------------------------------------------------------------------------ */
@@ -204,22 +208,23 @@ window_of(const struct chart *chart, int64_t time)
 }
 
 void
-chart_quantiles(const struct history *history, FILE *out)
+chart_quantiles(const struct history *history, enum picture_format format, FILE *out)
 {
 	static const struct {
 		double share;
-		const char *name, *colour;
-	} quantiles[] = {{1, "longest", "stroke:#c03040"}, {0.99, "99 %", "stroke:#d89000"},
-	    {0.95, "95 %", "stroke:#30a060"}, {0.5, "median", "stroke:#2878b8"}};
-	const struct chart chart = latency_chart(history, out);
+		const char *name;
+		enum ink ink;
+	} quantiles[] = {
+	    {1, "longest", INK_FAIL}, {0.99, "99 %", INK_INFO}, {0.95, "95 %", INK_OTHER}, {0.5, "median", INK_OK}};
+	struct chart chart = latency_chart(history);
 	double *sorted = memory_alloc((history->count + 1) * sizeof(*sorted));
 
-	begin(&chart, history, "Latency of operations that succeeded, ms");
+	begin(&chart, history, "Latency of operations that succeeded, ms", format, out);
 	for (size_t q = 0; q < sizeof(quantiles) / sizeof(quantiles[0]); q++) {
-		char command = 'M';
+		const struct pen pen = {.ink = quantiles[q].ink};
 
-		name_line(&chart, (int)q, quantiles[q].name, "", quantiles[q].colour);
-		fprintf(out, "<path style=\"%s\" d=\"", quantiles[q].colour);
+		name_line(&chart, (int)q, quantiles[q].name, pen);
+		canvas_path_begin(&chart.canvas, pen);
 		for (size_t i = 0, count = 0; i < history->count; i++) {
 			const struct op *op = &history->ops[i];
 			int window = window_of(&chart, op->time);
@@ -230,15 +235,14 @@ chart_quantiles(const struct history *history, FILE *out)
 			    (i + 1 < history->count && window_of(&chart, history->ops[i + 1].time) == window))
 				continue;
 			qsort(sorted, count, sizeof(*sorted), by_number);
-			fprintf(out, "%c%.1f %.1f", command,
+			canvas_path_point(&chart.canvas,
 			    x_of(&chart, (int64_t)((window + 0.5) / WINDOWS * (double)chart.end)),
 			    y_of(&chart, sorted[(size_t)ceil(quantiles[q].share * (double)count) - 1]));
-			command = 'L';
 			count = 0;
 		}
-		fputs("\"/>\n", out);
+		canvas_path_end(&chart.canvas);
 	}
-	fputs("</svg>\n", out);
+	canvas_end(&chart.canvas);
 	free(sorted);
 }
 
@@ -273,11 +277,9 @@ count_rates(const struct chart *chart, const struct history *history, struct rat
 }
 
 void
-chart_rate(const struct history *history, FILE *out)
+chart_rate(const struct history *history, enum picture_format format, FILE *out)
 {
-	static const char *const dashes[] = {
-	    "", "stroke-dasharray:6 3", "stroke-dasharray:2 3", "stroke-dasharray:9 3 2 3"};
-	struct chart chart = {out, history_end(history), 0, 1, false};
+	struct chart chart = {.end = history_end(history), .low = 0, .high = 1};
 	double window_s = (double)chart.end / S_NS / WINDOWS;
 	struct rate rates[LINES];
 	size_t count = count_rates(&chart, history, rates);
@@ -285,21 +287,20 @@ chart_rate(const struct history *history, FILE *out)
 	for (size_t k = 0; k < count; k++)
 		for (int w = 0; w < WINDOWS; w++)
 			make_room(&chart, rates[k].counts[w] / window_s);
-	begin(&chart, history, "Completions a second");
+	begin(&chart, history, "Completions a second", format, out);
 	for (size_t k = 0; k < count; k++) {
-		const char *dash = dashes[k % (sizeof(dashes) / sizeof(dashes[0]))],
-			   *type = op_type_name(rates[k].type);
-		char name[64];
+		const struct pen pen = {.ink = ink_of(rates[k].type), .dashes = (int)(k % PEN_DASHES)};
+		char name[LABEL_MAX];
 
-		snprintf(name, sizeof(name), "%s %s", rates[k].f, type);
+		snprintf(name, sizeof(name), "%s %s", rates[k].f, op_type_name(rates[k].type));
 		if (k < 6)
-			name_line(&chart, (int)k, name, type, dash);
-		fprintf(out, "<path class=\"%s\" style=\"%s\" d=\"", type, dash);
+			name_line(&chart, (int)k, name, pen);
+		canvas_path_begin(&chart.canvas, pen);
 		for (int w = 0; w < WINDOWS; w++)
-			fprintf(out, "%c%.1f %.1f", w == 0 ? 'M' : 'L',
+			canvas_path_point(&chart.canvas,
 			    x_of(&chart, (int64_t)((w + 0.5) / WINDOWS * (double)chart.end)),
 			    y_of(&chart, rates[k].counts[w] / window_s));
-		fputs("\"/>\n", out);
+		canvas_path_end(&chart.canvas);
 	}
-	fputs("</svg>\n", out);
+	canvas_end(&chart.canvas);
 }

@@ -165,9 +165,9 @@ page_write(const struct scene *scene, FILE *out)
 	write_evidence(r, out);
 	write_figures(r, out);
 	fputs("<section><h2>Over time</h2>\n", out);
-	chart_latencies(r->history, out);
-	chart_quantiles(r->history, out);
-	chart_rate(r->history, out);
+	chart_latencies(r->history, PICTURE_SVG, out);
+	chart_quantiles(r->history, PICTURE_SVG, out);
+	chart_rate(r->history, PICTURE_SVG, out);
 	fputs("</section>\n<section><h2>Files</h2>\n<p>", out);
 	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
 		fprintf(out, "<a href=\"%s\">%s</a>\n", files[i], files[i]);

@@ -1,32 +1,15 @@
-/* Opens and closes the files. */
+/* Says which file gets what. */
 #include "pages.h"
 
-#include <errno.h>
-#include <string.h>
+#include <unistd.h>
 
 #include "charts.h"
 #include "figure.h"
+#include "key_folders.h"
+#include "output_file.h"
 #include "page.h"
 #include "store_index.h"
 #include "timeline.h"
-
-static void
-write_latencies(const struct scene *scene, FILE *out)
-{
-	chart_latencies(scene->recording->history, out);
-}
-
-static void
-write_quantiles(const struct scene *scene, FILE *out)
-{
-	chart_quantiles(scene->recording->history, out);
-}
-
-static void
-write_rate(const struct scene *scene, FILE *out)
-{
-	chart_rate(scene->recording->history, out);
-}
 
 static void
 write_timeline(const struct scene *scene, FILE *out)
@@ -47,11 +30,31 @@ static const struct {
     {"report.html", page_write},
     {"messages.svg", figure_write},
     {"timeline.html", write_timeline},
-    {"latency-raw.svg", write_latencies},
-    {"latency-quantiles.svg", write_quantiles},
-    {"rate.svg", write_rate},
     {"test.json", write_entry},
 };
+
+static const struct {
+	const char *names[2]; /* by enum picture_format */
+	void (*draw)(const struct history *, enum picture_format, FILE *);
+} charts[] = {
+    {{"latency-raw.svg", "latency-raw.png"}, chart_latencies},
+    {{"latency-quantiles.svg", "latency-quantiles.png"}, chart_quantiles},
+    {{"rate.svg", "rate.png"}, chart_rate},
+};
+
+static bool
+write_charts(const struct history *history, enum picture_format format, const char *directory, struct buffer *error)
+{
+	for (size_t i = 0; i < sizeof(charts) / sizeof(charts[0]); i++) {
+		FILE *out = output_open(directory, charts[i].names[format]);
+
+		if (out != NULL)
+			charts[i].draw(history, format, out);
+		if (!output_close(out, directory, charts[i].names[format], error))
+			return false;
+	}
+	return true;
+}
 
 bool
 pages_write(const struct recording *r, const char *directory, struct buffer *error)
@@ -61,19 +64,43 @@ pages_write(const struct recording *r, const char *directory, struct buffer *err
 
 	scene_make(&scene, r);
 	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]) && good; i++) {
-		struct buffer path = {0};
-		FILE *out;
+		FILE *out = output_open(directory, files[i].name);
 
-		buffer_printf(&path, "%s/%s", directory, files[i].name);
-		out = fopen(buffer_string(&path), "we");
 		if (out != NULL)
 			files[i].write(&scene, out);
-		good = out != NULL && ferror(out) == 0;
-		good = (out == NULL || fclose(out) == 0) && good;
-		if (!good)
-			buffer_printf(error, "%s: %s", buffer_string(&path), strerror(errno));
-		buffer_free(&path);
+		good = output_close(out, directory, files[i].name, error);
 	}
 	scene_free(&scene);
+	return good && write_charts(r->history, PICTURE_SVG, directory, error);
+}
+
+/* Elle has a folder for each kind of anomaly. The pictures are missing where Graphviz is. */
+static bool
+link_cycles(struct arena *arena, const struct recording *r, const char *directory, struct buffer *error)
+{
+	const struct value *anomalies = value_get(value_get(r->results, "workload"), "anomalies");
+
+	for (size_t i = 0; anomalies != NULL && anomalies->type == VALUE_MAP && i < anomalies->count; i += 2) {
+		const char *kind = anomalies->items[i]->type == VALUE_KEYWORD ? anomalies->items[i]->text : NULL;
+		const char *folder = kind != NULL ? arena_printf(arena, "%s/elle/%s", directory, kind) : NULL;
+
+		if (folder == NULL || access(arena_printf(arena, "%s.svg", folder), F_OK) != 0)
+			continue;
+		if (!output_folder(folder, error) || !output_link(arena_printf(arena, "%s/0.svg", folder),
+							 arena_printf(arena, "../%s.svg", kind), error))
+			return false;
+	}
+	return true;
+}
+
+bool
+pages_write_as_maelstrom(const struct recording *r, const char *directory, struct buffer *error)
+{
+	struct arena arena = {0};
+	bool good = write_charts(r->history, PICTURE_PNG, directory, error) && key_folders_write(r, directory, error) &&
+		    link_cycles(&arena, r, directory, error) &&
+		    output_link(arena_printf(&arena, "%s/log", directory), "node-logs", error);
+
+	arena_free(&arena);
 	return good;
 }

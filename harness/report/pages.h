@@ -9,5 +9,10 @@
  * Returns false, with one line in `error`, if one of them could not be written completely.
  */
 bool pages_write(const struct recording *, const char *directory, struct buffer *error);
+/*
+ * The same for the further files that Maelstrom's guide names: the three charts as PNG, independent/ (key_folders.h),
+ * and the links elle/KIND/0.svg to elle/KIND.svg, and log to node-logs.
+ */
+bool pages_write_as_maelstrom(const struct recording *, const char *directory, struct buffer *error);
 
 #endif

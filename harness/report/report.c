@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "harness/run/fault.h"
+#include "harness/run/jepsen_log.h"
 #include "harness/run/workload.h"
 #include "harness/value/excerpt.h"
 #include "report.h"
@@ -341,5 +342,7 @@ report_run(const struct run *run, const struct test_options *options)
 	if (server_is_simulated(&options->cluster.node))
 		printf("hash %016" PRIx64 "  seed %" PRIu64 "  %" PRIu64 " messages  %.1f s simulated\n", run->hash,
 		    options->seed, run->net.all.received, (double)run->duration_ns / (double)S_NS);
+	if (options->called_maelstrom)
+		jepsen_log_print_outcome(run, options->quiet);
 	fflush(stdout);
 }

@@ -73,6 +73,21 @@ by_time(const void *a, const void *b)
 	return strcmp(other, one);
 }
 
+void
+index_find_runs(const char *store, glob_t *runs)
+{
+	struct buffer pattern = {0};
+
+	for (const char *c = store; *c != '\0'; c++)
+		buffer_printf(&pattern, "%s%c", strchr("*?[\\", *c) != NULL ? "\\" : "", *c);
+	buffer_append_string(&pattern, "/*/[0-9]*T*[0-9Z]"); /* the zone is Z, or like +0100 */
+	*runs = (glob_t){0};
+	glob(buffer_string(&pattern), GLOB_NOSORT, NULL, runs);
+	if (runs->gl_pathc > 0)
+		qsort(runs->gl_pathv, runs->gl_pathc, sizeof(*runs->gl_pathv), by_time);
+	buffer_free(&pattern);
+}
+
 static void
 write_cell(FILE *out, const struct value *entry, const char *key)
 {
@@ -108,7 +123,9 @@ write_run(FILE *out, const char *directory, const char *run)
 	markup_text(out, name);
 	fputs("</td>", out);
 	write_cell(out, entry, "failure");
-	fputs("</tr>\n", out);
+	fputs("<td><a href=\"", out);
+	markup_text(out, run);
+	fputs("/\">files</a></td></tr>\n", out);
 	arena_free(&arena);
 }
 
@@ -120,7 +137,9 @@ write_runs(FILE *out, const char *store, const glob_t *runs)
 	fputs(head, out);
 	if (runs->gl_pathc > INDEX_RUNS)
 		fprintf(out, "<p>The newest %d of %zu.</p>\n", INDEX_RUNS, (size_t)runs->gl_pathc);
-	fputs("<table><tr><th>Time</th><th>Workload</th><th>Node</th><th>Verdict</th><th>Failure</th></tr>\n", out);
+	fputs("<table><tr><th>Time</th><th>Workload</th><th>Node</th><th>Verdict</th><th>Failure</th><th>Folder</th>"
+	      "</tr>\n",
+	    out);
 	for (size_t i = 0; i < runs->gl_pathc && i < INDEX_RUNS; i++)
 		write_run(out, runs->gl_pathv[i], runs->gl_pathv[i] + skip);
 	fputs("</table></body></html>\n", out);
@@ -130,17 +149,14 @@ write_runs(FILE *out, const char *store, const glob_t *runs)
 bool
 index_write(const char *store, struct buffer *error)
 {
-	struct buffer pattern = {0}, path = {0}, fresh = {0};
-	glob_t runs = {0};
+	struct buffer path = {0}, fresh = {0};
+	glob_t runs;
 	FILE *out;
 	bool good;
 
-	buffer_printf(&pattern, "%s/*/[0-9]*T*Z", store);
 	buffer_printf(&path, "%s/index.html", store);
 	buffer_printf(&fresh, "%s.%ld", buffer_string(&path), (long)getpid());
-	glob(buffer_string(&pattern), GLOB_NOSORT, NULL, &runs);
-	if (runs.gl_pathc > 0)
-		qsort(runs.gl_pathv, runs.gl_pathc, sizeof(*runs.gl_pathv), by_time);
+	index_find_runs(store, &runs);
 	out = fopen(buffer_string(&fresh), "we");
 	if (out != NULL)
 		write_runs(out, store, &runs);
@@ -151,7 +167,6 @@ index_write(const char *store, struct buffer *error)
 		unlink(buffer_string(&fresh));
 	}
 	globfree(&runs);
-	buffer_free(&pattern);
 	buffer_free(&path);
 	buffer_free(&fresh);
 	return good;

@@ -2,6 +2,8 @@
 #ifndef STORE_INDEX_H
 #define STORE_INDEX_H
 
+#include <glob.h>
+
 #include "recording.h"
 
 #define INDEX_RUNS 1000 /* the newest ones are listed */
@@ -13,5 +15,7 @@ void index_entry_write(const struct recording *, FILE *);
  * not be written. A run without test.json is listed without a verdict.
  */
 bool index_write(const char *store, struct buffer *error);
+/* Finds the folders of all runs in the store, the newest first. Free them with globfree(3). */
+void index_find_runs(const char *store, glob_t *runs);
 
 #endif

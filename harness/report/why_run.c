@@ -76,7 +76,9 @@ write_pages(const struct run *run, const struct test_options *options, struct re
 	buffer_append(&directory, run->store_path.bytes, run->store_path.length);
 	if (options->repeat != NULL && options->repeat(options, false, &command))
 		recording->command = buffer_string(&command);
-	if (!pages_write(recording, buffer_string(&directory), &error) || !index_write(options->store, &error))
+	if (!pages_write(recording, buffer_string(&directory), &error) ||
+	    (options->called_maelstrom && !pages_write_as_maelstrom(recording, buffer_string(&directory), &error)) ||
+	    !index_write(options->store, &error))
 		printf("%s\n", buffer_string(&error));
 	buffer_free(&command);
 	buffer_free(&error);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "jepsen_log.h"
 #include "memory.h"
 
 #define TICK_NS (200 * MS_NS)
@@ -114,7 +115,7 @@ progress_start(struct loop *loop, struct net *net, const struct test_options *op
 {
 	struct progress *p;
 
-	if (options->quiet || loop_is_virtual(loop))
+	if (options->quiet || loop_is_virtual(loop) || jepsen_log_is_shown(options))
 		return NULL;
 	p = memory_zero(sizeof(*p));
 	p->loop = loop;

@@ -12,7 +12,10 @@
 
 struct progress;
 
-/* Returns NULL if there is nothing to show: in a simulation, or with --quiet. The other functions accept that. */
+/*
+ * Returns NULL if there is nothing to show: in a simulation, with --quiet, or where Jepsen's log is shown instead. The
+ * other functions accept that.
+ */
 struct progress *progress_start(struct loop *, struct net *, const struct test_options *);
 /* Sets the generator whose progress is shown. */
 void progress_generator(struct progress *, const struct generator *);

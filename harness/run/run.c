@@ -19,6 +19,7 @@
 #include "harness/cluster/process/placement.h"
 #include "harness/cluster/watchdog.h"
 #include "harness/shell/shell_words.h"
+#include "jepsen_log.h"
 #include "nemesis.h"
 #include "progress.h"
 #include "store.h"
@@ -36,6 +37,7 @@ struct test {
 	struct cluster *cluster;
 	struct generator *generator;
 	struct progress *progress;
+	struct jepsen_log *log;      /* only of a run that is stored */
 	struct placement *placement; /* for processes, once they are set up */
 	struct clients clients;
 	struct cluster_options cluster_options;
@@ -134,6 +136,7 @@ on_notice(void *arg, const struct protocol_entry *entry)
 {
 	struct test *test = arg;
 
+	jepsen_log_mistake(test->log, entry);
 	if (test->run->protocol.entry_count <= ANNOUNCED_MAX)
 		progress_say(test->progress, "%s: %s %s", entry->warning ? "warning" : "protocol error", entry->node,
 		    entry->cause);
@@ -206,7 +209,17 @@ on_claim(void *arg, struct server *server, const char *text, size_t length)
 static void
 on_print(void *arg, struct server *server, const char *line, size_t length)
 {
-	keep_remark(arg, REMARK_PRINT, server, line, length);
+	struct test *test = arg;
+
+	keep_remark(test, REMARK_PRINT, server, line, length);
+	if (test->options->cluster.node.log_stderr)
+		jepsen_log_stderr(test->log, server_id(server), line, length);
+}
+
+static void
+on_message_shown(void *arg, const char *line, size_t length)
+{
+	jepsen_log_message(((struct test *)arg)->log, line, length);
 }
 
 static void
@@ -274,6 +287,7 @@ on_ready(void *arg)
 	net_message_log_begin(test->net, test->run->remarks.origin);
 	loop_trace(test->loop, "clock   operations begin: histories, stories and scenarios count from here");
 	progress_generator(test->progress, test->generator);
+	jepsen_log_operations_begin(test->log, generator_progress(test->generator));
 	if (!loop_is_virtual(test->loop))
 		test->placement = placement_begin(test->loop);
 	if (test->options->scheduler != NULL) {
@@ -383,6 +397,7 @@ prepare_cluster(struct test *test, struct cluster_setup *setup)
 	struct buffer command = {0};
 
 	test->cluster_options = o->cluster;
+	test->cluster_options.node.log_stderr &= !jepsen_log_is_shown(o); /* that has the lines */
 	test->cluster_options.node.slow_stores = o->nemesis.adversary != TACTIC_NONE;
 	test->cluster_options.node.power_fails = test_has_power_failures(o);
 	if (!server_is_simulated(&o->cluster.node) && o->repeat != NULL && o->repeat(o, true, &command))
@@ -434,6 +449,7 @@ run_phases(struct test *test)
 		test->run->final_from = generator_progress(test->generator)->final_from;
 	}
 	cluster_stop(test->cluster);
+	jepsen_log_teardown(test->log);
 	if (real) {
 		interrupt_end(test->loop);
 		test->run->signal = interrupt_signal();
@@ -457,6 +473,10 @@ open_store(struct test *test)
 	} else {
 		buffer_append_string(&test->run->store_path, store_path(test->store));
 		net_message_log(test->net, store_messages(test->store));
+		test->log = jepsen_log_start(test->loop, test->options, &test->run->history,
+		    store_jepsen_log(test->store), store_history_txt(test->store));
+		if (jepsen_log_is_shown(test->options))
+			net_log_to(test->net, on_message_shown, test);
 	}
 	buffer_free(&error);
 	return test->store != NULL;
@@ -508,6 +528,8 @@ run_test(struct run *run, const struct test_options *options)
 		    : run->signal != 0 ? "interrupted"
 				       : "analysed");
 		progress_stop(test.progress);
+		jepsen_log_finish(test.log, run);
+		test.log = NULL;
 		generator_free(test.generator);
 		finish_store(&test);
 	}

@@ -18,12 +18,18 @@
 /* Runs that begin in the same millisecond get later times; this many are tried. */
 #define TIME_TRIES 1000
 
-#define MESSAGES_BUFFER 262144 /* messages are written in pieces of this size */
+#define STREAM_BUFFER 262144 /* streams are written in pieces of this size */
+
+/* The files that others write while the run goes on. */
+enum stream { STREAM_MESSAGES, STREAM_JEPSEN_LOG, STREAM_HISTORY_TXT, STREAMS };
+
+static const char *const stream_names[STREAMS] = {
+    [STREAM_MESSAGES] = "messages.jsonl", [STREAM_JEPSEN_LOG] = "jepsen.log", [STREAM_HISTORY_TXT] = "history.txt"};
 
 struct store {
 	struct buffer path;
-	FILE *messages;
-	char buffered[MESSAGES_BUFFER];
+	FILE *streams[STREAMS];
+	char buffered[STREAMS][STREAM_BUFFER];
 };
 
 static bool
@@ -151,6 +157,17 @@ open_file(const struct store *store, const char *name, struct buffer *error)
 }
 
 static bool
+open_streams(struct store *store, struct buffer *error)
+{
+	for (int i = 0; i < STREAMS; i++) {
+		if ((store->streams[i] = open_file(store, stream_names[i], error)) == NULL)
+			return false;
+		setvbuf(store->streams[i], store->buffered[i], _IOFBF, STREAM_BUFFER);
+	}
+	return true;
+}
+
+static bool
 open_in(struct store *store, const struct test_options *options, const char *parent, struct buffer *error)
 {
 	char time[48], target[128];
@@ -163,8 +180,7 @@ open_in(struct store *store, const struct test_options *options, const char *par
 	file_path(store, "node-logs", &logs);
 	opened = make_directory(buffer_string(&logs), error) && point_from(parent, "latest", time, error) &&
 		 point_from(options->store, "latest", target, error) &&
-		 point_from(options->store, "current", target, error) &&
-		 (store->messages = open_file(store, "messages.jsonl", error)) != NULL;
+		 point_from(options->store, "current", target, error) && open_streams(store, error);
 	buffer_free(&logs);
 	return opened;
 }
@@ -183,7 +199,6 @@ store_open(const struct test_options *options, struct buffer *error)
 		store_close(store);
 		return NULL;
 	}
-	setvbuf(store->messages, store->buffered, _IOFBF, sizeof(store->buffered));
 	return store;
 }
 
@@ -196,7 +211,19 @@ store_path(const struct store *store)
 FILE *
 store_messages(struct store *store)
 {
-	return store->messages;
+	return store->streams[STREAM_MESSAGES];
+}
+
+FILE *
+store_jepsen_log(struct store *store)
+{
+	return store->streams[STREAM_JEPSEN_LOG];
+}
+
+FILE *
+store_history_txt(struct store *store)
+{
+	return store->streams[STREAM_HISTORY_TXT];
 }
 
 void
@@ -269,14 +296,21 @@ write_history(const struct store *store, const struct run *run, struct buffer *e
 	return close_file(file, store, "history.edn", error);
 }
 
+static bool
+close_stream(struct store *store, enum stream stream, struct buffer *error)
+{
+	FILE *file = store->streams[stream];
+
+	store->streams[stream] = NULL;
+	return file == NULL || close_file(file, store, stream_names[stream], error);
+}
+
 bool
 store_finish(struct store *store, const struct run *run, struct buffer *error)
 {
-	FILE *messages = store->messages;
-
-	store->messages = NULL;
-	return (messages == NULL || close_file(messages, store, "messages.jsonl", error)) &&
-	       write_history(store, run, error) && (run->results == NULL || write_results(store, run, error));
+	return close_stream(store, STREAM_MESSAGES, error) && write_history(store, run, error) &&
+	       (run->results == NULL || write_results(store, run, error)) &&
+	       close_stream(store, STREAM_JEPSEN_LOG, error) && close_stream(store, STREAM_HISTORY_TXT, error);
 }
 
 void
@@ -284,8 +318,9 @@ store_close(struct store *store)
 {
 	if (store == NULL)
 		return;
-	if (store->messages != NULL)
-		fclose(store->messages);
+	for (int i = 0; i < STREAMS; i++)
+		if (store->streams[i] != NULL)
+			fclose(store->streams[i]);
 	buffer_free(&store->path);
 	free(store);
 }

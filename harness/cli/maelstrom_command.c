@@ -1,0 +1,216 @@
+/* `demo` and `analyze` only put together command lines for eddy. */
+#include "maelstrom_command.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "harness/cases/casefile.h"
+#include "harness/exit.h"
+#include "harness/os/home.h"
+#include "harness/report/store_index.h"
+#include "harness/run/jepsen_log.h"
+#include "harness/run/workload.h"
+#include "harness/shell/shell_words.h"
+#include "maelstrom_doc.h"
+
+static const char usage[] =
+    "usage: maelstrom test -w WORKLOAD --bin FILE [flags]   test a node; `maelstrom test --help` has the flags\n"
+    "       maelstrom demo [flags]                          test a node of eddy's on each of Maelstrom's workloads\n"
+    "       maelstrom analyze [-t INDEX_OR_PATH] [flags]    judge a stored run again; -1, the default, is the newest\n"
+    "       maelstrom serve [-p PORT] [-b ADDRESS]          stored runs in a browser\n"
+    "       maelstrom doc                                   write doc/protocol.md and doc/workloads.md\n"
+    "This is eddy under another name, and its own commands work, too: sim, build, check, why, cases, lab and list.\n";
+
+bool
+maelstrom_is_called(void)
+{
+	return strcmp(home_called(), "maelstrom") == 0;
+}
+
+static void
+add_words(struct shell_words *line, char *const *words)
+{
+	for (; *words != NULL; words++)
+		shell_words_add(line, *words);
+}
+
+/* ---- demo ------------------------------------------------------------------------------ */
+
+/* The first case of a workload is the simplest. Returns NULL, with a message, if none can be had. */
+static const struct test_case *
+find_demo(struct arena *arena, const char *workload)
+{
+	const char *path = arena_printf(arena, "%s/%s/cases", home_path(HOME_WORKLOADS), workload);
+	struct case_list cases = STAILQ_HEAD_INITIALIZER(cases);
+	struct buffer error = {0};
+	const struct test_case *found;
+
+	if (casefile_read(arena, path, workload, &cases, &error))
+		buffer_printf(&error, "%s: no case of a right node without arguments", path);
+	STAILQ_FOREACH (found, &cases, link)
+		if (found->expected == OUTCOME_VALID && !case_is_broken(found) && found->node_args[0] == NULL)
+			break;
+	if (found == NULL)
+		fprintf(stderr, "maelstrom demo: %s\n", buffer_string(&error));
+	buffer_free(&error);
+	return found;
+}
+
+/* The user's flags come last, so they override the case's. */
+static int
+run_demo(struct arena *arena, const char *workload, char *argv[], eddy_main_fn *eddy)
+{
+	const struct test_case *demo = find_demo(arena, workload);
+	struct shell_words line = {.arena = arena};
+
+	if (demo == NULL)
+		return EXIT_CRASH;
+	shell_words_add(&line, argv[0]);
+	shell_words_add(&line, "test");
+	shell_words_add_flag(&line, "-w", workload);
+	shell_words_add_flag(&line, "--bin", arena_printf(arena, "%s/%s", home_path(HOME_PROGRAMS), demo->node));
+	add_words(&line, demo->flags);
+	add_words(&line, argv + 2);
+	return eddy(line.count, line.items);
+}
+
+/* As in Jepsen, the worst end is a crash, then an unknown verdict, then an invalid one. */
+static int
+demo(char *argv[], eddy_main_fn *eddy)
+{
+	struct arena arena = {0};
+	struct buffer summary = {0};
+	int counts[EXIT_CRASH + 1] = {0}, worst = 0, status = 0;
+	const int valid = verdict_exit_status(VERDICT_VALID), invalid = verdict_exit_status(VERDICT_INVALID),
+		  unknown = verdict_exit_status(VERDICT_UNKNOWN);
+	bool goes_on = true;
+
+	for (const struct workload *const *w = workloads; *w != NULL && goes_on; w++) {
+		if ((*w)->maelstrom_lacks)
+			continue;
+		status = run_demo(&arena, (*w)->name, argv, eddy);
+		goes_on = status <= unknown || status == EXIT_CRASH; /* neither bad flags nor a signal */
+		counts[status]++;
+		worst = status > worst ? status : worst;
+		buffer_printf(&summary, "%-20s %s\n", (*w)->name,
+		    status == valid     ? "valid"
+		    : status == invalid ? "invalid"
+		    : status == unknown ? "unknown"
+					: "crashed");
+	}
+	if (goes_on)
+		printf("\n%s\n%d successes\n%d unknown\n%d crashed\n%d failures\n", buffer_string(&summary),
+		    counts[valid], counts[unknown], counts[EXIT_CRASH], counts[invalid]);
+	buffer_free(&summary);
+	arena_free(&arena);
+	return goes_on ? worst : status;
+}
+
+/* ---- analyze --------------------------------------------------------------------------- */
+
+/* 0 is the oldest run in the store, and -1 the newest. Returns NULL, with a message, if there is no such run. */
+static const char *
+run_at(struct arena *arena, long index)
+{
+	const char *path = NULL;
+	glob_t runs;
+	long count;
+
+	index_find_runs("store", &runs);
+	count = (long)runs.gl_pathc;
+	if (index >= -count && index < count)
+		path = arena_printf(arena, "%s", runs.gl_pathv[index < 0 ? -1 - index : count - 1 - index]);
+	else if (count == 0)
+		fprintf(stderr, "maelstrom analyze: no run in ./store: run a test here first, or give -t a folder\n");
+	else
+		fprintf(stderr, "maelstrom analyze: no run %ld in ./store: expected %ld to %ld\n", index, -count,
+		    count - 1);
+	globfree(&runs);
+	return path;
+}
+
+/* Jepsen wants the path of a run's test.jepsen, which stands for its folder here. */
+static const char *
+find_run(struct arena *arena, const char *wanted)
+{
+	const char *slash = strrchr(wanted, '/'), *name = slash != NULL ? slash + 1 : wanted;
+	char *end;
+	long index = strtol(wanted, &end, 10);
+
+	if (end != wanted && *end == '\0')
+		return run_at(arena, index);
+	return strcmp(name, "test.jepsen") == 0 ? arena_printf(arena, "%.*s.", (int)(name - wanted), wanted) : wanted;
+}
+
+static int
+analyze(char *argv[], eddy_main_fn *eddy)
+{
+	struct arena arena = {0};
+	struct shell_words line = {.arena = &arena};
+	const char *wanted = "-1", *run;
+	int status = EXIT_ARGUMENTS;
+
+	shell_words_add(&line, argv[0]);
+	shell_words_add_flag(&line, "check", "--edn");
+	for (char **word = argv + 2; *word != NULL; word++) {
+		if ((strcmp(*word, "-t") == 0 || strcmp(*word, "--test") == 0) && word[1] != NULL)
+			wanted = *++word;
+		else if (strncmp(*word, "--test=", strlen("--test=")) == 0)
+			wanted = *word + strlen("--test=");
+		else
+			shell_words_add(&line, *word);
+	}
+	if ((run = find_run(&arena, wanted)) != NULL) {
+		fprintf(stderr, "Analyzing %s\n", run);
+		shell_words_add_flag(&line, "--", run);
+		status = eddy(line.count, line.items);
+	}
+	for (enum verdict verdict = VERDICT_VALID; verdict <= VERDICT_INVALID; verdict++)
+		if (status == verdict_exit_status(verdict))
+			printf("\n\n%s\n", jepsen_log_verdict(verdict));
+	arena_free(&arena);
+	return status;
+}
+
+/* ---- commands --------------------------------------------------------------------------- */
+
+static bool
+is_help(const char *word)
+{
+	return strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0;
+}
+
+static int
+doc(char *argv[], eddy_main_fn *eddy)
+{
+	(void)eddy;
+	if (argv[2] == NULL)
+		return maelstrom_doc_write() ? 0 : EXIT_CRASH;
+	fputs("maelstrom: doc takes no arguments\n", stderr);
+	return EXIT_ARGUMENTS;
+}
+
+int
+maelstrom_main(int argc, char *argv[], eddy_main_fn *eddy)
+{
+	static const struct {
+		const char *name;
+		int (*run)(char *argv[], eddy_main_fn *);
+	} commands[] = {{"demo", demo}, {"analyze", analyze}, {"doc", doc}};
+
+	if (argc < 2)
+		return fputs(usage, stderr), EXIT_ARGUMENTS;
+	if (is_help(argv[1]))
+		return fputs(usage, stdout), 0;
+	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
+		if (strcmp(argv[1], commands[i].name) != 0)
+			continue;
+		for (int k = 2; k < argc; k++)
+			if (is_help(argv[k]))
+				return fputs(usage, stdout), 0;
+		return commands[i].run(argv, eddy);
+	}
+	return eddy(argc, argv);
+}

@@ -1,0 +1,19 @@
+/* Files and folders that are added to a stored run. A failure appends one line, with the path, to `error`. */
+#ifndef OUTPUT_FILE_H
+#define OUTPUT_FILE_H
+
+#include <stdbool.h>
+#include <stdio.h>
+
+#include "common/runtime/buffer.h"
+
+/* Creates the file in the folder. Returns NULL if that fails; output_close() then tells why. */
+FILE *output_open(const char *folder, const char *name);
+/* Closes what output_open() returned. Returns whether the file was written completely. */
+bool output_close(FILE *, const char *folder, const char *name, struct buffer *error);
+
+/* Both return whether the folder, or the symbolic link, is there now. */
+bool output_folder(const char *path, struct buffer *error);
+bool output_link(const char *path, const char *target, struct buffer *error);
+
+#endif
