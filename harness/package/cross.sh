@@ -17,7 +17,8 @@ mkdir -p "$build/cross"
 root=$(cd "$build/cross" && pwd)/$architecture-root
 
 lacks() {
-	echo "cannot build for $architecture: $1. On a machine with that processor, \`make archive\` needs neither" >&2
+	echo "cannot build for $architecture: $1" >&2
+	echo "Use Debian, or \`make archive\` on a machine with that processor." >&2
 	exit 69
 }
 
@@ -33,10 +34,10 @@ fetch_libraries() (
 	mv root "$root"
 )
 
-./run.sh --deps "cross_$architecture" >&2 || lacks "it takes Debian's cross compiler and libraries"
-[ -d "$root" ] || fetch_libraries >&2 || lacks "it takes Debian's cross compiler and libraries, and apt did not get those"
+./run.sh --deps "cross_$architecture" >&2 || lacks "no $triple-gcc"
+[ -d "$root" ] || said=$(fetch_libraries 2>&1) || lacks "apt did not get Debian's libraries: $said"
 
 export PKG_CONFIG_PATH='' PKG_CONFIG_LIBDIR="$root/usr/lib/$triple/pkgconfig" PKG_CONFIG_SYSROOT_DIR="$root"
 exec ${MAKE:-make} --no-print-directory BUILD="$build/cross/$architecture" HOST_EDDY="$build/bin/eddy" \
-	CC=$triple-gcc AR=$triple-ar OBJCOPY=$triple-objcopy STRIP=$triple-strip NODE_CC=cc CFLAGS=-O2 PORTABLE=no \
-	STATIC=yes "$@"
+	CC="$triple-gcc" AR="$triple-ar" OBJCOPY="$triple-objcopy" STRIP="$triple-strip" NODE_CC=cc CFLAGS=-O2 \
+	PORTABLE=no STATIC=yes "$@"

@@ -18,7 +18,7 @@ find "$work" -name '*.d' -delete
 # Names such as `broadcast` are too common for /usr/bin, so nodes are no commands here.
 # shellcheck disable=SC2016 # for make
 ${MAKE:-make} -s install BUILD="$work/objects" DESTDIR="$work/root" PREFIX=/usr commands= \
-	program_libs='-Wl,-z,relro,-z,now $(pkg_libs)'
+	program_libs='-s -Wl,-z,relro,-z,now $(pkg_libs)'
 rm -r "$work/objects"
 
 cp -R harness/package/debian "$work"

@@ -99,7 +99,7 @@ install_manual() {
 # pkg-config needs an absolute prefix, with a backslash before each space.
 install_pkg_config() {
 	case $prefix in
-	'') absolute=\${pcfiledir}/../.. ;;
+	'') absolute="\${pcfiledir}/../.." ;;
 	/*) absolute=$prefix ;;
 	*) absolute=$(pwd -P)/$prefix ;;
 	esac

@@ -45,6 +45,17 @@ open_to(const char *path, int flags, int fd)
 	return 0;
 }
 
+/* Makes stdin empty. A pipe does that in a root without /dev/null, too. */
+static int
+empty_input(void)
+{
+	int ends[2];
+
+	if (pipe(ends) == -1 || close(ends[1]) == -1 || dup2(ends[0], 0) == -1)
+		return -1;
+	return ends[0] != 0 ? close(ends[0]) : 0;
+}
+
 /* Runs in the child, and never returns. */
 static void
 become(const struct job *job, const sigset_t *mask)
@@ -52,8 +63,7 @@ become(const struct job *job, const sigset_t *mask)
 	setpgid(0, 0);
 	signal(SIGPIPE, SIG_DFL);
 	sigprocmask(SIG_SETMASK, mask, NULL);
-	if (open_to("/dev/null", O_RDONLY, 0) == -1 || open_to(job->output, O_WRONLY | O_CREAT | O_TRUNC, 1) == -1 ||
-	    dup2(1, 2) == -1)
+	if (empty_input() == -1 || open_to(job->output, O_WRONLY | O_CREAT | O_TRUNC, 1) == -1 || dup2(1, 2) == -1)
 		err(127, "%s", job->output);
 	if (job->directory != NULL && chdir(job->directory) == -1)
 		err(127, "%s", job->directory);

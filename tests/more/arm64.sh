@@ -1,14 +1,15 @@
 #!/bin/sh
 #
-# Builds all programs for Linux on arm64 with Debian's gcc, as `make` does there,
-# and has the emulated eddy repeat a run of this one. Debian's libraries for arm64
-# are unpacked into the build directory: the machine's packages stay as they are.
+# Tests `make release`, which builds all programs for Linux on arm64 with Debian's gcc, as `make` does there. The
+# emulated eddy of that archive must repeat a run of this one. tests/more/release.sh tries the other archive.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 about='arm64: '
-mkdir -p "$build/cross" && root=$(cd "$build/cross" && pwd)/arm64-root || exit 1
+archive=$scratch/eddy-linux-aarch64.tar.gz
+home=$scratch/home
+size_max=4500000
 
 lacks() {
 	echo "skipped the build for arm64: $1"
@@ -16,32 +17,34 @@ lacks() {
 	exit
 }
 
-fetch_libraries() (
-	[ ! -d "$root" ] || return 0
-	cd "$scratch" && own_sources deb || return
-	set -- -o APT::Architecture=arm64 -o APT::Architectures=arm64 -o Dir::State::status=/dev/null
-	own_apt "$@" update && own_apt "$@" download libjansson-dev libbsd-dev libmd-dev zlib1g-dev || return
-	for package in ./*.deb; do
-		dpkg-deb -x "$package" root || return
-	done
-	mv root "$root"
-)
-
-builds() {
-	MAKEFLAGS='' PKG_CONFIG_PATH='' PKG_CONFIG_LIBDIR=$root/usr/lib/aarch64-linux-gnu/pkgconfig \
-		PKG_CONFIG_SYSROOT_DIR=$root ${MAKE:-make} -s -k BUILD="$build/cross/arm64" CC=aarch64-linux-gnu-gcc \
-		AR=aarch64-linux-gnu-ar OBJCOPY=aarch64-linux-gnu-objcopy CFLAGS=-O2 PORTABLE=no STATIC=yes all
+# Other tests use the build meanwhile, so it is taken as it is.
+releases() {
+	MAKEFLAGS='' ${MAKE:-make} -s -k -o all BUILD="$build" ARCHIVES="$scratch" release &&
+		[ -s "$scratch/eddy-linux-x86_64.tar.gz" ] && mkdir "$home" && tar -xzf "$archive" -C "$home" --strip-components=1
 }
 
 hash_of() { "$@" sim -w lin-kv --node lin-kv --swarm --seed 1 | grep '^hash '; }
 
-same_run() {
-	here=$(hash_of "$build/bin/eddy") && there=$(hash_of qemu-aarch64 "$build/cross/arm64/bin/eddy") &&
-		[ "$here" = "$there" ]
+same_run() { here=$(hash_of "$build/bin/eddy") && there=$(hash_of qemu-aarch64 "$home/bin/eddy") && [ "$here" = "$there" ]; }
+
+answers() {
+	echo '{"src":"c1","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}' |
+		qemu-aarch64 "$home/bin/lin-kv" | grep init_ok
 }
 
+# It must call the compiler of the machine that it runs on, and look for the libraries there.
+forgets_the_cross_build() { expect 1 grep -l -e aarch64-linux-gnu-gcc -e arm64-root "$home"/bin/eddy "$home"/lib/*.a "$home"/lib/pkgconfig/*; }
+
+# The portable side has neither of these.
+is_linux_side() { aarch64-linux-gnu-nm "$home/lib/libeddy.a" >"$scratch/names" && grep ' U epoll_ctl$' "$scratch/names" && grep ' U ptrace$' "$scratch/names"; }
+
+[ "$(uname -m)" = x86_64 ] || lacks 'it is a cross build from x86-64'
 { command -v dpkg && ./run.sh --deps arm64; } >/dev/null 2>&1 || lacks 'no aarch64-linux-gnu-gcc or qemu-aarch64'
-fetch_libraries >"$scratch/log" 2>&1 || lacks "apt cannot fetch Debian's libraries"
-check 'all programs build' builds
+MAKEFLAGS='' harness/package/cross.sh "$build" arm64 help >"$scratch/log" 2>&1 || lacks "apt cannot fetch Debian's libraries"
+check 'all programs build, and make release packs both archives' releases
 check 'a seed gives the same run' same_run
+check 'a node answers' answers
+check 'it has the tracer' is_linux_side
+check 'nothing names the cross compiler' forgets_the_cross_build
+check 'the archive is small' test "$(wc -c <"$archive")" -le $size_max
 finish

@@ -15,7 +15,7 @@ jobs:
     if: github.actor != 'github-classroom[bot]'
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           path: class/submission
           persist-credentials: false
