@@ -61,6 +61,13 @@ server_is_simulated(const struct node_options *options)
 	return options->program != NULL || options->simulator != NULL;
 }
 
+/* Returns whether they do so under the tracer. */
+static inline bool
+server_is_traced(const struct node_options *options)
+{
+	return options->simulator != NULL && !options->cooperative;
+}
+
 /* Callbacks of a server. They are called from the loop, never from within a server_*() function, and may stop it. */
 struct server_events {
 	/* The node has violated the protocol, or deserves a warning. */

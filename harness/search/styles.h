@@ -30,6 +30,9 @@ struct style {
 	int operations, seconds, messages;         /* with rates: the main phase ends at the first of these */
 };
 
+/* For traced programs: requests that come so fast that a node often has two, with --races locks. */
+extern const struct style style_of_locks;
+
 /* Returns the style of a seed. Without `adversary` it is one whose faults come by the clock. */
 const struct style *style_of(uint64_t seed, bool adversary);
 /* Returns the style that goes with a tactic other than TACTIC_NONE. */

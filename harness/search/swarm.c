@@ -22,6 +22,7 @@
 #define SLOW_EVERY        3
 
 #define FULL_EVERY  25 /* one in so many long runs fills the node's state */
+#define LOCKS_EVERY 10 /* one in so many runs of a traced program stalls threads at locks */
 #define BRISK_EVERY 5  /* one in so many runs ignores the tempo: a slow program has quick parts, too */
 
 #define SMALL_LIMITS_PATH_MS 200 /* the most of latency times nodes with --small-limits */
@@ -40,8 +41,8 @@ static const struct dimension dimensions[] = {
 };
 #define DIMENSIONS (sizeof(dimensions) / sizeof(dimensions[0]))
 
-/* The same for traced programs. */
-static const struct dimension races = {"--races", {"none", "none", "none", "calls", "calls", "locks"}};
+/* The same for traced programs. Locks are tried in a style of their own. */
+static const struct dimension races = {"--races", {"none", "none", "calls"}};
 
 /* What a node without an entry in its workload's `promises` is assumed to withstand. */
 static const struct promise unlisted = {.faults = "partition",
@@ -444,6 +445,8 @@ draw_style(const struct drawing *d, const struct options *o)
 
 	if (o->test.nemesis.adversary != TACTIC_NONE)
 		return style_for(o->test.nemesis.adversary);
+	if (server_is_traced(&o->test.cluster.node) && draw(d, "locks", LOCKS_EVERY) == 0 && !is_given(o, "--races"))
+		return &style_of_locks;
 	return style_of(d->seed, adversary && (!o->test.workload->long_kills || draw(d, "lasting", 2) == 0));
 }
 
@@ -465,9 +468,9 @@ draw_flags(struct drawing *d, const struct options *o, const struct promise *pro
 	shell_words_add(&d->words, "--strict");
 	shell_words_add_flag(&d->words, "--adversary", tactic_names[d->style->tactic]);
 	draw_dimensions(d, o, dimensions, DIMENSIONS);
-	draw_dimensions(d, o, d->style->settings, STYLE_SETTINGS);
-	if (o->test.cluster.node.simulator != NULL && !o->test.cluster.node.cooperative)
+	if (server_is_traced(&o->test.cluster.node))
 		draw_dimensions(d, o, &races, 1);
+	draw_dimensions(d, o, d->style->settings, STYLE_SETTINGS);
 	if (is_short(d->style))
 		draw_short(d, o, promise);
 	else

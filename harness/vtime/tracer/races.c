@@ -7,12 +7,13 @@
 #define CHANGE_ODDS  6 /* one in so many system calls is a change point */
 #define COMPANY_ODDS 3 /* one in so many messages waits for others */
 #define BUSY_MS      2 /* after a message; a runtime's own threads sleep for shorter times than this */
-#define CALM_FACTOR  1 /* a delay is followed by none for so many times its length, so that no work piles up */
 #define PRIORITIES   (INT64_C(1) << 62)
 
 /* A lock that nobody holds takes no system call. Its instruction is found by running a few stretches one by one. */
 #define STEPS_MAX    30000 /* in one incarnation; each costs as much as a traced system call */
 #define STRETCH_ODDS 4     /* one in so many system calls begins a stretch */
+#define LOCK_STALL_MS 8 /* Python takes a thread off its interpreter after 5 ms */
+#define PASSES_MAX 32 /* of one site, for two messages */
 
 #define ONE_OF(random, ...) \
 	((const int[]){__VA_ARGS__}[random_below(random, sizeof((const int[]){__VA_ARGS__}) / sizeof(int))])
@@ -54,40 +55,52 @@ are_on(const struct machine *m)
 
 /* ---- delays -------------------------------------------------------------- */
 
-/* Go takes a goroutine off its processor after 10 to 20 ms, and Python a thread off its interpreter after 5 ms. */
+/* Returns when a delay that begins now ends. The next one waits as long again, so that no work piles up. */
 static int64_t
-draw_delay_end(struct machine *m)
+delay(struct machine *m, int ms)
 {
-	struct races *races = &m->races;
-	int64_t span = ONE_OF(&races->random, 1, 10, 40, 40, RACES_DELAY_MS, RACES_DELAY_MS) * MS_NS;
-
-	races->calm_until = m->now + span + CALM_FACTOR * span;
-	return m->now + span;
+	m->races.calm_until = m->now + 2 * ms * MS_NS;
+	return m->now + ms * MS_NS;
 }
 
-/* The first message is init, which gets no company. */
+/* Go takes a goroutine off its processor after 10 to 20 ms. */
+static int
+draw_delay_ms(struct races *races)
+{
+	return ONE_OF(&races->random, 1, 10, 40, 40, RACES_DELAY_MS, RACES_DELAY_MS);
+}
+
+/* Tries each pass of each site in turn. The next site's turn comes when the threads did not get so far last time. */
+static void
+choose_site(struct races *races)
+{
+	if (!races->reached || ++races->pass == PASSES_MAX) {
+		races->current = (races->current + 1) % races->site_count;
+		races->pass = 0;
+	}
+	races->site = races->sites[races->current];
+	races->passes_left = races->pass;
+	races->reached = false;
+}
+
+/* The first message is init, which gets no company. A stall at a lock is of little use without any. */
 void
 races_message(struct machine *m)
 {
 	struct races *races = &m->races;
-	int64_t calm_until = races->calm_until;
 
 	if (!are_on(m) || races->busy_until == INT64_MIN)
 		return;
-	if (m->input.length > 0) { /* company has come, and a stall may follow at once */
+	races->site = 0;
+	if (m->input.length > 0 && races->input_due > m->now) { /* company has come, and a stall may follow at once */
 		races->input_due = races->calm_until = m->now;
-	} else if (m->now >= calm_until && happens(races, COMPANY_ODDS)) {
-		races->input_due = draw_delay_end(m);
+		if (races->site_count > 0)
+			choose_site(races);
+	} else if (m->now >= races->calm_until && races->site_count > 0) {
+		races->input_due = delay(m, RACES_DELAY_MS);
+	} else if (m->now >= races->calm_until && happens(races, COMPANY_ODDS)) {
+		races->input_due = delay(m, draw_delay_ms(races));
 	}
-}
-
-static void
-draw_site(struct races *races)
-{
-	if (races->site_count == 0)
-		return;
-	races->site = races->sites[random_below(&races->random, races->site_count)];
-	races->passes = (uint64_t)ONE_OF(&races->random, 0, 0, 0, 0, 1, 1, 2, 3, 5, 8);
 }
 
 void
@@ -99,7 +112,6 @@ races_fed(struct machine *m)
 		return;
 	races->busy_until = m->now + BUSY_MS * MS_NS;
 	races->stall_odds = (uint64_t)ONE_OF(&races->random, 2, 6, 20, 60);
-	draw_site(races);
 }
 
 static bool
@@ -115,14 +127,14 @@ may_stall(const struct machine *m)
 }
 
 static void
-stall(struct thread *t, const char *where)
+stall(struct thread *t, const char *where, int ms)
 {
 	struct machine *m = t->machine;
 	const struct server *server = &m->guest->server;
 
-	t->racer.stalled_until = draw_delay_end(m);
+	t->racer.stalled_until = delay(m, ms);
 	loop_trace(server->loop, "stall   %s  thread %d at %s, for %d ms", server->id, t->id - t->tracee->id, where,
-	    (int)((t->racer.stalled_until - m->now) / MS_NS));
+	    ms);
 }
 
 void
@@ -162,16 +174,6 @@ races_demote(struct thread *t)
 	t->racer.priority = --t->machine->races.last_priority;
 }
 
-static void
-begin_stretch(struct thread *t)
-{
-	struct races *races = &t->machine->races;
-	int length = ONE_OF(&races->random, 300, 1000, 3000, 6000);
-
-	t->racer.steps = length < races->steps_left ? length : races->steps_left;
-	races->steps_left -= t->racer.steps;
-}
-
 /* The node that is tried at locks keeps its time for those. */
 bool
 races_preempt(struct thread *t)
@@ -181,10 +183,8 @@ races_preempt(struct thread *t)
 
 	if (!is_busy(m))
 		return false;
-	if (races->steps_left > 0 && t->racer.steps == 0 && happens(races, STRETCH_ODDS))
-		begin_stretch(t);
 	if (races->site_count == 0 && may_stall(m) && happens(races, races->stall_odds))
-		stall(t, "a system call");
+		stall(t, "a system call", draw_delay_ms(races));
 	else if (!happens(races, CHANGE_ODDS))
 		return false;
 	races_demote(t);
@@ -192,6 +192,16 @@ races_preempt(struct thread *t)
 }
 
 /* ---- locks --------------------------------------------------------------- */
+
+/* A stretch lasts from one stop to the next, unless that is far. */
+void
+races_step(struct thread *t)
+{
+	struct races *races = &t->machine->races;
+	bool begins = races->steps_left > 0 && is_busy(t->machine) && happens(races, STRETCH_ODDS);
+
+	t->racer.steps = begins ? ONE_OF(&races->random, 1000, 4000, 12000) : 0;
+}
 
 int
 races_resume(struct thread *t)
@@ -227,15 +237,16 @@ races_trapped(struct thread *t)
 			breakpoints_end_steps(t);
 			return TRAP_GO_ON;
 		}
-		t->racer.steps--;
+		t->racer.steps = --races->steps_left > 0 ? t->racer.steps - 1 : 0;
 		note_site(races, breakpoints_atomic_site(t));
 		return TRAP_GO_ON;
 	default:
-		if (races->passes > 0) {
-			races->passes--;
+		if (races->passes_left > 0) {
+			races->passes_left--;
 			return TRAP_GO_ON;
 		}
-		stall(t, "a lock");
+		races->reached = true;
+		stall(t, "a lock", LOCK_STALL_MS);
 		races_demote(t);
 		return TRAP_STALLED;
 	}

@@ -37,10 +37,11 @@ struct races {
 
 	/* Locks. A site is the address of an atomic instruction. */
 	uint64_t sites[LOCK_SITES_MAX];
-	size_t site_count;
-	int steps_left;  /* for finding them */
-	uint64_t site;   /* at which the next stall is to be; 0: none */
-	uint64_t passes; /* threads pass it so often before that */
+	size_t site_count, current;
+	int steps_left;        /* for finding them */
+	uint64_t site;         /* at which a thread is to stall for the messages in hand; 0: none */
+	int pass, passes_left; /* how often threads are to pass it before that, and how often still */
+	bool reached;          /* one has stalled there */
 };
 
 /* Returns how many processors a program is told of. With one, runtimes start few threads, and often just one worker. */
@@ -60,6 +61,8 @@ void races_demote(struct thread *);
 /* Ends all stalls, and begins no more. For a thread that spins without system calls, maybe for a stalled one. */
 void races_give_up(struct machine *);
 
+/* To be called before a thread runs to its next system call. */
+void races_step(struct thread *);
 /* Prepares a thread for running, and returns the request of ptrace(2) that resumes it. */
 int races_resume(struct thread *);
 /* What a SIGTRAP means. */

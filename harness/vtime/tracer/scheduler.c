@@ -109,6 +109,7 @@ run_to_stop(struct thread *t)
 	int stop, signal = 0;
 
 	overtime_running(t);
+	races_step(t);
 	while ((stop = thread_resume(t, races_resume(t), signal)) < NSIG) {
 		enum trap trap = stop == SIGTRAP ? races_trapped(t) : TRAP_OF_PROGRAM;
 
