@@ -371,7 +371,7 @@ test_early_crashes(void **state)
 		assert_int_equal(judge(seed, &shape), VERDICT_VALID);
 }
 
-/* If there is too much work, the search is given up. */
+/* Too many for the search through all configurations. */
 static void
 test_too_many_crashes(void **state)
 {
@@ -379,7 +379,7 @@ test_too_many_crashes(void **state)
 	    .operations = 5000, .processes = 10, .values = 9, .keys = 1, .crashes = 200, .all_mix = true};
 
 	(void)state;
-	assert_int_equal(judge(1, &hard), VERDICT_UNKNOWN);
+	assert_int_equal(judge(1, &hard), VERDICT_VALID);
 }
 
 /* ---- short ones --------------------------------------------------------------------------- */

@@ -51,7 +51,8 @@ a_log_of_etcd_says_more(void **state)
 
 		buffer_printf(&text, "INFO  jepsen.util - %s", logs[i][0]);
 		assert_true(history_import(&history, &text, &error));
-		assert_prints(value_get(check_register(&history.arena, &history, NULL), "valid?"), logs[i][1]);
+		assert_prints(value_get(check_register(&history.arena, &history, &(struct check_options){0}), "valid?"),
+		    logs[i][1]);
 		buffer_free(&text);
 		history_free(&history);
 	}

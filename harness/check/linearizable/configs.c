@@ -13,11 +13,13 @@ struct config_slot {
 };
 
 #define SLOTS_FIRST 64
+#define ROWS_MAX    ((size_t)1 << 31)
 
 void
-configs_init(struct configs *set, size_t done_words, size_t kinds, const enum config_kind *kind_list)
+configs_init(struct configs *set, size_t done_words, size_t kinds, const enum config_kind *kind_list, size_t bytes_max)
 {
-	*set = (struct configs){.done_words = done_words, .kinds = kinds, .kind_list = kind_list, .generation = 1};
+	*set = (struct configs){
+	    .done_words = done_words, .kinds = kinds, .kind_list = kind_list, .bytes_max = bytes_max, .generation = 1};
 	set->slot_count = SLOTS_FIRST;
 	set->slots = memory_zero(SLOTS_FIRST * sizeof(*set->slots));
 }
@@ -94,7 +96,7 @@ grow(struct configs *set)
 
 	if (set->count < set->capacity)
 		return true;
-	if (capacity * (width + 2) * sizeof(*set->rows) > CONFIGS_BYTES_MAX) {
+	if (capacity * (width + 2) * sizeof(*set->rows) > set->bytes_max || capacity > ROWS_MAX) {
 		set->full = true;
 		return false;
 	}

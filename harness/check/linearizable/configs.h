@@ -16,8 +16,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define CONFIGS_BYTES_MAX ((size_t)128 << 20)
-
 /*
  * Kinds of crashed operations are sorted by the value that they set. For each value,
  * compare-and-sets come before writes.
@@ -36,6 +34,7 @@ enum config_kind {
 struct configs {
 	size_t done_words, kinds;
 	const enum config_kind *kind_list; /* what each kind is; borrowed */
+	size_t bytes_max;
 	uint32_t *rows;
 	uint32_t *next;  /* for each row: 1 + the next older row with the same value and bits; 0: none */
 	bool *dominated; /* for each row: whether another one dominates it */
@@ -44,11 +43,11 @@ struct configs {
 	size_t slot_count;
 	uint32_t generation;
 	uint64_t work; /* rows offered and compared so far; a measure of time spent */
-	bool full;     /* CONFIGS_BYTES_MAX was reached, and some row was not added */
+	bool full;     /* `bytes_max` was reached, and some row was not added */
 };
 
 /* Makes an empty set. `done_words` is the number of words for the bits of open operations. */
-void configs_init(struct configs *, size_t done_words, size_t kinds, const enum config_kind *);
+void configs_init(struct configs *, size_t done_words, size_t kinds, const enum config_kind *, size_t bytes_max);
 void configs_free(struct configs *);
 /* Empties the set and keeps its memory. */
 void configs_clear(struct configs *);

@@ -13,49 +13,33 @@
  *
  * The method is that of jepsen.tests.linearizable-register: jepsen.independent/checker splits the
  * history by key, and knossos looks for a valid order of each key's operations, here with
- * register_search.h. Nothing is lost by splitting, since a system is linearizable if each of its
+ * decide.h. Nothing is lost by splitting, since a system is linearizable if each of its
  * objects is (Herlihy and Wing 1990). Values are [key value] pairs, and for a compare-and-set [key
- * [from to]]. A register begins with nil.
+ * [from to]]. A register begins with nil, unless the options say otherwise.
  *
- * To knossos a read of nil may have read anything, and an error tells nothing. But nil and error 20 say
- * that the key has no value, and error 22 that it has another than the expected one. A second, exact
- * search takes them at their word. What it finds is a warning, or with --strict the result.
- *
- * Where the limited work does not suffice, mostly because of many crashed writes, the verdict is unknown.
+ * Other objects than registers can be judged by key in the same way.
  */
 #include <stdlib.h>
-#include <string.h>
 
 #include "common/toolkit/array.h"
-#include "harness/check/check.h"
-#include "harness/value/value_table.h"
 #include "object.h"
-#include "register_report.h"
-#include "register_search.h"
-
-/* Limits in units of register_search_work(): for all keys together, and for each key before any key gets more. */
-#define WORK_MAX   ((uint64_t)100000000)
-#define WORK_FIRST ((uint64_t)100000)
 
 struct key {
 	const struct value *key;
-	struct register_op *ops;
-	size_t count, capacity;
-	struct value_table values;
+	struct object *object;
 	const char *error; /* why its operations cannot be judged; NULL: they can */
 	const struct value *result, *explanation;
 	enum verdict verdict;
 };
 
 struct keys {
+	struct object_pass *pass;
 	struct arena *arena;
 	const struct history *history;
 	struct value_table table;
 	struct key *keys; /* by number in the table */
 	size_t capacity;
 	const char *error; /* why the history as a whole cannot be judged; NULL: it can */
-	bool exact;
-	uint64_t work; /* done so far */
 };
 
 /* ---- splitting the history by key -------------------------------------------------------- */
@@ -73,49 +57,24 @@ find_key(struct keys *keys, const struct value *name)
 
 	ARRAY_GROW(keys->keys, number, keys->capacity);
 	if (number == known) {
-		keys->keys[number] = (struct key){.key = name};
-		value_table_add(&keys->keys[number].values, &value_nil); /* REGISTER_INITIAL */
+		struct object *object = keys->pass->make(keys->arena, keys->pass->options);
+
+		object->is_keyed = true;
+		object->exact = keys->pass->exact;
+		keys->keys[number] = (struct key){.key = name, .object = object};
 	}
 	return &keys->keys[number];
-}
-
-/* Returns whether an operation has failed because of what it found. */
-static bool
-has_looked(const struct op *end)
-{
-	if (end->type != OP_FAIL)
-		return false;
-	return op_error_is(end, "key-does-not-exist") ||
-	       (strcmp(end->f, "cas") == 0 && op_error_is(end, "precondition-failed"));
 }
 
 static void
 add_op(struct keys *keys, size_t at)
 {
-	const struct op *invocation = &keys->history->ops[at], *source = invocation, *end = NULL;
-	struct key *key = find_key(keys, invocation->value->items[0]);
-	struct register_op op = {0};
+	struct key *key = find_key(keys, keys->history->ops[at].value->items[0]);
+	const struct op *strange = object_add(key->object, keys->history, at);
 
-	if (invocation->pair >= 0)
-		end = &keys->history->ops[invocation->pair];
-	if (end != NULL && end->type == OP_FAIL && !(keys->exact && has_looked(end)))
-		return;
-	if (end != NULL && end->type == OP_OK)
-		source = end;
-	if (!register_translate(&key->values, source->f, source->value->items[1], keys->exact, &op)) {
-		key->error = arena_printf(keys->arena, "operation %lld (:%s) is not a read, a write or a cas",
-		    (long long)source->index, source->f);
-		return;
-	}
-	if (end != NULL && end->type == OP_FAIL) {
-		op.differs = op_error_is(end, "precondition-failed");
-		op.from = op.differs ? op.from : REGISTER_INITIAL;
-		op.to = REGISTER_ANY;
-	}
-	op.invoked = at;
-	op.completed = end != NULL && end->type != OP_INFO ? (size_t)invocation->pair : REGISTER_NEVER;
-	ARRAY_GROW(key->ops, key->count, key->capacity);
-	key->ops[key->count++] = op;
+	if (strange != NULL)
+		key->error = arena_printf(keys->arena, "operation %lld (:%s) is not %s", (long long)strange->index,
+		    strange->f, key->object->operations);
 }
 
 /* Whether an invocation and its completion have the same key. */
@@ -155,37 +114,16 @@ split(struct keys *keys)
 /* ---- results --------------------------------------------------------------------------- */
 
 static void
-judge(struct keys *keys, struct key *key, uint64_t work_max)
-{
-	struct register_search search;
-	struct register_report r = {keys->arena, keys->history, key->values.values, &search, NULL};
-
-	if (key->error != NULL) {
-		key->verdict = VERDICT_UNKNOWN;
-		key->result = check_failed(keys->arena, "%s", key->error);
-		return;
-	}
-	key->verdict = register_search(&search, key->ops, key->count, work_max);
-	keys->work += register_search_work(&search);
-	if (key->verdict == VERDICT_VALID)
-		search.at = REGISTER_NEVER;
-	key->result = register_report(&r, key->verdict);
-	if (key->verdict == VERDICT_INVALID)
-		key->explanation = register_explain(&r, key->key);
-	register_search_free(&search);
-}
-
-/* Gives every key a little work first, so that a hard key cannot take it all away from easy ones. */
-static void
 judge_all(struct keys *keys)
 {
-	for (size_t i = 0; i < keys->table.count; i++)
-		judge(keys, &keys->keys[i], WORK_FIRST);
 	for (size_t i = 0; i < keys->table.count; i++) {
 		struct key *key = &keys->keys[i];
 
-		if (key->verdict == VERDICT_UNKNOWN && key->error == NULL && keys->work < WORK_MAX)
-			judge(keys, key, WORK_MAX - keys->work);
+		if (key->error != NULL)
+			key->result = check_failed(keys->arena, "%s", key->error);
+		else
+			key->result = object_judge(key->object, keys->pass, key->key, &key->explanation);
+		key->verdict = verdict_of(key->result);
 	}
 }
 
@@ -254,55 +192,24 @@ check_keys(struct keys *keys)
 }
 
 static const struct value *
-check_history(struct arena *arena, const struct history *history, bool exact)
+check_history(struct object_pass *pass)
 {
-	struct keys keys = {.arena = arena, .history = history, .exact = exact};
+	struct keys keys = {.pass = pass, .arena = pass->arena, .history = pass->history};
 	const struct value *result;
 
-	result = split(&keys) ? check_keys(&keys) : check_failed(arena, "%s", keys.error);
-	for (size_t i = 0; i < keys.table.count; i++) {
-		free(keys.keys[i].ops);
-		value_table_free(&keys.keys[i].values);
-	}
+	result = split(&keys) ? check_keys(&keys) : check_failed(pass->arena, "%s", keys.error);
+	for (size_t i = 0; i < keys.table.count; i++)
+		object_free(keys.keys[i].object);
 	value_table_free(&keys.table);
 	free(keys.keys);
 	return result;
 }
 
-/* ---- beyond Jepsen ----------------------------------------------------------------------- */
-
-static bool
-tells_more(const struct history *history)
-{
-	for (size_t i = 0; i < history->count; i++) {
-		const struct op *op = &history->ops[i];
-
-		if (has_looked(op) ||
-		    (op->type == OP_OK && is_pair(op->value) && op->value->items[1]->type == VALUE_NIL))
-			return true;
-	}
-	return false;
-}
-
 const struct value *
-check_linearizable(struct arena *arena, const struct history *history, const struct check_options *options)
+object_check_keys(
+    struct arena *arena, const struct history *history, const struct check_options *options, object_fn *make)
 {
-	const struct value *result = check_history(arena, history, history->exact), *exact;
-	struct value *warned;
+	struct object_pass pass = {.arena = arena, .history = history, .options = options, .make = make};
 
-	if (history->exact || verdict_of(result) == VERDICT_INVALID || !tells_more(history))
-		return result;
-	exact = check_history(arena, history, true);
-	if (options->strict)
-		return exact;
-	if (verdict_of(exact) != VERDICT_INVALID)
-		return result;
-	warned = value_collection(arena, VALUE_MAP);
-	for (size_t i = 0; i < result->count; i += 2)
-		value_put(arena, warned, result->items[i], result->items[i + 1]);
-	value_put_keyword(arena, warned, "eddy/warning",
-	    value_printf(arena,
-		"%s, if reads of null and errors 20 and 22 are true. Jepsen ignores these; --strict does not",
-		value_get(exact, "eddy/explanation")->items[0]->text));
-	return warned;
+	return object_run_passes(&pass, check_history);
 }

@@ -1,183 +1,178 @@
-/* Judges a single object; and what registers and locks are. objects.c has those that need states of their own. */
+/* From a history to an object's operations, and from their verdict to a result. */
 #include "object.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/toolkit/array.h"
+#include "lists.h"
 #include "register_report.h"
 
-/* The most work: as for all keys of check_linearizable() together, and more for a long history. */
-#define WORK_MAX  ((uint64_t)100000000)
-#define WORK_EACH 1000 /* for each operation */
+/* ---- operations ---------------------------------------------------------------------------- */
 
-struct op_list {
-	struct register_op *items;
-	size_t count, capacity;
-};
-
-/* ---- what operations do --------------------------------------------------------------------- */
-
-static uint32_t
-number_of(struct value_table *values, const struct value *value)
-{
-	return (uint32_t)value_table_add(values, value);
-}
-
-bool
-register_translate(
-    struct value_table *values, const char *f, const struct value *value, bool exact, struct register_op *op)
-{
-	if (strcmp(f, "read") == 0)
-		op->from = op->to = value->type == VALUE_NIL && !exact ? REGISTER_ANY : number_of(values, value);
-	else if (strcmp(f, "write") == 0)
-		*op = (struct register_op){.from = REGISTER_ANY, .to = number_of(values, value)};
-	else if (strcmp(f, "cas") == 0 && value_is_sequence(value) && value->count == 2)
-		*op = (struct register_op){
-		    .from = number_of(values, value->items[0]), .to = number_of(values, value->items[1])};
-	else
-		return false;
-	return true;
-}
-
-/*
- * Adds an operation, unless it cannot have had an effect. A compare-and-set that failed still tells something if the
- * history is exact. Returns false if the object has no such operation.
- */
+/* Whether an operation has failed because of what it found. An exact log of one register need not name the error. */
 static bool
-add_op(struct object *object, const struct history *history, size_t at, struct op_list *list)
+has_looked(const struct object *object, const struct history *history, const struct op *end)
 {
-	const struct op *invocation = &history->ops[at], *source = invocation, *end = NULL;
-	struct register_op op = {0};
-	bool failed;
-
-	if (invocation->pair >= 0)
-		end = &history->ops[invocation->pair];
-	failed = end != NULL && end->type == OP_FAIL;
-	if (failed && (!history->exact || strcmp(invocation->f, "cas") != 0))
-		return true;
-	if (end != NULL && end->type == OP_OK)
-		source = end;
-	if (!object->translate(object, source, &op))
+	if (!object->learns_from_errors)
 		return false;
+	if (op_error_is(end, "key-does-not-exist"))
+		return true;
+	return strcmp(end->f, "cas") == 0 &&
+	       (op_error_is(end, "precondition-failed") || (history->exact && !object->is_keyed && end->error == NULL));
+}
+
+const struct op *
+object_add(struct object *object, const struct history *history, size_t at)
+{
+	const struct op *invocation = &history->ops[at];
+	const struct op *end = invocation->pair >= 0 ? &history->ops[invocation->pair] : NULL;
+	const struct op *source = end != NULL && end->type == OP_OK ? end : invocation;
+	struct register_op op = {.invoked = at, .completed = REGISTER_NEVER};
+	bool failed = end != NULL && end->type == OP_FAIL;
+
+	if (failed && !has_looked(object, history, end))
+		return NULL;
+	object->tells_more = object->tells_more || failed;
+	if (failed && !object->exact)
+		return NULL;
+	if (!object->translate(object, source, object->is_keyed ? source->value->items[1] : source->value, &op))
+		return source;
 	if (failed) {
+		op.differs = !op_error_is(end, "key-does-not-exist");
+		op.from = op.differs ? op.from : (uint32_t)value_table_add(&object->values, &value_nil);
 		op.to = REGISTER_ANY;
-		op.differs = true;
 	}
-	op.invoked = at;
-	op.completed = source == end || failed ? (size_t)invocation->pair : REGISTER_NEVER;
-	ARRAY_GROW(list->items, list->count, list->capacity);
-	list->items[list->count++] = op;
-	return true;
+	if (failed || source == end)
+		op.completed = (size_t)invocation->pair;
+	ARRAY_GROW(object->ops, object->count, object->capacity);
+	object->ops[object->count++] = op;
+	return NULL;
 }
 
-/* ---- the verdict ------------------------------------------------------------------------------ */
-
-/* Adds the explanation to the result. */
-static const struct value *
-explain(const struct register_report *r, const struct value *result)
+void
+object_free(struct object *object)
 {
-	struct value *explained = value_collection(r->arena, VALUE_MAP);
-
-	for (size_t i = 0; i < result->count; i += 2)
-		value_put(r->arena, explained, result->items[i], result->items[i + 1]);
-	value_put_keyword(r->arena, explained, "eddy/explanation", register_explain(r, NULL));
-	return explained;
+	if (object->model != NULL)
+		object->model->forget(object->model);
+	if (object->release != NULL)
+		object->release(object);
+	value_table_free(&object->values);
+	free(object->ops);
 }
 
-static const struct value *
-search(struct object *object, struct arena *arena, const struct history *history, const struct op_list *list)
-{
-	struct register_search search;
-	struct register_report report = {arena, history, NULL, &search, object};
-	enum verdict verdict =
-	    register_search_model(&search, object->model, list->items, list->count, WORK_MAX + list->count * WORK_EACH);
-	const struct value *result;
+/* ---- results ---------------------------------------------------------------------------------- */
 
-	report.values = object->values.values;
-	if (verdict == VERDICT_VALID)
-		search.at = REGISTER_NEVER;
-	result = register_report(&report, verdict);
-	if (verdict == VERDICT_INVALID)
-		result = explain(&report, result);
-	register_search_free(&search);
-	return result;
+const struct value *
+object_show_list(struct object *object, struct arena *arena, uint32_t state)
+{
+	const struct lists *lists = (const struct lists *)object->model;
+	struct value *items = value_collection(arena, VALUE_VECTOR);
+
+	for (uint32_t i = 0; i < lists_length(lists, state); i++)
+		value_push(arena, items, object->values.values[lists_get(lists, state, i)]);
+	return items;
 }
 
 const struct value *
-object_judge(struct object *object, struct arena *arena, const struct history *history)
+object_judge(struct object *object, struct object_pass *pass, const struct value *key, const struct value **explanation)
 {
-	struct op_list list = {0};
-	const struct value *result = NULL;
+	const struct operations all = {.model = object->model, .ops = object->ops, .count = object->count};
+	struct register_search search;
+	const struct register_report report = {.arena = pass->arena,
+	    .history = pass->history,
+	    .object = object,
+	    .search = &search,
+	    .millions = pass->budget.millions};
+	enum verdict verdict = decide(&search, &all, &pass->budget);
+	const struct value *result = register_report(&report, verdict);
 
-	object->exact = history->exact;
+	if (verdict == VERDICT_INVALID)
+		*explanation = register_explain(&report, key);
+	register_search_free(&search);
+	if (object->model != NULL)
+		object->model->forget(object->model);
+	pass->tells_more = pass->tells_more || object->tells_more;
+	return result;
+}
+
+/* A copy of a map, with one more key. */
+static const struct value *
+with(struct arena *arena, const struct value *map, const char *key, const struct value *value)
+{
+	struct value *copy = value_collection(arena, VALUE_MAP);
+
+	for (size_t i = 0; i < map->count; i += 2)
+		value_put(arena, copy, map->items[i], map->items[i + 1]);
+	value_put_keyword(arena, copy, key, value);
+	return copy;
+}
+
+const struct value *
+object_run_passes(struct object_pass *pass, const struct value *(*judge)(struct object_pass *))
+{
+	const struct value *result, *exact;
+
+	pass->exact = pass->history->exact;
+	pass->budget = budget_of(pass->options);
+	result = judge(pass);
+	if (pass->exact || verdict_of(result) == VERDICT_INVALID || !pass->tells_more)
+		return result;
+	pass->exact = true;
+	pass->budget = budget_of(pass->options);
+	exact = judge(pass);
+	if (pass->options->strict)
+		return exact;
+	if (verdict_of(exact) != VERDICT_INVALID)
+		return result;
+	return with(pass->arena, result, "eddy/warning",
+	    value_printf(pass->arena,
+		"%s, if reads of null and errors 20 and 22 are true. Jepsen ignores these; --strict does not",
+		value_get(exact, "eddy/explanation")->items[0]->text));
+}
+
+/* ---- a history of one object --------------------------------------------------------------------- */
+
+/* Returns NULL, or the result if the history cannot be judged. */
+static const struct value *
+add_all(struct object *object, struct arena *arena, const struct history *history)
+{
 	if (history->clash != NULL)
-		result = check_failed(arena, "%s", history->clash);
-	for (size_t i = 0; i < history->count && result == NULL; i++) {
+		return check_failed(arena, "%s", history->clash);
+	for (size_t i = 0; i < history->count; i++) {
 		const struct op *op = &history->ops[i];
 
 		if (!op_is_client(op))
 			continue;
 		if (op->type == OP_OK && op->pair < 0)
-			result = check_failed(arena, "operation %lld was never invoked", (long long)op->index);
-		else if (op->type == OP_INVOKE && !add_op(object, history, i, &list))
-			result = check_failed(
+			return check_failed(arena, "operation %lld was never invoked", (long long)op->index);
+		if (op->type == OP_INVOKE && object_add(object, history, i) != NULL)
+			return check_failed(
 			    arena, "operation %lld (:%s) is none of this object", (long long)op->index, op->f);
 	}
-	if (result == NULL)
-		result = search(object, arena, history, &list);
-	free(list.items);
-	value_table_free(&object->values);
-	return result;
-}
-
-/* ---- a register ---------------------------------------------------------------------------------- */
-
-static bool
-translate_register(struct object *object, const struct op *source, struct register_op *op)
-{
-	return register_translate(&object->values, source->f, source->value, object->exact, op);
-}
-
-const struct value *
-check_register(struct arena *arena, const struct history *history, const struct check_options *options)
-{
-	struct object object = {
-	    .tag = "knossos.model.CASRegister", .held = "register held", .translate = translate_register};
-
-	(void)options;
-	value_table_add(&object.values, &value_nil); /* REGISTER_INITIAL */
-	return object_judge(&object, arena, history);
-}
-
-/* ---- a lock ------------------------------------------------------------------------------------------ */
-
-enum lock { LOCK_FREE = REGISTER_INITIAL, LOCK_HELD };
-
-/* Acquiring a lock is a compare-and-set from free to held, and releasing it the reverse. */
-static bool
-translate_mutex(struct object *object, const struct op *source, struct register_op *op)
-{
-	bool acquires = strcmp(source->f, "acquire") == 0;
-
-	(void)object;
-	*op = (struct register_op){.from = acquires ? LOCK_FREE : LOCK_HELD, .to = acquires ? LOCK_HELD : LOCK_FREE};
-	return acquires || strcmp(source->f, "release") == 0;
+	return NULL;
 }
 
 static const struct value *
-show_mutex(struct object *object, struct arena *arena, uint32_t state)
+judge_one(struct object_pass *pass)
 {
-	(void)object;
-	return value_keyword(arena, state == LOCK_HELD ? "held" : "free");
+	struct object *object = pass->make(pass->arena, pass->options);
+	const struct value *result, *explanation = NULL;
+
+	object->exact = pass->exact;
+	result = add_all(object, pass->arena, pass->history);
+	if (result == NULL) {
+		pass->budget.breadth += object->count * BUDGET_EACH;
+		result = object_judge(object, pass, NULL, &explanation);
+	}
+	object_free(object);
+	return explanation != NULL ? with(pass->arena, result, "eddy/explanation", explanation) : result;
 }
 
 const struct value *
-check_mutex(struct arena *arena, const struct history *history, const struct check_options *options)
+object_check(struct arena *arena, const struct history *history, const struct check_options *options, object_fn *make)
 {
-	struct object object = {
-	    .tag = "knossos.model.Mutex", .held = "lock was", .translate = translate_mutex, .show = show_mutex};
+	struct object_pass pass = {.arena = arena, .history = history, .options = options, .make = make};
 
-	(void)options;
-	return object_judge(&object, arena, history);
+	return object_run_passes(&pass, judge_one);
 }

@@ -20,21 +20,20 @@
 static const struct value *
 payload(const struct register_report *r, const struct op *op)
 {
-	return r->object == NULL ? op->value->items[1] : op->value;
+	return r->object->is_keyed ? op->value->items[1] : op->value;
 }
 
 static const struct value *
 state_value(const struct register_report *r, uint32_t state)
 {
-	return r->object != NULL && r->object->show != NULL ? r->object->show(r->object, r->arena, state)
-							    : r->values[state];
+	return r->object->show != NULL ? r->object->show(r->object, r->arena, state) : r->object->values.values[state];
 }
 
 /* An operation without its key. If `completed`, as it completed; otherwise as it was invoked. */
 static const struct value *
 show_op(const struct register_report *r, size_t number, bool completed)
 {
-	const struct register_op *op = &r->search->ops[number];
+	const struct register_op *op = &r->object->ops[number];
 	const struct op *invocation = &r->history->ops[op->invoked], *shown = invocation;
 	const struct value *value = payload(r, invocation);
 	struct value *map = value_collection(r->arena, VALUE_MAP);
@@ -55,10 +54,10 @@ show_op(const struct register_report *r, size_t number, bool completed)
 static bool
 has_completed(const struct register_report *r, size_t number)
 {
-	const struct register_op *op = &r->search->ops[number];
+	const struct register_op *op = &r->object->ops[number];
 
 	return op->completed != REGISTER_NEVER &&
-	       (r->search->at == REGISTER_NEVER || op->completed <= r->search->ops[r->search->at].completed);
+	       (r->search->at == REGISTER_NEVER || op->completed <= r->object->ops[r->search->at].completed);
 }
 
 static const struct value *
@@ -67,7 +66,7 @@ show_model(const struct register_report *r, uint32_t state)
 	struct value *map = value_collection(r->arena, VALUE_MAP);
 
 	value_put_keyword(r->arena, map, "value", state_value(r, state));
-	return value_tagged(r->arena, r->object != NULL ? r->object->tag : "knossos.model.CASRegister", map);
+	return value_tagged(r->arena, r->object->tag, map);
 }
 
 static const struct value *
@@ -83,7 +82,7 @@ show_pending(const struct register_report *r, size_t config)
 {
 	struct value *list = value_collection(r->arena, VALUE_VECTOR);
 
-	for (size_t i = 0; i < r->search->count; i++)
+	for (size_t i = 0; i < r->object->count; i++)
 		if (register_is_open(r->search, config, i))
 			value_push(r->arena, list, show_op(r, i, false));
 	return list;
@@ -120,8 +119,8 @@ struct path {
 static void
 say_misfit(const struct register_report *r, struct buffer *text, uint32_t state)
 {
-	const struct register_op *op = &r->search->ops[r->search->at];
-	const struct value *const *values = r->values;
+	const struct register_op *op = &r->object->ops[r->search->at];
+	const struct value *const *values = r->object->values.values;
 	bool reads = strcmp(r->history->ops[op->invoked].f, "read") == 0;
 
 	if (!reads && op->to == REGISTER_ANY) {
@@ -142,15 +141,15 @@ say_misfit(const struct register_report *r, struct buffer *text, uint32_t state)
 static const struct value *
 show_misfit(const struct register_report *r, uint32_t state)
 {
-	const struct op *done = &r->history->ops[r->search->ops[r->search->at].completed];
+	const struct op *done = &r->history->ops[r->object->ops[r->search->at].completed];
 	struct value *map = value_collection(r->arena, VALUE_MAP);
 	struct buffer text = {0};
 
-	if (r->object == NULL || r->object->show == NULL) {
+	if (r->object->show == NULL) {
 		say_misfit(r, &text, state);
 	} else {
 		buffer_printf(&text, "can't %s ", done->f);
-		edn_write(&text, done->value);
+		edn_write(&text, payload(r, done));
 		buffer_append_string(&text, " in the state ");
 		edn_write(&text, state_value(r, state));
 	}
@@ -203,12 +202,12 @@ find_paths(struct path *p, uint32_t state, size_t length)
 
 	if (p->length == length)
 		show_path(p);
-	for (size_t i = 0; p->length < length && i < r->search->count && p->paths->count < PATHS_SHOWN; i++) {
+	for (size_t i = 0; p->length < length && i < r->object->count && p->paths->count < PATHS_SHOWN; i++) {
 		uint32_t after;
 
 		if (i == r->search->at || !register_is_open(r->search, p->config, i) || is_taken(p, i))
 			continue;
-		if ((after = register_step(r->search, &r->search->ops[i], state)) == REGISTER_ANY)
+		if ((after = operation_step(r->object->model, &r->object->ops[i], state)) == REGISTER_ANY)
 			continue;
 		p->ops[p->length] = i;
 		p->states[p->length] = after;
@@ -238,12 +237,12 @@ show_paths(const struct register_report *r)
 static const struct value *
 show_previous(const struct register_report *r)
 {
-	size_t completed = r->search->ops[r->search->at].completed, found = REGISTER_NEVER;
+	size_t completed = r->object->ops[r->search->at].completed, found = REGISTER_NEVER;
 
-	for (size_t i = 0; i < r->search->count; i++) {
-		size_t other = r->search->ops[i].completed;
+	for (size_t i = 0; i < r->object->count; i++) {
+		size_t other = r->object->ops[i].completed;
 
-		if (other < completed && (found == REGISTER_NEVER || other > r->search->ops[found].completed))
+		if (other < completed && (found == REGISTER_NEVER || other > r->object->ops[found].completed))
 			found = i;
 	}
 	return found != REGISTER_NEVER ? show_op(r, found, true) : &value_nil;
@@ -265,6 +264,24 @@ show_latest(const struct register_report *r)
 	return latest;
 }
 
+/* The index in the history of the completion at which the search stopped. */
+static long long
+index_of_stop(const struct register_report *r)
+{
+	return (long long)r->history->ops[r->object->ops[r->search->at].completed].index;
+}
+
+static void
+put_cause(const struct register_report *r, struct value *map)
+{
+	value_put_keyword(r->arena, map, "cause", value_keyword(r->arena, "out-of-work"));
+	value_put_keyword(r->arena, map, "error",
+	    value_printf(r->arena,
+		"the search for an order reached its limit at operation %lld: too many operations overlap or have no "
+		"answer. `eddy check --search-budget MILLIONS` allows more steps and memory; it was %lld",
+		index_of_stop(r), (long long)r->millions));
+}
+
 const struct value *
 register_report(const struct register_report *r, enum verdict verdict)
 {
@@ -272,7 +289,7 @@ register_report(const struct register_report *r, enum verdict verdict)
 
 	value_put_keyword(r->arena, map, "valid?", verdict_value(verdict));
 	if (verdict == VERDICT_UNKNOWN)
-		value_put_keyword(r->arena, map, "cause", value_keyword(r->arena, "out-of-work"));
+		put_cause(r, map);
 	value_put_keyword(r->arena, map, "configs", show_configs(r));
 	value_put_keyword(r->arena, map, "final-paths",
 	    verdict == VERDICT_INVALID ? show_paths(r) : value_collection(r->arena, VALUE_LIST));
@@ -303,7 +320,7 @@ say(const struct register_report *r, struct value *lines, const char *fmt, ...)
 static void
 say_op(const struct register_report *r, struct value *lines, size_t number, const char *remark)
 {
-	const struct register_op *op = &r->search->ops[number];
+	const struct register_op *op = &r->object->ops[number];
 	const struct value *shown = show_op(r, number, true);
 	struct buffer value = {0}, end = {0};
 
@@ -336,8 +353,9 @@ say_states(const struct register_report *r, struct value *lines)
 		buffer_append_string(&text, shown++ > 0 ? ", " : "");
 		edn_write(&text, state_value(r, state));
 	}
-	say(r, lines, "  by then the %s %s", r->object != NULL ? r->object->held : "register held",
-	    buffer_string(&text));
+	if (shown > 0)
+		say(r, lines, "  by then the %s %s%s", r->object->held, buffer_string(&text),
+		    r->search->is_partial ? ", in one of the orders that explain all before" : "");
 	buffer_free(&text);
 }
 
@@ -348,7 +366,7 @@ say_states(const struct register_report *r, struct value *lines)
 static bool
 is_in_flight(const struct register_report *r, size_t number)
 {
-	const struct register_op *op = &r->search->ops[number], *fault = &r->search->ops[r->search->at];
+	const struct register_op *op = &r->object->ops[number], *fault = &r->object->ops[r->search->at];
 
 	if (op->completed != REGISTER_NEVER)
 		return op->invoked < fault->completed && op->completed > fault->completed;
@@ -362,11 +380,11 @@ is_in_flight(const struct register_report *r, size_t number)
 static void
 say_before(const struct register_report *r, struct value *lines)
 {
-	const struct register_op *fault = &r->search->ops[r->search->at];
+	const struct register_op *fault = &r->object->ops[r->search->at];
 	size_t found[BEFORE_SHOWN], count = 0;
 
-	for (size_t i = r->search->count; i-- > 0 && count < BEFORE_SHOWN;)
-		if (r->search->ops[i].completed < fault->completed)
+	for (size_t i = r->object->count; i-- > 0 && count < BEFORE_SHOWN;)
+		if (r->object->ops[i].completed < fault->completed)
 			found[count++] = i;
 	while (count-- > 0)
 		say_op(r, lines, found[count], "");
@@ -384,11 +402,11 @@ register_explain(const struct register_report *r, const struct value *key)
 		edn_write(&name, key);
 		buffer_append_string(&name, ": ");
 	}
-	say(r, lines, "%snothing explains what operation %lld returned", buffer_string(&name),
-	    (long long)r->history->ops[r->search->ops[r->search->at].completed].index);
+	say(r, lines, "%snothing explains what operation %lld returned%s", buffer_string(&name), index_of_stop(r),
+	    r->search->now.count == 0 ? ", together with all before; the first error may be an earlier one" : "");
 	buffer_free(&name);
 	say_before(r, lines);
-	for (size_t i = 0; i < r->search->count && shown < OPEN_SHOWN; i++)
+	for (size_t i = 0; i < r->object->count && shown < OPEN_SHOWN; i++)
 		if (i != r->search->at && is_in_flight(r, i) && ++shown)
 			say_op(r, lines, i, "  (in flight)");
 	say_states(r, lines);

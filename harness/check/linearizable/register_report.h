@@ -12,9 +12,9 @@ struct object;
 struct register_report {
 	struct arena *arena;
 	const struct history *history;
-	const struct value *const *values; /* the register's values, by number */
-	struct register_search *search;    /* after a valid result, set `at` to REGISTER_NEVER */
-	struct object *object;             /* NULL: one of several registers; values are then [key value] */
+	struct object *object;
+	const struct register_search *search; /* on the object's operations */
+	int64_t millions;                     /* the budget that it had */
 };
 
 /* The result as a map: {:valid? ..., :configs ..., ...}. */

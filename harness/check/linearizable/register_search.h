@@ -26,63 +26,20 @@
 #ifndef REGISTER_SEARCH_H
 #define REGISTER_SEARCH_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-
 #include "configs.h"
-#include "harness/check/check.h"
+#include "linearization.h"
+#include "timeline.h"
 
-#define REGISTER_ANY     UINT32_MAX /* as `from`: any value; as `to`: the value stays as it is */
-#define REGISTER_INITIAL 0          /* the number of the register's first value */
-#define REGISTER_NEVER   SIZE_MAX
-
-/*
- * What an operation does: it needs the value `from` and leaves `to`. A read of v goes from v to v,
- * a write of v from any value to v, and a compare-and-set from u to v. Values are given as numbers.
- */
-struct register_op {
-	uint32_t from, to;
-	bool differs; /* it needs any value but `from`: a compare-and-set that failed. It completes, and changes nothing
-		       */
-	size_t invoked;   /* its position in the history */
-	size_t completed; /* the same; REGISTER_NEVER: it crashed, and may take effect at any later time or never */
-
-	/* The search fills in the rest. */
-	size_t slot; /* of an operation that completes: its bit in a configuration while it is open */
-	size_t kind; /* of a crashed operation: all of one kind do the same */
-	size_t rank; /* its place among those of its kind */
-	bool idle;   /* a crashed operation that changes nothing, so it is ignored */
-};
-
-/*
- * The search can judge other objects than registers, if their states have numbers and the first one is
- * REGISTER_INITIAL. Then `to` of an operation says what it does, and `from` is 0.
- */
-struct register_model {
-	/* The state after an operation, or REGISTER_ANY if the operation is impossible. */
-	uint32_t (*step)(struct register_model *, uint32_t what, uint32_t state);
-	/* Whether an operation leaves every state as it is. */
-	bool (*is_pure)(struct register_model *, uint32_t what);
-	bool full; /* step() could not keep a state, so the search must be given up */
-};
+#define REGISTER_BYTES_MAX ((size_t)128 << 20) /* for each of the three sets, unless the caller says otherwise */
 
 struct register_search {
-	struct register_model *model; /* NULL: a register */
-	struct register_op *ops;      /* in order of invocation; borrowed */
-	size_t count;
+	struct timeline line;
 	struct configs now;        /* the current set */
 	struct configs seen, then; /* a step goes through `seen`, and collects the next set in `then` */
-	size_t *crashed;           /* crashed operations, by kind and rank */
-	size_t *open;              /* open operations by slot; REGISTER_NEVER: the slot is free */
-	size_t slot_count;
-	struct register_kind *kinds;
 	enum config_kind *kind_list;
-	size_t kind_count;
-	struct register_event *events;
-	size_t event_count;
 	uint32_t *scratch; /* one row */
-	size_t at;         /* the operation at whose completion the search stopped */
+	size_t at;         /* the operation at whose completion the search stopped; REGISTER_NEVER: at the end */
+	bool is_partial;   /* `now` lacks configurations: see register_search_adopt() */
 	uint64_t work, work_max;
 };
 
@@ -97,12 +54,19 @@ enum verdict register_search(struct register_search *, struct register_op *, siz
 /* The same for another object, or for a register if the model is NULL. */
 enum verdict register_search_model(
     struct register_search *, struct register_model *, struct register_op *, size_t count, uint64_t work_max);
+/* The same, with another limit of memory than REGISTER_BYTES_MAX. */
+enum verdict register_search_within(
+    struct register_search *, const struct operations *, uint64_t work_max, size_t bytes_max);
+/*
+ * Does not search, but takes over what another algorithm has found, so that it can be reported in the same way. `now`
+ * gets the one configuration that a verified order leads to, just before the completion of ops[at], or at the end. If
+ * the order is NULL, it gets none.
+ */
+void register_search_adopt(
+    struct register_search *, const struct operations *, size_t at, const struct linearization *);
 /* The work done, in configurations and comparisons. It does not depend on the machine's speed. */
 uint64_t register_search_work(const struct register_search *);
 void register_search_free(struct register_search *);
-
-/* The register's value after an operation, or REGISTER_ANY if the operation is impossible when it has this value. */
-uint32_t register_step(const struct register_search *, const struct register_op *, uint32_t state);
 
 /* The register's value in configuration i of `now`. */
 uint32_t register_state(const struct register_search *, size_t i);

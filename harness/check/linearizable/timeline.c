@@ -1,0 +1,226 @@
+/* Lists events, deals slots, and sorts crashed operations into kinds. */
+#include "timeline.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "memory.h"
+
+/* ---- kinds ----------------------------------------------------------------------- */
+
+static bool
+has_kind(const struct register_op *op)
+{
+	return operation_is_crashed(op) && !op->idle;
+}
+
+/* Sorts by the value that is set. REGISTER_ANY is the highest `from`, so a write comes after the compare-and-sets. */
+static int
+by_value(const void *a, const void *b)
+{
+	const struct timeline_kind *x = a, *y = b;
+
+	if (x->to != y->to)
+		return x->to < y->to ? -1 : 1;
+	return (x->from > y->from) - (x->from < y->from);
+}
+
+/* Lists every kind that occurs, once each and sorted. */
+static void
+list_kinds(struct timeline *line)
+{
+	size_t count = 0;
+
+	line->kinds = memory_alloc(line->all.count * sizeof(*line->kinds));
+	for (size_t i = 0; i < line->all.count; i++) {
+		struct register_op *op = &line->all.ops[i];
+
+		op->idle = operation_is_crashed(op) && operation_is_pure(line->all.model, op);
+		if (has_kind(op))
+			line->kinds[count++] = (struct timeline_kind){.from = op->from, .to = op->to};
+	}
+	qsort(line->kinds, count, sizeof(*line->kinds), by_value);
+	for (size_t i = 0; i < count; i++)
+		if (i == 0 || by_value(&line->kinds[line->kind_count - 1], &line->kinds[i]) != 0)
+			line->kinds[line->kind_count++] = line->kinds[i];
+}
+
+static size_t
+find_kind(const struct timeline *line, const struct register_op *op)
+{
+	const struct timeline_kind wanted = {.from = op->from, .to = op->to};
+	const struct timeline_kind *found =
+	    bsearch(&wanted, line->kinds, line->kind_count, sizeof(*line->kinds), by_value);
+
+	assert(found != NULL);
+	return (size_t)(found - line->kinds);
+}
+
+size_t
+timeline_first_kind(const struct timeline *line, uint32_t to)
+{
+	size_t low = 0, high = line->kind_count;
+
+	while (low < high) {
+		size_t middle = low + (high - low) / 2;
+
+		if (line->kinds[middle].to < to)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
+/* Lists crashed operations by kind. From here on `invoked` counts from 0 again. */
+static void
+list_crashed(struct timeline *line)
+{
+	const struct register_op *ops = line->all.ops;
+	size_t total = 0;
+
+	for (size_t i = 0; i < line->kind_count; i++) {
+		line->kinds[i].first = total;
+		total += line->kinds[i].invoked;
+		line->kinds[i].invoked = 0;
+	}
+	line->crashed = memory_alloc(total * sizeof(*line->crashed));
+	for (size_t i = 0; i < line->all.count; i++)
+		if (has_kind(&ops[i]))
+			line->crashed[line->kinds[ops[i].kind].first + ops[i].rank] = i;
+}
+
+static void
+mark_unseen(struct timeline *line)
+{
+	bool *is_asked_for = memory_zero(line->value_count * sizeof(*is_asked_for));
+
+	for (size_t i = 0; i < line->all.count; i++)
+		if (line->all.ops[i].from != REGISTER_ANY)
+			is_asked_for[line->all.ops[i].from] = true;
+	for (size_t i = 0; i < line->kind_count; i++)
+		line->kinds[i].is_unseen = line->kinds[i].from == REGISTER_ANY && !is_asked_for[line->kinds[i].to];
+	free(is_asked_for);
+}
+
+static void
+sort_into_kinds(struct timeline *line)
+{
+	list_kinds(line);
+	for (size_t i = 0; i < line->all.count; i++) {
+		struct register_op *op = &line->all.ops[i];
+
+		if (!has_kind(op))
+			continue;
+		op->kind = find_kind(line, op);
+		op->rank = line->kinds[op->kind].invoked++;
+	}
+	list_crashed(line);
+	if (line->all.model == NULL && line->kind_count > 0)
+		mark_unseen(line);
+}
+
+/* ---- events ------------------------------------------------------------------------ */
+
+/* The open operation that completes first, or REGISTER_NEVER. */
+static size_t
+next_to_complete(const struct timeline *line)
+{
+	size_t next = REGISTER_NEVER, position = REGISTER_NEVER;
+
+	for (size_t slot = 0; slot < line->slot_count; slot++) {
+		size_t i = line->open[slot];
+
+		if (i != REGISTER_NEVER && line->all.ops[i].completed < position) {
+			next = i;
+			position = line->all.ops[i].completed;
+		}
+	}
+	return next;
+}
+
+static void
+list_completions(struct timeline *line, size_t before)
+{
+	size_t i;
+
+	while ((i = next_to_complete(line)) != REGISTER_NEVER && line->all.ops[i].completed < before) {
+		line->events[line->event_count++] = (struct timeline_event){.op = (uint32_t)i, .completes = true};
+		line->open[line->all.ops[i].slot] = REGISTER_NEVER;
+	}
+}
+
+/* Gives an operation the lowest slot that is free. */
+static void
+deal_slot(struct timeline *line, size_t i)
+{
+	size_t slot = 0;
+
+	while (slot < line->slot_count && line->open[slot] != REGISTER_NEVER)
+		slot++;
+	if (slot == line->slot_count)
+		line->open = memory_resize(line->open, ++line->slot_count, sizeof(*line->open));
+	line->open[slot] = i;
+	line->all.ops[i].slot = slot;
+}
+
+static void
+list_events(struct timeline *line)
+{
+	line->events = memory_alloc(2 * line->all.count * sizeof(*line->events));
+	for (size_t i = 0; i < line->all.count; i++) {
+		const struct register_op *op = &line->all.ops[i];
+
+		assert(i == 0 || op[-1].invoked < op->invoked);
+		if (op->idle)
+			continue;
+		list_completions(line, op->invoked);
+		line->events[line->event_count++] = (struct timeline_event){.op = (uint32_t)i};
+		if (!operation_is_crashed(op))
+			deal_slot(line, i);
+	}
+	list_completions(line, REGISTER_NEVER);
+}
+
+void
+timeline_init(struct timeline *line, const struct operations *all)
+{
+	*line = (struct timeline){.all = *all, .value_count = all->model == NULL ? operations_value_count(all) : 0};
+	sort_into_kinds(line);
+	list_events(line);
+}
+
+void
+timeline_free(struct timeline *line)
+{
+	free(line->events);
+	free(line->open);
+	free(line->kinds);
+	free(line->crashed);
+	*line = (struct timeline){0};
+}
+
+/* ---- the cursor ---------------------------------------------------------------------- */
+
+static void
+pass(struct timeline *line, struct timeline_event event, bool forwards)
+{
+	const struct register_op *op = &line->all.ops[event.op];
+
+	if (!operation_is_crashed(op))
+		line->open[op->slot] = event.completes == forwards ? REGISTER_NEVER : event.op;
+	else if (forwards)
+		line->kinds[op->kind].invoked++;
+	else
+		line->kinds[op->kind].invoked--;
+}
+
+void
+timeline_seek(struct timeline *line, size_t event)
+{
+	assert(event <= line->event_count);
+	while (line->cursor < event)
+		pass(line, line->events[line->cursor++], true);
+	while (line->cursor > event)
+		pass(line, line->events[--line->cursor], false);
+}
