@@ -13,15 +13,10 @@ static const struct value *
 with_explanation(struct arena *arena, const struct meaning *meanings, const struct value *result)
 {
 	const struct value *lines = meanings_of_result(arena, meanings, result);
-	struct value *explained;
 
 	if (lines == NULL || value_get(result, "eddy/explanation") != NULL)
 		return result;
-	explained = value_collection(arena, VALUE_MAP);
-	for (size_t i = 0; i < result->count; i += 2)
-		value_put(arena, explained, result->items[i], result->items[i + 1]);
-	value_put_keyword(arena, explained, "eddy/explanation", lines);
-	return explained;
+	return check_with(arena, result, "eddy/explanation", lines);
 }
 
 const struct value *

@@ -45,7 +45,7 @@ has_failed(const struct history *history, const struct op *invocation)
 
 /*
  * An increment raises the upper bound when it begins, and the lower one when it has succeeded. A decrement does the
- * reverse. Returns false if the value is no integer, or the sum too large.
+ * reverse. Returns false if the value is no integer, the sum too large, or the invocation missing.
  */
 static bool
 add(struct bounds *b, const struct op *op)
@@ -54,7 +54,7 @@ add(struct bounds *b, const struct op *op)
 	bool begins = op->type == OP_INVOKE && !has_failed(b->history, op);
 	int64_t *bound;
 
-	if (value->type != VALUE_INT)
+	if (value->type != VALUE_INT || (op->type == OP_OK && op->pair < 0))
 		return false;
 	if (!begins && op->type != OP_OK)
 		return true;
@@ -150,7 +150,10 @@ check_bounds(struct arena *arena, const struct history *history, const struct ch
 	struct bounds bounds = {.arena = arena, .history = history};
 	const struct value *result;
 
-	(void)options;
+	if (options->initial != NULL && options->initial->type != VALUE_INT)
+		return check_failed(arena, "--initial must be an integer for a counter");
+	if (options->initial != NULL)
+		bounds.low = bounds.high = options->initial->integer;
 	if (history->clash != NULL)
 		return check_failed(arena, "%s", history->clash);
 	bounds.reads = value_collection(arena, VALUE_VECTOR);

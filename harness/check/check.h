@@ -53,7 +53,7 @@ struct check_options {
 	int64_t ordered_ids_ms;      /* ids this far apart must be in order; 0: in any order */
 	bool strict;                 /* what Jepsen's checker overlooks decides, and is not just a warning */
 	int64_t search_budget;       /* millions of steps for each search for a linearization; 0: the default */
-	const struct value *initial; /* what a register, a key, a counter or a set holds at first; NULL: nothing */
+	const struct value *initial; /* what each register, key or counter holds at first; NULL: nothing */
 	struct reading reading;      /* only for `eddy check` */
 	/* Of the run, for checkers that allow nodes some time (calm.h). */
 	int64_t latency_ms, node_count;
@@ -85,6 +85,7 @@ check_fn check_linearizable;     /* jepsen.tests.linearizable-register's checker
 check_fn check_register;         /* knossos.model/cas-register: the same for a single register */
 check_fn check_mutex;            /* knossos.model/mutex */
 check_fn check_fifo_queue;       /* knossos.model/fifo-queue */
+check_fn check_total_queue;      /* jepsen.checker/total-queue */
 check_fn check_strings;          /* Porcupine's get, put and append */
 check_fn check_multi_register;   /* knossos.model/multi-register */
 check_fn check_bank;             /* jepsen.tests.bank/checker */
@@ -137,6 +138,17 @@ const char *results_warning(const struct value *results);
 
 /* A result for where Jepsen's checker would throw: {:valid? :unknown, :error text}. */
 const struct value *check_failed(struct arena *, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+
+/* A copy of a result with one more line in its :eddy/warning. */
+const struct value *check_warn(struct arena *, const struct value *result, const char *warning);
+/*
+ * For a wrong answer that Jepsen's checker overlooks: a copy of the result with a warning, or with --strict an invalid
+ * one that is explained by `what`.
+ */
+const struct value *check_overlooked(
+    struct arena *, const struct value *result, const struct check_options *, const char *what);
+/* A copy of a result in which this keyword has the value, or is gone if that is NULL. */
+const struct value *check_with(struct arena *, const struct value *result, const char *key, const struct value *);
 
 /*
  * For :eddy/explanation, a vector of lines: appends one. Beyond CHECK_LINES_MAX lines, the last one only says that

@@ -26,6 +26,7 @@ struct row {
 	size_t invoked; /* where its write began, + 1; 0: nobody wrote it */
 	size_t read;    /* the last read that returned it */
 	size_t key;     /* 0 without keys */
+	bool tried;     /* some line is about its write */
 };
 
 /* A write that succeeded, in order of completion. */
@@ -91,6 +92,7 @@ take_write(struct comments *c, const struct op *op, size_t at)
 {
 	struct row *row = row_of(c, op->value);
 
+	row->tried = true;
 	if (c->keyed && value_is_sequence(op->value) && op->value->count > 0)
 		row->key = value_table_add(&c->keys, op->value->items[0]);
 	if (op->type == OP_INVOKE) {
@@ -174,9 +176,9 @@ check_comments(struct arena *arena, const struct history *history, const struct 
 {
 	struct comments c = {.arena = arena, .history = history, .keyed = has_keys(history)};
 	struct value *result = value_collection(arena, VALUE_MAP);
+	const struct value *answer = result;
 	const char *error;
 
-	(void)options;
 	c.errors = value_collection(arena, VALUE_VECTOR);
 	c.lines = value_collection(arena, VALUE_VECTOR);
 	error = judge(&c);
@@ -184,9 +186,14 @@ check_comments(struct arena *arena, const struct history *history, const struct 
 	value_put_keyword(arena, result, "errors", c.errors);
 	if (c.lines->count > 0)
 		value_put_keyword(arena, result, "eddy/explanation", c.lines);
+	for (size_t i = 0; i < c.table.count && answer == result; i++)
+		if (c.rows[i].read > 0 && !c.rows[i].tried)
+			answer = check_overlooked(arena, result, options,
+			    arena_printf(
+				arena, "a read returned %s, which nobody wrote", check_text(arena, c.table.values[i])));
 	value_table_free(&c.table);
 	value_table_free(&c.keys);
 	free(c.rows);
 	free(c.written);
-	return error != NULL ? check_failed(arena, "%s", error) : result;
+	return error != NULL ? check_failed(arena, "%s", error) : answer;
 }

@@ -20,7 +20,7 @@
 #include "memory.h"
 
 /* What is known of an element, as a set of bits. */
-enum { ATTEMPTED = 1 << 0, ADDED = 1 << 1, READ = 1 << 2 };
+enum { ATTEMPTED = 1 << 0, ADDED = 1 << 1, READ = 1 << 2, POSSIBLE = 1 << 3 /* an add has not failed */ };
 
 struct final_set {
 	struct arena *arena;
@@ -42,6 +42,14 @@ note(struct final_set *set, const struct value *value, int bit)
 	set->known[number] |= (unsigned char)bit;
 }
 
+static int
+what_add_tells(const struct op *op)
+{
+	if (op->type == OP_FAIL || (op->type == OP_INVOKE && op->pair >= 0))
+		return ATTEMPTED;
+	return ATTEMPTED | POSSIBLE | (op->type == OP_OK ? ADDED : 0);
+}
+
 /* Notes all adds. Returns the last successful read, or NULL. */
 static const struct op *
 scan(struct final_set *set, const struct history *history)
@@ -53,8 +61,8 @@ scan(struct final_set *set, const struct history *history)
 
 		if (!op_is_client(op))
 			continue;
-		if (strcmp(op->f, "add") == 0 && (op->type == OP_INVOKE || op->type == OP_OK))
-			note(set, op->value, op->type == OP_OK ? ADDED : ATTEMPTED);
+		if (strcmp(op->f, "add") == 0)
+			note(set, op->value, what_add_tells(op));
 		else if (strcmp(op->f, "read") == 0 && op->type == OP_OK)
 			last = op;
 	}
@@ -104,6 +112,17 @@ judge(struct final_set *set, const struct op *read)
 	return result;
 }
 
+static const struct value *
+with_failed_adds(const struct final_set *set, const struct value *result, const struct check_options *options)
+{
+	for (size_t i = 0; i < set->table.count; i++)
+		if (set->known[i] == (ATTEMPTED | READ))
+			return check_overlooked(set->arena, result, options,
+			    arena_printf(set->arena, "the last read has %s, which only failed operations tried to add",
+				check_text(set->arena, set->table.values[i])));
+	return result;
+}
+
 const struct value *
 check_final_set(struct arena *arena, const struct history *history, const struct check_options *options)
 {
@@ -111,13 +130,12 @@ check_final_set(struct arena *arena, const struct history *history, const struct
 	const struct op *read = scan(&set, history);
 	const struct value *result;
 
-	(void)options;
 	if (read == NULL)
 		result = check_failed(arena, "the set was never read");
 	else if (!value_is_sequence(read->value) && read->value->type != VALUE_SET)
 		result = check_failed(arena, "operation %lld is not a read of a set", (long long)read->index);
 	else
-		result = judge(&set, read);
+		result = with_failed_adds(&set, judge(&set, read), options);
 	value_table_free(&set.table);
 	free(set.known);
 	return result;

@@ -32,6 +32,7 @@ struct long_fork {
 	const struct history *history;
 	size_t group_size; /* 0: any */
 	struct value_table groups, written;
+	struct value_table writes; /* pairs of a key and a value */
 	struct group_read *reads;
 	size_t count, capacity;
 	const char *error;
@@ -101,6 +102,15 @@ add_write(struct long_fork *fork, const struct op *op)
 }
 
 static void
+note_writes(struct long_fork *fork, const struct value *txn)
+{
+	for (size_t i = 0; value_is_sequence(txn) && i < txn->count; i++)
+		if (is_mop(txn->items[i], "w"))
+			value_table_add(
+			    &fork->writes, value_pair(fork->arena, txn->items[i]->items[1], value_of(txn->items[i])));
+}
+
+static void
 scan(struct long_fork *fork)
 {
 	for (size_t i = 0; i < fork->history->count && fork->error == NULL; i++) {
@@ -108,6 +118,7 @@ scan(struct long_fork *fork)
 
 		if (!op_is_client(op))
 			continue;
+		note_writes(fork, op->value);
 		if (op->type == OP_OK && !is_transaction(op->value))
 			fork->error = arena_printf(
 			    fork->arena, "operation %lld is no list of reads and writes", (long long)op->index);
@@ -195,17 +206,41 @@ judge(struct long_fork *fork)
 	return result;
 }
 
+/* Says that a read returned a value that is not the one written to its key; NULL: none did. */
+static const char *
+unwritten(const struct long_fork *fork)
+{
+	for (const struct group_read *read = fork->reads; read < fork->reads + fork->count; read++) {
+		for (size_t i = 0; i < read->op->value->count; i++) {
+			const struct value *mop = read->op->value->items[i];
+			const struct value *write = value_pair(fork->arena, mop->items[1], value_of(mop));
+
+			if (value_of(mop)->type != VALUE_NIL &&
+			    value_table_find(&fork->writes, write) == VALUE_TABLE_NONE)
+				return arena_printf(fork->arena,
+				    "operation %lld read %s from key %s, which nobody wrote",
+				    (long long)read->op->index, check_text(fork->arena, value_of(mop)),
+				    check_text(fork->arena, mop->items[1]));
+		}
+	}
+	return NULL;
+}
+
 const struct value *
 check_long_fork(struct arena *arena, const struct history *history, const struct check_options *options)
 {
 	struct long_fork fork = {.arena = arena, .history = history, .group_size = (size_t)options->group_size};
 	const struct value *result = NULL;
+	const char *wrong;
 
 	scan(&fork);
 	if (fork.error == NULL)
 		result = judge(&fork);
 	if (fork.error != NULL)
 		result = check_failed(arena, "%s", fork.error);
+	else if ((wrong = unwritten(&fork)) != NULL)
+		result = check_overlooked(arena, result, options, wrong);
+	value_table_free(&fork.writes);
 	value_table_free(&fork.groups);
 	value_table_free(&fork.written);
 	free(fork.reads);

@@ -56,6 +56,15 @@ reads_subkeys(const struct history_shape *shape)
 	return value_is_sequence(read) && read->count == 2 && value_is_sequence(read->items[1]);
 }
 
+/* Reads alone that find an empty set or 0 are as likely those of a set or a counter to which nothing was added. */
+static bool
+tells_a_register(const struct history_shape *shape)
+{
+	if (shape->functions->count > 1 || !history_shape_has(shape, "read") || shape->read == NULL)
+		return true;
+	return !history_shape_reads_several(shape) && !(shape->read->type == VALUE_INT && shape->read->integer == 0);
+}
+
 /* ---- the table --------------------------------------------------------------------------- */
 
 const struct check_model check_models[] = {
@@ -63,14 +72,22 @@ const struct check_model check_models[] = {
 	.name = "register",
 	.summary = "one register, with reads and writes",
 	.check = check_register,
+	.check_keys = check_linearizable,
 	.histories.functions = FUNCTIONS("cas", "read", "write"),
+	.histories.flags = FUNCTIONS("initial", "search-budget"),
+	.histories.is_one_object = true,
     },
     {
 	.name = "cas-register",
 	.summary = "one register, also with compare-and-sets",
 	.check = check_register,
+	.check_keys = check_linearizable,
 	.histories.functions = FUNCTIONS("cas", "read", "write"),
-	.histories.clues[0] = {.rank = CLUE_REGISTER + 70, .functions = FUNCTIONS("cas", "read", "write")},
+	.histories.clues[0] = {.rank = CLUE_REGISTER + 70,
+	    .functions = FUNCTIONS("cas", "read", "write"),
+	    .fits = tells_a_register},
+	.histories.flags = FUNCTIONS("initial", "search-budget"),
+	.histories.is_one_object = true,
     },
     {
 	.name = "multi-register",
@@ -78,6 +95,7 @@ const struct check_model check_models[] = {
 	.check = check_multi_register,
 	.histories.functions = FUNCTIONS("txn"),
 	.histories.clues[0] = {.rank = CLUE_TXN + 20, .functions = FUNCTIONS("txn"), .fits = has_long_names},
+	.histories.flags = FUNCTIONS("search-budget"),
     },
     {
 	.name = "mutex",
@@ -85,6 +103,9 @@ const struct check_model check_models[] = {
 	.check = check_mutex,
 	.histories.functions = FUNCTIONS("acquire", "release"),
 	.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 35, .functions = FUNCTIONS("acquire", "release")},
+	.histories.has_no_values = true,
+	.histories.flags = FUNCTIONS("search-budget"),
+	.histories.is_one_object = true,
     },
     {
 	.name = "fifo-queue",
@@ -92,6 +113,26 @@ const struct check_model check_models[] = {
 	.check = check_fifo_queue,
 	.histories.functions = FUNCTIONS("dequeue", "enqueue"),
 	.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 40, .functions = FUNCTIONS("dequeue", "enqueue")},
+	.histories.flags = FUNCTIONS("search-budget"),
+	.histories.is_one_object = true,
+    },
+    {
+	.name = "total-queue",
+	.summary = "one queue in any order, which is drained at the end",
+	.check = check_total_queue,
+	.histories.functions = FUNCTIONS("dequeue", "drain", "enqueue"),
+	.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 38, .functions = FUNCTIONS("drain")},
+	.histories.is_one_object = true,
+    },
+    {
+	.name = "kv",
+	.summary = "strings under keys, with get, put and append (Porcupine)",
+	.check_keys = check_strings,
+	.histories.functions = FUNCTIONS("append", "get", "put"),
+	.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 62, .functions = FUNCTIONS("append")},
+	.histories.clues[1] = {.rank = CLUE_OWN_FUNCTION + 70, .functions = FUNCTIONS("get", "put")},
+	.histories.flags = FUNCTIONS("initial", "search-budget"),
+	.histories.is_one_object = true,
     },
     {
 	.name = "list-append",
@@ -100,6 +141,7 @@ const struct check_model check_models[] = {
 	.check = check_list_append,
 	.histories.clues[0] = {.rank = CLUE_TXN + 10, .functions = FUNCTIONS("txn"), .fits = appends},
 	.histories.clues[1] = {.rank = CLUE_TXN + 40, .functions = FUNCTIONS("txn"), .fits = only_reads_lists},
+	.histories.flags = FUNCTIONS("anomalies", "consistency-models", "elle"),
     },
     {
 	.name = "rw-register",
@@ -107,6 +149,8 @@ const struct check_model check_models[] = {
 	.summary = "transactions that write registers (Elle)",
 	.check = check_elle_rw_register,
 	.histories.clues[0] = {.rank = CLUE_TXN + 50, .functions = FUNCTIONS("txn")},
+	.histories.flags =
+	    FUNCTIONS("anomalies", "consistency-models", "elle", "initial", "linearizable-keys", "sequential-keys"),
     },
     {
 	.name = "bank",
@@ -115,6 +159,8 @@ const struct check_model check_models[] = {
 	.histories.functions = FUNCTIONS("read", "transfer"),
 	.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 45, .functions = FUNCTIONS("transfer")},
 	.histories.clues[1] = {.rank = CLUE_REGISTER + 20, .functions = FUNCTIONS("read"), .fits = only_reads_maps},
+	.histories.flags = FUNCTIONS("allow-negative-balances", "total-amount"),
+	.histories.is_one_object = true,
     },
     {
 	.name = "counter",
@@ -122,12 +168,15 @@ const struct check_model check_models[] = {
 	.check = check_bounds,
 	.histories.functions = FUNCTIONS("add", "read"),
 	.histories.clues[0] = {.rank = CLUE_ADD + 20, .functions = FUNCTIONS("add"), .fits = history_shape_is_sum},
+	.histories.flags = FUNCTIONS("initial"),
+	.histories.is_one_object = true,
     },
     {
 	.name = "set",
 	.summary = "a set that is read at the end",
 	.check = check_final_set,
 	.histories.functions = FUNCTIONS("add", "read"),
+	.histories.is_one_object = true,
     },
     {
 	.name = "set-full",
@@ -135,15 +184,17 @@ const struct check_model check_models[] = {
 	.check = check_set_full,
 	.histories.functions = FUNCTIONS("add", "read"),
 	.histories.clues[0] = {.rank = CLUE_ADD + 40, .functions = FUNCTIONS("add")},
+	.histories.is_one_object = true,
     },
     {
 	.name = "long-fork",
 	.summary = "groups of keys, each written once: all reads must see the same order",
 	.check = check_long_fork,
-	.histories.functions = FUNCTIONS("read", "write"),
+	.histories.functions = FUNCTIONS("read", "txn", "write"),
 	.histories.clues[0] = {.rank = CLUE_REGISTER + 10,
 	    .functions = FUNCTIONS("read", "write"),
 	    .fits = has_transactions},
+	.histories.flags = FUNCTIONS("group-size"),
     },
     {
 	.name = "comments",

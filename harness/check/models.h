@@ -12,7 +12,8 @@ struct check_model {
 	const char *name;
 	const char *alias; /* another name; NULL: none */
 	const char *summary;
-	check_fn *check;
+	check_fn *check;      /* NULL: it has only check_keys */
+	check_fn *check_keys; /* for values [key value]; NULL: check_independent() calls `check` for each key */
 	struct recognition histories;
 };
 

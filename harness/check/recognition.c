@@ -5,13 +5,16 @@
 
 #include "harness/value/value_table.h"
 
-/* ---- finding the shape ------------------------------------------------------------------- */
-
-static bool
-is_pair(const struct value *value)
+bool
+recognition_lists(const char *const *names, const char *name)
 {
-	return value_is_sequence(value) && value->count == 2;
+	for (; names != NULL && *names != NULL; names++)
+		if (strcmp(*names, name) == 0)
+			return true;
+	return false;
 }
+
+/* ---- finding the shape ------------------------------------------------------------------- */
 
 /* Whether it is a list of micro-operations such as [:r 1 nil]. */
 static bool
@@ -40,7 +43,7 @@ only_reads(const struct value *txn)
 static bool
 is_keyed(const struct op *op)
 {
-	return is_pair(op->value) && (strcmp(op->f, "cas") != 0 || is_pair(op->value->items[1]));
+	return value_is_pair(op->value) && (strcmp(op->f, "cas") != 0 || value_is_pair(op->value->items[1]));
 }
 
 /* What the shape cares to know about a function. */

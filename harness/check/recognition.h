@@ -36,6 +36,8 @@ bool history_shape_is_sum(const struct history_shape *);
 
 /* A list of names for the members below: FUNCTIONS("add", "read"). */
 #define FUNCTIONS(...) ((const char *const[]){__VA_ARGS__, NULL})
+/* Returns whether such a list, which may be NULL, has the name. */
+bool recognition_lists(const char *const *names, const char *name);
 
 /*
  * Of all clues that fit a history, the one with the lowest rank decides. A rank is one of these classes plus a number
@@ -67,6 +69,15 @@ struct recognition {
 	/* Without any, histories are judged as this only if the command line says so. */
 	struct clue clues[CLUES_MAX];
 
+	/* The flags of `eddy check` that change its verdicts, of those that do not apply to all. Others get a warning.
+	 */
+	const char *const *flags;
+	bool is_one_object; /* it knows one register, set or the like, so a history with keys is split for it */
+	bool has_no_values; /* it does not look at :value, which may therefore name the object */
+	bool needs_finals;  /* it only judges reads with :final? */
+
+	/* Of a workload: a model with the same functions, for histories that no run of eddy has recorded. */
+	const char *foreign;
 	/* Of a workload: a model that judges in its place if the history is recognised as that model's. */
 	const char *stand_in;
 	/*

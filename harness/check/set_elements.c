@@ -47,6 +47,7 @@ scan_add(struct set_elements *set, const struct op *op)
 		*element = (struct set_element){
 		    .value = op->value,
 		    .multiplicity = element->multiplicity,
+		    .tries = element->tries + 1,
 		    .added = true,
 		};
 		return true;
@@ -55,6 +56,8 @@ scan_add(struct set_elements *set, const struct op *op)
 	if (number == VALUE_TABLE_NONE || !set->elements[number].added)
 		return fail(set, "an add completes whose element nobody tried to add");
 	element = &set->elements[number];
+	if (op->type == OP_FAIL && element->tries > 0)
+		element->tries--;
 	if (op->type == OP_OK && element->known == NULL)
 		element->known = op;
 	return true;

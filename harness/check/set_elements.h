@@ -11,6 +11,7 @@ struct set_element {
 	const struct op *known;
 	const struct op *last_present, *last_absent; /* invocations of the last reads that returned it, and did not */
 	uint32_t multiplicity;                       /* the most that one read returned it; 0 stands for 1, too */
+	uint32_t tries;                              /* adds that have begun, and have not failed */
 	bool added;                                  /* false: it was only read */
 };
 

@@ -17,7 +17,8 @@
  *
  * What it cannot see: an element that no read had to return, because none began after it was known,
  * is only counted as never read. An element that is missing for a while is counted as stale, which
- * is not an error. Elements that nobody added are ignored.
+ * is not an error. An element that nobody added, or whose add failed, is a warning, and with --strict
+ * an error.
  *
  * Jepsen's own test for duplicates finds none. So there is an additional result:
  * :eddy/duplicated has the elements that a single read returned more than once. They are a warning,
@@ -284,6 +285,21 @@ report(struct set *set, bool strict)
 	return result;
 }
 
+/* Says that a read returned an element that cannot be in the set; NULL: none did. */
+static const char *
+invented(const struct set *set)
+{
+	for (size_t i = 0; i < set->elements->table.count; i++) {
+		const struct set_element *element = &set->elements->elements[i];
+
+		if (element->tries == 0 && (!element->added || element->last_present != NULL))
+			return arena_printf(set->arena, "a read returned %s, which %s",
+			    check_text(set->arena, element->value),
+			    element->added ? "only failed operations tried to add" : "nobody added");
+	}
+	return NULL;
+}
+
 const struct value *
 check_set_full_of(
     struct arena *arena, const struct history *history, const struct check_options *options, const char *add)
@@ -291,6 +307,7 @@ check_set_full_of(
 	struct set_elements elements = {.arena = arena, .add = add};
 	struct set set = {.arena = arena, .elements = &elements};
 	const struct value *result;
+	const char *wrong;
 
 	if (!set_elements_scan(&elements, history))
 		result = check_failed(arena, "%s", elements.error);
@@ -298,6 +315,8 @@ check_set_full_of(
 		result = check_failed(arena, "the elements cannot be compared: they are not of one kind");
 	else
 		result = report(&set, options->strict);
+	if (elements.error == NULL && (wrong = invented(&set)) != NULL)
+		result = check_overlooked(arena, result, options, wrong);
 	free(set.added);
 	set_elements_free(&elements);
 	return result;

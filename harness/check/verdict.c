@@ -75,6 +75,47 @@ check_say(struct arena *arena, struct value *lines, const char *fmt, ...)
 	va_end(ap);
 }
 
+const struct value *
+check_with(struct arena *arena, const struct value *result, const char *key, const struct value *value)
+{
+	struct value *copy = value_collection(arena, VALUE_MAP);
+	bool found = false;
+
+	for (size_t i = 0; i < result->count; i += 2) {
+		bool is_it = value_is_keyword(result->items[i], key);
+
+		if (!is_it || value != NULL)
+			value_put(arena, copy, result->items[i], is_it ? value : result->items[i + 1]);
+		found |= is_it;
+	}
+	if (!found && value != NULL)
+		value_put_keyword(arena, copy, key, value);
+	return copy;
+}
+
+const struct value *
+check_warn(struct arena *arena, const struct value *result, const char *warning)
+{
+	const struct value *before = value_get(result, "eddy/warning");
+
+	return check_with(arena, result, "eddy/warning",
+	    before != NULL ? value_printf(arena, "%s\n%s", before->text, warning) : value_string(arena, warning));
+}
+
+const struct value *
+check_overlooked(struct arena *arena, const struct value *result, const struct check_options *options, const char *what)
+{
+	struct value *lines;
+
+	if (!options->strict || verdict_of(result) == VERDICT_INVALID)
+		return check_warn(
+		    arena, result, arena_printf(arena, "%s. Jepsen ignores that; --strict does not", what));
+	lines = value_collection(arena, VALUE_VECTOR);
+	check_say(arena, lines, "%s", what);
+	result = check_with(arena, check_with(arena, result, "error", NULL), "valid?", &value_false);
+	return check_with(arena, result, "eddy/explanation", lines);
+}
+
 const char *
 check_text(struct arena *arena, const struct value *value)
 {

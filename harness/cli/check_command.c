@@ -4,79 +4,19 @@
  */
 #include "check_command.h"
 
-#include <assert.h>
+#include <signal.h>
 #include <stdio.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "check_doubts.h"
+#include "check_review.h"
 #include "check_words.h"
-#include "harness/check/models.h"
 #include "harness/exit.h"
-#include "harness/run/guess.h"
-#include "harness/run/run.h"
-#include "harness/run/workload.h"
 #include "harness/search/in_child.h"
 #include "memory.h"
 
-/* ---- judging -------------------------------------------------------------------------- */
-
-/* {:workload {:valid? :unknown, :error ...}, :valid? :unknown} */
-static const struct value *
-unjudged(struct arena *arena, const char *why)
-{
-	struct value *results = value_collection(arena, VALUE_MAP);
-
-	value_put_keyword(arena, results, "workload", check_failed(arena, "%s", why));
-	value_put_keyword(arena, results, "valid?", verdict_value(VERDICT_UNKNOWN));
-	return results;
-}
-
-/* What to judge the history as: what the command line says, or else what its operations look like. */
-static const char *
-name_of(const struct options *options, const struct history *history)
-{
-	const struct workload *workload = options->test.workload;
-	const char *guess;
-
-	if (options->model != NULL)
-		return options->model->name;
-	if (workload == NULL)
-		return guess_name(history);
-	if (workload->histories.stand_in == NULL)
-		return workload->name;
-	guess = guess_name(history);
-	return guess != NULL && strcmp(guess, workload->histories.stand_in) == 0 ? guess : workload->name;
-}
-
-/*
- * Some names belong to both a model and a workload. They stand for the model, unless that cannot do the job. No model
- * knows eventual consistency.
- */
-static bool
-needs_workload(const struct history *history, const struct options *options)
-{
-	return check_is_eventual(&options->test.check) || guess_exceeds_model(history);
-}
-
-static const struct value *
-judge(struct history *history, const struct options *options, const char *name)
-{
-	const struct workload *given = options->test.workload;
-	const struct workload *workload = name != NULL ? workload_find(name) : NULL;
-	const struct check_model *model = name != NULL ? check_model_find(name) : NULL;
-	struct arena *arena = &history->arena;
-	const struct check_options check = run_check_options(&options->test);
-	const char *misfit;
-
-	if (given != NULL && given->folder != NULL) /* its name may be that of one of eddy's own */
-		return check_all(arena, history, &check, given->check, given->explain.meanings);
-	if ((misfit = guess_misfit(arena, history, name)) != NULL)
-		return unjudged(arena, misfit);
-	if (workload != NULL && (model == NULL || needs_workload(history, options)))
-		return check_all(arena, history, &check, workload->check, workload->explain.meanings);
-	assert(model != NULL);
-	return check_one(arena, history, &check, model->check, NULL);
-}
+#define MIB_BITS 20
 
 /* ---- answers ---------------------------------------------------------------------------- */
 
@@ -105,30 +45,37 @@ named(struct arena *arena, const struct options *options, const char *path, cons
 	return map;
 }
 
+/* `run_flags` are those that were taken from the history's run; NULL: none. */
 static void
-answer(struct history *history, const struct options *options, const char *path, const char *name,
-    const struct value *results)
+answer(struct arena *arena, const struct options *options, const char *path, const struct judgement *judgement,
+    const char *run_flags)
 {
-	struct buffer text = {0};
+	const struct value *results = judgement->results;
+	struct buffer text = {0}, warnings = {0};
 
+	if (run_flags != NULL)
+		results = check_with(arena, results, "eddy/flags", value_string(arena, run_flags));
 	switch (answer_of(options)) {
 	case ANSWER_WORDS:
-		check_words(&text, path, name, history, results);
+		check_words(&text, path, judgement, run_flags);
 		break;
 	case ANSWER_LINE:
 		check_line(&text, path, results);
+		check_warnings(&warnings, arena_printf(arena, "eddy: %s: ", path), results);
 		break;
 	case ANSWER_JSON:
-		json_write(&text, named(&history->arena, options, path, results));
+		json_write(&text, named(arena, options, path, results));
 		buffer_append_char(&text, '\n');
 		break;
 	default:
-		edn_write_pretty(&text, named(&history->arena, options, path, results));
+		edn_write_pretty(&text, named(arena, options, path, results));
 		buffer_append_char(&text, '\n');
 	}
+	fputs(buffer_string(&warnings), stderr);
 	fwrite(text.bytes, 1, text.length, stdout);
 	fflush(stdout);
 	buffer_free(&text);
+	buffer_free(&warnings);
 }
 
 /* ---- one history after the other -------------------------------------------------------- */
@@ -138,15 +85,43 @@ struct job {
 	const char *path;
 };
 
+/* The limit that this process has inherited, in MiB. */
+static int64_t
+inherited_mib(int resource)
+{
+	struct rlimit limit;
+
+	return getrlimit(resource, &limit) == -1 || limit.rlim_cur == RLIM_INFINITY
+		   ? INT64_MAX
+		   : (int64_t)(limit.rlim_cur >> MIB_BITS);
+}
+
 static void
 limit_memory(int64_t mib)
 {
 	struct rlimit limit;
 
-	if (MEMORY_WATCHED || getrlimit(RLIMIT_AS, &limit) == -1 || limit.rlim_cur < (rlim_t)mib << 20)
+	if (MEMORY_WATCHED || mib > INT64_MAX >> MIB_BITS || mib >= inherited_mib(RLIMIT_AS) ||
+	    getrlimit(RLIMIT_AS, &limit) == -1)
 		return;
-	limit.rlim_cur = (rlim_t)mib << 20;
+	limit.rlim_cur = (rlim_t)mib << MIB_BITS;
 	setrlimit(RLIMIT_AS, &limit);
+}
+
+static int
+judge_history(struct history *history, const struct job *job)
+{
+	struct stored_run run;
+	struct judgement judgement;
+	int status;
+
+	check_run_find(&run, job->path, job->options);
+	judgement = check_with_doubts(&history->arena, history, &run.options);
+	check_review(&history->arena, &judgement, job->options, &run);
+	answer(&history->arena, job->options, job->path, &judgement, run.flags);
+	status = verdict_exit_status(verdict_of(judgement.results));
+	check_run_free(&run);
+	return status;
 }
 
 /* Judges one history, in a process of its own. Returns the exit status. */
@@ -156,36 +131,56 @@ judge_file(void *arg)
 	const struct job *job = arg;
 	struct history history = {0};
 	struct buffer error = {0};
-	const struct value *results;
-	const char *name;
 	int status = EXIT_ARGUMENTS;
 
 	limit_memory(job->options->memory_mib);
-	if (history_load(&history, job->path, &error)) {
-		name = name_of(job->options, &history);
-		results = judge(&history, job->options, name);
-		answer(&history, job->options, job->path, name, results);
-		status = verdict_exit_status(verdict_of(results));
-	} else {
+	if (history_load(&history, job->path, &error))
+		status = judge_history(&history, job);
+	else
 		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
-	}
 	buffer_free(&error);
 	history_free(&history);
 	return status;
+}
+
+/* Names the lowest of all limits on memory, since that is the one that was reached. */
+static const char *
+memory_limit(struct arena *arena, const struct options *options)
+{
+	const struct {
+		int64_t mib;
+		const char *name;
+	} limits[] = {
+	    {options->memory_mib, "see --memory-limit"},
+	    {inherited_mib(RLIMIT_AS), "the limit of ulimit -v"},
+	    {inherited_mib(RLIMIT_DATA), "the limit of ulimit -d"},
+	    {(int64_t)sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGESIZE) >> MIB_BITS, "all that this machine has"},
+	};
+	size_t lowest = 0;
+
+	for (size_t i = 1; i < sizeof(limits) / sizeof(limits[0]); i++)
+		if (limits[i].mib > 0 && limits[i].mib <= limits[lowest].mib)
+			lowest = i;
+	return arena_printf(
+	    arena, "it takes more than %lld MiB of memory (%s)", (long long)limits[lowest].mib, limits[lowest].name);
 }
 
 static void
 tell_crash(const struct options *options, const char *path, int status)
 {
 	struct history none = {0};
-	const char *why = status == MEMORY_EXHAUSTED
-			      ? arena_printf(&none.arena,
-				    "nothing was judged: it takes more than %lld MiB of memory (see "
-				    "--memory-limit)",
-				    (long long)options->memory_mib)
-			      : arena_printf(&none.arena, "nothing was judged: eddy crashed with status %d", status);
+	struct judgement judgement;
+	const char *why;
 
-	answer(&none, options, path, NULL, unjudged(&none.arena, why));
+	if (status == MEMORY_EXHAUSTED)
+		why = memory_limit(&none.arena, options);
+	else if (status == 128 + SIGKILL)
+		why = "eddy was killed, most likely because the machine or its container has less memory than "
+		      "--memory-limit allows";
+	else
+		why = arena_printf(&none.arena, "eddy crashed with status %d", status);
+	judgement = check_unjudged(&none.arena, &none, why);
+	answer(&none.arena, options, path, &judgement, NULL);
 	history_free(&none);
 }
 

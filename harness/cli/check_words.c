@@ -81,25 +81,50 @@ add_counts(struct buffer *text, const struct history *history)
 }
 
 void
-check_words(struct buffer *text, const char *path, const char *model, const struct history *history,
-    const struct value *results)
+check_warnings(struct buffer *text, const char *prefix, const struct value *results)
 {
-	const struct value *workload = value_get(results, "workload");
+	for (const char *line = results_warning(results); line != NULL && *line != '\0';) {
+		int length = (int)strcspn(line, "\n");
+
+		buffer_printf(text, "%swarning: %.*s\n", prefix, length, line);
+		line += length + (line[length] == '\n');
+	}
+}
+
+static void
+add_subject(struct buffer *text, const struct judgement *judgement, const char *run_flags)
+{
+	const struct value *unused = value_get(value_get(judgement->results, "workload"), "eddy/unused");
+
+	buffer_printf(text, "judged as %s", judgement->name);
+	if (judgement->has_pairs)
+		buffer_append_string(text, " for each key");
+	else if (judgement->key != NULL)
+		buffer_printf(text, " for each :%s", judgement->key);
+	buffer_append_string(text, "; operations: ");
+	add_counts(text, judgement->history);
+	for (size_t i = 0; unused != NULL && i < unused->count; i++)
+		buffer_printf(text, "%s :%s", i == 0 ? "; not used:" : ",", unused->items[i]->text);
+	buffer_append_char(text, '\n');
+	if (run_flags != NULL)
+		buffer_printf(text, "with the flags of the run: %s\n", run_flags);
+}
+
+void
+check_words(struct buffer *text, const char *path, const struct judgement *judgement, const char *run_flags)
+{
+	const struct value *results = judgement->results, *workload = value_get(results, "workload");
 	const char *reason = results_unknown_reason(results);
 
 	buffer_printf(text, "%s: %s\n", path, verdict_name(verdict_of(results)));
 	if (reason != NULL)
 		buffer_printf(text, "  %s\n", reason);
 	add_explanation(text, workload);
-	if (results_warning(results) != NULL)
-		buffer_printf(text, "  warning: %s\n", results_warning(results));
+	check_warnings(text, "  ", results);
 	add_stats(text, value_get(results, "stats"));
 	add_availability(text, value_get(results, "availability"));
-	if (model == NULL || value_get(workload, "error") != NULL)
-		return;
-	buffer_printf(text, "judged as %s; operations: ", model);
-	add_counts(text, history);
-	buffer_append_char(text, '\n');
+	if (judgement->name != NULL && value_get(workload, "error") == NULL)
+		add_subject(text, judgement, run_flags);
 }
 
 void

@@ -59,7 +59,7 @@ try_model(struct arena *arena, const struct test_case *model, enum verdict wante
 	else
 		results = check_one(arena, history, &o.test.check, o.model->check, NULL);
 	attempt_check_workload(workload);
-	check_words(&text, name, called, history, results);
+	check_words(&text, name, &(struct judgement){.results = results, .name = called, .history = history}, NULL);
 	printf("The %s model, eddy check", which);
 	for (char **flag = model->flags; *flag != NULL; flag++)
 		printf(" %s", *flag);

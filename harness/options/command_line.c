@@ -177,6 +177,7 @@ put_checks(const struct options *o, struct buffer *line)
 	if (o->test.check.linearizable_keys)
 		buffer_append_string(line, " --linearizable-keys");
 	put_integer(line, "ordered-ids", o->test.check.ordered_ids_ms, 0);
+	put_integer(line, "search-budget", o->test.check.search_budget, 0);
 	put_integer(line, "key-count", o->test.key_count, 0);
 	put_integer(line, "live-keys", o->test.live_keys, 0);
 	put_integer(line, "max-txn-length", o->test.max_txn_length, 4);

@@ -184,6 +184,60 @@ parse_elle(struct parsing *p, const struct flag *flag, const char *value)
 	return version >= 0;
 }
 
+/* Parses names of fields or functions of a history. */
+static bool
+parse_fields(struct parsing *p, const struct flag *flag, const char *value)
+{
+	struct names fields = {0};
+
+	if (!names_split(p, flag, &fields, value, ','))
+		return false;
+	for (int i = 0; i < fields.count; i++)
+		fields.items[i] = without_colon(fields.items[i]);
+	*(const char ***)target(p, flag) = fields.items;
+	return true;
+}
+
+static bool
+parse_field(struct parsing *p, const struct flag *flag, const char *value)
+{
+	return parse_text(p, flag, without_colon(value));
+}
+
+static bool
+parse_order(struct parsing *p, const struct flag *flag, const char *value)
+{
+	static const char *const orders[] = {"file", "time", "index"};
+	int order = parse_one_of(p, flag, value, orders, 3);
+
+	p->options->test.check.reading.order = (enum reading_order)(ORDER_FILE + order);
+	return order >= 0;
+}
+
+static bool
+parse_independent(struct parsing *p, const struct flag *flag, const char *value)
+{
+	(void)flag;
+	p->options->test.check.reading.pairs = value == NULL || strcmp(value, "false") != 0 ? PAIRS_KEYED : PAIRS_PLAIN;
+	return true;
+}
+
+/* The shell takes the quotes from "text", so a bare word is a string, and so is no text at all. */
+static bool
+parse_initial(struct parsing *p, const struct flag *flag, const char *value)
+{
+	struct arena *arena = &p->options->arena;
+	const char *cursor = value, *end = value + strlen(value), *error;
+	const struct value *initial = edn_read(arena, &cursor, end, &error);
+
+	if (value == end || (initial != NULL && initial->type == VALUE_SYMBOL))
+		initial = strcmp(value, "null") == 0 ? &value_nil : value_string(arena, value);
+	else if (initial == NULL || cursor != end)
+		return bad_value(p, flag, "one value in EDN, such as 0 or '\"text\"'", value);
+	p->options->test.check.initial = initial;
+	return true;
+}
+
 /* Parses a list of words from a table into a set of bits. */
 static bool
 parse_set(struct parsing *p, const struct flag *flag, const char *value, const char *const *words, int count)
@@ -285,9 +339,15 @@ parse_answer(struct parsing *p, const struct flag *flag, const char *value)
 static bool
 parse_program(struct parsing *p, const struct flag *flag, const char *value)
 {
-	p->options->test.cluster.node.program = registry_find(value);
+	struct node_options *node = &p->options->test.cluster.node;
+
+	if (node->bin != NULL) { /* these flags were for the program that this one replaces */
+		node->races = RACES_NONE;
+		node->env = NULL;
+	}
+	node->program = registry_find(value);
 	p->options->test.program_name = value;
-	p->options->source = p->options->test.cluster.node.program == NULL ? value : NULL;
+	p->options->source = node->program == NULL ? value : NULL;
 	if (p->options->source != NULL && !node_source_is(value))
 		return flag_bad(p, "--%s: no program '%s' is linked in; `eddy list` shows them", flag->name, value);
 	return true;
@@ -501,12 +561,12 @@ const struct flag flags[] = {
 	"for broadcast: line, grid, tree, tree2, tree3, tree4 or total [grid]"},
     {"availability", 0, IN_ALL, "EXPECTED", parse_availability, 0, 0, 0,
 	"the fraction of operations that must succeed, or total for all"},
-    {"consistency-models", 0, IN_ALL, "MODELS", parse_models, 0, 0, 0,
+    {"consistency-models", 'c', IN_ALL, "MODELS", parse_models, 0, 0, 0,
 	"consistency models that transactions must satisfy; eventual for register and bank [strict-serializable]"},
     {"strict", 0, IN_ALL, NULL, parse_bool, AT(test.check.strict), 0, 0,
 	"wrong answers that Jepsen's checker overlooks make the verdict invalid, not just a warning [in swarms and "
 	"labs]"},
-    {"anomalies", 0, IN_CHECK, "NAMES", parse_anomalies, 0, 0, 0,
+    {"anomalies", 'a', IN_CHECK, "NAMES", parse_anomalies, 0, 0, 0,
 	"anomalies of transactions that must not occur; without --consistency-models, only these are looked for"},
     {"elle", 0, IN_CHECK, "VERSION", parse_elle, 0, 0, 0,
 	"judge transactions as the Elle of Maelstrom's release does, or as the latest one: maelstrom, latest "
@@ -517,6 +577,20 @@ const struct flag flags[] = {
 	"the money in a bank [what the first read shows]"},
     {"group-size", 0, IN_CHECK, "INT", parse_integer, AT(test.check.group_size), 0, NUMBERS,
 	"the number of keys in each read of long-fork [any]"},
+    {"initial", 0, IN_CHECK, "VALUE", parse_initial, 0, 0, 0,
+	"what each register, key or counter holds at first, in EDN [nothing]"},
+    {"key", 0, IN_CHECK, "FIELD", parse_field, AT(test.check.reading.key), 0, 0,
+	"the field that names an operation's object; each object is judged by itself [key, if there is one]"},
+    {"independent", 0, IN_CHECK, NULL, parse_independent, 0, 0, 0,
+	"values are pairs [key value]; =false: a pair is one value [what the operations tell]"},
+    {"value", 0, IN_CHECK, "FIELDS", parse_fields, AT(test.check.reading.values), 0, 0,
+	"the fields that have the value of an operation without :value"},
+    {"ignore", 0, IN_CHECK, "NAMES", parse_fields, AT(test.check.reading.ignored), 0, 0,
+	"fields and functions of the history that do not matter"},
+    {"order", 0, IN_CHECK, "ORDER", parse_order, 0, 0, 0,
+	"in which operations happened, where lines and times disagree: file, time, index"},
+    {"search-budget", 0, IN_ALL, "MILLIONS", parse_integer, AT(test.check.search_budget), 1, SEARCH_BUDGET_MAX,
+	"the steps that each search for a linearization may take [100]"},
     {"memory-limit", 0, IN_CHECK, "MIB", parse_integer, AT(memory_mib), 1, NUMBERS,
 	"the memory that each history may take [4096]"},
     {"sequential-keys", 0, IN_ALL, NULL, parse_bool, AT(test.check.sequential_keys), 0, 0,
@@ -596,10 +670,10 @@ const struct flag flags[] = {
     {"verbose", 'v', IN_CHECK, NULL, parse_answer, 0, 0, 0, NULL},
     {"directory", 'd', IN_CHECK, "DIR", parse_text, AT(test.check.directory), 0, 0, NULL},
     {"max-transfer", 0, IN_CHECK, "INT", parse_ignored, 0, 0, 0, NULL},
-    {"cycle-search-timeout", 0, IN_CHECK, "MILLIS", parse_ignored, 0, 0, 0, NULL},
-    {"plot-format", 0, IN_CHECK, "FORMAT", parse_ignored, 0, 0, 0, NULL},
-    {"plot-timeout", 0, IN_CHECK, "MILLIS", parse_ignored, 0, 0, 0, NULL},
-    {"max-plot-bytes", 0, IN_CHECK, "BYTES", parse_ignored, 0, 0, 0, NULL},
+    {"cycle-search-timeout", 's', IN_CHECK, "MILLIS", parse_ignored, 0, 0, 0, NULL},
+    {"plot-format", 'p', IN_CHECK, "FORMAT", parse_ignored, 0, 0, 0, NULL},
+    {"plot-timeout", 't', IN_CHECK, "MILLIS", parse_ignored, 0, 0, 0, NULL},
+    {"max-plot-bytes", 'b', IN_CHECK, "BYTES", parse_ignored, 0, 0, 0, NULL},
     /* Jepsen's flags for databases on machines behind ssh. */
     {"username", 0, IN_TEST, "USER", parse_ignored, 0, 0, 0, NULL},
     {"password", 0, IN_TEST, "PASS", parse_ignored, 0, 0, 0, NULL},

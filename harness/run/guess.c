@@ -8,24 +8,14 @@
 
 /* ---- functions --------------------------------------------------------------------------- */
 
-static bool
-is_listed(const char *const *functions, const char *f)
-{
-	for (; functions != NULL && *functions != NULL; functions++)
-		if (strcmp(*functions, f) == 0)
-			return true;
-	return false;
-}
-
-/* Returns whether any workload or model has the function. */
-static bool
-is_known(const char *f)
+bool
+guess_knows(const char *f)
 {
 	for (const struct workload *const *workload = workloads; *workload != NULL; workload++)
-		if (is_listed((*workload)->histories.functions, f))
+		if (recognition_lists((*workload)->histories.functions, f))
 			return true;
 	for (const struct check_model *model = check_models; model->name != NULL; model++)
-		if (is_listed(model->histories.functions, f))
+		if (recognition_lists(model->histories.functions, f))
 			return true;
 	return false;
 }
@@ -63,7 +53,7 @@ const char *
 guess_name(const struct history *history)
 {
 	struct arena arena = {0};
-	const struct history_shape shape = history_shape_of(&arena, history, is_known);
+	const struct history_shape shape = history_shape_of(&arena, history, guess_knows);
 	struct guess best = {0};
 
 	for (const struct workload *const *workload = workloads; *workload != NULL; workload++)
@@ -84,7 +74,7 @@ ask(bool (*question)(const struct history_shape *), const struct history *histor
 
 	if (question == NULL)
 		return false;
-	shape = history_shape_of(&arena, history, is_known);
+	shape = history_shape_of(&arena, history, guess_knows);
 	answer = question(&shape);
 	arena_free(&arena);
 	return answer;
@@ -126,10 +116,16 @@ first_foreign(const struct history *history, const char *const *functions)
 		if (!op_is_client(op) || op->f == f)
 			continue;
 		f = op->f;
-		if (!is_listed(functions, f) && is_known(f))
+		if (!recognition_lists(functions, f) && guess_knows(f))
 			return op;
 	}
 	return NULL;
+}
+
+static bool
+only_reads(const struct history_shape *shape)
+{
+	return shape->functions->count == 1 && history_shape_has(shape, "read");
 }
 
 const char *
@@ -142,6 +138,10 @@ guess_misfit(struct arena *arena, const struct history *history, const char *nam
 		return "nothing was judged: the history is empty";
 	if (!history_has_clients(history))
 		return "nothing was judged: no client did anything";
+	if (name == NULL && ask(only_reads, history))
+		return "nothing was judged: there are only reads, and they may be of a set, a counter or a register: "
+		       "say "
+		       "which with -m or -w";
 	if (name == NULL)
 		return "nothing was judged: the operations are those of no known workload (see `eddy check --help`)";
 	histories = recognition_of(name);

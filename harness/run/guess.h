@@ -16,6 +16,9 @@ const char *guess_name(const struct history *);
  */
 const char *guess_misfit(struct arena *, const struct history *, const char *name);
 
+/* Returns whether any workload or model has the function. */
+bool guess_knows(const char *f);
+
 /* Returns whether some workload finds more in the history than the model of its name knows (`exceeds_model`). */
 bool guess_exceeds_model(const struct history *);
 

@@ -6,7 +6,9 @@
 
 #include "failure.h"
 #include "harness/run/workload.h"
+#include "harness/shell/pasted.h"
 #include "harness/shell/shell_words.h"
+#include "harness/value/text/text_encoding.h"
 #include "memory.h"
 #include "scenario_internal.h"
 
@@ -191,6 +193,16 @@ read_line(struct scenario_reader *r)
 	return line_bad(r, "'%s' is none of format, run, end, op, final, conclude, fault, choice", word);
 }
 
+/* Adds to the error if its line has a character that looks like another one. */
+static void
+name_pasted(struct scenario_reader *r, const char *line)
+{
+	const char *name = pasted_character(arena_copy(&r->scenario->arena, line, (size_t)(r->end - line)));
+
+	if (name != NULL && strstr(buffer_string(r->error), name) == NULL)
+		line_bad(r, " (the line has %s in it, as web pages do)", name);
+}
+
 static bool
 read_lines(struct scenario_reader *r, const char *text, size_t length)
 {
@@ -198,6 +210,8 @@ read_lines(struct scenario_reader *r, const char *text, size_t length)
 	struct buffer error = {0};
 
 	for (int line = 1; text < end; line++) {
+		const char *start = text;
+
 		r->cursor = text;
 		r->end = memchr(text, '\n', (size_t)(end - text));
 		if (r->end == NULL)
@@ -208,6 +222,7 @@ read_lines(struct scenario_reader *r, const char *text, size_t length)
 		buffer_append(&error, r->error->bytes, r->error->length);
 		r->error->length = 0;
 		line_bad(r, "line %d: %s", line, buffer_string(&error));
+		name_pasted(r, start);
 		buffer_free(&error);
 		return false;
 	}
@@ -271,6 +286,14 @@ scenario_parse(struct scenario *scenario, const char *text, size_t length, char 
 	return true;
 }
 
+/* People edit scenarios, and copy them from web pages. */
+static bool
+parse_tidied(struct scenario *scenario, struct buffer *text, char *const *extra, struct buffer *error)
+{
+	text_tidy(text, "\"'");
+	return scenario_parse(scenario, text->bytes, text->length, extra, error);
+}
+
 bool
 scenario_read(struct scenario *scenario, const char *path, char *const *extra, struct buffer *error)
 {
@@ -290,7 +313,7 @@ scenario_read(struct scenario *scenario, const char *path, char *const *extra, s
 	else if (text.length > SCENARIO_SIZE_MAX)
 		buffer_printf(&why, "longer than %zu bytes", SCENARIO_SIZE_MAX);
 	else
-		read = scenario_parse(scenario, text.bytes, text.length, extra, &why);
+		read = parse_tidied(scenario, &text, extra, &why);
 	fclose(file);
 	if (!read)
 		buffer_printf(error, "%s: %s", path, buffer_string(&why));

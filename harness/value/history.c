@@ -146,6 +146,44 @@ history_free(struct history *history)
 	*history = (struct history){0};
 }
 
+static const char *
+keep_text(struct arena *arena, const char *text)
+{
+	return text != NULL ? arena_copy(arena, text, strlen(text)) : NULL;
+}
+
+const struct history *
+history_derive(struct arena *arena, const struct history *like, struct op *ops, size_t count)
+{
+	struct history *derived = arena_alloc(arena, sizeof(*derived));
+	struct history pairing = {.ops = ops};
+
+	for (size_t i = 0; i < count; i++)
+		pair(&pairing, &ops[i]);
+	*derived = (struct history){
+	    .ops = ops,
+	    .count = count,
+	    .fault = keep_text(arena, pairing.fault),
+	    .clash = keep_text(arena, pairing.clash),
+	    .exact = like->exact,
+	    .lacks_fields = like->lacks_fields,
+	    .lacks_finals = like->lacks_finals,
+	    .others = like->others,
+	};
+	arena_free(&pairing.arena);
+	return derived;
+}
+
+struct op *
+history_copy_ops(struct arena *arena, const struct history *history)
+{
+	struct op *ops = arena_alloc(arena, history->count * sizeof(*ops));
+
+	for (size_t i = 0; i < history->count; i++)
+		ops[i] = history->ops[i];
+	return ops;
+}
+
 /* ---- operations ------------------------------------------------------------------ */
 
 const char *

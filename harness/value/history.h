@@ -55,7 +55,11 @@ struct history {
 	 * may have read anything, and what failed tells nothing.
 	 */
 	bool exact;
-	struct value *others; /* names of the processes with numbers below PROCESS_OTHER; NULL: none */
+	/* What the form of the file has no room for. */
+	bool lacks_fields;      /* a log or history.txt: all but process, type, function, value and error */
+	bool lacks_finals;      /* history.txt: which reads are the final ones */
+	struct value *warnings; /* strings: what of the file was left out; NULL: nothing */
+	struct value *others;   /* names of the processes with numbers below PROCESS_OTHER; NULL: none */
 	struct history_open *open;
 	size_t open_count, open_capacity;
 };
@@ -69,6 +73,13 @@ struct op *history_append(struct history *, const struct op *);
 /* The same, but the operation keeps its own index. */
 struct op *history_append_indexed(struct history *, const struct op *);
 void history_free(struct history *);
+/*
+ * Returns a history of other operations, of the same form as `like`. It takes over the array, which must be in the
+ * arena, and pairs the operations anew. It lives as long as the arena: do not append to it, and do not free it.
+ */
+const struct history *history_derive(struct arena *, const struct history *like, struct op *, size_t count);
+/* Returns a copy of all operations in the arena, to change them for history_derive(). */
+struct op *history_copy_ops(struct arena *, const struct history *);
 /* Returns whether any operation is a client's. */
 bool history_has_clients(const struct history *);
 
@@ -90,10 +101,12 @@ bool history_parse(struct history *, const char *text, size_t length, struct buf
  * Reads a history in any form that Jepsen, Knossos, Elle, elle-cli and Porcupine read:
  * - EDN, as above, and JSON in the same shape, in which strings stand for keywords;
  * - what Elle takes: without :f, without :process, and completions without invocations;
- * - Porcupine's logs of etcd, with lines such as "INFO  jepsen.util - 0 :invoke :read nil";
- * - UTF-8 with a byte order mark, and UTF-16.
+ * - jepsen.log, also as JSON, and Porcupine's logs of etcd, with lines such as "INFO  jepsen.util - 0 :ok :read 5";
+ * - history.txt, with lines such as "0 :ok :read 5";
+ * - all of these compressed with gzip, and in any encoding that text_tidy() knows.
  *
- * For other files of a run, the error says which one to take instead.
+ * If the text ends in the middle of an operation, that one is left out, and `warnings` says so. For other files of a
+ * run, the error says which one to take instead.
  */
 bool history_import(struct history *, struct buffer *text, struct buffer *error); /* may change the text */
 /*
@@ -117,6 +130,12 @@ const char *op_type_name(enum op_type);
 bool op_lacks_answer(const struct op *);
 /* Whether its error is this keyword, or a vector that begins with it (maelstrom.client/with-errors). */
 bool op_error_is(const struct op *, const char *name);
+/* Its completion or invocation; NULL: there is none. */
+static inline const struct op *
+op_partner(const struct history *history, const struct op *op)
+{
+	return op->pair >= 0 ? &history->ops[op->pair] : NULL;
+}
 /* False for the nemesis and for processes that are not numbers. */
 static inline bool
 op_is_client(const struct op *op)

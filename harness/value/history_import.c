@@ -2,6 +2,7 @@
 #include <ctype.h>
 
 #include "harness/value/text/text_encoding.h"
+#include "harness/value/text/text_gzip.h"
 #include "history_reader.h"
 
 /* ---- JSON ---------------------------------------------------------------------------- */
@@ -56,11 +57,8 @@ history_value_from_json(struct arena *arena, const struct value *value)
 static const struct value *
 process_from_json(struct arena *arena, const struct value *process)
 {
-	if (process->type != VALUE_STRING)
-		return process;
-	if (process->length > 0 && strspn(process->text, "0123456789") == process->length)
-		return value_integer_text(arena, process->text, process->length);
-	return value_keyword(arena, process->text);
+	return process->type == VALUE_STRING && !isdigit((unsigned char)process->text[0]) ? keyword_of(arena, process)
+											  : process;
 }
 
 static const struct value *
@@ -93,20 +91,35 @@ peek(struct history_reader *reader)
 	return reader->cursor < reader->end ? *reader->cursor : '\0';
 }
 
+static bool
+is_at_end(struct history_reader *reader)
+{
+	peek(reader);
+	return reader->cursor == reader->end;
+}
+
+static bool
+take_object(struct history_reader *reader, const struct value *object)
+{
+	if (value_get(object, "logger_name") != NULL)
+		return history_take_log_entry(reader, object);
+	return history_take(reader, op_from_json(&reader->scratch, object));
+}
+
 /* Reads an array of objects, or one object after the other, with or without commas. */
 static bool
 read_json(struct history_reader *reader)
 {
-	struct arena *arena = &reader->scratch;
 	bool array = peek(reader) == '[';
-	const struct value *object;
-	const char *error;
 
 	reader->cursor += array;
-	while (peek(reader) != '\0' && !(array && *reader->cursor == ']')) {
-		if ((object = json_read(arena, &reader->cursor, reader->end, &error)) == NULL)
-			return history_refuse(reader, error, NULL);
-		if (!history_take(reader, op_from_json(arena, object)))
+	while (!is_at_end(reader) && !(array && *reader->cursor == ']')) {
+		const char *start = reader->cursor, *error;
+		const struct value *object = json_read(&reader->scratch, &reader->cursor, reader->end, &error);
+
+		if (object == NULL)
+			return history_refuse_unless_cut(reader, start, error);
+		if (!take_object(reader, object))
 			return false;
 		if (peek(reader) == ',')
 			reader->cursor++;
@@ -114,67 +127,9 @@ read_json(struct history_reader *reader)
 	if (!array)
 		return true;
 	if (reader->cursor == reader->end)
-		return history_refuse(reader, "unexpected end", NULL);
+		return history_refuse_unless_cut(reader, reader->end, "unexpected end");
 	reader->cursor++;
-	return peek(reader) == '\0' || history_refuse(reader, "something behind the history", NULL);
-}
-
-/* ---- lines for people -------------------------------------------------------------------- */
-
-const struct value *
-history_read_line(struct arena *arena, const char *line, const char *end)
-{
-	static const char *const keys[] = {"process", "type", "f", "value"};
-	struct value *map = value_collection(arena, VALUE_MAP);
-
-	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
-		const char *error;
-		const struct value *value = edn_read(arena, &line, end, &error);
-
-		if (value == NULL || (i > 0 && i < 3 && value->type != VALUE_KEYWORD))
-			return NULL;
-		value_put_keyword(arena, map, keys[i], value);
-	}
-	return map;
-}
-
-/* Where an operation begins in a line such as "INFO  jepsen.util - 0 :invoke :read nil"; NULL: nowhere. */
-static const char *
-logged_op(const char *line, const char *end)
-{
-	static const char logger[] = "jepsen.util";
-	const char *at = memmem(line, (size_t)(end - line), logger, strlen(logger));
-
-	if (at == NULL)
-		return NULL;
-	at += strlen(logger);
-	while (at < end && (*at == ' ' || *at == '\t' || *at == '-'))
-		at++;
-	return at < end && (isdigit((unsigned char)*at) || *at == ':') ? at : NULL;
-}
-
-static const char *
-line_end(const char *line, const char *end)
-{
-	const char *newline = memchr(line, '\n', (size_t)(end - line));
-
-	return newline != NULL ? newline : end;
-}
-
-/* Lines that are no operations are left out, since a log has others, too. */
-static bool
-read_log(struct history_reader *reader)
-{
-	reader->history->exact = true;
-	while (reader->cursor < reader->end) {
-		const char *end = line_end(reader->cursor, reader->end), *at = logged_op(reader->cursor, end);
-		const struct value *op = at != NULL ? history_read_line(&reader->scratch, at, end) : NULL;
-
-		if (op != NULL && !history_take(reader, op))
-			return false;
-		reader->cursor = end + (end < reader->end);
-	}
-	return true;
+	return is_at_end(reader) || history_refuse(reader, "something behind the history", NULL);
 }
 
 /* ---- all forms ------------------------------------------------------------------------------ */
@@ -205,59 +160,73 @@ is_json(struct history_reader reader)
 	return peek(&reader) == ':';
 }
 
-/* Whether the first line is one of Jepsen's history.txt. */
+/* EDN begins with a map, a tag or a comment, perhaps behind the history's bracket. A log can begin with anything else.
+ */
 static bool
-is_summary(const struct history_reader *reader)
+is_edn(struct history_reader reader)
 {
-	struct arena arena = {0};
-	const char *end = line_end(reader->cursor, reader->end);
-	bool found = *reader->cursor != '{' && *reader->cursor != '[' && *reader->cursor != '(' &&
-		     history_read_line(&arena, reader->cursor, end) != NULL;
-
-	arena_free(&arena);
-	return found;
+	if (peek(&reader) == '[' || peek(&reader) == '(')
+		reader.cursor++;
+	return peek(&reader) == '{' || begins_with(&reader, "#jepsen") || begins_with(&reader, ";");
 }
 
-/* A log begins with a word, unlike all other forms, and has a line with an operation somewhere. */
-static bool
-is_log(const struct history_reader *reader)
-{
-	const char *line = reader->cursor;
-
-	if (!isalpha((unsigned char)*line))
-		return false;
-	while (line < reader->end) {
-		const char *end = line_end(line, reader->end);
-
-		if (logged_op(line, end) != NULL)
-			return true;
-		line = end + (end < reader->end);
-	}
-	return false;
-}
+/* Files that people may take for a history, by their first bytes. */
+static const struct {
+	const char *start, *advice;
+} other_files[] = {
+    {"JEPSEN", "this is Jepsen's test.jepsen: take history.edn in the same folder"},
+    {"PK\3\4", "this is a zip archive: unpack it, and take history.edn"},
+    {"\x28\xb5\x2f\xfd", "this is compressed with zstd: use zstdcat FILE | eddy check -"},
+    {"\xfd"
+     "7zXZ",
+	"this is compressed with xz: use xzcat FILE | eddy check -"},
+    {"BZh", "this is compressed with bzip2: use bzcat FILE | eddy check -"},
+    {"version https://git-lfs", "this is a pointer of Git LFS: fetch the file with git lfs pull"},
+};
 
 static bool
 read_any(struct history_reader *reader)
 {
-	if (peek(reader) == '\0')
+	if (is_at_end(reader))
 		return true;
-	if (begins_with(reader, "JEPSEN"))
-		return history_refuse(
-		    reader, "this is Jepsen's test.jepsen: take history.edn in the same folder", NULL);
+	for (size_t i = 0; i < sizeof(other_files) / sizeof(other_files[0]); i++)
+		if (begins_with(reader, other_files[i].start))
+			return history_refuse(reader, other_files[i].advice, NULL);
 	if (is_json(*reader))
 		return read_json(reader);
-	if (is_log(reader))
-		return read_log(reader);
-	if (is_summary(reader))
-		return history_refuse(
-		    reader, "this is a history.txt, without times: take history.edn in the same folder", NULL);
-	return history_read_edn(reader);
+	if (is_edn(*reader))
+		return history_read_edn(reader);
+	if (history_is_table(reader))
+		return history_read_table(reader);
+	return history_is_log(reader) ? history_read_log(reader) : history_read_edn(reader);
+}
+
+/* Unpacks the text if it is compressed. */
+static bool
+unpack(struct history *history, struct buffer *text, struct buffer *error)
+{
+	switch (text_gunzip(text, HISTORY_SIZE_MAX)) {
+	case GUNZIP_TOO_LONG:
+		return history_refuse_size(error);
+	case GUNZIP_DAMAGED:
+		buffer_append_string(error, "its gzip data are damaged: compress or copy it again");
+		return false;
+	case GUNZIP_CUT:
+		history->warnings = value_collection(&history->arena, VALUE_VECTOR);
+		value_push(&history->arena, history->warnings,
+		    value_string(&history->arena, "the gzip data are cut off, so only their beginning was read"));
+		return true;
+	default:
+		return true;
+	}
 }
 
 bool
 history_import(struct history *history, struct buffer *text, struct buffer *error)
 {
-	text_to_utf8(text);
+	if (!unpack(history, text, error))
+		return false;
+	text_tidy(text, "\"");
 	return history_import_text(history, text->bytes, text->length, error);
 }
 

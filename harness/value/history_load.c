@@ -3,10 +3,12 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "history_reader.h"
 
 #define MAPPED_MIN (1 << 20) /* bytes */
+#define SAMPLED    4096      /* bytes at the beginning that show the encoding */
 
 /* ---- answers of polls ------------------------------------------------------------------ */
 
@@ -93,49 +95,60 @@ is_directory(const char *path)
 	return stat(path, &status) == 0 && S_ISDIR(status.st_mode);
 }
 
-/* In a run's folder, the history is history.edn, or history.json if another program wrote it. */
+/* The best form that a run's folder has. Other programs write history.json. */
 static void
 find_file(struct buffer *name, const char *path)
 {
-	struct stat status;
+	static const char *const files[] = {"history.json", "history.edn", "history.json.gz", "history.edn.gz",
+	    "jepsen.log", "history.txt", "history.edn" /* for the error */};
 
-	buffer_append_string(name, path);
-	if (!is_directory(path))
+	if (!is_directory(path)) {
+		buffer_append_string(name, path);
 		return;
-	buffer_append_string(name, path[strlen(path) - 1] == '/' ? "history.json" : "/history.json");
-	if (stat(buffer_string(name), &status) == 0)
-		return;
-	name->length -= strlen("json");
-	buffer_append_string(name, "edn");
+	}
+	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
+		name->length = 0;
+		buffer_printf(name, "%s%s%s", path, path[strlen(path) - 1] == '/' ? "" : "/", files[i]);
+		if (access(buffer_string(name), F_OK) == 0)
+			return;
+	}
 }
 
-/* Whether the text begins with two characters of ASCII, so that it has no byte order mark and is no UTF-16. */
+/* Whether a long text is ASCII with line ends of Unix, as far as its two ends tell. Then it needs no text_tidy(). */
 static bool
-is_plain(const char *text)
+is_plain(const char *text, size_t length)
 {
-	return text[0] != '\0' && text[1] != '\0' && ((text[0] | text[1]) & 0x80) == 0;
+	for (size_t i = 0; i < SAMPLED; i++)
+		if (text[i] == '\0' || text[i] == '\r' || (text[i] & 0x80) != 0)
+			return false;
+	return text[length - 1] != '\0';
+}
+
+/* The size of a regular file that has not been read from; otherwise 0. */
+static size_t
+size_of(FILE *file)
+{
+	struct stat status;
+
+	if (ftello(file) != 0 || fstat(fileno(file), &status) == -1 || !S_ISREG(status.st_mode))
+		return 0;
+	return (size_t)status.st_size;
 }
 
 /*
  * Maps the file into memory, which costs less than to read it. Returns NULL if that does not work, or does not pay: for
- * a pipe, a small or a too large file, and another encoding.
+ * a pipe, a small file, and another encoding.
  */
 static char *
-map(FILE *file, size_t *length)
+map(FILE *file, size_t length)
 {
-	struct stat status;
-	char *text;
+	char *text = length >= MAPPED_MIN ? mmap(NULL, length, PROT_READ, MAP_PRIVATE, fileno(file), 0) : MAP_FAILED;
 
-	if (ftello(file) != 0 || fstat(fileno(file), &status) == -1 || !S_ISREG(status.st_mode) ||
-	    status.st_size < MAPPED_MIN || (size_t)status.st_size > HISTORY_SIZE_MAX)
-		return NULL;
-	*length = (size_t)status.st_size;
-	text = mmap(NULL, *length, PROT_READ, MAP_PRIVATE, fileno(file), 0);
 	if (text == MAP_FAILED)
 		return NULL;
-	if (is_plain(text))
+	if (is_plain(text, length))
 		return text;
-	munmap(text, *length);
+	munmap(text, length);
 	return NULL;
 }
 
@@ -143,10 +156,13 @@ static bool
 load(struct history *history, FILE *file, struct buffer *error)
 {
 	struct buffer text = {0};
-	size_t length;
-	char *mapped = map(file, &length);
+	size_t length = size_of(file);
+	char *mapped;
 	bool good;
 
+	if (length > HISTORY_SIZE_MAX)
+		return history_refuse_size(error);
+	mapped = map(file, length);
 	if (mapped != NULL) {
 		good = history_import_text(history, mapped, length, error);
 		munmap(mapped, length);

@@ -1,4 +1,5 @@
 /* Makes operations of maps: takes what has a member in struct op, and keeps the rest as it is. */
+#include <math.h>
 #include <string.h>
 
 #include "history_reader.h"
@@ -58,6 +59,35 @@ take_integer(struct history_reader *reader, const struct value *value, const cha
 	return true;
 }
 
+/* Seconds become nanoseconds. A time too large for that counts milliseconds or microseconds since 1970. */
+static void
+scale_times(struct history_reader *reader, double time)
+{
+	struct history *history = reader->history;
+
+	reader->time_unit = SECOND_NS;
+	while (reader->time_unit > 1 && time * (double)reader->time_unit > (double)INT64_MAX / 2)
+		reader->time_unit /= 1000;
+	for (size_t i = 0; i < history->count; i++)
+		if (history->ops[i].time > 0 &&
+		    __builtin_mul_overflow(history->ops[i].time, reader->time_unit, &history->ops[i].time))
+			history->ops[i].time = INT64_MAX;
+}
+
+/* A time such as 1.25 keeps its fraction, since the order of operations may depend on it. */
+static bool
+take_time(struct history_reader *reader, const struct value *value, int64_t *time)
+{
+	bool is_real = value->type == VALUE_REAL;
+
+	if (reader->loose && reader->time_unit == 0 && is_real && value->real > floor(value->real))
+		scale_times(reader, value->real);
+	if (reader->time_unit != 0 && (is_real || (value->type == VALUE_INT && value->integer >= 0)))
+		value = value_real(
+		    &reader->scratch, (is_real ? value->real : (double)value->integer) * (double)reader->time_unit);
+	return take_integer(reader, value, ":time must be an integer of 63 bits", time);
+}
+
 static bool
 take_type(struct history_reader *reader, const struct value *value, struct history_pending *pending)
 {
@@ -96,6 +126,9 @@ take_process(struct history_reader *reader, const struct value *value, struct hi
 	value = loose_number(reader, value);
 	if (value->type == VALUE_NIL && reader->loose)
 		return true;
+	if (reader->loose && value->type == VALUE_STRING && value->length > 0 &&
+	    strspn(value->text, "0123456789") == value->length)
+		value = value_integer_text(&reader->scratch, value->text, value->length); /* "1" is process 1 */
 	pending->has_process = true;
 	if (value_is_keyword(value, "nemesis")) {
 		pending->op.process = PROCESS_NEMESIS;
@@ -139,7 +172,7 @@ history_op_take(struct history_reader *reader, struct history_pending *pending, 
 	case HISTORY_INDEX:
 		return take_integer(reader, value, ":index must be an integer of 63 bits", &op->index);
 	case HISTORY_TIME:
-		return take_integer(reader, value, ":time must be an integer of 63 bits", &op->time);
+		return take_time(reader, value, &op->time);
 	case HISTORY_TYPE:
 		return take_type(reader, value, pending);
 	case HISTORY_PROCESS:

@@ -129,7 +129,7 @@ read_quickly(struct history_reader *reader)
 
 	if (!has_text(&reader->cursor, reader->end, "{"))
 		return false;
-	usual = !reader->anonymous && read_usual_start(reader, &op);
+	usual = !reader->anonymous && reader->time_unit == 0 && read_usual_start(reader, &op);
 	if (usual && has_text(&reader->cursor, reader->end, "}")) {
 		history_append_indexed(reader->history, &op);
 		history_reader_advance(reader);
@@ -151,13 +151,13 @@ static bool
 read_ops(struct history_reader *reader, char close)
 {
 	const struct value *value;
-	const char *error;
+	const char *error, *start;
 
 	for (;;) {
 		if (!skip(reader))
 			return false;
 		if (reader->cursor == reader->end)
-			return close == '\0' || history_refuse(reader, "unexpected end", NULL);
+			return close == '\0' || history_refuse_unless_cut(reader, reader->end, "unexpected end");
 		if (close != '\0' && *reader->cursor == close) {
 			reader->cursor++;
 			return true;
@@ -168,9 +168,10 @@ read_ops(struct history_reader *reader, char close)
 		}
 		if (read_quickly(reader))
 			continue;
+		start = reader->cursor;
 		value = edn_read(&reader->scratch, &reader->cursor, reader->end, &error);
 		if (value == NULL)
-			return history_refuse(reader, error, NULL);
+			return history_refuse_unless_cut(reader, start, error);
 		if (!history_take(reader, value))
 			return false;
 	}
@@ -203,6 +204,14 @@ history_parse(struct history *history, const char *text, size_t length, struct b
 }
 
 bool
+history_refuse_size(struct buffer *error)
+{
+	buffer_printf(error, "longer than %zu bytes, the limit of a history: judge a part of it, such as some keys",
+	    HISTORY_SIZE_MAX);
+	return false;
+}
+
+bool
 history_read_text(struct buffer *text, FILE *file, struct buffer *error)
 {
 	size_t length;
@@ -214,7 +223,7 @@ history_read_text(struct buffer *text, FILE *file, struct buffer *error)
 	if (ferror(file))
 		buffer_printf(error, "cannot read it: %s", strerror(errno));
 	else if (text->length > HISTORY_SIZE_MAX)
-		buffer_printf(error, "longer than %zu bytes", HISTORY_SIZE_MAX);
+		history_refuse_size(error);
 	return error->length == 0;
 }
 

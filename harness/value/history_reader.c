@@ -60,6 +60,58 @@ history_refuse(struct history_reader *reader, const char *what, const struct val
 	return false;
 }
 
+void
+history_warn(struct history_reader *reader, const char *what)
+{
+	struct history *history = reader->history;
+
+	if (history->warnings == NULL)
+		history->warnings = value_collection(&history->arena, VALUE_VECTOR);
+	value_push(&history->arena, history->warnings,
+	    value_printf(&history->arena, "line %zu: %s", reader->lines + count_lines(reader) + 1, what));
+}
+
+/* An operation that lacks a bracket or a quote also lasts to the end of the text, but other ones begin in it. */
+static bool
+has_further_op(const char *start, const char *end)
+{
+	char before = '\0'; /* the last character that is no space */
+
+	for (const char *p = start; p < end; p++) {
+		if (*p == '{' && (before == '\n' || before == '}'))
+			return true;
+		if (*p != ' ' && *p != '\t')
+			before = *p;
+	}
+	return false;
+}
+
+/* The fault must be at the end of the text, or in a last line that lacks both its bracket and its line end. */
+static bool
+is_cut(const struct history_reader *reader, const char *start)
+{
+	size_t left = (size_t)(reader->end - reader->cursor);
+
+	if (has_further_op(start, reader->end))
+		return false;
+	return left == 0 || (memchr(reader->cursor, '\n', left) == NULL && strchr("}])", reader->end[-1]) == NULL);
+}
+
+bool
+history_refuse_unless_cut(struct history_reader *reader, const char *start, const char *error)
+{
+	if (!reader->loose || reader->history->count == 0 || !is_cut(reader, start))
+		return history_refuse(reader, error, NULL);
+	if (start == reader->end) {
+		history_warn(reader, "the file is cut off: the history's closing bracket is missing");
+	} else {
+		reader->cursor = start;
+		history_warn(reader, "the file is cut off in this operation, which was left out");
+	}
+	reader->cursor = reader->end;
+	return true;
+}
+
 /* ---- memory ---------------------------------------------------------------------- */
 
 void

@@ -5,6 +5,8 @@
 #include "history.h"
 #include "value_pool.h"
 
+#define SECOND_NS 1000000000
+
 /* Begin with history_reader_start(). */
 struct history_reader {
 	struct history *history;
@@ -17,6 +19,8 @@ struct history_reader {
 	struct value_pool fleeting;      /* the same, as a pool */
 	bool loose;                      /* operations may lack :f and :process, as for Elle */
 	bool anonymous;                  /* they have no process */
+	int64_t time_unit;               /* once a :time had a fraction, all are multiplied by this; 0: none had */
+	bool recovered;                  /* a log has announced the final reads */
 };
 
 /* The keys of an operation that have a member in struct op, in the order in which Jepsen writes them. */
@@ -50,6 +54,13 @@ void history_reader_start(
 bool history_reader_end(struct history_reader *, bool good);
 /* Appends an error with the line of the cursor, and with the value if it is not NULL. Always returns false. */
 bool history_refuse(struct history_reader *, const char *what, const struct value *shown);
+/* Adds to the history's warnings, with the line of the cursor in front. */
+void history_warn(struct history_reader *, const char *what);
+/*
+ * For an operation that begins at `start` and cannot be read. If the text ends in the middle of it, and the reader is
+ * loose, it warns, moves to the end and returns true. Otherwise it is history_refuse().
+ */
+bool history_refuse_unless_cut(struct history_reader *, const char *start, const char *error);
 
 /*
  * Appends an operation, which is a map with keywords as keys, and copies what it keeps of it. Frees `scratch`, where
@@ -74,13 +85,26 @@ bool history_read_edn(struct history_reader *);
 /* The same as history_import() for text in UTF-8, whose pages may be given back to the system as they are read. */
 bool history_import_text(struct history *, const char *text, size_t length, struct buffer *error);
 
+/* Appends the error for a text beyond HISTORY_SIZE_MAX. Always returns false. */
+bool history_refuse_size(struct buffer *error);
 /* Appends all that is in a file to `text`. Returns false with an error if it cannot be read, or is too long. */
 bool history_read_text(struct buffer *text, FILE *, struct buffer *error);
 
+/* ---- history_lines.c: an operation a line, as people read it ---------------------------------------- */
+
+/* Whether the text from the cursor on is a log of Jepsen, or its history.txt. */
+bool history_is_log(const struct history_reader *);
+bool history_is_table(const struct history_reader *);
+/* Read all of it. */
+bool history_read_log(struct history_reader *);
+bool history_read_table(struct history_reader *);
+/* Takes an entry of a log in JSON: an object with logger_name and message. */
+bool history_take_log_entry(struct history_reader *, const struct value *entry);
+
 /*
- * Reads an operation as people see it: its process, type, function and value, with white space between. Returns a map,
+ * Reads an operation: its process, type, function, value and perhaps an error, with white space between. Returns a map,
  * or NULL if the text has another form.
  */
-const struct value *history_read_line(struct arena *, const char *line, const char *end);
+struct value *history_read_line(struct arena *, const char *line, const char *end);
 
 #endif

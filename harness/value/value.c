@@ -229,6 +229,16 @@ value_put_int(struct arena *arena, struct value *map, const char *keyword, int64
 }
 
 const struct value *
+value_pair(struct arena *arena, const struct value *first, const struct value *second)
+{
+	struct value *pair = value_collection(arena, VALUE_VECTOR);
+
+	value_push(arena, pair, first);
+	value_push(arena, pair, second);
+	return pair;
+}
+
+const struct value *
 value_copy(struct arena *arena, const struct value *value)
 {
 	struct value *copy;

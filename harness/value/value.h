@@ -89,6 +89,9 @@ void value_put_string(struct arena *, struct value *map, const char *key, const 
 /* The same with a keyword as key and an integer as value. */
 void value_put_int(struct arena *, struct value *map, const char *keyword, int64_t);
 
+/* The vector [first second]. */
+const struct value *value_pair(struct arena *, const struct value *first, const struct value *second);
+
 /* A deep copy, to keep a value in an arena that lives longer. */
 const struct value *value_copy(struct arena *, const struct value *);
 
@@ -127,6 +130,12 @@ static inline bool
 value_is_sequence(const struct value *value)
 {
 	return value != NULL && (value->type == VALUE_LIST || value->type == VALUE_VECTOR);
+}
+
+static inline bool
+value_is_pair(const struct value *value)
+{
+	return value_is_sequence(value) && value->count == 2;
 }
 
 /*

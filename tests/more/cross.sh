@@ -59,7 +59,11 @@ links() {
 	esac
 	out=$cross/$1 cc="$zig cc -target $1$version -O0 -g0 -fno-sanitize=undefined"
 	[ -e "$out/jansson.pc" ] || library jansson jansson/src "$cross"/source/jansson/src/*.c || return
-	[ -e "$out/zlib.pc" ] || library zlib zlib "$cross/source/zlib/crc32.c" || return
+	[ -e "$out/zlib/zutil.o" ] || (
+		cd "$cross/source/zlib" &&
+			library zlib zlib "$PWD"/adler32.c "$PWD"/compress.c "$PWD"/crc32.c "$PWD"/deflate.c "$PWD"/inffast.c \
+				"$PWD"/inflate.c "$PWD"/inftrees.c "$PWD"/trees.c "$PWD"/zutil.c
+	) || return
 	MAKEFLAGS='' PKG_CONFIG_PATH='' PKG_CONFIG_LIBDIR=$out ${MAKE:-make} -s -k -j "${JOBS:-$(getconf _NPROCESSORS_ONLN)}" \
 		BUILD="$build/cross/$1" SYSTEM="$system" PORTABLE=yes CC="$cc" AR="$zig ar" CFLAGS= STATIC=no all &&
 		grep -q "$mark" "$out/bin/eddy"

@@ -57,8 +57,11 @@ judge 2 'nothing was judged: the history is empty' 'an empty history' </dev/null
 judge 2 'nothing was judged: operation 0 (:echo) is none of g-set' 'another workload' -w g-set <<'END'
 {:process 0, :type :invoke, :f :echo, :value 2}
 END
-judge 254 'take history.edn in the same folder' 'history.txt' <<'END'
+judge 1 'operation 3 returned' 'history.txt' <<'END'
+0	:invoke	:write	1
+0	:ok	:write	1
 0	:invoke	:read	nil
+0	:ok	:read	2
 END
 
 # ---- models --------------------------------------------------------------------

@@ -145,9 +145,8 @@ names_the_right_file(void **state)
 {
 	(void)state;
 	assert_refused("JEPSEN", "line 1: this is Jepsen's test.jepsen: take history.edn in the same folder");
-	assert_refused("0\t:invoke\t:read\tnil\n",
-	    "line 1: this is a history.txt, without times: take history.edn in the same folder");
-	assert_refused("[{\"type\": \"ok\", \"f\": \"read\", \"process\": 0}", "line 1: unexpected end");
+	assert_refused("BZh91AY", "line 1: this is compressed with bzip2: use bzcat FILE | eddy check -");
+	assert_refused("[{\"type\": \"ok\", \"f\": \"read\", \"process\": 0", "line 1: expected a comma or }");
 	assert_refused(
 	    "[{\"type\": \"ok\", \"f\": \"read\", \"process\": 0}]\n1", "line 2: something behind the history");
 	assert_refused("{\"type\": \"ok\", \"f\": \"read\", \"process\": 0\n:a", "line 2: expected a comma or }");

@@ -177,6 +177,7 @@ const struct workload bank_workload = {
     .check = check_accounts,
     .may_be_eventual = true,
     .explain = {.why = why_bank, .meanings = bank_meanings},
+    .histories.flags = FUNCTIONS("allow-negative-balances", "consistency-models", "total-amount"),
     .histories.functions = FUNCTIONS("read", "transfer"),
     .histories.exceeds_model = has_snapshots,
     .figures = bank_figures,

@@ -112,6 +112,7 @@ const struct workload cache_workload = {
     .hardship = "--nemesis service --concurrency 4n", /* a node's only client never asks twice in a second */
     .check = check_cache,
     .explain = {.why = why_cache, .meanings = cache_meanings},
+    .histories.foreign = "kv",
     .histories.functions = FUNCTIONS("get", "put"),
     .histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 65, .functions = FUNCTIONS("get", "put"), .fits = is_keyed},
     .promises = promises,

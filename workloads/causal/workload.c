@@ -121,6 +121,7 @@ const struct workload causal_workload = {
     .alive = {.kinds = kinds},
     .check = check_causal,
     .explain = {.why = why_causal, .meanings = causal_meanings},
+    .histories.flags = FUNCTIONS("consistency-models"),
     .histories.functions = FUNCTIONS("post", "read"),
     .histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 50, .functions = FUNCTIONS("post")},
     .promises = promises,

@@ -114,6 +114,7 @@ const struct workload election_workload = {
     .long_kills = true,
     .check = check_election,
     .explain = {.why = why_election, .meanings = election_meanings},
+    .histories.flags = FUNCTIONS("consistency-models"),
     .histories.functions = FUNCTIONS("leader"),
     .histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 20, .functions = FUNCTIONS("leader")},
     .promises = promises,

@@ -38,6 +38,8 @@ const struct workload g_counter_workload = {
     .alive = {.kinds = kinds},
     .check = check_counter,
     .explain = {.why = why_counter, .signature = signature_of_counter},
+    .histories.is_one_object = true,
+    .histories.needs_finals = true,
     .histories.functions = FUNCTIONS("add", "read"),
     .histories.has_other_values = history_shape_reads_several,
     .figures = g_counter_figures,

@@ -98,6 +98,7 @@ const struct workload g_set_workload = {
     .alive = {.kinds = kinds},
     .check = check_set_full,
     .explain = {.why = why_g_set, .signature = signature_of_set},
+    .histories.is_one_object = true,
     .histories.functions = FUNCTIONS("add", "read"),
     .histories.clues[0] = {.rank = CLUE_ADD + 30, .functions = FUNCTIONS("add"), .fits = has_final_reads},
     .promises = promises,

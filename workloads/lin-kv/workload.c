@@ -402,6 +402,7 @@ const struct workload lin_kv_workload = {
     .alive = {.kinds = kinds, .answers = answers},
     .check = check_linearizable,
     .explain = {.why = why_register, .signature = signature_of_register},
+    .histories.flags = FUNCTIONS("initial", "search-budget"),
     .histories.functions = FUNCTIONS("cas", "read", "write"),
     .histories.clues[0] = {.rank = CLUE_REGISTER + 40,
 	.functions = FUNCTIONS("cas", "read", "write"),

@@ -171,6 +171,7 @@ const struct workload lock_workload = {
     .alive = {.kinds = kinds, .answers = answers, .collisions = collisions},
     .check = check_lock,
     .explain = {.why = why_pair, .meanings = lock_meanings},
+    .histories.foreign = "mutex",
     .histories.functions = FUNCTIONS("acquire", "release", "write"),
     .histories.clues[0] = {.rank = CLUE_OWN_VALUES + 10, .functions = FUNCTIONS("acquire"), .fits = expires},
     .promises = promises,

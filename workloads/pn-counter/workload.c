@@ -87,6 +87,8 @@ const struct workload pn_counter_workload = {
     .alive = {.kinds = kinds},
     .check = check_counter,
     .explain = {.why = why_counter, .signature = signature_of_counter},
+    .histories.is_one_object = true,
+    .histories.needs_finals = true,
     .histories.functions = FUNCTIONS("add", "read"),
     .histories.clues[0] = {.rank = CLUE_ADD + 10, .functions = FUNCTIONS("add"), .fits = is_sum_with_final_reads},
     .histories.has_other_values = history_shape_reads_several,

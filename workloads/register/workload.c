@@ -196,6 +196,7 @@ const struct workload register_workload = {
     .check = check_registers,
     .may_be_eventual = true,
     .explain = {.why = why_registers, .meanings = register_meanings, .signature = signature_of_register},
+    .histories.flags = FUNCTIONS("consistency-models", "initial", "search-budget"),
     .histories.functions = FUNCTIONS("cas", "read", "write"),
     .histories.clues[0] = {.rank = CLUE_REGISTER + 30,
 	.functions = FUNCTIONS("read", "write"),

@@ -302,5 +302,6 @@ const struct workload txn_list_append_workload = {
     .subkinds = txn_subkinds,
     .check = check_list_append,
     .explain = {.why = why_txn, .signature = signature_of_txn},
+    .histories.flags = FUNCTIONS("anomalies", "consistency-models", "elle"),
     .promises = promises,
 };

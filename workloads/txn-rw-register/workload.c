@@ -64,5 +64,7 @@ const struct workload txn_rw_register_workload = {
     .check = check_rw_register,
     .explain = {.why = why_txn, .signature = signature_of_txn},
     .figures = txn_rw_register_figures,
+    .histories.flags =
+	FUNCTIONS("anomalies", "consistency-models", "elle", "initial", "linearizable-keys", "sequential-keys"),
     .promises = promises,
 };

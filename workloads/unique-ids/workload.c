@@ -50,6 +50,7 @@ const struct workload unique_ids_workload = {
     .alive = {.kinds = kinds},
     .check = check_unique_ids,
     .explain = {.why = why_unique_ids, .meanings = unique_ids_meanings, .signature = signature_of_unique_ids},
+    .histories.flags = FUNCTIONS("ordered-ids"),
     .histories.functions = FUNCTIONS("generate"),
     .histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 15, .functions = FUNCTIONS("generate")},
     .promises = promises,

@@ -104,6 +104,52 @@ elle_mop_value(const struct elle *elle, uint32_t txn, uint32_t mop)
 	return elle->history->ops[t->complete != ELLE_NONE ? t->complete : t->invoke].value->items[mop];
 }
 
+/* Returns for each version whether it may be read. Free it with free(). */
+static bool *
+find_written(const struct elle *elle, const struct value *initial)
+{
+	bool *written = memory_zero(elle->version_count);
+
+	for (const struct elle_mop *mop = elle->mops; mop < elle->mops + elle->mop_count; mop++)
+		if (mop->write && mop->count > 0)
+			written[elle->elements[mop->first]] = true;
+	for (uint32_t version = 0; version < elle->version_count && !elle->workload->lists; version++)
+		written[version] |= elle->version_values[version]->type == VALUE_NIL ||
+				    (initial != NULL && value_equal(elle->version_values[version], initial));
+	return written;
+}
+
+static const char *
+unwritten_in(const struct elle *elle, const struct elle_txn *txn, const bool *written)
+{
+	for (uint32_t i = 0; i < txn->done.count; i++) {
+		const struct elle_mop *mop = elle_mop(elle, txn->done, i);
+
+		for (const uint32_t *version = elle->elements + mop->first, *end = version + mop->count; version < end;
+		     version++)
+			if (!written[*version])
+				return arena_printf(elle->arena,
+				    "operation %lld read %s from key %s, which nobody wrote",
+				    (long long)elle->history->ops[txn->complete].index,
+				    check_text(elle->arena, elle->version_values[*version]),
+				    check_text(elle->arena, elle->keys[mop->key]));
+	}
+	return NULL;
+}
+
+const struct value *
+elle_find_unwritten(const struct elle *elle, const struct value *result, const struct check_options *options)
+{
+	bool *written = find_written(elle, options->initial);
+	const char *what = NULL;
+
+	for (uint32_t txn = 0; txn < elle->completed && what == NULL; txn++)
+		if (elle->txns[txn].type == OP_OK)
+			what = unwritten_in(elle, &elle->txns[txn], written);
+	free(written);
+	return what != NULL ? check_overlooked(elle->arena, result, options, what) : result;
+}
+
 /* ---- the result --------------------------------------------------------------------------------- */
 
 static uint64_t

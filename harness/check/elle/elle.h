@@ -189,6 +189,12 @@ elle_mop(const struct elle *elle, struct elle_mops mops, uint32_t i)
 const struct value *elle_txn_value(const struct elle *, uint32_t txn);
 const struct value *elle_mop_value(const struct elle *, uint32_t txn, uint32_t mop);
 
+/*
+ * Elle does not ask where a value came from. This applies check_overlooked() to the result if a transaction read a
+ * value that no operation tried to write, and that is not options->initial. elle_read() must have succeeded.
+ */
+const struct value *elle_find_unwritten(const struct elle *, const struct value *result, const struct check_options *);
+
 /* Adds an occurrence of an anomaly to the result. The value must live in the arena. */
 void elle_report(struct elle *, enum anomaly, const struct value *);
 /* Whether the result will show this anomaly. Other anomalies matter only because of the models that they rule out. */

@@ -255,9 +255,10 @@ check_list_append(struct arena *arena, const struct history *history, const stru
 	struct list_state state = {0};
 	const struct value *result;
 	struct elle elle;
+	bool was_read;
 
 	elle_init(&elle, arena, history, options, &workload, &state);
-	if (elle_read(&elle))
+	if ((was_read = elle_read(&elle)))
 		find_all(&elle, &state);
 	list_index_free(&state.index);
 	free(state.first_reader);
@@ -265,6 +266,8 @@ check_list_append(struct arena *arena, const struct history *history, const stru
 	if (elle.error == NULL)
 		elle_search(&elle);
 	result = elle_result(&elle);
+	if (was_read && elle.error != NULL) /* such an element always is an error */
+		result = elle_find_unwritten(&elle, result, options);
 	list_orders_free(&state.orders);
 	free(state.writer);
 	elle_free(&elle);

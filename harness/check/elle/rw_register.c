@@ -29,6 +29,12 @@
 
 /* ---- versions and accesses ---------------------------------------------------------------- */
 
+static bool
+is_first_value(const struct rw_register *rw, uint32_t version)
+{
+	return rw->first_value != NULL && value_equal(rw->elle->version_values[version], rw->first_value);
+}
+
 uint32_t
 rw_version(const struct rw_register *rw, const struct elle_mop *mop)
 {
@@ -37,13 +43,17 @@ rw_version(const struct rw_register *rw, const struct elle_mop *mop)
 	if (mop->count == 0)
 		return rw->initial + mop->key;
 	version = rw->elle->elements[mop->first];
-	return rw->elle->version_values[version]->type == VALUE_NIL ? rw->initial + mop->key : version;
+	if (rw->elle->version_values[version]->type == VALUE_NIL || is_first_value(rw, version))
+		return rw->initial + mop->key;
+	return version;
 }
 
 const struct value *
 rw_version_value(const struct rw_register *rw, uint32_t version)
 {
-	return rw_is_initial(rw, version) ? &value_nil : rw->elle->version_values[version];
+	if (!rw_is_initial(rw, version))
+		return rw->elle->version_values[version];
+	return rw->first_value != NULL ? rw->first_value : &value_nil;
 }
 
 static int
@@ -160,6 +170,20 @@ keys_are_alike(const struct rw_register *rw)
 	return true;
 }
 
+/* A read of such a value would not tell which version it saw. */
+static bool
+first_value_is_not_written(const struct rw_register *rw)
+{
+	const struct elle *elle = rw->elle;
+
+	for (const struct elle_mop *mop = elle->mops; rw->first_value != NULL && mop < elle->mops + elle->mop_count;
+	     mop++)
+		if (mop->write && mop->count > 0 && is_first_value(rw, elle->elements[mop->first]))
+			return elle_fail(
+			    rw->elle, "the value of --initial is written again, so reads of it tell no order");
+	return true;
+}
+
 /* For every version that was read, it must be clear which transaction wrote it. */
 static bool
 writes_are_unique(const struct rw_register *rw)
@@ -237,7 +261,7 @@ rw_read(struct rw_register *rw)
 	note_accesses(rw);
 	index_txns(&rw->readers, rw, false);
 	index_txns(&rw->writers, rw, true);
-	return keys_are_alike(rw) && writes_are_unique(rw);
+	return keys_are_alike(rw) && first_value_is_not_written(rw) && writes_are_unique(rw);
 }
 
 static bool
@@ -304,6 +328,7 @@ check(struct arena *arena, const struct history *history, const struct check_opt
 	    .elle = &elle,
 	    .sequential_keys = options->sequential_keys,
 	    .linearizable_keys = options->linearizable_keys,
+	    .first_value = options->initial,
 	};
 	const struct value *result;
 
@@ -314,6 +339,8 @@ check(struct arena *arena, const struct history *history, const struct check_opt
 		result = elle_result(&elle);
 	else
 		result = without_timeouts(&elle, elle_result(&elle));
+	if (elle.error == NULL)
+		result = elle_find_unwritten(&elle, result, options);
 	rw_free(&rw);
 	elle_free(&elle);
 	return result;

@@ -27,6 +27,7 @@ struct rw_index {
 struct rw_register {
 	struct elle *elle;
 	bool sequential_keys, linearizable_keys;
+	const struct value *first_value; /* what every key holds at first, beside nil; NULL: nothing */
 	uint32_t initial;  /* the initial version of key k has the number initial + k; other numbers are Elle's */
 	uint32_t versions; /* how many versions there are, with the initial ones */
 

@@ -1,5 +1,7 @@
-/* Recognises the encoding by the first two or three bytes. */
+/* Recognises the encoding by the first two or three bytes, and tidies line ends and spaces in place. */
 #include "text_encoding.h"
+
+#include <string.h>
 
 #include "common/json/utf8.h"
 
@@ -52,4 +54,40 @@ text_to_utf8(struct buffer *text)
 		convert(text, false);
 	else if (text->length >= 2 && (memcmp(bytes, "\xfe\xff", 2) == 0 || (bytes[0] == '\0' && bytes[1] != '\0')))
 		convert(text, true);
+}
+
+/* The length of the unusual space that the text begins with; 0: there is none. */
+static size_t
+unusual_space(const char *text, size_t length)
+{
+	static const char *const spaces[] = {"\u00a0", "\u2007", "\u200b", "\u202f", "\ufeff"};
+
+	for (size_t i = 0; i < sizeof(spaces) / sizeof(spaces[0]); i++)
+		if (length >= strlen(spaces[i]) && memcmp(text, spaces[i], strlen(spaces[i])) == 0)
+			return strlen(spaces[i]);
+	return 0;
+}
+
+void
+text_tidy(struct buffer *text, const char *quotes)
+{
+	char quote = '\0'; /* the one that is open in this line */
+	bool escaped = false;
+
+	text_to_utf8(text);
+	while (text->length > 0 && text->bytes[text->length - 1] == '\0')
+		text->length--;
+	for (size_t i = 0; i < text->length; i++) {
+		char *c = &text->bytes[i];
+
+		if (*c == '\r' && (i + 1 == text->length || c[1] != '\n'))
+			*c = '\n';
+		if (*c == '\n' || (*c == quote && !escaped))
+			quote = '\0';
+		else if (quote == '\0' && (*c & 0x80) != 0)
+			memset(c, ' ', unusual_space(c, text->length - i));
+		else if (quote == '\0' && !escaped && (*c == '"' || *c == '\'') && strchr(quotes, *c) != NULL)
+			quote = *c;
+		escaped = *c == '\\' && !escaped && quote != '\'';
+	}
 }

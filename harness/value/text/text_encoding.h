@@ -1,4 +1,4 @@
-/* Turns text as programs of Windows write it into plain UTF-8. */
+/* Turns text as editors, web pages and programs of Windows write it into plain UTF-8. */
 #ifndef TEXT_ENCODING_H
 #define TEXT_ENCODING_H
 
@@ -11,5 +11,13 @@
  * is. Halves of surrogate pairs without the other half become U+FFFD.
  */
 void text_to_utf8(struct buffer *);
+
+/*
+ * Does text_to_utf8(), and more:
+ * - A CR without an LF behind it becomes an LF.
+ * - No-break spaces, and byte order marks of files that were joined, become blanks, unless they are between `quotes`.
+ * - NULs at the end go. A file system leaves them after a crash.
+ */
+void text_tidy(struct buffer *, const char *quotes);
 
 #endif

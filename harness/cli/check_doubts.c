@@ -1,0 +1,325 @@
+/* Tries the other readings of a history, one question after the other. */
+#include "check_doubts.h"
+
+#include "harness/check/audit/audit.h"
+#include "harness/run/guess.h"
+#include "harness/run/run.h"
+
+#define KEYS_TRIED 4 /* fields that are tried as the key */
+/* Several objects that are taken for one do not stay valid for so many lines. */
+#define CONVINCING_LINES 100
+
+struct trial {
+	struct arena *arena;
+	const struct options *options;
+	struct check_options check;
+	const struct history *history; /* in the order that was chosen */
+	struct judgement judgement;    /* of the reading that stands so far */
+	struct value *warnings;
+};
+
+static enum verdict
+verdict(const struct judgement *judgement)
+{
+	return verdict_of(judgement->results);
+}
+
+static bool
+contradict(const struct judgement *a, const struct judgement *b)
+{
+	return verdict(a) != verdict(b) && verdict(a) != VERDICT_UNKNOWN && verdict(b) != VERDICT_UNKNOWN;
+}
+
+static struct judgement
+judge(const struct trial *t, const struct history *history, const struct check_options *check)
+{
+	return check_judge(t->arena, history, t->options, check);
+}
+
+__attribute__((format(printf, 2, 3))) static void
+warn(struct trial *t, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	value_push(t->arena, t->warnings, value_string(t->arena, arena_vprintf(t->arena, fmt, ap)));
+	va_end(ap);
+}
+
+/* Makes the verdict unknown. */
+__attribute__((format(printf, 2, 3))) static void
+doubt(struct trial *t, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	t->judgement = check_unjudged(t->arena, t->history, arena_vprintf(t->arena, fmt, ap));
+	va_end(ap);
+}
+
+/* ---- the order ------------------------------------------------------------------------------- */
+
+static void
+judge_in_order(struct trial *t, enum reading_order order)
+{
+	const struct history *sorted = audit_sort(t->arena, t->history, order, t->warnings);
+
+	if (sorted == NULL) {
+		doubt(t, "--order time needs a :time in every operation");
+		return;
+	}
+	t->history = sorted;
+	t->judgement = judge(t, sorted, &t->check);
+}
+
+/* An order in which operations do not pair up is not the one that was meant. */
+static void
+choose_order(struct trial *t, const struct disorder *disorder)
+{
+	const char *name = disorder->order == ORDER_TIME ? "time" : "index";
+	struct value *unsaid = value_collection(t->arena, VALUE_VECTOR);
+	const struct history *sorted = audit_sort(t->arena, t->history, disorder->order, unsaid);
+	struct judgement other;
+
+	if (sorted->fault == NULL && (disorder->is_certain || t->history->fault != NULL)) {
+		warn(t, "%s, so the lines were sorted by :%s", disorder->evidence, name);
+		judge_in_order(t, disorder->order);
+		return;
+	}
+	if (sorted->fault != NULL && t->history->fault == NULL) {
+		warn(t, "%s, even within one process, so it was ignored", disorder->evidence);
+		judge_in_order(t, ORDER_FILE);
+		return;
+	}
+	judge_in_order(t, ORDER_FILE);
+	other = judge(t, sorted, &t->check);
+	if (verdict(&other) != verdict(&t->judgement))
+		doubt(t,
+		    "%s. The history is %s in the order of its lines (--order file), and %s in that of :%s (--order "
+		    "%s)",
+		    disorder->evidence, verdict_name(verdict(&t->judgement)), verdict_name(verdict(&other)), name,
+		    name);
+	else
+		warn(t, "%s; the verdict is the same in the order of the lines and in that of :%s", disorder->evidence,
+		    name);
+}
+
+static void
+settle_order(struct trial *t)
+{
+	struct disorder disorder = {0};
+
+	if (t->check.reading.order == ORDER_UNSAID)
+		disorder = audit_disorder(t->arena, t->history);
+	if (disorder.evidence == NULL)
+		judge_in_order(t, t->check.reading.order);
+	else if (disorder.order == ORDER_UNSAID)
+		doubt(t,
+		    "%s, and nothing else gives an order. If the lines are in the order of events, give --order file",
+		    disorder.evidence);
+	else
+		choose_order(t, &disorder);
+}
+
+/* ---- keys --------------------------------------------------------------------------------------- */
+
+/* `split` and `whole` are the flags for the two readings. */
+static void
+try_split(struct trial *t, const struct check_options *check, const char *what, const char *split, const char *whole)
+{
+	struct judgement other = judge(t, t->history, check);
+
+	if (!contradict(&t->judgement, &other))
+		return;
+	if (verdict(&t->judgement) == VERDICT_VALID && t->history->count >= CONVINCING_LINES)
+		warn(t, "if %s, the history is invalid (%s)", what, split);
+	else
+		doubt(t, "the history is %s if %s (%s), and %s if it is about one object (%s)",
+		    verdict_name(verdict(&other)), what, split, verdict_name(verdict(&t->judgement)), whole);
+}
+
+static void
+try_field(struct trial *t, const char *field)
+{
+	struct check_options check = t->check;
+
+	check.reading.key = field;
+	try_split(t, &check, arena_printf(t->arena, ":%s names an object", field),
+	    arena_printf(t->arena, "--key %s", field), arena_printf(t->arena, "--ignore %s", field));
+}
+
+static bool
+may_have_keys(const struct trial *t)
+{
+	const struct judgement *j = &t->judgement;
+
+	return verdict(j) != VERDICT_UNKNOWN && j->histories != NULL && j->histories->is_one_object && j->key == NULL &&
+	       !j->has_pairs;
+}
+
+static void
+doubt_keys(struct trial *t, const struct value *fields)
+{
+	struct check_options check = t->check;
+	const struct reading *reading = &t->check.reading;
+
+	check.reading.pairs = PAIRS_KEYED;
+	if (may_have_keys(t) && reading->pairs == PAIRS_UNSAID && audit_pairs(t->history) != PAIRS_NONE)
+		try_split(t, &check, "its values are [key value]", "--independent", "--independent=false");
+	for (size_t i = 0, tried = 0; i < fields->count && tried < KEYS_TRIED && may_have_keys(t); i++) {
+		if (!audit_may_be_key(t->history, fields->items[i]->text))
+			continue;
+		try_field(t, fields->items[i]->text);
+		tried++;
+	}
+	if (may_have_keys(t) && t->judgement.histories->has_no_values &&
+	    !recognition_lists(reading->ignored, "value") && audit_may_be_key(t->history, "value"))
+		try_field(t, "value");
+}
+
+/* ---- what else may have made the verdict ------------------------------------------------------------ */
+
+/* Checkers of sets, counters and banks pass over a function that they do not know, though it may change the state. */
+static void
+doubt_functions(struct trial *t)
+{
+	const struct judgement *j = &t->judgement;
+	const struct op *op;
+
+	if (j->histories == NULL || j->histories->functions == NULL ||
+	    (op = audit_unlisted_function(t->history, j->histories->functions)) == NULL)
+		return;
+	if (verdict(j) == VERDICT_VALID && op->value->type == VALUE_NIL)
+		warn(t, "operation %lld (:%s) is none of %s, and was not judged", (long long)op->index, op->f, j->name);
+	else
+		doubt(t, "operation %lld (:%s) is none of %s. If such operations do not matter, give --ignore %s",
+		    (long long)op->index, op->f, j->name, op->f);
+}
+
+static void
+doubt_arguments(struct trial *t)
+{
+	const struct judgement *j = &t->judgement;
+	const char *changed;
+
+	if (j->histories == NULL || (!j->histories->is_one_object && j->histories->stand_in == NULL) ||
+	    (changed = audit_changed_argument(t->arena, j->history)) == NULL)
+		return;
+	if (verdict(j) == VERDICT_INVALID)
+		doubt(t, "%s. Both lines must have the argument as their :value, or one of them nil", changed);
+	else
+		warn(t, "%s", changed);
+}
+
+/* Maelstrom's counters may be stale until their final reads, and history.txt does not say whether it has any. */
+static void
+doubt_finals(struct trial *t)
+{
+	struct judgement other;
+
+	if (!t->history->lacks_finals || verdict(&t->judgement) != VERDICT_INVALID)
+		return;
+	other = judge(t, audit_mark_finals(t->arena, t->history), &t->check);
+	if (verdict(&other) == VERDICT_VALID && other.histories->needs_finals)
+		doubt(t, "this file does not say which reads are final. It is invalid with -m %s, and valid with -w %s",
+		    t->judgement.name, other.name);
+}
+
+/* A model accepts that, and in Jepsen its verdict is true. A workload has `stats` against it. */
+static void
+doubt_success(struct trial *t)
+{
+	const struct options *options = t->options;
+
+	if (verdict(&t->judgement) != VERDICT_VALID)
+		return;
+	for (size_t i = 0; i < t->history->count; i++)
+		if (op_is_client(&t->history->ops[i]) && t->history->ops[i].type == OP_OK)
+			return;
+	if (t->check.strict || (options->model == NULL && options->test.workload == NULL))
+		doubt(t, "no operation succeeded");
+	else
+		warn(t, "no operation succeeded, so nothing could be wrong. Jepsen ignores that; --strict does not");
+}
+
+/* What the first read returned, if nothing else had succeeded by then; otherwise NULL. */
+static const struct value *
+first_found(const struct history *history, bool keyed)
+{
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
+		if (!op_is_client(op) || op->type != OP_OK)
+			continue;
+		if (strcmp(op->f, "read") != 0 && strcmp(op->f, "get") != 0)
+			return NULL;
+		return keyed && value_is_pair(op->value) ? op->value->items[1] : op->value;
+	}
+	return NULL;
+}
+
+/* The verdict stands, since Jepsen's objects begin with nothing. */
+static void
+suggest_initial(struct trial *t)
+{
+	const struct judgement *j = &t->judgement;
+	struct check_options check = t->check;
+	struct judgement other;
+
+	if (verdict(j) != VERDICT_INVALID || check.initial != NULL || j->histories == NULL ||
+	    !recognition_lists(j->histories->flags, "initial") || j->histories->functions == NULL)
+		return;
+	check.initial = first_found(t->history, audit_pairs(t->history) == PAIRS_CERTAIN);
+	if (check.initial == NULL || check.initial->type == VALUE_NIL)
+		return;
+	other = judge(t, t->history, &check);
+	if (verdict(&other) == VERDICT_VALID)
+		warn(t, "the history is valid if %s was there from the beginning (--initial)",
+		    check_text(t->arena, check.initial));
+}
+
+/* ---- all together -------------------------------------------------------------------------------------- */
+
+/* Only of simple objects is it known that their checkers read no field. */
+static const struct value *
+unused_fields(const struct trial *t, const struct value *fields)
+{
+	const struct judgement *j = &t->judgement;
+	struct value *unused = value_collection(t->arena, VALUE_VECTOR);
+
+	if (j->histories == NULL || (j->is_workload && !j->histories->is_one_object && j->histories->stand_in == NULL))
+		return NULL;
+	for (size_t i = 0; i < fields->count; i++)
+		if (j->key == NULL || strcmp(fields->items[i]->text, j->key) != 0)
+			value_push(t->arena, unused, fields->items[i]);
+	return unused->count > 0 ? unused : NULL;
+}
+
+struct judgement
+check_with_doubts(struct arena *arena, const struct history *loaded, const struct options *options)
+{
+	struct trial t = {
+	    .arena = arena,
+	    .options = options,
+	    .check = run_check_options(&options->test),
+	    .warnings = value_collection(arena, VALUE_VECTOR),
+	};
+	const struct value *fields, *workload;
+
+	for (size_t i = 0; loaded->warnings != NULL && i < loaded->warnings->count; i++)
+		value_push(arena, t.warnings, loaded->warnings->items[i]);
+	t.history = audit_apply(arena, audit_number_clients(arena, loaded, guess_knows, t.warnings), &t.check.reading);
+	fields = audit_open_fields(arena, t.history, &t.check.reading);
+	settle_order(&t);
+	doubt_success(&t);
+	doubt_functions(&t);
+	doubt_arguments(&t);
+	doubt_keys(&t, fields);
+	doubt_finals(&t);
+	suggest_initial(&t);
+
+	workload =
+	    check_with(arena, value_get(t.judgement.results, "workload"), "eddy/unused", unused_fields(&t, fields));
+	for (size_t i = 0; i < t.warnings->count; i++)
+		workload = check_warn(arena, workload, t.warnings->items[i]->text);
+	t.judgement.results = check_with(arena, t.judgement.results, "workload", workload);
+	return t.judgement;
+}

@@ -1,0 +1,138 @@
+/* Changes the results after the checkers have run. */
+#include "check_review.h"
+
+#include <unistd.h>
+
+#include "harness/value/history_reader.h"
+
+/* ---- flags ------------------------------------------------------------------------------------ */
+
+static void
+warn(struct arena *arena, struct judgement *judgement, const char *warning)
+{
+	const struct value *workload = check_warn(arena, value_get(judgement->results, "workload"), warning);
+
+	judgement->results = check_with(arena, judgement->results, "workload", workload);
+}
+
+static void
+warn_of_idle_flags(struct arena *arena, struct judgement *judgement, const struct options *user)
+{
+	static const char *const particular[] = {"allow-negative-balances", "anomalies", "consistency-models", "elle",
+	    "group-size", "initial", "linearizable-keys", "ordered-ids", "search-budget", "sequential-keys",
+	    "total-amount", NULL};
+	const char *const *models = user->test.check.consistency_models;
+
+	for (const char *const *name = particular; *name != NULL; name++)
+		if (check_has_flag(user, *name) && !recognition_lists(judgement->histories->flags, *name))
+			warn(arena, judgement, arena_printf(arena, "--%s has no effect on %s", *name, judgement->name));
+	if (check_has_flag(user, "availability") && !judgement->is_workload)
+		warn(arena, judgement,
+		    arena_printf(arena, "--availability has no effect on the model %s", judgement->name));
+	if (check_has_flag(user, "independent") && !judgement->histories->is_one_object &&
+	    judgement->histories->stand_in == NULL)
+		warn(arena, judgement, arena_printf(arena, "--independent has no effect on %s", judgement->name));
+	if (models != NULL && models[0] == NULL && recognition_lists(judgement->histories->flags, "anomalies"))
+		warn(arena, judgement,
+		    "only the anomalies of --anomalies were looked for, and no consistency model was checked (see "
+		    "--consistency-models)");
+}
+
+/* ---- the run ---------------------------------------------------------------------------------- */
+
+/* A sweep spares its short runs the demand that every kind of operation succeeds. So did this run, if it was valid. */
+static void
+spare_as_the_run_did(struct arena *arena, struct judgement *judgement)
+{
+	const struct value *results = judgement->results, *workload = value_get(results, "workload");
+
+	if (!judgement->is_workload || verdict_of(results) == VERDICT_VALID ||
+	    verdict_of(value_get(results, "availability")) != VERDICT_VALID ||
+	    (verdict_of(workload) != VERDICT_VALID && !results_lack_transactions(results)))
+		return;
+	judgement->results = check_with(arena, results, "valid?", &value_true);
+	warn(arena, judgement,
+	    "too little succeeded for a test by itself, but this run was spared that, as those of a sweep are");
+}
+
+static bool
+has_file(struct arena *arena, const struct stored_run *run, const char *name)
+{
+	return access(arena_printf(arena, "%s/%s", run->folder, name), F_OK) == 0;
+}
+
+/* NULL: there are none that can be read. */
+static const struct value *
+stored_results(struct arena *arena, const struct stored_run *run)
+{
+	FILE *file = fopen(arena_printf(arena, "%s/results.edn", run->folder), "re");
+	struct buffer text = {0}, error = {0};
+	const struct value *results = NULL;
+	const char *cursor, *why;
+
+	if (file == NULL)
+		return NULL;
+	if (history_read_text(&text, file, &error)) {
+		cursor = text.bytes;
+		results = edn_read(arena, &cursor, text.bytes + text.length, &why);
+	}
+	fclose(file);
+	buffer_free(&text);
+	buffer_free(&error);
+	return results;
+}
+
+static void
+add_part(struct arena *arena, struct judgement *judgement, const char *name, const struct value *part)
+{
+	const struct value *results = judgement->results;
+	enum verdict verdict = verdict_worse(verdict_of(results), verdict_of(part));
+
+	judgement->results =
+	    check_with(arena, check_with(arena, results, name, part), "valid?", verdict_value(verdict));
+}
+
+static void
+add_what_only_the_run_saw(struct arena *arena, struct judgement *judgement, const struct stored_run *run)
+{
+	static const char *const parts[] = {"protocol", "liveness", NULL};
+	const struct value *results = stored_results(arena, run);
+
+	for (const char *const *name = parts; *name != NULL; name++) {
+		const struct value *part = value_get(results, *name);
+
+		if (part == NULL || verdict_of(part) != VERDICT_INVALID)
+			continue;
+		add_part(arena, judgement, *name, part);
+		warn(arena, judgement,
+		    arena_printf(arena, "the run was invalid for its :%s, which no history shows: see `eddy why %s`",
+			*name, run->folder));
+	}
+}
+
+void
+check_review(struct arena *arena, struct judgement *judgement, const struct options *user, const struct stored_run *run)
+{
+	bool was_valid = run->verdict != NULL && strcmp(run->verdict, verdict_name(VERDICT_VALID)) == 0;
+
+	if (judgement->histories != NULL)
+		warn_of_idle_flags(arena, judgement, user);
+	if (run->warning != NULL)
+		warn(arena, judgement, run->warning);
+	if (run->folder != NULL && has_file(arena, run, "messages.jsonl") && !has_file(arena, run, "results.edn"))
+		add_part(arena, judgement, "run",
+		    check_failed(arena, "the run did not end: it crashed, or was interrupted"));
+	if (run->verdict == NULL)
+		return;
+	if (was_valid && run->flags != NULL && !check_has_flags(user))
+		spare_as_the_run_did(arena, judgement);
+	if (!was_valid && run->folder != NULL)
+		add_what_only_the_run_saw(arena, judgement, run);
+	if (strcmp(verdict_name(verdict_of(judgement->results)), run->verdict) != 0)
+		warn(arena, judgement,
+		    arena_printf(arena, "the run itself was %s%s%s%s", run->verdict, run->failure != NULL ? ": " : "",
+			run->failure != NULL ? run->failure : "",
+			run->folder == NULL || check_has_flags(user)
+			    ? " (its folder, without flags, is judged as the run was)"
+			    : ""));
+}

@@ -1,0 +1,14 @@
+/* Holds a verdict against the user's flags, and against the run that the history is of. */
+#ifndef CHECK_REVIEW_H
+#define CHECK_REVIEW_H
+
+#include "check_judge.h"
+#include "check_run.h"
+
+/*
+ * Warns of each flag that had no effect, and of a verdict that is not the run's own. For the folder of a run, it adds
+ * what was wrong with the run and shows in no history: protocol errors, broken claims, liveness, a crash.
+ */
+void check_review(struct arena *, struct judgement *, const struct options *user, const struct stored_run *);
+
+#endif

@@ -1,0 +1,275 @@
+/* Reads the command of a stored run, keeps the flags that matter to checkers, and puts the user's behind them. */
+#include "check_run.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "harness/options/flags.h"
+#include "harness/run/workload.h"
+#include "harness/search/swarm.h"
+#include "harness/shell/shell_words.h"
+
+#define HEAD_MAX 65536 /* bytes at the beginning of a file in which the command must be */
+
+/* ---- flags on a command line ----------------------------------------------------------------- */
+
+/* The flag of these commands that a word is; NULL: none. *taken is the number of words that it takes. */
+static const struct flag *
+flag_of(const char *word, int commands, int *taken)
+{
+	bool is_long = strncmp(word, "--", 2) == 0;
+	size_t length = is_long ? strcspn(word, "=") : 2;
+
+	*taken = 1;
+	for (const struct flag *flag = flags; flag->name != NULL && word[0] == '-' && word[1] != '\0'; flag++) {
+		if ((flag->commands & commands) == 0)
+			continue;
+		if (is_long ? strlen(flag->name) != length - 2 || strncmp(flag->name, word + 2, length - 2) != 0
+			    : flag->letter != word[1])
+			continue;
+		*taken += flag->metavar != NULL && word[length] == '\0';
+		return flag;
+	}
+	return NULL;
+}
+
+bool
+check_has_flag(const struct options *options, const char *name)
+{
+	int taken;
+
+	for (const char *const *word = options->given; *word != NULL; word += taken) {
+		const struct flag *flag = flag_of(*word, IN_CHECK, &taken);
+
+		if (flag != NULL && strcmp(flag->name, name) == 0)
+			return true;
+	}
+	return false;
+}
+
+static bool
+names_subject(const struct options *options)
+{
+	return options->model != NULL || options->test.workload != NULL;
+}
+
+/* ---- the command of a run --------------------------------------------------------------------- */
+
+/* The folder of the run; NULL: the path is no part of one. */
+static const char *
+folder_of(struct arena *arena, const char *path, bool *is_folder)
+{
+	const char *slash = strrchr(path, '/'), *name = slash != NULL ? slash + 1 : path;
+	struct stat status;
+
+	*is_folder = stat(path, &status) == 0 && S_ISDIR(status.st_mode);
+	if (*is_folder)
+		return path;
+	if (strncmp(name, "history.", strlen("history.")) != 0 && strcmp(name, "jepsen.log") != 0)
+		return NULL;
+	return arena_printf(arena, "%.*s.", (int)(name - path), path);
+}
+
+/* The beginning of a file, as a string; empty if there is none. */
+static const char *
+head_of(struct arena *arena, const char *folder, const char *name)
+{
+	const char *path = arena_printf(arena, "%s/%s", folder, name);
+	char *text = arena_zero(arena, HEAD_MAX + 1);
+	struct stat status;
+	FILE *file;
+
+	if (stat(path, &status) == 0 && S_ISREG(status.st_mode) && (file = fopen(path, "re")) != NULL) {
+		text[fread(text, 1, HEAD_MAX, file)] = '\0';
+		fclose(file);
+	}
+	return text;
+}
+
+static const char *
+text_under(const struct value *entry, const char *key)
+{
+	const struct value *value = value_get(entry, key);
+
+	return value != NULL && value->type == VALUE_STRING ? value->text : NULL;
+}
+
+/* Other tests of Jepsen have flags of the same names with other meanings. NULL: the folder has no command. */
+static const char *
+find_command(struct stored_run *run, const char *folder)
+{
+	static const char label[] = "Command line:\n";
+	const char *json = head_of(&run->arena, folder, "test.json"), *cursor = json, *error, *log;
+	const struct value *entry = json_read(&run->arena, &cursor, json + strlen(json), &error);
+
+	run->verdict = text_under(entry, "verdict");
+	run->failure = text_under(entry, "failure");
+	if (text_under(entry, "command") != NULL)
+		return text_under(entry, "command");
+	if (json[0] != '\0')
+		run->warning = "the flags of the run are not known, since its test.json has no command";
+	log = strstr(head_of(&run->arena, folder, "jepsen.log"), label);
+	if (log == NULL)
+		return NULL;
+	log += strlen(label);
+	log = arena_copy(&run->arena, log, strcspn(log, "\r\n"));
+	return strstr(log, " --bin") != NULL ? log : NULL;
+}
+
+/* The value of the last flag of this name; NULL: there is none. */
+static const char *
+value_of(const struct shell_words *words, const char *name)
+{
+	const char *value = NULL;
+
+	for (int i = 0, taken; i < words->count && strcmp(words->items[i], "--") != 0; i += taken) {
+		const char *word = words->items[i];
+		const struct flag *flag = flag_of(word, IN_RUN, &taken);
+
+		if (flag == NULL || strcmp(flag->name, name) != 0)
+			continue;
+		if (taken == 2)
+			value = words->items[i + 1];
+		else
+			value = word[1] != '-' ? word + 2 : word + strcspn(word, "=") + (strchr(word, '=') != NULL);
+	}
+	return value;
+}
+
+static bool
+split(struct shell_words *words, const char *command)
+{
+	*words = (struct shell_words){.arena = words->arena};
+	words->count = shell_words_split(words->arena, command, strlen(command), words->items, SHELL_WORDS_MAX / 2);
+	return words->count >= 0;
+}
+
+/* The command of a swarm has only its seed. This draws the other flags again. */
+static bool
+draw_swarm(struct shell_words *words)
+{
+	struct options given = {0};
+	struct swarm swarm = {0};
+	struct buffer text = {0};
+	bool drawn = words->count > 2 &&
+		     options_parse(&given, COMMAND_SIM, words->count - 2, words->items + 2, &text) == PARSE_OK &&
+		     given.replay == NULL && swarm_draw(&swarm, &given, given.test.seed);
+
+	if (drawn) {
+		swarm.options.swarm = false;
+		text.length = 0;
+		options_replay(&swarm.options, given.test.seed, &text);
+		drawn = split(words, buffer_string(&text));
+	}
+	swarm_free(&swarm);
+	options_free(&given);
+	buffer_free(&text);
+	return drawn;
+}
+
+/* ---- both command lines together ---------------------------------------------------------------- */
+
+/* Adds the flags of checkers. -w and -m stay out, since a workload in a folder must not be loaded again. */
+static void
+add_flags(struct shell_words *to, const char *const *words, int commands)
+{
+	int taken;
+
+	for (; *words != NULL && strcmp(*words, "--") != 0 && to->count < SHELL_WORDS_MAX - 2; words += taken) {
+		const struct flag *flag = flag_of(*words, commands, &taken);
+
+		if (taken == 2 && words[1] == NULL)
+			return;
+		if (flag == NULL || (flag->commands & IN_CHECK) == 0 || flag->letter == 'w' || flag->letter == 'm' ||
+		    flag->letter == 'h')
+			continue;
+		for (int i = 0; i < taken; i++)
+			shell_words_add(to, words[i]);
+	}
+}
+
+static const char *
+joined(struct arena *arena, const struct workload *workload, const struct shell_words *words)
+{
+	const char *text = workload != NULL ? arena_printf(arena, "-w %s", workload->name) : NULL;
+
+	for (int i = 0; i < words->count; i++)
+		text = text != NULL ? arena_printf(arena, "%s %s", text, words->items[i]) : words->items[i];
+	return text;
+}
+
+static void
+take_flags(struct stored_run *run, const struct shell_words *command, const struct workload *workload,
+    const struct options *user)
+{
+	struct shell_words words = {.arena = &run->arena};
+	struct options both;
+	struct buffer error = {0};
+	const char *taken;
+
+	add_flags(&words, (const char *const *)command->items, IN_RUN);
+	taken = joined(&run->arena, names_subject(user) ? NULL : workload, &words);
+	add_flags(&words, user->given, IN_CHECK);
+	shell_words_add(&words, "-");
+	if (options_parse(&both, COMMAND_CHECK, words.count, words.items, &error) == PARSE_OK) {
+		both.model = user->model;
+		both.test.workload = names_subject(user) ? user->test.workload : workload;
+		both.test.check.context = user->test.check.context;
+		run->options = both;
+		run->flags = taken;
+	} else {
+		run->warning =
+		    arena_printf(&run->arena, "the flags of the run were not taken: %s", buffer_string(&error));
+		options_free(&both);
+	}
+	buffer_free(&error);
+}
+
+bool
+check_has_flags(const struct options *user)
+{
+	for (const char *const *word = user->given; *word != NULL; word++)
+		if (!recognition_lists(FUNCTIONS("--edn", "--json", "--verbose", "-v"), *word))
+			return true;
+	return false;
+}
+
+void
+check_run_find(struct stored_run *run, const char *path, const struct options *user)
+{
+	struct shell_words words = {.arena = &run->arena};
+	const struct workload *workload;
+	const char *folder, *command, *name;
+	bool is_folder;
+
+	*run = (struct stored_run){.options = *user};
+	run->options.arena = (struct arena){0};
+	if ((folder = folder_of(&run->arena, path, &is_folder)) == NULL)
+		return;
+	command = find_command(run, folder);
+	if (!is_folder && check_has_flags(user))
+		return;
+	if (is_folder)
+		run->folder = folder;
+	if (command == NULL)
+		return;
+	if (!split(&words, command)) {
+		run->warning = "the flags of the run were not taken: its command cannot be read";
+		return;
+	}
+	name = value_of(&words, "workload");
+	workload = name != NULL ? workload_find(name) : workload_default();
+	if (workload == NULL && !names_subject(user))
+		run->warning = arena_printf(&run->arena, "the run had the workload %s: give it with -w", name);
+	else if (workload != NULL && value_of(&words, "swarm") != NULL && !draw_swarm(&words))
+		run->warning = "the flags that the swarm drew for the run are not known";
+	take_flags(run, &words, workload, user);
+}
+
+void
+check_run_free(struct stored_run *run)
+{
+	options_free(&run->options);
+	arena_free(&run->arena);
+}

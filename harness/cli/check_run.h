@@ -1,0 +1,31 @@
+/* `eddy check RUN` judges a stored run by the flags that it had. */
+#ifndef CHECK_RUN_H
+#define CHECK_RUN_H
+
+#include "harness/options/options.h"
+
+/* What the folder of a run says about it. */
+struct stored_run {
+	struct options options; /* the user's, with the run's flags where the user gave none */
+	const char *folder;     /* NULL: the user has named a file, not the whole run */
+	const char *flags;      /* those that were taken, as on a command line; NULL: none */
+	const char *verdict;    /* the run's own, as verdict_name() has it; NULL: the folder does not say */
+	const char *failure;    /* what was wrong with it; NULL: nothing, or the folder does not say */
+	const char *warning;    /* why flags were not taken; NULL: nothing is to say */
+	struct arena arena;     /* for all of this */
+};
+
+/*
+ * Finds the run that a path belongs to, by eddy's test.json or Maelstrom's jepsen.log. Its flags are taken if the path
+ * is its folder, or if it is one of its histories and the user has given no flags. Otherwise the options are just the
+ * user's, which are borrowed in any case. No program of the folder is run. Call check_run_free() afterwards.
+ */
+void check_run_find(struct stored_run *, const char *path, const struct options *user);
+void check_run_free(struct stored_run *);
+
+/* Whether the user has given the flag of this name, in any of its spellings. */
+bool check_has_flag(const struct options *user, const char *name);
+/* Whether the user has given any flag but those for the form of the answer. */
+bool check_has_flags(const struct options *user);
+
+#endif
