@@ -94,6 +94,7 @@ try() {
 
 check 'make dist has every file' tarball_is_whole
 ./run.sh --deps packages >/dev/null 2>&1 || skip_rest 'the packages: no debhelper, lintian or mmdebstrap'
+export DPKG_DEB_COMPRESSOR_LEVEL=1 # a quarter of the time of `make deb` goes into the usual level
 check 'make deb' make_it deb
 check 'lintian' lintian --fail-on error,warning "$build"/deb/*.deb
 can_chroot || skip_rest 'fresh Debian systems: only root can chroot and mount'
