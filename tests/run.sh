@@ -189,7 +189,7 @@ more_parts() {
 	done
 	# The longest parts begin first. Many wait for the clock or for downloads, so there are more than processors.
 	{
-		printf '%s\n' 'more packages' gallery 'more labs' pages languages 'quick readme --python' \
+		printf '%s\n' 'more arm64' 'more packages' gallery 'more labs' pages languages 'quick readme --python' \
 			'cases 10' 'swarm 50'
 		for script in tests/more/*.sh; do echo "more $(basename "$script" .sh)"; done
 		names tests/unit/more_ | sed 's/^/unit /'

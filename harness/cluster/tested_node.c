@@ -388,6 +388,12 @@ server_id(const struct server *server)
 }
 
 bool
+server_is_threaded(const struct server *server)
+{
+	return server->threaded;
+}
+
+bool
 server_stopped(const struct server *server)
 {
 	return server->endpoint == NULL;

@@ -161,6 +161,8 @@ struct node *server_node(const struct server *);
 void server_disturb_clocks(struct server *, int64_t jump_ms, int64_t drift_ppm);
 /* Notes an event that is no message in the digest of the network's state: see endpoint_note(). */
 void server_note(struct server *, uint64_t);
+/* Traced programs only: returns whether the node has ever had several threads. */
+bool server_is_threaded(const struct server *);
 /* Drops all messages that this incarnation prints from now on. */
 void server_cut_off(struct server *);
 /* Appends the last lines of the node's stdout and stderr, then advice that follows from them and from how it ended. */

@@ -58,9 +58,10 @@ struct server {
 	uint64_t convicting;  /* the event that ends it after the report of a data race; 0: none */
 	struct buffer claims; /* lines that wait for server_commit_claims() */
 	bool log_stderr;
-	bool cut_off; /* by server_cut_off() */
-	bool died;    /* events.died() has been called */
-	int entered;  /* calls of server_enter() without their server_leave() */
+	bool cut_off;  /* by server_cut_off() */
+	bool threaded; /* a traced program has run several threads */
+	bool died;     /* events.died() has been called */
+	int entered;   /* calls of server_enter() without their server_leave() */
 };
 
 /* Fills in a zeroed struct and joins the network, which calls the deliver_fn with the node's messages. */

@@ -37,7 +37,7 @@ static struct {
 } now;
 
 /* At the last check of the clock. */
-static struct {
+static volatile struct {
 	int64_t time;
 	uint64_t turns;
 	int still, stuck; /* checks since virtual time has passed, and since the last turn began */
@@ -267,6 +267,12 @@ watchdog_enter(const char *node, const char *doing, const char *message, size_t 
 	now.turns++;
 	atomic_signal_fence(memory_order_release);
 	now.node = node;
+}
+
+bool
+watchdog_is_impatient(void)
+{
+	return seen.turns == now.turns && seen.stuck >= LOOKS - 3;
 }
 
 void

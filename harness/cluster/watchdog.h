@@ -8,6 +8,7 @@
 #ifndef WATCHDOG_H
 #define WATCHDOG_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -35,5 +36,7 @@ void watchdog_end(void);
  */
 void watchdog_enter(const char *node, const char *doing, const char *message, size_t length);
 void watchdog_leave(void);
+/* Returns whether the watchdog is about to end eddy for this turn. A node that can be ended alone should be, now. */
+bool watchdog_is_impatient(void);
 
 #endif

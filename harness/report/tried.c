@@ -76,7 +76,10 @@ count_overlapping(const struct run *run)
 struct tried
 tried_of_run(const struct run *run, const struct workload *workload)
 {
-	struct tried tried = {.overlapping = count_overlapping(run), .places = run->claims.places};
+	struct tried tried = {.overlapping = count_overlapping(run),
+	    .threaded = run->threaded,
+	    .raced = run->raced,
+	    .places = run->claims.places};
 
 	for (size_t i = 0; i < run->history.count; i++) {
 		const struct op *op = &run->history.ops[i];
@@ -96,6 +99,8 @@ tried_add(struct tried *sum, const struct tried *more)
 	sum->successes += more->successes;
 	sum->overlapping += more->overlapping;
 	sum->faults += more->faults;
+	sum->threaded |= more->threaded;
+	sum->raced |= more->raced;
 	places_add(&sum->places, &more->places);
 	for (int kind = 0; kind < TRIED_KINDS_MAX; kind++) {
 		sum->kinds[kind].operations += more->kinds[kind].operations;
@@ -162,6 +167,8 @@ tried_print(const struct tried *tried, const struct test_options *options)
 	    tried->successes, tried->operations, tried->overlapping, tried->faults, tried->faults == 1 ? "" : "s",
 	    flags.length > 0 ? " For more:" : "", buffer_string(&flags));
 	buffer_free(&flags);
+	if (tried->threaded && !tried->raced && options->schedule.operations == NULL)
+		puts("Not tried: races between the threads of a node. For those: --races calls, or --swarm");
 	print_places(&tried->places);
 }
 

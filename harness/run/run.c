@@ -250,6 +250,15 @@ report_silence(struct test *test)
 	}
 }
 
+static bool
+has_threads(const struct test *test)
+{
+	for (int i = 0; i < test->options->cluster.node_count; i++)
+		if (cluster_server(test->cluster, i) != NULL && server_is_threaded(cluster_server(test->cluster, i)))
+			return true;
+	return false;
+}
+
 static void
 log_path(void *arg, const char *node, struct buffer *path)
 {
@@ -442,6 +451,8 @@ run_phases(struct test *test)
 	placement_end(test->placement);
 	test->run->duration_ns = loop_now(test->loop);
 	test->run->disks = cluster_disk_use(test->cluster);
+	test->run->threaded = has_threads(test);
+	test->run->raced = o->cluster.node.races != RACES_NONE;
 	note_workload_failure(test);
 	report_silence(test);
 	if (test->generator != NULL) {

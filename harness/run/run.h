@@ -32,6 +32,8 @@ struct run {
 	size_t fault_count;
 	size_t final_from;        /* index in the history where the final phase begins; SIZE_MAX: there was none */
 	struct disk_use disks;    /* in the end */
+	bool threaded;            /* a traced node has run several threads */
+	bool raced;               /* the seed was allowed to switch between threads */
 	uint64_t hash;            /* of all events of a simulation: the same for the same seed */
 	int64_t duration_ns;      /* on the run's clock, which is virtual in a simulation */
 	struct remarks remarks;   /* only of a run that is stored */

@@ -22,8 +22,8 @@ serve(void *message)
 	if (locks)
 		pthread_mutex_unlock(&counting);
 	json_object_set_new(body, "type", json_sprintf("%s_ok", json_string_value(json_object_get(body, "type"))));
-	reply = json_pack("{sOsOsO}", "src", json_object_get(message, "dest"), "dest", json_object_get(message, "src"),
-	    "body", body);
+	reply = json_pack(
+	    "{sOsOsO}", "src", json_object_get(message, "dest"), "dest", json_object_get(message, "src"), "body", body);
 	json_dumpb(reply, line, sizeof(line) - 1, JSON_COMPACT);
 	puts(line);
 	json_decref(reply);

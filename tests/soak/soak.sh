@@ -10,6 +10,7 @@
 #   out-of-memory what every node does when any of its allocations fails
 #   libraries     etcd's and HashiCorp's Raft behind the adapters of docs/libraries.md
 #   labs          that right solutions keep their points, and how rarely each mistake escapes
+#   traced        that swarms find each race of tests/races/, and that right threads and SQLite pass
 #   debian-13     the packages and the tarball in a fresh Debian 13, as root
 # Each failure is printed with the command that repeats it.
 
@@ -21,13 +22,13 @@ SWARM=${SWARM:-50000}
 SEEDS=${SEEDS:-20000}
 FAILURES=20 # the sweep of a node ends after this many
 
-[ $# -gt 0 ] || set -- swarm partitions first-command availability memory out-of-memory libraries labs debian-13
+[ $# -gt 0 ] || set -- swarm partitions first-command availability memory out-of-memory libraries labs traced debian-13
 for part in "$@"; do
 	case $part in
-	swarm | partitions | first-command | availability | memory | out-of-memory | libraries | labs | debian-13) ;;
+	swarm | partitions | first-command | availability | memory | out-of-memory | libraries | labs | traced | debian-13) ;;
 	*)
-		echo "soak.sh: not swarm, partitions, first-command, availability, memory, out-of-memory, libraries, labs" \
-			"or debian-13: $part" >&2
+		echo "soak.sh: not swarm, partitions, first-command, availability, memory, out-of-memory, libraries, labs," \
+			"traced or debian-13: $part" >&2
 		exit 254
 		;;
 	esac
@@ -116,6 +117,11 @@ part_labs() {
 	show "the Gossip Glomers are marked rightly" env ALL=1 tests/more/glomers.sh
 	show "the causes of failures are true" env ALL=1 tests/more/causes.sh
 	show "the causes of their mistakes are true" tests/labs/prove.sh --causes
+}
+
+part_traced() {
+	show "races are found, and right threads pass" env ALL=1 tests/more/races.sh
+	show "power failures spare right programs" env ALL=1 tests/more/files.sh
 }
 
 part_debian_13() {

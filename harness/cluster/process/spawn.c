@@ -198,7 +198,7 @@ child(int pipes[PIPES][2], const struct launch *launch)
 		fcntl(STDERR_FILENO + 1, F_SETFD, 0);
 	reset_signals();
 	affinity_release();
-	if (chdir(NODE_DIRECTORY) == -1)
+	if (chdir(NODE_DIRECTORY) == -1 && errno != ENOENT) /* an empty container has none */
 		give_up(fault, (struct fault){FAULT_DIRECTORY, errno});
 	if (launch->no_files)
 		os_forbid_files();

@@ -8,6 +8,8 @@
 #include <sys/time.h>
 #include <time.h>
 
+#include "harness/cluster/watchdog.h"
+
 #define TICK_NS (100 * MS_NS)
 #define SPIN_NS (500 * MS_NS)
 
@@ -108,5 +110,9 @@ overtime_report(struct guest *guest)
 		    "it waited for %g s in a system call that cannot be simulated (--turn-limit)\ndoes it wait for the "
 		    "lock of a file, or open a named pipe? `eddy test` runs such a program in real time",
 		    guest->node.options->turn_limit_s);
+	else if (watchdog_is_impatient())
+		guest_fail(guest, "it made system calls for seconds without waiting\nis it in an endless loop? Time "
+				  "passes only while "
+				  "all threads wait; `eddy test` has no such rule");
 }
 #endif

@@ -141,6 +141,7 @@ step(struct thread *t)
 		return STEP_GONE;
 	default:
 		family_cloned(t, stop == STOP_EVENT(PTRACE_EVENT_VFORK));
+		t->machine->guest->server.threaded |= t->machine->thread_count > t->machine->tracee_count;
 		return races_preempt(t) ? STEP_GIVE_WAY : STEP_GO_ON;
 	}
 }
