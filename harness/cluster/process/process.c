@@ -202,7 +202,7 @@ process_revive(struct server *server, struct buffer *error)
 	assert(process->killed && server->entered == 0);
 	end_child(process);
 	framing_free(&process->framing);
-	if (!spawn(&process->child, process->options->bin, process->options->args, error))
+	if (!spawn_node(&process->child, process->options, -1, error))
 		return false;
 	process->killed = process->ended = process->asked = server->died = false;
 	pipes_begin(process);
@@ -228,7 +228,7 @@ server_process(struct loop *loop, struct net *net, const struct node_options *op
 	struct process *process = memory_zero(sizeof(*process));
 
 	assert(!loop_is_virtual(loop));
-	if (!log_open(process, log_path, error) || !spawn(&process->child, options->bin, options->args, error)) {
+	if (!log_open(process, log_path, error) || !spawn_node(&process->child, options, -1, error)) {
 		log_close(process);
 		free(process);
 		return NULL;

@@ -47,10 +47,11 @@ races_begin(struct machine *m)
 		races->steps_left = STEPS_MAX;
 }
 
+/* Races begin with the first input. So the start is the same with and without a snapshot, and init gets no company. */
 static bool
 are_on(const struct machine *m)
 {
-	return m->races.points != RACES_NONE && !m->starting;
+	return m->races.points != RACES_NONE && m->races.busy_until != INT64_MIN;
 }
 
 /* ---- delays -------------------------------------------------------------- */
@@ -83,13 +84,13 @@ choose_site(struct races *races)
 	races->reached = false;
 }
 
-/* The first message is init, which gets no company. A stall at a lock is of little use without any. */
+/* A stall at a lock is of little use without company. */
 void
 races_message(struct machine *m)
 {
 	struct races *races = &m->races;
 
-	if (!are_on(m) || races->busy_until == INT64_MIN)
+	if (!are_on(m))
 		return;
 	races->site = 0;
 	if (m->input.length > 0 && races->input_due > m->now) { /* company has come, and a stall may follow at once */
@@ -108,7 +109,7 @@ races_fed(struct machine *m)
 {
 	struct races *races = &m->races;
 
-	if (!are_on(m))
+	if (races->points == RACES_NONE)
 		return;
 	races->busy_until = m->now + BUSY_MS * MS_NS;
 	races->stall_odds = (uint64_t)ONE_OF(&races->random, 2, 6, 20, 60);
@@ -171,7 +172,8 @@ races_prefers(struct thread *t, struct thread *other)
 void
 races_demote(struct thread *t)
 {
-	t->racer.priority = --t->machine->races.last_priority;
+	if (are_on(t->machine))
+		t->racer.priority = --t->machine->races.last_priority;
 }
 
 /* The node that is tried at locks keeps its time for those. */
