@@ -1,4 +1,6 @@
 /* Calls the checkers after a run, and puts their results together. */
+#include <string.h>
+
 #include "fault.h"
 #include "run.h"
 #include "workload.h"
@@ -27,18 +29,40 @@ verdict_under(const struct value *results, const char *key)
 	return part != NULL ? verdict_of(part) : VERDICT_VALID;
 }
 
+static bool
+has_succeeded(const struct history *history, const char *f)
+{
+	for (size_t i = 0; i < history->count; i++)
+		if (history->ops[i].type == OP_OK && strcmp(history->ops[i].f, f) == 0)
+			return true;
+	return false;
+}
+
+/* Returns whether nodes were down so much that a kind of operation is missing, and the checker cannot judge without. */
+static bool
+lacks_operations(const struct run *run, const struct test_options *test, const struct value *results)
+{
+	if (!faults_stall(test->nemesis.faults) || verdict_under(results, "workload") != VERDICT_UNKNOWN ||
+	    value_get(value_get(results, "workload"), "error") != NULL)
+		return false;
+	for (const char *const *f = test->workload->alive.kinds; f != NULL && *f != NULL; f++)
+		if (!has_succeeded(&run->history, *f))
+			return true;
+	return false;
+}
+
 /*
  * Returns the verdict. Runs of a sweep are short. There an operation that never succeeded says little, so :stats is
- * left out; and transactions that were too few to judge are no fault.
+ * left out; and operations that were too few to judge are no fault. The sweep asks for successes in all its runs.
  */
 static enum verdict
-judge(const struct run *run, bool brief, const struct value *results)
+judge(const struct run *run, const struct test_options *test, const struct value *results)
 {
 	enum verdict verdict = run->protocol.errors > 0 ? VERDICT_INVALID : VERDICT_VALID;
 
-	if (!brief)
+	if (!test->brief)
 		return verdict_worse(verdict, verdict_of(results));
-	if (!results_lack_transactions(results))
+	if (!results_lack_transactions(results) && !lacks_operations(run, test, results))
 		verdict = verdict_worse(verdict, verdict_under(results, "workload"));
 	return verdict_worse(verdict, verdict_under(results, "availability"));
 }
@@ -69,7 +93,7 @@ run_check(struct run *run, const struct test_options *test, const struct value *
 	options.directory = run->store_path.length > 0 ? buffer_string(&run->store_path) : NULL;
 	run->workload = test->workload;
 	results = check_all(arena, &run->history, &options, run->workload->check, run->workload->explain.meanings);
-	run->verdict = judge(run, test->brief, results);
+	run->verdict = judge(run, test, results);
 	if (liveness != NULL)
 		run->verdict = verdict_worse(run->verdict, verdict_of(liveness));
 	for (size_t i = 0; i + 1 < results->count; i += 2)

@@ -47,6 +47,9 @@ if has python3; then
 	done
 fi
 
+check 'a seed in which the only node is always down fails no sweep' "$eddy" sim -q -w g-set --node g-set --node-count 1 \
+	--time-limit 30 --rate 20 --nemesis kill,disk --nemesis-interval 3 --seeds 1..300 -- --data-dir data
+
 # around SCRIPT FLAG...: runs a shell script before each node of a set.
 around() {
 	script=$1

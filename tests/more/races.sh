@@ -28,7 +28,7 @@ busy='--node-count 1 --concurrency 4 --rate 80'
 # found FLAG...: a seed hands out an id twice, and does so again when it runs alone.
 found() {
 	says 1 '^first failing seed' ids --seeds 1..100 --jobs 1 "$@" || return
-	grep -q 'duplicated' "$said" || { cat "$said" && return 1; }
+	grep -q 'duplicated-count [1-9]' "$said" || { cat "$said" && return 1; }
 	hash=$(grep '^hash ' "$said")
 	says 1 "^$hash" ids -q --seed "$(sed -n 's/^first failing seed \([0-9]*\);.*/\1/p' "$said")" "$@"
 }
@@ -57,9 +57,9 @@ for tool in go python3 javac rustc; do
 	elif [ -n "${ALL:-}" ]; then
 		check "$tool: a lock" found --swarm $program lock
 	else
-		check "$tool: a lock" found $busy --time-limit 8 --races locks $program lock
+		check "$tool: a lock" found $busy --time-limit 6 --races locks $program lock
 	fi
-	check "$tool: the right one" passes_twice $busy --time-limit 1 --races locks $program right
+	check "$tool: the right one" passes_twice $busy --time-limit 1 --races calls $program right
 	[ -z "${ALL:-}" ] || check "$tool: the right one in a swarm" ids -q --swarm --seeds 1..200 $program right
 done
 
@@ -71,7 +71,7 @@ if has rustc; then
 	check 'without --races the run says so' says 0 '^Not tried: races' ids $busy --time-limit 2 $rust log
 	check 'a thread that spins on a stalled one' passes_twice $busy --time-limit 2 --races calls $rust spin
 	check 'the cause' says 1 'With --races none the run is valid' \
-		ids $busy --time-limit 2 --races calls --seeds 1..20 --minimise-budget 3600 $rust log
+		ids $busy --rate 20 --time-limit 1 --races calls --seeds 1..100 --minimise-budget 3600 $rust log
 	check 'its scenario shows the stall' says 1 ' stall   n0  thread ' "$eddy" sim --replay "$scratch/scenario" --trace
 	check 'it takes another node' "$eddy" sim --replay "$scratch/scenario" --node unique-ids
 fi
