@@ -69,8 +69,7 @@ test_has_power_failures(const struct test_options *test)
 {
 	const struct node_options *node = &test->cluster.node;
 
-	return server_is_traced(node) && !node->keep_unsynced &&
-	       (test->nemesis.faults & FAULT_BIT(FAULT_DISK)) != 0;
+	return server_is_traced(node) && !node->keep_unsynced && (test->nemesis.faults & FAULT_BIT(FAULT_DISK)) != 0;
 }
 
 #endif

@@ -10,10 +10,10 @@
 #define PRIORITIES   (INT64_C(1) << 62)
 
 /* A lock that nobody holds takes no system call. Its instruction is found by running a few stretches one by one. */
-#define STEPS_MAX    30000 /* in one incarnation; each costs as much as a traced system call */
-#define STRETCH_ODDS 4     /* one in so many system calls begins a stretch */
-#define LOCK_STALL_MS 8 /* Python takes a thread off its interpreter after 5 ms */
-#define PASSES_MAX 32 /* of one site, for two messages */
+#define STEPS_MAX     30000 /* in one incarnation; each costs as much as a traced system call */
+#define STRETCH_ODDS  4     /* one in so many system calls begins a stretch */
+#define LOCK_STALL_MS 8     /* Python takes a thread off its interpreter after 5 ms */
+#define PASSES_MAX    32    /* of one site, for two messages */
 
 #define ONE_OF(random, ...) \
 	((const int[]){__VA_ARGS__}[random_below(random, sizeof((const int[]){__VA_ARGS__}) / sizeof(int))])
@@ -39,6 +39,7 @@ races_begin(struct machine *m)
 	struct random of_run;
 
 	races->points = node->options->races;
+	races->earlier_lines = m->guest->server.out.lines;
 	races->input_due = races->busy_until = INT64_MIN;
 	random_seed(&races->random, node->seed, "races", (uint64_t)m->guest->incarnation << 32 | (uint32_t)node->index);
 	random_seed(&of_run, node->seed, "races at locks", 0);
@@ -47,11 +48,10 @@ races_begin(struct machine *m)
 		races->steps_left = STEPS_MAX;
 }
 
-/* Races begin with the first input. So the start is the same with and without a snapshot, and init gets no company. */
 static bool
 are_on(const struct machine *m)
 {
-	return m->races.points != RACES_NONE && m->races.busy_until != INT64_MIN;
+	return m->races.points != RACES_NONE && m->races.begun;
 }
 
 /* ---- delays -------------------------------------------------------------- */
@@ -84,12 +84,17 @@ choose_site(struct races *races)
 	races->reached = false;
 }
 
-/* A stall at a lock is of little use without company. */
+/*
+ * Races begin with the first message after the node has printed one, which answers init. Maelstrom's own libraries let
+ * a peer's message overtake init, and that race would hide all others. A stall at a lock is of little use without
+ * company.
+ */
 void
 races_message(struct machine *m)
 {
 	struct races *races = &m->races;
 
+	races->begun = m->guest->server.out.lines > races->earlier_lines;
 	if (!are_on(m))
 		return;
 	races->site = 0;
@@ -109,7 +114,7 @@ races_fed(struct machine *m)
 {
 	struct races *races = &m->races;
 
-	if (races->points == RACES_NONE)
+	if (!are_on(m))
 		return;
 	races->busy_until = m->now + BUSY_MS * MS_NS;
 	races->stall_odds = (uint64_t)ONE_OF(&races->random, 2, 6, 20, 60);
@@ -134,8 +139,8 @@ stall(struct thread *t, const char *where, int ms)
 	const struct server *server = &m->guest->server;
 
 	t->racer.stalled_until = delay(m, ms);
-	loop_trace(server->loop, "stall   %s  thread %d at %s, for %d ms", server->id, t->id - t->tracee->id, where,
-	    ms);
+	loop_trace(
+	    server->loop, "stall   %s  thread %d at %s, for %d ms", server->id, t->id - t->tracee->id, where, ms);
 }
 
 void

@@ -28,6 +28,8 @@ struct racer {
 /* A machine's part. */
 struct races {
 	enum race_points points; /* RACES_NONE also after a thread has spun for want of a stalled one */
+	bool begun;
+	size_t earlier_lines; /* that earlier incarnations have printed */
 	struct random random;
 	int64_t last_priority; /* below all others */
 	int64_t input_due;     /* messages wait for company until this time */
