@@ -144,25 +144,50 @@ find_run(struct arena *arena, const char *wanted)
 	return strcmp(name, "test.jepsen") == 0 ? arena_printf(arena, "%.*s.", (int)(name - wanted), wanted) : wanted;
 }
 
+static bool
+is_folder(const char *path)
+{
+	struct stat status;
+
+	return stat(path, &status) == 0 && S_ISDIR(status.st_mode);
+}
+
+/* Returns the run that the words name, and adds all other words to the line. Returns NULL after a message. */
+static const char *
+take_run(char *const *words, struct shell_words *line)
+{
+	const char *wanted = "-1";
+
+	for (char *const *word = words; *word != NULL; word++) {
+		bool is_value = word > words && word[-1][0] == '-'; /* perhaps, as in -w ./queue */
+
+		if (strcmp(*word, "-t") == 0 || strcmp(*word, "--test") == 0)
+			wanted = *++word;
+		else if (strncmp(*word, "--test=", strlen("--test=")) == 0)
+			wanted = *word + strlen("--test=");
+		else if (!is_value && is_folder(*word))
+			wanted = *word;
+		else
+			shell_words_add(line, *word);
+		if (wanted == NULL) {
+			fputs("maelstrom analyze: --test needs the folder of a run, or its number\n", stderr);
+			return NULL;
+		}
+	}
+	return find_run(line->arena, wanted);
+}
+
 static int
 analyze(char *argv[], eddy_main_fn *eddy)
 {
 	struct arena arena = {0};
 	struct shell_words line = {.arena = &arena};
-	const char *wanted = "-1", *run;
+	const char *run;
 	int status = EXIT_ARGUMENTS;
 
 	shell_words_add(&line, argv[0]);
 	shell_words_add_flag(&line, "check", "--edn");
-	for (char **word = argv + 2; *word != NULL; word++) {
-		if ((strcmp(*word, "-t") == 0 || strcmp(*word, "--test") == 0) && word[1] != NULL)
-			wanted = *++word;
-		else if (strncmp(*word, "--test=", strlen("--test=")) == 0)
-			wanted = *word + strlen("--test=");
-		else
-			shell_words_add(&line, *word);
-	}
-	if ((run = find_run(&arena, wanted)) != NULL) {
+	if ((run = take_run(argv + 2, &line)) != NULL) {
 		fprintf(stderr, "Analyzing %s\n", run);
 		shell_words_add_flag(&line, "--", run);
 		status = eddy(line.count, line.items);

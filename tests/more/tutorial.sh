@@ -174,6 +174,8 @@ documents() {
 check 'analyze takes the newest run' analyzes 1 'Analysis invalid!'
 check 'or the oldest' analyzes 0 Everything -t 0
 check 'or a path' analyzes 0 Everything --test store/g-counter/latest/test.jepsen
+check 'also without the flag' analyzes 0 Everything store/g-counter/latest
+check 'a flag without its value' ends 254 ./maelstrom analyze -t
 check 'but no run that is not there' ends 254 ./maelstrom analyze -t -99
 check 'it takes the flags of the run' takes_the_flags_of_the_run
 check 'demo' demonstrates
