@@ -6,6 +6,7 @@
 #include "check_help.h"
 #include "harness/check/linearizable/depth_first.h"
 #include "harness/check/linearizable/object.h"
+#include "harness/check/linearizable/projection.h"
 #include "harness/check/linearizable/zones.h"
 #include "true_object.h"
 
@@ -218,6 +219,19 @@ try_without_search(struct trial *t)
 	linearization_free(&order);
 }
 
+/* It may name a later error than the first. Where transactions have one part, it must have a verdict. */
+static void
+try_projection(struct trial *t)
+{
+	struct budget budget = budget_of(&(struct check_options){0});
+	struct decision d = projection_decide(&t->all, &budget, decide_by_one_order);
+
+	demand(t, d.verdict != VERDICT_UNKNOWN || !t->shape->single, "projection: no verdict");
+	demand(t, d.verdict != (t->error == NEVER ? VERDICT_INVALID : VERDICT_VALID), "projection: the verdict");
+	demand(t, position_of(t, d.at) >= t->error, "projection: the error");
+	linearization_free(&d.order);
+}
+
 static void
 try_together(struct trial *t)
 {
@@ -253,6 +267,8 @@ compare(const struct true_shape *shape, uint64_t seeds, size_t (*oracle)(struct 
 		timeline_free(&line);
 		if (t.all.model == NULL || t.all.model->order != NULL)
 			try_without_search(&t);
+		if (shape->type == TRUE_REGISTERS)
+			try_projection(&t);
 		try_together(&t);
 		trial_end(&t);
 	}
@@ -273,6 +289,7 @@ all_agree_with_brute_force(void **state)
 	    {TRUE_QUEUE, .operations = 8, .processes = 3, .crashes = 300, .lies = 300},
 	    {TRUE_QUEUE, .operations = 8, .processes = 3, .values = 3, .crashes = 200, .lies = 300},
 	    {TRUE_REGISTERS, .operations = 7, .processes = 3, .values = 2, .crashes = 200, .lies = 500},
+	    {TRUE_REGISTERS, .operations = 8, .processes = 3, .values = 2, .crashes = 200, .lies = 700, .single = true},
 	    {TRUE_STRING, .operations = 7, .processes = 3, .values = 2, .crashes = 200, .lies = 400},
 	};
 
@@ -293,6 +310,8 @@ all_agree_on_longer_histories(void **state)
 	    {TRUE_MUTEX, .operations = 50, .processes = 4, .crashes = 50, .late = 500, .lies = 50},
 	    {TRUE_QUEUE, .operations = 18, .processes = 3, .crashes = 150, .late = 500, .lies = 100},
 	    {TRUE_REGISTERS, .operations = 25, .processes = 3, .values = 3, .crashes = 80, .late = 500, .lies = 80},
+	    {TRUE_REGISTERS, .operations = 25, .processes = 4, .crashes = 80, .lies = 100, .single = true,
+		.exact = true},
 	    {TRUE_STRING, .operations = 25, .processes = 3, .crashes = 50, .late = 500, .lies = 50},
 	};
 

@@ -25,6 +25,7 @@ struct true_shape {
 	int crashes; /* of 1000 operations */
 	int late;    /* of 1000 crashed ones that have not taken effect: they still will */
 	int lies;    /* of 1000 replies */
+	bool single; /* a transaction has one part, and not one or two */
 	bool exact;  /* as in struct history */
 };
 
@@ -153,7 +154,7 @@ true_choose_txn(struct true_run *run)
 {
 	struct value *txn = value_collection(run->arena, VALUE_VECTOR);
 
-	for (int count = 1 + true_below(run, 2); count > 0; count--) {
+	for (int count = run->shape->single ? 1 : 1 + true_below(run, 2); count > 0; count--) {
 		bool writes = true_below(run, 2) == 0;
 		const struct value *key = value_int(run->arena, true_below(run, TRUE_KEYS));
 

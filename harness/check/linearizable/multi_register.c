@@ -51,6 +51,9 @@ translate(struct object *object, const struct op *source, const struct value *tx
 		value_table_add(&object->values, value_in(mop));
 		if (source->type == OP_OK && reads(mop) && value_in(mop)->type == VALUE_NIL)
 			object->tells_more = true;
+		/* This makes a register unknown again, which no single register can express. */
+		if (!reads(mop) && value_in(mop)->type == VALUE_NIL)
+			object->model->project = NULL;
 	}
 	op->to = 2 * (uint32_t)value_table_add(&registers->txns, txn) + (object->exact && source->type == OP_OK);
 	return true;
@@ -70,24 +73,40 @@ set(struct lists *lists, uint32_t state, uint32_t key, uint32_t value)
 	return lists_set(lists, state, key, value);
 }
 
+static bool
+project(struct register_model *model, uint32_t what, size_t index, struct register_part *part)
+{
+	const struct registers *registers = (struct registers *)model;
+	const struct value *txn = registers->txns.values[what / 2];
+	bool exact = what % 2 == 1;
+	uint32_t value;
+
+	if (index == txn->count)
+		return false;
+	value = (uint32_t)value_table_find(&registers->object.values, value_in(txn->items[index]));
+	part->key = (uint32_t)value_table_find(&registers->keys, txn->items[index]->items[1]);
+	part->from = reads(txn->items[index]) && (value != OBJECT_NIL || exact) ? value : REGISTER_ANY;
+	part->to = reads(txn->items[index]) ? REGISTER_ANY : value;
+	return true;
+}
+
 static uint32_t
 step(struct register_model *model, uint32_t what, uint32_t state)
 {
-	struct registers *registers = (struct registers *)model;
-	const struct value *txn = registers->txns.values[what / 2];
-	bool exact = what % 2 == 1;
+	struct lists *lists = (struct lists *)model;
+	struct register_part part;
 
-	for (size_t i = 0; i < txn->count; i++) {
-		const struct value *mop = txn->items[i];
-		uint32_t key = (uint32_t)value_table_find(&registers->keys, mop->items[1]);
-		uint32_t value = (uint32_t)value_table_find(&registers->object.values, value_in(mop));
-		uint32_t now = get(&registers->lists, state, key);
+	for (size_t i = 0; project(model, what, i, &part); i++) {
+		uint32_t now = get(lists, state, part.key);
 
-		if (reads(mop) && (value == now || (value == OBJECT_NIL && !exact)))
+		if (part.to != REGISTER_ANY)
+			state = set(lists, state, part.key, part.to);
+		else if (part.from == REGISTER_ANY || part.from == now)
 			continue;
-		if (reads(mop) && now != OBJECT_NIL)
+		else if (now == OBJECT_NIL)
+			state = set(lists, state, part.key, part.from);
+		else
 			return REGISTER_ANY;
-		state = set(&registers->lists, state, key, value);
 	}
 	return state;
 }
@@ -126,8 +145,12 @@ object_multi_register(struct arena *arena, const struct check_options *options)
 	struct registers *registers = arena_zero(arena, sizeof(*registers));
 
 	(void)options;
-	registers->lists.model = (struct register_model){
-	    .step = step, .is_pure = is_pure, .forget = lists_forget, .is_read = is_read, .begins_unknown = true};
+	registers->lists.model = (struct register_model){.step = step,
+	    .is_pure = is_pure,
+	    .forget = lists_forget,
+	    .project = project,
+	    .is_read = is_read,
+	    .begins_unknown = true};
 	registers->object = (struct object){.tag = "knossos.model.MultiRegister",
 	    .held = "registers held",
 	    .translate = translate,

@@ -32,6 +32,11 @@ struct register_op {
 	bool idle;   /* a crashed operation that changes nothing, so it is ignored */
 };
 
+/* A read or a write of one of several registers. REGISTER_INITIAL stands for a value that is not yet known. */
+struct register_part {
+	uint32_t key, from, to;
+};
+
 struct linearization;
 struct operations;
 
@@ -52,6 +57,9 @@ struct register_model {
 	void (*forget)(struct register_model *);
 	/* An algorithm for this model that needs no search, as zones_order() is for registers. */
 	enum verdict (*order)(const struct operations *, struct linearization *);
+	/* For several registers: gives the read or write with this index in an operation. Returns false past its end.
+	 */
+	bool (*project)(struct register_model *, uint32_t what, size_t index, struct register_part *);
 	/* Whether an operation only reads, though it may turn an unknown part of the state into a known one. */
 	bool (*is_read)(struct register_model *, uint32_t what);
 	/* One state that stands for all those which no operation of the history can tell from this one. */
@@ -87,6 +95,16 @@ static inline bool
 operation_is_crashed(const struct register_op *op)
 {
 	return op->completed == REGISTER_NEVER;
+}
+
+/* Makes the model forget its states, and gives it room for new ones. */
+static inline void
+operations_renew(const struct operations *all, size_t bytes)
+{
+	if (all->model == NULL)
+		return;
+	all->model->forget(all->model);
+	all->model->bytes_max = bytes;
 }
 
 /* For a register: a number above those of all values that its operations mention. */
