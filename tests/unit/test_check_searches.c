@@ -163,7 +163,7 @@ search_all(struct trial *t)
 }
 
 static void
-try_depth_first(struct trial *t, struct timeline *line)
+try_depth_first(struct trial *t, struct chronology *line)
 {
 	struct linearization order = {0};
 	struct depth_first search;
@@ -182,7 +182,7 @@ try_depth_first(struct trial *t, struct timeline *line)
 
 /* No window may refute events that are all right. Returns whether a short one refutes the first error. */
 static bool
-try_windows(struct trial *t, struct timeline *line)
+try_windows(struct trial *t, struct chronology *line)
 {
 	struct depth_first_scope scope = {.is_relaxed = true};
 	struct depth_first search;
@@ -254,17 +254,17 @@ compare(const struct true_shape *shape, uint64_t seeds, size_t (*oracle)(struct 
 	if (getenv("SEEDS") != NULL)
 		seeds = strtoull(getenv("SEEDS"), NULL, 10);
 	for (uint64_t seed = 0; seed < seeds; seed++) {
-		struct timeline line;
+		struct chronology line;
 		struct trial t;
 
 		trial_begin(&t, shape, seed);
 		t.error = oracle(&t);
 		invalid += t.error != NEVER;
 		demand(&t, oracle == search_all || search_all(&t) == t.error, "all configurations");
-		timeline_init(&line, &t.all);
+		chronology_init(&line, &t.all);
 		try_depth_first(&t, &line);
 		refuted += has_windows && try_windows(&t, &line);
-		timeline_free(&line);
+		chronology_free(&line);
 		if (t.all.model == NULL || t.all.model->order != NULL)
 			try_without_search(&t);
 		if (shape->type == TRUE_REGISTERS)

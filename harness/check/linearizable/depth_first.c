@@ -100,7 +100,7 @@ static void
 advance(struct depth_first *s)
 {
 	for (; s->to->event < s->scope.end; s->to->event++, s->work++) {
-		const struct timeline_event *event = &s->line->events[s->to->event];
+		const struct chronology_event *event = &s->line->events[s->to->event];
 		const struct register_op *op = op_of(s, event->op);
 
 		if (event->completes && !is_done(s->to, op->slot))
@@ -215,12 +215,12 @@ is_at_hand(const struct depth_first *s, size_t kind)
 static void
 want_sources(struct depth_first *s)
 {
-	const struct timeline *line = s->line;
+	const struct chronology *line = s->line;
 
 	for (size_t i = 0; i < s->wanted_count; i++) {
 		uint32_t value = s->wanted[i];
 
-		for (size_t k = timeline_first_kind(line, value); k < line->kind_count && line->kinds[k].to == value;
+		for (size_t k = chronology_first_kind(line, value); k < line->kind_count && line->kinds[k].to == value;
 		     k++) {
 			s->work++;
 			if (is_at_hand(s, k))
@@ -333,7 +333,7 @@ try_all_kinds(struct depth_first *s, const struct visit_task *task)
 static void
 try_crashed(struct depth_first *s, const struct visit_task *task)
 {
-	const struct timeline *line = s->line;
+	const struct chronology *line = s->line;
 
 	if (!is_register(s) || (list_wanted(s) && is_last_chance(s))) {
 		try_all_kinds(s, task);
@@ -342,9 +342,9 @@ try_crashed(struct depth_first *s, const struct visit_task *task)
 	want_sources(s);
 	try_open(s, task->visit, task->debt - 1, false);
 	for (size_t i = s->wanted_count; i-- > 0;) {
-		size_t first = timeline_first_kind(line, s->wanted[i]);
+		size_t first = chronology_first_kind(line, s->wanted[i]);
 
-		for (size_t k = timeline_first_kind(line, s->wanted[i] + 1); k-- > first;)
+		for (size_t k = chronology_first_kind(line, s->wanted[i] + 1); k-- > first;)
 			try_kind(s, task, k);
 	}
 }
@@ -357,7 +357,7 @@ stand_at(struct depth_first *s, uint32_t visit)
 
 	memcpy(s->from, visits_get(&s->visits, visit), s->visits.size);
 	s->work += 1 + (cursor > s->from->event ? cursor - s->from->event : s->from->event - cursor) / 4;
-	timeline_seek(s->line, s->from->event);
+	chronology_seek(s->line, s->from->event);
 	spendings_select(&s->visits.spendings, s->from->spent);
 }
 
@@ -389,7 +389,7 @@ start(struct depth_first *s, uint32_t state)
 	memset(s->to, 0, s->visits.size);
 	s->to->event = (uint32_t)s->scope.begin;
 	s->to->state = state;
-	timeline_seek(s->line, s->scope.begin);
+	chronology_seek(s->line, s->scope.begin);
 	absorb_open(s, false);
 	advance(s);
 }
@@ -398,7 +398,7 @@ start(struct depth_first *s, uint32_t state)
 static void
 start_anywhere(struct depth_first *s)
 {
-	const struct timeline *line = s->line;
+	const struct chronology *line = s->line;
 
 	start(s, line->value_count);
 	keep(s, VISIT_NONE, 0);
@@ -415,7 +415,7 @@ start_anywhere(struct depth_first *s)
 }
 
 void
-depth_first_init(struct depth_first *s, struct timeline *line, const struct depth_first_scope *scope)
+depth_first_init(struct depth_first *s, struct chronology *line, const struct depth_first_scope *scope)
 {
 	assert(scope->begin == 0 || line->all.model == NULL || line->all.model->begins_unknown);
 	*s = (struct depth_first){.line = line, .scope = *scope, .furthest = VISIT_NONE};

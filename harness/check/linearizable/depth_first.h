@@ -17,8 +17,8 @@
 #ifndef DEPTH_FIRST_H
 #define DEPTH_FIRST_H
 
+#include "chronology.h"
 #include "linearization.h"
-#include "timeline.h"
 #include "visits.h"
 
 /* The part of a history to search, and how much to ask of it. Only the whole history, not relaxed, can prove it valid.
@@ -34,7 +34,7 @@ struct depth_first_scope {
 };
 
 struct depth_first {
-	struct timeline *line; /* borrowed; searches may share it */
+	struct chronology *line; /* borrowed; searches may share it */
 	struct depth_first_scope scope;
 	struct visits visits;
 	uint32_t furthest;       /* the first visit with the highest event */
@@ -47,7 +47,7 @@ struct depth_first {
 	uint64_t work;
 };
 
-void depth_first_init(struct depth_first *, struct timeline *, const struct depth_first_scope *);
+void depth_first_init(struct depth_first *, struct chronology *, const struct depth_first_scope *);
 void depth_first_free(struct depth_first *);
 
 /*

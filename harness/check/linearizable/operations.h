@@ -25,7 +25,7 @@ struct register_op {
 	size_t invoked;   /* its position in the history */
 	size_t completed; /* the same; REGISTER_NEVER: it crashed, and may take effect at any later time or never */
 
-	/* timeline_init() fills in the rest. */
+	/* chronology_init() fills in the rest. */
 	size_t slot; /* of an operation that completes: its bit in a configuration while it is open */
 	size_t kind; /* of a crashed operation: all of one kind do the same */
 	size_t rank; /* its place among those of its kind */

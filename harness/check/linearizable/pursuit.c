@@ -7,7 +7,7 @@
 #define WINDOW_FIRST   8                 /* events */
 
 struct pursuit {
-	struct timeline line;
+	struct chronology line;
 	uint64_t steps; /* that are left */
 	size_t bytes;
 };
@@ -100,7 +100,7 @@ pursuit_decide(const struct operations *all, struct budget *budget)
 	uint64_t reserve;
 	struct decision d;
 
-	timeline_init(&p.line, all);
+	chronology_init(&p.line, all);
 	reserve = can_relax(all) && p.line.kind_count > 0 ? steps / 4 : 0;
 	p.steps -= reserve;
 	d = search_whole(&p, false);
@@ -115,6 +115,6 @@ pursuit_decide(const struct operations *all, struct budget *budget)
 		}
 	}
 	budget->depth = budget_min(budget->depth, p.steps);
-	timeline_free(&p.line);
+	chronology_free(&p.line);
 	return d;
 }

@@ -3,8 +3,8 @@
 
 #include <stdlib.h>
 
+#include "chronology.h"
 #include "memory.h"
-#include "timeline.h"
 
 #define NONE SIZE_MAX
 
@@ -233,10 +233,10 @@ complete(struct pass *p, size_t i)
 }
 
 static bool
-go_through(struct pass *p, const struct timeline *line)
+go_through(struct pass *p, const struct chronology *line)
 {
 	for (size_t i = 0; i < line->event_count; i++) {
-		const struct timeline_event *event = &line->events[i];
+		const struct chronology_event *event = &line->events[i];
 
 		if (is_skipped(p, &p->all->ops[event->op]))
 			continue;
@@ -254,7 +254,7 @@ go_through(struct pass *p, const struct timeline *line)
 
 /* One pass. Returns whether it found an order. Afterwards, only the flags of `p` are of use. */
 static bool
-run(struct pass *p, const struct timeline *line)
+run(struct pass *p, const struct chronology *line)
 {
 	size_t count = p->all->count;
 	bool found;
@@ -280,10 +280,10 @@ enum verdict
 queue_order(const struct operations *all, struct linearization *order)
 {
 	struct pass p = {.all = all, .order = order};
-	struct timeline line;
+	struct chronology line;
 	enum verdict verdict = VERDICT_VALID;
 
-	timeline_init(&line, all);
+	chronology_init(&line, all);
 	if (run(&p, &line)) {
 		linearization_sort(order);
 	} else {
@@ -296,6 +296,6 @@ queue_order(const struct operations *all, struct linearization *order)
 		verdict = fails && !p.has_guessed ? VERDICT_INVALID : VERDICT_UNKNOWN;
 		linearization_free(order);
 	}
-	timeline_free(&line);
+	chronology_free(&line);
 	return verdict;
 }

@@ -45,7 +45,7 @@ begin(struct register_search *s, const struct operations *all, size_t bytes_max)
 	size_t words;
 
 	*s = (struct register_search){.at = REGISTER_NEVER};
-	timeline_init(&s->line, all);
+	chronology_init(&s->line, all);
 	list_kinds(s);
 	words = s->line.slot_count / 32 + 1;
 	configs_init(&s->now, words, s->line.kind_count, s->kind_list, bytes_max);
@@ -226,7 +226,7 @@ register_search_within(struct register_search *s, const struct operations *all, 
 	s->work_max = work_max;
 	configs_add(&s->now, s->scratch);
 	for (size_t i = 0; i < s->line.event_count; i++) {
-		const struct timeline_event *event = &s->line.events[i];
+		const struct chronology_event *event = &s->line.events[i];
 		enum verdict verdict;
 
 		if (!event->completes) {
@@ -235,7 +235,7 @@ register_search_within(struct register_search *s, const struct operations *all, 
 			s->at = event->op;
 			return verdict;
 		}
-		timeline_seek(&s->line, i + 1);
+		chronology_seek(&s->line, i + 1);
 	}
 	return VERDICT_VALID;
 }
@@ -266,7 +266,7 @@ register_search_adopt(
 	s->is_partial = true;
 	while (event < s->line.event_count && !(s->line.events[event].completes && s->line.events[event].op == at))
 		event++;
-	timeline_seek(&s->line, event);
+	chronology_seek(&s->line, event);
 	if (order == NULL)
 		return;
 	s->scratch[0] = order->state;
@@ -291,7 +291,7 @@ register_search_free(struct register_search *s)
 	configs_free(&s->now);
 	configs_free(&s->seen);
 	configs_free(&s->then);
-	timeline_free(&s->line);
+	chronology_free(&s->line);
 	free(s->kind_list);
 	free(s->scratch);
 	*s = (struct register_search){0};

@@ -26,14 +26,14 @@
 #ifndef REGISTER_SEARCH_H
 #define REGISTER_SEARCH_H
 
+#include "chronology.h"
 #include "configs.h"
 #include "linearization.h"
-#include "timeline.h"
 
 #define REGISTER_BYTES_MAX ((size_t)128 << 20) /* for each of the three sets, unless the caller says otherwise */
 
 struct register_search {
-	struct timeline line;
+	struct chronology line;
 	struct configs now;        /* the current set */
 	struct configs seen, then; /* a step goes through `seen`, and collects the next set in `then` */
 	enum config_kind *kind_list;

@@ -1,6 +1,6 @@
 /*
  * A text under each key, with get, put and append, as in Porcupine's model of a key-value store. A key begins as "",
- * and a get of nil is one of "".
+ * and nil counts as "". A key to which nothing is appended may hold other values than texts, too.
  *
  * A state is a node in a trie of texts. Appends that overlap make a different text in each order, but most of these
  * begin no text that any get returned. No operation can tell such texts apart, so the depth-first search takes them all
@@ -29,10 +29,11 @@ struct strings {
 	struct register_model model; /* the first member, so that a model is its strings */
 	struct node *nodes;
 	size_t count, capacity;
-	size_t known;   /* the nodes below this one begin the first text, or one that was read */
-	uint32_t first; /* the node of the first text */
-	uint32_t *read; /* by value: the node of a text that was read */
-	size_t read_capacity;
+	size_t known;      /* the nodes below this one begin the first text, or one that was read */
+	uint32_t first;    /* the node of the first text */
+	uint32_t *node_of; /* by value: its node, if it was read or is no text; otherwise 0 */
+	size_t value_capacity;
+	bool has_appends, has_others; /* other values than texts */
 	struct object object;
 };
 
@@ -63,13 +64,30 @@ extend(struct strings *s, uint32_t node, const struct value *text)
 	return node;
 }
 
+/* The number of a value. One that `is_known` gets a node for good. Anything but a text is a root of its own. */
+static uint32_t
+number_of(struct strings *s, const struct value *value, bool is_known)
+{
+	static const struct value empty = {.type = VALUE_STRING, .text = ""};
+	size_t count = s->object.values.count, number;
+
+	value = value->type == VALUE_NIL ? &empty : value;
+	number = value_table_add(&s->object.values, value);
+	ARRAY_GROW(s->node_of, number, s->value_capacity);
+	if (number == count)
+		s->node_of[number] = value->type == VALUE_STRING ? 0 : add_node(s, (struct node){0});
+	if (is_known && s->node_of[number] == 0)
+		s->node_of[number] = extend(s, EMPTY_TEXT, value);
+	s->has_others = s->has_others || value->type != VALUE_STRING;
+	s->known = s->count;
+	return (uint32_t)number;
+}
+
 static bool
 translate(struct object *object, const struct op *source, const struct value *value, struct register_op *op)
 {
-	static const struct value empty = {.type = VALUE_STRING, .text = ""};
 	struct strings *s = (struct strings *)object->model;
 	enum action action;
-	size_t number;
 
 	if (strcmp(source->f, "get") == 0)
 		action = source->type == OP_OK ? GET : GET_ANY;
@@ -79,18 +97,9 @@ translate(struct object *object, const struct op *source, const struct value *va
 		action = APPEND;
 	else
 		return false;
-	if (action == GET_ANY || (action == GET && value->type == VALUE_NIL))
-		value = &empty;
-	if (value->type != VALUE_STRING)
-		return false;
-	number = value_table_add(&object->values, value);
-	ARRAY_GROW(s->read, number, s->read_capacity);
-	if (action == GET) {
-		s->read[number] = extend(s, EMPTY_TEXT, value);
-		s->known = s->count;
-	}
-	op->to = ACTIONS * (uint32_t)number + action;
-	return true;
+	op->to = ACTIONS * number_of(s, action == GET_ANY ? &value_nil : value, action == GET) + action;
+	s->has_appends = s->has_appends || action == APPEND;
+	return !s->has_appends || !s->has_others;
 }
 
 static uint32_t
@@ -100,10 +109,13 @@ step(struct register_model *model, uint32_t what, uint32_t state)
 	uint32_t node = state == FIRST_TEXT ? s->first : state, action = what % ACTIONS;
 
 	if (action == GET)
-		return node == s->read[what / ACTIONS] ? state : REGISTER_ANY;
+		return node == s->node_of[what / ACTIONS] ? state : REGISTER_ANY;
 	if (action == GET_ANY || (action == APPEND && state == UNREAD_TEXT))
 		return state;
-	node = extend(s, action == PUT ? EMPTY_TEXT : node, s->object.values.values[what / ACTIONS]);
+	if (action == PUT && s->node_of[what / ACTIONS] != 0)
+		node = s->node_of[what / ACTIONS];
+	else
+		node = extend(s, action == PUT ? EMPTY_TEXT : node, s->object.values.values[what / ACTIONS]);
 	if (s->count > NODES_MAX || (s->count - s->known) * sizeof(*s->nodes) > model->bytes_max)
 		model->full = true;
 	return node == s->first ? FIRST_TEXT : node;
@@ -145,6 +157,9 @@ show(struct object *object, struct arena *arena, uint32_t state)
 	size_t length = 0;
 	char *text;
 
+	for (size_t i = 0; i < object->values.count; i++)
+		if (s->node_of[i] == end)
+			return object->values.values[i];
 	for (uint32_t node = end; node != EMPTY_TEXT; node = s->nodes[node].parent)
 		length++;
 	text = memory_alloc(length + 1);
@@ -161,36 +176,32 @@ release(struct object *object)
 	struct strings *s = (struct strings *)object->model;
 
 	free(s->nodes);
-	free(s->read);
+	free(s->node_of);
 }
 
 struct object *
 object_string(struct arena *arena, const struct check_options *options)
 {
 	struct strings *s = arena_zero(arena, sizeof(*s));
+	uint32_t first;
 
 	s->model = (struct register_model){.step = step, .is_pure = is_pure, .forget = forget, .blur = blur};
 	s->object = (struct object){.tag = "eddy.model.String",
 	    .held = "key held",
-	    .operations = "a get, a put or an append of a string",
+	    .operations = "a get, a put, or an append where all values are strings",
 	    .translate = translate,
 	    .show = show,
 	    .release = release,
 	    .model = &s->model};
 	while (s->count <= UNREAD_TEXT)
 		add_node(s, (struct node){0});
-	s->first = options->initial != NULL && options->initial->type == VALUE_STRING
-		       ? extend(s, EMPTY_TEXT, options->initial)
-		       : EMPTY_TEXT;
-	s->known = s->count;
+	first = number_of(s, options->initial != NULL ? options->initial : &value_nil, true);
+	s->first = s->node_of[first];
 	return &s->object;
 }
 
 const struct value *
 check_strings(struct arena *arena, const struct history *history, const struct check_options *options)
 {
-	if (options->initial != NULL && options->initial->type != VALUE_STRING && options->initial->type != VALUE_NIL)
-		return check_failed(
-		    arena, "--initial is %s, but the keys hold strings", check_text(arena, options->initial));
 	return object_check_keys(arena, history, options, object_string);
 }

@@ -1,5 +1,5 @@
 /* Lists events, deals slots, and sorts crashed operations into kinds. */
-#include "timeline.h"
+#include "chronology.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -18,7 +18,7 @@ has_kind(const struct register_op *op)
 static int
 by_value(const void *a, const void *b)
 {
-	const struct timeline_kind *x = a, *y = b;
+	const struct chronology_kind *x = a, *y = b;
 
 	if (x->to != y->to)
 		return x->to < y->to ? -1 : 1;
@@ -27,7 +27,7 @@ by_value(const void *a, const void *b)
 
 /* Lists every kind that occurs, once each and sorted. */
 static void
-list_kinds(struct timeline *line)
+list_kinds(struct chronology *line)
 {
 	size_t count = 0;
 
@@ -37,7 +37,7 @@ list_kinds(struct timeline *line)
 
 		op->idle = operation_is_crashed(op) && operation_is_pure(line->all.model, op);
 		if (has_kind(op))
-			line->kinds[count++] = (struct timeline_kind){.from = op->from, .to = op->to};
+			line->kinds[count++] = (struct chronology_kind){.from = op->from, .to = op->to};
 	}
 	qsort(line->kinds, count, sizeof(*line->kinds), by_value);
 	for (size_t i = 0; i < count; i++)
@@ -46,10 +46,10 @@ list_kinds(struct timeline *line)
 }
 
 static size_t
-find_kind(const struct timeline *line, const struct register_op *op)
+find_kind(const struct chronology *line, const struct register_op *op)
 {
-	const struct timeline_kind wanted = {.from = op->from, .to = op->to};
-	const struct timeline_kind *found =
+	const struct chronology_kind wanted = {.from = op->from, .to = op->to};
+	const struct chronology_kind *found =
 	    bsearch(&wanted, line->kinds, line->kind_count, sizeof(*line->kinds), by_value);
 
 	assert(found != NULL);
@@ -57,7 +57,7 @@ find_kind(const struct timeline *line, const struct register_op *op)
 }
 
 size_t
-timeline_first_kind(const struct timeline *line, uint32_t to)
+chronology_first_kind(const struct chronology *line, uint32_t to)
 {
 	size_t low = 0, high = line->kind_count;
 
@@ -74,7 +74,7 @@ timeline_first_kind(const struct timeline *line, uint32_t to)
 
 /* Lists crashed operations by kind. From here on `invoked` counts from 0 again. */
 static void
-list_crashed(struct timeline *line)
+list_crashed(struct chronology *line)
 {
 	const struct register_op *ops = line->all.ops;
 	size_t total = 0;
@@ -91,7 +91,7 @@ list_crashed(struct timeline *line)
 }
 
 static void
-mark_unseen(struct timeline *line)
+mark_unseen(struct chronology *line)
 {
 	bool *is_asked_for = memory_zero(line->value_count * sizeof(*is_asked_for));
 
@@ -104,7 +104,7 @@ mark_unseen(struct timeline *line)
 }
 
 static void
-sort_into_kinds(struct timeline *line)
+sort_into_kinds(struct chronology *line)
 {
 	list_kinds(line);
 	for (size_t i = 0; i < line->all.count; i++) {
@@ -124,7 +124,7 @@ sort_into_kinds(struct timeline *line)
 
 /* The open operation that completes first, or REGISTER_NEVER. */
 static size_t
-next_to_complete(const struct timeline *line)
+next_to_complete(const struct chronology *line)
 {
 	size_t next = REGISTER_NEVER, position = REGISTER_NEVER;
 
@@ -140,19 +140,19 @@ next_to_complete(const struct timeline *line)
 }
 
 static void
-list_completions(struct timeline *line, size_t before)
+list_completions(struct chronology *line, size_t before)
 {
 	size_t i;
 
 	while ((i = next_to_complete(line)) != REGISTER_NEVER && line->all.ops[i].completed < before) {
-		line->events[line->event_count++] = (struct timeline_event){.op = (uint32_t)i, .completes = true};
+		line->events[line->event_count++] = (struct chronology_event){.op = (uint32_t)i, .completes = true};
 		line->open[line->all.ops[i].slot] = REGISTER_NEVER;
 	}
 }
 
 /* Gives an operation the lowest slot that is free. */
 static void
-deal_slot(struct timeline *line, size_t i)
+deal_slot(struct chronology *line, size_t i)
 {
 	size_t slot = 0;
 
@@ -165,7 +165,7 @@ deal_slot(struct timeline *line, size_t i)
 }
 
 static void
-list_events(struct timeline *line)
+list_events(struct chronology *line)
 {
 	line->events = memory_alloc(2 * line->all.count * sizeof(*line->events));
 	for (size_t i = 0; i < line->all.count; i++) {
@@ -175,7 +175,7 @@ list_events(struct timeline *line)
 		if (op->idle)
 			continue;
 		list_completions(line, op->invoked);
-		line->events[line->event_count++] = (struct timeline_event){.op = (uint32_t)i};
+		line->events[line->event_count++] = (struct chronology_event){.op = (uint32_t)i};
 		if (!operation_is_crashed(op))
 			deal_slot(line, i);
 	}
@@ -183,27 +183,27 @@ list_events(struct timeline *line)
 }
 
 void
-timeline_init(struct timeline *line, const struct operations *all)
+chronology_init(struct chronology *line, const struct operations *all)
 {
-	*line = (struct timeline){.all = *all, .value_count = all->model == NULL ? operations_value_count(all) : 0};
+	*line = (struct chronology){.all = *all, .value_count = all->model == NULL ? operations_value_count(all) : 0};
 	sort_into_kinds(line);
 	list_events(line);
 }
 
 void
-timeline_free(struct timeline *line)
+chronology_free(struct chronology *line)
 {
 	free(line->events);
 	free(line->open);
 	free(line->kinds);
 	free(line->crashed);
-	*line = (struct timeline){0};
+	*line = (struct chronology){0};
 }
 
 /* ---- the cursor ---------------------------------------------------------------------- */
 
 static void
-pass(struct timeline *line, struct timeline_event event, bool forwards)
+pass(struct chronology *line, struct chronology_event event, bool forwards)
 {
 	const struct register_op *op = &line->all.ops[event.op];
 
@@ -216,7 +216,7 @@ pass(struct timeline *line, struct timeline_event event, bool forwards)
 }
 
 void
-timeline_seek(struct timeline *line, size_t event)
+chronology_seek(struct chronology *line, size_t event)
 {
 	assert(event <= line->event_count);
 	while (line->cursor < event)
