@@ -12,7 +12,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/bench/figures.sh
 eddy=$build/bin/eddy
 rounds=5 # of what is repeated
-parts="machine echo start saturation delivered simulation traced large raft checkers histories pages class messages length"
+parts="machine echo start saturation delivered simulation traced large raft checkers histories linearizable pages class messages length"
 
 # ---- help -------------------------------------------------------------------
 
@@ -342,7 +342,7 @@ part_checkers() {
 judge() {
 	local runs=1
 
-	case $1 in broadcast | g-set | list-append) runs=$rounds ;; esac
+	case $1 in register | broadcast | g-set | list-append) runs=$rounds ;; esac
 	"$build/bench/histories" "$1" "$2" >"$scratch/history"
 	size_mb=$(calc %.1f "$(wc -c <"$scratch/history") / 1e6")
 	seconds=$(for _ in $(seq "$runs"); do
@@ -365,6 +365,7 @@ part_histories() {
 				row "$form, MB read in a second" "$(calc %.0f "$size_mb / $seconds")" "" '>=' 150
 				row "$form, memory by the file's size" "$(calc %.2f "$mib * 1.048576 / $size_mb")" "" '<=' 2
 				;;
+			register-1000000) row "$form, $count, time" "$seconds" "s" '<=' 3 ;;
 			list-append-1000000)
 				row "$form, $count, time" "$seconds" "s" '<=' 2
 				row "$form, $count, memory" "$mib" "MiB" '<=' 1024
@@ -373,6 +374,47 @@ part_histories() {
 		done
 	done
 	command_line "$build/bench/histories FORM COUNT >history; $build/bench/usage /dev/stderr $eddy check -q history"
+}
+
+# ---- hard searches ---------------------------------------------------------------------
+
+# prove ARGUMENT...: prints the seconds that `eddy check` takes for a history of `objects`, or why it is not valid.
+prove() {
+	"$build/bench/objects" "$@" >"$scratch/history"
+	usage "$eddy" check -q "$scratch/history"
+	if grep -q 'true$' "$scratch/output"; then
+		calc '%.2f\n' "$(field 1) + $(field 2)"
+	else
+		echo "not proved: $*"
+	fi
+}
+
+# Prints what is no number, or else the highest number.
+worst() { awk '/^[0-9]/ { if ($1 >= most) most = $1; next } { odd = $0 } END { print odd != "" ? odd : most }'; }
+
+# registers PROCESSES: prints the seconds for each of 12 registers.
+registers() {
+	for crashes in 20 50 200; do
+		for values in 0 5; do
+			prove log 1000 "$1" $crashes $values 1
+			prove log 1000 "$1" $crashes $values 2 500
+		done
+	done
+}
+
+part_linearizable() {
+	heading "Hard searches for a linearization"
+	table "\`eddy check\`, reading included: processor time"
+	for processes in 5 10; do
+		row "a register, 1000 operations of $processes processes, 2 to 20 % crash: the worst of 12" \
+			"$(registers $processes | worst)" s '<=' 0.1
+	done
+	row "a register, 100000 operations of 10 processes, 20 % crash" "$(prove log 100000 10 200 5 1 500)" s '<=' 2
+	row "a register, 1000000 operations of 10 processes" "$(prove register 1000000 10 0 5 1)" s '<=' 3
+	row "a queue, 100000 operations of 10 processes" "$(prove fifo-queue 100000 10 0 0 1)" s '<=' 1
+	row "the same, 5 % crash" "$(prove fifo-queue 100000 10 50 0 1 500)" s '<=' 1
+	row "a lock, 100000 operations of 10 processes, 5 % crash" "$(prove mutex 100000 10 50 0 1 500)" s '<=' 1
+	command_line "$build/bench/objects TYPE OPERATIONS PROCESSES CRASHES VALUES SEED [LATE] >history; $eddy check -q history"
 }
 
 # ---- pages -----------------------------------------------------------------------------

@@ -77,7 +77,8 @@ hard_histories_are_proved_valid(void **state)
 	    {TRUE_REGISTER, .operations = 2000, .processes = 64, .crashes = 200, .late = 500},
 	    {TRUE_QUEUE, .operations = 5000, .processes = 30, .crashes = 50, .late = 500},
 	    {TRUE_REGISTERS, .operations = 2000, .processes = 20, .values = 5, .crashes = 50, .single = true},
-	    {TRUE_REGISTERS, .operations = 1000, .processes = 5, .values = 5, .crashes = 100},
+	    {TRUE_REGISTERS, .operations = 1000, .processes = 5, .values = 5, .crashes = 20},
+	    {TRUE_REGISTERS, .operations = 1000, .processes = 5, .crashes = 100},
 	};
 
 	(void)state;
@@ -135,31 +136,23 @@ errors_behind_hard_histories_are_found(void **state)
 	    &several, DO(0, txn, "[[:write 0 -1]]") DO(0, txn, "[[:write 0 -2]]") DO(0, txn, "[[:read 0 -1]]"));
 }
 
-/* Writes of 1 and 2 overlap, and reads take turns to need one more of them than there are. */
+/* Transactions of several keys that overlap a lot are hard for every search. */
 static void
 giving_up_names_the_flag(void **state)
 {
-	struct buffer text = {0};
-	struct history history;
+	const struct true_shape shape = {TRUE_REGISTERS, .operations = 200, .processes = 24};
 	const struct value *result;
-	const int pairs = 10;
+	struct history history;
 
 	(void)state;
-	for (int i = 0; i < pairs; i++)
-		for (int value = 1; value <= 2; value++)
-			buffer_printf(&text,
-			    "{:process %d, :type :invoke, :f :txn, :value [[:write 0 %d] [:write 1 %d]]}\n",
-			    2 * i + value, value, 2 * i + value);
-	for (int i = 0; i < pairs; i++)
-		buffer_append_string(&text, DO(0, txn, "[[:read 0 1]]") DO(0, txn, "[[:read 0 2]]"));
-	buffer_append_string(&text, DO(0, txn, "[[:read 0 2] [:read 1 1]]"));
-	history_from(&history, buffer_string(&text));
+	true_history(&history, &shape, 1);
 	result = check_multi_register(&history.arena, &history, &frugal);
 	assert_prints(value_get(result, "valid?"), ":unknown");
 	assert_prints(value_get(result, "cause"), ":out-of-work");
 	assert_mentions(value_get(result, "error"), "--search-budget");
+	result = check_multi_register(&history.arena, &history, &(const struct check_options){.search_budget = 100});
+	assert_prints(value_get(result, "valid?"), "true");
 	history_free(&history);
-	buffer_free(&text);
 }
 
 /* ---- what only some objects have ------------------------------------------------------------------ */

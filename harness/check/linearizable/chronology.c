@@ -91,7 +91,7 @@ list_crashed(struct chronology *line)
 }
 
 static void
-mark_unseen(struct chronology *line)
+mark_unseen_writes(struct chronology *line)
 {
 	bool *is_asked_for = memory_zero(line->value_count * sizeof(*is_asked_for));
 
@@ -106,6 +106,8 @@ mark_unseen(struct chronology *line)
 static void
 sort_into_kinds(struct chronology *line)
 {
+	struct register_model *model = line->all.model;
+
 	list_kinds(line);
 	for (size_t i = 0; i < line->all.count; i++) {
 		struct register_op *op = &line->all.ops[i];
@@ -116,8 +118,10 @@ sort_into_kinds(struct chronology *line)
 		op->rank = line->kinds[op->kind].invoked++;
 	}
 	list_crashed(line);
-	if (line->all.model == NULL && line->kind_count > 0)
-		mark_unseen(line);
+	if (model == NULL && line->kind_count > 0)
+		mark_unseen_writes(line);
+	for (size_t i = 0; model != NULL && model->is_unseen != NULL && i < line->kind_count; i++)
+		line->kinds[i].is_unseen = model->is_unseen(model, line->kinds[i].to);
 }
 
 /* ---- events ------------------------------------------------------------------------ */

@@ -18,7 +18,7 @@ struct chronology_event {
 /* Crashed operations that do the same thing. */
 struct chronology_kind {
 	uint32_t from, to;
-	bool is_unseen;   /* it writes a value to a register that no operation asks for */
+	bool is_unseen;   /* it writes only what no operation asks for */
 	uint32_t invoked; /* how many were invoked before the cursor */
 	size_t first;     /* where they begin in `crashed` */
 };

@@ -130,6 +130,18 @@ search_breadth_first(
 	return verdict;
 }
 
+/*
+ * Whether the search through all configurations may find more than this. Of an error, it shows every state that the
+ * object can have been in. But where states must be blurred, they are too many.
+ */
+static bool
+may_tell_more(const struct operations *all, const struct decision *d)
+{
+	if (d->verdict == VERDICT_INVALID && d->has_order)
+		return all->model == NULL || all->model->blur == NULL;
+	return d->verdict != VERDICT_VALID;
+}
+
 static void
 adopt(struct register_search *search, const struct operations *all, struct decision *d)
 {
@@ -152,7 +164,7 @@ decide(struct register_search *search, const struct operations *all, struct budg
 	if (verdict != VERDICT_UNKNOWN)
 		return verdict;
 	d = decide_by_one_order(all, budget);
-	if (d.verdict != VERDICT_VALID && breadth > BUDGET_LEAST) {
+	if (breadth > BUDGET_LEAST && may_tell_more(all, &d)) {
 		budget->breadth = breadth;
 		verdict = search_breadth_first(search, all, budget, breadth);
 	}

@@ -7,7 +7,8 @@
 
 #include "common/toolkit/array.h"
 
-#define MOVE_WORK 8 /* steps that a move counts as */
+#define MOVE_WORK  8 /* steps that a move counts as */
+#define MODEL_WORK 4 /* and a question to a model */
 
 /* The moves from a visit, in the order in which they are tried. */
 enum moves { MOVES_DUE, MOVES_OPEN, MOVES_CRASHED };
@@ -63,13 +64,14 @@ note(const struct depth_first *s, size_t i)
 
 /* Lets an open operation take effect if it can, and only reads. */
 static void
-absorb(const struct depth_first *s, size_t i)
+absorb(struct depth_first *s, size_t i)
 {
 	struct register_model *model = s->line->all.model;
 	const struct register_op *op = op_of(s, i);
 	bool reads =
 	    model != NULL && model->is_read != NULL ? model->is_read(model, op->to) : operation_is_pure(model, op);
 
+	s->work += model != NULL ? MODEL_WORK : 0;
 	if (reads && operation_step(model, op, s->to->state) == s->to->state) {
 		flip_done(s->to, op->slot);
 		note(s, i);
@@ -78,7 +80,7 @@ absorb(const struct depth_first *s, size_t i)
 
 /* Absorbs what the state allows. If `covers`, a write has just taken effect, and so all open writes are covered. */
 static void
-absorb_open(const struct depth_first *s, bool covers)
+absorb_open(struct depth_first *s, bool covers)
 {
 	uint32_t covered = 0;
 
@@ -120,7 +122,7 @@ move(struct depth_first *s, size_t i, bool overwritten)
 	const struct register_op *op = op_of(s, i);
 	uint32_t state = overwritten ? s->from->state : operation_step(model, op, s->from->state);
 
-	s->work += is_register(s) ? 1 : MOVE_WORK;
+	s->work += model != NULL ? MODEL_WORK : 1;
 	if (state == REGISTER_ANY)
 		return false;
 	s->work += MOVE_WORK + s->line->slot_count / 2;
@@ -312,7 +314,10 @@ try_kind(struct depth_first *s, const struct visit_task *task, size_t kind)
 		spendings_retract(spendings);
 }
 
-/* Writes that nobody sees are all alike, so one stands for them. It is the cheapest to lose, and is tried first. */
+/*
+ * Writes that nobody sees can only make a compare-and-set fail. One stands for them all. It is the cheapest to lose,
+ * and is tried first.
+ */
 static void
 try_all_kinds(struct depth_first *s, const struct visit_task *task)
 {
@@ -322,7 +327,7 @@ try_all_kinds(struct depth_first *s, const struct visit_task *task)
 	for (size_t k = s->line->kind_count; k-- > 0;) {
 		if (!s->line->kinds[k].is_unseen)
 			try_kind(s, task, k);
-		else if (is_at_hand(s, k))
+		else if (is_register(s) && is_at_hand(s, k))
 			unseen = k;
 	}
 	if (unseen != SIZE_MAX)

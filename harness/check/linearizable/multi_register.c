@@ -8,6 +8,7 @@
 struct registers {
 	struct lists lists; /* the first member, so that a model is its registers */
 	struct value_table keys, txns;
+	struct value_table read; /* the values that any transaction reads */
 	struct object object;
 };
 
@@ -49,6 +50,8 @@ translate(struct object *object, const struct op *source, const struct value *tx
 
 		value_table_add(&registers->keys, mop->items[1]);
 		value_table_add(&object->values, value_in(mop));
+		if (reads(mop))
+			value_table_add(&registers->read, value_in(mop));
 		if (source->type == OP_OK && reads(mop) && value_in(mop)->type == VALUE_NIL)
 			object->tells_more = true;
 		/* This makes a register unknown again, which no single register can express. */
@@ -130,6 +133,22 @@ is_read(struct register_model *model, uint32_t what)
 	return true;
 }
 
+static bool
+is_unseen(struct register_model *model, uint32_t what)
+{
+	const struct registers *registers = (struct registers *)model;
+	const struct value *txn = registers->txns.values[what / 2];
+
+	for (size_t i = 0; i < txn->count; i++) {
+		const struct value *value = value_in(txn->items[i]);
+
+		if (!reads(txn->items[i]) &&
+		    (value->type == VALUE_NIL || value_table_find(&registers->read, value) != VALUE_TABLE_NONE))
+			return false;
+	}
+	return true;
+}
+
 static void
 release(struct object *object)
 {
@@ -137,6 +156,7 @@ release(struct object *object)
 
 	value_table_free(&registers->keys);
 	value_table_free(&registers->txns);
+	value_table_free(&registers->read);
 }
 
 struct object *
@@ -150,6 +170,7 @@ object_multi_register(struct arena *arena, const struct check_options *options)
 	    .forget = lists_forget,
 	    .project = project,
 	    .is_read = is_read,
+	    .is_unseen = is_unseen,
 	    .begins_unknown = true};
 	registers->object = (struct object){.tag = "knossos.model.MultiRegister",
 	    .held = "registers held",

@@ -62,6 +62,8 @@ struct register_model {
 	bool (*project)(struct register_model *, uint32_t what, size_t index, struct register_part *);
 	/* Whether an operation only reads, though it may turn an unknown part of the state into a known one. */
 	bool (*is_read)(struct register_model *, uint32_t what);
+	/* Whether an operation is of no use to any other in the history, since none reads what it writes. */
+	bool (*is_unseen)(struct register_model *, uint32_t what);
 	/* One state that stands for all those which no operation of the history can tell from this one. */
 	uint32_t (*blur)(struct register_model *, uint32_t state);
 	bool begins_unknown; /* the first state allows all that any other state allows */
