@@ -172,7 +172,7 @@ doubt_keys(struct trial *t, const struct value *fields)
 		try_field(t, fields->items[i]->text);
 		tried++;
 	}
-	if (may_have_keys(t) && t->judgement.histories->has_no_values &&
+	if (may_have_keys(t) && t->judgement.histories->has_no_values && reading->pairs == PAIRS_UNSAID &&
 	    !recognition_lists(reading->ignored, "value") && audit_may_be_key(t->history, "value"))
 		try_field(t, "value");
 }

@@ -38,10 +38,14 @@ history_member_of(const struct value *key)
 	return (enum history_member)member;
 }
 
-/* A loose history may have nil for a number that is not known, and programs in other languages write 5.0 for 5. */
+/* A loose history may have nil for a number that is not known, and programs in other languages write 5.0 or "5" for 5.
+ */
 static const struct value *
 loose_number(struct history_reader *reader, const struct value *value)
 {
+	if (reader->loose && value->type == VALUE_STRING && value->length > 0 &&
+	    strspn(value->text, "0123456789") == value->length)
+		return value_integer_text(&reader->scratch, value->text, value->length);
 	if (!reader->loose || value->type != VALUE_REAL || !(value->real >= 0 && value->real < (double)INT64_MAX))
 		return value;
 	return value_int(&reader->scratch, (int64_t)value->real);
@@ -80,6 +84,8 @@ take_time(struct history_reader *reader, const struct value *value, int64_t *tim
 {
 	bool is_real = value->type == VALUE_REAL;
 
+	if (!is_real)
+		value = loose_number(reader, value);
 	if (reader->loose && reader->time_unit == 0 && is_real && value->real > floor(value->real))
 		scale_times(reader, value->real);
 	if (reader->time_unit != 0 && (is_real || (value->type == VALUE_INT && value->integer >= 0)))
@@ -126,9 +132,6 @@ take_process(struct history_reader *reader, const struct value *value, struct hi
 	value = loose_number(reader, value);
 	if (value->type == VALUE_NIL && reader->loose)
 		return true;
-	if (reader->loose && value->type == VALUE_STRING && value->length > 0 &&
-	    strspn(value->text, "0123456789") == value->length)
-		value = value_integer_text(&reader->scratch, value->text, value->length); /* "1" is process 1 */
 	pending->has_process = true;
 	if (value_is_keyword(value, "nemesis")) {
 		pending->op.process = PROCESS_NEMESIS;

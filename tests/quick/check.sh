@@ -8,6 +8,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 about='eddy check: '
 eddy=$(cd "$build/bin" && pwd)/eddy
+histories=$(pwd)/tests/histories
 cd "$scratch" || exit 1
 
 # says STATUS TEXT COMMAND...: the command must end with this status, and print the text.
@@ -72,6 +73,62 @@ judge 0 ':valid? true' 'a transaction that contradicts itself, for the Elle of M
 END
 check 'the same for the latest Elle' says 1 ':internal' "$eddy" check -m wr --anomalies internal --elle latest history
 
+# ---- histories of other tools -----------------------------------------------------
+
+# lacks STATUS TEXT COMMAND...: the command must end with this status, and not print the text.
+lacks() {
+	unwanted_status=$1 unwanted=$2
+	shift 2
+	says "$unwanted_status" '' "$@" && ! grep -qF -e "$unwanted" output
+}
+
+while IFS='|' read -r file flags ending words; do
+	# shellcheck disable=SC2086 # flags are words
+	case $file,$words in
+	,* | '#'*) ;;
+	*,!*) check "$file $flags" lacks "$ending" "${words#!}" "$eddy" check $flags "$histories/$file" ;;
+	*) check "$file $flags" says "$ending" "$words" "$eddy" check $flags "$histories/$file" ;;
+	esac
+done <"$histories/cases"
+
+head -n 3 "$histories/key-field.edn" | gzip >parts.gz
+tail -n +4 "$histories/key-field.edn" | gzip >>parts.gz
+check 'gzip, in two parts' says 1 ':failures ["a"]' "$eddy" check parts.gz
+gzip <"$histories/key-field.edn" >whole.gz
+head -c $(($(wc -c <whole.gz) - 6)) whole.gz >cut.gz
+check 'gzip that is cut off' says 1 'gzip data are cut off' "$eddy" check cut.gz
+{ cat cut.gz && echo 'no checksum'; } >damaged.gz
+check 'gzip that is damaged' says 254 'gzip data are damaged' "$eddy" check damaged.gz
+dd if=/dev/null of=huge bs=1048576 seek=1025 2>/dev/null
+check 'a file past the limit is not even read' says 254 'longer than 1073741824 bytes' "$eddy" check --memory-limit 100 huge
+check 'warnings beside a line' says 0 'locks.edn: warning: --initial has no effect on mutex' \
+	"$eddy" check -q -m mutex --initial 0 "$histories/keyed-locks.edn"
+
+# ---- stored runs ------------------------------------------------------------------
+
+store() {
+	folder=$1
+	shift
+	"$eddy" sim -q --store "$folder" --minimise-budget 0 "$@" >/dev/null 2>&1
+}
+store weak -w txn-rw-register --node txn-rw-register-hat --node-count 3 --concurrency 6 --rate 40 --time-limit 2 \
+	--latency 100 --consistency-models read-committed
+check "a run's own flags" says 0 '--consistency-models read-committed' "$eddy" check weak/latest
+check 'the same for its history' says 0 ':valid? true' "$eddy" check weak/latest/history.edn
+check "the user's flags count more" says 1 'the run itself was valid' "$eddy" check -c serializable weak/latest
+store swarm -w txn-rw-register --node txn-rw-register-hat --swarm --seed 2
+check 'the flags that a swarm drew' says 0 '--strict' "$eddy" check swarm/latest
+echo '{:protocol {:valid? false}, :valid? false}' >weak/latest/results.edn
+sed 's/"verdict":"valid"/"verdict":"invalid"/' weak/latest/test.json >test.json && mv test.json weak/latest
+check 'what only the run saw' says 1 'invalid for its :protocol' "$eddy" check weak/latest
+rm weak/latest/results.edn
+check 'a run that did not end' says 2 'the run did not end' "$eddy" check weak/latest
+mkdir maelstrom
+cp "$histories/stale-counter.txt" maelstrom/history.txt
+printf '%s\n' 'INFO [jepsen test runner] jepsen.core: Command line:' 'lein run test -w g-counter --bin node.py --rate 5' \
+	>maelstrom/jepsen.log
+check "the flags in Maelstrom's log" says 0 '"-w g-counter"' "$eddy" check maelstrom/history.txt
+
 # ---- answers --------------------------------------------------------------------
 
 from_standard_input() { "$eddy" check - <run/history.edn; }
@@ -88,6 +145,8 @@ case $build in
 *)
 	check 'a history that takes too much memory' says 2 'unknown	nothing was judged: it takes more than 30 MiB' \
 		"$eddy" check -q --memory-limit 30 long
+	[ "$(uname)" != Linux ] || check 'the limit that was reached' says 2 '30 MiB of memory (the limit of ulimit -v)' \
+		sh -c 'ulimit -v 30720 && exec "$@"' - "$eddy" check -q long
 	;;
 esac
 check 'the same with more memory' says 2 "$(printf 'long\tunknown')" "$eddy" check -q --memory-limit 300 long
