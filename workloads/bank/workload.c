@@ -178,7 +178,7 @@ const struct workload bank_workload = {
     .may_be_eventual = true,
     .explain = {.why = why_bank, .meanings = bank_meanings},
     .histories.flags = FUNCTIONS("allow-negative-balances", "consistency-models", "total-amount"),
-    .histories.functions = FUNCTIONS("read", "transfer"),
+    .histories.functions = FUNCTIONS("read", "snapshot", "transfer"),
     .histories.exceeds_model = has_snapshots,
     .figures = bank_figures,
     .promises = promises,
