@@ -20,7 +20,7 @@ enum reading_order { ORDER_UNSAID, ORDER_FILE, ORDER_TIME, ORDER_INDEX };
 
 /* How to read somebody else's history, where the file leaves that open. Zero means that nobody has said it. */
 struct reading {
-	const char *key;            /* the field that names an operation's object */
+	const char *const *keys;    /* the fields that together name an operation's object; ends with NULL */
 	const char *const *values;  /* fields that stand for :value; ends with NULL */
 	const char *const *ignored; /* fields and functions that do not matter; ends with NULL */
 	enum reading_order order;

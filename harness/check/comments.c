@@ -44,6 +44,7 @@ struct comments {
 	struct written *written;
 	size_t written_count, written_capacity;
 	struct value *errors, *lines;
+	const char *stale; /* says that a read lacks a row that was written before it began; NULL: none does */
 };
 
 static bool
@@ -128,6 +129,16 @@ mark(struct comments *c, const struct value *key, const struct value *rows, size
 }
 
 static void
+find_stale(struct comments *c, const struct op *op, size_t at, size_t key)
+{
+	for (size_t i = 0; i < c->written_count && (int64_t)c->written[i].completed < op->pair && c->stale == NULL; i++)
+		if (c->rows[c->written[i].row].read != at + 1 && c->rows[c->written[i].row].key == key)
+			c->stale =
+			    arena_printf(c->arena, "operation %lld did not read %s, which was written before it began",
+				(long long)op->index, check_text(c->arena, c->table.values[c->written[i].row]));
+}
+
+static void
 judge_read(struct comments *c, const struct op *op, size_t at)
 {
 	const struct value *key = c->keyed ? op->value->items[0] : NULL;
@@ -141,6 +152,7 @@ judge_read(struct comments *c, const struct op *op, size_t at)
 		if (row->read != at + 1 && row->key == number)
 			value_push(c->arena, missing, c->table.values[c->written[i].row]);
 	}
+	find_stale(c, op, at, number);
 	if (missing->count == 0)
 		return;
 	error = value_collection(c->arena, VALUE_MAP);
@@ -186,6 +198,8 @@ check_comments(struct arena *arena, const struct history *history, const struct 
 	value_put_keyword(arena, result, "errors", c.errors);
 	if (c.lines->count > 0)
 		value_put_keyword(arena, result, "eddy/explanation", c.lines);
+	if (c.stale != NULL && c.errors->count == 0)
+		answer = check_overlooked(arena, result, options, c.stale);
 	for (size_t i = 0; i < c.table.count && answer == result; i++)
 		if (c.rows[i].read > 0 && !c.rows[i].tried)
 			answer = check_overlooked(arena, result, options,

@@ -16,6 +16,7 @@ struct trial {
 	const struct history *history; /* in the order that was chosen */
 	struct judgement judgement;    /* of the reading that stands so far */
 	struct value *warnings;
+	int keys_tried;
 };
 
 static enum verdict
@@ -28,6 +29,12 @@ static bool
 contradict(const struct judgement *a, const struct judgement *b)
 {
 	return verdict(a) != verdict(b) && verdict(a) != VERDICT_UNKNOWN && verdict(b) != VERDICT_UNKNOWN;
+}
+
+static bool
+is_guessed(const struct trial *t)
+{
+	return t->options->model == NULL && t->options->test.workload == NULL;
 }
 
 static struct judgement
@@ -53,7 +60,7 @@ doubt(struct trial *t, const char *fmt, ...)
 	va_list ap;
 
 	va_start(ap, fmt);
-	t->judgement = check_unjudged(t->arena, t->history, arena_vprintf(t->arena, fmt, ap));
+	t->judgement = check_unknown(t->arena, t->history, arena_vprintf(t->arena, fmt, ap));
 	va_end(ap);
 }
 
@@ -86,12 +93,15 @@ choose_order(struct trial *t, const struct disorder *disorder)
 		judge_in_order(t, disorder->order);
 		return;
 	}
-	if (sorted->fault != NULL && t->history->fault == NULL) {
-		warn(t, "%s, even within one process, so it was ignored", disorder->evidence);
-		judge_in_order(t, ORDER_FILE);
+	judge_in_order(t, ORDER_FILE);
+	if (sorted->fault != NULL) {
+		(verdict(&t->judgement) == VERDICT_INVALID ? doubt : warn)(t,
+		    "%s, and by :%s the operations of a process overlap. If the lines are of one run and in the order "
+		    "of events, "
+		    "give --order file",
+		    disorder->evidence, name);
 		return;
 	}
-	judge_in_order(t, ORDER_FILE);
 	other = judge(t, sorted, &t->check);
 	if (verdict(&other) != verdict(&t->judgement))
 		doubt(t,
@@ -134,18 +144,24 @@ try_split(struct trial *t, const struct check_options *check, const char *what, 
 	if (verdict(&t->judgement) == VERDICT_VALID && t->history->count >= CONVINCING_LINES)
 		warn(t, "if %s, the history is invalid (%s)", what, split);
 	else
-		doubt(t, "the history is %s if %s (%s), and %s if it is about one object (%s)",
-		    verdict_name(verdict(&other)), what, split, verdict_name(verdict(&t->judgement)), whole);
+		doubt(t, "the history is %s if %s (%s), and %s if not (%s)", verdict_name(verdict(&other)), what, split,
+		    verdict_name(verdict(&t->judgement)), whole);
 }
 
 static void
 try_field(struct trial *t, const char *field)
 {
 	struct check_options check = t->check;
+	const char *flag = "--key ";
 
-	check.reading.key = field;
-	try_split(t, &check, arena_printf(t->arena, ":%s names an object", field),
-	    arena_printf(t->arena, "--key %s", field), arena_printf(t->arena, "--ignore %s", field));
+	if (!audit_may_be_key(t->history, field, t->judgement.histories->has_no_values))
+		return;
+	check.reading.keys = audit_add_key_field(t->arena, t->judgement.keys, field);
+	for (const char *const *key = check.reading.keys; *key != NULL; key++)
+		flag = arena_printf(t->arena, "%s%s%s", flag, *key, key[1] != NULL ? "," : "");
+	try_split(t, &check, arena_printf(t->arena, ":%s names an object", field), flag,
+	    arena_printf(t->arena, "--ignore %s", field));
+	t->keys_tried++;
 }
 
 static bool
@@ -153,28 +169,54 @@ may_have_keys(const struct trial *t)
 {
 	const struct judgement *j = &t->judgement;
 
-	return verdict(j) != VERDICT_UNKNOWN && j->histories != NULL && j->histories->is_one_object && j->key == NULL &&
-	       !j->has_pairs;
+	return verdict(j) != VERDICT_UNKNOWN && j->histories != NULL && j->histories->is_one_object && !j->has_pairs;
+}
+
+/* Keys in the values, where the operations do not prove it. */
+static void
+doubt_pairs(struct trial *t)
+{
+	struct check_options check = t->check;
+	const char *asking;
+
+	if (!may_have_keys(t) || t->judgement.keys != NULL || check.reading.pairs != PAIRS_UNSAID)
+		return;
+	check.reading.pairs = PAIRS_KEYED;
+	if (audit_pairs(t->history) != PAIRS_NONE)
+		try_split(t, &check, "its values are [key value]", "--independent", "--independent=false");
+	else if ((asking = audit_asking_read(t->arena, t->history)) != NULL)
+		doubt(t,
+		    "%s. If that is a key, every :value must be [key value], or the key a field of its own; if not, "
+		    "give "
+		    "--independent=false",
+		    asking);
+	if (may_have_keys(t) && t->judgement.histories->has_no_values &&
+	    !recognition_lists(check.reading.ignored, "value"))
+		try_field(t, "value");
 }
 
 static void
-doubt_keys(struct trial *t, const struct value *fields)
+doubt_fields(struct trial *t, const struct value *fields)
 {
-	struct check_options check = t->check;
-	const struct reading *reading = &t->check.reading;
+	for (size_t i = 0; i < fields->count && t->keys_tried < KEYS_TRIED && may_have_keys(t); i++)
+		if (!recognition_lists(t->judgement.keys, fields->items[i]->text))
+			try_field(t, fields->items[i]->text);
+}
 
-	check.reading.pairs = PAIRS_KEYED;
-	if (may_have_keys(t) && reading->pairs == PAIRS_UNSAID && audit_pairs(t->history) != PAIRS_NONE)
-		try_split(t, &check, "its values are [key value]", "--independent", "--independent=false");
-	for (size_t i = 0, tried = 0; i < fields->count && tried < KEYS_TRIED && may_have_keys(t); i++) {
-		if (!audit_may_be_key(t->history, fields->items[i]->text))
-			continue;
-		try_field(t, fields->items[i]->text);
-		tried++;
-	}
-	if (may_have_keys(t) && t->judgement.histories->has_no_values && reading->pairs == PAIRS_UNSAID &&
-	    !recognition_lists(reading->ignored, "value") && audit_may_be_key(t->history, "value"))
-		try_field(t, "value");
+/* Reads and writes under keys are taken for registers, but other models have these functions, too. */
+static void
+doubt_registers(struct trial *t)
+{
+	const struct judgement *j = &t->judgement;
+	const struct history *plain;
+	const char *other;
+
+	if (verdict(j) != VERDICT_INVALID || !is_guessed(t) || j->histories->stand_in == NULL ||
+	    (plain = audit_keys(t->arena, j->history, NULL).plain) == NULL)
+		return;
+	if ((other = guess_name(plain)) != NULL && strcmp(other, j->histories->stand_in) != 0)
+		doubt(t, "the history is invalid with -w %s, but its values look like those of -m %s: say which it is",
+		    j->name, other);
 }
 
 /* ---- what else may have made the verdict ------------------------------------------------------------ */
@@ -196,19 +238,23 @@ doubt_functions(struct trial *t)
 		    (long long)op->index, op->f, j->name, op->f);
 }
 
+/* The checkers of simple objects believe the type and the value of a completion. */
 static void
-doubt_arguments(struct trial *t)
+doubt_completions(struct trial *t)
 {
 	const struct judgement *j = &t->judgement;
-	const char *changed;
+	void (*say)(struct trial *, const char *, ...) = verdict(j) == VERDICT_INVALID ? doubt : warn;
+	const char *changed, *field;
 
-	if (j->histories == NULL || (!j->histories->is_one_object && j->histories->stand_in == NULL) ||
-	    (changed = audit_changed_argument(t->arena, j->history)) == NULL)
+	if (j->histories == NULL || (!j->histories->is_one_object && j->histories->stand_in == NULL))
 		return;
-	if (verdict(j) == VERDICT_INVALID)
-		doubt(t, "%s. Both lines must have the argument as their :value, or one of them nil", changed);
-	else
-		warn(t, "%s", changed);
+	if ((changed = audit_changed_argument(t->arena, j->history)) != NULL)
+		say(t, "%s. Both lines must have the argument as their :value, or one of them nil", changed);
+	else if ((field = audit_denying_field(j->history, &t->check.reading)) != NULL)
+		say(t,
+		    "an operation has :type :ok, but :%s false. If it had no effect, its type must be :fail; if it "
+		    "had, give --ignore %s",
+		    field, field);
 }
 
 /* Maelstrom's counters may be stale until their final reads, and history.txt does not say whether it has any. */
@@ -229,15 +275,13 @@ doubt_finals(struct trial *t)
 static void
 doubt_success(struct trial *t)
 {
-	const struct options *options = t->options;
-
 	if (verdict(&t->judgement) != VERDICT_VALID)
 		return;
 	for (size_t i = 0; i < t->history->count; i++)
 		if (op_is_client(&t->history->ops[i]) && t->history->ops[i].type == OP_OK)
 			return;
-	if (t->check.strict || (options->model == NULL && options->test.workload == NULL))
-		doubt(t, "no operation succeeded");
+	if (t->check.strict || is_guessed(t))
+		doubt(t, "nothing was judged: no operation succeeded");
 	else
 		warn(t, "no operation succeeded, so nothing could be wrong. Jepsen ignores that; --strict does not");
 }
@@ -288,7 +332,7 @@ unused_fields(const struct trial *t, const struct value *fields)
 	if (j->histories == NULL || (j->is_workload && !j->histories->is_one_object && j->histories->stand_in == NULL))
 		return NULL;
 	for (size_t i = 0; i < fields->count; i++)
-		if (j->key == NULL || strcmp(fields->items[i]->text, j->key) != 0)
+		if (!recognition_lists(j->keys, fields->items[i]->text))
 			value_push(t->arena, unused, fields->items[i]);
 	return unused->count > 0 ? unused : NULL;
 }
@@ -311,8 +355,10 @@ check_with_doubts(struct arena *arena, const struct history *loaded, const struc
 	settle_order(&t);
 	doubt_success(&t);
 	doubt_functions(&t);
-	doubt_arguments(&t);
-	doubt_keys(&t, fields);
+	doubt_completions(&t);
+	doubt_pairs(&t);
+	doubt_fields(&t, fields);
+	doubt_registers(&t);
 	doubt_finals(&t);
 	suggest_initial(&t);
 

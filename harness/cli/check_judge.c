@@ -8,8 +8,8 @@
 #include "harness/run/guess.h"
 #include "harness/run/workload.h"
 
-static struct judgement
-unknown(struct arena *arena, const struct history *history, const char *why)
+struct judgement
+check_unknown(struct arena *arena, const struct history *history, const char *why)
 {
 	struct value *results = value_collection(arena, VALUE_MAP);
 
@@ -21,7 +21,7 @@ unknown(struct arena *arena, const struct history *history, const char *why)
 struct judgement
 check_unjudged(struct arena *arena, const struct history *history, const char *why)
 {
-	return unknown(arena, history, arena_printf(arena, "nothing was judged: %s", why));
+	return check_unknown(arena, history, arena_printf(arena, "nothing was judged: %s", why));
 }
 
 /* ---- what to judge it as ------------------------------------------------------------------ */
@@ -51,7 +51,8 @@ guess(struct arena *arena, const struct history *history, const struct reading *
 	const struct workload *workload = name != NULL ? workload_find(name) : NULL;
 	const struct recognition *histories = workload != NULL ? &workload->histories : NULL;
 
-	if (histories != NULL && histories->stand_in != NULL && (reading->pairs == PAIRS_PLAIN || reading->key != NULL))
+	if (histories != NULL && histories->stand_in != NULL &&
+	    (reading->pairs == PAIRS_PLAIN || reading->keys != NULL))
 		return histories->stand_in;
 	if (histories != NULL && histories->foreign != NULL && !is_of_eddy(history) &&
 	    guess_misfit(arena, history, histories->foreign) == NULL)
@@ -162,7 +163,7 @@ judge_as(struct arena *arena, const struct keyed_history *histories, const struc
 	bool keyed = histories->pairs != NULL;
 
 	if (why != NULL)
-		return unknown(arena, plain, why);
+		return check_unknown(arena, plain, why);
 	if ((why = obstacle(arena, plain, subject, &check->reading)) != NULL)
 		return check_unjudged(arena, plain, why);
 	return (struct judgement){
@@ -196,7 +197,7 @@ check_judge(struct arena *arena, const struct history *history, const struct opt
 	struct keyed_history histories;
 	struct judgement judgement;
 	struct subject subject;
-	const char *field;
+	const char *const *fields;
 
 	if (given != NULL && given->folder != NULL) /* its name may be that of one of eddy's own */
 		return (struct judgement){
@@ -209,17 +210,17 @@ check_judge(struct arena *arena, const struct history *history, const struct opt
 		history = audit_share_arguments(arena, history);
 	if (history->lacks_finals && subject.name != NULL && subject.histories->needs_finals)
 		history = audit_mark_finals(arena, history);
-	field = is_one_object(&subject) ? audit_key_field(arena, history, reading) : reading->key;
+	fields = is_one_object(&subject) ? audit_key_fields(arena, history, reading) : reading->keys;
 	histories = (struct keyed_history){.plain = history};
-	if (field != NULL || has_pairs(history, &subject, reading)) {
-		histories = audit_keys(arena, history, field);
+	if (fields != NULL || has_pairs(history, &subject, reading)) {
+		histories = audit_keys(arena, history, fields);
 		if (histories.error != NULL)
 			return check_unjudged(arena, history, histories.error);
 		subject = subject_of(arena, histories.plain, options, check);
 	}
 	judgement = judge_as(arena, &histories, &subject, check);
 	judgement.history = history;
-	judgement.key = field;
-	judgement.has_pairs = field == NULL && histories.pairs != NULL;
+	judgement.keys = fields;
+	judgement.has_pairs = fields == NULL && histories.pairs != NULL;
 	return judgement;
 }

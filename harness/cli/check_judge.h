@@ -11,7 +11,7 @@ struct judgement {
 	const struct recognition
 	    *histories;                /* what that one knows; NULL: nothing was judged, or by a program outside */
 	const struct history *history; /* as it was judged, but with its keys where they were */
-	const char *key;               /* the field by which it was split; NULL: none */
+	const char *const *keys;       /* the fields by which it was split; NULL: none */
 	bool has_pairs;                /* it was split by the keys in its values */
 	bool is_workload;              /* it had all checkers of a run */
 };
@@ -20,7 +20,9 @@ struct judgement {
 struct judgement check_judge(
     struct arena *, const struct history *, const struct options *, const struct check_options *check);
 
-/* {:workload {:valid? :unknown, :error "nothing was judged: ..."}, :valid? :unknown} */
+/* One with the results {:workload {:valid? :unknown, :error why}, :valid? :unknown}. */
+struct judgement check_unknown(struct arena *, const struct history *, const char *why);
+/* The same, with "nothing was judged: " in front. */
 struct judgement check_unjudged(struct arena *, const struct history *, const char *why);
 
 #endif

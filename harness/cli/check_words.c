@@ -99,8 +99,8 @@ add_subject(struct buffer *text, const struct judgement *judgement, const char *
 	buffer_printf(text, "judged as %s", judgement->name);
 	if (judgement->has_pairs)
 		buffer_append_string(text, " for each key");
-	else if (judgement->key != NULL)
-		buffer_printf(text, " for each :%s", judgement->key);
+	for (const char *const *key = judgement->keys; key != NULL && *key != NULL; key++)
+		buffer_printf(text, "%s :%s", key == judgement->keys ? " for each" : " and", *key);
 	buffer_append_string(text, "; operations: ");
 	add_counts(text, judgement->history);
 	for (size_t i = 0; unused != NULL && i < unused->count; i++)

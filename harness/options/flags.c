@@ -199,12 +199,6 @@ parse_fields(struct parsing *p, const struct flag *flag, const char *value)
 }
 
 static bool
-parse_field(struct parsing *p, const struct flag *flag, const char *value)
-{
-	return parse_text(p, flag, without_colon(value));
-}
-
-static bool
 parse_order(struct parsing *p, const struct flag *flag, const char *value)
 {
 	static const char *const orders[] = {"file", "time", "index"};
@@ -579,8 +573,8 @@ const struct flag flags[] = {
 	"the number of keys in each read of long-fork [any]"},
     {"initial", 0, IN_CHECK, "VALUE", parse_initial, 0, 0, 0,
 	"what each register, key or counter holds at first, in EDN [nothing]"},
-    {"key", 0, IN_CHECK, "FIELD", parse_field, AT(test.check.reading.key), 0, 0,
-	"the field that names an operation's object; each object is judged by itself [key, if there is one]"},
+    {"key", 0, IN_CHECK, "FIELDS", parse_fields, AT(test.check.reading.keys), 0, 0,
+	"the fields that name an operation's object; each object is judged by itself [key, if there is one]"},
     {"independent", 0, IN_CHECK, NULL, parse_independent, 0, 0, 0,
 	"values are pairs [key value]; =false: a pair is one value [what the operations tell]"},
     {"value", 0, IN_CHECK, "FIELDS", parse_fields, AT(test.check.reading.values), 0, 0,

@@ -59,6 +59,7 @@ history_read_line(struct arena *arena, const char *line, const char *end)
 {
 	static const char *const keys[] = {"process", "type", "f", "value"};
 	struct value *map = value_collection(arena, VALUE_MAP);
+	const struct value *type;
 	const char *rest;
 
 	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
@@ -72,25 +73,39 @@ history_read_line(struct arena *arena, const char *line, const char *end)
 	rest = skip_any(line, end, " \t\r");
 	if (rest == end)
 		return map;
-	/* Behind a success, more text would rather be the rest of a value that is no EDN. */
-	if (value_is_keyword(value_get(map, "type"), "ok") && memchr(line, '\t', (size_t)(rest - line)) == NULL)
+	/* Without a failure or a tab, more text would rather be the rest of a value that is no EDN. */
+	type = value_get(map, "type");
+	if (!value_is_keyword(type, "fail") && !value_is_keyword(type, "info") &&
+	    memchr(line, '\t', (size_t)(rest - line)) == NULL)
 		return NULL;
 	value_put_keyword(arena, map, "error", read_error(arena, rest, end));
 	return map;
 }
 
-/* Whether the text begins as an operation does: with a number, a keyword or a string, and then a keyword. */
+static bool
+is_type(const char *p, const char *end)
+{
+	for (int type = OP_INVOKE; type <= OP_INFO; type++) {
+		const char *name = op_type_name((enum op_type)type), *behind = p + strlen(name);
+
+		if ((size_t)(end - p) >= strlen(name) && memcmp(p, name, strlen(name)) == 0)
+			return behind == end || isspace((unsigned char)*behind);
+	}
+	return false;
+}
+
+/* Whether the text begins as an operation does, with a process and a type. One of the two may be misspelt. */
 static bool
 begins_op(const char *p, const char *end)
 {
-	const char *next;
+	bool is_process = p < end && (isdigit((unsigned char)*p) || *p == ':' || *p == '"');
 
-	if (p == end || (!isdigit((unsigned char)*p) && *p != ':' && *p != '"'))
-		return false;
 	while (p < end && !isspace((unsigned char)*p))
 		p++;
-	next = skip_any(p, end, " \t");
-	return next > p && end - next > 1 && *next == ':' && isalpha((unsigned char)next[1]);
+	p = skip_any(p, end, " \t");
+	if (p < end && *p == ':')
+		return is_process || is_type(p + 1, end);
+	return is_process && is_type(p, end);
 }
 
 /* Where the operation begins in a line of a log; NULL: the line has none. */
@@ -216,7 +231,7 @@ take_line(struct history_reader *reader, const char *at, const char *end, int64_
 		return true;
 	if (op == NULL && find(at, end, ":nemesis") == at)
 		return true;
-	if (op == NULL)
+	if (op == NULL || logged_op(at, end) != NULL)
 		return history_refuse(reader, "an operation must be a process, a type, a function and a value in EDN",
 		    value_string_n(arena, at, (size_t)(end - at)));
 	if (time >= 0)

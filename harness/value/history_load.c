@@ -119,7 +119,7 @@ static bool
 is_plain(const char *text, size_t length)
 {
 	for (size_t i = 0; i < SAMPLED; i++)
-		if (text[i] == '\0' || text[i] == '\r' || (text[i] & 0x80) != 0)
+		if (text[i] == '\0' || text[i] == '\r' || text[i] == '\033' || (text[i] & 0x80) != 0)
 			return false;
 	return text[length - 1] != '\0';
 }

@@ -232,6 +232,21 @@ take_client(struct arena *arena, struct history_pending *pending)
 		value_put_keyword(arena, pending->extra, "client", client);
 }
 
+/* Other tools have other names for :time. Where there is one, too, these are a database's own. */
+static bool
+take_other_time(struct history_reader *reader, struct history_pending *pending)
+{
+	static const char *const others[] = {"timestamp", "ts", "time-ns", "time_ns", "time-ms", "time_ms"};
+
+	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]) && pending->op.time < 0; i++) {
+		const struct value *time = value_get(pending->extra, others[i]);
+
+		if (time != NULL && (time->type == VALUE_INT || time->type == VALUE_REAL))
+			return take_time(reader, time, &pending->op.time);
+	}
+	return true;
+}
+
 /*
  * Elle needs neither :f nor :process. An operation without :f is a transaction. Those without a process all belong to
  * the same one, so a history must not have them among others.
@@ -241,6 +256,8 @@ complete(struct history_reader *reader, struct history_pending *pending)
 {
 	if (!reader->loose)
 		return true;
+	if (pending->extra->count > 0 && !take_other_time(reader, pending))
+		return false;
 	if (pending->op.f == NULL && value_is_sequence(pending->op.value))
 		pending->op.f = "txn";
 	if (reader->history->count > 0 && pending->has_process == reader->anonymous)

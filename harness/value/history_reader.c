@@ -1,6 +1,7 @@
 /* The memory of a reader, and its errors, which give the line number. */
 #include "history_reader.h"
 
+#include <ctype.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
@@ -71,19 +72,26 @@ history_warn(struct history_reader *reader, const char *what)
 	    value_printf(&history->arena, "line %zu: %s", reader->lines + count_lines(reader) + 1, what));
 }
 
-/* An operation that lacks a bracket or a quote also lasts to the end of the text, but other ones begin in it. */
+/*
+ * An operation that lacks a bracket or a quote also lasts to the end of the text. But then other ones begin in it: in a
+ * line of their own, or in a row that ends as it should.
+ */
 static bool
 has_further_op(const char *start, const char *end)
 {
-	char before = '\0'; /* the last character that is no space */
+	char before = '\0', last = '\0'; /* the last character that is no blank, and that is no white space */
+	bool in_a_row = false;
 
 	for (const char *p = start; p < end; p++) {
-		if (*p == '{' && (before == '\n' || before == '}'))
+		if (*p == '{' && before == '\n')
 			return true;
-		if (*p != ' ' && *p != '\t')
+		in_a_row |= *p == '{' && before == '}';
+		if (*p != ' ' && *p != '\t' && *p != ',')
 			before = *p;
+		if (!isspace((unsigned char)*p))
+			last = *p;
 	}
-	return false;
+	return in_a_row && strchr("}])", last) != NULL;
 }
 
 /* The fault must be at the end of the text, or in a last line that lacks both its bracket and its line end. */

@@ -43,7 +43,8 @@ LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 		judge(&history, NULL, (struct reading){0});
 		judge(&history, NULL, (struct reading){.pairs = PAIRS_KEYED, .order = ORDER_TIME});
 		judge(&history, NULL,
-		    (struct reading){.key = "node", .values = FUNCTIONS("val"), .ignored = FUNCTIONS("cas")});
+		    (struct reading){
+			.keys = FUNCTIONS("node"), .values = FUNCTIONS("val"), .ignored = FUNCTIONS("cas")});
 		for (const struct check_model *model = check_models; model->name != NULL; model++)
 			judge(&history, model, (struct reading){0});
 	} else {

@@ -47,6 +47,10 @@ const char *audit_changed_argument(struct arena *, const struct history *);
 const char *audit_changed_function(struct arena *, const struct history *);
 /* Says that the values of some function are missing, and where they may be instead; NULL: none are. */
 const char *audit_missing_values(struct arena *, const struct history *, const struct reading *);
+/* Names a read that asks for something, such as a key, in a history whose writes have several parts; or NULL. */
+const char *audit_asking_read(struct arena *, const struct history *);
+/* The field in which an operation of the type :ok denies its success, as :success false does; NULL: none does. */
+const char *audit_denying_field(const struct history *, const struct reading *);
 /* An operation that may have taken effect and whose function is not listed, if possible one with a value; or NULL. */
 const struct op *audit_unlisted_function(const struct history *, const char *const *functions);
 /* Of the reads at the end of the history, marks the last one of each process as final, as Maelstrom does. */
@@ -60,10 +64,15 @@ const struct value *audit_field(const struct op *, const char *name);
 bool audit_field_is_open(const struct value *key, const struct reading *);
 /* A vector with all such keys of the clients' operations. */
 const struct value *audit_open_fields(struct arena *, const struct history *, const struct reading *);
-/* The field that names the objects: that of the reading, or one with a name such as :key. NULL: there is none. */
-const char *audit_key_field(struct arena *, const struct history *, const struct reading *);
-/* Whether a field, or "value", could name objects: every operation has it, and it puts them into several groups. */
-bool audit_may_be_key(const struct history *, const char *name);
+/* The fields that name the objects: those of the reading, or one with a name such as :key. NULL: there are none. */
+const char *const *audit_key_fields(struct arena *, const struct history *, const struct reading *);
+/* Such a list, which may be NULL, with one more field. */
+const char *const *audit_add_key_field(struct arena *, const char *const *fields, const char *field);
+/*
+ * Whether a field, or "value", could name objects: every operation has it, and it puts them into several groups. One
+ * that is different in all operations is more likely their id.
+ */
+bool audit_may_be_key(const struct history *, const char *name, bool may_be_unique);
 
 /* ---- audit_keys.c: which object it was ---------------------------------------------------------- */
 
@@ -78,8 +87,9 @@ struct keyed_history {
 	const char *error;           /* why there are no such histories; NULL: there are */
 };
 
-/* Takes the keys from a field, or from the values if that is NULL. Reads and failures without a key are left out. */
-struct keyed_history audit_keys(struct arena *, const struct history *, const char *field);
+/* Takes the keys from these fields, or from the values if they are NULL. Reads and failures without a key are left out.
+ */
+struct keyed_history audit_keys(struct arena *, const struct history *, const char *const *fields);
 /* Puts all operations under the key nil. */
 const struct history *audit_one_key(struct arena *, const struct history *);
 

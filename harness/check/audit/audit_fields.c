@@ -11,7 +11,8 @@
 static const char *const notes[] = {"addr", "address", "attempt", "client", "client-id", "client_id", "conn",
     "connection", "coordinator", "debug", "duration", "elapsed", "endpoint", "error", "exception", "final?", "host",
     "latency", "leader", "msg-id", "msg_id", "node", "op-id", "op-index", "op_id", "peer", "process", "replica",
-    "request-id", "request_id", "retries", "seq", "server", "session", "thread", "trace", "worker", NULL};
+    "request-id", "request_id", "retries", "seq", "server", "session", "thread", "time-ms", "time-ns", "time_ms",
+    "time_ns", "timestamp", "trace", "ts", "worker", NULL};
 
 /* Names that say that a field is the key, the most usual one first. */
 static const char *const key_names[] = {
@@ -30,10 +31,8 @@ audit_field_is_open(const struct value *key, const struct reading *reading)
 {
 	if (key->type != VALUE_KEYWORD && key->type != VALUE_STRING)
 		return false;
-	if (reading->key != NULL && strcmp(reading->key, key->text) == 0)
-		return false;
-	return !recognition_lists(notes, key->text) && !recognition_lists(reading->ignored, key->text) &&
-	       !recognition_lists(reading->values, key->text);
+	return !recognition_lists(notes, key->text) && !recognition_lists(reading->keys, key->text) &&
+	       !recognition_lists(reading->ignored, key->text) && !recognition_lists(reading->values, key->text);
 }
 
 const struct value *
@@ -56,24 +55,39 @@ audit_open_fields(struct arena *arena, const struct history *history, const stru
 	return open;
 }
 
-const char *
-audit_key_field(struct arena *arena, const struct history *history, const struct reading *reading)
+const char *const *
+audit_add_key_field(struct arena *arena, const char *const *fields, const char *field)
+{
+	size_t count = 0;
+	const char **more;
+
+	while (fields != NULL && fields[count] != NULL)
+		count++;
+	more = arena_zero(arena, (count + 2) * sizeof(*more));
+	for (size_t i = 0; i < count; i++)
+		more[i] = fields[i];
+	more[count] = field;
+	return more;
+}
+
+const char *const *
+audit_key_fields(struct arena *arena, const struct history *history, const struct reading *reading)
 {
 	const struct value *open;
 
-	if (reading->key != NULL || reading->pairs == PAIRS_KEYED)
-		return reading->key;
+	if (reading->keys != NULL || reading->pairs == PAIRS_KEYED)
+		return reading->keys;
 	open = audit_open_fields(arena, history, reading);
 	for (const char *const *name = key_names; *name != NULL; name++)
 		for (size_t i = 0; i < open->count; i++)
 			if (strcmp(open->items[i]->text, *name) == 0)
-				return *name;
+				return audit_add_key_field(arena, NULL, *name);
 	return NULL;
 }
 
 /* A field that follows from the function is no key, and neither is a value that only names the process. */
 bool
-audit_may_be_key(const struct history *history, const char *name)
+audit_may_be_key(const struct history *history, const char *name, bool may_be_unique)
 {
 	struct value_table keys = {0}, functions = {0}, both = {0};
 	struct arena arena = {0};
@@ -95,7 +109,7 @@ audit_may_be_key(const struct history *history, const char *name)
 		invoked++;
 	}
 	may &= keys.count > 1 && both.count > functions.count && !names_process;
-	may &= keys.count < invoked || strcmp(name, "value") == 0;
+	may &= keys.count < invoked || may_be_unique;
 	value_table_free(&keys);
 	value_table_free(&functions);
 	value_table_free(&both);

@@ -32,15 +32,25 @@ audit_pairs(const struct history *history)
 	return any ? pairs : PAIRS_NONE;
 }
 
-/* The key in one line of an operation; NULL: it has none, or there is no such line. */
+/* The key in one line of an operation; NULL: it has none, or there is no such line. Several fields give a vector. */
 static const struct value *
-key_in(const struct op *op, const char *field)
+key_in(struct arena *arena, const struct op *op, const char *const *fields)
 {
+	struct value *parts;
+
 	if (op == NULL)
 		return NULL;
-	if (field != NULL)
-		return audit_field(op, field);
-	return has_pair(op) ? op->value->items[0] : NULL;
+	if (fields == NULL)
+		return has_pair(op) ? op->value->items[0] : NULL;
+	if (fields[1] == NULL)
+		return audit_field(op, fields[0]);
+	parts = value_collection(arena, VALUE_VECTOR);
+	for (; *fields != NULL; fields++) {
+		if (audit_field(op, *fields) == NULL)
+			return NULL;
+		value_push(arena, parts, audit_field(op, *fields));
+	}
+	return parts;
 }
 
 /* Whether a key would make no difference: it failed, or it is a read without an answer. */
@@ -55,27 +65,30 @@ is_idle(const struct history *history, const struct op *op)
 }
 
 static const char *
-lacks_key(struct arena *arena, const struct op *op, const char *field)
+lacks_key(struct arena *arena, const struct op *op, const char *const *fields)
 {
-	if (field == NULL)
+	if (fields == NULL)
 		return arena_printf(
 		    arena, "the value of operation %lld (:%s) is no pair [key value]", (long long)op->index, op->f);
-	return arena_printf(arena, "operation %lld (:%s) has no :%s. Give --ignore %s if that field names no object",
-	    (long long)op->index, op->f, field, field);
+	while (fields[1] != NULL && audit_field(op, fields[0]) != NULL)
+		fields++;
+	return arena_printf(arena,
+	    "operation %lld (:%s) has no :%s. If that field names no object, give --ignore %s, or another --key",
+	    (long long)op->index, op->f, fields[0], fields[0]);
 }
 
 /* Sets *key, to NULL if the operation can be left out. Returns what is wrong, or NULL. */
 static const char *
-find_key(struct arena *arena, const struct history *history, const struct op *op, const char *field,
+find_key(struct arena *arena, const struct history *history, const struct op *op, const char *const *fields,
     const struct value **key)
 {
-	const struct value *own = key_in(op, field), *other = key_in(op_partner(history, op), field);
+	const struct value *own = key_in(arena, op, fields), *other = key_in(arena, op_partner(history, op), fields);
 
 	*key = own != NULL ? own : other;
 	if (*key == NULL)
-		return is_idle(history, op) ? NULL : lacks_key(arena, op, field);
-	if (field == NULL && own == NULL && op->type == OP_OK && op->value->type != VALUE_NIL)
-		return lacks_key(arena, op, field);
+		return is_idle(history, op) ? NULL : lacks_key(arena, op, fields);
+	if (fields == NULL && own == NULL && op->type == OP_OK && op->value->type != VALUE_NIL)
+		return lacks_key(arena, op, fields);
 	if (other != NULL && !value_equal(*key, other))
 		return arena_printf(arena, "operation %lld has the key %s in one line, and %s in the other",
 		    (long long)op->index, check_text(arena, own), check_text(arena, other));
@@ -83,21 +96,21 @@ find_key(struct arena *arena, const struct history *history, const struct op *op
 }
 
 struct keyed_history
-audit_keys(struct arena *arena, const struct history *history, const char *field)
+audit_keys(struct arena *arena, const struct history *history, const char *const *fields)
 {
 	struct op *pairs = history_copy_ops(arena, history), *plain = history_copy_ops(arena, history);
 	size_t count = 0;
 
 	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
 		const struct value *key = NULL;
-		const char *error = op_is_client(op) ? find_key(arena, history, op, field, &key) : NULL;
+		const char *error = op_is_client(op) ? find_key(arena, history, op, fields, &key) : NULL;
 
 		if (error != NULL)
 			return (struct keyed_history){.error = error};
 		if (op_is_client(op) && key == NULL)
 			continue;
 		pairs[count] = plain[count] = *op;
-		if (key != NULL && field == NULL && has_pair(op))
+		if (key != NULL && fields == NULL && has_pair(op))
 			plain[count].value = op->value->items[1];
 		else if (key != NULL)
 			pairs[count].value = value_pair(arena, key, op->value);

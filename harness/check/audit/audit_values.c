@@ -9,6 +9,9 @@
 static const char *const with_argument[] = {"add", "append", "broadcast", "cas", "enqueue", "put", "write", NULL};
 static const char *const with_result[] = {"dequeue", "drain", "get", "read", "txn", NULL};
 
+/* Names that say that a field is a result. */
+static const char *const result_names[] = {"output", "response", "result", "ret", "return", "v", "val", NULL};
+
 /* Remembers the last answer of recognition_lists(), since equal names mostly are the same text. */
 struct lookup {
 	const char *const *names, *last;
@@ -148,31 +151,33 @@ likely_field(const struct history *history, const struct op *op, bool is_result,
 	return NULL;
 }
 
-/* Reads may all have found nothing, so they only count as without values if they have another result. */
+/* A read may have found nothing, so it only counts as without a value if it has another result. */
 static const char *
 missing_of(struct arena *arena, const struct history *history, const char *f, const struct reading *reading)
 {
 	struct lookup function = {.names = FUNCTIONS(f)};
-	bool is_result = recognition_lists(with_result, f), succeeded = false;
-	const char *field = NULL;
+	bool is_result = recognition_lists(with_result, f), has_value = false;
+	const char *field = NULL, *here;
 
 	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
 		if (op->type != OP_OK || !op_is_client(op) || !look_up(&function, op->f))
 			continue;
-		if (is_result ? !lacks_value(op->value) : op->value->type != VALUE_NIL)
-			return NULL;
-		succeeded = true;
-		field = field != NULL ? field : likely_field(history, op, is_result, reading);
+		if (is_result ? !lacks_value(op->value) : op->value->type != VALUE_NIL) {
+			has_value = true;
+			continue;
+		}
+		if (!recognition_lists(result_names, field != NULL ? field : "") &&
+		    (here = likely_field(history, op, is_result, reading)) != NULL)
+			field = here;
 		if (field == NULL && !is_result && op->pair >= 0)
 			field = likely_field(history, op_partner(history, op), false, reading);
 	}
-	if (field != NULL)
-		return arena_printf(arena,
-		    "no :%s has a :value, but they have :%s. Give --value %s if that is the value%s%s", f, field, field,
-		    is_result ? ", or else --ignore " : "", is_result ? field : "");
-	return succeeded && !is_result
-		   ? arena_printf(arena, "no :%s has a :value. --value names the field that has it", f)
-		   : NULL;
+	if (field != NULL && (!has_value || recognition_lists(result_names, field)))
+		return arena_printf(arena, "a :%s has no :value, but :%s. Give --value %s if that is the value%s%s", f,
+		    field, field, is_result ? ", or else --ignore " : "", is_result ? field : "");
+	if (has_value || is_result)
+		return NULL;
+	return arena_printf(arena, "no :%s has a :value. --value names the field that has it", f);
 }
 
 /* Looks once at each function of which some success lacks its value. */
@@ -194,6 +199,49 @@ audit_missing_values(struct arena *arena, const struct history *history, const s
 		why = missing_of(arena, history, op->f, reading);
 	}
 	return why;
+}
+
+/* ---- values that mean something else ------------------------------------------------------------------ */
+
+const char *
+audit_asking_read(struct arena *arena, const struct history *history)
+{
+	const struct op *read = NULL;
+	bool has_parts = false;
+
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
+		if (op->type != OP_OK || !op_is_client(op) || op->pair < 0)
+			continue;
+		if (strcmp(op->f, "read") != 0 && strcmp(op->f, "get") != 0)
+			has_parts |=
+			    strcmp(op->f, "cas") != 0 && (value_is_sequence(op->value) || op->value->type == VALUE_MAP);
+		else if (history->ops[op->pair].value->type == VALUE_NIL)
+			return NULL;
+		else if (read == NULL && !value_equal(history->ops[op->pair].value, op->value))
+			read = &history->ops[op->pair];
+	}
+	if (read == NULL || !has_parts)
+		return NULL;
+	return arena_printf(
+	    arena, "operation %lld (:%s) asks for %s", (long long)read->index, read->f, check_text(arena, read->value));
+}
+
+const char *
+audit_denying_field(const struct history *history, const struct reading *reading)
+{
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
+		if (op->extra == NULL || op->type != OP_OK || !op_is_client(op) ||
+		    recognition_lists(with_result, op->f))
+			continue;
+		for (size_t k = 0; k < op->extra->count; k += 2) {
+			const struct value *key = op->extra->items[k];
+
+			if (value_equal(op->extra->items[k + 1], &value_false) && audit_field_is_open(key, reading) &&
+			    (op->pair < 0 || audit_field(&history->ops[op->pair], key->text) == NULL))
+				return key->text;
+		}
+	}
+	return NULL;
 }
 
 /* ---- functions ------------------------------------------------------------------------------------ */

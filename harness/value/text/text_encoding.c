@@ -1,6 +1,7 @@
 /* Recognises the encoding by the first two or three bytes, and tidies line ends and spaces in place. */
 #include "text_encoding.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #include "common/json/utf8.h"
@@ -68,6 +69,19 @@ unusual_space(const char *text, size_t length)
 	return 0;
 }
 
+/* The same for a terminal's code for a colour, such as ESC [ 3 2 m. */
+static size_t
+colour_code(const char *text, size_t length)
+{
+	size_t end = 2;
+
+	if (length < end || text[1] != '[')
+		return 0;
+	while (end < length && (isdigit((unsigned char)text[end]) || text[end] == ';'))
+		end++;
+	return end < length && text[end] == 'm' ? end + 1 : 0;
+}
+
 void
 text_tidy(struct buffer *text, const char *quotes)
 {
@@ -86,6 +100,8 @@ text_tidy(struct buffer *text, const char *quotes)
 			quote = '\0';
 		else if (quote == '\0' && (*c & 0x80) != 0)
 			memset(c, ' ', unusual_space(c, text->length - i));
+		else if (quote == '\0' && *c == '\033')
+			memset(c, ' ', colour_code(c, text->length - i));
 		else if (quote == '\0' && !escaped && (*c == '"' || *c == '\'') && strchr(quotes, *c) != NULL)
 			quote = *c;
 		escaped = *c == '\\' && !escaped && quote != '\'';

@@ -15,7 +15,8 @@ void text_to_utf8(struct buffer *);
 /*
  * Does text_to_utf8(), and more:
  * - A CR without an LF behind it becomes an LF.
- * - No-break spaces, and byte order marks of files that were joined, become blanks, unless they are between `quotes`.
+ * - No-break spaces, byte order marks of files that were joined, and a terminal's codes for colours become blanks,
+ *   unless they are between `quotes`.
  * - NULs at the end go. A file system leaves them after a crash.
  */
 void text_tidy(struct buffer *, const char *quotes);
