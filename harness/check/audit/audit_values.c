@@ -203,6 +203,15 @@ audit_missing_values(struct arena *arena, const struct history *history, const s
 
 /* ---- values that mean something else ------------------------------------------------------------------ */
 
+/* Whether the result of a read is what it was invoked with, or the list [key nil] with something in place of nil. */
+static bool
+answers_in_kind(const struct value *asked, const struct value *result)
+{
+	if (value_is_pair(asked) && value_is_sequence(result) && result->count > 0)
+		return value_equal(asked->items[0], result->items[0]);
+	return value_equal(asked, result);
+}
+
 const char *
 audit_asking_read(struct arena *arena, const struct history *history)
 {
@@ -217,7 +226,7 @@ audit_asking_read(struct arena *arena, const struct history *history)
 			    strcmp(op->f, "cas") != 0 && (value_is_sequence(op->value) || op->value->type == VALUE_MAP);
 		else if (history->ops[op->pair].value->type == VALUE_NIL)
 			return NULL;
-		else if (read == NULL && !value_equal(history->ops[op->pair].value, op->value))
+		else if (read == NULL && !answers_in_kind(history->ops[op->pair].value, op->value))
 			read = &history->ops[op->pair];
 	}
 	if (read == NULL || !has_parts)
