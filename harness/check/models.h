@@ -12,8 +12,8 @@ struct check_model {
 	const char *name;
 	const char *alias; /* another name; NULL: none */
 	const char *summary;
-	check_fn *check;      /* NULL: it has only check_keys */
-	check_fn *check_keys; /* for values [key value]; NULL: check_independent() calls `check` for each key */
+	check_fn *check;       /* NULL: it has only keyed_check */
+	check_fn *keyed_check; /* for values [key value]; NULL: check_independent() calls `check` for each key */
 	struct recognition histories;
 };
 

@@ -144,9 +144,9 @@ run_checker(struct arena *arena, const struct history *history, const struct sub
 	    .meanings = model != NULL ? NULL : subject->workload->explain.meanings,
 	};
 
-	if (model != NULL && model->check_keys != NULL && (keyed || model->check == NULL))
+	if (model != NULL && model->keyed_check != NULL && (keyed || model->check == NULL))
 		return check_one(
-		    arena, keyed ? history : audit_one_key(arena, history), &check, model->check_keys, NULL);
+		    arena, keyed ? history : audit_one_key(arena, history), &check, model->keyed_check, NULL);
 	if (keyed)
 		check.context = &one;
 	return (model != NULL ? check_one : check_all)(

@@ -40,21 +40,6 @@ warn_of_idle_flags(struct arena *arena, struct judgement *judgement, const struc
 
 /* ---- the run ---------------------------------------------------------------------------------- */
 
-/* A sweep spares its short runs the demand that every kind of operation succeeds. So did this run, if it was valid. */
-static void
-spare_as_the_run_did(struct arena *arena, struct judgement *judgement)
-{
-	const struct value *results = judgement->results, *workload = value_get(results, "workload");
-
-	if (!judgement->is_workload || verdict_of(results) == VERDICT_VALID ||
-	    verdict_of(value_get(results, "availability")) != VERDICT_VALID ||
-	    (verdict_of(workload) != VERDICT_VALID && !results_lack_transactions(results)))
-		return;
-	judgement->results = check_with(arena, results, "valid?", &value_true);
-	warn(arena, judgement,
-	    "too little succeeded for a test by itself, but this run was spared that, as those of a sweep are");
-}
-
 static bool
 has_file(struct arena *arena, const struct stored_run *run, const char *name)
 {
@@ -110,6 +95,32 @@ add_what_only_the_run_saw(struct arena *arena, struct judgement *judgement, cons
 	}
 }
 
+/* Whether the checkers have found what they found in the run. They have not run if no client did anything. */
+static bool
+finds_the_same(const struct judgement *judgement, const struct value *stored)
+{
+	static const char *const parts[] = {"workload", "stats", "availability", NULL};
+	const struct value *count = value_get(value_get(stored, "stats"), "count");
+
+	if (!history_has_clients(judgement->history))
+		return count != NULL && count->type == VALUE_INT && count->integer == 0;
+	for (const char *const *name = parts; *name != NULL; name++)
+		if (verdict_of(value_get(judgement->results, *name)) != verdict_of(value_get(stored, *name)))
+			return false;
+	return judgement->is_workload;
+}
+
+/* Some runs are valid although too little succeeded: the short ones of a sweep, and those without operations. */
+static void
+spare_as_the_run_was(struct arena *arena, struct judgement *judgement, const struct stored_run *run)
+{
+	if (verdict_of(judgement->results) == VERDICT_VALID || !finds_the_same(judgement, stored_results(arena, run)))
+		return;
+	judgement->results = check_with(arena, judgement->results, "valid?", &value_true);
+	warn(arena, judgement,
+	    "too little succeeded for a verdict of its own, but the run was valid with these results");
+}
+
 void
 check_review(struct arena *arena, struct judgement *judgement, const struct options *user, const struct stored_run *run)
 {
@@ -119,20 +130,20 @@ check_review(struct arena *arena, struct judgement *judgement, const struct opti
 		warn_of_idle_flags(arena, judgement, user);
 	if (run->warning != NULL)
 		warn(arena, judgement, run->warning);
-	if (run->folder != NULL && has_file(arena, run, "messages.jsonl") && !has_file(arena, run, "results.edn"))
+	if (run->is_whole && has_file(arena, run, "messages.jsonl") && !has_file(arena, run, "results.edn"))
 		add_part(arena, judgement, "run",
 		    check_failed(arena, "the run did not end: it crashed, or was interrupted"));
 	if (run->verdict == NULL)
 		return;
 	if (was_valid && run->flags != NULL && !check_has_flags(user))
-		spare_as_the_run_did(arena, judgement);
-	if (!was_valid && run->folder != NULL)
+		spare_as_the_run_was(arena, judgement, run);
+	if (!was_valid && run->is_whole)
 		add_what_only_the_run_saw(arena, judgement, run);
 	if (strcmp(verdict_name(verdict_of(judgement->results)), run->verdict) != 0)
 		warn(arena, judgement,
 		    arena_printf(arena, "the run itself was %s%s%s%s", run->verdict, run->failure != NULL ? ": " : "",
 			run->failure != NULL ? run->failure : "",
-			run->folder == NULL || check_has_flags(user)
+			!run->is_whole || check_has_flags(user)
 			    ? " (its folder, without flags, is judged as the run was)"
 			    : ""));
 }

@@ -97,10 +97,10 @@ text_under(const struct value *entry, const char *key)
 
 /* Other tests of Jepsen have flags of the same names with other meanings. NULL: the folder has no command. */
 static const char *
-find_command(struct stored_run *run, const char *folder)
+find_command(struct stored_run *run)
 {
 	static const char label[] = "Command line:\n";
-	const char *json = head_of(&run->arena, folder, "test.json"), *cursor = json, *error, *log;
+	const char *json = head_of(&run->arena, run->folder, "test.json"), *cursor = json, *error, *log;
 	const struct value *entry = json_read(&run->arena, &cursor, json + strlen(json), &error);
 
 	run->verdict = text_under(entry, "verdict");
@@ -109,7 +109,7 @@ find_command(struct stored_run *run, const char *folder)
 		return text_under(entry, "command");
 	if (json[0] != '\0')
 		run->warning = "the flags of the run are not known, since its test.json has no command";
-	log = strstr(head_of(&run->arena, folder, "jepsen.log"), label);
+	log = strstr(head_of(&run->arena, run->folder, "jepsen.log"), label);
 	if (log == NULL)
 		return NULL;
 	log += strlen(label);
@@ -240,19 +240,14 @@ check_run_find(struct stored_run *run, const char *path, const struct options *u
 {
 	struct shell_words words = {.arena = &run->arena};
 	const struct workload *workload;
-	const char *folder, *command, *name;
-	bool is_folder;
+	const char *command, *name;
 
 	*run = (struct stored_run){.options = *user};
 	run->options.arena = (struct arena){0};
-	if ((folder = folder_of(&run->arena, path, &is_folder)) == NULL)
+	if ((run->folder = folder_of(&run->arena, path, &run->is_whole)) == NULL)
 		return;
-	command = find_command(run, folder);
-	if (!is_folder && check_has_flags(user))
-		return;
-	if (is_folder)
-		run->folder = folder;
-	if (command == NULL)
+	command = find_command(run);
+	if (command == NULL || (!run->is_whole && check_has_flags(user)))
 		return;
 	if (!split(&words, command)) {
 		run->warning = "the flags of the run were not taken: its command cannot be read";

@@ -7,7 +7,8 @@
 /* What the folder of a run says about it. */
 struct stored_run {
 	struct options options; /* the user's, with the run's flags where the user gave none */
-	const char *folder;     /* NULL: the user has named a file, not the whole run */
+	const char *folder;     /* NULL: the path is no part of a run */
+	bool is_whole;          /* the user has named the folder, not a file in it */
 	const char *flags;      /* those that were taken, as on a command line; NULL: none */
 	const char *verdict;    /* the run's own, as verdict_name() has it; NULL: the folder does not say */
 	const char *failure;    /* what was wrong with it; NULL: nothing, or the folder does not say */

@@ -108,6 +108,13 @@ begins_op(const char *p, const char *end)
 	return is_process && is_type(p, end);
 }
 
+/* Whether the line is one of Maelstrom's own loggers, which show whatever nodes write. */
+static bool
+quotes_a_node(const char *line, const char *end)
+{
+	return find(line, end, " maelstrom.process") != NULL || find(line, end, " maelstrom.net") != NULL;
+}
+
 /* Where the operation begins in a line of a log; NULL: the line has none. */
 static const char *
 logged_op(const char *line, const char *end)
@@ -117,7 +124,7 @@ logged_op(const char *line, const char *end)
 	for (size_t i = 0; i < sizeof(loggers) / sizeof(loggers[0]); i++) {
 		const char *at = find(line, end, loggers[i]);
 
-		if (at == NULL)
+		if (at == NULL || quotes_a_node(line, at))
 			continue;
 		at += strlen(loggers[i]);
 		at = skip_any(at + (at < end && (*at == ':' || *at == ']')), end, " \t-");
@@ -247,6 +254,8 @@ take_line(struct history_reader *reader, const char *at, const char *end, int64_
 static bool
 take_message(struct history_reader *reader, const char *line, const char *end)
 {
+	if (quotes_a_node(line, end))
+		return true;
 	if (find(line, end, "Waiting for recovery...") != NULL)
 		reader->recovered = true;
 	if (reader->history->count > 0 && find(line, end, "jepsen.core") != NULL &&

@@ -118,6 +118,8 @@ check 'the same for its history' says 0 ':valid? true' "$eddy" check weak/latest
 check "the user's flags count more" says 1 'the run itself was valid' "$eddy" check -c serializable weak/latest
 store swarm -w txn-rw-register --node txn-rw-register-hat --swarm --seed 2
 check 'the flags that a swarm drew' says 0 '--strict' "$eddy" check swarm/latest
+store idle -w echo --node echo --rate 0 --time-limit 1
+check 'a run without operations' says 0 'the run was valid with these results' "$eddy" check idle/latest
 echo '{:protocol {:valid? false}, :valid? false}' >weak/latest/results.edn
 sed 's/"verdict":"valid"/"verdict":"invalid"/' weak/latest/test.json >test.json && mv test.json weak/latest
 check 'what only the run saw' says 1 'invalid for its :protocol' "$eddy" check weak/latest
