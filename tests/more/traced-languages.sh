@@ -12,8 +12,8 @@ about='traced: '
 . tests/vtime/lib.sh
 needs_tracing
 
-# Debian has neither tsx nor .NET. They are fetched into the build directory, if the machine has the means.
-runtimes=$build_path/runtimes
+# Debian has neither tsx nor .NET. They are fetched into the cache of the user, if the machine has the means.
+runtimes=${XDG_CACHE_HOME:-$HOME/.cache}/eddy/runtimes
 PATH=$PATH:$runtimes/node_modules/.bin:$runtimes/dotnet/lib/dotnet
 {
 	command -v tsx || npm install --prefix "$runtimes" --no-audit --no-fund --ignore-scripts tsx@4
@@ -33,5 +33,6 @@ for tool in python3 ruby rustc go node javac escript tsx dotnet; do
 	check "$tool, $runs runs" repeats $runs $size $flags
 	runs=$((runs > 1 ? ${DOCKER_RUNS:-2} : 1))
 	check "$tool, $runs runs as in Docker" in_docker repeats $runs $brief $flags
+	[ $tool != dotnet ] || check 'dotnet with two processors' sim -q $brief --races calls $flags
 done
 finish

@@ -9,6 +9,7 @@ using System.Threading.Tasks;
 var elements = new HashSet<string>();
 
 Thread.GetCurrentProcessorId(); // the first call times getcpu(2) in a loop
+Thread.SpinWait(1);             // and after this one the runtime times the pause instruction
 while (Console.ReadLine() is string line)
     _ = Task.Run(() => Handle(line));
 

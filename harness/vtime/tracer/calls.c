@@ -167,10 +167,8 @@ static sys_fn *const handlers[] = {
 bool
 calls_handle(struct thread *t)
 {
-	if (!t->hold.again) {
-		t->repeats = t->call == t->last_call ? t->repeats + 1 : 0;
-		t->last_call = t->call;
-	}
+	if (!t->hold.again)
+		calibration_consider(t);
 	return (size_t)t->call >= CALLS || handlers[t->call] == NULL || handlers[t->call](t);
 }
 

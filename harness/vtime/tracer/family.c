@@ -83,6 +83,7 @@ family_executed(struct thread *t)
 	release_parents(t->machine, t->tid);
 	alarms_delete(t->tracee, 1);
 	courier_forget(t->tracee, 0, UINT_MAX);
+	t->calibration = (struct calibration){0};
 	t->clear_tid = t->tracee->clock = t->racer.breakpoint = 0;
 	if (thread_resume(t, PTRACE_SYSCALL, 0) != STOP_RETURN)
 		return;

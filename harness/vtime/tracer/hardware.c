@@ -8,8 +8,6 @@
 #include <sys/sysinfo.h>
 #include <time.h>
 
-#define TIMED_GETCPU 16 /* who calls getcpu(2) so often in a row measures how long it takes */
-
 static uint64_t
 total_memory(void)
 {
@@ -45,8 +43,6 @@ sys_getcpu(struct thread *t)
 {
 	const unsigned zero = 0;
 
-	if ((t->repeats + 1) % TIMED_GETCPU == 0)
-		vclock_slow_down(t);
 	thread_write(t, t->args[1], &zero, sizeof(zero));
 	return thread_answer_with(t, 0, t->args[0], &zero, sizeof(zero));
 }

@@ -98,6 +98,12 @@ struct hold {
 	size_t done; /* bytes that eddy has read or written for it so far */
 };
 
+/* What calibration.c knows of a thread. */
+struct calibration {
+	int calls, getcpus;    /* its first system calls, and those of getcpu(2) in a row */
+	int64_t slow_readings; /* so many of its next readings of the clock take time */
+};
+
 struct thread {
 	TAILQ_ENTRY(thread) link;
 	struct machine *machine;
@@ -112,9 +118,7 @@ struct thread {
 	struct racer racer;
 	bool missed_signal; /* one may have come while it was preempted */
 	int spins;          /* how often in a row it has looked for something in vain, without waiting */
-	long last_call;
-	uint64_t repeats;   /* how many calls in a row before this one were of the same kind */
-	int slow_readings;  /* so many of its next readings of the clock take time */
+	struct calibration calibration;
 	uint64_t clear_tid; /* the futex that its end wakes */
 	pid_t vforked;      /* THREAD_VFORKED: the child */
 };
@@ -293,7 +297,7 @@ void files_read(const struct thread *, const struct stat *);
 void files_synced(struct machine *);
 sys_fn sys_open, sys_rename, sys_sync;
 
-/* ---- vclock.c: time; vdso.c: time without system calls; alarms.c: timers ---------- */
+/* ---- vclock.c, calibration.c: time; vdso.c: its fast path; alarms.c: timers ------- */
 
 /* What a process reads its clocks from. Each reading adds a nanosecond, so that no two are equal. */
 struct vdso_clock {
@@ -323,11 +327,14 @@ bool vclock_waited(struct thread *, int64_t span);
 int64_t vclock_left(const struct thread *);
 /* For a wait that is over before it began. Returns true, unless the thread does little else: then time passes first. */
 bool vclock_spin(struct thread *);
-/* Lets the next few readings of the clock take time, for a thread that computes until they differ by some. */
-void vclock_slow_down(struct thread *);
+/* Makes the next reading of the clock in its process a system call. */
+void vclock_trap_reading(const struct thread *);
 /* If the thread got SIGSEGV for reading the cycle counter, does that for it and returns true. */
 bool vclock_read_counter(struct thread *);
 sys_fn sys_time, sys_sleep, sys_yield;
+
+/* To be called once at each system call. Sets `slow_readings` if the thread is going to time a loop. */
+void calibration_consider(struct thread *);
 
 /* Gives a new program its struct vdso_clock. `library` is the address of vdso(7), or 0. Returns false if that fails. */
 bool vdso_install(struct thread *, uint64_t library);

@@ -194,7 +194,7 @@ restore(struct place *place, struct machine *m)
 	t->state = THREAD_HELD;
 	t->hold = place->thread.hold;
 	t->spins = place->thread.spins;
-	t->slow_readings = place->thread.slow_readings;
+	t->calibration = place->thread.calibration;
 	t->clear_tid = place->thread.clear_tid;
 	t->tracee->clock = place->tracee.clock;
 	memcpy(t->tracee->alarms, place->tracee.alarms, sizeof(place->tracee.alarms));

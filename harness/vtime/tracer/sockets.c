@@ -7,6 +7,7 @@
 
 #if TRACER
 #include <arpa/inet.h>
+#include <fnmatch.h>
 #include <limits.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -14,23 +15,23 @@
 #define ANY_CALL (-1)
 
 static const struct excuse {
-	const char *program; /* the name of its file; NULL: any */
+	const char *program; /* the name of its file; this and the address are patterns of glob(7) */
 	long call;
-	const char *address; /* a part of it */
+	const char *address;
 	int answer;
 } excuses[] = {
     /* The C library asks daemons for the names of users, and reads /etc/passwd if they are not there. */
-    {NULL, SYS_connect, "/nscd/", -ENOENT},
-    {NULL, SYS_connect, "/systemd/", -ENOENT},
-    {NULL, SYS_connect, "/sss/", -ENOENT},
+    {"*", SYS_connect, "*/nscd/*", -ENOENT},
+    {"*", SYS_connect, "*/systemd/*", -ENOENT},
+    {"*", SYS_connect, "*/sss/*", -ENOENT},
     /* tsx listens for its child, which tells it of signals and loaded files if it can. */
-    {"node", SYS_bind, "/tsx-", 0},
-    {"node", SYS_connect, "/tsx-", -ENOENT},
+    {"node*", SYS_bind, "/*/tsx-*/[0-9]*.pipe", 0},
+    {"node*", SYS_connect, "/*/tsx-*/[0-9]*.pipe", -ENOENT},
     /* .NET listens for debuggers. */
-    {NULL, SYS_bind, "/dotnet-diagnostic-", -EACCES},
+    {"*", SYS_bind, "*/dotnet-diagnostic-*-socket", -EACCES},
     /* Erlang asks a socket for the name of the host, and then has a helper look that name up. */
     {"beam.smp", SYS_bind, "0.0.0.0:0", 0},
-    {"inet_gethost", ANY_CALL, "", -ENETUNREACH},
+    {"inet_gethost", ANY_CALL, "*", -ENETUNREACH},
 };
 
 /* Writes the address at which a thread points as text. */
@@ -111,8 +112,8 @@ sockets_address(struct thread *t, uint64_t address, size_t length)
 	find_program(t, program, sizeof(program));
 	describe(t, address, length, text, sizeof(text));
 	for (const struct excuse *e = excuses; e < excuses + sizeof(excuses) / sizeof(excuses[0]); e++) {
-		if ((e->program != NULL && strncmp(program, e->program, strlen(e->program)) != 0) ||
-		    (e->call != ANY_CALL && e->call != t->call) || strstr(text, e->address) == NULL)
+		if (fnmatch(e->program, program, 0) != 0 || (e->call != ANY_CALL && e->call != t->call) ||
+		    fnmatch(e->address, text, 0) != 0)
 			continue;
 		if (e->answer == 0 && text[0] == '/')
 			deafen(t, t->args[0]);

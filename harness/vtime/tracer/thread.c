@@ -58,8 +58,11 @@ resume(const struct thread *t, int request, int signal)
 int
 thread_resume(const struct thread *t, int request, int signal)
 {
-	int stop = resume(t, request, signal);
+	int stop;
 
+	if (t->calibration.slow_readings > 0)
+		vclock_trap_reading(t);
+	stop = resume(t, request, signal);
 	while (stop == STOP_CALL && courier_intercept(t))
 		stop = resume(t, request, 0);
 	return stop;

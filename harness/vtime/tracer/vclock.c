@@ -10,11 +10,10 @@
 /* From one node's clocks to the next one's. Nodes that restart together must not seed themselves with the same time. */
 #define SKEW_NS INT64_C(1000)
 /* A sleeper wakes this much late, as under Linux. Ruby would spin if it were woken exactly at its deadline. */
-#define SLACK_NS      50000
-#define SPINS_FREE    20 /* looks in vain that take no time; each further one takes twice as long, from 1 us ... */
-#define DOUBLINGS     10 /* ... to 1 ms */
-#define SLOW_READINGS 4  /* after a timed loop: enough to end it, and to time another one beside it */
-#define TIME_S_MAX    INT64_C(8000000000) /* a longer time is cut to this, so that sums do not overflow */
+#define SLACK_NS   50000
+#define SPINS_FREE 20 /* looks in vain that take no time; each further one takes twice as long, from 1 us ... */
+#define DOUBLINGS  10 /* ... to 1 ms */
+#define TIME_S_MAX INT64_C(8000000000) /* a longer time is cut to this, so that sums do not overflow */
 
 void
 vclock_update(struct machine *m)
@@ -139,23 +138,26 @@ get_readings(const struct thread *t)
 	return readings;
 }
 
-/* A slow reading gets a number that the code of cpu.h leaves to sys_time(). */
 static void
 set_readings(const struct thread *t, int64_t readings)
 {
-	if (t->slow_readings > 0)
-		readings |= VCLOCK_READINGS - 1;
 	thread_write(t, t->tracee->clock + offsetof(struct vdso_clock, readings), &readings, sizeof(readings));
 }
 
-/* Does what that code does. A program that keeps asking waits for time to pass. */
+void
+vclock_trap_reading(const struct thread *t)
+{
+	set_readings(t, get_readings(t) | (VCLOCK_READINGS - 1));
+}
+
+/* Does what the code of cpu.h does. A program that keeps asking waits for time to pass. */
 bool
 sys_time(struct thread *t)
 {
 	int64_t readings = get_readings(t) + 1, time;
 
-	if (!t->hold.again && t->slow_readings > 0) {
-		t->slow_readings--;
+	if (!t->hold.again && t->calibration.slow_readings > 0) {
+		t->calibration.slow_readings--;
 		return vclock_waited(t, 1);
 	}
 	if (!t->hold.again && readings % VCLOCK_READINGS == 0)
@@ -178,13 +180,6 @@ sys_time(struct thread *t)
 	default:
 		return thread_answer_with(t, 0, t->args[1], &(struct rusage){0}, sizeof(struct rusage));
 	}
-}
-
-void
-vclock_slow_down(struct thread *t)
-{
-	t->slow_readings = SLOW_READINGS;
-	set_readings(t, get_readings(t));
 }
 
 bool

@@ -1,0 +1,44 @@
+/*
+ * .NET measures the speed of the processor: it runs a loop, reads the clock, and runs a longer loop until a microsecond
+ * has passed. Computing takes no time here, so the loops would grow without end. For threads that are about to do that,
+ * reading the clock takes time.
+ */
+#include "machine.h"
+
+#if TRACER
+
+/* Any thread may time getcpu(2), and then another function to compare it with. */
+#define TIMED_CALLS    16
+#define TIMED_READINGS 4
+
+/* One thread times the pause instruction, every few seconds. It is among the first, and has its name early. */
+#define TIMING_THREAD ".NET Finalizer\n"
+#define FIRST_THREADS 12
+#define FIRST_CALLS   16
+
+static bool
+is_timing_thread(const struct thread *t)
+{
+	char *name = thread_proc(t, "comm");
+	bool timing = strcmp(name, TIMING_THREAD) == 0;
+
+	free(name);
+	return timing;
+}
+
+void
+calibration_consider(struct thread *t)
+{
+	struct calibration *seen = &t->calibration;
+	pid_t number = t->id - t->tracee->id;
+
+	seen->getcpus = t->call == SYS_getcpu ? seen->getcpus % TIMED_CALLS + 1 : 0;
+	if (seen->getcpus == TIMED_CALLS && seen->slow_readings < TIMED_READINGS)
+		seen->slow_readings = TIMED_READINGS;
+	if (number > 0 && number < FIRST_THREADS && seen->calls < FIRST_CALLS) {
+		seen->calls++;
+		if (is_timing_thread(t))
+			seen->slow_readings = INT64_MAX;
+	}
+}
+#endif
