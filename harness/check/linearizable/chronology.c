@@ -143,15 +143,15 @@ next_to_complete(const struct chronology *line)
 	return next;
 }
 
-static void
-list_completions(struct chronology *line, size_t before)
+/* Lists the completions before a position, beginning with that of `next`. Returns the operation whose comes then. */
+static size_t
+list_completions(struct chronology *line, size_t next, size_t before)
 {
-	size_t i;
-
-	while ((i = next_to_complete(line)) != REGISTER_NEVER && line->all.ops[i].completed < before) {
-		line->events[line->event_count++] = (struct chronology_event){.op = (uint32_t)i, .completes = true};
-		line->open[line->all.ops[i].slot] = REGISTER_NEVER;
+	for (; next != REGISTER_NEVER && line->all.ops[next].completed < before; next = next_to_complete(line)) {
+		line->events[line->event_count++] = (struct chronology_event){.op = (uint32_t)next, .completes = true};
+		line->open[line->all.ops[next].slot] = REGISTER_NEVER;
 	}
+	return next;
 }
 
 /* Gives an operation the lowest slot that is free. */
@@ -171,6 +171,8 @@ deal_slot(struct chronology *line, size_t i)
 static void
 list_events(struct chronology *line)
 {
+	size_t next = REGISTER_NEVER; /* to complete */
+
 	line->events = memory_alloc(2 * line->all.count * sizeof(*line->events));
 	for (size_t i = 0; i < line->all.count; i++) {
 		const struct register_op *op = &line->all.ops[i];
@@ -178,12 +180,15 @@ list_events(struct chronology *line)
 		assert(i == 0 || op[-1].invoked < op->invoked);
 		if (op->idle)
 			continue;
-		list_completions(line, op->invoked);
+		next = list_completions(line, next, op->invoked);
 		line->events[line->event_count++] = (struct chronology_event){.op = (uint32_t)i};
-		if (!operation_is_crashed(op))
-			deal_slot(line, i);
+		if (operation_is_crashed(op))
+			continue;
+		deal_slot(line, i);
+		if (next == REGISTER_NEVER || op->completed < line->all.ops[next].completed)
+			next = i;
 	}
-	list_completions(line, REGISTER_NEVER);
+	list_completions(line, next, REGISTER_NEVER);
 }
 
 void

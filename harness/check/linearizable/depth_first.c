@@ -7,6 +7,7 @@
 
 #include "common/toolkit/array.h"
 
+#define VISITS_MAX ((size_t)1 << 31)
 #define MOVE_WORK  8 /* steps that a move counts as */
 #define MODEL_WORK 4 /* and a question to a model */
 
@@ -148,12 +149,10 @@ move(struct depth_first *s, size_t i, bool overwritten)
 static void
 plan(struct depth_first *s, uint32_t visit, enum moves moves, uint16_t debt)
 {
-	int64_t penalty = (int64_t)debt * (int64_t)s->line->slot_count;
+	size_t progress = visits_get(&s->visits, visit)->event - s->scope.begin, penalty = debt * s->line->slot_count;
 
-	visits_plan(&s->visits, (struct visit_task){.priority = visits_get(&s->visits, visit)->event - penalty,
-				    .visit = visit,
-				    .moves = (uint16_t)moves,
-				    .debt = debt});
+	agenda_add(&s->agenda, progress > penalty ? progress - penalty : 0,
+	    (struct agenda_task){.visit = visit, .moves = (uint16_t)moves, .debt = debt});
 }
 
 /* Keeps `to`, unless an earlier visit is as good. */
@@ -267,7 +266,7 @@ is_last_chance(const struct depth_first *s)
 
 /* The operation that completes takes effect now, or it has been overwritten. Of two moves, the later is tried first. */
 static void
-try_due(struct depth_first *s, const struct visit_task *task)
+try_due(struct depth_first *s, const struct agenda_task *task)
 {
 	size_t i = s->line->events[s->from->event].op;
 	bool may_be_past = i < s->first_mandatory || (is_write(s, op_of(s, i)) && i < s->from->covered);
@@ -297,7 +296,7 @@ try_open(struct depth_first *s, uint32_t visit, uint16_t debt, bool any)
 
 /* Of each kind, the operation invoked first is used first. */
 static void
-try_kind(struct depth_first *s, const struct visit_task *task, size_t kind)
+try_kind(struct depth_first *s, const struct agenda_task *task, size_t kind)
 {
 	struct spendings *spendings = &s->visits.spendings;
 	bool is_free = s->scope.is_relaxed && s->line->kinds[kind].to != s->scope.scarce;
@@ -319,7 +318,7 @@ try_kind(struct depth_first *s, const struct visit_task *task, size_t kind)
  * and is tried first.
  */
 static void
-try_all_kinds(struct depth_first *s, const struct visit_task *task)
+try_all_kinds(struct depth_first *s, const struct agenda_task *task)
 {
 	size_t unseen = SIZE_MAX;
 
@@ -336,7 +335,7 @@ try_all_kinds(struct depth_first *s, const struct visit_task *task)
 
 /* A write can do all that a compare-and-set to its value can. So it is tried last, and kept for later. */
 static void
-try_crashed(struct depth_first *s, const struct visit_task *task)
+try_crashed(struct depth_first *s, const struct agenda_task *task)
 {
 	const struct chronology *line = s->line;
 
@@ -367,7 +366,7 @@ stand_at(struct depth_first *s, uint32_t visit)
 }
 
 static void
-do_task(struct depth_first *s, const struct visit_task *task)
+do_task(struct depth_first *s, const struct agenda_task *task)
 {
 	stand_at(s, task->visit);
 	switch (task->moves) {
@@ -424,7 +423,8 @@ depth_first_init(struct depth_first *s, struct chronology *line, const struct de
 {
 	assert(scope->begin == 0 || line->all.model == NULL || line->all.model->begins_unknown);
 	*s = (struct depth_first){.line = line, .scope = *scope, .furthest = VISIT_NONE};
-	visits_init(&s->visits, line->slot_count, line->kind_count);
+	visits_init(&s->visits, scope->begin, scope->end, line->slot_count, line->kind_count);
+	agenda_init(&s->agenda, scope->end - scope->begin);
 	s->from = memory_alloc(s->visits.size);
 	s->to = memory_alloc(s->visits.size);
 	s->is_wanted = memory_zero(line->value_count * sizeof(*s->is_wanted));
@@ -444,6 +444,7 @@ void
 depth_first_free(struct depth_first *s)
 {
 	visits_free(&s->visits);
+	agenda_free(&s->agenda);
 	free(s->from);
 	free(s->to);
 	free(s->wanted);
@@ -453,7 +454,7 @@ depth_first_free(struct depth_first *s)
 uint64_t
 depth_first_work(const struct depth_first *s)
 {
-	return s->work + s->visits.work + s->visits.spendings.work;
+	return s->work + s->visits.work + s->visits.spendings.work + s->agenda.work / 8;
 }
 
 size_t
@@ -462,21 +463,25 @@ depth_first_reach(const struct depth_first *s)
 	return visits_get(&s->visits, s->furthest)->event;
 }
 
+static bool
+is_full(const struct depth_first *s, size_t bytes_max)
+{
+	return visits_bytes(&s->visits) + s->agenda.count * sizeof(*s->agenda.entries) > bytes_max ||
+	       s->visits.count > VISITS_MAX || (!is_register(s) && s->line->all.model->full);
+}
+
 enum verdict
 depth_first_run(struct depth_first *s, uint64_t steps, size_t bytes_max)
 {
-	const struct register_model *model = s->line->all.model;
 	uint64_t work_max = depth_first_work(s) + steps;
 
 	while (depth_first_reach(s) < s->scope.end) {
-		struct visit_task task;
+		struct agenda_task task;
 
-		if (s->visits.task_count == 0)
-			return VERDICT_INVALID;
-		if (depth_first_work(s) >= work_max || visits_bytes(&s->visits) > bytes_max ||
-		    (model != NULL && model->full))
+		if (depth_first_work(s) >= work_max || is_full(s, bytes_max))
 			return VERDICT_UNKNOWN;
-		task = visits_next_task(&s->visits);
+		if (!agenda_take(&s->agenda, &task))
+			return VERDICT_INVALID;
 		do_task(s, &task);
 	}
 	return VERDICT_VALID;

@@ -17,6 +17,7 @@
 #ifndef DEPTH_FIRST_H
 #define DEPTH_FIRST_H
 
+#include "agenda.h"
 #include "chronology.h"
 #include "linearization.h"
 #include "visits.h"
@@ -37,6 +38,7 @@ struct depth_first {
 	struct chronology *line; /* borrowed; searches may share it */
 	struct depth_first_scope scope;
 	struct visits visits;
+	struct agenda agenda;
 	uint32_t furthest;       /* the first visit with the highest event */
 	size_t first_mandatory;  /* operations with a lower number were invoked before the scope begins */
 	struct visit *from, *to; /* of the move that is being tried */
