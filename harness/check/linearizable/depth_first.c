@@ -12,7 +12,7 @@
 #define MODEL_WORK 4 /* and a question to a model */
 
 /* The moves from a visit, in the order in which they are tried. */
-enum moves { MOVES_DUE, MOVES_OPEN, MOVES_CRASHED };
+enum moves { MOVES_CAS, MOVES_DUE, MOVES_OPEN, MOVES_CRASHED };
 
 /* ---- operations ------------------------------------------------------------------ */
 
@@ -168,7 +168,7 @@ keep(struct depth_first *s, uint32_t parent, uint16_t debt)
 		s->furthest = visit;
 		debt = 0;
 	}
-	plan(s, visit, MOVES_DUE, debt);
+	plan(s, visit, is_register(s) ? MOVES_CAS : MOVES_DUE, debt);
 	return true;
 }
 
@@ -262,7 +262,62 @@ is_last_chance(const struct depth_first *s)
 	return op_of(s, s->line->events[s->from->event].op)->differs;
 }
 
+/* Whether an operation may yet put a value into the register, from the visit on and before an event. */
+static bool
+may_be_written(struct depth_first *s, uint32_t value, size_t end)
+{
+	const struct chronology *line = s->line;
+
+	for (size_t i = s->from->event; i < end; i++, s->work++) {
+		const struct register_op *op = op_of(s, line->events[i].op);
+
+		if (!line->events[i].completes && op->to == value && op->from != value)
+			return true;
+	}
+	for (size_t slot = 0; slot < line->slot_count; slot++) {
+		size_t i = pending(s, s->from, slot);
+
+		if (i != REGISTER_NEVER && op_of(s, i)->to == value && op_of(s, i)->from != value)
+			return true;
+	}
+	for (size_t k = chronology_first_kind(line, value); k < line->kind_count && line->kinds[k].to == value; k++)
+		if (is_at_hand(s, k))
+			return true;
+	return false;
+}
+
+/* Whether no path from the visit can get past the furthest one, since the value that is needed there is gone. */
+static bool
+is_doomed(struct depth_first *s)
+{
+	size_t reach = depth_first_reach(s), i = s->line->events[reach].op;
+	const struct register_op *op = op_of(s, i);
+
+	if (!is_register(s) || op->from == REGISTER_ANY || op->from == s->from->state || op->differs ||
+	    i < s->first_mandatory)
+		return false;
+	if (s->line->open[op->slot] == i && is_done(s->from, op->slot))
+		return false;
+	return !may_be_written(s, op->from, reach);
+}
+
 /* ---- the moves from a visit ---------------------------------------------------------------- */
+
+/* The best guess is the oldest open compare-and-set that fits, since the value that it needs may not come back. */
+static void
+try_cas(struct depth_first *s, const struct agenda_task *task)
+{
+	size_t oldest = REGISTER_NEVER;
+
+	for (size_t slot = 0; slot < s->line->slot_count; slot++) {
+		size_t i = pending(s, s->from, slot);
+
+		if (i < oldest && op_of(s, i)->from == s->from->state && !op_of(s, i)->differs)
+			oldest = i;
+	}
+	if (oldest != REGISTER_NEVER && move(s, oldest, false))
+		keep(s, task->visit, task->debt);
+}
 
 /* The operation that completes takes effect now, or it has been overwritten. Of two moves, the later is tried first. */
 static void
@@ -369,7 +424,13 @@ static void
 do_task(struct depth_first *s, const struct agenda_task *task)
 {
 	stand_at(s, task->visit);
+	if (is_doomed(s))
+		return;
 	switch (task->moves) {
+	case MOVES_CAS:
+		plan(s, task->visit, MOVES_DUE, task->debt);
+		try_cas(s, task);
+		break;
 	case MOVES_DUE:
 		plan(s, task->visit, MOVES_OPEN, task->debt);
 		try_due(s, task);
