@@ -210,7 +210,9 @@ judge(struct long_fork *fork)
 static const char *
 unwritten(const struct long_fork *fork)
 {
-	for (const struct group_read *read = fork->reads; read < fork->reads + fork->count; read++) {
+	for (size_t r = 0; r < fork->count; r++) {
+		const struct group_read *read = &fork->reads[r];
+
 		for (size_t i = 0; i < read->op->value->count; i++) {
 			const struct value *mop = read->op->value->items[i];
 			const struct value *write = value_pair(fork->arena, mop->items[1], value_of(mop));

@@ -161,7 +161,8 @@ check_total_queue(struct arena *arena, const struct history *history, const stru
 	struct queue queue = {.arena = arena};
 	const struct value *result = NULL;
 
-	for (const struct op *op = history->ops; op < history->ops + history->count && result == NULL; op++) {
+	for (size_t i = 0; i < history->count && result == NULL; i++) {
+		const struct op *op = &history->ops[i];
 		const char *why =
 		    op_is_client(op) && (op->type != OP_INVOKE || op->pair < 0) ? count(&queue, op) : NULL;
 

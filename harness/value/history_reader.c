@@ -6,6 +6,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "memory.h"
+
 #define RELEASED_MIN ((size_t)1 << 18) /* free the text in pieces of this size or more */
 #define SHOWN_MAX    60                /* bytes of a bad value shown in an error */
 
@@ -128,6 +130,10 @@ history_reader_start(
 {
 	if (length == 0)
 		text = "";
+	if (history->ops == NULL) { /* so that `ops + count` is a pointer even if nothing is read */
+		history->capacity = 1;
+		history->ops = memory_alloc(sizeof(*history->ops));
+	}
 	*reader = (struct history_reader){
 	    .history = history,
 	    .error = error,

@@ -110,9 +110,9 @@ find_written(const struct elle *elle, const struct value *initial)
 {
 	bool *written = memory_zero(elle->version_count);
 
-	for (const struct elle_mop *mop = elle->mops; mop < elle->mops + elle->mop_count; mop++)
-		if (mop->write && mop->count > 0)
-			written[elle->elements[mop->first]] = true;
+	for (uint32_t i = 0; i < elle->mop_count; i++)
+		if (elle->mops[i].write && elle->mops[i].count > 0)
+			written[elle->elements[elle->mops[i].first]] = true;
 	for (uint32_t version = 0; version < elle->version_count && !elle->workload->lists; version++)
 		written[version] |= elle->version_values[version]->type == VALUE_NIL ||
 				    (initial != NULL && value_equal(elle->version_values[version], initial));
@@ -125,13 +125,12 @@ unwritten_in(const struct elle *elle, const struct elle_txn *txn, const bool *wr
 	for (uint32_t i = 0; i < txn->done.count; i++) {
 		const struct elle_mop *mop = elle_mop(elle, txn->done, i);
 
-		for (const uint32_t *version = elle->elements + mop->first, *end = version + mop->count; version < end;
-		     version++)
-			if (!written[*version])
+		for (uint32_t k = mop->first; k < mop->first + mop->count; k++)
+			if (!written[elle->elements[k]])
 				return arena_printf(elle->arena,
 				    "operation %lld read %s from key %s, which nobody wrote",
 				    (long long)elle->history->ops[txn->complete].index,
-				    check_text(elle->arena, elle->version_values[*version]),
+				    check_text(elle->arena, elle->version_values[elle->elements[k]]),
 				    check_text(elle->arena, elle->keys[mop->key]));
 	}
 	return NULL;

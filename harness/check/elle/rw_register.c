@@ -176,9 +176,9 @@ first_value_is_not_written(const struct rw_register *rw)
 {
 	const struct elle *elle = rw->elle;
 
-	for (const struct elle_mop *mop = elle->mops; rw->first_value != NULL && mop < elle->mops + elle->mop_count;
-	     mop++)
-		if (mop->write && mop->count > 0 && is_first_value(rw, elle->elements[mop->first]))
+	for (uint32_t i = 0; rw->first_value != NULL && i < elle->mop_count; i++)
+		if (elle->mops[i].write && elle->mops[i].count > 0 &&
+		    is_first_value(rw, elle->elements[elle->mops[i].first]))
 			return elle_fail(
 			    rw->elle, "the value of --initial is written again, so reads of it tell no order");
 	return true;
