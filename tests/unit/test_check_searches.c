@@ -32,11 +32,16 @@ struct trial {
 	size_t error; /* the position of the first completion that nothing explains; NEVER: it is valid */
 };
 
+/* Without a text, the history is a random one. */
 static void
-trial_begin(struct trial *t, const struct true_shape *shape, uint64_t seed)
+trial_begin(struct trial *t, const struct true_shape *shape, uint64_t seed, const char *text)
 {
 	*t = (struct trial){.shape = shape, .seed = seed};
-	true_history(&t->history, shape, seed);
+	if (text != NULL)
+		history_from(&t->history, text);
+	else
+		true_history(&t->history, shape, seed);
+	t->history.exact = shape->exact;
 	t->object = makers[shape->type](&t->history.arena, &(struct check_options){0});
 	t->object->exact = shape->exact;
 	for (size_t i = 0; i < t->history.count; i++)
@@ -93,6 +98,8 @@ fits(struct trial *t, struct true_state *state, const struct op *invocation)
 
 	if (end->type == OP_OK)
 		return reply != NULL && matches(end->value, reply, lenient);
+	if (end->type == OP_INFO && strcmp(invocation->f, "dequeue") == 0)
+		return matches(invocation->value, reply, true);
 	return end->type == OP_INFO || reply == NULL;
 }
 
@@ -244,36 +251,51 @@ try_together(struct trial *t)
 	linearization_free(&d.order);
 }
 
+static bool
+has_windows(const struct true_shape *shape)
+{
+	return shape->type != TRUE_QUEUE && shape->type != TRUE_STRING;
+}
+
+/* Holds each algorithm against the known first error. Returns whether a window has refuted it. */
+static bool
+try_all(struct trial *t)
+{
+	struct chronology line;
+	bool refuted;
+
+	chronology_init(&line, &t->all);
+	try_depth_first(t, &line);
+	refuted = has_windows(t->shape) && try_windows(t, &line);
+	chronology_free(&line);
+	if (t->all.model == NULL || t->all.model->order != NULL)
+		try_without_search(t);
+	if (t->shape->type == TRUE_REGISTERS)
+		try_projection(t);
+	try_together(t);
+	return refuted;
+}
+
 /* Each shape must give both verdicts often. */
 static void
 compare(const struct true_shape *shape, uint64_t seeds, size_t (*oracle)(struct trial *))
 {
 	uint64_t invalid = 0, refuted = 0;
-	bool has_windows = shape->type != TRUE_QUEUE && shape->type != TRUE_STRING;
 
 	if (getenv("SEEDS") != NULL)
 		seeds = strtoull(getenv("SEEDS"), NULL, 10);
 	for (uint64_t seed = 0; seed < seeds; seed++) {
-		struct chronology line;
 		struct trial t;
 
-		trial_begin(&t, shape, seed);
+		trial_begin(&t, shape, seed, NULL);
 		t.error = oracle(&t);
 		invalid += t.error != NEVER;
 		demand(&t, oracle == search_all || search_all(&t) == t.error, "all configurations");
-		chronology_init(&line, &t.all);
-		try_depth_first(&t, &line);
-		refuted += has_windows && try_windows(&t, &line);
-		chronology_free(&line);
-		if (t.all.model == NULL || t.all.model->order != NULL)
-			try_without_search(&t);
-		if (shape->type == TRUE_REGISTERS)
-			try_projection(&t);
-		try_together(&t);
+		refuted += try_all(&t);
 		trial_end(&t);
 	}
 	assert_in_range(invalid, seeds / 10, seeds - seeds / 10);
-	assert_true(!has_windows || refuted > 0);
+	assert_true(!has_windows(shape) || refuted > 0);
 }
 
 static void
@@ -320,12 +342,51 @@ all_agree_on_longer_histories(void **state)
 		compare(&shapes[i], 150, search_all);
 }
 
+#define BEGIN(process, f, value)     OP(0, process, invoke, f, value)
+#define END(process, type, f, value) OP(0, process, type, f, value)
+#define DO(process, f, value)        BEGIN(process, f, value) END(process, ok, f, value)
+#define CRASH(process, f, value)     BEGIN(process, f, value) END(process, info, f, value)
+
+/* Valid histories that chance seldom makes. */
+static void
+all_agree_in_corners(void **state)
+{
+	static const struct {
+		struct true_shape shape;
+		const char *text;
+	} corners[] = {
+	    /* The crashed write must make the compare-and-set fail before the second write, and not after it. */
+	    {{TRUE_REGISTER, .exact = true}, DO(0, write, "1") CRASH(1, write, "2") BEGIN(2, cas, "[1 3]")
+						 DO(0, write, "1") END(2, fail, cas, "[1 3]") DO(0, read, "1")},
+	    /* In a window, the first compare-and-set is over already, and cannot stand in for the second. */
+	    {{TRUE_REGISTER, .values = 2},
+		DO(0, write, "0") BEGIN(1, cas, "[0 1]") DO(0, read, "1") DO(0, write, "0") BEGIN(2, cas, "[0 1]")
+		    DO(0, read, "1") END(1, ok, cas, "[0 1]") END(2, ok, cas, "[0 1]")},
+	    /* The queue must not be emptied at the first chance: that takes the only dequeue that could take 2. */
+	    {{TRUE_QUEUE, .operations = 8, .values = 3},
+		DO(0, enqueue, "1") CRASH(1, dequeue, "nil") BEGIN(2, dequeue, "nil") CRASH(3, dequeue, "1")
+		    END(2, ok, dequeue, "nil") DO(0, enqueue, "2") DO(0, enqueue, "3") DO(0, dequeue, "3")},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < 2 * COUNT(corners); i++) {
+		struct trial t;
+
+		trial_begin(&t, &corners[i / 2].shape, i, corners[i / 2].text);
+		t.error = brute_force(&t);
+		assert_true(t.error == NEVER);
+		try_all(&t);
+		trial_end(&t);
+	}
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(all_agree_with_brute_force),
 	    cmocka_unit_test(all_agree_on_longer_histories),
+	    cmocka_unit_test(all_agree_in_corners),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

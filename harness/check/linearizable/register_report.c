@@ -353,9 +353,7 @@ say_states(const struct register_report *r, struct value *lines)
 		buffer_append_string(&text, shown++ > 0 ? ", " : "");
 		edn_write(&text, state_value(r, state));
 	}
-	if (shown > 0)
-		say(r, lines, "  by then the %s %s%s", r->object->held, buffer_string(&text),
-		    r->search->is_partial ? ", in one of the orders that explain all before" : "");
+	say(r, lines, "  by then the %s %s", r->object->held, buffer_string(&text));
 	buffer_free(&text);
 }
 
@@ -409,7 +407,11 @@ register_explain(const struct register_report *r, const struct value *key)
 	for (size_t i = 0; i < r->object->count && shown < OPEN_SHOWN; i++)
 		if (i != r->search->at && is_in_flight(r, i) && ++shown)
 			say_op(r, lines, i, "  (in flight)");
-	say_states(r, lines);
+	if (!r->search->is_partial)
+		say_states(r, lines);
+	else if (r->search->now.count > 0)
+		say(r, lines, "  by then the %s %s, in one of the orders that explain all before", r->object->held,
+		    check_text(r->arena, state_value(r, register_state(r->search, 0))));
 	say_op(r, lines, r->search->at, "  (does not fit)");
 	return lines;
 }
