@@ -1,4 +1,4 @@
-# Reads what generate.sh has asked of eddy, and writes what is `wanted`.
+# Reads what describe.sh has asked of eddy, and writes what is `wanted`.
 
 $1 == "@command" { commands[++command_count] = command = $2; next }
 $1 == "@values" { flag = $2; sub(/^[^ ]* [^ ]* /, ""); values[command, flag] = $0; next }

@@ -84,10 +84,11 @@ install_data() {
 # generate WHAT PATH: writes a manual page or a completion to this path under the prefix.
 generate() {
 	mkdir -p "$to/${2%/*}"
-	harness/package/generate.sh "$HOST_EDDY" "$1" >"$to/$2"
+	printf '%s\n' "$description" | awk -v wanted="$1" -f harness/package/generate.awk >"$to/$2"
 }
 
 install_manual() {
+	description=$(harness/package/describe.sh "$HOST_EDDY")
 	for page in docs/man/*; do
 		generate "$page" "$(page_path "$page")"
 	done

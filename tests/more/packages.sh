@@ -2,7 +2,7 @@
 #
 # Makes the packages, the tarball and the release. As root it installs them in a fresh Debian 12,
 # or with the argument 13 in that one, types a user's commands there, and builds from source. To
-# save time Debian 12 gets this build's objects (tests/debian/reusing-cc.sh); 13 does not optimise.
+# save time neither optimises, and Debian 12 gets most objects from this build.
 # CASES: the flags of `eddy cases` there; with CASES='' all cases run.
 # shellcheck disable=SC2016 # commands for the shell in the other system
 
@@ -67,14 +67,22 @@ use_release() {
 			'export PATH=$HOME/eddy/bin:$PATH PKG_CONFIG_PATH=$HOME/eddy/lib/pkgconfig' "$builds"
 }
 
+# The fresh system has this machine's compiler, so only headers and libraries can be missing there. It preprocesses all
+# sources as one file, compiles some, takes the other objects from this build, and links all programs.
 use_clone() {
-	mkdir "$root/tmp/reusing" && cp -R "$build/obj" "$root/tmp/reusing" &&
-		cp tests/debian/reusing-cc.sh "$root/tmp/reusing/cc" &&
-		as_user 'tar -xzf /tmp/eddy-[0-9]*.tar.gz; git init -q eddy-*; git -C eddy-* add .' \
-			'git -C eddy-* -c user.name=user -c user.email=user@example.org commit -qm all' \
-			'git clone -q --depth 1 "file://$(echo ~/eddy-*)" clone; export OBJECTS=/tmp/reusing' \
-			'PATH=$OBJECTS:$PATH make -s -C clone install PREFIX="$HOME/.local" LDFLAGS=-s; rm -rf clone eddy-*' \
-			'export PATH=$HOME/.local/bin:$PATH PKG_CONFIG_PATH=$HOME/.local/lib/pkgconfig' "$cases" "$author"
+	mkdir "$root/tmp/built" && cp -R "$build/obj" "$build/main" "$root/tmp/built" && (
+		cd "$root/tmp/built/obj" && find . -name '*.o' | sed 's/^..//; s/o$/c/' | sort >"$scratch/sources" &&
+			find .. -name '*.d' -delete && rm harness/main.o harness/compile/*.o nodes/echo.o
+	) || return
+	while read -r source; do
+		[ ! -e "$source" ] || echo "#include \"$source\""
+	done <"$scratch/sources" >"$root/tmp/all.c"
+	as_user 'tar -xzf /tmp/eddy-[0-9]*.tar.gz; git init -q eddy-*; git -C eddy-* add .' \
+		'git -C eddy-* -c user.name=user -c user.email=user@example.org commit -qm all' \
+		'git clone -q --depth 1 "file://$(echo ~/eddy-*)" clone; cd clone; cp /tmp/all.c .' \
+		'make -s build/gen/toolchain.h; make -s build/obj/all.o CFLAGS="-E -w"; cp -R /tmp/built/* build' \
+		'make -s install PREFIX="$HOME/.local" CFLAGS=-O0 LDFLAGS=-s; cd; rm -rf clone eddy-*' \
+		'export PATH=$HOME/.local/bin:$PATH PKG_CONFIG_PATH=$HOME/.local/lib/pkgconfig' "$cases" "$author"
 }
 
 use_tarball() { inside "$root" "tar -xzf /tmp/eddy-[0-9]*.tar.gz; make -s -C eddy-* install CFLAGS=-O0; $cases; $author"; }
