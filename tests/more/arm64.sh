@@ -25,7 +25,9 @@ releases() {
 
 hash_of() { "$@" sim -w lin-kv --node lin-kv --swarm --seed 1 | grep '^hash '; }
 
-same_run() { here=$(hash_of "$build/bin/eddy") && there=$(hash_of qemu-aarch64 "$home/bin/eddy") && [ "$here" = "$there" ]; }
+same_run() {
+	here=$(hash_of "$build/bin/eddy") && there=$(hash_of qemu-aarch64 "$home/bin/eddy") && [ "$here" = "$there" ]
+}
 
 answers() {
 	echo '{"src":"c1","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}' |
@@ -33,10 +35,15 @@ answers() {
 }
 
 # It must call the compiler of the machine that it runs on, and look for the libraries there.
-forgets_the_cross_build() { expect 1 grep -l -e aarch64-linux-gnu-gcc -e arm64-root "$home"/bin/eddy "$home"/lib/*.a "$home"/lib/pkgconfig/*; }
+forgets_the_cross_build() {
+	expect 1 grep -l -e aarch64-linux-gnu-gcc -e arm64-root "$home"/bin/eddy "$home"/lib/*.a "$home"/lib/pkgconfig/*
+}
 
 # The portable side has neither of these.
-is_linux_side() { aarch64-linux-gnu-nm "$home/lib/libeddy.a" >"$scratch/names" && grep ' U epoll_ctl$' "$scratch/names" && grep ' U ptrace$' "$scratch/names"; }
+is_linux_side() {
+	aarch64-linux-gnu-nm "$home/lib/libeddy.a" >"$scratch/names" && grep ' U epoll_ctl$' "$scratch/names" &&
+		grep ' T thread_ptrace$' "$scratch/names"
+}
 
 [ "$(uname -m)" = x86_64 ] || lacks 'it is a cross build from x86-64'
 { command -v dpkg && ./run.sh --deps arm64; } >/dev/null 2>&1 || lacks 'no aarch64-linux-gnu-gcc or qemu-aarch64'
