@@ -164,6 +164,7 @@ judge_as(struct arena *arena, const struct keyed_history *histories, const struc
 
 	if (why != NULL)
 		return check_unknown(arena, plain, why);
+	assert(subject->histories != NULL);
 	if ((why = obstacle(arena, plain, subject, &check->reading)) != NULL)
 		return check_unjudged(arena, plain, why);
 	return (struct judgement){

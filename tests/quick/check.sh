@@ -131,6 +131,13 @@ printf '%s\n' 'INFO [jepsen test runner] jepsen.core: Command line:' 'lein run t
 	>maelstrom/jepsen.log
 check "the flags in Maelstrom's log" says 0 '"-w g-counter"' "$eddy" check maelstrom/history.txt
 
+# ---- scenarios, which are read with the same care -----------------------------------
+
+printf 'run -w echo\302\240--node echo\rop 0.1\302\2400 echo "a\302\240b"\r' >pasted
+check 'a scenario with no-break spaces and CRs' says 0 "$(printf 'a\302\240b')" "$eddy" sim --trace --replay pasted
+printf 'run -w echo --node echo\nop 0.1 0\342\200\211echo "a"\n' >pasted
+check 'another space is named' says 254 'a typographic space' "$eddy" sim --replay pasted
+
 # ---- answers --------------------------------------------------------------------
 
 from_standard_input() { "$eddy" check - <run/history.edn; }

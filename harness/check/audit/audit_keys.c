@@ -23,9 +23,8 @@ audit_pairs(const struct history *history)
 			continue;
 		if (op->type == OP_INVOKE && op->value->type == VALUE_NIL)
 			pairs = PAIRS_POSSIBLE;
-		else if (!has_pair(op))
-			return PAIRS_NONE;
-		else if (other != NULL && has_pair(other) && !value_equal(op->value->items[0], other->value->items[0]))
+		else if (!has_pair(op) || (other != NULL && has_pair(other) &&
+					      !value_equal(op->value->items[0], other->value->items[0])))
 			return PAIRS_NONE;
 		any |= op->type == OP_OK;
 	}

@@ -21,9 +21,12 @@ acts_as_client(const struct op *op, bool (*is_known)(const char *f))
 static const char *
 name_of(struct arena *arena, const struct history *history, const struct op *op)
 {
-	const char *name = op->process < PROCESS_OTHER ? check_text(arena, history->others->items[place_of(op)]) : NULL;
+	const char *name;
 
-	return name != NULL && strstr(name, "nemesis") == NULL ? name : NULL;
+	if (op->process >= PROCESS_OTHER || history->others == NULL)
+		return NULL;
+	name = check_text(arena, history->others->items[place_of(op)]);
+	return strstr(name, "nemesis") == NULL ? name : NULL;
 }
 
 static int64_t
