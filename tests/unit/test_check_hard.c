@@ -52,7 +52,7 @@ a_wrong_order_proves_nothing(void **state)
 	    {"0211", REGISTER_NEVER, false}, /* twice */
 	    {"02", 3, false},                /* the read was not yet invoked */
 	};
-	const struct operations all = {.ops = ops, .count = 3};
+	const struct register_ops all = {.ops = ops, .count = 3};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {

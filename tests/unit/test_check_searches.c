@@ -1,7 +1,7 @@
 /*
  * The algorithms that look for a linearization, each by itself. On small random histories they must agree with brute
  * force, and on longer ones with the search through all configurations: on the verdict, and on the first completion
- * that nothing explains. SEEDS=n takes so many histories of each shape.
+ * that nothing explains. HISTORIES=n takes so many histories of each shape.
  */
 #include "check_help.h"
 #include "harness/check/linearizable/depth_first.h"
@@ -28,7 +28,7 @@ struct trial {
 	uint64_t seed;
 	struct history history;
 	struct object *object;
-	struct operations all;
+	struct register_ops all;
 	size_t error; /* the position of the first completion that nothing explains; NEVER: it is valid */
 };
 
@@ -47,7 +47,7 @@ trial_begin(struct trial *t, const struct true_shape *shape, uint64_t seed, cons
 	for (size_t i = 0; i < t->history.count; i++)
 		if (t->history.ops[i].type == OP_INVOKE)
 			assert_null(object_add(t->object, &t->history, i));
-	t->all = (struct operations){.model = t->object->model, .ops = t->object->ops, .count = t->object->count};
+	t->all = (struct register_ops){.model = t->object->model, .ops = t->object->ops, .count = t->object->count};
 	if (t->all.model != NULL)
 		t->all.model->bytes_max = SIZE_MAX;
 }
@@ -280,10 +280,11 @@ try_all(struct trial *t)
 static void
 compare(const struct true_shape *shape, uint64_t seeds, size_t (*oracle)(struct trial *))
 {
+	const char *wanted = getenv("HISTORIES");
 	uint64_t invalid = 0, refuted = 0;
 
-	if (getenv("SEEDS") != NULL)
-		seeds = strtoull(getenv("SEEDS"), NULL, 10);
+	if (wanted != NULL)
+		seeds = strtoull(wanted, NULL, 10);
 	for (uint64_t seed = 0; seed < seeds; seed++) {
 		struct trial t;
 

@@ -192,7 +192,7 @@ list_events(struct chronology *line)
 }
 
 void
-chronology_init(struct chronology *line, const struct operations *all)
+chronology_init(struct chronology *line, const struct register_ops *all)
 {
 	*line = (struct chronology){.all = *all, .value_count = all->model == NULL ? operations_value_count(all) : 0};
 	sort_into_kinds(line);

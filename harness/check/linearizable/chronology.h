@@ -24,7 +24,7 @@ struct chronology_kind {
 };
 
 struct chronology {
-	struct operations all;
+	struct register_ops all;
 	struct chronology_event *events;
 	size_t event_count;
 	uint32_t value_count; /* of a register: see operations_value_count() */
@@ -37,7 +37,7 @@ struct chronology {
 };
 
 /* Puts the cursor before the first event. The operations are borrowed; their slots, kinds and ranks are filled in. */
-void chronology_init(struct chronology *, const struct operations *);
+void chronology_init(struct chronology *, const struct register_ops *);
 void chronology_free(struct chronology *);
 /* Moves the cursor, forwards or backwards, to just before an event, or to the end. */
 void chronology_seek(struct chronology *, size_t event);

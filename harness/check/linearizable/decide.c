@@ -25,7 +25,7 @@ budget_of(const struct check_options *options)
 /* ---- one order --------------------------------------------------------------------------------- */
 
 static enum verdict
-order_directly(const struct operations *all, struct linearization *order)
+order_directly(const struct register_ops *all, struct linearization *order)
 {
 	if (all->model == NULL)
 		return zones_order(all, order);
@@ -33,10 +33,10 @@ order_directly(const struct operations *all, struct linearization *order)
 }
 
 /* The history before a position. What is open there counts as crashed. Free its operations. */
-static struct operations
-cut(const struct operations *all, size_t end)
+static struct register_ops
+cut(const struct register_ops *all, size_t end)
 {
-	struct operations part = {.model = all->model, .ops = memory_alloc(all->count * sizeof(*all->ops))};
+	struct register_ops part = {.model = all->model, .ops = memory_alloc(all->count * sizeof(*all->ops))};
 
 	for (; part.count < all->count && all->ops[part.count].invoked < end; part.count++) {
 		struct register_op *op = &part.ops[part.count];
@@ -50,7 +50,7 @@ cut(const struct operations *all, size_t end)
 
 /* The operation that completes last before a position. There must be one. */
 static size_t
-last_before(const struct operations *all, size_t end)
+last_before(const struct register_ops *all, size_t end)
 {
 	size_t last = REGISTER_NEVER;
 
@@ -64,13 +64,13 @@ last_before(const struct operations *all, size_t end)
 
 /* Bisects a history that order_directly() refutes, for the completion from which on it does. */
 static size_t
-find_first_refuted(const struct operations *all)
+find_first_refuted(const struct register_ops *all)
 {
 	size_t low = 0, high = all->ops[last_before(all, REGISTER_NEVER)].completed + 1;
 
 	while (high - low > 1) {
 		size_t middle = low + (high - low) / 2;
-		struct operations part = cut(all, middle);
+		struct register_ops part = cut(all, middle);
 		struct linearization order = {0};
 
 		if (order_directly(&part, &order) == VERDICT_INVALID)
@@ -85,9 +85,9 @@ find_first_refuted(const struct operations *all)
 
 /* For a history that is invalid once an operation has completed: finds an order of all before, or an earlier error. */
 static struct decision
-confirm(const struct operations *all, size_t at, struct budget *budget)
+confirm(const struct register_ops *all, size_t at, struct budget *budget)
 {
-	struct operations part = cut(all, all->ops[at].completed);
+	struct register_ops part = cut(all, all->ops[at].completed);
 	struct decision d = decide_by_one_order(&part, budget);
 
 	free(part.ops);
@@ -100,7 +100,7 @@ confirm(const struct operations *all, size_t at, struct budget *budget)
 }
 
 struct decision
-decide_by_one_order(const struct operations *all, struct budget *budget)
+decide_by_one_order(const struct register_ops *all, struct budget *budget)
 {
 	struct decision d = {.at = REGISTER_NEVER, .has_order = true};
 
@@ -118,7 +118,7 @@ decide_by_one_order(const struct operations *all, struct budget *budget)
 /* Frees the search unless it has a verdict. */
 static enum verdict
 search_breadth_first(
-    struct register_search *search, const struct operations *all, struct budget *budget, uint64_t steps)
+    struct register_search *search, const struct register_ops *all, struct budget *budget, uint64_t steps)
 {
 	enum verdict verdict;
 
@@ -135,7 +135,7 @@ search_breadth_first(
  * object can have been in. But where states must be blurred, they are too many.
  */
 static bool
-may_tell_more(const struct operations *all, const struct decision *d)
+may_tell_more(const struct register_ops *all, const struct decision *d)
 {
 	if (d->verdict == VERDICT_INVALID && d->has_order)
 		return all->model == NULL || all->model->blur == NULL;
@@ -143,7 +143,7 @@ may_tell_more(const struct operations *all, const struct decision *d)
 }
 
 static void
-adopt(struct register_search *search, const struct operations *all, struct decision *d)
+adopt(struct register_search *search, const struct register_ops *all, struct decision *d)
 {
 	size_t end = d->at != REGISTER_NEVER ? all->ops[d->at].completed : REGISTER_NEVER;
 
@@ -154,7 +154,7 @@ adopt(struct register_search *search, const struct operations *all, struct decis
 }
 
 enum verdict
-decide(struct register_search *search, const struct operations *all, struct budget *budget)
+decide(struct register_search *search, const struct register_ops *all, struct budget *budget)
 {
 	uint64_t breadth = budget->breadth;
 	enum verdict verdict = search_breadth_first(

@@ -22,9 +22,9 @@ struct budget budget_of(const struct check_options *);
  * Leaves the search as register_search() does, but its configurations may be partial. It must be freed in any case.
  * Takes the steps that it has used from the budget.
  */
-enum verdict decide(struct register_search *, const struct operations *, struct budget *);
+enum verdict decide(struct register_search *, const struct register_ops *, struct budget *);
 
 /* Steps 2 and 3 alone. The order is not yet verified. */
-struct decision decide_by_one_order(const struct operations *, struct budget *);
+struct decision decide_by_one_order(const struct register_ops *, struct budget *);
 
 #endif

@@ -4,9 +4,9 @@
 
 #include "linearization.h"
 
-#define BUDGET_LEAST      ((uint64_t)100000) /* steps for each search of each object, whatever others have used */
-#define BUDGET_EACH       1000 /* steps for each operation, beyond the budget, so that length alone makes no history hard */
-#define BUDGET_BYTES_EACH 512 /* the same for memory */
+#define BUDGET_LEAST      ((uint64_t)100000) /* steps for each search, whatever others have used */
+#define BUDGET_EACH       1000               /* more steps for each operation: length alone is not hard */
+#define BUDGET_BYTES_EACH 512                /* the same for memory */
 
 /* What the objects of a history may still use, all together. */
 struct budget {
@@ -43,7 +43,7 @@ budget_charge(uint64_t *account, uint64_t steps)
 
 /* The memory for a table that grows with the history: the visits of a search, or the states of a model. */
 static inline size_t
-budget_bytes(const struct budget *budget, const struct operations *all)
+budget_bytes(const struct budget *budget, const struct register_ops *all)
 {
 	return 2 * budget->bytes + all->count * BUDGET_BYTES_EACH;
 }

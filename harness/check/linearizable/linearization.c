@@ -38,7 +38,7 @@ linearization_free(struct linearization *order)
 }
 
 bool
-linearization_verify(struct linearization *order, const struct operations *all, size_t end)
+linearization_verify(struct linearization *order, const struct register_ops *all, size_t end)
 {
 	bool *taken = memory_zero(all->count * sizeof(*taken)), holds = true;
 	size_t now = 0; /* the latest invocation so far */

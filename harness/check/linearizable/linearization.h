@@ -30,6 +30,6 @@ void linearization_free(struct linearization *);
  * operation that completed before `end`, and may have others that were invoked before it, but none twice. No operation
  * may follow one that was invoked after its completion, and the model must allow each in its turn.
  */
-bool linearization_verify(struct linearization *, const struct operations *, size_t end);
+bool linearization_verify(struct linearization *, const struct register_ops *, size_t end);
 
 #endif

@@ -77,7 +77,7 @@ object_show_list(struct object *object, struct arena *arena, uint32_t state)
 const struct value *
 object_judge(struct object *object, struct object_pass *pass, const struct value *key, const struct value **explanation)
 {
-	const struct operations all = {.model = object->model, .ops = object->ops, .count = object->count};
+	const struct register_ops all = {.model = object->model, .ops = object->ops, .count = object->count};
 	struct register_search search;
 	const struct register_report report = {.arena = pass->arena,
 	    .history = pass->history,

@@ -38,7 +38,7 @@ struct register_part {
 };
 
 struct linearization;
-struct operations;
+struct register_ops;
 
 /*
  * The searches can judge other objects than registers, if their states have numbers and the first one is
@@ -56,7 +56,7 @@ struct register_model {
 	/* Frees all states but the first, and clears `full`. */
 	void (*forget)(struct register_model *);
 	/* An algorithm for this model that needs no search, as zones_order() is for registers. */
-	enum verdict (*order)(const struct operations *, struct linearization *);
+	enum verdict (*order)(const struct register_ops *, struct linearization *);
 	/* For several registers: gives the read or write with this index in an operation. Returns false past its end.
 	 */
 	bool (*project)(struct register_model *, uint32_t what, size_t index, struct register_part *);
@@ -69,7 +69,7 @@ struct register_model {
 	bool begins_unknown; /* the first state allows all that any other state allows */
 };
 
-struct operations {
+struct register_ops {
 	struct register_model *model; /* NULL: a register */
 	struct register_op *ops;      /* in order of invocation; borrowed */
 	size_t count;
@@ -101,7 +101,7 @@ operation_is_crashed(const struct register_op *op)
 
 /* Makes the model forget its states, and gives it room for new ones. */
 static inline void
-operations_renew(const struct operations *all, size_t bytes)
+operations_renew(const struct register_ops *all, size_t bytes)
 {
 	if (all->model == NULL)
 		return;
@@ -111,7 +111,7 @@ operations_renew(const struct operations *all, size_t bytes)
 
 /* For a register: a number above those of all values that its operations mention. */
 static inline uint32_t
-operations_value_count(const struct operations *all)
+operations_value_count(const struct register_ops *all)
 {
 	uint32_t count = REGISTER_INITIAL + 1;
 

@@ -11,7 +11,7 @@ struct share {
 };
 
 struct projection {
-	const struct operations *all;
+	const struct register_ops *all;
 	struct share *shares; /* by register, and then by operation */
 	size_t count, capacity;
 	uint32_t *numbers; /* by value: its number in the register at hand; 0: it has none, or is the first value */
@@ -20,7 +20,7 @@ struct projection {
 
 /* The operations on one register. The first `guesses` are none of the history, and positions are so much later. */
 struct one_register {
-	struct operations all;
+	struct register_ops all;
 	const struct share *shares;
 	size_t guesses;
 };
@@ -173,8 +173,8 @@ merge(const struct projection *p, const struct one_register *r, const struct dec
 }
 
 struct decision
-projection_decide(const struct operations *all, struct budget *budget,
-    struct decision (*judge)(const struct operations *, struct budget *))
+projection_decide(const struct register_ops *all, struct budget *budget,
+    struct decision (*judge)(const struct register_ops *, struct budget *))
 {
 	struct projection p = {.all = all};
 	struct decision whole = {.verdict = VERDICT_VALID, .at = REGISTER_NEVER};

@@ -12,7 +12,7 @@
  * For a model that has project(); `judge` decides a register. Valid: with an order. Invalid: without one. Unknown: with
  * nothing else, and the whole object must be searched.
  */
-struct decision projection_decide(
-    const struct operations *, struct budget *, struct decision (*judge)(const struct operations *, struct budget *));
+struct decision projection_decide(const struct register_ops *, struct budget *,
+    struct decision (*judge)(const struct register_ops *, struct budget *));
 
 #endif

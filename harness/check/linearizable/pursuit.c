@@ -14,7 +14,7 @@ struct pursuit {
 
 /* Whether a window can begin anywhere, and crashed operations that repeat lead to no new states for ever. */
 static bool
-can_relax(const struct operations *all)
+can_relax(const struct register_ops *all)
 {
 	return all->model == NULL || all->model->begins_unknown;
 }
@@ -93,7 +93,7 @@ search_whole(struct pursuit *p, bool is_relaxed)
 
 /* A search that has run out of crashed operations may never come to a plain error. A relaxed one gets there. */
 struct decision
-pursuit_decide(const struct operations *all, struct budget *budget)
+pursuit_decide(const struct register_ops *all, struct budget *budget)
 {
 	uint64_t own = BUDGET_LEAST + all->count * BUDGET_EACH, steps = budget->depth + own;
 	struct pursuit p = {.steps = steps, .bytes = budget_bytes(budget, all)};

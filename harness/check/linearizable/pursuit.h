@@ -9,6 +9,6 @@
 #include "decision.h"
 
 /* Takes the steps that it has used from the budget. The order is not yet verified. */
-struct decision pursuit_decide(const struct operations *, struct budget *);
+struct decision pursuit_decide(const struct register_ops *, struct budget *);
 
 #endif

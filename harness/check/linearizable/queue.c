@@ -57,7 +57,7 @@ is_pure(struct register_model *model, uint32_t what)
 }
 
 static enum verdict
-find_order(const struct operations *all, struct linearization *order)
+find_order(const struct register_ops *all, struct linearization *order)
 {
 	return ((struct queue *)all->model)->holds_nil ? VERDICT_UNKNOWN : queue_order(all, order);
 }

@@ -23,7 +23,7 @@ struct fifo {
 };
 
 struct pass {
-	const struct operations *all;
+	const struct register_ops *all;
 	struct linearization *order;
 	struct entry *entries;
 	size_t *unpaired;  /* by value: the first enqueue without a dequeue */
@@ -277,7 +277,7 @@ run(struct pass *p, const struct chronology *line)
 }
 
 enum verdict
-queue_order(const struct operations *all, struct linearization *order)
+queue_order(const struct register_ops *all, struct linearization *order)
 {
 	struct pass p = {.all = all, .order = order};
 	struct chronology line;

@@ -27,6 +27,6 @@ enum queue_action {
 };
 
 /* Valid: the linearization, which must be empty before, is the proof. Unknown: a search must decide. */
-enum verdict queue_order(const struct operations *, struct linearization *);
+enum verdict queue_order(const struct register_ops *, struct linearization *);
 
 #endif

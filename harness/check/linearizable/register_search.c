@@ -40,7 +40,7 @@ list_kinds(struct register_search *s)
 
 /* Leaves the sets empty, and the first configuration in `scratch`. */
 static void
-begin(struct register_search *s, const struct operations *all, size_t bytes_max)
+begin(struct register_search *s, const struct register_ops *all, size_t bytes_max)
 {
 	size_t words;
 
@@ -220,7 +220,7 @@ complete(struct register_search *s, size_t i)
 /* ---- the whole search -------------------------------------------------------------------- */
 
 enum verdict
-register_search_within(struct register_search *s, const struct operations *all, uint64_t work_max, size_t bytes_max)
+register_search_within(struct register_search *s, const struct register_ops *all, uint64_t work_max, size_t bytes_max)
 {
 	begin(s, all, bytes_max);
 	s->work_max = work_max;
@@ -244,7 +244,7 @@ enum verdict
 register_search_model(
     struct register_search *s, struct register_model *model, struct register_op *ops, size_t count, uint64_t work_max)
 {
-	const struct operations all = {.model = model, .ops = ops, .count = count};
+	const struct register_ops all = {.model = model, .ops = ops, .count = count};
 
 	return register_search_within(s, &all, work_max, REGISTER_BYTES_MAX);
 }
@@ -257,7 +257,7 @@ register_search(struct register_search *s, struct register_op *ops, size_t count
 
 void
 register_search_adopt(
-    struct register_search *s, const struct operations *all, size_t at, const struct linearization *order)
+    struct register_search *s, const struct register_ops *all, size_t at, const struct linearization *order)
 {
 	size_t event = 0;
 

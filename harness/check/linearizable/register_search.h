@@ -56,14 +56,14 @@ enum verdict register_search_model(
     struct register_search *, struct register_model *, struct register_op *, size_t count, uint64_t work_max);
 /* The same, with another limit of memory than REGISTER_BYTES_MAX. */
 enum verdict register_search_within(
-    struct register_search *, const struct operations *, uint64_t work_max, size_t bytes_max);
+    struct register_search *, const struct register_ops *, uint64_t work_max, size_t bytes_max);
 /*
  * Does not search, but takes over what another algorithm has found, so that it can be reported in the same way. `now`
  * gets the one configuration that a verified order leads to, just before the completion of ops[at], or at the end. If
  * the order is NULL, it gets none.
  */
 void register_search_adopt(
-    struct register_search *, const struct operations *, size_t at, const struct linearization *);
+    struct register_search *, const struct register_ops *, size_t at, const struct linearization *);
 /* The work done, in configurations and comparisons. It does not depend on the machine's speed. */
 uint64_t register_search_work(const struct register_search *);
 void register_search_free(struct register_search *);

@@ -22,7 +22,7 @@ struct cluster {
 };
 
 struct zones {
-	const struct operations *all;
+	const struct register_ops *all;
 	struct version *versions;
 	size_t *next_read; /* by operation */
 	size_t *members;   /* operations, cluster by cluster */
@@ -213,7 +213,7 @@ judge(struct zones *z, struct linearization *order)
 }
 
 enum verdict
-zones_order(const struct operations *all, struct linearization *order)
+zones_order(const struct register_ops *all, struct linearization *order)
 {
 	struct zones z = {.all = all};
 	enum verdict verdict;

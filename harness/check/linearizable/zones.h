@@ -17,6 +17,6 @@
 #include "linearization.h"
 
 /* Valid: the linearization, which must be empty before, is the proof. Unknown: a search must decide. */
-enum verdict zones_order(const struct operations *, struct linearization *);
+enum verdict zones_order(const struct register_ops *, struct linearization *);
 
 #endif
