@@ -97,12 +97,13 @@ needs_tracing() {
 }
 
 # in_docker FUNCTION ARGUMENT...: its eddy runs under a filter that refuses what Docker's default profile does.
-in_docker() (
-	printf '#!/bin/sh\nexec "%s" docker "%s" "$@"\n' "$PWD/tests/vtime/forbid.py" "$eddy" >"$scratch/docker"
-	chmod +x "$scratch/docker"
-	eddy=$scratch/docker
-	"$@"
-)
+in_docker() {
+	plain=$eddy eddy=$scratch/docker
+	printf '#!/bin/sh\nexec "%s" docker "%s" "$@"\n' "$PWD/tests/vtime/forbid.py" "$plain" >"$eddy"
+	chmod +x "$eddy" && "$@"
+	docker_status=$? eddy=$plain
+	return $docker_status
+}
 
 # prints_the_same WORD PROGRAM: in two runs a program prints the same line, which ends with this word.
 prints_the_same() {

@@ -53,7 +53,6 @@ become_traced(struct progress *progress)
 	require(progress, "ptrace", thread_ptrace(PTRACE_TRACEME, 0, 0, 0) == 0);
 	raise(SIGSTOP);
 	require(progress, "seccomp", calls_filter());
-	prctl(PR_SET_TSC, (long)PR_TSC_SIGSEGV);
 }
 
 static void
@@ -145,7 +144,8 @@ explain_refusal(const struct progress *progress, struct buffer *error)
 	    strerror(progress->error));
 	if (!emulation_explain(error))
 		buffer_append_string(error,
-		    "  in Docker:  docker run --cap-add SYS_PTRACE --security-opt seccomp=unconfined\n"
+		    "  in Docker, if its profile is stricter than the default:\n"
+		    "              docker run --cap-add SYS_PTRACE --security-opt seccomp=unconfined\n"
 		    "  with Yama:  sysctl kernel.yama.ptrace_scope=1\n"
 		    "  otherwise:  it takes Linux 5.6 or later with /proc, and no `strace -f` around eddy\n");
 }
@@ -173,6 +173,7 @@ launch_probe(struct buffer *error)
 	*progress = (struct progress){.step = "ptrace", .error = EPERM}; /* a strict filter kills without a word */
 	if ((pid = os_fork(SIGKILL)) == 0) {
 		become_traced(progress);
+		prctl(PR_SET_TSC, (long)PR_TSC_SIGSEGV);
 		cpu_read_counter();
 		raise(SIGTRAP);
 		_exit(0);

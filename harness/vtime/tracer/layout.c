@@ -29,7 +29,7 @@ struct map {
 	} regions[REGIONS_MAX];
 };
 
-/* The regions from `first` to before `end`, which a file was loaded into. */
+/* The regions that a file was loaded into lie from `first` to before `end`. vdso(7) may lie in a gap between them. */
 struct image {
 	const struct region *first, *end;
 };
@@ -62,16 +62,24 @@ find_region(const struct map *map, uint64_t address)
 
 /* ---- the program and its loader ------------------------------------------ */
 
-/* An image ends with its variables that have no initial value. They are in a region of no file. */
+/* Variables without an initial value are in a region of no file, right behind one of the file. */
+static bool
+belongs(const struct region *first, const struct region *region)
+{
+	return region->inode == first->inode ||
+	       (!region->named && !region->executable && region[-1].inode == first->inode &&
+		   region[-1].end == region->start);
+}
+
 static struct image
 find_image(const struct map *map, const struct region *first)
 {
-	const struct region *next = first + 1, *end = map->regions + map->count;
+	struct image image = {first, first + 1};
 
-	while (next < end &&
-	       (next->inode == first->inode || (!next->named && !next->executable && next->start == next[-1].end)))
-		next++;
-	return (struct image){first, next};
+	for (const struct region *region = first; region < map->regions + map->count; region++)
+		if (belongs(first, region))
+			image.end = region + 1;
+	return image;
 }
 
 static uint64_t
@@ -111,7 +119,7 @@ move_image(const struct thread *t, struct image image, uint64_t to, struct start
 		const uint64_t size = region->end - region->start, place = to + (region->start - image.first->start);
 		const uint64_t args[6] = {region->start, size, size, MREMAP_MAYMOVE | MREMAP_FIXED, place};
 
-		if (thread_inject(t, SYS_mremap, args) < 0)
+		if (belongs(image.first, region) && thread_inject(t, SYS_mremap, args) < 0)
 			return region == image.first;
 	}
 	adjust(&start->entry, image, to);

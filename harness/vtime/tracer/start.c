@@ -3,6 +3,7 @@
 
 #if TRACER
 #include <elf.h>
+#include <sys/prctl.h>
 
 #define RANDOM_BYTES 16 /* at AT_RANDOM */
 
@@ -67,8 +68,10 @@ prepare(struct thread *t, struct start *start)
 	uint64_t first;
 
 	entropy_fill(t, start_value(start, AT_RANDOM), RANDOM_BYTES);
-	if (!thread_read(t, start->entry, &first, cpu.call.length) || !call_at(t, start->entry) ||
-	    !vdso_install(t, library) || !thread_patch(t, start->entry, &first, cpu.call.length))
+	if (!thread_read(t, start->entry, &first, cpu.call.length) || !call_at(t, start->entry))
+		return false;
+	thread_inject(t, SYS_prctl, (uint64_t[6]){PR_SET_TSC, PR_TSC_SIGSEGV}); /* on arm64 each exec forgets it */
+	if (!vdso_install(t, library) || !thread_patch(t, start->entry, &first, cpu.call.length))
 		return false;
 	return launch_has_personality() || (call_at(t, vdso_spare_code(t)) && layout_fix(t, start));
 }
