@@ -114,7 +114,7 @@ sort_into_kinds(struct chronology *line)
 
 		if (!has_kind(op))
 			continue;
-		op->kind = find_kind(line, op);
+		op->kind = (uint32_t)find_kind(line, op);
 		op->rank = line->kinds[op->kind].invoked++;
 	}
 	list_crashed(line);
@@ -165,7 +165,7 @@ deal_slot(struct chronology *line, size_t i)
 	if (slot == line->slot_count)
 		line->open = memory_resize(line->open, ++line->slot_count, sizeof(*line->open));
 	line->open[slot] = i;
-	line->all.ops[i].slot = slot;
+	line->all.ops[i].slot = (uint32_t)slot;
 }
 
 static void

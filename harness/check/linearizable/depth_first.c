@@ -55,12 +55,11 @@ is_write(const struct depth_first *s, const struct register_op *op)
 
 /* ---- one move ---------------------------------------------------------------------- */
 
-/* Moments are odd, so that an overwritten write fits in before any of them. */
 static void
 note(const struct depth_first *s, size_t i)
 {
 	if (s->trace != NULL)
-		linearization_add(s->trace, i, 2 * s->trace->count + 1);
+		linearization_insert(s->trace, s->trace->count, i);
 }
 
 /* Lets an open operation take effect if it can, and only reads. */
@@ -553,7 +552,7 @@ void
 depth_first_order(struct depth_first *s, struct linearization *order)
 {
 	uint32_t *path = NULL;
-	size_t length = 0, capacity = 0, before_write = 0;
+	size_t length = 0, capacity = 0, last_write = 0;
 
 	assert(s->scope.begin == 0 && !s->scope.is_relaxed);
 	for (uint32_t i = s->furthest; visits_get(&s->visits, i)->parent != VISIT_NONE;
@@ -568,12 +567,11 @@ depth_first_order(struct depth_first *s, struct linearization *order)
 
 		stand_at(s, visit->parent);
 		if (visit->overwritten)
-			linearization_add(order, visit->op, before_write);
+			linearization_insert(order, last_write++, visit->op);
 		else if (is_write(s, op_of(s, visit->op)))
-			before_write = 2 * order->count;
+			last_write = order->count;
 		move(s, visit->op, visit->overwritten);
 	}
 	s->trace = NULL;
-	linearization_sort(order);
 	free(path);
 }

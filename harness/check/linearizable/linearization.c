@@ -2,6 +2,7 @@
 #include "linearization.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "common/toolkit/array.h"
 
@@ -9,7 +10,17 @@ void
 linearization_add(struct linearization *order, size_t op, size_t moment)
 {
 	ARRAY_GROW(order->points, order->count, order->capacity);
-	order->points[order->count] = (struct linearization_point){.op = op, .moment = moment, .number = order->count};
+	order->points[order->count] =
+	    (struct linearization_point){.op = (uint32_t)op, .number = (uint32_t)order->count, .moment = moment};
+	order->count++;
+}
+
+void
+linearization_insert(struct linearization *order, size_t index, size_t op)
+{
+	ARRAY_GROW(order->points, order->count, order->capacity);
+	memmove(&order->points[index + 1], &order->points[index], (order->count - index) * sizeof(*order->points));
+	order->points[index] = (struct linearization_point){.op = (uint32_t)op};
 	order->count++;
 }
 

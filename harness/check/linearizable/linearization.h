@@ -8,8 +8,9 @@
 #include "operations.h"
 
 struct linearization_point {
-	size_t op;
-	size_t moment, number; /* only to sort by */
+	uint32_t op;
+	uint32_t number; /* this and the moment are only to sort by */
+	size_t moment;
 };
 
 /* Zero-initialise before use. */
@@ -20,6 +21,8 @@ struct linearization {
 };
 
 void linearization_add(struct linearization *, size_t op, size_t moment);
+/* Adds an operation without a moment, so that it has this index. */
+void linearization_insert(struct linearization *, size_t index, size_t op);
 /* Sorts by moment. Operations with the same moment stay in the order in which they were added. */
 void linearization_sort(struct linearization *);
 /* Frees it, and leaves it empty. */

@@ -26,10 +26,10 @@ struct register_op {
 	size_t completed; /* the same; REGISTER_NEVER: it crashed, and may take effect at any later time or never */
 
 	/* chronology_init() fills in the rest. */
-	size_t slot; /* of an operation that completes: its bit in a configuration while it is open */
-	size_t kind; /* of a crashed operation: all of one kind do the same */
-	size_t rank; /* its place among those of its kind */
-	bool idle;   /* a crashed operation that changes nothing, so it is ignored */
+	uint32_t slot; /* of an operation that completes: its bit in a configuration while it is open */
+	uint32_t kind; /* of a crashed operation: all of one kind do the same */
+	uint32_t rank; /* its place among those of its kind */
+	bool idle;     /* a crashed operation that changes nothing, so it is ignored */
 };
 
 /* A read or a write of one of several registers. REGISTER_INITIAL stands for a value that is not yet known. */
