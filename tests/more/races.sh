@@ -1,7 +1,7 @@
 #!/bin/sh
 #
 # --races with the programs of tests/races/: swarms find each race, it replays, and right programs pass.
-# ALL=1, as in the soak, gives whole swarms also to races at locks and to the right programs.
+# ALL=1, as in the soak, gives whole swarms to every kind of race in every language, and to the right programs.
 # shellcheck disable=SC2046,SC2086 # flags that are words
 
 set -u
@@ -51,7 +51,9 @@ for tool in go python3 javac rustc; do
 	fi
 	program=$(ids_in $tool)
 	check "$tool: a log line" found --swarm $program log
-	check "$tool: a request" found --swarm $program rpc
+	if [ -n "${ALL:-}" ] || [ $tool = go ]; then
+		check "$tool: a request" found --swarm $program rpc
+	fi
 	if ! has_locks; then
 		echo "skipped $about$tool: a lock: not on x86-64"
 	elif [ -n "${ALL:-}" ]; then
@@ -73,7 +75,8 @@ if has rustc; then
 	check 'the cause' says 1 'With --races none the run is valid' \
 		ids $busy --rate 20 --time-limit 1 --races calls --seeds 1..100 --minimise-budget 3600 $rust log
 	check 'its scenario shows the stall' says 1 ' stall   n0  thread ' "$eddy" sim --replay "$scratch/scenario" --trace
-	check 'it takes another node' "$eddy" sim --replay "$scratch/scenario" --node unique-ids
+	sed 's/ -- log$//' "$scratch/scenario" >"$scratch/plain"
+	check 'it takes another node' "$eddy" sim --replay "$scratch/plain" --node unique-ids
 fi
 check 'only for traced programs' says 254 'for a traced program' ids --node unique-ids --races calls
 
