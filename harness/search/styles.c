@@ -78,9 +78,9 @@ const struct style style_of_locks = {.settings = {{"--node-count", {"1", "1", "2
 					 {"--latency", {"0", "1", "5"}}, {"--races", {"locks"}}},
     .intervals = {4},
     .rates = {60, 100},
-    .operations = 800,
+    .operations = 1500,
     .seconds = 20,
-    .messages = 5000};
+    .messages = 8000};
 
 static int
 share_of(const struct style *style, bool adversary)

@@ -10,10 +10,10 @@
 #define PRIORITIES   (INT64_C(1) << 62)
 
 /* A lock that nobody holds takes no system call. Its instruction is found by running a few stretches one by one. */
-#define STEPS_MAX     30000 /* in one incarnation; each costs as much as a traced system call */
-#define STRETCH_ODDS  4     /* one in so many system calls begins a stretch */
-#define LOCK_STALL_MS 8     /* Python takes a thread off its interpreter after 5 ms */
-#define PASSES_MAX    32    /* of one site, for two messages */
+#define STEPS_MAX     120000 /* in one incarnation; each costs as much as a traced system call */
+#define STEPS_IN_VAIN 30000
+#define STRETCH_ODDS  4 /* one in so many system calls begins a stretch */
+#define LOCK_STALL_MS 8 /* Python takes a thread off its interpreter after 5 ms */
 
 #define ONE_OF(random, ...) \
 	((const int[]){__VA_ARGS__}[random_below(random, sizeof((const int[]){__VA_ARGS__}) / sizeof(int))])
@@ -46,6 +46,7 @@ races_begin(struct machine *m)
 	if (races->points == RACES_LOCKS && breakpoints_work() &&
 	    random_below(&of_run, (uint64_t)node->count) == (uint64_t)node->index)
 		races->steps_left = STEPS_MAX;
+	races->patience = STEPS_IN_VAIN;
 }
 
 static bool
@@ -71,17 +72,13 @@ draw_delay_ms(struct races *races)
 	return ONE_OF(&races->random, 1, 10, 40, 40, RACES_DELAY_MS, RACES_DELAY_MS);
 }
 
-/* Tries each pass of each site in turn. The next site's turn comes when the threads did not get so far last time. */
+/* Tries the sites in turn. If the threads do not get as far as this pass, the next try of the site is at its first. */
 static void
 choose_site(struct races *races)
 {
-	if (!races->reached || ++races->pass == PASSES_MAX) {
-		races->current = (races->current + 1) % races->site_count;
-		races->pass = 0;
-	}
-	races->site = races->sites[races->current];
-	races->passes_left = races->pass;
-	races->reached = false;
+	races->site = &races->sites[races->tries++ % races->site_count];
+	races->pass = races->site->next_pass;
+	races->passes = races->site->next_pass = 0;
 }
 
 /*
@@ -97,7 +94,7 @@ races_message(struct machine *m)
 	races->begun = m->guest->server.out.lines > races->earlier_lines;
 	if (!are_on(m))
 		return;
-	races->site = 0;
+	races->site = NULL;
 	if (m->input.length > 0 && races->input_due > m->now) { /* company has come, and a stall may follow at once */
 		races->input_due = races->calm_until = m->now;
 		if (races->site_count > 0)
@@ -200,62 +197,73 @@ races_preempt(struct thread *t)
 
 /* ---- locks --------------------------------------------------------------- */
 
-/* A stretch lasts from one stop to the next, unless that is far. */
+static bool
+is_searching(const struct races *races)
+{
+	return races->steps_left > 0 && races->patience > 0;
+}
+
+/* A stretch lasts from one stop to the next. */
 void
 races_step(struct thread *t)
 {
 	struct races *races = &t->machine->races;
-	bool begins = races->steps_left > 0 && is_busy(t->machine) && happens(races, STRETCH_ODDS);
 
-	t->racer.steps = begins ? ONE_OF(&races->random, 1000, 4000, 12000) : 0;
+	t->racer.stepping = is_searching(races) && is_busy(t->machine) && happens(races, STRETCH_ODDS);
 }
 
 int
 races_resume(struct thread *t)
 {
 	const struct machine *m = t->machine;
-	uint64_t wanted = t->racer.steps == 0 && may_stall(m) ? m->races.site : 0;
+	uint64_t wanted = !t->racer.stepping && m->races.site != NULL && may_stall(m) ? m->races.site->address : 0;
 
 	if (wanted != t->racer.breakpoint)
 		breakpoints_set(t, t->racer.breakpoint = wanted);
-	return t->racer.steps > 0 ? PTRACE_SINGLESTEP : PTRACE_CONT;
+	return t->racer.stepping ? PTRACE_SINGLESTEP : PTRACE_CONT;
 }
 
 static void
-note_site(struct races *races, uint64_t site)
+note_site(struct races *races, uint64_t address)
 {
 	for (size_t i = 0; i < races->site_count; i++)
-		if (races->sites[i] == site)
+		if (races->sites[i].address == address)
 			return;
-	if (site != 0 && races->site_count < LOCK_SITES_MAX)
-		races->sites[races->site_count++] = site;
+	if (races->site_count < LOCK_SITES_MAX)
+		races->sites[races->site_count++].address = address;
+	races->patience = STEPS_IN_VAIN;
+}
+
+static void
+take_step(struct thread *t)
+{
+	struct races *races = &t->machine->races;
+	uint64_t address = breakpoints_atomic_site(t);
+
+	races->steps_left--;
+	races->patience--;
+	if (address != 0)
+		note_site(races, address);
+	t->racer.stepping = is_searching(races);
 }
 
 enum trap
 races_trapped(struct thread *t)
 {
 	struct races *races = &t->machine->races;
+	enum trap_cause cause = breakpoints_cause(t);
 
-	switch (breakpoints_cause(t)) {
-	case CAUSE_PROGRAM:
+	if (cause == CAUSE_PROGRAM)
 		return TRAP_OF_PROGRAM;
-	case CAUSE_STEP:
-		if (t->racer.steps == 0) {
-			breakpoints_end_steps(t);
-			return TRAP_GO_ON;
-		}
-		t->racer.steps = --races->steps_left > 0 ? t->racer.steps - 1 : 0;
-		note_site(races, breakpoints_atomic_site(t));
+	if (cause == CAUSE_STEP && t->racer.stepping)
+		take_step(t);
+	else if (cause == CAUSE_STEP)
+		breakpoints_end_steps(t);
+	if (cause == CAUSE_STEP || races->site == NULL || races->passes++ < races->pass)
 		return TRAP_GO_ON;
-	default:
-		if (races->passes_left > 0) {
-			races->passes_left--;
-			return TRAP_GO_ON;
-		}
-		races->reached = true;
-		stall(t, "a lock", LOCK_STALL_MS);
-		races_demote(t);
-		return TRAP_STALLED;
-	}
+	races->site->next_pass = races->pass + 1;
+	stall(t, "a lock", LOCK_STALL_MS);
+	races_demote(t);
+	return TRAP_STALLED;
 }
 #endif

@@ -21,8 +21,14 @@ struct thread;
 struct racer {
 	int64_t priority;      /* 0: not drawn yet */
 	int64_t stalled_until; /* it does not run before this time */
-	int steps;             /* instructions that it is still to run one by one */
+	bool stepping;         /* it runs its instructions one by one */
 	uint64_t breakpoint;   /* where the processor stops it; 0: nowhere */
+};
+
+/* An atomic instruction. A library's lock is passed many times in one handler, and each pass is a place of its own. */
+struct lock_site {
+	uint64_t address;
+	int next_pass; /* the one to try next time */
 };
 
 /* A machine's part. */
@@ -37,13 +43,12 @@ struct races {
 	int64_t calm_until;    /* no delay begins before this time */
 	uint64_t stall_odds;   /* one in so many system calls stalls its thread */
 
-	/* Locks. A site is the address of an atomic instruction. */
-	uint64_t sites[LOCK_SITES_MAX];
-	size_t site_count, current;
-	int steps_left;        /* for finding them */
-	uint64_t site;         /* at which a thread is to stall for the messages in hand; 0: none */
-	int pass, passes_left; /* how often threads are to pass it before that, and how often still */
-	bool reached;          /* one has stalled there */
+	struct lock_site sites[LOCK_SITES_MAX];
+	size_t site_count, tries;
+	int steps_left;         /* for finding them, in all ... */
+	int patience;           /* ... and unless a new one is found */
+	struct lock_site *site; /* at which a thread is to stall for the messages in hand; NULL: none */
+	int pass, passes;       /* how often threads are to pass it before that, and how often they have */
 };
 
 /* Returns how many processors a program is told of. With one, runtimes start few threads, and often just one worker. */
