@@ -11,9 +11,8 @@
 
 /* A lock that nobody holds takes no system call. Its instruction is found by running a few stretches one by one. */
 #define STEPS_MAX     120000 /* in one incarnation; each costs as much as a traced system call */
-#define STEPS_IN_VAIN 30000
-#define STRETCH_ODDS  4 /* one in so many system calls begins a stretch */
-#define LOCK_STALL_MS 8 /* Python takes a thread off its interpreter after 5 ms */
+#define STEPS_IN_VAIN 50000  /* since the last new site */
+#define LOCK_STALL_MS 8      /* Python takes a thread off its interpreter after 5 ms */
 
 #define ONE_OF(random, ...) \
 	((const int[]){__VA_ARGS__}[random_below(random, sizeof((const int[]){__VA_ARGS__}) / sizeof(int))])
@@ -203,13 +202,16 @@ is_searching(const struct races *races)
 	return races->steps_left > 0 && races->patience > 0;
 }
 
-/* A stretch lasts from one stop to the next. */
+/* A stretch lasts from one stop to the next. A thread that only looks around, like Go's monitor, gets ever fewer. */
 void
 races_step(struct thread *t)
 {
 	struct races *races = &t->machine->races;
+	struct racer *racer = &t->racer;
 
-	t->racer.stepping = is_searching(races) && is_busy(t->machine) && happens(races, STRETCH_ODDS);
+	racer->stepping =
+	    is_searching(races) && is_busy(t->machine) && happens(races, 2 + racer->in_vain * racer->in_vain);
+	racer->in_vain += racer->stepping;
 }
 
 int
@@ -224,14 +226,17 @@ races_resume(struct thread *t)
 }
 
 static void
-note_site(struct races *races, uint64_t address)
+note_site(struct thread *t, uint64_t address)
 {
+	struct races *races = &t->machine->races;
+
 	for (size_t i = 0; i < races->site_count; i++)
 		if (races->sites[i].address == address)
 			return;
 	if (races->site_count < LOCK_SITES_MAX)
 		races->sites[races->site_count++].address = address;
 	races->patience = STEPS_IN_VAIN;
+	t->racer.in_vain = 0;
 }
 
 static void
@@ -243,7 +248,7 @@ take_step(struct thread *t)
 	races->steps_left--;
 	races->patience--;
 	if (address != 0)
-		note_site(races, address);
+		note_site(t, address);
 	t->racer.stepping = is_searching(races);
 }
 

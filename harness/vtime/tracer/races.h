@@ -22,6 +22,7 @@ struct racer {
 	int64_t priority;      /* 0: not drawn yet */
 	int64_t stalled_until; /* it does not run before this time */
 	bool stepping;         /* it runs its instructions one by one */
+	uint64_t in_vain;      /* stretches that it has run so, since it last found a new lock */
 	uint64_t breakpoint;   /* where the processor stops it; 0: nowhere */
 };
 
