@@ -1,6 +1,7 @@
 /*
  * Ends a turn that takes too long. eddy waits for the running thread meanwhile, so a signal handler keeps watch. It
- * counts processor time, and time asleep in the kernel, but not the time that a busy machine gives to others.
+ * counts processor time, and time asleep in the kernel, but not the time that a busy machine gives to others, nor that
+ * of single steps.
  */
 #include "machine.h"
 
@@ -21,7 +22,7 @@ static volatile struct {
 	int64_t seen_time;   /* its processor time then */
 	int64_t limit, used; /* of this turn */
 	int64_t unbroken;    /* the part of `used` since the last stop */
-	bool kept_waiting;
+	bool kept_waiting, stepping;
 	enum overtime verdict;
 } turn;
 
@@ -30,14 +31,17 @@ look(pid_t pid, int state)
 {
 	struct timespec spec = {0};
 	clockid_t clock;
-	int64_t time, spent;
+	int64_t time, spent = 0;
 	bool asleep;
 
 	if (clock_getcpuclockid(pid, &clock) == 0)
 		clock_gettime(clock, &spec);
 	time = spec.tv_sec * S_NS + spec.tv_nsec;
 	asleep = turn.seen == pid && time == turn.seen_time && state == 'S';
-	spent = turn.seen != pid ? 0 : asleep ? TICK_NS : time - turn.seen_time;
+	if (asleep)
+		spent = TICK_NS;
+	else if (turn.seen == pid && !turn.stepping)
+		spent = time - turn.seen_time;
 	turn.used += spent;
 	turn.unbroken += spent;
 	turn.seen = pid;
@@ -86,6 +90,7 @@ overtime_running(const struct thread *t)
 {
 	turn.tid = t != NULL ? t->tid : 0;
 	turn.pid = t != NULL ? t->tracee->pid : 0;
+	turn.stepping = t != NULL && t->racer.stepping;
 	turn.unbroken = 0;
 }
 

@@ -102,15 +102,21 @@ take_call(struct thread *t)
 	return t->call == SYS_futex && t->answered && races_preempt(t) ? STEP_GIVE_WAY : STEP_GO_ON;
 }
 
+static int
+resume(struct thread *t, int signal)
+{
+	overtime_running(t);
+	return thread_resume(t, races_resume(t), signal);
+}
+
 /* Runs a thread to its next stop that is no signal, and returns that; or 0 if it is to give way where it stands. */
 static int
 run_to_stop(struct thread *t)
 {
 	int stop, signal = 0;
 
-	overtime_running(t);
 	races_step(t);
-	while ((stop = thread_resume(t, races_resume(t), signal)) < NSIG) {
+	while ((stop = resume(t, signal)) < NSIG) {
 		enum trap trap = stop == SIGTRAP ? races_trapped(t) : TRAP_OF_PROGRAM;
 
 		if (stop == SIGSTOP) /* from overtime.c */
