@@ -10,9 +10,13 @@
 #define ENABLE_FIRST     1 /* in that register: stop at the instruction that register 0 names */
 #define TRAP_FLAG        0x100
 
-#define PREFIX_LOCK 0xf0
-#define PREFIX_WORD 0x66
-#define EXCHANGE    0x86 /* and 0x87: with memory it is atomic without the prefix */
+#define PREFIX_LOCK   0xf0
+#define PREFIX_WORD   0x66
+#define PREFIX_REX    0x40 /* to 0x4f */
+#define CALL_NEAR     0xe8
+#define CALL_INDIRECT 0xff
+#define RETURN        0xc3
+#define EXCHANGE      0x86 /* and 0x87: with memory it is atomic without the prefix */
 
 static uint64_t
 peek(const struct thread *t, size_t offset)
@@ -50,19 +54,34 @@ breakpoints_cause(const struct thread *t)
 	return info.si_code == TRAP_HWBKPT ? CAUSE_BREAKPOINT : CAUSE_STEP;
 }
 
-uint64_t
-breakpoints_atomic_site(const struct thread *t)
+/* The byte behind an opcode has the mode in its upper two bits, where 3 names a register, and three more of the opcode.
+ */
+struct instruction
+breakpoints_next_instruction(const struct thread *t)
 {
-	uint64_t address = peek(t, offsetof(struct user, regs.rip));
+	struct instruction next = {.address = peek(t, offsetof(struct user, regs.rip))};
 	uint8_t code[4];
 	const uint8_t *at = code;
 
-	thread_read(t, address, code, sizeof(code));
+	thread_read(t, next.address, code, sizeof(code));
 	at += *at == PREFIX_WORD;
-	if (*at == PREFIX_LOCK)
-		return address;
-	at += (*at & 0xf0) == 0x40;                                       /* the prefix REX */
-	return (at[0] & ~1) == EXCHANGE && at[1] >> 6 != 3 ? address : 0; /* the mode 3 names a register */
+	at += (*at & 0xf0) == PREFIX_REX;
+	if (at[0] == PREFIX_LOCK || ((at[0] & ~1) == EXCHANGE && at[1] >> 6 != 3))
+		next.kind = INSTRUCTION_ATOMIC;
+	else if (at[0] == CALL_NEAR || (at[0] == CALL_INDIRECT && (at[1] >> 3 & 7) == 2))
+		next.kind = INSTRUCTION_CALL;
+	else if (at[0] == RETURN)
+		next.kind = INSTRUCTION_RETURN;
+	return next;
+}
+
+uint64_t
+breakpoints_return_address(const struct thread *t)
+{
+	uint64_t address;
+
+	thread_read(t, peek(t, offsetof(struct user, regs.rsp)), &address, sizeof(address));
+	return address;
 }
 
 void
@@ -94,8 +113,15 @@ breakpoints_cause(const struct thread *t)
 	return CAUSE_PROGRAM;
 }
 
+struct instruction
+breakpoints_next_instruction(const struct thread *t)
+{
+	(void)t;
+	return (struct instruction){0};
+}
+
 uint64_t
-breakpoints_atomic_site(const struct thread *t)
+breakpoints_return_address(const struct thread *t)
 {
 	(void)t;
 	return 0;

@@ -19,8 +19,15 @@ void breakpoints_set(const struct thread *, uint64_t address);
 /* Says why a thread has stopped with SIGTRAP. */
 enum trap_cause { CAUSE_PROGRAM, CAUSE_STEP, CAUSE_BREAKPOINT };
 enum trap_cause breakpoints_cause(const struct thread *);
-/* Returns the address of the thread's next instruction if that is atomic, as those of locks are; or else 0. */
-uint64_t breakpoints_atomic_site(const struct thread *);
+
+struct instruction {
+	uint64_t address;
+	enum { INSTRUCTION_OTHER, INSTRUCTION_ATOMIC, INSTRUCTION_CALL, INSTRUCTION_RETURN } kind;
+};
+/* Returns the instruction that a stopped thread runs next. */
+struct instruction breakpoints_next_instruction(const struct thread *);
+/* Returns where a function goes back to, for a thread that stands at its first instruction. */
+uint64_t breakpoints_return_address(const struct thread *);
 /* For a step that nobody asked for: the thread has saved its flags during a step, and has now restored them. */
 void breakpoints_end_steps(const struct thread *);
 

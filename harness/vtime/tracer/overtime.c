@@ -90,7 +90,7 @@ overtime_running(const struct thread *t)
 {
 	turn.tid = t != NULL ? t->tid : 0;
 	turn.pid = t != NULL ? t->tracee->pid : 0;
-	turn.stepping = t != NULL && t->racer.stepping;
+	turn.stepping = t != NULL && t->racer.stretch.on && t->racer.stretch.return_to == 0;
 	turn.unbroken = 0;
 }
 

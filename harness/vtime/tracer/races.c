@@ -9,10 +9,7 @@
 #define BUSY_MS      2 /* after a message; a runtime's own threads sleep for shorter times than this */
 #define PRIORITIES   (INT64_C(1) << 62)
 
-/* A lock that nobody holds takes no system call. Its instruction is found by running a few stretches one by one. */
-#define STEPS_MAX     120000 /* in one incarnation; each costs as much as a traced system call */
-#define STEPS_IN_VAIN 50000  /* since the last new site */
-#define LOCK_STALL_MS 8      /* Python takes a thread off its interpreter after 5 ms */
+#define LOCK_STALL_MS 8 /* Python takes a thread off its interpreter after 5 ms */
 
 #define ONE_OF(random, ...) \
 	((const int[]){__VA_ARGS__}[random_below(random, sizeof((const int[]){__VA_ARGS__}) / sizeof(int))])
@@ -44,8 +41,7 @@ races_begin(struct machine *m)
 	random_seed(&of_run, node->seed, "races at locks", 0);
 	if (races->points == RACES_LOCKS && breakpoints_work() &&
 	    random_below(&of_run, (uint64_t)node->count) == (uint64_t)node->index)
-		races->steps_left = STEPS_MAX;
-	races->patience = STEPS_IN_VAIN;
+		lock_sites_search(&races->sites);
 }
 
 static bool
@@ -75,7 +71,7 @@ draw_delay_ms(struct races *races)
 static void
 choose_site(struct races *races)
 {
-	races->site = &races->sites[races->tries++ % races->site_count];
+	races->site = &races->sites.items[races->tries++ % races->sites.count];
 	races->pass = races->site->next_pass;
 	races->passes = races->site->next_pass = 0;
 }
@@ -96,9 +92,9 @@ races_message(struct machine *m)
 	races->site = NULL;
 	if (m->input.length > 0 && races->input_due > m->now) { /* company has come, and a stall may follow at once */
 		races->input_due = races->calm_until = m->now;
-		if (races->site_count > 0)
+		if (races->sites.count > 0)
 			choose_site(races);
-	} else if (m->now >= races->calm_until && races->site_count > 0) {
+	} else if (m->now >= races->calm_until && races->sites.count > 0) {
 		races->input_due = delay(m, RACES_DELAY_MS);
 	} else if (m->now >= races->calm_until && happens(races, COMPANY_ODDS)) {
 		races->input_due = delay(m, draw_delay_ms(races));
@@ -186,7 +182,7 @@ races_preempt(struct thread *t)
 
 	if (!is_busy(m))
 		return false;
-	if (races->site_count == 0 && may_stall(m) && happens(races, races->stall_odds))
+	if (races->sites.count == 0 && may_stall(m) && happens(races, races->stall_odds))
 		stall(t, "a system call", draw_delay_ms(races));
 	else if (!happens(races, CHANGE_ODDS))
 		return false;
@@ -196,79 +192,51 @@ races_preempt(struct thread *t)
 
 /* ---- locks --------------------------------------------------------------- */
 
-static bool
-is_searching(const struct races *races)
-{
-	return races->steps_left > 0 && races->patience > 0;
-}
-
-/* A stretch lasts from one stop to the next. A thread that only looks around, like Go's monitor, gets ever fewer. */
 void
 races_step(struct thread *t)
 {
 	struct races *races = &t->machine->races;
-	struct racer *racer = &t->racer;
 
-	racer->stepping =
-	    is_searching(races) && is_busy(t->machine) && happens(races, 2 + racer->in_vain * racer->in_vain);
-	racer->in_vain += racer->stepping;
+	t->racer.stretch.on = false;
+	if (is_busy(t->machine))
+		lock_sites_draw_stretch(&races->sites, &t->racer.stretch, &races->random);
 }
 
 int
 races_resume(struct thread *t)
 {
 	const struct machine *m = t->machine;
-	uint64_t wanted = !t->racer.stepping && m->races.site != NULL && may_stall(m) ? m->races.site->address : 0;
+	const struct stretch *stretch = &t->racer.stretch;
+	uint64_t wanted = 0;
 
+	if (stretch->on)
+		wanted = stretch->return_to;
+	else if (m->races.site != NULL && may_stall(m))
+		wanted = m->races.site->address;
 	if (wanted != t->racer.breakpoint)
 		breakpoints_set(t, t->racer.breakpoint = wanted);
-	return t->racer.stepping ? PTRACE_SINGLESTEP : PTRACE_CONT;
-}
-
-static void
-note_site(struct thread *t, uint64_t address)
-{
-	struct races *races = &t->machine->races;
-
-	for (size_t i = 0; i < races->site_count; i++)
-		if (races->sites[i].address == address)
-			return;
-	if (races->site_count < LOCK_SITES_MAX)
-		races->sites[races->site_count++].address = address;
-	races->patience = STEPS_IN_VAIN;
-	t->racer.in_vain = 0;
-}
-
-static void
-take_step(struct thread *t)
-{
-	struct races *races = &t->machine->races;
-	uint64_t address = breakpoints_atomic_site(t);
-
-	races->steps_left--;
-	races->patience--;
-	if (address != 0)
-		note_site(t, address);
-	t->racer.stepping = is_searching(races);
+	return stretch->on && stretch->return_to == 0 ? PTRACE_SINGLESTEP : PTRACE_CONT;
 }
 
 enum trap
 races_trapped(struct thread *t)
 {
 	struct races *races = &t->machine->races;
+	struct stretch *stretch = &t->racer.stretch;
 	enum trap_cause cause = breakpoints_cause(t);
 
 	if (cause == CAUSE_PROGRAM)
 		return TRAP_OF_PROGRAM;
-	if (cause == CAUSE_STEP && t->racer.stepping)
-		take_step(t);
-	else if (cause == CAUSE_STEP)
+	if (cause == CAUSE_STEP && (!stretch->on || stretch->return_to != 0)) {
 		breakpoints_end_steps(t);
-	if (cause == CAUSE_STEP || races->site == NULL || races->passes++ < races->pass)
-		return TRAP_GO_ON;
-	races->site->next_pass = races->pass + 1;
-	stall(t, "a lock", LOCK_STALL_MS);
-	races_demote(t);
-	return TRAP_STALLED;
+	} else if (stretch->on) {
+		lock_sites_step(&races->sites, stretch, t);
+	} else if (races->site != NULL && races->passes++ == races->pass) {
+		races->site->next_pass = races->pass + 1;
+		stall(t, "a lock", LOCK_STALL_MS);
+		races_demote(t);
+		return TRAP_STALLED;
+	}
+	return TRAP_GO_ON;
 }
 #endif

@@ -11,25 +11,17 @@
 #define RACES_H
 
 #include "harness/vtime/guest.h"
+#include "lock_sites.h"
 
 struct machine;
 struct thread;
-
-#define LOCK_SITES_MAX 512 /* further ones are not tried */
 
 /* A thread's part. */
 struct racer {
 	int64_t priority;      /* 0: not drawn yet */
 	int64_t stalled_until; /* it does not run before this time */
-	bool stepping;         /* it runs its instructions one by one */
-	uint64_t in_vain;      /* stretches that it has run so, since it last found a new lock */
-	uint64_t breakpoint;   /* where the processor stops it; 0: nowhere */
-};
-
-/* An atomic instruction. A library's lock is passed many times in one handler, and each pass is a place of its own. */
-struct lock_site {
-	uint64_t address;
-	int next_pass; /* the one to try next time */
+	struct stretch stretch;
+	uint64_t breakpoint; /* where the processor stops it; 0: nowhere */
 };
 
 /* A machine's part. */
@@ -44,10 +36,8 @@ struct races {
 	int64_t calm_until;    /* no delay begins before this time */
 	uint64_t stall_odds;   /* one in so many system calls stalls its thread */
 
-	struct lock_site sites[LOCK_SITES_MAX];
-	size_t site_count, tries;
-	int steps_left;         /* for finding them, in all ... */
-	int patience;           /* ... and unless a new one is found */
+	struct lock_sites sites;
+	size_t tries;
 	struct lock_site *site; /* at which a thread is to stall for the messages in hand; NULL: none */
 	int pass, passes;       /* how often threads are to pass it before that, and how often they have */
 };

@@ -1,0 +1,86 @@
+/* Follows the calls and returns of a stretch, to know how deep it is. */
+#include "lock_sites.h"
+
+#include "breakpoints.h"
+#include "machine.h"
+
+#if TRACER
+
+#define STEPS_MAX  80000 /* in one incarnation */
+#define SKIP_STEPS 3     /* what running over a function costs */
+
+static const int depths[] = {1, 2, 2, 3, 3, 4, 6, 10};
+
+void
+lock_sites_search(struct lock_sites *sites)
+{
+	sites->steps_left = STEPS_MAX;
+}
+
+/* A thread that only looks around, like Go's monitor, gets ever fewer stretches. */
+void
+lock_sites_draw_stretch(struct lock_sites *sites, struct stretch *stretch, struct random *random)
+{
+	*stretch = (struct stretch){.in_vain = stretch->in_vain};
+	if (sites->steps_left <= 0 || random_below(random, 2 + stretch->in_vain / 4) > 0)
+		return;
+	stretch->on = true;
+	stretch->depth_left = depths[random_below(random, sizeof(depths) / sizeof(depths[0]))];
+	stretch->in_vain++;
+}
+
+static void
+note_site(struct lock_sites *sites, uint64_t address)
+{
+	for (size_t i = 0; i < sites->count; i++)
+		if (sites->items[i].address == address)
+			return;
+	if (sites->count < LOCK_SITES_MAX)
+		sites->items[sites->count++].address = address;
+}
+
+/* Returns whether this is the first time. Functions begin at multiples of 16. */
+static bool
+note_function(struct lock_sites *sites, uint64_t address)
+{
+	size_t bit = (address / 16 + address / 16 / FUNCTION_BITS) % FUNCTION_BITS;
+	bool new = (sites->entered[bit / 8] >> bit % 8 & 1) == 0;
+
+	sites->entered[bit / 8] |= (uint8_t)(1 << bit % 8);
+	return new;
+}
+
+/* For a thread at the first instruction of a function. Returns whether it steps through that. */
+static bool
+enter(struct lock_sites *sites, struct stretch *stretch, const struct thread *t, uint64_t address)
+{
+	if (note_function(sites, address)) {
+		stretch->in_vain = 0;
+	} else if (stretch->depth_left <= 0) {
+		stretch->return_to = breakpoints_return_address(t);
+		sites->steps_left -= SKIP_STEPS;
+		return false;
+	}
+	stretch->depth_left--;
+	return true;
+}
+
+void
+lock_sites_step(struct lock_sites *sites, struct stretch *stretch, const struct thread *t)
+{
+	const struct instruction next = breakpoints_next_instruction(t);
+	const bool called = stretch->calling;
+
+	stretch->calling = false;
+	stretch->return_to = 0;
+	stretch->on = --sites->steps_left > 0;
+	if (!stretch->on || (called && !enter(sites, stretch, t, next.address)))
+		return;
+	if (next.kind == INSTRUCTION_ATOMIC)
+		note_site(sites, next.address);
+	else if (next.kind == INSTRUCTION_CALL)
+		stretch->calling = true;
+	else if (next.kind == INSTRUCTION_RETURN)
+		stretch->depth_left++;
+}
+#endif

@@ -1,0 +1,51 @@
+/*
+ * Finds the atomic instructions that a program runs. A lock that is free takes no system call, but always one of these.
+ *
+ * Some stretches of a thread, from one system call to the next, are run in single steps. A step costs as much as a
+ * traced system call, and decoding one message can take 25,000. So below a depth that each stretch draws, only
+ * functions that have never been entered are stepped through. The others run at full speed to a breakpoint at their
+ * return address.
+ */
+#ifndef LOCK_SITES_H
+#define LOCK_SITES_H
+
+#include <stdbool.h>
+
+#include "harness/value/random.h"
+
+struct thread;
+
+#define LOCK_SITES_MAX 512   /* further ones are not noted */
+#define FUNCTION_BITS  65536 /* for the functions that were entered, by a hash of their addresses */
+
+/* A library's lock is passed many times in one handler, and each pass is a place of its own. */
+struct lock_site {
+	uint64_t address;
+	int next_pass; /* the one for races.c to try next time */
+};
+
+/* A machine's part. All zero: it is not searched. */
+struct lock_sites {
+	struct lock_site items[LOCK_SITES_MAX];
+	size_t count;
+	int steps_left;
+	uint8_t entered[FUNCTION_BITS / 8];
+};
+
+/* A thread's part. */
+struct stretch {
+	bool on;
+	bool calling;       /* its last instruction was a call */
+	int depth_left;     /* of calls that are stepped through in any case */
+	uint64_t return_to; /* it runs freely until this address; 0: it is stepping */
+	uint64_t in_vain;   /* stretches since it last entered a new function */
+};
+
+/* Lets the search begin. */
+void lock_sites_search(struct lock_sites *);
+/* Decides whether a thread that is about to run to its next system call is watched on the way. */
+void lock_sites_draw_stretch(struct lock_sites *, struct stretch *, struct random *);
+/* To be called when a thread in a stretch has made a step, or has come to `return_to`. */
+void lock_sites_step(struct lock_sites *, struct stretch *, const struct thread *);
+
+#endif
