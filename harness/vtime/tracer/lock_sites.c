@@ -25,7 +25,7 @@ lock_sites_draw_stretch(struct lock_sites *sites, struct stretch *stretch, struc
 	if (sites->steps_left <= 0 || random_below(random, 2 + stretch->in_vain / 4) > 0)
 		return;
 	stretch->on = true;
-	stretch->depth_left = depths[random_below(random, sizeof(depths) / sizeof(depths[0]))];
+	stretch->deepest = depths[random_below(random, sizeof(depths) / sizeof(depths[0]))];
 	stretch->in_vain++;
 }
 
@@ -56,12 +56,12 @@ enter(struct lock_sites *sites, struct stretch *stretch, const struct thread *t,
 {
 	if (note_function(sites, address)) {
 		stretch->in_vain = 0;
-	} else if (stretch->depth_left <= 0) {
+	} else if (stretch->depth >= stretch->deepest) {
 		stretch->return_to = breakpoints_return_address(t);
 		sites->steps_left -= SKIP_STEPS;
 		return false;
 	}
-	stretch->depth_left--;
+	stretch->depth++;
 	return true;
 }
 
@@ -80,7 +80,7 @@ lock_sites_step(struct lock_sites *sites, struct stretch *stretch, const struct 
 		note_site(sites, next.address);
 	else if (next.kind == INSTRUCTION_CALL)
 		stretch->calling = true;
-	else if (next.kind == INSTRUCTION_RETURN)
-		stretch->depth_left++;
+	else if (next.kind == INSTRUCTION_RETURN && stretch->depth > 0)
+		stretch->depth--;
 }
 #endif

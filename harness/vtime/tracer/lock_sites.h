@@ -36,7 +36,7 @@ struct lock_sites {
 struct stretch {
 	bool on;
 	bool calling;       /* its last instruction was a call */
-	int depth_left;     /* of calls that are stepped through in any case */
+	int depth, deepest; /* of calls, below its outermost function so far; and how deep it steps in any case */
 	uint64_t return_to; /* it runs freely until this address; 0: it is stepping */
 	uint64_t in_vain;   /* stretches since it last entered a new function */
 };
