@@ -9,7 +9,7 @@
 #define STEPS_MAX  80000 /* in one incarnation */
 #define SKIP_STEPS 3     /* what running over a function costs */
 
-static const int depths[] = {1, 2, 2, 3, 3, 4, 6, 10};
+static const int depths[] = {0, 1, 1, 2, 2, 3};
 
 void
 lock_sites_search(struct lock_sites *sites)
@@ -17,11 +17,39 @@ lock_sites_search(struct lock_sites *sites)
 	sites->steps_left = STEPS_MAX;
 }
 
+/* Functions begin at multiples of 16. */
+static size_t
+bit_of(uint64_t function)
+{
+	return (function / 16 + function / 16 / FUNCTION_BITS) % FUNCTION_BITS;
+}
+
+static bool
+has(const struct function_set *set, uint64_t function)
+{
+	return (set->bits[bit_of(function) / 8] >> bit_of(function) % 8 & 1) != 0;
+}
+
+static void
+add(struct function_set *set, uint64_t function)
+{
+	set->bits[bit_of(function) / 8] |= (uint8_t)(1 << bit_of(function) % 8);
+}
+
+void
+lock_sites_end_stretch(struct lock_sites *sites, struct stretch *stretch)
+{
+	if (stretch->return_to != 0) {
+		add(&sites->leading, stretch->skipped);
+		stretch->in_vain = 0;
+	}
+	*stretch = (struct stretch){.in_vain = stretch->in_vain};
+}
+
 /* A thread that only looks around, like Go's monitor, gets ever fewer stretches. */
 void
 lock_sites_draw_stretch(struct lock_sites *sites, struct stretch *stretch, struct random *random)
 {
-	*stretch = (struct stretch){.in_vain = stretch->in_vain};
 	if (sites->steps_left <= 0 || random_below(random, 2 + stretch->in_vain / 4) > 0)
 		return;
 	stretch->on = true;
@@ -39,24 +67,19 @@ note_site(struct lock_sites *sites, uint64_t address)
 		sites->items[sites->count++].address = address;
 }
 
-/* Returns whether this is the first time. Functions begin at multiples of 16. */
-static bool
-note_function(struct lock_sites *sites, uint64_t address)
-{
-	size_t bit = (address / 16 + address / 16 / FUNCTION_BITS) % FUNCTION_BITS;
-	bool new = (sites->entered[bit / 8] >> bit % 8 & 1) == 0;
-
-	sites->entered[bit / 8] |= (uint8_t)(1 << bit % 8);
-	return new;
-}
-
 /* For a thread at the first instruction of a function. Returns whether it steps through that. */
 static bool
 enter(struct lock_sites *sites, struct stretch *stretch, const struct thread *t, uint64_t address)
 {
-	if (note_function(sites, address)) {
+	if (has(&sites->leading, address)) {
+		stretch->depth = 0;
+		return true;
+	}
+	if (!has(&sites->entered, address)) {
+		add(&sites->entered, address);
 		stretch->in_vain = 0;
 	} else if (stretch->depth >= stretch->deepest) {
+		stretch->skipped = address;
 		stretch->return_to = breakpoints_return_address(t);
 		sites->steps_left -= SKIP_STEPS;
 		return false;

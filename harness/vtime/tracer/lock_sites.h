@@ -2,9 +2,9 @@
  * Finds the atomic instructions that a program runs. A lock that is free takes no system call, but always one of these.
  *
  * Some stretches of a thread, from one system call to the next, are run in single steps. A step costs as much as a
- * traced system call, and decoding one message can take 25,000. So below a depth that each stretch draws, only
- * functions that have never been entered are stepped through. The others run at full speed to a breakpoint at their
- * return address.
+ * traced system call, and decoding one message can take 25,000. So a function that has been entered before runs at full
+ * speed, to a breakpoint at its return address, unless it is near a leading one. A function leads if a stretch has
+ * ended inside it: a handler leads to the write of its reply, and so does whatever calls the handler.
  */
 #ifndef LOCK_SITES_H
 #define LOCK_SITES_H
@@ -24,26 +24,33 @@ struct lock_site {
 	int next_pass; /* the one for races.c to try next time */
 };
 
+struct function_set {
+	uint8_t bits[FUNCTION_BITS / 8];
+};
+
 /* A machine's part. All zero: it is not searched. */
 struct lock_sites {
 	struct lock_site items[LOCK_SITES_MAX];
 	size_t count;
 	int steps_left;
-	uint8_t entered[FUNCTION_BITS / 8];
+	struct function_set entered, leading;
 };
 
 /* A thread's part. */
 struct stretch {
 	bool on;
 	bool calling;       /* its last instruction was a call */
-	int depth, deepest; /* of calls, below its outermost function so far; and how deep it steps in any case */
+	int depth, deepest; /* of calls, below the last leading function; and how deep it steps in any case */
+	uint64_t skipped;   /* the function that it runs over */
 	uint64_t return_to; /* it runs freely until this address; 0: it is stepping */
 	uint64_t in_vain;   /* stretches since it last entered a new function */
 };
 
 /* Lets the search begin. */
 void lock_sites_search(struct lock_sites *);
-/* Decides whether a thread that is about to run to its next system call is watched on the way. */
+/* To be called when a thread is about to run to its next system call. */
+void lock_sites_end_stretch(struct lock_sites *, struct stretch *);
+/* Then decides whether it is watched on the way. */
 void lock_sites_draw_stretch(struct lock_sites *, struct stretch *, struct random *);
 /* To be called when a thread in a stretch has made a step, or has come to `return_to`. */
 void lock_sites_step(struct lock_sites *, struct stretch *, const struct thread *);

@@ -423,11 +423,10 @@ void overtime_watch(bool on);
 /* Begins a turn that may take so long. */
 void overtime_begin(double limit_s);
 /*
- * Names the thread that is about to run, or NULL. Its process is killed when the time is up. If another thread is
- * `kept_waiting`, this one gets SIGSTOP after half a second of computing: it may be spinning on a lock of the other.
+ * Names the thread that is about to run, or NULL. Its process is killed when the time is up. Once races have begun, a
+ * thread gets SIGSTOP after half a second of computing: it may be spinning on a lock that another one holds.
  */
 void overtime_running(const struct thread *);
-void overtime_keep_waiting(bool kept_waiting);
 /* Ends the run if that has happened in this turn. */
 void overtime_report(struct guest *);
 

@@ -22,7 +22,8 @@ static volatile struct {
 	int64_t seen_time;   /* its processor time then */
 	int64_t limit, used; /* of this turn */
 	int64_t unbroken;    /* the part of `used` since the last stop */
-	bool kept_waiting, stepping;
+	bool kept_waiting;   /* other threads are: see overtime_running() */
+	bool stepping;
 	enum overtime verdict;
 } turn;
 
@@ -91,13 +92,8 @@ overtime_running(const struct thread *t)
 	turn.tid = t != NULL ? t->tid : 0;
 	turn.pid = t != NULL ? t->tracee->pid : 0;
 	turn.stepping = t != NULL && t->racer.stretch.on && t->racer.stretch.return_to == 0;
+	turn.kept_waiting = t != NULL && t->machine->races.begun && t->machine->thread_count > 1;
 	turn.unbroken = 0;
-}
-
-void
-overtime_keep_waiting(bool kept_waiting)
-{
-	turn.kept_waiting = kept_waiting;
 }
 
 void

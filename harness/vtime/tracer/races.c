@@ -86,7 +86,7 @@ races_message(struct machine *m)
 {
 	struct races *races = &m->races;
 
-	races->begun = m->guest->server.out.lines > races->earlier_lines;
+	races->begun |= races->points != RACES_NONE && m->guest->server.out.lines > races->earlier_lines;
 	if (!are_on(m))
 		return;
 	races->site = NULL;
@@ -197,7 +197,7 @@ races_step(struct thread *t)
 {
 	struct races *races = &t->machine->races;
 
-	t->racer.stretch.on = false;
+	lock_sites_end_stretch(&races->sites, &t->racer.stretch);
 	if (is_busy(t->machine))
 		lock_sites_draw_stretch(&races->sites, &t->racer.stretch, &races->random);
 }

@@ -198,7 +198,6 @@ static struct thread *
 choose(struct machine *m, int64_t *due)
 {
 	struct thread *t, *chosen = NULL;
-	int running = 0;
 
 	*due = m->input.length > 0 && m->races.input_due > m->now ? m->races.input_due : GUEST_NEVER;
 	TAILQ_FOREACH (t, &m->threads, link)
@@ -207,7 +206,6 @@ choose(struct machine *m, int64_t *due)
 	TAILQ_FOREACH (t, &m->threads, link) {
 		int64_t next = due_time(t);
 
-		running += t->state == THREAD_READY || t->state == THREAD_PREEMPTED;
 		t->missed_signal |= m->signalled && t->state == THREAD_PREEMPTED;
 		if (next > m->now)
 			*due = earlier(*due, next);
@@ -216,8 +214,6 @@ choose(struct machine *m, int64_t *due)
 	}
 	if (m->signalled && (t = signals_interrupt(m)) != NULL)
 		chosen = t;
-	overtime_keep_waiting(
-	    m->races.points != RACES_NONE && chosen != NULL && running > (chosen->state != THREAD_HELD));
 	return chosen;
 }
 
