@@ -10,7 +10,7 @@
  * - A register's write that was open while another write took effect is covered: it may have come just before that
  *   one, unseen. So a write, or a crashed operation, goes ahead of a completion only if an open operation wants its
  *   value.
- * - A path is dropped once the value is gone for good that the search is stuck for.
+ * - Where the search is stuck, an operation needs some value. A path that can no longer get this value is dropped.
  *
  * A crashed operation can mend nearly any wrong choice, but it may then be missing much later, when the search can no
  * longer find its way back. So before it uses one up, the search tries the other choices of the last few events.
