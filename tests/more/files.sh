@@ -59,6 +59,13 @@ around() {
 
 check 'a log outside is no leak' says 0 'all valid' around "echo started >>$scratch/log" --seeds 1..3
 check 'and is not warned of' lacks -q 'left from before' "$said"
+check 'nor is a file that is emptied first' says 0 'all valid' around "echo new >$scratch/log; read -r x <$scratch/log" \
+	--seeds 1..3
+check 'it is not warned of either' lacks -q 'left from before' "$said"
+if has python3; then
+	check 'nor is a log that could be read' says 0 'all valid' around "python3 -c \"open('$scratch/log', 'a+')\"" --seeds 1..2
+	check 'nor is that warned of' lacks -q 'left from before' "$said"
+fi
 
 kept=$scratch/store/g-set/latest/node-files
 check '--store keeps files' around 'mkdir -p a/b; echo $$ >a/b/pid; ln -s /etc link' --store "$scratch/store"

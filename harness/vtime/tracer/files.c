@@ -119,18 +119,21 @@ report_leak(const struct thread *t, const char *path)
 		server->events.leak(server->events.arg, server, path);
 }
 
-/* What lies below /dev and /proc is another file for eddy than for the thread: /dev/stderr, say. */
+/*
+ * What lies below /dev and /proc is another file for eddy than for the thread: /dev/stderr, say. A database reads in
+ * ways that eddy does not see, so O_RDWR counts as a read. But with O_APPEND that is the usual way to open a log in Go.
+ */
 static void
-write_outside(const struct thread *t, const char *path, bool also_reads)
+write_outside(const struct thread *t, const char *path, int flags)
 {
 	struct stat file;
 
 	if (strncmp(path, "/proc/", strlen("/proc/")) == 0 ||
 	    (strncmp(path, "/dev/", strlen("/dev/")) == 0 && strncmp(path, "/dev/shm/", strlen("/dev/shm/")) != 0))
 		return;
-	if (also_reads && stat(path, &file) == 0)
+	if ((flags & (O_ACCMODE | O_APPEND | O_TRUNC)) == O_RDWR && stat(path, &file) == 0)
 		files_read(t, &file);
-	report_leak(t, leaks_write(path));
+	report_leak(t, leaks_write(path, (flags & O_TRUNC) != 0));
 }
 
 /* ---- system calls -------------------------------------------------------- */
@@ -142,7 +145,7 @@ files_read(const struct thread *t, const struct stat *file)
 		report_leak(t, leaks_read(file));
 }
 
-/* open(2) has the arguments of openat(2) without the first. A file that is emptied, or not read, leaks nothing. */
+/* open(2) has the arguments of openat(2) without the first. */
 bool
 sys_open(struct thread *t)
 {
@@ -155,7 +158,7 @@ sys_open(struct thread *t)
 	if ((flags & OPEN_WRITING) == 0 || !resolve(t, at ? t->args[0] : (uint64_t)AT_FDCWD, t->args[at], path))
 		return true;
 	if (!is_own(files, path)) {
-		write_outside(t, path, (flags & (O_ACCMODE | O_TRUNC)) == O_RDWR);
+		write_outside(t, path, flags);
 		return true;
 	}
 	if (files->power == NULL)
@@ -177,7 +180,7 @@ sys_rename(struct thread *t)
 	if (!resolve(t, args[0], args[1], from) || !resolve(t, args[2], args[3], to))
 		return true;
 	if (!is_own(files, to))
-		write_outside(t, to, false);
+		write_outside(t, to, O_WRONLY | O_TRUNC);
 	if (files->power == NULL || !is_own(files, from) || !is_own(files, to))
 		return true;
 	if (flags != 0 && (flags != RENAME_NOREPLACE || access(to, F_OK) == 0))

@@ -14,7 +14,7 @@ struct inode {
 
 struct written {
 	char *path;
-	bool old; /* it had contents when it was first written in this run, as this inode */
+	bool old; /* it has kept contents from before the run, as this inode */
 	struct inode inode;
 };
 
@@ -49,7 +49,7 @@ leaks_read(const struct stat *file)
 }
 
 const char *
-leaks_write(const char *path)
+leaks_write(const char *path, bool empties)
 {
 	struct written *written = &writes[write_count];
 	struct stat file;
@@ -63,7 +63,7 @@ leaks_write(const char *path)
 	*written = (struct written){.path = memory_copy(path, strlen(path))};
 	if (stat(path, &file) == -1 || !S_ISREG(file.st_mode) || file.st_size == 0)
 		return NULL;
-	written->old = true;
+	written->old = !empties;
 	written->inode = (struct inode){file.st_dev, file.st_ino};
 	return was_read(&file) ? written->path : NULL;
 }

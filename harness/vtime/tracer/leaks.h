@@ -6,12 +6,13 @@
 #ifndef LEAKS_H
 #define LEAKS_H
 
+#include <stdbool.h>
 #include <sys/stat.h>
 
 /* Notes that a node reads a regular file. Returns its path if that is a leak, or else NULL. */
 const char *leaks_read(const struct stat *);
-/* The same for a file that a node is about to write to, to create or to replace. */
-const char *leaks_write(const char *path);
+/* The same for a file that a node is about to write to. If it `empties` the file, only earlier reads count. */
+const char *leaks_write(const char *path, bool empties);
 /* Forgets all files, for the next run. Frees the paths that were returned. */
 void leaks_forget(void);
 

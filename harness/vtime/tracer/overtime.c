@@ -6,6 +6,7 @@
 #include "machine.h"
 
 #if TRACER
+#include <sys/param.h>
 #include <sys/time.h>
 #include <time.h>
 
@@ -42,7 +43,7 @@ look(pid_t pid, int state)
 	if (asleep)
 		spent = TICK_NS;
 	else if (turn.seen == pid && !turn.stepping)
-		spent = time - turn.seen_time;
+		spent = MIN(time - turn.seen_time, 2 * TICK_NS); /* more is charged if a host stops this machine */
 	turn.used += spent;
 	turn.unbroken += spent;
 	turn.seen = pid;
@@ -112,8 +113,8 @@ overtime_report(struct guest *guest)
 		    "lock of a file, or open a named pipe? `eddy test` runs such a program in real time",
 		    guest->node.options->turn_limit_s);
 	else if (watchdog_is_impatient())
-		guest_fail(guest, "it made system calls for seconds without waiting\nis it in an endless loop? Time "
-				  "passes only while "
-				  "all threads wait; `eddy test` has no such rule");
+		guest_fail(guest,
+		    "it made system calls for seconds without waiting\n"
+		    "is it in an endless loop? Time passes only while all threads wait; `eddy test` has no such rule");
 }
 #endif

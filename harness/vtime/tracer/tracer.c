@@ -78,7 +78,7 @@ static void
 traced_end(struct guest *guest)
 {
 	machine_free(guest->process);
-	if (!server_stopped(&guest->server))
+	if (!server_stopped(&guest->server) && !guest->server.died)
 		files_lose(guest);
 }
 
