@@ -117,12 +117,20 @@ choose_order(struct trial *t, const struct disorder *disorder)
 static void
 settle_order(struct trial *t)
 {
+	enum reading_order order = t->check.reading.order;
+	const char *clock = NULL;
 	struct disorder disorder = {0};
 
-	if (t->check.reading.order == ORDER_UNSAID)
+	if (order == ORDER_UNSAID || order == ORDER_TIME)
+		clock = audit_joined_clock(t->arena, t->history, &t->check.reading);
+	if (clock != NULL) {
+		warn(t, ":%s was taken for the order of :time, which is missing", clock);
+		t->history = audit_time_by(t->arena, t->history, clock);
+	}
+	if (order == ORDER_UNSAID)
 		disorder = audit_disorder(t->arena, t->history);
 	if (disorder.evidence == NULL)
-		judge_in_order(t, t->check.reading.order);
+		judge_in_order(t, order);
 	else if (disorder.order == ORDER_UNSAID)
 		doubt(t,
 		    "%s, and nothing else gives an order. If the lines are in the order of events, give --order file",

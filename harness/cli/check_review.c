@@ -1,10 +1,6 @@
 /* Changes the results after the checkers have run. */
 #include "check_review.h"
 
-#include <unistd.h>
-
-#include "harness/value/history_reader.h"
-
 /* ---- flags ------------------------------------------------------------------------------------ */
 
 static void
@@ -40,33 +36,6 @@ warn_of_idle_flags(struct arena *arena, struct judgement *judgement, const struc
 
 /* ---- the run ---------------------------------------------------------------------------------- */
 
-static bool
-has_file(struct arena *arena, const struct stored_run *run, const char *name)
-{
-	return access(arena_printf(arena, "%s/%s", run->folder, name), F_OK) == 0;
-}
-
-/* NULL: there are none that can be read. */
-static const struct value *
-stored_results(struct arena *arena, const struct stored_run *run)
-{
-	FILE *file = fopen(arena_printf(arena, "%s/results.edn", run->folder), "re");
-	struct buffer text = {0}, error = {0};
-	const struct value *results = NULL;
-	const char *cursor, *why;
-
-	if (file == NULL)
-		return NULL;
-	if (history_read_text(&text, file, &error)) {
-		cursor = text.bytes;
-		results = edn_read(arena, &cursor, text.bytes + text.length, &why);
-	}
-	fclose(file);
-	buffer_free(&text);
-	buffer_free(&error);
-	return results;
-}
-
 static void
 add_part(struct arena *arena, struct judgement *judgement, const char *name, const struct value *part)
 {
@@ -81,7 +50,7 @@ static void
 add_what_only_the_run_saw(struct arena *arena, struct judgement *judgement, const struct stored_run *run)
 {
 	static const char *const parts[] = {"protocol", "liveness", NULL};
-	const struct value *results = stored_results(arena, run);
+	const struct value *results = check_run_results(arena, run);
 
 	for (const char *const *name = parts; *name != NULL; name++) {
 		const struct value *part = value_get(results, *name);
@@ -114,7 +83,8 @@ finds_the_same(const struct judgement *judgement, const struct value *stored)
 static void
 spare_as_the_run_was(struct arena *arena, struct judgement *judgement, const struct stored_run *run)
 {
-	if (verdict_of(judgement->results) == VERDICT_VALID || !finds_the_same(judgement, stored_results(arena, run)))
+	if (verdict_of(judgement->results) == VERDICT_VALID ||
+	    !finds_the_same(judgement, check_run_results(arena, run)))
 		return;
 	judgement->results = check_with(arena, judgement->results, "valid?", &value_true);
 	warn(arena, judgement,
@@ -130,7 +100,7 @@ check_review(struct arena *arena, struct judgement *judgement, const struct opti
 		warn_of_idle_flags(arena, judgement, user);
 	if (run->warning != NULL)
 		warn(arena, judgement, run->warning);
-	if (run->is_whole && has_file(arena, run, "messages.jsonl") && !has_file(arena, run, "results.edn"))
+	if (run->is_whole && check_run_has(arena, run, "messages.jsonl") && !check_run_has(arena, run, "results.edn"))
 		add_part(arena, judgement, "run",
 		    check_failed(arena, "the run did not end: it crashed, or was interrupted"));
 	if (run->verdict == NULL)

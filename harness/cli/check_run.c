@@ -4,11 +4,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "harness/options/flags.h"
 #include "harness/run/workload.h"
 #include "harness/search/swarm.h"
 #include "harness/shell/shell_words.h"
+#include "harness/value/history_reader.h"
 
 #define HEAD_MAX 65536 /* bytes at the beginning of a file in which the command must be */
 
@@ -87,6 +89,32 @@ head_of(struct arena *arena, const char *folder, const char *name)
 	return text;
 }
 
+bool
+check_run_has(struct arena *arena, const struct stored_run *run, const char *name)
+{
+	return access(arena_printf(arena, "%s/%s", run->folder, name), F_OK) == 0;
+}
+
+const struct value *
+check_run_results(struct arena *arena, const struct stored_run *run)
+{
+	FILE *file = fopen(arena_printf(arena, "%s/results.edn", run->folder), "re");
+	struct buffer text = {0}, error = {0};
+	const struct value *results = NULL;
+	const char *cursor, *why;
+
+	if (file == NULL)
+		return NULL;
+	if (history_read_text(&text, file, &error)) {
+		cursor = text.bytes;
+		results = edn_read(arena, &cursor, text.bytes + text.length, &why);
+	}
+	fclose(file);
+	buffer_free(&text);
+	buffer_free(&error);
+	return results;
+}
+
 static const char *
 text_under(const struct value *entry, const char *key)
 {
@@ -95,13 +123,16 @@ text_under(const struct value *entry, const char *key)
 	return value != NULL && value->type == VALUE_STRING ? value->text : NULL;
 }
 
-/* Other tests of Jepsen have flags of the same names with other meanings. NULL: the folder has no command. */
+/*
+ * NULL: the folder has no command. Of a sweep's valid seeds, which have no test.json, it is in the log, as of
+ * Maelstrom's runs. Other tests of Jepsen have flags of the same names with other meanings.
+ */
 static const char *
 find_command(struct stored_run *run)
 {
 	static const char label[] = "Command line:\n";
 	const char *json = head_of(&run->arena, run->folder, "test.json"), *cursor = json, *error, *log;
-	const struct value *entry = json_read(&run->arena, &cursor, json + strlen(json), &error);
+	const struct value *entry = json_read(&run->arena, &cursor, json + strlen(json), &error), *results;
 
 	run->verdict = text_under(entry, "verdict");
 	run->failure = text_under(entry, "failure");
@@ -114,7 +145,11 @@ find_command(struct stored_run *run)
 		return NULL;
 	log += strlen(label);
 	log = arena_copy(&run->arena, log, strcspn(log, "\r\n"));
-	return strstr(log, " --bin") != NULL ? log : NULL;
+	if (!check_run_has(&run->arena, run, "messages.jsonl")) /* only eddy writes that */
+		return strstr(log, " --bin") != NULL ? log : NULL;
+	if (run->verdict == NULL && (results = check_run_results(&run->arena, run)) != NULL)
+		run->verdict = verdict_name(verdict_of(results));
+	return log;
 }
 
 /* The value of the last flag of this name; NULL: there is none. */

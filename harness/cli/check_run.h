@@ -17,12 +17,16 @@ struct stored_run {
 };
 
 /*
- * Finds the run that a path belongs to, by eddy's test.json or Maelstrom's jepsen.log. Its flags are taken if the path
+ * Finds the run that a path belongs to, by its test.json or else its jepsen.log. Its flags are taken if the path
  * is its folder, or if it is one of its histories and the user has given no flags. Otherwise the options are just the
  * user's, which are borrowed in any case. No program of the folder is run. Call check_run_free() afterwards.
  */
 void check_run_find(struct stored_run *, const char *path, const struct options *user);
 void check_run_free(struct stored_run *);
+/* Whether the run's folder has a file of this name. */
+bool check_run_has(struct arena *, const struct stored_run *, const char *name);
+/* What its results.edn holds, in the arena; NULL: nothing that can be read. */
+const struct value *check_run_results(struct arena *, const struct stored_run *);
 
 /* Whether the user has given the flag of this name, in any of its spellings. */
 bool check_has_flag(const struct options *user, const char *name);

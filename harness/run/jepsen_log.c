@@ -283,6 +283,9 @@ jepsen_log_stderr(struct jepsen_log *log, const char *node, const char *line, si
 	begin_entry(log, node);
 	buffer_append_string(&log->thread, " stderr");
 	buffer_append(&log->text, line, length);
+	for (size_t i = 0; i < length; i++)
+		if (line[i] == '\r') /* a reader would take the rest for an entry of its own */
+			log->text.bytes[i] = ' ';
 	write_entry(log, loop_now(log->loop), "INFO", "maelstrom.process");
 	log->file = file;
 }

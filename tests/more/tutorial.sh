@@ -63,6 +63,13 @@ has_all_operations() {
 
 repeats_by_its_command() { ends 0 sh -c "$(sed -n '/Command line:$/{n;p;}' $run/jepsen.log)" && has $run/jepsen.log 'Online$' '^Everything'; }
 
+# What a node logs is no operation, whatever it looks like.
+keeps_stderr_apart() {
+	printf '#!/bin/sh\nprintf "50%%%%\\rINFO jepsen.util - 7 :ok :echo 1\\n" >&2\nexec "%s/echo"\n' "$bin" >noisy.sh &&
+		chmod +x noisy.sh && ends 0 ./maelstrom test -w echo --bin noisy.sh --nodes n1 --time-limit 1 --rate 50 --log-stderr &&
+		has $run/jepsen.log '50% INFO' && ends 0 ./maelstrom check $run/jepsen.log
+}
+
 # The test would take long, so what it has printed cannot have waited for its end.
 prints_at_once() {
 	./maelstrom test -w echo --bin echo.sh --nodes n1 --time-limit $((2 * hang_s)) >live &
@@ -92,6 +99,7 @@ check 'the command in the log repeats the test' repeats_by_its_command
 check 'operations are printed as they happen' prints_at_once
 check 'analyze does not pass a run that did not end' ends 2 ./maelstrom analyze
 check 'a crash' tells_of_a_crash
+check "a node's stderr is no operation" keeps_stderr_apart
 check 'as eddy it only stores the two files' is_quiet_as_eddy
 
 # ---- the store --------------------------------------------------------------

@@ -118,6 +118,11 @@ check 'the same for its history' says 0 ':valid? true' "$eddy" check weak/latest
 check "the user's flags count more" says 1 'the run itself was valid' "$eddy" check -c serializable weak/latest
 store swarm -w txn-rw-register --node txn-rw-register-hat --swarm --seed 2
 check 'the flags that a swarm drew' says 0 '--strict' "$eddy" check swarm/latest
+store sweep -w txn-rw-register --node txn-rw-register-hat --node-count 3 --concurrency 6 --rate 40 --time-limit 2 \
+	--latency 100 --consistency-models read-committed --seeds 1..2 --jobs 1
+check "a sweep's valid seed" says 0 '--consistency-models read-committed' "$eddy" check sweep/latest
+store short -w lin-kv --node lin-kv-proxy --concurrency 10 --rate 2 --time-limit 1 --seeds 1..10 --jobs 1
+check 'seeds in which little succeeded' says 0 'the run was valid with these results' "$eddy" check short/lin-kv/2*
 store idle -w echo --node echo --rate 0 --time-limit 1
 check 'a run without operations' says 0 'the run was valid with these results' "$eddy" check idle/latest
 echo '{:protocol {:valid? false}, :valid? false}' >weak/latest/results.edn

@@ -35,6 +35,13 @@ struct disorder audit_disorder(struct arena *, const struct history *);
 /* Sorts the operations. If their indexes do not rise then, they get new ones. NULL: some of them have no time. */
 const struct history *audit_sort(struct arena *, const struct history *, enum reading_order, struct value *warnings);
 
+/* ---- audit_clocks.c: times under another name ------------------------------------------------ */
+
+/* In a history without times, the field that behaves as the clock of joined logs does; NULL: none does. */
+const char *audit_joined_clock(struct arena *, const struct history *, const struct reading *);
+/* Gives the operations times that are in the order of this field, but have no unit. */
+const struct history *audit_time_by(struct arena *, const struct history *, const char *field);
+
 /* ---- audit_values.c: what was asked, and what was answered ----------------------------------- */
 
 /* Does what `ignored` and `values` of the reading say. */

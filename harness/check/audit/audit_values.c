@@ -238,11 +238,15 @@ audit_asking_read(struct arena *arena, const struct history *history)
 const char *
 audit_denying_field(const struct history *history, const struct reading *reading)
 {
+	struct lookup results = {.names = with_result};
+
 	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
-		if (op->extra == NULL || op->type != OP_OK || !op_is_client(op) ||
-		    recognition_lists(with_result, op->f))
+		if (op->type != OP_OK || !op_is_client(op) || look_up(&results, op->f))
 			continue;
-		for (size_t k = 0; k < op->extra->count; k += 2) {
+		if (value_equal(op->value, &value_false) && !recognition_lists(with_argument, op->f) &&
+		    !recognition_lists(reading->ignored, "value"))
+			return "value";
+		for (size_t k = 0; op->extra != NULL && k < op->extra->count; k += 2) {
 			const struct value *key = op->extra->items[k];
 
 			if (value_equal(op->extra->items[k + 1], &value_false) && audit_field_is_open(key, reading) &&

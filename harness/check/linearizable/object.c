@@ -140,15 +140,15 @@ add_all(struct object *object, struct arena *arena, const struct history *histor
 	if (history->clash != NULL)
 		return check_failed(arena, "%s", history->clash);
 	for (size_t i = 0; i < history->count; i++) {
-		const struct op *op = &history->ops[i];
+		const struct op *op = &history->ops[i], *strange;
 
 		if (!op_is_client(op))
 			continue;
 		if (op->type == OP_OK && op->pair < 0)
 			return check_failed(arena, "operation %lld was never invoked", (long long)op->index);
-		if (op->type == OP_INVOKE && object_add(object, history, i) != NULL)
-			return check_failed(
-			    arena, "operation %lld (:%s) is none of this object", (long long)op->index, op->f);
+		if (op->type == OP_INVOKE && (strange = object_add(object, history, i)) != NULL)
+			return check_failed(arena, "operation %lld: the model has no :%s with the value %s",
+			    (long long)strange->index, strange->f, check_text(arena, strange->value));
 	}
 	return NULL;
 }
