@@ -123,6 +123,24 @@ with_failed_adds(const struct final_set *set, const struct value *result, const 
 	return result;
 }
 
+/* Jepsen takes the last read for a final one, also if that has failed or was cut off. Its verdict stands. */
+static const struct value *
+with_late_adds(struct arena *arena, const struct value *result, const struct history *history, const struct op *read)
+{
+	const struct value *lost = value_get(result, "lost");
+	const struct op *begin = read->pair >= 0 ? &history->ops[read->pair] : read;
+
+	for (const struct op *op = begin; op < history->ops + history->count && lost != NULL && lost->count > 0; op++)
+		if (op_is_client(op) && op->type == OP_OK && strcmp(op->f, "add") == 0)
+			return check_warn(arena, result,
+			    arena_printf(arena,
+				"the last read began before operation %lld added %s, so it is no final read: -m "
+				"set-full "
+				"judges reads at any time",
+				(long long)op->index, check_text(arena, op->value)));
+	return result;
+}
+
 const struct value *
 check_final_set(struct arena *arena, const struct history *history, const struct check_options *options)
 {
@@ -135,7 +153,7 @@ check_final_set(struct arena *arena, const struct history *history, const struct
 	else if (!value_is_sequence(read->value) && read->value->type != VALUE_SET)
 		result = check_failed(arena, "operation %lld is not a read of a set", (long long)read->index);
 	else
-		result = with_failed_adds(&set, judge(&set, read), options);
+		result = with_failed_adds(&set, with_late_adds(arena, judge(&set, read), history, read), options);
 	value_table_free(&set.table);
 	free(set.known);
 	return result;

@@ -126,6 +126,7 @@ settle_order(struct trial *t)
 	if (clock != NULL) {
 		warn(t, ":%s was taken for the order of :time, which is missing", clock);
 		t->history = audit_time_by(t->arena, t->history, clock);
+		t->check.reading.ignored = audit_add_field(t->arena, t->check.reading.ignored, clock);
 	}
 	if (order == ORDER_UNSAID)
 		disorder = audit_disorder(t->arena, t->history);
@@ -164,7 +165,7 @@ try_field(struct trial *t, const char *field)
 
 	if (!audit_may_be_key(t->history, field, t->judgement.histories->has_no_values))
 		return;
-	check.reading.keys = audit_add_key_field(t->arena, t->judgement.keys, field);
+	check.reading.keys = audit_add_field(t->arena, t->judgement.keys, field);
 	for (const char *const *key = check.reading.keys; *key != NULL; key++)
 		flag = arena_printf(t->arena, "%s%s%s", flag, *key, key[1] != NULL ? "," : "");
 	try_split(t, &check, arena_printf(t->arena, ":%s names an object", field), flag,
@@ -328,6 +329,19 @@ suggest_initial(struct trial *t)
 		    check_text(t->arena, check.initial));
 }
 
+/* The verdict stands, since it is Maelstrom's. But the history may be another tool's, and short. */
+static void
+suggest_model(struct trial *t)
+{
+	const struct judgement *j = &t->judgement;
+	const struct value *stats = value_get(j->results, "stats");
+
+	if (is_guessed(t) && stats != NULL && verdict_of(stats) == VERDICT_INVALID && j->histories->stand_in != NULL &&
+	    verdict_of(value_get(j->results, "workload")) == VERDICT_VALID)
+		warn(t, "no answer is wrong, but %s demands that each kind of operation succeeds once; -m %s does not",
+		    j->name, j->histories->stand_in);
+}
+
 /* ---- all together -------------------------------------------------------------------------------------- */
 
 /* Only of simple objects is it known that their checkers read no field. */
@@ -359,8 +373,8 @@ check_with_doubts(struct arena *arena, const struct history *loaded, const struc
 	for (size_t i = 0; loaded->warnings != NULL && i < loaded->warnings->count; i++)
 		value_push(arena, t.warnings, loaded->warnings->items[i]);
 	t.history = audit_apply(arena, audit_number_clients(arena, loaded, guess_knows, t.warnings), &t.check.reading);
-	fields = audit_open_fields(arena, t.history, &t.check.reading);
 	settle_order(&t);
+	fields = audit_open_fields(arena, t.history, &t.check.reading);
 	doubt_success(&t);
 	doubt_functions(&t);
 	doubt_completions(&t);
@@ -369,6 +383,7 @@ check_with_doubts(struct arena *arena, const struct history *loaded, const struc
 	doubt_registers(&t);
 	doubt_finals(&t);
 	suggest_initial(&t);
+	suggest_model(&t);
 
 	workload =
 	    check_with(arena, value_get(t.judgement.results, "workload"), "eddy/unused", unused_fields(&t, fields));

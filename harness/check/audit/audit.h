@@ -74,7 +74,7 @@ const struct value *audit_open_fields(struct arena *, const struct history *, co
 /* The fields that name the objects: those of the reading, or one with a name such as :key. NULL: there are none. */
 const char *const *audit_key_fields(struct arena *, const struct history *, const struct reading *);
 /* Such a list, which may be NULL, with one more field. */
-const char *const *audit_add_key_field(struct arena *, const char *const *fields, const char *field);
+const char *const *audit_add_field(struct arena *, const char *const *fields, const char *field);
 /*
  * Whether a field, or "value", could name objects: every operation has it, and it puts them into several groups. One
  * that is different in all operations is more likely their id.

@@ -56,7 +56,7 @@ audit_open_fields(struct arena *arena, const struct history *history, const stru
 }
 
 const char *const *
-audit_add_key_field(struct arena *arena, const char *const *fields, const char *field)
+audit_add_field(struct arena *arena, const char *const *fields, const char *field)
 {
 	size_t count = 0;
 	const char **more;
@@ -81,7 +81,7 @@ audit_key_fields(struct arena *arena, const struct history *history, const struc
 	for (const char *const *name = key_names; *name != NULL; name++)
 		for (size_t i = 0; i < open->count; i++)
 			if (strcmp(open->items[i]->text, *name) == 0)
-				return audit_add_key_field(arena, NULL, *name);
+				return audit_add_field(arena, NULL, *name);
 	return NULL;
 }
 
