@@ -89,7 +89,7 @@ libraries = jansson $(if $(linux),libbsd-overlay) zlib
 # A new Makefile may come with sources that were moved: dependencies that were noted before could name what is gone.
 $(BUILD)/config.mk: Makefile run.sh harness/make/config.sh
 	@mkdir -p $(@D)
-	@find $(@D) -name '*.d' -delete
+	@find $(@D) -type f -name '*.d' -delete
 	@[ $(SYSTEM) != "$$(uname -s)" ] || ./run.sh --deps build >&2
 	@harness/make/config.sh $@ '$(STATIC)' '$(libraries)' $(CC) $(CFLAGS) $(LDFLAGS)
 
@@ -180,7 +180,7 @@ $(BUILD)/gen/version.c: FORCE
 	    { grep -qsxF "$$line" $@ || echo "$$line" >$@; }
 FORCE:
 
--include $(shell find $(BUILD) -name '*.d' 2>/dev/null)
+-include $(shell find $(BUILD) -type f -name '*.d' 2>/dev/null)
 
 # ---- test ----------------------------------------------------------------------
 

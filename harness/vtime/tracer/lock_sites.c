@@ -6,15 +6,25 @@
 
 #if TRACER
 
-#define STEPS_MAX  80000 /* in one incarnation */
-#define SKIP_STEPS 3     /* what running over a function costs */
+/*
+ * Steps are granted message by message. The first messages load classes and fill caches, and later ones may run code
+ * that has been compiled meanwhile.
+ */
+#define FIRST_MESSAGE 20
+#define LAST_MESSAGE  1000
+#define STEPS_FIRST   25000
+#define STEPS_EACH    70
+#define STRETCH_MAX   25000
+#define SKIP_STEPS    3 /* what running over a function costs */
 
 static const int depths[] = {0, 1, 1, 2, 2, 3};
 
 void
-lock_sites_search(struct lock_sites *sites)
+lock_sites_grant(struct lock_sites *sites)
 {
-	sites->steps_left = STEPS_MAX;
+	if (sites->messages == LAST_MESSAGE || ++sites->messages < FIRST_MESSAGE)
+		return;
+	sites->steps_left += sites->messages == FIRST_MESSAGE ? STEPS_FIRST : STEPS_EACH;
 }
 
 /* Functions begin at multiples of 16. */
@@ -96,7 +106,8 @@ lock_sites_step(struct lock_sites *sites, struct stretch *stretch, const struct 
 
 	stretch->calling = false;
 	stretch->return_to = 0;
-	stretch->on = --sites->steps_left > 0;
+	sites->steps_left--;
+	stretch->on = ++stretch->steps < STRETCH_MAX;
 	if (!stretch->on || (called && !enter(sites, stretch, t, next.address)))
 		return;
 	if (next.kind == INSTRUCTION_ATOMIC)

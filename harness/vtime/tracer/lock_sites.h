@@ -28,17 +28,19 @@ struct function_set {
 	uint8_t bits[FUNCTION_BITS / 8];
 };
 
-/* A machine's part. All zero: it is not searched. */
+/* A machine's part. Zero-initialise it before use. */
 struct lock_sites {
 	struct lock_site items[LOCK_SITES_MAX];
 	size_t count;
-	int steps_left;
+	int messages;
+	int steps_left; /* a stretch may overdraw them */
 	struct function_set entered, leading;
 };
 
 /* A thread's part. */
 struct stretch {
 	bool on;
+	int steps;
 	bool calling;       /* its last instruction was a call */
 	int depth, deepest; /* of calls, below the last leading function; and how deep it steps in any case */
 	uint64_t skipped;   /* the function that it runs over */
@@ -46,8 +48,8 @@ struct stretch {
 	uint64_t in_vain;   /* stretches since it last entered a new function */
 };
 
-/* Lets the search begin. */
-void lock_sites_search(struct lock_sites *);
+/* To be called for each message to a machine that is to be searched. */
+void lock_sites_grant(struct lock_sites *);
 /* To be called when a thread is about to run to its next system call. */
 void lock_sites_end_stretch(struct lock_sites *, struct stretch *);
 /* Then decides whether it is watched on the way. */

@@ -66,9 +66,8 @@ file_at(struct power *power, const char *path)
 }
 
 static void
-forget_file(struct power *power, struct file *file)
+free_file(struct file *file)
 {
-	SLIST_REMOVE(&power->files, file, file, link);
 	close(file->fd);
 	buffer_free(&file->durable);
 	free(file);
@@ -77,12 +76,16 @@ forget_file(struct power *power, struct file *file)
 static void
 forget_deleted(struct power *power)
 {
-	struct file *file, *next;
 	struct stat status;
 
-	SLIST_FOREACH_SAFE (file, &power->files, link, next)
-		if (fstat(file->fd, &status) == 0 && status.st_nlink == 0)
-			forget_file(power, file);
+	for (struct file **place = &SLIST_FIRST(&power->files), *file; (file = *place) != NULL;) {
+		if (fstat(file->fd, &status) == 0 && status.st_nlink == 0) {
+			*place = SLIST_NEXT(file, link);
+			free_file(file);
+		} else {
+			place = &SLIST_NEXT(file, link);
+		}
+	}
 }
 
 /* Replaces `bytes` by what the file holds now. Returns false, and makes the file safe, if that is not to be had. */
@@ -294,11 +297,13 @@ power_new(const char *directory, const char *attic, uint64_t seed, int index)
 void
 power_free(struct power *power)
 {
+	struct file *file, *next;
+
 	if (power == NULL)
 		return;
 	commit_renames(power);
-	while (!SLIST_EMPTY(&power->files))
-		forget_file(power, SLIST_FIRST(&power->files));
+	SLIST_FOREACH_SAFE (file, &power->files, link, next)
+		free_file(file);
 	free(power);
 }
 #endif

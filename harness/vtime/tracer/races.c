@@ -39,9 +39,9 @@ races_begin(struct machine *m)
 	races->input_due = races->busy_until = INT64_MIN;
 	random_seed(&races->random, node->seed, "races", (uint64_t)m->guest->incarnation << 32 | (uint32_t)node->index);
 	random_seed(&of_run, node->seed, "races at locks", 0);
-	if (races->points == RACES_LOCKS && breakpoints_work() &&
-	    random_below(&of_run, (uint64_t)node->count) == (uint64_t)node->index)
-		lock_sites_search(&races->sites);
+	if (races->points == RACES_LOCKS &&
+	    (!breakpoints_work() || random_below(&of_run, (uint64_t)node->count) != (uint64_t)node->index))
+		races->points = RACES_CALLS;
 }
 
 static bool
@@ -89,6 +89,8 @@ races_message(struct machine *m)
 	races->begun |= races->points != RACES_NONE && m->guest->server.out.lines > races->earlier_lines;
 	if (!are_on(m))
 		return;
+	if (races->points == RACES_LOCKS)
+		lock_sites_grant(&races->sites);
 	races->site = NULL;
 	if (m->input.length > 0 && races->input_due > m->now) { /* company has come, and a stall may follow at once */
 		races->input_due = races->calm_until = m->now;

@@ -113,7 +113,7 @@ bool
 vtime_can_trace(struct buffer *error)
 {
 	buffer_append_string(
-	    error, "this system does not let eddy trace programs: that takes Linux on x86-64.\n" OTHER_WAYS);
+	    error, "this system does not let eddy trace programs: that takes Linux on x86-64 or arm64.\n" OTHER_WAYS);
 	return false;
 }
 
