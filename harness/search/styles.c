@@ -74,8 +74,9 @@ static const struct style styles[] = {
 };
 #define STYLES (sizeof(styles) / sizeof(styles[0]))
 
-const struct style style_of_locks = {.settings = {{"--node-count", {"1", "1", "2", "3"}}, {"--concurrency", {"4n"}},
-					 {"--latency", {"0", "1", "5"}}, {"--races", {"locks"}}},
+const struct style style_of_locks = {
+    .settings = {{"--node-count", {"1", "1", "1", "2", "3"}}, {"--concurrency", {"4n"}}, {"--latency", {"0", "1", "5"}},
+	{"--races", {"locks"}}},
     .intervals = {4},
     .rates = {60, 100},
     .operations = 1500,
