@@ -134,10 +134,10 @@ part_quick() { "tests/quick/$1.sh" ${2:+"$2"} 2>&1; }
 
 part_more() { "tests/more/$1.sh" 2>&1; }
 
-# Finds each planted bug and minimises its run. `make gallery` also sweeps the right nodes.
+# Finds the planted bugs that take little time, and minimises their runs. `make gallery` does all, and more.
 part_gallery() {
 	if command -v patch >/dev/null; then
-		${MAKE:-make} --no-print-directory BUILD="$build" gallery BRIEF=1 2>&1 | grep -v '^make'
+		${MAKE:-make} --no-print-directory BUILD="$build" gallery BRIEF=1 QUICK=1 2>&1 | grep -v '^make'
 	else
 		echo 'skipped the patches of planted bugs: no patch'
 		finish
@@ -178,8 +178,8 @@ all_parts() {
 		echo quick outside
 		echo quick mended
 	} | run_parts "$processors"
-	"$0" --part cases 3 --no-broken
-	"$0" --part swarm 8
+	"$0" --part cases 2 --no-broken
+	"$0" --part swarm 4
 	wait
 }
 
@@ -190,7 +190,7 @@ more_parts() {
 	# The longest parts begin first. Many wait for the clock or for downloads, so there are more than processors.
 	{
 		printf '%s\n' 'more arm64' 'more packages' gallery 'more labs' pages languages 'quick readme --python' \
-			'cases 10' 'swarm 50'
+			'cases 5' 'swarm 20'
 		for script in tests/more/*.sh; do echo "more $(basename "$script" .sh)"; done
 		names tests/unit/more_ | sed 's/^/unit /'
 	} | awk '!seen[$0]++' | run_parts 3 &

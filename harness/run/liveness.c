@@ -85,21 +85,12 @@ liveness_is_proven(const struct liveness *l)
 	return true;
 }
 
-static bool
-has_succeeded(const struct history *history, const char *f)
-{
-	for (size_t i = 0; i < history->count; i++)
-		if (history->ops[i].type == OP_OK && strcmp(history->ops[i].f, f) == 0)
-			return true;
-	return false;
-}
-
 bool
 liveness_encore(struct liveness *l, const struct history *history)
 {
 	int kind = 0;
 
-	while (kind < l->kinds && has_succeeded(history, l->options->workload->alive.kinds[kind]))
+	while (kind < l->kinds && history_has_success(history, l->options->workload->alive.kinds[kind]))
 		kind++;
 	if (kind == l->kinds || l->encores == ENCORES_MAX)
 		return false;

@@ -1,6 +1,4 @@
 /* Calls the checkers after a run, and puts their results together. */
-#include <string.h>
-
 #include "fault.h"
 #include "run.h"
 #include "workload.h"
@@ -29,15 +27,6 @@ verdict_under(const struct value *results, const char *key)
 	return part != NULL ? verdict_of(part) : VERDICT_VALID;
 }
 
-static bool
-has_succeeded(const struct history *history, const char *f)
-{
-	for (size_t i = 0; i < history->count; i++)
-		if (history->ops[i].type == OP_OK && strcmp(history->ops[i].f, f) == 0)
-			return true;
-	return false;
-}
-
 /* Returns whether nodes were down so much that a kind of operation is missing, and the checker cannot judge without. */
 static bool
 lacks_operations(const struct run *run, const struct test_options *test, const struct value *results)
@@ -46,7 +35,7 @@ lacks_operations(const struct run *run, const struct test_options *test, const s
 	    value_get(value_get(results, "workload"), "error") != NULL)
 		return false;
 	for (const char *const *f = test->workload->alive.kinds; f != NULL && *f != NULL; f++)
-		if (!has_succeeded(&run->history, *f))
+		if (!history_has_success(&run->history, *f))
 			return true;
 	return false;
 }

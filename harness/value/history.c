@@ -261,6 +261,15 @@ history_write(const struct history *history, FILE *file)
 }
 
 bool
+history_has_success(const struct history *history, const char *f)
+{
+	for (size_t i = 0; i < history->count; i++)
+		if (history->ops[i].type == OP_OK && strcmp(history->ops[i].f, f) == 0)
+			return true;
+	return false;
+}
+
+bool
 history_has_clients(const struct history *history)
 {
 	for (size_t i = 0; i < history->count; i++)

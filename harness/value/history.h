@@ -82,6 +82,8 @@ const struct history *history_derive(struct arena *, const struct history *like,
 struct op *history_copy_ops(struct arena *, const struct history *);
 /* Returns whether any operation is a client's. */
 bool history_has_clients(const struct history *);
+/* Returns whether an operation with this function has succeeded. */
+bool history_has_success(const struct history *, const char *f);
 
 /*
  * Reads a history: a series of maps, or one vector or list of them. The maps may be tagged

@@ -19,6 +19,7 @@
 #	Run:		-w WORKLOAD and flags of eddy sim [-- of the node]
 #	Found:		checker: what its report says, an extended regular expression
 #	Cause:		what its explanation says, another one; absent where a broken invariant ends the run
+#	Slow:		yes, if it takes many seconds to find and minimise. With QUICK=1 it only has to apply
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -128,6 +129,10 @@ check_search() {
 
 check_patch() {
 	local name=$1 output status seed expected
+	if [ -n "${QUICK:-}" ] && [ "$(field "$name" Slow)" = yes ]; then
+		check "$name applies" patch_copies "tests/broken/$name.patch" "$build/gallery/$name"
+		return
+	fi
 	if ! output=$(build_broken "$name" 2>&1); then
 		printf '%s\n' "$output"
 		verdict "$name" 1 'its patch does not apply, or does not compile'

@@ -37,13 +37,14 @@ fetch_sources() (
 		mv source "$cross"
 )
 
-# library NAME FOLDER FILE...: builds it for the target, and describes it for pkg-config.
+# library NAME FOLDER FILE...: builds it for the target, and describes it for pkg-config. Unless fdopen is a macro
+# already, zlib takes macOS for a system without it.
 library() (
 	name=$1 folder=$cross/source/$2
 	shift 2
 	mkdir -p "$out/$name" && cd "$out/$name" || return
 	for file; do
-		$cc -w -DHAVE_STDINT_H -DHAVE_UNISTD_H -I"$folder" -c -o "$(basename "$file" .c).o" "$file" || return
+		$cc -w -DHAVE_STDINT_H -DHAVE_UNISTD_H -Dfdopen=fdopen -I"$folder" -c -o "$(basename "$file" .c).o" "$file" || return
 	done
 	"$zig" ar rcs "lib$name.a" ./*.o &&
 		printf '%s\n' "Name: $name" 'Description: for a cross build' 'Version: 0' "Cflags: -isystem $folder" \

@@ -11,6 +11,7 @@
 #   libraries     etcd's and HashiCorp's Raft behind the adapters of docs/libraries.md
 #   labs          that right solutions keep their points, and how rarely each mistake escapes
 #   traced        that swarms find each race of tests/races/, and that right threads and SQLite pass
+#   upkeep        what `make tidy` and `make test-more` cut short: the analyzer, the gallery, the release for arm64
 #   debian-13     the packages and the tarball in a fresh Debian 13, as root
 # Each failure is printed with the command that repeats it.
 
@@ -22,13 +23,13 @@ SWARM=${SWARM:-50000}
 SEEDS=${SEEDS:-20000}
 FAILURES=20 # the sweep of a node ends after this many
 
-[ $# -gt 0 ] || set -- swarm partitions first-command availability memory out-of-memory libraries labs traced debian-13
+[ $# -gt 0 ] || set -- swarm partitions first-command availability memory out-of-memory libraries labs traced upkeep debian-13
 for part in "$@"; do
 	case $part in
-	swarm | partitions | first-command | availability | memory | out-of-memory | libraries | labs | traced | debian-13) ;;
+	swarm | partitions | first-command | availability | memory | out-of-memory | libraries | labs | traced | upkeep | debian-13) ;;
 	*)
 		echo "soak.sh: not swarm, partitions, first-command, availability, memory, out-of-memory, libraries, labs," \
-			"traced or debian-13: $part" >&2
+			"traced, upkeep or debian-13: $part" >&2
 		exit 254
 		;;
 	esac
@@ -122,6 +123,13 @@ part_labs() {
 part_traced() {
 	show "races are found, and right threads pass" env ALL=1 tests/more/races.sh
 	show "power failures spare right programs" env ALL=1 tests/more/files.sh
+}
+
+part_upkeep() {
+	show "the analyzer finds nothing deeper" make BUILD="$build" tidy DEPTH=40000
+	show "all planted bugs are found" make BUILD="$build" gallery BRIEF=1
+	rm -rf "$build/cross/arm64"
+	show "the optimised release runs on arm64" env CROSS_CFLAGS=-O2 tests/more/arm64.sh
 }
 
 part_debian_13() {
