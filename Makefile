@@ -201,7 +201,8 @@ $(BUILD)/replay/%: tests/fuzz/%.c tests/fuzz/replay.c $(BUILD)/libharness.a $(BU
 	$(call say,CC,$<)$(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(LDFLAGS) -MMD -MP -o $@ $^ $(pkg_libs)
 
 # libFuzzer comes with clang: all sources once more with its instrumentation, for every target.
-fuzz_cc = clang -std=c11 $(CPPFLAGS) $(pkg_cflags) -O1 -gline-tables-only -fno-sanitize-recover=undefined
+FUZZ_CFLAGS ?= -O1 -g
+fuzz_cc = clang -std=c11 $(CPPFLAGS) $(pkg_cflags) $(FUZZ_CFLAGS) -fno-sanitize-recover=undefined
 fuzz_o := $(patsubst $(BUILD)/%,$(BUILD)/fuzz/%,$(common_o) $(harness_o) $(nodes_o))
 $(BUILD)/fuzz/obj/%.o: %.c $(BUILD)/config.mk
 	@mkdir -p $(@D)

@@ -190,13 +190,13 @@ more_parts() {
 	# The longest parts begin first. Many wait for the clock or for downloads, so there are more than processors.
 	{
 		printf '%s\n' 'more arm64' 'more packages' gallery 'more labs' pages languages 'quick readme --python' \
-			'cases 5' 'swarm 20'
+			'unit more_first_command' 'more races' 'cases 5' 'swarm 20'
 		for script in tests/more/*.sh; do echo "more $(basename "$script" .sh)"; done
 		names tests/unit/more_ | sed 's/^/unit /'
 	} | awk '!seen[$0]++' | run_parts 3 &
 	if ! ./run.sh --deps fuzz 2>/dev/null; then
 		names tests/fuzz/fuzz_ | sed 's/$/: no clang with libFuzzer/; s/^/skipped /' | tee "$TEST_OUT/part-fuzz"
-	elif ${MAKE:-make} --no-print-directory BUILD="$build" fuzzers; then
+	elif ${MAKE:-make} --no-print-directory BUILD="$build" FUZZ_CFLAGS='-O0 -g' fuzzers; then # in a third of the time
 		names tests/fuzz/fuzz_ | sed 's/^/fuzz /' | run_parts "$processors"
 	else
 		echo 'FAILED  make fuzzers'

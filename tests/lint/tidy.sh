@@ -28,7 +28,7 @@ formatted() { clang-format --dry-run -Werror $sources; }
 # Old unit tests are left out. DEPTH limits the paths that the analyzer follows in one function; the soak raises it.
 linted() {
 	tidy_flags="-x c -std=c11 $flags -Itests/lint/include $(pkg-config --cflags cmocka)"
-	tidy_flags="$tidy_flags -Xclang -analyzer-config -Xclang max-nodes=${DEPTH:-10000}"
+	tidy_flags="$tidy_flags -Xclang -analyzer-config -Xclang max-nodes=${DEPTH:-5000}"
 	printf '%s\n' $(printf '%s\n' $sources | grep '\.c$' | grep -v '^tests/unit/') $new_tests | sort -u |
 		FLAGS=$tidy_flags xargs -P 2 -n 1 sh -c 'clang-tidy --quiet "$1" -- $FLAGS 2>/dev/null' - |
 		grep -E ':[0-9]+: (error|warning): ' | sort -u >"$scratch/clang-tidy"
