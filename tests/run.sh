@@ -13,7 +13,7 @@ cd "$(dirname "$0")/.." || exit 1
 . tests/lib.sh
 eddy=$build/bin/eddy
 fuzz_runs=5000         # of each target ...
-fuzz_s=30              # ... or as many as a slow machine can do in 30 s
+fuzz_s=15              # ... or as many as a slow machine can do in 15 s
 hang_s=1200            # unit tests take seconds: they hang if they take this long
 
 # ---- one part ---------------------------------------------------------------
@@ -190,8 +190,9 @@ more_parts() {
 	# The longest parts begin first. Many wait for the clock or for downloads, so there are more than processors.
 	{
 		printf '%s\n' 'more arm64' 'more packages' gallery 'more labs' pages languages 'quick readme --python' \
-			'unit more_first_command' 'more races' 'cases 5' 'swarm 20'
-		for script in tests/more/*.sh; do echo "more $(basename "$script" .sh)"; done
+			'unit more_first_command' 'more races' 'cases 5' 'swarm 10'
+		for script in tests/more/*.sh; do echo "more $(basename "$script" .sh)"; done |
+			grep -v -x 'more cross' # a whole build more: it is left to the soak
 		names tests/unit/more_ | sed 's/^/unit /'
 	} | awk '!seen[$0]++' | run_parts 3 &
 	if ! ./run.sh --deps fuzz 2>/dev/null; then

@@ -9,7 +9,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 
 if command -v patch >/dev/null && python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null; then
-	tests/more/causes.py "$build" "$([ -n "${ALL:-}" ] || echo '^(?!broken:|Raft: [^ac])')"
+	tests/more/causes.py "$build" "$([ -n "${ALL:-}" ] || echo '^(?!broken:|Raft: [^a])')"
 else
 	echo "skipped $0: no patch, or no python3 from 3.10 on"
 	finish

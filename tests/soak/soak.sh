@@ -11,7 +11,7 @@
 #   libraries     etcd's and HashiCorp's Raft behind the adapters of docs/libraries.md
 #   labs          that right solutions keep their points, and how rarely each mistake escapes
 #   traced        that swarms find each race of tests/races/, and that right threads and SQLite pass
-#   upkeep        what `make tidy` and `make test-more` cut short: the analyzer, the gallery, the release for arm64
+#   upkeep        what `make tidy` and `make test-more` cut short: the analyzer, the gallery, arm64 and macOS
 #   debian-13     the packages and the tarball in a fresh Debian 13, as root
 # Each failure is printed with the command that repeats it.
 
@@ -128,6 +128,7 @@ part_traced() {
 part_upkeep() {
 	show "the analyzer finds nothing deeper" make BUILD="$build" tidy DEPTH=40000
 	show "all planted bugs are found" make BUILD="$build" gallery BRIEF=1
+	show "all programs link for macOS" tests/more/cross.sh
 	rm -rf "$build/cross/arm64"
 	show "the optimised release runs on arm64" env CROSS_CFLAGS=-O2 tests/more/arm64.sh
 }
