@@ -1,4 +1,4 @@
-/* Changes the results after the checkers have run. */
+/* Warns of flags without an effect, and adds what a stored run knows beyond its history. */
 #include "check_review.h"
 
 /* ---- flags ------------------------------------------------------------------------------------ */

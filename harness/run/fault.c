@@ -6,16 +6,6 @@
 #include "harness/cluster/node_clocks.h"
 #include "harness/network/liar.h"
 
-/* ---- faults of the network ------------------------------------------------- */
-
-static int64_t
-one_of(struct random *random, const int64_t *values, size_t count)
-{
-	return values[random_below(random, count)];
-}
-#define ONE_OF(random, ...) \
-	one_of(random, (const int64_t[]){__VA_ARGS__}, sizeof((const int64_t[]){__VA_ARGS__}) / sizeof(int64_t))
-
 static void
 draw_loss(struct random *random, int64_t values[FAULT_VALUES])
 {

@@ -20,6 +20,9 @@ uint64_t random_next(struct random *);
 uint64_t random_below(struct random *, uint64_t bound); /* uniform from 0 to bound - 1, without bias; bound > 0 */
 /* Exponentially distributed, in the unit of the mean. It needs no floating point, and so no libm. */
 uint64_t random_exponential(struct random *, uint64_t mean);
+/* Draws one of the integers that are listed. One that is listed more often is more likely. */
+#define ONE_OF(random, ...) \
+	((const int64_t[]){__VA_ARGS__}[random_below(random, sizeof((const int64_t[]){__VA_ARGS__}) / sizeof(int64_t))])
 /* Shuffles `count` ints (Fisher and Yates' method). */
 void random_shuffle(struct random *, int *items, size_t count);
 

@@ -11,9 +11,6 @@
 
 #define LOCK_STALL_MS 8 /* Python takes a thread off its interpreter after 5 ms */
 
-#define ONE_OF(random, ...) \
-	((const int[]){__VA_ARGS__}[random_below(random, sizeof((const int[]){__VA_ARGS__}) / sizeof(int))])
-
 static bool
 happens(struct races *races, uint64_t odds)
 {
@@ -64,7 +61,7 @@ delay(struct machine *m, int ms)
 static int
 draw_delay_ms(struct races *races)
 {
-	return ONE_OF(&races->random, 1, 10, 40, 40, RACES_DELAY_MS, RACES_DELAY_MS);
+	return (int)ONE_OF(&races->random, 1, 10, 40, 40, RACES_DELAY_MS, RACES_DELAY_MS);
 }
 
 /* Tries the sites in turn. If the threads do not get as far as this pass, the next try of the site is at its first. */
