@@ -41,7 +41,7 @@ struct raft; /* one node's part in the cluster */
 #define RAFT_BATCH_ENTRIES 256               /* entries in one message, ... */
 #define RAFT_BATCH_BYTES   ((size_t)1 << 20) /* ... of about so many bytes at most; but one entry always fits */
 #define RAFT_WINDOW        4096              /* entries on their way to one follower; one batch may exceed it */
-#define RAFT_STASH_MAX     64                /* messages that a follower keeps because they have overtaken others */
+#define RAFT_STASH_MAX     256               /* messages that carry them; a follower can keep all that come too early */
 #define RAFT_FORWARDS_MAX  8                 /* leaders that are asked for one request, each having refused it */
 
 /* Applied entries are kept for followers that lag. At twice these numbers the older half is dropped from the log. */

@@ -192,28 +192,32 @@ unpack_append(json_t *body, json_int_t *prev, json_int_t *prev_term, json_int_t 
 void
 follower_forget(struct raft *r)
 {
-	while (r->stashed > 0)
-		json_decref(r->stash[--r->stashed]);
+	reorder_clear(&r->stash);
 	r->gap_since = 0;
 }
 
-/* Takes the entries of stashed messages that continue the log now. Each may let others fit. */
-static void
+/*
+ * Takes the entries of stashed messages that continue the log now. Each may let others fit.
+ *
+ * Returns whether one of them asked for an answer. The answer that it got when it came could not cover its entries, and
+ * the leader waits for one that does.
+ */
+static bool
 unstash(struct raft *r)
 {
-	for (int i = 0; i < r->stashed;) {
-		json_int_t prev, prev_term, commit;
-		json_t *body = r->stash[i], *entries;
+	bool asked = false;
+	json_t *body;
 
-		if (!unpack_append(body, &prev, &prev_term, &commit, &entries) || prev > r->match_index) {
-			i++;
-			continue;
-		}
-		take_entries(r, prev, entries, commit);
+	while ((body = reorder_take(&r->stash, r->match_index)) != NULL) {
+		json_int_t prev, prev_term, commit;
+		json_t *entries;
+
+		if (unpack_append(body, &prev, &prev_term, &commit, &entries))
+			take_entries(r, prev, entries, commit);
+		asked |= json_is_true(json_object_get(body, "answer"));
 		json_decref(body);
-		r->stash[i] = r->stash[--r->stashed];
-		i = 0;
 	}
+	return asked;
 }
 
 /*
@@ -229,6 +233,7 @@ unstash(struct raft *r)
 static bool
 stash(struct raft *r, json_t *body, int64_t prev, int64_t prev_term)
 {
+	int64_t count = (int64_t)json_array_size(json_object_get(body, "entries"));
 	int probing;
 
 	if (prev <= r->match_index || r->match_index == 0 || log_term(&r->log, prev) == prev_term ||
@@ -240,8 +245,8 @@ stash(struct raft *r, json_t *body, int64_t prev, int64_t prev_term)
 		r->gap_since = 0;
 		return false;
 	}
-	if ((size_t)r->stashed < r->limits.stash && json_array_size(json_object_get(body, "entries")) > 0)
-		r->stash[r->stashed++] = json_incref(body);
+	if (count > 0)
+		reorder_keep(&r->stash, r->limits.stash, prev, prev + count, body);
 	return true;
 }
 
@@ -264,7 +269,8 @@ follower_append(struct raft *r, int peer, json_t *body)
 			return;
 		}
 		take_entries(r, prev, entries, commit);
-		unstash(r);
+		if (unstash(r))
+			answer = true;
 	}
 	read_confirm(r);
 	if (answer)

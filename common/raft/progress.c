@@ -30,17 +30,24 @@ probe(struct raft *r, int peer, int64_t next_index)
  * "If successful: update nextIndex and matchIndex for follower" (Raft Figure 2)
  *
  * Answers may overtake each other, so match_index only ever rises. From a successful answer on, entries are sent
- * without waiting; after a snapshot the probe goes on behind it.
+ * without waiting; after a snapshot the probe goes on behind it. Entries that a full window has held back leave as soon
+ * as an answer makes room.
  */
 static void
 succeeded(struct raft *r, int peer, int64_t match_index)
 {
 	struct raft_peer *p = &r->peers[peer];
+	bool was_held_back = inflights_are_full(r, p) && p->next_index <= log_last(&r->log);
 
 	assert(r->role == ROLE_LEADER && match_index <= log_last(&r->log));
 	if (match_index > p->match_index) {
 		p->match_index = match_index;
 		p->moved_ms = raft_now(r);
+		inflights_release(p);
+	}
+	if (was_held_back && !inflights_are_full(r, p)) {
+		p->must_send = true;
+		raft_wake(r);
 	}
 	if (p->next_index <= p->match_index)
 		p->next_index = p->match_index + 1;
@@ -48,6 +55,7 @@ succeeded(struct raft *r, int peer, int64_t match_index)
 		raft_trace(r, "replicates to %s from %" PRId64, node_peer(r->node, peer), p->next_index);
 		p->progress = PROGRESS_REPLICATE;
 		p->next_index = p->match_index + 1;
+		p->inflights.count = 0;
 		p->moved_ms = raft_now(r);
 		snapshot_drop(r);
 	} else if (p->progress == PROGRESS_SNAPSHOT && p->match_index >= r->snapshot_index) {

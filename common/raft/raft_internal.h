@@ -136,6 +136,17 @@ bool progress_heard(struct raft *, int peer, json_t *body);
 void progress_overheard(struct raft *, int peer, int64_t match_index);
 void progress_append_ok(struct raft *, int peer, json_t *body);
 
+/* ---- inflights.c: what is on its way to a follower ----------------------- */
+
+/* Whether the follower is in the state REPLICATE, and must answer before it is sent further entries. */
+bool inflights_are_full(const struct raft *, const struct raft_peer *);
+/* Whether half of the messages that may be on their way are. Then it is time to ask for an answer. */
+bool inflights_are_half_full(const struct raft *, const struct raft_peer *);
+/* Notes a message that was just sent. Its entries end before next_index. */
+void inflights_add(struct raft_peer *);
+/* Forgets the messages whose entries end at match_index or before. */
+void inflights_release(struct raft_peer *);
+
 /* ---- follower.c: a follower takes entries -------------------------------- */
 
 /*

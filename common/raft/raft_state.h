@@ -20,6 +20,7 @@
 #include "common/replication/incarnation.h"
 #include "common/runtime/buffer.h"
 #include "common/toolkit/dedup.h"
+#include "common/toolkit/reorder.h"
 #include "raft.h"
 #include "rtt.h"
 
@@ -110,6 +111,12 @@ enum progress {
 	PROGRESS_SNAPSHOT,  /* the follower needs entries that were compacted away */
 };
 
+/* The messages with entries that are on their way to a follower, oldest first. etcd calls them inflights, too. */
+struct raft_inflights {
+	int64_t last_index[RAFT_STASH_MAX]; /* a ring: the last entry of each */
+	size_t first, count;
+};
+
 struct raft_peer {
 	/* election.c, prevote.c: as a voter */
 	bool vote_granted;             /* it votes for us in the term in which we are a candidate */
@@ -128,6 +135,9 @@ struct raft_peer {
 	int64_t moved_ms;        /* when match_index last moved, or entries were sent while none were on their way */
 	int64_t heard_ms;        /* when it last answered in this term */
 	bool pins_log;           /* it has answered while it needed a snapshot: snapshot.c keeps its next entries */
+
+	/* inflights.c */
+	struct raft_inflights inflights; /* REPLICATE */
 
 	/* read.c */
 	int64_t round_sent, round_acked; /* the last heartbeat round it was asked to confirm, and did */
@@ -235,10 +245,9 @@ struct raft {
 	int64_t urgent_index; /* leader: clients wait for entries up to here to be committed */
 
 	/* follower.c */
-	int64_t match_index;           /* our log is that of this term's leader up to here; 0: not known yet */
-	json_t *stash[RAFT_STASH_MAX]; /* messages that came before those they continue; owned */
-	int stashed;
-	int64_t gap_since; /* since when entries before those are missing; 0: none are */
+	int64_t match_index;  /* our log is that of this term's leader up to here; 0: not known yet */
+	struct reorder stash; /* messages that came before those they continue */
+	int64_t gap_since;    /* since when entries before those are missing; 0: none are */
 
 	/* snapshot.c */
 	char *snapshot; /* leader: the snapshot that is being sent, as text; NULL: none */

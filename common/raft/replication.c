@@ -67,13 +67,13 @@ replication_stamp(struct raft *r, int peer, json_t *body)
 
 /*
  * Messages that ask for no answer put off the heartbeat, which would ask. So a follower that gets many of them is asked
- * now and then whether it has their entries.
+ * now and then whether it has their entries, and always before they fill its window.
  */
 static bool
 is_unsure(const struct raft *r, const struct raft_peer *p)
 {
 	return p->match_index < p->next_index - 1 && p->match_index >= p->asked_index &&
-	       raft_now(r) >= p->moved_ms + raft_heartbeat_ms(r);
+	       (raft_now(r) >= p->moved_ms + raft_heartbeat_ms(r) || inflights_are_half_full(r, p));
 }
 
 /* Whether to ask for an answer to a message with entries up to `last`. If so, remembers what was asked for. */
@@ -220,8 +220,8 @@ send_again(struct raft *r, int peer)
 }
 
 /*
- * REPLICATE: all entries that the follower was not sent yet, with at most RAFT_WINDOW (or a batch more) on their way;
- * or a heartbeat without entries. Nothing at all if nobody waits and no heartbeat is due.
+ * REPLICATE: all entries that the follower was not sent yet, as far as its window allows (inflights.c); or a heartbeat
+ * without entries. Nothing at all if nobody waits and no heartbeat is due.
  */
 static void
 flush_replicate(struct raft *r, int peer)
@@ -236,12 +236,13 @@ flush_replicate(struct raft *r, int peer)
 	if (!is_heartbeat_due(r, p) && !p->must_send && !thrifty_asks(r, peer) && !thrifty_lags(r, p))
 		return;
 	p->must_send = false;
-	if (p->next_index > log_last(&r->log) || p->next_index - 1 - p->match_index >= r->limits.window)
+	if (p->next_index > log_last(&r->log) || inflights_are_full(r, p))
 		send_append(r, peer, match + 1, false);
-	while (p->next_index <= log_last(&r->log) && p->next_index - 1 - p->match_index < r->limits.window) {
+	while (p->next_index <= log_last(&r->log) && !inflights_are_full(r, p)) {
 		if (p->match_index == p->next_index - 1)
 			p->moved_ms = raft_now(r);
 		p->next_index = send_append(r, peer, p->next_index, true);
+		inflights_add(p);
 	}
 }
 

@@ -72,12 +72,6 @@ is_chosen(const struct raft *r, int peer)
 	return is_chosen_among(r, &r->c_new, peer) || is_chosen_among(r, &r->c_old, peer);
 }
 
-static bool
-is_window_full(const struct raft *r, const struct raft_peer *p)
-{
-	return p->progress == PROGRESS_REPLICATE && p->next_index - 1 - p->match_index >= r->limits.window;
-}
-
 /*
  * A follower that is to take over leadership is always asked until it has the whole log. Nobody is asked about entries
  * behind a full window: if those in it were lost, each answer would only bring the same question again.
@@ -86,7 +80,7 @@ bool
 thrifty_asks(const struct raft *r, int peer)
 {
 	const struct raft_peer *p = &r->peers[peer];
-	int64_t reach = is_window_full(r, p) ? p->next_index - 1 : log_last(&r->log);
+	int64_t reach = inflights_are_full(r, p) ? p->next_index - 1 : log_last(&r->log);
 	bool entries = r->urgent_index > r->commit_index && r->urgent_index > p->asked_index && reach > p->asked_index;
 
 	if (r->transfer_to == peer)
@@ -98,7 +92,7 @@ thrifty_asks(const struct raft *r, int peer)
 bool
 thrifty_lags(const struct raft *r, const struct raft_peer *p)
 {
-	return !is_window_full(r, p) && log_last(&r->log) - p->next_index + 1 >= (int64_t)r->limits.batch_entries;
+	return !inflights_are_full(r, p) && log_last(&r->log) - p->next_index + 1 >= (int64_t)r->limits.batch_entries;
 }
 
 int64_t

@@ -208,7 +208,7 @@ replication_stop(struct node *n)
 
 	for (int i = 0; i < node_count(n); i++)
 		if (r->links[i] != NULL) {
-			json_decref(r->links[i]->early);
+			reorder_clear(&r->links[i]->early);
 			free(r->links[i]);
 		}
 	free(r->links);

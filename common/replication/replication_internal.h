@@ -5,6 +5,7 @@
 #ifndef REPLICATION_INTERNAL_H
 #define REPLICATION_INTERNAL_H
 
+#include "common/toolkit/reorder.h"
 #include "entry_log.h"
 #include "replication.h"
 
@@ -22,12 +23,12 @@ struct replication_link {
 	int64_t base;  /* the peer may have forgotten what it told us, if that stands before this place */
 
 	/* The peer's log, as far as we are concerned. */
-	int64_t incarnation; /* of the peer; 0: we never heard from it */
-	int64_t received;    /* we have all before this place */
-	json_t *early;       /* bodies of messages that overtook others; NULL: none did */
-	int64_t safe;        /* a majority has all before this place, says the peer */
-	bool doubtful;       /* its last message was from another incarnation than the one before: a new one, or an old
-				one whose message came late */
+	int64_t incarnation;  /* of the peer; 0: we never heard from it */
+	int64_t received;     /* we have all before this place */
+	struct reorder early; /* messages that overtook others */
+	int64_t safe;         /* a majority has all before this place, says the peer */
+	bool doubtful;        /* its last message was from another incarnation than the one before: a new one, or an old
+				 one whose message came late */
 
 	/* What a majority has of our log. */
 	int64_t told_safe;              /* the peer was told that a majority has all before this place */

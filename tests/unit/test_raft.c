@@ -369,6 +369,48 @@ waits_behind_a_full_window(void **state)
 	world_free(&w);
 }
 
+/*
+ * A backlog takes many more messages than a follower can stash, and they arrive in any order. None is lost, so all
+ * followers get it at a window for each round trip, and no entry is sent twice.
+ */
+static void
+catch_up_out_of_order(size_t stash, uint64_t seed)
+{
+	enum { NODES = 5, WINDOWS = 10, LATENCY_MS = 10 };
+	int64_t count = WINDOWS * (int64_t)stash, last;
+	struct world w;
+	uint64_t before;
+	int leader;
+
+	open_world(&w, NODES, seed, false);
+	w.latency_min_ms = 1;
+	w.latency_max_ms = LATENCY_MS;
+	leader = elect(&w);
+	for (int i = 0; i < NODES; i++) {
+		raft_of(&w, i)->limits.batch_entries = 1;
+		raft_of(&w, i)->limits.stash = stash;
+	}
+	before = w.server_messages;
+	last = log_last(&raft_of(&w, leader)->log) + count;
+	for (int i = 0; i < count; i++)
+		world_ask(&w, leader, write_body(0, i));
+	world_run(&w, (WINDOWS + 2) * 2 * LATENCY_MS);
+	for (int i = 0; i < NODES; i++)
+		assert_int_equal(log_last(&raft_of(&w, i)->log), last);
+	assert_int_equal(raft_of(&w, leader)->commit_index, last);
+	assert_in_range(w.server_messages - before, 0, 2 * (NODES - 1) * (count + WINDOWS));
+	world_free(&w);
+}
+
+static void
+sends_no_more_than_a_follower_can_stash(void **state)
+{
+	(void)state;
+	for (uint64_t seed = 1; seed <= 5; seed++)
+		catch_up_out_of_order(16, seed);
+	catch_up_out_of_order(RAFT_STASH_MAX, 1);
+}
+
 static int
 by_value(const void *a, const void *b)
 {
@@ -1049,6 +1091,7 @@ main(void)
 	    cmocka_unit_test(idles_with_heartbeats_only),
 	    cmocka_unit_test(keeps_up_with_much),
 	    cmocka_unit_test(waits_behind_a_full_window),
+	    cmocka_unit_test(sends_no_more_than_a_follower_can_stash),
 	    cmocka_unit_test(recovers_from_a_partition),
 	    cmocka_unit_test(goes_on_in_a_ring),
 	    cmocka_unit_test(refuses_beyond_its_limits),

@@ -144,6 +144,27 @@ takes_parts_in_order(void **state)
 	world_free(&p.world);
 }
 
+/* Parts from far ahead, and copies, must not take the room of the parts that are needed next. */
+static void
+keeps_the_parts_that_are_needed_first(void **state)
+{
+	struct peer p;
+	char part[32];
+
+	(void)state;
+	begin(&p);
+	for (int i = 0; i < REPLICATION_EARLY_MAX; i++) {
+		snprintf(part, sizeof(part), "7,%d,%d", 100 + i, 101 + i);
+		say(&p, part, 0, "", "", false);
+	}
+	for (int i = 0; i < REPLICATION_EARLY_MAX; i++)
+		say(&p, "7,1,2", 0, "[1]", "[\"b\"]", false);
+	say(&p, "7,2,3", 0, "[2]", "[\"c\"]", false);
+	say(&p, "7,0,1", 0, "[0]", "[\"a\"]", false);
+	assert_elements(&p, "[\"a\",\"b\",\"c\"]");
+	world_free(&p.world);
+}
+
 static void
 repeats_what_is_not_acknowledged(void **state)
 {
@@ -255,6 +276,7 @@ main(void)
 {
 	static const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(takes_parts_in_order),
+	    cmocka_unit_test(keeps_the_parts_that_are_needed_first),
 	    cmocka_unit_test(repeats_what_is_not_acknowledged),
 	    cmocka_unit_test(tells_a_new_incarnation_everything),
 	    cmocka_unit_test(ignores_what_its_former_incarnation_was_told),
