@@ -328,6 +328,10 @@ bool node_logs(const struct node *, enum log_level);
  * before any message of that turn is sent. So to make a promise, append it,
  * sync, and reply, in any order within one handler. If the disk fails, or a
  * record is longer than NODE_RECORD_MAX, the process ends.
+ *
+ * The file also holds the program's name, the node's id and the cluster's ids.
+ * If they are not this node's, it ends before start(), unless it was given
+ * --adopt-data. The member "eddy-store" of a record is reserved for this.
  */
 
 /* Returns whether the node has a --data-dir. */

@@ -138,6 +138,8 @@ struct queued {
 /* The durable state (storage.c). */
 struct storage {
 	const char *dir;        /* --data-dir, or NULL; owned by `texts` below */
+	bool adopts;            /* --adopt-data */
+	bool is_named;          /* the file was found with an identity */
 	struct buffer loaded;   /* the records that were found; freed after start() */
 	size_t at;              /* where in `loaded` the next record begins */
 	json_t *record;         /* the last record that start() has asked for */
@@ -323,6 +325,15 @@ bool storage_load(struct node *);
 /* Called after start(): frees what was loaded. */
 void storage_loaded(struct node *);
 void storage_free(struct node *);
+
+/* ---- whose store it is (identity.c) ------------------------------------------ */
+
+/* Returns the record that names this node's program, id and cluster, as a new reference. Call it after init. */
+json_t *identity_new(const struct node *);
+/* If the intact line at *at is such a record, returns it as a new reference and moves *at behind it. Otherwise NULL. */
+json_t *identity_read(const struct buffer *file, size_t *at);
+/* Compares the identity of a file with the node's own. If they differ, `why` gets a phrase about the file. */
+bool identity_matches(const json_t *found, const json_t *own, struct buffer *why);
 
 /* ---- options (options.c) --------------------------------------------------- */
 

@@ -82,6 +82,11 @@ struct storing {
 	bool replace; /* false: append the bytes; true: replace all that is stored by them, completely or not at all */
 	bool sync;    /* the bytes, and all before them, must be durable before the output is sent */
 	struct buffer cut; /* with `replace`: an unfinished write at the old end, to be saved beside the file first */
+	/*
+	 * The record that says whose store this is; may be NULL. A new or replaced file begins with it. A simulated
+	 * disk leaves it out, since no other node can ever get that disk.
+	 */
+	json_t *identity;
 };
 
 /* Returns what must be stored before the output of this turn is sent, or NULL. */

@@ -10,7 +10,7 @@
 #define HELP_COLUMN 26 /* where the explanations begin */
 
 /* What getopt_long(3) returns for the runtime's options. The program's own follow from FIRST_OPTION on. */
-enum { OWN_HELP = 256, OWN_LOG_LEVEL, OWN_DATA_DIR, OWN_STATE_BYTES, OWN_SMALL_LIMITS, FIRST_OPTION };
+enum { OWN_HELP = 256, OWN_LOG_LEVEL, OWN_DATA_DIR, OWN_ADOPT_DATA, OWN_STATE_BYTES, OWN_SMALL_LIMITS, FIRST_OPTION };
 
 static const char *const levels[] = {"error", "warn", "info", "debug", "trace"};
 #define LEVELS (sizeof(levels) / sizeof(levels[0]))
@@ -186,6 +186,7 @@ help(const struct program *program, struct buffer *text)
 	for (size_t i = 0; i < option_count(program); i++)
 		help_option(text, &program->options[i]);
 	help_line(text, "data-dir", "DIR", "keep what must outlive this process in a file there (default: nowhere)\n");
+	help_line(text, "adopt-data", "", "take over that file from another program, node or cluster\n");
 	help_line(text, "state-bytes", "N", "refuse writes beyond so much data, if the node has such a limit\n");
 	help_line(text, "small-limits", "SEED", "for tests: shrink windows, batches and caches (default 0: none)\n");
 	help_line(text, "log-level", "LEVEL", "error, warn, info, debug or trace (default info)\n");
@@ -199,7 +200,7 @@ static struct option *
 make_table(const struct program *program)
 {
 	size_t count = option_count(program);
-	struct option *table = memory_zero((count + 6) * sizeof(*table));
+	struct option *table = memory_zero((count + 7) * sizeof(*table));
 
 	table[0] = (struct option){"help", no_argument, NULL, OWN_HELP};
 	table[1] = (struct option){"log-level", required_argument, NULL, OWN_LOG_LEVEL};
@@ -212,6 +213,7 @@ make_table(const struct program *program)
 	}
 	table[3 + count] = (struct option){"state-bytes", required_argument, NULL, OWN_STATE_BYTES};
 	table[4 + count] = (struct option){"small-limits", required_argument, NULL, OWN_SMALL_LIMITS};
+	table[5 + count] = (struct option){"adopt-data", no_argument, NULL, OWN_ADOPT_DATA};
 	return table;
 }
 
@@ -225,6 +227,9 @@ apply(struct node *node, int found, const char *word, struct buffer *text)
 		return set_log_level(node, optarg, text);
 	case OWN_DATA_DIR:
 		return set_data_dir(node, optarg, text);
+	case OWN_ADOPT_DATA:
+		node->storage.adopts = true;
+		return CONFIGURE_OK;
 	case OWN_STATE_BYTES:
 		return set_state_bytes(node, optarg, text);
 	case OWN_SMALL_LIMITS:

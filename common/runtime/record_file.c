@@ -5,7 +5,8 @@
  * sees that its file no longer has the name, and opens the new one.
  *
  * The first write replaces the empty file. So a power failure never leaves a hole
- * in the first line, where no line before it could tell that from damage.
+ * in the first line, where no line before it could tell that from damage. And the
+ * file gets its identity together with its first records, or neither.
  */
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -18,6 +19,7 @@
 
 #include "memory.h"
 #include "record_file.h"
+#include "record_line.h"
 
 #define READ_BYTES ((size_t)64 << 10)
 #define OPENS_MAX  16 /* attempts to open the file while another process keeps replacing it */
@@ -225,11 +227,26 @@ append(struct record_file *file, const struct storing *storing, struct buffer *w
 }
 
 static bool
+write_identity(int fd, const struct storing *storing)
+{
+	struct buffer line = {0};
+	bool written;
+
+	if (storing->identity == NULL)
+		return true;
+	record_line_write(&line, storing->bytes.length > 0 ? RECORD_REPLACED : RECORD_REPLACED_LAST, storing->identity);
+	written = write_all(fd, line.bytes, line.length);
+	buffer_free(&line);
+	return written;
+}
+
+static bool
 write_new(struct record_file *file, int fd, const struct storing *storing, struct buffer *why)
 {
 	if (flock(fd, LOCK_EX | LOCK_NB) == -1)
 		return failed(file, "what replaces it cannot be locked", why);
-	if (ftruncate(fd, 0) == -1 || !write_all(fd, storing->bytes.bytes, storing->bytes.length))
+	if (ftruncate(fd, 0) == -1 || !write_identity(fd, storing) ||
+	    !write_all(fd, storing->bytes.bytes, storing->bytes.length))
 		return failed(file, "what replaces it cannot be written", why);
 	if (!sync_fd(fd, fsync))
 		return failed(file, "what replaces it cannot be synced", why);
@@ -251,7 +268,7 @@ replace(struct record_file *file, const struct storing *storing, struct buffer *
 	}
 	close(file->fd);
 	file->fd = fd;
-	file->is_empty = storing->bytes.length == 0;
+	file->is_empty = storing->identity == NULL && storing->bytes.length == 0;
 	return sync_fd(file->dir, fsync) || failed(file, "the directory cannot be synced", why);
 }
 

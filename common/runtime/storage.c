@@ -23,7 +23,37 @@ replaced_kind(size_t i, size_t count)
 
 /* ---- loading ---------------------------------------------------------------- */
 
-/* Has the host replace the file by its intact lines, and save the rest. */
+/*
+ * Takes the file's identity off its intact lines. Returns false, and fails the node, if the file is another one's.
+ * Files of earlier formats have no identity, and anybody may open them.
+ */
+static bool
+check_identity(struct node *node, struct record_survey *intact)
+{
+	struct storage *storage = &node->storage;
+	json_auto_t *found = intact->lines > 0 ? identity_read(&storage->loaded, &storage->at) : NULL;
+	struct buffer why = {0};
+
+	storage->storing.identity = identity_new(node);
+	storage->is_named = found != NULL;
+	if (found == NULL)
+		return true;
+	intact->lines--;
+	if (identity_matches(found, storage->storing.identity, &why))
+		return true;
+	if (storage->adopts)
+		node_log(node, LOG_LEVEL_WARN, "adopts %s/%s.records, which %s", storage->dir, node->id,
+		    buffer_string(&why));
+	else
+		node_fail(node,
+		    "%s/%s.records %s. The file is left alone: use another --data-dir, or start once with --adopt-data "
+		    "if these records are meant for this node",
+		    storage->dir, node->id, buffer_string(&why));
+	buffer_free(&why);
+	return storage->adopts;
+}
+
+/* Has the host replace the file by its intact records, and save the rest. */
 static void
 write_anew(struct storage *storage, struct record_survey intact)
 {
@@ -33,7 +63,7 @@ write_anew(struct storage *storage, struct record_survey intact)
 	storing->replace = storing->sync = true;
 	buffer_append(&storing->cut, loaded->bytes + intact.bytes, loaded->length - intact.bytes);
 	loaded->length = intact.bytes;
-	for (size_t i = 0, at = 0; i < intact.lines; i++) {
+	for (size_t i = 0, at = storage->at; i < intact.lines; i++) {
 		struct record_line line = record_line_next(loaded, &at);
 
 		record_line_copy(&storing->bytes, replaced_kind(i, intact.lines), &line);
@@ -60,6 +90,8 @@ storage_load(struct node *node)
 		    storage->dir, node->id, survey.lines + 1, survey.damage);
 		return false;
 	}
+	if (!check_identity(node, &survey))
+		return false;
 	if (survey.bytes < storage->loaded.length)
 		node_log(node, LOG_LEVEL_WARN,
 		    "cut off %zu bytes of records: their write was not finished. They are kept in %s/%s.records.cut",
@@ -93,11 +125,18 @@ node_next_record(struct node *node)
 	return storage->record;
 }
 
+/* A program that has not read the records of an earlier format has no claim to them, so their file stays unnamed. */
 void
 storage_loaded(struct node *node)
 {
-	forget_record(&node->storage);
-	buffer_free(&node->storage.loaded);
+	struct storage *storage = &node->storage;
+
+	if (!storage->is_named && storage->at < storage->loaded.length) {
+		json_decref(storage->storing.identity);
+		storage->storing.identity = NULL;
+	}
+	forget_record(storage);
+	buffer_free(&storage->loaded);
 }
 
 /* ---- storing ---------------------------------------------------------------- */
@@ -191,6 +230,7 @@ void
 storage_free(struct node *node)
 {
 	storage_loaded(node);
+	json_decref(node->storage.storing.identity);
 	buffer_free(&node->storage.storing.bytes);
 	buffer_free(&node->storage.storing.cut);
 }

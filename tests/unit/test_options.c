@@ -164,6 +164,7 @@ helps(void **unused)
 	    "  --path TEXT             where to keep it\n"
 	    "  --name TEXT             what to say (default nobody)\n"
 	    "  --data-dir DIR          keep what must outlive this process in a file there (default: nowhere)\n"
+	    "  --adopt-data            take over that file from another program, node or cluster\n"
 	    "  --state-bytes N         refuse writes beyond so much data, if the node has such a limit\n"
 	    "  --small-limits SEED     for tests: shrink windows, batches and caches (default 0: none)\n"
 	    "  --log-level LEVEL       error, warn, info, debug or trace (default info)\n"
