@@ -1,3 +1,4 @@
+/* The reorder buffer is a sorted array. The message that is needed next stands last, so taking it moves nothing. */
 #include "reorder.h"
 
 #include <assert.h>
