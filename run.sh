@@ -93,6 +93,12 @@ look_fuzz() {
 look_gallery() { have patch || need patch patch patch ''; }
 look_sweep() { have parallel || need 'GNU parallel' parallel parallel parallel; }
 
+look_awks() {
+	have original-awk || need 'the awk of macOS and the BSDs' original-awk '' ''
+	have mawk || need mawk mawk mawk mawk
+	have gawk || need gawk gawk gawk gawk
+}
+
 look_pages() {
 	look_gallery # a bug is planted with patch
 	have chromedriver || need 'Chromium with its driver' 'chromium chromium-driver' chromedriver chromedriver
@@ -167,6 +173,7 @@ look_more() {
 	look_lint
 	look_sweep
 	look_manual
+	! have dpkg || look_awks
 	! have dpkg || look_packages
 	! have dpkg || look_arm64
 }

@@ -24,20 +24,102 @@ bad() {
 	exit 254
 }
 
+# simulate A..B flag...: sweeps these seeds here. What follows a "--" among the flags is the node's.
+# shellcheck disable=SC2086 # $own is words
+simulate() {
+	own="--jobs 1 --failures 1000000 --minimise-budget 0 -q --seeds $1"
+	shift
+	for word; do
+		shift
+		if [ "$word" = -- ]; then
+			set -- "$@" $own
+			own=
+		fi
+		set -- "$@" "$word"
+	done
+	"$eddy" sim "$@" $own
+}
+
+# outcome A..B: reads what eddy printed for a chunk. If all its seeds have run, and each has a verdict, it prints
+# "failing SEED COMMAND" for those that failed, and then "runs N". Otherwise it fails. Seeds are only text in here.
+outcome() {
+	LC_ALL=C awk -v range="$1" '
+		{ end = $0 }
+		sub(/^(first )?failing seed /, "") && sub(/; again with:/, "") { failing[++count] = $0 }
+		# In this chunk a kind of operation never succeeded. Its first seed stands for it.
+		sub(/^to see one run:/, "") { failing[++count] = substr(range, 1, index(range, ".") - 1) $0 }
+		END {
+			if (index(end, "seeds " range ": ") != 1 || end !~ (count > 0 ? " not valid$" : " all valid$"))
+				exit 1
+			for (i = 1; i <= count; i++)
+				print "failing", failing[i]
+			split(end, words, " ")
+			print "runs", words[3]
+		}'
+}
+
 # GNU parallel calls `--run DIR EDDY A..B flag...` on the machines. It succeeds if all seeds have run, also if some
 # have failed. Otherwise another machine tries them again.
 if [ "${1:-}" = --run ]; then
 	cd "$2" || exit 1
-	eddy=$3 range=$4
-	shift 4
-	output=$("$eddy" sim "$@" --jobs 1 --failures 1000000 --minimise-budget 0 -q --seeds "$range" 2>&1)
+	eddy=$3
+	shift 3
+	output=$(simulate "$@" 2>&1)
 	printf '%s\n' "$output"
-	case $(printf '%s\n' "$output" | tail -n 1) in
-	*interrupted) exit 1 ;;
-	"seeds ${range%..*}..${range#*..}: "*) exit 0 ;;
-	*) exit 1 ;;
-	esac
+	printf '%s\n' "$output" | outcome "$1" >/dev/null
+	exit
 fi
+
+# ---- seeds --------------------------------------------------------------------
+
+# Seeds go up to 2^64 - 1, which is more than awk and the shell can count. So a seed is $high * $billion + $low.
+billion=1000000000 seed_max=18446744073709551615
+
+# number TEXT DIGITS: prints a number without leading zeros. Fails if the text is no number, or has more digits.
+number() {
+	case $1 in *[!0-9]* | '') return 1 ;; esac
+	digits=${1#"${1%%[!0]*}"}
+	[ ${#digits} -le "$2" ] && echo "${digits:-0}"
+}
+
+# go_to SEED: sets $high, $low and $seed.
+go_to() {
+	seed=$1 high=0 low=$1
+	if [ ${#1} -ge ${#billion} ]; then
+		high=${1%?????????}
+		low=$((1${1#"$high"} - billion))
+	fi
+}
+
+# advance N: adds to them.
+advance() {
+	high=$((high + (low + $1) / billion)) low=$(((low + $1) % billion))
+	padded=$((billion + low))
+	if [ $high -gt 0 ]; then seed=$high${padded#1}; else seed=$low; fi
+}
+
+# is_at_most SEED: compares them with another seed.
+is_at_most() {
+	own_high=$high own_low=$low own_seed=$seed
+	go_to "$1"
+	at_most=$((own_high < high || (own_high == high && own_low <= low)))
+	high=$own_high low=$own_low seed=$own_seed
+	[ $at_most -eq 1 ]
+}
+
+# Prints A..B for each chunk.
+ranges() {
+	go_to "$first"
+	while is_at_most "$last"; do
+		from=$seed
+		advance $((size - 1))
+		is_at_most "$last" || go_to "$last"
+		echo "$from..$seed" || return
+		advance 1
+	done
+}
+
+# ---- the sweep ----------------------------------------------------------------
 
 # In an installation this script lies beside eddy. Relative paths begin at $here, or at --remote on the machines.
 folder=$(cd "$(dirname "$0")" && pwd) || exit 1
@@ -69,13 +151,16 @@ while [ $# -gt 0 ]; do
 	*) break ;;
 	esac
 done
-first=${seeds%..*} last=${seeds#*..}
-case $first$last$chunk in *[!0-9]* | '') bad "--seeds A..B and --chunk N are numbers, not '$seeds', '$chunk'" ;; esac
-if [ "$seeds" != "$first..$last" ] || [ "$chunk" -eq 0 ] || [ "$first" -gt "$last" ]; then
-	bad "--seeds A..B, --chunk N: not '$seeds', '$chunk'"
-fi
+are_seeds() {
+	[ "$seeds" = "${seeds%..*}..${seeds#*..}" ] &&
+		first=$(number "${seeds%..*}" ${#seed_max}) && last=$(number "${seeds#*..}" ${#seed_max}) &&
+		go_to "$first" && is_at_most "$last" && go_to "$last" && is_at_most $seed_max
+}
+are_seeds || bad "--seeds takes A..B with 0 <= A <= B <= $seed_max, not '$seeds'"
+size=$(number "$chunk" 18) || size=0
+[ "$size" -gt 0 ] || bad "--chunk takes a number from 1 to 10^18 - 1, not '$chunk'"
 command -v parallel >/dev/null || bad "GNU parallel is missing: install the package parallel"
-(cd "$here" && "$eddy" sim "$@" --jobs 1 -q --seeds "$first..$first" >/dev/null)
+(cd "$here" && simulate "$first..$first" "$@" >/dev/null)
 [ $? -ne 254 ] || bad "eddy does not take these flags"
 
 mkdir -p "$dir/chunks" || exit 1
@@ -85,31 +170,46 @@ what="--seeds $seeds --chunk $chunk -- $*"
 [ "$(cat "$dir/command")" = "$what" ] || bad "$dir is of another sweep: $(cat "$dir/command")"
 
 began=$(date +%s)
-ranges() { awk -v a="$first" -v b="$last" -v n="$chunk" 'BEGIN { for (; a <= b; a += n) printf "%d..%d\n", a, a + n - 1 < b ? a + n - 1 : b }'; }
 ranges | parallel --will-cite --quote --sshlogin "$sshlogin" --joblog "$dir/joblog" --resume-failed --retries 3 \
 	--results "$dir/chunks/{}" "${self:-$remote/harness/search/eddy-sweep.sh}" --run "$remote" "$eddy" '{}' "$@" \
 	>/dev/null 2>"$dir/errors"
 
 # ---- what came of it ----------------------------------------------------------
 
-total=$(ranges | wc -l) done=0 runs=0
-: >"$dir/found"
+# A chunk counts by what eddy printed for it, whatever its job's status was.
+total=0 done=0
+: >"$dir/found" && : >"$dir/undone" || exit 2
 for range in $(ranges); do
-	file=$dir/chunks/$range
-	tail -n 1 "$file" 2>/dev/null | grep -q "^seeds $range: .*valid$" || continue
-	done=$((done + 1)) runs=$((runs + ${range#*..} - ${range%..*} + 1))
-	sed -n 's/^\(first \)\{0,1\}failing seed \([0-9]*\); again with: /\2 /p' "$file" >>"$dir/found"
-	# In this chunk a kind of operation never succeeded. Its first seed stands for it.
-	sed -n "s/^to see one run: /${range%..*} /p" "$file" >>"$dir/found"
+	total=$((total + 1))
+	if [ -f "$dir/chunks/$range" ] && outcome "$range" <"$dir/chunks/$range" >>"$dir/found"; then
+		done=$((done + 1))
+	else
+		echo $total >>"$dir/undone"
+	fi
 done
-sort -n "$dir/found" >"$dir/failing"
-rm -f "$dir/found"
+runs=0
+# shellcheck disable=SC2013 # each line is one word
+for count in $(LC_ALL=C sed -n 's/^runs //p' "$dir/found"); do
+	runs=$((runs + count))
+done
+LC_ALL=C sed -n 's/^failing //p' "$dir/found" >"$dir/failing" || exit 2
+LC_ALL=C sort -n -o "$dir/failing" "$dir/failing" || exit 2
 cat "$dir/failing"
 failed=$(wc -l <"$dir/failing")
-[ "$done" -eq "$total" ] || {
+
+# The runs that eddy has counted must lead from the first seed to the last.
+go_to "$first"
+advance $runs
+if is_at_most "$last"; then
+	status=2
+	# GNU parallel would not repeat a job that has ended with status 0, which is the seventh column of its log.
+	awk -F '\t' 'FILENAME == ARGV[1] { undone[$1] = 1; next } !($1 in undone && $7 == 0)' \
+		"$dir/undone" "$dir/joblog" >"$dir/found" && mv "$dir/found" "$dir/joblog"
 	tail -n 5 "$dir/errors" >&2
 	echo "$done of $total chunks are done: the same command goes on with the rest"
-}
+else
+	status=$((failed > 0))
+fi
+rm -f "$dir/found" "$dir/undone"
 echo "seeds $seeds: $((runs - failed)) passed, $((failed)) failed in $(($(date +%s) - began)) s; in $dir"
-[ "$done" -eq "$total" ] || exit 2
-[ "$failed" -eq 0 ]
+exit $status

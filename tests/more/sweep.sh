@@ -15,7 +15,7 @@ if ! command -v parallel >/dev/null; then
 fi
 
 # Replaces ssh(1): runs the command here, as after a login, and records the machine's name. The machine "lost" never
-# answers.
+# answers, and "mute" reports success without running anything.
 ssh=$scratch/ssh
 cat >"$ssh" <<'END'
 #!/bin/sh
@@ -24,6 +24,7 @@ shift
 [ "$1" != -- ] || shift
 echo "$host" >>"$(dirname "$0")/asked"
 [ "$host" != lost ] || exit 255
+[ "$host" != mute ] || [ -e "$(dirname "$0")/speak" ] || exit 0
 SHELL=/bin/sh exec sh -c "$*"
 END
 chmod +x "$ssh"
@@ -80,5 +81,40 @@ check 'an empty range' is_refused --dir "$scratch/bad" --seeds 5..4 -- -w echo -
 check 'no machine at all' sweep gone 2 --sshlogin 1/lost
 check 'all valid, by its old path' sh -c "tests/sweep.sh --dir '$scratch/valid' --seeds 1..20 --chunk 10 -- \
 	-w echo --node echo --time-limit 1 | grep -q '^seeds 1..20: 20 passed, 0 failed'"
+
+for seeds in ..5 1.. 1..2..3 -1..5 1..18446744073709551616 1..100000000000000000000 10000000000..9999999999; do
+	check "the seeds $seeds" is_refused --dir "$scratch/bad" --seeds $seeds -- -w echo --node echo
+done
+for chunk in 0 '' 1x 1000000000000000000; do
+	check "the chunk '$chunk'" is_refused --dir "$scratch/bad" --chunk "$chunk" -- -w echo --node echo
+done
+check "flags for the node" "$script" --dir "$scratch/own" --seeds 01..08 --chunk 08 -- \
+	-w echo --node echo --time-limit 1 -- --data-dir disk
+
+# ---- a sweep that has not run all seeds never succeeds ------------------------
+
+check 'a machine that prints nothing' sweep mute 2 --sshlogin 1/mute
+touch "$scratch/speak"
+check 'its chunks are done again' finds_them mute 1 --sshlogin 1/mute
+
+# with_eddy COMMANDS: sweeps seeds 1 to 3 with these commands in place of eddy.
+with_eddy() {
+	fake=$(mktemp -d "$scratch/fake.XXXXXX")
+	printf '#!/bin/sh\n%s\n' "$1" >"$fake/eddy" && chmod +x "$fake/eddy" && cp $script "$fake" &&
+		"$fake/${script##*/}" --dir "$fake/sweep" --seeds 1..3
+}
+check 'a stand-in for eddy' with_eddy 'echo "seeds 1..3: 3 runs: all valid"'
+# shellcheck disable=SC2016 # for the stand-in
+for commands in : 'kill -KILL $$' 'echo "seeds 1..2: 2 runs: all valid"' 'echo "seeds 1..3: 2 runs: all valid"' \
+	'echo "seeds 1..3: 3 runs: not valid"' 'echo "seeds 1..3: 3 runs: the workload failed"'; do
+	check "an eddy that does: $commands" expect 2 with_eddy "$commands"
+done
+
+for tool in awk parallel; do
+	mkdir "$scratch/no-$tool" && printf '#!/bin/sh\n' >"$scratch/no-$tool/$tool"
+	chmod +x "$scratch/no-$tool/$tool"
+	check "$tool does nothing" expect 2 env PATH="$scratch/no-$tool:$PATH" \
+		"$script" --dir "$scratch/no-$tool/sweep" --seeds 1..3 -- -w echo --node echo --time-limit 1
+done
 
 finish
