@@ -20,9 +20,9 @@ exports.run = (handle) => {
   require("readline").createInterface({ input: process.stdin }).on("line", (/** @type {string} */ line) => {
     const turn = JSON.parse(line);
     now = turn.now;
-    while (timers.length > 0 && timers[0].due <= now) timers.shift()?.callback();
+    while (timers.length > 0 && timers[0].due <= now) timers.splice(0, 1)[0].callback();
     if (turn.body) handle(turn);
     // Promises that this turn has resolved run first.
-    if (simulated) setImmediate(() => console.log(`done ${timers[0]?.due ?? ""}`));
+    if (simulated) setImmediate(() => console.log(`done ${timers.length > 0 ? timers[0].due : ""}`));
   });
 };

@@ -43,6 +43,17 @@ typed_node_js() {
 		$(find_files -name '*.js' | not_old | grep -v '^harness/report/page/')
 }
 
+# Ubuntu 22.04 has Node.js 12, which knows ES2019. tsc refuses newer functions, and rewrites newer syntax.
+fits_node_12() {
+	files=$(find_files -name '*.js' | grep -e '^workloads/' -e '^docs/')
+	for target in es2019 esnext; do
+		tsc --allowJs --checkJs --skipLibCheck --useDefineForClassFields --lib es2019,es2020.bigint \
+			--target $target --moduleResolution node --outDir "$scratch/$target" \
+			tests/lint/node.d.ts $files || return
+	done
+	diff -r "$scratch/es2019" "$scratch/esnext"
+}
+
 # each SUFFIX COMMAND...: the command must accept every such file without a word.
 each() {
 	suffix=$1
@@ -58,6 +69,7 @@ check 'Python' pyflakes3 $(written_in py python)
 check 'types of Python' typed_python
 check 'types of the scripts of the page' typed_js --lib es2020,dom,dom.iterable harness/report/page/*.js
 check 'types of JavaScript for Node.js' typed_node_js
+check 'what students get runs on Node.js 12' fits_node_12
 each js node --check
 if command -v go >/dev/null; then
 	cp docs/cooperation/turns.go tests/vtime/cooperative.go "$scratch"

@@ -4,7 +4,7 @@
 set -e
 PATH=$PATH:/usr/local/go/bin
 if ! command -v go >/dev/null; then
-	echo 'a node in Go needs Go 1.19 or later: on Debian and Ubuntu, apt install golang-go'
+	echo 'a node in Go needs Go 1.18 or later: on Debian and Ubuntu, apt install golang-go'
 	exit 1
 fi
 

@@ -1,4 +1,5 @@
 // Messages, timers and a disk for a node, in eddy's simulator and in real time. TASKS.md explains each name.
+// It runs on Node.js 12 and later.
 /** @typedef {Record<string, any>} Body */
 /** @typedef {Record<string, (src: string, body: Body) => void>} Handlers */
 /** @typedef {{due: number, callback: () => void}} Timer */
@@ -49,7 +50,7 @@ function deliver(handlers, src, body) {
  * JSON with sorted keys, also of sets and maps.
  * @type {(value: unknown) => string}
  */
-const sortedJson = (value) => JSON.stringify(value ?? null, (_, item) => {
+const sortedJson = (value) => JSON.stringify(value === undefined ? null : value, (_, item) => {
   if (item instanceof Set) return [...item].sort((a, b) => (a < b ? -1 : Number(a > b)));
   if (item === null || typeof item !== "object" || Array.isArray(item)) return item;
   const entries = item instanceof Map ? [...item] : Object.entries(item);
@@ -138,17 +139,17 @@ const helper = {
     host((turn) => {
       const { now, wall, src, body } = turn;
       Object.assign(helper, { now, wall });
-      while (timers.length > 0 && timers[0].due <= now) timers.shift()?.callback();
+      while (timers.length > 0 && timers[0].due <= now) timers.splice(0, 1)[0].callback();
       if (turn.stored) [records, watched] = [turn.stored, turn.watched];
-      if (body?.type === "init") {
+      if (body && body.type === "init") {
         Object.assign(helper, { me: body.node_id, nodes: body.node_ids });
         helper.reply(src, body, { type: "init_ok" });
-        start?.(records);
+        if (start) start(records);
       } else if (body && helper.me) { // what comes before init is lost, as if the node were still dead
         deliver(handlers, src, body);
       }
       if (watched && helper.me) showState();
-      const said = [...lines, `done ${timers[0]?.due ?? ""}`];
+      const said = [...lines, `done ${timers.length > 0 ? timers[0].due : ""}`];
       lines = [];
       return said;
     });

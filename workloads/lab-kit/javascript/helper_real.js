@@ -5,7 +5,7 @@ const fs = require("fs");
 // messages wait until somebody has written to it, or for this long.
 const STARTUP_MS = 2000;
 
-const nowMs = () => Number(process.hrtime.bigint() / 1000000n);
+const nowMs = () => Number(process.hrtime.bigint() / BigInt(1000000));
 
 /** @type {(why: string) => never} */
 function fail(why) {
@@ -107,9 +107,9 @@ module.exports = (take) => {
 
   /** @type {(turn: Record<string, any>) => void} */
   const step = (turn) => {
-    if (turn.body?.type === "init") {
+    if (turn.body && turn.body.type === "init") {
       disk = folder ? new Disk(folder, turn.body.node_id) : undefined;
-      Object.assign(turn, { stored: disk?.load() ?? [], watched: true });
+      Object.assign(turn, { stored: disk ? disk.load() : [], watched: true });
       startingUntil = nowMs() + STARTUP_MS;
     } else if (turn.body || nowMs() >= startingUntil) {
       startingUntil = 0;
@@ -126,7 +126,7 @@ module.exports = (take) => {
     const due = Math.min(Number(lines[lines.length - 1].slice("done ".length)) || Infinity, startingUntil || Infinity);
     clearTimeout(alarm);
     if (due < Infinity) alarm = setTimeout(() => step({}), Math.min(Math.max(due - nowMs(), 0), 2 ** 30));
-    alarm?.unref(); // the node ends with its input
+    if (alarm) alarm.unref(); // the node ends with its input
   };
   require("readline").createInterface(process.stdin).on("line", (/** @type {string} */ line) => {
     if (line.trim()) step(JSON.parse(line));
