@@ -135,15 +135,8 @@ attempt_program(const struct submission *s, const struct stage *stage, struct sh
 	if (!find_source(&source, s, stage))
 		return source.why;
 	folder = folder_path(s->arena, builds, source.stem);
-	shell_words_add_flag(words, "--bin",
-	    s->confine != NULL ? kit_path(s->arena, KIT_CONFINE)
-			       : arena_printf(s->arena, "%s/" ATTEMPT_BUILDS "/%s/program", s->out, source.stem));
-	if (s->confine == NULL || strcmp(s->confine, "sandbox") != 0)
-		shell_words_add(words, "--no-files"); /* in a sandbox each node has files of its own */
-	shell_words_add_flag(words, "--cooperative", "--");
-	if (s->confine != NULL) {
-		shell_words_add_flag(words, s->confine, folder);
-		shell_words_add(words, "./program");
-	}
+	kit_add_program(s,
+	    s->confine != NULL ? folder : arena_printf(s->arena, "%s/" ATTEMPT_BUILDS "/%s", s->out, source.stem),
+	    words);
 	return folder_has(s->arena, builds, source.stem) ? NULL : build(s, stage, &source, folder);
 }

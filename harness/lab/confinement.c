@@ -1,12 +1,13 @@
 /*
- * Tries the confinement before a class is marked. Otherwise a sandbox that does not start would fail every student, and
- * one that shows the class would go unnoticed.
+ * Tries the confinement and the languages before a class is marked. Otherwise a sandbox or an interpreter that does not
+ * start would fail every student, and a sandbox that shows the class would go unnoticed.
  */
 #include "confinement.h"
 
 #include <err.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "folder.h"
@@ -14,11 +15,15 @@
 #include "harness/os/os.h"
 #include "names.h"
 
-#define REACHABLE 0711
+#define REACHABLE        0711
+#define SKELETON_LIMIT_S 600 /* to build a skeleton, and to run it, however short --stage-limit is */
 
 static const char script[] =
     "for path; do [ ! -x \"$path\" ] && [ ! -r \"$path\" ] || "
     "{ echo \"submissions could read $path: move it, or close it to other users\"; exit 1; }; done";
+
+/* How shells, compilers, linkers and interpreters name a cause. */
+static const char error_symptoms[] = "error[: ]|not found|cannot find|undefined|No such file|denied";
 
 /* What bubblewrap says in a namespace in which AppArmor leaves it no rights. */
 static const char apparmor_symptoms[] = "uid map: Permission denied|RTM_NEWADDR: Operation not permitted";
@@ -83,23 +88,61 @@ confinement_try(const struct submission *s)
 	    name_match(s->arena, apparmor_symptoms, said) != NULL ? apparmor_remedy : sandbox_remedy);
 }
 
-const char *
-confinement_try_language(const struct submission *s, const struct language *language)
+/* Simulates the program in the folder, with init as its only request. *said gets what eddy printed. */
+static bool
+starts(const struct submission *s, const char *folder, const char **said)
 {
-	const char *builds = folder_path(s->arena, s->out, "trial"), *folder, *said;
-	const char *source = arena_printf(s->arena, "node%s", language->suffix);
-	bool built;
+	const char *log = arena_printf(s->arena, "%s.log", folder), *why;
+	struct shell_words command = {.arena = s->arena};
+	bool started;
 
-	confinement_create_builds(s, builds);
-	folder = folder_path(s->arena, folder_absolute(s->arena, builds), "node");
+	shell_words_add(&command, kit_path(s->arena, KIT_TRY));
+	kit_add_program(s, folder, &command);
+	started = kit_run(s, NULL, log, (const char *const *)command.items);
+	if ((*said = folder_text(s->arena, ".", log, &why)) == NULL)
+		*said = why;
+	return started;
+}
+
+/* Returns the first line that names an error, or else the first line. */
+static const char *
+cause_in(struct arena *arena, const char *said)
+{
+	for (const char *rest = said; *rest != '\0'; rest += strspn(rest, "\n ")) {
+		const char *line = arena_copy(arena, rest, strcspn(rest, "\n"));
+
+		if (name_match(arena, error_symptoms, line) != NULL)
+			return line;
+		rest += strlen(line);
+	}
+	return arena_copy(arena, said, strcspn(said, "\n"));
+}
+
+const char *
+confinement_try_language(const struct submission *given, const struct language *language, const char **said)
+{
+	struct submission s = *given;
+	const char *builds = folder_path(s.arena, s.out, "trial"), *folder, *fails = NULL;
+	const char *source = arena_printf(s.arena, "node%s", language->suffix);
+	mode_t mask = umask(022); /* as for a submission: the sandbox may have a user of its own */
+
+	s.limit_s = MAX(s.limit_s, SKELETON_LIMIT_S);
+	confinement_create_builds(&s, builds);
+	folder = folder_path(s.arena, folder_absolute(s.arena, builds), "node");
 	folder_create(folder, 0777);
-	kit_copy_helper(s->arena, language, folder);
-	folder_copy(s->arena, language->folder, folder, source);
-	built = kit_build(s, language, folder, source, folder, &said);
-	confinement_remove_builds(s, builds);
-	return built ? NULL
-		     : arena_printf(s->arena, "not even an empty %s builds here; install its tools under /usr (%.*s)",
-			   source, (int)strcspn(said, "\n"), said);
+	kit_copy_helper(s.arena, language, folder);
+	folder_copy(s.arena, language->folder, folder, source);
+	if (!kit_build(&s, language, folder, source, folder, said))
+		fails = "builds";
+	else if (!starts(&s, folder, said))
+		fails = "runs";
+	confinement_remove_builds(&s, builds);
+	umask(mask);
+	if (fails == NULL)
+		return NULL;
+	return arena_printf(s.arena,
+	    "not even an empty %s %s here (%s); install its tools under /usr, in the versions that docs/class.md names",
+	    source, fails, cause_in(s.arena, *said));
 }
 
 void

@@ -19,8 +19,11 @@ void confinement_begin(struct submission *);
  * Otherwise returns some lines with the cause and the remedy.
  */
 const char *confinement_try(const struct submission *);
-/* Builds the kit's empty node in `out`. Returns NULL, or in one line why no program in this language would build. */
-const char *confinement_try_language(const struct submission *, const struct language *);
+/*
+ * Builds the kit's empty node in `out` and runs it, confined as a submission. Returns NULL if that works. Otherwise
+ * returns one line with the cause and the remedy, and *said gets all that the failing step printed.
+ */
+const char *confinement_try_language(const struct submission *, const struct language *, const char **said);
 
 /* Creates the folder for a submission's programs. For "user" it is a link to a place that this user can reach. */
 void confinement_create_builds(const struct submission *, const char *path);

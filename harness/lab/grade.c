@@ -44,7 +44,7 @@ struct marking {
 struct grading {
 	const struct submission *s;
 	json_t *all;
-	json_t *languages; /* for those that were tried: why nothing in it builds, or an empty text */
+	json_t *languages; /* for those that were tried: why nothing in it works, or an empty text */
 	struct pool pool;
 	bool broke; /* eddy itself could not go on with some submission */
 };
@@ -92,44 +92,22 @@ conclude(const struct submission *s, const struct marking *marking, const char *
 	gradebook_print(s->arena, marking->marks);
 }
 
-/* Returns NULL, or why no source of this name could have been built. */
-static const char *
-lacking_tools(struct grading *g, const char *source)
-{
-	const struct language *language = kit_language_of(kit_languages(g->s->arena), source);
-	const char *why;
-
-	if (language == NULL)
-		return NULL;
-	if (json_object_get(g->languages, language->name) == NULL) {
-		why = confinement_try_language(g->s, language);
-		set_text(g->s->arena, g->languages, language->name, why != NULL ? why : "");
-	}
-	why = json_string_value(json_object_get(g->languages, language->name));
-	return *why != '\0' ? why : NULL;
-}
-
 /* Returns NULL, or why the points may be lost through no fault of the student's. */
 static const char *
-unfair(struct grading *g, const struct marking *marking, const json_t *stages)
+unfair(const struct grading *g, const struct marking *marking, const json_t *stages)
 {
 	struct arena *arena = g->s->arena;
 	bool first_build = true;
 
 	for (int i = 0; i < g->s->lab->stage_count; i++) {
-		const char *why,
-		    *reason = json_string_value(json_object_get(json_array_get(stages, (size_t)i), "reason"));
+		const char *reason = json_string_value(json_object_get(json_array_get(stages, (size_t)i), "reason"));
 		bool doubtful = marking->doubt != NULL && first_build && g->s->lab->stages[i].task == TASK_BUILD;
-		char **source;
 
 		first_build &= g->s->lab->stages[i].task != TASK_BUILD;
 		if (reason == NULL || *reason == '\0')
 			continue;
 		if (name_match(arena, "^no result after [0-9]+ s \\(--stage-limit\\)$", reason) != NULL)
 			return arena_printf(arena, "stage %d had %s; the machine may be too slow", i + 1, reason);
-		source = name_match(arena, "^(in the program repair: )?([a-z]+\\.[a-z]+) does not build$", reason);
-		if (source != NULL && (why = lacking_tools(g, source[2])) != NULL)
-			return why;
 		if (doubtful)
 			return arena_printf(arena, "%s, and stage %d fails: %s", marking->doubt, i + 1, reason);
 	}
@@ -179,6 +157,42 @@ arrange(const struct submission *s, const struct roster *roster, const struct st
 	return intake.refusal;
 }
 
+/* Returns NULL, or why no program in this language works here. It tries each language once. */
+static const char *
+try_language(struct grading *g, const struct language *language)
+{
+	const char *why, *said;
+
+	if (json_object_get(g->languages, language->name) == NULL) {
+		if ((why = confinement_try_language(g->s, language, &said)) != NULL)
+			printf(
+			    "The language %s does not work here. Its skeleton fails with:\n%s\n", language->name, said);
+		set_text(g->s->arena, g->languages, language->name, why != NULL ? why : "");
+	}
+	why = json_string_value(json_object_get(g->languages, language->name));
+	return *why != '\0' ? why : NULL;
+}
+
+/* Returns NULL, or why a program of the arranged submission would fail, whatever the student wrote. */
+static const char *
+lacking_tools(struct grading *g, const struct roster *roster, const struct marking *marking)
+{
+	const struct submission *s = g->s;
+	const char *folder = folder_path(s->arena, marking->out, ARRANGED), *why = NULL;
+
+	for (int i = 0; why == NULL && i < s->lab->stage_count; i++) {
+		enum task task = s->lab->stages[i].task;
+		const struct language *language;
+
+		if (task != TASK_BUILD && task != TASK_REPAIR)
+			continue;
+		language = kit_language_in(s->arena, roster->languages, folder, task == TASK_BUILD ? "node" : "repair");
+		if (language != NULL)
+			why = try_language(g, language);
+	}
+	return why;
+}
+
 /* Processors that no other submission needs do this one's runs. */
 static void
 add_job(struct grading *g, struct marking *marking, size_t students)
@@ -214,7 +228,8 @@ prepare(struct grading *g, const struct roster *roster, const struct student *st
 	    .command.arena = s->arena};
 	json_array_append_new(g->all, marking->marks);
 	folder_create(marking->out, 0777);
-	if ((refusal = arrange(s, roster, student, marking)) != NULL)
+	if ((refusal = arrange(s, roster, student, marking)) != NULL ||
+	    (refusal = lacking_tools(g, roster, marking)) != NULL)
 		conclude(s, marking, refusal);
 	else
 		add_job(g, marking, roster->count);

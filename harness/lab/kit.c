@@ -7,7 +7,6 @@
 #include "folder.h"
 #include "harness/os/home.h"
 #include "harness/shell/process_pool.h"
-#include "harness/shell/shell_words.h"
 
 static bool
 is_node(const char *name)
@@ -104,4 +103,18 @@ kit_build(const struct submission *s, const struct language *language, const cha
 	if ((*said = folder_text(s->arena, ".", log, &why)) == NULL)
 		*said = why;
 	return built;
+}
+
+void
+kit_add_program(const struct submission *s, const char *folder, struct shell_words *words)
+{
+	shell_words_add_flag(words, "--bin",
+	    s->confine != NULL ? kit_path(s->arena, KIT_CONFINE) : folder_path(s->arena, folder, "program"));
+	if (s->confine == NULL || strcmp(s->confine, "sandbox") != 0)
+		shell_words_add(words, "--no-files"); /* in a sandbox each node has files of its own */
+	shell_words_add_flag(words, "--cooperative", "--");
+	if (s->confine != NULL) {
+		shell_words_add_flag(words, s->confine, folder);
+		shell_words_add(words, "./program");
+	}
 }

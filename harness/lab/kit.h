@@ -1,14 +1,16 @@
 /*
- * What labs share, in workloads/lab-kit: the script that confines a submission, and a folder for each language. That
- * folder has `build.sh`, the helper, and an empty node, whose name gives the language's suffix: node.py.
+ * What labs share, in workloads/lab-kit: the scripts that confine a submission and try a node, and a folder for each
+ * language. That folder has `build.sh`, the helper, and an empty node, whose name gives the language's suffix: node.py.
  */
 #ifndef KIT_H
 #define KIT_H
 
+#include "harness/shell/shell_words.h"
 #include "submission.h"
 
 #define KIT_BUILD   "build.sh"
 #define KIT_CONFINE "confine.sh"
+#define KIT_TRY     "try.sh"
 
 struct language {
 	const char *name, *folder;
@@ -38,5 +40,10 @@ bool kit_run(const struct submission *, const char *directory, const char *outpu
  */
 bool kit_build(const struct submission *, const struct language *, const char *from, const char *source,
     const char *folder, const char **said);
+/*
+ * Adds the flags of eddy sim that run the program which kit_build() made in `folder`, confined as the submission is.
+ * They end with "--" and the program's first arguments. If the submission is confined, `folder` must be absolute.
+ */
+void kit_add_program(const struct submission *, const char *folder, struct shell_words *);
 
 #endif

@@ -221,7 +221,23 @@ fake() {
 begin machine
 mkdir ada && echo 'import signal; signal.pause()' >ada/node.py
 grade 2 'not marked: stage 1 had no result after 1 s' "$PWD" --stage-limit 1
-cp "$node" ada && pack bo.zip
+cp "$node" ada
+
+# This Node.js accepts the student's file, and then fails on the helper.
+"$eddy" lab start "$lab" --lang javascript --out di >/dev/null
+mkdir "$scratch/old-node" && cat >"$scratch/old-node/node" <<'END'
+#!/bin/sh
+case $1 in
+--check) ;;
+-p) printf '#!/bin/sh\nexec node helper.js\n' ;;
+*) printf "helper.js:52\n\nSyntaxError: Unexpected token '?'\n" >&2 && exit 1 ;;
+esac
+END
+chmod +x "$scratch/old-node/node" && PATH=$scratch/old-node:$PATH
+grade 2 '^1 of 2 submissions' "$PWD"
+row ada 60
+row di '' 'not even an empty node.js runs here \(SyntaxError: Unexpected token .*install'
+rm -r di && pack bo.zip
 "$eddy" lab start "$lab" --lang go --out cy >/dev/null && mv cy/node.go cy/main.go && echo >>cy/main.go
 fake go 'go: not found' 127
 fake python3 'python3: not found' 127
