@@ -55,18 +55,40 @@ container() {
 		--chdir /autograder "$@"
 }
 
-# hand_in FOLDER: runs the autograder on a copy of the folder.
+# hand_in FOLDER: runs the autograder on a copy of the folder, and has its status.
 hand_in() {
 	rm -rf "$root/autograder/submission" "$results" && cp -R "$1" "$root/autograder/submission" &&
 		chmod 755 "$root/autograder" && container ./run_autograder >"$scratch/stdout" 2>&1
+	handed_in=$?
 	cat "$scratch/stdout" >&2
+	return $handed_in
+}
+
+# set_up LANGUAGES: runs setup.sh for these languages. This machine may lack the others.
+set_up() {
+	sed "s/^languages='[^']*'/languages='$1'/" $kit/gradescope/setup.sh >"$root/autograder/source/setup.sh" &&
+		container bash source/setup.sh
+}
+
+# The helper for Python compiles, but fails when it is run, as on an interpreter that is too old.
+with_broken_python() {
+	broken=eddy-handout/share/eddy/$kit/python/helper.py bundled=$root/autograder/source/eddy-handout.tar.gz
+	cp "$scratch/$broken" "$scratch/helper.py" && echo 'import of_a_newer_python' >"$scratch/$broken"
+	bsdtar --options gzip:compression-level=0 -czf "$bundled" -C "$scratch" eddy-handout
+	cp "$scratch/helper.py" "$scratch/$broken"
+	check 'a language that does not work stops setup.sh' \
+		says 1 'empty node.py runs here.*of_a_newer_python' set_up python
+	check 'and fails the autograder' expect 2 hand_in "$solved"
+	check 'which gives no mark' holds "$results" '"of_a_newer_python" in r["output"] and "no mark" in r["output"]'
+	cp "$handout.tar.gz" "$bundled"
 }
 
 gradescope() {
 	mkdir -p "$root/autograder/source" "$root/opt"
 	bsdtar -xf "$scratch/autograder.zip" -C "$root/autograder/source"
 	cp "$root/autograder/source/run_autograder" "$root/autograder"
-	check 'setup.sh' container bash source/setup.sh
+	with_broken_python
+	check 'setup.sh' set_up 'python c'
 
 	check 'a solution' hand_in "$solved"
 	check 'gets all points' holds "$results" 'r["score"] == 100 and r["output_format"] == "text" and [
@@ -90,10 +112,10 @@ gradescope() {
 	check 'and the secret never' expect 1 grep -r $secret "$scratch/stdout" "$results" "$root/autograder/marks"
 
 	cp "$solved/node.py" "$scratch/nosy/node-1.py"
-	check 'two versions' hand_in "$scratch/nosy"
+	check 'two versions' expect 2 hand_in "$scratch/nosy"
 	check 'get no mark' holds "$results" 'r["score"] == 0 and "keep one" in r["output"] and "no mark" in r["output"]'
 	echo nothing >"$root/autograder/source/lab"
-	check 'a broken autograder' hand_in "$solved"
+	check 'a broken autograder' expect 1 hand_in "$solved"
 	check 'says so' holds "$results" 'r["score"] == 0 and "autograder has failed" in r["output"]'
 
 	check 'a class that other users can read is refused' says 255 'submissions could read' container sh -c \
@@ -104,6 +126,15 @@ check 'a bundle' env EDDY_SECRET=$secret $kit/gradescope/bundle.sh "$handout.tar
 check 'of no lab' says 254 'no lab' $kit/gradescope/bundle.sh "$handout.tar.gz" nothing "$scratch/none.zip"
 check 'a secret where other users can read it' says 254 'EDDY_SECRET' \
 	"$eddy" lab grade "$scratch" --lab echo --confine user --seeds $secret
+# Ubuntu 22.04 has glibc 2.35 and jansson 2.13. Its libbsd has arc4random_buf(), which came to glibc with 2.36.
+links_on_ubuntu_22() {
+	nm -D "$(cc -print-file-name=libc.so.6)" | sed -n 's/.* \(.*\)@@GLIBC_2\.36$/\1/p' |
+		grep -v '^arc4random' >"$scratch/newer"
+	printf 'json_object_%s\n' getn setn_new setn_new_nocheck deln iter_key_len >>"$scratch/newer"
+	nm -u "$build/libcommon.a" >"$scratch/needed" && ! grep -w -F -f "$scratch/newer" "$scratch/needed"
+}
+check "the library for nodes needs nothing that Debian 12 has and Ubuntu 22.04 lacks" links_on_ubuntu_22
+
 if [ "$(id -u)" = 0 ]; then
 	gradescope
 else
@@ -111,6 +142,9 @@ else
 fi
 
 # ---- GitHub Classroom -------------------------------------------------------
+
+check 'no workflow needs what GitHub keeps from forks' \
+	expect 1 grep -E '\{\{.*(vars|secrets)\.' docs/ci.md $kit/github/classroom.yml
 
 workspace=$scratch/workspace
 mkdir -p "$workspace/class" "$scratch/temp" && rm "$scratch/stubs/bwrap"
@@ -130,6 +164,19 @@ if command -v curl >/dev/null; then
 		check "stage $result" holds "$scratch/runner" \
 			"'${result#* }' == '%s %d %d' % (r['status'], r['tests'][0]['score'], r['max_score'])"
 	done
+
+	rm -r "$scratch/temp/marks" "$scratch/variables"
+	cp "$solved/break-2.txt" "$workspace/class/submission"
+	echo '{"hints": [3]}' >"$workspace/class/submission/lab.json"
+	check 'a paid hint' says 0 '^88 of 100' steps
+	check 'has a runner' grep -x 'runners=stage1,stage1hint,stage2' "$scratch/outputs"
+	# The reporter's table goes by the share of tests that passed, and its notice by their scores.
+	check 'costs its points in the table and in the notice, and fails no job' python3 -c 'import base64, json, sys
+runners = [json.loads(base64.b64decode(line.partition("=")[2])) for line in open(sys.argv[1])]
+tests = [(runner["max_score"] / len(runner["tests"]), test) for runner in runners for test in runner["tests"]]
+assert sum(share for share, test in tests if test["status"] == "pass") == 88
+assert sum(test["score"] for _, test in tests) == 88 and sum(share for share, _ in tests) == 100
+assert all(runner["status"] == "pass" for runner in runners)' "$scratch/variables"
 else
 	echo "skipped GitHub Classroom's workflow: no curl"
 fi
