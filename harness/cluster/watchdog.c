@@ -177,13 +177,17 @@ set_timer(int64_t tick_ms)
 
 /* ---- the end of the process -------------------------------------------------------------- */
 
-/* The signal is raised again for its default action, which follows when the handler has returned. */
+/*
+ * The signal is raised again for its default action, which follows when the handler has returned. SA_RESETHAND would
+ * not do: macOS ignores it for SIGILL and SIGTRAP.
+ */
 static void
 on_crash(int number)
 {
 	if (watched != NULL)
 		tell(" crashed (signal ", number);
 	watched = NULL;
+	signal(number, SIG_DFL);
 	raise(number);
 }
 
@@ -211,10 +215,10 @@ on_report(void)
 static void
 handle_crashes(void)
 {
-	static const int signals[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT};
+	static const int signals[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGABRT};
 	static char stack[STACK_SIZE];
 	static bool done;
-	struct sigaction action = {.sa_handler = on_crash, .sa_flags = SA_ONSTACK | (int)SA_RESETHAND}, before;
+	struct sigaction action = {.sa_handler = on_crash, .sa_flags = SA_ONSTACK}, before;
 	const stack_t own = {.ss_sp = stack, .ss_size = sizeof(stack)};
 
 	if (done)

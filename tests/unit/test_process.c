@@ -604,7 +604,7 @@ test_advice_for_scripts(void **state)
 	} scripts[] = {
 	    {"import sys\nexit 1\n", " has no #! line, so the shell ran it; "},
 	    {"\xef\xbb\xbf#!/bin/sh\nexit 1\n", " begins with a byte order mark, which hides its #! line; "},
-	    {"#!/usr/bin/env sh\r\nexit 1\r\n", " end with carriage returns, as on Windows; remove them: sed -i "},
+	    {"#!/usr/bin/env sh\r\nexit 1\r\n", " end with carriage returns, as on Windows; remove them: perl -pi "},
 	    {"#!/bin/sh\nexit 1\n", "nodes run in /tmp, as in Maelstrom, and eddy-test-script is not there; give its "},
 	};
 
@@ -870,7 +870,7 @@ test_what_cannot_be_executed(void **state)
 	write_file(bin, "#!/does/not/exist\n", 0755);
 	expect_error(bin, "its first line wants /does/not/exist, which is not there");
 	write_file(bin, "#!/bin/sh\r\necho\r\n", 0755);
-	expect_error(bin, "its first line ends with a carriage return, as on Windows; remove them all: sed -i ");
+	expect_error(bin, "its first line ends with a carriage return, as on Windows; remove them all: perl -pi ");
 	write_file(bin, "#!/bin/sh\n", 0755);
 	writer = open(bin, O_WRONLY);
 	expect_error(bin, "Text file busy");

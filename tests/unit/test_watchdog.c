@@ -128,6 +128,30 @@ test_nodes_that_crash(void **state)
 	}
 }
 
+static void
+trap(const void *number)
+{
+	watchdog_begin(loop_new(CLOCK_VIRTUAL), 600000, &(struct watchdog_advice){"again\n", "sanitized\n"});
+	watchdog_enter("n1", "a timer", NULL, 0);
+	raise(*(const int *)number);
+}
+
+/* __builtin_trap() raises the first on x86-64, and the second on arm64. Each is reported, and ends the process. */
+static void
+test_traps(void **state)
+{
+	static const int signals[] = {SIGILL, SIGTRAP};
+	char output[4096];
+
+	(void)state;
+	if (MEMORY_WATCHED)
+		skip();
+	for (size_t i = 0; i < sizeof(signals) / sizeof(signals[0]); i++) {
+		assert_int_equal(run_apart(trap, &signals[i], output, sizeof(output)), 128 + signals[i]);
+		assert_shows(output, "eddy: node n1 crashed (signal ");
+	}
+}
+
 /* In a sweep the worker's last words are the failing seed's report. */
 static void
 test_a_sweep_shows_the_crash(void **state)
@@ -152,6 +176,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_time_that_stands_still),
 	    cmocka_unit_test(test_nodes_that_crash),
+	    cmocka_unit_test(test_traps),
 	    cmocka_unit_test(test_a_sweep_shows_the_crash),
 	};
 

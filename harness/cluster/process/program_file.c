@@ -224,7 +224,7 @@ program_doubt(const char *path, struct buffer *text)
 	else if (newline != NULL && newline > head && newline[-1] == '\r')
 		buffer_printf(text,
 		    "the lines of %s end with carriage returns, as on Windows; remove them: "
-		    "sed -i 's/\\r$//' %s\n",
+		    "perl -pi -e 's/\\r$//' %s\n",
 		    path, path);
 	else if (!begins(head, length, "#!", 2))
 		buffer_printf(text,
@@ -251,8 +251,8 @@ explain_interpreter(const char *path, const unsigned char *head, size_t length, 
 	name = strcspn(line, " \t\r\n");
 	if (line[name] == '\r')
 		buffer_printf(text,
-		    ": its first line ends with a carriage return, as on Windows; remove them all: sed -i 's/\\r$//' "
-		    "%s",
+		    ": its first line ends with a carriage return, as on Windows; remove them all: "
+		    "perl -pi -e 's/\\r$//' %s",
 		    path);
 	else
 		buffer_printf(text, ": its first line wants %.*s, which is not there", (int)name, line);
