@@ -244,14 +244,18 @@ output_path(struct build *b)
 	return b->output != NULL ? b->output : arena_printf(&b->arena, "%s/eddy", b->folder);
 }
 
+/*
+ * On macOS debug information stays in node.o, which is removed. With -g the compiler saves it in OUTPUT.dSYM, since the
+ * command also has a source. A temporary simulator must leave no such folder.
+ */
 static int
 link_all(struct build *b)
 {
 	const char *folder = quoted(b, b->folder);
 	const char *harness = b->product == NODE_SIMULATOR ? quoted(b, home_path(HOME_HARNESS_LIBRARY)) : "";
-	const char *command = arena_printf(&b->arena, COMPILER " $CFLAGS -o %s %s/glue.c %s/node.o $LDFLAGS %s %s %s",
-	    quoted(b, output_path(b)), folder, folder, harness, quoted(b, home_path(HOME_NODE_LIBRARY)),
-	    TOOLCHAIN_LIBS);
+	const char *command = arena_printf(&b->arena, COMPILER " %s -o %s %s/glue.c %s/node.o $LDFLAGS %s %s %s",
+	    b->output != NULL ? "-g $CFLAGS" : "$CFLAGS -g0", quoted(b, output_path(b)), folder, folder, harness,
+	    quoted(b, home_path(HOME_NODE_LIBRARY)), TOOLCHAIN_LIBS);
 
 	return run(b, command, "does not link");
 }

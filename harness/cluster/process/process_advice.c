@@ -2,6 +2,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "crash.h"
@@ -10,15 +11,23 @@
 
 /* ---- it runs, and does not answer -------------------------------------------------- */
 
+/* Returns how many bytes wait in a pipe, given its write end. Linux answers FIONREAD there, and macOS fstat(2). */
+static size_t
+piped(int fd)
+{
+	struct stat status;
+	int count;
+
+	if (ioctl(fd, FIONREAD, &count) == 0 && count > 0)
+		return (size_t)count;
+	return fstat(fd, &status) == 0 ? (size_t)status.st_size : 0;
+}
+
 /* Returns the number of bytes that were sent to the process and that it has not read. */
 static size_t
 unread(const struct process *process)
 {
-	int piped = 0;
-
-	if (process->child.in != -1 && ioctl(process->child.in, FIONREAD, &piped) == -1)
-		piped = 0;
-	return (size_t)piped + process->input.length - process->written;
+	return (process->child.in != -1 ? piped(process->child.in) : 0) + process->input.length - process->written;
 }
 
 /*
