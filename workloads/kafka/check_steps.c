@@ -61,7 +61,7 @@ judge(struct kafka *kafka, struct kafka_steps *steps, struct kafka_step step, en
 static bool
 has_keys(const struct value *value)
 {
-	return value_is_sequence(value) || (value != NULL && value->type == VALUE_SET);
+	return value != NULL && (value_is_sequence(value) || value->type == VALUE_SET);
 }
 
 static bool

@@ -58,10 +58,13 @@ audit_open_fields(struct arena *arena, const struct history *history, const stru
 const char *const *
 audit_add_field(struct arena *arena, const char *const *fields, const char *field)
 {
+	static const char *const none[] = {NULL};
 	size_t count = 0;
 	const char **more;
 
-	while (fields != NULL && fields[count] != NULL)
+	if (fields == NULL)
+		fields = none;
+	while (fields[count] != NULL)
 		count++;
 	more = arena_zero(arena, (count + 2) * sizeof(*more));
 	for (size_t i = 0; i < count; i++)
