@@ -260,7 +260,7 @@ struct request;
  * neither answers nor defers gets error 0 at the deadline, too. Requests from
  * other nodes have no deadline.
  *
- * Three cases are rarer:
+ * Some cases are rarer. docs/protocol.md says what they guarantee:
  * - With a slow network, Maelstrom may deliver a request late, after a message
  *   from a peer that was ahead of it. If that may have happened, the deadline
  *   is NODE_LATEST_MS after the earliest time at which the client can have sent
@@ -269,7 +269,10 @@ struct request;
  *   network from a slow one, the runtime adds "_sent_ms" to the first message to
  *   a peer after 3 s without any, and the peer's runtime takes it off again.
  * - If the process stood still for more than NODE_STALL_MS, all open requests of
- *   clients are dropped without an answer.
+ *   clients are dropped without an answer. A request that comes within
+ *   NODE_RESUME_MS after a stall counts as sent when the stall began. So after a
+ *   long one it reaches no handler, whether that would defer it or not.
+ * - A request that was sent before a restarted node's init reaches no handler.
  * - If NODE_REQUESTS_MAX requests are deferred already, this one is answered
  *   with error 0 at once. It must still be given one answer, which goes nowhere.
  *   The error is not a definite one, because the node may act on the request
@@ -436,6 +439,7 @@ size_t node_limit(const struct node *, const char *name, size_t usual, size_t le
 #define NODE_LATEST_MS   4250 /* ... or this long after it may have been sent, whichever is earlier */
 #define NODE_SILENCE_MS  4500 /* a request that may have been sent this long ago gets no answer at all */
 #define NODE_STALL_MS    500  /* if turns are further apart than this, the process stood still */
+#define NODE_RESUME_MS   100  /* requests that come this soon after a stall may have waited since it began */
 
 /* Older names of the same limits. */
 #define NODE_HELD_MAX NODE_STARTUP_QUEUE_MAX

@@ -8,6 +8,7 @@
 #include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "common/runtime/buffer.h"
 
@@ -28,6 +29,7 @@ struct decoded {
 	const char *src, *dest;                      /* NULL if absent, no string, or with a NUL inside */
 	json_t *body;                                /* owned; NULL if absent or no object */
 	const json_t *type, *msg_id, *in_reply_to;   /* members of the body, borrowed; NULL if absent */
+	int64_t id;                                  /* the number beside src; -1 if absent or no integer */
 	int depth;                                   /* how deep the objects and arrays of the line are nested */
 	struct buffer src_text, dest_text, key_text; /* memory for the texts */
 };

@@ -53,6 +53,17 @@ read_id(struct decode *d, struct buffer *text, const char **id)
 	return true;
 }
 
+/* Sets *number to -1 if the value is no integer. */
+static bool
+read_number(struct decode *d, int64_t *number)
+{
+	json_t *value = decode_value(d);
+
+	*number = json_is_integer(value) ? json_integer_value(value) : -1;
+	json_decref(value);
+	return value != NULL;
+}
+
 static bool
 read_body(struct decode *d, struct decoded *decoded)
 {
@@ -81,6 +92,8 @@ member_of_line(struct decode *d, const struct quoted *key, void *arg)
 		return read_id(d, &decoded->dest_text, &decoded->dest);
 	if (is_key(d, "body", 4))
 		return read_body(d, decoded);
+	if (is_key(d, "id", 2))
+		return read_number(d, &decoded->id);
 	return skip_value(d);
 }
 
@@ -92,6 +105,7 @@ read_line(struct decoded *decoded, const char *line, size_t length, bool partly)
 
 	decoded_clear(decoded);
 	decoded->src = decoded->dest = NULL;
+	decoded->id = -1;
 	good = decode_next(&d) == '{' && decode_members(&d, member_of_line, decoded) && decode_is_done(&d);
 	decoded->key_text = d.text;
 	decoded->depth = d.deepest;

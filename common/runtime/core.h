@@ -99,6 +99,10 @@ struct backlog {
 	int64_t from_ms, to_ms; /* the last silence that ended with a message from a peer or service */
 	bool loose;             /* there was a gap between lines since then */
 	int64_t *told_ms;       /* for each node: when this one last sent it anything but a reply */
+	int64_t stalled_ms;     /* when the last stall began */
+	int64_t recovered_ms;   /* lines that come until then may have waited since that */
+	int64_t init_id;        /* the network's id of init; -1: it had none */
+	int64_t answered_ms;    /* when the oldest request may have been sent whose reply is in the output */
 };
 
 /* Called at init. */
@@ -110,6 +114,10 @@ void backlog_stamp(struct node *, const char *dest);
 void backlog_line(struct node *, const struct message *);
 /* Returns the earliest time at which a client can have sent the message that came last. */
 int64_t backlog_sent_ms(const struct node *);
+/* Returns whether the line that is being handled was sent before init, to an earlier incarnation of this node. */
+bool backlog_is_inherited(const struct node *);
+/* Called for each reply to a client, with the earliest time at which its request can have been sent. */
+void backlog_answered(struct node *, int64_t sent_ms);
 
 /* ---- the node (node.c) ---------------------------------------------------- */
 
@@ -295,7 +303,7 @@ void startup_queue_free(struct node *);
 
 /*
  * Returns whether the message that came last must be dropped, and logs it: it is
- * a client's request that may be NODE_SILENCE_MS old.
+ * a client's request that may be NODE_SILENCE_MS old, or that was sent before init.
  */
 bool request_is_late(struct node *, const struct message *);
 /* Called after a handler that neither answered nor deferred a client's request: answers it at the deadline. */

@@ -8,6 +8,7 @@
  *	node_configure(node, argc, argv, ...);
  *	for (;;) {
  *		wait until input, or node_due(node);
+ *		if the node was stopped meanwhile, call node_stood_still();
  *		node_turn(node, now);
  *		node_receive(node, line, length);	... any number of lines
  *		if (node_has_failed(node))
@@ -72,6 +73,22 @@ void node_receive_oversized(struct node *, size_t length);
 
 /* Returns when node_turn() must be called next, in ms of the same clock; INT64_MAX if only new input needs it. */
 int64_t node_due(const struct node *);
+
+/*
+ * Says that the node stood still from from_ms to to_ms, on the clock of node_turn(). Call it before the node gets the
+ * lines that came meanwhile. A client's request that comes until NODE_RESUME_MS after to_ms counts as sent at from_ms.
+ * A stall that begins within that time continues this one.
+ */
+void node_stood_still(struct node *, int64_t from_ms, int64_t to_ms);
+
+/*
+ * Call it after a stall, before you write output that was made before it. If a client in it may be gone at now_ms, all
+ * messages to clients but init_ok are taken out, from the line that begins `from` bytes into the output.
+ */
+void node_withdraw_replies(struct node *, int64_t now_ms, size_t from);
+
+/* Whoever must notice a stall by the clock looks at it at least this often. */
+#define NODE_TICK_MS (NODE_STALL_MS / 2)
 
 /* Returns the lines to send, each with its newline. Remove with buffer_consume() what you have sent. */
 struct buffer *node_output(struct node *);

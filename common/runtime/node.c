@@ -4,9 +4,6 @@
 
 #include "core.h"
 
-/* While clients wait, there is a turn at least this often, so that a longer gap shows that the process stood still. */
-#define TICK_MS (NODE_STALL_MS / 2)
-
 /* ---- making a node --------------------------------------------------------- */
 
 struct node *
@@ -27,6 +24,7 @@ node_new(const struct program *program, const struct host *host, void *arg)
 	    .tasks = NODE_TASKS_MAX,
 	    .record = NODE_RECORD_MAX};
 	node->log_level = LOG_LEVEL_INFO;
+	node->backlog = (struct backlog){.recovered_ms = INT64_MIN, .init_id = -1, .answered_ms = INT64_MAX};
 	RB_INIT(&node->rpcs);
 	STAILQ_INIT(&node->early);
 	TAILQ_INIT(&node->queued);
@@ -170,19 +168,22 @@ node_turn(struct node *node, int64_t now_ms)
 		return;
 	if (gap > 0)
 		node->now_ms = now_ms;
+	if (node->output.length == 0)
+		node->backlog.answered_ms = INT64_MAX;
 	if (gap > NODE_STALL_MS)
 		requests_stalled(node, gap);
 	startup_queue_turn(node);
 	alarms_run(node);
 }
 
+/* While clients wait, there is a turn at every tick, so that a longer gap shows that the process stood still. */
 int64_t
 node_due(const struct node *node)
 {
 	int64_t due = node->alarms.count > 0 ? node->alarms.heap[1]->due : INT64_MAX;
 
-	if (node->open_count > 0 && due > node->now_ms + TICK_MS)
-		due = node->now_ms + TICK_MS;
+	if (node->open_count > 0 && due > node->now_ms + NODE_TICK_MS)
+		due = node->now_ms + NODE_TICK_MS;
 	return due < startup_queue_due(node) ? due : startup_queue_due(node);
 }
 

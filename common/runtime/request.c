@@ -61,10 +61,14 @@ answer(struct request *request, json_t *body)
 {
 	struct node *node = request->node;
 
-	if (!request->open || (request->timed && node->now_ms - request->sent_ms >= NODE_SILENCE_MS))
+	if (!request->open || (request->timed && node->now_ms - request->sent_ms >= NODE_SILENCE_MS)) {
 		node_log(node, LOG_LEVEL_DEBUG, "dropped a late reply to %s's %lld", request->src,
 		    (long long)request->msg_id);
-	else if (request->msg_id != -1)
+		return;
+	}
+	if (request->timed)
+		backlog_answered(node, request->sent_ms);
+	if (request->msg_id != -1)
 		send_message(node, NULL, request->src, body, "in_reply_to", request->msg_id);
 }
 
@@ -96,9 +100,17 @@ static const struct alarm_kind request_kind = {request_fire, request_cancel};
 bool
 request_is_late(struct node *node, const struct message *message)
 {
-	int64_t waited = node->now_ms - backlog_sent_ms(node);
+	int64_t waited;
 
-	if (waited < NODE_SILENCE_MS || !is_client(message->src) || message->msg_id == -1)
+	if (!is_client(message->src) || message->msg_id == -1)
+		return false;
+	if (backlog_is_inherited(node)) {
+		node_log(node, LOG_LEVEL_WARN, "dropped %s's %lld: it was sent before this node started", message->src,
+		    (long long)message->msg_id);
+		return true;
+	}
+	waited = node->now_ms - backlog_sent_ms(node);
+	if (waited < NODE_SILENCE_MS)
 		return false;
 	node_log(node, LOG_LEVEL_WARN, "dropped %s's %lld: it may have waited for %lld ms", message->src,
 	    (long long)message->msg_id, (long long)waited);

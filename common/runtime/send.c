@@ -106,15 +106,24 @@ send_message(struct node *node, const char *src, const char *dest, json_t *body,
 	send_line(node, dest, start);
 }
 
+/* Replies to the message that came last. */
+static void
+send_reply(struct node *node, const char *src, const struct message *message, json_t *body)
+{
+	if (is_client(message->src))
+		backlog_answered(node, backlog_sent_ms(node));
+	send_message(node, src, message->src, body, "in_reply_to", message->msg_id);
+}
+
 void
 reply_before_init(struct node *node, const struct message *message, enum error code, const char *text)
 {
 	json_t *body;
 
-	if (message->msg_id == -1)
+	if (message->msg_id == -1 || request_is_late(node, message))
 		return;
 	body = node_error_body(code, "%s", text);
-	send_message(node, message->dest, message->src, body, "in_reply_to", message->msg_id);
+	send_reply(node, message->dest, message, body);
 	json_decref(body);
 }
 
@@ -146,7 +155,7 @@ void
 node_reply(struct node *node, const struct message *message, json_t *body)
 {
 	if (message->msg_id != -1 && send_mark_answered(node, message))
-		send_message(node, NULL, message->src, body, "in_reply_to", message->msg_id);
+		send_reply(node, NULL, message, body);
 	json_decref(body);
 }
 

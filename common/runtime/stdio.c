@@ -3,15 +3,19 @@
  * read(2) and cuts lines itself: stdio would buffer input that poll(2) does not
  * know of. All lines of one read are handled in one turn. Then their records are
  * stored, with at most one sync, and their messages are written together.
+ *
+ * A process cannot see SIGSTOP, and SIGCONT does not tell for how long it stood
+ * still. So it looks at the clock every NODE_TICK_MS, even if it is idle, and
+ * again before it writes. A longer gap than NODE_STALL_MS is a stall.
  */
 #include <err.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -34,6 +38,9 @@
 #define TURN_MS    50
 #define TURN_LINES 16 /* the clock is checked after so many lines */
 
+/* After a stall, all input counts as old until there is none left, but for at most this long. */
+#define CATCH_UP_MS 1000
+
 #define FLUSH_MS 5000 /* after the end of the input, the node exits if its reader takes nothing for this long */
 
 struct process {
@@ -41,6 +48,9 @@ struct process {
 	struct framing framing;
 	struct record_file *file; /* NULL before init, and without --data-dir */
 	size_t written;           /* bytes of node_output() that are written */
+	bool mid_line;            /* the last byte that was written is no newline */
+	int64_t looked_ms;        /* when it last looked for a stall */
+	int64_t behind_ms;        /* it catches up after a stall until then; 0: it has read all that waited */
 	bool ended;               /* stdin has ended */
 	bool more;                /* the last read has left lines for the next turn */
 	int status;               /* the exit status; negative while the process runs */
@@ -162,6 +172,7 @@ write_output(struct process *process)
 
 		if (put >= 0) {
 			process->written += (size_t)put;
+			process->mid_line = put > 0 ? output->bytes[process->written - 1] != '\n' : process->mid_line;
 		} else if (errno == EAGAIN) {
 			break;
 		} else if (errno != EINTR) {
@@ -226,6 +237,33 @@ read_input(struct process *process)
 	}
 }
 
+/* ---- stalls ----------------------------------------------------------------- */
+
+/* Returns where the first line of the output begins of which nothing is written yet. */
+static size_t
+first_unwritten_line(const struct process *process)
+{
+	if (!process->mid_line)
+		return process->written;
+	return process->written + strcspn(buffer_string(node_output(process->node)) + process->written, "\n") + 1;
+}
+
+/* Returns the time, and tells the node if the process has stood still since the last call, or is catching up. */
+static int64_t
+look_at_clock(struct process *process)
+{
+	int64_t now = clock_ms(CLOCK_MONOTONIC);
+
+	if (now - process->looked_ms > NODE_STALL_MS) {
+		node_withdraw_replies(process->node, now, first_unwritten_line(process));
+		process->behind_ms = now + CATCH_UP_MS;
+	}
+	if (now < process->behind_ms)
+		node_stood_still(process->node, process->looked_ms, now);
+	process->looked_ms = now;
+	return now;
+}
+
 /* ---- the loop --------------------------------------------------------------- */
 
 /* Whether only writing is left to do: the input has ended, and no line is left that could be handled now. */
@@ -235,25 +273,19 @@ is_flushing(const struct process *process)
 	return process->ended && (!process->more || is_full(process));
 }
 
-/* Returns the time-out for poll(2), in ms; -1: none. */
+/* Returns the time-out for poll(2), in ms. */
 static int
 poll_timeout(const struct process *process)
 {
-	int64_t due, wait;
+	int64_t due = node_due(process->node), now = process->looked_ms;
 
 	if (is_flushing(process))
 		return FLUSH_MS;
 	if (is_full(process))
-		return -1;
-	if (process->more)
+		return NODE_TICK_MS;
+	if (process->more || now < process->behind_ms || due < now)
 		return 0;
-	due = node_due(process->node);
-	if (due == INT64_MAX)
-		return -1;
-	wait = due - clock_ms(CLOCK_MONOTONIC);
-	if (wait < 0)
-		return 0;
-	return wait < INT_MAX ? (int)wait : INT_MAX;
+	return due - now < NODE_TICK_MS ? (int)(due - now) : NODE_TICK_MS;
 }
 
 /*
@@ -276,6 +308,8 @@ wait_for_input(struct process *process)
 		warnx("nobody reads: %zu bytes are left unwritten", pending(process));
 		process->status = 1;
 	}
+	if (ready >= 0 && reading && fds[0].revents == 0)
+		process->behind_ms = 0;
 	return ready > 0 && fds[0].revents != 0;
 }
 
@@ -286,14 +320,14 @@ wait_for_input(struct process *process)
 static void
 turn(struct process *process)
 {
-	bool input = wait_for_input(process);
+	bool input = wait_for_input(process), flushing = is_flushing(process);
 
-	if (!is_flushing(process) && !is_full(process)) {
+	if (!flushing && !is_full(process)) {
 		int64_t now;
 
 		if (input)
 			read_input(process);
-		now = clock_ms(CLOCK_MONOTONIC);
+		now = look_at_clock(process);
 		node_turn(process->node, now);
 		take_lines(process, now);
 		if (!store(process)) {
@@ -301,6 +335,8 @@ turn(struct process *process)
 			return;
 		}
 	}
+	if (!flushing)
+		look_at_clock(process);
 	write_output(process);
 	if (process->status < 0 && is_flushing(process) && pending(process) == 0)
 		process->status = 0;
@@ -316,6 +352,7 @@ run(struct process *process)
 	signal(SIGXFSZ, SIG_IGN); /* write(2) then reports that a file is at its size limit */
 	if (blocking)
 		fcntl(STDOUT_FILENO, F_SETFL, flags | O_NONBLOCK);
+	process->looked_ms = clock_ms(CLOCK_MONOTONIC);
 	while (process->status < 0)
 		turn(process);
 	if (blocking)

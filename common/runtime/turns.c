@@ -104,6 +104,7 @@ static bool
 take_turn(struct turns *t, const char *line, size_t length)
 {
 	json_auto_t *turn = decode_json(line, length);
+	const json_t *paused = json_object_get(turn, "paused");
 
 	if (!json_is_integer(json_object_get(turn, "now")))
 		errx(1, "EDDY_SEED is set, but this is no turn of `eddy sim --cooperative`: %.200s", line);
@@ -111,6 +112,9 @@ take_turn(struct turns *t, const char *line, size_t length)
 		t->stored = json_incref(json_object_get(turn, "stored"));
 	t->watched |= json_is_true(json_object_get(turn, "watched"));
 	t->wall_ms = json_integer_value(json_object_get(turn, "wall"));
+	if (paused != NULL)
+		node_stood_still(t->node, json_integer_value(json_array_get(paused, 0)),
+		    json_integer_value(json_array_get(paused, 1)));
 	node_turn(t->node, json_integer_value(json_object_get(turn, "now")));
 	if (json_object_get(turn, "body") != NULL)
 		node_receive(t->node, line, length);

@@ -30,6 +30,7 @@ struct inproc {
 	bool killed, paused;
 	uint64_t syncing; /* the event that ends the sync it waits for; 0: none */
 	struct node_clocks clocks;
+	int64_t paused_ms;          /* when the last pause began, on these clocks */
 	char *state;                /* what the node last said of its state; NULL: nothing */
 	int64_t described;          /* bytes of all that it said, less what its turns have earned */
 	struct invariants asserted; /* cross-node invariants of this turn, which hold once the turn is stored */
@@ -251,6 +252,12 @@ tell_state(struct inproc *inproc)
 
 /* ---- turns --------------------------------------------------------------- */
 
+static int64_t
+monotonic_ms(const struct inproc *inproc)
+{
+	return node_clocks_monotonic(&inproc->clocks, loop_now(inproc->server.loop)) / MS_NS;
+}
+
 /*
  * Runs one turn of the node: first its timers, then the message, if there is one. Then stores its records and sends its
  * output.
@@ -261,7 +268,7 @@ turn(struct inproc *inproc, const struct buffer *line)
 	server_enter(&inproc->server);
 	watchdog_enter(
 	    inproc->server.id, "a timer", line != NULL ? line->bytes : NULL, line != NULL ? line->length : 0);
-	node_turn(inproc->node, node_clocks_monotonic(&inproc->clocks, loop_now(inproc->server.loop)) / MS_NS);
+	node_turn(inproc->node, monotonic_ms(inproc));
 	if (line != NULL)
 		node_receive(inproc->node, line->bytes, line->length);
 	watchdog_leave();
@@ -314,6 +321,7 @@ inproc_resume(struct server *server)
 	if (!inproc->paused)
 		return;
 	inproc->paused = false;
+	node_stood_still(inproc->node, inproc->paused_ms, monotonic_ms(inproc));
 	go_on(inproc);
 }
 
@@ -325,6 +333,7 @@ inproc_pause(struct server *server)
 	if (inproc->killed)
 		return;
 	inproc->paused = true;
+	inproc->paused_ms = monotonic_ms(inproc);
 	set_wake(inproc);
 	endpoint_pause(server->endpoint);
 }

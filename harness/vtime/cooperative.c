@@ -163,6 +163,10 @@ begin_turn(struct guest *guest, const struct buffer *message)
 	c->input.length = c->written = 0;
 	buffer_printf(&c->input, "{\"now\":%" PRId64 ",\"wall\":%" PRId64, guest_monotonic(guest) / MS_NS,
 	    guest_wall(guest) / MS_NS);
+	if (guest->resumed)
+		buffer_printf(&c->input, ",\"paused\":[%" PRId64 ",%" PRId64 "]", guest->paused_at / MS_NS,
+		    guest->resumed_at / MS_NS);
+	guest->resumed = false;
 	if (!c->greeted && guest->server.events.state != NULL)
 		buffer_append_string(&c->input, ",\"watched\":true");
 	if (!c->greeted)

@@ -134,11 +134,14 @@ guest_kill(struct server *server)
 	admit_messages(guest);
 }
 
+/* A pause continues the last one, if that has only just ended and the process has not been told of it. */
 static void
 guest_pause(struct server *server)
 {
 	struct guest *guest = (struct guest *)server;
 
+	if (!guest->resumed || guest_monotonic(guest) - guest->resumed_at > NODE_RESUME_MS * MS_NS)
+		guest->paused_at = guest_monotonic(guest);
 	guest->paused = !guest->killed;
 	set_wake(guest);
 	if (guest->paused)
@@ -150,6 +153,8 @@ guest_resume(struct server *server)
 {
 	struct guest *guest = (struct guest *)server;
 
+	guest->resumed = guest->paused;
+	guest->resumed_at = guest_monotonic(guest);
 	guest->paused = false;
 	set_wake(guest);
 	admit_messages(guest);
@@ -250,6 +255,7 @@ guest_start(struct server *server, struct buffer *error)
 	guest->out = (struct framing){.limit = NODE_LINE_MAX};
 	guest->err = (struct framing){.limit = LOG_LINE_MAX};
 	guest->due = GUEST_NEVER;
+	guest->resumed = false;
 	guest->process = guest->driver->start(guest, error);
 	guest->killed = guest->process == NULL;
 	server->died = false;

@@ -42,6 +42,9 @@ struct guest {
 	int incarnation;      /* how often it was restarted */
 	struct random random; /* of this incarnation */
 	int64_t due;          /* when to wake it, on its monotonic clock, in ns; or GUEST_NEVER */
+	/* Its last pause, on the same clock. A driver that tells the process of it clears `resumed`. */
+	int64_t paused_at, resumed_at;
+	bool resumed;
 	struct framing out, err;
 	struct storing storing; /* for guest_store() */
 

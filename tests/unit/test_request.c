@@ -537,6 +537,164 @@ asks_for_turns_while_clients_wait(void **unused)
 	fake_close(&fake);
 }
 
+/* The node stands still from READ on, and then gets a turn. */
+static void
+stall(struct fake *fake, int64_t ms)
+{
+	begin(fake);
+	node_stood_still(fake->node, READ, READ + ms);
+	node_turn(fake->node, READ + ms);
+}
+
+/* Does a request that comes at this time get its answer? */
+static bool
+is_answered_at(struct fake *fake, int64_t ms)
+{
+	node_turn(fake->node, ms);
+	fake_from(fake, "c1", "{'type':'answer','msg_id':1}");
+	return fake_next(fake) != NULL;
+}
+
+static void
+drops_what_comes_right_after_a_long_stall(void **unused)
+{
+	struct fake fake;
+
+	(void)unused;
+	stall(&fake, 9000);
+	fake_from(&fake, "c1", "{'type':'defer','msg_id':1}");
+	fake_from(&fake, "c2", "{'type':'unheard of','msg_id':1}");
+	fake_from(&fake, "n1", "{'type':'answer','msg_id':1}");
+	fake_expect_to(&fake, "n1", "{'type':'answer_ok','in_reply_to':1}");
+	assert_false(is_answered_at(&fake, READ + 9000));
+	assert_false(is_answered_at(&fake, READ + 9000 + NODE_RESUME_MS));
+	assert_true(is_answered_at(&fake, READ + 9001 + NODE_RESUME_MS));
+	assert_int_equal(fake.node->request_count, 0);
+	fake_close(&fake);
+}
+
+static void
+a_short_stall_only_shortens_deadlines(void **unused)
+{
+	struct fake fake;
+
+	(void)unused;
+	stall(&fake, 4000);
+	assert_true(is_answered_at(&fake, READ + 4000));
+	fake_from(&fake, "c2", "{'type':'ignore','msg_id':2}");
+	fake_until(&fake, READ + NODE_LATEST_MS);
+	fake_expect_to(&fake, "c2", "{'type':'error','code':0,'text':'no answer within 250 ms','in_reply_to':2}");
+	fake_close(&fake);
+}
+
+static void
+stalls_add_up_only_if_one_follows_at_once(void **unused)
+{
+	(void)unused;
+	for (int gap = NODE_RESUME_MS; gap <= NODE_RESUME_MS + 1; gap++) {
+		struct fake fake;
+
+		stall(&fake, 3000);
+		node_stood_still(fake.node, READ + 3000 + gap, READ + 6000);
+		assert_int_equal(is_answered_at(&fake, READ + 6000), gap > NODE_RESUME_MS);
+		fake_close(&fake);
+	}
+}
+
+/* Maelstrom's writer may have fallen asleep on a peer's message during the stall. */
+static void
+a_silence_after_a_stall_may_have_begun_in_it(void **unused)
+{
+	struct fake fake;
+
+	(void)unused;
+	stall(&fake, 4000);
+	fake_from(&fake, "n1", "{'type':'ignore'}");
+	node_turn(fake.node, READ + 5000);
+	fake_from(&fake, "n1", "{'type':'ignore'}");
+	assert_false(is_answered_at(&fake, READ + 5000));
+	node_turn(fake.node, READ + 6000);
+	fake_from(&fake, "n1", "{'type':'ignore'}");
+	assert_true(is_answered_at(&fake, READ + 6000));
+	fake_close(&fake);
+}
+
+static void
+a_stall_before_init_counts_too(void **unused)
+{
+	struct fake fake;
+
+	(void)unused;
+	fake_open(&fake, &program);
+	node_stood_still(fake.node, 1000, READ);
+	assert_false(is_answered_at(&fake, READ));
+	fake_from(&fake, "c0", "{'type':'init','msg_id':1,'node_id':'n0','node_ids':['n0']}");
+	fake_expect_to(&fake, "c0", "{'type':'init_ok','in_reply_to':1}");
+	assert_false(is_answered_at(&fake, READ));
+	fake_close(&fake);
+}
+
+static void
+withdraws_replies_that_have_become_late(void **unused)
+{
+	struct fake fake;
+	size_t written;
+
+	(void)unused;
+	begin(&fake);
+	fake_from(&fake, "c1", "{'type':'answer','msg_id':1}");
+	written = node_output(fake.node)->length;
+	fake_from(&fake, "c2", "{'type':'answer','msg_id':2}");
+	fake_from(&fake, "n1", "{'type':'answer','msg_id':3}");
+	fake_from(&fake, "c4", "{'type':'defer','msg_id':4}");
+	request_reply_type(kept(&fake, 0), "ok");
+	fake_from(&fake, "c5", "{'type':'init','msg_id':5}");
+	node_withdraw_replies(fake.node, READ + NODE_SILENCE_MS - 1, written);
+	assert_false(fake_logged(&fake, "before it could write"));
+	node_withdraw_replies(fake.node, READ + NODE_SILENCE_MS, written);
+	fake_expect_to(&fake, "c1", "{'type':'answer_ok','in_reply_to':1}");
+	fake_expect_to(&fake, "n1", "{'type':'answer_ok','in_reply_to':3}");
+	fake_expect_to(&fake, "c5", "{'type':'init_ok','in_reply_to':5}");
+	fake_expect_nothing(&fake);
+	fake_close(&fake);
+}
+
+/* A reply that was written long ago does not count against the next one. */
+static void
+withdraws_no_young_reply(void **unused)
+{
+	struct fake fake;
+
+	(void)unused;
+	begin(&fake);
+	assert_true(is_answered_at(&fake, READ));
+	node_turn(fake.node, READ + 60000);
+	fake_from(&fake, "c2", "{'type':'answer','msg_id':2}");
+	node_withdraw_replies(fake.node, READ + 61000, 0);
+	fake_expect_to(&fake, "c2", "{'type':'answer_ok','in_reply_to':2}");
+	fake_close(&fake);
+}
+
+static void
+drops_what_was_sent_before_init(void **unused)
+{
+	struct fake fake;
+
+	(void)unused;
+	fake_open(&fake, &program);
+	fake_say(&fake, "{\"id\":50,\"src\":\"c9\",\"dest\":\"n0\",\"body\":"
+			"{\"type\":\"init\",\"msg_id\":1,\"node_id\":\"n0\",\"node_ids\":[\"n0\",\"n1\"]}}");
+	fake_expect_to(&fake, "c9", "{'type':'init_ok','in_reply_to':1}");
+	fake_say(&fake, "{\"id\":51,\"src\":\"c1\",\"dest\":\"n0\",\"body\":{\"type\":\"answer\",\"msg_id\":1}}");
+	fake_say(&fake, "{\"id\":49,\"src\":\"c2\",\"dest\":\"n0\",\"body\":{\"type\":\"answer\",\"msg_id\":2}}");
+	fake_say(&fake, "{\"id\":48,\"src\":\"n1\",\"dest\":\"n0\",\"body\":{\"type\":\"answer\",\"msg_id\":3}}");
+	fake_expect_to(&fake, "c1", "{'type':'answer_ok','in_reply_to':1}");
+	fake_expect_to(&fake, "n1", "{'type':'answer_ok','in_reply_to':3}");
+	assert_true(is_answered_at(&fake, 1000)); /* it has no id */
+	assert_true(fake_logged(&fake, "dropped c2's 2: it was sent before this node started"));
+	fake_close(&fake);
+}
+
 /* ---- limit and end ----------------------------------------------------------- */
 
 static void
@@ -603,6 +761,14 @@ main(void)
 	    cmocka_unit_test(a_stall_drops_open_requests),
 	    cmocka_unit_test(sends_nothing_after_a_long_stall),
 	    cmocka_unit_test(asks_for_turns_while_clients_wait),
+	    cmocka_unit_test(drops_what_comes_right_after_a_long_stall),
+	    cmocka_unit_test(a_short_stall_only_shortens_deadlines),
+	    cmocka_unit_test(stalls_add_up_only_if_one_follows_at_once),
+	    cmocka_unit_test(a_silence_after_a_stall_may_have_begun_in_it),
+	    cmocka_unit_test(a_stall_before_init_counts_too),
+	    cmocka_unit_test(withdraws_replies_that_have_become_late),
+	    cmocka_unit_test(withdraws_no_young_reply),
+	    cmocka_unit_test(drops_what_was_sent_before_init),
 	    cmocka_unit_test(limits_deferred_requests),
 	    cmocka_unit_test(frees_what_is_left_at_the_end),
 	};

@@ -80,6 +80,14 @@ facts(struct node *node, const struct message *message)
 		(json_int_t)node_now_ms(node)));
 }
 
+/* Stops the process between deciding on a reply and writing it. */
+static void
+freeze(struct node *node, const struct message *message)
+{
+	node_reply_type(node, message, "freeze_ok");
+	raise(SIGSTOP);
+}
+
 static void
 note_signal(int number)
 {
@@ -96,8 +104,8 @@ start(struct node *node)
 	sigaction(SIGUSR1, &action, NULL);
 }
 
-static const struct route routes[] = {
-    {"echo", echo}, {"blow", blow}, {"later", later}, {"ticks", ticks}, {"facts", facts}, {NULL, NULL}};
+static const struct route routes[] = {{"echo", echo}, {"blow", blow}, {"later", later}, {"ticks", ticks},
+    {"facts", facts}, {"freeze", freeze}, {NULL, NULL}};
 static const struct option_spec options[] = {
     {"first", "a number", OPTION_INT, offsetof(struct state, first), 1, 0, 10, NULL}, {0}};
 static const struct program program = {
@@ -335,6 +343,55 @@ sends_nothing_after_a_stall(void **state)
 }
 
 static void
+await_stop(const struct child *child)
+{
+	int status;
+
+	assert_int_equal(waitpid(child->pid, &status, WUNTRACED), child->pid);
+	assert_true(WIFSTOPPED(status));
+}
+
+/* Lets a stopped node go on to the end of its input. It must write nothing, and log why. */
+static void
+goes_on_silently(struct child *child, const char *why)
+{
+	char text[1000];
+
+	close(child->in);
+	child->in = -1;
+	kill(child->pid, SIGCONT);
+	read_all(child->out, text, sizeof(text));
+	assert_string_equal(text, "");
+	read_all(child->err, text, sizeof(text));
+	assert_non_null(strstr(text, why));
+	assert_int_equal(child_status(child), 0);
+	child_close(child);
+}
+
+/* One node is stopped while it is idle, and one in the middle of a turn. A third one is only left alone. */
+static void
+answers_no_client_that_is_gone(void **state)
+{
+	struct child idle, busy, quiet;
+
+	(void)state;
+	begin(&idle);
+	begin(&busy);
+	begin(&quiet);
+	kill(idle.pid, SIGSTOP);
+	await_stop(&idle);
+	say(&idle, ECHO("1") "\n");
+	say(&busy, REQUEST("freeze") "}}\n");
+	await_stop(&busy);
+	sleep(5);
+	goes_on_silently(&idle, "dropped c1's 2: it may have waited");
+	goes_on_silently(&busy, "dropped 1 replies");
+	say(&quiet, ECHO("1") "\n");
+	expect(&quiet, ECHO_OK("1"));
+	finish(&quiet);
+}
+
+static void
 logs_on_stderr(void **state)
 {
 	struct child child;
@@ -426,6 +483,7 @@ main(int argc, char *argv[])
 	    cmocka_unit_test(reads_on_while_its_reader_is_slow),
 	    cmocka_unit_test(stops_reading_when_the_output_is_full),
 	    cmocka_unit_test(sends_nothing_after_a_stall),
+	    cmocka_unit_test(answers_no_client_that_is_gone),
 	    cmocka_unit_test(logs_on_stderr),
 	    cmocka_unit_test(each_process_has_other_random_numbers),
 	    cmocka_unit_test(understands_its_command_line),
