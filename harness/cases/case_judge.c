@@ -175,6 +175,10 @@ case_judge(const struct test_case *c, enum outcome outcome, const struct value *
 		buffer_append_string(why, "left no results");
 		return false;
 	}
+	if (outcome == OUTCOME_VALID && is_anomaly(follow(results, "protocol.late-replies"))) {
+		buffer_append_string(why, "valid, but " CASE_LATE_REPLY);
+		return false;
+	}
 	for (char **word = c->anomalies; *word != NULL; word++) {
 		if (!results_anomaly(results, *word)) {
 			buffer_printf(why, "%s, but not for :%s", outcome_name(outcome), *word);

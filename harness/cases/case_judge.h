@@ -4,6 +4,9 @@
 
 #include "casefile.h"
 
+/* Why a run with late replies does not pass. */
+#define CASE_LATE_REPLY "a node answered a client that was gone"
+
 /* Returns what an exit status of `eddy test`, `eddy sim` or `maelstrom test` stands for. */
 enum outcome outcome_of_status(int exit_status);
 
@@ -14,7 +17,8 @@ bool results_anomaly(const struct value *results, const char *word);
 
 /*
  * Returns whether a run has the expected outcome and anomalies. If not, appends the reason to `why`, in one line.
- * `results` is NULL if the run left none, which is right only for a crash.
+ * `results` is NULL if the run left none, which is right only for a crash. A valid run must have no late replies, even
+ * if its faults excuse them.
  */
 bool case_judge(const struct test_case *, enum outcome, const struct value *results, struct buffer *why);
 

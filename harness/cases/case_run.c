@@ -94,6 +94,7 @@ read_summary(struct case_run *run)
 
 	run->seeds_run += summary_number(summary, "runs");
 	run->seed_found = summary_number(summary, "first_failing_seed");
+	run->seed_late = summary_number(summary, "first_late_seed");
 	remove(case_run_summary(run));
 }
 
@@ -178,6 +179,8 @@ sweep_ended(struct case_run *run)
 		judge(run);
 	else if (run->outcome != OUTCOME_VALID && valid)
 		fail(run, "%s at seed %llu", outcome_name(run->outcome), (unsigned long long)run->seed_found);
+	else if (run->seed_late != 0 && valid)
+		fail(run, CASE_LATE_REPLY " at seed %llu", (unsigned long long)run->seed_late);
 	else if (run->outcome != OUTCOME_VALID)
 		return continue_with(run, STEP_REPLAY);
 	else if (run->step == STEP_FIRST && run->options->sweep_s > 0)

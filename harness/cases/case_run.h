@@ -54,6 +54,7 @@ struct case_run {
 	enum { STEP_FIRST, STEP_REST, STEP_REPLAY } step;
 	uint64_t seeds_run;
 	uint64_t seed_found; /* the failing seed; 0: none, since the test could not even start */
+	uint64_t seed_late;  /* the first valid seed with late replies; 0: none */
 
 	int attempts; /* how often the job has ended */
 	enum outcome outcome;

@@ -42,6 +42,8 @@ struct sweep {
 	} ahead[AHEAD_MAX];      /* results that were not handled yet, by the seed's index modulo AHEAD_MAX */
 	uint64_t messages, most; /* messages delivered in all runs, and the most in one run */
 	struct tried tried;
+	uint64_t late;         /* valid seeds with late replies */
+	uint64_t first_late;   /* the first of them */
 	uint64_t warnings;     /* of valid seeds */
 	struct buffer warning; /* the first one */
 	struct buffer in_vain; /* what succeeded in no seed */
@@ -72,6 +74,7 @@ run_and_report(const struct options *options, bool always, struct workers_figure
 		return EXIT_ARGUMENTS;
 	run_test(&run, &o->test);
 	figures->messages = run.net.all.received;
+	figures->late = run.late > 0;
 	figures->workload_failed = run.workload_failed;
 	figures->tried = tried_of_run(&run, o->test.workload);
 	if (run.results != NULL && results_warning(run.results) != NULL)
@@ -229,6 +232,8 @@ write_summary(const struct sweep *sweep)
 		    sweep->options->test.seed, sweep->taken, sweep->messages, sweep->failures);
 		if (sweep->failures > 0)
 			fprintf(file, ", \"first_failing_seed\": %" PRIu64, sweep->first_failing);
+		if (sweep->late > 0)
+			fprintf(file, ", \"first_late_seed\": %" PRIu64, sweep->first_late);
 		if (sweep->warnings > 0)
 			fprintf(file, ", \"warnings\": %" PRIu64, sweep->warnings);
 		if (sweep->in_vain.length > 0)
@@ -275,6 +280,8 @@ take(struct sweep *sweep)
 		tried_add(&sweep->tried, &result->figures.tried);
 		if (result->status == 0 && result->figures.warning[0] != '\0' && sweep->warnings++ == 0)
 			buffer_printf(&sweep->warning, "seed %" PRIu64 ": %s", result->task, result->figures.warning);
+		if (result->status == 0 && result->figures.late && sweep->late++ == 0)
+			sweep->first_late = result->task;
 		if (result->status == 0)
 			continue;
 		sweep->workload_failed = result->figures.workload_failed;

@@ -21,6 +21,7 @@ struct workers_figures {
 	uint64_t messages;
 	struct tried tried;
 	bool workload_failed; /* as in struct run */
+	bool late;            /* the run had late replies that its faults excuse */
 	char warning[256];    /* the beginning of results_warning(); empty: there is none */
 };
 
