@@ -118,7 +118,7 @@ run_command(enum command command, int argc, char *argv[])
 
 	switch (options_parse(&options, command, argc - 1, argv + 1, &text)) {
 	case PARSE_OK:
-		options.test.called_maelstrom = maelstrom_is_called() && !options.sweep;
+		options.test.called_maelstrom = home_is_maelstrom() && !options.sweep;
 		status = command == COMMAND_CHECK ? check_command(&options) : run_tests(&options);
 		break;
 	case PARSE_HELP:
@@ -239,5 +239,5 @@ main(int argc, char *argv[])
 	/* Writing to a closed pipe, or to a file at its size limit, then returns an error and does not end eddy. */
 	signal(SIGPIPE, SIG_IGN);
 	signal(SIGXFSZ, SIG_IGN);
-	return close_output(maelstrom_is_called() ? maelstrom_main(argc, argv, dispatch) : dispatch(argc, argv));
+	return close_output(home_is_maelstrom() ? maelstrom_main(argc, argv, dispatch) : dispatch(argc, argv));
 }

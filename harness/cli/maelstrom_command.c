@@ -23,12 +23,6 @@ static const char usage[] =
     "       maelstrom doc                                   write doc/protocol.md and doc/workloads.md\n"
     "This is eddy under another name, and its own commands work, too: sim, build, check, why, cases, lab and list.\n";
 
-bool
-maelstrom_is_called(void)
-{
-	return strcmp(home_called(), "maelstrom") == 0;
-}
-
 static void
 add_words(struct shell_words *line, char *const *words)
 {

@@ -2,13 +2,9 @@
 #ifndef MAELSTROM_COMMAND_H
 #define MAELSTROM_COMMAND_H
 
-#include <stdbool.h>
-
 /* Runs a command line as eddy does, and returns the exit status. argv[0] is the program. */
 typedef int eddy_main_fn(int argc, char *argv[]);
 
-/* Returns whether this program was called by that name. */
-bool maelstrom_is_called(void);
 /* Runs a command line, with the same conventions. `eddy` does the tests, the checks, and all other commands. */
 int maelstrom_main(int argc, char *argv[], eddy_main_fn *eddy);
 

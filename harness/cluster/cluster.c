@@ -353,6 +353,14 @@ start_over(struct member *member)
 }
 
 static void
+rejoin(struct member *member)
+{
+	server_ready(member->server);
+	if (member->revived != NULL)
+		member->revived(member->revived_arg);
+}
+
+static void
 init_answered_again(void *arg, enum answer answer, const struct value *body)
 {
 	struct member *member = arg;
@@ -362,8 +370,8 @@ init_answered_again(void *arg, enum answer answer, const struct value *body)
 		member->overdue = true;
 	else if (answer == ANSWER_TIMEOUT && member->stalled)
 		start_over(member);
-	else if (is_init_ok(member, answer, body) && member->revived != NULL)
-		member->revived(member->revived_arg);
+	else if (is_init_ok(member, answer, body))
+		rejoin(member);
 }
 
 /* ---- disks and clocks ------------------------------------------------------------------ */

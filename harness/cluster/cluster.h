@@ -72,7 +72,7 @@ struct server *cluster_server(const struct cluster *, int node);
 
 /* The following functions are for a cluster that is set up. */
 
-/* Kills a node. Messages to it are lost until it is revived. Returns false if it was dead already. */
+/* Kills a node, as server_kill() does. Returns false if it was dead already. */
 bool cluster_kill(struct cluster *, int node);
 /*
  * Starts a killed node again, with its disk, and sends it init. Calls revived(arg) (may be NULL) when it has answered

@@ -425,12 +425,20 @@ server_revive(struct server *server, struct buffer *error)
 {
 	assert(!server_stopped(server));
 	endpoint_revive(server->endpoint);
+	server->cut_off = false;
 	return server->kind->revive(server, error);
+}
+
+void
+server_ready(struct server *server)
+{
+	endpoint_ready(server->endpoint);
 }
 
 void
 server_pause(struct server *server)
 {
+	endpoint_suspend(server->endpoint, true);
 	server->kind->pause(server);
 }
 
@@ -438,6 +446,7 @@ void
 server_resume(struct server *server)
 {
 	server->kind->resume(server);
+	endpoint_suspend(server->endpoint, false);
 }
 
 void

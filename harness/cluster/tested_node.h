@@ -140,8 +140,8 @@ const char *server_id(const struct server *);
  */
 void server_stop(struct server *);
 /*
- * Kills the node but keeps the server and its place in the network; messages to it are lost. A simulated disk may lose
- * what was not synced.
+ * Kills the node but keeps the server and its place in the network; messages to it are lost, but see
+ * net_keep_for_down_nodes(). A simulated disk may lose what was not synced.
  */
 void server_kill(struct server *);
 /*
@@ -149,6 +149,8 @@ void server_kill(struct server *);
  * in `error`, if it cannot be started.
  */
 bool server_revive(struct server *, struct buffer *error);
+/* Says that a revived node has answered init: see endpoint_ready(). */
+void server_ready(struct server *);
 /*
  * Stops the node's time until server_resume() (SIGSTOP to the process group). Messages to it wait. Killing a node ends
  * its pause, and a killed node cannot be paused.

@@ -32,7 +32,7 @@ struct trace_message {
 	const char *excerpt;      /* only there: the body as JSON, cut to about TRACE_EXCERPT_MAX bytes */
 	int64_t sent_ns, ended_ns;
 	size_t sent, ended; /* places; `ended`: when it was first received, or dropped; TRACE_NEVER: it was under way */
-	const char *dropped; /* why it was dropped: "partition", "loss", "lie" or "killed"; NULL: it was not */
+	const char *dropped; /* why it was dropped: "partition", "loss", "killed" and so on; NULL: it was not */
 	int copies;          /* how often it was received */
 	bool untrue;         /* the fault `lie` has made it up */
 	bool old; /* a service has answered from an old state, and its newest one would have done otherwise */

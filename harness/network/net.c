@@ -178,7 +178,7 @@ deliver_taken(struct endpoint *dest, int64_t now)
 	uint64_t registered = dest->registered;
 	bool accepted;
 
-	if (dest->paused)
+	if (dest->paused || dest->suspended)
 		return false;
 	if (!dest->blocked)
 		tell(dest->net, now, HAPPENS_RECEIVE, packet, dest, NULL);
@@ -244,6 +244,16 @@ endpoint_pause(struct endpoint *dest)
 	dest->paused = true;
 }
 
+void
+endpoint_suspend(struct endpoint *dest, bool suspended)
+{
+	if (!dest->net->keeps || dest->dead)
+		return;
+	dest->suspended = suspended;
+	if (!suspended && dest->event == 0)
+		schedule(dest);
+}
+
 /* Simulations without transit keep the order that older scenario files rely on. */
 void
 endpoint_revive(struct endpoint *endpoint)
@@ -251,6 +261,7 @@ endpoint_revive(struct endpoint *endpoint)
 	struct net *net = endpoint->net;
 
 	endpoint->dead = false;
+	endpoint->starting = true;
 	if (endpoint->taken == NULL || (loop_is_virtual(net->loop) && net->transit_ns == 0))
 		return;
 	loop_cancel(net->loop, endpoint->event);
@@ -265,6 +276,8 @@ endpoint_lose(struct endpoint *dest)
 	int64_t now = loop_now(dest->net->loop);
 
 	dest->dead = true;
+	if (dest->net->keeps)
+		down_take_queue(dest);
 	if (dest->taken != NULL && dest->taken->deadline <= now) {
 		loop_cancel(dest->net->loop, dest->event);
 		dest->event = 0;
@@ -345,6 +358,8 @@ packet_sent(struct endpoint *dest, const struct packet *packet, int64_t now)
 void
 packet_post(struct endpoint *to, struct packet *packet)
 {
+	if (to->net->keeps && down_takes(to, packet))
+		return;
 	if (to->taken != NULL || to->delivering) {
 		packet_push(&to->queue, packet);
 		return;

@@ -131,6 +131,19 @@ void endpoint_lose(struct endpoint *);
  * at once: they wait for it.
  */
 void endpoint_revive(struct endpoint *);
+
+/*
+ * From now on the network treats nodes that are down as Maelstrom does: NET_KEPT_MAX messages wait for each, and
+ * further ones are dropped. A node is down after endpoint_suspend() or endpoint_lose(), which then keeps what is under
+ * way. Without this call the next two functions do nothing.
+ */
+#define NET_KEPT_MAX 10
+void net_keep_for_down_nodes(struct net *);
+/* Says that a pause of the node begins or ends. endpoint_lose() ends it, too. */
+void endpoint_suspend(struct endpoint *, bool suspended);
+/* Says that a revived node has answered init. It gets the messages that were kept for it. */
+void endpoint_ready(struct endpoint *);
+
 const char *endpoint_id(const struct endpoint *);
 /* How often this id had been registered before: 0 the first time. */
 uint64_t endpoint_incarnation(const struct endpoint *);

@@ -171,9 +171,11 @@ net_remove(struct net *net, struct endpoint *endpoint)
 		packet_forget(endpoint, packet_pop(&endpoint->late));
 	while (endpoint->withheld.count > 0)
 		packet_forget(endpoint, packet_pop(&endpoint->withheld));
+	while (endpoint->kept.count > 0)
+		packet_forget(endpoint, packet_pop(&endpoint->kept));
 	loop_cancel(net->loop, endpoint->late_event);
 	endpoint->late_event = 0;
-	endpoint->delivering = endpoint->blocked = endpoint->paused = false;
+	endpoint->delivering = endpoint->blocked = endpoint->paused = endpoint->suspended = false;
 }
 
 bool
@@ -201,6 +203,7 @@ endpoint_free(struct net *net, struct endpoint *endpoint)
 	packet_queue_free(&endpoint->queue);
 	packet_queue_free(&endpoint->late);
 	packet_queue_free(&endpoint->withheld);
+	packet_queue_free(&endpoint->kept);
 	liar_free(endpoint->liar);
 	free(endpoint->drops);
 	free(endpoint);

@@ -1,7 +1,8 @@
 /*
  * What the parts of the network share. net.c sends and delivers, net_endpoint.c keeps the
  * addresses, net_fault.c applies partitions, loss, duplicates and delays, net_intercept.c takes
- * back messages that are under way, and net_hold.c keeps messages for the controlled scheduler.
+ * back messages that are under way, net_down.c keeps messages for nodes that are down, and
+ * net_hold.c keeps them for the controlled scheduler.
  */
 #ifndef NET_INTERNAL_H
 #define NET_INTERNAL_H
@@ -40,6 +41,7 @@ struct endpoint {
 	bool blocked;        /* the callback has refused `taken` */
 	bool paused;         /* the callback must not be called */
 	bool dead;           /* the receiver takes messages, but nobody reads them */
+	bool suspended;      /* by endpoint_suspend() */
 	bool announced;      /* not registered yet, but net_announce() was called */
 	/*
 	 * In simulation: the node's reader has slept until a message was due, and others may have
@@ -68,6 +70,10 @@ struct endpoint {
 
 	struct packet_queue withheld; /* by net_intercept() */
 
+	/* See net_keep_for_down_nodes(). */
+	struct packet_queue kept; /* for the next incarnation */
+	bool starting;            /* revived, but not ready yet */
+
 	uint64_t *drops;   /* a bit for each endpoint, by number: whether messages from it are dropped */
 	int drop_permille; /* how many of those, per thousand */
 
@@ -90,6 +96,7 @@ struct net {
 	struct random random, chances[CHANCES];
 	int64_t transit_ns;
 	struct random transit;
+	bool keeps;  /* net_keep_for_down_nodes() was called */
 	bool shaped; /* loss, duplicates or delays are, or were, switched on */
 	struct endpoint_tree endpoints;
 	struct endpoint *cache[CACHE_SIZE];
@@ -148,6 +155,13 @@ void packet_shape(struct endpoint *dest, struct packet *);
 struct packet *packet_duplicate(struct endpoint *dest, const struct packet *);
 /* Sets the event that posts the receiver's late messages when they are due. */
 void packet_await_late(struct endpoint *dest);
+
+/* ---- net_down.c ------------------------------------------------------------ */
+
+/* Keeps or drops a message for a node that is down. Returns false if the message must join the queue as usual. */
+bool down_takes(struct endpoint *dest, struct packet *);
+/* Moves the messages that are under way to a node that was just killed to those that are kept, or drops them. */
+void down_take_queue(struct endpoint *dest);
 
 /* ---- net_hold.c ------------------------------------------------------------ */
 

@@ -604,7 +604,7 @@ const struct flag flags[] = {
     {"fresh-reads", 0, IN_RUN, NULL, parse_bool, AT(test.cluster.fresh_reads), 0, 0,
 	"seq-kv and lww-kv never answer from an old state: shows whether a failure needs that"},
     {"as-maelstrom", 0, IN_RUN, NULL, parse_bool, AT(test.as_maelstrom), 0, 0,
-	"protocol errors and claims do not decide; after an error that makes Maelstrom ignore a node, so does eddy"},
+	"protocol errors and claims do not decide; ignore nodes, and keep messages for them, as Maelstrom does"},
     {"strict-start", 0, IN_RUN, NULL, parse_bool, AT(test.cluster.strict_start), 0, 0,
 	"start the last node late; a message to a node that has not started is a protocol error"},
     {"log-stderr", 0, IN_RUN, NULL, parse_bool, AT(test.cluster.node.log_stderr), 0, 0,

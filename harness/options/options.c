@@ -11,6 +11,7 @@
 
 #include "flags.h"
 #include "harness/cluster/process/program_file.h"
+#include "harness/os/home.h"
 #include "harness/outside/outside.h"
 #include "harness/run/partition.h"
 #include "harness/run/strikes.h"
@@ -385,6 +386,7 @@ finish(struct parsing *p)
 		return flag_bad(p, "--explore searches one test: it goes with neither --swarm nor --seeds");
 	if (o->explore.wanted) /* it chooses the order of messages itself */
 		o->test.transit_us = 0;
+	o->test.keeps_messages = o->test.as_maelstrom || home_is_maelstrom();
 	return finish_program(p) && finish_tracing(p) && names_finish(p) && finish_concurrency(p) &&
 	       finish_liveness(p) && finish_adversary(p) && finish_liars(p);
 }

@@ -65,6 +65,12 @@ home_called(void)
 }
 
 bool
+home_is_maelstrom(void)
+{
+	return strcmp(home_called(), "maelstrom") == 0;
+}
+
+bool
 home_is_installed(void)
 {
 	char *base = os_self();

@@ -28,6 +28,8 @@ const char *home_path(enum home_part);
 
 /* Returns the name by which this program was called, without its folder. A link gives it another one than "eddy". */
 const char *home_called(void);
+/* Returns whether that name is "maelstrom". */
+bool home_is_maelstrom(void);
 
 /* Returns whether eddy is in an installation. */
 bool home_is_installed(void);

@@ -143,8 +143,8 @@ on_notice(void *arg, const struct protocol_entry *entry)
 }
 
 /*
- * Counts late replies. Under Maelstrom the node would receive nothing more, but a node that was paused or killed is not
- * to blame.
+ * Counts late replies. Maelstrom would ignore the node from here on, but few nodes can tell that they were paused or
+ * killed.
  */
 static void
 on_late(void *arg, struct server *server, const char *client)
@@ -431,7 +431,7 @@ run_phases(struct test *test)
 	    .server = {.breach = on_breach,
 		.died = on_died,
 		.arg = test,
-		.late = run_may_stall(o) ? on_late : NULL,
+		.late = run_may_stall(o) && !o->as_maelstrom ? on_late : NULL,
 		.state = test->store != NULL ? on_state : NULL,
 		.print = test->store != NULL ? on_print : NULL,
 		.claim = on_claim,
@@ -519,6 +519,8 @@ run_test(struct run *run, const struct test_options *options)
 	test.net = net_new(test.loop, &options->latency, options->seed);
 	if (loop_is_virtual(test.loop) && options->scheduler == NULL)
 		net_transit(test.net, options->transit_us);
+	if (options->keeps_messages)
+		net_keep_for_down_nodes(test.net);
 	test.clients = (struct clients){.loop = test.loop, .net = test.net, .protocol = &run->protocol};
 	run->protocol = (struct protocol){
 	    .arena = &run->history.arena, .notice = on_notice, .arg = &test, .lenient = options->as_maelstrom};

@@ -14,7 +14,7 @@ protocol_part(struct run *run, const struct test_options *options)
 {
 	struct value *map = protocol_result(&run->protocol);
 
-	if (run_may_stall(options))
+	if (run_may_stall(options) && !options->as_maelstrom)
 		value_put_int(&run->history.arena, map, "late-replies", (int64_t)run->late);
 	return map;
 }

@@ -775,6 +775,80 @@ test_lose_what_waits(void **state)
 	assert_string_equal(buffer_string(&seen), "c0>n5:6@200 ");
 }
 
+/* Returns a node that is to be down, in a network that keeps messages for such nodes. */
+static struct endpoint *
+keeping_node(void)
+{
+	net_keep_for_down_nodes(net);
+	return net_add(net, "n5", receive, NULL);
+}
+
+/* Sends it the letters as messages, and returns those that it has got since the last call. */
+static const char *
+letters(const char *sent)
+{
+	static char got[32];
+	size_t count = 0;
+
+	for (; *sent != '\0'; sent++)
+		send("c0", "n5", (char[]){*sent, '\0'});
+	loop_run(loop);
+	for (const char *at = buffer_string(&seen); (at = strchr(at, ':')) != NULL; at++)
+		got[count++] = at[1];
+	got[count] = '\0';
+	seen.length = 0;
+	return got;
+}
+
+static void
+test_ten_wait_for_a_paused_node(void **state)
+{
+	struct endpoint *n5 = keeping_node();
+
+	(void)state;
+	endpoint_suspend(n5, true);
+	assert_string_equal(letters("abcdefghijkl"), "");
+	endpoint_suspend(n5, false);
+	assert_string_equal(letters("mnopqrstuvwx"), "abcdefghijmnopqrstuvwx");
+	assert_int_equal(net_stats(net)->dropped, 2);
+}
+
+/* What waited during a pause counts among the ten. */
+static void
+test_ten_follow_the_init_of_a_restarted_node(void **state)
+{
+	struct endpoint *n5 = keeping_node();
+
+	(void)state;
+	endpoint_suspend(n5, true);
+	assert_string_equal(letters("abc"), "");
+	endpoint_lose(n5);
+	assert_string_equal(letters("defghijkl"), "");
+	endpoint_revive(n5);
+	assert_string_equal(letters("I"), "I");
+	endpoint_ready(n5);
+	assert_string_equal(letters("m"), "abcdefghijm");
+	assert_int_equal(net_queued_bytes(net), 0);
+}
+
+static void
+test_no_init_is_kept(void **state)
+{
+	struct endpoint *n5 = keeping_node();
+
+	(void)state;
+	endpoint_lose(n5);
+	assert_string_equal(letters("a"), "");
+	endpoint_revive(n5);
+	endpoint_suspend(n5, true);
+	assert_string_equal(letters("I"), "");
+	endpoint_lose(n5);
+	endpoint_revive(n5);
+	assert_string_equal(letters("J"), "J");
+	endpoint_ready(n5);
+	assert_string_equal(letters(""), "a");
+}
+
 /* A flaky way loses a part, and at the same time others are whole. */
 static void
 test_flaky_ways(void **state)
@@ -961,6 +1035,9 @@ main(void)
 	    cmocka_unit_test_setup_teardown(test_what_is_late_for_the_removed_is_lost, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_faults_have_their_own_streams, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_lose_what_waits, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(test_ten_wait_for_a_paused_node, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(test_ten_follow_the_init_of_a_restarted_node, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(test_no_init_is_kept, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_flaky_ways, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_a_closed_client_is_one_that_was_there, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_counts, set_up, tear_down),
