@@ -131,7 +131,7 @@ check 'rejected for another reason' is 1 'FAILED: invalid, but not for :lost; SW
 check 'a figure that is not met' is 1 'FAILED: ok-fraction is 1, expected ok-fraction<1' \
 	cases 'echo valid --node-count 1 --time-limit 2 ok-fraction<1'
 check 'a late reply that a pause excuses' is 1 'FAILED: valid, but .* was gone; SWEEP: .* was gone at seed 1' \
-	cases 'broken:echo-late valid --node-count 1 --time-limit 30 --nemesis pause'
+	cases 'broken:echo-late valid --node-count 1 --concurrency 3n --nemesis pause --nemesis-interval 1'
 check 'the brief case has the most faults' is 0 'kill,pause$' one_line cases 'echo valid --nemesis kill
 echo invalid --nemesis kill,pause,loss
 echo valid --nemesis kill,pause
