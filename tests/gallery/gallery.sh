@@ -8,8 +8,11 @@
 #
 #	tests/gallery/gallery.sh [NAME...]		check these, or all
 #	tests/gallery/gallery.sh --brief [NAME...]	without the sweeps of right nodes: minutes, not an hour
-#	tests/gallery/gallery.sh --run NAME [flags]	one broken node, with further flags of eddy sim
-#	tests/gallery/gallery.sh --table [NAME...]	the same as a table in Markdown
+#	tests/gallery/gallery.sh --right NAME...	only those sweeps
+#	tests/gallery/gallery.sh --run NAME [flags]	one broken node, with its known seed or these flags of eddy sim
+#	tests/gallery/gallery.sh --table [NAME...]	what the patches say, as a table in Markdown
+#
+# With QUICK=1 only the known seed of each patch runs. A NAME may also be one of tests/search/mutants/.
 #
 # A patch begins with its description, in lines "Key: value":
 #
@@ -19,7 +22,9 @@
 #	Run:		-w WORKLOAD and flags of eddy sim [-- of the node]
 #	Found:		checker: what its report says, an extended regular expression
 #	Cause:		what its explanation says, another one; absent where a broken invariant ends the run
-#	Slow:		yes, if it takes many seconds to find and minimise. With QUICK=1 it only has to apply
+#	Slow:		yes, if it takes many seconds to minimise. With QUICK=1 the right node must pass its seed instead
+#	Narrow:		further flags of eddy sim, for a mutant that a whole swarm finds too rarely
+#	Seed:		a seed that shows the bug. `make renew` writes this line
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -30,53 +35,32 @@ seeds=${SEEDS:-2000}
 unhurried=(--minimise-budget 3600)
 
 # field NAME KEY: prints a field of a patch's description.
-field() { patch_field "tests/broken/$1.patch" "$2"; }
+field() { patch_field "$(patch_of "$1")" "$2"; }
 
 # build_broken NAME: builds an eddy with the bug.
-build_broken() { patch_copies "tests/broken/$1.patch" "$build/gallery/$1" && patch_link "$build/gallery/$1" "$build"; }
+build_broken() { patch_copies "$(patch_of "$1")" "$build/gallery/$1" && patch_link "$build/gallery/$1" "$build"; }
 
 # ---- running ------------------------------------------------------------------
 
 # simulate EDDY NAME FLAGS...: does the run of a patch, with further flags of eddy.
-simulate() {
-	local eddy=$1 name=$2 run flags
-	shift 2
-	run=$(field "$name" Run)
-	read -ra flags <<<"${run/ -- / --flags-- }"
-	local before=() after=() word where=before
-	for word in "${flags[@]}"; do
-		if [ "$word" = --flags-- ]; then
-			where=after
-		elif [ $where = before ]; then
-			before+=("$word")
-		else
-			after+=("$word")
-		fi
-	done
-	[ ${#after[@]} -eq 0 ] || after=(-- "${after[@]}")
-	"$eddy" sim --node "$(field "$name" Node)" "${before[@]}" "$@" "${after[@]}" 2>&1
-}
+simulate() { patch_simulate "$(patch_of "$2")" "$1" "${@:3}"; }
 
 # verdict NAME STATUS WHY: counts a check, which has passed if the status is 0.
-verdict() {
-	if [ "$2" -ne 0 ]; then
-		fail "$1: $3"
-	elif [ -z "$table" ]; then
-		pass "$1: $3"
-	fi
-}
+verdict() { if [ "$2" -eq 0 ]; then pass "$1: $3"; else fail "$1: $3"; fi; }
 
-# Runs the right node with all seeds. Patches with the same run share it.
-right_passes() {
-	local key output
-	key=$({ field "$1" Node; field "$1" Run; } | md5sum | cut -c 1-32)
-	if [ ! -e "$build/gallery/right/$key" ]; then
-		mkdir -p "$build/gallery/right"
-		output=$(simulate "$build/bin/eddy" "$1" --minimise-budget 0 --seeds "1..$seeds") || {
-			printf '%s\n' "$output" | tail -n 30
-			return 1
-		}
-		printf '%s\n' "$output" >"$build/gallery/right/$key"
+# check_right NAME FIRST..LAST: the right node must pass these seeds. Patches with the same run share the sweep. In a
+# single short run a kind of operation may never succeed, which is no failure of that seed.
+check_right() {
+	local passed_before output
+
+	passed_before=$scratch/$({ field "$1" Node && field "$1" Run && echo "$2"; } | md5sum | cut -c 1-32)
+	if [ -e "$passed_before" ] || output=$(simulate "$build/bin/eddy" "$1" --minimise-budget 0 --seeds "$2") ||
+		{ [[ ${2%..*} = "${2#*..}" && $output == *' succeeded in any seed'* && $output != *'failing seed'* ]]; }; then
+		touch "$passed_before"
+		pass "$1, unbroken: seeds $2"
+	else
+		printf '%s\n' "$output" | tail -n 30
+		fail "$1, unbroken: seeds $2"
 	fi
 }
 
@@ -127,80 +111,78 @@ check_search() {
 	fi
 }
 
+# A mutant has no line Found, and is never minimised. It must make a run invalid, or end it.
 check_patch() {
-	local name=$1 output status seed expected
-	if [ -n "${QUICK:-}" ] && [ "$(field "$name" Slow)" = yes ]; then
-		check "$name applies" patch_copies "tests/broken/$name.patch" "$build/gallery/$name"
-		return
+	local name=$1 range=1..$seeds small=yes advice='' budget=("${unhurried[@]}") output status seed expected
+
+	expected=$(field "$name" Found | sed 's/^[^:]*:[[:space:]]*//')
+	if [ -n "${QUICK:-}" ]; then
+		seed=$(field "$name" Seed) advice="; \`make renew NAME=$name\` looks for another seed"
+		range=${seed:-1}..${seed:-1}
+		[ "$(field "$name" Slow)" != yes ] || small=''
 	fi
+	[ -n "$expected" ] || small=''
+	[ -n "$small" ] || budget=(--minimise-budget 0)
 	if ! output=$(build_broken "$name" 2>&1); then
 		printf '%s\n' "$output"
-		verdict "$name" 1 'its patch does not apply, or does not compile'
+		fail "$name: its patch does not apply, or does not compile; try \`make renew NAME=$name\`"
 		return
 	fi
-	output=$(simulate "$build/gallery/$name/eddy" "$name" "${unhurried[@]}" \
-		--scenario "$build/gallery/$name/scenario" --seeds "1..$seeds")
+	output=$(simulate "$build/gallery/$name/eddy" "$name" "${budget[@]}" \
+		--scenario "$build/gallery/$name/scenario" --seeds "$range")
 	status=$?
-	seed=$(printf '%s\n' "$output" | sed -n 's/^first failing seed \([0-9]*\).*/\1/p' | head -n 1)
-	expected=$(field "$name" Found | sed 's/^[^:]*:[[:space:]]*//')
-	if [ $status -eq 0 ] || [ -z "$seed" ]; then
+	seed=$(first_failing_seed <<<"$output")
+	if [ -z "$seed" ] || { [ $status -ne 1 ] && [ $status -ne 255 ] && [ -z "$expected" ]; }; then
 		printf '%s\n' "$output" | tail -n 5
-		verdict "$name" 1 "not found in $seeds seeds"
-	elif ! printf '%s\n' "$output" | grep -Eq -e "$expected"; then
+		fail "$name: not found in seeds $range$advice"
+	elif ! grep -Eq -e "$expected" <<<"$output"; then
 		printf '%s\n' "$output" | tail -n 40
-		verdict "$name" 1 "found, but not as $expected"
+		fail "$name: found, but not as $expected$advice"
 	else
-		verdict "$name" 0 "seed $seed: $(field "$name" Found)"
-		[ -z "$table" ] || row "$name" "$seed"
-		check_scenario "$name" "$build/gallery/$name/eddy" "$expected"
+		pass "$name: seed $seed${expected:+: $(field "$name" Found)}"
+		if [ -n "$small" ]; then
+			check_scenario "$name" "$build/gallery/$name/eddy" "$expected"
+		else
+			check_right "$name" "$seed..$seed"
+		fi
 	fi
-	[ -z "$brief" ] || return
-	right_passes "$name"
-	verdict "$name, unbroken" $? "$seeds seeds"
-}
-
-row() {
-	local workload
-	workload=$(field "$1" Run | sed 's/.*-w \([^ ]*\).*/\1/')
-	echo "| [$1]($1.patch) | $(field "$1" Bug) | $(field "$1" Algorithm) | $workload | $(field "$1" Found |
-		sed 's/|/ or /g; s/\\//g') | $2 |"
 }
 
 # ---- arguments ------------------------------------------------------------------
 
-table='' brief=''
+mode=whole
 case "${1:-}" in
 --run)
 	name=$2
 	shift 2
+	patch_of "$name" >/dev/null || exit 254
+	[ $# -gt 0 ] || set -- --seed "$(field "$name" Seed)"
 	build_broken "$name" && simulate "$build/gallery/$name/eddy" "$name" --minimise-budget 0 "$@"
 	exit
 	;;
---brief)
-	brief=yes
-	shift
-	;;
 --table)
-	table=yes
 	shift
-	echo '| name | bug | algorithm | workload | found by: as | seeds |'
-	echo '|---|---|---|---|---|---|'
+	patch_table | awk -F '[][]' -v names=" $* " 'NR <= 2 || names == "  " || index(names, " " $2 " ")'
+	exit
+	;;
+--brief | --right)
+	mode=${1#--}
+	shift
 	;;
 esac
 names=("$@")
 if [ $# -eq 0 ]; then
-	names=(tests/broken/*.patch)
-	[ -n "$table" ] || names+=(tests/explore/*)
+	names=(tests/broken/*.patch tests/explore/*)
 	names=("${names[@]##*/}")
 	names=("${names[@]%.patch}")
 fi
-rm -rf "$build/gallery/right"
 for name in "${names[@]}"; do
 	if [ -e "tests/explore/$name" ]; then
-		check_search "$name"
+		[ "$mode" = right ] || check_search "$name"
 	else
-		check_patch "$name"
+		patch_of "$name" >/dev/null || exit 254
+		[ "$mode" = right ] || check_patch "$name"
+		[ "$mode" = brief ] || check_right "$name" "1..$seeds"
 	fi
 done
-[ -n "$table" ] || finish
-[ $failed -eq 0 ]
+finish

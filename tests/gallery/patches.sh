@@ -1,7 +1,18 @@
 # shellcheck shell=bash
 #
-# What the scripts share that plant bugs: reading a patch's description, and building an eddy with the patch.
+# What the scripts share that plant bugs: reading a patch's description, building an eddy with the patch, and running it.
 # COMPILE and LIBRARIES come from the Makefile.
+
+# patch_of NAME: prints the path of a patch of the gallery, of a mutant, or of a bug of the Raft in Python.
+patch_of() {
+	local folder
+
+	for folder in tests/broken tests/search/mutants tests/search/raft; do
+		[ ! -e "$folder/$1.patch" ] || { echo "$folder/$1.patch" && return; }
+	done
+	echo "There is no planted bug '$1' in tests/broken/ or tests/search/." >&2
+	return 1
+}
 
 # patch_field PATCH KEY: prints a field of a patch's description.
 patch_field() { sed -n "/^--- /q;s/^$2:[[:space:]]*//p" "$1"; }
@@ -33,4 +44,37 @@ patch_link() {
 	done < <(find "$directory" -name '*.c')
 	"${compile[@]}" -o "$directory/eddy" "$built/obj/harness/main.o" "${objects[@]}" "$built/libharness.a" \
 		"$built/libcommon.a" "${libraries[@]}"
+}
+
+# patch_simulate PATCH EDDY FLAG...: does the run of a patch, with further flags of eddy.
+patch_simulate() {
+	local run flags arguments=()
+
+	run=$(patch_field "$1" Run)
+	read -ra flags <<<"${run%% -- *} $(patch_field "$1" Narrow)"
+	[[ $run != *' -- '* ]] || read -ra arguments <<<"-- ${run#* -- }"
+	"$2" sim --node "$(patch_field "$1" Node)" "${flags[@]}" "${@:3}" "${arguments[@]}" 2>&1
+}
+
+# Reads the output of a sweep, and prints its first failing seed.
+first_failing_seed() { sed -n 's/^first failing seed \([0-9]*\).*/\1/p' | head -n 1; }
+
+# Prints the gallery as a table in Markdown, from the descriptions of its patches.
+patch_table() {
+	local patch name
+
+	echo '| name | bug | algorithm | workload | found by: as | seed |'
+	echo '|---|---|---|---|---|---|'
+	for patch in $(printf '%s\n' tests/broken/*.patch | LC_ALL=C sort); do
+		name=$(basename "$patch" .patch)
+		awk -v name="$name" '
+		/^--- / { exit }
+		{ key = $1; sub(/^[^:]*:[ \t]*/, ""); field[key] = $0 }
+		END {
+			sub(/.*-w /, "", field["Run:"]); sub(/ .*/, "", field["Run:"])
+			gsub(/[|]/, " or ", field["Found:"]); gsub(/\\/, "", field["Found:"])
+			printf "| [%s](%s.patch) | %s | %s | %s | %s | %s |\n", name, name, field["Bug:"],
+			    field["Algorithm:"], field["Run:"], field["Found:"], field["Seed:"]
+		}' "$patch"
+	done
 }

@@ -1,7 +1,7 @@
 #!/bin/bash
 #
-# The bugs that `make bench PARTS=search` plants must still apply to the sources, without fuzz. And a swarm must still
-# find Figure 8 of the Raft paper, by what clients see alone.
+# A swarm must still find Figure 8 of the Raft paper, by what clients see alone. And the table of the gallery must say
+# what its patches do.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -17,20 +17,16 @@ finds() {
 	patch_copies "tests/search/raft/$1.patch" "$scratch/raft" || return
 	cp tests/search/turns.py "$scratch/raft/tests/search"
 	"${swarm[@]}" --bin "$scratch/raft/tests/search/raft.py" --seeds "1..$2" >"$scratch/found"
-	seed=$(sed -n 's/^first failing seed \([0-9]*\).*/\1/p' "$scratch/found")
+	seed=$(first_failing_seed <"$scratch/found")
 	grep 'workload  *invalid' "$scratch/found" && "${swarm[@]}" --bin tests/search/raft.py --seed "$seed" -q
 }
 
-if command -v patch >/dev/null; then
-	for patch in tests/search/*/*.patch; do
-		check "$patch applies" patch_copies "$patch" "$scratch/patched"
-	done
-	if python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null; then
-		check 'a swarm finds Figure 8' finds commits-old-term 100
-	else
-		echo 'skipped Figure 8: no python3 from 3.10 on'
-	fi
+table_is_current() { diff <(sed -n '/^| name /,$p' tests/broken/README.md) <(patch_table); }
+
+check 'the table of the gallery is as make renew writes it' table_is_current
+if command -v patch >/dev/null && python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null; then
+	check 'a swarm finds Figure 8' finds commits-old-term 100
 else
-	echo 'skipped the patches of tests/search: no patch'
+	echo 'skipped Figure 8: no patch, or no python3 from 3.10 on'
 fi
 finish
