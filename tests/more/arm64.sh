@@ -17,9 +17,9 @@ lacks() {
 	exit
 }
 
-# Other tests use the build meanwhile, so it is taken as it is. To optimise would take twice as long.
+# Other tests use the build meanwhile, so it is taken as it is.
 releases() {
-	CROSS_CFLAGS=${CROSS_CFLAGS:--O0} MAKEFLAGS='' ${MAKE:-make} -s -k -o all BUILD="$build" ARCHIVES="$scratch" release &&
+	MAKEFLAGS='' ${MAKE:-make} -s -k -o all BUILD="$build" ARCHIVES="$scratch" release &&
 		[ -s "$scratch/eddy-linux-x86_64.tar.gz" ] && mkdir "$home" && tar -xzf "$archive" -C "$home" --strip-components=1
 }
 

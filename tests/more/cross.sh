@@ -3,7 +3,7 @@
 # cross.sh [TARGET...] compiles and links all programs for other systems, with zig as the
 # C compiler, and with jansson and zlib from Debian's source packages. Nothing is run.
 # zig is $ZIG, or on the PATH, or installed by micromamba. Without a target, as in
-# `make soak`, it takes one, and is skipped if something cannot be had.
+# `make test-more`, it takes one, and is skipped if something cannot be had.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1

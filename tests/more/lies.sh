@@ -27,7 +27,7 @@ done
 
 check 'PBFT serves clients while two of seven lie all the time' sim lin-kv-pbft --node-count 7 --time-limit 10 \
 	--nemesis-interval 1000 --availability 0.4 --seeds 1..20
-check 'PBFT in a swarm of lies' "$eddy" sim --node lin-kv-pbft --swarm --nemesis lie,partition,kill --seeds 1..50
+check 'PBFT in a swarm of lies' "$eddy" sim --node lin-kv-pbft --swarm --nemesis lie,partition,kill --seeds 1..150
 check 'PBFT breaks with one liar of three' says 1 'does not fit' sim lin-kv-pbft --node-count 3 --liars 1 --seeds 1..200
 printf '%s\n' "$(grep -v '^fault' "$scratch/lin-kv")" 'fault 0 start lie - {"n0" [500 3]}' >"$scratch/tactic"
 check 'there is no fourth tactic' says 254 'tactic: expected an integer from 0 to 2' \

@@ -1,7 +1,7 @@
 #!/bin/sh
 #
 # --races with the programs of tests/races/: swarms find each race, it replays, and right programs pass.
-# ALL=1, as in the soak, gives whole swarms to every kind of race in every language, and to the right programs.
+# ALL=1, as in the soak, gives whole swarms also to races at locks and to the right programs.
 # shellcheck disable=SC2046,SC2086 # flags that are words
 
 set -u
@@ -51,9 +51,7 @@ for tool in go python3 javac rustc; do
 	fi
 	program=$(ids_in $tool)
 	check "$tool: a log line" found --swarm $program log
-	if [ -n "${ALL:-}" ] || [ $tool = go ]; then
-		check "$tool: a request" found --swarm $program rpc
-	fi
+	check "$tool: a request" found --swarm $program rpc
 	if ! has_locks; then
 		echo "skipped $about$tool: a lock: not on x86-64"
 	elif [ -n "${ALL:-}" ]; then

@@ -22,7 +22,7 @@ PATH=$PATH:$runtimes/node_modules/.bin:$runtimes/dotnet/lib/dotnet
 
 brief='--node-count 1 --time-limit 1 --recovery 0.5'
 for tool in python3 ruby rustc go node javac escript tsx dotnet; do
-	runs=10 size='--node-count 3 --time-limit 5 --recovery 6'
+	runs=10 size=''
 	has $tool || continue
 	case $tool in escript | tsx | dotnet) size=$brief ;; esac # they take long to start
 	if [ $tool = go ] && grep -q 'time-stamp counter' "$scratch/probe"; then
