@@ -61,7 +61,6 @@ nodes	  := $(patsubst nodes/%.c,%,$(wildcard nodes/*.c))
 broken	  := $(patsubst tests/broken/%.c,%,$(wildcard tests/broken/*.c))
 workloads := $(patsubst workloads/%/workload.c,%,$(wildcard workloads/*/workload.c))
 labs	  := $(patsubst tests/labs/%/node.c,%,$(wildcard tests/labs/*/node.c))
-units	  := $(patsubst tests/unit/%.c,%,$(wildcard tests/unit/test_*.c))
 fuzzers	  := $(patsubst tests/fuzz/%.c,%,$(wildcard tests/fuzz/fuzz_*.c))
 benches	  := $(patsubst tests/bench/%.c,%,$(wildcard tests/bench/*.c))
 
@@ -75,15 +74,15 @@ harness_o += $(call object,$(labs:%=tests/labs/%/node.c)) $(BUILD)/gen/fork_serv
 
 programs  := $(nodes:%=$(BUILD)/bin/%) $(broken:%=$(BUILD)/broken/%)
 
-.PHONY: all test test-more fuzzers sanitize valgrind soak gallery coverage load bench bench-count tidy format rewrite \
+.PHONY: all test test-more fuzzers sanitize valgrind soak gallery renew coverage load bench bench-count tidy format rewrite \
 	install uninstall handout deb dist archive release arm64 test-arm check-macos clean help programs FORCE
 all programs: $(programs) $(BUILD)/bin/eddy
 	@missing=; for program in $(programs); do [ -e $$program ] || missing="$$missing $${program##*/}"; done; \
 	[ -z "$$missing" ] || { echo "make: not built, because of the errors above:$$missing (all else is)" >&2; exit 1; }
 
 help:
-	@echo 'make [all] test test-more sanitize valgrind soak gallery coverage load bench bench-count tidy format' \
-	    'rewrite install uninstall deb dist archive release handout arm64 test-arm check-macos clean'
+	@echo 'make [all] test test-more sanitize valgrind soak gallery renew coverage load bench bench-count tidy' \
+	    'format rewrite install uninstall deb dist archive release handout arm64 test-arm check-macos clean'
 
 # ---- build ---------------------------------------------------------------------
 
@@ -225,12 +224,17 @@ $(BUILD)/bench/%: tests/bench/%.c $(BUILD)/libharness.a $(BUILD)/libcommon.a
 
 fuzzers: all $(fuzzers:%=$(BUILD)/fuzz/%)
 
-test: all $(BUILD)/test-deps $(units:%=$(BUILD)/unit/%) $(fuzzers:%=$(BUILD)/replay/%)
+# ONLY='NAME...' chooses parts of test, test-more, sanitize, tidy and soak. Only the programs of these parts are built.
+programs_for = programs=$$(BUILD=$(BUILD) $(1) --programs) && $(MAKE) --no-print-directory programs $$programs
+
+test: all $(BUILD)/test-deps
+	+@$(call programs_for,tests/run.sh)
 	@BUILD=$(BUILD) tests/run.sh
 
 # What needs packages of its own, or other languages.
-test-more: all $(BUILD)/test-deps $(patsubst tests/%.c,$(BUILD)/%,$(wildcard tests/unit/more_*.c))
-	@BUILD=$(BUILD) MAKE='$(MAKE)' tests/run.sh more
+test-more: all $(BUILD)/test-deps
+	+@$(call programs_for,tests/run.sh more)
+	@BUILD=$(BUILD) MAKE='$(MAKE)' $(patching) tests/run.sh more
 
 with_sanitizers = $(MAKE) BUILD=$(BUILD)/sanitize \
 	CFLAGS='-O1 -g -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=undefined'
@@ -250,17 +254,22 @@ valgrind:
 
 soak: all $(BUILD)/unit/test_lin_kv_availability $(BUILD)/unit/test_lin_kv_memory $(BUILD)/unit/test_out_of_memory \
 	$(BUILD)/unit/more_first_command
-	@BUILD=$(BUILD) tests/soak/soak.sh
+	@BUILD=$(BUILD) MAKE='$(MAKE)' $(patching) tests/soak/soak.sh
 
 # How tests/gallery/patches.sh builds an eddy with a planted bug.
 patching = COMPILE='$(CC) -std=c11 $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(LDFLAGS)' LIBRARIES='$(test_linker) $(pkg_libs)'
 
 # NAME='one another' for some of them; BRIEF=1 without the sweeps of right nodes; TABLE=1 for the table in Markdown;
-# RUN=NAME FLAGS='--seed 7' for one run of one.
+# RUN=NAME for the known run of one, or with FLAGS='--seed 7' for another.
 gallery: all
 	@./run.sh --deps gallery >&2
 	@BUILD=$(BUILD) $(patching) tests/gallery/gallery.sh \
 	    $(if $(RUN),--run $(RUN) $(FLAGS),$(if $(TABLE),--table,$(if $(BRIEF),--brief)) $(NAME))
+
+# Patches whose code has moved, and known seeds that have shifted. NAME='one another' for some of them.
+renew: all
+	@./run.sh --deps gallery >&2
+	@BUILD=$(BUILD) $(patching) tests/gallery/renew.sh $(NAME)
 
 # Only nodes and engines count their lines: they are linked before the libraries, which have the rest at full speed.
 coverage_o := $(patsubst %.c,$(BUILD)/coverage/%.o,$(sort $(wildcard nodes/*.c) \
@@ -303,7 +312,7 @@ check-macos:
 
 tidy: all
 	@./run.sh --deps tidy >&2
-	@BUILD=$(BUILD) CC='$(CC)' tests/lint/tidy.sh '$(CPPFLAGS) $(pkg_cflags)'
+	@BUILD=$(BUILD) CC='$(CC)' TIDY_FLAGS='$(CPPFLAGS) $(pkg_cflags)' tests/lint/tidy.sh
 
 # What is compared with what was written down before: written down anew. Read the difference.
 rewrite: all $(BUILD)/unit/test_raft_scenarios

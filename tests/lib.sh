@@ -7,7 +7,7 @@
 
 build=${BUILD:-build}
 export BUILD="$build"
-# tests/run.sh sets TEST_OUT for the scripts that it runs, and removes it if it is interrupted.
+# A suite (tests/parts.sh) sets TEST_OUT for the scripts that it runs, and removes it if it is interrupted.
 scratch=$(mktemp -d "${TEST_OUT:-${TMPDIR:-/tmp}}/eddy-test.XXXXXX") || exit 1
 trap 'rm -rf "$scratch"' EXIT
 passed=0 failed=0
@@ -56,3 +56,6 @@ finish() {
 end_together() {
 	trap 'rm -rf "$scratch"; trap - TERM; kill 0' INT TERM HUP
 }
+
+# Prints the names of the labs.
+lab_names() { printf '%s\n' workloads/*/lab workloads/*/lab-* | sed 's,workloads/,,; s,/lab,,'; }

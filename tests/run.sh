@@ -2,8 +2,11 @@
 #
 # `make test`: everything that needs nothing but a C compiler and eddy's own
 # libraries. `tests/run.sh more` is `make test-more`: what needs further packages
-# or other languages. SEEDS=n sets the length of the sweeps. TIMES=1 prints the
-# processor time of each part, for the user and for the system.
+# or other languages. SEEDS=n sets the length of the sweeps.
+#
+#	tests/run.sh [more] [PART...]			runs these parts, or all; tests/parts.sh says how to name them
+#	tests/run.sh [more] --list [PART...]		prints their names
+#	tests/run.sh [more] --programs [PART...]	installs what they need, and prints what make must build for them
 #
 # No test is decided by the clock: the length of each is a number of runs, and
 # limits of time are only for tests that hang. What this machine lacks is skipped
@@ -12,14 +15,19 @@
 set -u
 cd "$(dirname "$0")/.." || exit 1
 . tests/lib.sh
+. tests/parts.sh
 eddy=$build/bin/eddy
-fuzz_runs=5000         # of each target ...
-fuzz_s=15              # ... or as many as a slow machine can do in 15 s
-hang_s=1200            # unit tests take seconds: they hang if they take this long
+fuzz_runs=5000 # of each target ...
+fuzz_s=30      # ... or as many as a slow machine can do in 30 s
+hang_s=1200    # unit tests take seconds: they hang if they take this long
+
+suite='' case_seeds=2 swarm_seeds=2
+if [ "${1:-}" = more ]; then
+	suite=more case_seeds=10 swarm_seeds=50
+	shift
+fi
 
 # ---- one part ---------------------------------------------------------------
-
-# Each part ends with finish, whose line is added to the totals.
 
 # sum_of TEXT REGEX: the sum of the numbers that the regex marks.
 sum_of() { printf '%s\n' "$1" | sed -n "s/$2/\\1/p" | awk '{ n += $1 } END { print n + 0 }'; }
@@ -51,6 +59,11 @@ part_corpus() {
 
 # Runs a fuzz target on its stored inputs, and then on new ones, the same each time.
 part_fuzz() {
+	if [ ! -e "$build/fuzz/$1" ]; then
+		echo "skipped $1: no clang with libFuzzer"
+		finish
+		return
+	fi
 	mkdir -p "$build/crashes" "$scratch/new"
 	check "$1" "$build/fuzz/$1" -seed=1 -runs=$fuzz_runs -max_total_time=$fuzz_s -timeout=$hang_s \
 		-rss_limit_mb=4096 -close_fd_mask=3 -artifact_prefix="$build/crashes/$1-" "$scratch/new" \
@@ -58,13 +71,17 @@ part_fuzz() {
 	finish
 }
 
-# Simulates all cases, or with "brief" one of each right node: at full length, and in short runs with so many seeds.
-part_cases() { "$eddy" cases --harness sim --seeds "${SEEDS:-$1}" ${2:+--brief --no-broken} 2>&1; }
+# Simulates the cases of a workload: at full length, and in short runs with several seeds. `make test` takes one case of
+# each right node.
+part_cases() {
+	[ -n "$suite" ] || set -- "$1" --brief --no-broken
+	"$eddy" cases --harness sim --seeds "${SEEDS:-$case_seeds}" --workload "$@"
+}
 
-# Simulates a swarm of every node, of so many seeds.
+# Simulates a swarm of every node of a workload.
 part_swarm() {
-	for pair in $("$eddy" cases --list --no-broken | awk '{ print $1 ":" $2 }' | sort -u); do
-		check "swarm: $pair" "$eddy" sim -w "${pair%:*}" --node "${pair#*:}" --swarm -q --seeds "1..${SEEDS:-$1}"
+	for node in $("$eddy" cases --list --no-broken --workload "$1" | awk '{ print $2 }' | sort -u); do
+		check "swarm: $1:$node" "$eddy" sim -w "$1" --node "$node" --swarm -q --seeds "1..${SEEDS:-$swarm_seeds}"
 	done
 	finish
 }
@@ -105,12 +122,7 @@ part_pages() {
 		finish
 		return
 	fi
-	output=$(tests/more/pages.py "$build" 2>&1)
-	printf '%s\n' "$output" | sed '$d'
-	passed=$((passed + $(sum_of "$output" '^\([0-9]*\) passed, .*')))
-	failed=$((failed + $(sum_of "$output" '^[0-9]* passed, \([0-9]*\) failed$')))
-	printf '%s\n' "$output" | tail -n 1 | grep -q ' passed, ' || fail 'pages in a browser'
-	finish
+	tests/more/pages.py "$build"
 }
 
 # The same seed must give the same events.
@@ -131,92 +143,78 @@ part_determinism() {
 	finish
 }
 
-part_quick() { "tests/quick/$1.sh" ${2:+"$2"} 2>&1; }
+part_quick() { "tests/quick/$1.sh"; }
 
-part_more() { "tests/more/$1.sh" 2>&1; }
+part_more() { "tests/more/$1.sh"; }
 
-# Finds the planted bugs that take little time, and minimises their runs. `make gallery` does all, and more.
-part_gallery() {
+part_python_example() { tests/quick/readme.sh --python; }
+
+part_lab() { tests/more/labs.sh "$1"; }
+
+# The known seed of a planted bug must show it. `make gallery` sweeps from the first seed, and minimises all runs.
+part_planted() {
 	if command -v patch >/dev/null; then
-		${MAKE:-make} --no-print-directory BUILD="$build" gallery BRIEF=1 QUICK=1 2>&1 | grep -v '^make'
+		QUICK=1 tests/gallery/gallery.sh --brief "$1"
 	else
-		echo 'skipped the patches of planted bugs: no patch'
+		echo "skipped the planted bug $1: no patch"
 		finish
 	fi
 }
 
 # ---- all of them ------------------------------------------------------------
 
-# `run.sh --part KIND [NAME]`, called below, runs one part, and prints its output in one piece when it has ended.
-if [ "${1:-}" = --part ]; then
-	kept=$TEST_OUT/part-$2${3:+-$3}${4:-}
-	"part_$2" ${3:+"$3"} ${4:+"$4"} >"$kept"
-	tail -n 1 "$kept" | grep -q '^[0-9]* passed, [0-9]* failed' || echo '0 passed, 1 failed' >>"$kept"
-	sed '$d' "$kept"
-	[ -z "${TIMES:-}" ] || { times >"$scratch/times" && echo "time    $2 ${3:-}: $(tail -n 1 "$scratch/times")"; }
-	exit 0
-fi
-
-TEST_OUT=$scratch
-export TEST_OUT
-end_together
-
-names() { for file in "$1"*.c; do [ -e "$file" ] && basename "$file" .c; done; }
-
-processors=$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 2)
-
-# run_parts N: reads parts, one per line, and runs N at a time.
-run_parts() { xargs -P "$1" -L 1 "$0" --part; }
-
-all_parts() {
-	# Runs in real time mostly wait, so they run beside the rest.
-	printf '%s\n' 'unit test_run_real' 'quick cases' real 'quick make' 'quick check' 'quick readme' |
-		run_parts 2 &
-	{
-		names tests/unit/test_ | grep -v -x test_run_real | sed 's/^/unit /'
-		names tests/fuzz/fuzz_ | sed 's/^/corpus /'
-		echo determinism
-		echo quick traced
-		echo quick outside
-		echo quick mended
-	} | run_parts "$processors"
-	"$0" --part cases 2 brief
-	"$0" --part swarm 2
-	wait
+# named KIND FILE...: prints the name of a part for each file.
+named() {
+	named_kind=$1
+	shift
+	printf '%s\n' "$@" | sed "s,.*/,,; s,\.[a-z]*\$,,; s,^,$named_kind/,"
 }
 
+workloads() { for file in workloads/*/cases; do basename "${file%/*}"; done; }
+
+# Parts that run in real time mostly wait, so they begin first.
+quick_parts() {
+	printf '%s\n' unit/test_run_real quick/cases real
+	named quick tests/quick/*.sh
+	named unit tests/unit/test_*.c
+	named corpus tests/fuzz/fuzz_*.c
+	echo determinism
+	workloads | sed 's,.*,cases/&\
+swarm/&,'
+}
+
+# The longest parts begin first, and those that wait for the clock or for downloads.
 more_parts() {
-	for what in more languages; do # at once: several parts skip a language that is not there yet
-		./run.sh --deps $what || echo 'Going on without what is missing.'
-	done
-	# The longest parts begin first. Many wait for the clock or for downloads, so there are more than processors.
-	{
-		printf '%s\n' 'more packages' gallery 'more labs' pages languages 'quick readme --python' \
-			'unit more_first_command' 'more races' 'cases 5' 'swarm 10'
-		for script in tests/more/*.sh; do echo "more $(basename "$script" .sh)"; done |
-			grep -v -x -e 'more arm64' -e 'more cross' # each is a whole build more: they are left to the soak
-		names tests/unit/more_ | sed 's/^/unit /'
-	} | awk '!seen[$0]++' | run_parts 3 &
-	if ! ./run.sh --deps fuzz 2>/dev/null; then
-		names tests/fuzz/fuzz_ | sed 's/$/: no clang with libFuzzer/; s/^/skipped /' | tee "$TEST_OUT/part-fuzz"
-	elif ${MAKE:-make} --no-print-directory BUILD="$build" FUZZ_CFLAGS='-O0 -g1' fuzzers; then # in a third of the time
-		names tests/fuzz/fuzz_ | sed 's/^/fuzz /' | run_parts "$processors"
-	else
-		echo 'FAILED  make fuzzers'
-		echo '0 passed, 1 failed' >"$TEST_OUT/part-fuzz"
-	fi
-	wait
+	printf '%s\n' more/packages pages more/arm64 more/cross languages python-example unit/more_first_command more/races
+	named more tests/more/*.sh | grep -v -x more/labs
+	named unit tests/unit/more_*.c
+	lab_names | sed 's,^,lab/,'
+	named fuzz tests/fuzz/fuzz_*.c
+	workloads | sed 's,.*,cases/&\
+swarm/&,'
+	named planted tests/broken/*.patch tests/explore/* tests/search/mutants/*.patch
 }
 
-case ${1:-} in
-'') all_parts ;;
-more) more_parts ;;
-*) echo "run.sh: not 'more': $1" >&2 && exit 254 ;;
-esac
+list_parts() { if [ -n "$suite" ]; then more_parts; else quick_parts; fi; }
 
-tail -q -n 1 "$TEST_OUT"/part-* | awk -v skipped="$(cat "$TEST_OUT"/part-* | grep -c '^skipped ')" '
-	/^[0-9]+ passed, / { passed += $1; failed += $3 }
-	END {
-		print passed + 0 " passed, " failed + 0 " failed" (skipped > 0 ? ", " skipped " skipped" : "")
-		exit failed > 0 || passed == 0
-	}'
+# Packages are installed before any part runs, since several parts skip a language that is not there yet.
+programs() {
+	[ $# -eq 0 ] || only=$*
+	choose_parts
+	if [ -n "$suite" ]; then
+		for what in more languages; do
+			./run.sh --deps $what >&2 || echo 'Going on without what is missing.' >&2
+		done
+	fi
+	sed -n "s,^unit/,$build/unit/,p; s,^corpus/,$build/replay/,p" "$scratch/chosen"
+	! grep -q '^fuzz/' "$scratch/chosen" || ! ./run.sh --deps fuzz >&2 ||
+		sed -n "s,^fuzz/,$build/fuzz/,p" "$scratch/chosen"
+}
+
+if [ "${1:-}" = --programs ]; then
+	shift
+	programs "$@"
+	exit
+fi
+begin_suite "$@"
+run_suite $((processors + 2)) # some parts mostly wait

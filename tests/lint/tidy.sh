@@ -2,16 +2,17 @@
 #
 # `make tidy`: formatting, linters, and the project's own rules. What they find is
 # printed with its file and line. Needs a finished build, since some rules are
-# about object files. $1: the compiler's -D and -I flags.
+# about object files, and in TIDY_FLAGS the compiler's -D and -I flags. The arguments
+# choose parts, as in tests/parts.sh.
 
 # Lists of files and flags are meant to be split.
 # shellcheck disable=SC2086,SC2046,SC2016
 set -u
 cd "$(dirname "$0")/../.." || exit 1
-flags=${1:-}
+flags=${TIDY_FLAGS:-}
 . tests/lib.sh
+. tests/parts.sh
 . tests/lint/files.sh
-end_together
 
 sources=$(find common harness nodes workloads tests -name '*.[ch]' | sort)
 scripts=$(find_files -name '*.sh')
@@ -25,12 +26,12 @@ core=$(find nodes common -name '*.c' ! -path common/runtime/stdio.c ! -path comm
 
 formatted() { clang-format --dry-run -Werror $sources; }
 
-# Old unit tests are left out. DEPTH limits the paths that the analyzer follows in one function; the soak raises it.
+# Old unit tests are left out. DEPTH limits the paths that the analyzer follows in one function.
 linted() {
 	tidy_flags="-x c -std=c11 $flags -Itests/lint/include $(pkg-config --cflags cmocka)"
-	tidy_flags="$tidy_flags -Xclang -analyzer-config -Xclang max-nodes=${DEPTH:-5000}"
+	tidy_flags="$tidy_flags -Xclang -analyzer-config -Xclang max-nodes=${DEPTH:-40000}"
 	printf '%s\n' $(printf '%s\n' $sources | grep '\.c$' | grep -v '^tests/unit/') $new_tests | sort -u |
-		FLAGS=$tidy_flags xargs -P 2 -n 1 sh -c 'clang-tidy --quiet "$1" -- $FLAGS 2>/dev/null' - |
+		FLAGS=$tidy_flags xargs -P "$processors" -n 1 sh -c 'clang-tidy --quiet "$1" -- $FLAGS 2>/dev/null' - |
 		grep -E ':[0-9]+: (error|warning): ' | sort -u >"$scratch/clang-tidy"
 	sed "s|^$(pwd)/||" "$scratch/clang-tidy"
 	[ ! -s "$scratch/clang-tidy" ]
@@ -41,9 +42,9 @@ checked() {
 	mkdir "$scratch/include"
 	ln -s "$(pkg-config --variable=includedir jansson)"/jansson*.h "$scratch/include"
 	in_old_headers=$(old_files | sed -n 's/.*\.h$/--suppress=*:&/p')
-	cppcheck --quiet --error-exitcode=1 --enable=warning,performance,portability --inline-suppr --std=c11 -j 2 \
+	cppcheck --quiet --error-exitcode=1 --enable=warning,performance,portability --inline-suppr --std=c11 -j "$processors" \
 		--template='{file}:{line}: {message} [{id}]' --suppress='*:/usr/*' --suppress="*:$scratch/*" \
-		--suppress=funcArgOrderDifferent --suppress=nullPointer $in_old_headers \
+		--suppress=funcArgOrderDifferent --suppress='nullPointer:tests/*' $in_old_headers \
 		--language=c -D__linux__ -I"$scratch/include" $(echo " $flags" | sed 's/ -isystem */ -I/g') \
 		common harness nodes workloads $new_tests
 }
@@ -112,6 +113,17 @@ old_files_rule() {
 	done
 }
 
+# A script of tests/ that counts checks must be in a folder that tests/run.sh takes whole. Otherwise another script must
+# call it, or CI or the soak must call its target of make.
+suite_rule() {
+	grep -l -x finish $scripts | grep '^tests/' | grep -v -e '^tests/quick/' -e '^tests/more/' | while read -r script; do
+		target=$(awk -F : -v script="$script" '/^[a-z-]*:/ { name = $1 } /^\t/ && index($0, script) { print name }' Makefile)
+		grep -h -v '^#' $scripts | grep -q -F "$script" ||
+			grep -h -v '^#' .ci/run tests/soak/soak.sh | grep -q -w -F "${target:-$script}" ||
+			echo "$script:1: neither .ci/run nor tests/soak/soak.sh runs it"
+	done
+}
+
 # forbid WHY PATTERN FILE...: prints each line that matches as "FILE:LINE: WHY".
 forbid() {
 	why=$1 pattern=$2
@@ -167,13 +179,22 @@ silent() {
 	[ -z "$found" ]
 }
 
-check 'text' silent text_rules
-check 'layers' silent layer_rules
-check 'the list of old files' silent old_files_rule
-check 'workloads' silent workload_rules
-check 'no clock, chance, output or state in the core' silent symbol_rules
-check 'clang-format' formatted
-check 'shellcheck' shell_checked
-check 'cppcheck' checked
-check 'clang-tidy' linted
-finish
+part_rules() {
+	check 'text' silent text_rules
+	check 'layers' silent layer_rules
+	check 'the list of old files' silent old_files_rule
+	check 'workloads' silent workload_rules
+	check 'no clock, chance, output or state in the core' silent symbol_rules
+	check 'every check belongs to CI or to the soak' silent suite_rule
+	finish
+}
+
+part_clang_format() { check 'clang-format' formatted; finish; }
+part_shellcheck() { check 'shellcheck' shell_checked; finish; }
+part_cppcheck() { check 'cppcheck' checked; finish; }
+part_clang_tidy() { check 'clang-tidy' linted; finish; }
+
+list_parts() { printf '%s\n' rules clang-format shellcheck cppcheck clang-tidy; }
+
+begin_suite "$@"
+run_suite "$processors"

@@ -1,7 +1,7 @@
 #!/bin/sh
 #
 # Proves docs/libraries.md: both adapters pass LIBRARY_SEEDS (300) seeds of two swarms, their runs repeat and send
-# snapshots, and each planted mistake is found. `make soak` runs it.
+# snapshots, and each planted mistake is found. `make soak` runs it. An argument chooses etcd or hashicorp.
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
@@ -94,11 +94,13 @@ loops() {
 	return 1
 }
 
-right etcd MsgSnap
-check 'etcd passes the scenario snapshot-loop' replay
-mistake etcd reads-locally $kills
-mistake etcd sends-first $all
-if can_trace; then
+if [ "${1:-etcd}" = etcd ]; then
+	right etcd MsgSnap
+	check 'etcd passes the scenario snapshot-loop' replay
+	mistake etcd reads-locally $kills
+	mistake etcd sends-first $all
+fi
+if [ "${1:-hashicorp}" = hashicorp ] && can_trace; then
 	right hashicorp install_snapshot
 	check 'hashicorp sends one snapshot for ever' loops
 	mistake hashicorp reads-locally $kills

@@ -1,6 +1,7 @@
-#!/bin/sh
+#!/bin/bash
 #
-# `make soak`: the long tests. `tests/soak/soak.sh PART...` runs only some of these:
+# `make soak`: the long tests, in about a thousand parts. `tests/soak/soak.sh PART...` runs only some, and `--list` prints
+# their names, which begin with:
 #   swarm         SWARM (50000) seeds, split evenly over all nodes, each with faults and sizes of its own
 #   partitions    SEEDS (20000) seeds under partitions of each node that promises an order, half as many of the
 #                 others, with the consistency that it promises
@@ -9,137 +10,226 @@
 #   memory        whether an hour of lin-kv takes more memory than some minutes
 #   out-of-memory what every node does when any of its allocations fails
 #   libraries     etcd's and HashiCorp's Raft behind the adapters of docs/libraries.md
-#   labs          that right solutions keep their points, and how rarely each mistake escapes
+#   labs          that right solutions keep their points, how rarely each mistake escapes, and that causes are true
 #   traced        that swarms find each race of tests/races/, and that right threads and SQLite pass
-#   upkeep        what `make tidy` and `make test-more` cut short: the analyzer, the gallery, arm64 and macOS
+#   gallery       that the slow bugs of the gallery are minimised, and that the right nodes pass 2,000 seeds of each run
+#   upkeep        the checks that have make targets of their own, and the first commands on a fresh Debian 12
 #   debian-13     the packages and the tarball in a fresh Debian 13, as root
-# Each failure is printed with the command that repeats it.
+#
+# The results stay in BUILD/soak. A part that has passed on this version of the tree does not run again, so the soak
+# continues where it stopped. Parts that have not passed on any version come first. AGAIN=1 runs them all the same.
+# `--table` only prints what is known.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
-end_together
-SWARM=${SWARM:-50000}
-SEEDS=${SEEDS:-20000}
-FAILURES=20 # the sweep of a node ends after this many
+PART_RESULTS=$build/soak
+. tests/parts.sh
+. tests/gallery/patches.sh
+eddy=$build/bin/eddy
+swarm_seeds=${SWARM:-50000}
+seeds=${SEEDS:-20000}
+failures=20 # the sweep of a node ends after this many
 
-[ $# -gt 0 ] || set -- swarm partitions first-command availability memory out-of-memory libraries labs traced upkeep debian-13
-for part in "$@"; do
-	case $part in
-	swarm | partitions | first-command | availability | memory | out-of-memory | libraries | labs | traced | upkeep | debian-13) ;;
-	*)
-		echo "soak.sh: not swarm, partitions, first-command, availability, memory, out-of-memory, libraries, labs," \
-			"traced, upkeep or debian-13: $part" >&2
-		exit 254
-		;;
-	esac
-done
+# Prints the commit, and a checksum of whatever else decides the results: changed files, and numbers of seeds.
+version() {
+	local changes
+
+	changes=$(
+		{
+			git diff HEAD && git ls-files -z --others --exclude-standard | xargs -0 cat /dev/null
+			env | grep -E '^(SWARM|SEEDS|LIBRARY_SEEDS|SECRETS|EFFORT|SEARCH|MINIMISE_S|SUITES)=' | sort
+		} 2>/dev/null | cksum
+	)
+	git rev-parse --short=8 HEAD 2>/dev/null | tr -d '\n' | grep . || cksum <"$eddy" | cut -d ' ' -f 1
+	[ "${changes#* }" = 0 ] || echo "+${changes% *}"
+}
+
+# ---- sweeps ---------------------------------------------------------------------
+
+# Prints "WORKLOAD NODE" for each right node.
+nodes() { "$eddy" cases --list --no-broken | awk '{ print $1, $2 }' | sort -u; }
 
 # sweep WORKLOAD NODE SEEDS FLAG...: runs these seeds, and counts each as a check.
 sweep() {
-	name="$1 $2" workload=$1 node=$2 seeds=$3
-	shift 3
-	output=$("$build/bin/eddy" sim -w "$workload" --node "$node" "$@" --seeds "1..$seeds" --failures $FAILURES 2>&1)
-	summary=$(printf '%s\n' "$output" | tail -n 1)
-	case $summary in
-	*': all valid')
-		echo "ok      $name: $summary"
-		passed=$((passed + seeds))
-		return
-		;;
-	esac
-	printf '%s\nFAILED  %s %s\n' "$output" "$name" "$*"
-	runs=$(echo "$summary" | sed -n 's/^seeds [0-9]*\.\.[0-9]*: \([0-9]*\) runs, .*/\1/p')
-	found=$(printf '%s\n' "$output" | grep -c 'failing seed [0-9]*; again with: ')
-	[ "$found" -gt 0 ] || found=1 runs=${runs:-1}
-	passed=$((passed + runs - found)) failed=$((failed + found))
+	local output summary runs found
+
+	output=$("$eddy" sim -w "$1" --node "$2" "${@:4}" --seeds "1..$3" --failures $failures 2>&1)
+	summary=$(tail -n 1 <<<"$output")
+	if [[ $summary == *': all valid' ]]; then
+		echo "ok      $1 $2: $summary"
+		passed=$3
+	else
+		printf '%s\nFAILED  %s\n' "$output" "$1 $2 ${*:4}"
+		runs=$(sed -n 's/^seeds [0-9]*\.\.[0-9]*: \([0-9]*\) runs, .*/\1/p' <<<"$summary")
+		found=$(grep -c 'failing seed [0-9]*; again with: ' <<<"$output")
+		failed=$((found > 0 ? found : 1))
+		passed=$((${runs:-$failed} - failed))
+	fi
+	finish
 }
 
-nodes() { "$build/bin/eddy" cases --list --no-broken | awk '{ print $1, $2 }' | sort -u; }
+part_swarm() { sweep "$1" "$2" $((swarm_seeds / $(nodes | wc -l) + 1)) --swarm; }
 
-part_swarm() {
-	each=$((SWARM / $(nodes | wc -l) + 1))
-	for pair in $(nodes | tr ' ' :); do
-		sweep "${pair%:*}" "${pair#*:}" $each --swarm
-	done
-}
-
-# partitions WORKLOAD NODE SEEDS FLAG...
-partitions() {
-	sweep "$@" --concurrency 2n --message-budget 5000 --nemesis partition --nemesis-interval 2 --latency 20 \
-		--latency-dist exponential --time-limit 10 --rate 20
-}
+ordered=(lin-kv/{lin-kv,lin-kv-caspaxos} kafka/{kafka,kafka-lin-kv} txn-list-append/txn-list-append{,-datomic,-mvcc}
+	txn-rw-register/txn-rw-register{,-hat,-mvcc})
+convergent=(broadcast/{broadcast,broadcast-flood} g-set/g-set g-counter/g-counter{,-seq-kv} pn-counter/pn-counter)
 
 part_partitions() {
-	for pair in lin-kv:lin-kv lin-kv:lin-kv-caspaxos kafka:kafka kafka:kafka-lin-kv txn-list-append:txn-list-append \
-		txn-list-append:txn-list-append-datomic txn-rw-register:txn-rw-register; do
-		partitions "${pair%:*}" "${pair#*:}" "$SEEDS"
-	done
-	partitions txn-rw-register txn-rw-register-hat "$SEEDS" --consistency-models causal-cerone --availability total
-	partitions txn-rw-register txn-rw-register-mvcc "$SEEDS" --consistency-models strong-snapshot-isolation
-	partitions txn-list-append txn-list-append-mvcc "$SEEDS" --consistency-models strong-snapshot-isolation
-	for pair in broadcast:broadcast broadcast:broadcast-flood g-set:g-set g-counter:g-counter \
-		g-counter:g-counter-seq-kv pn-counter:pn-counter; do
-		partitions "${pair%:*}" "${pair#*:}" $((SEEDS / 2 + 1))
-	done
+	local count=$seeds promise=()
+
+	[[ " ${ordered[*]} " == *" $1/$2 "* ]] || count=$((seeds / 2 + 1))
+	case $2 in
+	*-hat) promise=(--consistency-models causal-cerone --availability total) ;;
+	*-mvcc) promise=(--consistency-models strong-snapshot-isolation) ;;
+	esac
+	sweep "$1" "$2" "$count" "${promise[@]}" --concurrency 2n --message-budget 5000 --nemesis partition \
+		--nemesis-interval 2 --latency 20 --latency-dist exponential --time-limit 10 --rate 20
 }
 
-# show NAME COMMAND...: like check, but always prints the output of the command, since it has figures.
-show() {
-	name=$1
-	shift
-	if "$@"; then pass "$name"; else fail "$name: $*"; fi
+# ---- unit tests at length ---------------------------------------------------------
+
+# unit NAME VARIABLE=VALUE PROGRAM: always shows the output, since it has figures.
+unit() {
+	if env "$2" "$build/unit/$3"; then pass "$1"; else fail "$1: $2 $build/unit/$3"; fi
+	finish
 }
 
-part_first_command() {
-	show "the cases of run.sh do not depend on luck" env SEEDS=1000 "$build/unit/more_first_command"
-}
+part_first_command() { unit 'the cases of run.sh do not depend on luck' SEEDS=1000 more_first_command; }
+part_availability() { unit 'lin-kv is soon available' AVAILABILITY_SEEDS=$((seeds / 80 + 1)) test_lin_kv_availability; }
+part_memory() { unit 'an hour of lin-kv stays flat' MEMORY_MINUTES=60 test_lin_kv_memory; }
+part_out_of_memory() { unit 'every allocation that fails is reported' EVERY=1 test_out_of_memory; }
 
-part_availability() {
-	show "lin-kv is soon available" env AVAILABILITY_SEEDS=$((SEEDS / 80 + 1)) "$build/unit/test_lin_kv_availability"
-}
+# ---- other scripts, whole ---------------------------------------------------------
 
-part_memory() {
-	show "an hour of lin-kv stays flat" env MEMORY_MINUTES=60 "$build/unit/test_lin_kv_memory"
-}
+part_libraries() { tests/soak/libraries.sh "$1"; }
 
-part_out_of_memory() {
-	show "every allocation that fails is told of" env EVERY=1 "$build/unit/test_out_of_memory"
-}
-
-part_libraries() {
-	show "real libraries pass, and mistakes in their adapters do not" tests/soak/libraries.sh
-}
-
+# The lines of a lab's proof are parts of their own: labs/bank/wrong/node.py/aborts-alone/3.
 part_labs() {
-	show "the labs are consistent" env WHOLE=1 tests/more/labs.sh
-	show "their marks can be trusted" tests/labs/prove.sh
-	show "their helpers work in every language" env ALL=1 tests/more/lab-helpers.sh
-	show "the Gossip Glomers are marked rightly" env ALL=1 tests/more/glomers.sh
-	show "the causes of failures are true" env ALL=1 tests/more/causes.sh
-	show "the causes of their mistakes are true" tests/labs/prove.sh --causes
+	case $1/${2:-} in
+	helpers/) ALL=1 tests/more/lab-helpers.sh ;;
+	glomers/) ALL=1 tests/more/glomers.sh ;;
+	causes/) tests/more/causes.py "$build" '^broken:' ;;
+	*/whole) WHOLE=1 tests/more/labs.sh "$1" ;;
+	*/right | */wrong) tests/labs/prove.sh "$1" "$(line_of "${@:2}")" ;;
+	*/cause) tests/labs/prove.sh --causes "$1" "$(line_of wrong "${@:3}")" ;;
+	esac
 }
 
-part_traced() {
-	show "races are found, and right threads pass" env ALL=1 tests/more/races.sh
-	show "power failures spare right programs" env ALL=1 tests/more/files.sh
+line_of() { echo "^$*\\s*\$" | sed 's/ /\\s+/g'; }
+
+lab_parts() {
+	local lab
+
+	printf '%s\n' helpers glomers causes
+	for lab in $(lab_names); do
+		echo "$lab/whole"
+		sed 's/#.*//' "tests/labs/$lab/proof" | awk -v lab="$lab" -v OFS=/ '
+			NF > 0 { $1 = $1; print lab, $0 }
+			$1 == "wrong" { $1 = "cause"; print lab, $0 }'
+	done
 }
+
+part_traced() { ALL=1 "tests/more/$1.sh"; }
+
+# SEEDS is meant for the partitions, so the gallery and the make targets do not get it.
+part_gallery() { SEEDS='' tests/gallery/gallery.sh "--$1" "$2"; }
+
+# CI minimises the bugs that are not slow. Patches with the same run share the sweep of the right node.
+gallery_parts() {
+	local patch
+
+	grep -l '^Slow:' tests/broken/*.patch | sed 's,.*/,brief/,; s,\.patch$,,'
+	for patch in tests/broken/*.patch; do
+		echo "$(basename "$patch" .patch) $(patch_field "$patch" Node) $(patch_field "$patch" Run)"
+	done | awk '{ name = $1; $1 = "" } !seen[$0]++ { print "right/" name }'
+}
+
+make_it() { ${MAKE:-make} --no-print-directory BUILD="$build" SEEDS= "$@"; }
 
 part_upkeep() {
-	show "the analyzer finds nothing deeper" make BUILD="$build" tidy DEPTH=40000
-	show "all planted bugs are found" make BUILD="$build" gallery BRIEF=1
-	show "all programs link for macOS" tests/more/cross.sh
-	rm -rf "$build/cross/arm64"
-	show "the optimised release runs on arm64" env CROSS_CFLAGS=-O2 tests/more/arm64.sh
+	case $1 in
+	valgrind | load | bench-count | test-arm) make_it "$1" ;;
+	coverage) make_it coverage SEEDS=10 ;; # the part swarm has its seeds
+	search | length) make_it bench PARTS="$1" BASE= ;; # the benchmarks whose limits are no times
+	macos) tests/more/cross.sh x86_64-macos ;;
+	first-run) tests/debian/first-run.sh ;;
+	esac
 }
 
-part_debian_13() {
-	show "eddy installs on Debian 13" tests/more/packages.sh 13
+part_debian_13() { tests/more/packages.sh 13; }
+
+# ---- all of them ----------------------------------------------------------------
+
+list_parts() {
+	printf 'upkeep/%s\n' valgrind load bench-count test-arm coverage search length macos first-run
+	printf '%s\n' debian-13 first-command availability memory out-of-memory traced/{races,files} libraries/{etcd,hashicorp}
+	nodes | sed 's, ,/,; s,^,swarm/,'
+	gallery_parts | sed 's,^,gallery/,'
+	lab_parts | sed 's,^,labs/,'
+	printf 'partitions/%s\n' "${ordered[@]}" "${convergent[@]}"
 }
 
-for part in "$@"; do
-	began=$(date +%s)
-	"part_$(echo "$part" | tr - _)"
-	echo "$part: $(($(date +%s) - began)) s"
-done
-finish
+# Prints the chosen parts that must run: first those that have never passed, then those of other versions.
+parts_to_run() {
+	rows "$scratch/chosen" | awk -v version="$PART_VERSION" -v again="${AGAIN:-}" '
+		$3 > 0 { print $1; next }
+		$7 != version || again != "" { later[++count] = $1 }
+		END { for (i = 1; i <= count; i++) print later[i] }'
+}
+
+# Prints a line for each kind of part, the logs of those that have failed, and the counts of this version.
+print_table() {
+	rows "$scratch/chosen" >"$scratch/table"
+	awk -v version="$PART_VERSION" -v results="$results" -v all="$(wc -l <"$scratch/all")" '
+	function line(kind) {
+		printf "%-14s %6d %7d %7d %8d %8d %8d %8.0f %8.0f\n", kind, parts[kind], n[kind, "passed"], n[kind, "failed"],
+		    n[kind, "earlier"], n[kind, "not run"], checks[kind], seconds[kind] / 60, cpu[kind] / 60
+	}
+	function add(kind) { parts[kind]++; n[kind, state]++; checks[kind] += $2; seconds[kind] += $5; cpu[kind] += $6 }
+	{
+		kind = $1; sub("/.*", "", kind)
+		if (!(kind in parts))
+			kinds[++count] = kind
+		state = $7 == "none" ? "not run" : $3 > 0 ? "failed" : $7 == version ? "passed" : "earlier"
+		add(kind); add("all")
+		file = $1; gsub("/", "+", file)
+		if (state == "failed")
+			notes = notes "FAILED  " $1 " on " $7 ": " results "/" file ".log\n"
+		else if ($4 > 0)
+			notes = notes $1 " has skipped " $4 ": " results "/" file ".log\n"
+	}
+	END {
+		printf "\n%-14s %6s %7s %7s %8s %8s %8s %8s %8s\n", "kind", "parts", "passed", "failed", "earlier", "not run",
+		    "checks", "minutes", "CPU"
+		for (i = 1; i <= count; i++)
+			line(kinds[i])
+		line("all")
+		printf "\n%s", notes
+		if (n["all", "earlier"] > 0)
+			print "The earlier parts have passed on other versions than " version "."
+		if (n["all", "passed"] == all)
+			print "The whole soak has passed on " version "."
+		else if (n["all", "passed"] < NR)
+			print "`make soak` continues with the parts that have not passed on " version "."
+	}' "$scratch/table"
+	awk -v version="$PART_VERSION" '$7 == version' "$scratch/table" | print_counts &&
+		[ -z "$(AGAIN='' parts_to_run)" ]
+}
+
+[ -n "${COMPILE:-}" ] || [[ ${1:-} == --* ]] || exec make soak ONLY="${*:-$only}" # which builds, and comes back
+table_only=false
+[ "${1:-}" != --table ] || { table_only=true && shift; }
+begin_suite "$@"
+PART_VERSION=$(version | tr -d '\n')
+export PART_VERSION
+if ! $table_only; then
+	# Packages are installed before any part runs, since several parts skip a language that is not there yet.
+	[ -n "$only" ] || for what in more languages libraries valgrind arm_system; do
+		./run.sh --deps $what || echo 'Going on without what is missing.'
+	done
+	parts_to_run >"$scratch/waiting"
+	echo "$(wc -l <"$scratch/waiting") of $(wc -l <"$scratch/chosen") parts have yet to pass on $PART_VERSION."
+	run_parts "$processors" <"$scratch/waiting"
+fi
+print_table
