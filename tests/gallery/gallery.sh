@@ -23,8 +23,9 @@
 #	Found:		checker: what its report says, an extended regular expression
 #	Cause:		what its explanation says, another one; absent where a broken invariant ends the run
 #	Slow:		yes, if it takes many seconds to minimise. With QUICK=1 the right node must pass its seed instead
-#	Narrow:		further flags of eddy sim, for a mutant that a whole swarm finds too rarely
 #	Seed:		a seed that shows the bug. `make renew` writes this line
+#
+# A mutant that swarms miss has no seed, but a file NAME.scenario beside it.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -111,6 +112,17 @@ check_search() {
 	fi
 }
 
+# The scenario of a mutant must fail with the bug, and pass without it.
+check_written_scenario() { # NAME SCENARIO
+	local status
+
+	"$build/gallery/$1/eddy" sim --replay "$2" -q >"$scratch/replayed" 2>&1
+	status=$?
+	[[ $status = 1 || $status = 255 ]]
+	verdict "$1" $? "$2 ends with status $status"
+	check "$1, unbroken: $2" "$build/bin/eddy" sim --replay "$2"
+}
+
 # A mutant has no line Found, and is never minimised. It must make a run invalid, or end it.
 check_patch() {
 	local name=$1 range=1..$seeds small=yes advice='' budget=("${unhurried[@]}") output status seed expected
@@ -126,6 +138,9 @@ check_patch() {
 	if ! output=$(build_broken "$name" 2>&1); then
 		printf '%s\n' "$output"
 		fail "$name: its patch does not apply, or does not compile; try \`make renew NAME=$name\`"
+		return
+	elif [ -e "tests/search/mutants/$name.scenario" ]; then
+		check_written_scenario "$name" "tests/search/mutants/$name.scenario"
 		return
 	fi
 	output=$(simulate "$build/gallery/$name/eddy" "$name" "${budget[@]}" \
@@ -156,7 +171,7 @@ case "${1:-}" in
 	name=$2
 	shift 2
 	patch_of "$name" >/dev/null || exit 254
-	[ $# -gt 0 ] || set -- --seed "$(field "$name" Seed)"
+	[ $# -gt 0 ] || [ -z "$(field "$name" Seed)" ] || set -- --seed "$(field "$name" Seed)"
 	build_broken "$name" && simulate "$build/gallery/$name/eddy" "$name" --minimise-budget 0 "$@"
 	exit
 	;;

@@ -51,7 +51,7 @@ patch_simulate() {
 	local run flags arguments=()
 
 	run=$(patch_field "$1" Run)
-	read -ra flags <<<"${run%% -- *} $(patch_field "$1" Narrow)"
+	read -ra flags <<<"${run%% -- *}"
 	[[ $run != *' -- '* ]] || read -ra arguments <<<"-- ${run#* -- }"
 	"$2" sim --node "$(patch_field "$1" Node)" "${flags[@]}" "${@:3}" "${arguments[@]}" 2>&1
 }

@@ -54,7 +54,10 @@ part_seed() {
 	patch=$(patch_of "$1")
 
 	move "$patch" || return
-	if [ -n "$(patch_field "$patch" Seed)" ] && is_caught "$1" >"$scratch/said" 2>&1; then
+	if [ -e "${patch%.patch}.scenario" ]; then # it was written by hand
+		is_caught "$1"
+		return
+	elif [ -n "$(patch_field "$patch" Seed)" ] && is_caught "$1" >"$scratch/said" 2>&1; then
 		pass "$1 holds"
 		finish
 		return
