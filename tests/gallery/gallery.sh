@@ -114,12 +114,11 @@ check_search() {
 
 # The scenario of a mutant must fail with the bug, and pass without it.
 check_written_scenario() { # NAME SCENARIO
-	local status
+	local output
 
-	"$build/gallery/$1/eddy" sim --replay "$2" -q >"$scratch/replayed" 2>&1
-	status=$?
-	[[ $status = 1 || $status = 255 ]]
-	verdict "$1" $? "$2 ends with status $status"
+	output=$("$build/gallery/$1/eddy" sim --replay "$2" -q 2>&1)
+	grep -q -e '^Invalid' -e 'invariant broken' <<<"$output"
+	verdict "$1" $? "$(head -n 1 <<<"$output")"
 	check "$1, unbroken: $2" "$build/bin/eddy" sim --replay "$2"
 }
 
