@@ -215,7 +215,7 @@ $(BUILD)/fuzz/gen/%.o: $(BUILD)/gen/%.c $(BUILD)/config.mk
 $(BUILD)/fuzz/all.a: $(fuzz_o)
 	$(call say,AR,$@)rm -f $@ && $(AR) qcs $@ $^
 $(BUILD)/fuzz/%: tests/fuzz/%.c $(BUILD)/fuzz/all.a
-	$(call say,CC,$<)$(fuzz_cc) -fsanitize=fuzzer,address,undefined $(test_linker) -MMD -MP -o $@ $< $(BUILD)/fuzz/all.a $(pkg_libs)
+	$(call say,CC,$<)$(fuzz_cc) -fsanitize=fuzzer,address,undefined -MMD -MP -o $@ $< $(BUILD)/fuzz/all.a $(pkg_libs)
 
 $(BUILD)/bench/%: tests/bench/%.c $(BUILD)/libharness.a $(BUILD)/libcommon.a
 	@mkdir -p $(@D)

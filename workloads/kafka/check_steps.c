@@ -61,7 +61,7 @@ judge(struct kafka *kafka, struct kafka_steps *steps, struct kafka_step step, en
 static bool
 has_keys(const struct value *value)
 {
-	return value != NULL && (value_is_sequence(value) || value->type == VALUE_SET);
+	return value_is_sequence(value) || (value != NULL && value->type == VALUE_SET);
 }
 
 static bool
@@ -139,7 +139,7 @@ mark_named(struct kafka *kafka, const struct value *names, size_t mark)
 {
 	size_t i, key;
 
-	if (!has_keys(names))
+	if (names == NULL || !has_keys(names))
 		return;
 	for (i = 0; i < names->count; i++) {
 		key = value_table_find(&kafka->key_names, names->items[i]);
