@@ -1,7 +1,8 @@
 #!/bin/sh
 #
 # cross.sh [TARGET...] compiles and links all programs for other systems, with zig as the
-# C compiler, and with jansson and zlib from Debian's source packages. Nothing is run.
+# C compiler, and with jansson and zlib from Debian's source packages. Nothing is run,
+# and a warning is an error.
 # zig is $ZIG, or on the PATH, or installed by micromamba. Without a target, as in
 # `make test-more`, it takes one, and is skipped if something cannot be had.
 
@@ -66,7 +67,7 @@ links() {
 				"$PWD"/inflate.c "$PWD"/inftrees.c "$PWD"/trees.c "$PWD"/zutil.c
 	) || return
 	MAKEFLAGS='' PKG_CONFIG_PATH='' PKG_CONFIG_LIBDIR=$out ${MAKE:-make} -s -k -j "${JOBS:-$(getconf _NPROCESSORS_ONLN)}" \
-		BUILD="$build/cross/$1" SYSTEM="$system" PORTABLE=yes CC="$cc" AR="$zig ar" CFLAGS= STATIC=no all &&
+		BUILD="$build/cross/$1" SYSTEM="$system" PORTABLE=yes CC="$cc" AR="$zig ar" CFLAGS=-Werror STATIC=no all &&
 		grep -q "$mark" "$out/bin/eddy"
 }
 

@@ -56,6 +56,10 @@ agrees_with_an_array(void **state)
 		if (i % KEYS == 0)
 			assert_shallow(RB_ROOT(&tree), 0);
 	}
+	item = RB_MAX(tree, &tree);
+	assert_true(item->present);
+	for (int i = item->key + 1; i < KEYS; i++)
+		assert_false(items[i].present);
 	RB_FOREACH_SAFE (item, tree, &tree, next) {
 		assert_true(item->present && item->key > last);
 		last = item->key;

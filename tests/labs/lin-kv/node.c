@@ -9,7 +9,7 @@
 #define BEAT_MS     100
 #define ELECTION_MS 400 /* to twice as much */
 #define KEPT        8   /* applied entries that stay in the log */
-#define OPEN_MAX    24  /* entries that a leader has not applied */
+#define PENDING_MAX 24  /* entries that a leader has not applied */
 
 enum { BUG_VOTES_TWICE = 1, BUG_ANY_LOG = 2, BUG_NO_DISK = 3, BUG_LONG_LOG = 4, BUG_READS_ALONE = 5 };
 
@@ -26,7 +26,7 @@ struct server {
 	int votes;  /* 0: it is no candidate */
 	uint64_t timer;
 	json_int_t next[PEERS_MAX], match[PEERS_MAX];
-	struct request *waiting[OPEN_MAX]; /* by index */
+	struct request *waiting[PENDING_MAX]; /* by index */
 };
 
 static bool
@@ -91,7 +91,7 @@ commit(struct node *n, struct server *s, json_int_t index)
 		json_t *request = json_array_get(entry_at(s, ++s->applied), 1);
 
 		if (request != NULL)
-			answer(&s->waiting[s->applied % OPEN_MAX], execute(s, request));
+			answer(&s->waiting[s->applied % PENDING_MAX], execute(s, request));
 	}
 	for (; s->applied - s->base > (bug(n, BUG_LONG_LOG) ? 10 * KEPT : KEPT); s->base++)
 		json_array_remove(s->log, 0);
@@ -163,7 +163,7 @@ begin_term(struct node *n, struct server *s, json_int_t term, int vote)
 	s->leader = -1;
 	s->votes = 0;
 	save(n, s);
-	for (int i = 0; i < OPEN_MAX; i++)
+	for (int i = 0; i < PENDING_MAX; i++)
 		answer(&s->waiting[i],
 		    error_body(mistake("deposed-says-no") ? ERROR_TEMPORARILY_UNAVAILABLE : ERROR_CRASH));
 }
@@ -314,8 +314,8 @@ handle_request(struct node *n, const struct message *m)
 
 	if (leads && bug(n, BUG_READS_ALONE) && strcmp(m->type, "read") == 0) {
 		node_reply(n, m, execute(s, m->body));
-	} else if (leads && last(s) - s->applied < OPEN_MAX) {
-		s->waiting[(last(s) + 1) % OPEN_MAX] = node_defer(n, m);
+	} else if (leads && last(s) - s->applied < PENDING_MAX) {
+		s->waiting[(last(s) + 1) % PENDING_MAX] = node_defer(n, m);
 		propose(n, s, m->body);
 	} else if (!leads && s->leader != -1 && is_client(m->src)) {
 		pass_on(n, m, s->leader);

@@ -97,11 +97,12 @@ treap_remove(void **root, void *item, size_t at)
 	return item;
 }
 
+/* Returns the first item of a subtree for side 0, and the last one for side 1. */
 static inline void *
-treap_first(void *item, size_t at)
+treap_end(void *item, size_t at, int side)
 {
-	while (item != NULL && treap_links(item, at)->child[0] != NULL)
-		item = treap_links(item, at)->child[0];
+	while (item != NULL && treap_links(item, at)->child[side] != NULL)
+		item = treap_links(item, at)->child[side];
 	return item;
 }
 
@@ -111,7 +112,7 @@ treap_next(void *item, size_t at)
 	void *parent;
 
 	if (treap_links(item, at)->child[1] != NULL)
-		return treap_first(treap_links(item, at)->child[1], at);
+		return treap_end(treap_links(item, at)->child[1], at, 0);
 	while ((parent = treap_links(item, at)->parent) != NULL && treap_links(parent, at)->child[1] == item)
 		item = parent;
 	return parent;
@@ -139,7 +140,8 @@ treap_next(void *item, size_t at)
 #define RB_FIND(name, head, item)   treap_find((head)->root, item, name##_at(), name##_order)
 #define RB_INSERT(name, head, item) treap_insert(&(head)->root, item, name##_at(), name##_order)
 #define RB_REMOVE(name, head, item) treap_remove(&(head)->root, item, name##_at())
-#define RB_MIN(name, head)          treap_first((head)->root, name##_at())
+#define RB_MIN(name, head)          treap_end((head)->root, name##_at(), 0)
+#define RB_MAX(name, head)          treap_end((head)->root, name##_at(), 1)
 #define RB_NEXT(name, head, item)   treap_next(item, name##_at())
 
 #define RB_FOREACH(item, name, head) \
