@@ -185,7 +185,7 @@ write_entry(struct arena *arena, FILE *stream, const char *folder, const struct 
 	if (!created)
 		return arena_printf(arena, "cannot be unpacked: %s: %s", name, strerror(errno));
 	whole = pass_on(stream, entry->size, file);
-	if (file != NULL && (ferror(file) | fclose(file)) != 0)
+	if (file != NULL && (ferror(file) || fclose(file) != 0))
 		err(EXIT_CRASH, "%s", path);
 	return whole ? NULL : damaged;
 }

@@ -126,11 +126,15 @@ static void
 store_cause(const struct run *run)
 {
 	struct buffer path = {0};
+	bool stored = false;
 	FILE *file;
 
 	buffer_printf(&path, "%.*s/" STORED_CAUSE, (int)run->store_path.length, run->store_path.bytes);
-	if ((file = fopen(buffer_string(&path), "we")) == NULL ||
-	    (fputs(run->cause, file) == EOF) | (fclose(file) == EOF))
+	if ((file = fopen(buffer_string(&path), "we")) != NULL) {
+		stored = fputs(run->cause, file) != EOF;
+		stored &= fclose(file) != EOF;
+	}
+	if (!stored)
 		warn("%s", buffer_string(&path));
 	buffer_free(&path);
 }
