@@ -71,10 +71,11 @@ part_fuzz() {
 	finish
 }
 
-# Simulates the cases of a workload: at full length, and in short runs with several seeds. `make test` takes one case of
-# each right node.
+# Simulates the cases of a workload: at full length, and in short runs with several seeds. `make test` leaves out the
+# broken nodes, and takes one case of each node unless it is given SEEDS.
 part_cases() {
-	[ -n "$suite" ] || set -- "$1" --brief --no-broken
+	[ -n "$suite" ] || set -- "$@" --no-broken
+	[ -n "$suite${SEEDS:-}" ] || set -- "$@" --brief
 	"$eddy" cases --harness sim --seeds "${SEEDS:-$case_seeds}" --workload "$@"
 }
 
