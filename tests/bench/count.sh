@@ -69,9 +69,10 @@ if [ "${REWRITE:-}" = 1 ]; then
 fi
 
 if ! grep '^#' "$file" | cmp -s - "$scratch/environment"; then
-	echo "not comparable with $file, which was made with other tools:"
+	echo "skipped the counts: $file was made with other tools:"
 	grep '^#' "$file" | diff - "$scratch/environment" | sed -n 's/^</there/p; s/^>/here /p'
-	exit 0
+	finish
+	exit
 fi
 
 counts >"$scratch/counts" || exit 1
@@ -84,6 +85,7 @@ awk -v tolerance=$tolerance -v file="$file" '
 		beyond = change > tolerance || change < -tolerance
 		printf "%-20s %15d %15d %+8.1f%%%s\n", $1, baseline[$1], $2, change, beyond ? "  beyond " tolerance "%" : ""
 		failed += beyond
+		passed += !beyond
 		seen[$1] = 1
 	}
 	END {
@@ -94,5 +96,6 @@ awk -v tolerance=$tolerance -v file="$file" '
 			}
 		if (failed)
 			print failed " beyond: mend it, or, if it is meant, REWRITE=1 make bench-count"
+		print passed + 0 " passed, " failed + 0 " failed"
 		exit failed > 0
 	}' "$file" "$scratch/counts"

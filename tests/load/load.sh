@@ -78,13 +78,13 @@ load_lines() {
 	check 'longest-line: it arrives whole' logged n1 'the end: 1 lines, 671088[0-9]* bytes'
 	check 'longest-line: every message arrives, and is in messages.jsonl' all_arrived
 	flooded too-long-line 1
-	check 'too-long-line: the run says so' says 'node n0: a line of 67108865 bytes, which is over the limit of 67108864'
+	check 'too-long-line: the run says so' says 'n0 printed a line of 67108865 bytes, which is over the limit of 67108864'
 	check 'too-long-line: what comes behind it is heard' logged n1 'the end: 0 lines'
 	flooded many-lines 0
 	check 'many-lines: all of them arrive' logged n1 'the end: 1000000 lines'
 	check 'many-lines: every message is in messages.jsonl' all_arrived
 	flooded endless-line 1
-	check 'endless-line: the run says so' says 'node n0: a line of [0-9]* bytes, which is over the limit of 67108864'
+	check 'endless-line: the run says so' says 'n0 printed a line of [0-9]* bytes, which is over the limit of 67108864'
 	flooded many-words 0
 	check 'many-words: its log ends, and the run says so' says 'n0: its log is full'
 	check 'many-words: what comes behind is heard' logged n1 'the end: 0 lines'

@@ -2,7 +2,7 @@
 #
 # `make valgrind`: runs every node, and eddy itself, under valgrind's memcheck for
 # some seconds. A test kills its nodes, which hides leaks. So each node gets the
-# same input a second time, and ends by itself.
+# same input a second time, and ends by itself. NODES='one another' runs only some.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -14,13 +14,11 @@ memcheck() {
 	valgrind --quiet --error-exitcode=99 --leak-check=full --show-leak-kinds=definite,indirect,possible "$@"
 }
 
-# Prints flags for nodes that promise less than the workload demands by default, or not as soon.
+# Prints flags for nodes that promise less than the workload demands by default, as their cases say, or not as soon.
 model() {
+	"$build/bin/eddy" cases --list --brief --no-broken --node "$1" | grep -o -m 1 -e '--consistency-models [^ ]*'
 	case $1 in
-	*-mvcc) echo --consistency-models strong-snapshot-isolation ;;
-	*-hat) echo --consistency-models causal-cerone ;;
-	register-chord | register-dynamo | bank-saga) echo --consistency-models eventual --recovery 10 --liveness 60 ;;
-	bank-2pc) echo --recovery 10 --liveness 60 ;;
+	register-chord | register-dynamo | bank-saga | bank-2pc) echo --recovery 10 --liveness 60 ;;
 	bank-3pc) echo --recovery 10 --liveness 60 --nemesis duplicate -- --delay-ms 2000 ;;
 	election-* | members-*) echo --recovery 10 ;;
 	esac
@@ -58,7 +56,7 @@ check_node() {
 	fi
 }
 
-for path in nodes/*.c; do
+for path in ${NODES:-nodes/*.c}; do
 	node=$(basename "$path" .c)
 	# The name of a node begins with its workload: the longest one that fits.
 	workload=$(for folder in workloads/*/; do basename "$folder"; done |
