@@ -230,6 +230,6 @@ if ! $table_only; then
 	done
 	parts_to_run >"$scratch/waiting"
 	echo "$(wc -l <"$scratch/waiting") of $(wc -l <"$scratch/chosen") parts have yet to pass on $PART_VERSION."
-	run_parts "$processors" <"$scratch/waiting"
+	run_parts $((processors + 1)) <"$scratch/waiting" # some parts mostly wait
 fi
 print_table
