@@ -4,7 +4,7 @@
  */
 #include "../spread.h"
 
-#define BATCH 4
+#define BATCH 5 /* writes in a message: they fit into the 160 bytes of the last stage */
 
 enum { BUG_ALONE = 2, BUG_SENDS_ONCE = 3, BUG_WRITE_BY_WRITE = 5, BUG_NO_DISK = 6, BUG_ALL_AT_ONCE = 8 };
 enum { STAMP, WRITES, KEY, VALUE };
