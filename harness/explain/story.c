@@ -41,13 +41,22 @@ story_message(struct story *story, const struct trace_message *message)
 	story->message_count++;
 }
 
+static const char *
+fact_sentence(const struct story *story, const struct story_fact *fact)
+{
+	if (fact->time == STORY_UNTIMED)
+		return fact->text;
+	return arena_printf(story->arena, "At %s %s", story_time(story->arena, fact->time), fact->text);
+}
+
 static void
 add_fact(struct story *story, int64_t time, const char *text)
 {
+	const char *sentence = fact_sentence(story, &(struct story_fact){time, text});
 	size_t at = story->fact_count;
 
 	for (size_t i = 0; i < story->fact_count; i++)
-		if (strcmp(story->facts[i].text, text) == 0)
+		if (strcmp(fact_sentence(story, &story->facts[i]), sentence) == 0)
 			return;
 	if (story->fact_count == STORY_FACTS)
 		return;
@@ -55,21 +64,19 @@ add_fact(struct story *story, int64_t time, const char *text)
 		story->facts[at] = story->facts[at - 1];
 	story->facts[at] = (struct story_fact){time, text};
 	story->fact_count++;
-	story->observed = story->facts[0].text;
+	story->observed = fact_sentence(story, &story->facts[0]);
 	for (size_t i = 1; i < story->fact_count; i++)
-		story_printf(story, observed, "%s\n%s", story->observed, story->facts[i].text);
+		story_printf(story, observed, "%s\n%s", story->observed, fact_sentence(story, &story->facts[i]));
 }
 
 void
 story_at(struct story *story, int64_t ns, const char *fmt, ...)
 {
 	va_list ap;
-	const char *text;
 
 	va_start(ap, fmt);
-	text = arena_vprintf(story->arena, fmt, ap);
+	add_fact(story, ns, arena_vprintf(story->arena, fmt, ap));
 	va_end(ap);
-	add_fact(story, ns, arena_printf(story->arena, "At %s %s", story_time(story->arena, ns), text));
 }
 
 void
@@ -78,7 +85,7 @@ story_add(struct story *story, const char *fmt, ...)
 	va_list ap;
 
 	va_start(ap, fmt);
-	add_fact(story, INT64_MAX, arena_vprintf(story->arena, fmt, ap));
+	add_fact(story, STORY_UNTIMED, arena_vprintf(story->arena, fmt, ap));
 	va_end(ap);
 }
 
@@ -170,6 +177,19 @@ print_text(FILE *out, const char *label, const char *text)
 }
 
 static void
+print_lines(FILE *out, const char *label, const char *text)
+{
+	for (; text != NULL && *text != '\0'; label = "") {
+		size_t length = strcspn(text, "\n");
+
+		fprintf(out, "  %-*s", MARGIN - 2, label);
+		print_plain(out, text, length);
+		putc('\n', out);
+		text += length + (text[length] == '\n');
+	}
+}
+
+static void
 print_op(const struct story *story, size_t i, FILE *out)
 {
 	const struct op *op = story->ops[i];
@@ -220,4 +240,6 @@ story_print(const struct story *story, const struct trace *trace, FILE *out)
 		print_op(story, i, out);
 	for (size_t i = 0; i < story->message_count; i++)
 		print_message(trace, story->messages[i], i == 0 ? "messages" : "", out);
+	print_lines(out, "printed", story->printed);
+	print_text(out, "hint", story->hint);
 }

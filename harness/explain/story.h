@@ -11,6 +11,7 @@
 #define STORY_MESSAGES 12
 #define STORY_OPS      8
 #define STORY_FACTS    16
+#define STORY_UNTIMED  INT64_MAX
 
 /* Texts live as long as the history. NULL: there is nothing to say. */
 struct story {
@@ -20,6 +21,8 @@ struct story {
 	const char *seen;
 	const char *cause;      /* what experiments have shown that the failure needs; nothing else is called a cause */
 	const char *observed;   /* facts from the history and the messages, which blame nobody: see story_at() */
+	const char *printed;    /* a few lines that a node wrote, such as a traceback: shown as they are */
+	const char *hint;       /* the usual mistake behind exactly this evidence, and its remedy */
 	int64_t from_ns, to_ns; /* a failure that lasts, such as a stall, on the history's clock; equal: it does not */
 	const struct op *ops[STORY_OPS]; /* the operations concerned: completions, or invocations without one */
 	size_t op_count;
@@ -28,9 +31,9 @@ struct story {
 	size_t message_count;
 	const char *culprit; /* the node that the story is mostly about; the mistake may be another's */
 	struct story_fact {
-		int64_t time;
-		const char *text;
-	} facts[STORY_FACTS]; /* the sentences of `observed`, by time */
+		int64_t time;     /* STORY_UNTIMED: it has none */
+		const char *text; /* without its time */
+	} facts[STORY_FACTS];     /* the sentences of `observed`, by time */
 	size_t fact_count;
 };
 

@@ -15,6 +15,11 @@ const char *report_verdict(struct arena *, const struct run *);
 void report_figures(struct buffer *, const char *checker, const struct value *result);
 
 /*
+ * Explains a run that is not valid, however it has ended. The story must be empty but for its arena and its cause. The
+ * trace may be empty. Returns false if nothing is known beyond the verdict.
+ */
+bool report_explain(struct story *, const struct run *, const struct test_options *, const struct trace *);
+/*
  * Explains the run if it is not valid (why.h), with its `cause`, writes that to `out` unless it is NULL, and adds pages
  * to a run that was stored (pages.h). A simulation that was not stored is done once more, to learn its messages.
  */

@@ -107,8 +107,7 @@ report_own_verdict(const struct run *run, const struct test_options *options, co
 	trace_free(&own);
 }
 
-/* For the page. The run's own report has said the same on the terminal. */
-static const struct story *
+static void
 tell_claim(struct story *story, const struct claims *claims)
 {
 	const struct claim *sides = claims->sides;
@@ -118,7 +117,20 @@ tell_claim(struct story *story, const struct claims *claims)
 	story_printf(story, seen, "At %s %s claimed %s.\nAt %s %s claimed %s, which ended the run.",
 	    story_time(story->arena, sides[0].time), sides[0].node, sides[0].value,
 	    story_time(story->arena, sides[1].time), sides[1].node, sides[1].value);
-	return story;
+}
+
+bool
+report_explain(
+    struct story *story, const struct run *run, const struct test_options *options, const struct trace *trace)
+{
+	const struct evidence evidence = {&options->workload->explain, &run->history, run->results, trace};
+
+	if (run->results == NULL)
+		return false;
+	if (run->claims.broken == NULL)
+		return why_explain(story, &evidence, NULL);
+	tell_claim(story, &run->claims);
+	return true;
 }
 
 /* `eddy why` cannot repeat the experiments, so their result is kept. */
@@ -147,7 +159,6 @@ report_story(const struct run *run, const struct test_options *options, FILE *ou
 	struct trace trace = {.limit = failed ? TRACE_MESSAGES_MAX : SCENE_MESSAGES, .brief = !failed};
 	struct arena arena = {0};
 	struct story story = {.arena = &arena, .cause = run->cause};
-	const struct evidence evidence = {&options->workload->explain, &run->history, run->results, &trace};
 	struct recording recording = recording_of(run, options, &trace, report_verdict(&arena, run));
 	struct buffer error = {0};
 	FILE *file = stored || explained ? open_messages(run, options) : NULL;
@@ -156,12 +167,12 @@ report_story(const struct run *run, const struct test_options *options, FILE *ou
 		trace_read(&trace, file, &error); /* what was read before an error still counts */
 		fclose(file);
 	}
-	if (explained && why_explain(&story, &evidence, NULL))
+	if (failed && (stored || out != NULL) && report_explain(&story, run, options, &trace))
 		recording.story = &story;
+	/* The run's own report has told of a broken claim. */
 	if (out != NULL)
-		story_print(recording.story != NULL ? &story : &(struct story){.cause = run->cause}, &trace, out);
-	if (run->claims.broken != NULL)
-		recording.story = tell_claim(&story, &run->claims);
+		story_print(
+		    explained && recording.story != NULL ? &story : &(struct story){.cause = run->cause}, &trace, out);
 	if (stored && run->cause != NULL)
 		store_cause(run);
 	if (stored)
