@@ -658,6 +658,8 @@ const struct flag flags[] = {
 	"store results in DIR/<workload>/<time> [store in test, nowhere in sim]"},
     {"quiet", 'q', IN_RUN, NULL, parse_bool, AT(test.quiet), 0, 0,
 	"print no progress, and only the verdict at the end"},
+    {"verbose", 'v', IN_RUN, NULL, parse_bool, AT(test.verbose), 0, 0,
+	"print all details of a failure, also on a terminal"},
     {"help", 'h', IN_ALL, NULL, parse_ignored, 0, 0, 0, "print this help"},
     /* elle-cli's flags for forms that eddy recognises by itself, and for plots and time-outs that it does not have. */
     {"format", 'f', IN_CHECK, "FORMAT", parse_ignored, 0, 0, 0, NULL},

@@ -176,11 +176,11 @@ is_flag(const char *word, const char *name)
 static bool
 is_about_runs(const char *word)
 {
-	static const char *const names[] = {
-	    "seed", "seeds", "swarm", "jobs", "failures", "time-budget", "summary", "junit", "store", "quiet", NULL};
+	static const char *const names[] = {"seed", "seeds", "swarm", "jobs", "failures", "time-budget", "summary",
+	    "junit", "store", "quiet", "verbose", NULL};
 
 	if (word[1] != '-')
-		return word[1] == 'q';
+		return word[1] == 'q' || word[1] == 'v';
 	for (const char *const *name = names; *name != NULL; name++)
 		if (is_flag(word, *name))
 			return true;

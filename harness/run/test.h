@@ -50,6 +50,7 @@ struct test_options {
 	/* What eddy shows and stores. */
 	bool log_net_send, log_net_recv;
 	bool quiet;
+	bool verbose;          /* print all details of a failure, also on a terminal */
 	bool called_maelstrom; /* also print and store what Maelstrom does (jepsen_log.h, harness/report/pages.h) */
 	bool trace;            /* print every event of a simulation */
 	const char *store;     /* the directory that keeps the results of runs; NULL: store nothing */
