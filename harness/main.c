@@ -70,17 +70,19 @@ list(int argc, char *argv[])
 static int
 usage(FILE *out)
 {
-	fputs("usage: eddy test  -w WORKLOAD --bin FILE [flags] [--] [arguments]      real processes, real time\n"
-	      "       eddy sim   -w WORKLOAD --node PROGRAM [flags] [--] [arguments]  linked-in nodes, virtual time\n"
-	      "       eddy sim   -w WORKLOAD --bin FILE [flags] [--] [arguments]      real processes, virtual time\n"
-	      "       eddy build [-o FILE] NODE.c                                     compile a node in C\n"
-	      "       eddy check [-w WORKLOAD] [flags] HISTORY...                     judge histories\n"
-	      "       eddy why   [RUN] [VALUE]                                        why a stored run failed\n"
-	      "       eddy serve [--store DIR]                                        stored runs in a browser\n"
-	      "       eddy cases [flags]                                              run the table of cases\n"
-	      "       eddy lab   [start LAB | hint | list | grade CLASS]              a course that marks itself\n"
-	      "       eddy list                                                       workloads and programs\n"
-	      "       eddy COMMAND --help\n",
+	fputs(
+	    "usage: eddy glomers 3c ./my-node                                       a challenge of the Gossip Glomers\n"
+	    "       eddy test  -w WORKLOAD --bin FILE [flags] [--] [arguments]      real processes, real time\n"
+	    "       eddy sim   -w WORKLOAD --node PROGRAM [flags] [--] [arguments]  linked-in nodes, virtual time\n"
+	    "       eddy sim   -w WORKLOAD --bin FILE [flags] [--] [arguments]      real processes, virtual time\n"
+	    "       eddy build [-o FILE] NODE.c                                     compile a node in C\n"
+	    "       eddy check [-w WORKLOAD] [flags] HISTORY...                     judge histories\n"
+	    "       eddy why   [RUN] [VALUE]                                        why a stored run failed\n"
+	    "       eddy serve [--store DIR]                                        stored runs in a browser\n"
+	    "       eddy cases [flags]                                              run the table of cases\n"
+	    "       eddy lab   [start LAB | hint | list | grade CLASS]              a course with automatic grading\n"
+	    "       eddy list                                                       workloads and programs\n"
+	    "       eddy COMMAND --help\n",
 	    out);
 	return out == stdout ? 0 : EXIT_ARGUMENTS;
 }
@@ -152,6 +154,8 @@ dispatch(int argc, char *argv[])
 		return serve_main(argc - 1, argv + 1);
 	if (strcmp(command, "lab") == 0)
 		return lab_main(argc - 1, argv + 1);
+	if (strcmp(command, "glomers") == 0)
+		return glomers_main(argc - 1, argv + 1);
 	if (strcmp(command, "cases") == 0)
 		return cases_main(argc - 1, argv + 1);
 	if (strcmp(command, "list") == 0 && argc == 3 && strcmp(argv[2], "--help") == 0)

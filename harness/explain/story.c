@@ -130,9 +130,8 @@ story_list(struct arena *arena, const char *const *names, size_t count)
 
 /* ---- printing ------------------------------------------------------------------------ */
 
-/* What nodes wrote is shown as text, whatever a terminal would do with it. */
-static void
-print_plain(FILE *out, const char *text, size_t length)
+void
+story_print_plain(FILE *out, const char *text, size_t length)
 {
 	for (size_t i = 0; i < length; i++)
 		putc(iscntrl((unsigned char)text[i]) ? '?' : text[i], out);
@@ -149,30 +148,33 @@ word_length(const char *text)
 	return length;
 }
 
-/* Breaks the text between words and at its own newlines, and indents all lines but the first. */
+void
+story_print_wrapped(FILE *out, const char *text, int margin, int width)
+{
+	for (int column = margin; *text != '\0';) {
+		size_t word = word_length(text);
+
+		if (column > margin && column + 1 + (int)word > width) {
+			fprintf(out, "\n%*s", margin, "");
+			column = margin;
+		}
+		if (column > margin)
+			putc(' ', out);
+		story_print_plain(out, text, word);
+		column += (int)word + (column > margin);
+		if (text[word] == '\n')
+			column = width;
+		text += word + (text[word] != '\0');
+	}
+}
+
 static void
 print_text(FILE *out, const char *label, const char *text)
 {
-	int column = 0;
-
 	if (text == NULL)
 		return;
 	fprintf(out, "  %-*s", MARGIN - 2, label);
-	while (*text != '\0') {
-		size_t word = word_length(text);
-
-		if (column > 0 && column + 1 + (int)word > TEXT_WIDTH) {
-			fprintf(out, "\n%*s", MARGIN, "");
-			column = 0;
-		}
-		if (column > 0)
-			putc(' ', out);
-		print_plain(out, text, word);
-		column += (int)word + (column > 0);
-		if (text[word] == '\n')
-			column = TEXT_WIDTH;
-		text += word + (text[word] != '\0');
-	}
+	story_print_wrapped(out, text, MARGIN, MARGIN + TEXT_WIDTH);
 	putc('\n', out);
 }
 
@@ -183,7 +185,7 @@ print_lines(FILE *out, const char *label, const char *text)
 		size_t length = strcspn(text, "\n");
 
 		fprintf(out, "  %-*s", MARGIN - 2, label);
-		print_plain(out, text, length);
+		story_print_plain(out, text, length);
 		putc('\n', out);
 		text += length + (text[length] == '\n');
 	}
@@ -201,7 +203,7 @@ print_op(const struct story *story, size_t i, FILE *out)
 		fprintf(out, "%s%zu: ", story->numbered, i + 1);
 	fprintf(out, "process %" PRId64 "%s%s %s ", op->process, op->node != NULL ? " at " : "",
 	    op->node != NULL ? op->node : "", op->f);
-	print_plain(out, text.bytes, text.length);
+	story_print_plain(out, text.bytes, text.length);
 	fprintf(out, "%s\n", op->type == OP_OK ? "" : op->type == OP_FAIL ? " (failed)" : " (outcome unknown)");
 	buffer_free(&text);
 }
@@ -214,7 +216,7 @@ print_message(const struct trace *trace, const struct trace_message *m, const ch
 	trace_excerpt(&text, m, BODY_MAX);
 	fprintf(out, "  %-*s%9.3f s  %-3s -> %-4s ", MARGIN - 2, label, (double)m->sent_ns / S_NS,
 	    trace_name(trace, m->src), trace_name(trace, m->dest));
-	print_plain(out, text.bytes, text.length);
+	story_print_plain(out, text.bytes, text.length);
 	if (m->untrue)
 		fputs("  a lie", out);
 	if (m->old)

@@ -61,7 +61,11 @@ const char *story_value(struct arena *, const struct value *);
 /* Names joined as in a sentence: "n1, n2 and n3". Of many only the first are named: "n1, n2, n3 and 20 others". */
 const char *story_list(struct arena *, const char *const *names, size_t count);
 
-/* Prints the story. The trace is needed only if the story has messages. */
+/* Prints text that a node may have written, with '?' for whatever a terminal would not just show. */
+void story_print_plain(FILE *, const char *text, size_t length);
+/* The same from column `margin` on, broken between words and at newlines into lines of `width` columns. */
+void story_print_wrapped(FILE *, const char *text, int margin, int width);
+/* Prints the whole story, with a label for each part. The trace is needed only if the story has messages. */
 void story_print(const struct story *, const struct trace *, FILE *);
 
 #endif

@@ -6,7 +6,11 @@
 #include "folder.h"
 #include "harness/exit.h"
 #include "harness/report/report.h"
+#include "harness/report/screen.h"
 #include "harness/run/workload.h"
+#include "harness/search/scenario.h"
+
+#define REPLAY "replay.sh"
 
 void
 attempt_add(struct shell_words *words, char *const *list)
@@ -92,11 +96,33 @@ judge_valid(const struct submission *s, const struct stage *stage, const struct 
 	return story.title;
 }
 
+/* The flags of a stage are too many for a screen, so they go into a script. A class gets no files, only the text. */
+static void
+offer_replay(
+    const struct submission *s, const struct stage *stage, const struct options *options, struct screen *screen)
+{
+	struct buffer text = {0};
+
+	if (stage->task == TASK_BREAK) {
+		screen_add(
+		    screen, SCREEN_REPLAY, scenario_command(s->arena, folder_path(s->arena, s->out, "scenario"), NULL));
+	} else if (s->confine == NULL) {
+		options_command(options, options->test.seed, &text);
+		folder_write(s->arena, s->out, REPLAY, arena_printf(s->arena, "%s\n", buffer_string(&text)));
+		text.length = 0;
+		buffer_append_string(&text, "sh ");
+		shell_words_quote(&text, folder_path(s->arena, s->out, REPLAY));
+		screen_add(screen, SCREEN_REPLAY, buffer_string(&text));
+	}
+	buffer_free(&text);
+}
+
 const char *
 attempt_run(const struct submission *s, const struct stage *stage, const struct test_case *line,
     struct options *options, enum verdict *verdict)
 {
 	struct test_options *test = &options->test;
+	struct screen findings = {0};
 	struct trace trace = {0};
 	const char *why;
 	struct run run;
@@ -106,6 +132,8 @@ attempt_run(const struct submission *s, const struct stage *stage, const struct 
 	folder_remove(test->store);
 	run_test(&run, test);
 	attempt_check_workload(test->workload);
+	offer_replay(s, stage, options, &findings);
+	run.findings = &findings;
 	*verdict = run.crashed ? VERDICT_UNKNOWN : run.verdict;
 	why = !run.crashed && run.results != NULL ? read_trace(s->arena, &run, &trace) : NULL;
 	if (why == NULL && run_exit_status(&run) == 0)
@@ -114,5 +142,6 @@ attempt_run(const struct submission *s, const struct stage *stage, const struct 
 		why = attempt_explain(s, stage, options, &run, &trace);
 	trace_free(&trace);
 	run_free(&run);
+	screen_free(&findings);
 	return why;
 }

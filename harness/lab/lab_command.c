@@ -1,6 +1,7 @@
 /* Parses the command line of `eddy lab`. */
 #include "lab_command.h"
 
+#include <ctype.h>
 #include <err.h>
 #include <getopt.h>
 #include <stdio.h>
@@ -11,6 +12,7 @@
 #include "folder.h"
 #include "harness/exit.h"
 #include "harness/options/options.h"
+#include "harness/os/home.h"
 #include "harness/os/os.h"
 #include "harness/report/junit.h"
 #include "harness/run/registry.h"
@@ -25,14 +27,13 @@
 static const char usage[] =
     "usage: eddy lab list                   the labs, week by week\n"
     "       eddy lab start LAB              makes a folder with the page, a skeleton and a helper\n"
-    "       eddy lab                        in that folder: runs the stages, and marks them\n"
-    "       eddy lab hint                   a hint for that stage\n"
-    "       eddy lab grade CLASS --lab LAB  marks a class: a folder or an archive, as platforms export it\n"
-    "       eddy lab --lab glomers --bin FILE [--stage 3c] [-- arguments]\n"
-    "                                       marks any program for Maelstrom on the Gossip Glomers\n"
+    "       eddy lab                        in that folder: runs the stages, and gives points\n"
+    "       eddy lab hint                   a hint for the stage that has failed\n"
+    "       eddy lab grade CLASS --lab LAB  grades a class: a folder or an archive, as platforms export it\n"
     "\n"
     "  --lang NAME            start: python (the default), c, go or javascript\n"
     "  --stage N              only this stage, even if it is locked\n"
+    "  -v, --verbose          all details of a failure, in place of one screen\n"
     "  --pay                  hint: also the last one, which costs a fifth of the stage's points\n"
     "  --in DIR               the student's folder, in place of the current one\n"
     "  --out DIR              the folder to create, in place of LAB, " SUBMISSION_RESULTS " or marks\n"
@@ -46,10 +47,32 @@ static const char usage[] =
     "  --jobs N               runs at a time, or for grade submissions (one for each processor)\n"
     "  --rates N              with --stage: does N runs of each line `run`, and counts those that fail\n"
     "  --run N                with --rates: only the Nth line `run` of the stage\n"
-    "  --bin FILE             glomers: the program\n"
-    "  --real                 glomers: runs it in real time, even if it could be simulated\n"
-    "  --search SECONDS       glomers: real time for each search behind the mark (20); 0: none\n"
-    "  --junit FILE           also writes the outcome as JUnit's XML\n";
+    "  --junit FILE           also writes the outcome as JUnit's XML\n"
+    "\n"
+    "`eddy lab --lab glomers --stage 3c --bin FILE` is another way to write `eddy glomers 3c FILE`.\n";
+
+static const char glomers_usage[] =
+    "usage: eddy glomers [CHALLENGE] PROGRAM [flags] [-- arguments of the program]\n"
+    "\n"
+    "Tests a program in any language on Fly.io's Gossip Glomers, " TRACK_PAGES "\n"
+    "\n"
+    "  eddy glomers 3c ./my-node         one challenge, and further tests if it is passed\n"
+    "  eddy glomers 3 python3 node.py    3a to 3e, a line for each\n"
+    "  eddy glomers ./my-node            all challenges whose requests the program answers\n"
+    "\n"
+    "The challenges: 1 (echo), 2 (unique ids), 3a to 3e (broadcast), 4 (a counter), 5a to 5c (a log),\n"
+    "6a to 6c (transactions).\n"
+    "\n"
+    "  -v, --verbose          all commands, and all details of a failure\n"
+    "  --real                 runs the program in real time, even if it could be simulated\n"
+    "  --search SECONDS       real time for each further test (20); 0: there are none\n"
+    "  --seeds SECRET         draws the seed from this text, in place of 1\n"
+    "  --out DIR              the folder to create, in place of " SUBMISSION_RESULTS "/" TRACK_NAME "\n"
+    "  --stage-limit SECONDS  real time for one simulation (1800)\n"
+    "  --jobs N               runs at a time (one for each processor)\n"
+    "  --junit FILE           also writes the outcome as JUnit's XML\n"
+    "\n"
+    "Exit status: 0 passed, 1 failed, 254 bad arguments.\n";
 
 static const struct option flags[] = {{"lang", required_argument, NULL, 'g'}, {"stage", required_argument, NULL, 's'},
     {"pay", no_argument, NULL, 'p'}, {"in", required_argument, NULL, 'i'}, {"out", required_argument, NULL, 'o'},
@@ -59,7 +82,8 @@ static const struct option flags[] = {{"lang", required_argument, NULL, 'g'}, {"
     {"jobs", required_argument, NULL, 'j'}, {"junit", required_argument, NULL, 'x'},
     {"minimise-budget", required_argument, NULL, 'm'}, {"rates", required_argument, NULL, 'r'},
     {"run", required_argument, NULL, 'u'}, {"bin", required_argument, NULL, 'B'}, {"real", no_argument, NULL, 'R'},
-    {"search", required_argument, NULL, 'S'}, {"help", no_argument, NULL, 'h'}, {0}};
+    {"search", required_argument, NULL, 'S'}, {"verbose", no_argument, NULL, 'v'}, {"help", no_argument, NULL, 'h'},
+    {0}};
 
 struct arguments {
 	const char *given[128]; /* the value of each flag, by its letter above; NULL: it was not given */
@@ -185,7 +209,9 @@ glomers(struct submission *s, const struct arguments *a)
 			    : number_of("--search", search, STAGE_LIMIT_S_MAX, SEARCH_S)};
 
 	if (entrant.bin == NULL)
-		errx(EXIT_ARGUMENTS, "the lab " TRACK_NAME " needs your program: --bin ./my-node");
+		errx(EXIT_ARGUMENTS, "this needs your program: " TRACK_USAGE);
+	if (!home_is_maelstrom())
+		s->eddy = os_arguments[0]; /* the commands that runs print begin as the user's did */
 	return track_mark(&entrant, a->given['s']);
 }
 
@@ -195,7 +221,7 @@ static const struct subcommand {
 	const char *flags;   /* their letters */
 	int (*run)(struct submission *, const struct arguments *);
 } subcommands[] = {
-    {"", NULL, "siolenbctxjrum", mark},
+    {"", NULL, "siolenbctxjrumv", mark},
     {"list", NULL, "", list},
     {"start", "the name of a lab from `eddy lab list`", "go", start},
     {"hint", NULL, "spi", hint},
@@ -203,9 +229,21 @@ static const struct subcommand {
     {0},
 };
 
-static const struct subcommand track_command = {"", NULL, "soletxjBRS", glomers};
+static const struct subcommand track_command = {"", NULL, "soletxjBRSv", glomers};
 
 /* ---- the command line --------------------------------------------------------------- */
+
+static void
+check_flags(const struct arguments *a, const struct subcommand *c)
+{
+	for (const struct option *flag = flags; flag->name != NULL; flag++) {
+		if (a->given[flag->val] != NULL && strchr(c->flags, flag->val) == NULL)
+			errx(EXIT_ARGUMENTS, "--%s is not for this command: see `eddy %s --help`", flag->name,
+			    c == &track_command ? TRACK_NAME : "lab");
+		if (a->given[flag->val] != NULL && a->given[flag->val][0] == '\0')
+			errx(EXIT_ARGUMENTS, "--%s needs a value that is not empty", flag->name);
+	}
+}
 
 static const struct subcommand *
 choose(struct arguments *a, char *const words[], char *const *end)
@@ -220,18 +258,12 @@ choose(struct arguments *a, char *const words[], char *const *end)
 	if (*name == '\0' && a->given['l'] != NULL && strcmp(a->given['l'], TRACK_NAME) == 0)
 		c = &track_command;
 	else if (a->given['B'] != NULL)
-		errx(EXIT_ARGUMENTS,
-		    "--bin is for `eddy lab --lab " TRACK_NAME "`; other labs build the node in your folder");
+		errx(EXIT_ARGUMENTS, "--bin is for `eddy " TRACK_NAME "`; labs build the node in your folder");
 	if (c->operand != NULL && (a->operand = *words++) == NULL)
 		errx(EXIT_ARGUMENTS, "lab %s needs %s", name, c->operand);
 	if (words < end)
 		errx(EXIT_ARGUMENTS, "'%s' is one word too many: see `eddy lab --help`", *words);
-	for (const struct option *flag = flags; flag->name != NULL; flag++) {
-		if (a->given[flag->val] != NULL && strchr(c->flags, flag->val) == NULL)
-			errx(EXIT_ARGUMENTS, "--%s is not for this command: see `eddy lab --help`", flag->name);
-		if (a->given[flag->val] != NULL && a->given[flag->val][0] == '\0')
-			errx(EXIT_ARGUMENTS, "--%s needs a value that is not empty", flag->name);
-	}
+	check_flags(a, c);
 	return c;
 }
 
@@ -248,6 +280,7 @@ run(const struct subcommand *command, const struct arguments *a)
 	    .node = a->given['n'],
 	    .bug = a->given['b'],
 	    .junit = a->given['x'],
+	    .verbose = a->given['v'] != NULL,
 	    .jobs = number_of("--jobs", a->given['j'], JOBS_MAX, os_processors()),
 	    .limit_s = number_of("--stage-limit", a->given['t'], STAGE_LIMIT_S_MAX, STAGE_LIMIT_S)};
 	int status;
@@ -261,22 +294,59 @@ run(const struct subcommand *command, const struct arguments *a)
 	return status;
 }
 
+/* Reads the flags, and moves all other words to argv[optind] and on. Exits after --help, or at an unknown flag. */
+static void
+read_flags(struct arguments *a, int argc, char *argv[], const char *help)
+{
+	int letter;
+
+	while ((letter = getopt_long(argc, argv, "hv", flags, NULL)) != -1) {
+		if (letter == 'h' || letter == '?') {
+			fputs(help, letter == 'h' ? stdout : stderr);
+			exit(letter == 'h' ? 0 : EXIT_ARGUMENTS);
+		}
+		a->given[letter] = optarg != NULL ? optarg : "yes";
+	}
+}
+
 int
 lab_main(int argc, char *argv[])
 {
 	struct arguments a = {0};
-	int letter, dashes = 1;
+	int dashes = 1;
 
 	while (dashes < argc && strcmp(argv[dashes], "--") != 0)
 		dashes++;
-	while ((letter = getopt_long(argc, argv, "h", flags, NULL)) != -1) {
-		if (letter == 'h' || letter == '?') {
-			fputs(usage, letter == 'h' ? stdout : stderr);
-			return letter == 'h' ? 0 : EXIT_ARGUMENTS;
-		}
-		a.given[letter] = optarg != NULL ? optarg : "yes";
-	}
+	read_flags(&a, argc, argv, usage);
 	/* getopt_long() has moved all other words in front of those behind "--". */
 	a.program = argv + MAX(optind, MIN(dashes + 1, argc));
 	return run(choose(&a, argv + optind, a.given['B'] != NULL ? a.program : argv + argc), &a);
+}
+
+/* A challenge is "3" or "3c". A program with such a name has a path. */
+static bool
+names_challenge(const char *word)
+{
+	return isdigit((unsigned char)word[0]) && strpbrk(word, "/.") == NULL;
+}
+
+int
+glomers_main(int argc, char *argv[])
+{
+	struct arguments a = {0};
+	char *const *words;
+
+	read_flags(&a, argc, argv, glomers_usage);
+	words = argv + optind;
+	if (a.given['s'] == NULL && *words != NULL && names_challenge(*words))
+		a.given['s'] = *words++;
+	if (a.given['B'] == NULL && *words == NULL && a.given['s'] == NULL) {
+		fputs(glomers_usage, stderr);
+		return EXIT_ARGUMENTS;
+	}
+	if (a.given['B'] == NULL && *words != NULL)
+		a.given['B'] = *words++;
+	a.program = words;
+	check_flags(&a, &track_command);
+	return run(&track_command, &a);
 }

@@ -4,5 +4,7 @@
 
 /* argv[0] is "lab". Returns the exit status. */
 int lab_main(int argc, char *argv[]);
+/* The same for `eddy glomers`. */
+int glomers_main(int argc, char *argv[]);
 
 #endif

@@ -13,7 +13,9 @@
 #include "harness/exit.h"
 #include "harness/outside/outside.h"
 #include "harness/report/junit.h"
+#include "harness/report/screen.h"
 #include "harness/search/in_child.h"
+#include "harness/search/minimise.h"
 #include "memory.h"
 
 #define REASON_MAX 300 /* bytes */
@@ -191,37 +193,78 @@ record(struct sheet *sheet, const struct submission *s, const struct row *row)
 				     .details = failed ? row->details : NULL});
 }
 
-/* This takes some seconds, so it comes when all else is printed. Nothing of it counts for the marks. */
-static void
-print_cause(const struct submission *s)
+/* Minimises the first failure, which takes some seconds, and returns its story. Nothing of it counts for the marks. */
+static const char *
+find_cause(const struct submission *s)
 {
 	struct attempt a = {.submission = s, .stage = s->failed->stage, .fn = attempt_cause, .output = CAUSE};
 	const char *why, *text;
 
+	fflush(stdout);
 	in_child_run(attempt_in_child, &a, false);
-	if ((text = folder_text(s->arena, s->out, CAUSE, &why)) != NULL && *text != '\0')
-		printf("\n%s", printable(s->arena, text, false));
+	text = folder_text(s->arena, s->out, CAUSE, &why);
+	return text != NULL ? printable(s->arena, text, false) : "";
+}
+
+static bool
+has_logs(struct arena *arena, const char *logs)
+{
+	struct stat status;
+
+	if (folder_type(logs) != S_IFDIR)
+		return false;
+	for (char **name = folder_names(arena, logs, S_IFREG); *name != NULL; name++)
+		if (stat(folder_path(arena, logs, *name), &status) == 0 && status.st_size > 0)
+			return true;
+	return false;
+}
+
+bool
+submission_print_screen(const struct submission *s, const char *store)
+{
+	const char *run = folder_path(s->arena, store, MINIMISE_STORE "/latest"), *logs;
+	struct screen screen = {0};
+
+	if (!screen_load(&screen, run) && !screen_load(&screen, run = folder_path(s->arena, store, "latest")))
+		return false;
+	if (has_logs(s->arena, logs = folder_path(s->arena, run, "node-logs")))
+		screen_add(&screen, SCREEN_LOGS, logs);
+	screen_print(&screen, stdout);
+	screen_free(&screen);
+	return true;
+}
+
+/* Prints what has come of the stage that is shown. */
+static void
+print_stage(const struct sheet *sheet, const struct submission *s)
+{
+	const char *store = folder_path(s->arena, s->out, ATTEMPT_RUNS), *run = folder_path(s->arena, store, "latest");
+	const char *cause = "";
+
+	putchar('\n');
+	if (s->minimise_s > 0 && sheet->failures > 0 && s->failed->stage == sheet->shown.stage)
+		cause = find_cause(s);
+	if (!s->verbose && submission_print_screen(s, store))
+		return;
+	fputs(sheet->shown.details, stdout);
+	if (folder_has(s->arena, run, "report.html"))
+		printf("Diagram  %s/report.html\n", run);
+	if (folder_has(s->arena, run, "node-logs"))
+		printf("Logs     %s/node-logs\n", run);
+	if (*cause != '\0')
+		printf("\n%s", cause);
 }
 
 static void
 print_end(struct sheet *sheet, const struct submission *s)
 {
-	const char *run = folder_path(s->arena, s->out, ATTEMPT_RUNS "/latest");
-
 	if (sheet->locked.length > 0)
 		printf("   locked: %s\n", buffer_string(&sheet->locked));
 	if (sheet->failures > 1)
 		printf("\nWhat follows is about stage %d. For another one: eddy lab --stage N\n",
 		    sheet->shown.stage->number);
-	if (sheet->failures > 0 || s->only > 0) {
-		printf("\n%s", sheet->shown.details);
-		if (folder_has(s->arena, run, "report.html"))
-			printf("The run in pictures: %s/report.html\n", run);
-		if (folder_has(s->arena, run, "node-logs"))
-			printf("What the nodes printed: %s/node-logs/\n", run);
-	}
-	if (s->minimise_s > 0 && sheet->failures > 0 && s->failed->stage == sheet->shown.stage)
-		print_cause(s);
+	if (sheet->failures > 0 || s->only > 0)
+		print_stage(sheet, s);
 	printf("\n%d of %d points.%s\n", sheet->points, sheet->possible,
 	    sheet->failures > 0 && s->confine == NULL && s->node == NULL ? " For a hint: eddy lab hint" : "");
 }

@@ -28,6 +28,7 @@ struct submission {
 	const char *node;    /* a linked program in place of the student's */
 	const char *bug;     /* the number of its planted bug */
 	const char *junit;
+	bool verbose;              /* print all details of a failure, in place of its screen */
 	int only;                  /* the one stage to run */
 	int limit_s;               /* real time for a stage */
 	int jobs;                  /* runs at a time; for a class, submissions at a time */
@@ -63,6 +64,12 @@ void submission_start(struct submission *, const char *language);
  * Returns whether none failed.
  */
 bool submission_mark(struct submission *);
+
+/*
+ * Prints the screen of the failed run in a store (screen.h), or of the minimised one if there is one. Returns false,
+ * and prints nothing, if neither has a screen.
+ */
+bool submission_print_screen(const struct submission *, const char *store);
 
 /* ---- attempt_node.c ---- */
 

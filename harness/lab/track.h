@@ -17,7 +17,7 @@
 #include "submission.h"
 
 #define TRACK_NAME  "glomers"
-#define TRACK_USAGE "eddy lab --lab " TRACK_NAME " --stage 3c --bin ./my-node"
+#define TRACK_USAGE "eddy " TRACK_NAME " 3c ./my-node"
 #define TRACK_PAGES "https://fly.io/dist-sys/"
 
 #define TRACK_CHALLENGES_MAX 32

@@ -1,4 +1,5 @@
-/* Chooses the challenges, marks a program on them, and says what searches find behind the mark. */
+/* Chooses the challenges, marks a program on them, and says what further tests find. */
+#include <ctype.h>
 #include <err.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -10,10 +11,11 @@
 #include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
 #include "harness/report/junit.h"
+#include "harness/report/screen.h"
 #include "harness/vtime/vtime.h"
 #include "track.h"
 
-#define BREACHES_SHOWN 3
+#define WARNINGS_MAX 4
 
 struct marking {
 	const struct entrant *entrant;
@@ -43,9 +45,9 @@ static const char *
 verdict_words(const struct track_run *run)
 {
 	if (run->timed_out)
-		return "has not ended in time (--stage-limit)";
+		return "did not end in time (--stage-limit)";
 	if (run->results == NULL)
-		return "has crashed";
+		return "crashed";
 	return run->status == 0 ? "is valid" : run->status == 1 ? "is invalid" : "cannot be judged";
 }
 
@@ -81,31 +83,48 @@ mark_challenge(struct marking *m, const struct challenge *challenge)
 	return mark;
 }
 
-/* Names what Maelstrom lets pass, though it is wrong. */
 static void
-print_warnings(const struct value *results)
+add_warning(const char **all, const char *warning)
 {
-	const struct value *protocol = value_get(results, "protocol");
-	const struct value *all = protocol != NULL ? value_get(protocol, "warnings") : NULL;
+	int count = 0;
 
-	if (results_warning(results) != NULL)
-		printf("    Warning: %s.\n", results_warning(results));
-	for (size_t i = 0; value_is_sequence(all) && i < all->count && i < BREACHES_SHOWN; i++)
-		printf("    Warning: %s %s.\n", value_get(all->items[i], "node")->text,
-		    value_get(all->items[i], "cause")->text);
+	while (all[count] != NULL && strcmp(all[count], warning) != 0)
+		count++;
+	if (count < WARNINGS_MAX)
+		all[count] = warning;
 }
 
-static void
-print_run(struct marking *m, const struct trial *trial, const struct track_run *run)
+/* Returns what Maelstrom lets pass, though it is wrong: the gravest first, and NULL at the end. */
+static const char *const *
+warnings_of(struct arena *arena, const struct mark *mark)
 {
-	printf("  T%s: %s\n", outcome_words(m->arena, trial, run) + 1, run->command);
-	if (run->results != NULL)
-		print_warnings(run->results);
-	if (folder_has(m->arena, run->folder, "latest/report.html"))
-		printf("    In pictures: %s/latest/report.html\n", run->folder);
+	const char **all = arena_zero(arena, (WARNINGS_MAX + 1) * sizeof(*all));
+
+	for (int i = 0; i < mark->count && mark->runs[i].results != NULL; i++) {
+		const struct value *results = mark->runs[i].results, *protocol = value_get(results, "protocol");
+		const struct value *breaches = protocol != NULL ? value_get(protocol, "warnings") : NULL;
+
+		if (results_warning(results) != NULL)
+			add_warning(all, results_warning(results));
+		for (size_t k = 0; value_is_sequence(breaches) && k < breaches->count; k++)
+			add_warning(all, arena_printf(arena, "%s %s", value_get(breaches->items[k], "node")->text,
+					     value_get(breaches->items[k], "cause")->text));
+	}
+	return all;
 }
 
-/* ---- behind the mark ------------------------------------------------------------------- */
+/* Prints the screen of a run that has failed, or with -v all that it has printed. */
+static void
+print_failure(const struct marking *m, const struct track_run *run)
+{
+	const struct submission *s = m->entrant->submission;
+
+	putchar('\n');
+	if (s->verbose || !submission_print_screen(s, run->folder))
+		fputs(run->output, stdout);
+}
+
+/* ---- further tests --------------------------------------------------------------------- */
 
 static int64_t
 summary_number(const struct track_run *run, const char *key)
@@ -117,19 +136,20 @@ summary_number(const struct track_run *run, const char *key)
 
 /* Returns whether the search has found a run that fails. */
 static bool
-print_search(const struct trial *trial, const struct track_run *run)
+print_search(const struct marking *m, const struct trial *trial, const struct track_run *run)
 {
 	bool found = run->results != NULL && summary_number(run, "failures") > 0;
 
 	printf("  %s: ", trial->title);
 	if (found)
-		printf("run %" PRId64 " fails.\n", summary_number(run, "runs"));
+		printf("run %" PRId64 " fails\n", summary_number(run, "runs"));
 	else if (run->results != NULL && run->status == 0)
-		printf("nothing found in %" PRId64 " run%s.\n", summary_number(run, "runs"),
+		printf("nothing found in %" PRId64 " run%s\n", summary_number(run, "runs"),
 		    summary_number(run, "runs") == 1 ? "" : "s");
 	else
-		printf("no outcome; see %s/output.txt\n", run->folder);
-	printf("    %s\n", run->command);
+		printf("no result; see %s/output.txt\n", run->folder);
+	if (m->entrant->submission->verbose)
+		printf("    %s\n", run->command);
 	return found;
 }
 
@@ -137,21 +157,21 @@ print_search(const struct trial *trial, const struct track_run *run)
 static void
 search(const struct marking *m, const struct challenge *challenge, const struct mark *mark)
 {
-	puts("\nBehind the mark, which this does not change:");
 	if (mark->runs[mark->count - 1].not_simulated != NULL) {
-		puts("  no search, since searches need the simulation.");
+		puts("\nThere are no further tests, since they need the simulation.");
 		return;
 	}
+	puts("\nFurther tests (they do not affect the result):");
 	for (int i = 0; i < challenge->search_count; i++) {
 		const struct trial *trial = &challenge->searches[i];
 		struct track_run run;
 
 		fflush(stdout);
 		run = track_run_search(m->entrant, trial->run, folder_for(m, challenge, "search", i));
-		if (print_search(trial, &run)) {
-			printf("\n%s\nThe mark stands: challenge %s is passed. But the search has found the failure "
-			       "above.\n",
-			    run.output, challenge->name);
+		if (print_search(m, trial, &run)) {
+			print_failure(m, &run);
+			printf("\nChallenge %s is passed, but a further test has found the failure above.\n",
+			    challenge->name);
 			return;
 		}
 	}
@@ -159,48 +179,78 @@ search(const struct marking *m, const struct challenge *challenge, const struct 
 
 /* ---- one challenge, or several ----------------------------------------------------------- */
 
+static void
+print_verdict(const struct marking *m, const struct challenge *challenge, const struct mark *mark)
+{
+	const char *subject = arena_printf(m->arena, "Challenge %s (%s)", challenge->name, challenge->title);
+	const char *not_simulated = mark->runs[mark->count - 1].not_simulated;
+	const char *const *warnings = warnings_of(m->arena, mark);
+	const char *title = challenge->marks[mark->count - 1].title;
+
+	if (mark->why != NULL)
+		screen_print_verdict(subject, SCREEN_BAD, "FAILED",
+		    *title != '\0' ? arena_printf(m->arena, " in the test %s", title) : "", stdout);
+	else if (*warnings != NULL)
+		screen_print_verdict(
+		    subject, SCREEN_DOUBTFUL, "PASSED", arena_printf(m->arena, ", but %s.", *warnings++), stdout);
+	else
+		screen_print_verdict(subject, SCREEN_GOOD, "PASSED", "", stdout);
+	for (; mark->valid && *warnings != NULL; warnings++)
+		printf("Warning: %s.\n", *warnings);
+	if (not_simulated != NULL)
+		printf("It ran in real time, since %s.\n", not_simulated);
+	for (int i = 0; m->entrant->submission->verbose && i < mark->count; i++)
+		printf("T%s: %s\n", outcome_words(m->arena, &challenge->marks[i], &mark->runs[i]) + 1,
+		    mark->runs[i].command);
+}
+
+static void
+print_figures(const struct marking *m, const struct challenge *challenge, const struct mark *mark)
+{
+	const struct track_run ours = track_run_ours(m->entrant, challenge, folder_for(m, challenge, "ours", 0));
+
+	putchar('\n');
+	if (ours.results != NULL)
+		track_figures(m->arena, challenge, &mark->runs[0], &ours);
+	else
+		printf("  There are no figures of our node: see %s/output.txt\n", ours.folder);
+	if (mark->why == NULL && challenge->note != NULL)
+		printf("  %s\n", challenge->note);
+	if (mark->why == NULL && mark->runs[0].not_simulated == NULL)
+		puts("  Yours was simulated, too: computing takes no time, and threads hardly race. For real time add "
+		     "--real.");
+	printf("\nDiagram  %s/latest/report.html\n", mark->runs[0].folder);
+}
+
 static bool
 mark_one(struct marking *m, const struct challenge *challenge)
 {
-	struct mark mark;
+	const struct mark mark = mark_challenge(m, challenge);
+	const struct track_run *last = &mark.runs[mark.count - 1];
 
-	printf("Challenge %s, %s: " TRACK_PAGES "%s/\n", challenge->name, challenge->title, challenge->name);
-	fflush(stdout);
-	mark = mark_challenge(m, challenge);
-	for (int i = 0; i < mark.count; i++)
-		print_run(m, &challenge->marks[i], &mark.runs[i]);
-	if (mark.runs[mark.count - 1].not_simulated != NULL)
-		printf("  It ran in real time, since %s.\n", mark.runs[mark.count - 1].not_simulated);
-	else
-		puts("  It was simulated: computing takes no time, and threads hardly race. For real time add --real.");
-	if (!mark.valid)
-		printf("\n%s", mark.runs[mark.count - 1].output);
-	if (mark.valid || mark.count > 1) {
-		const struct track_run ours =
-		    track_run_ours(m->entrant, challenge, folder_for(m, challenge, "ours", 0));
-
-		putchar('\n');
-		if (ours.results != NULL)
-			track_figures(m->arena, challenge, &mark.runs[0], &ours);
-		else
-			printf("  There are no figures of our node: see %s/output.txt\n", ours.folder);
-	}
-	if (mark.why != NULL) {
-		printf("\nChallenge %s is not passed: %s.\n", challenge->name, mark.why);
+	print_verdict(m, challenge, &mark);
+	if (last->timed_out)
+		printf("\nT%s.\n", mark.why + 1);
+	if (!mark.valid) {
+		print_failure(m, last);
 		return false;
 	}
-	printf("\nChallenge %s is passed.%s%s\n", challenge->name, challenge->note != NULL ? " " : "",
-	    challenge->note != NULL ? challenge->note : "");
-	if (m->entrant->search_s > 0)
+	if (mark.why != NULL)
+		printf("\nThe run is valid, but it misses a bound. %c%s.\n", toupper((unsigned char)*mark.why),
+		    mark.why + 1);
+	fflush(stdout);
+	print_figures(m, challenge, &mark);
+	if (mark.why == NULL && m->entrant->search_s > 0)
 		search(m, challenge, &mark);
-	return true;
+	return mark.why == NULL;
 }
 
 /* A test that is not valid ends the challenges of its workload. A missed bound does not: the next has other bounds. */
 static bool
 mark_several(struct marking *m, const struct challenge *const *chosen)
 {
-	const struct challenge *broken = NULL;
+	const struct challenge *broken = NULL, *failed = NULL;
+	struct track_run failure = {0}; /* the first run that is not valid */
 	int passed = 0, count = 0;
 
 	for (; chosen[count] != NULL; count++) {
@@ -223,12 +273,18 @@ mark_several(struct marking *m, const struct challenge *const *chosen)
 		printf("%s%s\n", mark.why == NULL ? "passed" : "not passed: ", mark.why == NULL ? "" : mark.why);
 		if (mark.runs[mark.count - 1].not_simulated != NULL)
 			printf("    It ran in real time, since %s.\n", mark.runs[mark.count - 1].not_simulated);
-		for (int i = 0; i < mark.count && mark.runs[i].results != NULL; i++)
-			print_warnings(mark.runs[i].results);
+		for (const char *const *warning = warnings_of(m->arena, &mark); *warning != NULL; warning++)
+			printf("    Warning: %s.\n", *warning);
+		if (!mark.valid && failure.folder == NULL)
+			failure = mark.runs[mark.count - 1];
+		if (mark.why != NULL && failed == NULL)
+			failed = challenge;
 	}
-	printf("\n%d of %d challenges passed%s. For the reasons, figures and searches of one, add --stage %s.\n",
-	    passed, count, m->not_simulated == NULL ? ", simulated where nothing else is said" : "",
-	    chosen[count - 1]->name);
+	if (failure.folder != NULL)
+		print_failure(m, &failure);
+	printf("\n%d of %d challenges passed. For the figures and further tests of one, name it alone: eddy " TRACK_NAME
+	       " %s ...\n",
+	    passed, count, (failed != NULL ? failed : chosen[count - 1])->name);
 	return passed == count;
 }
 
@@ -250,7 +306,7 @@ choose_named(struct arena *arena, const struct track *track, const char *stage, 
 		names = arena_printf(arena, "%s %s", names, c->name);
 	}
 	if (count == 0)
-		errx(EXIT_ARGUMENTS, "there is no challenge '%s': --stage takes one of%s", stage, names);
+		errx(EXIT_ARGUMENTS, "there is no challenge '%s': name one of%s", stage, names);
 }
 
 /* Tries a second of each workload. Returns whether the program knows any. */
@@ -268,7 +324,7 @@ choose_known(
 
 			known = run.results != NULL && track_missed(m->arena, c->probe, run.results) == NULL;
 			if (known)
-				printf("No --stage was given. %s answers the requests of %s.\n", m->entrant->bin,
+				printf("No challenge was named. %s answers the requests of %s.\n", m->entrant->bin,
 				    c->probe->workload);
 		}
 		if (known)
@@ -327,7 +383,8 @@ track_mark(const struct entrant *e, const char *stage)
 	if (stage == NULL && !choose_known(&m, track, m.not_simulated, chosen) && m.not_simulated == NULL)
 		choose_known(&m, track, "the simulation found no workload", chosen);
 	if (chosen[0] == NULL) {
-		printf("%s answers the requests of no challenge. To see why, name the one that it is for: --stage 1\n",
+		printf("%s answers the requests of no challenge. To see why, name the one that it is for: " TRACK_USAGE
+		       "\n",
 		    e->bin);
 		junit_add(&m.junit,
 		    &(struct junit_case){.group = TRACK_NAME, .name = "any challenge", .outcome = JUNIT_FAILED});

@@ -6,6 +6,7 @@
 #include "harness/explain/story.h"
 
 struct claims;
+struct protocol;
 struct remarks;
 struct workload;
 
@@ -23,7 +24,8 @@ struct recording {
 	bool simulated; /* times are virtual */
 	const struct remarks *remarks;
 	const struct claims *claims;
-	const struct story *story; /* why it is invalid; NULL: there is nothing to explain */
+	const struct protocol *protocol; /* NULL: unknown */
+	const struct story *story;       /* why it is invalid; NULL: there is nothing to explain */
 };
 
 static inline enum verdict

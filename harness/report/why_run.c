@@ -6,6 +6,7 @@
 #include "pages.h"
 #include "report.h"
 #include "scene.h"
+#include "screen.h"
 #include "store_index.h"
 #include "stored_run.h"
 
@@ -65,7 +66,23 @@ recording_of(const struct run *run, const struct test_options *options, const st
 	    .simulated = server_is_simulated(&options->cluster.node),
 	    .remarks = &run->remarks,
 	    .claims = &run->claims,
+	    .protocol = &run->protocol,
 	};
+}
+
+static bool
+write_screen(const struct run *run, const struct recording *recording, const char *directory, struct buffer *error)
+{
+	struct screen screen = {0};
+	bool written;
+
+	if (recording_verdict(recording) == VERDICT_VALID)
+		return true;
+	screen_add_all(&screen, run->findings);
+	screen_add_run(&screen, recording);
+	written = screen_save(&screen, directory, error);
+	screen_free(&screen);
+	return written;
 }
 
 static void
@@ -78,7 +95,7 @@ write_pages(const struct run *run, const struct test_options *options, struct re
 		recording->command = buffer_string(&command);
 	if (!pages_write(recording, buffer_string(&directory), &error) ||
 	    (options->called_maelstrom && !pages_write_as_maelstrom(recording, buffer_string(&directory), &error)) ||
-	    !index_write(options->store, &error))
+	    !write_screen(run, recording, buffer_string(&directory), &error) || !index_write(options->store, &error))
 		printf("%s\n", buffer_string(&error));
 	buffer_free(&command);
 	buffer_free(&error);

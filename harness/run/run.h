@@ -13,6 +13,8 @@
 #include "remarks.h"
 #include "test.h"
 
+struct screen;
+
 /* The outcome of a run. */
 struct run {
 	struct history history;
@@ -30,15 +32,16 @@ struct run {
 	uint64_t late;            /* replies to closed clients that were excused, since faults may stall nodes */
 	const struct fault_event *faults; /* what the nemesis did, in the history's arena: can be replayed as a list */
 	size_t fault_count;
-	size_t final_from;        /* index in the history where the final phase begins; SIZE_MAX: there was none */
-	struct disk_use disks;    /* in the end */
-	bool threaded;            /* a traced node has run several threads */
-	bool raced;               /* the seed was allowed to switch between threads */
-	uint64_t hash;            /* of all events of a simulation: the same for the same seed */
-	int64_t duration_ns;      /* on the run's clock, which is virtual in a simulation */
-	struct remarks remarks;   /* only of a run that is stored */
-	const char *cause;        /* what experiments have shown (harness/search/experiment.h); NULL: nothing */
-	struct buffer store_path; /* the directory with the stored results; empty: nothing was stored */
+	size_t final_from;             /* index in the history where the final phase begins; SIZE_MAX: there was none */
+	struct disk_use disks;         /* in the end */
+	bool threaded;                 /* a traced node has run several threads */
+	bool raced;                    /* the seed was allowed to switch between threads */
+	uint64_t hash;                 /* of all events of a simulation: the same for the same seed */
+	int64_t duration_ns;           /* on the run's clock, which is virtual in a simulation */
+	struct remarks remarks;        /* only of a run that is stored */
+	const char *cause;             /* what experiments have shown (harness/search/experiment.h); NULL: nothing */
+	const struct screen *findings; /* the same as lines of a screen (harness/report/screen.h); NULL: none */
+	struct buffer store_path;      /* the directory with the stored results; empty: nothing was stored */
 };
 
 /*

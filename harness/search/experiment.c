@@ -1,6 +1,7 @@
 /* Leaves out one thing at a time, and says what came of it. */
 #include "experiment.h"
 
+#include <stdarg.h>
 #include <string.h>
 
 #include "fault_words.h"
@@ -26,7 +27,21 @@ struct experiment {
 	struct rerun *rerun;
 	struct trace trace; /* of the unchanged scenario; empty if that ends its process */
 	struct buffer text;
+	struct screen *screen;
 };
+
+/* Adds a line to the cause. */
+static void __attribute__((format(printf, 2, 3))) say(struct experiment *e, const char *fmt, ...)
+{
+	const char *line;
+	va_list ap;
+
+	va_start(ap, fmt);
+	line = arena_vprintf(e->arena, fmt, ap);
+	va_end(ap);
+	buffer_printf(&e->text, "%s%s", e->text.length > 0 ? "\n" : "", line);
+	screen_add(e->screen, SCREEN_CAUSE, line);
+}
 
 /* Runs a changed copy of the scenario, and frees it. */
 static enum outcome
@@ -90,6 +105,16 @@ struct tally {
 };
 
 static void
+tell_fault(struct experiment *e, struct tally *tally, size_t event)
+{
+	const int64_t time = e->scenario->faults.events[event].time;
+	const char *words = fault_words(e->arena, e->scenario, event, &e->trace);
+
+	buffer_printf(&tally->lines, "\nAt %s %s.", story_time(e->arena, time), words);
+	screen_add_at(e->screen, SCREEN_FAULT, time, words);
+}
+
+static void
 try_each(struct experiment *e, struct tally *tally, size_t starts, double deadline)
 {
 	const struct fault_list *list = &e->scenario->faults;
@@ -106,7 +131,7 @@ try_each(struct experiment *e, struct tally *tally, size_t starts, double deadli
 		} else {
 			tally->needed++;
 			tally->least = outcome < tally->least ? outcome : tally->least;
-			buffer_printf(&tally->lines, "\n%s", fault_words(e->arena, e->scenario, i, &e->trace));
+			tell_fault(e, tally, i);
 		}
 	}
 }
@@ -131,22 +156,19 @@ static void
 tell_each(struct experiment *e, const struct tally *t, enum outcome without_all)
 {
 	if (t->needed == 0)
-		buffer_printf(&e->text, "It takes faults: without them %s. The run has these kinds: %s.",
-		    relief(without_all), kinds_of(e));
+		say(e, "It needs faults: without them %s. The run has these kinds: %s.", relief(without_all),
+		    kinds_of(e));
 	else if (t->needed == 1)
-		buffer_printf(&e->text, "It takes this fault. Without it %s.", relief(t->least));
+		say(e, "It needs this fault: without it %s.", relief(t->least));
 	else
-		buffer_printf(
-		    &e->text, "It takes these %zu faults. Without any one of them %s.", t->needed, relief(t->least));
+		say(e, "It needs these %zu faults: without any one of them %s.", t->needed, relief(t->least));
 	buffer_append(&e->text, t->lines.bytes, t->lines.length);
 	if (t->needed > 0 && e->scenario->operations.count > LONG_RUN_OPS)
-		buffer_append_string(&e->text,
-		    "\nIn a run this long, a fault may matter only because it shifts the times of later messages.");
+		say(e, "In a run this long, a fault may matter only because it shifts the times of later messages.");
 	if (t->needless > 0)
-		buffer_printf(&e->text, "\nFaults without which it still fails, one at a time: %zu.", t->needless);
+		say(e, "Faults without which it still fails, one at a time: %zu.", t->needless);
 	if (t->untried > 0)
-		buffer_printf(&e->text,
-		    "\nFaults that were not tried one at a time: %zu. --minimise-budget gives more time.", t->untried);
+		say(e, "Faults that were not tried one at a time: %zu. --minimise-budget gives more time.", t->untried);
 }
 
 static void
@@ -162,10 +184,9 @@ blame_faults(struct experiment *e, double deadline)
 	calm.faults.count = 0;
 	outcome = try_parts(e, calm);
 	if (outcome == OUTCOME_SAME) {
-		buffer_append_string(&e->text, "It takes no fault at all.");
+		say(e, "It fails without any fault.");
 	} else if (outcome == OUTCOME_OTHER) {
-		buffer_printf(
-		    &e->text, "No fault is to blame: without any the run fails, too (%s).", e->rerun->failure);
+		say(e, "No fault is to blame: without any, the run fails in another way (%s).", e->rerun->failure);
 	} else {
 		try_each(e, &tally, starts, deadline);
 		tell_each(e, &tally, outcome);
@@ -179,21 +200,23 @@ blame_choices(struct experiment *e)
 {
 	const struct choice_list *choices = &e->scenario->choices;
 	struct parts parts = parts_of(e->scenario, e->arena);
+	struct buffer list = {0};
 	enum outcome outcome;
 
 	parts.choices.count = 0;
 	if ((outcome = try_parts(e, parts)) < OUTCOME_GONE) {
-		buffer_append_string(&e->text, "The run fails without the choices of the search, too.");
+		say(e, "The run fails without the choices of the search, too.");
 		return;
 	}
-	buffer_printf(&e->text, "It takes the choices of the search. Without them %s.\nThey are: ", relief(outcome));
 	for (size_t i = 0; i < choices->count && i < CHOICES_TOLD; i++) {
-		buffer_append_string(&e->text, i > 0 ? ", " : "");
-		choice_write(&choices->items[i], &e->text);
+		buffer_append_string(&list, i > 0 ? ", " : "");
+		choice_write(&choices->items[i], &list);
 	}
 	if (choices->count > CHOICES_TOLD)
-		buffer_printf(&e->text, ", and %zu more", choices->count - CHOICES_TOLD);
-	buffer_append_char(&e->text, '.');
+		buffer_printf(&list, ", and %zu more", choices->count - CHOICES_TOLD);
+	say(e, "It needs the choices of the search: without them %s.", relief(outcome));
+	say(e, "They are: %s.", buffer_string(&list));
+	buffer_free(&list);
 }
 
 /* ---- services ------------------------------------------------------------------------ */
@@ -211,15 +234,13 @@ blame_service(struct experiment *e)
 	parts.options.test.cluster.fresh_reads = true;
 	if ((outcome = try_parts(e, parts)) < OUTCOME_GONE)
 		return;
-	buffer_printf(&e->text,
-	    "\nIt takes an answer of %s from an old state. With --fresh-reads, which rules that out, %s.",
+	say(e, "It needs a stale answer of %s. With --fresh-reads, which rules that out, %s.",
 	    !eventual    ? "seq-kv"
 	    : sequential ? "seq-kv or lww-kv"
 			 : "lww-kv",
 	    relief(outcome));
 	if (sequential)
-		buffer_append_string(&e->text,
-		    "\nseq-kv may show a node any state since the last one that this node has read or changed.");
+		say(e, "seq-kv may show a node any state since the last one that this node has read or changed.");
 }
 
 /* ---- traced programs ------------------------------------------------------------------ */
@@ -235,8 +256,8 @@ blame_races(struct experiment *e)
 	parts = parts_of(e->scenario, e->arena);
 	parts.options.test.cluster.node.races = RACES_NONE;
 	if ((outcome = try_parts(e, parts)) >= OUTCOME_GONE)
-		buffer_printf(&e->text,
-		    "\nIt takes messages that reach a node together, or threads that stall. With --races none %s."
+		say(e,
+		    "It needs messages that reach a node together, or threads that stall. With --races none %s."
 		    "\nIf two handlers race, --trace shows when one stalls. But the delays also shift all later times.",
 		    relief(outcome));
 }
@@ -252,17 +273,19 @@ blame_power(struct experiment *e)
 	parts = parts_of(e->scenario, e->arena);
 	parts.options.test.cluster.node.keep_unsynced = true;
 	if ((outcome = try_parts(e, parts)) >= OUTCOME_GONE)
-		buffer_printf(&e->text,
-		    "\nIt takes a power failure that loses what was not synced. With --keep-unsynced %s."
+		say(e,
+		    "It needs a power failure that loses what was not synced. With --keep-unsynced %s."
 		    "\n--trace shows which file loses what.",
 		    relief(outcome));
 }
 
 const char *
-experiment_cause(struct arena *arena, const struct scenario *scenario, const char *failure, double budget_s)
+experiment_cause(
+    struct arena *arena, const struct scenario *scenario, const char *failure, double budget_s, struct screen *screen)
 {
 	struct buffer error = {0};
-	struct experiment e = {.arena = arena, .scenario = scenario, .failure = failure, .rerun = rerun_new(&error)};
+	struct experiment e = {
+	    .arena = arena, .scenario = scenario, .failure = failure, .rerun = rerun_new(&error), .screen = screen};
 	const char *cause = NULL;
 
 	if (e.rerun != NULL && failure[0] != '\0' && observe(&e)) {

@@ -7,6 +7,7 @@
 #ifndef EXPERIMENT_H
 #define EXPERIMENT_H
 
+#include "harness/report/screen.h"
 #include "scenario.h"
 
 #define EXPERIMENT_FAULTS_MAX 40 /* with more, only a run without all of them is tried */
@@ -14,8 +15,9 @@
 /*
  * Returns the cause in sentences, in the arena. Single faults are tried for at most `budget_s` seconds; the text says
  * if some were left. Returns NULL if the scenario has no failure signature (failure.h), or fails in another way than
- * `failure`.
+ * `failure`. It adds the same to the screen, with the faults as rows of the timeline.
  */
-const char *experiment_cause(struct arena *, const struct scenario *, const char *failure, double budget_s);
+const char *experiment_cause(
+    struct arena *, const struct scenario *, const char *failure, double budget_s, struct screen *);
 
 #endif

@@ -234,6 +234,5 @@ fault_words(struct arena *arena, const struct scenario *scenario, size_t event, 
 {
 	const struct telling t = {arena, trace, scenario->options.test.cluster.nodes, &scenario->faults.events[event]};
 
-	return arena_printf(
-	    arena, "At %s %s%s.", story_time(arena, t.event->time), beginning(&t), ending(&t, &scenario->faults));
+	return arena_printf(arena, "%s%s", beginning(&t), ending(&t, &scenario->faults));
 }

@@ -6,9 +6,9 @@
 #include "scenario.h"
 
 /*
- * Returns a sentence, in the arena, for the start of a fault with this index among the scenario's events: "At 2.805 s
- * n1 is killed, right after it sent vote_ok to n0; the restart is at 3.100 s." The trace is of a run of the scenario,
- * and may be empty.
+ * Returns what happens at the start of a fault with this index among the scenario's events, in the arena: "n1 is
+ * killed, right after it sent vote_ok to n0; the restart is at 3.100 s". The trace is of a run of the scenario, and may
+ * be empty.
  */
 const char *fault_words(struct arena *, const struct scenario *, size_t event, const struct trace *);
 

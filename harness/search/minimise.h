@@ -53,9 +53,10 @@ void minimised_free(struct minimised *);
  * The same for people: prints the outcome, and the story of the minimised run with its cause (experiment.h). If the
  * options have a store, that run is kept in its folder MINIMISE_STORE, which is a store of its own. The scenario is
  * written to options->scenario, or to a file named after the run, and then it prints how to replay that. A single run
- * that has neither a store nor --minimise leaves no file.
+ * that has neither a store nor --minimise leaves no file. On a terminal it prints a screen instead (brief.h).
+ * Returns whether it has explained the failure.
  */
 #define MINIMISE_STORE "minimised"
-void minimise_report(const struct options *, const struct choice_list *);
+bool minimise_report(const struct options *, const struct choice_list *);
 
 #endif

@@ -1,29 +1,66 @@
 /* Writes the minimised scenario to a file, and prints the outcome and the story of its run. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/stat.h>
 
+#include "brief.h"
 #include "experiment.h"
 #include "harness/explain/story.h"
-#include "harness/os/os.h"
 #include "harness/report/report.h"
 #include "harness/run/workload.h"
-#include "harness/shell/shell_words.h"
 #include "in_child.h"
 #include "minimise.h"
 #include "swarm.h"
 
-/* Appends the path of the scenario's file: --scenario, or "scenario-broadcast-7" in the store or here. */
-static void
-name_file(const struct options *options, struct buffer *path)
+struct retelling {
+	const struct options *options;
+	struct minimised *minimised;
+	struct arena *arena;
+	bool brief;
+	const char *cause;
+	struct screen findings;
+};
+
+static bool
+is_asked(const struct options *options)
 {
-	if (options->scenario != NULL) {
-		buffer_append_string(path, options->scenario);
-		return;
-	}
-	if (options->test.store != NULL)
-		buffer_printf(path, "%s/", options->test.store);
-	buffer_printf(path, "scenario-%s-%" PRIu64, options->test.workload->name, options->test.seed);
+	return options->minimise || options->sweep || options->explore.wanted || options->scenario != NULL;
 }
+
+/* ---- the scenario ------------------------------------------------------------------ */
+
+/* Returns the path of the scenario's file: --scenario, or "scenario-broadcast-7" in the store or here. NULL: none. */
+static const char *
+name_file(const struct retelling *r)
+{
+	const struct options *o = r->options;
+	const char *name = arena_printf(r->arena, "scenario-%s-%" PRIu64, o->test.workload->name, o->test.seed);
+
+	if (o->scenario != NULL)
+		return o->scenario;
+	if (o->test.store != NULL)
+		return arena_printf(r->arena, "%s/%s", o->test.store, name);
+	if (is_asked(o))
+		return name;
+	if (!r->brief)
+		return NULL;
+	mkdir(BRIEF_STORE, 0777); /* if that fails, so does saving */
+	return arena_printf(r->arena, BRIEF_STORE "/%s", name);
+}
+
+static bool
+save(const struct minimised *minimised, const char *path)
+{
+	struct buffer error = {0};
+	bool saved = scenario_save(path, &minimised->scenario, minimised->failure, &error);
+
+	if (!saved)
+		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
+	buffer_free(&error);
+	return saved;
+}
+
+/* ---- its size ---------------------------------------------------------------------- */
 
 static void
 print_sizes(const struct minimised *minimised)
@@ -37,101 +74,126 @@ print_sizes(const struct minimised *minimised)
 	printf(": still %s%s\n", minimised->failure, minimised->ended ? " (out of time: it may be smaller)" : "");
 }
 
-static void
-save(const struct options *options, const struct minimised *minimised)
+static const char *
+counted(struct arena *arena, size_t count, const char *noun)
 {
-	struct buffer path = {0}, command = {0}, error = {0};
-	bool saved;
-
-	name_file(options, &path);
-	saved = scenario_save(buffer_string(&path), &minimised->scenario, minimised->failure, &error);
-	shell_words_quote(&command, os_arguments[0]);
-	buffer_append_string(&command, " sim --replay ");
-	shell_words_quote(&command, buffer_string(&path));
-	if (saved)
-		printf("scenario %s; again with: %s --trace\n", buffer_string(&path), buffer_string(&command));
-	else
-		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
-	buffer_free(&path);
-	buffer_free(&command);
-	buffer_free(&error);
+	return arena_printf(arena, "%zu %s%s", count, noun, count == 1 ? "" : "s");
 }
 
-struct retelling {
-	struct scenario *scenario;
-	const char *cause;
-};
+static const char *
+size_words(struct arena *arena, const struct minimised *minimised)
+{
+	const struct minimised_size *before = &minimised->before, *after = &minimised->after;
+	const char *const sizes[] = {counted(arena, after->nodes, "node"),
+	    counted(arena, after->operations, "operation"), counted(arena, after->faults, "fault")};
+	const char *size = story_list(arena, sizes, after->faults > 0 ? 3 : 2);
 
-/* Runs in a child process. */
+	if (after->nodes + after->operations + after->faults < before->nodes + before->operations + before->faults)
+		return arena_printf(arena, "The run was shrunk to %s%s.", size,
+		    minimised->ended ? "; --minimise-budget 300 may shrink it further" : "");
+	if (minimised->ended)
+		return "There was no time to shrink this run. Try --minimise-budget 300.";
+	return arena_printf(arena, "The run has %s, and cannot be shrunk.", size);
+}
+
+/* ---- its story --------------------------------------------------------------------- */
+
+/* Runs in a child process. Returns 0 if it has printed a screen. */
 static int
 retell_in_child(void *arg)
 {
 	const struct retelling *r = arg;
-	struct test_options *test = &r->scenario->options.test;
+	struct options *options = &r->minimised->scenario.options;
+	struct test_options *test = &options->test;
 	struct run run;
+	bool shown;
 
 	test->quiet = true;
 	test->repeat = NULL; /* only the scenario repeats it */
 	run_test(&run, test);
 	run.cause = r->cause;
-	report_failure(&run, test, stdout);
-	if (run.store_path.length > 0 && run.results != NULL)
-		printf("the minimised run in pictures: %s/latest/report.html\n", test->store);
-	run_free(&run);
-	return 0;
-}
-
-/* Tells the story of the minimised run. A run that ends its process has told its own. */
-static void
-retell(const struct options *options, struct minimised *minimised)
-{
-	struct scenario *scenario = &minimised->scenario;
-	struct retelling r = {
-	    scenario, experiment_cause(&scenario->arena, scenario, minimised->failure, options->minimise_s)};
-
-	if (r.cause == NULL) {
-		printf("no cause: the run does not fail in the same way each time, so no experiment can be made\n");
-		return;
+	run.findings = &r->findings;
+	if (!(shown = r->brief && brief_report(options, &run))) {
+		run.cause = r->brief ? NULL : r->cause;
+		report_failure(&run, test, stdout);
+		if (run.store_path.length > 0 && run.results != NULL)
+			printf("diagram of the minimised run: %s/latest/report.html\n", test->store);
 	}
-	if (options->test.store != NULL)
-		scenario->options.test.store =
-		    arena_printf(&scenario->arena, "%s/" MINIMISE_STORE, options->test.store);
-	if (failure_has(minimised->failure, "signal") || failure_has(minimised->failure, "crash"))
-		story_print(&(struct story){.cause = r.cause}, NULL, stdout);
-	else
-		in_child_run(retell_in_child, &r, false);
-	scenario->options.test.store = NULL;
+	run_free(&run);
+	return shown ? 0 : 1;
 }
 
-void
+/* A run that crashes has told its own story in full, so that the minimised one is only stored. */
+static void
+retell(struct retelling *r)
+{
+	const char *store = r->options->test.store;
+	bool crashes = failure_has(r->minimised->failure, "signal") || failure_has(r->minimised->failure, "crash");
+
+	r->minimised->scenario.options.test.store =
+	    store != NULL ? arena_printf(r->arena, "%s/" MINIMISE_STORE, store) : NULL;
+	if (r->brief) {
+		if (in_child_run(retell_in_child, r, false) != 0) {
+			putchar('\n');
+			screen_print(&r->findings, stdout);
+		}
+	} else if (crashes) {
+		story_print(&(struct story){.cause = r->cause}, NULL, stdout);
+		if (store != NULL)
+			in_child_run(retell_in_child, r, true);
+	} else {
+		in_child_run(retell_in_child, r, false);
+	}
+}
+
+/* Returns whether it has explained the failure. */
+static bool
+tell(const struct options *options, struct minimised *minimised)
+{
+	struct retelling r = {options, minimised, &minimised->scenario.arena, brief_is_wanted(options), NULL, {{0}}};
+	const char *path = name_file(&r);
+	const char *command = path != NULL && save(minimised, path) ? scenario_command(r.arena, path, NULL) : NULL;
+
+	if (!r.brief)
+		print_sizes(minimised);
+	screen_add(&r.findings, SCREEN_CAUSE, size_words(r.arena, minimised));
+	screen_add(&r.findings, SCREEN_REPLAY, command);
+	r.cause = experiment_cause(r.arena, &minimised->scenario, minimised->failure, options->minimise_s, &r.findings);
+	if (r.cause != NULL)
+		retell(&r);
+	else
+		puts("no cause: the run does not fail in the same way each time, so no experiment can be made");
+	if (path == NULL)
+		puts("--minimise writes such a run to a scenario file");
+	else if (command != NULL && (!r.brief || r.cause == NULL))
+		printf("scenario %s; again with: %s\n", path, command);
+	screen_free(&r.findings);
+	return r.cause != NULL;
+}
+
+bool
 minimise_report(const struct options *options, const struct choice_list *choices)
 {
-	const bool asked = options->minimise || options->sweep || options->explore.wanted || options->scenario != NULL;
 	struct minimised minimised;
 	struct swarm swarm = {0};
 	struct buffer error = {0};
-	bool recorded;
+	bool recorded, told = false;
 
 	if (options->swarm && !swarm_draw(&swarm, options, options->test.seed))
-		return;
+		return false;
 	recorded =
 	    minimise(&minimised, options->swarm ? &swarm.options : options, choices, options->minimise_s, &error);
 	if (minimised.obstacle[0] != '\0')
 		printf("while minimising, %s\n", minimised.obstacle);
-	if (!recorded) {
+	if (!recorded)
 		fprintf(stderr, "eddy: the run could not be recorded: %s\n", buffer_string(&error));
-	} else if (minimised.failure[0] != '\0') {
-		print_sizes(&minimised);
-		retell(options, &minimised);
-		if (asked || options->test.store != NULL)
-			save(options, &minimised);
-		else
-			printf("--minimise writes such a run to a scenario file\n");
-	} else if (asked && minimised.obstacle[0] == '\0') {
+	else if (minimised.failure[0] != '\0')
+		told = tell(options, &minimised);
+	else if (is_asked(options) && minimised.obstacle[0] == '\0' && !brief_is_wanted(options))
 		printf("nothing to minimise: no checker but :stats complains, or there is too little to judge\n");
-	}
 	fflush(stdout);
 	minimised_free(&minimised);
 	swarm_free(&swarm);
 	buffer_free(&error);
+	return told;
 }

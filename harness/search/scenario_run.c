@@ -1,16 +1,41 @@
 /* `eddy sim --replay`: runs a scenario, or searches if it has --explore. */
 #include <stdio.h>
+#include <string.h>
 #include <sys/stat.h>
 
+#include "brief.h"
 #include "experiment.h"
 #include "explore.h"
 #include "failure.h"
 #include "harness/compile/node_source.h"
 #include "harness/exit.h"
+#include "harness/os/os.h"
 #include "harness/report/report.h"
 #include "harness/run/run.h"
+#include "harness/shell/shell_words.h"
 #include "scenario.h"
 #include "sweep.h"
+
+const char *
+scenario_command(struct arena *arena, const char *path, char *const *extra)
+{
+	struct buffer command = {0};
+	const char *text;
+
+	shell_words_quote(&command, os_arguments[0]);
+	buffer_append_string(&command, " sim --replay ");
+	shell_words_quote(&command, path);
+	buffer_append_string(&command, " --trace");
+	for (; extra != NULL && *extra != NULL; extra++) {
+		if (strcmp(*extra, "--trace") == 0)
+			continue;
+		buffer_append_char(&command, ' ');
+		shell_words_quote(&command, *extra);
+	}
+	text = arena_copy(arena, command.bytes, command.length);
+	buffer_free(&command);
+	return text;
+}
 
 /* A scenario fixes operations and faults, but not what nodes make of them. So a failure may be gone by mere chance. */
 static void
@@ -32,7 +57,7 @@ compare_with_record(const char *path, const struct scenario *scenario, const str
 
 /* A scenario is not made smaller, but tried without each of its faults. */
 static const char *
-find_cause(const struct scenario *scenario, struct run *run)
+find_cause(const struct scenario *scenario, struct run *run, struct screen *findings)
 {
 	const struct options *o = &scenario->options;
 	char failure[FAILURE_MAX];
@@ -40,12 +65,13 @@ find_cause(const struct scenario *scenario, struct run *run)
 	if (o->test.quiet || o->minimise_s <= 0 || run->signal != 0 || run->workload_failed)
 		return NULL;
 	failure_of_run(failure, run);
-	return experiment_cause(&run->history.arena, scenario, failure, o->minimise_s);
+	return experiment_cause(&run->history.arena, scenario, failure, o->minimise_s, findings);
 }
 
 static int
-run_once(const char *path, const struct scenario *scenario)
+run_once(const char *path, char *const *extra, const struct scenario *scenario)
 {
+	struct screen findings = {0};
 	struct run run;
 	int status;
 
@@ -53,11 +79,15 @@ run_once(const char *path, const struct scenario *scenario)
 	if (scenario->choices.missed > 0)
 		fprintf(stderr, "eddy: %s: %zu of %zu choices could not be made\n", path, scenario->choices.missed,
 		    scenario->choices.count);
-	run.cause = find_cause(scenario, &run);
-	report_run(&run, &scenario->options.test);
+	run.cause = find_cause(scenario, &run, &findings);
+	run.findings = &findings;
+	screen_add(&findings, SCREEN_REPLAY, scenario_command(&run.history.arena, path, extra));
+	if (!brief_is_wanted(&scenario->options) || !brief_report(&scenario->options, &run))
+		report_run(&run, &scenario->options.test);
 	compare_with_record(path, scenario, &run);
 	status = run_exit_status(&run);
 	run_free(&run);
+	screen_free(&findings);
 	return status;
 }
 
@@ -96,7 +126,7 @@ run_scenario(const char *path, char *const *extra)
 	else if (scenario.options.explore.wanted)
 		status = search(path, &scenario);
 	else
-		status = run_once(path, &scenario);
+		status = run_once(path, extra, &scenario);
 	scenario_free(&scenario);
 	buffer_free(&error);
 	return status;

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "brief.h"
 #include "explore.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
@@ -17,9 +18,11 @@
 #include "harness/os/stopwatch.h"
 #include "harness/report/junit.h"
 #include "harness/report/report.h"
+#include "harness/report/screen.h"
 #include "harness/run/run.h"
 #include "harness/run/workload.h"
 #include "harness/vtime/vtime.h"
+#include "in_child.h"
 #include "memory.h"
 #include "minimise.h"
 #include "swarm.h"
@@ -53,42 +56,64 @@ struct sweep {
 	bool workload_failed;  /* in the last seed that was handled; further seeds would tell nothing of the node */
 	double started, shown; /* when the sweep began, and when its progress was last shown */
 	bool terminal;
+	bool brief;                       /* brief_is_wanted() */
+	struct workers_result unreported; /* then the first failing seed waits here; status 0: there is none */
 	struct junit junit;
 };
 
 /* ---- one run ---------------------------------------------------------------------- */
 
-/*
- * Runs one test, with the configuration that its seed draws if it is of a swarm. Reports it if it is not valid, or if
- * `always`. Sets the figures, and returns the exit status.
- */
-static int
-run_and_report(const struct options *options, bool always, struct workers_figures *figures)
-{
-	struct swarm swarm = {0};
-	const struct options *o = options->swarm ? &swarm.options : options;
+/* A test that has ended, with the configuration that its seed has drawn if it is of a swarm. */
+struct finished {
+	struct swarm swarm;
+	const struct options *options;
 	struct run run;
-	int status;
+};
 
-	if (options->swarm && !swarm_draw(&swarm, options, options->test.seed))
-		return EXIT_ARGUMENTS;
-	run_test(&run, &o->test);
-	figures->messages = run.net.all.received;
-	figures->late = run.late > 0;
-	figures->workload_failed = run.workload_failed;
-	figures->tried = tried_of_run(&run, o->test.workload);
-	if (run.results != NULL && results_warning(run.results) != NULL)
-		strlcpy(figures->warning, results_warning(run.results), sizeof(figures->warning));
-	status = run_exit_status(&run);
-	if (status != 0 || always) {
-		report_run(&run, &o->test);
-		if (options->swarm)
-			swarm_print(&swarm);
-		fflush(stdout);
-	}
-	run_free(&run);
-	swarm_free(&swarm);
-	return status;
+/* Returns false if the swarm cannot draw the seed. Otherwise call finished_free(). */
+static bool
+finish(struct finished *f, const struct options *options)
+{
+	f->swarm = (struct swarm){0};
+	f->options = options->swarm ? &f->swarm.options : options;
+	if (options->swarm && !swarm_draw(&f->swarm, options, options->test.seed))
+		return false;
+	run_test(&f->run, &f->options->test);
+	return true;
+}
+
+static void
+finished_free(struct finished *f)
+{
+	run_free(&f->run);
+	swarm_free(&f->swarm);
+}
+
+static void
+report_in_full(const struct finished *f)
+{
+	report_run(&f->run, &f->options->test);
+	if (f->options == &f->swarm.options)
+		swarm_print(&f->swarm);
+	fflush(stdout);
+}
+
+/* `given` are the options as the user has typed them: the command of a swarm is shorter than that of its draw. */
+static bool
+report_briefly(struct finished *f, const struct options *given)
+{
+	struct screen findings = {0};
+	struct buffer command = {0};
+	bool printed;
+
+	options_repeat(&given->test, false, &command);
+	screen_add(&findings, SCREEN_REPLAY, buffer_string(&command));
+	f->run.findings = &findings;
+	printed = brief_report(f->options, &f->run);
+	f->run.findings = NULL;
+	screen_free(&findings);
+	buffer_free(&command);
+	return printed;
 }
 
 /* Runs in a worker. */
@@ -97,10 +122,23 @@ run_seed(void *arg, uint64_t seed, struct workers_figures *figures)
 {
 	const struct sweep *sweep = arg;
 	struct options one = *sweep->options;
+	struct finished f;
+	int status;
 
 	one.test.seed = seed;
 	one.test.brief = true;
-	return run_and_report(&one, false, figures);
+	if (!finish(&f, &one))
+		return EXIT_ARGUMENTS;
+	figures->messages = f.run.net.all.received;
+	figures->late = f.run.late > 0;
+	figures->workload_failed = f.run.workload_failed;
+	figures->tried = tried_of_run(&f.run, one.test.workload);
+	if (f.run.results != NULL && results_warning(f.run.results) != NULL)
+		strlcpy(figures->warning, results_warning(f.run.results), sizeof(figures->warning));
+	if ((status = run_exit_status(&f.run)) != 0)
+		report_in_full(&f);
+	finished_free(&f);
+	return status;
 }
 
 /* ---- output ------------------------------------------------------------------------- */
@@ -173,23 +211,45 @@ write_junit(struct sweep *sweep, int status)
 }
 
 static void
-report_seed(struct sweep *sweep, const struct workers_result *result)
+print_failing(const struct sweep *sweep, uint64_t seed)
 {
 	struct buffer command = {0};
 
-	erase(sweep);
-	if (sweep->options->junit != NULL)
-		add_failure(sweep, result);
+	options_command(sweep->options, seed, &command);
+	printf("%sfailing seed %" PRIu64 "; again with: %s\n", seed == sweep->first_failing ? "first " : "", seed,
+	    buffer_string(&command));
+	fflush(stdout);
+	buffer_free(&command);
+}
+
+static void
+print_seed(const struct sweep *sweep, const struct workers_result *result)
+{
 	workers_show(result->output);
 	if (result->status == EXIT_ARGUMENTS)
 		return;
 	if (result->status == WORKERS_CRASHED && sweep->options->swarm)
 		report_drawn(sweep->options, result->task);
-	options_command(sweep->options, result->task, &command);
-	printf("%sfailing seed %" PRIu64 "; again with: %s\n", sweep->failures > 1 ? "" : "first ", result->task,
-	    buffer_string(&command));
-	fflush(stdout);
-	buffer_free(&command);
+	print_failing(sweep, result->task);
+}
+
+/* A terminal gets one screen, of the first failure, at the end. Its report is kept in case that has none. */
+static void
+report_seed(struct sweep *sweep, const struct workers_result *result)
+{
+	erase(sweep);
+	if (sweep->options->junit != NULL)
+		add_failure(sweep, result);
+	if (!sweep->brief || result->status == EXIT_ARGUMENTS || result->figures.workload_failed) {
+		print_seed(sweep, result);
+		return;
+	}
+	if (sweep->options->failures > 1)
+		print_failing(sweep, result->task);
+	if (sweep->failures == 1)
+		sweep->unreported = *result;
+	else
+		close(result->output);
 }
 
 static void
@@ -323,17 +383,42 @@ discard_rest(struct sweep *sweep)
 			close(sweep->ahead[i % AHEAD_MAX].result.output);
 }
 
-/* Minimises the first failing seed, unless --minimise-budget is 0 or --quiet is given. */
-static void
-minimise_first(const struct sweep *sweep)
+/* Runs in a child process. Returns 0 if it has printed a screen. */
+static int
+show_again(void *arg)
 {
+	struct finished f;
+	bool printed;
+
+	if (!finish(&f, arg))
+		return 1;
+	printed = report_briefly(&f, arg);
+	finished_free(&f);
+	return printed ? 0 : 1;
+}
+
+/* Minimises the first failing seed, unless --minimise-budget is 0 or --quiet is given, and reports it if that is due.
+ */
+static void
+explain_first(const struct sweep *sweep)
+{
+	const struct workers_result *first = &sweep->unreported;
 	struct options one = *sweep->options;
+	bool told = false;
 
 	one.test.seed = sweep->first_failing;
 	one.test.brief = true;
 	if (sweep->failures > 0 && sweep->status != EXIT_ARGUMENTS && sweep->signal == 0 && one.minimise_s > 0 &&
 	    !one.test.quiet && !sweep->workload_failed)
-		minimise_report(&one, NULL);
+		told = minimise_report(&one, NULL);
+	if (first->status == 0)
+		return;
+	if (told ||
+	    (sweep->signal == 0 && first->status != WORKERS_CRASHED && in_child_run(show_again, &one, false) == 0))
+		close(first->output);
+	else
+		print_seed(sweep, first);
+	putchar('\n');
 }
 
 /* One short run may have no success of some kind. All of them together must, or nothing was put to the test. */
@@ -377,13 +462,14 @@ run_sweep(const struct options *options)
 	sweep->options = options;
 	sweep->started = sweep->shown = stopwatch_seconds();
 	sweep->terminal = !options->test.quiet && isatty(STDERR_FILENO) == 1;
+	sweep->brief = brief_is_wanted(options);
 	sweep->pool = workers_start(jobs < WORKERS_MAX ? jobs : WORKERS_MAX, run_seed, sweep);
 	run_all(sweep);
 	erase(sweep);
 	discard_rest(sweep);
 	if (!workers_stop(sweep->pool) && sweep->status == 0)
 		sweep->status = EXIT_CRASH;
-	minimise_first(sweep);
+	explain_first(sweep);
 	judge_all(sweep);
 	summarize(sweep);
 	if (!write_summary(sweep) && sweep->status == 0)
@@ -447,28 +533,40 @@ wants_cause(const struct options *o, double took_s)
 	if (o->command != COMMAND_SIM || o->test.quiet || o->test.trace || o->minimise_s <= 0)
 		return false;
 	if (took_s * ATTEMPTS_MIN > o->minimise_s)
-		printf("to learn which faults it takes, add --minimise\n");
+		printf("to learn which faults it needs, add --minimise\n");
 	return took_s * ATTEMPTS_MIN <= o->minimise_s;
 }
 
+/* A terminal gets one screen: that of the minimised run, if there is one. */
 static int
 run_one(const struct options *options)
 {
+	const bool brief = brief_is_wanted(options);
+	const double began = stopwatch_seconds();
 	struct options one = *options;
-	struct workers_figures figures = {0};
-	double began = stopwatch_seconds();
+	struct finished f;
+	bool told = false;
 	int status;
 
 	if (one.command == COMMAND_TEST && !one.seed_given)
 		arc4random_buf(&one.test.seed, sizeof(one.test.seed));
-	status = run_and_report(&one, true, &figures);
-	if (status == 0 || figures.workload_failed)
-		return status;
+	if (!finish(&f, &one))
+		return EXIT_ARGUMENTS;
+	status = run_exit_status(&f.run);
+	if (!brief)
+		report_in_full(&f);
 	if (!one.minimise && !one.minimise_s_given)
 		one.minimise_s = UNASKED_S;
-	if (one.minimise ||
-	    (status == verdict_exit_status(VERDICT_INVALID) && wants_cause(&one, stopwatch_seconds() - began)))
-		minimise_report(&one, NULL);
+	if (status != 0 && !f.run.workload_failed &&
+	    (one.minimise ||
+		(status == verdict_exit_status(VERDICT_INVALID) && wants_cause(&one, stopwatch_seconds() - began))))
+		told = minimise_report(&one, NULL);
+	one.minimise_s = options->minimise_s;
+	if (brief && told && f.run.store_path.length > 0)
+		report_story(&f.run, &f.options->test, NULL);
+	if (brief && !told && !report_briefly(&f, &one))
+		report_in_full(&f);
+	finished_free(&f);
 	return status;
 }
 

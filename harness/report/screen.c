@@ -1,0 +1,127 @@
+/* Keeps the lines of a screen as text, which is also the form of its file. */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "output_file.h"
+#include "screen_internal.h"
+
+#define FILE_MAX 65536 /* bytes that are read */
+
+static const char *const names[SCREEN_KINDS] = {
+    [SCREEN_TITLE] = "title",
+    [SCREEN_SEEN] = "seen",
+    [SCREEN_EXPECTED] = "expected",
+    [SCREEN_FAULT] = "fault",
+    [SCREEN_FACT] = "fact",
+    [SCREEN_CLIENT] = "client",
+    [SCREEN_MESSAGE] = "message",
+    [SCREEN_PRINTED] = "printed",
+    [SCREEN_CAUSE] = "cause",
+    [SCREEN_WARNING] = "warning",
+    [SCREEN_HINT] = "hint",
+    [SCREEN_DIAGRAM] = "diagram",
+    [SCREEN_LOGS] = "logs",
+    [SCREEN_REPLAY] = "replay",
+};
+
+void
+screen_add_at(struct screen *screen, enum screen_kind kind, int64_t ns, const char *text)
+{
+	while (text != NULL && *text != '\0') {
+		size_t length = strcspn(text, "\n");
+
+		buffer_printf(&screen->lines, "%s\t", names[kind]);
+		if (ns != STORY_UNTIMED)
+			buffer_printf(&screen->lines, "%" PRId64, ns);
+		buffer_printf(&screen->lines, "\t%.*s\n", (int)length, text);
+		text += length + (text[length] == '\n');
+	}
+}
+
+void
+screen_add(struct screen *screen, enum screen_kind kind, const char *text)
+{
+	screen_add_at(screen, kind, STORY_UNTIMED, text);
+}
+
+void
+screen_add_all(struct screen *screen, const struct screen *other)
+{
+	if (other != NULL && other->lines.length > 0)
+		buffer_append(&screen->lines, other->lines.bytes, other->lines.length);
+}
+
+struct screen_line *
+screen_lines(struct arena *arena, const struct screen *screen, size_t *count)
+{
+	char *rest = arena_copy(arena, screen->lines.length > 0 ? screen->lines.bytes : "", screen->lines.length),
+	     *text;
+	struct screen_line *lines;
+	size_t most = 1;
+
+	for (const char *at = rest; (at = strchr(at, '\n')) != NULL; at++)
+		most++;
+	lines = arena_zero(arena, most * sizeof(*lines));
+	for (*count = 0; (text = strsep(&rest, "\n")) != NULL;) {
+		const char *name = strsep(&text, "\t"), *time = strsep(&text, "\t");
+
+		for (int kind = 0; text != NULL && kind < SCREEN_KINDS; kind++)
+			if (strcmp(name, names[kind]) == 0)
+				lines[(*count)++] = (struct screen_line){(enum screen_kind)kind,
+				    *time != '\0' ? strtoll(time, NULL, 10) : STORY_UNTIMED, text};
+	}
+	return lines;
+}
+
+bool
+screen_has(const struct screen *screen, enum screen_kind kind)
+{
+	struct arena arena = {0};
+	size_t count;
+	const struct screen_line *lines = screen_lines(&arena, screen, &count);
+	bool has = false;
+
+	for (size_t i = 0; i < count; i++)
+		has |= lines[i].kind == kind;
+	arena_free(&arena);
+	return has;
+}
+
+void
+screen_free(struct screen *screen)
+{
+	buffer_free(&screen->lines);
+}
+
+bool
+screen_save(const struct screen *screen, const char *folder, struct buffer *error)
+{
+	FILE *file = output_open(folder, SCREEN_FILE);
+
+	if (file != NULL && screen->lines.length > 0)
+		fwrite(screen->lines.bytes, 1, screen->lines.length, file);
+	return output_close(file, folder, SCREEN_FILE, error);
+}
+
+bool
+screen_load(struct screen *screen, const char *folder)
+{
+	struct buffer path = {0};
+	size_t length = 0;
+	FILE *file;
+
+	buffer_printf(&path, "%s/" SCREEN_FILE, folder);
+	if ((file = fopen(buffer_string(&path), "re")) != NULL) {
+		length = fread(buffer_reserve(&screen->lines, FILE_MAX), 1, FILE_MAX, file);
+		screen->lines.length += length;
+		fclose(file);
+	}
+	path.length = 0;
+	buffer_printf(&path, "%s/report.html", folder);
+	if (length > 0 && access(buffer_string(&path), F_OK) == 0)
+		screen_add(screen, SCREEN_DIAGRAM, buffer_string(&path));
+	buffer_free(&path);
+	return length > 0;
+}
