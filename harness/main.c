@@ -71,7 +71,7 @@ static int
 usage(FILE *out)
 {
 	fputs(
-	    "usage: eddy glomers 3c ./my-node                                       a challenge of the Gossip Glomers\n"
+	    "usage: eddy glomers 3c ./my-node                                      a challenge of the Gossip Glomers\n"
 	    "       eddy test  -w WORKLOAD --bin FILE [flags] [--] [arguments]      real processes, real time\n"
 	    "       eddy sim   -w WORKLOAD --node PROGRAM [flags] [--] [arguments]  linked-in nodes, virtual time\n"
 	    "       eddy sim   -w WORKLOAD --bin FILE [flags] [--] [arguments]      real processes, virtual time\n"

@@ -134,7 +134,7 @@ void
 story_print_plain(FILE *out, const char *text, size_t length)
 {
 	for (size_t i = 0; i < length; i++)
-		putc(iscntrl((unsigned char)text[i]) ? '?' : text[i], out);
+		putc(text[i] == '\t' ? ' ' : iscntrl((unsigned char)text[i]) ? '?' : text[i], out);
 }
 
 /* A time stays together with its unit. */

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "brief.h"
 #include "explore.h"
 #include "harness/exit.h"
 #include "memory.h"
@@ -52,7 +53,7 @@ int
 run_explore(const struct options *options)
 {
 	struct explored *explored;
-	const struct options one = explore_run_options(options);
+	struct options one = explore_run_options(options);
 	struct choice_list path;
 	int status;
 
@@ -66,7 +67,10 @@ run_explore(const struct options *options)
 		status = EXIT_CRASH;
 	} else if (explored->end == EXPLORE_FOUND) {
 		status = explored->status == 1 ? 1 : EXIT_CRASH;
-		print_path(explored);
+		if (brief_is_wanted(options))
+			one.test.quiet = false;
+		else
+			print_path(explored);
 		path = (struct choice_list){.items = explored->path, .count = (size_t)explored->depth};
 		minimise_report(&one, &path);
 	}

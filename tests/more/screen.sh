@@ -1,0 +1,99 @@
+#!/bin/sh
+#
+# A failure on a terminal takes one screen, whose diagram exists and whose command repeats it. Pipes and -v get the
+# whole report.
+
+set -u
+cd "$(dirname "$0")/../.." || exit 1
+. tests/lib.sh
+. tests/labs/lib.sh
+about='screen: '
+root=$PWD nodes=$(dirname "$eddy") escape=$(printf '\033')
+lines_max=28 # a timeline of 12 rows, and all around it
+cd "$scratch" || exit 1
+export NO_COLOR=1 TERM=xterm
+
+on_terminal() { python3 "$root/tests/terminal.py" "${columns:-110}" "$eddy" "$@"; }
+has() { grep -q -E -e "$1" shown; }
+next_step() { sed -n "s/^$1  *//p" shown; }
+
+# shows STATUS WORDS...: runs eddy on a terminal, and keeps what it shows.
+shows() {
+	shows_status=$1
+	shift
+	expect "$shows_status" on_terminal "$@" >shown
+	shows_status=$?
+	cat shown
+	return $shows_status
+}
+
+is_one_screen() {
+	[ "$(wc -l <shown)" -le $lines_max ] && [ "$(grep -c -E '^Diagram ' shown)" -eq 1 ] &&
+		! has '^  (workload|stats|promised|seen) |^hash |^drawn: ' && [ -s "$(next_step Diagram)" ]
+}
+
+one_screen() { shows "$@" && is_one_screen; }
+replays() { one_screen "$@" && expect "$1" sh -c "$(next_step Replay)" >/dev/null; }
+in_full() { has '^  workload +invalid' && has '^Invalid: ' && has '^hash ' && ! has '^Diagram '; }
+
+once='-w broadcast --node broken:broadcast-once --node-count 3 --time-limit 5 --rate 20 --nemesis partition --nemesis-interval 2'
+
+# shellcheck disable=SC2086 # words
+{
+	check 'a single seed' replays 1 sim $once
+	check 'begins with the verdict' has '^broken:broadcast-once .*: INVALID$'
+	check 'has the fault in its timeline' has '^ +[0-9.]+ s  a partition '
+	check 'and the size of the minimised run' has '^The run was shrunk to 2 nodes'
+	check 'the scenario again' replays 1 sim --replay store/scenario-broadcast-1
+	check 'a sweep' replays 1 sim $once --seeds 1..20
+	check 'ends with its totals' has '^seeds 1\.\.[0-9]+: .*: not valid$'
+	check 'a sweep that minimises nothing' replays 1 sim $once --seeds 1..20 --minimise-budget 0
+	check 'a swarm' replays 1 sim -w broadcast --node broken:broadcast-once --swarm --seeds 1..20 --minimise-budget 0
+	check 'is repeated by its seed alone' has '^Replay .* --swarm --seed [0-9]+$'
+	check 'several failures' one_screen 1 sim $once --seeds 1..20 --failures 3
+	check 'are all named' test "$(grep -c 'failing seed' shown)" -eq 3
+	check 'a store of your own' replays 1 sim $once --store 'my store'
+	check 'has the whole run, too' test -s 'my store/latest/report.html'
+	check 'a search' replays 1 sim --replay "$root/tests/explore/lin-kv-forgets"
+	check 'a real run' one_screen 1 test -w echo --bin "$nodes/../broken/echo-wrong" --node-count 1 --time-limit 1 --rate 200
+	check 'a crash' one_screen 255 test -w echo --bin "$nodes/../broken/echo-crashes" --node-count 1 --time-limit 5 --rate 50
+
+	check '-v' shows 1 sim $once -v
+	check 'has the whole report' in_full
+	"$eddy" sim $once >shown
+	check 'and so has a pipe' in_full
+	check 'a valid run' shows 0 sim -w echo --node echo --time-limit 1
+	check 'keeps its figures' has '^  stats +valid'
+
+	columns=70
+	check 'a narrow terminal' shows 1 sim $once
+	check 'gets short lines' expect 1 sh -c "grep -v '^Replay' shown | grep -E '^.{71}'"
+	check 'NO_COLOR' expect 1 has "$escape"
+	unset NO_COLOR
+	check 'without it' shows 1 sim $once
+	check 'the verdict is red' has "$escape\\[1;31mINVALID"
+	"$eddy" glomers 3c "$nodes/../broken/broadcast-once" >shown 2>/dev/null
+	check 'a pipe has no colours' expect 1 has "$escape"
+
+	mkdir taken && cd taken && : >store || exit 1
+	check 'where no store can be made' shows 1 sim $once --minimise-budget 0
+	check 'the report is whole' in_full
+}
+
+# Every broken node of the cases fits on a screen.
+cd "$scratch" || exit 1
+export NO_COLOR=1
+columns=110
+(cd "$root" && "$eddy" cases --list) | awk '$2 ~ /^broken:/ && $3 == "invalid" && !seen[$2]++ {
+	printf "%s %s", $1, $2
+	for (i = 4; $i ~ /^--./; i++) {
+		printf " %s%s", $i, $i ~ /^--strict/ ? "" : " " $(i + 1)
+		i += $i !~ /^--strict/
+	}
+	print ""
+}' >broken
+while read -r workload node flags; do
+	# shellcheck disable=SC2086 # words
+	check "$node" one_screen 1 sim -w "$workload" --node "$node" $flags --seeds 1..300 --minimise-budget 0
+done <broken
+finish
