@@ -80,6 +80,32 @@ add_claims(struct focus *focus, const struct recording *r)
 	reach(focus, focus->claims[1] != NULL ? focus->claims[1]->at.place : r->trace->event_count, sides[1].time);
 }
 
+/* A message that a fault has hit counts most, then one between servers, then a client's. */
+static int
+weight(const struct trace *trace, const struct trace_message *m)
+{
+	bool of_client =
+	    trace->endpoints[m->src].kind == ENDPOINT_CLIENT || trace->endpoints[m->dest].kind == ENDPOINT_CLIENT;
+
+	return of_client ? 0 : m->dropped != NULL || m->untrue || m->old ? 2 : 1;
+}
+
+/* Returns the first of the messages that count most, or NULL if there is none. */
+static const struct trace_message *
+find_decisive(const struct focus *focus, const struct trace *trace)
+{
+	const struct trace_message *best = NULL;
+
+	for (size_t i = 0; i < focus->message_count; i++) {
+		const struct trace_message *m = focus->messages[i];
+		int more = best != NULL ? weight(trace, m) - weight(trace, best) : 1;
+
+		if (more > 0 || (more == 0 && m->sent < best->sent))
+			best = m;
+	}
+	return best;
+}
+
 struct focus
 focus_find(const struct recording *r)
 {
@@ -96,9 +122,15 @@ focus_find(const struct recording *r)
 		add_op(&focus, r, story->ops[i]);
 	if (r->claims->broken != NULL)
 		add_claims(&focus, r);
+	/* An explanation without operations or messages may still name times. */
+	for (size_t i = story->fact_count; i-- > 0 && !focus.found;)
+		if (story->facts[i].time != STORY_UNTIMED)
+			reach(&focus, focus_place_at(r->trace, story->facts[i].time + 1), story->facts[i].time);
 	if (focus.from_ns < focus.to_ns) {
 		focus.found = false;
 		reach(&focus, focus_place_at(r->trace, focus.from_ns), focus.from_ns);
+	} else if (r->claims->broken == NULL) {
+		focus.decisive = find_decisive(&focus, r->trace);
 	}
 	return focus;
 }

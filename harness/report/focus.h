@@ -1,4 +1,4 @@
-/* Where a run went wrong. The page opens there, and the figure shows only that. */
+/* Where a run went wrong. The page opens at its decisive message, and the figure shows only what led to it. */
 #ifndef FOCUS_H
 #define FOCUS_H
 
@@ -17,6 +17,8 @@ struct focus {
 	size_t op_count;
 	const struct trace_message *messages[FOCUS_MESSAGES]; /* the story's, and the requests and replies of `ops` */
 	size_t message_count;
+	/* One of them, where the damage was done or the explanation begins. NULL: the page opens at `place`. */
+	const struct trace_message *decisive;
 	const struct remark *claims[2]; /* the two sides of a broken claim; NULL: it was not kept, or there is none */
 };
 

@@ -30,15 +30,28 @@ write_term(FILE *out, const char *term, const char *text)
 }
 
 static void
+write_printed(FILE *out, const char *text)
+{
+	if (text == NULL)
+		return;
+	fputs("<dt>Printed</dt><dd class=\"code printed\">", out);
+	markup_lines(out, text);
+	fputs("</dd>\n", out);
+}
+
+/* The evidence comes last, since the list of events beside it tells much of it, too. */
+static void
 write_story(const struct story *story, FILE *out)
 {
 	fputs("<div class=\"story\"><h2>", out);
 	markup_text(out, story->title != NULL ? story->title : "");
 	fputs("</h2>\n<dl>\n", out);
-	write_term(out, "Promised", story->promised);
-	write_term(out, "Seen", story->seen);
+	write_term(out, "Expected", story->promised);
+	write_term(out, "Actual", story->seen);
+	write_printed(out, story->printed);
+	write_term(out, "Hint", story->hint);
 	write_term(out, "Cause", story->cause);
-	write_term(out, "Observed", story->observed);
+	write_term(out, "Evidence", story->observed);
 	fputs("</dl></div>\n", out);
 }
 
@@ -75,7 +88,7 @@ write_evidence(const struct recording *r, FILE *out)
 		markup_value(out, m->body, BODY_MAX);
 		fputs("</td><td>", out);
 		markup_text(out, m->dropped != NULL ? arena_printf(story->arena, "lost: %s", m->dropped)
-				 : m->untrue        ? "a lie"
+				 : m->untrue        ? "forged"
 						    : "");
 		fputs("</td></tr>\n", out);
 	}
@@ -85,7 +98,7 @@ write_evidence(const struct recording *r, FILE *out)
 static void
 write_figures(const struct recording *r, FILE *out)
 {
-	fputs("<section><h2>Figures</h2>\n<table>\n", out);
+	fputs("<section><h2>Results of the checkers</h2>\n<table>\n", out);
 	for (size_t i = 0; r->results != NULL && i + 1 < r->results->count; i += 2) {
 		const char *name = r->results->items[i]->text;
 		struct buffer text = {0};
@@ -108,13 +121,13 @@ write_extent(const struct recording *r, const struct page_extent *extent, FILE *
 {
 	if (extent->messages < r->sent)
 		fprintf(out,
-		    "<p>Of %" PRIu64
-		    " messages %zu are here, from %.3f s to %.3f s; messages.jsonl has all of them.</p>\n",
-		    r->sent, extent->messages, (double)extent->from_ns / S_NS, (double)extent->to_ns / S_NS);
+		    "<p>This page shows %zu of %" PRIu64
+		    " messages, from %.3f s to %.3f s. messages.jsonl has all of them.</p>\n",
+		    extent->messages, r->sent, (double)extent->from_ns / S_NS, (double)extent->to_ns / S_NS);
 	if (extent->lacks_lines)
 		fputs(
-		    "<p>The nodes said more than this page holds, so lines are missing, and states may be out of date. "
-		    "See node-logs/.</p>\n",
+		    "<p>The nodes printed more than this page can hold. Some lines are missing, and states may be out "
+		    "of date. node-logs/ has all lines.</p>\n",
 		    out);
 }
 
@@ -158,13 +171,13 @@ page_write(const struct scene *scene, FILE *out)
 	fputs("<body>\n", out);
 	write_first_screen(r, &extent, out);
 	if (r->command != NULL) {
-		fputs("<section><h2>The command that repeats it</h2>\n<p><code>", out);
+		fputs("<section><h2>Repeat this run</h2>\n<p><code>", out);
 		markup_text(out, r->command);
 		fputs("</code></p></section>\n", out);
 	}
 	write_evidence(r, out);
 	write_figures(r, out);
-	fputs("<section><h2>Over time</h2>\n", out);
+	fputs("<section><h2>Latency and throughput</h2>\n", out);
 	chart_latencies(r->history, PICTURE_SVG, out);
 	chart_quantiles(r->history, PICTURE_SVG, out);
 	chart_rate(r->history, PICTURE_SVG, out);

@@ -359,6 +359,8 @@ page_data_write(struct buffer *json, const struct scene *scene)
 		buffer_printf(json,
 		    ",\"focus\":{\"place\":%zu,\"time\":%" PRId64 ",\"from\":%" PRId64 ",\"to\":%" PRId64 "}",
 		    focus->place, focus->time_ns / 1000, focus->from_ns / 1000, focus->to_ns / 1000);
+	if (focus->decisive != NULL)
+		buffer_printf(json, ",\"decisive\":%zu", w.numbers[focus->decisive - w.recording->trace->messages]);
 	for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++) {
 		buffer_printf(json, ",\n\"%s\":[", tables[i].name);
 		tables[i].add(&w);

@@ -27,7 +27,7 @@ void report_story(const struct run *, const struct test_options *, FILE *out);
 /*
  * Adds pages to a stored run that fails for a reason that its checkers do not know, such as a stall or a missed budget.
  * The page shows `verdict`, a sentence, as a failure. It opens at the story's interval, which it marks, or else at its
- * operations and messages. `trace` is what the story's messages point into; NULL: it has none, and the trace is read
+ * decisive message (focus.h). `trace` is what the story's messages point into; NULL: it has none, and the trace is read
  * from the store.
  */
 void report_own_verdict(

@@ -24,14 +24,20 @@ cost_of_remarks(const struct remarks *remarks, size_t first, size_t end)
 	return cost;
 }
 
-/* What happens in an interval comes after the focus; what leads to any other failure comes before it. */
+/*
+ * What happens in an interval comes after the focus; what leads to any other failure comes before it. If the decisive
+ * message is too long before the failure, the window is around that message.
+ */
 static void
 place_window(struct scene *s, size_t events)
 {
 	size_t count = s->recording->trace->event_count;
 	size_t before = s->focus.from_ns < s->focus.to_ns ? events / 2 : events / 10 * 9;
+	const struct trace_message *decisive = s->focus.decisive;
 
 	s->first = s->focus.place > before ? s->focus.place - before : 0;
+	if (decisive != NULL && decisive->sent < s->first)
+		s->first = decisive->sent > events / 10 ? decisive->sent - events / 10 : 0;
 	s->end = s->first + events < count ? s->first + events : count;
 	s->first = s->end > events ? s->end - events : 0;
 }

@@ -12,7 +12,7 @@ struct scene {
 	const struct recording *recording;
 	struct arena arena;
 	struct focus focus;
-	/* The page holds the events from the place `first` to before `end`: most of them lead up to the focus. */
+	/* The page holds the events from the place `first` to before `end`: it opens among them. */
 	size_t first, end;
 	struct flow flow; /* it knows the repetitions only among those */
 	struct spell *spells;

@@ -215,18 +215,22 @@ class Tests:
         )  # fmt: skip
         self.open_report(run)
         assert (run / "report.html").stat().st_size < 10 << 20, "the page is too large"
-        assert self.browser.run(r"/Of \d{6} messages \d+ are here/.test(document.body.textContent)"), "what is left out"
+        assert self.browser.run(r"/shows \d+ of \d{6} messages/.test(document.body.textContent)"), "what is left out"
 
     def late_failure(self) -> None:
-        """The failure, and the message that was lost long before it, are on a page that cannot hold the whole run."""
+        """A page that cannot hold the whole run opens at the lost message, and has the failure long after it, too."""
         self.open_report(self.store_run(
             "sim", "-w", "broadcast", "--node", "broken:broadcast-once", "--node-count", "25", "--rate", "100",
             "--time-limit", "20", "--latency", "100", "--nemesis", "partition",
         ))  # fmt: skip
+        lost = self.step()
+        assert re.match(r"0\.\d+ s: pass from n\d+ to n\d+ is lost", lost), lost
+        assert self.browser.sees(".node.acts"), "the states at that time are missing"
+        self.browser.click("Failure")
         assert re.match(r"30\.\d+ s: c\d+ gets read_ok", self.step()), self.step()
+        assert "the states are not shown" in self.browser.sees("#states")[0]
         self.browser.click(", lost (partition)")
-        assert re.match(r"0\.\d+ s: pass from n\d+ to n\d+ is lost", self.step()), self.step()
-        assert "does not have the states" in self.browser.sees("#states")[0]
+        assert self.step() == lost
 
     def step(self) -> str:
         """Returns the headline of the chosen step."""
@@ -259,6 +263,8 @@ class Tests:
         ], events
         assert {f"leader, term {term}" for term in (1, 2, 4, 6)} <= set(browser.sees("#overview text"))
         assert "Cause" in browser.sees(".story dt") and browser.sees(".verdict.invalid")
+        assert self.step() == "1.085000 s: n2 gets write from c6"
+        browser.press("#scroller", "f")
         assert self.step() == "3.220000 s: c8 gets read_ok from n1"
         assert "to c8: read_ok 1" in browser.sees("#diagram text.told")
         n0, n1, n2 = browser.sees(".node")
@@ -277,7 +283,7 @@ class Tests:
         assert state[:3] == ["role leader", "term 4", "commit 1 2"], state
         assert state[-1].endswith("term 1: c6 write 0 2"), state
         browser.press("#scroller", HOME)
-        assert self.step() == "3.220000 s: c8 gets read_ok from n1"
+        assert self.step() == "1.085000 s: n2 gets write from c6"
 
     def figure_8_from_messages(self) -> None:
         events = self.open_figure_8(mute=True)
@@ -287,6 +293,7 @@ class Tests:
         replaced = r"2.535 s n0 gets a different entries.* was: .*c6.*value 2.* now: .*c7.*value 7"
         assert re.match(replaced, events[-2]), events
         assert events[-1] == "3.220 s c8 (process 4) at n1: read [0,1] → ok"
+        self.browser.press("#scroller", "f")
         assert any(re.match(r"append_reply term: 6", member) for member in self.browser.sees(".node .member"))
 
     def broken_claim(self) -> None:
@@ -299,7 +306,7 @@ class Tests:
         """The page opens where the interval begins that its story names, and marks it."""
         browser = self.browser
         assert browser.sees(".verdict.invalid")[0].startswith(verdict), browser.sees(".verdict")
-        (line,) = [line for line in browser.sees("#chronicle li") if "interval" in line]
+        (line,) = [line for line in browser.sees("#chronicle li") if "failure begins" in line]
         begins, ends = re.findall(r"\d+\.\d+ s", line)
         assert ends in browser.sees(".story")[0], (ends, browser.sees(".story"))
         assert abs(float(self.step().split()[0]) - float(begins[:-2])) < 0.001, (begins, self.step())
@@ -368,10 +375,36 @@ class Tests:
         shown, folded = counts()
         lines = self.browser.sees("#diagram .print")
         assert sum("drum" in line for line in lines) <= 1 < len(lines), f"a habit is not folded: {lines}"
-        self.browser.click("repeated: ")
+        self.browser.click("repeated messages: ")
         assert counts()[0] > shown and sum(counts()) == shown + folded, "a fold does not open"
         self.browser.run("document.getElementById('fold').click()")
         assert counts() == [shown + folded]
+
+    def echoes(self, command: str) -> None:
+        """Lines that only repeat a message are hidden, whatever their form. The others stand beside the arrows."""
+        browser = self.browser
+        run = self.store_run(
+            command, "-w", "echo", "--bin", ROOT / "tests" / "more" / "logger.py", "--node-count", "1", "--rate", "3",
+            "--time-limit", "1",
+        )  # fmt: skip
+        self.open_report(run)
+        lines = browser.run("steps.flatMap((step) => step.lines)")
+        wrong = [line["text"][:200] for line in lines if line.get("echo", False) == ("NEWS" in line["text"])]
+        assert lines and not wrong, wrong
+
+        def shown() -> set[bool]:
+            boxes = "[...document.querySelectorAll('%s')].map((element) => element.getBoundingClientRect().%s)"
+            arrows, texts = boxes % ("#diagram .message", "right"), boxes % ("#diagram .print", "left")
+            assert browser.run(f"Math.max(...{arrows}) < Math.min(...{texts})"), "a line covers an arrow"
+            texts = "[...document.querySelectorAll('#diagram .print')].map((element) => element.textContent)"
+            return {"NEWS" in text for text in browser.run(texts) if not text.endswith(" more")}
+
+        assert shown() == {True} and "empfangen" not in browser.sees("#inspector")[0]
+        browser.run("document.getElementById('echoes').click()")
+        assert False in shown(), "the box shows no echo"
+        browser.run("document.getElementById('echoes').click()")
+        browser.press("#text", "gesendet" + ENTER)
+        assert False in shown(), "a search shows no echo"
 
     def lost_message(self) -> None:
         """A message from n0 to n2 is crossed out between n1 and n2, on the page and in the figure."""
@@ -389,6 +422,16 @@ class Tests:
             assert (n1 + n2) / 2 < cross < n2, (name, n1, cross, n2)
             assert "pass 5" in self.browser.sees("text"), name
 
+    def decisive_message(self) -> None:
+        """The page opens at the lost message, with the whole explanation in view."""
+        scenario = self.store / "cut-off.scenario"
+        scenario.write_text(LOST.replace('#{"n0"}', '#{"n0" "n1"}'))
+        self.open_report(self.store_run("sim", "--replay", scenario))
+        assert self.step().endswith("pass from n0 to n2 is lost: partition"), self.step()
+        told = {text.split(": ")[-1] for text in self.browser.sees("#diagram .caption.told")}
+        assert told == {"broadcast 5", "pass 5", "broadcast_ok", "read", "read_ok []"}, told
+        assert self.browser.sees("#home") == ["Lost message"]
+
     def no_answer(self) -> None:
         """The failure is when the client gives up, long after the last message."""
         node = self.store / "deaf.py"
@@ -396,7 +439,7 @@ class Tests:
         node.chmod(0o755)
         run = self.store_run("sim", "-w", "echo", "--bin", node, "--node-count", "1", "--time-limit", "1")
         self.open_report(run)
-        self.browser.click("→ info")
+        self.browser.click("→ outcome unknown")
         assert re.fullmatch(r"5\.0+ s: c\d+ gives up", self.step()), self.step()
         assert "gives up</text>" in (run / "messages.svg").read_text()
 
@@ -461,13 +504,16 @@ def main() -> int:
             tests.check("a node that does not recover", tests.no_recovery)
             tests.check("a missed budget", tests.missed_budget)
             tests.check("a lost message", tests.lost_message)
+            tests.check("the decisive message", tests.decisive_message)
             tests.check("repetitions fold away", tests.repetitions)
             tests.check("output of a linked node", tests.linked_output)
             tests.check("output of a cooperative node", lambda: tests.output("sim", "--cooperative", "--trace"))
             if sys.platform == "linux":
                 tests.check("a request without an answer", tests.no_answer)
+                tests.check("lines that repeat messages", lambda: tests.echoes("sim"))
                 tests.check("output of a traced node", lambda: tests.output("sim", "--trace"))
             tests.check("output in real time", lambda: tests.output("test"))
+            tests.check("lines that repeat messages in real time", lambda: tests.echoes("test"))
             tests.check("a late failure in a long run", tests.late_failure)
             tests.check("a page of 100,000 messages", tests.large)
             tests.check("text of nodes stays text", tests.hostile_text)

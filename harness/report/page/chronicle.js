@@ -49,8 +49,8 @@ function toldEntries() {
       if (told) entries.push(entryAt("told", step, `${lanes[step.lane]}: ${shorten(text, 130)}`));
   }
   if (interval) {
-    const text = `The interval of the failure begins. It lasts until ${seconds(interval.to)}.`;
-    entries.push({ step: homeStep, time: interval.from, kind: "told", text });
+    const text = `The failure begins here, and lasts until ${seconds(interval.to)}.`;
+    entries.push({ step: failureStep, time: interval.from, kind: "told", text });
   }
   return entries;
 }
@@ -105,7 +105,7 @@ const chronicle = [...toldEntries(), ...replacementEntries(), ...phaseEntries(),
  */
 function briefEntries() {
   const distance = (/** @type {Entry} */ { time }) => Math.abs(time - (run.focus?.time ?? run.from));
-  const last = interval ? stepAt(interval.to) : run.focus ? homeStep : steps.length;
+  const last = interval ? stepAt(interval.to) : run.focus ? failureStep : steps.length;
   const candidates = chronicle.filter(({ step }) => step <= last).sort((a, b) => distance(a) - distance(b));
   const clients = operations.filter(({ told }) => told).map(({ client }) => new RegExp(`\\b${client}\\b`));
   const ofKind = (/** @type {Entry["kind"]} */ wanted) => candidates.filter(({ kind }) => kind === wanted);
@@ -133,7 +133,7 @@ function search(filter) {
   return steps.flatMap((step) => {
     const appears = step.changes.filter(({ before, json }) => matches(filter, json) && !matches(filter, before));
     return [
-      ...step.lines.filter(({ text }) => matches(filter, text)).map(({ text }) => `: ${around(text)}`),
+      ...step.lines.filter((line) => isFound(filter, step, line)).map(({ text }) => `: ${around(text)}`),
       ...appears.map(({ member, json }) => `: ${member} is ${around(json)}`),
       ...step.sent.filter(({ body }) => matches(filter, body)).map(({ dest, body }) => ` to ${dest}: ${around(body)}`),
     ].map((text) => entryAt("found", step, (step.sent[0]?.src ?? lanes[step.lane]) + text));
@@ -151,6 +151,7 @@ function listEntries(title, entries, around) {
   const first = Math.max(Math.min(next - ENTRIES_MAX / 2, entries.length - ENTRIES_MAX), 0);
   const items = entries.slice(first, first + ENTRIES_MAX).map(({ step, time, kind, text }) => {
     const button = html("button", kind, html("time", "", seconds(time)), html("span", "", text));
+    button.title = "Show this in the diagram";
     button.addEventListener("click", () => visit(step));
     return html("li", "", button);
   });
@@ -166,6 +167,6 @@ function showChronicle(whole = false) {
   const toggle = html("button", "", whole ? "Show fewer" : `Show all ${chronicle.length}`);
   toggle.addEventListener("click", () => showChronicle(!whole));
   toggle.hidden = !whole && entries.length === chronicle.length;
-  const title = interval ? "Around the failure" : run.focus ? "Up to the failure" : "What happened";
-  listEntries([chronicle.length === 0 ? "" : title, toggle], entries, homeStep);
+  const title = interval ? "Events around the failure" : run.focus ? "Events up to the failure" : "What happened";
+  listEntries([chronicle.length === 0 ? "" : title, toggle], entries, whole ? homeStep : failureStep);
 }

@@ -9,6 +9,7 @@
  * @typedef {{
  *   simulated: boolean, first: number, end: number, from: number, to: number,
  *   focus?: { place: number, time: number, from: number, to: number },
+ *   decisive?: number,
  *   endpoints: [name: string, kind: "client" | "node" | "service"][],
  *   messages: [
  *     src: number, dest: number, type: string, caption: string, body: string, dropped: string,
@@ -82,10 +83,13 @@ const spells = run.spells.map(([kind, node, begins, ends, from, to, fromPlace, t
 
 /** Only an operation of the explanation, whose client gave up, has a `timeoutPlace`; for others it is -1. */
 const operations = run.operations.map(([process, client, node, f, value, outcome, start, end, told, timeoutPlace]) => {
-  const ending = outcome === "invoke" ? "no answer" : outcome;
+  const ending = { invoke: "no answer", info: "outcome unknown", fail: "failed" }[outcome] ?? outcome;
   const text = `${client} (process ${process})${node && ` at ${node}`}: ${f} ${shorten(value, 50)} → ${ending}`;
   return { client, outcome, start, end, told: told > 0, timeoutPlace, text };
 });
+
+/** The message at which the page opens. */
+const decisive = run.decisive !== undefined ? messages[run.decisive] : undefined;
 
 /** The failure's interval, if it lasts. */
 const interval = run.focus && run.focus.from < run.focus.to ? run.focus : undefined;

@@ -6,6 +6,9 @@ const NAMES_ROW = 20; // stays at the top
 const SHORT_OF = 14; // a lost message ends so far before its receiver
 const CROWD = 4; // if more arrows are under way on average, those fade that have nothing to do with the chosen step
 const PASSING_MAX = 60; // of more arrows that neither begin nor end in view, none is drawn
+const CHARACTER = 6.7; // pixels, at most
+const OUTPUT_MIN = 250; // pixels of the column of output; the inspector and a tooltip have the whole lines
+const OUTPUT_INDENT = 32; // for the name of the node
 
 /**
  * A change in a few words. Of a list or an object it has the first item that has changed.
@@ -21,6 +24,9 @@ function changeText({ member, before, json }) {
   return `${member}[${item.key}] ${item.json === "" ? "is gone" : `= ${plain(parse(item.json))}`}${more}`;
 }
 
+/** @param {Output} output */
+const outputText = ({ text, changes }) => (changes ? changes.map(changeText).join(", ") : text);
+
 class Diagram {
   /**
    * @param {Layout} layout
@@ -35,6 +41,7 @@ class Diagram {
     this.scroller = byId("scroller");
     this.drawing = byId("drawing");
     this.gap = 0;
+    this.lanesEnd = 0; // where the column of output begins
     this.width = 0;
     this.scroller.addEventListener("scroll", () => this.redraw());
   }
@@ -51,14 +58,38 @@ class Diagram {
   resize() {
     const [names, diagram] = [byId("names"), byId("diagram")];
     diagram.setAttribute("height", String(this.layout.height));
-    this.gap = Math.min(Math.max((this.scroller.clientWidth - 340) / Math.max(lanes.length - 2, 1), 32), 220);
-    this.width = Math.max(this.x(lanes.length - 1) + 89, this.scroller.clientWidth);
+    const hasOutput = this.layout.outputEnd > 0;
+    byId("view").classList.toggle("with-output", hasOutput);
+    const room = this.scroller.clientWidth - (hasOutput ? OUTPUT_MIN : 0);
+    this.gap = Math.min(Math.max((room - 350) / Math.max(lanes.length - 2, 1), 32), hasOutput ? 160 : 220);
+    this.lanesEnd = Math.max(this.x(lanes.length - 1) + 99, hasOutput ? 0 : room);
+    this.width = Math.max(this.lanesEnd + (hasOutput ? OUTPUT_MIN : 0), this.scroller.clientWidth);
     for (const svg of [names, diagram]) svg.setAttribute("width", String(this.width));
     names.setAttribute("height", String(NAMES_ROW));
     names.replaceChildren();
     lanes.forEach((name, lane) =>
       draw(names, "text", { class: "name", x: this.x(lane), y: 15, "text-anchor": "middle" }, name),
     );
+    if (hasOutput) draw(names, "text", { class: "heading", x: this.lanesEnd + 6, y: 15 }, "printed by the nodes");
+  }
+
+  /**
+   * Brings each of these steps into view that fits in with the chosen one, and with those before it in the list.
+   * @param {number[]} indices
+   */
+  showAlso(indices) {
+    const { scroller, layout } = this;
+    const chosen = layout.blockOf(this.chosen);
+    if (!chosen) return;
+    const height = scroller.clientHeight - NAMES_ROW;
+    let { top, bottom } = chosen;
+    for (const index of indices) {
+      const block = layout.blockOf(index) ?? chosen;
+      if (Math.max(bottom, block.bottom) - Math.min(top, block.top) > height - TEXT_ROW / 2) continue;
+      [top, bottom] = [Math.min(top, block.top), Math.max(bottom, block.bottom)];
+    }
+    scroller.scrollTop = (top + bottom - height) / 2;
+    this.redraw();
   }
 
   /**
@@ -109,11 +140,12 @@ class Diagram {
       index < steps.length ? (layout.blockOf(index)?.y ?? 0) : layout.height;
     lanes.forEach((_, lane) => draw(this.drawing, "path", { class: "life", d: `M${this.x(lane)} 0V${layout.height}` }));
     for (const { lane, stops, firstStep, lastStep } of spells) {
-      const [x, width] = lane < 0 ? [this.x(1) - 24, this.width] : [this.x(lane) - 5, 10];
+      const [x, width] = lane < 0 ? [this.x(1) - 24, this.lanesEnd - this.x(1) + 24] : [this.x(lane) - 5, 10];
       this.shade(stops ? "stopped" : "fault", x, width, yOf(firstStep), yOf(lastStep));
     }
-    if (interval)
-      this.shade("interval", 0, this.x(CLIENTS) - 8, layout.blockOf(homeStep)?.top ?? 0, yOf(stepAt(interval.to) + 1));
+    this.shade("output", this.lanesEnd, this.width - this.lanesEnd, 0, layout.height);
+    const failure = layout.blockOf(failureStep)?.top ?? 0;
+    if (interval) this.shade("interval", 0, this.x(CLIENTS) - 8, failure, yOf(stepAt(interval.to) + 1));
   }
 
   /**
@@ -126,9 +158,11 @@ class Diagram {
     const arrives = end?.step.got === message;
     const x2 = this.x(message.to) + (arrives ? 0 : message.to > message.from ? -SHORT_OF : SHORT_OF);
     const chosen = this.chain.has(message);
+    // If the decisive message is lost, it bends around the captions below its own.
+    const bend = message.from === message.to ? x1 + 50 : message === decisive && !arrives ? x2 : undefined;
     draw(this.drawing, "path", {
       class: `message${end && !arrives ? " lost" : ""}${message.told ? " told" : ""}${chosen ? " chosen" : ""}`,
-      d: `M${x1} ${y1}${message.from === message.to ? `Q${x1 + 50} ${y1} ` : "L"}${x2} ${y2}`,
+      d: `M${x1} ${y1}${bend !== undefined ? `Q${bend} ${y1} ` : "L"}${x2} ${y2}`,
       "marker-end": arrives ? "url(#arrow)" : "none",
     });
     if (end && !arrives) draw(this.drawing, "path", { class: "cross", d: `M${x2 - 5} ${y2 - 5}l10 10m0 -10l-10 10` });
@@ -158,11 +192,9 @@ class Diagram {
   }
 
   /** @param {Words} words */
-  drawWords({ y, lane, side, style, found, changes, ...words }) {
-    const text = changes ? changes.map(changeText).join(", ") : words.text;
-    const CHARACTER = 6.7; // pixels, at most
+  drawWords({ y, lane, side, style, found, text }) {
     const x = this.x(lane);
-    const [roomLeft, roomRight] = [x - this.x(CLIENTS), this.width - x - 8];
+    const [roomLeft, roomRight] = [x - this.x(CLIENTS), this.lanesEnd - x - 8];
     const right = side !== 0 ? side > 0 : CHARACTER * text.length < roomRight || roomRight > roomLeft;
     const fitted = side !== 0 ? text : shorten(text, Math.floor((right ? roomRight : roomLeft) / CHARACTER));
     const attributes = {
@@ -175,12 +207,24 @@ class Diagram {
   }
 
   /**
+   * @param {number} lane
+   * @param {Output} output
+   */
+  drawOutput(lane, output) {
+    const { y, style, found } = output;
+    const x = this.lanesEnd + 6;
+    const fitted = shorten(outputText(output), Math.floor((this.width - x - OUTPUT_INDENT) / CHARACTER));
+    draw(this.drawing, "text", { class: "time", x, y }, lanes[lane]);
+    draw(this.drawing, "text", { class: `${style}${found ? " found" : ""}`, x: x + OUTPUT_INDENT - 6, y }, fitted);
+  }
+
+  /**
    * A time is written where it changes, if there is room.
    * @param {Block[]} blocks
    */
   drawSteps(blocks) {
     let last = { text: "", y: -Infinity };
-    for (const { step, top, bottom, y, words } of blocks) {
+    for (const { step, top, bottom, y, words, output } of blocks) {
       const text = seconds(step.time);
       if (text !== last.text && y >= last.y + 12) {
         last = { text, y };
@@ -195,9 +239,12 @@ class Diagram {
         height: bottom - top,
       });
       row.addEventListener("click", () => visit(step.index));
+      if (output.length > 0) draw(row, "title", {}, output.map(outputText).join("\n"));
+      const start = this.layout.departures.get(step.sent[0]) ?? y;
       if (!step.fault && !step.timeout && !step.lost && !step.got)
-        draw(this.drawing, "circle", { class: "dot", cx: this.x(step.lane), cy: bottom, r: 2.5 });
+        draw(this.drawing, "circle", { class: "dot", cx: this.x(step.lane), cy: start, r: 2.5 });
       for (const one of words) this.drawWords(one);
+      for (const one of output) this.drawOutput(step.lane, one);
     }
   }
 

@@ -4,8 +4,9 @@
  * Decides which steps and messages the diagram shows. eddy has marked the messages that only repeat earlier ones. They
  * fold away, with what nodes habitually print or change on such occasions.
  *
- * @typedef {{ type: string, node: string, text: string, fold: boolean, opened: Set<number> }} Filter
- *   `text` is in lower case; `opened` has the steps that the reader has unfolded
+ * @typedef {{ type: string, node: string, text: string, fold: boolean, echoes: boolean, opened: Set<number> }} Filter
+ *   `text` is in lower case; `echoes` shows the lines that only repeat a message;
+ *   `opened` has the steps that the reader has unfolded
  */
 
 /** The steps in which nothing happens but repetitions. */
@@ -15,7 +16,7 @@ const routine = (() => {
 
   const isOld = (/** @type {Message | undefined} */ message) => !message || (message.repeats && !message.told);
   const habitsOf = (/** @type {Step} */ { lane, lines, changes }) => [
-    ...lines.map(({ text }) => `${lane} says ${text.replace(/\d+/g, "0")}`),
+    ...lines.filter(({ echo }) => !echo).map(({ text }) => `${lane} says ${text.replace(/\d+/g, "0")}`),
     ...changes.map(({ member }) => `${lane} changes ${member}`),
   ];
   const quiet = steps.filter((step) => !step.fault && [step.got, step.lost, ...step.sent].every(isOld));
@@ -42,12 +43,29 @@ const routine = (() => {
 const matches = (filter, text) => filter.text !== "" && text.toLowerCase().includes(filter.text);
 
 /**
+ * Whether a search finds the line. It leaves out an echo if it finds the message itself.
+ * @param {Filter} filter
+ * @param {Step} step
+ * @param {Line} line
+ */
+const isFound = (filter, { got, sent }, { text, echo }) =>
+  matches(filter, text) && !(echo && [got, ...sent].some((message) => message && matches(filter, message.body)));
+
+/**
+ * Returns the lines of a step without the echoes that are hidden.
+ * @param {Filter} filter
+ * @param {Step} step
+ */
+const linesOf = (filter, step) =>
+  step.lines.filter((line) => !line.echo || filter.echoes || isFound(filter, step, line));
+
+/**
  * Returns the steps and messages to show, and the messages that are only folded.
  * @param {Filter} filter
  */
 function applyFilter(filter) {
   const isOpen = (/** @type {Step} */ step) =>
-    !filter.fold || filter.opened.has(step.index) || step.lines.some(({ text }) => matches(filter, text));
+    !filter.fold || filter.opened.has(step.index) || step.lines.some((line) => isFound(filter, step, line));
   const passing = messages.filter(
     ({ type, src, dest }) =>
       (filter.type === "" || type === filter.type) &&
@@ -66,13 +84,14 @@ function applyFilter(filter) {
   const speaks = (/** @type {Step} */ step) =>
     filter.type === "" &&
     (filter.node === "" || lanes[step.lane] === filter.node) &&
-    step.lines.length + step.changes.length > 0 &&
+    linesOf(filter, step).length + step.changes.length > 0 &&
     (isOpen(step) || !routine.has(step));
   const hasArrow = (/** @type {Step} */ { got, lost, sent }) =>
     [got, lost, ...sent].some((one) => one && shown.has(one));
   return {
     steps: steps.filter(
-      (step) => step.fault || step.timeout || step.index === homeStep || hasArrow(step) || speaks(step),
+      (step) =>
+        step.fault || step.timeout || [homeStep, failureStep].includes(step.index) || hasArrow(step) || speaks(step),
     ),
     messages: shown,
     folded: new Set(passing.filter((message) => !shown.has(message))),

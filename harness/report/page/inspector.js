@@ -9,19 +9,21 @@ const CLAIMS_SHOWN = 3;
 /** The members that the reader wants to see with all their items. */
 const expanded = new Set();
 
-/** For each lane the steps in which it has printed or claimed something. */
-const talkative = lanes.map((_, lane) => steps.filter((step) => step.lane === lane && step.lines.length > 0));
+/** For each lane the steps in which it has claimed something, or printed more than echoes. */
+const talkative = lanes.map((_, lane) =>
+  steps.filter((step) => step.lane === lane && step.lines.some(({ echo }) => !echo)),
+);
 
 /** @param {Step} step */
 function headline({ lane, got, lost, fault, timeout, sent, time, index }) {
   if (timeout) return timeout;
   if (fault) return lane > 0 ? `${lanes[lane]}: ${fault.text}` : fault.text;
   if (lost) return `${lost.type} from ${lost.src} to ${lost.dest} is lost: ${lost.dropped}`;
-  if (!got)
-    return lane === CLIENTS ? `${sent[0].src} asks ${sent[0].dest}` : `${lanes[lane]} acts without a new message`;
+  if (!got && lane === CLIENTS) return `${sent[0].src} sends ${sent[0].type} to ${sent[0].dest}`;
+  if (!got) return `${lanes[lane]} runs without a new message, as on a timer`;
   const took = time - steps[got.sent].time;
-  const how = `${got.untrue ? ", a lie" : ""}${got.ends[0] !== index ? " once more" : ""}`;
-  return `${got.dest} gets ${got.type} from ${got.src}${how}${took > 0 ? `, sent ${took / 1000} ms before` : ""}`;
+  const how = `${got.untrue ? " (forged)" : ""}${got.ends[0] !== index ? " again (a duplicate)" : ""}`;
+  return `${got.dest} gets ${got.type} from ${got.src}${how}${took > 0 ? `, sent ${took / 1000} ms earlier` : ""}`;
 }
 
 /**
@@ -35,13 +37,16 @@ function linkTo(text, index) {
   return link;
 }
 
-/** @param {Step} step */
-function showDetails(step) {
+/**
+ * @param {Step} step
+ * @param {Filter} filter
+ */
+function showDetails(step, filter) {
   const incoming = step.got ?? step.lost;
   byId("details").replaceChildren(
     html("div", "", html("b", "", `${(step.time / 1e6).toFixed(6)} s: ${headline(step)}`)),
     incoming ? html("div", "code", linkTo(`from ${incoming.src}`, incoming.sent), incoming.body) : "",
-    ...step.lines.map(({ text }) => html("div", "code", linkTo("prints", undefined), text)),
+    ...linesOf(filter, step).map(({ text }) => html("div", "code", linkTo("prints", undefined), text)),
     ...step.sent.map(({ dest, body, ends }) => html("div", "code", linkTo(`to ${dest}`, ends[0]), body)),
   );
 }
@@ -82,7 +87,7 @@ function showMember(change, index) {
     const key = Array.isArray(value) && !long ? "" : html("span", "dim", `${item.key}: `);
     return html("span", `item${long ? " long" : ""}`, key, ...changedValue(item), " ");
   });
-  const member = html("span", "member long", name, " ", more, all.length === 0 ? "empty" : "");
+  const member = html("span", "member long", name, " ", more, all.length === 0 ? plain(value) : "");
   for (const item of shown) member.append(item);
   return member;
 }
@@ -98,10 +103,11 @@ function lastLines(lane, index) {
     .slice(Math.max(count - 200, 0), count)
     .flatMap((step) => step.lines.map((line) => ({ step, line })));
   const last = (/** @type {Line["kind"]} */ kind, /** @type {number} */ most) =>
-    lines.filter(({ line }) => line.kind === kind).slice(-most);
-  return [...last("claim", CLAIMS_SHOWN), ...last("print", 1)].map(({ step, line }) =>
-    html("div", "code", html(step.index === index ? "mark" : "span", "", shorten(line.text, 160))),
-  );
+    lines.filter(({ line }) => line.kind === kind && !line.echo).slice(-most);
+  return [...last("claim", CLAIMS_SHOWN), ...last("print", 1)].map(({ step, line }) => {
+    const text = shorten(withoutPrefix(line.text, lanes[lane]), 160);
+    return html("div", "code", html(step.index === index ? "mark" : "span", "", text));
+  });
 }
 
 /** @param {Step} step */
@@ -113,7 +119,7 @@ function showStates(step) {
       (spell) => spell.lane === lane && spell.firstStep <= step.index && step.index < spell.lastStep,
     );
     const members = (own ? biographies : hearsay)[lane].at(step.index);
-    const note = own || members.length === 0 ? "" : html("span", "dim", "last sent");
+    const note = own || members.length === 0 ? "" : html("span", "dim", "last sent, by type");
     return html(
       "div",
       `node${lane === (step.lane || (step.got?.from ?? step.sent[0]?.to)) ? " acts" : ""}`,
@@ -122,13 +128,16 @@ function showStates(step) {
       ...lastLines(lane, step.index),
     );
   });
-  const unknown = html("p", "dim", "The page does not have the states at this time.");
+  const unknown = html("p", "dim", "This step is outside the time that this page covers, so the states are not shown.");
   byId("states").replaceChildren(...(isInWindow(step) ? cards : [unknown]));
 }
 
-/** @param {Step} step */
-function inspect(step) {
-  showDetails(step);
+/**
+ * @param {Step} step
+ * @param {Filter} filter
+ */
+function inspect(step, filter) {
+  showDetails(step, filter);
   showStates(step);
   const [panel, card] = [byId("inspector"), document.querySelector(".node.acts")];
   if (!(card instanceof HTMLElement)) return;

@@ -4,14 +4,14 @@
  * Arranges the diagram. Time goes down, but not to scale: whatever needs words has a row of its own, so that no two
  * texts overlap.
  *
- * Words stand right (`side` is 1) or left (-1) of a lane, or where there is more room (0). `changes` take the place of
- * `text`; they are put into words only when they come into view. A block has the rows of one step, which begins at `y`.
- * A fold is what is left out between two steps.
+ * Words stand right (`side` is 1) or left (-1) of a lane, or where there is more room (0). What nodes print or change
+ * is their `output`, which has a column beside the arrows. `changes` take the place of `text`; they are put into words
+ * only when they come into view. A block has the rows of one step, which begins at `y`. A fold is what is left out
+ * between two steps.
  *
- * @typedef {{
- *   y: number, lane: number, side: number, style: string, text: string, found: boolean, changes?: Change[],
- * }} Words
- * @typedef {{ step: Step, top: number, bottom: number, y: number, words: Words[] }} Block
+ * @typedef {{ y: number, lane: number, side: number, style: string, text: string, found: boolean }} Words
+ * @typedef {{ y: number, style: string, text: string, found: boolean, changes?: Change[] }} Output
+ * @typedef {{ step: Step, top: number, bottom: number, y: number, words: Words[], output: Output[] }} Block
  * @typedef {{ y: number, text: string, from: number, to: number }} Fold
  */
 
@@ -46,12 +46,13 @@ class Layout {
     /** @type {Map<Message, number>} */
     this.departures = new Map();
     this.height = 4;
+    this.outputEnd = 0; // the height of the last row of output; 0: there is none
     shown.steps.forEach((step, i) => {
       this.addFold(shown.steps[i - 1], step.index);
       this.addStep(step);
     });
     this.addFold(shown.steps[shown.steps.length - 1], steps.length);
-    this.height += TEXT_ROW;
+    this.height = Math.max(this.height, this.outputEnd) + TEXT_ROW;
   }
 
   /**
@@ -66,15 +67,18 @@ class Layout {
     const types = [...new Set(folded.map(({ type }) => type))].join(", ");
     const leaps = before && steps[to] && isInWindow(before) !== isInWindow(steps[to]);
     if (!leaps && folded.length < FOLD_MIN) return;
-    const text = leaps ? "⋯ messages here are not on this page" : `⋯ ${folded.length} repeated: ${shorten(types, 60)}`;
+    const text = leaps
+      ? "⋯ the messages in between are not on this page"
+      : `⋯ ${folded.length} repeated messages: ${shorten(types, 40)}`;
     this.height += TEXT_ROW;
     this.folds.push({ y: this.height - 3, text, from, to });
   }
 
   /** @param {Step} step */
   addStep(step) {
-    const { lane, fault, lost, lines } = step;
+    const { lane, fault, lost } = step;
     const top = this.height;
+    const output = this.addOutput(step);
     /** @type {Words[]} */
     const words = [];
     const say = (/** @type {string} */ style, /** @type {string} */ text, side = 0) => {
@@ -84,23 +88,40 @@ class Layout {
 
     if (fault) say("fault", fault.text);
     else if (step.timeout) say("lost told", step.timeout);
-    else if (lost) say("lost", `lost: ${lost.dropped}`, lost.to >= lost.from ? 1 : -1);
+    else if (lost) say(lost.told ? "lost told" : "lost", `lost: ${lost.dropped}`, lost.to >= lost.from ? 1 : -1);
     else if (step.got) this.height += ARRIVAL_ROW;
     const y = fault || lost || step.timeout ? this.height - 8 : step.got ? this.height : top + 8;
 
+    if (replacements.has(step.index)) say("replaced told", replacements.get(step.index)?.where ?? "");
+    this.addDepartures(step, words);
+    this.height = Math.max(this.height, top + ARRIVAL_ROW, this.outputEnd);
+    this.blocks.push({ step, top, bottom: this.height, y, words, output });
+  }
+
+  /**
+   * Returns the rows of output of a step that begins at the present height.
+   * @param {Step} step
+   */
+  addOutput(step) {
+    const lines = linesOf(this.filter, step);
     const first = lines
       .filter((line, i) => i < LINES_SHOWN || line.told || matches(this.filter, line.text))
       .slice(0, 50);
-    for (const { kind, told, text } of first) say(`${kind}${told ? " told" : ""}`, withoutPrefix(text, lanes[lane]));
-    if (first.length < lines.length) say("print", `and ${lines.length - first.length} more lines`);
+    /** @type {Output[]} */
+    const output = [];
+    const say = (/** @type {string} */ style, /** @type {string} */ text) => {
+      this.outputEnd = this.height + TEXT_ROW * (output.length + 1);
+      output.push({ y: this.outputEnd - 2, style, text, found: matches(this.filter, text) });
+    };
+
+    for (const { kind, told, text } of first)
+      say(`${kind}${told ? " told" : ""}`, withoutPrefix(text, lanes[step.lane]));
+    if (first.length < lines.length) say("print", `and ${lines.length - first.length} more`);
     if (step.changes.length > 0) {
       say("change", "");
-      words[words.length - 1].changes = step.changes;
+      output[output.length - 1].changes = step.changes;
     }
-    if (replacements.has(step.index)) say("replaced told", replacements.get(step.index)?.where ?? "");
-    this.addDepartures(step, words);
-    this.height = Math.max(this.height, top + ARRIVAL_ROW);
-    this.blocks.push({ step, top, bottom: this.height, y, words });
+    return output;
   }
 
   /**
@@ -113,7 +134,7 @@ class Layout {
     const fans = new Map();
     for (const message of sent) {
       if (this.shown.messages.has(message))
-        entry(fans, `${message.caption}${message.untrue ? " (a lie)" : ""}`, []).push(message);
+        entry(fans, `${message.caption}${message.untrue ? " (forged)" : ""}`, []).push(message);
     }
     for (const [text, fan] of fans) {
       this.height += TEXT_ROW;
@@ -123,6 +144,7 @@ class Layout {
       for (const side of new Set(fan.map(({ from, to }) => (to >= from ? 1 : -1)))) {
         words.push({ y: this.height - 4, lane, side, style, text, found });
       }
+      if (fan.some((message) => message === decisive && message.dropped)) this.height += TEXT_ROW; // see drawArrow()
     }
   }
 

@@ -9,6 +9,7 @@
   const node = /** @type {HTMLSelectElement} */ (byId("node"));
   const text = /** @type {HTMLInputElement} */ (byId("text"));
   const fold = /** @type {HTMLInputElement} */ (byId("fold"));
+  const echoes = /** @type {HTMLInputElement} */ (byId("echoes"));
   /** @type {Set<number>} */
   const opened = new Set();
   /** @returns {Filter} */
@@ -17,6 +18,7 @@
     node: node.value,
     text: text.value.toLowerCase(),
     fold: fold.checked,
+    echoes: echoes.checked,
     opened,
   });
   const newLayout = () => new Layout(applyFilter(filter()), filter());
@@ -46,7 +48,7 @@
     chosen = index;
     diagram.choose(index, share, anew);
     overview.pointAt(steps[index].time);
-    inspect(steps[index]);
+    inspect(steps[index], diagram.layout.filter);
   }
 
   /** @param {1 | -1} direction */
@@ -58,9 +60,20 @@
   }
 
   /** What leads up to a failure is above it, but what happens in an interval is below its beginning. */
-  function goHome() {
+  function goToFailure() {
     overview.lookAtFailure();
-    go(homeStep, run.focus && !interval ? 0.9 : 0.2, true);
+    go(failureStep, run.focus && !interval ? 0.9 : 0.2, true);
+  }
+
+  /** Shows the decisive message, with as much as fits of the rest of the explanation and of the faults at that time. */
+  function goHome() {
+    if (!decisive) return goToFailure();
+    const told = messages.filter((message) => message.told).flatMap(({ sent, ends }) => [sent, ...ends]);
+    const faults = spells.filter(({ firstStep, lastStep }) => firstStep <= homeStep && homeStep <= lastStep);
+    told.sort((a, b) => Math.abs(a - homeStep) - Math.abs(b - homeStep));
+    overview.lookAtFailure();
+    go(homeStep, 0.5, true);
+    diagram.showAlso([decisive.sent, ...told, failureStep, ...faults.map(({ firstStep }) => firstStep)]);
   }
 
   /** @param {number} index */
@@ -89,6 +102,7 @@
     "+": () => overview.zoom(0.5),
     "-": () => overview.zoom(2),
     Home: goHome,
+    f: goToFailure,
     End: () => goAndUnfold(steps.length - 1),
   };
   const remember = () => history.replaceState(null, "", `#step=${chosen}`);
@@ -115,7 +129,7 @@
   text.addEventListener("keydown", ({ key }) => {
     if (key === "Enter" && found.length > 0) goAndUnfold((found.find(({ step }) => step > chosen) ?? found[0]).step);
   });
-  for (const control of [type, node, text, fold]) control.addEventListener("input", refilter);
+  for (const control of [type, node, text, fold, echoes]) control.addEventListener("input", refilter);
   window.addEventListener("resize", () => {
     diagram.resize();
     diagram.redraw();
@@ -125,7 +139,11 @@
   for (const choice of [...new Set(messages.map((message) => message.type))].sort())
     type.add(new Option(choice, choice));
   for (const name of lanes.slice(1)) node.add(new Option(name, name));
-  if (!run.focus) byId("home").textContent = "Beginning";
+  byId("home").textContent = !run.focus ? "Beginning" : decisive?.dropped ? "Lost message" : "Start of explanation";
+  byId("home").hidden = run.focus !== undefined && homeStep === failureStep;
+  byId("failure").hidden = !run.focus;
+  byId("echoes-label").textContent = `show ${echoCount} send/receive logs`;
+  echoes.parentElement?.toggleAttribute("hidden", echoCount === 0);
   showChronicle();
   overview.redraw();
   arrange(diagram.layout);

@@ -113,7 +113,8 @@ class Overview {
       draw(this.svg, "path", { class: "life", d: `M${this.left} ${this.y(i + 1) + height / 2}H${this.width}` });
     });
     for (const phase of phases) {
-      const labels = [phaseText(phase), phase.epoch || phase.name];
+      const text = phaseText(phase);
+      const labels = [roleMember === undefined ? `sends ${text}` : text, text, phase.epoch || phase.name];
       this.bar(Overview.styleOf(phase.name), phase, this.y(phase.lane), height, labels);
     }
     for (const spell of spells) {
@@ -146,6 +147,9 @@ class Overview {
       if (time >= this.from && time <= this.to)
         draw(this.svg, "path", { class: "failure", d: `M${this.x(time)} 0V${this.bottom}` });
     }
+    const x = this.x(run.focus.time);
+    const [side, anchor] = x > this.left + 50 ? [-4, "end"] : [4, "start"];
+    draw(this.svg, "text", { class: "failure-label", x: x + side, y: this.top - 4, "text-anchor": anchor }, "failure");
   }
 
   redraw() {

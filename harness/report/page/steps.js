@@ -5,7 +5,7 @@
  * gets a message or wakes up, prints, changes its state and sends. The loss of a message is a step too, and so are the
  * beginning and the end of a fault, and the moment at which a client of the explanation gives up.
  *
- * @typedef {{ kind: "print" | "claim", text: string, told: boolean }} Line
+ * @typedef {{ kind: "print" | "claim", text: string, told: boolean, echo?: boolean }} Line see echoes.js
  * @typedef {{ member: string, before: string, json: string }} Change the JSON of a missing member is ""
  * @typedef {{
  *   index: number, lane: number, time: number, place: number,
@@ -135,8 +135,8 @@ const stepAt = (time) => Math.max(countWhile(steps, (step) => step.time <= time)
   for (const item of items) if (item.place >= 0) item.take();
 })();
 
-/** The index of the step at which the page opens. */
-const homeStep = (() => {
+/** The index of the step at which the failure shows, or its interval begins. A valid run has its first operation. */
+const failureStep = (() => {
   const { focus } = run;
   const lastClaim = steps.filter((step) => step.lines.some((line) => line.told)).pop();
   if (lastClaim) return lastClaim.index;
@@ -149,3 +149,6 @@ const homeStep = (() => {
   if (timeout) return timeout.index;
   return Math.max(countWhile(steps, (step) => step.place < focus.place && step.time <= focus.time) - 1, 0);
 })();
+
+/** The index of the step at which the page opens: the decisive message arrives, or is lost. */
+const homeStep = decisive ? (decisive.ends[0] ?? decisive.sent) : failureStep;
