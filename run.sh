@@ -35,7 +35,7 @@ usage: ./run.sh                     a case of each node and a planted bug of eac
   --deps WHAT           only check (and install) what is needed to build, test, tidy, valgrind, bench or deb, or for
                         `make test-more` (more), parts of which are fuzz, gallery, sweep, pages, languages, manual,
                         arm64 and packages; or for `make test-arm` (arm_system) or `make release` (cross_arm64,
-                        cross_amd64); or the libraries of docs/libraries.md (libraries)
+                        cross_amd64); or the libraries of docs/libraries.md (libraries); or the test of the Dockerfile (image)
 
 Exit status: 0 if every verdict is as expected (or both harnesses agree), 1 if not, 254 for bad arguments.
 END
@@ -141,6 +141,11 @@ look_packages() {
 	look_deb
 	have lintian || need lintian lintian '' ''
 	have mmdebstrap || need mmdebstrap mmdebstrap '' ''
+}
+
+look_image() {
+	have mmdebstrap || need mmdebstrap mmdebstrap '' ''
+	have buildah || need buildah buildah buildah ''
 }
 
 # need_cross PROCESSOR ARCHITECTURE PACKAGE: a compiler for Linux on that processor, with its C library.

@@ -19,8 +19,9 @@ mkdir -p "$small/harness/make" "$small/harness/package" && cp -R .gitattributes 
 cp harness/make/version.sh "$small/harness/make" && mv "$small/dist.sh" "$small/harness/package"
 # shellcheck disable=SC2016 # for git
 echo 'commit $Format:%ct %H$' >"$small/harness/make/origin"
-(cd "$small" && mkdir .ci common docs nodes tests workloads &&
-	touch .clang-format .clang-tidy .editorconfig .gitignore LICENSE Makefile README.md run.sh .ci/a common/a docs/a nodes/a tests/a workloads/a)
+(cd "$small" && mkdir .ci .devcontainer .github common docs nodes tests workloads &&
+	touch .clang-format .clang-tidy .dockerignore .editorconfig .gitignore LICENSE Makefile README.md run.sh &&
+	touch .ci/a .devcontainer/a .github/a common/a docs/a nodes/a tests/a workloads/a)
 
 version_in() { (cd "$1" && harness/make/version.sh); }
 git_it() { git -C "$small" -c user.name=user -c user.email=user@example.org -c commit.gpgsign=false "$@"; }

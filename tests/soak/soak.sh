@@ -15,6 +15,7 @@
 #   gallery       that the slow bugs of the gallery are minimised, and that the right nodes pass 2,000 seeds of each run
 #   upkeep        the checks that have make targets of their own, and the first commands on a fresh Debian 12
 #   debian-13     the packages and the tarball in a fresh Debian 13, as root
+#   image         the Dockerfile, with buildah on a fresh Debian 12, as root
 #
 # The results stay in BUILD/soak. A part that has passed on this version of the tree does not run again, so the soak
 # continues where it stopped. Parts that have not passed on any version come first. AGAIN=1 runs them all the same.
@@ -158,12 +159,13 @@ part_upkeep() {
 }
 
 part_debian_13() { tests/more/packages.sh 13; }
+part_image() { tests/debian/image.sh; }
 
 # ---- all of them ----------------------------------------------------------------
 
 list_parts() {
 	printf 'upkeep/%s\n' valgrind load bench-count test-arm coverage search length macos first-run
-	printf '%s\n' debian-13 first-command availability memory out-of-memory traced/{races,files} libraries/{etcd,hashicorp}
+	printf '%s\n' debian-13 image first-command availability memory out-of-memory traced/{races,files} libraries/{etcd,hashicorp}
 	nodes | sed 's, ,/,; s,^,swarm/,'
 	gallery_parts | sed 's,^,gallery/,'
 	lab_parts | sed 's,^,labs/,'
@@ -225,7 +227,7 @@ PART_VERSION=$(version | tr -d '\n')
 export PART_VERSION
 if ! $table_only; then
 	# Packages are installed before any part runs, since several parts skip a language that is not there yet.
-	[ -n "$only" ] || for what in more languages libraries valgrind arm_system; do
+	[ -n "$only" ] || for what in more languages libraries valgrind arm_system image; do
 		./run.sh --deps $what || echo 'Going on without what is missing.'
 	done
 	parts_to_run >"$scratch/waiting"

@@ -1,0 +1,41 @@
+# eddy with Go, Python and a C compiler, for x86-64 and arm64. docs/install.md says how to use it. In the checkout:
+#
+#	docker build -t eddy -f .devcontainer/Dockerfile .
+
+# Debian 12 or later.
+ARG BASE=docker.io/library/debian:12-slim
+
+FROM $BASE AS tools
+# Debian 12 has Go 1.19, which cannot read the go.mod of later versions. Its backports have one that can.
+RUN set -eu; export DEBIAN_FRONTEND=noninteractive; \
+	apt-get update -qq; \
+	apt-get install -qq -y --no-install-recommends ca-certificates git passwd python3 tini \
+		gcc libc6-dev make pkg-config libjansson-dev libbsd-dev zlib1g-dev; \
+	suite=; \
+	if grep -qx VERSION_CODENAME=bookworm /etc/os-release; then \
+		suite=bookworm-backports; \
+		mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Label: Debian' | head -n 1); \
+		echo "deb $mirror $suite main" >/etc/apt/sources.list.d/backports.list; \
+		apt-get update -qq; \
+	fi; \
+	apt-get install -qq -y --no-install-recommends ${suite:+-t $suite} golang-go; \
+	apt-get clean; rm -rf /var/lib/apt/lists/*; \
+	useradd --create-home --shell /bin/bash eddy
+
+# Go downloads a newer toolchain if a go.mod asks for one. Each container begins with the usual packages compiled, and
+# may run as any user.
+ENV GOTOOLCHAIN=auto CGO_ENABLED=0 GOCACHE=/var/cache/go/build GOPATH=/var/cache/go/path
+RUN go build bufio context encoding/json log math/rand os/signal && chmod -R a+rwX /var/cache/go
+
+FROM tools AS build
+ARG CFLAGS=-O2
+COPY . /eddy
+RUN make -s -C /eddy install CFLAGS="$CFLAGS" SMALL=yes DESTDIR=/installed
+
+FROM tools
+COPY --from=build /installed/usr/local /usr/local
+COPY .devcontainer/entrypoint.sh /usr/local/libexec/eddy-entrypoint
+WORKDIR /src
+# As process 1, eddy would ignore the signals that it does not handle.
+ENTRYPOINT ["tini", "-s", "-g", "--", "sh", "/usr/local/libexec/eddy-entrypoint"]
+CMD ["--help"]
