@@ -14,7 +14,7 @@ trap 'exit 1' INT TERM HUP
 images=${IMAGES:-$scratch/images}
 home=$scratch/home
 user=4321:4322
-challenge='lab --lab glomers --stage 3c --bin' # and then the program
+challenge='glomers 3c' # and then the program
 
 can_chroot || { echo 'image.sh: only root can chroot' >&2; exit 1; }
 ./run.sh --deps image || exit 1
