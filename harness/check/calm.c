@@ -21,6 +21,7 @@ static const struct {
     {"start-disk", "stop-disk", CALM_FOREIGN << 4},
     {"bump-clock", "reset-clock", CALM_FOREIGN << 5},
     {"hold", "release-all", CALM_FOREIGN << 6},
+    {"start-lag", "stop-lag", CALM_FOREIGN << 8},
     /* These act once, and nothing lasts. */
     {"drop", "drop", CALM_FOREIGN << 7},
     {"release", "release", CALM_FOREIGN << 7},

@@ -133,14 +133,18 @@ bool results_lack_transactions(const struct value *results);
 
 /* Why the verdict of these results is unknown, in words; NULL if no part of them is. */
 const char *results_unknown_reason(const struct value *results);
-/* The workload's :eddy/warning: what its verdict does not tell. NULL: there is none. */
+/* The workload's :eddy/warning: what its verdict does not tell, a line for each warning, the gravest first; or NULL. */
 const char *results_warning(const struct value *results);
+/* Prints each of these lines between two texts. */
+void results_print_warnings(const struct value *results, const char *before, const char *after, FILE *);
 
 /* A result for where Jepsen's checker would throw: {:valid? :unknown, :error text}. */
 const struct value *check_failed(struct arena *, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
 /* A copy of a result with one more line in its :eddy/warning. */
 const struct value *check_warn(struct arena *, const struct value *result, const char *warning);
+/* The same for a warning that is graver than the others, and comes first. */
+const struct value *check_warn_first(struct arena *, const struct value *result, const char *warning);
 /*
  * For a wrong answer that Jepsen's checker overlooks: a copy of the result with a warning, or with --strict an invalid
  * one that is explained by `what`.

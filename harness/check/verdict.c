@@ -103,6 +103,15 @@ check_warn(struct arena *arena, const struct value *result, const char *warning)
 }
 
 const struct value *
+check_warn_first(struct arena *arena, const struct value *result, const char *warning)
+{
+	const struct value *others = value_get(result, "eddy/warning");
+
+	result = check_with(arena, result, "eddy/warning", value_string(arena, warning));
+	return others != NULL ? check_warn(arena, result, others->text) : result;
+}
+
+const struct value *
 check_overlooked(struct arena *arena, const struct value *result, const struct check_options *options, const char *what)
 {
 	struct value *lines;
@@ -189,4 +198,15 @@ results_warning(const struct value *results)
 	const struct value *warning = value_get(value_get(results, "workload"), "eddy/warning");
 
 	return warning != NULL && warning->type == VALUE_STRING ? warning->text : NULL;
+}
+
+void
+results_print_warnings(const struct value *results, const char *before, const char *after, FILE *out)
+{
+	for (const char *line = results_warning(results); line != NULL && *line != '\0';) {
+		int length = (int)strcspn(line, "\n");
+
+		fprintf(out, "%s%.*s%s", before, length, line, after);
+		line += length + (line[length] == '\n');
+	}
 }

@@ -35,7 +35,7 @@ static const struct {
 	const char *name, *meaning;
 } figures[] = {
     [FASTEST] = {"fastest-ms", "simulated milliseconds until the fastest answer (a sleep takes none)"},
-    [SLOWEST] = {"slowest-ms", "milliseconds until the slowest answer"},
+    [SLOWEST] = {"slowest-ms", "milliseconds until the slowest answer or time-out"},
     [STALL] = {"stall-ms", "milliseconds in which no operation succeeded at most nodes"},
     [MISSING] = {"missing-values", "values fewer in the last read of one node than in that of another"},
     [VANISHED] = {"vanished-keys", "answers with error 20 for a key that had been written"},
@@ -111,13 +111,15 @@ measure_answers(struct measured measured[MEASURES], const struct history *histor
 		const struct op *op = &history->ops[i];
 		struct measured wait = {.to_ns = op->time, .op = op};
 
-		if (op->type != OP_OK || op->pair < 0)
+		if ((op->type != OP_OK && !op->timed_out) || op->pair < 0)
 			continue;
 		wait.from_ns = history->ops[op->pair].time;
 		wait.number = (wait.to_ns - wait.from_ns + MS_NS - 1) / MS_NS;
+		keep_greatest(&measured[SLOWEST], wait);
+		if (op->timed_out)
+			continue;
 		if (wait.number < measured[FASTEST].number)
 			measured[FASTEST] = wait;
-		keep_greatest(&measured[SLOWEST], wait);
 		keep_greatest(&measured[ANSWER_BYTES], (struct measured){.number = json_bytes(op->value), .op = op});
 	}
 }

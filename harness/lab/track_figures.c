@@ -6,6 +6,7 @@
 
 #include "folder.h"
 #include "harness/cases/case_judge.h"
+#include "harness/run/workload.h"
 #include "harness/value/history.h"
 #include "track.h"
 
@@ -20,9 +21,10 @@ static const struct {
 };
 #define SHOWN (sizeof(shown) / sizeof(shown[0]))
 
-/* How long clients waited for operations that succeeded; NAN if none did. */
+/* How long clients waited for their operations, whatever the outcome; NAN if there were none. */
 struct waits {
 	double median_ms, longest_ms;
+	size_t timeouts;
 };
 
 static int
@@ -31,10 +33,17 @@ compare_times(const void *a, const void *b)
 	return (*(const int64_t *)a > *(const int64_t *)b) - (*(const int64_t *)a < *(const int64_t *)b);
 }
 
+/* A stored history has Maelstrom's errors for it: a keyword, or the text of an exception. */
+static bool
+has_timed_out(const struct op *op)
+{
+	return op_error_is(op, "net-timeout") || value_is_string(op->error, "indeterminate: " CALL_TIMEOUT_TEXT);
+}
+
 static struct waits
 waits_of(struct arena *arena, const struct track_run *run)
 {
-	struct waits waits = {NAN, NAN};
+	struct waits waits = {NAN, NAN, 0};
 	struct history history = {0};
 	struct buffer error = {0};
 	size_t count = 0;
@@ -42,14 +51,18 @@ waits_of(struct arena *arena, const struct track_run *run)
 	if (history_load(&history, folder_path(arena, run->folder, "latest/history.edn"), &error)) {
 		int64_t *times = arena_alloc(&history.arena, (history.count + 1) * sizeof(*times));
 
-		for (const struct op *op = history.ops; op < history.ops + history.count; op++)
-			if (op_is_client(op) && op->type == OP_OK && op->pair >= 0)
-				times[count++] = op->time - history.ops[op->pair].time;
+		for (const struct op *op = history.ops; op < history.ops + history.count; op++) {
+			if (!op_is_client(op) || op->type == OP_INVOKE || op->pair < 0 || stats_may_fail(op->f))
+				continue;
+			times[count++] = op->time - history.ops[op->pair].time;
+			waits.timeouts += has_timed_out(op);
+		}
 		qsort(times, count, sizeof(*times), compare_times);
 		if (count > 0) {
 			int64_t median = times[count / 2], longest = times[count - 1];
 
-			waits = (struct waits){(double)median / 1e6, (double)longest / 1e6};
+			waits.median_ms = (double)median / 1e6;
+			waits.longest_ms = (double)longest / 1e6;
 		}
 	}
 	buffer_free(&error);
@@ -111,6 +124,9 @@ track_figures(struct arena *arena, const struct challenge *challenge, const stru
 	    cell(arena, round(our.median_ms * 10) / 10), "");
 	print_row("longest wait of a client, ms", cell(arena, round(their.longest_ms * 10) / 10),
 	    cell(arena, round(our.longest_ms * 10) / 10), "");
+	if (their.timeouts + our.timeouts > 0)
+		print_row("operations that timed out", cell(arena, (double)their.timeouts),
+		    cell(arena, (double)our.timeouts), "");
 	printf("  Ours is the node %s, simulated with the same flags and seed.\n", challenge->node[0]);
 }
 

@@ -103,9 +103,11 @@ warnings_of(struct arena *arena, const struct mark *mark)
 	for (int i = 0; i < mark->count && mark->runs[i].results != NULL; i++) {
 		const struct value *results = mark->runs[i].results, *protocol = value_get(results, "protocol");
 		const struct value *breaches = protocol != NULL ? value_get(protocol, "warnings") : NULL;
+		char *lines =
+		    results_warning(results) != NULL ? arena_printf(arena, "%s", results_warning(results)) : NULL;
 
-		if (results_warning(results) != NULL)
-			add_warning(all, results_warning(results));
+		while (lines != NULL)
+			add_warning(all, strsep(&lines, "\n"));
 		for (size_t k = 0; value_is_sequence(breaches) && k < breaches->count; k++)
 			add_warning(all, arena_printf(arena, "%s %s", value_get(breaches->items[k], "node")->text,
 					     value_get(breaches->items[k], "cause")->text));

@@ -191,6 +191,11 @@ void net_slow(struct net *, const char *node, int64_t delay_ms);
  * their replies are delayed, as by net_slow(). false and 0 end the fault.
  */
 void net_disturb_services(struct net *, const char *node, bool silent, int64_t delay_ms);
+/* The requests that net_lag() waits for. Scenarios have these numbers. */
+enum net_lag_type { NET_LAG_ANY, NET_LAG_WRITE, NET_LAG_CAS };
+#define NET_LAG_TYPES 3
+/* Delays the node's next request of this type to a service by exactly so long, and no other. 0 cancels that. */
+void net_lag(struct net *, const char *node, int64_t delay_ms, enum net_lag_type);
 /*
  * Lets each message of a simulation take about so long before its latency begins, as pipes and the scheduler do between
  * real processes. It applies to clients, too. The messages of one sender leave in their order.

@@ -1,6 +1,7 @@
 /* What can happen to messages on their way: partitions, loss, duplicates, delays and lies. */
 #include <stdlib.h>
 
+#include "harness/value/value.h"
 #include "memory.h"
 #include "net_internal.h"
 
@@ -77,6 +78,16 @@ net_disturb_services(struct net *net, const char *node, bool silent, int64_t del
 }
 
 void
+net_lag(struct net *net, const char *node, int64_t delay_ms, enum net_lag_type type)
+{
+	struct endpoint *endpoint = net_endpoint(net, node);
+
+	endpoint->lag_ms = delay_ms;
+	endpoint->lag_type = type;
+	net->shaped = true;
+}
+
+void
 net_on_unanswered(struct net *net, void (*fn)(void *arg, const char *node), void *arg)
 {
 	net->unanswered = fn;
@@ -106,15 +117,38 @@ release_late(void *arg)
 }
 
 static void
+postpone(struct endpoint *dest, struct packet *packet, int64_t ns)
+{
+	packet->deadline += ns;
+	packet_push(&dest->late, packet);
+	if (dest->late.heap[0].packet == packet)
+		packet_await_late(dest);
+}
+
+static void
 hold_back(struct endpoint *dest, struct packet *packet, enum chance chance, int64_t mean_ms)
 {
 	int64_t delay = (int64_t)random_exponential(&dest->net->chances[chance], (uint64_t)(mean_ms * MS_NS));
 	int64_t longest = HELD_BACK_MAX * mean_ms * MS_NS;
 
-	packet->deadline += delay < longest ? delay : longest;
-	packet_push(&dest->late, packet);
-	if (dest->late.heap[0].packet == packet)
-		packet_await_late(dest);
+	postpone(dest, packet, delay < longest ? delay : longest);
+}
+
+/* Returns whether this is the request that its sender's lag waits for. */
+static bool
+is_to_lag(const struct endpoint *dest, const struct packet *packet)
+{
+	const struct envelope envelope = packet_envelope(packet, dest);
+	const char *at = envelope.body, *error;
+	struct arena arena = {0};
+	bool fits;
+
+	if (packet->src->lag_type == NET_LAG_ANY)
+		return true;
+	fits = value_is_string(value_get(json_read(&arena, &at, at + envelope.length, &error), "type"),
+	    packet->src->lag_type == NET_LAG_WRITE ? "write" : "cas");
+	arena_free(&arena);
+	return fits;
 }
 
 static bool
@@ -158,6 +192,11 @@ travel(struct endpoint *dest, struct packet *packet)
 		packet_lose(dest, packet, "service");
 		if (dest->net->unanswered != NULL)
 			dest->net->unanswered(dest->net->unanswered_arg, src->id);
+		return;
+	}
+	if (with_service && src->lag_ms > 0 && is_to_lag(dest, packet)) {
+		postpone(dest, packet, src->lag_ms * MS_NS);
+		packet->src->lag_ms = 0;
 		return;
 	}
 	if (with_service)

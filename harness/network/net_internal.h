@@ -65,6 +65,8 @@ struct endpoint {
 	int64_t duplicate_ms, slow_ms;
 	int64_t services_ms; /* net_disturb_services() */
 	bool services_silent;
+	int64_t lag_ms; /* net_lag(); 0: no request is waited for */
+	enum net_lag_type lag_type;
 	int lies;          /* per thousand messages from it */
 	struct liar *liar; /* NULL: it has never lied */
 

@@ -536,7 +536,8 @@ const struct flag flags[] = {
     {"transit", 0, IN_SIM, "MICROS", parse_transit, AT(test.transit_us), 0, 1e6,
 	"mean time that every message takes beside its latency, as between real processes [200; 0 in a scenario]"},
     {"nemesis", 0, IN_RUN, "FAULTS", parse_faults, AT(test.nemesis.faults), 0, 0,
-	"faults, separated by commas: partition, loss, duplicate, slow, service, pause, kill, lie; in `eddy sim` also "
+	"faults, separated by commas: partition, loss, duplicate, slow, service, lag, pause, kill, lie; in `eddy sim` "
+	"also "
 	"clock, disk"},
     {"partitions", 0, IN_RUN, "KINDS", parse_partitions, AT(test.nemesis.partitions), 0, 0,
 	"kinds of partitions; also one-way, flaky [one,minority-third,majority,majorities-ring]"},

@@ -331,8 +331,8 @@ report_run(const struct run *run, const struct test_options *options)
 	if (!options->quiet)
 		print_faults(run);
 	report_failure(run, options, options->quiet ? NULL : stdout);
-	if (results != NULL && results_warning(results) != NULL)
-		fprintf(options->quiet ? stderr : stdout, "warning: %s\n", results_warning(results));
+	if (results != NULL)
+		results_print_warnings(results, "warning: ", "\n", options->quiet ? stderr : stdout);
 	if (run_exit_status(run) == 0 && !options->quiet)
 		print_tried(run, options);
 	printf("%s\n", report_verdict(&arena, run));

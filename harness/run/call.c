@@ -170,7 +170,7 @@ throw_timeout(struct call *call)
 	value_put_keyword(arena, data, "name", value_keyword(arena, "timeout"));
 	value_put_keyword(arena, data, "definite?", &value_false);
 	value_put_keyword(arena, data, "code", value_int(arena, 0));
-	buffer_append_string(&message, "Client read timeout");
+	buffer_append_string(&message, CALL_TIMEOUT_TEXT);
 	throw_info(call, &message, data);
 }
 

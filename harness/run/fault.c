@@ -61,6 +61,21 @@ disturb_services(const struct fault_world *world, const struct fault_target *tar
 	return true;
 }
 
+/* Long enough for other operations to pass, but far from any time-out. */
+static void
+draw_lag(struct random *random, int64_t values[FAULT_VALUES])
+{
+	values[0] = ONE_OF(random, 10, 20, 40);
+	values[1] = (int64_t)random_below(random, NET_LAG_TYPES);
+}
+
+static bool
+lag(const struct fault_world *world, const struct fault_target *target)
+{
+	net_lag(world->net, world->nodes[target->node], target->values[0], (enum net_lag_type)target->values[1]);
+	return true;
+}
+
 static void
 draw_lie(struct random *random, int64_t values[FAULT_VALUES])
 {
@@ -214,6 +229,13 @@ const struct fault faults[FAULT_ROWS] = {
 	.last_is_optional = true,
 	.draw = draw_lie,
 	.start = lie},
+    [FAULT_LAG] = {.name = "lag",
+	.start_f = "start-lag",
+	.stop_f = "stop-lag",
+	.values = {"delay-ms", "type"},
+	.ranges = {{0, FAULT_DELAY_MS_MAX}, {0, NET_LAG_TYPES - 1}},
+	.draw = draw_lag,
+	.start = lag},
     [FAULT_HOLD] = {.name = "hold",
 	.start_f = "hold",
 	.stop_f = "release-all",

@@ -31,14 +31,15 @@ enum fault_kind {
 	FAULT_PAUSE,     /* the targets are paused (SIGSTOP, then SIGCONT) */
 	FAULT_KILL,      /* the targets are killed (SIGKILL), and started again at the end */
 	FAULT_LIE,       /* the targets' messages to other nodes are altered, forged or withheld (liar.h) */
+	FAULT_LAG,       /* one request of each target to a service is delayed, while later ones pass */
 	/* Interceptions act once, on the messages that are under way between some nodes (net_intercept()). */
 	FAULT_HOLD,    /* they wait; the stop releases all that wait */
 	FAULT_COPY,    /* they go on, and copies of them wait; the same stop */
 	FAULT_DROP,    /* they are lost; there is no stop */
 	FAULT_RELEASE, /* those that wait go on; there is no stop */
 };
-#define FAULT_KINDS 10 /* those that --nemesis names */
-#define FAULT_ROWS  14 /* with interceptions */
+#define FAULT_KINDS 11 /* those that --nemesis names */
+#define FAULT_ROWS  15 /* with interceptions */
 
 #define FAULT_BIT(kind) (1u << (kind)) /* a kind in a set of kinds */
 #define FAULT_VALUES    2              /* the most parameters that a target has */

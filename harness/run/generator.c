@@ -15,6 +15,7 @@
  *	generator_reaction.c	operations that follow an answer or a fault at once
  *	generator_probe.c	the liveness phase
  *	generator_final.c	the final phase
+ *	inspection.c		reads after the end of the test
  */
 #include <stdlib.h>
 
@@ -185,9 +186,12 @@ end(struct generator *g)
 	g->done(g->arg);
 }
 
-static void
-heal(struct generator *g)
+void
+generator_heal(struct generator *g)
 {
+	if (g->healed)
+		return;
+	g->healed = true;
 	nemesis_heal(&g->nemesis, generator_elapsed(g));
 	generator_trace(g);
 }
@@ -217,10 +221,10 @@ conclude_main(struct generator *g)
 {
 	end_main(g);
 	if (g->options->schedule.liveness_s > 0) {
-		heal(g);
+		generator_heal(g);
 		probing_begin(g);
 	} else if (has_final(g)) {
-		heal(g);
+		generator_heal(g);
 		begin_recovery(g, g->options->schedule.recovery_s);
 	} else {
 		end(g);
@@ -238,6 +242,8 @@ step(struct generator *g)
 		conclude_liveness(g);
 	else if (g->progress.phase == PHASE_FINAL && final_is_over(g))
 		end(g);
+	else if (g->inspection != NULL && inspection_is_over(g))
+		g->done(g->arg);
 }
 
 /*

@@ -42,6 +42,7 @@ struct schedule {
 	double liveness_s;       /* the longest duration of the liveness phase; 0: there is no such phase */
 	uint64_t message_budget; /* the main phase ends after this many deliveries; 0: only with the time limit */
 	unsigned habits;         /* a set of HABIT_BIT */
+	bool skips_inspection;   /* the test ends without one, even if its workload has one (inspection.h) */
 
 	/*
 	 * The operations come from one of these. `operations`: a given list. draw_ops: a list of this many, drawn from

@@ -38,12 +38,14 @@ struct generator {
 	int64_t reaction_due; /* NEVER: no reaction waits */
 	int64_t final_cutoff;
 	bool advancing;       /* generator_advance() is running */
+	bool healed;          /* all faults have ended for good */
 	bool exhausted, over; /* the workload has no operation left; the main phase is over */
 	struct nemesis nemesis;
 	struct adversary *adversary; /* NULL: there is none, or the main phase has ended */
 	struct liveness liveness;
 	struct habits habits;
-	int probed; /* the worker that the liveness phase asks next */
+	struct inspection *inspection; /* NULL: none is under way */
+	int probed;                    /* the worker that the liveness phase asks next */
 	uint64_t timer;
 
 	struct worker *workers;
@@ -69,6 +71,7 @@ void generator_advance(void *);
  * not over".
  */
 bool generator_wake_at(struct generator *, int64_t time);
+void generator_heal(struct generator *); /* ends all faults, unless it has done that already */
 
 /* ---- generator_op.c ------------------------------------------------------------------ */
 
@@ -120,5 +123,11 @@ bool probing_is_over(struct generator *); /* does what is due, and returns wheth
 
 void final_begin(void *);
 bool final_is_over(struct generator *); /* the same for the final phase */
+
+/* ---- inspection.c --------------------------------------------------------------------- */
+
+/* Learns of a read that has just been appended to the history. */
+void inspection_learn(struct generator *, const struct worker *, const struct op *);
+bool inspection_is_over(struct generator *); /* does what is due, and returns whether the inspection is over */
 
 #endif

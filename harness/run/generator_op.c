@@ -68,6 +68,8 @@ completed(void *arg, const struct op *completion)
 	count_completion(g, worker, &op);
 	if (g->progress.phase == PHASE_LIVENESS)
 		probing_learn(g, worker, &op);
+	if (g->inspection != NULL)
+		inspection_learn(g, worker, &op);
 	if (g->options->workload->update != NULL && !list_has_finals(g))
 		g->options->workload->update(g->state, &g->history->arena, worker->index, &op);
 	reaction_to_answer(g, worker, &op);
@@ -106,7 +108,7 @@ keep_op(struct generator *g, const struct worker *worker, const struct op *op)
 	    .extra = op->extra,
 	};
 
-	if (g->options->schedule.recorder != NULL)
+	if (g->options->schedule.recorder != NULL && g->inspection == NULL)
 		g->options->schedule.recorder->op(g->options->schedule.recorder->arg, &kept);
 }
 

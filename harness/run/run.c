@@ -19,7 +19,9 @@
 #include "harness/cluster/process/placement.h"
 #include "harness/cluster/watchdog.h"
 #include "harness/shell/shell_words.h"
+#include "inspection.h"
 #include "jepsen_log.h"
+#include "memory.h"
 #include "nemesis.h"
 #include "progress.h"
 #include "store.h"
@@ -41,8 +43,10 @@ struct test {
 	struct placement *placement; /* for processes, once they are set up */
 	struct clients clients;
 	struct cluster_options cluster_options;
-	bool ended;     /* early, by a crash or a broken claim */
-	bool abandoned; /* the scheduler has abandoned the run: there is no verdict */
+	struct misses misses;
+	struct run *aside; /* gets what happens in an inspection that is off the record; NULL: there is none */
+	bool ended;        /* early, by a crash or a broken claim */
+	bool abandoned;    /* the scheduler has abandoned the run: there is no verdict */
 };
 
 /* ---- failures ------------------------------------------------------------------- */
@@ -365,6 +369,38 @@ run_loop(struct test *test)
 	buffer_free(&sanitized);
 }
 
+/* With --strict the inspection is a part of the run. */
+static void
+inspect_strictly(struct test *test)
+{
+	if (test->options->check.strict && test->generator != NULL && !test->ended &&
+	    inspection_begin(test->generator, &test->run->history, &test->misses))
+		run_loop(test);
+}
+
+/* Otherwise the run is complete, and another one takes whatever the nodes do from here on, even a crash. */
+static void
+inspect_off_record(struct test *test)
+{
+	struct run *run = test->run, *aside;
+
+	if (test->options->check.strict || test->generator == NULL || test->ended ||
+	    !inspection_is_wanted(test->options))
+		return;
+	run->net = *net_stats(test->net);
+	run->hash = loop_hash(test->loop);
+	test->run = test->aside = aside = memory_zero(sizeof(*aside));
+	aside->protocol.arena = &aside->history.arena;
+	test->clients.protocol = &aside->protocol;
+	net_message_log(test->net, NULL);
+	net_log(test->net, false, false);
+	loop_trace_to(test->loop, NULL);
+	if (inspection_begin(test->generator, &aside->history, &test->misses))
+		run_loop(test);
+	test->run = run;
+	test->ended = false;
+}
+
 static void
 keep_faults(struct test *test)
 {
@@ -448,6 +484,7 @@ run_phases(struct test *test)
 	test->cluster =
 	    cluster_start(&test->clients, &test->cluster_options, &setup, o->seed, &test->run->history.arena, &events);
 	run_loop(test);
+	inspect_strictly(test);
 	placement_end(test->placement);
 	test->run->duration_ns = loop_now(test->loop);
 	test->run->disks = cluster_disk_use(test->cluster);
@@ -459,6 +496,7 @@ run_phases(struct test *test)
 		keep_faults(test);
 		test->run->final_from = generator_progress(test->generator)->final_from;
 	}
+	inspect_off_record(test);
 	cluster_stop(test->cluster);
 	jepsen_log_teardown(test->log);
 	if (real) {
@@ -528,12 +566,15 @@ run_test(struct run *run, const struct test_options *options)
 	net_log(test.net, options->log_net_send, options->log_net_recv);
 	if (open_store(&test)) {
 		run_phases(&test);
-		run->net = *net_stats(test.net);
-		run->hash = loop_hash(test.loop);
+		if (test.aside == NULL) {
+			run->net = *net_stats(test.net);
+			run->hash = loop_hash(test.loop);
+		}
 		if (!run->crashed && run->signal == 0 && run->claims.broken != NULL)
 			run_check_claims(run);
 		else if (!run->crashed && run->signal == 0 && !test.abandoned)
 			run_check(run, options, generator_liveness(test.generator, &run->history.arena));
+		run_check_further(run, options, &test.misses);
 		note_workload_failure(&test);
 		note_leak(run);
 		progress_say(test.progress, "%s",
@@ -550,6 +591,9 @@ run_test(struct run *run, const struct test_options *options)
 	clients_free(&test.clients);
 	net_free(test.net);
 	loop_free(test.loop);
+	if (test.aside != NULL)
+		run_free(test.aside);
+	free(test.aside);
 }
 
 void

@@ -13,6 +13,7 @@
 #include "remarks.h"
 #include "test.h"
 
+struct misses;
 struct screen;
 
 /* The outcome of a run. */
@@ -67,5 +68,10 @@ struct check_options run_check_options(const struct test_options *);
 void run_check(struct run *, const struct test_options *, const struct value *liveness);
 /* The same for a run that a broken claim has ended. Its history is not whole, so no checker sees it. */
 void run_check_claims(struct run *);
+/*
+ * Adds to the results of run_check() what Jepsen does not look for: the misses of the inspection (inspection.h), and a
+ * warning if a valid run has time-outs that no fault explains. Does nothing to a run that run_check() has not judged.
+ */
+void run_check_further(struct run *, const struct test_options *, const struct misses *);
 
 #endif

@@ -1,5 +1,7 @@
 /* Calls the checkers after a run, and puts their results together. */
 #include "fault.h"
+#include "harness/check/silence.h"
+#include "inspection.h"
 #include "run.h"
 #include "workload.h"
 
@@ -107,4 +109,33 @@ run_check_claims(struct run *run)
 	value_put_keyword(arena, all, "protocol", protocol_result(&run->protocol));
 	value_put_keyword(arena, all, "valid?", verdict_value(run->verdict));
 	run->results = all;
+}
+
+static void
+replace_workload_result(struct run *run, const struct value *result)
+{
+	struct arena *arena = &run->history.arena;
+
+	if (result == value_get(run->results, "workload"))
+		return;
+	run->results = check_with(arena, run->results, "workload", result);
+	if (verdict_of(result) == VERDICT_INVALID && !results_lack_transactions(run->results))
+		run->verdict = VERDICT_INVALID;
+	run->results = check_with(arena, run->results, "valid?", verdict_value(run->verdict));
+}
+
+void
+run_check_further(struct run *run, const struct test_options *test, const struct misses *misses)
+{
+	const struct check_options options = run_check_options(test);
+	struct arena *arena = &run->history.arena;
+	const char *silence;
+
+	if (run->workload == NULL)
+		return;
+	if (misses->count > 0)
+		replace_workload_result(run, run->workload->inspector->judge(run, test, misses));
+	if (run->verdict == VERDICT_VALID &&
+	    (silence = silence_warning(arena, &run->history, &options, test->cluster.nodes)) != NULL)
+		replace_workload_result(run, check_warn_first(arena, value_get(run->results, "workload"), silence));
 }

@@ -63,6 +63,8 @@ bool call_is_node(const struct call *, const struct value *);
  */
 void call_rpc(struct call *, const struct rpc *, const struct value *fields, int64_t timeout_ms, call_fn *done);
 
+#define CALL_TIMEOUT_TEXT "Client read timeout" /* the exception for a time-out, without catches_errors */
+
 /* Ends the operation as :ok with this value, which must live as long as the history. */
 void call_ok(struct call *, const struct value *);
 /* Ends it as :fail with this error: it has not taken effect, and never will. */
@@ -160,6 +162,7 @@ struct promise {
 
 /* ---- figures for labs -------------------------------------------------------- */
 
+struct inspector;
 struct run;
 struct trace;
 
@@ -295,6 +298,8 @@ struct workload {
 	const char *hardship;
 
 	check_fn *check;
+	/* Reads after the test, for what that checker cannot see (inspection.h). May be NULL. */
+	const struct inspector *inspector;
 	bool may_be_eventual; /* the checker knows --consistency-models eventual */
 	/* From the checker's result to words, and to a failure signature. It belongs with `check`. May be zero. */
 	struct explainer explain;

@@ -24,6 +24,7 @@ static const char *const effects[FAULT_KINDS][2] = {
     [FAULT_CLOCK] = {"the clocks of ", " go wrong"},
     [FAULT_DISK] = {"syncs begin to be slow, or writes to fail, on the disk of ", ""},
     [FAULT_LIE] = {"messages of ", " begin to be lies"},
+    [FAULT_LAG] = {"the network is set to hold back one request of ", " to a service"},
 };
 
 /* ---- faults of nodes --------------------------------------------------------------------- */

@@ -30,6 +30,8 @@
  *	--liveness every node must do every kind of operation, also if some are
  *	listed for that phase, and if no `final` is listed the workload does its own
  *	final operations. Without this line only what is listed happens.
+ * inspect	the run ends with the reads of the workload's inspection, if it has
+ *	one (harness/run/inspection.h).
  * fault	an event of the nemesis. A start has its kind, how its nodes were
  *	chosen (- if unknown), and a map: from each node to a vector of the fault's
  *	parameters, or, for a partition, to the set of nodes that it does not hear.
@@ -57,6 +59,7 @@ struct scenario {
 	struct fault_list faults;
 	struct choice_list choices;
 	struct controlled_scheduler scheduler;
+	bool inspects; /* it has the line `inspect` */
 	struct arena arena;
 	char **words;
 	const char *comment; /* on the first line, where the minimiser records the failure; NULL: there is none */

@@ -186,11 +186,13 @@ read_line(struct scenario_reader *r)
 		return line_time(r, &r->scenario->operations.end) && line_is_at_end(r);
 	if (strcmp(word, "conclude") == 0)
 		return (r->scenario->operations.continues = true) && line_is_at_end(r);
+	if (strcmp(word, "inspect") == 0)
+		return (r->scenario->inspects = true) && line_is_at_end(r);
 	if (strcmp(word, "fault") == 0)
 		return scenario_read_fault(r) && line_is_at_end(r);
 	if (strcmp(word, "choice") == 0)
 		return read_choice(r);
-	return line_bad(r, "'%s' is none of format, run, end, op, final, conclude, fault, choice", word);
+	return line_bad(r, "'%s' is none of format, run, end, op, final, conclude, inspect, fault, choice", word);
 }
 
 /* Adds to the error if its line has a character that looks like another one. */
@@ -255,6 +257,7 @@ finish(struct scenario *scenario)
 				       (!options->explore.wanted || options->test.workload->final.due != NULL));
 	options->test.schedule.operations = &scenario->operations;
 	options->test.nemesis.list = &scenario->faults;
+	options->test.schedule.skips_inspection = !scenario->inspects;
 	options->test.brief = true;
 	if (!options->transit_given)
 		options->test.transit_us = 0;

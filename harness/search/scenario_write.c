@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "harness/run/inspection.h"
 #include "scenario.h"
 
 static void
@@ -136,6 +137,8 @@ scenario_write_run(struct buffer *text, const struct options *options)
 		written.test.transit_us = NET_TRANSIT_US;
 	options_replay(&written, options->test.seed, &command);
 	buffer_printf(text, "format %d\nrun%s\n", SCENARIO_FORMAT, buffer_string(&command) + strlen("sim"));
+	if (options->test.check.strict && inspection_is_wanted(&options->test))
+		buffer_append_string(text, "inspect\n");
 	buffer_free(&command);
 }
 

@@ -575,7 +575,7 @@ swarm_explain(const struct options *o)
 	if (o->test.quiet || o->test.nemesis.faults != 0 || promise_of(o) != &unlisted)
 		return;
 	for (int i = 0; i < FAULT_KINDS; i++)
-		if (i != FAULT_LIE && !promise_includes(&unlisted, faults[i].name))
+		if (i != FAULT_LIE && i != FAULT_LAG && !promise_includes(&unlisted, faults[i].name))
 			append_name(&others, faults[i].name);
 	fprintf(stderr,
 	    "eddy: the workload %s does not say which faults %s withstands, so only partitions are drawn. "

@@ -135,6 +135,7 @@ run_seed(void *arg, uint64_t seed, struct workers_figures *figures)
 	figures->tried = tried_of_run(&f.run, one.test.workload);
 	if (f.run.results != NULL && results_warning(f.run.results) != NULL)
 		strlcpy(figures->warning, results_warning(f.run.results), sizeof(figures->warning));
+	figures->warning[strcspn(figures->warning, "\n")] = '\0';
 	if ((status = run_exit_status(&f.run)) != 0)
 		report_in_full(&f);
 	finished_free(&f);

@@ -45,6 +45,7 @@ check 'sending once passes 3b' in_python 3b once
 check 'but not 3c' says 1 'was lost' in_python 3c once
 check 'a value read twice is only a warning' says 0 'Warning: .* more than once' in_python 3a twice
 check 'and so is a stray reply' says 0 'Warning: n0 sent read_ok' in_python 3a strays
+check 'time-outs count as waits' says 0 'longest wait of a client, ms +5000' in_python 3a drops
 check 'claims do not count' in_python 3a claims
 check 'text on stdout silences the node' says 1 'stats +invalid' in_python 3a prints
 check 'a search does not change the mark' says 0 'The mark stands' in_python 3a twice 1000
@@ -60,6 +61,49 @@ check 'a secret gives another seed' says 0 ' --seed [0-9]{2}' glomers --stage 1 
 printf '#!/bin/sh\nexec "${PROGRAM:?}"\n' >wrapper && chmod +x wrapper
 check 'what ends at once in the simulation runs in real time' says 0 'It ran in real time, since in the simulation' \
 	env PROGRAM="$nodes/echo" "$eddy" lab --lab glomers --stage 1 --bin ./wrapper
+
+# ---- what Maelstrom overlooks -------------------------------------------------
+
+# simulate PROGRAM MISTAKE FLAGS...
+simulate() {
+	program=$1 mistake=$2
+	shift 2
+	"$eddy" sim --node-count 2 --jobs 1 "$@" --bin "$python" -- -S "$root/tests/labs/glomers/$program" "$mistake"
+}
+in_txn() {
+	simulate txn.py "$@" -w txn-rw-register --consistency-models read-committed --time-limit 3 --rate 10 \
+		--max-writes-per-key 1 --nemesis partition --nemesis-interval 1
+}
+in_log() {
+	simulate log.py "$@" -w kafka --concurrency 3n --time-limit 1 --rate 300 --key-count 1 --max-writes-per-key 1000 \
+		--nemesis lag --nemesis-interval 0.04 --minimise-budget 0 --seeds 1..2
+}
+
+check 'retries in the order of arrival are enough' in_txn '' --strict --seeds 1..3
+check 'storing nothing is a warning' says 0 'no read ever saw a write.*never exchanged a message' in_txn forgets
+check 'so is not replicating' says 0 'no write at n. was ever read at n.' in_txn alone --store aside
+check 'and its reads are off the record' expect 1 grep -Eq ':time [0-9]{11}' aside/latest/history.edn
+check '--strict demands the write' says 1 'acknowledged a write to key .* cannot read it' \
+	in_txn forgets --strict --minimise-budget 0
+check 'sending once loses one' says 1 'send it again|again from a timer' in_txn once --strict --minimise-budget 0
+check 'retries that arrive in vain get no such hint' says 1 'the key and the value occur' \
+	in_txn strings --strict --minimise-budget 0
+cat >one-write <<EOF
+format 2
+run -w txn-rw-register --node-count 2 --consistency-models read-committed --strict --bin '$python' -- -S '$root/tests/labs/glomers/txn.py' alone
+op 0 0 txn [[:w 1 1]]
+op 1 0 txn [[:r 1 nil]]
+EOF
+check 'a scenario has no further reads' "$eddy" sim --replay one-write
+echo inspect >>one-write
+check 'unless it says so' says 1 'unreplicated-write' "$eddy" sim --replay one-write --minimise-budget 0
+printf '%s\n' 'fault 0.2 start kill - {"n1" []}' 'fault 0.3 stop kill' >>one-write
+check 'a kill excuses a missing write' "$eddy" sim --replay one-write
+check 'a poll may stop at a gap' in_log stops
+check 'but not read on' says 1 'which was taken but not yet written' in_log skips
+
+check 'nodes that hang are named' says 0 'n0 and n1 stopped answering by [0-9.]+ s' \
+	simulate txn.py hangs -w txn-rw-register --consistency-models read-committed --time-limit 20 --rate 20
 
 # ---- without --stage ----------------------------------------------------------
 

@@ -189,7 +189,7 @@ test_all_faults(void **state)
 		snprintf(text, sizeof(text),
 		    "-w lin-kv --node lin-kv --node-count 5 --concurrency 2n --time-limit 20 "
 		    "--rate 20 --latency 5 --latency-dist exponential --nemesis "
-		    "partition,loss,duplicate,slow,service,clock,disk,pause,kill --partitions "
+		    "partition,loss,duplicate,slow,service,lag,clock,disk,pause,kill --partitions "
 		    "one,majority,minority-third,majorities-ring,one-way,flaky --nemesis-interval 1.5 "
 		    "--seed %d -- --data-dir disk",
 		    5 + i / 2);

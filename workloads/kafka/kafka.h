@@ -71,4 +71,9 @@ why_fn why_kafka;
 signature_fn signature_of_kafka;
 extern const struct meaning kafka_meanings[];
 
+/* ---- explain_gap.c ------------------------------------------------------------- */
+
+/* Calls why_kafka(), and says more if a poll has passed over a message that was still on its way to a service. */
+why_fn why_kafka_or_gap;
+
 #endif

@@ -352,7 +352,7 @@ const struct workload kafka_workload = {
     .idempotent = idempotent,
     .alive = {.kinds = kinds},
     .check = check_kafka,
-    .explain = {.why = why_kafka, .meanings = kafka_meanings, .signature = signature_of_kafka},
+    .explain = {.why = why_kafka_or_gap, .meanings = kafka_meanings, .signature = signature_of_kafka},
     .histories.functions = FUNCTIONS("assign", "poll", "send", "subscribe", "txn"),
     .histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 30,
 	.functions = FUNCTIONS("assign", "poll", "send", "subscribe")},

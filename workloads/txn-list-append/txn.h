@@ -24,6 +24,8 @@ bool txn_generate(const struct txn_kind *, struct txn_state *, struct random *, 
     const struct test_options *, struct op_template *);
 /* A `skip` of a workload. */
 void txn_skip(void *state, struct arena *, const struct test_options *, const char *f, const struct value *txn);
+/* Returns a transaction that only reads this key. */
+const struct value *txn_reading(struct arena *, const struct value *key);
 /* A `read_back` of a workload: reads the key of the last write, or else of the first read. */
 bool txn_read_back(struct arena *, const struct op *, struct op_template *);
 /* Limits of --key-count and --max-txn-length; a `refuse` of a workload. */

@@ -10,8 +10,8 @@
 #include <string.h>
 
 #include "harness/explain/signature.h"
-#include "harness/explain/why.h"
 #include "harness/run/habits.h"
+#include "visibility.h"
 
 #define LENGTH_MAX 65536 /* operations in a transaction */
 
@@ -78,12 +78,20 @@ txn_skip(void *state, struct arena *arena, const struct test_options *options, c
 	}
 }
 
+const struct value *
+txn_reading(struct arena *arena, const struct value *key)
+{
+	struct value *txn = value_collection(arena, VALUE_VECTOR);
+
+	value_push(arena, txn, make_mop(arena, "r", key, &value_nil));
+	return txn;
+}
+
 /* A node's answer may have any form, so the key is taken only if it is one that a client could have sent. */
 bool
 txn_read_back(struct arena *arena, const struct op *op, struct op_template *next)
 {
 	const struct value *key = NULL;
-	struct value *txn;
 
 	for (size_t i = 0; value_is_sequence(op->value) && i < op->value->count; i++) {
 		const struct value *mop = op->value->items[i];
@@ -94,10 +102,8 @@ txn_read_back(struct arena *arena, const struct op *op, struct op_template *next
 	}
 	if (key == NULL)
 		return false;
-	txn = value_collection(arena, VALUE_VECTOR);
-	value_push(arena, txn, make_mop(arena, "r", key, &value_nil));
 	next->f = "txn";
-	next->value = txn;
+	next->value = txn_reading(arena, key);
 	return true;
 }
 
@@ -311,7 +317,8 @@ const struct workload txn_list_append_workload = {
     .alive = {.kinds = kinds, .collisions = collisions},
     .subkinds = txn_subkinds,
     .check = check_list_append,
-    .explain = {.why = why_txn, .signature = signature_of_txn},
+    .inspector = &txn_inspector,
+    .explain = {.why = why_txn_or_visibility, .meanings = txn_meanings, .signature = signature_of_txn},
     .histories.flags = FUNCTIONS("anomalies", "consistency-models", "elle"),
     .promises = promises,
 };

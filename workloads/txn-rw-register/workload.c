@@ -4,8 +4,8 @@
  * replaces what was there.
  */
 #include "../txn-list-append/txn.h"
+#include "../txn-list-append/visibility.h"
 #include "harness/explain/signature.h"
-#include "harness/explain/why.h"
 #include "txn_rw_register.h"
 
 static const struct txn_kind writes = {"w", false};
@@ -62,7 +62,8 @@ const struct workload txn_rw_register_workload = {
     .alive = {.kinds = kinds, .collisions = collisions},
     .subkinds = txn_subkinds,
     .check = check_rw_register,
-    .explain = {.why = why_txn, .signature = signature_of_txn},
+    .inspector = &txn_inspector,
+    .explain = {.why = why_txn_or_visibility, .meanings = txn_meanings, .signature = signature_of_txn},
     .figures = txn_rw_register_figures,
     .histories.flags =
 	FUNCTIONS("anomalies", "consistency-models", "elle", "initial", "linearizable-keys", "sequential-keys"),

@@ -55,7 +55,7 @@ for line in sys.stdin:
     request = message["body"]
     with lock:
         reply = {"type": request["type"] + "_ok", "in_reply_to": request.get("msg_id"), **answer(request)}
-        if "msg_id" in request:
+        if "msg_id" in request and not (mistake == "drops" and request.get("message") == 3):
             send(message["src"], reply)
             if mistake == "strays" and request["type"] == "read":
                 send(message["src"], {**reply, "in_reply_to": 1000000})

@@ -1,0 +1,17 @@
+/*
+ * Looks for time-outs that no fault explains. Jepsen's checkers ignore operations without an answer, so nodes that
+ * hang for good can have a valid history.
+ */
+#ifndef SILENCE_H
+#define SILENCE_H
+
+#include "check.h"
+
+/*
+ * Returns a warning in the arena if nodes stopped answering, or if many operations timed out in fault-free periods
+ * (calm.h). Otherwise returns NULL. The history must be that of a run: a file does not tell time-outs from errors.
+ */
+const char *silence_warning(
+    struct arena *, const struct history *, const struct check_options *, const char *const *nodes);
+
+#endif
