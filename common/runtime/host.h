@@ -25,6 +25,10 @@
 #include "buffer.h"
 #include "node.h"
 
+/* A node logs a message that has no route and wants no reply between these two texts. Labs look for them. */
+#define NODE_DROPPED      "dropped "
+#define NODE_UNKNOWN_TYPE ": unknown type"
+
 /* What a node asks of its host. Each function gets the `arg` of node_new(). */
 struct host {
 	int64_t (*wall_ms)(void *arg);                            /* ms since 1970 */

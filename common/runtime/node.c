@@ -97,7 +97,8 @@ static void
 handle_unknown(struct node *node, const struct message *message)
 {
 	if (message->msg_id == -1)
-		node_log(node, LOG_LEVEL_WARN, "dropped %s from %s: unknown type", message->type, message->src);
+		node_log(
+		    node, LOG_LEVEL_WARN, NODE_DROPPED "%s from %s" NODE_UNKNOWN_TYPE, message->type, message->src);
 	else
 		node_error(node, message, ERROR_NOT_SUPPORTED, "unknown type: %s", message->type);
 }

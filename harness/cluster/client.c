@@ -104,15 +104,14 @@ client_written(struct client *client)
 }
 
 void
-client_report(struct client *client, const char *node, bool warning, const char *rule, const struct value *reply,
-    const char *cause)
+client_report(struct client *client, const char *node, const struct value *reply, struct breach breach)
 {
 	struct buffer line = {0};
 
 	json_write(&line, reply);
-	protocol_add(client->all->protocol, node,
-	    &(struct breach){
-		.rule = rule, .cause = cause, .line = line.bytes, .length = line.length, .warning = warning});
+	breach.line = line.bytes;
+	breach.length = line.length;
+	protocol_add(client->all->protocol, node, &breach);
 	buffer_free(&line);
 }
 
@@ -168,18 +167,22 @@ keywordize(struct arena *arena, const struct value *body)
  * reply answers an earlier request that has timed out.
  */
 static bool
-explain_stray(const struct client *client, const struct value *body, struct buffer *cause)
+explain_stray(const struct client *client, const struct value *body, struct buffer *cause, struct buffer *signature)
 {
 	const struct value *type = value_get(body, "type"), *in_reply_to = value_get(body, "in_reply_to");
 	const char *name = type != NULL && type->type == VALUE_STRING ? type->text : "a message";
 	const char *wanted = "should answer msg_id";
 
+	buffer_printf(signature, "sent-%s", name);
 	if (in_reply_to == NULL || in_reply_to->type == VALUE_NIL) {
+		buffer_append_string(signature, "-without-in_reply_to");
 		buffer_printf(cause, "sent %s without in_reply_to: %s %" PRId64, name, wanted, client->msg_id);
 	} else if (in_reply_to->type == VALUE_STRING) {
+		buffer_append_string(signature, "-whose-in_reply_to-is-a-string");
 		buffer_printf(cause, "sent %s whose in_reply_to is a string: %s %" PRId64 ", a number", name, wanted,
 		    client->msg_id);
 	} else if (in_reply_to->type != VALUE_INT) {
+		buffer_append_string(signature, "-whose-in_reply_to-is-not-an-integer");
 		buffer_printf(
 		    cause, "sent %s whose in_reply_to is not an integer: %s %" PRId64, name, wanted, client->msg_id);
 	} else if (in_reply_to->integer < 1 || in_reply_to->integer > client->msg_id) {
@@ -193,10 +196,13 @@ explain_stray(const struct client *client, const struct value *body, struct buff
 static void
 report_stray(struct client *client, const char *node, const struct value *body)
 {
-	struct buffer cause = {0};
+	struct buffer cause = {0}, signature = {0};
 
-	if (explain_stray(client, body, &cause))
-		client_report(client, node, false, "in-reply-to", body, buffer_string(&cause));
+	if (explain_stray(client, body, &cause, &signature))
+		client_report(client, node, body,
+		    (struct breach){
+			.rule = "in-reply-to", .signature = buffer_string(&signature), .cause = buffer_string(&cause)});
+	buffer_free(&signature);
 	buffer_free(&cause);
 }
 

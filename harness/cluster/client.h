@@ -47,11 +47,8 @@ int64_t client_latency_ms(const struct client *);
 bool client_knows_node(const struct client *, const char *id);
 /* Returns the values that any client has asked nodes to write. */
 struct written *client_written(struct client *);
-/*
- * Reports a violation in a reply of `node`; `reply` is its body, `warning`, `rule` and `cause` are as in struct breach.
- */
-void client_report(
-    struct client *, const char *node, bool warning, const char *rule, const struct value *reply, const char *cause);
+/* Reports a violation in a reply of `node`; `reply` is its body, which becomes the line of the violation. */
+void client_report(struct client *, const char *node, const struct value *reply, struct breach);
 
 /* How a request ended. ANSWER_ERROR: with a reply of type "error". */
 enum answer { ANSWER_REPLY, ANSWER_ERROR, ANSWER_TIMEOUT };

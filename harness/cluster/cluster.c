@@ -47,18 +47,29 @@ struct cluster {
 	uint64_t straggler; /* the event that starts the last node with --strict-start; 0: none */
 	struct cluster_setup setup;
 	bool failed;
+	struct ending ending;
 };
 
+/* The signature of a wrong answer of which no more is known. It says nothing, but scenario files have it. */
+#define WRONG_ANSWER "last-lines-of-stdout"
+
 static void
-fail(struct member *member, struct buffer *why)
+fail(struct member *member, struct ending ending, struct buffer *why)
 {
 	struct cluster *cluster = member->cluster;
 
 	if (!cluster->failed) {
 		cluster->failed = true;
+		cluster->ending = ending;
 		cluster->events.failed(cluster->events.arg, member->index, buffer_string(why));
 	}
 	buffer_free(why);
+}
+
+struct ending
+cluster_ending(const struct cluster *cluster)
+{
+	return cluster->ending;
 }
 
 static void
@@ -76,18 +87,24 @@ setup_answered(void *arg, enum answer answer, const struct value *body)
 	struct member *member = arg;
 	struct cluster *cluster = member->cluster;
 	struct buffer why = {0}, misfit = {0};
+	struct ending ending = {
+	    .kind = ENDING_WRONG_ANSWER, .request = cluster->setup.rpc->request, .signature = WRONG_ANSWER};
 
 	if (answer == ANSWER_TIMEOUT) {
+		ending.kind = ENDING_NO_ANSWER;
+		ending.signature = arena_printf(cluster->arena, "node-did-not-answer-%s-within-ms", ending.request);
 		buffer_printf(&why, "did not answer %s within %d ms", cluster->setup.rpc->request, CLIENT_TIMEOUT_MS);
 	} else if (answer == ANSWER_ERROR || !rpc_fits(cluster->setup.rpc, body, &misfit)) {
 		buffer_printf(&why, "answered %s with ", cluster->setup.rpc->request);
 		json_write(&why, body);
-		if (misfit.length > 0)
+		if (misfit.length > 0) {
 			buffer_printf(&why, ": %s", buffer_string(&misfit));
+			ending.signature = arena_copy(cluster->arena, misfit.bytes, misfit.length);
+		}
 	}
 	buffer_free(&misfit);
 	if (why.length > 0)
-		fail(member, &why);
+		fail(member, ending, &why);
 	else if (--cluster->pending == 0 && !cluster->failed)
 		cluster->events.ready(cluster->events.arg);
 }
@@ -122,9 +139,12 @@ init_timeout_ms(const struct cluster *cluster)
 static bool
 is_init_ok(struct member *member, enum answer answer, const struct value *body)
 {
+	struct ending ending = {.kind = ENDING_WRONG_ANSWER, .request = "init", .signature = WRONG_ANSWER};
 	struct buffer why = {0};
 
 	if (answer == ANSWER_TIMEOUT) {
+		ending.kind = ENDING_NO_ANSWER;
+		ending.signature = "node-did-not-answer-init-within-s";
 		buffer_printf(&why, "did not answer init within %g s (--init-timeout)",
 		    (double)init_timeout_ms(member->cluster) / 1000);
 	} else if (!value_is_string(value_get(body, "type"), "init_ok")) {
@@ -133,7 +153,7 @@ is_init_ok(struct member *member, enum answer answer, const struct value *body)
 	}
 	if (why.length == 0)
 		return true;
-	fail(member, &why);
+	fail(member, ending, &why);
 	return false;
 }
 
@@ -234,7 +254,7 @@ start_member(void *arg)
 		return;
 	start_server(member, id, &error);
 	if (member->server == NULL) {
-		fail(member, &error);
+		fail(member, (struct ending){.kind = ENDING_NOT_STARTED}, &error);
 		return;
 	}
 	buffer_free(&error);
@@ -336,7 +356,7 @@ begin_again(struct member *member)
 	member->dead = member->paused = member->stalled = member->overdue = false;
 	if (!server_revive(member->server, &error)) {
 		member->dead = true;
-		fail(member, &error);
+		fail(member, (struct ending){.kind = ENDING_NOT_STARTED}, &error);
 		return;
 	}
 	member->again = client_open(cluster->clients);

@@ -50,7 +50,7 @@ struct cluster_events {
 	loop_fn *ready;
 	/*
 	 * A node could not be started or set up. `why` is one line or more, to be read behind the node's id. ready() is
-	 * not called after it, and failed() only once.
+	 * not called after it, and failed() only once. See cluster_ending().
 	 */
 	void (*failed)(void *arg, int node, const char *why);
 	/* Appends the path of the file for a node's log. NULL: nodes have no log files. */
@@ -67,6 +67,8 @@ struct cluster_events {
  */
 struct cluster *cluster_start(struct clients *, const struct cluster_options *, const struct cluster_setup *,
     uint64_t seed, struct arena *, const struct cluster_events *);
+/* Only within failed(): returns how the node has failed. */
+struct ending cluster_ending(const struct cluster *);
 /* Returns a node by its index, or NULL if it has not been started yet. It belongs to the cluster. */
 struct server *cluster_server(const struct cluster *, int node);
 

@@ -146,6 +146,7 @@ commit_invariants(struct inproc *inproc)
 	    invariants_commit(net_invariants(inproc->server.net), &inproc->asserted, &contradiction))
 		return;
 	warnx("%s: %s", inproc->server.id, buffer_string(&contradiction));
+	watchdog_enter(inproc->server.id, "the end of a turn", NULL, 0);
 	abort();
 }
 
@@ -274,7 +275,9 @@ turn(struct inproc *inproc, const struct buffer *line)
 	watchdog_leave();
 	if (node_has_failed(inproc->node)) {
 		inproc->killed = true;
-		server_died(&inproc->server, "exited with status 1");
+		inproc->server.handling = line;
+		server_exited(&inproc->server, 1, 0);
+		inproc->server.handling = NULL;
 	} else {
 		take_records(inproc);
 		if (inproc->syncing == 0) {

@@ -24,9 +24,12 @@ describe(struct protocol *protocol, const char *node, const struct breach *breac
 	*entry = (struct protocol_entry){
 	    .node = arena_copy(protocol->arena, node, strlen(node)),
 	    .rule = arena_copy(protocol->arena, breach->rule, strlen(breach->rule)),
+	    .signature =
+		arena_printf(protocol->arena, "%s", breach->signature != NULL ? breach->signature : breach->rule),
 	    .cause = arena_copy(protocol->arena, breach->cause, strlen(breach->cause)),
 	    .line = value_string_n(protocol->arena, breach->line, length),
-	    .warning = breach->warning,
+	    .warning = breach->warning || protocol->lenient,
+	    .excused = !breach->warning && protocol->lenient,
 	    .count = 1,
 	};
 	if (protocol->notice != NULL)
@@ -34,23 +37,21 @@ describe(struct protocol *protocol, const char *node, const struct breach *breac
 }
 
 void
-protocol_add(struct protocol *protocol, const char *node, const struct breach *given)
+protocol_add(struct protocol *protocol, const char *node, const struct breach *breach)
 {
-	struct breach breach = *given;
 	struct protocol_entry *entry;
 
 	if (protocol == NULL)
 		return;
-	breach.warning |= protocol->lenient;
-	if (breach.warning)
+	if (breach->warning || protocol->lenient)
 		protocol->warnings++;
 	else
 		protocol->errors++;
-	entry = find(protocol, node, &breach);
+	entry = find(protocol, node, breach);
 	if (entry != NULL)
 		entry->count++;
 	else if (protocol->entry_count < PROTOCOL_ENTRIES_MAX)
-		describe(protocol, node, &breach);
+		describe(protocol, node, breach);
 }
 
 static struct value *

@@ -18,18 +18,20 @@
 
 /* One violation. All pointers are borrowed for the length of a call. */
 struct breach {
-	const char *rule;  /* a short name for programs: "json", "dest", "in-reply-to" */
-	const char *cause; /* one line for people: what is wrong, then what to do about it */
-	const char *line;  /* what the node printed, `length` bytes; may be empty */
+	const char *rule;      /* a short name for programs: "json", "dest", "in-reply-to" */
+	const char *signature; /* of an error: its words in a failure signature, which never change (see ending.h) */
+	const char *cause;     /* one line for people: what is wrong, then what to do about it */
+	const char *line;      /* what the node printed, `length` bytes; may be empty */
 	size_t length;
 	bool warning;
 	bool cuts_off; /* Maelstrom ignores all that the node prints from here on */
 };
 
 struct protocol_entry {
-	const char *node, *rule, *cause;
+	const char *node, *rule, *signature, *cause;
 	const struct value *line; /* a string */
 	bool warning;
+	bool excused; /* it is a warning only because the protocol is `lenient` */
 	uint64_t count;
 };
 

@@ -37,9 +37,9 @@ tail_add(struct tail *tail, const char *line, size_t length)
 }
 
 static void
-line_write(const char *line, size_t length, struct buffer *text)
+line_write(const char *indent, const char *line, size_t length, struct buffer *text)
 {
-	buffer_append_string(text, "  ");
+	buffer_append_string(text, indent);
 	buffer_append(text, line, kept(length));
 	if (kept(length) < length)
 		buffer_printf(text, "... (%zu bytes)", length);
@@ -48,25 +48,27 @@ line_write(const char *line, size_t length, struct buffer *text)
 
 /* Writes the last SERVER_TAIL lines, which may be spread over both buffers. */
 static void
-tail_write(const struct tail *tail, const char *name, struct buffer *text)
+tail_lines(const struct tail *tail, const char *indent, struct buffer *text)
 {
 	size_t first = tail->lines > SERVER_TAIL ? tail->lines - SERVER_TAIL : 0, length;
 	const char *at = tail->stretches[first / SERVER_TAIL % 2].bytes;
 
-	if (tail->lines == 0) {
-		buffer_printf(text, "it wrote nothing to %s\n", name);
-		return;
-	}
-	buffer_printf(text, "last lines of %s:\n", name);
 	for (size_t i = first / SERVER_TAIL * SERVER_TAIL; i < tail->lines; i++) {
 		if (i % SERVER_TAIL == 0)
 			at = tail->stretches[i / SERVER_TAIL % 2].bytes;
 		memcpy(&length, at, sizeof(length));
 		at += sizeof(length);
 		if (i >= first)
-			line_write(at, length, text);
+			line_write(indent, at, length, text);
 		at += kept(length);
 	}
+}
+
+static void
+tail_write(const struct tail *tail, const char *name, struct buffer *text)
+{
+	buffer_printf(text, tail->lines > 0 ? "last lines of %s:\n" : "it wrote nothing to %s\n", name);
+	tail_lines(tail, "  ", text);
 }
 
 static void
@@ -104,6 +106,41 @@ server_tail(const struct server *server, struct buffer *text)
 		server->kind->advise(server, text);
 }
 
+struct remains
+server_remains(const struct server *server, struct arena *arena)
+{
+	const struct buffer *handling = server->handling;
+	struct remains remains = {.lines = server->out.lines, .handling = ""};
+	struct buffer text = {0};
+	const char *ignored;
+
+	if (crash_report_is_recent(&server->report))
+		buffer_append(&text, server->report.text.bytes, server->report.text.length);
+	else
+		tail_lines(&server->err, "", &text);
+	text.length -= text.length > 0; /* the last newline */
+	remains.errors = arena_printf(arena, "%s", buffer_string(&text));
+	remains.last_error = strrchr(remains.errors, '\n') != NULL ? strrchr(remains.errors, '\n') + 1 : remains.errors;
+	text.length = 0;
+	if (server->kind->advise != NULL && !server->report.whole)
+		server->kind->advise(server, &text);
+	remains.advice = arena_printf(arena, "%s", buffer_string(&text));
+	buffer_free(&text);
+	if (handling != NULL)
+		remains.handling = arena_copy(arena, handling->bytes, handling->length);
+	if (server->kind->unfinished != NULL)
+		remains.unfinished = server->kind->unfinished(server, &ignored);
+	if (server->kind->unread != NULL)
+		remains.unread = server->kind->unread(server);
+	return remains;
+}
+
+struct ending
+server_ending(const struct server *server)
+{
+	return server->ending;
+}
+
 /* ---- what it prints ------------------------------------------------------ */
 
 /* Shows the text in --trace, whatever a terminal would do with it. */
@@ -128,7 +165,9 @@ convict(void *arg)
 	server->convicting = 0;
 	server_enter(server);
 	server->kind->kill(server);
-	server_died(server, "its race detector has found a data race");
+	server_died(server,
+	    (struct ending){.kind = ENDING_RACE, .signature = "its-race-detector-has-found-a-data-race"},
+	    "its race detector has found a data race");
 	server_leave(server);
 }
 
@@ -191,20 +230,37 @@ server_discard_claims(struct server *server)
 }
 
 void
-server_died(struct server *server, const char *how)
+server_died(struct server *server, struct ending ending, const char *how)
 {
 	if (server->died || server_stopped(server))
 		return;
 	server->died = true;
+	server->ending = ending;
 	server->events.died(server->events.arg, server, how);
 }
 
+void
+server_exited(struct server *server, int status, int signal)
+{
+	const struct ending ending = {
+	    .kind = signal != 0 ? ENDING_SIGNALLED : ENDING_EXITED, .number = signal != 0 ? signal : status};
+	char how[64];
+
+	snprintf(how, sizeof(how), "%s %d", signal != 0 ? "killed by signal" : "exited with status", ending.number);
+	server_died(server, ending, how);
+}
+
 static void
-breach(struct server *server, const char *line, size_t length, const char *rule, const char *cause)
+breach(
+    struct server *server, const char *line, size_t length, const char *rule, const char *signature, const char *cause)
 {
 	bool unreadable = strcmp(rule, "stdout") == 0 || strcmp(rule, "json") == 0;
-	const struct breach breach = {
-	    .rule = rule, .cause = cause, .line = line, .length = length, .cuts_off = unreadable};
+	const struct breach breach = {.rule = rule,
+	    .signature = signature,
+	    .cause = cause,
+	    .line = line,
+	    .length = length,
+	    .cuts_off = unreadable};
 
 	server->events.breach(server->events.arg, server, &breach);
 }
@@ -235,7 +291,8 @@ flooded(struct server *server)
 	encode_string(&server->cause, server->parsed.dest.bytes, server->parsed.dest.length);
 	buffer_append_string(&server->cause, ") and was killed");
 	server->kind->kill(server);
-	server_died(server, buffer_string(&server->cause));
+	server_died(server, (struct ending){.kind = ENDING_STOPPED, .signature = "flooded-the-network"},
+	    buffer_string(&server->cause));
 }
 
 /* Returns the first character from `at` on that is not blank, or 0. */
@@ -259,16 +316,20 @@ refuse_line(struct server *server, const char *line, size_t length, const char *
 
 	server->cause.length = 0;
 	if (length >= strlen(mark) && memcmp(line, mark, strlen(mark)) == 0) {
-		breach(server, line, length, "json",
+		breach(server, line, length, "json", "printed-a-line-that-begins-with-a-byte",
 		    "printed a line that begins with a byte order mark: write UTF-8 without one");
 	} else if (first_character(line, end) != '{') {
+		bool empty = first_character(line, end) == '\0';
+
 		buffer_printf(&server->cause, "printed %s, but stdout is for messages only: log to stderr",
-		    first_character(line, end) == '\0' ? "an empty line" : "other text");
-		breach(server, line, length, "stdout", buffer_string(&server->cause));
+		    empty ? "an empty line" : "other text");
+		breach(server, line, length, "stdout", empty ? "printed-an-empty-line" : "printed-other-text",
+		    buffer_string(&server->cause));
 	} else {
 		buffer_printf(&server->cause, "printed a message that cannot be read: %s%s", why,
 		    first_character(brace + 1, end) == '\'' ? "; JSON wants double quotes" : "");
-		breach(server, line, length, "json", buffer_string(&server->cause));
+		breach(server, line, length, "json", "printed-a-message-that-cannot-be-read",
+		    buffer_string(&server->cause));
 	}
 }
 
@@ -286,16 +347,23 @@ check_source(struct server *server, const char *line, size_t length)
 		return true;
 	server->cause.length = 0;
 	buffer_printf(&server->cause, "speaks as %s: src and dest are not swapped", parsed->src.bytes);
-	breach(server, line, length, "src", buffer_string(&server->cause));
+	breach(server, line, length, "src", "speaks-as", buffer_string(&server->cause));
 	return false;
 }
 
 void
 server_output(struct server *server, const char *line, size_t length)
 {
-	static const struct breach stranger = {.rule = "src", .cause = "sent a message whose src ", .cuts_off = true};
-	static const struct breach unknown = {.rule = "dest", .cause = "sent a message whose dest ", .cuts_off = true};
-	static const struct breach closed = {.rule = "late-reply", .cause = "answered too late: ", .cuts_off = true};
+	static const struct breach stranger = {.rule = "src",
+	    .signature = "sent-a-message-whose-src-is-not-there",
+	    .cause = "sent a message whose src ",
+	    .cuts_off = true};
+	static const struct breach unknown = {.rule = "dest",
+	    .signature = "sent-a-message-whose-dest-is-not-there",
+	    .cause = "sent a message whose dest ",
+	    .cuts_off = true};
+	static const struct breach closed = {
+	    .rule = "late-reply", .signature = "answered-too-late", .cause = "answered too late: ", .cuts_off = true};
 	static const struct breach early = {.rule = "early", .cause = "wrote to ", .warning = true};
 	struct parsed_envelope *parsed = &server->parsed;
 	const char *cause;
@@ -351,7 +419,7 @@ server_output_oversized(struct server *server, size_t length)
 	server->cause.length = 0;
 	buffer_printf(
 	    &server->cause, "printed a line of %zu bytes, which is over the limit of %zu", length, NODE_LINE_MAX);
-	breach(server, "", 0, "line-length", buffer_string(&server->cause));
+	breach(server, "", 0, "line-length", "printed-a-line-of-bytes", buffer_string(&server->cause));
 }
 
 /* ---- beginning and end --------------------------------------------------- */

@@ -12,6 +12,7 @@
 #define SERVER_H
 
 #include "disk.h"
+#include "ending.h"
 #include "harness/network/loop.h"
 #include "harness/network/net.h"
 #include "protocol.h"
@@ -74,7 +75,8 @@ struct server_events {
 	void (*breach)(void *arg, struct server *, const struct breach *);
 	/*
 	 * The node ended by itself; `how` is one line ("exited with status 1", "killed by signal 11"). Or it had more
-	 * undelivered messages in the network than fit (NET_FLOODED), and was killed for that. Called at most once.
+	 * undelivered messages in the network than fit (NET_FLOODED), and was killed for that. Called at most once. See
+	 * server_ending().
 	 */
 	void (*died)(void *arg, struct server *, const char *how);
 	void *arg;
@@ -169,6 +171,10 @@ bool server_is_threaded(const struct server *);
 void server_cut_off(struct server *);
 /* Appends the last lines of the node's stdout and stderr, then advice that follows from them and from how it ended. */
 void server_tail(const struct server *, struct buffer *);
+/* Returns the same as data, in the arena. */
+struct remains server_remains(const struct server *, struct arena *);
+/* Only within events.died(): returns how the node has ended. */
+struct ending server_ending(const struct server *);
 
 /* Kills all processes that server_process() has started. Safe in a signal handler and at exit. */
 void server_kill_all(void);

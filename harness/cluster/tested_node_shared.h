@@ -39,6 +39,8 @@ struct server_kind {
 	 * there never are any.
 	 */
 	size_t (*unfinished)(const struct server *, const char **text);
+	/* Returns the number of bytes that were sent to the node and that it has not read. May be NULL. */
+	size_t (*unread)(const struct server *);
 	/* Appends advice, in whole lines, that follows from the node's silence or end. May be NULL. */
 	void (*advise)(const struct server *, struct buffer *);
 };
@@ -57,6 +59,8 @@ struct server {
 	struct crash_report report;
 	uint64_t convicting;  /* the event that ends it after the report of a data race; 0: none */
 	struct buffer claims; /* lines that wait for server_commit_claims() */
+	struct ending ending;
+	const struct buffer *handling; /* the message of a simulated node's current turn; NULL: there is none */
 	bool log_stderr;
 	bool cut_off;  /* by server_cut_off() */
 	bool threaded; /* a traced program has run several threads */
@@ -93,6 +97,8 @@ void server_log(struct server *, const char *line, size_t length);
 void server_commit_claims(struct server *);
 void server_discard_claims(struct server *);
 /* Calls events.died(), unless that has been done or the server is stopped. */
-void server_died(struct server *, const char *how);
+void server_died(struct server *, struct ending, const char *how);
+/* The same for a process that has exited with this status, or was killed by this signal if that is not 0. */
+void server_exited(struct server *, int status, int signal);
 
 #endif

@@ -22,11 +22,13 @@
 #endif
 
 #define LOOKS       10  /* checks of the clock within the time limit */
-#define MESSAGE_MAX 600 /* bytes of a message that are shown, from its beginning and its end */
+#define MESSAGE_MAX 240 /* bytes of a message that are shown, from its beginning and its end */
 #define STACK_SIZE  65536
 
 static const struct loop *watched;
 static char again[4096], sanitized[8192]; /* the advice; `sanitized` only after a crash */
+
+static volatile enum watchdog_finding *reported; /* NULL: findings are printed */
 
 /* What the running node is doing; node is NULL while none runs. */
 static struct {
@@ -114,6 +116,8 @@ tell(const char *what, int signal)
 	const char *cause = signal != 0 ? crash_cause(signal) : NULL;
 	int64_t time_us = loop_now(watched) / 1000;
 
+	if (reported != NULL)
+		return;
 	line.length = 0;
 	put_text(&line, now.node != NULL ? "eddy: node " : "eddy ");
 	put_text(&line, now.node != NULL ? now.node : "itself");
@@ -142,6 +146,21 @@ tell(const char *what, int signal)
 		say(sanitized, strlen(sanitized));
 }
 
+static _Noreturn void
+end_for(enum watchdog_finding finding)
+{
+	static const char *const texts[] = {
+	    [WATCHDOG_NEVER_RETURNS] = " never returns: it has computed for seconds",
+	    [WATCHDOG_TIME_STANDS_STILL] = " and others answer each other without end: time stands still",
+	    [WATCHDOG_EXIT] = " has called exit()",
+	};
+
+	if (reported != NULL && now.node != NULL)
+		*reported = finding;
+	tell(texts[finding], 0);
+	_exit(EXIT_CRASH);
+}
+
 /* ---- time that stands still ------------------------------------------------------------ */
 
 static void
@@ -160,10 +179,7 @@ on_tick(int number)
 	/* Between two turns there is no node to name. The next check will find one, if there is any. */
 	if (seen.still < LOOKS - 1 || (now.node == NULL && seen.still < 2 * LOOKS))
 		return;
-	tell(seen.stuck > LOOKS / 2 ? " never returns: it has computed for seconds"
-				    : " and others answer each other without end: time stands still",
-	    0);
-	_exit(EXIT_CRASH);
+	end_for(seen.stuck > LOOKS / 2 ? WATCHDOG_NEVER_RETURNS : WATCHDOG_TIME_STANDS_STILL);
 }
 
 static void
@@ -196,8 +212,7 @@ on_exit_of_node(void)
 {
 	if (watched == NULL || now.node == NULL)
 		return;
-	tell(" has called exit()", 0);
-	_exit(EXIT_CRASH);
+	end_for(WATCHDOG_EXIT);
 }
 
 #if MEMORY_WATCHED
@@ -237,6 +252,12 @@ handle_crashes(void)
 }
 
 /* ---- all of it ----------------------------------------------------------------------------- */
+
+void
+watchdog_report_to(volatile enum watchdog_finding *finding)
+{
+	reported = finding;
+}
 
 void
 watchdog_begin(const struct loop *loop, int64_t limit_ms, const struct watchdog_advice *advice)

@@ -23,6 +23,15 @@ struct watchdog_advice {
 	const char *sanitized; /* after a crash: how to find the place in the code */
 };
 
+/* What the watchdog has ended the process for, with status 255. */
+enum watchdog_finding { WATCHDOG_NOTHING, WATCHDOG_NEVER_RETURNS, WATCHDOG_TIME_STANDS_STILL, WATCHDOG_EXIT };
+
+/*
+ * From now on the watchdog prints nothing, so the last lines on stderr are the node's own. It sets `*finding` instead
+ * if a node is to blame, which is of use in memory that is shared with a parent process.
+ */
+void watchdog_report_to(volatile enum watchdog_finding *finding);
+
 /*
  * Starts to watch. Eddy exits with status 255 when the loop's time has not changed for `limit_ms` of processor time, or
  * when a node calls exit(). A signal still ends it as usual, after the explanation. The advice is copied.

@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "attempt.h"
-#include "folder.h"
+#include "common/runtime/host.h"
 #include "harness/explain/why.h"
 #include "harness/report/report.h"
 #include "harness/run/workload.h"
@@ -101,47 +101,44 @@ explain_results(struct arena *arena, const struct run *run, const struct test_op
 	return arena_printf(arena, "%s", story.title);
 }
 
-/* The run has said itself why it ended early. */
+/* Points out what holds only in a lab. */
+static void
+add_lab_hint(struct story *story, const struct run *run)
+{
+	if (run->mishap.ending.kind == ENDING_SIGNALLED)
+		story_printf(story, hint, "%s%sIn C, `CFLAGS=-fsanitize=address eddy lab` shows the line of a crash.",
+		    story->hint != NULL ? story->hint : "", story->hint != NULL ? "\n" : "");
+}
+
+/* For a run that a crash or a broken claim has ended early. */
 static const char *
-explain_end(struct arena *arena, struct run *run)
+explain_end(struct arena *arena, struct run *run, const struct test_options *test, const struct trace *trace)
 {
 	const char *report = buffer_string(&run->report);
+	struct story story = {.arena = arena};
 
-	fputs(report, stdout);
-	return arena_copy(arena, report, strcspn(report, "\n"));
+	if (!run->crashed || !report_explain(&story, run, test, trace)) {
+		fputs(report, stdout);
+		return arena_copy(arena, report, strcspn(report, "\n"));
+	}
+	add_lab_hint(&story, run);
+	story_print(&story, trace, stdout);
+	return arena_printf(arena, "%s", story.title);
 }
 
 /* The library for C drops a message that has no route, and only logs that. */
 static void
-note_unhandled(struct arena *arena, struct run *run)
+note_unhandled(const struct run *run)
 {
-	const char *logs = folder_path(arena, buffer_string(&run->store_path), "node-logs"), *why;
+	for (size_t i = 0; i < run->remarks.count; i++) {
+		const struct remark *remark = &run->remarks.items[i];
+		const char *line = remark->kind == REMARK_PRINT ? strstr(remark->text, NODE_DROPPED) : NULL;
 
-	for (char **name = folder_names(arena, logs, S_IFREG); *name != NULL; name++) {
-		char *text = folder_text(arena, logs, *name, &why), *line;
-
-		while ((line = strsep(&text, "\n")) != NULL) {
-			if ((line = strstr(line, "dropped ")) != NULL && strstr(line, ": unknown type") != NULL) {
-				printf("Note: a node %s. It needs a handler in `routes`.\n", line);
-				return;
-			}
+		if (line != NULL && strstr(line, NODE_UNKNOWN_TYPE) != NULL) {
+			printf("Note: %s %s. It needs a handler in `routes`.\n", remark->at.node, line);
+			return;
 		}
 	}
-}
-
-/* Points out what beginners need to know, and messages do not show. */
-static void
-print_notes(struct arena *arena, const struct test_options *test, struct run *run, const char *why)
-{
-	const char *report = buffer_string(&run->report);
-
-	if (run->crashed && strstr(why, "signal") != NULL)
-		puts("Note: in C, `CFLAGS=-fsanitize=address eddy lab` shows the line of a crash.");
-	if (run->crashed && test->cluster.node.no_files &&
-	    (strcasestr(report, "permission denied") != NULL || strcasestr(report, "file too large") != NULL))
-		puts("Note: in a lab a node cannot write files. TASKS.md shows how to store a record, and how to "
-		     "print.");
-	note_unhandled(arena, run);
 }
 
 const char *
@@ -151,11 +148,11 @@ attempt_explain(const struct submission *s, const struct stage *stage, const str
 	bool has_results = !run->crashed && run->results != NULL;
 	const char *why = has_results && run->claims.broken == NULL
 			      ? explain_results(s->arena, run, &options->test, trace)
-			      : explain_end(s->arena, run);
+			      : explain_end(s->arena, run, &options->test, trace);
 
-	if (has_results)
+	if (has_results || run->mishap.node != NULL)
 		report_story(run, &options->test, NULL);
 	if (stage->task != TASK_BREAK)
-		print_notes(s->arena, &options->test, run, why);
+		note_unhandled(run);
 	return why;
 }

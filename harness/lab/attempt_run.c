@@ -137,7 +137,7 @@ attempt_run(const struct submission *s, const struct stage *stage, const struct 
 	offer_replay(s, stage, options, &findings);
 	run.findings = &findings;
 	*verdict = run.crashed ? VERDICT_UNKNOWN : run.verdict;
-	why = !run.crashed && run.results != NULL ? read_trace(s->arena, &run, &trace) : NULL;
+	why = (run.crashed ? run.mishap.node != NULL : run.results != NULL) ? read_trace(s->arena, &run, &trace) : NULL;
 	if (why == NULL && run_exit_status(&run) == 0)
 		why = judge_valid(s, stage, line, test, &run, &trace);
 	else if (why == NULL)

@@ -7,6 +7,7 @@
 #include "folder.h"
 #include "harness/cases/case_run.h"
 #include "harness/exit.h"
+#include "harness/run/store.h"
 #include "harness/shell/process_pool.h"
 #include "harness/value/random.h"
 #include "track.h"
@@ -131,14 +132,27 @@ track_run_once(const struct entrant *e, const struct test_case *c, const char *f
  * miss something, such as a variable of the environment.
  */
 static bool
-has_crashed_at_work(struct arena *arena, const struct track_run *run)
+has_crashed_at_work(const struct value *crash)
 {
-	struct stat history;
+	const struct value *operations = value_get(crash, "operations");
 
-	if (strstr(run->output, "did: exited with status") == NULL &&
-	    strstr(run->output, "did: killed by signal") == NULL)
-		return false;
-	return stat(folder_path(arena, run->folder, "latest/history.edn"), &history) == 0 && history.st_size > 0;
+	return value_get(crash, "by-itself") != NULL && value_equal(value_get(crash, "by-itself"), value_bool(true)) &&
+	       operations != NULL && operations->type == VALUE_INT && operations->integer > 0;
+}
+
+/* Says why a simulation has no results. `crash` is its STORE_CRASH, or NULL. */
+static const char *
+why_not_simulated(const struct submission *s, const struct track_run *run, const struct value *crash)
+{
+	const struct value *node = value_get(crash, "node"), *how = value_get(crash, "how");
+
+	if (run->timed_out)
+		return arena_printf(s->arena, "the simulation took more than %d s (--stage-limit)", s->limit_s);
+	if (how == NULL || how->type != VALUE_STRING)
+		return arena_printf(s->arena, "the simulation ended without a result (see %s/" OUTPUT ")", run->folder);
+	if (node == NULL || node->type != VALUE_STRING)
+		return arena_printf(s->arena, "the simulation failed: %s", how->text);
+	return arena_printf(s->arena, "in the simulation %s failed: %s", node->text, how->text);
 }
 
 struct track_run
@@ -146,15 +160,14 @@ track_run_mark(const struct entrant *e, const struct test_case *c, const char *f
 {
 	const struct submission *s = e->submission;
 	struct track_run run = track_run_once(e, c, folder, not_simulated);
+	const struct value *crash;
 
-	if (not_simulated != NULL || run.results != NULL || (!run.timed_out && has_crashed_at_work(s->arena, &run)))
+	if (not_simulated != NULL || run.results != NULL)
 		return run;
-	if (run.timed_out)
-		not_simulated =
-		    arena_printf(s->arena, "the simulation took more than %d s (--stage-limit)", s->limit_s);
-	else
-		not_simulated =
-		    arena_printf(s->arena, "in the simulation %.*s", (int)strcspn(run.output, "\n"), run.output);
+	crash = case_read_map(s->arena, folder_path(s->arena, folder, "latest/" STORE_CRASH), json_read);
+	if (!run.timed_out && has_crashed_at_work(crash))
+		return run;
+	not_simulated = why_not_simulated(s, &run, crash);
 	return track_run_once(e, c, arena_printf(s->arena, "%s-real", folder), not_simulated);
 }
 

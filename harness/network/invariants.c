@@ -82,7 +82,7 @@ invariants_commit(struct invariants *all, struct invariants *own, struct buffer 
 		if (standing == fact->value || fact->asked)
 			continue;
 		buffer_printf(contradiction,
-		    "invariant broken: %s (%" PRId64 ", %" PRId64 ") is %" PRIu64 " here and %" PRIu64 " elsewhere",
+		    INVARIANT_BROKEN "%s (%" PRId64 ", %" PRId64 ") is %" PRIu64 " here and %" PRIu64 " elsewhere",
 		    fact->what, fact->a, fact->b, fact->value, standing);
 		return false;
 	}

@@ -16,6 +16,8 @@
 #include "common/runtime/buffer.h"
 
 #define INVARIANTS_MAX 262144 /* facts kept; see invariants_agree() */
+/* Whoever finds a contradiction, a node or eddy, prints this before the fact's name and aborts. */
+#define INVARIANT_BROKEN "invariant broken: "
 
 RB_HEAD(invariant_tree, invariant);
 

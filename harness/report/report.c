@@ -307,7 +307,7 @@ report_failure(const struct run *run, const struct test_options *options, FILE *
 {
 	if (run->report.length > 0)
 		printf("%.*s", (int)run->report.length, run->report.bytes);
-	if (run->results != NULL)
+	if (run->results != NULL || (run->crashed && run->mishap.node != NULL))
 		report_story(run, options, out);
 	else if (out != NULL)
 		story_print(&(struct story){.cause = run->cause}, NULL, out);

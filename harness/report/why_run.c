@@ -9,6 +9,7 @@
 #include "screen.h"
 #include "store_index.h"
 #include "stored_run.h"
+#include "why_crash.h"
 
 /* A simulation without a store has kept no messages. It is done once more to get them: it is the same again. */
 static FILE *
@@ -42,6 +43,10 @@ open_messages(const struct run *run, const struct test_options *options)
 	struct buffer path = {0};
 	FILE *file;
 
+	/* A node that hung or was stopped would take as long again. */
+	if (run->store_path.length == 0 && run->crashed && run->mishap.ending.kind != ENDING_EXITED &&
+	    run->mishap.ending.kind != ENDING_SIGNALLED)
+		return NULL;
 	if (run->store_path.length == 0)
 		return server_is_simulated(&options->cluster.node) && run->net.all.sent <= TRACE_MESSAGES_MAX
 			   ? run_again(options, run->hash)
@@ -136,16 +141,46 @@ tell_claim(struct story *story, const struct claims *claims)
 	    story_time(story->arena, sides[1].time), sides[1].node, sides[1].value);
 }
 
+static bool
+tell_crash(struct story *story, const struct run *run, const struct test_options *options, const struct trace *trace)
+{
+	if (!why_crash(story, run, options, trace))
+		return false;
+	if (story->hint == NULL)
+		story->hint = why_crash_advice(story->arena, run);
+	return true;
+}
+
+/* A node that never answered may have printed why. Returns whether there is a story now. */
+static bool
+add_silence(struct story *story, bool told, const struct run *run, const struct test_options *options,
+    const struct trace *trace)
+{
+	struct story silence = {.arena = story->arena, .cause = story->cause};
+
+	if (!why_crash(&silence, run, options, trace))
+		return told;
+	if (!told)
+		*story = silence;
+	if (story->printed == NULL)
+		story->printed = silence.printed;
+	if (story->hint == NULL)
+		story->hint = silence.hint;
+	return true;
+}
+
 bool
 report_explain(
     struct story *story, const struct run *run, const struct test_options *options, const struct trace *trace)
 {
 	const struct evidence evidence = {&options->workload->explain, &run->history, run->results, trace};
 
+	if (run->crashed)
+		return tell_crash(story, run, options, trace);
 	if (run->results == NULL)
 		return false;
 	if (run->claims.broken == NULL)
-		return why_explain(story, &evidence, NULL);
+		return add_silence(story, why_explain(story, &evidence, NULL), run, options, trace);
 	tell_claim(story, &run->claims);
 	return true;
 }
@@ -168,10 +203,21 @@ store_cause(const struct run *run)
 	buffer_free(&path);
 }
 
+static void
+print_crash_hint(const struct run *run, const struct test_options *options, const struct trace *trace, FILE *out)
+{
+	struct arena arena = {0};
+	struct story story = {.arena = &arena};
+
+	why_crash(&story, run, options, trace);
+	story_print(&(struct story){.cause = run->cause, .hint = story.hint}, trace, out);
+	arena_free(&arena);
+}
+
 void
 report_story(const struct run *run, const struct test_options *options, FILE *out)
 {
-	bool stored = run->store_path.length > 0, failed = run->verdict != VERDICT_VALID,
+	bool stored = run->store_path.length > 0, failed = run->crashed || run->verdict != VERDICT_VALID,
 	     explained = failed && run->claims.broken == NULL && (stored || out != NULL);
 	struct trace trace = {.limit = failed ? TRACE_MESSAGES_MAX : SCENE_MESSAGES, .brief = !failed};
 	struct arena arena = {0};
@@ -186,8 +232,10 @@ report_story(const struct run *run, const struct test_options *options, FILE *ou
 	}
 	if (failed && (stored || out != NULL) && report_explain(&story, run, options, &trace))
 		recording.story = &story;
-	/* The run's own report has told of a broken claim. */
-	if (out != NULL)
+	/* The run's own report has told of a crash or a broken claim. */
+	if (out != NULL && run->crashed)
+		print_crash_hint(run, options, &trace, out);
+	else if (out != NULL)
 		story_print(
 		    explained && recording.story != NULL ? &story : &(struct story){.cause = run->cause}, &trace, out);
 	if (stored && run->cause != NULL)

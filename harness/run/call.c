@@ -199,22 +199,23 @@ throw_error(struct call *call, const struct value *body)
 #define VALUE_SHOWN 60 /* bytes of a value in a sentence */
 
 static void
-report(struct call *call, bool warning, const char *rule, const struct value *reply, const char *fmt, va_list ap)
+report(struct call *call, struct breach breach, const struct value *reply, const char *fmt, va_list ap)
 {
 	struct buffer cause = {0};
 
 	buffer_vprintf(&cause, fmt, ap);
-	client_report(call->client, call->dest, warning, rule, reply, buffer_string(&cause));
+	breach.cause = buffer_string(&cause);
+	client_report(call->client, call->dest, reply, breach);
 	buffer_free(&cause);
 }
 
 void
-call_breach(struct call *call, const struct value *reply, const char *fmt, ...)
+call_breach(struct call *call, const struct value *reply, const char *signature, const char *fmt, ...)
 {
 	va_list ap;
 
 	va_start(ap, fmt);
-	report(call, false, "reply", reply, fmt, ap);
+	report(call, (struct breach){.rule = "reply", .signature = signature}, reply, fmt, ap);
 	va_end(ap);
 }
 
@@ -224,7 +225,7 @@ warn_of(struct call *call, const char *rule, const struct value *reply, const ch
 	va_list ap;
 
 	va_start(ap, fmt);
-	report(call, true, rule, reply, fmt, ap);
+	report(call, (struct breach){.rule = rule, .warning = true}, reply, fmt, ap);
 	va_end(ap);
 }
 
@@ -233,11 +234,14 @@ call_malformed(struct call *call, const struct value *body, const char *why)
 {
 	struct arena *arena = call->arena;
 	struct value *data = value_collection(arena, VALUE_MAP);
+	const char *type = value_get(call->request, "type")->text;
 	struct buffer message = {0};
 
-	client_report(call->client, call->dest, !call->workload->forbids_malformed, "schema", body,
-	    arena_printf(
-		arena, "answered %s with a reply that does not fit: %s", value_get(call->request, "type")->text, why));
+	client_report(call->client, call->dest, body,
+	    (struct breach){.rule = "schema",
+		.signature = arena_printf(arena, "answered-%s-with-a-reply-that-does-not", type),
+		.cause = arena_printf(arena, "answered %s with a reply that does not fit: %s", type, why),
+		.warning = !call->workload->forbids_malformed});
 	value_put_keyword(arena, data, "type", value_keyword(arena, "malformed-rpc-response"));
 	value_put_keyword(arena, data, "body", body);
 	buffer_printf(&message, "Malformed RPC response. Node %s was sent\n\n", call->dest);
@@ -275,10 +279,12 @@ call_has_read(struct call *call, const struct value *reply, const struct value *
 		return;
 	text = call_text(call, value);
 	if (key == NULL)
-		call_breach(call, reply, "answered a read with %s, but %s was never written", text, text);
+		call_breach(call, reply, "answered-a-read-with", "answered a read with %s, but %s was never written",
+		    text, text);
 	else
-		call_breach(call, reply, "answered a read of key %s with %s, but %s was never written to it",
-		    call_text(call, key), text, text);
+		call_breach(call, reply, "answered-a-read-of-key-with",
+		    "answered a read of key %s with %s, but %s was never written to it", call_text(call, key), text,
+		    text);
 }
 
 void

@@ -51,6 +51,40 @@ struct test {
 
 /* ---- failures ------------------------------------------------------------------- */
 
+/* Times count from the moment when operations begin, as in the history. */
+static int64_t
+elapsed(const struct test *test)
+{
+	return test->generator != NULL ? loop_now(test->loop) - generator_progress(test->generator)->started : 0;
+}
+
+/* Keeps the first mishap of the run. `node` and `server` may be NULL. */
+static void
+keep_mishap(struct test *test, struct ending ending, const char *node, const struct server *server, const char *how)
+{
+	struct arena *arena = &test->run->history.arena;
+	enum ending_kind before = test->run->mishap.ending.kind;
+
+	if (before != ENDING_NONE && (before != ENDING_SILENT || ending.kind == ENDING_SILENT))
+		return;
+	test->run->mishap = (struct mishap){.ending = ending,
+	    .node = node != NULL ? arena_printf(arena, "%s", node) : NULL,
+	    .how = arena_printf(arena, "%s", how),
+	    .time = server != NULL ? elapsed(test) : 0,
+	    .at_work = server != NULL && test->generator != NULL,
+	    .remains = server != NULL ? server_remains(server, arena)
+				      : (struct remains){.errors = "", .last_error = "", .advice = "", .handling = ""}};
+}
+
+/* Notes that the test itself cannot go on. */
+static void
+give_up(struct test *test, const char *why)
+{
+	buffer_printf(&test->run->report, "%s\n", why);
+	keep_mishap(test, (struct ending){.kind = ENDING_NO_NODE}, NULL, NULL, why);
+	test->run->crashed = true;
+}
+
 static void
 crash(struct test *test)
 {
@@ -67,6 +101,7 @@ on_failed(void *arg, int node, const char *why)
 	buffer_printf(&test->run->report, "node %s %s\n", test->options->cluster.nodes[node], why);
 	if (server != NULL)
 		server_tail(server, &test->run->report);
+	keep_mishap(test, cluster_ending(test->cluster), test->options->cluster.nodes[node], server, why);
 	crash(test);
 }
 
@@ -77,6 +112,7 @@ on_died(void *arg, struct server *server, const char *how)
 
 	buffer_printf(&test->run->report, "node %s ended before the test did: %s\n", server_id(server), how);
 	server_tail(server, &test->run->report);
+	keep_mishap(test, server_ending(server), server_id(server), server, how);
 	crash(test);
 }
 
@@ -89,8 +125,8 @@ note_workload_failure(struct test *test)
 
 	if (failure == NULL || run->workload_failed || interrupt_signal() != 0)
 		return;
-	buffer_printf(&run->report, "%s\n", failure);
-	test->ended = run->crashed = run->workload_failed = true;
+	give_up(test, failure);
+	test->ended = run->workload_failed = true;
 	run->results = NULL;
 }
 
@@ -156,13 +192,6 @@ on_late(void *arg, struct server *server, const char *client)
 	(void)server;
 	(void)client;
 	((struct test *)arg)->run->late++;
-}
-
-/* Times count from the moment when operations begin, as in the history. */
-static int64_t
-elapsed(const struct test *test)
-{
-	return test->generator != NULL ? loop_now(test->loop) - generator_progress(test->generator)->started : 0;
 }
 
 static bool
@@ -250,6 +279,8 @@ report_silence(struct test *test)
 		    test->options->cluster.nodes[i], answers.unanswered);
 		if (first)
 			server_tail(cluster_server(test->cluster, i), &test->run->report);
+		keep_mishap(test, (struct ending){.kind = ENDING_SILENT, .number = (int)answers.unanswered},
+		    test->options->cluster.nodes[i], cluster_server(test->cluster, i), "");
 		first = false;
 	}
 }
@@ -290,7 +321,7 @@ on_ready(void *arg)
 	const char *why = workload_refusal(&test->run->history.arena, test->options);
 
 	if (why != NULL) {
-		buffer_printf(&test->run->report, "%s\n", why);
+		give_up(test, why);
 		crash(test);
 		return;
 	}
@@ -517,8 +548,7 @@ open_store(struct test *test)
 		return true;
 	test->store = store_open(test->options, &error);
 	if (test->store == NULL) {
-		buffer_printf(&test->run->report, "%s\n", buffer_string(&error));
-		test->run->crashed = true;
+		give_up(test, buffer_string(&error));
 	} else {
 		buffer_append_string(&test->run->store_path, store_path(test->store));
 		net_message_log(test->net, store_messages(test->store));
@@ -539,10 +569,8 @@ finish_store(struct test *test)
 	net_message_log(test->net, NULL);
 	if (test->store == NULL)
 		return;
-	if (!store_finish(test->store, test->run, &error)) {
-		buffer_printf(&test->run->report, "%s\n", buffer_string(&error));
-		test->run->crashed = true;
-	}
+	if (!store_finish(test->store, test->run, &error))
+		give_up(test, buffer_string(&error));
 	buffer_free(&error);
 	store_close(test->store);
 }

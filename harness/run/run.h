@@ -8,6 +8,7 @@
 
 #include "harness/check/check.h"
 #include "harness/cluster/claims.h"
+#include "harness/cluster/ending.h"
 #include "harness/cluster/protocol.h"
 #include "harness/value/history.h"
 #include "remarks.h"
@@ -15,6 +16,15 @@
 
 struct misses;
 struct screen;
+/* The first thing that `report` tells of: why the run crashed, or a node that never answered. */
+struct mishap {
+	struct ending ending;   /* ENDING_NONE: there is none, and all else is zero */
+	const char *node;       /* NULL: none is to blame */
+	const char *how;        /* for people: what happened, in one line; further lines give advice */
+	int64_t time;           /* on the history's clock */
+	bool at_work;           /* the nodes were set up; before that, `time` means nothing */
+	struct remains remains; /* of the node */
+};
 
 /* The outcome of a run. */
 struct run {
@@ -28,6 +38,7 @@ struct run {
 	const char *leak;         /* one line on data that an earlier run has left to this one; NULL: there is none */
 	int signal;               /* the signal that interrupted the run; 0: none */
 	struct buffer report;     /* text for people: why the run crashed, and which nodes never answered */
+	struct mishap mishap;     /* in the history's arena */
 	struct protocol protocol; /* the nodes' violations of the protocol */
 	struct claims claims;     /* a broken one has ended the run: the results have nothing else */
 	uint64_t late;            /* replies to closed clients that were excused, since faults may stall nodes */

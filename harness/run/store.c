@@ -286,6 +286,30 @@ write_results(const struct store *store, const struct run *run, struct buffer *e
 }
 
 static bool
+write_crash(const struct store *store, const struct run *run, struct buffer *error)
+{
+	const struct mishap *mishap = &run->mishap;
+	const char *how = run->leak != NULL ? run->leak : mishap->how;
+	struct arena arena = {0};
+	struct value *map = value_collection(&arena, VALUE_MAP);
+	struct buffer text = {0};
+	bool written;
+
+	value_put_string(&arena, map, "node",
+	    run->leak == NULL && mishap->node != NULL ? value_string(&arena, mishap->node) : &value_nil);
+	value_put_string(&arena, map, "how", value_string_n(&arena, how, strcspn(how, "\n")));
+	value_put_string(&arena, map, "by-itself",
+	    value_bool(mishap->ending.kind == ENDING_EXITED || mishap->ending.kind == ENDING_SIGNALLED));
+	value_put_string(&arena, map, "operations", value_int(&arena, (int64_t)run->history.count));
+	json_write(&text, map);
+	buffer_append_char(&text, '\n');
+	written = write_text(store, STORE_CRASH, &text, error);
+	buffer_free(&text);
+	arena_free(&arena);
+	return written;
+}
+
+static bool
 write_history(const struct store *store, const struct run *run, struct buffer *error)
 {
 	FILE *file = open_file(store, "history.edn", error);
@@ -310,7 +334,8 @@ store_finish(struct store *store, const struct run *run, struct buffer *error)
 {
 	return close_stream(store, STREAM_MESSAGES, error) && write_history(store, run, error) &&
 	       (run->results == NULL || write_results(store, run, error)) &&
-	       close_stream(store, STREAM_JEPSEN_LOG, error) && close_stream(store, STREAM_HISTORY_TXT, error);
+	       (!run->crashed || write_crash(store, run, error)) && close_stream(store, STREAM_JEPSEN_LOG, error) &&
+	       close_stream(store, STREAM_HISTORY_TXT, error);
 }
 
 void

@@ -5,6 +5,9 @@
  * cycles, and node-files/ if traced nodes wrote any. The links
  * <store>/latest and <store>/<workload>/latest point to the newest run, and so
  * does <store>/current, which Jepsen makes when a run begins.
+ *
+ * A run that crashed has STORE_CRASH in place of results: {"node": its name or null, "how": one line for people,
+ * "by-itself": whether the node exited or died of a signal, "operations": how many lines the history has}.
  */
 #ifndef STORE_H
 #define STORE_H
@@ -13,6 +16,8 @@
 
 #include "run.h"
 #include "test.h"
+
+#define STORE_CRASH "crash.json"
 
 struct store;
 

@@ -87,9 +87,12 @@ void call_throw(struct call *, const char *class, const char *fmt, ...) __attrib
  * report them as protocol errors, which make the verdict invalid. They do not
  * end the operation, and do not change what the checker sees of it.
  */
-/* Reports a reply that does not belong to this request. The text completes "n0 ...". */
-void call_breach(struct call *, const struct value *reply_body, const char *fmt, ...)
-    __attribute__((format(printf, 3, 4)));
+/*
+ * Reports a reply that does not belong to this request. The text completes "n0 ...". `signature` names the mistake in
+ * scenario files, and must never change.
+ */
+void call_breach(struct call *, const struct value *reply_body, const char *signature, const char *fmt, ...)
+    __attribute__((format(printf, 4, 5)));
 /* Returns a value as short JSON for such texts, in the arena. */
 const char *call_text(struct call *, const struct value *);
 /* Notes that the operation writes this value under a key (NULL: without one). Call it before the request is sent. */

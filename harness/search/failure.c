@@ -1,6 +1,6 @@
 /*
- * Builds failure signatures from results, or from what a program printed as it
- * ended, and compares them.
+ * Builds failure signatures from results, from how a node ended and from its last words, and compares them. Scenario
+ * files record signatures, so tests/unit/test_signatures.c pins them.
  */
 #include "failure.h"
 
@@ -10,6 +10,7 @@
 
 #include "harness/exit.h"
 #include "harness/explain/signature.h"
+#include "harness/network/invariants.h"
 #include "harness/run/workload.h"
 
 #define CAUSE_WORDS 8      /* how many words of an error message are compared */
@@ -172,68 +173,65 @@ add_cause(char failure[FAILURE_MAX], const char *section, const char *text, cons
 	failure_add(failure, section, name);
 }
 
-/*
- * Reads the report of a node that died. Its first line says after the last colon how the node ended ("node n1 ended
- * ...: exited with status 1"). Lines that the node wrote are indented, and the last one often gives the reason.
- */
-static void
-add_crash(char failure[FAILURE_MAX], const struct buffer *report)
+/* Errors of the system have the form of err(3), "what: reason". Returns the reason. */
+static const char *
+reason_of(const char *error)
 {
-	struct buffer text = {0};
-	char ended[FAILURE_MAX], section[FAILURE_MAX + 8];
-	const char *how, *last = "";
+	const char *reason = error;
 
-	buffer_append(&text, report->bytes, report->length);
-	how = buffer_string(&text);
-	for (const char *at = how; *at != '\0' && *at != '\n'; at++)
-		how = *at == ':' ? at + 1 : how;
-	for (const char *at = how; (at = strchr(at, '\n')) != NULL && at[1] != '\0'; at++)
-		last = strncmp(at, "\n  ", 3) == 0 ? at + 3 : "";
-	name_cause(ended, how, CAUSE_ENDS);
-	snprintf(section, sizeof(section), "crash%s%s", ended[0] != '\0' ? ":" : "", ended);
-	add_cause(failure, section, last, OUTPUT_ENDS);
-	buffer_free(&text);
+	for (const char *at = error; *at != '\0' && *at != '\n'; at++)
+		reason = *at == ':' ? at + 1 : reason;
+	return reason;
 }
 
-/*
- * Finds the watchdog's line (watchdog.h) in the output of a process, "eddy: node n0 never returns: ... at 1.5 s of
- * virtual time". Returns its text after the node's name, or NULL if there is none. Sets `before` to the line before it,
- * which is the last one that the node wrote.
- */
-static const char *
-find_watchdog_line(const char *output, const char **before)
+/* Adds "crash:HOW:LAST-WORDS". The node's last words only count where nothing else is known of the cause. */
+static void
+add_crash(char failure[FAILURE_MAX], const struct mishap *mishap)
 {
-	static const char node[] = "eddy: node ";
+	const struct ending *ending = &mishap->ending;
+	bool explained = ending->kind == ENDING_RACE || mishap->remains.advice[0] != '\0';
+	char how[FAILURE_MAX], section[FAILURE_MAX + 8];
 
-	*before = "";
-	for (const char *line = output; *line != '\0'; line += line[strcspn(line, "\n")] == '\n') {
-		if (strncmp(line, node, strlen(node)) == 0)
-			return line + strlen(node);
-		*before = line;
-		line += strcspn(line, "\n");
-	}
-	return NULL;
+	if (ending->kind == ENDING_EXITED)
+		snprintf(how, sizeof(how), "exited-with-status-%d", ending->number);
+	else if (ending->kind == ENDING_SIGNALLED)
+		snprintf(how, sizeof(how), "killed-by-signal-%d", ending->number);
+	else
+		name_cause(how, ending->signature != NULL ? ending->signature : reason_of(mishap->how), CAUSE_ENDS);
+	snprintf(section, sizeof(section), "crash%s%s", how[0] != '\0' ? ":" : "", how);
+	add_cause(failure, section, explained ? "" : mishap->remains.last_error, OUTPUT_ENDS);
+}
+
+/* Returns the last line of a node, behind the name that programs put before their last words. */
+static const char *
+last_words(const char *output)
+{
+	const char *last = output, *at;
+
+	while ((at = strchr(last, '\n')) != NULL && at[1] != '\0')
+		last = at + 1;
+	if ((at = strstr(last, INVARIANT_BROKEN)) != NULL)
+		return at + strlen(INVARIANT_BROKEN);
+	return (at = strstr(last, ": ")) != NULL ? at + 2 : last;
 }
 
 void
-failure_of_end(char failure[FAILURE_MAX], int status, const char *output)
+failure_of_end(char failure[FAILURE_MAX], int status, enum watchdog_finding finding, const char *output)
 {
-	static const char broken[] = "invariant broken: ";
-	const char *last, *did = find_watchdog_line(output, &last), *invariant = strstr(last, broken);
+	static const char *const names[] = {
+	    [WATCHDOG_NOTHING] = "",
+	    [WATCHDOG_NEVER_RETURNS] = "never-returns",
+	    [WATCHDOG_TIME_STANDS_STILL] = "and-others-answer-each-other-without-end",
+	    [WATCHDOG_EXIT] = "has-called-exit",
+	};
 	char signal[32];
 
 	failure[0] = '\0';
-	if (status == EXIT_CRASH) {
-		add_cause(failure, "crash", did != NULL ? did : "", ":,;(.");
-		return;
-	}
-	/* A program that dies puts its name before its last words. */
-	if (invariant != NULL)
-		last = invariant + strlen(broken);
-	else if (strstr(last, ": ") != NULL)
-		last = strstr(last, ": ") + 2;
 	snprintf(signal, sizeof(signal), "signal:%d", status - 128);
-	add_cause(failure, signal, last, OUTPUT_ENDS);
+	if (status == EXIT_CRASH)
+		failure_add(failure, "crash", names[finding]);
+	else
+		add_cause(failure, signal, last_words(output), OUTPUT_ENDS);
 }
 
 /* ---- results ------------------------------------------------------------------- */
@@ -261,6 +259,20 @@ add_part(char failure[FAILURE_MAX], const struct run *run, const char *section, 
 		add_cause(failure, section, value_get(all->items[i], key)->text, CAUSE_ENDS);
 	if (strlen(failure) == before)
 		failure_add(failure, section, "");
+}
+
+static void
+add_protocol(char failure[FAILURE_MAX], const struct run *run)
+{
+	size_t before = strlen(failure);
+
+	if (!is_invalid(value_get(run->results, "protocol")))
+		return;
+	for (size_t i = 0; i < run->protocol.entry_count; i++)
+		if (!run->protocol.entries[i].warning)
+			add_cause(failure, "protocol", run->protocol.entries[i].signature, CAUSE_ENDS);
+	if (strlen(failure) == before)
+		failure_add(failure, "protocol", "");
 }
 
 /* Adds the kinds of errors that the workload names, or just the section if it names none. */
@@ -291,7 +303,7 @@ failure_of_run(char failure[FAILURE_MAX], const struct run *run)
 
 	failure[0] = '\0';
 	if (run->crashed && run->leak == NULL)
-		add_crash(failure, &run->report);
+		add_crash(failure, &run->mishap);
 	if (run->results == NULL)
 		return;
 	if (run->claims.broken != NULL)
@@ -299,7 +311,7 @@ failure_of_run(char failure[FAILURE_MAX], const struct run *run)
 	workload = value_get(run->results, "workload");
 	if (is_invalid(workload) && !results_lack_transactions(run->results))
 		add_workload(failure, run, workload);
-	add_part(failure, run, "protocol", "errors", "cause");
+	add_protocol(failure, run);
 	add_part(failure, run, "availability", NULL, NULL);
 	add_part(failure, run, "liveness", "unproven", "f");
 }

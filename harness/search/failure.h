@@ -6,6 +6,7 @@
 #ifndef FAILURE_H
 #define FAILURE_H
 
+#include "harness/cluster/watchdog.h"
 #include "harness/run/run.h"
 
 #define FAILURE_MAX 512 /* bytes, with the NUL; words that do not fit are left out */
@@ -17,8 +18,11 @@
  * data has leaked into it.
  */
 void failure_of_run(char failure[FAILURE_MAX], const struct run *);
-/* The same for a run that ended its process with EXIT_CRASH or 128 + a signal, after writing `output` to stderr. */
-void failure_of_end(char failure[FAILURE_MAX], int status, const char *output);
+/*
+ * The same for a run that ended its process with EXIT_CRASH or 128 + a signal, under watchdog_report_to(). `output` is
+ * what the linked-in nodes wrote to stderr.
+ */
+void failure_of_end(char failure[FAILURE_MAX], int status, enum watchdog_finding, const char *output);
 /*
  * Returns whether `other` is the same failure: it has the first word of `failure`, and no words that `failure` lacks.
  * All words of the section liveness count as one, and beside a mere stall the workload may have words of its own.

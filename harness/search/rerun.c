@@ -50,6 +50,8 @@ run_in_child(void *arg)
 	setrlimit(RLIMIT_CPU, &limit);
 	if (dup2(fileno(rerun->output), STDERR_FILENO) == -1)
 		return 0;
+	rerun->finding = WATCHDOG_NOTHING;
+	watchdog_report_to(&rerun->finding);
 	test.quiet = true;
 	test.trace = test.log_net_send = test.log_net_recv = false;
 	test.store = NULL;
@@ -98,7 +100,7 @@ rerun_test(struct rerun *rerun, const struct test_options *test)
 	if (status <= 128)
 		return;
 	read_end(rerun->output, output);
-	failure_of_end(rerun->failure, status, output);
+	failure_of_end(rerun->failure, status, rerun->finding, output);
 }
 
 void

@@ -13,7 +13,8 @@ struct rerun {
 	char obstacle[MINIMISE_LINE_MAX]; /* as in struct minimised: it stays for later runs */
 
 	const struct test_options *test;
-	FILE *output; /* the child's stderr */
+	enum watchdog_finding finding; /* of a child that has ended with EXIT_CRASH */
+	FILE *output;                  /* the child's stderr */
 };
 
 /* Returns NULL, with one line in `error`, if there is no scratch file. */

@@ -195,18 +195,20 @@ store(struct guest *guest, const struct turn_line *line)
 		buffer_append_char(&storing->bytes, '\n');
 	c->stored = (storing->replace ? 0 : c->stored) + storing->bytes.length;
 	if (c->stored > STORED_MAX)
-		guest_fail(guest, "it stored more than %zu MiB; drop old records with \"replace\"", STORED_MAX >> 20);
+		guest_fail(guest, ENDING_STOPPED, "it-stored-more-than-mib",
+		    "it stored more than %zu MiB; drop old records with \"replace\"", STORED_MAX >> 20);
 	else
 		guest_store(guest);
 }
 
 static void
-refuse(struct guest *guest, const char *text, size_t length, const char *rule, const char *expected)
+refuse(
+    struct guest *guest, const char *text, size_t length, const char *signature, const char *rule, const char *expected)
 {
 	struct buffer shown = {0};
 
 	excerpt_text(&shown, text, length, SHOWN_MAX);
-	guest_fail(guest, "%s%s\nthe line was: %s", rule, expected, buffer_string(&shown));
+	guest_fail(guest, ENDING_STOPPED, signature, "%s%s\nthe line was: %s", rule, expected, buffer_string(&shown));
 	buffer_free(&shown);
 }
 
@@ -219,7 +221,8 @@ cooperative_intercept(struct guest *guest, const char *text, size_t length)
 	int64_t next_ms = (guest_monotonic(guest) / MS_NS + 1) * MS_NS;
 
 	if (!c->working) {
-		refuse(guest, text, length, "it printed a line after \"done\", which must be the last of a turn", "");
+		refuse(guest, text, length, "it-printed-a-line-after",
+		    "it printed a line after \"done\", which must be the last of a turn", "");
 		return true;
 	}
 	switch (line.kind) {
@@ -238,7 +241,8 @@ cooperative_intercept(struct guest *guest, const char *text, size_t length)
 			events->state(events->arg, &guest->server, line.json, line.length);
 		break;
 	case TURN_BAD:
-		refuse(guest, text, length, "it printed a line whose first word must be followed by ", line.expected);
+		refuse(guest, text, length, "it-printed-a-line-whose-first-word-must",
+		    "it printed a line whose first word must be followed by ", line.expected);
 	}
 	return true;
 }
@@ -283,7 +287,7 @@ take_answer(struct guest *guest)
 	if (launch(c, &error))
 		write_input(c);
 	else
-		guest_fail(guest, "%s", buffer_string(&error));
+		guest_fail(guest, ENDING_NOT_STARTED, NULL, "%s", buffer_string(&error));
 	buffer_free(&error);
 }
 
@@ -303,7 +307,7 @@ cooperative_turn(struct guest *guest, const struct buffer *message)
 		} else if (!serve_pipes(guest, LOOK_MS) && has_ended(c) && !serve_pipes(guest, 0)) {
 			guest_exited(guest, c->status);
 		} else if (c->working && guest_runs(guest) && stopwatch_seconds() > deadline) {
-			guest_fail(guest,
+			guest_fail(guest, ENDING_HUNG, "it-did-not-say-within-s",
 			    "it did not say \"done\" within %g s (--turn-limit)\nis it in a loop? With --cooperative a "
 			    "program must answer each line with \"done\", and flush",
 			    limit);

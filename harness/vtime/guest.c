@@ -77,7 +77,9 @@ turn(struct guest *guest, const struct buffer *message)
 	watchdog_enter(guest->server.id, "a timer", message != NULL ? message->bytes : NULL, guest->line.length);
 	guest->unfinished = guest->has_sent = false;
 	guest->in_turn = true;
+	guest->server.handling = message;
 	guest->driver->turn(guest, message);
+	guest->server.handling = NULL;
 	guest->in_turn = false;
 	watchdog_leave();
 	if (guest->killed)
@@ -212,23 +214,33 @@ guest_store(struct guest *guest)
 
 /* ---- beginning and end --------------------------------------------------- */
 
-void
-guest_fail(struct guest *guest, const char *fmt, ...)
+/* Marks the guest as dead, and logs its unfinished last line. Returns false if it was dead already. */
+static bool
+begin_dying(struct guest *guest)
 {
-	struct buffer how = {0};
 	size_t length;
 	char *line;
-	va_list ap;
 
 	if (guest->killed)
-		return;
+		return false;
 	guest->killed = true;
 	if (framing_rest(&guest->err, &line, &length) == FRAME_LINE)
 		guest_log(guest, line, length);
+	return true;
+}
+
+void
+guest_fail(struct guest *guest, enum ending_kind kind, const char *signature, const char *fmt, ...)
+{
+	struct buffer how = {0};
+	va_list ap;
+
+	if (!begin_dying(guest))
+		return;
 	va_start(ap, fmt);
 	buffer_vprintf(&how, fmt, ap);
 	va_end(ap);
-	server_died(&guest->server, buffer_string(&how));
+	server_died(&guest->server, (struct ending){.kind = kind, .signature = signature}, buffer_string(&how));
 	buffer_free(&how);
 }
 
@@ -236,10 +248,8 @@ void
 guest_exited(struct guest *guest, int status)
 {
 	guest->status = status;
-	if (WIFSIGNALED(status))
-		guest_fail(guest, "killed by signal %d", WTERMSIG(status));
-	else
-		guest_fail(guest, "exited with status %d", WEXITSTATUS(status));
+	if (begin_dying(guest))
+		server_exited(&guest->server, WEXITSTATUS(status), WIFSIGNALED(status) ? WTERMSIG(status) : 0);
 }
 
 static bool

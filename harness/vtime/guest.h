@@ -70,9 +70,12 @@ int64_t guest_monotonic(const struct guest *);
 int64_t guest_wall(const struct guest *);
 /* Writes `storing` to its disk and syncs it. A faulty disk takes time for that, or ends the guest. */
 void guest_store(struct guest *);
-/* Ends the guest, and with it the run. The text follows "node n1 ended before the test did: ". Only the first counts.
+/*
+ * Ends the guest, and with it the run. `signature` is as in struct ending. The first line of the text says what the
+ * guest did ("it computed for 10 s"), and further ones give advice. Only the first call counts.
  */
-void guest_fail(struct guest *, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+void guest_fail(struct guest *, enum ending_kind, const char *signature, const char *fmt, ...)
+    __attribute__((format(printf, 4, 5)));
 /* The same for a process that has ended by itself, with this status of waitpid(2). */
 void guest_exited(struct guest *, int status);
 

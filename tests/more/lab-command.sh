@@ -46,7 +46,7 @@ check 'and skipped for JUnit' test "$(grep -o -e '<skipped' -e '<failure' "$scra
 	'<failure<skipped<skipped<failure'
 check 'a failure has its page' test -s "$me/eddy-results/runs/latest/report.html"
 answer 1 node.py 'does not build' 'def'
-answer 1 node.py 'ended before the test' 'import helper' 'helper.run({"echo": lambda src, body: 1 / 0})'
+answer 1 node.py 'exited with status 1 while it handled an echo' 'import helper' 'helper.run({"echo": lambda src, body: 1 / 0})'
 answer 1 node.py "did not answer 'echo'" 'import helper' 'helper.run({"echo": print})'
 answer 1 node.py 'wrong form' 'import helper' 'helper.run({"echo": lambda s, b: helper.reply(s, b, {"type": "ok"})})'
 answer 1 node.py 'used a service' 'import helper as h' \
@@ -65,7 +65,7 @@ printf 'pass\n\npass\n' >>"$me/repair.py"
 check 'a repair may change three lines' "$eddy" lab --in "$me" --stage 4
 echo pass >>"$me/repair.py"
 check 'but not four' fails_at 4 '4 lines' --in "$me" --stage 4
-answer 4 repair.py 'ended before the test' 'import node'
+answer 4 repair.py 'exited with status' 'import node'
 answer 1 node.c 'both node.c and node.py' ''
 
 refuses 'exists already' start echo --out "$me"

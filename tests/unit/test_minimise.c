@@ -117,26 +117,26 @@ test_ends(void **state)
 {
 	static const struct {
 		int status;
+		enum watchdog_finding finding;
 		const char *said, *failure;
 	} ends[] = {
-	    {128 + SIGABRT,
-		"eddy: raft: invariant broken: leader of term (5, 0) is 3 at n1 and 2 elsewhere\n"
-		"eddy: node n0 crashed (signal 6) at 0.307000 s of virtual time; it was handling {}\nmost likely\n",
+	    {128 + SIGABRT, WATCHDOG_NOTHING,
+		"noise\neddy: raft: invariant broken: leader of term (5, 0) is 3 at n1 and 2 elsewhere\n",
 		"signal:6:leader-of-term"},
-	    {128 + SIGABRT, "eddy: n1: invariant broken: caspaxos: chosen after 3 of 0 is 7, and 9 elsewhere\n",
+	    {128 + SIGABRT, WATCHDOG_NOTHING,
+		"eddy: n1: invariant broken: caspaxos: chosen after 3 of 0 is 7, and 9 elsewhere\n",
 		"signal:6:caspaxos-chosen-after-of-is"},
-	    {128 + SIGSEGV, "eddy: node n0 crashed (signal 11) at 1.0 s of virtual time\n", "signal:11"},
-	    {128 + SIGSEGV, "", "signal:11"},
-	    {EXIT_CRASH, "noise\neddy: node n7 never returns: it has computed for seconds at 1.0 s of virtual time\n",
-		"crash:never-returns"},
-	    {EXIT_CRASH, "eddy: node n7 has called exit() at 1.0 s of virtual time\n", "crash:has-called-exit"},
-	    {EXIT_CRASH, "", "crash"},
+	    {128 + SIGSEGV, WATCHDOG_NOTHING, "", "signal:11"},
+	    {EXIT_CRASH, WATCHDOG_NEVER_RETURNS, "noise\n", "crash:never-returns"},
+	    {EXIT_CRASH, WATCHDOG_TIME_STANDS_STILL, "", "crash:and-others-answer-each-other-without-end"},
+	    {EXIT_CRASH, WATCHDOG_EXIT, "", "crash:has-called-exit"},
+	    {EXIT_CRASH, WATCHDOG_NOTHING, "", "crash"},
 	};
 	char failure[FAILURE_MAX];
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
-		failure_of_end(failure, ends[i].status, ends[i].said);
+		failure_of_end(failure, ends[i].status, ends[i].finding, ends[i].said);
 		assert_string_equal(failure, ends[i].failure);
 	}
 }

@@ -58,7 +58,8 @@ answered(struct call *call, const struct value *reply)
 		return;
 	}
 	if (!call_is_node(call, node))
-		call_breach(call, reply, "named %s, which is not in node_ids", call_text(call, node));
+		call_breach(call, reply, "named-which-is-not-in-node_ids", "named %s, which is not in node_ids",
+		    call_text(call, node));
 	call_ok(call, election_value(call_arena(call), node, term));
 }
 

@@ -28,7 +28,7 @@ compare_keys(struct call *call, const struct value *reply, const struct value *a
 	for (size_t i = 0; i + 1 < answered->count; i += 2) {
 		if (is_asked(call, answered->items[i]))
 			continue;
-		call_breach(call, reply, "answered for key %s, which it was not asked for",
+		call_breach(call, reply, "answered-for-key", "answered for key %s, which it was not asked for",
 		    call_text(call, answered->items[i]));
 		return;
 	}

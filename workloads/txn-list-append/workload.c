@@ -187,14 +187,14 @@ compare_mop(struct call *call, const struct value *reply, const struct value *as
 	const struct value *const *a = asked->items, *const *b = answered->items;
 
 	if (strcmp(a[0]->text, b[0]->text) != 0)
-		call_breach(
-		    call, reply, "was asked for %s, answered %s", call_text(call, asked), call_text(call, answered));
+		call_breach(call, reply, "was-asked-for", "was asked for %s, answered %s", call_text(call, asked),
+		    call_text(call, answered));
 	else if (!value_equal(a[1], b[1]))
-		call_breach(
-		    call, reply, "was asked for key %s, answered key %s", call_text(call, a[1]), call_text(call, b[1]));
+		call_breach(call, reply, "was-asked-for-key", "was asked for key %s, answered key %s",
+		    call_text(call, a[1]), call_text(call, b[1]));
 	else if (!is_read(asked) && !value_equal(a[2], b[2]))
-		call_breach(call, reply, "was asked to write %s to key %s, answered %s", call_text(call, a[2]),
-		    call_text(call, a[1]), call_text(call, b[2]));
+		call_breach(call, reply, "was-asked-to-write-to-key", "was asked to write %s to key %s, answered %s",
+		    call_text(call, a[2]), call_text(call, a[1]), call_text(call, b[2]));
 	else
 		return true;
 	return false;
@@ -206,7 +206,7 @@ compare(const struct txn_kind *kind, struct call *call, const struct value *repl
 	const struct value *asked = call_op(call)->value;
 
 	if (asked->count != answered->count) {
-		call_breach(call, reply, "was asked %zu operations, answered %s", asked->count,
+		call_breach(call, reply, "was-asked-operations", "was asked %zu operations, answered %s", asked->count,
 		    answered->count > 0 ? arena_printf(call_arena(call), "%zu", answered->count) : "none");
 		return;
 	}

@@ -13,15 +13,16 @@ crash_cause(int signal)
 {
 	switch (signal) {
 	case SIGABRT:
-		return "the program called abort(): an assertion failed, or malloc found memory freed twice or "
-		       "overwritten (as after json_decref() of a borrowed value). Its last lines on stderr say which";
+		return "the program called abort(), and its last line on stderr says why: an assertion or an invariant "
+		       "failed, or malloc found memory freed twice or overwritten (as after json_decref() of a "
+		       "borrowed value)";
 	case SIGSEGV:
 	case SIGBUS:
-		return "a NULL pointer, or one to freed memory, was followed, or a recursion did not end";
+		return "a NULL pointer or freed memory was used, or a recursion did not end";
 	case SIGFPE:
 		return "an integer was divided by zero";
 	case SIGKILL:
-		return "somebody else killed it, or the kernel for want of memory";
+		return "the kernel killed it for lack of memory, or another process did";
 	default:
 		return NULL;
 	}
@@ -73,16 +74,26 @@ crash_report_take(struct crash_report *report, const char *line, size_t length)
 	report->whole = report->of_race && begins(line, length, "==================");
 	if (report->lines++ < REPORT_LINES && !report->whole)
 		buffer_printf(
-		    &report->text, "  %.*s\n", (int)(length < REPORT_LINE_MAX ? length : REPORT_LINE_MAX), line);
+		    &report->text, "%.*s\n", (int)(length < REPORT_LINE_MAX ? length : REPORT_LINE_MAX), line);
+}
+
+bool
+crash_report_is_recent(const struct crash_report *report)
+{
+	return report->lines > 0 && report->lines <= REPORT_STALE;
 }
 
 bool
 crash_report_write(const struct crash_report *report, struct buffer *text)
 {
-	if (report->lines == 0 || report->lines > REPORT_STALE)
+	if (!crash_report_is_recent(report))
 		return false;
 	buffer_append_string(text, "its report on stderr begins:\n");
-	buffer_append(text, report->text.bytes, report->text.length);
+	for (size_t i = 0; i < report->text.length; i++) {
+		if (i == 0 || report->text.bytes[i - 1] == '\n')
+			buffer_append_string(text, "  ");
+		buffer_append_char(text, report->text.bytes[i]);
+	}
 	if (report->of_race)
 		buffer_append_string(
 		    text, "two threads use this memory, one of them writes, and no lock orders them\n");

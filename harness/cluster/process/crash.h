@@ -23,7 +23,9 @@ struct crash_report {
 
 /* Takes the next line of stderr. */
 void crash_report_take(struct crash_report *, const char *line, size_t length);
-/* Appends the report with a title. Returns false if there is none, or if much has been written since. */
+/* Returns whether there is a report, and not much has been written since. */
+bool crash_report_is_recent(const struct crash_report *);
+/* Appends a recent report, indented under a title. Returns false if there is none. */
 bool crash_report_write(const struct crash_report *, struct buffer *);
 
 #endif

@@ -36,16 +36,16 @@ stop_watching_child(struct process *process)
 }
 
 /*
- * Returns whether the process has ended, and appends how. It stays a zombie until it is reaped, so that its id cannot
- * be reused.
+ * Returns whether the process has ended. If its status is lost, sets `lost` to the error. It stays a zombie until it is
+ * reaped, so that its id cannot be reused.
  */
 static bool
-has_ended(struct process *process, struct buffer *how)
+has_ended(struct process *process, int *lost)
 {
 	siginfo_t info = {0};
 
 	if (waitid(P_PID, (id_t)process->child.pid, &info, WEXITED | WNOHANG | WNOWAIT) == -1) {
-		buffer_printf(how, "ended, and its status is lost: %s", strerror(errno));
+		*lost = errno;
 		return errno != EINTR;
 	}
 	if (info.si_pid == 0 || info.si_code == CLD_STOPPED) /* macOS also tells of a paused one */
@@ -53,29 +53,35 @@ has_ended(struct process *process, struct buffer *how)
 	process->ended = true;
 	process->signal = info.si_code == CLD_EXITED ? 0 : info.si_status;
 	process->status = info.si_code == CLD_EXITED ? info.si_status : 0;
-	if (info.si_code == CLD_EXITED)
-		buffer_printf(how, "exited with status %d", info.si_status);
-	else
-		buffer_printf(how, "killed by signal %d", info.si_status);
 	return true;
+}
+
+static void
+report_end(struct process *process, int lost)
+{
+	char how[256];
+
+	if (lost == 0) {
+		server_exited(&process->server, process->status, process->signal);
+		return;
+	}
+	snprintf(how, sizeof(how), "ended, and its status is lost: %s", strerror(lost));
+	server_died(&process->server, (struct ending){.kind = ENDING_STOPPED, .signature = strerror(lost)}, how);
 }
 
 static void
 child_ended(struct process *process)
 {
-	struct buffer how = {0};
+	int lost = 0;
 
-	if (!has_ended(process, &how)) {
-		buffer_free(&how);
+	if (!has_ended(process, &lost))
 		return;
-	}
 	stop_watching_child(process);
 	server_enter(&process->server);
 	pipes_drain(process);
 	if (!process->killed)
-		server_died(&process->server, buffer_string(&how));
+		report_end(process, lost);
 	server_leave(&process->server);
-	buffer_free(&how);
 }
 
 static void
@@ -218,6 +224,7 @@ static const struct server_kind process_kind = {
     .stop = process_stop,
     .free = process_free,
     .unfinished = pipes_unfinished,
+    .unread = process_unread,
     .advise = process_advise,
 };
 

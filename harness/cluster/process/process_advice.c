@@ -23,10 +23,11 @@ piped(int fd)
 	return fstat(fd, &status) == 0 ? (size_t)status.st_size : 0;
 }
 
-/* Returns the number of bytes that were sent to the process and that it has not read. */
-static size_t
-unread(const struct process *process)
+size_t
+process_unread(const struct server *server)
 {
+	const struct process *process = (const struct process *)server;
+
 	return (process->child.in != -1 ? piped(process->child.in) : 0) + process->input.length - process->written;
 }
 
@@ -37,7 +38,7 @@ unread(const struct process *process)
 static void
 advise_silent(const struct process *process, struct buffer *text)
 {
-	size_t left = unread(process), said = process->server.out.lines;
+	size_t left = process_unread(&process->server), said = process->server.out.lines;
 	const char *unfinished = NULL;
 
 	if (left > 0 && said == 0)

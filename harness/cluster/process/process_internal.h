@@ -75,7 +75,8 @@ void log_rest(struct process *);
 
 /* ---- process_advice.c -------------------------------------------------------- */
 
-/* The `advise` of struct server_kind. */
+/* The `unread` and `advise` of struct server_kind. */
+size_t process_unread(const struct server *);
 void process_advise(const struct server *, struct buffer *);
 
 #endif

@@ -151,8 +151,8 @@ create(struct thread *t)
 			return &t->tracee->alarms[i];
 		}
 	}
-	guest_fail(t->machine->guest, "it has more than %d kernel timers; `eddy test` has no such limit",
-	    TRACEE_ALARMS_MAX - 1);
+	guest_fail(t->machine->guest, ENDING_UNSUPPORTED, "it-has-more-than-kernel-timers",
+	    "it has more than %d kernel timers; `eddy test` has no such limit", TRACEE_ALARMS_MAX - 1);
 	return NULL;
 }
 

@@ -62,8 +62,8 @@ family_cloned(struct thread *parent, bool vfork)
 		parent->vforked = child->tid;
 	}
 	if (m->thread_count > MACHINE_THREADS_MAX)
-		guest_fail(
-		    m->guest, "it has more than %d threads and processes; do they never end?", MACHINE_THREADS_MAX);
+		guest_fail(m->guest, ENDING_STOPPED, "it-has-more-than-threads-and-processes",
+		    "it has more than %d threads and processes; do they never end?", MACHINE_THREADS_MAX);
 }
 
 /* Lets the threads go on that may have waited for this process. */

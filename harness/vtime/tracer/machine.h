@@ -203,7 +203,10 @@ bool thread_patch(const struct thread *, uint64_t address, const void *, size_t)
 int thread_descriptor(const struct thread *, int fd);
 /* Returns the text of a file in /proc/TID, which the caller frees; "" if it cannot be read. */
 char *thread_proc(const struct thread *, const char *name);
-/* Ends the run, since the program does what cannot be simulated: "it uses sockets". Returns false. */
+/*
+ * Ends the run, since the program does what cannot be simulated: "it uses sockets". These words are also the failure
+ * signature (ending.h), so they never change. Returns false.
+ */
 bool thread_refuse(struct thread *, const char *what);
 /* The same, with lines that say more. */
 bool thread_refuse_with(struct thread *, const char *what, const char *lines);

@@ -101,19 +101,18 @@ void
 overtime_report(struct guest *guest)
 {
 	if (turn.verdict == COMPUTED)
-		guest_fail(guest,
+		guest_fail(guest, ENDING_HUNG, "it-computed-for-s-without-waiting",
 		    "it computed for %g s without waiting (--turn-limit)\nis it in an endless loop? One thread runs at "
-		    "a "
-		    "time, so a loop that waits for another one must sleep or take a lock; `eddy test` has no such "
+		    "a time, so a loop that waits for another one must sleep or take a lock; `eddy test` has no such "
 		    "rule",
 		    guest->node.options->turn_limit_s);
 	else if (turn.verdict == SLEPT)
-		guest_fail(guest,
+		guest_fail(guest, ENDING_UNSUPPORTED, "it-waited-for-s-in-a-system-call",
 		    "it waited for %g s in a system call that cannot be simulated (--turn-limit)\ndoes it wait for the "
 		    "lock of a file, or open a named pipe? `eddy test` runs such a program in real time",
 		    guest->node.options->turn_limit_s);
 	else if (watchdog_is_impatient())
-		guest_fail(guest,
+		guest_fail(guest, ENDING_HUNG, "it-made-system-calls-for-seconds-without-waiting",
 		    "it made system calls for seconds without waiting\n"
 		    "is it in an endless loop? Time passes only while all threads wait; `eddy test` has no such rule");
 }

@@ -24,7 +24,8 @@ feed(struct machine *m)
 		races_fed(m);
 	}
 	if (m->input.length > UNREAD_MAX)
-		guest_fail(m->guest, "it has stopped reading, and %zu MiB of messages wait for it", UNREAD_MAX >> 20);
+		guest_fail(m->guest, ENDING_HUNG, "it-has-stopped-reading",
+		    "it has stopped reading, and %zu MiB of messages wait for it", UNREAD_MAX >> 20);
 	return put > 0;
 }
 

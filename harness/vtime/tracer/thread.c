@@ -166,8 +166,8 @@ bool
 thread_refuse_with(struct thread *t, const char *what, const char *lines)
 {
 	machine_poll(t->machine);
-	guest_fail(t->machine->guest, "%s, which cannot be simulated\n%s`eddy test` runs such a program in real time",
-	    what, lines);
+	guest_fail(t->machine->guest, ENDING_UNSUPPORTED, what,
+	    "%s, which cannot be simulated\n%s`eddy test` runs such a program in real time", what, lines);
 	return false;
 }
 

@@ -1,0 +1,46 @@
+/* How a node has ended a run early, as data. Signatures, explanations and labs go by this, never by a message. */
+#ifndef ENDING_H
+#define ENDING_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+enum ending_kind {
+	ENDING_NONE,
+	ENDING_EXITED,       /* by itself, with the status `number` */
+	ENDING_SIGNALLED,    /* by the signal `number` */
+	ENDING_RACE,         /* its race detector has reported a data race */
+	ENDING_HUNG,         /* a turn of a simulated process did not end */
+	ENDING_STOPPED,      /* eddy has stopped it, since it exceeded a limit or broke a rule of its turns */
+	ENDING_UNSUPPORTED,  /* it did something that cannot be simulated */
+	ENDING_NOT_STARTED,  /* it could not be started */
+	ENDING_NO_ANSWER,    /* to `request` */
+	ENDING_WRONG_ANSWER, /* to `request` */
+	ENDING_SILENT,       /* it answered none of `number` requests of clients; only this does not end the run */
+	ENDING_NO_NODE,      /* the test itself could not go on: its options, its workload or its store */
+};
+
+/* Its strings are borrowed. */
+struct ending {
+	enum ending_kind kind;
+	int number;
+	const char *request; /* the type of a request of the set-up: "init", "topology" */
+	/*
+	 * The words for the failure signature (harness/search/failure.h). Scenario files record them, so they never
+	 * change, however messages are worded. NULL: the kind and the number say it all.
+	 */
+	const char *signature;
+};
+
+/* What a node has left that may explain its end. No string is NULL. */
+struct remains {
+	const char *errors;     /* lines of stderr: the beginning of its crash report, or else the last ones */
+	const char *last_error; /* the last of them */
+	const char *advice;     /* whole lines that follow from how it ended */
+	const char *handling;   /* the message of the turn in which a simulated node ended, as JSON */
+	size_t lines;           /* how many it has written to stdout */
+	size_t unfinished;      /* the bytes behind the last of them */
+	size_t unread;          /* the bytes that wait on the stdin of a process in real time */
+};
+
+#endif

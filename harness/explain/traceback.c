@@ -1,0 +1,276 @@
+/* Splits the text into lines, finds the last report among them, and picks from it. */
+#include "traceback.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#include "harness/value/excerpt.h"
+
+#define LINE_BYTES 200 /* a longer line loses its middle */
+#define FRAMES     2   /* of each stack */
+#define LAST_LINES 3   /* of text without a report */
+#define NONE       (-1)
+
+#define WORDS(...) ((const char *const[]){__VA_ARGS__, NULL})
+
+struct picking {
+	struct arena *arena;
+	char **lines; /* and "" behind the last */
+	int count, picked;
+	struct traceback result;
+};
+
+static bool
+begins(const char *line, const char *const *starts)
+{
+	for (; *starts != NULL; starts++)
+		if (strncmp(line, *starts, strlen(*starts)) == 0)
+			return true;
+	return false;
+}
+
+static bool
+contains(const char *line, const char *const *parts)
+{
+	for (; *parts != NULL; parts++)
+		if (strstr(line, *parts) != NULL)
+			return true;
+	return false;
+}
+
+static const char *
+unindented(const char *line)
+{
+	return line + strspn(line, " \t");
+}
+
+static bool
+is_indented(const char *line)
+{
+	return unindented(line) != line;
+}
+
+/* Returns whether a line is empty, or only underlines another. */
+static bool
+is_blank(const char *line)
+{
+	return line[strspn(line, " \t\r^~=")] == '\0';
+}
+
+/* Returns whether a line only logs a message: "2020/01/01 00:00:00 Received {c1 n0 {...}}". */
+static bool
+repeats_message(struct arena *arena, const char *line)
+{
+	char *before = arena_copy(arena, line, strcspn(line, "{"));
+	bool has_words = false;
+
+	if (strchr(line, '{') == NULL)
+		return false;
+	for (char *at = before; *at != '\0'; at++) {
+		*at = (char)tolower((unsigned char)*at);
+		has_words |= isalpha((unsigned char)*at) != 0;
+	}
+	if (contains(before, WORDS("error", "exception", "fail", "panic", "fatal", "unknown", "unexpected", "cannot")))
+		return false;
+	return !has_words || contains(before, WORDS("receiv", "recv", "sent", "send", "got", "->", "<-"));
+}
+
+static bool
+is_noise(const struct picking *p, const char *line)
+{
+	return is_blank(line) || repeats_message(p->arena, line) ||
+	       begins(line, WORDS("note: run with `RUST_BACKTRACE", "Node.js v", "exit status ", "stack backtrace:"));
+}
+
+static void
+pick(struct picking *p, const char *line, bool is_error)
+{
+	struct buffer text = {0};
+
+	if (p->picked++ >= TRACEBACK_LINES)
+		return;
+	if (p->result.lines != NULL)
+		buffer_printf(&text, "%s\n", p->result.lines);
+	for (; *line == '\t'; line++)
+		buffer_append_string(&text, "    ");
+	excerpt_text(&text, line, strcspn(line, "\r"), LINE_BYTES);
+	p->result.lines = arena_copy(p->arena, text.bytes, text.length);
+	if (is_error)
+		p->result.error = arena_printf(p->arena, "%s%s\n", p->result.error, line);
+	buffer_free(&text);
+}
+
+/* ---- Python: the innermost frame comes last, then the error ------------------------------- */
+
+static bool
+is_python_frame(const char *line)
+{
+	return is_indented(line) && begins(unindented(line), WORDS("File \""));
+}
+
+static bool
+is_own_python_frame(const char *line)
+{
+	return is_python_frame(line) && !contains(line, WORDS("/lib/python", "<frozen ", "<string>", "/fork_server"));
+}
+
+/* Returns the index of the line behind the report. */
+static int
+pick_python(struct picking *p, int last_frame)
+{
+	int first = last_frame, end = last_frame;
+
+	for (int i = last_frame, frames = 0; i >= 0 && is_indented(p->lines[i]) && frames < FRAMES; i--) {
+		if (is_own_python_frame(p->lines[i])) {
+			first = i;
+			frames++;
+		}
+	}
+	for (int i = first; i <= last_frame; i++) {
+		if (i != first && !is_own_python_frame(p->lines[i]))
+			continue;
+		pick(p, p->lines[i], false);
+		if (is_indented(p->lines[i + 1]) && !is_python_frame(p->lines[i + 1]))
+			pick(p, p->lines[i + 1], false);
+	}
+	while (is_indented(p->lines[end]))
+		end++;
+	if (end < p->count)
+		pick(p, p->lines[end++], true);
+	return end;
+}
+
+/* ---- the others: the error comes first, then the innermost frame --------------------------- */
+
+static bool
+is_frame(const char *line)
+{
+	return is_indented(line) && begins(unindented(line), WORDS("at ", "from ", "#"));
+}
+
+/* Go gives a frame two lines: the function, and its file. */
+static bool
+is_go_frame(const struct picking *p, int i)
+{
+	return is_indented(p->lines[i + 1]) && contains(p->lines[i + 1], WORDS(".go:", ".s:")) &&
+	       contains(p->lines[i], WORDS("(", "created by "));
+}
+
+static bool
+is_library(const char *frame)
+{
+	return begins(unindented(frame), WORDS("runtime.", "internal/", "sync.", "reflect.", "encoding/", "panic(",
+					     "created by ", "at java.", "at jdk.", "at clojure.", "at /rustc/")) ||
+	       contains(frame, WORDS("node:", "jepsen-io/maelstrom", "libsanitizer", "__interceptor_", "/lib/ruby/"));
+}
+
+static bool
+begins_report(const char *line)
+{
+	return begins(line, WORDS("panic: ", "fatal error: ", "Exception in thread \"", "WARNING: DATA RACE")) ||
+	       contains(line, WORDS(" panicked at ", "ERROR: AddressSanitizer", "WARNING: ThreadSanitizer"));
+}
+
+/* Returns whether the rest of a report is about other threads, or other memory. */
+static bool
+ends_report(const char *line)
+{
+	return begins(line, WORDS("goroutine ", "Goroutine ", "SUMMARY: ", "stack backtrace:", "note: run with "));
+}
+
+static void
+pick_stacks(struct picking *p, int first)
+{
+	bool in_stack = false;
+
+	for (int i = first, frames = 0; i < p->count; i++) {
+		const char *line = p->lines[i];
+		bool go = is_go_frame(p, i);
+
+		if (go || is_frame(line)) {
+			in_stack = true;
+			if (!is_library(line) && frames++ < FRAMES && p->picked + go < TRACEBACK_LINES) {
+				pick(p, line, false);
+				if (go)
+					pick(p, p->lines[i + 1], false);
+			}
+			i += go;
+		} else if (ends_report(line) && (in_stack || !begins(line, WORDS("goroutine ")))) {
+			return;
+		} else if (!is_noise(p, line) && !ends_report(line) &&
+			   (!in_stack || begins(unindented(line), WORDS("Caused by", "Previous ", "freed by ")))) {
+			pick(p, line, true);
+			frames = in_stack ? FRAMES - 1 : frames;
+		}
+	}
+}
+
+/* ---- all of it --------------------------------------------------------------------------- */
+
+static void
+pick_last(struct picking *p, int from, int most)
+{
+	int first = p->count;
+
+	/* What comes before the log of a message is about earlier ones. */
+	for (int found = 0; first > from && found < most; found += !is_noise(p, p->lines[--first]))
+		if (found > 0 && repeats_message(p->arena, p->lines[first - 1]))
+			break;
+	for (int i = first; i < p->count; i++)
+		if (!is_noise(p, p->lines[i]))
+			pick(p, p->lines[i], true);
+}
+
+static void
+split(struct picking *p, const char *text)
+{
+	char *rest = arena_copy(p->arena, text, strlen(text));
+	size_t lines = 2;
+
+	for (const char *at = text; *at != '\0'; at++)
+		lines += *at == '\n';
+	p->lines = arena_zero(p->arena, lines * sizeof(*p->lines));
+	while (rest != NULL)
+		p->lines[p->count++] = strsep(&rest, "\n");
+	p->lines[p->count] = arena_copy(p->arena, "", 0);
+}
+
+struct traceback
+traceback_find(struct arena *arena, const char *text)
+{
+	struct picking p = {.arena = arena, .result.error = ""};
+	int python = NONE, report = NONE, stack = NONE;
+
+	split(&p, text);
+	for (int i = 0; i < p.count; i++) {
+		if (is_python_frame(p.lines[i]))
+			python = i;
+		else if (report == NONE && begins_report(p.lines[i]))
+			report = i; /* later ones are mostly its consequences */
+		else if (!is_indented(p.lines[i]) && is_frame(p.lines[i + 1]) &&
+			 !begins(p.lines[i], WORDS("Caused by")))
+			stack = i;
+	}
+	p.result.recognised = python != NONE || report != NONE || stack != NONE;
+	if (python != NONE)
+		pick_last(&p, pick_python(&p, python), 1);
+	else if (p.result.recognised)
+		pick_stacks(&p, report != NONE ? report : stack);
+	else
+		pick_last(&p, 0, LAST_LINES);
+	return p.result;
+}
+
+bool
+traceback_says(const struct traceback *traceback, const char *words)
+{
+	const char *error = traceback->error;
+
+	for (const char *at = error; words[0] != '\0' && (at = strcasestr(at, words)) != NULL; at++) {
+		unsigned char next = (unsigned char)at[strlen(words)];
+
+		if ((at == error || !isalnum((unsigned char)at[-1])) && !isalnum(next) && next != '_')
+			return true;
+	}
+	return false;
+}

@@ -1,0 +1,150 @@
+/* The explanation of a crash: the message that the node died of, the lines that matter, and the usual mistake. */
+#include "scripted.h"
+
+#include "harness/explain/traceback.h"
+#include "harness/report/report.h"
+
+static const struct {
+	const char *text, *lines;
+} tracebacks[] = {
+    {"Received {\"a\":1}\nTraceback (most recent call last):\n  File \"n.py\", line 9, in <module>\n    main()\n"
+     "  File \"n.py\", line 5, in main\n    go(m)\n  File \"n.py\", line 2, in go\n    json.loads(m)\n    ^^^^\n"
+     "  File \"/usr/lib/python3.11/json/decoder.py\", line 3, in decode\n    raise X\nValueError: bad",
+	"  File \"n.py\", line 5, in main\n    go(m)\n  File \"n.py\", line 2, in go\n    json.loads(m)\nValueError: "
+	"bad"},
+    {"fatal error: concurrent map writes\n\ngoroutine 7 [running]:\nruntime.throw({0x1})\n\t/go/src/runtime/panic.go:1 "
+     "+0x5\n"
+     "main.add(...)\n\t/n/main.go:4\ncreated by main.main\n\t/n/main.go:9 +0x1\n\ngoroutine 1 [IO wait]:\nmain.main()\n"
+     "\t/n/main.go:12 +0x2",
+	"fatal error: concurrent map writes\nmain.add(...)\n    /n/main.go:4"},
+    {"2020/01/01 00:00:00 Node n0 initialized\n2020/01/01 00:00:00 Sent {\"a\":1}\n2020/01/01 00:00:00 Received {n1 n0 "
+     "{}}\n"
+     "2020/01/01 00:00:00 No handler for {\"a\":1}\n2020/01/01 00:00:00 Sent {\"a\":1}",
+	"2020/01/01 00:00:00 No handler for {\"a\":1}"},
+    {"/n.js:3\n  a.b()\n    ^\n\nTypeError: no b\n    at f (/n.js:3:4)\n    at emit (node:events:5:1)\n\nNode.js "
+     "v18.0.0",
+	"TypeError: no b\n    at f (/n.js:3:4)"},
+    {"\nthread 'main' panicked at src/main.rs:1:3:\nno value\nnote: run with `RUST_BACKTRACE=1` to see more",
+	"thread 'main' panicked at src/main.rs:1:3:\nno value"},
+    {"Exception in thread \"main\" java.lang.Error: x\n\tat java.base/A.b(A.java:1)\n\tat N.f(N.java:2)\n\tat "
+     "N.g(N.java:3)\n"
+     "\tat N.main(N.java:4)\nCaused by: java.io.IOException\n\tat N.h(N.java:5)\n\t... 3 more",
+	"Exception in thread \"main\" java.lang.Error: x\n    at N.f(N.java:2)\n    at N.g(N.java:3)\n"
+	"Caused by: java.io.IOException\n    at N.h(N.java:5)"},
+    {"n.rb:3:in `f': no key (KeyError)\n\tfrom n.rb:7:in `<main>'",
+	"n.rb:3:in `f': no key (KeyError)\n    from n.rb:7:in `<main>'"},
+    {"1\n2\n3\n4", "2\n3\n4"},
+    {"Sent {}\n{\"a\":1}", NULL},
+    {"", NULL},
+};
+
+static void
+test_tracebacks(void **state)
+{
+	struct arena arena = {0};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(tracebacks) / sizeof(tracebacks[0]); i++) {
+		const char *lines = traceback_find(&arena, tracebacks[i].text).lines;
+
+		assert_string_equal(
+		    lines != NULL ? lines : "none", tracebacks[i].lines != NULL ? tracebacks[i].lines : "none");
+	}
+	arena_free(&arena);
+}
+
+#define TWO              "-w echo --node-count 2"
+#define ASK(fields)      "echo) [ $dest = n1 ] || send n1 '\"type\":\"ping\"" fields "' ;; "
+#define DIE(type, error) type ") echo \"" error "\" >&2; exit 1"
+
+static const struct {
+	const char *flags, *cases;
+	const char *title, *hint; /* a part of the hint; NULL: there must be none */
+} crashes[] = {
+    {TWO, ASK("") DIE("ping_ok", "No handler for $line"), "n0 exited with status 1 while it handled a ping_ok from n1",
+	"n0 sent its ping without a msg_id, so it expects no reply, but n1 replied"},
+    {TWO, ASK("") DIE("ping_ok", "division by zero"), "n0 exited with status 1 while it handled a ping_ok from n1",
+	NULL},
+    {TWO, ASK(",\"msg_id\":5") DIE("ping_ok", "KeyError: 'ping_ok'"),
+	"n0 exited with status 1 while it handled a ping_ok from n1", "by in_reply_to"},
+    {TWO, ASK("") DIE("ping", "KeyError: 'msg_id'"), "n1 exited with status 1 while it handled a ping from n0",
+	"Reply only to messages that have a msg_id"},
+    {"-w echo", DIE("echo", "unknown variant 'echo'"), "n0 exited with status 1 while it handled an echo from c2",
+	"no handler for messages of type \"echo\""},
+    {"-w echo", DIE("echo", "KeyError: 'value'"), "n0 exited with status 1 while it handled an echo from c2", NULL},
+    {"-w echo", "echo) send lin-kv '\"type\":\"read\",\"key\":1,\"msg_id\":1' ;; " DIE("error", "no value"),
+	"n0 exited with status 1 while it handled an error from lin-kv", "error 20 (key-does-not-exist)"},
+    {"-w echo", DIE("echo", "fatal error: concurrent map writes"),
+	"n0 exited with status 1 while it handled an echo from c2", "sync.Mutex"},
+    {"-w echo", "init) exit 0", "n0 exited with status 0 before it answered init", "must not end by itself"},
+    {"-w echo", "init) :", "n0 did not answer init within 10 s (--init-timeout)", "flush stdout"},
+    {"-w echo", "init) send $src '\"type\":\"init_ok\"'", "n0 did not answer init within 10 s (--init-timeout)", NULL},
+    {"-w echo", "init) reply '\"type\":\"ok\"'", "n0 gave a wrong answer to init", NULL},
+    {"-w broadcast", "topology) :", "n0 did not answer topology within 5000 ms", "a handler for \"topology\""},
+    {"-w echo --turn-limit 0.2", "init) read -r line", "n0 hung before it answered init", "in a loop"},
+    {"-w echo --bin /", "x) :", "n0 could not be started", NULL},
+};
+
+static void
+test_crashes(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < sizeof(crashes) / sizeof(crashes[0]); i++) {
+		struct buffer error = {0};
+		struct trace trace = {0};
+		struct line line;
+		struct run run;
+		struct story story = {.arena = &run.history.arena};
+
+		parse_scripted(&line, crashes[i].flags, crashes[i].cases);
+		assert_non_null(line.options.test.messages = tmpfile());
+		run_test(&run, &line.options.test);
+		rewind(line.options.test.messages);
+		assert_true(trace_read(&trace, line.options.test.messages, &error));
+		assert_true(report_explain(&story, &run, &line.options.test, &trace));
+		assert_string_equal(story.title, crashes[i].title);
+		if (crashes[i].hint != NULL)
+			assert_shows(story.hint != NULL ? story.hint : crashes[i].cases, crashes[i].hint);
+		else if (story.hint != NULL)
+			fail_msg("%s: %s", crashes[i].cases, story.hint);
+		fclose(line.options.test.messages);
+		trace_free(&trace);
+		run_free(&run);
+		options_free(&line.options);
+	}
+}
+
+/* Piped output has the report and the hint, and the store has a page and the crash as data. */
+static void
+test_output(void **state)
+{
+	char flags[128], path[128], output[8192];
+	struct line line;
+	int saved;
+
+	(void)state;
+	snprintf(flags, sizeof(flags), TWO " --minimise-budget 0 --store %s/store", directory);
+	parse_scripted(&line, flags, crashes[0].cases);
+	saved = keep(stdout);
+	assert_int_equal(run_wanted(&line.options), 255);
+	kept(stdout, saved, output, sizeof(output));
+	options_free(&line.options);
+	assert_shows(output, "node n0 ended before the test did: exited with status 1\n");
+	assert_shows(output, "n0 sent its ping without a msg_id");
+	snprintf(path, sizeof(path), "%s/store/latest/report.html", directory);
+	assert_int_equal(access(path, R_OK), 0);
+	snprintf(path, sizeof(path), "%s/store/latest/crash.json", directory);
+	assert_int_equal(access(path, R_OK), 0);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(test_tracebacks),
+	    cmocka_unit_test(test_crashes),
+	    cmocka_unit_test(test_output),
+	};
+
+	return cmocka_run_group_tests(tests, make_directory, remove_directory);
+}
