@@ -352,7 +352,8 @@ explain_missed(const struct case_table *view)
 	for (size_t i = 0; i < view->count; i++)
 		missed += view->rows[i].runs[0]->missed != NULL;
 	if (missed > 0 && !view->compare)
-		printf("! %zu missed a figure, which does not count in real time: the machine may have been busy\n",
+		printf("! %zu missed a performance target, which is no failure in real time: the machine may have been "
+		       "busy\n",
 		    missed);
 }
 

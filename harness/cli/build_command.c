@@ -53,7 +53,7 @@ build_main(int argc, char *argv[])
 		else if (flag == 's')
 			product = NODE_SIMULATOR;
 		else if (flag == ':')
-			return bad("FILE is missing behind ", argv[optind - 1]);
+			return bad("FILE is missing after ", argv[optind - 1]);
 		else
 			return bad("flags of the compiler go into CFLAGS; unknown flag ",
 			    optopt != 0 ? (char[]){'-', (char)optopt, '\0'} : argv[optind - 1]);

@@ -241,9 +241,11 @@ doubt_functions(struct trial *t)
 	    (op = audit_unlisted_function(t->history, j->histories->functions)) == NULL)
 		return;
 	if (verdict(j) == VERDICT_VALID && op->value->type == VALUE_NIL)
-		warn(t, "operation %lld (:%s) is none of %s, and was not judged", (long long)op->index, op->f, j->name);
+		warn(t, "operation %lld (:%s) does not belong to %s, and was not judged", (long long)op->index, op->f,
+		    j->name);
 	else
-		doubt(t, "operation %lld (:%s) is none of %s. If such operations do not matter, give --ignore %s",
+		doubt(t,
+		    "operation %lld (:%s) does not belong to %s. If such operations do not matter, give --ignore %s",
 		    (long long)op->index, op->f, j->name, op->f);
 }
 

@@ -123,7 +123,7 @@ obstacle(
 		return why;
 	if (subject->workload != NULL && subject->workload->maelstrom_lacks && history->lacks_fields)
 		return arena_printf(
-		    arena, "%s needs more of each operation than this file has: take history.edn", subject->name);
+		    arena, "%s needs fields that the operations in this file lack: use history.edn", subject->name);
 	if (subject->histories->needs_finals && !has_final(history))
 		return arena_printf(arena,
 		    "%s only judges reads with :final? true, and there are none. Without -w every read counts",

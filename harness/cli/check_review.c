@@ -88,7 +88,7 @@ spare_as_the_run_was(struct arena *arena, struct judgement *judgement, const str
 		return;
 	judgement->results = check_with(arena, judgement->results, "valid?", &value_true);
 	warn(arena, judgement,
-	    "too little succeeded for a verdict of its own, but the run was valid with these results");
+	    "too few operations succeeded to judge the history alone, but the run was valid with these results");
 }
 
 void
@@ -114,6 +114,6 @@ check_review(struct arena *arena, struct judgement *judgement, const struct opti
 		    arena_printf(arena, "the run itself was %s%s%s%s", run->verdict, run->failure != NULL ? ": " : "",
 			run->failure != NULL ? run->failure : "",
 			!run->is_whole || check_has_flags(user)
-			    ? " (its folder, without flags, is judged as the run was)"
+			    ? " (to judge it as the run did, give its folder and no flags)"
 			    : ""));
 }

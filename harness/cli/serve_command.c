@@ -26,12 +26,11 @@
 #define REQUEST_MAX 8192
 #define TIMEOUT_S   10
 
-static const char usage[] =
-    "usage: eddy serve [--store DIR] [-p N] [-b ADDRESS]\n"
-    "Shows the stored runs in a browser, by default on this machine only.\n"
-    "  --store DIR          the folder with all runs (default store)\n"
-    "  -p, --port N         the port (default 8080; 0: any free one)\n"
-    "  -b, --host ADDRESS   where to listen (default 127.0.0.1; 0.0.0.0: for all who can reach this machine)\n";
+static const char usage[] = "usage: eddy serve [--store DIR] [-p N] [-b ADDRESS]\n"
+			    "Shows the stored runs in a browser, by default on this machine only.\n"
+			    "  --store DIR          the folder with all runs (default store)\n"
+			    "  -p, --port N         the port (default 8080; 0: any free one)\n"
+			    "  -b, --host ADDRESS   where to listen (default 127.0.0.1; 0.0.0.0: on all interfaces)\n";
 
 struct site {
 	char store[PATH_MAX];
@@ -261,7 +260,7 @@ serve(const char *directory, const char *host, int port)
 	    strchr(host, ':') != NULL ? "%s is at http://[%s]:%d/" : "%s is at http://%s:%d/", directory, host, port);
 	printf(" until you press Ctrl-C\n");
 	if (!site.address.is_loopback)
-		printf("Whoever can reach this machine can read it.\n");
+		printf("Anyone who can reach this machine can read it.\n");
 	fflush(stdout);
 	signal(SIGCHLD, SIG_IGN); /* children need not be waited for */
 	for (;;) {

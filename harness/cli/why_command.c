@@ -127,7 +127,8 @@ why_main(int argc, char *argv[])
 		buffer_printf(&path, "%s/latest", request.store);
 	if (stored_run_read(&run, buffer_string(&path), request.workload, &error)) {
 		if (run.trace.message_count == 0)
-			fprintf(stderr, "eddy why: there is no messages.jsonl, so only the history is told of\n");
+			fprintf(
+			    stderr, "eddy why: there is no messages.jsonl, so the explanation uses only the history\n");
 		status = tell(&run, buffer_string(&path), request.value);
 	} else {
 		status = bad(buffer_string(&error),

@@ -171,7 +171,7 @@ explain_stray(const struct client *client, const struct value *body, struct buff
 {
 	const struct value *type = value_get(body, "type"), *in_reply_to = value_get(body, "in_reply_to");
 	const char *name = type != NULL && type->type == VALUE_STRING ? type->text : "a message";
-	const char *wanted = "should answer msg_id";
+	const char *wanted = "in_reply_to must be the request's msg_id,";
 
 	buffer_printf(signature, "sent-%s", name);
 	if (in_reply_to == NULL || in_reply_to->type == VALUE_NIL) {

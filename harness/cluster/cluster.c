@@ -148,7 +148,7 @@ is_init_ok(struct member *member, enum answer answer, const struct value *body)
 		buffer_printf(&why, "did not answer init within %g s (--init-timeout)",
 		    (double)init_timeout_ms(member->cluster) / 1000);
 	} else if (!value_is_string(value_get(body, "type"), "init_ok")) {
-		buffer_append_string(&why, "answered init not with init_ok but with ");
+		buffer_append_string(&why, "answered init with ");
 		json_write(&why, body);
 	}
 	if (why.length == 0)

@@ -70,10 +70,14 @@ static uint64_t
 host_claim(void *arg, const char *what, int64_t a, int64_t b, uint64_t value)
 {
 	struct inproc *inproc = arg;
+	struct invariants *all = net_invariants(inproc->server.net);
+	uint64_t standing = node_is_durable(inproc->node)
+				? invariants_propose(all, &inproc->asserted, what, a, b, value)
+				: invariants_agree(all, what, a, b, value);
 
-	if (!node_is_durable(inproc->node))
-		return invariants_agree(net_invariants(inproc->server.net), what, a, b, value);
-	return invariants_propose(net_invariants(inproc->server.net), &inproc->asserted, what, a, b, value);
+	if (value != 0 && standing != value)
+		watchdog_note_contradiction();
+	return standing;
 }
 
 /* Each node has one disk, so the name of the directory does not matter. */
@@ -147,6 +151,7 @@ commit_invariants(struct inproc *inproc)
 		return;
 	warnx("%s: %s", inproc->server.id, buffer_string(&contradiction));
 	watchdog_enter(inproc->server.id, "the end of a turn", NULL, 0);
+	watchdog_note_contradiction();
 	abort();
 }
 
@@ -199,7 +204,7 @@ inproc_kill(struct server *server)
 static void
 fail_to_store(struct inproc *inproc)
 {
-	host_log(inproc, LOG_LEVEL_ERROR, "cannot write: the disk fails, as it was told to");
+	host_log(inproc, LOG_LEVEL_ERROR, "cannot write: a disk fault was injected");
 	inproc_kill(&inproc->server);
 	if (inproc->server.events.disk_failed != NULL)
 		inproc->server.events.disk_failed(inproc->server.events.disk_arg);

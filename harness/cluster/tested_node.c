@@ -327,7 +327,7 @@ refuse_line(struct server *server, const char *line, size_t length, const char *
 		    buffer_string(&server->cause));
 	} else {
 		buffer_printf(&server->cause, "printed a message that cannot be read: %s%s", why,
-		    first_character(brace + 1, end) == '\'' ? "; JSON wants double quotes" : "");
+		    first_character(brace + 1, end) == '\'' ? "; JSON needs double quotes" : "");
 		breach(server, line, length, "json", "printed-a-message-that-cannot-be-read",
 		    buffer_string(&server->cause));
 	}
@@ -346,7 +346,8 @@ check_source(struct server *server, const char *line, size_t length)
 	if (strcmp(parsed->dest.bytes, server->id) != 0 || !is_client(parsed->src.bytes))
 		return true;
 	server->cause.length = 0;
-	buffer_printf(&server->cause, "speaks as %s: src and dest are not swapped", parsed->src.bytes);
+	buffer_printf(
+	    &server->cause, "sent a message to itself with src %s: a reply must swap src and dest", parsed->src.bytes);
 	breach(server, line, length, "src", "speaks-as", buffer_string(&server->cause));
 	return false;
 }
@@ -383,23 +384,23 @@ server_output(struct server *server, const char *line, size_t length)
 		return;
 	case NET_UNKNOWN_SRC:
 		breach_of(
-		    server, line, length, &stranger, &parsed->src, " is not there: it should be the node's own id");
+		    server, line, length, &stranger, &parsed->src, " does not exist: src must be the node's own id");
 		return;
 	case NET_EARLY:
 		breach_of(server, line, length, &early, &parsed->dest,
-		    " before that had started: Maelstrom could cut the node off for it, if its machine were slow "
+		    " before that node had started: on a slow machine Maelstrom would ignore the sender from then on "
 		    "(--strict-start makes this an error)");
 		return;
 	case NET_UNKNOWN_DEST:
 		breach_of(server, line, length, &unknown, &parsed->dest,
-		    " is not there: no node, service or client of that name has been started");
+		    " does not exist: no node, service or client has that name");
 		return;
 	case NET_CLOSED_CLIENT:
 		if (server->events.late != NULL)
 			server->events.late(server->events.arg, server, parsed->dest.bytes);
 		else
 			breach_of(server, line, length, &closed, &parsed->dest,
-			    " has given up and is gone: answer within 4 s, or not at all");
+			    " has timed out and is gone: answer within 4 s, or not at all");
 		return;
 	case NET_FLOODED:
 		flooded(server);

@@ -35,7 +35,8 @@ static struct {
 	const char *volatile node;
 	const char *doing, *message;
 	size_t length;
-	volatile uint64_t turns; /* how many turns have begun in all */
+	volatile bool contradicted; /* see watchdog_note_contradiction() */
+	volatile uint64_t turns;    /* how many turns have begun in all */
 } now;
 
 /* At the last check of the clock. */
@@ -200,7 +201,9 @@ set_timer(int64_t tick_ms)
 static void
 on_crash(int number)
 {
-	if (watched != NULL)
+	if (watched != NULL && number == SIGABRT && now.node != NULL && now.contradicted)
+		tell(" broke the invariant above", 0);
+	else if (watched != NULL)
 		tell(" crashed (signal ", number);
 	watched = NULL;
 	signal(number, SIG_DFL);
@@ -221,7 +224,7 @@ static void
 on_report(void)
 {
 	if (watched != NULL)
-		tell(" is what the report is about,", 0);
+		tell(" caused the report above,", 0);
 	watched = NULL;
 }
 #endif
@@ -289,9 +292,16 @@ watchdog_enter(const char *node, const char *doing, const char *message, size_t 
 	now.doing = doing;
 	now.message = message;
 	now.length = length;
+	now.contradicted = false;
 	now.turns++;
 	atomic_signal_fence(memory_order_release);
 	now.node = node;
+}
+
+void
+watchdog_note_contradiction(void)
+{
+	now.contradicted = true;
 }
 
 bool

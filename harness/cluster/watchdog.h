@@ -45,6 +45,8 @@ void watchdog_end(void);
  */
 void watchdog_enter(const char *node, const char *doing, const char *message, size_t length);
 void watchdog_leave(void);
+/* Notes that this turn has contradicted a cross-node invariant. An abort() in it is then no mistake with memory. */
+void watchdog_note_contradiction(void);
 /* Returns whether the watchdog is about to end eddy for this turn. A node that can be ended alone should be, now. */
 bool watchdog_is_impatient(void);
 

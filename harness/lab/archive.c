@@ -31,7 +31,7 @@
 #define UTF8_LOCALE "C.UTF-8"
 #endif
 
-static const char damaged[] = "is damaged, or no archive";
+static const char damaged[] = "is damaged, or not an archive";
 
 size_t
 archive_stem(const char *name)
@@ -302,7 +302,7 @@ check_format(struct arena *arena, const char *archive)
 	if (why != NULL)
 		return lines == 1 && strstr(why, "Not found") != NULL ? "is empty" : why;
 	if (name_match(arena, "^Archive Format: (zip|7-zip|rar|gnu tar|posix ustar|posix pax|tar )", line) == NULL)
-		return "is no zip, tar, 7z or RAR file";
+		return "is not a zip, tar, 7z or RAR file";
 	return NULL;
 }
 

@@ -75,8 +75,8 @@ add_program(struct shell_words *words, const struct submission *s, const struct 
 	}
 	if ((language = kit_language_of(kit_languages(s->arena), own)) == NULL) {
 		if (!os_is_program(path = folder_path(s->arena, s->lab->folder, own)))
-			errx(EXIT_ARGUMENTS, "%s is no source in a language of the labs, and not executable: chmod +x",
-			    own);
+			errx(EXIT_ARGUMENTS,
+			    "%s is neither a source file in a language of the labs nor executable: chmod +x", own);
 		shell_words_add_flag(words, "--bin", path);
 		return false;
 	}

@@ -37,7 +37,7 @@ static const struct {
     [FASTEST] = {"fastest-ms", "simulated milliseconds until the fastest answer (a sleep takes none)"},
     [SLOWEST] = {"slowest-ms", "milliseconds until the slowest answer or time-out"},
     [STALL] = {"stall-ms", "milliseconds in which no operation succeeded at most nodes"},
-    [MISSING] = {"missing-values", "values fewer in the last read of one node than in that of another"},
+    [MISSING] = {"missing-values", "values missing from one node's last read, compared with another's"},
     [VANISHED] = {"vanished-keys", "answers with error 20 for a key that had been written"},
     [ANSWER_BYTES] = {"answer-bytes", "bytes in the longest result, as JSON"},
     [MESSAGE_BYTES] = {"message-bytes", "bytes in the longest body between nodes"},
@@ -45,7 +45,7 @@ static const struct {
     [BUSIEST] = {"busiest-percent", "% of the messages between nodes came from one node"},
     [HUB] = {"hub-percent", "% of the successful operations had a message from one and the same node"},
     [STRAY] = {"stray-replies", "replies came from another node than the client had asked"},
-    [IDLE] = {"idle-messages", "messages when no client had asked for 3 s"},
+    [IDLE] = {"idle-messages", "messages after 3 s without any client request"},
     [SEQ_KV] = {"seq-kv-messages", "messages to seq-kv"},
     [LIN_KV] = {"lin-kv-messages", "messages to lin-kv"},
     [SERVICES] = {"service-messages", "messages to services"},
@@ -418,9 +418,9 @@ tell_missed(struct story *story, const struct figure *budget, const char *why, c
 	*story = *example;
 	story->title = why;
 	if (story->promised == NULL || budget->bound != 0)
-		story_printf(story, promised, "Each run of this stage keeps the budget %s.", budget->text);
+		story_printf(story, promised, "Each run of this stage stays within the budget %s.", budget->text);
 	if (story->seen == NULL)
-		story_printf(story, seen, "The run was valid, but it missed the budget.");
+		story_printf(story, seen, "The run was valid, but it did not meet the budget.");
 	if (place >= 0 && place < MEASURES)
 		tell_place(story, &measured[place]);
 }
@@ -442,7 +442,7 @@ check_services(struct story *story, const struct test_case *line, const struct m
 		story_printf(story, seen, "Messages to other services: %lld.", (long long)others);
 		return;
 	}
-	story->title = "a node used a service, but here nodes have only each other";
+	story->title = "a node used a service, but this stage allows none";
 	story->promised = "In this stage nodes send messages only to each other and to clients.";
 	story_printf(story, seen, "Messages to services: %lld.", (long long)others);
 	tell_place(story, &measured[SERVICES]);

@@ -68,7 +68,7 @@ find_lab(struct arena *arena, const char *name)
 		if (strcmp(all.names[i], name) == 0)
 			return read_lab(arena, all.names[i], all.folders[i]);
 	if (strcmp(name, TRACK_NAME) == 0)
-		errx(EXIT_ARGUMENTS, "the lab %s has no folder and no hints; it marks any program: %s", name,
+		errx(EXIT_ARGUMENTS, "the lab %s has no folder and no hints; it tests any program: %s", name,
 		    TRACK_USAGE);
 	errx(EXIT_ARGUMENTS, "there is no lab '%s': `eddy lab list` shows them", name);
 }

@@ -36,7 +36,7 @@ static const char apparmor_remedy[] =
 
 static const char sandbox_remedy[] =
     "It needs Linux, the package bubblewrap, and the right to make namespaces. In a container, root can use\n"
-    "--confine user. If you trust the submissions, --confine limits marks them without a sandbox; they can then read\n"
+    "--confine user. If you trust the submissions, --confine limits grades them without a sandbox; they can then read\n"
     "and write all that you can.";
 
 bool

@@ -106,7 +106,7 @@ unfair(const struct grading *g, const struct marking *marking, const json_t *sta
 		first_build &= g->s->lab->stages[i].task != TASK_BUILD;
 		if (reason == NULL || *reason == '\0')
 			continue;
-		if (name_match(arena, "^no result after [0-9]+ s \\(--stage-limit\\)$", reason) != NULL)
+		if (json_is_true(json_object_get(json_array_get(stages, (size_t)i), "timed_out")))
 			return arena_printf(arena, "stage %d had %s; the machine may be too slow", i + 1, reason);
 		if (doubtful)
 			return arena_printf(arena, "%s, and stage %d fails: %s", marking->doubt, i + 1, reason);
@@ -271,7 +271,7 @@ begin(struct roster *roster, const struct submission *s, const char *class)
 	}
 	folder_create(folder_path(s->arena, s->out, "students"), 0777);
 	if (*roster->left_out != '\0')
-		printf("Left out, as no student's: %s\n", name_shown(s->arena, roster->left_out));
+		printf("Left out, since they belong to no student: %s\n", name_shown(s->arena, roster->left_out));
 }
 
 static int
@@ -283,10 +283,10 @@ finish(const struct grading *g)
 	json_array_foreach (g->all, i, marks)
 		marked += gradebook_has_mark(marks);
 	gradebook_write(g->s, g->all);
-	printf("%zu of %zu submissions marked: %s has marks.csv, marks.json and students/NAME/" REPORT "\n", marked,
+	printf("%zu of %zu submissions graded: %s has marks.csv, marks.json and students/NAME/" REPORT "\n", marked,
 	    count, g->s->out);
 	if (marked < count)
-		printf("%zu %s no mark: see the rows that say \"not marked\".\n", count - marked,
+		printf("%zu %s no grade: see the rows that say \"not marked\".\n", count - marked,
 		    count - marked == 1 ? "has" : "have");
 	return g->broke ? EXIT_CRASH : marked < count ? EXIT_UNMARKED : 0;
 }

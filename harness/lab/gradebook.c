@@ -85,7 +85,7 @@ gradebook_write_results(const struct submission *s, const json_t *marks, const c
 		json_array_append_new(tests, test_of(s->arena, stage));
 	if (!gradebook_has_mark(marks))
 		output = arena_printf(
-		    s->arena, "%s\nThis score of 0 is no mark. Hand in again, or tell your teacher.", output);
+		    s->arena, "%s\nThis score of 0 is not a grade. Hand in again, or tell your teacher.", output);
 	else if (*output != '\0' && s->secret != NULL)
 		output = "These runs had other seeds than yours. `eddy lab --seeds WORD` draws new ones from any word.";
 	if (*notes != '\0')

@@ -403,8 +403,8 @@ note_left_out(struct sorter *t, bool has_node)
 		if (t->taken[i] || (has_node ? !is_own_source(t, file) : is_given(t, file)))
 			continue;
 		if (!has_node)
-			doubt(
-			    t, arena_printf(t->arena, "there is no node, but %s, which eddy cannot mark", file->shown));
+			doubt(t,
+			    arena_printf(t->arena, "there is no node, but %s, which eddy cannot grade", file->shown));
 		else
 			doubt(t, arena_printf(t->arena, "left out %s",
 				     file->text == NULL

@@ -41,6 +41,7 @@ struct row {
 	const struct stage *stage;
 	enum { ROW_PASSED, ROW_FAILED, ROW_LOCKED } outcome;
 	const char *reason, *details;
+	bool timed_out;
 };
 
 struct sheet {
@@ -129,6 +130,7 @@ run_stage(const struct sheet *sheet, const struct submission *s, const struct st
 		errx(status, "%s/stages: stage %d cannot be run", s->lab->folder, stage->number);
 	}
 	row.outcome = a->passed ? ROW_PASSED : ROW_FAILED;
+	row.timed_out = status == 128 + SIGALRM;
 	if (status == 0)
 		row.reason = printable(s->arena, a->reason, true);
 	else if (status == 128 + SIGALRM)
@@ -185,6 +187,8 @@ record(struct sheet *sheet, const struct submission *s, const struct row *row)
 	value_put_int(s->arena, map, "hints", s->hints[stage->number - 1]);
 	if (failed)
 		value_put_keyword(s->arena, map, "reason", value_string(s->arena, row->reason));
+	if (row->timed_out)
+		value_put_keyword(s->arena, map, "timed_out", value_bool(true));
 	value_push(s->arena, sheet->stages, map);
 	junit_add(&sheet->junit, &(struct junit_case){.group = s->lab->name,
 				     .name = name,

@@ -92,7 +92,7 @@ claim_plain(const struct roster *roster, const char *name, mode_t type)
 	if (type == S_IFDIR)
 		return claim;
 	if (type != S_IFREG) {
-		claim.student.unclaimed = "it is no folder or plain file (links are not followed)";
+		claim.student.unclaimed = "it is neither a folder nor a plain file (links are not followed)";
 	} else if (archive_stem(name) > 0) {
 		claim.student.key = arena_copy(arena, name, archive_stem(name));
 	} else if ((found = name_match(arena, PREFIXED, name)) != NULL) {
@@ -271,7 +271,8 @@ roster_read(struct roster *roster, struct arena *arena, const char *folder, cons
 		count++;
 	*roster = (struct roster){.arena = arena, .languages = kit_languages(arena), .folder = folder, .left_out = ""};
 	if (count > ROSTER_ENTRIES_MAX) {
-		roster->refusal = arena_printf(arena, "has more than %d entries: mark it in parts", ROSTER_ENTRIES_MAX);
+		roster->refusal =
+		    arena_printf(arena, "has more than %d entries: grade it in parts", ROSTER_ENTRIES_MAX);
 		return;
 	}
 	roster->students = arena_alloc(arena, (count + 1) * sizeof(*roster->students));

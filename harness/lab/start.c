@@ -104,7 +104,7 @@ submission_start(struct submission *s, const char *name)
 	folder_write(s->arena, s->folder, ".gitignore", SUBMISSION_RESULTS "/\n__pycache__/\n");
 	submission_write_notes(s);
 	shell_words_quote(&quoted, s->folder);
-	printf("Week %d: %s. Read README.md, write node%s, and let eddy mark it:\n\n    cd %s\n    eddy lab\n\n"
+	printf("Week %d: %s. Read README.md, write node%s, and let eddy test it:\n\n    cd %s\n    eddy lab\n\n"
 	       "eddy's manual is in %s.\n",
 	    s->lab->week, s->lab->title, language->suffix, buffer_string(&quoted), home_path(HOME_DOCS));
 	buffer_free(&quoted);

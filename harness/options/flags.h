@@ -50,6 +50,11 @@ extern const struct flag flags[];
 /* Sets the error message, and returns false. */
 bool flag_bad(struct parsing *, const char *, ...) __attribute__((format(printf, 2, 3)));
 
+/* ---- help.c ---------------------------------------------------------------------- */
+
+/* Appends what --help prints. */
+void flags_help(enum command, struct buffer *);
+
 /* ---- names.c --------------------------------------------------------------------- */
 
 /* Appends a name, which is borrowed. The list ends with NULL and is in the arena of the options. */

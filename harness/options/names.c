@@ -120,7 +120,7 @@ check_name(struct parsing *p, const char *name)
 	if (net_service(name) != NULL)
 		return flag_bad(p, "a node cannot be called '%s': that is a service", name);
 	if (name[0] == '\0' || strlen(name) > 64)
-		return flag_bad(p, "a node's name has 1 to 64 characters, unlike '%s'", name);
+		return flag_bad(p, "a node's name must have 1 to 64 characters: '%s'", name);
 	if (name[0] == 'c' && isdigit((unsigned char)name[1]) && name[1 + strspn(name + 1, "0123456789")] == '\0')
 		return flag_bad(p, "a node cannot be called '%s': that is a client", name);
 	return true;

@@ -19,31 +19,7 @@
 #include "harness/shell/pasted.h"
 #include "harness/vtime/vtime.h"
 
-static const struct {
-	const char *name, *usage;
-} commands[] = {
-    [COMMAND_TEST] = {"test", "eddy test -w WORKLOAD --bin FILE [flags] [--] [arguments of the node]"},
-    [COMMAND_SIM] = {"sim", "eddy sim -w WORKLOAD --node PROGRAM|--bin FILE [flags] [--] [arguments of the node]"},
-    [COMMAND_CHECK] = {"check", "eddy check [-w WORKLOAD] [flags] HISTORY..."},
-};
-
-static void
-help(enum command command, struct buffer *text)
-{
-	char left[64];
-
-	buffer_printf(text, "usage: %s\n\n", commands[command].usage);
-	for (const struct flag *f = flags; f->name != NULL; f++) {
-		if ((f->commands & 1 << command) == 0 || f->help == NULL)
-			continue;
-		snprintf(left, sizeof(left), "%c%c%c --%s %s", f->letter ? '-' : ' ', f->letter ? f->letter : ' ',
-		    f->letter ? ',' : ' ', f->name, f->metavar != NULL ? f->metavar : "");
-		buffer_printf(text, "  %-32s %s\n", left, f->help);
-	}
-	buffer_append_string(text, "\nExit status: 0 valid, 1 invalid, 2 unknown, 254 bad arguments, 255 crash.\n");
-	if (command == COMMAND_TEST)
-		buffer_append_string(text, "Jepsen's flags for ssh and --logging-json are accepted and ignored.\n");
-}
+static const char *const command_names[] = {[COMMAND_TEST] = "test", [COMMAND_SIM] = "sim", [COMMAND_CHECK] = "check"};
 
 /* ---- the line ------------------------------------------------------------------ */
 
@@ -75,9 +51,9 @@ unknown_flag(struct parsing *p, const char *word)
 	for (enum command c = COMMAND_TEST; c <= COMMAND_CHECK; c++)
 		if (word[1] == '-' && find(c, word + 2, (size_t)length - 2) != NULL)
 			return flag_bad(p, "%.*s is a flag of `eddy %s` (see `eddy %s --help`)", length, word,
-			    commands[c].name, commands[p->options->command].name);
-	return flag_bad(p, "unknown flag %.*s (see `eddy %s --help`; flags of the node go behind --)", length, word,
-	    commands[p->options->command].name);
+			    command_names[c], command_names[p->options->command]);
+	return flag_bad(p, "unknown flag %.*s (see `eddy %s --help`; flags of the node go after --)", length, word,
+	    command_names[p->options->command]);
 }
 
 /*
@@ -245,7 +221,7 @@ finish_liveness(struct parsing *p)
 	const struct options *o = p->options;
 
 	return o->test.schedule.liveness_s <= 0 || o->test.concurrency >= o->test.cluster.node_count ||
-	       flag_bad(p, "--liveness asks every node: it wants at least %d workers (--concurrency 1n), not %d",
+	       flag_bad(p, "--liveness asks every node: it needs at least %d clients (--concurrency 1n), not %d",
 		   o->test.cluster.node_count, o->test.concurrency);
 }
 
@@ -260,7 +236,7 @@ finish_adversary(struct parsing *p)
 	if (o->explore.wanted)
 		return flag_bad(p, "--explore chooses its faults itself: leave out --adversary");
 	if (o->test.nemesis.faults == 0 && !o->swarm)
-		return flag_bad(p, "--adversary needs faults to strike with: add --nemesis partition,kill or others");
+		return flag_bad(p, "--adversary needs faults to inject: add --nemesis partition,kill or others");
 	return o->test.cluster.node_count <= NODE_SET_MAX ||
 	       flag_bad(p, "--adversary follows at most %d nodes: give it a lower --node-count", NODE_SET_MAX);
 }
@@ -307,7 +283,7 @@ finish_tracing(struct parsing *p)
 	if (node->races != RACES_NONE && node->simulator != vtime_traced)
 		return flag_bad(p, "--races is for a traced program: use --bin without --cooperative, or leave it out");
 	if (node->env != NULL && (node->program != NULL || p->options->source != NULL))
-		return flag_bad(p, "--env is for the program of --bin: give the node arguments instead, behind --");
+		return flag_bad(p, "--env is for the program of --bin: give the node arguments instead, after --");
 	return true;
 }
 
@@ -326,7 +302,7 @@ finish_program(struct parsing *p)
 	if (o->test.cluster.node.program != NULL || o->source != NULL)
 		return true;
 	if (o->test.cluster.node.bin == NULL || o->test.cluster.node.bin[0] == '\0')
-		return flag_bad(p, "expected %s--bin FILE, what to run as a node",
+		return flag_bad(p, "expected %s--bin FILE, the program to run as a node",
 		    o->command == COMMAND_SIM ? "--node PROGRAM or " : "");
 	if (o->test.cluster.node.no_files && !o->test.cluster.node.cooperative)
 		return flag_bad(p, "--no-files is for programs that cooperate: add --cooperative, or leave it out");
@@ -383,7 +359,7 @@ finish(struct parsing *p)
 	if (o->test.store != NULL && o->test.store[0] == '\0')
 		return flag_bad(p, "--store: expected a directory");
 	if (o->explore.wanted && (o->swarm || o->sweep))
-		return flag_bad(p, "--explore searches one test: it goes with neither --swarm nor --seeds");
+		return flag_bad(p, "--explore searches one test: leave out --swarm and --seeds");
 	if (o->explore.wanted) /* it chooses the order of messages itself */
 		o->test.transit_us = 0;
 	o->test.keeps_messages = o->test.as_maelstrom || home_is_maelstrom();
@@ -426,7 +402,7 @@ options_parse(struct options *o, enum command command, int argc, char *argv[], s
 		return PARSE_BAD;
 	if (wants_help) {
 		text->length = 0;
-		help(command, text);
+		flags_help(command, text);
 		return PARSE_HELP;
 	}
 	if (o->test.check.anomalies != NULL && o->test.check.consistency_models == models)

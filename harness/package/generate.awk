@@ -3,6 +3,13 @@
 $1 == "@command" { commands[++command_count] = command = $2; next }
 $1 == "@values" { flag = $2; sub(/^[^ ]* [^ ]* /, ""); values[command, flag] = $0; next }
 
+# The help of a flag goes on in lines that are indented deeply.
+in_flag && sub(/^                +/, "") {
+	help[command, row] = help[command, row] (help[command, row] != "" ? " " : "") $0
+	next
+}
+{ in_flag = 0 }
+
 # "eddy sim ...  what it does", or in the help of a command "eddy lab start ..."
 sub(/^(usage:)? +eddy /, "") {
 	if (command == "" && !($1 in summary)) {
@@ -34,6 +41,7 @@ sub(/^(usage:)? +eddy /, "") {
 	}
 	sub(/^ +/, "")
 	help[command, row] = $0
+	in_flag = 1
 }
 
 # The words that a flag takes.

@@ -240,7 +240,7 @@ call_malformed(struct call *call, const struct value *body, const char *why)
 	client_report(call->client, call->dest, body,
 	    (struct breach){.rule = "schema",
 		.signature = arena_printf(arena, "answered-%s-with-a-reply-that-does-not", type),
-		.cause = arena_printf(arena, "answered %s with a reply that does not fit: %s", type, why),
+		.cause = arena_printf(arena, "answered %s with a malformed reply: %s", type, why),
 		.warning = !call->workload->forbids_malformed});
 	value_put_keyword(arena, data, "type", value_keyword(arena, "malformed-rpc-response"));
 	value_put_keyword(arena, data, "body", body);

@@ -143,13 +143,13 @@ guess_misfit(struct arena *arena, const struct history *history, const char *nam
 		       "say "
 		       "which with -m or -w";
 	if (name == NULL)
-		return "nothing was judged: the operations are those of no known workload (see `eddy check --help`)";
+		return "nothing was judged: the operations fit no known workload (see `eddy check --help`)";
 	histories = recognition_of(name);
 	foreign = histories->functions != NULL ? first_foreign(history, histories->functions) : NULL;
 	if (foreign != NULL)
-		return arena_printf(arena, "nothing was judged: operation %lld (:%s) is none of %s",
+		return arena_printf(arena, "nothing was judged: operation %lld (:%s) does not belong to %s",
 		    (long long)foreign->index, foreign->f, name);
 	if (ask(histories->has_other_values, history))
-		return arena_printf(arena, "nothing was judged: the values are none of %s", name);
+		return arena_printf(arena, "nothing was judged: the values do not fit %s", name);
 	return NULL;
 }

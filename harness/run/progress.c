@@ -89,7 +89,7 @@ tell_phase(struct progress *p, const struct generator_progress *now)
 	if (now->phase == PHASE_MAIN)
 		progress_say(p, "all nodes are up: operations for %" PRId64 " s", p->options->schedule.time_limit_s);
 	else if (now->phase == PHASE_LIVENESS)
-		progress_say(p, "%" PRIu64 " operations; is everybody alive?", now->invoked);
+		progress_say(p, "%" PRIu64 " operations; checking liveness", now->invoked);
 	else if (now->phase == PHASE_RECOVERY)
 		progress_say(
 		    p, "%" PRIu64 " operations; recovery for %g s", now->invoked, p->options->schedule.recovery_s);

@@ -329,7 +329,7 @@ on_ready(void *arg)
 	    generator_start(&test->clients, test->cluster, test->options, &test->run->history, on_done, test);
 	test->run->remarks.origin = generator_progress(test->generator)->started;
 	net_message_log_begin(test->net, test->run->remarks.origin);
-	loop_trace(test->loop, "clock   operations begin: histories, stories and scenarios count from here");
+	loop_trace(test->loop, "clock   operations begin: histories, explanations and scenarios count from here");
 	progress_generator(test->progress, test->generator);
 	jepsen_log_operations_begin(test->log, generator_progress(test->generator));
 	if (!loop_is_virtual(test->loop))
@@ -371,7 +371,7 @@ advise(const struct test_options *o, struct buffer *again, struct buffer *saniti
 		return;
 	o->repeat(o, false, &command);
 	if (o->schedule.operations != NULL)
-		buffer_printf(again, "the scenario is of %s\n", buffer_string(&command));
+		buffer_printf(again, "the scenario comes from: %s\n", buffer_string(&command));
 	else if (!o->brief)
 		buffer_printf(again, "again with: %s\n", buffer_string(&command));
 	command.length = 0;

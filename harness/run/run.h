@@ -16,6 +16,7 @@
 
 struct misses;
 struct screen;
+
 /* The first thing that `report` tells of: why the run crashed, or a node that never answered. */
 struct mishap {
 	struct ending ending;   /* ENDING_NONE: there is none, and all else is zero */

@@ -289,7 +289,7 @@ static bool
 write_crash(const struct store *store, const struct run *run, struct buffer *error)
 {
 	const struct mishap *mishap = &run->mishap;
-	const char *how = run->leak != NULL ? run->leak : mishap->how;
+	const char *how = run->leak != NULL ? run->leak : mishap->how != NULL ? mishap->how : "";
 	struct arena arena = {0};
 	struct value *map = value_collection(&arena, VALUE_MAP);
 	struct buffer text = {0};

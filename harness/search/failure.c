@@ -302,7 +302,7 @@ failure_of_run(char failure[FAILURE_MAX], const struct run *run)
 	const struct value *workload;
 
 	failure[0] = '\0';
-	if (run->crashed && run->leak == NULL)
+	if (run->crashed && run->leak == NULL && run->mishap.ending.kind != ENDING_NONE)
 		add_crash(failure, &run->mishap);
 	if (run->results == NULL)
 		return;

@@ -100,7 +100,7 @@ line_later_time(struct scenario_reader *r, int64_t *last, int64_t *ns)
 	if (!line_time(r, ns))
 		return false;
 	if (*ns < *last)
-		return line_bad(r, "its time is earlier than that of the one before");
+		return line_bad(r, "its time is earlier than the previous one");
 	*last = *ns;
 	return true;
 }

@@ -578,7 +578,7 @@ swarm_explain(const struct options *o)
 		if (i != FAULT_LIE && i != FAULT_LAG && !promise_includes(&unlisted, faults[i].name))
 			append_name(&others, faults[i].name);
 	fprintf(stderr,
-	    "eddy: the workload %s does not say which faults %s withstands, so only partitions are drawn. "
+	    "eddy: the workload %s does not say which faults %s tolerates, so only partitions are drawn. "
 	    "To draw others, too: --nemesis partition,%s\n",
 	    o->test.workload->name, o->test.program_name, buffer_string(&others));
 	buffer_free(&others);

@@ -193,7 +193,7 @@ sync_time(struct guest *guest)
 void
 guest_store(struct guest *guest)
 {
-	static const char failure[] = "eddy: the disk fails, as it was told to, and that ends the node";
+	static const char failure[] = "eddy: a disk fault was injected, which ends the node";
 	struct server *server = &guest->server;
 	int64_t time;
 

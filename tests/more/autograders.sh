@@ -79,7 +79,7 @@ with_broken_python() {
 	check 'a language that does not work stops setup.sh' \
 		says 1 'empty node.py runs here.*of_a_newer_python' set_up python
 	check 'and fails the autograder' expect 2 hand_in "$solved"
-	check 'which gives no mark' holds "$results" '"of_a_newer_python" in r["output"] and "no mark" in r["output"]'
+	check 'which gives no mark' holds "$results" '"of_a_newer_python" in r["output"] and "not a grade" in r["output"]'
 	cp "$handout.tar.gz" "$bundled"
 }
 
@@ -113,7 +113,7 @@ gradescope() {
 
 	cp "$solved/node.py" "$scratch/nosy/node-1.py"
 	check 'two versions' expect 2 hand_in "$scratch/nosy"
-	check 'get no mark' holds "$results" 'r["score"] == 0 and "keep one" in r["output"] and "no mark" in r["output"]'
+	check 'get no mark' holds "$results" 'r["score"] == 0 and "keep one" in r["output"] and "not a grade" in r["output"]'
 	echo nothing >"$root/autograder/source/lab"
 	check 'a broken autograder' expect 1 hand_in "$solved"
 	check 'says so' holds "$results" 'r["score"] == 0 and "autograder has failed" in r["output"]'

@@ -112,7 +112,7 @@ row link '' 'links are not followed'
 row untouched 0
 row nothing 0 'no source'
 check 'JUnit has an error for each' test "$(grep -o '<error' "$scratch/class.xml" | wc -l)" -eq 14
-check 'so has Gradescope' grep -q 'node.py differ.*is no mark' "$marks/students/copy/results.json"
+check 'so has Gradescope' grep -q 'node.py differ.*is not a grade' "$marks/students/copy/results.json"
 
 # ---- platforms ----------------------------------------------------------------
 
@@ -185,7 +185,7 @@ for student in absolute backslash dots; do
 	row $student '' 'leads out of its folder'
 done
 for student in checksum cut text; do
-	row $student '' 'is damaged, or no archive'
+	row $student '' 'is damaged, or not an archive'
 done
 for student in device hard-link-inside long-name windows; do
 	row $student 60
@@ -197,7 +197,7 @@ row entries '' 'more than 50000 entries'
 row files '' 'more than 1000 files'
 row hard-link 0 'links are not followed'
 row link 0 'links are not followed'
-row mtree '' 'is no zip, tar'
+row mtree '' 'is not a zip, tar'
 row nested '' 'nested more than 3 deep'
 row password '' 'has a password'
 row through-link '' 'below a link'

@@ -32,7 +32,7 @@ check 'it hangs' times_out AT=reply MISTAKE=hangs
 check 'it closes its stdout' times_out AT=describe MISTAKE=closes-stdout
 check 'a verdict may be unknown' says 2 '^Unknown: too hard' \
 	with MODEL=null AT=judge SAYS='{"verdict": "unknown", "why": "too hard"}' register
-check 'a reply may be malformed' says 1 'does not fit: it is odd' \
+check 'a reply may be malformed' says 1 'malformed reply: it is odd' \
 	with AT=reply SAYS='{"outcome": "malformed", "why": "it is odd"}' register
 check 'an outcome may be unknown' says 1 'ok 0, fail 0, info [1-9]' with AT=reply SAYS='{"outcome": "info"}' register
 
@@ -54,7 +54,7 @@ register --store store >/dev/null
 check 'eddy check has no verdict without it' says 2 'unknown.the workload ./register .*status 3' \
 	with MODEL=null AT=judge MISTAKE=exits "$eddy" check -q -w ./register store/latest
 echo '{:type :invoke, :process 0, :f :pop} {:type :ok, :process 0, :f :pop}' >other.edn
-check 'nor for the history of another' says 2 ':pop) is none of ./register' "$eddy" check -q -w ./register other.edn
+check 'nor for the history of another' says 2 ':pop) does not belong to ./register' "$eddy" check -q -w ./register other.edn
 
 mkdir lab && cp -R register lab
 printf '%s\n' 'week 1 A register' 'flags -w ./register' 'build 10 one' 'run --time-limit 3 --node-count 1' \

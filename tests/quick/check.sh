@@ -55,7 +55,7 @@ INFO  jepsen.util - 1	:invoke	:cas	[1 2]
 INFO  jepsen.util - 1	:fail	:cas	[1 2]
 END
 judge 2 'nothing was judged: the history is empty' 'an empty history' </dev/null
-judge 2 'nothing was judged: operation 0 (:echo) is none of g-set' 'another workload' -w g-set <<'END'
+judge 2 'nothing was judged: operation 0 (:echo) does not belong to g-set' 'another workload' -w g-set <<'END'
 {:process 0, :type :invoke, :f :echo, :value 2}
 END
 judge 1 'operation 3 returned' 'history.txt' <<'END'

@@ -158,7 +158,7 @@ operations_tell_the_model(void **state)
 	history_from(&history, DO(0, frob, "1") NEMESIS(1, read, "nil"));
 	assert_null(guess_name(&history));
 	assert_string_equal(guess_misfit(&history.arena, &history, NULL),
-	    "nothing was judged: the operations are those of no known workload (see `eddy check --help`)");
+	    "nothing was judged: the operations fit no known workload (see `eddy check --help`)");
 	history_free(&history);
 }
 
@@ -199,16 +199,16 @@ another_workload_is_not_judged(void **state)
 	(void)state;
 	history_from(&history, READ(0, "1") DO(0, write, "1"));
 	assert_string_equal(guess_misfit(&history.arena, &history, "g-counter"),
-	    "nothing was judged: operation 2 (:write) is none of g-counter");
+	    "nothing was judged: operation 2 (:write) does not belong to g-counter");
 	history_free(&history);
 	history_from(&history, DO(0, add, "1") READ(0, "[1]"));
-	assert_string_equal(guess_misfit(&history.arena, &history, "g-counter"),
-	    "nothing was judged: the values are none of g-counter");
+	assert_string_equal(
+	    guess_misfit(&history.arena, &history, "g-counter"), "nothing was judged: the values do not fit g-counter");
 	assert_null(guess_misfit(&history.arena, &history, "g-set"));
 	history_free(&history);
 	history_from(&history, DO(0, txn, "[[:append 1 1]]"));
 	assert_string_equal(
-	    guess_misfit(&history.arena, &history, "kafka"), "nothing was judged: the values are none of kafka");
+	    guess_misfit(&history.arena, &history, "kafka"), "nothing was judged: the values do not fit kafka");
 	history_free(&history);
 	history_from(&history, NEMESIS(1, start, "nil"));
 	assert_string_equal(

@@ -345,8 +345,8 @@ test_bad_nodes(void **state)
 	assert_refused(COMMAND_TEST, TEST "--nodes a'b", "cannot be called");
 	assert_refused(COMMAND_TEST, TEST "--nodes-file /", "Is a directory");
 	assert_refused(COMMAND_TEST, TEST "--nodes-file /dev/null", "no name is in /dev/null");
-	assert_refused(COMMAND_SIM, SIM "--explore --swarm", "neither --swarm nor --seeds");
-	assert_refused(COMMAND_SIM, SIM "--explore --seeds 1..2", "neither --swarm nor --seeds");
+	assert_refused(COMMAND_SIM, SIM "--explore --swarm", "leave out --swarm and --seeds");
+	assert_refused(COMMAND_SIM, SIM "--explore --seeds 1..2", "leave out --swarm and --seeds");
 	assert_refused(COMMAND_TEST, TEST "--nodes a\xff", "cannot be called");
 	assert_refused(COMMAND_TEST, TEST "--nodes a\x7f", "cannot be called");
 	assert_refused(COMMAND_TEST, TEST "--nodes c12", "that is a client");
@@ -498,6 +498,24 @@ test_check(void **state)
 }
 
 static void
+assert_examples_parse(enum command command, const char *help)
+{
+	int count = 0;
+
+	for (const char *at = help; (at = strstr(at, "\n  eddy ")) != NULL; count++) {
+		struct line line;
+		char words[128];
+
+		at = strchr(at + strlen("\n  eddy "), ' ') + 1;
+		snprintf(words, sizeof(words), "%.*s", (int)strcspn(at, "\n"), at);
+		parse(&line, command, words);
+		assert_int_equal(line.result, PARSE_OK);
+		done(&line);
+	}
+	assert_int_equal(count, 3);
+}
+
+static void
 test_help(void **state)
 {
 	struct line line;
@@ -511,6 +529,9 @@ test_help(void **state)
 		assert_int_equal(line.result, PARSE_HELP);
 		assert_non_null(strstr(buffer_string(&line.text), "--consistency-models"));
 		assert_null(strstr(line.text.bytes, "--username"));
+		for (const char *at = line.text.bytes; *at != '\0'; at = strchr(at, '\n') + 1)
+			assert_in_range(strcspn(at, "\n"), 0, 100);
+		assert_examples_parse(c, line.text.bytes);
 		done(&line);
 	}
 }
@@ -550,8 +571,8 @@ static void
 test_replay(void **state)
 {
 	(void)state;
-	assert_replays(
-	    SIM "--seeds 1..100 --time-budget 5 --quiet", "sim -w echo --node echo --seed 42 --nodes n1,n2,n3,n4,n5");
+	assert_replays(SIM "--seeds 1..100 --time-budget 5 --quiet -v --verbose",
+	    "sim -w echo --node echo --seed 42 --nodes n1,n2,n3,n4,n5");
 	assert_replays(SIM "--node-count 3 --concurrency 2n --rate 0.1 --time-limit 9 --recovery 1.25 --latency 3 "
 			   "--latency-dist uniform --nemesis partition --nemesis-interval 2 --topology total "
 			   "--message-budget 77 -- --x it's _ $a",

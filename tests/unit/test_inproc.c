@@ -328,7 +328,7 @@ test_an_unknown_address_is_a_breach(void **state)
 	start(1, 0);
 	init();
 	send("{\"type\":\"send\",\"to\":\"c9\",\"times\":1}");
-	assert_non_null(strstr(buffer_string(&breaches), "] sent a message whose dest \"c9\" is not there"));
+	assert_non_null(strstr(buffer_string(&breaches), "] sent a message whose dest \"c9\" does not exist"));
 	assert_memory_equal(buffer_string(&breaches), "0: [{\"src\":\"n0\",\"dest\":\"c9\"", 27);
 	send("{\"type\":\"echo\",\"msg_id\":1}"); /* and the run goes on */
 	assert_non_null(strstr(buffer_string(&received), "echo_ok"));

@@ -286,10 +286,10 @@ test_rubbish_is_a_breach_and_the_run_goes_on(void **state)
 	    "[\377] printed other text, but stdout is for messages only: log to stderr\n"
 	    "[{\"src\":\"n0\",\"dest\":\"c0\",\"body\":{},\"extra\":1}] printed a message that cannot be read: "
 	    "a top-level key other than id, src, dest and body\n"
-	    "[{\"src\":\"n9\",\"dest\":\"c0\",\"body\":{}}] sent a message whose src \"n9\" is not there: it "
-	    "should be the node's own id\n"
-	    "[{\"src\":\"n0\",\"dest\":\"n\\n9\",\"body\":{}}] sent a message whose dest \"n\\n9\" is not there: no "
-	    "node, service or client of that name has been started\n");
+	    "[{\"src\":\"n9\",\"dest\":\"c0\",\"body\":{}}] sent a message whose src \"n9\" does not exist: src "
+	    "must be the node's own id\n"
+	    "[{\"src\":\"n0\",\"dest\":\"n\\n9\",\"body\":{}}] sent a message whose dest \"n\\n9\" does not exist: no "
+	    "node, service or client has that name\n");
 }
 
 /* What people get wrong in a line, and what they are told. */
@@ -304,8 +304,8 @@ test_lines_with_common_mistakes(void **state)
 	      "exec sleep 100");
 	run_until_messages(1);
 	assert_non_null(strstr(buffer_string(&breaches), "begins with a byte order mark"));
-	assert_non_null(strstr(buffer_string(&breaches), "; JSON wants double quotes\n"));
-	assert_non_null(strstr(buffer_string(&breaches), "speaks as c0: src and dest are not swapped\n"));
+	assert_non_null(strstr(buffer_string(&breaches), "; JSON needs double quotes\n"));
+	assert_non_null(strstr(buffer_string(&breaches), "to itself with src c0: a reply must swap src and dest\n"));
 }
 
 static void
@@ -549,7 +549,7 @@ test_advice_for_the_dead(void **state)
 	    {"echo 'corrupted double-linked list' >&2; exit 134", "exited with status 134\n",
 		"  corrupted double-linked list\nmost likely the program called abort()"},
 	    {"kill -SEGV $$", "killed by signal 11\n", "build it with -g -fsanitize=address,undefined\n"},
-	    {"kill -KILL $$", "killed by signal 9\n", "the kernel for want of memory\n"},
+	    {"kill -KILL $$", "killed by signal 9\n", "for lack of memory, or another process did\n"},
 	};
 
 	(void)state;

@@ -523,7 +523,7 @@ test_print(void **state)
 
 	show("-w echo --node broken:echo-stranger --time-limit 10 --rate 10", output, sizeof(output));
 	assert_shows(output, "protocol       invalid  errors ");
-	assert_shows(output, "dest \"nobody\" is not there");
+	assert_shows(output, "dest \"nobody\" does not exist");
 	assert_shows(output, " times)\n");
 	assert_shows(output, "\nInvalid: ");
 

@@ -77,7 +77,7 @@ test_nodes_that_refuse(void **state)
 	write_script("refuses", "next; reply '\"type\":\"error\",\"code\":13,\"text\":\"no thanks\"'; next");
 	run_script(&run, "refuses", "-q -w echo --nodes alone");
 	assert_int_equal(run_exit_status(&run), 255);
-	assert_says(&run, "node alone answered init not with init_ok but with");
+	assert_says(&run, "node alone answered init with");
 	assert_says(&run, "no thanks");
 	run_free(&run);
 
@@ -201,7 +201,7 @@ test_nodes_that_are_early(void **state)
 	}
 	assert_int_equal(run_exit_status(&run), 1);
 	errors = result(&run, "protocol", "errors");
-	assert_non_null(strstr(value_get(errors->items[0], "cause")->text, "is not there"));
+	assert_non_null(strstr(value_get(errors->items[0], "cause")->text, "does not exist"));
 	run_free(&run);
 }
 

@@ -51,7 +51,7 @@ static const struct {
     {RUN "op 0 0 read [0 nil\n", "line 2: "},
     {RUN "op 0 0 read [0 nil] 5\n", "line 2: the further keys of an operation must be a map"},
     {RUN "op 0 0 read [0 nil] {} 5\n", "line 2: unexpected '5'"},
-    {RUN "op 2 0 read [0 nil]\nop 1 0 read [0 nil]\n", "line 3: its time is earlier than that of the one before"},
+    {RUN "op 2 0 read [0 nil]\nop 1 0 read [0 nil]\n", "line 3: its time is earlier than the previous one"},
     {RUN "fault 1\n", "line 2: expected start or stop, and a fault"},
     {RUN "fault 1 start plague - {}\n", "line 2: there is no fault 'plague'"},
     {RUN "fault 1 start kill\n", "line 2: the word that says how nodes were chosen is missing"},

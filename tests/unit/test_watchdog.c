@@ -152,6 +152,30 @@ test_traps(void **state)
 	}
 }
 
+static void
+contradict(const void *unused)
+{
+	(void)unused;
+	watchdog_begin(loop_new(CLOCK_VIRTUAL), 600000, &(struct watchdog_advice){"again\n", "sanitized\n"});
+	watchdog_enter("n1", "a timer", NULL, 0);
+	watchdog_note_contradiction();
+	abort();
+}
+
+/* A broken invariant is not blamed on memory. */
+static void
+test_broken_invariant(void **state)
+{
+	char output[4096];
+
+	(void)state;
+	if (MEMORY_WATCHED)
+		skip();
+	assert_int_equal(run_apart(contradict, NULL, output, sizeof(output)), 128 + SIGABRT);
+	assert_string_equal(output,
+	    "eddy: node n1 broke the invariant above at 0.000000 s of virtual time; it was at a timer\nagain\n");
+}
+
 /* In a sweep the worker's last words are the failing seed's report. */
 static void
 test_a_sweep_shows_the_crash(void **state)
@@ -177,6 +201,7 @@ main(void)
 	    cmocka_unit_test(test_time_that_stands_still),
 	    cmocka_unit_test(test_nodes_that_crash),
 	    cmocka_unit_test(test_traps),
+	    cmocka_unit_test(test_broken_invariant),
 	    cmocka_unit_test(test_a_sweep_shows_the_crash),
 	};
 

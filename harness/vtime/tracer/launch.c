@@ -159,7 +159,8 @@ warn_of_gaps(bool hides_counter)
 	if (!has_personality)
 		warnx("warning: this system refuses personality(2), as Docker does, so eddy fixes addresses itself. "
 		      "Seeds "
-		      "repeat here, but a program that orders or hashes by address may run otherwise outside");
+		      "repeat here, but a program that orders or hashes by address may behave differently on other "
+		      "systems");
 }
 
 bool
