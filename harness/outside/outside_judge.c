@@ -96,8 +96,8 @@ misfit(const struct outside *outside, struct arena *arena, const struct history 
 		const struct op *op = &history->ops[i];
 
 		if (op_is_client(op) && description_find(&outside->description, op->f) == NULL)
-			return arena_printf(arena, "operation %lld (:%s) is none of %s", (long long)op->index, op->f,
-			    outside->workload.folder);
+			return arena_printf(arena, "operation %lld (:%s) does not belong to %s", (long long)op->index,
+			    op->f, outside->workload.folder);
 	}
 	return history->fault;
 }

@@ -192,7 +192,7 @@ read_line(struct scenario_reader *r)
 		return scenario_read_fault(r) && line_is_at_end(r);
 	if (strcmp(word, "choice") == 0)
 		return read_choice(r);
-	return line_bad(r, "'%s' is none of format, run, end, op, final, conclude, inspect, fault, choice", word);
+	return line_bad(r, "'%s' is not one of format, run, end, op, final, conclude, inspect, fault, choice", word);
 }
 
 /* Adds to the error if its line has a character that looks like another one. */

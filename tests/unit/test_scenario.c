@@ -32,7 +32,7 @@ static const struct {
     {"run -w echo --replay x\n", "line 1: a scenario is one run"},
     {RUN "run -w echo --node echo\n", "line 2: a second 'run' line"},
     {RUN "frobnicate\n",
-	"line 2: 'frobnicate' is none of format, run, end, op, final, conclude, inspect, fault, choice"},
+	"line 2: 'frobnicate' is not one of format, run, end, op, final, conclude, inspect, fault, choice"},
     {"format 99\n" RUN, "line 1: expected a format from 0 to 2, not '99'"},
     {RUN "format 2\n", "line 2: 'format' must come before 'run', and only once"},
     {RUN "end\n", "line 2: a time is missing"},
