@@ -149,21 +149,20 @@ word_length(const char *text)
 }
 
 void
-story_print_wrapped(FILE *out, const char *text, int margin, int width)
+story_print_wrapped(FILE *out, const char *text, int column, int margin, int width)
 {
-	for (int column = margin; *text != '\0';) {
+	for (bool first = true; *text != '\0'; first = false) {
 		size_t word = word_length(text);
 
-		if (column > margin && column + 1 + (int)word > width) {
+		if (!first && column + 1 + (int)word > width) {
 			fprintf(out, "\n%*s", margin, "");
 			column = margin;
-		}
-		if (column > margin)
+		} else if (!first) {
 			putc(' ', out);
+			column++;
+		}
 		story_print_plain(out, text, word);
-		column += (int)word + (column > margin);
-		if (text[word] == '\n')
-			column = width;
+		column = text[word] == '\n' ? width : column + (int)word;
 		text += word + (text[word] != '\0');
 	}
 }
@@ -174,7 +173,7 @@ print_text(FILE *out, const char *label, const char *text)
 	if (text == NULL)
 		return;
 	fprintf(out, "  %-*s", MARGIN - 2, label);
-	story_print_wrapped(out, text, MARGIN, MARGIN + TEXT_WIDTH);
+	story_print_wrapped(out, text, MARGIN, MARGIN, MARGIN + TEXT_WIDTH);
 	putc('\n', out);
 }
 

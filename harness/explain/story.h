@@ -63,8 +63,11 @@ const char *story_list(struct arena *, const char *const *names, size_t count);
 
 /* Prints text that a node may have written, with '?' for whatever a terminal would not just show. */
 void story_print_plain(FILE *, const char *text, size_t length);
-/* The same from column `margin` on, broken between words and at newlines into lines of `width` columns. */
-void story_print_wrapped(FILE *, const char *text, int margin, int width);
+/*
+ * The same, broken between words and at newlines into lines of `width` columns. The first line has `column` characters
+ * already, and the others are indented by `margin`.
+ */
+void story_print_wrapped(FILE *, const char *text, int column, int margin, int width);
 /* Prints the whole story, with a label for each part. The trace is needed only if the story has messages. */
 void story_print(const struct story *, const struct trace *, FILE *);
 

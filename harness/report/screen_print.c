@@ -166,7 +166,7 @@ print_line(const struct printer *p, const struct screen_line *line, bool continu
 	if (part == PART_PRINTED || part == PART_NEXT)
 		story_print_plain(p->out, line->text, strlen(line->text));
 	else
-		story_print_wrapped(p->out, line->text, (int)strlen(label), p->width);
+		story_print_wrapped(p->out, line->text, (int)strlen(label), (int)strlen(label), p->width);
 	end_colour(p, styles[line->kind].text_colour);
 	putc('\n', p->out);
 }
@@ -213,6 +213,6 @@ screen_print_verdict(const char *subject, enum screen_mood mood, const char *wor
 	begin_colour(&p, colours[mood]);
 	fputs(word, out);
 	end_colour(&p, colours[mood]);
-	story_print_plain(out, rest, strlen(rest));
+	story_print_wrapped(out, rest, (int)(strlen(subject) + strlen(": ") + strlen(word)), 0, p.width);
 	putc('\n', out);
 }
