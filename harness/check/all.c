@@ -19,6 +19,16 @@ with_explanation(struct arena *arena, const struct meaning *meanings, const stru
 	return check_with(arena, result, "eddy/explanation", lines);
 }
 
+/* If nothing has succeeded, it is no news that no transaction depends on another one. */
+static const struct value *
+workload_part(
+    struct arena *arena, const struct value *stats, const struct meaning *meanings, const struct value *result)
+{
+	if (value_get(stats, "ok-count")->integer == 0 && result_lacks_transactions(result))
+		return check_with(arena, result, "eddy/explanation", NULL);
+	return with_explanation(arena, meanings, result);
+}
+
 const struct value *
 check_all(struct arena *arena, const struct history *history, const struct check_options *options, check_fn *workload,
     const struct meaning *meanings)
@@ -31,7 +41,8 @@ check_all(struct arena *arena, const struct history *history, const struct check
 	add(arena, results, "availability", check_availability(arena, history, options), &worst);
 	if (options->net != NULL)
 		add(arena, results, "net", check_net(arena, history, options), &worst);
-	add(arena, results, "workload", with_explanation(arena, meanings, workload(arena, history, options)), &worst);
+	add(arena, results, "workload",
+	    workload_part(arena, value_get(results, "stats"), meanings, workload(arena, history, options)), &worst);
 	value_put_keyword(arena, results, "valid?", verdict_value(worst));
 	return results;
 }

@@ -43,6 +43,17 @@ calm_begin(const struct check_options *options)
 	};
 }
 
+bool
+calm_is_disturbed_by(const struct op *op)
+{
+	if (op->process != PROCESS_NEMESIS)
+		return false;
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
+		if (strcmp(op->f, kinds[i].begin) == 0)
+			return true;
+	return strncmp(op->f, "start-", strlen("start-")) == 0;
+}
+
 void
 calm_note(struct calm *calm, const struct op *op)
 {

@@ -31,4 +31,7 @@ bool calm_has_recovered(const struct calm *, int64_t time);
 /* Returns whether settle_ns without any fault lie between two operations: all nodes must know of the first by then. */
 bool calm_has_spread(const struct calm *, const struct op *first, const struct op *second);
 
+/* Returns whether the operation injects a fault. */
+bool calm_is_disturbed_by(const struct op *);
+
 #endif

@@ -130,6 +130,8 @@ const char *verdict_name(enum verdict); /* "valid", "unknown", "invalid" */
 
 /* Whether the only fault of a run is that it had too few transactions for any of them to depend on another. */
 bool results_lack_transactions(const struct value *results);
+/* The same for the result of the workload's checker alone. */
+bool result_lacks_transactions(const struct value *);
 
 /* Why the verdict of these results is unknown, in words; NULL if no part of them is. */
 const char *results_unknown_reason(const struct value *results);

@@ -43,7 +43,7 @@ static const struct meaning shared[] = {
     /* Anomalies of transactions that need no cycle. */
     {"G1a", "An operation read what a failed one had written (aborted read)."},
     {"G1b", "A transaction read a value that the writing transaction replaced before it ended (intermediate read)."},
-    {"cyclic-versions", "The values of a key replaced each other in a circle, so their order makes no sense."},
+    {"cyclic-versions", "The values of a key replaced each other in a cycle, so their order makes no sense."},
     {"dirty-update", "A successful transaction changed a value that a failed one had written."},
     {"duplicate-elements", "A list has an element twice that was appended only once."},
     {"future-read", "A transaction read an element before it appended the element itself."},
@@ -54,13 +54,13 @@ static const struct meaning shared[] = {
     {"predicate-read-miss", "A query did not return an item that matches it."},
 
     /* Cycles: no order of the transactions explains what they read and wrote. */
-    {"G0", "Transactions replaced each other's writes in a circle, so each came before the other (dirty write)."},
+    {"G0", "Transactions replaced each other's writes in a cycle, so each came before the other (dirty write)."},
     {"G0-process", "Writes took effect in an order that contradicts the order within a client."},
     {"G0-realtime", "Writes took effect in an order that contradicts real time."},
     {"G1", "A transaction read aborted, intermediate or circular data (G1a, G1b or G1c)."},
     {"G1-process", "The same as G1, or a contradiction between reads and the order within a client."},
     {"G1-realtime", "The same as G1, or a contradiction between reads and real time."},
-    {"G1c", "Operations saw each other's writes in a circle, so each came before the other."},
+    {"G1c", "Operations saw each other's writes in a cycle, so each came before the other."},
     {"G1c-process", "An operation read what was written only later, judging by the order within a client."},
     {"G1c-realtime", "An operation read what was written only later in real time."},
     {"G-single", "A transaction saw some effects of another one, but missed others (read skew)."},
@@ -120,8 +120,7 @@ static const struct meaning shared[] = {
 
     /* Reasons why there is no verdict. */
     {"cycle-search-timeout", "The search for cycles took too long and was given up, so there may be more anomalies."},
-    {"empty-transaction-graph",
-	"No transaction depends on another one, so the history proves nothing. It may be too short."},
+    {"empty-transaction-graph", "No transaction depends on another one, so the history proves nothing."},
 
     /* Consistency models. */
     {"1SR", "One-copy serializable: replicas behave like a single copy on which transactions run one after the other."},

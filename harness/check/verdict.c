@@ -144,12 +144,16 @@ is_only(const struct value *list, const char *name)
 }
 
 bool
+result_lacks_transactions(const struct value *result)
+{
+	return is_only(value_get(result, "anomaly-types"), "empty-transaction-graph") ||
+	       is_only(value_get(result, "bad-error-types"), "empty-transaction-graph");
+}
+
+bool
 results_lack_transactions(const struct value *results)
 {
-	const struct value *workload = value_get(results, "workload");
-
-	return workload != NULL && (is_only(value_get(workload, "anomaly-types"), "empty-transaction-graph") ||
-				       is_only(value_get(workload, "bad-error-types"), "empty-transaction-graph"));
+	return result_lacks_transactions(value_get(results, "workload"));
 }
 
 bool
@@ -177,7 +181,7 @@ unknown_reason(const struct value *result)
 		return "no read returned an element that was added, and none had to";
 	for (size_t i = 0; anomalies != NULL && i < anomalies->count; i++)
 		if (value_is_keyword(anomalies->items[i], "empty-transaction-graph"))
-			return "no transaction depends on another one: more of them must succeed";
+			return "no transaction depends on another one, so the history proves nothing";
 	if (anomalies != NULL)
 		return "the search for cycles reached its limit: a shorter history has fewer";
 	return "the search for an order reached its limit: too many operations overlap or have no answer";

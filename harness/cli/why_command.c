@@ -67,7 +67,11 @@ tell(const struct stored_run *run, const char *directory, const char *value)
 {
 	struct arena arena = {0};
 	struct story story = {.arena = &arena, .cause = value == NULL ? run->cause : NULL};
-	const struct evidence evidence = {&run->workload->explain, &run->history, run->results, &run->trace};
+	const struct evidence evidence = {.explainer = &run->workload->explain,
+	    .history = &run->history,
+	    .results = run->results,
+	    .trace = &run->trace,
+	    .refusals = run->workload->alive.answers};
 	bool told = explain(&story, &evidence, value);
 
 	if (told)

@@ -21,6 +21,8 @@ typedef void signature_fn(struct signature *);
 struct explainer {
 	/* NULL: only errors that the checker has put into words are told (named_error_tell()). */
 	why_fn *why;
+	/* Explains replies that the workload's client has reported (call_breach()) better than that report does. */
+	why_fn *wrong_reply;
 	/* What the names in the checker's result mean, besides those that meanings.c knows. */
 	const struct meaning *meanings;
 	/* The checker's own names of errors are added after it, so most checkers that have names need none. */

@@ -118,6 +118,12 @@ story_value(struct arena *arena, const struct value *value)
 }
 
 const char *
+story_article(struct arena *arena, const char *word)
+{
+	return arena_printf(arena, "%s %s", word[0] != '\0' && strchr("aeiou", word[0]) != NULL ? "an" : "a", word);
+}
+
+const char *
 story_list(struct arena *arena, const char *const *names, size_t count)
 {
 	size_t shown = count > NAMES_MAX ? NAMES_MAX - 1 : count;

@@ -58,6 +58,8 @@ const char *story_time(struct arena *, int64_t ns);
 const char *story_duration(struct arena *, int64_t ns);
 /* A short value as JSON. */
 const char *story_value(struct arena *, const struct value *);
+/* A word with its indefinite article: "an echo". */
+const char *story_article(struct arena *, const char *word);
 /* Names joined as in a sentence: "n1, n2 and n3". Of many only the first are named: "n1, n2, n3 and 20 others". */
 const char *story_list(struct arena *, const char *const *names, size_t count);
 

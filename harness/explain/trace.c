@@ -247,8 +247,8 @@ answers(const struct trace_message *reply, const struct trace_message *request)
 	return asked != NULL && answered != NULL && value_equal(asked, answered);
 }
 
-struct exchange
-trace_exchange(const struct trace *trace, const struct history *history, const struct op *op)
+static struct exchange
+find_exchange(const struct trace *trace, const struct history *history, const struct op *op, bool last)
 {
 	struct exchange found = {0};
 	const struct op *other = op->pair >= 0 ? &history->ops[op->pair] : NULL;
@@ -266,10 +266,10 @@ trace_exchange(const struct trace *trace, const struct history *history, const s
 		if (end != NULL && m->sent_ns > end->time)
 			break;
 		/* What a client sends at the moment of a completion belongs to its next operation. */
-		if (end != NULL && m->src == client && found.reply != NULL && m->sent_ns == end->time &&
+		if (end != NULL && m->src == client && found.request != NULL && m->sent_ns == end->time &&
 		    end->time > invocation->time)
 			break;
-		if (m->src == client && found.reply != NULL && strcmp(found.request->type, op->f) == 0 &&
+		if (!last && m->src == client && found.reply != NULL && strcmp(found.request->type, op->f) == 0 &&
 		    strcmp(m->type, op->f) != 0)
 			break;
 		if (m->src == client)
@@ -278,6 +278,18 @@ trace_exchange(const struct trace *trace, const struct history *history, const s
 			found.reply = m;
 	}
 	return found;
+}
+
+struct exchange
+trace_exchange(const struct trace *trace, const struct history *history, const struct op *op)
+{
+	return find_exchange(trace, history, op, false);
+}
+
+struct exchange
+trace_last_exchange(const struct trace *trace, const struct history *history, const struct op *op)
+{
+	return find_exchange(trace, history, op, true);
 }
 
 const struct trace_message *

@@ -81,6 +81,8 @@ struct exchange {
  * called as the operation, or else the last one.
  */
 struct exchange trace_exchange(const struct trace *, const struct history *, const struct op *);
+/* The same, but always the last exchange: the one at which a failed operation has failed. */
+struct exchange trace_last_exchange(const struct trace *, const struct history *, const struct op *);
 
 /* The request that a reply answers, or NULL. */
 const struct trace_message *trace_request(const struct trace *, const struct trace_message *reply);

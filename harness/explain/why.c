@@ -4,12 +4,20 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "harness/check/calm.h"
 #include "memory.h"
 #include "why_internal.h"
 
-#define KILLS_TOLD 3 /* more are only counted */
+#define KILLS_TOLD 3   /* more are only counted */
+#define BODY_TOLD  120 /* bytes */
 
 /* ---- evidence ------------------------------------------------------------------------- */
+
+static bool
+is_inside(const struct trace *trace, const struct trace_message *m)
+{
+	return trace->endpoints[m->src].kind != ENDPOINT_CLIENT && trace->endpoints[m->dest].kind != ENDPOINT_CLIENT;
+}
 
 const struct op *
 evidence_op(const struct evidence *evidence, const struct value *shown)
@@ -83,6 +91,98 @@ evidence_contains(const struct value *body, const struct value *value)
 	return false;
 }
 
+bool
+evidence_has_failed(const struct op *op)
+{
+	return op_is_client(op) && (op->type == OP_FAIL || op->type == OP_INFO) && !stats_may_fail(op->f);
+}
+
+bool
+evidence_timed_out(const struct op *op)
+{
+	return op->timed_out || op_error_is(op, "net-timeout") ||
+	       value_is_keyword(value_get(value_get(op->exception, "data"), "type"), "maelstrom.client/timeout");
+}
+
+bool
+evidence_is_refusal(const struct evidence *evidence, const struct op *op)
+{
+	for (const char *const *name = evidence->refusals; name != NULL && *name != NULL; name++)
+		if (op->type == OP_FAIL && op_error_is(op, *name))
+			return true;
+	return false;
+}
+
+int64_t
+evidence_began(const struct evidence *evidence, const struct op *op)
+{
+	return (op->type != OP_INVOKE && op->pair >= 0 ? &evidence->history->ops[op->pair] : op)->time;
+}
+
+/* A search drops messages without a word in the history. */
+bool
+evidence_has_faults(const struct evidence *evidence)
+{
+	for (size_t i = 0; i < evidence->history->count; i++)
+		if (calm_is_disturbed_by(&evidence->history->ops[i]))
+			return true;
+	for (size_t i = 0; i < evidence->trace->message_count; i++)
+		if (evidence->trace->messages[i].dropped != NULL &&
+		    is_inside(evidence->trace, &evidence->trace->messages[i]))
+			return true;
+	return false;
+}
+
+const struct op *
+evidence_kill(const struct evidence *evidence, const char *node, int64_t from_ns, int64_t to_ns)
+{
+	const struct history *h = evidence->history;
+
+	for (const struct op *op = h->ops + h->count; op-- > h->ops;)
+		if (op->process == PROCESS_NEMESIS && strcmp(op->f, "kill") == 0 && from_ns <= op->time &&
+		    op->time <= to_ns && (node == NULL || value_is_keyword(value_get(op->value, node), "killed")))
+			return op;
+	return NULL;
+}
+
+bool
+evidence_sends_to(const struct evidence *evidence, enum endpoint_kind kind)
+{
+	const struct trace *trace = evidence->trace;
+
+	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++)
+		if (trace->endpoints[m->src].kind == ENDPOINT_NODE && trace->endpoints[m->dest].kind == kind)
+			return true;
+	return false;
+}
+
+static const char *
+body_of(struct arena *arena, const struct trace_message *m)
+{
+	struct buffer text = {0};
+	const char *copy;
+
+	trace_excerpt(&text, m, BODY_TOLD);
+	copy = arena_copy(arena, text.bytes, text.length);
+	buffer_free(&text);
+	return copy;
+}
+
+void
+story_exchange(struct story *story, const struct evidence *evidence, struct exchange exchange)
+{
+	const struct trace_message *request = exchange.request, *reply = exchange.reply;
+
+	story_message(story, request);
+	story_message(story, reply);
+	if (request != NULL && request->copies > 0)
+		story_at(story, request->ended_ns, "%s received %s", trace_name(evidence->trace, request->dest),
+		    body_of(story->arena, request));
+	if (reply != NULL)
+		story_at(story, reply->sent_ns, "%s answered %s", trace_name(evidence->trace, reply->src),
+		    body_of(story->arena, reply));
+}
+
 /* ---- who could know --------------------------------------------------------------------- */
 
 /* The last message that the node received from another node or a service before the place, or NULL. */
@@ -125,18 +225,20 @@ story_contact(struct story *story, const struct evidence *evidence, const struct
 	story_message(story, asked);
 	story_message(story, answer);
 	story->culprit = later->node;
-	story_at(story, asked->ended_ns, "%s got the %s of process %lld.", earlier->node, asked->type,
-	    (long long)earlier->process);
-	story_at(story, answer->sent_ns,
-	    "%s answered the %s, and no chain of messages had led from %s to %s in between.", later->node, later->f,
-	    earlier->node, later->node);
+	story_at(story, asked->ended_ns, "%s received %s from a client.", earlier->node,
+	    story_article(story->arena, asked->type));
+	story_at(story, answer->sent_ns, "%s answered %s, but no chain of messages had led from %s to %s in between.",
+	    later->node, story_article(story->arena, later->f), earlier->node, later->node);
 	if ((heard = last_heard(trace, answer->src, answer->sent)) == NULL)
 		story_add(story, "%s had no message from any other node.", later->node);
 	story_message(story, heard);
+	if (!evidence_sends_to(evidence, ENDPOINT_NODE) && !evidence_sends_to(evidence, ENDPOINT_SERVICE))
+		story->hint = "No node sent a message to another node or to a service, so each has a state of its own. "
+			      "The nodes must replicate it, or keep it in one place.";
 }
 
 /* An endpoint has taken part in an answer if a chain of messages leads from the request over it to the reply. */
-void
+size_t
 story_involved(struct story *story, const struct evidence *evidence, const struct op *op)
 {
 	const struct trace *trace = evidence->trace;
@@ -146,7 +248,7 @@ story_involved(struct story *story, const struct evidence *evidence, const struc
 	       nodes = 0;
 
 	if (e.reply == NULL || e.request->ended > e.reply->sent || e.reply->src != e.request->dest)
-		return;
+		return 0;
 	trace_reach(trace, e.request->dest, e.request->ended, e.reply->sent, reached);
 	for (int i = 0; i < (int)trace->endpoint_count; i++) {
 		nodes += trace->endpoints[i].kind == ENDPOINT_NODE;
@@ -154,16 +256,16 @@ story_involved(struct story *story, const struct evidence *evidence, const struc
 		    !leads(trace, i, reached[i], e.reply->src, e.reply->sent))
 			continue;
 		if (trace->endpoints[i].kind == ENDPOINT_SERVICE)
-			return;
+			return 0;
 		names[count++] = trace_name(trace, i);
 	}
 	if (2 * count > nodes)
-		return;
-	story_at(story, e.reply->sent_ns, "%s answered the %s of process %lld%s.", op->node, op->f,
-	    (long long)op->process,
+		return 0;
+	story_at(story, e.reply->sent_ns, "%s answered the %s%s.", op->node, op->f,
 	    count == 1 ? " without a round trip to any other node"
 		       : arena_printf(story->arena, ", in which only %s of %zu nodes had taken part",
 			     story_list(story->arena, names, count), nodes));
+	return count;
 }
 
 /* ---- what all explanations get ---------------------------------------------------------- */
@@ -208,12 +310,6 @@ tell_kills(struct story *story, const struct history *h)
 		story_add(story, "Between these operations there were %zu kills.", count);
 }
 
-static bool
-is_inside(const struct trace *trace, const struct trace_message *m)
-{
-	return trace->endpoints[m->src].kind != ENDPOINT_CLIENT && trace->endpoints[m->dest].kind != ENDPOINT_CLIENT;
-}
-
 /* A minimised run may have so few messages between nodes and services that none has to be chosen. */
 static void
 show_all_if_few(struct story *story, const struct trace *trace)
@@ -237,26 +333,6 @@ by_place(const void *left, const void *right)
 
 /* ---- the explanation ------------------------------------------------------------------------ */
 
-static bool
-why_protocol(struct story *story, const struct evidence *evidence)
-{
-	const struct value *errors = value_get(value_get(evidence->results, "protocol"), "errors");
-	const struct value *first = errors != NULL && errors->count > 0 ? errors->items[0] : NULL, *node, *cause;
-
-	if (!evidence_is_invalid(evidence, "protocol") || first == NULL)
-		return false;
-	node = value_get(first, "node");
-	cause = value_get(first, "cause");
-	story->title = "A node broke the protocol";
-	story->promised =
-	    "Nodes write one JSON message a line, and answer each request once, with a reply that fits it.";
-	if (node != NULL && node->type == VALUE_STRING && cause != NULL && cause->type == VALUE_STRING) {
-		story_printf(story, seen, "%s %s.", node->text, cause->text);
-		story->culprit = node->text;
-	}
-	return true;
-}
-
 /* An error that its checker has put into words (named_error_tell()). */
 static bool
 why_told(struct story *story, const struct evidence *evidence)
@@ -274,10 +350,41 @@ why_told(struct story *story, const struct evidence *evidence)
 		const struct op *op = evidence_op(evidence, ops->items[i]);
 
 		story_op(story, op);
-		if (op != NULL)
-			story_message(story, trace_exchange(evidence->trace, evidence->history, op).reply);
+		if (op == NULL)
+			continue;
+		story_message(story, trace_exchange(evidence->trace, evidence->history, op).reply);
+		if (i + 1 == ops->count && evidence_has_failed(op) && !evidence_is_refusal(evidence, op))
+			story_failed_op(story, evidence, op, evidence_began(evidence, op));
 	}
 	return true;
+}
+
+/* What the workload's checker has found. */
+static bool
+why_workload(struct story *story, const struct evidence *evidence)
+{
+	why_fn *why = evidence->explainer->why;
+
+	if (!why_told(story, evidence) &&
+	    (why == NULL || !evidence_is_invalid(evidence, "workload") || !why(story, evidence, NULL)))
+		return false;
+	why_services(story, evidence);
+	return true;
+}
+
+/* A checker that finds no dependency between transactions has found no anomaly either. */
+static bool
+why_failed(struct story *story, const struct evidence *evidence)
+{
+	bool has_anomaly = evidence_is_invalid(evidence, "workload") && !results_lack_transactions(evidence->results);
+
+	/* Other failures follow from these, so they come first. */
+	if (why_violation(story, evidence) || why_unsupported(story, evidence) || why_too_short(story, evidence))
+		return true;
+	if (has_anomaly)
+		return why_workload(story, evidence) || why_verdict(story, evidence);
+	return why_stalled(story, evidence) || why_rule(story, evidence, "late-reply", NULL) ||
+	       why_workload(story, evidence) || why_verdict(story, evidence);
 }
 
 bool
@@ -287,10 +394,7 @@ why_explain(struct story *story, const struct evidence *evidence, const struct v
 
 	if (subject != NULL)
 		return why != NULL && why(story, evidence, subject);
-	if (why_told(story, evidence) ||
-	    (why != NULL && evidence_is_invalid(evidence, "workload") && why(story, evidence, NULL)))
-		why_services(story, evidence);
-	else if (!why_protocol(story, evidence) && !why_stalled(story, evidence))
+	if (verdict_of(evidence->results) == VERDICT_VALID || !why_failed(story, evidence))
 		return false;
 	if (story->cause == NULL)
 		tell_kills(story, evidence->history);

@@ -71,6 +71,36 @@ tell_sum(struct story *story, const struct sums *sums, const char *node, int64_t
 			story_add(story, "%" PRId64 " is the sum of what clients added at %s itself.", value, node);
 }
 
+/* Says whether the node that answered has missed a message of another node. */
+static void
+tell_losses(struct story *story, const struct evidence *evidence, const struct op *read)
+{
+	const struct trace *trace = evidence->trace;
+	int node = read->node != NULL ? trace_endpoint(trace, read->node) : -1;
+	const struct trace_message *lost = NULL;
+	size_t count = 0;
+
+	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++)
+		if (m->dest == node && m->dropped != NULL && trace->endpoints[m->src].kind == ENDPOINT_NODE) {
+			lost = m;
+			count++;
+		}
+	if (lost == NULL)
+		return;
+	story_message(story, lost);
+	story_at(story, lost->sent_ns, "%s sent %s to %s, but the message was lost (%s)%s.",
+	    trace_name(trace, lost->src), lost->type, read->node, lost->dropped,
+	    count > 1 ? arena_printf(story->arena, ", like %zu before it", count - 1) : "");
+	for (const struct trace_message *m = lost + 1; m < trace->messages + trace->message_count; m++)
+		if (m->src == lost->src && m->dest == node)
+			return;
+	story_add(story, "%s sent nothing to %s after that.", trace_name(trace, lost->src), read->node);
+	if (story->hint == NULL)
+		story->hint =
+		    "A message can be lost, and this one was never repeated. Nodes must keep sending their counts, "
+		    "in a form that does no harm if it arrives twice.";
+}
+
 /* ---- the story ------------------------------------------------------------------------------- */
 
 static const char *
@@ -97,17 +127,19 @@ why_counter(struct story *story, const struct evidence *evidence, const struct v
 	struct sums sums;
 
 	if (subject != NULL) {
-		story_add(story, "A counter has no elements whose way could be told.");
+		story_add(story, "A counter has no elements that could be followed.");
 		return false;
 	}
 	wrong = errors != NULL && errors->type == VALUE_LIST ? evidence_op(evidence, errors->items[0]) : NULL;
 	if (wrong == NULL || wrong->value->type != VALUE_INT)
 		return false;
 	add_all(&sums, evidence->history);
-	story_printf(story, title, "The counter is wrong: %" PRId64 " instead of %s%" PRId64, wrong->value->integer,
+	story_printf(story, title,
+	    "The counter is wrong: the final read%s%s returned %" PRId64 " instead of %s%" PRId64,
+	    wrong->node != NULL ? " at " : "", wrong->node != NULL ? wrong->node : "", wrong->value->integer,
 	    sums.certain ? "" : "about ", sums.total);
-	story_printf(story, promised, "After the last add, each node comes to return the sum of all adds.");
-	story_printf(story, seen, "Acknowledged adds make %" PRId64 "%s. The final reads: %s.", sums.total,
+	story_printf(story, promised, "After the last add, every node eventually returns the sum of all adds.");
+	story_printf(story, seen, "The acknowledged adds sum to %" PRId64 "%s. The final reads: %s.", sums.total,
 	    sums.certain ? "" : ", and some adds have an unknown outcome", all_reads(story, evidence));
 	story_op(story, wrong);
 	story_message(story, trace_exchange(evidence->trace, evidence->history, wrong).reply);
@@ -115,5 +147,11 @@ why_counter(struct story *story, const struct evidence *evidence, const struct v
 	tell_sum(story, &sums, wrong->node, wrong->value->integer);
 	if (sums.last != NULL)
 		story_contact(story, evidence, sums.last, wrong);
+	if (wrong->value->integer > sums.most || (wrong->value->integer < sums.least && sums.least < 0))
+		story->hint = "An add was probably counted twice: a message that is repeated or duplicated is applied "
+			      "again, or counts are merged by adding them up.";
+	else
+		story_ignored_cas(story, evidence, "add_ok");
+	tell_losses(story, evidence, wrong);
 	return true;
 }

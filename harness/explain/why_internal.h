@@ -1,4 +1,4 @@
-/* The parts of why_explain() that no workload calls. */
+/* The parts of why_explain() that no workload calls. Each why_*() returns false if it has nothing to explain. */
 #ifndef WHY_INTERNAL_H
 #define WHY_INTERNAL_H
 
@@ -7,8 +7,36 @@
 /* Whether the result of this checker ("stats") is there, and invalid. */
 bool evidence_is_invalid(const struct evidence *, const char *checker);
 
-/* why_stall.c: explains a run in which operations had to succeed and did not. Returns false if there were none. */
+/* ---- why_protocol.c ---- */
+
+/* Explains a protocol violation from which other failures follow, such as a reply of the wrong form. */
+bool why_violation(struct story *, const struct evidence *);
+/* Explains the first violation of a rule (struct breach) by a node, also if it is only a warning. NULL: by any node. */
+bool why_rule(struct story *, const struct evidence *, const char *rule, const char *node);
+
+/* ---- why_stall.c ---- */
+
+/* Explains a kind of operation that never succeeded since the program cannot handle it. */
+bool why_unsupported(struct story *, const struct evidence *);
+/* Explains a run in which operations had to succeed and did not. */
 bool why_stalled(struct story *, const struct evidence *);
+/* Adds what became of the request of a failed operation, and what its node did from `since` until it ended. */
+void story_failed_op(struct story *, const struct evidence *, const struct op *, int64_t since);
+
+/* ---- why_activity.c ---- */
+
+/*
+ * Adds what the nodes did from `since` until a client's request had failed at `until`: the exchanges that keep
+ * repeating, the last message that was never answered, or that the node had fallen silent.
+ */
+void story_activity(struct story *, const struct evidence *, struct exchange, int64_t since, int64_t until);
+
+/* ---- why_verdict.c ---- */
+
+/* Explains a run for which why_is_too_short() holds. */
+bool why_too_short(struct story *, const struct evidence *);
+/* Repeats what the checkers say of a run that is not valid. */
+bool why_verdict(struct story *, const struct evidence *);
 
 /*
  * why_services.c: adds what a key-value service did while the operations of the story ran: an answer from an old state,

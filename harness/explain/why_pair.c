@@ -24,9 +24,10 @@ why_pair(struct story *story, const struct evidence *evidence, const struct valu
 	story_op(story, first);
 	story_op(story, second);
 	story_title_of_error(story, evidence, name);
-	story_printf(story, seen, "Process %lld got its answer to %s at %s, and process %lld to %s at %s.",
-	    (long long)first->process, first->f, story_time(story->arena, first->time), (long long)second->process,
-	    second->f, story_time(story->arena, second->time));
+	story_printf(story, seen, "%s answered %s at %s, and %s answered %s at %s.",
+	    first->node != NULL ? first->node : "A node", story_article(story->arena, first->f),
+	    story_time(story->arena, first->time), second->node != NULL ? second->node : "a node",
+	    story_article(story->arena, second->f), story_time(story->arena, second->time));
 	story_message(story, trace_exchange(evidence->trace, evidence->history, first).reply);
 	story_message(story, trace_exchange(evidence->trace, evidence->history, second).reply);
 	story_contact(story, evidence, first, second);

@@ -96,6 +96,7 @@ explain(struct story *story, const struct evidence *evidence, const struct misfi
 	const struct exchange answered = trace_exchange(evidence->trace, evidence->history, misfit->op);
 	const struct op *change = last_change(evidence, misfit),
 			*failed = is_read(misfit->op) ? denied(evidence, misfit) : NULL;
+	bool unreplicated = false;
 
 	story_message(story, answered.request);
 	story_message(story, answered.reply);
@@ -107,14 +108,32 @@ explain(struct story *story, const struct evidence *evidence, const struct misfi
 		    "%s refused a %s that would have written %s, and no other operation could have.",
 		    failed->node != NULL ? failed->node : "a node", failed->f,
 		    story_value(story->arena, misfit->wanted));
+		story_printf(story, hint,
+		    "A definite error promises that the operation never takes effect. If the %s may still be applied, "
+		    "answer with error 0 or 13, or not at all.",
+		    failed->f);
 		return;
 	}
 	if (change != NULL) {
 		story_op(story, change);
-		story_involved(story, evidence, change);
 		story_contact(story, evidence, change, misfit->op);
+		story_at(story, change->time, "%s acknowledged a %s that set the key to %s.",
+		    change->node != NULL ? change->node : "a node", change->f,
+		    story_value(story->arena, written(change)));
+		unreplicated = story_involved(story, evidence, change) > 0;
 	}
-	story_involved(story, evidence, misfit->op);
+	if (story_involved(story, evidence, misfit->op) == 1 && story->hint == NULL && !unreplicated && change != NULL)
+		story_printf(story, hint,
+		    "%s probably answers from its own copy, which can be out of date. Even a leader must first confirm "
+		    "with a majority that it still leads.",
+		    misfit->op->node);
+	if (unreplicated && story->hint == NULL)
+		story_printf(story, hint,
+		    "%s did not wait for a majority before it acknowledged the %s. That is probably why it was missed.",
+		    change->node, change->f);
+	story_at(story, misfit->op->time, "a client%s%s %s %s.", misfit->op->node != NULL ? " of " : "",
+	    misfit->op->node != NULL ? misfit->op->node : "",
+	    is_read(misfit->op) ? "read" : "got cas_ok for a cas from", story_value(story->arena, misfit->wanted));
 }
 
 /* The last operations on a key. */
@@ -132,7 +151,7 @@ tell_key(struct story *story, const struct evidence *evidence, const struct valu
 		count++;
 	}
 	if (count == 0) {
-		story_add(story, "No client did anything with key %s.", story_value(story->arena, key));
+		story_add(story, "No client used key %s.", story_value(story->arena, key));
 		return false;
 	}
 	story_printf(story, title, "Key %s: the last of %zu operations, the latest first",
@@ -145,24 +164,25 @@ why_register_with(struct story *story, const struct evidence *evidence, const st
 {
 	struct misfit misfit = {0};
 	struct arena *arena = story->arena;
-	const char *node;
+	const char *node, *key, *wanted, *held;
 
 	if (subject != NULL)
 		return tell_key(story, evidence, subject);
 	if (!find_misfit(evidence, &misfit))
 		return false;
 	node = misfit.op->node != NULL ? misfit.op->node : "A node";
+	key = story_value(arena, misfit.key);
+	wanted = story_value(arena, misfit.wanted);
+	held = misfit.held != NULL && misfit.held->type != VALUE_NIL ? story_value(arena, misfit.held) : "nothing";
 	if (misfit.op->type == OP_FAIL)
-		story_printf(story, title, "Key %s: a %s got error %s", story_value(arena, misfit.key), misfit.op->f,
-		    op_error_is(misfit.op, "precondition-failed") ? "22, but the key had the expected value"
-								  : "20, but the key had a value");
+		story_printf(story, title, "A %s of key %s got error %s", misfit.op->f, key,
+		    op_error_is(misfit.op, "precondition-failed") ? "22, but the key held the expected value"
+								  : "20, but the key held a value");
+	else if (is_read(misfit.op))
+		story_printf(story, title, "A read of key %s returned %s, but the key held %s", key, wanted, held);
 	else
-		story_printf(story, title, "Key %s: a %s %s%s where %s was", story_value(arena, misfit.key),
-		    is_read(misfit.op) ? "read found" : "cas from", story_value(arena, misfit.wanted),
-		    is_read(misfit.op) ? "" : " succeeded",
-		    misfit.held != NULL ? story_value(arena, misfit.held) : "nothing");
-	story_printf(
-	    story, promised, "Each key behaves like one register: an operation sees all that ended before it began.");
+		story_printf(story, title, "A cas of key %s from %s succeeded, but the key held %s", key, wanted, held);
+	story->promised = "Each key is linearizable: an operation sees every write that ended before it began.";
 	story_printf(story, seen, "%s answered the %s at %s. No order of the operations explains its answer.", node,
 	    misfit.op->f, story_time(arena, misfit.op->time));
 	story_op(story, misfit.last);

@@ -116,6 +116,18 @@ tell_answer(struct story *story, const struct trace *trace, const struct call *c
 	    answer, reply->old ? ", from an old state" : "");
 }
 
+/* Whether the call is a read, and its node did not ask about that key again for the operations of the story. */
+static bool
+is_trusted(
+    const struct story *story, const struct evidence *evidence, const struct calls *calls, const struct call *read)
+{
+	for (const struct call *call = read + 1; call < calls->items + calls->count; call++)
+		if (call->key == read->key && call->request->src == read->request->src &&
+		    is_of_story(story, evidence, call->request))
+			return false;
+	return strcmp(read->request->type, "read") == 0;
+}
+
 /* Tells of the last answer from an old state that an operation of the story got. Returns whether there is one. */
 static bool
 tell_old_answer(struct story *story, const struct evidence *evidence, const struct calls *calls)
@@ -125,6 +137,12 @@ tell_old_answer(struct story *story, const struct evidence *evidence, const stru
 			continue;
 		tell_change(story, calls->trace, &calls->items[call->change]);
 		tell_answer(story, calls->trace, call);
+		if (story->hint == NULL && is_trusted(story, evidence, calls, call))
+			story_printf(story, hint,
+			    "%s probably trusts a read of seq-kv. But seq-kv may answer from any state since the "
+			    "node's "
+			    "own last write, so only a read behind a new write of that node is sure to be current.",
+			    trace_name(calls->trace, call->reply->dest));
 		return true;
 	}
 	return false;
@@ -196,6 +214,67 @@ tell_lost_update(struct story *story, const struct evidence *evidence, const str
 	story_message(story, write->request);
 	story_at(story, write->reply->sent_ns, "%s wrote %s there, and so replaced a write that it had not read.",
 	    trace_name(calls->trace, write->request->src), written(story, write));
+	story->hint =
+	    "A read followed by a write is not atomic: another write can come in between, and is lost. Use cas, "
+	    "and start again from the read if it fails.";
+}
+
+/* ---- failures that were ignored --------------------------------------------------------------- */
+
+/* The next event of the node that has received a message, if that is to send one; otherwise NULL. */
+static const struct trace_message *
+reaction_to(const struct trace *trace, const struct trace_message *received)
+{
+	for (size_t i = received->ended + 1; received->copies > 0 && i < trace->event_count; i++) {
+		const struct trace_message *m = &trace->messages[trace->events[i].message];
+
+		if (trace->events[i].what == TRACE_SEND && m->src == received->dest)
+			return m;
+		if (trace->events[i].what == TRACE_RECEIVE && m->dest == received->dest)
+			break;
+	}
+	return NULL;
+}
+
+/* Whether the node had not yet reacted to an earlier message when the error came. A reply may be the result of that. */
+static bool
+is_busy(const struct trace *trace, const struct trace_message *error)
+{
+	for (size_t i = error->ended; i-- > 0;) {
+		const struct trace_message *m = &trace->messages[trace->events[i].message];
+
+		if (trace->events[i].what == TRACE_SEND && m->src == error->dest)
+			return false;
+		if (trace->events[i].what == TRACE_RECEIVE && m->dest == error->dest)
+			return true;
+	}
+	return false;
+}
+
+void
+story_ignored_cas(struct story *story, const struct evidence *evidence, const char *type)
+{
+	const struct trace *trace = evidence->trace;
+
+	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++) {
+		const struct trace_message *reply, *cas;
+
+		if (trace->endpoints[m->src].kind != ENDPOINT_SERVICE || strcmp(m->type, "error") != 0 ||
+		    (reply = reaction_to(trace, m)) == NULL || strcmp(reply->type, type) != 0 ||
+		    trace->endpoints[reply->dest].kind != ENDPOINT_CLIENT || is_busy(trace, m) ||
+		    (cas = trace_request(trace, m)) == NULL || strcmp(cas->type, "cas") != 0)
+			continue;
+		story_message(story, cas);
+		tell_answer(story, trace, &(struct call){.request = cas, .reply = m});
+		story_message(story, reply);
+		story_at(story, reply->sent_ns, "%s answered a client with %s all the same.",
+		    trace_name(trace, reply->src), type);
+		story_printf(story, hint,
+		    "%s probably ignores that its cas failed. A failed cas has changed nothing: read again and retry "
+		    "before you acknowledge.",
+		    trace_name(trace, reply->src));
+		return;
+	}
 }
 
 void

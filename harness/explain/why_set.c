@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "carriers.h"
+#include "harness/value/value_table.h"
 #include "memory.h"
 #include "why.h"
 
@@ -16,6 +17,7 @@ struct quest {
 	const struct value *element;
 	const char *name;            /* the element as text */
 	const struct op *add, *read; /* completions: its request, and the last read without it; NULL: there is none */
+	const char *fate;            /* what became of it, as the end of the title; NULL: messages do not tell */
 	const struct trace_message *told, *answer; /* the request for it, and the reply to the read */
 	const char *without[64];                   /* the nodes whose last answer lacks it */
 	size_t without_count;
@@ -118,35 +120,131 @@ knowing(const struct quest *q, size_t *count)
 	return story_list(q->story->arena, names, *count);
 }
 
+/* Says how an endpoint got the element. Returns that message, or NULL. */
+static const struct trace_message *
+tell_received(struct quest *q, int endpoint)
+{
+	size_t place = carriers_learned(q->carriers, q->element, endpoint);
+	const struct trace_message *m;
+
+	if (place > q->end)
+		return NULL;
+	m = &q->trace->messages[q->trace->events[place].message];
+	story_message(q->story, m);
+	story_at(q->story, m->ended_ns, "%s received %s from %s.", trace_name(q->trace, endpoint), q->name,
+	    q->trace->endpoints[m->src].kind == ENDPOINT_CLIENT ? "a client" : trace_name(q->trace, m->src));
+	return m;
+}
+
+static bool
+has_passed_on(const struct quest *q, int endpoint)
+{
+	for (size_t i = 0; i < q->carried_count; i++)
+		if (q->carried[i]->src == endpoint)
+			return true;
+	return false;
+}
+
+/* The last node that got it from another node and kept it to itself, or -1. */
+static int
+dead_end(const struct quest *q)
+{
+	for (size_t i = q->carried_count; i-- > 0;) {
+		int node = q->carried[i]->dest;
+
+		if (q->trace->endpoints[node].kind == ENDPOINT_NODE && knew(q, node) && !has_passed_on(q, node))
+			return node;
+	}
+	return -1;
+}
+
+/* Whether any node has passed it on, besides the one that a client had told. */
+static bool
+was_relayed(const struct quest *q)
+{
+	for (size_t i = 0; i < q->carried_count; i++)
+		if (q->carried[i]->src != q->told->dest)
+			return true;
+	return false;
+}
+
+static bool
+was_killed(const struct quest *q, const char *node, int64_t since)
+{
+	return evidence_kill(q->evidence, node, since, q->answer->sent_ns) != NULL;
+}
+
 /* It never left those who know it. */
 static void
 tell_unsent(struct quest *q)
 {
+	struct story *story = q->story;
 	size_t count;
-	const char *names = knowing(q, &count);
+	const char *names = knowing(q, &count), *reader = trace_name(q->trace, q->reader);
+	int end = dead_end(q);
 
-	q->story->culprit = trace_name(q->trace, q->told->dest);
-	story_at(q->story, q->told->ended_ns, "%s got %s from a client.", q->story->culprit, q->name);
-	story_add(q->story, "Until %s answered, no message of %s carried %s to another node.",
-	    trace_name(q->trace, q->reader), count > 1 ? names : q->story->culprit, q->name);
+	story->culprit = trace_name(q->trace, q->told->dest);
+	if (end >= 0)
+		tell_received(q, end);
+	if (count > 1)
+		story_add(story, "Only %s had it: no message of theirs carried %s to %s.", names, q->name, reader);
+	else
+		story_add(story, "Until %s answered, no message of %s carried %s to another node.", reader,
+		    story->culprit, q->name);
+	if (was_killed(q, NULL, q->told->ended_ns))
+		story->hint =
+		    "A node that is killed probably forgets what it still had to send. It must store that, or "
+		    "send all that it has after a restart.";
+	else if (!evidence_sends_to(q->evidence, ENDPOINT_NODE) && !evidence_sends_to(q->evidence, ENDPOINT_SERVICE))
+		story->hint = "No node sent any message to another node. A node must pass each new value on.";
+	else if (count <= 1)
+		story_printf(story, hint,
+		    "%s never passed %s on. Check which values it leaves out, and whether it clears its queue before "
+		    "it has sent all of it.",
+		    story->culprit, q->name);
+	else if (end >= 0 && !was_relayed(q))
+		story_printf(story, hint,
+		    "%s did not forward what it got from %s. If nodes send only to their neighbours, each must pass "
+		    "every new value on, wherever it came from.",
+		    trace_name(q->trace, end), story->culprit);
+	else
+		story_printf(story, hint, "No node even tried to send %s to %s. Check which nodes each one sends to.",
+		    q->name, reader);
 }
 
 /* It was sent to others, but did not arrive. `last` is the last of `count` such messages between the same two nodes. */
 static void
 tell_lost(struct quest *q, const struct trace_message *last, size_t count)
 {
+	struct story *story = q->story;
 	const char *from = trace_name(q->trace, last->src), *to = trace_name(q->trace, last->dest);
 
-	q->story->culprit = from;
-	story_at(q->story, last->sent_ns, "%s sent %s to %s (%s)%s.", from, q->name, to, last->type,
-	    count == 1 ? "" : arena_printf(q->story->arena, ", the last of %zu times", count));
+	story->culprit = from;
+	tell_received(q, last->src);
+	story_at(story, last->sent_ns, "%s sent %s to %s (%s)%s.", from, q->name, to, last->type,
+	    count == 1 ? "" : arena_printf(story->arena, ", the last of %zu times", count));
 	if (last->dropped == NULL || last->ended > q->end) {
-		story_at(q->story, q->answer->sent_ns, "%s answered, while that message was still under way.",
-		    trace_name(q->trace, q->reader));
+		q->fate = arena_printf(story->arena, "had not reached %s by its last read", q->read->node);
+		story_add(story, "That message was still under way when %s answered.", q->read->node);
 		return;
 	}
-	story_at(q->story, last->ended_ns, "the message to %s was lost (%s).", to, last->dropped);
-	story_add(q->story, "No later message of %s carried %s to %s.", from, q->name, to);
+	story_at(story, last->ended_ns, "the message to %s was lost (%s).", to, last->dropped);
+	story_add(story, "No later message of %s carried %s to %s.", from, q->name, to);
+	if (was_killed(q, from, last->sent_ns))
+		story_printf(
+		    story, hint, "%s was killed, and probably forgot that %s still lacked %s.", from, to, q->name);
+	else if (count == 1)
+		story_printf(story, hint,
+		    "%s sent %s to %s once and never retried. Any message can be lost: send it again until the "
+		    "receiver "
+		    "acknowledges it.",
+		    from, q->name, to);
+	else
+		story_printf(story, hint,
+		    "%s stopped after %zu attempts. A fault can outlast any number of retries: go on until the "
+		    "receiver "
+		    "acknowledges the value.",
+		    from, count);
 }
 
 /* Nobody has given it to the node that answered. */
@@ -156,6 +254,7 @@ tell_missed(struct quest *q)
 	const struct trace_message *last = NULL;
 	size_t count = 0;
 
+	q->fate = arena_printf(q->story->arena, "never reached %s", q->read->node);
 	for (size_t i = 0; i < q->carried_count; i++)
 		if (q->carried[i]->dest == q->reader)
 			last = q->carried[i];
@@ -179,21 +278,29 @@ static void
 tell_forgotten(struct quest *q)
 {
 	const char *node = trace_name(q->trace, q->reader);
-	size_t learned = carriers_learned(q->carriers, q->element, q->reader);
-	const struct trace_message *first = &q->trace->messages[q->trace->events[learned].message], *last = first;
+	const struct trace_message *first = tell_received(q, q->reader), *last = first;
 
 	q->story->culprit = node;
+	q->fate = arena_printf(q->story->arena, "%s lost it", node);
 	for (size_t i = 0; i < q->carried_count; i++)
 		if (q->carried[i]->dest == q->reader && q->carried[i]->copies > 0 && q->carried[i]->ended <= q->end &&
 		    q->carried[i]->ended > last->ended)
 			last = q->carried[i];
-	story_message(q->story, first);
 	story_message(q->story, last);
-	story_at(q->story, first->ended_ns, "%s got %s from %s.", node, q->name, trace_name(q->trace, first->src));
 	if (last != first)
-		story_at(q->story, last->ended_ns, "%s got %s for the last time, from %s.", node, q->name,
+		story_at(q->story, last->ended_ns, "%s received %s for the last time, from %s.", node, q->name,
 		    trace_name(q->trace, last->src));
-	story_at(q->story, q->answer->sent_ns, "%s answered without it.", node);
+	if (was_killed(q, node, first->ended_ns))
+		story_printf(q->story, hint,
+		    "%s was killed after it had received %s, and probably kept it only in memory. A node must store a "
+		    "value before it acknowledges it, or get it back from the others.",
+		    node, q->name);
+	else
+		story_printf(q->story, hint,
+		    "%s received %s, but does not return it. It probably never added it to its set, or replaced the "
+		    "set "
+		    "instead of merging into it.",
+		    node, q->name);
 }
 
 /* ---- the story ---------------------------------------------------------------------------- */
@@ -216,12 +323,14 @@ follow(struct quest *q)
 	carriers_each(q->carriers, q->element, note_carried, q);
 	if (q->answer == NULL)
 		return;
-	if (!carriers_complete(q->carriers))
+	if (carriers_complete(q->carriers)) {
+		tell_received(q, q->told->dest);
+		(knew(q, q->reader) ? tell_forgotten : tell_missed)(q);
+	} else {
 		story_contact(q->story, q->evidence, q->add, q->read);
-	else if (knew(q, q->reader))
-		tell_forgotten(q);
-	else
-		tell_missed(q);
+	}
+	story_at(q->story, q->answer->sent_ns, "%s answered a read without %s%s.", q->read->node, q->name,
+	    carriers_complete(q->carriers) && knew(q, q->reader) ? ", although it had received it" : "");
 }
 
 /* How an element travelled that is where it should be. */
@@ -233,7 +342,7 @@ tell_way(struct quest *q)
 
 	story_printf(q->story, title, "How %s travelled", q->name);
 	if (q->told == NULL) {
-		story_add(q->story, "Messages do not show who was told %s.", q->name);
+		story_add(q->story, "The messages do not show which node received %s.", q->name);
 		return;
 	}
 	for (size_t e = 0; e < q->trace->endpoint_count; e++) {
@@ -242,7 +351,8 @@ tell_way(struct quest *q)
 		if (learned != TRACE_NEVER)
 			story_message(q->story, &q->trace->messages[q->trace->events[learned].message]);
 	}
-	story_at(q->story, q->told->ended_ns, "%s got %s from a client.", trace_name(q->trace, q->told->dest), q->name);
+	story_at(
+	    q->story, q->told->ended_ns, "%s received %s from a client.", trace_name(q->trace, q->told->dest), q->name);
 	if (carriers_complete(q->carriers))
 		story_add(q->story, "By the end %s knew it; messages carried it %zu times.", names, q->carried_count);
 	else
@@ -269,16 +379,48 @@ choose(const struct evidence *evidence, const struct carriers *carriers, const s
 	return best;
 }
 
+/* If the last read of every node has failed, returns the one at the node of q->read; otherwise NULL. */
+static const struct op *
+failed_final_read(const struct quest *q)
+{
+	const struct history *h = q->evidence->history;
+	const struct op *failed = NULL;
+	struct value_table nodes = {0};
+	bool answered = false;
+
+	for (const struct op *op = h->ops + h->count; !answered && op-- > h->ops;) {
+		size_t known = nodes.count;
+
+		if (!op_is_client(op) || op->type == OP_INVOKE || op->node == NULL || strcmp(op->f, "read") != 0 ||
+		    value_table_add(&nodes, value_string(q->story->arena, op->node)) < known)
+			continue;
+		answered = op->type == OP_OK;
+		if (q->read->node != NULL && strcmp(op->node, q->read->node) == 0)
+			failed = op;
+	}
+	value_table_free(&nodes);
+	return answered ? NULL : failed;
+}
+
 static bool
 tell(struct quest *q, const struct value *lost)
 {
 	struct story *story = q->story;
+	const struct op *unanswered;
 
 	q->name = story_value(story->arena, q->element);
 	find_ops(q);
 	if (q->add == NULL) {
 		story_add(story, "No client ever added %s.", q->name);
 		return false;
+	}
+	if (lost != NULL && q->read != NULL && (unanswered = failed_final_read(q)) != NULL) {
+		story_final_failure(story, q->evidence, unanswered,
+		    arena_printf(story->arena,
+			"No final read succeeded, so the checker counts %zu value%s as lost that earlier reads lacked. "
+			"That does not show that the nodes lost %s.",
+			lost->count, lost->count == 1 ? "" : "s", lost->count == 1 ? "it" : "them"));
+		return true;
 	}
 	story_op(story, q->add);
 	story_op(story, q->read);
@@ -287,19 +429,17 @@ tell(struct quest *q, const struct value *lost)
 		tell_way(q);
 		return true;
 	}
-	story_printf(story, title, "%s was lost%s", q->name,
-	    lost != NULL && lost->count > 1
-		? arena_printf(story->arena, ", like %zu other%s", lost->count - 1, lost->count == 2 ? "" : "s")
-		: "");
-	story_printf(story, promised, "An element that was acknowledged is in every read that begins later.");
-	story_printf(story, seen, "%s %s %s at %s; it is missing in %s.",
-	    q->add->node != NULL ? q->add->node : "A node", q->add->type == OP_OK ? "acknowledged" : "was told",
-	    q->name, story_time(story->arena, q->add->time),
-	    q->without_count > 0 /* Maelstrom's histories do not say which node was asked */
-		? arena_printf(
-		      story->arena, "the last answers of %s", story_list(story->arena, q->without, q->without_count))
-		: arena_printf(story->arena, "what process %lld read at %s", (long long)q->read->process,
-		      story_time(story->arena, q->read->time)));
+	story_printf(story, title, "Value %s was %s, but %s", q->name,
+	    q->add->type == OP_OK ? "acknowledged" : "read once", q->fate != NULL ? q->fate : "a later read lacks it");
+	story->promised = "Every value that was acknowledged is in every node's reads in the end.";
+	if (q->without_count > 0) /* Maelstrom's histories do not say which node was asked */
+		story_printf(story, seen, "The last read%s of %s lack%s %s.", q->without_count > 1 ? "s" : "",
+		    story_list(story->arena, q->without, q->without_count), q->without_count > 1 ? "" : "s", q->name);
+	else
+		story_printf(story, seen, "The read at %s lacks %s.", story_time(story->arena, q->read->time), q->name);
+	if (lost != NULL && lost->count > 1)
+		story_printf(story, seen, "%s %zu more value%s lost.", story->seen, lost->count - 1,
+		    lost->count == 2 ? " was" : "s were");
 	return true;
 }
 

@@ -2,6 +2,7 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "harness/check/elle/consistency.h"
 #include "why.h"
 
 static bool
@@ -38,7 +39,7 @@ step_text(struct arena *arena, int from, int to, const struct value *step)
 	if (strcmp(type->text, "realtime") == 0)
 		return arena_printf(arena, "T%d ended before T%d began.", from, to);
 	if (strcmp(type->text, "process") == 0)
-		return arena_printf(arena, "One process did T%d, and then T%d.", from, to);
+		return arena_printf(arena, "one client ran T%d, and then T%d.", from, to);
 	if (strcmp(type->text, "wr") == 0)
 		return arena_printf(arena, "T%d read %s from key %s, which T%d wrote.", to,
 		    value != NULL ? story_value(arena, value) : "a value", of, from);
@@ -66,14 +67,14 @@ tell_cycle(struct story *story, const struct evidence *evidence, const struct va
 	for (int i = 0; i < count; i++)
 		story_op(story, evidence_op(evidence, cycle->items[i]));
 	if (!is_list(steps) || (int)steps->count < count || (int)story->op_count < count) {
-		story_printf(story, seen, "%d transactions form a circle. results.edn has them all.", count);
+		story_printf(story, seen, "%d transactions form a cycle. results.edn has them all.", count);
 		return;
 	}
-	story_printf(story, seen, "%d transactions form a circle: each has to come before the next.", count);
+	story_printf(story, seen, "%d transactions form a cycle: each must come before the next, and T%d before T1.",
+	    count, count);
 	for (int i = 0; i < count; i++)
-		story_printf(story, seen, "%s %s", story->seen,
+		story_add(story, "T%d comes before T%d: %s", i + 1, (i + 1) % count + 1,
 		    step_text(story->arena, i + 1, (i + 1) % count + 1, steps->items[i]));
-	story_printf(story, seen, "%s So T1 would have to come before itself.", story->seen);
 	for (int i = 0; i < count; i++)
 		if (value_is_keyword(value_get(steps->items[i], "type"), "rw")) {
 			explain_miss(story, evidence, story->ops[i], story->ops[(i + 1) % count]);
@@ -108,7 +109,7 @@ explain_orders(
 {
 	for (size_t i = 0; i < values->count; i++)
 		story_op(story, reader_of(evidence, key, values->items[i]));
-	story_printf(story, seen, "Key %s was read as %s and as %s: neither continues the other.",
+	story_printf(story, seen, "Key %s was read as %s and as %s: neither is a prefix of the other.",
 	    story_value(story->arena, key), story_value(story->arena, values->items[0]),
 	    story_value(story->arena, values->items[1]));
 }
@@ -198,7 +199,7 @@ tell_key(struct story *story, const struct evidence *evidence, const struct valu
 		count += has;
 	}
 	if (count == 0) {
-		story_add(story, "No transaction had to do with key %s.", story_value(story->arena, key));
+		story_add(story, "No transaction used key %s.", story_value(story->arena, key));
 		return false;
 	}
 	story_printf(story, title, "Key %s: the last of %zu transactions, the latest first",
@@ -244,41 +245,210 @@ shortest(const struct value *anomalies, const char **name)
 	return best;
 }
 
-/* The weakest models that do not allow what was found. */
+/* ---- what the test asked for -------------------------------------------------------------- */
+
+/* The first model that the test asked for and that forbids the anomaly, or NULL. */
 static const char *
-models(struct arena *arena, const struct value *ruled_out)
+violated_model(const struct evidence *evidence, const char *name)
 {
-	const char *names[8];
+	const char *const *asked = evidence->check != NULL ? evidence->check->consistency_models : NULL;
+	uint64_t anomaly = 0;
+
+	for (; asked != NULL && *asked != NULL && anomaly_find(name, &anomaly); asked++) {
+		uint64_t model = 0;
+
+		if (model_find(*asked, &model) && (anomalies_prohibited_by(model) & anomaly) != 0)
+			return *asked;
+	}
+	return NULL;
+}
+
+static void
+tell_model(struct story *story, const struct evidence *evidence, const char *name)
+{
+	const char *model = violated_model(evidence, name);
+	char *words;
+
+	story->promised = "Transactions are isolated as the test's consistency model demands.";
+	if (model == NULL)
+		return;
+	words = arena_copy(story->arena, model, strlen(model));
+	for (char *dash = words; strncmp(model, "PL-", 3) != 0 && (dash = strchr(dash, '-')) != NULL;)
+		*dash = ' ';
+	story_printf(story, promised, "Transactions are isolated as the model \"%s\" demands.", words);
+	story_printf(story, seen, "%s%sThis violates %s.", story->seen != NULL ? story->seen : "",
+	    story->seen != NULL ? " " : "", words);
+}
+
+/* "A transaction ... (read skew, G-single)" */
+static void
+tell_title(struct story *story, const struct evidence *evidence, const char *name)
+{
+	const char *meaning = evidence_meaning(evidence, name);
+	int length = meaning != NULL ? (int)strlen(meaning) - 1 : 0;
+
+	if (length < 1)
+		story_printf(story, title, "Transactions show the anomaly %s", name);
+	else if (meaning[length - 1] == ')')
+		story_printf(story, title, "%.*s, %s)", length - 1, meaning, name);
+	else
+		story_printf(story, title, "%.*s (%s)", length, meaning, name);
+}
+
+/* ---- hints ---------------------------------------------------------------------------------- */
+
+#define READS_ENOUGH 20 /* so many do not all find nothing by chance */
+
+/* Returns how many reads were answered if none of them returned a value, or else 0. */
+static size_t
+count_unfilled(const struct history *h)
+{
 	size_t count = 0;
 
-	for (size_t i = 0; ruled_out != NULL && i < ruled_out->count && count < sizeof(names) / sizeof(names[0]); i++)
-		names[count++] = ruled_out->items[i]->text;
-	return count > 0 ? story_list(arena, names, count) : NULL;
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
+		for (size_t k = 0; op->type == OP_OK && op_is_client(op) && is_list(op->value) && k < op->value->count;
+		     k++) {
+			const struct value *mop = op->value->items[k];
+
+			if (!is_list(mop) || mop->count < 3 || !value_is_keyword(mop->items[0], "r"))
+				continue;
+			if (mop->items[2]->type != VALUE_NIL)
+				return 0;
+			count++;
+		}
+	return count;
+}
+
+static const char *
+hint_of(const char *name)
+{
+	static const struct meaning hints[] = {
+	    {"G0", "Nodes probably apply concurrent writes in different orders, or one key at a time. All keys of a "
+		   "transaction need the same place in one order."},
+	    {"G1a", "A transaction probably writes to the store before it is sure to commit, or a node answers with a "
+		    "definite error although the outcome is open."},
+	    {"G1b",
+		"Writes probably become visible, or are replicated, one by one. Apply all writes of a transaction at "
+		"once, when it commits."},
+	    {"internal", "A read must see the earlier writes of its own transaction, and nothing may change the key in "
+			 "between."},
+	    {0},
+	};
+
+	for (const struct meaning *hint = hints; hint->name != NULL; hint++)
+		if (strcmp(hint->name, name) == 0)
+			return hint->text;
+	return NULL;
+}
+
+static void
+tell_hint(struct story *story, const struct evidence *evidence, const char *name)
+{
+	size_t unfilled = count_unfilled(evidence->history);
+
+	if (unfilled >= READS_ENOUGH || (unfilled > 0 && strcmp(name, "internal") == 0)) {
+		story_add(story, "No read in the whole run returned a value (%zu returned null).", unfilled);
+		story->hint = "The node probably sends the request's operations back unchanged, or stores no write. In "
+			      "txn_ok, each read must have the value of its key in place of null.";
+		return;
+	}
+	if (story->hint == NULL)
+		story->hint = hint_of(name);
+	story_ignored_cas(story, evidence, "txn_ok");
 }
 
 bool
 why_txn(struct story *story, const struct evidence *evidence, const struct value *subject)
 {
-	const struct value *workload = value_get(evidence->results, "workload");
-	const struct value *anomalies = value_get(workload, "anomalies"), *found;
-	const char *name = NULL, *ruled_out = models(story->arena, value_get(workload, "not"));
+	const struct value *anomalies = value_get(value_get(evidence->results, "workload"), "anomalies"), *found;
+	const char *name = NULL;
 
 	if (subject != NULL)
 		return tell_key(story, evidence, subject);
-	if (anomalies == NULL || anomalies->type != VALUE_MAP || anomalies->count < 2)
+	if (anomalies == NULL || anomalies->type != VALUE_MAP || anomalies->count < 2 ||
+	    (found = shortest(anomalies, &name)) == NULL)
 		return false;
-	found = shortest(anomalies, &name);
-	story_printf(story, title, "%s: %s", name,
-	    evidence_meaning(evidence, name) != NULL ? evidence_meaning(evidence, name) : "an anomaly");
-	story->promised = "Transactions behave as if they ran one after the other, as far as the chosen model asks.";
+	tell_title(story, evidence, name);
 	story->numbered = "T";
 	if (is_list(value_get(found, "cycle")))
 		tell_cycle(story, evidence, found);
 	else if (found->type == VALUE_MAP)
 		tell_txns(story, evidence, name, found);
-	if (ruled_out != NULL)
-		story_printf(story, seen, "%s%sThat rules out %s, and all that promise more.",
-		    story->seen != NULL ? story->seen : "", story->seen != NULL ? " " : "", ruled_out);
+	if (!results_lack_transactions(evidence->results))
+		tell_model(story, evidence, name);
 	show_messages(story, evidence);
+	tell_hint(story, evidence, name);
 	return true;
+}
+
+/* ---- replies that do not repeat their request ------------------------------------------------- */
+
+static bool
+is_mop(const struct value *mop)
+{
+	return is_list(mop) && mop->count == 3;
+}
+
+static size_t
+count_reads(const struct value *txn)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < txn->count; i++)
+		count += is_mop(txn->items[i]) && value_is_keyword(txn->items[i]->items[0], "r");
+	return count;
+}
+
+/* Sets the title and the hint if the answer differs from the request in more than the values of its reads. */
+static bool
+tell_difference(struct story *story, const char *node, const struct value *asked, const struct value *answered)
+{
+	struct arena *arena = story->arena;
+
+	if (asked->count != answered->count) {
+		story_printf(story, title,
+		    "txn_ok must repeat every operation of the request, writes too, but %s returned %zu of %zu", node,
+		    answered->count, asked->count);
+		if (answered->count == count_reads(asked) && answered->count == count_reads(answered))
+			story->hint =
+			    "The reply leaves out the writes. Copy each write into it unchanged, at its place.";
+		return true;
+	}
+	for (size_t i = 0; i < asked->count && is_mop(asked->items[i]) && is_mop(answered->items[i]); i++) {
+		const struct value *const *a = asked->items[i]->items, *const *b = answered->items[i]->items;
+
+		if (value_equal(a[0], b[0]) && value_equal(a[1], b[1]) &&
+		    (value_is_keyword(a[0], "r") || value_equal(a[2], b[2])))
+			continue;
+		story_printf(story, title,
+		    "txn_ok must repeat every operation of the request, but %s returned %s for %s", node,
+		    story_value(arena, answered->items[i]), story_value(arena, asked->items[i]));
+		if (a[1]->type != b[1]->type || (value_equal(a[1], b[1]) && !value_is_keyword(a[0], "r") &&
+						    a[2]->type != b[2]->type && b[2]->type != VALUE_NIL))
+			story->hint = "Keys and values must keep their JSON type: 1, 1.0 and \"1\" all differ.";
+		return true;
+	}
+	return false;
+}
+
+bool
+why_txn_reply(struct story *story, const struct evidence *evidence, const struct value *subject)
+{
+	const struct history *h = evidence->history;
+
+	for (const struct op *op = h->ops; subject == NULL && op < h->ops + h->count; op++) {
+		if (op->type != OP_OK || op->pair < 0 || op->node == NULL || !is_list(op->value) ||
+		    !is_list(h->ops[op->pair].value) ||
+		    !tell_difference(story, op->node, h->ops[op->pair].value, op->value))
+			continue;
+		story->promised =
+		    "txn_ok has the request's operations in their order, with the value of each read filled in.";
+		story_printf(story, seen, "A client sent %s, and got %s back.",
+		    story_value(story->arena, h->ops[op->pair].value), story_value(story->arena, op->value));
+		story->culprit = op->node;
+		story_op(story, op);
+		story_exchange(story, evidence, trace_exchange(evidence->trace, h, op));
+		return true;
+	}
+	return false;
 }

@@ -9,6 +9,7 @@
 
 #include "harness/explain/story.h"
 #include "harness/options/options.h"
+#include "harness/report/screen.h"
 #include "harness/report/tried.h"
 #include "harness/run/run.h"
 #include "harness/shell/shell_words.h"
@@ -80,9 +81,9 @@ bool attempt_budgets(struct story *, const struct test_case *line, const struct 
 
 /*
  * Explains a stored run that is not valid, or has crashed, and writes its pages. `options` are those that it ran with.
- * The trace is empty if the run has no results. Never returns NULL.
+ * The trace is empty if the run has no results. It adds to `findings`, which are the run's. Never returns NULL.
  */
-const char *attempt_explain(
-    const struct submission *, const struct stage *, const struct options *, struct run *, const struct trace *);
+const char *attempt_explain(const struct submission *, const struct stage *, const struct options *, struct run *,
+    const struct trace *, struct screen *findings);
 
 #endif

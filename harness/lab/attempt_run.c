@@ -141,7 +141,7 @@ attempt_run(const struct submission *s, const struct stage *stage, const struct 
 	if (why == NULL && run_exit_status(&run) == 0)
 		why = judge_valid(s, stage, line, test, &run, &trace);
 	else if (why == NULL)
-		why = attempt_explain(s, stage, options, &run, &trace);
+		why = attempt_explain(s, stage, options, &run, &trace, &findings);
 	trace_free(&trace);
 	run_free(&run);
 	screen_free(&findings);

@@ -6,7 +6,6 @@
 #include "harness/explain/story.h"
 
 struct claims;
-struct protocol;
 struct remarks;
 struct workload;
 
@@ -24,8 +23,7 @@ struct recording {
 	bool simulated; /* times are virtual */
 	const struct remarks *remarks;
 	const struct claims *claims;
-	const struct protocol *protocol; /* NULL: unknown */
-	const struct story *story;       /* why it is invalid; NULL: there is nothing to explain */
+	const struct story *story; /* why it is invalid; NULL: there is nothing to explain */
 };
 
 static inline enum verdict

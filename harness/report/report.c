@@ -299,6 +299,8 @@ report_verdict(struct arena *arena, const struct run *run)
 	case VERDICT_INVALID:
 		break;
 	}
+	if (report_is_too_short(run))
+		return "Invalid: the run was too short, but showed no bug. Raise --time-limit or --rate.";
 	return "Invalid: a promise was broken.";
 }
 

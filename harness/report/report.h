@@ -11,6 +11,8 @@ void report_run(const struct run *, const struct test_options *);
 void report_failure(const struct run *, const struct test_options *, FILE *out);
 /* The verdict in a sentence. */
 const char *report_verdict(struct arena *, const struct run *);
+/* Whether the run is not valid only because it was too short (why_is_too_short()). */
+bool report_is_too_short(const struct run *);
 /* Appends the figures of a checker's result that people look at first. */
 void report_figures(struct buffer *, const char *checker, const struct value *result);
 

@@ -19,7 +19,6 @@ static const char *const names[SCREEN_KINDS] = {
     [SCREEN_MESSAGE] = "message",
     [SCREEN_PRINTED] = "printed",
     [SCREEN_CAUSE] = "cause",
-    [SCREEN_WARNING] = "warning",
     [SCREEN_HINT] = "hint",
     [SCREEN_DIAGRAM] = "diagram",
     [SCREEN_LOGS] = "logs",

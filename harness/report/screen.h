@@ -30,7 +30,6 @@ enum screen_kind {
 	SCREEN_PRINTED, /* never broken into lines */
 
 	SCREEN_CAUSE, /* all of them make one paragraph */
-	SCREEN_WARNING,
 	SCREEN_HINT,
 
 	SCREEN_DIAGRAM, /* a path or a command, never broken either */

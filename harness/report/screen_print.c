@@ -37,7 +37,6 @@ static const struct {
     [SCREEN_MESSAGE] = {PART_TIMELINE, NULL, FAINT, NULL},
     [SCREEN_PRINTED] = {PART_PRINTED, "  | ", FAINT, NULL},
     [SCREEN_CAUSE] = {PART_WHY, "", NULL, NULL},
-    [SCREEN_WARNING] = {PART_WHY, "Warning: ", YELLOW, NULL},
     [SCREEN_HINT] = {PART_WHY, "Hint: ", CYAN, NULL},
     [SCREEN_DIAGRAM] = {PART_NEXT, "Diagram  ", BOLD, NULL},
     [SCREEN_LOGS] = {PART_NEXT, "Logs     ", BOLD, NULL},

@@ -1,13 +1,11 @@
 /* Turns the story of a run into the lines of a screen. Operations appear as the messages that the node has seen. */
 #include <string.h>
 
-#include "harness/cluster/protocol.h"
 #include "harness/network/loop.h"
 #include "harness/value/excerpt.h"
 #include "screen.h"
 
 #define FIELDS_MAX   80          /* bytes of a message's fields */
-#define WARNINGS_MAX 2           /* of the protocol */
 #define LONG_WAIT_NS (5 * MS_NS) /* an operation that takes longer is shown with its beginning */
 
 struct telling {
@@ -180,28 +178,6 @@ add_story(const struct telling *t)
 	screen_add(t->screen, SCREEN_HINT, story->hint);
 }
 
-/* What does not decide the verdict may still be the reason for it, such as a line that makes Maelstrom ignore a node.
- */
-static void
-add_warnings(const struct telling *t)
-{
-	const struct protocol *protocol = t->recording->protocol;
-	const char *rules[WARNINGS_MAX];
-	size_t count = 0;
-
-	for (size_t i = 0; protocol != NULL && i < protocol->entry_count && count < WARNINGS_MAX; i++) {
-		const struct protocol_entry *entry = &protocol->entries[i];
-		const char *line = entry->line->length > 0 ? story_value(t->arena, entry->line) : NULL;
-
-		if (!entry->warning || (count > 0 && strcmp(rules[count - 1], entry->rule) == 0))
-			continue;
-		rules[count++] = entry->rule;
-		screen_add(t->screen, SCREEN_WARNING,
-		    arena_printf(t->arena, "%s %s.%s%s", entry->node, entry->cause, line != NULL ? " The line: " : "",
-			line != NULL ? line : ""));
-	}
-}
-
 void
 screen_add_run(struct screen *screen, const struct recording *recording)
 {
@@ -212,7 +188,6 @@ screen_add_run(struct screen *screen, const struct recording *recording)
 		add_story(&t);
 	else
 		screen_add(screen, SCREEN_TITLE, recording->verdict);
-	add_warnings(&t);
 	if (!screen_has(screen, SCREEN_REPLAY))
 		screen_add(screen, SCREEN_REPLAY, recording->command);
 	arena_free(&arena);

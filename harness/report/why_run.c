@@ -71,7 +71,6 @@ recording_of(const struct run *run, const struct test_options *options, const st
 	    .simulated = server_is_simulated(&options->cluster.node),
 	    .remarks = &run->remarks,
 	    .claims = &run->claims,
-	    .protocol = &run->protocol,
 	};
 }
 
@@ -134,11 +133,10 @@ tell_claim(struct story *story, const struct claims *claims)
 {
 	const struct claim *sides = claims->sides;
 
-	story_printf(story, title, "two values were claimed for %s", claims->broken);
-	story->promised = "All nodes that speak of a key name the same value.";
-	story_printf(story, seen, "At %s %s claimed %s.\nAt %s %s claimed %s, which ended the run.",
-	    story_time(story->arena, sides[0].time), sides[0].node, sides[0].value,
-	    story_time(story->arena, sides[1].time), sides[1].node, sides[1].value);
+	story_printf(story, title, "Two values were claimed for %s", claims->broken);
+	story->promised = "All claims for one key have the same value.";
+	story_at(story, sides[0].time, "%s claimed %s.", sides[0].node, sides[0].value);
+	story_at(story, sides[1].time, "%s claimed %s, which ended the run.", sides[1].node, sides[1].value);
 }
 
 static bool
@@ -169,12 +167,38 @@ add_silence(struct story *story, bool told, const struct run *run, const struct 
 	return true;
 }
 
+static struct evidence
+evidence_of(const struct run *run, const struct workload *workload)
+{
+	return (struct evidence){
+	    .explainer = &workload->explain,
+	    .history = &run->history,
+	    .results = run->results,
+	    .refusals = workload->alive.answers,
+	};
+}
+
+bool
+report_is_too_short(const struct run *run)
+{
+	struct evidence evidence;
+
+	if (run->results == NULL || run->workload == NULL)
+		return false;
+	evidence = evidence_of(run, run->workload);
+	return why_is_too_short(&evidence);
+}
+
 bool
 report_explain(
     struct story *story, const struct run *run, const struct test_options *options, const struct trace *trace)
 {
-	const struct evidence evidence = {&options->workload->explain, &run->history, run->results, trace};
+	struct evidence evidence = evidence_of(run, options->workload);
 
+	evidence.trace = trace;
+	evidence.check = &options->check;
+	evidence.latency_ms = options->latency.mean_ms;
+	evidence.ignores_stats = options->brief;
 	if (run->crashed)
 		return tell_crash(story, run, options, trace);
 	if (run->results == NULL)

@@ -5,13 +5,23 @@
 #include <unistd.h>
 
 #include "harness/report/report.h"
-#include "harness/report/screen.h"
 #include "harness/run/workload.h"
 
 bool
 brief_is_wanted(const struct options *o)
 {
 	return !o->test.verbose && !o->test.quiet && !o->test.called_maelstrom && isatty(STDOUT_FILENO) == 1;
+}
+
+void
+brief_print_verdict(const struct test_options *test, enum screen_mood mood, const char *word)
+{
+	struct buffer subject = {0};
+
+	buffer_printf(&subject, "%s on the workload %s", test->program_name, test->workload->name);
+	screen_print_verdict(buffer_string(&subject), mood, word, "", stdout);
+	putchar('\n');
+	buffer_free(&subject);
 }
 
 static bool
@@ -24,10 +34,8 @@ print_stored(const struct run *run, const struct test_options *test)
 
 	report_story(run, test, NULL);
 	if ((loaded = screen_load(&screen, arena_printf(&arena, "%s/latest", test->store)))) {
-		screen_print_verdict(
-		    arena_printf(&arena, "%s on the workload %s", test->program_name, test->workload->name),
-		    !run->crashed && run->verdict == VERDICT_UNKNOWN ? SCREEN_DOUBTFUL : SCREEN_BAD, word, "", stdout);
-		putchar('\n');
+		brief_print_verdict(
+		    test, !run->crashed && run->verdict == VERDICT_UNKNOWN ? SCREEN_DOUBTFUL : SCREEN_BAD, word);
 		screen_print(&screen, stdout);
 	}
 	screen_free(&screen);

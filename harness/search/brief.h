@@ -3,12 +3,16 @@
 #define BRIEF_H
 
 #include "harness/options/options.h"
+#include "harness/report/screen.h"
 #include "harness/run/run.h"
 
 #define BRIEF_STORE "store" /* gets the run that is shown, if the options name no store */
 
 /* Returns whether stdout is a terminal, and neither -v, -q nor the name `maelstrom` asks for another form. */
 bool brief_is_wanted(const struct options *);
+
+/* Prints the first line of a failure, and an empty one. */
+void brief_print_verdict(const struct test_options *, enum screen_mood, const char *word);
 
 /*
  * Prints the verdict and the screen of a run that has failed, and writes its pages. A simulation without a store is

@@ -133,6 +133,8 @@ retell(struct retelling *r)
 	r->minimised->scenario.options.test.store =
 	    store != NULL ? arena_printf(r->arena, "%s/" MINIMISE_STORE, store) : NULL;
 	if (r->brief) {
+		if (failure_has(r->minimised->failure, "signal")) /* the child will tell of its own end */
+			brief_print_verdict(&r->options->test, SCREEN_BAD, "CRASHED");
 		if (in_child_run(retell_in_child, r, false) != 0) {
 			putchar('\n');
 			screen_print(&r->findings, stdout);

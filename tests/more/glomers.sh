@@ -42,7 +42,7 @@ fi
 
 check 'gossip passes 3c' says 0 'messages between servers per operation +[0-9.]+ +[0-9.]+$' in_python 3c ''
 check 'sending once passes 3b' in_python 3b once
-check 'but not 3c' says 1 'was lost' in_python 3c once
+check 'but not 3c' says 1 'was acknowledged, but never reached' in_python 3c once
 check 'a value read twice is only a warning' says 0 'Warning: .* more than once' in_python 3a twice
 check 'and so is a stray reply' says 0 'Warning: n0 sent read_ok' in_python 3a strays
 check 'time-outs count as waits' says 0 'longest wait of a client, ms +5000' in_python 3a drops

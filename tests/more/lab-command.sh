@@ -47,8 +47,8 @@ check 'and skipped for JUnit' test "$(grep -o -e '<skipped' -e '<failure' "$scra
 check 'a failure has its page' test -s "$me/eddy-results/runs/latest/report.html"
 answer 1 node.py 'does not build' 'def'
 answer 1 node.py 'exited with status 1 while it handled an echo' 'import helper' 'helper.run({"echo": lambda src, body: 1 / 0})'
-answer 1 node.py "did not answer 'echo'" 'import helper' 'helper.run({"echo": print})'
-answer 1 node.py 'wrong form' 'import helper' 'helper.run({"echo": lambda s, b: helper.reply(s, b, {"type": "ok"})})'
+answer 1 node.py 'did not answer an echo' 'import helper' 'helper.run({"echo": print})'
+answer 1 node.py 'does not fit: its type is not echo_ok' 'import helper' 'helper.run({"echo": lambda s, b: helper.reply(s, b, {"type": "ok"})})'
 answer 1 node.py 'used a service' 'import helper as h' \
 	'h.run({"echo": lambda s, b: h.reply(s, b, {**b, "type": "echo_ok"}), "ts_ok": print},' \
 	'      lambda records: h.after(100, lambda: h.send("lin-tso", {"type": "ts", "msg_id": 1})))'
@@ -226,7 +226,7 @@ row() { check "$1 has $2" says 0 "^$2" cat "$scratch/$1/marks.csv"; }
 rows() {
 	row "$1" '"ada",100,100,20,30,20,30,""'
 	row "$1" '"dennis",96,100,16,'
-	row "$1" '"lazy",0,100,0,0,0,0,"n0 answered'
+	row "$1" '"lazy",0,100,0,0,0,0,"No echo ever succeeded: n0 answered'
 	row "$1" '"link",0,.*links are not followed'
 	row "$1" "\"'=empty, \"\"really\"\"\",0,.*no source"
 }
@@ -271,7 +271,7 @@ begin broadcast c && solve broadcast c "$me"
 check 'a lab can be done with it' says 0 '^100 of 100' "$eddy" lab --in "$me"
 check 'its chapters have their figures' cmp workloads/broadcast/lab/lost.svg "$me/lost.svg"
 check 'and their naive programs' says 0 '^Valid' "$eddy" sim -w broadcast --bin "$me/naive.py" --cooperative --time-limit 2
-check 'its bugs run under numbers' fails_at 3 lost --in "$me" --node lab:broadcast --bug 3
+check 'its bugs run under numbers' fails_at 3 'never reached' --in "$me" --node lab:broadcast --bug 3
 check 'its public nodes run' "$eddy" sim -q -w broadcast --node broadcast
 check 'and so does a C file' "$eddy" sim -q -w broadcast --node "$me/node.c"
 finish

@@ -61,7 +61,7 @@ good_and_empty_histories(void **state)
 	assert_all(check_list_append, "",
 	    "{:valid? :unknown, :anomaly-types (:empty-transaction-graph), :anomalies {:empty-transaction-graph true}, "
 	    ":not #{}, :also-not #{}, :eddy/explanation [\"empty-transaction-graph: No transaction depends on another "
-	    "one, so the history proves nothing. It may be too short.\"]}");
+	    "one, so the history proves nothing.\"]}");
 	/* Without real time, these two do not depend on each other. */
 	assert_types(
 	    DONE(0, "[[:append 1 1]]") DONE(1, "[[:append 2 1]]"), "serializable", "(:empty-transaction-graph)");

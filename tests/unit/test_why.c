@@ -19,11 +19,12 @@ static const struct {
 	"no message of n0 carried 7 to another node."},
     {"-w broadcast --node broken:broadcast-once --node-count 5 --rate 40 --time-limit 8 --nemesis partition "
      "--nemesis-interval 1",
-	"was lost (partition). No later message of n3 carried"},
+	"was lost (partition). At 17.999 s n0 answered a read without 0. No later message of n3 carried"},
     {"-w g-set --node broken:g-set-once --node-count 5 --rate 20 --time-limit 6 --nemesis partition "
      "--nemesis-interval 1",
 	"(delta). At 0.113 s the message to n3 was lost (partition)."},
-    {"-w g-set --node broken:g-set-overwrites --node-count 3 --rate 30 --time-limit 3", "n2 answered without it."},
+    {"-w g-set --node broken:g-set-overwrites --node-count 3 --rate 30 --time-limit 3",
+	"n2 answered a read without 0, although it had received it."},
     {"-w causal --node broken:causal-arrival --node-count 3 --rate 50 --time-limit 3 --latency 50 "
      "--latency-dist exponential",
 	"46 reached n2, from n0. At 1.406 s 43 reached n2"},
@@ -41,7 +42,7 @@ static const struct {
 	"with 86, from an old state."},
     {"-w g-counter --node broken:counter-maximum --node-count 3 --rate 30 --time-limit 4", "The final reads: 47 at n1"},
     {"-w pn-counter --node broken:counter-twice --node-count 3 --rate 20 --time-limit 4 --latency 100",
-	"Acknowledged adds make 5."},
+	"The acknowledged adds sum to 5."},
     {"-w lin-kv --node broken:lin-kv-stale --node-count 2 --concurrency 4n --rate 100 --time-limit 5 --latency 10",
 	"without a round trip to any other node."},
     {"-w lin-kv --node broken:lin-kv-torn --node-count 3 --concurrency 4n --rate 200 --time-limit 6 --latency 20",
@@ -53,7 +54,8 @@ static const struct {
 	"without a round trip to any other node."},
     {"-w lin-kv --node broken:lin-kv-caspaxos-again --node-count 3 --concurrency 8n --rate 600 --time-limit 1 "
      "--latency 5 --latency-dist exponential",
-	"No order of the operations explains its answer. clients"},
+	"explains its answer. observed At 0.375 s n2 acknowledged a write that set the key to 2. "
+	"At 0.409 s a client of n0 read 4. clients"},
     {"-w lin-kv --node broken:lin-kv-frozen --node-count 3 --concurrency 2n --rate 30 --time-limit 6 "
      "--nemesis partition --nemesis-interval 2 --liveness 10",
 	"the first node is dead"},
@@ -119,6 +121,7 @@ explain(const char *command)
 
 		snprintf(words, sizeof(words), "--transit 0 %s --seed %d", command, seed);
 		parse(&line, COMMAND_SIM, words);
+		line.options.test.brief = true; /* a kind of operation that never succeeds is not the bug here */
 		run_test(&run, &line.options.test);
 		if (run_exit_status(&run) != 0) {
 			out = open_memstream(&text, &length);

@@ -90,7 +90,7 @@ explain_balance(struct story *story, const struct evidence *evidence, const stru
 		    count++ < STORY_OPS - 1)
 			story_op(story, op);
 	}
-	story_add(story, "%zu transfer%s concerned it.", count, count == 1 ? "" : "s");
+	story_add(story, "%zu transfer%s involved that account.", count, count == 1 ? "" : "s");
 }
 
 bool

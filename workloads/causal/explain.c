@@ -185,7 +185,7 @@ tell_forgotten(const struct finding *f)
 
 	story_op(f->story, before);
 	story_op(f->story, f->read);
-	story_printf(f->story, title, "%s was forgotten", f->name);
+	story_printf(f->story, title, "Post %s was read, but a later read lacks it", f->name);
 	f->story->promised = "What a client has read stays in all that it reads later.";
 	f->story->culprit = f->read->node;
 	if (before == NULL || f->read->node == NULL)
@@ -200,7 +200,7 @@ tell_repeated(const struct finding *f)
 	struct search search;
 
 	story_op(f->story, f->read);
-	story_printf(f->story, title, "%s was shown more than once", f->name);
+	story_printf(f->story, title, "A read returned post %s more than once", f->name);
 	f->story->promised = "A read returns each post once.";
 	f->story->culprit = f->read->node;
 	if (f->reply == NULL)
@@ -238,14 +238,14 @@ tell_other_order(const struct finding *f)
 
 	story_op(f->story, other);
 	story_op(f->story, f->read);
-	story_printf(f->story, title, "%s stands in another order elsewhere", f->name);
-	f->story->promised = "Of any two reads one is the beginning of the other.";
+	story_printf(f->story, title, "Two reads have post %s at different places", f->name);
+	f->story->promised = "Of any two reads, one is a prefix of the other.";
 	if (other == NULL || place >= other->value->count || other->node == NULL || f->read->node == NULL)
 		return;
 	there = other->value->items[place];
-	story_printf(f->story, seen, "Behind the same %zu posts, %s returned %s at %s, but %s returned %s at %s.",
-	    place, other->node, story_value(f->story->arena, there), story_time(f->story->arena, other->time),
-	    f->read->node, f->name, story_time(f->story->arena, f->read->time));
+	story_printf(f->story, seen, "After the same %zu posts, %s returned %s at %s, but %s returned %s at %s.", place,
+	    other->node, story_value(f->story->arena, there), story_time(f->story->arena, other->time), f->read->node,
+	    f->name, story_time(f->story->arena, f->read->time));
 	tell_first(f, other, there, f->post);
 	tell_first(f, f->read, f->post, there);
 }
@@ -260,10 +260,10 @@ tell_unasked(const struct finding *f)
 	f->story->promised = "A read returns only what clients have posted.";
 	f->story->culprit = f->read->node;
 	if (post == NULL) {
-		story_printf(f->story, title, "Nobody has posted %s", f->name);
+		story_printf(f->story, title, "A read returned %s, which no client posted", f->name);
 		return;
 	}
-	story_printf(f->story, title, "%s was refused, and shown", f->name);
+	story_printf(f->story, title, "Post %s was refused, but a read returned it", f->name);
 	story_printf(f->story, seen, "%s answered with an error that says that nothing was posted.",
 	    post->node != NULL ? post->node : "The node");
 }

@@ -42,12 +42,12 @@ why_echo(struct story *story, const struct evidence *evidence, const struct valu
 		story->title = "An echo came back changed";
 		story->promised = "A node answers an echo with the same text.";
 		story->culprit = op->node;
-		story_printf(story, seen, "%s was asked for %s, and answered %s.",
-		    op->node != NULL ? op->node : "A node", story_value(story->arena, h->ops[op->pair].value),
+		story_printf(story, seen, "%s received %s, but answered %s.", op->node != NULL ? op->node : "A node",
+		    story_value(story->arena, h->ops[op->pair].value),
 		    echoed(op) != NULL ? story_value(story->arena, echoed(op)) : "nothing");
 		if (other != NULL) {
-			story_at(story, other->time, "process %lld had asked the same node for that text.",
-			    (long long)other->process);
+			story_at(story, other->time, "another request had asked the same node for that text.");
+			story->hint = "The node probably keeps the text in one variable that all requests share.";
 		}
 		story_op(story, op);
 		story_message(story, exchange.request);

@@ -5,7 +5,7 @@
 
 const struct meaning election_meanings[] = {
     /* Errors. */
-    {"absent-leader", "In the end a node was named as the leader that did not name one itself."},
+    {"absent-leader", "In the end nodes named a leader that did not name any leader itself."},
     {"changing-leader", "A majority did not keep to one leader."},
     {"dead-leader", "A majority did not replace a leader that it had lost."},
     {"falling-term", "A client was told of an earlier term than before."},
@@ -70,7 +70,7 @@ explain_one(struct story *story, const struct evidence *evidence, const struct o
 		story_printf(story, seen, "%s answered with %s at %s.", op->node, exchange.reply->type,
 		    story_time(story->arena, op->time));
 	else
-		story_printf(story, seen, "%s did not answer until %s.", op->node, story_time(story->arena, op->time));
+		story_printf(story, seen, "%s had not answered by %s.", op->node, story_time(story->arena, op->time));
 }
 
 bool

@@ -75,7 +75,7 @@ explain_refusal(struct story *story, const struct evidence *evidence, const stru
 
 	story->title = "A take was refused although demand was low";
 	story->promised =
-	    "Duplicates and long past faults excuse no refusal after 2 s of steady demand below 80 % of the rate.";
+	    "After 2 s of demand below 80 % of the rate, a node must grant a take, even if messages are duplicated.";
 	story_printf(story, seen,
 	    "%s did not grant a take at %s. Clients had asked for %s tokens in 2 s, and the rate is %s a second.",
 	    op->node, story_time(story->arena, op->time), story_value(story->arena, value_get(error, "demand")),

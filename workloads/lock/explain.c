@@ -6,7 +6,7 @@ const struct meaning lock_meanings[] = {
     {"free-lock-refused", "A free lock was not granted."},
     {"holder-refused", "The holder of the lock could not write, or not release it."},
     {"lock-stuck", "Nobody got the lock for a long time, without any fault."},
-    {"old-token", "An acquire was asked after another one was answered, and got no greater token."},
+    {"old-token", "A later acquire did not get a greater token than an earlier one."},
     {"overlap", "Two clients held the lock at the same time."},
     {"release-ignored", "Releases do not free the lock."},
     {"stale-write", "A write was acknowledged, although one with a greater token had been acknowledged before."},

@@ -6,10 +6,10 @@
 
 const struct meaning members_meanings[] = {
     /* Errors. */
-    {"dead-member", "A node was named as alive that had been dead for 10 s or more."},
-    {"missing-member", "A node that was alive was not named."},
-    {"no-answer", "A node that was alive did not say who else is."},
-    {"unknown-member", "A node was named that is not in the cluster."},
+    {"dead-member", "A node was reported alive, although it had been dead for 10 s or more."},
+    {"missing-member", "A live node is missing from the list of members."},
+    {"no-answer", "A live node did not answer with a list of members."},
+    {"unknown-member", "A list of members has a node that is not in the cluster."},
 
     /* Other keys of the result. */
     {"judged-count", "How many requests could be judged, since no fault had begun or ended for 10 s."},
@@ -63,26 +63,12 @@ explain_news(
 		    node, news.count, member->text, news.told->type, trace_name(evidence->trace, news.told->src));
 }
 
-/* The last kill of a node before an operation, or NULL. */
-static const struct op *
-last_kill(const struct history *h, const char *node, const struct op *op)
-{
-	while (op-- > h->ops) {
-		const struct value *did =
-		    op->process == PROCESS_NEMESIS && strcmp(op->f, "kill") == 0 ? value_get(op->value, node) : NULL;
-
-		if (did != NULL && value_is_keyword(did, "killed"))
-			return op;
-	}
-	return NULL;
-}
-
 static void
 explain_answer(struct story *story, const struct evidence *evidence, const char *name, const struct op *op,
     const struct value *member)
 {
 	const struct exchange exchange = trace_exchange(evidence->trace, evidence->history, op);
-	const struct op *kill = last_kill(evidence->history, member->text, op);
+	const struct op *kill = evidence_kill(evidence, member->text, 0, op->time);
 	const char *when = story_time(story->arena, op->time);
 
 	story_message(story, exchange.reply);
@@ -91,10 +77,11 @@ explain_answer(struct story *story, const struct evidence *evidence, const char 
 		return;
 	}
 	if (strcmp(name, "missing-member") == 0)
-		story_printf(story, seen, "%s did not name %s at %s, which was alive.", op->node, member->text, when);
+		story_printf(
+		    story, seen, "%s left out %s at %s, although that node was alive.", op->node, member->text, when);
 	else if (kill != NULL)
-		story_printf(story, seen, "%s named %s at %s, which had been killed at %s.", op->node, member->text,
-		    when, story_time(story->arena, kill->time));
+		story_printf(story, seen, "%s named %s at %s, although that node was killed at %s.", op->node,
+		    member->text, when, story_time(story->arena, kill->time));
 	if (exchange.reply != NULL && strcmp(op->node, member->text) != 0)
 		explain_news(story, evidence, op->node, member, exchange.reply->sent);
 }
@@ -110,7 +97,7 @@ explain_silence(struct story *story, const struct evidence *evidence, const stru
 	if (exchange.reply != NULL)
 		story_printf(story, seen, "%s answered with %s at %s.", op->node, exchange.reply->type, when);
 	else
-		story_printf(story, seen, "%s did not answer until %s.", op->node, when);
+		story_printf(story, seen, "%s had not answered by %s.", op->node, when);
 }
 
 bool

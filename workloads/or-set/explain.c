@@ -132,7 +132,7 @@ tell_news(const struct finding *f, const struct op *change, const struct op *rea
 static void
 tell_missing(const struct finding *f)
 {
-	story_printf(f->story, title, "%s is missing", f->name);
+	story_printf(f->story, title, "Element %s was added, but a read lacks it", f->name);
 	f->story->promised = "An element stays if it was added after every remove of it had ended.";
 	if (f->add == NULL)
 		return;
@@ -148,13 +148,13 @@ tell_missing(const struct finding *f)
 static void
 tell_removed(const struct finding *f)
 {
-	f->story->promised = "An element goes if each node that added it has removed it later.";
+	f->story->promised = "An element is gone once each node that added it has removed it.";
 	if (f->remove == NULL) {
-		story_printf(f->story, title, "Nobody has added %s", f->name);
+		story_printf(f->story, title, "A read returned %s, which no client added", f->name);
 		f->story->culprit = f->read->node;
 		return;
 	}
-	story_printf(f->story, title, "%s was removed, and is there", f->name);
+	story_printf(f->story, title, "Element %s was removed, but a read returned it", f->name);
 	story_printf(f->story, seen, "%s acknowledged the last remove of %s at %s. %s returned it at %s.",
 	    f->remove->node, f->name, story_time(f->story->arena, f->remove->time), f->read->node,
 	    story_time(f->story->arena, f->read->time));

@@ -318,7 +318,10 @@ const struct workload txn_list_append_workload = {
     .subkinds = txn_subkinds,
     .check = check_list_append,
     .inspector = &txn_inspector,
-    .explain = {.why = why_txn_or_visibility, .meanings = txn_meanings, .signature = signature_of_txn},
+    .explain = {.why = why_txn_or_visibility,
+	.wrong_reply = why_txn_reply,
+	.meanings = txn_meanings,
+	.signature = signature_of_txn},
     .histories.flags = FUNCTIONS("anomalies", "consistency-models", "elle"),
     .promises = promises,
 };

@@ -63,7 +63,10 @@ const struct workload txn_rw_register_workload = {
     .subkinds = txn_subkinds,
     .check = check_rw_register,
     .inspector = &txn_inspector,
-    .explain = {.why = why_txn_or_visibility, .meanings = txn_meanings, .signature = signature_of_txn},
+    .explain = {.why = why_txn_or_visibility,
+	.wrong_reply = why_txn_reply,
+	.meanings = txn_meanings,
+	.signature = signature_of_txn},
     .figures = txn_rw_register_figures,
     .histories.flags =
 	FUNCTIONS("anomalies", "consistency-models", "elle", "initial", "linearizable-keys", "sequential-keys"),

@@ -16,6 +16,34 @@ const struct meaning unique_ids_meanings[] = {
     {0},
 };
 
+static void
+tell_nodes(struct story *story, const struct evidence *evidence, const struct op *first, const struct op *again)
+{
+	const char *id = story_value(story->arena, first->value);
+	bool alone = !evidence_sends_to(evidence, ENDPOINT_SERVICE) && !evidence_sends_to(evidence, ENDPOINT_NODE);
+
+	story_at(story, first->time, "%s answered a generate with %s.", first->node, id);
+	story_at(story, again->time, "%s answered another generate with %s.", again->node, id);
+	if (strcmp(first->node, again->node) != 0) {
+		story_printf(story, seen, "%s and %s each gave it out.", first->node, again->node);
+		if (alone)
+			story->hint =
+			    "The id probably comes from a counter, a clock or a msg_id, and other nodes have the "
+			    "same ones. Make the node's name a part of it.";
+		return;
+	}
+	story_printf(story, seen, "%s gave it out twice, %s apart.", again->node,
+	    story_duration(story->arena, again->time - first->time));
+	if (evidence_kill(evidence, again->node, evidence_began(evidence, first), again->time) != NULL)
+		story_printf(story, hint,
+		    "%s was restarted in between, and probably lost its count. An id must also differ from those of "
+		    "earlier incarnations.",
+		    again->node);
+	else if (alone && !evidence_has_faults(evidence))
+		story->hint = "The id probably comes from a clock that ticks too slowly, from the client's msg_id, or "
+			      "from a counter that concurrent handlers update without a lock.";
+}
+
 static bool
 why_ids(struct story *story, const struct evidence *evidence, const struct value *subject)
 {
@@ -48,21 +76,24 @@ why_ids(struct story *story, const struct evidence *evidence, const struct value
 	story_message(story, trace_exchange(evidence->trace, evidence->history, again).reply);
 	story_printf(story, title, "Id %s was given out more than once", story_value(story->arena, id));
 	story->promised = "No two requests get the same id.";
-	story_printf(story, seen, "The first two times were at %s and at %s.", story_time(story->arena, first->time),
-	    story_time(story->arena, again->time));
 	story->culprit = again->node;
-	if (first->node != NULL && again->node != NULL && strcmp(first->node, again->node) != 0)
-		story_add(story, "%s and %s each gave it out.", first->node, again->node);
-	else if (again->node != NULL)
-		story_add(story, "%s gave it out twice, %s apart.", again->node,
-		    story_duration(story->arena, again->time - first->time));
+	if (first->node != NULL && again->node != NULL)
+		tell_nodes(story, evidence, first, again);
+	else
+		story_printf(story, seen, "The first two times were at %s and at %s.",
+		    story_time(story->arena, first->time), story_time(story->arena, again->time));
 	return true;
 }
 
 bool
 why_unique_ids(struct story *story, const struct evidence *evidence, const struct value *subject)
 {
-	return why_ids(story, evidence, subject) || why_pair(story, evidence, subject);
+	if (why_ids(story, evidence, subject))
+		return true;
+	if (!why_pair(story, evidence, subject))
+		return false;
+	story->hint = NULL; /* ordered ids can come from clocks: they need no shared state */
+	return true;
 }
 
 void

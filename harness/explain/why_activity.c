@@ -1,0 +1,459 @@
+/*
+ * What the nodes did while a client waited. Nothing is known of their protocol, so messages are grouped by their type,
+ * and a request is paired with the reply that names its msg_id.
+ */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "harness/value/value_table.h"
+#include "memory.h"
+#include "node.h"
+#include "why_internal.h"
+
+#define GROUPS_MAX  32 /* further kinds of messages are not counted */
+#define GROUPS_TOLD 2
+#define PEERS_MAX   32
+#define REPEATS_MIN 3       /* messages of a kind that count as repeating */
+#define LOOP_MIN    20      /* and as a loop */
+#define REACTION_NS 2000000 /* a node that sends this soon after a request has reacted to it */
+#define BUSY_SHARE  80      /* percent of a client's wait in which round trips must be under way to get the blame */
+
+/* The messages of one sender with the same type, and the same answer. */
+struct group {
+	const struct trace_message *last, *answer; /* the answer to `last`; NULL: there is none */
+	bool under_way;                            /* the messages or their answers had not arrived in the end */
+	size_t count, lost;
+	int64_t round_trips_ns; /* their sum */
+	const char *peers[PEERS_MAX];
+	size_t peer_count;
+};
+
+struct groups {
+	struct group items[GROUPS_MAX];
+	size_t count;
+};
+
+struct activity {
+	struct story *story;
+	const struct evidence *evidence;
+	const struct trace *trace;
+	const struct trace_message *request; /* the client's */
+	int node;
+	const char *name; /* of the node */
+	int64_t since, until;
+	const struct trace_message **answers; /* by the index of a message: the first reply that was sent to it */
+	bool faults;
+};
+
+static bool
+is_a_service(const struct activity *a, int endpoint)
+{
+	return a->trace->endpoints[endpoint].kind == ENDPOINT_SERVICE;
+}
+
+static bool
+is_a_client(const struct activity *a, int endpoint)
+{
+	return a->trace->endpoints[endpoint].kind == ENDPOINT_CLIENT;
+}
+
+static const struct trace_message *
+answer_to(const struct activity *a, const struct trace_message *m)
+{
+	return a->answers[m - a->trace->messages];
+}
+
+/* Returns the code of an error, or -1 for any other message and for NULL. */
+static int64_t
+code_of(const struct trace_message *m)
+{
+	const struct value *code = m != NULL && strcmp(m->type, "error") == 0 ? value_get(m->body, "code") : NULL;
+
+	return code != NULL && code->type == VALUE_INT ? code->integer : -1;
+}
+
+static const char *
+kind_of(const struct activity *a, const struct trace_message *m)
+{
+	return code_of(m) >= 0 ? arena_printf(a->story->arena, "error %" PRId64, code_of(m)) : m->type;
+}
+
+static const struct value *
+call_key(struct arena *arena, const struct trace *trace, int caller, int callee, const struct value *id)
+{
+	return value_pair(arena, value_int(arena, (int64_t)caller * (int64_t)trace->endpoint_count + callee), id);
+}
+
+static void
+pair_answers(struct activity *a)
+{
+	const struct trace *trace = a->trace;
+	size_t *latest = memory_alloc(trace->message_count * sizeof(*latest)); /* by call: its last request */
+	struct value_table calls = {0};
+	struct arena keys = {0};
+
+	a->answers = arena_zero(a->story->arena, trace->message_count * sizeof(*a->answers));
+	for (size_t i = 0; i < trace->message_count && trace->messages[i].sent_ns <= a->until; i++) {
+		const struct trace_message *m = &trace->messages[i];
+		const struct value *asks = value_get(m->body, "msg_id"), *answers = value_get(m->body, "in_reply_to");
+		size_t call;
+
+		if (answers != NULL) {
+			call = value_table_find(&calls, call_key(&keys, trace, m->dest, m->src, answers));
+			if (call < calls.count && a->answers[latest[call]] == NULL)
+				a->answers[latest[call]] = m;
+		} else if (asks != NULL) {
+			latest[value_table_add(&calls, call_key(&keys, trace, m->src, m->dest, asks))] = i;
+		}
+	}
+	value_table_free(&calls);
+	arena_free(&keys);
+	free(latest);
+}
+
+/* ---- exchanges that repeat --------------------------------------------------------------- */
+
+static bool
+is_like(const struct trace_message *a, const struct trace_message *b)
+{
+	if (a == NULL || b == NULL)
+		return a == b;
+	return strcmp(a->type, b->type) == 0 && code_of(a) == code_of(b);
+}
+
+static bool
+is_late(const struct activity *a, const struct trace_message *m)
+{
+	return m != NULL && m->dropped == NULL && (m->ended == TRACE_NEVER || m->ended_ns > a->until);
+}
+
+static void
+count_message(const struct activity *a, struct groups *groups, const struct trace_message *m)
+{
+	const struct trace_message *answer = answer_to(a, m);
+	const char *peer = trace_name(a->trace, m->dest);
+	bool under_way = is_late(a, m) || is_late(a, answer);
+	struct group *g = groups->items;
+	size_t known = 0;
+
+	while (g < groups->items + groups->count && (g->last->src != m->src || g->under_way != under_way ||
+							!is_like(g->last, m) || !is_like(g->answer, answer)))
+		g++;
+	if (g == groups->items + GROUPS_MAX)
+		return;
+	groups->count += g->count == 0;
+	g->last = m;
+	g->answer = answer;
+	g->under_way = under_way;
+	g->count++;
+	g->lost += m->dropped != NULL || (answer != NULL && answer->dropped != NULL);
+	if (answer != NULL && answer->copies > 0)
+		g->round_trips_ns += answer->ended_ns - m->sent_ns;
+	while (known < g->peer_count && g->peers[known] != peer)
+		known++;
+	if (known == g->peer_count && known < PEERS_MAX)
+		g->peers[g->peer_count++] = peer;
+}
+
+static int
+by_count(const void *left, const void *right)
+{
+	const struct group *a = left, *b = right;
+
+	if (a->count != b->count)
+		return a->count < b->count ? 1 : -1;
+	return (a->last > b->last) - (a->last < b->last);
+}
+
+/* Groups what the node sent to servers and services, or else what the other nodes sent. The most frequent is first. */
+static void
+find_groups(const struct activity *a, bool own, struct groups *groups)
+{
+	for (size_t i = 0; i < a->trace->message_count && a->trace->messages[i].sent_ns <= a->until; i++) {
+		const struct trace_message *m = &a->trace->messages[i];
+
+		if (m->sent_ns >= a->since && (m->src == a->node) == own && !is_a_client(a, m->src) &&
+		    !is_a_client(a, m->dest) && value_get(m->body, "in_reply_to") == NULL)
+			count_message(a, groups, m);
+	}
+	qsort(groups->items, groups->count, sizeof(groups->items[0]), by_count);
+}
+
+static void
+tell_group(const struct activity *a, const struct group *g)
+{
+	struct arena *arena = a->story->arena;
+	const char *outcome = "";
+
+	if (g->under_way)
+		outcome = arena_printf(arena, "; %s were still under way", g->answer != NULL ? "the answers" : "they");
+	else if (g->answer != NULL && g->lost == 0)
+		outcome = arena_printf(arena, ", and got %s each time", kind_of(a, g->answer));
+	else if (g->answer != NULL)
+		outcome = arena_printf(arena, "; %zu of the answers (%s) were lost", g->lost, kind_of(a, g->answer));
+	else if (g->lost > 0)
+		outcome = arena_printf(
+		    arena, "; %s of them were lost", g->lost == g->count ? "all" : arena_printf(arena, "%zu", g->lost));
+	else if (value_get(g->last->body, "msg_id") != NULL)
+		outcome = ", and got no reply";
+	story_add(a->story, "Meanwhile %s sent %s to %s %zu times%s.", trace_name(a->trace, g->last->src),
+	    kind_of(a, g->last), story_list(arena, g->peers, g->peer_count), g->count, outcome);
+	story_message(a->story, g->last);
+	story_message(a->story, g->answer);
+}
+
+/* The node kept waiting for answers that did come. */
+static void
+tell_round_trips(const struct activity *a, const struct groups *own)
+{
+	struct story *story = a->story;
+	int64_t total_ns = 0, latency_ms = a->evidence->latency_ms;
+	size_t count = 0;
+
+	for (const struct group *g = own->items; g < own->items + own->count; g++)
+		if (g->answer != NULL && g->lost == 0 && !g->under_way) {
+			total_ns += g->round_trips_ns;
+			count += g->count;
+		}
+	if (count == 0 || total_ns / BUSY_SHARE < (a->until - a->since) / 100)
+		return;
+	story_add(story, "A round trip took %s on average%s.", story_duration(story->arena, total_ns / (int64_t)count),
+	    latency_ms > 0 ? arena_printf(story->arena, ": the test adds latency (--latency %" PRId64 ")", latency_ms)
+			   : "");
+	if (count >= LOOP_MIN && !a->faults && is_a_service(a, own->items[0].last->dest) && story->hint == NULL)
+		story_printf(story, hint,
+		    "%s probably makes too many round trips to %s for one %s, one after the other. Do less for one "
+		    "request, keep more under one key, or send the requests at once.",
+		    a->name, trace_name(a->trace, own->items[0].last->dest), a->request->type);
+}
+
+/* The node kept getting the same error from a service. */
+static void
+hint_at_errors(const struct activity *a, const struct groups *own)
+{
+	const struct group *failing = NULL;
+	size_t reads = 0, changes = 0;
+
+	for (const struct group *g = own->items; g < own->items + own->count; g++) {
+		if (g->answer == NULL || !is_a_service(a, g->last->dest))
+			continue;
+		if (strcmp(g->last->type, "cas") == 0 && code_of(g->answer) >= 0)
+			failing = failing != NULL ? failing : g;
+		else if (strcmp(g->last->type, "read") == 0)
+			reads += g->count;
+		else
+			changes += g->count;
+	}
+	if (failing == NULL || failing->count < LOOP_MIN || 10 * changes > failing->count)
+		return;
+	if (code_of(failing->answer) == ERROR_KEY_DOES_NOT_EXIST)
+		a->story->hint = "Error 20 says that the key does not exist. A cas creates it only with "
+				 "create_if_not_exists.";
+	else if (code_of(failing->answer) == ERROR_PRECONDITION_FAILED && 2 * reads < failing->count)
+		story_printf(a->story, hint,
+		    "%s probably repeats a failed cas with the same old value. Read the key again before each attempt.",
+		    a->name);
+	else if (code_of(failing->answer) == ERROR_PRECONDITION_FAILED)
+		story_printf(a->story, hint,
+		    "The cas keeps failing although %s reads again. Check that `from` is exactly what the read "
+		    "returned.",
+		    a->name);
+}
+
+/* ---- messages that were never answered, and silence -------------------------------------------- */
+
+static const struct trace_message *
+last_sent(const struct activity *a)
+{
+	for (const struct trace_message *m = a->trace->messages + a->trace->message_count; m-- > a->trace->messages;)
+		if (m->src == a->node && m->sent_ns <= a->until)
+			return m;
+	return NULL;
+}
+
+/* Whether the message asks a server or a service for a reply that had not arrived in the end. */
+static bool
+is_unanswered(const struct activity *a, const struct trace_message *m)
+{
+	const struct trace_message *answer = answer_to(a, m);
+
+	return !is_a_client(a, m->dest) && value_get(m->body, "in_reply_to") == NULL &&
+	       (m->dropped != NULL || (value_get(m->body, "msg_id") != NULL && m->copies > 0 &&
+					  m->ended_ns < a->until && (answer == NULL || answer->dropped != NULL)));
+}
+
+/* Whether a later message of the same type has reached the receiver in time. */
+static bool
+is_repeated(const struct activity *a, const struct trace_message *sent)
+{
+	for (const struct trace_message *m = sent + 1; m < a->trace->messages + a->trace->message_count; m++)
+		if (m->src == sent->src && m->dest == sent->dest && is_like(m, sent) && m->copies > 0 && !is_late(a, m))
+			return true;
+	return false;
+}
+
+static void
+tell_unanswered(const struct activity *a, const struct trace_message *m)
+{
+	struct story *story = a->story;
+	const struct trace_message *answer = answer_to(a, m), *lost = answer != NULL ? answer : m;
+	const char *peer = trace_name(a->trace, m->dest);
+
+	story_message(story, m);
+	story_message(story, answer);
+	if (lost->dropped == NULL) {
+		story_at(story, m->sent_ns, "%s sent %s to %s, which received it but did not reply.", a->name, m->type,
+		    peer);
+		if (!a->faults && story->hint == NULL)
+			story_printf(story, hint,
+			    "%s probably waits for that reply. Either %s does not reply to %s, or it is blocked "
+			    "itself, "
+			    "for example by a lock that it holds during a call.",
+			    a->name, peer, m->type);
+		return;
+	}
+	story_at(story, m->sent_ns, "%s sent %s to %s, but %s was lost (%s).", a->name, m->type, peer,
+	    answer != NULL ? "the reply" : "the message", lost->dropped);
+	if (story->hint == NULL && !is_repeated(a, m))
+		story_printf(story, hint,
+		    "%s probably waits for a reply from %s before it answers the client. Any message can be lost, so "
+		    "that reply may never come.",
+		    a->name, peer);
+}
+
+/* Whether the node had ever answered a client's request of this type. */
+static bool
+has_ever_answered(const struct activity *a)
+{
+	for (const struct trace_message *m = a->trace->messages; m < a->trace->messages + a->trace->message_count; m++)
+		if (m->dest == a->node && is_a_client(a, m->src) && strcmp(m->type, a->request->type) == 0 &&
+		    answer_to(a, m) != NULL)
+			return true;
+	return false;
+}
+
+/* The node has sent nothing since the client's request. `last` is its last message. */
+static void
+tell_silence(const struct activity *a, const struct trace_message *last)
+{
+	struct story *story = a->story;
+
+	if (strcmp(last->type, "init_ok") == 0) {
+		story_add(story, "%s had sent nothing at all since its init_ok.", a->name);
+		return;
+	}
+	story_message(story, last);
+	story_at(story, last->sent_ns, "%s sent %s to %s, and then nothing at all until the time-out.", a->name,
+	    kind_of(a, last), is_a_client(a, last->dest) ? "a client" : trace_name(a->trace, last->dest));
+	if (!a->faults && story->hint == NULL && has_ever_answered(a))
+		story_printf(story, hint,
+		    "%s had answered %s before, so it is probably blocked: look for a lock that is never released, or "
+		    "a wait without a time-out.",
+		    a->name, story_article(story->arena, a->request->type));
+}
+
+/* The node's last call did not go unanswered. `is_last` says that the node sent nothing behind it. */
+static void
+tell_last_call(const struct activity *a, const struct trace_message *call, bool is_last)
+{
+	struct story *story = a->story;
+	const struct trace_message *answer = answer_to(a, call);
+	const char *peer = trace_name(a->trace, call->dest);
+
+	story_message(story, call);
+	story_message(story, answer);
+	if (answer == NULL || is_late(a, answer)) {
+		story_at(story, call->sent_ns, "%s sent %s to %s%s.", a->name, call->type, peer,
+		    is_late(a, call) || answer != NULL ? ", but the network was too slow for an answer in time" : "");
+		return;
+	}
+	story_at(story, answer->ended_ns, "%s answered the last call of %s (%s) with %s.", peer, a->name, call->type,
+	    kind_of(a, answer));
+	if (a->faults || story->hint != NULL)
+		return;
+	if (code_of(answer) >= 0)
+		story_printf(story, hint, "%s probably does not handle %s, and so never answers the client.", a->name,
+		    kind_of(a, answer));
+	else if (is_last)
+		story_printf(story, hint,
+		    "%s sent nothing after that reply, so it probably never processed it. Check whether the code that "
+		    "reads stdin waits, or whether a lock is held during the call.",
+		    a->name);
+}
+
+/* The node has sent only a few messages, and the last one is `last`. */
+static void
+tell_last(const struct activity *a, const struct trace_message *last, const struct groups *own)
+{
+	const struct trace_message *call = NULL, *open = is_unanswered(a, last) ? last : NULL;
+
+	for (const struct group *g = own->items; g < own->items + own->count; g++) {
+		if (call == NULL || g->last > call)
+			call = g->last;
+		if (is_unanswered(a, g->last) && (open == NULL || g->last > open))
+			open = g->last;
+	}
+	if (open != NULL)
+		tell_unanswered(a, open);
+	else if (call != NULL || answer_to(a, last) != NULL)
+		tell_last_call(a, call != NULL ? call : last, call == NULL || call == last);
+	if (last->sent < a->request->ended)
+		tell_silence(a, last);
+	else if (own->count == 0)
+		story_add(a->story, "Meanwhile %s answered other messages, but made no call of its own.", a->name);
+	if (!a->faults && a->story->hint == NULL && own->count == 0 && !has_ever_answered(a))
+		story_printf(a->story, hint,
+		    "%s never answered any %s. It probably has no handler for it, or the handler sends no reply.",
+		    a->name, a->request->type);
+}
+
+/* The node keeps sending. Its first message behind the client's request is most likely the call that it waits for. */
+static void
+tell_first_call(const struct activity *a)
+{
+	for (const struct trace_message *m = a->request; m < a->trace->messages + a->trace->message_count; m++) {
+		if (m->src != a->node || m->sent < a->request->ended)
+			continue;
+		if (m->sent_ns - a->request->ended_ns < REACTION_NS && value_get(m->body, "msg_id") != NULL &&
+		    is_unanswered(a, m))
+			tell_unanswered(a, m);
+		return;
+	}
+}
+
+void
+story_activity(
+    struct story *story, const struct evidence *evidence, struct exchange exchange, int64_t since, int64_t until)
+{
+	const struct trace *trace = evidence->trace;
+	struct activity a = {.story = story,
+	    .evidence = evidence,
+	    .trace = trace,
+	    .request = exchange.request,
+	    .node = exchange.request->dest,
+	    .name = trace_name(trace, exchange.request->dest),
+	    .since = since,
+	    .until = until,
+	    .faults = evidence_has_faults(evidence)};
+	struct groups *own = arena_zero(story->arena, sizeof(*own)), *others = arena_zero(story->arena, sizeof(*own));
+	const struct trace_message *last = last_sent(&a);
+
+	if (last == NULL || trace->message_count >= trace->limit)
+		return; /* later messages were not read */
+	pair_answers(&a);
+	find_groups(&a, true, own);
+	find_groups(&a, false, others);
+	for (size_t i = 0; i < own->count && i < GROUPS_TOLD && own->items[i].count >= REPEATS_MIN; i++)
+		tell_group(&a, &own->items[i]);
+	if (others->items[0].count >= LOOP_MIN && others->items[0].count > 2 * own->items[0].count)
+		tell_group(&a, &others->items[0]);
+	hint_at_errors(&a, own);
+	if (exchange.reply != NULL)
+		return;
+	tell_round_trips(&a, own);
+	if (own->items[0].count < REPEATS_MIN)
+		tell_last(&a, last, own);
+	else
+		tell_first_call(&a);
+}

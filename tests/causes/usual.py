@@ -1,0 +1,134 @@
+#!/usr/bin/env python3
+"""Nodes with the usual mistakes of first solutions, for tests/more/explanations.sh. The first argument names one.
+
+A handler is a generator: it yields (destination, body) and gets the answer. What it returns is the reply to its request.
+"""
+import os
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../search"))
+import turns
+
+MISTAKE = sys.argv[1]
+me, neighbours = "", []
+waiting = {}  # by msg_id: the handler that waits, and its request
+values, store, logs = [], {}, {}
+blocked = False
+
+
+def tell(dests, **body):
+    for dest in dests:
+        if dest != me:
+            turns.send(me, dest, body)
+
+
+def broadcast(body):
+    global blocked
+    if body["type"] == "topology":
+        neighbours.extend(body["topology"][me])
+    elif body["type"] == "read":
+        if MISTAKE == "final-read-hangs" and turns.now > 5000:
+            yield "nobody", None
+        if MISTAKE == "strings":
+            return {"messages": [str(value) for value in values]}
+        return {"Messages" if MISTAKE == "capital" else "messages": values}
+    elif body["message"] not in values:
+        values.append(body["message"])
+        if MISTAKE == "never-relays" and body["type"] == "broadcast":
+            tell(neighbours, type="news", message=body["message"])
+        if MISTAKE == "sends-once":
+            tell(neighbours, type="news", message=body["message"])
+        if MISTAKE == "waits-for-peers" and body["type"] == "broadcast":
+            for node in neighbours:
+                yield node, {"type": "news", "message": body["message"]}
+        if MISTAKE == "holds-lock" and body["type"] == "broadcast":
+            blocked = True
+            for node in neighbours:
+                yield node, {"type": "news", "message": body["message"]}
+            blocked = False
+        if MISTAKE == "returns-request":
+            return {"message": body["message"]}
+    return {}
+
+
+def g_counter(body):
+    service = "seq-kv" if MISTAKE == "trusts-seq-kv" else "lin-kv"
+    total = (yield service, {"type": "read", "key": "sum"}).get("value", 0)
+    if body["type"] == "read":
+        return {"value": total}
+    while True:
+        answer = yield service, {"type": "cas", "key": "sum", "from": total, "to": total + body["delta"],
+                                 "create_if_not_exists": MISTAKE != "never-creates"}
+        if answer["type"] == "cas_ok" or MISTAKE == "ignores-failed-cas":
+            return {}
+        if MISTAKE == "drops-error":
+            yield "nobody", None
+        if MISTAKE != "same-cas-again":
+            total = (yield service, {"type": "read", "key": "sum"}).get("value", 0)
+
+
+def kafka(body):
+    if body["type"] == "send":
+        log = logs.setdefault(body["key"], [])
+        log.append([len(log), body["msg"]])
+        return {"offset": len(log) - 1}
+    if body["type"] == "poll":
+        found = {key: logs.get(key, [])[start + (MISTAKE == "polls-late"):] for key, start in body["offsets"].items()}
+        if MISTAKE == "slow-polls":
+            for key in found:
+                for offset, _ in found[key]:
+                    yield "lin-kv", {"type": "write", "key": key, "value": offset}
+        return {"msgs": found}
+    return {"offsets": {}} if body["type"] == "list_committed_offsets" else {}
+
+
+def txn_rw_register(body):
+    done = []
+    for f, key, value in body["txn"]:
+        if f == "w":
+            store[key] = value
+        elif MISTAKE != "unfilled-reads":
+            value = store.get(key)
+        if f == "r" or MISTAKE != "omits-writes":
+            done.append([f, str(key) if MISTAKE == "string-keys" else key, value])
+    return {"txn": done}
+    yield
+
+
+def lin_kv(body):
+    """It is right."""
+    return (yield "lin-kv", body)
+
+
+def unique_ids(body):
+    values.append(0)
+    return {"id": len(values)}
+    yield
+
+
+def resume(handler, request, answer):
+    try:
+        dest, body = handler.send(answer)
+    except StopIteration as end:
+        asked = request["body"]
+        if "msg_id" in asked:
+            turns.send(me, request["src"], {"type": asked["type"] + "_ok", **end.value, "in_reply_to": asked["msg_id"]})
+        return
+    if body is not None:
+        waiting[len(waiting) + 1] = handler, request
+        turns.send(me, dest, {**body, "msg_id": len(waiting)})
+
+
+def handle(message):
+    global me
+    body = message["body"]
+    if body["type"] == "init":
+        me = body["node_id"]
+        turns.send(me, message["src"], {"type": "init_ok", "in_reply_to": body["msg_id"]})
+    elif "in_reply_to" in body:
+        resume(*waiting[body["in_reply_to"]], body)
+    elif not blocked and MISTAKE != "no-handler":
+        resume(globals()[sys.argv[2].replace("-", "_")](body), message, None)
+
+
+turns.run(handle)

@@ -1,0 +1,91 @@
+#!/bin/sh
+#
+# What eddy says of the usual mistakes in tests/causes/usual.py: the title, the facts and the hint.
+
+set -u
+cd "$(dirname "$0")/../.." || exit 1
+. tests/lib.sh
+. tests/labs/lib.sh
+about='explanation: '
+
+# has TEXT...: the report must have each text, also across lines. It must lack one that begins with "!".
+has() {
+	cat "$scratch/report"
+	tr -s ' \n' '  ' <"$scratch/report" >"$scratch/line"
+	for text; do
+		case $text in
+		!*) ! grep -q -F -e "${text#!}" "$scratch/line" ;;
+		*) grep -q -F -e "$text" "$scratch/line" ;;
+		esac || { echo "not as expected: $text" && return 1; }
+	done
+}
+
+# explains WORKLOAD MISTAKE FLAGS TEXT...: the run must be invalid, and its report as has() says.
+explains() {
+	workload=$1 mistake=$2 flags=$3
+	shift 3
+	# shellcheck disable=SC2086 # flags that are words
+	expect 1 "$eddy" sim -w "$workload" --seed 1 --node-count 1 --rate 20 --time-limit 2 --minimise-budget 0 $flags \
+		--cooperative --turn-limit 600 --bin tests/causes/usual.py -- "$mistake" "$workload" >"$scratch/report" 2>&1 ||
+		: >"$scratch/report"
+	check "$workload, $mistake: $1" has "$@"
+}
+
+# ---- final reads that fail are not lost data
+
+slow='--rate 100 --time-limit 20 --latency 100'
+explains kafka slow-polls "$slow --store $scratch/store" 'The final poll at n0 timed out after 5.0 s' \
+	'n0 sent write to lin-kv 48 times' 'the test adds latency (--latency 100)' 'too many round trips' '!Message 1 of'
+"$eddy" why "$scratch/store/latest" >"$scratch/report"
+check 'the same of the stored run' has 'The final poll at n0 timed out after 5.0 s' 'n0 sent write to lin-kv 48 times'
+explains kafka slow-polls "$slow --minimise --minimise-budget 1 --scenario $scratch/slow" 'timed out after 5.0 s'
+check 'it is a failure of its own' grep -q '^# workload:final-polls-failed workload:unseen' "$scratch/slow"
+explains kafka polls-late '' 'begin one too late' '!timed out'
+explains broadcast final-read-hangs '--node-count 2' 'The final read at n1 timed out' 'nothing at all until' \
+	'!never reached'
+
+# ---- a reply of the wrong form comes first
+
+for strictness in '' --as-maelstrom; do
+	explains txn-rw-register omits-writes "--consistency-models read-uncommitted $strictness" \
+		'txn_ok must repeat every operation of the request, writes too' 'leaves out the writes' '!too short' '!This violates'
+done
+explains txn-rw-register string-keys '' 'returned ["w","9",1] for ["w",9,1]' 'must keep their JSON type'
+explains txn-rw-register unfilled-reads '' 'No read in the whole run returned a value'
+explains broadcast capital '' 'the key "Messages" is not allowed promised' 'needs a json tag'
+explains broadcast returns-request '' 'answered {"type":"broadcast_ok","message":0,' "sends the request's body back"
+explains broadcast strings '' '"0" was never written promised' '!was acknowledged'
+
+# ---- only short runs are called short, and only the model of the test is named
+
+explains lin-kv right '--concurrency 2n --rate 5' 'The run was too short: no cas happened to succeed' \
+	'Invalid: the run was too short' '!promise was broken'
+explains txn-rw-register right '--rate 1 --time-limit 1' 'Invalid: the run was too short'
+explains kafka no-handler '--time-limit 12' 'n0 did not answer a poll' 'nothing at all since its init_ok' \
+	'has no handler' '!too short' '!No transaction depends'
+explains txn-rw-register alone '--node-count 2 --rate 50' 'This violates strict serializable.' \
+	'each has a state of its own'
+
+# ---- stalls
+
+contended='--node-count 2 --rate 100 --time-limit 1 --latency 20 --availability total'
+explains g-counter same-cas-again "$contended" 'times, and got error 22 each time' 'with the same old value'
+explains g-counter drops-error "$contended" 'the last call of n1 (cas) with error 22' 'does not handle error 22'
+explains g-counter never-creates '--latency 20' 'got error 20 each time' create_if_not_exists '!too many round trips'
+explains broadcast holds-lock '--node-count 2 --concurrency 2n --rate 100 --latency 20 --liveness 5 --seed 2' \
+	'A node is stuck without any fault' 'which received it but did not reply' '!recover'
+partitions='--node-count 2 --time-limit 3 --nemesis partition --nemesis-interval 1'
+explains broadcast waits-for-peers "$partitions --availability total" 'but the message was lost (partition)' \
+	'probably waits for a reply from n0'
+
+# ---- hints
+
+explains broadcast sends-once "$partitions" 'Value 0 was acknowledged, but never reached n1' 'once and never retried'
+explains broadcast never-relays '--node-count 5 --topology line --rate 10' 'did not forward what it got' '!retried'
+explains broadcast alone '--node-count 2' 'No node sent any message to another node'
+explains g-counter ignores-failed-cas '--node-count 3 --rate 100 --time-limit 1 --latency 10' \
+	'with add_ok all the same' 'ignores that its cas failed'
+explains g-counter trusts-seq-kv '--node-count 5 --rate 50 --time-limit 1 --seed 2' 'trusts a read of seq-kv' '!cas failed'
+explains kafka alone '--node-count 2 --rate 50' 'both have offset 0' 'assigns offsets on its own'
+explains unique-ids counter '--node-count 2' 'n0 and n1 each gave it out' "Make the node's name a part of it"
+finish
