@@ -108,13 +108,13 @@ def check_cause(story, scenario):
     relief = re.findall("the run is valid|this failure is gone", cause)
     calm = [line for line in lines if not line.startswith("fault ")]
     assert scenario.replay(lines)[0] != 0, "the scenario does not fail"
-    if cause.startswith(("It takes no fault at all.", "No fault is to blame")):
+    if cause.startswith(("It fails without any fault.", "No fault is to blame")):
         assert scenario.replay(calm)[0] != 0, "without faults the run is valid"
-    elif cause.startswith("It takes faults:"):
+    elif cause.startswith("It needs faults:"):
         scenario.check_relief(relief[0], calm)
     else:
         blamed, at = sentences(story["cause"]), -1
-        assert re.match("It takes this fault" if len(blamed) == 1 else f"It takes these {len(blamed)} faults", cause)
+        assert re.match("It needs this fault" if len(blamed) == 1 else f"It needs these {len(blamed)} faults", cause)
         for time, text in blamed:
             at = scenario.find(time, text, at + 1)
             scenario.check_relief(relief[0], lines[:at] + lines[at + 1:])

@@ -178,7 +178,7 @@ check 'seeds belong to their run' test "$(linked --stage 1 --rates 1 | cut -d : 
 check 'rates count on after a failure' says 0 ': ([2-9]|1[0-9]) of 20 failed' linked --bug 4 --stage 1 --run 3 --rates 20
 check 'a later run decides, too' says 1 'The run was: .*--nemesis [a-z,]*kill' linked --bug 4
 check 'only that run is stored' test "$(find "$me/eddy-results/runs" -name history.edn | wc -l)" -eq 1
-check 'a failed stage has a cause' says 1 'cause +It takes (this|these) .*fault' linked --bug 4 --minimise-budget 3600
+check 'a failed stage has a cause' says 1 'cause +It needs (this|these) .*fault' linked --bug 4 --minimise-budget 3600
 has_true_cause() { linked --bug 4 --minimise-budget 3600 | tests/more/causes.py "$build" -; }
 check 'and it is true' has_true_cause
 check 'marks do not depend on the number of jobs' test "$(linked --bug 4 --seeds s --jobs 1)" = \

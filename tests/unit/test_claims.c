@@ -125,7 +125,7 @@ test_a_broken_claim_ends_the_run(void **state)
 	assert_shows(output, " s n1 claimed: n1\n");
 	assert_shows(output, "Invalid");
 	assert_true(strtod(strstr(output, "messages  ") + strlen("messages  "), NULL) < 10);
-	snprintf(words, sizeof(words), "grep -qr 'two values were claimed' --include report.html %s", directory);
+	snprintf(words, sizeof(words), "grep -qr 'Two values were claimed' --include report.html %s", directory);
 	assert_int_equal(system(words), 0);
 }
 

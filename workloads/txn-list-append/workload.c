@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "harness/explain/signature.h"
+#include "harness/explain/why.h"
 #include "harness/run/habits.h"
 #include "visibility.h"
 

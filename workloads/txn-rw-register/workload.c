@@ -6,6 +6,7 @@
 #include "../txn-list-append/txn.h"
 #include "../txn-list-append/visibility.h"
 #include "harness/explain/signature.h"
+#include "harness/explain/why.h"
 #include "txn_rw_register.h"
 
 static const struct txn_kind writes = {"w", false};
