@@ -61,21 +61,18 @@ fate_of(struct arena *arena, const struct trace_message *m)
 	const char *fate = m->dropped != NULL        ? arena_printf(arena, ", lost (%s)", m->dropped)
 			   : m->ended == TRACE_NEVER ? ", still under way"
 			   : m->ended_ns - m->sent_ns > LONG_WAIT_NS
-			       ? arena_printf(arena, ", arrives at %s", story_time(arena, m->ended_ns))
+			       ? arena_printf(arena, ", arrived at %s", story_time(arena, m->ended_ns))
 			       : "";
 
 	return arena_printf(arena, "%s%s%s", m->untrue ? ", a lie" : "", m->old ? ", from an old state" : "", fate);
 }
 
-/* Returns whether a fact of this time names both endpoints. */
+/* Returns whether a fact of this time has both names in it. */
 static bool
-has_fact(const struct telling *t, int64_t ns, int one, int other)
+has_fact(const struct telling *t, int64_t ns, const char *one, const char *other)
 {
-	const struct trace *trace = t->recording->trace;
-
 	for (const struct story_fact *f = t->story->facts; f < t->story->facts + t->story->fact_count; f++)
-		if (f->time == ns && strstr(f->text, trace_name(trace, one)) != NULL &&
-		    strstr(f->text, trace_name(trace, other)) != NULL)
+		if (f->time == ns && strstr(f->text, one) != NULL && strstr(f->text, other) != NULL)
 			return true;
 	return false;
 }
@@ -84,10 +81,11 @@ has_fact(const struct telling *t, int64_t ns, int one, int other)
 static bool
 is_told(const struct telling *t, const struct trace_message *m)
 {
-	if (has_fact(t, m->sent_ns, m->src, m->dest) &&
-	    (m->dropped == NULL || has_fact(t, m->ended_ns, m->dest, m->dest)))
+	const char *src = trace_name(t->recording->trace, m->src), *dest = trace_name(t->recording->trace, m->dest);
+
+	if (has_fact(t, m->sent_ns, src, dest) && (m->dropped == NULL || has_fact(t, m->ended_ns, dest, dest)))
 		return true;
-	if (m->ended != TRACE_NEVER && has_fact(t, m->ended_ns, m->src, m->dest))
+	if (m->ended != TRACE_NEVER && has_fact(t, m->ended_ns, src, dest))
 		return true;
 	for (size_t i = 0; i < t->story->op_count; i++) {
 		const struct exchange e = trace_exchange(t->recording->trace, t->recording->history, t->story->ops[i]);
@@ -115,7 +113,9 @@ add_message(const struct telling *t, const struct trace_message *m)
 static const char *
 op_alone(struct arena *arena, const struct op *op)
 {
-	const char *outcome = op->type == OP_OK ? "succeeds" : op->type == OP_FAIL ? "fails" : "has an unknown outcome";
+	const char *outcome = op->type == OP_OK     ? "succeeded"
+			      : op->type == OP_FAIL ? "failed"
+						    : "had an unknown outcome";
 
 	return arena_printf(arena, "%s %s%s%s %s", op->f, story_value(arena, op->value), op->node != NULL ? " at " : "",
 	    op->node != NULL ? op->node : "", outcome);
@@ -131,15 +131,18 @@ add_op(const struct telling *t, size_t i)
 	const char *node = e.request != NULL ? trace_name(t->recording->trace, e.request->dest) : NULL, *text;
 	int64_t time = op->time;
 
+	if (e.request != NULL && e.reply != NULL && *name == '\0' &&
+	    has_fact(t, e.reply->sent_ns, node, arena_printf(t->arena, "\"%s\"", e.reply->type)))
+		return; /* it quotes the reply */
 	if (e.request == NULL) {
 		text = op_alone(t->arena, op);
 	} else if (e.reply == NULL || op->timed_out) {
 		time = e.request->sent_ns;
-		text = arena_printf(t->arena, "a client sends %s to %s, and gets no answer%s",
+		text = arena_printf(t->arena, "a client sent %s to %s, and got no answer%s",
 		    body_of(t->arena, e.request, NULL), node, op->timed_out ? " in time" : "");
 	} else {
 		time = e.reply->sent_ns;
-		text = arena_printf(t->arena, "%s answers %s with %s", node, body_of(t->arena, e.request, e.reply),
+		text = arena_printf(t->arena, "%s answered %s with %s", node, body_of(t->arena, e.request, e.reply),
 		    body_of(t->arena, e.reply, NULL));
 		if (time - e.request->sent_ns > LONG_WAIT_NS)
 			text =
