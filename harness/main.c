@@ -17,11 +17,13 @@
 #include "harness/cli/maelstrom_command.h"
 #include "harness/cli/serve_command.h"
 #include "harness/cli/why_command.h"
+#include "harness/cluster/interrupt.h"
 #include "harness/compile/node_source.h"
 #include "harness/lab/lab_command.h"
 #include "harness/options/options.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
+#include "harness/os/status_line.h"
 #include "harness/os/version.h"
 #include "harness/report/junit.h"
 #include "harness/run/registry.h"
@@ -121,6 +123,8 @@ run_command(enum command command, int argc, char *argv[])
 	switch (options_parse(&options, command, argc - 1, argv + 1, &text)) {
 	case PARSE_OK:
 		options.test.called_maelstrom = home_is_maelstrom() && !options.sweep;
+		if (options.test.quiet)
+			status_mute();
 		status = command == COMMAND_CHECK ? check_command(&options) : run_tests(&options);
 		break;
 	case PARSE_HELP:
@@ -231,6 +235,7 @@ int
 main(int argc, char *argv[])
 {
 	const struct program *node;
+	int status;
 
 	if (argc > 0)
 		os_arguments = argv;
@@ -243,5 +248,8 @@ main(int argc, char *argv[])
 	/* Writing to a closed pipe, or to a file at its size limit, then returns an error and does not end eddy. */
 	signal(SIGPIPE, SIG_IGN);
 	signal(SIGXFSZ, SIG_IGN);
-	return close_output(home_is_maelstrom() ? maelstrom_main(argc, argv, dispatch) : dispatch(argc, argv));
+	status_open();
+	interrupt_open();
+	status = home_is_maelstrom() ? maelstrom_main(argc, argv, dispatch) : dispatch(argc, argv);
+	return close_output(interrupt_signal() != 0 ? 128 + interrupt_signal() : status);
 }

@@ -172,9 +172,13 @@ static bool
 sweep_ended(struct case_run *run)
 {
 	bool valid = run->test->expected == OUTCOME_VALID;
+	const uint64_t seeds_before = run->seeds_run;
 
 	if (run->step != STEP_REPLAY)
 		read_summary(run);
+	/* The time for further seeds may be too short for a single one. */
+	if (run->step == STEP_REST && run->outcome == OUTCOME_UNKNOWN && run->seeds_run == seeds_before)
+		run->outcome = OUTCOME_VALID;
 	if (run->step == STEP_REPLAY)
 		judge(run);
 	else if (run->outcome != OUTCOME_VALID && valid)

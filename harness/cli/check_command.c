@@ -13,6 +13,7 @@
 #include "check_review.h"
 #include "check_words.h"
 #include "harness/exit.h"
+#include "harness/os/status_line.h"
 #include "harness/search/in_child.h"
 #include "memory.h"
 
@@ -116,8 +117,10 @@ judge_history(struct history *history, const struct job *job)
 	int status;
 
 	check_run_find(&run, job->path, job->options);
+	status_set(STATUS_RUN, "checking %s", job->path);
 	judgement = check_with_doubts(&history->arena, history, &run.options);
 	check_review(&history->arena, &judgement, job->options, &run);
+	status_clear(STATUS_RUN);
 	answer(&history->arena, job->options, job->path, &judgement, run.flags);
 	status = verdict_exit_status(verdict_of(judgement.results));
 	check_run_free(&run);
@@ -132,9 +135,14 @@ judge_file(void *arg)
 	struct history history = {0};
 	struct buffer error = {0};
 	int status = EXIT_ARGUMENTS;
+	bool loaded;
 
 	limit_memory(job->options->memory_mib);
-	if (history_load(&history, job->path, &error))
+	status_set(STATUS_RUN, "reading %s", job->path);
+	status_tick_while_computing(true);
+	loaded = history_load(&history, job->path, &error);
+	status_clear(STATUS_RUN);
+	if (loaded)
 		status = judge_history(&history, job);
 	else
 		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
@@ -194,6 +202,7 @@ check_command(const struct options *options)
 		struct job job = {options, *path};
 		int status = in_child_run(judge_file, &job, false);
 
+		status_clear(STATUS_RUN);
 		if (status == EXIT_ARGUMENTS) {
 			complete = false;
 			continue;

@@ -1,32 +1,47 @@
-/* The only module whose state is shared with a signal handler. */
+/* The state here is shared with a signal handler. */
 #include "interrupt.h"
 
 #include <err.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
+#include "harness/os/status_line.h"
+#include "harness/os/stopwatch.h"
 #include "tested_node.h"
 
-static volatile sig_atomic_t came, looping;
+#define SAME_S 0.2 /* timeout(1) signals a process and then its group: both count as one */
+
+static volatile sig_atomic_t own, *came = &own; /* shared with children after interrupt_open() */
+static volatile sig_atomic_t catching, looping;
+static volatile double caught_at; /* by this process; 0: never */
+static bool spares_runs;
 static int wake[2] = {-1, -1};
 
 static const int signals[] = {SIGINT, SIGTERM, SIGHUP};
 #define SIGNAL_COUNT ((int)(sizeof(signals) / sizeof(signals[0])))
 
+static _Noreturn void
+give_up(int number)
+{
+	server_kill_all();
+	status_interrupted();
+	_exit(128 + number);
+}
+
 static void
 on_signal(int number)
 {
-	if (came != 0 || !looping) {
-		server_kill_all();
-		_exit(128 + number);
-	}
-	came = number;
-	if (write(wake[1], "", 1) == -1) {
-		server_kill_all();
-		_exit(128 + number);
-	}
+	if (caught_at > 0 && !looping && stopwatch_seconds() - caught_at < SAME_S)
+		return;
+	if (caught_at > 0 || (catching == 0 && !looping))
+		give_up(number);
+	caught_at = stopwatch_seconds();
+	*came = number;
+	if (looping && write(wake[1], "", 1) == -1)
+		give_up(number);
 }
 
 static void
@@ -48,20 +63,64 @@ is_ignored(int number)
 	return sigaction(number, NULL, &action) == 0 && action.sa_handler == SIG_IGN;
 }
 
-void
-interrupt_begin(struct loop *loop)
+static void
+handle(int flags)
 {
-	struct sigaction action = {.sa_handler = on_signal};
+	struct sigaction action = {.sa_handler = on_signal, .sa_flags = flags};
 
-	if (pipe2(wake, O_CLOEXEC | O_NONBLOCK) == -1)
-		err(255, "pipe");
-	came = 0;
-	looping = 1;
-	loop_watch(loop, wake[0], POLLIN, on_wake, loop);
 	sigemptyset(&action.sa_mask);
 	for (int i = 0; i < SIGNAL_COUNT; i++)
 		if (signals[i] != SIGHUP || !is_ignored(SIGHUP))
 			sigaction(signals[i], &action, NULL);
+}
+
+void
+interrupt_open(void)
+{
+	void *shared = mmap(NULL, sizeof(*came), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+
+	if (shared != MAP_FAILED)
+		came = shared;
+	handle(SA_RESTART);
+}
+
+void
+interrupt_catch(bool on)
+{
+	catching += on ? 1 : -1;
+}
+
+void
+interrupt_note(int signal)
+{
+	if (came == &own)
+		return;
+	caught_at = stopwatch_seconds();
+	*came = signal;
+}
+
+void
+interrupt_spare_runs(bool on)
+{
+	spares_runs = on;
+}
+
+int
+interrupt_of_run(void)
+{
+	return spares_runs ? 0 : *came;
+}
+
+void
+interrupt_begin(struct loop *loop)
+{
+	if (pipe2(wake, O_CLOEXEC | O_NONBLOCK) == -1)
+		err(255, "pipe");
+	*came = 0;
+	caught_at = 0;
+	looping = 1;
+	loop_watch(loop, wake[0], POLLIN, on_wake, loop);
+	handle(0);
 }
 
 void
@@ -76,5 +135,5 @@ interrupt_end(struct loop *loop)
 int
 interrupt_signal(void)
 {
-	return came;
+	return *came;
 }

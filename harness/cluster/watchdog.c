@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "harness/cluster/process/crash.h"
+#include "harness/os/status_line.h"
 #include "memory.h"
 
 #if MEMORY_WATCHED
@@ -119,6 +120,7 @@ tell(const char *what, int signal)
 
 	if (reported != NULL)
 		return;
+	status_erase();
 	line.length = 0;
 	put_text(&line, now.node != NULL ? "eddy: node " : "eddy ");
 	put_text(&line, now.node != NULL ? now.node : "itself");

@@ -7,6 +7,8 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -17,8 +19,11 @@
 #include "harness/exit.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
+#include "harness/os/status_line.h"
 #include "harness/os/version.h"
 #include "harness/shell/shell_words.h"
+
+#define WAIT_MS 5 /* between two looks at a command */
 
 /* The node's struct program is compiled under this name: eddy may have a node of the same name in it. */
 #define SYMBOL   "program_named_after_the_file"
@@ -176,12 +181,36 @@ quoted(struct build *b, const char *path)
 	return copy;
 }
 
+/* As system(3), but the status line goes on. */
+static int
+shell(const char *command)
+{
+	void (*before)(int) = signal(SIGINT, SIG_IGN);
+	pid_t pid = fork(), ended = pid;
+	int status = 0;
+
+	if (pid == 0) {
+		signal(SIGINT, SIG_DFL);
+		execl("/bin/sh", "sh", "-c", command, (char *)NULL);
+		_exit(127);
+	}
+	while (pid != -1 && (ended = waitpid(pid, &status, WNOHANG)) == 0) {
+		status_tick();
+		poll(NULL, 0, WAIT_MS);
+	}
+	signal(SIGINT, before);
+	return ended == -1 ? -1 : status;
+}
+
 /* Runs a command. If it fails, says `problem` of the source. */
 static int
 run(struct build *b, const char *command, const char *problem)
 {
-	int status = system(command);
+	int status;
 
+	status_set(STATUS_STEP, "building %s", b->source);
+	status = shell(command);
+	status_clear(STATUS_STEP);
 	if (status == -1)
 		return fail(EXIT_CRASH, "cannot start the compiler: %s", strerror(errno));
 	if (WIFSIGNALED(status) && WTERMSIG(status) == SIGINT)

@@ -378,6 +378,8 @@ why_failed(struct story *story, const struct evidence *evidence)
 {
 	bool has_anomaly = evidence_is_invalid(evidence, "workload") && !results_lack_transactions(evidence->results);
 
+	if (why_storm(story, evidence))
+		return true;
 	/* Other failures follow from these, so they come first. */
 	if (why_violation(story, evidence) || why_unsupported(story, evidence) || why_too_short(story, evidence))
 		return true;

@@ -45,6 +45,8 @@ why_fn why_register;  /* for check_linearizable(); why_register.h lets a workloa
 why_fn why_txn;       /* for Elle's checkers */
 why_fn why_txn_reply; /* a `wrong_reply`: for a txn_ok that does not repeat its request */
 why_fn why_pair;      /* for named errors whose :ops are two operations that contradict each other */
+/* For a run that a message storm has ended. Returns false if it is no such run. */
+bool why_storm(struct story *, const struct evidence *);
 /* For check_set_full(), or for the subject: follows an element that clients add and read by this protocol. */
 bool why_set(struct story *, const struct evidence *, const struct value *subject, const struct element_protocol *);
 

@@ -14,6 +14,7 @@
 #include "attempt.h"
 #include "folder.h"
 #include "harness/exit.h"
+#include "harness/os/status_line.h"
 #include "harness/search/in_child.h"
 #include "harness/search/minimise.h"
 #include "harness/search/swarm.h"
@@ -21,7 +22,7 @@
 #include "harness/value/random.h"
 
 #define SECRET_SEEDS UINT64_C(1000000000000) /* secret seeds are below this */
-#define WAIT_MS      1000
+#define WAIT_MS      200
 
 struct runs {
 	const struct submission *submission;
@@ -173,7 +174,6 @@ await_run(struct runs *runs, struct worker_pool *pool)
 		continue;
 	if (event == WORKERS_SIGNAL) {
 		workers_stop(pool);
-		raise(result.status);
 		exit(128 + result.status);
 	}
 	if (result.figures.workload_failed)
@@ -200,6 +200,7 @@ run_all(struct runs *runs, bool stops)
 	runs->passed = in_child_memory(size);
 	pool = workers_start(MIN(runs->submission->jobs, runs->count), try_run, runs);
 	for (int number = 0; number < wanted; number++) {
+		status_set(STATUS_STEP, "run %d of %d", number + 1, runs->count);
 		while (!ended[number]) {
 			while (given < wanted && workers_is_idle(pool))
 				workers_give(pool, (uint64_t)given++);
@@ -209,6 +210,7 @@ run_all(struct runs *runs, bool stops)
 		}
 	}
 	workers_stop(pool);
+	status_clear(STATUS_STEP);
 	in_child_free(runs->passed, size);
 }
 

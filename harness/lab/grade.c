@@ -12,6 +12,7 @@
 #include "confinement.h"
 #include "gradebook.h"
 #include "harness/exit.h"
+#include "harness/os/status_line.h"
 #include "harness/shell/process_pool.h"
 #include "harness/shell/shell_words.h"
 #include "intake.h"
@@ -126,8 +127,21 @@ collect(void *arg, struct job *job)
 	g->broke |= marks == NULL;
 	if (refusal == NULL)
 		json_object_update(marking->marks, marks);
+	status_erase();
 	conclude(g->s, marking, refusal);
+	fflush(stdout);
 	return false;
+}
+
+static void
+show_progress(void *arg)
+{
+	const struct grading *g = arg;
+	size_t done = 0;
+
+	for (size_t i = 0; i < g->pool.count; i++)
+		done += g->pool.jobs[i]->state == JOB_DONE;
+	status_set(STATUS_TASK, "%zu of %zu submissions marked", done, g->pool.count);
 }
 
 /* ---- before the marking ------------------------------------------------------------------ */
@@ -305,14 +319,18 @@ submission_grade(const struct submission *given)
 		err(EXIT_ARGUMENTS, "%s", given->folder);
 	begin(&roster, &s, given->folder);
 	/* A mere user can find the programs of other submissions that are being marked. */
-	g.pool = (struct pool){.capacity = confinement_is(&s, "user") ? 1 : s.jobs, .ended = collect, .arg = &g};
+	g.pool = (struct pool){
+	    .capacity = confinement_is(&s, "user") ? 1 : s.jobs, .ended = collect, .tick = show_progress, .arg = &g};
 	g.pool.jobs = arena_alloc(s.arena, roster.count * sizeof(struct job *));
 	for (size_t i = 0; i < roster.count; i++)
 		prepare(&g, &roster, &roster.students[i]);
 	folder_remove(folder_path(s.arena, s.out, EXPORT));
 	if (s.secret != NULL)
 		setenv(CONFINEMENT_SECRET, s.secret, 1);
-	if ((interrupt = pool_run(&g.pool)) != 0)
+	if ((interrupt = pool_run(&g.pool)) != 0) {
+		status_interrupted();
 		return 128 + interrupt;
+	}
+	status_clear(STATUS_TASK);
 	return finish(&g);
 }

@@ -6,6 +6,7 @@
 
 #include "folder.h"
 #include "harness/os/home.h"
+#include "harness/os/status_line.h"
 #include "harness/shell/process_pool.h"
 
 static bool
@@ -85,7 +86,9 @@ kit_run(const struct submission *s, const char *directory, const char *output, c
 	setenv("EDDY", s->eddy, 1);
 	setenv("EDDY_HEADERS", home_path(HOME_HEADERS), 1);
 	setenv("EDDY_LIBRARY", home_path(HOME_NODE_LIBRARY), 1);
+	status_set(STATUS_STEP, "building");
 	pool_run_one(&job);
+	status_clear(STATUS_STEP);
 	return job.status == 0;
 }
 

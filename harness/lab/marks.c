@@ -11,6 +11,7 @@
 #include "confinement.h"
 #include "folder.h"
 #include "harness/exit.h"
+#include "harness/os/status_line.h"
 #include "harness/outside/outside.h"
 #include "harness/report/junit.h"
 #include "harness/report/screen.h"
@@ -122,7 +123,10 @@ run_stage(const struct sheet *sheet, const struct submission *s, const struct st
 	int status;
 
 	*a = (struct attempt){.submission = &placed, .stage = stage, .fn = attempts[stage->task], .output = DETAILS};
+	status_set(STATUS_TASK, "%d point%s so far, now stage %d", sheet->points, sheet->points == 1 ? "" : "s",
+	    stage->number);
 	status = in_child_run(attempt_in_child, a, false);
+	status_clear(STATUS_TASK);
 	details = folder_text(s->arena, placed.out, DETAILS, &why);
 	row.details = printable(s->arena, details != NULL ? details : why, false);
 	if (status == EXIT_ARGUMENTS) {
@@ -205,7 +209,9 @@ find_cause(const struct submission *s)
 	const char *why, *text;
 
 	fflush(stdout);
+	status_set(STATUS_TASK, "stage %d has failed", a.stage->number);
 	in_child_run(attempt_in_child, &a, false);
+	status_clear(STATUS_TASK);
 	text = folder_text(s->arena, s->out, CAUSE, &why);
 	return text != NULL ? printable(s->arena, text, false) : "";
 }

@@ -148,6 +148,10 @@ print_search(const struct marking *m, const struct trial *trial, const struct tr
 	else if (run->results != NULL && run->status == 0)
 		printf("nothing found in %" PRId64 " run%s\n", summary_number(run, "runs"),
 		    summary_number(run, "runs") == 1 ? "" : "s");
+	else if (run->results != NULL && summary_number(run, "runs") == 0)
+		puts("no run has finished in time. --search gives it more.");
+	else if (run->results != NULL && summary_number(run, "cut_short") > 0)
+		printf("no result, since runs had too many messages; see %s/output.txt\n", run->folder);
 	else
 		printf("no result; see %s/output.txt\n", run->folder);
 	if (m->entrant->submission->verbose)
@@ -259,10 +263,10 @@ mark_several(struct marking *m, const struct challenge *const *chosen)
 		const struct challenge *challenge = chosen[count];
 		struct mark mark;
 
-		printf("%-3s %-32s ", challenge->name, challenge->title);
 		fflush(stdout);
 		if (broken != NULL && broken->probe == challenge->probe) {
-			printf("not tried, since %s fails\n", broken->name);
+			printf(
+			    "%-3s %-32s not tried, since %s fails\n", challenge->name, challenge->title, broken->name);
 			junit_add(
 			    &m->junit, &(struct junit_case){.group = TRACK_NAME,
 					   .name = arena_printf(m->arena, "%s %s", challenge->name, challenge->title),
@@ -272,6 +276,7 @@ mark_several(struct marking *m, const struct challenge *const *chosen)
 		mark = mark_challenge(m, challenge);
 		passed += mark.why == NULL;
 		broken = mark.valid ? NULL : challenge;
+		printf("%-3s %-32s ", challenge->name, challenge->title);
 		printf("%s%s\n", mark.why == NULL ? "passed" : "not passed: ", mark.why == NULL ? "" : mark.why);
 		if (mark.runs[mark.count - 1].not_simulated != NULL)
 			printf("    It ran in real time, since %s.\n", mark.runs[mark.count - 1].not_simulated);

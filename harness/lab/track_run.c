@@ -7,6 +7,7 @@
 #include "folder.h"
 #include "harness/cases/case_run.h"
 #include "harness/exit.h"
+#include "harness/os/status_line.h"
 #include "harness/run/store.h"
 #include "harness/shell/process_pool.h"
 #include "harness/value/random.h"
@@ -92,7 +93,10 @@ execute(const struct submission *s, const struct shell_words *words, const char 
 		shell_words_add(&all, *own);
 	attempt_add(&all, words->items + 2);
 	folder_create(folder, 0777);
+	job.is_watched = true;
+	status_set(STATUS_TASK, "%s", strrchr(folder, '/') + 1);
 	pool_run_one(&job);
+	status_clear(STATUS_TASK);
 	run.status = job.status;
 	run.timed_out = job.timed_out;
 	if ((run.output = folder_text(s->arena, folder, OUTPUT, &why)) == NULL)

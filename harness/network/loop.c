@@ -23,6 +23,7 @@
 #define SLOT_BITS       22
 #define LOOP_EVENTS_MAX ((size_t)1 << SLOT_BITS) /* pending at once; beyond that eddy exits with a message */
 #define ROUNDS_MAX      3                        /* of due events, before descriptors are looked at again */
+#define POLL_EVENTS     32                       /* between two calls of the function of loop_poll() */
 
 /* The keys are in the heap itself, so that sorting reads no other memory. */
 struct entry {
@@ -51,6 +52,9 @@ struct loop {
 	int64_t epoch; /* on CLOCK_MONOTONIC */
 	uint64_t sequence, hash;
 	FILE *trace; /* NULL: no trace is written */
+
+	loop_fn *poll; /* may be NULL */
+	void *poll_arg;
 
 	struct entry *heap;
 	size_t count;
@@ -326,9 +330,11 @@ loop_due(const struct loop *loop)
 static void
 run_virtual(struct loop *loop)
 {
-	while (loop->count > 0 && !loop->stopped) {
+	for (unsigned events = 1; loop->count > 0 && !loop->stopped; events++) {
 		loop->now = loop->heap[0].time;
 		run_first(loop);
+		if (events % POLL_EVENTS == 0 && loop->poll != NULL && !loop->stopped)
+			loop->poll(loop->poll_arg);
 	}
 }
 
@@ -387,6 +393,13 @@ loop_run_until(struct loop *loop, int64_t time_ns)
 		loop->now = loop->heap[0].time;
 		run_first(loop);
 	}
+}
+
+void
+loop_poll(struct loop *loop, loop_fn *fn, void *arg)
+{
+	loop->poll = fn;
+	loop->poll_arg = arg;
 }
 
 void

@@ -56,6 +56,11 @@ void loop_unwatch(struct loop *, int fd);
  */
 void loop_run(struct loop *);
 void loop_stop(struct loop *);
+/*
+ * Virtual clock only: calls fn(arg) after every few events. That is no event, so it changes nothing in a simulation,
+ * unless it stops the loop.
+ */
+void loop_poll(struct loop *, loop_fn *, void *arg);
 /* Virtual clock only: runs all events that are due up to and including that time, unless loop_stop() is called. */
 void loop_run_until(struct loop *, int64_t time_ns);
 /* When the first pending event is due; INT64_MAX if there is none. */

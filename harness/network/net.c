@@ -89,6 +89,8 @@ packet_forget(struct endpoint *dest, struct packet *packet)
 
 	dest->bytes -= size;
 	dest->net->bytes -= size;
+	if (packet->cascade != NULL)
+		storm_forget(dest->net, packet);
 	packet_free(&dest->net->pool, packet);
 }
 
@@ -178,7 +180,7 @@ deliver_taken(struct endpoint *dest, int64_t now)
 	uint64_t registered = dest->registered;
 	bool accepted;
 
-	if (dest->paused || dest->suspended)
+	if (dest->paused || dest->suspended || dest->net->frozen)
 		return false;
 	if (!dest->blocked)
 		tell(dest->net, now, HAPPENS_RECEIVE, packet, dest, NULL);
@@ -187,7 +189,10 @@ deliver_taken(struct endpoint *dest, int64_t now)
 	dest->taken = NULL;
 	dest->blocked = false;
 	dest->delivering = true;
+	dest->net->cause = packet;
+	dest->net->handler = dest;
 	accepted = dest->deliver(dest->arg, &envelope);
+	dest->net->cause = NULL;
 	if (dest->deliver == NULL || dest->registered != registered) {
 		packet_forget(dest, packet);
 		return false;
@@ -401,6 +406,8 @@ net_send(struct net *net, const char *src, const char *dest, const char *body, s
 	now = loop_now(net->loop);
 	packet = packet_make(net, now, from, to, body, length);
 	packet_sent(to, packet, now);
+	if (net->storms != NULL)
+		storm_sent(packet, to);
 	if (fault == NET_EARLY)
 		packet_push(&to->late, packet);
 	else if (net->holds && packet->between_servers)

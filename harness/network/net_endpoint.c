@@ -221,6 +221,7 @@ net_free(struct net *net)
 	free(net->held);
 	RB_FOREACH_SAFE (endpoint, endpoint_tree, &net->endpoints, next)
 		endpoint_free(net, endpoint);
+	storm_free(net->storms);
 	packet_pool_free(&net->pool);
 	message_log_free(&net->message_log);
 	invariants_free(&net->invariants);
@@ -228,6 +229,13 @@ net_free(struct net *net)
 }
 
 /* ---- over all endpoints -------------------------------------------------------- */
+
+struct endpoint *
+net_next_endpoint(struct net *net, struct endpoint *endpoint)
+{
+	return endpoint == NULL ? RB_MIN(endpoint_tree, &net->endpoints)
+				: RB_NEXT(endpoint_tree, &net->endpoints, endpoint);
+}
 
 void
 net_heal(struct net *net)

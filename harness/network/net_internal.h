@@ -2,7 +2,7 @@
  * What the parts of the network share. net.c sends and delivers, net_endpoint.c keeps the
  * addresses, net_fault.c applies partitions, loss, duplicates and delays, net_intercept.c takes
  * back messages that are under way, net_down.c keeps messages for nodes that are down, and
- * net_hold.c keeps them for the controlled scheduler.
+ * net_hold.c keeps them for the controlled scheduler. storm.c follows what causes what.
  */
 #ifndef NET_INTERNAL_H
 #define NET_INTERNAL_H
@@ -51,6 +51,8 @@ struct endpoint {
 	bool is_client, is_node; /* neither: a service */
 	struct beginning src, dest;
 	int64_t departure; /* of its last message; see net_transit() */
+
+	int64_t last_addressed; /* the id of the last message to it; only while storms are watched for */
 
 	RB_ENTRY(endpoint) entry;
 	uint64_t hash;   /* of the id */
@@ -115,6 +117,11 @@ struct net {
 	void *stored_arg;
 	struct net_watcher watcher; /* all NULL: there is none */
 
+	struct storm_watch *storms; /* NULL: nobody watches for them */
+	struct packet *cause;       /* the message that is being handled; NULL: none */
+	struct endpoint *handler;   /* its receiver */
+	bool frozen;                /* by storm_freeze() */
+
 	bool holds;
 	struct held *held; /* in the order of sending, except for delayed ones */
 	size_t held_count, held_capacity;
@@ -126,6 +133,9 @@ struct net {
 struct endpoint *net_lookup(struct net *, const char *id);
 /* The same, but creates it if needed. */
 struct endpoint *net_endpoint(struct net *, const char *id);
+
+/* The endpoint after this one in the order of ids, or the first after NULL. */
+struct endpoint *net_next_endpoint(struct net *, struct endpoint *);
 
 /* ---- net.c --------------------------------------------------------------- */
 
@@ -169,5 +179,14 @@ void down_take_queue(struct endpoint *dest);
 
 /* Keeps a message until the controlled scheduler picks it. */
 void packet_hold(struct endpoint *dest, struct packet *);
+
+/* ---- storm.c --------------------------------------------------------------- */
+
+/* Takes note of a new message, while storms are watched for. */
+void storm_sent(struct packet *, struct endpoint *dest);
+/* Takes note that a message of a cascade is no longer under way. */
+void storm_forget(struct net *, const struct packet *);
+/* Frees the watch, after all messages. NULL is allowed. */
+void storm_free(struct storm_watch *);
 
 #endif

@@ -71,6 +71,8 @@ packet_new(struct packet_pool *pool, const struct beginning *src, const struct b
 	size_t head = src->length + dest->length;
 	struct packet *packet = take_memory(pool, head + length + 1);
 
+	packet->cascade = NULL;
+	packet->repeats = 0;
 	packet->body = head;
 	packet->length = head + length + 1;
 	memcpy(packet->text, src->text, src->length);
@@ -85,7 +87,10 @@ packet_copy(struct packet_pool *pool, const struct packet *packet)
 {
 	struct packet *copy = take_memory(pool, packet->length);
 
-	return memcpy(copy, packet, sizeof(*packet) + packet->length);
+	memcpy(copy, packet, sizeof(*packet) + packet->length);
+	copy->cascade = NULL;
+	copy->repeats = 0;
+	return copy;
 }
 
 /* ---- the queue ----------------------------------------------------------- */

@@ -9,6 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+struct cascade;
 struct endpoint;
 
 struct packet {
@@ -17,11 +18,13 @@ struct packet {
 		struct endpoint *src;
 		struct packet *next; /* while it is in a pool */
 	};
-	size_t body;          /* where the body begins in the text; it ends one byte before the text does */
-	size_t length;        /* of the text */
-	bool between_servers; /* neither end is a client */
-	bool untrue;          /* the fault `lie` has made it up */
-	char text[];          /* the message without its id: "src":..,"dest":..,"body":..} */
+	size_t body;             /* where the body begins in the text; it ends one byte before the text does */
+	size_t length;           /* of the text */
+	struct cascade *cascade; /* that it belongs to (storm.h); NULL: nothing has caused it, or followed from it */
+	uint32_t repeats;        /* how many repeats in a row end with it */
+	bool between_servers;    /* neither end is a client */
+	bool untrue;             /* the fault `lie` has made it up */
+	char text[];             /* the message without its id: "src":..,"dest":..,"body":..} */
 };
 
 /* A prepared part of a message: "src":.., for its sender, or "dest":..,"body": for its receiver. */
@@ -51,7 +54,7 @@ struct packet_pool {
  */
 struct packet *packet_new(
     struct packet_pool *, const struct beginning *src, const struct beginning *dest, const char *body, size_t length);
-/* A copy with the same id and deadline; free it with packet_free(), too. */
+/* A copy with the same id and deadline, but of no cascade; free it with packet_free(), too. */
 struct packet *packet_copy(struct packet_pool *, const struct packet *);
 void packet_free(struct packet_pool *, struct packet *);
 /* Frees the pool's memory. Packets in use are not touched. */

@@ -621,7 +621,7 @@ const struct flag flags[] = {
     {"seed", 0, IN_RUN, "N", parse_seed, 0, 0, 0, "the seed of all randomness [1 in sim, random in test]"},
     {"seeds", 0, IN_SIM, "A..B", parse_seeds, 0, 0, 0, "a sweep: run all these seeds, and stop at the first failure"},
     {"time-budget", 0, IN_SIM, "SECONDS", parse_number, AT(time_budget_s), 0, SECONDS_MAX,
-	"a sweep or search ends after this much real time"},
+	"a run, sweep or search ends after this much real time"},
     {"swarm", 0, IN_SIM, NULL, parse_bool, AT(swarm), 0, 0,
 	"each seed picks the flags that you leave out: cluster size, latency, rate, and faults that the node must "
 	"tolerate"},
@@ -632,7 +632,7 @@ const struct flag flags[] = {
 	"write the result of a sweep as JSON: seeds, runs, messages, failures, first failing seed"},
     {"junit", 0, IN_RUN, "FILE", parse_text, AT(junit), 0, 0, "write the outcome as JUnit's XML, for CI"},
     {"message-budget", 0, IN_SIM, "N", parse_integer, AT(test.schedule.message_budget), 1, NUMBERS,
-	"end the main phase after N delivered messages"},
+	"end the main phase after N delivered messages; cut the run short after 100 times as many, at least 100000"},
     {"minimise", 0, IN_SIM, NULL, parse_bool, AT(minimise), 0, 0,
 	"shrink a failing run as far as possible, and write it to a scenario file"},
     {"minimise-budget", 0, IN_SIM, "SECONDS", parse_minimise_budget, AT(minimise_s), 0, SECONDS_MAX,

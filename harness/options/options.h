@@ -58,7 +58,7 @@ struct options {
 	uint64_t last_seed;
 	bool swarm;           /* each seed also draws the options that were not given (swarm.h) */
 	int tempo;            /* a swarm stretches its times by this factor (tempo.h); 0: it was not measured */
-	double time_budget_s; /* a sweep or search starts no new run after this much real time; 0: no limit */
+	double time_budget_s; /* for all runs of the command, in real time (budget.h); 0: no limit */
 	const char *summary;  /* a sweep's figures go into this file, as JSON; NULL: nowhere */
 	int64_t jobs;         /* seeds that run at a time; 0: one for each processor */
 	int64_t failures;     /* a sweep stops after this many failing seeds */

@@ -48,7 +48,8 @@ open_messages(const struct run *run, const struct test_options *options)
 	    run->mishap.ending.kind != ENDING_SIGNALLED)
 		return NULL;
 	if (run->store_path.length == 0)
-		return server_is_simulated(&options->cluster.node) && run->net.all.sent <= TRACE_MESSAGES_MAX
+		return server_is_simulated(&options->cluster.node) && run->net.all.sent <= TRACE_MESSAGES_MAX &&
+			       run->cut == CUT_NONE && run->storm == NULL
 			   ? run_again(options, run->hash)
 			   : NULL;
 	buffer_printf(&path, "%.*s/messages.jsonl", (int)run->store_path.length, run->store_path.bytes);

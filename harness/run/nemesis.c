@@ -65,6 +65,15 @@ nemesis_describe(const struct nemesis *nemesis, struct buffer *text)
 	}
 }
 
+int64_t
+nemesis_calm_for(const struct nemesis *nemesis, int64_t now)
+{
+	for (int kind = 0; kind < FAULT_KINDS; kind++)
+		if (nemesis->streams[kind].event != NULL)
+			return 0;
+	return nemesis->done.count > 0 ? now - nemesis->changed : INT64_MAX;
+}
+
 /* ---- events -------------------------------------------------------------- */
 
 /* Applies an event, and writes it to the history. */
@@ -77,6 +86,8 @@ perform(struct nemesis *nemesis, const struct fault_event *event, int64_t now)
 
 	note(nemesis->history, now, f, fault_intent(event, arena));
 	note(nemesis->history, now, f, fault_apply(&nemesis->world, event, arena));
+	if (event->start || nemesis->streams[event->kind].event != NULL)
+		nemesis->changed = now;
 	nemesis->streams[event->kind].event = event->start ? event : NULL;
 }
 

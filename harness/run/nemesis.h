@@ -38,6 +38,7 @@ struct nemesis {
 	int64_t gap_ns;   /* gaps are uniform in [0, gap_ns) */
 	bool long_kills;
 	int64_t quiet_until; /* no fault begins before this time, which is the end of a long kill */
+	int64_t changed;     /* when a fault last began or ended */
 	bool *liars;         /* by node: whether it lies at any time of the run */
 	struct {
 		struct random random;
@@ -81,6 +82,8 @@ void nemesis_tell_stored(struct nemesis *, int64_t now);
  */
 int nemesis_honest(const struct nemesis *, int node);
 
+/* Returns for how long no fault has been in force at the time `now`; 0 while one is. */
+int64_t nemesis_calm_for(const struct nemesis *, int64_t now);
 /* Appends the current faults, "partition majority, kill one". */
 void nemesis_describe(const struct nemesis *, struct buffer *);
 

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "budget.h"
 #include "controlled_scheduler.h"
 #include "generator.h"
 #include "harness/cluster/cluster.h"
@@ -25,6 +26,8 @@
 #include "nemesis.h"
 #include "progress.h"
 #include "store.h"
+#include "storm_probe.h"
+#include "storm_result.h"
 #include "workload.h"
 
 /* How many violations of the protocol are announced at once. */
@@ -44,9 +47,12 @@ struct test {
 	struct clients clients;
 	struct cluster_options cluster_options;
 	struct misses misses;
-	struct run *aside; /* gets what happens in an inspection that is off the record; NULL: there is none */
-	bool ended;        /* early, by a crash or a broken claim */
-	bool abandoned;    /* the scheduler has abandoned the run: there is no verdict */
+	struct run *aside;   /* gets what happens in an inspection that is off the record; NULL: there is none */
+	const char *why_cut; /* how a budget has cut it short */
+	const char *warning; /* of a storm in real time; NULL: there is none */
+	bool ended;          /* early: by a crash, a broken claim, a storm, a budget or a signal */
+	bool probing;        /* the history is complete, and storm_probe() is at work */
+	bool abandoned;      /* the scheduler has abandoned the run: there is no verdict */
 };
 
 /* ---- failures ------------------------------------------------------------------- */
@@ -86,10 +92,17 @@ give_up(struct test *test, const char *why)
 }
 
 static void
+end_early(struct test *test)
+{
+	test->ended = true;
+	loop_stop(test->loop);
+}
+
+static void
 crash(struct test *test)
 {
-	test->ended = test->run->crashed = true;
-	loop_stop(test->loop);
+	test->run->crashed = true;
+	end_early(test);
 }
 
 static void
@@ -110,6 +123,8 @@ on_died(void *arg, struct server *server, const char *how)
 {
 	struct test *test = arg;
 
+	if (test->probing)
+		return;
 	buffer_printf(&test->run->report, "node %s ended before the test did: %s\n", server_id(server), how);
 	server_tail(server, &test->run->report);
 	keep_mishap(test, server_ending(server), server_id(server), server, how);
@@ -136,6 +151,8 @@ on_breach(void *arg, struct server *server, const struct breach *breach)
 	struct test *test = arg;
 	struct breach told = *breach;
 
+	if (test->probing)
+		return;
 	if (test->options->as_maelstrom && breach->cuts_off) {
 		server_cut_off(server);
 		told.cause = arena_printf(&test->run->history.arena,
@@ -163,7 +180,7 @@ on_leak(void *arg, const struct server *server, const char *path)
 static void
 note_leak(struct run *run)
 {
-	if (run->leak == NULL || run->signal != 0 || run_exit_status(run) == 0)
+	if (run->leak == NULL || run->signal != 0 || run->cut != CUT_NONE || run_exit_status(run) == 0)
 		return;
 	buffer_printf(&run->report, "%s\nthe run has failed, but that may be the only reason\n", run->leak);
 	run->crashed = true;
@@ -223,7 +240,7 @@ on_claim(void *arg, struct server *server, const char *text, size_t length)
 	    .warning = true};
 	struct test *test = arg;
 
-	if (is_liar(test, server) || test->options->as_maelstrom)
+	if (is_liar(test, server) || test->options->as_maelstrom || test->probing)
 		return;
 	loop_trace(test->loop, "claim   %s  %.*s", server_id(server), (int)length, text);
 	keep_remark(test, REMARK_CLAIM, server, text, length);
@@ -234,8 +251,7 @@ on_claim(void *arg, struct server *server, const char *text, size_t length)
 		on_breach(test, server, &malformed);
 		return;
 	case CLAIM_BROKEN:
-		test->ended = true;
-		loop_stop(test->loop);
+		end_early(test);
 	}
 }
 
@@ -306,6 +322,83 @@ files_path(void *arg, const char *node, struct buffer *path)
 	buffer_printf(path, "%s/node-files/%s", store_path(((struct test *)arg)->store), node);
 }
 
+/* ---- storms and budgets ------------------------------------------------------------ */
+
+static int64_t
+calm_for(void *arg)
+{
+	const struct test *test = arg;
+
+	return test->generator != NULL ? nemesis_calm_for(generator_nemesis(test->generator), elapsed(test)) : 0;
+}
+
+static void
+on_storm(void *arg, const struct storm *storm)
+{
+	struct test *test = arg;
+
+	if (test->ended)
+		return;
+	test->run->storm = storm_result(&test->run->history.arena, storm, generator_progress(test->generator)->started);
+	end_early(test);
+}
+
+/* What happens after the last operation is no part of the test, and is not counted or logged. */
+static void
+probe_for_storm(struct test *test)
+{
+	struct storm storm;
+
+	if (test->ended || test->generator == NULL || interrupt_signal() != 0 || !storm_is_possible(test->net))
+		return;
+	net_message_log(test->net, NULL);
+	test->probing = true;
+	if (storm_probe(test->loop, test->net, test->options, &storm))
+		test->warning = storm_warning(&test->run->history.arena, &storm);
+}
+
+static void
+cut_short(struct test *test, enum run_cut cut)
+{
+	struct buffer text = {0};
+
+	if (cut == CUT_TIME)
+		buffer_append_string(&text, "--time-budget cut the run short ");
+	else
+		buffer_printf(&text,
+		    "the limit of %" PRIu64 " messages that follows from --message-budget cut the run short ",
+		    budget_message_limit(&test->options->schedule));
+	progress_describe(test->progress, &text);
+	test->why_cut = arena_copy(&test->run->history.arena, text.bytes, text.length);
+	test->run->cut = cut;
+	buffer_free(&text);
+	end_early(test);
+}
+
+static void
+note_interrupt(struct test *test, int signal)
+{
+	if ((test->run->signal = signal) == 0)
+		return;
+	buffer_append_string(&test->run->report, "the run was interrupted ");
+	progress_describe(test->progress, &test->run->report);
+	buffer_append_char(&test->run->report, '\n');
+}
+
+static void
+on_poll(void *arg)
+{
+	struct test *test = arg;
+
+	if (interrupt_of_run() != 0)
+		end_early(test);
+	else if (net_stats(test->net)->all.received >= budget_message_limit(&test->options->schedule))
+		cut_short(test, CUT_MESSAGES);
+	else if (budget_time_left() < 0)
+		cut_short(test, CUT_TIME);
+	progress_show(test->progress);
+}
+
 /* ---- phases ---------------------------------------------------------------------- */
 
 static void
@@ -331,6 +424,7 @@ on_ready(void *arg)
 	net_message_log_begin(test->net, test->run->remarks.origin);
 	loop_trace(test->loop, "clock   operations begin: histories, explanations and scenarios count from here");
 	progress_generator(test->progress, test->generator);
+	storm_begin(test->net);
 	jepsen_log_operations_begin(test->log, generator_progress(test->generator));
 	if (!loop_is_virtual(test->loop))
 		test->placement = placement_begin(test->loop);
@@ -391,6 +485,7 @@ run_loop(struct test *test)
 		return;
 	}
 	advise(test->options, &again, &sanitized);
+	loop_poll(test->loop, on_poll, test);
 	watchdog_begin(
 	    test->loop, WATCHDOG_S * 1000, &(struct watchdog_advice){buffer_string(&again), buffer_string(&sanitized)});
 	loop_run(test->loop);
@@ -415,7 +510,7 @@ inspect_off_record(struct test *test)
 {
 	struct run *run = test->run, *aside;
 
-	if (test->options->check.strict || test->generator == NULL || test->ended ||
+	if (test->options->check.strict || test->generator == NULL || test->ended || test->probing ||
 	    !inspection_is_wanted(test->options))
 		return;
 	run->net = *net_stats(test->net);
@@ -509,8 +604,12 @@ run_phases(struct test *test)
 
 	if (real)
 		interrupt_begin(test->loop);
+	else
+		interrupt_catch(true);
 	test->progress = progress_start(test->loop, test->net, o);
 	announce_run(test);
+	if (o->scheduler == NULL)
+		storm_watch(test->net, o->cluster.node_count, &(struct storm_events){calm_for, on_storm, test});
 	prepare_cluster(test, &setup);
 	test->cluster =
 	    cluster_start(&test->clients, &test->cluster_options, &setup, o->seed, &test->run->history.arena, &events);
@@ -518,6 +617,10 @@ run_phases(struct test *test)
 	inspect_strictly(test);
 	placement_end(test->placement);
 	test->run->duration_ns = loop_now(test->loop);
+	test->run->net = *net_stats(test->net);
+	if (real)
+		probe_for_storm(test);
+	storm_end(test->net);
 	test->run->disks = cluster_disk_use(test->cluster);
 	test->run->threaded = has_threads(test);
 	test->run->raced = o->cluster.node.races != RACES_NONE;
@@ -530,9 +633,34 @@ run_phases(struct test *test)
 	inspect_off_record(test);
 	cluster_stop(test->cluster);
 	jepsen_log_teardown(test->log);
-	if (real) {
+	if (real)
 		interrupt_end(test->loop);
-		test->run->signal = interrupt_signal();
+	else
+		interrupt_catch(false);
+	note_interrupt(test, interrupt_of_run());
+}
+
+static void
+judge(struct test *test)
+{
+	struct run *run = test->run;
+	struct arena *arena = &run->history.arena;
+
+	if (run->crashed || run->signal != 0)
+		return;
+	if (run->claims.broken != NULL) {
+		run->storm = NULL;
+		run_check_claims(run);
+	} else if (run->storm != NULL) {
+		run_check_ended(run, "storm", run->storm);
+	} else if (run->cut != CUT_NONE) {
+		run_check_ended(run, "budget", check_failed(arena, "%s", test->why_cut));
+	} else if (!test->abandoned) {
+		progress_checking(test->progress);
+		run_check(run, test->options, generator_liveness(test->generator, arena));
+		run_check_further(run, test->options, &test->misses);
+		if (test->warning != NULL)
+			run_warn(run, test->warning);
 	}
 }
 
@@ -594,15 +722,11 @@ run_test(struct run *run, const struct test_options *options)
 	net_log(test.net, options->log_net_send, options->log_net_recv);
 	if (open_store(&test)) {
 		run_phases(&test);
-		if (test.aside == NULL) {
+		if (test.aside == NULL && !test.probing)
 			run->net = *net_stats(test.net);
+		if (test.aside == NULL)
 			run->hash = loop_hash(test.loop);
-		}
-		if (!run->crashed && run->signal == 0 && run->claims.broken != NULL)
-			run_check_claims(run);
-		else if (!run->crashed && run->signal == 0 && !test.abandoned)
-			run_check(run, options, generator_liveness(test.generator, &run->history.arena));
-		run_check_further(run, options, &test.misses);
+		judge(&test);
 		note_workload_failure(&test);
 		note_leak(run);
 		progress_say(test.progress, "%s",

@@ -27,6 +27,9 @@ struct mishap {
 	struct remains remains; /* of the node */
 };
 
+/* The budget that has cut a simulation short (budget.h). */
+enum run_cut { CUT_NONE, CUT_TIME, CUT_MESSAGES };
+
 /* The outcome of a run. */
 struct run {
 	struct history history;
@@ -34,15 +37,17 @@ struct run {
 	const struct value *results;     /* in the history's arena; NULL if the run crashed or was interrupted */
 	const struct workload *workload; /* whose checker has judged it; NULL: none has */
 	enum verdict verdict;
-	bool crashed;             /* Maelstrom would exit with status 255 here, without results */
-	bool workload_failed;     /* it has crashed since the workload broke down: no node is to blame */
-	const char *leak;         /* one line on data that an earlier run has left to this one; NULL: there is none */
-	int signal;               /* the signal that interrupted the run; 0: none */
-	struct buffer report;     /* text for people: why the run crashed, and which nodes never answered */
-	struct mishap mishap;     /* in the history's arena */
-	struct protocol protocol; /* the nodes' violations of the protocol */
-	struct claims claims;     /* a broken one has ended the run: the results have nothing else */
-	uint64_t late;            /* replies to closed clients that were excused, since faults may stall nodes */
+	bool crashed;              /* Maelstrom would exit with status 255 here, without results */
+	bool workload_failed;      /* it has crashed since the workload broke down: no node is to blame */
+	const char *leak;          /* one line on data that an earlier run has left to this one; NULL: there is none */
+	int signal;                /* the signal that interrupted the run; 0: none */
+	struct buffer report;      /* text for people: why the run crashed, and which nodes never answered */
+	struct mishap mishap;      /* in the history's arena */
+	struct protocol protocol;  /* the nodes' violations of the protocol */
+	struct claims claims;      /* a broken one has ended the run: the results have nothing else */
+	const struct value *storm; /* a message storm has ended the run: the same holds; NULL: none has */
+	enum run_cut cut;          /* the same again, and the verdict is unknown */
+	uint64_t late;             /* replies to closed clients that were excused, since faults may stall nodes */
 	const struct fault_event *faults; /* what the nemesis did, in the history's arena: can be replayed as a list */
 	size_t fault_count;
 	size_t final_from;             /* index in the history where the final phase begins; SIZE_MAX: there was none */
@@ -85,5 +90,9 @@ void run_check_claims(struct run *);
  * warning if a valid run has time-outs that no fault explains. Does nothing to a run that run_check() has not judged.
  */
 void run_check_further(struct run *, const struct test_options *, const struct misses *);
+/* The same for a run that was ended for another reason: `part` has it, with the verdict, and is put under the key. */
+void run_check_ended(struct run *, const char *key, const struct value *part);
+/* Adds a warning to the results, where results_warning() finds it. */
+void run_warn(struct run *, const char *warning);
 
 #endif

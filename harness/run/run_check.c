@@ -98,14 +98,13 @@ run_check(struct run *run, const struct test_options *test, const struct value *
 }
 
 void
-run_check_claims(struct run *run)
+run_check_ended(struct run *run, const char *key, const struct value *part)
 {
 	struct arena *arena = &run->history.arena;
 	struct value *all = value_collection(arena, VALUE_MAP);
 
-	run->verdict = VERDICT_INVALID;
-	claims_describe(&run->claims, &run->report);
-	value_put_keyword(arena, all, "claims", claims_result(&run->claims, arena));
+	run->verdict = run->protocol.errors > 0 ? VERDICT_INVALID : verdict_of(part);
+	value_put_keyword(arena, all, key, part);
 	value_put_keyword(arena, all, "protocol", protocol_result(&run->protocol));
 	value_put_keyword(arena, all, "valid?", verdict_value(run->verdict));
 	run->results = all;
@@ -138,4 +137,20 @@ run_check_further(struct run *run, const struct test_options *test, const struct
 	if (run->verdict == VERDICT_VALID &&
 	    (silence = silence_warning(arena, &run->history, &options, test->cluster.nodes)) != NULL)
 		replace_workload_result(run, check_warn_first(arena, value_get(run->results, "workload"), silence));
+}
+
+void
+run_check_claims(struct run *run)
+{
+	claims_describe(&run->claims, &run->report);
+	run_check_ended(run, "claims", claims_result(&run->claims, &run->history.arena));
+}
+
+void
+run_warn(struct run *run, const char *warning)
+{
+	struct arena *arena = &run->history.arena;
+
+	run->results = check_with(
+	    arena, run->results, "workload", check_warn(arena, value_get(run->results, "workload"), warning));
 }

@@ -71,5 +71,5 @@ brief_report(const struct options *options, const struct run *run)
 		return false;
 	if (run->store_path.length > 0)
 		return print_stored(run, &options->test);
-	return options->test.store == NULL && print_repeated(options, run);
+	return options->test.store == NULL && run->cut == CUT_NONE && print_repeated(options, run);
 }

@@ -48,8 +48,9 @@ outcome() {
 		sub(/^(first )?failing seed /, "") && sub(/; again with:/, "") { failing[++count] = $0 }
 		# In this chunk a kind of operation never succeeded. Its first seed stands for it.
 		sub(/^to see one run:/, "") { failing[++count] = substr(range, 1, index(range, ".") - 1) $0 }
+		/^[0-9]+ runs? ha(s|ve) no verdict; / { cut = 1 }
 		END {
-			if (index(end, "seeds " range ": ") != 1 || end !~ (count > 0 ? " not valid$" : " all valid$"))
+			if (cut || index(end, "seeds " range ": ") != 1 || end !~ (count > 0 ? " not valid$" : " all valid$"))
 				exit 1
 			for (i = 1; i <= count; i++)
 				print "failing", failing[i]

@@ -6,6 +6,7 @@
 
 #include "fault_words.h"
 #include "harness/explain/story.h"
+#include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
 #include "rerun.h"
 
@@ -288,6 +289,7 @@ experiment_cause(
 	    .arena = arena, .scenario = scenario, .failure = failure, .rerun = rerun_new(&error), .screen = screen};
 	const char *cause = NULL;
 
+	status_set(STATUS_STEP, "finding out which faults matter");
 	if (e.rerun != NULL && failure[0] != '\0' && observe(&e)) {
 		if (scenario->choices.count > 0)
 			blame_choices(&e);
@@ -298,6 +300,7 @@ experiment_cause(
 		blame_power(&e);
 		cause = arena_copy(arena, e.text.bytes, e.text.length);
 	}
+	status_clear(STATUS_STEP);
 	rerun_free(e.rerun);
 	trace_free(&e.trace);
 	buffer_free(&e.text);

@@ -4,11 +4,14 @@
  * happen. The next path takes another choice in the last state that has one.
  */
 #include "explore.h"
+#include "harness/cluster/interrupt.h"
 #include "harness/exit.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
 #include "harness/report/tried.h"
 #include "harness/run/generator.h"
@@ -35,6 +38,7 @@ struct frame {
 };
 
 struct explorer {
+	bool is_stopped; /* a signal or the time budget has cut a path short */
 	const struct options *options;
 	struct explored *explored; /* shared with the parent process, which waits for the search */
 	struct visited visited;
@@ -290,16 +294,25 @@ run_path(struct explorer *x)
 
 	one.test.scheduler = &scheduler;
 	run_test(&run, &one.test);
+	if (run.cut == CUT_TIME || run.signal != 0) {
+		x->is_stopped = true;
+		run_free(&run);
+		return false;
+	}
 	status = run_exit_status(&run);
 	if (!x->explored->has_success)
 		x->explored->has_success = tried_of_run(&run, one.test.workload).successes > 0;
 	x->explored->workload_failed = run.workload_failed;
-	if (run.workload_failed)
+	if (run.workload_failed) {
+		status_erase();
 		fprintf(stderr, "eddy: %s\n", workload_failure(one.test.workload));
+	}
 	run_free(&run);
 	x->explored->runs++;
 	x->explored->states = x->visited.count;
 	x->explored->status = status;
+	status_set(
+	    STATUS_STEP, "exploring: %" PRIu64 " states, %" PRIu64 " paths", x->explored->states, x->explored->runs);
 	x->explored->unknown += status == verdict_exit_status(VERDICT_UNKNOWN);
 	return status == verdict_exit_status(VERDICT_INVALID) || status == EXIT_CRASH;
 }
@@ -309,7 +322,7 @@ is_at_limit(const struct explorer *x)
 {
 	double budget = x->options->time_budget_s;
 
-	return x->visited.count >= (uint64_t)x->options->explore.states ||
+	return x->is_stopped || x->visited.count >= (uint64_t)x->options->explore.states ||
 	       (budget > 0 && stopwatch_seconds() - x->started >= budget);
 }
 
@@ -375,7 +388,10 @@ explore(struct explored *explored, const struct options *options)
 	x->explored = shared;
 	x->started = stopwatch_seconds();
 	shared->end = EXPLORE_LIMIT;
+	interrupt_catch(true);
 	status = in_child_run(search, x, false);
+	interrupt_catch(false);
+	status_clear(STATUS_STEP);
 	*explored = *shared;
 	explored->seconds = stopwatch_seconds() - x->started;
 	if (status != 0) {

@@ -5,6 +5,7 @@
 
 #include "brief.h"
 #include "explore.h"
+#include "harness/cluster/interrupt.h"
 #include "harness/exit.h"
 #include "memory.h"
 #include "minimise.h"
@@ -21,7 +22,7 @@ print_effort(const struct explored *explored)
 		printf("complete within its bounds, and ");
 		break;
 	case EXPLORE_LIMIT:
-		printf("ended at a limit, and ");
+		printf(interrupt_signal() != 0 ? "interrupted, and " : "ended at a limit, and ");
 		break;
 	case EXPLORE_FOUND:
 		puts(explored->workload_failed ? "the workload failed" : "not valid");
@@ -29,6 +30,8 @@ print_effort(const struct explored *explored)
 	}
 	if (explored->unknown > 0)
 		printf("none is invalid, but %" PRIu64 " are unknown\n", explored->unknown);
+	else if (explored->runs == 0)
+		printf("unknown: no path has finished\n");
 	else if (!explored->has_success)
 		printf("unknown: no operation succeeded on any path. If the node is right, give it more --ops\n");
 	else

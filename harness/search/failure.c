@@ -99,7 +99,7 @@ failure_has(const char *failure, const char *section)
 bool
 failure_is_signature(const char *text)
 {
-	static const char sections[] = "workload protocol availability liveness claim crash signal";
+	static const char sections[] = "workload protocol availability liveness claim storm crash signal";
 
 	for (const char *word = text; *word != '\0'; word += strspn(word, " ")) {
 		if (!has_word(sections, word, strcspn(word, ": ")))
@@ -308,6 +308,7 @@ failure_of_run(char failure[FAILURE_MAX], const struct run *run)
 		return;
 	if (run->claims.broken != NULL)
 		add_cause(failure, "claim", run->claims.broken, CAUSE_ENDS);
+	add_part(failure, run, "storm", NULL, NULL);
 	workload = value_get(run->results, "workload");
 	if (is_invalid(workload) && !results_lack_transactions(run->results))
 		add_workload(failure, run, workload);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "ddmin.h"
+#include "harness/cluster/interrupt.h"
 #include "harness/os/stopwatch.h"
 #include "harness/run/workload.h"
 #include "memory.h"
@@ -37,7 +38,7 @@ struct minimiser {
 static bool
 is_over(const struct minimiser *m)
 {
-	return m->minimised->runs >= MINIMISE_RUNS_MAX || stopwatch_seconds() >= m->deadline;
+	return m->minimised->runs >= MINIMISE_RUNS_MAX || stopwatch_seconds() >= m->deadline || interrupt_signal() != 0;
 }
 
 /* Runs a scenario. Returns whether it still has the same failure. */
@@ -434,7 +435,7 @@ redraw(struct minimiser *m, struct options *options)
 		return false;
 	test.brief = true;
 	test.schedule.time_limit_s = length_s;
-	for (int i = 0; i < REDRAW_SEEDS && stopwatch_seconds() < deadline; i++, test.seed++) {
+	for (int i = 0; i < REDRAW_SEEDS && stopwatch_seconds() < deadline && !is_over(m); i++, test.seed++) {
 		m->minimised->runs++;
 		rerun_test(m->rerun, &test);
 		if (failure_is_same(m->minimised->failure, m->rerun->failure)) {

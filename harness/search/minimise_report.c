@@ -5,8 +5,11 @@
 
 #include "brief.h"
 #include "experiment.h"
+#include "harness/cluster/interrupt.h"
 #include "harness/explain/story.h"
+#include "harness/os/status_line.h"
 #include "harness/report/report.h"
+#include "harness/run/budget.h"
 #include "harness/run/workload.h"
 #include "in_child.h"
 #include "minimise.h"
@@ -71,7 +74,10 @@ print_sizes(const struct minimised *minimised)
 	    after->nodes, before->nodes, after->operations, before->operations, after->faults, before->faults);
 	if (before->choices > 0)
 		printf(", %zu of %zu choices", after->choices, before->choices);
-	printf(": still %s%s\n", minimised->failure, minimised->ended ? " (out of time: it may be smaller)" : "");
+	printf(": still %s%s\n", minimised->failure,
+	    !minimised->ended         ? ""
+	    : interrupt_signal() != 0 ? " (interrupted: it may be smaller)"
+				      : " (out of time: it may be smaller)");
 }
 
 static const char *
@@ -160,7 +166,8 @@ tell(const struct options *options, struct minimised *minimised)
 		print_sizes(minimised);
 	screen_add(&r.findings, SCREEN_CAUSE, size_words(r.arena, minimised));
 	screen_add(&r.findings, SCREEN_REPLAY, command);
-	r.cause = experiment_cause(r.arena, &minimised->scenario, minimised->failure, options->minimise_s, &r.findings);
+	r.cause = experiment_cause(r.arena, &minimised->scenario, minimised->failure,
+	    interrupt_signal() != 0 ? 0 : options->minimise_s, &r.findings);
 	if (r.cause != NULL)
 		retell(&r);
 	else
@@ -183,8 +190,13 @@ minimise_report(const struct options *options, const struct choice_list *choices
 
 	if (options->swarm && !swarm_draw(&swarm, options, options->test.seed))
 		return false;
+	budget_set_time(0); /* minimising has a budget of its own */
+	interrupt_catch(true);
+	interrupt_spare_runs(true);
+	status_set(STATUS_STEP, "minimising the run");
 	recorded =
 	    minimise(&minimised, options->swarm ? &swarm.options : options, choices, options->minimise_s, &error);
+	status_clear(STATUS_STEP);
 	if (minimised.obstacle[0] != '\0')
 		printf("while minimising, %s\n", minimised.obstacle);
 	if (!recorded)
@@ -194,6 +206,8 @@ minimise_report(const struct options *options, const struct choice_list *choices
 	else if (is_asked(options) && minimised.obstacle[0] == '\0' && !brief_is_wanted(options))
 		printf("nothing to minimise: no checker but :stats complains, or there is too little to judge\n");
 	fflush(stdout);
+	interrupt_spare_runs(false);
+	interrupt_catch(false);
 	minimised_free(&minimised);
 	swarm_free(&swarm);
 	buffer_free(&error);

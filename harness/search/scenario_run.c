@@ -10,6 +10,7 @@
 #include "harness/compile/node_source.h"
 #include "harness/exit.h"
 #include "harness/os/os.h"
+#include "harness/os/status_line.h"
 #include "harness/report/report.h"
 #include "harness/run/run.h"
 #include "harness/shell/shell_words.h"
@@ -75,6 +76,8 @@ run_once(const char *path, char *const *extra, const struct scenario *scenario)
 	struct run run;
 	int status;
 
+	if (scenario->options.test.quiet)
+		status_mute();
 	run_test(&run, &scenario->options.test);
 	if (scenario->choices.missed > 0)
 		fprintf(stderr, "eddy: %s: %zu of %zu choices could not be made\n", path, scenario->choices.missed,

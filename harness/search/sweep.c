@@ -5,6 +5,7 @@
  */
 #include <errno.h>
 #include <inttypes.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,13 +13,16 @@
 
 #include "brief.h"
 #include "explore.h"
+#include "harness/cluster/interrupt.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
 #include "harness/os/os.h"
+#include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
 #include "harness/report/junit.h"
 #include "harness/report/report.h"
 #include "harness/report/screen.h"
+#include "harness/run/budget.h"
 #include "harness/run/run.h"
 #include "harness/run/workload.h"
 #include "harness/vtime/vtime.h"
@@ -34,6 +38,8 @@
 #define UNASKED_S    5    /* the budget for minimising a single run without --minimise */
 #define ATTEMPTS_MIN 2    /* see wants_cause(); the time of a run includes its repetition for the story */
 #define TICK_MS      100  /* the longest wait between updates of the progress line */
+#define GRACE_S \
+	2 /* after the time budget, for runs that cannot stop at once: they are in a checker or in one long turn */
 
 struct sweep {
 	const struct options *options;
@@ -51,15 +57,23 @@ struct sweep {
 	struct buffer warning; /* the first one */
 	struct buffer in_vain; /* what succeeded in no seed */
 	uint64_t failures, first_failing;
-	int status;            /* the exit status of the first failing seed; 0: none has failed */
-	int signal;            /* the signal that interrupted the sweep; 0: none */
-	bool workload_failed;  /* in the last seed that was handled; further seeds would tell nothing of the node */
-	double started, shown; /* when the sweep began, and when its progress was last shown */
-	bool terminal;
+	int status;              /* the exit status of the first failing seed; 0: none has failed */
+	int signal;              /* the signal that interrupted the sweep; 0: none */
+	bool workload_failed;    /* in the last seed that was handled; further seeds would tell nothing of the node */
+	uint64_t cut;            /* seeds that a budget has cut short: neither valid nor failures */
+	struct buffer first_cut; /* how */
+	bool outgrown; /* the limit on messages has cut one of them, so the node may have a bug that it hides */
+	double started;
 	bool brief;                       /* brief_is_wanted() */
 	struct workers_result unreported; /* then the first failing seed waits here; status 0: there is none */
 	struct junit junit;
 };
+
+static uint64_t
+runs_judged(const struct sweep *sweep)
+{
+	return sweep->taken - sweep->cut;
+}
 
 /* ---- one run ---------------------------------------------------------------------- */
 
@@ -136,7 +150,13 @@ run_seed(void *arg, uint64_t seed, struct workers_figures *figures)
 	if (f.run.results != NULL && results_warning(f.run.results) != NULL)
 		strlcpy(figures->warning, results_warning(f.run.results), sizeof(figures->warning));
 	figures->warning[strcspn(figures->warning, "\n")] = '\0';
-	if ((status = run_exit_status(&f.run)) != 0)
+	status = run_exit_status(&f.run);
+	figures->cut = status == verdict_exit_status(VERDICT_UNKNOWN) ? f.run.cut : CUT_NONE;
+	if (figures->cut != CUT_NONE) {
+		strlcpy(figures->warning, results_unknown_reason(f.run.results), sizeof(figures->warning));
+		status = 0;
+	}
+	if (status != 0)
 		report_in_full(&f);
 	finished_free(&f);
 	return status;
@@ -145,24 +165,10 @@ run_seed(void *arg, uint64_t seed, struct workers_figures *figures)
 /* ---- output ------------------------------------------------------------------------- */
 
 static void
-erase(const struct sweep *sweep)
+show(const struct sweep *sweep)
 {
-	if (sweep->shown > sweep->started)
-		fputs("\r\033[K", stderr);
-}
-
-static void
-show(struct sweep *sweep)
-{
-	double now = stopwatch_seconds();
-
-	if (!sweep->terminal || now - sweep->shown < 0.2)
-		return;
-	sweep->shown = now;
-	fprintf(stderr, "\r\033[Kseed %" PRIu64 "  %" PRIu64 " runs  %" PRIu64 " messages  %.0f messages/s",
-	    sweep->options->test.seed + sweep->taken, sweep->taken, sweep->messages,
-	    (double)sweep->messages / (now - sweep->started));
-	fflush(stderr);
+	status_set(STATUS_STEP, "seed %" PRIu64 ", %" PRIu64 " done", sweep->options->test.seed + sweep->taken,
+	    runs_judged(sweep));
 }
 
 /* Prints the configuration of a swarm's run that crashed before it could do so itself. */
@@ -238,7 +244,7 @@ print_seed(const struct sweep *sweep, const struct workers_result *result)
 static void
 report_seed(struct sweep *sweep, const struct workers_result *result)
 {
-	erase(sweep);
+	status_erase();
 	if (sweep->options->junit != NULL)
 		add_failure(sweep, result);
 	if (!sweep->brief || result->status == EXIT_ARGUMENTS || result->figures.workload_failed) {
@@ -261,7 +267,7 @@ summarize(const struct sweep *sweep)
 
 	printf("seeds %" PRIu64 "..%" PRIu64 ": %" PRIu64 " runs, %" PRIu64 " messages (at most %" PRIu64
 	       " a run), %.1f s (%.0f messages/s): ",
-	    first, first + (sweep->taken > 0 ? sweep->taken - 1 : 0), sweep->taken, sweep->messages, sweep->most,
+	    first, first + (sweep->taken > 0 ? sweep->taken - 1 : 0), runs_judged(sweep), sweep->messages, sweep->most,
 	    elapsed, (double)sweep->messages / (elapsed > 0 ? elapsed : 1));
 	if (sweep->signal != 0)
 		printf("interrupted\n");
@@ -269,6 +275,10 @@ summarize(const struct sweep *sweep)
 		printf("the workload failed\n");
 	else if (sweep->status == EXIT_ARGUMENTS)
 		printf("the last one could not be drawn\n");
+	else if (runs_judged(sweep) == 0)
+		printf("unknown, since no run has finished\n");
+	else if (sweep->failures == 0 && sweep->outgrown)
+		printf("unknown, since runs had too many messages to finish\n");
 	else if (sweep->failures > 1)
 		printf("%" PRIu64 " not valid\n", sweep->failures);
 	else
@@ -290,7 +300,9 @@ write_summary(const struct sweep *sweep)
 		fprintf(file,
 		    "{\"first_seed\": %" PRIu64 ", \"runs\": %" PRIu64 ", \"messages\": %" PRIu64
 		    ", \"failures\": %" PRIu64,
-		    sweep->options->test.seed, sweep->taken, sweep->messages, sweep->failures);
+		    sweep->options->test.seed, runs_judged(sweep), sweep->messages, sweep->failures);
+		if (sweep->cut > 0)
+			fprintf(file, ", \"cut_short\": %" PRIu64, sweep->cut);
 		if (sweep->failures > 0)
 			fprintf(file, ", \"first_failing_seed\": %" PRIu64, sweep->first_failing);
 		if (sweep->late > 0)
@@ -324,7 +336,7 @@ may_give(const struct sweep *sweep)
 		return false;
 	if (sweep->given > 0 && sweep->given - 1 == o->last_seed - o->test.seed)
 		return false;
-	return sweep->given == 0 || o->time_budget_s <= 0 || stopwatch_seconds() - sweep->started < o->time_budget_s;
+	return sweep->given == 0 || budget_time_left() > 0;
 }
 
 /* Handles the results that are next in the order of seeds. */
@@ -338,6 +350,11 @@ take(struct sweep *sweep)
 		sweep->messages += result->figures.messages;
 		if (sweep->most < result->figures.messages)
 			sweep->most = result->figures.messages;
+		sweep->outgrown |= result->figures.cut == CUT_MESSAGES;
+		if (result->figures.cut != CUT_NONE && sweep->cut++ == 0)
+			buffer_printf(&sweep->first_cut, "seed %" PRIu64 ": %s", result->task, result->figures.warning);
+		if (result->figures.cut != CUT_NONE)
+			continue;
 		tried_add(&sweep->tried, &result->figures.tried);
 		if (result->status == 0 && result->figures.warning[0] != '\0' && sweep->warnings++ == 0)
 			buffer_printf(&sweep->warning, "seed %" PRIu64 ": %s", result->task, result->figures.warning);
@@ -354,6 +371,23 @@ take(struct sweep *sweep)
 	}
 }
 
+/* Gives up the seeds that are under way. Later ones may have finished, and failed. */
+static void
+give_up(struct sweep *sweep, const char *why)
+{
+	for (uint64_t i = sweep->taken; i < sweep->given; i++) {
+		struct workers_result *result = &sweep->ahead[i % AHEAD_MAX].result;
+
+		if (sweep->ahead[i % AHEAD_MAX].done)
+			continue;
+		sweep->ahead[i % AHEAD_MAX].done = true;
+		*result = (struct workers_result){
+		    .task = sweep->options->test.seed + i, .figures.cut = CUT_TIME, .output = -1};
+		strlcpy(result->figures.warning, why, sizeof(result->figures.warning));
+	}
+	take(sweep);
+}
+
 static void
 await(struct sweep *sweep)
 {
@@ -368,9 +402,12 @@ await(struct sweep *sweep)
 		take(sweep);
 		break;
 	case WORKERS_SIGNAL:
+		give_up(sweep, "it was interrupted");
 		sweep->signal = result.status;
 		break;
 	case WORKERS_TIMEOUT:
+		if (budget_time_left() < -GRACE_S)
+			give_up(sweep, "--time-budget ended while a node or a checker was computing");
 		break;
 	}
 }
@@ -430,7 +467,13 @@ judge_all(struct sweep *sweep)
 
 	if (sweep->warnings > 0)
 		fprintf(o->test.quiet ? stderr : stdout, "warning in %" PRIu64 " of %" PRIu64 " runs, first in %s\n",
-		    sweep->warnings, sweep->taken, buffer_string(&sweep->warning));
+		    sweep->warnings, runs_judged(sweep), buffer_string(&sweep->warning));
+	if (sweep->cut > 0)
+		fprintf(o->test.quiet ? stderr : stdout, "%" PRIu64 " run%s no verdict; %s%s\n", sweep->cut,
+		    sweep->cut == 1 ? " has" : "s have", sweep->cut == 1 ? "" : "the first is ",
+		    buffer_string(&sweep->first_cut));
+	if (sweep->status == 0 && (runs_judged(sweep) == 0 || sweep->outgrown))
+		sweep->status = verdict_exit_status(VERDICT_UNKNOWN);
 	if (sweep->status != 0 || sweep->signal != 0)
 		return;
 	if (tried_in_vain(&sweep->tried, o->test.workload, "any seed", &sweep->in_vain)) {
@@ -461,16 +504,21 @@ run_sweep(const struct options *options)
 	int jobs = options->jobs > 0 ? (int)options->jobs : os_processors(), status;
 
 	sweep->options = options;
-	sweep->started = sweep->shown = stopwatch_seconds();
-	sweep->terminal = !options->test.quiet && isatty(STDERR_FILENO) == 1;
+	sweep->started = stopwatch_seconds();
+	if (isinf(budget_time_left()))
+		budget_set_time(options->time_budget_s);
 	sweep->brief = brief_is_wanted(options);
 	sweep->pool = workers_start(jobs < WORKERS_MAX ? jobs : WORKERS_MAX, run_seed, sweep);
 	run_all(sweep);
-	erase(sweep);
+	status_erase();
 	discard_rest(sweep);
 	if (!workers_stop(sweep->pool) && sweep->status == 0)
 		sweep->status = EXIT_CRASH;
+	status_clear(STATUS_STEP);
+	budget_set_time(0);
 	explain_first(sweep);
+	if (sweep->signal == 0)
+		sweep->signal = interrupt_signal();
 	judge_all(sweep);
 	summarize(sweep);
 	if (!write_summary(sweep) && sweep->status == 0)
@@ -479,6 +527,7 @@ run_sweep(const struct options *options)
 	if (!write_junit(sweep, status) && status == 0)
 		status = EXIT_CRASH;
 	buffer_free(&sweep->warning);
+	buffer_free(&sweep->first_cut);
 	buffer_free(&sweep->in_vain);
 	free(sweep);
 	return status;
@@ -558,7 +607,7 @@ run_one(const struct options *options)
 		report_in_full(&f);
 	if (!one.minimise && !one.minimise_s_given)
 		one.minimise_s = UNASKED_S;
-	if (status != 0 && !f.run.workload_failed &&
+	if (status != 0 && !f.run.workload_failed && f.run.cut == CUT_NONE && interrupt_signal() == 0 &&
 	    (one.minimise ||
 		(status == verdict_exit_status(VERDICT_INVALID) && wants_cause(&one, stopwatch_seconds() - began))))
 		told = minimise_report(&one, NULL);
@@ -597,8 +646,8 @@ run_swarm(const struct options *options)
 	return run_seeds(&paced);
 }
 
-int
-run_wanted(const struct options *options)
+static int
+run_kind(const struct options *options)
 {
 	if (options->test.cluster.node.simulator != NULL && !can_simulate(&options->test.cluster.node))
 		return EXIT_CRASH;
@@ -609,4 +658,15 @@ run_wanted(const struct options *options)
 	if ((options->sweep || options->minimise) && run_refused(options))
 		return EXIT_CRASH;
 	return run_seeds(options);
+}
+
+int
+run_wanted(const struct options *options)
+{
+	int status;
+
+	budget_set_time(options->time_budget_s);
+	status = run_kind(options);
+	budget_set_time(0);
+	return status;
 }

@@ -12,9 +12,10 @@ int run_wanted(const struct options *);
 
 /*
  * Runs every seed from options->test.seed to last_seed, several at a time in worker processes. It ends after
- * options->failures seeds that are not valid, or when the time budget is used up. A seed whose process dies counts as
- * not valid. The verdict of a seed ignores :stats, since the runs are short. But the sweep is invalid if a kind of
- * operation succeeded in none of them.
+ * options->failures seeds that are not valid, or when the time budget (budget.h) is used up. A seed that a
+ * budget cuts short is neither valid nor a failure; if no other has finished, or if it had too many messages, the
+ * outcome is unknown. A seed whose process dies counts as not valid. The verdict of a seed ignores :stats, since the
+ * runs are short. But the sweep is invalid if a kind of operation succeeded in none of them.
  *
  * Prints each failure with the command that repeats it, minimises the first one (--minimise-budget), prints the totals,
  * and writes them as JSON to options->summary. The output does not depend on the number of workers, except for times,

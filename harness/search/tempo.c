@@ -3,6 +3,7 @@
 
 #include <sys/param.h>
 
+#include "harness/os/status_line.h"
 #include "harness/run/run.h"
 #include "in_child.h"
 
@@ -79,7 +80,10 @@ int
 tempo_measure(const struct test_options *trial)
 {
 	struct test_options test = *trial;
-	int status = in_child_run(run_trial, &test, true);
+	int status;
 
+	status_set(STATUS_STEP, "measuring the time scale of the nodes");
+	status = in_child_run(run_trial, &test, true);
+	status_clear(STATUS_STEP);
 	return status >= 1 && status <= TEMPO_MAX ? status : 1;
 }

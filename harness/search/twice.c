@@ -4,12 +4,15 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "harness/os/status_line.h"
+#include "harness/run/budget.h"
 #include "harness/run/run.h"
 #include "harness/value/excerpt.h"
 #include "in_child.h"
 #include "swarm.h"
 
 #define SHOWN_MAX 400 /* bytes of a line */
+#define SHARE     8   /* each run may take one part in so many of the time budget */
 
 struct trial {
 	const struct options *options;
@@ -31,14 +34,17 @@ run_trial(void *arg)
 	test.messages = trial->messages;
 	test.store = NULL;
 	test.repeat = NULL;
+	budget_set_time(budget_time_left() / SHARE);
 	run_test(&run, &test);
-	return fflush(trial->messages) == EOF || run.crashed;
+	return fflush(trial->messages) == EOF || run.crashed || run.cut == CUT_TIME;
 }
 
 /* Returns false if the run could not be recorded to its end. The sweep then has more to say about it. */
 static bool
 record(struct trial *trial)
 {
+	if (budget_time_left() <= 0)
+		return false;
 	trial->messages = tmpfile();
 	return trial->messages != NULL && in_child_run(run_trial, trial, true) == 0 &&
 	       fseek(trial->messages, 0, SEEK_SET) == 0;
@@ -86,8 +92,12 @@ void
 twice_warn(const struct options *options)
 {
 	struct trial trials[2] = {{.options = options}, {.options = options}};
+	bool recorded;
 
-	if (record(&trials[0]) && record(&trials[1]))
+	status_set(STATUS_STEP, "checking that a run repeats");
+	recorded = record(&trials[0]) && record(&trials[1]);
+	status_clear(STATUS_STEP);
+	if (recorded)
 		compare(trials, &options->test);
 	for (int i = 0; i < 2; i++) {
 		if (trials[i].messages != NULL)

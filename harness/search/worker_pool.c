@@ -17,7 +17,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "harness/cluster/interrupt.h"
 #include "harness/os/os.h"
+#include "harness/os/status_line.h"
 #include "memory.h"
 
 struct worker {
@@ -55,6 +57,7 @@ set_up(const struct worker_pool *pool, const struct worker *worker)
 	for (size_t i = 0; i < END_SIGNALS; i++)
 		signal(end_signals[i], SIG_IGN);
 	sigprocmask(SIG_SETMASK, &pool->before, NULL);
+	status_mute();
 	if (dup2(worker->output, STDOUT_FILENO) == -1 || dup2(worker->output, STDERR_FILENO) == -1)
 		_exit(EXIT_CRASH);
 	close(worker->output);
@@ -216,9 +219,11 @@ workers_wait(struct worker_pool *pool, int timeout_ms, struct workers_result *re
 {
 	int came;
 
+	status_tick();
 	for (int i = 0; i < pool->count; i++)
 		pool->fds[i] = (struct pollfd){.fd = pool->workers[i].socket, .events = POLLIN};
 	if ((came = os_wait(pool->fds, pool->count, &pool->signals, timeout_ms)) != 0) {
+		interrupt_note(came);
 		*result = (struct workers_result){.status = came, .output = -1};
 		return WORKERS_SIGNAL;
 	}
@@ -265,6 +270,7 @@ workers_stop(struct worker_pool *pool)
 		write_end(worker->output, end);
 		workers_show(worker->output);
 	}
+	status_clear(STATUS_RUN);
 	sigprocmask(SIG_SETMASK, &pool->before, NULL);
 	free(pool->workers);
 	free(pool->fds);

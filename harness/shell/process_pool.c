@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "harness/os/os.h"
+#include "harness/os/status_line.h"
 
 #define TICK_MS 100
 
@@ -62,6 +63,7 @@ become(const struct job *job, const sigset_t *mask)
 {
 	setpgid(0, 0);
 	signal(SIGPIPE, SIG_DFL);
+	status_before_exec(job->is_watched);
 	sigprocmask(SIG_SETMASK, mask, NULL);
 	if (empty_input() == -1 || open_to(job->output, O_WRONLY | O_CREAT | O_TRUNC, 1) == -1 || dup2(1, 2) == -1)
 		err(127, "%s", job->output);
@@ -223,6 +225,7 @@ pool_run(struct pool *pool)
 		end = wait_signal(&set);
 		reap_all(pool, false);
 		end_late(pool);
+		status_tick();
 		if (pool->tick != NULL)
 			pool->tick(pool->arg);
 	}
@@ -238,12 +241,29 @@ only_once(void *arg, struct job *job)
 	return false;
 }
 
+static void
+show_output(const struct job *job)
+{
+	FILE *file = fopen(job->output, "re");
+
+	status_erase();
+	for (int c; file != NULL && (c = getc(file)) != EOF;)
+		putchar(c);
+	fflush(stdout);
+	if (file != NULL)
+		fclose(file);
+}
+
 void
 pool_run_one(struct job *job)
 {
 	struct pool pool = {.jobs = &job, .count = 1, .ended = only_once};
 	int interrupt = pool_run(&pool);
 
-	if (interrupt != 0)
-		exit(128 + interrupt);
+	if (interrupt == 0)
+		return;
+	if (job->is_watched)
+		show_output(job);
+	status_interrupted();
+	exit(128 + interrupt);
 }

@@ -1,7 +1,7 @@
 /*
  * Runs commands, several at a time. Each has its own process group, a file for
  * its output, and a time limit, so that a batch neither hangs nor leaves
- * processes behind.
+ * processes behind. They show no progress; the caller's status line goes on.
  */
 #ifndef PROCESS_POOL_H
 #define PROCESS_POOL_H
@@ -22,6 +22,8 @@ struct job {
 	const char *output;    /* the file for stdout and stderr */
 	int weight;            /* its share of the pool's capacity */
 	int64_t limit_ms;      /* it is terminated after this time */
+	/* It is an eddy whose progress appears on the status line. After a signal pool_run_one() prints its output. */
+	bool is_watched;
 	void *arg;
 
 	/* Set by the pool. */

@@ -6,6 +6,7 @@
 #include <sys/wait.h>
 
 #include "harness/cluster/watchdog.h"
+#include "harness/network/storm.h"
 #include "memory.h"
 
 #define SLOW_STORE_NS 1000
@@ -109,6 +110,10 @@ deliver(void *arg, const struct envelope *envelope)
 	struct guest *guest = arg;
 
 	if (!guest->killed) {
+		if (server_is_threaded(&guest->server))
+			storm_has_threads(guest->node.net);
+		if (guest->due <= guest_monotonic(guest))
+			storm_timer_is_due(guest->node.net);
 		guest->line.length = 0;
 		envelope_write(&guest->line, envelope);
 		turn(guest, &guest->line);

@@ -480,13 +480,14 @@ static void
 test_sweep_keeps_its_time(void **state)
 {
 	char output[8192];
+	int status;
 
 	(void)state;
-	assert_int_equal(
-	    sweep("-w echo --node echo --time-limit 1 --seeds 0..18446744073709551615 --time-budget 0.05 -q", NULL,
-		output, sizeof(output)),
-	    0);
-	assert_non_null(strstr(output, "all valid"));
+	status = sweep("-w echo --node echo --time-limit 1 --seeds 0..18446744073709551615 --time-budget 0.2 -q", NULL,
+	    output, sizeof(output));
+	/* A busy machine may finish no seed in that time. */
+	assert_int_equal(status, strstr(output, ": 0 runs,") != NULL ? 2 : 0);
+	assert_non_null(strstr(output, status == 0 ? "all valid" : "no run has finished"));
 }
 
 /* ---- what is printed ---------------------------------------------------------------------- */

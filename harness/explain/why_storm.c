@@ -1,0 +1,115 @@
+/* Explains a message storm from its part of the results (harness/run/storm_result.h). It needs no log of messages. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "why.h"
+
+struct shown {
+	int64_t time;
+	const char *src, *dest, *body;
+};
+
+/* Results may come from a file, so anything may be missing. */
+static const char *
+text_of(const struct value *value)
+{
+	return value != NULL && value->type == VALUE_STRING ? value->text : "?";
+}
+
+static int64_t
+number_of(const struct value *map, const char *key)
+{
+	const struct value *value = value_get(map, key);
+
+	return value != NULL && value->type == VALUE_INT ? value->integer : 0;
+}
+
+static bool
+is_set(const struct value *map, const char *key)
+{
+	const struct value *value = value_get(map, key);
+
+	return value != NULL && value->type == VALUE_BOOL && value->boolean;
+}
+
+static struct shown
+message_of(const struct value *storm, const char *key)
+{
+	const struct value *m = value_get(storm, key);
+
+	return (struct shown){number_of(m, "time"), text_of(value_get(m, "src")), text_of(value_get(m, "dest")),
+	    text_of(value_get(m, "body"))};
+}
+
+static const char *
+servers_of(struct arena *arena, const struct value *storm)
+{
+	const struct value *all = value_get(storm, "servers");
+	const size_t count = value_is_sequence(all) ? all->count : 0;
+	const char **names = arena_alloc(arena, (count + 1) * sizeof(*names));
+
+	for (size_t i = 0; i < count; i++)
+		names[i] = text_of(all->items[i]);
+	return arena_printf(arena, "%s %s", count == 1 ? "at" : "between", story_list(arena, names, count));
+}
+
+static const char *
+hint_of(const char *kind)
+{
+	if (strcmp(kind, "answers") == 0)
+		return "Replies are answered with replies. Never answer a message that has in_reply_to, not even with "
+		       "an "
+		       "error, and only answer those that have a msg_id.";
+	if (strcmp(kind, "retries") == 0)
+		return "The same request is sent again as soon as its answer comes, and gets the same answer. Handle "
+		       "that "
+		       "answer, or wait before the next try.";
+	return "Nodes pass on a message that they have had before. Remember what a node has seen, and forward only "
+	       "what "
+	       "is new to it. Leaving out the sender is not enough where the topology has a cycle.";
+}
+
+static void
+tell_size(struct story *story, const struct value *storm, const struct shown *root)
+{
+	const int64_t others = number_of(storm, "cascades") - 1;
+	const char *origin = is_set(storm, "from-client?") ? "request" : "message";
+
+	story_printf(story, seen, "One %s at %s has caused %" PRId64 " messages between servers", origin,
+	    story_time(story->arena, root->time), number_of(storm, "sent"));
+	if (is_set(storm, "multiplies?"))
+		story_printf(story, seen, "%s.\nThey multiply: %" PRId64 " were under way when eddy ended the run.",
+		    story->seen, number_of(storm, "under-way"));
+	else if (others > 0)
+		story_printf(story, seen, "%s.\nThe same goes for %" PRId64 " other %s%s, so eddy ended the run.",
+		    story->seen, others, origin, others == 1 ? "" : "s");
+	else
+		story_printf(story, seen, "%s.\nThey only repeat themselves, so eddy ended the run.", story->seen);
+}
+
+bool
+why_storm(struct story *story, const struct evidence *evidence)
+{
+	const struct value *storm = value_get(evidence->results, "storm");
+	struct shown root, first, cause, latest;
+
+	if (storm == NULL)
+		return false;
+	root = message_of(storm, "root");
+	first = message_of(storm, "first");
+	cause = message_of(storm, "cause");
+	latest = message_of(storm, "latest");
+	story_printf(story, title, "Message storm: %s keeps circling %s", latest.body, servers_of(story->arena, storm));
+	story->promised = "The messages that one request or one timer causes come to an end.";
+	tell_size(story, storm, &root);
+	story_at(story, root.time, "%s gets %s from %s.", root.dest, root.body, root.src);
+	story_at(
+	    story, first.time, "the messages repeat already: %s sends %s to %s.", first.src, first.body, first.dest);
+	story_at(story, cause.time, "%s gets %s from %s once more.", cause.dest, cause.body, cause.src);
+	story_at(story, latest.time, "%s at once sends %s to %s.", latest.src, latest.body, latest.dest);
+	if (is_set(storm, "from-client?") && !is_set(storm, "answered?"))
+		story_add(story, "%s never answered the request of %s.", root.dest, root.src);
+	story->hint = hint_of(text_of(value_get(storm, "kind")));
+	story->culprit = latest.src;
+	return true;
+}

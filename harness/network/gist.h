@@ -1,0 +1,38 @@
+/*
+ * What a message says, without what differs each time it is said: msg_id and in_reply_to. A type may also have gained
+ * further endings "_ok", as it does where every message is acknowledged. Bodies are compared as text, without a tree.
+ */
+#ifndef GIST_H
+#define GIST_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "packet.h"
+
+/* The JSON of a body, or its beginning. */
+struct body_text {
+	const char *bytes;
+	size_t length;
+};
+
+static inline struct body_text
+body_of(const struct packet *packet)
+{
+	return (struct body_text){packet_body(packet), packet_body_length(packet)};
+}
+
+struct gist {
+	uint64_t hash;
+	uint64_t type; /* the hash of its first "type" alone */
+	bool is_reply; /* it has in_reply_to, or its type is error or ends in _ok */
+};
+
+struct gist gist_of(struct body_text);
+/* Returns whether two bodies say the same, except that one number may have grown by 1, as a count of hops does. */
+bool gist_is_passed_on(struct body_text before, struct body_text after);
+/* Returns whether a body has the type of a request, or one of its numbers. */
+bool gist_quotes(struct body_text request, struct body_text body);
+
+#endif

@@ -1,0 +1,17 @@
+#!/bin/sh
+#
+# Message storms, and chatty nodes that are none. tests/more/storms.sh has the slower ones.
+
+set -u
+cd "$(dirname "$0")/../.." || exit 1
+. tests/lib.sh
+about='storms: '
+. tests/vtime/lib.sh
+. tests/storms/lib.sh
+
+check 'forwarding on a ring' storms forward 'had before' --node-count 4 --store "$scratch"
+check 'eddy why explains it' prints 0 '^Message storm: .*"broadcast".* keeps circling between n' why --store "$scratch"
+check 'forwarding that multiplies' storms echo-back 'They multiply' --node-count 3 --topology total
+check 'errors that answer errors' storms error-error 'Replies are answered' --node-count 2
+check 'a token that the first request starts' is_chatty late-token --node-count 2 --rate 2
+finish
