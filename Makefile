@@ -288,10 +288,10 @@ load: all
 bench: all $(benches:%=$(BUILD)/bench/%)
 	@BUILD=$(BUILD) CC='$(CC)' $(patching) tests/bench/bench.sh
 
-# Where tests/bench/search.sh gets its flags when it is run alone.
-.PHONY: bench-search
-bench-search: all
-	@BUILD=$(BUILD) $(patching) tests/bench/search.sh
+# Where tests/bench/search.sh and minimise.sh get their flags when they are run alone.
+.PHONY: bench-search bench-minimise
+bench-search bench-minimise: bench-%: all
+	@BUILD=$(BUILD) $(patching) tests/bench/$*.sh
 
 bench-count: all $(BUILD)/bench/transactions
 	@./run.sh --deps valgrind >&2

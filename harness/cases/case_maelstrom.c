@@ -28,6 +28,7 @@ static const struct own_flag {
     {"--jobs", true, false},
     {"--failures", true, false},
     {"--minimise-budget", true, false},
+    {"--minimise-work", true, false},
     {"--store", true, false},
     {0},
 };

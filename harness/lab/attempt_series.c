@@ -252,6 +252,8 @@ attempt_minimise(const struct submission *s, const struct shell_words *program)
 	struct options *options = setup_run(&setup, &runs, s->failed->number);
 
 	options->minimise_s = s->minimise_s;
+	options->minimise_by_clock = s->minimise_by_clock;
+	options->jobs = s->jobs;
 	options->test.store = folder_path(s->arena, s->out, ATTEMPT_RUNS);
 	minimise_report(options, NULL);
 	setup_free(&setup);

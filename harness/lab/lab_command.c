@@ -141,6 +141,7 @@ mark(struct submission *s, const struct arguments *a)
 	if (s->node != NULL && s->only > 0 && s->lab->stages[s->only - 1].task != TASK_BUILD)
 		errx(EXIT_ARGUMENTS, "--node is for build stages, and stage %d is none", s->only);
 	choose_rates(s, a);
+	s->minimise_by_clock = a->given['m'] != NULL;
 	if (a->given['m'] == NULL || strcmp(a->given['m'], "0") != 0)
 		s->minimise_s = number_of(
 		    "--minimise-budget", a->given['m'], STAGE_LIMIT_S_MAX, s->confine != NULL ? 0 : MINIMISE_S);

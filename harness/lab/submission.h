@@ -35,6 +35,7 @@ struct submission {
 	int rates;                 /* in place of marking: so many runs of each line `run`, to count those that fail */
 	int series;                /* with it: only this line, from 1 on */
 	int minimise_s;            /* time for finding the cause of the first failure; 0: none is looked for */
+	bool minimise_by_clock;    /* otherwise that time is counted in work (struct minimise_limits) */
 	struct failed_run *failed; /* while the stages are marked; otherwise NULL */
 
 	/* From the notes. */

@@ -361,7 +361,7 @@ check_program(const struct entrant *e)
 	return why;
 }
 
-/* The program may be in the results of another lab, so the rest of these stays. */
+/* Each run replaces only its own folder. The results of other challenges and labs stay. */
 static const char *
 create_out(const struct submission *s)
 {
@@ -369,6 +369,8 @@ create_out(const struct submission *s)
 
 	if (s->out == NULL && !folder_has(s->arena, ".", SUBMISSION_RESULTS))
 		folder_create(SUBMISSION_RESULTS, 0777);
+	if (s->out == NULL && folder_type(out) == S_IFDIR)
+		return out;
 	if (s->out == NULL)
 		folder_remove(out);
 	folder_create(out, 0777);

@@ -15,7 +15,7 @@
 
 #define OUTPUT       "output.txt"
 #define SUMMARY      "summary.json"
-#define MINIMISE_S   "5"
+#define MINIMISE_S   "10"
 #define SECRET_SEEDS 1000000 /* a secret seed is below this */
 #define REAL_TEST_S  120     /* no challenge takes longer in real time */
 
@@ -92,6 +92,7 @@ execute(const struct submission *s, const struct shell_words *words, const char 
 	for (; *own != NULL; own++)
 		shell_words_add(&all, *own);
 	attempt_add(&all, words->items + 2);
+	folder_remove(folder);
 	folder_create(folder, 0777);
 	job.is_watched = true;
 	status_set(STATUS_TASK, "%s", strrchr(folder, '/') + 1);
@@ -191,7 +192,7 @@ track_run_search(const struct entrant *e, const struct test_case *c, const char 
 	const struct submission *s = e->submission;
 	const char *summary = folder_path(s->arena, folder, SUMMARY);
 	const char *const own[] = {"--summary", summary, "--time-budget", arena_printf(s->arena, "%d", e->search_s),
-	    "--minimise-budget", MINIMISE_S, "--jobs", arena_printf(s->arena, "%d", s->jobs), NULL};
+	    "--minimise-work", MINIMISE_S, "--jobs", arena_printf(s->arena, "%d", s->jobs), NULL};
 	struct shell_words *words = begin_command(s, "sim", c);
 	struct track_run run;
 

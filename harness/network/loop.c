@@ -208,6 +208,12 @@ loop_at(struct loop *loop, int64_t time_ns, loop_fn *fn, void *arg)
 }
 
 uint64_t
+loop_events_set(const struct loop *loop)
+{
+	return loop->sequence;
+}
+
+uint64_t
 loop_after(struct loop *loop, int64_t delay_ns, loop_fn *fn, void *arg)
 {
 	int64_t now = loop_now(loop), time_ns;

@@ -65,6 +65,8 @@ void loop_poll(struct loop *, loop_fn *, void *arg);
 void loop_run_until(struct loop *, int64_t time_ns);
 /* When the first pending event is due; INT64_MAX if there is none. */
 int64_t loop_due(const struct loop *);
+/* How many events have been set so far. */
+uint64_t loop_events_set(const struct loop *);
 
 /*
  * A trace for people: loop_trace() writes a line to the given file, with the time in front. NULL

@@ -371,6 +371,7 @@ static bool
 parse_minimise_budget(struct parsing *p, const struct flag *flag, const char *value)
 {
 	p->options->minimise_s_given = true;
+	p->options->minimise_by_clock = strcmp(flag->name, "minimise-budget") == 0;
 	return parse_number(p, flag, value);
 }
 
@@ -626,7 +627,7 @@ const struct flag flags[] = {
 	"each seed picks the flags that you leave out: cluster size, latency, rate, and faults that the node must "
 	"tolerate"},
     {"jobs", 0, IN_SIM, "N", parse_integer, AT(jobs), 1, JOBS_MAX,
-	"number of seeds that a sweep runs at a time [one per processor]"},
+	"number of runs at a time, in a sweep and while minimising [one per processor]"},
     {"failures", 0, IN_SIM, "N", parse_integer, AT(failures), 1, NUMBERS, "stop a sweep after N failing seeds [1]"},
     {"summary", 0, IN_SIM, "FILE", parse_text, AT(summary), 0, 0,
 	"write the result of a sweep as JSON: seeds, runs, messages, failures, first failing seed"},
@@ -635,9 +636,11 @@ const struct flag flags[] = {
 	"end the main phase after N delivered messages; cut the run short after 100 times as many, at least 100000"},
     {"minimise", 0, IN_SIM, NULL, parse_bool, AT(minimise), 0, 0,
 	"shrink a failing run as far as possible, and write it to a scenario file"},
+    {"minimise-work", 0, IN_SIM, "SECONDS", parse_minimise_budget, AT(minimise_s), 0, SECONDS_MAX,
+	"minimise for as many runs as two processors do in about this time; the result is the same on any machine "
+	"[30; 5 unasked after one seed]"},
     {"minimise-budget", 0, IN_SIM, "SECONDS", parse_minimise_budget, AT(minimise_s), 0, SECONDS_MAX,
-	"time for that and for finding the cause, which is also done unasked; 0: only with --minimise [20; 5 unasked "
-	"after one seed]"},
+	"limit minimising by the clock instead; 0: only minimise with --minimise"},
     {"scenario", 0, IN_SIM, "FILE", parse_text, AT(scenario), 0, 0,
 	"the scenario file to write [scenario-WORKLOAD-SEED, in the directory of --store if given]"},
     {"replay", 0, IN_SIM, "FILE", parse_replay, 0, 0, 0,

@@ -55,7 +55,7 @@ static const struct {
     {"Checks", "consistency-models anomalies availability liveness strict as-maelstrom sequential-keys "
 	       "linearizable-keys ordered-ids elle allow-negative-balances total-amount group-size"},
     {"Seeds and repeated runs", "seed seeds swarm jobs failures test-count"},
-    {"Minimising and replaying a failure", "minimise minimise-budget scenario replay"},
+    {"Minimising and replaying a failure", "minimise minimise-work minimise-budget scenario replay"},
     {"Systematic search", "explore ops depth states timers drops duplicates crashes"},
     {"Limits", "time-budget message-budget search-budget memory-limit workload-limit"},
     {"Output", "verbose quiet edn json store trace log-stderr log-net-send log-net-recv junit summary help"},

@@ -392,7 +392,7 @@ options_parse(struct options *o, enum command command, int argc, char *argv[], s
 		},
 	    .workload_limit_s = OUTSIDE_LIMIT_S,
 	    .test_count = 1,
-	    .minimise_s = 20,
+	    .minimise_s = 30,
 	    .explore = {.ops = 6, .depth = 40, .states = 100000, .timers = 6},
 	    .last_seed = 1,
 	    .failures = 1,

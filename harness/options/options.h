@@ -66,8 +66,8 @@ struct options {
 
 	/* Minimising runs that are not valid. */
 	bool minimise;
-	double minimise_s; /* the longest duration; 0: no cause is looked for unasked */
-	bool minimise_s_given;
+	double minimise_s; /* the budget (struct minimise_limits); 0: no cause is looked for unasked */
+	bool minimise_s_given, minimise_by_clock;
 	const char *scenario; /* the file for the minimised run; NULL: one named after the run */
 
 	const char *replay; /* the file of a scenario to run, which has all other options */

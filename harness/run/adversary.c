@@ -370,9 +370,11 @@ adversary_new(struct loop *loop, const struct fault_world *world, const struct n
 	a->loop = loop;
 	a->world = *world;
 	a->plan = *plan;
-	a->seed = seed;
-	random_seed(&a->random, seed, "adversary", 0);
+	a->seed = plan->plans_seed != 0 ? plan->plans_seed : seed;
+	random_seed(&a->random, a->seed, "adversary", 0);
 	a->temper = temper_draw(plan->adversary, plan->faults, &a->random);
+	if (a->seed != seed)
+		random_seed(&a->random, seed, "adversary", 1);
 	a->strikes = strikes_new(loop, world->node_count, arena, fn, arg);
 	if (plan->adversary == TACTIC_DEPOSE)
 		a->depose = depose_new(loop, world->node_count, plan, a->strikes, seed);

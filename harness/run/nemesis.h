@@ -29,6 +29,7 @@ struct nemesis_plan {
 	bool long_kills;       /* a quarter of the kills last LONG_KILL_S or more, and are the only fault for so long */
 	int64_t liars;         /* how many nodes lie, fewer than all; 0: as many as are less than a third */
 	enum tactic adversary; /* with one, faults follow what nodes do (adversary.h), unless they are listed */
+	uint64_t plans_seed;   /* the adversary has the plans of the run with this seed; 0: those of its own */
 };
 
 struct nemesis {

@@ -726,6 +726,7 @@ run_test(struct run *run, const struct test_options *options)
 			run->net = *net_stats(test.net);
 		if (test.aside == NULL)
 			run->hash = loop_hash(test.loop);
+		run->events = loop_events_set(test.loop);
 		judge(&test);
 		note_workload_failure(&test);
 		note_leak(run);

@@ -55,6 +55,7 @@ struct run {
 	bool threaded;                 /* a traced node has run several threads */
 	bool raced;                    /* the seed was allowed to switch between threads */
 	uint64_t hash;                 /* of all events of a simulation: the same for the same seed */
+	uint64_t events;               /* how many the loop was given: a measure of what a simulation costs */
 	int64_t duration_ns;           /* on the run's clock, which is virtual in a simulation */
 	struct remarks remarks;        /* only of a run that is stored */
 	const char *cause;             /* what experiments have shown (harness/search/experiment.h); NULL: nothing */

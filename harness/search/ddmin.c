@@ -1,10 +1,7 @@
 /* Tries to leave out everything, then each half of the list, each quarter, and so on down to single items. */
 #include "ddmin.h"
 
-#include <stdlib.h>
 #include <string.h>
-
-#include "memory.h"
 
 static size_t
 count_kept(const bool *keep, size_t count)
@@ -32,21 +29,28 @@ leave_out(bool *keep, size_t count, size_t first, size_t size)
 	}
 }
 
-/* Tries all parts of one size. `smaller` is scratch space. Returns whether anything could be left out. */
-static bool
-try_parts(bool *keep, bool *smaller, size_t count, size_t size, ddmin_fn *fn, void *arg)
+void
+ddmin_list(const struct ddmin_step *step, size_t number, bool *keep)
 {
+	memcpy(keep, step->keep, step->count * sizeof(*keep));
+	leave_out(keep, step->count, step->first + number * step->size, step->size);
+}
+
+/* Tries all parts of one size. Returns whether anything could be left out. */
+static bool
+try_parts(bool *keep, size_t count, size_t size, ddmin_fn *fn, void *arg)
+{
+	struct ddmin_step step = {.keep = keep, .count = count, .size = size};
 	bool any = false;
 
-	for (size_t first = 0; first < count_kept(keep, count);) {
-		memcpy(smaller, keep, count * sizeof(*keep));
-		leave_out(smaller, count, first, size);
-		if (fn(arg, smaller, count)) {
-			memcpy(keep, smaller, count * sizeof(*keep));
-			any = true;
-		} else {
-			first += size;
-		}
+	for (size_t kept; step.first < (kept = count_kept(keep, count)); any = true) {
+		size_t number;
+
+		step.lists = (kept - step.first + size - 1) / size;
+		if ((number = fn(arg, &step)) == step.lists)
+			break;
+		step.first += number * size;
+		leave_out(keep, count, step.first, size);
 	}
 	return any;
 }
@@ -54,11 +58,10 @@ try_parts(bool *keep, bool *smaller, size_t count, size_t size, ddmin_fn *fn, vo
 size_t
 ddmin(bool *keep, size_t count, ddmin_fn *fn, void *arg)
 {
-	bool *smaller = memory_alloc(count * sizeof(*smaller));
 	size_t size = count;
 
 	while (size > 0) {
-		bool any = try_parts(keep, smaller, count, size, fn, arg);
+		bool any = try_parts(keep, count, size, fn, arg);
 		size_t kept = count_kept(keep, count);
 
 		if (size == 1 && !any)
@@ -68,6 +71,5 @@ ddmin(bool *keep, size_t count, ddmin_fn *fn, void *arg)
 		if (size > kept)
 			size = kept;
 	}
-	free(smaller);
 	return count_kept(keep, count);
 }

@@ -10,8 +10,19 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Returns whether the list of kept items still has the property. Return false to give up, too. */
-typedef bool ddmin_fn(void *arg, const bool *keep, size_t count);
+/* Some shorter lists. Each lacks another `size` of the kept items, from the kept item number `first` on. */
+struct ddmin_step {
+	const bool *keep;
+	size_t count; /* the length of `keep` */
+	size_t first, size;
+	size_t lists;
+};
+
+/* Sets `keep`, which has room for step->count, to the list with this number. */
+void ddmin_list(const struct ddmin_step *, size_t number, bool *keep);
+
+/* Returns the number of the first list that still has the property, or step->lists: there is none, or it gives up. */
+typedef size_t ddmin_fn(void *arg, const struct ddmin_step *);
 
 /*
  * Shortens a list of `count` items, for which all of `keep` must be true. Clears `keep` for each item that is not

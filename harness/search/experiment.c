@@ -169,7 +169,7 @@ tell_each(struct experiment *e, const struct tally *t, enum outcome without_all)
 	if (t->needless > 0)
 		say(e, "Faults without which it still fails, one at a time: %zu.", t->needless);
 	if (t->untried > 0)
-		say(e, "Faults that were not tried one at a time: %zu. --minimise-budget gives more time.", t->untried);
+		say(e, "Faults that were not tested by leaving out each one: %zu.", t->untried);
 }
 
 static void

@@ -19,11 +19,26 @@
 #include "failure.h"
 #include "scenario.h"
 
-#define MINIMISE_RUNS_MAX 4000 /* attempts */
 #define MINIMISE_RUN_S    20   /* seconds of processor time for one attempt; one that needs more is discarded */
 #define MINIMISE_LINE_MAX 1024 /* bytes, with the NUL */
 
-/* The size of a scenario. */
+/* What minimising may cost. */
+struct minimise_limits {
+	/*
+	 * By default this is work: as many runs as two processors do in about this time (rerun_work()). Then the
+	 * result is the same on every machine, however busy. The clock is only a backstop.
+	 */
+	double seconds;
+	bool by_clock; /* they are seconds of real time instead */
+	int jobs;      /* attempts at a time, which does not change the result; 0: one for each processor */
+};
+
+/* Returns the limits that the user's options set. */
+struct minimise_limits minimise_limits_of(const struct options *);
+
+enum minimise_limit { MINIMISE_LIMIT_NONE, MINIMISE_LIMIT_WORK, MINIMISE_LIMIT_CLOCK };
+
+/* The size of a scenario. A fault counts once, with its stop. */
 struct minimised_size {
 	size_t nodes, operations, faults, choices;
 };
@@ -34,19 +49,26 @@ struct minimised {
 	struct scenario scenario; /* the smallest that still fails; the recorded run if there was no time to minimise */
 	size_t runs;              /* the attempts */
 	bool ended;               /* a limit ended it, so that an even smaller scenario may exist */
+	enum minimise_limit limit; /* which one; none: no single operation or fault can be left out */
 	struct minimised_size before, after;
+	/*
+	 * The point of no return of a run that has stayed large: it fails although no fault begins after this time, but
+	 * not if the faults end before the one that begins then. In nanoseconds, as the times of the scenario.
+	 */
+	bool damage_known;
+	int64_t damage_time;
 	/* Why the first attempt that does not count told nothing of the node: the workload broke down, or data leaked.
 	 */
 	char obstacle[MINIMISE_LINE_MAX];
 };
 
 /*
- * Repeats a run to record it, and minimises the recorded scenario for at most `budget_s` seconds. The choices are those
+ * Repeats a run to record it, and minimises the recorded scenario within the limits. The choices are those
  * of a search; NULL: none. Returns false, with one line in `error`, if the run could not be recorded. Call
  * minimised_free() in either case.
  */
-bool minimise(
-    struct minimised *, const struct options *, const struct choice_list *, double budget_s, struct buffer *error);
+bool minimise(struct minimised *, const struct options *, const struct choice_list *, struct minimise_limits,
+    struct buffer *error);
 void minimised_free(struct minimised *);
 
 /*

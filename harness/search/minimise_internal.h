@@ -1,6 +1,6 @@
 /*
- * What the modules of minimising share. minimise.c decides what to try, rerun.c runs
- * it, minimise_parts.c makes the smaller scenarios.
+ * What the modules of minimising share. minimiser.h has those that decide what to try, attempts.c and rerun.c run it,
+ * minimise_parts.c makes the smaller scenarios.
  */
 #ifndef MINIMISE_INTERNAL_H
 #define MINIMISE_INTERNAL_H
@@ -17,21 +17,25 @@ struct parts {
 	struct fault_list faults;
 	struct choice_list choices;
 	struct arena *arena; /* for what changed faults point to */
+	bool drawn;          /* the lists are not used: operations and faults are drawn from the seed */
 };
 
 /* Copies the parts of a recorded scenario. The arena must live as long as they and all that are made from them. */
 struct parts parts_of(const struct scenario *, struct arena *);
+struct parts parts_copy(const struct parts *);
 void parts_free(struct parts *);
 
 /*
- * The lists that can be shortened: the operations of the main phase; the faults, each a start with its stop; the
- * nodes that faults strike, where they are several; the choices; and the workers, of which each node always has the
- * same number.
+ * The lists that can be shortened: the operations of the main phase; their keys, if the workload tells them; the
+ * faults, each a start with its stop; the nodes that faults strike, where they are several; the choices; and the
+ * workers, of which each node always has the same number.
  */
-enum part { PART_OPS, PART_FAULTS, PART_TARGETS, PART_CHOICES, PART_WORKERS };
+enum part { PART_OPS, PART_KEYS, PART_FAULTS, PART_TARGETS, PART_CHOICES, PART_WORKERS };
 
 /* Returns the length of a list; for workers, how many each node has. */
 size_t parts_count(const struct parts *, enum part);
+/* Returns the time of the last operation or fault event of the main phase; 0 if there is none. */
+int64_t parts_last_event(const struct parts *);
 /* Returns whether operations of the liveness phase are listed. */
 bool parts_list_probes(const struct parts *);
 /* Returns whether the operations of the final phase are listed: `lists_finals` of op_list.h. */
@@ -43,12 +47,18 @@ bool parts_list_finals(const struct parts *);
  * parts_keep() shortens one list to the items for which `keep` is true. parts_without_node() removes a node with its
  * workers. parts_continuing() lets the workload continue after the main
  * phase, and removes the listed operations of the liveness phase (`probes`) and of the final phase (`finals`).
- * parts_until() ends the main phase at an earlier time, and moves the final operations forward by as much.
+ * parts_first_faults() keeps so many faults. parts_from() leaves out the main phase between two times, and moves what
+ * follows forward. parts_until() ends the main phase at an earlier time, and moves the final operations forward by as
+ * much.
  */
 struct parts parts_keep(const struct parts *, enum part, const bool *keep);
 struct parts parts_without_node(const struct parts *, int node);
 struct parts parts_continuing(const struct parts *, bool probes, bool finals);
+/* Ends all faults with the main phase, and prolongs that to include the listed operations of the liveness phase. */
+struct parts parts_joining_probes(const struct parts *);
 struct parts parts_without_kinds(const struct parts *, unsigned kinds); /* a set of FAULT_BIT */
+struct parts parts_first_faults(const struct parts *, size_t count);
+struct parts parts_from(const struct parts *, int64_t begin, int64_t end);
 struct parts parts_until(const struct parts *, int64_t end);
 
 #endif

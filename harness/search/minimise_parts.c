@@ -1,14 +1,18 @@
 /* Copies a scenario with fewer operations, faults, choices, workers or nodes. */
+#include <sys/param.h>
+
 #include <stdlib.h>
 #include <string.h>
 
+#include "harness/run/workload.h"
+#include "harness/value/value_table.h"
 #include "memory.h"
 #include "minimise_internal.h"
 
 /* ---- copies ------------------------------------------------------------------------ */
 
-static struct parts
-copy(const struct parts *from)
+struct parts
+parts_copy(const struct parts *from)
 {
 	struct parts to = *from;
 
@@ -25,10 +29,13 @@ copy(const struct parts *from)
 struct parts
 parts_of(const struct scenario *scenario, struct arena *arena)
 {
-	const struct parts parts = {
-	    scenario->options, scenario->operations, scenario->faults, scenario->choices, arena};
+	const struct parts parts = {.options = scenario->options,
+	    .operations = scenario->operations,
+	    .faults = scenario->faults,
+	    .choices = scenario->choices,
+	    .arena = arena};
 
-	return copy(&parts);
+	return parts_copy(&parts);
 }
 
 void
@@ -59,6 +66,15 @@ count_main(const struct parts *parts)
 	return count;
 }
 
+int64_t
+parts_last_event(const struct parts *parts)
+{
+	size_t ops = count_main(parts), events = parts->faults.count;
+
+	return MAX(
+	    ops > 0 ? parts->operations.ops[ops - 1].time : 0, events > 0 ? parts->faults.events[events - 1].time : 0);
+}
+
 bool
 parts_list_probes(const struct parts *parts)
 {
@@ -78,7 +94,7 @@ parts_list_finals(const struct parts *parts)
 struct parts
 parts_continuing(const struct parts *from, bool probes, bool finals)
 {
-	struct parts to = copy(from);
+	struct parts to = parts_copy(from);
 	size_t kept = 0;
 
 	for (size_t i = 0; i < to.operations.count; i++) {
@@ -93,9 +109,26 @@ parts_continuing(const struct parts *from, bool probes, bool finals)
 }
 
 struct parts
+parts_joining_probes(const struct parts *from)
+{
+	struct parts to = parts_copy(from);
+	bool open[FAULT_ROWS] = {false};
+
+	for (size_t i = 0; i < from->faults.count; i++)
+		open[from->faults.events[i].kind] = from->faults.events[i].start;
+	for (int kind = 0; kind < FAULT_ROWS; kind++)
+		if (open[kind] && faults[kind].stop_f != NULL)
+			fault_list_add(&to.faults,
+			    &(struct fault_event){.time = from->operations.end, .kind = (enum fault_kind)kind});
+	for (size_t i = count_main(from); i < to.operations.count && !to.operations.ops[i].final_phase; i++)
+		to.operations.end = to.operations.ops[i].time;
+	return to;
+}
+
+struct parts
 parts_until(const struct parts *from, int64_t end)
 {
-	struct parts to = copy(from);
+	struct parts to = parts_copy(from);
 	size_t kept = 0;
 
 	for (size_t i = 0; i < to.operations.count; i++) {
@@ -115,51 +148,78 @@ parts_until(const struct parts *from, int64_t end)
 
 /* ---- faults -------------------------------------------------------------------------- */
 
-/* Sets the number of the fault that each event belongs to. Returns how many faults there are. */
-static size_t
-number_faults(const struct parts *parts, size_t *numbers)
-{
-	size_t count = 0, last[FAULT_ROWS] = {0};
-	bool open[FAULT_ROWS] = {false};
-
-	for (size_t i = 0; i < parts->faults.count; i++) {
-		const struct fault_event *event = &parts->faults.events[i];
-
-		if (event->start || !open[event->kind])
-			last[event->kind] = count++;
-		open[event->kind] = event->start;
-		numbers[i] = last[event->kind];
-	}
-	return count;
-}
-
+/* A stop ends all faults of its kind, so it stays as long as one of them does. */
 static void
 keep_faults(struct parts *parts, const bool *keep)
 {
-	size_t *numbers = memory_alloc(parts->faults.count * sizeof(*numbers)), kept = 0;
+	bool open[FAULT_ROWS] = {false};
+	size_t kept = 0;
 
-	number_faults(parts, numbers);
-	for (size_t i = 0; i < parts->faults.count; i++)
-		if (keep[numbers[i]])
-			parts->faults.events[kept++] = parts->faults.events[i];
+	for (size_t i = 0; i < parts->faults.count; i++) {
+		const struct fault_event event = parts->faults.events[i];
+
+		if (event.start ? !*keep++ : !open[event.kind])
+			continue;
+		open[event.kind] = event.start;
+		parts->faults.events[kept++] = event;
+	}
 	parts->faults.count = kept;
-	free(numbers);
 }
 
 static size_t
 count_faults(const struct parts *parts)
 {
-	size_t *numbers = memory_alloc(parts->faults.count * sizeof(*numbers));
-	size_t count = number_faults(parts, numbers);
+	size_t count = 0;
 
-	free(numbers);
+	for (size_t i = 0; i < parts->faults.count; i++)
+		count += parts->faults.events[i].start;
 	return count;
+}
+
+struct parts
+parts_first_faults(const struct parts *from, size_t count)
+{
+	bool *keep = memory_zero(from->faults.count + 1);
+	struct parts to;
+
+	memset(keep, true, count);
+	to = parts_keep(from, PART_FAULTS, keep);
+	free(keep);
+	return to;
+}
+
+struct parts
+parts_from(const struct parts *from, int64_t begin, int64_t end)
+{
+	bool *keep = memory_zero(from->faults.count + 1);
+	size_t starts = 0, kept = 0;
+	struct parts to;
+
+	for (size_t i = 0; i < from->faults.count; i++)
+		if (from->faults.events[i].start)
+			keep[starts++] = from->faults.events[i].time < begin || from->faults.events[i].time >= end;
+	to = parts_keep(from, PART_FAULTS, keep);
+	free(keep);
+	for (struct fault_event *event = to.faults.events; event < to.faults.events + to.faults.count; event++)
+		if (event->time > begin)
+			event->time = event->time < end ? begin : event->time - (end - begin);
+	for (size_t i = 0; i < to.operations.count; i++) {
+		struct listed_op op = to.operations.ops[i];
+
+		if (op.time >= begin && op.time < end)
+			continue;
+		op.time -= op.time >= end ? end - begin : 0;
+		to.operations.ops[kept++] = op;
+	}
+	to.operations.count = kept;
+	to.operations.end -= end - begin;
+	return to;
 }
 
 struct parts
 parts_without_kinds(const struct parts *from, unsigned kinds)
 {
-	struct parts to = copy(from);
+	struct parts to = parts_copy(from);
 
 	to.faults.count = 0;
 	for (size_t i = 0; i < from->faults.count; i++)
@@ -226,6 +286,53 @@ keep_workers(struct parts *parts, const bool *keep)
 	free(places);
 }
 
+/* ---- keys ------------------------------------------------------------------------------- */
+
+/*
+ * Returns how many keys the main phase has. With `keep`, it leaves out the operations of the others. Two operations
+ * have the same key if the same read would check them.
+ */
+static size_t
+walk_keys(struct parts *parts, const bool *keep)
+{
+	const struct workload *workload = parts->options.test.workload;
+	size_t main = count_main(parts), kept = 0, count;
+	struct value_table keys = {0};
+	struct arena arena = {0};
+
+	for (size_t i = 0; i < parts->operations.count; i++) {
+		const struct listed_op *listed = &parts->operations.ops[i];
+		const struct op op = {.type = OP_INFO, .f = listed->f, .value = listed->value};
+		struct op_template read = {0};
+		size_t key = VALUE_TABLE_NONE;
+
+		if (i < main && workload->read_back != NULL && workload->read_back(&arena, &op, &read)) {
+			value_table_add(&keys, read.value);
+			key = value_table_find(&keys, read.value);
+		}
+		if (keep != NULL && (key == VALUE_TABLE_NONE || keep[key]))
+			parts->operations.ops[kept++] = *listed;
+	}
+	if (keep != NULL)
+		parts->operations.count = kept;
+	count = keys.count;
+	value_table_free(&keys);
+	arena_free(&arena);
+	return count;
+}
+
+static size_t
+count_keys(struct parts parts)
+{
+	return walk_keys(&parts, NULL);
+}
+
+static void
+keep_keys(struct parts *parts, const bool *keep)
+{
+	walk_keys(parts, keep);
+}
+
 /* ---- lists ------------------------------------------------------------------------------ */
 
 size_t
@@ -234,6 +341,8 @@ parts_count(const struct parts *parts, enum part part)
 	switch (part) {
 	case PART_OPS:
 		return count_main(parts);
+	case PART_KEYS:
+		return count_keys(*parts);
 	case PART_FAULTS:
 		return count_faults(parts);
 	case PART_TARGETS:
@@ -273,12 +382,13 @@ parts_keep(const struct parts *from, enum part part, const bool *keep)
 {
 	static void (*const keepers[])(struct parts *, const bool *) = {
 	    [PART_OPS] = keep_ops,
+	    [PART_KEYS] = keep_keys,
 	    [PART_FAULTS] = keep_faults,
 	    [PART_TARGETS] = keep_targets,
 	    [PART_CHOICES] = keep_choices,
 	    [PART_WORKERS] = keep_workers,
 	};
-	struct parts to = copy(from);
+	struct parts to = parts_copy(from);
 
 	keepers[part](&to, keep);
 	return to;
@@ -351,7 +461,7 @@ remove_target(struct arena *arena, struct fault_event *event, int node)
 struct parts
 parts_without_node(const struct parts *from, int node)
 {
-	struct parts to = copy(from);
+	struct parts to = parts_copy(from);
 	int before = from->options.test.cluster.node_count;
 
 	to.options.test.cluster.nodes = names_without(to.arena, &from->options, node);

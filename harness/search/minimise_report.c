@@ -5,6 +5,7 @@
 
 #include "brief.h"
 #include "experiment.h"
+#include "fault_words.h"
 #include "harness/cluster/interrupt.h"
 #include "harness/explain/story.h"
 #include "harness/os/status_line.h"
@@ -90,10 +91,14 @@ static const char *
 size_words(struct arena *arena, const struct minimised *minimised)
 {
 	const struct minimised_size *before = &minimised->before, *after = &minimised->after;
-	const char *const sizes[] = {counted(arena, after->nodes, "node"),
-	    counted(arena, after->operations, "operation"), counted(arena, after->faults, "fault")};
-	const char *size = story_list(arena, sizes, after->faults > 0 ? 3 : 2);
+	const char *sizes[] = {counted(arena, after->nodes, "node"), counted(arena, after->operations, "operation"),
+	    counted(arena, after->faults, "fault")};
+	size_t count = after->faults > 0 ? 3 : 2;
+	const char *size;
 
+	if (after->operations == 0) /* those of the liveness phase are not counted */
+		sizes[1] = sizes[--count];
+	size = story_list(arena, sizes, count);
 	if (after->nodes + after->operations + after->faults < before->nodes + before->operations + before->faults)
 		return arena_printf(arena, "The run was shrunk to %s%s.", size,
 		    minimised->ended ? "; --minimise-budget 300 may shrink it further" : "");
@@ -154,6 +159,27 @@ retell(struct retelling *r)
 	}
 }
 
+/* A run that has stayed large has too many faults to try each. But the last one that it needs is known. */
+static void
+tell_damage(struct retelling *r)
+{
+	const struct scenario *scenario = &r->minimised->scenario;
+	const int64_t time = r->minimised->damage_time;
+	const bool has_rows = screen_has(&r->findings, SCREEN_FAULT);
+	const char *sentence;
+
+	if (!r->minimised->damage_known || !r->minimised->ended)
+		return;
+	sentence = arena_printf(r->arena, "The last fault that it needs begins at %s.", story_time(r->arena, time));
+	screen_add(&r->findings, SCREEN_CAUSE, sentence);
+	if (!r->brief)
+		puts(sentence);
+	for (size_t i = 0; !has_rows && i < scenario->faults.count; i++)
+		if (scenario->faults.events[i].start && scenario->faults.events[i].time == time)
+			screen_add_at(
+			    &r->findings, SCREEN_FAULT, time, fault_words(r->arena, scenario, i, &(struct trace){0}));
+}
+
 /* Returns whether it has explained the failure. */
 static bool
 tell(const struct options *options, struct minimised *minimised)
@@ -168,6 +194,7 @@ tell(const struct options *options, struct minimised *minimised)
 	screen_add(&r.findings, SCREEN_REPLAY, command);
 	r.cause = experiment_cause(r.arena, &minimised->scenario, minimised->failure,
 	    interrupt_signal() != 0 ? 0 : options->minimise_s, &r.findings);
+	tell_damage(&r);
 	if (r.cause != NULL)
 		retell(&r);
 	else
@@ -194,8 +221,8 @@ minimise_report(const struct options *options, const struct choice_list *choices
 	interrupt_catch(true);
 	interrupt_spare_runs(true);
 	status_set(STATUS_STEP, "minimising the run");
-	recorded =
-	    minimise(&minimised, options->swarm ? &swarm.options : options, choices, options->minimise_s, &error);
+	recorded = minimise(
+	    &minimised, options->swarm ? &swarm.options : options, choices, minimise_limits_of(options), &error);
 	status_clear(STATUS_STEP);
 	if (minimised.obstacle[0] != '\0')
 		printf("while minimising, %s\n", minimised.obstacle);

@@ -8,7 +8,6 @@
 #include <unistd.h>
 
 #include "harness/exit.h"
-#include "harness/os/stopwatch.h"
 #include "harness/run/workload.h"
 #include "in_child.h"
 
@@ -38,18 +37,61 @@ rerun_free(struct rerun *rerun)
 	in_child_free(rerun, sizeof(*rerun));
 }
 
-static int
-run_in_child(void *arg)
+double
+rerun_work(const struct test_options *test, uint64_t events, size_t starts)
 {
-	const struct rlimit limit = {MINIMISE_RUN_S, MINIMISE_RUN_S};
-	struct rerun *rerun = arg;
-	struct test_options test = *rerun->test;
+	static const struct weights {
+		double run, start, event; /* microseconds */
+	} linked = {1000, 100, 4}, cooperative = {4000, 10000, 55}, traced = {5000, 30000, 100};
+	const struct node_options *node = &test->cluster.node;
+	const struct weights *us = node->simulator == NULL ? &linked : node->cooperative ? &cooperative : &traced;
+
+	return (us->run + us->start * (double)starts + us->event * (double)events) / 1e6;
+}
+
+static size_t
+count_starts(const struct test_options *test, const struct run *run)
+{
+	size_t starts = (size_t)test->cluster.node_count;
+
+	for (size_t i = 0; i < run->fault_count; i++)
+		starts += run->faults[i].kind == FAULT_KILL ? (size_t)run->faults[i].target_count : 0;
+	return starts;
+}
+
+/* Gives this process MINIMISE_RUN_S more. */
+static void
+limit_processor_time(void)
+{
+	struct rusage usage;
+	struct rlimit limit;
+
+	if (getrusage(RUSAGE_SELF, &usage) == -1 || getrlimit(RLIMIT_CPU, &limit) == -1)
+		return;
+	limit.rlim_cur = (rlim_t)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec + MINIMISE_RUN_S);
+	setrlimit(RLIMIT_CPU, &limit);
+}
+
+static void
+forget_outcome(struct rerun *rerun)
+{
+	rerun->failure[0] = '\0';
+	rerun->valid = false;
+	rerun->work = 0;
+	rerun->hash = 0;
+	if (ftruncate(fileno(rerun->output), 0) == -1 || lseek(fileno(rerun->output), 0, SEEK_SET) == -1)
+		err(EXIT_CRASH, "the output of a run");
+}
+
+/* Returns false if there was an obstacle. */
+static bool
+run_here(struct rerun *rerun, const struct test_options *options)
+{
+	struct test_options test = *options;
 	const char *obstacle;
 	struct run run;
 
-	setrlimit(RLIMIT_CPU, &limit);
-	if (dup2(fileno(rerun->output), STDERR_FILENO) == -1)
-		return 0;
+	limit_processor_time();
 	rerun->finding = WATCHDOG_NOTHING;
 	watchdog_report_to(&rerun->finding);
 	test.quiet = true;
@@ -61,12 +103,53 @@ run_in_child(void *arg)
 		fflush(test.messages);
 	rerun->valid = run_exit_status(&run) == 0;
 	rerun->hash = run.hash;
+	rerun->work = rerun_work(&test, run.events, count_starts(&test, &run));
 	obstacle = run.workload_failed ? workload_failure(test.workload) : run.crashed ? run.leak : NULL;
 	if (obstacle == NULL)
 		failure_of_run(rerun->failure, &run);
 	else if (rerun->obstacle[0] == '\0')
 		strlcpy(rerun->obstacle, obstacle, MINIMISE_LINE_MAX);
 	run_free(&run);
+	return obstacle == NULL;
+}
+
+/* The test of some parts. It has pointers into itself. */
+struct replay {
+	struct test_options test;
+	struct op_list operations;
+	struct choice_list choices;
+	struct controlled_scheduler scheduler;
+};
+
+static const struct test_options *
+replay_of(struct replay *r, const struct parts *parts)
+{
+	r->test = parts->options.test;
+	r->operations = parts->operations;
+	r->operations.lists_finals = parts_list_finals(parts);
+	r->choices = (struct choice_list){.items = parts->choices.items, .count = parts->choices.count};
+	r->scheduler = (struct controlled_scheduler){choices_follow, &r->choices};
+	r->test.schedule.operations = parts->drawn ? NULL : &r->operations;
+	r->test.nemesis.list = parts->drawn ? NULL : &parts->faults;
+	r->test.scheduler = r->choices.count > 0 ? &r->scheduler : NULL;
+	return &r->test;
+}
+
+static int
+run_in_child(void *arg)
+{
+	struct rerun *rerun = arg;
+	struct replay replay;
+	struct parts parts;
+
+	if (dup2(fileno(rerun->output), STDERR_FILENO) == -1)
+		return 0;
+	if (rerun->test != NULL)
+		run_here(rerun, rerun->test);
+	for (bool more = rerun->test == NULL; more && rerun->next(rerun->arg, &parts); parts_free(&parts)) {
+		forget_outcome(rerun);
+		more = run_here(rerun, replay_of(&replay, &parts)) && replay.test.cluster.node.simulator != NULL;
+	}
 	return 0;
 }
 
@@ -83,20 +166,14 @@ read_end(FILE *file, char text[OUTPUT_MAX])
 void
 rerun_test(struct rerun *rerun, const struct test_options *test)
 {
-	const double began = stopwatch_seconds();
 	char output[OUTPUT_MAX];
 	int status;
 
 	rerun->test = test;
-	rerun->failure[0] = '\0';
-	rerun->valid = false;
-	rerun->hash = 0;
 	rewind(rerun->output);
-	if (ftruncate(fileno(rerun->output), 0) == -1)
-		err(EXIT_CRASH, "ftruncate");
+	forget_outcome(rerun);
 	status = in_child_run(run_in_child, rerun, true);
 	rerun->test = NULL;
-	rerun->seconds = stopwatch_seconds() - began;
 	if (status <= 128)
 		return;
 	read_end(rerun->output, output);
@@ -106,14 +183,15 @@ rerun_test(struct rerun *rerun, const struct test_options *test)
 void
 rerun_parts(struct rerun *rerun, const struct parts *parts)
 {
-	struct op_list operations = parts->operations;
-	struct choice_list choices = {.items = parts->choices.items, .count = parts->choices.count};
-	const struct controlled_scheduler scheduler = {choices_follow, &choices};
-	struct test_options test = parts->options.test;
+	struct replay replay;
 
-	operations.lists_finals = parts_list_finals(parts);
-	test.schedule.operations = &operations;
-	test.nemesis.list = &parts->faults;
-	test.scheduler = choices.count > 0 ? &scheduler : NULL;
-	rerun_test(rerun, &test);
+	rerun_test(rerun, replay_of(&replay, parts));
+}
+
+void
+rerun_series(struct rerun *rerun, rerun_next_fn *next, void *arg)
+{
+	rerun->next = next;
+	rerun->arg = arg;
+	rerun_test(rerun, NULL);
 }

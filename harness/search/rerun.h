@@ -4,15 +4,20 @@
 
 #include "minimise_internal.h"
 
+/* Sets the parts of the next run of a series, which then owns them. Returns false if there is none. */
+typedef bool rerun_next_fn(void *arg, struct parts *);
+
 /* The outcome of the last run, in memory that is shared with the child. */
 struct rerun {
 	char failure[FAILURE_MAX]; /* its signature; empty: it has none, or there is an obstacle */
 	bool valid;
-	double seconds;                   /* of real time */
+	double work;                      /* see rerun_work(); 0: it has ended its process */
 	uint64_t hash;                    /* of its events; 0: it has ended its process */
 	char obstacle[MINIMISE_LINE_MAX]; /* as in struct minimised: it stays for later runs */
 
-	const struct test_options *test;
+	const struct test_options *test; /* NULL: those of a series */
+	rerun_next_fn *next;
+	void *arg;
 	enum watchdog_finding finding; /* of a child that has ended with EXIT_CRASH */
 	FILE *output;                  /* the child's stderr */
 };
@@ -25,5 +30,17 @@ void rerun_free(struct rerun *); /* NULL is allowed */
 void rerun_test(struct rerun *, const struct test_options *);
 /* The same for the parts of a scenario. */
 void rerun_parts(struct rerun *, const struct parts *);
+/*
+ * Does one run after the other in the same child. `next` is called there, and sees the outcome of the run before. A
+ * crash or an obstacle ends the series early, and so does a linked node, which may have damaged the child's memory.
+ * Then the caller sees the outcome of the last run.
+ */
+void rerun_series(struct rerun *, rerun_next_fn *next, void *arg);
+
+/*
+ * Returns the work of a simulation with so many events and starts of nodes: the seconds of processor time that it
+ * takes with a usual node of its kind on a modest machine. It is an estimate, but always the same.
+ */
+double rerun_work(const struct test_options *, uint64_t events, size_t starts);
 
 #endif

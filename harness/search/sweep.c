@@ -29,15 +29,17 @@
 #include "in_child.h"
 #include "memory.h"
 #include "minimise.h"
+#include "rerun.h"
 #include "swarm.h"
 #include "sweep.h"
 #include "twice.h"
 #include "worker_pool.h"
 
-#define AHEAD_MAX    1024 /* seeds that may be started before the first one under way is done */
-#define UNASKED_S    5    /* the budget for minimising a single run without --minimise */
-#define ATTEMPTS_MIN 2    /* see wants_cause(); the time of a run includes its repetition for the story */
-#define TICK_MS      100  /* the longest wait between updates of the progress line */
+#define AHEAD_MAX          1024 /* seeds that may be started before the first one under way is done */
+#define UNASKED_S          5    /* the budget for minimising a single run without --minimise */
+#define EVENTS_PER_MESSAGE 2
+#define ATTEMPTS_MIN       2   /* see wants_cause(); the time of a run includes its repetition for the story */
+#define TICK_MS            100 /* the longest wait between updates of the progress line */
 #define GRACE_S \
 	2 /* after the time budget, for runs that cannot stop at once: they are in a checker or in one long turn */
 
@@ -578,8 +580,10 @@ can_simulate(const struct node_options *node)
  * cause. That is no use if the budget has room for only a few runs, and in the way of whoever reads a trace.
  */
 static bool
-wants_cause(const struct options *o, double took_s)
+wants_cause(const struct options *o, double took_s, uint64_t messages)
 {
+	if (!o->minimise_by_clock)
+		took_s = rerun_work(&o->test, EVENTS_PER_MESSAGE * messages, (size_t)o->test.cluster.node_count);
 	if (o->command != COMMAND_SIM || o->test.quiet || o->test.trace || o->minimise_s <= 0)
 		return false;
 	if (took_s * ATTEMPTS_MIN > o->minimise_s)
@@ -608,8 +612,8 @@ run_one(const struct options *options)
 	if (!one.minimise && !one.minimise_s_given)
 		one.minimise_s = UNASKED_S;
 	if (status != 0 && !f.run.workload_failed && f.run.cut == CUT_NONE && interrupt_signal() == 0 &&
-	    (one.minimise ||
-		(status == verdict_exit_status(VERDICT_INVALID) && wants_cause(&one, stopwatch_seconds() - began))))
+	    (one.minimise || (status == verdict_exit_status(VERDICT_INVALID) &&
+				 wants_cause(&one, stopwatch_seconds() - began, f.run.net.all.received))))
 		told = minimise_report(&one, NULL);
 	one.minimise_s = options->minimise_s;
 	if (brief && told && f.run.store_path.length > 0)

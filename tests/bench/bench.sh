@@ -3,8 +3,8 @@
 # `make bench`: measures what the runtime, the simulator, eddy and the checkers
 # cost. Prints each figure with its command and the limit that it must reach, also
 # to build/bench.md. PARTS="NAME..." runs only these parts, which are the functions
-# part_NAME below. Each figure with a limit counts as a check. The part "search"
-# takes hours, and only runs if it is named.
+# part_NAME below. Each figure with a limit counts as a check. The parts "search"
+# and "minimise" take long, and only run if they are named.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -493,6 +493,11 @@ part_length() {
 part_search() {
 	heading "Finding bugs"
 	tests/bench/search.sh
+}
+
+part_minimise() {
+	heading "Minimising"
+	tests/bench/minimise.sh
 }
 
 # ---- all of it --------------------------------------------------------------------------

@@ -32,8 +32,6 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 . tests/gallery/patches.sh
 seeds=${SEEDS:-2000}
-# Minimising ends after a number of runs. The clock must not end it sooner, or the scenario depends on the machine.
-unhurried=(--minimise-budget 3600)
 
 # field NAME KEY: prints a field of a patch's description.
 field() { patch_field "$(patch_of "$1")" "$2"; }
@@ -84,7 +82,7 @@ check_scenario() { # NAME EDDY EXPECTED [flags of the right node]
 	local name=$1 eddy=$2 expected=$3 scenario=$build/gallery/$1/scenario output status
 	shift 3
 
-	output=$("$eddy" sim --replay "$scenario" "${unhurried[@]}" 2>&1)
+	output=$("$eddy" sim --replay "$scenario" 2>&1)
 	status=$?
 	if [ $status -eq 0 ] || ! printf '%s\n' "$output" | grep -Eq -e "$expected"; then
 		printf '%s\n' "$output" | tail -n 20
@@ -103,8 +101,7 @@ check_search() {
 	local name=$1 eddy=$build/bin/eddy output
 
 	mkdir -p "$build/gallery/$name"
-	if output=$("$eddy" sim --replay "tests/explore/$name" "${unhurried[@]}" \
-		--scenario "$build/gallery/$name/scenario" 2>&1); then
+	if output=$("$eddy" sim --replay "tests/explore/$name" --scenario "$build/gallery/$name/scenario" 2>&1); then
 		printf '%s\n' "$output" | tail -n 5
 		verdict "$name" 1 'the search does not find it'
 	else
@@ -124,7 +121,7 @@ check_written_scenario() { # NAME SCENARIO
 
 # A mutant has no line Found, and is never minimised. It must make a run invalid, or end it.
 check_patch() {
-	local name=$1 range=1..$seeds small=yes advice='' budget=("${unhurried[@]}") output status seed expected
+	local name=$1 range=1..$seeds small=yes advice='' budget=() output status seed expected
 
 	expected=$(field "$name" Found | sed 's/^[^:]*:[[:space:]]*//')
 	if [ -n "${QUICK:-}" ]; then

@@ -93,7 +93,7 @@ part_scenario() {
 	done
 	cp "$scratch/old" "$scenario"
 	"$build/bin/eddy" sim -w lin-kv --cooperative --swarm --nemesis partition,kill,pause,loss,duplicate,slow \
-		"${broken[@]}" --seeds "1..$seeds" --minimise-budget 600 --scenario "$scratch/new" >"$scratch/said" 2>&1
+		"${broken[@]}" --seeds "1..$seeds" --minimise-work 600 --scenario "$scratch/new" >"$scratch/said" 2>&1
 	[ -e "$scratch/new" ] || { tail -n 5 "$scratch/said" && return 1; }
 	sed '/^run /s/ --bin [^ ]*//' "$scratch/new" >"$scenario"
 	echo "renewed $scenario: another run, without the comments of the old one"

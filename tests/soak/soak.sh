@@ -153,6 +153,7 @@ part_upkeep() {
 	valgrind | load | bench-count | test-arm) make_it "$1" ;;
 	coverage) make_it coverage SEEDS=10 ;; # the part swarm has its seeds
 	search | length) make_it bench PARTS="$1" BASE= ;; # the benchmarks whose limits are no times
+	minimise) make_it bench PARTS=minimise NAMES="$2" UNTIMED=1 ;;
 	macos) tests/more/cross.sh x86_64-macos ;;
 	first-run) tests/debian/first-run.sh ;;
 	esac
@@ -164,7 +165,7 @@ part_image() { tests/debian/image.sh; }
 # ---- all of them ----------------------------------------------------------------
 
 list_parts() {
-	printf 'upkeep/%s\n' valgrind load bench-count test-arm coverage search length macos first-run
+	printf 'upkeep/%s\n' valgrind load bench-count test-arm coverage search length minimise/{python,gallery} macos first-run
 	printf '%s\n' debian-13 image first-command availability memory out-of-memory traced/{races,files} libraries/{etcd,hashicorp}
 	nodes | sed 's, ,/,; s,^,swarm/,'
 	gallery_parts | sed 's,^,gallery/,'

@@ -9,7 +9,7 @@
 #include "harness/search/failure.h"
 #include "harness/search/minimise.h"
 
-#define BUDGET_S 600 /* only a minimiser that hangs takes as long */
+#define BUDGET_S 600 /* of work; only a minimiser that spins needs as much */
 
 /* ---- ddmin -------------------------------------------------------------------------- */
 
@@ -20,17 +20,27 @@ struct needs {
 };
 
 static bool
-has_all(void *arg, const bool *keep, size_t count)
+is_enough(struct needs *needs, const bool *keep)
 {
-	struct needs *needs = arg;
-
-	(void)count;
 	if (++needs->calls > needs->most && needs->most > 0)
 		return false;
 	for (size_t i = 0; i < needs->count; i++)
 		if (!keep[needs->places[i]])
 			return false;
 	return true;
+}
+
+static size_t
+has_all(void *arg, const struct ddmin_step *step)
+{
+	size_t number = 0;
+
+	for (bool keep[100]; number < step->lists; number++) {
+		ddmin_list(step, number, keep);
+		if (is_enough(arg, keep))
+			break;
+	}
+	return number;
 }
 
 static void
@@ -173,15 +183,21 @@ assert_still(const struct minimised *minimised, const char *failure)
 }
 
 static void
-shrink(struct minimised *minimised, const char *text)
+shrink_within(struct minimised *minimised, const char *text, struct minimise_limits limits)
 {
 	struct buffer error = {0};
 	struct line line;
 
 	parse(&line, COMMAND_SIM, text);
-	if (!minimise(minimised, &line.options, NULL, BUDGET_S, &error))
+	if (!minimise(minimised, &line.options, NULL, limits, &error))
 		fail_msg("%s: %s", text, buffer_string(&error));
 	options_free(&line.options);
+}
+
+static void
+shrink(struct minimised *minimised, const char *text)
+{
+	shrink_within(minimised, text, (struct minimise_limits){.seconds = BUDGET_S});
 }
 
 static void
@@ -196,10 +212,10 @@ test_operations_nodes_and_faults_go(void **state)
 	assert_still(&minimised, "workload:lost-at-some");
 	assert_false(minimised.ended);
 	assert_int_equal(minimised.before.nodes, 5);
-	assert_true(minimised.before.operations > 80 && minimised.before.faults > 2);
+	assert_true(minimised.before.operations > 80 && minimised.before.faults > 1);
 	assert_int_equal(minimised.after.nodes, 2);
 	assert_in_range(minimised.after.operations, 1, 4);
-	assert_in_range(minimised.after.faults, 1, 2);
+	assert_int_equal(minimised.after.faults, 1);
 	minimised_free(&minimised);
 }
 
@@ -214,6 +230,106 @@ test_liveness_failures(void **state)
 	    "--nemesis partition --nemesis-interval 1 --liveness 10");
 	assert_still(&minimised, "liveness:read liveness:write liveness:cas");
 	assert_true(minimised.after.operations < minimised.before.operations);
+	minimised_free(&minimised);
+}
+
+/* A node without a disk, and an adversary that restarts it dozens of times. */
+#define RESTARTS                                                                                          \
+	"-w register --node register-abd --node-count 3 --rate 20 --time-limit 10 --latency 5 --nemesis " \
+	"kill,duplicate --adversary restart --nemesis-interval 1"
+
+/* Operations of the liveness phase are not left behind in the scenario, either. */
+static void
+test_one_write_and_one_kill(void **state)
+{
+	static const char *const runs[] = {RESTARTS, RESTARTS " --liveness 10"};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(runs) / sizeof(runs[0]); i++) {
+		struct minimised minimised;
+
+		shrink(&minimised, runs[i]);
+		assert_still(&minimised, "workload:lost-write");
+		assert_true(minimised.before.faults > 20);
+		assert_in_range(minimised.after.operations, 1, 2);
+		assert_int_equal(minimised.after.faults, 1);
+		assert_true(minimised.runs < 500);
+		assert_int_equal(minimised.limit, MINIMISE_LIMIT_NONE);
+		assert_false(minimised.damage_known);
+		minimised_free(&minimised);
+	}
+}
+
+/* A run that breaks off records no end of its main phase. A shorter one must not be taken for longer than it is. */
+static void
+test_runs_that_break_off(void **state)
+{
+	struct minimised minimised;
+
+	(void)state;
+	shrink(&minimised, "-w echo --node broken:echo-crashes --node-count 2 --rate 1 --nemesis loss,slow "
+			   "--nemesis-interval 0.02 -- --mistake exit");
+	assert_true(minimised.failure[0] != '\0' && minimised.before.faults > 64);
+	assert_int_equal(minimised.after.faults, 0);
+	assert_true(minimised.runs < 500);
+	minimised_free(&minimised);
+}
+
+/* The lost write is the work of the last kill that is left. */
+static void
+test_point_of_no_return(void **state)
+{
+	struct minimised minimised;
+	const struct fault_list *list = &minimised.scenario.faults;
+	size_t last = 0;
+
+	(void)state;
+	shrink_within(&minimised, RESTARTS, (struct minimise_limits){.seconds = 0.02});
+	assert_true(minimised.ended && minimised.damage_known);
+	for (size_t i = 0; i < list->count; i++)
+		last = list->events[i].start ? i : last;
+	assert_int_equal(list->events[last].time, minimised.damage_time);
+	assert_int_equal(list->events[last].kind, FAULT_KILL);
+	minimised_free(&minimised);
+}
+
+/* Not even if the work runs out in the middle of a series of attempts. */
+static void
+test_jobs_do_not_matter(void **state)
+{
+	static const double budgets_s[] = {BUDGET_S, 0.03};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(budgets_s) / sizeof(budgets_s[0]); i++) {
+		struct minimised one, many;
+		struct buffer texts[2] = {{0}};
+
+		shrink_within(&one, RESTARTS, (struct minimise_limits){.seconds = budgets_s[i], .jobs = 1});
+		shrink_within(&many, RESTARTS, (struct minimise_limits){.seconds = budgets_s[i], .jobs = 5});
+		scenario_write(&texts[0], &one.scenario);
+		scenario_write(&texts[1], &many.scenario);
+		assert_string_equal(buffer_string(&texts[0]), buffer_string(&texts[1]));
+		assert_int_equal(one.runs, many.runs);
+		assert_int_equal(many.limit, i == 0 ? MINIMISE_LIMIT_NONE : MINIMISE_LIMIT_WORK);
+		assert_int_equal(many.ended, i > 0);
+		buffer_free(&texts[0]);
+		buffer_free(&texts[1]);
+		minimised_free(&one);
+		minimised_free(&many);
+	}
+}
+
+static void
+test_no_time(void **state)
+{
+	struct minimised minimised;
+
+	(void)state;
+	shrink_within(&minimised, RESTARTS, (struct minimise_limits){.by_clock = true});
+	assert_still(&minimised, "workload:lost-write");
+	assert_int_equal(minimised.runs, 0);
+	assert_int_equal(minimised.limit, MINIMISE_LIMIT_CLOCK);
+	assert_false(minimised.damage_known);
 	minimised_free(&minimised);
 }
 
@@ -300,6 +416,11 @@ main(void)
 	    cmocka_unit_test(test_same_failures),
 	    cmocka_unit_test(test_operations_nodes_and_faults_go),
 	    cmocka_unit_test(test_liveness_failures),
+	    cmocka_unit_test(test_one_write_and_one_kill),
+	    cmocka_unit_test(test_runs_that_break_off),
+	    cmocka_unit_test(test_point_of_no_return),
+	    cmocka_unit_test(test_jobs_do_not_matter),
+	    cmocka_unit_test(test_no_time),
 	    cmocka_unit_test(test_nothing_to_minimise),
 	    cmocka_unit_test(test_sweep_leaves_a_scenario),
 	    cmocka_unit_test(test_search_leaves_a_scenario),

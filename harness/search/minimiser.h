@@ -1,0 +1,88 @@
+/*
+ * The steps of minimising. minimise.c puts them in order, minimise_record.c turns a run into a fair scenario,
+ * minimise_shrink.c leaves things out of it, and minimise_chance.c looks for other runs that fail in the same way.
+ */
+#ifndef MINIMISER_H
+#define MINIMISER_H
+
+#include <sys/queue.h>
+
+#include "attempts.h"
+
+/* A scenario that fails. */
+struct failing {
+	struct parts parts;
+	uint64_t hash;             /* of its run */
+	char failure[FAILURE_MAX]; /* the signature of that run */
+	double work;               /* what that run costs */
+	bool minimal;              /* minimiser_shrink() has found nothing more to leave out */
+	uint64_t plans_seed;       /* of the adversary that has made its faults (struct nemesis_plan) */
+};
+
+/* A recorded run, into which parts point. */
+struct recording {
+	struct scenario scenario;
+	SLIST_ENTRY(recording) entry;
+};
+
+struct minimiser {
+	struct attempts attempts;
+	struct failing now; /* what the steps work on */
+	SLIST_HEAD(, recording)
+	recordings;
+	uint64_t draws; /* how many random numbers of attempts have been used up */
+};
+
+/* ---- minimise_shrink.c ------------------------------------------------------------- */
+
+/* Continues with the first of some scenarios that still fails. Returns its number, or `count` if none does. */
+size_t minimiser_take_first(struct minimiser *, size_t count, attempt_fn *, void *arg);
+/* The same for one scenario, which it frees. Returns whether it still fails. */
+bool minimiser_take(struct minimiser *, struct parts);
+
+/* Returns whether all operations must stay: even a correct node may miss the required fraction of fewer. */
+bool minimiser_keeps_ops(const struct minimiser *);
+/* Returns whether a node can be removed without making the scenario unfair. */
+bool minimiser_can_remove(const struct parts *, int node);
+
+/* Tries the run without any fault, under some seeds. */
+void minimiser_calm(struct minimiser *);
+/* Cuts off what follows the damage. That leaves all before it as it was, and makes all later attempts shorter. It
+ * halves the time so often. */
+void minimiser_cut(struct minimiser *, int steps);
+/* Cuts off the faults that follow the damage, by halving. Returns whether the last one that is left is needed. */
+bool minimiser_cut_faults(struct minimiser *);
+/* Takes away whole kinds of trouble: faults, races, power failures, old values of services. */
+void minimiser_simplify(struct minimiser *);
+/* Shortens each list in turn until nothing more can be left out. Returns false if a limit has ended that. */
+bool minimiser_shrink(struct minimiser *);
+
+/* ---- minimise_record.c ------------------------------------------------------------- */
+
+/*
+ * Runs a test, and sets `now` to its scenario, without freeing the old one. The choices may be NULL. Returns false,
+ * with one line in `error`, if it could not be recorded.
+ */
+bool minimiser_record(struct minimiser *, const struct options *, const struct choice_list *, struct buffer *error);
+/*
+ * Changes what follows the main phase, so that a correct node passes the scenario (minimise.h). It also shortens the
+ * pause before an audit, which makes each attempt cheaper. Returns false if there was nothing to change, or no change
+ * still fails.
+ */
+bool minimiser_make_fair(struct minimiser *);
+/* Returns the options of `now` as that function would like to leave them, without trying them. */
+struct options minimiser_fair_options(const struct minimiser *);
+/* Gives a correct node the time to recover again, if the failing one never gets so far. */
+void minimiser_unhurry(struct minimiser *);
+
+/* ---- minimise_chance.c ------------------------------------------------------------- */
+
+/*
+ * Draws up to `count` short runs with the flags of `model`, and records the first one that fails in the same way.
+ * Returns whether there is one. Then `now` is that run, and the caller must free the old one.
+ */
+bool minimiser_redraw(struct minimiser *, const struct options *model, size_t count);
+/* Tries up to `count` random changes that make `now` smaller. Returns whether one of them still fails. */
+bool minimiser_shake(struct minimiser *, size_t count);
+
+#endif
