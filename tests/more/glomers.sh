@@ -1,6 +1,6 @@
 #!/bin/sh
 #
-# `eddy lab --lab glomers`, with the ordinary programs in tests/labs/glomers. With ALL=1, as in `make soak`, our own
+# `eddy glomers`, mostly in its long form, with the ordinary programs in tests/labs/glomers. With ALL=1, as in `make soak`, our own
 # nodes and the program in Go also take every challenge, and each mistake of that program must lose one.
 
 set -u
@@ -29,7 +29,9 @@ refuses '--bin is for' --lab echo --bin "$nodes/echo"
 refuses 'not for this command' --lab glomers --bin "$nodes/echo" --confine limits
 refuses "no command 'word'" --lab glomers --bin "$nodes/echo" word
 refuses 'has no folder' start glomers
-check 'is listed' says 0 'lab glomers' "$eddy" lab list
+check 'is listed' says 0 'eddy glomers' "$eddy" lab list
+check 'the command needs a program' says 254 'needs your program' "$eddy" glomers 3c
+check 'and shows its usage' says 254 '^usage: eddy glomers' "$eddy" glomers
 
 if ! "$eddy" sim -q -w echo --bin "$nodes/echo" --time-limit 1 >/dev/null 2>&1; then
 	check 'without a tracer, real time decides' says 0 'It ran in real time' glomers --stage 1 --bin "$nodes/echo"
@@ -43,18 +45,22 @@ fi
 check 'gossip passes 3c' says 0 'messages between servers per operation +[0-9.]+ +[0-9.]+$' in_python 3c ''
 check 'sending once passes 3b' in_python 3b once
 check 'but not 3c' says 1 'was acknowledged, but never reached' in_python 3c once
-check 'a value read twice is only a warning' says 0 'Warning: .* more than once' in_python 3a twice
-check 'and so is a stray reply' says 0 'Warning: n0 sent read_ok' in_python 3a strays
+check 'the short command, with words for the program' says 1 '^Hint: .* once and never retried' \
+	"$eddy" glomers 3c "$python" "$root/tests/labs/glomers/node.py" once
+check '-v has the checkers' says 1 'workload +invalid' "$eddy" glomers 3c "$nodes/../broken/broadcast-once" -v
+check 'the results of other challenges stay' test -s eddy-results/glomers/3b-test/latest/report.html
+check 'a value read twice is only a warning' says 0 'PASSED, but .* more than once' in_python 3a twice
+check 'and so is a stray reply' says 0 'PASSED, but n0 sent read_ok' in_python 3a strays
 check 'time-outs count as waits' says 0 'longest wait of a client, ms +5000' in_python 3a drops
 check 'claims do not count' in_python 3a claims
-check 'text on stdout silences the node' says 1 'stats +invalid' in_python 3a prints
-check 'a search does not change the mark' says 0 'The mark stands' in_python 3a twice 1000
-check 'a wrong echo fails' says 1 'is not passed' glomers --stage 1 --bin "$nodes/../broken/echo-wrong" --junit junit.xml
+check 'text on stdout silences the node' says 1 '^n0 printed .* stdout is for messages only' in_python 3a prints
+check 'a search does not change the mark' says 0 '^Challenge 3a is passed, but a further test' in_python 3a twice 1000
+check 'a wrong echo fails' says 1 '^Challenge 1 \(echo\): FAILED$' glomers --stage 1 --bin "$nodes/../broken/echo-wrong" --junit junit.xml
 check 'also for JUnit' grep -q '<failure' junit.xml
-check 'a crash at work is final' says 1 'test has crashed: eddy sim' glomers --stage 1 --bin "$nodes/../broken/echo-crashes"
-check 'a bound decides' says 1 'not passed: median latency .* is not < 400' \
+check 'a crash at work is final' says 1 '^Replay .* sim -w echo' glomers --stage 1 --bin "$nodes/../broken/echo-crashes"
+check 'a bound decides' says 1 'misses a bound. Median latency .* is not < 400' \
 	glomers --stage 3d --bin "$nodes/broadcast" -- --batch-ms 1100 --collect-ms 500
-check 'a secret gives another seed' says 0 ' --seed [0-9]{2}' glomers --stage 1 --seeds secret --bin "$nodes/echo"
+check 'a secret gives another seed' says 0 ' --seed [0-9]{2}' glomers -v --stage 1 --seeds secret --bin "$nodes/echo"
 
 # The tracer passes on only some variables of the environment.
 # shellcheck disable=SC2016 # for the script
@@ -107,7 +113,7 @@ check 'nodes that hang are named' says 0 'n0 and n1 stopped answering by [0-9.]+
 
 # ---- without --stage ----------------------------------------------------------
 
-check 'the workload is found' says 0 'Challenge 4 is passed' glomers --bin "$nodes/g-counter"
+check 'the workload is found' says 0 '^Challenge 4 .*: PASSED$' glomers --bin "$nodes/g-counter"
 check 'a test that fails ends its workload' says 1 '^3d .* not tried, since 3c fails' glomers --bin "$nodes/../broken/broadcast-once"
 check 'a program that knows none' says 1 'requests of no challenge' glomers --bin false
 
