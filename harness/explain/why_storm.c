@@ -1,7 +1,9 @@
 /* Explains a message storm from its part of the results (harness/run/storm_result.h). It needs no log of messages. */
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "node.h"
 #include "why.h"
 
 struct shown {
@@ -53,9 +55,24 @@ servers_of(struct arena *arena, const struct value *storm)
 	return arena_printf(arena, "%s %s", count == 1 ? "at" : "between", story_list(arena, names, count));
 }
 
-static const char *
-hint_of(const char *kind)
+/* Returns the code of an error, or -1 for any other body. The body may be cut, so it is not parsed. */
+static long
+code_of(const char *body)
 {
+	const char *code = strstr(body, "\"code\":");
+
+	return code != NULL && strstr(body, "\"error\"") != NULL ? strtol(code + strlen("\"code\":"), NULL, 10) : -1;
+}
+
+/* `code` is that of the error which a cas keeps getting, or -1. */
+static const char *
+hint_of(const char *kind, long code)
+{
+	if (code == ERROR_KEY_DOES_NOT_EXIST)
+		return "Error 20 says that the key does not exist. A cas creates it only with create_if_not_exists.";
+	if (code == ERROR_PRECONDITION_FAILED)
+		return "The cas is repeated with the same old value. Read the key again before each attempt, and "
+		       "check that `from` is exactly what the read returned.";
 	if (strcmp(kind, "answers") == 0)
 		return "Replies are answered with replies. Never answer a message that has in_reply_to, not even with "
 		       "an "
@@ -109,7 +126,10 @@ why_storm(struct story *story, const struct evidence *evidence)
 	story_at(story, latest.time, "%s at once sends %s to %s.", latest.src, latest.body, latest.dest);
 	if (is_set(storm, "from-client?") && !is_set(storm, "answered?"))
 		story_add(story, "%s never answered the request of %s.", root.dest, root.src);
-	story->hint = hint_of(text_of(value_get(storm, "kind")));
+	if (code_of(cause.body) >= 0)
+		story_add(story, "%s got error %ld again and again.", cause.dest, code_of(cause.body));
+	story->hint = hint_of(
+	    text_of(value_get(storm, "kind")), strstr(latest.body, "\"cas\"") != NULL ? code_of(cause.body) : -1);
 	story->culprit = latest.src;
 	return true;
 }

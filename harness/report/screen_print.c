@@ -182,18 +182,19 @@ screen_print(const struct screen *screen, FILE *out)
 	sort(lines, count);
 	left_out = shorten(&arena, lines, &count);
 	for (size_t i = 0; i < count; i++) {
-		struct screen_line *line = &lines[i], *next = i + 1 < count ? line + 1 : NULL;
+		struct screen_line *line = &lines[i], *next = line + 1;
+		const bool is_last = i + 1 == count;
 
-		if (next != NULL && line->kind == SCREEN_CAUSE && next->kind == SCREEN_CAUSE) {
+		if (!is_last && line->kind == SCREEN_CAUSE && next->kind == SCREEN_CAUSE) {
 			next->text = arena_printf(&arena, "%s %s", line->text, next->text);
 			continue;
 		}
 		print_line(&p, line,
 		    i > 0 && line[-1].kind == line->kind &&
 			(line->kind == SCREEN_EXPECTED || line->kind == SCREEN_HINT));
-		if (left_out != NULL && is_row(line) && (next == NULL || !is_row(next)))
+		if (left_out != NULL && is_row(line) && (is_last || !is_row(next)))
 			print_line(&p, &(struct screen_line){SCREEN_FACT, STORY_UNTIMED, left_out}, false);
-		if (next != NULL && styles[next->kind].part != styles[line->kind].part)
+		if (!is_last && styles[next->kind].part != styles[line->kind].part)
 			putc('\n', out);
 	}
 	fflush(out);

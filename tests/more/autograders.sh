@@ -106,7 +106,7 @@ gradescope() {
 	check 'and past no guard' grep 'could: \.' "$scratch/stdout"
 	seed=$(sed -n 's/.*--seed \([0-9]*\).*/\1/p' "$scratch/stdout" | head -n 1)
 	check 'the seed is from the secret' says 1 "--seed $seed " \
-		"$eddy" lab --lab "$lab" --in "$started" --out "$scratch/again" --seeds $secret
+		"$eddy" lab -v --lab "$lab" --in "$started" --out "$scratch/again" --seeds $secret
 	check 'students see it only later' holds "$results" \
 		"r['stdout_visibility'] == 'after_published' and '$seed' not in str(r)"
 	check 'and the secret never' expect 1 grep -r $secret "$scratch/stdout" "$results" "$root/autograder/marks"

@@ -69,9 +69,9 @@ explains txn-rw-register alone '--node-count 2 --rate 50' 'This violates strict 
 # ---- stalls
 
 contended='--node-count 2 --rate 100 --time-limit 1 --latency 20 --availability total'
-explains g-counter same-cas-again "$contended" 'times, and got error 22 each time' 'with the same old value'
+explains g-counter same-cas-again "$contended" 'Message storm' 'got error 22 again and again' 'with the same old value'
 explains g-counter drops-error "$contended" 'the last call of n1 (cas) with error 22' 'does not handle error 22'
-explains g-counter never-creates '--latency 20' 'got error 20 each time' create_if_not_exists '!too many round trips'
+explains g-counter never-creates '--latency 20' 'got error 20 again and again' create_if_not_exists '!too many round trips'
 explains broadcast holds-lock '--node-count 2 --concurrency 2n --rate 100 --latency 20 --liveness 5 --seed 2' \
 	'A node is stuck without any fault' 'which received it but did not reply' '!recover'
 partitions='--node-count 2 --time-limit 3 --nemesis partition --nemesis-interval 1'
