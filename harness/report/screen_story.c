@@ -82,10 +82,13 @@ static bool
 is_told(const struct telling *t, const struct trace_message *m)
 {
 	const char *src = trace_name(t->recording->trace, m->src), *dest = trace_name(t->recording->trace, m->dest);
+	const char *quoted = arena_printf(t->arena, "\"%s\"", m->type);
 
 	if (has_fact(t, m->sent_ns, src, dest) && (m->dropped == NULL || has_fact(t, m->ended_ns, dest, dest)))
 		return true;
 	if (m->ended != TRACE_NEVER && has_fact(t, m->ended_ns, src, dest))
+		return true;
+	if (m->dropped == NULL && (has_fact(t, m->sent_ns, src, quoted) || has_fact(t, m->ended_ns, dest, quoted)))
 		return true;
 	for (size_t i = 0; i < t->story->op_count; i++) {
 		const struct exchange e = trace_exchange(t->recording->trace, t->recording->history, t->story->ops[i]);

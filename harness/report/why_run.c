@@ -1,6 +1,8 @@
 /* Explains a run that has just ended, and writes its pages. */
 #include <err.h>
+#include <string.h>
 
+#include "common/runtime/host.h"
 #include "harness/explain/why.h"
 #include "harness/run/workload.h"
 #include "pages.h"
@@ -190,6 +192,21 @@ report_is_too_short(const struct run *run)
 	return why_is_too_short(&evidence);
 }
 
+/* The library for C drops a message that has no route, and only logs that. */
+static void
+hint_at_unhandled(struct story *story, const struct run *run)
+{
+	for (size_t i = 0; i < run->remarks.count; i++) {
+		const struct remark *remark = &run->remarks.items[i];
+		const char *line = remark->kind == REMARK_PRINT ? strstr(remark->text, NODE_DROPPED) : NULL;
+
+		if (line != NULL && strstr(line, NODE_UNKNOWN_TYPE) != NULL) {
+			story_printf(story, hint, "%s %s. It needs a handler in `routes`.", remark->at.node, line);
+			return;
+		}
+	}
+}
+
 bool
 report_explain(
     struct story *story, const struct run *run, const struct test_options *options, const struct trace *trace)
@@ -204,9 +221,11 @@ report_explain(
 		return tell_crash(story, run, options, trace);
 	if (run->results == NULL)
 		return false;
-	if (run->claims.broken == NULL)
-		return add_silence(story, why_explain(story, &evidence, NULL), run, options, trace);
-	tell_claim(story, &run->claims);
+	if (run->claims.broken != NULL)
+		tell_claim(story, &run->claims);
+	else if (!add_silence(story, why_explain(story, &evidence, NULL), run, options, trace))
+		return false;
+	hint_at_unhandled(story, run);
 	return true;
 }
 

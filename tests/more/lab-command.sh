@@ -48,7 +48,7 @@ check 'a failure has its page' test -s "$me/eddy-results/runs/latest/report.html
 answer 1 node.py 'does not build' 'def'
 answer 1 node.py 'exited with status 1 while it handled an echo' 'import helper' 'helper.run({"echo": lambda src, body: 1 / 0})'
 answer 1 node.py 'did not answer an echo' 'import helper' 'helper.run({"echo": print})'
-answer 1 node.py 'does not fit: its type is not echo_ok' 'import helper' 'helper.run({"echo": lambda s, b: helper.reply(s, b, {"type": "ok"})})'
+answer 1 node.py 'malformed reply: its type is not echo_ok' 'import helper' 'helper.run({"echo": lambda s, b: helper.reply(s, b, {"type": "ok"})})'
 answer 1 node.py 'used a service' 'import helper as h' \
 	'h.run({"echo": lambda s, b: h.reply(s, b, {**b, "type": "echo_ok"}), "ts_ok": print},' \
 	'      lambda records: h.after(100, lambda: h.send("lin-tso", {"type": "ts", "msg_id": 1})))'
@@ -83,7 +83,7 @@ answer 5 break-5.txt "does not allow the fault 'kill'" 'op 1 0 broadcast 1' 'fau
 answer 5 break-5.txt 'the limit is 4' "$(seq -f 'op %g 0 read nil' 5)"
 answer 5 break-5.txt 'the limit is 120' 'op 1000000 0 read nil'
 answer 5 break-5.txt "no lines 'choice' or 'final'" 'op 1 0 broadcast 1' 'final 1.01 1 read nil'
-seed() { "$eddy" lab --in "$me" "$@" | grep -o -e '--seed [0-9]*'; }
+seed() { "$eddy" lab -v --minimise-budget 0 --in "$me" "$@" | grep -o -e '--seed [0-9]*'; }
 check 'a secret gives seeds of its own, always the same' test "$({
 	seed && seed --seeds a && seed --seeds a && seed --seeds b
 } | uniq -c | awk '{ printf "%s", $1 }')" = 121
@@ -176,9 +176,9 @@ linked() { "$eddy" lab --in "$me" --minimise-budget 0 --node lab:register "$@"; 
 check 'seeds belong to their run' test "$(linked --stage 1 --rates 1 | cut -d : -f 1 | tr '\n' ';')" = \
 	'stage 1, run 1, seeds 2;stage 1, run 2, seeds 3;stage 1, run 3, seeds 20;'
 check 'rates count on after a failure' says 0 ': ([2-9]|1[0-9]) of 20 failed' linked --bug 4 --stage 1 --run 3 --rates 20
-check 'a later run decides, too' says 1 'The run was: .*--nemesis [a-z,]*kill' linked --bug 4
+check 'a later run decides, too' says 1 'The run was: .*--nemesis [a-z,]*kill' linked -v --bug 4
 check 'only that run is stored' test "$(find "$me/eddy-results/runs" -name history.edn | wc -l)" -eq 1
-check 'a failed stage has a cause' says 1 'cause +It needs (this|these) .*fault' linked --bug 4 --minimise-budget 3600
+check 'a failed stage has a cause' says 1 'It needs (this|these) .*fault' linked --bug 4 --minimise-budget 3600
 has_true_cause() { linked --bug 4 --minimise-budget 3600 | tests/more/causes.py "$build" -; }
 check 'and it is true' has_true_cause
 check 'marks do not depend on the number of jobs' test "$(linked --bug 4 --seeds s --jobs 1)" = \

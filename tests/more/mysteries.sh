@@ -65,7 +65,7 @@ else
 fi
 
 programs wrong echo
-tries 254 'not executable: chmod' one
+tries 254 'nor executable: chmod' one
 chmod +x "$lab/wrong"
 if "$eddy" sim -q -w echo --bin "$build/bin/echo" --time-limit 1 >/dev/null 2>&1; then
 	tries 0 '^100 of 100' one
