@@ -23,7 +23,7 @@ check 'sloppy quorums are not linearizable' says 1 'No order of the operations e
 	sim -w register --node register-dynamo --nemesis partition --store "$scratch/dynamo"
 check 'nor is their recorded history' says 1 'does not fit' check -w register "$scratch/dynamo/register/latest"
 check 'but they agree in the end' says 0 ':key-count' check --consistency-models eventual "$scratch/dynamo/register/latest"
-check 'majorities need disks' says 1 'A read of key .* returned' sim -w register --node register-abd --nemesis kill \
+check 'majorities need disks' says 1 'returned null, but the key held' sim -w register --node register-abd --nemesis kill \
 	--nemesis-interval 2
 check 'so do sloppy quorums' says 1 ' killed; the restart' \
 	sim --minimise-budget 3600 -w register --node register-dynamo --nemesis kill --nemesis-interval 2 --consistency-models eventual
