@@ -540,8 +540,8 @@ tell_title(struct story *story, const char *name, const struct value *error)
 		    story_value(arena, values->items[0]), story_value(arena, values->items[1]),
 		    story_value(arena, offset), key);
 	else if (strcmp(name, "duplicate") == 0 && message != NULL)
-		story_printf(story, title, "Message %s of key %s was reported at two offsets",
-		    story_value(arena, message), key);
+		story_printf(
+		    story, title, "Message %s of key %s was reported at two offsets", story_value(arena, message), key);
 	else if (strcmp(name, "lost-write") == 0 && message != NULL)
 		story_printf(story, title, "Message %s of key %s was acknowledged, but polls returned only later ones",
 		    story_value(arena, message), key);
