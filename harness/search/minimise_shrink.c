@@ -102,7 +102,7 @@ make_shorter(void *arg, size_t number, struct parts *parts)
 	bool *keep = memory_alloc(s->step->count), possible;
 
 	ddmin_list(s->step, number, keep);
-	possible = s->part != PART_WORKERS || memchr(keep, true, s->step->count) != NULL; /* each node keeps a worker */
+	possible = s->part != PART_WORKERS || memchr(keep, 1, s->step->count) != NULL; /* each node keeps a worker */
 	if (possible)
 		*parts = parts_keep(&s->whole, s->part, keep);
 	free(keep);
