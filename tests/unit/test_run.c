@@ -479,15 +479,20 @@ test_sweep_finds_and_replays(void **state)
 static void
 test_sweep_keeps_its_time(void **state)
 {
-	char output[8192];
+	char flags[128], output[8192];
+	double budget_s = 0.05;
 	int status;
 
 	(void)state;
-	status = sweep("-w echo --node echo --time-limit 1 --seeds 0..18446744073709551615 --time-budget 0.2 -q", NULL,
-	    output, sizeof(output));
-	/* A busy machine may finish no seed in that time. */
-	assert_int_equal(status, strstr(output, ": 0 runs,") != NULL ? 2 : 0);
-	assert_non_null(strstr(output, status == 0 ? "all valid" : "no run has finished"));
+	/* A busy machine may finish no seed in that time, and then gets more. */
+	do {
+		snprintf(flags, sizeof(flags),
+		    "-w echo --node echo --time-limit 1 --seeds 0..18446744073709551615 --time-budget %g -q", budget_s);
+		status = sweep(flags, NULL, output, sizeof(output));
+		budget_s *= 4;
+	} while (status == 2 && strstr(output, ": 0 runs,") != NULL && budget_s < 60);
+	assert_int_equal(status, 0);
+	assert_non_null(strstr(output, "all valid"));
 }
 
 /* ---- what is printed ---------------------------------------------------------------------- */
