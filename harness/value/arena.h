@@ -30,9 +30,9 @@ static inline void *
 arena_alloc(struct arena *arena, size_t size)
 {
 	char *taken = arena->free;
-	size_t rounded = (size + ARENA_ALIGNMENT - 1) / ARENA_ALIGNMENT * ARENA_ALIGNMENT;
+	size_t rounded = (size + (size == 0) + ARENA_ALIGNMENT - 1) / ARENA_ALIGNMENT * ARENA_ALIGNMENT;
 
-	if (size == 0 || rounded < size || (size_t)(arena->end - taken) < rounded)
+	if (rounded < size || (size_t)(arena->end - taken) < rounded)
 		return arena_alloc_slowly(arena, size);
 	arena->free += rounded;
 	arena->used += rounded;

@@ -53,6 +53,22 @@ takes_the_very_large_and_the_empty(void **state)
 	arena_free(&arena);
 }
 
+/* A log of messages may hold a million empty lists. */
+static void
+needs_no_new_block_for_the_empty(void **state)
+{
+	struct arena arena = {0};
+	const struct arena_block *block;
+
+	(void)state;
+	arena_alloc(&arena, 1);
+	block = arena.blocks;
+	for (int i = 0; i < 100; i++)
+		arena_alloc(&arena, 0);
+	assert_ptr_equal(arena.blocks, block);
+	arena_free(&arena);
+}
+
 static void
 copies_with_a_nul_behind(void **state)
 {
@@ -102,6 +118,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(gives_memory_that_does_not_overlap),
 	    cmocka_unit_test(takes_the_very_large_and_the_empty),
+	    cmocka_unit_test(needs_no_new_block_for_the_empty),
 	    cmocka_unit_test(copies_with_a_nul_behind),
 	    cmocka_unit_test(prints),
 	    cmocka_unit_test(can_be_cleared),
