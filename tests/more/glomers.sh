@@ -142,7 +142,7 @@ for workload in echo unique-ids broadcast g-counter kafka txn-rw-register; do
 done
 check 'sockets need real time' says 0 'real time, since .* sockets' glomers --stage 1 --bin ./go -- echo sockets
 while read -r stage workload mistake; do
-	check "Go with the mistake $mistake fails $stage" says 1 'is not passed' \
+	check "Go with the mistake $mistake fails $stage" says 1 "^Challenge $stage .*: FAILED" \
 		glomers --stage "$stage" --bin ./go -- "$workload" "$mistake"
 done <<EOF
 1 echo panics
@@ -154,6 +154,6 @@ done <<EOF
 6b txn-rw-register waits
 6c txn-rw-register each-write
 EOF
-check 'a stale read is found behind the mark' says 0 'The mark stands' \
+check 'a stale read is found behind the mark' says 0 '^Challenge 4 is passed, but a further test' \
 	glomers --stage 4 --search 1000 --bin ./go -- g-counter stale
 finish
