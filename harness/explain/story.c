@@ -4,6 +4,7 @@
 #include <ctype.h>
 #include <inttypes.h>
 #include <stdarg.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "harness/network/loop.h"
@@ -23,6 +24,21 @@ story_op(struct story *story, const struct op *op)
 			return;
 	if (op != NULL && story->op_count < STORY_OPS)
 		story->ops[story->op_count++] = op;
+}
+
+static int
+by_place(const void *left, const void *right)
+{
+	const struct op *a = *(const struct op *const *)left, *b = *(const struct op *const *)right;
+
+	return (a > b) - (a < b);
+}
+
+void
+story_order_ops(struct story *story)
+{
+	if (story->numbered == NULL)
+		qsort(story->ops, story->op_count, sizeof(*story->ops), by_place);
 }
 
 void

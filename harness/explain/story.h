@@ -44,6 +44,9 @@ struct story {
 void story_op(struct story *, const struct op *);
 void story_message(struct story *, const struct trace_message *);
 
+/* Puts the operations into the order of the history, unless the texts call them by number. */
+void story_order_ops(struct story *);
+
 /*
  * Both add a sentence to `observed`, unless it is there already or the story is full. story_at() puts "At 3.512 s "
  * before it, and keeps such sentences in the order of their times. So each must make sense alone, and name no other

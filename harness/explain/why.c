@@ -323,14 +323,6 @@ show_all_if_few(struct story *story, const struct trace *trace)
 			story_message(story, &trace->messages[i]);
 }
 
-static int
-by_place(const void *left, const void *right)
-{
-	const struct op *a = *(const struct op *const *)left, *b = *(const struct op *const *)right;
-
-	return (a > b) - (a < b);
-}
-
 /* ---- the explanation ------------------------------------------------------------------------ */
 
 /* An error that its checker has put into words (named_error_tell()). */
@@ -401,7 +393,6 @@ why_explain(struct story *story, const struct evidence *evidence, const struct v
 	if (story->cause == NULL)
 		tell_kills(story, evidence->history);
 	show_all_if_few(story, evidence->trace);
-	if (story->numbered == NULL)
-		qsort(story->ops, story->op_count, sizeof(*story->ops), by_place);
+	story_order_ops(story);
 	return true;
 }

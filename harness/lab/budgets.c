@@ -423,6 +423,7 @@ tell_missed(struct story *story, const struct figure *budget, const char *why, c
 		story_printf(story, seen, "The run was valid, but it did not meet the budget.");
 	if (place >= 0 && place < MEASURES)
 		tell_place(story, &measured[place]);
+	story_order_ops(story);
 }
 
 /* A budget for one service allows only that one. */
