@@ -117,7 +117,8 @@ part_labs() {
 	esac
 }
 
-line_of() { echo "^$*\\s*\$" | sed 's/ /\\s+/g'; }
+# The pattern of the line with these words. A slash in a file's name has split that into words, too.
+line_of() { echo "^$*\\s*\$" | sed 's, ,(\\s+|/),g'; }
 
 lab_parts() {
 	local lab
