@@ -9,7 +9,13 @@
 /* Notes the processors that eddy may use. Returns false if the system cannot bind, or if somebody chose a policy. */
 bool affinity_begin(void);
 
-/* Binds this process to the processor that it runs on. */
+/*
+ * Says that this process and its children are one of several jobs, numbered from 0. If the jobs need all processors,
+ * each gets its own: two that happened to bind to the same one would stay there. One job of one undoes that.
+ */
+void affinity_assign(int job, int jobs);
+
+/* Binds this process to the processor of its job, or else to the one that it runs on. */
 void affinity_bind(void);
 /* Gives this process all noted processors again, if it is bound or was forked from a bound one. */
 void affinity_release(void);

@@ -1,32 +1,20 @@
-/*
- * A series is cut into rounds. In a round each job takes the next number from shared memory until one has won. A job
- * does its runs as a series (rerun.h), so that it starts an interpreter only once.
- */
+/* Gives the scenarios of a series to idle runners, and takes their outcomes in the order of their numbers. */
 #include "attempts.h"
 
 #include <sys/param.h>
-#include <sys/resource.h>
-#include <sys/wait.h>
 
-#include <err.h>
-#include <errno.h>
 #include <math.h>
-#include <signal.h>
-#include <stdatomic.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "harness/cluster/interrupt.h"
-#include "harness/exit.h"
 #include "harness/os/os.h"
 #include "harness/os/stopwatch.h"
-#include "in_child.h"
 #include "memory.h"
 
 #define JOBS_MOST     32 /* more would mostly run attempts behind the winner */
-#define ROUND_PER_JOB 32 /* attempts; processor time is only known between rounds */
-#define ROUND_MAX     (JOBS_MOST * ROUND_PER_JOB)
+#define AHEAD_PER_JOB 8  /* attempts that may end before the first one under way does */
 
 /* For each second of a budget of work: the work, and the backstops for nodes that cost more than their events say. */
 #define WORK_PER_S       2.0
@@ -34,23 +22,44 @@
 #define REAL_PER_S       40.0
 #define BACKSTOP_LEAST_S 2.0 /* a smaller budget has the backstops of this one */
 
+/* A budget stands for two processors. So a run that costs more than this counts twice if the other one has to wait. */
+#define LONE_WORK 0.5
+
+struct attempt {
+	enum { SKIPPED, RUNNING, ENDED } state;
+	struct rerun outcome;
+};
+
+struct job {
+	struct runner runner;
+	struct attempt *attempt; /* that it runs; NULL: none that still counts */
+};
+
 /* ---- the allowance ----------------------------------------------------------------- */
 
-/* Of all children that have ended. */
+/* Only the share of the attempts that count is spent. */
 static double
-processor_seconds(void)
+processor_seconds(const struct attempts *a)
 {
-	struct rusage usage;
+	double seconds = 0;
 
-	getrusage(RUSAGE_CHILDREN, &usage);
-	return (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
-	       (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
+	for (int i = 0; i < a->job_count; i++)
+		seconds += runner_processor_s(&a->jobs[i].runner);
+	return a->begun > 0 ? seconds * (double)a->runs / (double)a->begun : 0;
 }
 
 static double
 spent(const struct attempts *a, enum measure measure)
 {
-	return measure == MEASURE_WORK ? a->work : measure == MEASURE_PROCESSOR ? a->processor_s : stopwatch_seconds();
+	return measure == MEASURE_WORK        ? a->work
+	       : measure == MEASURE_PROCESSOR ? processor_seconds(a)
+					      : stopwatch_seconds();
+}
+
+double
+attempts_work_of(double seconds)
+{
+	return seconds * WORK_PER_S;
 }
 
 void
@@ -61,8 +70,8 @@ attempts_allow(struct attempts *a, const struct minimise_limits *limits)
 	if (limits->by_clock)
 		a->allowance = (struct allowance){{INFINITY, INFINITY, now + limits->seconds}};
 	else
-		a->allowance = (struct allowance){{a->work + limits->seconds * WORK_PER_S,
-		    a->processor_s + backstop * PROCESSOR_PER_S, now + backstop * REAL_PER_S}};
+		a->allowance = (struct allowance){{a->work + attempts_work_of(limits->seconds),
+		    processor_seconds(a) + backstop * PROCESSOR_PER_S, now + backstop * REAL_PER_S}};
 }
 
 enum minimise_limit
@@ -99,200 +108,142 @@ charge(struct attempts *a, double work)
 	a->work += a->last_work;
 }
 
-/* ---- a round, in the jobs ---------------------------------------------------------- */
+/* ---- a series ---------------------------------------------------------------------- */
 
-/* In shared memory. */
-struct round {
-	atomic_size_t next; /* the place of the next attempt */
-	atomic_bool won;
-	atomic_ulong work_us; /* of the attempts that have ended */
-	struct result {
-		enum { UNTRIED, SKIPPED, RUNNING, LOST, WON } state;
-		int job;
-		bool obstacle; /* it has set the job's */
-		double work;
-	} results[ROUND_MAX];
-	struct result *running[JOBS_MOST]; /* by job; NULL: none */
-};
-
-struct job {
-	const struct attempts *attempts;
-	struct round *round;
-	int number;
-	size_t first, count; /* the numbers of this round */
+struct series {
+	struct attempts *attempts;
 	attempt_fn *make;
 	void *arg;
+	size_t count, given, taken;
+	struct attempt *ahead; /* those from `taken` to `given`, by their number modulo `room` */
+	size_t room;
+	bool has_winner; /* among those that have ended */
 };
 
-/* Notes the outcome of the job's run, if one has ended. */
+static bool
+wins(const struct attempts *a, const struct rerun *outcome)
+{
+	return failure_is_same(a->wanted, outcome->failure);
+}
+
+static bool
+may_give(const struct series *s)
+{
+	return s->given < s->count && s->given < s->taken + s->room && !s->has_winner &&
+	       attempts_limit(s->attempts) == MINIMISE_LIMIT_NONE;
+}
+
 static void
-conclude(const struct job *job)
+give(struct series *s, struct job *job)
 {
-	const struct rerun *rerun = job->attempts->reruns[job->number];
-	struct round *round = job->round;
-	struct result *result = round->running[job->number];
+	while (!job->runner.is_busy && may_give(s)) {
+		struct attempt *attempt = &s->ahead[s->given % s->room];
+		struct parts parts;
 
-	if (result == NULL)
-		return;
-	result->state = failure_is_same(job->attempts->wanted, rerun->failure) ? WON : LOST;
-	result->obstacle = rerun->obstacle[0] != '\0';
-	result->work = rerun->work;
-	round->work_us += (unsigned long)(rerun->work * 1e6);
-	if (result->state == WON)
-		round->won = true;
-	round->running[job->number] = NULL;
-}
-
-/* All attempts that have ended come before the next one. So that one would not count if their work is too much. */
-static bool
-goes_on(const struct job *job)
-{
-	const struct attempts *a = job->attempts;
-	struct round *round = job->round;
-
-	return !round->won && interrupt_signal() == 0 && round->next < job->count &&
-	       stopwatch_seconds() < a->allowance.until[MEASURE_REAL] &&
-	       a->work + (double)round->work_us / 1e6 < a->allowance.until[MEASURE_WORK] + 1e-6;
-}
-
-static bool
-next_parts(void *arg, struct parts *parts)
-{
-	const struct job *job = arg;
-	struct round *round = job->round;
-	size_t place;
-
-	conclude(job);
-	while (goes_on(job) && (place = round->next++) < job->count) {
-		round->results[place] = (struct result){.state = SKIPPED, .job = job->number};
-		if (!job->make(job->arg, job->first + place, parts))
+		attempt->state = s->make(s->arg, s->given++, &parts) ? RUNNING : SKIPPED;
+		if (attempt->state == SKIPPED)
 			continue;
-		round->results[place].state = RUNNING;
-		round->running[job->number] = &round->results[place];
-		return true;
-	}
-	return false;
-}
-
-static void
-do_job(struct job job, int number)
-{
-	job.number = number;
-	for (size_t before = SIZE_MAX; job.round->next != before && goes_on(&job);) {
-		before = job.round->next;
-		rerun_series(job.attempts->reruns[number], next_parts, &job);
-		conclude(&job);
+		runner_begin(&job->runner, &parts);
+		parts_free(&parts);
+		job->attempt = attempt;
+		s->attempts->begun++;
 	}
 }
 
-/* ---- a round, in the parent -------------------------------------------------------- */
-
+/* Waits until a run has ended, or a signal has come. */
 static void
-do_jobs(const struct job *job)
+await_any(struct series *s)
 {
-	const int count = (int)MIN((size_t)job->attempts->jobs, job->count);
-	pid_t pids[JOBS_MOST];
-	int started = 1;
+	struct attempts *a = s->attempts;
+	struct pollfd fds[JOBS_MOST];
 
-	fflush(NULL);
-	for (; started < count && goes_on(job); started++) {
-		if ((pids[started] = os_fork(SIGKILL)) == -1)
-			err(EXIT_CRASH, "fork");
-		if (pids[started] == 0) {
-			do_job(*job, started);
-			_exit(0);
+	for (int i = 0; i < a->job_count; i++)
+		fds[i] = (struct pollfd){a->jobs[i].runner.is_busy ? a->jobs[i].runner.socket : -1, POLLIN, 0};
+	poll(fds, (nfds_t)a->job_count, -1);
+	for (int i = 0; i < a->job_count; i++) {
+		struct job *job = &a->jobs[i];
+
+		if (fds[i].revents == 0)
+			continue;
+		runner_await(&job->runner);
+		if (job->attempt != NULL) {
+			*job->attempt = (struct attempt){ENDED, *job->runner.rerun};
+			s->has_winner |= wins(a, &job->attempt->outcome);
 		}
+		job->attempt = NULL;
 	}
-	do_job(*job, 0);
-	for (int i = 1; i < started; i++)
-		while (waitpid(pids[i], NULL, 0) == -1 && errno == EINTR)
-			continue;
 }
 
 static void
-keep_outcome(struct attempts *a, const struct rerun *rerun)
+keep_outcome(struct attempts *a, const struct rerun *outcome)
 {
-	strlcpy(a->failure, rerun->failure, sizeof(a->failure));
-	a->hash = rerun->hash;
+	strlcpy(a->failure, outcome->failure, sizeof(a->failure));
+	a->hash = outcome->hash;
 }
 
 static void
-keep_obstacle(struct attempts *a, const struct rerun *rerun)
+account(struct attempts *a, const struct rerun *outcome)
 {
+	charge(a, outcome->work);
 	if (a->obstacle[0] == '\0')
-		strlcpy(a->obstacle, rerun->obstacle, sizeof(a->obstacle));
+		strlcpy(a->obstacle, outcome->obstacle, sizeof(a->obstacle));
 }
 
-/* Counts the attempts in their order. Returns the place of the winner, or `count`. A job ends with its first winner. */
+/* Returns the number of the winner, or `count`. */
 static size_t
-tally(struct attempts *a, const struct round *round, size_t count)
+find_winner(struct series *s)
 {
-	for (size_t i = 0; i < count && a->work < a->allowance.until[MEASURE_WORK]; i++) {
-		const struct result *result = &round->results[i];
+	struct attempts *a = s->attempts;
 
-		if (result->state < LOST)
-			continue;
-		a->runs++;
-		charge(a, result->work);
-		if (result->obstacle)
-			keep_obstacle(a, a->reruns[result->job]);
-		if (result->state == WON) {
-			keep_outcome(a, a->reruns[result->job]);
-			return i;
+	while (a->work < a->allowance.until[MEASURE_WORK] && (s->taken < s->given || may_give(s))) {
+		const struct attempt *next = &s->ahead[s->taken % s->room];
+
+		for (int i = 0; i < a->job_count; i++)
+			give(s, &a->jobs[i]);
+		if (s->taken < s->given ? next->state == RUNNING : may_give(s)) {
+			await_any(s);
+		} else if (s->taken < s->given) {
+			s->taken++;
+			if (next->state == SKIPPED)
+				continue;
+			a->runs++;
+			account(a, &next->outcome);
+			if (wins(a, &next->outcome)) {
+				keep_outcome(a, &next->outcome);
+				return s->taken - 1;
+			}
 		}
 	}
-	return count;
-}
-
-/* Does a round, and returns what tally() does. Of its processor time, only the part of the runs that count is spent. */
-static size_t
-do_round(struct attempts *a, const struct job *job)
-{
-	const double began = processor_seconds();
-	const size_t before = a->runs;
-	size_t place, runs = 0;
-
-	for (int i = 0; i < a->jobs; i++)
-		a->reruns[i]->obstacle[0] = '\0';
-	do_jobs(job);
-	place = tally(a, job->round, job->count);
-	for (size_t i = 0; i < job->count; i++)
-		runs += job->round->results[i].state >= LOST;
-	if (runs > 0)
-		a->processor_s += (processor_seconds() - began) * (double)(a->runs - before) / (double)runs;
-	return place;
+	return s->count;
 }
 
 size_t
 attempts_first(struct attempts *a, size_t count, attempt_fn *make, void *arg)
 {
-	struct job job = {.attempts = a, .make = make, .arg = arg};
+	struct series s = {.attempts = a, .make = make, .arg = arg, .count = count};
+	const size_t before = a->runs;
+	size_t winner;
 
-	for (; job.first < count && attempts_limit(a) == MINIMISE_LIMIT_NONE; job.first += job.count) {
-		size_t place;
-
-		job.count = MIN(count - job.first, (size_t)a->jobs * ROUND_PER_JOB);
-		job.round = in_child_memory(sizeof(*job.round));
-		place = do_round(a, &job);
-		in_child_free(job.round, sizeof(*job.round));
-		if (place < job.count)
-			return job.first + place;
-	}
-	return count;
+	s.room = (size_t)a->job_count * AHEAD_PER_JOB;
+	s.ahead = memory_zero(s.room * sizeof(*s.ahead));
+	winner = find_winner(&s);
+	for (int i = 0; i < a->job_count; i++)
+		a->jobs[i].attempt = NULL;
+	free(s.ahead);
+	if (a->runs == before + 1 && a->last_work > LONE_WORK)
+		a->work += a->last_work;
+	return winner;
 }
 
 void
 attempts_run(struct attempts *a, const struct test_options *test)
 {
-	struct rerun *rerun = a->reruns[0];
-
-	rerun->obstacle[0] = '\0';
-	rerun_test(rerun, test);
+	a->rerun->obstacle[0] = '\0';
+	rerun_test(a->rerun, test);
 	if (a->last_work == 0)
 		a->last_work = rerun_work(test, 0, (size_t)test->cluster.node_count);
-	charge(a, rerun->work);
-	keep_outcome(a, rerun);
-	keep_obstacle(a, rerun);
+	account(a, a->rerun);
+	keep_outcome(a, a->rerun);
 }
 
 /* ---- beginning and end ------------------------------------------------------------- */
@@ -300,19 +251,21 @@ attempts_run(struct attempts *a, const struct test_options *test)
 bool
 attempts_init(struct attempts *a, const struct minimise_limits *limits, struct buffer *error)
 {
-	*a = (struct attempts){.jobs = MIN(limits->jobs > 0 ? limits->jobs : os_processors(), JOBS_MOST)};
+	const int jobs = MIN(limits->jobs > 0 ? limits->jobs : os_processors(), JOBS_MOST);
+	bool made;
+
+	*a = (struct attempts){.rerun = rerun_new(error), .jobs = memory_zero((size_t)jobs * sizeof(*a->jobs))};
+	for (made = a->rerun != NULL; made && a->job_count < jobs; a->job_count++)
+		made = runner_init(&a->jobs[a->job_count].runner, a->job_count, jobs, error);
 	attempts_allow(a, limits);
-	a->reruns = memory_zero((size_t)a->jobs * sizeof(struct rerun *));
-	for (int i = 0; i < a->jobs; i++)
-		if ((a->reruns[i] = rerun_new(error)) == NULL)
-			return false;
-	return true;
+	return made;
 }
 
 void
 attempts_free(struct attempts *a)
 {
-	for (int i = 0; i < a->jobs; i++)
-		rerun_free(a->reruns[i]);
-	free(a->reruns);
+	for (int i = 0; i < a->job_count; i++)
+		runner_free(&a->jobs[i].runner);
+	free(a->jobs);
+	rerun_free(a->rerun);
 }

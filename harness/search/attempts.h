@@ -8,7 +8,7 @@
 #ifndef ATTEMPTS_H
 #define ATTEMPTS_H
 
-#include "rerun.h"
+#include "runner.h"
 
 /* What is spent: work, seconds of processor time, and seconds of real time. */
 enum measure { MEASURE_WORK, MEASURE_PROCESSOR, MEASURE_REAL };
@@ -29,15 +29,18 @@ struct attempts {
 	char obstacle[MINIMISE_LINE_MAX]; /* as in struct minimised */
 
 	double work, last_work; /* of all runs that count, and of the last one that could be measured */
-	double processor_s;     /* of the attempts that count */
-	int jobs;
-	struct rerun **reruns; /* one for each job */
+	size_t begun;           /* attempts, also those behind a winner */
+	struct rerun *rerun;    /* for attempts_run() */
+	struct job *jobs;
+	int job_count;
 };
 
 /* Returns false, with one line in `error`, if there are no scratch files. Call attempts_free() in either case. */
 bool attempts_init(struct attempts *, const struct minimise_limits *, struct buffer *error);
 void attempts_free(struct attempts *);
 
+/* Returns the work that a budget of so many seconds stands for. */
+double attempts_work_of(double seconds);
 /* Sets the allowance to these limits, from now on. */
 void attempts_allow(struct attempts *, const struct minimise_limits *);
 /* Returns which limit of the allowance has been reached, if any. */
@@ -46,8 +49,8 @@ enum minimise_limit attempts_limit(const struct attempts *);
 struct allowance attempts_ration(struct attempts *, double share);
 
 /*
- * Makes the scenario with this number, which is freed with parts_free(). Returns false if there is none. It is called
- * in other processes, too, so it must always make the same one.
+ * Makes the scenario with this number, which is freed with parts_free(). Returns false if there is none. It must
+ * always make the same one.
  */
 typedef bool attempt_fn(void *arg, size_t number, struct parts *);
 /* Returns the lowest number below `count` whose scenario wins, or `count` if there is none within the allowance. */

@@ -8,7 +8,7 @@
 #include "harness/explain/story.h"
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
-#include "rerun.h"
+#include "runner.h"
 
 #define LONG_RUN_OPS 50
 #define CHOICES_TOLD 12
@@ -25,7 +25,7 @@ struct experiment {
 	struct arena *arena;
 	const struct scenario *scenario;
 	const char *failure;
-	struct rerun *rerun;
+	struct runner runner;
 	struct trace trace; /* of the unchanged scenario; empty if that ends its process */
 	struct buffer text;
 	struct screen *screen;
@@ -48,13 +48,19 @@ static void __attribute__((format(printf, 2, 3))) say(struct experiment *e, cons
 static enum outcome
 try_parts(struct experiment *e, struct parts parts)
 {
-	rerun_parts(e->rerun, &parts);
+	const struct rerun *rerun = e->runner.rerun;
+
+	if (parts.options.test.messages != NULL) /* a scenario's text cannot name that file */
+		rerun_parts(e->runner.rerun, &parts);
+	else
+		runner_begin(&e->runner, &parts);
+	runner_await(&e->runner);
 	parts_free(&parts);
-	if (e->rerun->valid)
+	if (rerun->valid)
 		return OUTCOME_VALID;
-	if (failure_is_same(e->failure, e->rerun->failure))
+	if (failure_is_same(e->failure, rerun->failure))
 		return OUTCOME_SAME;
-	return e->rerun->failure[0] == '\0' && e->rerun->obstacle[0] == '\0' ? OUTCOME_GONE : OUTCOME_OTHER;
+	return rerun->failure[0] == '\0' && rerun->obstacle[0] == '\0' ? OUTCOME_GONE : OUTCOME_OTHER;
 }
 
 static const char *
@@ -78,7 +84,7 @@ observe(struct experiment *e)
 		return same;
 	rewind(messages);
 	e->trace.brief = true;
-	if (e->rerun->hash != 0)
+	if (e->runner.rerun->hash != 0)
 		trace_read(&e->trace, messages, &error);
 	fclose(messages);
 	buffer_free(&error);
@@ -187,7 +193,8 @@ blame_faults(struct experiment *e, double deadline)
 	if (outcome == OUTCOME_SAME) {
 		say(e, "It fails without any fault.");
 	} else if (outcome == OUTCOME_OTHER) {
-		say(e, "No fault is to blame: without any, the run fails in another way (%s).", e->rerun->failure);
+		say(e, "No fault is to blame: without any, the run fails in another way (%s).",
+		    e->runner.rerun->failure);
 	} else {
 		try_each(e, &tally, starts, deadline);
 		tell_each(e, &tally, outcome);
@@ -285,12 +292,11 @@ experiment_cause(
     struct arena *arena, const struct scenario *scenario, const char *failure, double budget_s, struct screen *screen)
 {
 	struct buffer error = {0};
-	struct experiment e = {
-	    .arena = arena, .scenario = scenario, .failure = failure, .rerun = rerun_new(&error), .screen = screen};
+	struct experiment e = {.arena = arena, .scenario = scenario, .failure = failure, .screen = screen};
 	const char *cause = NULL;
 
 	status_set(STATUS_STEP, "finding out which faults matter");
-	if (e.rerun != NULL && failure[0] != '\0' && observe(&e)) {
+	if (runner_init(&e.runner, 0, 1, &error) && failure[0] != '\0' && observe(&e)) {
 		if (scenario->choices.count > 0)
 			blame_choices(&e);
 		else
@@ -301,7 +307,7 @@ experiment_cause(
 		cause = arena_copy(arena, e.text.bytes, e.text.length);
 	}
 	status_clear(STATUS_STEP);
-	rerun_free(e.rerun);
+	runner_free(&e.runner);
 	trace_free(&e.trace);
 	buffer_free(&e.text);
 	buffer_free(&error);

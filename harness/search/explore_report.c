@@ -75,7 +75,7 @@ run_explore(const struct options *options)
 		else
 			print_path(explored);
 		path = (struct choice_list){.items = explored->path, .count = (size_t)explored->depth};
-		minimise_report(&one, &path);
+		minimise_report(&one, &path, NULL);
 	}
 	fflush(stdout);
 	free(explored);

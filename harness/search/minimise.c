@@ -13,13 +13,18 @@
 #define FAULT_WEIGHT 2  /* a fault is as much to read as so many operations */
 
 /*
- * A long run is first replaced by a shorter one, if one is found. It lasts so long and has so many faults, and either
- * costs so much work or has very many.
+ * A long run is first replaced by a shorter one, if one is found. It lasts so long, and either costs so much work or
+ * has very many faults.
  */
 #define LONG_S           6
-#define LONG_FAULTS      8
 #define LONG_WORK        0.4
 #define VERY_MANY_FAULTS 64
+
+#define RUNS_MIN 8 /* that the budget must have room for, or leaving things out gets nowhere */
+
+/* If leaving things out has left so many faults, few can go on their own. Chance then takes the run to this weight. */
+#define MANY_FAULTS 12
+#define HEAVY       30
 
 #define CUT_STEPS      6 /* halvings of the time at which a run is cut off */
 #define LONG_CUT_STEPS 3
@@ -56,19 +61,26 @@ weight_of(const struct failing *run)
 	return parts_count(&run->parts, PART_OPS) + FAULT_WEIGHT * parts_count(&run->parts, PART_FAULTS);
 }
 
+bool
+minimised_is_large(struct minimised_size size)
+{
+	return size.operations > SMALL_OPS || size.faults > SMALL_FAULTS;
+}
+
 static bool
 is_large(const struct failing *run)
 {
-	return parts_count(&run->parts, PART_OPS) > SMALL_OPS || parts_count(&run->parts, PART_FAULTS) > SMALL_FAULTS;
+	struct minimised_size size = size_of(&run->parts);
+
+	size.operations = parts_count(&run->parts, PART_OPS); /* without the final ones */
+	return minimised_is_large(size);
 }
 
 static bool
 is_long(const struct failing *run)
 {
-	const size_t count = parts_count(&run->parts, PART_FAULTS);
-
-	return parts_last_event(&run->parts) >= LONG_S * S_NS && count > LONG_FAULTS &&
-	       (run->work > LONG_WORK || count > VERY_MANY_FAULTS);
+	return parts_last_event(&run->parts) >= LONG_S * S_NS &&
+	       (run->work > LONG_WORK || parts_count(&run->parts, PART_FAULTS) > VERY_MANY_FAULTS);
 }
 
 /* ---- steps ------------------------------------------------------------------------ */
@@ -78,6 +90,20 @@ static bool
 needs_luck(const struct minimiser *m)
 {
 	return is_large(&m->now) && !minimiser_keeps_ops(m) && m->now.parts.choices.count == 0;
+}
+
+/* Changes a run at random until it weighs no more than so much, or that keeps failing. Returns whether it has shrunk.
+ */
+static bool
+shake(struct minimiser *m, size_t weight)
+{
+	const struct allowance all = attempts_ration(&m->attempts, SHAKE_SHARE);
+	bool any = false;
+
+	while (needs_luck(m) && weight_of(&m->now) > weight && minimiser_shake(m, SHAKES))
+		any = true;
+	m->attempts.allowance = all;
+	return any;
 }
 
 /*
@@ -158,18 +184,6 @@ find_rivals(struct minimiser *m, const struct options *model)
 	m->attempts.allowance = all;
 }
 
-static bool
-shake(struct minimiser *m)
-{
-	const struct allowance all = attempts_ration(&m->attempts, SHAKE_SHARE);
-	bool any = false;
-
-	while (needs_luck(m) && minimiser_shake(m, SHAKES))
-		any = true;
-	m->attempts.allowance = all;
-	return any;
-}
-
 static int64_t
 last_start(const struct fault_list *list)
 {
@@ -180,23 +194,36 @@ last_start(const struct fault_list *list)
 	return time;
 }
 
+static bool
+is_affordable(const struct minimiser *m, struct minimise_limits limits)
+{
+	return m->now.work * RUNS_MIN <= attempts_work_of(limits.seconds);
+}
+
 static void
-shrink_all(struct minimiser *m, struct minimised *minimised)
+shrink_all(struct minimiser *m, struct minimised *minimised, struct minimise_limits limits)
 {
 	/* Fewer nodes or workers may only do for the run that they were left out of, so drawn runs get these flags. */
 	const struct options model = minimiser_fair_options(m);
 	bool complete;
 
-	if (is_long(&m->now))
+	if (is_long(&m->now) && m->now.parts.faults.count > 0 && is_affordable(m, limits))
 		minimiser_take(m, parts_without_kinds(&m->now.parts, ~0u));
-	if (!shorten(m, &model))
+	if (!shorten(m, &model)) {
+		if (limits.gives_up && !is_affordable(m, limits)) {
+			minimised->ended = minimised->gave_up = true;
+			return;
+		}
 		minimiser_make_fair(m);
+	}
 	shrink_first(m);
+	if (!m->now.minimal && parts_count(&m->now.parts, PART_FAULTS) > MANY_FAULTS)
+		shake(m, HEAVY);
 	if (minimiser_shrink(m))
 		find_rivals(m, &model);
 	do
 		complete = minimiser_shrink(m);
-	while (complete && shake(m));
+	while (complete && shake(m, 0));
 	minimised->ended = !complete;
 	minimised->limit = complete ? MINIMISE_LIMIT_NONE : attempts_limit(&m->attempts);
 }
@@ -220,14 +247,10 @@ conclude(struct minimiser *m, struct minimised *minimised, struct minimise_limit
 static bool
 hand_over(const struct parts *parts, struct scenario *scenario, struct buffer *error)
 {
-	const struct scenario last = {.options = parts->options,
-	    .operations = parts->operations,
-	    .faults = parts->faults,
-	    .choices = parts->choices};
 	struct buffer text = {0};
 	bool parsed;
 
-	scenario_write(&text, &last);
+	parts_write(&text, parts);
 	parsed = scenario_parse(scenario, text.bytes, text.length, NULL, error);
 	buffer_free(&text);
 	return parsed;
@@ -253,18 +276,21 @@ minimise_limits_of(const struct options *options)
 
 bool
 minimise(struct minimised *minimised, const struct options *options, const struct choice_list *choices,
-    struct minimise_limits limits, struct buffer *error)
+    const struct recorded_run *run, struct minimise_limits limits, struct buffer *error)
 {
 	struct minimiser m = {0};
-	bool recorded = attempts_init(&m.attempts, &limits, error) && minimiser_record(&m, options, choices, error);
+	bool recorded =
+	    attempts_init(&m.attempts, &limits, error) &&
+	    (run != NULL ? minimiser_adopt(&m, options, run, error) : minimiser_record(&m, options, choices, error));
 
 	*minimised = (struct minimised){0};
 	if (recorded)
 		minimised->before = size_of(&m.now.parts);
 	if (recorded && m.now.failure[0] != '\0') {
 		strlcpy(m.attempts.wanted, m.now.failure, sizeof(m.attempts.wanted));
-		shrink_all(&m, minimised);
-		conclude(&m, minimised, limits);
+		shrink_all(&m, minimised, limits);
+		if (!minimised->gave_up)
+			conclude(&m, minimised, limits);
 		strlcpy(minimised->failure, m.now.failure, sizeof(minimised->failure));
 		minimised->after = size_of(&m.now.parts);
 	}

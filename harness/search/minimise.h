@@ -19,6 +19,8 @@
 #include "failure.h"
 #include "scenario.h"
 
+struct run;
+
 #define MINIMISE_RUN_S    20   /* seconds of processor time for one attempt; one that needs more is discarded */
 #define MINIMISE_LINE_MAX 1024 /* bytes, with the NUL */
 
@@ -31,6 +33,13 @@ struct minimise_limits {
 	double seconds;
 	bool by_clock; /* they are seconds of real time instead */
 	int jobs;      /* attempts at a time, which does not change the result; 0: one for each processor */
+	bool gives_up; /* on a run that costs about as much as the budget, unless a short one fails in the same way */
+};
+
+/* A run that has ended, and what scenario_recorder() has written of it. It saves minimise() from repeating the run. */
+struct recorded_run {
+	const struct run *run;
+	FILE *lines;
 };
 
 /* Returns the limits that the user's options set. */
@@ -49,6 +58,7 @@ struct minimised {
 	struct scenario scenario; /* the smallest that still fails; the recorded run if there was no time to minimise */
 	size_t runs;              /* the attempts */
 	bool ended;               /* a limit ended it, so that an even smaller scenario may exist */
+	bool gave_up;             /* see `gives_up` of the limits */
 	enum minimise_limit limit; /* which one; none: no single operation or fault can be left out */
 	struct minimised_size before, after;
 	/*
@@ -63,13 +73,15 @@ struct minimised {
 };
 
 /*
- * Repeats a run to record it, and minimises the recorded scenario within the limits. The choices are those
- * of a search; NULL: none. Returns false, with one line in `error`, if the run could not be recorded. Call
- * minimised_free() in either case.
+ * Minimises a run within the limits. The choices are those of a search; NULL: none. Without a recorded run (NULL) it
+ * repeats the run to record it. Returns false, with one line in `error`, if that fails. Call minimised_free() in either
+ * case.
  */
-bool minimise(struct minimised *, const struct options *, const struct choice_list *, struct minimise_limits,
-    struct buffer *error);
+bool minimise(struct minimised *, const struct options *, const struct choice_list *, const struct recorded_run *,
+    struct minimise_limits, struct buffer *error);
 void minimised_free(struct minimised *);
+/* Returns whether a scenario of this size is more than a reader can follow. */
+bool minimised_is_large(struct minimised_size);
 
 /*
  * The same for people: prints the outcome, and the story of the minimised run with its cause (experiment.h). If the
@@ -79,6 +91,6 @@ void minimised_free(struct minimised *);
  * Returns whether it has explained the failure.
  */
 #define MINIMISE_STORE "minimised"
-bool minimise_report(const struct options *, const struct choice_list *);
+bool minimise_report(const struct options *, const struct choice_list *, const struct recorded_run *);
 
 #endif

@@ -11,9 +11,10 @@
 #include "memory.h"
 #include "minimiser.h"
 
-#define SHORT_S   3 /* a drawn run is halved down to this length, ... */
-#define FEW_OPS   8 /* ... its rate down to so many operations, ... */
-#define FEW_NODES 3 /* ... and it may get so few nodes */
+#define SHORT_S   3   /* a drawn run is halved down to this length, ... */
+#define FEW_OPS   8   /* ... its rate down to so many operations, ... */
+#define FEW_NODES 3   /* ... and it may get so few nodes */
+#define MANY_OPS  200 /* with more, it gets even shorter */
 
 /* Each attempt has random numbers of its own. */
 static void
@@ -61,6 +62,35 @@ draw_rate(const struct schedule *schedule, struct random *random)
 	return rate;
 }
 
+static void
+draw_schedule(struct test_options *test, const struct parts *now, struct random *random)
+{
+	struct schedule *schedule = &test->schedule;
+
+	schedule->operations = NULL;
+	schedule->time_limit_s = draw_length_s(now, random);
+	schedule->rate = draw_rate(schedule, random);
+	while (schedule->time_limit_s > 1 && schedule->rate * (double)schedule->time_limit_s > MANY_OPS &&
+	       happens(random, 7, 8))
+		schedule->time_limit_s /= 2;
+	test->nemesis.interval_s = MIN(test->nemesis.interval_s, (double)schedule->time_limit_s);
+}
+
+/* Mostly the fewest, but a bug in who talks to whom may need more. */
+static void
+draw_nodes(struct parts *parts, struct random *random)
+{
+	const int *count = &parts->options.test.cluster.node_count;
+	int wanted = *count;
+
+	if ((parts->options.test.nemesis.faults & FAULT_BIT(FAULT_LIE)) != 0)
+		return;
+	while (wanted > FEW_NODES && (wanted > 2 * FEW_NODES ? happens(random, 3, 4) : happens(random, 1, 2)))
+		wanted = MAX(FEW_NODES, wanted / 2);
+	while (*count > wanted && minimiser_can_remove(parts, *count - 1))
+		replace(parts, parts_without_node(parts, *count - 1));
+}
+
 struct drawing {
 	const struct minimiser *m;
 	const struct options *model;
@@ -77,16 +107,11 @@ make_drawn(void *arg, size_t number, struct parts *parts)
 
 	begin_attempt(m, number, &random);
 	*parts = (struct parts){.options = *d->model, .arena = m->now.parts.arena, .drawn = true};
-	if ((test->nemesis.faults & FAULT_BIT(FAULT_LIE)) == 0 && happens(&random, 1, 2))
-		while (
-		    test->cluster.node_count > FEW_NODES && minimiser_can_remove(parts, test->cluster.node_count - 1))
-			replace(parts, parts_without_node(parts, test->cluster.node_count - 1));
-	test->schedule.operations = NULL;
+	draw_nodes(parts, &random);
 	test->nemesis.list = NULL;
 	test->seed = 1 + m->draws + number;
 	test->nemesis.plans_seed = happens(&random, 2, 3) ? m->now.plans_seed : 0;
-	test->schedule.time_limit_s = draw_length_s(&m->now.parts, &random);
-	test->schedule.rate = draw_rate(&test->schedule, &random);
+	draw_schedule(test, &m->now.parts, &random);
 	if (workload_refusal(parts->arena, test) == NULL)
 		return true;
 	parts_free(parts);
@@ -161,7 +186,8 @@ make_shaken(void *arg, size_t number, struct parts *parts)
 	if (change == 1 || change == 2)
 		thin_out(parts, PART_OPS, 2 + random_below(&random, parts_count(parts, PART_OPS) / 2 + 1), &random);
 	if (change == 2 || change == 3)
-		thin_out(parts, PART_FAULTS, 1 + random_below(&random, 3), &random);
+		thin_out(parts, PART_FAULTS, 1 + random_below(&random, MAX(3, parts_count(parts, PART_FAULTS) / 3)),
+		    &random);
 	if (happens(&random, 1, 4))
 		parts->options.test.seed = 1 + m->draws + number;
 	if (items_of(parts) < items_of(&m->now.parts))

@@ -1,5 +1,5 @@
 /*
- * What the modules of minimising share. minimiser.h has those that decide what to try, attempts.c and rerun.c run it,
+ * What the modules of minimising share. minimiser.h has those that decide what to try, attempts.c and runner.c run it,
  * minimise_parts.c makes the smaller scenarios.
  */
 #ifndef MINIMISE_INTERNAL_H
@@ -24,6 +24,8 @@ struct parts {
 struct parts parts_of(const struct scenario *, struct arena *);
 struct parts parts_copy(const struct parts *);
 void parts_free(struct parts *);
+/* Appends them as the text of a scenario. */
+void parts_write(struct buffer *, const struct parts *);
 
 /*
  * The lists that can be shortened: the operations of the main phase; their keys, if the workload tells them; the

@@ -46,6 +46,19 @@ parts_free(struct parts *parts)
 	free(parts->choices.items);
 }
 
+void
+parts_write(struct buffer *text, const struct parts *parts)
+{
+	struct scenario scenario = {.options = parts->options, .operations.end = -1};
+
+	if (!parts->drawn) {
+		scenario.operations = parts->operations;
+		scenario.faults = parts->faults;
+		scenario.choices = parts->choices;
+	}
+	scenario_write(text, &scenario);
+}
+
 /* ---- phases ------------------------------------------------------------------------- */
 
 /* Operations of the liveness phase are later than the end of the main phase. */

@@ -139,6 +139,33 @@ outlast_events(struct parts *parts)
 		parts->operations.end = parts_last_event(parts) + RECOVERY_S * S_NS;
 }
 
+/* Sets `now` to the recorded lines, and to the outcome that the attempts have noted last. */
+static bool
+take_recording(struct minimiser *m, const struct options *options, const struct choice_list *choices, FILE *lines,
+    struct buffer *error)
+{
+	const struct test_options *test = &options->test;
+	struct recording *recording = memory_zero(sizeof(*recording));
+	struct buffer text = {0};
+	bool parsed;
+
+	write_recording(&text, options, choices, lines);
+	SLIST_INSERT_HEAD(&m->recordings, recording, entry);
+	parsed = scenario_parse(&recording->scenario, text.bytes, text.length, NULL, error);
+	buffer_free(&text);
+	if (!parsed)
+		return false;
+	m->now = (struct failing){
+	    .parts = parts_of(&recording->scenario, &recording->scenario.arena),
+	    .hash = m->attempts.hash,
+	    .work = m->attempts.last_work,
+	    .plans_seed = test->nemesis.plans_seed != 0 ? test->nemesis.plans_seed : test->seed,
+	};
+	outlast_events(&m->now.parts);
+	strlcpy(m->now.failure, m->attempts.failure, sizeof(m->now.failure));
+	return true;
+}
+
 bool
 minimiser_record(
     struct minimiser *m, const struct options *options, const struct choice_list *choices, struct buffer *error)
@@ -146,11 +173,9 @@ minimiser_record(
 	struct choice_list list = choices != NULL ? *choices : (struct choice_list){0};
 	const struct controlled_scheduler scheduler = {choices_follow, &list};
 	struct test_options test = options->test;
-	struct buffer text = {0};
 	FILE *lines = tmpfile();
-	struct recording *recording;
 	struct recorder recorder;
-	bool parsed;
+	bool taken;
 
 	if (lines == NULL) {
 		buffer_printf(error, "tmpfile: %s", strerror(errno));
@@ -162,21 +187,17 @@ minimiser_record(
 	if (choices != NULL)
 		test.scheduler = &scheduler;
 	attempts_run(&m->attempts, &test);
-	write_recording(&text, options, choices, lines);
+	taken = take_recording(m, options, choices, lines, error);
 	fclose(lines);
-	recording = memory_zero(sizeof(*recording));
-	SLIST_INSERT_HEAD(&m->recordings, recording, entry);
-	parsed = scenario_parse(&recording->scenario, text.bytes, text.length, NULL, error);
-	buffer_free(&text);
-	if (!parsed)
-		return false;
-	m->now = (struct failing){
-	    .parts = parts_of(&recording->scenario, &recording->scenario.arena),
-	    .hash = m->attempts.hash,
-	    .work = m->attempts.last_work,
-	    .plans_seed = test.nemesis.plans_seed != 0 ? test.nemesis.plans_seed : test.seed,
-	};
-	outlast_events(&m->now.parts);
-	strlcpy(m->now.failure, m->attempts.failure, sizeof(m->now.failure));
-	return true;
+	return taken;
+}
+
+bool
+minimiser_adopt(
+    struct minimiser *m, const struct options *options, const struct recorded_run *recorded, struct buffer *error)
+{
+	failure_of_run(m->attempts.failure, recorded->run);
+	m->attempts.hash = recorded->run->hash;
+	m->attempts.last_work = rerun_work_of(&options->test, recorded->run);
+	return take_recording(m, options, NULL, recorded->lines, error);
 }

@@ -101,9 +101,10 @@ size_words(struct arena *arena, const struct minimised *minimised)
 	size = story_list(arena, sizes, count);
 	if (after->nodes + after->operations + after->faults < before->nodes + before->operations + before->faults)
 		return arena_printf(arena, "The run was shrunk to %s%s.", size,
-		    minimised->ended ? "; --minimise-budget 300 may shrink it further" : "");
+		    minimised->ended && minimised_is_large(*after) ? "; --minimise-work 300 may shrink it further"
+								   : "");
 	if (minimised->ended)
-		return "There was no time to shrink this run. Try --minimise-budget 300.";
+		return "There was no time to shrink this run. Try --minimise-work 300.";
 	return arena_printf(arena, "The run has %s, and cannot be shrunk.", size);
 }
 
@@ -208,8 +209,9 @@ tell(const struct options *options, struct minimised *minimised)
 }
 
 bool
-minimise_report(const struct options *options, const struct choice_list *choices)
+minimise_report(const struct options *options, const struct choice_list *choices, const struct recorded_run *run)
 {
+	struct minimise_limits limits = minimise_limits_of(options);
 	struct minimised minimised;
 	struct swarm swarm = {0};
 	struct buffer error = {0};
@@ -221,14 +223,16 @@ minimise_report(const struct options *options, const struct choice_list *choices
 	interrupt_catch(true);
 	interrupt_spare_runs(true);
 	status_set(STATUS_STEP, "minimising the run");
-	recorded = minimise(
-	    &minimised, options->swarm ? &swarm.options : options, choices, minimise_limits_of(options), &error);
+	limits.gives_up = !is_asked(options);
+	recorded = minimise(&minimised, options->swarm ? &swarm.options : options, choices, run, limits, &error);
 	status_clear(STATUS_STEP);
 	if (minimised.obstacle[0] != '\0')
 		printf("while minimising, %s\n", minimised.obstacle);
 	if (!recorded)
 		fprintf(stderr, "eddy: the run could not be recorded: %s\n", buffer_string(&error));
-	else if (minimised.failure[0] != '\0')
+	else if (minimised.gave_up && !brief_is_wanted(options))
+		puts("to learn which faults it needs, add --minimise");
+	else if (minimised.failure[0] != '\0' && !minimised.gave_up)
 		told = tell(options, &minimised);
 	else if (is_asked(options) && minimised.obstacle[0] == '\0' && !brief_is_wanted(options))
 		printf("nothing to minimise: no checker but :stats complains, or there is too little to judge\n");

@@ -293,7 +293,7 @@ shrink_machines(struct minimiser *m)
 	if (test->cluster.node.races != RACES_NONE) {
 		parts = parts_copy(&m->now.parts);
 		parts.options.test.cluster.node.races = RACES_NONE;
-		minimiser_take(m, parts);
+		take_by_chance(m, parts, KIND_SEEDS, KIND_SHARE);
 	}
 	if (test_has_power_failures(test)) {
 		parts = parts_copy(&m->now.parts);

@@ -64,6 +64,8 @@ bool minimiser_shrink(struct minimiser *);
  * with one line in `error`, if it could not be recorded.
  */
 bool minimiser_record(struct minimiser *, const struct options *, const struct choice_list *, struct buffer *error);
+/* The same for a run that has been recorded already. */
+bool minimiser_adopt(struct minimiser *, const struct options *, const struct recorded_run *, struct buffer *error);
 /*
  * Changes what follows the main phase, so that a correct node passes the scenario (minimise.h). It also shortens the
  * pause before an audit, which makes each attempt cheaper. Returns false if there was nothing to change, or no change

@@ -49,14 +49,14 @@ rerun_work(const struct test_options *test, uint64_t events, size_t starts)
 	return (us->run + us->start * (double)starts + us->event * (double)events) / 1e6;
 }
 
-static size_t
-count_starts(const struct test_options *test, const struct run *run)
+double
+rerun_work_of(const struct test_options *test, const struct run *run)
 {
 	size_t starts = (size_t)test->cluster.node_count;
 
 	for (size_t i = 0; i < run->fault_count; i++)
 		starts += run->faults[i].kind == FAULT_KILL ? (size_t)run->faults[i].target_count : 0;
-	return starts;
+	return rerun_work(test, run->events, starts);
 }
 
 /* Gives this process MINIMISE_RUN_S more. */
@@ -72,8 +72,8 @@ limit_processor_time(void)
 	setrlimit(RLIMIT_CPU, &limit);
 }
 
-static void
-forget_outcome(struct rerun *rerun)
+void
+rerun_forget(struct rerun *rerun)
 {
 	rerun->failure[0] = '\0';
 	rerun->valid = false;
@@ -103,7 +103,7 @@ run_here(struct rerun *rerun, const struct test_options *options)
 		fflush(test.messages);
 	rerun->valid = run_exit_status(&run) == 0;
 	rerun->hash = run.hash;
-	rerun->work = rerun_work(&test, run.events, count_starts(&test, &run));
+	rerun->work = rerun_work_of(&test, &run);
 	obstacle = run.workload_failed ? workload_failure(test.workload) : run.crashed ? run.leak : NULL;
 	if (obstacle == NULL)
 		failure_of_run(rerun->failure, &run);
@@ -146,10 +146,8 @@ run_in_child(void *arg)
 		return 0;
 	if (rerun->test != NULL)
 		run_here(rerun, rerun->test);
-	for (bool more = rerun->test == NULL; more && rerun->next(rerun->arg, &parts); parts_free(&parts)) {
-		forget_outcome(rerun);
+	for (bool more = rerun->test == NULL; more && rerun->next(rerun->arg, &parts); parts_free(&parts))
 		more = run_here(rerun, replay_of(&replay, &parts)) && replay.test.cluster.node.simulator != NULL;
-	}
 	return 0;
 }
 
@@ -171,7 +169,7 @@ rerun_test(struct rerun *rerun, const struct test_options *test)
 
 	rerun->test = test;
 	rewind(rerun->output);
-	forget_outcome(rerun);
+	rerun_forget(rerun);
 	status = in_child_run(run_in_child, rerun, true);
 	rerun->test = NULL;
 	if (status <= 128)

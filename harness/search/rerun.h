@@ -36,11 +36,15 @@ void rerun_parts(struct rerun *, const struct parts *);
  * Then the caller sees the outcome of the last run.
  */
 void rerun_series(struct rerun *, rerun_next_fn *next, void *arg);
+/* Forgets the outcome of the last run, but for its obstacle. `next` must call it before it returns another run. */
+void rerun_forget(struct rerun *);
 
 /*
  * Returns the work of a simulation with so many events and starts of nodes: the seconds of processor time that it
  * takes with a usual node of its kind on a modest machine. It is an estimate, but always the same.
  */
 double rerun_work(const struct test_options *, uint64_t events, size_t starts);
+/* The same for a run that has ended. */
+double rerun_work_of(const struct test_options *, const struct run *);
 
 #endif

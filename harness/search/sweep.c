@@ -29,17 +29,14 @@
 #include "in_child.h"
 #include "memory.h"
 #include "minimise.h"
-#include "rerun.h"
 #include "swarm.h"
 #include "sweep.h"
 #include "twice.h"
 #include "worker_pool.h"
 
-#define AHEAD_MAX          1024 /* seeds that may be started before the first one under way is done */
-#define UNASKED_S          5    /* the budget for minimising a single run without --minimise */
-#define EVENTS_PER_MESSAGE 2
-#define ATTEMPTS_MIN       2   /* see wants_cause(); the time of a run includes its repetition for the story */
-#define TICK_MS            100 /* the longest wait between updates of the progress line */
+#define AHEAD_MAX 1024 /* seeds that may be started before the first one under way is done */
+#define UNASKED_S 8    /* the budget for minimising a single run without --minimise */
+#define TICK_MS   100  /* the longest wait between updates of the progress line */
 #define GRACE_S \
 	2 /* after the time budget, for runs that cannot stop at once: they are in a checker or in one long turn */
 
@@ -86,15 +83,23 @@ struct finished {
 	struct run run;
 };
 
-/* Returns false if the swarm cannot draw the seed. Otherwise call finished_free(). */
+/*
+ * Returns false if the swarm cannot draw the seed. Otherwise call finished_free(). The run is recorded in `lines`,
+ * unless that is NULL.
+ */
 static bool
-finish(struct finished *f, const struct options *options)
+finish(struct finished *f, struct options *options, FILE *lines)
 {
+	const struct recorder recorder = scenario_recorder(lines);
+	struct test_options *test = options->swarm ? &f->swarm.options.test : &options->test;
+
 	f->swarm = (struct swarm){0};
 	f->options = options->swarm ? &f->swarm.options : options;
 	if (options->swarm && !swarm_draw(&f->swarm, options, options->test.seed))
 		return false;
-	run_test(&f->run, &f->options->test);
+	test->schedule.recorder = lines != NULL ? &recorder : NULL;
+	run_test(&f->run, test);
+	test->schedule.recorder = NULL;
 	return true;
 }
 
@@ -143,7 +148,7 @@ run_seed(void *arg, uint64_t seed, struct workers_figures *figures)
 
 	one.test.seed = seed;
 	one.test.brief = true;
-	if (!finish(&f, &one))
+	if (!finish(&f, &one, NULL))
 		return EXIT_ARGUMENTS;
 	figures->messages = f.run.net.all.received;
 	figures->late = f.run.late > 0;
@@ -430,7 +435,7 @@ show_again(void *arg)
 	struct finished f;
 	bool printed;
 
-	if (!finish(&f, arg))
+	if (!finish(&f, arg, NULL))
 		return 1;
 	printed = report_briefly(&f, arg);
 	finished_free(&f);
@@ -450,7 +455,7 @@ explain_first(const struct sweep *sweep)
 	one.test.brief = true;
 	if (sweep->failures > 0 && sweep->status != EXIT_ARGUMENTS && sweep->signal == 0 && one.minimise_s > 0 &&
 	    !one.test.quiet && !sweep->workload_failed)
-		told = minimise_report(&one, NULL);
+		told = minimise_report(&one, NULL, NULL);
 	if (first->status == 0)
 		return;
 	if (told ||
@@ -576,19 +581,13 @@ can_simulate(const struct node_options *node)
 }
 
 /*
- * Returns whether a single simulation that has broken a promise is minimised without being asked, for the sake of its
- * cause. That is no use if the budget has room for only a few runs, and in the way of whoever reads a trace.
+ * Returns whether a single simulation is minimised if it fails. One that breaks a promise is also minimised unasked,
+ * for the sake of its cause, unless that is in the way of whoever reads a trace.
  */
 static bool
-wants_cause(const struct options *o, double took_s, uint64_t messages)
+may_minimise(const struct options *o)
 {
-	if (!o->minimise_by_clock)
-		took_s = rerun_work(&o->test, EVENTS_PER_MESSAGE * messages, (size_t)o->test.cluster.node_count);
-	if (o->command != COMMAND_SIM || o->test.quiet || o->test.trace || o->minimise_s <= 0)
-		return false;
-	if (took_s * ATTEMPTS_MIN > o->minimise_s)
-		printf("to learn which faults it needs, add --minimise\n");
-	return took_s * ATTEMPTS_MIN <= o->minimise_s;
+	return o->minimise || (o->command == COMMAND_SIM && !o->test.quiet && !o->test.trace && o->minimise_s > 0);
 }
 
 /* A terminal gets one screen: that of the minimised run, if there is one. */
@@ -596,7 +595,7 @@ static int
 run_one(const struct options *options)
 {
 	const bool brief = brief_is_wanted(options);
-	const double began = stopwatch_seconds();
+	FILE *lines = may_minimise(options) ? tmpfile() : NULL;
 	struct options one = *options;
 	struct finished f;
 	bool told = false;
@@ -604,17 +603,18 @@ run_one(const struct options *options)
 
 	if (one.command == COMMAND_TEST && !one.seed_given)
 		arc4random_buf(&one.test.seed, sizeof(one.test.seed));
-	if (!finish(&f, &one))
-		return EXIT_ARGUMENTS;
+	if (!finish(&f, &one, lines))
+		exit(EXIT_ARGUMENTS);
 	status = run_exit_status(&f.run);
 	if (!brief)
 		report_in_full(&f);
 	if (!one.minimise && !one.minimise_s_given)
 		one.minimise_s = UNASKED_S;
 	if (status != 0 && !f.run.workload_failed && f.run.cut == CUT_NONE && interrupt_signal() == 0 &&
-	    (one.minimise || (status == verdict_exit_status(VERDICT_INVALID) &&
-				 wants_cause(&one, stopwatch_seconds() - began, f.run.net.all.received))))
-		told = minimise_report(&one, NULL);
+	    may_minimise(&one) && (one.minimise || status == verdict_exit_status(VERDICT_INVALID)))
+		told = minimise_report(&one, NULL, lines != NULL ? &(struct recorded_run){&f.run, lines} : NULL);
+	if (lines != NULL)
+		fclose(lines);
 	one.minimise_s = options->minimise_s;
 	if (brief && told && f.run.store_path.length > 0)
 		report_story(&f.run, &f.options->test, NULL);

@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 #include "harness/cluster/interrupt.h"
+#include "harness/os/affinity.h"
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
 #include "memory.h"
@@ -58,6 +59,7 @@ set_up(const struct worker_pool *pool, const struct worker *worker)
 		signal(end_signals[i], SIG_IGN);
 	sigprocmask(SIG_SETMASK, &pool->before, NULL);
 	status_mute();
+	affinity_assign((int)(worker - pool->workers), pool->count);
 	if (dup2(worker->output, STDOUT_FILENO) == -1 || dup2(worker->output, STDERR_FILENO) == -1)
 		_exit(EXIT_CRASH);
 	close(worker->output);

@@ -81,7 +81,7 @@ check_run(const struct options *options, const char *node)
 	struct minimised minimised;
 	struct buffer error = {0};
 
-	if (!minimise(&minimised, options, NULL, (struct minimise_limits){.seconds = BUDGET_S}, &error))
+	if (!minimise(&minimised, options, NULL, NULL, (struct minimise_limits){.seconds = BUDGET_S}, &error))
 		fail_msg("%s: %s", node, buffer_string(&error));
 	if (minimised.failure[0] == '\0')
 		fail_msg("%s: nothing is wrong", node);

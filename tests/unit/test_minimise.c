@@ -189,7 +189,7 @@ shrink_within(struct minimised *minimised, const char *text, struct minimise_lim
 	struct line line;
 
 	parse(&line, COMMAND_SIM, text);
-	if (!minimise(minimised, &line.options, NULL, limits, &error))
+	if (!minimise(minimised, &line.options, NULL, NULL, limits, &error))
 		fail_msg("%s: %s", text, buffer_string(&error));
 	options_free(&line.options);
 }

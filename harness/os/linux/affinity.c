@@ -9,6 +9,7 @@
 
 static cpu_set_t allowed, here;
 static bool bound;
+static int own_job, job_count;
 
 bool
 affinity_begin(void)
@@ -18,10 +19,32 @@ affinity_begin(void)
 }
 
 void
+affinity_assign(int job, int jobs)
+{
+	own_job = job;
+	job_count = jobs;
+}
+
+static size_t
+choose_processor(void)
+{
+	const int count = CPU_COUNT(&allowed);
+	size_t processor = 0;
+
+	if (count == 0 || job_count < count)
+		return (size_t)sched_getcpu();
+	for (int skip = own_job % count; !CPU_ISSET(processor, &allowed) || skip-- > 0;)
+		processor++;
+	return processor;
+}
+
+void
 affinity_bind(void)
 {
+	const size_t processor = choose_processor();
+
 	CPU_ZERO(&here);
-	CPU_SET((size_t)sched_getcpu(), &here);
+	CPU_SET(processor, &here);
 	(void)sched_setaffinity(0, sizeof(here), &here);
 	bound = true;
 }

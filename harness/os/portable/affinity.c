@@ -8,6 +8,13 @@ affinity_begin(void)
 }
 
 void
+affinity_assign(int job, int jobs)
+{
+	(void)job;
+	(void)jobs;
+}
+
+void
 affinity_bind(void)
 {
 }
