@@ -24,6 +24,7 @@ static const struct own_flag {
     {"--seed", true, false},
     {"--seeds", true, false},
     {"--message-budget", true, false},
+    {"--message-limit", true, false},
     {"--time-budget", true, false},
     {"--jobs", true, false},
     {"--failures", true, false},

@@ -21,6 +21,7 @@ static const struct meaning shared[] = {
     {"eddy/duplicated-count", "How many elements a single read returned more than once."},
     {"eddy/explanation", "What is wrong, in words."},
     {"eddy/unused", "Fields of operations that no checker has read."},
+    {"eddy/unanswered", "The first operation that timed out although no fault was in force."},
     {"eddy/warning", "What the verdict does not tell."},
     {"error", "Why the history could not be judged."},
     {"errors", "Operations with a result that is not possible."},

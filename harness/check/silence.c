@@ -28,6 +28,7 @@ struct tally {
 	struct series *series;
 	size_t count, capacity;
 	size_t operations, timeouts, unexcused;
+	const struct op *first_unexcused;
 };
 
 static struct series *
@@ -77,7 +78,8 @@ note_timeouts(struct tally *tally, const struct history *h, const struct check_o
 			continue;
 		unexcused = calm_has_recovered(&calm, op->time) && calm.changed <= invocation->time;
 		tally->timeouts++;
-		tally->unexcused += unexcused;
+		if (unexcused && tally->unexcused++ == 0)
+			tally->first_unexcused = op;
 		s = series_of(tally, op);
 		if (s->answered != NULL && invocation < s->answered)
 			continue;
@@ -179,21 +181,22 @@ tell(struct arena *arena, const struct tally *tally, const char *const *nodes, i
 }
 
 const char *
-silence_warning(
-    struct arena *arena, const struct history *history, const struct check_options *options, const char *const *nodes)
+silence_warning(struct arena *arena, const struct history *history, const struct check_options *options,
+    const char *const *nodes, const struct op **first)
 {
 	struct tally tally = {0};
 	const char *warning = NULL;
-	size_t first = 0;
+	size_t answered = 0;
 
-	while (first < history->count && !history->ops[first].timed_out)
-		first++;
-	if (first == history->count)
+	while (answered < history->count && !history->ops[answered].timed_out)
+		answered++;
+	if (answered == history->count)
 		return NULL;
 	note_answers(&tally, history);
 	note_timeouts(&tally, history, options);
 	if (tally.unexcused > 0)
 		warning = tell(arena, &tally, nodes, options->node_count);
+	*first = tally.first_unexcused;
 	free(tally.series);
 	return warning;
 }

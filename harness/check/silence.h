@@ -9,9 +9,13 @@
 
 /*
  * Returns a warning in the arena if nodes stopped answering, or if many operations timed out in fault-free periods
- * (calm.h). Otherwise returns NULL. The history must be that of a run: a file does not tell time-outs from errors.
+ * (calm.h), and sets `first` to the first such operation. Otherwise returns NULL. The history must be that of a run: a
+ * file does not tell time-outs from errors.
  */
-const char *silence_warning(
-    struct arena *, const struct history *, const struct check_options *, const char *const *nodes);
+const char *silence_warning(struct arena *, const struct history *, const struct check_options *,
+    const char *const *nodes, const struct op **first);
+
+/* The workload's result has the index of that operation under this key. */
+#define SILENCE_KEY "eddy/unanswered"
 
 #endif

@@ -67,11 +67,7 @@ tell(const struct stored_run *run, const char *directory, const char *value)
 {
 	struct arena arena = {0};
 	struct story story = {.arena = &arena, .cause = value == NULL ? run->cause : NULL};
-	const struct evidence evidence = {.explainer = &run->workload->explain,
-	    .history = &run->history,
-	    .results = run->results,
-	    .trace = &run->trace,
-	    .refusals = run->workload->alive.answers};
+	const struct evidence evidence = stored_run_evidence(run);
 	bool told = explain(&story, &evidence, value);
 
 	if (told)

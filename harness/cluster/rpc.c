@@ -97,6 +97,16 @@ field_fits(const struct field *field, bool required, const struct value *body, s
 	return fits(field->type, value) || MISFIT(why, "\"%s\" is not %s", field->name, expected[field->type]);
 }
 
+/* The key may be a misspelling of one that is missing. Returns false. */
+static bool
+refuse_key(const struct rpc *rpc, const struct value *body, const char *key, struct buffer *why)
+{
+	for (const struct field *f = rpc->fields; f < rpc->fields + RPC_FIELDS_MAX && f->type != SCHEMA_END; f++)
+		if (value_get(body, f->name) == NULL)
+			return MISFIT(why, "the key \"%s\" is not allowed, and \"%s\" is missing", key, f->name);
+	return MISFIT(why, "the key \"%s\" is not allowed", key);
+}
+
 bool
 rpc_fits(const struct rpc *rpc, const struct value *body, struct buffer *why)
 {
@@ -106,7 +116,7 @@ rpc_fits(const struct rpc *rpc, const struct value *body, struct buffer *why)
 		return MISFIT(why, "its type is not %s", rpc->reply);
 	for (size_t i = 0; i + 1 < body->count; i += 2)
 		if (!is_known(rpc, body->items[i]->text))
-			return MISFIT(why, "the key \"%s\" is not allowed", body->items[i]->text);
+			return refuse_key(rpc, body, body->items[i]->text, why);
 	for (const struct field *f = rpc->fields; f < rpc->fields + RPC_FIELDS_MAX && f->type != SCHEMA_END; f++)
 		if (!field_fits(f, true, body, why))
 			return false;

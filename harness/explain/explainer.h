@@ -23,6 +23,8 @@ struct explainer {
 	why_fn *why;
 	/* Explains replies that the workload's client has reported (call_breach()) better than that report does. */
 	why_fn *wrong_reply;
+	/* Tells why values took long to reach all nodes, in a valid run. It sets no title, and gets no subject. */
+	why_fn *slow;
 	/* What the names in the checker's result mean, besides those that meanings.c knows. */
 	const struct meaning *meanings;
 	/* The checker's own names of errors are added after it, so most checkers that have names need none. */

@@ -11,6 +11,7 @@
 #include "harness/value/excerpt.h"
 
 #define BODY_MAX   100 /* bytes of a message's body */
+#define FIELDS_MAX 80
 #define VALUE_MAX  60
 #define NAMES_MAX  6
 #define TEXT_WIDTH 104
@@ -66,19 +67,23 @@ fact_sentence(const struct story *story, const struct story_fact *fact)
 }
 
 static void
-add_fact(struct story *story, int64_t time, const char *text)
+add_fact(struct story *story, struct story_fact fact, const char *fmt, va_list ap)
 {
-	const char *sentence = fact_sentence(story, &(struct story_fact){time, text});
+	const char *sentence;
 	size_t at = story->fact_count;
 
+	story_message(story, fact.message);
+	story_op(story, fact.op);
+	fact.text = arena_vprintf(story->arena, fmt, ap);
+	sentence = fact_sentence(story, &fact);
 	for (size_t i = 0; i < story->fact_count; i++)
 		if (strcmp(fact_sentence(story, &story->facts[i]), sentence) == 0)
 			return;
 	if (story->fact_count == STORY_FACTS)
 		return;
-	for (; at > 0 && story->facts[at - 1].time > time; at--)
+	for (; at > 0 && story->facts[at - 1].time > fact.time; at--)
 		story->facts[at] = story->facts[at - 1];
-	story->facts[at] = (struct story_fact){time, text};
+	story->facts[at] = fact;
 	story->fact_count++;
 	story->observed = fact_sentence(story, &story->facts[0]);
 	for (size_t i = 1; i < story->fact_count; i++)
@@ -91,7 +96,7 @@ story_at(struct story *story, int64_t ns, const char *fmt, ...)
 	va_list ap;
 
 	va_start(ap, fmt);
-	add_fact(story, ns, arena_vprintf(story->arena, fmt, ap));
+	add_fact(story, (struct story_fact){.time = ns, .place = TRACE_NEVER}, fmt, ap);
 	va_end(ap);
 }
 
@@ -101,7 +106,37 @@ story_add(struct story *story, const char *fmt, ...)
 	va_list ap;
 
 	va_start(ap, fmt);
-	add_fact(story, STORY_UNTIMED, arena_vprintf(story->arena, fmt, ap));
+	add_fact(story, (struct story_fact){.time = STORY_UNTIMED, .place = TRACE_NEVER}, fmt, ap);
+	va_end(ap);
+}
+
+void
+story_sent(struct story *story, const struct trace_message *m, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	add_fact(story, (struct story_fact){.time = m->sent_ns, .message = m, .place = m->sent}, fmt, ap);
+	va_end(ap);
+}
+
+void
+story_ended(struct story *story, const struct trace_message *m, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	add_fact(story, (struct story_fact){.time = m->ended_ns, .message = m, .place = m->ended}, fmt, ap);
+	va_end(ap);
+}
+
+void
+story_done(struct story *story, const struct op *op, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	add_fact(story, (struct story_fact){.time = op->time, .op = op, .place = TRACE_NEVER}, fmt, ap);
 	va_end(ap);
 }
 
@@ -131,6 +166,30 @@ story_value(struct arena *arena, const struct value *value)
 	copy = arena_copy(arena, text.bytes, text.length);
 	buffer_free(&text);
 	return copy;
+}
+
+const char *
+story_body(struct arena *arena, const struct trace_message *m, const struct trace_message *other)
+{
+	const char *text = *m->type != '\0' ? m->type : "a message";
+	const struct value *body = m->body;
+	struct buffer all = {0}, cut = {0};
+
+	for (size_t i = 0; body != NULL && body->type == VALUE_MAP && i + 1 < body->count; i += 2) {
+		const char *key = body->items[i]->text;
+
+		if (trace_is_envelope(key) || (other != NULL && value_get(other->body, key) != NULL))
+			continue;
+		buffer_printf(&all, "%s%s: ", all.length > 0 ? ", " : "", key);
+		json_write(&all, body->items[i + 1]);
+	}
+	if (all.length > 0) {
+		excerpt_text(&cut, all.bytes, all.length, FIELDS_MAX);
+		text = arena_printf(arena, "%s {%s}", text, buffer_string(&cut));
+	}
+	buffer_free(&all);
+	buffer_free(&cut);
+	return text;
 }
 
 const char *

@@ -8,7 +8,7 @@
 
 #include "trace.h"
 
-#define STORY_MESSAGES 12
+#define STORY_MESSAGES 16
 #define STORY_OPS      8
 #define STORY_FACTS    16
 #define STORY_UNTIMED  INT64_MAX
@@ -33,7 +33,11 @@ struct story {
 	struct story_fact {
 		int64_t time;     /* STORY_UNTIMED: it has none */
 		const char *text; /* without its time */
-	} facts[STORY_FACTS];     /* the sentences of `observed`, by time */
+		/* The event that it tells, if it is one of these; otherwise both are NULL. */
+		const struct trace_message *message;
+		const struct op *op;
+		size_t place; /* of that event in the trace; TRACE_NEVER: it has none */
+	} facts[STORY_FACTS]; /* the sentences of `observed`, by time */
 	size_t fact_count;
 };
 
@@ -54,6 +58,15 @@ void story_order_ops(struct story *);
  */
 void story_at(struct story *, int64_t ns, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 void story_add(struct story *, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/*
+ * The same as story_at() for a sentence that tells an event: a message is sent, it arrives or is lost, or an operation
+ * ends. They also add that message or operation, and a screen shows the sentence in place of it.
+ */
+void story_sent(struct story *, const struct trace_message *, const char *fmt, ...)
+    __attribute__((format(printf, 3, 4)));
+void story_ended(struct story *, const struct trace_message *, const char *fmt, ...)
+    __attribute__((format(printf, 3, 4)));
+void story_done(struct story *, const struct op *, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 
 /* Text for a time in nanoseconds: "3.512 s". */
 const char *story_time(struct arena *, int64_t ns);
@@ -61,6 +74,8 @@ const char *story_time(struct arena *, int64_t ns);
 const char *story_duration(struct arena *, int64_t ns);
 /* A short value as JSON. */
 const char *story_value(struct arena *, const struct value *);
+/* A message without its ids: "read_ok {value: 3}". Fields that `other` has, too, are left out; it may be NULL. */
+const char *story_body(struct arena *, const struct trace_message *, const struct trace_message *other);
 /* A word with its indefinite article: "an echo". */
 const char *story_article(struct arena *, const char *word);
 /* Names joined as in a sentence: "n1, n2 and n3". Of many only the first are named: "n1, n2, n3 and 20 others". */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "harness/value/digest.h"
 #include "harness/value/excerpt.h"
 #include "memory.h"
 
@@ -48,6 +49,41 @@ const char *
 trace_name(const struct trace *trace, int endpoint)
 {
 	return trace->endpoints[endpoint].name;
+}
+
+bool
+trace_is_client(const struct trace *trace, int endpoint)
+{
+	return trace->endpoints[endpoint].kind == ENDPOINT_CLIENT;
+}
+
+bool
+trace_is_inside(const struct trace *trace, const struct trace_message *m)
+{
+	return !trace_is_client(trace, m->src) && !trace_is_client(trace, m->dest);
+}
+
+/* ---- bodies ---------------------------------------------------------------------------- */
+
+bool
+trace_is_envelope(const char *key)
+{
+	return strcmp(key, "type") == 0 || strcmp(key, "msg_id") == 0 || strcmp(key, "in_reply_to") == 0;
+}
+
+/* The order of the fields does not count. */
+uint64_t
+trace_gist(const struct trace_message *m)
+{
+	uint64_t fields = 0;
+
+	for (size_t i = 0; m->body != NULL && m->body->type == VALUE_MAP && i + 1 < m->body->count; i += 2) {
+		const struct value *key = m->body->items[i];
+
+		if (!trace_is_envelope(key->text) || strcmp(key->text, "type") == 0)
+			fields += digest_number(value_hash(key), value_hash(m->body->items[i + 1]));
+	}
+	return digest_number(digest_number(fields, (uint64_t)m->src), (uint64_t)m->dest);
 }
 
 /* ---- reading --------------------------------------------------------------------------- */
@@ -301,6 +337,15 @@ trace_request(const struct trace *trace, const struct trace_message *reply)
 		if (m->src == reply->dest && m->dest == reply->src && answers(reply, m))
 			return m;
 	}
+	return NULL;
+}
+
+const struct trace_message *
+trace_reply(const struct trace *trace, const struct trace_message *request)
+{
+	for (const struct trace_message *m = request + 1; m < trace->messages + trace->message_count; m++)
+		if (m->src == request->dest && m->dest == request->src && answers(m, request))
+			return m;
 	return NULL;
 }
 

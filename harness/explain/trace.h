@@ -70,6 +70,15 @@ void trace_excerpt(struct buffer *, const struct trace_message *, size_t max);
 int trace_endpoint(const struct trace *, const char *name);
 const char *trace_name(const struct trace *, int endpoint);
 
+/* Whether an endpoint is a client. */
+bool trace_is_client(const struct trace *, int endpoint);
+/* Whether a message is between nodes and services. */
+bool trace_is_inside(const struct trace *, const struct trace_message *);
+/* Whether a key of a body is one that any message may have: its type or one of its ids. */
+bool trace_is_envelope(const char *key);
+/* Returns a hash of a message's sender, receiver and body, without its ids. A repeat has the same one. */
+uint64_t trace_gist(const struct trace_message *);
+
 /* The request that a client sent for an operation, and the reply that ended it; NULL: there is none, or it is unknown.
  */
 struct exchange {
@@ -86,6 +95,8 @@ struct exchange trace_last_exchange(const struct trace *, const struct history *
 
 /* The request that a reply answers, or NULL. */
 const struct trace_message *trace_request(const struct trace *, const struct trace_message *reply);
+/* The first reply that was sent to a request, or NULL. */
+const struct trace_message *trace_reply(const struct trace *, const struct trace_message *request);
 
 /*
  * Finds out whether news could travel: sets reached[e], for each endpoint e, to the place where the first chain of

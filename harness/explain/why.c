@@ -13,12 +13,6 @@
 
 /* ---- evidence ------------------------------------------------------------------------- */
 
-static bool
-is_inside(const struct trace *trace, const struct trace_message *m)
-{
-	return trace->endpoints[m->src].kind != ENDPOINT_CLIENT && trace->endpoints[m->dest].kind != ENDPOINT_CLIENT;
-}
-
 const struct op *
 evidence_op(const struct evidence *evidence, const struct value *shown)
 {
@@ -128,7 +122,7 @@ evidence_has_faults(const struct evidence *evidence)
 			return true;
 	for (size_t i = 0; i < evidence->trace->message_count; i++)
 		if (evidence->trace->messages[i].dropped != NULL &&
-		    is_inside(evidence->trace, &evidence->trace->messages[i]))
+		    trace_is_inside(evidence->trace, &evidence->trace->messages[i]))
 			return true;
 	return false;
 }
@@ -174,12 +168,11 @@ story_exchange(struct story *story, const struct evidence *evidence, struct exch
 	const struct trace_message *request = exchange.request, *reply = exchange.reply;
 
 	story_message(story, request);
-	story_message(story, reply);
 	if (request != NULL && request->copies > 0)
-		story_at(story, request->ended_ns, "%s received %s", trace_name(evidence->trace, request->dest),
+		story_ended(story, request, "%s received %s", trace_name(evidence->trace, request->dest),
 		    body_of(story->arena, request));
 	if (reply != NULL)
-		story_at(story, reply->sent_ns, "%s answered %s", trace_name(evidence->trace, reply->src),
+		story_sent(story, reply, "%s answered %s", trace_name(evidence->trace, reply->src),
 		    body_of(story->arena, reply));
 }
 
@@ -222,12 +215,10 @@ story_contact(struct story *story, const struct evidence *evidence, const struct
 	if (asked == NULL || answer == NULL || asked->ended > answer->sent ||
 	    leads(trace, asked->dest, asked->ended, answer->src, answer->sent))
 		return;
-	story_message(story, asked);
-	story_message(story, answer);
 	story->culprit = later->node;
-	story_at(story, asked->ended_ns, "%s received %s from a client.", earlier->node,
-	    story_article(story->arena, asked->type));
-	story_at(story, answer->sent_ns, "%s answered %s, but no chain of messages had led from %s to %s in between.",
+	story_ended(
+	    story, asked, "%s received %s from a client.", earlier->node, story_article(story->arena, asked->type));
+	story_sent(story, answer, "%s answered %s, but no chain of messages had led from %s to %s in between.",
 	    later->node, story_article(story->arena, later->f), earlier->node, later->node);
 	if ((heard = last_heard(trace, answer->src, answer->sent)) == NULL)
 		story_add(story, "%s had no message from any other node.", later->node);
@@ -261,7 +252,7 @@ story_involved(struct story *story, const struct evidence *evidence, const struc
 	}
 	if (2 * count > nodes)
 		return 0;
-	story_at(story, e.reply->sent_ns, "%s answered the %s%s.", op->node, op->f,
+	story_sent(story, e.reply, "%s answered the %s%s.", op->node, op->f,
 	    count == 1 ? " without a round trip to any other node"
 		       : arena_printf(story->arena, ", in which only %s of %zu nodes had taken part",
 			     story_list(story->arena, names, count), nodes));
@@ -308,19 +299,6 @@ tell_kills(struct story *story, const struct history *h)
 		story_at(story, kills[i]->time, "%s killed.", killed_by(story->arena, kills[i]));
 	if (count > KILLS_TOLD)
 		story_add(story, "Between these operations there were %zu kills.", count);
-}
-
-/* A minimised run may have so few messages between nodes and services that none has to be chosen. */
-static void
-show_all_if_few(struct story *story, const struct trace *trace)
-{
-	size_t count = story->message_count;
-
-	for (size_t i = 0; i < trace->message_count; i++)
-		count += is_inside(trace, &trace->messages[i]);
-	for (size_t i = 0; count <= STORY_MESSAGES && i < trace->message_count; i++)
-		if (is_inside(trace, &trace->messages[i]))
-			story_message(story, &trace->messages[i]);
 }
 
 /* ---- the explanation ------------------------------------------------------------------------ */
@@ -370,7 +348,7 @@ why_failed(struct story *story, const struct evidence *evidence)
 {
 	bool has_anomaly = evidence_is_invalid(evidence, "workload") && !results_lack_transactions(evidence->results);
 
-	if (why_storm(story, evidence))
+	if (why_storm(story, evidence) || why_message_limit(story, evidence))
 		return true;
 	/* Other failures follow from these, so they come first. */
 	if (why_violation(story, evidence) || why_unsupported(story, evidence) || why_too_short(story, evidence))
@@ -392,7 +370,7 @@ why_explain(struct story *story, const struct evidence *evidence, const struct v
 		return false;
 	if (story->cause == NULL)
 		tell_kills(story, evidence->history);
-	show_all_if_few(story, evidence->trace);
+	story_context(story, evidence);
 	story_order_ops(story);
 	return true;
 }

@@ -38,6 +38,13 @@ bool why_explain(struct story *, const struct evidence *, const struct value *su
  */
 bool why_is_too_short(const struct evidence *);
 
+/* ---- what is wrong with a valid run; the workload's explainer has `slow` --------------------- */
+
+/* Adds which messages the servers exchanged, and why they were so many. The caller sets the title. */
+void story_traffic(struct story *, const struct evidence *);
+/* Explains the time-outs that silence_warning() has warned of. Returns false if there is no such warning. */
+bool why_silence(struct story *, const struct evidence *);
+
 /* ---- explanations that several workloads use ------------------------------------------- */
 
 why_fn why_counter;   /* for check_counter() */
@@ -49,6 +56,8 @@ why_fn why_pair;      /* for named errors whose :ops are two operations that con
 bool why_storm(struct story *, const struct evidence *);
 /* For check_set_full(), or for the subject: follows an element that clients add and read by this protocol. */
 bool why_set(struct story *, const struct evidence *, const struct value *subject, const struct element_protocol *);
+/* A `slow` for check_set_full(): follows the element that took longest on its way to the last node. */
+bool why_set_slow(struct story *, const struct evidence *, const struct element_protocol *);
 
 /* ---- what explanations are made of ------------------------------------------------------ */
 

@@ -52,12 +52,6 @@ is_a_service(const struct activity *a, int endpoint)
 	return a->trace->endpoints[endpoint].kind == ENDPOINT_SERVICE;
 }
 
-static bool
-is_a_client(const struct activity *a, int endpoint)
-{
-	return a->trace->endpoints[endpoint].kind == ENDPOINT_CLIENT;
-}
-
 static const struct trace_message *
 answer_to(const struct activity *a, const struct trace_message *m)
 {
@@ -173,8 +167,8 @@ find_groups(const struct activity *a, bool own, struct groups *groups)
 	for (size_t i = 0; i < a->trace->message_count && a->trace->messages[i].sent_ns <= a->until; i++) {
 		const struct trace_message *m = &a->trace->messages[i];
 
-		if (m->sent_ns >= a->since && (m->src == a->node) == own && !is_a_client(a, m->src) &&
-		    !is_a_client(a, m->dest) && value_get(m->body, "in_reply_to") == NULL)
+		if (m->sent_ns >= a->since && (m->src == a->node) == own && !trace_is_client(a->trace, m->src) &&
+		    !trace_is_client(a->trace, m->dest) && value_get(m->body, "in_reply_to") == NULL)
 			count_message(a, groups, m);
 	}
 	qsort(groups->items, groups->count, sizeof(groups->items[0]), by_count);
@@ -278,7 +272,7 @@ is_unanswered(const struct activity *a, const struct trace_message *m)
 {
 	const struct trace_message *answer = answer_to(a, m);
 
-	return !is_a_client(a, m->dest) && value_get(m->body, "in_reply_to") == NULL &&
+	return !trace_is_client(a->trace, m->dest) && value_get(m->body, "in_reply_to") == NULL &&
 	       (m->dropped != NULL || (value_get(m->body, "msg_id") != NULL && m->copies > 0 &&
 					  m->ended_ns < a->until && (answer == NULL || answer->dropped != NULL)));
 }
@@ -303,8 +297,7 @@ tell_unanswered(const struct activity *a, const struct trace_message *m)
 	story_message(story, m);
 	story_message(story, answer);
 	if (lost->dropped == NULL) {
-		story_at(story, m->sent_ns, "%s sent %s to %s, which received it but did not reply.", a->name, m->type,
-		    peer);
+		story_sent(story, m, "%s sent %s to %s, which received it but did not reply.", a->name, m->type, peer);
 		if (!a->faults && story->hint == NULL)
 			story_printf(story, hint,
 			    "%s probably waits for that reply. Either %s does not reply to %s, or it is blocked "
@@ -313,7 +306,7 @@ tell_unanswered(const struct activity *a, const struct trace_message *m)
 			    a->name, peer, m->type);
 		return;
 	}
-	story_at(story, m->sent_ns, "%s sent %s to %s, but %s was lost (%s).", a->name, m->type, peer,
+	story_sent(story, m, "%s sent %s to %s, but %s was lost (%s).", a->name, m->type, peer,
 	    answer != NULL ? "the reply" : "the message", lost->dropped);
 	if (story->hint == NULL && !is_repeated(a, m))
 		story_printf(story, hint,
@@ -322,12 +315,109 @@ tell_unanswered(const struct activity *a, const struct trace_message *m)
 		    a->name, peer);
 }
 
+/* The last call of an endpoint that its receiver has got and never answered, or NULL. */
+static const struct trace_message *
+ignored_call(const struct activity *a, int caller)
+{
+	for (const struct trace_message *m = a->trace->messages + a->trace->message_count; m-- > a->trace->messages;)
+		if (m->src == caller && m->sent_ns <= a->until && m->dropped == NULL && answer_to(a, m) == NULL &&
+		    is_unanswered(a, m))
+			return m;
+	return NULL;
+}
+
+/* Whether the endpoint has replied to anybody since that place. */
+static bool
+has_replied(const struct activity *a, int endpoint, size_t since)
+{
+	for (const struct trace_message *m = a->trace->messages; m < a->trace->messages + a->trace->message_count; m++)
+		if (m->src == endpoint && m->sent > since && m->sent_ns <= a->until &&
+		    value_get(m->body, "in_reply_to") != NULL)
+			return true;
+	return false;
+}
+
+/* The first of the ignored calls with which the sender of this one has waited for the same peer, in silence. */
+static const struct trace_message *
+first_ignored(const struct activity *a, const struct trace_message *last)
+{
+	const struct trace_message *first = last;
+
+	for (const struct trace_message *m = last; m-- > a->trace->messages;) {
+		if (m->src == last->src && value_get(m->body, "in_reply_to") != NULL)
+			break;
+		if (m->src == last->src && m->dest == last->dest && is_like(m, last) && m->dropped == NULL)
+			first = m;
+	}
+	return first;
+}
+
+/* Follows who waits for whom, from the client's node. Returns whether that leads in a circle, and tells it if so. */
+static bool
+tell_deadlock(const struct activity *a)
+{
+	const struct trace_message *calls[PEERS_MAX], *call;
+	const char *names[PEERS_MAX];
+	size_t count = 0, begin = 0;
+
+	for (int node = a->node; begin == count; node = call->dest) {
+		if (count == PEERS_MAX || (call = ignored_call(a, node)) == NULL || has_replied(a, node, call->sent) ||
+		    evidence_kill(a->evidence, trace_name(a->trace, node), call->sent_ns, a->until) != NULL)
+			return false;
+		names[count] = trace_name(a->trace, node);
+		calls[count++] = call;
+		for (begin = 0; begin < count && calls[begin]->src != call->dest;)
+			begin++;
+	}
+	for (size_t i = 0; i < count; i++) {
+		call = first_ignored(a, calls[i]);
+		story_sent(a->story, call, "%s sent %s to %s, which received it but never replied.", names[i],
+		    story_body(a->story->arena, call, NULL), trace_name(a->trace, call->dest));
+	}
+	story_printf(a->story, hint,
+	    "This looks like a deadlock: %s %s. A node probably holds a lock, or blocks its only thread, while it "
+	    "waits "
+	    "for a reply, so it cannot handle other requests.",
+	    story_list(a->story->arena, names + begin, count - begin),
+	    count - begin == 1 ? "waits for itself" : "wait for each other");
+	return true;
+}
+
+/* If the node had stopped answering clients before this request, tells what it answered last, and what it did not. */
+static void
+tell_onset(const struct activity *a)
+{
+	const struct trace_message *answered = NULL, *first = NULL;
+	size_t count = 0;
+
+	for (const struct trace_message *m = a->trace->messages; m < a->trace->messages + a->trace->message_count;
+	     m++) {
+		if (m->dest != a->node || !trace_is_client(a->trace, m->src) || m->copies == 0 ||
+		    m->ended_ns > a->until)
+			continue;
+		if (answer_to(a, m) != NULL) {
+			answered = m;
+			count = 0;
+		} else if (count++ == 0) {
+			first = m;
+		}
+	}
+	if (count == 0 || first >= a->request)
+		return;
+	if (answered != NULL && answered->sent_ns >= 0)
+		story_sent(a->story, answer_to(a, answered), "%s answered %s with %s.", a->name,
+		    story_body(a->story->arena, answered, NULL),
+		    story_body(a->story->arena, answer_to(a, answered), NULL));
+	story_ended(a->story, first, "%s received %s, the first of %zu requests in a row that it did not answer.",
+	    a->name, story_body(a->story->arena, first, NULL), count);
+}
+
 /* Whether the node had ever answered a client's request of this type. */
 static bool
 has_ever_answered(const struct activity *a)
 {
 	for (const struct trace_message *m = a->trace->messages; m < a->trace->messages + a->trace->message_count; m++)
-		if (m->dest == a->node && is_a_client(a, m->src) && strcmp(m->type, a->request->type) == 0 &&
+		if (m->dest == a->node && trace_is_client(a->trace, m->src) && strcmp(m->type, a->request->type) == 0 &&
 		    answer_to(a, m) != NULL)
 			return true;
 	return false;
@@ -343,9 +433,8 @@ tell_silence(const struct activity *a, const struct trace_message *last)
 		story_add(story, "%s had sent nothing at all since its init_ok.", a->name);
 		return;
 	}
-	story_message(story, last);
-	story_at(story, last->sent_ns, "%s sent %s to %s, and then nothing at all until the time-out.", a->name,
-	    kind_of(a, last), is_a_client(a, last->dest) ? "a client" : trace_name(a->trace, last->dest));
+	story_sent(story, last, "%s sent %s to %s, and then nothing at all until the time-out.", a->name,
+	    kind_of(a, last), trace_is_client(a->trace, last->dest) ? "a client" : trace_name(a->trace, last->dest));
 	if (!a->faults && story->hint == NULL && has_ever_answered(a))
 		story_printf(story, hint,
 		    "%s had answered %s before, so it is probably blocked: look for a lock that is never released, or "
@@ -364,11 +453,11 @@ tell_last_call(const struct activity *a, const struct trace_message *call, bool 
 	story_message(story, call);
 	story_message(story, answer);
 	if (answer == NULL || is_late(a, answer)) {
-		story_at(story, call->sent_ns, "%s sent %s to %s%s.", a->name, call->type, peer,
+		story_sent(story, call, "%s sent %s to %s%s.", a->name, call->type, peer,
 		    is_late(a, call) || answer != NULL ? ", but the network was too slow for an answer in time" : "");
 		return;
 	}
-	story_at(story, answer->ended_ns, "%s answered the last call of %s (%s) with %s.", peer, a->name, call->type,
+	story_ended(story, answer, "%s answered the last call of %s (%s) with %s.", peer, a->name, call->type,
 	    kind_of(a, answer));
 	if (a->faults || story->hint != NULL)
 		return;
@@ -451,6 +540,9 @@ story_activity(
 		tell_group(&a, &others->items[0]);
 	hint_at_errors(&a, own);
 	if (exchange.reply != NULL)
+		return;
+	tell_onset(&a);
+	if (tell_deadlock(&a))
 		return;
 	tell_round_trips(&a, own);
 	if (own->items[0].count < REPEATS_MIN)

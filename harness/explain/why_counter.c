@@ -87,9 +87,8 @@ tell_losses(struct story *story, const struct evidence *evidence, const struct o
 		}
 	if (lost == NULL)
 		return;
-	story_message(story, lost);
-	story_at(story, lost->sent_ns, "%s sent %s to %s, but the message was lost (%s)%s.",
-	    trace_name(trace, lost->src), lost->type, read->node, lost->dropped,
+	story_sent(story, lost, "%s sent %s to %s, but the message was lost (%s)%s.", trace_name(trace, lost->src),
+	    lost->type, read->node, lost->dropped,
 	    count > 1 ? arena_printf(story->arena, ", like %zu before it", count - 1) : "");
 	for (const struct trace_message *m = lost + 1; m < trace->messages + trace->message_count; m++)
 		if (m->src == lost->src && m->dest == node)
@@ -153,5 +152,9 @@ why_counter(struct story *story, const struct evidence *evidence, const struct v
 	else
 		story_ignored_cas(story, evidence, "add_ok");
 	tell_losses(story, evidence, wrong);
+	if (story->hint == NULL && !evidence_has_faults(evidence) && evidence_sends_to(evidence, ENDPOINT_NODE) &&
+	    !evidence_sends_to(evidence, ENDPOINT_SERVICE))
+		story->hint = "No message was lost, so check what a node sends, and how it merges what it gets. Keep a "
+			      "count for each node, and never let an older count replace a newer one.";
 	return true;
 }

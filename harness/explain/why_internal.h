@@ -31,6 +31,16 @@ void story_failed_op(struct story *, const struct evidence *, const struct op *,
  */
 void story_activity(struct story *, const struct evidence *, struct exchange, int64_t since, int64_t until);
 
+/* ---- why_context.c ---- */
+
+/* Adds further operations and messages of a small run, as far as the story has room for them. */
+void story_context(struct story *, const struct evidence *);
+
+/* ---- why_traffic.c ---- */
+
+/* Explains a run that its limit on messages has cut short. */
+bool why_message_limit(struct story *, const struct evidence *);
+
 /* ---- why_verdict.c ---- */
 
 /* Explains a run for which why_is_too_short() holds. */

@@ -53,12 +53,6 @@ find_exchange(const struct trace *trace, const struct value *entry)
 
 /* ---- replies that do not fit their schema ------------------------------------------------ */
 
-static bool
-is_envelope(const char *key)
-{
-	return strcmp(key, "type") == 0 || strcmp(key, "msg_id") == 0 || strcmp(key, "in_reply_to") == 0;
-}
-
 /* `cause` names the key that is wrong, in quotes. */
 static void
 hint_at_schema(struct story *story, struct exchange exchange, const char *cause)
@@ -74,7 +68,7 @@ hint_at_schema(struct story *story, struct exchange exchange, const char *cause)
 	for (size_t i = 0; i + 1 < reply->count; i += 2) {
 		const char *key = reply->items[i]->text;
 
-		if (is_envelope(key) || strstr(cause, arena_printf(story->arena, "\"%s\"", key)) == NULL)
+		if (trace_is_envelope(key) || strstr(cause, arena_printf(story->arena, "\"%s\"", key)) == NULL)
 			continue;
 		if (isupper((unsigned char)key[0]))
 			story->hint = "Keys are case-sensitive. In Go, a field of a struct needs a json tag.";

@@ -62,7 +62,7 @@ last_change(const struct evidence *evidence, const struct misfit *misfit)
 		const struct op *op = &h->ops[i];
 
 		if (op->type == OP_OK && op_is_client(op) && value_equal(item(op->value, 0), misfit->key) &&
-		    written(op) != NULL && !value_equal(written(op), misfit->wanted) &&
+		    written(op) != NULL && (misfit->op->type == OP_FAIL || !value_equal(written(op), misfit->wanted)) &&
 		    op->time <= h->ops[misfit->op->pair].time)
 			last = op;
 	}
@@ -90,13 +90,44 @@ denied(const struct evidence *evidence, const struct misfit *misfit)
 	return last;
 }
 
+/* `writers` and `readers` are what story_involved() has returned for the change and for the misfit. */
+static void
+hint_at_copies(struct story *story, const struct evidence *evidence, const struct misfit *misfit,
+    const struct op *change, size_t writers, size_t readers)
+{
+	const char *node = misfit->op->node;
+
+	if (story->hint != NULL || change->node == NULL || node == NULL)
+		return;
+	if (writers > 0 && readers == 1 && strcmp(change->node, node) != 0)
+		story_printf(story, hint,
+		    "%s probably answers from its own copy, which can be out of date: %s did not wait for a majority "
+		    "before it acknowledged the %s. Every read must ask a node that has every acknowledged write.",
+		    node, change->node, change->f);
+	else if (writers > 0)
+		story_printf(story, hint,
+		    "%s did not wait for a majority before it acknowledged the %s. That is probably why it was missed.",
+		    change->node, change->f);
+	else if (readers == 1)
+		story_printf(story, hint,
+		    "%s probably answers from its own copy, which can be out of date. Even a leader must first confirm "
+		    "with a majority that it still leads.",
+		    node);
+	else if (readers == 0 && evidence_has_faults(evidence) && evidence_sends_to(evidence, ENDPOINT_NODE) &&
+		 !evidence_sends_to(evidence, ENDPOINT_SERVICE))
+		story_printf(story, hint,
+		    "Messages of a majority reached both nodes in time, yet the %s was missed. Check what happened in "
+		    "between: can a node that lacks an acknowledged write take over, or forget it, or overwrite it?",
+		    change->f);
+}
+
 static void
 explain(struct story *story, const struct evidence *evidence, const struct misfit *misfit)
 {
 	const struct exchange answered = trace_exchange(evidence->trace, evidence->history, misfit->op);
 	const struct op *change = last_change(evidence, misfit),
-			*failed = is_read(misfit->op) ? denied(evidence, misfit) : NULL;
-	bool unreplicated = false;
+			*failed = is_read(misfit->op) && misfit->op->type != OP_FAIL ? denied(evidence, misfit) : NULL;
+	size_t writers = 0, readers;
 
 	story_message(story, answered.request);
 	story_message(story, answered.reply);
@@ -104,7 +135,7 @@ explain(struct story *story, const struct evidence *evidence, const struct misfi
 	if (failed != NULL) {
 		story_op(story, failed);
 		story_message(story, trace_exchange(evidence->trace, evidence->history, failed).reply);
-		story_at(story, failed->time,
+		story_done(story, failed,
 		    "%s refused a %s that would have written %s, and no other operation could have.",
 		    failed->node != NULL ? failed->node : "a node", failed->f,
 		    story_value(story->arena, misfit->wanted));
@@ -117,23 +148,19 @@ explain(struct story *story, const struct evidence *evidence, const struct misfi
 	if (change != NULL) {
 		story_op(story, change);
 		story_contact(story, evidence, change, misfit->op);
-		story_at(story, change->time, "%s acknowledged a %s that set the key to %s.",
+		story_done(story, change, "%s acknowledged a %s that set the key to %s.",
 		    change->node != NULL ? change->node : "a node", change->f,
 		    story_value(story->arena, written(change)));
-		unreplicated = story_involved(story, evidence, change) > 0;
+		writers = story_involved(story, evidence, change);
 	}
-	if (story_involved(story, evidence, misfit->op) == 1 && story->hint == NULL && !unreplicated && change != NULL)
-		story_printf(story, hint,
-		    "%s probably answers from its own copy, which can be out of date. Even a leader must first confirm "
-		    "with a majority that it still leads.",
-		    misfit->op->node);
-	if (unreplicated && story->hint == NULL)
-		story_printf(story, hint,
-		    "%s did not wait for a majority before it acknowledged the %s. That is probably why it was missed.",
-		    change->node, change->f);
-	story_at(story, misfit->op->time, "a client%s%s %s %s.", misfit->op->node != NULL ? " of " : "",
-	    misfit->op->node != NULL ? misfit->op->node : "",
-	    is_read(misfit->op) ? "read" : "got cas_ok for a cas from", story_value(story->arena, misfit->wanted));
+	readers = story_involved(story, evidence, misfit->op);
+	if (change != NULL)
+		hint_at_copies(story, evidence, misfit, change, writers, readers);
+	if (misfit->op->type != OP_FAIL)
+		story_done(story, misfit->op, "a client%s%s %s %s.", misfit->op->node != NULL ? " of " : "",
+		    misfit->op->node != NULL ? misfit->op->node : "",
+		    is_read(misfit->op) ? "read" : "got cas_ok for a cas from",
+		    story_value(story->arena, misfit->wanted));
 }
 
 /* The last operations on a key. */
@@ -173,7 +200,7 @@ why_register_with(struct story *story, const struct evidence *evidence, const st
 	node = misfit.op->node != NULL ? misfit.op->node : "A node";
 	key = story_value(arena, misfit.key);
 	wanted = story_value(arena, misfit.wanted);
-	held = misfit.held != NULL && misfit.held->type != VALUE_NIL ? story_value(arena, misfit.held) : "nothing";
+	held = misfit.held != NULL && misfit.held->type != VALUE_NIL ? story_value(arena, misfit.held) : "no value";
 	if (misfit.op->type == OP_FAIL)
 		story_printf(story, title, "A %s of key %s got error %s", misfit.op->f, key,
 		    op_error_is(misfit.op, "precondition-failed") ? "22, but the key held the expected value"
@@ -187,10 +214,8 @@ why_register_with(struct story *story, const struct evidence *evidence, const st
 	    misfit.op->f, story_time(arena, misfit.op->time));
 	story_op(story, misfit.last);
 	story_op(story, misfit.op);
-	if (misfit.op->type == OP_FAIL)
-		return true;
 	explain(story, evidence, &misfit);
-	if (observe != NULL)
+	if (observe != NULL && misfit.op->type != OP_FAIL)
 		observe(story, evidence, &misfit);
 	return true;
 }

@@ -95,7 +95,7 @@ static void
 tell_change(struct story *story, const struct trace *trace, const struct call *change)
 {
 	story_message(story, change->request);
-	story_at(story, change->reply->sent_ns, "%s wrote %s to key %s of %s.", trace_name(trace, change->request->src),
+	story_sent(story, change->reply, "%s wrote %s to key %s of %s.", trace_name(trace, change->request->src),
 	    written(story, change), story_value(story->arena, field(change->request, "key")),
 	    trace_name(trace, change->reply->src));
 }
@@ -110,8 +110,7 @@ tell_answer(struct story *story, const struct trace *trace, const struct call *c
 		answer = story_value(story->arena, field(reply, "value"));
 	else if (strcmp(reply->type, "error") == 0)
 		answer = arena_printf(story->arena, "error %s", story_value(story->arena, field(reply, "code")));
-	story_message(story, reply);
-	story_at(story, reply->sent_ns, "%s answered a %s of key %s by %s with %s%s.", trace_name(trace, reply->src),
+	story_sent(story, reply, "%s answered a %s of key %s by %s with %s%s.", trace_name(trace, reply->src),
 	    call->request->type, story_value(story->arena, field(call->request, "key")), trace_name(trace, reply->dest),
 	    answer, reply->old ? ", from an old state" : "");
 }
@@ -212,7 +211,7 @@ tell_lost_update(struct story *story, const struct evidence *evidence, const str
 	tell_answer(story, calls->trace, outdated_read(calls, write));
 	tell_change(story, calls->trace, replaced);
 	story_message(story, write->request);
-	story_at(story, write->reply->sent_ns, "%s wrote %s there, and so replaced a write that it had not read.",
+	story_sent(story, write->reply, "%s wrote %s there, and so replaced a write that it had not read.",
 	    trace_name(calls->trace, write->request->src), written(story, write));
 	story->hint =
 	    "A read followed by a write is not atomic: another write can come in between, and is lost. Use cas, "
@@ -266,9 +265,8 @@ story_ignored_cas(struct story *story, const struct evidence *evidence, const ch
 			continue;
 		story_message(story, cas);
 		tell_answer(story, trace, &(struct call){.request = cas, .reply = m});
-		story_message(story, reply);
-		story_at(story, reply->sent_ns, "%s answered a client with %s all the same.",
-		    trace_name(trace, reply->src), type);
+		story_sent(
+		    story, reply, "%s answered a client with %s all the same.", trace_name(trace, reply->src), type);
 		story_printf(story, hint,
 		    "%s probably ignores that its cas failed. A failed cas has changed nothing: read again and retry "
 		    "before you acknowledge.",

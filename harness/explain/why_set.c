@@ -130,8 +130,7 @@ tell_received(struct quest *q, int endpoint)
 	if (place > q->end)
 		return NULL;
 	m = &q->trace->messages[q->trace->events[place].message];
-	story_message(q->story, m);
-	story_at(q->story, m->ended_ns, "%s received %s from %s.", trace_name(q->trace, endpoint), q->name,
+	story_ended(q->story, m, "%s received %s from %s.", trace_name(q->trace, endpoint), q->name,
 	    q->trace->endpoints[m->src].kind == ENDPOINT_CLIENT ? "a client" : trace_name(q->trace, m->src));
 	return m;
 }
@@ -174,6 +173,37 @@ was_killed(const struct quest *q, const char *node, int64_t since)
 	return evidence_kill(q->evidence, node, since, q->answer->sent_ns) != NULL;
 }
 
+/* A later message like those that carried it, from a node that had got it from a peer to one that never got it. */
+static const struct trace_message *
+unused_link(const struct quest *q)
+{
+	for (size_t i = 0; q->carried_count > 0 && i < q->trace->message_count; i++) {
+		const struct trace_message *m = &q->trace->messages[i];
+
+		if (trace_is_inside(q->trace, m) && m->src != q->told->dest && !knew(q, m->dest) &&
+		    carriers_learned(q->carriers, q->element, m->src) < m->sent && m->sent < q->end &&
+		    strcmp(m->type, q->carried[0]->type) == 0)
+			return m;
+	}
+	return NULL;
+}
+
+static void
+tell_unused_link(struct quest *q, const struct trace_message *other)
+{
+	const char *from = trace_name(q->trace, other->src), *to = trace_name(q->trace, other->dest);
+	const struct trace_message *got = tell_received(q, other->src);
+
+	story_sent(q->story, other, "%s sent %s to %s, but it never sent %s there.", from,
+	    story_body(q->story->arena, other, NULL), to, q->name);
+	if (got != NULL)
+		story_printf(q->story, hint,
+		    "%s sends other values to %s, but not %s, which it got from %s. Check whether a node passes a "
+		    "value "
+		    "on to all its peers, wherever it came from.",
+		    from, to, q->name, trace_name(q->trace, got->src));
+}
+
 /* It never left those who know it. */
 static void
 tell_unsent(struct quest *q)
@@ -181,6 +211,7 @@ tell_unsent(struct quest *q)
 	struct story *story = q->story;
 	size_t count;
 	const char *names = knowing(q, &count), *reader = trace_name(q->trace, q->reader);
+	const struct trace_message *other = unused_link(q);
 	int end = dead_end(q);
 
 	story->culprit = trace_name(q->trace, q->told->dest);
@@ -207,6 +238,8 @@ tell_unsent(struct quest *q)
 		    "%s did not forward what it got from %s. If nodes send only to their neighbours, each must pass "
 		    "every new value on, wherever it came from.",
 		    trace_name(q->trace, end), story->culprit);
+	else if (other != NULL)
+		tell_unused_link(q, other);
 	else
 		story_printf(story, hint, "No node even tried to send %s to %s. Check which nodes each one sends to.",
 		    q->name, reader);
@@ -221,14 +254,14 @@ tell_lost(struct quest *q, const struct trace_message *last, size_t count)
 
 	story->culprit = from;
 	tell_received(q, last->src);
-	story_at(story, last->sent_ns, "%s sent %s to %s (%s)%s.", from, q->name, to, last->type,
+	story_sent(story, last, "%s sent %s to %s (%s)%s.", from, q->name, to, last->type,
 	    count == 1 ? "" : arena_printf(story->arena, ", the last of %zu times", count));
 	if (last->dropped == NULL || last->ended > q->end) {
 		q->fate = arena_printf(story->arena, "had not reached %s by its last read", q->read->node);
 		story_add(story, "That message was still under way when %s answered.", q->read->node);
 		return;
 	}
-	story_at(story, last->ended_ns, "the message to %s was lost (%s).", to, last->dropped);
+	story_ended(story, last, "the message to %s was lost (%s).", to, last->dropped);
 	story_add(story, "No later message of %s carried %s to %s.", from, q->name, to);
 	if (was_killed(q, from, last->sent_ns))
 		story_printf(
@@ -288,7 +321,7 @@ tell_forgotten(struct quest *q)
 			last = q->carried[i];
 	story_message(q->story, last);
 	if (last != first)
-		story_at(q->story, last->ended_ns, "%s received %s for the last time, from %s.", node, q->name,
+		story_ended(q->story, last, "%s received %s for the last time, from %s.", node, q->name,
 		    trace_name(q->trace, last->src));
 	if (was_killed(q, node, first->ended_ns))
 		story_printf(q->story, hint,
@@ -329,7 +362,7 @@ follow(struct quest *q)
 	} else {
 		story_contact(q->story, q->evidence, q->add, q->read);
 	}
-	story_at(q->story, q->answer->sent_ns, "%s answered a read without %s%s.", q->read->node, q->name,
+	story_sent(q->story, q->answer, "%s answered a read without %s%s.", q->read->node, q->name,
 	    carriers_complete(q->carriers) && knew(q, q->reader) ? ", although it had received it" : "");
 }
 
@@ -351,8 +384,7 @@ tell_way(struct quest *q)
 		if (learned != TRACE_NEVER)
 			story_message(q->story, &q->trace->messages[q->trace->events[learned].message]);
 	}
-	story_at(
-	    q->story, q->told->ended_ns, "%s received %s from a client.", trace_name(q->trace, q->told->dest), q->name);
+	story_ended(q->story, q->told, "%s received %s from a client.", trace_name(q->trace, q->told->dest), q->name);
 	if (carriers_complete(q->carriers))
 		story_add(q->story, "By the end %s knew it; messages carried it %zu times.", names, q->carried_count);
 	else

@@ -1,6 +1,7 @@
 /* Why operations did not succeed: which ones, since when, and what became of their requests. */
 #include <string.h>
 
+#include "harness/check/silence.h"
 #include "node.h"
 #include "why_internal.h"
 
@@ -72,9 +73,9 @@ tell_error(struct story *story, const struct op *op, struct exchange exchange)
 			   *text = value_get(exchange.reply->body, "text");
 	int64_t number = code != NULL && code->type == VALUE_INT ? code->integer : -1;
 
-	story_at(story, exchange.reply->sent_ns, "%s answered the %s with error %s%s%s.", op->node,
-	    exchange.request->type, story_value(story->arena, code != NULL ? code : &value_nil),
-	    text != NULL ? ": " : "", text != NULL ? story_value(story->arena, text) : "");
+	story_sent(story, exchange.reply, "%s answered the %s with error %s%s%s.", op->node, exchange.request->type,
+	    story_value(story->arena, code != NULL ? code : &value_nil), text != NULL ? ": " : "",
+	    text != NULL ? story_value(story->arena, text) : "");
 	if (number == ERROR_NOT_SUPPORTED)
 		story_printf(
 		    story, hint, "Error 10 says that the node does not handle %s yet.", exchange.request->type);
@@ -107,11 +108,10 @@ story_failed_op(struct story *story, const struct evidence *evidence, const stru
 		story_at(story, op->time, "the client timed out before its %s reached %s.", request->type, op->node);
 		return;
 	}
-	story_at(story, request->ended_ns, "%s received %s from a client.", op->node,
-	    story_article(story->arena, request->type));
+	story_ended(
+	    story, request, "%s received %s from a client.", op->node, story_article(story->arena, request->type));
 	if (reply != NULL && strcmp(reply->type, "error") != 0) {
-		story_at(
-		    story, reply->sent_ns, "%s answered with %s, which the client rejected.", op->node, reply->type);
+		story_sent(story, reply, "%s answered with %s, which the client rejected.", op->node, reply->type);
 		if (op->error != NULL)
 			story_add(story, "The client says: %s", story_value(story->arena, op->error));
 		return;
@@ -299,6 +299,18 @@ why_availability(struct story *story, const struct evidence *evidence)
 		return true;
 	story_printf(story, title, "%s: %s", story->title, failure_of(story, evidence, failed));
 	story_failed_op(story, evidence, failed, evidence_began(evidence, failed));
+	return true;
+}
+
+bool
+why_silence(struct story *story, const struct evidence *evidence)
+{
+	const struct op *op = evidence_op(evidence, value_get(value_get(evidence->results, "workload"), SILENCE_KEY));
+
+	if (op == NULL)
+		return false;
+	story_printf(story, title, "The first time-out without a fault: %s", failure_of(story, evidence, op));
+	story_failed_op(story, evidence, op, evidence_began(evidence, op));
 	return true;
 }
 

@@ -255,7 +255,7 @@ attempt_minimise(const struct submission *s, const struct shell_words *program)
 	options->minimise_by_clock = s->minimise_by_clock;
 	options->jobs = s->jobs;
 	options->test.store = folder_path(s->arena, s->out, ATTEMPT_RUNS);
-	minimise_report(options, NULL);
+	minimise_report(options, NULL, NULL);
 	setup_free(&setup);
 }
 

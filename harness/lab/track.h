@@ -83,11 +83,20 @@ struct track_run track_run_search(const struct entrant *, const struct test_case
 
 /* ---- track_figures.c ---- */
 
+#define TRACK_MESSAGES "servers.msgs-per-op" /* the name of a figure */
+
 /* Prints the figures of the program's run beside those of our node's, and the bounds. Both must have results. */
 void track_figures(
     struct arena *, const struct challenge *, const struct track_run *theirs, const struct track_run *ours);
 /* Returns in words which bounds of the case the results miss, or NULL if they keep all. */
 const char *track_missed(struct arena *, const struct test_case *, const struct value *results);
+/* Returns the first of them, or NULL. */
+const struct figure *track_first_missed(const struct test_case *, const struct value *results);
+
+/* ---- track_explain.c ---- */
+
+/* Prints why a valid run misses a bound of its case, or else why clients timed out. Returns whether either is so. */
+bool track_explain(struct arena *, const struct test_case *, const struct track_run *);
 
 /* ---- track_mark.c ---- */
 

@@ -14,7 +14,7 @@
 static const struct {
 	const char *name, *words;
 } shown[] = {
-    {"servers.msgs-per-op", "messages between servers per operation"},
+    {TRACK_MESSAGES, "messages between servers per operation"},
     {"stable.p50", "median latency until all have a value, ms"},
     {"stable.max", "maximum latency until all have a value, ms"},
     {"ok-fraction", "share of operations that succeeded"},
@@ -130,24 +130,41 @@ track_figures(struct arena *arena, const struct challenge *challenge, const stru
 	printf("  Ours is the node %s, simulated with the same flags and seed.\n", challenge->node[0]);
 }
 
+static bool
+is_missed(const struct figure *figure, const struct value *results)
+{
+	struct figure copy = *figure;
+	struct buffer why = {0};
+	bool missed = !case_figures(&(struct test_case){.figures = &copy, .figure_count = 1}, results, &why);
+
+	buffer_free(&why);
+	return missed;
+}
+
+const struct figure *
+track_first_missed(const struct test_case *c, const struct value *results)
+{
+	for (size_t i = 0; i < c->figure_count; i++)
+		if (is_missed(&c->figures[i], results))
+			return &c->figures[i];
+	return NULL;
+}
+
 const char *
 track_missed(struct arena *arena, const struct test_case *c, const struct value *results)
 {
 	const char *all = NULL;
 
-	for (size_t i = 0; i < c->figure_count; i++) {
-		const struct test_case one = {.figures = &c->figures[i], .figure_count = 1};
-		const char *name = one.figures->name, *words = name;
-		struct buffer missed = {0};
+	for (const struct figure *figure = c->figures; figure < c->figures + c->figure_count; figure++) {
+		const char *words = figure->name;
 
 		for (size_t k = 0; k < SHOWN; k++)
-			if (strcmp(shown[k].name, name) == 0)
+			if (strcmp(shown[k].name, figure->name) == 0)
 				words = shown[k].words;
-		if (!case_figures(&one, results, &missed))
+		if (is_missed(figure, results))
 			all =
 			    arena_printf(arena, "%s%s%s: %s is not %s", all != NULL ? all : "", all != NULL ? "; " : "",
-				words, cell(arena, number_of(results, name)), bound_words(arena, one.figures));
-		buffer_free(&missed);
+				words, cell(arena, number_of(results, figure->name)), bound_words(arena, figure));
 	}
 	return all;
 }

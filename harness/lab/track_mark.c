@@ -1,5 +1,4 @@
 /* Chooses the challenges, marks a program on them, and says what further tests find. */
-#include <ctype.h>
 #include <err.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -41,6 +40,13 @@ folder_for(const struct marking *m, const struct challenge *challenge, const cha
 
 /* ---- the mark ------------------------------------------------------------------------ */
 
+/* Only a mark with a bound on messages has a --message-limit. */
+static bool
+has_too_many_messages(const struct track_run *run)
+{
+	return value_get(run->results, "budget") != NULL;
+}
+
 static const char *
 verdict_words(const struct track_run *run)
 {
@@ -48,6 +54,8 @@ verdict_words(const struct track_run *run)
 		return "did not end in time (--stage-limit)";
 	if (run->results == NULL)
 		return "crashed";
+	if (has_too_many_messages(run))
+		return "had far more messages than the bound allows";
 	return run->status == 0 ? "is valid" : run->status == 1 ? "is invalid" : "cannot be judged";
 }
 
@@ -233,20 +241,20 @@ mark_one(struct marking *m, const struct challenge *challenge)
 {
 	const struct mark mark = mark_challenge(m, challenge);
 	const struct track_run *last = &mark.runs[mark.count - 1];
+	bool explained = false;
 
 	print_verdict(m, challenge, &mark);
-	if (last->timed_out)
-		printf("\nT%s.\n", mark.why + 1);
+	if (last->timed_out || has_too_many_messages(last))
+		printf("T%s.\n", mark.why + 1);
 	if (!mark.valid) {
 		print_failure(m, last);
 		return false;
 	}
-	if (mark.why != NULL)
-		printf("\nThe run is valid, but it misses a bound. %c%s.\n", toupper((unsigned char)*mark.why),
-		    mark.why + 1);
+	for (int i = mark.count; i-- > 0 && !explained;)
+		explained = track_explain(m->arena, challenge->marks[i].run, &mark.runs[i]);
 	fflush(stdout);
 	print_figures(m, challenge, &mark);
-	if (mark.why == NULL && m->entrant->search_s > 0)
+	if (!explained && m->entrant->search_s > 0)
 		search(m, challenge, &mark);
 	return mark.why == NULL;
 }

@@ -30,8 +30,9 @@ begin_command(const struct submission *s, const char *command, const struct test
 	shell_words_add_flag(words, s->eddy, command);
 	shell_words_add_flag(words, "-w", c->workload);
 	for (char *const *word = c->flags; *word != NULL; word++) {
-		if (strcmp(command, "test") == 0 && strcmp(*word, "--transit") == 0)
-			word++; /* real messages take their own time */
+		if (strcmp(command, "test") == 0 &&
+		    (strcmp(*word, "--transit") == 0 || strcmp(*word, "--message-limit") == 0))
+			word++; /* real messages take their own time, and a real run ends by the clock */
 		else
 			shell_words_add(words, *word);
 	}

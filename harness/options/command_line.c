@@ -183,6 +183,7 @@ put_checks(const struct options *o, struct buffer *line)
 	put_integer(line, "max-txn-length", o->test.max_txn_length, 4);
 	put_integer(line, "max-writes-per-key", o->test.max_writes_per_key, 16);
 	put_integer(line, "message-budget", (int64_t)o->test.schedule.message_budget, 0);
+	put_integer(line, "message-limit", (int64_t)o->test.schedule.message_limit, 0);
 }
 
 /* A swarm needs only the flags that were given: the seed draws the others again. */

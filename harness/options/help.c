@@ -57,7 +57,7 @@ static const struct {
     {"Seeds and repeated runs", "seed seeds swarm jobs failures test-count"},
     {"Minimising and replaying a failure", "minimise minimise-work minimise-budget scenario replay"},
     {"Systematic search", "explore ops depth states timers drops duplicates crashes"},
-    {"Limits", "time-budget message-budget search-budget memory-limit workload-limit"},
+    {"Limits", "time-budget message-budget message-limit search-budget memory-limit workload-limit"},
     {"Output", "verbose quiet edn json store trace log-stderr log-net-send log-net-recv junit summary help"},
     {"Other flags", ""},
 };

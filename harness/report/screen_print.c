@@ -90,10 +90,12 @@ is_row(const struct screen_line *line)
 static bool
 comes_before(const struct screen_line *a, const struct screen_line *b)
 {
-	return is_row(a) && is_row(b) && a->time != b->time ? a->time < b->time : a->kind < b->kind;
+	if (!is_row(a) || !is_row(b))
+		return a->kind < b->kind;
+	return a->time != b->time ? a->time < b->time : a->kind == SCREEN_FAULT && b->kind != SCREEN_FAULT;
 }
 
-/* Lines of one kind and time keep their order. */
+/* Lines of one kind keep their order, and so do rows of one time, but for faults. */
 static void
 sort(struct screen_line *lines, size_t count)
 {

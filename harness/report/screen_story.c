@@ -1,113 +1,59 @@
-/* Turns the story of a run into the lines of a screen. Operations appear as the messages that the node has seen. */
+/*
+ * Turns the story of a run into the lines of a screen. Each event gets one row: the fact that tells it, or else the
+ * operation or the message as it is. Operations appear as the messages that the node has seen.
+ */
+#include <stdlib.h>
 #include <string.h>
 
 #include "harness/network/loop.h"
-#include "harness/value/excerpt.h"
 #include "screen.h"
 
-#define FIELDS_MAX   80          /* bytes of a message's fields */
 #define LONG_WAIT_NS (5 * MS_NS) /* an operation that takes longer is shown with its beginning */
+#define ROW_WIDTH    96          /* a request and its reply share a row if they fit */
+#define ROWS_MAX     (STORY_FACTS + STORY_OPS + STORY_MESSAGES)
+
+struct row {
+	enum screen_kind kind;
+	int64_t time;
+	size_t place, number; /* they order rows of the same time */
+	const char *text;
+};
 
 struct telling {
 	struct arena *arena;
 	const struct recording *recording;
 	const struct story *story;
 	struct screen *screen;
+	struct row rows[ROWS_MAX];
+	size_t row_count;
+	const struct trace_message *told[2 * STORY_OPS + STORY_MESSAGES]; /* by rows that are no facts */
+	size_t told_count;
 };
 
-/* ---- messages ---------------------------------------------------------------------- */
-
-static bool
-is_routing(const char *key)
+static void
+add_row(struct telling *t, enum screen_kind kind, int64_t time, size_t place, const char *text)
 {
-	return strcmp(key, "type") == 0 || strcmp(key, "msg_id") == 0 || strcmp(key, "in_reply_to") == 0;
+	t->rows[t->row_count] = (struct row){kind, time, place, t->row_count, text};
+	t->row_count++;
 }
 
-/* Returns " {key: 1, value: 2}": the fields of a body that `other` lacks, which may be NULL; "" if there are none. */
-static const char *
-fields_of(struct arena *arena, const struct value *body, const struct value *other)
-{
-	struct buffer all = {0}, cut = {0};
-	const char *text = "";
-
-	for (size_t i = 0; body != NULL && body->type == VALUE_MAP && i + 1 < body->count; i += 2) {
-		const char *key = body->items[i]->text;
-
-		if (is_routing(key) || (other != NULL && value_get(other, key) != NULL))
-			continue;
-		buffer_printf(&all, "%s%s: ", all.length > 0 ? ", " : "", key);
-		excerpt_json(&all, body->items[i + 1], FIELDS_MAX);
-	}
-	if (all.length > 0) {
-		excerpt_text(&cut, all.bytes, all.length, FIELDS_MAX);
-		text = arena_printf(arena, " {%s}", buffer_string(&cut));
-	}
-	buffer_free(&all);
-	buffer_free(&cut);
-	return text;
-}
-
-/* Returns "read_ok {value: 3}". */
-static const char *
-body_of(struct arena *arena, const struct trace_message *m, const struct trace_message *other)
-{
-	return arena_printf(arena, "%s%s", *m->type != '\0' ? m->type : "a message",
-	    fields_of(arena, m->body, other != NULL ? other->body : NULL));
-}
-
-static const char *
-fate_of(struct arena *arena, const struct trace_message *m)
-{
-	const char *fate = m->dropped != NULL        ? arena_printf(arena, ", lost (%s)", m->dropped)
-			   : m->ended == TRACE_NEVER ? ", still under way"
-			   : m->ended_ns - m->sent_ns > LONG_WAIT_NS
-			       ? arena_printf(arena, ", arrived at %s", story_time(arena, m->ended_ns))
-			       : "";
-
-	return arena_printf(arena, "%s%s%s", m->untrue ? ", a lie" : "", m->old ? ", from an old state" : "", fate);
-}
-
-/* Returns whether a fact of this time has both names in it. */
-static bool
-has_fact(const struct telling *t, int64_t ns, const char *one, const char *other)
-{
-	for (const struct story_fact *f = t->story->facts; f < t->story->facts + t->story->fact_count; f++)
-		if (f->time == ns && strstr(f->text, one) != NULL && strstr(f->text, other) != NULL)
-			return true;
-	return false;
-}
-
-/* Returns whether the rows of facts or of an operation tell of this message, and of its loss if it was lost. */
 static bool
 is_told(const struct telling *t, const struct trace_message *m)
 {
-	const char *src = trace_name(t->recording->trace, m->src), *dest = trace_name(t->recording->trace, m->dest);
-	const char *quoted = arena_printf(t->arena, "\"%s\"", m->type);
-
-	if (has_fact(t, m->sent_ns, src, dest) && (m->dropped == NULL || has_fact(t, m->ended_ns, dest, dest)))
-		return true;
-	if (m->ended != TRACE_NEVER && has_fact(t, m->ended_ns, src, dest))
-		return true;
-	if (m->dropped == NULL && (has_fact(t, m->sent_ns, src, quoted) || has_fact(t, m->ended_ns, dest, quoted)))
-		return true;
-	for (size_t i = 0; i < t->story->op_count; i++) {
-		const struct exchange e = trace_exchange(t->recording->trace, t->recording->history, t->story->ops[i]);
-
-		if (m == e.request || m == e.reply)
+	for (size_t i = 0; m != NULL && i < t->told_count; i++)
+		if (t->told[i] == m)
 			return true;
-	}
 	return false;
 }
 
-static void
-add_message(const struct telling *t, const struct trace_message *m)
+/* Returns whether a fact tells of the message or of the operation. Either may be NULL. */
+static bool
+has_fact(const struct telling *t, const struct trace_message *m, const struct op *op)
 {
-	const struct trace *trace = t->recording->trace;
-
-	if (!is_told(t, m))
-		screen_add_at(t->screen, SCREEN_MESSAGE, m->sent_ns,
-		    arena_printf(t->arena, "%s -> %s  %s%s", trace_name(trace, m->src), trace_name(trace, m->dest),
-			body_of(t->arena, m, NULL), fate_of(t->arena, m)));
+	for (const struct story_fact *f = t->story->facts; f < t->story->facts + t->story->fact_count; f++)
+		if ((m != NULL && f->message == m) || (op != NULL && f->op == op))
+			return true;
+	return false;
 }
 
 /* ---- operations -------------------------------------------------------------------- */
@@ -124,62 +70,150 @@ op_alone(struct arena *arena, const struct op *op)
 	    op->node != NULL ? op->node : "", outcome);
 }
 
+static const char *
+op_answered(const struct telling *t, struct exchange e)
+{
+	const char *text =
+	    arena_printf(t->arena, "%s answered %s with %s", trace_name(t->recording->trace, e.request->dest),
+		story_body(t->arena, e.request, e.reply), story_body(t->arena, e.reply, NULL));
+
+	if (e.reply->sent_ns - e.request->sent_ns <= LONG_WAIT_NS)
+		return text;
+	return arena_printf(t->arena, "%s (asked at %s)", text, story_time(t->arena, e.request->sent_ns));
+}
+
 static void
-add_op(const struct telling *t, size_t i)
+add_op(struct telling *t, size_t i)
 {
 	const struct op *op = t->story->ops[i];
 	const struct exchange e = trace_exchange(t->recording->trace, t->recording->history, op);
 	const char *name =
 	    t->story->numbered != NULL ? arena_printf(t->arena, "%s%zu: ", t->story->numbered, i + 1) : "";
-	const char *node = e.request != NULL ? trace_name(t->recording->trace, e.request->dest) : NULL, *text;
-	int64_t time = op->time;
 
-	if (e.request != NULL && e.reply != NULL && *name == '\0' &&
-	    has_fact(t, e.reply->sent_ns, node, arena_printf(t->arena, "\"%s\"", e.reply->type)))
-		return; /* it quotes the reply */
-	if (e.request == NULL) {
-		text = op_alone(t->arena, op);
-	} else if (e.reply == NULL || op->timed_out) {
-		time = e.request->sent_ns;
-		text = arena_printf(t->arena, "a client sent %s to %s, and got no answer%s",
-		    body_of(t->arena, e.request, NULL), node, op->timed_out ? " in time" : "");
-	} else {
-		time = e.reply->sent_ns;
-		text = arena_printf(t->arena, "%s answered %s with %s", node, body_of(t->arena, e.request, e.reply),
-		    body_of(t->arena, e.reply, NULL));
-		if (time - e.request->sent_ns > LONG_WAIT_NS)
-			text =
-			    arena_printf(t->arena, "%s (asked at %s)", text, story_time(t->arena, e.request->sent_ns));
+	if (*name == '\0' && has_fact(t, e.reply, op)) {
+		t->told[t->told_count++] = has_fact(t, e.request, NULL) ? NULL : e.request;
+		t->told[t->told_count++] = has_fact(t, e.reply, NULL) ? NULL : e.reply;
+		return;
 	}
-	screen_add_at(t->screen, SCREEN_CLIENT, time, arena_printf(t->arena, "%s%s", name, text));
+	t->told[t->told_count++] = e.request;
+	t->told[t->told_count++] = has_fact(t, e.reply, NULL) ? NULL : e.reply;
+	if (e.request == NULL)
+		add_row(t, SCREEN_CLIENT, op->time, TRACE_NEVER,
+		    arena_printf(t->arena, "%s%s", name, op_alone(t->arena, op)));
+	else if (e.reply == NULL || op->timed_out)
+		add_row(t, SCREEN_CLIENT, e.request->sent_ns, e.request->sent,
+		    arena_printf(t->arena, "%sa client sent %s to %s, and got no answer%s", name,
+			story_body(t->arena, e.request, NULL), trace_name(t->recording->trace, e.request->dest),
+			op->timed_out ? " in time" : ""));
+	else
+		add_row(t, SCREEN_CLIENT, e.reply->sent_ns, e.reply->sent,
+		    arena_printf(t->arena, "%s%s", name, op_answered(t, e)));
+}
+
+/* ---- messages ---------------------------------------------------------------------- */
+
+static const char *
+fate_of(struct arena *arena, const struct trace_message *m)
+{
+	const char *fate = m->dropped != NULL        ? arena_printf(arena, ", lost (%s)", m->dropped)
+			   : m->ended == TRACE_NEVER ? ", still under way"
+			   : m->ended_ns - m->sent_ns > LONG_WAIT_NS
+			       ? arena_printf(arena, ", arrived at %s", story_time(arena, m->ended_ns))
+			       : "";
+
+	return arena_printf(arena, "%s%s%s", m->untrue ? ", a lie" : "", m->old ? ", from an old state" : "", fate);
+}
+
+/* A service answers at once, so a fact about its reply tells of the request, too. */
+static bool
+needs_row(const struct telling *t, const struct trace_message *m)
+{
+	const struct trace *trace = t->recording->trace;
+
+	return !is_told(t, m) && !has_fact(t, m, NULL) &&
+	       (trace->endpoints[m->dest].kind != ENDPOINT_SERVICE || !has_fact(t, trace_reply(trace, m), NULL));
+}
+
+/* Returns the text of a row with its later repeats, and with its reply if that fits. They need no rows then. */
+static const char *
+fold_later(struct telling *t, size_t i, const char *text)
+{
+	const struct trace_message *m = t->story->messages[i], *reply = trace_reply(t->recording->trace, m);
+	size_t repeats = 0;
+
+	for (size_t k = i + 1; k < t->story->message_count; k++) {
+		const struct trace_message *later = t->story->messages[k];
+		const char *both = arena_printf(
+		    t->arena, "%s; reply: %s%s", text, story_body(t->arena, later, NULL), fate_of(t->arena, later));
+
+		if (!needs_row(t, later))
+			continue;
+		if (later == reply && strlen(both) <= ROW_WIDTH)
+			text = both;
+		else if (m->dropped != NULL && later->dropped != NULL && trace_gist(later) == trace_gist(m))
+			repeats++;
+		else
+			continue;
+		t->told[t->told_count++] = later;
+	}
+	return repeats > 0 ? arena_printf(t->arena, "%s, like %zu after it", text, repeats) : text;
+}
+
+static void
+add_message(struct telling *t, size_t i)
+{
+	const struct trace *trace = t->recording->trace;
+	const struct trace_message *m = t->story->messages[i];
+
+	if (needs_row(t, m))
+		add_row(t, SCREEN_MESSAGE, m->sent_ns, m->sent,
+		    fold_later(t, i,
+			arena_printf(t->arena, "%s -> %s  %s%s", trace_name(trace, m->src), trace_name(trace, m->dest),
+			    story_body(t->arena, m, NULL), fate_of(t->arena, m))));
 }
 
 /* ---- the whole --------------------------------------------------------------------- */
 
-/* Rows have no full stop. */
+/* The row of an operation tells of its request. Rows have no full stop. */
 static void
-add_fact(const struct telling *t, const struct story_fact *fact)
+add_fact(struct telling *t, const struct story_fact *fact)
 {
 	size_t length = strlen(fact->text);
 
 	length -= fact->time != STORY_UNTIMED && length > 0 && fact->text[length - 1] == '.';
-	screen_add_at(t->screen, SCREEN_FACT, fact->time, arena_copy(t->arena, fact->text, length));
+	if (!is_told(t, fact->message))
+		add_row(t, SCREEN_FACT, fact->time, fact->place, arena_copy(t->arena, fact->text, length));
+}
+
+static int
+by_order(const void *left, const void *right)
+{
+	const struct row *a = left, *b = right;
+
+	if (a->time != b->time)
+		return a->time > b->time ? 1 : -1;
+	if (a->place != b->place)
+		return a->place > b->place ? 1 : -1;
+	return (a->number > b->number) - (a->number < b->number);
 }
 
 static void
-add_story(const struct telling *t)
+add_story(struct telling *t)
 {
 	const struct story *story = t->story;
 
 	screen_add(t->screen, SCREEN_TITLE, story->title);
 	screen_add(t->screen, SCREEN_SEEN, story->seen);
 	screen_add(t->screen, SCREEN_EXPECTED, story->promised);
-	for (size_t i = 0; i < story->fact_count; i++)
-		add_fact(t, &story->facts[i]);
 	for (size_t i = 0; i < story->op_count; i++)
 		add_op(t, i);
+	for (size_t i = 0; i < story->fact_count; i++)
+		add_fact(t, &story->facts[i]);
 	for (size_t i = 0; i < story->message_count; i++)
-		add_message(t, story->messages[i]);
+		add_message(t, i);
+	qsort(t->rows, t->row_count, sizeof(t->rows[0]), by_order);
+	for (const struct row *row = t->rows; row < t->rows + t->row_count; row++)
+		screen_add_at(t->screen, row->kind, row->time, row->text);
 	screen_add(t->screen, SCREEN_PRINTED, story->printed);
 	screen_add(t->screen, SCREEN_HINT, story->hint);
 }
@@ -188,7 +222,7 @@ void
 screen_add_run(struct screen *screen, const struct recording *recording)
 {
 	struct arena arena = {0};
-	const struct telling t = {&arena, recording, recording->story, screen};
+	struct telling t = {.arena = &arena, .recording = recording, .story = recording->story, .screen = screen};
 
 	if (t.story != NULL)
 		add_story(&t);

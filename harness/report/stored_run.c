@@ -141,3 +141,13 @@ stored_run_free(struct stored_run *run)
 	trace_free(&run->trace);
 	*run = (struct stored_run){0};
 }
+
+struct evidence
+stored_run_evidence(const struct stored_run *run)
+{
+	return (struct evidence){.explainer = &run->workload->explain,
+	    .history = &run->history,
+	    .results = run->results,
+	    .trace = &run->trace,
+	    .refusals = run->workload->alive.answers};
+}

@@ -2,7 +2,7 @@
 #ifndef STORED_RUN_H
 #define STORED_RUN_H
 
-#include "harness/explain/trace.h"
+#include "harness/explain/why.h"
 #include "harness/run/workload.h"
 
 #define STORED_CAUSE "cause.txt" /* only of a run with which experiments were made */
@@ -23,6 +23,8 @@ struct stored_run {
  */
 bool stored_run_read(struct stored_run *, const char *directory, const struct workload *, struct buffer *error);
 void stored_run_free(struct stored_run *);
+/* Returns what an explanation needs. It points into the run. */
+struct evidence stored_run_evidence(const struct stored_run *);
 
 /* The workload of that name, or NULL. For a folder it is one that can only explain results (outside.h). */
 const struct workload *stored_run_workload(const char *name);

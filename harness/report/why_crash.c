@@ -194,9 +194,9 @@ tell_message(struct story *story, const struct crash_scene *s, const struct trac
 	if (m->sent_ns < 0)
 		return; /* a part of the set-up */
 	if (request != NULL)
-		story_at(story, m->sent_ns, "%s replied to %s with %s.", src, dest, one(s->arena, m->type));
+		story_sent(story, m, "%s replied to %s with %s.", src, dest, one(s->arena, m->type));
 	else
-		story_at(story, m->sent_ns, "%s sent %s to %s%s.", src, one(s->arena, m->type), dest,
+		story_sent(story, m, "%s sent %s to %s%s.", src, one(s->arena, m->type), dest,
 		    unasked ? ", without a msg_id" : "");
 }
 

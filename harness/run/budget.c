@@ -25,6 +25,8 @@ budget_message_limit(const struct schedule *schedule)
 {
 	uint64_t limit;
 
+	if (schedule->message_limit > 0)
+		return schedule->message_limit;
 	if (schedule->message_budget == 0 || schedule->operations != NULL ||
 	    __builtin_mul_overflow(schedule->message_budget, BUDGET_MESSAGES_FACTOR, &limit))
 		return UINT64_MAX;

@@ -10,7 +10,7 @@
 
 #include "generator.h"
 
-/* A whole run may deliver so many times its --message-budget, and at least the minimum. */
+/* Without --message-limit, a whole run may deliver so many times its --message-budget, and at least the minimum. */
 #define BUDGET_MESSAGES_FACTOR 100
 #define BUDGET_MESSAGES_MIN    100000
 

@@ -41,6 +41,7 @@ struct schedule {
 	double recovery_s;       /* the pause before the final operations */
 	double liveness_s;       /* the longest duration of the liveness phase; 0: there is no such phase */
 	uint64_t message_budget; /* the main phase ends after this many deliveries; 0: only with the time limit */
+	uint64_t message_limit;  /* so many deliveries cut the run short; 0: it follows from the budget (budget.h) */
 	unsigned habits;         /* a set of HABIT_BIT */
 	bool skips_inspection;   /* the test ends without one, even if its workload has one (inspection.h) */
 

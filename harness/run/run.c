@@ -365,8 +365,7 @@ cut_short(struct test *test, enum run_cut cut)
 	if (cut == CUT_TIME)
 		buffer_append_string(&text, "--time-budget cut the run short ");
 	else
-		buffer_printf(&text,
-		    "the limit of %" PRIu64 " messages that follows from --message-budget cut the run short ",
+		buffer_printf(&text, "the limit of %" PRIu64 " messages (--message-limit) cut the run short ",
 		    budget_message_limit(&test->options->schedule));
 	progress_describe(test->progress, &text);
 	test->why_cut = arena_copy(&test->run->history.arena, text.bytes, text.length);
@@ -654,7 +653,9 @@ judge(struct test *test)
 	} else if (run->storm != NULL) {
 		run_check_ended(run, "storm", run->storm);
 	} else if (run->cut != CUT_NONE) {
-		run_check_ended(run, "budget", check_failed(arena, "%s", test->why_cut));
+		run_check_ended(run, "budget",
+		    check_with(arena, check_failed(arena, "%s", test->why_cut), "too-many-messages?",
+			value_bool(run->cut == CUT_MESSAGES)));
 	} else if (!test->abandoned) {
 		progress_checking(test->progress);
 		run_check(run, test->options, generator_liveness(test->generator, arena));

@@ -128,15 +128,19 @@ run_check_further(struct run *run, const struct test_options *test, const struct
 {
 	const struct check_options options = run_check_options(test);
 	struct arena *arena = &run->history.arena;
+	const struct op *unanswered;
 	const char *silence;
 
 	if (run->workload == NULL)
 		return;
 	if (misses->count > 0)
 		replace_workload_result(run, run->workload->inspector->judge(run, test, misses));
-	if (run->verdict == VERDICT_VALID &&
-	    (silence = silence_warning(arena, &run->history, &options, test->cluster.nodes)) != NULL)
-		replace_workload_result(run, check_warn_first(arena, value_get(run->results, "workload"), silence));
+	if (run->verdict != VERDICT_VALID ||
+	    (silence = silence_warning(arena, &run->history, &options, test->cluster.nodes, &unanswered)) == NULL)
+		return;
+	replace_workload_result(
+	    run, check_with(arena, check_warn_first(arena, value_get(run->results, "workload"), silence), SILENCE_KEY,
+		     value_int(arena, unanswered->index)));
 }
 
 void

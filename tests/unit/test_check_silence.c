@@ -21,7 +21,8 @@ assert_warning(const char *text, const char *expected)
 		op->node = op_is_client(op) ? nodes[op->process % 2] : NULL;
 		op->timed_out = op_is_client(op) && op->type == OP_INFO;
 	}
-	warning = silence_warning(&history.arena, &history, &(struct check_options){.node_count = 2}, nodes);
+	warning = silence_warning(
+	    &history.arena, &history, &(struct check_options){.node_count = 2}, nodes, &(const struct op *){0});
 	assert_string_equal(warning != NULL ? warning : "", expected);
 	history_free(&history);
 }

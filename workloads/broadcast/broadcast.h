@@ -11,6 +11,6 @@ check_fn check_broadcast;
 
 /* ---- explain.c ----------------------------------------------------------------- */
 
-why_fn why_broadcast;
+why_fn why_broadcast, why_broadcast_is_slow;
 
 #endif

@@ -1,4 +1,4 @@
-/* Why a message is missing: why_set() follows it through the fields that clients use. */
+/* Why a message is missing or late: why_set() follows it through the fields that clients use. */
 #include "broadcast.h"
 #include "harness/explain/why.h"
 
@@ -8,4 +8,11 @@ bool
 why_broadcast(struct story *story, const struct evidence *evidence, const struct value *subject)
 {
 	return why_set(story, evidence, subject, &protocol);
+}
+
+bool
+why_broadcast_is_slow(struct story *story, const struct evidence *evidence, const struct value *subject)
+{
+	(void)subject;
+	return why_set_slow(story, evidence, &protocol);
 }

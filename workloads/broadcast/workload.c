@@ -202,7 +202,7 @@ const struct workload broadcast_workload = {
     .idempotent = idempotent,
     .alive = {.kinds = kinds},
     .check = check_broadcast,
-    .explain = {.why = why_broadcast, .signature = signature_of_set},
+    .explain = {.why = why_broadcast, .slow = why_broadcast_is_slow, .signature = signature_of_set},
     .histories.is_one_object = true,
     .histories.functions = FUNCTIONS("broadcast", "read"),
     .histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 5, .functions = FUNCTIONS("broadcast")},

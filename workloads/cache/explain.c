@@ -63,8 +63,8 @@ tell_last_read(struct story *story, const struct trace *trace, const struct op *
 	story->culprit = op->node;
 	story_message(story, read);
 	if (read != NULL)
-		story_at(story, read->sent_ns, "%s asked the service for the key, for the last time before its answer.",
-		    op->node);
+		story_sent(
+		    story, read, "%s asked the service for the key, for the last time before its answer.", op->node);
 	else
 		story_add(story, "%s itself had never read the key from the service.", op->node);
 }

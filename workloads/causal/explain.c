@@ -112,7 +112,7 @@ tell_missing(const struct finding *f, const struct value *post, const char *name
 	if (last == NULL)
 		story_add(f->story, "No message had carried %s to %s yet.", name, node);
 	else
-		story_at(f->story, last->sent_ns, "%s sent %s to %s, but that message %s.",
+		story_sent(f->story, last, "%s sent %s to %s, but that message %s.",
 		    trace_name(f->evidence->trace, last->src), name, node,
 		    last->dropped != NULL ? "was lost" : "was still under way when the node answered");
 }
@@ -132,9 +132,9 @@ compare_arrivals(const struct finding *f, const struct value *question, const ch
 	story_message(story, first);
 	if (second == NULL || !carriers_complete(f->carriers))
 		return;
-	story_at(story, second->ended_ns, "%s reached %s, from %s.", f->name, node, trace_name(trace, second->src));
+	story_ended(story, second, "%s reached %s, from %s.", f->name, node, trace_name(trace, second->src));
 	if (first != NULL)
-		story_at(story, first->ended_ns, "%s reached %s, from %s.", asked, node, trace_name(trace, first->src));
+		story_ended(story, first, "%s reached %s, from %s.", asked, node, trace_name(trace, first->src));
 	else
 		tell_missing(f, question, asked);
 }

@@ -236,7 +236,7 @@ explain_leap(
 		story_message(story, request);
 		story_message(story, reply);
 		story->culprit = trace_name(trace, reply->src);
-		story_at(story, reply->sent_ns,
+		story_sent(story, reply,
 		    "%s answered a poll of key %s from offset %" PRId64 ", and left out offset %" PRId64 ".",
 		    story->culprit, story_value(story->arena, key), from->integer, offset);
 		hint_at_skip(story, trace, (struct exchange){request, reply}, from->integer == offset,
@@ -257,7 +257,7 @@ explain_missing(struct story *story, const struct evidence *evidence, const stru
 		return;
 	story->culprit = writer->node;
 	if (writer->type != OP_INFO)
-		story_at(story, writer->time, "%s %s message %s%s.", writer->node,
+		story_done(story, writer, "%s %s message %s%s.", writer->node,
 		    writer->type == OP_OK ? "acknowledged" : "refused", story_value(story->arena, message),
 		    offset != NULL && offset->type == VALUE_INT
 			? arena_printf(story->arena, " with offset %" PRId64, offset->integer)
@@ -300,7 +300,7 @@ explain_offsets(
 		if (send == NULL || send->node == NULL || send->type != OP_OK)
 			continue;
 		sends[count++] = send;
-		story_at(story, send->time, "%s acknowledged message %s with offset %s.", send->node,
+		story_done(story, send, "%s acknowledged message %s with offset %s.", send->node,
 		    story_value(story->arena, values->items[i]),
 		    story_value(story->arena, offset_in(send, key, values->items[i])));
 	}
@@ -339,8 +339,7 @@ explain_duplicate(
 			continue;
 		if (count_in_poll(op, key, message) > 1) {
 			show_exchange(story, evidence, op);
-			story_at(
-			    story, op->time, "%s answered a poll with message %s at several offsets.", op->node, name);
+			story_done(story, op, "%s answered a poll with message %s at several offsets.", op->node, name);
 			story->hint =
 			    "A send that is retried, forwarded again or duplicated is probably appended each time.";
 			return;
@@ -352,9 +351,9 @@ explain_duplicate(
 	if (other == NULL)
 		return;
 	show_exchange(story, evidence, other);
-	story_at(story, first->time, "%s answered a %s with message %s at offset %s.", first->node, first->f, name,
+	story_done(story, first, "%s answered a %s with message %s at offset %s.", first->node, first->f, name,
 	    story_value(story->arena, offset_in(first, key, message)));
-	story_at(story, other->time, "%s answered a %s with message %s at offset %s.", other->node, other->f, name,
+	story_done(story, other, "%s answered a %s with message %s at offset %s.", other->node, other->f, name,
 	    story_value(story->arena, offset_in(other, key, message)));
 	if (strcmp(first->node, other->node) != 0)
 		story->hint =
@@ -383,7 +382,7 @@ explain_backwards(struct story *story, const struct evidence *evidence, const st
 	    offset->integer >= from->integer)
 		return;
 	story->culprit = op->node;
-	story_at(story, op->time, "%s answered with offset %" PRId64 ", although %s offset %" PRId64 ".", op->node,
+	story_done(story, op, "%s answered with offset %" PRId64 ", although %s offset %" PRId64 ".", op->node,
 	    offset->integer, is_send(op) ? "an earlier send had got" : "it was asked to begin at", from->integer);
 	if (!is_send(op))
 		story->hint = "The poll probably ignores the requested offset, or takes it for an index into the log.";
@@ -473,7 +472,7 @@ tell_empty_poll(struct story *story, const struct evidence *evidence, const stru
 	show_exchange(story, evidence, poll);
 	if (from == NULL)
 		return;
-	story_at(story, exchange.reply->sent_ns,
+	story_sent(story, exchange.reply,
 	    "%s answered a final poll from offset %" PRId64 " with no message of that key.", poll->node, from->integer);
 	if (story->hint == NULL && offset != NULL && value_equal(offset, from) &&
 	    !polls_include_start(evidence->trace) && strcmp(poll->node, writer->node) == 0 &&

@@ -132,13 +132,12 @@ tell_gap(struct story *story, const struct gap *gap, const struct op *send)
 	story_message(story, gap->store);
 	story_message(story, gap->absent);
 	story_message(story, gap->poll);
-	story_at(
-	    story, gap->store->sent_ns, "%s asked %s to store message %s under %s.", writer, service, message, stored);
-	story_at(story, gap->absent->sent_ns, "%s told %s that %s does not exist.", service, reader, stored);
-	story_at(story, gap->poll->sent_ns,
-	    "%s answered a poll with offset %" PRId64 ", but without offset %" PRId64 ".", reader, gap->beyond, offset);
-	story_at(story, gap->store->ended_ns, "the request to store %s reached %s.", stored, service);
-	story_at(story, send->time, "%s acknowledged message %s with offset %" PRId64 ".", send->node, message, offset);
+	story_sent(story, gap->store, "%s asked %s to store message %s under %s.", writer, service, message, stored);
+	story_sent(story, gap->absent, "%s told %s that %s does not exist.", service, reader, stored);
+	story_sent(story, gap->poll, "%s answered a poll with offset %" PRId64 ", but without offset %" PRId64 ".",
+	    reader, gap->beyond, offset);
+	story_ended(story, gap->store, "the request to store %s reached %s.", stored, service);
+	story_done(story, send, "%s acknowledged message %s with offset %" PRId64 ".", send->node, message, offset);
 	story->hint = "Taking an offset and storing the message are two steps, and other sends can finish in between. "
 		      "End a poll at the first offset that has no message yet.";
 }

@@ -54,13 +54,13 @@ explain_news(
 	story_message(story, news.direct);
 	story_message(story, news.told);
 	if (news.direct != NULL)
-		story_at(story, news.direct->ended_ns, "%s last heard from %s itself (%s).", node, member->text,
-		    news.direct->type);
+		story_ended(
+		    story, news.direct, "%s last heard from %s itself (%s).", node, member->text, news.direct->type);
 	else
 		story_add(story, "%s had never heard from %s itself.", node, member->text);
 	if (news.told != NULL)
-		story_at(story, news.told->ended_ns, "%s got the last of %d further messages that named %s (%s of %s).",
-		    node, news.count, member->text, news.told->type, trace_name(evidence->trace, news.told->src));
+		story_ended(story, news.told, "%s got the last of %d further messages that named %s (%s of %s).", node,
+		    news.count, member->text, news.told->type, trace_name(evidence->trace, news.told->src));
 }
 
 static void

@@ -115,13 +115,11 @@ tell_news(const struct finding *f, const struct op *change, const struct op *rea
 		carriers_each(carriers, f->element, note_arrival, &search);
 	carriers_free(carriers);
 	if (search.last != NULL) {
-		story_message(f->story, search.last);
-		story_at(f->story, search.last->ended_ns, "%s last got a message with %s, %s of %s.", read->node,
-		    f->name, search.last->type, trace_name(trace, search.last->src));
+		story_ended(f->story, search.last, "%s last got a message with %s, %s of %s.", read->node, f->name,
+		    search.last->type, trace_name(trace, search.last->src));
 	} else if (search.lost != NULL) {
-		story_message(f->story, search.lost);
-		story_at(f->story, search.lost->ended_ns, "the last message with %s for %s, %s of %s, was lost (%s).",
-		    f->name, read->node, search.lost->type, trace_name(trace, search.lost->src), search.lost->dropped);
+		story_ended(f->story, search.lost, "the last message with %s for %s, %s of %s, was lost (%s).", f->name,
+		    read->node, search.lost->type, trace_name(trace, search.lost->src), search.lost->dropped);
 	} else {
 		story_contact(f->story, f->evidence, change, read);
 	}
@@ -191,7 +189,7 @@ tell_unequal(const struct finding *f)
 	    story_time(f->story->arena, with->time), without->node, story_time(f->story->arena, without->time));
 	if (last == NULL)
 		return;
-	story_at(f->story, last->time, "%s acknowledged the last change, %s %s.", last->node, last->f, f->name);
+	story_done(f->story, last, "%s acknowledged the last change, %s %s.", last->node, last->f, f->name);
 	tell_news(f, last, last == f->add ? without : with);
 }
 

@@ -49,7 +49,7 @@ explain_inversion(struct story *story, const struct evidence *evidence, const st
 		return;
 	story_op(story, read);
 	story_message(story, trace_exchange(evidence->trace, evidence->history, read).reply);
-	story_at(story, read->time, "%s returned %s, whose write had not been acknowledged.", read->node,
+	story_done(story, read, "%s returned %s, whose write had not been acknowledged.", read->node,
 	    story_value(story->arena, misfit->held));
 }
 

@@ -66,11 +66,11 @@ tell_link(struct story *story, const struct sent *sent, const char *writer, cons
 	story_message(story, sent->lost);
 	story_message(story, sent->arrived);
 	if (sent->lost != NULL)
-		story_at(story, sent->lost->sent_ns, "%s sent %s to %s, and the network dropped it (%s).", writer,
+		story_sent(story, sent->lost, "%s sent %s to %s, and the network dropped it (%s).", writer,
 		    type_of(sent->lost), reader, sent->lost->dropped);
 	if (sent->arrived != NULL)
-		story_at(story, sent->arrived->ended_ns, "%s got %s from %s, in which the key and the value occur.",
-		    reader, type_of(sent->arrived), writer);
+		story_ended(story, sent->arrived, "%s got %s from %s, in which the key and the value occur.", reader,
+		    type_of(sent->arrived), writer);
 	if (sent->lost != NULL && sent->arrived == NULL) {
 		story_add(story, "%s never got that write from %s in a later message.", reader, writer);
 		story->hint = "A dropped message is gone for good. Keep each write until the other node has "
@@ -124,8 +124,8 @@ tell_miss(struct story *story, const struct evidence *evidence, const struct val
 	story_op(story, read);
 	story_message(story, trace_exchange(evidence->trace, evidence->history, write).reply);
 	story_message(story, trace_exchange(evidence->trace, evidence->history, read).reply);
-	story_at(story, write->time, "%s acknowledged the write of %s to key %s.", write->node, value, key);
-	story_at(story, read->time, "%s answered a read of key %s with nothing.", read->node, key);
+	story_done(story, write, "%s acknowledged the write of %s to key %s.", write->node, value, key);
+	story_done(story, read, "%s answered a read of key %s with nothing.", read->node, key);
 	if (strcmp(write->node, read->node) == 0) {
 		story_printf(story, title, "%s acknowledged a write to key %s, but cannot read it", write->node, key);
 		if (value_get(error, "never-read?") != NULL)

@@ -16,20 +16,37 @@ const struct meaning unique_ids_meanings[] = {
     {0},
 };
 
+/* How many ids the operation's node had given out before. */
+static size_t
+ids_before(const struct evidence *evidence, const struct op *generate)
+{
+	size_t count = 0;
+
+	for (const struct op *op = evidence->history->ops; op < generate; op++)
+		count += op->type == OP_OK && op->node != NULL && strcmp(op->node, generate->node) == 0;
+	return count;
+}
+
 static void
 tell_nodes(struct story *story, const struct evidence *evidence, const struct op *first, const struct op *again)
 {
 	const char *id = story_value(story->arena, first->value);
 	bool alone = !evidence_sends_to(evidence, ENDPOINT_SERVICE) && !evidence_sends_to(evidence, ENDPOINT_NODE);
 
-	story_at(story, first->time, "%s answered a generate with %s.", first->node, id);
-	story_at(story, again->time, "%s answered another generate with %s.", again->node, id);
+	story_done(story, first, "%s answered a generate with %s.", first->node, id);
+	story_done(story, again, "%s answered another generate with %s.", again->node, id);
 	if (strcmp(first->node, again->node) != 0) {
 		story_printf(story, seen, "%s and %s each gave it out.", first->node, again->node);
-		if (alone)
+		if (alone && ids_before(evidence, first) == ids_before(evidence, again))
+			story_printf(story, hint,
+			    "For both nodes it was id number %zu, so they probably make the same sequence: from a "
+			    "counter, "
+			    "or from a random generator with the same seed. Make the node's name a part of the id.",
+			    ids_before(evidence, first) + 1);
+		else if (alone)
 			story->hint =
-			    "The id probably comes from a counter, a clock or a msg_id, and other nodes have the "
-			    "same ones. Make the node's name a part of it.";
+			    "The id probably comes from a counter, a clock, a msg_id or an unseeded random generator, "
+			    "and other nodes have the same ones. Make the node's name a part of it.";
 		return;
 	}
 	story_printf(story, seen, "%s gave it out twice, %s apart.", again->node,

@@ -1,0 +1,63 @@
+/* Explains what is wrong with a run that is valid: a bound that it misses, or clients that got no answer. */
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "folder.h"
+#include "harness/check/silence.h"
+#include "harness/explain/why.h"
+#include "harness/report/screen.h"
+#include "harness/report/stored_run.h"
+#include "track.h"
+
+/* The first bound that is missed gets the explanation. */
+static void
+tell_bound(struct story *story, const struct evidence *evidence, const struct figure *figure)
+{
+	if (strcmp(figure->name, TRACK_MESSAGES) == 0)
+		story_traffic(story, evidence);
+	else if (evidence->explainer->slow != NULL)
+		evidence->explainer->slow(story, evidence, NULL);
+}
+
+static void
+print_story(const struct story *story, const struct stored_run *run)
+{
+	struct screen screen = {0};
+
+	screen_add_run(&screen, &(struct recording){.history = &run->history, .trace = &run->trace, .story = story});
+	putchar('\n');
+	screen_print(&screen, stdout);
+	screen_free(&screen);
+}
+
+bool
+track_explain(struct arena *arena, const struct test_case *c, const struct track_run *run)
+{
+	const struct figure *missed = track_first_missed(c, run->results);
+	struct story story = {.arena = arena};
+	struct stored_run stored = {0};
+	struct buffer error = {0};
+
+	if (missed == NULL && value_get(value_get(run->results, "workload"), SILENCE_KEY) == NULL)
+		return false;
+	if (missed != NULL) {
+		const char *words = track_missed(arena, c, run->results);
+
+		story_printf(&story, title, "The run is valid, but it misses a bound. %c%s.",
+		    toupper((unsigned char)*words), words + 1);
+	}
+	if (stored_run_read(&stored, folder_path(arena, run->folder, "latest"), NULL, &error)) {
+		const struct evidence evidence = stored_run_evidence(&stored);
+
+		if (missed != NULL)
+			tell_bound(&story, &evidence, missed);
+		else
+			why_silence(&story, &evidence);
+	}
+	if (story.title != NULL)
+		print_story(&story, &stored);
+	stored_run_free(&stored);
+	buffer_free(&error);
+	return story.title != NULL;
+}
