@@ -36,6 +36,15 @@ ddmin_list(const struct ddmin_step *step, size_t number, bool *keep)
 	leave_out(keep, step->count, step->first + number * step->size, step->size);
 }
 
+/* Where one part after the other can go, more may follow. So this tries ever larger ones, from `first` on. */
+static void
+gallop(bool *keep, struct ddmin_step step, ddmin_fn *fn, void *arg)
+{
+	step.lists = 1;
+	for (step.size *= 2; step.first < count_kept(keep, step.count) && fn(arg, &step) == 0; step.size *= 2)
+		leave_out(keep, step.count, step.first, step.size);
+}
+
 /* Tries all parts of one size. Returns whether anything could be left out. */
 static bool
 try_parts(bool *keep, size_t count, size_t size, ddmin_fn *fn, void *arg)
@@ -51,12 +60,14 @@ try_parts(bool *keep, size_t count, size_t size, ddmin_fn *fn, void *arg)
 			break;
 		step.first += number * size;
 		leave_out(keep, count, step.first, size);
+		if (any && number == 0)
+			gallop(keep, step, fn, arg);
 	}
 	return any;
 }
 
 size_t
-ddmin(bool *keep, size_t count, ddmin_fn *fn, void *arg)
+ddmin(bool *keep, size_t count, size_t most_parts, ddmin_fn *fn, void *arg)
 {
 	size_t size = count;
 
@@ -70,6 +81,8 @@ ddmin(bool *keep, size_t count, ddmin_fn *fn, void *arg)
 			size /= 2;
 		if (size > kept)
 			size = kept;
+		if (size > 0 && kept / size > most_parts)
+			break;
 	}
 	return count_kept(keep, count);
 }

@@ -26,8 +26,8 @@ typedef size_t ddmin_fn(void *arg, const struct ddmin_step *);
 
 /*
  * Shortens a list of `count` items, for which all of `keep` must be true. Clears `keep` for each item that is not
- * needed, and returns how many are left.
+ * needed, and returns how many are left. It ends before it would cut what is left into more than `most_parts`.
  */
-size_t ddmin(bool *keep, size_t count, ddmin_fn *, void *arg);
+size_t ddmin(bool *keep, size_t count, size_t most_parts, ddmin_fn *, void *arg);
 
 #endif

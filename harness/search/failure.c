@@ -33,6 +33,19 @@ has_word(const char *words, const char *word, size_t length)
 	return false;
 }
 
+static bool
+shares_word(const char *words, const char *others)
+{
+	for (const char *word = others; *word != '\0'; word += *word == ' ') {
+		const size_t length = strcspn(word, " ");
+
+		if (has_word(words, word, length))
+			return true;
+		word += length;
+	}
+	return false;
+}
+
 /* Appends the word "section:name", or "section" if the name is empty, unless the signature has it already. */
 static void
 failure_add(char failure[FAILURE_MAX], const char *section, const char *name)
@@ -54,6 +67,21 @@ is_stall(const char *words)
 }
 
 /*
+ * Returns whether a failure has a word, or one that may mean the same. If a register has the wrong value, it is chance
+ * which operation meets that. Only a read of an old value lets the checker tell a lost write from a stale read.
+ */
+static bool
+has_like(const char *failure, const char *word, size_t length)
+{
+	static const char vague[] = "workload:false-error workload:cas-of-another-value",
+			  clear[] = "workload:lost-write workload:stale-read";
+
+	if (has_word(vague, word, length))
+		return shares_word(failure, vague) || shares_word(failure, clear);
+	return has_word(failure, word, length) || (has_word(clear, word, length) && shares_word(failure, vague));
+}
+
+/*
  * Returns whether a failure accounts for a word. Which kinds of operation a stalled node lacks in the end is chance,
  * and so is whether the workload's checker complains of the stall, too.
  */
@@ -64,14 +92,14 @@ covers(const char *failure, const char *word, size_t length)
 		return failure_has(failure, "liveness");
 	if (strncmp(word, "workload", strlen("workload")) == 0 && is_stall(failure))
 		return true;
-	return has_word(failure, word, length);
+	return has_like(failure, word, length);
 }
 
 bool
 failure_is_same(const char *failure, const char *other)
 {
 	if (failure[0] == '\0' ||
-	    !(is_stall(failure) ? failure_has(other, "liveness") : has_word(other, failure, strcspn(failure, " "))))
+	    !(is_stall(failure) ? failure_has(other, "liveness") : has_like(other, failure, strcspn(failure, " "))))
 		return false;
 	for (const char *word = other; *word != '\0'; word += *word == ' ') {
 		size_t length = strcspn(word, " ");

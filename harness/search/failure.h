@@ -26,6 +26,7 @@ void failure_of_end(char failure[FAILURE_MAX], int status, enum watchdog_finding
 /*
  * Returns whether `other` is the same failure: it has the first word of `failure`, and no words that `failure` lacks.
  * All words of the section liveness count as one, and beside a mere stall the workload may have words of its own.
+ * A register's false error, or a cas of another value, also counts as a lost write or a stale read, and the reverse.
  */
 bool failure_is_same(const char *failure, const char *other);
 /* Returns whether a text is a signature, or "valid". */

@@ -13,8 +13,8 @@
 #define FAULT_WEIGHT 2  /* a fault is as much to read as so many operations */
 
 /*
- * A long run is first replaced by a shorter one, if one is found. It lasts so long, and either costs so much work or
- * has very many faults.
+ * A long run is not worth leaving things out of, while there may be a shorter one. It lasts so long, and either costs
+ * so much work or has very many faults.
  */
 #define LONG_S           6
 #define LONG_WORK        0.4
@@ -22,22 +22,21 @@
 
 #define RUNS_MIN 8 /* that the budget must have room for, or leaving things out gets nowhere */
 
-/* If leaving things out has left so many faults, few can go on their own. Chance then takes the run to this weight. */
-#define MANY_FAULTS 12
-#define HEAVY       30
+#define HEAVY       30 /* a run of more weight is compared with drawn ones before it is shrunk in earnest */
+#define MANY_FAULTS 12 /* if leaving things out has left so many, few can go on their own */
 
-#define CUT_STEPS      6 /* halvings of the time at which a run is cut off */
-#define LONG_CUT_STEPS 3
-#define CHEAP_WORK     0.1
+#define CUT_STEPS       6 /* halvings of the time at which a run is cut off */
+#define ROUGH_CUT_STEPS 3
+#define CHEAP_WORK      0.1
 
-#define LONG_DRAWS 1000 /* runs that are drawn in vain before a long run is kept, ... */
-#define DRAWS      150  /* ... and before any other is */
-#define SETBACKS   3    /* so many drawn runs may fail, and end up no smaller */
-#define LONG_HITS  12   /* failing runs that are drawn for a long one */
-#define SHAKES     200  /* random changes in vain */
+#define HEAVY_DRAWS 1000 /* runs that are drawn in vain before a heavy run is kept, ... */
+#define DRAWS       150  /* ... and before any other is */
+#define SETBACKS    3    /* so many drawn runs may fail, and end up no smaller */
+#define HEAVY_HITS  12   /* failing runs that are drawn for a heavy one */
+#define SHAKES      200  /* random changes in vain */
 
 /* Shares of the allowance that is left. */
-#define SHORTEN_SHARE 0.65
+#define LIGHTEN_SHARE 0.65
 #define REDRAW_SHARE  0.6
 #define SHRINK_SHARE  0.6 /* for one run, while there may be better ones */
 #define SHAKE_SHARE   0.6
@@ -92,8 +91,7 @@ needs_luck(const struct minimiser *m)
 	return is_large(&m->now) && !minimiser_keeps_ops(m) && m->now.parts.choices.count == 0;
 }
 
-/* Changes a run at random until it weighs no more than so much, or that keeps failing. Returns whether it has shrunk.
- */
+/* Changes a run at random until it weighs no more than so much, or luck ends. Returns whether it has shrunk. */
 static bool
 shake(struct minimiser *m, size_t weight)
 {
@@ -126,13 +124,6 @@ shrink_first(struct minimiser *m)
 	m->attempts.allowance = all;
 }
 
-static void
-cut_if_long(struct minimiser *m)
-{
-	if (is_long(&m->now))
-		minimiser_cut(m, LONG_CUT_STEPS);
-}
-
 enum luck { LUCK_NONE, LUCK_SETBACK, LUCK_SMALLER };
 
 /* Draws runs until one fails, and improves it. Continues with that run if it is smaller then. */
@@ -155,23 +146,39 @@ redraw(struct minimiser *m, const struct options *model, size_t draws, void (*im
 	return LUCK_SETBACK;
 }
 
-/* Replaces a long run by shorter ones. Returns whether it has found any. */
-static bool
-shorten(struct minimiser *m, const struct options *model)
+static void
+shrink_roughly(struct minimiser *m)
 {
-	const struct allowance all = attempts_ration(&m->attempts, SHORTEN_SHARE);
+	minimiser_cut(m, ROUGH_CUT_STEPS);
+	if (!is_long(&m->now))
+		minimiser_shrink_roughly(m);
+}
+
+/*
+ * Replaces a heavy run by lighter ones. Some runs shrink much better than others, and a few attempts tell which do.
+ * Returns whether it has found any.
+ */
+static bool
+lighten(struct minimiser *m, const struct options *model)
+{
+	const struct allowance all = attempts_ration(&m->attempts, LIGHTEN_SHARE);
 	enum luck luck = LUCK_SETBACK;
 	bool any = false;
 
-	for (int i = 0; i < LONG_HITS && luck != LUCK_NONE && is_long(&m->now) && needs_luck(m); i++) {
-		luck = redraw(m, model, LONG_DRAWS, cut_if_long);
+	if (!is_long(&m->now) && needs_luck(m)) {
+		minimiser_make_fair(m);
+		minimiser_calm(m);
+		shrink_roughly(m);
+	}
+	for (int i = 0; i < HEAVY_HITS && luck != LUCK_NONE && weight_of(&m->now) > HEAVY && needs_luck(m); i++) {
+		luck = redraw(m, model, HEAVY_DRAWS, shrink_roughly);
 		any |= luck == LUCK_SMALLER;
 	}
 	m->attempts.allowance = all;
 	return any;
 }
 
-/* Some runs shrink much better than others. So one that has stayed large gets rivals. */
+/* A run that has stayed large gets rivals, which are shrunk as well as it was. */
 static void
 find_rivals(struct minimiser *m, const struct options *model)
 {
@@ -209,7 +216,7 @@ shrink_all(struct minimiser *m, struct minimised *minimised, struct minimise_lim
 
 	if (is_long(&m->now) && m->now.parts.faults.count > 0 && is_affordable(m, limits))
 		minimiser_take(m, parts_without_kinds(&m->now.parts, ~0u));
-	if (!shorten(m, &model)) {
+	if (!lighten(m, &model)) {
 		if (limits.gives_up && !is_affordable(m, limits)) {
 			minimised->ended = minimised->gave_up = true;
 			return;

@@ -7,14 +7,16 @@
 
 #include <stdlib.h>
 
+#include "harness/run/strikes.h"
 #include "harness/run/workload.h"
 #include "memory.h"
 #include "minimiser.h"
 
-#define SHORT_S   3   /* a drawn run is halved down to this length, ... */
-#define FEW_OPS   8   /* ... its rate down to so many operations, ... */
-#define FEW_NODES 3   /* ... and it may get so few nodes */
-#define MANY_OPS  200 /* with more, it gets even shorter */
+#define SHORT_S    3   /* a drawn run is halved down to this length, ... */
+#define FEW_OPS    8   /* ... its rate down to so many operations, ... */
+#define FEW_NODES  3   /* ... and it may get so few nodes */
+#define MANY_OPS   200 /* with more, it gets even shorter */
+#define FEW_SPELLS 3   /* it mostly has room for so many spells of faults, or for one or two more */
 
 /* Each attempt has random numbers of its own. */
 static void
@@ -91,6 +93,39 @@ draw_nodes(struct parts *parts, struct random *random)
 		replace(parts, parts_without_node(parts, *count - 1));
 }
 
+/* Without random delays, leaving out one message does not shift all later ones. Some bugs need them, though. */
+static void
+draw_network(struct test_options *test, struct random *random)
+{
+	if (happens(random, 1, 8))
+		return;
+	test->latency.dist = LATENCY_CONSTANT;
+	test->transit_us = 0;
+	if (happens(random, 3, 4) || test->latency.mean_ms == 0)
+		test->latency.mean_ms = 1;
+}
+
+/*
+ * What has found a bug in a long run need not be the best way to it in a short one. Restarts cost most, and faults
+ * that follow each other too closely let nothing get done that they could undo.
+ */
+static void
+draw_faults(struct test_options *test, struct random *random)
+{
+	struct nemesis_plan *plan = &test->nemesis;
+
+	if (plan->faults == 0 || happens(random, 1, 4))
+		return;
+	if (happens(random, 1, 2) && plan->faults != FAULT_BIT(FAULT_KILL))
+		plan->faults &= ~FAULT_BIT(FAULT_KILL);
+	if (happens(random, 1, 2) && test->cluster.node_count <= NODE_SET_MAX) {
+		plan->adversary = (enum tactic)(1 + random_below(random, TACTICS - 1));
+		plan->plans_seed = 0;
+	}
+	if (happens(random, 3, 4))
+		plan->interval_s = (double)test->schedule.time_limit_s / (double)(FEW_SPELLS + random_below(random, 3));
+}
+
 struct drawing {
 	const struct minimiser *m;
 	const struct options *model;
@@ -112,6 +147,8 @@ make_drawn(void *arg, size_t number, struct parts *parts)
 	test->seed = 1 + m->draws + number;
 	test->nemesis.plans_seed = happens(&random, 2, 3) ? m->now.plans_seed : 0;
 	draw_schedule(test, &m->now.parts, &random);
+	draw_network(test, &random);
+	draw_faults(test, &random);
 	if (workload_refusal(parts->arena, test) == NULL)
 		return true;
 	parts_free(parts);

@@ -8,6 +8,7 @@
 #include "minimiser.h"
 
 #define MANY_OPS      12   /* with more, whole keys are left out first */
+#define ROUGH_PARTS   8    /* into which a list is cut at most, for a first impression */
 #define CALM_SEEDS    24   /* that are tried without any fault, ... */
 #define KIND_SEEDS    8    /* ... without a kind of fault, ... */
 #define FAULT_SEEDS   4    /* ... and without a single one */
@@ -120,7 +121,7 @@ try_step(void *arg, const struct ddmin_step *step)
 
 /* Shortens one list. Returns whether anything could be left out. */
 static bool
-shrink(struct minimiser *m, enum part part)
+shrink_in_parts(struct minimiser *m, enum part part, size_t most_parts)
 {
 	struct shrinking shrinking = {.m = m, .whole = parts_copy(&m->now.parts), .part = part};
 	size_t count = parts_count(&m->now.parts, part);
@@ -128,10 +129,30 @@ shrink(struct minimiser *m, enum part part)
 	bool shrunk;
 
 	memset(keep, true, count);
-	shrunk = ddmin(keep, count, try_step, &shrinking) < count;
+	shrunk = ddmin(keep, count, most_parts, try_step, &shrinking) < count;
 	parts_free(&shrinking.whole);
 	free(keep);
 	return shrunk;
+}
+
+static bool
+shrink(struct minimiser *m, enum part part)
+{
+	return shrink_in_parts(m, part, SIZE_MAX);
+}
+
+void
+minimiser_shrink_roughly(struct minimiser *m)
+{
+	const struct parts *now = &m->now.parts;
+	bool any = true;
+
+	shrink_in_parts(m, PART_FAULTS, ROUGH_PARTS);
+	while (any && !minimiser_keeps_ops(m)) {
+		any = parts_count(now, PART_OPS) > MANY_OPS && shrink_in_parts(m, PART_KEYS, ROUGH_PARTS);
+		any |= shrink_in_parts(m, PART_OPS, ROUGH_PARTS);
+		any = any && shrink_in_parts(m, PART_FAULTS, ROUGH_PARTS);
+	}
 }
 
 /* Returns whether one of a few faults could be left out, under any seed. */

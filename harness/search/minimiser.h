@@ -54,6 +54,8 @@ void minimiser_cut(struct minimiser *, int steps);
 bool minimiser_cut_faults(struct minimiser *);
 /* Takes away whole kinds of trouble: faults, races, power failures, old values of services. */
 void minimiser_simplify(struct minimiser *);
+/* Leaves out large parts of the faults and operations. That costs few attempts, and shows how well a run shrinks. */
+void minimiser_shrink_roughly(struct minimiser *);
 /* Shortens each list in turn until nothing more can be left out. Returns false if a limit has ended that. */
 bool minimiser_shrink(struct minimiser *);
 

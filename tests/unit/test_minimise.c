@@ -56,7 +56,7 @@ test_ddmin(void **state)
 		bool keep[100];
 
 		memset(keep, true, sizeof(keep));
-		assert_int_equal(ddmin(keep, 100, has_all, &needs), cases[i].count);
+		assert_int_equal(ddmin(keep, 100, SIZE_MAX, has_all, &needs), cases[i].count);
 		for (size_t k = 0; k < cases[i].count; k++)
 			assert_true(keep[cases[i].places[k]]);
 		assert_true(needs.calls < 120);
@@ -73,9 +73,43 @@ test_ddmin_cut_short(void **state)
 
 	(void)state;
 	memset(keep, true, sizeof(keep));
-	left = ddmin(keep, 100, has_all, &needs);
+	left = ddmin(keep, 100, SIZE_MAX, has_all, &needs);
 	assert_true(left > 2 && left < 100 && keep[17] && keep[63]);
-	assert_int_equal(ddmin(keep, 0, has_all, &needs), 0);
+	assert_int_equal(ddmin(keep, 0, SIZE_MAX, has_all, &needs), 0);
+}
+
+/* Each half has a needed item. But half of the eighths have none, again and again. */
+static void
+test_ddmin_roughly(void **state)
+{
+	struct needs rough = {.count = 4, .places = {0, 30, 60, 90}}, fine = rough;
+	bool keep[100];
+
+	(void)state;
+	memset(keep, true, sizeof(keep));
+	assert_int_equal(ddmin(keep, 100, 2, has_all, &rough), 100);
+	assert_int_equal(rough.calls, 3);
+	assert_int_equal(ddmin(keep, 100, 8, has_all, &fine), 4);
+}
+
+/* Nothing can go before the first item has gone on its own. */
+static size_t
+follows_first(void *arg, const struct ddmin_step *step)
+{
+	++*(int *)arg;
+	return step->first == 0 && (step->size == 1 || !step->keep[0]) ? 0 : step->lists;
+}
+
+static void
+test_ddmin_gallops(void **state)
+{
+	bool keep[1000];
+	int steps = 0;
+
+	(void)state;
+	memset(keep, true, sizeof(keep));
+	assert_int_equal(ddmin(keep, 1000, SIZE_MAX, follows_first, &steps), 0);
+	assert_in_range(steps, 10, 25);
 }
 
 /* ---- failures ------------------------------------------------------------------------ */
@@ -164,6 +198,11 @@ test_same_failures(void **state)
 	assert_false(failure_is_same("workload:lost", "workload:los"));
 	assert_false(failure_is_same("workload:lost", ""));
 	assert_false(failure_is_same("", ""));
+	assert_true(failure_is_same("workload:lost-write", "workload:false-error"));
+	assert_true(failure_is_same("workload:cas-of-another-value", "workload:stale-read workload:false-error"));
+	assert_false(failure_is_same("workload:lost-write", "workload:stale-read"));
+	assert_false(failure_is_same("workload:lost-write", "workload:stale-read workload:false-error"));
+	assert_false(failure_is_same("workload:false-error", "workload:read-of-refused-write"));
 }
 
 /* ---- runs ---------------------------------------------------------------------------- */
@@ -411,6 +450,8 @@ main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_ddmin),
 	    cmocka_unit_test(test_ddmin_cut_short),
+	    cmocka_unit_test(test_ddmin_roughly),
+	    cmocka_unit_test(test_ddmin_gallops),
 	    cmocka_unit_test(test_failures),
 	    cmocka_unit_test(test_ends),
 	    cmocka_unit_test(test_same_failures),
