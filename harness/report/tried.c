@@ -79,6 +79,7 @@ tried_of_run(const struct run *run, const struct workload *workload)
 	struct tried tried = {.overlapping = count_overlapping(run),
 	    .threaded = run->threaded,
 	    .raced = run->raced,
+	    .uses_services = run->net.to_services > 0,
 	    .places = run->claims.places};
 
 	for (size_t i = 0; i < run->history.count; i++) {
@@ -101,6 +102,7 @@ tried_add(struct tried *sum, const struct tried *more)
 	sum->faults += more->faults;
 	sum->threaded |= more->threaded;
 	sum->raced |= more->raced;
+	sum->uses_services |= more->uses_services;
 	places_add(&sum->places, &more->places);
 	for (int kind = 0; kind < TRIED_KINDS_MAX; kind++) {
 		sum->kinds[kind].operations += more->kinds[kind].operations;
@@ -169,6 +171,9 @@ tried_print(const struct tried *tried, const struct test_options *options)
 	buffer_free(&flags);
 	if (tried->threaded && !tried->raced && options->schedule.operations == NULL)
 		puts("Not tried: races between the threads of a node. For those: --races calls, or --swarm");
+	if (tried->uses_services && tried->faults == 0 && options->schedule.operations == NULL)
+		puts("Not tried: a request to a service that is held back. For that: --nemesis lag --nemesis-interval "
+		     "0.04");
 	print_places(&tried->places);
 }
 

@@ -13,6 +13,7 @@ struct tried {
 	uint64_t overlapping; /* successes before the final phase that were open together with another success */
 	uint64_t faults;      /* that began, and hit some node */
 	bool threaded, raced; /* as in struct run, of any */
+	bool uses_services;   /* some node has sent a message to one */
 	struct tried_kind {
 		uint64_t operations, successes;
 	} kinds[TRIED_KINDS_MAX]; /* those that should succeed: the workload's alive.kinds and subkinds */
@@ -22,8 +23,8 @@ struct tried {
 struct tried tried_of_run(const struct run *, const struct workload *);
 void tried_add(struct tried *sum, const struct tried *);
 
-/* Prints one line with the figures and, where they are low, the flags that raise them. Then says if threads did not
- * race, and lists the places reached. */
+/* Prints one line with the figures and, where they are low, the flags that raise them. Then says which races
+ * were not tried, and lists the places reached. */
 void tried_print(const struct tried *, const struct test_options *);
 /*
  * Appends a line for each kind of operation that was asked for and never succeeded in `where` ("any seed"). Returns

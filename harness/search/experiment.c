@@ -264,9 +264,7 @@ blame_races(struct experiment *e)
 	parts = parts_of(e->scenario, e->arena);
 	parts.options.test.cluster.node.races = RACES_NONE;
 	if ((outcome = try_parts(e, parts)) >= OUTCOME_GONE)
-		say(e,
-		    "It needs messages that reach a node together, or threads that stall. With --races none %s."
-		    "\nIf two handlers race, --trace shows when one stalls. But the delays also shift all later times.",
+		say(e, "It needs messages that reach a node together, or threads that stall. With --races none %s.",
 		    relief(outcome));
 }
 

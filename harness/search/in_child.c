@@ -39,11 +39,10 @@ be_child(in_child_fn *fn, void *arg, bool quiet)
 	_exit(status);
 }
 
-int
-in_child_run(in_child_fn *fn, void *arg, bool quiet)
+pid_t
+in_child_begin(in_child_fn *fn, void *arg, bool quiet)
 {
 	pid_t pid;
-	int status;
 
 	fflush(stdout);
 	fflush(stderr);
@@ -52,10 +51,24 @@ in_child_run(in_child_fn *fn, void *arg, bool quiet)
 		err(EXIT_CRASH, "fork");
 	if (pid == 0)
 		be_child(fn, arg, quiet);
+	return pid;
+}
+
+int
+in_child_await(pid_t pid)
+{
+	int status;
+
 	while (waitpid(pid, &status, 0) == -1)
 		if (errno != EINTR)
 			err(EXIT_CRASH, "waitpid");
 	return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
+}
+
+int
+in_child_run(in_child_fn *fn, void *arg, bool quiet)
+{
+	return in_child_await(in_child_begin(fn, arg, quiet));
 }
 
 void *

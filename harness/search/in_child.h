@@ -2,6 +2,8 @@
 #ifndef IN_CHILD_H
 #define IN_CHILD_H
 
+#include <sys/types.h>
+
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -13,6 +15,9 @@ typedef int in_child_fn(void *arg);
  * `quiet` discards what the child prints. This process must have only one thread.
  */
 int in_child_run(in_child_fn *, void *arg, bool quiet);
+/* The same in two steps, so that several children can run at a time. */
+pid_t in_child_begin(in_child_fn *, void *arg, bool quiet);
+int in_child_await(pid_t);
 
 /* Returns zeroed memory that is shared with children. Free it with in_child_free() and the same size. */
 void *in_child_memory(size_t);

@@ -4,6 +4,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "harness/os/affinity.h"
+#include "harness/os/os.h"
 #include "harness/os/status_line.h"
 #include "harness/run/budget.h"
 #include "harness/run/run.h"
@@ -16,6 +18,8 @@
 
 struct trial {
 	const struct options *options;
+	int job, jobs; /* see affinity_assign() */
+	pid_t child;
 	FILE *messages;
 	char *line; /* of the messages: the one that is being compared */
 	size_t capacity;
@@ -31,6 +35,9 @@ run_trial(void *arg)
 
 	if (trial->options->swarm && swarm_draw(&swarm, trial->options, test.seed))
 		test = swarm.options.test;
+	affinity_assign(trial->job, trial->jobs);
+	if (trial->job > 0)
+		status_mute();
 	test.messages = trial->messages;
 	test.store = NULL;
 	test.repeat = NULL;
@@ -39,15 +46,33 @@ run_trial(void *arg)
 	return fflush(trial->messages) == EOF || run.crashed || run.cut == CUT_TIME;
 }
 
-/* Returns false if the run could not be recorded to its end. The sweep then has more to say about it. */
-static bool
-record(struct trial *trial)
+static void
+begin(struct trial *trial)
 {
-	if (budget_time_left() <= 0)
-		return false;
-	trial->messages = tmpfile();
-	return trial->messages != NULL && in_child_run(run_trial, trial, true) == 0 &&
-	       fseek(trial->messages, 0, SEEK_SET) == 0;
+	if (budget_time_left() > 0 && (trial->messages = tmpfile()) != NULL)
+		trial->child = in_child_begin(run_trial, trial, true);
+}
+
+static bool
+has_recorded(struct trial *trial)
+{
+	return trial->child != 0 && in_child_await(trial->child) == 0 && fseek(trial->messages, 0, SEEK_SET) == 0;
+}
+
+/* Returns false if a run could not be recorded to its end. The sweep then has more to say about it. */
+static bool
+record(struct trial trials[2])
+{
+	const bool together = trials[0].jobs > 1;
+	bool first;
+
+	begin(&trials[0]);
+	if (together)
+		begin(&trials[1]);
+	first = has_recorded(&trials[0]);
+	if (first && !together)
+		begin(&trials[1]);
+	return has_recorded(&trials[1]) && first;
 }
 
 static const char *
@@ -91,11 +116,13 @@ compare(struct trial trials[2], const struct test_options *test)
 void
 twice_warn(const struct options *options)
 {
-	struct trial trials[2] = {{.options = options}, {.options = options}};
+	const int jobs = options->jobs == 1 || os_processors() == 1 ? 1 : 2;
+	struct trial trials[2] = {
+	    {.options = options, .jobs = jobs}, {.options = options, .job = jobs - 1, .jobs = jobs}};
 	bool recorded;
 
 	status_set(STATUS_STEP, "checking that a run repeats");
-	recorded = record(&trials[0]) && record(&trials[1]);
+	recorded = record(trials);
 	status_clear(STATUS_STEP);
 	if (recorded)
 		compare(trials, &options->test);
