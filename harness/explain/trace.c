@@ -73,7 +73,7 @@ trace_is_envelope(const char *key)
 
 /* The order of the fields does not count. */
 uint64_t
-trace_gist(const struct trace_message *m)
+trace_content(const struct trace_message *m)
 {
 	uint64_t fields = 0;
 
@@ -83,7 +83,13 @@ trace_gist(const struct trace_message *m)
 		if (!trace_is_envelope(key->text) || strcmp(key->text, "type") == 0)
 			fields += digest_number(value_hash(key), value_hash(m->body->items[i + 1]));
 	}
-	return digest_number(digest_number(fields, (uint64_t)m->src), (uint64_t)m->dest);
+	return fields;
+}
+
+uint64_t
+trace_gist(const struct trace_message *m)
+{
+	return digest_number(digest_number(trace_content(m), (uint64_t)m->src), (uint64_t)m->dest);
 }
 
 /* ---- reading --------------------------------------------------------------------------- */

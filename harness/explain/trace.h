@@ -76,7 +76,9 @@ bool trace_is_client(const struct trace *, int endpoint);
 bool trace_is_inside(const struct trace *, const struct trace_message *);
 /* Whether a key of a body is one that any message may have: its type or one of its ids. */
 bool trace_is_envelope(const char *key);
-/* Returns a hash of a message's sender, receiver and body, without its ids. A repeat has the same one. */
+/* Returns a hash of a message's body, without its ids. */
+uint64_t trace_content(const struct trace_message *);
+/* The same with its sender and receiver. A repeat has the same one. */
 uint64_t trace_gist(const struct trace_message *);
 
 /* The request that a client sent for an operation, and the reply that ended it; NULL: there is none, or it is unknown.

@@ -1,6 +1,6 @@
 /*
- * What else happened in a small run. It needs no knowledge of the workload or of the nodes' protocol, so it also shows
- * mistakes that no explanation looks for.
+ * What else happened around a failure. It needs no knowledge of the workload or of the nodes' protocol, so it also
+ * shows mistakes that no explanation looks for.
  */
 #include <sys/param.h>
 
@@ -9,10 +9,13 @@
 
 #include "why_internal.h"
 
-#define FEW_OPS   6  /* before the final ones; so many are all shown */
-#define SMALL_OPS 16 /* in a run with more, most messages are about other operations */
-#define KINDS_MAX 64 /* further kinds of messages are left out */
-#define EXAMPLES  6
+#define FEW_OPS    6  /* before the final ones; so many are all shown */
+#define SMALL_OPS  16 /* in a run with more, most messages are about other operations */
+#define KINDS_MAX  64 /* further kinds of messages are left out */
+#define EXAMPLES   6
+#define RARE_SHARE 6 /* a type is rare if no more than one in so many messages between servers has it */
+#define RARE_TOLD  10
+#define CALLS_TOLD 12 /* messages, for one operation */
 
 static bool
 is_ordinary(const struct op *op)
@@ -73,6 +76,116 @@ add_news(struct story *story, const struct trace *trace)
 	return true;
 }
 
+/* ---- in a run with too many messages to show all ----------------------------------- */
+
+/* Returns whether a node has a message from or for a client at this very time, just before or after a place. */
+static bool
+meets_client(const struct trace *trace, int node, size_t place, int step)
+{
+	const int64_t time = trace->events[place].time_ns;
+
+	for (size_t at = place; at < trace->event_count && trace->events[at].time_ns == time; at += (size_t)step) {
+		const struct trace_message *m = &trace->messages[trace->events[at].message];
+
+		if (step < 0 ? m->dest == node && trace_is_client(trace, m->src) && m->ended == at
+			     : m->src == node && trace_is_client(trace, m->dest) && m->sent == at)
+			return true;
+	}
+	return false;
+}
+
+/* A request that is passed on, or its answer, says nothing that the row of the operation does not. */
+static bool
+is_relayed(const struct trace *trace, const struct trace_message *m)
+{
+	return meets_client(trace, m->src, m->sent, -1) || meets_client(trace, m->dest, m->ended, 1);
+}
+
+/* The messages between servers that have arrived during some time. */
+struct period {
+	const struct trace *trace;
+	int64_t from, to;
+};
+
+static bool
+is_within(const struct period *p, const struct trace_message *m)
+{
+	return trace_is_inside(p->trace, m) && m->copies > 0 && m->ended_ns >= p->from && m->ended_ns <= p->to;
+}
+
+static struct period
+period_of(const struct story *story, const struct evidence *evidence)
+{
+	struct period p = {evidence->trace, INT64_MAX, 0};
+
+	for (size_t i = 0; i < story->op_count; i++) {
+		p.from = MIN(p.from, evidence_began(evidence, story->ops[i]));
+		p.to = MAX(p.to, story->ops[i]->time);
+	}
+	return p;
+}
+
+/* How many messages between servers have each type. */
+struct census {
+	struct {
+		const char *type;
+		size_t count;
+	} types[KINDS_MAX];
+	size_t type_count, total;
+};
+
+static size_t
+place_of(const struct census *c, const char *type)
+{
+	size_t k = 0;
+
+	while (k < c->type_count && strcmp(c->types[k].type, type) != 0)
+		k++;
+	return k;
+}
+
+static size_t
+count_of(const struct census *c, const char *type)
+{
+	const size_t k = place_of(c, type);
+
+	return k < c->type_count ? c->types[k].count : c->total;
+}
+
+static void
+take_census(struct census *c, const struct trace *trace)
+{
+	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++) {
+		const size_t k = place_of(c, m->type);
+
+		if (!trace_is_inside(trace, m) || k == KINDS_MAX)
+			continue;
+		c->type_count += k == c->type_count;
+		c->types[k].type = m->type;
+		c->types[k].count++;
+		c->total++;
+	}
+}
+
+/* Adds the last messages of rare types, since those change a cluster: votes, for instance. Returns how many. */
+static size_t
+add_rare(struct story *story, struct period p, const struct census *census)
+{
+	size_t count = 0;
+
+	p.from = 0;
+	for (size_t i = p.trace->message_count; i-- > 0 && count < RARE_TOLD;) {
+		const struct trace_message *m = &p.trace->messages[i];
+
+		if (is_within(&p, m) && count_of(census, m->type) * RARE_SHARE <= census->total &&
+		    !is_relayed(p.trace, m)) {
+			story_message(story, m);
+			count++;
+		}
+	}
+	return count;
+}
+
 /* The messages of one type from one sender. */
 struct kind {
 	const struct trace_message *last;
@@ -89,37 +202,64 @@ by_rarity(const void *left, const void *right)
 	return (a->last < b->last) - (a->last > b->last);
 }
 
-/* Adds the last message of each kind that arrived during the story's operations, the rarest kinds first. */
+/* Adds the last message of each kind, the rarest kinds first. */
 static void
-add_examples(struct story *story, const struct evidence *evidence)
+add_examples(struct story *story, struct period p, const struct census *census)
 {
-	const struct trace *trace = evidence->trace;
 	struct kind kinds[KINDS_MAX];
-	int64_t from = INT64_MAX, to = 0;
 	size_t count = 0;
 
-	for (size_t i = 0; i < story->op_count; i++) {
-		from = MIN(from, evidence_began(evidence, story->ops[i]));
-		to = MAX(to, story->ops[i]->time);
-	}
-	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++) {
+	for (const struct trace_message *m = p.trace->messages; m < p.trace->messages + p.trace->message_count; m++) {
 		size_t k = 0;
 
-		if (!trace_is_inside(trace, m) || m->copies == 0 || m->ended_ns < from || m->ended_ns > to)
+		if (!is_within(&p, m))
 			continue;
 		while (k < count && (kinds[k].last->src != m->src || strcmp(kinds[k].last->type, m->type) != 0))
 			k++;
 		if (k < KINDS_MAX)
-			kinds[k] = (struct kind){m, 0};
+			kinds[k] = (struct kind){m, count_of(census, m->type)};
 		count += k == count && k < KINDS_MAX;
 	}
-	for (struct kind *kind = kinds; kind < kinds + count; kind++)
-		for (size_t i = 0; i < trace->message_count; i++)
-			kind->count += strcmp(trace->messages[i].type, kind->last->type) == 0;
 	qsort(kinds, count, sizeof(*kinds), by_rarity);
 	for (size_t k = 0; k < count && k < EXAMPLES; k++)
 		story_message(story, kinds[k].last);
 }
+
+/* ---- in a large run ------------------------------------------------------------------ */
+
+static bool
+names_key(const struct trace_message *call, const struct value *key)
+{
+	struct buffer called = {0}, wanted = {0};
+	bool names;
+
+	json_write(&called, value_get(call->body, "key") != NULL ? value_get(call->body, "key") : &value_nil);
+	if (key->type == VALUE_STRING)
+		buffer_append_string(&wanted, key->text);
+	else
+		json_write(&wanted, key);
+	names = strstr(buffer_string(&called), buffer_string(&wanted)) != NULL;
+	buffer_free(&called);
+	buffer_free(&wanted);
+	return names;
+}
+
+/* Adds the last calls to services about the key of an operation, from any node, while its client waited. */
+static void
+add_calls(struct story *story, const struct trace *trace, struct exchange e)
+{
+	const struct value *key = e.request != NULL && e.reply != NULL ? value_get(e.request->body, "key") : NULL;
+	size_t count = 0;
+
+	for (const struct trace_message *m = e.reply; key != NULL && m > e.request && count < CALLS_TOLD; m--)
+		if (trace->endpoints[m->dest].kind == ENDPOINT_SERVICE && names_key(m, key)) {
+			story_message(story, m);
+			story_message(story, trace_reply(trace, m));
+			count += 2;
+		}
+}
+
+/* ---- all of it ------------------------------------------------------------------------- */
 
 static bool
 shows_inside(const struct story *story, const struct trace *trace)
@@ -134,9 +274,18 @@ void
 story_context(struct story *story, const struct evidence *evidence)
 {
 	const size_t ops = count_ops(evidence->history);
+	const struct trace *trace = evidence->trace;
+	struct census census = {0};
 
 	if (ops <= FEW_OPS && story->op_count > 0 && story->numbered == NULL)
 		add_ops(story, evidence);
-	if (!add_news(story, evidence->trace) && ops <= SMALL_OPS && !shows_inside(story, evidence->trace))
-		add_examples(story, evidence);
+	if (add_news(story, trace) || shows_inside(story, trace))
+		return;
+	for (size_t i = 0; ops > SMALL_OPS && i < story->op_count; i++)
+		add_calls(story, trace, trace_exchange(trace, evidence->history, story->ops[i]));
+	if (shows_inside(story, trace))
+		return;
+	take_census(&census, trace);
+	if (add_rare(story, period_of(story, evidence), &census) == 0 && ops <= SMALL_OPS)
+		add_examples(story, period_of(story, evidence), &census);
 }

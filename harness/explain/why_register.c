@@ -90,6 +90,29 @@ denied(const struct evidence *evidence, const struct misfit *misfit)
 	return last;
 }
 
+/* No client was told that a write succeeded, but an earlier read has shown its value. */
+static void
+explain_unacknowledged(struct story *story, const struct evidence *evidence, const struct misfit *misfit)
+{
+	const struct history *h = evidence->history;
+	const struct op *read = misfit->last, *source = NULL;
+
+	if (read == NULL || read->type != OP_OK || !is_read(read) || read->time > evidence_began(evidence, misfit->op))
+		return;
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
+		if (op_is_client(op) && op->type == OP_INFO && value_equal(item(op->value, 0), misfit->key) &&
+		    written(op) != NULL && value_equal(written(op), item(read->value, 1)) &&
+		    evidence_began(evidence, op) <= read->time)
+			source = op;
+	if (source == NULL)
+		return;
+	story_op(story, source);
+	story_printf(story, hint,
+	    "The %s was never acknowledged, so it may or may not take effect. But once a read has returned its value, "
+	    "every later read must see it. Can a node answer, or take over, that lacks what another has shown?",
+	    source->f);
+}
+
 /* `writers` and `readers` are what story_involved() has returned for the change and for the misfit. */
 static void
 hint_at_copies(struct story *story, const struct evidence *evidence, const struct misfit *misfit,
@@ -156,6 +179,8 @@ explain(struct story *story, const struct evidence *evidence, const struct misfi
 	readers = story_involved(story, evidence, misfit->op);
 	if (change != NULL)
 		hint_at_copies(story, evidence, misfit, change, writers, readers);
+	else
+		explain_unacknowledged(story, evidence, misfit);
 	if (misfit->op->type != OP_FAIL)
 		story_done(story, misfit->op, "a client%s%s %s %s.", misfit->op->node != NULL ? " of " : "",
 		    misfit->op->node != NULL ? misfit->op->node : "",

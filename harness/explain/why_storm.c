@@ -104,6 +104,21 @@ tell_size(struct story *story, const struct value *storm, const struct shown *ro
 		story_printf(story, seen, "%s.\nThey only repeat themselves, so eddy ended the run.", story->seen);
 }
 
+/* Many messages may follow at the same time, so the sentence needs its place among them. */
+static void
+tell_root(struct story *story, const struct trace *trace, const struct shown *root)
+{
+	const char *text = arena_printf(story->arena, "%s gets %s from %s.", root->dest, root->body, root->src);
+	const int src = trace_endpoint(trace, root->src), dest = trace_endpoint(trace, root->dest);
+
+	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++)
+		if (m->src == src && m->dest == dest && m->copies > 0 && m->ended_ns == root->time) {
+			story_ended(story, m, "%s", text);
+			return;
+		}
+	story_at(story, root->time, "%s", text);
+}
+
 bool
 why_storm(struct story *story, const struct evidence *evidence)
 {
@@ -119,7 +134,7 @@ why_storm(struct story *story, const struct evidence *evidence)
 	story_printf(story, title, "Message storm: %s keeps circling %s", latest.body, servers_of(story->arena, storm));
 	story->promised = "The messages that one request or one timer causes come to an end.";
 	tell_size(story, storm, &root);
-	story_at(story, root.time, "%s gets %s from %s.", root.dest, root.body, root.src);
+	tell_root(story, evidence->trace, &root);
 	story_at(
 	    story, first.time, "the messages repeat already: %s sends %s to %s.", first.src, first.body, first.dest);
 	story_at(story, cause.time, "%s gets %s from %s once more.", cause.dest, cause.body, cause.src);

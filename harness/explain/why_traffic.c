@@ -184,7 +184,9 @@ story_traffic(struct story *story, const struct evidence *evidence)
 	if (t.main == NULL)
 		return;
 	count_repeats(&t);
-	story_printf(story, seen, "Servers sent %zu messages: %s.", t.total, types_words(story->arena, &t));
+	story_printf(story, seen, "Servers sent %zu messages in %s: %s.", t.total,
+	    story_time(story->arena, t.trace->messages[t.trace->message_count - 1].sent_ns),
+	    types_words(story->arena, &t));
 	if (t.first == NULL)
 		return;
 	if (2 * t.repeats < t.main->count) {
@@ -203,7 +205,7 @@ why_message_limit(struct story *story, const struct evidence *evidence)
 
 	if (too_many == NULL || !value_equal(too_many, value_bool(true)))
 		return false;
-	story_printf(story, title, "The run cannot be judged: %s", results_unknown_reason(evidence->results));
+	story->title = "The run had too many messages, so eddy ended it early and could not check it";
 	story_traffic(story, evidence);
 	return true;
 }

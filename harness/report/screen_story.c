@@ -159,17 +159,53 @@ fold_later(struct telling *t, size_t i, const char *text)
 	return repeats > 0 ? arena_printf(t->arena, "%s, like %zu after it", text, repeats) : text;
 }
 
-static void
-add_message(struct telling *t, size_t i)
+/* Returns whether a later message says the same at the same moment, and neither has a reply of its own to show. */
+static bool
+is_twin(const struct telling *t, const struct trace_message *m, const struct trace_message *later)
+{
+	const struct trace *trace = t->recording->trace;
+
+	return needs_row(t, later) && later->sent_ns - m->sent_ns < MS_NS && trace_content(later) == trace_content(m) &&
+	       strcmp(fate_of(t->arena, later), fate_of(t->arena, m)) == 0 && trace_reply(trace, m) == NULL &&
+	       trace_reply(trace, later) == NULL;
+}
+
+/* Returns "n0 -> n1". Twins join it, and need no rows then: "n0 -> n1, n2", or "n1, n2 -> n0". */
+static const char *
+fold_twins(struct telling *t, size_t i)
 {
 	const struct trace *trace = t->recording->trace;
 	const struct trace_message *m = t->story->messages[i];
+	const char *const src = trace_name(trace, m->src), *const dest = trace_name(trace, m->dest);
+	const char *senders = src, *receivers = dest;
 
-	if (needs_row(t, m))
-		add_row(t, SCREEN_MESSAGE, m->sent_ns, m->sent,
-		    fold_later(t, i,
-			arena_printf(t->arena, "%s -> %s  %s%s", trace_name(trace, m->src), trace_name(trace, m->dest),
-			    story_body(t->arena, m, NULL), fate_of(t->arena, m))));
+	for (size_t k = i + 1; k < t->story->message_count; k++) {
+		const struct trace_message *later = t->story->messages[k];
+
+		if (!is_twin(t, m, later))
+			continue;
+		if (later->src == m->src && later->dest != m->dest && senders == src)
+			receivers = arena_printf(t->arena, "%s, %s", receivers, trace_name(trace, later->dest));
+		else if (later->dest == m->dest && later->src != m->src && receivers == dest)
+			senders = arena_printf(t->arena, "%s, %s", senders, trace_name(trace, later->src));
+		else
+			continue;
+		t->told[t->told_count++] = later;
+	}
+	return arena_printf(t->arena, "%s -> %s", senders, receivers);
+}
+
+static void
+add_message(struct telling *t, size_t i)
+{
+	const struct trace_message *m = t->story->messages[i];
+	const char *text;
+
+	if (!needs_row(t, m))
+		return;
+	text =
+	    arena_printf(t->arena, "%s  %s%s", fold_twins(t, i), story_body(t->arena, m, NULL), fate_of(t->arena, m));
+	add_row(t, SCREEN_MESSAGE, m->sent_ns, m->sent, fold_later(t, i, text));
 }
 
 /* ---- the whole --------------------------------------------------------------------- */

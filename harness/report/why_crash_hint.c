@@ -77,6 +77,12 @@ hint_of_reply(const struct crash_scene *s)
 		    "This %s answers the %s that %s sent. Match replies to their requests by in_reply_to before you "
 		    "look for a handler, or add a handler for \"%s\".",
 		    s->type, asked, node, s->type);
+	if (s->certain && !has_handled_before(s))
+		return arena_printf(s->arena,
+		    "This %s answers the %s that %s sent, and is the first one that it got. Check that the node "
+		    "expects "
+		    "such replies, and what it does with them.",
+		    s->type, asked, node);
 	return NULL;
 }
 

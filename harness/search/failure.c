@@ -59,9 +59,8 @@ failure_add(char failure[FAILURE_MAX], const char *section, const char *name)
 	snprintf(failure + length, FAILURE_MAX - length, "%s%s", length > 0 ? " " : "", word);
 }
 
-/* Returns whether a text begins with a word of the section liveness. */
-static bool
-is_stall(const char *words)
+bool
+failure_is_stall(const char *words)
 {
 	return strncmp(words, "liveness", strlen("liveness")) == 0;
 }
@@ -88,9 +87,9 @@ has_like(const char *failure, const char *word, size_t length)
 static bool
 covers(const char *failure, const char *word, size_t length)
 {
-	if (is_stall(word))
+	if (failure_is_stall(word))
 		return failure_has(failure, "liveness");
-	if (strncmp(word, "workload", strlen("workload")) == 0 && is_stall(failure))
+	if (strncmp(word, "workload", strlen("workload")) == 0 && failure_is_stall(failure))
 		return true;
 	return has_like(failure, word, length);
 }
@@ -98,8 +97,8 @@ covers(const char *failure, const char *word, size_t length)
 bool
 failure_is_same(const char *failure, const char *other)
 {
-	if (failure[0] == '\0' ||
-	    !(is_stall(failure) ? failure_has(other, "liveness") : has_like(other, failure, strcspn(failure, " "))))
+	if (failure[0] == '\0' || !(failure_is_stall(failure) ? failure_has(other, "liveness")
+							      : has_like(other, failure, strcspn(failure, " "))))
 		return false;
 	for (const char *word = other; *word != '\0'; word += *word == ' ') {
 		size_t length = strcspn(word, " ");

@@ -29,6 +29,8 @@ void failure_of_end(char failure[FAILURE_MAX], int status, enum watchdog_finding
  * A register's false error, or a cas of another value, also counts as a lost write or a stale read, and the reverse.
  */
 bool failure_is_same(const char *failure, const char *other);
+/* Returns whether the first of some words, the gravest failure, is of the section liveness. */
+bool failure_is_stall(const char *words);
 /* Returns whether a text is a signature, or "valid". */
 bool failure_is_signature(const char *text);
 /*

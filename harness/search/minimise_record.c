@@ -42,7 +42,7 @@ minimiser_fair_options(const struct minimiser *m)
 
 	if (!failure_has(m->attempts.wanted, "availability"))
 		options.test.check.availability = AVAILABILITY_ANY;
-	if (!failure_has(m->attempts.wanted, "liveness"))
+	if (!failure_is_stall(m->attempts.wanted))
 		drop_liveness(&options.test, true);
 	return options;
 }
@@ -96,7 +96,7 @@ minimiser_make_fair(struct minimiser *m)
 
 	if (!failure_has(failure, "availability"))
 		test->check.availability = AVAILABILITY_ANY;
-	if (liveness && !failure_has(failure, "liveness") && leave_liveness_out(m, finals))
+	if (liveness && !failure_is_stall(failure) && leave_liveness_out(m, finals))
 		return true;
 	return (liveness || finals) && (minimiser_take(m, parts_continuing(&m->now.parts, true, finals)) ||
 					   minimiser_take(m, parts_continuing(&m->now.parts, false, finals)));

@@ -33,7 +33,7 @@ make_allowed(void *arg, size_t number, struct parts *parts)
 	if (!s->make(s->arg, number, parts))
 		return false;
 	/* The attempts that one run needed to show a stall would be too few, or the wrong ones, for any other run. */
-	if (!(failure_has(s->m->attempts.wanted, "liveness") && parts_list_probes(parts)) &&
+	if (!(failure_is_stall(s->m->attempts.wanted) && parts_list_probes(parts)) &&
 	    workload_refusal(parts->arena, &parts->options.test) == NULL)
 		return true;
 	parts_free(parts);
