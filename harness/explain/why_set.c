@@ -173,37 +173,6 @@ was_killed(const struct quest *q, const char *node, int64_t since)
 	return evidence_kill(q->evidence, node, since, q->answer->sent_ns) != NULL;
 }
 
-/* A later message like those that carried it, from a node that had got it from a peer to one that never got it. */
-static const struct trace_message *
-unused_link(const struct quest *q)
-{
-	for (size_t i = 0; q->carried_count > 0 && i < q->trace->message_count; i++) {
-		const struct trace_message *m = &q->trace->messages[i];
-
-		if (trace_is_inside(q->trace, m) && m->src != q->told->dest && !knew(q, m->dest) &&
-		    carriers_learned(q->carriers, q->element, m->src) < m->sent && m->sent < q->end &&
-		    strcmp(m->type, q->carried[0]->type) == 0)
-			return m;
-	}
-	return NULL;
-}
-
-static void
-tell_unused_link(struct quest *q, const struct trace_message *other)
-{
-	const char *from = trace_name(q->trace, other->src), *to = trace_name(q->trace, other->dest);
-	const struct trace_message *got = tell_received(q, other->src);
-
-	story_sent(q->story, other, "%s sent %s to %s, but it never sent %s there.", from,
-	    story_body(q->story->arena, other, NULL), to, q->name);
-	if (got != NULL)
-		story_printf(q->story, hint,
-		    "%s sends other values to %s, but not %s, which it got from %s. Check whether a node passes a "
-		    "value "
-		    "on to all its peers, wherever it came from.",
-		    from, to, q->name, trace_name(q->trace, got->src));
-}
-
 /* It never left those who know it. */
 static void
 tell_unsent(struct quest *q)
@@ -211,7 +180,6 @@ tell_unsent(struct quest *q)
 	struct story *story = q->story;
 	size_t count;
 	const char *names = knowing(q, &count), *reader = trace_name(q->trace, q->reader);
-	const struct trace_message *other = unused_link(q);
 	int end = dead_end(q);
 
 	story->culprit = trace_name(q->trace, q->told->dest);
@@ -238,8 +206,6 @@ tell_unsent(struct quest *q)
 		    "%s did not forward what it got from %s. If nodes send only to their neighbours, each must pass "
 		    "every new value on, wherever it came from.",
 		    trace_name(q->trace, end), story->culprit);
-	else if (other != NULL)
-		tell_unused_link(q, other);
 	else
 		story_printf(story, hint, "No node even tried to send %s to %s. Check which nodes each one sends to.",
 		    q->name, reader);

@@ -13,6 +13,7 @@ MISTAKE = sys.argv[1]
 me, neighbours = "", []
 waiting = {}  # by msg_id: the handler that waits, and its request
 values, store, logs = [], {}, {}
+unacknowledged = set()
 blocked = False
 
 
@@ -22,10 +23,29 @@ def tell(dests, **body):
             turns.send(me, dest, body)
 
 
+def deliver(node, value):
+    yield node, {"type": "news", "message": value}
+    if MISTAKE == "trips-on-reply":
+        raise ValueError("bad request")
+    if MISTAKE != "ignores-acks":
+        unacknowledged.discard((node, value))
+
+
+def resend():
+    for node, value in sorted(unacknowledged):
+        if MISTAKE == "never-acks":
+            tell([node], type="news", message=value)
+        else:
+            resume(deliver(node, value), {"body": {}}, None)
+    turns.after(10, resend)
+
+
 def broadcast(body):
     global blocked
     if body["type"] == "topology":
         neighbours.extend(body["topology"][me])
+        if MISTAKE in ("resends", "ignores-acks", "never-acks", "trips-on-reply"):
+            resend()
     elif body["type"] == "read":
         if MISTAKE == "final-read-hangs" and turns.now > 5000:
             yield "nobody", None
@@ -34,8 +54,12 @@ def broadcast(body):
         return {"Messages" if MISTAKE == "capital" else "messages": values}
     elif body["message"] not in values:
         values.append(body["message"])
+        if body["type"] == "broadcast":
+            unacknowledged.update((node, body["message"]) for node in neighbours)
         if MISTAKE == "never-relays" and body["type"] == "broadcast":
             tell(neighbours, type="news", message=body["message"])
+        if MISTAKE == "skips-one" and body["type"] == "broadcast":
+            tell(neighbours[1:], type="news", message=body["message"])
         if MISTAKE == "sends-once":
             tell(neighbours, type="news", message=body["message"])
         if MISTAKE == "waits-for-peers" and body["type"] == "broadcast":
@@ -51,7 +75,19 @@ def broadcast(body):
     return {}
 
 
+def counter_that_overwrites(body):
+    """Each node tells the other its total, which replaces that node's own."""
+    if body["type"] == "add":
+        store["sum"] = store.get("sum", 0) + body["delta"]
+        tell(["n0", "n1"], type="merge", total=store["sum"])
+    elif body["type"] == "merge":
+        store["sum"] = body["total"]
+    return {"value": store.get("sum", 0)} if body["type"] == "read" else {}
+
+
 def g_counter(body):
+    if MISTAKE == "overwrites":
+        return counter_that_overwrites(body)
     service = "seq-kv" if MISTAKE == "trusts-seq-kv" else "lin-kv"
     total = (yield service, {"type": "read", "key": "sum"}).get("value", 0)
     if body["type"] == "read":
@@ -67,7 +103,28 @@ def g_counter(body):
             total = (yield service, {"type": "read", "key": "sum"}).get("value", 0)
 
 
+def shared_log(key):
+    return (yield "lin-kv", {"type": "read", "key": "log " + key}).get("value", [])
+
+
+def kafka_that_reads_again(body):
+    """After its cas it reads the log once more, to learn the offset."""
+    if body["type"] == "poll":
+        found = {}
+        for key, start in body["offsets"].items():
+            found[key] = list(enumerate((yield from shared_log(key))))[start:]
+        return {"msgs": found}
+    while True:
+        log = yield from shared_log(body["key"])
+        answer = yield "lin-kv", {"type": "cas", "key": "log " + body["key"], "from": log, "to": [*log, body["msg"]],
+                                  "create_if_not_exists": True}
+        if answer["type"] == "cas_ok":
+            return {"offset": len((yield from shared_log(body["key"]))) - 1}
+
+
 def kafka(body):
+    if MISTAKE == "reads-again" and body["type"] in ("send", "poll"):
+        return (yield from kafka_that_reads_again(body))
     if body["type"] == "send":
         log = logs.setdefault(body["key"], [])
         log.append([len(log), body["msg"]])
@@ -96,7 +153,12 @@ def txn_rw_register(body):
 
 
 def lin_kv(body):
-    """It is right."""
+    """It is right, but for the one mistake."""
+    if MISTAKE == "shows-pending":
+        if body["type"] == "write":
+            store[body["key"]] = body["value"]
+            yield "nobody", None
+        return {"value": store.get(body["key"])}
     return (yield "lin-kv", body)
 
 

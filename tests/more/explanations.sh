@@ -20,12 +20,13 @@ has() {
 	done
 }
 
-# explains WORKLOAD MISTAKE FLAGS TEXT...: the run must be invalid, and its report as has() says.
+# explains WORKLOAD MISTAKE FLAGS TEXT...: the run must be invalid, or end with $status, and its report must be as
+# has() says.
 explains() {
 	workload=$1 mistake=$2 flags=$3
 	shift 3
 	# shellcheck disable=SC2086 # flags that are words
-	expect 1 "$eddy" sim -w "$workload" --seed 1 --node-count 1 --rate 20 --time-limit 2 --minimise-budget 0 $flags \
+	expect "${status:-1}" "$eddy" sim -w "$workload" --seed 1 --node-count 1 --rate 20 --time-limit 2 --minimise-budget 0 $flags \
 		--cooperative --turn-limit 600 --bin tests/causes/usual.py -- "$mistake" "$workload" >"$scratch/report" 2>&1 ||
 		: >"$scratch/report"
 	check "$workload, $mistake: $1" has "$@"
@@ -73,10 +74,37 @@ explains g-counter same-cas-again "$contended" 'Message storm' 'got error 22 aga
 explains g-counter drops-error "$contended" 'the last call of n1 (cas) with error 22' 'does not handle error 22'
 explains g-counter never-creates '--latency 20' 'got error 20 again and again' create_if_not_exists '!too many round trips'
 explains broadcast holds-lock '--node-count 2 --concurrency 2n --rate 100 --latency 20 --liveness 5 --seed 2' \
-	'A node is stuck without any fault' 'which received it but did not reply' '!recover'
+	'A node is stuck without any fault' 'which received it but never replied' 'n0 and n1 wait for each other' '!recover'
 partitions='--node-count 2 --time-limit 3 --nemesis partition --nemesis-interval 1'
 explains broadcast waits-for-peers "$partitions --availability total" 'but the message was lost (partition)' \
 	'probably waits for a reply from n0'
+
+# ---- too many messages
+
+status=2 flood='--node-count 2 --latency 50 --message-limit 300'
+explains broadcast resends "$flood" 'The run had too many messages' 'sent the same again, 10 ms later' \
+	'sends again before an answer can be there: a round trip takes 100 ms'
+explains broadcast ignores-acks "$flood --latency 1" 'keeps sending after it has got the answer' '!round trip'
+explains broadcast never-acks "$flood" 'did not reply to the first one' 'the receiver must send one'
+status=0
+explains broadcast resends "$flood --message-limit 100000" 'Valid: ' '!too many'
+status=255
+explains broadcast trips-on-reply '--node-count 2' 'is the first one that it got'
+status=1
+
+# ---- what else happened
+
+explains kafka reads-again '--node-count 2 --concurrency 4n --rate 200 --key-count 1 --time-limit 1 --latency 5' \
+	'-> lin-kv {"type":"cas","key":"log '
+cat >"$scratch/pending" <<EOF
+format 2
+run -w lin-kv --node-count 2 --concurrency 4 --cooperative --turn-limit 600 --bin tests/causes/usual.py -- shows-pending lin-kv
+op 0 0 write [0 7]
+op 0.1 2 read [0 nil]
+op 0.2 3 read [0 nil]
+EOF
+"$eddy" sim --replay "$scratch/pending" >"$scratch/report" 2>&1
+check 'a write that only a read has shown' has 'write [0,7]' 'The write was never acknowledged'
 
 # ---- hints
 
@@ -86,6 +114,7 @@ explains broadcast alone '--node-count 2' 'No node sent any message to another n
 explains g-counter ignores-failed-cas '--node-count 3 --rate 100 --time-limit 1 --latency 10' \
 	'with add_ok all the same' 'ignores that its cas failed'
 explains g-counter trusts-seq-kv '--node-count 5 --rate 50 --time-limit 1 --seed 2' 'trusts a read of seq-kv' '!cas failed'
+explains g-counter overwrites '--node-count 2 --rate 100 --time-limit 1 --latency 20' 'how it merges what it gets'
 explains kafka alone '--node-count 2 --rate 50' 'both have offset 0' 'assigns offsets on its own'
-explains unique-ids counter '--node-count 2' 'n0 and n1 each gave it out' "Make the node's name a part of it"
+explains unique-ids counter '--node-count 2' 'n0 and n1 each gave it out' 'they probably make the same sequence'
 finish

@@ -52,14 +52,21 @@ check 'the results of other challenges stay' test -s eddy-results/glomers/3b-tes
 check 'a value read twice is only a warning' says 0 'PASSED, but .* more than once' in_python 3a twice
 check 'and so is a stray reply' says 0 'PASSED, but n0 sent read_ok' in_python 3a strays
 check 'time-outs count as waits' says 0 'longest wait of a client, ms +5000' in_python 3a drops
+check 'and the first one is explained' says 0 '^The first time-out without a fault: n0 did not answer a broadcast' \
+	in_python 3a drops
 check 'claims do not count' in_python 3a claims
 check 'text on stdout silences the node' says 1 '^n0 printed .* stdout is for messages only' in_python 3a prints
 check 'a search does not change the mark' says 0 '^Challenge 3a is passed, but a further test' in_python 3a twice 1000
 check 'a wrong echo fails' says 1 '^Challenge 1 \(echo\): FAILED$' glomers --stage 1 --bin "$nodes/../broken/echo-wrong" --junit junit.xml
 check 'also for JUnit' grep -q '<failure' junit.xml
 check 'a crash at work is final' says 1 '^Replay .* sim -w echo' glomers --stage 1 --bin "$nodes/../broken/echo-crashes"
-check 'a bound decides' says 1 'misses a bound. Median latency .* is not < 400' \
-	glomers --stage 3d --bin "$nodes/broadcast" -- --batch-ms 1100 --collect-ms 500
+glomers --stage 3d --bin "$nodes/broadcast" -- --batch-ms 1100 --collect-ms 500 >slow
+check 'a bound decides' test $? -eq 1
+check 'and is named' grep -e 'misses a bound. Median latency .* is not < 400' slow
+check 'with the way of the slowest value' grep -e '^The slowest value, [0-9]*, took [0-9] hops to reach' slow
+check 'and where it waited' grep -e '^Hint: A value waits at each hop' slow
+check 'too many messages get their reason' says 1 '^Hint: Retries are not the problem' \
+	glomers --stage 3e --bin "$nodes/broadcast-flood"
 check 'a secret gives another seed' says 0 ' --seed [0-9]{2}' glomers -v --stage 1 --seeds secret --bin "$nodes/echo"
 
 # The tracer passes on only some variables of the environment.
@@ -105,6 +112,8 @@ echo inspect >>one-write
 check 'unless it says so' says 1 'unreplicated-write' "$eddy" sim --replay one-write --minimise-budget 0
 printf '%s\n' 'fault 0.2 start kill - {"n1" []}' 'fault 0.3 stop kill' >>one-write
 check 'a kill excuses a missing write' "$eddy" sim --replay one-write
+check 'a run without faults names the lag as untried' says 0 '^Not tried: a request to a service .* --nemesis lag' \
+	simulate log.py skips -w kafka --time-limit 1 --rate 50
 check 'a poll may stop at a gap' in_log stops
 check 'but not read on' says 1 'which was taken but not yet written' in_log skips
 

@@ -80,10 +80,32 @@ once='-w broadcast --node broken:broadcast-once --node-count 3 --time-limit 5 --
 	check 'the report is whole' in_full
 }
 
-# Every broken node of the cases fits on a screen.
 cd "$scratch" || exit 1
 export NO_COLOR=1
 columns=110
+
+# eddy knows nothing of votes. They are shown because they are rare.
+mkdir -p raft/tests/search && cp "$root"/tests/search/raft.py "$root"/tests/search/turns.py raft/tests/search &&
+	patch -s -d raft -p1 -i "$root/tests/search/raft/vote-not-stored.patch"
+cat >two-votes <<'EOF'
+format 2
+run -w lin-kv --bin raft/tests/search/raft.py --turn-limit 600 --cooperative --seed 76 --node-count 3 --concurrency 6 --time-limit 3 --recovery 1 --latency 1 --clients unique,chase,crowd,bursts,audit --nemesis partition,kill --partitions majorities-ring,flaky --adversary restart --nemesis-interval 0.5 --strict --key-count 1 --max-writes-per-key 4 --message-budget 5000
+end 0.722721802
+op 0.705122029 1 write [1 1]
+conclude
+fault 0.383409506 start drop triggered {"n0" #{}, "n1" #{"n0"}, "n2" #{}}
+fault 0.383409506 start partition triggered {"n0" #{"n1"}, "n1" #{"n0"}, "n2" #{}}
+fault 0.384409506 start kill triggered {"n2" []}
+fault 0.384409508 stop kill
+EOF
+check 'a Raft that forgets its vote' one_screen 1 sim --replay two-votes
+check 'shows both votes' test "$(grep -c 'n2 -> n[01]  vote {term: 1, granted: true}' shown)" -eq 2
+check 'and no request that was passed on' expect 1 has forward
+check 'a broadcast takes one row' says 1 ' s  n[0-9] -> n[0-9], n[0-9]' on_terminal sim -w broadcast --node-count 5 \
+	--topology total --time-limit 1 --rate 1 --minimise-budget 0 --cooperative --turn-limit 600 --bin "$root/tests/causes/usual.py" \
+	-- skips-one broadcast
+
+# Every broken node of the cases fits on a screen.
 (cd "$root" && "$eddy" cases --list) | awk '$2 ~ /^broken:/ && $3 == "invalid" && !seen[$2]++ {
 	printf "%s %s", $1, $2
 	for (i = 4; $i ~ /^--./; i++) {

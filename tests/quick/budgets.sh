@@ -27,6 +27,7 @@ check 'the summary says so' has_line "$scratch/summary" '"runs": 0, .*"failures"
 check 'messages hold in the recovery' says 2 \
 	'^Unknown: the limit of 100000 messages .* in the recovery phase at [0-9.]* s of simulated time' \
 	-w members --node members-heartbeat --message-budget 100 --recovery 80000
+check 'a limit of your own' says 2 '^Unknown: the limit of 500 messages .* in the main phase' $endless --message-limit 500
 check 'and a sweep with such a run is not valid' says 2 ': unknown, since ' \
 	-w members --node members-heartbeat --message-budget 100 --recovery 80000 --seeds 1..1
 
