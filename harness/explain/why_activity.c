@@ -442,6 +442,17 @@ tell_silence(const struct activity *a, const struct trace_message *last)
 		    a->name, story_article(story->arena, a->request->type));
 }
 
+/* A partition keeps no node from reacting to a reply that has arrived. Other faults may. */
+static bool
+has_only_partitions(const struct history *history)
+{
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++)
+		if (!op_is_client(op) && strncmp(op->f, "stop", strlen("stop")) != 0 &&
+		    strstr(op->f, "partition") == NULL)
+			return false;
+	return true;
+}
+
 /* The node's last call did not go unanswered. `is_last` says that the node sent nothing behind it. */
 static void
 tell_last_call(const struct activity *a, const struct trace_message *call, bool is_last)
@@ -459,7 +470,7 @@ tell_last_call(const struct activity *a, const struct trace_message *call, bool 
 	}
 	story_ended(story, answer, "%s answered the last call of %s (%s) with %s.", peer, a->name, call->type,
 	    kind_of(a, answer));
-	if (a->faults || story->hint != NULL)
+	if (!has_only_partitions(a->evidence->history) || story->hint != NULL)
 		return;
 	if (code_of(answer) >= 0)
 		story_printf(story, hint, "%s probably does not handle %s, and so never answers the client.", a->name,

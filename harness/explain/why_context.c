@@ -47,7 +47,7 @@ add_ops(struct story *story, const struct evidence *evidence)
 
 /* Adds all messages between servers that repeat no earlier one, if there is room. Returns whether there was. */
 static bool
-add_news(struct story *story, const struct trace *trace)
+add_news(struct story *story, const struct trace *trace, int64_t until)
 {
 	const struct trace_message *news[STORY_MESSAGES];
 	const size_t room = STORY_MESSAGES - story->message_count;
@@ -57,7 +57,7 @@ add_news(struct story *story, const struct trace *trace)
 		const struct trace_message *request;
 		size_t same = 0;
 
-		if (!trace_is_inside(trace, m))
+		if (!trace_is_inside(trace, m) || m->sent_ns > until)
 			continue;
 		while (same < count && trace_gist(news[same]) != trace_gist(m))
 			same++;
@@ -279,7 +279,8 @@ story_context(struct story *story, const struct evidence *evidence)
 
 	if (ops <= FEW_OPS && story->op_count > 0 && story->numbered == NULL)
 		add_ops(story, evidence);
-	if (add_news(story, trace) || shows_inside(story, trace))
+	if (add_news(story, trace, story->op_count > 0 ? period_of(story, evidence).to : INT64_MAX) ||
+	    shows_inside(story, trace))
 		return;
 	for (size_t i = 0; ops > SMALL_OPS && i < story->op_count; i++)
 		add_calls(story, trace, trace_exchange(trace, evidence->history, story->ops[i]));

@@ -100,6 +100,37 @@ tell_losses(struct story *story, const struct evidence *evidence, const struct o
 		    "in a form that does no harm if it arrives twice.";
 }
 
+/* Says so if nodes gossip, but one has sent nothing since it acknowledged an add that the read may lack. */
+static void
+tell_unshared(struct story *story, const struct evidence *evidence, const struct op *read)
+{
+	const struct trace *trace = evidence->trace;
+	int64_t *spoke_ns = arena_zero(story->arena, (trace->endpoint_count + 1) * sizeof(*spoke_ns));
+
+	if (read->node == NULL || !evidence_sends_to(evidence, ENDPOINT_NODE) || trace->message_count >= trace->limit)
+		return;
+	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++)
+		if (trace_is_inside(trace, m))
+			spoke_ns[m->src] = m->sent_ns;
+	for (const struct op *add = evidence->history->ops; add < read; add++) {
+		const int node = add->node != NULL ? trace_endpoint(trace, add->node) : -1;
+
+		if (node < 0 || add->type != OP_OK || strcmp(add->f, "add") != 0 || add->value->integer == 0 ||
+		    strcmp(add->node, read->node) == 0 || spoke_ns[node] >= evidence_began(evidence, add))
+			continue;
+		story_done(story, add,
+		    "%s acknowledged an add of %s, and never sent a message to another server again.", add->node,
+		    story_value(story->arena, add->value));
+		if (story->hint == NULL && evidence_kill(evidence, add->node, add->time, read->time) == NULL)
+			story_printf(story, hint,
+			    "%s has stopped sending its count. Check that its timer repeats, and that an add leads to "
+			    "a "
+			    "message.",
+			    add->node);
+		return;
+	}
+}
+
 /* ---- the story ------------------------------------------------------------------------------- */
 
 static const char *
@@ -152,6 +183,7 @@ why_counter(struct story *story, const struct evidence *evidence, const struct v
 	else
 		story_ignored_cas(story, evidence, "add_ok");
 	tell_losses(story, evidence, wrong);
+	tell_unshared(story, evidence, wrong);
 	if (story->hint == NULL && !evidence_has_faults(evidence) && evidence_sends_to(evidence, ENDPOINT_NODE) &&
 	    !evidence_sends_to(evidence, ENDPOINT_SERVICE))
 		story->hint = "No message was lost, so check what a node sends, and how it merges what it gets. Keep a "

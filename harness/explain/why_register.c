@@ -113,6 +113,38 @@ explain_unacknowledged(struct story *story, const struct evidence *evidence, con
 	    source->f);
 }
 
+/* A value has appeared although its only writer was refused. `change` may be NULL. */
+static void
+explain_refused(struct story *story, const struct evidence *evidence, const struct misfit *misfit,
+    const struct op *failed, const struct op *change)
+{
+	const struct trace_message *refusal = trace_exchange(evidence->trace, evidence->history, failed).reply;
+	const struct value *code = refusal != NULL ? value_get(refusal->body, "code") : NULL;
+
+	story_op(story, failed);
+	story_message(story, refusal);
+	story_done(story, failed, "%s refused%s a %s that would have written %s, and no other operation could have.",
+	    failed->node != NULL ? failed->node : "a node",
+	    code != NULL ? arena_printf(story->arena, " (error %s)", story_value(story->arena, code)) : "", failed->f,
+	    story_value(story->arena, misfit->wanted));
+	if (!op_error_is(failed, "precondition-failed") && !op_error_is(failed, "key-does-not-exist")) {
+		story_printf(story, hint,
+		    "A definite error promises that the operation never takes effect. If the %s may still be applied, "
+		    "answer with error 0 or 13, or not at all.",
+		    failed->f);
+		return;
+	}
+	/* These errors come from a state, so there were two of them. */
+	story_printf(story, hint,
+	    "The %s was probably carried out twice, with different outcomes: by a retry, or on two copies that differ.",
+	    failed->f);
+	if (change != NULL && change->node != NULL && story_involved(story, evidence, change) > 0) {
+		story_op(story, change);
+		story_printf(story, hint, "%s Before that, %s had acknowledged a %s without waiting for a majority.",
+		    story->hint, change->node, change->f);
+	}
+}
+
 /* `writers` and `readers` are what story_involved() has returned for the change and for the misfit. */
 static void
 hint_at_copies(struct story *story, const struct evidence *evidence, const struct misfit *misfit,
@@ -156,16 +188,7 @@ explain(struct story *story, const struct evidence *evidence, const struct misfi
 	story_message(story, answered.reply);
 	story->culprit = misfit->op->node;
 	if (failed != NULL) {
-		story_op(story, failed);
-		story_message(story, trace_exchange(evidence->trace, evidence->history, failed).reply);
-		story_done(story, failed,
-		    "%s refused a %s that would have written %s, and no other operation could have.",
-		    failed->node != NULL ? failed->node : "a node", failed->f,
-		    story_value(story->arena, misfit->wanted));
-		story_printf(story, hint,
-		    "A definite error promises that the operation never takes effect. If the %s may still be applied, "
-		    "answer with error 0 or 13, or not at all.",
-		    failed->f);
+		explain_refused(story, evidence, misfit, failed, change);
 		return;
 	}
 	if (change != NULL) {

@@ -173,6 +173,15 @@ was_killed(const struct quest *q, const char *node, int64_t since)
 	return evidence_kill(q->evidence, node, since, q->answer->sent_ns) != NULL;
 }
 
+static bool
+has_sent_to_itself(const struct quest *q)
+{
+	for (size_t i = 0; i < q->carried_count; i++)
+		if (q->carried[i]->src == q->carried[i]->dest)
+			return true;
+	return false;
+}
+
 /* It never left those who know it. */
 static void
 tell_unsent(struct quest *q)
@@ -196,6 +205,10 @@ tell_unsent(struct quest *q)
 		    "send all that it has after a restart.";
 	else if (!evidence_sends_to(q->evidence, ENDPOINT_NODE) && !evidence_sends_to(q->evidence, ENDPOINT_SERVICE))
 		story->hint = "No node sent any message to another node. A node must pass each new value on.";
+	else if (count <= 1 && has_sent_to_itself(q))
+		story_printf(story, hint,
+		    "%s sent %s only to itself. Check how it picks the receivers, and that each message gets its own.",
+		    story->culprit, q->name);
 	else if (count <= 1)
 		story_printf(story, hint,
 		    "%s never passed %s on. Check which values it leaves out, and whether it clears its queue before "

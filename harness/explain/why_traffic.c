@@ -116,6 +116,47 @@ acknowledgement(const struct trace *trace, const struct trace_message *sent)
 	return NULL;
 }
 
+/* The message of the same type from the same peer that a node had just got when it sent this one, or NULL. */
+static const struct trace_message *
+echoed(const struct trace *trace, const struct trace_message *sent)
+{
+	for (size_t at = sent->sent; at-- > 0 && trace->events[at].time_ns == sent->sent_ns;) {
+		const struct trace_message *m = &trace->messages[trace->events[at].message];
+
+		if (trace->events[at].what == TRACE_RECEIVE && m->dest == sent->src)
+			return m->src == sent->dest && strcmp(m->type, sent->type) == 0 ? m : NULL;
+	}
+	return NULL;
+}
+
+/* Returns whether most messages of the main type only answer one another, and tells it if so. */
+static bool
+tell_ping_pong(struct story *story, const struct traffic *t)
+{
+	const struct trace_message *last = NULL, *cause;
+	size_t count = 0;
+
+	for (const struct trace_message *m = t->trace->messages; m < t->trace->messages + t->trace->message_count; m++)
+		if (trace_is_inside(t->trace, m) && strcmp(m->type, t->main->name) == 0 &&
+		    echoed(t->trace, m) != NULL) {
+			last = m;
+			count++;
+		}
+	if (last == NULL || 3 * count <= 2 * t->main->count)
+		return false;
+	cause = echoed(t->trace, last);
+	story_printf(story, seen, "%s\n%zu %% of the %s messages answer another %s.", story->seen,
+	    100 * count / t->main->count, last->type, last->type);
+	story_message(story, echoed(t->trace, cause));
+	story_message(story, cause);
+	story_message(story, last);
+	story_printf(story, hint,
+	    "Nodes answer each %s with one of their own, so an exchange never ends. Give the answer another type, and "
+	    "do not answer that.",
+	    last->type);
+	return true;
+}
+
 static void
 tell_repeats(struct story *story, const struct traffic *t)
 {
@@ -187,7 +228,7 @@ story_traffic(struct story *story, const struct evidence *evidence)
 	story_printf(story, seen, "Servers sent %zu messages in %s: %s.", t.total,
 	    story_time(story->arena, t.trace->messages[t.trace->message_count - 1].sent_ns),
 	    types_words(story->arena, &t));
-	if (t.first == NULL)
+	if (t.first == NULL || tell_ping_pong(story, &t))
 		return;
 	if (2 * t.repeats < t.main->count) {
 		tell_spread(story, &t);

@@ -38,7 +38,8 @@ is_named_by_error(const struct crash_scene *s, const struct trace_message *m)
 
 /*
  * A process in real time gets messages before it reads them, and Go sleeps a little before it ends with a panic. So
- * the first recent message that the error names is the suspect, or else the last one.
+ * the first recent message that the error names is the suspect, or else the last one, unless an earlier request of that
+ * type has got no reply.
  */
 static const struct trace_message *
 find_suspect(const struct crash_scene *s, int node)
@@ -51,7 +52,9 @@ find_suspect(const struct crash_scene *s, int node)
 	while ((m = received_before(s->trace, node, &place)) != NULL) {
 		if (mishap->at_work && s->trace->events[place].time_ns < mishap->time - recent_ns)
 			break;
-		if (suspect == NULL || is_named_by_error(s, m))
+		if (suspect == NULL || is_named_by_error(s, m) ||
+		    (strcmp(m->type, suspect->type) == 0 && value_get(m->body, "msg_id") != NULL &&
+			value_get(m->body, "in_reply_to") == NULL && trace_reply(s->trace, m) == NULL))
 			suspect = m;
 	}
 	return suspect;

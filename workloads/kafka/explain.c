@@ -325,6 +325,24 @@ count_in_poll(const struct op *op, const struct value *key, const struct value *
 	return count;
 }
 
+/* Says at which offset an operation has the message. */
+static void
+tell_place(struct story *story, const struct evidence *evidence, const struct op *op, const struct value *key,
+    const struct value *message)
+{
+	const struct trace_message *request = trace_exchange(evidence->trace, evidence->history, op).request;
+	const struct value *offset = offset_in(op, key, message),
+			   *from = request != NULL ? start_of(request, key) : NULL;
+
+	story_done(story, op, "%s answered a %s%s with message %s at offset %s.", op->node, op->f,
+	    from != NULL ? arena_printf(story->arena, " from offset %" PRId64, from->integer) : "",
+	    story_value(story->arena, message), story_value(story->arena, offset));
+	if (from != NULL && offset->type == VALUE_INT && offset->integer < from->integer)
+		story->hint =
+		    "The poll returned a lower offset than it was asked to begin at. It probably numbers the part "
+		    "of the log that it returns, not the whole log.";
+}
+
 /* A message at several offsets is in one log twice, or at different places in the logs of two nodes. */
 static void
 explain_duplicate(
@@ -351,14 +369,16 @@ explain_duplicate(
 	if (other == NULL)
 		return;
 	show_exchange(story, evidence, other);
-	story_done(story, first, "%s answered a %s with message %s at offset %s.", first->node, first->f, name,
-	    story_value(story->arena, offset_in(first, key, message)));
-	story_done(story, other, "%s answered a %s with message %s at offset %s.", other->node, other->f, name,
-	    story_value(story->arena, offset_in(other, key, message)));
-	if (strcmp(first->node, other->node) != 0)
+	tell_place(story, evidence, first, key, message);
+	tell_place(story, evidence, other, key, message);
+	if (story->hint == NULL && strcmp(first->node, other->node) != 0)
 		story->hint =
 		    "Each node probably appends in the order in which messages reach it, or appends one twice. "
 		    "A message needs one offset, assigned in one place.";
+	else if (story->hint == NULL && is_send(first))
+		story->hint =
+		    "A poll must return a message at the offset that its send_ok has named. Check that both count "
+		    "alike, and that the offset of a send cannot change before the reply.";
 }
 
 /* A node that went back in the log, from the first of two messages to the second: in a poll, or in numbering them. */

@@ -50,15 +50,16 @@ tell_nodes(struct story *story, const struct evidence *evidence, const struct op
 		return;
 	}
 	story_printf(story, seen, "%s gave it out twice, %s apart.", again->node,
-	    story_duration(story->arena, again->time - first->time));
+	    (again->time - first->time < S_NS ? story_duration : story_time)(story->arena, again->time - first->time));
 	if (evidence_kill(evidence, again->node, evidence_began(evidence, first), again->time) != NULL)
 		story_printf(story, hint,
 		    "%s was restarted in between, and probably lost its count. An id must also differ from those of "
 		    "earlier incarnations.",
 		    again->node);
 	else if (alone && !evidence_has_faults(evidence))
-		story->hint = "The id probably comes from a clock that ticks too slowly, from the client's msg_id, or "
-			      "from a counter that concurrent handlers update without a lock.";
+		story->hint =
+		    "The id probably comes from a clock that ticks too slowly, from the client's msg_id, "
+		    "from a counter that concurrent handlers update without a lock, or from a number that overflows.";
 }
 
 static bool
