@@ -43,6 +43,29 @@ story_order_ops(struct story *story)
 }
 
 void
+story_begin_examples(struct story *story)
+{
+	struct story *before = arena_alloc(story->arena, sizeof(*before));
+
+	story_order_ops(story);
+	*before = *story;
+	story->before_examples = before;
+}
+
+struct story
+story_without_examples(const struct story *story)
+{
+	const struct story *before = story->before_examples != NULL ? story->before_examples : story;
+	struct story bare = *story;
+
+	memcpy(bare.ops, before->ops, sizeof(bare.ops));
+	bare.op_count = before->op_count;
+	memcpy(bare.messages, before->messages, sizeof(bare.messages));
+	bare.message_count = before->message_count;
+	return bare;
+}
+
+void
 story_message(struct story *story, const struct trace_message *message)
 {
 	size_t at = story->message_count;

@@ -39,6 +39,7 @@ struct story {
 		size_t place; /* of that event in the trace; TRACE_NEVER: it has none */
 	} facts[STORY_FACTS]; /* the sentences of `observed`, by time */
 	size_t fact_count;
+	const struct story *before_examples; /* see story_begin_examples(); NULL: it was not called */
 };
 
 /* Each sets a text. */
@@ -47,6 +48,10 @@ struct story {
 /* Both ignore NULL, what the story has already, and what is beyond its limits: add the most important ones first. */
 void story_op(struct story *, const struct op *);
 void story_message(struct story *, const struct trace_message *);
+
+/* Says that further operations and messages are only examples of what else happened. A picture shows that anyway. */
+void story_begin_examples(struct story *);
+struct story story_without_examples(const struct story *);
 
 /* Puts the operations into the order of the history, unless the texts call them by number. */
 void story_order_ops(struct story *);

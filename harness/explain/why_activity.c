@@ -472,7 +472,8 @@ tell_last_call(const struct activity *a, const struct trace_message *call, bool 
 	    kind_of(a, answer));
 	if (!has_only_partitions(a->evidence->history) || story->hint != NULL)
 		return;
-	if (code_of(answer) >= 0)
+	/* A node that only mishandles an error would have made a call for the next request. */
+	if (code_of(answer) >= 0 && !(is_last && call->sent < a->request->ended))
 		story_printf(story, hint, "%s probably does not handle %s, and so never answers the client.", a->name,
 		    kind_of(a, answer));
 	else if (is_last)

@@ -9,13 +9,14 @@
 
 #include "why_internal.h"
 
-#define FEW_OPS    6  /* before the final ones; so many are all shown */
-#define SMALL_OPS  16 /* in a run with more, most messages are about other operations */
-#define KINDS_MAX  64 /* further kinds of messages are left out */
-#define EXAMPLES   6
-#define RARE_SHARE 6 /* a type is rare if no more than one in so many messages between servers has it */
-#define RARE_TOLD  10
-#define CALLS_TOLD 12 /* messages, for one operation */
+#define FEW_OPS     6  /* before the final ones; so many are all shown */
+#define SMALL_OPS   16 /* in a run with more, most messages are about other operations */
+#define KINDS_MAX   64 /* further kinds of messages are left out */
+#define EXAMPLES    6
+#define RARE_SHARE  6  /* a type is rare if no more than one in so many messages between servers has it, ... */
+#define RARER_SHARE 30 /* ... or in so many, if the run is not small */
+#define RARE_TOLD   10
+#define CALLS_TOLD  12 /* messages, for one operation */
 
 static bool
 is_ordinary(const struct op *op)
@@ -169,7 +170,7 @@ take_census(struct census *c, const struct trace *trace)
 
 /* Adds the last messages of rare types, since those change a cluster: votes, for instance. Returns how many. */
 static size_t
-add_rare(struct story *story, struct period p, const struct census *census)
+add_rare(struct story *story, struct period p, const struct census *census, size_t share)
 {
 	size_t count = 0;
 
@@ -177,8 +178,7 @@ add_rare(struct story *story, struct period p, const struct census *census)
 	for (size_t i = p.trace->message_count; i-- > 0 && count < RARE_TOLD;) {
 		const struct trace_message *m = &p.trace->messages[i];
 
-		if (is_within(&p, m) && count_of(census, m->type) * RARE_SHARE <= census->total &&
-		    !is_relayed(p.trace, m)) {
+		if (is_within(&p, m) && count_of(census, m->type) * share <= census->total && !is_relayed(p.trace, m)) {
 			story_message(story, m);
 			count++;
 		}
@@ -275,18 +275,21 @@ story_context(struct story *story, const struct evidence *evidence)
 {
 	const size_t ops = count_ops(evidence->history);
 	const struct trace *trace = evidence->trace;
+	const bool has_all = add_news(story, trace, story->op_count > 0 ? period_of(story, evidence).to : INT64_MAX);
 	struct census census = {0};
 
+	story_begin_examples(story);
 	if (ops <= FEW_OPS && story->op_count > 0 && story->numbered == NULL)
 		add_ops(story, evidence);
-	if (add_news(story, trace, story->op_count > 0 ? period_of(story, evidence).to : INT64_MAX) ||
-	    shows_inside(story, trace))
+	if (has_all || shows_inside(story, trace))
 		return;
 	for (size_t i = 0; ops > SMALL_OPS && i < story->op_count; i++)
 		add_calls(story, trace, trace_exchange(trace, evidence->history, story->ops[i]));
 	if (shows_inside(story, trace))
 		return;
 	take_census(&census, trace);
-	if (add_rare(story, period_of(story, evidence), &census) == 0 && ops <= SMALL_OPS)
+	if (ops > SMALL_OPS)
+		add_rare(story, period_of(story, evidence), &census, RARER_SHARE);
+	else if (add_rare(story, period_of(story, evidence), &census, RARE_SHARE) == 0)
 		add_examples(story, period_of(story, evidence), &census);
 }

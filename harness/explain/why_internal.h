@@ -33,7 +33,7 @@ void story_activity(struct story *, const struct evidence *, struct exchange, in
 
 /* ---- why_context.c ---- */
 
-/* Adds further operations and messages of a small run, as far as the story has room for them. */
+/* Adds further operations and messages, as far as the story has room for them. */
 void story_context(struct story *, const struct evidence *);
 
 /* ---- why_traffic.c ---- */

@@ -42,6 +42,7 @@ run_again(const struct test_options *options, uint64_t hash)
 static FILE *
 open_messages(const struct run *run, const struct test_options *options)
 {
+	const bool met_given_limit = run->cut == CUT_MESSAGES && options->schedule.message_limit > 0;
 	struct buffer path = {0};
 	FILE *file;
 
@@ -51,7 +52,7 @@ open_messages(const struct run *run, const struct test_options *options)
 		return NULL;
 	if (run->store_path.length == 0)
 		return server_is_simulated(&options->cluster.node) && run->net.all.sent <= TRACE_MESSAGES_MAX &&
-			       run->cut == CUT_NONE && run->storm == NULL
+			       (run->cut == CUT_NONE || met_given_limit) && run->storm == NULL
 			   ? run_again(options, run->hash)
 			   : NULL;
 	buffer_printf(&path, "%.*s/messages.jsonl", (int)run->store_path.length, run->store_path.bytes);

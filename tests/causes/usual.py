@@ -52,6 +52,8 @@ def broadcast(body):
         if MISTAKE == "strings":
             return {"messages": [str(value) for value in values]}
         return {"Messages" if MISTAKE == "capital" else "messages": values}
+    elif MISTAKE == "answers-in-kind" and body["type"] == "news":
+        tell(neighbours, type="news", message=turns.now)
     elif body["message"] not in values:
         values.append(body["message"])
         if body["type"] == "broadcast":
@@ -60,7 +62,9 @@ def broadcast(body):
             tell(neighbours, type="news", message=body["message"])
         if MISTAKE == "skips-one" and body["type"] == "broadcast":
             tell(neighbours[1:], type="news", message=body["message"])
-        if MISTAKE == "sends-once":
+        if MISTAKE == "sends-to-itself":
+            turns.send(me, me, {"type": "news", "message": body["message"]})
+        if MISTAKE in ("sends-once", "answers-in-kind"):
             tell(neighbours, type="news", message=body["message"])
         if MISTAKE == "waits-for-peers" and body["type"] == "broadcast":
             for node in neighbours:
@@ -79,17 +83,22 @@ def counter_that_overwrites(body):
     """Each node tells the other its total, which replaces that node's own."""
     if body["type"] == "add":
         store["sum"] = store.get("sum", 0) + body["delta"]
-        tell(["n0", "n1"], type="merge", total=store["sum"])
+        if MISTAKE == "overwrites" or turns.now < 500:
+            tell(["n0", "n1"], type="merge", total=store["sum"])
     elif body["type"] == "merge":
         store["sum"] = body["total"]
     return {"value": store.get("sum", 0)} if body["type"] == "read" else {}
 
 
 def g_counter(body):
-    if MISTAKE == "overwrites":
+    global blocked
+    if MISTAKE in ("overwrites", "gossips-once"):
         return counter_that_overwrites(body)
     service = "seq-kv" if MISTAKE == "trusts-seq-kv" else "lin-kv"
     total = (yield service, {"type": "read", "key": "sum"}).get("value", 0)
+    if MISTAKE == "never-hears":
+        blocked = True
+        yield "nobody", None
     if body["type"] == "read":
         return {"value": total}
     while True:
@@ -131,6 +140,8 @@ def kafka(body):
         return {"offset": len(log) - 1}
     if body["type"] == "poll":
         found = {key: logs.get(key, [])[start + (MISTAKE == "polls-late"):] for key, start in body["offsets"].items()}
+        if MISTAKE == "renumbers":
+            found = {key: list(enumerate(message for _, message in log)) for key, log in found.items()}
         if MISTAKE == "slow-polls":
             for key in found:
                 for offset, _ in found[key]:
@@ -153,7 +164,9 @@ def txn_rw_register(body):
 
 
 def lin_kv(body):
-    """It is right, but for the one mistake."""
+    """Without a mistake it is right."""
+    if MISTAKE == "cas-twice" and body["type"] == "cas":
+        yield "lin-kv", body
     if MISTAKE == "shows-pending":
         if body["type"] == "write":
             store[body["key"]] = body["value"]

@@ -20,13 +20,13 @@ has() {
 	done
 }
 
-# explains WORKLOAD MISTAKE FLAGS TEXT...: the run must be invalid, or end with $status, and its report must be as
+# explains WORKLOAD MISTAKE FLAGS TEXT...: the run must be invalid, or end with $wanted, and its report must be as
 # has() says.
 explains() {
 	workload=$1 mistake=$2 flags=$3
 	shift 3
 	# shellcheck disable=SC2086 # flags that are words
-	expect "${status:-1}" "$eddy" sim -w "$workload" --seed 1 --node-count 1 --rate 20 --time-limit 2 --minimise-budget 0 $flags \
+	expect "${wanted:-1}" "$eddy" sim -w "$workload" --seed 1 --node-count 1 --rate 20 --time-limit 2 --minimise-budget 0 $flags \
 		--cooperative --turn-limit 600 --bin tests/causes/usual.py -- "$mistake" "$workload" >"$scratch/report" 2>&1 ||
 		: >"$scratch/report"
 	check "$workload, $mistake: $1" has "$@"
@@ -53,7 +53,7 @@ for strictness in '' --as-maelstrom; do
 done
 explains txn-rw-register string-keys '' 'returned ["w","9",1] for ["w",9,1]' 'must keep their JSON type'
 explains txn-rw-register unfilled-reads '' 'No read in the whole run returned a value'
-explains broadcast capital '' 'the key "Messages" is not allowed promised' 'needs a json tag'
+explains broadcast capital '' 'the key "Messages" is not allowed, and "messages" is missing' 'needs a json tag'
 explains broadcast returns-request '' 'answered {"type":"broadcast_ok","message":0,' "sends the request's body back"
 explains broadcast strings '' '"0" was never written promised' '!was acknowledged'
 
@@ -81,30 +81,40 @@ explains broadcast waits-for-peers "$partitions --availability total" 'but the m
 
 # ---- too many messages
 
-status=2 flood='--node-count 2 --latency 50 --message-limit 300'
+wanted=2 flood='--node-count 2 --latency 50 --message-limit 300'
 explains broadcast resends "$flood" 'The run had too many messages' 'sent the same again, 10 ms later' \
 	'sends again before an answer can be there: a round trip takes 100 ms'
 explains broadcast ignores-acks "$flood --latency 1" 'keeps sending after it has got the answer' '!round trip'
 explains broadcast never-acks "$flood" 'did not reply to the first one' 'the receiver must send one'
-status=0
+explains broadcast answers-in-kind "$flood" '% of the news messages answer another news' 'Give the answer another type'
+wanted=0
 explains broadcast resends "$flood --message-limit 100000" 'Valid: ' '!too many'
-status=255
+wanted=255
 explains broadcast trips-on-reply '--node-count 2' 'is the first one that it got'
-status=1
+wanted=1
 
 # ---- what else happened
 
-explains kafka reads-again '--node-count 2 --concurrency 4n --rate 200 --key-count 1 --time-limit 1 --latency 5' \
-	'-> lin-kv {"type":"cas","key":"log '
+explains kafka reads-again '--node-count 2 --concurrency 4n --rate 200 --key-count 1 --time-limit 1 --latency 5 --latency-dist exponential' \
+	'-> lin-kv {"type":"cas","key":"log ' 'the offset that its send_ok has named'
 cat >"$scratch/pending" <<EOF
 format 2
-run -w lin-kv --node-count 2 --concurrency 4 --cooperative --turn-limit 600 --bin tests/causes/usual.py -- shows-pending lin-kv
+run -w lin-kv --node-count 2 --concurrency 4 --strict --cooperative --turn-limit 600 --bin tests/causes/usual.py -- shows-pending lin-kv
 op 0 0 write [0 7]
 op 0.1 2 read [0 nil]
 op 0.2 3 read [0 nil]
 EOF
 "$eddy" sim --replay "$scratch/pending" >"$scratch/report" 2>&1
 check 'a write that only a read has shown' has 'write [0,7]' 'The write was never acknowledged'
+cat >"$scratch/twice" <<EOF
+format 2
+run -w lin-kv --node-count 2 --concurrency 4 --cooperative --turn-limit 600 --bin tests/causes/usual.py -- cas-twice lin-kv
+op 0 0 write [0 1]
+op 0.1 0 cas [0 [1 2]]
+op 0.2 1 read [0 nil]
+EOF
+"$eddy" sim --replay "$scratch/twice" >"$scratch/report" 2>&1
+check 'a refused cas that took effect' has 'refused (error 22) a cas' 'carried out twice' '!answer with error 0'
 
 # ---- hints
 
@@ -115,6 +125,10 @@ explains g-counter ignores-failed-cas '--node-count 3 --rate 100 --time-limit 1 
 	'with add_ok all the same' 'ignores that its cas failed'
 explains g-counter trusts-seq-kv '--node-count 5 --rate 50 --time-limit 1 --seed 2' 'trusts a read of seq-kv' '!cas failed'
 explains g-counter overwrites '--node-count 2 --rate 100 --time-limit 1 --latency 20' 'how it merges what it gets'
+explains g-counter gossips-once '--node-count 2' 'never sent a message to another server again' 'its timer repeats'
+explains g-counter never-hears "$partitions --time-limit 1" 'probably never processed it'
+explains broadcast sends-to-itself '--node-count 2' 'only to itself'
+explains kafka renumbers '--rate 100 --key-count 1' 'answered a poll from offset' 'numbers the part of the log'
 explains kafka alone '--node-count 2 --rate 50' 'both have offset 0' 'assigns offsets on its own'
 explains unique-ids counter '--node-count 2' 'n0 and n1 each gave it out' 'they probably make the same sequence'
 finish

@@ -52,8 +52,8 @@ check 'the results of other challenges stay' test -s eddy-results/glomers/3b-tes
 check 'a value read twice is only a warning' says 0 'PASSED, but .* more than once' in_python 3a twice
 check 'and so is a stray reply' says 0 'PASSED, but n0 sent read_ok' in_python 3a strays
 check 'time-outs count as waits' says 0 'longest wait of a client, ms +5000' in_python 3a drops
-check 'and the first one is explained' says 0 '^The first time-out without a fault: n0 did not answer a broadcast' \
-	in_python 3a drops
+check 'the first of many is explained' says 0 '^The first time-out without a fault: n0 did not answer a broadcast' \
+	in_python 3a tires
 check 'claims do not count' in_python 3a claims
 check 'text on stdout silences the node' says 1 '^n0 printed .* stdout is for messages only' in_python 3a prints
 check 'a search does not change the mark' says 0 '^Challenge 3a is passed, but a further test' in_python 3a twice 1000

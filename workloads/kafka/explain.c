@@ -371,7 +371,8 @@ explain_duplicate(
 	show_exchange(story, evidence, other);
 	tell_place(story, evidence, first, key, message);
 	tell_place(story, evidence, other, key, message);
-	if (story->hint == NULL && strcmp(first->node, other->node) != 0)
+	if (story->hint == NULL && strcmp(first->node, other->node) != 0 &&
+	    !evidence_sends_to(evidence, ENDPOINT_SERVICE))
 		story->hint =
 		    "Each node probably appends in the order in which messages reach it, or appends one twice. "
 		    "A message needs one offset, assigned in one place.";

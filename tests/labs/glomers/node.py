@@ -55,7 +55,8 @@ for line in sys.stdin:
     request = message["body"]
     with lock:
         reply = {"type": request["type"] + "_ok", "in_reply_to": request.get("msg_id"), **answer(request)}
-        if "msg_id" in request and not (mistake == "drops" and request.get("message") == 3):
+        number = request.get("message", 0)
+        if "msg_id" in request and not (mistake == "drops" and number == 3 or mistake == "tires" and number >= 3):
             send(message["src"], reply)
             if mistake == "strays" and request["type"] == "read":
                 send(message["src"], {**reply, "in_reply_to": 1000000})
