@@ -9,9 +9,11 @@
 #include "screen_internal.h"
 
 #define WIDTH_MIN   60
-#define WIDTH_MAX   110 /* also that of a pipe */
-#define FAULTS_MIN  4   /* rows that faults keep in a timeline that is too long, ... */
-#define CLIENTS_MIN 4   /* ... and rows that clients keep */
+#define WIDTH_MAX   110                   /* also that of a pipe */
+#define TIME_WIDTH  13                    /* columns before the text of a row */
+#define HEIGHT_MAX  (SCREEN_ROWS_MAX + 2) /* lines of a timeline that has messages */
+#define FAULTS_MIN  4                     /* rows that faults keep in a timeline that is too long, ... */
+#define CLIENTS_MIN 4                     /* ... and rows that clients keep */
 
 #define BOLD   "\033[1m"
 #define FAINT  "\033[2m"
@@ -129,15 +131,43 @@ leave_out(struct screen_line *lines, size_t *count, enum screen_kind kind, size_
 	return removed;
 }
 
+static size_t
+height_of(const struct screen_line *line, int width)
+{
+	return is_row(line)
+		   ? 1 + strlen(line->text) / (size_t)(width > 2 * TIME_WIDTH ? width - TIME_WIDTH : TIME_WIDTH)
+		   : 0;
+}
+
+/* Removes the earliest messages while too many rows take more than one line. Returns how many. */
+static size_t
+leave_out_long(struct screen_line *lines, size_t *count, int width)
+{
+	size_t height = 0, kept = 0;
+	const size_t all = *count;
+
+	for (size_t i = 0; i < all; i++)
+		height += height_of(&lines[i], width);
+	for (size_t i = 0; i < all; i++) {
+		if (lines[i].kind == SCREEN_MESSAGE && height > HEIGHT_MAX)
+			height -= height_of(&lines[i], width);
+		else
+			lines[kept++] = lines[i];
+	}
+	*count = kept;
+	return all - kept;
+}
+
 /* Returns a sentence on the rows that had to go, or NULL if none had to. */
 static const char *
-shorten(struct arena *arena, struct screen_line *lines, size_t *count)
+shorten(struct arena *arena, struct screen_line *lines, size_t *count, int width)
 {
 	size_t others = leave_out(lines, count, SCREEN_MESSAGE, 0);
 	size_t faults = leave_out(lines, count, SCREEN_FAULT, FAULTS_MIN);
 
 	others += leave_out(lines, count, SCREEN_CLIENT, CLIENTS_MIN);
 	others += leave_out(lines, count, SCREEN_FACT, 0);
+	others += leave_out_long(lines, count, width);
 	if (faults + others == 0)
 		return NULL;
 	return arena_printf(arena, "(-v shows %zu more event%s%s)", faults + others, faults + others > 1 ? "s" : "",
@@ -182,7 +212,7 @@ screen_print(const struct screen *screen, FILE *out)
 	const char *left_out;
 
 	sort(lines, count);
-	left_out = shorten(&arena, lines, &count);
+	left_out = shorten(&arena, lines, &count, p.width);
 	for (size_t i = 0; i < count; i++) {
 		struct screen_line *line = &lines[i], *next = line + 1;
 		const bool is_last = i + 1 == count;

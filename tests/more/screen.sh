@@ -102,7 +102,7 @@ check 'a Raft that forgets its vote' one_screen 1 sim --replay two-votes
 check 'shows both votes' test "$(grep -c 'n2 -> n[01]  vote {term: 1, granted: true}' shown)" -eq 2
 check 'and no request that was passed on' expect 1 has forward
 check 'a broadcast takes one row' says 1 ' s  n[0-9] -> n[0-9], n[0-9]' on_terminal sim -w broadcast --node-count 5 \
-	--topology total --time-limit 1 --rate 1 --minimise-budget 0 --cooperative --turn-limit 600 --bin "$root/tests/causes/usual.py" \
+	--topology total --time-limit 1 --rate 5 --minimise-budget 0 --cooperative --turn-limit 600 --bin "$root/tests/causes/usual.py" \
 	-- skips-one broadcast
 
 # Every broken node of the cases fits on a screen.

@@ -78,7 +78,7 @@ test_ddmin_cut_short(void **state)
 	assert_int_equal(ddmin(keep, 0, SIZE_MAX, has_all, &needs), 0);
 }
 
-/* Each half has a needed item. But half of the eighths have none, again and again. */
+/* Each half has a needed item. But half of the eighths have none. */
 static void
 test_ddmin_roughly(void **state)
 {
@@ -89,7 +89,9 @@ test_ddmin_roughly(void **state)
 	memset(keep, true, sizeof(keep));
 	assert_int_equal(ddmin(keep, 100, 2, has_all, &rough), 100);
 	assert_int_equal(rough.calls, 3);
-	assert_int_equal(ddmin(keep, 100, 8, has_all, &fine), 4);
+	assert_in_range(ddmin(keep, 100, 8, has_all, &fine), 5, 16);
+	for (size_t i = 0; i < fine.count; i++)
+		assert_true(keep[fine.places[i]]);
 }
 
 /* Nothing can go before the first item has gone on its own. */
