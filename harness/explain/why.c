@@ -127,6 +127,16 @@ evidence_has_faults(const struct evidence *evidence)
 	return false;
 }
 
+bool
+evidence_has_only_partitions(const struct evidence *evidence)
+{
+	for (size_t i = 0; i < evidence->history->count; i++)
+		if (calm_is_disturbed_by(&evidence->history->ops[i]) &&
+		    strstr(evidence->history->ops[i].f, "partition") == NULL)
+			return false;
+	return true;
+}
+
 const struct op *
 evidence_kill(const struct evidence *evidence, const char *node, int64_t from_ns, int64_t to_ns)
 {

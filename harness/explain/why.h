@@ -44,6 +44,8 @@ bool why_is_too_short(const struct evidence *);
 void story_traffic(struct story *, const struct evidence *);
 /* Explains the time-outs that silence_warning() has warned of. Returns false if there is no such warning. */
 bool why_silence(struct story *, const struct evidence *);
+/* The same for the first operation that has ended with error 13. */
+bool why_handler_failed(struct story *, const struct evidence *);
 
 /* ---- explanations that several workloads use ------------------------------------------- */
 
@@ -81,6 +83,8 @@ bool evidence_is_refusal(const struct evidence *, const struct op *);
 int64_t evidence_began(const struct evidence *, const struct op *);
 /* Whether any fault was injected. */
 bool evidence_has_faults(const struct evidence *);
+/* Whether no fault of another kind was. */
+bool evidence_has_only_partitions(const struct evidence *);
 /* The last kill of a node (NULL: of any node) between two times, or NULL. */
 const struct op *evidence_kill(const struct evidence *, const char *node, int64_t from_ns, int64_t to_ns);
 /* Whether any node has sent a message to an endpoint of this kind. */

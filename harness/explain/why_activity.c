@@ -383,8 +383,11 @@ tell_deadlock(const struct activity *a)
 	return true;
 }
 
-/* If the node had stopped answering clients before this request, tells what it answered last, and what it did not. */
-static void
+/*
+ * If the node had stopped answering clients before this request, tells what it answered last, and what it did not.
+ * Returns the request with which that began.
+ */
+static const struct trace_message *
 tell_onset(const struct activity *a)
 {
 	const struct trace_message *answered = NULL, *first = NULL;
@@ -403,13 +406,14 @@ tell_onset(const struct activity *a)
 		}
 	}
 	if (count == 0 || first >= a->request)
-		return;
+		return a->request;
 	if (answered != NULL && answered->sent_ns >= 0)
 		story_sent(a->story, answer_to(a, answered), "%s answered %s with %s.", a->name,
 		    story_body(a->story->arena, answered, NULL),
 		    story_body(a->story->arena, answer_to(a, answered), NULL));
 	story_ended(a->story, first, "%s received %s, the first of %zu requests in a row that it did not answer.",
 	    a->name, story_body(a->story->arena, first, NULL), count);
+	return first;
 }
 
 /* Whether the node had ever answered a client's request of this type. */
@@ -442,17 +446,6 @@ tell_silence(const struct activity *a, const struct trace_message *last)
 		    a->name, story_article(story->arena, a->request->type));
 }
 
-/* A partition keeps no node from reacting to a reply that has arrived. Other faults may. */
-static bool
-has_only_partitions(const struct history *history)
-{
-	for (const struct op *op = history->ops; op < history->ops + history->count; op++)
-		if (!op_is_client(op) && strncmp(op->f, "stop", strlen("stop")) != 0 &&
-		    strstr(op->f, "partition") == NULL)
-			return false;
-	return true;
-}
-
 /* The node's last call did not go unanswered. `is_last` says that the node sent nothing behind it. */
 static void
 tell_last_call(const struct activity *a, const struct trace_message *call, bool is_last)
@@ -470,7 +463,8 @@ tell_last_call(const struct activity *a, const struct trace_message *call, bool 
 	}
 	story_ended(story, answer, "%s answered the last call of %s (%s) with %s.", peer, a->name, call->type,
 	    kind_of(a, answer));
-	if (!has_only_partitions(a->evidence->history) || story->hint != NULL)
+	/* A partition keeps no node from reacting to a reply that has arrived. Other faults may. */
+	if (!evidence_has_only_partitions(a->evidence) || story->hint != NULL)
 		return;
 	/* A node that only mishandles an error would have made a call for the next request. */
 	if (code_of(answer) >= 0 && !(is_last && call->sent < a->request->ended))
@@ -512,12 +506,12 @@ tell_last(const struct activity *a, const struct trace_message *last, const stru
 
 /* The node keeps sending. Its first message behind the client's request is most likely the call that it waits for. */
 static void
-tell_first_call(const struct activity *a)
+tell_first_call(const struct activity *a, const struct trace_message *request)
 {
-	for (const struct trace_message *m = a->request; m < a->trace->messages + a->trace->message_count; m++) {
-		if (m->src != a->node || m->sent < a->request->ended)
+	for (const struct trace_message *m = request; m < a->trace->messages + a->trace->message_count; m++) {
+		if (m->src != a->node || m->sent < request->ended)
 			continue;
-		if (m->sent_ns - a->request->ended_ns < REACTION_NS && value_get(m->body, "msg_id") != NULL &&
+		if (m->sent_ns - request->ended_ns < REACTION_NS && value_get(m->body, "msg_id") != NULL &&
 		    is_unanswered(a, m))
 			tell_unanswered(a, m);
 		return;
@@ -539,7 +533,7 @@ story_activity(
 	    .until = until,
 	    .faults = evidence_has_faults(evidence)};
 	struct groups *own = arena_zero(story->arena, sizeof(*own)), *others = arena_zero(story->arena, sizeof(*own));
-	const struct trace_message *last = last_sent(&a);
+	const struct trace_message *last = last_sent(&a), *onset;
 
 	if (last == NULL || trace->message_count >= trace->limit)
 		return; /* later messages were not read */
@@ -553,12 +547,14 @@ story_activity(
 	hint_at_errors(&a, own);
 	if (exchange.reply != NULL)
 		return;
-	tell_onset(&a);
+	onset = tell_onset(&a);
 	if (tell_deadlock(&a))
 		return;
 	tell_round_trips(&a, own);
 	if (own->items[0].count < REPEATS_MIN)
 		tell_last(&a, last, own);
 	else
-		tell_first_call(&a);
+		tell_first_call(&a, a.request);
+	if (story->hint == NULL && onset != a.request)
+		tell_first_call(&a, onset);
 }

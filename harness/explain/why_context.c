@@ -7,16 +7,19 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "harness/network/loop.h"
 #include "why_internal.h"
 
-#define FEW_OPS     6  /* before the final ones; so many are all shown */
-#define SMALL_OPS   16 /* in a run with more, most messages are about other operations */
-#define KINDS_MAX   64 /* further kinds of messages are left out */
-#define EXAMPLES    6
-#define RARE_SHARE  6  /* a type is rare if no more than one in so many messages between servers has it, ... */
-#define RARER_SHARE 30 /* ... or in so many, if the run is not small */
-#define RARE_TOLD   10
-#define CALLS_TOLD  12 /* messages, for one operation */
+#define FEW_OPS      6  /* before the final ones; so many are all shown */
+#define SMALL_OPS    16 /* in a run with more, most messages are about other operations */
+#define KINDS_MAX    64 /* further kinds of messages are left out */
+#define EXAMPLES     6
+#define RARE_SHARE   6  /* a type is rare if no more than one in so many messages between servers has it, ... */
+#define RARER_SHARE  30 /* ... or in so many, if the run is not small */
+#define RARE_TOLD    10
+#define AFTERMATH_NS (5 * MS_NS) /* what is sent so soon after the last answer may have been meant to come before it \
+				  */
+#define CALLS_TOLD 12            /* messages, for one operation */
 
 static bool
 is_ordinary(const struct op *op)
@@ -275,7 +278,8 @@ story_context(struct story *story, const struct evidence *evidence)
 {
 	const size_t ops = count_ops(evidence->history);
 	const struct trace *trace = evidence->trace;
-	const bool has_all = add_news(story, trace, story->op_count > 0 ? period_of(story, evidence).to : INT64_MAX);
+	const bool has_all =
+	    add_news(story, trace, story->op_count > 0 ? period_of(story, evidence).to + AFTERMATH_NS : INT64_MAX);
 	struct census census = {0};
 
 	story_begin_examples(story);

@@ -131,6 +131,27 @@ tell_unshared(struct story *story, const struct evidence *evidence, const struct
 	}
 }
 
+/* Says so if the nodes keep their counts in a service, but no read of that came back while the client waited. */
+static void
+tell_unread(struct story *story, const struct evidence *evidence, const struct op *read)
+{
+	const struct trace *trace = evidence->trace;
+	const struct exchange e = trace_exchange(trace, evidence->history, read);
+
+	if (e.reply == NULL || evidence_sends_to(evidence, ENDPOINT_NODE) ||
+	    !evidence_sends_to(evidence, ENDPOINT_SERVICE))
+		return;
+	for (const struct trace_message *m = e.request; m < e.reply; m++)
+		if (m->dest == e.reply->src && trace->endpoints[m->src].kind == ENDPOINT_SERVICE &&
+		    m->ended < e.reply->sent && strcmp(m->type, "write_ok") != 0)
+			return;
+	if (story->hint == NULL)
+		story_printf(story, hint,
+		    "%s answered before any read of the service had returned. It probably does not wait for its reads, "
+		    "or answers from a copy of its own.",
+		    read->node);
+}
+
 /* ---- the story ------------------------------------------------------------------------------- */
 
 static const char *
@@ -184,6 +205,7 @@ why_counter(struct story *story, const struct evidence *evidence, const struct v
 		story_ignored_cas(story, evidence, "add_ok");
 	tell_losses(story, evidence, wrong);
 	tell_unshared(story, evidence, wrong);
+	tell_unread(story, evidence, wrong);
 	if (story->hint == NULL && !evidence_has_faults(evidence) && evidence_sends_to(evidence, ENDPOINT_NODE) &&
 	    !evidence_sends_to(evidence, ENDPOINT_SERVICE))
 		story->hint = "No message was lost, so check what a node sends, and how it merges what it gets. Keep a "

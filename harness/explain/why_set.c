@@ -286,11 +286,25 @@ tell_missed(struct quest *q)
 }
 
 /* The node that answered had got it. */
+/* An earlier message with the same type and msg_id that the receiver has got from somebody else, or NULL. */
+static const struct trace_message *
+namesake(const struct trace *trace, const struct trace_message *m)
+{
+	const struct value *id = value_get(m->body, "msg_id");
+
+	for (const struct trace_message *other = trace->messages; id != NULL && other < m; other++)
+		if (other->dest == m->dest && other->src != m->src && other->ended < m->ended && other->copies > 0 &&
+		    strcmp(other->type, m->type) == 0 && value_get(other->body, "msg_id") != NULL &&
+		    value_equal(value_get(other->body, "msg_id"), id))
+			return other;
+	return NULL;
+}
+
 static void
 tell_forgotten(struct quest *q)
 {
 	const char *node = trace_name(q->trace, q->reader);
-	const struct trace_message *first = tell_received(q, q->reader), *last = first;
+	const struct trace_message *first = tell_received(q, q->reader), *last = first, *other;
 
 	q->story->culprit = node;
 	q->fate = arena_printf(q->story->arena, "%s lost it", node);
@@ -313,6 +327,10 @@ tell_forgotten(struct quest *q)
 		    "set "
 		    "instead of merging into it.",
 		    node, q->name);
+	if (!was_killed(q, node, first->ended_ns) && (other = namesake(q->trace, first)) != NULL)
+		story_printf(q->story, hint,
+		    "%s Or it took the message for a copy: one from %s had the same msg_id, %s.", q->story->hint,
+		    trace_name(q->trace, other->src), story_value(q->story->arena, value_get(other->body, "msg_id")));
 }
 
 /* ---- the story ---------------------------------------------------------------------------- */

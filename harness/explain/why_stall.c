@@ -314,6 +314,29 @@ why_silence(struct story *story, const struct evidence *evidence)
 	return true;
 }
 
+static bool
+has_crash_reply(const struct evidence *evidence, const struct op *op)
+{
+	const struct trace_message *reply = trace_last_exchange(evidence->trace, evidence->history, op).reply;
+	const struct value *code = reply != NULL ? value_get(reply->body, "code") : NULL;
+
+	return code != NULL && code->type == VALUE_INT && code->integer == ERROR_CRASH;
+}
+
+bool
+why_handler_failed(struct story *story, const struct evidence *evidence)
+{
+	const struct history *h = evidence->history;
+
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
+		if (op_is_client(op) && op->type == OP_INFO && !op->timed_out && has_crash_reply(evidence, op)) {
+			story_printf(story, title, "The first error 13: %s", failure_of(story, evidence, op));
+			story_failed_op(story, evidence, op, evidence_began(evidence, op));
+			return true;
+		}
+	return false;
+}
+
 /* ---- final reads -------------------------------------------------------------------------- */
 
 void

@@ -75,8 +75,13 @@ read_line(struct reader *r, const char *line)
 		return read_trial(r, words, last->marks, &last->mark_count);
 	if (strcmp(words[0], "search") == 0)
 		return read_trial(r, words, last->searches, &last->search_count);
-	last->note = words[1];
-	return strcmp(words[0], "note") == 0 || mistake(r, "expected workload, challenge, mark, search or note");
+	if (strcmp(words[0], "glance") == 0)
+		last->glance_s = words[1];
+	else if (strcmp(words[0], "note") == 0)
+		last->note = words[1];
+	else
+		return mistake(r, "expected workload, challenge, mark, glance, search or note");
+	return true;
 }
 
 const struct track *

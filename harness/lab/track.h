@@ -5,6 +5,7 @@
  *	workload NAME FLAGS BOUNDS            a program knows this workload if such a run keeps the bounds
  *	challenge NAME TITLE NODE ARGUMENTS   a challenge of the last workload, and our node for it
  *		mark TITLE FLAGS BOUNDS       a run that decides the mark; the figures are those of the first one
+ *		glance SECONDS                the first mark is tried for so long first; see track_run_glance()
  *		search TITLE FLAGS            a sweep or swarm behind the mark, which decides nothing
  *		note TEXT                     what the mark does not say
  *
@@ -35,7 +36,8 @@ struct challenge {
 	char *const *node;             /* our node and its arguments; the list ends with NULL */
 	struct trial marks[TRACK_TRIALS_MAX], searches[TRACK_TRIALS_MAX];
 	int mark_count, search_count;
-	const char *note; /* NULL: none */
+	const char *glance_s; /* NULL: it has no glance */
+	const char *note;     /* NULL: none */
 };
 
 struct track {
@@ -70,6 +72,12 @@ struct track_run {
 	const char *not_simulated;   /* why it ran in real time; NULL: it was simulated */
 };
 
+/*
+ * Simulates only the first seconds of a test. Returns whether they show an anomaly that no later operation could make
+ * good. Then the user need not wait for the rest.
+ */
+bool track_run_glance(
+    struct track_run *, const struct entrant *, const struct test_case *, const char *seconds, const char *folder);
 /* Runs the program once, in a new folder. It is simulated, unless `not_simulated` says why not. */
 struct track_run track_run_once(
     const struct entrant *, const struct test_case *, const char *folder, const char *not_simulated);
@@ -95,7 +103,10 @@ const struct figure *track_first_missed(const struct test_case *, const struct v
 
 /* ---- track_explain.c ---- */
 
-/* Prints why a valid run misses a bound of its case, or else why clients timed out. Returns whether either is so. */
+/*
+ * Prints why a valid run misses a bound of its case, or else why clients timed out, and returns whether either is so.
+ * Otherwise it explains the first error 13, if there is one.
+ */
 bool track_explain(struct arena *, const struct test_case *, const struct track_run *);
 
 /* ---- track_mark.c ---- */

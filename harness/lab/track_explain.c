@@ -1,4 +1,5 @@
-/* Explains what is wrong with a run that is valid: a bound that it misses, or clients that got no answer. */
+/* Explains what is wrong with a run that is valid: a bound that it misses, clients that got no answer, or a handler
+ * that failed. */
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
@@ -35,11 +36,13 @@ bool
 track_explain(struct arena *arena, const struct test_case *c, const struct track_run *run)
 {
 	const struct figure *missed = track_first_missed(c, run->results);
+	const bool is_silent = value_get(value_get(run->results, "workload"), SILENCE_KEY) != NULL;
+	const struct value *warnings = value_get(value_get(run->results, "protocol"), "warnings");
 	struct story story = {.arena = arena};
 	struct stored_run stored = {0};
 	struct buffer error = {0};
 
-	if (missed == NULL && value_get(value_get(run->results, "workload"), SILENCE_KEY) == NULL)
+	if (missed == NULL && !is_silent && (warnings == NULL || warnings->count == 0))
 		return false;
 	if (missed != NULL) {
 		const char *words = track_missed(arena, c, run->results);
@@ -52,12 +55,14 @@ track_explain(struct arena *arena, const struct test_case *c, const struct track
 
 		if (missed != NULL)
 			tell_bound(&story, &evidence, missed);
-		else
+		else if (is_silent)
 			why_silence(&story, &evidence);
+		else
+			why_handler_failed(&story, &evidence);
 	}
 	if (story.title != NULL)
 		print_story(&story, &stored);
 	stored_run_free(&stored);
 	buffer_free(&error);
-	return story.title != NULL;
+	return story.title != NULL && (missed != NULL || is_silent);
 }

@@ -1,5 +1,9 @@
 /* Chooses the challenges, marks a program on them, and says what further tests find. */
+#include <sys/file.h>
+
 #include <err.h>
+#include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -28,8 +32,9 @@ struct marking {
 struct mark {
 	struct track_run runs[TRACK_TRIALS_MAX]; /* up to the first that is not valid */
 	int count;
-	bool valid;      /* all runs are */
-	const char *why; /* it has failed; NULL: it has passed */
+	bool valid;       /* all runs are */
+	bool at_a_glance; /* it has failed in its first seconds */
+	const char *why;  /* it has failed; NULL: it has passed */
 };
 
 static const char *
@@ -75,9 +80,12 @@ mark_challenge(struct marking *m, const struct challenge *challenge)
 	while (mark.why == NULL && mark.count < challenge->mark_count) {
 		const struct trial *trial = &challenge->marks[mark.count];
 		struct track_run *run = &mark.runs[mark.count];
+		const char *folder = folder_for(m, challenge, "test", mark.count);
 
-		*run = track_run_mark(
-		    m->entrant, trial->run, folder_for(m, challenge, "test", mark.count++), not_simulated);
+		mark.at_a_glance = mark.count++ == 0 && challenge->glance_s != NULL && not_simulated == NULL &&
+				   track_run_glance(run, m->entrant, trial->run, challenge->glance_s, folder);
+		if (!mark.at_a_glance)
+			*run = track_run_mark(m->entrant, trial->run, folder, not_simulated);
 		not_simulated = run->not_simulated;
 		mark.valid = run->results != NULL && run->status == 0;
 		mark.why =
@@ -201,7 +209,10 @@ print_verdict(const struct marking *m, const struct challenge *challenge, const 
 	const char *const *warnings = warnings_of(m->arena, mark);
 	const char *title = challenge->marks[mark->count - 1].title;
 
-	if (mark->why != NULL)
+	if (mark->at_a_glance)
+		screen_print_verdict(subject, SCREEN_BAD, "FAILED",
+		    arena_printf(m->arena, " in the first %s s of the test", challenge->glance_s), stdout);
+	else if (mark->why != NULL)
 		screen_print_verdict(subject, SCREEN_BAD, "FAILED",
 		    *title != '\0' ? arena_printf(m->arena, " in the test %s", title) : "", stdout);
 	else if (*warnings != NULL)
@@ -385,6 +396,16 @@ create_out(const struct submission *s)
 	return out;
 }
 
+/* Two markings in one folder would read each other's results. The lock ends with the process. */
+static void
+lock_out(const char *out)
+{
+	const int folder = open(out, O_RDONLY | O_CLOEXEC);
+
+	if (folder != -1 && flock(folder, LOCK_EX | LOCK_NB) == -1 && errno == EWOULDBLOCK)
+		errx(EXIT_ARGUMENTS, "another eddy is writing to %s: wait for it, or give this one --out DIR", out);
+}
+
 int
 track_mark(const struct entrant *e, const char *stage)
 {
@@ -397,6 +418,7 @@ track_mark(const struct entrant *e, const char *stage)
 		choose_named(m.arena, track, stage, chosen);
 	m.not_simulated = check_program(e);
 	m.out = create_out(e->submission);
+	lock_out(m.out);
 	if (stage == NULL && !choose_known(&m, track, m.not_simulated, chosen) && m.not_simulated == NULL)
 		choose_known(&m, track, "the simulation found no workload", chosen);
 	if (chosen[0] == NULL) {

@@ -6,6 +6,7 @@
 #include "attempt.h"
 #include "folder.h"
 #include "harness/cases/case_run.h"
+#include "harness/check/check.h"
 #include "harness/exit.h"
 #include "harness/os/status_line.h"
 #include "harness/run/store.h"
@@ -131,6 +132,34 @@ track_run_once(const struct entrant *e, const struct test_case *c, const char *f
 	run = execute_test(s, words, folder, s->limit_s + (not_simulated != NULL ? REAL_TEST_S : 0));
 	run.not_simulated = not_simulated;
 	return run;
+}
+
+/* A later poll may still return a message that is missing so far. */
+static bool
+is_beyond_repair(const struct value *results)
+{
+	const struct value *workload = value_get(results, "workload"), *names = value_get(workload, "bad-error-types");
+
+	if (workload == NULL || verdict_of(workload) != VERDICT_INVALID || results_lack_transactions(results))
+		return false;
+	for (size_t i = 0; value_is_sequence(names) && i < names->count; i++)
+		if (!value_is_keyword(names->items[i], "unseen") && !value_is_keyword(names->items[i], "lost-write"))
+			return true;
+	return names == NULL;
+}
+
+bool
+track_run_glance(
+    struct track_run *run, const struct entrant *e, const struct test_case *c, const char *seconds, const char *folder)
+{
+	struct shell_words flags = {.arena = e->submission->arena};
+	struct test_case brief = *c;
+
+	for (char *const *word = c->flags; *word != NULL; word++)
+		shell_words_add(&flags, word > c->flags && strcmp(word[-1], "--time-limit") == 0 ? seconds : *word);
+	brief.flags = flags.items;
+	*run = track_run_once(e, &brief, folder, NULL);
+	return is_beyond_repair(run->results);
 }
 
 /*

@@ -159,14 +159,15 @@ fold_later(struct telling *t, size_t i, const char *text)
 	return repeats > 0 ? arena_printf(t->arena, "%s, like %zu after it", text, repeats) : text;
 }
 
-/* Returns whether a later message says the same at the same moment, and neither has a reply of its own to show. */
+/* Returns whether a later message says the same at the same moment, and neither is a part of an RPC. */
 static bool
 is_twin(const struct telling *t, const struct trace_message *m, const struct trace_message *later)
 {
 	const struct trace *trace = t->recording->trace;
 
 	return needs_row(t, later) && later->sent_ns - m->sent_ns < MS_NS && trace_content(later) == trace_content(m) &&
-	       strcmp(fate_of(t->arena, later), fate_of(t->arena, m)) == 0 && trace_reply(trace, m) == NULL &&
+	       strcmp(fate_of(t->arena, later), fate_of(t->arena, m)) == 0 &&
+	       value_get(m->body, "in_reply_to") == NULL && trace_reply(trace, m) == NULL &&
 	       trace_reply(trace, later) == NULL;
 }
 

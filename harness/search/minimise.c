@@ -13,8 +13,8 @@
 #define FAULT_WEIGHT 2  /* a fault is as much to read as so many operations */
 
 /*
- * A long run is not worth leaving things out of, while there may be a shorter one. It lasts so long, and either costs
- * so much work or has very many faults.
+ * A long run is not worth leaving things out of, while there may be a shorter one. It costs so much work, or it lasts
+ * so long and has very many faults.
  */
 #define LONG_S           6
 #define LONG_WORK        0.4
@@ -78,8 +78,8 @@ is_large(const struct failing *run)
 static bool
 is_long(const struct failing *run)
 {
-	return parts_last_event(&run->parts) >= LONG_S * S_NS &&
-	       (run->work > LONG_WORK || parts_count(&run->parts, PART_FAULTS) > VERY_MANY_FAULTS);
+	return run->work > LONG_WORK || (parts_last_event(&run->parts) >= LONG_S * S_NS &&
+					    parts_count(&run->parts, PART_FAULTS) > VERY_MANY_FAULTS);
 }
 
 /* ---- steps ------------------------------------------------------------------------ */

@@ -54,7 +54,10 @@ def broadcast(body):
         return {"Messages" if MISTAKE == "capital" else "messages": values}
     elif MISTAKE == "answers-in-kind" and body["type"] == "news":
         tell(neighbours, type="news", message=turns.now)
+    elif MISTAKE == "knows-by-msg-id" and "msg_id" in body and body["msg_id"] in store:
+        pass
     elif body["message"] not in values:
+        store[body.get("msg_id")] = True
         values.append(body["message"])
         if body["type"] == "broadcast":
             unacknowledged.update((node, body["message"]) for node in neighbours)
@@ -66,7 +69,7 @@ def broadcast(body):
             turns.send(me, me, {"type": "news", "message": body["message"]})
         if MISTAKE in ("sends-once", "answers-in-kind"):
             tell(neighbours, type="news", message=body["message"])
-        if MISTAKE == "waits-for-peers" and body["type"] == "broadcast":
+        if MISTAKE in ("waits-for-peers", "knows-by-msg-id") and body["type"] == "broadcast":
             for node in neighbours:
                 yield node, {"type": "news", "message": body["message"]}
         if MISTAKE == "holds-lock" and body["type"] == "broadcast":
@@ -95,6 +98,8 @@ def g_counter(body):
     if MISTAKE in ("overwrites", "gossips-once"):
         return counter_that_overwrites(body)
     service = "seq-kv" if MISTAKE == "trusts-seq-kv" else "lin-kv"
+    if MISTAKE == "does-not-wait" and body["type"] == "read":
+        return {"value": 0}
     total = (yield service, {"type": "read", "key": "sum"}).get("value", 0)
     if MISTAKE == "never-hears":
         blocked = True
@@ -177,7 +182,7 @@ def lin_kv(body):
 
 def unique_ids(body):
     values.append(0)
-    return {"id": len(values)}
+    return {"id": len(values) % 4 if MISTAKE == "overflows" else len(values)}
     yield
 
 

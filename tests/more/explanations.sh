@@ -129,6 +129,9 @@ explains g-counter gossips-once '--node-count 2' 'never sent a message to anothe
 explains g-counter never-hears "$partitions --time-limit 1" 'probably never processed it'
 explains broadcast sends-to-itself '--node-count 2' 'only to itself'
 explains kafka renumbers '--rate 100 --key-count 1' 'answered a poll from offset' 'numbers the part of the log'
+explains g-counter does-not-wait '' 'answered before any read of the service had returned'
+explains broadcast knows-by-msg-id '--node-count 2' 'had the same msg_id'
+explains unique-ids overflows '--node-count 2 --nemesis partition' 'gave it out twice' 'overflows' "!node's name"
 explains kafka alone '--node-count 2 --rate 50' 'both have offset 0' 'assigns offsets on its own'
 explains unique-ids counter '--node-count 2' 'n0 and n1 each gave it out' 'they probably make the same sequence'
 finish

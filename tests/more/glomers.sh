@@ -54,6 +54,7 @@ check 'and so is a stray reply' says 0 'PASSED, but n0 sent read_ok' in_python 3
 check 'time-outs count as waits' says 0 'longest wait of a client, ms +5000' in_python 3a drops
 check 'the first of many is explained' says 0 '^The first time-out without a fault: n0 did not answer a broadcast' \
 	in_python 3a tires
+check 'so is the first error 13' says 0 '^The first error 13: ' in_python 3a throws
 check 'claims do not count' in_python 3a claims
 check 'text on stdout silences the node' says 1 '^n0 printed .* stdout is for messages only' in_python 3a prints
 check 'a search does not change the mark' says 0 '^Challenge 3a is passed, but a further test' in_python 3a twice 1000
@@ -67,6 +68,13 @@ check 'with the way of the slowest value' grep -e '^The slowest value, [0-9]*, t
 check 'and where it waited' grep -e '^Hint: A value waits at each hop' slow
 check 'too many messages get their reason' says 1 '^Hint: Retries are not the problem' \
 	glomers --stage 3e --bin "$nodes/broadcast-flood"
+check 'a long test that fails early ends early' says 1 'FAILED in the first 2 s of the test$' \
+	glomers --stage 2 --bin "$nodes/../broken/unique-ids-counter"
+check 'one that does not is run whole' says 0 'test is valid: .* --time-limit 30 ' glomers -v --stage 2 --bin "$nodes/unique-ids"
+if command -v flock >/dev/null; then
+	check 'two markings do not share a folder' says 254 'another eddy is writing to .* --out DIR' \
+		flock eddy-results/glomers "$eddy" glomers 1 "$nodes/echo"
+fi
 check 'a secret gives another seed' says 0 ' --seed [0-9]{2}' glomers -v --stage 1 --seeds secret --bin "$nodes/echo"
 
 # The tracer passes on only some variables of the environment.

@@ -56,10 +56,33 @@ tell_nodes(struct story *story, const struct evidence *evidence, const struct op
 		    "%s was restarted in between, and probably lost its count. An id must also differ from those of "
 		    "earlier incarnations.",
 		    again->node);
-	else if (alone && !evidence_has_faults(evidence))
+	else if (alone && evidence_has_only_partitions(evidence))
 		story->hint =
 		    "The id probably comes from a clock that ticks too slowly, from the client's msg_id, "
 		    "from a counter that concurrent handlers update without a lock, or from a number that overflows.";
+}
+
+/* Finds an id that one node has given out twice. Its name would not mend that, so it is the better example. */
+static bool
+find_own_repeat(const struct history *h, struct arena *arena, const struct op **first, const struct op **again)
+{
+	const struct op **given = arena_zero(arena, (h->count + 1) * sizeof(*given));
+	struct value_table seen = {0};
+
+	for (const struct op *op = h->ops; op < h->ops + h->count && *again == NULL; op++) {
+		size_t number;
+
+		if (op->type != OP_OK || op->node == NULL || strcmp(op->f, "generate") != 0)
+			continue;
+		number = value_table_add(&seen, value_pair(arena, value_string(arena, op->node), op->value));
+		if (given[number] != NULL) {
+			*first = given[number];
+			*again = op;
+		}
+		given[number] = op;
+	}
+	value_table_free(&seen);
+	return *again != NULL;
 }
 
 static bool
@@ -69,6 +92,8 @@ why_ids(struct story *story, const struct evidence *evidence, const struct value
 	const struct value *id = subject;
 	const struct op *first = NULL, *again = NULL;
 
+	if (id == NULL && find_own_repeat(evidence->history, story->arena, &first, &again))
+		id = first->value;
 	if (id == NULL && duplicated != NULL && duplicated->type == VALUE_MAP && duplicated->count > 0)
 		id = duplicated->items[0];
 	for (size_t i = 0; id != NULL && i < evidence->history->count && again == NULL; i++) {

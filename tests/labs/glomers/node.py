@@ -33,6 +33,8 @@ def answer(body: dict[str, Any]) -> dict[str, Any]:
         if mistake != "once":
             threading.Thread(target=gossip, daemon=True).start()
     elif body["type"] == "broadcast":
+        if mistake == "throws" and body["message"] == 3:
+            return {"type": "error", "code": 13, "text": "oops"}
         values.add(body["message"])
         if mistake == "once":
             for peer in peers:
