@@ -51,6 +51,7 @@ void story_message(struct story *, const struct trace_message *);
 
 /* Says that further operations and messages are only examples of what else happened. A picture shows that anyway. */
 void story_begin_examples(struct story *);
+/* Returns a copy with the operations and messages that the story had then. */
 struct story story_without_examples(const struct story *);
 
 /* Puts the operations into the order of the history, unless the texts call them by number. */

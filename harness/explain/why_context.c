@@ -10,16 +10,17 @@
 #include "harness/network/loop.h"
 #include "why_internal.h"
 
-#define FEW_OPS      6  /* before the final ones; so many are all shown */
-#define SMALL_OPS    16 /* in a run with more, most messages are about other operations */
-#define KINDS_MAX    64 /* further kinds of messages are left out */
-#define EXAMPLES     6
-#define RARE_SHARE   6  /* a type is rare if no more than one in so many messages between servers has it, ... */
-#define RARER_SHARE  30 /* ... or in so many, if the run is not small */
-#define RARE_TOLD    10
-#define AFTERMATH_NS (5 * MS_NS) /* what is sent so soon after the last answer may have been meant to come before it \
-				  */
-#define CALLS_TOLD 12            /* messages, for one operation */
+#define FEW_OPS     6  /* before the final ones; so many are all shown */
+#define SMALL_OPS   16 /* in a run with more, most messages are about other operations */
+#define KINDS_MAX   64 /* further kinds of messages are left out */
+#define EXAMPLES    6
+#define RARE_SHARE  6  /* a type is rare if no more than one in so many messages between servers has it, ... */
+#define RARER_SHARE 30 /* ... or in so many, if the run is not small */
+#define RARE_TOLD   10
+#define CALLS_TOLD  12 /* messages, for one operation */
+
+/* What is sent so soon after the last answer may have been meant to come before it. */
+#define AFTERMATH_NS (5 * MS_NS)
 
 static bool
 is_ordinary(const struct op *op)

@@ -18,6 +18,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/bench/figures.sh
 python_flags=(-w lin-kv --cooperative --swarm --nemesis 'partition,kill,pause,loss,duplicate,slow')
 scenario=$scratch/scenario
+most_tried=100 # lines; a larger scenario would take hours to check, and counts as not minimal
 
 # The first seed at which a swarm finds each bug of the Raft in Python. If runs have shifted, the sweep goes on.
 declare -A python_seeds=([accepts-old-leader]=17 [believes-old-replies]=48 [believes-old-votes]=17 [commits-old-term]=25
@@ -42,6 +43,7 @@ needless() {
 
 	whole=$(outcome "$1" "$scenario")
 	[ -n "$whole" ] || return 1
+	[ "$(grep -c -e '^op ' -e '^fault [^ ]* start ' "$scenario")" -le $most_tried ] || { echo 'not tried' && return; }
 	while read -r line; do
 		sed "${line}d" "$scenario" >"$scratch/shorter"
 		[ "$(outcome "$1" "$scratch/shorter")" != "$whole" ] || count=$((count + 1))
