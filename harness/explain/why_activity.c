@@ -239,8 +239,11 @@ hint_at_errors(const struct activity *a, const struct groups *own)
 		else
 			changes += g->count;
 	}
-	if (failing == NULL || failing->count < LOOP_MIN || 10 * changes > failing->count)
+	if (failing == NULL || failing->count < LOOP_MIN ||
+	    (10 * changes > failing->count && code_of(failing->answer) != ERROR_KEY_DOES_NOT_EXIST))
 		return;
+	if (failing >= own->items + GROUPS_TOLD)
+		tell_group(a, failing);
 	if (code_of(failing->answer) == ERROR_KEY_DOES_NOT_EXIST)
 		a->story->hint = "Error 20 says that the key does not exist. A cas creates it only with "
 				 "create_if_not_exists.";

@@ -199,8 +199,9 @@ why_counter(struct story *story, const struct evidence *evidence, const struct v
 	if (sums.last != NULL)
 		story_contact(story, evidence, sums.last, wrong);
 	if (wrong->value->integer > sums.most || (wrong->value->integer < sums.least && sums.least < 0))
-		story->hint = "An add was probably counted twice: a message that is repeated or duplicated is applied "
-			      "again, or counts are merged by adding them up.";
+		story->hint =
+		    "An add was probably counted twice: a message that is repeated or duplicated is applied "
+		    "again, counts are merged by adding them up, or a node sends the total in place of its own count.";
 	else
 		story_ignored_cas(story, evidence, "add_ok");
 	tell_losses(story, evidence, wrong);

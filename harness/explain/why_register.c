@@ -113,6 +113,22 @@ explain_unacknowledged(struct story *story, const struct evidence *evidence, con
 	    source->f);
 }
 
+/* Two cas from the same value have both succeeded, at the same time. */
+static void
+hint_at_twins(struct story *story, const struct evidence *evidence, const struct misfit *misfit)
+{
+	const struct op *op = misfit->op, *other = misfit->last;
+
+	if (story->hint == NULL && other != NULL && op->type == OP_OK && other->type == OP_OK &&
+	    strcmp(op->f, "cas") == 0 && strcmp(other->f, "cas") == 0 &&
+	    value_equal(item(item(other->value, 1), 0), misfit->wanted) && evidence_began(evidence, op) <= other->time)
+		story_printf(story, hint,
+		    "Two cas from %s overlapped, and both succeeded. Comparing and writing must be one step: check "
+		    "`from` "
+		    "when the write takes effect, not when the request arrives.",
+		    story_value(story->arena, misfit->wanted));
+}
+
 /* A value has appeared although its only writer was refused. `change` may be NULL. */
 static void
 explain_refused(struct story *story, const struct evidence *evidence, const struct misfit *misfit,
@@ -204,6 +220,7 @@ explain(struct story *story, const struct evidence *evidence, const struct misfi
 		hint_at_copies(story, evidence, misfit, change, writers, readers);
 	else
 		explain_unacknowledged(story, evidence, misfit);
+	hint_at_twins(story, evidence, misfit);
 	if (misfit->op->type != OP_FAIL)
 		story_done(story, misfit->op, "a client%s%s %s %s.", misfit->op->node != NULL ? " of " : "",
 		    misfit->op->node != NULL ? misfit->op->node : "",

@@ -140,7 +140,8 @@ tell_old_answer(struct story *story, const struct evidence *evidence, const stru
 			story_printf(story, hint,
 			    "%s probably trusts a read of seq-kv. But seq-kv may answer from any state since the "
 			    "node's "
-			    "own last write, so only a read behind a new write of that node is sure to be current.",
+			    "own last write, so only a read behind a new write of that node is sure to be current. "
+			    "Reads of lin-kv always are.",
 			    trace_name(calls->trace, call->reply->dest));
 		return true;
 	}

@@ -248,9 +248,11 @@ tell_lost(struct quest *q, const struct trace_message *last, size_t count)
 	else if (count == 1)
 		story_printf(story, hint,
 		    "%s sent %s to %s once and never retried. Any message can be lost: send it again until the "
-		    "receiver "
-		    "acknowledges it.",
-		    from, q->name, to);
+		    "receiver acknowledges it.%s",
+		    from, q->name, to,
+		    value_get(last->body, "msg_id") != NULL
+			? " If there is a loop of retries, it probably waits for this reply without a time-out."
+			: "");
 	else
 		story_printf(story, hint,
 		    "%s stopped after %zu attempts. A fault can outlast any number of retries: go on until the "

@@ -26,6 +26,8 @@ struct marking {
 	const char *out;
 	const char *not_simulated; /* why all runs are in real time; NULL: they need not be */
 	struct junit junit;
+	const struct track *track;
+	bool locked[TRACK_CHALLENGES_MAX];
 };
 
 /* What has come of a challenge. */
@@ -36,6 +38,23 @@ struct mark {
 	bool at_a_glance; /* it has failed in its first seconds */
 	const char *why;  /* it has failed; NULL: it has passed */
 };
+
+/* Two markings of a challenge in one folder would read each other's results. The lock ends with the process. */
+static void
+lock(struct marking *m, const struct challenge *challenge)
+{
+	bool *locked = &m->locked[challenge - m->track->challenges];
+	int file;
+
+	if (*locked)
+		return;
+	*locked = true;
+	file = open(arena_printf(m->arena, "%s/.%s-lock", m->out, challenge->name), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
+	if (file == -1 || flock(file, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK)
+		return;
+	warnx("waiting for another eddy that tests challenge %s in %s; --out DIR avoids that", challenge->name, m->out);
+	(void)flock(file, LOCK_EX);
+}
 
 static const char *
 folder_for(const struct marking *m, const struct challenge *challenge, const char *what, int index)
@@ -77,6 +96,7 @@ mark_challenge(struct marking *m, const struct challenge *challenge)
 	const char *not_simulated = m->not_simulated;
 	struct mark mark = {.valid = true};
 
+	lock(m, challenge);
 	while (mark.why == NULL && mark.count < challenge->mark_count) {
 		const struct trial *trial = &challenge->marks[mark.count];
 		struct track_run *run = &mark.runs[mark.count];
@@ -337,8 +357,7 @@ choose_named(struct arena *arena, const struct track *track, const char *stage, 
 
 /* Tries a second of each workload. Returns whether the program knows any. */
 static bool
-choose_known(
-    const struct marking *m, const struct track *track, const char *not_simulated, const struct challenge **chosen)
+choose_known(struct marking *m, const struct track *track, const char *not_simulated, const struct challenge **chosen)
 {
 	bool known = false;
 	int count = 0;
@@ -346,8 +365,10 @@ choose_known(
 	for (const struct challenge *c = track->challenges; c < track->challenges + track->count; c++) {
 		if (c == track->challenges || c->probe != c[-1].probe) {
 			const char *folder = folder_for(m, c, not_simulated != NULL ? "probe-real" : "probe", 0);
-			const struct track_run run = track_run_once(m->entrant, c->probe, folder, not_simulated);
+			struct track_run run;
 
+			lock(m, c);
+			run = track_run_once(m->entrant, c->probe, folder, not_simulated);
 			known = run.results != NULL && track_missed(m->arena, c->probe, run.results) == NULL;
 			if (known)
 				printf("No challenge was named. %s answers the requests of %s.\n", m->entrant->bin,
@@ -396,16 +417,6 @@ create_out(const struct submission *s)
 	return out;
 }
 
-/* Two markings in one folder would read each other's results. The lock ends with the process. */
-static void
-lock_out(const char *out)
-{
-	const int folder = open(out, O_RDONLY | O_CLOEXEC);
-
-	if (folder != -1 && flock(folder, LOCK_EX | LOCK_NB) == -1 && errno == EWOULDBLOCK)
-		errx(EXIT_ARGUMENTS, "another eddy is writing to %s: wait for it, or give this one --out DIR", out);
-}
-
 int
 track_mark(const struct entrant *e, const char *stage)
 {
@@ -414,11 +425,11 @@ track_mark(const struct entrant *e, const char *stage)
 	const struct track *track = track_load(m.arena);
 	bool passed = false;
 
+	m.track = track;
 	if (stage != NULL)
 		choose_named(m.arena, track, stage, chosen);
 	m.not_simulated = check_program(e);
 	m.out = create_out(e->submission);
-	lock_out(m.out);
 	if (stage == NULL && !choose_known(&m, track, m.not_simulated, chosen) && m.not_simulated == NULL)
 		choose_known(&m, track, "the simulation found no workload", chosen);
 	if (chosen[0] == NULL) {

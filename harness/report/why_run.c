@@ -11,6 +11,7 @@
 #include "screen.h"
 #include "store_index.h"
 #include "stored_run.h"
+#include "traceback.h"
 #include "why_crash.h"
 
 /* A simulation without a store has kept no messages. It is done once more to get them: it is the same again. */
@@ -208,6 +209,41 @@ hint_at_unhandled(struct story *story, const struct run *run)
 	}
 }
 
+/* Returns what a node has printed, in the arena. */
+static const char *
+printed_by(struct arena *arena, const struct remarks *remarks, const char *node)
+{
+	struct buffer lines = {0};
+	const char *text;
+
+	for (const struct remark *remark = remarks->items; remark < remarks->items + remarks->count; remark++)
+		if (remark->kind == REMARK_PRINT && strcmp(remark->at.node, node) == 0)
+			buffer_printf(&lines, "%s\n", remark->text);
+	text = arena_printf(arena, "%s", buffer_string(&lines));
+	buffer_free(&lines);
+	return text;
+}
+
+/* An exception ends only its own thread or task, and the node runs on. The node that the story is about comes first. */
+static void
+tell_exception(struct story *story, const struct run *run, const struct test_options *options)
+{
+	for (int i = -1; run->remarks.count > 0 && story->printed == NULL && i < options->cluster.node_count; i++) {
+		const char *node = i < 0 ? story->culprit : options->cluster.nodes[i];
+		struct traceback traceback;
+
+		if (node == NULL)
+			continue;
+		traceback = traceback_find(story->arena, printed_by(story->arena, &run->remarks, node));
+		if (!traceback.recognised)
+			continue;
+		story->printed = traceback.lines;
+		story_printf(story, hint,
+		    "%s printed the error above and ran on. It may have ended a thread or a handler.%s%s", node,
+		    story->hint != NULL ? " " : "", story->hint != NULL ? story->hint : "");
+	}
+}
+
 bool
 report_explain(
     struct story *story, const struct run *run, const struct test_options *options, const struct trace *trace)
@@ -227,6 +263,7 @@ report_explain(
 	else if (!add_silence(story, why_explain(story, &evidence, NULL), run, options, trace))
 		return false;
 	hint_at_unhandled(story, run);
+	tell_exception(story, run, options);
 	return true;
 }
 

@@ -172,6 +172,10 @@ def lin_kv(body):
     """Without a mistake it is right."""
     if MISTAKE == "cas-twice" and body["type"] == "cas":
         yield "lin-kv", body
+    if MISTAKE == "compares-early" and body["type"] == "cas":
+        if (yield "lin-kv", {"type": "read", "key": body["key"]}).get("value") == body["from"]:
+            yield "lin-kv", {"type": "write", "key": body["key"], "value": body["to"]}
+            return {}
     if MISTAKE == "shows-pending":
         if body["type"] == "write":
             store[body["key"]] = body["value"]

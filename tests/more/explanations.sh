@@ -115,6 +115,15 @@ op 0.2 1 read [0 nil]
 EOF
 "$eddy" sim --replay "$scratch/twice" >"$scratch/report" 2>&1
 check 'a refused cas that took effect' has 'refused (error 22) a cas' 'carried out twice' '!answer with error 0'
+cat >"$scratch/twins" <<EOF
+format 2
+run -w lin-kv --node-count 2 --concurrency 4 --latency 5 --cooperative --turn-limit 600 --bin tests/causes/usual.py -- compares-early lin-kv
+op 0 0 write [0 1]
+op 0.1 0 cas [0 [1 2]]
+op 0.101 1 cas [0 [1 3]]
+EOF
+"$eddy" sim --replay "$scratch/twins" >"$scratch/report" 2>&1
+check 'two cas from one value' has 'Two cas from 1 overlapped, and both succeeded'
 
 # ---- hints
 

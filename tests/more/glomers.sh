@@ -55,6 +55,7 @@ check 'time-outs count as waits' says 0 'longest wait of a client, ms +5000' in_
 check 'the first of many is explained' says 0 '^The first time-out without a fault: n0 did not answer a broadcast' \
 	in_python 3a tires
 check 'so is the first error 13' says 0 '^The first error 13: ' in_python 3a throws
+check 'an exception in a thread is shown' says 1 '^  . RuntimeError: the gossip ends' in_python 3b thread-dies
 check 'claims do not count' in_python 3a claims
 check 'text on stdout silences the node' says 1 '^n0 printed .* stdout is for messages only' in_python 3a prints
 check 'a search does not change the mark' says 0 '^Challenge 3a is passed, but a further test' in_python 3a twice 1000
@@ -72,8 +73,9 @@ check 'a long test that fails early ends early' says 1 'FAILED in the first 2 s 
 	glomers --stage 2 --bin "$nodes/../broken/unique-ids-counter"
 check 'one that does not is run whole' says 0 'test is valid: .* --time-limit 30 ' glomers -v --stage 2 --bin "$nodes/unique-ids"
 if command -v flock >/dev/null; then
-	check 'two markings do not share a folder' says 254 'another eddy is writing to .* --out DIR' \
-		flock eddy-results/glomers "$eddy" glomers 1 "$nodes/echo"
+	check 'another challenge may be tested meanwhile' flock eddy-results/glomers/.2-lock "$eddy" glomers 1 "$nodes/echo" --search 0
+	check 'the same one waits' says 124 'waiting for another eddy that tests challenge 1 ' \
+		flock eddy-results/glomers/.1-lock timeout 5 "$eddy" glomers 1 "$nodes/echo"
 fi
 check 'a secret gives another seed' says 0 ' --seed [0-9]{2}' glomers -v --stage 1 --seeds secret --bin "$nodes/echo"
 

@@ -20,6 +20,8 @@ def send(dest: str, body: dict[str, Any]) -> None:
 def gossip() -> None:
     while True:
         time.sleep(1)
+        if mistake == "thread-dies":
+            raise RuntimeError("the gossip ends")
         with lock:
             for peer in peers:
                 send(peer, {"type": "gossip", "values": sorted(values)})
