@@ -17,7 +17,7 @@
 #define RARE_SHARE  6  /* a type is rare if no more than one in so many messages between servers has it, ... */
 #define RARER_SHARE 30 /* ... or in so many, if the run is not small */
 #define RARE_TOLD   10
-#define CALLS_TOLD  12 /* messages, for one operation */
+#define CALLS_TOLD  12 /* messages, for all operations */
 
 /* What is sent so soon after the last answer may have been meant to come before it. */
 #define AFTERMATH_NS (5 * MS_NS)
@@ -248,19 +248,35 @@ names_key(const struct trace_message *call, const struct value *key)
 	return names;
 }
 
-/* Adds the last calls to services about the key of an operation, from any node, while its client waited. */
+/* Adds the last calls to services about the key of an operation while its client waited, but for others' reads. */
 static void
-add_calls(struct story *story, const struct trace *trace, struct exchange e)
+add_calls(struct story *story, const struct trace *trace, struct exchange e, size_t most)
 {
 	const struct value *key = e.request != NULL && e.reply != NULL ? value_get(e.request->body, "key") : NULL;
 	size_t count = 0;
 
-	for (const struct trace_message *m = e.reply; key != NULL && m > e.request && count < CALLS_TOLD; m--)
-		if (trace->endpoints[m->dest].kind == ENDPOINT_SERVICE && names_key(m, key)) {
+	for (const struct trace_message *m = e.reply; key != NULL && m > e.request && count < most; m--)
+		if (trace->endpoints[m->dest].kind == ENDPOINT_SERVICE &&
+		    (m->src == e.reply->src || strcmp(m->type, "read") != 0) && names_key(m, key)) {
 			story_message(story, m);
 			story_message(story, trace_reply(trace, m));
 			count += 2;
 		}
+}
+
+/* How many of the story's operations are about one key; at least 1. */
+static size_t
+count_keyed(const struct story *story, const struct evidence *evidence)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < story->op_count; i++) {
+		const struct trace_message *request =
+		    trace_exchange(evidence->trace, evidence->history, story->ops[i]).request;
+
+		count += request != NULL && value_get(request->body, "key") != NULL;
+	}
+	return MAX(count, 1);
 }
 
 /* ---- all of it ------------------------------------------------------------------------- */
@@ -289,7 +305,8 @@ story_context(struct story *story, const struct evidence *evidence)
 	if (has_all || shows_inside(story, trace))
 		return;
 	for (size_t i = 0; ops > SMALL_OPS && i < story->op_count; i++)
-		add_calls(story, trace, trace_exchange(trace, evidence->history, story->ops[i]));
+		add_calls(story, trace, trace_exchange(trace, evidence->history, story->ops[i]),
+		    CALLS_TOLD / count_keyed(story, evidence));
 	if (shows_inside(story, trace))
 		return;
 	take_census(&census, trace);

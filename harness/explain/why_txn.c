@@ -329,7 +329,7 @@ hint_of(const char *name)
 		    "definite error although the outcome is open."},
 	    {"G1b",
 		"Writes probably become visible, or are replicated, one by one. Apply all writes of a transaction at "
-		"once, when it commits."},
+		"once, when it commits, and let the last write to a key win, also where their versions are equal."},
 	    {"internal", "A read must see the earlier writes of its own transaction, and nothing may change the key in "
 			 "between."},
 	    {0},

@@ -72,6 +72,8 @@ struct track_run {
 	const char *not_simulated;   /* why it ran in real time; NULL: it was simulated */
 };
 
+/* Returns whether a node has broken a rule of the protocol that Maelstrom lets pass. The results may be NULL. */
+bool track_has_breaches(const struct value *results);
 /*
  * Simulates only the first seconds of a test. Returns whether they show an anomaly that no later operation could make
  * good. Then the user need not wait for the rest.

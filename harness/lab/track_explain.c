@@ -37,12 +37,11 @@ track_explain(struct arena *arena, const struct test_case *c, const struct track
 {
 	const struct figure *missed = track_first_missed(c, run->results);
 	const bool is_silent = value_get(value_get(run->results, "workload"), SILENCE_KEY) != NULL;
-	const struct value *warnings = value_get(value_get(run->results, "protocol"), "warnings");
 	struct story story = {.arena = arena};
 	struct stored_run stored = {0};
 	struct buffer error = {0};
 
-	if (missed == NULL && !is_silent && (warnings == NULL || warnings->count == 0))
+	if (missed == NULL && !is_silent && !track_has_breaches(run->results))
 		return false;
 	if (missed != NULL) {
 		const char *words = track_missed(arena, c, run->results);

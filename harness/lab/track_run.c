@@ -134,12 +134,22 @@ track_run_once(const struct entrant *e, const struct test_case *c, const char *f
 	return run;
 }
 
-/* A later poll may still return a message that is missing so far. */
+bool
+track_has_breaches(const struct value *results)
+{
+	const struct value *warnings = value_get(value_get(results, "protocol"), "warnings");
+
+	return warnings != NULL && warnings->count > 0;
+}
+
+/* A wrong reply that breaks the checker stays. But a later poll may still return a message that is missing so far. */
 static bool
 is_beyond_repair(const struct value *results)
 {
 	const struct value *workload = value_get(results, "workload"), *names = value_get(workload, "bad-error-types");
 
+	if (value_get(workload, "error") != NULL)
+		return track_has_breaches(results);
 	if (workload == NULL || verdict_of(workload) != VERDICT_INVALID || results_lack_transactions(results))
 		return false;
 	for (size_t i = 0; value_is_sequence(names) && i < names->count; i++)

@@ -36,10 +36,25 @@ is_named_by_error(const struct crash_scene *s, const struct trace_message *m)
 	       (traceback_says(&s->traceback, "msg_id") && value_get(m->body, "msg_id") == NULL);
 }
 
+/* Whether a request has got no reply, and either caused no message at all or is of the same type as a later one. */
+static bool
+is_left_open(const struct trace *trace, const struct trace_message *request, const struct trace_message *later)
+{
+	if (value_get(request->body, "msg_id") == NULL || value_get(request->body, "in_reply_to") != NULL ||
+	    trace_reply(trace, request) != NULL)
+		return false;
+	for (size_t at = request->ended + 1; at < trace->event_count && trace->events[at].time_ns == request->ended_ns;
+	     at++)
+		if (trace->events[at].what == TRACE_SEND &&
+		    trace->messages[trace->events[at].message].src == request->dest)
+			return strcmp(request->type, later->type) == 0;
+	return true;
+}
+
 /*
  * A process in real time gets messages before it reads them, and Go sleeps a little before it ends with a panic. So
- * the first recent message that the error names is the suspect, or else the last one, unless an earlier request of that
- * type has got no reply.
+ * the first recent message that the error names is the suspect, or else the first request that was left open, or else
+ * the last message.
  */
 static const struct trace_message *
 find_suspect(const struct crash_scene *s, int node)
@@ -53,8 +68,7 @@ find_suspect(const struct crash_scene *s, int node)
 		if (mishap->at_work && s->trace->events[place].time_ns < mishap->time - recent_ns)
 			break;
 		if (suspect == NULL || is_named_by_error(s, m) ||
-		    (strcmp(m->type, suspect->type) == 0 && value_get(m->body, "msg_id") != NULL &&
-			value_get(m->body, "in_reply_to") == NULL && trace_reply(s->trace, m) == NULL))
+		    (!is_named_by_error(s, suspect) && is_left_open(s->trace, m, suspect)))
 			suspect = m;
 	}
 	return suspect;

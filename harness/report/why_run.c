@@ -11,7 +11,6 @@
 #include "screen.h"
 #include "store_index.h"
 #include "stored_run.h"
-#include "traceback.h"
 #include "why_crash.h"
 
 /* A simulation without a store has kept no messages. It is done once more to get them: it is the same again. */
