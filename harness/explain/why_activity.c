@@ -502,8 +502,9 @@ tell_last(const struct activity *a, const struct trace_message *last, const stru
 		story_add(a->story, "Meanwhile %s answered other messages, but made no call of its own.", a->name);
 	if (!a->faults && a->story->hint == NULL && own->count == 0 && !has_ever_answered(a))
 		story_printf(a->story, hint,
-		    "%s never answered any %s. It probably has no handler for it, or the handler sends no reply, or it "
-		    "waits for a lock: one that it holds itself, or that an earlier request did not release.",
+		    "%s never answered any %s. It probably has no handler for it, or the handler ends early without a "
+		    "reply, or waits "
+		    "for a lock: one that it holds itself, or that an earlier request did not release.",
 		    a->name, a->request->type);
 }
 

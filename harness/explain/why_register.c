@@ -172,9 +172,11 @@ hint_at_copies(struct story *story, const struct evidence *evidence, const struc
 		return;
 	if (writers > 0 && readers == 1 && strcmp(change->node, node) != 0)
 		story_printf(story, hint,
-		    "%s probably answers from its own copy, which can be out of date: %s did not wait for a majority "
-		    "before it acknowledged the %s. Every read must ask a node that has every acknowledged write.",
-		    node, change->node, change->f);
+		    "%s did not wait for a majority before it acknowledged the %s, and %s answered from its own copy. "
+		    "If "
+		    "a majority was meant, check what counts as a confirmation, and how many are needed. If not, every "
+		    "read must ask a node that has every acknowledged write.",
+		    change->node, change->f, node);
 	else if (writers > 0)
 		story_printf(story, hint,
 		    "%s did not wait for a majority before it acknowledged the %s. That is probably why it was missed.",

@@ -182,6 +182,39 @@ has_sent_to_itself(const struct quest *q)
 	return false;
 }
 
+/* The first message that a node sent to a peer after the client had given it the element, or NULL. */
+static const struct trace_message *
+next_gossip(const struct quest *q)
+{
+	for (const struct trace_message *m = q->told; m < q->answer; m++)
+		if (m->src == q->told->dest && m->sent > q->told->ended && trace_is_inside(q->trace, m) &&
+		    value_get(m->body, "in_reply_to") == NULL)
+			return m;
+	return NULL;
+}
+
+/* The client's node has kept it to itself, although nodes do exchange messages. */
+static void
+tell_kept(struct quest *q)
+{
+	struct story *story = q->story;
+	const struct trace_message *next = next_gossip(q);
+
+	if (next == NULL) {
+		story_printf(story, hint,
+		    "%s never passed %s on, and sent nothing after it. Check that a new value leads to a message, and "
+		    "that a timer repeats.",
+		    story->culprit, q->name);
+		return;
+	}
+	story_sent(story, next, "%s sent %s to %s, without %s.", story->culprit, story_body(story->arena, next, NULL),
+	    trace_name(q->trace, next->dest), q->name);
+	story_printf(story, hint,
+	    "%s never passed %s on. Check what it puts into a %s: whether a field gets lost on the way to JSON, or "
+	    "whether it clears its queue before it has sent all of it.",
+	    story->culprit, q->name, next->type);
+}
+
 /* It never left those who know it. */
 static void
 tell_unsent(struct quest *q)
@@ -210,10 +243,7 @@ tell_unsent(struct quest *q)
 		    "%s sent %s only to itself. Check how it picks the receivers, and that each message gets its own.",
 		    story->culprit, q->name);
 	else if (count <= 1)
-		story_printf(story, hint,
-		    "%s never passed %s on. Check which values it leaves out, and whether it clears its queue before "
-		    "it has sent all of it.",
-		    story->culprit, q->name);
+		tell_kept(q);
 	else if (end >= 0 && !was_relayed(q))
 		story_printf(story, hint,
 		    "%s did not forward what it got from %s. If nodes send only to their neighbours, each must pass "
@@ -224,12 +254,32 @@ tell_unsent(struct quest *q)
 		    q->name, reader);
 }
 
+/*
+ * A peer that has got the element from the sender of a lost message, and has answered; or -1. Only in a minimised run
+ * does that mean something: the failure needs this peer.
+ */
+static int
+other_acknowledger(const struct quest *q, const struct trace_message *lost)
+{
+	for (size_t i = 0; q->story->cause != NULL && i < q->carried_count; i++) {
+		const struct trace_message *sent = q->carried[i];
+
+		for (const struct trace_message *m = sent; sent->src == lost->src && sent->copies > 0 && m < q->answer;
+		     m++)
+			if (m->src == sent->dest && m->dest == sent->src && m->sent > sent->ended && m->copies > 0 &&
+			    m->src != lost->dest && strcmp(m->type, sent->type) != 0)
+				return m->src;
+	}
+	return -1;
+}
+
 /* It was sent to others, but did not arrive. `last` is the last of `count` such messages between the same two nodes. */
 static void
 tell_lost(struct quest *q, const struct trace_message *last, size_t count)
 {
 	struct story *story = q->story;
 	const char *from = trace_name(q->trace, last->src), *to = trace_name(q->trace, last->dest);
+	const int other = other_acknowledger(q, last);
 
 	story->culprit = from;
 	tell_received(q, last->src);
@@ -245,14 +295,19 @@ tell_lost(struct quest *q, const struct trace_message *last, size_t count)
 	if (was_killed(q, from, last->sent_ns))
 		story_printf(
 		    story, hint, "%s was killed, and probably forgot that %s still lacked %s.", from, to, q->name);
+	else if (other >= 0)
+		story_printf(story, hint,
+		    "%s gave up on %s, but had an answer from %s. One acknowledgement probably ends the "
+		    "retries for all peers. Keep track of each value for each peer.",
+		    from, to, trace_name(q->trace, other));
 	else if (count == 1)
 		story_printf(story, hint,
 		    "%s sent %s to %s once and never retried. Any message can be lost: send it again until the "
 		    "receiver acknowledges it.%s",
 		    from, q->name, to,
-		    value_get(last->body, "msg_id") != NULL
-			? " If there is a loop of retries, it probably waits for this reply without a time-out."
-			: "");
+		    value_get(last->body, "msg_id") != NULL ? " If there is a loop of retries, it is stuck or has "
+							      "ended: does each attempt have a time-out of its own?"
+							    : "");
 	else
 		story_printf(story, hint,
 		    "%s stopped after %zu attempts. A fault can outlast any number of retries: go on until the "
@@ -287,7 +342,6 @@ tell_missed(struct quest *q)
 	tell_lost(q, last, count);
 }
 
-/* The node that answered had got it. */
 /* An earlier message with the same type and msg_id that the receiver has got from somebody else, or NULL. */
 static const struct trace_message *
 namesake(const struct trace *trace, const struct trace_message *m)
@@ -302,6 +356,7 @@ namesake(const struct trace *trace, const struct trace_message *m)
 	return NULL;
 }
 
+/* The node that answered had got it. */
 static void
 tell_forgotten(struct quest *q)
 {

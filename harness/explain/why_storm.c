@@ -83,7 +83,8 @@ hint_of(const char *kind, long code)
 		       "answer, or wait before the next try.";
 	return "Nodes pass on a message that they have had before. Remember what a node has seen, and forward only "
 	       "what "
-	       "is new to it. Leaving out the sender is not enough where the topology has a cycle.";
+	       "is new to it. Leaving out the sender is not enough where the topology has a cycle. A copy that is only "
+	       "to be applied needs a type of its own.";
 }
 
 static void

@@ -142,12 +142,14 @@ track_has_breaches(const struct value *results)
 	return warnings != NULL && warnings->count > 0;
 }
 
-/* A wrong reply that breaks the checker stays. But a later poll may still return a message that is missing so far. */
+/* A storm stays, and so does a reply that breaks the checker. But a later poll may return a message that is missing. */
 static bool
 is_beyond_repair(const struct value *results)
 {
 	const struct value *workload = value_get(results, "workload"), *names = value_get(workload, "bad-error-types");
 
+	if (value_get(results, "storm") != NULL)
+		return true;
 	if (value_get(workload, "error") != NULL)
 		return track_has_breaches(results);
 	if (workload == NULL || verdict_of(workload) != VERDICT_INVALID || results_lack_transactions(results))

@@ -223,24 +223,49 @@ printed_by(struct arena *arena, const struct remarks *remarks, const char *node)
 	return text;
 }
 
+static void
+show_printed(struct story *story, const char *lines, const char *sentence)
+{
+	story->printed = lines;
+	story->hint = story->hint != NULL ? arena_printf(story->arena, "%s %s", sentence, story->hint) : sentence;
+}
+
 /* An exception ends only its own thread or task, and the node runs on. The node that the story is about comes first. */
 static void
 tell_exception(struct story *story, const struct run *run, const struct test_options *options)
 {
-	for (int i = -1; run->remarks.count > 0 && story->printed == NULL && i < options->cluster.node_count; i++) {
+	for (int i = -1; story->printed == NULL && i < options->cluster.node_count; i++) {
 		const char *node = i < 0 ? story->culprit : options->cluster.nodes[i];
 		struct traceback traceback;
 
 		if (node == NULL)
 			continue;
 		traceback = traceback_find(story->arena, printed_by(story->arena, &run->remarks, node));
-		if (!traceback.recognised)
-			continue;
-		story->printed = traceback.lines;
-		story_printf(story, hint,
-		    "%s printed the error above and ran on. It may have ended a thread or a handler.%s%s", node,
-		    story->hint != NULL ? " " : "", story->hint != NULL ? story->hint : "");
+		if (traceback.recognised)
+			show_printed(story, traceback.lines,
+			    arena_printf(story->arena,
+				"%s printed the error above and ran on. It may have ended a thread or a handler.",
+				node));
 	}
+}
+
+/* A program that catches its exceptions may only log them. This looks at the last line of the story's node. */
+static void
+tell_complaint(struct story *story, const struct run *run, const struct test_options *options)
+{
+	static const char *const words[] = {"error", "exception", "failed", "panic"};
+	struct traceback last;
+
+	if (story->printed != NULL || story->culprit == NULL || options->cluster.node.program != NULL)
+		return;
+	last = traceback_find(story->arena, printed_by(story->arena, &run->remarks, story->culprit));
+	if (last.lines == NULL)
+		return;
+	last.error = strrchr(last.lines, '\n') != NULL ? strrchr(last.lines, '\n') + 1 : last.lines;
+	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]) && story->printed == NULL; i++)
+		if (traceback_says(&last, words[i]))
+			show_printed(
+			    story, last.error, arena_printf(story->arena, "%s logged the line above.", story->culprit));
 }
 
 bool
@@ -262,7 +287,10 @@ report_explain(
 	else if (!add_silence(story, why_explain(story, &evidence, NULL), run, options, trace))
 		return false;
 	hint_at_unhandled(story, run);
-	tell_exception(story, run, options);
+	if (run->remarks.count > 0) {
+		tell_exception(story, run, options);
+		tell_complaint(story, run, options);
+	}
 	return true;
 }
 

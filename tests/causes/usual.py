@@ -27,7 +27,9 @@ def deliver(node, value):
     yield node, {"type": "news", "message": value}
     if MISTAKE == "trips-on-reply":
         raise ValueError("bad request")
-    if MISTAKE != "ignores-acks":
+    if MISTAKE == "one-ack-for-all":
+        unacknowledged.difference_update((peer, value) for peer in neighbours)
+    elif MISTAKE != "ignores-acks":
         unacknowledged.discard((node, value))
 
 
@@ -44,7 +46,7 @@ def broadcast(body):
     global blocked
     if body["type"] == "topology":
         neighbours.extend(body["topology"][me])
-        if MISTAKE in ("resends", "ignores-acks", "never-acks", "trips-on-reply"):
+        if MISTAKE in ("resends", "ignores-acks", "never-acks", "trips-on-reply", "one-ack-for-all"):
             resend()
     elif body["type"] == "read":
         if MISTAKE == "final-read-hangs" and turns.now > 5000:
@@ -52,6 +54,8 @@ def broadcast(body):
         if MISTAKE == "strings":
             return {"messages": [str(value) for value in values]}
         return {"Messages" if MISTAKE == "capital" else "messages": values}
+    elif body["type"] == "empty":
+        pass
     elif MISTAKE == "answers-in-kind" and body["type"] == "news":
         tell(neighbours, type="news", message=turns.now)
     elif MISTAKE == "knows-by-msg-id" and "msg_id" in body and body["msg_id"] in store:
@@ -65,11 +69,13 @@ def broadcast(body):
             tell(neighbours, type="news", message=body["message"])
         if MISTAKE == "skips-one" and body["type"] == "broadcast":
             tell(neighbours[1:], type="news", message=body["message"])
+        if MISTAKE == "sends-nothing" and body["type"] == "broadcast":
+            tell(neighbours, type="empty")
         if MISTAKE == "sends-to-itself":
             turns.send(me, me, {"type": "news", "message": body["message"]})
         if MISTAKE in ("sends-once", "answers-in-kind"):
             tell(neighbours, type="news", message=body["message"])
-        if MISTAKE in ("waits-for-peers", "knows-by-msg-id") and body["type"] == "broadcast":
+        if MISTAKE == "waits-for-peers" and body["type"] == "broadcast":
             for node in neighbours:
                 yield node, {"type": "news", "message": body["message"]}
         if MISTAKE == "holds-lock" and body["type"] == "broadcast":
@@ -156,6 +162,9 @@ def kafka(body):
 
 
 def txn_rw_register(body):
+    if MISTAKE == "swallows":
+        print("failed to handle message: 7", file=sys.stderr, flush=True)
+        yield "nobody", None
     done = []
     for f, key, value in body["txn"]:
         if f == "w":
@@ -165,17 +174,17 @@ def txn_rw_register(body):
         if f == "r" or MISTAKE != "omits-writes":
             done.append([f, str(key) if MISTAKE == "string-keys" else key, value])
     return {"txn": done}
-    yield
 
 
 def lin_kv(body):
     """Without a mistake it is right."""
     if MISTAKE == "cas-twice" and body["type"] == "cas":
         yield "lin-kv", body
-    if MISTAKE == "compares-early" and body["type"] == "cas":
-        if (yield "lin-kv", {"type": "read", "key": body["key"]}).get("value") == body["from"]:
-            yield "lin-kv", {"type": "write", "key": body["key"], "value": body["to"]}
-            return {}
+    if MISTAKE == "compares-early":
+        assert body["type"] == "write" or store[body["key"]] == body["from"]
+        yield "lin-kv", {"type": "read", "key": "anything"}
+        store[body["key"]] = body.get("to", body.get("value"))
+        return {}
     if MISTAKE == "shows-pending":
         if body["type"] == "write":
             store[body["key"]] = body["value"]

@@ -97,33 +97,39 @@ wanted=1
 
 explains kafka reads-again '--node-count 2 --concurrency 4n --rate 200 --key-count 1 --time-limit 1 --latency 5 --latency-dist exponential' \
 	'-> lin-kv {"type":"cas","key":"log ' 'the offset that its send_ok has named'
-cat >"$scratch/pending" <<EOF
-format 2
-run -w lin-kv --node-count 2 --concurrency 4 --strict --cooperative --turn-limit 600 --bin tests/causes/usual.py -- shows-pending lin-kv
+
+# replays WORKLOAD MISTAKE FLAGS TEXT...: the same for the scenario whose other lines are on stdin.
+replays() {
+	{ echo 'format 2' && echo "run -w $1 $3 --cooperative --turn-limit 600 --bin tests/causes/usual.py -- $2 $1" && cat; } \
+		>"$scratch/scenario"
+	expect 1 "$eddy" sim --replay "$scratch/scenario" >"$scratch/report" 2>&1 || : >"$scratch/report"
+	title="$1, $2: $4"
+	shift 3
+	check "$title" has "$@"
+}
+
+replays lin-kv shows-pending '--node-count 2 --concurrency 4 --strict' 'The write was never acknowledged' 'write [0,7]' <<EOF
 op 0 0 write [0 7]
 op 0.1 2 read [0 nil]
 op 0.2 3 read [0 nil]
 EOF
-"$eddy" sim --replay "$scratch/pending" >"$scratch/report" 2>&1
-check 'a write that only a read has shown' has 'write [0,7]' 'The write was never acknowledged'
-cat >"$scratch/twice" <<EOF
-format 2
-run -w lin-kv --node-count 2 --concurrency 4 --cooperative --turn-limit 600 --bin tests/causes/usual.py -- cas-twice lin-kv
+replays lin-kv cas-twice '--node-count 2 --concurrency 4' 'carried out twice' 'refused (error 22) a cas' \
+	'!answer with error 0' <<EOF
 op 0 0 write [0 1]
 op 0.1 0 cas [0 [1 2]]
 op 0.2 1 read [0 nil]
 EOF
-"$eddy" sim --replay "$scratch/twice" >"$scratch/report" 2>&1
-check 'a refused cas that took effect' has 'refused (error 22) a cas' 'carried out twice' '!answer with error 0'
-cat >"$scratch/twins" <<EOF
-format 2
-run -w lin-kv --node-count 2 --concurrency 4 --latency 5 --cooperative --turn-limit 600 --bin tests/causes/usual.py -- compares-early lin-kv
+replays lin-kv compares-early '--node-count 1 --concurrency 2 --latency 5' 'Two cas from 1 overlapped' <<EOF
 op 0 0 write [0 1]
 op 0.1 0 cas [0 [1 2]]
 op 0.101 1 cas [0 [1 3]]
 EOF
-"$eddy" sim --replay "$scratch/twins" >"$scratch/report" 2>&1
-check 'two cas from one value' has 'Two cas from 1 overlapped, and both succeeded'
+replays broadcast one-ack-for-all '--node-count 3 --topology total' 'One acknowledgement probably ends the retries' <<EOF
+end 1
+op 0.1 0 broadcast 1
+conclude
+fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}, "n2" #{}}
+EOF
 
 # ---- hints
 
@@ -139,8 +145,11 @@ explains g-counter never-hears "$partitions --time-limit 1" 'probably never proc
 explains broadcast sends-to-itself '--node-count 2' 'only to itself'
 explains kafka renumbers '--rate 100 --key-count 1' 'answered a poll from offset' 'numbers the part of the log'
 explains g-counter does-not-wait '' 'answered before any read of the service had returned'
-explains broadcast knows-by-msg-id '--node-count 2' 'had the same msg_id'
+explains broadcast knows-by-msg-id '--concurrency 2' 'had the same msg_id'
 explains unique-ids overflows '--node-count 2 --nemesis partition' 'gave it out twice' 'overflows' "!node's name"
+explains broadcast sends-nothing '--node-count 2' 'sent empty to n' 'whether a field gets lost'
+explains txn-rw-register swallows "--availability total --store $scratch/swallows" 'failed to handle message: 7' \
+	'n0 logged the line above'
 explains kafka alone '--node-count 2 --rate 50' 'both have offset 0' 'assigns offsets on its own'
 explains unique-ids counter '--node-count 2' 'n0 and n1 each gave it out' 'they probably make the same sequence'
 finish
