@@ -46,6 +46,8 @@ void story_traffic(struct story *, const struct evidence *);
 bool why_silence(struct story *, const struct evidence *);
 /* The same for the first operation that has ended with error 13. */
 bool why_handler_failed(struct story *, const struct evidence *);
+/* The same for the first operation that has failed in any way, in a run in which many have. */
+bool why_many_failed(struct story *, const struct evidence *);
 
 /* ---- explanations that several workloads use ------------------------------------------- */
 

@@ -172,6 +172,12 @@ take_census(struct census *c, const struct trace *trace)
 	}
 }
 
+static bool
+is_between_nodes(const struct trace *trace, const struct trace_message *m)
+{
+	return trace->endpoints[m->src].kind == ENDPOINT_NODE && trace->endpoints[m->dest].kind == ENDPOINT_NODE;
+}
+
 /* Adds the last messages of rare types, since those change a cluster: votes, for instance. Returns how many. */
 static size_t
 add_rare(struct story *story, struct period p, const struct census *census, size_t share)
@@ -182,7 +188,8 @@ add_rare(struct story *story, struct period p, const struct census *census, size
 	for (size_t i = p.trace->message_count; i-- > 0 && count < RARE_TOLD;) {
 		const struct trace_message *m = &p.trace->messages[i];
 
-		if (is_within(&p, m) && count_of(census, m->type) * share <= census->total && !is_relayed(p.trace, m)) {
+		if (is_within(&p, m) && is_between_nodes(p.trace, m) &&
+		    count_of(census, m->type) * share <= census->total && !is_relayed(p.trace, m)) {
 			story_message(story, m);
 			count++;
 		}

@@ -247,8 +247,9 @@ tell_unsent(struct quest *q)
 	else if (end >= 0 && !was_relayed(q))
 		story_printf(story, hint,
 		    "%s did not forward what it got from %s. If nodes send only to their neighbours, each must pass "
-		    "every new value on, wherever it came from.",
-		    trace_name(q->trace, end), story->culprit);
+		    "every new value on, wherever it came from. Or %s should have sent it to %s itself: check that "
+		    "its loop reaches every receiver.",
+		    trace_name(q->trace, end), story->culprit, story->culprit, reader);
 	else
 		story_printf(story, hint, "No node even tried to send %s to %s. Check which nodes each one sends to.",
 		    q->name, reader);

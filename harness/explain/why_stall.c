@@ -324,6 +324,21 @@ has_crash_reply(const struct evidence *evidence, const struct op *op)
 }
 
 bool
+why_many_failed(struct story *story, const struct evidence *evidence)
+{
+	const struct history *h = evidence->history;
+
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
+		if (evidence_has_failed(op) && !evidence_is_refusal(evidence, op)) {
+			story_printf(
+			    story, title, "Many operations failed. The first: %s", failure_of(story, evidence, op));
+			story_failed_op(story, evidence, op, evidence_began(evidence, op));
+			return true;
+		}
+	return false;
+}
+
+bool
 why_handler_failed(struct story *story, const struct evidence *evidence)
 {
 	const struct history *h = evidence->history;

@@ -107,7 +107,7 @@ const struct figure *track_first_missed(const struct test_case *, const struct v
 
 /*
  * Prints why a valid run misses a bound of its case, or else why clients timed out, and returns whether either is so.
- * Otherwise it explains the first error 13, if there is one.
+ * Otherwise it explains the first failed operation if there are many, or else the first error 13.
  */
 bool track_explain(struct arena *, const struct test_case *, const struct track_run *);
 

@@ -5,11 +5,14 @@
 #include <string.h>
 
 #include "folder.h"
+#include "harness/cases/case_judge.h"
 #include "harness/check/silence.h"
 #include "harness/explain/why.h"
 #include "harness/report/screen.h"
 #include "harness/report/stored_run.h"
 #include "track.h"
+
+#define FEW_OK 0.75 /* of the operations */
 
 /* The first bound that is missed gets the explanation. */
 static void
@@ -19,6 +22,14 @@ tell_bound(struct story *story, const struct evidence *evidence, const struct fi
 		story_traffic(story, evidence);
 	else if (evidence->explainer->slow != NULL)
 		evidence->explainer->slow(story, evidence, NULL);
+}
+
+static bool
+fails_often_in(const struct value *results)
+{
+	double share;
+
+	return results_number(results, "ok-fraction", &share) && share < FEW_OK;
 }
 
 static void
@@ -37,11 +48,12 @@ track_explain(struct arena *arena, const struct test_case *c, const struct track
 {
 	const struct figure *missed = track_first_missed(c, run->results);
 	const bool is_silent = value_get(value_get(run->results, "workload"), SILENCE_KEY) != NULL;
+	const bool fails_often = fails_often_in(run->results);
 	struct story story = {.arena = arena};
 	struct stored_run stored = {0};
 	struct buffer error = {0};
 
-	if (missed == NULL && !is_silent && !track_has_breaches(run->results))
+	if (missed == NULL && !is_silent && !fails_often && !track_has_breaches(run->results))
 		return false;
 	if (missed != NULL) {
 		const char *words = track_missed(arena, c, run->results);
@@ -56,6 +68,8 @@ track_explain(struct arena *arena, const struct test_case *c, const struct track
 			tell_bound(&story, &evidence, missed);
 		else if (is_silent)
 			why_silence(&story, &evidence);
+		else if (fails_often)
+			why_many_failed(&story, &evidence);
 		else
 			why_handler_failed(&story, &evidence);
 	}

@@ -1,5 +1,6 @@
 /* Chooses the challenges, marks a program on them, and says what further tests find. */
 #include <sys/file.h>
+#include <sys/stat.h>
 
 #include <err.h>
 #include <errno.h>
@@ -407,8 +408,10 @@ create_out(const struct submission *s)
 {
 	const char *out = s->out != NULL ? s->out : SUBMISSION_RESULTS "/" TRACK_NAME;
 
-	if (s->out == NULL && !folder_has(s->arena, ".", SUBMISSION_RESULTS))
-		folder_create(SUBMISSION_RESULTS, 0777);
+	if (s->out == NULL) { /* another marking may make them at the same moment */
+		mkdir(SUBMISSION_RESULTS, 0777);
+		mkdir(out, 0777);
+	}
 	if (s->out == NULL && folder_type(out) == S_IFDIR)
 		return out;
 	if (s->out == NULL)

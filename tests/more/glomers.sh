@@ -54,6 +54,7 @@ check 'and so is a stray reply' says 0 'PASSED, but n0 sent read_ok' in_python 3
 check 'time-outs count as waits' says 0 'longest wait of a client, ms +5000' in_python 3a drops
 check 'the first of many is explained' says 0 '^The first time-out without a fault: n0 did not answer a broadcast' \
 	in_python 3a tires
+check 'and the first of many errors' says 0 '^Many operations failed. The first: ' in_python 3a refuses
 check 'so is the first error 13' says 0 '^The first error 13: ' in_python 3a throws
 check 'an exception in a thread is shown' says 1 '^  . RuntimeError: the gossip ends' in_python 3b thread-dies
 check 'claims do not count' in_python 3a claims

@@ -279,10 +279,25 @@ hint_at_offsets(struct story *story, const struct evidence *evidence, const stru
 	else if (strcmp(first->node, second->node) != 0)
 		story->hint =
 		    "Each node probably assigns offsets on its own. The offsets of a key must come from one place: "
-		    "a single node that owns the key, or a cas on lin-kv.";
+		    "a single node that owns the key, or a cas on lin-kv. If keys have owners, do all nodes compute "
+		    "the same one?";
 	else if (evidence_began(evidence, second) <= first->time)
 		story->hint =
 		    "The two sends overlapped. Their handlers probably read the next offset before either raised it.";
+}
+
+/* Then its node cannot have asked anybody. */
+static bool
+is_answered_at_once(const struct evidence *evidence, const struct op *op)
+{
+	const struct exchange e = trace_exchange(evidence->trace, evidence->history, op);
+
+	if (e.reply == NULL)
+		return false;
+	for (const struct trace_message *m = e.request; m < e.reply; m++)
+		if (m->src == e.reply->src && m->sent > e.request->ended && trace_is_inside(evidence->trace, m))
+			return false;
+	return true;
 }
 
 /* Two messages at one offset: who gave it out. */
@@ -304,7 +319,8 @@ explain_offsets(
 		    story_value(story->arena, values->items[i]),
 		    story_value(story->arena, offset_in(send, key, values->items[i])));
 	}
-	if (evidence_sends_to(evidence, ENDPOINT_SERVICE))
+	if (evidence_sends_to(evidence, ENDPOINT_SERVICE) &&
+	    (count < 2 || !is_answered_at_once(evidence, sends[0]) || !is_answered_at_once(evidence, sends[1])))
 		story_ignored_cas(story, evidence, "send_ok");
 	else if (count == 2 &&
 		 value_equal(offset_in(sends[0], key, values->items[0]), offset_in(sends[1], key, values->items[1])))

@@ -37,6 +37,8 @@ def answer(body: dict[str, Any]) -> dict[str, Any]:
     elif body["type"] == "broadcast":
         if mistake == "throws" and body["message"] == 3:
             return {"type": "error", "code": 13, "text": "oops"}
+        if mistake == "refuses" and body["message"] > 3:
+            return {"type": "error", "code": 11, "text": "busy"}
         values.add(body["message"])
         if mistake == "once":
             for peer in peers:
