@@ -256,13 +256,17 @@ tell_unsent(struct quest *q)
 }
 
 /*
- * A peer that has got the element from the sender of a lost message, and has answered; or -1. Only in a minimised run
- * does that mean something: the failure needs this peer.
+ * A peer that has got the element from the sender of a lost message, and has answered; or -1. That means something
+ * only if minimising has left a third node: then the failure needs it.
  */
 static int
 other_acknowledger(const struct quest *q, const struct trace_message *lost)
 {
-	for (size_t i = 0; q->story->cause != NULL && i < q->carried_count; i++) {
+	size_t nodes = 0;
+
+	for (size_t i = 0; i < q->trace->endpoint_count; i++)
+		nodes += q->trace->endpoints[i].kind == ENDPOINT_NODE;
+	for (size_t i = 0; q->story->cause != NULL && nodes == 3 && i < q->carried_count; i++) {
 		const struct trace_message *sent = q->carried[i];
 
 		for (const struct trace_message *m = sent; sent->src == lost->src && sent->copies > 0 && m < q->answer;
