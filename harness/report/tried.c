@@ -156,6 +156,18 @@ print_places(const struct places *places)
 		printf("  %10" PRIu64 " %8s  places beyond the first %d\n", places->others, "", PLACES_MAX);
 }
 
+/* A lag stands out only if other messages are quick. */
+static void
+print_untried_lag(const struct test_options *o)
+{
+	const char *contention = o->workload->contention;
+
+	printf("Not tried: a request to a service that is held back. For that: --nemesis lag --nemesis-interval "
+	       "0.04%s%s%s\n",
+	    o->latency.mean_ms > 0 ? " --latency 0" : "", contention != NULL ? " " : "",
+	    contention != NULL ? contention : "");
+}
+
 /* No flag changes what a scenario lists. */
 void
 tried_print(const struct tried *tried, const struct test_options *options)
@@ -172,8 +184,7 @@ tried_print(const struct tried *tried, const struct test_options *options)
 	if (tried->threaded && !tried->raced && options->schedule.operations == NULL)
 		puts("Not tried: races between the threads of a node. For those: --races calls, or --swarm");
 	if (tried->uses_services && tried->faults == 0 && options->schedule.operations == NULL)
-		puts("Not tried: a request to a service that is held back. For that: --nemesis lag --nemesis-interval "
-		     "0.04");
+		print_untried_lag(options);
 	print_places(&tried->places);
 }
 

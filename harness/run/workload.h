@@ -299,6 +299,8 @@ struct workload {
 
 	/* The flags for the faults that put its nodes to the test, for advice to users. NULL: partitions do. */
 	const char *hardship;
+	/* The same for the flags that make its operations meet on one key. NULL: they do anyway. */
+	const char *contention;
 
 	check_fn *check;
 	/* Reads after the test, for what that checker cannot see (inspection.h). May be NULL. */

@@ -123,7 +123,7 @@ echo inspect >>one-write
 check 'unless it says so' says 1 'unreplicated-write' "$eddy" sim --replay one-write --minimise-budget 0
 printf '%s\n' 'fault 0.2 start kill - {"n1" []}' 'fault 0.3 stop kill' >>one-write
 check 'a kill excuses a missing write' "$eddy" sim --replay one-write
-check 'a run without faults names the lag as untried' says 0 '^Not tried: a request to a service .* --nemesis lag' \
+check 'a run without faults names the lag as untried' says 0 '^Not tried: a request to a service .* --nemesis lag .* --key-count 1 ' \
 	simulate log.py skips -w kafka --time-limit 1 --rate 50
 check 'a poll may stop at a gap' in_log stops
 check 'but not read on' says 1 'which was taken but not yet written' in_log skips

@@ -340,6 +340,7 @@ has_other_transactions(const struct history_shape *shape)
 const struct workload kafka_workload = {
     .name = "kafka",
     .summary = "append-only logs: no acknowledged message is lost, and all are read in order",
+    .contention = "--key-count 1 --max-writes-per-key 1000",
     .state_size = sizeof(struct kafka_state),
     .generate = kafka_generate,
     .skip = kafka_skip,
