@@ -216,7 +216,8 @@ shrink_all(struct minimiser *m, struct minimised *minimised, struct minimise_lim
 
 	if (is_long(&m->now) && m->now.parts.faults.count > 0 && is_affordable(m, limits))
 		minimiser_take(m, parts_without_kinds(&m->now.parts, ~0u));
-	if (!lighten(m, &model)) {
+	/* A cheap run can be shrunk in earnest at once, and a rival might need a fault that it does without. */
+	if ((m->now.work <= CHEAP_WORK && !is_long(&m->now)) || !lighten(m, &model)) {
 		if (limits.gives_up && !is_affordable(m, limits)) {
 			minimised->ended = minimised->gave_up = true;
 			return;
