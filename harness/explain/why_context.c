@@ -217,7 +217,7 @@ by_rarity(const void *left, const void *right)
 static void
 add_examples(struct story *story, struct period p, const struct census *census)
 {
-	struct kind kinds[KINDS_MAX];
+	struct kind kinds[KINDS_MAX] = {{0}};
 	size_t count = 0;
 
 	for (const struct trace_message *m = p.trace->messages; m < p.trace->messages + p.trace->message_count; m++) {

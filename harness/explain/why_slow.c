@@ -1,4 +1,6 @@
 /* Why an element took long to reach all nodes: the hops of its way to the last one, and the waits between them. */
+#include <assert.h>
+
 #include "carriers.h"
 #include "why.h"
 
@@ -55,6 +57,7 @@ tell_way(struct story *story, const struct trace *trace, const struct way *way, 
 {
 	const struct trace_message *request = way->hops[way->count];
 
+	assert(way->count > 0);
 	story_printf(story, seen,
 	    "The slowest value, %s, took %zu hop%s to reach %s: %s on the network, and %s in nodes.", name, way->count,
 	    way->count == 1 ? "" : "s", trace_name(trace, way->hops[0]->dest),
