@@ -8,7 +8,8 @@
 #	JOBS=2			attempts at a time, which does not change the scenarios
 #
 # The times are those of a whole sweep of the failing seed, with its explanation. Whether anything more can be left out
-# of a scenario is checked without the minimiser: each line is deleted in turn, and the rest replayed.
+# of a scenario of the gallery is checked without the minimiser: each line is deleted in turn, and the rest replayed.
+# The Python Raft has no such limit, and its scenarios are replayed only whole.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -18,7 +19,6 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/bench/figures.sh
 python_flags=(-w lin-kv --cooperative --swarm --nemesis 'partition,kill,pause,loss,duplicate,slow')
 scenario=$scratch/scenario
-most_tried=100 # lines; a larger scenario would take hours to check, and counts as not minimal
 
 # The first seed at which a swarm finds each bug of the Raft in Python. If runs have shifted, the sweep goes on.
 declare -A python_seeds=([accepts-old-leader]=17 [believes-old-replies]=48 [believes-old-votes]=17 [commits-old-term]=25
@@ -43,7 +43,7 @@ needless() {
 
 	whole=$(outcome "$1" "$scenario")
 	[ -n "$whole" ] || return 1
-	[ "$(grep -c -e '^op ' -e '^fault [^ ]* start ' "$scenario")" -le $most_tried ] || { echo 'not tried' && return; }
+	[ "$group" = gallery ] || { echo - && return; }
 	while read -r line; do
 		sed "${line}d" "$scenario" >"$scratch/shorter"
 		[ "$(outcome "$1" "$scratch/shorter")" != "$whole" ] || count=$((count + 1))
