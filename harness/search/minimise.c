@@ -212,12 +212,13 @@ shrink_all(struct minimiser *m, struct minimised *minimised, struct minimise_lim
 {
 	/* Fewer nodes or workers may only do for the run that they were left out of, so drawn runs get these flags. */
 	const struct options model = minimiser_fair_options(m);
+	const bool is_easy = m->now.work <= CHEAP_WORK && !is_long(&m->now);
 	bool complete;
 
 	if (is_long(&m->now) && m->now.parts.faults.count > 0 && is_affordable(m, limits))
 		minimiser_take(m, parts_without_kinds(&m->now.parts, ~0u));
 	/* A cheap run can be shrunk in earnest at once, and a rival might need a fault that it does without. */
-	if ((m->now.work <= CHEAP_WORK && !is_long(&m->now)) || !lighten(m, &model)) {
+	if (is_easy || !lighten(m, &model)) {
 		if (limits.gives_up && !is_affordable(m, limits)) {
 			minimised->ended = minimised->gave_up = true;
 			return;
@@ -227,6 +228,8 @@ shrink_all(struct minimiser *m, struct minimised *minimised, struct minimise_lim
 	shrink_first(m);
 	if (!m->now.minimal && parts_count(&m->now.parts, PART_FAULTS) > MANY_FAULTS)
 		shake(m, HEAVY);
+	if (is_easy && minimiser_shrink(m) && weight_of(&m->now) > HEAVY)
+		lighten(m, &model);
 	if (minimiser_shrink(m))
 		find_rivals(m, &model);
 	do

@@ -48,7 +48,7 @@ static const struct {
     {"-w lin-kv --node broken:lin-kv-torn --node-count 3 --concurrency 4n --rate 200 --time-limit 6 --latency 20",
 	"and so replaced a write that it had not read."},
     {"-w lin-kv --node broken:lin-kv-denies --node-count 2 --concurrency 4n --rate 150 --time-limit 6",
-	"a cas that would have written 1, and no other operation could have"},
+	"refused (error 22) a cas that would have written 1"},
     {"-w lin-kv --node broken:lin-kv-caspaxos-half --node-count 3 --concurrency 4n --rate 300 --time-limit 1 "
      "--latency 10",
 	"without a round trip to any other node."},
