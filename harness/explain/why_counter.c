@@ -152,6 +152,32 @@ tell_unread(struct story *story, const struct evidence *evidence, const struct o
 		    read->node);
 }
 
+/* Says so if the values that a service returned while the client waited add up to the right answer. */
+static void
+tell_miscounted(struct story *story, const struct evidence *evidence, const struct op *read, int64_t total)
+{
+	const struct trace *trace = evidence->trace;
+	const struct exchange e = trace_exchange(trace, evidence->history, read);
+	uint64_t sum = 0; /* a node can store any numbers, and they may overflow */
+	size_t count = 0;
+
+	for (const struct trace_message *m = e.request; e.reply != NULL && m < e.reply; m++) {
+		const struct value *value = value_get(m->body, "value");
+
+		if (m->dest != e.reply->src || trace->endpoints[m->src].kind != ENDPOINT_SERVICE ||
+		    m->ended > e.reply->sent || value == NULL || value->type != VALUE_INT)
+			continue;
+		sum += (uint64_t)value->integer;
+		count++;
+	}
+	if (story->hint == NULL && count > 0 && sum == (uint64_t)total)
+		story_printf(story, hint,
+		    "The values that %s had just read from the service add up to %" PRId64
+		    ", so its read handler probably sums them wrongly. Can one result replace another, as when "
+		    "concurrent callbacks update one variable, or does a missing key end the sum?",
+		    read->node, total);
+}
+
 /* ---- the story ------------------------------------------------------------------------------- */
 
 static const char *
@@ -207,6 +233,8 @@ why_counter(struct story *story, const struct evidence *evidence, const struct v
 	tell_losses(story, evidence, wrong);
 	tell_unshared(story, evidence, wrong);
 	tell_unread(story, evidence, wrong);
+	if (sums.certain)
+		tell_miscounted(story, evidence, wrong, sums.total);
 	if (story->hint == NULL && !evidence_has_faults(evidence) && evidence_sends_to(evidence, ENDPOINT_NODE) &&
 	    !evidence_sends_to(evidence, ENDPOINT_SERVICE))
 		story->hint = "No message was lost, so check what a node sends, and how it merges what it gets. Keep a "

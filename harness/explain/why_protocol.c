@@ -79,6 +79,12 @@ hint_at_schema(struct story *story, struct exchange exchange, const char *cause)
 			    wanted);
 		else if (reply->items[i + 1]->type == VALUE_STRING)
 			story_printf(story, hint, "\"%s\" is a JSON string here. Check the type of this key.", key);
+		else if (reply->items[i + 1]->type == VALUE_NIL)
+			story_printf(story, hint,
+			    "\"%s\" is null here. A nil map or pointer becomes null in Go, None does in Python, and "
+			    "NaN "
+			    "does in JavaScript, which arithmetic on a missing entry gives.",
+			    key);
 	}
 }
 

@@ -2,30 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "carriers.h"
 #include "harness/value/value_table.h"
 #include "memory.h"
-#include "why.h"
-
-/* One element, and what became of it. */
-struct quest {
-	const struct evidence *evidence;
-	const struct trace *trace;
-	struct story *story;
-	const struct element_protocol *protocol;
-	struct carriers *carriers;
-	const struct value *element;
-	const char *name;            /* the element as text */
-	const struct op *add, *read; /* completions: its request, and the last read without it; NULL: there is none */
-	const char *fate;            /* what became of it, as the end of the title; NULL: messages do not tell */
-	const struct trace_message *told, *answer; /* the request for it, and the reply to the read */
-	const char *without[64];                   /* the nodes whose last answer lacks it */
-	size_t without_count;
-	int reader;                           /* the node that answered the read */
-	size_t end;                           /* the place of that answer, or the end of the trace */
-	const struct trace_message **carried; /* messages that carried it before the end */
-	size_t carried_count, carried_capacity;
-};
+#include "why_set_internal.h"
 
 /* ---- the operations ------------------------------------------------------------------- */
 
@@ -101,28 +80,26 @@ note_carried(void *arg, const struct trace_message *m)
 	q->carried[q->carried_count++] = m;
 }
 
-static bool
-knew(const struct quest *q, int endpoint)
+bool
+quest_knew(const struct quest *q, int endpoint)
 {
 	return carriers_learned(q->carriers, q->element, endpoint) <= q->end;
 }
 
-/* Those who knew it before the end. */
-static const char *
-knowing(const struct quest *q, size_t *count)
+const char *
+quest_knowing(const struct quest *q, size_t *count)
 {
 	const char *names[64];
 
 	*count = 0;
 	for (size_t e = 0; e < q->trace->endpoint_count && *count < sizeof(names) / sizeof(names[0]); e++)
-		if (q->trace->endpoints[e].kind != ENDPOINT_CLIENT && knew(q, (int)e))
+		if (q->trace->endpoints[e].kind != ENDPOINT_CLIENT && quest_knew(q, (int)e))
 			names[(*count)++] = trace_name(q->trace, (int)e);
 	return story_list(q->story->arena, names, *count);
 }
 
-/* Says how an endpoint got the element. Returns that message, or NULL. */
-static const struct trace_message *
-tell_received(struct quest *q, int endpoint)
+const struct trace_message *
+quest_tell_received(struct quest *q, int endpoint)
 {
 	size_t place = carriers_learned(q->carriers, q->element, endpoint);
 	const struct trace_message *m;
@@ -135,124 +112,10 @@ tell_received(struct quest *q, int endpoint)
 	return m;
 }
 
-static bool
-has_passed_on(const struct quest *q, int endpoint)
-{
-	for (size_t i = 0; i < q->carried_count; i++)
-		if (q->carried[i]->src == endpoint)
-			return true;
-	return false;
-}
-
-/* The last node that got it from another node and kept it to itself, or -1. */
-static int
-dead_end(const struct quest *q)
-{
-	for (size_t i = q->carried_count; i-- > 0;) {
-		int node = q->carried[i]->dest;
-
-		if (q->trace->endpoints[node].kind == ENDPOINT_NODE && knew(q, node) && !has_passed_on(q, node))
-			return node;
-	}
-	return -1;
-}
-
-/* Whether any node has passed it on, besides the one that a client had told. */
-static bool
-was_relayed(const struct quest *q)
-{
-	for (size_t i = 0; i < q->carried_count; i++)
-		if (q->carried[i]->src != q->told->dest)
-			return true;
-	return false;
-}
-
-static bool
-was_killed(const struct quest *q, const char *node, int64_t since)
+bool
+quest_was_killed(const struct quest *q, const char *node, int64_t since)
 {
 	return evidence_kill(q->evidence, node, since, q->answer->sent_ns) != NULL;
-}
-
-static bool
-has_sent_to_itself(const struct quest *q)
-{
-	for (size_t i = 0; i < q->carried_count; i++)
-		if (q->carried[i]->src == q->carried[i]->dest)
-			return true;
-	return false;
-}
-
-/* The first message that a node sent to a peer after the client had given it the element, or NULL. */
-static const struct trace_message *
-next_gossip(const struct quest *q)
-{
-	for (const struct trace_message *m = q->told; m < q->answer; m++)
-		if (m->src == q->told->dest && m->sent > q->told->ended && trace_is_inside(q->trace, m) &&
-		    value_get(m->body, "in_reply_to") == NULL)
-			return m;
-	return NULL;
-}
-
-/* The client's node has kept it to itself, although nodes do exchange messages. */
-static void
-tell_kept(struct quest *q)
-{
-	struct story *story = q->story;
-	const struct trace_message *next = next_gossip(q);
-
-	if (next == NULL) {
-		story_printf(story, hint,
-		    "%s never passed %s on, and sent nothing after it. Check that a new value leads to a message, and "
-		    "that a timer repeats.",
-		    story->culprit, q->name);
-		return;
-	}
-	story_sent(story, next, "%s sent %s to %s, without %s.", story->culprit, story_body(story->arena, next, NULL),
-	    trace_name(q->trace, next->dest), q->name);
-	story_printf(story, hint,
-	    "%s never passed %s on. Check what it puts into a %s: whether a field gets lost on the way to JSON, or "
-	    "whether it clears its queue before it has sent all of it.",
-	    story->culprit, q->name, next->type);
-}
-
-/* It never left those who know it. */
-static void
-tell_unsent(struct quest *q)
-{
-	struct story *story = q->story;
-	size_t count;
-	const char *names = knowing(q, &count), *reader = trace_name(q->trace, q->reader);
-	int end = dead_end(q);
-
-	story->culprit = trace_name(q->trace, q->told->dest);
-	if (end >= 0)
-		tell_received(q, end);
-	if (count > 1)
-		story_add(story, "Only %s had it: no message of theirs carried %s to %s.", names, q->name, reader);
-	else
-		story_add(story, "Until %s answered, no message of %s carried %s to another node.", reader,
-		    story->culprit, q->name);
-	if (was_killed(q, NULL, q->told->ended_ns))
-		story->hint =
-		    "A node that is killed probably forgets what it still had to send. It must store that, or "
-		    "send all that it has after a restart.";
-	else if (!evidence_sends_to(q->evidence, ENDPOINT_NODE) && !evidence_sends_to(q->evidence, ENDPOINT_SERVICE))
-		story->hint = "No node sent any message to another node. A node must pass each new value on.";
-	else if (count <= 1 && has_sent_to_itself(q))
-		story_printf(story, hint,
-		    "%s sent %s only to itself. Check how it picks the receivers, and that each message gets its own.",
-		    story->culprit, q->name);
-	else if (count <= 1)
-		tell_kept(q);
-	else if (end >= 0 && !was_relayed(q))
-		story_printf(story, hint,
-		    "%s did not forward what it got from %s. If nodes send only to their neighbours, each must pass "
-		    "every new value on, wherever it came from. Or %s should have sent it to %s itself: check that "
-		    "its loop reaches every receiver.",
-		    trace_name(q->trace, end), story->culprit, story->culprit, reader);
-	else
-		story_printf(story, hint, "No node even tried to send %s to %s. Check which nodes each one sends to.",
-		    q->name, reader);
 }
 
 /*
@@ -287,7 +150,7 @@ tell_lost(struct quest *q, const struct trace_message *last, size_t count)
 	const int other = other_acknowledger(q, last);
 
 	story->culprit = from;
-	tell_received(q, last->src);
+	quest_tell_received(q, last->src);
 	story_sent(story, last, "%s sent %s to %s (%s)%s.", from, q->name, to, last->type,
 	    count == 1 ? "" : arena_printf(story->arena, ", the last of %zu times", count));
 	if (last->dropped == NULL || last->ended > q->end) {
@@ -297,7 +160,7 @@ tell_lost(struct quest *q, const struct trace_message *last, size_t count)
 	}
 	story_ended(story, last, "the message to %s was lost (%s).", to, last->dropped);
 	story_add(story, "No later message of %s carried %s to %s.", from, q->name, to);
-	if (was_killed(q, from, last->sent_ns))
+	if (quest_was_killed(q, from, last->sent_ns))
 		story_printf(
 		    story, hint, "%s was killed, and probably forgot that %s still lacked %s.", from, to, q->name);
 	else if (other >= 0)
@@ -333,10 +196,10 @@ tell_missed(struct quest *q)
 		if (q->carried[i]->dest == q->reader)
 			last = q->carried[i];
 	for (size_t i = 0; i < q->carried_count && last == NULL; i++)
-		if (!knew(q, q->carried[i]->dest))
+		if (!quest_knew(q, q->carried[i]->dest))
 			last = q->carried[i];
 	if (last == NULL) {
-		tell_unsent(q);
+		quest_tell_unsent(q);
 		return;
 	}
 	for (size_t i = 0; i < q->carried_count; i++)
@@ -366,7 +229,7 @@ static void
 tell_forgotten(struct quest *q)
 {
 	const char *node = trace_name(q->trace, q->reader);
-	const struct trace_message *first = tell_received(q, q->reader), *last = first, *other;
+	const struct trace_message *first = quest_tell_received(q, q->reader), *last = first, *other;
 
 	q->story->culprit = node;
 	q->fate = arena_printf(q->story->arena, "%s lost it", node);
@@ -378,7 +241,7 @@ tell_forgotten(struct quest *q)
 	if (last != first)
 		story_ended(q->story, last, "%s received %s for the last time, from %s.", node, q->name,
 		    trace_name(q->trace, last->src));
-	if (was_killed(q, node, first->ended_ns))
+	if (quest_was_killed(q, node, first->ended_ns))
 		story_printf(q->story, hint,
 		    "%s was killed after it had received %s, and probably kept it only in memory. A node must store a "
 		    "value before it acknowledges it, or get it back from the others.",
@@ -389,7 +252,7 @@ tell_forgotten(struct quest *q)
 		    "set "
 		    "instead of merging into it.",
 		    node, q->name);
-	if (!was_killed(q, node, first->ended_ns) && (other = namesake(q->trace, first)) != NULL)
+	if (!quest_was_killed(q, node, first->ended_ns) && (other = namesake(q->trace, first)) != NULL)
 		story_printf(q->story, hint,
 		    "%s Or it took the message for a copy: one from %s had the same msg_id, %s.", q->story->hint,
 		    trace_name(q->trace, other->src), story_value(q->story->arena, value_get(other->body, "msg_id")));
@@ -416,13 +279,13 @@ follow(struct quest *q)
 	if (q->answer == NULL)
 		return;
 	if (carriers_complete(q->carriers)) {
-		tell_received(q, q->told->dest);
-		(knew(q, q->reader) ? tell_forgotten : tell_missed)(q);
+		quest_tell_received(q, q->told->dest);
+		(quest_knew(q, q->reader) ? tell_forgotten : tell_missed)(q);
 	} else {
 		story_contact(q->story, q->evidence, q->add, q->read);
 	}
 	story_sent(q->story, q->answer, "%s answered a read without %s%s.", q->read->node, q->name,
-	    carriers_complete(q->carriers) && knew(q, q->reader) ? ", although it had received it" : "");
+	    carriers_complete(q->carriers) && quest_knew(q, q->reader) ? ", although it had received it" : "");
 }
 
 /* How an element travelled that is where it should be. */
@@ -430,7 +293,7 @@ static void
 tell_way(struct quest *q)
 {
 	size_t count;
-	const char *names = knowing(q, &count);
+	const char *names = quest_knowing(q, &count);
 
 	story_printf(q->story, title, "How %s travelled", q->name);
 	if (q->told == NULL) {
@@ -538,7 +401,9 @@ bool
 why_set(struct story *story, const struct evidence *evidence, const struct value *subject,
     const struct element_protocol *protocol)
 {
-	const struct value *lost = value_get(value_get(evidence->results, "workload"), "lost");
+	const struct value *result = value_get(evidence->results, "workload");
+	const struct value *behind = value_get(result, "eddy/left-behind");
+	const struct value *lost = behind != NULL ? behind : value_get(result, "lost");
 	struct quest q = {
 	    .evidence = evidence, .trace = evidence->trace, .story = story, .protocol = protocol, .element = subject};
 	bool told;

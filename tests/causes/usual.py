@@ -69,6 +69,10 @@ def broadcast(body):
             tell(neighbours, type="news", message=body["message"])
         if MISTAKE == "skips-one" and body["type"] == "broadcast":
             tell(neighbours[1:], type="news", message=body["message"])
+        if MISTAKE == "shares-receiver":
+            tell([max(neighbours)] * len(neighbours), type="news", message=body["message"])
+        if MISTAKE == "own-star" and body["type"] == "broadcast":
+            tell(["n0", "n1", "n2", "n3"], type="news", message=body["message"])
         if MISTAKE == "sends-nothing" and body["type"] == "broadcast":
             tell(neighbours, type="empty")
         if MISTAKE == "sends-to-itself":
@@ -111,7 +115,7 @@ def g_counter(body):
         blocked = True
         yield "nobody", None
     if body["type"] == "read":
-        return {"value": total}
+        return {"value": {"loses-sum": 0, "no-sum": None}.get(MISTAKE, total)}
     while True:
         answer = yield service, {"type": "cas", "key": "sum", "from": total, "to": total + body["delta"],
                                  "create_if_not_exists": MISTAKE != "never-creates"}

@@ -2,7 +2,8 @@
 #include "broadcast.h"
 #include "harness/explain/why.h"
 
-static const struct element_protocol protocol = {.request = "broadcast", .element = "message", .elements = "messages"};
+static const struct element_protocol protocol = {
+    .request = "broadcast", .element = "message", .elements = "messages", .topology = "topology"};
 
 bool
 why_broadcast(struct story *story, const struct evidence *evidence, const struct value *subject)

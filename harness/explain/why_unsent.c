@@ -1,0 +1,258 @@
+/* Why no message carried an element to the nodes that lack it: who kept it, and which receivers the others chose. */
+#include <string.h>
+
+#include "harness/network/loop.h"
+#include "why_set_internal.h"
+
+#define NAMES_MAX 64
+
+/* ---- who passed it on ------------------------------------------------------------------ */
+
+static bool
+has_passed_on(const struct quest *q, int endpoint)
+{
+	for (size_t i = 0; i < q->carried_count; i++)
+		if (q->carried[i]->src == endpoint)
+			return true;
+	return false;
+}
+
+/* The last node that got it from another node and kept it to itself, or -1. */
+static int
+dead_end(const struct quest *q)
+{
+	for (size_t i = q->carried_count; i-- > 0;) {
+		int node = q->carried[i]->dest;
+
+		if (q->trace->endpoints[node].kind == ENDPOINT_NODE && quest_knew(q, node) && !has_passed_on(q, node))
+			return node;
+	}
+	return -1;
+}
+
+/* Whether any node has passed it on, besides the one that a client had told. */
+static bool
+was_relayed(const struct quest *q)
+{
+	for (size_t i = 0; i < q->carried_count; i++)
+		if (q->carried[i]->src != q->told->dest)
+			return true;
+	return false;
+}
+
+static bool
+has_sent_to_itself(const struct quest *q)
+{
+	for (size_t i = 0; i < q->carried_count; i++)
+		if (q->carried[i]->src == q->carried[i]->dest)
+			return true;
+	return false;
+}
+
+/* The first message that a node sent to a peer after the client had given it the element, or NULL. */
+static const struct trace_message *
+next_gossip(const struct quest *q)
+{
+	for (const struct trace_message *m = q->told; m < q->answer; m++)
+		if (m->src == q->told->dest && m->sent > q->told->ended && trace_is_inside(q->trace, m) &&
+		    value_get(m->body, "in_reply_to") == NULL)
+			return m;
+	return NULL;
+}
+
+/* The client's node has kept it to itself, although nodes do exchange messages. */
+static void
+tell_kept(struct quest *q)
+{
+	struct story *story = q->story;
+	const struct trace_message *next = next_gossip(q);
+
+	if (next == NULL) {
+		story_printf(story, hint,
+		    "%s never passed %s on, and sent nothing after it. Check that a new value leads to a message, and "
+		    "that a timer repeats.",
+		    story->culprit, q->name);
+		return;
+	}
+	story_sent(story, next, "%s sent %s to %s, without %s.", story->culprit, story_body(story->arena, next, NULL),
+	    trace_name(q->trace, next->dest), q->name);
+	story_printf(story, hint,
+	    "%s never passed %s on. Check what it puts into a %s: whether a field gets lost on the way to JSON, or "
+	    "whether it clears its queue before it has sent all of it.",
+	    story->culprit, q->name, next->type);
+}
+
+/* ---- the topology ------------------------------------------------------------------------ */
+
+/* Returns the list of neighbours that a client gave to the node, or NULL. */
+static const struct value *
+neighbours_of(const struct quest *q, int node)
+{
+	const char *topology = q->protocol->topology;
+
+	for (const struct trace_message *m = q->trace->messages; topology != NULL && m < q->answer; m++)
+		if (m->dest == node && trace_is_client(q->trace, m->src) && strcmp(m->type, topology) == 0) {
+			const struct value *list = value_get(value_get(m->body, topology), trace_name(q->trace, node));
+
+			return value_is_sequence(list) ? list : NULL;
+		}
+	return NULL;
+}
+
+static bool
+is_neighbour(const struct quest *q, int node, int other)
+{
+	const struct value *list = neighbours_of(q, node);
+
+	for (size_t i = 0; list != NULL && i < list->count; i++)
+		if (list->items[i]->type == VALUE_STRING &&
+		    strcmp(list->items[i]->text, trace_name(q->trace, other)) == 0)
+			return true;
+	return false;
+}
+
+/* Returns the names of a node's neighbours that never had the element, or NULL if there is none. */
+static const char *
+lacking_neighbours(const struct quest *q, int node)
+{
+	const char *names[NAMES_MAX];
+	size_t count = 0;
+
+	for (int other = 0; other < (int)q->trace->endpoint_count && count < NAMES_MAX; other++)
+		if (q->trace->endpoints[other].kind == ENDPOINT_NODE && !quest_knew(q, other) &&
+		    is_neighbour(q, node, other))
+			names[count++] = trace_name(q->trace, other);
+	return count > 0 ? story_list(q->story->arena, names, count) : NULL;
+}
+
+/* Whether the element went only from neighbour to neighbour. If not, the nodes use a graph of their own. */
+static bool
+follows_topology(const struct quest *q)
+{
+	for (size_t i = 0; i < q->carried_count; i++)
+		if (!is_neighbour(q, q->carried[i]->src, q->carried[i]->dest))
+			return false;
+	return true;
+}
+
+/* ---- the explanation ---------------------------------------------------------------------- */
+
+/* A message that repeats the one before it at the same moment, or NULL. */
+static const struct trace_message *
+doubled(const struct quest *q, int node)
+{
+	for (size_t i = 1; i < q->carried_count; i++) {
+		const struct trace_message *m = q->carried[i], *before = q->carried[i - 1];
+
+		if (m->src == node && before->src == node && m->dest == before->dest &&
+		    m->sent_ns - before->sent_ns < MS_NS)
+			return m;
+	}
+	return NULL;
+}
+
+/* Looks for a node that has sent the element to some of its neighbours only. Returns whether there is one. */
+static bool
+tell_skipped(struct quest *q)
+{
+	struct story *story = q->story;
+
+	for (size_t i = 0; i < q->carried_count; i++) {
+		const int node = q->carried[i]->src;
+		const char *skipped = lacking_neighbours(q, node);
+		const struct trace_message *twice;
+
+		if (skipped == NULL)
+			continue;
+		story->culprit = trace_name(q->trace, node);
+		story_add(story, "%s passed %s on, but not to %s, which the topology gives it as a neighbour.",
+		    story->culprit, q->name, skipped);
+		if ((twice = doubled(q, node)) != NULL)
+			story_printf(story, hint,
+			    "%s sent several copies to %s at once, and none to %s. The goroutines, closures or "
+			    "messages "
+			    "that its loop creates probably share the variable for the receiver.",
+			    story->culprit, trace_name(q->trace, twice->dest), skipped);
+		else
+			story_printf(story, hint,
+			    "%s leaves out %s. Check that its loop reaches every neighbour, and that sending to one "
+			    "does "
+			    "not empty the queue for the others.",
+			    story->culprit, skipped);
+		return true;
+	}
+	return false;
+}
+
+static void
+tell_silent(struct quest *q)
+{
+	const char *neighbours = lacking_neighbours(q, q->told->dest);
+
+	if (neighbours == NULL) {
+		q->story->hint = "No node sent any message to another node. A node must pass each new value on.";
+		return;
+	}
+	story_printf(q->story, hint,
+	    "No node sent any message to another node, although the topology links %s to %s. If there is code that "
+	    "forwards values, its list of neighbours is probably empty: check how the topology handler stores it.",
+	    q->story->culprit, neighbours);
+}
+
+/* `end` got the element from another node, and kept it. */
+static void
+tell_dead_end(struct quest *q, int end)
+{
+	const char *name = trace_name(q->trace, end), *reader = trace_name(q->trace, q->reader);
+	const char *origin = q->story->culprit;
+
+	if (follows_topology(q)) {
+		story_printf(q->story, hint,
+		    "%s did not forward what it got from %s. Nodes that send only to their neighbours must pass every "
+		    "new value on, wherever it came from.",
+		    name, origin);
+		return;
+	}
+	story_printf(q->story, hint,
+	    "%s picks its receivers by a rule of its own, and left out %s. Check how it computes them, and the bounds "
+	    "of "
+	    "that loop. If %s is meant to get values through another node, then %s did not forward what it got.",
+	    origin, reader, reader, name);
+}
+
+void
+quest_tell_unsent(struct quest *q)
+{
+	struct story *story = q->story;
+	size_t count;
+	const char *names = quest_knowing(q, &count), *reader = trace_name(q->trace, q->reader);
+	const int end = dead_end(q);
+
+	story->culprit = trace_name(q->trace, q->told->dest);
+	if (end >= 0)
+		quest_tell_received(q, end);
+	if (count > 1)
+		story_add(story, "Only %s had it: no message of theirs carried %s to %s.", names, q->name, reader);
+	else
+		story_add(story, "Until %s answered, no message of %s carried %s to another node.", reader,
+		    story->culprit, q->name);
+	if (quest_was_killed(q, NULL, q->told->ended_ns))
+		story->hint =
+		    "A node that is killed probably forgets what it still had to send. It must store that, or "
+		    "send all that it has after a restart.";
+	else if (!evidence_sends_to(q->evidence, ENDPOINT_NODE) && !evidence_sends_to(q->evidence, ENDPOINT_SERVICE))
+		tell_silent(q);
+	else if (count <= 1 && has_sent_to_itself(q))
+		story_printf(story, hint,
+		    "%s sent %s only to itself. Check how it picks the receivers, and that each message gets its own.",
+		    story->culprit, q->name);
+	else if (count <= 1)
+		tell_kept(q);
+	else if (follows_topology(q) && tell_skipped(q))
+		return;
+	else if (end >= 0 && !was_relayed(q))
+		tell_dead_end(q, end);
+	else
+		story_printf(story, hint, "No node even tried to send %s to %s. Check which nodes each one sends to.",
+		    q->name, reader);
+}
