@@ -20,6 +20,7 @@ static const struct meaning shared[] = {
     {"eddy/duplicated", "Elements that a single read returned more than once, and how often."},
     {"eddy/duplicated-count", "How many elements a single read returned more than once."},
     {"eddy/explanation", "What is wrong, in words."},
+    {"eddy/left-behind", "Elements that a final read lacks, although another one returned them."},
     {"eddy/unused", "Fields of operations that no checker has read."},
     {"eddy/unanswered", "The first operation that timed out although no fault was in force."},
     {"eddy/warning", "What the verdict does not tell."},

@@ -20,6 +20,10 @@
  * is not an error. An element that nobody added, or whose add failed, is a warning, and with --strict
  * an error.
  *
+ * The final reads begin together, and only the last of them decides whether an element is lost.
+ * So a node can lack it for good, and it only counts as stale. :eddy/left-behind lists the elements
+ * that an earlier final read lacks. They are a warning, and with --strict an error.
+ *
  * Jepsen's own test for duplicates finds none. So there is an additional result:
  * :eddy/duplicated has the elements that a single read returned more than once. They are a warning,
  * and with --strict an error.
@@ -285,6 +289,31 @@ report(struct set *set, bool strict)
 	return result;
 }
 
+/* Adds the elements that are not lost, although a final read lacks them. */
+static const struct value *
+with_left_behind(struct set *set, const struct value *result, const struct check_options *options)
+{
+	struct value *items = value_collection(set->arena, VALUE_LIST);
+	const struct op *first = NULL;
+
+	for (const struct judged *judged = set->added; judged < set->added + set->count; judged++) {
+		const struct set_element *element = judged->element;
+		const struct op *read = element->last_absent;
+
+		if (judged->outcome == LOST || read == NULL || !read->final || element->known == NULL ||
+		    element->known->index > read->index)
+			continue;
+		first = first != NULL ? first : read;
+		value_push(set->arena, items, element->value);
+	}
+	if (first == NULL || verdict_of(result) == VERDICT_INVALID)
+		return result;
+	return check_overlooked(set->arena, check_with(set->arena, result, "eddy/left-behind", items), options,
+	    arena_printf(set->arena, "the final read%s%s lacks %s, which another final read has",
+		first->node != NULL ? " at " : "", first->node != NULL ? first->node : "",
+		check_text(set->arena, items->items[0])));
+}
+
 /* Says that a read returned an element that cannot be in the set; NULL: none did. */
 static const char *
 invented(const struct set *set)
@@ -314,7 +343,7 @@ check_set_full_of(
 	else if (!judge_added(&set))
 		result = check_failed(arena, "the elements cannot be compared: they are not of one kind");
 	else
-		result = report(&set, options->strict);
+		result = with_left_behind(&set, report(&set, options->strict), options);
 	if (elements.error == NULL && (wrong = invented(&set)) != NULL)
 		result = check_overlooked(arena, result, options, wrong);
 	free(set.added);

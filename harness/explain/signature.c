@@ -136,6 +136,8 @@ signature_of_set(struct signature *signature)
 {
 	const struct value *lost = signature_errors(signature, "lost");
 
+	if (lost == NULL)
+		lost = signature_errors(signature, "eddy/left-behind");
 	if (lost != NULL)
 		add_lost(signature, lost);
 	else if (signature_errors(signature, "eddy/duplicated") != NULL)

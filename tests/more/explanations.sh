@@ -135,7 +135,15 @@ EOF
 
 explains broadcast sends-once "$partitions" 'Value 0 was acknowledged, but never reached n1' 'once and never retried'
 explains broadcast never-relays '--node-count 5 --topology line --rate 10' 'did not forward what it got' '!retried'
-explains broadcast alone '--node-count 2' 'No node sent any message to another node'
+explains broadcast alone '--node-count 2' 'No node sent any message to another node' 'the topology handler'
+explains broadcast skips-one '--node-count 3 --topology total' 'gives it as a neighbour' 'reaches every neighbour'
+explains broadcast shares-receiver '--node-count 3 --topology total --strict' 'share the variable for the receiver'
+wanted=0
+explains broadcast shares-receiver '--node-count 3 --topology total' 'the final read at n0 lacks 0'
+wanted=1
+explains broadcast own-star '--node-count 5 --topology line' 'by a rule of its own, and left out n4'
+explains g-counter no-sum '' '"value" is null here'
+explains g-counter loses-sum '' 'sums them wrongly'
 explains g-counter ignores-failed-cas '--node-count 3 --rate 100 --time-limit 1 --latency 10' \
 	'with add_ok all the same' 'ignores that its cas failed'
 explains g-counter trusts-seq-kv '--node-count 5 --rate 50 --time-limit 1 --seed 2' 'trusts a read of seq-kv' '!cas failed'
