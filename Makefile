@@ -32,7 +32,10 @@ warnings = -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpoi
 # Without it the build takes a quarter less time.
 DEBUG_INFO ?= -g
 CFLAGS	?= -O2 $(DEBUG_INFO)
-override CPPFLAGS += -D_GNU_SOURCE -I. -Icommon -I$(BUILD)/gen
+# A folder of nodes/ is an algorithm. Programs include its header by its bare name, as they do those of common/.
+algorithms := $(sort $(patsubst %/,%,$(dir $(wildcard nodes/*/*.h))))
+public	:= common common/compat $(algorithms)
+override CPPFLAGS += -D_GNU_SOURCE -I. $(public:%=-I%) -I$(BUILD)/gen
 ifdef portable
 # Fused multiplications would round otherwise on ARM, and a seed would give another run.
 override CPPFLAGS += -DOS_PORTABLE -I$(compat) -include compat.h -ffp-contract=off
@@ -66,7 +69,7 @@ benches	  := $(patsubst tests/bench/%.c,%,$(wildcard tests/bench/*.c))
 
 other_side := $(wildcard harness/*/$(if $(portable),linux,portable)/*.c)
 object	   = $(patsubst %.c,$(BUILD)/obj/%.o,$(1))
-common_o  := $(call object,$(filter-out common/runtime/%main.c,$(wildcard common/*/*.c)))
+common_o  := $(call object,$(filter-out common/runtime/%main.c,$(wildcard common/*/*.c nodes/*/*.c)))
 nodes_o	  := $(call object,$(wildcard nodes/*.c) $(wildcard tests/broken/*.c))
 harness_o := $(call object,$(filter-out $(other_side),$(wildcard harness/*/*.c harness/*/*/*.c)) \
 		$(wildcard workloads/*/*.c)) $(BUILD)/gen/registry.o $(patsubst %,$(BUILD)/gen/page_%.o,css html js)
@@ -95,7 +98,8 @@ $(BUILD)/config.mk: Makefile run.sh harness/make/config.sh
 	@harness/make/config.sh $@ '$(STATIC)' '$(libraries)' $(CC) $(CFLAGS) $(LDFLAGS)
 
 # What `eddy build` and pkg-config tell the compiler of a node outside this tree; $(1) is the folder of the headers.
-node_cflags = -D_GNU_SOURCE $(if $(portable),-I$(1)/$(compat) -ffp-contract=off) $(call on_target,$(pkg_cflags))
+node_cflags = -I$(1) $(public:%=-I$(1)/%) -D_GNU_SOURCE $(if $(portable),-I$(1)/$(compat) -ffp-contract=off) \
+	$(call on_target,$(pkg_cflags))
 # A cross build has its libraries under a root of their own.
 on_target   = $(subst $(PKG_CONFIG_SYSROOT_DIR),,$(1))
 sanitizers  = $(filter -fsanitize=% --coverage,$(CFLAGS))
@@ -112,6 +116,7 @@ $(BUILD)/obj/%.o: %.c $(BUILD)/config.mk
 $(BUILD)/gen/%.o: $(BUILD)/gen/%.c $(BUILD)/config.mk
 	$(call say,CC,$<)$(compile)
 
+# The library for nodes has the runtime and the algorithms.
 # Each library has a main(), which the linker takes if a program has none.
 $(BUILD)/libcommon.a: $(common_o) $(BUILD)/obj/common/runtime/library_main.o
 	$(call say,AR,$@)rm -f $@ && $(AR) qcs $@ $^
@@ -272,7 +277,7 @@ renew: all
 	@BUILD=$(BUILD) $(patching) tests/gallery/renew.sh $(NAME)
 
 # Only nodes and engines count their lines: they are linked before the libraries, which have the rest at full speed.
-coverage_o := $(patsubst %.c,$(BUILD)/coverage/%.o,$(sort $(wildcard nodes/*.c) \
+coverage_o := $(patsubst %.c,$(BUILD)/coverage/%.o,$(sort $(wildcard nodes/*.c nodes/*/*.c) \
 	$(filter-out common/runtime/% common/json/%,$(wildcard common/*/*.c))))
 $(BUILD)/coverage/%.o: %.c $(BUILD)/config.mk
 	@mkdir -p $(@D)

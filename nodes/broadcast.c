@@ -15,7 +15,7 @@
  *	log		between nodes: new values, and acknowledgements
  *	push		between nodes, with --direct: see broadcast-direct.c
  *
- * The handlers are in common/replication/broadcast_star.c, which broadcast-direct.c
+ * The handlers are in nodes/broadcast_star/broadcast_star.c, which broadcast-direct.c
  * uses, too. Read broadcast-flood.c first: it has the textbook's algorithm.
  *
  * Promises: a broadcast is acknowledged at once, and every acknowledged value

@@ -14,7 +14,7 @@
  *
  *	read, write	from a client
  *
- * common/chord/chord_internal.h lists the messages between nodes, and the state.
+ * nodes/chord/chord_internal.h lists the messages between nodes, and the state.
  *
  * Promises: in the end all nodes read one value, which no client has read and then overwritten. Reads may be stale
  * until then. Each side of a partition goes on as a ring of its own, even a single node. A write is acknowledged when

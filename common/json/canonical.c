@@ -1,12 +1,12 @@
 /* Stores and hashes are made of this text: no byte of it may ever change. */
-#include "common/canonical.h"
+#include "canonical.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "common/encode.h"
-#include "common/fnv.h"
 #include "decode.h"
+#include "encode.h"
+#include "fnv.h"
 #include "memory.h"
 #include "real.h"
 

@@ -2,7 +2,7 @@
  * A node writes mostly small bodies. json_dump_callback(3) makes a call for every
  * comma, which is slow for them. So this file writes the text itself.
  */
-#include "common/encode.h"
+#include "encode.h"
 
 #include <assert.h>
 #include <stdbool.h>

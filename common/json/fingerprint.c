@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/fnv.h"
+#include "fnv.h"
 
 static uint64_t
 join(uint64_t hash, uint64_t piece)

@@ -1,9 +1,9 @@
 /* Values are compared by their canonical text, which jansson's objects find fast. */
-#include "common/json_set.h"
+#include "json_set.h"
 
 #include <stdlib.h>
 
-#include "common/canonical.h"
+#include "canonical.h"
 
 void
 json_set_init(struct json_set *set)

@@ -1,5 +1,5 @@
 /* Weights by FNV-1a and a finalizer, and the highest of them. */
-#include "common/rendezvous.h"
+#include "rendezvous.h"
 
 #include "fnv.h"
 

@@ -1,5 +1,5 @@
 /* Each state has the last tag of every node that has changed it, so that a node finds its own even after others. */
-#include "common/kv_cell.h"
+#include "kv_cell.h"
 
 #include "task.h"
 

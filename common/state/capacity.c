@@ -1,5 +1,5 @@
 /* A write that does not make the state larger always passes, so clients can make room in a full one. */
-#include "common/capacity.h"
+#include "capacity.h"
 
 #include "encode.h"
 

@@ -1,10 +1,10 @@
 /* A command is that of a register, with its "key". Values are kept under the canonical text of their keys. */
-#include "common/kv_machine.h"
+#include "kv_machine.h"
 
 #include <stdlib.h>
 
 #include "canonical.h"
-#include "common/kv_register.h"
+#include "kv_register.h"
 
 json_t *
 kv_machine_command(struct node *n, const struct message *m)

@@ -1,5 +1,5 @@
 /* The size is kept up to date with each change, and counted anew from a snapshot. */
-#include "common/kv_map.h"
+#include "kv_map.h"
 
 #include "canonical.h"
 

@@ -1,9 +1,9 @@
 /* A command is {} for a read, {"value"} for a write, and {"from", "to", "create_if_not_exists"} for a cas. */
-#include "common/kv_register.h"
+#include "kv_register.h"
 
 #include <string.h>
 
-#include "common/capacity.h"
+#include "capacity.h"
 
 json_t *
 register_command(struct node *n, const struct message *m, json_t **key)

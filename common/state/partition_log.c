@@ -1,5 +1,5 @@
 /* The logs are in a tree by key. Each is an array of the pairs [offset, message] that replies to polls contain. */
-#include "common/partition_log.h"
+#include "partition_log.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /* An array of siblings has the latest first, and none of them descends from another. */
-#include "common/siblings.h"
+#include "siblings.h"
 
 #include <stdbool.h>
 

@@ -1,5 +1,5 @@
 /* A record is [table, key, value], or [table, key] for a key that was removed. */
-#include "common/tables.h"
+#include "tables.h"
 
 #include <stdlib.h>
 

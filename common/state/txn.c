@@ -1,12 +1,12 @@
 /* What all nodes for transactions share: they check a request, run it on an object of values, and make the reply. */
-#include "common/txn.h"
+#include "txn.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "canonical.h"
-#include "common/capacity.h"
+#include "capacity.h"
 
 static const char *const names[] = {[TXN_READ] = "r", [TXN_APPEND] = "append", [TXN_WRITE] = "w"};
 

@@ -1,5 +1,5 @@
 /* The runtime answers those who have waited for too long; here they are only taken out of the queue. */
-#include "common/lock_queue.h"
+#include "lock_queue.h"
 
 #include <stdlib.h>
 #include <sys/param.h>

@@ -1,5 +1,5 @@
 /* Moving averages of round-trip times and of their deviation, in whole numbers. */
-#include "common/rtt.h"
+#include "rtt.h"
 
 /* The first sample becomes the mean, and a quarter of it the deviation. */
 void

@@ -1,5 +1,5 @@
 /* A batch is an array of its own, because new requests may join the queue while it is performed. */
-#include "common/work_queue.h"
+#include "work_queue.h"
 
 #include <stdlib.h>
 

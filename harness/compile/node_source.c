@@ -224,8 +224,7 @@ static int
 compile(struct build *b)
 {
 	const char *command = arena_printf(&b->arena,
-	    "home=%s; " COMPILER
-	    " -std=gnu11 -O2 -g -Wall -Wextra -Wno-unused-parameter -I\"$home\" -I\"$home/common\" "
+	    "home=%s; " COMPILER " -std=gnu11 -O2 -g -Wall -Wextra -Wno-unused-parameter "
 	    "%s -D%s=" SYMBOL " $CFLAGS -c -o %s/node.o %s",
 	    quoted(b, home_path(HOME_HEADERS)), TOOLCHAIN_CFLAGS, b->symbol, quoted(b, b->folder),
 	    quoted(b, b->source));

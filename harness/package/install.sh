@@ -73,12 +73,13 @@ install_libraries() {
 	install -m 644 "$build/libcommon.a" "$to/lib/libeddy-node.a"
 	install -m 644 "$build/libharness.a" "$to/lib/libeddy.a"
 	strip_files -S "$to/lib/libeddy-node.a" "$to/lib/libeddy.a"
-	copy "$to/include/eddy" $(printf '%s\n' common/*.h common/*/*.h | grep -v '_internal\.h$') $COMPAT_HEADERS
+	copy "$to/include/eddy" $(find common nodes -name '*.h' ! -name '*_internal.h') $COMPAT_HEADERS
 }
 
 # The pages, and the cases and labs of the workloads. The C files of a workload itself are part of eddy.
 install_data() {
-	copy "$to/share/eddy" README.md $(printf '%s\n' docs/* workloads/*/* | grep -v -e '\.[ch]$' -e '^docs/man$')
+	copy "$to/share/eddy" README.md nodes/*/README.md \
+		$(printf '%s\n' docs/* workloads/*/* | grep -v -e '\.[ch]$' -e '^docs/man$')
 }
 
 # generate WHAT PATH: writes a manual page or a completion to this path under the prefix.
@@ -111,7 +112,7 @@ install_pkg_config() {
 		Name: eddy-node
 		Version: $VERSION
 		Description: runtime for nodes that speak the protocol of Maelstrom
-		Cflags: -I\${home} -I\${home}/common $NODE_CFLAGS -include common/runtime/library_main.h
+		Cflags: $NODE_CFLAGS -include common/runtime/library_main.h
 		Libs: $SANITIZERS -rdynamic -L\${prefix}/lib -leddy-node $NODE_LIBS
 	END
 }

@@ -5,8 +5,8 @@
  * is answered with error 22, a write undoes what came after it.
  * To be found by the check of linearizability.
  */
-#include "common/caspaxos/caspaxos_internal.h"
 #include "kv_register.h"
+#include "nodes/caspaxos/caspaxos_internal.h"
 
 struct store {
 	struct caspaxos *paxos;

@@ -3,8 +3,8 @@
  * halves need not meet, so that proposers do not learn of each other's changes.
  * To be found by the check of linearizability.
  */
-#include "common/caspaxos/caspaxos_internal.h"
 #include "kv_register.h"
+#include "nodes/caspaxos/caspaxos_internal.h"
 
 struct store {
 	struct caspaxos *paxos;

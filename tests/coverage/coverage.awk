@@ -1,5 +1,5 @@
 # Reads what `gcov --stdout` prints. Lists the lines that never ran, and then a table with a row for each folder of
-# common/ and each node. Files of which nothing ran are only named, below the table.
+# common/ and nodes/, and each program. Files of which nothing ran are only named, below the table.
 #
 # Swarms send no malformed input, so its refusals are counted apart. They are known by their text alone. A refusal is a
 # stretch of at most REFUSAL_LINES lines that never ran, if it or the `if` in front of it matches REFUSAL. This misses

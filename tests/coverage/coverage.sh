@@ -1,6 +1,6 @@
 #!/bin/sh
 #
-# `make coverage`: lists the lines of nodes/ and of the engines in common/ that SEEDS (1000) seeds of a swarm of each
+# `make coverage`: lists the lines of nodes/ and of the libraries in common/ that SEEDS (1000) seeds of a swarm of each
 # node never run, and the share of each engine that does run. NODES='one another' swarms only some, and JOBS sets
 # eddy's --jobs. The exit status is 1 if a seed fails. tests/coverage/coverage.awk says which lines count as refusals.
 

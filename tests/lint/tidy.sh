@@ -74,12 +74,13 @@ text_rules() {
 # The folders of eddy, the lowest first. Each may include those before it, and common/.
 layers='os value shell compile network check explain cluster vtime run outside options report search cases cli lab'
 
-# Headers in the same folder and public ones (common/*.h) are included by their bare names, others by their path from
-# the root. Nodes never include the harness. The earlier names of public headers are for nodes outside this tree.
+# Headers in the same folder and public ones (in common/ and the folders of nodes/) are included by their bare names,
+# others by their path from the root. Nodes never include the harness, and common/ knows no algorithm. The headers in
+# common/compat/ are for nodes outside this tree.
 layer_rules() {
-	earlier_names=$(grep -l '^/\* An earlier name of ' common/*/*.h)
-	grep -n '^#include "' $(printf '%s\n' $sources | grep -v '^tests/') |
-		awk -F '[:"]' -v layers="$layers" -v earlier=" $(printf '%s ' $earlier_names)" '
+	current=$(printf '%s\n' $sources | grep -v -e '^tests/' -e '^common/compat/')
+	grep -n '^#include "' $current |
+		awk -F '[:"]' -v layers="$layers" -v algorithms=" $(printf '%s\n' nodes/*/*.h | sed 's,.*/,,' | xargs) " '
 	function rank(path, parts) {
 		split(path, parts, "/")
 		return parts[1] == "harness" && parts[3] != "" ? ranks[parts[2]] : parts[1] == "workloads" ? ranks["run"] : 0
@@ -89,19 +90,23 @@ layer_rules() {
 	BEGIN { count = split(layers, names, " "); for (i = 1; i <= count; i++) ranks[names[i]] = i }
 	{
 		folder = $1; sub("/[^/]*$", "", folder)
-		if (index(earlier, " " $4 " ") || index(earlier, " " folder "/" $4 " "))
-			complain($4 " is an earlier name: include the header in common/")
-		else if ($1 ~ "^nodes/" && ($4 ~ "/" || $4 !~ /\.h$/))
-			complain("a node includes only public headers, by their bare names")
+		if (exists("common/compat/" $4))
+			complain($4 " is an earlier name: include the header by its bare name")
+		else if ($1 ~ "^nodes/[^/]*$" && ($4 ~ "/" || $4 !~ /\.h$/))
+			complain("a program includes only public headers, by their bare names")
+		else if ($4 ~ "^nodes/" || (index(algorithms, " " $4 " ") && $1 !~ "^nodes/"))
+			complain("only nodes include the header of an algorithm, and by its bare name")
+		else if ($4 ~ /^[a-z_]*_internal\.h$/ && !exists(folder "/" $4))
+			complain($4 " is private to another folder")
 		else if ($4 !~ "/") {
-			if (!exists(folder "/" $4) && !exists("common/" $4))
-				complain($4 " is neither beside this file nor in common/: name its path")
+			if (!exists(folder "/" $4) && !exists("common/" $4) && !index(algorithms, " " $4 " "))
+				complain($4 " is neither beside this file nor public: name its path")
 		} else if ($4 ~ "^harness/" && $1 !~ "^(harness|workloads)/")
 			complain("only eddy and workloads may include " $4)
 		else if ($1 != "harness/main.c" && rank($4) > rank($1))
 			complain($4 " belongs to a higher layer (" layers ")")
 	}'
-	printf '%s\n' $sources | grep -e '^common/.*\.h$' -e '^harness/.*\.h$' | grep -v -x -F "$earlier_names" | awk -F / '
+	echo "$current" | grep -v '^workloads/' | grep '\.h$' | awk -F / '
 		$NF in seen { print $0 ":1: " seen[$NF] " has the same name" }
 		{ seen[$NF] = $0 }'
 }

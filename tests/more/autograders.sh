@@ -26,7 +26,7 @@ sed 's/broken:broadcast-once/mystery.py/' "$lab/stages" >"$scratch/stages" && mv
 handout=$scratch/eddy-handout
 mkdir -p "$handout/bin" "$handout/lib" "$handout/include/eddy" "$handout/share/eddy/workloads/echo"
 cp "$eddy" "$handout/bin" && cp "$build/libcommon.a" "$handout/lib/libeddy-node.a"
-ln -s libeddy-node.a "$handout/lib/libeddy.a" && cp -R common "$handout/include/eddy"
+ln -s libeddy-node.a "$handout/lib/libeddy.a" && cp -R common nodes "$handout/include/eddy"
 cp -R $kit "$handout/share/eddy/workloads" && cp -R workloads/echo/lab "$handout/share/eddy/workloads/echo"
 bsdtar --options gzip:compression-level=0 -czf "$handout.tar.gz" -C "$scratch" eddy-handout
 

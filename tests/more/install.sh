@@ -54,7 +54,7 @@ names_of_eddy() {
 }
 
 headers_compile() {
-	${CC:-cc} $(pkg-config --cflags eddy-node) -fsyntax-only -x c $(find "$prefix/include/eddy/common" -name '*.h')
+	${CC:-cc} $(pkg-config --cflags eddy-node) -fsyntax-only -x c $(find "$prefix/include/eddy/common" "$prefix/include/eddy/nodes" -name '*.h')
 }
 
 check 'eddy build' builds

@@ -9,7 +9,7 @@ set -u
 cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 about='readme: '
-pages='README.md harness/README.md tests/README.md docs/*.md'
+pages='README.md harness/README.md tests/README.md docs/*.md nodes/*/README.md'
 
 # ---- examples ---------------------------------------------------------------
 
@@ -73,7 +73,7 @@ for node in nodes/*.c; do
 	name=$(basename "$node" .c)
 	check "a row for $name" grep -q "^| \[$name\](../$node) " docs/nodes.md
 done
-for page in docs/*.md; do
+for page in docs/*.md nodes/*/README.md; do
 	check "$page is among the README's pages" grep -q "^|.*($page)" README.md
 done
 for name in $(grep -oh '`[a-z]*/[A-Za-z/._-]*`' $pages | tr -d '`' | grep -v -e '^build/' -e '^store/' -e g-set-gossip -e broadcast-retry -e counter-seq-kv -e /common/); do

@@ -9,8 +9,8 @@
 
 #include <cmocka.h>
 
-#include "common/hotstuff/hotstuff_internal.h"
 #include "harness/run/registry.h"
+#include "nodes/hotstuff/hotstuff_internal.h"
 #include "world.h"
 
 #define TERM(t) ((t)*HOTSTUFF_TERM) /* its first height */

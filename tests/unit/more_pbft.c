@@ -9,9 +9,9 @@
 
 #include <cmocka.h>
 
-#include "common/pbft/pbft_internal.h"
 #include "harness/network/liar.h"
 #include "harness/run/registry.h"
+#include "nodes/pbft/pbft_internal.h"
 #include "world.h"
 
 static struct world w;

@@ -7,9 +7,9 @@
 #include <cmocka.h>
 
 #include "clocks.h"
-#include "common/chord/chord_internal.h"
 #include "common/runtime/host.h"
 #include "harness/run/registry.h"
+#include "nodes/chord/chord_internal.h"
 #include "world.h"
 
 #define NODES 12

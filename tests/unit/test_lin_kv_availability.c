@@ -13,9 +13,9 @@
 
 #include <cmocka.h>
 
-#include "common/raft/raft_internal.h"
 #include "harness/run/partition.h"
 #include "harness/run/registry.h"
+#include "nodes/raft/raft_internal.h"
 #include "world.h"
 
 #define ASK_MS    10    /* a request so often while it is measured, ... */

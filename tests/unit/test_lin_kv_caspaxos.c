@@ -11,10 +11,10 @@
 #include <cmocka.h>
 #include <zlib.h>
 
-#include "common/caspaxos/caspaxos_internal.h"
 #include "harness/check/linearizable/register_search.h"
 #include "harness/run/registry.h"
 #include "lies.h"
+#include "nodes/caspaxos/caspaxos_internal.h"
 #include "world.h"
 
 #define OPS_MAX  3000

@@ -11,9 +11,9 @@
 
 #include <cmocka.h>
 
-#include "common/raft/raft_internal.h"
 #include "harness/run/registry.h"
 #include "memory.h"
+#include "nodes/raft/raft_internal.h"
 #include "world.h"
 
 #define NODES    3

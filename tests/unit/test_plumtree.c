@@ -6,9 +6,9 @@
 
 #include <cmocka.h>
 
-#include "common/plumtree/plumtree_internal.h"
 #include "common/runtime/host.h"
 #include "harness/run/registry.h"
+#include "nodes/plumtree/plumtree_internal.h"
 #include "world.h"
 
 #define NODES 12

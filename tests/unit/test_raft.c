@@ -1,6 +1,6 @@
 /*
  * Raft under faults: messages are lost, repeated and overtaken, and partitions of all kinds come and go, one-way ones
- * included. Nodes that break a property of Figure 3 end the test (common/raft/safety.c). What clients see is judged by
+ * included. Nodes that break a property of Figure 3 end the test (nodes/raft/safety.c). What clients see is judged by
  * a counter that only cas moves.
  */
 #include <setjmp.h>
@@ -10,9 +10,9 @@
 
 #include <cmocka.h>
 
-#include "common/raft/raft_internal.h"
 #include "harness/run/registry.h"
 #include "lies.h"
+#include "nodes/raft/raft_internal.h"
 #include "world.h"
 
 #define OPS_MAX 4096

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "common/raft/raft_internal.h"
+#include "nodes/raft/raft_internal.h"
 #include "world.h"
 
 #define NODES 3

@@ -1,7 +1,7 @@
 /*
  * Raft with disks, under kills. Nodes of lin-kv die at any moment, even in the middle of a turn. They lose what they
  * had not synced, or a part of it, and start again, while the network loses, repeats and delays messages. What clients
- * saw must be linearizable. Nodes that break a property of Figure 3 end the test (common/raft/safety.c).
+ * saw must be linearizable. Nodes that break a property of Figure 3 end the test (nodes/raft/safety.c).
  */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -11,9 +11,9 @@
 #include <cmocka.h>
 #include <zlib.h>
 
-#include "common/raft/raft_internal.h"
 #include "harness/check/linearizable/register_search.h"
 #include "harness/run/registry.h"
+#include "nodes/raft/raft_internal.h"
 #include "world.h"
 
 #define OPS_MAX  2000

@@ -36,8 +36,8 @@
 
 #include <cmocka.h>
 
-#include "common/raft/raft_internal.h"
 #include "harness/run/registry.h"
+#include "nodes/raft/raft_internal.h"
 #include "world.h"
 
 #define FOLDER          "tests/scenarios/raft"

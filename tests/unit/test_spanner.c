@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "common/spanner/spanner_internal.h"
 #include "harness/run/registry.h"
+#include "nodes/spanner/spanner_internal.h"
 #include "world.h"
 
 #define KEYS       8 /* enough for all groups */

@@ -11,10 +11,10 @@
 
 #include <cmocka.h>
 
-#include "common/raft/raft_internal.h"
 #include "harness/check/check.h"
 #include "harness/run/registry.h"
 #include "harness/run/workload.h"
+#include "nodes/raft/raft_internal.h"
 #include "txn.h"
 #include "txn_replica.h"
 #include "world.h"

@@ -66,16 +66,21 @@ else
 	set -- --unshare-user "$@"
 fi
 
+set -- --remount-ro / "$@"
+
 # The compiler gets an installation of eddy with only what a node needs.
 if [ -n "$script" ]; then
 	chmod 777 "$folder"
+	for algorithm in "$EDDY_HEADERS"/nodes/*/; do
+		set -- --ro-bind-try "$algorithm" "/eddy/include/eddy/${algorithm#"$EDDY_HEADERS"/}" "$@"
+	done
 	set -- --bind "$folder" /work --dir /eddy/share/eddy/workloads --dir /eddy/bin --dir /eddy/lib \
 		--dir /eddy/include/eddy --ro-bind "$script" /eddy/build.sh --ro-bind "$EDDY" /eddy/bin/eddy \
 		--ro-bind-try "$EDDY_HEADERS/common" /eddy/include/eddy/common --setenv EDDY /eddy/bin/eddy \
 		--ro-bind-try "$EDDY_LIBRARY" /eddy/lib/libeddy-node.a --symlink libeddy-node.a /eddy/lib/libeddy.a \
-		--setenv CCACHE_DISABLE 1 --remount-ro / "$@"
+		--setenv CCACHE_DISABLE 1 "$@"
 else
-	set -- --ro-bind "$folder" /work --remount-ro / "$@"
+	set -- --ro-bind "$folder" /work "$@"
 fi
 for path in /usr /bin /lib /lib64 /etc/alternatives /etc/ld.so.cache; do
 	set -- --ro-bind-try $path $path "$@"

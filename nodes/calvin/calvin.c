@@ -1,0 +1,154 @@
+/*
+ * A Calvin node as a whole: its beginning and end, and how messages and time reach the layers.
+ *
+ * Read on in sequencer.c; nodes/calvin/README.md is a tour through all files.
+ */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "calvin_internal.h"
+#include "memory.h"
+
+#define PATIENCE_MS 3500 /* shorter than NODE_DEADLINE_MS, so that Raft can still answer with a definite error */
+
+/* ---- the state machine that Raft replicates ------------------------------ */
+
+static json_t *
+apply(void *c, json_t *batch)
+{
+	return calvin_log_apply(c, batch);
+}
+
+/* Only a faulty peer forwards a query. */
+static json_t *
+query(void *c, json_t *question)
+{
+	(void)c;
+	(void)question;
+	return node_error_body(ERROR_MALFORMED_REQUEST, "reads go through the log");
+}
+
+static json_t *
+snapshot(void *c)
+{
+	return calvin_snapshot(c);
+}
+
+static bool
+restore(void *c, json_t *state)
+{
+	return calvin_restore(c, state);
+}
+
+static const struct raft_group_machine machine = {apply, query, snapshot, restore};
+
+/* ---- time and messages --------------------------------------------------- */
+
+/* Half of Raft's election time-out is more than a round trip. What takes that long was probably lost. */
+static void
+tick(struct node *n, void *arg)
+{
+	struct calvin *c = arg;
+
+	calvin_fetch_reads(c);
+	calvin_checkpoint_tick(c);
+	calvin_sequencer_tick(c);
+	c->tick_timer = node_after(n, raft_timeout_ms(c->raft) / 2, tick, c, NULL);
+}
+
+static const struct {
+	const char *type;
+	void (*receive)(struct calvin *, int peer, json_t *body);
+} receivers[] = {
+    {"calvin_reads", calvin_receive_reads},
+    {"calvin_fetch", calvin_receive_fetch},
+    {"calvin_behind", calvin_receive_behind},
+    {"calvin_checkpoint", calvin_receive_checkpoint},
+};
+
+/* Raft gets all other messages, and refuses those that are not from a peer. */
+void
+calvin_receive(struct calvin *c, const struct message *m)
+{
+	int peer = node_find(c->node, m->src);
+
+	for (size_t i = 0; i < sizeof(receivers) / sizeof(receivers[0]); i++)
+		if (peer != -1 && peer != c->self && strcmp(receivers[i].type, m->type) == 0) {
+			receivers[i].receive(c, peer, m->body);
+			return;
+		}
+	raft_groups_receive(c->groups, m);
+}
+
+/* ---- beginning and end --------------------------------------------------- */
+
+struct calvin *
+calvin_new(struct node *n, int replicas)
+{
+	struct calvin *c = memory_zero(sizeof(*c));
+
+	assert(replicas > 0);
+	c->node = n;
+	c->self = c->donor = node_index(n);
+	c->count = node_count(n);
+	c->partitions = c->count > replicas ? c->count / replicas : 1;
+	c->partition = calvin_partition_of_node(c, c->self);
+	c->storage = json_object();
+	RB_INIT(&c->scheduler.txns);
+	RB_INIT(&c->scheduler.locks);
+	TAILQ_INIT(&c->scheduler.ready);
+	calvin_log_init(c, &c->log);
+	calvin_sequencer_init(c);
+	calvin_exchange_init(c);
+	c->groups = raft_groups_new(n);
+	c->raft = raft_groups_add(c->groups, "calvin", &machine, c, &(struct raft_options){.patience_ms = PATIENCE_MS});
+	raft_groups_refuse_others(c->groups);
+	c->tick_timer = node_after(n, RAFT_TIMEOUT_MIN_MS / 2, tick, c, NULL);
+	return c;
+}
+
+void
+calvin_free(struct calvin *c)
+{
+	if (c == NULL)
+		return;
+	node_cancel(c->node, c->tick_timer);
+	raft_groups_free(c->groups);
+	calvin_sequencer_free(c);
+	calvin_scheduler_drop_all(c);
+	calvin_exchange_free(c);
+	calvin_log_free(&c->log);
+	json_decref(c->storage);
+	free(c);
+}
+
+/* ---- for people ---------------------------------------------------------- */
+
+static json_t *
+describe_waits(struct calvin *c)
+{
+	json_t *waits = json_array();
+	struct calvin_txn *txn;
+
+	RB_FOREACH (txn, calvin_txns, &c->scheduler.txns) {
+		bool locking = txn->phase == CALVIN_LOCKING;
+
+		json_array_append_new(
+		    waits, json_sprintf("%" PRId64 " waits for %s: %zu", txn->position,
+			       locking ? "locks" : "remote reads", locking ? txn->locks_missing : txn->reads_missing));
+	}
+	return waits;
+}
+
+json_t *
+calvin_describe(struct calvin *c)
+{
+	json_t *all = raft_describe(c->raft);
+
+	json_object_update_new(all,
+	    json_pack("{s:i, s:I, s:I, s:I, s:o, s:o}", "partition", c->partition, "truncated", (json_int_t)c->log.base,
+		"sequenced", (json_int_t)calvin_log_end(&c->log), "finished", (json_int_t)calvin_scheduler_finished(c),
+		"waiting", describe_waits(c), "state", json_copy(c->storage)));
+	return all;
+}

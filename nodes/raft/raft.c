@@ -1,0 +1,324 @@
+/*
+ * A Raft node as a whole: its terms and roles (Raft §5.1), and how messages, requests and time reach the modules.
+ * (groups.c creates it.)
+ *
+ * Everything happens in turns. A turn begins with a message, a client request or the timer; the module concerned
+ * changes the state; raft_finish() then stores what must be durable and sets the timer for whatever is due next. The
+ * runtime sends a turn's messages only after its records are synced, so no module has to think of the disk.
+ *
+ * Read on in election_timer.c and election.c; nodes/raft/README.md is a tour through all files.
+ */
+#include "raft.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "memory.h"
+#include "raft_internal.h"
+
+/* ---- helpers of all modules ---------------------------------------------- */
+
+int64_t
+raft_now(const struct raft *r)
+{
+	return node_now_ms(r->node);
+}
+
+/* Any two majorities share a node. Elections, commitment and reads all rest on that. */
+int
+raft_quorum(const struct raft_voters *voters)
+{
+	return voters->count / 2 + 1;
+}
+
+static int64_t
+majority_value(
+    const struct raft *r, const struct raft_voters *voters, int64_t own, int64_t (*of)(const struct raft_peer *))
+{
+	int64_t best = INT64_MIN;
+
+	for (int i = 0; i < r->count; i++) {
+		int64_t value = i == r->self ? own : of(&r->peers[i]);
+		int reached = 0;
+
+		if (value <= best)
+			continue;
+		for (int k = 0; k < r->count; k++)
+			reached += voters->has[k] && (k == r->self ? own : of(&r->peers[k])) >= value;
+		if (reached >= raft_quorum(voters))
+			best = value;
+	}
+	return best;
+}
+
+/*
+ * "Agreement (for elections and entry commitment) requires separate majorities from both the old and new
+ * configurations." (Raft §6)
+ *
+ * Votes, prevotes, commitment, reads, leases and a leader's patience are all counted here.
+ */
+int64_t
+raft_quorum_value(const struct raft *r, int64_t own, int64_t (*of)(const struct raft_peer *))
+{
+	int64_t in_new = majority_value(r, &r->c_new, own, of);
+	int64_t in_old = configuration_is_joint(r) ? majority_value(r, &r->c_old, own, of) : in_new;
+
+	return in_old < in_new ? in_old : in_new;
+}
+
+/*
+ * Each message names its group. Without a disk, it also tells which incarnation of this node it is from
+ * (incarnation.h).
+ */
+void
+raft_send(struct raft *r, int peer, json_t *body)
+{
+	assert(peer != r->self);
+	if (r->name[0] != '\0')
+		json_object_set_new(body, "group", json_string(r->name));
+	if (r->groups->incarnations.own != 0)
+		json_object_set_new(body, "life", json_integer(r->groups->incarnations.own));
+	node_send(r->node, node_peer(r->node, peer), body);
+}
+
+void
+raft_trace(struct raft *r, const char *fmt, ...)
+{
+	char text[256];
+	va_list ap;
+
+	if (!node_logs(r->node, LOG_LEVEL_DEBUG))
+		return;
+	va_start(ap, fmt);
+	vsnprintf(text, sizeof(text), fmt, ap);
+	va_end(ap);
+	node_log(r->node, LOG_LEVEL_DEBUG, "raft%s%s: %s", r->name[0] != '\0' ? " " : "", r->name, text);
+}
+
+/* ---- terms and roles ----------------------------------------------------- */
+
+bool
+raft_leads(const struct raft *r)
+{
+	return r->role == ROLE_LEADER;
+}
+
+/* A new term begins without a vote, without a leader, and with nothing known of that leader's log. */
+static void
+set_term(struct raft *r, int64_t term)
+{
+	if (term <= r->term)
+		return;
+	r->term = term;
+	r->voted_for = -1;
+	r->match_index = 0;
+	election_forget(r);
+}
+
+/*
+ * "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to follower." (Raft Figure 2)
+ *
+ * Also called within a term: when its leader becomes known or is lost, and when a leader steps down. Terms never fall.
+ */
+void
+raft_follow(struct raft *r, int64_t term, int leader)
+{
+	bool led = r->role == ROLE_LEADER;
+
+	assert(term >= r->term && leader != r->self);
+	if (leader != -1 && (leader != r->leader || term != r->term))
+		raft_trace(r, "follows %s in term %" PRId64, node_peer(r->node, leader), term);
+	else if (r->role != ROLE_FOLLOWER)
+		raft_trace(r, "steps down in term %" PRId64, term);
+	set_term(r, term);
+	r->role = ROLE_FOLLOWER;
+	r->leader = leader;
+	if (led) {
+		progress_end(r);
+		election_timer_reset(r);
+	}
+	raft_requests_reroute(r);
+}
+
+/* ---- turns --------------------------------------------------------------- */
+
+static void tick(struct node *, void *arg);
+
+void
+raft_arm(struct raft *r, int64_t due)
+{
+	if (due >= r->timer_due || due == INT64_MAX)
+		return;
+	node_cancel(r->node, r->timer);
+	r->timer = node_after(r->node, due - raft_now(r), tick, r, NULL);
+	r->timer_due = due;
+}
+
+/* The timer is only ever moved forward in time: one that runs too early does no harm, and saves resetting it often. */
+void
+raft_finish(struct raft *r)
+{
+	membership_advance(r);
+	safety_check_committed(r);
+	storage_save(r);
+	raft_arm(r, election_timer_next(r));
+	raft_arm(r, replication_next(r));
+	raft_arm(r, raft_requests_next(r));
+}
+
+static void
+tick(struct node *node, void *arg)
+{
+	struct raft *r = arg;
+
+	(void)node;
+	r->timer_due = INT64_MAX;
+	election_timer_tick(r);
+	raft_requests_tick(r);
+	if (r->role == ROLE_LEADER)
+		replication_flush(r);
+	raft_finish(r);
+}
+
+static void
+flush(struct node *node, void *arg)
+{
+	struct raft *r = arg;
+
+	(void)node;
+	r->flushing = false;
+	if (r->role == ROLE_LEADER)
+		replication_flush(r);
+	raft_finish(r);
+}
+
+void
+raft_wake(struct raft *r)
+{
+	if (r->flushing)
+		return;
+	r->flushing = true;
+	node_after(r->node, 0, flush, r, NULL);
+}
+
+/* ---- messages ------------------------------------------------------------ */
+
+static const struct {
+	const char *type;
+	void (*receive)(struct raft *, int peer, json_t *body);
+} receivers[] = {
+    {"raft_append", follower_append},           /* AppendEntries */
+    {"raft_append_ok", progress_append_ok},     /* ... and its result */
+    {"raft_forward", forwarding_receive},       /* a client request, for the leader */
+    {"raft_forward_ok", forwarding_ok},         /* ... and its result */
+    {"raft_snapshot", snapshot_receive},        /* InstallSnapshot */
+    {"raft_snapshot_ok", snapshot_ok},          /* ... and its result */
+    {"raft_timeout_now", transfer_timeout_now}, /* TimeoutNow */
+    {"raft_vote", election_vote},               /* RequestVote */
+    {"raft_vote_ok", election_vote_ok},         /* ... and its result */
+};
+
+/* Every message has a term. */
+static bool
+has_term(const struct message *m)
+{
+	json_int_t term;
+
+	return json_unpack(m->body, "{s:I}", "term", &term) == 0 && term >= 0 && term <= RAFT_TERM_MAX;
+}
+
+void
+raft_take(struct raft *r, int peer, const struct message *m)
+{
+	if (!has_term(m))
+		return;
+	election_timer_wake(r, false);
+	for (size_t i = 0; i < sizeof(receivers) / sizeof(receivers[0]); i++)
+		if (strcmp(receivers[i].type, m->type) == 0)
+			receivers[i].receive(r, peer, m->body);
+	raft_finish(r);
+}
+
+/* ---- requests ------------------------------------------------------------ */
+
+void
+raft_propose(struct raft *r, struct request *request, json_t *command)
+{
+	raft_request_submit(r, false, (struct raft_client){.request = request}, command);
+	raft_finish(r);
+}
+
+void
+raft_query(struct raft *r, struct request *request, json_t *query)
+{
+	raft_request_submit(r, true, (struct raft_client){.request = request}, query);
+	raft_finish(r);
+}
+
+/* ---- beginning and end --------------------------------------------------- */
+
+static struct raft_limits
+limits_of(const struct node *n)
+{
+	return (struct raft_limits){
+	    .requests = node_limit(n, "raft requests", RAFT_REQUESTS_MAX, 8),
+	    .log_entries = node_limit(n, "raft log entries", RAFT_LOG_ENTRIES, 2),
+	    .log_bytes = node_limit(n, "raft log bytes", RAFT_LOG_BYTES, 1024),
+	    .unapplied_bytes = RAFT_UNAPPLIED_BYTES,
+	    .chunk_bytes = node_limit(n, "raft chunk bytes", RAFT_CHUNK_BYTES, 48),
+	    .batch_entries = node_limit(n, "raft batch entries", RAFT_BATCH_ENTRIES, 1),
+	    .batch_bytes = node_limit(n, "raft batch bytes", RAFT_BATCH_BYTES, 256),
+	    .window = (int64_t)node_limit(n, "raft window", RAFT_WINDOW, 8),
+	    .stash = node_limit(n, "raft stash", RAFT_STASH_MAX, 16), /* single entries overtake each other */
+	    .stored_bytes = node_limit(n, "raft stored bytes", RAFT_STORED_BYTES, 256),
+	};
+}
+
+struct raft *
+raft_create(struct node *node, const struct raft_options *options)
+{
+	struct raft *r = memory_zero(sizeof(*r));
+
+	*r = (struct raft){.node = node, .options = *options};
+	r->limits = limits_of(node);
+	r->count = node_count(node);
+	r->self = node_index(node);
+	r->peers = memory_zero((size_t)r->count * sizeof(*r->peers));
+	configuration_begin(r);
+	r->voted_for = r->leader = r->transfer_to = -1;
+	r->timer_due = INT64_MAX;
+	for (int i = 0; i < REQUEST_STAGES; i++)
+		TAILQ_INIT(&r->requests[i]);
+	if (r->options.patience_ms <= 0 || r->options.patience_ms > NODE_DEADLINE_MS)
+		r->options.patience_ms = NODE_DEADLINE_MS;
+	return r;
+}
+
+/* "When servers start up, they begin as followers." (Raft §5.2) */
+void
+raft_begin(struct raft *r)
+{
+	assert(r->role == ROLE_FOLLOWER);
+	storage_begin(r);
+	configuration_update(r);
+	election_timer_begin(r);
+	raft_finish(r);
+}
+
+void
+raft_end(struct raft *r)
+{
+	node_cancel(r->node, r->timer);
+	progress_end(r);
+	raft_requests_free(r);
+	follower_forget(r);
+	log_reset(&r->log, 0, 0, NULL);
+	configuration_end(r);
+	buffer_free(&r->incoming);
+	free(r->peers);
+	free(r->name);
+	free(r);
+}
