@@ -195,6 +195,12 @@ tell_group(const struct activity *a, const struct group *g)
 	    kind_of(a, g->last), story_list(arena, g->peers, g->peer_count), g->count, outcome);
 	story_message(a->story, g->last);
 	story_message(a->story, g->answer);
+	if (a->story->hint == NULL && g->last->src == a->node && g->answer == NULL && g->lost == g->count &&
+	    !is_a_service(a, g->last->dest))
+		story_printf(a->story, hint,
+		    "%s probably answers the client only after a peer has replied to its %s. A node that must stay "
+		    "available answers first, and repeats such messages in the background.",
+		    a->name, g->last->type);
 }
 
 /* The node kept waiting for answers that did come. */

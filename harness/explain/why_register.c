@@ -129,6 +129,20 @@ hint_at_twins(struct story *story, const struct evidence *evidence, const struct
 		    story_value(story->arena, misfit->wanted));
 }
 
+/* A key that holds 0 was said not to exist, without any fault. */
+static void
+hint_at_zero(struct story *story, const struct evidence *evidence, const struct misfit *misfit, const struct op *change)
+{
+	const struct value *value = written(change);
+
+	if (value->type != VALUE_INT || value->integer != 0 || !op_error_is(misfit->op, "key-does-not-exist") ||
+	    evidence_has_faults(evidence))
+		return;
+	story_printf(story, hint,
+	    "%s%sThe key held 0: does the test for a missing key take 0 for false, or for no value?",
+	    story->hint != NULL ? story->hint : "", story->hint != NULL ? " " : "");
+}
+
 /* A value has appeared although its only writer was refused. `change` may be NULL. */
 static void
 explain_refused(struct story *story, const struct evidence *evidence, const struct misfit *misfit,
@@ -218,10 +232,12 @@ explain(struct story *story, const struct evidence *evidence, const struct misfi
 		writers = story_involved(story, evidence, change);
 	}
 	readers = story_involved(story, evidence, misfit->op);
-	if (change != NULL)
+	if (change != NULL) {
 		hint_at_copies(story, evidence, misfit, change, writers, readers);
-	else
+		hint_at_zero(story, evidence, misfit, change);
+	} else {
 		explain_unacknowledged(story, evidence, misfit);
+	}
 	hint_at_twins(story, evidence, misfit);
 	if (misfit->op->type != OP_FAIL)
 		story_done(story, misfit->op, "a client%s%s %s %s.", misfit->op->node != NULL ? " of " : "",

@@ -1,10 +1,14 @@
 /* Why an element took long to reach all nodes: the hops of its way to the last one, and the waits between them. */
 #include <assert.h>
+#include <string.h>
 
 #include "carriers.h"
+#include "harness/network/loop.h"
 #include "why.h"
 
-#define HOPS_TOLD 3 /* and the last one */
+#define HOPS_TOLD      3              /* and the last one */
+#define STUCK_NS       (2000 * MS_NS) /* a node that sends nothing for so long ... */
+#define STUCK_MESSAGES 20             /* ... while so many messages reach it, is not just collecting a batch */
 
 struct way {
 	const struct trace_message **hops; /* the last one first; behind them is the client's request */
@@ -52,6 +56,31 @@ tell_hop(struct story *story, const struct trace *trace, const struct way *way, 
 		: "");
 }
 
+/* Looks for a node that was silent for long before a hop, although messages kept coming. Returns whether there is one.
+ */
+static bool
+tell_stuck(struct story *story, const struct trace *trace, const struct way *way)
+{
+	for (size_t i = way->count; i-- > 0;) {
+		const struct trace_message *hop = way->hops[i], *arrival = way->hops[i + 1];
+		size_t received = 0, sent = 0;
+
+		for (const struct trace_message *m = arrival; m < hop && m->sent_ns < hop->sent_ns - MS_NS; m++) {
+			received += m->dest == hop->src && m->copies > 0;
+			sent += m->src == hop->src && m->sent > arrival->ended && strcmp(m->type, hop->type) == 0;
+		}
+		if (hop->sent_ns - arrival->ended_ns < STUCK_NS || received < STUCK_MESSAGES || sent > 0)
+			continue;
+		story_printf(story, hint,
+		    "%s sent no %s for %s, while messages kept reaching it. Unless its period is that long, each new "
+		    "message probably starts its timer anew, so that it sends only when the traffic pauses.",
+		    trace_name(trace, hop->src), hop->type,
+		    story_duration(story->arena, hop->sent_ns - arrival->ended_ns));
+		return true;
+	}
+	return false;
+}
+
 static void
 tell_way(struct story *story, const struct trace *trace, const struct way *way, const char *name)
 {
@@ -66,6 +95,10 @@ tell_way(struct story *story, const struct trace *trace, const struct way *way, 
 	for (size_t i = way->count; i-- > 0;)
 		if (i == 0 || way->count - i <= HOPS_TOLD)
 			tell_hop(story, trace, way, i, name);
+	story_add(
+	    story, "The latencies of the result end at the last read without a value, so they are a little shorter.");
+	if (tell_stuck(story, trace, way))
+		return;
 	if (way->waited_ns > way->travelled_ns)
 		story->hint = "A value waits at each hop until its node next sends. Send sooner, or use fewer hops.";
 	else

@@ -151,6 +151,20 @@ doubled(const struct quest *q, int node)
 	return NULL;
 }
 
+/* Whether a node has sent the element to the peer that it got it from, and to no other. */
+static bool
+has_sent_back(const struct quest *q, int node)
+{
+	const size_t learned = carriers_learned(q->carriers, q->element, node);
+
+	for (size_t i = 0; i < q->carried_count; i++)
+		if (q->carried[i]->src == node &&
+		    (learned == TRACE_NEVER ||
+			q->carried[i]->dest != q->trace->messages[q->trace->events[learned].message].src))
+			return false;
+	return true;
+}
+
 /* Looks for a node that has sent the element to some of its neighbours only. Returns whether there is one. */
 static bool
 tell_skipped(struct quest *q)
@@ -173,6 +187,12 @@ tell_skipped(struct quest *q)
 			    "messages "
 			    "that its loop creates probably share the variable for the receiver.",
 			    story->culprit, trace_name(q->trace, twice->dest), skipped);
+		else if (has_sent_back(q, node))
+			story_printf(story, hint,
+			    "%s sent %s back to where it came from, and not to %s. Is its test for the sender the "
+			    "wrong way "
+			    "round, or do the goroutines or closures of its loop share the variable for the receiver?",
+			    story->culprit, q->name, skipped);
 		else
 			story_printf(story, hint,
 			    "%s leaves out %s. Check that its loop reaches every neighbour, and that sending to one "
@@ -199,6 +219,32 @@ tell_silent(struct quest *q)
 	    q->story->culprit, neighbours);
 }
 
+/* Whether all messages with the element went to one node. */
+static bool
+has_one_receiver(const struct quest *q)
+{
+	for (size_t i = 1; i < q->carried_count; i++)
+		if (q->carried[i]->dest != q->carried[0]->dest)
+			return false;
+	return true;
+}
+
+/* Shows the first message that a node has sent to the reader after it had got the element. Returns whether it has. */
+static bool
+tell_without(struct quest *q, int node)
+{
+	const size_t learned = carriers_learned(q->carriers, q->element, node);
+
+	for (const struct trace_message *m = q->told; m < q->answer; m++)
+		if (m->src == node && m->dest == q->reader && m->sent > learned &&
+		    value_get(m->body, "in_reply_to") == NULL) {
+			story_sent(q->story, m, "%s sent %s to %s, without %s.", trace_name(q->trace, node),
+			    story_body(q->story->arena, m, NULL), trace_name(q->trace, q->reader), q->name);
+			return true;
+		}
+	return false;
+}
+
 /* `end` got the element from another node, and kept it. */
 static void
 tell_dead_end(struct quest *q, int end)
@@ -206,7 +252,15 @@ tell_dead_end(struct quest *q, int end)
 	const char *name = trace_name(q->trace, end), *reader = trace_name(q->trace, q->reader);
 	const char *origin = q->story->culprit;
 
-	if (follows_topology(q)) {
+	if (tell_without(q, end)) {
+		story_printf(q->story, hint,
+		    "%s sends to %s, but did not forward what it got from %s. Either it queues only the values of its "
+		    "own "
+		    "clients, or it wrongly believes that %s has this one: does each peer have a set of its own?",
+		    name, reader, origin, reader);
+		return;
+	}
+	if (follows_topology(q) || has_one_receiver(q)) {
 		story_printf(q->story, hint,
 		    "%s did not forward what it got from %s. Nodes that send only to their neighbours must pass every "
 		    "new value on, wherever it came from.",

@@ -139,7 +139,7 @@ static const char *
 fold_later(struct telling *t, size_t i, const char *text)
 {
 	const struct trace_message *m = t->story->messages[i], *reply = trace_reply(t->recording->trace, m);
-	size_t repeats = 0;
+	bool repeated = false;
 
 	for (size_t k = i + 1; k < t->story->message_count; k++) {
 		const struct trace_message *later = t->story->messages[k];
@@ -151,12 +151,12 @@ fold_later(struct telling *t, size_t i, const char *text)
 		if (later == reply && strlen(both) <= ROW_WIDTH)
 			text = both;
 		else if (m->dropped != NULL && later->dropped != NULL && trace_gist(later) == trace_gist(m))
-			repeats++;
+			repeated = true;
 		else
 			continue;
 		t->told[t->told_count++] = later;
 	}
-	return repeats > 0 ? arena_printf(t->arena, "%s, like %zu after it", text, repeats) : text;
+	return repeated ? arena_printf(t->arena, "%s, and so were later copies", text) : text;
 }
 
 /* Returns whether a later message says the same at the same moment, and neither is a part of an RPC. */

@@ -73,6 +73,9 @@ def broadcast(body):
             tell([max(neighbours)] * len(neighbours), type="news", message=body["message"])
         if MISTAKE == "own-star" and body["type"] == "broadcast":
             tell(["n0", "n1", "n2", "n3"], type="news", message=body["message"])
+        if MISTAKE == "retries-first" and body["type"] == "broadcast":
+            resend()
+            yield "nobody", None
         if MISTAKE == "sends-nothing" and body["type"] == "broadcast":
             tell(neighbours, type="empty")
         if MISTAKE == "sends-to-itself":
@@ -189,6 +192,9 @@ def lin_kv(body):
         yield "lin-kv", {"type": "read", "key": "anything"}
         store[body["key"]] = body.get("to", body.get("value"))
         return {}
+    if MISTAKE == "zero-is-false":
+        answer = yield "lin-kv", body
+        return {"type": "error", "code": 20} if answer.get("value") == 0 else answer
     if MISTAKE == "shows-pending":
         if body["type"] == "write":
             store[body["key"]] = body["value"]

@@ -124,6 +124,15 @@ op 0 0 write [0 1]
 op 0.1 0 cas [0 [1 2]]
 op 0.101 1 cas [0 [1 3]]
 EOF
+replays lin-kv zero-is-false '--node-count 1 --concurrency 2 --strict' 'take 0 for false' <<EOF
+op 0 0 write [0 0]
+op 0.1 0 read [0 nil]
+EOF
+replays broadcast retries-first '--node-count 2 --availability total' 'answers first, and repeats such messages' <<EOF
+end 1
+op 0.1 0 broadcast 1
+fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}}
+EOF
 replays broadcast one-ack-for-all '--node-count 3 --topology total' 'One acknowledgement probably ends the retries' <<EOF
 end 1
 op 0.1 0 broadcast 1
