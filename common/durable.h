@@ -56,7 +56,6 @@ struct durable {
 	};
 	bool remembers; /* this incarnation was started before: records were found */
 	json_t *(*records)(struct node *);
-	size_t live; /* bytes after the records were last replaced; 0 before */
 };
 
 /*

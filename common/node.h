@@ -111,6 +111,12 @@ int node_index(const struct node *);                /* the index of this node in
 const char *node_peer(const struct node *, int i);  /* the id of the node with index i, which must be in the list */
 int node_find(const struct node *, const char *id); /* the index of the node with that id, or -1 */
 
+/*
+ * For a message that only the other nodes of the cluster may send: returns the index of its sender. Anybody else gets
+ * error 10, and the result is -1.
+ */
+int node_sender(struct node *, const struct message *);
+
 /* Returns whether `id` belongs to a client: such ids begin with 'c'. */
 bool is_client(const char *id);
 
@@ -361,6 +367,11 @@ void node_rewrite(struct node *, json_t *records);
 /* Returns how many bytes the records take, with those of this turn, so that you can tell when to rewrite them. */
 size_t node_stored(const struct node *);
 /*
+ * Returns whether they take more than `factor` times as many bytes as after this process's last node_rewrite(), plus
+ * `slack`. If you rewrite them only then, the work for that is proportional to what you append.
+ */
+bool node_is_overgrown(const struct node *, size_t factor, size_t slack);
+/*
  * Returns the number of syncs that are done. Each is done at the end of its
  * turn; once the number has grown, everything appended before is durable.
  */
@@ -405,6 +416,11 @@ int node_verify(const struct node *, json_t *value);
 uint64_t node_claim(struct node *, const char *what, int64_t a, int64_t b, uint64_t value);
 /* Returns whether claims are compared at all, for when it costs something to make one. */
 bool node_claims(const struct node *);
+/*
+ * Prints "invariant broken: " and a text, and aborts. eddy takes the first words of the text as the kind of the
+ * failure, so begin with what is broken, and put numbers and names behind that.
+ */
+_Noreturn void node_broken(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 
 /* ---- limits ------------------------------------------------------------------------------- */
 

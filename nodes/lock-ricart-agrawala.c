@@ -172,13 +172,11 @@ static bool
 receive(struct node *n, const struct message *m, struct lamport_stamp *stamp)
 {
 	struct lock *lock = node_state(n);
-	int peer = node_find(n, m->src);
+	int peer = node_sender(n, m);
 	json_int_t time;
 
-	if (peer == -1 || peer == node_index(n)) {
-		node_error(n, m, ERROR_NOT_SUPPORTED, "only nodes may send this");
+	if (peer == -1)
 		return false;
-	}
 	if (!node_unpack(n, m, "{s:I}", "time", &time))
 		return false;
 	*stamp = (struct lamport_stamp){.time = time, .node = peer};

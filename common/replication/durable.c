@@ -61,7 +61,8 @@ is_overgrown(const struct durable *d, const struct node *n)
 {
 	size_t spare = node_limit(n, "durable garbage", DURABLE_GARBAGE_FREE, 32);
 
-	return d->records != NULL && node_stored(n) / (DURABLE_GARBAGE + 1) > d->live + spare;
+	return d->records != NULL &&
+	       node_is_overgrown(n, DURABLE_GARBAGE + 1, (DURABLE_GARBAGE + 1) * spare + DURABLE_GARBAGE);
 }
 
 static void
@@ -71,7 +72,6 @@ rewrite(struct durable *d, struct node *n)
 
 	json_array_insert_new(records, 0, life_record(d));
 	node_rewrite(n, records);
-	d->live = node_stored(n);
 }
 
 void

@@ -67,6 +67,14 @@ incarnations_revive(struct incarnations *lives)
 	tell_all(lives->node, lives);
 }
 
+json_t *
+incarnations_stamp(const struct incarnations *lives, json_t *message)
+{
+	if (lives->own != 0)
+		json_object_set_new(message, "life", json_integer(lives->own));
+	return message;
+}
+
 /* Whether that life counts (0: it does not say). If not, the peer is told. */
 static bool
 heed(struct incarnations *lives, int peer, int64_t life)

@@ -38,6 +38,8 @@ void incarnations_init(
 void incarnations_free(struct incarnations *);
 /* There is somebody: does something the first time. */
 void incarnations_revive(struct incarnations *);
+/* Adds this node's incarnation to a message, as "life", unless the node has a disk. Returns the same message. */
+json_t *incarnations_stamp(const struct incarnations *, json_t *message);
 /* Whether a message of that peer counts, and is not about lives itself. Its life is "life" in it; if that does not
  * count, the peer is told. */
 bool incarnations_admits(struct incarnations *, int peer, const struct message *);

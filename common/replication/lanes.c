@@ -1,7 +1,6 @@
 /* A snapshot is {"machine": its state, "lanes": [[lane, stamp, result], ...]}. */
 #include "lanes.h"
 
-#include <err.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -203,7 +202,5 @@ lanes_claim(const struct lanes *l, int64_t slot, json_t *value)
 
 	if (own == 0 || node_claim(l->node, "value of slot", slot, 0, own) == own)
 		return;
-	warnx("invariant broken: value of slot (%" PRId64 ") differs between %s and another node", slot,
-	    node_id(l->node));
-	abort();
+	node_broken("value of slot (%" PRId64 ") differs between %s and another node", slot, node_id(l->node));
 }

@@ -40,11 +40,10 @@ record_log_append(struct record_log *log, json_t *record)
 	}
 	node_append(log->node, record);
 	node_sync(log->node);
-	if (node_stored(log->node) <=
-	    RECORD_LOG_FACTOR * log->live + node_limit(log->node, "record log bytes", RECORD_LOG_BYTES, 256))
+	if (!node_is_overgrown(
+		log->node, RECORD_LOG_FACTOR, node_limit(log->node, "record log bytes", RECORD_LOG_BYTES, 256)))
 		return;
 	records = log->all(log->arg);
 	json_array_insert_new(records, 0, own_record(log));
 	node_rewrite(log->node, records);
-	log->live = node_stored(log->node);
 }

@@ -19,7 +19,6 @@ struct record_log {
 	json_t *(*all)(void *arg);
 	void *arg;
 	int64_t starts;
-	size_t live;  /* bytes after the last replacement */
 	bool loading; /* within record_log_start() */
 };
 

@@ -153,6 +153,7 @@ struct storage {
 	json_t *record;         /* the last record that start() has asked for */
 	struct storing storing; /* what the host must store at the end of this turn */
 	size_t stored;          /* bytes of all records, those of this turn included */
+	size_t rewritten;       /* the same just after the last node_rewrite(); 0 before */
 	uint64_t syncs;         /* how many are done */
 	bool unsynced;          /* a power failure may still take the last line */
 };

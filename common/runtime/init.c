@@ -49,6 +49,17 @@ node_find(const struct node *node, const char *id)
 	return peer != NULL ? peer->index : -1;
 }
 
+int
+node_sender(struct node *node, const struct message *m)
+{
+	const int peer = node_find(node, m->src);
+
+	if (peer != -1 && peer != node_index(node))
+		return peer;
+	node_error(node, m, ERROR_NOT_SUPPORTED, "only other nodes may send %s", m->type);
+	return -1;
+}
+
 /* ---- init ------------------------------------------------------------------ */
 
 static bool

@@ -1,4 +1,6 @@
 /* A node from node_new() to node_free(): its turns, and which handler gets a message. */
+#include <err.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -64,6 +66,19 @@ uint64_t
 node_claim(struct node *node, const char *what, int64_t a, int64_t b, uint64_t value)
 {
 	return node_claims(node) ? node->host->claim(node->host_arg, what, a, b, value) : value;
+}
+
+void
+node_broken(const char *fmt, ...)
+{
+	char text[1024];
+	va_list ap;
+
+	va_start(ap, fmt);
+	vsnprintf(text, sizeof(text), fmt, ap);
+	va_end(ap);
+	warnx("invariant broken: %s", text);
+	abort();
 }
 
 /* Draws again if the draw is among the lowest 2^64 mod bound numbers: they would make small results more frequent. */

@@ -186,6 +186,7 @@ node_rewrite(struct node *node, json_t *records)
 		storage->storing.bytes.length = storage->stored = 0;
 		json_array_foreach (records, i, record)
 			append_line(node, replaced_kind(i, json_array_size(records)), record);
+		storage->rewritten = storage->stored;
 	}
 	json_decref(records);
 }
@@ -194,6 +195,12 @@ size_t
 node_stored(const struct node *node)
 {
 	return node->storage.stored;
+}
+
+bool
+node_is_overgrown(const struct node *node, size_t factor, size_t slack)
+{
+	return node->storage.stored > factor * node->storage.rewritten + slack;
 }
 
 uint64_t

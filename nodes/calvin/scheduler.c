@@ -11,7 +11,6 @@
  * A passive participant writes nothing, and is done after phase 3. The client's node goes through phases 4 and 5 in any
  * case, for the reply. It need not hear that the writes are applied: every later transaction queues behind them.
  */
-#include <err.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -39,11 +38,9 @@ claim(struct calvin *c, const struct calvin_txn *txn, const char *what, int part
 	if (!node_claims(c->node))
 		return;
 	hash = canonical_hash(value);
-	if (node_claim(c->node, what, txn->input.id, partition, hash) == hash)
-		return;
-	warnx("calvin: invariant broken: %s at position %" PRId64 ": %s differs from an earlier execution", what,
-	    txn->position, node_id(c->node));
-	abort();
+	if (node_claim(c->node, what, txn->input.id, partition, hash) != hash)
+		node_broken("%s at position %" PRId64 ": %s differs from an earlier execution", what, txn->position,
+		    node_id(c->node));
 }
 
 /* ---- the five phases ----------------------------------------------------- */

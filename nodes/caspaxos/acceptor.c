@@ -126,7 +126,6 @@ rewrite(struct caspaxos *paxos)
 		if (reg->acceptor.promised != 0)
 			json_array_append_new(records, register_record(reg));
 	node_rewrite(paxos->node, records);
-	paxos->rewritten = node_stored(paxos->node);
 }
 
 /* The runtime syncs the records before the messages of this turn leave. */
@@ -136,8 +135,7 @@ acceptor_sync(struct caspaxos *paxos)
 	if (!paxos->dirty)
 		return;
 	paxos->dirty = false;
-	if (node_stored(paxos->node) >
-	    2 * paxos->rewritten + node_limit(paxos->node, "caspaxos garbage", CASPAXOS_GARBAGE, 256))
+	if (node_is_overgrown(paxos->node, 2, node_limit(paxos->node, "caspaxos garbage", CASPAXOS_GARBAGE, 256)))
 		rewrite(paxos);
 	else
 		node_sync(paxos->node);

@@ -9,7 +9,6 @@
  */
 #include "caspaxos_internal.h"
 
-#include <err.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -105,11 +104,9 @@ reg_claim(const struct reg *reg, const char *what, int64_t ballot, uint64_t valu
 {
 	uint64_t standing = node_claim(reg->paxos->node, what, (int64_t)reg->hash, ballot, value);
 
-	if (standing == value)
-		return;
-	warnx("%s: invariant broken: %s %" PRId64 " of %s is %" PRIu64 ", and %" PRIu64 " elsewhere",
-	    node_id(reg->paxos->node), what, ballot, reg->text, value, standing);
-	abort();
+	if (standing != value)
+		node_broken("%s %" PRId64 " of %s is %" PRIu64 ", and %" PRIu64 " at another node than %s", what,
+		    ballot, reg->text, value, standing, node_id(reg->paxos->node));
 }
 
 void

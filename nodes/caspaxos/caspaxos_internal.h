@@ -135,9 +135,8 @@ struct caspaxos {
 	int64_t contended_until; /* the same for any key: new keys may be contended as well */
 	int64_t incarnation;     /* with a disk they are counted; without one this is a random number */
 	struct incarnations incarnations;
-	bool claims;      /* nodes are compared while they run: reg_claim() */
-	bool dirty;       /* a record was appended in this turn, and must be synced */
-	size_t rewritten; /* bytes of the records when they were last rewritten */
+	bool claims; /* nodes are compared while they run: reg_claim() */
+	bool dirty;  /* a record was appended in this turn, and must be synced */
 };
 
 /* ---- caspaxos.c: registers ----------------------------------------------- */

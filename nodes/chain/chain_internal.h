@@ -99,7 +99,6 @@ struct chain {
 	int64_t committed;            /* the number of the last update in them */
 	struct chain_update *pending; /* the updates after it: the paper's Sent */
 	size_t pending_count, pending_capacity;
-	size_t live_bytes; /* of the records when they were last rewritten */
 
 	/* configuration.c */
 	struct kv_cell cell;

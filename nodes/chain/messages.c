@@ -196,12 +196,10 @@ static const struct {
 void
 chain_receive(struct chain *c, const struct message *m)
 {
-	int peer = node_find(c->node, m->src);
+	int peer = node_sender(c->node, m);
 
-	if (peer == -1 || peer == node_index(c->node)) {
-		node_error(c->node, m, ERROR_NOT_SUPPORTED, "%s is for the cluster's nodes", m->type);
+	if (peer == -1)
 		return;
-	}
 	if (strcmp(m->type, "chain_ping") == 0) {
 		chain_on_ping(c, m);
 		return;

@@ -149,7 +149,6 @@ rewrite(struct chain *c)
 	if (!c->is_new)
 		json_object_set_new(record, "copy", chain_replica_copy(c));
 	node_rewrite(c->node, json_pack("[o]", record));
-	c->live_bytes = node_stored(c->node);
 }
 
 void
@@ -158,7 +157,7 @@ chain_replica_append(struct chain *c, const struct chain_update *update)
 	add_pending(c, update);
 	node_append(c->node, json_pack("{s:O, s:I}", "update", update->json, "committed", (json_int_t)c->committed));
 	node_sync(c->node);
-	if (node_stored(c->node) > 2 * c->live_bytes + node_limit(c->node, "chain garbage", GARBAGE_BYTES, 256))
+	if (node_is_overgrown(c->node, 2, node_limit(c->node, "chain garbage", GARBAGE_BYTES, 256)))
 		rewrite(c);
 }
 

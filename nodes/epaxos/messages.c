@@ -38,10 +38,9 @@ send_message(struct epaxos *e, int peer, const char *type, json_t *body)
 {
 	assert(peer != e->self);
 	json_object_set_new(body, "type", json_string(type));
-	if (e->incarnations.own != 0) {
-		json_object_set_new(body, "life", json_integer(e->incarnations.own));
+	incarnations_stamp(&e->incarnations, body);
+	if (e->incarnations.own != 0)
 		json_object_set_new(body, "to_life", json_integer(e->incarnations.known[peer]));
-	}
 	node_send(e->node, node_peer(e->node, peer), body);
 }
 
@@ -210,16 +209,14 @@ void
 epaxos_receive(struct epaxos *e, const struct message *m)
 {
 	struct epaxos_message decoded = {
-	    .peer = node_find(e->node, m->src),
+	    .peer = node_sender(e->node, m),
 	    .sent_ms = ordinal(m->body, "sent_ms"),
 	    .ballot = ordinal(m->body, "ballot"),
 	};
 	int64_t asked_ms = ordinal(m->body, "asked_ms");
 
-	if (decoded.peer == -1 || decoded.peer == node_index(e->node)) {
-		node_error(e->node, m, ERROR_NOT_SUPPORTED, "only other nodes may send %s", m->type);
+	if (decoded.peer == -1)
 		return;
-	}
 	if (!incarnations_admits(&e->incarnations, decoded.peer, m) || !is_for_this_incarnation(e, m->body))
 		return;
 	e->last_heard = decoded.peer;

@@ -2,9 +2,7 @@
  * In a simulation: checks across replicas what agreement and visibility are there for. Clients seldom notice either at
  * once, since two orders often leave the same value.
  */
-#include <err.h>
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "common/json/fingerprint.h"
 #include "epaxos_internal.h"
@@ -12,11 +10,9 @@
 static void
 claim(const struct epaxos *e, const char *what, struct epaxos_id id, int64_t value)
 {
-	if (node_claim(e->node, what, id.replica, id.index, (uint64_t)value) == (uint64_t)value)
-		return;
-	warnx("invariant broken: %s (%s.%" PRId64 ") differs between %s and another node", what,
-	    node_peer(e->node, id.replica), id.index, node_id(e->node));
-	abort();
+	if (node_claim(e->node, what, id.replica, id.index, (uint64_t)value) != (uint64_t)value)
+		node_broken("%s (%s.%" PRId64 ") differs between %s and another node", what,
+		    node_peer(e->node, id.replica), id.index, node_id(e->node));
 }
 
 void

@@ -3,10 +3,8 @@
  * commits up to the first one that does not exist. Later keys of the window may have been read later; they do not
  * count.
  */
-#include <err.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <sys/param.h>
 
 #include "common/json/fingerprint.h"
@@ -30,11 +28,9 @@ check_projection(const struct event_store *store)
 	if (!node_claims(store->node))
 		return;
 	own = (uint64_t)fingerprint(store->projection);
-	if (node_claim(store->node, "projection of version", store->version, 0, own) == own)
-		return;
-	warnx("invariant broken: projection of version (%" PRId64 ") differs between %s and another node",
-	    store->version, node_id(store->node));
-	abort();
+	if (node_claim(store->node, "projection of version", store->version, 0, own) != own)
+		node_broken("projection of version (%" PRId64 ") differs between %s and another node", store->version,
+		    node_id(store->node));
 }
 
 void

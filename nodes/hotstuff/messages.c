@@ -233,12 +233,10 @@ dispatch(struct hotstuff *h, int sender, json_t *message)
 void
 hotstuff_receive(struct hotstuff *h, const struct message *m)
 {
-	int sender = node_find(h->node, m->src);
+	int sender = node_sender(h->node, m);
 
-	if (sender == -1) {
-		node_error(h->node, m, ERROR_NOT_SUPPORTED, "only nodes may send %s", m->type);
+	if (sender == -1)
 		return;
-	}
 	dispatch(h, sender, m->body);
 	hotstuff_advance(h);
 }

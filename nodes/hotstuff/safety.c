@@ -2,9 +2,7 @@
  * In a simulation: checks across nodes what the paper proves (HotStuff §B). Clients see a broken invariant only much
  * later, or never, since one node with a false state is outvoted.
  */
-#include <err.h>
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "hotstuff_internal.h"
 
@@ -12,11 +10,8 @@
 static void
 claim(const struct hotstuff *h, const char *fact, int voter, struct hotstuff_id id)
 {
-	if (node_claim(h->node, fact, id.height, voter, (uint64_t)id.digest) == (uint64_t)id.digest)
-		return;
-	warnx("invariant broken: %s (%" PRId64 ") is another at %s than it was before", fact, id.height,
-	    node_id(h->node));
-	abort();
+	if (node_claim(h->node, fact, id.height, voter, (uint64_t)id.digest) != (uint64_t)id.digest)
+		node_broken("%s (%" PRId64 ") is another at %s than it was before", fact, id.height, node_id(h->node));
 }
 
 /* Lemma 6. */
@@ -40,11 +35,9 @@ hotstuff_check_executed(const struct hotstuff *h, const struct hotstuff_block *b
 {
 	const struct hotstuff_id child = {.height = h->b_exec.height, .digest = b->id.digest};
 
-	if (node_claims(h->node) && !hotstuff_is_same(b->justify.id, h->b_exec)) {
-		warnx("invariant broken: committed block at height (%" PRId64 ") does not extend b_exec at %s",
-		    b->id.height, node_id(h->node));
-		abort();
-	}
+	if (node_claims(h->node) && !hotstuff_is_same(b->justify.id, h->b_exec))
+		node_broken("committed block at height (%" PRId64 ") does not extend b_exec at %s", b->id.height,
+		    node_id(h->node));
 	claim(h, "committed block after height", 0, child);
 }
 

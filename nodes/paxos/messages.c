@@ -69,8 +69,7 @@ static void
 send_message(struct paxos *p, int peer, json_t *message)
 {
 	assert(peer != node_index(p->node));
-	if (p->incarnations.own != 0)
-		json_object_set_new(message, "life", json_integer(p->incarnations.own));
+	incarnations_stamp(&p->incarnations, message);
 	paxos_add_quorums(p, message);
 	node_send(p->node, node_peer(p->node, peer), message);
 }
@@ -271,15 +270,13 @@ void
 paxos_receive(struct paxos *p, const struct message *m)
 {
 	const struct paxos_sender sender = {
-	    .peer = node_find(p->node, m->src),
+	    .peer = node_sender(p->node, m),
 	    .ballot = ordinal(m->body, "ballot"),
 	    .applied = ordinal(m->body, "applied"),
 	};
 
-	if (sender.peer == -1 || sender.peer == node_index(p->node)) {
-		node_error(p->node, m, ERROR_NOT_SUPPORTED, "only other nodes may send %s", m->type);
+	if (sender.peer == -1)
 		return;
-	}
 	if (!incarnations_admits(&p->incarnations, sender.peer, m) || sender.ballot == -1 || sender.applied == -1)
 		return;
 	if (has_other_quorums(p, m) || !paxos_compare_ballots(p, &sender))

@@ -350,10 +350,8 @@ pbft_receive(struct pbft *p, const struct message *m)
 {
 	int signer = node_verify(p->node, m->body);
 
-	if (node_find(p->node, m->src) == -1) {
-		node_error(p->node, m, ERROR_NOT_SUPPORTED, "only nodes may send %s", m->type);
+	if (node_sender(p->node, m) == -1)
 		return;
-	}
 	if (signer == -1) {
 		node_log(p->node, LOG_LEVEL_DEBUG, "dropped a forged %s from %s", m->type, m->src);
 		return;

@@ -3,9 +3,7 @@
  * one view keeps its slot in all later ones. If a view drops it, clients seldom notice, since most nodes have executed
  * it by then.
  */
-#include <err.h>
 #include <inttypes.h>
-#include <stdlib.h>
 #include <sys/param.h>
 
 #include "pbft_internal.h"
@@ -30,10 +28,9 @@ pbft_check_carried(const struct pbft *p, int64_t slot, int64_t digest)
 
 		if (committed == 0 || committed == (uint64_t)digest)
 			continue;
-		warnx("invariant broken: value of slot (%" PRId64 ") was committed in view %" PRId64
-		      ", and view %" PRId64 " at %s drops it",
+		node_broken("value of slot (%" PRId64 ") was committed in view %" PRId64 ", and view %" PRId64
+			    " at %s drops it",
 		    slot, view, p->view, node_id(p->node));
-		abort();
 	}
 }
 
@@ -41,9 +38,7 @@ pbft_check_carried(const struct pbft *p, int64_t slot, int64_t digest)
 void
 pbft_check_state(const struct pbft *p, int64_t digest)
 {
-	if (node_claim(p->node, "state after slot", p->executed, 0, (uint64_t)digest) == (uint64_t)digest)
-		return;
-	warnx("invariant broken: state after slot (%" PRId64 ") is another at %s than elsewhere", p->executed,
-	    node_id(p->node));
-	abort();
+	if (node_claim(p->node, "state after slot", p->executed, 0, (uint64_t)digest) != (uint64_t)digest)
+		node_broken(
+		    "state after slot (%" PRId64 ") is another at %s than elsewhere", p->executed, node_id(p->node));
 }

@@ -183,14 +183,12 @@ raft_groups_add(struct raft_groups *groups, const char *name, const struct raft_
 void
 raft_groups_receive(struct raft_groups *groups, const struct message *m)
 {
-	int peer = node_find(groups->node, m->src);
+	int peer = node_sender(groups->node, m);
 	json_t *name = json_object_get(m->body, "group");
 	struct raft *r;
 
-	if (peer == -1 || peer == node_index(groups->node)) {
-		node_error(groups->node, m, ERROR_NOT_SUPPORTED, "%s is for the cluster's nodes", m->type);
+	if (peer == -1)
 		return;
-	}
 	if (!incarnations_admits(&groups->incarnations, peer, m))
 		return;
 	r = raft_groups_find(groups, json_is_string(name) ? json_string_value(name) : "");

@@ -79,8 +79,7 @@ raft_send(struct raft *r, int peer, json_t *body)
 	assert(peer != r->self);
 	if (r->name[0] != '\0')
 		json_object_set_new(body, "group", json_string(r->name));
-	if (r->groups->incarnations.own != 0)
-		json_object_set_new(body, "life", json_integer(r->groups->incarnations.own));
+	incarnations_stamp(&r->groups->incarnations, body);
 	node_send(r->node, node_peer(r->node, peer), body);
 }
 

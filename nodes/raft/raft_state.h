@@ -284,7 +284,6 @@ struct raft_groups {
 	/* storage.c */
 	bool durable;
 	int64_t starts;    /* how often this node was started, this time included */
-	size_t live_bytes; /* the size of the records after they were last rewritten */
 	json_t *unclaimed; /* arrays of records, by name, of groups that were not added yet; owned */
 	bool has_claimed;  /* a group has found records of its own among them */
 };

@@ -11,9 +11,7 @@
  *	Leader Completeness	safety_check_leader()
  *	State Machine Safety	safety_check_committed(), safety_check_snapshot()
  */
-#include <err.h>
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "canonical.h"
 #include "raft_internal.h"
@@ -31,11 +29,9 @@ claim(struct raft *r, const char *what, int64_t a, int64_t b, uint64_t value)
 {
 	uint64_t standing = node_claim(r->node, what, own(r, a), b, value);
 
-	if (standing == value)
-		return;
-	warnx("raft: invariant broken: %s (%" PRId64 ", %" PRId64 ") is %" PRIu64 " at %s and %" PRIu64 " elsewhere",
-	    what, a, b, value, node_id(r->node), standing);
-	abort();
+	if (standing != value)
+		node_broken("%s (%" PRId64 ", %" PRId64 ") is %" PRIu64 " at %s and %" PRIu64 " elsewhere", what, a, b,
+		    value, node_id(r->node), standing);
 }
 
 /* The value that somebody has claimed, or 0. */

@@ -392,7 +392,6 @@ rewrite(struct raft_groups *groups)
 	json_object_foreach (groups->unclaimed, name, kept)
 		json_array_extend(records, kept);
 	node_rewrite(groups->node, records);
-	groups->live_bytes = node_stored(groups->node);
 }
 
 void
@@ -406,11 +405,9 @@ raft_store_snapshot(struct raft *r)
 static bool
 is_large(const struct raft *r)
 {
-	size_t live = r->groups->live_bytes;
-
-	if (live < r->limits.stored_bytes)
-		live = r->limits.stored_bytes;
-	return node_stored(r->node) > RAFT_STORED_FACTOR * live && r->last_applied > r->storage.snapshot_index;
+	return node_is_overgrown(r->node, RAFT_STORED_FACTOR, 0) &&
+	       node_stored(r->node) > RAFT_STORED_FACTOR * r->limits.stored_bytes &&
+	       r->last_applied > r->storage.snapshot_index;
 }
 
 /* Entries that were compacted before they were written, or covered by a snapshot, cannot be appended: that rewrites. */

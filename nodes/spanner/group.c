@@ -6,9 +6,7 @@
  *
  * A reply is an error, or has "votes" and what each command's comment names.
  */
-#include <err.h>
 #include <inttypes.h>
-#include <stdlib.h>
 #include <sys/param.h>
 
 #include "capacity.h"
@@ -39,11 +37,9 @@ spanner_group_state_free(struct group_state *state)
 static void
 claim_outcome(const struct group *group, int64_t id, uint64_t outcome)
 {
-	if (node_claim(group->spanner->node, "outcome of transaction", id, 0, outcome) == outcome)
-		return;
-	warnx("spanner: invariant broken: transaction %" PRId64 " has another outcome in group %d than elsewhere", id,
-	    group->number);
-	abort();
+	if (node_claim(group->spanner->node, "outcome of transaction", id, 0, outcome) != outcome)
+		node_broken(
+		    "transaction %" PRId64 " has another outcome in group %d than elsewhere", id, group->number);
 }
 
 /* ---- replies and votes ---------------------------------------------------- */

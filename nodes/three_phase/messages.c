@@ -97,8 +97,7 @@ three_phase_message(const struct three_phase *site, const char *type, struct tra
 	json_t *message = json_pack("{s:s}", "type", type);
 
 	three_phase_encode_id(site, message, id);
-	if (site->incarnations.own != 0)
-		json_object_set_new(message, "life", json_integer(site->incarnations.own));
+	incarnations_stamp(&site->incarnations, message);
 	return message;
 }
 
@@ -242,13 +241,11 @@ void
 three_phase_receive(struct node *n, const struct message *message)
 {
 	struct three_phase *site = three_phase_of(n);
-	struct received m = {.node = node_find(n, message->src), .rank = -1};
+	struct received m = {.node = node_sender(n, message), .rank = -1};
 	const struct kind *kind = kinds;
 
-	if (m.node == -1 || m.node == node_index(n)) {
-		node_error(n, message, ERROR_NOT_SUPPORTED, "only other nodes may send %s", message->type);
+	if (m.node == -1)
 		return;
-	}
 	if (!incarnations_admits(&site->incarnations, m.node, message))
 		return;
 	while (kind->type != NULL && strcmp(kind->type, message->type) != 0)
