@@ -29,14 +29,18 @@
 #include "kv_cell.h"
 #include "kv_map.h"
 #include "rtt.h"
+#include "wire.h"
 
 /* ---- messages ------------------------------------------------------------ */
 
-/* A client's command on its way to the head. */
-struct chain_forward {
-	int64_t id;      /* of the request at its node */
-	const char *key; /* as canonical text */
-	json_t *command;
+enum chain_type {
+	CHAIN_FORWARD,
+	CHAIN_UPDATE,
+	CHAIN_ACK,
+	CHAIN_SYNC,
+	CHAIN_SYNC_OK,
+	CHAIN_VERSION,
+	CHAIN_VERSION_OK,
 };
 
 /* Names a request across the cluster. Ids begin anew in each process, but two processes never share an epoch. */
@@ -53,11 +57,19 @@ struct chain_update {
 	json_t *json; /* all of this; `key` and `command` point into it */
 };
 
-/* What a member has. */
-struct chain_progress {
-	int64_t last; /* the number of its last update; -1: it has no copy */
-	int64_t committed;
+/* messages.c says which members each type has. */
+struct chain_message {
+	int peer;        /* the sender */
+	int64_t id;      /* of a request, at its client's node */
+	const char *key; /* as canonical text */
+	json_t *command;
+	struct chain_update update;
+	int64_t last;      /* the number of the sender's last update; -1: it has no copy */
+	int64_t committed; /* and that of its last committed one */
+	json_t *copy;      /* that of chain_replica_copy(); may be NULL */
 };
+
+typedef void chain_handler_fn(struct chain *, const struct chain_message *);
 
 /* ---- state --------------------------------------------------------------- */
 
@@ -122,12 +134,7 @@ struct chain {
 
 /* ---- propagation.c: updates go down the chain, acknowledgements come back ---- */
 
-void chain_on_forward(struct chain *, int peer, const struct chain_forward *);
-void chain_on_update(struct chain *, int peer, const struct chain_update *);
-void chain_on_ack(struct chain *, int peer, int64_t committed);
-void chain_on_sync(struct chain *, int peer, const struct chain_progress *);
-/* The copy is that of chain_replica_copy(), if the message has one. */
-void chain_on_sync_ok(struct chain *, int peer, json_t *copy);
+chain_handler_fn chain_on_forward, chain_on_update, chain_on_ack, chain_on_sync, chain_on_sync_ok;
 /* Commits the updates up to that number. Ignores numbers that are not pending. */
 void chain_commit(struct chain *, int64_t number);
 /* At the tail: commits all updates and tells the members, unless old leases may still last. */
@@ -139,8 +146,7 @@ void chain_forget_early(struct chain *);
 
 /* ---- clients.c: requests, and reads at any member ---------------------------- */
 
-void chain_on_version(struct chain *, int peer, int64_t id);
-void chain_on_version_ok(struct chain *, int peer, int64_t id, int64_t committed);
+chain_handler_fn chain_on_version, chain_on_version_ok;
 /* Answers the client of a committed update, if it waits at this node. Steals the reply. */
 void chain_clients_committed(struct chain *, const struct chain_origin *, json_t *reply);
 /* Tries all waiting requests again. */
@@ -185,19 +191,9 @@ void chain_replica_drop(struct chain *);
 
 /* ---- messages.c: JSON -------------------------------------------------------- */
 
-/* Only members send these. */
-void chain_send_forward(struct chain *, const struct chain_forward *);
-void chain_send_update(struct chain *, const struct chain_update *);
-void chain_send_ack(struct chain *, int peer);
-void chain_send_sync(struct chain *);
-void chain_send_sync_ok(struct chain *);
-void chain_send_sync_ok_with_copy(struct chain *);
-void chain_send_version(struct chain *, int64_t id);
-void chain_send_version_ok(struct chain *, int peer, int64_t id);
-
-/* Makes an update of a command. The caller drops the reference to its `json`. */
-struct chain_update chain_make_update(int64_t number, const struct chain_forward *, const struct chain_origin *);
-/* Returns false if a value (may be NULL) is no update. */
-bool chain_decode_update(json_t *, struct chain_update *);
+/* Only members send messages. */
+void chain_send(struct chain *, int peer, enum chain_type, const struct chain_message *);
+/* Messages and records have the same form of a struct chain_update. */
+extern const struct wire_member chain_update_members[];
 
 #endif

@@ -49,7 +49,8 @@ find(struct chain *c, int64_t epoch, int64_t id)
 static void
 try_command(struct chain *c, struct chain_request *request)
 {
-	const struct chain_forward forward = {.id = request->id, .key = request->key, .command = request->command};
+	const struct chain_message forward = {
+	    .peer = node_index(c->node), .id = request->id, .key = request->key, .command = request->command};
 
 	assert(!request->reads);
 	if (!chain_may_commit(c))
@@ -59,9 +60,9 @@ try_command(struct chain *c, struct chain_request *request)
 	request->epoch = c->epoch;
 	request_deadline(request->client, NODE_DEADLINE_MS, ERROR_TIMEOUT);
 	if (chain_is_head(c))
-		chain_on_forward(c, node_index(c->node), &forward);
+		chain_on_forward(c, &forward);
 	else
-		chain_send_forward(c, &forward);
+		chain_send(c, c->head, CHAIN_FORWARD, &forward);
 }
 
 void
@@ -99,27 +100,28 @@ try_read(struct chain *c, struct chain_request *request)
 	if (!chain_replica_is_dirty(c, request->key))
 		answer_read(c, request);
 	else if (!chain_is_tail(c))
-		chain_send_version(c, request->id);
+		chain_send(c, c->tail, CHAIN_VERSION, &(struct chain_message){.id = request->id});
 }
 
 /* A new tail that still has pending updates cannot answer: the old tail may have committed them. */
 void
-chain_on_version(struct chain *c, int peer, int64_t id)
+chain_on_version(struct chain *c, const struct chain_message *m)
 {
 	if (chain_is_tail(c) && chain_has_copy(c) && c->pending_count == 0)
-		chain_send_version_ok(c, peer, id);
+		chain_send(
+		    c, m->peer, CHAIN_VERSION_OK, &(struct chain_message){.id = m->id, .committed = c->committed});
 }
 
 /* Once this node has committed as far as the tail had when it was asked, its values are new enough for the read. */
 void
-chain_on_version_ok(struct chain *c, int peer, int64_t id, int64_t committed)
+chain_on_version_ok(struct chain *c, const struct chain_message *m)
 {
 	struct chain_request *request;
 
-	if (peer != c->tail)
+	if (m->peer != c->tail)
 		return;
-	chain_commit(c, committed);
-	request = find(c, c->epoch, id);
+	chain_commit(c, m->committed);
+	request = find(c, c->epoch, m->id);
 	if (request != NULL && request->reads && chain_may_read(c, request->came_ms))
 		answer_read(c, request);
 }

@@ -1,204 +1,84 @@
 /*
- * The messages as JSON: how they are sent, and how they are decoded and reach their handlers. Each has a "type", all
- * but chain_ping an "epoch", and these members:
- *
- *	chain_forward		id, key, command
- *	chain_update		update: {number, key, command, origin: [epoch, node, id]}
- *	chain_ack		committed
- *	chain_sync		last, committed
- *	chain_sync_ok		perhaps copy (replica.c)
- *	chain_version		id
- *	chain_version_ok	id, committed
- *
- * A number that is missing, or is not from 0 to CHAIN_NUMBER_MAX, is decoded as -1.
+ * The messages as JSON, and their handlers. Each has a "type", and all but chain_ping an "epoch". chain_internal.h says
+ * what they mean.
  */
 #include <string.h>
 
 #include "chain_internal.h"
-#include "memory.h"
-#include "ordinal.h"
 
 /* ---- updates ------------------------------------------------------------- */
 
-struct chain_update
-chain_make_update(int64_t number, const struct chain_forward *forward, const struct chain_origin *origin)
-{
-	json_t *key = memory_made(json_string(forward->key));
-	json_t *json = json_pack("{s:I, s:o, s:O, s:[I, I, I]}", "number", (json_int_t)number, "key", key, "command",
-	    forward->command, "origin", (json_int_t)origin->epoch, (json_int_t)origin->node, (json_int_t)origin->id);
-
-	return (struct chain_update){
-	    .number = number,
-	    .key = json_string_value(key),
-	    .command = forward->command,
-	    .origin = *origin,
-	    .json = json,
-	};
-}
+static const struct wire_member origin_members[] = {
+    {WIRE_INTEGER(struct chain_origin, epoch)},
+    {WIRE_INTEGER(struct chain_origin, node)},
+    {WIRE_INTEGER(struct chain_origin, id)},
+    {0},
+};
 
 /* An update without an origin still counts. No client waits for it. */
-static struct chain_origin
-decode_origin(json_t *json)
+const struct wire_member chain_update_members[] = {
+    {WIRE_WHOLE(struct chain_update, json)},
+    {WIRE_NUMBER(struct chain_update, number), .min = 1},
+    {WIRE_TEXT(struct chain_update, key)},
+    {WIRE_JSON(struct chain_update, command)},
+    {WIRE_TUPLE(struct chain_update, origin, origin_members), .lenient = true},
+    {0},
+};
+
+/* ---- messages ------------------------------------------------------------ */
+
+#define M struct chain_message
+
+static const struct wire_member forward[] = {
+    {WIRE_NUMBER(M, id), .min = 1},
+    {WIRE_TEXT(M, key)},
+    {WIRE_JSON(M, command)},
+    {0},
+};
+static const struct wire_member update[] = {{WIRE_STRUCT(M, update, chain_update_members)}, {0}};
+static const struct wire_member ack[] = {{WIRE_NUMBER(M, committed)}, {0}};
+static const struct wire_member progress[] = {
+    {WIRE_NUMBER(M, last), .lenient = true},
+    {WIRE_NUMBER(M, committed), .lenient = true},
+    {0},
+};
+static const struct wire_member sync_ok[] = {{WIRE_JSON(M, copy), .optional = true}, {0}};
+static const struct wire_member version[] = {{WIRE_NUMBER(M, id)}, {0}};
+static const struct wire_member version_ok[] = {
+    {WIRE_NUMBER(M, id)},
+    {WIRE_NUMBER(M, committed)},
+    {0},
+};
+
+static const struct type {
+	struct wire_type wire;
+	chain_handler_fn *handle;
+} types[] = {
+    [CHAIN_FORWARD] = {{"chain_forward", forward}, chain_on_forward},
+    [CHAIN_UPDATE] = {{"chain_update", update}, chain_on_update},
+    [CHAIN_ACK] = {{"chain_ack", ack}, chain_on_ack},
+    [CHAIN_SYNC] = {{"chain_sync", progress}, chain_on_sync},
+    [CHAIN_SYNC_OK] = {{"chain_sync_ok", sync_ok}, chain_on_sync_ok},
+    [CHAIN_VERSION] = {{"chain_version", version}, chain_on_version},
+    [CHAIN_VERSION_OK] = {{"chain_version_ok", version_ok}, chain_on_version_ok},
+};
+
+void
+chain_send(struct chain *c, int peer, enum chain_type type, const struct chain_message *message)
 {
-	json_int_t epoch, node, id;
-
-	if (json_unpack(json, "[I, I, I]", &epoch, &node, &id) == -1)
-		return (struct chain_origin){.node = -1};
-	return (struct chain_origin){.epoch = epoch, .node = node, .id = id};
-}
-
-bool
-chain_decode_update(json_t *json, struct chain_update *update)
-{
-	*update = (struct chain_update){
-	    .number = ordinal(json, "number"),
-	    .key = json_string_value(json_object_get(json, "key")),
-	    .command = json_object_get(json, "command"),
-	    .origin = decode_origin(json_object_get(json, "origin")),
-	    .json = json,
-	};
-	return update->number > 0 && update->key != NULL && update->command != NULL;
-}
-
-/* ---- sending ------------------------------------------------------------- */
-
-/* Sends a message of this epoch with further members (stolen). */
-static void
-send_message(struct chain *c, int peer, const char *type, json_t *members)
-{
-	json_t *body = json_pack("{s:s, s:I}", "type", type, "epoch", (json_int_t)c->epoch);
+	json_t *body = json_pack("{s:s, s:I}", "type", types[type].wire.name, "epoch", (json_int_t)c->epoch);
 
 	assert(chain_is_member(c) && peer != -1);
-	json_object_update_new(body, members);
-	node_send(c->node, node_peer(c->node, peer), body);
+	node_send(c->node, node_peer(c->node, peer), wire_add(c->node, body, types[type].wire.members, message));
 }
-
-void
-chain_send_forward(struct chain *c, const struct chain_forward *m)
-{
-	send_message(c, c->head, "chain_forward",
-	    json_pack("{s:I, s:s, s:O}", "id", (json_int_t)m->id, "key", m->key, "command", m->command));
-}
-
-void
-chain_send_update(struct chain *c, const struct chain_update *update)
-{
-	send_message(c, c->successor.node, "chain_update", json_pack("{s:O}", "update", update->json));
-}
-
-void
-chain_send_ack(struct chain *c, int peer)
-{
-	send_message(c, peer, "chain_ack", json_pack("{s:I}", "committed", (json_int_t)c->committed));
-}
-
-void
-chain_send_sync(struct chain *c)
-{
-	send_message(c, c->predecessor.node, "chain_sync",
-	    json_pack("{s:I, s:I}", "last", (json_int_t)chain_replica_last(c), "committed", (json_int_t)c->committed));
-}
-
-void
-chain_send_sync_ok(struct chain *c)
-{
-	send_message(c, c->successor.node, "chain_sync_ok", json_object());
-}
-
-void
-chain_send_sync_ok_with_copy(struct chain *c)
-{
-	send_message(c, c->successor.node, "chain_sync_ok", json_pack("{s:o}", "copy", chain_replica_copy(c)));
-}
-
-void
-chain_send_version(struct chain *c, int64_t id)
-{
-	send_message(c, c->tail, "chain_version", json_pack("{s:I}", "id", (json_int_t)id));
-}
-
-void
-chain_send_version_ok(struct chain *c, int peer, int64_t id)
-{
-	send_message(c, peer, "chain_version_ok",
-	    json_pack("{s:I, s:I}", "id", (json_int_t)id, "committed", (json_int_t)c->committed));
-}
-
-/* ---- receiving ----------------------------------------------------------- */
-
-static void
-receive_forward(struct chain *c, int peer, json_t *body)
-{
-	const struct chain_forward m = {
-	    .id = ordinal(body, "id"),
-	    .key = json_string_value(json_object_get(body, "key")),
-	    .command = json_object_get(body, "command"),
-	};
-
-	if (m.id > 0 && m.key != NULL && m.command != NULL)
-		chain_on_forward(c, peer, &m);
-}
-
-static void
-receive_update(struct chain *c, int peer, json_t *body)
-{
-	struct chain_update update;
-
-	if (chain_decode_update(json_object_get(body, "update"), &update))
-		chain_on_update(c, peer, &update);
-}
-
-static void
-receive_ack(struct chain *c, int peer, json_t *body)
-{
-	chain_on_ack(c, peer, ordinal(body, "committed"));
-}
-
-static void
-receive_sync(struct chain *c, int peer, json_t *body)
-{
-	const struct chain_progress m = {.last = ordinal(body, "last"), .committed = ordinal(body, "committed")};
-
-	chain_on_sync(c, peer, &m);
-}
-
-static void
-receive_sync_ok(struct chain *c, int peer, json_t *body)
-{
-	chain_on_sync_ok(c, peer, json_object_get(body, "copy"));
-}
-
-static void
-receive_version(struct chain *c, int peer, json_t *body)
-{
-	chain_on_version(c, peer, ordinal(body, "id"));
-}
-
-static void
-receive_version_ok(struct chain *c, int peer, json_t *body)
-{
-	chain_on_version_ok(c, peer, ordinal(body, "id"), ordinal(body, "committed"));
-}
-
-static const struct {
-	const char *type;
-	void (*receive)(struct chain *, int peer, json_t *body);
-} receivers[] = {
-    {"chain_forward", receive_forward},
-    {"chain_update", receive_update},
-    {"chain_ack", receive_ack},
-    {"chain_sync", receive_sync},
-    {"chain_sync_ok", receive_sync_ok},
-    {"chain_version", receive_version},
-    {"chain_version_ok", receive_version_ok},
-};
 
 void
 chain_receive(struct chain *c, const struct message *m)
 {
-	int peer = node_sender(c->node, m);
+	struct chain_message message = {.peer = node_sender(c->node, m)};
+	const struct type *type;
 
-	if (peer == -1)
+	if (message.peer == -1)
 		return;
 	if (strcmp(m->type, "chain_ping") == 0) {
 		chain_on_ping(c, m);
@@ -206,10 +86,6 @@ chain_receive(struct chain *c, const struct message *m)
 	}
 	if (!chain_is_member(c) || ordinal(m->body, "epoch") != c->epoch)
 		return; /* as if it were lost: the node that is behind learns more at its next poll */
-	for (size_t i = 0; i < sizeof(receivers) / sizeof(receivers[0]); i++) {
-		if (strcmp(m->type, receivers[i].type) == 0) {
-			receivers[i].receive(c, peer, m->body);
-			break;
-		}
-	}
+	if ((type = WIRE_READ(c->node, types, m->body, &message)) != NULL)
+		type->handle(c, &message);
 }

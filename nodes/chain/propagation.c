@@ -9,13 +9,19 @@
 
 /* ---- down ---------------------------------------------------------------- */
 
+static void
+send_update(struct chain *c, const struct chain_update *update)
+{
+	chain_send(c, c->successor.node, CHAIN_UPDATE, &(struct chain_message){.update = *update});
+}
+
 /* A member stores an update before its successor can. That keeps the invariant through a restart. */
 static void
 pass_on(struct chain *c, const struct chain_update *update)
 {
 	chain_replica_append(c, update);
 	if (!chain_is_tail(c))
-		chain_send_update(c, update);
+		send_update(c, update);
 }
 
 static bool
@@ -26,16 +32,21 @@ has_room(const struct chain *c)
 
 /* The head numbers each request once. It need not store which ones it has seen: a restart begins a new epoch. */
 void
-chain_on_forward(struct chain *c, int peer, const struct chain_forward *forward)
+chain_on_forward(struct chain *c, const struct chain_message *m)
 {
-	const struct chain_origin origin = {.epoch = c->epoch, .node = peer, .id = forward->id};
-	struct chain_update update;
+	struct chain_update update = {
+	    .number = chain_replica_last(c) + 1,
+	    .key = m->key,
+	    .command = m->command,
+	    .origin = {.epoch = c->epoch, .node = m->peer, .id = m->id},
+	};
 
 	if (!chain_is_head(c) || !has_room(c))
 		return;
-	if (!dedup_first(&c->forwarded[peer], c->epoch, forward->id))
+	if (!dedup_first(&c->forwarded[m->peer], c->epoch, m->id))
 		return;
-	update = chain_make_update(chain_replica_last(c) + 1, forward, &origin);
+	update.json = wire_encode(c->node, chain_update_members, &update);
+	update.key = json_string_value(json_object_get(update.json, "key")); /* this one lasts */
 	pass_on(c, &update);
 	json_decref(update.json);
 	chain_commit_at_tail(c);
@@ -64,12 +75,13 @@ chain_forget_early(struct chain *c)
 
 /* Updates are taken in their order, so one that has overtaken others waits for them. */
 void
-chain_on_update(struct chain *c, int peer, const struct chain_update *update)
+chain_on_update(struct chain *c, const struct chain_message *m)
 {
+	const struct chain_update *update = &m->update;
 	int64_t next = chain_replica_last(c) + 1;
 	struct chain_update *place = early_place(c, update->number);
 
-	if (peer != c->predecessor.node || !chain_has_copy(c))
+	if (m->peer != c->predecessor.node || !chain_has_copy(c))
 		return;
 	if (update->number < next || update->number >= next + (int64_t)c->pending_max)
 		return;
@@ -104,14 +116,15 @@ chain_commit_at_tail(struct chain *c)
 	assert(c->pending_count == 0);
 	for (int place = 0; place < c->seen.count; place++)
 		if (c->seen.members[place] != node_index(c->node))
-			chain_send_ack(c, c->seen.members[place]);
+			chain_send(
+			    c, c->seen.members[place], CHAIN_ACK, &(struct chain_message){.committed = c->committed});
 }
 
 void
-chain_on_ack(struct chain *c, int peer, int64_t committed)
+chain_on_ack(struct chain *c, const struct chain_message *m)
 {
-	if (peer == c->tail)
-		chain_commit(c, committed);
+	if (m->peer == c->tail)
+		chain_commit(c, m->committed);
 }
 
 /* ---- repair -------------------------------------------------------------- */
@@ -119,34 +132,38 @@ chain_on_ack(struct chain *c, int peer, int64_t committed)
 void
 chain_sync(struct chain *c)
 {
+	const struct chain_message progress = {.last = chain_replica_last(c), .committed = c->committed};
+
 	if (!chain_is_head(c))
-		chain_send_sync(c);
+		chain_send(c, c->predecessor.node, CHAIN_SYNC, &progress);
 }
 
 /* A successor that never gets its copy holds up the chain, and cannot change it. So it counts as silent. */
 void
-chain_on_sync(struct chain *c, int peer, const struct chain_progress *successor)
+chain_on_sync(struct chain *c, const struct chain_message *m)
 {
-	if (peer != c->successor.node || !chain_has_copy(c))
+	if (m->peer != c->successor.node || !chain_has_copy(c))
 		return;
-	if (successor->last == -1) {
-		chain_send_sync_ok_with_copy(c);
+	if (m->last == -1) {
+		json_auto_t *copy = chain_replica_copy(c);
+
+		chain_send(c, m->peer, CHAIN_SYNC_OK, &(struct chain_message){.copy = copy});
 		return;
 	}
-	chain_send_sync_ok(c);
+	chain_send(c, m->peer, CHAIN_SYNC_OK, &(struct chain_message){.copy = NULL});
 	c->successor.silent = 0;
-	chain_commit(c, successor->committed);
+	chain_commit(c, m->committed);
 	for (size_t i = 0; i < c->pending_count; i++)
-		if (c->pending[i].number > successor->last)
-			chain_send_update(c, &c->pending[i]);
+		if (c->pending[i].number > m->last)
+			send_update(c, &c->pending[i]);
 }
 
 void
-chain_on_sync_ok(struct chain *c, int peer, json_t *copy)
+chain_on_sync_ok(struct chain *c, const struct chain_message *m)
 {
-	if (peer != c->predecessor.node)
+	if (m->peer != c->predecessor.node)
 		return;
 	c->predecessor.silent = 0;
 	if (!chain_has_copy(c))
-		chain_replica_install(c, copy);
+		chain_replica_install(c, m->copy);
 }

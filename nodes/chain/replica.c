@@ -109,7 +109,7 @@ take_update(struct chain *c, json_t *json)
 {
 	struct chain_update update;
 
-	if (!chain_decode_update(json, &update) || update.number != chain_replica_last(c) + 1)
+	if (!wire_decode(c->node, chain_update_members, json, &update) || update.number != chain_replica_last(c) + 1)
 		return false;
 	add_pending(c, &update);
 	return true;

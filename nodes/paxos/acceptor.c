@@ -29,6 +29,26 @@ paxos_put(struct paxos *p, int64_t slot, int64_t ballot, json_t *value)
 	*s = (struct paxos_slot){.ballot = ballot, .value = value};
 }
 
+json_t *
+paxos_pvalue(const struct paxos *p, int64_t slot)
+{
+	const struct paxos_slot *s = paxos_slot(p, slot);
+	const struct paxos_pvalue pvalue = {.slot = slot, .ballot = s->ballot, .value = s->value};
+
+	return wire_encode(p->node, paxos_pvalue_members, &pvalue);
+}
+
+json_t *
+paxos_pvalues(const struct paxos *p)
+{
+	json_t *pvalues = json_array();
+
+	for (int64_t slot = p->applied + 1; paxos_is_open(p, slot); slot++)
+		if (paxos_slot(p, slot)->value != NULL)
+			json_array_append_new(pvalues, paxos_pvalue(p, slot));
+	return pvalues;
+}
+
 /* ---- phase 1 ------------------------------------------------------------- */
 
 void
@@ -44,10 +64,12 @@ paxos_promise(struct paxos *p, int64_t ballot)
 
 /* Of applied slots the acceptor no longer knows what it has accepted. It tells what was chosen there instead. */
 void
-paxos_on_prepare(struct paxos *p, const struct paxos_sender *leader)
+paxos_on_prepare(struct paxos *p, const struct paxos_message *leader)
 {
+	json_auto_t *accepted = paxos_pvalues(p);
+
 	assert(leader->ballot == p->ballot);
-	paxos_send_promise(p, leader);
+	paxos_send_chosen(p, leader->peer, leader->applied, accepted);
 }
 
 /* ---- phase 2 ------------------------------------------------------------- */
@@ -64,14 +86,16 @@ paxos_accept(struct paxos *p, int64_t slot, json_t *value)
 
 /* Nothing is stored for an applied slot: every later promise names its chosen value. */
 void
-paxos_on_accept(struct paxos *p, const struct paxos_sender *leader, int64_t slot, json_t *value)
+paxos_on_accept(struct paxos *p, const struct paxos_message *leader)
 {
+	const int64_t slot = leader->slot;
+
 	assert(leader->ballot == p->ballot);
 	paxos_on_chosen(p, leader); /* each accept has that news, too, which moves the window */
 	if (slot > p->applied + p->window)
 		return;
 	if (slot > p->applied)
-		paxos_accept(p, slot, value);
-	paxos_send_accepted(p, leader->peer, slot);
+		paxos_accept(p, slot, leader->value);
+	paxos_send(p, leader->peer, PAXOS_ACCEPTED, &(struct paxos_message){.slot = slot});
 	paxos_on_chosen(p, leader); /* the news that this slot is chosen may have overtaken it */
 }

@@ -48,7 +48,7 @@ send_accepts(struct paxos *p, int64_t slot)
 	proposal->sent_ms = node_now_ms(p->node);
 	for (int i = 0; i < node_count(p->node); i++)
 		if (i != node_index(p->node) && paxos_is_asked_first(p, i))
-			paxos_send_accept(p, i, slot, proposal->value);
+			paxos_send(p, i, PAXOS_ACCEPT, &(struct paxos_message){.slot = slot, .value = proposal->value});
 }
 
 /* Asks all acceptors that have not accepted the slot's proposal yet. */
@@ -60,7 +60,7 @@ resend_accepts(struct paxos *p, int64_t slot)
 	proposal->sent_ms = node_now_ms(p->node);
 	for (int i = 0; i < node_count(p->node); i++)
 		if (!proposal->accepted[i])
-			paxos_send_accept(p, i, slot, proposal->value);
+			paxos_send(p, i, PAXOS_ACCEPT, &(struct paxos_message){.slot = slot, .value = proposal->value});
 }
 
 /*
@@ -75,9 +75,9 @@ tell_owner(struct paxos *p, struct request_id id)
 	if (owner == node_index(p->node))
 		return;
 	if (paxos_is_asked_first(p, owner))
-		paxos_send(p, owner, "paxos_chosen");
+		paxos_send(p, owner, PAXOS_CHOSEN, NULL);
 	else
-		paxos_send_missed(p, owner, p->applied_at[owner]);
+		paxos_send_chosen(p, owner, p->applied_at[owner], NULL);
 }
 
 /* Applies what a quorum has accepted, in the order of the slots. */
@@ -117,8 +117,9 @@ propose(struct paxos *p, json_t *value)
 }
 
 void
-paxos_on_accepted(struct paxos *p, const struct paxos_sender *acceptor, int64_t slot)
+paxos_on_accepted(struct paxos *p, const struct paxos_message *acceptor)
 {
+	const int64_t slot = acceptor->slot;
 	bool *accepted;
 
 	assert(acceptor->ballot == p->ballot);
@@ -157,7 +158,7 @@ enqueue(struct paxos *p, json_t *request)
 }
 
 void
-paxos_on_request(struct paxos *p, json_t *request)
+paxos_take_request(struct paxos *p, json_t *request)
 {
 	struct request_id id;
 
@@ -180,6 +181,13 @@ paxos_on_request(struct paxos *p, json_t *request)
 			propose(p, request);
 		break;
 	}
+}
+
+void
+paxos_on_request(struct paxos *p, const struct paxos_message *replica)
+{
+	p->applied_at[replica->peer] = replica->applied;
+	paxos_take_request(p, replica->request);
 }
 
 /* ---- phase 1 ------------------------------------------------------------- */
@@ -242,22 +250,25 @@ become_leader(struct paxos *p)
 	propose_reported(p);
 	forget_scout(&p->scout);
 	json_array_foreach (p->queue, i, request)
-		paxos_on_request(p, request);
+		paxos_take_request(p, request);
 	json_array_clear(p->queue);
 	paxos_resend_requests(p);
 }
 
 void
-paxos_on_promise(struct paxos *p, const struct paxos_sender *acceptor, const struct paxos_promise *promise)
+paxos_on_promise(struct paxos *p, const struct paxos_message *acceptor)
 {
+	struct paxos_pvalue pvalue;
+
 	assert(acceptor->ballot == p->ballot);
 	if (p->role != PAXOS_SCOUT || p->scout.promised[acceptor->peer])
 		return;
-	paxos_catch_up(p, acceptor, &promise->missed);
+	paxos_catch_up(p, acceptor);
 	if (p->applied < acceptor->applied)
 		return; /* the promise reports nothing for the slots between, which would look free */
-	for (size_t i = 0; i < promise->accepted_count; i++)
-		note_report(&p->scout, promise->accepted[i]);
+	for (size_t i = 0; i < json_array_size(acceptor->accepted); i++)
+		if (wire_decode(p->node, paxos_pvalue_members, json_array_get(acceptor->accepted, i), &pvalue))
+			note_report(&p->scout, pvalue);
 	p->scout.promised[acceptor->peer] = true;
 	if (paxos_is_quorum1(p, p->scout.promised))
 		become_leader(p);
@@ -271,7 +282,7 @@ send_prepares(struct paxos *p)
 	p->scout.sent_ms = node_now_ms(p->node);
 	for (int i = 0; i < node_count(p->node); i++)
 		if (!p->scout.promised[i])
-			paxos_send(p, i, "paxos_prepare");
+			paxos_send(p, i, PAXOS_PREPARE, NULL);
 }
 
 /* The scout's own acceptor promises and reports without a message. */

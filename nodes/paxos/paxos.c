@@ -2,7 +2,6 @@
 #include <stdlib.h>
 
 #include "memory.h"
-#include "ordinal.h"
 #include "paxos_internal.h"
 
 /* ---- ballots ------------------------------------------------------------- */
@@ -15,14 +14,14 @@ paxos_leader(const struct paxos *p)
 
 /* A node promises every higher ballot that it hears of, which is always safe, and refuses all of a lower one. */
 bool
-paxos_compare_ballots(struct paxos *p, const struct paxos_sender *sender)
+paxos_compare_ballots(struct paxos *p, const struct paxos_message *sender)
 {
 	if (sender->ballot > p->ballot) {
 		paxos_promise(p, sender->ballot);
 		paxos_resend_requests(p);
 	}
 	if (sender->ballot < p->ballot) {
-		paxos_send(p, sender->peer, "paxos_preempted");
+		paxos_send(p, sender->peer, PAXOS_PREEMPTED, NULL);
 		return false;
 	}
 	return true;

@@ -32,14 +32,21 @@
 #include "common/replication/patience.h"
 #include "common/replication/record_log.h"
 #include "paxos.h"
+#include "wire.h"
 
 /* ---- messages ------------------------------------------------------------ */
 
-/* What every message says about its sender. Several types say no more. */
-struct paxos_sender {
-	int peer;
-	int64_t ballot;  /* that it has promised */
-	int64_t applied; /* its last applied slot */
+/* The most frequent types come first. */
+enum paxos_type {
+	PAXOS_ACCEPT,
+	PAXOS_ACCEPTED,
+	PAXOS_REQUEST,
+	PAXOS_CHOSEN,
+	PAXOS_PREPARE,
+	PAXOS_PROMISE,
+	PAXOS_FETCH,
+	PAXOS_MISSED,
+	PAXOS_PREEMPTED,
 };
 
 /* A value that an acceptor has accepted: van Renesse and Altinbuken's pvalue. */
@@ -48,17 +55,25 @@ struct paxos_pvalue {
 	json_t *value;
 };
 
-/* What was chosen in slots that the sender has applied and the receiver has not: the values, or else a snapshot. */
-struct paxos_missed {
+/* messages.c says which members each type has. */
+struct paxos_message {
+	/* Every message says this about its sender. Several types say no more. */
+	int peer;
+	int64_t ballot;  /* that it has promised */
+	int64_t applied; /* its last applied slot */
+
+	json_t *request;
+	int64_t slot;
+	json_t *value;
+
+	/* What was chosen in slots that the sender has applied and the receiver has not. One of the two is NULL. */
 	json_t *values; /* an array, which ends with the sender's last applied slot */
-	json_t *state;  /* after that slot */
+	json_t *state;  /* a snapshot after that slot */
+
+	json_t *accepted; /* an array of the pvalues of later slots */
 };
 
-struct paxos_promise {
-	struct paxos_missed missed;
-	struct paxos_pvalue *accepted; /* in later slots */
-	size_t accepted_count;
-};
+typedef void paxos_handler_fn(struct paxos *, const struct paxos_message *);
 
 /* ---- state --------------------------------------------------------------- */
 
@@ -127,7 +142,7 @@ struct paxos {
 /* Returns the index of the node that this node's ballot belongs to. */
 int paxos_leader(const struct paxos *);
 /* Promises a sender's higher ballot, or refuses its lower one. Returns whether both now have the same. */
-bool paxos_compare_ballots(struct paxos *, const struct paxos_sender *);
+bool paxos_compare_ballots(struct paxos *, const struct paxos_message *);
 
 /* ---- quorums.c ----------------------------------------------------------- */
 
@@ -159,8 +174,10 @@ void paxos_put(struct paxos *, int64_t slot, int64_t ballot, json_t *value);
 void paxos_promise(struct paxos *, int64_t ballot);
 /* Accepts a value for an open slot in the promised ballot, durably. */
 void paxos_accept(struct paxos *, int64_t slot, json_t *value);
-void paxos_on_prepare(struct paxos *, const struct paxos_sender *);
-void paxos_on_accept(struct paxos *, const struct paxos_sender *, int64_t slot, json_t *value);
+/* Returns the pvalue of a slot, and an array of those of all open slots, as new JSON. */
+json_t *paxos_pvalue(const struct paxos *, int64_t slot);
+json_t *paxos_pvalues(const struct paxos *);
+paxos_handler_fn paxos_on_prepare, paxos_on_accept;
 
 /* ---- leader.c ------------------------------------------------------------ */
 
@@ -168,10 +185,9 @@ void paxos_on_accept(struct paxos *, const struct paxos_sender *, int64_t slot, 
 void paxos_campaign(struct paxos *);
 /* Forgets all that a scout or leader knows. */
 void paxos_resign(struct paxos *);
-void paxos_on_promise(struct paxos *, const struct paxos_sender *, const struct paxos_promise *);
 /* Proposes a request of any node, if the ballot is this node's. */
-void paxos_on_request(struct paxos *, json_t *request);
-void paxos_on_accepted(struct paxos *, const struct paxos_sender *, int64_t slot);
+void paxos_take_request(struct paxos *, json_t *request);
+paxos_handler_fn paxos_on_request, paxos_on_promise, paxos_on_accepted;
 /* Sends again what was not answered. */
 void paxos_leader_tick(struct paxos *);
 
@@ -184,10 +200,10 @@ void paxos_learn(struct paxos *, json_t *value);
 /* Jumps to the state after a later slot, in memory. Returns false if the slot is no later one, or the state is none. */
 bool paxos_restore(struct paxos *, int64_t applied, json_t *state);
 /* Applies what a sender has applied, as far as its message tells. */
-void paxos_catch_up(struct paxos *, const struct paxos_sender *, const struct paxos_missed *);
-void paxos_on_chosen(struct paxos *, const struct paxos_sender *);
-void paxos_on_fetch(struct paxos *, const struct paxos_sender *);
-void paxos_on_missed(struct paxos *, const struct paxos_sender *, const struct paxos_missed *);
+void paxos_catch_up(struct paxos *, const struct paxos_message *);
+/* Sends a paxos_missed, or a paxos_promise with `accepted`: what was chosen after the peer's last applied slot. */
+void paxos_send_chosen(struct paxos *, int peer, int64_t applied, json_t *accepted);
+paxos_handler_fn paxos_on_chosen, paxos_on_fetch, paxos_on_missed;
 /* Sends the requests of this node's clients to a new leader. */
 void paxos_resend_requests(struct paxos *);
 /* Repeats requests, fetches slots, and replaces the leader. */
@@ -195,30 +211,17 @@ void paxos_replica_tick(struct paxos *);
 
 /* ---- messages.c ---------------------------------------------------------- */
 
-/* Sends a message of a type that has no more than a struct paxos_sender. */
-void paxos_send(struct paxos *, int peer, const char *type);
-void paxos_send_request(struct paxos *, int peer, json_t *request);
-void paxos_send_accept(struct paxos *, int peer, int64_t slot, json_t *value);
-void paxos_send_accepted(struct paxos *, int peer, int64_t slot);
-/* Sends what was chosen after the peer's last applied slot. */
-void paxos_send_missed(struct paxos *, int peer, int64_t applied);
-/* Answers a scout with the same, and with what was accepted in open slots. */
-void paxos_send_promise(struct paxos *, const struct paxos_sender *);
-
-/* Messages and records share these forms. Each function returns a new reference. */
-json_t *paxos_encode_pvalue(const struct paxos *, int64_t slot); /* {"slot", "ballot", "value"} */
-json_t *paxos_encode_pvalues(const struct paxos *);              /* an array of those of all open slots */
-json_t *paxos_encode_snapshot(const struct paxos *);             /* {"applied", "state"} */
-/* Returns false if a value is no pvalue. */
-bool paxos_decode_pvalue(json_t *, struct paxos_pvalue *);
+/* Sends a message, and adds what it says about its sender. The struct may be NULL if the type says no more. */
+void paxos_send(struct paxos *, int peer, enum paxos_type, const struct paxos_message *);
+/* Messages and records have the same form of a struct paxos_pvalue. */
+extern const struct wire_member paxos_pvalue_members[];
 
 /* ---- records.c ----------------------------------------------------------- */
 
 /* Each stores a change that the state has already, before any message of this turn leaves. */
 void paxos_store_promise(struct paxos *);
 void paxos_store_accepted(struct paxos *, int64_t slot);
-void paxos_store_chosen(struct paxos *, json_t *value); /* of the last applied slot */
-void paxos_store_chosen_as_accepted(struct paxos *);    /* the same, if an earlier record has the value */
+void paxos_store_chosen(struct paxos *, json_t *value); /* of the last applied slot; NULL: an earlier record has it */
 void paxos_store_snapshot(struct paxos *);
 /* Takes up what an earlier process has stored. */
 void paxos_load(struct paxos *);

@@ -1,23 +1,43 @@
-/*
- * What a node keeps in its --data-dir:
- *
- *	{"promised": ballot, "quorums"}	without quorums if they are majorities
- *	{"slot", "ballot", "value"}	it has accepted this value
- *	{"chosen": slot, "value"}	it has applied this value; without one, the value that it had accepted
- *	{"applied": slot, "state"}	a snapshot
- */
-#include "ordinal.h"
+/* What a node keeps in its --data-dir. Besides the three records below, a pvalue says that it has accepted a value. */
 #include "paxos_internal.h"
+
+struct record {
+	int64_t promised, chosen, applied;
+	json_t *value, *state;
+};
+
+/* The node has promised this ballot. The record also has the "quorums", unless they are majorities. */
+static const struct wire_member promise[] = {{WIRE_NUMBER(struct record, promised)}, {0}};
+/* It has applied this value in this slot. Without a value, it has applied the one that it had accepted. */
+static const struct wire_member chosen[] = {
+    {WIRE_NUMBER(struct record, chosen)},
+    {WIRE_JSON(struct record, value), .optional = true},
+    {0},
+};
+/* This was its state after this slot. */
+static const struct wire_member snapshot[] = {
+    {WIRE_NUMBER(struct record, applied)},
+    {WIRE_JSON(struct record, state)},
+    {0},
+};
 
 /* ---- storing ------------------------------------------------------------- */
 
 static json_t *
 promise_record(const struct paxos *p)
 {
-	json_t *record = json_pack("{s:I}", "promised", (json_int_t)p->ballot);
+	json_t *record = wire_encode(p->node, promise, &(struct record){.promised = p->ballot});
 
 	paxos_add_quorums(p, record);
 	return record;
+}
+
+static json_t *
+snapshot_record(const struct paxos *p)
+{
+	json_auto_t *state = lanes_snapshot(&p->lanes);
+
+	return wire_encode(p->node, snapshot, &(struct record){.applied = p->applied, .state = state});
 }
 
 /* Returns the records that replace all earlier ones. */
@@ -25,10 +45,10 @@ static json_t *
 all_records(void *arg)
 {
 	const struct paxos *p = arg;
-	json_t *records = paxos_encode_pvalues(p);
+	json_t *records = paxos_pvalues(p);
 
 	if (p->applied > 0)
-		json_array_insert_new(records, 0, paxos_encode_snapshot(p));
+		json_array_insert_new(records, 0, snapshot_record(p));
 	json_array_append_new(records, promise_record(p));
 	return records;
 }
@@ -42,46 +62,39 @@ paxos_store_promise(struct paxos *p)
 void
 paxos_store_accepted(struct paxos *p, int64_t slot)
 {
-	record_log_append(&p->records, paxos_encode_pvalue(p, slot));
+	record_log_append(&p->records, paxos_pvalue(p, slot));
 }
 
 void
 paxos_store_chosen(struct paxos *p, json_t *value)
 {
-	record_log_append(&p->records, json_pack("{s:I, s:O}", "chosen", (json_int_t)p->applied, "value", value));
-}
-
-void
-paxos_store_chosen_as_accepted(struct paxos *p)
-{
-	record_log_append(&p->records, json_pack("{s:I}", "chosen", (json_int_t)p->applied));
+	record_log_append(
+	    &p->records, wire_encode(p->node, chosen, &(struct record){.chosen = p->applied, .value = value}));
 }
 
 void
 paxos_store_snapshot(struct paxos *p)
 {
-	record_log_append(&p->records, paxos_encode_snapshot(p));
+	record_log_append(&p->records, snapshot_record(p));
 }
 
 /* ---- loading ------------------------------------------------------------- */
 
 /* Values may have been chosen by the earlier quorums, which the new ones need not meet. */
 static void
-check_quorums(struct paxos *p, json_t *promise)
+check_quorums(struct paxos *p, json_t *record)
 {
 	struct paxos_quorums named;
 
-	if (!paxos_has_same_quorums(p, promise, &named))
+	if (!paxos_has_same_quorums(p, record, &named))
 		node_fail(p->node,
 		    "the data was written with quorums %d,%d: start with these, or use another --data-dir",
 		    named.phase1, named.phase2);
 }
 
 static bool
-load_chosen(struct paxos *p, json_t *record)
+load_chosen(struct paxos *p, json_t *value)
 {
-	json_t *value = json_object_get(record, "value");
-
 	if (value == NULL)
 		value = paxos_slot(p, p->applied + 1)->value;
 	if (value == NULL)
@@ -92,24 +105,24 @@ load_chosen(struct paxos *p, json_t *record)
 
 /* Returns false if it is no record of Paxos, or does not fit to the earlier ones. */
 static bool
-load(void *arg, json_t *record)
+load(void *arg, json_t *json)
 {
 	struct paxos *p = arg;
-	int64_t promised = ordinal(record, "promised");
 	struct paxos_pvalue accepted;
+	struct record record;
 
-	if (promised != -1) {
-		check_quorums(p, record);
-		p->ballot = promised;
+	if (wire_decode(p->node, promise, json, &record)) {
+		check_quorums(p, json);
+		p->ballot = record.promised;
 		return true;
 	}
-	if (paxos_decode_pvalue(record, &accepted) && paxos_is_open(p, accepted.slot)) {
+	if (wire_decode(p->node, paxos_pvalue_members, json, &accepted) && paxos_is_open(p, accepted.slot)) {
 		paxos_put(p, accepted.slot, accepted.ballot, accepted.value);
 		return true;
 	}
-	if (ordinal(record, "chosen") == p->applied + 1)
-		return load_chosen(p, record);
-	return paxos_restore(p, ordinal(record, "applied"), json_object_get(record, "state"));
+	if (wire_decode(p->node, chosen, json, &record))
+		return record.chosen == p->applied + 1 && load_chosen(p, record.value);
+	return wire_decode(p->node, snapshot, json, &record) && paxos_restore(p, record.applied, record.state);
 }
 
 void

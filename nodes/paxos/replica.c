@@ -57,15 +57,12 @@ paxos_learn(struct paxos *p, json_t *value)
 	bool is_stored = value == paxos_slot(p, p->applied + 1)->value;
 
 	paxos_apply(p, value);
-	if (is_stored)
-		paxos_store_chosen_as_accepted(p);
-	else
-		paxos_store_chosen(p, value);
+	paxos_store_chosen(p, is_stored ? NULL : value);
 }
 
 /* In a slot that the leader has applied, its own proposal was chosen. A value of an older ballot may be another. */
 void
-paxos_on_chosen(struct paxos *p, const struct paxos_sender *leader)
+paxos_on_chosen(struct paxos *p, const struct paxos_message *leader)
 {
 	assert(leader->ballot == p->ballot && p->role == PAXOS_FOLLOWER);
 	if (p->applied >= p->chosen)
@@ -110,26 +107,39 @@ learn_values(struct paxos *p, json_t *values, int64_t last)
 }
 
 void
-paxos_catch_up(struct paxos *p, const struct paxos_sender *sender, const struct paxos_missed *missed)
+paxos_catch_up(struct paxos *p, const struct paxos_message *sender)
 {
 	assert(p->role != PAXOS_LEADER); /* it applies only its own proposals: paxos_on_chosen() relies on that */
-	if (missed->values != NULL)
-		learn_values(p, missed->values, sender->applied);
-	else if (paxos_restore(p, sender->applied, missed->state))
+	if (sender->values != NULL)
+		learn_values(p, sender->values, sender->applied);
+	else if (paxos_restore(p, sender->applied, sender->state))
 		paxos_store_snapshot(p);
 }
 
+/* The peer gets a snapshot if this node has forgotten some of the values. */
 void
-paxos_on_fetch(struct paxos *p, const struct paxos_sender *replica)
+paxos_send_chosen(struct paxos *p, int peer, int64_t applied, json_t *accepted)
 {
-	if (p->role == PAXOS_LEADER)
-		paxos_send_missed(p, replica->peer, replica->applied);
+	json_auto_t *state = applied < p->base ? lanes_snapshot(&p->lanes) : NULL;
+	json_auto_t *values = state == NULL ? json_array() : NULL;
+
+	for (int64_t slot = applied + 1; values != NULL && slot <= p->applied; slot++)
+		json_array_append(values, paxos_slot(p, slot)->value);
+	paxos_send(p, peer, accepted != NULL ? PAXOS_PROMISE : PAXOS_MISSED,
+	    &(struct paxos_message){.values = values, .state = state, .accepted = accepted});
 }
 
 void
-paxos_on_missed(struct paxos *p, const struct paxos_sender *leader, const struct paxos_missed *missed)
+paxos_on_fetch(struct paxos *p, const struct paxos_message *replica)
 {
-	paxos_catch_up(p, leader, missed);
+	if (p->role == PAXOS_LEADER)
+		paxos_send_chosen(p, replica->peer, replica->applied, NULL);
+}
+
+void
+paxos_on_missed(struct paxos *p, const struct paxos_message *leader)
+{
+	paxos_catch_up(p, leader);
 	paxos_on_chosen(p, leader);
 }
 
@@ -142,9 +152,9 @@ send_request(void *arg, json_t *request)
 	struct paxos *p = arg;
 
 	if (paxos_leader(p) != node_index(p->node))
-		paxos_send_request(p, paxos_leader(p), request);
+		paxos_send(p, paxos_leader(p), PAXOS_REQUEST, &(struct paxos_message){.request = request});
 	else if (p->role != PAXOS_SCOUT)
-		paxos_on_request(p, request);
+		paxos_take_request(p, request);
 }
 
 void
@@ -179,7 +189,7 @@ paxos_replica_tick(struct paxos *p)
 
 	if (p->applied < p->chosen && now >= p->fetch_ms) {
 		p->fetch_ms = now + p->patience_ms / 2;
-		paxos_send(p, paxos_leader(p), "paxos_fetch");
+		paxos_send(p, paxos_leader(p), PAXOS_FETCH, NULL);
 	}
 	if (p->role == PAXOS_FOLLOWER && waits_in_vain) {
 		p->patience_ms = patience_limit(2 * p->patience_ms);
