@@ -40,15 +40,18 @@ election_forget(struct raft *r)
 void
 election_ask(struct raft *r, bool prevote)
 {
-	int64_t last = log_last(&r->log);
+	const struct raft_message request = {
+	    .prevote = prevote,
+	    .term = prevote ? r->term + 1 : r->term,
+	    .last_index = log_last(&r->log),
+	    .last_term = log_term(&r->log, log_last(&r->log)),
+	    .at = raft_now(r),
+	    .transfer = r->transferred,
+	};
 
 	for (int i = 0; i < r->count; i++)
 		if (i != r->self && raft_is_voter(r, i))
-			raft_send(r, i,
-			    json_pack("{s:s, s:b, s:I, s:I, s:I, s:I, s:b}", "type", "raft_vote", "pre", (int)prevote,
-				"term", (json_int_t)(prevote ? r->term + 1 : r->term), "last", (json_int_t)last,
-				"last_term", (json_int_t)log_term(&r->log, last), "at", (json_int_t)raft_now(r),
-				"transfer", (int)r->transferred));
+			raft_send(r, i, RAFT_VOTE, &request);
 }
 
 /*
@@ -96,28 +99,22 @@ election_start(struct raft *r)
 
 /* Answers to requests for votes and for prevotes. A voter that knows a later term ends the candidacy. */
 void
-election_vote_ok(struct raft *r, int peer, json_t *body)
+election_vote_ok(struct raft *r, const struct raft_message *m)
 {
-	int prevote, granted;
-	json_int_t term, at, last_index, last_term;
+	struct raft_peer *voter = &r->peers[m->peer];
 
-	if (json_unpack(body, "{s:b, s:b, s:I, s:I, s:I, s:I}", "pre", &prevote, "granted", &granted, "term", &term,
-		"at", &at, "last", &last_index, "last_term", &last_term) == -1)
-		return;
-	if (last_index < 0 || last_term < 0)
-		return;
-	raft_round_trip(r, at);
-	if (term > r->term && !(prevote && granted)) {
-		raft_follow(r, term, -1);
+	raft_round_trip(r, m->at);
+	if (m->term > r->term && !(m->prevote && m->granted)) {
+		raft_follow(r, m->term, -1);
 		return;
 	}
-	if (!granted || r->role != (prevote ? ROLE_PRE_CANDIDATE : ROLE_CANDIDATE) ||
-	    term != r->term + (prevote ? 1 : 0))
+	if (!m->granted || r->role != (m->prevote ? ROLE_PRE_CANDIDATE : ROLE_CANDIDATE) ||
+	    m->term != r->term + (m->prevote ? 1 : 0))
 		return;
-	*(prevote ? &r->peers[peer].prevote_granted : &r->peers[peer].vote_granted) = true;
-	r->peers[peer].last_index = last_index;
-	r->peers[peer].last_term = last_term;
-	if (prevote)
+	*(m->prevote ? &voter->prevote_granted : &voter->vote_granted) = true;
+	voter->last_index = m->last_index;
+	voter->last_term = m->last_term;
+	if (m->prevote)
 		prevote_stand_if_due(r);
 	else if (has_won(r))
 		become_leader(r);
@@ -141,12 +138,16 @@ election_is_up_to_date(const struct raft *r, int64_t last_index, int64_t last_te
 void
 election_answer(struct raft *r, int peer, bool prevote, int64_t term, bool granted, int64_t at)
 {
-	int64_t last = log_last(&r->log);
+	const struct raft_message answer = {
+	    .prevote = prevote,
+	    .granted = granted,
+	    .term = term,
+	    .at = at,
+	    .last_index = log_last(&r->log),
+	    .last_term = log_term(&r->log, log_last(&r->log)),
+	};
 
-	raft_send(r, peer,
-	    json_pack("{s:s, s:b, s:b, s:I, s:I, s:I, s:I}", "type", "raft_vote_ok", "pre", (int)prevote, "granted",
-		(int)granted, "term", (json_int_t)term, "at", (json_int_t)at, "last", (json_int_t)last, "last_term",
-		(json_int_t)log_term(&r->log, last)));
+	raft_send(r, peer, RAFT_VOTE_OK, &answer);
 }
 
 /*
@@ -192,27 +193,21 @@ stands_again(const struct raft *r, int peer, int64_t term, int64_t last_index, i
  * "I have permission to disrupt the leader---it told me to!" (Raft thesis §4.2.3)
  */
 void
-election_vote(struct raft *r, int peer, json_t *body)
+election_vote(struct raft *r, const struct raft_message *m)
 {
-	int prevote, transfer;
-	json_int_t term, last_index, last_term, at;
 	bool granted = false, up_to_date;
 
-	if (json_unpack(body, "{s:b, s:b, s:I, s:I, s:I, s:I}", "pre", &prevote, "transfer", &transfer, "term", &term,
-		"last", &last_index, "last_term", &last_term, "at", &at) == -1 ||
-	    term == 0 || last_index < 0 || last_term < 0)
-		return;
-	if (prevote) {
-		prevote_asked(r, peer, term, last_index, last_term, at);
+	if (m->prevote) {
+		prevote_asked(r, m->peer, m->term, m->last_index, m->last_term, m->at);
 		return;
 	}
-	up_to_date = election_is_up_to_date(r, last_index, last_term);
-	if (transfer || !election_timer_has_promised(r))
-		granted = grant(r, peer, term, up_to_date);
-	raft_trace(r, "%s %s a vote in term %" PRId64 "%s", granted ? "gives" : "denies", node_peer(r->node, peer),
-	    (int64_t)term, granted || up_to_date ? "" : ": its log is behind");
-	election_answer(r, peer, false, granted ? term : r->term, granted, at);
-	if (stands_again(r, peer, term, last_index, last_term)) {
+	up_to_date = election_is_up_to_date(r, m->last_index, m->last_term);
+	if (m->transfer || !election_timer_has_promised(r))
+		granted = grant(r, m->peer, m->term, up_to_date);
+	raft_trace(r, "%s %s a vote in term %" PRId64 "%s", granted ? "gives" : "denies", node_peer(r->node, m->peer),
+	    m->term, granted || up_to_date ? "" : ": its log is behind");
+	election_answer(r, m->peer, false, granted ? m->term : r->term, granted, m->at);
+	if (stands_again(r, m->peer, m->term, m->last_index, m->last_term)) {
 		r->transferred = false; /* the leader had asked for an election in the other term */
 		election_start(r);
 	}

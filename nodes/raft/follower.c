@@ -16,15 +16,18 @@
 
 /* ---- accepting a leader -------------------------------------------------- */
 
-json_t *
-follower_echo(const struct raft *r, const json_t *message, json_t *answer)
+struct raft_message
+follower_echo(const struct raft *r, const struct raft_message *m)
 {
-	static const char *const stamp[] = {"at", "round", "promise"};
-
-	json_object_set_new(answer, "term", json_integer(r->term));
-	for (size_t i = 0; i < sizeof(stamp) / sizeof(stamp[0]); i++)
-		json_object_set(answer, stamp[i], json_object_get(message, stamp[i]));
-	return answer;
+	return (struct raft_message){
+	    .term = r->term,
+	    .at = m->at,
+	    .round = m->round,
+	    .promise = m->promise,
+	    .match = -1,
+	    .prev = -1,
+	    .conflict.index = -1,
+	};
 }
 
 /*
@@ -37,9 +40,10 @@ follower_echo(const struct raft *r, const json_t *message, json_t *answer)
 static void
 deny(struct raft *r, int peer)
 {
-	raft_send(r, peer,
-	    json_pack("{s:s, s:I, s:I, s:I}", "type", "raft_append_ok", "term", (json_int_t)r->term, "at",
-		(json_int_t)-1, "round", (json_int_t)0));
+	const struct raft_message answer =
+	    follower_echo(r, &(struct raft_message){.at = -1, .round = 0, .promise = -1});
+
+	raft_send(r, peer, RAFT_APPEND_OK, &answer);
 }
 
 /*
@@ -50,27 +54,22 @@ deny(struct raft *r, int peer)
  * as long as the leader asks it to promise (at most RAFT_TIMEOUT_MAX_MS). What it had measured itself no longer counts.
  */
 bool
-follower_accepts(struct raft *r, int peer, int64_t term, json_t *body)
+follower_accepts(struct raft *r, const struct raft_message *m)
 {
-	json_int_t timeout, promise;
+	const int64_t promise = m->promise < RAFT_TIMEOUT_MAX_MS ? m->promise : RAFT_TIMEOUT_MAX_MS;
 
-	if (json_unpack(body, "{s:I, s:I, s:I, s:I}", "at", &(json_int_t){0}, "round", &(json_int_t){0}, "timeout",
-		&timeout, "promise", &promise) == -1)
-		return false;
-	if (term < r->term || (term == r->term && r->role == ROLE_LEADER)) {
-		deny(r, peer);
+	if (m->term < r->term || (m->term == r->term && r->role == ROLE_LEADER)) {
+		deny(r, m->peer);
 		return false;
 	}
-	if (term > r->term || r->leader != peer || r->role != ROLE_FOLLOWER) {
+	if (m->term > r->term || r->leader != m->peer || r->role != ROLE_FOLLOWER) {
 		follower_forget(r);
-		raft_follow(r, term, peer);
+		raft_follow(r, m->term, m->peer);
 	}
 	election_forget(r);
 	r->latency.known = false;
 	r->latency.mean16 = r->latency.deviation8 = 0;
-	r->leader_timeout_ms = timeout > 0 && timeout < RAFT_TIMEOUT_MAX_MS ? timeout : RAFT_TIMEOUT_MAX_MS;
-	if (promise > RAFT_TIMEOUT_MAX_MS)
-		promise = RAFT_TIMEOUT_MAX_MS;
+	r->leader_timeout_ms = m->timeout > 0 && m->timeout < RAFT_TIMEOUT_MAX_MS ? m->timeout : RAFT_TIMEOUT_MAX_MS;
 	if (raft_now(r) + promise > r->promise_until)
 		r->promise_until = raft_now(r) + promise;
 	election_timer_reset(r);
@@ -80,11 +79,12 @@ follower_accepts(struct raft *r, int peer, int64_t term, json_t *body)
 /* ---- answers ------------------------------------------------------------- */
 
 void
-follower_acknowledge(struct raft *r, int peer, const json_t *message)
+follower_acknowledge(struct raft *r, const struct raft_message *m)
 {
-	raft_send(r, peer,
-	    follower_echo(
-		r, message, json_pack("{s:s, s:I}", "type", "raft_append_ok", "match", (json_int_t)r->match_index)));
+	struct raft_message answer = follower_echo(r, m);
+
+	answer.match = r->match_index;
+	raft_send(r, m->peer, RAFT_APPEND_OK, &answer);
 }
 
 /*
@@ -94,19 +94,19 @@ follower_acknowledge(struct raft *r, int peer, const json_t *message)
  * leader's log before prev, and everything committed is.
  */
 static void
-refuse(struct raft *r, int peer, const json_t *message, int64_t prev, int64_t prev_term)
+refuse(struct raft *r, const struct raft_message *m)
 {
-	int64_t index = prev < log_last(&r->log) ? prev : log_last(&r->log);
+	struct raft_message answer = follower_echo(r, m);
+	int64_t index = m->prev < log_last(&r->log) ? m->prev : log_last(&r->log);
 
-	index = log_term_end(&r->log, index, prev_term);
+	index = log_term_end(&r->log, index, m->prev_term);
 	if (index < r->commit_index)
 		index = r->commit_index;
-	raft_trace(
-	    r, "refuses entries after %" PRId64 " of term %" PRId64 ": may fit at %" PRId64, prev, prev_term, index);
-	raft_send(r, peer,
-	    follower_echo(r, message,
-		json_pack("{s:s, s:I, s:[I, I]}", "type", "raft_append_ok", "prev", (json_int_t)prev, "conflict",
-		    (json_int_t)index, (json_int_t)log_term(&r->log, index))));
+	raft_trace(r, "refuses entries after %" PRId64 " of term %" PRId64 ": may fit at %" PRId64, m->prev,
+	    m->prev_term, index);
+	answer.prev = m->prev;
+	answer.conflict = (struct raft_place){.index = index, .term = log_term(&r->log, index)};
+	raft_send(r, m->peer, RAFT_APPEND_OK, &answer);
 }
 
 /* ---- entries ------------------------------------------------------------- */
@@ -179,14 +179,6 @@ take_entries(struct raft *r, int64_t prev, json_t *entries, int64_t leader_commi
 	commit_up_to(r, leader_commit < r->match_index ? leader_commit : r->match_index);
 }
 
-static bool
-unpack_append(json_t *body, json_int_t *prev, json_int_t *prev_term, json_int_t *commit, json_t **entries)
-{
-	return json_unpack(body, "{s:I, s:I, s:I, s:o}", "prev", prev, "prev_term", prev_term, "commit", commit,
-		   "entries", entries) == 0 &&
-	       *prev >= 0 && *prev < RAFT_TERM_MAX && *prev_term >= 0 && json_is_array(*entries);
-}
-
 /* ---- messages that come too early ---------------------------------------- */
 
 void
@@ -209,12 +201,11 @@ unstash(struct raft *r)
 	json_t *body;
 
 	while ((body = reorder_take(&r->stash, r->match_index)) != NULL) {
-		json_int_t prev, prev_term, commit;
-		json_t *entries;
+		struct raft_message m = {0};
 
-		if (unpack_append(body, &prev, &prev_term, &commit, &entries))
-			take_entries(r, prev, entries, commit);
-		asked |= json_is_true(json_object_get(body, "answer"));
+		if (wire_decode(r->node, raft_append_members, body, &m))
+			take_entries(r, m.prev, m.entries, m.commit);
+		asked |= m.answer;
 		json_decref(body);
 	}
 	return asked;
@@ -231,13 +222,11 @@ unstash(struct raft *r)
  * it, it may not ask this node.
  */
 static bool
-stash(struct raft *r, json_t *body, int64_t prev, int64_t prev_term)
+stash(struct raft *r, const struct raft_message *m)
 {
-	int64_t count = (int64_t)json_array_size(json_object_get(body, "entries"));
-	int probing;
+	const int64_t count = (int64_t)json_array_size(m->entries);
 
-	if (prev <= r->match_index || r->match_index == 0 || log_term(&r->log, prev) == prev_term ||
-	    json_unpack(body, "{s:b}", "probe", &probing) == -1 || probing)
+	if (m->prev <= r->match_index || r->match_index == 0 || log_term(&r->log, m->prev) == m->prev_term || m->probe)
 		return false;
 	if (r->gap_since == 0)
 		r->gap_since = raft_now(r);
@@ -246,33 +235,31 @@ stash(struct raft *r, json_t *body, int64_t prev, int64_t prev_term)
 		return false;
 	}
 	if (count > 0)
-		reorder_keep(&r->stash, r->limits.stash, prev, prev + count, body);
+		reorder_keep(&r->stash, r->limits.stash, m->prev, m->prev + count, m->json);
 	return true;
 }
 
 /* ---- AppendEntries ------------------------------------------------------- */
 
 void
-follower_append(struct raft *r, int peer, json_t *body)
+follower_append(struct raft *r, const struct raft_message *m)
 {
-	json_int_t term, prev, prev_term, commit;
-	json_t *entries;
-	int answer;
+	bool answer = m->answer;
 
-	if (json_unpack(body, "{s:I, s:b}", "term", &term, "answer", &answer) == -1 ||
-	    !unpack_append(body, &prev, &prev_term, &commit, &entries) || !follower_accepts(r, peer, term, body))
+	if (!follower_accepts(r, m))
 		return;
-	read_allowed(r, peer, body);
-	if (!stash(r, body, prev, prev_term)) {
-		if (prev > log_last(&r->log) || (prev >= r->log.base && log_term(&r->log, prev) != prev_term)) {
-			refuse(r, peer, body, prev, prev_term);
+	read_allowed(r, m);
+	if (!stash(r, m)) {
+		if (m->prev > log_last(&r->log) ||
+		    (m->prev >= r->log.base && log_term(&r->log, m->prev) != m->prev_term)) {
+			refuse(r, m);
 			return;
 		}
-		take_entries(r, prev, entries, commit);
+		take_entries(r, m->prev, m->entries, m->commit);
 		if (unstash(r))
 			answer = true;
 	}
 	read_confirm(r);
 	if (answer)
-		follower_acknowledge(r, peer, body);
+		follower_acknowledge(r, m);
 }

@@ -34,10 +34,13 @@ forwarding_send(struct raft *r, struct raft_request *request)
 	request->term = r->term;
 	request->forwards++;
 	raft_request_move(r, request, REQUEST_FORWARDED);
-	raft_send(r, r->leader,
-	    json_pack("{s:s, s:I, s:I, s:b, s:O, s:I, s:I}", "type", "raft_forward", "id", (json_int_t)request->id,
-		"incarnation", (json_int_t)r->incarnation, "query", (int)request->is_query, "command", request->command,
-		"term", (json_int_t)r->term, "match", (json_int_t)r->match_index));
+	raft_send(r, r->leader, RAFT_FORWARD,
+	    &(struct raft_message){.id = request->id,
+		.incarnation = r->incarnation,
+		.is_query = request->is_query,
+		.command = request->command,
+		.term = r->term,
+		.match = r->match_index});
 }
 
 struct raft_request *
@@ -64,22 +67,16 @@ refused(struct raft *r, struct raft_request *request, int peer, int64_t term)
 
 /* The leader's answer: the reply for the client, or without one a refusal. */
 void
-forwarding_ok(struct raft *r, int peer, json_t *body)
+forwarding_ok(struct raft *r, const struct raft_message *m)
 {
-	json_int_t id, term;
-	json_t *reply = NULL;
-	struct raft_request *request;
+	struct raft_request *request = forwarding_find(r, m->id);
 
-	if (json_unpack(body, "{s:I, s:I, s?o}", "id", &id, "term", &term, "body", &reply) == -1 ||
-	    (reply != NULL && !json_is_object(reply)))
+	if (request == NULL || request->leader != m->peer)
 		return;
-	request = forwarding_find(r, id);
-	if (request == NULL || request->leader != peer)
-		return;
-	if (reply != NULL)
-		raft_request_answer(r, request, json_incref(reply));
+	if (m->reply != NULL)
+		raft_request_answer(r, request, json_incref(m->reply));
 	else
-		refused(r, request, peer, term);
+		refused(r, request, m->peer, m->term);
 }
 
 /* The entry is [command, node, incarnation, id] if a node has forwarded it: see wrap() in requests.c. */
@@ -102,12 +99,8 @@ forwarding_applied(struct raft *r, const json_t *command, json_t *body)
 void
 forwarding_answer(struct raft *r, int peer, int64_t id, json_t *body)
 {
-	json_t *answer =
-	    json_pack("{s:s, s:I, s:I}", "type", "raft_forward_ok", "id", (json_int_t)id, "term", (json_int_t)r->term);
-
-	if (body != NULL)
-		json_object_set_new(answer, "body", body);
-	raft_send(r, peer, answer);
+	raft_send(r, peer, RAFT_FORWARD_OK, &(struct raft_message){.id = id, .term = r->term, .reply = body});
+	json_decref(body);
 }
 
 /* Where two nodes are a majority, a follower applies what it is sent: it need not be told the reply as well. */
@@ -127,35 +120,28 @@ forwarding_is_known(const struct raft *r, const struct raft_request *request)
  * refusal, after which it would be performed again; there is none (storage.c).
  */
 void
-forwarding_receive(struct raft *r, int peer, json_t *body)
+forwarding_receive(struct raft *r, const struct raft_message *m)
 {
-	json_int_t id, incarnation, term, match_index;
 	struct raft_request *request;
-	json_t *command;
-	int is_query;
 
-	if (json_unpack(body, "{s:I, s:I, s:b, s:o, s:I, s:I}", "id", &id, "incarnation", &incarnation, "query",
-		&is_query, "command", &command, "term", &term, "match", &match_index) == -1 ||
-	    id <= 0 || id > INT64_MAX / 2)
-		return;
-	if (term <= r->storage.start_term) {
-		raft_trace(r, "ignores what %s has asked of an earlier incarnation", node_peer(r->node, peer));
+	if (m->term <= r->storage.start_term) {
+		raft_trace(r, "ignores what %s has asked of an earlier incarnation", node_peer(r->node, m->peer));
 		return;
 	}
-	if (!dedup_first(&r->peers[peer].forwards, incarnation, id))
+	if (!dedup_first(&r->peers[m->peer].forwards, m->incarnation, m->id))
 		return;
-	if (term == r->term)
-		progress_overheard(r, peer, match_index);
+	if (m->term == r->term)
+		progress_overheard(r, m->peer, m->match);
 	if (!forwarding_is_leader(r) || r->request_count >= r->limits.requests) {
-		forwarding_answer(r, peer, id, NULL);
+		forwarding_answer(r, m->peer, m->id, NULL);
 		return;
 	}
-	if (is_query && thrifty_is_pair_with(r, peer)) {
-		read_allow(r, peer, id);
+	if (m->is_query && thrifty_is_pair_with(r, m->peer)) {
+		read_allow(r, m->peer, m->id);
 		return;
 	}
-	request = raft_request_new(r, is_query, json_incref(command));
-	request->peer = peer;
-	request->peer_id = id;
+	request = raft_request_new(r, m->is_query, json_incref(m->command));
+	request->peer = m->peer;
+	request->peer_id = m->id;
 	raft_request_route(r, request);
 }

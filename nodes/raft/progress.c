@@ -97,29 +97,25 @@ refused(struct raft *r, int peer, int64_t prev, int64_t index, int64_t term)
  * (RAFT_CLOCK_DRIFT).
  */
 bool
-progress_heard(struct raft *r, int peer, json_t *body)
+progress_heard(struct raft *r, const struct raft_message *m)
 {
-	struct raft_peer *p = &r->peers[peer];
-	json_int_t term, at, round, promise = -1;
+	struct raft_peer *p = &r->peers[m->peer];
 
-	if (json_unpack(body, "{s:I, s:I, s:I, s?I}", "term", &term, "at", &at, "round", &round, "promise", &promise) ==
-	    -1)
+	if (m->term > r->term)
+		raft_follow(r, m->term, -1);
+	if (m->term != r->term || r->role != ROLE_LEADER)
 		return false;
-	if (term > r->term)
-		raft_follow(r, term, -1);
-	if (term != r->term || r->role != ROLE_LEADER)
+	if (m->at < 0 || m->at > raft_now(r) || m->promise > RAFT_TIMEOUT_MAX_MS)
 		return false;
-	if (at < 0 || at > raft_now(r) || promise > RAFT_TIMEOUT_MAX_MS)
-		return false;
-	raft_round_trip(r, at);
+	raft_round_trip(r, m->at);
 	p->heard_ms = raft_now(r);
 	p->pins_log |= p->progress == PROGRESS_SNAPSHOT;
-	if (at >= p->unanswered_ms)
+	if (m->at >= p->unanswered_ms)
 		p->unanswered_ms = INT64_MAX;
-	if (round > p->round_acked && round <= r->round)
-		p->round_acked = round;
-	if (promise > 0 && at + promise - promise / RAFT_CLOCK_DRIFT > p->lease_until)
-		p->lease_until = at + promise - promise / RAFT_CLOCK_DRIFT;
+	if (m->round > p->round_acked && m->round <= r->round)
+		p->round_acked = m->round;
+	if (m->promise > 0 && m->at + m->promise - m->promise / RAFT_CLOCK_DRIFT > p->lease_until)
+		p->lease_until = m->at + m->promise - m->promise / RAFT_CLOCK_DRIFT;
 	return true;
 }
 
@@ -135,18 +131,14 @@ progress_overheard(struct raft *r, int peer, int64_t match_index)
 
 /* The result of an AppendEntries: "match" if it was taken, "conflict" if its place does not fit the follower's log. */
 void
-progress_append_ok(struct raft *r, int peer, json_t *body)
+progress_append_ok(struct raft *r, const struct raft_message *m)
 {
-	json_int_t match_index, prev, index, term;
-
-	if (!progress_heard(r, peer, body))
+	if (!progress_heard(r, m))
 		return;
-	if (json_unpack(body, "{s:I}", "match", &match_index) == 0) {
-		if (match_index >= 0 && match_index <= log_last(&r->log))
-			succeeded(r, peer, match_index);
-	} else if (json_unpack(body, "{s:I, s:[I, I]}", "prev", &prev, "conflict", &index, &term) == 0) {
-		refused(r, peer, prev, index, term);
-	}
+	if (m->match == -1)
+		refused(r, m->peer, m->prev, m->conflict.index, m->conflict.term);
+	else if (m->match >= 0 && m->match <= log_last(&r->log))
+		succeeded(r, m->peer, m->match);
 	read_confirm(r);
 }
 

@@ -1,6 +1,6 @@
 /*
- * A Raft node as a whole: its terms and roles (Raft §5.1), and how messages, requests and time reach the modules.
- * (groups.c creates it.)
+ * A Raft node as a whole: its terms and roles (Raft §5.1), and how requests and time reach the modules.
+ * (groups.c creates it, and messages.c brings the messages.)
  *
  * Everything happens in turns. A turn begins with a message, a client request or the timer; the module concerned
  * changes the state; raft_finish() then stores what must be durable and sets the timer for whatever is due next. The
@@ -14,7 +14,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "memory.h"
 #include "raft_internal.h"
@@ -67,20 +66,6 @@ raft_quorum_value(const struct raft *r, int64_t own, int64_t (*of)(const struct 
 	int64_t in_old = configuration_is_joint(r) ? majority_value(r, &r->c_old, own, of) : in_new;
 
 	return in_old < in_new ? in_old : in_new;
-}
-
-/*
- * Each message names its group. Without a disk, it also tells which incarnation of this node it is from
- * (incarnation.h).
- */
-void
-raft_send(struct raft *r, int peer, json_t *body)
-{
-	assert(peer != r->self);
-	if (r->name[0] != '\0')
-		json_object_set_new(body, "group", json_string(r->name));
-	incarnations_stamp(&r->groups->incarnations, body);
-	node_send(r->node, node_peer(r->node, peer), body);
 }
 
 void
@@ -201,44 +186,6 @@ raft_wake(struct raft *r)
 		return;
 	r->flushing = true;
 	node_after(r->node, 0, flush, r, NULL);
-}
-
-/* ---- messages ------------------------------------------------------------ */
-
-static const struct {
-	const char *type;
-	void (*receive)(struct raft *, int peer, json_t *body);
-} receivers[] = {
-    {"raft_append", follower_append},           /* AppendEntries */
-    {"raft_append_ok", progress_append_ok},     /* ... and its result */
-    {"raft_forward", forwarding_receive},       /* a client request, for the leader */
-    {"raft_forward_ok", forwarding_ok},         /* ... and its result */
-    {"raft_snapshot", snapshot_receive},        /* InstallSnapshot */
-    {"raft_snapshot_ok", snapshot_ok},          /* ... and its result */
-    {"raft_timeout_now", transfer_timeout_now}, /* TimeoutNow */
-    {"raft_vote", election_vote},               /* RequestVote */
-    {"raft_vote_ok", election_vote_ok},         /* ... and its result */
-};
-
-/* Every message has a term. */
-static bool
-has_term(const struct message *m)
-{
-	json_int_t term;
-
-	return json_unpack(m->body, "{s:I}", "term", &term) == 0 && term >= 0 && term <= RAFT_TERM_MAX;
-}
-
-void
-raft_take(struct raft *r, int peer, const struct message *m)
-{
-	if (!has_term(m))
-		return;
-	election_timer_wake(r, false);
-	for (size_t i = 0; i < sizeof(receivers) / sizeof(receivers[0]); i++)
-		if (strcmp(receivers[i].type, m->type) == 0)
-			receivers[i].receive(r, peer, m->body);
-	raft_finish(r);
 }
 
 /* ---- requests ------------------------------------------------------------ */

@@ -1,14 +1,83 @@
 /*
  * What the modules of Raft offer each other. Programs include raft.h instead; the state is in raft_state.h.
  *
- * Conventions: a function named after a message's type receives that message. `peer` is the place of its sender, which
- * is another node of the cluster, and `body` is borrowed. Its term was checked to be an integer in 0 ... RAFT_TERM_MAX;
- * the function checks everything else and drops what is malformed. An `index` is a position in the log, from 1 on.
+ * A `peer` is the place of another node of the cluster. An `index` is a position in the log, from 1 on.
  */
 #ifndef RAFT_INTERNAL_H
 #define RAFT_INTERNAL_H
 
 #include "raft_state.h"
+#include "wire.h"
+
+/* ---- messages.c ---------------------------------------------------------- */
+
+/* The most frequent types come first. */
+enum raft_type {
+	RAFT_APPEND, /* AppendEntries */
+	RAFT_APPEND_OK,
+	RAFT_FORWARD, /* a client request, for the leader */
+	RAFT_FORWARD_OK,
+	RAFT_SNAPSHOT, /* InstallSnapshot */
+	RAFT_SNAPSHOT_OK,
+	RAFT_TIMEOUT_NOW, /* TimeoutNow */
+	RAFT_VOTE,        /* RequestVote */
+	RAFT_VOTE_OK,
+};
+
+struct raft_place {
+	int64_t index, term;
+};
+
+/* The tables of messages.c say which members each type has. The JSON values are borrowed. */
+struct raft_message {
+	int peer; /* the sender */
+	int64_t term;
+	int64_t at; /* when a request left, by its sender's clock; the answer brings it back. -1: it does not */
+
+	/* RequestVote and its result. */
+	bool prevote;
+	bool transfer; /* the leader has asked for this election */
+	bool granted;
+	int64_t last_index, last_term; /* the end of the sender's log */
+
+	/* What a leader adds to each message: see replication_stamp(). */
+	int64_t round, timeout, promise;
+
+	/* AppendEntries. */
+	int64_t prev, prev_term; /* prevLogIndex and prevLogTerm */
+	int64_t commit;          /* leaderCommit */
+	json_t *entries;         /* each is [term, command], or [term] for a no-op */
+	bool probe;              /* the leader does not know yet where the logs agree */
+	bool answer;             /* it wants a result */
+	json_t *reads;           /* queries that the follower may answer once it has applied last_index (read.c) */
+	json_t *json;            /* the whole message, for the stash */
+
+	/* Its result. */
+	int64_t match;              /* the sender's log agrees with the leader's up to here; -1: it does not say */
+	struct raft_place conflict; /* entries after `prev` were refused, and the logs may agree here; index -1: no */
+
+	/* InstallSnapshot and its result. */
+	int64_t index, index_term; /* lastIncludedIndex and lastIncludedTerm */
+	json_t *configuration;
+	int64_t offset;
+	json_t *data; /* a string */
+	bool done;
+
+	/* A client request and its result. */
+	int64_t id, incarnation;
+	bool is_query;
+	json_t *command;
+	json_t *reply; /* NULL: the request was refused */
+};
+
+/* Receives a message of one type, whose members have the right types and ranges. */
+typedef void raft_handler_fn(struct raft *, const struct raft_message *);
+
+void raft_send(struct raft *, int peer, enum raft_type, const struct raft_message *);
+/* Takes a message of that peer for this group. A malformed one is dropped. */
+void raft_take(struct raft *, int peer, const struct message *);
+/* The members of an AppendEntries. */
+extern const struct wire_member raft_append_members[];
 
 /* ---- groups.c: the groups of a node -------------------------------------- */
 
@@ -22,8 +91,6 @@ struct raft *raft_create(struct node *, const struct raft_options *);
 /* Starts it, once its records are loaded. */
 void raft_begin(struct raft *);
 void raft_end(struct raft *); /* frees it */
-/* Takes a message of that peer for this group. */
-void raft_take(struct raft *, int peer, const struct message *);
 
 /* How many of these voters are a majority. */
 int raft_quorum(const struct raft_voters *);
@@ -42,8 +109,6 @@ void raft_arm(struct raft *, int64_t due);
 /* Leader: sends everything there is to send at the end of this turn, so that it shares messages. */
 void raft_wake(struct raft *);
 
-/* Sends a message to a peer. Steals body. */
-void raft_send(struct raft *, int peer, json_t *body);
 /* Logs one decision of the protocol, at level debug. */
 void raft_trace(struct raft *, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 int64_t raft_now(const struct raft *);
@@ -85,8 +150,7 @@ bool election_is_up_to_date(const struct raft *, int64_t last_index, int64_t las
 void election_ask(struct raft *, bool prevote);
 /* Sends raft_vote_ok. `at` is the time in the request, which the candidate measures latency by; -1: do not measure. */
 void election_answer(struct raft *, int peer, bool prevote, int64_t term, bool granted, int64_t at);
-void election_vote(struct raft *, int peer, json_t *body);
-void election_vote_ok(struct raft *, int peer, json_t *body);
+raft_handler_fn election_vote, election_vote_ok;
 
 /* ---- prevote.c: would I win? --------------------------------------------- */
 
@@ -112,7 +176,7 @@ void prevote_answer_late(struct raft *);
 void transfer_continue(struct raft *, int peer);
 /* Leader: gives up if that took too long. */
 void transfer_tick(struct raft *);
-void transfer_timeout_now(struct raft *, int peer, json_t *body);
+raft_handler_fn transfer_timeout_now;
 
 /* ---- replication.c: a leader sends its log ------------------------------- */
 
@@ -123,7 +187,7 @@ void replication_flush(struct raft *);
 /* When that must be done next, at the latest; INT64_MAX at nodes that do not lead. */
 int64_t replication_next(const struct raft *);
 /* Adds to a message of a leader what progress_heard() wants back: term, time, heartbeat round, promise. */
-void replication_stamp(struct raft *, int peer, json_t *body);
+void replication_stamp(struct raft *, int peer, struct raft_message *);
 
 /* ---- progress.c: a leader learns what its followers have ----------------- */
 
@@ -131,10 +195,10 @@ void replication_stamp(struct raft *, int peer, json_t *body);
 void progress_begin(struct raft *);
 void progress_end(struct raft *);
 /* Takes what replication_stamp() had added and the follower has sent back. False if it is no answer to this leader. */
-bool progress_heard(struct raft *, int peer, json_t *body);
+bool progress_heard(struct raft *, const struct raft_message *);
 /* The follower has mentioned its match index in a message about something else. */
 void progress_overheard(struct raft *, int peer, int64_t match_index);
-void progress_append_ok(struct raft *, int peer, json_t *body);
+raft_handler_fn progress_append_ok;
 
 /* ---- inflights.c: what is on its way to a follower ----------------------- */
 
@@ -150,17 +214,17 @@ void inflights_release(struct raft_peer *);
 /* ---- follower.c: a follower takes entries -------------------------------- */
 
 /*
- * A message of a leader of `term` has come. True: this node follows it, and has taken note of the time-out that it
- * announces. False: the term is over, and the sender was told so; or the message is malformed.
+ * A message of a leader has come. True: this node follows it, and has taken note of the time-out that it announces.
+ * False: its term is over, and the sender was told so.
  */
-bool follower_accepts(struct raft *, int peer, int64_t term, json_t *body);
-/* Copies a message's stamp (replication_stamp()) into the answer, with this node's term. Returns answer. */
-json_t *follower_echo(const struct raft *, const json_t *message, json_t *answer);
+bool follower_accepts(struct raft *, const struct raft_message *);
+/* Returns an answer with this node's term and a message's stamp (replication_stamp()), and no result yet. */
+struct raft_message follower_echo(const struct raft *, const struct raft_message *);
 /* Answers with this node's match index. */
-void follower_acknowledge(struct raft *, int peer, const json_t *message);
+void follower_acknowledge(struct raft *, const struct raft_message *);
 /* Forgets messages that came too early. */
 void follower_forget(struct raft *);
-void follower_append(struct raft *, int peer, json_t *body);
+raft_handler_fn follower_append;
 
 /* ---- commit.c: committing and applying ----------------------------------- */
 
@@ -248,8 +312,7 @@ void snapshot_compact(struct raft *);
 void snapshot_send(struct raft *, int peer);
 /* Leader: frees the snapshot if no follower needs it any more. */
 void snapshot_drop(struct raft *);
-void snapshot_receive(struct raft *, int peer, json_t *body);
-void snapshot_ok(struct raft *, int peer, json_t *body);
+raft_handler_fn snapshot_receive, snapshot_ok;
 
 /* ---- read.c: queries without a log entry --------------------------------- */
 
@@ -262,7 +325,7 @@ bool read_has_lease(const struct raft *);
 /* Leader, if it is a majority with that peer: the peer may answer its query of that number itself. */
 void read_allow(struct raft *, int peer, int64_t id);
 /* Follower: takes such permissions from a message of its leader. */
-void read_allowed(struct raft *, int peer, json_t *body);
+void read_allowed(struct raft *, const struct raft_message *);
 /* Leads no more: forgets the permissions that were not sent. */
 void read_forget(struct raft *);
 
@@ -325,7 +388,6 @@ struct raft_request *forwarding_find(struct raft *, int64_t id);
 void forwarding_applied(struct raft *, const json_t *command, json_t *body);
 /* Whether the peer that has forwarded a proposed request will answer its client without being told. */
 bool forwarding_is_known(const struct raft *, const struct raft_request *);
-void forwarding_receive(struct raft *, int peer, json_t *body);
-void forwarding_ok(struct raft *, int peer, json_t *body);
+raft_handler_fn forwarding_receive, forwarding_ok;
 
 #endif

@@ -129,20 +129,19 @@ read_forget(struct raft *r)
 /* ---- follower ------------------------------------------------------------ */
 
 void
-read_allowed(struct raft *r, int peer, json_t *body)
+read_allowed(struct raft *r, const struct raft_message *m)
 {
-	json_int_t index;
-	json_t *ids, *id;
+	json_t *id;
 	size_t i;
 
-	if (json_unpack(body, "{s:o, s:I}", "reads", &ids, "last", &index) == -1)
+	if (m->last_index == -1)
 		return;
-	json_array_foreach (ids, i, id) {
+	json_array_foreach (m->reads, i, id) {
 		struct raft_request *request = forwarding_find(r, json_integer_value(id));
 
-		if (request == NULL || request->leader != peer || !request->is_query)
+		if (request == NULL || request->leader != m->peer || !request->is_query)
 			continue;
-		request->index = index;
+		request->index = m->last_index;
 		raft_request_move(r, request, REQUEST_READING);
 	}
 }

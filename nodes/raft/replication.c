@@ -51,17 +51,15 @@ is_heartbeat_due(const struct raft *r, const struct raft_peer *p)
  * (Raft thesis §6.4.1).
  */
 void
-replication_stamp(struct raft *r, int peer, json_t *body)
+replication_stamp(struct raft *r, int peer, struct raft_message *m)
 {
 	struct raft_peer *p = &r->peers[peer];
-	int64_t now = raft_now(r), timeout = raft_timeout_ms(r), promise = timeout - timeout / 4;
-	json_t *stamp = json_pack("{s:I, s:I, s:I, s:I, s:I}", "term", (json_int_t)r->term, "at", (json_int_t)now,
-	    "round", (json_int_t)r->round, "timeout", (json_int_t)timeout, "promise", (json_int_t)promise);
 
-	json_object_update(body, stamp);
-	json_decref(stamp);
-	p->sent_ms = now;
-	p->told_timeout_ms = timeout;
+	m->term = r->term;
+	m->at = p->sent_ms = raft_now(r);
+	m->round = r->round;
+	m->timeout = p->told_timeout_ms = raft_timeout_ms(r);
+	m->promise = m->timeout - m->timeout / 4;
 	r->round_open = false;
 }
 
@@ -91,17 +89,6 @@ wants_answer(struct raft *r, int peer, int64_t last)
 	if (p->unanswered_ms == INT64_MAX)
 		p->unanswered_ms = raft_now(r);
 	return true;
-}
-
-/* The queries that the follower may answer itself (read.c). */
-static void
-add_reads(struct raft *r, struct raft_peer *p, json_t *body)
-{
-	if (p->reads == NULL)
-		return;
-	json_object_set_new(body, "reads", p->reads);
-	json_object_set_new(body, "last", json_integer(log_last(&r->log)));
-	p->reads = NULL;
 }
 
 /*
@@ -142,15 +129,22 @@ send_append(struct raft *r, int peer, int64_t first, bool with_entries)
 {
 	struct raft_peer *p = &r->peers[peer];
 	int64_t after = first;
-	json_t *entries = with_entries ? batch(r, first, &after) : json_array();
-	json_t *body = json_pack("{s:s, s:I, s:I, s:I, s:b, s:b, s:o}", "type", "raft_append", "prev",
-	    (json_int_t)(first - 1), "prev_term", (json_int_t)log_term(&r->log, first - 1), "commit",
-	    (json_int_t)r->commit_index, "probe", (int)(p->progress == PROGRESS_PROBE), "answer",
-	    (int)wants_answer(r, peer, after - 1), "entries", entries);
+	json_auto_t *entries = with_entries ? batch(r, first, &after) : json_array();
+	json_auto_t *reads = p->reads;
+	struct raft_message m = {
+	    .prev = first - 1,
+	    .prev_term = log_term(&r->log, first - 1),
+	    .commit = r->commit_index,
+	    .probe = p->progress == PROGRESS_PROBE,
+	    .answer = wants_answer(r, peer, after - 1),
+	    .entries = entries,
+	    .reads = reads,
+	    .last_index = reads != NULL ? log_last(&r->log) : -1,
+	};
 
-	add_reads(r, p, body);
-	replication_stamp(r, peer, body);
-	raft_send(r, peer, body);
+	p->reads = NULL;
+	replication_stamp(r, peer, &m);
+	raft_send(r, peer, RAFT_APPEND, &m);
 	return after;
 }
 

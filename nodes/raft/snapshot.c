@@ -13,6 +13,7 @@
 
 #include "common/json/decode.h"
 #include "encode.h"
+#include "memory.h"
 #include "raft_internal.h"
 
 /* ---- compaction ---------------------------------------------------------- */
@@ -100,7 +101,7 @@ snapshot_send(struct raft *r, int peer)
 {
 	struct raft_peer *p = &r->peers[peer];
 	size_t length;
-	json_t *body;
+	struct raft_message m;
 
 	assert(r->role == ROLE_LEADER && p->progress == PROGRESS_SNAPSHOT);
 	if (r->snapshot == NULL || r->snapshot_index < r->log.base)
@@ -110,12 +111,17 @@ snapshot_send(struct raft *r, int peer)
 		length = r->limits.chunk_bytes;
 	while (splits_character(r, p->snapshot_offset + length))
 		length++;
-	body = json_pack("{s:s, s:I, s:I, s:O*, s:I, s:b, s:s%}", "type", "raft_snapshot", "index",
-	    (json_int_t)r->snapshot_index, "index_term", (json_int_t)r->snapshot_term, "configuration",
-	    log_configuration(&r->log, r->snapshot_index), "offset", (json_int_t)p->snapshot_offset, "done",
-	    (int)(p->snapshot_offset + length == r->snapshot_length), "data", r->snapshot + p->snapshot_offset, length);
-	replication_stamp(r, peer, body);
-	raft_send(r, peer, body);
+	m = (struct raft_message){
+	    .index = r->snapshot_index,
+	    .index_term = r->snapshot_term,
+	    .configuration = log_configuration(&r->log, r->snapshot_index),
+	    .offset = (int64_t)p->snapshot_offset,
+	    .data = memory_made(json_stringn(r->snapshot + p->snapshot_offset, length)),
+	    .done = p->snapshot_offset + length == r->snapshot_length,
+	};
+	replication_stamp(r, peer, &m);
+	raft_send(r, peer, RAFT_SNAPSHOT, &m);
+	json_decref(m.data);
 }
 
 void
@@ -130,20 +136,18 @@ snapshot_drop(struct raft *r)
 
 /* The follower tells how much of the snapshot it has: that is where the next chunk begins. */
 void
-snapshot_ok(struct raft *r, int peer, json_t *body)
+snapshot_ok(struct raft *r, const struct raft_message *m)
 {
-	struct raft_peer *p = &r->peers[peer];
-	json_int_t index, offset;
+	struct raft_peer *p = &r->peers[m->peer];
+	const size_t offset = (size_t)m->offset;
 
-	if (!progress_heard(r, peer, body))
+	if (!progress_heard(r, m))
 		return;
-	if (json_unpack(body, "{s:I, s:I}", "index", &index, "offset", &offset) == -1)
-		return;
-	if (p->progress == PROGRESS_SNAPSHOT && r->snapshot != NULL && index == r->snapshot_index && offset >= 0 &&
-	    (size_t)offset <= r->snapshot_length && (size_t)offset != p->snapshot_offset &&
-	    !splits_character(r, (size_t)offset)) {
-		p->snapshot_offset = (size_t)offset;
-		snapshot_send(r, peer);
+	if (p->progress == PROGRESS_SNAPSHOT && r->snapshot != NULL && m->index == r->snapshot_index &&
+	    m->offset >= 0 && offset <= r->snapshot_length && offset != p->snapshot_offset &&
+	    !splits_character(r, offset)) {
+		p->snapshot_offset = offset;
+		snapshot_send(r, m->peer);
 	}
 	read_confirm(r);
 }
@@ -192,35 +196,30 @@ complete(struct raft *r, json_t *configuration)
  * Returns whether the chunk continues what has come so far. The first chunk drops an older snapshot that is incomplete.
  */
 static bool
-take_chunk(struct raft *r, json_t *body, int64_t index, int64_t term)
+take_chunk(struct raft *r, const struct raft_message *m)
 {
-	const char *data;
-	size_t length;
-	json_int_t offset;
+	const size_t length = json_string_length(m->data);
 
-	if (json_unpack(body, "{s:I, s:s%}", "offset", &offset, "data", &data, &length) == -1)
-		return false;
-	if (offset == 0) {
+	if (m->offset == 0) {
 		buffer_free(&r->incoming);
-		r->incoming_index = index;
-		r->incoming_term = term;
+		r->incoming_index = m->index;
+		r->incoming_term = m->index_term;
 	}
-	if (index != r->incoming_index || term != r->incoming_term || offset < 0 ||
-	    (size_t)offset != r->incoming.length || length > RAFT_SNAPSHOT_BYTES - r->incoming.length)
+	if (m->index != r->incoming_index || m->index_term != r->incoming_term || m->offset < 0 ||
+	    (size_t)m->offset != r->incoming.length || length > RAFT_SNAPSHOT_BYTES - r->incoming.length)
 		return false;
-	buffer_append(&r->incoming, data, length);
+	buffer_append(&r->incoming, json_string_value(m->data), length);
 	return true;
 }
 
 static void
-acknowledge_chunk(struct raft *r, int peer, json_t *body, int64_t index)
+acknowledge_chunk(struct raft *r, const struct raft_message *m)
 {
-	size_t offset = index == r->incoming_index ? r->incoming.length : 0;
+	struct raft_message answer = follower_echo(r, m);
 
-	raft_send(r, peer,
-	    follower_echo(r, body,
-		json_pack("{s:s, s:I, s:I}", "type", "raft_snapshot_ok", "index", (json_int_t)index, "offset",
-		    (json_int_t)offset)));
+	answer.index = m->index;
+	answer.offset = m->index == r->incoming_index ? (int64_t)r->incoming.length : 0;
+	raft_send(r, m->peer, RAFT_SNAPSHOT_OK, &answer);
 }
 
 /*
@@ -228,26 +227,19 @@ acknowledge_chunk(struct raft *r, int peer, json_t *body, int64_t index)
  * there: whatever is committed here is in the leader's log (Leader Completeness).
  */
 void
-snapshot_receive(struct raft *r, int peer, json_t *body)
+snapshot_receive(struct raft *r, const struct raft_message *m)
 {
-	json_t *configuration = json_object_get(body, "configuration");
-	json_int_t term, index, index_term;
-	int done;
-
-	if (configuration != NULL && !configuration_is_valid(r, configuration))
+	if (m->configuration != NULL && !configuration_is_valid(r, m->configuration))
 		return;
-	if (json_unpack(body, "{s:I, s:I, s:I, s:b}", "term", &term, "index", &index, "index_term", &index_term, "done",
-		&done) == -1 ||
-	    index < 0 || index >= RAFT_TERM_MAX || index_term < 0 || index_term > term ||
-	    !follower_accepts(r, peer, term, body))
+	if (m->index_term > m->term || !follower_accepts(r, m))
 		return;
-	if (index > r->commit_index && take_chunk(r, body, index, index_term) && done)
-		complete(r, configuration);
-	if (index <= r->commit_index) {
-		if (index > r->match_index)
-			r->match_index = index;
-		follower_acknowledge(r, peer, body);
+	if (m->index > r->commit_index && take_chunk(r, m) && m->done)
+		complete(r, m->configuration);
+	if (m->index <= r->commit_index) {
+		if (m->index > r->match_index)
+			r->match_index = m->index;
+		follower_acknowledge(r, m);
 	} else {
-		acknowledge_chunk(r, peer, body, index);
+		acknowledge_chunk(r, m);
 	}
 }

@@ -29,7 +29,7 @@ void
 transfer_continue(struct raft *r, int peer)
 {
 	if (r->transfer_to == peer && r->peers[peer].match_index == log_last(&r->log))
-		raft_send(r, peer, json_pack("{s:s, s:I}", "type", "raft_timeout_now", "term", (json_int_t)r->term));
+		raft_send(r, peer, RAFT_TIMEOUT_NOW, &(struct raft_message){.term = r->term});
 }
 
 /*
@@ -51,12 +51,8 @@ transfer_tick(struct raft *r)
 
 /* "This request has the same effect as the target server's election timer firing" (Raft thesis §3.10) */
 void
-transfer_timeout_now(struct raft *r, int peer, json_t *body)
+transfer_timeout_now(struct raft *r, const struct raft_message *m)
 {
-	json_int_t term;
-
-	if (json_unpack(body, "{s:I}", "term", &term) == -1)
-		return;
-	if (term == r->term && r->role == ROLE_FOLLOWER && r->leader == peer)
+	if (m->term == r->term && r->role == ROLE_FOLLOWER && r->leader == m->peer)
 		election_campaign(r, true);
 }
