@@ -75,7 +75,8 @@ if [ -n "$script" ]; then
 		set -- --ro-bind-try "$algorithm" "/eddy/include/eddy/${algorithm#"$EDDY_HEADERS"/}" "$@"
 	done
 	set -- --bind "$folder" /work --dir /eddy/share/eddy/workloads --dir /eddy/bin --dir /eddy/lib \
-		--dir /eddy/include/eddy --ro-bind "$script" /eddy/build.sh --ro-bind "$EDDY" /eddy/bin/eddy \
+		--dir /eddy/include/eddy --dir /eddy/include/eddy/nodes \
+		--ro-bind "$script" /eddy/build.sh --ro-bind "$EDDY" /eddy/bin/eddy \
 		--ro-bind-try "$EDDY_HEADERS/common" /eddy/include/eddy/common --setenv EDDY /eddy/bin/eddy \
 		--ro-bind-try "$EDDY_LIBRARY" /eddy/lib/libeddy-node.a --symlink libeddy-node.a /eddy/lib/libeddy.a \
 		--setenv CCACHE_DISABLE 1 "$@"
