@@ -1,12 +1,10 @@
 #!/bin/bash
 #
-# `make bench PARTS=search`: how soon a swarm finds planted bugs, beside the swarm of an earlier commit. Prints
-# Markdown, and fails if a limit is missed. It takes hours.
+# `make bench PARTS=search`: how soon a swarm finds planted bugs. Prints Markdown, and fails if a limit is missed. It
+# takes about an hour.
 #
 #	ROUNDS=3		ranges of seeds, which start at 1, 1000001, ...; the figures are their medians
 #	SEEDS=1000		seeds in a range; a bug that none of them shows is missed
-#	BASE=3e6fb81		the earlier commit; left out if this is empty, or if git does not have it
-#	BASE_SECONDS=0		the earlier commit gives up on a range after so much real time; 0: never
 #	MUTANTS='DIR...'	folders of patches in place of tests/search/mutants; these may apply with fuzz
 #	NAMES='NAME...'		only these patches
 #	JOBS=1			seeds at a time; with more, the times include runs beyond the failing one
@@ -19,9 +17,6 @@
 #	Breaks:		an execution in which the node breaks a promise
 #	Harmless:	why there is no such execution; the patch is then listed, and not counted
 #
-# If the earlier commit's code is another, base/NAME.patch beside the mutant plants the same bug there. The table has a
-# dash for a bug that cannot be planted in that commit, and for claims, which it does not know.
-#
 # The patches in tests/search/raft/ are for tests/search/raft.py, which runs once plain and once with claims.
 
 set -u
@@ -32,15 +27,9 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/bench/figures.sh
 rounds=${ROUNDS:-3}
 seeds=${SEEDS:-1000}
-base=${BASE-3e6fb81}
 stride=1000000 # from the first seed of a range to that of the next
 sweep_flags=(--minimise-budget 0 -q --jobs "${JOBS:-1}")
 python_flags=(-w lin-kv --cooperative --swarm --nemesis 'partition,kill,pause,loss,duplicate,slow')
-built=$(realpath "$build")
-base_tree=''
-limit=() # flags that end a sweep early
-# Not "build": make reads all dependency files below its own directory, and must not take these for its own.
-base_build='base-build'
 
 # ---- one bug ----------------------------------------------------------------------
 
@@ -102,64 +91,29 @@ measure() {
 	fi
 }
 
-# mutant TREE BUILD PATCH FUZZ: measures a mutant of the sources in that tree.
-mutant() (
+# mutant PATCH FUZZ: measures a mutant.
+mutant() {
 	local arguments
 
-	cd "$1" && patch_copies "$3" "$scratch/mutant" "$4" >/dev/null 2>&1 && patch_link "$scratch/mutant" "$2" >&2 ||
-		return
-	read -ra arguments <<<"--node $(patch_field "$3" Node) $(patch_field "$3" Run)"
-	broken=("$scratch/mutant/eddy" "${limit[@]}" "${arguments[@]}")
-	right=("$2/bin/eddy" "${arguments[@]}")
+	patch_copies "$1" "$scratch/mutant" "$2" >/dev/null 2>&1 && patch_link "$scratch/mutant" "$build" >&2 || return
+	read -ra arguments <<<"--node $(patch_field "$1" Node) $(patch_field "$1" Run)"
+	broken=("$scratch/mutant/eddy" "${arguments[@]}")
+	right=("$build/bin/eddy" "${arguments[@]}")
 	measure
-)
+}
 
-# python_bug TREE BUILD PATCH [-- ARGUMENT]: measures a bug of this tree's Python Raft with the eddy of that build.
+# python_bug PATCH [-- ARGUMENT]: measures a bug of the Raft in Python.
 python_bug() {
-	patch_copies "$3" "$scratch/python" >&2 && cp tests/search/turns.py "$scratch/python/tests/search" || return
-	broken=("$2/bin/eddy" "${limit[@]}" "${python_flags[@]}" --bin "$scratch/python/tests/search/raft.py" "${@:4}")
-	right=("$2/bin/eddy" "${python_flags[@]}" --bin tests/search/raft.py "${@:4}")
+	patch_copies "$1" "$scratch/python" >&2 && cp tests/search/turns.py "$scratch/python/tests/search" || return
+	broken=("$build/bin/eddy" "${python_flags[@]}" --bin "$scratch/python/tests/search/raft.py" "${@:2}")
+	right=("$build/bin/eddy" "${python_flags[@]}" --bin tests/search/raft.py "${@:2}")
 	measure
-}
-
-# base_cells mutant|python_bug PATCH [ARGUMENT...]: measures a bug with the earlier commit.
-base_cells() {
-	local patch=$2 limit=(--time-budget "${BASE_SECONDS:-0}") own
-
-	own=$(dirname "$2")/base/$(basename "$2")
-	[ ! -e "$own" ] || patch=$own
-	[[ " $* " != *' --claims '* ]] && "$1" "$base_tree" "$base_tree/$base_build" "$patch" "${@:3}" || echo '- | -'
-}
-
-# ---- speed --------------------------------------------------------------------------
-
-# pace EDDY SEEDS: prints the messages that a swarm of lin-kv delivers in a CPU second.
-pace() {
-	local TIMEFORMAT='%U %S'
-
-	{ time sweep 1 "$2" "$1" -w lin-kv --node lin-kv --swarm; } 2>"$scratch/times" &&
-		awk -v messages="$(summary messages)" '{ print int(messages / ($1 + $2)) }' "$scratch/times"
-}
-
-# Prints the row that compares both commits: the median of five pairs, each of about as many messages.
-speed_row() {
-	local now before ratio
-
-	for _ in 1 2 3 4 5; do
-		now=$(pace "$built/bin/eddy" 100) && before=$(pace "$base_tree/$base_build/bin/eddy" 600) &&
-			echo "$(calc %.2f "$now / $before") $now $before"
-	done | median >"$scratch/speed"
-	read -r ratio now before <"$scratch/speed"
-	row "messages in a CPU second of a swarm of lin-kv, against $base" "$ratio" "times ($now, $before)" '>=' 2
 }
 
 # ---- tables -----------------------------------------------------------------------
 
 # Prints the head of a table of bugs.
-bug_table() {
-	printf '\n| %s | runs | CPU s |%s\n' "$1" "${base_tree:+ runs of $base | CPU s |}"
-	echo "|---|---|---|${base_tree:+---|---|}"
-}
+bug_table() { printf '\n| %s | runs | CPU s |\n|---|---|---|\n' "$1"; }
 
 # bug_row GROUP mutant|python_bug PATCH [ARGUMENT...]: prints the row of a bug, if NAMES selects it. The rows that count
 # are also kept in the file of their group.
@@ -172,48 +126,30 @@ bug_row() {
 	[[ -z ${NAMES:-} || " $NAMES " == *" $name "* ]] || return 0
 	harmless=$(patch_field "$patch" Harmless)
 	if [ -n "$harmless" ]; then
-		echo "| $name (harmless: $harmless) | | |${base_tree:+ | |}"
+		echo "| $name (harmless: $harmless) | | |"
 		return
 	fi
-	cells=$("$kind" . "$built" "$patch" "$@" || echo 'NOT measured | ')
-	[ -z "$base_tree" ] || cells+=" | $(base_cells "$kind" "$patch" "$@")"
+	cells=$("$kind" "$patch" "$@" || echo 'NOT measured | ')
 	echo "| $name | $cells |" | tee -a "$scratch/group-$group"
 }
 
-# found GROUP COLUMN RUNS: prints how many bugs were found within so many runs, and of how many. A dash is not counted.
+# found GROUP RUNS: prints how many bugs were found within so many runs, and of how many.
 found() {
-	awk -F ' *[|] *' -v column="$2" -v most="$3" '
-		$column != "-" { all++; found += $column ~ /^[0-9]+$/ && $column <= most }
-		END { print found + 0, all + 0 }' "$scratch/group-$1"
+	awk -F ' *[|] *' -v most="$2" '{ found += $3 ~ /^[0-9]+$/ && $3 <= most } END { print found + 0, NR }' \
+		"$scratch/group-$1"
 }
 
 # share GROUP WHAT RUNS PERCENT: prints the row of a limit, unless NAMES has left the group empty.
 share() {
-	local count all before=''
+	local count all
 
 	[ -e "$scratch/group-$1" ] || return 0
-	if [ -n "$base_tree" ]; then
-		read -r count all < <(found "$1" 5 "$3")
-		[ "$all" -eq 0 ] || before="; $base: $count of $all"
-	fi
-	read -r count all < <(found "$1" 3 "$3")
-	row "$2 within $3 seeds" "$(calc %.1f "100 * $count / $all")" "% ($count of $all$before)" '>=' "$4"
+	read -r count all < <(found "$1" "$3")
+	row "$2 within $3 seeds" "$(calc %.1f "100 * $count / $all")" "% ($count of $all)" '>=' "$4"
 }
 
 # ---- all of it --------------------------------------------------------------------
 
-# Sets $base_tree to the built sources of BASE, if there is such a commit.
-build_base() {
-	local commit
-
-	[ -n "$base" ] && commit=$(git rev-parse -q --verify "$base^{commit}" 2>/dev/null) || return 0
-	base_tree=$built/base/$commit
-	[ ! -e "$base_tree/$base_build/bin/eddy" ] || return 0
-	mkdir -p "$base_tree" && git archive "$commit" | tar -x -C "$base_tree" &&
-		make -s -C "$base_tree" BUILD=$base_build $base_build/bin/eddy >&2
-}
-
-build_base || { row "the build of $base" '' && exit 1; }
 echo "Runs and CPU seconds until a swarm finds a bug: medians of $rounds ranges of at most $seeds seeds."
 bug_table mutant
 for folder in ${MUTANTS:-tests/search/mutants}; do
@@ -238,7 +174,6 @@ table found
 	share claims 'bugs in Python, with claims,' 100 100
 } >"$scratch/shares"
 [ -s "$scratch/shares" ] || row "no bug to count${NAMES:+ among $NAMES}" '' >"$scratch/shares"
-[ -z "$base_tree" ] || speed_row >>"$scratch/shares"
 cat "$scratch/shares"
 command_line "eddy sim --node NODE -w WORKLOAD --swarm --seeds 1..$seeds ${sweep_flags[*]} --summary FILE"
 command_line "eddy sim ${python_flags[*]} --bin raft.py ... [-- --claims]"

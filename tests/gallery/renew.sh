@@ -15,12 +15,8 @@ seeds=${SEEDS:-2000}
 
 # move PATCH: succeeds if the patch applies, if need be after it was rewritten.
 move() {
-	local earlier=tests/search/mutants/base/${1##*/}
-
 	! patch_copies "$1" "$scratch/copies" >/dev/null 2>&1 || return 0
-	cp "$1" "$scratch/before" && tests/gallery/move.py "$1" || return
-	# tests/bench/search.sh also plants a mutant in an earlier commit, which the old patch fits better.
-	[[ $1 != tests/search/mutants/* || -e $earlier ]] || cp "$scratch/before" "$earlier"
+	tests/gallery/move.py "$1" || return
 	echo "moved   $1"
 }
 
