@@ -25,7 +25,7 @@ withdraw(struct raft *r, const struct raft_call *call)
 	struct raft_request *request, *next;
 
 	for (int stage = 0; stage < REQUEST_STAGES; stage++)
-		TAILQ_FOREACH_SAFE (request, &r->requests[stage], entry, next)
+		TAILQ_FOREACH_SAFE (request, &r->clients.requests[stage], entry, next)
 			if (request->client.call == call)
 				raft_request_free(r, request);
 }

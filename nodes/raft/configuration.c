@@ -101,7 +101,7 @@ trace(struct raft *r)
 
 	if (!node_logs(r->node, LOG_LEVEL_DEBUG))
 		return;
-	encode_value(&text, r->configuration);
+	encode_value(&text, r->membership.configuration);
 	raft_trace(r, "uses %s", buffer_string(&text));
 	buffer_free(&text);
 }
@@ -109,10 +109,10 @@ trace(struct raft *r)
 void
 configuration_begin(struct raft *r)
 {
-	configuration_clear(r, &r->c_old);
-	configuration_clear(r, &r->c_new);
+	configuration_clear(r, &r->membership.c_old);
+	configuration_clear(r, &r->membership.c_new);
 	for (int i = 0; i < r->count; i++)
-		configuration_add(r, &r->c_new, i);
+		configuration_add(r, &r->membership.c_new, i);
 }
 
 /*
@@ -126,32 +126,32 @@ configuration_update(struct raft *r)
 {
 	json_t *latest = log_configuration(&r->log, log_last(&r->log));
 
-	if (latest == r->configuration)
+	if (latest == r->membership.configuration)
 		return;
-	json_decref(r->configuration);
-	r->configuration = json_incref(latest);
+	json_decref(r->membership.configuration);
+	r->membership.configuration = json_incref(latest);
 	if (latest == NULL) {
 		raft_trace(r, "uses all nodes as voters");
 		configuration_begin(r);
 		return;
 	}
 	trace(r);
-	decode_voters(r, json_object_get(latest, "old_voters"), &r->c_old);
-	decode_voters(r, json_object_get(latest, "voters"), &r->c_new);
+	decode_voters(r, json_object_get(latest, "old_voters"), &r->membership.c_old);
+	decode_voters(r, json_object_get(latest, "voters"), &r->membership.c_new);
 }
 
 void
 configuration_end(struct raft *r)
 {
-	json_decref(r->configuration);
-	free(r->c_old.has);
-	free(r->c_new.has);
+	json_decref(r->membership.configuration);
+	free(r->membership.c_old.has);
+	free(r->membership.c_new.has);
 }
 
 bool
 configuration_is_joint(const struct raft *r)
 {
-	return r->c_old.count > 0;
+	return r->membership.c_old.count > 0;
 }
 
 bool
@@ -163,5 +163,5 @@ configuration_is_committed(const struct raft *r)
 bool
 raft_is_voter(const struct raft *r, int node)
 {
-	return node >= 0 && node < r->count && (r->c_new.has[node] || r->c_old.has[node]);
+	return node >= 0 && node < r->count && (r->membership.c_new.has[node] || r->membership.c_old.has[node]);
 }

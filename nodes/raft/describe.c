@@ -15,7 +15,7 @@ raft_describe(const struct raft *r)
 	return memory_made(json_pack("{s:s, s:I, s:s?, s:s?, s:I, s:I, s:O*, s:o}", "role", roles[r->role], "term",
 	    (json_int_t)r->term, "leader", r->leader != -1 ? node_peer(r->node, r->leader) : NULL, "vote",
 	    r->voted_for != -1 ? node_peer(r->node, r->voted_for) : NULL, "log", (json_int_t)log_last(&r->log),
-	    "committed", (json_int_t)r->commit_index, "configuration", r->configuration, "state",
+	    "committed", (json_int_t)r->commit_index, "configuration", r->membership.configuration, "state",
 	    r->machine->snapshot(r->state)));
 }
 

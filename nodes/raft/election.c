@@ -31,7 +31,7 @@ has_won(const struct raft *r)
 void
 election_forget(struct raft *r)
 {
-	r->gave_way = r->is_needed = false;
+	r->election.gave_way = r->election.is_needed = false;
 	for (int i = 0; i < r->count; i++)
 		r->peers[i].vote_granted = r->peers[i].prevote_granted = r->peers[i].prevote_waits = false;
 }
@@ -46,7 +46,7 @@ election_ask(struct raft *r, bool prevote)
 	    .last_index = log_last(&r->log),
 	    .last_term = log_term(&r->log, log_last(&r->log)),
 	    .at = raft_now(r),
-	    .transfer = r->transferred,
+	    .transfer = r->handover.is_asked,
 	};
 
 	for (int i = 0; i < r->count; i++)
@@ -85,12 +85,12 @@ election_start(struct raft *r)
 	assert(r->role != ROLE_LEADER);
 	r->term++;
 	r->voted_for = r->self;
-	r->match_index = 0;
+	r->follower.match_index = 0;
 	r->role = ROLE_CANDIDATE;
-	raft_trace(r, "stands for election in term %" PRId64 "%s", r->term, r->transferred ? ", as asked" : "");
+	raft_trace(r, "stands for election in term %" PRId64 "%s", r->term, r->handover.is_asked ? ", as asked" : "");
 	election_forget(r);
 	election_timer_reset(r);
-	r->prevote_due = r->election_due;
+	r->election.prevote_due = r->election.due;
 	if (has_won(r))
 		become_leader(r);
 	else
@@ -208,7 +208,7 @@ election_vote(struct raft *r, const struct raft_message *m)
 	    m->term, granted || up_to_date ? "" : ": its log is behind");
 	election_answer(r, m->peer, false, granted ? m->term : r->term, granted, m->at);
 	if (stands_again(r, m->peer, m->term, m->last_index, m->last_term)) {
-		r->transferred = false; /* the leader had asked for an election in the other term */
+		r->handover.is_asked = false; /* the leader had asked for an election in the other term */
 		election_start(r);
 	}
 }

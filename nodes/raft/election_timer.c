@@ -11,8 +11,8 @@
 static void
 respect_promise(struct raft *r)
 {
-	if (r->election_due < r->promise_until)
-		r->election_due = r->promise_until;
+	if (r->election.due < r->election.promise_until)
+		r->election.due = r->election.promise_until;
 }
 
 /*
@@ -26,9 +26,9 @@ election_timer_reset(struct raft *r)
 {
 	int64_t base = raft_timeout_ms(r);
 
-	r->election_due = raft_now(r) + base + (int64_t)node_random(r->node, (uint64_t)base / 4);
+	r->election.due = raft_now(r) + base + (int64_t)node_random(r->node, (uint64_t)base / 4);
 	respect_promise(r);
-	r->prevote_due = r->election_due - base / 4;
+	r->election.prevote_due = r->election.due - base / 4;
 }
 
 /*
@@ -41,25 +41,25 @@ election_timer_begin(struct raft *r)
 {
 	int64_t step = RAFT_TIMEOUT_MIN_MS / 2;
 
-	r->election_due = raft_now(r);
+	r->election.due = raft_now(r);
 	if (r->count > 1)
-		r->election_due += NODE_STARTUP_MS + r->self * step + (int64_t)node_random(r->node, (uint64_t)step);
+		r->election.due += NODE_STARTUP_MS + r->self * step + (int64_t)node_random(r->node, (uint64_t)step);
 	respect_promise(r);
-	r->prevote_due = r->election_due;
+	r->election.prevote_due = r->election.due;
 }
 
 /* A client is waiting and there was no leader yet, so there is none to be missed first: the wait is short. */
 static void
 wake(struct raft *r, bool by_client)
 {
-	r->awake = true;
+	r->election.awake = true;
 	if (r->count > 1)
 		election_timer_reset(r);
 	if (by_client && r->count > 1)
-		r->election_due = raft_now(r) + (int64_t)node_random(r->node, RAFT_TIMEOUT_MIN_MS / 2);
+		r->election.due = raft_now(r) + (int64_t)node_random(r->node, RAFT_TIMEOUT_MIN_MS / 2);
 	respect_promise(r);
-	if (by_client || r->election_due == r->promise_until)
-		r->prevote_due = r->election_due;
+	if (by_client || r->election.due == r->election.promise_until)
+		r->election.prevote_due = r->election.due;
 }
 
 /* A sign of life counts for all groups of the node, also for those that no client asks. */
@@ -69,11 +69,11 @@ election_timer_wake(struct raft *r, bool by_client)
 	struct raft *other;
 
 	incarnations_revive(&r->groups->incarnations);
-	if (r->awake)
+	if (r->election.awake)
 		return;
 	wake(r, by_client);
 	RB_FOREACH (other, raft_tree, &r->groups->tree)
-		if (!other->awake) {
+		if (!other->election.awake) {
 			wake(other, false);
 			raft_arm(other, election_timer_next(other));
 		}
@@ -108,7 +108,7 @@ election_timer_has_promised(const struct raft *r)
 
 	if (r->role == ROLE_LEADER)
 		return now < raft_quorum_value(r, now, heard_ms) + raft_timeout_ms(r) || read_has_lease(r);
-	return now < r->promise_until;
+	return now < r->election.promise_until;
 }
 
 /*
@@ -132,17 +132,17 @@ leader_tick(struct raft *r)
 int64_t
 election_timer_next(const struct raft *r)
 {
-	int64_t next = r->prevote_due;
+	int64_t next = r->election.prevote_due;
 
 	if (r->groups->incarnations.over)
 		return INT64_MAX;
 	if (r->role == ROLE_LEADER)
 		return quorum_end(r);
 	if (r->role == ROLE_PRE_CANDIDATE && prevote_is_won(r))
-		next = r->election_due;
+		next = r->election.due;
 	if (r->limits.patient)
 		next = INT64_MAX;
-	return prevote_is_awaited(r) && r->promise_until < next ? r->promise_until : next;
+	return prevote_is_awaited(r) && r->election.promise_until < next ? r->election.promise_until : next;
 }
 
 /*
@@ -160,11 +160,11 @@ election_timer_tick(struct raft *r)
 	}
 	if (r->groups->incarnations.over)
 		return;
-	if (raft_now(r) >= r->promise_until)
+	if (raft_now(r) >= r->election.promise_until)
 		prevote_answer_late(r);
 	if (r->limits.patient)
 		return;
 	prevote_stand_if_due(r);
-	if (r->role != ROLE_LEADER && raft_now(r) >= r->prevote_due)
+	if (r->role != ROLE_LEADER && raft_now(r) >= r->election.prevote_due)
 		election_campaign(r, false);
 }

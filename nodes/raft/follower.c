@@ -70,8 +70,8 @@ follower_accepts(struct raft *r, const struct raft_message *m)
 	r->latency.known = false;
 	r->latency.mean16 = r->latency.deviation8 = 0;
 	r->leader_timeout_ms = m->timeout > 0 && m->timeout < RAFT_TIMEOUT_MAX_MS ? m->timeout : RAFT_TIMEOUT_MAX_MS;
-	if (raft_now(r) + promise > r->promise_until)
-		r->promise_until = raft_now(r) + promise;
+	if (raft_now(r) + promise > r->election.promise_until)
+		r->election.promise_until = raft_now(r) + promise;
 	election_timer_reset(r);
 	return true;
 }
@@ -83,7 +83,7 @@ follower_acknowledge(struct raft *r, const struct raft_message *m)
 {
 	struct raft_message answer = follower_echo(r, m);
 
-	answer.match = r->match_index;
+	answer.match = r->follower.match_index;
 	raft_send(r, m->peer, RAFT_APPEND_OK, &answer);
 }
 
@@ -170,13 +170,13 @@ take_entries(struct raft *r, int64_t prev, json_t *entries, int64_t leader_commi
 			return;
 		}
 	}
-	if (prev + (int64_t)i > r->match_index) {
-		r->match_index = prev + (int64_t)i;
-		r->gap_since = 0;
+	if (prev + (int64_t)i > r->follower.match_index) {
+		r->follower.match_index = prev + (int64_t)i;
+		r->follower.gap_since = 0;
 	}
-	if (thrifty_is_pair_with(r, r->leader) && log_term(&r->log, r->match_index) == r->term)
-		leader_commit = r->match_index;
-	commit_up_to(r, leader_commit < r->match_index ? leader_commit : r->match_index);
+	if (thrifty_is_pair_with(r, r->leader) && log_term(&r->log, r->follower.match_index) == r->term)
+		leader_commit = r->follower.match_index;
+	commit_up_to(r, leader_commit < r->follower.match_index ? leader_commit : r->follower.match_index);
 }
 
 /* ---- messages that come too early ---------------------------------------- */
@@ -184,8 +184,8 @@ take_entries(struct raft *r, int64_t prev, json_t *entries, int64_t leader_commi
 void
 follower_forget(struct raft *r)
 {
-	reorder_clear(&r->stash);
-	r->gap_since = 0;
+	reorder_clear(&r->follower.stash);
+	r->follower.gap_since = 0;
 }
 
 /*
@@ -200,7 +200,7 @@ unstash(struct raft *r)
 	bool asked = false;
 	json_t *body;
 
-	while ((body = reorder_take(&r->stash, r->match_index)) != NULL) {
+	while ((body = reorder_take(&r->follower.stash, r->follower.match_index)) != NULL) {
 		struct raft_message m = {0};
 
 		if (wire_decode(r->node, raft_append_members, body, &m))
@@ -226,16 +226,17 @@ stash(struct raft *r, const struct raft_message *m)
 {
 	const int64_t count = (int64_t)json_array_size(m->entries);
 
-	if (m->prev <= r->match_index || r->match_index == 0 || log_term(&r->log, m->prev) == m->prev_term || m->probe)
+	if (m->prev <= r->follower.match_index || r->follower.match_index == 0 ||
+	    log_term(&r->log, m->prev) == m->prev_term || m->probe)
 		return false;
-	if (r->gap_since == 0)
-		r->gap_since = raft_now(r);
-	if (raft_now(r) - r->gap_since >= raft_timeout_ms(r) / 2) {
-		r->gap_since = 0;
+	if (r->follower.gap_since == 0)
+		r->follower.gap_since = raft_now(r);
+	if (raft_now(r) - r->follower.gap_since >= raft_timeout_ms(r) / 2) {
+		r->follower.gap_since = 0;
 		return false;
 	}
 	if (count > 0)
-		reorder_keep(&r->stash, r->limits.stash, m->prev, m->prev + count, m->json);
+		reorder_keep(&r->follower.stash, r->limits.stash, m->prev, m->prev + count, m->json);
 	return true;
 }
 

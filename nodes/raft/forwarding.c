@@ -19,7 +19,7 @@
 bool
 forwarding_is_leader(const struct raft *r)
 {
-	return r->role == ROLE_LEADER && r->transfer_to == -1;
+	return r->role == ROLE_LEADER && r->handover.to == -1;
 }
 
 /* ---- at the node that has the client ------------------------------------- */
@@ -29,18 +29,18 @@ void
 forwarding_send(struct raft *r, struct raft_request *request)
 {
 	assert(r->leader != -1 && r->leader != r->self && request->command != NULL);
-	request->id = ++r->next_forward;
+	request->id = ++r->clients.next_forward;
 	request->leader = r->leader;
 	request->term = r->term;
 	request->forwards++;
 	raft_request_move(r, request, REQUEST_FORWARDED);
 	raft_send(r, r->leader, RAFT_FORWARD,
 	    &(struct raft_message){.id = request->id,
-		.incarnation = r->incarnation,
+		.incarnation = r->clients.incarnation,
 		.is_query = request->is_query,
 		.command = request->command,
 		.term = r->term,
-		.match = r->match_index});
+		.match = r->follower.match_index});
 }
 
 struct raft_request *
@@ -48,7 +48,7 @@ forwarding_find(struct raft *r, int64_t id)
 {
 	struct raft_request *request;
 
-	TAILQ_FOREACH (request, &r->requests[REQUEST_FORWARDED], entry)
+	TAILQ_FOREACH (request, &r->clients.requests[REQUEST_FORWARDED], entry)
 		if (request->id == id)
 			return request;
 	return NULL;
@@ -87,7 +87,7 @@ forwarding_applied(struct raft *r, const json_t *command, json_t *body)
 
 	if (body == NULL || json_array_size(command) != 4 ||
 	    json_integer_value(json_array_get(command, 1)) != r->self ||
-	    json_integer_value(json_array_get(command, 2)) != r->incarnation)
+	    json_integer_value(json_array_get(command, 2)) != r->clients.incarnation)
 		return;
 	request = forwarding_find(r, json_integer_value(json_array_get(command, 3)));
 	if (request != NULL && !request->is_query)
@@ -132,7 +132,7 @@ forwarding_receive(struct raft *r, const struct raft_message *m)
 		return;
 	if (m->term == r->term)
 		progress_overheard(r, m->peer, m->match);
-	if (!forwarding_is_leader(r) || r->request_count >= r->limits.requests) {
+	if (!forwarding_is_leader(r) || r->clients.count >= r->limits.requests) {
 		forwarding_answer(r, m->peer, m->id, NULL);
 		return;
 	}

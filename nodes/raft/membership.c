@@ -35,7 +35,7 @@ append(struct raft *r, json_t *configuration)
 static void
 enter_joint(struct raft *r)
 {
-	append(r, configuration_entry(r, &r->c_new, &r->change.voters));
+	append(r, configuration_entry(r, &r->membership.c_new, &r->membership.change.voters));
 	membership_forget(r);
 }
 
@@ -46,7 +46,7 @@ enter_joint(struct raft *r)
 static void
 leave_joint(struct raft *r)
 {
-	append(r, configuration_entry(r, NULL, &r->c_new));
+	append(r, configuration_entry(r, NULL, &r->membership.c_new));
 }
 
 /* ---- catching up --------------------------------------------------------- */
@@ -54,9 +54,9 @@ leave_joint(struct raft *r)
 static void
 begin_round(struct raft *r)
 {
-	r->change.round++;
-	r->change.round_ms = raft_now(r);
-	r->change.round_index = log_last(&r->log);
+	r->membership.change.round++;
+	r->membership.change.round_ms = raft_now(r);
+	r->membership.change.round_index = log_last(&r->log);
 }
 
 /*
@@ -71,14 +71,14 @@ have_reached(const struct raft *r, int64_t index)
 	for (int i = 0; i < r->count; i++) {
 		const struct raft_peer *p = &r->peers[i];
 
-		if (!r->change.voters.has[i])
+		if (!r->membership.change.voters.has[i])
 			continue;
-		if (i == r->self || (p->heard_ms >= r->change.round_ms && p->match_index >= index))
+		if (i == r->self || (p->heard_ms >= r->membership.change.round_ms && p->match_index >= index))
 			reached++;
 		else if (!raft_is_voter(r, i))
 			return false;
 	}
-	return reached >= raft_quorum(&r->change.voters);
+	return reached >= raft_quorum(&r->membership.change.voters);
 }
 
 /*
@@ -92,13 +92,13 @@ have_reached(const struct raft *r, int64_t index)
 static void
 catch_up(struct raft *r)
 {
-	if (raft_now(r) < r->change.round_ms + raft_timeout_ms(r)) {
-		if (have_reached(r, r->change.round_index))
+	if (raft_now(r) < r->membership.change.round_ms + raft_timeout_ms(r)) {
+		if (have_reached(r, r->membership.change.round_index))
 			enter_joint(r);
-	} else if (r->change.round < RAFT_CATCH_UP_ROUNDS && have_reached(r, 0)) {
+	} else if (r->membership.change.round < RAFT_CATCH_UP_ROUNDS && have_reached(r, 0)) {
 		begin_round(r);
 	} else {
-		raft_trace(r, "gives up the change of voters in round %d", r->change.round);
+		raft_trace(r, "gives up the change of voters in round %d", r->membership.change.round);
 		membership_forget(r);
 	}
 }
@@ -138,7 +138,7 @@ hand_over(struct raft *r)
 void
 membership_advance(struct raft *r)
 {
-	if (r->role != ROLE_LEADER || r->transfer_to != -1)
+	if (r->role != ROLE_LEADER || r->handover.to != -1)
 		return;
 	if (!configuration_is_committed(r) || log_term(&r->log, r->commit_index) != r->term)
 		return;
@@ -146,21 +146,21 @@ membership_advance(struct raft *r)
 		leave_joint(r);
 	else if (membership_must_step_down(r))
 		hand_over(r);
-	else if (r->change.round > 0)
+	else if (r->membership.change.round > 0)
 		catch_up(r);
 }
 
 void
 membership_forget(struct raft *r)
 {
-	free(r->change.voters.has);
-	r->change = (struct raft_change){0};
+	free(r->membership.change.voters.has);
+	r->membership.change = (struct raft_change){0};
 }
 
 bool
 raft_is_reconfiguring(const struct raft *r)
 {
-	return r->change.round > 0 || configuration_is_joint(r) || !configuration_is_committed(r);
+	return r->membership.change.round > 0 || configuration_is_joint(r) || !configuration_is_committed(r);
 }
 
 /*
@@ -174,10 +174,11 @@ raft_reconfigure(struct raft *r, const int *voters, int count)
 
 	if (!forwarding_is_leader(r) || raft_is_reconfiguring(r) || !raft_is_voter(r, r->self))
 		return false;
-	configuration_clear(r, &r->change.voters);
+	configuration_clear(r, &r->membership.change.voters);
 	for (int i = 0; valid && i < count; i++)
-		valid = configuration_add(r, &r->change.voters, voters[i]);
-	if (!valid || memcmp(r->change.voters.has, r->c_new.has, (size_t)r->count * sizeof(*r->c_new.has)) == 0) {
+		valid = configuration_add(r, &r->membership.change.voters, voters[i]);
+	if (!valid || memcmp(r->membership.change.voters.has, r->membership.c_new.has,
+			  (size_t)r->count * sizeof(*r->membership.c_new.has)) == 0) {
 		membership_forget(r);
 		return valid;
 	}

@@ -37,7 +37,7 @@ prevote_is_won(const struct raft *r)
 void
 prevote_stand_if_due(struct raft *r)
 {
-	if (r->role == ROLE_PRE_CANDIDATE && prevote_is_won(r) && (raft_now(r) >= r->election_due || r->limits.patient))
+	if (r->role == ROLE_PRE_CANDIDATE && prevote_is_won(r) && (raft_now(r) >= r->election.due || r->limits.patient))
 		election_start(r);
 }
 
@@ -51,7 +51,7 @@ prevote_stand_if_due(struct raft *r)
 static bool
 may_stand(const struct raft *r)
 {
-	return raft_is_voter(r, r->self) || r->is_needed;
+	return raft_is_voter(r, r->self) || r->election.is_needed;
 }
 
 /* Prevotes that came since the leader fell silent still count. The node asks again after about half a time-out. */
@@ -61,7 +61,7 @@ election_campaign(struct raft *r, bool transferred)
 	int64_t base = raft_timeout_ms(r);
 
 	assert(r->role != ROLE_LEADER);
-	r->transferred = transferred;
+	r->handover.is_asked = transferred;
 	r->leader = -1;
 	raft_requests_reroute(r);
 	if (!may_stand(r)) {
@@ -75,7 +75,7 @@ election_campaign(struct raft *r, bool transferred)
 	}
 	if (r->role == ROLE_CANDIDATE)
 		election_timer_reset(r);
-	r->prevote_due = raft_now(r) + base / 2 + (int64_t)node_random(r->node, (uint64_t)base / 4);
+	r->election.prevote_due = raft_now(r) + base / 2 + (int64_t)node_random(r->node, (uint64_t)base / 4);
 	r->role = ROLE_PRE_CANDIDATE;
 	raft_trace(r, "asks whether to stand in term %" PRId64, r->term + 1);
 	election_ask(r, true);
@@ -89,7 +89,7 @@ gives_way(const struct raft *r, int peer, int64_t last_index, int64_t last_term)
 {
 	bool equal = last_index == log_last(&r->log) && last_term == log_term(&r->log, last_index);
 
-	if (r->gave_way || !election_is_up_to_date(r, last_index, last_term) || r->limits.patient)
+	if (r->election.gave_way || !election_is_up_to_date(r, last_index, last_term) || r->limits.patient)
 		return false;
 	return r->role == ROLE_FOLLOWER || (r->role == ROLE_PRE_CANDIDATE && (!equal || peer < r->self));
 }
@@ -101,11 +101,11 @@ give_way(struct raft *r, int peer)
 	int64_t until = raft_now(r) + raft_timeout_ms(r) / 2;
 
 	raft_trace(r, "gives way to %s", node_peer(r->node, peer));
-	r->gave_way = true;
-	if (r->election_due < until)
-		r->election_due = until;
-	if (r->role == ROLE_FOLLOWER && r->prevote_due < until)
-		r->prevote_due = until;
+	r->election.gave_way = true;
+	if (r->election.due < until)
+		r->election.due = until;
+	if (r->role == ROLE_FOLLOWER && r->election.prevote_due < until)
+		r->election.prevote_due = until;
 }
 
 /*
@@ -125,7 +125,7 @@ count_asker(struct raft *r, int peer, int64_t last_index, int64_t last_term)
 	if (!election_timer_has_promised(r) && r->role == ROLE_FOLLOWER &&
 	    !election_is_up_to_date(r, last_index, last_term) && !r->limits.patient) {
 		election_campaign(r, false);
-		r->election_due = raft_now(r);
+		r->election.due = raft_now(r);
 	}
 	r->peers[peer].prevote_granted |= r->role == ROLE_PRE_CANDIDATE;
 	prevote_stand_if_due(r);
@@ -144,7 +144,7 @@ prevote_asked(struct raft *r, int peer, int64_t term, int64_t last_index, int64_
 	bool up_to_date = election_is_up_to_date(r, last_index, last_term);
 	bool eligible = up_to_date && term > r->term;
 
-	r->is_needed |= !up_to_date && !election_timer_has_promised(r);
+	r->election.is_needed |= !up_to_date && !election_timer_has_promised(r);
 	r->peers[peer].prevote_waits = eligible && r->role != ROLE_LEADER && election_timer_has_promised(r);
 	if (!r->peers[peer].prevote_waits) {
 		bool granted = eligible && !election_timer_has_promised(r);

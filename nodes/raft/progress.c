@@ -10,7 +10,6 @@
  */
 #include <assert.h>
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "raft_internal.h"
 
@@ -58,7 +57,7 @@ succeeded(struct raft *r, int peer, int64_t match_index)
 		p->inflights.count = 0;
 		p->moved_ms = raft_now(r);
 		snapshot_drop(r);
-	} else if (p->progress == PROGRESS_SNAPSHOT && p->match_index >= r->snapshot_index) {
+	} else if (p->progress == PROGRESS_SNAPSHOT && p->match_index >= r->outgoing.index) {
 		probe(r, peer, p->match_index + 1);
 	}
 	transfer_continue(r, peer);
@@ -112,7 +111,7 @@ progress_heard(struct raft *r, const struct raft_message *m)
 	p->pins_log |= p->progress == PROGRESS_SNAPSHOT;
 	if (m->at >= p->unanswered_ms)
 		p->unanswered_ms = INT64_MAX;
-	if (m->round > p->round_acked && m->round <= r->round)
+	if (m->round > p->round_acked && m->round <= r->rounds.last)
 		p->round_acked = m->round;
 	if (m->promise > 0 && m->at + m->promise - m->promise / RAFT_CLOCK_DRIFT > p->lease_until)
 		p->lease_until = m->at + m->promise - m->promise / RAFT_CLOCK_DRIFT;
@@ -185,8 +184,8 @@ progress_begin(struct raft *r)
 	}
 	if (r->latency.known)
 		r->leader_timeout_ms = 0;
-	r->round = 0;
-	r->round_open = r->has_transferred = false;
+	r->rounds.last = 0;
+	r->rounds.is_open = r->handover.was_tried = false;
 	follower_forget(r);
 	(void)replication_propose(r, NULL);
 	r->urgent_index = log_last(&r->log);
@@ -195,9 +194,8 @@ progress_begin(struct raft *r)
 void
 progress_end(struct raft *r)
 {
-	r->transfer_to = -1;
+	r->handover.to = -1;
 	membership_forget(r);
 	read_forget(r);
-	free(r->snapshot);
-	r->snapshot = NULL;
+	buffer_free(&r->outgoing.text);
 }

@@ -62,8 +62,8 @@ majority_value(
 int64_t
 raft_quorum_value(const struct raft *r, int64_t own, int64_t (*of)(const struct raft_peer *))
 {
-	int64_t in_new = majority_value(r, &r->c_new, own, of);
-	int64_t in_old = configuration_is_joint(r) ? majority_value(r, &r->c_old, own, of) : in_new;
+	int64_t in_new = majority_value(r, &r->membership.c_new, own, of);
+	int64_t in_old = configuration_is_joint(r) ? majority_value(r, &r->membership.c_old, own, of) : in_new;
 
 	return in_old < in_new ? in_old : in_new;
 }
@@ -98,7 +98,7 @@ set_term(struct raft *r, int64_t term)
 		return;
 	r->term = term;
 	r->voted_for = -1;
-	r->match_index = 0;
+	r->follower.match_index = 0;
 	election_forget(r);
 }
 
@@ -134,11 +134,11 @@ static void tick(struct node *, void *arg);
 void
 raft_arm(struct raft *r, int64_t due)
 {
-	if (due >= r->timer_due || due == INT64_MAX)
+	if (due >= r->turn.timer_due || due == INT64_MAX)
 		return;
-	node_cancel(r->node, r->timer);
-	r->timer = node_after(r->node, due - raft_now(r), tick, r, NULL);
-	r->timer_due = due;
+	node_cancel(r->node, r->turn.timer);
+	r->turn.timer = node_after(r->node, due - raft_now(r), tick, r, NULL);
+	r->turn.timer_due = due;
 }
 
 /* The timer is only ever moved forward in time: one that runs too early does no harm, and saves resetting it often. */
@@ -159,7 +159,7 @@ tick(struct node *node, void *arg)
 	struct raft *r = arg;
 
 	(void)node;
-	r->timer_due = INT64_MAX;
+	r->turn.timer_due = INT64_MAX;
 	election_timer_tick(r);
 	raft_requests_tick(r);
 	if (r->role == ROLE_LEADER)
@@ -173,7 +173,7 @@ flush(struct node *node, void *arg)
 	struct raft *r = arg;
 
 	(void)node;
-	r->flushing = false;
+	r->turn.flushing = false;
 	if (r->role == ROLE_LEADER)
 		replication_flush(r);
 	raft_finish(r);
@@ -182,9 +182,9 @@ flush(struct node *node, void *arg)
 void
 raft_wake(struct raft *r)
 {
-	if (r->flushing)
+	if (r->turn.flushing)
 		return;
-	r->flushing = true;
+	r->turn.flushing = true;
 	node_after(r->node, 0, flush, r, NULL);
 }
 
@@ -234,10 +234,10 @@ raft_create(struct node *node, const struct raft_options *options)
 	r->self = node_index(node);
 	r->peers = memory_zero((size_t)r->count * sizeof(*r->peers));
 	configuration_begin(r);
-	r->voted_for = r->leader = r->transfer_to = -1;
-	r->timer_due = INT64_MAX;
+	r->voted_for = r->leader = r->handover.to = -1;
+	r->turn.timer_due = INT64_MAX;
 	for (int i = 0; i < REQUEST_STAGES; i++)
-		TAILQ_INIT(&r->requests[i]);
+		TAILQ_INIT(&r->clients.requests[i]);
 	if (r->options.patience_ms <= 0 || r->options.patience_ms > NODE_DEADLINE_MS)
 		r->options.patience_ms = NODE_DEADLINE_MS;
 	return r;
@@ -257,13 +257,13 @@ raft_begin(struct raft *r)
 void
 raft_end(struct raft *r)
 {
-	node_cancel(r->node, r->timer);
+	node_cancel(r->node, r->turn.timer);
 	progress_end(r);
 	raft_requests_free(r);
 	follower_forget(r);
 	log_reset(&r->log, 0, 0, NULL);
 	configuration_end(r);
-	buffer_free(&r->incoming);
+	buffer_free(&r->incoming.text);
 	free(r->peers);
 	free(r->name);
 	free(r);

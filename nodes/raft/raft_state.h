@@ -7,7 +7,7 @@
  *	commitIndex, lastApplied	commit_index, last_applied	on all servers
  *	nextIndex[], matchIndex[]	peers[i].next_index, peers[i].match_index	on leaders
  *
- * Everything else serves timing, fewer messages, clients and disks. Each field stands under the module that changes it.
+ * Everything else serves timing, fewer messages, clients and disks. It is grouped by the modules that change it.
  * All times are in milliseconds of node_now_ms(); a field that ends in `_due` or `_until` is a point in time.
  * raft_internal.h declares what the modules offer each other.
  */
@@ -183,7 +183,67 @@ struct raft_storage {
 
 enum role { ROLE_FOLLOWER, ROLE_PRE_CANDIDATE, ROLE_CANDIDATE, ROLE_LEADER };
 
+/* raft.c: the timer, and the end of a turn. */
+struct raft_turn {
+	uint64_t timer;
+	int64_t timer_due;
+	bool flushing; /* replication_flush() will run at the end of this turn */
+};
+
+/* election_timer.c, prevote.c: when this node stands for election, and when it may vote. */
+struct raft_election {
+	bool awake;            /* a request or message has come since the start */
+	int64_t due;           /* when this node may become a candidate */
+	int64_t prevote_due;   /* when it asks for prevotes, or asks again */
+	int64_t promise_until; /* before this it votes for nobody else than its leader */
+	bool gave_way;         /* to another node that asked for prevotes, since a leader was heard or the term began */
+	bool is_needed; /* since then, a node that counts on our vote has asked for it with a log that is behind */
+};
+
+/* transfer.c: handing over leadership. */
+struct raft_handover {
+	int to;         /* leader: hands over to this peer; -1: none */
+	int64_t end;    /* ... and gives up then */
+	bool was_tried; /* leader: it tried to in this term, so its lease no longer counts */
+	bool is_asked;  /* candidate: the leader has asked for this election */
+};
+
+/* configuration.c, membership.c: which nodes vote. */
+struct raft_membership {
+	json_t *configuration;           /* the latest one in the log; owned. NULL: there is none, and all nodes vote */
+	struct raft_voters c_old, c_new; /* the same, decoded; c_old is empty unless the configuration is joint */
+	struct raft_change change;       /* leader */
+};
+
+/* follower.c: how far this node's log is its leader's. */
+struct raft_follower {
+	int64_t match_index;  /* our log is that of this term's leader up to here; 0: not known yet */
+	struct reorder stash; /* messages that came before those they continue */
+	int64_t gap_since;    /* since when entries before those are missing; 0: none are */
+};
+
+/* snapshot.c: a snapshot on its way, as text. */
+struct raft_snapshot {
+	struct buffer text;
+	int64_t index, term; /* of the last entry that it stands for */
+};
+
+/* read.c: a leader's rounds of heartbeats. */
+struct raft_rounds {
+	int64_t last;
+	bool is_open; /* nothing of the last one was sent yet, so further queries can join it */
+};
+
+/* requests.c, forwarding.c: the requests that wait at this node. */
+struct raft_clients {
+	struct raft_requests requests[REQUEST_STAGES];
+	size_t count;
+	int64_t incarnation;  /* tells the requests of this process from those of an earlier one */
+	int64_t next_forward; /* the number of the last forwarded request */
+};
+
 struct raft {
+	/* These do not change once groups.c has set them. */
 	struct node *node;
 	struct raft_groups *groups; /* which own it */
 	RB_ENTRY(raft) entry;
@@ -194,79 +254,33 @@ struct raft {
 	const struct raft_machine *only_machine; /* raft_new(): what `machine` calls */
 	struct raft_options options;
 	struct raft_limits limits;
-	int count, self;         /* nodes are named by their place in the list of init */
-	struct raft_peer *peers; /* by place; this node's own is not used */
+	int count, self; /* nodes are named by their place in the list of init */
 
-	/* raft.c */
+	/* Figure 2. */
 	enum role role;
 	int64_t term;
 	int voted_for; /* in this term; -1: nobody */
 	int leader;    /* of this term; -1: not known */
-	uint64_t timer;
-	int64_t timer_due;
-	bool flushing; /* replication_flush() will run at the end of this turn */
-
-	/* election_timer.c */
-	bool awake;            /* a request or message has come since the start */
-	int64_t election_due;  /* when this node may become a candidate */
-	int64_t prevote_due;   /* when it asks for prevotes, or asks again */
-	int64_t promise_until; /* before this it votes for nobody else than its leader */
-
-	/* prevote.c */
-	bool gave_way;  /* to another node that asked for prevotes, since a leader was heard or the term began */
-	bool is_needed; /* since then, a node that counts on our vote has asked for it with a log that is behind */
-
-	/* transfer.c */
-	int transfer_to;      /* leader: hands over to this peer; -1: none */
-	int64_t transfer_end; /* ... and gives up then */
-	bool has_transferred; /* leader: it tried to in this term, so its lease no longer counts */
-	bool transferred;     /* candidate: the leader has asked for this election */
-
-	/* latency.c */
-	struct rtt latency;
-	int64_t leader_timeout_ms; /* the election time-out that the leader has announced; 0: none */
-
 	struct raft_log log;
-
-	/* configuration.c */
-	json_t *configuration;           /* the latest one in the log; owned. NULL: there is none, and all nodes vote */
-	struct raft_voters c_old, c_new; /* the same, decoded; c_old is empty unless the configuration is joint */
-
-	/* membership.c */
-	struct raft_change change; /* leader */
-
-	/* commit.c */
 	int64_t commit_index, last_applied;
+	struct raft_peer *peers; /* by place; this node's own is not used */
 
-	/* safety.c */
-	int64_t checked_index; /* committed entries were compared with the other nodes' up to here */
-
-	/* replication.c */
-	int64_t urgent_index; /* leader: clients wait for entries up to here to be committed */
-
-	/* follower.c */
-	int64_t match_index;  /* our log is that of this term's leader up to here; 0: not known yet */
-	struct reorder stash; /* messages that came before those they continue */
-	int64_t gap_since;    /* since when entries before those are missing; 0: none are */
-
-	/* snapshot.c */
-	char *snapshot; /* leader: the snapshot that is being sent, as text; NULL: none */
-	size_t snapshot_length;
-	int64_t snapshot_index, snapshot_term;
-	struct buffer incoming; /* follower: the chunks that have come so far */
-	int64_t incoming_index, incoming_term;
-
-	/* read.c */
-	int64_t round;   /* leader: the last round of heartbeats */
-	bool round_open; /* nothing of it was sent yet, so further queries can join it */
-
-	/* requests.c, forwarding.c */
-	struct raft_requests requests[REQUEST_STAGES];
-	size_t request_count;
-	int64_t incarnation;  /* tells the requests of this process from those of an earlier one */
-	int64_t next_forward; /* the number of the last forwarded request */
-
+	/* Each of these belongs to the modules that its struct names. */
+	struct raft_turn turn;
+	struct raft_election election;
+	struct raft_handover handover;
+	struct raft_membership membership;
+	struct raft_follower follower;
+	struct raft_snapshot outgoing; /* leader: without a text there is none */
+	struct raft_snapshot incoming; /* follower: the chunks that have come so far */
+	struct raft_rounds rounds;
+	struct raft_clients clients;
 	struct raft_storage storage;
+
+	struct rtt latency;        /* latency.c */
+	int64_t leader_timeout_ms; /* latency.c: the election time-out that the leader has announced; 0: none */
+	int64_t urgent_index;      /* replication.c, leader: clients wait for entries up to here to be committed */
+	int64_t checked_index;     /* safety.c: committed entries were compared with the other nodes' up to here */
 };
 
 /* ---- the groups of a node (groups.c) ------------------------------------- */

@@ -44,7 +44,7 @@ lease_until(const struct raft_peer *peer)
 bool
 read_has_lease(const struct raft *r)
 {
-	return r->options.lease && !r->has_transferred && raft_quorum_value(r, INT64_MAX, lease_until) > raft_now(r);
+	return r->options.lease && !r->handover.was_tried && raft_quorum_value(r, INT64_MAX, lease_until) > raft_now(r);
 }
 
 /* At a follower, requests are only in this stage if its leader has allowed it to answer them: read_allowed(). */
@@ -57,8 +57,8 @@ read_confirm(struct raft *r)
 
 	if (leads && log_term(&r->log, r->commit_index) != r->term)
 		return;
-	round = raft_quorum_value(r, r->round, round_acked);
-	TAILQ_FOREACH_SAFE (request, &r->requests[REQUEST_READING], entry, next) {
+	round = raft_quorum_value(r, r->rounds.last, round_acked);
+	TAILQ_FOREACH_SAFE (request, &r->clients.requests[REQUEST_READING], entry, next) {
 		if (leads && !lease && request->round > round)
 			break;
 		if (request->index <= r->last_applied)
@@ -89,16 +89,16 @@ void
 read_begin(struct raft *r, struct raft_request *request)
 {
 	assert(r->role == ROLE_LEADER);
-	request->round = r->round_open ? r->round : r->round + 1;
+	request->round = r->rounds.is_open ? r->rounds.last : r->rounds.last + 1;
 	request->index = read_index(r);
 	raft_request_move(r, request, REQUEST_READING);
 	if (read_has_lease(r))
 		read_confirm(r);
-	if (TAILQ_LAST(&r->requests[REQUEST_READING], raft_requests) != request)
+	if (TAILQ_LAST(&r->clients.requests[REQUEST_READING], raft_requests) != request)
 		return;
 	r->urgent_index = request->index > r->urgent_index ? request->index : r->urgent_index;
-	r->round = request->round;
-	r->round_open = true;
+	r->rounds.last = request->round;
+	r->rounds.is_open = true;
 	raft_wake(r);
 }
 

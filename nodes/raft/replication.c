@@ -57,10 +57,10 @@ replication_stamp(struct raft *r, int peer, struct raft_message *m)
 
 	m->term = r->term;
 	m->at = p->sent_ms = raft_now(r);
-	m->round = r->round;
+	m->round = r->rounds.last;
 	m->timeout = p->told_timeout_ms = raft_timeout_ms(r);
 	m->promise = m->timeout - m->timeout / 4;
-	r->round_open = false;
+	r->rounds.is_open = false;
 }
 
 /*
@@ -82,7 +82,7 @@ wants_answer(struct raft *r, int peer, int64_t last)
 
 	if (p->progress == PROGRESS_REPLICATE && !is_heartbeat_due(r, p) && !thrifty_asks(r, peer) && !is_unsure(r, p))
 		return false;
-	p->round_sent = r->round;
+	p->round_sent = r->rounds.last;
 	if (p->match_index >= p->asked_index)
 		p->asked_ms = raft_now(r);
 	p->asked_index = last > p->next_index - 1 ? last : p->next_index - 1;

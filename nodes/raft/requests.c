@@ -26,8 +26,8 @@
 void
 raft_request_free(struct raft *r, struct raft_request *request)
 {
-	TAILQ_REMOVE(&r->requests[request->stage], request, entry);
-	r->request_count--;
+	TAILQ_REMOVE(&r->clients.requests[request->stage], request, entry);
+	r->clients.count--;
 	json_decref(request->command);
 	free(request);
 }
@@ -64,19 +64,19 @@ fail(struct raft *r, struct raft_request *request, enum error code, const char *
 void
 raft_request_move(struct raft *r, struct raft_request *request, enum request_stage stage)
 {
-	struct raft_request *before = TAILQ_LAST(&r->requests[stage], raft_requests);
+	struct raft_request *before = TAILQ_LAST(&r->clients.requests[stage], raft_requests);
 
-	TAILQ_REMOVE(&r->requests[request->stage], request, entry);
+	TAILQ_REMOVE(&r->clients.requests[request->stage], request, entry);
 	request->stage = stage;
 	if (stage == REQUEST_PROPOSED)
 		while (before != NULL && (before == request || before->index > request->index))
 			before = TAILQ_PREV(before, raft_requests, entry);
 	else
-		before = TAILQ_LAST(&r->requests[stage], raft_requests);
+		before = TAILQ_LAST(&r->clients.requests[stage], raft_requests);
 	if (before != NULL)
-		TAILQ_INSERT_AFTER(&r->requests[stage], before, request, entry);
+		TAILQ_INSERT_AFTER(&r->clients.requests[stage], before, request, entry);
 	else
-		TAILQ_INSERT_HEAD(&r->requests[stage], request, entry);
+		TAILQ_INSERT_HEAD(&r->clients.requests[stage], request, entry);
 }
 
 /*
@@ -146,8 +146,8 @@ raft_request_new(struct raft *r, bool is_query, json_t *command)
 	request->command = command;
 	request->born_ms = raft_now(r);
 	request->peer = -1;
-	TAILQ_INSERT_TAIL(&r->requests[REQUEST_WAITING], request, entry);
-	r->request_count++;
+	TAILQ_INSERT_TAIL(&r->clients.requests[REQUEST_WAITING], request, entry);
+	r->clients.count++;
 	return request;
 }
 
@@ -162,10 +162,10 @@ raft_request_submit(struct raft *r, bool is_query, struct raft_client client, js
 		answer_client(client, node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, RETIRED));
 		return;
 	}
-	if (r->request_count >= r->limits.requests) {
+	if (r->clients.count >= r->limits.requests) {
 		json_decref(command);
 		answer_client(client,
-		    node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "%zu requests are waiting", r->request_count));
+		    node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "%zu requests are waiting", r->clients.count));
 		return;
 	}
 	request = raft_request_new(r, is_query, command);
@@ -205,10 +205,10 @@ is_abandoned(const struct raft *r, const struct raft_request *request)
 static void
 reroute(struct raft *r, enum request_stage stage)
 {
-	struct raft_request *request, *next, *last = TAILQ_LAST(&r->requests[stage], raft_requests);
+	struct raft_request *request, *next, *last = TAILQ_LAST(&r->clients.requests[stage], raft_requests);
 	bool more = last != NULL;
 
-	for (request = TAILQ_FIRST(&r->requests[stage]); more; request = next) {
+	for (request = TAILQ_FIRST(&r->clients.requests[stage]); more; request = next) {
 		next = TAILQ_NEXT(request, entry);
 		more = request != last;
 		if (stage == REQUEST_WAITING || is_abandoned(r, request))
@@ -241,7 +241,7 @@ raft_requests_applied(struct raft *r, int64_t index, const struct raft_entry *en
 {
 	struct raft_request *request, *next;
 
-	TAILQ_FOREACH_SAFE (request, &r->requests[REQUEST_PROPOSED], entry, next) {
+	TAILQ_FOREACH_SAFE (request, &r->clients.requests[REQUEST_PROPOSED], entry, next) {
 		if (request->index > index)
 			break;
 		if (request->index != index || request->term != entry->term || body == NULL)
@@ -260,7 +260,7 @@ raft_requests_covered(struct raft *r, int64_t index)
 {
 	struct raft_request *request, *next;
 
-	TAILQ_FOREACH_SAFE (request, &r->requests[REQUEST_PROPOSED], entry, next) {
+	TAILQ_FOREACH_SAFE (request, &r->clients.requests[REQUEST_PROPOSED], entry, next) {
 		if (request->index > index)
 			break;
 		fail(r, request, ERROR_TIMEOUT, "no longer the leader: it may have been committed");
@@ -282,7 +282,7 @@ raft_requests_retire(struct raft *r)
 	for (int stage = 0; stage < REQUEST_STAGES; stage++) {
 		struct raft_request *request, *next;
 
-		TAILQ_FOREACH_SAFE (request, &r->requests[stage], entry, next)
+		TAILQ_FOREACH_SAFE (request, &r->clients.requests[stage], entry, next)
 			fail(r, request, is_undone(request) ? ERROR_TEMPORARILY_UNAVAILABLE : ERROR_TIMEOUT, RETIRED);
 	}
 }
@@ -290,7 +290,7 @@ raft_requests_retire(struct raft *r)
 int64_t
 raft_requests_next(const struct raft *r)
 {
-	return r->request_count > 0 ? raft_now(r) + TICK_MS : INT64_MAX;
+	return r->clients.count > 0 ? raft_now(r) + TICK_MS : INT64_MAX;
 }
 
 static void
@@ -313,7 +313,7 @@ raft_requests_tick(struct raft *r)
 	for (int stage = 0; stage < REQUEST_STAGES; stage++) {
 		struct raft_request *request, *next;
 
-		TAILQ_FOREACH_SAFE (request, &r->requests[stage], entry, next)
+		TAILQ_FOREACH_SAFE (request, &r->clients.requests[stage], entry, next)
 			expire(r, request);
 	}
 }
@@ -324,7 +324,7 @@ raft_requests_free(struct raft *r)
 	for (int stage = 0; stage < REQUEST_STAGES; stage++) {
 		struct raft_request *request, *next;
 
-		TAILQ_FOREACH_SAFE (request, &r->requests[stage], entry, next)
+		TAILQ_FOREACH_SAFE (request, &r->clients.requests[stage], entry, next)
 			raft_request_free(r, request);
 	}
 }

@@ -97,7 +97,7 @@ check_committed(struct raft *r, int64_t index)
 	claim(r, "committed", index, 0, (uint64_t)log_term(&r->log, index));
 	if (claimed(r, "committed first in", index, 0) == 0)
 		claim(r, "committed first in", index, 0, (uint64_t)r->term);
-	if (r->configuration != NULL)
+	if (r->membership.configuration != NULL)
 		check_configuration(r, index);
 }
 

@@ -8,7 +8,6 @@
  */
 #include <assert.h>
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/json/decode.h"
@@ -32,7 +31,7 @@ last_unpinned(const struct raft *r)
 		return last;
 	for (int i = 0; i < r->count; i++) {
 		const struct raft_peer *p = &r->peers[i];
-		int64_t has = p->progress == PROGRESS_SNAPSHOT ? r->snapshot_index : p->match_index;
+		int64_t has = p->progress == PROGRESS_SNAPSHOT ? r->outgoing.index : p->match_index;
 
 		if (p->pins_log && raft_now(r) < p->heard_ms + raft_timeout_ms(r) && has >= r->log.base && has < last)
 			last = has;
@@ -68,7 +67,7 @@ snapshot_compact(struct raft *r)
 static bool
 splits_character(const struct raft *r, size_t offset)
 {
-	return offset < r->snapshot_length && (r->snapshot[offset] & 0xc0) == 0x80;
+	return offset < r->outgoing.text.length && (r->outgoing.text.bytes[offset] & 0xc0) == 0x80;
 }
 
 /* The snapshot covers all entries that are applied now. Every follower that waits for one begins anew. */
@@ -76,15 +75,12 @@ static void
 make(struct raft *r)
 {
 	json_t *state = r->machine->snapshot(r->state);
-	struct buffer text = {0};
 
-	encode_value(&text, state);
-	free(r->snapshot);
-	r->snapshot = text.bytes;
-	r->snapshot_length = text.length;
+	buffer_free(&r->outgoing.text);
+	encode_value(&r->outgoing.text, state);
 	json_decref(state);
-	r->snapshot_index = r->last_applied;
-	r->snapshot_term = log_term(&r->log, r->last_applied);
+	r->outgoing.index = r->last_applied;
+	r->outgoing.term = log_term(&r->log, r->last_applied);
 	for (int i = 0; i < r->count; i++)
 		r->peers[i].snapshot_offset = 0;
 }
@@ -104,20 +100,20 @@ snapshot_send(struct raft *r, int peer)
 	struct raft_message m;
 
 	assert(r->role == ROLE_LEADER && p->progress == PROGRESS_SNAPSHOT);
-	if (r->snapshot == NULL || r->snapshot_index < r->log.base)
+	if (r->outgoing.text.bytes == NULL || r->outgoing.index < r->log.base)
 		make(r);
-	length = r->snapshot_length - p->snapshot_offset;
+	length = r->outgoing.text.length - p->snapshot_offset;
 	if (length > r->limits.chunk_bytes)
 		length = r->limits.chunk_bytes;
 	while (splits_character(r, p->snapshot_offset + length))
 		length++;
 	m = (struct raft_message){
-	    .index = r->snapshot_index,
-	    .index_term = r->snapshot_term,
-	    .configuration = log_configuration(&r->log, r->snapshot_index),
+	    .index = r->outgoing.index,
+	    .index_term = r->outgoing.term,
+	    .configuration = log_configuration(&r->log, r->outgoing.index),
 	    .offset = (int64_t)p->snapshot_offset,
-	    .data = memory_made(json_stringn(r->snapshot + p->snapshot_offset, length)),
-	    .done = p->snapshot_offset + length == r->snapshot_length,
+	    .data = memory_made(json_stringn(r->outgoing.text.bytes + p->snapshot_offset, length)),
+	    .done = p->snapshot_offset + length == r->outgoing.text.length,
 	};
 	replication_stamp(r, peer, &m);
 	raft_send(r, peer, RAFT_SNAPSHOT, &m);
@@ -130,8 +126,7 @@ snapshot_drop(struct raft *r)
 	for (int i = 0; i < r->count; i++)
 		if (i != r->self && r->peers[i].progress == PROGRESS_SNAPSHOT)
 			return;
-	free(r->snapshot);
-	r->snapshot = NULL;
+	buffer_free(&r->outgoing.text);
 }
 
 /* The follower tells how much of the snapshot it has: that is where the next chunk begins. */
@@ -143,8 +138,8 @@ snapshot_ok(struct raft *r, const struct raft_message *m)
 
 	if (!progress_heard(r, m))
 		return;
-	if (p->progress == PROGRESS_SNAPSHOT && r->snapshot != NULL && m->index == r->snapshot_index &&
-	    m->offset >= 0 && offset <= r->snapshot_length && offset != p->snapshot_offset &&
+	if (p->progress == PROGRESS_SNAPSHOT && r->outgoing.text.bytes != NULL && m->index == r->outgoing.index &&
+	    m->offset >= 0 && offset <= r->outgoing.text.length && offset != p->snapshot_offset &&
 	    !splits_character(r, offset)) {
 		p->snapshot_offset = offset;
 		snapshot_send(r, m->peer);
@@ -170,8 +165,8 @@ install(struct raft *r, int64_t index, int64_t term, json_t *configuration)
 	configuration_update(r);
 	safety_check_snapshot(r, index, term);
 	r->commit_index = r->last_applied = index;
-	if (index > r->match_index)
-		r->match_index = index;
+	if (index > r->follower.match_index)
+		r->follower.match_index = index;
 	raft_requests_covered(r, index);
 }
 
@@ -181,15 +176,15 @@ install(struct raft *r, int64_t index, int64_t term, json_t *configuration)
 static void
 complete(struct raft *r, json_t *configuration)
 {
-	json_t *state = decode_json(r->incoming.bytes, r->incoming.length);
+	json_t *state = decode_json(r->incoming.text.bytes, r->incoming.text.length);
 
 	if (state != NULL && r->machine->restore(r->state, state))
-		install(r, r->incoming_index, r->incoming_term, configuration);
+		install(r, r->incoming.index, r->incoming.term, configuration);
 	else
 		node_log(r->node, LOG_LEVEL_ERROR, "raft: dropped a snapshot that is none");
 	json_decref(state);
-	buffer_free(&r->incoming);
-	r->incoming_index = 0;
+	buffer_free(&r->incoming.text);
+	r->incoming.index = 0;
 }
 
 /*
@@ -201,14 +196,14 @@ take_chunk(struct raft *r, const struct raft_message *m)
 	const size_t length = json_string_length(m->data);
 
 	if (m->offset == 0) {
-		buffer_free(&r->incoming);
-		r->incoming_index = m->index;
-		r->incoming_term = m->index_term;
+		buffer_free(&r->incoming.text);
+		r->incoming.index = m->index;
+		r->incoming.term = m->index_term;
 	}
-	if (m->index != r->incoming_index || m->index_term != r->incoming_term || m->offset < 0 ||
-	    (size_t)m->offset != r->incoming.length || length > RAFT_SNAPSHOT_BYTES - r->incoming.length)
+	if (m->index != r->incoming.index || m->index_term != r->incoming.term || m->offset < 0 ||
+	    (size_t)m->offset != r->incoming.text.length || length > RAFT_SNAPSHOT_BYTES - r->incoming.text.length)
 		return false;
-	buffer_append(&r->incoming, json_string_value(m->data), length);
+	buffer_append(&r->incoming.text, json_string_value(m->data), length);
 	return true;
 }
 
@@ -218,7 +213,7 @@ acknowledge_chunk(struct raft *r, const struct raft_message *m)
 	struct raft_message answer = follower_echo(r, m);
 
 	answer.index = m->index;
-	answer.offset = m->index == r->incoming_index ? (int64_t)r->incoming.length : 0;
+	answer.offset = m->index == r->incoming.index ? (int64_t)r->incoming.text.length : 0;
 	raft_send(r, m->peer, RAFT_SNAPSHOT_OK, &answer);
 }
 
@@ -236,8 +231,8 @@ snapshot_receive(struct raft *r, const struct raft_message *m)
 	if (m->index > r->commit_index && take_chunk(r, m) && m->done)
 		complete(r, m->configuration);
 	if (m->index <= r->commit_index) {
-		if (m->index > r->match_index)
-			r->match_index = m->index;
+		if (m->index > r->follower.match_index)
+			r->follower.match_index = m->index;
 		follower_acknowledge(r, m);
 	} else {
 		acknowledge_chunk(r, m);

@@ -251,7 +251,7 @@ raft_groups_refuse_others(struct raft_groups *groups)
 static void
 resume(struct raft *r)
 {
-	r->promise_until = raft_now(r) + r->storage.promise_ms;
+	r->election.promise_until = raft_now(r) + r->storage.promise_ms;
 	if (r->count == 1) {
 		r->term++;
 		r->voted_for = -1;
@@ -265,14 +265,14 @@ storage_begin(struct raft *r)
 {
 	struct raft_storage *s = &r->storage;
 
-	r->incarnation = r->groups->durable ? 0 : r->groups->incarnation;
+	r->clients.incarnation = r->groups->durable ? 0 : r->groups->incarnation;
 	if (!r->groups->durable)
 		return;
 	s->start_term = s->term = r->term;
 	s->voted_for = r->voted_for;
 	if (r->groups->starts > 1)
 		resume(r);
-	r->next_forward = r->groups->starts << INCARNATION_SHIFT;
+	r->clients.next_forward = r->groups->starts << INCARNATION_SHIFT;
 	s->written = log_last(&r->log);
 	r->log.changed = s->written + 1;
 	s->syncs = node_syncs(r->node);
@@ -284,7 +284,7 @@ storage_begin(struct raft *r)
 static bool
 has_promised_longer(struct raft *r)
 {
-	int64_t promise = r->promise_until - raft_now(r);
+	int64_t promise = r->election.promise_until - raft_now(r);
 
 	if (promise <= r->storage.promise_ms)
 		return false;

@@ -24,7 +24,7 @@
 bool
 thrifty_is_pair(const struct raft *r)
 {
-	return !configuration_is_joint(r) && raft_quorum(&r->c_new) == 2;
+	return !configuration_is_joint(r) && raft_quorum(&r->membership.c_new) == 2;
 }
 
 bool
@@ -69,7 +69,7 @@ is_chosen_among(const struct raft *r, const struct raft_voters *voters, int peer
 static bool
 is_chosen(const struct raft *r, int peer)
 {
-	return is_chosen_among(r, &r->c_new, peer) || is_chosen_among(r, &r->c_old, peer);
+	return is_chosen_among(r, &r->membership.c_new, peer) || is_chosen_among(r, &r->membership.c_old, peer);
 }
 
 /*
@@ -83,9 +83,9 @@ thrifty_asks(const struct raft *r, int peer)
 	int64_t reach = inflights_are_full(r, p) ? p->next_index - 1 : log_last(&r->log);
 	bool entries = r->urgent_index > r->commit_index && r->urgent_index > p->asked_index && reach > p->asked_index;
 
-	if (r->transfer_to == peer)
+	if (r->handover.to == peer)
 		return p->asked_index < reach;
-	return (entries || r->round > p->round_sent) && is_chosen(r, peer);
+	return (entries || r->rounds.last > p->round_sent) && is_chosen(r, peer);
 }
 
 /* A batch or more is much, unless as many entries are on their way already as may be. */

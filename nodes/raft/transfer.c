@@ -17,10 +17,10 @@ raft_transfer(struct raft *r, int peer)
 	if (r->role != ROLE_LEADER || peer == r->self || !raft_is_voter(r, peer))
 		return;
 	raft_trace(r, "hands over to %s", node_peer(r->node, peer));
-	r->transfer_to = peer;
-	r->has_transferred = true;
-	r->transfer_end = raft_now(r) + raft_timeout_ms(r);
-	raft_arm(r, r->transfer_end);
+	r->handover.to = peer;
+	r->handover.was_tried = true;
+	r->handover.end = raft_now(r) + raft_timeout_ms(r);
+	raft_arm(r, r->handover.end);
 	transfer_continue(r, peer);
 }
 
@@ -28,7 +28,7 @@ raft_transfer(struct raft *r, int peer)
 void
 transfer_continue(struct raft *r, int peer)
 {
-	if (r->transfer_to == peer && r->peers[peer].match_index == log_last(&r->log))
+	if (r->handover.to == peer && r->peers[peer].match_index == log_last(&r->log))
 		raft_send(r, peer, RAFT_TIMEOUT_NOW, &(struct raft_message){.term = r->term});
 }
 
@@ -39,10 +39,10 @@ transfer_continue(struct raft *r, int peer)
 void
 transfer_tick(struct raft *r)
 {
-	if (r->transfer_to == -1 || raft_now(r) < r->transfer_end)
+	if (r->handover.to == -1 || raft_now(r) < r->handover.end)
 		return;
-	raft_trace(r, "gives up the transfer to %s", node_peer(r->node, r->transfer_to));
-	r->transfer_to = -1;
+	raft_trace(r, "gives up the transfer to %s", node_peer(r->node, r->handover.to));
+	r->handover.to = -1;
 	if (membership_must_step_down(r))
 		raft_follow(r, r->term, -1);
 	else

@@ -593,8 +593,8 @@ forgets_what_is_applied(void **state)
 	for (int i = 0; i < 3; i++) {
 		assert_int_equal(raft_of(&w, i)->last_applied, raft_of(&w, leader)->last_applied);
 		assert_true(raft_of(&w, i)->log.count <= 42);
-		assert_null(raft_of(&w, i)->snapshot);
-		assert_null(raft_of(&w, i)->incoming.bytes);
+		assert_null(raft_of(&w, i)->outgoing.text.bytes);
+		assert_null(raft_of(&w, i)->incoming.text.bytes);
 	}
 	raft_transfer(raft_of(&w, leader), away);
 	world_run(&w, 1000);
@@ -832,14 +832,14 @@ stands_again_without_leave(void **state)
 	r = raft_of(&w, heir);
 	while (r->role != ROLE_CANDIDATE)
 		world_run(&w, 1);
-	assert_true(r->transferred);
+	assert_true(r->handover.is_asked);
 	snprintf(text, sizeof(text),
 	    "{\"src\":\"n%d\",\"dest\":\"n%d\",\"body\":{\"type\":\"raft_vote\",\"pre\":false,\"transfer\":false,"
 	    "\"term\":%lld,\"last\":0,\"last_term\":0,\"at\":0}}",
 	    (heir + 1) % 3, heir, (long long)r->term);
 	world_feed(&w, heir, text);
 	assert_int_equal(r->role, ROLE_CANDIDATE);
-	assert_false(r->transferred);
+	assert_false(r->handover.is_asked);
 	world_free(&w);
 }
 

@@ -161,7 +161,7 @@ step_nodes(struct scenario *s, char **words, int count)
 	s->world.latency_min_ms = s->world.latency_max_ms = latency;
 	world_run(&s->world, NODE_STARTUP_MS - 1); /* from here on messages are not held back */
 	for (int i = 0; i < s->world.count; i++)
-		raft_of(s, i)->awake = true;
+		raft_of(s, i)->election.awake = true;
 }
 
 static void
@@ -213,7 +213,7 @@ campaign(struct node *n, void *arg)
 	struct raft *r = arg;
 
 	election_campaign(r, false);
-	r->election_due = node_now_ms(n);
+	r->election.due = node_now_ms(n);
 	raft_finish(r);
 }
 
@@ -450,9 +450,9 @@ step_state(struct scenario *s, char **words, int count)
 			buffer_printf(&s->output, " %lld", (long long)log_term(&r->log, k));
 		if (log_last(&r->log) > r->log.base + 12)
 			buffer_append_string(&s->output, " ...");
-		if (r->configuration != NULL) {
-			tell_voters(s, "old voters", &r->c_old);
-			tell_voters(s, "voters", &r->c_new);
+		if (r->membership.configuration != NULL) {
+			tell_voters(s, "old voters", &r->membership.c_old);
+			tell_voters(s, "voters", &r->membership.c_new);
 		}
 		buffer_append_char(&s->output, '\n');
 	}
