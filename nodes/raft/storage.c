@@ -3,16 +3,8 @@
  *
  * "Persistent state on all servers: (Updated on stable storage before responding to RPCs)" (Raft Figure 2)
  *
- * The node's records, oldest first, are of four kinds. All but the first also have the name of their group, "group",
- * unless it has none:
- *
- *	{"life": N}				this node was started for the Nth time
- *	{"term": T, "vote": ID, "promise": MS}	current term and vote; null: no vote yet
- *	{"snapshot": I, "term": T, "state": S}	the state machine after entry I; it stands for all entries up to there
- *	{"append": I, "term": T, "command": C}	entry I; an older entry I and all that followed it are gone
- *
- * A command may be a configuration (configuration.c). If there was one up to entry I, a snapshot also has the latest of
- * them, as "configuration".
+ * The node's records are of the four kinds that the tables below declare. All but the first also have the name of their
+ * group, "group", unless it has none.
  *
  * At the end of each turn, storage_save() compares the state with what is stored and writes the difference. The runtime
  * syncs it before the turn's messages leave. So no vote, acknowledgement or entry is sent before it is durable, and no
@@ -42,49 +34,86 @@
 
 /* ---- records ------------------------------------------------------------- */
 
+struct record {
+	int64_t starts, index, term, promise_ms;
+	int voted_for;
+	json_t *command, *configuration, *state;
+};
+
+#define R struct record
+
+/* This node was started for the Nth time. */
+static const struct wire_member start[] = {{WIRE_NUMBER(R, starts), .as = "life", .max = INCARNATIONS_MAX - 1}, {0}};
+
+/* The current term and vote, which is null if there is none, and the longest promise not to vote. */
+static const struct wire_member vote[] = {
+    {WIRE_NUMBER(R, term)},
+    {WIRE_NODE(R, voted_for), .as = "vote", .lenient = true},
+    {WIRE_NUMBER(R, promise_ms), .as = "promise", .max = 2 * RAFT_TIMEOUT_MAX_MS},
+    {0},
+};
+
+/* The state machine after an entry, and the latest configuration up to there. It stands for all these entries. */
+static const struct wire_member snapshot[] = {
+    {WIRE_NUMBER(R, index), .as = "snapshot", .min = 1},
+    {WIRE_NUMBER(R, term), .min = 1},
+    {WIRE_JSON(R, configuration), .optional = true},
+    {WIRE_JSON(R, state)},
+    {0},
+};
+
+/* An entry, whose command may be a configuration. An older entry with its index is gone, with all that followed. */
+static const struct wire_member append[] = {
+    {WIRE_NUMBER(R, index), .as = "append"},
+    {WIRE_NUMBER(R, term), .min = 1},
+    {WIRE_JSON(R, command), .optional = true},
+    {0},
+};
+
 static json_t *
 incarnation_record(const struct raft_groups *groups)
 {
-	return json_pack("{s:I}", "life", (json_int_t)groups->starts);
+	return wire_encode(groups->node, start, &(struct record){.starts = groups->starts});
 }
 
-/* Adds the group's name to one of its records. Returns the record. */
+/* Returns a record of this group, as new JSON. */
 static json_t *
-named(const struct raft *r, json_t *record)
+encode(const struct raft *r, const struct wire_member *members, const struct record *record)
 {
+	json_t *json = wire_encode(r->node, members, record);
+
 	if (r->name[0] != '\0')
-		json_object_set_new(record, "group", json_string(r->name));
-	return record;
+		json_object_set_new(json, "group", json_string(r->name));
+	return json;
 }
 
 static json_t *
 vote_record(const struct raft *r)
 {
-	const char *vote = r->voted_for != -1 ? node_peer(r->node, r->voted_for) : NULL;
-	json_t *record = json_pack("{s:I, s:s?, s:I}", "term", (json_int_t)r->term, "vote", vote, "promise",
-	    (json_int_t)r->storage.promise_ms);
-
-	return named(r, record);
+	return encode(
+	    r, vote, &(struct record){.term = r->term, .voted_for = r->voted_for, .promise_ms = r->storage.promise_ms});
 }
 
 static json_t *
 snapshot_record(struct raft *r)
 {
-	json_t *record = json_pack("{s:I, s:I, s:O*, s:o}", "snapshot", (json_int_t)r->last_applied, "term",
-	    (json_int_t)log_term(&r->log, r->last_applied), "configuration",
-	    log_configuration(&r->log, r->last_applied), "state", r->machine->snapshot(r->state));
+	json_auto_t *state = r->machine->snapshot(r->state);
+	const struct record record = {
+	    .index = r->last_applied,
+	    .term = log_term(&r->log, r->last_applied),
+	    .configuration = log_configuration(&r->log, r->last_applied),
+	    .state = state,
+	};
 
-	return named(r, record);
+	return encode(r, snapshot, &record);
 }
 
 static json_t *
 entry_record(const struct raft *r, int64_t index)
 {
 	const struct raft_entry *entry = log_at(&r->log, index);
-	json_t *record = json_pack("{s:I, s:I, s:O*}", "append", (json_int_t)index, "term", (json_int_t)entry->term,
-	    "command", entry->command);
 
-	return named(r, record);
+	return encode(r, append, &(struct record){.index = index, .term = entry->term, .command = entry->command});
 }
 
 /* ---- loading ------------------------------------------------------------- */
@@ -92,63 +121,61 @@ entry_record(const struct raft *r, int64_t index)
 /* Each of these takes one record. False if it is none that this program can have written. */
 
 static bool
-take_incarnation(struct raft_groups *groups, json_t *record)
+take_incarnation(struct raft_groups *groups, json_t *json)
 {
-	json_int_t incarnation;
+	struct record record;
 
-	if (json_unpack(record, "{s:I}", "life", &incarnation) == -1 || incarnation <= groups->starts ||
-	    incarnation >= INCARNATIONS_MAX)
+	if (!wire_decode(groups->node, start, json, &record) || record.starts <= groups->starts)
 		return false;
-	groups->starts = incarnation;
+	groups->starts = record.starts;
 	return true;
 }
 
 static bool
-take_vote(struct raft *r, json_t *record)
+take_vote(struct raft *r, json_t *json)
 {
-	const char *vote = json_string_value(json_object_get(record, "vote"));
-	json_int_t term, promise;
+	struct record record;
 
-	if (json_unpack(record, "{s:I, s:I}", "term", &term, "promise", &promise) == -1 || term < r->term ||
-	    promise < r->storage.promise_ms || promise > 2 * RAFT_TIMEOUT_MAX_MS)
+	if (!wire_decode(r->node, vote, json, &record) || record.term < r->term ||
+	    record.promise_ms < r->storage.promise_ms)
 		return false;
-	r->term = term;
-	r->voted_for = vote != NULL ? node_find(r->node, vote) : -1;
-	r->storage.promise_ms = promise;
-	return vote == NULL || r->voted_for != -1;
+	r->term = record.term;
+	r->voted_for = record.voted_for;
+	r->storage.promise_ms = record.promise_ms;
+	return r->voted_for != -1 || !json_is_string(json_object_get(json, "vote")); /* else it is of another cluster */
 }
 
 static bool
-take_snapshot(struct raft *r, json_t *record)
+take_snapshot(struct raft *r, json_t *json)
 {
-	json_int_t index, term;
-	json_t *state, *configuration = json_object_get(record, "configuration");
+	struct record record;
 
-	if (configuration != NULL && !configuration_is_valid(r, configuration))
+	if (!wire_decode(r->node, snapshot, json, &record) || record.term > r->term || log_last(&r->log) > 0)
 		return false;
-	if (json_unpack(record, "{s:I, s:I, s:o}", "snapshot", &index, "term", &term, "state", &state) == -1 ||
-	    index <= 0 || index >= INT64_MAX / 2 || term <= 0 || term > r->term || log_last(&r->log) > 0 ||
-	    !r->machine->restore(r->state, state))
+	if (record.configuration != NULL && !configuration_is_valid(r, record.configuration))
 		return false;
-	log_reset(&r->log, index, term, configuration);
-	r->commit_index = r->last_applied = r->storage.snapshot_index = index;
-	safety_check_snapshot(r, index, term);
+	if (!r->machine->restore(r->state, record.state))
+		return false;
+	log_reset(&r->log, record.index, record.term, record.configuration);
+	r->commit_index = r->last_applied = r->storage.snapshot_index = record.index;
+	safety_check_snapshot(r, record.index, record.term);
 	return true;
 }
 
 static bool
-take_entry(struct raft *r, json_t *record)
+take_entry(struct raft *r, json_t *json)
 {
-	json_t *command = json_object_get(record, "command");
-	json_int_t index, term;
+	struct record record;
 
-	if (configuration_is_entry(command) && !configuration_is_valid(r, command))
+	if (!wire_decode(r->node, append, json, &record) || record.index <= r->log.base ||
+	    record.index > log_last(&r->log) + 1)
 		return false;
-	if (json_unpack(record, "{s:I, s:I}", "append", &index, "term", &term) == -1 || index <= r->log.base ||
-	    index > log_last(&r->log) + 1 || term < 1 || term > r->term || term < log_term(&r->log, index - 1))
+	if (record.term > r->term || record.term < log_term(&r->log, record.index - 1))
 		return false;
-	log_truncate(&r->log, index - 1);
-	log_append(&r->log, term, json_incref(command));
+	if (configuration_is_entry(record.command) && !configuration_is_valid(r, record.command))
+		return false;
+	log_truncate(&r->log, record.index - 1);
+	log_append(&r->log, record.term, json_incref(record.command));
 	return true;
 }
 
