@@ -191,8 +191,10 @@ tell_group(const struct activity *a, const struct group *g)
 		    arena, "; %s of them were lost", g->lost == g->count ? "all" : arena_printf(arena, "%zu", g->lost));
 	else if (value_get(g->last->body, "msg_id") != NULL)
 		outcome = ", and got no reply";
-	story_add(a->story, "Meanwhile %s sent %s to %s %zu times%s.", trace_name(a->trace, g->last->src),
-	    kind_of(a, g->last), story_list(arena, g->peers, g->peer_count), g->count, outcome);
+	story_add(a->story, "%s %s sent %s to %s %zu times%s.",
+	    a->since < a->request->sent_ns ? arena_printf(arena, "Since %s", story_time(arena, a->since)) : "Meanwhile",
+	    trace_name(a->trace, g->last->src), kind_of(a, g->last), story_list(arena, g->peers, g->peer_count),
+	    g->count, outcome);
 	story_message(a->story, g->last);
 	story_message(a->story, g->answer);
 	if (a->story->hint == NULL && g->last->src == a->node && g->answer == NULL && g->lost == g->count &&
@@ -310,8 +312,7 @@ tell_unanswered(const struct activity *a, const struct trace_message *m)
 		if (!a->faults && story->hint == NULL)
 			story_printf(story, hint,
 			    "%s probably waits for that reply. Either %s does not reply to %s, or it is blocked "
-			    "itself, "
-			    "for example by a lock that it holds during a call.",
+			    "itself, for example by a lock that it holds during a call.",
 			    a->name, peer, m->type);
 		return;
 	}
@@ -385,8 +386,7 @@ tell_deadlock(const struct activity *a)
 	}
 	story_printf(a->story, hint,
 	    "This looks like a deadlock: %s %s. A node probably holds a lock, or blocks its only thread, while it "
-	    "waits "
-	    "for a reply, so it cannot handle other requests.",
+	    "waits for a reply, so it cannot handle other requests.",
 	    story_list(a->story->arena, names + begin, count - begin),
 	    count - begin == 1 ? "waits for itself" : "wait for each other");
 	return true;
@@ -509,8 +509,7 @@ tell_last(const struct activity *a, const struct trace_message *last, const stru
 	if (!a->faults && a->story->hint == NULL && own->count == 0 && !has_ever_answered(a))
 		story_printf(a->story, hint,
 		    "%s never answered any %s. It probably has no handler for it, or the handler ends early without a "
-		    "reply, or waits "
-		    "for a lock: one that it holds itself, or that an earlier request did not release.",
+		    "reply, or waits for a lock: one that it holds itself, or that an earlier request did not release.",
 		    a->name, a->request->type);
 }
 
@@ -526,6 +525,25 @@ tell_first_call(const struct activity *a, const struct trace_message *request)
 			tell_unanswered(a, m);
 		return;
 	}
+}
+
+/* The node has answered with a time-out of its own, although the reply to its last call had long been there. */
+static void
+hint_at_unread_reply(const struct activity *a, const struct trace_message *error)
+{
+	const struct trace_message *call = NULL, *answer;
+
+	for (const struct trace_message *m = a->request; m < error; m++)
+		if (m->src == a->node && trace_is_inside(a->trace, m) && value_get(m->body, "in_reply_to") == NULL)
+			call = m;
+	if (a->story->hint != NULL || code_of(error) != ERROR_TIMEOUT || call == NULL ||
+	    (answer = answer_to(a, call)) == NULL || answer->copies == 0 ||
+	    error->sent_ns - answer->ended_ns < (error->sent_ns - a->request->ended_ns) / 2)
+		return;
+	story_printf(a->story, hint,
+	    "%s reported a time-out %s after the reply to its %s had arrived. It probably never saw that reply: does "
+	    "the handler block the thread that reads standard input, or is in_reply_to matched wrongly?",
+	    a->name, story_duration(a->story->arena, error->sent_ns - answer->ended_ns), call->type);
 }
 
 void
@@ -555,8 +573,10 @@ story_activity(
 	if (others->items[0].count >= LOOP_MIN && others->items[0].count > 2 * own->items[0].count)
 		tell_group(&a, &others->items[0]);
 	hint_at_errors(&a, own);
-	if (exchange.reply != NULL)
+	if (exchange.reply != NULL) {
+		hint_at_unread_reply(&a, exchange.reply);
 		return;
+	}
 	onset = tell_onset(&a);
 	if (tell_deadlock(&a))
 		return;

@@ -124,8 +124,7 @@ tell_unshared(struct story *story, const struct evidence *evidence, const struct
 		if (story->hint == NULL && evidence_kill(evidence, add->node, add->time, read->time) == NULL)
 			story_printf(story, hint,
 			    "%s has stopped sending its count. Check that its timer repeats, and that an add leads to "
-			    "a "
-			    "message.",
+			    "a message.",
 			    add->node);
 		return;
 	}

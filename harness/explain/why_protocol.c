@@ -82,8 +82,7 @@ hint_at_schema(struct story *story, struct exchange exchange, const char *cause)
 		else if (reply->items[i + 1]->type == VALUE_NIL)
 			story_printf(story, hint,
 			    "\"%s\" is null here. A nil map or pointer becomes null in Go, None does in Python, and "
-			    "NaN "
-			    "does in JavaScript, which arithmetic on a missing entry gives.",
+			    "NaN does in JavaScript, which arithmetic on a missing entry gives.",
 			    key);
 	}
 }

@@ -124,8 +124,7 @@ hint_at_twins(struct story *story, const struct evidence *evidence, const struct
 	    value_equal(item(item(other->value, 1), 0), misfit->wanted) && evidence_began(evidence, op) <= other->time)
 		story_printf(story, hint,
 		    "Two cas from %s overlapped, and both succeeded. Comparing and writing must be one step: check "
-		    "`from` "
-		    "when the write takes effect, not when the request arrives.",
+		    "`from` when the write takes effect, not when the request arrives.",
 		    story_value(story->arena, misfit->wanted));
 }
 
@@ -187,13 +186,13 @@ hint_at_copies(struct story *story, const struct evidence *evidence, const struc
 	if (writers > 0 && readers == 1 && strcmp(change->node, node) != 0)
 		story_printf(story, hint,
 		    "%s did not wait for a majority before it acknowledged the %s, and %s answered from its own copy. "
-		    "If "
-		    "a majority was meant, check what counts as a confirmation, and how many are needed. If not, every "
-		    "read must ask a node that has every acknowledged write.",
+		    "If a majority was meant, check what counts as a confirmation, and how many are needed. If not, "
+		    "every read must ask a node that has every acknowledged write.",
 		    change->node, change->f, node);
 	else if (writers > 0)
 		story_printf(story, hint,
-		    "%s did not wait for a majority before it acknowledged the %s. That is probably why it was missed.",
+		    "%s did not wait for a majority before it acknowledged the %s. That is probably why a node could "
+		    "answer from an old state.",
 		    change->node, change->f);
 	else if (readers == 1)
 		story_printf(story, hint,

@@ -120,7 +120,7 @@ quest_was_killed(const struct quest *q, const char *node, int64_t since)
 
 /*
  * A peer that has got the element from the sender of a lost message, and has answered; or -1. That means something
- * only if minimising has left a third node: then the failure needs it.
+ * only if minimising has left a third node: then the failure probably needs it.
  */
 static int
 other_acknowledger(const struct quest *q, const struct trace_message *lost)
@@ -129,7 +129,7 @@ other_acknowledger(const struct quest *q, const struct trace_message *lost)
 
 	for (size_t i = 0; i < q->trace->endpoint_count; i++)
 		nodes += q->trace->endpoints[i].kind == ENDPOINT_NODE;
-	for (size_t i = 0; q->story->cause != NULL && nodes == 3 && i < q->carried_count; i++) {
+	for (size_t i = 0; q->story->cause != NULL && nodes >= 3 && i < q->carried_count; i++) {
 		const struct trace_message *sent = q->carried[i];
 
 		for (const struct trace_message *m = sent; sent->src == lost->src && sent->copies > 0 && m < q->answer;
@@ -166,21 +166,22 @@ tell_lost(struct quest *q, const struct trace_message *last, size_t count)
 	else if (other >= 0)
 		story_printf(story, hint,
 		    "%s gave up on %s, but had an answer from %s. One acknowledgement probably ends the "
-		    "retries for all peers. Keep track of each value for each peer.",
+		    "retries for all peers. Keep track of each value for each peer, in a set that the peers do not "
+		    "share.",
 		    from, to, trace_name(q->trace, other));
 	else if (count == 1)
 		story_printf(story, hint,
 		    "%s sent %s to %s once and never retried. Any message can be lost: send it again until the "
 		    "receiver acknowledges it.%s",
 		    from, q->name, to,
-		    value_get(last->body, "msg_id") != NULL ? " If there is a loop of retries, it is stuck or has "
-							      "ended: does each attempt have a time-out of its own?"
-							    : "");
+		    value_get(last->body, "msg_id") != NULL
+			? " If there is a loop of retries, check that only this peer's acknowledgement ends it, and "
+			  "that each attempt has a time-out of its own."
+			: "");
 	else
 		story_printf(story, hint,
 		    "%s stopped after %zu attempts. A fault can outlast any number of retries: go on until the "
-		    "receiver "
-		    "acknowledges the value.",
+		    "receiver acknowledges the value.",
 		    from, count);
 }
 
@@ -249,8 +250,7 @@ tell_forgotten(struct quest *q)
 	else
 		story_printf(q->story, hint,
 		    "%s received %s, but does not return it. It probably never added it to its set, or replaced the "
-		    "set "
-		    "instead of merging into it.",
+		    "set instead of merging into it.",
 		    node, q->name);
 	if (!quest_was_killed(q, node, first->ended_ns) && (other = namesake(q->trace, first)) != NULL)
 		story_printf(q->story, hint,

@@ -95,8 +95,6 @@ tell_way(struct story *story, const struct trace *trace, const struct way *way, 
 	for (size_t i = way->count; i-- > 0;)
 		if (i == 0 || way->count - i <= HOPS_TOLD)
 			tell_hop(story, trace, way, i, name);
-	story_add(
-	    story, "The latencies of the result end at the last read without a value, so they are a little shorter.");
 	if (tell_stuck(story, trace, way))
 		return;
 	if (way->waited_ns > way->travelled_ns)

@@ -184,20 +184,18 @@ tell_skipped(struct quest *q)
 		if ((twice = doubled(q, node)) != NULL)
 			story_printf(story, hint,
 			    "%s sent several copies to %s at once, and none to %s. The goroutines, closures or "
-			    "messages "
-			    "that its loop creates probably share the variable for the receiver.",
+			    "messages that its loop creates probably share the variable for the receiver.",
 			    story->culprit, trace_name(q->trace, twice->dest), skipped);
 		else if (has_sent_back(q, node))
 			story_printf(story, hint,
 			    "%s sent %s back to where it came from, and not to %s. Is its test for the sender the "
-			    "wrong way "
-			    "round, or do the goroutines or closures of its loop share the variable for the receiver?",
+			    "wrong way round, or do the goroutines or closures of its loop share the variable for the "
+			    "receiver?",
 			    story->culprit, q->name, skipped);
 		else
 			story_printf(story, hint,
 			    "%s leaves out %s. Check that its loop reaches every neighbour, and that sending to one "
-			    "does "
-			    "not empty the queue for the others.",
+			    "does not empty the queue for the others.",
 			    story->culprit, skipped);
 		return true;
 	}
@@ -252,11 +250,17 @@ tell_dead_end(struct quest *q, int end)
 	const char *name = trace_name(q->trace, end), *reader = trace_name(q->trace, q->reader);
 	const char *origin = q->story->culprit;
 
+	if (tell_without(q, q->told->dest)) {
+		story_printf(q->story, hint,
+		    "%s sends to %s, but left %s out. It probably dropped it from that peer's queue unsent: does the "
+		    "acknowledgement of an earlier batch clear values that were queued later?",
+		    origin, reader, q->name);
+		return;
+	}
 	if (tell_without(q, end)) {
 		story_printf(q->story, hint,
 		    "%s sends to %s, but did not forward what it got from %s. Either it queues only the values of its "
-		    "own "
-		    "clients, or it wrongly believes that %s has this one: does each peer have a set of its own?",
+		    "own clients, or it wrongly believes that %s has this one: does each peer have a set of its own?",
 		    name, reader, origin, reader);
 		return;
 	}
@@ -268,9 +272,9 @@ tell_dead_end(struct quest *q, int end)
 		return;
 	}
 	story_printf(q->story, hint,
-	    "%s picks its receivers by a rule of its own, and left out %s. Check how it computes them, and the bounds "
-	    "of "
-	    "that loop. If %s is meant to get values through another node, then %s did not forward what it got.",
+	    "%s does not follow the topology, and sent nothing more to %s. Check how it picks its receivers, and the "
+	    "bounds of that loop. If %s is meant to get values through another node, then %s did not forward what it "
+	    "got.",
 	    origin, reader, reader, name);
 }
 

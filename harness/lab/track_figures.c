@@ -15,8 +15,8 @@ static const struct {
 	const char *name, *words;
 } shown[] = {
     {TRACK_MESSAGES, "messages between servers per operation"},
-    {"stable.p50", "median latency until all have a value, ms"},
-    {"stable.max", "maximum latency until all have a value, ms"},
+    {"stable.p50", "median latency until reads show a value, ms"},
+    {"stable.max", "maximum latency until reads show a value, ms"},
     {"ok-fraction", "share of operations that succeeded"},
 };
 #define SHOWN (sizeof(shown) / sizeof(shown[0]))

@@ -114,6 +114,9 @@ def g_counter(body):
     if MISTAKE == "does-not-wait" and body["type"] == "read":
         return {"value": 0}
     total = (yield service, {"type": "read", "key": "sum"}).get("value", 0)
+    if MISTAKE == "misses-reply" and body["type"] == "add":
+        turns.after(500, lambda: turns.send(me, body["client"], {"type": "error", "code": 0, "in_reply_to": body["msg_id"]}))
+        yield "nobody", None
     if MISTAKE == "never-hears":
         blocked = True
         yield "nobody", None
@@ -231,7 +234,8 @@ def handle(message):
     elif "in_reply_to" in body:
         resume(*waiting[body["in_reply_to"]], body)
     elif not blocked and MISTAKE != "no-handler":
-        resume(globals()[sys.argv[2].replace("-", "_")](body), message, None)
+        resume(globals()[sys.argv[2].replace("-", "_")]({**body, "client": message["src"]} if MISTAKE == "misses-reply" else body),
+               message, None)
 
 
 turns.run(handle)

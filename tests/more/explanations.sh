@@ -150,8 +150,9 @@ explains broadcast shares-receiver '--node-count 3 --topology total --strict' 's
 wanted=0
 explains broadcast shares-receiver '--node-count 3 --topology total' 'the final read at n0 lacks 0'
 wanted=1
-explains broadcast own-star '--node-count 5 --topology line' 'by a rule of its own, and left out n4'
+explains broadcast own-star '--node-count 5 --topology line' 'sent nothing more to n4'
 explains g-counter no-sum '' '"value" is null here'
+explains g-counter misses-reply '' 'It probably never saw that reply' 'Since '
 explains g-counter loses-sum '' 'sums them wrongly'
 explains g-counter ignores-failed-cas '--node-count 3 --rate 100 --time-limit 1 --latency 10' \
 	'with add_ok all the same' 'ignores that its cas failed'
