@@ -8,15 +8,13 @@
 #define WRITTEN_H
 
 #include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
 
+#include "harness/value/number_map.h"
 #include "harness/value/value.h"
 
 /* Zero-initialise it before use. */
 struct written {
-	uint64_t *hashes; /* a hash table with open addressing; 0: a free slot */
-	size_t count, capacity;
+	struct number_map hashes;
 };
 
 /* Adds a value. `key` is NULL where values have no keys. */

@@ -309,7 +309,7 @@ run_path(struct explorer *x)
 	}
 	run_free(&run);
 	x->explored->runs++;
-	x->explored->states = x->visited.count;
+	x->explored->states = x->visited.states.count;
 	x->explored->status = status;
 	status_set(
 	    STATUS_STEP, "exploring: %" PRIu64 " states, %" PRIu64 " paths", x->explored->states, x->explored->runs);
@@ -322,7 +322,7 @@ is_at_limit(const struct explorer *x)
 {
 	double budget = x->options->time_budget_s;
 
-	return x->is_stopped || x->visited.count >= (uint64_t)x->options->explore.states ||
+	return x->is_stopped || x->visited.states.count >= (uint64_t)x->options->explore.states ||
 	       (budget > 0 && stopwatch_seconds() - x->started >= budget);
 }
 

@@ -7,13 +7,13 @@
 #define VISITED_H
 
 #include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
+
+#include "harness/value/number_map.h"
 
 /* Zero-initialise it before use. */
 struct visited {
-	struct visited_state *states;
-	size_t count, capacity;
+	struct number_map states; /* by digest */
 };
 
 /*

@@ -10,8 +10,7 @@
 
 #include "memory.h"
 
-#define OPS_FIRST  64
-#define OPEN_FIRST 64
+#define OPS_FIRST 64
 
 #define WRITE_BYTES 65536 /* write and free the text whenever it reaches this size */
 
@@ -22,51 +21,7 @@ static const char *const type_names[] = {
     [OP_INFO] = "info",
 };
 
-/* ---- open invocations, by process -------------------------------------------- */
-
-/* An open-addressed table. Processes stay in it forever; position -1 means that nothing is open. */
-struct history_open {
-	int64_t process, position;
-	bool used;
-};
-
-static struct history_open *
-find_open(const struct history *history, int64_t process)
-{
-	size_t mask = history->open_capacity - 1, i = ((uint64_t)process * 0x9e3779b97f4a7c15 >> 32) & mask;
-
-	while (history->open[i].used && history->open[i].process != process)
-		i = (i + 1) & mask;
-	return &history->open[i];
-}
-
-static void
-grow_open(struct history *history)
-{
-	struct history_open *old = history->open;
-	size_t old_capacity = history->open_capacity, i;
-
-	history->open_capacity = old_capacity > 0 ? old_capacity * 2 : OPEN_FIRST;
-	history->open = arena_zero(&history->arena, history->open_capacity * sizeof(*old));
-	for (i = 0; i < old_capacity; i++)
-		if (old[i].used)
-			*find_open(history, old[i].process) = old[i];
-}
-
-static struct history_open *
-open_slot(struct history *history, int64_t process)
-{
-	struct history_open *slot;
-
-	if (history->open_count * 2 >= history->open_capacity)
-		grow_open(history);
-	slot = find_open(history, process);
-	if (!slot->used) {
-		*slot = (struct history_open){.process = process, .position = -1, .used = true};
-		history->open_count++;
-	}
-	return slot;
-}
+/* ---- pairing ------------------------------------------------------------------- */
 
 /* Notes what is wrong with an operation, unless an earlier one was wrong. */
 static void
@@ -84,26 +39,26 @@ fault(struct history *history, const char **first, const struct op *op, const ch
 static void
 pair(struct history *history, struct op *op)
 {
-	struct history_open *slot = open_slot(history, op->process);
+	int64_t *open = number_map_add(&history->open, (uint64_t)op->process, -1);
 	int64_t position = op - history->ops;
-	bool opens = op_is_client(op) ? op->type == OP_INVOKE : slot->position < 0;
+	bool opens = op_is_client(op) ? op->type == OP_INVOKE : *open < 0;
 
 	op->pair = -1;
 	if (opens) {
-		if (slot->position >= 0) {
+		if (*open >= 0) {
 			fault(history, &history->fault, op, "invokes while another operation of it is open");
 			fault(history, &history->clash, op, "invokes while another operation of it is open");
 		}
-		slot->position = position;
+		*open = position;
 		return;
 	}
-	if (slot->position < 0) {
+	if (*open < 0) {
 		fault(history, &history->fault, op, "completes what it has not invoked");
 		return;
 	}
-	op->pair = slot->position;
-	history->ops[slot->position].pair = position;
-	slot->position = -1;
+	op->pair = *open;
+	history->ops[*open].pair = position;
+	*open = -1;
 }
 
 /* ---- the history --------------------------------------------------------------- */
@@ -142,6 +97,7 @@ void
 history_free(struct history *history)
 {
 	free(history->ops);
+	number_map_free(&history->open);
 	arena_free(&history->arena);
 	*history = (struct history){0};
 }
@@ -170,6 +126,7 @@ history_derive(struct arena *arena, const struct history *like, struct op *ops, 
 	    .lacks_finals = like->lacks_finals,
 	    .others = like->others,
 	};
+	number_map_free(&pairing.open);
 	arena_free(&pairing.arena);
 	return derived;
 }

@@ -10,6 +10,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "number_map.h"
 #include "value.h"
 
 enum op_type { OP_INVOKE, OP_OK, OP_FAIL, OP_INFO };
@@ -60,8 +61,7 @@ struct history {
 	bool lacks_finals;      /* history.txt: which reads are the final ones */
 	struct value *warnings; /* strings: what of the file was left out; NULL: nothing */
 	struct value *others;   /* names of the processes with numbers below PROCESS_OTHER; NULL: none */
-	struct history_open *open;
-	size_t open_count, open_capacity;
+	struct number_map open; /* by process: where in `ops` its open operation is; -1: it has none */
 };
 
 /*

@@ -232,7 +232,7 @@ test_visited(void **state)
 		assert_true(visited_add(&visited, i * 1024, 1, 1));
 	for (uint64_t i = 2; i < 5000; i++)
 		assert_false(visited_add(&visited, i * 1024, 1, 1));
-	assert_int_equal(visited.count, 4999);
+	assert_int_equal(visited.states.count, 4999);
 	visited_free(&visited);
 }
 

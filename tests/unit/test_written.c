@@ -27,7 +27,7 @@ test_many_values(void **state)
 	}
 	assert_false(written_has(&written, NULL, value_int(&arena, MANY)));
 	assert_false(written_has(&written, NULL, value_string(&arena, "2")));
-	assert_int_equal(written.count, MANY);
+	assert_int_equal(written.hashes.count, MANY);
 	written_free(&written);
 	arena_free(&arena);
 }
@@ -41,7 +41,7 @@ test_equal_values_are_one(void **state)
 	(void)state;
 	written_add(&written, value_string(&arena, "k"), value_string(&arena, "v"));
 	written_add(&written, value_string(&arena, "k"), value_string(&arena, "v"));
-	assert_int_equal(written.count, 1);
+	assert_int_equal(written.hashes.count, 1);
 	assert_true(written_has(&written, value_string(&arena, "k"), value_string(&arena, "v")));
 	written_free(&written);
 	arena_free(&arena);

@@ -6,44 +6,26 @@
 
 #include "common/toolkit/array.h"
 #include "elle_internal.h"
+#include "harness/value/number_map.h"
 
 /* ---- processes --------------------------------------------------------------------------- */
-
-/* The last successful transaction of a process. */
-struct last {
-	int64_t process;
-	uint32_t txn; /* ELLE_NONE: a free slot */
-};
-
-/* Finds the slot of a process in a hash table. `count` is a power of two. */
-static struct last *
-find_last(struct last *slots, size_t count, int64_t process)
-{
-	size_t mask = count - 1, i = ((uint64_t)process * UINT64_C(0x9e3779b97f4a7c15) >> 32) & mask;
-
-	while (slots[i].txn != ELLE_NONE && slots[i].process != process)
-		i = (i + 1) & mask;
-	return &slots[i];
-}
 
 void
 elle_link_processes(struct elle *elle)
 {
-	size_t count = 16;
-	struct last *slots, *last;
+	struct number_map lasts = {0}; /* by process: its last successful transaction */
 
-	while (count < 2 * (size_t)elle->completed)
-		count *= 2;
-	slots = elle_array(count, sizeof(*slots));
 	for (uint32_t txn = 0; txn < elle->completed; txn++) {
+		int64_t *last;
+
 		if (elle->txns[txn].type != OP_OK)
 			continue;
-		last = find_last(slots, count, elle->txns[txn].process);
-		if (last->txn != ELLE_NONE)
-			elle_link(elle, last->txn, txn, ELLE_PROCESS);
-		*last = (struct last){elle->txns[txn].process, txn};
+		last = number_map_add(&lasts, (uint64_t)elle->txns[txn].process, ELLE_NONE);
+		if (*last != ELLE_NONE)
+			elle_link(elle, (uint32_t)*last, txn, ELLE_PROCESS);
+		*last = txn;
 	}
-	free(slots);
+	number_map_free(&lasts);
 }
 
 /* ---- realtime ------------------------------------------------------------------------------ */
