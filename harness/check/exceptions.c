@@ -8,8 +8,8 @@
 #include <stdlib.h>
 
 #include "check.h"
+#include "common/toolkit/array.h"
 #include "harness/value/value_table.h"
-#include "memory.h"
 
 struct class
 {
@@ -21,7 +21,8 @@ struct class
 
 struct classes {
 	struct value_table names;
-	struct class *items;
+	struct class *items; /* by number in `names` */
+	size_t capacity;
 };
 
 /* The class of an exception, as (-> exception :via first :type), or nil. */
@@ -42,7 +43,7 @@ count(struct classes *classes, const struct op *op)
 	size_t known = classes->names.count, number = value_table_add(&classes->names, name);
 
 	if (number == known) {
-		classes->items = memory_resize(classes->items, known + 1, sizeof(*classes->items));
+		ARRAY_GROW(classes->items, number, classes->capacity);
 		classes->items[number] = (struct class){.name = name, .example = op, .place = number};
 	}
 	classes->items[number].count++;

@@ -16,8 +16,8 @@
 #include <string.h>
 
 #include "check.h"
+#include "harness/os/zeroed_array.h"
 #include "harness/value/value_table.h"
-#include "memory.h"
 
 /* What is known of an element, as a set of bits. */
 enum { ATTEMPTED = 1 << 0, ADDED = 1 << 1, READ = 1 << 2, POSSIBLE = 1 << 3 /* an add has not failed */ };
@@ -26,19 +26,15 @@ struct final_set {
 	struct arena *arena;
 	struct value_table table;
 	unsigned char *known; /* by number in the table */
-	size_t capacity;
+	size_t known_length;
 };
 
 static void
 note(struct final_set *set, const struct value *value, int bit)
 {
-	size_t number = value_table_add(&set->table, value), before = set->capacity;
+	size_t number = value_table_add(&set->table, value);
 
-	if (number >= set->capacity) {
-		set->capacity = 2 * set->capacity + 64;
-		set->known = memory_resize(set->known, set->capacity, 1);
-		memset(set->known + before, 0, set->capacity - before);
-	}
+	ZEROED_ARRAY_EXTEND(set->known, set->known_length, number);
 	set->known[number] |= (unsigned char)bit;
 }
 

@@ -18,7 +18,7 @@
 #include <string.h>
 
 #include "check.h"
-#include "memory.h"
+#include "common/toolkit/array.h"
 
 struct tally {
 	const struct value *f; /* the operation's name, a keyword */
@@ -27,7 +27,7 @@ struct tally {
 
 struct tallies {
 	struct tally *items;
-	size_t count;
+	size_t count, capacity;
 };
 
 static struct tally *
@@ -38,7 +38,7 @@ tally_of(struct arena *arena, struct tallies *tallies, const char *f)
 	for (i = 0; i < tallies->count; i++)
 		if (value_is_keyword(tallies->items[i].f, f))
 			return &tallies->items[i];
-	tallies->items = memory_resize(tallies->items, tallies->count + 1, sizeof(*tallies->items));
+	ARRAY_GROW(tallies->items, tallies->count, tallies->capacity);
 	tallies->items[tallies->count] = (struct tally){.f = value_keyword(arena, f)};
 	return &tallies->items[tallies->count++];
 }

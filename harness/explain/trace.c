@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/toolkit/array.h"
 #include "harness/value/digest.h"
 #include "harness/value/excerpt.h"
-#include "memory.h"
 
 /* ---- endpoints --------------------------------------------------------------------- */
 
@@ -28,10 +28,7 @@ add_endpoint(struct trace *trace, const struct value *name)
 		return (int)index;
 	name = value_string_n(&trace->arena, name->text, name->length);
 	index = value_table_add(&trace->names, name);
-	if (trace->endpoint_count == trace->endpoint_capacity) {
-		trace->endpoint_capacity = trace->endpoint_capacity * 2 + 16;
-		trace->endpoints = memory_resize(trace->endpoints, trace->endpoint_capacity, sizeof(*trace->endpoints));
-	}
+	ARRAY_GROW(trace->endpoints, trace->endpoint_count, trace->endpoint_capacity);
 	trace->endpoints[trace->endpoint_count++] = (struct trace_endpoint){name->text, kind_of(name->text)};
 	return (int)index;
 }
@@ -97,10 +94,7 @@ trace_gist(const struct trace_message *m)
 static size_t
 add_event(struct trace *trace, size_t message, int what, int64_t time)
 {
-	if (trace->event_count == trace->event_capacity) {
-		trace->event_capacity = trace->event_capacity * 2 + 64;
-		trace->events = memory_resize(trace->events, trace->event_capacity, sizeof(*trace->events));
-	}
+	ARRAY_GROW(trace->events, trace->event_count, trace->event_capacity);
 	trace->events[trace->event_count] =
 	    (struct trace_event){.message = (uint32_t)message, .what = what, .time_ns = time};
 	return trace->event_count++;
@@ -164,10 +158,7 @@ add_sent(struct trace *trace, int64_t id, int64_t time, const struct value *mess
 		return "a message needs src, dest and body";
 	if (trace->message_count > 0 && id <= trace->messages[trace->message_count - 1].id)
 		return "ids of sent messages must ascend";
-	if (trace->message_count == trace->message_capacity) {
-		trace->message_capacity = trace->message_capacity * 2 + 64;
-		trace->messages = memory_resize(trace->messages, trace->message_capacity, sizeof(*trace->messages));
-	}
+	ARRAY_GROW(trace->messages, trace->message_count, trace->message_capacity);
 	added = &trace->messages[trace->message_count];
 	*added = (struct trace_message){.id = id,
 	    .src = add_endpoint(trace, src),

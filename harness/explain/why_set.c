@@ -2,8 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/toolkit/array.h"
 #include "harness/value/value_table.h"
-#include "memory.h"
 #include "why_set_internal.h"
 
 /* ---- the operations ------------------------------------------------------------------- */
@@ -73,10 +73,7 @@ note_carried(void *arg, const struct trace_message *m)
 
 	if (m->sent > q->end)
 		return;
-	if (q->carried_count == q->carried_capacity) {
-		q->carried_capacity = q->carried_capacity * 2 + 16;
-		q->carried = memory_resize(q->carried, q->carried_capacity, sizeof(*q->carried));
-	}
+	ARRAY_GROW(q->carried, q->carried_count, q->carried_capacity);
 	q->carried[q->carried_count++] = m;
 }
 

@@ -16,6 +16,7 @@
 #include <time.h>
 
 #include "harness/os/poller.h"
+#include "harness/os/zeroed_array.h"
 #include "harness/value/digest.h"
 #include "memory.h"
 
@@ -261,23 +262,13 @@ ask(struct loop *loop, int fd, short events)
 	poller_ask(loop->poller, fd, events, watch->number);
 }
 
-static void
-grow_watches(struct loop *loop, size_t count)
-{
-	if (count <= loop->watch_count)
-		return;
-	loop->watches = memory_resize(loop->watches, count, sizeof(*loop->watches));
-	while (loop->watch_count < count)
-		loop->watches[loop->watch_count++] = (struct watch){0};
-}
-
 void
 loop_watch(struct loop *loop, int fd, short events, loop_fd_fn *fn, void *arg)
 {
 	assert(!loop->is_virtual && fd >= 0 && fn != NULL);
 	if (loop->poller == NULL)
 		loop->poller = poller_new();
-	grow_watches(loop, (size_t)fd + 1);
+	ZEROED_ARRAY_EXTEND(loop->watches, loop->watch_count, fd);
 	assert(loop->watches[fd].fn == NULL);
 	loop->watches[fd] = (struct watch){.fn = fn, .arg = arg, .number = loop->watches[fd].number + 1};
 	ask(loop, fd, events);

@@ -1,8 +1,8 @@
 /* What can happen to messages on their way: partitions, loss, duplicates, delays and lies. */
 #include <stdlib.h>
 
+#include "harness/os/zeroed_array.h"
 #include "harness/value/value.h"
-#include "memory.h"
 #include "net_internal.h"
 
 #define WORD_BITS     64
@@ -30,13 +30,8 @@ net_drop(struct net *net, const char *src, const char *dest, int permille)
 {
 	struct endpoint *receiver = net_endpoint(net, dest);
 	unsigned number = net_endpoint(net, src)->number;
-	size_t words = number / WORD_BITS + 1;
 
-	if (receiver->drop_words < words) {
-		receiver->drops = memory_resize(receiver->drops, words, sizeof(*receiver->drops));
-		while (receiver->drop_words < words)
-			receiver->drops[receiver->drop_words++] = 0;
-	}
+	ZEROED_ARRAY_EXTEND(receiver->drops, receiver->drop_words, number / WORD_BITS);
 	receiver->drop_permille = permille;
 	receiver->drops[number / WORD_BITS] |= (uint64_t)1 << number % WORD_BITS;
 }

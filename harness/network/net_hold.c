@@ -2,20 +2,15 @@
 #include <assert.h>
 #include <string.h>
 
-#include "memory.h"
+#include "common/toolkit/array.h"
 #include "net_internal.h"
-
-#define HELD_FIRST 16 /* room for this many messages in the beginning */
 
 void
 packet_hold(struct endpoint *dest, struct packet *packet)
 {
 	struct net *net = dest->net;
 
-	if (net->held_count == net->held_capacity) {
-		net->held_capacity = net->held_capacity > 0 ? 2 * net->held_capacity : HELD_FIRST;
-		net->held = memory_resize(net->held, net->held_capacity, sizeof(*net->held));
-	}
+	ARRAY_GROW(net->held, net->held_count, net->held_capacity);
 	net->held[net->held_count++] = (struct held){.dest = dest, .packet = packet};
 }
 

@@ -9,10 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/toolkit/array.h"
 #include "memory.h"
 
-#define QUEUE_FIRST 16   /* room for this many packets in the beginning */
-#define POOL_MAX    4096 /* packets kept for reuse: 768 KiB */
+#define POOL_MAX 4096 /* packets kept for reuse: 768 KiB */
 
 /* ---- memory -------------------------------------------------------------- */
 
@@ -107,10 +107,7 @@ packet_push(struct packet_queue *queue, struct packet *packet)
 	const struct queued queued = {packet->deadline, packet->id, packet};
 	size_t place = queue->count++;
 
-	if (place == queue->capacity) {
-		queue->capacity = place > 0 ? 2 * place : QUEUE_FIRST;
-		queue->heap = memory_resize(queue->heap, queue->capacity, sizeof(*queue->heap));
-	}
+	ARRAY_GROW(queue->heap, place, queue->capacity);
 	while (place > 0 && due_before(&queued, &queue->heap[(place - 1) / 2])) {
 		queue->heap[place] = queue->heap[(place - 1) / 2];
 		place = (place - 1) / 2;

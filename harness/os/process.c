@@ -11,7 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "memory.h"
+#include "common/toolkit/array.h"
 #include "os_internal.h"
 
 #define PRUNE_MS        100   /* the guard forgets a reaped child within this time, long before its id is used again */
@@ -81,7 +81,7 @@ watch_over(void)
 {
 	struct pollfd parent = {.fd = STDIN_FILENO, .events = POLLIN};
 	struct notice *children = NULL;
-	size_t count = 0;
+	size_t count = 0, capacity = 0;
 
 	for (;;) {
 		struct notice notice = {0};
@@ -96,7 +96,7 @@ watch_over(void)
 				children[i] = children[--count];
 		}
 		if (notice.signal != 0) {
-			children = memory_resize(children, count + 1, sizeof(*children));
+			ARRAY_GROW(children, count, capacity);
 			children[count++] = notice;
 		}
 	}

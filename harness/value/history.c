@@ -8,9 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "memory.h"
-
-#define OPS_FIRST 64
+#include "common/toolkit/array.h"
 
 #define WRITE_BYTES 65536 /* write and free the text whenever it reaches this size */
 
@@ -63,21 +61,13 @@ pair(struct history *history, struct op *op)
 
 /* ---- the history --------------------------------------------------------------- */
 
-static void
-grow_ops(struct history *history)
-{
-	history->capacity = history->capacity > 0 ? history->capacity * 2 : OPS_FIRST;
-	history->ops = memory_resize(history->ops, history->capacity, sizeof(*history->ops));
-}
-
 struct op *
 history_append_indexed(struct history *history, const struct op *op)
 {
 	struct op *copy;
 
 	assert(op->f != NULL && op->value != NULL);
-	if (history->count == history->capacity)
-		grow_ops(history);
+	ARRAY_GROW(history->ops, history->count, history->capacity);
 	copy = &history->ops[history->count++];
 	*copy = *op;
 	pair(history, copy);

@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "common/toolkit/array.h"
 #include "memory.h"
 
 /* ---- kinds ----------------------------------------------------------------------- */
@@ -162,8 +163,9 @@ deal_slot(struct chronology *line, size_t i)
 
 	while (slot < line->slot_count && line->open[slot] != REGISTER_NEVER)
 		slot++;
+	ARRAY_GROW(line->open, slot, line->slot_capacity);
 	if (slot == line->slot_count)
-		line->open = memory_resize(line->open, ++line->slot_count, sizeof(*line->open));
+		line->slot_count++;
 	line->open[slot] = i;
 	line->all.ops[i].slot = (uint32_t)slot;
 }

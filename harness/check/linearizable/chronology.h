@@ -30,7 +30,7 @@ struct chronology {
 	uint32_t value_count; /* of a register: see operations_value_count() */
 	size_t cursor;        /* so many events have happened */
 	size_t *open;         /* open operations by slot; REGISTER_NEVER: the slot is free */
-	size_t slot_count;
+	size_t slot_count, slot_capacity;
 	struct chronology_kind *kinds; /* sorted by `to`; for each value, compare-and-sets come before the write */
 	size_t kind_count;
 	size_t *crashed; /* crashed operations, by kind and rank */

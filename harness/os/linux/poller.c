@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "harness/os/zeroed_array.h"
 #include "memory.h"
 
 #define SECOND_NS ((int64_t)1000000000)
@@ -36,7 +37,7 @@ must(int result, const char *what)
 struct poller {
 	int fd;
 	short *asked; /* the events waited for, by descriptor */
-	int count;    /* the length of `asked` */
+	size_t count; /* the length of `asked` */
 };
 
 struct poller *
@@ -66,11 +67,7 @@ poller_ask(struct poller *poller, int fd, short events, uint32_t tag)
 	struct epoll_event event = {.events = (uint32_t)events, .data.u64 = (uint64_t)tag << 32 | (uint32_t)fd};
 	int op;
 
-	if (fd >= poller->count) {
-		poller->asked = memory_resize(poller->asked, 2 * (size_t)fd + 16, sizeof(*poller->asked));
-		while (poller->count < 2 * fd + 16)
-			poller->asked[poller->count++] = 0;
-	}
+	ZEROED_ARRAY_EXTEND(poller->asked, poller->count, fd);
 	if (events == 0 && poller->asked[fd] == 0)
 		return;
 	op = poller->asked[fd] == 0 ? EPOLL_CTL_ADD : events == 0 ? EPOLL_CTL_DEL : EPOLL_CTL_MOD;

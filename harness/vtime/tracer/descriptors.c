@@ -6,6 +6,7 @@
 #include "machine.h"
 
 #if TRACER
+#include "common/toolkit/array.h"
 
 #define DESCRIPTORS_MAX 1024 /* in one call */
 
@@ -16,7 +17,7 @@ descriptors_watch(struct thread *t, int fd, short events)
 	int copy = thread_descriptor(t, fd);
 
 	if (copy != -1) {
-		hold->fds = memory_resize(hold->fds, hold->fd_count + 1, sizeof(*hold->fds));
+		ARRAY_GROW(hold->fds, hold->fd_count, hold->fd_capacity);
 		hold->fds[hold->fd_count++] = (struct pollfd){.fd = copy, .events = events};
 	}
 	return copy;
@@ -39,6 +40,7 @@ descriptors_forget(struct thread *t)
 		close(t->hold.fds[--t->hold.fd_count].fd);
 	free(t->hold.fds);
 	t->hold.fds = NULL;
+	t->hold.fd_capacity = 0;
 }
 
 void

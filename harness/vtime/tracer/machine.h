@@ -88,7 +88,7 @@ struct hold {
 	bool timed;
 	int64_t deadline;
 	struct pollfd *fds; /* eddy's copies of descriptors */
-	size_t fd_count;
+	size_t fd_count, fd_capacity;
 	bool stirred;           /* one of them was ready */
 	bool interrupted;       /* a signal is pending for the thread */
 	bool masked;            /* the call blocks the signals in `mask`, and no others */
@@ -373,7 +373,7 @@ sys_fn sys_getrandom;
 struct start {
 	uint64_t entry, stack; /* its first instruction and stack pointer */
 	uint64_t *words;       /* a copy of its stack, up to the strings */
-	size_t length;
+	size_t length, capacity;
 	uint64_t *auxiliary; /* among them: the pairs of getauxval(3) */
 };
 

@@ -14,6 +14,7 @@
 #include <sched.h>
 #include <sys/stat.h>
 
+#include "harness/os/zeroed_array.h"
 #include "harness/value/digest.h"
 
 #define SNAPSHOTS_MAX 32      /* further nodes always start anew */
@@ -35,7 +36,7 @@ struct place {
 };
 
 static struct place *places;
-static int place_count;
+static size_t place_count;
 static pid_t owner;
 
 static void
@@ -72,10 +73,7 @@ find_place(int index)
 	if (owner != getpid())
 		discard_all();
 	owner = getpid();
-	if (index >= place_count)
-		places = memory_resize(places, (size_t)index + 1, sizeof(*places));
-	while (index >= place_count)
-		places[place_count++] = (struct place){0};
+	ZEROED_ARRAY_EXTEND(places, place_count, index);
 	return &places[index];
 }
 

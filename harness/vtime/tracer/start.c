@@ -5,6 +5,8 @@
 #include <elf.h>
 #include <sys/prctl.h>
 
+#include "common/toolkit/array.h"
+
 #define RANDOM_BYTES 16 /* at AT_RANDOM */
 
 /* Reads one more word of the new stack, and returns it. */
@@ -14,7 +16,7 @@ next_word(const struct thread *t, struct start *start)
 	uint64_t word;
 
 	thread_read(t, start->stack + start->length * sizeof(word), &word, sizeof(word));
-	start->words = memory_resize(start->words, start->length + 1, sizeof(word));
+	ARRAY_GROW(start->words, start->length, start->capacity);
 	return start->words[start->length++] = word;
 }
 
