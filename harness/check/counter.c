@@ -23,6 +23,7 @@
 
 #include "check.h"
 #include "final_reads.h"
+#include "harness/value/bisect.h"
 #include "memory.h"
 
 #define RANGES_MAX 100000   /* separate ranges of acceptable sums */
@@ -153,16 +154,10 @@ find_acceptable(struct sums *sums, const struct history *history)
 static bool
 acceptable(const struct sums *sums, int64_t sum)
 {
-	size_t low = 0, high = sums->count, middle;
+	size_t i;
 
-	while (low < high) {
-		middle = low + (high - low) / 2;
-		if (sum > sums->ranges[middle].high)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low < sums->count && sum >= sums->ranges[low].low;
+	BISECT(i, 0, sums->count, sums->ranges[i].high >= sum);
+	return i < sums->count && sum >= sums->ranges[i].low;
 }
 
 /* ---- the report ------------------------------------------------------------------ */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/toolkit/array.h"
+#include "harness/value/bisect.h"
 #include "harness/value/digest.h"
 #include "harness/value/excerpt.h"
 
@@ -104,17 +105,10 @@ add_event(struct trace *trace, size_t message, int what, int64_t time)
 static struct trace_message *
 find_message(const struct trace *trace, int64_t id)
 {
-	size_t low = 0, high = trace->message_count;
+	size_t i;
 
-	while (low < high) {
-		size_t middle = low + (high - low) / 2;
-
-		if (trace->messages[middle].id < id)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low < trace->message_count && trace->messages[low].id == id ? &trace->messages[low] : NULL;
+	BISECT(i, 0, trace->message_count, trace->messages[i].id >= id);
+	return i < trace->message_count && trace->messages[i].id == id ? &trace->messages[i] : NULL;
 }
 
 static const char *
@@ -258,17 +252,10 @@ trace_free(struct trace *trace)
 static size_t
 first_since(const struct trace *trace, int64_t time)
 {
-	size_t low = 0, high = trace->message_count;
+	size_t i;
 
-	while (low < high) {
-		size_t middle = low + (high - low) / 2;
-
-		if (trace->messages[middle].sent_ns < time)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low;
+	BISECT(i, 0, trace->message_count, trace->messages[i].sent_ns >= time);
+	return i;
 }
 
 static bool

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "harness/check/calm.h"
+#include "harness/value/bisect.h"
 #include "memory.h"
 #include "why_internal.h"
 
@@ -17,7 +18,7 @@ const struct op *
 evidence_op(const struct evidence *evidence, const struct value *shown)
 {
 	const struct history *h = evidence->history;
-	size_t low = 0, high = h->count;
+	size_t i;
 
 	if (shown != NULL && shown->type == VALUE_TAGGED)
 		shown = shown->items[0];
@@ -25,15 +26,8 @@ evidence_op(const struct evidence *evidence, const struct value *shown)
 		shown = value_get(shown, "index");
 	if (shown == NULL || shown->type != VALUE_INT)
 		return NULL;
-	while (low < high) { /* indices ascend */
-		size_t middle = low + (high - low) / 2;
-
-		if (h->ops[middle].index < shown->integer)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low < h->count && h->ops[low].index == shown->integer ? &h->ops[low] : NULL;
+	BISECT(i, 0, h->count, h->ops[i].index >= shown->integer); /* indices ascend */
+	return i < h->count && h->ops[i].index == shown->integer ? &h->ops[i] : NULL;
 }
 
 const struct value *

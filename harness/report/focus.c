@@ -3,21 +3,15 @@
 
 #include "harness/cluster/claims.h"
 #include "harness/run/remarks.h"
+#include "harness/value/bisect.h"
 
 size_t
 focus_place_at(const struct trace *trace, int64_t time_ns)
 {
-	size_t low = 0, high = trace->event_count;
+	size_t i;
 
-	while (low < high) {
-		size_t middle = low + (high - low) / 2;
-
-		if (trace->events[middle].time_ns < time_ns)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low;
+	BISECT(i, 0, trace->event_count, trace->events[i].time_ns >= time_ns);
+	return i;
 }
 
 bool

@@ -25,6 +25,7 @@
 #include "harness/check/named_errors.h"
 #include "harness/check/refusals.h"
 #include "harness/network/loop.h"
+#include "harness/value/bisect.h"
 #include "harness/value/value_table.h"
 
 #define AGE_NS (2 * S_NS)
@@ -192,18 +193,12 @@ by_key_and_end(const void *a, const void *b)
 static void
 judge_block(struct cache *c, struct block *first, struct block *block)
 {
-	const struct block *low = first, *high = block, *old;
+	const struct block *old;
+	size_t i;
 
 	block->latest = block > first && block[-1].latest->last_begin >= block->last_begin ? block[-1].latest : block;
-	while (low < high) {
-		const struct block *middle = low + (high - low) / 2;
-
-		if (middle->first_end < block->last_begin)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	if (low > first && (old = low[-1].latest)->last_begin > block->first_end)
+	BISECT(i, 0, (size_t)(block - first), first[i].first_end >= block->last_begin);
+	if (i > 0 && (old = first[i - 1].latest)->last_begin > block->first_end)
 		complain(c, old->first_end == INT64_MIN ? HIDDEN_KEY : STALE_VALUE, block->first, old->last);
 }
 

@@ -7,6 +7,7 @@
 #include "g_counter.h"
 #include "harness/explain/story.h"
 #include "harness/run/run.h"
+#include "harness/value/bisect.h"
 
 /* An acknowledged add, with the sum of all that were acknowledged up to it. */
 struct subtotal {
@@ -24,17 +25,10 @@ is(const struct op *op, enum op_type type, const char *f)
 static size_t
 first_above(const struct subtotal *subtotals, size_t count, int64_t value)
 {
-	size_t low = 0, high = count;
+	size_t i;
 
-	while (low < high) {
-		size_t middle = low + (high - low) / 2;
-
-		if (subtotals[middle].sum > value)
-			high = middle;
-		else
-			low = middle + 1;
-	}
-	return low;
+	BISECT(i, 0, count, subtotals[i].sum > value);
+	return i;
 }
 
 static int64_t

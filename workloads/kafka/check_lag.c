@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "harness/check/clojure_order.h"
+#include "harness/value/bisect.h"
 #include "kafka_check.h"
 
 #define NANOS 1e9
@@ -167,19 +168,13 @@ grow_all(struct lag *lag)
 static int64_t
 behind(const struct grown *grown, int64_t offset, int64_t time)
 {
-	size_t low = 0, high = grown->count, middle;
+	size_t i;
 	int64_t late;
 
-	while (low < high) {
-		middle = low + (high - low) / 2;
-		if (grown->items[middle].offset > offset)
-			high = middle;
-		else
-			low = middle + 1;
-	}
-	if (low == grown->count || grown->items[low].time > time)
+	BISECT(i, 0, grown->count, grown->items[i].offset > offset);
+	if (i == grown->count || grown->items[i].time > time)
 		return 0;
-	return __builtin_sub_overflow(time, grown->items[low].time, &late) ? INT64_MAX : late;
+	return __builtin_sub_overflow(time, grown->items[i].time, &late) ? INT64_MAX : late;
 }
 
 /* ---- clients ------------------------------------------------------------------------------------ */

@@ -1,6 +1,7 @@
 /* Which offsets operations have touched (op->max-offsets, track-key-offsets and poll-unseen in jepsen.tests.kafka). */
 #include <string.h>
 
+#include "harness/value/bisect.h"
 #include "harness/value/decimal.h"
 #include "kafka.h"
 
@@ -71,17 +72,10 @@ make_room(struct kafka_state *state, struct arena *arena)
 size_t
 kafka_tracked_place(const struct kafka_state *state, int64_t key)
 {
-	size_t from = 0, to = state->tracked_count;
+	size_t i;
 
-	while (from < to) {
-		size_t middle = from + (to - from) / 2;
-
-		if (state->tracked[middle].key < key)
-			from = middle + 1;
-		else
-			to = middle;
-	}
-	return from;
+	BISECT(i, 0, state->tracked_count, state->tracked[i].key >= key);
+	return i;
 }
 
 static struct kafka_tracked *

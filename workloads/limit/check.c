@@ -15,6 +15,7 @@
 #include "harness/check/calm.h"
 #include "harness/check/named_errors.h"
 #include "harness/network/loop.h"
+#include "harness/value/bisect.h"
 #include "harness/value/value_table.h"
 #include "limit.h"
 #include "memory.h"
@@ -109,17 +110,10 @@ judge_window(struct limits *l, const struct range *all, const struct event *last
 static int64_t
 demand(const struct event *events, size_t last, int64_t since)
 {
-	size_t low = 0, high = last;
+	size_t first;
 
-	while (low < high) {
-		size_t middle = low + (high - low) / 2;
-
-		if (events[middle].op->time < since)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return events[last].asked - events[low].ended;
+	BISECT(first, 0, last, events[first].op->time >= since);
+	return events[last].asked - events[first].ended;
 }
 
 /*

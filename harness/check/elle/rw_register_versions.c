@@ -7,6 +7,7 @@
 
 #include "common/toolkit/array.h"
 #include "harness/check/components.h"
+#include "harness/value/bisect.h"
 #include "rw_register.h"
 
 void
@@ -156,14 +157,8 @@ rw_order_versions(struct rw_register *rw)
 bool
 rw_is_before(const struct rw_register *rw, uint32_t version, uint32_t other)
 {
-	size_t low = rw->order.first[version], high = rw->order.first[version + 1], middle;
+	size_t end = rw->order.first[version + 1], i;
 
-	while (low < high) {
-		middle = low + (high - low) / 2;
-		if (rw->order.to[middle] < other)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low < rw->order.first[version + 1] && rw->order.to[low] == other;
+	BISECT(i, rw->order.first[version], end, rw->order.to[i] >= other);
+	return i < end && rw->order.to[i] == other;
 }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "common/toolkit/array.h"
+#include "harness/value/bisect.h"
 #include "memory.h"
 
 /* ---- kinds ----------------------------------------------------------------------- */
@@ -60,17 +61,10 @@ find_kind(const struct chronology *line, const struct register_op *op)
 size_t
 chronology_first_kind(const struct chronology *line, uint32_t to)
 {
-	size_t low = 0, high = line->kind_count;
+	size_t i;
 
-	while (low < high) {
-		size_t middle = low + (high - low) / 2;
-
-		if (line->kinds[middle].to < to)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low;
+	BISECT(i, 0, line->kind_count, line->kinds[i].to >= to);
+	return i;
 }
 
 /* Lists crashed operations by kind. From here on `invoked` counts from 0 again. */
