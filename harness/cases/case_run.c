@@ -6,9 +6,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "case_judge.h"
+#include "harness/os/file_read.h"
 
 #define TAIL_LINES  15
 #define OUTPUT_MAX  ((size_t)1 << 20)
@@ -36,24 +36,6 @@ case_run_new(struct arena *arena, const struct case_run_options *options, const 
 
 /* ---- reading its files ---------------------------------------------------- */
 
-/* Reads a file, or its last `max` bytes. Returns false if it cannot be opened. */
-static bool
-read_file(const char *path, size_t max, struct buffer *text)
-{
-	FILE *file = fopen(path, "r");
-	struct stat status;
-	size_t got;
-
-	if (file == NULL)
-		return false;
-	if (fstat(fileno(file), &status) == 0 && (size_t)status.st_size > max)
-		fseek(file, -(long)max, SEEK_END);
-	while ((got = fread(buffer_reserve(text, 65536), 1, 65536, file)) > 0)
-		text->length += got;
-	fclose(file);
-	return true;
-}
-
 const struct value *
 case_read_map(struct arena *arena, const char *path, read_fn *read)
 {
@@ -61,7 +43,7 @@ case_read_map(struct arena *arena, const char *path, read_fn *read)
 	const struct value *map = NULL;
 	const char *cursor, *error = NULL;
 
-	if (read_file(path, RESULTS_MAX, &text)) {
+	if (file_read_end(&text, path, RESULTS_MAX)) {
 		cursor = buffer_string(&text);
 		map = read(arena, &cursor, text.bytes + text.length, &error);
 	}
@@ -221,7 +203,7 @@ last_lines(const struct case_run *run, size_t count, size_t max, struct buffer *
 	struct buffer text = {0};
 	size_t from, lines = 0;
 
-	if (read_file(run->job.output, max, &text)) {
+	if (file_read_end(&text, run->job.output, max)) {
 		while (text.length > 0 && text.bytes[text.length - 1] == '\n')
 			text.length--;
 		for (from = text.length; from > 0; from--)

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "harness/options/flags.h"
+#include "harness/os/file_read.h"
 #include "harness/run/workload.h"
 #include "harness/search/swarm.h"
 #include "harness/shell/shell_words.h"
@@ -78,15 +79,15 @@ static const char *
 head_of(struct arena *arena, const char *folder, const char *name)
 {
 	const char *path = arena_printf(arena, "%s/%s", folder, name);
-	char *text = arena_zero(arena, HEAD_MAX + 1);
+	struct buffer text = {0};
 	struct stat status;
-	FILE *file;
+	const char *head;
 
-	if (stat(path, &status) == 0 && S_ISREG(status.st_mode) && (file = fopen(path, "re")) != NULL) {
-		text[fread(text, 1, HEAD_MAX, file)] = '\0';
-		fclose(file);
-	}
-	return text;
+	if (stat(path, &status) == 0 && S_ISREG(status.st_mode))
+		file_read(&text, path, HEAD_MAX);
+	head = arena_printf(arena, "%s", buffer_string(&text));
+	buffer_free(&text);
+	return head;
 }
 
 bool
@@ -98,20 +99,15 @@ check_run_has(struct arena *arena, const struct stored_run *run, const char *nam
 const struct value *
 check_run_results(struct arena *arena, const struct stored_run *run)
 {
-	FILE *file = fopen(arena_printf(arena, "%s/results.edn", run->folder), "re");
-	struct buffer text = {0}, error = {0};
+	const char *path = arena_printf(arena, "%s/results.edn", run->folder), *cursor, *why;
+	struct buffer text = {0};
 	const struct value *results = NULL;
-	const char *cursor, *why;
 
-	if (file == NULL)
-		return NULL;
-	if (history_read_text(&text, file, &error)) {
+	if (file_read(&text, path, HISTORY_SIZE_MAX + 1) && text.length <= HISTORY_SIZE_MAX) {
 		cursor = text.bytes;
 		results = edn_read(arena, &cursor, text.bytes + text.length, &why);
 	}
-	fclose(file);
 	buffer_free(&text);
-	buffer_free(&error);
 	return results;
 }
 

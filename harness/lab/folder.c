@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "harness/exit.h"
+#include "harness/os/file_read.h"
 #include "harness/value/text/text_encoding.h"
 
 mode_t
@@ -181,7 +182,7 @@ read_text(struct arena *arena, const char *path, struct buffer *text)
 		return arena_printf(arena, "longer than %d bytes", FOLDER_FILE_MAX);
 	if ((file = fopen(path, "r")) == NULL)
 		return strerror(errno);
-	text->length = fread(buffer_reserve(text, (size_t)status.st_size), 1, (size_t)status.st_size, file);
+	file_read_stream(text, file, (size_t)status.st_size);
 	fclose(file);
 	if (text->length < (size_t)status.st_size)
 		return "cannot be read to its end";

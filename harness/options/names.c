@@ -6,7 +6,10 @@
 
 #include "common/json/utf8.h"
 #include "flags.h"
+#include "harness/os/file_read.h"
 #include "harness/value/decimal.h"
+
+#define NAMES_FILE_MAX 65535 /* bytes */
 
 void
 names_add(struct parsing *p, struct names *names, const char *name)
@@ -60,30 +63,28 @@ names_parse_list(struct parsing *p, const struct flag *flag, const char *value)
 	return names_split(p, flag, &p->list, value, ',');
 }
 
+/* Takes the names in a file, which it reads into `text`. */
+static bool
+read_names(struct parsing *p, const struct flag *flag, const char *path, struct buffer *text)
+{
+	if (!file_read(text, path, NAMES_FILE_MAX + 1))
+		return flag_bad(p, "--%s: %s: %s", flag->name, path, strerror(errno));
+	if (text->length > NAMES_FILE_MAX)
+		return flag_bad(p, "--%s: %s is longer than %d bytes", flag->name, path, NAMES_FILE_MAX);
+	p->file = (struct names){0};
+	if (!names_split(p, flag, &p->file, buffer_string(text), '\n'))
+		return false;
+	return p->file.count > 0 || flag_bad(p, "--%s: no name is in %s", flag->name, path);
+}
+
 bool
 names_parse_file(struct parsing *p, const struct flag *flag, const char *value)
 {
-	char text[65536];
-	FILE *file = fopen(value, "r");
-	size_t length;
-	bool failed;
-	int error;
+	struct buffer text = {0};
+	bool good = read_names(p, flag, value, &text);
 
-	if (file == NULL)
-		return flag_bad(p, "--%s: %s: %s", flag->name, value, strerror(errno));
-	length = fread(text, 1, sizeof(text), file);
-	failed = ferror(file) != 0;
-	error = errno;
-	fclose(file);
-	if (failed)
-		return flag_bad(p, "--%s: %s: %s", flag->name, value, strerror(error));
-	if (length == sizeof(text))
-		return flag_bad(p, "--%s: %s is longer than %zu bytes", flag->name, value, sizeof(text) - 1);
-	text[length] = '\0';
-	p->file = (struct names){0};
-	if (!names_split(p, flag, &p->file, text, '\n'))
-		return false;
-	return p->file.count > 0 || flag_bad(p, "--%s: no name is in %s", flag->name, value);
+	buffer_free(&text);
+	return good;
 }
 
 bool

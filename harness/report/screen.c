@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "harness/os/file_read.h"
 #include "output_file.h"
 #include "screen_internal.h"
 
@@ -108,19 +109,16 @@ bool
 screen_load(struct screen *screen, const char *folder)
 {
 	struct buffer path = {0};
-	size_t length = 0;
-	FILE *file;
+	size_t before = screen->lines.length;
+	bool loaded;
 
 	buffer_printf(&path, "%s/" SCREEN_FILE, folder);
-	if ((file = fopen(buffer_string(&path), "re")) != NULL) {
-		length = fread(buffer_reserve(&screen->lines, FILE_MAX), 1, FILE_MAX, file);
-		screen->lines.length += length;
-		fclose(file);
-	}
+	file_read(&screen->lines, buffer_string(&path), FILE_MAX);
+	loaded = screen->lines.length > before;
 	path.length = 0;
 	buffer_printf(&path, "%s/report.html", folder);
-	if (length > 0 && access(buffer_string(&path), F_OK) == 0)
+	if (loaded && access(buffer_string(&path), F_OK) == 0)
 		screen_add(screen, SCREEN_DIAGRAM, buffer_string(&path));
 	buffer_free(&path);
-	return length > 0;
+	return loaded;
 }

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "harness/check/check.h"
+#include "harness/os/file_read.h"
 #include "harness/run/workload.h"
 #include "markup.h"
 
@@ -50,16 +51,16 @@ index_entry_write(const struct recording *r, FILE *out)
 static const struct value *
 read_entry(struct arena *arena, const char *run)
 {
-	char *text = arena_alloc(arena, ENTRY_MAX);
-	const char *at = text, *why;
-	FILE *file = fopen(arena_printf(arena, "%s/test.json", run), "re");
-	size_t length;
+	struct buffer text = {0};
+	const struct value *entry = NULL;
+	const char *at, *why;
 
-	if (file == NULL)
-		return NULL;
-	length = fread(text, 1, ENTRY_MAX, file);
-	fclose(file);
-	return json_read(arena, &at, text + length, &why);
+	if (file_read(&text, arena_printf(arena, "%s/test.json", run), ENTRY_MAX)) {
+		at = text.bytes;
+		entry = json_read(arena, &at, text.bytes + text.length, &why);
+	}
+	buffer_free(&text);
+	return entry;
 }
 
 /* ---- the list --------------------------------------------------------------------------- */

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "harness/os/file_read.h"
 #include "harness/outside/outside.h"
 
 const struct workload *
@@ -56,24 +57,13 @@ read_messages(struct stored_run *run, FILE *file, struct buffer *error)
 	return trace_read(&run->trace, file, error);
 }
 
-static void
-read_all(FILE *file, struct buffer *text)
-{
-	size_t length;
-
-	do {
-		length = fread(buffer_reserve(text, 65536), 1, 65536, file);
-		text->length += length;
-	} while (length > 0);
-}
-
 static bool
 read_cause(struct stored_run *run, FILE *file, struct buffer *error)
 {
 	struct buffer text = {0};
 
 	(void)error;
-	read_all(file, &text);
+	file_read_stream(&text, file, FILE_READ_ALL);
 	run->cause = arena_copy(&run->history.arena, text.bytes, text.length);
 	buffer_free(&text);
 	return true;
@@ -85,7 +75,7 @@ read_results(struct stored_run *run, FILE *file, struct buffer *error)
 	struct buffer text = {0};
 	const char *cursor, *why = "it is empty";
 
-	read_all(file, &text);
+	file_read_stream(&text, file, FILE_READ_ALL);
 	cursor = text.bytes;
 	run->results = edn_read(&run->history.arena, &cursor, text.bytes + text.length, &why);
 	buffer_free(&text);

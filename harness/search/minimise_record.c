@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "harness/os/file_read.h"
 #include "harness/run/workload.h"
 #include "memory.h"
 #include "minimiser.h"
@@ -121,12 +122,9 @@ minimiser_unhurry(struct minimiser *m)
 static void
 write_recording(struct buffer *text, const struct options *options, const struct choice_list *choices, FILE *lines)
 {
-	size_t got;
-
 	scenario_write_run(text, options);
 	rewind(lines);
-	while ((got = fread(buffer_reserve(text, 65536), 1, 65536, lines)) > 0)
-		text->length += got;
+	file_read_stream(text, lines, FILE_READ_ALL);
 	for (size_t i = 0; choices != NULL && i < choices->count; i++)
 		scenario_write_choice(text, &choices->items[i]);
 }

@@ -8,10 +8,11 @@
 #include <unistd.h>
 
 #include "harness/exit.h"
+#include "harness/os/file_read.h"
 #include "harness/run/workload.h"
 #include "in_child.h"
 
-#define OUTPUT_MAX 32768 /* bytes at the end of stderr that are searched for the reason of a crash */
+#define OUTPUT_MAX 32767 /* bytes at the end of stderr that are searched for the reason of a crash */
 
 struct rerun *
 rerun_new(struct buffer *error)
@@ -151,20 +152,10 @@ run_in_child(void *arg)
 	return 0;
 }
 
-/* Reads the last bytes of a file. */
-static void
-read_end(FILE *file, char text[OUTPUT_MAX])
-{
-	long size = fseek(file, 0, SEEK_END) == 0 ? ftell(file) : 0;
-
-	fseek(file, size < OUTPUT_MAX ? 0 : size - OUTPUT_MAX + 1, SEEK_SET);
-	text[fread(text, 1, OUTPUT_MAX - 1, file)] = '\0';
-}
-
 void
 rerun_test(struct rerun *rerun, const struct test_options *test)
 {
-	char output[OUTPUT_MAX];
+	struct buffer output = {0};
 	int status;
 
 	rerun->test = test;
@@ -174,8 +165,9 @@ rerun_test(struct rerun *rerun, const struct test_options *test)
 	rerun->test = NULL;
 	if (status <= 128)
 		return;
-	read_end(rerun->output, output);
-	failure_of_end(rerun->failure, status, rerun->finding, output);
+	file_read_stream_end(&output, rerun->output, OUTPUT_MAX);
+	failure_of_end(rerun->failure, status, rerun->finding, buffer_string(&output));
+	buffer_free(&output);
 }
 
 void

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "failure.h"
+#include "harness/os/file_read.h"
 #include "harness/run/workload.h"
 #include "harness/shell/pasted.h"
 #include "harness/shell/shell_words.h"
@@ -301,23 +302,14 @@ bool
 scenario_read(struct scenario *scenario, const char *path, char *const *extra, struct buffer *error)
 {
 	struct buffer text = {0}, why = {0};
-	FILE *file = fopen(path, "r");
 	bool read = false;
-	size_t got;
 
-	if (file == NULL) {
-		buffer_printf(error, "%s: %s", path, strerror(errno));
-		return false;
-	}
-	while (text.length <= SCENARIO_SIZE_MAX && (got = fread(buffer_reserve(&text, 65536), 1, 65536, file)) > 0)
-		text.length += got;
-	if (ferror(file))
+	if (!file_read(&text, path, SCENARIO_SIZE_MAX + 1))
 		buffer_printf(&why, "%s", strerror(errno));
 	else if (text.length > SCENARIO_SIZE_MAX)
 		buffer_printf(&why, "longer than %zu bytes", SCENARIO_SIZE_MAX);
 	else
 		read = parse_tidied(scenario, &text, extra, &why);
-	fclose(file);
 	if (!read)
 		buffer_printf(error, "%s: %s", path, buffer_string(&why));
 	buffer_free(&text);

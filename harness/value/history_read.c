@@ -2,12 +2,12 @@
 #include <errno.h>
 #include <string.h>
 
+#include "harness/os/file_read.h"
 #include "harness/value/text/edn_reader.h"
 #include "harness/value/value_table.h"
 #include "history_reader.h"
 
-#define READ_PIECE ((size_t)65536)
-#define AHEAD      2048L /* bytes; the processor does not fetch the next page of a file by itself */
+#define AHEAD 2048L /* bytes; the processor does not fetch the next page of a file by itself */
 
 static bool
 skip(struct history_reader *reader)
@@ -214,13 +214,7 @@ history_refuse_size(struct buffer *error)
 bool
 history_read_text(struct buffer *text, FILE *file, struct buffer *error)
 {
-	size_t length;
-
-	do {
-		length = fread(buffer_reserve(text, READ_PIECE), 1, READ_PIECE, file);
-		text->length += length;
-	} while (length > 0 && text->length <= HISTORY_SIZE_MAX);
-	if (ferror(file))
+	if (!file_read_stream(text, file, HISTORY_SIZE_MAX + 1))
 		buffer_printf(error, "cannot read it: %s", strerror(errno));
 	else if (text->length > HISTORY_SIZE_MAX)
 		history_refuse_size(error);
