@@ -69,10 +69,7 @@ quoted(const struct shell_words *words)
 	const char *text;
 
 	buffer_append_string(&line, "eddy");
-	for (int i = 1; i < words->count; i++) {
-		buffer_append_char(&line, ' ');
-		shell_words_quote(&line, words->items[i]);
-	}
+	shell_words_quote_all(&line, (const char *const *)words->items + 1);
 	text = arena_copy(words->arena, line.bytes, line.length);
 	buffer_free(&line);
 	return text;

@@ -191,10 +191,7 @@ static void
 put_swarm(const struct options *o, uint64_t seed, struct buffer *line)
 {
 	buffer_append_string(line, "sim");
-	for (const char *const *word = o->given; *word != NULL; word++) {
-		buffer_append_char(line, ' ');
-		shell_words_quote(line, *word);
-	}
+	shell_words_quote_all(line, o->given);
 	buffer_printf(line, " --swarm --seed %" PRIu64, seed);
 }
 
@@ -218,10 +215,7 @@ options_replay(const struct options *o, uint64_t seed, struct buffer *line)
 	(o->swarm ? put_swarm : put_all)(o, seed, line);
 	if (o->test.cluster.node.args != NULL && o->test.cluster.node.args[0] != NULL)
 		buffer_append_string(line, " --");
-	for (char *const *arg = o->test.cluster.node.args; arg != NULL && *arg != NULL; arg++) {
-		buffer_append_char(line, ' ');
-		shell_words_quote(line, *arg);
-	}
+	shell_words_quote_all(line, (const char *const *)o->test.cluster.node.args);
 }
 
 void

@@ -31,15 +31,6 @@ find_tree(const char *program, struct buffer *name)
 	return tree;
 }
 
-static void
-put_words(struct buffer *line, const char *const *words)
-{
-	for (; words != NULL && *words != NULL; words++) {
-		buffer_append_char(line, ' ');
-		shell_words_quote(line, *words);
-	}
-}
-
 /* Appends the flags that were given, with this program and the seed. */
 static void
 put_test(const struct options *o, const char *program, struct buffer *line)
@@ -51,12 +42,12 @@ put_test(const struct options *o, const char *program, struct buffer *line)
 		if (strcmp(*word, "--bin") == 0)
 			word++;
 		else if (strncmp(*word, "--bin=", strlen("--bin=")) != 0)
-			put_words(line, (const char *const[]){*word, NULL});
+			shell_words_quote_all(line, (const char *const[]){*word, NULL});
 	}
 	buffer_printf(line, " --seed %" PRIu64, o->test.seed);
 	if (o->test.cluster.node.args != NULL && o->test.cluster.node.args[0] != NULL)
 		buffer_append_string(line, " --");
-	put_words(line, (const char *const *)o->test.cluster.node.args);
+	shell_words_quote_all(line, (const char *const *)o->test.cluster.node.args);
 }
 
 /* How to build a program with sanitizers, and the path that it then has. Empty if it has no source tree. */

@@ -226,10 +226,7 @@ say_beginning(struct jepsen_log *log)
 		say(log, "INFO", RUNNER, "jepsen.core", "Command line:\n%s", buffer_string(&command));
 	say_of_nodes(log, "Setting up");
 	buffer_append_string(&program, o->cluster.node.bin != NULL ? o->cluster.node.bin : o->program_name);
-	for (char *const *arg = o->cluster.node.args; arg != NULL && *arg != NULL; arg++) {
-		buffer_append_char(&program, ' ');
-		shell_words_quote(&program, *arg);
-	}
+	shell_words_quote_all(&program, (const char *const *)o->cluster.node.args);
 	say(log, "INFO", RUNNER, "maelstrom.process", "launching %s", buffer_string(&program));
 	buffer_free(&command);
 	buffer_free(&program);

@@ -546,10 +546,7 @@ announce_run(const struct test *test)
 	const struct test_options *o = test->options;
 	struct buffer arguments = {0};
 
-	for (char *const *arg = o->cluster.node.args; arg != NULL && *arg != NULL; arg++) {
-		buffer_append_char(&arguments, ' ');
-		shell_words_quote(&arguments, *arg);
-	}
+	shell_words_quote_all(&arguments, (const char *const *)o->cluster.node.args);
 	progress_say(test->progress, "%s: %d node%s of %s%s, seed %" PRIu64 "%s%s", o->workload->name,
 	    o->cluster.node_count, o->cluster.node_count == 1 ? "" : "s", o->program_name, buffer_string(&arguments),
 	    o->seed, test->store != NULL ? ", in " : "", test->store != NULL ? store_path(test->store) : "");

@@ -44,6 +44,15 @@ shell_words_quote(struct buffer *line, const char *word)
 	buffer_append_char(line, '\'');
 }
 
+void
+shell_words_quote_all(struct buffer *line, const char *const *words)
+{
+	for (; words != NULL && *words != NULL; words++) {
+		buffer_append_char(line, ' ');
+		shell_words_quote(line, *words);
+	}
+}
+
 /* ---- splitting, mainly what options_replay() has written ------------------------------- */
 
 static bool

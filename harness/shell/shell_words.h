@@ -23,6 +23,8 @@ void shell_words_add_flag(struct shell_words *, const char *flag, const char *va
  * in 'quotes' if needed.
  */
 void shell_words_quote(struct buffer *line, const char *word);
+/* The same for a list that ends with NULL, with a space before each word. The list itself may be NULL. */
+void shell_words_quote_all(struct buffer *line, const char *const *words);
 
 /*
  * Splits a line into words, as a shell does with plain and 'quoted' ones. The words are copied into
