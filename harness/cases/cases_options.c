@@ -4,7 +4,6 @@
 
 #include <err.h>
 #include <errno.h>
-#include <getopt.h>
 #include <glob.h>
 #include <limits.h>
 #include <stdio.h>
@@ -12,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "harness/options/command_flags.h"
 #include "harness/options/options.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
@@ -52,122 +52,111 @@ cases_bad(const char *fmt, ...)
 
 /* ---- flags ------------------------------------------------------------------ */
 
-struct flag {
-	const char *name;
-	int has_arg; /* of getopt_long(3) */
-	void (*take)(struct cases_options *, const struct flag *, const char *text);
-	size_t offset;
-	double min, max;
-};
-
-static void *
-target(struct cases_options *o, const struct flag *flag)
-{
-	return (char *)o + flag->offset;
-}
-
-static void
-take_text(struct cases_options *o, const struct flag *flag, const char *text)
-{
-	*(const char **)target(o, flag) = text;
-}
-
-static void
-take_true(struct cases_options *o, const struct flag *flag, const char *text)
-{
-	(void)text;
-	*(bool *)target(o, flag) = true;
-}
-
 static double
-number(const struct flag *flag, const char *text)
+number(const char *flag, const char *text, double min, double max)
 {
 	char *end;
 	double number = strtod(text, &end);
 
-	if (*text == '\0' || *end != '\0' || !(number >= flag->min && number <= flag->max))
-		cases_bad("--%s: not a number from %g to %g: %s", flag->name, flag->min, flag->max, text);
+	if (*text == '\0' || *end != '\0' || !(number >= min && number <= max))
+		cases_bad("%s: not a number from %g to %g: %s", flag, min, max, text);
 	return number;
 }
 
-static void
-take_number(struct cases_options *o, const struct flag *flag, const char *text)
-{
-	*(double *)target(o, flag) = number(flag, text);
-}
-
 /* The text is passed on to `eddy test` unchanged. */
-static void
-take_recovery(struct cases_options *o, const struct flag *flag, const char *text)
+static bool
+take_recovery(void *arguments, const char *text)
 {
-	number(flag, text);
+	struct cases_options *o = arguments;
+
+	number("--recovery", text, 0, 3600);
 	o->run.recovery = text;
+	return true;
 }
 
-static void
-take_seeds(struct cases_options *o, const struct flag *flag, const char *text)
+static bool
+take_seeds(void *arguments, const char *text)
 {
-	o->run.seeds = (uint64_t)number(flag, text);
+	struct cases_options *o = arguments;
+
+	o->run.seeds = (uint64_t)number("--seeds", text, 1, 1e9);
+	return true;
 }
 
-static void
-take_jobs(struct cases_options *o, const struct flag *flag, const char *text)
+static bool
+take_time_budget(void *arguments, const char *text)
 {
-	o->capacity = (int)number(flag, text);
+	struct cases_options *o = arguments;
+
+	o->sweep_s = number("--time-budget", text, 0, 86400);
+	return true;
 }
 
-static void
-take_harness(struct cases_options *o, const struct flag *flag, const char *text)
+static bool
+take_jobs(void *arguments, const char *text)
+{
+	struct cases_options *o = arguments;
+
+	o->capacity = (int)number("--jobs", text, 1, 100000);
+	return true;
+}
+
+static bool
+take_harness(void *arguments, const char *text)
 {
 	static const char *const names[] = {"test", "sim", "maelstrom"};
+	struct cases_options *o = arguments;
 
 	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
 		if (strcmp(text, names[i]) == 0) {
 			o->harness = (enum harness)i;
-			return;
+			return true;
 		}
 	}
-	cases_bad("--%s: not test, sim or maelstrom: %s", flag->name, text);
+	cases_bad("--harness: not test, sim or maelstrom: %s", text);
 }
 
-static void
-take_compare(struct cases_options *o, const struct flag *flag, const char *text)
+static bool
+take_compare(void *arguments, const char *text)
 {
-	(void)flag, (void)text;
+	struct cases_options *o = arguments;
+
+	(void)text;
 	o->harness = HARNESS_COMPARE;
-}
-
-static void
-take_help(struct cases_options *o, const struct flag *flag, const char *text)
-{
-	(void)o, (void)flag, (void)text;
-	fputs(usage, stdout);
-	exit(0);
+	return true;
 }
 
 #define AT(member) offsetof(struct cases_options, member)
 
-static const struct flag flags[] = {
-    {"harness", required_argument, take_harness, 0, 0, 0},
-    {"compare", no_argument, take_compare, 0, 0, 0},
-    {"workload", required_argument, take_text, AT(workload), 0, 0},
-    {"node", required_argument, take_text, AT(node), 0, 0},
-    {"no-broken", no_argument, take_true, AT(no_broken), 0, 0},
-    {"brief", no_argument, take_true, AT(brief), 0, 0},
-    {"list", no_argument, take_true, AT(list), 0, 0},
-    {"recovery", required_argument, take_recovery, 0, 0, 3600},
-    {"seeds", required_argument, take_seeds, 0, 1, 1e9},
-    {"time-budget", required_argument, take_number, AT(sweep_s), 0, 86400},
-    {"jobs", required_argument, take_jobs, 0, 1, 100000},
-    {"maelstrom", required_argument, take_text, AT(run.maelstrom), 0, 0},
-    {"workloads-dir", required_argument, take_text, AT(workloads_dir), 0, 0},
-    {"bin-dir", required_argument, take_text, AT(run.bin_dir), 0, 0},
-    {"broken-dir", required_argument, take_text, AT(run.broken_dir), 0, 0},
-    {"store", required_argument, take_text, AT(store), 0, 0},
-    {"junit", required_argument, take_text, AT(junit), 0, 0},
-    {"help", no_argument, take_help, 0, 0, 0},
+static const struct command_flag flags[] = {
+    {.name = "harness", .take = take_harness},
+    {.name = "compare", .kind = FLAG_SWITCH, .take = take_compare},
+    {.name = "workload", .offset = AT(workload)},
+    {.name = "node", .offset = AT(node)},
+    {.name = "no-broken", .kind = FLAG_SWITCH, .offset = AT(no_broken)},
+    {.name = "brief", .kind = FLAG_SWITCH, .offset = AT(brief)},
+    {.name = "list", .kind = FLAG_SWITCH, .offset = AT(list)},
+    {.name = "recovery", .take = take_recovery},
+    {.name = "seeds", .take = take_seeds},
+    {.name = "time-budget", .take = take_time_budget},
+    {.name = "jobs", .take = take_jobs},
+    {.name = "maelstrom", .offset = AT(run.maelstrom)},
+    {.name = "workloads-dir", .offset = AT(workloads_dir)},
+    {.name = "bin-dir", .offset = AT(run.bin_dir)},
+    {.name = "broken-dir", .offset = AT(run.broken_dir)},
+    {.name = "store", .offset = AT(store)},
+    {.name = "junit", .offset = AT(junit)},
+    {.name = "help", .kind = FLAG_HELP},
+    {0},
 };
-#define FLAGS (sizeof(flags) / sizeof(*flags))
+
+static void
+complain(const struct command_mistake *mistake)
+{
+	if (mistake->lacks_value)
+		cases_bad("%s needs a value", mistake->word);
+	cases_bad("unknown argument: %s (see --help)", mistake->word);
+}
 
 /* A project's own cases come before eddy's. */
 static const char *
@@ -181,30 +170,21 @@ find_workloads(void)
 	return "workloads";
 }
 
-#define FIRST_VALUE 256 /* getopt_long(3) returns this + the index of the flag, which is no character */
-
 void
 cases_parse(struct cases_options *o, int argc, char *argv[])
 {
-	struct option table[FLAGS + 1] = {0};
-	int found;
+	const struct command_syntax syntax = {
+	    .usage = usage, .flags = flags, .flags_come_first = true, .complain = complain};
+	char **words;
+	int status;
 
-	for (size_t i = 0; i < FLAGS; i++)
-		table[i] = (struct option){flags[i].name, flags[i].has_arg, NULL, FIRST_VALUE + (int)i};
 	*o = (struct cases_options){.workloads_dir = find_workloads()};
-	optind = 1;
-	opterr = 0;
-	while ((found = getopt_long(argc, argv, "+:", table, NULL)) != -1) {
-		if (found == '?')
-			cases_bad("unknown argument: %s (see --help)", argv[optind - 1]);
-		if (found == ':')
-			cases_bad("%s needs a value", argv[optind - 1]);
-		flags[found - FIRST_VALUE].take(o, &flags[found - FIRST_VALUE], optarg);
-	}
-	if (optind > 1 && optind < argc && strcmp(argv[optind - 1], "--") == 0)
-		o->flags = argv + optind;
-	else if (optind < argc)
-		cases_bad("unknown argument: %s (see --help)", argv[optind]);
+	if ((words = command_flags_parse(&syntax, o, argc, argv, &status)) == NULL)
+		exit(status);
+	if (*words != NULL && strcmp(words[-1], "--") == 0)
+		o->flags = words;
+	else if (*words != NULL)
+		cases_bad("unknown argument: %s (see --help)", *words);
 	if (o->flags != NULL && o->workload == NULL)
 		cases_bad("flags after -- need a --workload");
 	if (o->capacity == 0)

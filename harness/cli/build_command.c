@@ -1,12 +1,12 @@
 /* The command line of `eddy build`. node_source.c does the work. */
 #include "build_command.h"
 
-#include <getopt.h>
 #include <stdio.h>
 
 #include "common/runtime/buffer.h"
 #include "harness/compile/node_source.h"
 #include "harness/exit.h"
+#include "harness/options/command_flags.h"
 
 static const char usage[] =
     "usage: eddy build [--sim] [-o FILE] NODE.c\n"
@@ -15,11 +15,35 @@ static const char usage[] =
     "  --sim               make an eddy with the node in it, for a debugger or another machine\n"
     "CC names the compiler; CFLAGS and LDFLAGS are added to its flags.\n";
 
+struct arguments {
+	const char *output;
+	bool sim;
+};
+
+static const struct command_flag flags[] = {
+    {.name = "output", .letter = 'o', .offset = offsetof(struct arguments, output)},
+    {.name = "sim", .kind = FLAG_SWITCH, .offset = offsetof(struct arguments, sim)},
+    {.name = "help", .letter = 'h', .kind = FLAG_HELP},
+    {0},
+};
+
 static int
 bad(const char *problem, const char *word)
 {
 	fprintf(stderr, "eddy build: %s%s (see --help)\n", problem, word);
 	return EXIT_ARGUMENTS;
+}
+
+static void
+complain(const struct command_mistake *mistake)
+{
+	const char short_flag[] = {'-', mistake->letter, '\0'};
+
+	if (mistake->lacks_value)
+		bad("FILE is missing after ", mistake->word);
+	else
+		bad("flags of the compiler go into CFLAGS; unknown flag ",
+		    mistake->letter != 0 ? short_flag : mistake->word);
 }
 
 static int
@@ -40,25 +64,14 @@ build(const char *source, enum node_product product, const char *output)
 int
 build_main(int argc, char *argv[])
 {
-	static const struct option flags[] = {{"output", required_argument, NULL, 'o'}, {"sim", no_argument, NULL, 's'},
-	    {"help", no_argument, NULL, 'h'}, {0}};
-	enum node_product product = NODE_PROGRAM;
-	const char *output = NULL;
+	const struct command_syntax syntax = {.usage = usage, .flags = flags, .complain = complain};
+	struct arguments a = {0};
+	int status;
+	char **words = command_flags_parse(&syntax, &a, argc, argv, &status);
 
-	for (int flag; (flag = getopt_long(argc, argv, ":o:h", flags, NULL)) != -1;) {
-		if (flag == 'h')
-			return fputs(usage, stdout), 0;
-		if (flag == 'o')
-			output = optarg;
-		else if (flag == 's')
-			product = NODE_SIMULATOR;
-		else if (flag == ':')
-			return bad("FILE is missing after ", argv[optind - 1]);
-		else
-			return bad("flags of the compiler go into CFLAGS; unknown flag ",
-			    optopt != 0 ? (char[]){'-', (char)optopt, '\0'} : argv[optind - 1]);
-	}
-	if (argc - optind != 1)
+	if (words == NULL)
+		return status;
+	if (words[0] == NULL || words[1] != NULL)
 		return bad("expected one C file", "");
-	return build(argv[optind], product, output);
+	return build(words[0], a.sim ? NODE_SIMULATOR : NODE_PROGRAM, a.output);
 }

@@ -7,7 +7,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <getopt.h>
 #include <limits.h>
 #include <signal.h>
 #include <stdio.h>
@@ -18,11 +17,12 @@
 #include <unistd.h>
 
 #include "harness/exit.h"
+#include "harness/options/command_flags.h"
 #include "harness/report/markup.h"
 #include "harness/report/store_index.h"
 #include "serve_address.h"
 
-#define PORT        8080
+#define PORT        "8080"
 #define REQUEST_MAX 8192
 #define TIMEOUT_S   10
 
@@ -31,6 +31,18 @@ static const char usage[] = "usage: eddy serve [--store DIR] [-p N] [-b ADDRESS]
 			    "  --store DIR          the folder with all runs (default store)\n"
 			    "  -p, --port N         the port (default 8080; 0: any free one)\n"
 			    "  -b, --host ADDRESS   where to listen (default 127.0.0.1; 0.0.0.0: on all interfaces)\n";
+
+struct arguments {
+	const char *store, *port, *host;
+};
+
+static const struct command_flag flags[] = {
+    {.name = "store", .offset = offsetof(struct arguments, store)},
+    {.name = "port", .letter = 'p', .offset = offsetof(struct arguments, port)},
+    {.name = "host", .letter = 'b', .offset = offsetof(struct arguments, host)},
+    {.name = "help", .letter = 'h', .kind = FLAG_HELP},
+    {0},
+};
 
 struct site {
 	char store[PATH_MAX];
@@ -280,27 +292,16 @@ serve(const char *directory, const char *host, int port)
 int
 serve_main(int argc, char *argv[])
 {
-	static const struct option flags[] = {{"store", required_argument, NULL, 's'},
-	    {"port", required_argument, NULL, 'p'}, {"host", required_argument, NULL, 'b'},
-	    {"help", no_argument, NULL, 'h'}, {0}};
-	const char *store = "store", *host = "127.0.0.1";
-	long port = PORT;
-	char *end;
-	int flag;
+	const struct command_syntax syntax = {.usage = usage, .flags = flags};
+	struct arguments a = {.store = "store", .port = PORT, .host = "127.0.0.1"};
+	int status;
+	char **words = command_flags_parse(&syntax, &a, argc, argv, &status), *end;
+	long port;
 
-	while ((flag = getopt_long(argc, argv, "hp:b:", flags, NULL)) != -1) {
-		if (flag == 'h')
-			return fputs(usage, stdout), 0;
-		if (flag == 's')
-			store = optarg;
-		else if (flag == 'b')
-			host = optarg;
-		else if (flag == 'p')
-			port = strtol(optarg, &end, 10), port = *end != '\0' || *optarg == '\0' ? -1 : port;
-		else
-			return fputs(usage, stderr), EXIT_ARGUMENTS;
-	}
-	if (optind < argc || port < 0 || port > 65535)
+	if (words == NULL)
+		return status;
+	port = strtol(a.port, &end, 10);
+	if (*words != NULL || *a.port == '\0' || *end != '\0' || port < 0 || port > 65535)
 		return fputs(usage, stderr), EXIT_ARGUMENTS;
-	return serve(store, host, (int)port);
+	return serve(a.store, a.host, (int)port);
 }

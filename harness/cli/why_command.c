@@ -1,13 +1,13 @@
 /* Reads the run that the arguments name, and prints its story. */
 #include "why_command.h"
 
-#include <getopt.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "harness/exit.h"
 #include "harness/explain/why.h"
+#include "harness/options/command_flags.h"
 #include "harness/report/stored_run.h"
 
 static const char usage[] =
@@ -84,42 +84,47 @@ tell(const struct stored_run *run, const char *directory, const char *value)
 	return told || (value == NULL && verdict_of(run->results) == VERDICT_VALID) ? 0 : 1;
 }
 
+static bool
+take_workload(void *arguments, const char *name)
+{
+	struct request *request = arguments;
+
+	if ((request->workload = stored_run_workload(name)) == NULL)
+		bad("no such workload: ", name);
+	return request->workload != NULL;
+}
+
+static const struct command_flag flags[] = {
+    {.name = "store", .offset = offsetof(struct request, store)},
+    {.name = "workload", .letter = 'w', .take = take_workload},
+    {.name = "help", .letter = 'h', .kind = FLAG_HELP},
+    {0},
+};
+
 /* The first argument is a run if there is such a folder. */
 static int
-take_arguments(struct request *request, int count, char *arguments[])
+take_arguments(struct request *request, char *const words[])
 {
-	int next = 0;
-
-	if (count > 0 && is_directory(arguments[0]))
-		request->run = arguments[next++];
-	if (next < count)
-		request->value = arguments[next++];
-	if (next < count && request->run == NULL)
-		return bad("there is no folder of a run called ", arguments[0]);
-	return next < count ? bad("only one value at a time: ", arguments[next]) : 0;
+	if (*words != NULL && is_directory(*words))
+		request->run = *words++;
+	if (*words != NULL)
+		request->value = *words++;
+	if (*words != NULL && request->run == NULL)
+		return bad("there is no folder of a run called ", request->value);
+	return *words != NULL ? bad("only one value at a time: ", *words) : 0;
 }
 
 int
 why_main(int argc, char *argv[])
 {
-	static const struct option flags[] = {{"store", required_argument, NULL, 's'},
-	    {"workload", required_argument, NULL, 'w'}, {"help", no_argument, NULL, 'h'}, {0}};
+	const struct command_syntax syntax = {.usage = usage, .flags = flags};
 	struct request request = {.store = "store"};
 	struct stored_run run = {0};
 	struct buffer path = {0}, error = {0};
-	int flag, status;
+	int status;
+	char **words = command_flags_parse(&syntax, &request, argc, argv, &status);
 
-	while ((flag = getopt_long(argc, argv, "w:h", flags, NULL)) != -1) {
-		if (flag == 'h')
-			return fputs(usage, stdout), 0;
-		if (flag == 's')
-			request.store = optarg;
-		else if (flag != 'w')
-			return fputs(usage, stderr), EXIT_ARGUMENTS;
-		else if ((request.workload = stored_run_workload(optarg)) == NULL)
-			return bad("no such workload: ", optarg);
-	}
-	if ((status = take_arguments(&request, argc - optind, argv + optind)) != 0)
+	if (words == NULL || (status = take_arguments(&request, words)) != 0)
 		return status;
 	if (request.run != NULL)
 		buffer_append_string(&path, request.run);

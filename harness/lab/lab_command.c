@@ -3,7 +3,6 @@
 
 #include <ctype.h>
 #include <err.h>
-#include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -11,6 +10,7 @@
 #include "confinement.h"
 #include "folder.h"
 #include "harness/exit.h"
+#include "harness/options/command_flags.h"
 #include "harness/options/options.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
@@ -74,21 +74,43 @@ static const char glomers_usage[] =
     "\n"
     "Exit status: 0 passed, 1 failed, 254 bad arguments.\n";
 
-static const struct option flags[] = {{"lang", required_argument, NULL, 'g'}, {"stage", required_argument, NULL, 's'},
-    {"pay", no_argument, NULL, 'p'}, {"in", required_argument, NULL, 'i'}, {"out", required_argument, NULL, 'o'},
-    {"lab", required_argument, NULL, 'l'}, {"seeds", required_argument, NULL, 'e'},
-    {"node", required_argument, NULL, 'n'}, {"bug", required_argument, NULL, 'b'},
-    {"confine", required_argument, NULL, 'c'}, {"stage-limit", required_argument, NULL, 't'},
-    {"jobs", required_argument, NULL, 'j'}, {"junit", required_argument, NULL, 'x'},
-    {"minimise-budget", required_argument, NULL, 'm'}, {"rates", required_argument, NULL, 'r'},
-    {"run", required_argument, NULL, 'u'}, {"bin", required_argument, NULL, 'B'}, {"real", no_argument, NULL, 'R'},
-    {"search", required_argument, NULL, 'S'}, {"verbose", no_argument, NULL, 'v'}, {"help", no_argument, NULL, 'h'},
-    {0}};
-
+/* The values of the flags, as they were typed; NULL: the flag was not given. */
 struct arguments {
-	const char *given[128]; /* the value of each flag, by its letter above; NULL: it was not given */
+	const char *lang, *stage, *in, *out, *lab, *seeds, *node, *bug, *confine, *stage_limit;
+	const char *jobs, *junit, *minimise_budget, *rates, *run, *bin, *search;
+	bool pay, real, verbose;
 	const char *operand;
 	char *const *program; /* the arguments of the program of --bin */
+};
+
+/* The subcommands, as bits of a set. */
+enum { MARK = 1 << 0, LIST = 1 << 1, START = 1 << 2, HINT = 1 << 3, GRADE = 1 << 4, GLOMERS = 1 << 5 };
+
+#define AT(member) offsetof(struct arguments, member)
+
+static const struct command_flag flags[] = {
+    {.name = "lang", .offset = AT(lang), .subcommands = START},
+    {.name = "stage", .offset = AT(stage), .subcommands = MARK | HINT | GLOMERS},
+    {.name = "pay", .kind = FLAG_SWITCH, .offset = AT(pay), .subcommands = HINT},
+    {.name = "in", .offset = AT(in), .subcommands = MARK | HINT},
+    {.name = "out", .offset = AT(out), .subcommands = MARK | START | GRADE | GLOMERS},
+    {.name = "lab", .offset = AT(lab), .subcommands = MARK | GRADE | GLOMERS},
+    {.name = "seeds", .offset = AT(seeds), .subcommands = MARK | GRADE | GLOMERS},
+    {.name = "node", .offset = AT(node), .subcommands = MARK},
+    {.name = "bug", .offset = AT(bug), .subcommands = MARK},
+    {.name = "confine", .offset = AT(confine), .subcommands = MARK | GRADE},
+    {.name = "stage-limit", .offset = AT(stage_limit), .subcommands = MARK | GRADE | GLOMERS},
+    {.name = "jobs", .offset = AT(jobs), .subcommands = MARK | GRADE | GLOMERS},
+    {.name = "junit", .offset = AT(junit), .subcommands = MARK | GRADE | GLOMERS},
+    {.name = "minimise-budget", .offset = AT(minimise_budget), .subcommands = MARK},
+    {.name = "rates", .offset = AT(rates), .subcommands = MARK},
+    {.name = "run", .offset = AT(run), .subcommands = MARK},
+    {.name = "bin", .offset = AT(bin), .subcommands = GLOMERS},
+    {.name = "real", .kind = FLAG_SWITCH, .offset = AT(real), .subcommands = GLOMERS},
+    {.name = "search", .offset = AT(search), .subcommands = GLOMERS},
+    {.name = "verbose", .letter = 'v', .kind = FLAG_SWITCH, .offset = AT(verbose), .subcommands = MARK | GLOMERS},
+    {.name = "help", .letter = 'h', .kind = FLAG_HELP},
+    {0},
 };
 
 static int
@@ -104,10 +126,10 @@ number_of(const char *flag, const char *text, int max, int otherwise)
 static void
 open_folder(struct submission *s, const struct arguments *a)
 {
-	s->folder = a->given['i'] != NULL ? a->given['i'] : ".";
+	s->folder = a->in != NULL ? a->in : ".";
 	folder_absolute(s->arena, s->folder);
 	submission_read_notes(s);
-	s->only = number_of("--stage", a->given['s'], s->lab->stage_count, 0);
+	s->only = number_of("--stage", a->stage, s->lab->stage_count, 0);
 }
 
 static void
@@ -115,14 +137,14 @@ choose_rates(struct submission *s, const struct arguments *a)
 {
 	const struct stage *stage = s->only > 0 ? &s->lab->stages[s->only - 1] : NULL;
 
-	s->rates = number_of("--rates", a->given['r'], LAB_SEEDS_MAX, 0);
-	if (s->rates == 0 && a->given['u'] != NULL)
+	s->rates = number_of("--rates", a->rates, LAB_SEEDS_MAX, 0);
+	if (s->rates == 0 && a->run != NULL)
 		errx(EXIT_ARGUMENTS, "--run needs --rates N");
 	if (s->rates == 0)
 		return;
 	if (stage == NULL || (stage->task != TASK_BUILD && stage->task != TASK_REPAIR))
 		errx(EXIT_ARGUMENTS, "--rates needs --stage N, with a stage of the kind build or repair");
-	s->series = number_of("--run", a->given['u'], stage->series_count, 0);
+	s->series = number_of("--run", a->run, stage->series_count, 0);
 }
 
 /* ---- the commands ----------------------------------------------------------------- */
@@ -141,10 +163,10 @@ mark(struct submission *s, const struct arguments *a)
 	if (s->node != NULL && s->only > 0 && s->lab->stages[s->only - 1].task != TASK_BUILD)
 		errx(EXIT_ARGUMENTS, "--node is for build stages, and stage %d is none", s->only);
 	choose_rates(s, a);
-	s->minimise_by_clock = a->given['m'] != NULL;
-	if (a->given['m'] == NULL || strcmp(a->given['m'], "0") != 0)
+	s->minimise_by_clock = a->minimise_budget != NULL;
+	if (a->minimise_budget == NULL || strcmp(a->minimise_budget, "0") != 0)
 		s->minimise_s = number_of(
-		    "--minimise-budget", a->given['m'], STAGE_LIMIT_S_MAX, s->confine != NULL ? 0 : MINIMISE_S);
+		    "--minimise-budget", a->minimise_budget, STAGE_LIMIT_S_MAX, s->confine != NULL ? 0 : MINIMISE_S);
 	if (s->out == NULL) {
 		s->out = folder_path(s->arena, s->folder, SUBMISSION_RESULTS);
 		folder_remove(s->out);
@@ -152,7 +174,7 @@ mark(struct submission *s, const struct arguments *a)
 	if (s->rates > 0)
 		return submission_rates(s) ? 0 : 1;
 	passed = submission_mark(s);
-	if (a->given['l'] == NULL && s->node == NULL)
+	if (a->lab == NULL && s->node == NULL)
 		submission_write_notes(s);
 	return passed ? 0 : 1;
 }
@@ -174,7 +196,7 @@ start(struct submission *s, const struct arguments *a)
 	slash = strrchr(s->lab->name, '/');
 	if (s->out == NULL)
 		s->out = slash != NULL ? slash + 1 : s->lab->name;
-	submission_start(s, a->given['g'] != NULL ? a->given['g'] : "python");
+	submission_start(s, a->lang != NULL ? a->lang : "python");
 	return 0;
 }
 
@@ -182,7 +204,7 @@ static int
 hint(struct submission *s, const struct arguments *a)
 {
 	open_folder(s, a);
-	submission_hint(s, a->given['p'] != NULL);
+	submission_hint(s, a->pay);
 	return 0;
 }
 
@@ -200,48 +222,49 @@ grade(struct submission *s, const struct arguments *a)
 static int
 glomers(struct submission *s, const struct arguments *a)
 {
-	const char *search = a->given['S'];
 	const struct entrant entrant = {.submission = s,
-	    .bin = a->given['B'],
+	    .bin = a->bin,
 	    .arguments = a->program,
-	    .real = a->given['R'] != NULL,
-	    .search_s = search != NULL && strcmp(search, "0") == 0
+	    .real = a->real,
+	    .search_s = a->search != NULL && strcmp(a->search, "0") == 0
 			    ? 0
-			    : number_of("--search", search, STAGE_LIMIT_S_MAX, SEARCH_S)};
+			    : number_of("--search", a->search, STAGE_LIMIT_S_MAX, SEARCH_S)};
 
 	if (entrant.bin == NULL)
 		errx(EXIT_ARGUMENTS, "this needs your program: " TRACK_USAGE);
 	if (!home_is_maelstrom())
 		s->eddy = os_arguments[0]; /* the commands that runs print begin as the user's did */
-	return track_mark(&entrant, a->given['s']);
+	return track_mark(&entrant, a->stage);
 }
 
 static const struct subcommand {
 	const char *name;
 	const char *operand; /* NULL: it takes none */
-	const char *flags;   /* their letters */
+	int bit;
 	int (*run)(struct submission *, const struct arguments *);
 } subcommands[] = {
-    {"", NULL, "siolenbctxjrumv", mark},
-    {"list", NULL, "", list},
-    {"start", "the name of a lab from `eddy lab list`", "go", start},
-    {"hint", NULL, "spi", hint},
-    {"grade", "the folder with the submissions", "olectjx", grade},
+    {"", NULL, MARK, mark},
+    {"list", NULL, LIST, list},
+    {"start", "the name of a lab from `eddy lab list`", START, start},
+    {"hint", NULL, HINT, hint},
+    {"grade", "the folder with the submissions", GRADE, grade},
     {0},
 };
 
-static const struct subcommand track_command = {"", NULL, "soletxjBRSv", glomers};
+static const struct subcommand track_command = {"", NULL, GLOMERS, glomers};
 
 /* ---- the command line --------------------------------------------------------------- */
 
 static void
 check_flags(const struct arguments *a, const struct subcommand *c)
 {
-	for (const struct option *flag = flags; flag->name != NULL; flag++) {
-		if (a->given[flag->val] != NULL && strchr(c->flags, flag->val) == NULL)
+	for (const struct command_flag *flag = flags; flag->name != NULL; flag++) {
+		const char *value = command_flags_given(flag, a);
+
+		if (value != NULL && (flag->subcommands & c->bit) == 0)
 			errx(EXIT_ARGUMENTS, "--%s is not for this command: see `eddy %s --help`", flag->name,
 			    c == &track_command ? TRACK_NAME : "lab");
-		if (a->given[flag->val] != NULL && a->given[flag->val][0] == '\0')
+		if (value != NULL && value[0] == '\0')
 			errx(EXIT_ARGUMENTS, "--%s needs a value that is not empty", flag->name);
 	}
 }
@@ -256,9 +279,9 @@ choose(struct arguments *a, char *const words[], char *const *end)
 		c++;
 	if (c->name == NULL)
 		errx(EXIT_ARGUMENTS, "lab has no command '%s': see `eddy lab --help`", name);
-	if (*name == '\0' && a->given['l'] != NULL && strcmp(a->given['l'], TRACK_NAME) == 0)
+	if (*name == '\0' && a->lab != NULL && strcmp(a->lab, TRACK_NAME) == 0)
 		c = &track_command;
-	else if (a->given['B'] != NULL)
+	else if (a->bin != NULL)
 		errx(EXIT_ARGUMENTS, "--bin is for `eddy " TRACK_NAME "`; labs build the node in your folder");
 	if (c->operand != NULL && (a->operand = *words++) == NULL)
 		errx(EXIT_ARGUMENTS, "lab %s needs %s", name, c->operand);
@@ -275,53 +298,52 @@ run(const struct subcommand *command, const struct arguments *a)
 	char *self = os_self();
 	struct submission s = {.arena = &arena,
 	    .eddy = self != NULL ? self : os_arguments[0],
-	    .out = a->given['o'],
-	    .secret = a->given['e'],
-	    .confine = a->given['c'],
-	    .node = a->given['n'],
-	    .bug = a->given['b'],
-	    .junit = a->given['x'],
-	    .verbose = a->given['v'] != NULL,
-	    .jobs = number_of("--jobs", a->given['j'], JOBS_MAX, os_processors()),
-	    .limit_s = number_of("--stage-limit", a->given['t'], STAGE_LIMIT_S_MAX, STAGE_LIMIT_S)};
+	    .out = a->out,
+	    .secret = a->seeds,
+	    .confine = a->confine,
+	    .node = a->node,
+	    .bug = a->bug,
+	    .junit = a->junit,
+	    .verbose = a->verbose,
+	    .jobs = number_of("--jobs", a->jobs, JOBS_MAX, os_processors()),
+	    .limit_s = number_of("--stage-limit", a->stage_limit, STAGE_LIMIT_S_MAX, STAGE_LIMIT_S)};
 	int status;
 
 	confinement_begin(&s);
-	if (a->given['l'] != NULL && command != &track_command)
-		s.lab = lab_load(&arena, a->given['l']);
+	if (a->lab != NULL && command != &track_command)
+		s.lab = lab_load(&arena, a->lab);
 	status = junit_begin("eddy lab", s.junit) ? command->run(&s, a) : EXIT_ARGUMENTS;
 	arena_free(&arena);
 	free(self);
 	return status;
 }
 
-/* Reads the flags, and moves all other words to argv[optind] and on. Exits after --help, or at an unknown flag. */
-static void
+/* Reads the flags, and returns the other words. Exits after --help, or at an unknown flag. */
+static char **
 read_flags(struct arguments *a, int argc, char *argv[], const char *help)
 {
-	int letter;
+	const struct command_syntax syntax = {.usage = help, .flags = flags};
+	int status;
+	char **words = command_flags_parse(&syntax, a, argc, argv, &status);
 
-	while ((letter = getopt_long(argc, argv, "hv", flags, NULL)) != -1) {
-		if (letter == 'h' || letter == '?') {
-			fputs(help, letter == 'h' ? stdout : stderr);
-			exit(letter == 'h' ? 0 : EXIT_ARGUMENTS);
-		}
-		a->given[letter] = optarg != NULL ? optarg : "yes";
-	}
+	if (words == NULL)
+		exit(status);
+	return words;
 }
 
 int
 lab_main(int argc, char *argv[])
 {
 	struct arguments a = {0};
+	char **words;
 	int dashes = 1;
 
 	while (dashes < argc && strcmp(argv[dashes], "--") != 0)
 		dashes++;
-	read_flags(&a, argc, argv, usage);
-	/* getopt_long() has moved all other words in front of those behind "--". */
-	a.program = argv + MAX(optind, MIN(dashes + 1, argc));
-	return run(choose(&a, argv + optind, a.given['B'] != NULL ? a.program : argv + argc), &a);
+	words = read_flags(&a, argc, argv, usage);
+	/* The parser has moved all other words in front of those behind "--". */
+	a.program = MAX(words, argv + MIN(dashes + 1, argc));
+	return run(choose(&a, words, a.bin != NULL ? a.program : argv + argc), &a);
 }
 
 /* A challenge is "3" or "3c". A program with such a name has a path. */
@@ -335,18 +357,16 @@ int
 glomers_main(int argc, char *argv[])
 {
 	struct arguments a = {0};
-	char *const *words;
+	char *const *words = read_flags(&a, argc, argv, glomers_usage);
 
-	read_flags(&a, argc, argv, glomers_usage);
-	words = argv + optind;
-	if (a.given['s'] == NULL && *words != NULL && names_challenge(*words))
-		a.given['s'] = *words++;
-	if (a.given['B'] == NULL && *words == NULL && a.given['s'] == NULL) {
+	if (a.stage == NULL && *words != NULL && names_challenge(*words))
+		a.stage = *words++;
+	if (a.bin == NULL && *words == NULL && a.stage == NULL) {
 		fputs(glomers_usage, stderr);
 		return EXIT_ARGUMENTS;
 	}
-	if (a.given['B'] == NULL && *words != NULL)
-		a.given['B'] = *words++;
+	if (a.bin == NULL && *words != NULL)
+		a.bin = *words++;
 	a.program = words;
 	check_flags(&a, &track_command);
 	return run(&track_command, &a);

@@ -1,0 +1,117 @@
+/* Translates a table of flags for getopt_long(3), and its answers back. */
+#include "command_flags.h"
+
+#include <assert.h>
+#include <getopt.h>
+#include <stdio.h>
+
+#include "harness/exit.h"
+
+#define FLAGS_MAX  32
+#define FIRST_CODE 256 /* getopt_long(3) answers a long flag with this + its index, which is no letter */
+
+/* The flags as getopt_long(3) wants them. Zero-initialise before use. */
+struct translation {
+	struct option names[FLAGS_MAX + 1];
+	char letters[sizeof("+:") + 2 * FLAGS_MAX];
+};
+
+static void
+translate(struct translation *t, const struct command_syntax *syntax)
+{
+	char *letter = t->letters;
+
+	if (syntax->flags_come_first)
+		*letter++ = '+';
+	if (syntax->complain != NULL)
+		*letter++ = ':'; /* so a missing value is answered with ':', and not with '?' */
+	for (int i = 0; syntax->flags[i].name != NULL; i++) {
+		const struct command_flag *flag = &syntax->flags[i];
+
+		assert(i < FLAGS_MAX);
+		t->names[i] = (struct option){.name = flag->name,
+		    .has_arg = flag->kind == FLAG_VALUE ? required_argument : no_argument,
+		    .val = FIRST_CODE + i};
+		if (flag->letter != 0)
+			*letter++ = flag->letter;
+		if (flag->letter != 0 && flag->kind == FLAG_VALUE)
+			*letter++ = ':';
+	}
+}
+
+/* Returns the flag that getopt_long(3) means by a code, or NULL if the code is that of an error. */
+static const struct command_flag *
+flag_of(const struct command_syntax *syntax, int code)
+{
+	for (int i = 0; syntax->flags[i].name != NULL; i++)
+		if (code == FIRST_CODE + i || code == syntax->flags[i].letter)
+			return &syntax->flags[i];
+	return NULL;
+}
+
+static void
+complain(const struct command_syntax *syntax, int code, char *argv[])
+{
+	struct command_mistake mistake = {.word = argv[optind - 1], .letter = (char)optopt, .lacks_value = code == ':'};
+
+	if (optopt >= FIRST_CODE)
+		mistake.letter = syntax->flags[optopt - FIRST_CODE].name[0];
+	if (syntax->complain != NULL)
+		syntax->complain(&mistake);
+	else
+		fputs(syntax->usage, stderr);
+}
+
+static bool
+take(const struct command_flag *flag, void *arguments, const char *value)
+{
+	void *member = (char *)arguments + flag->offset;
+
+	if (flag->take != NULL)
+		return flag->take(arguments, value);
+	if (flag->kind == FLAG_SWITCH)
+		*(bool *)member = true;
+	else
+		*(const char **)member = value;
+	return true;
+}
+
+char **
+command_flags_parse(const struct command_syntax *syntax, void *arguments, int argc, char *argv[], int *status)
+{
+	struct translation t = {0};
+	int code;
+
+	translate(&t, syntax);
+	optind = 0; /* makes getopt_long(3) begin anew */
+	opterr = syntax->complain == NULL;
+	*status = EXIT_ARGUMENTS;
+	while ((code = getopt_long(argc, argv, t.letters, t.names, NULL)) != -1) {
+		const struct command_flag *flag = flag_of(syntax, code);
+
+		if (flag == NULL) {
+			complain(syntax, code, argv);
+			return NULL;
+		}
+		if (flag->kind == FLAG_HELP) {
+			fputs(syntax->usage, stdout);
+			*status = 0;
+			return NULL;
+		}
+		if (!take(flag, arguments, flag->kind == FLAG_VALUE ? optarg : NULL))
+			return NULL;
+	}
+	return argv + optind;
+}
+
+const char *
+command_flags_given(const struct command_flag *flag, const void *arguments)
+{
+	const void *member = (const char *)arguments + flag->offset;
+
+	if (flag->kind == FLAG_HELP || flag->take != NULL)
+		return NULL;
+	if (flag->kind == FLAG_SWITCH)
+		return *(const bool *)member ? flag->name : NULL;
+	return *(const char *const *)member;
+}
