@@ -10,7 +10,7 @@
 #include "client.h"
 #include "harness/network/loop.h"
 #include "harness/network/net.h"
-#include "tested_node.h"
+#include "server.h"
 
 /*
  * Services and nodes start at random moments within this time, as Maelstrom's do when the JVM is busy. The network

@@ -12,7 +12,7 @@
 #include "encode.h"
 #include "memory.h"
 #include "node_clocks.h"
-#include "tested_node_shared.h"
+#include "server_shared.h"
 #include "watchdog.h"
 
 struct inproc {

@@ -10,7 +10,7 @@
 
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
-#include "tested_node.h"
+#include "server.h"
 
 #define SAME_S 0.2 /* timeout(1) signals a process and then its group: both count as one */
 

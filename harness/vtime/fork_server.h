@@ -12,7 +12,7 @@
 #define FORK_SERVER_H
 
 #include "harness/cluster/process/spawn.h"
-#include "harness/cluster/tested_node.h"
+#include "harness/cluster/server.h"
 
 enum forking { FORKING_UNKNOWN, FORKING_DECLINED, FORKING_SERVED };
 

@@ -9,7 +9,7 @@
 #include "common/runtime/framing.h"
 #include "common/runtime/host.h"
 #include "harness/cluster/node_clocks.h"
-#include "harness/cluster/tested_node_shared.h"
+#include "harness/cluster/server_shared.h"
 #include "harness/value/random.h"
 
 #define GUEST_NEVER INT64_MAX

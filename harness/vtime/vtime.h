@@ -5,7 +5,7 @@
 #ifndef VTIME_H
 #define VTIME_H
 
-#include "harness/cluster/tested_node.h"
+#include "harness/cluster/server.h"
 
 /* The default of --turn-limit: seconds that a program may take for one message or timer. */
 #define VTIME_TURN_LIMIT_S 10

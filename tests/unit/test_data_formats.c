@@ -18,8 +18,8 @@
 
 #include "common/runtime/record_file.h"
 #include "harness/cluster/disk.h"
+#include "harness/cluster/server.h"
 #include "harness/cluster/service.h"
-#include "harness/cluster/tested_node.h"
 #include "harness/run/registry.h"
 #include "memory.h"
 

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "harness/cluster/tested_node.h"
+#include "harness/cluster/server.h"
 #include "node.h"
 
 /* ---- a program with something for every test ------------------------------------- */

@@ -15,7 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "harness/cluster/tested_node.h"
+#include "harness/cluster/server.h"
 #include "node.h"
 
 /* ---- a world with one node and a client ------------------------------------------ */

@@ -18,8 +18,8 @@
 #include <string.h>
 
 #include "common/runtime/host.h"
+#include "harness/cluster/server.h"
 #include "harness/cluster/service.h"
-#include "harness/cluster/tested_node.h"
 #include "harness/value/random.h"
 #include "memory.h"
 

@@ -7,7 +7,7 @@
 #define PROCESS_INTERNAL_H
 
 #include "common/runtime/framing.h"
-#include "harness/cluster/tested_node_shared.h"
+#include "harness/cluster/server_shared.h"
 #include "spawn.h"
 
 #define PIPE_CHUNK ((size_t)64 << 10) /* bytes of one read(2), and the capacity of a pipe */

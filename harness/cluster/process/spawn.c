@@ -14,7 +14,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "harness/cluster/tested_node.h"
+#include "harness/cluster/server.h"
 #include "harness/os/affinity.h"
 #include "harness/os/os.h"
 #include "memory.h"

@@ -9,7 +9,7 @@
 
 #include "harness/network/envelope.h"
 #include "process/crash.h"
-#include "tested_node.h"
+#include "server.h"
 
 /* Bytes of a line that a tail keeps. */
 #define TAIL_LINE_MAX 1000

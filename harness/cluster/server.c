@@ -2,7 +2,7 @@
  * Turns the lines that nodes print into messages, or into violations of the
  * protocol. The same for processes and simulated nodes.
  */
-#include "tested_node_shared.h"
+#include "server_shared.h"
 
 #include <assert.h>
 #include <ctype.h>
