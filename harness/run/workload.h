@@ -20,6 +20,7 @@
 #include "harness/explain/explainer.h"
 #include "harness/value/random.h"
 #include "harness/value/value.h"
+#include "promise.h"
 #include "schema.h"
 #include "test.h"
 
@@ -122,45 +123,6 @@ struct op_template {
 	int64_t now;                   /* nanoseconds since the start of the main phase */
 	/* Only the `count` workers from number `first` on may do it, and one of them must be free. 0: any worker. */
 	int first, count;
-};
-
-/* ---- what nodes promise ---------------------------------------------------- */
-
-#define VARIANTS_MAX 6
-
-/* All that can happen to honest nodes. */
-#define EVERYTHING "partition,kill,pause,loss,duplicate,clock,slow,disk"
-
-/* The clusters and networks in which a node keeps its promises. */
-struct reach {
-	int nodes;        /* from 1 to so many */
-	int latency_ms;   /* constant, from 0 to so much */
-	int random_ms;    /* the same for the mean of uniform and exponential latencies, of which some are far longer */
-	int random_nodes; /* with these, from 1 to so many; 0: as `nodes` */
-	int path_ms;      /* where nodes take turns: the most of their number times the latency; 0: any */
-};
-
-#define REACH_USUAL                                              \
-	{                                                        \
-		.nodes = 25, .latency_ms = 500, .random_ms = 250 \
-	}
-
-/* The faults that a node solves the workload in spite of. `eddy sim --swarm` draws its runs from them. */
-struct promise {
-	const char *node;   /* its name, as --node takes it */
-	const char *faults; /* as --nemesis takes them, for a node run with --data-dir; unknown names are ignored */
-	const char *flags;  /* further flags that a run needs ("--consistency-models ..."); NULL: none */
-	const char *unless; /* the fault under which they do not hold; NULL: none */
-	/* The flags that a run with that fault has in their place; NULL: none. */
-	const char *otherwise;
-	/*
-	 * Sets of arguments of the node to draw from; "" is none. A set is not drawn together with the fault `unless`.
-	 */
-	struct variant {
-		const char *args, *unless;
-	} variants[VARIANTS_MAX];
-	struct reach reach; /* a member that is 0 is that of REACH_USUAL */
-	int rounds;         /* to recover, it also needs the time for a message to pass all nodes so often */
 };
 
 /* ---- figures for labs -------------------------------------------------------- */
@@ -340,16 +302,5 @@ typedef void call_done_fn(void *arg, const struct op *completed);
  */
 void call_start(struct client *, const struct workload *, const char *dest, struct arena *, const struct op *invocation,
     call_done_fn *, void *arg);
-
-/* ---- swarm.c ---------------------------------------------------------------- */
-
-/*
- * Returns what a node promises in a workload. A node without an entry is assumed to withstand partitions. Never NULL.
- */
-const struct promise *promise_find(const struct workload *, const char *node);
-/* Returns its reach, with all members filled in. */
-struct reach promise_reach(const struct promise *);
-/* Returns whether the promise covers the fault of that name. */
-bool promise_includes(const struct promise *, const char *fault);
 
 #endif

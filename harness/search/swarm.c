@@ -44,49 +44,12 @@ static const struct dimension dimensions[] = {
 /* The same for traced programs. Locks are tried in a style of their own. */
 static const struct dimension races = {"--races", {"none", "none", "calls"}};
 
-/* What a node without an entry in its workload's `promises` is assumed to withstand. */
-static const struct promise unlisted = {.faults = "partition",
-    .reach = {.nodes = NODES_LISTED, .latency_ms = LATENCY_LISTED_MS, .random_ms = LATENCY_LISTED_MS}};
-
-const struct promise *
-promise_find(const struct workload *workload, const char *node)
-{
-	for (const struct promise *p = workload->promises; p != NULL && p->node != NULL; p++)
-		if (strcmp(p->node, node) == 0)
-			return p;
-	return &unlisted;
-}
-
 /* The program of --bin is a stranger, even if it has the name of one of our nodes. */
 static const struct promise *
 promise_of(const struct options *o)
 {
-	return o->test.cluster.node.simulator != NULL ? &unlisted
+	return o->test.cluster.node.simulator != NULL ? &promise_unlisted
 						      : promise_find(o->test.workload, o->test.program_name);
-}
-
-struct reach
-promise_reach(const struct promise *promise)
-{
-	struct reach reach = REACH_USUAL, own = promise->reach;
-
-	reach.nodes = own.nodes > 0 ? own.nodes : reach.nodes;
-	reach.latency_ms = own.latency_ms > 0 ? own.latency_ms : reach.latency_ms;
-	reach.random_ms = own.random_ms > 0 ? own.random_ms : reach.random_ms;
-	reach.random_nodes = own.random_nodes > 0 ? own.random_nodes : reach.nodes;
-	reach.path_ms = own.path_ms > 0 ? own.path_ms : reach.nodes * reach.latency_ms;
-	return reach;
-}
-
-bool
-promise_includes(const struct promise *promise, const char *fault)
-{
-	size_t length = strlen(fault);
-
-	for (const char *at = promise->faults; (at = strstr(at, fault)) != NULL; at += length)
-		if ((at == promise->faults || at[-1] == ',') && (at[length] == ',' || at[length] == '\0'))
-			return true;
-	return false;
 }
 
 /* ---- words ------------------------------------------------------------------------- */
@@ -210,7 +173,7 @@ fit_latency(struct drawing *d, const struct promise *promise, const struct test_
 	int count = so_far->cluster.node_count;
 	double ms = (double)so_far->latency.mean_ms, round_s;
 
-	if (promise == &unlisted)
+	if (promise == &promise_unlisted)
 		return;
 	if (ms * count > reach.path_ms) {
 		ms = (double)reach.path_ms / count;
@@ -395,7 +358,7 @@ draw_state_bytes(const struct drawing *d, const struct options *o)
 {
 	static const int limits[] = {300, 1000, 3000};
 
-	if (promise_of(o) == &unlisted || is_short(d->style) || is_given(o, "--liveness"))
+	if (promise_of(o) == &promise_unlisted || is_short(d->style) || is_given(o, "--liveness"))
 		return 0;
 	if (draw(d, "full", FULL_EVERY) > 0)
 		return 0;
@@ -572,10 +535,10 @@ swarm_explain(const struct options *o)
 {
 	struct buffer others = {0};
 
-	if (o->test.quiet || o->test.nemesis.faults != 0 || promise_of(o) != &unlisted)
+	if (o->test.quiet || o->test.nemesis.faults != 0 || promise_of(o) != &promise_unlisted)
 		return;
 	for (int i = 0; i < FAULT_KINDS; i++)
-		if (i != FAULT_LIE && i != FAULT_LAG && !promise_includes(&unlisted, faults[i].name))
+		if (i != FAULT_LIE && i != FAULT_LAG && !promise_includes(&promise_unlisted, faults[i].name))
 			append_name(&others, faults[i].name);
 	fprintf(stderr,
 	    "eddy: the workload %s does not say which faults %s tolerates, so only partitions are drawn. "
