@@ -54,11 +54,11 @@ list(int argc, char *argv[])
 		printf("  %-20s %s\n", r->name, r->program->summary);
 	printf("what nodes withstand (--nemesis, --swarm):\n");
 	for (const struct workload *const *w = workloads; *w != NULL; w++)
-		for (const struct promise *p = (*w)->promises; p != NULL && p->node != NULL; p++)
+		for (const struct promise *p = (*w)->faults.promises; p != NULL && p->node != NULL; p++)
 			printf("  %-20s %-24s %s\n", (*w)->name, p->node, p->faults);
 	printf("how far they reach (nodes and ms at a constant latency; the same at a random one; nodes times ms):\n");
 	for (const struct workload *const *w = workloads; *w != NULL; w++)
-		for (const struct promise *p = (*w)->promises; p != NULL && p->node != NULL; p++) {
+		for (const struct promise *p = (*w)->faults.promises; p != NULL && p->node != NULL; p++) {
 			struct reach reach = promise_reach(p);
 
 			printf("  %-20s %-24s %4d %5d %4d %5d %6d\n", (*w)->name, p->node, reach.nodes,

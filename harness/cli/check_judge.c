@@ -49,7 +49,7 @@ guess(struct arena *arena, const struct history *history, const struct reading *
 {
 	const char *name = guess_name(history);
 	const struct workload *workload = name != NULL ? workload_find(name) : NULL;
-	const struct recognition *histories = workload != NULL ? &workload->histories : NULL;
+	const struct recognition *histories = workload != NULL ? &workload->checker.histories : NULL;
 
 	if (histories != NULL && histories->stand_in != NULL &&
 	    (reading->pairs == PAIRS_PLAIN || reading->keys != NULL))
@@ -70,11 +70,12 @@ name_of(
 
 	if (options->model != NULL)
 		return options->model->name;
-	if (given != NULL && given->histories.stand_in == NULL)
+	if (given != NULL && given->checker.histories.stand_in == NULL)
 		return given->name;
 	guessed = guess(arena, history, reading);
-	return given == NULL || (guessed != NULL && strcmp(guessed, given->histories.stand_in) == 0) ? guessed
-												     : given->name;
+	return given == NULL || (guessed != NULL && strcmp(guessed, given->checker.histories.stand_in) == 0)
+		   ? guessed
+		   : given->name;
 }
 
 /*
@@ -97,7 +98,7 @@ subject_of(struct arena *arena, const struct history *history, const struct opti
 	if (subject.model != NULL)
 		subject.workload = NULL;
 	assert(subject.workload != NULL || subject.model != NULL);
-	subject.histories = subject.model != NULL ? &subject.model->histories : &subject.workload->histories;
+	subject.histories = subject.model != NULL ? &subject.model->histories : &subject.workload->checker.histories;
 	return subject;
 }
 
@@ -140,8 +141,8 @@ run_checker(struct arena *arena, const struct history *history, const struct sub
 {
 	const struct check_model *model = subject->model;
 	struct independent one = {
-	    .check = model != NULL ? model->check : subject->workload->check,
-	    .meanings = model != NULL ? NULL : subject->workload->explain.meanings,
+	    .check = model != NULL ? model->check : subject->workload->checker.check,
+	    .meanings = model != NULL ? NULL : subject->workload->checker.explain.meanings,
 	};
 
 	if (model != NULL && model->keyed_check != NULL && (keyed || model->check == NULL))
@@ -202,7 +203,7 @@ check_judge(struct arena *arena, const struct history *history, const struct opt
 
 	if (given != NULL && given->folder != NULL) /* its name may be that of one of eddy's own */
 		return (struct judgement){
-		    .results = check_all(arena, history, check, given->check, given->explain.meanings),
+		    .results = check_all(arena, history, check, given->checker.check, given->checker.explain.meanings),
 		    .name = given->name,
 		    .history = history,
 		};

@@ -55,7 +55,8 @@ try_model(struct arena *arena, const struct test_case *model, enum verdict wante
 	if ((workload == NULL || workload->folder == NULL) && (why = guess_misfit(arena, history, called)) != NULL)
 		return why;
 	if (workload != NULL)
-		results = check_one(arena, history, &o.test.check, workload->check, workload->explain.meanings);
+		results = check_one(
+		    arena, history, &o.test.check, workload->checker.check, workload->checker.explain.meanings);
 	else
 		results = check_one(arena, history, &o.test.check, o.model->check, NULL);
 	attempt_check_workload(workload);

@@ -134,7 +134,7 @@ has_error(const struct op *op, const char *name)
 static bool
 is_served(const struct op *op, const struct workload *workload)
 {
-	for (const char *const *name = workload->alive.answers; name != NULL && *name != NULL; name++)
+	for (const char *const *name = workload->liveness.answers; name != NULL && *name != NULL; name++)
 		if (has_error(op, *name))
 			return true;
 	return op->type == OP_OK;
@@ -327,7 +327,7 @@ find_figure(const char *name)
 static const struct workload_figure *
 find_own(const struct workload *workload, const char *name)
 {
-	for (const struct workload_figure *own = workload->figures; own != NULL && own->name != NULL; own++)
+	for (const struct workload_figure *own = workload->checker.figures; own != NULL && own->name != NULL; own++)
 		if (strcmp(own->name, name) == 0)
 			return own;
 	return NULL;
@@ -355,7 +355,7 @@ attempt_measured(struct arena *arena, const struct workload *workload)
 
 	for (int i = 1; i < MEASURES; i++)
 		names = arena_printf(arena, "%s, %s", names, figures[i].name);
-	for (const struct workload_figure *own = workload->figures; own != NULL && own->name != NULL; own++)
+	for (const struct workload_figure *own = workload->checker.figures; own != NULL && own->name != NULL; own++)
 		names = arena_printf(arena, "%s, %s", names, own->name);
 	return names;
 }

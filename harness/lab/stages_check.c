@@ -87,7 +87,7 @@ trial_results(struct run *run, const struct options *options)
 {
 	static char *const no_arguments[] = {NULL};
 	struct test_options test = options->test;
-	const struct promise *right = test.workload != NULL ? test.workload->promises : NULL;
+	const struct promise *right = test.workload != NULL ? test.workload->faults.promises : NULL;
 
 	test.program_name = right != NULL && right->node != NULL ? right->node : registry[0].name;
 	test.cluster.node = (struct node_options){.program = registry_find(test.program_name), .args = no_arguments};
@@ -158,7 +158,7 @@ may_find(const struct check *c, const struct options *options, const char *anoma
 {
 	const struct workload *workload =
 	    options->model != NULL ? workload_find(options->model->name) : options->test.workload;
-	const struct meaning *own = workload != NULL ? workload->explain.meanings : NULL;
+	const struct meaning *own = workload != NULL ? workload->checker.explain.meanings : NULL;
 	uint64_t anomalies = 0;
 
 	return (workload != NULL && workload->folder != NULL) || anomaly_find(anomaly, &anomalies) ||

@@ -321,7 +321,7 @@ refuse_eventual(struct parsing *p)
 	struct buffer others = {0};
 
 	for (const struct workload *const *w = workloads; *w != NULL; w++)
-		if ((*w)->may_be_eventual)
+		if ((*w)->checker.may_be_eventual)
 			buffer_printf(&others, "%s%s", others.length > 0 ? " and " : "", (*w)->name);
 	flag_bad(p, "--consistency-models: %s has no model 'eventual'; %s have", p->options->test.workload->name,
 	    others.length > 0 ? buffer_string(&others) : "no others");
@@ -354,7 +354,7 @@ finish(struct parsing *p)
 		return false;
 	if (o->test.workload == NULL && o->command != COMMAND_CHECK)
 		o->test.workload = workload_default();
-	if (o->test.workload != NULL && !o->test.workload->may_be_eventual && check_is_eventual(&o->test.check))
+	if (o->test.workload != NULL && !o->test.workload->checker.may_be_eventual && check_is_eventual(&o->test.check))
 		return refuse_eventual(p);
 	if (o->test.store != NULL && o->test.store[0] == '\0')
 		return flag_bad(p, "--store: expected a directory");

@@ -133,8 +133,8 @@ outside_new(const char *folder, double limit_s)
 	    .summary = "a workload outside the tree",
 	    .maelstrom_lacks = true,
 	    .failure = failure,
-	    .check = outside_check,
-	    .explain.why = outside_why,
+	    .checker.check = outside_check,
+	    .checker.explain.why = outside_why,
 	};
 	outside->arena = arena;
 	return outside;

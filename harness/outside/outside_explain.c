@@ -96,7 +96,7 @@ outside_why(struct story *story, const struct evidence *evidence, const struct v
 const struct workload *
 outside_stored(void)
 {
-	static const struct workload stored = {.name = "outside", .explain.why = outside_why};
+	static const struct workload stored = {.name = "outside", .checker.explain.why = outside_why};
 
 	return &stored;
 }

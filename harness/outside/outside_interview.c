@@ -78,9 +78,9 @@ find_model(struct outside *outside)
 	}
 	if (workload == NULL)
 		return arena_printf(&outside->arena, "`eddy list` shows no model and no workload \"%s\"", name);
-	outside->model = workload->check;
-	outside->workload.explain.meanings = workload->explain.meanings;
-	return check_functions(outside, workload->histories.functions);
+	outside->model = workload->checker.check;
+	outside->workload.checker.explain.meanings = workload->checker.explain.meanings;
+	return check_functions(outside, workload->checker.histories.functions);
 }
 
 static bool
@@ -156,10 +156,10 @@ learn_kinds(struct interview *interview)
 		else
 			outside->unprobed[unprobed++].name = op->f;
 	}
-	outside->workload.ops = outside->ops;
-	outside->workload.idempotent = outside->read_only;
-	outside->workload.alive.kinds = outside->probed;
-	outside->workload.subkinds = outside->unprobed;
+	outside->workload.client.ops = outside->ops;
+	outside->workload.client.idempotent = outside->read_only;
+	outside->workload.liveness.kinds = outside->probed;
+	outside->workload.liveness.subkinds = outside->unprobed;
 	return true;
 }
 

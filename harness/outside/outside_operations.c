@@ -216,21 +216,21 @@ outside_set_operations(struct outside *outside)
 	static const char *const answers[] = {REFUSED, NULL}; /* a node that refuses by the rules is alive */
 	struct workload *workload = &outside->workload;
 
-	workload->state_size = sizeof(struct state);
-	workload->begin = begin;
-	workload->generate = generate;
-	workload->skip = skip;
-	workload->invoke = invoke;
-	workload->expects_error = expects_error;
-	workload->catches_errors = true;
-	workload->forbids_malformed = true;
-	workload->reusable = true;
-	workload->alive.answers = answers;
+	workload->generator.state_size = sizeof(struct state);
+	workload->generator.begin = begin;
+	workload->generator.generate = generate;
+	workload->generator.skip = skip;
+	workload->client.invoke = invoke;
+	workload->client.expects_error = expects_error;
+	workload->client.catches_errors = true;
+	workload->client.forbids_malformed = true;
+	workload->client.reusable = true;
+	workload->liveness.answers = answers;
 	if (outside->first_final.kind == NULL)
 		return;
-	workload->update = update;
-	workload->final.flagged = true;
-	workload->final.due = final_due;
-	workload->final.generate = generate_final;
-	workload->final.limit_s = FINAL_LIMIT_S;
+	workload->generator.update = update;
+	workload->generator.final.flagged = true;
+	workload->generator.final.due = final_due;
+	workload->generator.final.generate = generate_final;
+	workload->generator.final.limit_s = FINAL_LIMIT_S;
 }

@@ -227,7 +227,7 @@ print_checker(const struct run *run, const char *name, const struct value *resul
 	printf("  %-*s %-8s %s\n", COLUMN, name, verdict_name(verdict_of(result)), buffer_string(&text));
 	buffer_free(&text);
 	if (strcmp(name, "workload") == 0)
-		print_details(&run->workload->explain, result);
+		print_details(&run->workload->checker.explain, result);
 	else if (strcmp(name, "stats") == 0)
 		print_by_f(result);
 	else if (strcmp(name, "exceptions") == 0)

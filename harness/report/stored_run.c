@@ -135,9 +135,9 @@ stored_run_free(struct stored_run *run)
 struct evidence
 stored_run_evidence(const struct stored_run *run)
 {
-	return (struct evidence){.explainer = &run->workload->explain,
+	return (struct evidence){.explainer = &run->workload->checker.explain,
 	    .history = &run->history,
 	    .results = run->results,
 	    .trace = &run->trace,
-	    .refusals = run->workload->alive.answers};
+	    .refusals = run->workload->liveness.answers};
 }

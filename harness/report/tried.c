@@ -12,14 +12,15 @@
 #define OVERLAP_FEW      10 /* percent of the successes */
 #define INTERVALS_ENOUGH 6  /* of --nemesis-interval in a run, as by default */
 
-/* Returns the kind of operation with that number: first those of alive.kinds, then the subkinds; then a NULL name. */
+/* Returns the kind of operation with that number: first those of liveness.kinds, then the subkinds; then a NULL name.
+ */
 static struct subkind
 kind_at(const struct workload *workload, int number)
 {
-	const struct subkind *subkind = workload->subkinds;
+	const struct subkind *subkind = workload->liveness.subkinds;
 
 	assert(number < TRIED_KINDS_MAX);
-	for (const char *const *f = workload->alive.kinds; f != NULL && *f != NULL; f++)
+	for (const char *const *f = workload->liveness.kinds; f != NULL && *f != NULL; f++)
 		if (number-- == 0)
 			return (struct subkind){.name = *f};
 	return subkind != NULL ? subkind[number] : (struct subkind){0};
@@ -114,8 +115,8 @@ tried_add(struct tried *sum, const struct tried *more)
 static const char *
 hardship(const struct test_options *o)
 {
-	if (o->workload->hardship != NULL)
-		return o->workload->hardship;
+	if (o->workload->flags.faults != NULL)
+		return o->workload->flags.faults;
 	return o->cluster.node_count > 1 ? "--nemesis partition" : "--nemesis pause";
 }
 
@@ -160,7 +161,7 @@ print_places(const struct places *places)
 static void
 print_untried_lag(const struct test_options *o)
 {
-	const char *contention = o->workload->contention;
+	const char *contention = o->workload->flags.contention;
 
 	printf("Not tried: a request to a service that is held back. For that: --nemesis lag --nemesis-interval "
 	       "0.04%s%s%s\n",

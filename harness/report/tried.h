@@ -16,7 +16,7 @@ struct tried {
 	bool uses_services;   /* some node has sent a message to one */
 	struct tried_kind {
 		uint64_t operations, successes;
-	} kinds[TRIED_KINDS_MAX]; /* those that should succeed: the workload's alive.kinds and subkinds */
+	} kinds[TRIED_KINDS_MAX]; /* those that should succeed: the workload's liveness.kinds and subkinds */
 	struct places places;
 };
 

@@ -140,7 +140,7 @@ hint_of_silence(const struct crash_scene *s)
 	if (mishap->remains.unfinished > 0)
 		return "End each message with a newline, and " FLUSH ".";
 	if (request == NULL)
-		return mishap->remains.lines > 1 + (s->options->workload->setup != NULL)
+		return mishap->remains.lines > 1 + (s->options->workload->client.setup != NULL)
 			   ? NULL
 			   : "It answered the set-up, and wrote nothing after that. Does it have handlers for the "
 			     "clients' requests, and do they reply? It must " FLUSH ".";

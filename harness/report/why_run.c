@@ -175,10 +175,10 @@ static struct evidence
 evidence_of(const struct run *run, const struct workload *workload)
 {
 	return (struct evidence){
-	    .explainer = &workload->explain,
+	    .explainer = &workload->checker.explain,
 	    .history = &run->history,
 	    .results = run->results,
-	    .refusals = workload->alive.answers,
+	    .refusals = workload->liveness.answers,
 	};
 }
 

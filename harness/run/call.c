@@ -99,7 +99,7 @@ call_info(struct call *call)
 static bool
 is_idempotent(const struct call *call)
 {
-	for (const char *const *f = call->workload->idempotent; f != NULL && *f != NULL; f++)
+	for (const char *const *f = call->workload->client.idempotent; f != NULL && *f != NULL; f++)
 		if (strcmp(*f, call->op.f) == 0)
 			return true;
 	return false;
@@ -241,7 +241,7 @@ call_malformed(struct call *call, const struct value *body, const char *why)
 	    (struct breach){.rule = "schema",
 		.signature = arena_printf(arena, "answered-%s-with-a-reply-that-does-not", type),
 		.cause = arena_printf(arena, "answered %s with a malformed reply: %s", type, why),
-		.warning = !call->workload->forbids_malformed});
+		.warning = !call->workload->client.forbids_malformed});
 	value_put_keyword(arena, data, "type", value_keyword(arena, "malformed-rpc-response"));
 	value_put_keyword(arena, data, "body", body);
 	buffer_printf(&message, "Malformed RPC response. Node %s was sent\n\n", call->dest);
@@ -321,7 +321,7 @@ error_answered(struct call *call, const struct value *body)
 	const char *name = error_body_name(body, &definite);
 
 	warn_of_error(call, body);
-	if (!call->workload->catches_errors) {
+	if (!call->workload->client.catches_errors) {
 		throw_error(call, body);
 		return;
 	}
@@ -347,7 +347,7 @@ static void
 time_out(struct call *call)
 {
 	call->op.timed_out = true;
-	if (call->workload->catches_errors)
+	if (call->workload->client.catches_errors)
 		finish_error(call, false, value_keyword(call->arena, "net-timeout"));
 	else
 		throw_timeout(call);
@@ -358,8 +358,8 @@ is_expected(const struct call *call, const struct value *error)
 {
 	const struct value *code = value_get(error, "code");
 
-	return call->workload->expects_error != NULL && code != NULL && code->type == VALUE_INT &&
-	       call->workload->expects_error(call, code->integer);
+	return call->workload->client.expects_error != NULL && code != NULL && code->type == VALUE_INT &&
+	       call->workload->client.expects_error(call, code->integer);
 }
 
 static void
@@ -400,5 +400,5 @@ call_start(struct client *client, const struct workload *workload, const char *d
 	call->op = *invocation;
 	call->done = done;
 	call->arg = arg;
-	workload->invoke(call);
+	workload->client.invoke(call);
 }

@@ -47,15 +47,15 @@ act(struct generator *g)
 		return;
 	}
 	if (!habits_recall(&g->habits, &next) &&
-	    !workload->generate(g->state, &g->random, &g->history->arena, g->options, &next)) {
+	    !workload->generator.generate(g->state, &g->random, &g->history->arena, g->options, &next)) {
 		g->exhausted = true;
 		return;
 	}
 	g->due =
 	    now + (g->gap_ns > 0 ? habits_gap(&g->habits, (int64_t)random_below(&g->random, (uint64_t)g->gap_ns)) : 0);
 	generator_invoke(g,
-	    generator_take(g, workload->each_thread ? generator_any_place(g) : generator_place(g, &next)), &next,
-	    false);
+	    generator_take(g, workload->generator.each_thread ? generator_any_place(g) : generator_place(g, &next)),
+	    &next, false);
 }
 
 /* Returns when the clients' next operation is due; NEVER if there is no free worker or no operation left. */
@@ -172,13 +172,14 @@ has_final(const struct generator *g)
 {
 	const struct workload *workload = g->options->workload;
 
-	return workload->final.f != NULL || workload->final.due != NULL || has_habit(g->options, HABIT_AUDIT);
+	return workload->generator.final.f != NULL || workload->generator.final.due != NULL ||
+	       has_habit(g->options, HABIT_AUDIT);
 }
 
 static void
 end(struct generator *g)
 {
-	if (g->options->workload->stores != NULL)
+	if (g->options->workload->checker.stores != NULL)
 		nemesis_tell_stored(&g->nemesis, generator_elapsed(g));
 	g->progress.phase = PHASE_DONE;
 	loop_cancel(g->loop, g->timer);
@@ -301,7 +302,7 @@ on_stored(void *arg, const char *service, const char *json)
 {
 	struct generator *g = arg;
 
-	for (const char *const *store = g->options->workload->stores; *store != NULL; store++)
+	for (const char *const *store = g->options->workload->checker.stores; *store != NULL; store++)
 		if (strcmp(*store, service) == 0)
 			nemesis_stored(&g->nemesis, json);
 }
@@ -336,14 +337,14 @@ make_nemesis(struct generator *g, struct cluster *cluster)
 	const struct fault_world world = {g->net, cluster, o->cluster.nodes, o->cluster.node_count};
 	struct nemesis_plan plan = o->nemesis;
 
-	plan.long_kills = o->workload->long_kills;
+	plan.long_kills = o->workload->faults.long_kills;
 	nemesis_init(&g->nemesis, &world, &plan, g->history, o->seed);
 	if (plan.adversary != TACTIC_NONE && plan.list == NULL) {
 		g->adversary = adversary_new(g->loop, &world, &plan, o->seed, &g->history->arena, on_strike, g);
 		g->nemesis.clocked &= ~adversary_kinds(g->adversary);
 	}
 	net_on_unanswered(g->net, on_unanswered, g);
-	if (o->workload->stores != NULL)
+	if (o->workload->checker.stores != NULL)
 		net_on_stored(g->net, on_stored, g);
 	/* The invariants of an algorithm that trusts its peers say nothing here. Clients show what comes of lies. */
 	if ((g->nemesis.faults & FAULT_BIT(FAULT_LIE)) != 0 &&
@@ -370,9 +371,9 @@ generator_start(struct clients *clients, struct cluster *cluster, const struct t
 	g->reaction_due = NEVER;
 	g->cutoff = g->progress.started + options->schedule.time_limit_s * S_NS;
 	g->gap_ns = widest_gap(options->schedule.rate);
-	g->state = memory_zero(options->workload->state_size);
-	if (options->workload->begin != NULL)
-		options->workload->begin(g->state, &history->arena, options);
+	g->state = memory_zero(options->workload->generator.state_size);
+	if (options->workload->generator.begin != NULL)
+		options->workload->generator.begin(g->state, &history->arena, options);
 	random_seed(&g->random, options->seed, "workload", 0);
 	make_nemesis(g, cluster);
 	make_workers(g);

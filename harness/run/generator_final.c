@@ -13,8 +13,8 @@ final_due(struct generator *g, const struct worker *worker)
 	}
 	if (has_habit(g->options, HABIT_AUDIT))
 		return habits_audit_is_due(&g->habits, worker->node) ? 0 : NEVER;
-	if (workload->final.due != NULL)
-		return workload->final.due(g->state, worker->index);
+	if (workload->generator.final.due != NULL)
+		return workload->generator.final.due(g->state, worker->index);
 	return worker->concluded ? NEVER : 0;
 }
 
@@ -49,7 +49,7 @@ static void
 conclude(struct generator *g, struct worker *worker)
 {
 	const struct workload *workload = g->options->workload;
-	struct op_template next = {.f = workload->final.f, .now = generator_elapsed(g)};
+	struct op_template next = {.f = workload->generator.final.f, .now = generator_elapsed(g)};
 
 	if (list_has_finals(g)) {
 		list_invoke(g, worker, true);
@@ -57,10 +57,10 @@ conclude(struct generator *g, struct worker *worker)
 	}
 	if (has_habit(g->options, HABIT_AUDIT))
 		habits_audit(&g->habits, worker->node, &next);
-	else if (workload->final.generate != NULL)
-		workload->final.generate(g->state, &g->random, &g->history->arena, worker->index, &next);
+	else if (workload->generator.final.generate != NULL)
+		workload->generator.final.generate(g->state, &g->random, &g->history->arena, worker->index, &next);
 	worker->concluded = true;
-	generator_invoke(g, worker, &next, workload->final.flagged);
+	generator_invoke(g, worker, &next, workload->generator.final.flagged);
 }
 
 /*
@@ -85,7 +85,7 @@ void
 final_begin(void *arg)
 {
 	struct generator *g = arg;
-	int limit_s = g->options->workload->final.limit_s;
+	int limit_s = g->options->workload->generator.final.limit_s;
 
 	g->progress.phase = PHASE_FINAL;
 	g->progress.final_from = g->history->count;

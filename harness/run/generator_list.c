@@ -105,7 +105,7 @@ draw_list(struct generator *g)
 		struct op_template next = {.workers = &workers};
 		struct listed_op op = {0};
 
-		if (!workload->generate(g->state, &g->random, &g->history->arena, g->options, &next))
+		if (!workload->generator.generate(g->state, &g->random, &g->history->arena, g->options, &next))
 			break;
 		op.worker = g->free[generator_place(g, &next)];
 		op.f = next.f;
@@ -126,8 +126,8 @@ skip_listed(struct generator *g, const struct op_list *list)
 {
 	const struct workload *workload = g->options->workload;
 
-	for (size_t i = 0; workload->skip != NULL && i < list->count; i++)
-		workload->skip(g->state, &g->history->arena, g->options, list->ops[i].f, list->ops[i].value);
+	for (size_t i = 0; workload->generator.skip != NULL && i < list->count; i++)
+		workload->generator.skip(g->state, &g->history->arena, g->options, list->ops[i].f, list->ops[i].value);
 }
 
 void

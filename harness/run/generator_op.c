@@ -70,12 +70,12 @@ completed(void *arg, const struct op *completion)
 		probing_learn(g, worker, &op);
 	if (g->inspection != NULL)
 		inspection_learn(g, worker, &op);
-	if (g->options->workload->update != NULL && !list_has_finals(g))
-		g->options->workload->update(g->state, &g->history->arena, worker->index, &op);
+	if (g->options->workload->generator.update != NULL && !list_has_finals(g))
+		g->options->workload->generator.update(g->state, &g->history->arena, worker->index, &op);
 	reaction_to_answer(g, worker, &op);
 	if (op.type == OP_INFO) {
 		g->processes[worker->index] += g->options->concurrency;
-		worker->replace = !g->options->workload->reusable;
+		worker->replace = !g->options->workload->client.reusable;
 	}
 	g->free[g->free_count++] = worker->index;
 	g->is_free[worker->index] = true;
@@ -144,7 +144,7 @@ generator_draw_for(struct generator *g, const struct worker *worker, struct op_t
 
 	*next = (struct op_template){.workers = &workers, .now = generator_elapsed(g)};
 	g->alone[worker->index] = true;
-	drawn = g->options->workload->generate(g->state, &g->random, &g->history->arena, g->options, next);
+	drawn = g->options->workload->generator.generate(g->state, &g->random, &g->history->arena, g->options, next);
 	g->alone[worker->index] = false;
 	next->workers = NULL;
 	return drawn;

@@ -12,7 +12,7 @@ bool
 guess_knows(const char *f)
 {
 	for (const struct workload *const *workload = workloads; *workload != NULL; workload++)
-		if (recognition_lists((*workload)->histories.functions, f))
+		if (recognition_lists((*workload)->checker.histories.functions, f))
 			return true;
 	for (const struct check_model *model = check_models; model->name != NULL; model++)
 		if (recognition_lists(model->histories.functions, f))
@@ -57,7 +57,7 @@ guess_name(const struct history *history)
 	struct guess best = {0};
 
 	for (const struct workload *const *workload = workloads; *workload != NULL; workload++)
-		consider(&best, (*workload)->name, &(*workload)->histories, &shape);
+		consider(&best, (*workload)->name, &(*workload)->checker.histories, &shape);
 	for (const struct check_model *model = check_models; model->name != NULL; model++)
 		consider(&best, model->name, &model->histories, &shape);
 	arena_free(&arena);
@@ -84,7 +84,7 @@ bool
 guess_exceeds_model(const struct history *history)
 {
 	for (const struct workload *const *workload = workloads; *workload != NULL; workload++)
-		if (ask((*workload)->histories.exceeds_model, history))
+		if (ask((*workload)->checker.histories.exceeds_model, history))
 			return true;
 	return false;
 }
@@ -100,7 +100,7 @@ recognition_of(const char *name)
 	const struct check_model *model = check_model_find(name);
 
 	if (workload != NULL)
-		return &workload->histories;
+		return &workload->checker.histories;
 	return model != NULL ? &model->histories : &any;
 }
 

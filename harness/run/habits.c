@@ -18,9 +18,10 @@ has_habit(const struct test_options *o, enum habit habit)
 
 	if ((o->schedule.habits & HABIT_BIT(habit)) == 0)
 		return false;
-	if (habit == HABIT_AUDIT && (workload->final.f != NULL || workload->final.due != NULL))
+	if (habit == HABIT_AUDIT && (workload->generator.final.f != NULL || workload->generator.final.due != NULL))
 		return false;
-	return workload->read_back != NULL || (habit != HABIT_RECALL && habit != HABIT_CHASE && habit != HABIT_AUDIT);
+	return workload->generator.read_back != NULL ||
+	       (habit != HABIT_RECALL && habit != HABIT_CHASE && habit != HABIT_AUDIT);
 }
 
 void
@@ -43,11 +44,11 @@ habits_learn(struct habits *h, int node, const struct op *op, bool may_chase)
 {
 	struct op_template read = {0};
 
-	if (h->options->schedule.habits == 0 || h->options->workload->read_back == NULL)
+	if (h->options->schedule.habits == 0 || h->options->workload->generator.read_back == NULL)
 		return;
 	if (h->auditors[node].done > 0)
 		h->auditors[node].timeouts += op->timed_out;
-	if (!h->options->workload->read_back(&h->history->arena, op, &read))
+	if (!h->options->workload->generator.read_back(&h->history->arena, op, &read))
 		return;
 	h->read_f = read.f;
 	value_table_add(&h->keys, read.value);

@@ -31,7 +31,7 @@ struct inspection {
 bool
 inspection_is_wanted(const struct test_options *o)
 {
-	const struct inspector *inspector = o->workload->inspector;
+	const struct inspector *inspector = o->workload->checker.inspector;
 
 	if (inspector == NULL || o->schedule.skips_inspection || o->scheduler != NULL)
 		return false;
@@ -69,8 +69,8 @@ inspection_begin(struct generator *g, struct history *history, struct misses *mi
 	in->count = MIN(o->concurrency, o->cluster.node_count);
 	in->readers = arena_zero(&history->arena, (size_t)in->count * sizeof(*in->readers));
 	for (int i = 0; i < in->count; i++) {
-		in->readers[i].reads =
-		    o->workload->inspector->reads(&history->arena, g->history, o->cluster.nodes[g->workers[i].node]);
+		in->readers[i].reads = o->workload->checker.inspector->reads(
+		    &history->arena, g->history, o->cluster.nodes[g->workers[i].node]);
 		in->readers[i].pause_ns = FIRST_PAUSE_NS;
 		reads += in->readers[i].reads->count;
 	}
@@ -95,7 +95,7 @@ inspection_learn(struct generator *g, const struct worker *worker, const struct 
 	struct inspection *in = g->inspection;
 	struct reader *reader = &in->readers[worker->index];
 
-	if (op->type == OP_OK && !g->options->workload->inspector->misses(op)) {
+	if (op->type == OP_OK && !g->options->workload->checker.inspector->misses(op)) {
 		reader->done++;
 	} else if (!reader->is_late) {
 		reader->due = MIN(loop_now(g->loop) + reader->pause_ns, in->deadline);
@@ -117,8 +117,8 @@ inspection_is_over(struct generator *g)
 		struct reader *reader = &in->readers[i];
 
 		while (g->is_free[i] && reader->done < reader->reads->count && reader->due <= now) {
-			const struct op_template read = {
-			    .f = g->options->workload->inspector->f, .value = reader->reads->items[reader->done]};
+			const struct op_template read = {.f = g->options->workload->checker.inspector->f,
+			    .value = reader->reads->items[reader->done]};
 
 			reader->is_late = now >= in->deadline;
 			generator_invoke(g, generator_take(g, generator_place_of(g, &g->workers[i])), &read, false);

@@ -24,7 +24,7 @@ void
 liveness_begin(struct liveness *l, const struct test_options *options, bool asked_only, int64_t now)
 {
 	*l = (struct liveness){.options = options, .asked_only = asked_only, .began = now, .ended = now};
-	l->kinds = count_words(options->workload->alive.kinds);
+	l->kinds = count_words(options->workload->liveness.kinds);
 	l->cells = memory_zero(sizeof(*l->cells) * (size_t)options->cluster.node_count * (size_t)l->kinds);
 }
 
@@ -48,7 +48,7 @@ static struct liveness_cell *
 find(const struct liveness *l, int node, const char *f)
 {
 	for (int kind = 0; kind < l->kinds; kind++)
-		if (strcmp(l->options->workload->alive.kinds[kind], f) == 0)
+		if (strcmp(l->options->workload->liveness.kinds[kind], f) == 0)
 			return &l->cells[node * l->kinds + kind];
 	return NULL;
 }
@@ -90,7 +90,7 @@ liveness_encore(struct liveness *l, const struct history *history)
 {
 	int kind = 0;
 
-	while (kind < l->kinds && history_has_success(history, l->options->workload->alive.kinds[kind]))
+	while (kind < l->kinds && history_has_success(history, l->options->workload->liveness.kinds[kind]))
 		kind++;
 	if (kind == l->kinds || l->encores == ENCORES_MAX)
 		return false;
@@ -147,9 +147,9 @@ liveness_learn(struct liveness *l, struct arena *arena, int node, const struct o
 	l->probes++;
 	cell->tries++;
 	cell->answered = in_words(arena, op);
-	if (op->type == OP_OK || (op->type == OP_FAIL && is_named(op, workload->alive.answers)))
+	if (op->type == OP_OK || (op->type == OP_FAIL && is_named(op, workload->liveness.answers)))
 		cell->proven = true;
-	else if (op->type != OP_FAIL || !is_named(op, workload->alive.collisions))
+	else if (op->type != OP_FAIL || !is_named(op, workload->liveness.collisions))
 		begin_again(l, node);
 }
 
@@ -169,7 +169,7 @@ unproven(const struct liveness *l, struct arena *arena)
 		map = value_collection(arena, VALUE_MAP);
 		value_put_keyword(arena, map, "node", value_string(arena, l->options->cluster.nodes[i / l->kinds]));
 		value_put_keyword(
-		    arena, map, "f", value_keyword(arena, l->options->workload->alive.kinds[i % l->kinds]));
+		    arena, map, "f", value_keyword(arena, l->options->workload->liveness.kinds[i % l->kinds]));
 		value_put_int(arena, map, "tries", (int64_t)cell->tries);
 		if (cell->answered != NULL)
 			value_put_keyword(arena, map, "answered", value_string(arena, cell->answered));

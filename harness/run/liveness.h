@@ -34,8 +34,8 @@ void liveness_free(struct liveness *);
 void liveness_excuse(struct liveness *, int node);
 
 /*
- * Returns whether the node still has to prove that it does `f`. False for an `f` that the workload's `alive` does not
- * name.
+ * Returns whether the node still has to prove that it does `f`. False for an `f` that the workload's `liveness` does
+ * not name.
  */
 bool liveness_lacks(const struct liveness *, int node, const char *f);
 /* The same for any kind of operation. */

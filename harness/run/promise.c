@@ -13,7 +13,7 @@ const struct promise promise_unlisted = {
 const struct promise *
 promise_find(const struct workload *workload, const char *node)
 {
-	for (const struct promise *p = workload->promises; p != NULL && p->node != NULL; p++)
+	for (const struct promise *p = workload->faults.promises; p != NULL && p->node != NULL; p++)
 		if (strcmp(p->node, node) == 0)
 			return p;
 	return &promise_unlisted;

@@ -571,8 +571,8 @@ prepare_cluster(struct test *test, struct cluster_setup *setup)
 		test->cluster_options.node.advice =
 		    arena_printf(arena, "to see where, under AddressSanitizer: %s\n", buffer_string(&command));
 	buffer_free(&command);
-	if (o->workload->setup != NULL)
-		setup->body = o->workload->setup(arena, o, &setup->rpc);
+	if (o->workload->client.setup != NULL)
+		setup->body = o->workload->client.setup(arena, o, &setup->rpc);
 }
 
 static void

@@ -36,7 +36,7 @@ lacks_operations(const struct run *run, const struct test_options *test, const s
 	if (!faults_stall(test->nemesis.faults) || verdict_under(results, "workload") != VERDICT_UNKNOWN ||
 	    value_get(value_get(results, "workload"), "error") != NULL)
 		return false;
-	for (const char *const *f = test->workload->alive.kinds; f != NULL && *f != NULL; f++)
+	for (const char *const *f = test->workload->liveness.kinds; f != NULL && *f != NULL; f++)
 		if (!history_has_success(&run->history, *f))
 			return true;
 	return false;
@@ -83,7 +83,8 @@ run_check(struct run *run, const struct test_options *test, const struct value *
 	options.net = &run->net;
 	options.directory = run->store_path.length > 0 ? buffer_string(&run->store_path) : NULL;
 	run->workload = test->workload;
-	results = check_all(arena, &run->history, &options, run->workload->check, run->workload->explain.meanings);
+	results = check_all(
+	    arena, &run->history, &options, run->workload->checker.check, run->workload->checker.explain.meanings);
 	run->verdict = judge(run, test, results);
 	if (liveness != NULL)
 		run->verdict = verdict_worse(run->verdict, verdict_of(liveness));
@@ -134,7 +135,7 @@ run_check_further(struct run *run, const struct test_options *test, const struct
 	if (run->workload == NULL)
 		return;
 	if (misses->count > 0)
-		replace_workload_result(run, run->workload->inspector->judge(run, test, misses));
+		replace_workload_result(run, run->workload->checker.inspector->judge(run, test, misses));
 	if (run->verdict != VERDICT_VALID ||
 	    (silence = silence_warning(arena, &run->history, &options, test->cluster.nodes, &unanswered)) == NULL)
 		return;

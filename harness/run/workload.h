@@ -141,27 +141,16 @@ struct workload_figure {
 	bool needs_messages; /* otherwise the trace may be empty */
 };
 
-/* ---- the workload ------------------------------------------------------------ */
+/* ---- the parts of a workload ------------------------------------------------- */
 
-#define WORKLOAD_KINDS_MAX 16 /* kinds of operations in alive.kinds and subkinds together */
-
-/* Functions get the same `state`. Whatever they allocate belongs in the arena they are given. */
-struct workload {
-	const char *name;
-	const char *summary; /* one line for `eddy list` */
-	const char *folder;  /* of a workload outside the tree, as -w takes it; NULL: it is one of eddy's own */
-	/*
-	 * Returns a line that says how the workload itself has broken down, or NULL while it works. The run then ends
-	 * without a verdict. May be NULL.
-	 */
-	const char *(*failure)(const struct workload *);
-	/* true: Maelstrom has no such workload, so `eddy cases` skips it with --compare and --harness maelstrom. */
-	bool maelstrom_lacks;
-	bool is_default; /* a test without -w runs it, as in Maelstrom */
-
-	/* The size of the generator's state, which is zero at the start of a run. */
+/*
+ * The generator decides which operation comes next. Only `generate` is required. All functions get the same `state`.
+ * Whatever they allocate belongs in the arena they are given.
+ */
+struct workload_generator {
+	/* The size of the state, which is zero at the start of a run. */
 	size_t state_size;
-	/* Prepares that state, before any other function gets it. May be NULL. */
+	/* Prepares the state, before any other function gets it. */
 	void (*begin)(void *state, struct arena *, const struct test_options *);
 	/* Fills in the next operation. Returns false when there is none left. */
 	bool (*generate)(
@@ -169,20 +158,15 @@ struct workload {
 	/* true: a random free worker gets the next operation (gen/each-thread). false: workers take turns. */
 	bool each_thread;
 
-	/*
-	 * Learns of an operation that comes from a list (op_list.h), so that generate() does not write the same
-	 * value again. May be NULL.
-	 */
+	/* Learns of an operation from a list (op_list.h), so that generate() does not write the same value again. */
 	void (*skip)(void *state, struct arena *, const struct test_options *, const char *f, const struct value *);
-
+	/* Learns of a completed operation and the number of its worker. */
+	void (*update)(void *state, struct arena *, int worker, const struct op *);
 	/*
 	 * For --clients (habits.h): sets `f` and `value` to an operation that only reads a key of a completed one,
-	 * which any worker may do. Returns false if there is none. May be NULL.
+	 * which any worker may do. Returns false if there is none.
 	 */
 	bool (*read_back)(struct arena *, const struct op *, struct op_template *);
-
-	/* Learns of a completed operation and the number of its worker. May be NULL. */
-	void (*update)(void *state, struct arena *, int worker, const struct op *);
 
 	/*
 	 * The final phase, after recovery: each worker does either one operation `f`, or a sequence of its own
@@ -201,16 +185,13 @@ struct workload {
 		void (*generate)(void *state, struct random *, struct arena *, int worker, struct op_template *);
 		int limit_s; /* no operation begins later than this after the phase began; 0: no limit */
 	} final;
+};
 
-	/*
-	 * Returns why a test with these options cannot run although each value is allowed, or NULL if it can. Such a
-	 * run crashes, as in Maelstrom. May be NULL.
-	 */
-	const char *(*refuse)(struct arena *, const struct test_options *);
-
+/* The client turns an operation into requests, and the replies into its outcome. `ops` and `invoke` are required. */
+struct workload_client {
 	/*
 	 * Returns the body of a request that every node must answer before the test begins (broadcast's topology), and
-	 * sets its RPC. NULL: there is no such request.
+	 * sets its RPC.
 	 */
 	const struct value *(*setup)(struct arena *, const struct test_options *, const struct rpc **);
 
@@ -218,67 +199,108 @@ struct workload {
 	const struct op_kind *ops;
 	/* Does one operation: see struct call. */
 	void (*invoke)(struct call *);
+
 	/*
 	 * true: a definite error ends the operation as :fail, another one or a time-out as :info
 	 * (maelstrom.client/with-errors). false: errors and time-outs are exceptions, as with call_throw().
 	 */
 	bool catches_errors;
-	/* true: a malformed reply makes the run invalid. false: it is a warning, since Maelstrom lets it pass. */
-	bool forbids_malformed;
-	/* Returns whether an error with this code goes to the done() of call_rpc(), as a reply does. May be NULL. */
-	bool (*expects_error)(const struct call *, int64_t code);
 	/*
 	 * With catches_errors: the operations that become :fail on any error, since they change nothing (the idempotent
-	 * set of with-errors). Ends with NULL; may be NULL.
+	 * set of with-errors). Ends with NULL.
 	 */
 	const char *const *idempotent;
+	/* Returns whether an error with this code goes to the done() of call_rpc(), as a reply does. */
+	bool (*expects_error)(const struct call *, int64_t code);
+	/* true: a malformed reply makes the run invalid. false: it is a warning, since Maelstrom lets it pass. */
+	bool forbids_malformed;
 	/* true: a worker keeps its client after an :info (jepsen.client/Reusable). false: it opens a new one. */
 	bool reusable;
+};
+
+/* The checker judges the history of a run, and explains its verdict. Only `check` is required. */
+struct workload_checker {
+	check_fn *check;
+	bool may_be_eventual; /* the checker knows --consistency-models eventual */
+	/* The history ends with :stored, all numbers in the values that these services took. Ends with NULL. */
+	const char *const *stores;
+	/* Reads after the test, for what check() cannot see (inspection.h). */
+	const struct inspector *inspector;
+	/* Turns the result of check() into words, and into a failure signature. */
+	struct explainer explain;
+	/* How `eddy check` recognises the workload's histories. */
+	struct recognition histories;
+	/* What the stages of a lab can bound. Ends with a NULL name. */
+	const struct workload_figure *figures;
+};
+
+#define WORKLOAD_KINDS_MAX 16 /* kinds and subkinds of operations together */
+
+/*
+ * Liveness says what counts as progress: what every node must do in the phase that --liveness adds (liveness.h), and
+ * what must succeed in some seed of a sweep. Only `kinds` is required. The lists of names end with NULL.
+ */
+struct workload_liveness {
+	const char *const *kinds;      /* the operations to do: all but those that end as :info by design */
+	const char *const *answers;    /* definite errors that count as success: the state demands them */
+	const char *const *collisions; /* definite errors that prove nothing: another operation interfered */
 
 	/*
-	 * What every node must do in the phase that --liveness adds (liveness.h). Lists end with NULL and may be NULL.
-	 */
-	struct {
-		const char *const *kinds;      /* the operations to do: all but those that end as :info by design */
-		const char *const *answers;    /* definite errors that count as success: the state demands them */
-		const char *const *collisions; /* definite errors that prove nothing: another operation interfered */
-	} alive;
-
-	/*
-	 * Where one kind of operation does different things: each of them must succeed in some seed of a sweep, as each
-	 * of alive.kinds must. Ends with a NULL name; may be NULL.
+	 * Where one kind of operation does different things, each of them must succeed in some seed of a sweep, as each
+	 * kind must. Ends with a NULL name.
 	 */
 	const struct subkind {
 		const char *name;                    /* "txn that writes" */
 		bool (*includes)(const struct op *); /* gets the invocation */
 	} * subkinds;
+};
 
-	bool long_kills; /* some kills last long enough for the others to notice (nemesis.h) */
-
-	/* The history ends with :stored, all numbers in the values that these services took. Ends with NULL; may be
-	 * NULL. */
-	const char *const *stores;
-
-	/* The flags for the faults that put its nodes to the test, for advice to users. NULL: partitions do. */
-	const char *hardship;
-	/* The same for the flags that make its operations meet on one key. NULL: they do anyway. */
-	const char *contention;
-
-	check_fn *check;
-	/* Reads after the test, for what that checker cannot see (inspection.h). May be NULL. */
-	const struct inspector *inspector;
-	bool may_be_eventual; /* the checker knows --consistency-models eventual */
-	/* From the checker's result to words, and to a failure signature. It belongs with `check`. May be zero. */
-	struct explainer explain;
-	/* How `eddy check` knows the workload's histories. May be zero. */
-	struct recognition histories;
-	/* Ends with a NULL name; may be NULL. */
-	const struct workload_figure *figures;
-
-	/* What the known nodes promise; ends with a NULL node. May be NULL. */
+/* The swarm and the nemesis learn here which faults to inject. Nothing is required. */
+struct workload_faults {
+	/* The faults that the known nodes tolerate (promise.h). Ends with a NULL node. */
 	const struct promise *promises;
-	/* Flags of all runs that `eddy sim --swarm` draws, in place of drawn ones; NULL: none. */
-	const char *swarm_flags;
+	bool long_kills; /* some kills last long enough for the others to notice (nemesis.h) */
+};
+
+/* These flags make a run test the nodes harder, where the usual ones would not. Nothing is required. */
+struct workload_flags {
+	/* All runs that `eddy sim --swarm` draws have these, in place of drawn ones. */
+	const char *swarm;
+	/* Reports recommend these for the faults that put the nodes to the test. NULL: partitions do. */
+	const char *faults;
+	/* Reports recommend these to make operations meet on one key. NULL: they do anyway. */
+	const char *contention;
+};
+
+/* ---- the workload ------------------------------------------------------------ */
+
+/* A workload needs a name, a summary, and what each of its parts requires. All other members may be zero or NULL. */
+struct workload {
+	const char *name;
+	const char *summary; /* one line for `eddy list` */
+	/* true: Maelstrom has no such workload, so `eddy cases` skips it with --compare and --harness maelstrom. */
+	bool maelstrom_lacks;
+	bool is_default; /* a test without -w runs it, as in Maelstrom */
+	/*
+	 * Returns why a test with these options cannot run although each value is allowed, or NULL if it can. Such a
+	 * run crashes, as in Maelstrom.
+	 */
+	const char *(*refuse)(struct arena *, const struct test_options *);
+
+	struct workload_generator generator;
+	struct workload_client client;
+	struct workload_checker checker;
+	struct workload_liveness liveness;
+	struct workload_faults faults;
+	struct workload_flags flags;
+
+	/* Only harness/outside/ sets the rest, for a workload outside the tree. */
+	const char *folder; /* as -w takes it */
+	/*
+	 * Returns a line that says how the workload itself has broken down, or NULL while it works. The run then ends
+	 * without a verdict.
+	 */
+	const char *(*failure)(const struct workload *);
 };
 
 /* All workloads, generated from the folders in workloads/; ends with NULL. */

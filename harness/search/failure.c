@@ -313,7 +313,7 @@ add_workload(char failure[FAILURE_MAX], const struct run *run, const struct valu
 	    .final_from = run->final_from,
 	    .result = result,
 	};
-	const struct value *kinds = signature_kinds(&signature, &run->workload->explain);
+	const struct value *kinds = signature_kinds(&signature, &run->workload->checker.explain);
 	size_t before = strlen(failure);
 
 	for (size_t i = 0; i < kinds->count; i++)

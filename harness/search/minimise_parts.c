@@ -319,7 +319,8 @@ walk_keys(struct parts *parts, const bool *keep)
 		struct op_template read = {0};
 		size_t key = VALUE_TABLE_NONE;
 
-		if (i < main && workload->read_back != NULL && workload->read_back(&arena, &op, &read)) {
+		if (i < main && workload->generator.read_back != NULL &&
+		    workload->generator.read_back(&arena, &op, &read)) {
 			value_table_add(&keys, read.value);
 			key = value_table_find(&keys, read.value);
 		}

@@ -91,8 +91,8 @@ minimiser_make_fair(struct minimiser *m)
 {
 	const char *failure = m->attempts.wanted;
 	struct test_options *test = &m->now.parts.options.test;
-	bool finals = test->workload->final.due != NULL || (test->workload->final.f != NULL && broke_off(failure)) ||
-		      has_habit(test, HABIT_AUDIT);
+	bool finals = test->workload->generator.final.due != NULL ||
+		      (test->workload->generator.final.f != NULL && broke_off(failure)) || has_habit(test, HABIT_AUDIT);
 	bool liveness = test->schedule.liveness_s > 0;
 
 	if (!failure_has(failure, "availability"))

@@ -90,7 +90,7 @@ static bool
 check_op(struct scenario_reader *r, const struct listed_op *op)
 {
 	const struct workload *workload = r->scenario->options.test.workload;
-	const struct op_kind *kind = op_kind_find(workload->ops, op->f);
+	const struct op_kind *kind = op_kind_find(workload->client.ops, op->f);
 
 	if (kind == NULL)
 		return line_bad(r, "%s has no operation '%s'", workload->name, op->f);
@@ -106,7 +106,7 @@ read_op(struct scenario_reader *r, bool final_phase)
 {
 	const struct options *options = &r->scenario->options;
 	struct listed_op op = {
-	    .final_phase = final_phase, .flagged = final_phase && options->test.workload->final.flagged};
+	    .final_phase = final_phase, .flagged = final_phase && options->test.workload->generator.final.flagged};
 	int64_t worker;
 	bool malformed;
 
@@ -251,11 +251,12 @@ finish(struct scenario *scenario)
 
 	/*
 	 * A search does the workload's own final operations, unless some are listed, or they depend on the operations
-	 * before them (`final.due`).
+	 * before them (`generator.final.due`).
 	 */
 	scenario->operations.lists_finals =
-	    has_final(scenario) || (!scenario->operations.continues &&
-				       (!options->explore.wanted || options->test.workload->final.due != NULL));
+	    has_final(scenario) ||
+	    (!scenario->operations.continues &&
+		(!options->explore.wanted || options->test.workload->generator.final.due != NULL));
 	options->test.schedule.operations = &scenario->operations;
 	options->test.nemesis.list = &scenario->faults;
 	options->test.schedule.skips_inspection = !scenario->inspects;

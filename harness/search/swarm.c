@@ -412,7 +412,7 @@ draw_style(const struct drawing *d, const struct options *o)
 		return style_for(o->test.nemesis.adversary);
 	if (server_is_traced(&o->test.cluster.node) && draw(d, "locks", LOCKS_EVERY) == 0 && !is_given(o, "--races"))
 		return &style_of_locks;
-	return style_of(d->seed, adversary && (!o->test.workload->long_kills || draw(d, "lasting", 2) == 0));
+	return style_of(d->seed, adversary && (!o->test.workload->faults.long_kills || draw(d, "lasting", 2) == 0));
 }
 
 static void
@@ -420,7 +420,7 @@ draw_short(struct drawing *d, const struct options *o, const struct promise *pro
 {
 	draw_short_length(d);
 	draw_beyond(d, "--latency", SLOW_EVERY, LATENCY_LISTED_MS, promise_reach(promise).latency_ms);
-	if (o->test.workload->long_kills) /* its checker waits until faults have lasted */
+	if (o->test.workload->faults.long_kills) /* its checker waits until faults have lasted */
 		draw_beyond(d, "--nemesis-interval", LASTING_EVERY, LONG_KILL_S / 2, LONG_KILL_S);
 	if (!are_named(o))
 		draw_beyond(d, "--node-count", LARGE_EVERY, NODES_LISTED, promise_reach(promise).nodes);
@@ -445,7 +445,7 @@ draw_flags(struct drawing *d, const struct options *o, const struct promise *pro
 		    &d->words, "--node-count", arena_printf(d->words.arena, "%d", 3 * (int)o->test.nemesis.liars + 1));
 	draw_habits(d);
 	draw_partitions(d);
-	add_all(d, o->test.workload->swarm_flags);
+	add_all(d, o->test.workload->flags.swarm);
 }
 
 /* The node's arguments and the flags of its promise depend on the faults, so a line without them is parsed first. */
@@ -519,7 +519,7 @@ swarm_tempo(const struct options *o)
 
 	if (!are_named(o))
 		shell_words_add_flag(&d.words, "--node-count", "3");
-	add_all(&d, o->test.workload->swarm_flags);
+	add_all(&d, o->test.workload->flags.swarm);
 	add_given(&d, o);
 	add_all(&d, TEMPO_TRIAL_FLAGS " --");
 	add_node_arguments(&d, o);

@@ -50,7 +50,8 @@ judge_as(const struct history *history, const struct workload *workload, const c
 	};
 	struct arena arena = {0};
 	struct buffer text = {0};
-	const struct value *result = check_all(&arena, history, &options, workload->check, workload->explain.meanings);
+	const struct value *result =
+	    check_all(&arena, history, &options, workload->checker.check, workload->checker.explain.meanings);
 	const char *cursor, *error;
 
 	check(value_get(result, "valid?") != NULL);
@@ -70,7 +71,7 @@ judge(const struct history *history)
 
 	for (const struct workload *const *workload = workloads; *workload != NULL; workload++) {
 		judge_as(history, *workload, NULL);
-		if ((*workload)->may_be_eventual)
+		if ((*workload)->checker.may_be_eventual)
 			judge_as(history, *workload, eventual);
 	}
 }

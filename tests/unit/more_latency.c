@@ -22,7 +22,7 @@ nobody_answers_who_is_gone(void **unused)
 
 	(void)unused;
 	for (const struct workload *const *w = workloads; *w != NULL; w++)
-		for (const struct promise *p = (*w)->promises; p != NULL && p->node != NULL; p++, nodes++)
+		for (const struct promise *p = (*w)->faults.promises; p != NULL && p->node != NULL; p++, nodes++)
 			for (int seed = 1; seed <= SEEDS; seed++) {
 				struct run run;
 

@@ -53,7 +53,7 @@ is_strict(const struct promise *promise)
 static void
 check_scenario(const struct minimised *minimised, const char *node)
 {
-	const struct promise *promise = minimised->scenario.options.test.workload->promises;
+	const struct promise *promise = minimised->scenario.options.test.workload->faults.promises;
 	char failure[FAILURE_MAX];
 	struct buffer text = {0};
 	int passed = 0;

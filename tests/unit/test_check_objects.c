@@ -186,7 +186,7 @@ no_two_clues_have_the_same_rank(void **state)
 
 	(void)state;
 	for (const struct workload *const *workload = workloads; *workload != NULL; workload++)
-		note_ranks(owners, (*workload)->name, &(*workload)->histories);
+		note_ranks(owners, (*workload)->name, &(*workload)->checker.histories);
 	for (const struct check_model *model = check_models; model->name != NULL; model++)
 		note_ranks(owners, model->name, &model->histories);
 }

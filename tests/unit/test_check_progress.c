@@ -22,7 +22,7 @@ checker_of(const char *name)
 	const struct workload *workload = workload_find(name);
 
 	assert_non_null(workload);
-	return workload->check;
+	return workload->checker.check;
 }
 
 #define finds(workload, history, errors) assert_result(checker_of(workload), history, "bad-error-types", errors)

@@ -287,8 +287,9 @@ invoke(struct call *call)
 }
 
 static const char *const idempotent[] = {"peek", NULL};
-static const struct workload catching = {.invoke = invoke, .catches_errors = true, .idempotent = idempotent};
-static const struct workload throwing = {.invoke = invoke};
+static const struct workload catching = {
+    .client = {.invoke = invoke, .catches_errors = true, .idempotent = idempotent}};
+static const struct workload throwing = {.client.invoke = invoke};
 
 static void
 completed(void *arg, const struct op *op)
@@ -317,7 +318,7 @@ assert_outcome(const struct workload *workload, const char *f, const char *answe
 	if (world.completed.error != NULL)
 		edn_write(&text, world.completed.error);
 	assert_string_equal(buffer_string(&text), error);
-	assert_int_equal(world.completed.exception != NULL, !workload->catches_errors && type == OP_INFO);
+	assert_int_equal(world.completed.exception != NULL, !workload->client.catches_errors && type == OP_INFO);
 	buffer_free(&text);
 	stop(&world);
 }

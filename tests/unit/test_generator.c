@@ -49,12 +49,14 @@ invoke(struct call *call)
 	call_rpc(call, &poke, NULL, 0, poked);
 }
 
-#define WORKLOAD .state_size = sizeof(struct remembered), .generate = generate, .invoke = invoke, .catches_errors = true
+#define WORKLOAD                                                                                                    \
+	.generator.state_size = sizeof(struct remembered), .generator.generate = generate, .client.invoke = invoke, \
+	.client.catches_errors = true
 
 static const struct workload plain = {WORKLOAD};
-static const struct workload each = {WORKLOAD, .each_thread = true};
-static const struct workload reusing = {WORKLOAD, .reusable = true};
-static const struct workload ending = {WORKLOAD, .final = {.f = "peek", .flagged = true}};
+static const struct workload each = {WORKLOAD, .generator.each_thread = true};
+static const struct workload reusing = {WORKLOAD, .client.reusable = true};
+static const struct workload ending = {WORKLOAD, .generator.final = {.f = "peek", .flagged = true}};
 
 /* Operations that complete at once. Every third one ends as :info. */
 static void
@@ -109,14 +111,16 @@ conclude(void *arg, struct random *random, struct arena *arena, int worker, stru
 	next->extra = extra;
 }
 
-static const struct workload prompt = {
-    .state_size = sizeof(struct remembered), .generate = generate, .invoke = invoke_at_once, .final = {.f = "peek"}};
-static const struct workload scheduled = {.state_size = sizeof(struct plan),
-    .generate = generate,
-    .invoke = invoke,
-    .catches_errors = true,
-    .update = learn,
-    .final = {.due = due, .generate = conclude, .limit_s = 5}};
+static const struct workload prompt = {.generator.state_size = sizeof(struct remembered),
+    .generator.generate = generate,
+    .client.invoke = invoke_at_once,
+    .generator.final = {.f = "peek"}};
+static const struct workload scheduled = {.generator.state_size = sizeof(struct plan),
+    .generator.generate = generate,
+    .client.invoke = invoke,
+    .client.catches_errors = true,
+    .generator.update = learn,
+    .generator.final = {.due = due, .generate = conclude, .limit_s = 5}};
 
 /* ---- the world -------------------------------------------------------------------- */
 

@@ -21,7 +21,7 @@ start(struct asking *a, int concurrency, uint64_t seed)
 	    .workload = workload_find("kafka"),
 	    .options = {.cluster.node_count = 1, .concurrency = concurrency, .max_writes_per_key = 16},
 	};
-	a->state = calloc(1, a->workload->state_size);
+	a->state = calloc(1, a->workload->generator.state_size);
 	random_seed(&a->random, seed, "workload", 0);
 }
 
@@ -37,7 +37,7 @@ static const char *
 ask(struct asking *a)
 {
 	a->next = (struct op_template){.now = a->now};
-	assert_true(a->workload->generate(a->state, &a->random, &a->arena, &a->options, &a->next));
+	assert_true(a->workload->generator.generate(a->state, &a->random, &a->arena, &a->options, &a->next));
 	return a->next.f;
 }
 
@@ -59,7 +59,7 @@ complete(struct asking *a, int worker, enum op_type type, const char *f, const c
 {
 	struct op op = {.type = type, .f = f, .value = edn(&a->arena, value)};
 
-	a->workload->update(a->state, &a->arena, worker, &op);
+	a->workload->generator.update(a->state, &a->arena, worker, &op);
 }
 
 /* ---- the mix -------------------------------------------------------------------- */
@@ -269,7 +269,7 @@ test_strange_keys_and_offsets(void **state)
 	ask(&a);
 	complete(&a, 0, OP_OK, "poll", "[[:poll {\"x\" [[0 1]], \"\" [[0 1]], \"99999999999999999999\" [[1 1]]}]]");
 	complete(&a, 0, OP_OK, "send", "[[:send \"5\" [99999999999999999999 1]]]");
-	assert_true(a.workload->final.due(a.state, 0) == INT64_MAX); /* nothing to poll for */
+	assert_true(a.workload->generator.final.due(a.state, 0) == INT64_MAX); /* nothing to poll for */
 	complete(&a, 0, OP_OK, "send", "[[:send \"77\" [-3 1]]]");
 	assert_true(assigns_of_unseen(&a, 100) > 0);
 	assert_prints(a.next.extra, "{:unseen {77 {:polled -1, :sent 0}}}");

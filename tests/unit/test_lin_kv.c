@@ -38,7 +38,7 @@ begin(struct world *w)
 {
 	*w = (struct world){.options = {.cluster.node_count = NODES, .concurrency = WORKERS}};
 	w->options.workload = workload_find("lin-kv");
-	w->state = calloc(1, w->options.workload->state_size);
+	w->state = calloc(1, w->options.workload->generator.state_size);
 	random_seed(&w->random, 3, "test", 0);
 	for (int i = 0; i < WORKERS; i++) {
 		w->free[i] = true;
@@ -59,7 +59,7 @@ draw(struct world *w)
 {
 	struct op_template next = {.workers = &w->workers};
 
-	assert_true(w->options.workload->generate(w->state, &w->random, &w->arena, &w->options, &next));
+	assert_true(w->options.workload->generator.generate(w->state, &w->random, &w->arena, &w->options, &next));
 	assert_int_equal(next.count, next.first < GROUP ? GROUP / 2 : GROUP);
 	assert_int_equal(next.first % next.count, 0);
 	return next;

@@ -198,7 +198,7 @@ test_every_workload_demands_something(void **state)
 {
 	(void)state;
 	for (const struct workload *const *w = workloads; *w != NULL; w++)
-		assert_true((*w)->alive.kinds != NULL && (*w)->alive.kinds[0] != NULL);
+		assert_true((*w)->liveness.kinds != NULL && (*w)->liveness.kinds[0] != NULL);
 }
 
 /* ---- one by one --------------------------------------------------------------------------- */

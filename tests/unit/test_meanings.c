@@ -46,7 +46,7 @@ anomalies_and_models_are_explained(void **state)
 	for (int i = 0; i < MODEL_COUNT; i++)
 		assert_explained(NULL, model_name(i));
 	for (int i = 0; i < KAFKA_ERRORS; i++)
-		assert_explained(named("kafka")->explain.meanings, kafka_error_name(i));
+		assert_explained(named("kafka")->checker.explain.meanings, kafka_error_name(i));
 	assert_null(meaning_of(NULL, "nonsense"));
 }
 
@@ -56,7 +56,7 @@ own_names_are_not_shared(void **state)
 {
 	(void)state;
 	for (const struct workload *const *workload = workloads; *workload != NULL; workload++) {
-		const struct meaning *own = (*workload)->explain.meanings;
+		const struct meaning *own = (*workload)->checker.explain.meanings;
 
 		for (const struct meaning *row = own; row != NULL && row->name != NULL; row++) {
 			assert_explained(own, row->name);
@@ -117,10 +117,10 @@ keys_are_explained(void **state)
 		const struct workload *workload = named(bad[i].workload);
 
 		history_from(&history, bad[i].history);
-		result = workload->check(&history.arena, &history, &options);
+		result = workload->checker.check(&history.arena, &history, &options);
 		assert_int_equal(verdict_of(result), VERDICT_INVALID);
 		for (size_t k = 0; k < result->count; k += 2)
-			assert_explained(workload->explain.meanings, result->items[k]->text);
+			assert_explained(workload->checker.explain.meanings, result->items[k]->text);
 		history_free(&history);
 	}
 }
@@ -133,7 +133,8 @@ result_of(const char *name, struct history *history)
 	const struct check_options options = {0};
 
 	return value_get(
-	    check_all(&history->arena, history, &options, workload->check, workload->explain.meanings), "workload");
+	    check_all(&history->arena, history, &options, workload->checker.check, workload->checker.explain.meanings),
+	    "workload");
 }
 
 static void

@@ -175,7 +175,7 @@ test_promises(void **state)
 	assert_true(promise_includes(promise_find(lin_kv, "broken:lin-kv-stale"), "partition"));
 	assert_false(promise_includes(promise_find(lin_kv, "broken:lin-kv-stale"), "kill"));
 	for (const struct workload *const *w = workloads; *w != NULL; w++)
-		for (const struct promise *p = (*w)->promises; p != NULL && p->node != NULL; p++)
+		for (const struct promise *p = (*w)->faults.promises; p != NULL && p->node != NULL; p++)
 			assert_non_null(registry_find(p->node));
 }
 

@@ -460,7 +460,7 @@ begin_txn(struct case_run *t, struct client_state *c, int node)
 	struct op_template next = {0};
 	struct buffer text = {0};
 
-	t->workload->generate(t->generator, &t->random, &t->history.arena, &options, &next);
+	t->workload->generator.generate(t->generator, &t->random, &t->history.arena, &options, &next);
 	c->txn = next.value;
 	c->asked = t->w.now_ms;
 	note(t, c, OP_INVOKE, c->txn);
@@ -572,7 +572,7 @@ static void
 judge(struct case_run *t, uint64_t seed)
 {
 	const struct check_options options = {0};
-	const struct value *result = t->workload->check(&t->history.arena, &t->history, &options);
+	const struct value *result = t->workload->checker.check(&t->history.arena, &t->history, &options);
 	struct buffer text = {0};
 
 	if (verdict_of(result) == VERDICT_VALID)
@@ -588,7 +588,7 @@ try(struct case_run *t, const struct kind *kind, uint64_t seed, char *const args
 	world_new(&t->w, program_of(kind), seed % 2 ? 5 : 3, seed, args);
 	t->w.latency_max_ms = 60;
 	t->w.loss = t->w.duplication = 50;
-	t->generator = calloc(1, t->workload->state_size);
+	t->generator = calloc(1, t->workload->generator.state_size);
 	random_seed(&t->random, seed, "trial", 0);
 	for (int i = 0; i < CLIENTS; i++)
 		t->clients[i].process = i;

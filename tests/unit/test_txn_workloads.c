@@ -52,7 +52,7 @@ source_open(struct source *s, const char *workload, int64_t keys, int64_t length
 	    .options = {.key_count = keys, .max_txn_length = length, .max_writes_per_key = writes},
 	};
 	random_seed(&s->random, 5, workload, 0);
-	s->state = calloc(1, s->workload->state_size);
+	s->state = calloc(1, s->workload->generator.state_size);
 }
 
 static void
@@ -95,7 +95,7 @@ ask(const char *workload, int count, int64_t keys, int64_t length, int64_t write
 	for (int i = 0; i < count; i++) {
 		struct op_template next = {0};
 
-		assert_true(s.workload->generate(s.state, &s.random, &s.arena, &s.options, &next));
+		assert_true(s.workload->generator.generate(s.state, &s.random, &s.arena, &s.options, &next));
 		assert_string_equal(next.f, "txn");
 		assert_in_range(next.value->count, 1, length);
 		a->lengths[next.value->count]++;
@@ -396,7 +396,7 @@ test_no_answer(void **state)
 		assert_prints(x.completed.error, ":net-timeout");
 		assert_int_equal(x.completed_at, 5000 * MS_NS);
 		exchange_close(&x);
-		assert_true(workload_find(both[k])->reusable);
+		assert_true(workload_find(both[k])->client.reusable);
 	}
 }
 
@@ -514,7 +514,7 @@ judge(const struct example *example, struct history *history, const char *model)
 	const char *const models[] = {model, NULL};
 	const struct check_options options = {.consistency_models = models};
 
-	return workload_find(example->workload)->check(&history->arena, history, &options);
+	return workload_find(example->workload)->checker.check(&history->arena, history, &options);
 }
 
 static void

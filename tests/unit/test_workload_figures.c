@@ -7,7 +7,7 @@
 static int64_t
 measure(const char *workload, const char *name, struct run *run, const struct trace *trace)
 {
-	const struct workload_figure *figure = workload_find(workload)->figures;
+	const struct workload_figure *figure = workload_find(workload)->checker.figures;
 	struct story story = {.arena = &run->history.arena};
 	int64_t number;
 

@@ -26,14 +26,14 @@ draw(const char *name, int count, struct draws *draws)
 	struct test_options options = {.cluster.node_count = 1};
 	struct arena arena = {0};
 	struct random random;
-	void *state = calloc(1, workload->state_size + 1);
+	void *state = calloc(1, workload->generator.state_size + 1);
 
 	*draws = (struct draws){.in_order = true, .min = INT64_MAX, .max = INT64_MIN};
 	random_seed(&random, 1, name, 0);
 	for (int i = 0; i < count; i++) {
 		struct op_template next = {0};
 
-		assert_true(workload->generate(state, &random, &arena, &options, &next));
+		assert_true(workload->generator.generate(state, &random, &arena, &options, &next));
 		draws->count++;
 		if (next.value == NULL) {
 			draws->reads += strcmp(next.f, "read") == 0;
@@ -91,12 +91,12 @@ test_simple_draws(void **state)
 
 	(void)state;
 	random_seed(&random, 1, "x", 0);
-	assert_true(workload_find("echo")->generate(NULL, &random, &arena, &options, &next));
+	assert_true(workload_find("echo")->generator.generate(NULL, &random, &arena, &options, &next));
 	assert_string_equal(next.f, "echo");
 	assert_int_equal(strncmp(next.value->text, "Please echo ", 12), 0);
 	assert_in_range(atoi(next.value->text + 12), 0, 127);
 	next.value = NULL;
-	assert_true(workload_find("unique-ids")->generate(NULL, &random, &arena, &options, &next));
+	assert_true(workload_find("unique-ids")->generator.generate(NULL, &random, &arena, &options, &next));
 	assert_string_equal(next.f, "generate");
 	assert_null(next.value);
 	arena_free(&arena);
@@ -108,15 +108,16 @@ test_registered_workloads_are_whole(void **state)
 	(void)state;
 	for (const struct workload *const *w = workloads; *w != NULL; w++) {
 		assert_ptr_equal(workload_find((*w)->name), *w);
-		assert_true(
-		    (*w)->summary != NULL && (*w)->generate != NULL && (*w)->invoke != NULL && (*w)->check != NULL);
+		assert_true((*w)->summary != NULL && (*w)->generator.generate != NULL && (*w)->client.invoke != NULL &&
+			    (*w)->checker.check != NULL);
 	}
-	assert_true(workload_find("broadcast")->final.flagged);
-	assert_true(workload_find("g-counter")->final.flagged && workload_find("pn-counter")->final.flagged);
-	assert_string_equal(workload_find("g-set")->final.f, "read");
-	assert_false(workload_find("g-set")->final.flagged);
-	assert_null(workload_find("echo")->final.f);
-	assert_true(workload_find("unique-ids")->reusable && !workload_find("echo")->reusable);
+	assert_true(workload_find("broadcast")->generator.final.flagged);
+	assert_true(workload_find("g-counter")->generator.final.flagged &&
+		    workload_find("pn-counter")->generator.final.flagged);
+	assert_string_equal(workload_find("g-set")->generator.final.f, "read");
+	assert_false(workload_find("g-set")->generator.final.flagged);
+	assert_null(workload_find("echo")->generator.final.f);
+	assert_true(workload_find("unique-ids")->client.reusable && !workload_find("echo")->client.reusable);
 }
 
 /* ---- topologies ------------------------------------------------------------------- */
@@ -156,7 +157,7 @@ test_topologies(void **state)
 		struct arena arena = {0};
 		struct buffer text = {0};
 		const struct rpc *rpc = NULL;
-		const struct value *body = broadcast->setup(&arena, &options, &rpc);
+		const struct value *body = broadcast->client.setup(&arena, &options, &rpc);
 
 		assert_string_equal(rpc->reply, "topology_ok");
 		assert_true(value_is_string(value_get(body, "type"), "topology"));

@@ -191,20 +191,25 @@ static const struct op_kind ops[] = {{"broadcast", OP_SCHEMA_ANY}, {"read", OP_S
 const struct workload broadcast_workload = {
     .name = "broadcast",
     .summary = "values told to one node reach all, in spite of partitions",
-    .state_size = sizeof(struct state),
-    .generate = generate,
-    .skip = skip,
-    .final = {.f = "read", .flagged = true},
-    .setup = setup,
-    .ops = ops,
-    .invoke = invoke,
-    .catches_errors = true,
-    .idempotent = idempotent,
-    .alive = {.kinds = kinds},
-    .check = check_broadcast,
-    .explain = {.why = why_broadcast, .slow = why_broadcast_is_slow, .signature = signature_of_set},
-    .histories.is_one_object = true,
-    .histories.functions = FUNCTIONS("broadcast", "read"),
-    .histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 5, .functions = FUNCTIONS("broadcast")},
-    .promises = promises,
+
+    .generator.state_size = sizeof(struct state),
+    .generator.generate = generate,
+    .generator.skip = skip,
+    .generator.final = {.f = "read", .flagged = true},
+
+    .client.setup = setup,
+    .client.ops = ops,
+    .client.invoke = invoke,
+    .client.catches_errors = true,
+    .client.idempotent = idempotent,
+
+    .checker.check = check_broadcast,
+    .checker.explain = {.why = why_broadcast, .slow = why_broadcast_is_slow, .signature = signature_of_set},
+    .checker.histories.is_one_object = true,
+    .checker.histories.functions = FUNCTIONS("broadcast", "read"),
+    .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 5, .functions = FUNCTIONS("broadcast")},
+
+    .liveness.kinds = kinds,
+
+    .faults.promises = promises,
 };

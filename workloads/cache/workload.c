@@ -100,22 +100,30 @@ const struct workload cache_workload = {
     .name = "cache",
     .summary = "values from the service lin-kv that are at most 2 s old, and no flood of requests when it fails",
     .maelstrom_lacks = true,
-    .state_size = sizeof(struct state),
-    .generate = generate,
-    .skip = skip,
-    .ops = ops,
-    .invoke = invoke,
-    .catches_errors = true,
-    .idempotent = idempotent,
-    .alive = {.kinds = kinds},
-    .stores = stores,
-    .hardship = "--nemesis service --concurrency 4n", /* a node's only client never asks twice in a second */
-    .check = check_cache,
-    .explain = {.why = why_cache, .meanings = cache_meanings},
-    .histories.foreign = "kv",
-    .histories.functions = FUNCTIONS("get", "put"),
-    .histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 65, .functions = FUNCTIONS("get", "put"), .fits = is_keyed},
-    .promises = promises,
+
+    .generator.state_size = sizeof(struct state),
+    .generator.generate = generate,
+    .generator.skip = skip,
+
+    .client.ops = ops,
+    .client.invoke = invoke,
+    .client.catches_errors = true,
+    .client.idempotent = idempotent,
+
+    .checker.stores = stores,
+    .checker.check = check_cache,
+    .checker.explain = {.why = why_cache, .meanings = cache_meanings},
+    .checker.histories.foreign = "kv",
+    .checker.histories.functions = FUNCTIONS("get", "put"),
+    .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 65,
+	.functions = FUNCTIONS("get", "put"),
+	.fits = is_keyed},
+
+    .liveness.kinds = kinds,
+
+    .faults.promises = promises,
+
+    .flags.faults = "--nemesis service --concurrency 4n", /* a node's only client never asks twice in a second */
     /* Long enough for values to grow old, and for breakers to open. */
-    .swarm_flags = "--time-limit 15 --rate 25",
+    .flags.swarm = "--time-limit 15 --rate 25",
 };

@@ -42,15 +42,20 @@ static const struct op_kind ops[] = {{"echo", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_A
 const struct workload echo_workload = {
     .name = "echo",
     .summary = "a message comes back as it was sent",
-    .generate = generate,
-    .each_thread = true,
-    .ops = ops,
-    .invoke = invoke,
-    .catches_errors = true,
-    .alive = {.kinds = kinds},
-    .check = check_echo,
-    .explain = {.why = why_echo, .signature = signature_of_echo, .says_nothing = echo_says_nothing},
-    .histories.functions = FUNCTIONS("echo"),
-    .histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 10, .functions = FUNCTIONS("echo")},
-    .promises = promises,
+
+    .generator.generate = generate,
+    .generator.each_thread = true,
+
+    .client.ops = ops,
+    .client.invoke = invoke,
+    .client.catches_errors = true,
+
+    .checker.check = check_echo,
+    .checker.explain = {.why = why_echo, .signature = signature_of_echo, .says_nothing = echo_says_nothing},
+    .checker.histories.functions = FUNCTIONS("echo"),
+    .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 10, .functions = FUNCTIONS("echo")},
+
+    .liveness.kinds = kinds,
+
+    .faults.promises = promises,
 };

@@ -101,24 +101,30 @@ const struct workload election_workload = {
     .name = "election",
     .summary = "a leader that all nodes agree on, and terms that have only one",
     .maelstrom_lacks = true,
-    .state_size = sizeof(struct state),
-    .generate = generate,
-    .final = {.flagged = true, .due = final_due, .generate = final_generate},
     .refuse = refuse,
-    .ops = ops,
-    .invoke = invoke,
-    .catches_errors = true,
-    .idempotent = idempotent,
-    .reusable = true,
-    .alive = {.kinds = kinds},
-    .stores = stores,
-    .long_kills = true,
-    .check = check_election,
-    .explain = {.why = why_election, .meanings = election_meanings},
-    .histories.flags = FUNCTIONS("consistency-models"),
-    .histories.functions = FUNCTIONS("leader"),
-    .histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 20, .functions = FUNCTIONS("leader")},
-    .promises = promises,
+
+    .generator.state_size = sizeof(struct state),
+    .generator.generate = generate,
+    .generator.final = {.flagged = true, .due = final_due, .generate = final_generate},
+
+    .client.ops = ops,
+    .client.invoke = invoke,
+    .client.catches_errors = true,
+    .client.idempotent = idempotent,
+    .client.reusable = true,
+
+    .checker.stores = stores,
+    .checker.check = check_election,
+    .checker.explain = {.why = why_election, .meanings = election_meanings},
+    .checker.histories.flags = FUNCTIONS("consistency-models"),
+    .checker.histories.functions = FUNCTIONS("leader"),
+    .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 20, .functions = FUNCTIONS("leader")},
+
+    .liveness.kinds = kinds,
+
+    .faults.long_kills = true,
+    .faults.promises = promises,
+
     /* Long enough for a majority to last. */
-    .swarm_flags = "--time-limit 30 --rate 5 --message-budget 10000",
+    .flags.swarm = "--time-limit 30 --rate 5 --message-budget 10000",
 };

@@ -31,17 +31,22 @@ static const struct op_kind ops[] = {{"add", OP_SCHEMA_INT}, {"read", OP_SCHEMA_
 const struct workload g_counter_workload = {
     .name = "g-counter",
     .summary = "a counter that only goes up: in the end every node reads the sum of all additions",
-    .generate = generate,
-    .final = {.f = "read", .flagged = true},
-    .ops = ops,
-    .invoke = counter_invoke,
-    .alive = {.kinds = kinds},
-    .check = check_counter,
-    .explain = {.why = why_counter, .signature = signature_of_counter},
-    .histories.is_one_object = true,
-    .histories.needs_finals = true,
-    .histories.functions = FUNCTIONS("add", "read"),
-    .histories.has_other_values = history_shape_reads_several,
-    .figures = g_counter_figures,
-    .promises = promises,
+
+    .generator.generate = generate,
+    .generator.final = {.f = "read", .flagged = true},
+
+    .client.ops = ops,
+    .client.invoke = counter_invoke,
+
+    .checker.check = check_counter,
+    .checker.explain = {.why = why_counter, .signature = signature_of_counter},
+    .checker.histories.is_one_object = true,
+    .checker.histories.needs_finals = true,
+    .checker.histories.functions = FUNCTIONS("add", "read"),
+    .checker.histories.has_other_values = history_shape_reads_several,
+    .checker.figures = g_counter_figures,
+
+    .liveness.kinds = kinds,
+
+    .faults.promises = promises,
 };

@@ -89,17 +89,22 @@ has_final_reads(const struct history_shape *shape)
 const struct workload g_set_workload = {
     .name = "g-set",
     .summary = "a set that only grows: every added element is in every node's set in the end",
-    .state_size = sizeof(struct state),
-    .generate = generate,
-    .skip = skip,
-    .final = {.f = "read"},
-    .ops = ops,
-    .invoke = invoke,
-    .alive = {.kinds = kinds},
-    .check = check_set_full,
-    .explain = {.why = why_g_set, .signature = signature_of_set},
-    .histories.is_one_object = true,
-    .histories.functions = FUNCTIONS("add", "read"),
-    .histories.clues[0] = {.rank = CLUE_ADD + 30, .functions = FUNCTIONS("add"), .fits = has_final_reads},
-    .promises = promises,
+
+    .generator.state_size = sizeof(struct state),
+    .generator.generate = generate,
+    .generator.skip = skip,
+    .generator.final = {.f = "read"},
+
+    .client.ops = ops,
+    .client.invoke = invoke,
+
+    .checker.check = check_set_full,
+    .checker.explain = {.why = why_g_set, .signature = signature_of_set},
+    .checker.histories.is_one_object = true,
+    .checker.histories.functions = FUNCTIONS("add", "read"),
+    .checker.histories.clues[0] = {.rank = CLUE_ADD + 30, .functions = FUNCTIONS("add"), .fits = has_final_reads},
+
+    .liveness.kinds = kinds,
+
+    .faults.promises = promises,
 };

@@ -90,17 +90,24 @@ const struct workload limit_workload = {
     .name = "limit",
     .summary = "all nodes together grant no more tokens than a rate and a burst allow",
     .maelstrom_lacks = true,
-    .state_size = sizeof(struct state),
-    .generate = generate,
-    .ops = ops,
-    .invoke = invoke,
-    .catches_errors = true,
-    .alive = {.kinds = kinds, .collisions = collisions},
-    .check = check_limit,
-    .explain = {.why = why_limit, .meanings = limit_meanings},
-    .histories.functions = FUNCTIONS("take"),
-    .histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 60, .functions = FUNCTIONS("take")},
-    .promises = promises,
+
+    .generator.state_size = sizeof(struct state),
+    .generator.generate = generate,
+
+    .client.ops = ops,
+    .client.invoke = invoke,
+    .client.catches_errors = true,
+
+    .checker.check = check_limit,
+    .checker.explain = {.why = why_limit, .meanings = limit_meanings},
+    .checker.histories.functions = FUNCTIONS("take"),
+    .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 60, .functions = FUNCTIONS("take")},
+
+    .liveness.kinds = kinds,
+    .liveness.collisions = collisions,
+
+    .faults.promises = promises,
+
     /* Several phases, and enough demand for one key that its shares move. */
-    .swarm_flags = "--time-limit 14 --rate 30 --key-count 1",
+    .flags.swarm = "--time-limit 14 --rate 30 --key-count 1",
 };

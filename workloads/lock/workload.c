@@ -162,17 +162,24 @@ const struct workload lock_workload = {
     .name = "lock",
     .summary = "a lock that one client holds at a time, until it releases it or its time is up",
     .maelstrom_lacks = true,
-    .state_size = sizeof(struct state),
-    .generate = generate,
-    .update = update,
-    .ops = ops,
-    .invoke = invoke,
-    .catches_errors = true,
-    .alive = {.kinds = kinds, .answers = answers, .collisions = collisions},
-    .check = check_lock,
-    .explain = {.why = why_pair, .meanings = lock_meanings},
-    .histories.foreign = "mutex",
-    .histories.functions = FUNCTIONS("acquire", "release", "write"),
-    .histories.clues[0] = {.rank = CLUE_OWN_VALUES + 10, .functions = FUNCTIONS("acquire"), .fits = expires},
-    .promises = promises,
+
+    .generator.state_size = sizeof(struct state),
+    .generator.generate = generate,
+    .generator.update = update,
+
+    .client.ops = ops,
+    .client.invoke = invoke,
+    .client.catches_errors = true,
+
+    .checker.check = check_lock,
+    .checker.explain = {.why = why_pair, .meanings = lock_meanings},
+    .checker.histories.foreign = "mutex",
+    .checker.histories.functions = FUNCTIONS("acquire", "release", "write"),
+    .checker.histories.clues[0] = {.rank = CLUE_OWN_VALUES + 10, .functions = FUNCTIONS("acquire"), .fits = expires},
+
+    .liveness.kinds = kinds,
+    .liveness.answers = answers,
+    .liveness.collisions = collisions,
+
+    .faults.promises = promises,
 };

@@ -65,22 +65,28 @@ const struct workload members_workload = {
     .name = "members",
     .summary = "every node knows which nodes are alive",
     .maelstrom_lacks = true,
-    .generate = generate,
-    .final = {.f = "members", .flagged = true},
     .refuse = refuse,
-    .ops = ops,
-    .invoke = invoke,
-    .catches_errors = true,
-    .idempotent = idempotent,
-    .reusable = true,
-    .alive = {.kinds = kinds},
-    .long_kills = true,
-    .hardship = "--nemesis kill",
-    .check = check_members,
-    .explain = {.why = why_members, .meanings = members_meanings},
-    .histories.functions = FUNCTIONS("members"),
-    .histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 25, .functions = FUNCTIONS("members")},
-    .promises = promises,
+
+    .generator.generate = generate,
+    .generator.final = {.f = "members", .flagged = true},
+
+    .client.ops = ops,
+    .client.invoke = invoke,
+    .client.catches_errors = true,
+    .client.idempotent = idempotent,
+    .client.reusable = true,
+
+    .checker.check = check_members,
+    .checker.explain = {.why = why_members, .meanings = members_meanings},
+    .checker.histories.functions = FUNCTIONS("members"),
+    .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 25, .functions = FUNCTIONS("members")},
+
+    .liveness.kinds = kinds,
+
+    .faults.long_kills = true,
+    .faults.promises = promises,
+
+    .flags.faults = "--nemesis kill",
     /* Long enough for long kills, and for all messages of that time. More operations would show no more. */
-    .swarm_flags = "--time-limit 60 --rate 5 --message-budget 20000",
+    .flags.swarm = "--time-limit 60 --rate 5 --message-budget 20000",
 };

@@ -80,17 +80,24 @@ is_sum_with_final_reads(const struct history_shape *shape)
 const struct workload pn_counter_workload = {
     .name = "pn-counter",
     .summary = "a counter that goes up and down: in the end every node reads the sum of all changes",
-    .generate = generate,
-    .final = {.f = "read", .flagged = true},
-    .ops = ops,
-    .invoke = counter_invoke,
-    .alive = {.kinds = kinds},
-    .check = check_counter,
-    .explain = {.why = why_counter, .signature = signature_of_counter},
-    .histories.is_one_object = true,
-    .histories.needs_finals = true,
-    .histories.functions = FUNCTIONS("add", "read"),
-    .histories.clues[0] = {.rank = CLUE_ADD + 10, .functions = FUNCTIONS("add"), .fits = is_sum_with_final_reads},
-    .histories.has_other_values = history_shape_reads_several,
-    .promises = promises,
+
+    .generator.generate = generate,
+    .generator.final = {.f = "read", .flagged = true},
+
+    .client.ops = ops,
+    .client.invoke = counter_invoke,
+
+    .checker.check = check_counter,
+    .checker.explain = {.why = why_counter, .signature = signature_of_counter},
+    .checker.histories.is_one_object = true,
+    .checker.histories.needs_finals = true,
+    .checker.histories.functions = FUNCTIONS("add", "read"),
+    .checker.histories.clues[0] = {.rank = CLUE_ADD + 10,
+	.functions = FUNCTIONS("add"),
+	.fits = is_sum_with_final_reads},
+    .checker.histories.has_other_values = history_shape_reads_several,
+
+    .liveness.kinds = kinds,
+
+    .faults.promises = promises,
 };

@@ -51,25 +51,31 @@ static const struct op_kind ops[] = {{"txn", OP_SCHEMA_TXN}, {NULL, OP_SCHEMA_AN
 const struct workload txn_rw_register_workload = {
     .name = "txn-rw-register",
     .summary = "transactions that read and write registers: strict serializable, or what --consistency-models says",
-    .state_size = sizeof(struct txn_state),
-    .generate = generate,
-    .skip = txn_skip,
-    .read_back = txn_read_back,
     .refuse = txn_refuse,
-    .ops = ops,
-    .invoke = invoke,
-    .catches_errors = true,
-    .reusable = true,
-    .alive = {.kinds = kinds, .collisions = collisions},
-    .subkinds = txn_subkinds,
-    .check = check_rw_register,
-    .inspector = &txn_inspector,
-    .explain = {.why = why_txn_or_visibility,
+
+    .generator.state_size = sizeof(struct txn_state),
+    .generator.generate = generate,
+    .generator.skip = txn_skip,
+    .generator.read_back = txn_read_back,
+
+    .client.ops = ops,
+    .client.invoke = invoke,
+    .client.catches_errors = true,
+    .client.reusable = true,
+
+    .checker.check = check_rw_register,
+    .checker.inspector = &txn_inspector,
+    .checker.explain = {.why = why_txn_or_visibility,
 	.wrong_reply = why_txn_reply,
 	.meanings = txn_meanings,
 	.signature = signature_of_txn},
-    .figures = txn_rw_register_figures,
-    .histories.flags =
+    .checker.figures = txn_rw_register_figures,
+    .checker.histories.flags =
 	FUNCTIONS("anomalies", "consistency-models", "elle", "initial", "linearizable-keys", "sequential-keys"),
-    .promises = promises,
+
+    .liveness.kinds = kinds,
+    .liveness.collisions = collisions,
+    .liveness.subkinds = txn_subkinds,
+
+    .faults.promises = promises,
 };

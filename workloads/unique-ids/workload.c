@@ -42,16 +42,21 @@ static const struct op_kind ops[] = {{"generate", OP_SCHEMA_ANY}, {NULL, OP_SCHE
 const struct workload unique_ids_workload = {
     .name = "unique-ids",
     .summary = "every id that any node gives out is a new one",
-    .generate = generate,
-    .ops = ops,
-    .invoke = invoke,
-    .catches_errors = true,
-    .reusable = true,
-    .alive = {.kinds = kinds},
-    .check = check_unique_ids,
-    .explain = {.why = why_unique_ids, .meanings = unique_ids_meanings, .signature = signature_of_unique_ids},
-    .histories.flags = FUNCTIONS("ordered-ids"),
-    .histories.functions = FUNCTIONS("generate"),
-    .histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 15, .functions = FUNCTIONS("generate")},
-    .promises = promises,
+
+    .generator.generate = generate,
+
+    .client.ops = ops,
+    .client.invoke = invoke,
+    .client.catches_errors = true,
+    .client.reusable = true,
+
+    .checker.check = check_unique_ids,
+    .checker.explain = {.why = why_unique_ids, .meanings = unique_ids_meanings, .signature = signature_of_unique_ids},
+    .checker.histories.flags = FUNCTIONS("ordered-ids"),
+    .checker.histories.functions = FUNCTIONS("generate"),
+    .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 15, .functions = FUNCTIONS("generate")},
+
+    .liveness.kinds = kinds,
+
+    .faults.promises = promises,
 };
