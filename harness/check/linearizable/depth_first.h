@@ -12,7 +12,7 @@
  *   value.
  * - Where the search is stuck, an operation needs some value. A path that can no longer get this value is dropped.
  *
- * A crashed operation can mend nearly any wrong choice, but it may then be missing much later, when the search can no
+ * A crashed operation can fix nearly any wrong choice, but it may then be missing much later, when the search can no
  * longer find its way back. So before it uses one up, the search tries the other choices of the last few events.
  */
 #ifndef DEPTH_FIRST_H
