@@ -1,10 +1,8 @@
 /*
- * Faults at the moment that hurts (--adversary). A deep bug needs several faults, each within a round trip of a rare
- * event, and faults by the clock almost never land there. The adversary knows no protocol. It sees what a node has
- * handled and what it sends in the same step, and takes the shapes of the two messages for the kind of the step:
- * "handled a vote, sent an append" is a node that has just become leader. For each kind it draws one plan for the whole
- * run, and carries it out whenever that kind comes up while it is rare. Striking in the same way again and again is
- * what builds histories like Figure 8 of the Raft paper.
+ * Injects faults at the moments when they hurt most (--adversary). A deep bug needs several faults, each within a round
+ * trip of a rare event, and faults by the clock almost never land there. The adversary knows no protocol. It finds rare
+ * events by the shapes of messages: a node that handles a vote and sends an append has just become leader. It answers
+ * the same event with the same fault again and again, which builds histories like Figure 8 of the Raft paper.
  *
  * It only orders ordinary events of the nemesis. So a scenario lists them, and replays without it.
  */
