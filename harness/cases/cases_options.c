@@ -153,8 +153,10 @@ static const struct command_flag flags[] = {
 static void
 complain(const struct command_mistake *mistake)
 {
-	if (mistake->lacks_value)
+	if (mistake->kind == MISTAKE_MISSING_VALUE)
 		cases_bad("%s needs a value", mistake->word);
+	if (mistake->kind == MISTAKE_UNWANTED_VALUE)
+		cases_bad("--%s takes no value", mistake->name);
 	cases_bad("unknown argument: %s (see --help)", mistake->word);
 }
 

@@ -39,8 +39,10 @@ complain(const struct command_mistake *mistake)
 {
 	const char short_flag[] = {'-', mistake->letter, '\0'};
 
-	if (mistake->lacks_value)
+	if (mistake->kind == MISTAKE_MISSING_VALUE)
 		bad("FILE is missing after ", mistake->word);
+	else if (mistake->kind == MISTAKE_UNWANTED_VALUE)
+		fprintf(stderr, "eddy build: --%s takes no value (see --help)\n", mistake->name);
 	else
 		bad("flags of the compiler go into CFLAGS; unknown flag ",
 		    mistake->letter != 0 ? short_flag : mistake->word);

@@ -13,7 +13,7 @@
 /* The flags as getopt_long(3) wants them. Zero-initialise before use. */
 struct translation {
 	struct option names[FLAGS_MAX + 1];
-	char letters[sizeof("+:") + 2 * FLAGS_MAX];
+	char letters[sizeof("+") + 2 * FLAGS_MAX];
 };
 
 static void
@@ -23,8 +23,6 @@ translate(struct translation *t, const struct command_syntax *syntax)
 
 	if (syntax->flags_come_first)
 		*letter++ = '+';
-	if (syntax->complain != NULL)
-		*letter++ = ':'; /* so a missing value is answered with ':', and not with '?' */
 	for (int i = 0; syntax->flags[i].name != NULL; i++) {
 		const struct command_flag *flag = &syntax->flags[i];
 
@@ -49,13 +47,27 @@ flag_of(const struct command_syntax *syntax, int code)
 	return NULL;
 }
 
-static void
-complain(const struct command_syntax *syntax, int code, char *argv[])
+/* Returns the mistake that getopt_long(3) has just found. It leaves the flag's code in optopt, or 0 if it has none. */
+static struct command_mistake
+last_mistake(const struct command_syntax *syntax, char *argv[])
 {
-	struct command_mistake mistake = {.word = argv[optind - 1], .letter = (char)optopt, .lacks_value = code == ':'};
+	const struct command_flag *flag = optopt != 0 ? flag_of(syntax, optopt) : NULL;
+	struct command_mistake mistake = {.kind = MISTAKE_UNKNOWN_FLAG, .word = argv[optind - 1]};
 
-	if (optopt >= FIRST_CODE)
-		mistake.letter = syntax->flags[optopt - FIRST_CODE].name[0];
+	if (optopt < FIRST_CODE)
+		mistake.letter = (char)optopt;
+	if (flag != NULL) {
+		mistake.kind = flag->kind == FLAG_VALUE ? MISTAKE_MISSING_VALUE : MISTAKE_UNWANTED_VALUE;
+		mistake.name = flag->name;
+	}
+	return mistake;
+}
+
+static void
+complain(const struct command_syntax *syntax, char *argv[])
+{
+	const struct command_mistake mistake = last_mistake(syntax, argv);
+
 	if (syntax->complain != NULL)
 		syntax->complain(&mistake);
 	else
@@ -90,7 +102,7 @@ command_flags_parse(const struct command_syntax *syntax, void *arguments, int ar
 		const struct command_flag *flag = flag_of(syntax, code);
 
 		if (flag == NULL) {
-			complain(syntax, code, argv);
+			complain(syntax, argv);
 			return NULL;
 		}
 		if (flag->kind == FLAG_HELP) {

@@ -28,11 +28,18 @@ struct command_flag {
 	int subcommands; /* a set of bits: those that accept the flag. The parser leaves it to the command to check. */
 };
 
+enum command_mistake_kind {
+	MISTAKE_UNKNOWN_FLAG, /* or an ambiguous one */
+	MISTAKE_MISSING_VALUE,
+	MISTAKE_UNWANTED_VALUE, /* a switch was given one, as in --help=1 */
+};
+
 /* A flag that the parser could not take. */
 struct command_mistake {
+	enum command_mistake_kind kind;
 	const char *word; /* the last word that it has read to its end */
-	char letter;      /* the letter of a short flag, or the first one of a long flag; 0: a long flag is unknown */
-	bool lacks_value; /* otherwise the flag is unknown or ambiguous, or it is a switch with a value */
+	char letter;      /* of a short flag; 0: it is a long one */
+	const char *name; /* of the flag in the table; NULL: it is unknown */
 };
 
 struct command_syntax {

@@ -123,8 +123,12 @@ test_mistakes(void **state)
 	    {.word = "--unknown"},
 	    {.word = "--o"},
 	    {.word = "-x", .letter = 'x'},
-	    {.word = "--verbose=1", .letter = 'v'},
-	    {.word = "-o", .letter = 'o', .lacks_value = true},
+	    {.word = "--unknown=1"},
+	    {.kind = MISTAKE_UNWANTED_VALUE, .word = "--verbose=1", .name = "verbose"},
+	    {.kind = MISTAKE_UNWANTED_VALUE, .word = "--verb=", .name = "verbose"},
+	    {.kind = MISTAKE_UNWANTED_VALUE, .word = "--help=1", .name = "help"},
+	    {.kind = MISTAKE_MISSING_VALUE, .word = "-o", .letter = 'o', .name = "output"},
+	    {.kind = MISTAKE_MISSING_VALUE, .word = "--out", .name = "output"},
 	};
 	struct arena arena = {0};
 	struct arguments a;
@@ -136,7 +140,11 @@ test_mistakes(void **state)
 		assert_int_equal(status, EXIT_ARGUMENTS);
 		assert_string_equal(last_mistake.word, mistakes[i].word);
 		assert_int_equal(last_mistake.letter, mistakes[i].letter);
-		assert_int_equal(last_mistake.lacks_value, mistakes[i].lacks_value);
+		assert_int_equal(last_mistake.kind, mistakes[i].kind);
+		if (mistakes[i].name == NULL)
+			assert_null(last_mistake.name);
+		else
+			assert_string_equal(last_mistake.name, mistakes[i].name);
 	}
 	arena_free(&arena);
 }
