@@ -71,7 +71,7 @@ text_rules() {
 	}' $sources $scripts Makefile .ci/run
 }
 
-# The folders of eddy, the lowest first. Each may include those before it, and common/.
+# The folders of eddy, the lowest first. Each may use those before it, and common/.
 layers='os value shell compile network check explain cluster vtime run outside options report search cases cli lab'
 
 # Headers in the same folder and public ones (in common/ and the folders of nodes/) are included by their bare names,
@@ -109,6 +109,38 @@ layer_rules() {
 	echo "$current" | grep -v '^workloads/' | grep '\.h$' | awk -F / '
 		$NF in seen { print $0 ":1: " seen[$NF] " has the same name" }
 		{ seen[$NF] = $0 }'
+}
+
+# A header can declare what a higher layer defines, so the includes do not tell all. An object must not need a symbol
+# from a higher layer either. The order is common/, the folders of nodes/, the programs in nodes/, eddy's layers with
+# the workloads just above run, and last harness/main.c.
+layer_symbol_rules() {
+	objects=$(printf '%s\n' $sources | sed -n '/^tests\//!s/\.c$/.o/p')
+	# Some sources are only built on other systems.
+	objects=$(cd "$build/obj" && ls $objects 2>/dev/null)
+	(cd "$build/obj" && nm -A -P -g $objects) | sed 's/\.o: /.c /' | awk -v layers="$layers" '
+	function rank(path, parts, depth) {
+		depth = split(path, parts, "/")
+		if (parts[1] == "common")
+			return -2
+		if (parts[1] == "nodes")
+			return depth > 2 ? -1 : 0
+		if (parts[1] == "workloads")
+			return ranks["run"] + 0.5
+		return depth > 2 ? ranks[parts[2]] : count + 1
+	}
+	BEGIN { count = split(layers, names, " "); for (i = 1; i <= count; i++) ranks[names[i]] = i }
+	$3 ~ /^[Uvw]$/ { users[++uses] = $1; symbols[uses] = $2; next }
+	{ definers[$2] = $1 }
+	END {
+		for (i = 1; i <= uses; i++)
+			if (symbols[i] in definers && rank(definers[symbols[i]]) > rank(users[i]))
+				print users[i], symbols[i], definers[symbols[i]]
+	}' | while read -r source name definer; do
+		# A macro or an inline function may hide the name.
+		line=$(where "$source" "$name")
+		echo "$source:${line:-1}: $name belongs to a higher layer ($definer)"
+	done
 }
 
 # A new file must not inherit the place of one that is gone.
@@ -187,6 +219,7 @@ silent() {
 part_rules() {
 	check 'text' silent text_rules
 	check 'layers' silent layer_rules
+	check 'layers of symbols' silent layer_symbol_rules
 	check 'the list of old files' silent old_files_rule
 	check 'workloads' silent workload_rules
 	check 'no clock, chance, output or state in the core' silent symbol_rules
