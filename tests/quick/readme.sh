@@ -39,6 +39,7 @@ example() {
 
 page=docs/writing-a-node.md
 examples="$page:g-set-gossip:g-set $page:broadcast-retry:broadcast $page:counter-seq-kv:g-counter"
+examples="$examples $page:counter-declared:g-counter"
 if [ "${1:-}" = --python ]; then
 	examples=docs/protocol.md:g_set.py:g-set
 	if ! python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null; then
