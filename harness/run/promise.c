@@ -7,7 +7,7 @@
 
 const struct promise promise_unlisted = {
     .faults = "partition",
-    .reach = {.nodes = 7, .latency_ms = 100, .random_ms = 100},
+    .reach = {.nodes = NODES_LISTED, .latency_ms = LATENCY_LISTED_MS, .random_ms = LATENCY_LISTED_MS},
 };
 
 const struct promise *

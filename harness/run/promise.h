@@ -11,6 +11,10 @@ struct workload;
 
 #define VARIANTS_MAX 6
 
+/* The greatest values in the table from which swarms draw. A node without a promise is tested up to them. */
+#define NODES_LISTED      7
+#define LATENCY_LISTED_MS 100
+
 /* All that can happen to honest nodes. */
 #define EVERYTHING "partition,kill,pause,loss,duplicate,clock,slow,disk"
 

@@ -14,12 +14,10 @@
 #include "styles.h"
 #include "tempo.h"
 
-/* The greatest values in the table below. Runs beyond them cost more, so one in so many short ones does. */
-#define NODES_LISTED      7
-#define LATENCY_LISTED_MS 100
-#define LARGE_EVERY       5
-#define LASTING_EVERY     2
-#define SLOW_EVERY        3
+/* Runs beyond NODES_LISTED and LATENCY_LISTED_MS cost more, so one in so many short ones does. */
+#define LARGE_EVERY   5
+#define LASTING_EVERY 2
+#define SLOW_EVERY    3
 
 #define FULL_EVERY  25 /* one in so many long runs fills the node's state */
 #define LOCKS_EVERY 10 /* one in so many runs of a traced program stalls threads at locks */

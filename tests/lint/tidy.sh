@@ -113,7 +113,7 @@ layer_rules() {
 
 # A header can declare what a higher layer defines, so the includes do not tell all. An object must not need a symbol
 # from a higher layer either. The order is common/, the folders of nodes/, the programs in nodes/, eddy's layers with
-# the workloads just above run, and last harness/main.c.
+# the workloads just above run, and last harness/main.c. Only nodes may use the symbols of nodes.
 layer_symbol_rules() {
 	objects=$(printf '%s\n' $sources | sed -n '/^tests\//!s/\.c$/.o/p')
 	# Some sources are only built on other systems.
@@ -132,9 +132,12 @@ layer_symbol_rules() {
 	BEGIN { count = split(layers, names, " "); for (i = 1; i <= count; i++) ranks[names[i]] = i }
 	$3 ~ /^[Uvw]$/ { users[++uses] = $1; symbols[uses] = $2; next }
 	{ definers[$2] = $1 }
+	function is_above(definer, user) { return rank(definer) > rank(user) || (definer ~ /^nodes\// && user !~ /^nodes\//) }
 	END {
+		if (uses == 0)
+			print "Makefile", "build", "no objects were found"
 		for (i = 1; i <= uses; i++)
-			if (symbols[i] in definers && rank(definers[symbols[i]]) > rank(users[i]))
+			if (symbols[i] in definers && is_above(definers[symbols[i]], users[i]))
 				print users[i], symbols[i], definers[symbols[i]]
 	}' | while read -r source name definer; do
 		# A macro or an inline function may hide the name.

@@ -1,7 +1,7 @@
 /*
  * Chooses the moves of the depth-first search. The moves from a visit fall into four groups, and the most promising
- * group comes first. A task on the agenda is one group of one visit. So the search tries a later group only when the
- * earlier ones have led nowhere.
+ * group comes first. A task on the agenda is one group of one visit. Tasks that add debt are put off, so a later
+ * group of a visit may run before all that follows from an earlier one has been tried.
  */
 #include "depth_first_internal.h"
 
@@ -10,7 +10,7 @@ enum moves {
 	MOVES_CAS,     /* an open compare-and-set that fits the register's value */
 	MOVES_DUE,     /* the operation that completes here */
 	MOVES_OPEN,    /* the other open operations */
-	MOVES_CRASHED, /* operations that never complete */
+	MOVES_CRASHED, /* operations that never complete, and open ones that lead to them */
 };
 
 /* ---- the agenda ---------------------------------------------------------------------- */
@@ -146,8 +146,8 @@ try_all_kinds(struct depth_first *s, const struct agenda_task *task)
 }
 
 /*
- * Tries the crashed operations that lead to wanted values. A write can do all that a compare-and-set to its value can,
- * so the search prefers the compare-and-set and saves the write for later.
+ * Tries the open and the crashed operations that lead to wanted values. A write can do all that a compare-and-set to
+ * its value can, so the search prefers the compare-and-set and saves the write for later.
  */
 static void
 try_crashed(struct depth_first *s, const struct agenda_task *task)
