@@ -63,7 +63,7 @@ three_phase_ask_stragglers(struct node *n, void *arg)
 	(void)n;
 	for (int rank = 0; rank < txn->count; rank++)
 		if (rank != txn->self && !txn->processes[rank].has_committed)
-			three_phase_send_type(txn, rank, "decision_req");
+			three_phase_tell(txn, rank, DECISION_REQ);
 	three_phase_set_timer(txn, PARTICIPANT_WAITS, three_phase_ask_stragglers);
 	note_committed(txn, txn->self); /* it may be the only process */
 }
@@ -81,7 +81,7 @@ become_committed(struct transaction *txn)
 	txn->state = COMMITTED;
 	txn->phase = NOT_COORDINATING;
 	three_phase_log_state(txn);
-	three_phase_send_to_others(txn, three_phase_message(txn->site, "commit", txn->id));
+	three_phase_tell_others(txn, COMMIT);
 	three_phase_set_timer(txn, PARTICIPANT_WAITS, three_phase_ask_stragglers);
 	if (txn->client != NULL)
 		request_reply(txn->client, txn->reply(txn->balances));
@@ -111,7 +111,7 @@ three_phase_abort(struct transaction *txn, enum error reason)
 	assert(txn->state != COMMITTED);
 	claim(txn, "abort");
 	if (txn->coordinator == txn->self)
-		three_phase_send_to_others(txn, three_phase_message(txn->site, "abort", txn->id));
+		three_phase_tell_others(txn, ABORT);
 	if (txn->client != NULL)
 		request_error(txn->client, reason, "%s", explain(reason));
 	end(txn);
@@ -120,24 +120,24 @@ three_phase_abort(struct transaction *txn, enum error reason)
 /* ---- the decisions of others ------------------------------------------------------------ */
 
 bool
-three_phase_tell_decision(struct three_phase *site, struct transaction *txn, const struct received *m)
+three_phase_tell_decision(struct three_phase *site, struct transaction *txn, const struct three_phase_message *m)
 {
-	const char *decision = "abort";
+	enum three_phase_type decision = ABORT;
 
 	if (txn == NULL)
 		forget_unknown(site, m->id);
 	else if (txn->state == NOT_VOTED)
 		three_phase_abort(txn, ERROR_TEMPORARILY_UNAVAILABLE);
 	else if (txn->state == COMMITTED)
-		decision = "commit";
+		decision = COMMIT;
 	else
 		return false;
-	three_phase_send(site, m->node, three_phase_message(site, decision, m->id));
+	three_phase_send(site, m->node, decision, &(struct three_phase_message){.id = m->id});
 	return true;
 }
 
 void
-three_phase_handle_commit(struct transaction *txn, const struct received *m)
+three_phase_on_commit(struct transaction *txn, const struct three_phase_message *m)
 {
 	if (txn->state == NOT_VOTED) /* no right peer commits without this vote */
 		return;
@@ -148,7 +148,7 @@ three_phase_handle_commit(struct transaction *txn, const struct received *m)
 
 /* If this process has committed, the sender has committed and forgotten. */
 void
-three_phase_handle_abort(struct transaction *txn, const struct received *m)
+three_phase_on_abort(struct transaction *txn, const struct three_phase_message *m)
 {
 	if (txn->state == COMMITTED)
 		note_committed(txn, m->rank);
@@ -158,7 +158,7 @@ three_phase_handle_abort(struct transaction *txn, const struct received *m)
 
 /* An ABORT may overtake its VOTE-REQ. */
 void
-three_phase_handle_early_abort(struct three_phase *site, const struct received *m)
+three_phase_on_early_abort(struct three_phase *site, const struct three_phase_message *m)
 {
 	forget_unknown(site, m->id);
 }

@@ -2,18 +2,24 @@
  * The distributed transaction log, or DT log. A kill may keep only the first records of a turn, so each leaves a state
  * that is right by itself.
  *
- *	{"start": number}					the home has begun a transaction
- *	{"home", "number", "began", "transfer", "state", "coordinator"}
- *								a process has voted yes, is Committable, or follows
- *								another coordinator. A read has no "transfer"
- *	the same with "balances"				it has committed, and these are its balances now
- *	{"home", "number"}					it has aborted, or forgotten a commit
- *	{"balances"}						the first record when the log is written anew
+ *	{"start": number}	the home has begun a transaction
+ *	a state record		a process has voted yes, is Committable, follows another coordinator, or has committed
+ *	{"home", "number"}	it has aborted, or forgotten a commit
+ *	{"balances"}		the first record when the log is written anew
  */
 #include <sys/param.h>
 
 #include "memory.h"
 #include "three_phase_internal.h"
+
+static const struct wire_member state_members[] = {
+    {WIRE_ALSO(three_phase_id_members)},
+    {WIRE_ALSO(three_phase_work_members)},
+    {WIRE_NAME(struct three_phase_message, state, three_phase_state_names)},
+    {WIRE_NUMBER(struct three_phase_message, coordinator), .max = PROCESSES_MAX - 1},
+    {WIRE_JSON(struct three_phase_message, balances), .optional = true}, /* after the commit */
+    {0},
+};
 
 /* ---- writing ---------------------------------------------------------------------------- */
 
@@ -26,24 +32,18 @@ start_record(const struct three_phase *site)
 static json_t *
 end_record(const struct three_phase *site, struct transaction_id id)
 {
-	json_t *record = json_object();
-
-	three_phase_encode_id(site, record, id);
-	return record;
+	return wire_encode(site->node, three_phase_id_members, &(struct three_phase_message){.id = id});
 }
 
 static json_t *
 state_record(const struct transaction *txn)
 {
-	json_t *record = json_object();
+	json_auto_t *balances = txn->state == COMMITTED ? json_copy(txn->site->balances) : NULL;
+	struct three_phase_message record = three_phase_report(txn);
 
 	assert(txn->state != NOT_VOTED);
-	three_phase_encode_id(txn->site, record, txn->id);
-	three_phase_encode_work(record, &txn->work);
-	three_phase_encode_state(record, txn);
-	if (txn->state == COMMITTED)
-		json_object_set_new(record, "balances", json_copy(txn->site->balances));
-	return record;
+	record.balances = balances;
+	return wire_encode(txn->site->node, state_members, &record);
 }
 
 void
@@ -86,9 +86,9 @@ records_of_everything(struct node *n)
 /* ---- reading ---------------------------------------------------------------------------- */
 
 static bool
-load_balances(struct three_phase *site, json_t *record)
+load_balances(struct three_phase *site, json_t *balances)
 {
-	return json_object_update_existing(site->balances, json_object_get(record, "balances")) == 0;
+	return json_object_update_existing(site->balances, balances) == 0;
 }
 
 static bool
@@ -113,41 +113,37 @@ load_end(struct three_phase *site, struct transaction_id id)
 }
 
 static bool
-load_state(struct three_phase *site, struct transaction_id id, json_t *record)
+load_state(struct three_phase *site, const struct three_phase_message *record)
 {
-	struct transaction *txn = three_phase_find(site, id);
-	struct work work;
-	enum state state;
-	int coordinator;
+	struct transaction *txn = three_phase_find(site, record->id);
 
-	if (!three_phase_decode_work(record, &work) || !three_phase_decode_state(record, &state, &coordinator))
-		return false;
 	if (txn == NULL)
-		txn = three_phase_add(site, id, &work);
-	if (txn == NULL || txn->state == COMMITTED || coordinator > txn->self)
+		txn = three_phase_add(site, record->id, &record->work);
+	if (txn == NULL || txn->state == COMMITTED || record->coordinator > txn->self)
 		return false;
-	if (txn->work.is_read && (state != UNCERTAIN || coordinator != HOME))
+	if (txn->work.is_read && (record->state != UNCERTAIN || record->coordinator != HOME))
 		return false;
-	txn->state = state;
-	txn->coordinator = coordinator;
+	txn->state = record->state;
+	txn->coordinator = record->coordinator;
 	txn->lock->has_voted = true;
-	if (state != COMMITTED)
+	if (txn->state != COMMITTED)
 		return true;
 	three_phase_unlock(txn);
-	return load_balances(site, record);
+	return load_balances(site, record->balances);
 }
 
 static bool
-load_record(struct node *n, json_t *record)
+load_record(struct node *n, json_t *json)
 {
 	struct three_phase *site = three_phase_of(n);
-	struct transaction_id id;
+	struct three_phase_message record = {.work.is_read = true};
 
-	if (!three_phase_decode_id(site, record, &id))
-		return load_start(site, record) || load_balances(site, record);
-	if (json_object_get(record, "state") != NULL)
-		return load_state(site, id, record);
-	load_end(site, id);
+	if (!wire_decode(n, three_phase_id_members, json, &record))
+		return load_start(site, json) || load_balances(site, json_object_get(json, "balances"));
+	if (json_object_get(json, "state") != NULL)
+		return wire_decode(n, state_members, json, &record) && record.state != NOT_VOTED &&
+		       load_state(site, &record);
+	load_end(site, record.id);
 	return true;
 }
 

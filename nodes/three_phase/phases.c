@@ -56,7 +56,7 @@ answers_timed_out(struct node *n, void *arg)
 }
 
 void
-three_phase_collect(struct transaction *txn, enum phase phase, json_t *message)
+three_phase_collect(struct transaction *txn, enum phase phase, enum three_phase_type request)
 {
 	assert(txn->coordinator == txn->self);
 	txn->phase = phase;
@@ -65,9 +65,8 @@ three_phase_collect(struct transaction *txn, enum phase phase, json_t *message)
 
 		process->is_awaited = !process->has_failed;
 		if (process->is_awaited)
-			three_phase_send(txn->site, process->node, json_incref(message));
+			three_phase_tell(txn, rank, request);
 	}
-	json_decref(message);
 	three_phase_set_timer(txn, COORDINATOR_WAITS, answers_timed_out);
 	end_phase_if_complete(txn);
 }
@@ -95,23 +94,29 @@ three_phase_begin(
 	txn->reply = reply;
 	txn->balances = json_object();
 	txn->processes[HOME].is_awaited = true; /* its own vote */
-	three_phase_collect(txn, COLLECTING_VOTES, three_phase_vote_req(txn));
+	three_phase_collect(txn, COLLECTING_VOTES, VOTE_REQ);
+}
+
+static void
+send_no(struct three_phase *site, struct transaction_id id, enum error reason)
+{
+	three_phase_send(site, id.home, NO, &(struct three_phase_message){.id = id, .reason = (int)reason});
 }
 
 /* A request that may be for a forgotten transaction is refused: that one could commit a second time. */
 void
-three_phase_handle_vote_req(struct three_phase *site, const struct received *m)
+three_phase_on_vote_req(struct three_phase *site, const struct three_phase_message *m)
 {
 	struct transaction *txn;
 
 	if (m->node != m->id.home)
 		return;
 	if (m->id.number <= site->forgotten[m->id.home]) {
-		three_phase_send(site, m->node, three_phase_no(site, m->id, ERROR_TXN_CONFLICT));
+		send_no(site, m->id, ERROR_TXN_CONFLICT);
 		return;
 	}
 	if (!three_phase_has_room(site)) {
-		three_phase_send(site, m->node, three_phase_no(site, m->id, ERROR_TEMPORARILY_UNAVAILABLE));
+		send_no(site, m->id, ERROR_TEMPORARILY_UNAVAILABLE);
 		return;
 	}
 	txn = three_phase_add(site, m->id, &m->work);
@@ -132,20 +137,23 @@ count_yes(struct transaction *txn, int rank, json_t *balances)
 static void
 vote_yes(struct transaction *txn)
 {
+	json_auto_t *balances = txn->work.is_read ? json_copy(txn->site->balances) : NULL;
+	const struct three_phase_message yes = {.id = txn->id, .balances = balances};
+
 	txn->lock->has_voted = true;
 	txn->state = UNCERTAIN;
 	three_phase_log_state(txn);
 	if (txn->self == HOME)
-		count_yes(txn, HOME, txn->site->balances);
+		count_yes(txn, HOME, balances);
 	else
-		three_phase_send(txn->site, txn->id.home, three_phase_yes(txn));
+		three_phase_send(txn->site, txn->id.home, YES, &yes);
 }
 
 static void
 vote_no(struct transaction *txn, enum error reason)
 {
 	if (txn->self != HOME)
-		three_phase_send(txn->site, txn->id.home, three_phase_no(txn->site, txn->id, reason));
+		send_no(txn->site, txn->id, reason);
 	three_phase_abort(txn, reason);
 }
 
@@ -182,16 +190,18 @@ three_phase_cast_votes(struct three_phase *site)
 }
 
 void
-three_phase_handle_yes(struct transaction *txn, const struct received *m)
+three_phase_on_yes(struct transaction *txn, const struct three_phase_message *m)
 {
 	count_yes(txn, m->rank, m->balances);
 }
 
 void
-three_phase_handle_no(struct transaction *txn, const struct received *m)
+three_phase_on_no(struct transaction *txn, const struct three_phase_message *m)
 {
+	bool is_known = m->reason == ERROR_PRECONDITION_FAILED || m->reason == ERROR_TXN_CONFLICT;
+
 	if (txn->phase == COLLECTING_VOTES)
-		three_phase_abort(txn, m->reason);
+		three_phase_abort(txn, is_known ? (enum error)m->reason : ERROR_TEMPORARILY_UNAVAILABLE);
 }
 
 /* ---- phase 2: PRE-COMMIT ---------------------------------------------------------------- */
@@ -207,24 +217,24 @@ void
 three_phase_pre_commit(struct transaction *txn)
 {
 	become_committable(txn);
-	three_phase_collect(txn, COLLECTING_ACKS, three_phase_message(txn->site, "pre_commit", txn->id));
+	three_phase_collect(txn, COLLECTING_ACKS, PRE_COMMIT);
 }
 
 /* The PRE-COMMIT of a failed coordinator may come after this process has reported Uncertain to the next one. */
 void
-three_phase_handle_pre_commit(struct transaction *txn, const struct received *m)
+three_phase_on_pre_commit(struct transaction *txn, const struct three_phase_message *m)
 {
 	if (txn->is_recovering || m->rank != txn->coordinator)
 		return;
 	if (txn->state != UNCERTAIN && txn->state != COMMITTABLE)
 		return;
 	become_committable(txn);
-	three_phase_send_type(txn, m->rank, "ack");
+	three_phase_tell(txn, m->rank, ACK);
 	three_phase_await_coordinator(txn);
 }
 
 void
-three_phase_handle_ack(struct transaction *txn, const struct received *m)
+three_phase_on_ack(struct transaction *txn, const struct three_phase_message *m)
 {
 	if (txn->phase == COLLECTING_ACKS)
 		three_phase_count_answer(txn, m->rank);

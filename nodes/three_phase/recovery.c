@@ -66,7 +66,7 @@ try_to_terminate(struct transaction *txn)
 }
 
 void
-three_phase_handle_recovered(struct transaction *txn, const struct received *m)
+three_phase_on_recovered(struct transaction *txn, const struct three_phase_message *m)
 {
 	if (!txn->is_recovering || txn->state == COMMITTED || m->coordinator > m->rank)
 		return;
@@ -78,10 +78,10 @@ three_phase_handle_recovered(struct transaction *txn, const struct received *m)
 
 /* This process has no decision to tell. If it is operational, the sender will hear of it or ask again. */
 void
-three_phase_handle_decision_req(struct transaction *txn, const struct received *m)
+three_phase_on_decision_req(struct transaction *txn, const struct three_phase_message *m)
 {
 	if (txn->is_recovering)
-		three_phase_send(txn->site, m->node, three_phase_report(txn, "recovered"));
+		three_phase_tell(txn, m->rank, RECOVERED);
 }
 
 static void
@@ -90,8 +90,8 @@ ask_for_decision(struct node *n, void *arg)
 	struct transaction *txn = arg;
 
 	(void)n;
-	three_phase_send_to_others(txn, three_phase_message(txn->site, "decision_req", txn->id));
-	three_phase_send_to_others(txn, three_phase_report(txn, "recovered"));
+	three_phase_tell_others(txn, DECISION_REQ);
+	three_phase_tell_others(txn, RECOVERED);
 	three_phase_set_timer(txn, PARTICIPANT_WAITS, ask_for_decision);
 }
 

@@ -33,10 +33,10 @@ take_over(struct transaction *txn)
 	struct node *n = txn->site->node;
 
 	node_log(n, LOG_LEVEL_INFO, "takes over transaction %" PRId64 " of %s as %s", txn->id.number,
-	    node_peer(n, txn->id.home), three_phase_state_name(txn->state));
+	    node_peer(n, txn->id.home), three_phase_state_names[txn->state]);
 	follow(txn, txn->self);
 	txn->has_seen_committable = txn->state == COMMITTABLE;
-	three_phase_collect(txn, COLLECTING_STATES, three_phase_message(txn->site, "state_req", txn->id));
+	three_phase_collect(txn, COLLECTING_STATES, STATE_REQ);
 }
 
 static void
@@ -49,7 +49,7 @@ elect_next(struct transaction *txn)
 		return;
 	}
 	follow(txn, next);
-	three_phase_send_type(txn, next, "ur_elected");
+	three_phase_tell(txn, next, UR_ELECTED);
 	three_phase_await_coordinator(txn);
 }
 
@@ -76,7 +76,7 @@ three_phase_await_coordinator(struct transaction *txn)
 }
 
 void
-three_phase_handle_ur_elected(struct transaction *txn, const struct received *m)
+three_phase_on_ur_elected(struct transaction *txn, const struct three_phase_message *m)
 {
 	if (!txn->is_recovering && m->rank > txn->self && txn->coordinator != txn->self)
 		take_over(txn);
@@ -86,17 +86,17 @@ three_phase_handle_ur_elected(struct transaction *txn, const struct received *m)
 
 /* The request shows that all before its sender have failed. That of an earlier coordinator is out of date. */
 void
-three_phase_handle_state_req(struct transaction *txn, const struct received *m)
+three_phase_on_state_req(struct transaction *txn, const struct three_phase_message *m)
 {
 	if (txn->is_recovering || m->rank < txn->coordinator || m->rank > txn->self)
 		return;
 	follow(txn, m->rank);
-	three_phase_send(txn->site, m->node, three_phase_report(txn, "state"));
+	three_phase_tell(txn, m->rank, STATE);
 	three_phase_await_coordinator(txn);
 }
 
 void
-three_phase_handle_state(struct transaction *txn, const struct received *m)
+three_phase_on_state(struct transaction *txn, const struct three_phase_message *m)
 {
 	if (txn->phase != COLLECTING_STATES)
 		return;

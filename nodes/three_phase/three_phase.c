@@ -94,7 +94,7 @@ describe_transaction(struct node *n, const struct transaction *txn)
 	const char *coordinator = node_peer(n, txn->processes[txn->coordinator].node);
 
 	return json_sprintf("%s %" PRId64 " of %s: %s%s, coordinator %s", txn->work.is_read ? "read" : "transfer",
-	    txn->id.number, node_peer(n, txn->id.home), three_phase_state_name(txn->state),
+	    txn->id.number, node_peer(n, txn->id.home), three_phase_state_names[txn->state],
 	    txn->is_recovering ? ", recovering" : "", coordinator);
 }
 

@@ -39,6 +39,7 @@
 #include "account_locks.h"
 #include "common/replication/incarnation.h"
 #include "three_phase.h"
+#include "wire.h"
 
 #define HOME          0 /* the rank of the first coordinator */
 #define PROCESSES_MAX (1 + BRANCH_ACCOUNTS)
@@ -127,17 +128,36 @@ struct three_phase {
 	int64_t *forgotten; /* by home: the highest number that was forgotten. Up to it, a VOTE-REQ gets a no */
 };
 
-/* A message, decoded. Each type uses some of the members behind `id`. */
-struct received {
+enum three_phase_type {
+	VOTE_REQ,
+	YES,
+	NO,
+	PRE_COMMIT,
+	ACK,
+	COMMIT,
+	ABORT,
+	UR_ELECTED,
+	STATE_REQ,
+	STATE,
+	DECISION_REQ,
+	RECOVERED,
+};
+
+/* A message, or a record of the DT log. messages.c and dt_log.c say which members each type has. */
+struct three_phase_message {
 	int node; /* the sender */
 	int rank; /* of the sender, if the receiver knows the transaction */
 	struct transaction_id id;
-	struct work work;  /* vote_req */
-	json_t *balances;  /* yes, to a read; borrowed */
-	enum error reason; /* no */
-	enum state state;  /* state, recovered */
-	int coordinator;   /* recovered */
+	struct work work;
+	enum state state;
+	int coordinator;  /* a rank */
+	json_t *balances; /* money; borrowed, and may be NULL */
+	int reason;       /* for a no: the error for the client */
 };
+
+typedef void three_phase_handler_fn(struct transaction *, const struct three_phase_message *);
+/* For a transaction that the receiver does not know. */
+typedef void three_phase_unknown_fn(struct three_phase *, const struct three_phase_message *);
 
 /* ---- three_phase.c ---------------------------------------------------------------------- */
 
@@ -166,18 +186,15 @@ void three_phase_set_timer(struct transaction *, int delays, timer_fn *);
 void three_phase_begin(struct three_phase *, struct request *, const struct work *, three_phase_reply_fn *);
 /* Lets all transactions vote that need wait no longer. Call it at the end of each handler and timer. */
 void three_phase_cast_votes(struct three_phase *);
-/* Begins a phase: sends a message (stolen) to all of UP that have not failed, and waits for their answers. */
-void three_phase_collect(struct transaction *, enum phase, json_t *message);
+/* Begins a phase: sends a message to all of UP that have not failed, and waits for their answers. */
+void three_phase_collect(struct transaction *, enum phase, enum three_phase_type);
 /* Counts the answer of a process. The last one ends the phase. */
 void three_phase_count_answer(struct transaction *, int rank);
 /* Makes the coordinator Committable, and then all others. */
 void three_phase_pre_commit(struct transaction *);
 
-void three_phase_handle_vote_req(struct three_phase *, const struct received *);
-void three_phase_handle_yes(struct transaction *, const struct received *);
-void three_phase_handle_no(struct transaction *, const struct received *);
-void three_phase_handle_pre_commit(struct transaction *, const struct received *);
-void three_phase_handle_ack(struct transaction *, const struct received *);
+three_phase_unknown_fn three_phase_on_vote_req;
+three_phase_handler_fn three_phase_on_yes, three_phase_on_no, three_phase_on_pre_commit, three_phase_on_ack;
 
 /* ---- decision.c ------------------------------------------------------------------------- */
 
@@ -190,11 +207,10 @@ timer_fn three_phase_ask_stragglers;
  * Answers a request with this process's decision. It aborts first if it has not voted, or if the transaction is NULL.
  * Returns false, and does nothing, if it is Uncertain or Committable.
  */
-bool three_phase_tell_decision(struct three_phase *, struct transaction *, const struct received *);
+bool three_phase_tell_decision(struct three_phase *, struct transaction *, const struct three_phase_message *);
 
-void three_phase_handle_commit(struct transaction *, const struct received *);
-void three_phase_handle_abort(struct transaction *, const struct received *);
-void three_phase_handle_early_abort(struct three_phase *, const struct received *);
+three_phase_handler_fn three_phase_on_commit, three_phase_on_abort;
+three_phase_unknown_fn three_phase_on_early_abort;
 
 /* ---- termination.c ---------------------------------------------------------------------- */
 
@@ -203,17 +219,14 @@ void three_phase_await_coordinator(struct transaction *);
 /* Goes on when a new coordinator has the states of all operational processes. */
 void three_phase_apply_termination_rule(struct transaction *);
 
-void three_phase_handle_ur_elected(struct transaction *, const struct received *);
-void three_phase_handle_state_req(struct transaction *, const struct received *);
-void three_phase_handle_state(struct transaction *, const struct received *);
+three_phase_handler_fn three_phase_on_ur_elected, three_phase_on_state_req, three_phase_on_state;
 
 /* ---- recovery.c ------------------------------------------------------------------------- */
 
 /* Takes up all transactions that the log has brought back. */
 void three_phase_recover(struct three_phase *);
 
-void three_phase_handle_decision_req(struct transaction *, const struct received *);
-void three_phase_handle_recovered(struct transaction *, const struct received *);
+three_phase_handler_fn three_phase_on_decision_req, three_phase_on_recovered;
 
 /* ---- dt_log.c. Records are on the disk before any message of the same turn leaves -------- */
 
@@ -226,28 +239,15 @@ void three_phase_log_end(struct three_phase *, struct transaction_id);
 
 /* ---- messages.c ------------------------------------------------------------------------- */
 
-/* Each returns a new message. */
-json_t *three_phase_message(const struct three_phase *, const char *type, struct transaction_id);
-json_t *three_phase_vote_req(const struct transaction *);
-json_t *three_phase_yes(const struct transaction *);
-json_t *three_phase_no(const struct three_phase *, struct transaction_id, enum error reason);
-json_t *three_phase_report(const struct transaction *, const char *type);
+/* Returns what this process can say of a transaction, without balances. */
+struct three_phase_message three_phase_report(const struct transaction *);
+/* These send that report to one of the transaction's processes, or to all the others. */
+void three_phase_tell(const struct transaction *, int rank, enum three_phase_type);
+void three_phase_tell_others(const struct transaction *, enum three_phase_type);
+void three_phase_send(struct three_phase *, int node, enum three_phase_type, const struct three_phase_message *);
 
-/* Each steals the message. */
-void three_phase_send(struct three_phase *, int node, json_t *message);
-void three_phase_send_to_others(const struct transaction *, json_t *message);
-/* Sends a message that has only a type to one of the transaction's processes. */
-void three_phase_send_type(const struct transaction *, int rank, const char *type);
-
-/* The parts that messages and records share. Each adds members to an object, or reads them and says if they fit. */
-void three_phase_encode_id(const struct three_phase *, json_t *object, struct transaction_id);
-void three_phase_encode_work(json_t *object, const struct work *);
-void three_phase_encode_state(json_t *object, const struct transaction *);
-bool three_phase_decode_id(const struct three_phase *, json_t *object, struct transaction_id *);
-bool three_phase_decode_work(json_t *object, struct work *);
-bool three_phase_decode_state(json_t *object, enum state *, int *coordinator);
-
-/* Returns "uncertain", and so on. */
-const char *three_phase_state_name(enum state);
+/* What messages and records share. Set `work.is_read` before decoding: only a "transfer" clears it. */
+extern const struct wire_member three_phase_id_members[], three_phase_work_members[];
+extern const char *const three_phase_state_names[];
 
 #endif
