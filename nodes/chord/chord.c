@@ -1,9 +1,8 @@
-/* The entry: a node's beginning and end, its periodic work, and which part gets which message. */
+/* The entry: a node's beginning and end, and its periodic work. */
 #include <sys/param.h>
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "chord_internal.h"
 #include "memory.h"
@@ -84,88 +83,6 @@ chord_free(struct chord *c)
 	free(c);
 }
 
-/* ---- messages ----------------------------------------------------------------------------- */
-
-/* Each handler returns false if its message is malformed. */
-
-static bool
-handle_notify(struct chord *c, const struct message *m)
-{
-	struct notification notification;
-	bool is_valid = chord_decode_notify(c, m, &notification);
-
-	if (is_valid)
-		chord_rectify(c, &notification);
-	return is_valid;
-}
-
-static bool
-handle_lookup(struct chord *c, const struct message *m)
-{
-	struct lookup lookup;
-	bool is_valid = chord_decode_lookup(c, m, &lookup);
-
-	if (is_valid) {
-		node_reply_type(c->node, m, "hop_ok");
-		chord_handle_lookup(c, &lookup);
-	}
-	return is_valid;
-}
-
-static bool
-handle_found(struct chord *c, const struct message *m)
-{
-	struct answer answer;
-	bool is_valid = chord_decode_found(c, m, &answer);
-
-	if (is_valid)
-		chord_handle_found(c, &answer);
-	return is_valid;
-}
-
-static bool
-handle_transfer(struct chord *c, const struct message *m, int from)
-{
-	json_t *versions, *version;
-	bool is_valid = chord_decode_transfer(m, &versions);
-	const char *key;
-
-	if (is_valid) {
-		json_object_foreach (versions, key, version)
-			chord_keep(c, key, version, from);
-		node_reply_type(c->node, m, "transfer_ok");
-		chord_transfer(c);
-	}
-	return is_valid;
-}
-
-static bool
-handle(struct chord *c, const struct message *m, int from)
-{
-	if (strcmp(m->type, "found") == 0)
-		return handle_found(c, m);
-	if (!c->member)
-		node_error(c->node, m, ERROR_TEMPORARILY_UNAVAILABLE, "this node is still joining the ring");
-	else if (strcmp(m->type, "query") == 0)
-		node_reply(c->node, m, chord_encode_state(c));
-	else if (strcmp(m->type, "notify") == 0)
-		return handle_notify(c, m);
-	else if (strcmp(m->type, "transfer") == 0)
-		return handle_transfer(c, m, from);
-	else
-		return handle_lookup(c, m);
-	return true;
-}
-
-void
-chord_receive(struct chord *c, const struct message *m)
-{
-	int from = node_find(c->node, m->src);
-
-	if (from == -1 || from == c->self || !handle(c, m, from))
-		node_error(c->node, m, ERROR_MALFORMED_REQUEST, "this is no well-formed %s from a peer", m->type);
-}
-
 /* ---- for people --------------------------------------------------------------------------- */
 
 /* Returns {i: node, ...} with each finger that differs from the one before it. */
@@ -191,7 +108,7 @@ chord_describe(const struct chord *c)
 	json_t *versions = chord_versions(c);
 
 	return json_pack("{s:s, s:I, s:o, s:o, s:o, s:o}", "role", c->member ? "member" : "joining", "id",
-	    (json_int_t)chord_id(c, c->self), "successors", chord_encode_list(c, &c->successors), "predecessors",
-	    chord_encode_list(c, &c->predecessors), "fingers", describe_fingers(c), "versions",
+	    (json_int_t)chord_id(c, c->self), "successors", chord_encode_list(c->node, &c->successors), "predecessors",
+	    chord_encode_list(c->node, &c->predecessors), "fingers", describe_fingers(c), "versions",
 	    versions != NULL ? json_deep_copy(versions) : json_object());
 }

@@ -1,21 +1,14 @@
 /*
  * What the parts of Chord share. Nodes are known by their index in init's list, which serves as their address.
  *
- * The ring (stabilize.c):
+ *	query			are you a member? query_ok has the pointers; error 11 means no		stabilize.c
+ *	notify			I may be your predecessor
+ *	find_predecessor	a lookup for a finger or a join; it ends at the last node before the id	lookup.c
+ *	get, put		lookups that end at the key's successor
+ *	found			from the end of a lookup straight to its origin
+ *	transfer		keys for a neighbour; transfer_ok says that they are stored		keys.c
  *
- *	query			are you a member? query_ok has {successors, predecessor, epoch}; error 11 means no
- *	notify			{predecessors, epoch}: I may be your predecessor
- *
- * Lookups (lookup.c) travel from node to node. Each has {origin, serial, attempt}, and hop_ok acknowledges each hop.
- *
- *	find_predecessor	{id}: for a finger or a join; it ends at the last node before the identifier
- *	get			{key, last}: ends at the key's successor; the hop to it has "last": true
- *	put			{key, version, last}: the same
- *	found			{serial, successors or version}: from the end straight to the origin
- *
- * Keys (keys.c) move between neighbours:
- *
- *	transfer		{versions: {key: version, ...}}; transfer_ok says that they are stored
+ * Lookups travel from node to node, and hop_ok acknowledges each hop.
  */
 #ifndef CHORD_INTERNAL_H
 #define CHORD_INTERNAL_H
@@ -24,6 +17,7 @@
 
 #include "chord.h"
 #include "rtt.h"
+#include "wire.h"
 
 #define ID_BITS    52 /* the papers' m; every JSON library keeps such numbers exactly */
 #define ID_SPACE   ((uint64_t)1 << ID_BITS)
@@ -40,28 +34,14 @@
 
 /* Successors clockwise, or predecessors anticlockwise; the nearest first. It never names this node. */
 struct node_list {
-	int count;
+	int count; /* -1: a message leaves the list out */
 	int nodes[SUCCESSORS];
 };
 
-/* The answer to a query. */
-struct member_state {
-	struct node_list successors;
-	int predecessor;
-	int64_t epoch;
-};
-
-/* A notify. */
-struct notification {
-	int from;
-	struct node_list predecessors;
-	int64_t epoch;
-};
-
-enum lookup_kind { FIND_PREDECESSOR, GET, PUT, LOOKUP_KINDS };
+enum chord_type { GET, PUT, FIND_PREDECESSOR, FOUND, QUERY, NOTIFY, TRANSFER };
 
 struct lookup {
-	enum lookup_kind kind;
+	enum chord_type kind; /* GET, PUT or FIND_PREDECESSOR */
 	int origin;
 	int64_t serial;  /* random, so that no answer to an earlier incarnation fits */
 	int64_t attempt; /* how often the origin has sent it before */
@@ -71,13 +51,20 @@ struct lookup {
 	bool last;       /* the sender takes the receiver for the key's successor */
 };
 
-/* A found. */
-struct answer {
+/* messages.c says which members each type has. All pointers are borrowed, and last only as long as the handler runs. */
+struct chord_message {
+	const struct message *request; /* for the reply */
 	int from;
-	int64_t serial;
-	struct node_list successors; /* FIND_PREDECESSOR: those of `from` */
-	json_t *version;             /* GET; may be NULL */
+	struct node_list successors, predecessors; /* these three are the sender's pointers */
+	int predecessor;
+	int64_t epoch;
+	struct lookup lookup;
+	int64_t serial;   /* of the lookup that has ended, ... */
+	json_t *version;  /* ... and what a GET has found; may be NULL */
+	json_t *versions; /* {key: version, ...} */
 };
+
+typedef void chord_handler_fn(struct chord *, const struct chord_message *);
 
 /* The successor or the predecessor, as a receiver of keys. */
 struct neighbour {
@@ -107,7 +94,7 @@ struct chord {
 	struct node_list predecessors; /* the first is Zave's prdc; the others only tell which keys belong here */
 	bool stabilizing;              /* a stabilize waits for a query */
 	bool rectifying;               /* a rectify does, ... */
-	struct notification saved;     /* ... for the sake of this notify */
+	struct chord_message saved;    /* ... for the sake of this notify */
 
 	/* Lookups. */
 	int finger[ID_BITS]; /* finger[i] is the successor of this node's id + 2^i; this node itself if unknown */
@@ -167,19 +154,17 @@ void chord_replied(struct chord *, int peer, int64_t sent_ms);
 void chord_initialize(struct chord *);
 void chord_join(struct chord *);
 void chord_stabilize(struct chord *);
-void chord_rectify(struct chord *, const struct notification *);
+chord_handler_fn chord_on_query, chord_rectify;
 /* Looks for a live node between this one and its successor. */
 void chord_merge(struct chord *);
 
 /* ---- lookup.c ------------------------------------------------------------------------- */
 
 /* Gets the answer (borrowed), or NULL if none came in time. It may be called before the lookup's start has returned. */
-typedef void found_fn(struct chord *, const struct answer *);
+typedef void found_fn(struct chord *, const struct chord_message *answer);
 
 void chord_find_predecessor(struct chord *, uint64_t id, found_fn *);
-/* Take a lookup that a peer has passed on, and an answer. */
-void chord_handle_lookup(struct chord *, const struct lookup *);
-void chord_handle_found(struct chord *, const struct answer *);
+chord_handler_fn chord_on_lookup, chord_on_found;
 void chord_free_lookups(struct chord *);
 
 /* ---- fingers.c ------------------------------------------------------------------------ */
@@ -199,6 +184,7 @@ json_t *chord_versions(const struct chord *);
 json_t *chord_version(const struct chord *, const char *key);
 /* Stores a version (borrowed), unless this node has a later one. `from` is the node that has it already. */
 void chord_keep(struct chord *, const char *key, json_t *version, int from);
+chord_handler_fn chord_on_transfer;
 /* Sends the neighbours what they lack. */
 void chord_transfer(struct chord *);
 /* Call these when the successor or the predecessor has told its epoch, and when either has been replaced. */
@@ -208,19 +194,11 @@ void chord_range_changed(struct chord *);
 
 /* ---- messages.c ----------------------------------------------------------------------- */
 
-/* Each returns a new array or body. */
-json_t *chord_encode_list(const struct chord *, const struct node_list *);
-json_t *chord_encode_state(const struct chord *);
-json_t *chord_encode_notify(const struct chord *);
-json_t *chord_encode_lookup(const struct chord *, const struct lookup *, bool last);
-json_t *chord_encode_found(const struct chord *, enum lookup_kind, const struct answer *);
-
-/* Each returns false if the message is malformed. The results borrow from it. */
+/* Each returns a new body or array. */
+json_t *chord_encode(const struct chord *, enum chord_type, const struct chord_message *);
+json_t *chord_encode_list(const struct node *, const void *node_list);
 bool chord_is_version(json_t *);
-bool chord_decode_state(const struct chord *, const struct message *, struct member_state *);
-bool chord_decode_notify(const struct chord *, const struct message *, struct notification *);
-bool chord_decode_lookup(const struct chord *, const struct message *, struct lookup *);
-bool chord_decode_found(const struct chord *, const struct message *, struct answer *);
-bool chord_decode_transfer(const struct message *, json_t **versions);
+/* A reply goes to its RPC's callback, so it has no handler. */
+extern const struct wire_type chord_query_ok;
 
 #endif

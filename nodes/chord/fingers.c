@@ -42,7 +42,7 @@ finger_start(const struct chord *c, int i)
  * fingers need a lookup. The next one follows at once if this one brought news, or cost no message.
  */
 static void
-fix_finger(struct chord *c, const struct answer *answer)
+fix_finger(struct chord *c, const struct chord_message *answer)
 {
 	int node;
 	bool goes_on;

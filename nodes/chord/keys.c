@@ -161,7 +161,7 @@ transfer(struct neighbour *neighbour)
 	if (neighbour->sent != NULL || json_object_size(neighbour->lacks) == 0)
 		return;
 	neighbour->sent = next_transfer(neighbour);
-	body = json_pack("{s:s, s:O}", "type", "transfer", "versions", neighbour->sent);
+	body = chord_encode(neighbour->chord, TRANSFER, &(struct chord_message){.versions = neighbour->sent});
 	neighbour->rpc = node_rpc(n, node_peer(n, neighbour->node), body, timeout_ms, transferred, neighbour, NULL);
 }
 
@@ -203,6 +203,18 @@ chord_transfer(struct chord *c)
 {
 	transfer(&c->previous);
 	transfer(&c->next);
+}
+
+void
+chord_on_transfer(struct chord *c, const struct chord_message *m)
+{
+	const char *key;
+	json_t *version;
+
+	json_object_foreach (m->versions, key, version)
+		chord_keep(c, key, version, m->from);
+	node_reply_type(c->node, m->request, "transfer_ok");
+	chord_transfer(c);
 }
 
 /* ---- when the ring changes ------------------------------------------------------------------ */

@@ -70,18 +70,20 @@ ends_here(const struct chord *c, const struct lookup *lookup)
 static void
 serve(struct chord *c, const struct lookup *lookup)
 {
-	struct answer answer = {.from = c->self, .serial = lookup->serial, .successors = c->successors};
+	struct chord_message answer = {.from = c->self, .serial = lookup->serial, .successors.count = -1};
 
-	if (lookup->kind == GET) {
+	if (lookup->kind == FIND_PREDECESSOR) {
+		answer.successors = c->successors;
+	} else if (lookup->kind == GET) {
 		answer.version = chord_version(c, json_string_value(lookup->key));
-	} else if (lookup->kind == PUT) {
+	} else {
 		chord_keep(c, json_string_value(lookup->key), lookup->version, c->self);
 		chord_transfer(c);
 	}
 	if (lookup->origin == c->self)
-		chord_handle_found(c, &answer);
+		chord_on_found(c, &answer);
 	else
-		node_send(c->node, node_peer(c->node, lookup->origin), chord_encode_found(c, lookup->kind, &answer));
+		node_send(c->node, node_peer(c->node, lookup->origin), chord_encode(c, FOUND, &answer));
 }
 
 /* ---- hops ------------------------------------------------------------------------------- */
@@ -134,7 +136,7 @@ static void
 route(struct chord *c, const struct lookup *lookup, int tries)
 {
 	int successor = lookup->kind != FIND_PREDECESSOR ? listed_successor(c, lookup->id) : -1;
-	bool last = successor != -1;
+	struct chord_message next = {.lookup = *lookup};
 	struct hop *hop;
 
 	if (ends_here(c, lookup)) {
@@ -143,12 +145,13 @@ route(struct chord *c, const struct lookup *lookup, int tries)
 	}
 	hop = memory_alloc(sizeof(*hop));
 	*hop = (struct hop){.chord = c, .lookup = copy_lookup(lookup), .tries = tries + 1};
-	if (last)
+	next.lookup.last = successor != -1;
+	if (next.lookup.last)
 		hop->to = successor;
 	else
 		hop->to = c->member ? chord_closest_preceding_node(c, lookup->id) : random_contact(c);
 	hop->sent_ms = node_now_ms(c->node);
-	node_rpc(c->node, node_peer(c->node, hop->to), chord_encode_lookup(c, lookup, last), chord_timeout_ms(c),
+	node_rpc(c->node, node_peer(c->node, hop->to), chord_encode(c, lookup->kind, &next), chord_timeout_ms(c),
 	    hop_ended, hop, free_hop);
 }
 
@@ -170,16 +173,20 @@ hop_ended(struct node *n, const struct message *reply, void *arg)
 
 /* A node passes each attempt on only once. Otherwise its copies could double at every hop. */
 void
-chord_handle_lookup(struct chord *c, const struct lookup *lookup)
+chord_on_lookup(struct chord *c, const struct chord_message *m)
 {
-	int64_t attempt = lookup->serial + lookup->attempt;
+	struct lookup lookup = m->lookup;
+	int64_t attempt = lookup.serial + lookup.attempt;
 	int64_t *remembered = &c->forwarded[attempt % FORWARDED_MAX];
 
 	assert(c->member);
-	if (*remembered == attempt && !ends_here(c, lookup))
+	node_reply_type(c->node, m->request, "hop_ok");
+	if (lookup.kind != FIND_PREDECESSOR)
+		lookup.id = chord_hash(json_string_value(lookup.key));
+	if (*remembered == attempt && !ends_here(c, &lookup))
 		return;
 	*remembered = attempt;
-	route(c, lookup, 0);
+	route(c, &lookup, 0);
 }
 
 /* ---- the origin ------------------------------------------------------------------------- */
@@ -195,7 +202,7 @@ free_pending(struct pending *pending)
 
 /* `answer` is NULL if none came in time. */
 static void
-finish(struct pending *pending, const struct answer *answer)
+finish(struct pending *pending, const struct chord_message *answer)
 {
 	const struct pending ended = *pending;
 	struct chord *c = pending->chord;
@@ -291,7 +298,7 @@ chord_put(struct chord *c, const char *key, json_t *version, struct request *req
 }
 
 void
-chord_handle_found(struct chord *c, const struct answer *answer)
+chord_on_found(struct chord *c, const struct chord_message *answer)
 {
 	struct pending *pending;
 

@@ -1,87 +1,45 @@
-/* The JSON of the messages that chord_internal.h lists. */
+/* The messages as JSON, and their handlers. chord_internal.h says what they mean. */
 #include <string.h>
 
 #include "chord_internal.h"
 
-static const char *const lookup_types[LOOKUP_KINDS] = {
-    [FIND_PREDECESSOR] = "find_predecessor", [GET] = "get", [PUT] = "put"};
-
-/* ---- encoding --------------------------------------------------------------------------- */
+/* ---- members with a form of their own ------------------------------------------------------ */
 
 json_t *
-chord_encode_list(const struct chord *c, const struct node_list *list)
+chord_encode_list(const struct node *n, const void *node_list)
 {
-	json_t *names = json_array();
+	const struct node_list *list = node_list;
+	json_t *names = list->count != -1 ? json_array() : NULL;
 
 	for (int i = 0; i < list->count; i++)
-		json_array_append_new(names, json_string(node_peer(c->node, list->nodes[i])));
+		json_array_append_new(names, json_string(node_peer(n, list->nodes[i])));
 	return names;
 }
 
-json_t *
-chord_encode_state(const struct chord *c)
+static bool
+decode_list(const struct node *n, json_t *names, void *node_list)
 {
-	return json_pack("{s:s, s:o, s:s, s:I}", "type", "query_ok", "successors", chord_encode_list(c, &c->successors),
-	    "predecessor", node_peer(c->node, chord_predecessor(c)), "epoch", (json_int_t)c->epoch);
+	struct node_list *list = node_list;
+
+	if (!json_is_array(names) || json_array_size(names) > SUCCESSORS)
+		return false;
+	list->count = (int)json_array_size(names);
+	for (int i = 0; i < list->count; i++) {
+		const char *name = json_string_value(json_array_get(names, (size_t)i));
+
+		list->nodes[i] = name != NULL ? node_find(n, name) : -1;
+		if (list->nodes[i] == -1)
+			return false;
+	}
+	return true;
 }
 
-json_t *
-chord_encode_notify(const struct chord *c)
-{
-	return json_pack("{s:s, s:o, s:I}", "type", "notify", "predecessors", chord_encode_list(c, &c->predecessors),
-	    "epoch", (json_int_t)c->epoch);
-}
-
-json_t *
-chord_encode_lookup(const struct chord *c, const struct lookup *lookup, bool last)
-{
-	json_t *body = json_pack("{s:s, s:s, s:I, s:I, s:O*, s:O*}", "type", lookup_types[lookup->kind], "origin",
-	    node_peer(c->node, lookup->origin), "serial", (json_int_t)lookup->serial, "attempt",
-	    (json_int_t)lookup->attempt, "key", lookup->key, "version", lookup->version);
-
-	if (lookup->kind == FIND_PREDECESSOR)
-		json_object_set_new(body, "id", json_integer((json_int_t)lookup->id));
-	else
-		json_object_set_new(body, "last", json_boolean(last));
-	return body;
-}
-
-json_t *
-chord_encode_found(const struct chord *c, enum lookup_kind kind, const struct answer *answer)
-{
-	json_t *successors = kind == FIND_PREDECESSOR ? chord_encode_list(c, &answer->successors) : NULL;
-
-	return json_pack("{s:s, s:I, s:o*, s:O*}", "type", "found", "serial", (json_int_t)answer->serial, "successors",
-	    successors, "version", answer->version);
-}
-
-/* ---- decoding --------------------------------------------------------------------------- */
+static const struct wire_codec list_codec = {chord_encode_list, decode_list};
 
 static bool
-decode_node(const struct chord *c, json_t *name, int *node)
+is_key(json_t *key)
 {
-	*node = json_is_string(name) ? node_find(c->node, json_string_value(name)) : -1;
-	return *node != -1;
-}
-
-static bool
-decode_list(const struct chord *c, json_t *names, struct node_list *list)
-{
-	bool is_valid = json_is_array(names) && json_array_size(names) <= SUCCESSORS;
-
-	for (list->count = 0; is_valid && list->count < (int)json_array_size(names); list->count++)
-		is_valid = decode_node(c, json_array_get(names, (size_t)list->count), &list->nodes[list->count]);
-	return is_valid;
-}
-
-/* Identifiers, serials, attempts and epochs are all below 2^m. */
-static bool
-decode_number(json_t *body, const char *name, int64_t *number)
-{
-	json_t *member = json_object_get(body, name);
-
-	*number = json_integer_value(member);
-	return json_is_integer(member) && *number >= 0 && (uint64_t)*number < ID_SPACE;
+	return json_is_string(key);
 }
 
 bool
@@ -90,75 +48,101 @@ chord_is_version(json_t *version)
 	return json_array_size(version) == 2 && chord_version_time(version) > 0;
 }
 
-bool
-chord_decode_state(const struct chord *c, const struct message *m, struct member_state *state)
-{
-	return decode_list(c, json_object_get(m->body, "successors"), &state->successors) &&
-	       decode_node(c, json_object_get(m->body, "predecessor"), &state->predecessor) &&
-	       decode_number(m->body, "epoch", &state->epoch);
-}
-
-bool
-chord_decode_notify(const struct chord *c, const struct message *m, struct notification *notification)
-{
-	notification->from = node_find(c->node, m->src);
-	return decode_list(c, json_object_get(m->body, "predecessors"), &notification->predecessors) &&
-	       decode_number(m->body, "epoch", &notification->epoch);
-}
-
-/* Decodes what is looked up. */
 static bool
-decode_target(json_t *body, struct lookup *lookup)
+are_versions(json_t *versions)
 {
-	int64_t id;
-
-	if (lookup->kind == FIND_PREDECESSOR) {
-		bool is_valid = decode_number(body, "id", &id);
-
-		lookup->id = (uint64_t)id;
-		return is_valid;
-	}
-	if (json_unpack(body, "{s:o}", "key", &lookup->key) == -1 || !json_is_string(lookup->key))
-		return false;
-	lookup->id = chord_hash(json_string_value(lookup->key));
-	lookup->last = json_is_true(json_object_get(body, "last"));
-	lookup->version = lookup->kind == PUT ? json_object_get(body, "version") : NULL;
-	return lookup->kind == GET || chord_is_version(lookup->version);
-}
-
-bool
-chord_decode_lookup(const struct chord *c, const struct message *m, struct lookup *lookup)
-{
-	*lookup = (struct lookup){0};
-	for (int kind = 0; kind < LOOKUP_KINDS; kind++)
-		if (strcmp(m->type, lookup_types[kind]) == 0)
-			lookup->kind = (enum lookup_kind)kind;
-	return decode_node(c, json_object_get(m->body, "origin"), &lookup->origin) &&
-	       decode_number(m->body, "serial", &lookup->serial) &&
-	       decode_number(m->body, "attempt", &lookup->attempt) && decode_target(m->body, lookup);
-}
-
-bool
-chord_decode_found(const struct chord *c, const struct message *m, struct answer *answer)
-{
-	json_t *successors = json_object_get(m->body, "successors");
-
-	*answer = (struct answer){.from = node_find(c->node, m->src), .version = json_object_get(m->body, "version")};
-	return decode_number(m->body, "serial", &answer->serial) &&
-	       (successors == NULL || decode_list(c, successors, &answer->successors)) &&
-	       (answer->version == NULL || chord_is_version(answer->version));
-}
-
-bool
-chord_decode_transfer(const struct message *m, json_t **versions)
-{
-	bool is_valid;
 	const char *key;
 	json_t *version;
 
-	*versions = json_object_get(m->body, "versions");
-	is_valid = json_is_object(*versions);
-	json_object_foreach (*versions, key, version)
-		is_valid = is_valid && chord_is_version(version);
-	return is_valid;
+	json_object_foreach (versions, key, version)
+		if (!chord_is_version(version))
+			return false;
+	return true;
+}
+
+/* ---- messages ------------------------------------------------------------------------------ */
+
+#define M          struct chord_message
+#define NUMBER_MAX ((int64_t)ID_SPACE - 1) /* identifiers, serials, attempts and epochs are all below 2^m */
+
+static const struct wire_member lookup[] = {
+    {WIRE_NODE(struct lookup, origin)},
+    {WIRE_NUMBER(struct lookup, serial), .max = NUMBER_MAX},
+    {WIRE_NUMBER(struct lookup, attempt), .max = NUMBER_MAX},
+    {0},
+};
+static const struct wire_member get[] = {
+    {WIRE_INLINE(M, lookup, lookup)},
+    {WIRE_JSON(M, lookup.key), .as = "key", .check = is_key},
+    {WIRE_FLAG(M, lookup.last), .as = "last", .lenient = true},
+    {0},
+};
+static const struct wire_member put[] = {
+    {WIRE_INLINE(M, lookup, lookup)},
+    {WIRE_JSON(M, lookup.key), .as = "key", .check = is_key},
+    {WIRE_JSON(M, lookup.version), .as = "version", .check = chord_is_version},
+    {WIRE_FLAG(M, lookup.last), .as = "last", .lenient = true},
+    {0},
+};
+static const struct wire_member find_predecessor[] = {
+    {WIRE_INLINE(M, lookup, lookup)},
+    {WIRE_NUMBER(M, lookup.id), .as = "id", .max = NUMBER_MAX},
+    {0},
+};
+static const struct wire_member found[] = {
+    {WIRE_NUMBER(M, serial), .max = NUMBER_MAX},
+    {WIRE_CUSTOM(M, successors, &list_codec), .optional = true},
+    {WIRE_JSON(M, version), .check = chord_is_version, .optional = true},
+    {0},
+};
+static const struct wire_member query_ok[] = {
+    {WIRE_CUSTOM(M, successors, &list_codec)},
+    {WIRE_NODE(M, predecessor)},
+    {WIRE_NUMBER(M, epoch), .max = NUMBER_MAX},
+    {0},
+};
+static const struct wire_member notify[] = {
+    {WIRE_CUSTOM(M, predecessors, &list_codec)},
+    {WIRE_NUMBER(M, epoch), .max = NUMBER_MAX},
+    {0},
+};
+static const struct wire_member transfer[] = {{WIRE_OBJECT(M, versions), .check = are_versions}, {0}};
+
+static const struct type {
+	struct wire_type wire;
+	chord_handler_fn *handle;
+} types[] = {
+    [GET] = {{"get", get}, chord_on_lookup},
+    [PUT] = {{"put", put}, chord_on_lookup},
+    [FIND_PREDECESSOR] = {{"find_predecessor", find_predecessor}, chord_on_lookup},
+    [FOUND] = {{"found", found}, chord_on_found},
+    [QUERY] = {{"query", NULL}, chord_on_query},
+    [NOTIFY] = {{"notify", notify}, chord_rectify},
+    [TRANSFER] = {{"transfer", transfer}, chord_on_transfer},
+};
+
+const struct wire_type chord_query_ok = {"query_ok", query_ok};
+
+json_t *
+chord_encode(const struct chord *c, enum chord_type type, const struct chord_message *message)
+{
+	return wire_message(c->node, &types[type].wire, message);
+}
+
+/* A node that is joining waits for a found, and takes nothing else. */
+void
+chord_receive(struct chord *c, const struct message *m)
+{
+	struct chord_message message = {.request = m, .from = node_find(c->node, m->src)};
+	const struct type *type = WIRE_READ(c->node, types, m->body, &message);
+	bool is_from_peer = message.from != -1 && message.from != c->self;
+
+	if (is_from_peer && !c->member && strcmp(m->type, types[FOUND].wire.name) != 0) {
+		node_error(c->node, m, ERROR_TEMPORARILY_UNAVAILABLE, "this node is still joining the ring");
+	} else if (!is_from_peer || type == NULL) {
+		node_error(c->node, m, ERROR_MALFORMED_REQUEST, "this is no well-formed %s from a peer", m->type);
+	} else {
+		message.lookup.kind = (enum chord_type)(type - types);
+		type->handle(c, &message);
+	}
 }

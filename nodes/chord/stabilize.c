@@ -55,7 +55,7 @@ lists_differ(const struct node_list *a, const struct node_list *b)
 }
 
 static void
-adopt_successor(struct chord *c, int node, const struct member_state *state)
+adopt_successor(struct chord *c, int node, const struct chord_message *state)
 {
 	c->successors = list_behind(c, CLOCKWISE, node, &state->successors);
 	chord_set_neighbour(&c->next, node, state->epoch);
@@ -73,7 +73,7 @@ drop_successor(struct chord *c)
 }
 
 static void
-adopt_predecessor(struct chord *c, const struct notification *notification)
+adopt_predecessor(struct chord *c, const struct chord_message *notification)
 {
 	struct node_list old = c->predecessors;
 
@@ -86,7 +86,7 @@ adopt_predecessor(struct chord *c, const struct notification *notification)
 /* ---- queries -------------------------------------------------------------------------- */
 
 /* `state` is NULL if the peer is dead: it is silent, or it is no member. */
-typedef void queried_fn(struct chord *, int peer, const struct member_state *state);
+typedef void queried_fn(struct chord *, int peer, const struct chord_message *state);
 
 struct query {
 	struct chord *chord;
@@ -99,10 +99,9 @@ static void
 query_ended(struct node *n, const struct message *reply, void *arg)
 {
 	const struct query query = *(struct query *)arg;
-	struct member_state state;
-	bool is_live = message_error(reply) == -1 && chord_decode_state(query.chord, reply, &state);
+	struct chord_message state;
+	bool is_live = message_error(reply) == -1 && wire_decode(n, chord_query_ok.members, reply->body, &state);
 
-	(void)n;
 	free(arg);
 	if (is_live)
 		chord_replied(query.chord, query.peer, query.sent_ms);
@@ -114,7 +113,7 @@ send_query(struct chord *c, int peer, int64_t again_ms, int64_t give_up_ms, quer
 {
 	const struct retry retry = {.initial_ms = again_ms, .cap_ms = again_ms, .give_up_ms = give_up_ms};
 	struct query *query = memory_alloc(sizeof(*query));
-	json_t *body = json_pack("{s:s}", "type", "query");
+	json_t *body = chord_encode(c, QUERY, NULL);
 
 	*query = (struct query){.chord = c, .peer = peer, .sent_ms = node_now_ms(c->node), .then = then};
 	node_rpc_retry(c->node, node_peer(c->node, peer), body, &retry, query_ended, query, free);
@@ -124,6 +123,15 @@ static void
 query(struct chord *c, int peer, queried_fn *then)
 {
 	send_query(c, peer, chord_timeout_ms(c), DEAD_TIMEOUTS * chord_timeout_ms(c), then);
+}
+
+void
+chord_on_query(struct chord *c, const struct chord_message *m)
+{
+	const struct chord_message state = {
+	    .successors = c->successors, .predecessor = chord_predecessor(c), .epoch = c->epoch};
+
+	node_reply(c->node, m->request, wire_message(c->node, &chord_query_ok, &state));
 }
 
 /* ---- the initial ring, and Join --------------------------------------------------------- */
@@ -166,7 +174,7 @@ chord_initialize(struct chord *c)
  * this node, from before the kill. If nobody answers, all may have been killed, so this node makes a ring of its own.
  */
 static void
-joined(struct chord *c, const struct answer *answer)
+joined(struct chord *c, const struct chord_message *answer)
 {
 	if (answer != NULL) {
 		for (int i = 0; i < answer->successors.count; i++)
@@ -189,10 +197,12 @@ chord_join(struct chord *c)
 static void
 notify(struct chord *c)
 {
+	const struct chord_message notification = {.predecessors = c->predecessors, .epoch = c->epoch};
+
 	if (chord_successor(c) == c->self)
-		chord_rectify(c, &(struct notification){.from = c->self});
+		chord_rectify(c, &(struct chord_message){.from = c->self});
 	else
-		node_send(c->node, node_peer(c->node, chord_successor(c)), chord_encode_notify(c));
+		node_send(c->node, node_peer(c->node, chord_successor(c)), chord_encode(c, NOTIFY, &notification));
 }
 
 static void
@@ -210,7 +220,7 @@ is_better_successor(const struct chord *c, int node)
 
 /* StabilizeFromPredecessor. A merge may have found an even better successor since the query left. */
 static void
-stabilize_from_predecessor(struct chord *c, int new_successor, const struct member_state *state)
+stabilize_from_predecessor(struct chord *c, int new_successor, const struct chord_message *state)
 {
 	if (state != NULL && is_better_successor(c, new_successor))
 		adopt_successor(c, new_successor, state);
@@ -229,7 +239,7 @@ consider(struct chord *c, int new_successor)
 
 /* StabilizeFromSuccessor. */
 static void
-stabilize_from_successor(struct chord *c, int successor, const struct member_state *state)
+stabilize_from_successor(struct chord *c, int successor, const struct chord_message *state)
 {
 	if (successor != chord_successor(c)) { /* a merge has replaced it */
 		end_stabilize(c);
@@ -259,7 +269,7 @@ chord_stabilize(struct chord *c)
 /* ---- Rectify ---------------------------------------------------------------------------- */
 
 static void
-rectify_from_predecessor(struct chord *c, int predecessor, const struct member_state *state)
+rectify_from_predecessor(struct chord *c, int predecessor, const struct chord_message *state)
 {
 	c->rectifying = false;
 	if (state == NULL && predecessor == chord_predecessor(c))
@@ -268,7 +278,7 @@ rectify_from_predecessor(struct chord *c, int predecessor, const struct member_s
 
 /* A nearer node becomes the predecessor at once, a farther one only if the present one is dead. */
 void
-chord_rectify(struct chord *c, const struct notification *notification)
+chord_rectify(struct chord *c, const struct chord_message *notification)
 {
 	int predecessor = chord_predecessor(c);
 
@@ -286,7 +296,7 @@ chord_rectify(struct chord *c, const struct notification *notification)
 
 /* This is StabilizeFromPredecessor with a node that was found in another way. */
 static void
-merge_with(struct chord *c, int node, const struct member_state *state)
+merge_with(struct chord *c, int node, const struct chord_message *state)
 {
 	if (state == NULL || !is_better_successor(c, node))
 		return;
