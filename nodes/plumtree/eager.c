@@ -9,22 +9,20 @@
 #include "plumtree_internal.h"
 
 static void
-send_to(const struct tree *tree, int peer, json_t *body)
+send_to(const struct tree *tree, int peer, enum plumtree_type type, const struct plumtree_message *message)
 {
 	struct node *n = tree->plumtree->node;
 
-	node_send(n, node_peer(n, peer), body);
+	node_send(n, node_peer(n, peer), plumtree_encode(tree->plumtree, type, message));
 }
 
 /* EagerPush. */
 static void
-eager_push(const struct tree *tree, const struct gossip *gossip, int from)
+eager_push(const struct tree *tree, const struct plumtree_message *gossip, int from)
 {
-	json_auto_t *body = plumtree_encode_gossip(gossip);
-
 	for (int peer = 0; peer < node_count(tree->plumtree->node); peer++)
 		if (tree->branches[peer].eager && peer != from)
-			send_to(tree, peer, json_incref(body));
+			send_to(tree, peer, GOSSIP, gossip);
 }
 
 void
@@ -32,7 +30,8 @@ plumtree_broadcast(struct plumtree *p, json_t *value)
 {
 	struct tree *tree = plumtree_tree(p, json_string_value(p->own_sender));
 	json_auto_t *values = json_pack("[O]", value);
-	const struct gossip gossip = {.sender = tree->sender, .first = plumtree_count(tree), .values = values};
+	const struct plumtree_message gossip = {
+	    .sender = tree->sender, .first = plumtree_count(tree), .values = values};
 
 	tree->parent = node_index(p->node);
 	tree->round = 0;
@@ -42,9 +41,9 @@ plumtree_broadcast(struct plumtree *p, json_t *value)
 
 /* Takes the values of a gossip. Returns whether any is new; the gossip then goes on, whole and one round older. */
 static bool
-take_values(struct tree *tree, const struct gossip *gossip, int from)
+take_values(struct tree *tree, const struct plumtree_message *gossip)
 {
-	struct gossip next = {.sender = tree->sender, .first = gossip->first, .values = gossip->values};
+	struct plumtree_message next = {.sender = tree->sender, .first = gossip->first, .values = gossip->values};
 	bool has_news = false;
 
 	for (size_t i = 0; i < json_array_size(gossip->values); i++)
@@ -52,20 +51,21 @@ take_values(struct tree *tree, const struct gossip *gossip, int from)
 			has_news = true;
 	next.round = plumtree_next_round(gossip->round);
 	if (has_news)
-		eager_push(tree, &next, from);
+		eager_push(tree, &next, gossip->from);
 	return has_news;
 }
 
 void
-plumtree_handle_gossip(struct plumtree *p, int from, const struct gossip *gossip)
+plumtree_on_gossip(struct plumtree *p, const struct plumtree_message *gossip)
 {
 	struct tree *tree = plumtree_tree(p, gossip->sender);
-	bool has_news = take_values(tree, gossip, from);
+	bool has_news = take_values(tree, gossip);
+	int from = gossip->from;
 
 	if (has_news && tree->parent == NO_PARENT)
 		tree->parent = from;
 	if (from != tree->parent) {
-		send_to(tree, from, plumtree_encode_prune(tree));
+		send_to(tree, from, PRUNE, &(struct plumtree_message){.sender = tree->sender});
 		return;
 	}
 	tree->round = plumtree_next_round(gossip->round);
@@ -75,29 +75,31 @@ plumtree_handle_gossip(struct plumtree *p, int from, const struct gossip *gossip
 }
 
 void
-plumtree_handle_prune(struct tree *tree, int from)
+plumtree_on_prune(struct plumtree *p, const struct plumtree_message *prune)
 {
-	tree->branches[from].eager = false;
+	plumtree_tree(p, prune->sender)->branches[prune->from].eager = false;
 }
 
 void
 plumtree_graft(struct tree *tree, int peer)
 {
 	if (tree->parent != NO_PARENT && tree->parent != peer)
-		send_to(tree, tree->parent, plumtree_encode_prune(tree));
+		send_to(tree, tree->parent, PRUNE, &(struct plumtree_message){.sender = tree->sender});
 	tree->parent = peer;
-	send_to(tree, peer, plumtree_encode_graft(tree));
+	send_to(tree, peer, GRAFT, &(struct plumtree_message){.sender = tree->sender, .first = plumtree_count(tree)});
 }
 
 void
-plumtree_handle_graft(struct tree *tree, int from, int64_t first)
+plumtree_on_graft(struct plumtree *p, const struct plumtree_message *graft)
 {
-	size_t bytes = 0, bytes_max = node_limit(tree->plumtree->node, "gossip bytes", GOSSIP_BYTES, 16);
+	struct tree *tree = plumtree_tree(p, graft->sender);
+	size_t bytes = 0, bytes_max = node_limit(p->node, "gossip bytes", GOSSIP_BYTES, 16);
 	json_auto_t *values = json_array();
-	struct gossip gossip = {.sender = tree->sender, .first = first, .values = values, .round = tree->round};
-	int64_t next = first;
+	struct plumtree_message gossip = {
+	    .sender = tree->sender, .first = graft->first, .values = values, .round = tree->round};
+	int64_t next = graft->first;
 
-	tree->branches[from].eager = true;
+	tree->branches[graft->from].eager = true;
 	for (; next < plumtree_count(tree) && bytes < bytes_max; next++) {
 		json_t *value = json_array_get(tree->values, (size_t)next);
 
@@ -105,6 +107,6 @@ plumtree_handle_graft(struct tree *tree, int from, int64_t first)
 		bytes += encode_length(value) + 1;
 	}
 	gossip.more = next < plumtree_count(tree);
-	if (next > first)
-		send_to(tree, from, plumtree_encode_gossip(&gossip));
+	if (next > graft->first)
+		send_to(tree, graft->from, GOSSIP, &gossip);
 }

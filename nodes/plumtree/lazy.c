@@ -114,37 +114,32 @@ hear_announcement(struct tree *tree, int peer, const struct announcement *announ
 	await_missing(tree);
 }
 
-/* Takes an ihave or its answer. Returns its announcements (borrowed), or NULL if it is malformed. */
-static json_t *
-hear(struct link *link, const struct message *m)
+/* Takes an ihave or its answer. */
+static void
+hear(struct link *link, const struct plumtree_message *ihave)
 {
 	struct announcement announcement;
-	int64_t incarnation;
-	json_t *have, *item;
 	const char *sender;
+	json_t *item;
 
-	if (!plumtree_decode_ihave(m->body, &incarnation, &have))
-		return NULL;
-	hear_incarnation(link, incarnation);
-	json_object_foreach (have, sender, item)
+	hear_incarnation(link, ihave->incarnation);
+	json_object_foreach (ihave->have, sender, item)
 		if (plumtree_decode_announcement(item, &announcement))
 			hear_announcement(plumtree_tree(link->plumtree, sender), link->peer, &announcement);
-	return have;
 }
 
-bool
-plumtree_handle_ihave(struct link *link, const struct message *m)
+void
+plumtree_on_ihave(struct plumtree *p, const struct plumtree_message *ihave)
 {
-	struct plumtree *p = link->plumtree;
 	json_auto_t *own = json_object();
-	json_t *have = hear(link, m), *item;
+	const struct plumtree_message answer = {.incarnation = p->incarnation, .have = own};
 	const char *sender;
+	json_t *item;
 
-	json_object_foreach (have, sender, item)
+	hear(&p->links[ihave->from], ihave);
+	json_object_foreach (ihave->have, sender, item)
 		json_object_set_new(own, sender, plumtree_encode_announcement(plumtree_tree(p, sender)));
-	if (have != NULL)
-		node_reply(p->node, m, plumtree_encode_ihave(p, "ihave_ok", own));
-	return have != NULL;
+	node_reply(p->node, ihave->request, wire_message(p->node, &plumtree_ihave_ok, &answer));
 }
 
 /* ---- announcing ------------------------------------------------------------------------------- */
@@ -153,12 +148,15 @@ static void
 answered(struct node *n, const struct message *reply, void *arg)
 {
 	struct link *link = arg;
+	struct plumtree_message answer;
 
 	link->is_waiting = false;
-	if (reply != NULL && hear(link, reply) != NULL)
-		rtt_sample(&link->plumtree->round_trips, node_now_ms(n) - link->sent_ms);
-	else
+	if (reply == NULL || !wire_decode(n, plumtree_ihave_ok.members, reply->body, &answer)) {
 		link->must_greet = true;
+		return;
+	}
+	hear(link, &answer);
+	rtt_sample(&link->plumtree->round_trips, node_now_ms(n) - link->sent_ms);
 }
 
 /* LazyPush. There is no lazyQueue: the counts tell what a peer may lack. */
@@ -167,6 +165,7 @@ lazy_push(struct link *link)
 {
 	struct plumtree *p = link->plumtree;
 	json_auto_t *have = json_object();
+	const struct plumtree_message ihave = {.incarnation = p->incarnation, .have = have};
 
 	for (size_t i = 0; i < p->tree_count && json_object_size(have) < IHAVE_MAX; i++) {
 		const struct tree *tree = p->trees[i];
@@ -179,8 +178,8 @@ lazy_push(struct link *link)
 	link->must_greet = false;
 	link->is_waiting = true;
 	link->sent_ms = node_now_ms(p->node);
-	node_rpc(p->node, node_peer(p->node, link->peer), plumtree_encode_ihave(p, "ihave", have), IHAVE_MS, answered,
-	    link, NULL);
+	node_rpc(
+	    p->node, node_peer(p->node, link->peer), plumtree_encode(p, IHAVE, &ihave), IHAVE_MS, answered, link, NULL);
 }
 
 void

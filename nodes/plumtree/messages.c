@@ -1,81 +1,76 @@
-/* The JSON of the messages that plumtree_internal.h lists. */
+/* The messages as JSON, and their handlers. plumtree_internal.h says what they mean. */
 #include "plumtree_internal.h"
 
-#define NUMBER_MAX ((json_int_t)1 << 52) /* no count and no round gets there */
+#define M          struct plumtree_message
+#define NUMBER_MAX (((int64_t)1 << 52) - 1) /* no count and no round gets there */
 
-json_t *
-plumtree_encode_gossip(const struct gossip *gossip)
+static bool
+has_values(json_t *values)
 {
-	return json_pack("{s:s, s:s, s:I, s:O, s:I, s:o*}", "type", "gossip", "sender", gossip->sender, "first",
-	    (json_int_t)gossip->first, "values", gossip->values, "round", (json_int_t)gossip->round, "more",
-	    gossip->more ? json_true() : NULL);
+	return json_array_size(values) > 0;
 }
 
-json_t *
-plumtree_encode_prune(const struct tree *tree)
+static bool
+has_few_senders(json_t *have)
 {
-	return json_pack("{s:s, s:s}", "type", "prune", "sender", tree->sender);
+	return json_object_size(have) <= IHAVE_MAX;
 }
 
-json_t *
-plumtree_encode_graft(const struct tree *tree)
-{
-	return json_pack(
-	    "{s:s, s:s, s:I}", "type", "graft", "sender", tree->sender, "first", (json_int_t)plumtree_count(tree));
-}
+static const struct wire_member gossip[] = {
+    {WIRE_TEXT(M, sender)},
+    {WIRE_NUMBER(M, first), .max = NUMBER_MAX},
+    {WIRE_ARRAY(M, values), .check = has_values},
+    {WIRE_NUMBER(M, round), .min = ROUND_UNKNOWN, .max = NUMBER_MAX},
+    {WIRE_FLAG(M, more), .optional = true},
+    {0},
+};
+static const struct wire_member prune[] = {{WIRE_TEXT(M, sender)}, {0}};
+static const struct wire_member graft[] = {
+    {WIRE_TEXT(M, sender)},
+    {WIRE_NUMBER(M, first), .max = NUMBER_MAX},
+    {0},
+};
+static const struct wire_member ihave[] = {
+    {WIRE_NUMBER(M, incarnation), .min = 1, .max = INT64_MAX},
+    {WIRE_OBJECT(M, have), .check = has_few_senders},
+    {0},
+};
+
+static const struct type {
+	struct wire_type wire;
+	plumtree_handler_fn *handle;
+} types[] = {
+    [GOSSIP] = {{"gossip", gossip}, plumtree_on_gossip},
+    [PRUNE] = {{"prune", prune}, plumtree_on_prune},
+    [GRAFT] = {{"graft", graft}, plumtree_on_graft},
+    [IHAVE] = {{"ihave", ihave}, plumtree_on_ihave},
+};
+
+const struct wire_type plumtree_ihave_ok = {"ihave_ok", ihave};
 
 json_t *
-plumtree_encode_ihave(const struct plumtree *p, const char *type, json_t *have)
+plumtree_encode(const struct plumtree *p, enum plumtree_type type, const struct plumtree_message *message)
 {
-	return json_pack("{s:s, s:I, s:O}", "type", type, "incarnation", (json_int_t)p->incarnation, "have", have);
+	return wire_message(p->node, &types[type].wire, message);
+}
+
+/* A peer that has forgotten the topology takes all nodes for neighbours, so any peer is served. */
+void
+plumtree_receive(struct plumtree *p, const struct message *m)
+{
+	struct plumtree_message message = {.request = m, .from = node_find(p->node, m->src)};
+	const struct type *type = WIRE_READ(p->node, types, m->body, &message);
+
+	if (message.from == -1 || message.from == node_index(p->node) || type == NULL)
+		node_error(p->node, m, ERROR_MALFORMED_REQUEST, "a %s must be well-formed and from a peer", m->type);
+	else
+		type->handle(p, &message);
 }
 
 json_t *
 plumtree_encode_announcement(const struct tree *tree)
 {
 	return json_pack("[I, I]", (json_int_t)plumtree_count(tree), (json_int_t)tree->round);
-}
-
-static bool
-is_number(json_int_t number)
-{
-	return number >= 0 && number < NUMBER_MAX;
-}
-
-static bool
-is_round(json_int_t round)
-{
-	return round == ROUND_UNKNOWN || is_number(round);
-}
-
-bool
-plumtree_decode_gossip(json_t *body, struct gossip *gossip)
-{
-	json_int_t first = 0, round = 0;
-	int more = 0;
-	bool fits = json_unpack(body, "{s:s, s:I, s:o, s:I, s?b}", "sender", &gossip->sender, "first", &first, "values",
-			&gossip->values, "round", &round, "more", &more) == 0;
-
-	gossip->first = first;
-	gossip->round = round;
-	gossip->more = more != 0;
-	return fits && is_number(first) && is_round(round) && json_array_size(gossip->values) > 0;
-}
-
-bool
-plumtree_decode_prune(json_t *body, const char **sender)
-{
-	return json_unpack(body, "{s:s}", "sender", sender) == 0;
-}
-
-bool
-plumtree_decode_graft(json_t *body, const char **sender, int64_t *first)
-{
-	json_int_t number = 0;
-	bool fits = json_unpack(body, "{s:s, s:I}", "sender", sender, "first", &number) == 0;
-
-	*first = number;
-	return fits && is_number(number);
 }
 
 bool
@@ -85,15 +80,5 @@ plumtree_decode_announcement(json_t *json, struct announcement *announcement)
 	bool fits = json_unpack(json, "[I, I!]", &count, &round) == 0;
 
 	*announcement = (struct announcement){.count = count, .round = round};
-	return fits && is_number(count) && is_round(round);
-}
-
-bool
-plumtree_decode_ihave(json_t *body, int64_t *incarnation, json_t **have)
-{
-	json_int_t number = 0;
-	bool fits = json_unpack(body, "{s:I, s:o}", "incarnation", &number, "have", have) == 0;
-
-	*incarnation = number;
-	return fits && number > 0 && json_is_object(*have) && json_object_size(*have) <= IHAVE_MAX;
+	return fits && count >= 0 && count <= NUMBER_MAX && round >= ROUND_UNKNOWN && round <= NUMBER_MAX;
 }

@@ -1,6 +1,5 @@
-/* The entry: a node's beginning and end, its neighbours, and which part gets which message. */
+/* The entry: a node's beginning and end, and its neighbours. */
 #include <stdlib.h>
-#include <string.h>
 
 #include "memory.h"
 #include "plumtree_internal.h"
@@ -49,35 +48,6 @@ plumtree_set_neighbour(struct plumtree *p, int peer, bool is_neighbour)
 	p->links[peer].is_neighbour = is_neighbour;
 	for (size_t i = 0; i < p->tree_count; i++)
 		p->trees[i]->branches[peer].eager = is_neighbour;
-}
-
-/* Returns false if the message is malformed. */
-static bool
-handle(struct plumtree *p, const struct message *m, int from)
-{
-	struct gossip gossip;
-	const char *sender;
-	int64_t first;
-
-	if (strcmp(m->type, "gossip") == 0 && plumtree_decode_gossip(m->body, &gossip))
-		plumtree_handle_gossip(p, from, &gossip);
-	else if (strcmp(m->type, "prune") == 0 && plumtree_decode_prune(m->body, &sender))
-		plumtree_handle_prune(plumtree_tree(p, sender), from);
-	else if (strcmp(m->type, "graft") == 0 && plumtree_decode_graft(m->body, &sender, &first))
-		plumtree_handle_graft(plumtree_tree(p, sender), from, first);
-	else
-		return strcmp(m->type, "ihave") == 0 && plumtree_handle_ihave(&p->links[from], m);
-	return true;
-}
-
-/* A peer that has forgotten the topology takes all nodes for neighbours, so any peer is served. */
-void
-plumtree_receive(struct plumtree *p, const struct message *m)
-{
-	int from = node_find(p->node, m->src);
-
-	if (from == -1 || from == node_index(p->node) || !handle(p, m, from))
-		node_error(p->node, m, ERROR_MALFORMED_REQUEST, "a %s must be well-formed and from a peer", m->type);
 }
 
 static json_t *

@@ -2,10 +2,10 @@
  * What the parts of Plumtree share. A sender is one incarnation of a node, and numbers its values from 0. So the
  * paper's mID is a sender and a number, and one count says which of a sender's values a node has.
  *
- *	gossip	{sender, first, values, round, more}	values with the numbers from `first` on
- *	prune	{sender}				push me no more of this sender's values
- *	graft	{sender, first}				push me them again, beginning with this one
- *	ihave	{incarnation, have}			have is {sender: [count, round], ...}
+ *	gossip	here are values of this sender				eager.c
+ *	prune	push me no more of this sender's values
+ *	graft	push me them again, beginning with this one
+ *	ihave	I have so many values of each of these senders		lazy.c
  *
  * ihave_ok looks like an ihave, and answers for the same senders. Only a gossip that answers a graft has several
  * values, and only that may say that there are `more`.
@@ -15,6 +15,7 @@
 
 #include "plumtree.h"
 #include "rtt.h"
+#include "wire.h"
 
 #define DISPATCH_MS    500  /* announcements are collected for so long */
 #define IHAVE_MS       2000 /* an ihave waits so long for its answer */
@@ -73,14 +74,22 @@ struct plumtree {
 	struct rtt round_trips;
 };
 
-/* The values are borrowed. */
-struct gossip {
-	const char *sender;
-	int64_t first;
+enum plumtree_type { GOSSIP, PRUNE, GRAFT, IHAVE };
+
+/* messages.c says which members each type has. All pointers are borrowed. */
+struct plumtree_message {
+	const struct message *request; /* for the reply */
+	int from;                      /* the peer that has sent it */
+	const char *sender;            /* whose tree it is about */
+	int64_t first;                 /* the number of the first value */
 	json_t *values;
 	int64_t round; /* the hops that the values have made before this one */
 	bool more;
+	int64_t incarnation; /* of `from` */
+	json_t *have;        /* {sender: [count, round], ...} */
 };
+
+typedef void plumtree_handler_fn(struct plumtree *, const struct plumtree_message *);
 
 /* One member of an ihave. */
 struct announcement {
@@ -111,9 +120,7 @@ bool plumtree_take(struct tree *, int64_t number, json_t *value);
 
 /* ---- eager.c -------------------------------------------------------------------------- */
 
-void plumtree_handle_gossip(struct plumtree *, int from, const struct gossip *);
-void plumtree_handle_prune(struct tree *, int from);
-void plumtree_handle_graft(struct tree *, int from, int64_t first);
+plumtree_handler_fn plumtree_on_gossip, plumtree_on_prune, plumtree_on_graft;
 /* Makes a peer the parent, asks it for all that is missing, and prunes the parent before it. */
 void plumtree_graft(struct tree *, int peer);
 
@@ -121,23 +128,16 @@ void plumtree_graft(struct tree *, int peer);
 
 /* Sends each neighbour an ihave with what it is not known to have. A timer_fn; `arg` is the plumtree. */
 void plumtree_dispatch(struct node *, void *arg);
-/* Returns false, and does nothing, if the message is malformed. */
-bool plumtree_handle_ihave(struct link *, const struct message *);
+plumtree_handler_fn plumtree_on_ihave;
 
 /* ---- messages.c ----------------------------------------------------------------------- */
 
-/* Each returns a new value. `have` is borrowed. */
-json_t *plumtree_encode_gossip(const struct gossip *);
-json_t *plumtree_encode_prune(const struct tree *);
-json_t *plumtree_encode_graft(const struct tree *);
-json_t *plumtree_encode_ihave(const struct plumtree *, const char *type, json_t *have);
+/* Each returns a new value. */
+json_t *plumtree_encode(const struct plumtree *, enum plumtree_type, const struct plumtree_message *);
 json_t *plumtree_encode_announcement(const struct tree *);
-
-/* Each returns false if its JSON is malformed. The results borrow from it. */
-bool plumtree_decode_gossip(json_t *body, struct gossip *);
-bool plumtree_decode_prune(json_t *body, const char **sender);
-bool plumtree_decode_graft(json_t *body, const char **sender, int64_t *first);
-bool plumtree_decode_ihave(json_t *body, int64_t *incarnation, json_t **have);
+/* Returns false if the JSON is malformed. */
 bool plumtree_decode_announcement(json_t *, struct announcement *);
+/* A reply goes to its RPC's callback, so it has no handler. */
+extern const struct wire_type plumtree_ihave_ok;
 
 #endif
