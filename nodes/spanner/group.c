@@ -71,7 +71,8 @@ cast_vote(struct group *group, const struct record *record, json_t *reply)
 	};
 
 	spanner_count_vote(group->spanner, &vote);
-	json_array_append_new(json_object_get(reply, "votes"), spanner_encode_vote(&vote));
+	json_array_append_new(
+	    json_object_get(reply, "votes"), wire_message(group->spanner->node, &spanner_vote_type, &vote));
 }
 
 /* Prepares each waiting transaction that can have its locks now. Returns the reply, with their votes. */
@@ -164,7 +165,8 @@ handle_prepare(struct group *group, const struct command *command)
 
 	for (size_t i = 0; i < locks->count; i++)
 		if (lock_table_wounds(record, &locks->records[i]))
-			json_array_append_new(wound, spanner_encode_transaction(&locks->records[i].txn));
+			json_array_append_new(wound,
+			    wire_encode(group->spanner->node, spanner_transaction_members, &locks->records[i].txn));
 	json_object_set_new(reply, "wound", wound);
 	return grant_locks(group, reply);
 }
@@ -284,7 +286,7 @@ perform(struct group *group, json_t *json)
 	struct record *record;
 	json_t *refusal;
 
-	if (!spanner_decode_command(json, &command))
+	if (!spanner_decode_command(group->spanner->node, json, &command))
 		return malformed(group, json);
 	record = lock_table_find(&group->state.locks, command.txn.id);
 	switch (command.kind) {
@@ -322,7 +324,7 @@ snapshot(void *arg)
 {
 	const struct group *group = arg;
 
-	return spanner_encode_state(&group->state);
+	return spanner_encode_state(group->spanner->node, &group->state);
 }
 
 static bool
@@ -331,7 +333,7 @@ restore(void *arg, json_t *json)
 	struct group *group = arg;
 	struct group_state state;
 
-	if (!spanner_decode_state(json, node_now_ms(group->spanner->node), &state)) {
+	if (!spanner_decode_state(group->spanner->node, json, &state)) {
 		spanner_group_state_free(&state);
 		return false;
 	}

@@ -76,7 +76,7 @@ wound(struct spanner *sp, const json_t *victims)
 	struct transaction victim;
 
 	for (size_t i = 0; i < json_array_size(victims); i++)
-		if (spanner_decode_transaction(json_array_get(victims, i), &victim))
+		if (wire_decode(sp->node, spanner_transaction_members, json_array_get(victims, i), &victim))
 			spanner_resolve(sp, &victim);
 }
 

@@ -70,11 +70,11 @@ spanner_receive(struct spanner *sp, const struct message *m)
 {
 	struct vote vote;
 
-	if (strcmp(m->type, "spanner_vote") != 0)
+	if (strcmp(m->type, spanner_vote_type.name) != 0)
 		raft_groups_receive(sp->raft_groups, m);
 	else if (node_find(sp->node, m->src) == -1)
 		node_error(sp->node, m, ERROR_NOT_SUPPORTED, "%s is for the cluster's nodes", m->type);
-	else if (spanner_decode_vote(m->body, &vote))
+	else if (wire_decode(sp->node, spanner_vote_type.members, m->body, &vote))
 		spanner_count_vote(sp, &vote);
 }
 
@@ -84,12 +84,14 @@ pass_on_votes(struct spanner *sp, const json_t *votes)
 	struct vote vote;
 
 	for (size_t i = 0; i < json_array_size(votes); i++) {
-		if (!spanner_decode_vote(json_array_get(votes, i), &vote) || vote.client >= node_count(sp->node))
+		if (!wire_decode(sp->node, spanner_vote_type.members, json_array_get(votes, i), &vote) ||
+		    vote.client >= node_count(sp->node))
 			continue;
 		if (vote.client == node_index(sp->node))
 			spanner_count_vote(sp, &vote);
 		else
-			node_send(sp->node, node_peer(sp->node, vote.client), spanner_encode_vote(&vote));
+			node_send(sp->node, node_peer(sp->node, vote.client),
+			    wire_message(sp->node, &spanner_vote_type, &vote));
 	}
 }
 
@@ -107,7 +109,7 @@ int
 spanner_propose(struct group *group, const struct command *command, json_t **reply)
 {
 	struct spanner *sp = group->spanner;
-	json_auto_t *json = spanner_encode_command(command);
+	json_auto_t *json = spanner_encode_command(sp->node, command);
 
 	if (command->kind == COMMAND_PREPARE)
 		capacity_bound(sp->node, json, GROUP_BYTES);

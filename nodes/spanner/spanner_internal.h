@@ -28,6 +28,7 @@
 #include "ring.h"
 #include "spanner.h"
 #include "task.h"
+#include "wire.h"
 
 #define MS_US            1000 /* timestamps in a millisecond */
 #define GROUP_BIT(group) (1u << (group))
@@ -154,17 +155,15 @@ enum command_kind {
 	COMMAND_FORGET,
 	COMMAND_ABORT,
 	COMMAND_ADVANCE,
-	COMMAND_KINDS,
 };
 
-/* Its JSON is borrowed. */
+/* encoding.c says which members each kind has. Its JSON is borrowed. */
 struct command {
 	enum command_kind kind;
-	struct transaction txn; /* prepare: all of it; advance: none; the others: its id */
-	json_t *reads;          /* prepare, advance */
-	json_t *appends;        /* prepare */
-	int64_t aborts;         /* prepare: spanner_group_aborts() of any replica before the attempt began */
-	int64_t timestamp;      /* commit: the least s; apply: s; advance: t */
+	struct transaction txn;
+	json_t *reads, *appends; /* as in a record */
+	int64_t aborts;          /* spanner_group_aborts() of any replica before the attempt began */
+	int64_t timestamp;       /* commit: the least s; apply: s; advance: t */
 };
 
 /* A participant's answer to prepare. */
@@ -194,16 +193,13 @@ enum read_status spanner_group_read(const struct group *, json_t *keys, int64_t 
 
 /* ---- encoding.c: JSON. Decoders borrow, and return false if it is malformed  */
 
-json_t *spanner_encode_transaction(const struct transaction *);
-bool spanner_decode_transaction(const json_t *, struct transaction *);
-json_t *spanner_encode_command(const struct command *);
-bool spanner_decode_command(const json_t *, struct command *);
-/* A vote is the body of a message. */
-json_t *spanner_encode_vote(const struct vote *);
-bool spanner_decode_vote(const json_t *, struct vote *);
-json_t *spanner_encode_state(const struct group_state *);
-/* The caller frees the state, also after false. Its records count as having come at `now_ms`. */
-bool spanner_decode_state(const json_t *, int64_t now_ms, struct group_state *);
+extern const struct wire_member spanner_transaction_members[];
+extern const struct wire_type spanner_vote_type;
+json_t *spanner_encode_command(const struct node *, const struct command *);
+bool spanner_decode_command(const struct node *, json_t *, struct command *);
+json_t *spanner_encode_state(const struct node *, const struct group_state *);
+/* The caller frees the state, also after false. Its records count as having come now. */
+bool spanner_decode_state(struct node *, json_t *, struct group_state *);
 
 /* ---- spanner.c: a node's part ----------------------------------------------- */
 
