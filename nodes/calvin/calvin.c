@@ -1,11 +1,10 @@
 /*
- * A Calvin node as a whole: its beginning and end, and how messages and time reach the layers.
+ * A Calvin node as a whole: its beginning and end, and how Raft and time reach the layers.
  *
  * Read on in sequencer.c; nodes/calvin/README.md is a tour through all files.
  */
 #include <inttypes.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "calvin_internal.h"
 #include "memory.h"
@@ -43,7 +42,7 @@ restore(void *c, json_t *state)
 
 static const struct raft_group_machine machine = {apply, query, snapshot, restore};
 
-/* ---- time and messages --------------------------------------------------- */
+/* ---- time ---------------------------------------------------------------- */
 
 /* Half of Raft's election time-out is more than a round trip. What takes that long was probably lost. */
 static void
@@ -55,30 +54,6 @@ tick(struct node *n, void *arg)
 	calvin_checkpoint_tick(c);
 	calvin_sequencer_tick(c);
 	c->tick_timer = node_after(n, raft_timeout_ms(c->raft) / 2, tick, c, NULL);
-}
-
-static const struct {
-	const char *type;
-	void (*receive)(struct calvin *, int peer, json_t *body);
-} receivers[] = {
-    {"calvin_reads", calvin_receive_reads},
-    {"calvin_fetch", calvin_receive_fetch},
-    {"calvin_behind", calvin_receive_behind},
-    {"calvin_checkpoint", calvin_receive_checkpoint},
-};
-
-/* Raft gets all other messages, and refuses those that are not from a peer. */
-void
-calvin_receive(struct calvin *c, const struct message *m)
-{
-	int peer = node_find(c->node, m->src);
-
-	for (size_t i = 0; i < sizeof(receivers) / sizeof(receivers[0]); i++)
-		if (peer != -1 && peer != c->self && strcmp(receivers[i].type, m->type) == 0) {
-			receivers[i].receive(c, peer, m->body);
-			return;
-		}
-	raft_groups_receive(c->groups, m);
 }
 
 /* ---- beginning and end --------------------------------------------------- */

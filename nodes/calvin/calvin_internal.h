@@ -22,6 +22,22 @@
 #include <assert.h>
 
 #include "calvin.h"
+#include "wire.h"
+
+/* ---- messages ------------------------------------------------------------ */
+
+enum calvin_type { CALVIN_READS, CALVIN_FETCH, CALVIN_BEHIND, CALVIN_CHECKPOINT };
+
+/* messages.c says which member each type has. */
+struct calvin_message {
+	int peer;           /* the sender */
+	json_t *reads;      /* [[position, {key: list}], ...] */
+	json_t *positions;  /* [position, ...] */
+	int64_t finished;   /* the sender's calvin_scheduler_finished() */
+	json_t *checkpoint; /* see checkpoint.c */
+};
+
+typedef void calvin_handler_fn(struct calvin *, const struct calvin_message *);
 
 /* ---- the sequencing layer ------------------------------------------------ */
 
@@ -228,8 +244,7 @@ void calvin_truncate_reads(struct calvin *);
 void calvin_fetch_reads(struct calvin *);
 /* Returns whether JSON has the form {key: list}, as reads and the storage have. */
 bool calvin_are_lists(json_t *);
-void calvin_receive_reads(struct calvin *, int peer, json_t *body);
-void calvin_receive_fetch(struct calvin *, int peer, json_t *body);
+calvin_handler_fn calvin_on_reads, calvin_on_fetch;
 
 /* ---- checkpoint.c -------------------------------------------------------- */
 
@@ -240,7 +255,10 @@ bool calvin_restore(struct calvin *, json_t *snapshot);
 bool calvin_is_behind(struct calvin *);
 /* Stores a checkpoint if the round asks for one, or asks another replica for its own if this one is behind. */
 void calvin_checkpoint_tick(struct calvin *);
-void calvin_receive_behind(struct calvin *, int peer, json_t *body);
-void calvin_receive_checkpoint(struct calvin *, int peer, json_t *body);
+calvin_handler_fn calvin_on_behind, calvin_on_checkpoint;
+
+/* ---- messages.c ---------------------------------------------------------- */
+
+void calvin_send(struct calvin *, int peer, enum calvin_type, const struct calvin_message *);
 
 #endif

@@ -12,13 +12,24 @@
 #include <inttypes.h>
 
 #include "calvin_internal.h"
-#include "ordinal.h"
 
-/* A checkpoint that was checked. Its JSON is borrowed. */
+/* Its JSON is borrowed. */
 struct checkpoint {
-	int64_t scheduled, finished;
-	json_t *lists, *served;
+	int partition, partitions;
+	int64_t scheduled;
 	json_t *unfinished; /* [[position, input], ...], in the order of the log */
+	json_t *lists, *served;
+	int64_t finished; /* decode() works this out */
+};
+
+static const struct wire_member checkpoint_members[] = {
+    {WIRE_NUMBER(struct checkpoint, partition)},
+    {WIRE_NUMBER(struct checkpoint, partitions)},
+    {WIRE_NUMBER(struct checkpoint, scheduled)},
+    {WIRE_ARRAY(struct checkpoint, unfinished)},
+    {WIRE_JSON(struct checkpoint, lists), .check = calvin_are_lists},
+    {WIRE_OBJECT(struct checkpoint, served)},
+    {0},
 };
 
 /* ---- checkpoints --------------------------------------------------------- */
@@ -27,16 +38,23 @@ struct checkpoint {
 static json_t *
 encode(struct calvin *c)
 {
-	json_t *unfinished = json_array();
+	json_auto_t *unfinished = json_array(), *lists = json_copy(c->storage);
+	json_auto_t *served = json_copy(c->exchange.served);
+	const struct checkpoint checkpoint = {
+	    .partition = c->partition,
+	    .partitions = c->partitions,
+	    .scheduled = c->scheduler.scheduled,
+	    .unfinished = unfinished,
+	    .lists = lists,
+	    .served = served,
+	};
 	struct calvin_txn *txn;
 
 	RB_FOREACH (txn, calvin_txns, &c->scheduler.txns)
 		if (calvin_txn_is_unfinished(txn))
 			json_array_append_new(unfinished,
 			    json_pack("[I, o]", (json_int_t)txn->position, calvin_input_encode(&txn->input)));
-	return json_pack("{s:i, s:i, s:I, s:o, s:o, s:o}", "partition", c->partition, "partitions", c->partitions,
-	    "scheduled", (json_int_t)c->scheduler.scheduled, "unfinished", unfinished, "lists", json_copy(c->storage),
-	    "served", json_copy(c->exchange.served));
+	return wire_encode(c->node, checkpoint_members, &checkpoint);
 }
 
 static bool
@@ -54,10 +72,9 @@ decode(const struct calvin *c, json_t *json, struct checkpoint *checkpoint)
 	json_int_t position, last = 0;
 	struct calvin_input input;
 
-	checkpoint->scheduled = checkpoint->finished = ordinal(json, "scheduled");
-	checkpoint->lists = json_object_get(json, "lists");
-	checkpoint->served = json_object_get(json, "served");
-	checkpoint->unfinished = json_object_get(json, "unfinished");
+	if (!wire_decode(c->node, checkpoint_members, json, checkpoint))
+		return false;
+	checkpoint->finished = checkpoint->scheduled;
 	for (size_t i = 0; i < json_array_size(checkpoint->unfinished); i++) {
 		if (!decode_unfinished(c, json_array_get(checkpoint->unfinished, i), &position, &input) ||
 		    position <= last)
@@ -66,9 +83,8 @@ decode(const struct calvin *c, json_t *json, struct checkpoint *checkpoint)
 			checkpoint->finished = position - 1;
 		last = position;
 	}
-	return ordinal(json, "partition") == c->partition && ordinal(json, "partitions") == c->partitions &&
-	       last <= checkpoint->scheduled && json_is_array(checkpoint->unfinished) &&
-	       calvin_are_lists(checkpoint->lists) && json_is_object(checkpoint->served);
+	return checkpoint->partition == c->partition && checkpoint->partitions == c->partitions &&
+	       last <= checkpoint->scheduled;
 }
 
 /* Replaces the partition, and replays the log from there. */
@@ -151,8 +167,7 @@ ask_next_replica(struct calvin *c)
 	do
 		c->donor = c->donor + c->partitions < c->count ? c->donor + c->partitions : c->partition;
 	while (c->donor == c->self);
-	node_send(c->node, node_peer(c->node, c->donor),
-	    json_pack("{s:s, s:I}", "type", "calvin_behind", "finished", (json_int_t)calvin_scheduler_finished(c)));
+	calvin_send(c, c->donor, CALVIN_BEHIND, &(struct calvin_message){.finished = calvin_scheduler_finished(c)});
 }
 
 void
@@ -165,25 +180,25 @@ calvin_checkpoint_tick(struct calvin *c)
 }
 
 void
-calvin_receive_behind(struct calvin *c, int peer, json_t *body)
+calvin_on_behind(struct calvin *c, const struct calvin_message *m)
 {
-	int64_t finished = ordinal(body, "finished");
+	if (m->finished < calvin_scheduler_finished(c)) {
+		json_auto_t *checkpoint = encode(c);
 
-	if (finished != -1 && finished < calvin_scheduler_finished(c))
-		node_send(c->node, node_peer(c->node, peer),
-		    json_pack("{s:s, s:o}", "type", "calvin_checkpoint", "checkpoint", encode(c)));
+		calvin_send(c, m->peer, CALVIN_CHECKPOINT, &(struct calvin_message){.checkpoint = checkpoint});
+	}
 }
 
 /* A node never goes back behind what it has finished: it may have told the log of a checkpoint there. */
 void
-calvin_receive_checkpoint(struct calvin *c, int peer, json_t *body)
+calvin_on_checkpoint(struct calvin *c, const struct calvin_message *m)
 {
 	struct checkpoint checkpoint;
 
-	if (!decode(c, json_object_get(body, "checkpoint"), &checkpoint) || !calvin_is_behind(c) ||
+	if (!decode(c, m->checkpoint, &checkpoint) || !calvin_is_behind(c) ||
 	    checkpoint.finished <= calvin_scheduler_finished(c))
 		return;
 	node_log(c->node, LOG_LEVEL_INFO, "calvin: takes over the checkpoint of %s, finished up to position %" PRId64,
-	    node_peer(c->node, peer), checkpoint.finished);
+	    node_peer(c->node, m->peer), checkpoint.finished);
 	load(c, &checkpoint);
 }

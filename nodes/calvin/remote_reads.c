@@ -39,8 +39,8 @@ send_outbox(struct calvin *c, int peer)
 
 	if (outbox->reads == NULL)
 		return;
-	node_send(
-	    c->node, node_peer(c->node, peer), json_pack("{s:s, s:o}", "type", "calvin_reads", "reads", outbox->reads));
+	calvin_send(c, peer, CALVIN_READS, &(struct calvin_message){.reads = outbox->reads});
+	json_decref(outbox->reads);
 	*outbox = (struct calvin_outbox){0};
 }
 
@@ -101,16 +101,14 @@ calvin_serve_reads(struct calvin *c, const struct calvin_txn *txn, json_t *reads
 
 /* Reads that are not there yet will be sent when they are. */
 void
-calvin_receive_fetch(struct calvin *c, int peer, json_t *body)
+calvin_on_fetch(struct calvin *c, const struct calvin_message *m)
 {
-	json_t *positions = json_object_get(body, "positions");
-
-	for (size_t i = 0; i < json_array_size(positions) && i < CALVIN_FETCH_MAX; i++) {
-		int64_t position = json_integer_value(json_array_get(positions, i));
+	for (size_t i = 0; i < json_array_size(m->positions) && i < CALVIN_FETCH_MAX; i++) {
+		int64_t position = json_integer_value(json_array_get(m->positions, i));
 		json_t *reads = json_object_get(c->exchange.served, name_of(position).text);
 
 		if (reads != NULL)
-			post(c, peer, position, reads, encode_length(reads));
+			post(c, m->peer, position, reads, encode_length(reads));
 	}
 }
 
@@ -167,14 +165,14 @@ calvin_take_early_reads(struct calvin *c, int64_t position)
 }
 
 void
-calvin_receive_reads(struct calvin *c, int peer, json_t *body)
+calvin_on_reads(struct calvin *c, const struct calvin_message *m)
 {
-	int partition = calvin_partition_of_node(c, peer);
+	int partition = calvin_partition_of_node(c, m->peer);
 	int64_t scheduled = c->scheduler.scheduled;
 	json_t *item, *reads;
 	size_t i;
 
-	json_array_foreach (json_object_get(body, "reads"), i, item) {
+	json_array_foreach (m->reads, i, item) {
 		struct calvin_txn *txn;
 		json_int_t position;
 
@@ -216,8 +214,7 @@ fetch_from(struct calvin *c, int partition)
 		if (is_due(txn) && lacks(txn, partition) && json_array_size(positions) < CALVIN_FETCH_MAX)
 			json_array_append_new(positions, json_integer(txn->position));
 	for (int peer = partition; json_array_size(positions) > 0 && peer < c->count; peer += c->partitions)
-		node_send(c->node, node_peer(c->node, peer),
-		    json_pack("{s:s, s:O}", "type", "calvin_fetch", "positions", positions));
+		calvin_send(c, peer, CALVIN_FETCH, &(struct calvin_message){.positions = positions});
 }
 
 void
