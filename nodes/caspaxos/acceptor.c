@@ -92,12 +92,13 @@ acceptor_accept(struct reg *reg, int64_t ballot, json_t *state, int64_t next)
 
 /* ---- records ------------------------------------------------------------- */
 
-static json_t *
-register_record(const struct reg *reg)
-{
-	return json_pack("{s:O, s:I, s:I, s:O*}", "key", reg->key, "promised", (json_int_t)reg->acceptor.promised,
-	    "accepted", (json_int_t)reg->acceptor.accepted, "state", reg->acceptor.state);
-}
+static const struct wire_member register_members[] = {
+    {WIRE_JSON(struct reg, key)},
+    {WIRE_NUMBER(struct reg, acceptor.promised), .as = "promised", .min = 1, .max = CASPAXOS_BALLOT_MAX - 1},
+    {WIRE_NUMBER(struct reg, acceptor.accepted), .as = "accepted"},
+    {WIRE_JSON(struct reg, acceptor.state), .as = "state", .optional = true},
+    {0},
+};
 
 static json_t *
 incarnation_record(const struct caspaxos *paxos)
@@ -111,7 +112,7 @@ save(struct reg *reg)
 	if (!node_is_durable(reg->paxos->node))
 		return;
 	reg->paxos->dirty = true;
-	node_append(reg->paxos->node, register_record(reg));
+	node_append(reg->paxos->node, wire_encode(reg->paxos->node, register_members, reg));
 }
 
 /* Replaces all records by those that are up to date. */
@@ -124,7 +125,7 @@ rewrite(struct caspaxos *paxos)
 	json_array_append_new(records, incarnation_record(paxos));
 	RB_FOREACH (reg, reg_tree, &paxos->registers)
 		if (reg->acceptor.promised != 0)
-			json_array_append_new(records, register_record(reg));
+			json_array_append_new(records, wire_encode(paxos->node, register_members, reg));
 	node_rewrite(paxos->node, records);
 }
 
@@ -160,19 +161,16 @@ take_incarnation(struct caspaxos *paxos, json_t *record)
 static bool
 take_register(struct caspaxos *paxos, json_t *record)
 {
-	json_int_t promised, accepted;
-	json_t *key, *state = NULL;
-	struct reg *reg;
+	struct reg stored, *reg;
+	const struct acceptor *acceptor = &stored.acceptor;
 
-	if (json_unpack(record, "{s:o, s:I, s:I, s?o}", "key", &key, "promised", &promised, "accepted", &accepted,
-		"state", &state) == -1 ||
-	    !reg_is_ballot(promised) || promised == 0 || accepted < 0 || accepted > promised ||
-	    json_is_object(state) != (accepted > 0))
+	if (!wire_decode(paxos->node, register_members, record, &stored) || acceptor->accepted > acceptor->promised ||
+	    json_is_object(acceptor->state) != (acceptor->accepted > 0))
 		return false;
-	reg = reg_get(paxos, key);
-	reg->acceptor.promised = promised;
-	reg->acceptor.accepted = accepted;
-	reg_set_state(&reg->acceptor.state, state);
+	reg = reg_get(paxos, stored.key);
+	reg->acceptor.promised = acceptor->promised;
+	reg->acceptor.accepted = acceptor->accepted;
+	reg_set_state(&reg->acceptor.state, acceptor->state);
 	return true;
 }
 

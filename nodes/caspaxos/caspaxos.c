@@ -122,23 +122,21 @@ reg_trace(const struct reg *reg, const char *what, int64_t ballot)
  * has: the accepted state is only sent if it is later.
  */
 static void
-answer(struct caspaxos *paxos, const struct message *m, json_t *key, int64_t known)
+answer(struct caspaxos *paxos, const struct caspaxos_message *question, int64_t known)
 {
 	static const struct acceptor nothing;
-	const struct reg *reg = reg_find(paxos, key);
+	const struct reg *reg = reg_find(paxos, question->key);
 	const struct acceptor *acceptor = reg != NULL ? &reg->acceptor : &nothing;
+	const struct caspaxos_message state = {
+	    .key = question->key,
+	    .round = question->round,
+	    .sent = question->sent,
+	    .promised = acceptor->promised,
+	    .accepted = acceptor->accepted,
+	    .state = acceptor->accepted > known ? acceptor->state : NULL,
+	};
 
-	node_send(paxos->node, m->src,
-	    json_pack("{s:s, s:I, s:O, s:O*, s:O*, s:I, s:I, s:O*}", "type", "caspaxos_state", "life",
-		(json_int_t)paxos->incarnation, "key", key, "round", json_object_get(m->body, "round"), "sent",
-		json_object_get(m->body, "sent"), "promised", (json_int_t)acceptor->promised, "accepted",
-		(json_int_t)acceptor->accepted, "state", acceptor->accepted > known ? acceptor->state : NULL));
-}
-
-bool
-reg_is_ballot(int64_t ballot)
-{
-	return ballot >= 0 && ballot < CASPAXOS_BALLOT_MAX;
+	node_send(paxos->node, node_peer(paxos->node, question->from), caspaxos_encode(paxos, CASPAXOS_STATE, state));
 }
 
 /*
@@ -155,75 +153,43 @@ accept_state(struct reg *reg, int64_t ballot, json_t *state, int64_t next)
 	acceptor_accept(reg, ballot, state, next);
 }
 
-/* A reader asks what is accepted, and may send the highest state that it has found. */
-static bool
-handle_read(struct caspaxos *paxos, const struct message *m)
+void
+caspaxos_on_read(struct caspaxos *paxos, const struct caspaxos_message *m)
 {
-	json_int_t ballot;
-	json_t *key, *state = NULL;
-
-	if (json_unpack(m->body, "{s:o, s:I, s?o}", "key", &key, "ballot", &ballot, "state", &state) == -1 ||
-	    !reg_is_ballot(ballot) || (state != NULL && (!json_is_object(state) || ballot == 0)))
-		return false;
-	if (state != NULL)
-		accept_state(reg_get(paxos, key), ballot, state, 0);
-	answer(paxos, m, key, ballot);
-	return true;
+	if (m->state != NULL)
+		accept_state(reg_get(paxos, m->key), m->ballot, m->state, 0);
+	answer(paxos, m, m->ballot);
 }
 
 /* "prepare" (CASPaxos §2.2) */
-static bool
-handle_prepare(struct caspaxos *paxos, const struct message *m)
+void
+caspaxos_on_prepare(struct caspaxos *paxos, const struct caspaxos_message *m)
 {
-	json_int_t ballot, known;
-	json_t *key;
-
-	if (json_unpack(m->body, "{s:o, s:I, s:I}", "key", &key, "ballot", &ballot, "known", &known) == -1 ||
-	    !reg_is_ballot(ballot) || ballot == 0)
-		return false;
-	acceptor_prepare(reg_get(paxos, key), ballot);
-	answer(paxos, m, key, known);
-	return true;
+	acceptor_prepare(reg_get(paxos, m->key), m->ballot);
+	answer(paxos, m, m->known);
 }
 
 /* "accept" (CASPaxos §2.2) */
-static bool
-handle_accept(struct caspaxos *paxos, const struct message *m)
+void
+caspaxos_on_accept(struct caspaxos *paxos, const struct caspaxos_message *m)
 {
-	json_int_t ballot, next;
-	json_t *key, *state;
-
-	if (json_unpack(m->body, "{s:o, s:I, s:I, s:o}", "key", &key, "ballot", &ballot, "next", &next, "state",
-		&state) == -1 ||
-	    !reg_is_ballot(ballot) || ballot == 0 || !reg_is_ballot(next) || !json_is_object(state))
-		return false;
-	accept_state(reg_get(paxos, key), ballot, state, next);
-	answer(paxos, m, key, CASPAXOS_BALLOT_MAX);
-	return true;
+	accept_state(reg_get(paxos, m->key), m->ballot, m->state, m->next);
+	answer(paxos, m, CASPAXOS_BALLOT_MAX);
 }
 
-/* An acceptor's answer to each of these. */
-static bool
-handle_state(struct caspaxos *paxos, const struct message *m)
+void
+caspaxos_on_state(struct caspaxos *paxos, const struct caspaxos_message *m)
 {
-	json_int_t round, sent, promised, accepted, incarnation;
-	int from = node_find(paxos->node, m->src);
-	json_t *key, *state = NULL;
-	struct reg *reg;
+	int64_t round = json_integer_value(m->round), sent = json_integer_value(m->sent);
+	struct reg *reg = reg_find(paxos, m->key);
 
-	if (json_unpack(m->body, "{s:o, s:I, s:I, s:I, s:I, s:I, s?o}", "key", &key, "life", &incarnation, "round",
-		&round, "sent", &sent, "promised", &promised, "accepted", &accepted, "state", &state) == -1 ||
-	    !reg_is_ballot(promised) || !reg_is_ballot(accepted))
-		return false;
-	if (incarnation > paxos->peers[from].incarnation)
-		paxos->peers[from].incarnation = incarnation;
-	reg = reg_find(paxos, key);
-	if (reg == NULL || !round_answer(reg, from, round, promised, accepted, state))
-		return true;
+	if (m->incarnation > paxos->peers[m->from].incarnation)
+		paxos->peers[m->from].incarnation = m->incarnation;
+	if (reg == NULL || !round_answer(reg, m->from, round, m->promised, m->accepted, m->state))
+		return;
 	if (sent >= 0 && sent <= node_now_ms(paxos->node))
 		rtt_sample(&paxos->trips, node_now_ms(paxos->node) - sent);
 	proposer_step(reg);
-	return true;
 }
 
 /*
@@ -242,35 +208,6 @@ retire(void *arg)
 		operations_retire(reg);
 		reg_free(reg);
 	}
-}
-
-void
-caspaxos_receive(struct caspaxos *paxos, const struct message *m)
-{
-	static const struct {
-		const char *type;
-		bool (*handle)(struct caspaxos *, const struct message *);
-	} handlers[] = {
-	    {"caspaxos_read", handle_read},
-	    {"caspaxos_prepare", handle_prepare},
-	    {"caspaxos_accept", handle_accept},
-	    {"caspaxos_state", handle_state},
-	    {"caspaxos_forward", forward_receive},
-	};
-	int from = node_find(paxos->node, m->src);
-	bool understood = false;
-
-	if (from != -1 && from != paxos->self && !incarnations_admits(&paxos->incarnations, from, m))
-		return;
-	if (from != -1 && from != paxos->self) {
-		forward_heard(paxos, from);
-		for (size_t i = 0; i < sizeof(handlers) / sizeof(handlers[0]); i++)
-			if (strcmp(m->type, handlers[i].type) == 0)
-				understood = handlers[i].handle(paxos, m);
-	}
-	if (!understood)
-		node_log(paxos->node, LOG_LEVEL_WARN, "caspaxos: dropped a %s from %s", m->type, m->src);
-	acceptor_sync(paxos);
 }
 
 /* ---- requests ------------------------------------------------------------ */

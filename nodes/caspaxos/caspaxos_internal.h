@@ -14,6 +14,33 @@
 #include "common/replication/incarnation.h"
 #include "common/toolkit/dedup.h"
 #include "rtt.h"
+#include "wire.h"
+
+/* ---- messages ------------------------------------------------------------ */
+
+enum caspaxos_type {
+	CASPAXOS_STATE,   /* an acceptor's answer to each of the next three: what it has promised and accepted now */
+	CASPAXOS_ACCEPT,  /* accept this state, and promise the next ballot */
+	CASPAXOS_PREPARE, /* promise this ballot */
+	CASPAXOS_READ,    /* what have you accepted? It may bring the highest state that the reader has found */
+	CASPAXOS_FORWARD, /* to the home of a contended key: perform this operation */
+};
+
+/* messages.c says which members each type has. All pointers are borrowed. */
+struct caspaxos_message {
+	const struct message *request; /* for the reply to a forward */
+	int from;
+	int64_t incarnation; /* of the sender */
+	json_t *key, *state;
+	json_t *round, *sent; /* the number and the time of a question: its answer repeats them as they came */
+	int64_t ballot, next;
+	int64_t known; /* the ballot of a state that the proposer has */
+	int64_t promised, accepted;
+	json_t *command;
+	int64_t id, to; /* of a forward: its number, and the incarnation that it is meant for */
+};
+
+typedef void caspaxos_handler_fn(struct caspaxos *, const struct caspaxos_message *);
 
 /* ---- a register ---------------------------------------------------------- */
 
@@ -144,13 +171,18 @@ struct caspaxos {
 struct reg *reg_find(struct caspaxos *, const json_t *key); /* NULL if there is none */
 struct reg *reg_get(struct caspaxos *, const json_t *key);  /* creates it if there is none */
 void reg_free(struct reg *);
-bool reg_is_ballot(int64_t ballot); /* whether a message may name it; true for 0 */
 /* Replaces the state at `place`. Borrows `state`. */
 void reg_set_state(json_t **place, json_t *state);
 /* Ends the process if another node of the simulation has claimed another value for (what, register, ballot). */
 void reg_claim(const struct reg *, const char *what, int64_t ballot, uint64_t value);
 /* Logs one decision of the protocol, at level debug. */
 void reg_trace(const struct reg *, const char *what, int64_t ballot);
+caspaxos_handler_fn caspaxos_on_read, caspaxos_on_prepare, caspaxos_on_accept, caspaxos_on_state;
+
+/* ---- messages.c: JSON ---------------------------------------------------- */
+
+/* Returns a new body. It fills in this node's incarnation. */
+json_t *caspaxos_encode(const struct caspaxos *, enum caspaxos_type, struct caspaxos_message);
 
 /* ---- acceptor.c: promises and accepted states ---------------------------- */
 
@@ -229,7 +261,6 @@ bool forward_wanted(const struct reg *);
 void forward_batch(struct reg *);
 /* That peer is there: a message of it has come. */
 void forward_heard(struct caspaxos *, int peer);
-/* A peer forwards an operation. False if the message is malformed. */
-bool forward_receive(struct caspaxos *, const struct message *);
+caspaxos_handler_fn forward_receive;
 
 #endif

@@ -128,15 +128,14 @@ static void
 forward(struct caspaxos *paxos, struct operation *op, int home)
 {
 	struct peer_state *peer = &paxos->peers[home];
+	const struct caspaxos_message m = {
+	    .to = peer->incarnation, .key = op->key, .command = op->command, .id = ++peer->last_forward};
 
 	if (peer->waiting_since == -1)
 		peer->waiting_since = node_now_ms(paxos->node);
 	op->home = home;
 	request_deadline(op->request, NODE_DEADLINE_MS, ERROR_TIMEOUT);
-	node_rpc(paxos->node, node_peer(paxos->node, home),
-	    json_pack("{s:s, s:I, s:O, s:O, s:I, s:I}", "type", "caspaxos_forward", "to", (json_int_t)peer->incarnation,
-		"key", op->key, "command", op->command, "id", (json_int_t)++peer->last_forward, "life",
-		(json_int_t)paxos->incarnation),
+	node_rpc(paxos->node, node_peer(paxos->node, home), caspaxos_encode(paxos, CASPAXOS_FORWARD, m),
 	    op->reads ? answer_ms(paxos) : NODE_DEADLINE_MS, answered, op, dropped);
 }
 
@@ -163,20 +162,12 @@ forward_batch(struct reg *reg)
  * An earlier incarnation of this node may have performed the operations that were forwarded to it. So nobody can tell
  * what has become of them: error 0. Of this incarnation each operation is performed once, however often it comes.
  */
-bool
-forward_receive(struct caspaxos *paxos, const struct message *m)
+void
+forward_receive(struct caspaxos *paxos, const struct caspaxos_message *m)
 {
-	json_int_t id, incarnation, to;
-	json_t *key, *command;
-	int from = node_find(paxos->node, m->src);
-
-	if (json_unpack(m->body, "{s:o, s:o, s:I, s:I, s:I}", "key", &key, "command", &command, "id", &id, "life",
-		&incarnation, "to", &to) == -1 ||
-	    id <= 0 || id > INT64_MAX / 2)
-		return false;
-	if (to != paxos->incarnation)
-		node_error(paxos->node, m, ERROR_TIMEOUT, "that was for an earlier incarnation");
-	else if (dedup_first(&paxos->peers[from].forwards, incarnation, id))
-		operation_take(paxos, node_defer(paxos->node, m), key, json_incref(command), false, true);
-	return true;
+	if (m->to != paxos->incarnation)
+		node_error(paxos->node, m->request, ERROR_TIMEOUT, "that was for an earlier incarnation");
+	else if (dedup_first(&paxos->peers[m->from].forwards, m->incarnation, m->id))
+		operation_take(
+		    paxos, node_defer(paxos->node, m->request), m->key, json_incref(m->command), false, true);
 }

@@ -66,34 +66,35 @@ set_timer(struct reg *reg)
 static json_t *
 question(struct reg *reg, const struct view *view)
 {
+	json_auto_t *round = json_integer(reg->round), *sent = json_integer(node_now_ms(reg->paxos->node));
+	struct caspaxos_message m = {.key = reg->key, .round = round, .sent = sent};
+
 	switch (reg->phase) {
 	case PHASE_READING:
-		return json_pack("{s:s, s:I, s:O*}", "type", "caspaxos_read", "ballot", (json_int_t)reg->best, "state",
-		    view->accepted < reg->best ? reg->best_state : NULL);
+		m.ballot = reg->best;
+		m.state = view->accepted < reg->best ? reg->best_state : NULL;
+		return caspaxos_encode(reg->paxos, CASPAXOS_READ, m);
 	case PHASE_PREPARING:
-		return json_pack("{s:s, s:I, s:I}", "type", "caspaxos_prepare", "ballot", (json_int_t)reg->ballot,
-		    "known", (json_int_t)reg->best);
+		m.ballot = reg->ballot;
+		m.known = reg->best;
+		return caspaxos_encode(reg->paxos, CASPAXOS_PREPARE, m);
 	default:
-		return json_pack("{s:s, s:I, s:I, s:O}", "type", "caspaxos_accept", "ballot", (json_int_t)reg->ballot,
-		    "next", (json_int_t)reg->next, "state", reg->best_state);
+		m.ballot = reg->ballot;
+		m.next = reg->next;
+		m.state = reg->best_state;
+		return caspaxos_encode(reg->paxos, CASPAXOS_ACCEPT, m);
 	}
 }
 
-/* "round" and "sent" come back with the answer. */
 static void
 ask(struct reg *reg, int node)
 {
 	struct node *n = reg->paxos->node;
 	struct view *view = &reg->views[node];
-	json_t *body = question(reg, view);
 
-	json_object_set(body, "key", reg->key);
-	json_object_set_new(body, "round", json_integer(reg->round));
-	json_object_set_new(body, "sent", json_integer(node_now_ms(n)));
-	json_object_set_new(body, "life", json_integer(reg->paxos->incarnation));
 	view->asked++;
 	view->offered = reg->phase == PHASE_READING ? reg->best : 0;
-	node_send(n, node_peer(n, node), body);
+	node_send(n, node_peer(n, node), question(reg, view));
 }
 
 void
