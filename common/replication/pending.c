@@ -1,71 +1,172 @@
-/*
- * The requests that a replica of PBFT or HotStuff knows and has not executed yet. They are proposed in the order in
- * which they came, so the proposed ones are at the front.
- */
+/* Requests are proposed in the order in which they came, so the proposed ones are at the front. */
 #include "pending.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
+#include "common/toolkit/array.h"
 #include "encode.h"
+#include "signed.h"
+
+void
+pending_free(struct pending *p)
+{
+	for (size_t i = 0; i < p->count; i++)
+		json_decref(p->requests[i].json);
+	free(p->requests);
+}
+
+/* ---- as a client --------------------------------------------------------- */
+
+/* This node is one of the replicas. */
+static void
+send_request(void *arg, json_t *request)
+{
+	struct pending *p = arg;
+
+	signed_send(p->records, SIGNED_TO_ALL, json_incref(request));
+	pending_on_request(p, request);
+}
 
 bool
-pending_admits(const struct pending_request *pending, size_t count, struct request_id id, size_t share)
+pending_submit(struct pending *p, struct request *client, json_t *command)
+{
+	struct lane *lane = lanes_open(p->lanes, client, command);
+
+	if (lane == NULL)
+		return false;
+	json_object_set_new(lane->request, "type", json_string(p->type));
+	send_request(p, node_sign(p->lanes->node, lane->request));
+	return true;
+}
+
+void
+pending_resend(struct pending *p, int64_t ms)
+{
+	lanes_resend(p->lanes, ms, send_request, p);
+}
+
+/* ---- as a replica -------------------------------------------------------- */
+
+/* A request is not added if it is there already, or a later one of its lane, or if its node has used up its share. */
+static bool
+admits(const struct pending *p, struct request_id id)
 {
 	size_t of_owner = 0;
 
-	for (size_t i = 0; i < count; i++) {
-		struct request_id other = pending[i].id;
+	for (size_t i = 0; i < p->count; i++) {
+		struct request_id other = p->requests[i].id;
 
 		if (other.lane == id.lane && other.stamp >= id.stamp)
 			return false;
 		if (lanes_owner(other) == lanes_owner(id))
 			of_owner++;
 	}
-	return of_owner < share;
+	return of_owner < p->share;
+}
+
+/* A request that is longer than a batch is dropped: no leader could propose it. */
+void
+pending_on_request(struct pending *p, json_t *message)
+{
+	struct pending_request request = {.json = message, .came_ms = node_now_ms(p->lanes->node)};
+
+	if (!signed_read_request(p->lanes, message, p->type, &request.id))
+		return;
+	if (lanes_done(p->lanes, request.id)) {
+		p->answer(p->arg, request.id);
+	} else if (admits(p, request.id) && encode_length(message) <= p->bytes_max) {
+		json_incref(message);
+		ARRAY_GROW(p->requests, p->count, p->capacity);
+		p->requests[p->count++] = request;
+	}
+}
+
+void
+pending_relay_oldest(const struct pending *p)
+{
+	assert(p->count > 0);
+	signed_send(p->records, SIGNED_TO_ALL, json_incref(p->requests[0].json));
 }
 
 bool
-pending_has_new(const struct pending_request *pending, size_t count)
+pending_is_valid_batch(const struct pending *p, json_t *batch)
 {
-	return count > 0 && !pending[count - 1].proposed;
+	struct request_id id;
+	size_t i, bytes = 0;
+	json_t *request;
+
+	json_array_foreach (batch, i, request) {
+		if (!signed_read_request(p->lanes, request, p->type, &id))
+			return false;
+		bytes += encode_length(request);
+	}
+	return bytes <= p->bytes_max;
+}
+
+void
+pending_execute(struct pending *p, json_t *batch)
+{
+	struct request_id id;
+	json_t *request;
+	size_t i;
+
+	json_array_foreach (batch, i, request)
+		if (lanes_perform(p->lanes, request, &id))
+			p->answer(p->arg, id);
+}
+
+bool
+pending_oldest_is_done(const struct pending *p)
+{
+	return p->count > 0 && lanes_done(p->lanes, p->requests[0].id);
+}
+
+void
+pending_forget_done(struct pending *p)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < p->count; i++) {
+		if (lanes_done(p->lanes, p->requests[i].id))
+			json_decref(p->requests[i].json);
+		else
+			p->requests[kept++] = p->requests[i];
+	}
+	p->count = kept;
+}
+
+/* ---- as the leader ------------------------------------------------------- */
+
+bool
+pending_has_new(const struct pending *p)
+{
+	return p->count > 0 && !p->requests[p->count - 1].proposed;
 }
 
 json_t *
-pending_next_batch(struct pending_request *pending, size_t count, size_t bytes_max)
+pending_next_batch(struct pending *p)
 {
 	json_t *batch = json_array();
 	size_t bytes = 0;
 
-	for (size_t i = 0; i < count; i++) {
-		if (pending[i].proposed)
+	for (size_t i = 0; i < p->count; i++) {
+		struct pending_request *request = &p->requests[i];
+
+		if (request->proposed)
 			continue;
-		bytes += encode_length(pending[i].json);
-		if (bytes > bytes_max && json_array_size(batch) > 0)
+		bytes += encode_length(request->json);
+		if (bytes > p->batch_bytes && json_array_size(batch) > 0)
 			break;
-		json_array_append(batch, pending[i].json);
-		pending[i].proposed = true;
+		json_array_append(batch, request->json);
+		request->proposed = true;
 	}
 	return batch;
 }
 
-size_t
-pending_forget_done(struct pending_request *pending, size_t count, const struct lanes *lanes)
-{
-	size_t kept = 0;
-
-	for (size_t i = 0; i < count; i++) {
-		if (lanes_done(lanes, pending[i].id))
-			json_decref(pending[i].json);
-		else
-			pending[kept++] = pending[i];
-	}
-	return kept;
-}
-
 void
-pending_free(struct pending_request *pending, size_t count)
+pending_propose_anew(struct pending *p)
 {
-	for (size_t i = 0; i < count; i++)
-		json_decref(pending[i].json);
-	free(pending);
+	for (size_t i = 0; i < p->count; i++)
+		p->requests[i].proposed = false;
 }

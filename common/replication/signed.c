@@ -3,6 +3,17 @@
 
 #include <string.h>
 
+void
+signed_send(const struct record_log *records, int to, json_t *message)
+{
+	struct node *n = records->node;
+
+	for (int peer = 0; peer < node_count(n) && !records->loading; peer++)
+		if (peer != node_index(n) && (to == peer || to == SIGNED_TO_ALL))
+			node_send(n, node_peer(n, peer), json_incref(message));
+	json_decref(message);
+}
+
 /* The length counts, too: a JSON string may go on after a NUL. */
 bool
 signed_has_type(const json_t *message, const char *type)

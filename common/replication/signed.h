@@ -1,9 +1,19 @@
-/* What engines whose nodes may lie check in signed messages (node_sign()). All arguments are borrowed. */
+/* How nodes that may lie send and check signed messages (node_sign()). Arguments are borrowed unless it says so. */
 #ifndef SIGNED_H
 #define SIGNED_H
 
 #include "lanes.h"
 #include "node.h"
+#include "record_log.h"
+
+#define SIGNED_MEMBERS 3    /* that every message has: "type", "signer" and "signature" */
+#define SIGNED_TO_ALL  (-2) /* in place of a node's index */
+
+/*
+ * Sends a signed message (stolen) to the node with index `to`, or to all. Nothing is sent to this node itself. Nothing
+ * is sent while its records are loaded either, so that loading can take the same steps as the process before.
+ */
+void signed_send(const struct record_log *, int to, json_t *message);
 
 /* Returns whether a message has exactly this type. */
 bool signed_has_type(const json_t *message, const char *type);

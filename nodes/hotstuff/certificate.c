@@ -1,7 +1,5 @@
 /*
- * Votes, and how those of a quorum become a QC (HotStuff §4.2):
- *
- *	{"height", "digest", "votes": {node: signature}}
+ * Votes, and how those of a quorum become a QC (HotStuff §4.2).
  *
  * The paper combines the signatures into one threshold signature. Here they are listed, so a QC grows with the cluster.
  * The collector keeps one vote of each node. So no node counts twice, and a liar that votes on takes no more memory.
@@ -9,45 +7,55 @@
 #include "hotstuff_internal.h"
 #include "ordinal.h"
 
-#define QC_MEMBERS 3
-
 /* ---- votes --------------------------------------------------------------- */
+
+static void
+note_vote(struct hotstuff *h, enum hotstuff_subject subject, int signer, struct hotstuff_id id, const json_t *message)
+{
+	struct hotstuff_vote *last = &h->peers[signer].votes[subject];
+
+	if (id.height >= last->id.height)
+		*last = (struct hotstuff_vote){.id = id, .signature = ordinal(message, "signature")};
+}
 
 void
 hotstuff_cast_vote(struct hotstuff *h, enum hotstuff_subject subject, struct hotstuff_id id, int collector)
 {
-	json_t *message = node_sign(h->node, hotstuff_encode_vote(subject, id));
-	const struct hotstuff_vote own = {.id = id, .signature = ordinal(message, "signature")};
+	json_t *message = node_sign(h->node, hotstuff_encode_vote(h->node, subject, id));
 
-	hotstuff_on_vote(h, subject, node_index(h->node), &own);
-	hotstuff_send(h, collector, message);
+	note_vote(h, subject, node_index(h->node), id, message);
+	signed_send(&h->records, collector, message);
 }
 
 void
-hotstuff_on_vote(struct hotstuff *h, enum hotstuff_subject subject, int signer, const struct hotstuff_vote *vote)
+hotstuff_on_vote(struct hotstuff *h, const struct hotstuff_message *m)
 {
-	struct hotstuff_vote *last = &h->peers[signer].votes[subject];
+	note_vote(h, SUBJECT_BLOCK, m->signer, m->id, m->json);
+}
 
-	if (vote->id.height >= last->id.height)
-		*last = *vote;
+void
+hotstuff_on_checkpoint(struct hotstuff *h, const struct hotstuff_message *m)
+{
+	note_vote(h, SUBJECT_SNAPSHOT, m->signer, m->id, m->json);
 }
 
 /* ---- certificates -------------------------------------------------------- */
 
-/* Steals the signatures. */
+/* Returns a QC that has no signatures yet. */
 static struct hotstuff_qc
-new_qc(struct hotstuff_id id, json_t *signatures)
+new_qc(const struct node *n, struct hotstuff_id id)
 {
-	json_t *json = json_pack(
-	    "{s:I, s:I, s:o}", "height", (json_int_t)id.height, "digest", (json_int_t)id.digest, "votes", signatures);
+	json_auto_t *signatures = json_object();
+	struct hotstuff_qc qc = {.id = id, .signatures = signatures};
 
-	return (struct hotstuff_qc){.id = id, .signatures = signatures, .json = json};
+	qc.json = wire_encode(n, hotstuff_qc_members, &qc);
+	return qc;
 }
 
 struct hotstuff_qc
-hotstuff_genesis_qc(void)
+hotstuff_genesis_qc(const struct node *n)
 {
-	return new_qc((struct hotstuff_id){0}, json_object());
+	return new_qc(n, (struct hotstuff_id){0});
 }
 
 bool
@@ -61,7 +69,7 @@ hotstuff_certify(const struct hotstuff *h, enum hotstuff_subject subject, struct
 			count++;
 	if (count < h->quorum)
 		return false;
-	*qc = new_qc(id, json_object());
+	*qc = new_qc(h->node, id);
 	for (int i = 0; i < node_count(h->node); i++) {
 		const struct hotstuff_vote *vote = &h->peers[i].votes[subject];
 
@@ -69,20 +77,6 @@ hotstuff_certify(const struct hotstuff *h, enum hotstuff_subject subject, struct
 			json_object_set_new(qc->signatures, node_peer(h->node, i), json_integer(vote->signature));
 	}
 	return true;
-}
-
-/* Nothing else may be in it: honest nodes pass QCs on, and a liar could make them too long for that. */
-bool
-hotstuff_decode_qc(json_t *json, struct hotstuff_qc *qc)
-{
-	*qc = (struct hotstuff_qc){
-	    .id = hotstuff_decode_id(json),
-	    .signatures = json_object_get(json, "votes"),
-	    .json = json,
-	};
-	if (qc->id.height == -1 || qc->id.digest == -1)
-		return false;
-	return json_is_object(qc->signatures) && json_object_size(json) == QC_MEMBERS;
 }
 
 bool
@@ -94,7 +88,7 @@ hotstuff_qc_is_valid(const struct hotstuff *h, enum hotstuff_subject subject, co
 		return qc->id.digest == 0 && json_object_size(qc->signatures) == 0;
 	if (json_object_size(qc->signatures) < (size_t)h->quorum)
 		return false;
-	vote = hotstuff_encode_vote(subject, qc->id);
+	vote = hotstuff_encode_vote(h->node, subject, qc->id);
 	return signed_by_all(h->node, vote, qc->signatures);
 }
 

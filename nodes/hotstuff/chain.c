@@ -135,20 +135,23 @@ is_valid_proposal(const struct hotstuff *h, int signer, const struct hotstuff_bl
 		return false;
 	if (!is_direct(b) && b->id.height % h->term_heights != 0)
 		return false;
-	return hotstuff_qc_is_valid(h, SUBJECT_BLOCK, &b->justify) && hotstuff_cmd_is_valid(h, b->cmd);
+	return hotstuff_qc_is_valid(h, SUBJECT_BLOCK, &b->justify) && pending_is_valid_batch(&h->pending, b->cmd);
 }
 
 /* A proposal may overtake its parent, or the beginning of its term. It waits for both (HotStuff §4.2). */
 void
-hotstuff_on_proposal(struct hotstuff *h, int signer, const struct hotstuff_block *b)
+hotstuff_on_proposal(struct hotstuff *h, const struct hotstuff_message *m)
 {
-	struct hotstuff_block *place = &h->early[b->id.height % HOTSTUFF_EARLY];
+	struct hotstuff_block b, *place;
 
-	if (b->id.height <= h->b_exec.height || !is_valid_proposal(h, signer, b))
+	if (!hotstuff_decode_block(h, m->block, &b))
 		return;
-	json_incref(b->json);
+	if (b.id.height <= h->b_exec.height || !is_valid_proposal(h, m->signer, &b))
+		return;
+	place = &h->early[b.id.height % HOTSTUFF_EARLY];
+	json_incref(b.json);
 	json_decref(place->json);
-	*place = *b;
+	*place = b;
 }
 
 /* The QC in a block counts by itself, and may begin the block's term. So update() comes before the vote. */
@@ -175,13 +178,12 @@ hotstuff_deliver(struct hotstuff *h)
 void
 hotstuff_propose(struct hotstuff *h, int64_t height)
 {
-	size_t bytes_max = node_limit(h->node, "hotstuff batch bytes", HOTSTUFF_BATCH_BYTES, 1024);
-	json_auto_t *json = json_pack("{s:I, s:O, s:o}", "height", (json_int_t)height, "justify", h->qc_high.json,
-	    "cmd", pending_next_batch(h->pending, h->pending_count, bytes_max));
-	struct hotstuff_block b;
+	json_auto_t *cmd = pending_next_batch(&h->pending);
+	struct hotstuff_block b = {.id.height = height, .justify = h->qc_high, .cmd = cmd};
+	json_auto_t *json = wire_encode(h->node, hotstuff_block_members, &b);
 
 	assert(height > h->voted.height && height > h->qc_high.id.height);
-	(void)hotstuff_decode_block(json, &b);
-	hotstuff_broadcast(h, hotstuff_sign_proposal(h, &b));
+	(void)hotstuff_decode_block(h, json, &b);
+	hotstuff_send(h, SIGNED_TO_ALL, MESSAGE_PROPOSAL, &(struct hotstuff_message){.block = json});
 	vote(h, &b);
 }

@@ -27,10 +27,10 @@ hotstuff_take_checkpoint(struct hotstuff *h, const struct hotstuff_block *b)
 
 /* The QC may come before this node has executed the block. */
 void
-hotstuff_on_stable(struct hotstuff *h, const struct hotstuff_qc *qc)
+hotstuff_on_stable(struct hotstuff *h, const struct hotstuff_message *m)
 {
-	if (qc->id.height > h->latest_qc.id.height && hotstuff_qc_is_valid(h, SUBJECT_SNAPSHOT, qc))
-		hotstuff_qc_set(&h->latest_qc, qc);
+	if (m->qc.id.height > h->latest_qc.id.height && hotstuff_qc_is_valid(h, SUBJECT_SNAPSHOT, &m->qc))
+		hotstuff_qc_set(&h->latest_qc, &m->qc);
 }
 
 /* ---- the stable checkpoint ----------------------------------------------- */
@@ -55,12 +55,12 @@ hotstuff_stabilize(struct hotstuff *h)
 	if (h->latest.json == NULL)
 		return;
 	if (hotstuff_certify(h, SUBJECT_SNAPSHOT, h->latest.id, &qc)) {
-		hotstuff_broadcast(h, hotstuff_sign_stable(h, &qc));
+		hotstuff_send(h, SIGNED_TO_ALL, MESSAGE_STABLE, &(struct hotstuff_message){.qc = qc});
 		hotstuff_qc_set(&h->latest_qc, &qc);
 		json_decref(qc.json);
 	}
 	if (hotstuff_is_same(h->latest_qc.id, h->latest.id) &&
-	    hotstuff_decode_block(json_object_get(h->latest.json, "block"), &root))
+	    hotstuff_decode_block(h, json_object_get(h->latest.json, "block"), &root))
 		make_stable(h, &h->latest_qc, h->latest.json, &root);
 }
 
@@ -70,9 +70,9 @@ hotstuff_install(struct hotstuff *h, json_t *qc_json, json_t *snapshot)
 	struct hotstuff_block root;
 	struct hotstuff_qc qc;
 
-	if (!hotstuff_decode_qc(qc_json, &qc) || !hotstuff_decode_block(json_object_get(snapshot, "block"), &root))
+	if (!wire_decode(h->node, hotstuff_qc_members, qc_json, &qc))
 		return false;
-	if (root.id.height <= h->b_exec.height)
+	if (!hotstuff_decode_block(h, json_object_get(snapshot, "block"), &root) || root.id.height <= h->b_exec.height)
 		return false;
 	if (!hotstuff_qc_is_valid(h, SUBJECT_SNAPSHOT, &qc) || fingerprint(snapshot) != qc.id.digest)
 		return false;

@@ -37,7 +37,7 @@ plant_genesis(struct hotstuff *h)
 	const struct hotstuff_block b0 = {.quiet = HOTSTUFF_FLUSH};
 
 	hotstuff_set_root(h, &b0);
-	h->qc_high = hotstuff_genesis_qc();
+	h->qc_high = hotstuff_genesis_qc(h->node);
 }
 
 /* The paper has n = 3f + 1 and quorums of n - f. For other n a quorum is the fewest that share an honest node. */
@@ -56,6 +56,7 @@ hotstuff_new(struct node *n, const struct state_machine *machine)
 	h->pacemaker.since_ms = node_now_ms(n);
 	h->timer = node_every(n, PATIENCE_TICK_MS, tick, h, NULL);
 	lanes_init(&h->lanes, n, machine);
+	hotstuff_requests_init(h);
 	plant_genesis(h);
 	hotstuff_load(h);
 	return h;
@@ -77,7 +78,7 @@ hotstuff_free(struct hotstuff *h)
 	json_decref(h->latest_qc.json);
 	json_decref(h->stable);
 	json_decref(h->stable_qc.json);
-	pending_free(h->pending, h->pending_count);
+	pending_free(&h->pending);
 	free(h->peers);
 	lanes_free(&h->lanes);
 	free(h);

@@ -18,7 +18,7 @@
  * node t mod n leads all heights of term t. If a leader fails, the rest of its term is skipped. The paper fills such a
  * gap with blank blocks, and has a view for each height.
  *
- *	hotstuff_request	client's node to all	perform this command			requests.c
+ *	hotstuff_request	client's node to all	perform this command			pending.h
  *	hotstuff_proposal	leader to all		this block extends the highest QC	chain.c
  *	hotstuff_vote		all to next leader	I vote for no other at this height
  *	hotstuff_timeout	all to all		I want this term to begin		pacemaker.c
@@ -45,13 +45,12 @@
 #include "common/replication/record_log.h"
 #include "common/replication/signed.h"
 #include "hotstuff.h"
+#include "wire.h"
 
 /* So many empty blocks must follow a block directly before all nodes see that it is committed: b', b'' and b*. */
 #define HOTSTUFF_FLUSH 3
 
 /* ---- messages ------------------------------------------------------------ */
-
-/* A number that is missing in a message, or is out of range, is decoded as -1. No height, term or digest is that. */
 
 /* Names a block, or the snapshot after one. The genesis block b0 is {0, 0}. */
 struct hotstuff_id {
@@ -80,10 +79,35 @@ struct hotstuff_block {
 	int quiet; /* in the tree: how many empty blocks end here, each directly above its parent */
 };
 
-struct hotstuff_status {
-	int64_t term, executed; /* of the sender */
-	struct hotstuff_id leaf;
+/* The most frequent types come first. */
+enum hotstuff_type {
+	MESSAGE_PROPOSAL,
+	MESSAGE_VOTE,
+	MESSAGE_CHECKPOINT,
+	MESSAGE_STABLE,
+	MESSAGE_STATUS,
+	MESSAGE_BLOCKS,
+	MESSAGE_TIMEOUT,
+	MESSAGE_NEW_VIEW,
 };
+
+/* messages.c says which members each type has. */
+struct hotstuff_message {
+	int signer;
+	json_t *json; /* as it came */
+
+	json_t *block;
+	struct hotstuff_id id; /* what a vote is for */
+	struct hotstuff_qc qc;
+
+	int64_t term, wanted, executed; /* of the sender */
+	struct hotstuff_id leaf;
+
+	json_t *blocks;            /* a part of a branch, the highest block first; `qc` is of that block */
+	json_t *stable, *snapshot; /* the sender's stable checkpoint: its QC, and what that proves */
+};
+
+typedef void hotstuff_handler_fn(struct hotstuff *, const struct hotstuff_message *);
 
 /* ---- state --------------------------------------------------------------- */
 
@@ -133,8 +157,7 @@ struct hotstuff {
 	json_t *stable;                  /* the snapshot after the root; NULL if that is b0 */
 	struct hotstuff_qc stable_qc;
 
-	struct pending_request *pending;
-	size_t pending_count, pending_capacity;
+	struct pending pending;
 	int64_t status_ms; /* when the node last sent its status */
 };
 
@@ -145,23 +168,20 @@ void hotstuff_advance(struct hotstuff *);
 
 /* ---- requests.c ---------------------------------------------------------- */
 
-void hotstuff_on_request(struct hotstuff *, json_t *request);
-/* Checks the requests of a proposed block. */
-bool hotstuff_cmd_is_valid(const struct hotstuff *, json_t *cmd);
+/* Sets up `pending`. */
+void hotstuff_requests_init(struct hotstuff *);
 /* Returns whether a block has a request of that node's clients. */
 bool hotstuff_has_request_of(const struct hotstuff *, const struct hotstuff_block *, int owner);
 /* Executes the block after b_exec, and answers this node's clients. */
 void hotstuff_execute(struct hotstuff *, const struct hotstuff_block *);
 /* Removes executed requests from the pending ones. */
 void hotstuff_forget_done(struct hotstuff *);
-/* Repeats the requests of this node's clients that were sent `ms` ago or earlier. */
-void hotstuff_resend_requests(struct hotstuff *, int64_t ms);
 
 /* ---- chain.c ------------------------------------------------------------- */
 
 /* The paper's update(b*), given the valid QC that b* carries. Does nothing unless its block is in the tree. */
 void hotstuff_update(struct hotstuff *, const struct hotstuff_qc *);
-void hotstuff_on_proposal(struct hotstuff *, int signer, const struct hotstuff_block *);
+hotstuff_handler_fn hotstuff_on_proposal;
 /* Handles a proposal whose parent and term have come. Returns false if there is none. */
 bool hotstuff_deliver(struct hotstuff *);
 /* Sends this node's last vote to the leader of the next height. */
@@ -193,13 +213,11 @@ void hotstuff_set_root(struct hotstuff *, const struct hotstuff_block *);
 
 /* Signs this node's vote, and sends it to the node that collects such votes. That may be this one. */
 void hotstuff_cast_vote(struct hotstuff *, enum hotstuff_subject, struct hotstuff_id, int collector);
-void hotstuff_on_vote(struct hotstuff *, enum hotstuff_subject, int signer, const struct hotstuff_vote *);
+hotstuff_handler_fn hotstuff_on_vote, hotstuff_on_checkpoint;
 /* The paper's QC(V). Returns false unless a quorum has voted for `id`. Otherwise the caller releases qc->json. */
 bool hotstuff_certify(const struct hotstuff *, enum hotstuff_subject, struct hotstuff_id, struct hotstuff_qc *);
 /* Returns the QC of b0, which has no votes. The caller releases its JSON. */
-struct hotstuff_qc hotstuff_genesis_qc(void);
-/* Returns false if a value (may be NULL) does not have the form of a QC. */
-bool hotstuff_decode_qc(json_t *, struct hotstuff_qc *);
+struct hotstuff_qc hotstuff_genesis_qc(const struct node *);
 /* Checks a QC: it needs the signatures of a quorum, unless it is that of b0. */
 bool hotstuff_qc_is_valid(const struct hotstuff *, enum hotstuff_subject, const struct hotstuff_qc *);
 /* Replaces a QC that the caller owns by a copy of another. */
@@ -218,10 +236,9 @@ void hotstuff_pass_height(struct hotstuff *, int64_t height);
 void hotstuff_update_qc_high(struct hotstuff *, const struct hotstuff_qc *);
 /* The paper's onBeat(): proposes a block if this node leads and may. Returns whether it has. */
 bool hotstuff_beat(struct hotstuff *);
-void hotstuff_on_timeout(struct hotstuff *, int signer, int64_t wanted);
 /* Sends qc_high to the leader of this term, unless that has no more need of it. */
 void hotstuff_send_new_view(struct hotstuff *);
-void hotstuff_on_new_view(struct hotstuff *, int signer, int64_t term, const struct hotstuff_qc *);
+hotstuff_handler_fn hotstuff_on_timeout, hotstuff_on_new_view;
 /* Tells the pacemaker that the oldest pending request is executed. */
 void hotstuff_oldest_done(struct hotstuff *);
 /* Gives up on a leader that takes too long. */
@@ -231,7 +248,7 @@ void hotstuff_pacemaker_tick(struct hotstuff *);
 
 /* Votes on the state after the block that was just executed, if that is a checkpoint. */
 void hotstuff_take_checkpoint(struct hotstuff *, const struct hotstuff_block *);
-void hotstuff_on_stable(struct hotstuff *, const struct hotstuff_qc *);
+hotstuff_handler_fn hotstuff_on_stable;
 /* Makes this node's last checkpoint the stable one, if a quorum has voted for it. */
 void hotstuff_stabilize(struct hotstuff *);
 /* Jumps to a snapshot (may be NULL) above b_exec. Returns false unless the QC (may be NULL) proves it. */
@@ -241,30 +258,18 @@ bool hotstuff_install(struct hotstuff *, json_t *qc, json_t *snapshot);
 
 /* Repeats requests, and asks for help while nothing moves. */
 void hotstuff_status_tick(struct hotstuff *);
-void hotstuff_on_status(struct hotstuff *, int signer, const struct hotstuff_status *);
-/* `blocks` is a part of a branch, the highest block first, and the QC is of that block. */
-void hotstuff_on_blocks(struct hotstuff *, const struct hotstuff_qc *, json_t *blocks);
+hotstuff_handler_fn hotstuff_on_status, hotstuff_on_blocks;
 
 /* ---- messages.c ---------------------------------------------------------- */
 
-/* These send a signed message (stolen). Nothing is sent to this node itself, or while records are loaded. */
-void hotstuff_send(struct hotstuff *, int peer, json_t *message);
-void hotstuff_broadcast(struct hotstuff *, json_t *message);
-
-/* Returns a vote as JSON, without a signature. */
-json_t *hotstuff_encode_vote(enum hotstuff_subject, struct hotstuff_id);
-/* These return a new message, signed by this node. */
-json_t *hotstuff_sign_proposal(const struct hotstuff *, const struct hotstuff_block *);
-json_t *hotstuff_sign_timeout(const struct hotstuff *);
-json_t *hotstuff_sign_new_view(const struct hotstuff *);
-json_t *hotstuff_sign_stable(const struct hotstuff *, const struct hotstuff_qc *);
-json_t *hotstuff_sign_status(const struct hotstuff *);
-json_t *hotstuff_sign_blocks(const struct hotstuff *, const struct hotstuff_qc *, json_t *blocks, bool with_snapshot);
-
-/* Reads the members "height" and "digest" of a value, which may be NULL. */
-struct hotstuff_id hotstuff_decode_id(const json_t *);
+/* Signs a message, and sends it as signed_send() does. */
+void hotstuff_send(struct hotstuff *, int to, enum hotstuff_type, const struct hotstuff_message *);
+/* Returns a vote as a new message, without a signature. */
+json_t *hotstuff_encode_vote(const struct node *, enum hotstuff_subject, struct hotstuff_id);
 /* Returns false if a value (may be NULL) does not have the form of a block. */
-bool hotstuff_decode_block(json_t *, struct hotstuff_block *);
+bool hotstuff_decode_block(const struct hotstuff *, json_t *, struct hotstuff_block *);
+/* Messages and records have the same forms of these structs. */
+extern const struct wire_member hotstuff_id_members[], hotstuff_qc_members[], hotstuff_block_members[];
 
 /* ---- records.c ----------------------------------------------------------- */
 

@@ -61,8 +61,7 @@ enter_term(struct hotstuff *h, int64_t term)
 	assert(term > h->pacemaker.term);
 	h->pacemaker.term = term;
 	self(h)->wanted = MAX(self(h)->wanted, term);
-	for (size_t i = 0; i < h->pending_count; i++)
-		h->pending[i].proposed = false;
+	pending_propose_anew(&h->pending);
 	restart_timer(h);
 	hotstuff_store_term(h);
 }
@@ -137,7 +136,7 @@ want_term(struct hotstuff *h, int64_t term)
 {
 	self(h)->wanted = term;
 	hotstuff_store_term(h);
-	hotstuff_broadcast(h, hotstuff_sign_timeout(h));
+	hotstuff_send(h, SIGNED_TO_ALL, MESSAGE_TIMEOUT, &(struct hotstuff_message){.wanted = term});
 }
 
 /* The paper's onNextSyncView(). The time-out grows with each failed term, so in the end it suffices in any network. */
@@ -159,11 +158,11 @@ synchronize(struct hotstuff *h)
 }
 
 void
-hotstuff_on_timeout(struct hotstuff *h, int signer, int64_t wanted)
+hotstuff_on_timeout(struct hotstuff *h, const struct hotstuff_message *m)
 {
-	if (wanted <= h->peers[signer].wanted)
+	if (m->wanted <= h->peers[m->signer].wanted || m->wanted > hotstuff_term_of(h, ORDINAL_MAX))
 		return;
-	h->peers[signer].wanted = wanted;
+	h->peers[m->signer].wanted = m->wanted;
 	synchronize(h);
 }
 
@@ -173,7 +172,7 @@ hotstuff_pacemaker_tick(struct hotstuff *h)
 {
 	const struct hotstuff_pacemaker *p = &h->pacemaker;
 
-	if (h->pending_count == 0) {
+	if (h->pending.count == 0) {
 		restart_timer(h);
 	} else if (node_now_ms(h->node) - p->since_ms >= p->timeout_ms && self(h)->wanted == p->term) {
 		want_term(h, p->term + 1);
@@ -193,21 +192,23 @@ has_gap(const struct hotstuff *h)
 void
 hotstuff_send_new_view(struct hotstuff *h)
 {
+	const struct hotstuff_message m = {.term = h->pacemaker.term, .qc = h->qc_high};
+
 	if (has_gap(h))
-		hotstuff_send(h, hotstuff_leader(h, h->pacemaker.term), hotstuff_sign_new_view(h));
+		hotstuff_send(h, hotstuff_leader(h, m.term), MESSAGE_NEW_VIEW, &m);
 }
 
 /* The paper's onReceiveNewView(). The message may overtake the beginning of its term. */
 void
-hotstuff_on_new_view(struct hotstuff *h, int signer, int64_t term, const struct hotstuff_qc *qc)
+hotstuff_on_new_view(struct hotstuff *h, const struct hotstuff_message *m)
 {
-	struct hotstuff_peer *peer = &h->peers[signer];
+	struct hotstuff_peer *peer = &h->peers[m->signer];
 
-	if (term < peer->new_view_term || !hotstuff_qc_is_valid(h, SUBJECT_BLOCK, qc))
+	if (m->term < peer->new_view_term || !hotstuff_qc_is_valid(h, SUBJECT_BLOCK, &m->qc))
 		return;
-	peer->new_view_term = term;
-	peer->new_view_qc = qc->id.height;
-	hotstuff_update(h, qc);
+	peer->new_view_term = m->term;
+	peer->new_view_qc = m->qc.id.height;
+	hotstuff_update(h, &m->qc);
 }
 
 /* A NEW-VIEW only counts once qc_high has caught up with it: the leader may have to fetch blocks first. */
@@ -235,7 +236,7 @@ hotstuff_beat(struct hotstuff *h)
 	b_leaf = hotstuff_find(h, h->qc_high.id);
 	if (b_leaf == NULL || (has_gap(h) && !has_new_views(h)))
 		return false;
-	if (b_leaf->quiet == HOTSTUFF_FLUSH && !pending_has_new(h->pending, h->pending_count))
+	if (b_leaf->quiet == HOTSTUFF_FLUSH && !pending_has_new(&h->pending))
 		return false;
 	hotstuff_propose(h, height);
 	return true;

@@ -24,8 +24,7 @@ block_record(const struct hotstuff_block *b)
 static json_t *
 vote_record(const struct hotstuff *h)
 {
-	return json_pack(
-	    "{s:{s:I, s:I}}", "voted", "height", (json_int_t)h->voted.height, "digest", (json_int_t)h->voted.digest);
+	return json_pack("{s:o}", "voted", wire_encode(h->node, hotstuff_id_members, &h->voted));
 }
 
 static json_t *
@@ -112,12 +111,13 @@ static bool
 load(void *arg, json_t *record)
 {
 	struct hotstuff *h = arg;
-	struct hotstuff_id voted = hotstuff_decode_id(json_object_get(record, "voted"));
+	struct hotstuff_id voted;
 	struct hotstuff_block b;
 
-	if (hotstuff_decode_block(json_object_get(record, "block"), &b))
+	if (hotstuff_decode_block(h, json_object_get(record, "block"), &b))
 		return load_block(h, &b);
-	if (voted.height >= h->voted.height && voted.digest != -1) {
+	if (wire_decode(h->node, hotstuff_id_members, json_object_get(record, "voted"), &voted) &&
+	    voted.height >= h->voted.height && voted.digest != -1) {
 		h->voted = voted;
 		return true;
 	}

@@ -5,7 +5,6 @@
  */
 #include <sys/param.h>
 
-#include "encode.h"
 #include "pbft_internal.h"
 
 /* ---- counting votes ------------------------------------------------------ */
@@ -94,19 +93,17 @@ count_votes(struct pbft *p, int64_t slot)
 }
 
 void
-pbft_on_prepare(struct pbft *p, int signer, const struct pbft_vote *prepare)
+pbft_on_prepare(struct pbft *p, const struct pbft_message *m)
 {
-	assert(prepare->phase == VOTE_PREPARE);
-	if (pbft_note_vote(p, signer, prepare))
-		count_votes(p, prepare->slot);
+	if (pbft_note_vote(p, VOTE_PREPARE, m))
+		count_votes(p, m->slot);
 }
 
 void
-pbft_on_commit(struct pbft *p, int signer, const struct pbft_vote *commit)
+pbft_on_commit(struct pbft *p, const struct pbft_message *m)
 {
-	assert(commit->phase == VOTE_COMMIT);
-	if (pbft_note_vote(p, signer, commit))
-		count_votes(p, commit->slot);
+	if (pbft_note_vote(p, VOTE_COMMIT, m))
+		count_votes(p, m->slot);
 }
 
 /* ---- accepting a batch --------------------------------------------------- */
@@ -131,30 +128,14 @@ pbft_accept(struct pbft *p, int64_t slot, json_t *batch)
 	count_votes(p, slot);
 }
 
-/* The primary can choose the order of requests, but cannot make one up for another node. */
-static bool
-is_valid_batch(const struct pbft *p, json_t *batch)
-{
-	struct pbft_request request;
-	size_t i, bytes = 0;
-	json_t *item;
-
-	json_array_foreach (batch, i, item) {
-		if (!pbft_decode_request(p, item, &request))
-			return false;
-		bytes += encode_length(item);
-	}
-	return bytes <= PBFT_BATCH_BYTES;
-}
-
 void
-pbft_on_pre_prepare(struct pbft *p, int signer, const struct pbft_pre_prepare *m)
+pbft_on_pre_prepare(struct pbft *p, const struct pbft_message *m)
 {
-	if (m->view != p->view || signer != pbft_primary(p, p->view))
+	if (m->view != p->view || m->signer != pbft_primary(p, p->view))
 		return;
 	if (m->slot <= p->carried)
 		return; /* the NEW-VIEW has decided these slots, and its primary has no choice */
-	if (is_valid_batch(p, m->batch))
+	if (pending_is_valid_batch(&p->pending, m->batch))
 		pbft_accept(p, m->slot, m->batch);
 }
 
@@ -179,18 +160,17 @@ next_slot(struct pbft *p)
 bool
 pbft_propose(struct pbft *p)
 {
-	struct pbft_pre_prepare m = {.view = p->view};
+	struct pbft_message m = {.view = p->view};
 
-	if (!pbft_leads(p) || !pending_has_new(p->pending, p->pending_count))
+	if (!pbft_leads(p) || !pending_has_new(&p->pending))
 		return false;
 	m.slot = next_slot(p);
 	if (m.slot == -1)
 		return false;
 	assert(pbft_slot(p, m.slot)->batch == NULL);
-	m.batch = pending_next_batch(
-	    p->pending, p->pending_count, node_limit(p->node, "pbft batch bytes", PBFT_BATCH_BYTES, 1024));
+	m.batch = pending_next_batch(&p->pending);
 	pbft_accept(p, m.slot, m.batch);
-	pbft_broadcast(p, pbft_sign_pre_prepare(p, &m));
+	pbft_send(p, SIGNED_TO_ALL, MESSAGE_PRE_PREPARE, &m);
 	json_decref(m.batch);
 	return true;
 }

@@ -1,16 +1,29 @@
 /*
- * A certificate is one vote with the signatures of a quorum:
- *
- *	{"view", "slot", "digest", "votes": {node: signature}, "batch"}		a checkpoint has no batch
- *
- * Any two quorums share an honest node, which votes once in each phase of a view and slot. So no two valid certificates
- * contradict each other, whoever has put them together.
+ * A certificate is one vote with the signatures of a quorum. Any two quorums share an honest node, which votes once in
+ * each phase of a view and slot. So no two valid certificates contradict each other, whoever has put them together.
  */
-#include "ordinal.h"
 #include "pbft_internal.h"
 
-#define CHECKPOINT_MEMBERS 4
-#define BATCH_MEMBERS      5
+static const struct wire_member votes_members[] = {
+    {WIRE_NUMBER(struct pbft_certificate, view)},
+    {WIRE_NUMBER(struct pbft_certificate, slot)},
+    {WIRE_NUMBER(struct pbft_certificate, digest)},
+    {WIRE_OBJECT(struct pbft_certificate, signatures), .as = "votes"},
+    {0},
+};
+/* Nothing else may be in it: honest nodes pass certificates on, and a liar could make them too long for that. */
+static const struct wire_member of_checkpoint[] = {{WIRE_ALSO(votes_members)}, {WIRE_EXACTLY(4)}, {0}};
+static const struct wire_member of_batch[] = {
+    {WIRE_ALSO(votes_members)},
+    {WIRE_JSON(struct pbft_certificate, batch)},
+    {WIRE_EXACTLY(5)},
+    {0},
+};
+static const struct wire_member *const members[VOTE_PHASES] = {
+    [VOTE_PREPARE] = of_batch,
+    [VOTE_COMMIT] = of_batch,
+    [VOTE_CHECKPOINT] = of_checkpoint,
+};
 
 struct pbft_certificate
 pbft_certify(struct pbft *p, const struct pbft_vote *vote)
@@ -33,29 +46,16 @@ pbft_certify(struct pbft *p, const struct pbft_vote *vote)
 		assert(s->digest == vote->digest);
 		c.batch = s->batch;
 	}
-	c.json = json_pack("{s:I, s:I, s:I, s:o, s:O*}", "view", (json_int_t)c.view, "slot", (json_int_t)c.slot,
-	    "digest", (json_int_t)c.digest, "votes", c.signatures, "batch", c.batch);
+	c.json = wire_encode(p->node, members[c.phase], &c);
+	json_decref(c.signatures);
 	return c;
 }
 
-/* Nothing else may be in it: honest nodes pass certificates on, and a liar could make them too long for that. */
 bool
-pbft_decode_certificate(json_t *json, enum pbft_phase phase, struct pbft_certificate *c)
+pbft_decode_certificate(const struct pbft *p, json_t *json, enum pbft_phase phase, struct pbft_certificate *c)
 {
-	*c = (struct pbft_certificate){
-	    .phase = phase,
-	    .view = ordinal(json, "view"),
-	    .slot = ordinal(json, "slot"),
-	    .digest = ordinal(json, "digest"),
-	    .signatures = json_object_get(json, "votes"),
-	    .batch = json_object_get(json, "batch"),
-	    .json = json,
-	};
-	if (c->view == -1 || c->slot == -1 || c->digest == -1 || !json_is_object(c->signatures))
-		return false;
-	if (phase == VOTE_CHECKPOINT)
-		return json_object_size(json) == CHECKPOINT_MEMBERS;
-	return c->batch != NULL && json_object_size(json) == BATCH_MEMBERS;
+	*c = (struct pbft_certificate){.phase = phase, .json = json};
+	return wire_decode(p->node, members[phase], json, c);
 }
 
 bool
@@ -68,8 +68,14 @@ pbft_certificate_is_valid(const struct pbft *p, const struct pbft_certificate *c
 		return false;
 	if (c->phase != VOTE_CHECKPOINT && fingerprint(c->batch) != c->digest)
 		return false;
-	message = pbft_encode_vote(&vote);
+	message = pbft_encode_vote(p, &vote);
 	return signed_by_all(p->node, message, c->signatures);
+}
+
+bool
+pbft_read_certificate(const struct pbft *p, json_t *json, enum pbft_phase phase, struct pbft_certificate *c)
+{
+	return pbft_decode_certificate(p, json, phase, c) && pbft_certificate_is_valid(p, c);
 }
 
 void

@@ -112,9 +112,8 @@ pbft_take_checkpoint(struct pbft *p)
 }
 
 void
-pbft_on_checkpoint(struct pbft *p, int signer, const struct pbft_vote *vote)
+pbft_on_checkpoint(struct pbft *p, const struct pbft_message *m)
 {
-	assert(vote->phase == VOTE_CHECKPOINT);
-	if (pbft_note_vote(p, signer, vote))
-		count_checkpoints(p, vote->slot);
+	if (pbft_note_vote(p, VOTE_CHECKPOINT, m))
+		count_checkpoints(p, m->slot);
 }

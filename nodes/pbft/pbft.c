@@ -113,6 +113,7 @@ pbft_new(struct node *n, const struct state_machine *machine)
 	p->moved_ms = node_now_ms(n);
 	p->timer = node_every(n, PATIENCE_TICK_MS, tick, p, NULL);
 	lanes_init(&p->lanes, n, machine);
+	pbft_requests_init(p);
 	pbft_load(p);
 	return p;
 }
@@ -131,7 +132,7 @@ pbft_free(struct pbft *p)
 	for (int i = 0; i < node_count(p->node); i++)
 		json_decref(p->peers[i].view_change.json);
 	free(p->peers);
-	pending_free(p->pending, p->pending_count);
+	pending_free(&p->pending);
 	json_decref(p->new_view.json);
 	free(p->new_view.changes);
 	pbft_certificate_clear(&p->checkpoint);

@@ -14,7 +14,7 @@
  * Every message is signed, and counts for its signer, whoever brings it. So the votes of a quorum are a certificate
  * that convinces any other node. A liar can hide a certificate, but cannot make one up.
  *
- *	pbft_request		client's node to all	perform this command			requests.c
+ *	pbft_request		client's node to all	perform this command			pending.h
  *	pbft_pre_prepare	primary to all		this batch gets this slot		agreement.c
  *	pbft_prepare		all to all		I vote for no other batch there
  *	pbft_commit		all to all		I have the prepares of a quorum
@@ -40,20 +40,46 @@
 #include "common/replication/record_log.h"
 #include "common/replication/signed.h"
 #include "pbft.h"
+#include "wire.h"
 
 /* ---- messages ------------------------------------------------------------ */
 
-/* A number that is missing in a message, or is out of range, is decoded as -1. No view, slot or digest is that. */
-
-struct pbft_request {
-	struct request_id id; /* the paper's client and timestamp */
-	json_t *json;
+/* The most frequent types come first. */
+enum pbft_type {
+	MESSAGE_PREPARE,
+	MESSAGE_COMMIT,
+	MESSAGE_PRE_PREPARE,
+	MESSAGE_REPLY,
+	MESSAGE_CHECKPOINT,
+	MESSAGE_STATUS,
+	MESSAGE_MISSED,
+	MESSAGE_VIEW_CHANGE,
+	MESSAGE_NEW_VIEW,
 };
 
-struct pbft_pre_prepare {
-	int64_t view, slot;
+/* messages.c says which members each type has. */
+struct pbft_message {
+	int signer;
+	json_t *json; /* as it came */
+
+	int64_t view, slot, digest;
 	json_t *batch; /* an array of signed requests */
+
+	struct request_id id; /* the paper's client and timestamp */
+	json_t *result;
+
+	json_t *checkpoint;           /* the certificate of the sender's stable one; null for slot 0 */
+	json_t *state;                /* the snapshot after it */
+	json_t *prepared, *committed; /* arrays of certificates */
+	json_t *changes;              /* an array of VIEW-CHANGE messages */
+
+	int64_t stable, executed; /* of the sender */
+	json_t *wanted;           /* {node: view}: who wants a later view, as far as the sender knows */
 };
+
+typedef void pbft_handler_fn(struct pbft *, const struct pbft_message *);
+
+/* ---- votes and proofs ---------------------------------------------------- */
 
 enum pbft_phase { VOTE_PREPARE, VOTE_COMMIT, VOTE_CHECKPOINT, VOTE_PHASES };
 
@@ -74,11 +100,6 @@ struct pbft_certificate {
 	json_t *json;       /* NULL: there is no certificate */
 };
 
-struct pbft_reply {
-	struct request_id id;
-	json_t *result;
-};
-
 struct pbft_view_change {
 	int64_t view;                                  /* that the sender wants */
 	struct pbft_certificate checkpoint;            /* C: its stable one. Slot 0 needs no certificate */
@@ -93,12 +114,6 @@ struct pbft_new_view {
 	struct pbft_view_change *changes; /* V: in the order of their signers; allocated */
 	int change_count;
 	json_t *json;
-};
-
-struct pbft_status {
-	int64_t view, stable, executed; /* of the sender */
-	int64_t sender_wants;           /* the later view that the sender wants, or -1 */
-	int64_t receiver_wants;         /* the same of the receiver, as far as the sender knows */
 };
 
 /* ---- state --------------------------------------------------------------- */
@@ -139,8 +154,7 @@ struct pbft {
 	struct pbft_slot slots[PBFT_WINDOW]; /* a ring of those between the water marks */
 	int64_t executed;
 
-	struct pending_request *pending; /* the oldest first */
-	size_t pending_count, pending_capacity;
+	struct pending pending;
 
 	int64_t patience_ms;
 	int64_t view_ms;    /* the time for a new view until it executes a request; 0: it has, and patience_ms counts */
@@ -168,8 +182,9 @@ void pbft_advance(struct pbft *);
 
 /* ---- requests.c ---------------------------------------------------------- */
 
-void pbft_on_request(struct pbft *, const struct pbft_request *);
-void pbft_on_reply(struct pbft *, int signer, const struct pbft_reply *);
+/* Sets up `pending`. */
+void pbft_requests_init(struct pbft *);
+pbft_handler_fn pbft_on_reply;
 /* Executes the next slot. Returns false if that is not committed. */
 bool pbft_execute(struct pbft *);
 /* Removes executed requests from the pending ones. */
@@ -181,9 +196,7 @@ void pbft_requests_tick(struct pbft *);
 
 /* At the primary: proposes one batch. Returns false if it has no request or no slot for one. */
 bool pbft_propose(struct pbft *);
-void pbft_on_pre_prepare(struct pbft *, int signer, const struct pbft_pre_prepare *);
-void pbft_on_prepare(struct pbft *, int signer, const struct pbft_vote *);
-void pbft_on_commit(struct pbft *, int signer, const struct pbft_vote *);
+pbft_handler_fn pbft_on_pre_prepare, pbft_on_prepare, pbft_on_commit;
 /* Accepts a batch for a slot in this view, unless the slot has one or is outside the window. */
 void pbft_accept(struct pbft *, int64_t slot, json_t *batch);
 /* These keep a valid certificate of prepares or commits, if its slot is in the window. */
@@ -192,12 +205,14 @@ void pbft_committed(struct pbft *, const struct pbft_certificate *);
 
 /* ---- votes.c ------------------------------------------------------------- */
 
+/* Returns a vote as a new message, without a signature. */
+json_t *pbft_encode_vote(const struct pbft *, const struct pbft_vote *);
 /* Signs, notes and sends this node's vote for a slot in the window. */
 void pbft_cast_vote(struct pbft *, struct pbft_vote);
 /* Returns this node's vote in such a slot. */
 const struct pbft_vote *pbft_own_vote(struct pbft *, enum pbft_phase, int64_t slot);
 /* Notes another node's vote. Returns false if it is outside the window, or of an earlier view than its last one. */
-bool pbft_note_vote(struct pbft *, int signer, const struct pbft_vote *);
+bool pbft_note_vote(struct pbft *, enum pbft_phase, const struct pbft_message *);
 /* Returns whether two votes for one phase and slot say the same. */
 bool pbft_votes_agree(const struct pbft_vote *, const struct pbft_vote *);
 /* Returns whether a quorum has voted so. */
@@ -208,9 +223,11 @@ bool pbft_has_quorum(struct pbft *, const struct pbft_vote *);
 /* Makes the certificate of a vote that has a quorum. The caller clears it. */
 struct pbft_certificate pbft_certify(struct pbft *, const struct pbft_vote *);
 /* Returns false if a value (may be NULL) does not have the form of a certificate of that phase. */
-bool pbft_decode_certificate(json_t *, enum pbft_phase, struct pbft_certificate *);
+bool pbft_decode_certificate(const struct pbft *, json_t *, enum pbft_phase, struct pbft_certificate *);
 /* Checks a certificate: it needs the signatures of a quorum, and the batch that has their digest. */
 bool pbft_certificate_is_valid(const struct pbft *, const struct pbft_certificate *);
+/* Does both. */
+bool pbft_read_certificate(const struct pbft *, json_t *, enum pbft_phase, struct pbft_certificate *);
 /* Replaces a certificate that the caller owns by a copy of another. */
 void pbft_certificate_set(struct pbft_certificate *, const struct pbft_certificate *other);
 void pbft_certificate_clear(struct pbft_certificate *);
@@ -219,7 +236,7 @@ void pbft_certificate_clear(struct pbft_certificate *);
 
 /* Votes on the state after the slot that was just executed. */
 void pbft_take_checkpoint(struct pbft *);
-void pbft_on_checkpoint(struct pbft *, int signer, const struct pbft_vote *);
+pbft_handler_fn pbft_on_checkpoint;
 /* Makes the checkpoint of a valid certificate the stable one, if it is a later one and the node has executed it. */
 void pbft_stabilize(struct pbft *, const struct pbft_certificate *);
 /* The same, but a node that lags jumps to `state`, if that is there and has the certificate's digest. */
@@ -229,8 +246,7 @@ void pbft_catch_up(struct pbft *, const struct pbft_certificate *, json_t *state
 
 /* Stops voting in all views below that one, and says so. */
 void pbft_leave(struct pbft *, int64_t view);
-void pbft_on_view_change(struct pbft *, int signer, const struct pbft_view_change *);
-void pbft_on_new_view(struct pbft *, int signer, const struct pbft_new_view *);
+pbft_handler_fn pbft_on_view_change, pbft_on_new_view;
 /* Accepts the batches that the view has carried over, as far as they are in the window. */
 void pbft_carry_over(struct pbft *);
 /* Gives up on a primary that takes too long. */
@@ -240,35 +256,16 @@ void pbft_view_tick(struct pbft *);
 
 /* Asks for help while nothing moves. */
 void pbft_status_tick(struct pbft *);
-void pbft_on_status(struct pbft *, int signer, const struct pbft_status *);
-/* A pbft_missed has at most one checkpoint, perhaps with its state, and any number of committed batches. */
-void pbft_on_missed_checkpoint(struct pbft *, const struct pbft_certificate *, json_t *state);
-void pbft_on_missed_batch(struct pbft *, const struct pbft_certificate *);
+pbft_handler_fn pbft_on_status, pbft_on_missed;
 
 /* ---- messages.c ---------------------------------------------------------- */
 
-/* These send a signed message (stolen). Nothing is sent to this node itself, or while records are loaded. */
-void pbft_send(struct pbft *, int peer, json_t *message);
-void pbft_broadcast(struct pbft *, json_t *message);
-
-/* Returns a vote as JSON, without a signature. */
-json_t *pbft_encode_vote(const struct pbft_vote *);
-/* Makes a request of a lane a signed message, in place. */
-void pbft_sign_request(const struct pbft *, json_t *request);
-/* These return a new message, signed by this node. */
-json_t *pbft_sign_pre_prepare(const struct pbft *, const struct pbft_pre_prepare *);
-json_t *pbft_sign_vote(const struct pbft *, struct pbft_vote *); /* and sets the vote's signature */
-json_t *pbft_sign_reply(const struct pbft *, const struct pbft_reply *);
-json_t *pbft_sign_view_change(const struct pbft *, const struct pbft_view_change *);
-json_t *pbft_sign_new_view(const struct pbft *, const struct pbft_new_view *);
-json_t *pbft_sign_status(const struct pbft *);
-/* `committed` is an array of certificates. The stable checkpoint and its state are added if the peer lacks them. */
-json_t *pbft_sign_missed(const struct pbft *, const struct pbft_status *of_peer, json_t *committed);
-
-/* Returns false unless a value is a request that the owner of its lane has signed. */
-bool pbft_decode_request(const struct pbft *, json_t *, struct pbft_request *);
-/* Decodes a NEW-VIEW, and hands it to pbft_on_new_view(). */
-void pbft_receive_new_view(struct pbft *, int signer, json_t *message);
+/* Returns a new message, without a signature. */
+json_t *pbft_encode(const struct pbft *, enum pbft_type, const struct pbft_message *);
+/* Signs a message, and sends it as signed_send() does. */
+void pbft_send(struct pbft *, int to, enum pbft_type, const struct pbft_message *);
+/* Reads a message that is part of another, or a record. Returns false unless it has that type, and is signed. */
+bool pbft_decode(const struct pbft *, enum pbft_type, json_t *, struct pbft_message *);
 
 /* ---- records.c ----------------------------------------------------------- */
 

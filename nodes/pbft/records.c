@@ -115,37 +115,31 @@ pbft_store_new_view(struct pbft *p)
 
 /* ---- loading ------------------------------------------------------------- */
 
-/* Returns whether that member of a record is a valid certificate. One of another cluster is not. */
-static bool
-read_certificate(
-    const struct pbft *p, json_t *record, const char *key, enum pbft_phase phase, struct pbft_certificate *certificate)
-{
-	return pbft_decode_certificate(json_object_get(record, key), phase, certificate) &&
-	       pbft_certificate_is_valid(p, certificate);
-}
-
-/* Takes the step that a record stands for. Returns false if it is no record of this node, or does not fit. */
+/*
+ * Takes the step that a record stands for. Returns false if it is no record of this node, or does not fit. The
+ * certificate of another cluster is not valid here.
+ */
 static bool
 replay(struct pbft *p, json_t *record)
 {
 	json_t *batch = json_object_get(record, "batch");
 	int64_t wanted = ordinal(record, "wanted");
-	int64_t view = ordinal(record, "view");
+	struct pbft_message new_view;
 	struct pbft_certificate certificate;
 
 	if (json_is_array(batch)) {
 		pbft_accept(p, ordinal(record, "accepted"), batch);
 		return true;
 	}
-	if (read_certificate(p, record, "prepared", VOTE_PREPARE, &certificate)) {
+	if (pbft_read_certificate(p, json_object_get(record, "prepared"), VOTE_PREPARE, &certificate)) {
 		pbft_prepared(p, &certificate);
 		return true;
 	}
-	if (read_certificate(p, record, "committed", VOTE_COMMIT, &certificate)) {
+	if (pbft_read_certificate(p, json_object_get(record, "committed"), VOTE_COMMIT, &certificate)) {
 		pbft_committed(p, &certificate);
 		return true;
 	}
-	if (read_certificate(p, record, "stable", VOTE_CHECKPOINT, &certificate)) {
+	if (pbft_read_certificate(p, json_object_get(record, "stable"), VOTE_CHECKPOINT, &certificate)) {
 		pbft_catch_up(p, &certificate, json_object_get(record, "state"));
 		return p->stable >= certificate.slot;
 	}
@@ -153,9 +147,9 @@ replay(struct pbft *p, json_t *record)
 		p->wanted = wanted;
 		return true;
 	}
-	if (view > 0) {
-		pbft_receive_new_view(p, node_verify(p->node, record), record);
-		return p->view >= view;
+	if (pbft_decode(p, MESSAGE_NEW_VIEW, record, &new_view) && new_view.view > 0) {
+		pbft_on_new_view(p, &new_view);
+		return p->view >= new_view.view;
 	}
 	return false;
 }

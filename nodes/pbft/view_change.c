@@ -15,22 +15,29 @@
 /* ---- checking proofs ----------------------------------------------------- */
 
 /*
- * Checks a VIEW-CHANGE: its checkpoint and each prepared batch need a valid certificate. The batches must be of earlier
- * views, in the window after that checkpoint, and in the order of their slots.
+ * Reads and checks a VIEW-CHANGE: its checkpoint and each prepared batch need a valid certificate. The batches must be
+ * of earlier views, in the window after that checkpoint, and in the order of their slots.
  */
 static bool
-is_valid_view_change(const struct pbft *p, const struct pbft_view_change *m)
+read_view_change(const struct pbft *p, const struct pbft_message *m, struct pbft_view_change *change)
 {
-	int64_t last_slot = m->checkpoint.slot;
+	int64_t last_slot;
 
-	if (m->checkpoint.json != NULL && !pbft_certificate_is_valid(p, &m->checkpoint))
+	*change = (struct pbft_view_change){.view = m->view, .json = m->json};
+	if (json_array_size(m->prepared) > PBFT_WINDOW)
 		return false;
-	for (int i = 0; i < m->prepared_count; i++) {
-		const struct pbft_certificate *prepared = &m->prepared[i];
+	if (!json_is_null(m->checkpoint) &&
+	    !pbft_read_certificate(p, m->checkpoint, VOTE_CHECKPOINT, &change->checkpoint))
+		return false;
+	last_slot = change->checkpoint.slot;
+	for (size_t i = 0; i < json_array_size(m->prepared); i++) {
+		struct pbft_certificate *prepared = &change->prepared[change->prepared_count++];
 
-		if (prepared->slot <= last_slot || prepared->slot > m->checkpoint.slot + p->window)
+		if (!pbft_read_certificate(p, json_array_get(m->prepared, i), VOTE_PREPARE, prepared))
 			return false;
-		if (prepared->view >= m->view || !pbft_certificate_is_valid(p, prepared))
+		if (prepared->view >= m->view)
+			return false;
+		if (prepared->slot <= last_slot || prepared->slot > change->checkpoint.slot + p->window)
 			return false;
 		last_slot = prepared->slot;
 	}
@@ -38,25 +45,25 @@ is_valid_view_change(const struct pbft *p, const struct pbft_view_change *m)
 }
 
 /*
- * Checks a NEW-VIEW: it needs valid view changes of a quorum, all for its view. They must be in the order of their
- * signers, so that none counts twice.
+ * Reads and checks a NEW-VIEW: it needs valid view changes of a quorum, all for its view. They must be in the order of
+ * their signers, so that none counts twice. `new_view` has room for one of each node.
  */
 static bool
-is_valid_new_view(const struct pbft *p, const struct pbft_new_view *m)
+read_new_view(const struct pbft *p, const struct pbft_message *m, struct pbft_new_view *new_view)
 {
+	struct pbft_message change;
 	int last_signer = -1;
 
-	if (m->change_count < p->quorum)
-		return false;
-	for (int i = 0; i < m->change_count; i++) {
-		const struct pbft_view_change *change = &m->changes[i];
-		int signer = node_verify(p->node, change->json);
-
-		if (signer <= last_signer || change->view != m->view || !is_valid_view_change(p, change))
+	for (size_t i = 0; i < json_array_size(m->changes); i++) {
+		if (!pbft_decode(p, MESSAGE_VIEW_CHANGE, json_array_get(m->changes, i), &change))
 			return false;
-		last_signer = signer;
+		if (change.signer <= last_signer || change.view != m->view)
+			return false;
+		if (!read_view_change(p, &change, &new_view->changes[new_view->change_count++]))
+			return false;
+		last_signer = change.signer;
 	}
-	return true;
+	return new_view->change_count >= p->quorum;
 }
 
 /* ---- what a new view carries over ---------------------------------------- */
@@ -152,8 +159,7 @@ forget_proposals(struct pbft *p)
 		json_decref(p->slots[i].batch);
 		p->slots[i].batch = NULL;
 	}
-	for (size_t i = 0; i < p->pending_count; i++)
-		p->pending[i].proposed = false;
+	pending_propose_anew(&p->pending);
 }
 
 static void
@@ -180,10 +186,27 @@ enter_view(struct pbft *p, const struct pbft_new_view *m)
 }
 
 void
-pbft_on_new_view(struct pbft *p, int signer, const struct pbft_new_view *m)
+pbft_on_new_view(struct pbft *p, const struct pbft_message *m)
 {
-	if (m->view > p->view && signer == pbft_primary(p, m->view) && is_valid_new_view(p, m))
-		enter_view(p, m);
+	struct pbft_new_view new_view = {.view = m->view, .json = m->json};
+
+	if (m->view <= p->view || m->signer != pbft_primary(p, m->view))
+		return;
+	new_view.changes = memory_alloc((size_t)node_count(p->node) * sizeof(*new_view.changes));
+	if (read_new_view(p, m, &new_view))
+		enter_view(p, &new_view);
+	free(new_view.changes);
+}
+
+static json_t *
+sign_new_view(const struct pbft *p, const struct pbft_new_view *new_view)
+{
+	json_auto_t *changes = json_array();
+	const struct pbft_message m = {.view = new_view->view, .changes = changes};
+
+	for (int i = 0; i < new_view->change_count; i++)
+		json_array_append(changes, new_view->changes[i].json);
+	return node_sign(p->node, pbft_encode(p, MESSAGE_NEW_VIEW, &m));
 }
 
 /* At the primary of the wanted view: begins it, once a quorum wants it. */
@@ -199,9 +222,9 @@ try_to_begin_view(struct pbft *p)
 		if (p->peers[i].view_change.view == m.view)
 			m.changes[m.change_count++] = p->peers[i].view_change;
 	if (m.change_count >= p->quorum) {
-		m.json = pbft_sign_new_view(p, &m);
+		m.json = sign_new_view(p, &m);
 		enter_view(p, &m);
-		pbft_broadcast(p, m.json);
+		signed_send(&p->records, SIGNED_TO_ALL, m.json);
 	}
 	free(m.changes);
 }
@@ -223,14 +246,22 @@ keep_view_change(struct pbft *p, int signer, const struct pbft_view_change *m)
 static void
 send_view_change(struct pbft *p)
 {
-	struct pbft_view_change m = {.view = p->wanted, .checkpoint = p->checkpoint};
+	json_auto_t *prepared = json_array();
+	const struct pbft_message m = {
+	    .view = p->wanted, .checkpoint = p->stable > 0 ? p->checkpoint.json : json_null(), .prepared = prepared};
+	struct pbft_view_change own = {.view = p->wanted, .checkpoint = p->checkpoint};
 
-	for (int64_t slot = p->stable + 1; pbft_in_window(p, slot); slot++)
-		if (pbft_slot(p, slot)->prepared.json != NULL)
-			m.prepared[m.prepared_count++] = pbft_slot(p, slot)->prepared;
-	m.json = pbft_sign_view_change(p, &m);
-	keep_view_change(p, node_index(p->node), &m);
-	pbft_broadcast(p, m.json);
+	for (int64_t slot = p->stable + 1; pbft_in_window(p, slot); slot++) {
+		const struct pbft_certificate *prepares = &pbft_slot(p, slot)->prepared;
+
+		if (prepares->json != NULL) {
+			own.prepared[own.prepared_count++] = *prepares;
+			json_array_append(prepared, prepares->json);
+		}
+	}
+	own.json = node_sign(p->node, pbft_encode(p, MESSAGE_VIEW_CHANGE, &m));
+	keep_view_change(p, node_index(p->node), &own);
+	signed_send(&p->records, SIGNED_TO_ALL, own.json);
 }
 
 /* It doubles with each view that executes nothing (PBFT §4.5.2), so in the end it suffices in any network. */
@@ -282,15 +313,16 @@ honestly_wanted_view(const struct pbft *p)
 
 /* A node follows f + 1 others without waiting for its own time-out, since one of them is honest (PBFT §4.5.2). */
 void
-pbft_on_view_change(struct pbft *p, int signer, const struct pbft_view_change *m)
+pbft_on_view_change(struct pbft *p, const struct pbft_message *m)
 {
+	struct pbft_view_change change;
 	int64_t view;
 
-	if (signer == node_index(p->node) || m->view <= p->peers[signer].view_change.view)
+	if (m->signer == node_index(p->node) || m->view <= p->peers[m->signer].view_change.view)
 		return;
-	if (!is_valid_view_change(p, m))
+	if (!read_view_change(p, m, &change))
 		return;
-	keep_view_change(p, signer, m);
+	keep_view_change(p, m->signer, &change);
 	view = honestly_wanted_view(p);
 	if (view > p->wanted)
 		pbft_leave(p, view);
@@ -304,7 +336,7 @@ waits_for_primary(const struct pbft *p)
 {
 	if (pbft_has_left(p))
 		return count_wanting(p, p->wanted) >= p->quorum;
-	return p->pending_count > 0;
+	return p->pending.count > 0;
 }
 
 void

@@ -92,14 +92,14 @@ request(int value)
 static struct hotstuff_id
 id_of(json_t *block)
 {
-	return (struct hotstuff_id){.height = hotstuff_decode_id(block).height, .digest = fingerprint(block)};
+	return (struct hotstuff_id){.height = ordinal(block, "height"), .digest = fingerprint(block)};
 }
 
 /* The votes of n0, n1 and n3, as far as `keys` has digits: these name the nodes that have signed them. */
 static json_t *
 certificate(const char *keys, enum hotstuff_subject subject, struct hotstuff_id id)
 {
-	json_t *votes = MAKE("{}"), *vote = keep(hotstuff_encode_vote(subject, id));
+	json_t *votes = MAKE("{}"), *vote = keep(hotstuff_encode_vote(h->node, subject, id));
 
 	for (int i = 0; keys[i] != '\0'; i++)
 		json_object_set(votes, w.ids[i + i / 2], json_object_get(by(keys[i] - '0', vote), "signature"));
@@ -111,7 +111,8 @@ certificate(const char *keys, enum hotstuff_subject subject, struct hotstuff_id 
 static json_t *
 qc_of(json_t *block)
 {
-	return block != NULL ? certificate("013", SUBJECT_BLOCK, id_of(block)) : keep(hotstuff_genesis_qc().json);
+	return block != NULL ? certificate("013", SUBJECT_BLOCK, id_of(block))
+			     : keep(hotstuff_genesis_qc(h->node).json);
 }
 
 /* With one request, or none. */
@@ -256,7 +257,7 @@ leads_from_the_highest_qc_of_a_quorum(void **state)
 	assert_true(hotstuff_is_same(h->voted, id_of(block(TERM(2), b1, request(2)))));
 
 	restart();
-	vote = keep(hotstuff_encode_vote(SUBJECT_BLOCK, h->voted));
+	vote = keep(hotstuff_encode_vote(h->node, SUBJECT_BLOCK, h->voted));
 	tell(0, vote);
 	tell(0, vote);
 	tell(1, with(vote, "digest", MAKE("i", 1)));
@@ -290,7 +291,7 @@ leaves_a_leader_that_starves_a_request(void **state)
 	(void)state;
 	for (int i = 1; i <= HOTSTUFF_PENDING_MAX + 1; i++)
 		tell(3, request(i));
-	assert_int_equal(h->pending_count, HOTSTUFF_PENDING_MAX);
+	assert_int_equal(h->pending.count, HOTSTUFF_PENDING_MAX);
 	for (int height = 1; height <= 15; height++) {
 		b = propose(block(height, b, NULL));
 		world_run(&w, PATIENCE_FIRST_MS / 4);
@@ -347,7 +348,7 @@ sends_a_long_branch_in_parts(void **state)
 static void
 drops_malformed_messages(void **state)
 {
-	json_t *b1 = block(1, NULL, request(1)), *vote = keep(hotstuff_encode_vote(SUBJECT_BLOCK, id_of(b1)));
+	json_t *b1 = block(1, NULL, request(1)), *vote = keep(hotstuff_encode_vote(h->node, SUBJECT_BLOCK, id_of(b1)));
 	json_t *wrong = MAKE("[n, i, s, [], {}, I]", -1, "x", (json_int_t)INT64_MAX), *message, *value;
 	json_t *messages = MAKE("[O, O, O, O, O, {s:s, s:O}, {s:s, s:i, s:i, s:O}]", proposal(b1), vote, timeout(1),
 	    new_view(2, qc_of(b1)), blocks(qc_of(b1), MAKE("[O]", b1)), "type", "hotstuff_stable", "qc", qc_of(b1),
@@ -402,7 +403,7 @@ time_outs_grow_until_a_term_works(void **state)
 	world_ask(&w, 2, json_pack("{s:s, s:i, s:i}", "type", "write", "key", 1, "value", 1));
 	world_run(&w, 900000);
 	assert_true(h->b_exec.height > 0);
-	assert_int_equal(h->pending_count, 0);
+	assert_int_equal(h->pending.count, 0);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)

@@ -256,7 +256,7 @@ leaves_a_primary_that_starves_a_request(void **state)
 	(void)state;
 	for (int i = 1; i <= PBFT_PENDING_MAX + 1; i++)
 		tell(request(i));
-	assert_int_equal(p->pending_count, PBFT_PENDING_MAX);
+	assert_int_equal(p->pending.count, PBFT_PENDING_MAX);
 	for (int slot = 1; slot <= 6; slot++) {
 		world_run(&w, PATIENCE_FIRST_MS / 4);
 		tell(missed(NULL, NULL, certificate("013", "pbft_commit", 0, slot, json_array())));
