@@ -52,6 +52,16 @@ epaxos_commit(struct epaxos *e, struct epaxos_instance *instance, const struct e
 
 /* ---- requests ------------------------------------------------------------ */
 
+/* Answers a request with what the instance has now. */
+static void
+answer(struct epaxos *e, const struct epaxos_message *m, enum epaxos_type type, const struct epaxos_instance *instance)
+{
+	struct epaxos_message report = epaxos_report(instance);
+
+	report.sent_ms = m->sent_ms;
+	epaxos_send(e, m->peer, type, &report);
+}
+
 /*
  * Returns the instance of a request, if this replica can take part in its ballot. Otherwise returns NULL, and only
  * answers if it has the commit. The sender of a lower ballot hears of the higher one from that ballot's leader, or from
@@ -65,7 +75,7 @@ admit(struct epaxos *e, const struct epaxos_message *m)
 	if (instance == NULL)
 		return NULL;
 	if (instance->status >= EPAXOS_COMMITTED) {
-		epaxos_send_commit(e, m->peer, instance);
+		answer(e, m, EPAXOS_COMMIT, instance);
 		return NULL;
 	}
 	return m->ballot >= instance->ballot ? instance : NULL;
@@ -81,7 +91,7 @@ epaxos_on_pre_accept(struct epaxos *e, const struct epaxos_message *m)
 		return;
 	if (instance->status == EPAXOS_NOT_SEEN)
 		epaxos_pre_accept(e, instance, &m->value);
-	epaxos_send_ok(e, m, EPAXOS_PRE_ACCEPT, instance);
+	answer(e, m, EPAXOS_PRE_ACCEPT_OK, instance);
 }
 
 void
@@ -93,7 +103,7 @@ epaxos_on_accept(struct epaxos *e, const struct epaxos_message *m)
 		return;
 	if (instance->status != EPAXOS_ACCEPTED || instance->accepted_ballot != m->ballot)
 		epaxos_accept(e, instance, m->ballot, &m->value);
-	epaxos_send_ok(e, m, EPAXOS_ACCEPT, instance);
+	answer(e, m, EPAXOS_ACCEPT_OK, instance);
 }
 
 void
@@ -105,7 +115,7 @@ epaxos_on_prepare(struct epaxos *e, const struct epaxos_message *m)
 		return;
 	if (m->ballot > instance->ballot)
 		epaxos_join(e, instance, m->ballot);
-	epaxos_send_ok(e, m, EPAXOS_PREPARE, instance);
+	answer(e, m, EPAXOS_PREPARE_OK, instance);
 }
 
 void

@@ -59,19 +59,17 @@ next_peer(const struct epaxos *e)
 void
 epaxos_catch_up_tick(struct epaxos *e)
 {
-	struct epaxos_vector committed;
-
 	if (e->count == 1 || !lags(e)) {
 		e->fetches = 0;
 		return;
 	}
 	if (node_now_ms(e->node) - e->fetched_ms < epaxos_timeout(e, MAX(e->fetches - 1, 0)))
 		return;
-	committed = committed_so_far(e);
 	e->fetch_peer = next_peer(e);
 	e->fetched_ms = node_now_ms(e->node);
 	e->fetches++;
-	epaxos_send_fetch(e, e->fetch_peer, &committed);
+	epaxos_send(e, e->fetch_peer, EPAXOS_FETCH,
+	    &(struct epaxos_message){.committed = committed_so_far(e), .sent_ms = e->fetched_ms});
 }
 
 /* ---- answering ----------------------------------------------------------- */
@@ -89,30 +87,35 @@ commits_after(const struct epaxos *e, const struct epaxos_vector *committed)
 			const struct epaxos_instance *instance = epaxos_find(e, (struct epaxos_id){r, i});
 
 			if (instance != NULL && instance->status >= EPAXOS_COMMITTED)
-				json_array_append_new(commits, epaxos_encode_value(e, instance));
+				json_array_append_new(commits, epaxos_encode(e, epaxos_value_members, instance));
 		}
 	}
 	return commits;
 }
 
 void
-epaxos_on_fetch(struct epaxos *e, const struct epaxos_message *m, const struct epaxos_vector *committed)
+epaxos_on_fetch(struct epaxos *e, const struct epaxos_message *m)
 {
-	if (epaxos_covers(e, committed, &e->forgotten))
-		epaxos_send_missed(e, m, "commits", commits_after(e, committed));
+	struct epaxos_message missed = {.sent_ms = m->sent_ms};
+
+	if (epaxos_covers(e, &m->committed, &e->forgotten))
+		missed.commits = commits_after(e, &m->committed);
 	else
-		epaxos_send_missed(e, m, "snapshot", epaxos_encode_snapshot(e));
+		missed.snapshot = epaxos_encode_snapshot(e);
+	epaxos_send(e, m->peer, EPAXOS_MISSED, &missed);
+	json_decref(missed.commits);
+	json_decref(missed.snapshot);
 }
 
 /* ---- taking the answer --------------------------------------------------- */
 
-void
-epaxos_on_commits(struct epaxos *e, json_t *commits)
+static void
+take_commits(struct epaxos *e, json_t *commits)
 {
 	struct epaxos_message commit;
 
 	for (size_t i = 0; i < json_array_size(commits); i++)
-		if (epaxos_decode_value(e, json_array_get(commits, i), &commit))
+		if (epaxos_decode(e, epaxos_value_members, json_array_get(commits, i), &commit))
 			epaxos_on_commit(e, &commit);
 	if (e->learned)
 		e->fetches = 0;
@@ -142,17 +145,21 @@ epaxos_merge_snapshot(struct epaxos *e, const struct epaxos_snapshot *snapshot)
 		if (snapshot->executed.at[r] > e->executed.at[r])
 			epaxos_forget(e, r, snapshot->executed.at[r]);
 	for (size_t i = 0; i < json_array_size(snapshot->beyond); i++)
-		if (epaxos_decode_value(e, json_array_get(snapshot->beyond, i), &commit))
+		if (epaxos_decode(e, epaxos_value_members, json_array_get(snapshot->beyond, i), &commit))
 			skip(e, &commit);
 	e->learned = true;
 }
 
 void
-epaxos_on_snapshot(struct epaxos *e, const struct epaxos_snapshot *snapshot)
+epaxos_on_missed(struct epaxos *e, const struct epaxos_message *m)
 {
-	if (epaxos_covers(e, &e->executed, &snapshot->executed))
-		return;
-	epaxos_merge_snapshot(e, snapshot);
-	epaxos_store_snapshot(e);
-	e->fetches = 0;
+	struct epaxos_snapshot snapshot;
+
+	if (!epaxos_decode_snapshot(e, m->snapshot, &snapshot)) {
+		take_commits(e, m->commits);
+	} else if (!epaxos_covers(e, &e->executed, &snapshot.executed)) {
+		epaxos_merge_snapshot(e, &snapshot);
+		epaxos_store_snapshot(e);
+		e->fetches = 0;
+	}
 }

@@ -104,11 +104,12 @@ admits(struct epaxos *e, struct request *client, size_t bytes)
 void
 epaxos_submit(struct epaxos *e, struct request *client, json_t *key, json_t *operation, bool reads)
 {
-	int64_t room = reads ? 0 : MAX((int64_t)node_state_limit(e->node, EPAXOS_STATE_BYTES) - e->bytes, 0);
+	int64_t room = MAX((int64_t)node_state_limit(e->node, EPAXOS_STATE_BYTES) - e->bytes, 0);
 	char *name = canonical_text(key);
-	json_auto_t *json = epaxos_encode_command(name, operation, reads, room);
+	struct epaxos_command command = {
+	    .key = name, .operation = operation, .room = reads ? -1 : MIN(room, ORDINAL_MAX)};
+	json_auto_t *json = wire_encode(e->node, epaxos_command_members, &command);
 	size_t bytes = strlen(name) + encode_length(operation);
-	struct epaxos_command command;
 
 	assert(json_is_object(operation));
 	free(name);
@@ -117,7 +118,7 @@ epaxos_submit(struct epaxos *e, struct request *client, json_t *key, json_t *ope
 	if (!admits(e, client, bytes))
 		return;
 	incarnations_revive(&e->incarnations);
-	epaxos_decode_command(json, &command);
+	(void)wire_decode(e->node, epaxos_command_members, json, &command); /* so that it points into its JSON */
 	enqueue(e, client, &command);
 	epaxos_propose_waiting(e);
 	epaxos_advance(e);

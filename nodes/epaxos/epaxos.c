@@ -138,7 +138,7 @@ describe_open(const struct epaxos *e)
 	while ((instance = epaxos_next_open(e, &id)) != NULL)
 		json_array_append_new(
 		    open, json_sprintf("%s.%" PRId64 " %s%s, ballot %" PRId64, node_peer(e->node, id.replica), id.index,
-			      epaxos_status_name(instance->status), instance->is_noop ? " as a no-op" : "",
+			      epaxos_status_names[instance->status], instance->is_noop ? " as a no-op" : "",
 			      instance->ballot));
 	return open;
 }
@@ -151,7 +151,7 @@ epaxos_describe(const struct epaxos *e)
 	json_object_set_new(description, "fast", json_integer(e->fast_commits));
 	json_object_set_new(description, "slow", json_integer(e->slow_commits));
 	json_object_set_new(description, "recovered", json_integer(e->recoveries));
-	json_object_set_new(description, "executed", epaxos_encode_vector(e, &e->executed));
+	json_object_set_new(description, "executed", epaxos_vector_codec.encode(e->node, &e->executed));
 	json_object_set_new(description, "open", describe_open(e));
 	json_object_set_new(description, "state", epaxos_describe_registers(e));
 	return description;

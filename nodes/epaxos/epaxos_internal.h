@@ -48,6 +48,7 @@
 #include "common/replication/record_log.h"
 #include "epaxos.h"
 #include "rtt.h"
+#include "wire.h"
 
 /* ---- values -------------------------------------------------------------- */
 
@@ -66,8 +67,7 @@ struct epaxos_command {
 	json_t *json; /* the whole of it, which owns the other members; NULL: there is no command */
 	const char *key;
 	json_t *operation;
-	bool reads;
-	int64_t room; /* bytes by which it may make its register grow */
+	int64_t room; /* bytes by which it may make its register grow; -1: it only reads */
 };
 
 /* What an instance agrees on. The command depends on all instances within `deps` whose commands interfere with it. */
@@ -86,17 +86,38 @@ enum epaxos_status {
 
 /* ---- messages ------------------------------------------------------------ */
 
-/* A message about one instance. Each type uses the members that it needs: see messages.c. */
+/* The most frequent types come first. */
+enum epaxos_type {
+	EPAXOS_PRE_ACCEPT,
+	EPAXOS_PRE_ACCEPT_OK,
+	EPAXOS_COMMIT,
+	EPAXOS_ACCEPT,
+	EPAXOS_ACCEPT_OK,
+	EPAXOS_PREPARE,
+	EPAXOS_PREPARE_OK,
+	EPAXOS_FETCH,
+	EPAXOS_MISSED,
+};
+
+/* messages.c says which members each type has. */
 struct epaxos_message {
 	int peer;
 	int64_t sent_ms; /* of a request, by its sender's clock; the answer brings it back */
+
+	/* A report: what the sender has of one instance. */
 	struct epaxos_id id;
 	int64_t ballot;
 	struct epaxos_value value;
 	enum epaxos_status status;
 	int64_t accepted_ballot;
 	bool unchanged;
+
+	struct epaxos_vector committed; /* how far the sender has each row without a gap */
+	json_t *commits;                /* an array, whose items are as in an epaxos_commit */
+	json_t *snapshot;               /* in its place, if they are forgotten */
 };
+
+typedef void epaxos_handler_fn(struct epaxos *, const struct epaxos_message *);
 
 /* The state of a replica that has executed all instances within `executed`, and some beyond. */
 struct epaxos_snapshot {
@@ -107,15 +128,9 @@ struct epaxos_snapshot {
 
 /* ---- state --------------------------------------------------------------- */
 
-enum epaxos_phase {
-	EPAXOS_PRE_ACCEPT,
-	EPAXOS_ACCEPT,
-	EPAXOS_PREPARE,
-};
-
 /* The phase that this replica runs for an instance, as the leader of the instance's ballot. */
 struct epaxos_round {
-	enum epaxos_phase phase;
+	enum epaxos_type phase; /* its request: EPAXOS_PRE_ACCEPT, EPAXOS_ACCEPT or EPAXOS_PREPARE */
 	bool answered[EPAXOS_NODES_MAX];
 	int answers;
 	int unchanged; /* replicas that are known to have pre-accepted the owner's dependencies, with the owner */
@@ -245,33 +260,28 @@ void epaxos_pre_accept(struct epaxos *, struct epaxos_instance *, const struct e
 void epaxos_join(struct epaxos *, struct epaxos_instance *, int64_t ballot);
 void epaxos_accept(struct epaxos *, struct epaxos_instance *, int64_t ballot, const struct epaxos_value *);
 void epaxos_commit(struct epaxos *, struct epaxos_instance *, const struct epaxos_value *);
-
-void epaxos_on_pre_accept(struct epaxos *, const struct epaxos_message *);
-void epaxos_on_accept(struct epaxos *, const struct epaxos_message *);
-void epaxos_on_prepare(struct epaxos *, const struct epaxos_message *);
-void epaxos_on_commit(struct epaxos *, const struct epaxos_message *);
+epaxos_handler_fn epaxos_on_pre_accept, epaxos_on_accept, epaxos_on_prepare, epaxos_on_commit;
 
 /* ---- leader.c ------------------------------------------------------------ */
 
 /* Begins a phase in the instance's ballot: asks all peers, and counts this replica's answer. */
-void epaxos_begin_round(struct epaxos *, struct epaxos_instance *, enum epaxos_phase);
+void epaxos_begin_round(struct epaxos *, struct epaxos_instance *, enum epaxos_type phase);
 /* Ends the instance's round, if it has one. */
 void epaxos_end_round(struct epaxos_instance *);
 /* Counts an answer, and returns its instance. Returns NULL if no round in that phase and ballot waits for it. */
-struct epaxos_instance *epaxos_count_answer(struct epaxos *, const struct epaxos_message *, enum epaxos_phase);
+struct epaxos_instance *epaxos_count_answer(struct epaxos *, const struct epaxos_message *, enum epaxos_type phase);
 
 /* Runs phase 1 for a command in this replica's next instance, which must be within its window. */
 void epaxos_propose(struct epaxos *, struct request *client, const struct epaxos_command *);
 /* Runs phase 2 in the instance's ballot. The value may be that of its round. */
 void epaxos_begin_accept(struct epaxos *, struct epaxos_instance *, const struct epaxos_value *);
-void epaxos_on_pre_accept_ok(struct epaxos *, const struct epaxos_message *);
-void epaxos_on_accept_ok(struct epaxos *, const struct epaxos_message *);
+epaxos_handler_fn epaxos_on_pre_accept_ok, epaxos_on_accept_ok;
 /* Asks again who has not answered, and gives up waiting for fast quorums. */
 void epaxos_leader_tick(struct epaxos *);
 
 /* ---- recovery.c ---------------------------------------------------------- */
 
-void epaxos_on_prepare_ok(struct epaxos *, const struct epaxos_message *);
+epaxos_handler_fn epaxos_on_prepare_ok;
 /* Takes over instances that have made no progress. */
 void epaxos_recovery_tick(struct epaxos *);
 
@@ -303,10 +313,7 @@ void epaxos_free_waiting(struct epaxos *);
 
 /* ---- catch_up.c ---------------------------------------------------------- */
 
-void epaxos_on_fetch(struct epaxos *, const struct epaxos_message *, const struct epaxos_vector *committed);
-/* `commits` is an array, whose items are as in an epaxos_commit. */
-void epaxos_on_commits(struct epaxos *, json_t *commits);
-void epaxos_on_snapshot(struct epaxos *, const struct epaxos_snapshot *);
+epaxos_handler_fn epaxos_on_fetch, epaxos_on_missed;
 /* Merges a snapshot into the state, in memory. */
 void epaxos_merge_snapshot(struct epaxos *, const struct epaxos_snapshot *);
 /* Asks a peer for commits that are overdue. */
@@ -314,32 +321,24 @@ void epaxos_catch_up_tick(struct epaxos *);
 
 /* ---- messages.c ---------------------------------------------------------- */
 
-/* Sends the request of an instance's round. */
-void epaxos_send_request(struct epaxos *, int peer, const struct epaxos_instance *);
-/* Answers the request of a phase with what the instance has now. */
-void epaxos_send_ok(struct epaxos *, const struct epaxos_message *, enum epaxos_phase, const struct epaxos_instance *);
-void epaxos_send_commit(struct epaxos *, int peer, const struct epaxos_instance *);
-void epaxos_send_fetch(struct epaxos *, int peer, const struct epaxos_vector *committed);
-/* Answers a fetch. Steals `missed`, which becomes the member `name`. */
-void epaxos_send_missed(struct epaxos *, const struct epaxos_message *, const char *name, json_t *missed);
+/* Sends a message, with the members of its type and the incarnations. */
+void epaxos_send(struct epaxos *, int peer, enum epaxos_type, const struct epaxos_message *);
 
 /* ---- forms.c: the JSON that messages and records share ------------------- */
 
-/* Each returns a new reference. */
-json_t *epaxos_encode_id(struct epaxos_id);
-json_t *epaxos_encode_vector(const struct epaxos *, const struct epaxos_vector *);
-json_t *epaxos_encode_command(const char *key, json_t *operation, bool reads, int64_t room);
-json_t *epaxos_encode_value(const struct epaxos *, const struct epaxos_instance *);  /* with the id */
-json_t *epaxos_encode_report(const struct epaxos *, const struct epaxos_instance *); /* with ballots and status, too */
-json_t *epaxos_encode_snapshot(const struct epaxos *);
-const char *epaxos_status_name(enum epaxos_status);
+extern const char *const epaxos_status_names[];
+extern const struct wire_codec epaxos_vector_codec;
+extern const struct wire_member epaxos_command_members[];
+/* These forms are parts of a struct epaxos_message. Each includes the one before. */
+extern const struct wire_member epaxos_id_members[], epaxos_value_members[], epaxos_report_members[];
 
+/* Returns what this replica has of an instance, which lends its command. */
+struct epaxos_message epaxos_report(const struct epaxos_instance *);
+/* Each returns a new reference. */
+json_t *epaxos_encode(const struct epaxos *, const struct wire_member *form, const struct epaxos_instance *);
+json_t *epaxos_encode_snapshot(const struct epaxos *);
 /* Each returns false if the JSON, which may be NULL, is malformed. What it fills in borrows from the JSON. */
-bool epaxos_decode_id(const struct epaxos *, json_t *, struct epaxos_id *);
-bool epaxos_decode_vector(const struct epaxos *, json_t *, struct epaxos_vector *);
-bool epaxos_decode_command(json_t *, struct epaxos_command *);
-bool epaxos_decode_value(const struct epaxos *, json_t *, struct epaxos_message *);
-bool epaxos_decode_report(const struct epaxos *, json_t *, struct epaxos_message *);
+bool epaxos_decode(const struct epaxos *, const struct wire_member *form, json_t *, struct epaxos_message *);
 bool epaxos_decode_snapshot(const struct epaxos *, json_t *, struct epaxos_snapshot *);
 
 /* ---- records.c ----------------------------------------------------------- */

@@ -1,119 +1,29 @@
-/*
- * The JSON that messages and records share:
- *
- *	an id		{"replica", "index"}
- *	a vector	[an index for each replica]
- *	a command	{"key": its canonical text, "operation", "room"}; one that reads has no room
- *	a value		an id with "deps", a vector, and "command", which a no-op lacks
- *	a report	a value with "ballot", "status", "accepted_ballot" and "unchanged"
- *	a snapshot	{"executed": a vector, "beyond": [values], "registers": {key: [version, value]}}
- */
+/* The forms that messages and records share: vectors, commands, values, reports and snapshots. */
 #include <sys/param.h>
 
-#include <string.h>
-
 #include "epaxos_internal.h"
-#include "ordinal.h"
 
-static const char *const status_names[] = {
-    [EPAXOS_NOT_SEEN] = "not-seen",
-    [EPAXOS_PRE_ACCEPTED] = "pre-accepted",
-    [EPAXOS_ACCEPTED] = "accepted",
-    [EPAXOS_COMMITTED] = "committed",
-    [EPAXOS_EXECUTED] = "executed",
-};
+/* ---- vectors: an array with an index for each replica --------------------- */
 
-/* ---- encoding ------------------------------------------------------------ */
-
-const char *
-epaxos_status_name(enum epaxos_status status)
+static json_t *
+encode_vector(const struct node *n, const void *member)
 {
-	return status_names[status];
-}
-
-json_t *
-epaxos_encode_id(struct epaxos_id id)
-{
-	return json_pack("{s:i, s:I}", "replica", id.replica, "index", (json_int_t)id.index);
-}
-
-json_t *
-epaxos_encode_vector(const struct epaxos *e, const struct epaxos_vector *vector)
-{
+	const struct epaxos_vector *vector = member;
 	json_t *json = json_array();
 
-	for (int r = 0; r < e->count; r++)
+	for (int r = 0; r < MIN(node_count(n), EPAXOS_NODES_MAX); r++)
 		json_array_append_new(json, json_integer(vector->at[r]));
 	return json;
 }
 
-json_t *
-epaxos_encode_command(const char *key, json_t *operation, bool reads, int64_t room)
+static bool
+decode_vector(const struct node *n, json_t *json, void *member)
 {
-	json_t *json = json_pack("{s:s, s:O}", "key", key, "operation", operation);
+	struct epaxos_vector *vector = member;
 
-	if (!reads)
-		json_object_set_new(json, "room", json_integer(MIN(room, ORDINAL_MAX)));
-	return json;
-}
-
-json_t *
-epaxos_encode_value(const struct epaxos *e, const struct epaxos_instance *instance)
-{
-	json_t *json = epaxos_encode_id(instance->id);
-
-	if (!instance->is_noop && instance->command.json != NULL)
-		json_object_set(json, "command", instance->command.json);
-	json_object_set_new(json, "deps", epaxos_encode_vector(e, &instance->deps));
-	return json;
-}
-
-json_t *
-epaxos_encode_report(const struct epaxos *e, const struct epaxos_instance *instance)
-{
-	json_t *json = epaxos_encode_value(e, instance);
-
-	json_object_set_new(json, "ballot", json_integer(instance->ballot));
-	json_object_set_new(json, "status", json_string(status_names[instance->status]));
-	json_object_set_new(json, "accepted_ballot", json_integer(instance->accepted_ballot));
-	json_object_set_new(json, "unchanged", json_boolean(instance->unchanged));
-	return json;
-}
-
-json_t *
-epaxos_encode_snapshot(const struct epaxos *e)
-{
-	json_t *beyond = json_array();
-	struct epaxos_id id = {0};
-	const struct epaxos_instance *instance;
-
-	while ((instance = epaxos_next_open(e, &id)) != NULL)
-		if (instance->status == EPAXOS_EXECUTED)
-			json_array_append_new(beyond, epaxos_encode_value(e, instance));
-	return json_pack("{s:o, s:o, s:o}", "executed", epaxos_encode_vector(e, &e->executed), "beyond", beyond,
-	    "registers", json_copy(e->registers));
-}
-
-/* ---- decoding ------------------------------------------------------------ */
-
-bool
-epaxos_decode_id(const struct epaxos *e, json_t *json, struct epaxos_id *id)
-{
-	int64_t replica = ordinal(json, "replica"), index = ordinal(json, "index");
-
-	if (replica < 0 || replica >= e->count || index < 1)
+	if (json_array_size(json) != (size_t)node_count(n))
 		return false;
-	*id = (struct epaxos_id){(int)replica, index};
-	return true;
-}
-
-bool
-epaxos_decode_vector(const struct epaxos *e, json_t *json, struct epaxos_vector *vector)
-{
-	*vector = (struct epaxos_vector){0};
-	if (json_array_size(json) != (size_t)e->count)
-		return false;
-	for (int r = 0; r < e->count; r++) {
+	for (int r = 0; r < node_count(n); r++) {
 		const json_t *index = json_array_get(json, (size_t)r);
 
 		vector->at[r] = json_integer_value(index);
@@ -123,51 +33,99 @@ epaxos_decode_vector(const struct epaxos *e, json_t *json, struct epaxos_vector 
 	return true;
 }
 
-bool
-epaxos_decode_command(json_t *json, struct epaxos_command *command)
-{
-	int64_t room = ordinal(json, "room");
+const struct wire_codec epaxos_vector_codec = {encode_vector, decode_vector};
 
-	*command = (struct epaxos_command){
-	    .json = json,
-	    .key = json_string_value(json_object_get(json, "key")),
-	    .operation = json_object_get(json, "operation"),
-	    .reads = room == -1,
-	    .room = MAX(room, 0),
+/* ---- commands, values and reports ---------------------------------------- */
+
+const struct wire_member epaxos_command_members[] = {
+    {WIRE_WHOLE(struct epaxos_command, json)},
+    {WIRE_TEXT(struct epaxos_command, key)},
+    {WIRE_OBJECT(struct epaxos_command, operation)},
+    {WIRE_NUMBER(struct epaxos_command, room), .optional = true, .lenient = true},
+    {0},
+};
+
+const char *const epaxos_status_names[] = {
+    [EPAXOS_NOT_SEEN] = "not-seen",
+    [EPAXOS_PRE_ACCEPTED] = "pre-accepted",
+    [EPAXOS_ACCEPTED] = "accepted",
+    [EPAXOS_COMMITTED] = "committed",
+    [EPAXOS_EXECUTED] = "executed",
+    NULL,
+};
+
+#define M struct epaxos_message
+
+const struct wire_member epaxos_id_members[] = {
+    {WIRE_NUMBER(M, id.replica), .as = "replica"},
+    {WIRE_NUMBER(M, id.index), .as = "index", .min = 1},
+    {0},
+};
+const struct wire_member epaxos_value_members[] = {
+    {WIRE_ALSO(epaxos_id_members)},
+    {WIRE_STRUCT(M, value.command, epaxos_command_members), .as = "command", .optional = true},
+    {WIRE_CUSTOM(M, value.deps, &epaxos_vector_codec), .as = "deps"},
+    {0},
+};
+const struct wire_member epaxos_report_members[] = {
+    {WIRE_ALSO(epaxos_value_members)},
+    {WIRE_NUMBER(M, ballot)},
+    {WIRE_NAME(M, status, epaxos_status_names)},
+    {WIRE_NUMBER(M, accepted_ballot)},
+    {WIRE_FLAG(M, unchanged), .lenient = true},
+    {0},
+};
+
+struct epaxos_message
+epaxos_report(const struct epaxos_instance *instance)
+{
+	return (struct epaxos_message){
+	    .id = instance->id,
+	    .ballot = instance->ballot,
+	    .value = epaxos_value(instance),
+	    .status = instance->status,
+	    .accepted_ballot = instance->accepted_ballot,
+	    .unchanged = instance->unchanged,
 	};
-	return command->key != NULL && json_is_object(command->operation);
+}
+
+json_t *
+epaxos_encode(const struct epaxos *e, const struct wire_member *form, const struct epaxos_instance *instance)
+{
+	const struct epaxos_message report = epaxos_report(instance);
+
+	return wire_encode(e->node, form, &report);
 }
 
 bool
-epaxos_decode_value(const struct epaxos *e, json_t *json, struct epaxos_message *m)
+epaxos_decode(const struct epaxos *e, const struct wire_member *form, json_t *json, struct epaxos_message *m)
 {
-	json_t *command = json_object_get(json, "command");
-
-	m->value.command = (struct epaxos_command){0};
-	if (command != NULL && !epaxos_decode_command(command, &m->value.command))
-		return false;
-	return epaxos_decode_id(e, json, &m->id) &&
-	       epaxos_decode_vector(e, json_object_get(json, "deps"), &m->value.deps);
+	*m = (struct epaxos_message){0};
+	return wire_decode(e->node, form, json, m) && m->id.replica < e->count;
 }
 
-/* Reports are only made of instances that are not executed. */
-static bool
-decode_status(const char *name, enum epaxos_status *status)
-{
-	for (*status = EPAXOS_NOT_SEEN; name != NULL && *status < EPAXOS_EXECUTED; (*status)++)
-		if (strcmp(name, status_names[*status]) == 0)
-			return true;
-	return false;
-}
+/* ---- snapshots ----------------------------------------------------------- */
 
-bool
-epaxos_decode_report(const struct epaxos *e, json_t *json, struct epaxos_message *m)
+static const struct wire_member snapshot_members[] = {
+    {WIRE_CUSTOM(struct epaxos_snapshot, executed, &epaxos_vector_codec)},
+    {WIRE_ARRAY(struct epaxos_snapshot, beyond)},
+    {WIRE_JSON(struct epaxos_snapshot, registers), .check = epaxos_are_registers},
+    {0},
+};
+
+json_t *
+epaxos_encode_snapshot(const struct epaxos *e)
 {
-	m->ballot = ordinal(json, "ballot");
-	m->accepted_ballot = ordinal(json, "accepted_ballot");
-	m->unchanged = json_is_true(json_object_get(json, "unchanged"));
-	return m->accepted_ballot != -1 && m->ballot >= m->accepted_ballot && epaxos_decode_value(e, json, m) &&
-	       decode_status(json_string_value(json_object_get(json, "status")), &m->status);
+	json_auto_t *beyond = json_array();
+	json_auto_t *registers = json_copy(e->registers);
+	const struct epaxos_snapshot snapshot = {.executed = e->executed, .beyond = beyond, .registers = registers};
+	struct epaxos_id id = {0};
+	const struct epaxos_instance *instance;
+
+	while ((instance = epaxos_next_open(e, &id)) != NULL)
+		if (instance->status == EPAXOS_EXECUTED)
+			json_array_append_new(beyond, epaxos_encode(e, epaxos_value_members, instance));
+	return wire_encode(e->node, snapshot_members, &snapshot);
 }
 
 bool
@@ -175,11 +133,11 @@ epaxos_decode_snapshot(const struct epaxos *e, json_t *json, struct epaxos_snaps
 {
 	struct epaxos_message commit;
 
-	snapshot->beyond = json_object_get(json, "beyond");
-	snapshot->registers = json_object_get(json, "registers");
+	*snapshot = (struct epaxos_snapshot){0};
+	if (!wire_decode(e->node, snapshot_members, json, snapshot))
+		return false;
 	for (size_t i = 0; i < json_array_size(snapshot->beyond); i++)
-		if (!epaxos_decode_value(e, json_array_get(snapshot->beyond, i), &commit))
+		if (!epaxos_decode(e, epaxos_value_members, json_array_get(snapshot->beyond, i), &commit))
 			return false;
-	return json_is_array(snapshot->beyond) && epaxos_are_registers(snapshot->registers) &&
-	       epaxos_decode_vector(e, json_object_get(json, "executed"), &snapshot->executed);
+	return true;
 }

@@ -150,7 +150,9 @@ epaxos_put(
 bool
 epaxos_interfere(const struct epaxos_command *a, const struct epaxos_command *b)
 {
-	return a->json != NULL && b->json != NULL && !(a->reads && b->reads) && strcmp(a->key, b->key) == 0;
+	bool both_read = a->room == -1 && b->room == -1;
+
+	return a->json != NULL && b->json != NULL && !both_read && strcmp(a->key, b->key) == 0;
 }
 
 bool

@@ -16,14 +16,17 @@
 static void
 ask_peers(struct epaxos *e, struct epaxos_instance *instance)
 {
-	instance->round->sent_ms = node_now_ms(e->node);
+	struct epaxos_message request = epaxos_report(instance);
+
+	request.sent_ms = node_now_ms(e->node);
+	instance->round->sent_ms = request.sent_ms;
 	for (int peer = 0; peer < e->count; peer++)
 		if (!instance->round->answered[peer])
-			epaxos_send_request(e, peer, instance);
+			epaxos_send(e, peer, instance->round->phase, &request);
 }
 
 void
-epaxos_begin_round(struct epaxos *e, struct epaxos_instance *instance, enum epaxos_phase phase)
+epaxos_begin_round(struct epaxos *e, struct epaxos_instance *instance, enum epaxos_type phase)
 {
 	assert(instance->round == NULL);
 	instance->round = memory_alloc(sizeof(*instance->round));
@@ -43,7 +46,7 @@ epaxos_end_round(struct epaxos_instance *instance)
 }
 
 struct epaxos_instance *
-epaxos_count_answer(struct epaxos *e, const struct epaxos_message *m, enum epaxos_phase phase)
+epaxos_count_answer(struct epaxos *e, const struct epaxos_message *m, enum epaxos_type phase)
 {
 	struct epaxos_instance *instance = epaxos_find(e, m->id);
 	struct epaxos_round *round = instance != NULL ? instance->round : NULL;
@@ -61,12 +64,12 @@ epaxos_count_answer(struct epaxos *e, const struct epaxos_message *m, enum epaxo
 static void
 commit(struct epaxos *e, struct epaxos_instance *instance)
 {
-	const struct epaxos_value value = epaxos_value(instance);
+	const struct epaxos_message m = epaxos_report(instance);
 
-	epaxos_commit(e, instance, &value);
+	epaxos_commit(e, instance, &m.value);
 	for (int peer = 0; peer < e->count; peer++)
 		if (peer != e->self)
-			epaxos_send_commit(e, peer, instance);
+			epaxos_send(e, peer, EPAXOS_COMMIT, &m);
 }
 
 /* ---- phase 2 ------------------------------------------------------------- */

@@ -14,7 +14,7 @@
 static json_t *
 instance_record(const struct epaxos *e, const struct epaxos_instance *instance)
 {
-	json_t *record = epaxos_encode_report(e, instance);
+	json_t *record = epaxos_encode(e, epaxos_report_members, instance);
 
 	if (instance->is_noop && instance->command.json != NULL)
 		json_object_set(record, "displaced", instance->command.json);
@@ -59,9 +59,11 @@ load_instance(struct epaxos *e, const struct epaxos_message *report, json_t *dis
 
 	if (instance == NULL || instance->status >= EPAXOS_COMMITTED)
 		return false;
+	if (report->status == EPAXOS_EXECUTED || report->accepted_ballot > report->ballot)
+		return false;
 	if (report->status != EPAXOS_NOT_SEEN)
 		epaxos_put(e, instance, report->status, &report->value);
-	if (epaxos_decode_command(displaced, &command))
+	if (wire_decode(e->node, epaxos_command_members, displaced, &command))
 		epaxos_keep_command(&instance->command, &command);
 	instance->ballot = report->ballot;
 	instance->accepted_ballot = report->accepted_ballot;
@@ -79,7 +81,7 @@ load(void *arg, json_t *record)
 
 	if (epaxos_decode_snapshot(e, record, &snapshot))
 		epaxos_merge_snapshot(e, &snapshot);
-	else if (!epaxos_decode_report(e, record, &report) ||
+	else if (!epaxos_decode(e, epaxos_report_members, record, &report) ||
 		 !load_instance(e, &report, json_object_get(record, "displaced")))
 		return false;
 	epaxos_execute(e); /* which moves the rings at least as far as they were when the next record was stored */

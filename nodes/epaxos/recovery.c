@@ -59,18 +59,12 @@ epaxos_on_prepare_ok(struct epaxos *e, const struct epaxos_message *m)
 static void
 begin_prepare(struct epaxos *e, struct epaxos_instance *instance)
 {
-	const struct epaxos_message own_report = {
-	    .peer = e->self,
-	    .id = instance->id,
-	    .value = epaxos_value(instance),
-	    .status = instance->status,
-	    .accepted_ballot = instance->accepted_ballot,
-	    .unchanged = instance->unchanged,
-	};
+	struct epaxos_message own_report = epaxos_report(instance);
 	int64_t ballot = (instance->ballot / e->count + 1) * e->count + e->self;
 
 	if (ballot > ORDINAL_MAX)
 		return; /* only a faulty peer counts so far, and the record could not be loaded */
+	own_report.peer = e->self;
 	epaxos_join(e, instance, ballot);
 	epaxos_begin_round(e, instance, EPAXOS_PREPARE);
 	note_report(instance->round, &own_report);

@@ -56,7 +56,7 @@ epaxos_perform(struct epaxos *e, const struct epaxos_command *command)
 	json_auto_t *change = NULL;
 	json_auto_t *reply = e->apply(command->operation, value_of(entry), &change);
 
-	if (change != NULL && growth(e, command->key, change) > command->room)
+	if (change != NULL && growth(e, command->key, change) > MAX(command->room, 0))
 		return capacity_refusal(node_state_limit(e->node, EPAXOS_STATE_BYTES));
 	if (change != NULL)
 		set(e, command->key, MIN(version_of(entry) + 1, ORDINAL_MAX), change);

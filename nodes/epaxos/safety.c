@@ -22,7 +22,7 @@ epaxos_claim_value(const struct epaxos *e, const struct epaxos_instance *instanc
 
 	if (!node_claims(e->node))
 		return;
-	value = epaxos_encode_value(e, instance);
+	value = epaxos_encode(e, epaxos_value_members, instance);
 	claim(e, "value of instance", instance->id, fingerprint(value));
 	json_decref(value);
 }
