@@ -51,9 +51,12 @@
  *	WIRE_TUPLE	a struct	an array of those members, in their order	the same
  *	WIRE_INLINE	a struct	no member of its own: those members are here
  *	WIRE_CUSTOM	anything	what a struct wire_codec says
+ *
+ * A tuple ends before the first member that is left out.
  */
-#define WIRE_NUMBER(type, member)          WIRE_AT(NUMBER, type, member, WIRE_IF_INTEGER)
-#define WIRE_INTEGER(type, member)         WIRE_NUMBER(type, member), .min = INT64_MIN, .max = INT64_MAX
+#define WIRE_NUMBER(type, member) WIRE_AT(NUMBER, type, member, WIRE_IF_INTEGER)
+#define WIRE_INTEGER(type, member) \
+	WIRE_AT(NUMBER, type, member, long : 0, long long : 0), .min = INT64_MIN, .max = INT64_MAX
 #define WIRE_FLAG(type, member)            WIRE_AT(FLAG, type, member, bool : 0)
 #define WIRE_TEXT(type, member)            WIRE_AT(TEXT, type, member, const char * : 0)
 #define WIRE_NODE(type, member)            WIRE_AT(NODE, type, member, int : 0)
@@ -75,9 +78,6 @@
 #define WIRE_WHOLE(type, member) WIRE_AT(WHOLE, type, member, json_t * : 0)
 /* Refuses an object that does not have exactly so many members. */
 #define WIRE_EXACTLY(count) .kind = WIRE_KIND_EXACTLY, .max = (count)
-
-/* A table that is written in place, without its last row. */
-#define WIRE_MEMBERS(...) ((const struct wire_member[]){__VA_ARGS__, {0}})
 
 /* For a member with a form of its own. Both get its address. */
 struct wire_codec {
@@ -115,8 +115,8 @@ struct wire_member {
 	const struct wire_codec *codec;
 
 	/* You may add these. */
-	const char *as;          /* the name in JSON, if that is another */
-	int64_t min, max;        /* of a WIRE_NUMBER. A max of 0 stands for ORDINAL_MAX, or for INT_MAX in an int */
+	const char *as;   /* the name in JSON, if that is another */
+	int64_t min, max; /* of a WIRE_NUMBER. A max of 0 stands for ORDINAL_MAX. An int also has its own limits */
 	bool (*check)(json_t *); /* a further test of the JSON value */
 	bool optional;           /* it is left out if it is none, and is none if it was left out */
 	bool lenient;            /* it is none if it is missing or does not fit. Only a NULL is left out */

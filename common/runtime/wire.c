@@ -1,7 +1,6 @@
 /* The encoder and the decoder behind wire.h. Members are copied with memcpy(), since their types differ. */
 #include "wire.h"
 
-#include <limits.h>
 #include <string.h>
 
 #include "memory.h"
@@ -115,8 +114,13 @@ encode_tuple(const struct node *n, const struct wire_member *members, const char
 {
 	json_t *tuple = json_array();
 
-	for (const struct wire_member *member = members; member->kind != WIRE_KIND_END; member++)
-		json_array_append_new(tuple, memory_made(encode_value(n, member, from)));
+	for (const struct wire_member *member = members; member->kind != WIRE_KIND_END; member++) {
+		json_t *value = encode_value(n, member, from);
+
+		if (value == NULL)
+			break;
+		json_array_append_new(tuple, value);
+	}
 	return tuple;
 }
 
@@ -200,10 +204,10 @@ is_string(const json_t *value, const char *text)
 static bool
 decode_number(const struct wire_member *member, const json_t *value, char *at)
 {
-	const int64_t number = json_integer_value(value), widest = member->size == sizeof(int) ? INT_MAX : ORDINAL_MAX;
+	const int64_t number = json_integer_value(value), max = member->max != 0 ? member->max : ORDINAL_MAX;
 
 	set_number(member, at, number);
-	return json_is_integer(value) && number >= member->min && number <= (member->max != 0 ? member->max : widest);
+	return json_is_integer(value) && number >= member->min && number <= max && get_number(member, at) == number;
 }
 
 static bool

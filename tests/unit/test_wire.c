@@ -171,6 +171,21 @@ optional_members_are_none_and_are_left_out(void **state)
 }
 
 static void
+a_tuple_may_end_early(void **state)
+{
+	static const struct wire_member parts[] = {
+	    {WIRE_NUMBER(struct point, x)}, {WIRE_NUMBER(struct point, y), .optional = true}, {0}};
+	static const struct wire_member whole[] = {{WIRE_TUPLE(struct sample, pair, parts)}, {0}};
+	const struct node *n = ((struct fake *)*state)->node;
+	json_auto_t *json = parse("{'pair':[3]}");
+	struct sample s;
+
+	assert_true(wire_decode(n, whole, json, &s));
+	assert_int_equal(s.pair.y, -1);
+	assert_written(wire_encode(n, whole, &s), json);
+}
+
+static void
 what_does_not_fit_is_refused(void **state)
 {
 	static const char *const changes[] = {"{'term':0}", "{'term':1152921504606846977}", "{'term':3.0}",
@@ -258,6 +273,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(every_kind_is_read_and_written_again),
 	    cmocka_unit_test(optional_members_are_none_and_are_left_out),
+	    cmocka_unit_test(a_tuple_may_end_early),
 	    cmocka_unit_test(what_does_not_fit_is_refused),
 	    cmocka_unit_test(shuffled_objects_are_refused_or_stable),
 	    cmocka_unit_test(a_table_of_types_finds_the_row),
