@@ -19,7 +19,7 @@ struct inproc {
 	struct server server; /* first */
 	const struct node_options *options;
 	uint64_t seed;
-	int index, incarnation; /* incarnation: how often it was restarted */
+	int index;
 	struct node *node;
 	struct disk *disk; /* borrowed */
 	struct random random;
@@ -403,7 +403,7 @@ configure(struct inproc *inproc, struct buffer *error)
 static bool
 begin(struct inproc *inproc, struct buffer *error)
 {
-	uint64_t incarnation = endpoint_incarnation(inproc->server.endpoint) + (uint64_t)inproc->incarnation;
+	uint64_t incarnation = endpoint_incarnation(inproc->server.endpoint) + (uint64_t)inproc->server.incarnation;
 	bool configured;
 
 	random_seed(&inproc->random, inproc->seed, "node", incarnation << 32 | (uint32_t)inproc->index);
@@ -427,7 +427,7 @@ inproc_revive(struct server *server, struct buffer *error)
 	assert(inproc->killed && server->entered == 0);
 	node_free(inproc->node);
 	inproc->killed = server->died = false;
-	inproc->incarnation++;
+	inproc->server.incarnation++;
 	if (!begin(inproc, error))
 		inproc->killed = true;
 	return !inproc->killed;

@@ -456,6 +456,12 @@ server_id(const struct server *server)
 	return server->id;
 }
 
+int
+server_incarnation(const struct server *server)
+{
+	return server->incarnation;
+}
+
 bool
 server_is_threaded(const struct server *server)
 {

@@ -136,6 +136,8 @@ struct server *server_inproc(struct loop *, struct net *, const struct node_opti
     int index, struct disk *, FILE *log, const struct server_events *, struct buffer *error);
 
 const char *server_id(const struct server *);
+/* Returns how often it was revived. */
+int server_incarnation(const struct server *);
 /*
  * Ends the node without warning (SIGKILL to the process group), removes it from the network, and frees the server.
  * Within one of its own callbacks the memory lasts until the callback has returned.

@@ -59,6 +59,7 @@ struct server {
 	struct crash_report report;
 	uint64_t convicting;  /* the event that ends it after the report of a data race; 0: none */
 	struct buffer claims; /* lines that wait for server_commit_claims() */
+	int incarnation; /* how often it was revived; each kind counts it, once the old process has said its last */
 	struct ending ending;
 	const struct buffer *handling; /* the message of a simulated node's current turn; NULL: there is none */
 	bool log_stderr;

@@ -71,7 +71,7 @@ add_claims(struct focus *focus, const struct recording *r)
 			if (sides[side].number == number)
 				focus->claims[side] = &r->remarks->items[i];
 	}
-	reach(focus, focus->claims[1] != NULL ? focus->claims[1]->at.place : r->trace->event_count, sides[1].time);
+	reach(focus, focus->claims[1] != NULL ? focus->claims[1]->at.place : r->trace->event_count, sides[1].by.time);
 }
 
 /* A message that a fault has hit counts most, then one between servers, then a client's. */

@@ -148,13 +148,23 @@ suggest(const struct tried *tried, const struct test_options *o, struct buffer *
 static void
 print_places(const struct places *places)
 {
-	if (places->count > 0)
-		printf("Reached:\n  %10s %8s  place\n", "times", "runs");
-	for (size_t i = 0; i < places->count; i++)
+	size_t reached = 0;
+
+	for (size_t i = 0; i < places->count; i++) {
+		if (places->items[i].times == 0)
+			continue;
+		if (reached++ == 0)
+			printf("Reached:\n  %10s %8s  place\n", "times", "runs");
 		printf("  %10" PRIu64 " %8" PRIu64 "  %s\n", places->items[i].times, places->items[i].runs,
 		    places->items[i].name);
+	}
 	if (places->others > 0)
 		printf("  %10" PRIu64 " %8s  places beyond the first %d\n", places->others, "", PLACES_MAX);
+	if (reached < places->count)
+		printf("Never reached:\n");
+	for (size_t i = 0; i < places->count; i++)
+		if (places->items[i].times == 0)
+			printf("  %s\n", places->items[i].name);
 }
 
 /* A lag stands out only if other messages are quick. */

@@ -133,14 +133,41 @@ report_own_verdict(const struct run *run, const struct test_options *options, co
 }
 
 static void
+tell_decrease(struct story *story, const struct claims *claims)
+{
+	const struct claim *before = &claims->sides[0], *after = &claims->sides[1];
+
+	story_printf(story, title, "At %s, %s has decreased from %s to %s", after->by.node, claims->broken,
+	    before->value, after->value);
+	story->promised = claims->kind == CLAIM_DURABLE
+			      ? "The node claims that this value never decreases, even across restarts."
+			      : "The node claims that this value never decreases until it is restarted.";
+	story_at(story, before->by.time, "%s claimed %s.", before->by.node, before->value);
+	story_at(story, after->by.time, "%s claimed %s%s, which ended the run.", after->by.node, after->value,
+	    claims_span_restart(claims) ? " after a restart" : "");
+	if (claims_span_restart(claims))
+		story->hint = "The node probably did not store the value, or did not load it. If the value may start "
+			      "anew after a restart, claim it with @monotonic.";
+}
+
+static void
 tell_claim(struct story *story, const struct claims *claims)
 {
 	const struct claim *sides = claims->sides;
 
-	story_printf(story, title, "Two values were claimed for %s", claims->broken);
-	story->promised = "All claims for one key have the same value.";
-	story_at(story, sides[0].time, "%s claimed %s.", sides[0].node, sides[0].value);
-	story_at(story, sides[1].time, "%s claimed %s, which ended the run.", sides[1].node, sides[1].value);
+	if (claims->kind == CLAIM_EQUAL) {
+		story_printf(story, title, "Two values were claimed for %s", claims->broken);
+		story->promised = "All claims for one key have the same value.";
+		story_at(story, sides[0].by.time, "%s claimed %s.", sides[0].by.node, sides[0].value);
+		story_at(
+		    story, sides[1].by.time, "%s claimed %s, which ended the run.", sides[1].by.node, sides[1].value);
+	} else if (claims->kind == CLAIM_ASSERTION) {
+		story_printf(story, title, "An assertion of %s has failed: %s", sides[1].by.node, claims->broken);
+		story->promised = "Everything that a node asserts is true.";
+		story_at(story, sides[1].by.time, "%s found it false, which ended the run.", sides[1].by.node);
+	} else {
+		tell_decrease(story, claims);
+	}
 }
 
 static bool

@@ -233,22 +233,24 @@ keep_remark(struct test *test, enum remark_kind kind, const struct server *serve
 static void
 on_claim(void *arg, struct server *server, const char *text, size_t length)
 {
-	const struct breach malformed = {.rule = "claim",
-	    .cause = "made a claim without ' = ', which is not checked: write @claim KEY = VALUE",
-	    .line = text,
-	    .length = length,
-	    .warning = true};
 	struct test *test = arg;
+	const struct claimant by = {
+	    .node = server_id(server), .incarnation = server_incarnation(server), .time = elapsed(test)};
 
 	if (is_liar(test, server) || test->options->as_maelstrom || test->probing)
 		return;
 	loop_trace(test->loop, "claim   %s  %.*s", server_id(server), (int)length, text);
 	keep_remark(test, REMARK_CLAIM, server, text, length);
-	switch (claims_take(&test->run->claims, server_id(server), elapsed(test), text, length)) {
+	switch (claims_take(&test->run->claims, by, text, length)) {
 	case CLAIM_TAKEN:
 		return;
 	case CLAIM_MALFORMED:
-		on_breach(test, server, &malformed);
+		on_breach(test, server,
+		    &(struct breach){.rule = "claim",
+			.cause = claims_advice(text, length),
+			.line = text,
+			.length = length,
+			.warning = true});
 		return;
 	case CLAIM_BROKEN:
 		end_early(test);

@@ -261,7 +261,7 @@ static bool
 guest_start(struct server *server, struct buffer *error)
 {
 	struct guest *guest = (struct guest *)server;
-	uint64_t incarnation = (uint64_t)++guest->incarnation;
+	uint64_t incarnation = (uint64_t)++guest->server.incarnation;
 
 	assert(guest->process == NULL);
 	random_seed(&guest->random, guest->node.seed, "node", incarnation << 32 | (uint32_t)guest->node.index);
@@ -314,7 +314,7 @@ guest_new(const struct guest_driver *driver, const struct simulated_node *node, 
 	if (node->files != NULL)
 		guest->node.files = memory_copy(node->files, strlen(node->files));
 	guest->driver = driver;
-	guest->incarnation = -1;
+	guest->server.incarnation = -1;
 	guest->storing.sync = true;
 	guest->server.log_stderr = node->options->log_stderr;
 	server_begin(&guest->server, &guest_kind, node->loop, node->net, node->id, &node->events, deliver);

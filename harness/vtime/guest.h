@@ -39,7 +39,6 @@ struct guest {
 	const struct guest_driver *driver;
 	void *process;        /* from the driver's start(); NULL: there is none */
 	void *lasting;        /* what the driver keeps from one incarnation to the next; NULL: nothing */
-	int incarnation;      /* how often it was restarted */
 	struct random random; /* of this incarnation */
 	int64_t due;          /* when to wake it, on its monotonic clock, in ns; or GUEST_NEVER */
 	/* Its last pause, on the same clock. A driver that tells the process of it clears `resumed`. */

@@ -207,6 +207,10 @@ def lin_kv(body):
 
 
 def unique_ids(body):
+    if MISTAKE == "counts-requests":
+        values.append(turns.now)
+        print(f"@monotonic requests = {len(values)}", file=sys.stderr, flush=True)
+        return {"id": os.urandom(16).hex()}
     values.append(0)
     return {"id": len(values) % 4 if MISTAKE == "overflows" else len(values)}
     yield

@@ -30,7 +30,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		length = end != NULL ? (size_t)(end - line) : size - at;
 		text = claims_find(line, length);
 		if (text != NULL && claims_state(text, length - (size_t)(text - line)) == NULL)
-			claims_take(&claims, "n0", 0, text, length - (size_t)(text - line));
+			claims_take(&claims, (struct claimant){.node = "n0"}, text, length - (size_t)(text - line));
 		remarks_add(&remarks, REMARK_STATE, (struct remark_origin){.node = "n0"}, line, length);
 		message_shape(line, length, true);
 	}

@@ -140,6 +140,14 @@ conclude
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}, "n2" #{}}
 EOF
 
+# ---- a value that starts anew after a restart has not decreased
+
+for command in test sim; do
+	check "$command: a monotonic value under kills" expect 0 "$eddy" $command -w unique-ids --node-count 1 --rate 100 \
+		--time-limit 4 --nemesis kill --nemesis-interval 0.5 --store "$scratch/store" \
+		--bin tests/causes/usual.py -- counts-requests unique-ids
+done
+
 # ---- hints
 
 explains broadcast sends-once "$partitions" 'Value 0 was acknowledged, but never reached n1' 'once and never retried'

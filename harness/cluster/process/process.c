@@ -207,6 +207,7 @@ process_revive(struct server *server, struct buffer *error)
 
 	assert(process->killed && server->entered == 0);
 	end_child(process);
+	server->incarnation++;
 	framing_free(&process->framing);
 	if (!spawn_node(&process->child, process->options, -1, error))
 		return false;

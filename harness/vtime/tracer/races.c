@@ -34,7 +34,8 @@ races_begin(struct machine *m)
 	races->points = node->options->races;
 	races->earlier_lines = m->guest->server.out.lines;
 	races->input_due = races->busy_until = INT64_MIN;
-	random_seed(&races->random, node->seed, "races", (uint64_t)m->guest->incarnation << 32 | (uint32_t)node->index);
+	random_seed(
+	    &races->random, node->seed, "races", (uint64_t)m->guest->server.incarnation << 32 | (uint32_t)node->index);
 	random_seed(&of_run, node->seed, "races at locks", 0);
 	if (races->points == RACES_LOCKS &&
 	    (!breakpoints_work() || random_below(&of_run, (uint64_t)node->count) != (uint64_t)node->index))

@@ -281,8 +281,8 @@ snapshot_start(struct machine *m, struct buffer *error)
 	const struct simulated_node *node = &m->guest->node;
 	struct place *place = find_place(node->index);
 
-	m->state.next_id = FIRST_ID + (m->guest->incarnation % 100 * 1000 + node->index) * IDS;
-	if (m->guest->incarnation > 0) {
+	m->state.next_id = FIRST_ID + (m->guest->server.incarnation % 100 * 1000 + node->index) * IDS;
+	if (m->guest->server.incarnation > 0) {
 		snapshot_end_start(m);
 		return launch_program(m, place->directory, error);
 	}

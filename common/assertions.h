@@ -1,0 +1,34 @@
+/*
+ * Assertions that eddy checks while a node runs, whether it is linked, traced or a real process. If one fails, eddy
+ * ends the run and minimises it. Each is a line in the node's log (docs/claims.md), so Maelstrom only logs it, and the
+ * node goes on. A key or text must not have a newline. All but a failed node_assert() need --log-level info, the
+ * default.
+ */
+#ifndef ASSERTIONS_H
+#define ASSERTIONS_H
+
+#include "node.h"
+
+/* Asserts that something holds. The text says what, and eddy tells failures apart by its words up to a ":" or "(". */
+static inline void
+node_assert(struct node *n, bool holds, const char *text)
+{
+	if (!holds)
+		node_log(n, LOG_LEVEL_ERROR, "@assert %s = false", text);
+}
+
+/* Asserts that this node's value of the key has not decreased since the node was last started. */
+static inline void
+node_assert_monotonic(struct node *n, const char *key, int64_t value)
+{
+	node_log(n, LOG_LEVEL_INFO, "@monotonic %s = %lld", key, (long long)value);
+}
+
+/* The same across restarts. Call it in the turn that stores the value, or later. */
+static inline void
+node_assert_durable(struct node *n, const char *key, int64_t value)
+{
+	node_log(n, LOG_LEVEL_INFO, "@durable %s = %lld", key, (long long)value);
+}
+
+#endif
