@@ -22,10 +22,10 @@ test_it_agrees_with_a_linear_search(void **state)
 	random_seed(&random, 1, "bisect", 0);
 	for (int round = 0; round < ROUNDS; round++) {
 		size_t to = random_below(&random, ITEMS + 1), from = random_below(&random, to + 1), first = from, i;
-		uint64_t items[ITEMS], wanted = random_below(&random, ITEMS);
+		uint64_t items[ITEMS], item = 0, wanted = random_below(&random, ITEMS);
 
 		for (size_t k = 0; k < ITEMS; k++)
-			items[k] = (k > 0 ? items[k - 1] : 0) + random_below(&random, 3);
+			items[k] = item += random_below(&random, 3);
 		while (first < to && items[first] < wanted)
 			first++;
 		BISECT(i, from, to, items[i] >= wanted);
