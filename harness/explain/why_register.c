@@ -191,8 +191,7 @@ hint_at_copies(struct story *story, const struct evidence *evidence, const struc
 		    change->node, change->f, node);
 	else if (writers > 0)
 		story_printf(story, hint,
-		    "%s did not wait for a majority before it acknowledged the %s. That is probably why a node could "
-		    "answer from an old state.",
+		    "%s did not wait for a majority before it acknowledged the %s, which is the likely cause.",
 		    change->node, change->f);
 	else if (readers == 1)
 		story_printf(story, hint,

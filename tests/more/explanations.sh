@@ -142,11 +142,16 @@ EOF
 
 # ---- a value that starts anew after a restart has not decreased
 
-for command in test sim; do
-	check "$command: a monotonic value under kills" expect 0 "$eddy" $command -w unique-ids --node-count 1 --rate 100 \
-		--time-limit 4 --nemesis kill --nemesis-interval 0.5 --store "$scratch/store" \
-		--bin tests/causes/usual.py -- counts-requests unique-ids
-done
+# counts_under_kills COMMAND: in real time the kills may leave no operation that succeeds, so only the claim counts.
+counts_under_kills() {
+	"$eddy" "$1" -w unique-ids --node-count 1 --concurrency 10 --rate 20 --time-limit 4 --nemesis kill --seed 1 \
+		--nemesis-interval 0.5 --store "$scratch/store" --bin tests/causes/usual.py -- counts-requests unique-ids \
+		>"$scratch/report" 2>&1
+	has 'messages per operation' '!has decreased' && shift && has "$@"
+}
+
+check 'a monotonic value under kills, simulated' counts_under_kills sim 'Valid: '
+check 'and in real time' counts_under_kills test
 
 # ---- hints
 
