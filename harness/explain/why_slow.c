@@ -101,8 +101,8 @@ tell_way(struct story *story, const struct trace *trace, const struct way *way, 
 		story->hint = "A value waits at each hop until its node next sends. Send sooner, or use fewer hops.";
 	else
 		story_printf(story, hint,
-		    "Each hop takes about %s, so the way must be shorter. Nodes may ignore the topology that they are "
-		    "sent: in a flat tree any two are only a few hops apart.",
+		    "Each hop spends about %s on the network, so the way must be shorter. Nodes may ignore the "
+		    "topology that they are sent: in a flat tree any two are only a few hops apart.",
 		    story_duration(story->arena, way->travelled_ns / (int64_t)way->count));
 }
 

@@ -259,9 +259,10 @@ tell_dead_end(struct quest *q, int end)
 	}
 	if (tell_without(q, end)) {
 		story_printf(q->story, hint,
-		    "%s sends to %s, but did not forward what it got from %s. Either it queues only the values of its "
-		    "own clients, or it wrongly believes that %s has this one: does each peer have a set of its own?",
-		    name, reader, origin, reader);
+		    "%s sends to %s, but did not forward what it got from %s. Check whether it queues only the values "
+		    "of its own clients, whether peers share one set of known values, and whether an acknowledgement "
+		    "clears values that were queued after its batch.",
+		    name, reader, origin);
 		return;
 	}
 	if (follows_topology(q) || has_one_receiver(q)) {
