@@ -24,7 +24,7 @@
  * version, 2014. What goes beyond it is in Ongaro's thesis, Consensus: Bridging Theory and Practice, 2014. Comments
  * name the section: (Raft §5.2), (Raft thesis §9.6).
  *
- * The implementation is in common/raft. nodes/raft/README.md is a tour through its files in the order of the algorithm.
+ * README.md in this folder is a tour through the files of the implementation, in the order of the algorithm.
  */
 #ifndef RAFT_H
 #define RAFT_H

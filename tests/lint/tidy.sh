@@ -96,7 +96,7 @@ layer_rules() {
 			complain("a program includes only public headers, by their bare names")
 		else if ($4 ~ "^nodes/" || (index(algorithms, " " $4 " ") && $1 !~ "^nodes/"))
 			complain("only nodes include the header of an algorithm, and by its bare name")
-		else if ($4 ~ /^[a-z_]*_internal\.h$/ && !exists(folder "/" $4))
+		else if ($4 ~ /^([a-z_]*_internal|raft_state)\.h$/ && !exists(folder "/" $4))
 			complain($4 " is private to another folder")
 		else if ($4 !~ "/") {
 			if (!exists(folder "/" $4) && !exists("common/" $4) && !index(algorithms, " " $4 " "))
