@@ -6,7 +6,7 @@
  * With --data-dir a node may be killed and started again, and the program has nothing to store itself.
  *
  * Source: Thomson, Diamond, Weng, Ren, Shao and Abadi, Calvin: Fast Distributed Transactions for Partitioned Database
- * Systems, 2012, whose sections comments name as (Calvin §3.2). nodes/calvin/README.md is a tour through common/calvin.
+ * Systems, 2012, whose sections comments name as (Calvin §3.2). nodes/calvin/README.md is a tour through this folder.
  */
 #ifndef CALVIN_H
 #define CALVIN_H

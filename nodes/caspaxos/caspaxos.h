@@ -18,7 +18,7 @@
  *
  * Source: Rystsov, CASPaxos: Replicated State Machines without logs, 2018. Comments name its sections:
  * (CASPaxos §2.2). nodes/caspaxos/README.md explains the algorithm, and where this implementation goes beyond the
- * paper. The implementation is in common/caspaxos.
+ * paper. The implementation is in this folder.
  */
 #ifndef CASPAXOS_H
 #define CASPAXOS_H

@@ -9,7 +9,7 @@
  * With --data-dir a node may be killed and started again, and the program has nothing to store itself. Without it, a
  * node that is started again takes no part (common/replication/incarnation.h).
  *
- * nodes/epaxos/README.md is a tour through common/epaxos.
+ * nodes/epaxos/README.md is a tour through this folder.
  */
 #ifndef EPAXOS_H
 #define EPAXOS_H

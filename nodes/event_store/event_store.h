@@ -6,7 +6,7 @@
  * waits until the projection has reached the end of the log. So both are linearizable. A node stores nothing itself.
  *
  * nodes/bank-events.c is an example, and names the sources. nodes/event_store/README.md is a tour through
- * common/event_store.
+ * this folder.
  */
 #ifndef EVENT_STORE_H
 #define EVENT_STORE_H

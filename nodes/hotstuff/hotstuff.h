@@ -12,7 +12,7 @@
  *
  * Source: Yin, Malkhi, Reiter, Golan Gueta and Abraham, HotStuff: BFT Consensus in the Lens of Blockchain, 2019
  * (arXiv:1803.05069), whose sections comments name as (HotStuff §6). nodes/hotstuff/README.md is a tour through
- * common/hotstuff.
+ * this folder.
  */
 #ifndef HOTSTUFF_H
 #define HOTSTUFF_H

@@ -12,7 +12,7 @@
  *
  * Sources: Lamport, Paxos Made Simple, 2001, whose sections comments name as (Paxos §2.2); van Renesse and Altinbuken,
  * Paxos Made Moderately Complex, 2015, for the roles; Howard, Malkhi and Spiegelman, Flexible Paxos: Quorum
- * Intersection Revisited, 2016. nodes/paxos/README.md is a tour through common/paxos.
+ * Intersection Revisited, 2016. nodes/paxos/README.md is a tour through this folder.
  */
 #ifndef PAXOS_H
 #define PAXOS_H

@@ -10,7 +10,7 @@
  * node that is started again may contradict itself, and so is one of the f.
  *
  * Source: Castro and Liskov, Practical Byzantine Fault Tolerance, OSDI 1999, whose sections comments name as
- * (PBFT §4.2). nodes/pbft/README.md is a tour through common/pbft.
+ * (PBFT §4.2). nodes/pbft/README.md is a tour through this folder.
  */
 #ifndef PBFT_H
 #define PBFT_H

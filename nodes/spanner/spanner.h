@@ -6,7 +6,7 @@
  * assumptions. Every node has a replica of every group. Stable storage is Raft's: the program stores nothing itself.
  *
  * Source: Corbett and others, Spanner: Google's Globally-Distributed Database, OSDI 2012, whose sections comments name
- * as (Spanner §4.2.1). nodes/spanner/README.md is a tour through common/spanner.
+ * as (Spanner §4.2.1). nodes/spanner/README.md is a tour through this folder.
  */
 #ifndef SPANNER_H
 #define SPANNER_H

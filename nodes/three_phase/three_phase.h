@@ -4,7 +4,7 @@
  *
  * A `struct three_phase *` is the first member of the node's state, and THREE_PHASE_ROUTES is in its table of routes.
  * nodes/bank-3pc.c is an example, and lists the promises, the assumptions and the sources. nodes/three_phase/README.md
- * is a tour through common/three_phase.
+ * is a tour through this folder.
  */
 #ifndef THREE_PHASE_H
 #define THREE_PHASE_H
