@@ -138,14 +138,14 @@ why_rejected(struct story *story, const struct evidence *evidence, const struct 
 
 /* ---- stalls ----------------------------------------------------------------------------- */
 
-/* Looks at one node or, with NULL, at all of them. */
+/* Looks at one node or, with NULL, at all of them. It ignores what ends after the time `until`. */
 static struct stall
-find_stall(const struct history *h, const char *node, const char *f)
+find_stall(const struct history *h, const char *node, const char *f, int64_t until)
 {
 	struct stall stall = {0};
 
 	for (const struct op *op = h->ops + h->count; op-- > h->ops && stall.succeeded == NULL;) {
-		if (!op_is_client(op) || strcmp(op->f, f) != 0 ||
+		if (!op_is_client(op) || op->time > until || strcmp(op->f, f) != 0 ||
 		    (node != NULL && (op->node == NULL || strcmp(op->node, node) != 0)))
 			continue;
 		if (op->type == OP_OK) {
@@ -207,7 +207,7 @@ why_never(struct story *story, const struct evidence *evidence, bool (*counts)(c
 
 		if (verdict_of(by_f->items[i + 1]) != VERDICT_INVALID || stats_may_fail(by_f->items[i]->text))
 			continue;
-		stall = find_stall(evidence->history, NULL, by_f->items[i]->text);
+		stall = find_stall(evidence->history, NULL, by_f->items[i]->text, INT64_MAX);
 		/* Reads are rightly refused for ever if writes do not work. */
 		if (stall.count > 0 && counts(stall.last) &&
 		    (chosen.count == 0 ||
@@ -229,31 +229,78 @@ why_unsupported(struct story *story, const struct evidence *evidence)
 	return !evidence->ignores_stats && why_never(story, evidence, is_unsupported);
 }
 
+static const char *
+names_of(struct arena *arena, const struct value *nodes)
+{
+	const char **names = arena_zero(arena, (nodes->count + 1) * sizeof(*names));
+
+	for (size_t i = 0; i < nodes->count; i++)
+		names[i] = nodes->items[i]->type == VALUE_STRING ? nodes->items[i]->text : "?";
+	return story_list(arena, names, nodes->count);
+}
+
+/* Says why the node should have served although faults lasted. `core` is the one that it was in. */
+static void
+tell_core(struct story *story, const char *node, const struct value *core)
+{
+	if (core->count == 1) {
+		story_add(story, "Meanwhile %s was running, which is all that --core one assumes.", node);
+		return;
+	}
+	story_add(story, "Meanwhile %s were running, and could all talk to each other.", names_of(story->arena, core));
+	story->hint =
+	    "These nodes must get by without the others. Look for an outside node that they wait for, such as a "
+	    "leader that only some of them reach, or for one that keeps disturbing them.";
+}
+
+static void
+tell_promise(struct story *story, const struct evidence *evidence)
+{
+	const struct value *size = value_get(value_get(evidence->results, "liveness"), "core");
+
+	if (size != NULL && size->type == VALUE_KEYWORD) {
+		story->title = "A healthy node is stuck while faults last elsewhere";
+		story_printf(story, promised,
+		    "While faults last, every node of a healthy core completes every kind of operation (--core %s).",
+		    size->text);
+	} else if (evidence_has_faults(evidence)) {
+		story->title = "A node did not recover";
+		story->promised = "Once faults have stopped, every node completes every kind of operation.";
+	} else {
+		story->title = "A node is stuck without any fault";
+		story->promised = "Every node completes every kind of operation.";
+	}
+}
+
 /* A failure makes a node prove all kinds of operation anew, so only some of the unproven ones may have failed last. */
 static bool
 why_liveness(struct story *story, const struct evidence *evidence)
 {
 	const struct value *unproven = value_get(value_get(evidence->results, "liveness"), "unproven");
-	bool faults = evidence_has_faults(evidence);
+	const struct value *until = value_get(value_get(evidence->results, "liveness"), "until"), *core = NULL;
 	struct stall chosen = {0};
 
 	if (!evidence_is_invalid(evidence, "liveness"))
 		return false;
-	story->title = faults ? "A node did not recover" : "A node is stuck without any fault";
-	story->promised = faults ? "Once faults have stopped, every node completes every kind of operation."
-				 : "Every node completes every kind of operation.";
+	tell_promise(story, evidence);
 	for (size_t i = 0; value_is_sequence(unproven) && i < unproven->count; i++) {
 		const struct value *node = value_get(unproven->items[i], "node"),
 				   *f = value_get(unproven->items[i], "f");
 		struct stall stall = {0};
 
 		if (node != NULL && node->type == VALUE_STRING && f != NULL && f->type == VALUE_KEYWORD)
-			stall = find_stall(evidence->history, node->text, f->text);
-		if (stall.count > 0 && (chosen.count == 0 || evidence_is_refusal(evidence, chosen.last)))
+			stall = find_stall(evidence->history, node->text, f->text,
+			    until != NULL && until->type == VALUE_INT ? until->integer : INT64_MAX);
+		if (stall.count > 0 && (chosen.count == 0 || evidence_is_refusal(evidence, chosen.last))) {
 			chosen = stall;
+			core = value_get(unproven->items[i], "core");
+		}
 	}
-	if (chosen.count > 0)
-		tell_stall(story, evidence, chosen, chosen.last->node, story->title);
+	if (chosen.count == 0)
+		return true;
+	tell_stall(story, evidence, chosen, chosen.last->node, story->title);
+	if (value_is_sequence(core))
+		tell_core(story, chosen.last->node, core);
 	return true;
 }
 
@@ -383,7 +430,7 @@ why_unjudged(struct story *story, const struct evidence *evidence)
 
 	for (const struct op *op = h->ops + h->count;
 	     result != NULL && verdict_of(result) == VERDICT_UNKNOWN && op-- > h->ops;) {
-		if (!op->final || !evidence_has_failed(op) || find_stall(h, op->node, op->f).count == 0)
+		if (!op->final || !evidence_has_failed(op) || find_stall(h, op->node, op->f, INT64_MAX).count == 0)
 			continue;
 		story_final_failure(story, evidence, op,
 		    arena_printf(story->arena, "The checker cannot judge the run without the final %ss.", op->f));

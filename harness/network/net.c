@@ -340,6 +340,10 @@ packet_make(struct net *net, int64_t now, struct endpoint *src, struct endpoint 
 	packet->id = net->next_id++;
 	packet->src = src;
 	packet->untrue = false;
+	if (src->sent_at != now) {
+		src->sent_at = now;
+		src->first_id = packet->id;
+	}
 	packet->between_servers = !src->is_client && !dest->is_client;
 	packet->deadline = draw_departure(net, src, now) + (packet->between_servers ? draw_latency(net) : 0);
 	dest->bytes += packet_size(packet->length);

@@ -223,6 +223,13 @@ enum interception {
 #define NET_COPIES_MAX 32
 /* Never call it while a receiver handles a message. */
 void net_intercept(struct net *, const char *src, const char *dest, enum interception);
+/*
+ * For a node that dies in the middle of a turn: takes back the messages that it has just sent, from the one with this
+ * number on (1 is the first). It does nothing once the first of them may have left (net_transit()). The same
+ * restriction applies as above.
+ */
+void net_unsend(struct net *, const char *node, int64_t from);
+#define NET_UNSENT "sender-killed" /* why they are dropped, in the log of messages */
 
 /* Sees each message that a node sends, and each one just before a running node gets it. */
 struct net_watcher {

@@ -1,16 +1,16 @@
 /* Takes messages that are under way out of the network, and puts them back later. */
 #include "net_internal.h"
 
-/* Moves the packets of one sender from one queue to another. */
+/* Moves the packets of one sender from one queue to another, if their ids are at least `first_id`. */
 static void
-move_from(struct packet_queue *from, const struct endpoint *src, struct packet_queue *to)
+move_from(struct packet_queue *from, const struct endpoint *src, int64_t first_id, struct packet_queue *to)
 {
 	struct packet_queue others = {0};
 
 	while (from->count > 0) {
 		struct packet *packet = packet_pop(from);
 
-		packet_push(packet->src == src ? to : &others, packet);
+		packet_push(packet->src == src && packet->id >= first_id ? to : &others, packet);
 	}
 	packet_queue_free(from);
 	*from = others;
@@ -18,19 +18,27 @@ move_from(struct packet_queue *from, const struct endpoint *src, struct packet_q
 
 /* Takes back all that is under way from `src`. A message that the receiver has been offered has arrived. */
 static void
-recall(struct endpoint *dest, const struct endpoint *src, struct packet_queue *recalled)
+recall(struct endpoint *dest, const struct endpoint *src, int64_t first_id, struct packet_queue *recalled)
 {
-	move_from(&dest->queue, src, recalled);
-	move_from(&dest->late, src, recalled);
+	move_from(&dest->queue, src, first_id, recalled);
+	move_from(&dest->late, src, first_id, recalled);
 	packet_await_late(dest);
-	if (dest->taken != NULL && dest->taken->src == src && !dest->blocked)
+	if (dest->taken != NULL && dest->taken->src == src && dest->taken->id >= first_id && !dest->blocked)
 		packet_push(recalled, packet_untake(dest));
 }
 
 static void
 hold(struct endpoint *dest, const struct endpoint *src)
 {
-	recall(dest, src, &dest->withheld);
+	recall(dest, src, 0, &dest->withheld);
+}
+
+static void
+lose_all(struct endpoint *dest, struct packet_queue *packets, const char *why)
+{
+	while (packets->count > 0)
+		packet_lose(dest, packet_pop(packets), why);
+	packet_queue_free(packets);
 }
 
 static void
@@ -38,10 +46,8 @@ drop(struct endpoint *dest, const struct endpoint *src)
 {
 	struct packet_queue recalled = {0};
 
-	recall(dest, src, &recalled);
-	while (recalled.count > 0)
-		packet_lose(dest, packet_pop(&recalled), "loss");
-	packet_queue_free(&recalled);
+	recall(dest, src, 0, &recalled);
+	lose_all(dest, &recalled, "loss");
 }
 
 static void
@@ -72,7 +78,7 @@ release(struct endpoint *dest, const struct endpoint *src)
 	int64_t now = loop_now(dest->net->loop);
 	struct packet_queue released = {0};
 
-	move_from(&dest->withheld, src, &released);
+	move_from(&dest->withheld, src, 0, &released);
 	while (released.count > 0) {
 		struct packet *packet = packet_pop(&released);
 
@@ -91,6 +97,26 @@ net_intercept(struct net *net, const char *src, const char *dest, enum intercept
 	    [INTERCEPT_HOLD] = hold, [INTERCEPT_COPY] = copy, [INTERCEPT_DROP] = drop, [INTERCEPT_RELEASE] = release};
 
 	actions[what](net_endpoint(net, dest), net_endpoint(net, src));
+}
+
+void
+net_unsend(struct net *net, const char *node, int64_t from)
+{
+	const struct endpoint *src = net_endpoint(net, node);
+	int64_t first_id = src->first_id + from - 1;
+
+	if (loop_now(net->loop) - src->sent_at >= net->transit_ns / 4)
+		return;
+	for (struct endpoint *dest = NULL; (dest = net_next_endpoint(net, dest)) != NULL;) {
+		struct packet_queue unsent = {0};
+
+		if (dest->deliver == NULL)
+			continue;
+		move_from(&dest->withheld, src, first_id, &unsent);
+		move_from(&dest->kept, src, first_id, &unsent);
+		recall(dest, src, first_id, &unsent);
+		lose_all(dest, &unsent, NET_UNSENT);
+	}
 }
 
 void

@@ -50,7 +50,8 @@ struct endpoint {
 	bool slept;
 	bool is_client, is_node; /* neither: a service */
 	struct beginning src, dest;
-	int64_t departure; /* of its last message; see net_transit() */
+	int64_t departure;         /* of its last message; see net_transit() */
+	int64_t sent_at, first_id; /* when it last sent, and the first message that it sent at that time */
 
 	int64_t last_addressed; /* the id of the last message to it; only while storms are watched for */
 

@@ -142,6 +142,9 @@ put_world(const struct options *o, struct buffer *line)
 	put_number(line, "init-timeout", o->test.cluster.init_timeout_s, 0);
 	put_number(line, "recovery", o->test.schedule.recovery_s, 10);
 	put_number(line, "liveness", o->test.schedule.liveness_s, 0);
+	if (o->test.nemesis.core.size != CORE_ALL && (o->swarm || test_has_core(&o->test)))
+		buffer_printf(line, " --core %s%s", core_size_names[o->test.nemesis.core.size],
+		    o->test.nemesis.core.clean ? ",clean" : "");
 	put_integer(line, "latency", o->test.latency.mean_ms, 0);
 	if (o->test.latency.dist != LATENCY_CONSTANT)
 		put_text(line, "latency-dist", latency_dist_name(o->test.latency.dist));

@@ -426,6 +426,20 @@ parse_tactic(struct parsing *p, const struct flag *flag, const char *value)
 }
 
 static bool
+parse_core(struct parsing *p, const struct flag *flag, const char *value)
+{
+	size_t length = strcspn(value, ",");
+	int i = parse_one_of(p, flag, arena_copy(&p->options->arena, value, length), core_size_names, CORE_SIZES);
+
+	if (i < 0)
+		return false;
+	p->options->test.nemesis.core =
+	    (struct core_promise){.size = (enum core_size)i, .clean = value[length] != '\0'};
+	return value[length] == '\0' || strcmp(value + length, ",clean") == 0 ||
+	       bad_value(p, flag, "a size alone, or followed by ',clean'", value);
+}
+
+static bool
 parse_topology(struct parsing *p, const struct flag *flag, const char *value)
 {
 	int i =
@@ -533,6 +547,10 @@ const struct flag flags[] = {
     {"liveness", 0, IN_RUN, "SECONDS", parse_number, AT(test.schedule.liveness_s), 0, SECONDS_MAX,
 	"after the faults end, every node must complete every kind of operation within this time; 0 turns the check "
 	"off [0]"},
+    {"core", 0, IN_RUN, "SIZE[,clean]", parse_core, 0, 0, 0,
+	"also check --liveness while faults last, at the nodes that can all talk to each other, if they are so many: "
+	"one, "
+	"majority, two-thirds or all-but-one; with clean, only if they are cut off from all other nodes [all]"},
     {"latency", 0, IN_ALL, "MILLIS", parse_integer, AT(test.latency.mean_ms), 0, LATENCY_MS_MAX,
 	"mean latency of messages between nodes [0]"},
     {"latency-dist", 0, IN_RUN, "TYPE", parse_latency_dist, 0, 0, 0,

@@ -52,7 +52,7 @@ static const struct {
     {"Network and faults", "latency latency-dist transit nemesis nemesis-interval partitions adversary liars "
 			   "keep-unsynced fresh-reads"},
     {"Reading the history", "key independent value ignore order initial"},
-    {"Checks", "consistency-models anomalies availability liveness strict as-maelstrom sequential-keys "
+    {"Checks", "consistency-models anomalies availability liveness core strict as-maelstrom sequential-keys "
 	       "linearizable-keys ordered-ids elle allow-negative-balances total-amount group-size"},
     {"Seeds and repeated runs", "seed seeds swarm jobs failures test-count"},
     {"Minimising and replaying a failure", "minimise minimise-work minimise-budget scenario replay"},

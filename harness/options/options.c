@@ -225,6 +225,18 @@ finish_liveness(struct parsing *p)
 		   o->test.cluster.node_count, o->test.concurrency);
 }
 
+static bool
+finish_core(struct parsing *p)
+{
+	const struct test_options *o = &p->options->test;
+
+	if (o->nemesis.core.size == CORE_ALL || p->options->swarm || test_has_core(o))
+		return true;
+	if (o->schedule.liveness_s <= 0)
+		return flag_bad(p, "--core needs a time within which the nodes must make progress: add --liveness 30");
+	return flag_bad(p, "--core needs faults that can last: add partition, kill or pause to --nemesis");
+}
+
 /* It follows nodes in sets of bits, and leaves the order of messages to the network. */
 static bool
 finish_adversary(struct parsing *p)
@@ -364,7 +376,7 @@ finish(struct parsing *p)
 		o->test.transit_us = 0;
 	o->test.keeps_messages = o->test.as_maelstrom || home_is_maelstrom();
 	return finish_program(p) && finish_tracing(p) && names_finish(p) && finish_concurrency(p) &&
-	       finish_liveness(p) && finish_adversary(p) && finish_liars(p);
+	       finish_liveness(p) && finish_core(p) && finish_adversary(p) && finish_liars(p);
 }
 
 enum parse

@@ -71,21 +71,40 @@ intercept_some(struct adversary *a, int node, node_set others)
 	strike_intercept(a->strikes, kind, node, receivers);
 }
 
+/*
+ * Kills a node in the middle of its step. The rest of the step is still to come, and is at most a broadcast in most
+ * programs. So this draws one of the next messages, beginning with the one that the node is sending.
+ */
+static void
+kill_sending(struct adversary *a, int node, int64_t lasts)
+{
+	int first = a->steps[node].messages > 0 ? a->steps[node].messages : 1;
+	int later = a->world.node_count > 2 ? (int)random_below(&a->random, (uint64_t)a->world.node_count - 1) : 0;
+
+	strike_kill_sending(a->strikes, node, first + later, lasts);
+}
+
 /* Isolates, pauses or kills a node. What it has sent in this step still arrives, unless the plan says `partly`. */
 static void
 take_out(struct adversary *a, int node, const struct step_plan *plan)
 {
 	node_set others = all_nodes(a) & ~NODE_BIT(node), hit = plan->others && others != 0 ? others : NODE_BIT(node);
+	bool kills = plan->action == ACTION_KILL || plan->action == ACTION_RESTART;
+	bool may_drop = is_allowed(a, FAULT_DROP);
+	bool cuts_step = kills && plan->partly && hit == NODE_BIT(node) && (!may_drop || happens(a, 500));
 
-	if (plan->partly && is_allowed(a, FAULT_DROP))
+	if (plan->partly && may_drop && !cuts_step)
 		intercept_some(a, node, others);
-	if (plan->action == ACTION_ISOLATE)
+	if (plan->action == ACTION_ISOLATE) {
 		isolate(a, node);
-	else if (plan->action == ACTION_PAUSE)
-		strike_stop(a->strikes, FAULT_PAUSE, hit, draw_duration(a));
-	else
-		strike_stop(
-		    a->strikes, FAULT_KILL, hit, plan->action == ACTION_RESTART ? RESTART_NS : draw_duration(a));
+	} else {
+		int64_t lasts = plan->action == ACTION_RESTART ? RESTART_NS : draw_duration(a);
+
+		if (cuts_step)
+			kill_sending(a, node, lasts);
+		else
+			strike_stop(a->strikes, kills ? FAULT_KILL : FAULT_PAUSE, hit, lasts);
+	}
 	if (happens(a, a->profile.upheaval_chance))
 		adversary_redeliver(a, all_nodes(a));
 }

@@ -26,6 +26,7 @@ struct step {
 	int64_t time;
 	uint64_t cause;    /* the shape of the message; 0: a timer */
 	uint64_t sent;     /* the shape of the last message that it sent; 0: none */
+	int messages;      /* how many it has sent so far */
 	bool with_service; /* the node has heard from a service, in any step */
 	bool is_start;     /* it handles init: a fault there would only restart the node for ever */
 	int64_t last_rare; /* the time of the node's latest rare step */

@@ -22,6 +22,7 @@ begin_step(struct adversary *a, int node, uint64_t cause, bool is_start)
 	step->time = loop_now(a->loop);
 	step->cause = cause;
 	step->sent = 0;
+	step->messages = 0;
 	step->is_start = is_start;
 	a->step_count++;
 	if (step->fuse > 0 && --step->fuse == 0)
@@ -111,6 +112,7 @@ on_sent(void *arg, const struct envelope *envelope)
 	step = &a->steps[node];
 	if (step->time != loop_now(a->loop))
 		begin_step(a, node, 0, false);
+	step->messages++;
 	if (dest >= 0)
 		adversary_save_message(a, node, dest, save_chance(a, node, dest));
 	if (step->is_start || shape.form == step->sent || (envelope->dest[0] == 'c' && shape.type == a->error_type))

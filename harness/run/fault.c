@@ -95,6 +95,8 @@ lie(const struct fault_world *world, const struct fault_target *target)
 static bool
 kill_node(const struct fault_world *world, const struct fault_target *target)
 {
+	if (target->values[0] > 0)
+		net_unsend(world->net, world->nodes[target->node], target->values[0]);
 	return cluster_kill(world->cluster, target->node);
 }
 
@@ -215,6 +217,9 @@ const struct fault faults[FAULT_ROWS] = {
 	.start_f = "kill",
 	.stop_f = "start",
 	.stop_spec = "all",
+	.values = {"before-message"},
+	.ranges = {{0, FAULT_MESSAGES_MAX}},
+	.last_is_optional = true,
 	.did = "killed",
 	.undid = "started",
 	.was_so = "already-running",
@@ -344,7 +349,7 @@ outcome(const struct fault *fault, const struct fault_target *target, struct are
 {
 	struct value *map;
 
-	if (fault->values[0] == NULL)
+	if (fault->did != NULL)
 		return value_keyword(arena, fault->did);
 	map = value_collection(arena, VALUE_MAP);
 	for (int i = 0; i < fault_value_count(fault, target); i++)

@@ -29,7 +29,7 @@ enum fault_kind {
 	FAULT_CLOCK,     /* the targets' wall clocks jump, and their monotonic clocks drift */
 	FAULT_DISK,      /* the targets' disks sync slowly, and some writes fail, which ends the node */
 	FAULT_PAUSE,     /* the targets are paused (SIGSTOP, then SIGCONT) */
-	FAULT_KILL,      /* the targets are killed (SIGKILL), and started again at the end */
+	FAULT_KILL,      /* the targets are killed (SIGKILL), perhaps within a turn, and started again at the end */
 	FAULT_LIE,       /* the targets' messages to other nodes are altered, forged or withheld (liar.h) */
 	FAULT_LAG,       /* one request of each target to a service is delayed, while later ones pass */
 	/* Interceptions act once, on the messages that are under way between some nodes (net_intercept()). */
@@ -46,6 +46,7 @@ enum fault_kind {
 
 /* Limits of parameters. */
 #define FAULT_DELAY_MS_MAX 1000000
+#define FAULT_MESSAGES_MAX 1000000
 #define FAULT_JUMP_MS_MAX  INT64_C(1000000000)
 
 /* A node that a fault affects, and the fault's parameters there, as named in `values` of the table's row. */

@@ -82,9 +82,7 @@ fault_due(const struct generator *g)
 static bool
 budget_is_used(const struct generator *g)
 {
-	uint64_t budget = g->options->schedule.message_budget;
-
-	return budget > 0 && !list_is_given(g) && net_stats(g->net)->all.received >= budget;
+	return g->message_budget > 0 && !list_is_given(g) && net_stats(g->net)->all.received >= g->message_budget;
 }
 
 bool
@@ -92,7 +90,7 @@ generator_wake_at(struct generator *g, int64_t time)
 {
 	int64_t tick = loop_now(g->loop) + BUDGET_TICK_NS;
 
-	if (g->progress.phase == PHASE_MAIN && g->options->schedule.message_budget > 0 && time > tick)
+	if (g->progress.phase == PHASE_MAIN && g->message_budget > 0 && time > tick)
 		time = tick;
 	loop_cancel(g->loop, g->timer);
 	g->timer = time < NEVER ? loop_at(g->loop, time, generator_advance, g) : 0;
@@ -159,10 +157,36 @@ main_is_over(struct generator *g)
 /* ---- the phases ----------------------------------------------------------------------- */
 
 static void
-end_main(struct generator *g)
+end_adversary(struct generator *g)
 {
 	adversary_free(g->adversary);
 	g->adversary = NULL;
+}
+
+/*
+ * Lets the main phase go on with faults that last, if it has not done so yet and the test wants that. Returns whether
+ * it does. The clients go on meanwhile, so that work piles up for the nodes outside the core.
+ */
+static bool
+leave_core(struct generator *g)
+{
+	const struct test_options *o = g->options;
+
+	if (g->has_left_core || !test_has_core(o) || o->nemesis.list != NULL)
+		return false;
+	g->has_left_core = true;
+	end_adversary(g);
+	nemesis_leave_core(&g->nemesis, o->nemesis.core, o->seed, generator_elapsed(g) + 1);
+	g->cutoff = loop_now(g->loop) + CORE_SETTLE_NS;
+	if (g->message_budget > 0)
+		g->message_budget = net_stats(g->net)->all.received + 1 + g->message_budget / 3;
+	return true;
+}
+
+static void
+end_main(struct generator *g)
+{
+	end_adversary(g);
 	if (g->options->schedule.recorder != NULL)
 		g->options->schedule.recorder->end(g->options->schedule.recorder->arg, generator_elapsed(g));
 }
@@ -188,12 +212,10 @@ end(struct generator *g)
 }
 
 void
-generator_heal(struct generator *g)
+generator_heal(struct generator *g, unsigned lasting)
 {
-	if (g->healed)
-		return;
-	g->healed = true;
-	nemesis_heal(&g->nemesis, generator_elapsed(g));
+	nemesis_heal(&g->nemesis, ~lasting & ~g->healed, generator_elapsed(g));
+	g->healed |= ~lasting;
 	generator_trace(g);
 }
 
@@ -211,6 +233,7 @@ begin_recovery(struct generator *g, double seconds)
 static void
 conclude_liveness(struct generator *g)
 {
+	generator_heal(g, 0);
 	if (has_final(g))
 		begin_recovery(g, has_habit(g->options, HABIT_AUDIT) ? 0 : g->options->schedule.recovery_s);
 	else
@@ -222,10 +245,9 @@ conclude_main(struct generator *g)
 {
 	end_main(g);
 	if (g->options->schedule.liveness_s > 0) {
-		generator_heal(g);
 		probing_begin(g);
 	} else if (has_final(g)) {
-		generator_heal(g);
+		generator_heal(g, 0);
 		begin_recovery(g, g->options->schedule.recovery_s);
 	} else {
 		end(g);
@@ -236,7 +258,7 @@ static void
 step(struct generator *g)
 {
 	if (g->progress.phase == PHASE_MAIN && !g->over)
-		g->over = main_is_over(g);
+		g->over = main_is_over(g) && (!leave_core(g) || main_is_over(g));
 	if (g->progress.phase == PHASE_MAIN && g->over && g->free_count == g->options->concurrency)
 		conclude_main(g);
 	if (g->progress.phase == PHASE_LIVENESS && probing_is_over(g))
@@ -370,6 +392,7 @@ generator_start(struct clients *clients, struct cluster *cluster, const struct t
 	g->due = g->progress.started;
 	g->reaction_due = NEVER;
 	g->cutoff = g->progress.started + options->schedule.time_limit_s * S_NS;
+	g->message_budget = options->schedule.message_budget;
 	g->gap_ns = widest_gap(options->schedule.rate);
 	g->state = memory_zero(options->workload->generator.state_size);
 	if (options->workload->generator.begin != NULL)

@@ -12,6 +12,9 @@
 
 #define NEVER INT64_MAX
 
+/* Lasting faults get so long to do their harm before the liveness phase begins: more than an election takes. */
+#define CORE_SETTLE_NS (5 * S_NS)
+
 struct worker {
 	struct generator *generator;
 	int index, node;
@@ -37,9 +40,11 @@ struct generator {
 	int64_t cutoff, gap_ns, due;
 	int64_t reaction_due; /* NEVER: no reaction waits */
 	int64_t final_cutoff;
-	bool advancing;       /* generator_advance() is running */
-	bool healed;          /* all faults have ended for good */
-	bool exhausted, over; /* the workload has no operation left; the main phase is over */
+	uint64_t message_budget; /* of the main phase; 0: it has none */
+	bool advancing;          /* generator_advance() is running */
+	unsigned healed;         /* the kinds of faults that have ended for good */
+	bool has_left_core;      /* the main phase has drawn its lasting faults */
+	bool exhausted, over;    /* the workload has no operation left; the main phase is over */
 	struct nemesis nemesis;
 	struct adversary *adversary; /* NULL: there is none, or the main phase has ended */
 	struct liveness liveness;
@@ -71,7 +76,8 @@ void generator_advance(void *);
  * not over".
  */
 bool generator_wake_at(struct generator *, int64_t time);
-void generator_heal(struct generator *); /* ends all faults, unless it has done that already */
+/* Ends all faults but those of the kinds in `lasting` (FAULT_BIT), unless it has done that already. */
+void generator_heal(struct generator *, unsigned lasting);
 
 /* ---- generator_op.c ------------------------------------------------------------------ */
 
@@ -115,7 +121,7 @@ void reaction_act(struct generator *);
 
 /* ---- generator_probe.c ---------------------------------------------------------------- */
 
-void probing_begin(struct generator *);
+void probing_begin(struct generator *); /* also ends the faults that do not last */
 void probing_learn(struct generator *, const struct worker *, const struct op *); /* of a completed operation */
 bool probing_is_over(struct generator *); /* does what is due, and returns whether the phase is over */
 

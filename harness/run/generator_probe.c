@@ -82,10 +82,49 @@ earlier(int64_t a, int64_t b)
 	return a < b ? a : b;
 }
 
+/* A list does not say where the first of two phases ends. That one ends with its proof, as it did when recorded. */
 static bool
 is_proven(struct generator *g)
 {
-	return list_has_probes(g) ? list_is_done(g) : liveness_is_proven(&g->liveness);
+	if (!list_has_probes(g))
+		return liveness_is_proven(&g->liveness);
+	return list_is_done(g) || (g->liveness.has_cores && liveness_is_complete(&g->liveness));
+}
+
+/* Begins a phase, whose first probe is due at that time. It asks all nodes that have clients. */
+static void
+begin_phase(struct generator *g, int64_t start)
+{
+	g->due = start + 1; /* later than the phase before, which is how a recorded list tells them apart */
+	g->cutoff = start + (int64_t)(g->options->schedule.liveness_s * (double)S_NS);
+	liveness_free(&g->liveness);
+	liveness_begin(&g->liveness, g->options, list_has_probes(g), start);
+	for (int node = 0; node < g->options->cluster.node_count; node++)
+		if (nemesis_honest(&g->nemesis, node) != node)
+			liveness_excuse(&g->liveness, node);
+}
+
+static void
+begin_healed(struct generator *g)
+{
+	generator_heal(g, 0);
+	begin_phase(g, loop_now(g->loop));
+}
+
+/* Begins the phase with lasting faults. Returns false if there are none, or if they leave no core. */
+static bool
+begin_with_cores(struct generator *g)
+{
+	const struct outage outage = nemesis_outage(&g->nemesis);
+	int64_t now = loop_now(g->loop), settled = g->progress.started + g->nemesis.changed + CORE_SETTLE_NS;
+
+	if (outage_lasting(&outage) == 0)
+		return false;
+	begin_phase(g, settled > now ? settled : now);
+	if (!liveness_ask_cores(&g->liveness, &outage, &g->history->arena))
+		return false;
+	generator_heal(g, outage_lasting(&outage));
+	return true;
 }
 
 /* The next probe comes later than this completion, so that a recorded list keeps their order. */
@@ -104,13 +143,17 @@ probing_is_over(struct generator *g)
 	for (;;) {
 		int64_t now = loop_now(g->loop), listed = list_is_given(g) ? list_due(g) : NEVER;
 		int64_t due = earlier(earlier(listed, draw_due(g)), g->cutoff);
+		bool is_idle = g->free_count == g->options->concurrency;
 
 		g->liveness.ended = now;
-		if (!list_is_given(g) && g->free_count == g->options->concurrency && is_proven(g) &&
-		    liveness_encore(&g->liveness, g->history))
+		if (is_idle && g->liveness.has_cores && is_proven(g) && liveness_is_proven(&g->liveness)) {
+			begin_healed(g);
+			continue;
+		}
+		if (is_idle && !list_is_given(g) && is_proven(g) && liveness_encore(&g->liveness, g->history))
 			continue;
 		if (now >= g->cutoff || is_proven(g))
-			return g->free_count == g->options->concurrency || generator_wake_at(g, NEVER);
+			return is_idle || generator_wake_at(g, NEVER);
 		if (due > now)
 			return generator_wake_at(g, due);
 		if (listed <= now)
@@ -123,13 +166,7 @@ probing_is_over(struct generator *g)
 void
 probing_begin(struct generator *g)
 {
-	int64_t now = loop_now(g->loop);
-
 	g->progress.phase = PHASE_LIVENESS;
-	g->due = now + 1; /* later than the main phase, which is how a recorded list tells them apart */
-	g->cutoff = now + (int64_t)(g->options->schedule.liveness_s * (double)S_NS);
-	liveness_begin(&g->liveness, g->options, list_has_probes(g), now);
-	for (int node = 0; node < g->options->cluster.node_count; node++)
-		if (nemesis_honest(&g->nemesis, node) != node)
-			liveness_excuse(&g->liveness, node);
+	if (!test_has_core(g->options) || !begin_with_cores(g))
+		begin_healed(g);
 }

@@ -83,7 +83,7 @@ inspection_begin(struct generator *g, struct history *history, struct misses *mi
 	g->inspection = in;
 	g->history = g->nemesis.history = history;
 	g->traced = MIN(g->traced, history->count);
-	generator_heal(g);
+	generator_heal(g, 0);
 	generator_wake_at(g, loop_now(g->loop));
 	return true;
 }

@@ -39,7 +39,21 @@ void
 liveness_excuse(struct liveness *l, int node)
 {
 	for (int kind = 0; kind < l->kinds; kind++)
-		l->cells[node * l->kinds + kind].proven = true;
+		l->cells[node * l->kinds + kind] = (struct liveness_cell){.excused = true, .proven = true};
+}
+
+bool
+liveness_ask_cores(struct liveness *l, const struct outage *outage, struct arena *arena)
+{
+	l->cores = arena_zero(arena, (size_t)outage->node_count * sizeof(*l->cores));
+	for (int node = 0; node < outage->node_count; node++) {
+		l->cores[node] = core_find(outage, l->options->nemesis.core, node, arena);
+		if (l->cores[node] == NULL)
+			liveness_excuse(l, node);
+		else
+			l->has_cores = true;
+	}
+	return l->has_cores;
 }
 
 /* ---- what is missing ------------------------------------------------------------ */
@@ -70,6 +84,15 @@ liveness_lacks_any(const struct liveness *l, int node)
 	return false;
 }
 
+bool
+liveness_is_complete(const struct liveness *l)
+{
+	for (int node = 0; node < l->options->cluster.node_count; node++)
+		if (liveness_lacks_any(l, node))
+			return false;
+	return true;
+}
+
 static bool
 is_proven(const struct liveness *l, const struct liveness_cell *cell)
 {
@@ -96,7 +119,7 @@ liveness_encore(struct liveness *l, const struct history *history)
 		return false;
 	l->encores++;
 	for (int i = 0; i < l->options->cluster.node_count * l->kinds; i++)
-		l->cells[i].proven = l->cells[i].tries == 0; /* its node was excused */
+		l->cells[i].proven = l->cells[i].excused;
 	return true;
 }
 
@@ -128,11 +151,12 @@ in_words(struct arena *arena, const struct op *op)
 	return words;
 }
 
+/* While faults last, a right node may fail now and then: whenever its turn to lead comes to a dead node, say. */
 static void
 begin_again(struct liveness *l, int node)
 {
 	l->failures++;
-	for (int kind = 0; kind < l->kinds; kind++)
+	for (int kind = 0; kind < l->kinds && !l->has_cores; kind++)
 		l->cells[node * l->kinds + kind].proven = false;
 }
 
@@ -142,10 +166,11 @@ liveness_learn(struct liveness *l, struct arena *arena, int node, const struct o
 	const struct workload *workload = l->options->workload;
 	struct liveness_cell *cell = find(l, node, op->f);
 
-	if (cell == NULL)
+	if (cell == NULL || cell->excused)
 		return;
 	l->probes++;
 	cell->tries++;
+	l->last_time = op->time;
 	cell->answered = in_words(arena, op);
 	if (op->type == OP_OK || (op->type == OP_FAIL && is_named(op, workload->liveness.answers)))
 		cell->proven = true;
@@ -154,6 +179,17 @@ liveness_learn(struct liveness *l, struct arena *arena, int node, const struct o
 }
 
 /* ---- the result ----------------------------------------------------------------------- */
+
+static const struct value *
+core_of(const struct liveness *l, int node, struct arena *arena)
+{
+	struct value *names = value_collection(arena, VALUE_VECTOR);
+
+	for (int other = 0; other < l->options->cluster.node_count; other++)
+		if (l->cores[node][other])
+			value_push(arena, names, value_string(arena, l->options->cluster.nodes[other]));
+	return names;
+}
 
 static const struct value *
 unproven(const struct liveness *l, struct arena *arena)
@@ -173,6 +209,8 @@ unproven(const struct liveness *l, struct arena *arena)
 		value_put_int(arena, map, "tries", (int64_t)cell->tries);
 		if (cell->answered != NULL)
 			value_put_keyword(arena, map, "answered", value_string(arena, cell->answered));
+		if (l->has_cores)
+			value_put_keyword(arena, map, "core", core_of(l, i / l->kinds, arena));
 		value_push(arena, all, map);
 	}
 	return all;
@@ -187,6 +225,11 @@ liveness_result(const struct liveness *l, struct arena *arena)
 		return NULL;
 	map = value_collection(arena, VALUE_MAP);
 	value_put_keyword(arena, map, "valid?", value_bool(liveness_is_proven(l) || l->encores > 0));
+	if (l->has_cores) {
+		value_put_keyword(
+		    arena, map, "core", value_keyword(arena, core_size_names[l->options->nemesis.core.size]));
+		value_put_int(arena, map, "until", l->last_time);
+	}
 	value_put_int(arena, map, "milliseconds", (l->ended - l->began) / MS_NS);
 	value_put_int(arena, map, "probes", (int64_t)l->probes);
 	value_put_int(arena, map, "failures", (int64_t)l->failures);

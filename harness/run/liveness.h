@@ -1,7 +1,7 @@
 /*
  * Checks whether a cluster recovers once no more faults happen: each node must
  * do each kind of operation. Any failure at a node discards what that node has
- * done before.
+ * done before. While faults last, only the nodes of the cores (core.h) are asked, and a failure discards nothing.
  */
 #ifndef LIVENESS_H
 #define LIVENESS_H
@@ -11,6 +11,7 @@
 
 /* One kind of operation at one node. */
 struct liveness_cell {
+	bool excused;         /* nothing is asked of its node */
 	bool proven;          /* it has succeeded since the node's last failure */
 	uint64_t tries;       /* completed attempts */
 	const char *answered; /* how the last attempt ended; NULL: there was none */
@@ -21,10 +22,13 @@ struct liveness {
 	const struct test_options *options;
 	struct liveness_cell *cells; /* by node, then by kind of operation */
 	int kinds;
-	bool asked_only; /* a kind that was never tried at a node need not be proven there */
-	int encores;     /* see liveness_encore() */
+	bool has_cores;     /* faults last */
+	const bool **cores; /* then, by node: a core that it is in, as core_find() returns it */
+	bool asked_only;    /* a kind that was never tried at a node need not be proven there */
+	int encores;        /* see liveness_encore() */
 	uint64_t probes, failures;
 	int64_t began, ended; /* nanoseconds on the run's clock */
+	int64_t last_time;    /* of the last completion, as in the history */
 };
 
 /* Starts the phase. Set `asked_only` if operations come from a list, which may not cover every kind at every node. */
@@ -32,6 +36,8 @@ void liveness_begin(struct liveness *, const struct test_options *, bool asked_o
 void liveness_free(struct liveness *);
 /* Asks nothing of a node that has no clients. */
 void liveness_excuse(struct liveness *, int node);
+/* Asks nothing of the nodes that are in no core. Returns whether any node is left. What it keeps is in the arena. */
+bool liveness_ask_cores(struct liveness *, const struct outage *, struct arena *);
 
 /*
  * Returns whether the node still has to prove that it does `f`. False for an `f` that the workload's `liveness` does
@@ -41,6 +47,8 @@ bool liveness_lacks(const struct liveness *, int node, const char *f);
 /* The same for any kind of operation. */
 bool liveness_lacks_any(const struct liveness *, int node);
 /* Returns whether all nodes have proven all kinds of operations. */
+bool liveness_is_complete(const struct liveness *);
+/* The same, but with `asked_only` it ignores what was never tried. */
 bool liveness_is_proven(const struct liveness *);
 
 /*
@@ -55,7 +63,8 @@ void liveness_learn(struct liveness *, struct arena *, int node, const struct op
 
 /*
  * Returns {:valid? :milliseconds :probes :failures :unproven [{:node :f :tries :answered}]}, or NULL if there was no
- * such phase.
+ * such phase. If faults lasted, it also has :core, the promised size, and :until, the time of its last completion, and
+ * each unproven node has its :core of nodes.
  */
 const struct value *liveness_result(const struct liveness *, struct arena *);
 

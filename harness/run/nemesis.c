@@ -184,14 +184,44 @@ nemesis_act(struct nemesis *nemesis, int64_t now)
 }
 
 void
-nemesis_heal(struct nemesis *nemesis, int64_t now)
+nemesis_heal(struct nemesis *nemesis, unsigned kinds, int64_t now)
 {
 	for (int kind = 0; kind < FAULT_ROWS; kind++) {
 		const struct fault_event stop = {.time = now, .kind = (enum fault_kind)kind};
 
-		if ((nemesis->faults & FAULT_BIT(kind)) != 0 && faults[kind].stop_f != NULL)
+		if ((nemesis->faults & kinds & FAULT_BIT(kind)) != 0 && faults[kind].stop_f != NULL)
 			perform(nemesis, &stop, now);
 	}
+}
+
+/* ---- faults that last ---------------------------------------------------- */
+
+struct outage
+nemesis_outage(const struct nemesis *nemesis)
+{
+	struct outage outage = outage_none(nemesis->world.node_count, nemesis->liars, &nemesis->history->arena);
+
+	for (size_t i = 0; i < nemesis->done.count; i++)
+		outage_note(&outage, &nemesis->done.events[i]);
+	return outage;
+}
+
+/* Events that have been ordered, but have not happened yet, come first. */
+void
+nemesis_leave_core(struct nemesis *nemesis, struct core_promise promise, uint64_t seed, int64_t time)
+{
+	struct outage outage = nemesis_outage(nemesis);
+	struct fault_list *ordered = &nemesis->ordered;
+	size_t first = ordered->count;
+	struct random random;
+
+	for (size_t i = nemesis->next; i < first; i++)
+		outage_note(&outage, &ordered->events[i]);
+	nemesis->clocked = 0;
+	random_seed(&random, seed, "core", 0);
+	core_draw(ordered, &outage, promise, nemesis->faults, &random, &nemesis->history->arena);
+	for (size_t i = first; i < ordered->count; i++)
+		ordered->events[i].time = time;
 }
 
 /* ---- liars --------------------------------------------------------------- */

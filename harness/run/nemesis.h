@@ -10,6 +10,7 @@
 #ifndef NEMESIS_H
 #define NEMESIS_H
 
+#include "core.h"
 #include "fault.h"
 #include "harness/value/history.h"
 #include "harness/value/value_table.h"
@@ -30,6 +31,7 @@ struct nemesis_plan {
 	int64_t liars;         /* how many nodes lie, fewer than all; 0: as many as are less than a third */
 	enum tactic adversary; /* with one, faults follow what nodes do (adversary.h), unless they are listed */
 	uint64_t plans_seed;   /* the adversary has the plans of the run with this seed; 0: those of its own */
+	struct core_promise core; /* with one, the last faults stay in place during a first liveness phase */
 };
 
 struct nemesis {
@@ -68,8 +70,15 @@ void nemesis_order(struct nemesis *, const struct fault_event *);
 int64_t nemesis_due(const struct nemesis *);
 /* Performs the next event at the time `now`, and schedules the one after it. */
 void nemesis_act(struct nemesis *, int64_t now);
-/* Ends all faults for good. The history gets a stop for each kind in the plan, even if there is nothing to stop. */
-void nemesis_heal(struct nemesis *, int64_t now);
+/* Draws no more faults by the clock, and orders the events of core_draw() for this time. */
+void nemesis_leave_core(struct nemesis *, struct core_promise, uint64_t seed, int64_t time);
+/* Returns the faults in force, in the arena of the history. It ignores nemesis_heal(). */
+struct outage nemesis_outage(const struct nemesis *);
+/*
+ * Ends the faults of these kinds (FAULT_BIT) for good. The history gets a stop for each of them that is in the plan,
+ * even if there is nothing to stop.
+ */
+void nemesis_heal(struct nemesis *, unsigned kinds, int64_t now);
 
 /* Writes to the history that a node has sent a request to a silent service: :unanswered, with the node's id. */
 void nemesis_unanswered(struct nemesis *, int64_t now, const char *node);

@@ -45,7 +45,9 @@ struct promise {
 	 */
 	struct variant {
 		const char *args, *unless;
+		const char *core; /* replaces the one below; NULL: it does not */
 	} variants[VARIANTS_MAX];
+	const char *core;   /* where it serves while faults last, as --core takes it; NULL: nowhere */
 	struct reach reach; /* a member that is 0 is that of REACH_USUAL */
 	int rounds;         /* to recover, it also needs the time for a message to pass all nodes so often */
 };

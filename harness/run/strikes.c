@@ -221,6 +221,13 @@ strike_stop(struct strikes *s, enum fault_kind kind, node_set nodes, int64_t dur
 }
 
 void
+strike_kill_sending(struct strikes *s, int node, int message, int64_t duration_ns)
+{
+	tell_targets(s, FAULT_KILL, NODE_BIT(node), message);
+	prolong(s, &s->killed, FAULT_KILL, NODE_BIT(node), duration_ns);
+}
+
+void
 strike_slow(struct strikes *s, int node, int64_t delay_ms, int64_t duration_ns)
 {
 	tell_targets(s, FAULT_SLOW, NODE_BIT(node), delay_ms < FAULT_DELAY_MS_MAX ? delay_ms : FAULT_DELAY_MS_MAX);

@@ -39,6 +39,8 @@ void strike_isolate(struct strikes *, node_set group, bool hears, int64_t durati
 void strike_cut(struct strikes *, int node, node_set others, int64_t duration_ns);
 /* Kills or pauses nodes. After that time all nodes go on that have this fault. */
 void strike_stop(struct strikes *, enum fault_kind, node_set, int64_t duration_ns);
+/* Kills a node in the same way, before it has sent the message of its step that has this number (net_unsend()). */
+void strike_kill_sending(struct strikes *, int node, int message, int64_t duration_ns);
 /* Slows down a node's messages, to and from services too, by this mean delay; as the others, for that time. */
 void strike_slow(struct strikes *, int node, int64_t delay_ms, int64_t duration_ns);
 /* Holds, copies or drops what is under way from one node to some others. */

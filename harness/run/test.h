@@ -65,6 +65,14 @@ struct test_options {
 	bool (*repeat)(const struct test_options *, bool sanitized, struct buffer *command);
 };
 
+/* Returns whether the test checks progress while faults last (core.h). */
+static inline bool
+test_has_core(const struct test_options *test)
+{
+	return test->nemesis.core.size != CORE_ALL && test->schedule.liveness_s > 0 &&
+	       (test->nemesis.faults & CORE_FAULTS) != 0;
+}
+
 /* Returns whether a kill may take from a traced program's files what it has not synced. */
 static inline bool
 test_has_power_failures(const struct test_options *test)

@@ -53,20 +53,41 @@ parameters(const struct telling *t)
 	return *text != '\0' ? arena_printf(t->arena, "%s)", text) : "";
 }
 
-/* ", right after it sent vote_ok to n0", if the only target has just sent something. */
+/* "vote_ok to n0" */
+static const char *
+sending(const struct telling *t, const struct trace_message *m)
+{
+	return arena_printf(
+	    t->arena, "%s to %s", *m->type != '\0' ? m->type : "a message", trace_name(t->trace, m->dest));
+}
+
+/* Returns whether this very kill has kept the message from leaving. */
+static bool
+is_unsent(const struct telling *t, const struct trace_message *m)
+{
+	return m->dropped != NULL && strcmp(m->dropped, NET_UNSENT) == 0 && t->event->time - m->sent_ns < MS_NS;
+}
+
+/* ", right after it sent vote_ok to n0", if the only target has just sent something, and what it could not send. */
 static const char *
 right_after(const struct telling *t)
 {
 	int node = t->event->target_count == 1 ? trace_endpoint(t->trace, t->nodes[t->event->targets[0].node]) : -1;
-	const struct trace_message *last = NULL;
+	const struct trace_message *last = NULL, *unsent = NULL;
+	const char *text = "";
 
-	for (size_t i = 0; i < t->trace->message_count && t->trace->messages[i].sent_ns <= t->event->time; i++)
-		if (t->trace->messages[i].src == node)
-			last = &t->trace->messages[i];
-	if (last == NULL || t->event->time - last->sent_ns > RIGHT_AFTER_NS)
-		return "";
-	return arena_printf(t->arena, ", right after it sent %s to %s", *last->type != '\0' ? last->type : "a message",
-	    trace_name(t->trace, last->dest));
+	for (size_t i = 0; i < t->trace->message_count && t->trace->messages[i].sent_ns <= t->event->time; i++) {
+		const struct trace_message *m = &t->trace->messages[i];
+
+		if (m->src == node && unsent == NULL)
+			*(is_unsent(t, m) ? &unsent : &last) = m;
+	}
+	if (last != NULL && t->event->time - last->sent_ns <= RIGHT_AFTER_NS)
+		text = arena_printf(t->arena, ", right after it sent %s", sending(t, last));
+	if (unsent != NULL)
+		text = arena_printf(
+		    t->arena, "%s%s before it could send %s", text, *text != '\0' ? " and" : "", sending(t, unsent));
+	return text;
 }
 
 /* ---- faults of links ---------------------------------------------------------------------- */
@@ -214,8 +235,9 @@ beginning(const struct telling *t)
 
 /* ", until 3.100 s", if the fault has a stop before the main phase ends. */
 static const char *
-ending(const struct telling *t, const struct fault_list *list)
+ending(const struct telling *t, const struct scenario *scenario)
 {
+	const struct fault_list *list = &scenario->faults;
 	const struct fault_event *start = t->event;
 
 	for (const struct fault_event *stop = start; start->kind < FAULT_KINDS && stop < list->events + list->count;
@@ -227,6 +249,8 @@ ending(const struct telling *t, const struct fault_list *list)
 		return arena_printf(t->arena, "%s %s", start->kind == FAULT_KILL ? "; the restart is at" : ", until",
 		    story_time(t->arena, stop->time));
 	}
+	if (test_has_core(&scenario->options.test) && (CORE_FAULTS & FAULT_BIT(start->kind)) != 0)
+		return "; this lasts";
 	return start->kind == FAULT_KILL ? "; the restart follows the main phase" : "";
 }
 
@@ -235,5 +259,5 @@ fault_words(struct arena *arena, const struct scenario *scenario, size_t event, 
 {
 	const struct telling t = {arena, trace, scenario->options.test.cluster.nodes, &scenario->faults.events[event]};
 
-	return arena_printf(arena, "%s%s", beginning(&t), ending(&t, &scenario->faults));
+	return arena_printf(arena, "%s%s", beginning(&t), ending(&t, scenario));
 }

@@ -19,6 +19,7 @@
 #define LASTING_EVERY 2
 #define SLOW_EVERY    3
 
+#define CORE_EVERY  3  /* one in so many runs has faults that last, if the node promises progress then */
 #define FULL_EVERY  25 /* one in so many long runs fills the node's state */
 #define LOCKS_EVERY 10 /* one in so many runs of a traced program stalls threads at locks */
 #define BRISK_EVERY 5  /* one in so many runs ignores the tempo: a slow program has quick parts, too */
@@ -248,6 +249,8 @@ draw_faults(const struct drawing *d, const struct options *o)
 			kinds |= FAULT_BIT(i);
 	if (o->test.nemesis.liars > 0)
 		kinds |= FAULT_BIT(FAULT_LIE);
+	if (o->test.nemesis.core.size != CORE_ALL && (kinds & allowed & CORE_FAULTS) == 0)
+		kinds |= CORE_FAULTS;
 	if ((kinds & allowed) == 0 && (o->test.nemesis.faults != 0 || !is_short(d->style)))
 		return allowed;
 	return kinds & allowed;
@@ -314,19 +317,26 @@ has_fault(const struct options *o, const char *name)
 }
 
 /* Draws a set of the node's arguments. It is left out if its promises do not hold under one of the faults. */
-static void
-draw_variant(struct drawing *d, const struct promise *promise, const struct options *so_far)
+static struct variant
+draw_variant(const struct drawing *d, const struct promise *promise, const struct options *so_far)
 {
-	const struct variant *variant;
+	struct variant variant = {0};
 	uint64_t count = 0;
 
 	while (count < VARIANTS_MAX && promise->variants[count].args != NULL)
 		count++;
-	if (count == 0)
-		return;
-	variant = &promise->variants[draw(d, "variant", count)];
-	if (!has_fault(so_far, variant->unless))
-		add_all(d, variant->args);
+	if (count > 0)
+		variant = promise->variants[draw(d, "variant", count)];
+	return has_fault(so_far, variant.unless) ? (struct variant){0} : variant;
+}
+
+/* The promise of a node says nothing of the arguments that the user gives it. */
+static void
+draw_core(struct drawing *d, const struct options *o, const struct test_options *so_far, const char *core)
+{
+	if (core != NULL && (d->faults & CORE_FAULTS) != 0 && so_far->schedule.liveness_s > 0 &&
+	    o->test.cluster.node.args[0] == NULL && draw(d, "--core", CORE_EVERY) == 0)
+		shell_words_add_flag(&d->words, "--core", core);
 }
 
 /* Nodes that may be restarted get a disk. The others keep their memory, so half of their runs have none. */
@@ -356,7 +366,8 @@ draw_state_bytes(const struct drawing *d, const struct options *o)
 {
 	static const int limits[] = {300, 1000, 3000};
 
-	if (promise_of(o) == &promise_unlisted || is_short(d->style) || is_given(o, "--liveness"))
+	if (promise_of(o) == &promise_unlisted || is_short(d->style) || is_given(o, "--liveness") ||
+	    is_given(o, "--core"))
 		return 0;
 	if (draw(d, "full", FULL_EVERY) > 0)
 		return 0;
@@ -452,6 +463,7 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 {
 	const struct promise *promise = promise_of(o);
 	struct drawing d = {.words.arena = &swarm->arena, .seed = seed};
+	struct variant variant;
 	const char *why;
 	int state_bytes, drawn;
 
@@ -471,8 +483,11 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 		shell_words_add_flag(&d.words, "--node-count", "4"); /* among fewer nobody lies */
 	fit_latency(&d, promise, &swarm->options.test);
 	add_all(&d, has_fault(&swarm->options, promise->unless) ? promise->otherwise : promise->flags);
+	variant = draw_variant(&d, promise, &swarm->options);
 	if (state_bytes > 0)
 		add_number(&d, "--liveness", 0);
+	else
+		draw_core(&d, o, &swarm->options.test, variant.core != NULL ? variant.core : promise->core);
 	add_given(&d, o);
 	shell_words_add(&d.words, "--");
 	if (o->test.cluster.node.simulator == NULL) {
@@ -481,7 +496,7 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 	}
 	if (state_bytes > 0)
 		add_number(&d, "--state-bytes", state_bytes);
-	draw_variant(&d, promise, &swarm->options);
+	add_all(&d, variant.args);
 	add_node_arguments(&d, o);
 	options_free(&swarm->options);
 	if (!parse(swarm, &d, o, text))

@@ -12,7 +12,7 @@
 #define TEMPO_MAX 8
 
 /* The clients of a trial run: so many that some are always free. These flags override the user's. */
-#define TEMPO_TRIAL_FLAGS "--concurrency 12n --rate 30 --clients plain"
+#define TEMPO_TRIAL_FLAGS "--concurrency 12n --rate 30 --clients plain --core all"
 
 /*
  * Returns the factor for all times, from 1 to TEMPO_MAX. It follows from the longest outage that the nodes have ended

@@ -370,7 +370,7 @@ test_heal_without_a_partition(void **state)
 
 	(void)state;
 	start(&world, 2);
-	nemesis_heal(&world.nemesis, 1);
+	nemesis_heal(&world.nemesis, ~0u, 1);
 	assert_int_equal(world.history.count, 2);
 	assert_string_equal(world.history.ops[1].f, "stop-partition");
 	stop(&world);
@@ -494,8 +494,8 @@ test_list(void **state)
 	init(&done, 1, 0, &list);
 	while ((now = nemesis_due(&done.nemesis)) < INT64_MAX)
 		nemesis_act(&done.nemesis, now);
-	nemesis_heal(&drawn.nemesis, 100 * S_NS);
-	nemesis_heal(&done.nemesis, 100 * S_NS);
+	nemesis_heal(&drawn.nemesis, ~0u, 100 * S_NS);
+	nemesis_heal(&done.nemesis, ~0u, 100 * S_NS);
 	assert_int_equal(done.history.count, 16);
 	for (size_t i = 0; i < 16; i++)
 		assert_true(value_equal(op_value(&done.history.arena, &done.history.ops[i]),
@@ -528,7 +528,7 @@ test_list_with_gaps(void **state)
 	assert_int_equal(nemesis_due(&world.nemesis), INT64_MAX);
 	assert_string_equal(active_faults(&world), "partition one");
 	assert_int_equal(open_ways(&world), 19);
-	nemesis_heal(&world.nemesis, 9);
+	nemesis_heal(&world.nemesis, ~0u, 9);
 	assert_string_equal(active_faults(&world), "");
 	assert_int_equal(open_ways(&world), 20);
 	stop(&world);

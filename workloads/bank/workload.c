@@ -139,6 +139,7 @@ static const struct promise promises[] = {
 	.variants = {{.args = ""}, {.args = "--claims"}},
 	.reach = {.random_ms = 100, .path_ms = 2500}},
     {.node = "bank-events",
+	.core = "one",
 	.faults = EVERYTHING ",service",
 	.variants = {{.args = ""}, {.args = "--snapshot-every 3"}, {.args = "--snapshot-every 1 --poll-ms 5000"}}},
     {.node = "bank-saga",

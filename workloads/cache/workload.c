@@ -79,7 +79,9 @@ invoke(struct call *call)
 }
 
 static const struct promise promises[] = {
-    {.node = "cache", .faults = EVERYTHING ",service", .variants = {{""}, {""}, {"--bytes 200"}}},
+    {.node = "cache",
+	.faults = EVERYTHING ",service",
+	.variants = {{.args = ""}, {.args = ""}, {.args = "--bytes 200"}}},
     {0},
 };
 

@@ -93,8 +93,12 @@ invoke(struct call *call)
 static const char *const idempotent[] = {"read", NULL};
 
 static const struct promise promises[] = {
-    {.node = "causal-vector", .faults = EVERYTHING, .variants = {{.args = ""}, {.args = "--gossip-ms 1"}}},
+    {.node = "causal-vector",
+	.core = "one",
+	.faults = EVERYTHING,
+	.variants = {{.args = ""}, {.args = "--gossip-ms 1"}}},
     {.node = "causal-total",
+	.core = "one",
 	.faults = EVERYTHING,
 	.flags = "--consistency-models prefix",
 	.variants = {{.args = ""}, {.args = "--gossip-ms 1"}}},

@@ -84,9 +84,12 @@ refuse(struct arena *arena, const struct test_options *options)
 static const char *const idempotent[] = {"leader", NULL};
 
 static const struct promise promises[] = {
-    {.node = "election-raft", .faults = EVERYTHING, .flags = "--consistency-models monotonic-reads"},
-    {.node = "election-bully", .faults = "partition,pause,loss,duplicate,clock,slow"},
-    {.node = "election-ring", .faults = "partition,pause,loss,duplicate,clock,slow", .rounds = 4},
+    {.node = "election-raft",
+	.core = "majority,clean",
+	.faults = EVERYTHING,
+	.flags = "--consistency-models monotonic-reads"},
+    {.node = "election-bully", .core = "one", .faults = "partition,pause,loss,duplicate,clock,slow"},
+    {.node = "election-ring", .core = "one", .faults = "partition,pause,loss,duplicate,clock,slow", .rounds = 4},
     {0},
 };
 

@@ -17,10 +17,11 @@ generate(void *state, struct random *random, struct arena *arena, const struct t
 
 static const struct promise promises[] = {
     {.node = "g-counter",
+	.core = "one",
 	.faults = EVERYTHING,
 	.variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}}},
-    {.node = "g-counter-plain", .faults = "partition,pause,loss,duplicate,clock,slow"},
-    {.node = "g-counter-seq-kv", .faults = EVERYTHING},
+    {.node = "g-counter-plain", .core = "one", .faults = "partition,pause,loss,duplicate,clock,slow"},
+    {.node = "g-counter-seq-kv", .core = "one", .faults = EVERYTHING},
     {0},
 };
 

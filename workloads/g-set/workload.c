@@ -68,9 +68,10 @@ invoke(struct call *call)
 
 static const struct promise promises[] = {
     {.node = "g-set",
+	.core = "one",
 	.faults = EVERYTHING,
 	.variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}}},
-    {.node = "g-set-plain", .faults = "partition,pause,loss,duplicate,clock,slow"},
+    {.node = "g-set-plain", .core = "one", .faults = "partition,pause,loss,duplicate,clock,slow"},
     {0},
 };
 

@@ -130,7 +130,7 @@ invoke(struct call *call)
 /* ---- the workload ------------------------------------------------------------------- */
 
 static const struct promise promises[] = {
-    {.node = "lock-lease", .faults = EVERYTHING},
+    {.node = "lock-lease", .core = "majority", .faults = EVERYTHING},
     {.node = "lock-ricart-agrawala", .faults = "partition,pause,loss,duplicate,clock,slow"},
     {0},
 };

@@ -61,6 +61,7 @@ generate(void *state, struct random *random, struct arena *arena, const struct t
 
 static const struct promise promises[] = {
     {.node = "pn-counter",
+	.core = "one",
 	.faults = EVERYTHING,
 	.variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}}},
     {0},

@@ -155,9 +155,10 @@ invoke(struct call *call)
 static const char *const idempotent[] = {"read", NULL};
 
 static const struct promise promises[] = {
-    {.node = "register-abd", .faults = EVERYTHING},
-    {.node = "register-dynamo", .faults = EVERYTHING, .flags = "--consistency-models eventual"},
+    {.node = "register-abd", .core = "majority", .faults = EVERYTHING},
+    {.node = "register-dynamo", .core = "majority", .faults = EVERYTHING, .flags = "--consistency-models eventual"},
     {.node = "register-chord",
+	.core = "one,clean",
 	.faults = EVERYTHING,
 	.flags = "--consistency-models eventual",
 	.reach = {.random_ms = 200},

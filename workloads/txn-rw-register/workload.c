@@ -31,12 +31,17 @@ invoke(struct call *call)
 }
 
 static const struct promise promises[] = {
-    {.node = "txn-rw-register", .faults = EVERYTHING, .variants = {{.args = ""}, {"--lease", "clock"}}},
+    {.node = "txn-rw-register",
+	.core = "majority",
+	.faults = EVERYTHING,
+	.variants = {{.args = ""}, {.args = "--lease", .unless = "clock"}}},
     {.node = "txn-rw-register-hat",
+	.core = "one",
 	.faults = EVERYTHING,
 	.flags = "--consistency-models causal-cerone",
 	.variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}}},
     {.node = "txn-rw-register-mvcc",
+	.core = "one",
 	.reach = {.latency_ms = 300, .random_ms = 150},
 	.faults = EVERYTHING,
 	.flags = "--consistency-models strong-snapshot-isolation"},

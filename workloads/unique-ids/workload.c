@@ -26,8 +26,9 @@ invoke(struct call *call)
 }
 
 static const struct promise promises[] = {
-    {.node = "unique-ids", .faults = EVERYTHING},
+    {.node = "unique-ids", .core = "one", .faults = EVERYTHING},
     {.node = "unique-ids-hlc",
+	.core = "one",
 	.faults = EVERYTHING,
 	.flags = "--ordered-ids 1",
 	.unless = "clock",

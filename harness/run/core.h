@@ -1,0 +1,64 @@
+/*
+ * Progress while faults last (--core), after TigerBeetle's liveness mode. Faults that always heal hide livelocks, so
+ * at the end of a run some of them stay in place for good. A *core* is a set of nodes that are running, do not lie, and
+ * all hear each other. A program promises that every node of a large enough core serves its clients, whatever happens
+ * to the other nodes.
+ *
+ * Only partitions, kills and pauses last. A leader that is merely slow violates no algorithm's promise, although its
+ * clients time out.
+ *
+ * Drawing and judging are independent: core_draw() makes ordinary events of the nemesis, and core_find() looks at
+ * whatever faults are in force. So a scenario needs no word for a core, and stays fair when faults are left out of it.
+ */
+#ifndef CORE_H
+#define CORE_H
+
+#include "fault.h"
+
+/* The kinds of faults that can last. */
+#define CORE_FAULTS (FAULT_BIT(FAULT_PARTITION) | FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_PAUSE))
+
+/* How many nodes a core needs. CORE_ALL promises nothing while faults last. */
+enum core_size { CORE_ALL, CORE_ALL_BUT_ONE, CORE_TWO_THIRDS, CORE_MAJORITY, CORE_ONE };
+#define CORE_SIZES 5
+extern const char *const core_size_names[CORE_SIZES];
+
+struct core_promise {
+	enum core_size size;
+	bool clean; /* it holds only if no message passes between the core and any other running node */
+};
+
+/* Returns how many of so many nodes a core needs. */
+int core_quorum(enum core_size, int node_count);
+
+/* The faults in force that can last. The arrays are by node, except for `deaf`. */
+struct outage {
+	int node_count;
+	const bool *liars;
+	bool *killed, *paused;
+	bool *deaf;    /* deaf[dest * node_count + src], as in a partition */
+	bool flaky;    /* the partition drops only some messages, so it does not last */
+	unsigned open; /* all kinds that have begun and not ended (FAULT_BIT) */
+};
+
+/* Returns an outage without faults. Its arrays are in the arena, and `liars` is borrowed. */
+struct outage outage_none(int node_count, const bool *liars, struct arena *);
+/* Takes the next event of a run into account. */
+void outage_note(struct outage *, const struct fault_event *);
+/* Returns the kinds of faults that are in force and last (FAULT_BIT). */
+unsigned outage_lasting(const struct outage *);
+
+/*
+ * Looks for a core that has the node and that the promise covers. Returns it as flags by node, in the arena, or NULL.
+ * In a large cluster with many cut links the search may give up, and then returns NULL as well.
+ */
+const bool *core_find(const struct outage *, struct core_promise, int node, struct arena *);
+
+/*
+ * Draws a core, and appends the events that end all faults within it and give each other node a lasting one, of the
+ * `allowed` kinds (FAULT_BIT). The events have the time 0, and what they point to is in the arena.
+ */
+void core_draw(
+    struct fault_list *, const struct outage *, struct core_promise, unsigned allowed, struct random *, struct arena *);
+
+#endif
