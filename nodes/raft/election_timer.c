@@ -87,11 +87,20 @@ heard_ms(const struct raft_peer *peer)
 	return peer->heard_ms;
 }
 
-/* When a leader steps down unless a majority answers before: others may have replaced it by then. */
+static int64_t
+heard_directly_ms(const struct raft_peer *peer)
+{
+	return peer->detour.direct_ms;
+}
+
+/*
+ * When a leader steps down unless a majority answers before: others may have replaced it by then. Answers on a detour
+ * do not count (detour.c).
+ */
 static int64_t
 quorum_end(const struct raft *r)
 {
-	return raft_quorum_value(r, raft_now(r), heard_ms) + 2 * raft_timeout_ms(r);
+	return raft_quorum_value(r, raft_now(r), heard_directly_ms) + 2 * raft_timeout_ms(r);
 }
 
 /*
@@ -120,6 +129,7 @@ election_timer_has_promised(const struct raft *r)
 static void
 leader_tick(struct raft *r)
 {
+	detour_tick(r);
 	transfer_tick(r);
 	if (r->role == ROLE_LEADER && raft_now(r) >= quorum_end(r)) {
 		raft_trace(r, "has lost the quorum");

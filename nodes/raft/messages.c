@@ -126,6 +126,12 @@ static const struct wire_member forward_ok[] = {
     {0},
 };
 
+/* ---- detours -------------------------------------------------------------- */
+
+static const struct wire_member way[] = {{WIRE_NODE(M, from)}, {WIRE_NODE(M, to)}, {0}};
+
+static const struct wire_member detour[] = {{WIRE_ALSO(way)}, {WIRE_OBJECT(M, json), .as = "body"}, {0}};
+
 /* ---- all of them ---------------------------------------------------------- */
 
 static const struct type {
@@ -141,6 +147,9 @@ static const struct type {
     [RAFT_TIMEOUT_NOW] = {{"raft_timeout_now", timeout_now}, transfer_timeout_now},
     [RAFT_VOTE] = {{"raft_vote", vote}, election_vote},
     [RAFT_VOTE_OK] = {{"raft_vote_ok", vote_ok}, election_vote_ok},
+    [RAFT_DETOUR] = {{"raft_detour", detour}, detour_receive},
+    [RAFT_PROBE] = {{"raft_probe", way}, detour_probe},
+    [RAFT_PROBE_OK] = {{"raft_probe_ok", way}, detour_probe_ok},
 };
 
 void
@@ -151,7 +160,9 @@ raft_send(struct raft *r, int peer, enum raft_type type, const struct raft_messa
 	assert(peer != r->self);
 	if (r->name[0] != '\0')
 		json_object_set_new(body, "group", json_string(r->name));
-	node_send(r->node, node_peer(r->node, peer), incarnations_stamp(&r->groups->incarnations, body));
+	incarnations_stamp(&r->groups->incarnations, body);
+	if (type >= RAFT_VOTE || !detour_send(r, peer, body))
+		node_send(r->node, node_peer(r->node, peer), body);
 }
 
 void

@@ -108,6 +108,7 @@ progress_heard(struct raft *r, const struct raft_message *m)
 		return false;
 	raft_round_trip(r, m->at);
 	p->heard_ms = raft_now(r);
+	detour_heard(r, m->peer);
 	p->pins_log |= p->progress == PROGRESS_SNAPSHOT;
 	if (m->at >= p->unanswered_ms)
 		p->unanswered_ms = INT64_MAX;
@@ -124,6 +125,7 @@ progress_overheard(struct raft *r, int peer, int64_t match_index)
 	if (r->role != ROLE_LEADER)
 		return;
 	r->peers[peer].heard_ms = raft_now(r);
+	detour_heard(r, peer);
 	if (r->peers[peer].progress == PROGRESS_REPLICATE && match_index > 0 && match_index <= log_last(&r->log))
 		succeeded(r, peer, match_index);
 }
@@ -187,6 +189,7 @@ progress_begin(struct raft *r)
 	r->rounds.last = 0;
 	r->rounds.is_open = r->handover.was_tried = false;
 	follower_forget(r);
+	detour_forget(r);
 	(void)replication_propose(r, NULL);
 	r->urgent_index = log_last(&r->log);
 }

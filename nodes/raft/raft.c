@@ -234,6 +234,7 @@ raft_create(struct node *node, const struct raft_options *options)
 	r->self = node_index(node);
 	r->peers = memory_zero((size_t)r->count * sizeof(*r->peers));
 	configuration_begin(r);
+	detour_forget(r);
 	r->voted_for = r->leader = r->handover.to = -1;
 	r->turn.timer_due = INT64_MAX;
 	for (int i = 0; i < REQUEST_STAGES; i++)

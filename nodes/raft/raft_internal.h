@@ -22,6 +22,9 @@ enum raft_type {
 	RAFT_TIMEOUT_NOW, /* TimeoutNow */
 	RAFT_VOTE,        /* RequestVote */
 	RAFT_VOTE_OK,
+	RAFT_DETOUR, /* carries one of the messages before RAFT_VOTE through a third node */
+	RAFT_PROBE,  /* tests a way to a follower */
+	RAFT_PROBE_OK,
 };
 
 struct raft_place {
@@ -50,7 +53,7 @@ struct raft_message {
 	bool probe;              /* the leader does not know yet where the logs agree */
 	bool answer;             /* it wants a result */
 	json_t *reads;           /* queries that the follower may answer once it has applied last_index (read.c) */
-	json_t *json;            /* the whole message, for the stash */
+	json_t *json;            /* the whole message, for the stash; on a detour, the one that it carries */
 
 	/* Its result. */
 	int64_t match;              /* the sender's log agrees with the leader's up to here; -1: it does not say */
@@ -68,6 +71,9 @@ struct raft_message {
 	bool is_query;
 	json_t *command;
 	json_t *reply; /* NULL: the request was refused */
+
+	/* Detours and probes. */
+	int from, to; /* the two ends of the way */
 };
 
 /* Receives a message of one type, whose members have the right types and ranges. */
@@ -112,6 +118,18 @@ void raft_wake(struct raft *);
 /* Logs one decision of the protocol, at level debug. */
 void raft_trace(struct raft *, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 int64_t raft_now(const struct raft *);
+
+/* ---- detour.c: ways around a cut link ------------------------------------ */
+
+/* All ways are direct again. */
+void detour_forget(struct raft *);
+/* If the way to the peer is a detour, sends the body on it, steals it and returns true. */
+bool detour_send(struct raft *, int peer, json_t *body);
+/* Leader: sends the probes that are due. Heartbeats set the pace, so they need no timer. */
+void detour_tick(struct raft *);
+/* Leader: a peer has answered in this term. */
+void detour_heard(struct raft *, int peer);
+raft_handler_fn detour_receive, detour_probe, detour_probe_ok;
 
 /* ---- latency.c: time-outs that follow the network ------------------------ */
 

@@ -117,6 +117,15 @@ struct raft_inflights {
 	size_t first, count;
 };
 
+/* The way to a peer. */
+struct raft_detour {
+	int via;           /* messages to the peer go through this node; -1: directly */
+	int64_t until;     /* at a node that does not lead: they do so until then */
+	int tried;         /* leader: the node through which it has sent its last probe, ... */
+	int64_t probe_due; /* ... and when it may send the next one */
+	int64_t direct_ms; /* leader: when the peer last answered while it needed no detour */
+};
+
 struct raft_peer {
 	/* election.c, prevote.c: as a voter */
 	bool vote_granted;             /* it votes for us in the term in which we are a candidate */
@@ -154,6 +163,9 @@ struct raft_peer {
 
 	/* forwarding.c */
 	struct dedup forwards; /* the requests that it has forwarded to us */
+
+	/* detour.c */
+	struct raft_detour detour;
 };
 
 /* ---- limits -------------------------------------------------------------- */
