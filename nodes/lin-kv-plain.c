@@ -357,7 +357,8 @@ send_append_entries(struct node *n, int follower)
 {
 	const struct server *s = node_state(n);
 	json_int_t prev_log_index = s->peers[follower].next_index - 1;
-	json_int_t last = minimum(s->last_log_index, prev_log_index + ENTRIES_MAX);
+	json_int_t most = (json_int_t)node_limit(n, "entries", ENTRIES_MAX, 1); /* a simulation also tries fewer */
+	json_int_t last = minimum(s->last_log_index, prev_log_index + most);
 	json_t *entries = json_array();
 
 	assert(s->role == LEADER);

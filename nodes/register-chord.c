@@ -41,6 +41,7 @@
  */
 #include <stdlib.h>
 
+#include "assertions.h"
 #include "canonical.h"
 #include "capacity.h"
 #include "chord.h"
@@ -53,6 +54,16 @@ struct registers {
 	struct hybrid clock;
 	bool no_merge; /* option */
 };
+
+/* In a simulation: the clock never goes back, not even in a restart. */
+static void
+check_clock(struct node *n)
+{
+	const struct registers *r = node_state(n);
+
+	if (node_claims(n) && node_is_durable(n))
+		node_assert_durable(n, "clock", r->clock.time);
+}
 
 static void
 store_clock(struct node *n)
@@ -70,6 +81,7 @@ finish_read(struct node *n, struct request *request, json_t *version)
 
 	if (hybrid_hear(&r->clock, chord_version_time(version)))
 		store_clock(n);
+	check_clock(n);
 	request_reply(request, json_pack("{s:s, s:O?}", "type", "read_ok", "value", chord_version_value(version)));
 }
 
@@ -128,6 +140,7 @@ start(struct node *n)
 
 	tables_start(n);
 	hybrid_hear(&r->clock, json_integer_value(tables_get(n, "clock", "latest")));
+	check_clock(n);
 	r->chord = chord_new(n, !r->no_merge);
 }
 

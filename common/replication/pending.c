@@ -89,6 +89,20 @@ pending_relay_oldest(const struct pending *p)
 	signed_send(p->records, SIGNED_TO_ALL, json_incref(p->requests[0].json));
 }
 
+void
+pending_relay_more(struct pending *p, int leader)
+{
+	int self = node_index(p->lanes->node);
+
+	for (size_t i = 1; i < p->count && leader != self; i++) {
+		struct pending_request *request = &p->requests[i];
+
+		if (!request->relayed && lanes_owner(request->id) != self && lanes_owner(request->id) != leader)
+			signed_send(p->records, leader, json_incref(request->json));
+		request->relayed = true;
+	}
+}
+
 bool
 pending_is_valid_batch(const struct pending *p, json_t *batch)
 {

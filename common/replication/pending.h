@@ -14,6 +14,7 @@ struct pending_request {
 	json_t *json; /* as it was signed */
 	int64_t came_ms;
 	bool proposed; /* by this node, since it last became the leader */
+	bool relayed;  /* by pending_relay_more() */
 };
 
 struct pending {
@@ -46,6 +47,11 @@ void pending_resend(struct pending *, int64_t ms);
 void pending_on_request(struct pending *, json_t *message);
 /* Passes the oldest request on to all, since its sender may have died, or may lie. There must be one. */
 void pending_relay_oldest(const struct pending *);
+/*
+ * Passes the next oldest requests of other nodes on to the leader, each only once. A leader that does not hear their
+ * senders would otherwise get one request for each time-out.
+ */
+void pending_relay_more(struct pending *, int leader);
 /* Checks a proposed array of requests. The leader can choose their order, but cannot make one up for another node. */
 bool pending_is_valid_batch(const struct pending *, json_t *batch);
 /* Executes those requests of a committed batch that are not executed yet. */

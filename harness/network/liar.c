@@ -15,8 +15,10 @@
 
 struct liar {
 	enum liar_tactic tactic;
-	json_t *said; /* for garbling: true bodies, the oldest first */
-	json_t *kept; /* for replays: {type: [bodies]} */
+	json_t *said;    /* for garbling: true bodies, the oldest first */
+	json_t *kept;    /* for replays: {type: [bodies]} */
+	json_t *counts;  /* {type: how many it has sent with the tactic LIAR_RARE} */
+	int64_t counted; /* their sum */
 	struct twin *twin;
 	uint64_t seed;
 	int64_t story, told; /* the number of the story, and how many lies it has had */
@@ -35,6 +37,7 @@ liar_new(uint64_t seed)
 
 	liar->said = json_array();
 	liar->kept = json_object();
+	liar->counts = json_object();
 	liar->twin = twin_new();
 	liar->seed = seed;
 	return liar;
@@ -47,6 +50,7 @@ liar_free(struct liar *liar)
 		return;
 	json_decref(liar->said);
 	json_decref(liar->kept);
+	json_decref(liar->counts);
 	twin_free(liar->twin);
 	free(liar);
 }
@@ -247,11 +251,40 @@ replay(struct liar *liar, struct change *change, json_t *body, struct buffer *bo
 													    : LIE_FORGE;
 }
 
+/* Counts a message. Returns whether its type is rare. */
+static bool
+count_type(struct liar *liar, json_t *body)
+{
+	const char *type = json_string_value(json_object_get(body, "type"));
+	json_int_t count = json_integer_value(json_object_get(liar->counts, type));
+
+	if (type == NULL || (count == 0 && json_object_size(liar->counts) == LIAR_TYPES))
+		return false;
+	json_object_set_new(liar->counts, type, json_integer(count + 1));
+	return count * LIAR_RARITY <= liar->counted++;
+}
+
+/* The cluster runs well, so that nodes fall behind and catch up. What helps them is checked less often than a vote. */
+static enum lie
+garble_rare(struct liar *liar, struct change *change, json_t *body, struct buffer *bodies)
+{
+	if (!count_type(liar, body))
+		return LIE_NONE;
+	random_seed(&change->random, liar->seed, "rare lie", (uint64_t)change->envelope->id);
+	for (int i = 0; i < LIAR_VARIANTS; i++) {
+		json_auto_t *untrue = changed_object(change, body, NULL);
+
+		if (!json_equal(untrue, body))
+			add_body(bodies, untrue);
+	}
+	return bodies->length > 0 ? LIE_ALTER : LIE_NONE;
+}
+
 enum lie
 liar_lie(struct liar *liar, int64_t now_ns, int permille, const struct envelope *envelope, struct buffer *bodies)
 {
 	static enum lie (*const tactics[LIAR_TACTICS])(struct liar *, struct change *, json_t *, struct buffer *) = {
-	    [LIAR_GARBLE] = garble, [LIAR_TWIN] = equivocate, [LIAR_REPLAY] = replay};
+	    [LIAR_GARBLE] = garble, [LIAR_TWIN] = equivocate, [LIAR_REPLAY] = replay, [LIAR_RARE] = garble_rare};
 	struct change change = {.envelope = envelope};
 	json_auto_t *body = NULL;
 

@@ -12,6 +12,8 @@
 #include "common/runtime/buffer.h"
 #include "net.h"
 
+#define LIAR_RARITY       10            /* a type is rare while fewer than one in so many messages have it */
+#define LIAR_VARIANTS     6             /* of a rare message */
 #define LIAR_MEMORY       32            /* earlier messages that lies are made of */
 #define LIAR_STORY_NS     (200 * MS_NS) /* how long a story lasts */
 #define LIAR_TWIN_STORIES 10 /* a twin's story lasts as long as so many others: it must span a protocol's rounds */
@@ -25,6 +27,7 @@ enum liar_tactic {
 	LIAR_GARBLE, /* changes one thing somewhere in a message, or withholds it */
 	LIAR_TWIN,   /* tells the deceived nodes another story, which is coherent across messages (twin.h) */
 	LIAR_REPLAY, /* sends earlier messages again, unchanged: its own, and signed ones of others */
+	LIAR_RARE,   /* it replaces each message of a rare type with several altered ones, and is honest otherwise */
 	LIAR_TACTICS,
 };
 

@@ -12,6 +12,7 @@
  *	adversary_steps.c	when to act
  *	adversary_plans.c	which steps are rare, and what their plans are
  *	adversary_actions.c	how a plan becomes faults
+ *	adversary_crashes.c	kills in the middle of a step that follow no plan
  */
 #include "adversary.h"
 

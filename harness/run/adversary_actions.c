@@ -5,8 +5,7 @@
  */
 #include "adversary_internal.h"
 
-#define RESTART_NS 2      /* just after the kill */
-#define MOMENT_NS  700000 /* enough for the next message without latency */
+#define MOMENT_NS 700000 /* enough for the next message without latency */
 
 #define COMPANY_CHANCE 700 /* of each further node that could be cut off together with one */
 #define ONE_WAY_CHANCE 300
@@ -127,6 +126,21 @@ slow_services(struct adversary *a, int node, enum action action)
 	strike_slow(a->strikes, node, delay_ms, lasts);
 }
 
+/* Unlike a partition, this keeps the messages. They arrive at a rare step of their receiver, or some time later. */
+static void
+stall(struct adversary *a, int node, node_set receivers)
+{
+	struct step *step = &a->steps[node];
+	int64_t lasts = draw_duration(a);
+
+	if (loop_now(a->loop) < step->stalled_until)
+		return;
+	step->stalled = receivers;
+	step->stalled_until = loop_now(a->loop) + lasts;
+	strike_intercept(a->strikes, FAULT_HOLD, node, receivers);
+	strike_release_after(a->strikes, receivers, 2 * lasts);
+}
+
 void
 adversary_carry_out(struct adversary *a, int node, const struct step_plan *plan)
 {
@@ -153,6 +167,9 @@ adversary_carry_out(struct adversary *a, int node, const struct step_plan *plan)
 		break;
 	case ACTION_HOLD:
 		strike_intercept(a->strikes, FAULT_HOLD, node, receivers);
+		break;
+	case ACTION_STALL:
+		stall(a, node, receivers);
 		break;
 	case ACTION_DROP:
 		strike_intercept(a->strikes, FAULT_DROP, node, receivers);

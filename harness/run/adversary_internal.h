@@ -6,6 +6,7 @@
 
 #define STEP_KINDS_MAX 1024 /* steps of further kinds count as common */
 #define FUSE_MAX       5
+#define RESTART_NS     2 /* the duration of a kill whose restart follows at once */
 
 /* What the adversary does to a node at a step. */
 struct step_plan {
@@ -31,7 +32,16 @@ struct step {
 	bool is_start;     /* it handles init: a fault there would only restart the node for ever */
 	int64_t last_rare; /* the time of the node's latest rare step */
 	struct step_plan armed;
-	int fuse; /* steps until `armed` is carried out; 0: nothing is armed */
+	int fuse;              /* steps until `armed` is carried out; 0: nothing is armed */
+	node_set stalled;      /* what the node sends to these nodes is held, ... */
+	int64_t stalled_until; /* ... until this time */
+};
+
+/* The latest episode of the tactic `crash`. */
+struct episode {
+	int victim; /* the first one */
+	bool has_second;
+	int64_t end;
 };
 
 struct adversary {
@@ -44,6 +54,7 @@ struct adversary {
 	struct strikes *strikes;
 	struct depose *depose; /* NULL, unless that is the tactic */
 	uint64_t timer, step_count;
+	struct episode episode;
 	uint64_t init_type, error_type;         /* these types of messages, as message_shape() gives them */
 	struct step steps[NODE_SET_MAX];        /* by node */
 	struct step_kind kinds[STEP_KINDS_MAX]; /* a hash table */
@@ -90,5 +101,11 @@ void adversary_act_at_random(struct adversary *, int node);
 void adversary_save_message(struct adversary *, int node, int dest, int chance);
 /* Delivers the messages that were saved for these nodes. */
 void adversary_redeliver(struct adversary *, node_set receivers);
+
+/* ---- adversary_crashes.c ------------------------------------------------- */
+
+/* These may kill a node before the message that it is sending has left: a further one of this type, or a rare one. */
+void adversary_crash_in_broadcast(struct adversary *, int node, uint64_t type);
+void adversary_crash_in_rare_step(struct adversary *, int node);
 
 #endif

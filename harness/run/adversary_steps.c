@@ -33,17 +33,20 @@ begin_step(struct adversary *a, int node, uint64_t cause, bool is_start)
 
 /*
  * May redeliver saved messages to the node, and may carry out or arm the plan. A step that such a message causes
- * redelivers nothing itself, since that would never end.
+ * redelivers nothing itself, since that would never end. Nor does one in which the node is killed: these messages do
+ * more harm after its restart.
  */
 static void
 on_rare_step(struct adversary *a, int node, const struct step_plan *plan)
 {
 	struct step *step = &a->steps[node];
+	bool acts = plan->action != ACTION_NONE && happens(a, a->profile.strike_chance);
+	bool dies = acts && !plan->others && (plan->action == ACTION_RESTART || plan->action == ACTION_KILL);
 
-	if (step->time > step->last_rare + 1 && happens(a, a->profile.reminder_chance))
+	if (!dies && step->time > step->last_rare + 1 && happens(a, a->profile.reminder_chance))
 		adversary_redeliver(a, NODE_BIT(node));
 	step->last_rare = step->time;
-	if (plan->action == ACTION_NONE || !happens(a, a->profile.strike_chance))
+	if (!acts)
 		return;
 	if (plan->action == ACTION_ISOLATE && (strikes_victims(a->strikes) & NODE_BIT(node)) != 0)
 		return;
@@ -80,6 +83,8 @@ on_received(void *arg, const struct envelope *envelope)
 		depose_received(a->depose, node, index_of(a, envelope->src), shape.type);
 	a->steps[node].with_service |= net_service(envelope->src) != NULL;
 	begin_step(a, node, shape.form, shape.type == a->init_type);
+	if (a->steps[node].is_start && happens(a, a->profile.rebirth_chance))
+		adversary_redeliver(a, NODE_BIT(node));
 }
 
 /* Returns the chance that a message between these nodes is saved, whatever its kind. */
@@ -113,8 +118,12 @@ on_sent(void *arg, const struct envelope *envelope)
 	if (step->time != loop_now(a->loop))
 		begin_step(a, node, 0, false);
 	step->messages++;
-	if (dest >= 0)
+	if (dest >= 0 && (step->stalled & NODE_BIT(dest)) != 0 && step->time < step->stalled_until)
+		strike_intercept(a->strikes, FAULT_HOLD, node, NODE_BIT(dest));
+	else if (dest >= 0)
 		adversary_save_message(a, node, dest, save_chance(a, node, dest));
+	if (a->profile.crashes && !step->is_start && shape.form == step->sent)
+		adversary_crash_in_broadcast(a, node, shape.type);
 	if (step->is_start || shape.form == step->sent || (envelope->dest[0] == 'c' && shape.type == a->error_type))
 		return;
 	step->sent = shape.form;
@@ -123,6 +132,8 @@ on_sent(void *arg, const struct envelope *envelope)
 	if (dest >= 0)
 		adversary_save_message(a, node, dest, (int)(1000 * to_save / (kind->count + to_save)));
 	on_rare_step(a, node, &kind->plan);
+	if (a->profile.crashes)
+		adversary_crash_in_rare_step(a, node);
 }
 
 static uint64_t

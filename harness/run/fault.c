@@ -80,7 +80,8 @@ static void
 draw_lie(struct random *random, int64_t values[FAULT_VALUES])
 {
 	values[0] = ONE_OF(random, 200, 500, 700, 1000);
-	values[1] = ONE_OF(random, LIAR_GARBLE, LIAR_GARBLE, LIAR_TWIN, LIAR_TWIN, LIAR_TWIN, LIAR_REPLAY);
+	values[1] = ONE_OF(
+	    random, LIAR_GARBLE, LIAR_GARBLE, LIAR_TWIN, LIAR_TWIN, LIAR_TWIN, LIAR_REPLAY, LIAR_RARE, LIAR_RARE);
 }
 
 static bool

@@ -3,7 +3,7 @@
 
 #include "fault.h"
 
-const char *const tactic_names[TACTICS] = {"none", "isolate", "restart", "echo", "mixed", "depose"};
+const char *const tactic_names[TACTICS] = {"none", "isolate", "restart", "echo", "mixed", "depose", "stall", "crash"};
 
 static const enum fault_kind needs[ACTIONS] = {
     [ACTION_ISOLATE] = FAULT_PARTITION,
@@ -14,6 +14,7 @@ static const enum fault_kind needs[ACTIONS] = {
     [ACTION_DELAY] = FAULT_HOLD,
     [ACTION_HOLD] = FAULT_HOLD,
     [ACTION_DROP] = FAULT_DROP,
+    [ACTION_STALL] = FAULT_HOLD,
 };
 
 static const struct temper tempers[TACTICS] = {
@@ -25,6 +26,7 @@ static const struct temper tempers[TACTICS] = {
     [TACTIC_RESTART] = {.plans = {[ACTION_NONE] = 4, [ACTION_CUT] = 5, [ACTION_RESTART] = 1},
 	.stirs = {[ACTION_ISOLATE] = 1, [ACTION_RESTART] = 18, [ACTION_PAUSE] = 1},
 	.stir_chance = 30,
+	.rebirth_chance = 500,
 	.reminder_chance = 100},
     [TACTIC_ECHO] = {.plans = {[ACTION_NONE] = 1},
 	.stirs = {[ACTION_ISOLATE] = 4, [ACTION_KILL] = 3, [ACTION_PAUSE] = 2},
@@ -32,13 +34,23 @@ static const struct temper tempers[TACTICS] = {
 	.keepsakes = 10,
 	.upheaval_chance = 1000,
 	.reminder_chance = 100},
-    [TACTIC_MIXED] = {.plans = {6, 2, 1, 2, 1, 1, 2, 1, 1},
+    [TACTIC_MIXED] = {.plans = {6, 2, 1, 2, 1, 1, 2, 1, 1, 1},
 	.stirs = {[ACTION_ISOLATE] = 3, [ACTION_RESTART] = 1, [ACTION_KILL] = 2, [ACTION_PAUSE] = 2},
 	.stir_chance = 4,
 	.upheaval_chance = 500,
+	.rebirth_chance = 500,
 	.reminder_chance = 300},
     /* It only stirs a cluster in which it finds no leader. */
     [TACTIC_DEPOSE] = {.plans = {[ACTION_NONE] = 1}, .stirs = {[ACTION_ISOLATE] = 3, [ACTION_RESTART] = 1}},
+    [TACTIC_STALL] = {.plans = {[ACTION_NONE] = 4, [ACTION_RESTART] = 3, [ACTION_HOLD] = 1, [ACTION_STALL] = 3},
+	.stirs = {[ACTION_STALL] = 6, [ACTION_ISOLATE] = 1},
+	.stir_chance = 6,
+	.rebirth_chance = 800,
+	.reminder_chance = 400},
+    [TACTIC_CRASH] = {.plans = {[ACTION_NONE] = 1},
+	.stirs = {[ACTION_NONE] = 7, [ACTION_KILL] = 1},
+	.crashes = true,
+	.rebirth_chance = 500},
 };
 
 static bool
@@ -88,10 +100,11 @@ temper_draw(enum tactic tactic, unsigned allowed, struct random *random)
 	t.again_chance = one_in(random, 2) ? 600 : 900;
 	t.by_form = one_in(random, 2);
 	t.kinds = kinds_taken(allowed, random);
-	if (tactic == TACTIC_DEPOSE)
+	if (tactic == TACTIC_DEPOSE || tactic == TACTIC_STALL)
 		t.kinds |= FAULT_BIT(FAULT_SLOW);
 	if (tactic == TACTIC_MIXED)
 		mix(&t, random);
+	t.crashes = t.crashes && faults_allow(allowed, FAULT_KILL);
 	for (int action = ACTION_NONE + 1; action < ACTIONS; action++)
 		if (!faults_allow(allowed, needs[action]))
 			t.plans[action] = t.stirs[action] = 0;

@@ -16,8 +16,11 @@ enum tactic {
 	TACTIC_ECHO,    /* lets the cluster get far, and brings old messages back whenever a node drops out */
 	TACTIC_MIXED,   /* some of everything, drawn anew for each run */
 	TACTIC_DEPOSE,  /* leaves no leader in peace; it has no plans for kinds of steps, but its own (depose.h) */
+	TACTIC_STALL,   /* holds up single links, and lets their messages arrive when the receiver has moved on or
+			   restarted */
+	TACTIC_CRASH,   /* kills nodes in the middle of a broadcast, and then those that clean up after them */
 };
-#define TACTICS 6
+#define TACTICS 8
 
 extern const char *const tactic_names[TACTICS];
 
@@ -32,8 +35,9 @@ enum action {
 	ACTION_DELAY, /* its messages, for a while */
 	ACTION_HOLD,  /* its messages, until something else happens */
 	ACTION_DROP,  /* its messages */
+	ACTION_STALL, /* all that it sends to some others for a while is held, until something else happens */
 };
-#define ACTIONS 9
+#define ACTIONS 10
 
 /* The numbers of one run. Chances are in thousandths. */
 struct temper {
@@ -42,6 +46,7 @@ struct temper {
 	int stir_chance;    /* of such a fault at a step */
 	int rare;           /* a kind is rare while it makes up fewer thousandths of all steps */
 	int strike_chance;  /* that the plan of a rare step is carried out */
+	bool crashes;       /* nodes are also killed in the middle of steps, in episodes */
 	bool by_form;       /* kinds go by the forms of messages, not only by their types (message_shape.h) */
 
 	/* Old messages: they are held or copied, and come back later. */
@@ -49,6 +54,7 @@ struct temper {
 	int stray_chance;    /* that any message is kept */
 	int upheaval_chance; /* that all come back when a node is struck */
 	int reminder_chance; /* that those for a node come back at a rare step of it */
+	int rebirth_chance;  /* that those for a node come back when it has restarted */
 	int again_chance;    /* that they are then kept for another time, and leave no room for newer ones */
 
 	unsigned kinds; /* the faults that no longer come by the clock */

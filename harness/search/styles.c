@@ -25,6 +25,7 @@ static const struct style styles[] = {
 	.messages = 10000},
     {.share = 7,
 	.tactic = TACTIC_ISOLATE,
+	.needs = PARTITION,
 	.faults = PARTITION | OLD,
 	.settings = {{"--node-count", {"3", "3", "3", "4", "5", "5", "5", "5", "5", "5"}}, {"--concurrency", {"4n"}},
 	    {"--latency", {"0", "1", "2", "5", "20"}}},
@@ -62,8 +63,32 @@ static const struct style styles[] = {
 	.operations = 600,
 	.seconds = 40,
 	.messages = 5000},
-    /* Only for --adversary depose, since most programs have no leader. */
-    {.tactic = TACTIC_DEPOSE,
+    {.share = 3,
+	.tactic = TACTIC_STALL,
+	.needs = FAULT_BIT(FAULT_SLOW),
+	.faults = PARTITION | KILL | FAULT_BIT(FAULT_SLOW),
+	.settings = {{"--node-count", {"3", "3", "3", "3", "4", "5"}}, {"--concurrency", {"2n", "4n"}},
+	    {"--latency", {"0", "1", "2", "5", "20"}}},
+	.intervals = {0.5, 1, 1, 3},
+	.rates = {3, 10, 30},
+	.operations = 600,
+	.seconds = 60,
+	.messages = 5000},
+    {.share = 3,
+	.tactic = TACTIC_CRASH,
+	.needs = KILL,
+	.faults = KILL,
+	.settings = {{"--node-count", {"3", "3", "4", "5", "5"}}, {"--concurrency", {"2n", "4n"}},
+	    {"--latency", {"0", "1", "5", "20"}}},
+	.intervals = {1, 3, 5, 5},
+	.rates = {3, 10, 20},
+	.operations = 1000,
+	.seconds = 150,
+	.messages = 5000},
+    /* Many programs have no leader, so this gets few runs. */
+    {.share = 2,
+	.tactic = TACTIC_DEPOSE,
+	.needs = PARTITION,
 	.faults = PARTITION | FAULT_BIT(FAULT_SLOW),
 	.settings = {{"--node-count", {"3", "3", "5"}}, {"--concurrency", {"2n"}}, {"--latency", {"2", "5", "10"}}},
 	.intervals = {1.5, 3},
@@ -84,23 +109,23 @@ const struct style style_of_locks = {
     .messages = 8000};
 
 static int
-share_of(const struct style *style, bool adversary)
+share_of(const struct style *style, unsigned allowed)
 {
-	return adversary || style->tactic == TACTIC_NONE ? style->share : 0;
+	return style->tactic == TACTIC_NONE || (allowed != 0 && (style->needs & ~allowed) == 0) ? style->share : 0;
 }
 
 const struct style *
-style_of(uint64_t seed, bool adversary)
+style_of(uint64_t seed, unsigned allowed)
 {
 	const struct style *style = styles;
 	struct random random;
 	int sum = 0, left;
 
 	for (size_t i = 0; i < STYLES; i++)
-		sum += share_of(&styles[i], adversary);
+		sum += share_of(&styles[i], allowed);
 	random_seed(&random, seed, "swarm style", 0);
-	for (left = (int)random_below(&random, (uint64_t)sum); left >= share_of(style, adversary); style++)
-		left -= share_of(style, adversary);
+	for (left = (int)random_below(&random, (uint64_t)sum); left >= share_of(style, allowed); style++)
+		left -= share_of(style, allowed);
 	return style;
 }
 

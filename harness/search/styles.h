@@ -23,6 +23,7 @@ struct dimension {
 struct style {
 	int share; /* of the runs, relative to the other styles */
 	enum tactic tactic;
+	unsigned needs;  /* it is only drawn if these kinds of faults are allowed */
 	unsigned faults; /* the kinds that it always has, if they are allowed; others are drawn */
 	struct dimension settings[STYLE_SETTINGS]; /* in place of the usual draws; end with a NULL flag */
 	double rates[CHOICES_MAX];                 /* to draw from; none: the run is a short one */
@@ -33,8 +34,8 @@ struct style {
 /* For traced programs: requests that come so fast that a node often has two, with --races locks. */
 extern const struct style style_of_locks;
 
-/* Returns the style of a seed. Without `adversary` it is one whose faults come by the clock. */
-const struct style *style_of(uint64_t seed, bool adversary);
+/* Returns the style of a seed. `allowed` are the faults that an adversary may inject; with 0 the style has none. */
+const struct style *style_of(uint64_t seed, unsigned allowed);
 /* Returns the style that goes with a tactic other than TACTIC_NONE. */
 const struct style *style_for(enum tactic);
 

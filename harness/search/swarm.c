@@ -235,21 +235,23 @@ allowed_faults(const struct options *o)
 
 /*
  * Draws a quarter, half or three quarters of the allowed faults. A style that names its faults gets few others, which
- * would be in its way. Lies are the point of a node that withstands them, so they come in half of all runs at least.
- * Only a short run may have no fault at all, and only if the user has asked for none.
+ * would be in its way; wrong clocks are not. Lies are the point of a node that withstands them, so they come in half of
+ * all runs at least. Such a style, and --core, need a fault that takes nodes out. Only a short run may have no fault at
+ * all, and only if the user has asked for none.
  */
 static unsigned
 draw_faults(const struct drawing *d, const struct options *o)
 {
+	static const uint64_t least_eighths[FAULT_KINDS] = {[FAULT_CLOCK] = 3, [FAULT_LIE] = 4};
 	uint64_t eighths = d->style->faults != 0 ? 1 : 2 * (1 + draw(d, "density", 3));
 	unsigned allowed = allowed_faults(o), kinds = d->style->faults;
 
 	for (int i = 0; i < FAULT_KINDS; i++)
-		if (draw(d, faults[i].name, 8) < (i == FAULT_LIE ? MAX(eighths, 4) : eighths))
+		if (draw(d, faults[i].name, 8) < MAX(eighths, least_eighths[i]))
 			kinds |= FAULT_BIT(i);
 	if (o->test.nemesis.liars > 0)
 		kinds |= FAULT_BIT(FAULT_LIE);
-	if (o->test.nemesis.core.size != CORE_ALL && (kinds & allowed & CORE_FAULTS) == 0)
+	if ((d->style->faults != 0 || o->test.nemesis.core.size != CORE_ALL) && (kinds & allowed & CORE_FAULTS) == 0)
 		kinds |= CORE_FAULTS;
 	if ((kinds & allowed) == 0 && (o->test.nemesis.faults != 0 || !is_short(d->style)))
 		return allowed;
@@ -421,7 +423,9 @@ draw_style(const struct drawing *d, const struct options *o)
 		return style_for(o->test.nemesis.adversary);
 	if (server_is_traced(&o->test.cluster.node) && draw(d, "locks", LOCKS_EVERY) == 0 && !is_given(o, "--races"))
 		return &style_of_locks;
-	return style_of(d->seed, adversary && (!o->test.workload->faults.long_kills || draw(d, "lasting", 2) == 0));
+	if (o->test.workload->faults.long_kills && draw(d, "lasting", 2) != 0)
+		adversary = false;
+	return style_of(d->seed, adversary ? allowed_faults(o) : 0);
 }
 
 static void

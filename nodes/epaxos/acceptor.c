@@ -58,6 +58,8 @@ answer(struct epaxos *e, const struct epaxos_message *m, enum epaxos_type type, 
 {
 	struct epaxos_message report = epaxos_report(instance);
 
+	if (instance->ballot > 0 && instance->status < EPAXOS_COMMITTED)
+		epaxos_claim_ballot(e, instance);
 	report.sent_ms = m->sent_ms;
 	epaxos_send(e, m->peer, type, &report);
 }
@@ -78,6 +80,8 @@ admit(struct epaxos *e, const struct epaxos_message *m)
 		answer(e, m, EPAXOS_COMMIT, instance);
 		return NULL;
 	}
+	if (m->ballot > 0)
+		epaxos_claim_ballot(e, instance);
 	return m->ballot >= instance->ballot ? instance : NULL;
 }
 

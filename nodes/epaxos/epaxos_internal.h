@@ -355,5 +355,7 @@ void epaxos_load(struct epaxos *);
 void epaxos_claim_value(const struct epaxos *, const struct epaxos_instance *);
 /* ... or on the version of the register that it is about to be executed on. */
 void epaxos_claim_order(const struct epaxos *, const struct epaxos_instance *);
+/* The ballot of an open instance never falls, not even in a restart. */
+void epaxos_claim_ballot(const struct epaxos *, const struct epaxos_instance *);
 
 #endif

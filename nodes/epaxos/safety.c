@@ -3,7 +3,9 @@
  * once, since two orders often leave the same value.
  */
 #include <inttypes.h>
+#include <stdio.h>
 
+#include "assertions.h"
 #include "common/json/fingerprint.h"
 #include "epaxos_internal.h"
 
@@ -32,4 +34,15 @@ epaxos_claim_order(const struct epaxos *e, const struct epaxos_instance *instanc
 {
 	if (node_claims(e->node))
 		claim(e, "order of instance", instance->id, 1 + epaxos_version(e, instance->command.key));
+}
+
+void
+epaxos_claim_ballot(const struct epaxos *e, const struct epaxos_instance *instance)
+{
+	char key[128];
+
+	if (!node_claims(e->node) || !node_is_durable(e->node))
+		return;
+	snprintf(key, sizeof(key), "ballot (%d.%" PRId64 ")", instance->id.replica, instance->id.index);
+	node_assert_durable(e->node, key, instance->ballot);
 }

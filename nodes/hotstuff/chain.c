@@ -90,6 +90,7 @@ vote(struct hotstuff *h, const struct hotstuff_block *b)
 	hotstuff_add(h, b);
 	h->voted = b->id;
 	hotstuff_check_voted(h, b->id);
+	hotstuff_check_lock(h);
 	hotstuff_store_vote(h);
 	hotstuff_send_vote(h);
 	send_vote_to_waiting(h, b);

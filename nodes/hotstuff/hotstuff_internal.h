@@ -116,6 +116,7 @@ struct hotstuff_peer {
 	int64_t wanted;                       /* the highest term that it wants */
 	int64_t new_view_term, new_view_qc;   /* of its last NEW-VIEW: the term, and the height of the QC */
 	int64_t help_ms;                      /* its status is not answered before this time */
+	bool is_suspect;                      /* nothing has come from it since its last term ended with a time-out */
 };
 
 /* The state after a block, as {"block", "state"}. */
@@ -289,6 +290,8 @@ void hotstuff_load(struct hotstuff *);
 void hotstuff_check_certified(const struct hotstuff *, struct hotstuff_id);
 /* This node has voted for no other block of this height, not before a restart either. */
 void hotstuff_check_voted(const struct hotstuff *, struct hotstuff_id);
+/* At each vote and start: the lock never moves back, and is as high as the last vote demands. */
+void hotstuff_check_lock(const struct hotstuff *);
 /* All nodes execute the same block after b_exec, and it is a child of b_exec. */
 void hotstuff_check_executed(const struct hotstuff *, const struct hotstuff_block *);
 /* All nodes have the same snapshot at a checkpoint. */

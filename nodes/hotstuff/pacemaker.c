@@ -19,6 +19,13 @@
 /* So many QCs count as progress while a request waits. An honest leader needs four: one was under way. */
 #define STEPS_MAX 6
 
+/*
+ * The time-out for a leader that has been silent since it failed last. Otherwise a dead node would cost a full time-out
+ * whenever its turn comes. If it is alive after all, it joins in the wish for the next term, and is no suspect any
+ * more.
+ */
+#define SUSPECT_MS (PATIENCE_MIN_MS / 2)
+
 /* ---- terms --------------------------------------------------------------- */
 
 int64_t
@@ -44,6 +51,12 @@ static struct hotstuff_peer *
 self(const struct hotstuff *h)
 {
 	return &h->peers[node_index(h->node)];
+}
+
+static struct hotstuff_peer *
+current_leader(const struct hotstuff *h)
+{
+	return &h->peers[hotstuff_leader(h, h->pacemaker.term)];
 }
 
 static void
@@ -152,7 +165,9 @@ synchronize(struct hotstuff *h)
 	if (term <= p->term)
 		return;
 	node_log(h->node, LOG_LEVEL_INFO, "term %lld begins after a time-out", (long long)term);
-	p->timeout_ms += MIN(p->timeout_ms, PATIENCE_MAX_MS);
+	if (!current_leader(h)->is_suspect)
+		p->timeout_ms += MIN(p->timeout_ms, PATIENCE_MAX_MS);
+	current_leader(h)->is_suspect = current_leader(h) != self(h);
 	enter_term(h, term);
 	hotstuff_send_new_view(h);
 }
@@ -171,10 +186,11 @@ void
 hotstuff_pacemaker_tick(struct hotstuff *h)
 {
 	const struct hotstuff_pacemaker *p = &h->pacemaker;
+	int64_t timeout_ms = current_leader(h)->is_suspect ? SUSPECT_MS : p->timeout_ms;
 
 	if (h->pending.count == 0) {
 		restart_timer(h);
-	} else if (node_now_ms(h->node) - p->since_ms >= p->timeout_ms && self(h)->wanted == p->term) {
+	} else if (node_now_ms(h->node) - p->since_ms >= timeout_ms && self(h)->wanted == p->term) {
 		want_term(h, p->term + 1);
 		synchronize(h);
 	}

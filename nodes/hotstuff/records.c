@@ -8,7 +8,7 @@
  *	{"stable": QC, "snapshot"}	when the node has jumped to it, and when the records are replaced
  *
  * The lock needs no record. Loading calls update() for each block again, and so finds b_lock, b_exec and qc_high at
- * least as high as they were at the node's last vote, unless the root is higher than these.
+ * least as high as the node's votes demand, unless the root is higher than these.
  */
 #include "hotstuff_internal.h"
 #include "ordinal.h"
@@ -132,6 +132,7 @@ hotstuff_load(struct hotstuff *h)
 	int64_t earlier_starts = record_log_start(&h->records, h->node, "hotstuff", load, all_records, h);
 
 	lanes_start(&h->lanes, earlier_starts);
+	hotstuff_check_lock(h);
 	if (h->voted.height > h->qc_high.id.height)
 		hotstuff_send_vote(h); /* a leader counts its own vote, too */
 }

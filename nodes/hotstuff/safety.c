@@ -3,7 +3,9 @@
  * later, or never, since one node with a false state is outvoted.
  */
 #include <inttypes.h>
+#include <sys/param.h>
 
+#include "assertions.h"
 #include "hotstuff_internal.h"
 
 /* Ends the run if another digest was claimed for this fact before. `voter` is 0 for facts of the whole cluster. */
@@ -27,6 +29,20 @@ hotstuff_check_voted(const struct hotstuff *h, struct hotstuff_id id)
 {
 	if (node_is_durable(h->node))
 		claim(h, "vote at height", node_index(h->node), id);
+}
+
+/* A root above the lock does its work, since every block extends the root. */
+void
+hotstuff_check_lock(const struct hotstuff *h)
+{
+	const struct hotstuff_block *voted, *parent;
+
+	if (!node_claims(h->node))
+		return;
+	node_assert_monotonic(h->node, "height of b_lock", h->b_lock.height);
+	if ((voted = hotstuff_find(h, h->voted)) != NULL && (parent = hotstuff_parent(h, voted)) != NULL)
+		node_assert(h->node, parent->justify.id.height <= MAX(h->b_lock.height, h->blocks[0].id.height),
+		    "the last vote has locked its grandparent");
 }
 
 /* Lemma 7. Two branches part at some block, which then has two children. */

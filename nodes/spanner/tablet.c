@@ -19,15 +19,18 @@ tablet_free(struct tablet *tablet)
 	json_decref(tablet->lists);
 }
 
-/* Transactions on different keys may be applied out of the order of their timestamps. */
+/* Transactions on different keys may be applied out of the order of their timestamps, but not those on one key. */
 static void
 add_version(struct tablet *tablet, struct version version)
 {
 	size_t at;
 
 	ARRAY_GROW(tablet->versions, tablet->count, tablet->capacity);
-	for (at = tablet->count++; at > 0 && tablet->versions[at - 1].timestamp > version.timestamp; at--)
+	for (at = tablet->count++; at > 0 && tablet->versions[at - 1].timestamp > version.timestamp; at--) {
+		if (strcmp(tablet->versions[at - 1].key, version.key) == 0)
+			node_broken("the timestamps of a key fall (key %s)", version.key);
 		tablet->versions[at] = tablet->versions[at - 1];
+	}
 	tablet->versions[at] = version;
 }
 
