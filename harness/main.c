@@ -64,6 +64,11 @@ list(int argc, char *argv[])
 			printf("  %-20s %-24s %4d %5d %4d %5d %6d\n", (*w)->name, p->node, reach.nodes,
 			    reach.latency_ms, reach.random_nodes, reach.random_ms, reach.path_ms);
 		}
+	printf("where they serve while faults last (--core):\n");
+	for (const struct workload *const *w = workloads; *w != NULL; w++)
+		for (const struct promise *p = (*w)->faults.promises; p != NULL && p->node != NULL; p++)
+			if (p->core != NULL)
+				printf("  %-20s %-24s %s\n", (*w)->name, p->node, p->core);
 	return 0;
 }
 

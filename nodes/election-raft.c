@@ -16,9 +16,10 @@
  *	lead		to all: I lead; the paper's heartbeat, an empty AppendEntries
  *	follow		the answer to that
  *
- * Promises: a term has one leader. Where a majority of the nodes can talk to each other, they soon have one. A node
- * names the leader of the last term it has heard of, or answers with error 11 while it knows none. With --data-dir this
- * holds through kills. Without, nodes must not be started again: they could vote twice in a term.
+ * Promises: a term has one leader. Where a majority of the nodes can talk to each other, and the others are down or cut
+ * off completely, they soon have one. A node that is heard but hears nobody keeps deposing it. A node names the leader
+ * of the last term it has heard of, or answers with error 11 while it knows none. With --data-dir this holds through
+ * kills. Without, nodes must not be started again: they could vote twice in a term.
  *
  * Source: Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm, extended version (2014), §5.2.
  * Nodes have no log here, so any node may lead. nodes/raft/raft.h is the whole algorithm.

@@ -35,7 +35,9 @@
  * answers, so match_index says how far that request reached.
  *
  * Promises: linearizability, whatever is lost or late. The store works where a
- * majority can talk, if a round trip takes well below ELECTION_TIMEOUT_MS.
+ * majority can talk and the other servers are down or cut off completely, if a
+ * round trip takes well below ELECTION_TIMEOUT_MS. A server that is cut off only
+ * in part can stop it: raft/README.md shows how, under "When a link fails".
  *
  * Assumes:
  * - A server that is killed and started again has a --data-dir.
@@ -351,14 +353,20 @@ sender_of(const struct node *n, const struct message *m)
 
 /* ---- Rules for leaders ------------------------------------------------------ */
 
+/* A simulation also tries fewer. */
+static json_int_t
+entries_max(struct node *n)
+{
+	return (json_int_t)node_limit(n, "entries", ENTRIES_MAX, 1);
+}
+
 /* Sends a follower the entries from its next_index on. If there are none, this is a heartbeat. */
 static void
 send_append_entries(struct node *n, int follower)
 {
 	const struct server *s = node_state(n);
 	json_int_t prev_log_index = s->peers[follower].next_index - 1;
-	json_int_t most = (json_int_t)node_limit(n, "entries", ENTRIES_MAX, 1); /* a simulation also tries fewer */
-	json_int_t last = minimum(s->last_log_index, prev_log_index + most);
+	json_int_t last = minimum(s->last_log_index, prev_log_index + entries_max(n));
 	json_t *entries = json_array();
 
 	assert(s->role == LEADER);
@@ -474,9 +482,14 @@ handle_append_entries_result(struct node *n, const struct message *m)
 		send_append_entries(n, follower);
 	} else if (match_index <= s->last_log_index) {
 		/* Results may overtake each other, and an old one must not undo a newer one. */
+		bool is_news = match_index > peer->match_index;
+
 		peer->match_index = maximum(peer->match_index, match_index);
 		peer->next_index = maximum(peer->next_index, match_index + 1);
 		advance_commit_index(n);
+		/* A follower that is far behind would never catch up at the pace of the heartbeats. */
+		if (is_news && match_index + entries_max(n) <= s->last_log_index)
+			send_append_entries(n, follower);
 	}
 }
 

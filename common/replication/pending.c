@@ -8,6 +8,8 @@
 #include "encode.h"
 #include "signed.h"
 
+#define RELAY_MS 200 /* well within a client's time-out, however patient the nodes have become */
+
 void
 pending_free(struct pending *p)
 {
@@ -69,7 +71,7 @@ admits(const struct pending *p, struct request_id id)
 void
 pending_on_request(struct pending *p, json_t *message)
 {
-	struct pending_request request = {.json = message, .came_ms = node_now_ms(p->lanes->node)};
+	struct pending_request request = {.json = message, .came_ms = node_now_ms(p->lanes->node), .relayed_to = -1};
 
 	if (!signed_read_request(p->lanes, message, p->type, &request.id))
 		return;
@@ -90,16 +92,18 @@ pending_relay_oldest(const struct pending *p)
 }
 
 void
-pending_relay_more(struct pending *p, int leader)
+pending_relay_to_leader(struct pending *p, int leader)
 {
 	int self = node_index(p->lanes->node);
+	int64_t old_ms = node_now_ms(p->lanes->node) - RELAY_MS;
 
-	for (size_t i = 1; i < p->count && leader != self; i++) {
+	for (size_t i = 0; i < p->count && p->requests[i].came_ms <= old_ms && leader != self; i++) {
 		struct pending_request *request = &p->requests[i];
+		int owner = lanes_owner(request->id);
 
-		if (!request->relayed && lanes_owner(request->id) != self && lanes_owner(request->id) != leader)
+		if (request->relayed_to != leader && owner != self && owner != leader)
 			signed_send(p->records, leader, json_incref(request->json));
-		request->relayed = true;
+		request->relayed_to = leader;
 	}
 }
 

@@ -13,8 +13,8 @@ struct pending_request {
 	struct request_id id;
 	json_t *json; /* as it was signed */
 	int64_t came_ms;
-	bool proposed; /* by this node, since it last became the leader */
-	bool relayed;  /* by pending_relay_more() */
+	bool proposed;  /* by this node, since it last became the leader */
+	int relayed_to; /* the leader that pending_relay_to_leader() has last given it to; -1: none */
 };
 
 struct pending {
@@ -48,10 +48,10 @@ void pending_on_request(struct pending *, json_t *message);
 /* Passes the oldest request on to all, since its sender may have died, or may lie. There must be one. */
 void pending_relay_oldest(const struct pending *);
 /*
- * Passes the next oldest requests of other nodes on to the leader, each only once. A leader that does not hear their
- * senders would otherwise get one request for each time-out.
+ * Passes the requests of other nodes on to the leader if they have waited for a moment, each only once. The leader may
+ * not hear their senders, whose clients would otherwise wait for a time-out each.
  */
-void pending_relay_more(struct pending *, int leader);
+void pending_relay_to_leader(struct pending *, int leader);
 /* Checks a proposed array of requests. The leader can choose their order, but cannot make one up for another node. */
 bool pending_is_valid_batch(const struct pending *, json_t *batch);
 /* Executes those requests of a committed batch that are not executed yet. */

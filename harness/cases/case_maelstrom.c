@@ -11,6 +11,7 @@ static const struct own_flag {
     {"--nemesis", true, false}, /* partitions are put back */
     {"--partitions", true, true},
     {"--liveness", true, true},
+    {"--core", true, true},
     {"--ordered-ids", true, true},
     {"--live-keys", true, true},
     {"--liars", true, true},

@@ -549,8 +549,7 @@ const struct flag flags[] = {
 	"off [0]"},
     {"core", 0, IN_RUN, "SIZE[,clean]", parse_core, 0, 0, 0,
 	"also check --liveness while faults last, at the nodes that can all talk to each other, if they are so many: "
-	"one, "
-	"majority, two-thirds or all-but-one; with clean, only if they are cut off from all other nodes [all]"},
+	"one, majority, two-thirds or all-but-one; with clean, only if they are cut off from all other nodes [all]"},
     {"latency", 0, IN_ALL, "MILLIS", parse_integer, AT(test.latency.mean_ms), 0, LATENCY_MS_MAX,
 	"mean latency of messages between nodes [0]"},
     {"latency-dist", 0, IN_RUN, "TYPE", parse_latency_dist, 0, 0, 0,

@@ -16,8 +16,7 @@ enum tactic {
 	TACTIC_ECHO,    /* lets the cluster get far, and brings old messages back whenever a node drops out */
 	TACTIC_MIXED,   /* some of everything, drawn anew for each run */
 	TACTIC_DEPOSE,  /* leaves no leader in peace; it has no plans for kinds of steps, but its own (depose.h) */
-	TACTIC_STALL,   /* holds up single links, and lets their messages arrive when the receiver has moved on or
-			   restarted */
+	TACTIC_STALL,   /* holds up single links until their receivers have moved on or restarted */
 	TACTIC_CRASH,   /* kills nodes in the middle of a broadcast, and then those that clean up after them */
 };
 #define TACTICS 8

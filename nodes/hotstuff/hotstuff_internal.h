@@ -116,7 +116,7 @@ struct hotstuff_peer {
 	int64_t wanted;                       /* the highest term that it wants */
 	int64_t new_view_term, new_view_qc;   /* of its last NEW-VIEW: the term, and the height of the QC */
 	int64_t help_ms;                      /* its status is not answered before this time */
-	bool is_suspect;                      /* nothing has come from it since its last term ended with a time-out */
+	int64_t replaced_in;                  /* the term after its last one that timed out; 0: none did */
 };
 
 /* The state after a block, as {"block", "state"}. */

@@ -115,7 +115,6 @@ hotstuff_receive(struct hotstuff *h, const struct message *m)
 
 	if (message.signer == -1)
 		return;
-	h->peers[message.signer].is_suspect = false;
 	if (signed_has_type(m->body, h->pending.type))
 		pending_on_request(&h->pending, m->body);
 	else if (is_from_signer(h, &message) && (type = WIRE_READ(h->node, types, m->body, &message)) != NULL)

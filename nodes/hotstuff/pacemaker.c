@@ -19,11 +19,7 @@
 /* So many QCs count as progress while a request waits. An honest leader needs four: one was under way. */
 #define STEPS_MAX 6
 
-/*
- * The time-out for a leader that has been silent since it failed last. Otherwise a dead node would cost a full time-out
- * whenever its turn comes. If it is alive after all, it joins in the wish for the next term, and is no suspect any
- * more.
- */
+/* The time-out for a suspect leader. Otherwise a dead or deaf node would cost a full one whenever its turn comes. */
 #define SUSPECT_MS (PATIENCE_MIN_MS / 2)
 
 /* ---- terms --------------------------------------------------------------- */
@@ -57,6 +53,14 @@ static struct hotstuff_peer *
 current_leader(const struct hotstuff *h)
 {
 	return &h->peers[hotstuff_leader(h, h->pacemaker.term)];
+}
+
+/* A leader is suspect if its last term timed out without its noticing. A node that hears the others joins their wish.
+ */
+static bool
+leader_is_suspect(const struct hotstuff *h)
+{
+	return current_leader(h)->wanted < current_leader(h)->replaced_in;
 }
 
 static void
@@ -165,9 +169,9 @@ synchronize(struct hotstuff *h)
 	if (term <= p->term)
 		return;
 	node_log(h->node, LOG_LEVEL_INFO, "term %lld begins after a time-out", (long long)term);
-	if (!current_leader(h)->is_suspect)
+	if (!leader_is_suspect(h))
 		p->timeout_ms += MIN(p->timeout_ms, PATIENCE_MAX_MS);
-	current_leader(h)->is_suspect = current_leader(h) != self(h);
+	current_leader(h)->replaced_in = p->term + 1;
 	enter_term(h, term);
 	hotstuff_send_new_view(h);
 }
@@ -186,7 +190,7 @@ void
 hotstuff_pacemaker_tick(struct hotstuff *h)
 {
 	const struct hotstuff_pacemaker *p = &h->pacemaker;
-	int64_t timeout_ms = current_leader(h)->is_suspect ? SUSPECT_MS : p->timeout_ms;
+	int64_t timeout_ms = leader_is_suspect(h) ? SUSPECT_MS : p->timeout_ms;
 
 	if (h->pending.count == 0) {
 		restart_timer(h);

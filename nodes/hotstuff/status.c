@@ -36,7 +36,7 @@ hotstuff_status_tick(struct hotstuff *h)
 	h->status_ms = now;
 	send_status(h);
 	pending_relay_oldest(&h->pending);
-	pending_relay_more(&h->pending, hotstuff_leader(h, h->pacemaker.term));
+	pending_relay_to_leader(&h->pending, hotstuff_leader(h, h->pacemaker.term));
 }
 
 /*

@@ -71,6 +71,7 @@ pbft_requests_tick(struct pbft *p)
 	int64_t old_ms = node_now_ms(p->node) - p->patience_ms / 2;
 
 	pending_resend(&p->pending, p->patience_ms / 2);
+	pending_relay_to_leader(&p->pending, pbft_primary(p, p->view));
 	if (p->pending.count > 0 && p->pending.requests[0].came_ms <= old_ms && p->relayed_ms <= old_ms) {
 		p->relayed_ms = node_now_ms(p->node);
 		pending_relay_oldest(&p->pending);
