@@ -11,7 +11,7 @@
  * (liveness.h), or for a limited time. They are in the history like any
  * others.
  *
- * With --core the main phase goes on for a while with faults that last (core.h).
+ * With --core the main phase goes on for a while with faults that last (healthy_core.h).
  * The liveness phase then comes twice: for the nodes of the cores while these
  * faults stay in place, and for all nodes after they have ended.
  */

@@ -18,6 +18,9 @@ is_wanted(struct generator *g, int worker)
 /*
  * Draws an operation that the node of a free worker still has to prove. Asks the workers in turn, each as if no other
  * were free, and discards operations that are not needed. Returns its worker, or NULL if there is none now.
+ *
+ * A needed operation may only follow another one, as a compare-and-set follows a write. After a failure that one is
+ * needed again, too, except while faults last. So then the last draw is taken, whatever it is.
  */
 static struct worker *
 draw_probe(struct generator *g, struct op_template *next)
@@ -36,7 +39,10 @@ draw_probe(struct generator *g, struct op_template *next)
 		tries++;
 		if (!generator_draw_for(g, worker, next))
 			return NULL;
-		if (generator_may_do(next, worker->index) && liveness_lacks(&g->liveness, worker->node, next->f))
+		if (!generator_may_do(next, worker->index))
+			continue;
+		if (liveness_lacks(&g->liveness, worker->node, next->f) ||
+		    (g->liveness.has_cores && tries == PROBE_DRAWS))
 			return worker;
 	}
 	return NULL;

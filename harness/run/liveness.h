@@ -1,7 +1,8 @@
 /*
  * Checks whether a cluster recovers once no more faults happen: each node must
  * do each kind of operation. Any failure at a node discards what that node has
- * done before. While faults last, only the nodes of the cores (core.h) are asked, and a failure discards nothing.
+ * done before. While faults last, only the nodes of the cores (healthy_core.h) are asked, and a failure discards
+ * nothing.
  */
 #ifndef LIVENESS_H
 #define LIVENESS_H

@@ -10,10 +10,10 @@
 #ifndef NEMESIS_H
 #define NEMESIS_H
 
-#include "core.h"
 #include "fault.h"
 #include "harness/value/history.h"
 #include "harness/value/value_table.h"
+#include "healthy_core.h"
 #include "tactics.h"
 
 /* How long long kills last, in seconds. */

@@ -281,13 +281,15 @@ on_state(void *arg, struct server *server, const char *json, size_t length)
 
 /*
  * Reports nodes that never answered a client although no fault stopped them. What the first one wrote may explain it,
- * and then the others as well.
+ * and then the others as well. A partition that lasts (--core) can also keep a node from answering.
  */
 static void
 report_silence(struct test *test)
 {
 	bool first = true;
 
+	if (test_has_core(test->options) && (test->options->nemesis.faults & FAULT_BIT(FAULT_PARTITION)) != 0)
+		return;
 	for (int i = 0; test->generator != NULL && !test->ended && i < test->options->cluster.node_count; i++) {
 		struct generator_answers answers = generator_answers(test->generator, i);
 

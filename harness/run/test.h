@@ -65,7 +65,7 @@ struct test_options {
 	bool (*repeat)(const struct test_options *, bool sanitized, struct buffer *command);
 };
 
-/* Returns whether the test checks progress while faults last (core.h). */
+/* Returns whether the test checks progress while faults last (healthy_core.h). */
 static inline bool
 test_has_core(const struct test_options *test)
 {

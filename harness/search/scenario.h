@@ -35,6 +35,7 @@
  * fault	an event of the nemesis. A start has its kind, how its nodes were
  *	chosen (- if unknown), and a map: from each node to a vector of the fault's
  *	parameters, or, for a partition, to the set of nodes that it does not hear.
+ *	With --core, a partition, kill or pause without a stop lasts (healthy_core.h).
  *	Interceptions (hold, copy, drop, release) have the map of a partition.
  * choice	a decision of --explore: see controlled_scheduler.h.
  */

@@ -28,6 +28,9 @@ read_target(struct scenario_reader *r, enum fault_kind kind, const struct value 
 		wanted++;
 	if (faults[kind].last_is_optional && values->type == VALUE_VECTOR && values->count == wanted - 1)
 		wanted--;
+	else if (faults[kind].last_is_optional && (values->type != VALUE_VECTOR || values->count != wanted))
+		return line_bad(r, "%s: expected a vector of %zu or %zu numbers for each node", faults[kind].name,
+		    wanted - 1, wanted);
 	if (values->type != VALUE_VECTOR || values->count != wanted)
 		return line_bad(r, "%s: expected a vector of %zu numbers for each node", faults[kind].name, wanted);
 	for (size_t i = 0; i < wanted; i++) {

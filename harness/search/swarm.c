@@ -329,15 +329,24 @@ draw_variant(const struct drawing *d, const struct promise *promise, const struc
 		count++;
 	if (count > 0)
 		variant = promise->variants[draw(d, "variant", count)];
-	return has_fault(so_far, variant.unless) ? (struct variant){0} : variant;
+	if (has_fault(so_far, variant.unless))
+		return (struct variant){0};
+	return variant;
 }
 
-/* The promise of a node says nothing of the arguments that the user gives it. */
+/*
+ * The promise of a node says nothing of the arguments that the user gives it. A way around a cut link takes two
+ * messages, so the latency must leave room for that.
+ */
 static void
 draw_core(struct drawing *d, const struct options *o, const struct test_options *so_far, const char *core)
 {
-	if (core != NULL && (d->faults & CORE_FAULTS) != 0 && so_far->schedule.liveness_s > 0 &&
-	    o->test.cluster.node.args[0] == NULL && draw(d, "--core", CORE_EVERY) == 0)
+	const struct reach reach = promise_reach(promise_of(o));
+	int room_ms = so_far->latency.dist == LATENCY_CONSTANT ? reach.latency_ms : reach.random_ms;
+
+	if (core == NULL || o->test.cluster.node.args[0] != NULL || 2 * so_far->latency.mean_ms > room_ms)
+		return;
+	if ((d->faults & CORE_FAULTS) != 0 && so_far->schedule.liveness_s > 0 && draw(d, "--core", CORE_EVERY) == 0)
 		shell_words_add_flag(&d->words, "--core", core);
 }
 
@@ -361,7 +370,8 @@ draw_limits(struct drawing *d, const struct test_options *so_far)
 
 /*
  * Returns a limit for the state that a run soon reaches, or mostly 0 for none. Such a run has no --liveness: a node
- * that is full refuses writes for good. So it must be a long one, or faults might leave nothing to judge.
+ * that is full refuses writes for good. So it must be a long one, or faults might leave nothing to judge. It must have
+ * no fault-free period either, in which checkers ask for progress. The tactic `crash` leaves such periods.
  */
 static int
 draw_state_bytes(const struct drawing *d, const struct options *o)
@@ -371,7 +381,7 @@ draw_state_bytes(const struct drawing *d, const struct options *o)
 	if (promise_of(o) == &promise_unlisted || is_short(d->style) || is_given(o, "--liveness") ||
 	    is_given(o, "--core"))
 		return 0;
-	if (draw(d, "full", FULL_EVERY) > 0)
+	if (d->style->tactic == TACTIC_CRASH || draw(d, "full", FULL_EVERY) > 0)
 		return 0;
 	return limits[draw(d, "--state-bytes", sizeof(limits) / sizeof(limits[0]))];
 }

@@ -55,8 +55,7 @@ current_leader(const struct hotstuff *h)
 	return &h->peers[hotstuff_leader(h, h->pacemaker.term)];
 }
 
-/* A leader is suspect if its last term timed out without its noticing. A node that hears the others joins their wish.
- */
+/* A leader is suspect if its last term timed out unnoticed by it: a node that hears the others joins their wish. */
 static bool
 leader_is_suspect(const struct hotstuff *h)
 {

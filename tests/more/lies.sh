@@ -29,8 +29,8 @@ check 'PBFT serves clients while two of seven lie all the time' sim lin-kv-pbft 
 	--nemesis-interval 1000 --availability 0.4 --seeds 1..20
 check 'PBFT in a swarm of lies' "$eddy" sim --node lin-kv-pbft --swarm --nemesis lie,partition,kill --seeds 1..150
 check 'PBFT breaks with one liar of three' says 1 'does not fit' sim lin-kv-pbft --node-count 3 --liars 1 --seeds 1..200
-printf '%s\n' "$(grep -v '^fault' "$scratch/lin-kv")" 'fault 0 start lie - {"n0" [500 3]}' >"$scratch/tactic"
-check 'there is no fourth tactic' says 254 'tactic: expected an integer from 0 to 2' \
+printf '%s\n' "$(grep -v '^fault' "$scratch/lin-kv")" 'fault 0 start lie - {"n0" [500 4]}' >"$scratch/tactic"
+check 'there is no fifth tactic' says 254 'tactic: expected an integer from 0 to 3' \
 	"$eddy" sim --replay "$scratch/tactic"
 check 'lies do not breed without end' says 1 'Invalid' sim broadcast-flood -w broadcast --node-count 4 --seeds 1..20
 check 'of three nobody lies' says 0 'false 0 .nobody lies' sim lin-kv-pbft --node-count 3

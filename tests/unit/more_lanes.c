@@ -95,6 +95,7 @@ catches_up_and_stays_small(void **name)
 			ask_write(i % 3, i % 10, json_integer(i));
 			world_run(&w, 5);
 			json_object_clear(w.replies);
+			rewind(w.log); /* it is in memory, and assertions are lines of it */
 			assert_true(node_stored(w.nodes[1].node) < stored_max);
 		}
 		invariants_free(net_invariants(w.net));

@@ -388,6 +388,29 @@ a_liar_replays_its_own_and_what_others_signed(void **state)
 	liar_free(liar);
 }
 
+static void
+a_liar_may_alter_only_rare_messages(void **state)
+{
+	json_auto_t *rare = pre_prepare(0, 0, 1, batch(1)), *lies = NULL;
+	struct liar *liar = liar_new(1);
+	int altered = 0;
+
+	(void)state;
+	liar_set_tactic(liar, LIAR_RARE);
+	json_decref(lies_about(liar, 0, vote_of_liar("pbft_commit", batch(1)))); /* any type is rare at first */
+	for (int story = 1; story < 30; story++) {
+		json_auto_t *common = lies_about(liar, story, vote_of_liar("pbft_commit", batch(1)));
+
+		assert_int_equal(json_array_size(common), 0);
+	}
+	lies = lies_about(liar, 30, json_incref(rare));
+	for (size_t i = 0; i < json_array_size(lies); i++)
+		altered += !json_equal(json_array_get(lies, i), rare);
+	assert_in_range(altered, 2, LIAR_VARIANTS);
+	assert_int_equal(altered, json_array_size(lies));
+	liar_free(liar);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 /* A view needs three latencies to execute a request. No fixed time-out of a few seconds would ever let it. */
@@ -417,6 +440,7 @@ main(void)
 	    TEST(eddy_signs_for_the_liar_only),
 	    TEST(a_twin_votes_for_what_it_proposes),
 	    TEST(a_liar_replays_its_own_and_what_others_signed),
+	    TEST(a_liar_may_alter_only_rare_messages),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -195,6 +195,25 @@ test_only_allowed_faults(void **state)
 	    kinds_used("kill,duplicate") & ~FAULT_BIT(FAULT_DUPLICATE), kill | FAULT_BIT(FAULT_COPY) | release);
 }
 
+static void
+test_crashes_cut_turns(void **state)
+{
+	int cut = 0;
+
+	(void)state;
+	for (int seed = 1; seed <= 6; seed++) {
+		struct run run;
+
+		simulate_seed(&run, RAFT " --node-count 5 --nemesis kill", "crash", seed);
+		assert_int_equal(run_exit_status(&run), 0);
+		for (size_t i = 0; i < run.fault_count; i++)
+			for (int k = 0; k < run.faults[i].target_count; k++)
+				cut += run.faults[i].targets[k].values[0] > 1;
+		run_free(&run);
+	}
+	assert_true(cut >= 3);
+}
+
 /* Runs with a recorder, and then what that has written. */
 static void
 assert_replays(const char *text)
@@ -242,6 +261,22 @@ test_scenarios_repeat_it(void **state)
 			 "--data-dir any",
 		    3 + seed % 3, seed % 2 * 5, tactic_names[1 + seed % (TACTICS - 1)],
 		    seed % 2 == 0 ? "chain,chase,crowd,audit" : "unique,recall,bursts,audit", seed);
+		assert_replays(text);
+	}
+}
+
+/* The lasting faults, and the two phases of liveness that follow, are in the scenario like all else. */
+static void
+test_scenarios_repeat_a_core(void **state)
+{
+	char text[512];
+
+	(void)state;
+	for (int seed = 1; seed <= 6; seed++) {
+		snprintf(text, sizeof(text),
+		    RAFT " --node-count %d --nemesis " ALL
+			 " --adversary %s --core majority --seed %d -q -- --data-dir any",
+		    3 + seed % 3, seed % 2 == 0 ? "none" : "mixed", seed);
 		assert_replays(text);
 	}
 }
@@ -303,7 +338,9 @@ main(void)
 	    cmocka_unit_test(test_rare_steps_are_struck),
 	    cmocka_unit_test(test_leaders_are_deposed),
 	    cmocka_unit_test(test_only_allowed_faults),
+	    cmocka_unit_test(test_crashes_cut_turns),
 	    cmocka_unit_test(test_scenarios_repeat_it),
+	    cmocka_unit_test(test_scenarios_repeat_a_core),
 	    cmocka_unit_test(test_interceptions),
 	    cmocka_unit_test(test_refusals),
 	};

@@ -102,6 +102,33 @@ test_everything_is_drawn(void **state)
 	assert_int_equal(diskless, with & ~FAULT_BIT(FAULT_KILL) & ~FAULT_BIT(FAULT_DISK));
 }
 
+/* Returns how many of 150 seeds check progress while faults last. */
+static int
+count_cores(const char *text)
+{
+	int count = 0;
+
+	for (uint64_t seed = 1; seed <= 150; seed++) {
+		struct swarm swarm;
+
+		draw(&swarm, text, seed);
+		count += test_has_core(&swarm.options.test);
+		swarm_free(&swarm);
+	}
+	return count;
+}
+
+static void
+test_cores_follow_promises(void **state)
+{
+	(void)state;
+	assert_in_range(count_cores("-w lin-kv --node lin-kv-caspaxos --swarm"), 25, 60);
+	assert_int_equal(count_cores("-w lin-kv --node lin-kv --swarm --latency 400"), 0);
+	assert_int_equal(count_cores("-w lin-kv --node lin-kv-paxos --swarm -- --quorums n,1"), 0);
+	assert_int_equal(count_cores("-w broadcast --node broken:broadcast-once --swarm"), 0);
+	assert_int_equal(count_cores("-w broadcast --node broken:broadcast-once --swarm --core one"), 150);
+}
+
 /* HotStuff serves less latency than the usual draws have. */
 static void
 test_latency_stays_within_reach(void **state)
@@ -341,6 +368,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_the_same_each_time),
 	    cmocka_unit_test(test_everything_is_drawn),
+	    cmocka_unit_test(test_cores_follow_promises),
 	    cmocka_unit_test(test_latency_stays_within_reach),
 	    cmocka_unit_test(test_flags_win),
 	    cmocka_unit_test(test_what_does_not_go_together),

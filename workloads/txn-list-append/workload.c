@@ -280,10 +280,10 @@ static const struct promise promises[] = {
 	.core = "majority",
 	.faults = EVERYTHING,
 	.variants = {{.args = ""}, {.args = "--lease", .unless = "clock"}}},
+    /* It has no core: the one node that is missing may be the only up-to-date replica of a partition. */
     {.node = "txn-list-append-calvin",
-	.core = "all-but-one",
 	.faults = EVERYTHING,
-	.variants = {{.args = ""}, {.args = "--replicas 1", .core = "all"}, {.args = "--replicas 3"}}},
+	.variants = {{.args = ""}, {.args = "--replicas 1"}, {.args = "--replicas 3"}}},
     {.node = "txn-list-append-datomic",
 	.core = "one",
 	.faults = EVERYTHING,

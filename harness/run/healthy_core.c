@@ -1,5 +1,5 @@
 /* Follows the faults that last, and finds the cores that they leave. */
-#include "core.h"
+#include "healthy_core.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /* Draws a core, and the lasting faults of the nodes outside it. */
-#include "core.h"
+#include "healthy_core.h"
 
 #define SPEC "lasting" /* how the nodes were chosen, in histories and scenarios */
 

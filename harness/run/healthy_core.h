@@ -10,8 +10,8 @@
  * Drawing and judging are independent: core_draw() makes ordinary events of the nemesis, and core_find() looks at
  * whatever faults are in force. So a scenario needs no word for a core, and stays fair when faults are left out of it.
  */
-#ifndef CORE_H
-#define CORE_H
+#ifndef HEALTHY_CORE_H
+#define HEALTHY_CORE_H
 
 #include "fault.h"
 
