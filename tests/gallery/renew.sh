@@ -22,9 +22,9 @@ move() {
 
 # ---- bugs in C, with a seed -------------------------------------------------------
 
-# Prints the first seed that fails with the bug. It goes on behind one whose verdict is unknown.
+# find_seed PATCH EDDY SEED: prints the first later seed that fails. It goes on behind one whose verdict is unknown.
 find_seed() {
-	local seed=0 output status=2
+	local seed=$3 output status=2
 
 	while [ $status -eq 2 ] && [ $((seed += 1)) -le "$seeds" ]; do
 		output=$(patch_simulate "$1" "$2" --minimise-budget 0 -q --seeds "$seed..$seeds")
@@ -46,7 +46,7 @@ write_seed() {
 is_caught() { QUICK=1 tests/gallery/gallery.sh --brief "$1"; }
 
 part_seed() {
-	local patch directory=$build/gallery/$1 seed
+	local patch directory=$build/gallery/$1 seed=0
 	patch=$(patch_of "$1")
 
 	move "$patch" || return
@@ -59,14 +59,16 @@ part_seed() {
 		return
 	fi
 	patch_copies "$patch" "$directory" && patch_link "$directory" "$build" || return
-	if ! seed=$(find_seed "$patch" "$directory/eddy"); then
-		fail "$1: none of $seeds seeds shows it. Try more with SEEDS=n, or narrow its run"
-		finish
+	# A seed may also show the bug in another way than its patch says.
+	while seed=$(find_seed "$patch" "$directory/eddy" "$seed"); do
+		write_seed "$patch" "$seed"
+		is_caught "$1" >"$scratch/said" 2>&1 || continue
+		echo "renewed $patch: seed $seed"
+		cat "$scratch/said"
 		return
-	fi
-	write_seed "$patch" "$seed"
-	echo "renewed $patch: seed $seed"
-	is_caught "$1"
+	done
+	fail "$1: none of $seeds seeds shows it. Try more with SEEDS=n, or narrow its run"
+	finish
 }
 
 # ---- bugs of the Raft in Python, with a scenario ------------------------------------
