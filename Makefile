@@ -116,6 +116,16 @@ $(BUILD)/obj/%.o: %.c $(BUILD)/config.mk
 $(BUILD)/gen/%.o: $(BUILD)/gen/%.c $(BUILD)/config.mk
 	$(call say,CC,$<)$(compile)
 
+# eddy copies this code into traced programs. So it must call no library, no sanitizer and no counter of coverage, must
+# have no tables, and must not touch the vector registers.
+shim_flags = -O2 -ffreestanding -fno-stack-protector -fno-jump-tables \
+	$(if $(filter x86_64 aarch64,$(processor)),-mgeneral-regs-only)
+$(BUILD)/obj/harness/vtime/tracer/shim.o $(BUILD)/fuzz/obj/harness/vtime/tracer/shim.o: \
+	harness/vtime/tracer/shim.c $(BUILD)/config.mk
+	@mkdir -p $(@D)
+	$(call say,CC,$<)$(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(filter -Werror,$(CFLAGS)) $(shim_flags) \
+	    -MMD -MP -c -o $@ $<
+
 # The library for nodes has the runtime and the algorithms.
 # Each library has a main(), which the linker takes if a program has none.
 $(BUILD)/libcommon.a: $(common_o) $(BUILD)/obj/common/runtime/library_main.o

@@ -34,6 +34,8 @@ alarms_fire(struct machine *m, struct tracee *tracee)
 {
 	int64_t next = GUEST_NEVER;
 
+	if (!tracee->has_alarms)
+		return next;
 	for (struct alarm *alarm = tracee->alarms; alarm < tracee->alarms + TRACEE_ALARMS_MAX; alarm++) {
 		if (alarm->armed && alarm->due <= m->now) {
 			int64_t count = alarm->interval > 0 ? (m->now - alarm->due) / alarm->interval + 1 : 1;
@@ -99,6 +101,7 @@ sys_itimer(struct thread *t)
 		     *alarm = (int)t->args[0] == ITIMER_REAL ? real : &unused;
 	int64_t left = time_left(t, real), span = (unsigned)t->args[0] * S_NS;
 
+	t->tracee->has_alarms = true;
 	real->signal = SIGALRM;
 	if (t->call == SYS_getitimer)
 		return exchange(t, alarm, 0, t->args[1], 1000, false);
@@ -145,6 +148,7 @@ sys_timer(struct thread *t)
 static struct alarm *
 create(struct thread *t)
 {
+	t->tracee->has_alarms = true;
 	for (int i = 1; i < TRACEE_ALARMS_MAX; i++) {
 		if (!t->tracee->alarms[i].used) {
 			t->tracee->alarms[i] = (struct alarm){.used = true, .clock = (int)t->args[0]};

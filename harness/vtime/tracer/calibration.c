@@ -26,16 +26,29 @@ is_timing_thread(const struct thread *t)
 	return timing;
 }
 
+static bool
+may_get_name(const struct thread *t)
+{
+	pid_t number = t->id - t->tracee->id;
+
+	return number > 0 && number < FIRST_THREADS && t->calibration.calls < FIRST_CALLS;
+}
+
+bool
+calibration_watches(const struct thread *t)
+{
+	return may_get_name(t) || t->calibration.slow_readings > 0;
+}
+
 void
 calibration_consider(struct thread *t)
 {
 	struct calibration *seen = &t->calibration;
-	pid_t number = t->id - t->tracee->id;
 
 	seen->getcpus = t->call == SYS_getcpu ? seen->getcpus % TIMED_CALLS + 1 : 0;
 	if (seen->getcpus == TIMED_CALLS && seen->slow_readings < TIMED_READINGS)
 		seen->slow_readings = TIMED_READINGS;
-	if (number > 0 && number < FIRST_THREADS && seen->calls < FIRST_CALLS) {
+	if (may_get_name(t)) {
 		seen->calls++;
 		if (is_timing_thread(t))
 			seen->slow_readings = INT64_MAX;

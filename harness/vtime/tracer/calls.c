@@ -163,6 +163,7 @@ static sys_fn *const handlers[] = {
     [SYS_signalfd4] = sys_signalfd,
 };
 #define CALLS (sizeof(handlers) / sizeof(handlers[0]))
+_Static_assert(CALLS <= SHIM_CALLS, "the shim would pass a traced call");
 
 bool
 calls_handle(struct thread *t)
@@ -172,17 +173,81 @@ calls_handle(struct thread *t)
 	return (size_t)t->call >= CALLS || handlers[t->call] == NULL || handlers[t->call](t);
 }
 
-/* Programs open many files when they start, but few for writing. The low half of an argument comes first. */
-static void
-filter_open(struct sock_fprog *program, unsigned call)
+bool
+calls_are_traced(int call)
 {
-	const unsigned flags = offsetof(struct seccomp_data, args) + (call == SYS_openat ? 2 : 1) * sizeof(uint64_t);
-	const struct sock_filter code[] = {BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 4),
-	    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, flags), BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, OPEN_WRITING, 0, 1),
-	    BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE), BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
+	return (size_t)call < CALLS && handlers[call] != NULL && handlers[call] != sys_open;
+}
 
-	memcpy(program->filter + program->len, code, sizeof(code));
-	program->len += sizeof(code) / sizeof(code[0]);
+/* ---- the filter ---------------------------------------------------------- */
+
+#define TRACE BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE)
+#define ALLOW BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)
+/* The low half of an argument comes first. */
+#define LOAD_HALF(argument, half)          \
+	BPF_STMT(BPF_LD | BPF_W | BPF_ABS, \
+	    offsetof(struct seccomp_data, args) + (2 * (argument) + (half)) * sizeof(uint32_t))
+
+/* Adds the code that judges one call. */
+static void
+add_rule(struct sock_fprog *program, unsigned call, const struct sock_filter *code, size_t size)
+{
+	const uint8_t length = (uint8_t)(size / sizeof(*code));
+
+	program->filter[program->len++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, length);
+	memcpy(program->filter + program->len, code, size);
+	program->len += length;
+}
+
+/* Programs open many files when they start, but few for writing. */
+static void
+trace_opening(struct sock_fprog *program, unsigned call, unsigned argument)
+{
+	const struct sock_filter code[] = {
+	    LOAD_HALF(argument, 0), BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, OPEN_WRITING, 0, 1), TRACE, ALLOW};
+
+	add_rule(program, call, code, sizeof(code));
+}
+
+/* Without the courier, eddy only needs to know what becomes of the three standard descriptors. */
+static void
+trace_closing(struct sock_fprog *program, unsigned call, unsigned argument)
+{
+	const uint32_t last = courier_channel() == -1 ? STDERR_FILENO : UINT32_MAX;
+	const struct sock_filter code[] = {
+	    LOAD_HALF(argument, 0), BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, last, 1, 0), TRACE, ALLOW};
+
+	add_rule(program, call, code, sizeof(code));
+}
+
+static void
+trace_unless_from_shim(struct sock_fprog *program, unsigned call)
+{
+	const struct sock_filter code[] = {LOAD_HALF(5, 0),
+	    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, (uint32_t)SHIM_PASSWORD, 0, 2), LOAD_HALF(5, 1),
+	    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SHIM_PASSWORD >> 32, 1, 0), TRACE, ALLOW};
+
+	add_rule(program, call, code, sizeof(code));
+}
+
+/* The first rule for a call decides. */
+static void
+add_rules(struct sock_fprog *program)
+{
+	const struct sock_filter trace = TRACE;
+
+	trace_unless_from_shim(program, SYS_read);
+	trace_unless_from_shim(program, SYS_epoll_wait);
+	trace_unless_from_shim(program, SYS_epoll_pwait);
+	for (unsigned call = 0; call < CALLS; call++)
+		if (calls_are_traced((int)call))
+			add_rule(program, call, &trace, sizeof(trace));
+	trace_opening(program, SYS_open, 1);
+	trace_opening(program, SYS_openat, 2);
+	trace_closing(program, SYS_close, 0);
+	trace_closing(program, CALL_CLOSE_RANGE, 0);
+	trace_closing(program, SYS_dup2, 1);
+	trace_closing(program, SYS_dup3, 1);
 }
 
 /* Calls in the manner of a 32-bit program have other numbers, and would pass unseen. */
@@ -200,15 +265,8 @@ calls_filter(void)
 	struct sock_fprog program = {sizeof(beginning) / sizeof(beginning[0]), code};
 
 	memcpy(code, beginning, sizeof(beginning));
-	for (unsigned call = 0; call < CALLS; call++) {
-		if (handlers[call] == sys_open)
-			filter_open(&program, call);
-		if ((handlers[call] == NULL && !courier_watches(call)) || handlers[call] == sys_open)
-			continue;
-		code[program.len++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 1);
-		code[program.len++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE);
-	}
-	code[program.len++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW);
+	add_rules(&program);
+	code[program.len++] = (struct sock_filter)ALLOW;
 	return prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) == 0 &&
 	       prctl(PR_SET_SECCOMP, (long)SECCOMP_MODE_FILTER, &program) == 0;
 }

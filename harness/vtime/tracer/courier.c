@@ -1,7 +1,7 @@
 /*
  * Gets copies of a program's descriptors where pidfd_getfd(2) is refused, as in Docker. Each process then has one more
  * descriptor, a socket to eddy, and is made to send its own through that. This is slow, so eddy keeps the copies, and
- * watches the calls that close descriptors. The scheduler never sees these stops: a run is the same with and without.
+ * watches the calls that close descriptors. A run is the same with and without the courier.
  */
 #include "machine.h"
 
@@ -72,9 +72,9 @@ pack(struct parcel *parcel, uintptr_t address, int fd)
 }
 
 static int
-fetch(const struct thread *t, int fd)
+fetch(struct thread *t, int fd)
 {
-	const uint64_t room = vdso_room(t);
+	const uint64_t room = t->tracee->pages + PAGES_ROOM;
 	struct parcel parcel;
 	int64_t result;
 	int copy;
@@ -94,7 +94,7 @@ fetch(const struct thread *t, int fd)
 }
 
 int
-courier_copy(const struct thread *t, int fd)
+courier_copy(struct thread *t, int fd)
 {
 	int *kept;
 
@@ -118,12 +118,6 @@ courier_forget(struct tracee *tracee, unsigned first, unsigned last)
 
 /* ---- calls that close descriptors ---------------------------------------- */
 
-bool
-courier_watches(long call)
-{
-	return channel != -1 && (call == SYS_close || call == SYS_dup2 || call == SYS_dup3 || call == CALL_CLOSE_RANGE);
-}
-
 /* Closes what lies on either side of the socket. */
 static void
 close_around(struct thread *t)
@@ -138,33 +132,21 @@ close_around(struct thread *t)
 	thread_answer(t, result);
 }
 
-bool
-courier_intercept(const struct thread *stopped)
+void
+courier_closing(struct thread *t, unsigned first, unsigned last)
 {
-	struct thread t;
-	unsigned first, last;
-
-	if (channel == -1 || stopped->tracee == NULL)
-		return false;
-	t = *stopped;
-	thread_load(&t);
-	if (!courier_watches(t.call))
-		return false;
-	first = (unsigned)t.args[t.call == SYS_dup2 || t.call == SYS_dup3];
-	last = t.call == CALL_CLOSE_RANGE ? (unsigned)t.args[1] : first;
-	courier_forget(t.tracee, first, last);
-	if (first > (unsigned)channel || last < (unsigned)channel)
-		return true;
-	if (t.call == CALL_CLOSE_RANGE)
-		close_around(&t);
+	courier_forget(t->tracee, first, last);
+	if (channel == -1 || first > (unsigned)channel || last < (unsigned)channel)
+		return;
+	if (t->call == CALL_CLOSE_RANGE)
+		close_around(t);
 	else
-		thread_answer(&t, t.call == SYS_close ? 0 : -EBADF);
-	return true;
+		thread_answer(t, t->call == SYS_close ? 0 : -EBADF);
 }
 
 /* Some runtimes mark all descriptors as close-on-exec. */
 void
-courier_keep_open(const struct thread *t)
+courier_keep_open(struct thread *t)
 {
 	if (channel != -1)
 		thread_inject(t, SYS_fcntl, (uint64_t[6]){(uint64_t)channel, F_SETFD, 0});

@@ -1,4 +1,4 @@
-/* What the tracer must know of the processor. cpu_x86_64.c and cpu_arm64.c each define all of it. */
+/* What the tracer must know of the processor. The files *_x86_64.c define all of it, and so do *_arm64.c. */
 #ifndef CPU_H
 #define CPU_H
 
@@ -33,6 +33,10 @@ enum {
 };
 #endif
 
+/* The value of a macro as a string, for assembly code. */
+#define CPU_QUOTE(x) #x
+#define CPU_TEXT(x)  CPU_QUOTE(x)
+
 /* Registers by their use. Two of them may be the same one. */
 enum cpu_register {
 	CPU_PC,
@@ -54,7 +58,28 @@ struct cpu_function {
 	const char *name, *code;
 };
 
-#define CPU_CLOCK_OFFSET 4096 /* `code` finds its struct vdso_clock so many bytes behind its own beginning */
+#define CPU_SITE_REACH     128 /* bytes on either side of an instruction that its patch may change */
+#define CPU_TRAMPOLINE_MAX 96  /* bytes */
+
+/* An instruction that is to jump to the shim instead of making system calls. */
+struct cpu_site {
+	uint64_t address;
+	long call;                        /* that a thread has just made there */
+	uint8_t code[2 * CPU_SITE_REACH]; /* the instruction is at CPU_SITE_REACH */
+	uint64_t trampoline, entry;       /* the addresses of its trampoline and of shim_entry in the process */
+};
+
+struct cpu_change {
+	uint64_t address;
+	struct cpu_instruction code;
+};
+
+/* Only the last change has any effect on a thread. */
+struct cpu_patch {
+	uint8_t trampoline[CPU_TRAMPOLINE_MAX];
+	struct cpu_change changes[2];
+	size_t count;
+};
 
 extern const struct cpu {
 	const char *name;                     /* as uname(1) has it */
@@ -63,7 +88,7 @@ extern const struct cpu {
 	struct cpu_instruction call;          /* makes a system call */
 	int clear_tid_argument;               /* of clone(2) */
 	uint64_t jump_reach;                  /* of cpu_jump(), in bytes */
-	const char *code, *code_end;          /* works at any address */
+	const char *code, *code_end;          /* works at PAGES_VDSO (shim.h) */
 	const struct cpu_function *functions; /* up to one without a name */
 	const char *counter_readers;          /* the common programs that read its cycle counter, or NULL */
 } cpu;
@@ -74,6 +99,11 @@ bool cpu_load(pid_t, struct user_regs_struct *, long *call);
 void cpu_store(pid_t, const struct user_regs_struct *, long call);
 /* Returns code for the beginning of a function that jumps so many bytes from there. */
 struct cpu_instruction cpu_jump(int64_t distance);
+/*
+ * Fills in a zeroed patch, or returns false if there is no room for one. A thread can still go on at every instruction
+ * of the program: at the site it makes the call, and behind the site it has made it.
+ */
+bool cpu_plan_patch(const struct cpu_site *, struct cpu_patch *);
 /* Reads the cycle counter in this process. */
 void cpu_read_counter(void);
 /* If the next instruction, which begins with `code`, reads that counter, does it with this value and returns true. */

@@ -19,24 +19,23 @@
 
 #define AT(member) offsetof(struct user_regs_struct, member)
 #define X(number)  (AT(regs) + sizeof(uint64_t) * (number))
-#define QUOTE(x)   #x
-#define TEXT(x)    QUOTE(x)
 
 /* clang-format off */
 __asm__(".pushsection .rodata\n"
 	".balign 4\n"
 	".globl vdso_code, vdso_gettimeofday, vdso_getrandom, vdso_end\n"
 	"vdso_code:\n" /* clock_gettime(w0, x1) */
-	"0:	adr x9, 0b + " TEXT(CPU_CLOCK_OFFSET) "\n"
-	"	ldr x10, [x9, 16]\n" /* readings */
+	"0:	adr x9, 0b + " CPU_TEXT(PAGES_READINGS) "\n"
+	"	ldr x10, [x9]\n"
 	"	add x10, x10, 1\n"
-	"	tst x10, " TEXT(VCLOCK_READINGS) " - 1\n"
+	"	tst x10, " CPU_TEXT(VCLOCK_READINGS) " - 1\n"
 	"	b.eq 2f\n"
-	"	str x10, [x9, 16]\n"
+	"	str x10, [x9]\n"
+	"	adr x9, 0b + " CPU_TEXT(PAGES_SHARED) "\n"
 	"	mov w11, 0\n" /* 0: monotonic, 1: wall */
 	"	cmp w0, 16\n"
 	"	b.hs 1f\n"
-	"	mov w11, " TEXT(VCLOCK_WALL_CLOCKS) "\n"
+	"	mov w11, " CPU_TEXT(VCLOCK_WALL_CLOCKS) "\n"
 	"	lsr w11, w11, w0\n"
 	"	and w11, w11, 1\n"
 	"1:	ldr x11, [x9, x11, lsl 3]\n"
@@ -48,9 +47,9 @@ __asm__(".pushsection .rodata\n"
 	"	stp x12, x10, [x1]\n"
 	"	mov x0, 0\n"
 	"	ret\n"
-	"2:	mov x8, " TEXT(SYS_clock_gettime) "; svc 0; ret\n"
-	"vdso_gettimeofday: mov x8, " TEXT(SYS_gettimeofday) "; svc 0; ret\n"
-	"vdso_getrandom: mov x0, -" TEXT(ENOSYS) "; ret\n"
+	"2:	mov x8, " CPU_TEXT(SYS_clock_gettime) "; svc 0; ret\n"
+	"vdso_gettimeofday: mov x8, " CPU_TEXT(SYS_gettimeofday) "; svc 0; ret\n"
+	"vdso_getrandom: mov x0, -" CPU_TEXT(ENOSYS) "; ret\n"
 	"vdso_end:\n"
 	".popsection");
 /* clang-format on */

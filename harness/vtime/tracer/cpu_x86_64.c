@@ -11,26 +11,24 @@
 #define RDTSCP          0xf9010f
 
 #define AT(member) offsetof(struct user_regs_struct, member)
-#define QUOTE(x)   #x
-#define TEXT(x)    QUOTE(x)
 
 /* clang-format off */
 __asm__(".pushsection .rodata\n"
 	".globl vdso_code, vdso_gettimeofday, vdso_time, vdso_getcpu, vdso_getrandom, vdso_end\n"
 	"vdso_code:\n" /* clock_gettime(edi, rsi) */
-	"0:	lea 0b + " TEXT(CPU_CLOCK_OFFSET) "(%rip), %r8\n"
-	"	mov 16(%r8), %rax\n" /* readings */
+	"0:	lea 0b(%rip), %r8\n"
+	"	mov " CPU_TEXT(PAGES_READINGS) "(%r8), %rax\n"
 	"	inc %rax\n"
-	"	test $" TEXT(VCLOCK_READINGS) " - 1, %eax\n"
+	"	test $" CPU_TEXT(VCLOCK_READINGS) " - 1, %eax\n"
 	"	jz 2f\n"
-	"	mov %rax, 16(%r8)\n"
+	"	mov %rax, " CPU_TEXT(PAGES_READINGS) "(%r8)\n"
 	"	xor %edx, %edx\n" /* 0: monotonic, 1: wall */
 	"	cmp $16, %edi\n"
 	"	jae 1f\n"
-	"	mov $" TEXT(VCLOCK_WALL_CLOCKS) ", %ecx\n"
+	"	mov $" CPU_TEXT(VCLOCK_WALL_CLOCKS) ", %ecx\n"
 	"	bt %edi, %ecx\n"
 	"	setc %dl\n"
-	"1:	add (%r8, %rdx, 8), %rax\n"
+	"1:	add " CPU_TEXT(PAGES_SHARED) "(%r8, %rdx, 8), %rax\n"
 	"	xor %edx, %edx\n"
 	"	mov $1000000000, %ecx\n"
 	"	div %rcx\n"
@@ -38,11 +36,11 @@ __asm__(".pushsection .rodata\n"
 	"	mov %rdx, 8(%rsi)\n"
 	"	xor %eax, %eax\n"
 	"	ret\n"
-	"2:	mov $" TEXT(SYS_clock_gettime) ", %eax; syscall; ret\n"
-	"vdso_gettimeofday: mov $" TEXT(SYS_gettimeofday) ", %eax; syscall; ret\n"
-	"vdso_time:	mov $" TEXT(SYS_time) ", %eax; syscall; ret\n"
-	"vdso_getcpu:	mov $" TEXT(SYS_getcpu) ", %eax; syscall; ret\n"
-	"vdso_getrandom: mov $-" TEXT(ENOSYS) ", %rax; ret\n"
+	"2:	mov $" CPU_TEXT(SYS_clock_gettime) ", %eax; syscall; ret\n"
+	"vdso_gettimeofday: mov $" CPU_TEXT(SYS_gettimeofday) ", %eax; syscall; ret\n"
+	"vdso_time:	mov $" CPU_TEXT(SYS_time) ", %eax; syscall; ret\n"
+	"vdso_getcpu:	mov $" CPU_TEXT(SYS_getcpu) ", %eax; syscall; ret\n"
+	"vdso_getrandom: mov $-" CPU_TEXT(ENOSYS) ", %rax; ret\n"
 	"vdso_end:\n"
 	".popsection");
 /* clang-format on */

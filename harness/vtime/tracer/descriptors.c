@@ -1,7 +1,7 @@
 /*
  * poll(2), select(2) and epoll_wait(2). eddy polls its own copies of the descriptors. Once one is ready or a signal is
  * pending, the kernel does the call, and returns at once since nobody else runs. It also gets calls with wrong
- * arguments.
+ * arguments. If a call only waits for stdin, eddy knows the result itself.
  */
 #include "machine.h"
 
@@ -14,9 +14,13 @@ int
 descriptors_watch(struct thread *t, int fd, short events)
 {
 	struct hold *hold = &t->hold;
-	int copy = thread_descriptor(t, fd);
+	int copy;
 
-	if (copy != -1) {
+	if (fd == STDIN_FILENO && (events & POLLIN) != 0 && streams_is_standard(t, fd)) {
+		hold->awaits_input = true;
+		return t->machine->state.pipes[PIPE_THEIR_INPUT];
+	}
+	if ((copy = thread_descriptor(t, fd)) != -1) {
 		ARRAY_GROW(hold->fds, hold->fd_count, hold->fd_capacity);
 		hold->fds[hold->fd_count++] = (struct pollfd){.fd = copy, .events = events};
 	}
@@ -26,9 +30,11 @@ descriptors_watch(struct thread *t, int fd, short events)
 bool
 descriptors_ready(struct thread *t)
 {
-	int ready;
+	int ready = 0;
 
-	while ((ready = poll(t->hold.fds, t->hold.fd_count, 0)) == -1 && errno == EINTR)
+	if (t->hold.awaits_input && streams_unread(t->machine) > 0)
+		return true;
+	while (t->hold.fd_count > 0 && (ready = poll(t->hold.fds, t->hold.fd_count, 0)) == -1 && errno == EINTR)
 		continue;
 	return ready > 0;
 }
@@ -41,6 +47,21 @@ descriptors_forget(struct thread *t)
 	free(t->hold.fds);
 	t->hold.fds = NULL;
 	t->hold.fd_capacity = 0;
+	t->hold.awaits_input = false;
+}
+
+bool
+descriptors_intercept(struct thread *t)
+{
+	const bool replaces = t->call == SYS_dup2 || t->call == SYS_dup3;
+	const unsigned first = (unsigned)t->args[replaces];
+
+	if (!replaces && t->call != SYS_close && t->call != CALL_CLOSE_RANGE)
+		return false;
+	if (first <= STDERR_FILENO)
+		streams_forget(t->machine);
+	courier_closing(t, first, t->call == CALL_CLOSE_RANGE ? (unsigned)t->args[1] : first);
+	return true;
 }
 
 void
@@ -82,6 +103,21 @@ pass_timed(struct thread *t, uint64_t address)
 	return true;
 }
 
+/* Marks stdin as readable, and returns how often it is listed. */
+static int
+mark_input(struct pollfd *fds, size_t count)
+{
+	int marked = 0;
+
+	for (size_t i = 0; i < count; i++) {
+		if (fds[i].fd == STDIN_FILENO) {
+			fds[i].revents = (short)(fds[i].events & (POLLIN | POLLRDNORM));
+			marked++;
+		}
+	}
+	return marked;
+}
+
 bool
 sys_poll(struct thread *t)
 {
@@ -100,9 +136,11 @@ sys_poll(struct thread *t)
 			return pass_timed(t, limit);
 	}
 	signals_mask(t, t->call == SYS_ppoll ? t->args[3] : 0);
-	if (descriptors_ready(t))
+	if (!descriptors_ready(t))
+		return vclock_waited(t, span) && thread_answer_with(t, 0, t->args[0], fds, count * sizeof(*fds));
+	if (t->hold.fd_count > 0)
 		return pass_timed(t, limit);
-	return vclock_waited(t, span) && thread_answer_with(t, 0, t->args[0], fds, count * sizeof(*fds));
+	return vclock_spin(t) && thread_answer_with(t, mark_input(fds, count), t->args[0], fds, count * sizeof(*fds));
 }
 
 /* Watches the descriptors in a set of select(2). Returns false if the kernel would refuse it. */
@@ -121,11 +159,24 @@ watch_set(struct thread *t, uint64_t address, unsigned count, short events)
 	return true;
 }
 
+/* Answers select(2): either stdin is readable, or nothing is ready. */
+static bool
+answer_sets(struct thread *t, unsigned count, bool readable)
+{
+	uint8_t set[DESCRIPTORS_MAX / 8] = {0};
+
+	for (int i = 1; i <= 3; i++) {
+		set[0] = readable && i == 1;
+		if (t->args[i] != 0)
+			thread_write(t, t->args[i], set, (count + 7) / 8);
+	}
+	return thread_answer(t, readable);
+}
+
 /* The third set is not watched: only sockets and terminals have exceptional conditions. */
 bool
 sys_select(struct thread *t)
 {
-	static const uint8_t none[DESCRIPTORS_MAX / 8];
 	int unit = t->call == SYS_select ? 1000 : 1;
 	int64_t span = vclock_read(t, t->args[4], unit);
 	unsigned count = (unsigned)t->args[0];
@@ -136,23 +187,33 @@ sys_select(struct thread *t)
 	if (t->hold.timed && !t->hold.pausing)
 		vclock_write(t, t->args[4], unit, vclock_left(t));
 	if (span < 0 || t->hold.interrupted || !watch_set(t, t->args[1], count, POLLIN) ||
-	    !watch_set(t, t->args[2], count, POLLOUT) || descriptors_ready(t))
+	    !watch_set(t, t->args[2], count, POLLOUT))
 		return pass_timed(t, t->args[4]);
+	if (descriptors_ready(t))
+		return count > 1 || t->hold.fd_count > 0 ? pass_timed(t, t->args[4])
+							 : vclock_spin(t) && answer_sets(t, count, true);
 	if (t->call == SYS_pselect6 && t->args[5] != 0 && thread_read(t, t->args[5], &mask, sizeof(mask)))
 		signals_mask(t, mask);
-	if (!vclock_waited(t, span))
-		return false;
-	for (int i = 1; i <= 3; i++)
-		if (t->args[i] != 0)
-			thread_write(t, t->args[i], none, (count + 7) / 8);
-	return thread_answer(t, 0);
+	return vclock_waited(t, span) && answer_sets(t, count, false);
+}
+
+/*
+ * An event loop looks for more work before it waits. If no other thread can run, the kernel may do that at once. A
+ * second look in a row begins to count as spinning.
+ */
+static bool
+is_first_look(const struct thread *t)
+{
+	return (int)t->args[3] == 0 && (t->call == SYS_epoll_wait || t->args[4] == 0) && !t->hold.again &&
+	       t->spins == 0 && machine_is_alone(t);
 }
 
 /* An epoll descriptor is itself readable when it has events. */
 bool
 sys_epoll_wait(struct thread *t)
 {
-	if (descriptors_watch(t, (int)t->args[0], POLLIN) == -1 || descriptors_ready(t) || t->hold.interrupted)
+	if (is_first_look(t) || descriptors_watch(t, (int)t->args[0], POLLIN) == -1 || descriptors_ready(t) ||
+	    t->hold.interrupted)
 		return pass_timed(t, 0);
 	signals_mask(t, t->call == SYS_epoll_pwait ? t->args[4] : 0);
 	return vclock_waited(t, milliseconds(t->args[3])) && thread_answer(t, 0);

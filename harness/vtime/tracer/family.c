@@ -54,9 +54,10 @@ family_cloned(struct thread *parent, bool vfork)
 	child = family_add(m, (flags & CLONE_THREAD) != 0 ? parent->tracee : NULL, (pid_t)tid);
 	child->clear_tid = (flags & CLONE_CHILD_CLEARTID) != 0 ? parent->args[cpu.clear_tid_argument] : 0;
 	if (child->tracee != parent->tracee) {
-		child->tracee->clock = parent->tracee->clock;
+		child->tracee->pages = parent->tracee->pages;
 		child->tracee->parent_id = parent->tracee->id;
 	}
+	shim_cloned(parent, child, !vfork && (flags & (CLONE_VM | CLONE_THREAD)) == CLONE_VM);
 	if (vfork) {
 		parent->state = THREAD_VFORKED;
 		parent->vforked = child->tid;
@@ -83,8 +84,10 @@ family_executed(struct thread *t)
 	release_parents(t->machine, t->tid);
 	alarms_delete(t->tracee, 1);
 	courier_forget(t->tracee, 0, UINT_MAX);
+	streams_forget(t->machine);
+	shim_forget(t->tracee);
 	t->calibration = (struct calibration){0};
-	t->clear_tid = t->tracee->clock = t->racer.breakpoint = 0;
+	t->clear_tid = t->tracee->pages = t->racer.breakpoint = 0;
 	if (thread_resume(t, PTRACE_SYSCALL, 0) != STOP_RETURN)
 		return;
 	if (!thread_load(t))
@@ -114,6 +117,7 @@ forget(struct machine *m, struct thread *t)
 	TAILQ_REMOVE(&m->threads, t, link);
 	m->thread_count--;
 	descriptors_forget(t);
+	buffer_free(&t->asked.stores);
 	free(t);
 }
 
@@ -165,6 +169,7 @@ bury(struct machine *m, struct tracee *tracee)
 		guest_exited(m->guest, status);
 	}
 	alarms_delete(tracee, 0);
+	shim_forget(tracee);
 	free(tracee);
 }
 

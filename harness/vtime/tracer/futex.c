@@ -8,6 +8,13 @@
 
 #define ROBUST_MAX 2048 /* mutexes in the list of a thread, as in the kernel */
 
+void
+futex_release(struct thread *t)
+{
+	thread_answer(t, 0);
+	t->state = THREAD_READY;
+}
+
 /* Wakes at most `most` threads that wait at an address, or moves them to `requeue` if that is not 0. Returns how many.
  */
 static int
@@ -22,10 +29,8 @@ wake(const struct thread *waker, uint64_t address, uint32_t bitset, int most, ui
 			continue;
 		count++;
 		t->hold.futex = requeue;
-		if (requeue == 0) {
-			thread_answer(t, 0);
-			t->state = THREAD_READY;
-		}
+		if (requeue == 0)
+			futex_release(t);
 	}
 	return count;
 }

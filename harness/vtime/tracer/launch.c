@@ -196,22 +196,6 @@ launch_has_personality(void)
 	return has_personality;
 }
 
-/* Gives the machine eddy's ends of three new pipes, and `theirs` the others. */
-static bool
-open_pipes(struct machine *m, int theirs[3])
-{
-	for (int i = 0; i < 3; i++) {
-		int ends[2];
-
-		if (!os_pipe(ends))
-			return false;
-		m->state.pipes[i] = ends[i == STDIN_FILENO];
-		theirs[i] = ends[i != STDIN_FILENO];
-		fcntl(m->state.pipes[i], F_SETFL, O_NONBLOCK);
-	}
-	return true;
-}
-
 bool
 launch_program(struct machine *m, const char *directory, struct buffer *error)
 {
@@ -223,7 +207,7 @@ launch_program(struct machine *m, const char *directory, struct buffer *error)
 	if (path == NULL)
 		return false;
 	progress = progress_new();
-	if ((pid = socket != -1 && open_pipes(m, theirs) ? os_fork(SIGKILL) : -1) == 0) {
+	if ((pid = socket != -1 && streams_open(m, theirs) ? os_fork(SIGKILL) : -1) == 0) {
 		for (int i = 0; i < 3; i++)
 			dup2(theirs[i], i);
 		os_close_from(STDERR_FILENO + 1, true);

@@ -113,7 +113,7 @@ adjust(uint64_t *address, struct image image, uint64_t to)
 
 /* Moves an image, and what points into it. Returns false if it is torn apart. */
 static bool
-move_image(const struct thread *t, struct image image, uint64_t to, struct start *start)
+move_image(struct thread *t, struct image image, uint64_t to, struct start *start)
 {
 	for (const struct region *region = image.first; region < image.end; region++) {
 		const uint64_t size = region->end - region->start, place = to + (region->start - image.first->start);
@@ -132,7 +132,7 @@ move_image(const struct thread *t, struct image image, uint64_t to, struct start
 /* ---- stack, heap and the rest -------------------------------------------- */
 
 static void
-move_stack(const struct thread *t, const struct region *old, uint64_t top, struct start *start)
+move_stack(struct thread *t, const struct region *old, uint64_t top, struct start *start)
 {
 	const uint64_t bytes = (start->length + 1) / 2 * 2 * sizeof(uint64_t); /* a stack is aligned to two words */
 	const uint64_t size = (bytes / STACK_ROOM + 1) * STACK_ROOM;
@@ -144,7 +144,7 @@ move_stack(const struct thread *t, const struct region *old, uint64_t top, struc
 
 /* The heap of brk(2) can only be set together with all else that the kernel knows of the layout. */
 static void
-move_heap(const struct thread *t, uint64_t program, uint64_t end, const struct start *start)
+move_heap(struct thread *t, uint64_t program, uint64_t end, const struct start *start)
 {
 	struct prctl_mm_map known = {.start_code = program,
 	    .end_code = end,
@@ -155,6 +155,7 @@ move_heap(const struct thread *t, uint64_t program, uint64_t end, const struct s
 	    .start_stack = start->stack,
 	    .auxv_size = (uint32_t)((size_t)(start->words + start->length - start->auxiliary) * sizeof(uint64_t)),
 	    .exe_fd = UINT32_MAX};
+	const uint64_t room = t->tracee->pages + PAGES_ROOM;
 	const uint64_t auxiliary = start->stack + (size_t)(start->auxiliary - start->words) * sizeof(uint64_t);
 	char *stat = thread_proc(t, "stat"), *at = strrchr(stat, ')');
 
@@ -166,15 +167,15 @@ move_heap(const struct thread *t, uint64_t program, uint64_t end, const struct s
 		known.env_start = strtoull(at, &at, 10);
 		known.env_end = strtoull(at, &at, 10);
 		memcpy(&known.auxv, &auxiliary, sizeof(auxiliary));
-		thread_write(t, vdso_room(t), &known, sizeof(known));
-		thread_inject(t, SYS_prctl, (uint64_t[6]){PR_SET_MM, PR_SET_MM_MAP, vdso_room(t), sizeof(known)});
+		thread_write(t, room, &known, sizeof(known));
+		thread_inject(t, SYS_prctl, (uint64_t[6]){PR_SET_MM, PR_SET_MM_MAP, room, sizeof(known)});
 	}
 	free(stat);
 }
 
 /* Such regions cost no memory. */
 static void
-fill_gaps(const struct thread *t, uint64_t from, uint64_t to)
+fill_gaps(struct thread *t, uint64_t from, uint64_t to)
 {
 	struct map map;
 
@@ -193,7 +194,7 @@ fill_gaps(const struct thread *t, uint64_t from, uint64_t to)
  * that the kernel draws from: two thirds and up for a program, and at most an eighth from the top for the rest.
  */
 bool
-layout_fix(const struct thread *t, struct start *start)
+layout_fix(struct thread *t, struct start *start)
 {
 	const uint64_t space = UINT64_C(1) << (64 - __builtin_clzll(start->stack));
 	const uint64_t ceiling = space - space / 8 - space / 128, stack_top = ceiling - space / 128;

@@ -4,6 +4,7 @@
  * A machine is one node: a process with its threads and children. Only one thread runs at a time. The filter stops it
  * at each system call that may wait, or that tells time, chance or a process id. The tracer answers the call itself, or
  * holds the thread until the kernel can do the call without waiting. A turn is over when all threads are held.
+ * shim.h makes the frequent calls cheap.
  *
  * Times are nanoseconds on the guest's monotonic clock.
  */
@@ -11,12 +12,7 @@
 #define MACHINE_H
 
 #include "harness/vtime/guest.h"
-
-#if defined(__linux__) && (defined(__x86_64__) || defined(__aarch64__)) && !defined(OS_PORTABLE)
-#define TRACER 1
-#else
-#define TRACER 0
-#endif
+#include "traceable.h"
 
 #if TRACER
 #include <errno.h>
@@ -34,12 +30,15 @@
 #include "cpu.h"
 #include "memory.h"
 #include "races.h"
+#include "shim.h"
 
 struct shell_words;
 
 #define MACHINE_THREADS_MAX 2000
 #define TRACEE_ALARMS_MAX   32
 #define TRACEE_COPIES_MAX   64 /* courier.c keeps the copies of descriptors below this */
+#define SHIM_SITES_MAX      32 /* instructions of a process that shim_sites.c keeps track of */
+#define SHIM_PAGES_MAX      4  /* pages with their trampolines */
 #define MACHINE_START_SEEDS 32 /* so many seeds in a row share the start of a node: see snapshot.c */
 
 /* Numbers of system calls that older headers lack. They are the same on all processors. */
@@ -62,12 +61,36 @@ struct alarm {
 	int fd, copy;       /* of a timerfd: the tracee's descriptor and eddy's copy; otherwise copy is 0 */
 };
 
+/* An instruction that makes system calls. */
+struct shim_site {
+	uint64_t address;
+	int stops;
+	struct cpu_change original; /* the code that leads to the trampoline now */
+	uint64_t jump;              /* what stands there; 0: the site is not patched */
+};
+
+/* The shim of a process, which the children that it forks share. */
+struct shim {
+	int users;
+	struct shim_memory *memory; /* NULL: no site has been frequent enough yet */
+	struct shim_site sites[SHIM_SITES_MAX];
+	uint64_t trampolines[SHIM_PAGES_MAX];
+	size_t site_count, trampoline_pages;
+};
+
+/* What one of the descriptors 0, 1 and 2 is. */
+enum standard { STANDARD_UNKNOWN, STANDARD_PIPE, STANDARD_REPLACED };
+
 /* A traced process. */
 struct tracee {
 	pid_t pid, id; /* the real process id, and the one that it is told */
 	pid_t parent_id;
 	int pidfd;
-	uint64_t clock;                         /* the address of its struct vdso_clock */
+	uint64_t pages;    /* the address of eddy's pages in it (shim.h); 0: it has none yet */
+	struct shim *shim; /* NULL: none yet */
+	bool unpatchable;  /* it gets no further patches */
+	bool has_alarms;   /* it has used one of `alarms` */
+	enum standard standard[3];
 	struct alarm alarms[TRACEE_ALARMS_MAX]; /* the first one is ITIMER_REAL */
 	int copies[TRACEE_COPIES_MAX];          /* for courier.c; 0 or less: none */
 };
@@ -89,6 +112,7 @@ struct hold {
 	int64_t deadline;
 	struct pollfd *fds; /* eddy's copies of descriptors */
 	size_t fd_count, fd_capacity;
+	bool awaits_input;      /* it waits for the machine's stdin, too, which needs no copy */
 	bool stirred;           /* one of them was ready */
 	bool interrupted;       /* a signal is pending for the thread */
 	bool masked;            /* the call blocks the signals in `mask`, and no others */
@@ -104,6 +128,14 @@ struct calibration {
 	int64_t slow_readings; /* so many of its next readings of the clock take time */
 };
 
+/* A call that a thread has handed over through the shim. */
+struct asked {
+	bool waits; /* the thread stands in the shim, and `regs` are not loaded */
+	uint64_t site;
+	struct shim_question question;
+	struct buffer stores; /* struct shim_record: what the shim is to write to its memory */
+};
+
 struct thread {
 	TAILQ_ENTRY(thread) link;
 	struct machine *machine;
@@ -114,6 +146,8 @@ struct thread {
 	long call;
 	uint64_t args[6];
 	bool answered; /* the kernel is to skip the call */
+	struct asked asked;
+	int slice; /* calls that it may still make before it gives way */
 	struct hold hold;
 	struct racer racer;
 	bool missed_signal; /* one may have come while it was preempted */
@@ -123,12 +157,25 @@ struct thread {
 	pid_t vforked;      /* THREAD_VFORKED: the child */
 };
 
+enum { PIPE_THEIR_INPUT = 3, PIPE_ENDS };
+
 /* What a copy of a machine takes over, apart from its process. */
 struct machine_state {
-	int pipes[3];   /* eddy's ends of stdin, stdout and stderr, non-blocking */
+	int pipes[PIPE_ENDS]; /* eddy's ends of stdin, stdout and stderr, non-blocking; the other end of stdin */
+	dev_t pipe_device;
+	ino_t pipe_inodes[3];
 	pid_t next_id;  /* for the next thread or process */
 	int processors; /* that it has been told of; 0: it has not asked */
 	uint64_t ticks; /* of the processor's cycle counter, on top of the time */
+};
+
+/* What eddy knows of a machine's pipes. */
+struct streams {
+	struct buffer input; /* for stdin, as soon as the pipe takes it */
+	size_t unread;       /* bytes in that pipe */
+	bool miscounted;     /* the kernel may have read some of them */
+	bool piped;          /* the pipes of stdout and stderr may have bytes */
+	size_t untaken;      /* bytes of output since machine_poll() last took the lines */
 };
 
 struct machine {
@@ -141,11 +188,11 @@ struct machine {
 	int64_t now, wall;
 	struct random random;
 	struct races races;
-	bool loaded;          /* its first process still stands at its exec */
-	bool starting;        /* time and chance are not yet those of this seed: see snapshot.c */
-	bool signalled;       /* a held thread may have a pending signal */
-	bool spoke;           /* it has printed something */
-	struct buffer input;  /* for stdin, as soon as the pipe takes it */
+	bool loaded;    /* its first process still stands at its exec */
+	bool starting;  /* time and chance are not yet those of this seed: see snapshot.c */
+	bool signalled; /* a held thread may have a pending signal */
+	bool spoke;     /* it has printed something */
+	struct streams streams;
 	struct buffer polled; /* room for an array of struct pollfd */
 };
 
@@ -158,6 +205,8 @@ typedef bool sys_fn(struct thread *);
 int64_t machine_run(struct machine *);
 /* Serves the pipes, and notes which held threads have ready descriptors. Returns false if nothing was ready. */
 bool machine_poll(struct machine *);
+/* Returns whether the thread would go on at once if it gave way. */
+bool machine_is_alone(const struct thread *);
 /* Returns how many processors a program is told of. Call it only to tell it: a snapshot then depends on the number. */
 int machine_processors(struct machine *);
 
@@ -179,7 +228,7 @@ int thread_kernel_state(pid_t);
 int thread_resume(const struct thread *, int request, int signal);
 /* Reads the registers into `regs`, `call` and `args`. Returns false if it runs 32-bit code. */
 bool thread_load(struct thread *);
-/* Read and change a register in `regs`. */
+/* Read and change a register in `regs`. The thread must not stand in the shim. */
 uint64_t thread_get(const struct thread *, enum cpu_register);
 void thread_set(struct thread *, enum cpu_register, uint64_t);
 /* Makes the system call return this, without the kernel doing it. Returns true, for a sys_fn to return. */
@@ -187,20 +236,20 @@ bool thread_answer(struct thread *, int64_t result);
 /* The same, after copying bytes to an address unless that is 0. A bad address gives EFAULT. */
 bool thread_answer_with(struct thread *, int64_t result, uint64_t address, const void *, size_t);
 /* Makes the thread begin its system call anew when it goes on. */
-void thread_rewind(const struct thread *);
+void thread_rewind(struct thread *);
 /* Has the kernel do this call in place of the thread's own, and returns its result. Then answer or rewind. */
-int64_t thread_execute(const struct thread *, long call, const uint64_t args[6]);
+int64_t thread_execute(struct thread *, long call, const uint64_t args[6]);
 /* Brings it back to the beginning of its call, as `regs` have it, and leaves its signals pending. */
-void thread_call_again(const struct thread *);
+void thread_call_again(struct thread *);
 /* Has the kernel do this call before the thread's own, at which it then stands again. Returns the result. */
-int64_t thread_inject(const struct thread *, long call, const uint64_t args[6]);
+int64_t thread_inject(struct thread *, long call, const uint64_t args[6]);
 /* Copy from and to its memory. They return false for a bad address. */
 bool thread_read(const struct thread *, uint64_t address, void *, size_t);
-bool thread_write(const struct thread *, uint64_t address, const void *, size_t);
+bool thread_write(struct thread *, uint64_t address, const void *, size_t);
 /* The same for code, which it may not be allowed to write itself. */
 bool thread_patch(const struct thread *, uint64_t address, const void *, size_t);
 /* Returns eddy's own copy of one of its descriptors, or -1. It must stand at the beginning of a call. */
-int thread_descriptor(const struct thread *, int fd);
+int thread_descriptor(struct thread *, int fd);
 /* Returns the text of a file in /proc/TID, which the caller frees; "" if it cannot be read. */
 char *thread_proc(const struct thread *, const char *name);
 /*
@@ -211,6 +260,59 @@ bool thread_refuse(struct thread *, const char *what);
 /* The same, with lines that say more. */
 bool thread_refuse_with(struct thread *, const char *what, const char *lines);
 
+/* ---- shim_host.c, shim_sites.c: the shim (shim.h) -------------------------------- */
+
+/*
+ * Runs a thread to its next stop like thread_resume(), and takes over what the shim has done meanwhile. Unless the stop
+ * is a signal, `call` and `args` are loaded.
+ */
+int shim_resume(struct thread *, int request, int signal);
+/* If the thread stands in the shim, puts it at its own instruction, in the same call and with `regs` loaded. */
+void shim_leave(struct thread *);
+/* Do the work of thread_read() and thread_write() if the shim has sent a copy of that memory, or else return false. */
+bool shim_read(const struct thread *, uint64_t address, void *, size_t);
+bool shim_write(struct thread *, uint64_t address, const void *, size_t);
+/* Shows the clocks to the thread's process if it shares memory with eddy, or else returns false. */
+bool shim_set_clock(const struct thread *, const struct vdso_clock *);
+
+/* To be called at each system call. Patches the thread's instruction once it has stopped there often. */
+void shim_consider(struct thread *);
+/* To be called for each new thread. `shares_memory`: it is a process that runs beside its parent in the same memory. */
+void shim_cloned(struct thread *parent, struct thread *child, bool shares_memory);
+/* To be called when a process has ended, or has called execve(2). */
+void shim_forget(struct tracee *);
+/* Returns where a function or label of the shim is in the thread's process. */
+uint64_t shim_address(const struct thread *, uintptr_t symbol);
+/* Returns the address of the instruction that leads to this address in a trampoline, or 0. */
+uint64_t shim_site_of(const struct shim *, uint64_t origin);
+
+/* ---- streams.c: stdin, stdout and stderr ----------------------------------------- */
+
+/* Gives the machine eddy's ends of three new pipes, and `theirs` the others. Returns false with errno set. */
+bool streams_open(struct machine *, int theirs[3]);
+/* Returns which of the three a file is, or -1. */
+int streams_identify(const struct machine *, const struct stat *);
+/* Returns whether a descriptor of the thread is 0, 1 or 2, and still the machine's pipe of that number. */
+bool streams_is_standard(const struct thread *, int fd);
+/* To be called when a process of the machine closes or replaces one of these descriptors. */
+void streams_forget(struct machine *);
+/* Passes on the input that is due. Returns whether there was any, and the program had room for it. */
+bool streams_feed(struct machine *);
+/* Returns how many bytes are in the pipe of stdin. */
+size_t streams_unread(struct machine *);
+/* To be called last before the kernel does a read that may be of stdin, or a write to stdout or stderr. */
+void streams_will_read(struct machine *);
+void streams_will_write(struct machine *);
+/* Moves what is in the pipes of stdout and stderr to the guest. Returns whether there was anything. */
+bool streams_drain(struct machine *);
+/* Gives the guest bytes as if they had come through one of these pipes, which must be empty. */
+void streams_print(struct machine *, int stream, const char *, size_t);
+/* Return `unread` and `printable` of struct shim_memory. */
+uint32_t streams_readable(const struct thread *);
+uint32_t streams_printable(const struct thread *);
+/* Notes that the shim has read so many of the bytes that were readable. */
+void streams_consumed(struct machine *, size_t);
+
 /* ---- courier.c: copies of descriptors without pidfd_getfd(2) --------------------- */
 
 /* Has all programs that start from now on served by the courier. */
@@ -220,15 +322,13 @@ int courier_channel(void);
 /* Returns the socket that a new program is to get under that number, or -1 with errno set. It stays the courier's. */
 int courier_open(void);
 /* Does the work of thread_descriptor(). */
-int courier_copy(const struct thread *, int fd);
+int courier_copy(struct thread *, int fd);
 /* Closes the copies that it keeps of these descriptors, which are about to be closed. */
 void courier_forget(struct tracee *, unsigned first, unsigned last);
-/* Returns whether the filter must stop this call for the courier. */
-bool courier_watches(long call);
-/* For a thread at STOP_CALL: if it is such a call, handles it and returns true. */
-bool courier_intercept(const struct thread *);
+/* For a thread that is about to close or replace these descriptors: forgets their copies, and spares the socket. */
+void courier_closing(struct thread *, unsigned first, unsigned last);
 /* To be called before execve(2), so that the new program has the socket. */
-void courier_keep_open(const struct thread *);
+void courier_keep_open(struct thread *);
 
 /* ---- family.c: threads and processes come and go --------------------------------- */
 
@@ -250,11 +350,15 @@ sys_fn sys_identity, sys_with_id, sys_clock_resolution, sys_wait, sys_exec;
 
 /* Installs the filter in this process. Returns false, with errno set, if the system refuses. */
 bool calls_filter(void);
+/* Returns whether the filter stops each call with this number for its handler. */
+bool calls_are_traced(int call);
 /* Calls the handler of the thread's system call. */
 sys_fn calls_handle;
 
 /* ---- futex.c --------------------------------------------------------------------- */
 
+/* Wakes a thread that waits for a futex. */
+void futex_release(struct thread *);
 /* Wakes all threads of the same process that wait at an address. */
 void futex_wake_all(struct thread *, uint64_t address);
 /* For a thread that ends: marks the robust mutexes that it holds, and wakes their waiters. */
@@ -271,6 +375,11 @@ bool descriptors_ready(struct thread *);
 void descriptors_drain(int fd);
 /* Closes the thread's copies. */
 void descriptors_forget(struct thread *);
+/*
+ * For a thread at STOP_CALL: if it closes or replaces descriptors, notes that and returns true. The scheduler never
+ * sees these stops, since there are more of them with the courier than without.
+ */
+bool descriptors_intercept(struct thread *);
 sys_fn sys_poll, sys_select, sys_epoll_wait, sys_read, sys_write;
 
 /* ---- sockets.c: no network; hardware.c: the computer that a program sees ---------- */
@@ -302,10 +411,6 @@ sys_fn sys_open, sys_rename, sys_sync;
 
 /* ---- vclock.c, calibration.c: time; vdso.c: its fast path; alarms.c: timers ------- */
 
-/* What a process reads its clocks from. Each reading adds a nanosecond, so that no two are equal. */
-struct vdso_clock {
-	int64_t monotonic, wall, readings;
-};
 /* The clocks that show the date, as bits: CLOCK_REALTIME, its _COARSE and _ALARM kinds, and CLOCK_TAI. */
 #define VCLOCK_WALL_CLOCKS 0x921
 /* After so many readings, a power of two, a thread gives way: it may be waiting for the clock in a loop. */
@@ -320,7 +425,7 @@ int64_t vclock_shown(const struct machine *, int clock);
  * written. vclock_read() returns -1 for what the kernel would refuse.
  */
 int64_t vclock_read(const struct thread *, uint64_t address, int unit);
-void vclock_write(const struct thread *, uint64_t address, int unit, int64_t time);
+void vclock_write(struct thread *, uint64_t address, int unit, int64_t time);
 /*
  * Returns whether a call has waited for `span`, which may be GUEST_NEVER. The first time it sets the deadline and
  * returns false, so that even a span of 0 lets other threads run.
@@ -331,19 +436,18 @@ int64_t vclock_left(const struct thread *);
 /* For a wait that is over before it began. Returns true, unless the thread does little else: then time passes first. */
 bool vclock_spin(struct thread *);
 /* Makes the next reading of the clock in its process a system call. */
-void vclock_trap_reading(const struct thread *);
+void vclock_trap_reading(struct thread *);
 /* If the thread got SIGSEGV for reading the cycle counter, does that for it and returns true. */
 bool vclock_read_counter(struct thread *);
 sys_fn sys_time, sys_sleep, sys_yield;
 
 /* To be called once at each system call. Sets `slow_readings` if the thread is going to time a loop. */
 void calibration_consider(struct thread *);
+/* Returns whether that function needs to see the thread's next call. */
+bool calibration_watches(const struct thread *);
 
-/* Gives a new program its struct vdso_clock. `library` is the address of vdso(7), or 0. Returns false if that fails. */
+/* Gives a new program eddy's pages. `library` is the address of vdso(7), or 0. Returns false if that fails. */
 bool vdso_install(struct thread *, uint64_t library);
-/* Return free places beside that clock: for an instruction, and for the arguments of a call that eddy has it do. */
-uint64_t vdso_spare_code(const struct thread *);
-uint64_t vdso_room(const struct thread *);
 
 /* Fires the timers of a process that are due, and returns when the next one is. */
 int64_t alarms_fire(struct machine *, struct tracee *);
@@ -383,7 +487,7 @@ bool start_program(struct thread *);
 uint64_t start_value(const struct start *, uint64_t key);
 
 /* Moves the program to fixed addresses, and changes the start to fit. Returns false if it can no longer run. */
-bool layout_fix(const struct thread *, struct start *);
+bool layout_fix(struct thread *, struct start *);
 
 /* ---- launch.c, environment.c, snapshot.c, workdir.c: the first process ----------- */
 

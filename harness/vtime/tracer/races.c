@@ -90,7 +90,8 @@ races_message(struct machine *m)
 	if (races->points == RACES_LOCKS)
 		lock_sites_grant(&races->sites);
 	races->site = NULL;
-	if (m->input.length > 0 && races->input_due > m->now) { /* company has come, and a stall may follow at once */
+	if (m->streams.input.length > 0 &&
+	    races->input_due > m->now) { /* company has come, and a stall may follow at once */
 		races->input_due = races->calm_until = m->now;
 		if (races->sites.count > 0)
 			choose_site(races);

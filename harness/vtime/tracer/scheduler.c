@@ -6,52 +6,42 @@
 
 #if TRACER
 
-#define SLICE_CALLS 1000                /* a thread that never waits gives way after so many stops */
-#define UNREAD_MAX  ((size_t)256 << 20) /* bytes of input that a program may leave unread */
+#define SLICE_CALLS 1000 /* a thread that never waits gives way after so many calls */
 
 /* ---- descriptors --------------------------------------------------------- */
 
 static bool
-feed(struct machine *m)
+stir_threads(struct machine *m)
 {
-	ssize_t put;
+	struct pollfd *fd;
+	struct thread *t;
+	bool ready = false;
 
-	if (m->input.length == 0 || m->starting || m->now < m->races.input_due)
-		return false;
-	put = write(m->state.pipes[STDIN_FILENO], m->input.bytes, m->input.length);
-	if (put > 0) {
-		buffer_consume(&m->input, (size_t)put);
-		races_fed(m);
+	m->polled.length = 0;
+	TAILQ_FOREACH (t, &m->threads, link)
+		if (t->hold.fd_count > 0)
+			buffer_append(&m->polled, t->hold.fds, t->hold.fd_count * sizeof(*fd));
+	fd = (struct pollfd *)m->polled.bytes;
+	while (m->polled.length > 0 && poll(fd, m->polled.length / sizeof(*fd), 0) == -1 && errno == EINTR)
+		continue;
+	TAILQ_FOREACH (t, &m->threads, link) {
+		if (t->hold.awaits_input && streams_unread(m) > 0)
+			ready = t->hold.stirred = true;
+		for (size_t i = 0; i < t->hold.fd_count; i++, fd++)
+			if (fd->revents != 0)
+				ready = t->hold.stirred = true;
 	}
-	if (m->input.length > UNREAD_MAX)
-		guest_fail(m->guest, ENDING_HUNG, "it-has-stopped-reading",
-		    "it has stopped reading, and %zu MiB of messages wait for it", UNREAD_MAX >> 20);
-	return put > 0;
+	return ready;
 }
 
 bool
 machine_poll(struct machine *m)
 {
-	const struct pollfd own[] = {
-	    {m->state.pipes[STDOUT_FILENO], POLLIN, 0}, {m->state.pipes[STDERR_FILENO], POLLIN, 0}};
-	bool ready = feed(m);
-	struct pollfd *fd;
-	struct thread *t;
+	bool ready = streams_feed(m);
 
-	m->polled.length = 0;
-	buffer_append(&m->polled, own, sizeof(own));
-	TAILQ_FOREACH (t, &m->threads, link)
-		buffer_append(&m->polled, t->hold.fds, t->hold.fd_count * sizeof(*fd));
-	fd = (struct pollfd *)m->polled.bytes;
-	while (poll(fd, m->polled.length / sizeof(*fd), 0) == -1 && errno == EINTR)
-		continue;
-	for (int i = 0; i < 2; i++, fd++)
-		if ((fd->revents & POLLIN) != 0 && guest_read(i == 0 ? &m->guest->out : &m->guest->err, fd->fd) > 0)
-			ready = m->spoke = true;
-	TAILQ_FOREACH (t, &m->threads, link)
-		for (size_t i = 0; i < t->hold.fd_count; i++, fd++)
-			if (fd->revents != 0)
-				ready = t->hold.stirred = true;
+	ready |= streams_drain(m);
+	ready |= stir_threads(m);
+	m->streams.untaken = 0;
 	guest_take_lines(m->guest);
 	return ready;
 }
@@ -92,6 +82,7 @@ static enum step
 take_call(struct thread *t)
 {
 	t->hold = (struct hold){0};
+	shim_consider(t);
 	if (t->machine->starting)
 		snapshot_consider(t);
 	if (t->state == THREAD_READY && races_preempt(t))
@@ -106,8 +97,16 @@ take_call(struct thread *t)
 static int
 resume(struct thread *t, int signal)
 {
+	const int request = races_resume(t);
+	int stop;
+
 	overtime_running(t);
-	return thread_resume(t, races_resume(t), signal);
+	if (t->calibration.slow_readings > 0)
+		vclock_trap_reading(t);
+	stop = shim_resume(t, request, signal);
+	while (stop == STOP_CALL && descriptors_intercept(t))
+		stop = shim_resume(t, request, 0);
+	return stop;
 }
 
 /* Runs a thread to its next stop that is no signal, and returns that; or 0 if it is to give way where it stands. */
@@ -134,9 +133,9 @@ step(struct thread *t)
 {
 	int stop = run_to_stop(t);
 
-	thread_load(t);
 	switch (stop) {
 	case 0:
+		thread_load(t);
 		return STEP_GIVE_WAY;
 	case STOP_CALL:
 		return take_call(t);
@@ -158,18 +157,18 @@ static void
 run_slice(struct machine *m, struct thread *t)
 {
 	enum step outcome = STEP_GO_ON;
-	int left = SLICE_CALLS;
 
 	if (t->state == THREAD_HELD || t->state == THREAD_PREEMPTED)
 		try_call(t);
-	for (; left > 0 && outcome == STEP_GO_ON && t->state == THREAD_READY && guest_runs(m->guest); left--)
+	for (t->slice = SLICE_CALLS;
+	     t->slice > 0 && outcome == STEP_GO_ON && t->state == THREAD_READY && guest_runs(m->guest); t->slice--)
 		if ((outcome = step(t)) == STEP_GONE)
 			return;
 	TAILQ_REMOVE(&m->threads, t, link);
 	TAILQ_INSERT_TAIL(&m->threads, t, link);
-	if (left == 0 || t->spins > 0)
+	if (t->slice == 0 || t->spins > 0)
 		races_demote(t);
-	if (left == 0 || t->spins > 1 || t->state == THREAD_PREEMPTED)
+	if (t->slice == 0 || t->spins > 1 || t->state == THREAD_PREEMPTED || m->streams.untaken > GUEST_CHUNK)
 		machine_poll(m);
 }
 
@@ -194,13 +193,24 @@ due_time(const struct thread *t)
 	return t->hold.timed ? t->hold.deadline : GUEST_NEVER;
 }
 
+bool
+machine_is_alone(const struct thread *t)
+{
+	const struct thread *other;
+
+	TAILQ_FOREACH (other, &t->machine->threads, link)
+		if (other != t && due_time(other) <= t->machine->now)
+			return false;
+	return t->machine->races.points == RACES_NONE;
+}
+
 /* Returns a thread that may be able to go on. If there is none, sets when the first one is due. */
 static struct thread *
 choose(struct machine *m, int64_t *due)
 {
 	struct thread *t, *chosen = NULL;
 
-	*due = m->input.length > 0 && m->races.input_due > m->now ? m->races.input_due : GUEST_NEVER;
+	*due = m->streams.input.length > 0 && m->races.input_due > m->now ? m->races.input_due : GUEST_NEVER;
 	TAILQ_FOREACH (t, &m->threads, link)
 		if (t->tid == t->tracee->pid)
 			*due = earlier(*due, alarms_fire(m, t->tracee));

@@ -12,7 +12,6 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <sched.h>
-#include <sys/stat.h>
 
 #include "harness/os/zeroed_array.h"
 #include "harness/value/digest.h"
@@ -49,7 +48,7 @@ discard(struct place *place)
 		family_reap(place->thread.tid);
 	}
 	place->thread.tid = 0;
-	for (int i = 0; i < 3; i++)
+	for (int i = 0; i < PIPE_ENDS; i++)
 		close(place->state.pipes[i]);
 	for (int i = 0; i < SHARED_MAX; i++)
 		close(place->shared[i].copy);
@@ -84,7 +83,7 @@ find_place(int index)
  * filter like Docker's judges the fork by the first argument that the thread itself has given, so it gives that first.
  */
 static pid_t
-duplicate(const struct thread *t)
+duplicate(struct thread *t)
 {
 	const uint64_t flags = CLONE_PARENT | SIGCHLD;
 	struct thread copy = *t;
@@ -105,7 +104,7 @@ static void
 copy_state(struct machine_state *to, const struct machine_state *from)
 {
 	*to = *from;
-	for (int i = 0; i < 3; i++)
+	for (int i = 0; i < PIPE_ENDS; i++)
 		to->pipes[i] = fcntl(from->pipes[i], F_DUPFD_CLOEXEC, 0);
 }
 
@@ -113,17 +112,13 @@ copy_state(struct machine_state *to, const struct machine_state *from)
 static bool
 can_share(const struct thread *t, int fd)
 {
-	struct stat theirs, ours;
 	char name[32], *info;
 	bool can;
 
 	if (fd == courier_channel())
 		return true;
-	if (fd < 3) {
-		snprintf(name, sizeof(name), "/proc/%d/fd/%d", t->tid, fd);
-		return stat(name, &theirs) == 0 && fstat(t->machine->state.pipes[fd], &ours) == 0 &&
-		       theirs.st_ino == ours.st_ino && theirs.st_dev == ours.st_dev;
-	}
+	if (fd <= STDERR_FILENO)
+		return streams_is_standard(t, fd);
 	snprintf(name, sizeof(name), "fdinfo/%d", fd);
 	info = thread_proc(t, name);
 	can = fd < SHARED_MAX && strstr(info, " 0\neventfd-id:") != NULL;
@@ -165,6 +160,7 @@ keep(struct place *place, struct thread *t)
 	if ((place->thread.tid = duplicate(t)) == 0)
 		return;
 	place->tracee = *t->tracee;
+	place->thread.tracee = &place->tracee;
 	copy_state(&place->state, &t->machine->state);
 	for (int fd = 0; fd < SHARED_MAX; fd++) {
 		place->shared[fd].copy = thread_descriptor(t, fd);
@@ -194,7 +190,8 @@ restore(struct place *place, struct machine *m)
 	t->spins = place->thread.spins;
 	t->calibration = place->thread.calibration;
 	t->clear_tid = place->thread.clear_tid;
-	t->tracee->clock = place->tracee.clock;
+	t->tracee->pages = place->tracee.pages;
+	t->tracee->has_alarms = place->tracee.has_alarms;
 	memcpy(t->tracee->alarms, place->tracee.alarms, sizeof(place->tracee.alarms));
 	copy_state(&m->state, &place->state);
 	snapshot_end_start(m);

@@ -93,7 +93,7 @@ refuse(struct thread *t, const char *does, const char *what)
 
 /* Puts a descriptor that is never ready in the place of a socket. To listen at it is to wait for ever. */
 static void
-deafen(const struct thread *t, uint64_t fd)
+deafen(struct thread *t, uint64_t fd)
 {
 	int64_t silent = thread_inject(t, SYS_eventfd2, (uint64_t[6]){0, O_NONBLOCK});
 

@@ -44,8 +44,8 @@ thread_kernel_state(pid_t tid)
  * A main thread that was killed while it was stopped may pass its last stop unseen. The kernel then keeps its end back
  * until the other threads are reaped, and only a signal ends the wait.
  */
-static int
-resume(const struct thread *t, int request, int signal)
+int
+thread_resume(const struct thread *t, int request, int signal)
 {
 	int status = SIGKILL;
 
@@ -53,19 +53,6 @@ resume(const struct thread *t, int request, int signal)
 	while (waitpid(t->tid, &status, __WALL) == -1 && errno == EINTR && thread_kernel_state(t->tid) != 'Z')
 		continue;
 	return WIFSTOPPED(status) ? status >> 8 : STOP_EXIT;
-}
-
-int
-thread_resume(const struct thread *t, int request, int signal)
-{
-	int stop;
-
-	if (t->calibration.slow_readings > 0)
-		vclock_trap_reading(t);
-	stop = resume(t, request, signal);
-	while (stop == STOP_CALL && courier_intercept(t))
-		stop = resume(t, request, 0);
-	return stop;
 }
 
 /* ---- system calls -------------------------------------------------------- */
@@ -79,10 +66,16 @@ thread_get(const struct thread *t, enum cpu_register which)
 	return value;
 }
 
+static void
+set_register(struct user_regs_struct *regs, enum cpu_register which, uint64_t value)
+{
+	memcpy((char *)regs + cpu.offsets[which], &value, sizeof(value));
+}
+
 void
 thread_set(struct thread *t, enum cpu_register which, uint64_t value)
 {
-	memcpy((char *)&t->regs + cpu.offsets[which], &value, sizeof(value));
+	set_register(&t->regs, which, value);
 }
 
 bool
@@ -99,10 +92,14 @@ thread_load(struct thread *t)
 bool
 thread_answer(struct thread *t, int64_t result)
 {
-	struct thread changed = *t;
+	struct user_regs_struct regs;
 
-	thread_set(&changed, CPU_RESULT, (uint64_t)result);
-	cpu_store(t->tid, &changed.regs, -1);
+	t->asked.question.call.result = result;
+	if (!t->asked.waits) {
+		regs = t->regs;
+		set_register(&regs, CPU_RESULT, (uint64_t)result);
+		cpu_store(t->tid, &regs, -1);
+	}
 	return t->answered = true;
 }
 
@@ -112,49 +109,66 @@ thread_answer_with(struct thread *t, int64_t result, uint64_t address, const voi
 	return thread_answer(t, address == 0 || thread_write(t, address, bytes, length) ? result : -EFAULT);
 }
 
-void
-thread_rewind(const struct thread *t)
+/* Makes the thread go on with its call at this instruction. */
+static void
+call_at(const struct thread *t, uint64_t address)
 {
-	struct thread changed = *t;
+	struct user_regs_struct regs = t->regs;
 
-	thread_set(&changed, CPU_PC, thread_get(t, CPU_PC) - cpu.call.length);
-	thread_set(&changed, CPU_NUMBER, (uint64_t)t->call);
-	cpu_store(t->tid, &changed.regs, -1);
+	set_register(&regs, CPU_PC, address);
+	set_register(&regs, CPU_NUMBER, (uint64_t)t->call);
+	cpu_store(t->tid, &regs, -1);
+}
+
+void
+thread_rewind(struct thread *t)
+{
+	shim_leave(t);
+	call_at(t, thread_get(t, CPU_PC) - cpu.call.length);
 }
 
 int64_t
-thread_execute(const struct thread *t, long call, const uint64_t args[6])
+thread_execute(struct thread *t, long call, const uint64_t args[6])
 {
-	struct thread changed = *t;
+	struct thread changed;
 	int stop;
 
+	shim_leave(t);
+	changed = *t;
 	for (int i = 0; i < 6; i++)
 		thread_set(&changed, CPU_ARGUMENT + i, args[i]);
 	cpu_store(t->tid, &changed.regs, call);
-	while ((stop = resume(t, PTRACE_SYSCALL, 0)) != STOP_RETURN)
+	while ((stop = thread_resume(t, PTRACE_SYSCALL, 0)) != STOP_RETURN)
 		if (stop == STOP_EXIT)
 			return -ESRCH;
 	thread_load(&changed);
 	return (int64_t)thread_get(&changed, CPU_RESULT);
 }
 
-/* On its way the thread is outside the kernel for one instruction, where a signal's handler would run. */
+/*
+ * On its way the thread is outside the kernel for one instruction, where a signal's handler would run. Its own
+ * instruction may be patched, so a process with a shim uses the spare one.
+ */
 void
-thread_call_again(const struct thread *t)
+thread_call_again(struct thread *t)
 {
+	const bool detour = t->tracee->shim != NULL;
 	const uint64_t all = UINT64_MAX;
 	uint64_t blocked = 0;
 
+	shim_leave(t);
 	thread_ptrace(PTRACE_GETSIGMASK, t->tid, sizeof(blocked), (uintptr_t)&blocked);
 	thread_ptrace(PTRACE_SETSIGMASK, t->tid, sizeof(all), (uintptr_t)&all);
-	thread_rewind(t);
-	while (resume(t, PTRACE_CONT, 0) < NSIG)
+	call_at(t, detour ? t->tracee->pages + PAGES_SPARE_CODE : thread_get(t, CPU_PC) - cpu.call.length);
+	while (thread_resume(t, PTRACE_CONT, 0) < NSIG)
 		continue;
+	if (detour)
+		cpu_store(t->tid, &t->regs, t->call);
 	thread_ptrace(PTRACE_SETSIGMASK, t->tid, sizeof(blocked), (uintptr_t)&blocked);
 }
 
 int64_t
-thread_inject(const struct thread *t, long call, const uint64_t args[6])
+thread_inject(struct thread *t, long call, const uint64_t args[6])
 {
 	int64_t result = thread_execute(t, call, args);
 
@@ -191,19 +205,39 @@ bool
 thread_read(const struct thread *t, uint64_t address, void *bytes, size_t length)
 {
 	memset(bytes, 0, length);
-	return copy_memory(SYS_process_vm_readv, t->tid, address, (uintptr_t)bytes, length);
+	return shim_read(t, address, bytes, length) ||
+	       copy_memory(SYS_process_vm_readv, t->tid, address, (uintptr_t)bytes, length);
 }
 
 bool
-thread_write(const struct thread *t, uint64_t address, const void *bytes, size_t length)
+thread_write(struct thread *t, uint64_t address, const void *bytes, size_t length)
 {
-	return copy_memory(SYS_process_vm_writev, t->tid, address, (uintptr_t)bytes, length);
+	return shim_write(t, address, bytes, length) ||
+	       copy_memory(SYS_process_vm_writev, t->tid, address, (uintptr_t)bytes, length);
 }
 
-/* Only ptrace(2) also tells the processor's cache of instructions. It writes whole words. */
+/* Some systems refuse this for code that is read-only. */
+static bool
+patch_at_once(const struct thread *t, uint64_t address, const void *bytes, size_t length)
+{
+	char path[32];
+	bool done;
+	int fd;
+
+	snprintf(path, sizeof(path), "/proc/%d/mem", t->tid);
+	if ((fd = open(path, O_WRONLY | O_CLOEXEC)) == -1)
+		return false;
+	done = pwrite(fd, bytes, length, (off_t)address) == (ssize_t)length;
+	close(fd);
+	return done;
+}
+
+/* Only /proc and ptrace(2) also tell the processor's cache of instructions. ptrace(2) writes whole words. */
 bool
 thread_patch(const struct thread *t, uint64_t address, const void *bytes, size_t length)
 {
+	if (length > sizeof(uint64_t) && patch_at_once(t, address, bytes, length))
+		return true;
 	for (size_t at = 0; at < length; at += sizeof(uint64_t)) {
 		uint64_t word = 0;
 
@@ -217,7 +251,7 @@ thread_patch(const struct thread *t, uint64_t address, const void *bytes, size_t
 }
 
 int
-thread_descriptor(const struct thread *t, int fd)
+thread_descriptor(struct thread *t, int fd)
 {
 	bool direct = courier_channel() == -1;
 	int copy = direct ? (int)syscall(SYS_pidfd_getfd, t->tracee->pidfd, fd, 0) : courier_copy(t, fd);

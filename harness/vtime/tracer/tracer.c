@@ -32,9 +32,9 @@ machine_free(struct machine *m)
 {
 	while (!TAILQ_EMPTY(&m->threads))
 		family_kill(m, TAILQ_FIRST(&m->threads)->tracee);
-	for (int i = 0; i < 3; i++)
+	for (int i = 0; i < PIPE_ENDS; i++)
 		close(m->state.pipes[i]);
-	buffer_free(&m->input);
+	buffer_free(&m->streams.input);
 	buffer_free(&m->polled);
 	free(m);
 	count_machine(-1);
@@ -45,7 +45,7 @@ traced_start(struct guest *guest, struct buffer *error)
 {
 	struct machine *m = memory_alloc(sizeof(*m));
 
-	*m = (struct machine){.guest = guest, .state.pipes = {-1, -1, -1}};
+	*m = (struct machine){.guest = guest, .state.pipes = {-1, -1, -1, -1}};
 	TAILQ_INIT(&m->threads);
 	races_begin(m);
 	count_machine(1);
@@ -64,8 +64,8 @@ traced_turn(struct guest *guest, const struct buffer *message)
 	vclock_update(m);
 	if (message != NULL) {
 		races_message(m);
-		buffer_append(&m->input, message->bytes, message->length);
-		buffer_append_char(&m->input, '\n');
+		buffer_append(&m->streams.input, message->bytes, message->length);
+		buffer_append_char(&m->streams.input, '\n');
 	}
 	overtime_begin(guest->node.options->turn_limit_s);
 	if (m->loaded)
@@ -89,7 +89,8 @@ vtime_can_trace(struct buffer *error)
 
 	if (allowed)
 		return true;
-	signal(SIGCHLD, SIG_DFL); /* if it were ignored, exit statuses would be lost */
+	/* If SIGCHLD were ignored, exit statuses would be lost. The kernel need not prepare one for each stop. */
+	sigaction(SIGCHLD, &(struct sigaction){.sa_handler = SIG_DFL, .sa_flags = SA_NOCLDSTOP}, NULL);
 	signal(SIGPIPE, SIG_IGN);
 	if (launch_probe(error))
 		allowed = workdir_prepare(error);

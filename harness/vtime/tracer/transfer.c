@@ -93,11 +93,12 @@ is_ready(struct thread *t)
 
 /* Returns how long a blocking call waits. A socket may have a limit, SO_RCVTIMEO or SO_SNDTIMEO. */
 static int64_t
-patience(int copy, int option)
+patience(const struct thread *t, int copy, int option)
 {
 	struct timeval limit = {0};
 
-	getsockopt(copy, SOL_SOCKET, option, &limit, &(socklen_t){sizeof(limit)});
+	if (!t->hold.awaits_input)
+		getsockopt(copy, SOL_SOCKET, option, &limit, &(socklen_t){sizeof(limit)});
 	return timerisset(&limit) && limit.tv_sec < INT32_MAX ? limit.tv_sec * S_NS + limit.tv_usec * 1000
 							      : GUEST_NEVER;
 }
@@ -111,7 +112,7 @@ has_waited(struct thread *t, int copy, int option)
 {
 	bool blocking = is_blocking(t, copy);
 
-	if (!t->hold.interrupted && !vclock_waited(t, blocking ? patience(copy, option) : 0))
+	if (!t->hold.interrupted && !vclock_waited(t, blocking ? patience(t, copy, option) : 0))
 		return false;
 	if (t->hold.done > 0)
 		return thread_answer(t, (int64_t)t->hold.done);
@@ -192,7 +193,8 @@ sys_read(struct thread *t)
 		return read_all(t, copy);
 	if (!is_ready(t))
 		return positioned || has_waited(t, copy, SO_RCVTIMEO);
-	if (t->hold.again || fstat(copy, &file) == -1)
+	streams_will_read(t->machine);
+	if (t->hold.again || t->hold.awaits_input || fstat(copy, &file) == -1)
 		return true;
 	files_read(t, &file);
 	if (is_random(&file))
@@ -222,6 +224,34 @@ write_chunk(struct thread *t, int copy, const struct pieces *pieces)
 	return true;
 }
 
+/* Returns STDOUT_FILENO or STDERR_FILENO if eddy's copy of a descriptor leads to that pipe, or else 0 or less. */
+static int
+stream_of(const struct thread *t, int copy)
+{
+	struct stat file;
+
+	return fstat(copy, &file) == 0 ? streams_identify(t->machine, &file) : -1;
+}
+
+/* Takes a short write to stdout or stderr straight from the thread's memory. Returns false if it is another write. */
+static bool
+print(struct thread *t, int stream, const struct pieces *pieces)
+{
+	char bytes[SHIM_WRITE_MAX];
+	size_t length = 0;
+
+	if ((t->call != SYS_write && t->call != SYS_writev) || t->hold.again)
+		return false;
+	streams_drain(t->machine);
+	for (size_t i = 0; i < pieces->count; length += pieces->items[i++].length)
+		if (pieces->items[i].length > sizeof(bytes) - length ||
+		    !thread_read(t, pieces->items[i].address, bytes + length, pieces->items[i].length))
+			return false;
+	streams_print(t->machine, stream, bytes, length);
+	t->spins = 0;
+	return thread_answer(t, (int64_t)length);
+}
+
 /*
  * In a long write the kernel might wait for a reader that is held. So eddy does that write itself, piece by piece. A
  * write that is to sync is refused as by an older kernel, since files.c would not hear of it.
@@ -229,11 +259,19 @@ write_chunk(struct thread *t, int copy, const struct pieces *pieces)
 bool
 sys_write(struct thread *t)
 {
-	int copy = descriptors_watch(t, (int)t->args[0], POLLOUT);
+	const int fd = (int)t->args[0];
+	const bool standard = fd != STDIN_FILENO && streams_is_standard(t, fd);
 	struct pieces pieces;
+	int copy, stream;
 
-	if (copy == -1 || !read_pieces(t, &pieces))
+	if (!read_pieces(t, &pieces) || (standard && print(t, fd, &pieces)) ||
+	    (copy = descriptors_watch(t, fd, POLLOUT)) == -1)
 		return true;
+	if ((stream = stream_of(t, copy)) > STDIN_FILENO) {
+		if (!standard && print(t, stream, &pieces))
+			return true;
+		streams_will_write(t->machine);
+	}
 	if (pieces.name != 0)
 		return sockets_address(t, pieces.name, pieces.name_length);
 	if (has_offset(t) && (t->args[5] & (RWF_DSYNC | RWF_SYNC)) != 0)

@@ -28,8 +28,8 @@ vclock_update(struct machine *m)
 	clock =
 	    (struct vdso_clock){.monotonic = vclock_shown(m, CLOCK_MONOTONIC), .wall = vclock_shown(m, CLOCK_REALTIME)};
 	TAILQ_FOREACH (t, &m->threads, link)
-		if (t->tid == t->tracee->pid && t->tracee->clock != 0)
-			thread_write(t, t->tracee->clock, &clock, offsetof(struct vdso_clock, readings));
+		if (t->tid == t->tracee->pid && t->tracee->pages != 0 && !shim_set_clock(t, &clock))
+			thread_write(t, t->tracee->pages + PAGES_SHARED, &clock, sizeof(clock));
 }
 
 int64_t
@@ -53,7 +53,7 @@ vclock_read(const struct thread *t, uint64_t address, int unit)
 }
 
 void
-vclock_write(const struct thread *t, uint64_t address, int unit, int64_t time)
+vclock_write(struct thread *t, uint64_t address, int unit, int64_t time)
 {
 	const int64_t parts[] = {time / S_NS, time % S_NS / unit};
 
@@ -134,18 +134,18 @@ get_readings(const struct thread *t)
 {
 	int64_t readings;
 
-	thread_read(t, t->tracee->clock + offsetof(struct vdso_clock, readings), &readings, sizeof(readings));
+	thread_read(t, t->tracee->pages + PAGES_READINGS, &readings, sizeof(readings));
 	return readings;
 }
 
 static void
-set_readings(const struct thread *t, int64_t readings)
+set_readings(struct thread *t, int64_t readings)
 {
-	thread_write(t, t->tracee->clock + offsetof(struct vdso_clock, readings), &readings, sizeof(readings));
+	thread_write(t, t->tracee->pages + PAGES_READINGS, &readings, sizeof(readings));
 }
 
 void
-vclock_trap_reading(const struct thread *t)
+vclock_trap_reading(struct thread *t)
 {
 	set_readings(t, get_readings(t) | (VCLOCK_READINGS - 1));
 }

@@ -1,16 +1,13 @@
 /*
  * Programs read the clock without a system call, through a small library that the kernel maps into them: vdso(7). Each
- * program gets two more pages, one with the code of cpu.h and one with a struct vdso_clock. The library's functions
- * then begin with a jump to that code.
+ * program gets some more pages (shim.h), with the code of cpu.h and a struct vdso_clock. The library's functions then
+ * begin with a jump to that code.
  */
 #include "machine.h"
 
 #if TRACER
 #include <elf.h>
 #include <sys/mman.h>
-
-#define SIZE        ((uint64_t)2 * CPU_CLOCK_OFFSET)
-#define ROOM_OFFSET 64 /* behind the clock */
 
 static bool
 redirect(const struct thread *t, const char *name, uint64_t address, uint64_t page)
@@ -54,25 +51,14 @@ bool
 vdso_install(struct thread *t, uint64_t library)
 {
 	const uint64_t near = library == 0 || launch_has_personality() ? library : library - cpu.jump_reach / 2;
-	const uint64_t args[6] = {near, SIZE, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS};
+	const uint64_t args[6] = {near, PAGES_SIZE, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS};
 	int64_t page = thread_execute(t, SYS_mmap, args);
 
 	if (page < 0)
 		return false;
-	t->tracee->clock = (uint64_t)page + CPU_CLOCK_OFFSET;
-	return thread_patch(t, (uint64_t)page, cpu.code, (uintptr_t)cpu.code_end - (uintptr_t)cpu.code) &&
-	       (library == 0 || redirect_all(t, library, (uint64_t)page));
-}
-
-uint64_t
-vdso_spare_code(const struct thread *t)
-{
-	return t->tracee->clock - sizeof(uint64_t);
-}
-
-uint64_t
-vdso_room(const struct thread *t)
-{
-	return t->tracee->clock + ROOM_OFFSET;
+	t->tracee->pages = (uint64_t)page;
+	return thread_patch(t, (uint64_t)page + PAGES_VDSO, cpu.code, (uintptr_t)cpu.code_end - (uintptr_t)cpu.code) &&
+	       thread_patch(t, (uint64_t)page + PAGES_SPARE_CODE, &cpu.call.bytes, cpu.call.length) &&
+	       (library == 0 || redirect_all(t, library, (uint64_t)page + PAGES_VDSO));
 }
 #endif

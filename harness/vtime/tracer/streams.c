@@ -1,0 +1,206 @@
+/*
+ * A machine's stdin, stdout and stderr. They are real pipes, since programs poll them, copy them and hand them on. But
+ * eddy sees every read and write, so it knows what is in them, and most bytes need not go through them.
+ */
+#include "machine.h"
+
+#if TRACER
+#include <sys/ioctl.h>
+#include <sys/param.h>
+
+#include "harness/os/os.h"
+
+#define UNREAD_MAX ((size_t)256 << 20) /* bytes of input that a program may leave unread */
+
+bool
+streams_open(struct machine *m, int theirs[3])
+{
+	for (int i = 0; i < 3; i++) {
+		struct stat pipe;
+		int ends[2];
+
+		if (!os_pipe(ends))
+			return false;
+		m->state.pipes[i] = ends[i == STDIN_FILENO];
+		theirs[i] = ends[i != STDIN_FILENO];
+		fcntl(m->state.pipes[i], F_SETFL, O_NONBLOCK);
+		fstat(ends[0], &pipe);
+		m->state.pipe_device = pipe.st_dev;
+		m->state.pipe_inodes[i] = pipe.st_ino;
+	}
+	return (m->state.pipes[PIPE_THEIR_INPUT] = fcntl(theirs[STDIN_FILENO], F_DUPFD_CLOEXEC, 0)) != -1;
+}
+
+/* ---- which descriptors they are ------------------------------------------ */
+
+int
+streams_identify(const struct machine *m, const struct stat *file)
+{
+	for (int i = 0; i < 3; i++)
+		if (file->st_dev == m->state.pipe_device && file->st_ino == m->state.pipe_inodes[i])
+			return i;
+	return -1;
+}
+
+bool
+streams_is_standard(const struct thread *t, int fd)
+{
+	enum standard *known;
+	struct stat file;
+	char path[32];
+
+	if (fd < 0 || fd > STDERR_FILENO)
+		return false;
+	known = &t->tracee->standard[fd];
+	if (*known == STANDARD_UNKNOWN) {
+		snprintf(path, sizeof(path), "/proc/%d/fd/%d", t->tid, fd);
+		if (stat(path, &file) == 0)
+			*known = streams_identify(t->machine, &file) == fd ? STANDARD_PIPE : STANDARD_REPLACED;
+	}
+	return *known == STANDARD_PIPE;
+}
+
+/* Processes can share their descriptors. */
+void
+streams_forget(struct machine *m)
+{
+	struct thread *t;
+
+	TAILQ_FOREACH (t, &m->threads, link)
+		memset(t->tracee->standard, 0, sizeof(t->tracee->standard));
+}
+
+/* ---- input --------------------------------------------------------------- */
+
+size_t
+streams_unread(struct machine *m)
+{
+	struct streams *streams = &m->streams;
+	int count = 0;
+
+	if (streams->miscounted && ioctl(m->state.pipes[STDIN_FILENO], FIONREAD, &count) == 0)
+		streams->unread = (size_t)count;
+	streams->miscounted = false;
+	return streams->unread;
+}
+
+void
+streams_will_read(struct machine *m)
+{
+	m->streams.miscounted |= m->streams.unread > 0;
+}
+
+uint32_t
+streams_readable(const struct thread *t)
+{
+	const struct streams *streams = &t->machine->streams;
+
+	return t->tracee->standard[STDIN_FILENO] == STANDARD_PIPE && !streams->miscounted ? (uint32_t)streams->unread
+											  : 0;
+}
+
+void
+streams_consumed(struct machine *m, size_t count)
+{
+	m->streams.unread -= count;
+}
+
+/* Gives all input to the thread that waits for it in read(2), if there is one and it has the room. */
+static bool
+hand_over(struct machine *m)
+{
+	struct buffer *input = &m->streams.input;
+	struct thread *t;
+
+	TAILQ_FOREACH (t, &m->threads, link)
+		if (t->hold.awaits_input)
+			break;
+	if (t == NULL || t->call != SYS_read || t->hold.timed || input->length > MIN(t->args[2], SHIM_WRITE_MAX) ||
+	    streams_unread(m) > 0 || !thread_write(t, t->args[1], input->bytes, input->length))
+		return false;
+	thread_answer(t, (int64_t)input->length);
+	descriptors_forget(t);
+	t->state = THREAD_READY;
+	t->spins = 0;
+	input->length = 0;
+	return true;
+}
+
+static bool
+fill_pipe(struct machine *m)
+{
+	struct buffer *input = &m->streams.input;
+	ssize_t put = write(m->state.pipes[STDIN_FILENO], input->bytes, input->length);
+
+	if (put <= 0)
+		return false;
+	buffer_consume(input, (size_t)put);
+	m->streams.unread += (size_t)put;
+	return true;
+}
+
+bool
+streams_feed(struct machine *m)
+{
+	bool fed;
+
+	if (m->streams.input.length == 0 || m->starting || m->now < m->races.input_due)
+		return false;
+	if ((fed = hand_over(m) || fill_pipe(m)))
+		races_fed(m);
+	if (m->streams.input.length > UNREAD_MAX)
+		guest_fail(m->guest, ENDING_HUNG, "it-has-stopped-reading",
+		    "it has stopped reading, and %zu MiB of messages wait for it", UNREAD_MAX >> 20);
+	return fed;
+}
+
+/* ---- output -------------------------------------------------------------- */
+
+static struct framing *
+framing_of(struct machine *m, int stream)
+{
+	return stream == STDOUT_FILENO ? &m->guest->out : &m->guest->err;
+}
+
+void
+streams_will_write(struct machine *m)
+{
+	m->streams.piped = true;
+}
+
+uint32_t
+streams_printable(const struct thread *t)
+{
+	uint32_t bits = 0;
+
+	for (int fd = STDOUT_FILENO; fd <= STDERR_FILENO && !t->machine->streams.piped; fd++)
+		bits |= (uint32_t)(t->tracee->standard[fd] == STANDARD_PIPE) << fd;
+	return bits;
+}
+
+bool
+streams_drain(struct machine *m)
+{
+	bool got = false;
+
+	for (int stream = STDOUT_FILENO; stream <= STDERR_FILENO && m->streams.piped; stream++) {
+		for (ssize_t length; (length = guest_read(framing_of(m, stream), m->state.pipes[stream])) > 0;) {
+			m->streams.untaken += (size_t)length;
+			got = m->spoke = true;
+		}
+	}
+	m->streams.piped = false;
+	return got;
+}
+
+void
+streams_print(struct machine *m, int stream, const char *bytes, size_t length)
+{
+	if (length == 0)
+		return;
+	memcpy(framing_room(framing_of(m, stream), length), bytes, length);
+	framing_fed(framing_of(m, stream), length);
+	m->streams.untaken += length;
+	m->spoke = true;
+}
+#endif
