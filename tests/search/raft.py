@@ -3,9 +3,11 @@
 
 Reads go through the log. A follower forwards requests to the leader, and passes the answers on. With `--claims` the
 node says on stderr what all nodes must agree on. In a stored run it also says what its state is, for the run's page.
+Without `--cooperative` it keeps its records in the folder that `--data-dir` names.
 This program is right; each patch in raft/ plants one bug in it.
 """
 import json
+import os
 import random
 import sys
 from typing import Any
@@ -20,6 +22,8 @@ ANSWER_MS = 900  # a client waits at least 1 s
 BATCH = 32  # entries in one AppendEntries
 SNAPSHOT_EVERY = 40  # applied entries
 CLAIMS = "--claims" in sys.argv[1:]
+DATA_DIR = sys.argv[sys.argv.index("--data-dir") + 1] if "--data-dir" in sys.argv else ""
+record_file = ""  # known after init
 
 
 def claim(key: str, value: object) -> None:
@@ -36,6 +40,26 @@ def disk(command: str, argument: object) -> None:
     """Runs `store` or `replace`. Messages that are sent afterwards wait until the disk has synced."""
     if turns.simulated:
         print(command, json.dumps(argument))
+    elif record_file:
+        path = record_file + ("" if command == "store" else ".new")
+        with open(path, "a" if command == "store" else "w") as file:
+            file.write(json.dumps([argument] if command == "store" else argument) + "\n")
+            file.flush()
+            os.fsync(file.fileno())
+        if path != record_file:
+            os.rename(path, record_file)
+
+
+def load(node: str) -> list[Json]:
+    """Returns the records in the node's file. It survives kills, but not a power failure that tears a line."""
+    global record_file
+    if turns.simulated or not DATA_DIR:
+        return []
+    os.makedirs(DATA_DIR, exist_ok=True)
+    record_file = os.path.join(DATA_DIR, node)
+    with open(record_file, "a+") as file:
+        file.seek(0)
+        return [record for line in file for record in json.loads(line)]
 
 
 def error(code: int, text: str) -> Json:
@@ -105,6 +129,7 @@ class Raft:
 
     def on_init(self, src: str, body: Json) -> None:
         self.id = body["node_id"]
+        self.recover(load(self.id))
         self.peers = [node for node in body["node_ids"] if node != self.id]
         turns.send(self.id, src, {"type": "init_ok", "in_reply_to": body["msg_id"]})
         self.reset_election_timer()

@@ -15,14 +15,27 @@ entropy_fill(struct thread *t, uint64_t address, uint64_t length)
 
 	for (size_t i = 0; i < count; i++)
 		words[i] = random_next(&t->machine->random);
+	t->machine->state.drawn += count;
 	written = thread_write(t, address, words, size);
 	free(words);
 	return written ? (int64_t)size : -EFAULT;
 }
 
+/* The restarts of a node share Python's hash seed, so that they can share a snapshot. */
 bool
 sys_getrandom(struct thread *t)
 {
-	return thread_answer(t, entropy_fill(t, t->args[0], t->args[1]));
+	const struct guest *guest = t->machine->guest;
+	const int64_t result = entropy_fill(t, t->args[0], t->args[1]);
+
+	if (result > 0 && guest->server.incarnation > 0 && scout_is_hash_seed(t)) {
+		struct random shared;
+
+		t->tracee->hashes = true;
+		random_seed(&shared, guest->node.seed / MACHINE_START_SEEDS, "restart", (uint64_t)guest->node.index);
+		for (uint64_t at = 0; at < t->args[1]; at += sizeof(uint64_t))
+			thread_write(t, t->args[0] + at, &(uint64_t){random_next(&shared)}, sizeof(uint64_t));
+	}
+	return thread_answer(t, result);
 }
 #endif

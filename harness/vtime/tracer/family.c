@@ -55,6 +55,7 @@ family_cloned(struct thread *parent, bool vfork)
 	child->clear_tid = (flags & CLONE_CHILD_CLEARTID) != 0 ? parent->args[cpu.clear_tid_argument] : 0;
 	if (child->tracee != parent->tracee) {
 		child->tracee->pages = parent->tracee->pages;
+		child->tracee->hashes = parent->tracee->hashes;
 		child->tracee->parent_id = parent->tracee->id;
 	}
 	shim_cloned(parent, child, !vfork && (flags & (CLONE_VM | CLONE_THREAD)) == CLONE_VM);
@@ -86,6 +87,7 @@ family_executed(struct thread *t)
 	courier_forget(t->tracee, 0, UINT_MAX);
 	streams_forget(t->machine);
 	shim_forget(t->tracee);
+	t->tracee->hashes = false;
 	t->calibration = (struct calibration){0};
 	t->clear_tid = t->tracee->pages = t->racer.breakpoint = 0;
 	if (thread_resume(t, PTRACE_SYSCALL, 0) != STOP_RETURN)

@@ -32,6 +32,7 @@
 #include "races.h"
 #include "shim.h"
 
+struct scout;
 struct shell_words;
 
 #define MACHINE_THREADS_MAX 2000
@@ -89,6 +90,7 @@ struct tracee {
 	uint64_t pages;    /* the address of eddy's pages in it (shim.h); 0: it has none yet */
 	struct shim *shim; /* NULL: none yet */
 	bool unpatchable;  /* it gets no further patches */
+	bool hashes;       /* its program has drawn the seed of scout_is_hash_seed() */
 	bool has_alarms;   /* it has used one of `alarms` */
 	enum standard standard[3];
 	struct alarm alarms[TRACEE_ALARMS_MAX]; /* the first one is ITIMER_REAL */
@@ -166,6 +168,7 @@ struct machine_state {
 	ino_t pipe_inodes[3];
 	pid_t next_id;  /* for the next thread or process */
 	int processors; /* that it has been told of; 0: it has not asked */
+	uint64_t drawn; /* random words that it has been given */
 	uint64_t ticks; /* of the processor's cycle counter, on top of the time */
 };
 
@@ -188,10 +191,11 @@ struct machine {
 	int64_t now, wall;
 	struct random random;
 	struct races races;
-	bool loaded;    /* its first process still stands at its exec */
-	bool starting;  /* time and chance are not yet those of this seed: see snapshot.c */
-	bool signalled; /* a held thread may have a pending signal */
-	bool spoke;     /* it has printed something */
+	bool loaded;         /* its first process still stands at its exec */
+	bool starting;       /* time and chance are not yet those of this seed: see snapshot.c */
+	struct scout *scout; /* follows the start of a node that was killed; NULL: none does */
+	bool signalled;      /* a held thread may have a pending signal */
+	bool spoke;          /* it has printed something */
 	struct streams streams;
 	struct buffer polled; /* room for an array of struct pollfd */
 };
@@ -437,6 +441,8 @@ int64_t vclock_left(const struct thread *);
 bool vclock_spin(struct thread *);
 /* Makes the next reading of the clock in its process a system call. */
 void vclock_trap_reading(struct thread *);
+/* Undoes that for a process that has never read the clock. */
+void vclock_untrap_reading(struct thread *);
 /* If the thread got SIGSEGV for reading the cycle counter, does that for it and returns true. */
 bool vclock_read_counter(struct thread *);
 sys_fn sys_time, sys_sleep, sys_yield;
@@ -470,6 +476,23 @@ sys_fn sys_kill, sys_suspend, sys_sigtimedwait;
 /* Writes random bytes from the seed to its memory. Returns how many, or -EFAULT. */
 int64_t entropy_fill(struct thread *, uint64_t address, uint64_t length);
 sys_fn sys_getrandom;
+
+/* ---- scout.c: the part of a start that is the same after each kill ---------------- */
+
+/* Returns a scout for a process that is about to start in this directory, which is borrowed. */
+struct scout *scout_new(const char *directory);
+void scout_free(struct scout *); /* NULL is allowed */
+/*
+ * For a thread at STOP_RETURN. Returns whether it begins a call whose result may differ from one incarnation to the
+ * next. It then stands at another, harmless call, and `call` is set to its own.
+ */
+bool scout_has_arrived(struct scout *, struct thread *, long *call);
+/* Returns whether all files that the process has looked at are as they were. */
+bool scout_is_current(const struct scout *);
+/* Returns whether the thread's program is CPython. */
+bool scout_knows(const struct thread *);
+/* Returns whether the thread's getrandom(2) is the one with which CPython seeds the hashes of strings. */
+bool scout_is_hash_seed(const struct thread *);
 
 /* ---- start.c, layout.c: a program that has just been loaded ---------------------- */
 
@@ -507,6 +530,8 @@ void environment_choose(struct shell_words *, const struct node_options *);
 bool snapshot_start(struct machine *, struct buffer *error);
 /* To be called at each system call of a starting machine. At the right one it keeps a copy, and ends the start. */
 void snapshot_consider(struct thread *);
+/* To be called at each STOP_RETURN of a machine with a scout. At the right one it keeps a copy, and ends that. */
+void snapshot_scout(struct thread *);
 /* Gives a starting machine the time and the randomness of its run. */
 void snapshot_end_start(struct machine *);
 

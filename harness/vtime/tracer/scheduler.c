@@ -97,7 +97,7 @@ take_call(struct thread *t)
 static int
 resume(struct thread *t, int signal)
 {
-	const int request = races_resume(t);
+	const int request = t->machine->scout != NULL ? PTRACE_SYSCALL : races_resume(t);
 	int stop;
 
 	overtime_running(t);
@@ -139,6 +139,10 @@ step(struct thread *t)
 		return STEP_GIVE_WAY;
 	case STOP_CALL:
 		return take_call(t);
+	case STOP_RETURN:
+		snapshot_scout(t);
+		t->slice++;
+		return STEP_GO_ON;
 	case STOP_EVENT(PTRACE_EVENT_EXEC):
 		family_executed(t);
 		return STEP_GO_ON;

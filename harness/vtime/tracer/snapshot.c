@@ -3,8 +3,10 @@
  * input or output, or starts a thread, eddy makes it fork and keeps the child stopped. Later runs fork that snapshot.
  *
  * A run must be the same with and without a snapshot. So up to that moment time and randomness always depend only on
- * the node and on seed / MACHINE_START_SEEDS. Each node has a snapshot of its own, and so its own random state. A node
- * that was killed starts anew, since it may read its files.
+ * the node and on seed / MACHINE_START_SEEDS. Each node has a snapshot of its own, and so its own random state.
+ *
+ * A node that was killed must see its files, the time, and random numbers of its own. So a second snapshot serves its
+ * restarts. That one is taken earlier, before the program has seen any of these (scout.c).
  */
 #include "machine.h"
 
@@ -18,15 +20,13 @@
 
 #define SNAPSHOTS_MAX 32      /* further nodes always start anew */
 #define SHARED_MAX    8       /* a process with this descriptor, or a higher one, is not copied */
+#define SCOUTS_MAX    3       /* if a program keeps changing the files that it starts from, it starts anew */
 #define FIRST_ID      5000000 /* above all real process ids */
 #define IDS           10000   /* for each incarnation of a node */
 
-/* What stays of a node from one run to the next. */
-struct place {
-	char *directory;
-	bool reused;          /* this is not the first run in this process, so more may follow */
-	uint64_t key;         /* of the program and the seeds that the snapshot serves */
-	struct thread thread; /* the snapshot, stopped at its system call; tid 0: none */
+struct snapshot {
+	uint64_t key;         /* of the program and the seeds that it serves */
+	struct thread thread; /* stopped at its system call; tid 0: there is none */
 	struct tracee tracee;
 	struct machine_state state;
 	struct {
@@ -34,31 +34,43 @@ struct place {
 	} shared[SHARED_MAX]; /* its descriptors, which it shares with its forks; copy -1: not open */
 };
 
+/* What stays of a node from one run to the next. */
+struct place {
+	char *directory;
+	bool reused; /* this is not the first run in this process, so more may follow */
+	struct snapshot start, restart;
+	struct scout *scout; /* that led to `restart` */
+	long restart_call;   /* the call that `restart` was about to make */
+	int scouts;          /* that have arrived for its key */
+};
+
 static struct place *places;
 static size_t place_count;
 static pid_t owner;
 
 static void
-discard(struct place *place)
+discard(struct snapshot *snapshot)
 {
-	if (place->thread.tid == 0)
+	if (snapshot->thread.tid == 0)
 		return;
 	if (owner == getpid()) {
-		kill(place->thread.tid, SIGKILL);
-		family_reap(place->thread.tid);
+		kill(snapshot->thread.tid, SIGKILL);
+		family_reap(snapshot->thread.tid);
 	}
-	place->thread.tid = 0;
+	snapshot->thread.tid = 0;
 	for (int i = 0; i < PIPE_ENDS; i++)
-		close(place->state.pipes[i]);
+		close(snapshot->state.pipes[i]);
 	for (int i = 0; i < SHARED_MAX; i++)
-		close(place->shared[i].copy);
+		close(snapshot->shared[i].copy);
 }
 
 static void
 discard_all(void)
 {
 	for (; place_count > 0; place_count--) {
-		discard(&places[place_count - 1]);
+		discard(&places[place_count - 1].start);
+		discard(&places[place_count - 1].restart);
+		scout_free(places[place_count - 1].scout);
 		free(places[place_count - 1].directory);
 	}
 }
@@ -128,10 +140,10 @@ can_share(const struct thread *t, int fd)
 
 /* Returns whether a fork has all that the process has, and leaves nothing changed for the next one. */
 static bool
-can_copy(const struct thread *t, const struct place *place)
+can_copy(const struct thread *t)
 {
 	char *map = thread_proc(t, "smaps"), *children, path[64];
-	bool can = !t->machine->spoke && workdir_is_empty(place->directory);
+	bool can = !t->machine->spoke;
 	const struct dirent *entry;
 	DIR *fds;
 
@@ -154,48 +166,50 @@ can_copy(const struct thread *t, const struct place *place)
 }
 
 static void
-keep(struct place *place, struct thread *t)
+keep(struct snapshot *snapshot, struct thread *t)
 {
-	place->thread = *t;
-	if ((place->thread.tid = duplicate(t)) == 0)
+	snapshot->thread = *t;
+	if ((snapshot->thread.tid = duplicate(t)) == 0)
 		return;
-	place->tracee = *t->tracee;
-	place->thread.tracee = &place->tracee;
-	copy_state(&place->state, &t->machine->state);
+	snapshot->tracee = *t->tracee;
+	snapshot->thread.tracee = &snapshot->tracee;
+	copy_state(&snapshot->state, &t->machine->state);
 	for (int fd = 0; fd < SHARED_MAX; fd++) {
-		place->shared[fd].copy = thread_descriptor(t, fd);
-		place->shared[fd].flags = fcntl(place->shared[fd].copy, F_GETFL);
+		snapshot->shared[fd].copy = thread_descriptor(t, fd);
+		snapshot->shared[fd].flags = fcntl(snapshot->shared[fd].copy, F_GETFL);
 	}
 }
 
-static bool
-restore(struct place *place, struct machine *m)
+/* Gives the machine a copy as its first process, and returns its thread, or NULL. */
+static struct thread *
+restore(struct snapshot *snapshot, struct machine *m)
 {
 	struct thread *t;
 	cpu_set_t here;
 
 	if (sched_getaffinity(0, sizeof(here), &here) == 0)
-		sched_setaffinity(place->thread.tid, sizeof(here), &here);
-	if ((m->root = duplicate(&place->thread)) == 0)
-		return false;
+		sched_setaffinity(snapshot->thread.tid, sizeof(here), &here);
+	if ((m->root = duplicate(&snapshot->thread)) == 0)
+		return NULL;
 	for (int fd = 0; fd < SHARED_MAX; fd++) {
-		fcntl(place->shared[fd].copy, F_SETFL, place->shared[fd].flags);
+		fcntl(snapshot->shared[fd].copy, F_SETFL, snapshot->shared[fd].flags);
 		descriptors_drain(
-		    fd == STDOUT_FILENO || fd == STDERR_FILENO ? place->state.pipes[fd] : place->shared[fd].copy);
+		    fd == STDOUT_FILENO || fd == STDERR_FILENO ? snapshot->state.pipes[fd] : snapshot->shared[fd].copy);
 	}
 	t = family_add(m, NULL, m->root);
 	thread_load(t);
 	t->state = THREAD_HELD;
-	t->hold = place->thread.hold;
-	t->spins = place->thread.spins;
-	t->calibration = place->thread.calibration;
-	t->clear_tid = place->thread.clear_tid;
-	t->tracee->pages = place->tracee.pages;
-	t->tracee->has_alarms = place->tracee.has_alarms;
-	memcpy(t->tracee->alarms, place->tracee.alarms, sizeof(place->tracee.alarms));
-	copy_state(&m->state, &place->state);
+	t->hold = snapshot->thread.hold;
+	t->spins = snapshot->thread.spins;
+	t->calibration = snapshot->thread.calibration;
+	t->clear_tid = snapshot->thread.clear_tid;
+	t->tracee->pages = snapshot->tracee.pages;
+	t->tracee->hashes = snapshot->tracee.hashes;
+	t->tracee->has_alarms = snapshot->tracee.has_alarms;
+	memcpy(t->tracee->alarms, snapshot->tracee.alarms, sizeof(snapshot->tracee.alarms));
+	copy_state(&m->state, &snapshot->state);
 	snapshot_end_start(m);
-	return true;
+	return t;
 }
 
 /* ---- the start of a machine ---------------------------------------------- */
@@ -244,8 +258,8 @@ snapshot_consider(struct thread *t)
 	/* The original goes on as a copy does: with a new slice, in which its call is handled first. */
 	t->state = THREAD_HELD;
 	t->hold.stirred = true;
-	if (place->reused && index < SNAPSHOTS_MAX && can_copy(t, place))
-		keep(place, t);
+	if (place->reused && index < SNAPSHOTS_MAX && workdir_is_empty(place->directory) && can_copy(t))
+		keep(&place->start, t);
 	snapshot_end_start(m);
 }
 
@@ -264,12 +278,77 @@ key_of(const struct simulated_node *node)
 
 /* Returns whether a new process of this machine would start as the snapshot did. */
 static bool
-fits(const struct place *place, const struct machine *m)
+fits(const struct snapshot *snapshot, const struct machine *m)
 {
 	const struct simulated_node *node = &m->guest->node;
 
-	return place->thread.tid != 0 && place->key == key_of(node) &&
-	       (place->state.processors == 0 || place->state.processors == races_processors(node->options));
+	return snapshot->thread.tid != 0 && snapshot->key == key_of(node) &&
+	       (snapshot->state.processors == 0 || snapshot->state.processors == races_processors(node->options));
+}
+
+/* ---- restarts ------------------------------------------------------------ */
+
+/* Lets a thread that stands at the scout's harmless call make its own. */
+static void
+take_up_call(struct thread *t, long call)
+{
+	t->call = call;
+	t->state = THREAD_READY;
+	thread_rewind(t);
+}
+
+void
+snapshot_scout(struct thread *t)
+{
+	struct machine *m = t->machine;
+	struct place *place = &places[m->guest->node.index];
+
+	if (!scout_has_arrived(m->scout, t, &place->restart_call))
+		return;
+	scout_free(place->scout);
+	place->scout = m->scout;
+	m->scout = NULL;
+	place->scouts++;
+	if (scout_knows(t) && can_copy(t))
+		keep(&place->restart, t);
+	else
+		place->scouts = SCOUTS_MAX;
+	take_up_call(t, place->restart_call);
+}
+
+/* Makes a copy what a new process would be by now. The C library has noted its id where its end clears it. */
+static void
+renew(struct thread *t, const struct place *place)
+{
+	struct machine *m = t->machine;
+	pid_t noted;
+
+	m->state.next_id = t->id + 1;
+	for (uint64_t i = 0; i < m->state.drawn; i++)
+		random_next(&m->random);
+	if (thread_read(t, t->clear_tid, &noted, sizeof(noted)) && noted == place->restart.thread.id)
+		thread_write(t, t->clear_tid, &t->id, sizeof(t->id));
+	take_up_call(t, place->restart_call);
+}
+
+static bool
+restart(struct place *place, struct machine *m, struct buffer *error)
+{
+	const struct simulated_node *node = &m->guest->node;
+	struct thread *t;
+
+	if (fits(&place->restart, m) && scout_is_current(place->scout) && (t = restore(&place->restart, m)) != NULL) {
+		renew(t, place);
+		return true;
+	}
+	discard(&place->restart);
+	if (place->restart.key != key_of(node))
+		place->scouts = 0;
+	place->restart.key = key_of(node);
+	if (node->index < SNAPSHOTS_MAX && place->scouts < SCOUTS_MAX)
+		m->scout = scout_new(place->directory);
+	snapshot_end_start(m);
+	return launch_program(m, place->directory, error);
 }
 
 bool
@@ -279,20 +358,18 @@ snapshot_start(struct machine *m, struct buffer *error)
 	struct place *place = find_place(node->index);
 
 	m->state.next_id = FIRST_ID + (m->guest->server.incarnation % 100 * 1000 + node->index) * IDS;
-	if (m->guest->server.incarnation > 0) {
-		snapshot_end_start(m);
-		return launch_program(m, place->directory, error);
-	}
+	if (m->guest->server.incarnation > 0)
+		return restart(place, m, error);
 	place->reused = place->directory != NULL;
 	if (!place->reused && (place->directory = workdir_new(error)) == NULL)
 		return false;
 	workdir_clear(place->directory);
 	if (!files_begin(m->guest, place->directory, error))
 		return false;
-	if (fits(place, m) && restore(place, m))
+	if (fits(&place->start, m) && restore(&place->start, m) != NULL)
 		return true;
-	discard(place);
-	place->key = key_of(node);
+	discard(&place->start);
+	place->start.key = key_of(node);
 	m->starting = true;
 	random_seed(&m->random, node->seed / MACHINE_START_SEEDS, "start", (uint64_t)node->index);
 	m->now = -(int64_t)random_below(&m->random, 10 * MS_NS); /* some programs seed themselves with the time */

@@ -36,6 +36,7 @@ machine_free(struct machine *m)
 		close(m->state.pipes[i]);
 	buffer_free(&m->streams.input);
 	buffer_free(&m->polled);
+	scout_free(m->scout);
 	free(m);
 	count_machine(-1);
 }

@@ -150,6 +150,12 @@ vclock_trap_reading(struct thread *t)
 	set_readings(t, get_readings(t) | (VCLOCK_READINGS - 1));
 }
 
+void
+vclock_untrap_reading(struct thread *t)
+{
+	set_readings(t, 0);
+}
+
 /* Does what the code of cpu.h does. A program that keeps asking waits for time to pass. */
 bool
 sys_time(struct thread *t)

@@ -1,0 +1,247 @@
+/*
+ * Follows the start of a node that was killed, through all its system calls, up to the first one whose result may be
+ * another in the next incarnation. A copy that is made there can stand in for every restart.
+ *
+ * Most runtimes draw random numbers or read the clock at once, and eddy cannot tell what they do with them. It knows
+ * that of CPython: before any script runs, it seeds malloc(3) and the hashes of strings, and notes its thread's id.
+ * Compiling the script and importing modules, up to `random`, then take most of the start.
+ */
+#include "machine.h"
+
+#if TRACER
+#include <limits.h>
+#include <linux/futex.h>
+#include <sys/ioctl.h>
+#include <sys/random.h>
+
+#include "common/toolkit/array.h"
+
+#define MALLOC_SEED_BYTES 8
+#define HASH_SEED_BYTES   24
+
+/* PTRACE_GET_SYSCALL_INFO, and the first byte of its answer at the beginning of a call. */
+#define GET_CALL_INFO 0x420e
+#define CALL_ENTRY    1
+
+/* Old system calls that arm64 never had. */
+#ifndef SYS_access
+enum { SYS_access = 330, SYS_arch_prctl, SYS_lstat, SYS_readlink, SYS_stat };
+#endif
+
+/* A file that the process has looked at. */
+struct sighting {
+	char *path;
+	struct stat file; /* zero: there was none */
+};
+
+struct scout {
+	const char *directory;
+	struct sighting *sightings;
+	size_t count, capacity;
+	bool seeded_malloc; /* in the present program */
+	bool imports;       /* it has turned to its first module, `encodings` */
+};
+
+struct scout *
+scout_new(const char *directory)
+{
+	struct scout *scout = memory_zero(sizeof(*scout));
+
+	scout->directory = directory;
+	return scout;
+}
+
+void
+scout_free(struct scout *scout)
+{
+	if (scout == NULL)
+		return;
+	for (size_t i = 0; i < scout->count; i++)
+		free(scout->sightings[i].path);
+	free(scout->sightings);
+	free(scout);
+}
+
+/* ---- Python -------------------------------------------------------------- */
+
+bool
+scout_knows(const struct thread *t)
+{
+	char link[32], path[PATH_MAX] = "/";
+
+	snprintf(link, sizeof(link), "/proc/%d/exe", t->tid);
+	return readlink(link, path, sizeof(path) - 1) > 0 &&
+	       strncmp(strrchr(path, '/'), "/python", strlen("/python")) == 0;
+}
+
+/* os.urandom() has no flag, and the module `random` asks for more. */
+bool
+scout_is_hash_seed(const struct thread *t)
+{
+	return t->args[1] == HASH_SEED_BYTES && t->args[2] == GRND_NONBLOCK && !t->tracee->hashes && scout_knows(t);
+}
+
+/* ---- files --------------------------------------------------------------- */
+
+static struct stat
+look_at(const char *path)
+{
+	struct stat file;
+
+	return stat(path, &file) == 0 ? file : (struct stat){0};
+}
+
+/* Any change of a file's contents, or of a directory's names, sets that time. */
+bool
+scout_is_current(const struct scout *scout)
+{
+	for (size_t i = 0; i < scout->count; i++) {
+		const struct stat *then = &scout->sightings[i].file, now = look_at(scout->sightings[i].path);
+
+		if (now.st_ino != then->st_ino || now.st_size != then->st_size ||
+		    now.st_ctim.tv_sec != then->st_ctim.tv_sec || now.st_ctim.tv_nsec != then->st_ctim.tv_nsec)
+			return false;
+	}
+	return true;
+}
+
+static bool
+is_below(const char *path, const char *directory)
+{
+	const size_t length = strlen(directory);
+
+	return strncmp(path, directory, length) == 0 && (path[length] == '/' || path[length] == '\0');
+}
+
+/* Reads the path at an address. Returns false if it leads to files that change, or may lead there. */
+static bool
+read_path(const struct scout *scout, const struct thread *t, uint64_t address, char path[PATH_MAX])
+{
+	thread_read(t, address, path, PATH_MAX - 1); /* it may end before an unmapped page */
+	path[PATH_MAX - 1] = '\0';
+	return path[0] == '/' && !is_below(path, scout->directory) && !is_below(path, "/proc") &&
+	       !is_below(path, "/sys") && !is_below(path, "/dev");
+}
+
+/* realpath(3) tries each folder on the way. What is in those folders does not matter. */
+static bool
+link_stays(const struct scout *scout, const struct thread *t, uint64_t address)
+{
+	char path[PATH_MAX];
+
+	return read_path(scout, t, address, path);
+}
+
+/* Returns whether the path at an address names a file that is likely to stay as it is, and notes that file. */
+static bool
+stays(struct scout *scout, const struct thread *t, uint64_t address)
+{
+	char path[PATH_MAX];
+
+	if (!read_path(scout, t, address, path))
+		return path[0] == '\0'; /* the call is about a descriptor */
+	for (size_t i = 0; i < scout->count; i++)
+		if (strcmp(scout->sightings[i].path, path) == 0)
+			return true;
+	ARRAY_GROW(scout->sightings, scout->count, scout->capacity);
+	scout->sightings[scout->count++] = (struct sighting){memory_copy(path, strlen(path)), look_at(path)};
+	scout->imports |= strstr(path, "/encodings") != NULL;
+	return true;
+}
+
+/* ---- calls --------------------------------------------------------------- */
+
+static bool
+is_own_draw(struct scout *scout, const struct thread *t)
+{
+	if (scout->seeded_malloc || t->args[1] != MALLOC_SEED_BYTES || t->args[2] != GRND_NONBLOCK)
+		return scout_is_hash_seed(t);
+	return scout->seeded_malloc = true;
+}
+
+/* Returns whether a call does the same in each incarnation, and changes nothing outside the process. */
+static bool
+is_constant(struct scout *scout, const struct thread *t)
+{
+	switch (t->call) {
+	case SYS_execve:
+		scout->seeded_malloc = false;
+		return !scout->imports && stays(scout, t, t->args[0]);
+	case SYS_access:
+	case SYS_lstat:
+	case SYS_stat:
+		return stays(scout, t, t->args[0]);
+	case SYS_faccessat:
+	case SYS_newfstatat:
+		return stays(scout, t, t->args[1]);
+	case SYS_readlink:
+	case SYS_readlinkat:
+		return link_stays(scout, t, t->args[t->call == SYS_readlinkat]);
+	case SYS_open:
+		return (t->args[1] & OPEN_WRITING) == 0 && stays(scout, t, t->args[0]);
+	case SYS_openat:
+		return (t->args[2] & OPEN_WRITING) == 0 && stays(scout, t, t->args[1]);
+	case SYS_close:
+	case SYS_pread64:
+	case SYS_read:
+		return t->args[0] > STDERR_FILENO;
+	case SYS_fcntl:
+		return t->args[1] == F_GETFD || t->args[1] == F_SETFD || t->args[1] == F_GETFL;
+	case SYS_ioctl:
+		return _IOC_TYPE(t->args[1]) == _IOC_TYPE(TCGETS) && t->args[1] != FIONREAD && t->args[1] != FIONBIO;
+	case SYS_futex:
+		return t->args[1] == FUTEX_WAKE_PRIVATE;
+	case SYS_getrandom:
+		return is_own_draw(scout, t);
+	case SYS_gettid:
+	case SYS_sysinfo: /* qsort(3) asks for the size of the memory */
+		return !scout->imports;
+	case SYS_prlimit64:
+		return t->args[0] == 0;
+	case SYS_arch_prctl:
+	case SYS_brk:
+	case SYS_fstat:
+	case SYS_getcwd:
+	case SYS_getdents64:
+	case SYS_getegid:
+	case SYS_geteuid:
+	case SYS_getgid:
+	case SYS_getuid:
+	case SYS_lseek:
+	case SYS_madvise:
+	case SYS_mmap:
+	case SYS_mprotect:
+	case SYS_mremap:
+	case SYS_munmap:
+	case SYS_rseq:
+	case SYS_rt_sigaction:
+	case SYS_rt_sigprocmask:
+	case SYS_set_robust_list:
+	case SYS_set_tid_address:
+	case SYS_uname:
+		return true;
+	default:
+		return false;
+	}
+}
+
+/* The kernel stops a thread at both ends of a call. A snapshot must stand where the filter has stopped it. */
+bool
+scout_has_arrived(struct scout *scout, struct thread *t, long *call)
+{
+	uint8_t stage = 0;
+
+	thread_ptrace(GET_CALL_INFO, t->tid, sizeof(stage), (uintptr_t)&stage);
+	if (stage != CALL_ENTRY)
+		return false;
+	vclock_trap_reading(t);
+	if (is_constant(scout, t))
+		return false;
+	vclock_untrap_reading(t);
+	*call = t->call;
+	cpu_store(t->tid, &t->regs, SYS_getppid);
+	thread_resume(t, PTRACE_CONT, 0);
+	thread_load(t);
+	return true;
+}
+#endif
