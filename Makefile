@@ -309,7 +309,7 @@ bench-search bench-minimise: bench-%: all
 	@BUILD=$(BUILD) $(patching) tests/bench/$*.sh
 
 bench-count: all $(BUILD)/bench/transactions
-	@./run.sh --deps valgrind >&2
+	@./run.sh --deps counts >&2
 	@BUILD=$(BUILD) CC='$(CC)' CFLAGS='$(CFLAGS)' tests/bench/count.sh
 
 # All programs for Linux on arm64, in $(BUILD)/cross/arm64.

@@ -198,6 +198,11 @@ look_valgrind() {
 
 look_bench() { look_build; }
 
+look_counts() {
+	look_valgrind
+	have strace || need strace strace strace ''
+}
+
 look() {
 	missing='' apt='' dnf='' brew=''
 	"look_$1"

@@ -33,8 +33,12 @@ check 'Raft under all faults' $way repeats 2 -w lin-kv --bin build/bin/lin-kv --
 	--nemesis partition,loss,duplicate,slow,pause,kill,clock,disk -- --data-dir data
 check 'snapshots' $way as_in_sweep --bin tests/vtime/set.py
 check 'they are used' $way starts_twice
+check 'restarts use them' $way restarts_from_snapshot
+for program in build/bin/g-set build/bin/set-go; do
+	check "$program runs as without the shim" $way same_without_shim --node-count 2 --time-limit 5 --bin $program
+done
 check 'addresses repeat' $way prints_the_same addresses "$build_path/bin/addresses"
-for function in $kernel_functions; do
+for function in $kernel_functions $hot_functions; do
 	check $function $way calls $function
 done
 check 'sockets' $way says 255 'it uses sockets' calls sockets

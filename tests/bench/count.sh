@@ -1,16 +1,18 @@
 #!/bin/bash
 #
 # `make bench-count`: counts the instructions of the hot paths with callgrind, and
-# fails if a count differs from tests/bench/counts by more than 5 %. The counts
-# depend on the compiler and the libraries, which the file names: with others
-# nothing is compared. `REWRITE=1 make bench-count` writes the file anew. Explain
-# the difference in the commit.
+# the system calls of traced messages with strace. It fails if a count differs from
+# tests/bench/counts by more than 5 %. The counts depend on the compiler and the
+# libraries, which the file names: with others nothing is compared.
+# `REWRITE=1 make bench-count` writes the file anew. Explain the difference in the
+# commit.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 file=tests/bench/counts
 tolerance=5 # percent
+unset PYTHONUNBUFFERED
 
 # ---- what counts depend on ---------------------------------------------------
 
@@ -47,6 +49,26 @@ count() {
 	echo "$name $(sed -n 's/.*refs: *\([0-9,]*\).*/\1/p' "$scratch/log" | tr -d ,)"
 }
 
+# calls_of SECONDS PROGRAM: prints the messages of a traced run, and eddy's system calls and waits for a stop. The ticks
+# of its watchdog depend on the machine's speed, so their calls are left out.
+calls_of() {
+	strace -c -o "$scratch/calls" -e 'trace=!rt_sigaction,rt_sigreturn,clock_gettime,clock_getres' "$build/bin/eddy" sim -q \
+		-w broadcast --node-count 5 --rate 100 --latency 100 --time-limit "$1" --bin "$2" >"$scratch/output" 2>&1 || return
+	sed -n 's/^hash .* \([0-9]*\) messages.*/\1/p' "$scratch/output"
+	awk '$NF == "wait4" { stops = $4 } $NF == "total" { print $4, stops }' "$scratch/calls"
+}
+
+# count_traced NAME PROGRAM: prints what 1000 messages add to a run. Each stop is a system call of the program, too, and
+# two context switches.
+count_traced() {
+	if ! { calls_of 5 "$2" && calls_of 25 "$2"; } >"$scratch/traced"; then
+		cat "$scratch/output" >&2
+		return 1
+	fi
+	xargs <"$scratch/traced" | awk -v name="$1" '{
+		printf "%s-calls %d\n%s-stops %d\n", name, ($5 - $2) * 1000 / ($4 - $1), name, ($6 - $3) * 1000 / ($4 - $1) }'
+}
+
 counts() {
 	make_input >"$scratch/input"
 	count echo "$build/bin/echo" <"$scratch/input" &&
@@ -54,7 +76,9 @@ counts() {
 			--time-limit 15 --latency 100 --seed 1 &&
 		count lin-kv "$build/bin/eddy" sim -w lin-kv --node lin-kv --node-count 3 --concurrency 2n --rate 100 \
 			--time-limit 20 --seed 1 &&
-		count list-append "$build/bench/transactions" list-append 10000
+		count list-append "$build/bench/transactions" list-append 10000 &&
+		count_traced traced-c "$build/bin/broadcast-flood" &&
+		count_traced traced-python tests/bench/flood.py
 }
 
 # ---- comparing ---------------------------------------------------------------
@@ -77,7 +101,7 @@ fi
 
 counts >"$scratch/counts" || exit 1
 awk -v tolerance=$tolerance -v file="$file" '
-	BEGIN { printf "%-20s %15s %15s %9s\n", "instructions", "baseline", "now", "change" }
+	BEGIN { printf "%-20s %15s %15s %9s\n", "count", "baseline", "now", "change" }
 	/^#/ { next }
 	FNR == NR { baseline[$1] = $2; next }
 	{

@@ -6,6 +6,7 @@ declare const process: {
   env: Record<string, string | undefined>;
   stdin: object;
   stdout: { write(text: string): void };
+  stderr: { write(text: string): void };
 };
 declare module "readline" {
   function createInterface(input: object): { on(event: "line", listener: (line: string) => void): void };

@@ -25,7 +25,7 @@ check 'warns once' test "$(grep -c 'refuses personality' "$said")" -eq 1
 check 'Raft under all faults runs as outside' same_inside -w lin-kv --bin $build/bin/lin-kv --concurrency 2n --rate 20 \
 	--nemesis partition,pause,kill,disk -- --data-dir data
 check 'so does a pipeline' same_inside --time-limit 2 --bin sh -- -c "cat | $build_path/bin/g-set"
-for function in $kernel_functions; do
+for function in $kernel_functions $hot_functions; do
 	check $function in_docker calls $function
 done
 for kind in '-fPIE -pie' -no-pie -static '-fPIE -static-pie'; do

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """An echo node that first calls the function named by its argument. Each asserts how the kernel behaves, with times that
-are exact only under the tracer, or does something that the tracer must refuse."""
+are exact only under the tracer, or does something that the tracer must refuse. With `hot_` before the name it
+first makes each kind of call often, so that the function meets the shim."""
 import contextlib
 import ctypes
 import errno
@@ -14,6 +15,7 @@ import socket
 import struct
 import subprocess
 import sys
+import termios
 import threading
 import time
 
@@ -227,6 +229,103 @@ def computer():
     assert 1000 < time.monotonic_ns() - began < 1000000
 
 
+def bad_addresses():
+    """A call fails, and has no other effect."""
+    def refused(result):
+        return result == -1 and ctypes.get_errno() == errno.EFAULT
+
+    checked, nowhere, text = ctypes.CDLL(None, use_errno=True), ctypes.c_void_p(8), ctypes.create_string_buffer(b"x")
+    assert refused(checked.write(1, nowhere, 5)) and refused(checked.writev(1, nowhere, 2))
+    assert refused(checked.writev(1, (ctypes.c_size_t * 4)(ctypes.addressof(text), 1, 8, 5), 2))
+    assert refused(checked.poll(nowhere, 1, 100)) and refused(checked.nanosleep(nowhere, None))
+    answer(init)
+    assert refused(checked.read(0, nowhere, 1000))
+    serve(json.loads(sys.stdin.readline()))
+
+
+def replaced_output():
+    """Output goes where the descriptor leads now, and stays in order on all its ways."""
+    saved, (r, w) = os.dup(1), os.pipe()
+    os.dup2(w, 1)
+    os.write(1, b"not a message")
+    assert os.read(r, 99) == b"not a message"
+    os.close(1)
+    assert libc.write(1, b"x", 1) == -1
+    assert libc.dup(saved) == 1
+    os.write(1, b'{"src": "%s", ' % init["dest"].encode())
+    os.write(1, b" " * 100000 + b'"dest": ')
+    os.write(saved, b'"%s", ' % init["src"].encode())
+    if os.fork() == 0:
+        os.writev(1, [b'"body"', b"", b": "])
+        os._exit(0)
+    os.wait()
+    subprocess.run(["printf", '{"type": "init_ok", '])
+    os.write(1, b'"in_reply_to": %d}}\n' % init["body"]["msg_id"])
+    serve(json.loads(sys.stdin.readline()))
+
+
+def input_by_other_ways():
+    """Whatever waits for stdin or reads it, each byte comes once."""
+    answer(init)
+    copy, line = os.dup(0), b""
+    for wait in waits(0) * 2:
+        assert wait(100) and struct.unpack("i", fcntl.ioctl(0, termios.FIONREAD, bytes(4)))[0] > 0
+        line += os.read(0, 1) + os.read(copy, 1)
+    line += os.read(0, 1000)
+    assert not any(wait(0) for wait in waits(0))
+    serve(json.loads(line))
+
+
+def many_waiters():
+    """Threads wake in the order in which they began to wait, also if they are more than the shim is told of."""
+    for count in 5, 80:
+        lock, woken = threading.Lock(), []
+
+        def wait(number):
+            time.sleep(0.001 * number)
+            with lock:
+                woken.append(number)
+                time.sleep(0.1)
+
+        with lock:
+            for number in range(count):
+                threading.Thread(target=wait, args=[number]).start()
+            time.sleep(1)
+        time.sleep(10)
+        assert woken == list(range(count))
+
+
+def few_stops():
+    def switches():
+        return int(open("/proc/thread-self/status").read().split("\nvoluntary_ctxt_switches:")[1].split()[0])
+
+    before = switches()
+    for _ in range(1000):
+        os.write(2, b"")
+        os.getpid()
+    assert switches() - before < 100
+
+
+def wild_pointer():
+    """Overwrites the memory that the process shares with eddy, apart from the clock."""
+    shared = next(line for line in open("/proc/self/maps") if "memfd:eddy" in line)
+    begin, end = (int(address, 16) for address in shared.split()[0].split("-"))
+    for byte in 1, 2, 0x7f, 0xff:
+        ctypes.memset(begin + 16, byte, end - begin - 16)
+        os.getppid()
+    ctypes.string_at(0)
+
+
+def heat():
+    r, w = os.pipe()
+    for _ in "alone", "with threads":
+        for _ in range(30):
+            os.read(0, 0), os.write(2, b""), os.writev(2, [b""]), os.getpid(), threading.get_native_id()
+            time.sleep(0.001), threading.Event().wait(0.001), [wait(0.001) for wait in waits(r)]
+        later(0, int)
+    time.sleep(0.001)
+
+
 def main_thread_ends():
     later(1, serve)
     libc.syscall(93 if ARM else 60, 0)
@@ -296,15 +395,20 @@ def killed():
     time.sleep(2)
 
 
-def serve():
-    message = init
+def answer(message):
+    body = message["body"]
+    body.update(type=body["type"] + "_ok", in_reply_to=body["msg_id"])
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
+
+
+def serve(message=None):
+    answer(message or init)
     while True:
-        body = message["body"]
-        body.update(type=body["type"] + "_ok", in_reply_to=body["msg_id"])
-        print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
-        message = json.loads(sys.stdin.readline())
+        answer(json.loads(sys.stdin.readline()))
 
 
 init = json.loads(sys.stdin.readline())
-globals()[sys.argv[1]]()
+if sys.argv[1].startswith("hot_"):
+    heat()
+globals()[sys.argv[1].removeprefix("hot_")]()
 serve()

@@ -28,7 +28,11 @@ sim() {
 calls() { sim -w echo --node-count 1 --time-limit 1 --init-timeout 10000 --bin tests/vtime/calls.py "$@"; }
 # shellcheck disable=SC2034 # for the scripts that read this file
 kernel_functions='clocks descriptors transfers reused_descriptors time_left long_writes busy_waits signals timers children
-	own_ids robust_mutex computer main_thread_ends'
+	own_ids robust_mutex computer main_thread_ends bad_addresses replaced_output input_by_other_ways many_waiters'
+# Those that the shim has a part in.
+# shellcheck disable=SC2034
+hot_functions='hot_few_stops hot_descriptors hot_time_left hot_long_writes hot_busy_waits hot_signals hot_timers hot_children
+	hot_robust_mutex hot_bad_addresses hot_replaced_output hot_input_by_other_ways hot_many_waiters'
 
 # says STATUS REGEX COMMAND...: the command ends with this status, and prints such a line. Its output stays in $said.
 said=$scratch/said
@@ -105,6 +109,16 @@ in_docker() {
 	return $docker_status
 }
 
+# same_without_shim FLAG...: a run has the same hash if eddy cannot share memory with the program.
+same_without_shim() {
+	repeats 1 "$@" || return
+	with_shim=$eddy eddy=$scratch/no-shim
+	printf '#!/bin/sh\nexec "%s" memfd_create "%s" "$@"\n' "$PWD/tests/vtime/forbid.py" "$with_shim" >"$eddy"
+	chmod +x "$eddy" && says 0 "$hash" sim -q "$@"
+	shim_status=$? eddy=$with_shim
+	return $shim_status
+}
+
 # prints_the_same WORD PROGRAM: in two runs a program prints the same line, which ends with this word.
 prints_the_same() {
 	for run in first second; do
@@ -120,6 +134,21 @@ starts_twice() {
 	rm -f "$scratch/starts"
 	sim -q -w unique-ids --node-count 1 --time-limit 1 --seeds 1..10 --jobs 1 --bin tests/vtime/ids.py \
 		"open('$scratch/starts', 'a').write('x')" && grep -qx xx "$scratch/starts"
+}
+
+# restarted EXPRESSION FLAG...: unique ids from a node that is killed often. Each start of it evaluates the expression.
+restarted() {
+	expression=$1
+	shift
+	sim -q -w unique-ids --node-count 1 --time-limit 12 --nemesis kill --nemesis-interval 1 --bin tests/vtime/ids.py \
+		--log-stderr --minimise=false "$@" -- "$expression"
+}
+
+# restarts_from_snapshot: a copy has not stopped at the many files that the interpreter reads when it starts.
+restarts_from_snapshot() {
+	says 0 'voluntary' restarted 'os.write(2, open("/proc/self/status", "rb").read()) + random.random()' &&
+		awk '$2 == "voluntary_ctxt_switches:" { last = $3; if (!starts++) first = $3 }
+			END { exit starts < 4 || last > first / 2 }' "$said"
 }
 
 # set_in TOOL: builds the set in the language of this tool, and prints the flags that run it.

@@ -1,0 +1,66 @@
+#!/bin/sh
+#
+# What makes `eddy sim --bin` fast must change no run: the shim, and the snapshots that restarts of Python begin from.
+# tests/more/traced-languages.sh tries the shim in each language.
+# shellcheck disable=SC2046,SC2086 # flags that are words
+
+set -u
+cd "$(dirname "$0")/../.." || exit 1
+. tests/lib.sh
+about='traced, fast: '
+. tests/vtime/lib.sh
+needs_tracing
+has python3 || { finish; exit; }
+
+# The code is copied into other processes, so it may refer only to itself.
+stands_alone() {
+	object=$build/obj/harness/vtime/tracer/shim.o
+	[ "$(nm -u $object | awk '$2 != "_GLOBAL_OFFSET_TABLE_" { printf "%s ", $2 }')" = 'shim_copy shim_kernel ' ] &&
+		size -A $object | awk '$1 ~ /^\.(text|data|bss|rodata)/ && $2 > 0 { print; exit 1 }'
+}
+
+check 'the shim needs no library and no data' stands_alone
+for function in $hot_functions; do
+	check $function calls $function
+done
+check 'a wild pointer harms only the node' says 255 'killed by signal 11' calls hot_wild_pointer
+
+raft="-w lin-kv --bin $build/bin/lin-kv --concurrency 2n --rate 20 --node-count 3"
+check 'Raft under all faults runs as without the shim' same_without_shim $raft \
+	--nemesis partition,loss,duplicate,slow,pause,kill,clock,disk -- --data-dir data
+check 'so does a pipeline' same_without_shim --time-limit 5 --bin sh -- -c "cat | $build_path/bin/g-set | cat"
+check 'and threads that begin late, under races' same_without_shim -w echo --node-count 1 --time-limit 1 \
+	--init-timeout 10000 --races calls --bin tests/vtime/calls.py hot_descriptors
+${CC:-cc} -O2 -fexceptions -pthread -o "$scratch/interrupted" tests/vtime/interrupted.c
+check 'signals and cancellation find a thread at its own instruction' prints_the_same interrupted "$scratch/interrupted"
+
+# The first restart of a node is a new process, and later ones are copies. In a sweep the first one is a copy, too.
+noise='random.random(), os.getpid(), time.time_ns(), hash("x"), id(object()), os.urandom(4).hex()'
+as_alone() {
+	restarted "$noise" --store "$scratch/sweep" --seeds 1..3 --jobs 1 >/dev/null &&
+		restarted "$noise" --store "$scratch/alone" --seed 3 >/dev/null &&
+		cmp "$scratch/sweep/unique-ids/latest/messages.jsonl" "$scratch/alone/unique-ids/latest/messages.jsonl"
+}
+check 'restarts of Python begin from a snapshot' restarts_from_snapshot
+check 'also in Docker' in_docker restarts_from_snapshot
+check 'a copy runs as a new process does' as_alone
+
+# counts_in FILE: a node that reads a file before anything else finds there what its last incarnation wrote.
+counts_in() {
+	cat >"$scratch/counts.py" <<-EOF
+		import os
+		starts = len(open("$1").read()) if os.path.exists("$1") else 0
+		import json, sys
+		open("$1", "a").write("x")
+		for count, line in enumerate(sys.stdin):
+		    m = json.loads(line)
+		    body = {"type": m["body"]["type"] + "_ok", "in_reply_to": m["body"]["msg_id"], "id": [starts, count]}
+		    print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
+	EOF
+	sim -q -w unique-ids --node-count 1 --time-limit 20 --nemesis kill --nemesis-interval 1 --minimise=false \
+		--bin python3 -- "$scratch/counts.py"
+}
+mkdir "$scratch/data"
+check 'a restart sees its own files' counts_in starts
+check 'and files elsewhere' counts_in "$scratch/data/starts"
+finish
