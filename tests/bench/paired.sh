@@ -27,10 +27,10 @@ build_baseline() {
 		env -u BUILD -u MAKEFLAGS -u MAKELEVEL make -s -C "${earlier%/*}" all
 }
 
-# cost BUILD ARGUMENT...: prints the processor time of a valid simulation, in s, and its messages.
+# cost BUILD ARGUMENT...: prints the processor time of a valid simulation, in s, and its messages; or else "failed".
 cost() {
-	"$build/bench/usage" "$scratch/usage" "$1/bin/eddy" sim -q "${@:2}" >"$scratch/output" 2>&1 ||
-		{ cat "$scratch/output" >&2 && return 1; }
+	"$build/bench/usage" "$scratch/usage" "$1/bin/eddy" sim -q --minimise-budget 0 "${@:2}" >"$scratch/output" 2>&1 ||
+		{ cat "$scratch/output" >&2 && echo failed && return; }
 	echo "$(awk '{ print $1 + $2 }' "$scratch/usage")" "$(sed -n 's/.* \([0-9]*\) messages .*/\1/p' "$scratch/output" | head -n 1)"
 }
 
@@ -40,7 +40,8 @@ compare() {
 
 	for _ in $(seq "$rounds"); do
 		for which in "$earlier" "$build_path"; do
-			"$3" "$which" "${@:4}" | awk '{ s += $1; n += $2 } END { printf "%.1f ", (n > 0 ? s * 1e6 / n : 0) }'
+			"$3" "$which" "${@:4}" |
+				awk '{ s += $1; n += $2; bad += NF < 2 } END { printf "%.1f ", (n > 0 && !bad ? s * 1e6 / n : 0) }'
 		done
 		echo
 	done | awk '$1 > 0 && $2 > 0 { printf "%.2f %s %s\n", $1 / $2, $1, $2 }' | median >"$scratch/pair"
@@ -67,8 +68,8 @@ row_node() { has node && compare "traced Node.js" 2 cost $flood --bin tests/benc
 # Swarms change, so both get the flags that the earlier one draws. Prints them for each seed.
 drawn() {
 	for seed in $(seq $raft_seeds); do
-		"$earlier/bin/eddy" sim -q -w lin-kv --node lin-kv --swarm --nemesis "$1" --seed $seed |
-			sed -n 's/^drawn: .* \(--seed .*\)/\1/p' | sed 's/ -- .*//'
+		"$earlier/bin/eddy" sim -q $raft --cooperative --swarm --nemesis "$1" --seed $seed |
+			sed -n 's/^drawn: .* \(--seed .*\)/\1/p'
 	done
 }
 
