@@ -31,6 +31,7 @@ struct cooperative {
 	uint32_t seed;
 	bool forked; /* by the fork server; otherwise it is eddy's own child */
 	struct spawned child;
+	pid_t process;              /* child.pid as eddy sees it: a fork server may have a namespace of its own */
 	int status;                 /* as of waitpid(2), if it has ended by itself */
 	struct pollfd pipes[PIPES]; /* a descriptor is -1 while there is nothing to write, or after its end */
 	struct buffer input;        /* the line of this turn; the bytes before `written` have gone out */
@@ -69,7 +70,7 @@ launch(struct cooperative *c, struct buffer *error)
 	enum forking forking = fork_server_state(c->options);
 
 	c->forked = forking == FORKING_SERVED;
-	if (c->forked ? !fork_server_start(&c->child, c->seed, error)
+	if (c->forked ? !fork_server_start(&c->child, c->seed, &c->process, error)
 		      : !spawn_seeded(c, forking == FORKING_UNKNOWN, error))
 		return false;
 	c->pipes[OUT].fd = c->child.out;
@@ -120,7 +121,7 @@ place(struct cooperative *c)
 {
 	if (placed_count++ == 0 && affinity_begin())
 		affinity_bind();
-	affinity_follow(c->child.pid);
+	affinity_follow(c->forked ? c->process : c->child.pid);
 	c->placed = true;
 }
 

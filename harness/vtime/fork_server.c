@@ -1,4 +1,4 @@
-/* eddy's side of the socket to fork_server.py. A request is two numbers, and an answer is one. */
+/* eddy's side of the socket to fork_server.py. A request is a kind and a node's number, and an answer is one number. */
 #include "fork_server.h"
 
 #include <errno.h>
@@ -158,14 +158,22 @@ ask(enum request_kind kind, uint32_t number, const int pipes[PIPES], int32_t *an
 }
 
 bool
-fork_server_start(struct spawned *node, uint32_t seed, struct buffer *error)
+fork_server_start(struct spawned *node, uint32_t seed, pid_t *process, struct buffer *error)
 {
 	int in[2] = {-1, -1}, out[2] = {-1, -1}, err[2] = {-1, -1};
 	bool opened = os_pipe(in) && os_pipe(out) && os_pipe(err);
 	const int ours[PIPES] = {in[1], out[0], err[0]}, theirs[PIPES] = {in[0], out[1], err[1]};
 	int32_t pid = 0;
-	bool started = opened && ask(START, seed, theirs, &pid);
+	bool started = opened && ask(START, 0, theirs, &pid);
 
+	/*
+	 * The server has made the node the owner of its stdin, and the kernel translates that id between namespaces.
+	 * The seed goes straight to the node, since later nodes inherit the server's memory.
+	 */
+	if (started) {
+		*process = fcntl(in[0], F_GETOWN);
+		started = write(in[1], &seed, sizeof(seed)) == (ssize_t)sizeof(seed);
+	}
 	if (!started)
 		buffer_printf(error, "cannot start %s: %s", server.program.bytes,
 		    opened ? "the interpreter that forks it has ended" : strerror(errno));

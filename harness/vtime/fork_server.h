@@ -6,6 +6,8 @@
  * run. When the socket closes, it kills those that are left and ends. eddy never signals a process that the server
  * names.
  *
+ * The labs' sandbox accepts the invitation for a program in any language (workloads/lab-kit/sandbox.py).
+ *
  * A process of eddy has at most one server, and does not use that of its parent.
  */
 #ifndef FORK_SERVER_H
@@ -27,9 +29,11 @@ int fork_server_invite(struct spawned *, const struct node_options *, struct buf
  */
 bool fork_server_take_answer(const struct spawned *, int socket);
 
-/* Has the server start a node with this EDDY_SEED. Sets `pid` and the pipes, or returns false with a line in `error`.
+/*
+ * Has the server start a node with this EDDY_SEED. Sets `pid` and the pipes, or returns false with a line in `error`.
+ * `pid` is the server's number for the node. *process gets its id as eddy sees it, or at most 0 if that is unknown.
  */
-bool fork_server_start(struct spawned *, uint32_t seed, struct buffer *error);
+bool fork_server_start(struct spawned *, uint32_t seed, pid_t *process, struct buffer *error);
 /* Returns whether such a node has ended, with its status as of waitpid(2). Its process group is then gone, too. */
 bool fork_server_has_ended(pid_t, int *status);
 /* Kills such a node and its process group. */

@@ -2,6 +2,8 @@
 
 eddy passes this text in the variable EDDY_FORK. A node that executes it becomes the server: a new interpreter, which
 has run none of the node's own code. So each of its children runs the script from its first line.
+
+The labs' sandbox (workloads/lab-kit/sandbox.py) executes it as the module fork_server, and builds a server of its own.
 """
 import os
 import sys
@@ -28,95 +30,131 @@ def become_server() -> None:
     os.execv(sys.executable, [sys.executable, *flags, "-c", again, script, os.pathsep.join(sys.path), *sys.argv])
 
 
-if __name__ != "__main__":
+if __name__ not in ("__main__", "fork_server"):
     become_server()
     del os.environ["EDDY_FORK"]
 else:
-    script, search_path, *sys.argv = sys.argv[1:]
-
-    import ast, contextlib, gc, signal, socket, struct, types
+    import ast, contextlib, fcntl, gc, signal, socket, struct, types
     from importlib.machinery import PathFinder, SourceFileLoader
 
-    compiled: dict[str, types.CodeType] = {}
+    class Script:
+        """A Python program, compiled once for all nodes."""
 
-    def prepare(path: str) -> None:
-        """Compiles a file and those that it imports. Only modules of the standard library are also run."""
-        with open(path, "rb") as file:
-            tree = ast.parse(file.read(), path)
-        compiled[path] = compile(tree, path, "exec")
-        for line in tree.body:
-            if isinstance(line, ast.Import):
-                for alias in line.names:
-                    prepare_module(alias.name)
-            elif isinstance(line, ast.ImportFrom) and line.module and line.level == 0:
-                prepare_module(line.module)
+        def __init__(self, path: str, search_path: list[str]) -> None:
+            self.path, self.search_path = path, search_path
+            self.compiled: dict[str, types.CodeType] = {}
+            self.prepare(path)
+            read_code = SourceFileLoader.get_code
+            setattr(SourceFileLoader, "get_code", lambda it, name: self.compiled.get(it.path) or read_code(it, name))
 
-    def prepare_module(name: str) -> None:
-        package = name.partition(".")[0]
-        spec = PathFinder.find_spec(package, search_path.split(os.pathsep))
-        path = spec and spec.origin or ""
-        with contextlib.suppress(Exception):  # the node will meet the error again, and report it
-            if package in sys.stdlib_module_names and not path.startswith(os.path.dirname(script) + os.sep + package):
-                __import__(name)
-            elif path.endswith(".py") and path not in compiled:
-                prepare(path)
+        def may_import(self, name: str) -> bool:
+            """Returns whether the server may run this module, so that the nodes need not."""
+            return name.partition(".")[0] in sys.stdlib_module_names
 
-    def kill(pid: int) -> None:
-        for send in os.killpg, os.kill:  # it may have left its group
+        def prepare(self, path: str) -> None:
+            """Compiles a file and those that it imports."""
+            with open(path, "rb") as file:
+                tree = ast.parse(file.read(), path)
+            self.compiled[path] = compile(tree, path, "exec")
+            for line in tree.body:
+                if isinstance(line, ast.Import):
+                    for alias in line.names:
+                        self.prepare_module(alias.name)
+                elif isinstance(line, ast.ImportFrom) and line.module and line.level == 0:
+                    self.prepare_module(line.module)
+
+        def prepare_module(self, name: str) -> None:
+            package = name.partition(".")[0]
+            spec = PathFinder.find_spec(package, self.search_path)
+            path = spec and spec.origin or ""
+            with contextlib.suppress(Exception):  # the node will meet the error again, and report it
+                if self.may_import(name) and not path.startswith(os.path.dirname(self.path) + os.sep + package):
+                    __import__(name)
+                elif path.endswith(".py") and path not in self.compiled:
+                    self.prepare(path)
+
+        def run(self) -> None:
+            """Does what `python script` does."""
+            if not getattr(sys.flags, "safe_path", sys.flags.isolated):
+                sys.path.insert(0, os.path.dirname(os.path.realpath(self.path)))
+            main = sys.modules["__main__"] = types.ModuleType("__main__")
+            loader = SourceFileLoader("__main__", self.path)
+            vars(main).update(
+                __file__=self.path, __cached__=None, __loader__=loader, __builtins__=sys.modules["builtins"])
+            try:
+                exec(self.compiled[self.path], vars(main))
+            except Exception as error:
+                trace = error.__traceback__ and error.__traceback__.tb_next  # without this function
+                sys.excepthook(type(error), error.with_traceback(trace), trace)
+                sys.exit(1)
+
+    class Server:
+        """Starts and ends nodes for eddy. Each node leads a process group."""
+
+        def fork(self) -> int:
+            pid = os.fork()
             with contextlib.suppress(OSError):
-                send(pid, signal.SIGKILL)
+                os.setpgid(pid, pid)  # in both processes: the group exists whoever is first
+            return pid
 
-    def serve(eddy: socket.socket) -> tuple[int, list[int]]:
-        """Answers requests. Returns only in a new node, with its seed and pipes."""
-        server, nodes = os.getpid(), set()
-        try:
-            answer = server
-            while True:
-                eddy.sendall(struct.pack("i", answer))
-                request, pipes, _, _ = socket.recv_fds(eddy, 8, 3)
-                kind, number = struct.unpack("II", request)
-                if kind == START:
-                    if (answer := os.fork()) == 0:
-                        return number, pipes
-                    nodes.add(answer)
-                    with contextlib.suppress(OSError):
-                        os.setpgid(answer, answer)
-                    for pipe in pipes:
-                        os.close(pipe)
-                    continue
-                if kind == KILL:
-                    kill(number)
-                ended, status = os.waitpid(number, os.WNOHANG if kind == POLL else 0)
-                answer = status if ended else RUNNING
-                if ended:
-                    nodes.remove(number)
-                    with contextlib.suppress(OSError):
-                        os.killpg(number, signal.SIGKILL)
-        finally:
-            if os.getpid() == server:  # eddy has closed the socket, perhaps by dying
-                for pid in nodes:
-                    kill(pid)
-                    os.waitpid(pid, 0)
-                os._exit(0)
+        def kill(self, pid: int) -> None:
+            """Kills a node, and waits for it."""
+            for send in os.killpg, os.kill:  # it may have left its group
+                with contextlib.suppress(OSError):
+                    send(pid, signal.SIGKILL)
+            os.waitpid(pid, 0)
 
-    def run_script() -> None:
-        """Does what `python script` does."""
-        main = sys.modules["__main__"] = types.ModuleType("__main__")
-        loader = SourceFileLoader("__main__", script)
-        vars(main).update(__file__=script, __cached__=None, __loader__=loader, __builtins__=sys.modules["builtins"])
-        try:
-            exec(compiled[script], vars(main))
-        except Exception as error:
-            trace = error.__traceback__ and error.__traceback__.tb_next  # without this function
-            sys.excepthook(type(error), error.with_traceback(trace), trace)
-            sys.exit(1)
+        def clean_up(self, pid: int) -> None:
+            """Kills the processes that a node has left behind."""
+            with contextlib.suppress(OSError):
+                os.killpg(pid, signal.SIGKILL)
 
-    prepare(script)
-    if not getattr(sys.flags, "safe_path", sys.flags.isolated):
-        sys.path.insert(0, os.path.dirname(os.path.realpath(script)))
-    read_code = SourceFileLoader.get_code
-    setattr(SourceFileLoader, "get_code", lambda self, name: compiled.get(self.path) or read_code(self, name))
-    gc.freeze()  # or a child's first collection would copy every page
+        def answer_requests(self, eddy: socket.socket) -> list[int]:
+            """Returns only in a new node, with its pipes."""
+            server, nodes = os.getpid(), set()
+            try:
+                answer = server
+                while True:
+                    eddy.sendall(struct.pack("i", answer))
+                    request, pipes, _, _ = socket.recv_fds(eddy, 8, 3)
+                    kind, pid = struct.unpack("II", request)
+                    if kind == START:
+                        for pipe in pipes:
+                            os.set_inheritable(pipe, False)
+                        if (answer := self.fork()) == 0:
+                            return pipes
+                        nodes.add(answer)
+                        with contextlib.suppress(OSError):
+                            fcntl.fcntl(pipes[0], fcntl.F_SETOWN, answer)
+                        for pipe in pipes:
+                            os.close(pipe)
+                        continue
+                    if kind == KILL:
+                        self.kill(pid)
+                    ended, status = os.waitpid(pid, os.WNOHANG) if kind == POLL else (pid, signal.SIGKILL)
+                    answer = status if ended else RUNNING
+                    if ended:
+                        nodes.remove(pid)
+                        self.clean_up(pid)
+            finally:
+                if os.getpid() == server:  # eddy has closed the socket, perhaps by dying
+                    for pid in nodes:
+                        self.kill(pid)
+                    os._exit(0)
+
+        def serve(self) -> None:
+            """Returns only in a new node, which then has its stdin, stdout, stderr and EDDY_SEED."""
+            gc.freeze()  # or a child's first collection would copy every page
+            with socket.socket(fileno=SOCKET) as eddy:
+                pipes = self.answer_requests(eddy)
+            for standard, pipe in enumerate(pipes):
+                os.dup2(pipe, standard)
+                os.close(pipe)
+            os.environ["EDDY_SEED"] = str(*struct.unpack("I", os.read(0, 4)))
+
+if __name__ == "__main__":
+    script_path, directories, *sys.argv = sys.argv[1:]
+    script = Script(script_path, directories.split(os.pathsep))
 
     # If eddy dies, this process and its group are killed. The server must live a moment longer, to kill the nodes.
     if os.fork() != 0:
@@ -124,12 +162,5 @@ else:
         os.wait()
         os._exit(0)
     os.setpgid(0, 0)
-    with socket.socket(fileno=SOCKET) as eddy:
-        seed, pipes = serve(eddy)
-
-    os.setpgid(0, 0)  # in both processes: the group exists whoever is first
-    for standard, pipe in enumerate(pipes):
-        os.dup2(pipe, standard)
-        os.close(pipe)
-    os.environ["EDDY_SEED"] = str(seed)
-    run_script()
+    Server().serve()
+    script.run()

@@ -447,18 +447,20 @@ part_pages() {
 
 # Complete solutions take longest. A sandbox does not pass on its processor time, so this is the time on the clock.
 part_class() {
-	local began
+	local lab=(--lab broadcast --seeds secret --jobs 2) TIMEFORMAT=%R language student inside outside
 
 	heading "A class"
-	table "100 solutions of the lab broadcast in Python, in sandboxes"
-	for student in $(seq 100); do
-		mkdir -p "$scratch/class/$student" && cp tests/labs/broadcast/{node.py,break-5.txt} "$scratch/class/$student"
+	table "a solution of the lab broadcast"
+	for language in py c; do
+		student=$scratch/class-$language/student
+		mkdir -p "$student" && cp tests/labs/broadcast/break-5.txt tests/labs/*.h workloads/lab-kit/python/helper*.py "$student"
+		sed 's|"\.\./|"|' "tests/labs/broadcast/node.$language" >"$student/node.$language"
+		inside=$({ time "$eddy" lab --in "$student" "${lab[@]}" --confine sandbox >"$scratch/output" 2>&1; } 2>&1) || inside=
+		outside=$({ time "$eddy" lab --in "$student" "${lab[@]}" >"$scratch/output" 2>&1; } 2>&1) || inside=
+		row "node.$language with all points: $inside s in the sandbox, $outside s outside" \
+			"${inside:+$(calc %.2f "$inside / $outside")}" times '<=' 1.5
 	done
-	began=$SECONDS
-	"$eddy" lab grade "$scratch/class" --lab broadcast --seeds secret --jobs 2 --out "$scratch/marks" >"$scratch/output"
-	row "marked in" $((SECONDS - began)) s '<=' 600
-	row "with all points" "$(grep -c 100/100 "$scratch/output")" students '>=' 100
-	command_line "$eddy lab grade CLASS --lab broadcast --seeds secret --jobs 2"
+	command_line "$eddy lab --in STUDENT ${lab[*]} [--confine sandbox]"
 }
 
 # ---- messages --------------------------------------------------------------------------

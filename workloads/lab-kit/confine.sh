@@ -6,7 +6,8 @@
 #	confine.sh limits|user|sandbox FOLDER build SCRIPT SOURCE
 #
 # In the sandbox it sees only the system's programs, FOLDER (which only a build may write to) and a small /tmp of its
-# own. It has no network, sees no other process, and all that it starts ends with it.
+# own. It has no network, sees no other process, and all that it starts ends with it. If eddy invites a fork
+# server (harness/vtime/fork_server.h), sandbox.py becomes one, and gives each node all that at a fraction of the cost.
 #
 # With `user`, which is for root where namespaces are refused, it runs as a user of its own without any rights.
 # shellcheck disable=SC3045 # dash, bash and the BSDs' sh all have these flags of ulimit
@@ -20,34 +21,73 @@ set -eu
 how=$1 folder=$2
 shift 2
 ulimit -c 0
-ulimit -t $cpu_s
 [ "$(ulimit -f)" = 0 ] || ulimit -f $file_blocks # eddy may have forbidden files
 [ "$1" != build ] || descriptors=256 # Go reads the files of many packages at once
 ulimit -n $descriptors
 
 if [ "$how" = limits ]; then
+	ulimit -t $cpu_s
 	{ ulimit -d $data_kib && ulimit -v $address_kib; } 2>/dev/null || : # macOS refuses both
 	cd "$folder"
 	[ "$1" != build ] || set -- "$2" "$3" program
 	exec "$@"
 fi
 
+user=$((20000 + $$ % 40000))
+programs=/usr/local/bin:/usr/bin:/bin
+memory="--data=$((data_kib * 1024)) --as=$((address_kib * 1024))"
+
+# The limit of threads counts for a user in a namespace, and not for root. So root gives each sandbox a user of its own.
+as_user="setpriv --reuid $user --regid $user --clear-groups --inh-caps=-all"
+if [ -O / ]; then
+	rights='--cap-drop ALL --cap-add CAP_SETUID --cap-add CAP_SETGID --cap-add CAP_KILL' become="$as_user --"
+else
+	rights=--unshare-user become=
+fi
+
+# enter FLAG... COMMAND...: replaces this shell with a sandbox. The flags are further ones of bubblewrap.
+# shellcheck disable=SC2086 # $rights is several words
+enter() {
+	for path in /usr /bin /lib /lib64 /etc/alternatives /etc/ld.so.cache; do
+		set -- --ro-bind-try $path $path "$@"
+	done
+	exec bwrap --unshare-pid --unshare-net --unshare-ipc --unshare-uts --new-session --die-with-parent $rights \
+		--clearenv --setenv PATH $programs --setenv HOME /tmp \
+		--dir /etc --proc /proc --dev /dev --remount-ro /dev --perms 1777 --size $tmp_bytes --tmpfs /tmp --chdir /work "$@"
+}
+
+# Unless a signal ends it, the server fails only before it answers eddy: for want of Python or of nested namespaces.
+# Then this node and all later ones get a bubblewrap each.
+# shellcheck disable=SC2086 # lists of words
+if [ "$how" = sandbox ] && [ -n "${EDDY_FORK:-}" ]; then
+	# For root, bubblewrap covers parts of /proc. Linux then mounts no further one in a user namespace.
+	(
+		enter --ro-bind "$folder" /work --file 4 /sandbox.py --remount-ro / \
+			--setenv EDDY_FORK "$EDDY_FORK" --setenv PYTHONHASHSEED 0 \
+			${become:+--cap-add CAP_SYS_ADMIN unshare --mount-proc} $become prlimit $memory -- \
+			python3 -B -S /sandbox.py $cpu_s $threads $tmp_bytes "$@"
+	) 4<"${0%/*}/sandbox.py" 2>/dev/null && exit
+	status=$?
+	[ $status -lt 128 ] || exit $status
+fi
+
 # A node must not start its own successors (docs/cooperation.md): they would share a sandbox, and what is in its /tmp.
 exec 3>&-
+ulimit -t $cpu_s
 
 script=
 if [ "$1" = build ]; then
 	script=$2
 	if [ "$how" = user ]; then set -- sh "$2" "$3" program; else set -- sh /eddy/build.sh "$3" program; fi
 fi
-set -- prlimit --nproc=$threads --data=$((data_kib * 1024)) --as=$((address_kib * 1024)) -- "$@"
-user=$((20000 + $$ % 40000))
-programs=/usr/local/bin:/usr/bin:/bin
+# shellcheck disable=SC2086 # two words
+set -- prlimit --nproc=$threads $memory -- "$@"
 
 # The folder belongs to the user only while it builds. It has the compiler's temporary files, too.
 if [ "$how" = user ]; then
 	cd "$folder"
-	set -- setpriv --reuid $user --regid $user --clear-groups --inh-caps=-all --no-new-privs -- env -i PATH=$programs \
+	# shellcheck disable=SC2086 # several words
+	set -- $as_user --no-new-privs -- env -i PATH=$programs \
 		HOME="$folder" TMPDIR="$folder/.tmp" CCACHE_DISABLE=1 EDDY="${EDDY:-}" EDDY_SEED="${EDDY_SEED:-0}" "$@"
 	[ -n "$script" ] || exec "$@"
 	mkdir .tmp
@@ -58,15 +98,8 @@ if [ "$how" = user ]; then
 	exit $status
 fi
 
-# The limit of threads counts for a user in a namespace, and not for root. So root gives each node a user of its own.
-if [ -O / ]; then
-	set -- --cap-drop ALL --cap-add CAP_SETUID --cap-add CAP_SETGID --cap-add CAP_KILL \
-		setpriv --reuid $user --regid $user --clear-groups --inh-caps=-all -- "$@"
-else
-	set -- --unshare-user "$@"
-fi
-
-set -- --remount-ro / "$@"
+# shellcheck disable=SC2086 # several words, or none
+set -- --remount-ro / $become "$@"
 
 # The compiler gets an installation of eddy with only what a node needs.
 if [ -n "$script" ]; then
@@ -83,9 +116,4 @@ if [ -n "$script" ]; then
 else
 	set -- --ro-bind "$folder" /work "$@"
 fi
-for path in /usr /bin /lib /lib64 /etc/alternatives /etc/ld.so.cache; do
-	set -- --ro-bind-try $path $path "$@"
-done
-exec bwrap --unshare-pid --unshare-net --unshare-ipc --unshare-uts --new-session --die-with-parent \
-	--clearenv --setenv PATH $programs --setenv HOME /tmp --setenv EDDY_SEED "${EDDY_SEED:-0}" \
-	--dir /etc --proc /proc --dev /dev --remount-ro /dev --perms 1777 --size $tmp_bytes --tmpfs /tmp --chdir /work "$@"
+enter --setenv EDDY_SEED "${EDDY_SEED:-0}" "$@"
