@@ -21,6 +21,10 @@
 #define TRACK_USAGE "eddy " TRACK_NAME " 3c ./my-node"
 #define TRACK_PAGES "https://fly.io/dist-sys/"
 
+/* In the folder of a command. */
+#define TRACK_OUTPUT  "output.txt"
+#define TRACK_SUMMARY "summary.json" /* of a search */
+
 #define TRACK_CHALLENGES_MAX 32
 #define TRACK_TRIALS_MAX     4 /* marks or searches of one challenge */
 
@@ -64,7 +68,8 @@ const struct track *track_load(struct arena *);
 /* What has come of one command. All of it is in the submission's arena. */
 struct track_run {
 	const char *command; /* quoted for a shell */
-	const char *folder;  /* its store */
+	const char *again;   /* the same with its store */
+	const char *folder;  /* its store; NULL: the command has not run */
 	const char *output;
 	int status;
 	bool timed_out;
@@ -83,9 +88,16 @@ bool track_run_glance(
 /* Runs the program once, in a new folder. It is simulated, unless `not_simulated` says why not. */
 struct track_run track_run_once(
     const struct entrant *, const struct test_case *, const char *folder, const char *not_simulated);
-/* The same, but if the simulation may be to blame for a run without a verdict, real time decides. */
-struct track_run track_run_mark(
-    const struct entrant *, const struct test_case *, const char *folder, const char *not_simulated);
+/*
+ * Simulates the marks of a challenge, and then our own node if there is a folder for it, `jobs` at a time. `folders`
+ * ends with NULL, and `runs` gets a run for each. All runs behind the first mark that is not passed are stopped and
+ * removed, and have no `folder`. So the outcome is that of running them in order. Nothing runs any more on return.
+ */
+void track_run_together(
+    struct track_run runs[], const struct entrant *, const struct challenge *, const char *const folders[]);
+/* Returns a simulation of a case as it is, or a run in real time if the simulator may be to blame for a lack of
+ * results. */
+struct track_run track_run_settle(const struct entrant *, const struct test_case *, const struct track_run *simulated);
 /* Simulates our own node on the first mark of a challenge. */
 struct track_run track_run_ours(const struct entrant *, const struct challenge *, const char *folder);
 /* Does a search, until a run fails or its time is up. */
@@ -110,6 +122,14 @@ const struct figure *track_first_missed(const struct test_case *, const struct v
  * Otherwise it explains the first failed operation if there are many, or else the first error 13.
  */
 bool track_explain(struct arena *, const struct test_case *, const struct track_run *);
+
+/* ---- track_trim.c ---- */
+
+/*
+ * Leaves only the output and the results, less than 10 MB in all, in the folders of `out` whose names begin with
+ * `prefix`. The folder `spared`, which may be NULL, stays whole.
+ */
+void track_trim(struct arena *, const char *out, const char *prefix, const char *spared);
 
 /* ---- track_mark.c ---- */
 

@@ -35,9 +35,10 @@ struct marking {
 struct mark {
 	struct track_run runs[TRACK_TRIALS_MAX]; /* up to the first that is not valid */
 	int count;
-	bool valid;       /* all runs are */
-	bool at_a_glance; /* it has failed in its first seconds */
-	const char *why;  /* it has failed; NULL: it has passed */
+	struct track_run ours; /* without a folder if our node has not run yet */
+	bool valid;            /* all runs are */
+	bool at_a_glance;      /* it has failed in its first seconds */
+	const char *why;       /* it has failed; NULL: it has passed */
 };
 
 /* Two markings of a challenge in one folder would read each other's results. The lock ends with the process. */
@@ -61,6 +62,13 @@ static const char *
 folder_for(const struct marking *m, const struct challenge *challenge, const char *what, int index)
 {
 	return arena_printf(m->arena, "%s/%s-%s%.0d", m->out, challenge->name, what, index > 0 ? index + 1 : 0);
+}
+
+/* `spared` is the folder of a further test that has failed, or NULL. */
+static void
+trim(const struct marking *m, const struct challenge *challenge, const char *spared)
+{
+	track_trim(m->arena, m->out, arena_printf(m->arena, "%s-", challenge->name), spared);
 }
 
 /* ---- the mark ------------------------------------------------------------------------ */
@@ -91,22 +99,46 @@ outcome_words(struct arena *arena, const struct trial *trial, const struct track
 	    arena, "the test %s%s%s", trial->title, *trial->title != '\0' ? " " : "", verdict_words(run));
 }
 
+/* Fills in all runs that the simulation can give. */
+static void
+simulate(const struct marking *m, const struct challenge *challenge, bool with_ours, struct mark *mark)
+{
+	const char *folders[TRACK_TRIALS_MAX + 2] = {0};
+	struct track_run runs[TRACK_TRIALS_MAX + 1] = {0};
+
+	for (int i = 0; i < challenge->mark_count; i++)
+		folders[i] = folder_for(m, challenge, "test", i);
+	if (with_ours)
+		folders[challenge->mark_count] = folder_for(m, challenge, "ours", 0);
+	mark->at_a_glance =
+	    challenge->glance_s != NULL &&
+	    track_run_glance(&mark->runs[0], m->entrant, challenge->marks[0].run, challenge->glance_s, folders[0]);
+	if (mark->at_a_glance)
+		return;
+	track_run_together(runs, m->entrant, challenge, folders);
+	memcpy(mark->runs, runs, (size_t)challenge->mark_count * sizeof(*runs));
+	mark->ours = runs[challenge->mark_count];
+}
+
+/* The simulations come first, side by side. A run in real time then has the machine to itself. */
 static struct mark
-mark_challenge(struct marking *m, const struct challenge *challenge)
+mark_challenge(struct marking *m, const struct challenge *challenge, bool with_ours)
 {
 	const char *not_simulated = m->not_simulated;
 	struct mark mark = {.valid = true};
 
 	lock(m, challenge);
-	while (mark.why == NULL && mark.count < challenge->mark_count) {
+	if (not_simulated == NULL)
+		simulate(m, challenge, with_ours, &mark);
+	for (; mark.why == NULL && mark.count < challenge->mark_count; mark.count++) {
 		const struct trial *trial = &challenge->marks[mark.count];
 		struct track_run *run = &mark.runs[mark.count];
-		const char *folder = folder_for(m, challenge, "test", mark.count);
 
-		mark.at_a_glance = mark.count++ == 0 && challenge->glance_s != NULL && not_simulated == NULL &&
-				   track_run_glance(run, m->entrant, trial->run, challenge->glance_s, folder);
-		if (!mark.at_a_glance)
-			*run = track_run_mark(m->entrant, trial->run, folder, not_simulated);
+		if (run->folder == NULL)
+			*run = track_run_once(
+			    m->entrant, trial->run, folder_for(m, challenge, "test", mark.count), not_simulated);
+		else
+			*run = track_run_settle(m->entrant, trial->run, run);
 		not_simulated = run->not_simulated;
 		mark.valid = run->results != NULL && run->status == 0;
 		mark.why =
@@ -196,13 +228,16 @@ print_search(const struct marking *m, const struct trial *trial, const struct tr
 	return found;
 }
 
-/* Searches end with the first that finds something: the next would most likely find the same. */
-static void
+/*
+ * Searches end with the first that finds something: the next would most likely find the same. Each uses all jobs.
+ * Returns the folder of that search, or NULL.
+ */
+static const char *
 search(const struct marking *m, const struct challenge *challenge, const struct mark *mark)
 {
 	if (mark->runs[mark->count - 1].not_simulated != NULL) {
 		puts("\nThere are no further tests, since they need the simulation.");
-		return;
+		return NULL;
 	}
 	puts("\nFurther tests (they do not affect the result):");
 	for (int i = 0; i < challenge->search_count; i++) {
@@ -215,9 +250,10 @@ search(const struct marking *m, const struct challenge *challenge, const struct 
 			print_failure(m, &run);
 			printf("\nChallenge %s is passed, but a further test has found the failure above.\n",
 			    challenge->name);
-			return;
+			return run.folder;
 		}
 	}
+	return NULL;
 }
 
 /* ---- one challenge, or several ----------------------------------------------------------- */
@@ -253,7 +289,9 @@ print_verdict(const struct marking *m, const struct challenge *challenge, const 
 static void
 print_figures(const struct marking *m, const struct challenge *challenge, const struct mark *mark)
 {
-	const struct track_run ours = track_run_ours(m->entrant, challenge, folder_for(m, challenge, "ours", 0));
+	const struct track_run ours = mark->ours.folder != NULL
+					  ? mark->ours
+					  : track_run_ours(m->entrant, challenge, folder_for(m, challenge, "ours", 0));
 
 	putchar('\n');
 	if (ours.results != NULL)
@@ -265,14 +303,18 @@ print_figures(const struct marking *m, const struct challenge *challenge, const 
 	if (mark->why == NULL && mark->runs[0].not_simulated == NULL)
 		puts("  Yours was simulated, too: computing takes no time, and threads hardly race. For real time add "
 		     "--real.");
-	printf("\nDiagram  %s/latest/report.html\n", mark->runs[0].folder);
+	printf("\nDiagram  %s/latest/report.html", mark->runs[0].folder);
+	if (mark->why == NULL)
+		printf(" is written on request: %s", mark->runs[0].again);
+	putchar('\n');
 }
 
 static bool
 mark_one(struct marking *m, const struct challenge *challenge)
 {
-	const struct mark mark = mark_challenge(m, challenge);
+	const struct mark mark = mark_challenge(m, challenge, true);
 	const struct track_run *last = &mark.runs[mark.count - 1];
+	const char *found = NULL;
 	bool explained = false;
 
 	print_verdict(m, challenge, &mark);
@@ -287,7 +329,9 @@ mark_one(struct marking *m, const struct challenge *challenge)
 	fflush(stdout);
 	print_figures(m, challenge, &mark);
 	if (!explained && m->entrant->search_s > 0)
-		search(m, challenge, &mark);
+		found = search(m, challenge, &mark);
+	if (mark.why == NULL)
+		trim(m, challenge, found);
 	return mark.why == NULL;
 }
 
@@ -313,7 +357,9 @@ mark_several(struct marking *m, const struct challenge *const *chosen)
 					   .outcome = JUNIT_SKIPPED});
 			continue;
 		}
-		mark = mark_challenge(m, challenge);
+		mark = mark_challenge(m, challenge, false);
+		if (mark.why == NULL)
+			trim(m, challenge, NULL);
 		passed += mark.why == NULL;
 		broken = mark.valid ? NULL : challenge;
 		printf("%-3s %-32s ", challenge->name, challenge->title);
@@ -444,6 +490,9 @@ track_mark(const struct entrant *e, const char *stage)
 	} else {
 		passed = chosen[1] == NULL ? mark_one(&m, chosen[0]) : mark_several(&m, chosen);
 	}
+	for (int i = 0; passed && stage == NULL && i < track->count; i++)
+		if (m.locked[i])
+			track_trim(m.arena, m.out, arena_printf(m.arena, "%s-probe", track->challenges[i].name), NULL);
 	if (!junit_save(&m.junit, "eddy lab", e->submission->junit))
 		return EXIT_CRASH;
 	return passed ? 0 : 1;

@@ -1,5 +1,6 @@
 /* Runs `eddy sim` or `eddy test` for a challenge, and reads what it has left. */
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -14,8 +15,7 @@
 #include "harness/value/random.h"
 #include "track.h"
 
-#define OUTPUT       "output.txt"
-#define SUMMARY      "summary.json"
+#define RESULTS      "latest/results.edn"
 #define MINIMISE_S   "10"
 #define SECRET_SEEDS 1000000 /* a secret seed is below this */
 #define REAL_TEST_S  120     /* no challenge takes longer in real time */
@@ -75,43 +75,168 @@ quoted(const struct shell_words *words)
 	return text;
 }
 
+/* A command that is ready to run. */
+struct prepared {
+	struct track_run run;
+	struct job job;
+	const struct test_case *mark; /* the commands behind it are needless unless it passes this; NULL: nothing */
+};
+
 /* `own` are flags for where things go. They are no part of the command that is shown. */
-static struct track_run
-execute(const struct submission *s, const struct shell_words *words, const char *const own[], const char *folder,
+static struct prepared
+prepare(const struct submission *s, const struct shell_words *words, const char *const own[], const char *folder,
     int limit_s)
 {
-	struct track_run run = {.command = quoted(words), .folder = folder};
-	struct shell_words all = {.arena = s->arena};
-	struct job job = {
-	    .argv = all.items, .output = folder_path(s->arena, folder, OUTPUT), .limit_ms = (int64_t)limit_s * 1000};
-	const char *why;
+	struct shell_words *all = arena_zero(s->arena, sizeof(*all));
 
-	shell_words_add_flag(&all, words->items[0], words->items[1]);
-	shell_words_add_flag(&all, "--store", folder);
-	for (; *own != NULL; own++)
-		shell_words_add(&all, *own);
-	attempt_add(&all, words->items + 2);
+	all->arena = s->arena;
+	shell_words_add_flag(all, words->items[0], words->items[1]);
+	shell_words_add_flag(all, "--store", folder);
+	for (; own != NULL && *own != NULL; own++)
+		shell_words_add(all, *own);
+	attempt_add(all, words->items + 2);
 	folder_remove(folder);
 	folder_create(folder, 0777);
-	job.is_watched = true;
-	status_set(STATUS_TASK, "%s", strrchr(folder, '/') + 1);
-	pool_run_one(&job);
+	return (struct prepared){.run = {.command = quoted(words), .again = quoted(all), .folder = folder},
+	    .job = {.argv = all->items,
+		.output = folder_path(s->arena, folder, TRACK_OUTPUT),
+		.weight = 1,
+		.limit_ms = (int64_t)limit_s * 1000}};
+}
+
+static struct prepared
+prepare_program(const struct entrant *e, const struct test_case *c, const char *folder, const char *not_simulated)
+{
+	const struct submission *s = e->submission;
+	struct shell_words *words = begin_command(s, not_simulated != NULL ? "test" : "sim", c);
+	struct prepared test;
+
+	shell_words_add(words, "--as-maelstrom");
+	add_seed(words, s);
+	add_program(words, "--bin", e->bin, e->arguments);
+	test = prepare(s, words, NULL, folder, s->limit_s + (not_simulated != NULL ? REAL_TEST_S : 0));
+	test.run.not_simulated = not_simulated;
+	return test;
+}
+
+static struct prepared
+prepare_ours(const struct submission *s, const struct challenge *challenge, const char *folder)
+{
+	struct shell_words *words = begin_command(s, "sim", challenge->marks[0].run);
+
+	add_seed(words, s);
+	add_program(words, "--node", challenge->node[0], challenge->node + 1);
+	return prepare(s, words, NULL, folder, s->limit_s + REAL_TEST_S);
+}
+
+/* ---- running commands ---------------------------------------------------------------- */
+
+/* Commands that run side by side. */
+struct batch {
+	struct arena *arena;
+	struct prepared *commands;
+	int needed;          /* the first so many still count */
+	const char *results; /* the file with them, in the folder of a command */
+};
+
+static void
+read_output(struct arena *arena, struct track_run *run)
+{
+	const char *why;
+
+	if ((run->output = folder_text(arena, run->folder, TRACK_OUTPUT, &why)) == NULL)
+		run->output = arena_printf(arena, "%s/%s\n", run->folder, why);
+}
+
+/* Reads what a command has left. If it has not passed its mark, this stops those behind it. */
+static bool
+collect(void *arg, struct job *job)
+{
+	struct batch *b = arg;
+	struct prepared *ended = job->arg;
+	struct track_run *run = &ended->run;
+	const int place = (int)(ended - b->commands);
+
+	if (place >= b->needed)
+		return false;
+	run->status = job->status;
+	run->timed_out = job->timed_out;
+	read_output(b->arena, run);
+	if (!run->timed_out)
+		run->results = case_read_map(b->arena, folder_path(b->arena, run->folder, b->results),
+		    strcmp(b->results, TRACK_SUMMARY) == 0 ? json_read : edn_read);
+	if (ended->mark == NULL ||
+	    (run->results != NULL && run->status == 0 && track_first_missed(ended->mark, run->results) == NULL))
+		return false;
+	while (b->needed > place + 1) {
+		struct job *needless = &b->commands[--b->needed].job;
+
+		needless->limit_ms = -1; /* the pool ends it as overdue */
+		if (needless->state == JOB_WAITING)
+			needless->state = JOB_DONE;
+	}
+	return false;
+}
+
+/* Returns the first command that has not ended, or else the last. */
+static struct prepared *
+first_unfinished(const struct batch *b)
+{
+	int i = 0;
+
+	while (i < b->needed - 1 && b->commands[i].run.output != NULL)
+		i++;
+	return &b->commands[i];
+}
+
+static void
+show_progress(void *arg)
+{
+	status_set(STATUS_TASK, "%s", folder_base(first_unfinished(arg)->run.folder));
+}
+
+/* The status line has room for the progress of one command, so only the first shows its own. */
+static void
+execute(const struct submission *s, struct prepared commands[], int count, const char *results)
+{
+	struct batch b = {.arena = s->arena, .commands = commands, .needed = count, .results = results};
+	struct job *jobs[TRACK_TRIALS_MAX + 1];
+	struct pool pool = {.jobs = jobs,
+	    .count = (size_t)count,
+	    .capacity = s->jobs,
+	    .ended = collect,
+	    .tick = show_progress,
+	    .arg = &b};
+	int interrupt;
+
+	for (int i = 0; i < count; i++) {
+		jobs[i] = &commands[i].job;
+		jobs[i]->arg = &commands[i];
+		jobs[i]->is_watched = i == 0 || s->jobs == 1;
+	}
+	show_progress(&b);
+	if ((interrupt = pool_run(&pool)) != 0) {
+		struct track_run *run = &first_unfinished(&b)->run;
+
+		read_output(s->arena, run);
+		status_erase();
+		fputs(run->output, stdout);
+		fflush(stdout);
+		status_interrupted();
+		exit(128 + interrupt);
+	}
 	status_clear(STATUS_TASK);
-	run.status = job.status;
-	run.timed_out = job.timed_out;
-	if ((run.output = folder_text(s->arena, folder, OUTPUT, &why)) == NULL)
-		run.output = arena_printf(s->arena, "%s/%s\n", folder, why);
-	return run;
+	for (int i = b.needed; i < count; i++) {
+		folder_remove(commands[i].run.folder);
+		commands[i].run = (struct track_run){0};
+	}
 }
 
 static struct track_run
-execute_test(const struct submission *s, const struct shell_words *words, const char *folder, int limit_s)
+execute_alone(const struct submission *s, struct prepared command, const char *results)
 {
-	struct track_run run = execute(s, words, (const char *const[]){NULL}, folder, limit_s);
-
-	if (!run.timed_out)
-		run.results = case_read_map(s->arena, folder_path(s->arena, folder, "latest/results.edn"), edn_read);
-	return run;
+	execute(s, &command, 1, results);
+	return command.run;
 }
 
 /* ---- runs --------------------------------------------------------------------------- */
@@ -119,16 +244,27 @@ execute_test(const struct submission *s, const struct shell_words *words, const 
 struct track_run
 track_run_once(const struct entrant *e, const struct test_case *c, const char *folder, const char *not_simulated)
 {
-	const struct submission *s = e->submission;
-	struct shell_words *words = begin_command(s, not_simulated != NULL ? "test" : "sim", c);
-	struct track_run run;
+	return execute_alone(e->submission, prepare_program(e, c, folder, not_simulated), RESULTS);
+}
 
-	shell_words_add(words, "--as-maelstrom");
-	add_seed(words, s);
-	add_program(words, "--bin", e->bin, e->arguments);
-	run = execute_test(s, words, folder, s->limit_s + (not_simulated != NULL ? REAL_TEST_S : 0));
-	run.not_simulated = not_simulated;
-	return run;
+void
+track_run_together(
+    struct track_run runs[], const struct entrant *e, const struct challenge *challenge, const char *const folders[])
+{
+	struct prepared tests[TRACK_TRIALS_MAX + 1];
+	int count = 0;
+
+	for (; count < challenge->mark_count; count++) {
+		tests[count] = prepare_program(e, challenge->marks[count].run, folders[count], NULL);
+		tests[count].mark = challenge->marks[count].run;
+	}
+	if (folders[count] != NULL) {
+		tests[count] = prepare_ours(e->submission, challenge, folders[count]);
+		count++;
+	}
+	execute(e->submission, tests, count, RESULTS);
+	for (int i = 0; i < count; i++)
+		runs[i] = tests[i].run;
 }
 
 bool
@@ -193,51 +329,43 @@ why_not_simulated(const struct submission *s, const struct track_run *run, const
 	if (run->timed_out)
 		return arena_printf(s->arena, "the simulation took more than %d s (--stage-limit)", s->limit_s);
 	if (how == NULL || how->type != VALUE_STRING)
-		return arena_printf(s->arena, "the simulation ended without a result (see %s/" OUTPUT ")", run->folder);
+		return arena_printf(
+		    s->arena, "the simulation ended without a result (see %s/" TRACK_OUTPUT ")", run->folder);
 	if (node == NULL || node->type != VALUE_STRING)
 		return arena_printf(s->arena, "the simulation failed: %s", how->text);
 	return arena_printf(s->arena, "in the simulation %s failed: %s", node->text, how->text);
 }
 
 struct track_run
-track_run_mark(const struct entrant *e, const struct test_case *c, const char *folder, const char *not_simulated)
+track_run_settle(const struct entrant *e, const struct test_case *c, const struct track_run *simulated)
 {
 	const struct submission *s = e->submission;
-	struct track_run run = track_run_once(e, c, folder, not_simulated);
 	const struct value *crash;
 
-	if (not_simulated != NULL || run.results != NULL)
-		return run;
-	crash = case_read_map(s->arena, folder_path(s->arena, folder, "latest/" STORE_CRASH), json_read);
-	if (!run.timed_out && has_crashed_at_work(crash))
-		return run;
-	not_simulated = why_not_simulated(s, &run, crash);
-	return track_run_once(e, c, arena_printf(s->arena, "%s-real", folder), not_simulated);
+	if (simulated->results != NULL)
+		return *simulated;
+	crash = case_read_map(s->arena, folder_path(s->arena, simulated->folder, "latest/" STORE_CRASH), json_read);
+	if (!simulated->timed_out && has_crashed_at_work(crash))
+		return *simulated;
+	return track_run_once(
+	    e, c, arena_printf(s->arena, "%s-real", simulated->folder), why_not_simulated(s, simulated, crash));
 }
 
 struct track_run
 track_run_ours(const struct entrant *e, const struct challenge *challenge, const char *folder)
 {
-	struct shell_words *words = begin_command(e->submission, "sim", challenge->marks[0].run);
-
-	add_seed(words, e->submission);
-	add_program(words, "--node", challenge->node[0], challenge->node + 1);
-	return execute_test(e->submission, words, folder, e->submission->limit_s + REAL_TEST_S);
+	return execute_alone(e->submission, prepare_ours(e->submission, challenge, folder), RESULTS);
 }
 
 struct track_run
 track_run_search(const struct entrant *e, const struct test_case *c, const char *folder)
 {
 	const struct submission *s = e->submission;
-	const char *summary = folder_path(s->arena, folder, SUMMARY);
+	const char *summary = folder_path(s->arena, folder, TRACK_SUMMARY);
 	const char *const own[] = {"--summary", summary, "--time-budget", arena_printf(s->arena, "%d", e->search_s),
 	    "--minimise-work", MINIMISE_S, "--jobs", arena_printf(s->arena, "%d", s->jobs), NULL};
 	struct shell_words *words = begin_command(s, "sim", c);
-	struct track_run run;
 
 	add_program(words, "--bin", e->bin, e->arguments);
-	run = execute(s, words, own, folder, s->limit_s + e->search_s);
-	if (!run.timed_out)
-		run.results = case_read_map(s->arena, summary, json_read);
-	return run;
+	return execute_alone(s, prepare(s, words, own, folder, s->limit_s + e->search_s), TRACK_SUMMARY);
 }

@@ -51,7 +51,7 @@ in_new_container() {
 }
 
 results_are_the_users() {
-	find "$home/eddy-results" -name report.html | grep -q . &&
+	find "$home/eddy-results" -name results.json | grep -q . &&
 		! find "$home" ! -uid "${user%:*}" -o ! -gid "${user#*:}" | grep .
 }
 

@@ -48,7 +48,8 @@ check 'but not 3c' says 1 'was acknowledged, but never reached' in_python 3c onc
 check 'the short command, with words for the program' says 1 '^Hint: .* once and never retried' \
 	"$eddy" glomers 3c "$python" "$root/tests/labs/glomers/node.py" once
 check '-v has the checkers' says 1 'workload +invalid' "$eddy" glomers 3c "$nodes/../broken/broadcast-once" -v
-check 'the results of other challenges stay' test -s eddy-results/glomers/3b-test/latest/report.html
+check 'the results of other challenges stay' test -s eddy-results/glomers/3b-test/latest/results.json
+check 'a failure keeps its messages' test -s eddy-results/glomers/3c-test/latest/messages.jsonl
 check 'a value read twice is only a warning' says 0 'PASSED, but .* more than once' in_python 3a twice
 check 'and so is a stray reply' says 0 'PASSED, but n0 sent read_ok' in_python 3a strays
 check 'time-outs count as waits' says 0 'longest wait of a client, ms +5000' in_python 3a drops
@@ -60,6 +61,7 @@ check 'an exception in a thread is shown' says 1 '^  . RuntimeError: the gossip 
 check 'claims do not count' in_python 3a claims
 check 'text on stdout silences the node' says 1 '^n0 printed .* stdout is for messages only' in_python 3a prints
 check 'a search does not change the mark' says 0 '^Challenge 3a is passed, but a further test' in_python 3a twice 1000
+check 'and keeps its failure' test -s eddy-results/glomers/3a-search/latest/messages.jsonl
 check 'a wrong echo fails' says 1 '^Challenge 1 \(echo\): FAILED$' glomers --stage 1 --bin "$nodes/../broken/echo-wrong" --junit junit.xml
 check 'also for JUnit' grep -q '<failure' junit.xml
 check 'a crash at work is final' says 1 '^Replay .* sim -w echo' glomers --stage 1 --bin "$nodes/../broken/echo-crashes"
@@ -85,6 +87,31 @@ check 'a secret gives another seed' says 0 ' --seed [0-9]{2}' glomers -v --stage
 printf '#!/bin/sh\nexec "${PROGRAM:?}"\n' >wrapper && chmod +x wrapper
 check 'what ends at once in the simulation runs in real time' says 0 'It ran in real time, since in the simulation' \
 	env PROGRAM="$nodes/echo" "$eddy" lab --lab glomers --stage 1 --bin ./wrapper
+
+# ---- side by side, and what stays ----------------------------------------------
+
+# with_jobs N CHALLENGE PROGRAM...: prints the screen and the folders.
+with_jobs() {
+	jobs=$1
+	shift
+	rm -rf sides
+	"$eddy" glomers --search 0 -v --jobs "$jobs" --out sides "$@" 2>/dev/null | sed -E 's/[0-9]{8}T[0-9.]+[-+Z0-9]*//'
+	ls sides
+}
+same_with_jobs() { with_jobs 1 "$@" >one-job && with_jobs 3 "$@" | diff one-job -; }
+is_small() { [ "$(du -sk "$1" | cut -f 1)" -lt 9700 ]; }
+
+check 'a failure does not depend on the jobs' same_with_jobs 3d "$nodes/broadcast" -- --batch-ms 1100 --collect-ms 500
+check 'the test behind it leaves nothing' test ! -e sides/3d-test2
+check 'nor does a pass depend on them' same_with_jobs 3d "$nodes/broadcast"
+check 'it keeps little' is_small sides
+check 'but its results' test -s sides/3d-test2/latest/results.edn
+printf '#!/bin/sh\nyes a line of the log | head -n 700000 >&2\nexec "%s"\n' "$nodes/echo" >noisy && chmod +x noisy
+glomers --stage 1 --bin ./noisy --out noise >passed
+check 'so does a program that logs a lot' is_small noise
+check 'the screen has the command for the page' \
+	env PATH="$nodes:$PATH" sh -c "$(sed -n 's/^Diagram .* on request: //p' passed)"
+check 'which is then where the screen says' test -s "$(awk '/^Diagram/ { print $2 }' passed)"
 
 # ---- what Maelstrom overlooks -------------------------------------------------
 
