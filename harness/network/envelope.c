@@ -7,7 +7,12 @@
 #include <assert.h>
 #include <string.h>
 
+#include "common/json/plain.h"
 #include "harness/value/text/json_scan.h"
+
+/* A usual line stays far below all of Jackson's limits. */
+#define USUAL_BYTES_MAX 32768
+#define USUAL_DEPTH_MAX 32
 
 /* ---- the parts of a message --------------------------------------------------- */
 
@@ -131,6 +136,83 @@ scan_message(struct scan *scan, struct parsed_envelope *parsed)
 	return scan->dirty ? NULL : judge(parsed, parts);
 }
 
+/* ---- the usual line --------------------------------------------------------- */
+
+static const char *skip_container(const char *at, const char *end, int depth);
+
+/* Skips compact JSON that has only what plain.h reads. Returns NULL for anything else. */
+static inline const char *
+skip_usual(const char *at, const char *end, int depth)
+{
+	int64_t number;
+
+	switch (at < end ? *at : '\0') {
+	case '{':
+	case '[':
+		return depth < USUAL_DEPTH_MAX ? skip_container(at, end, depth + 1) : NULL;
+	case '"':
+		return plain_string(at, end);
+	case 't':
+		return plain_word(at, end, "true");
+	case 'f':
+		return plain_word(at, end, "false");
+	case 'n':
+		return plain_word(at, end, "null");
+	default:
+		return plain_integer(at, end, &number);
+	}
+}
+
+/* The same for the object or array that begins here. */
+static const char *
+skip_container(const char *at, const char *end, int depth)
+{
+	const char close = *at == '{' ? '}' : ']';
+
+	if (++at < end && *at == close)
+		return at + 1;
+	do {
+		if (close == '}' && (at = plain_word(plain_string(at, end), end, ":")) == NULL)
+			return NULL;
+		if ((at = skip_usual(at, end, depth)) == NULL || at == end)
+			return NULL;
+	} while (*at++ == ',');
+	return at[-1] == close ? at : NULL;
+}
+
+/* Reads the id that follows `before` into `text`. Like plain_word(), it takes and returns NULL. */
+static inline const char *
+read_usual_id(const char *at, const char *end, const char *before, struct buffer *text)
+{
+	const char *start = plain_word(at, end, before);
+
+	if (start == NULL || (at = plain_string(start, end)) == NULL)
+		return NULL;
+	text->length = 0;
+	buffer_append(text, start + 1, (size_t)(at - start - 1));
+	text->bytes[--text->length] = '\0'; /* in place of the closing quote */
+	return at;
+}
+
+/* Accepts a line that is written as the runtime writes it. Any other line is for the scanner to judge. */
+static bool
+parse_usual(struct parsed_envelope *parsed, const char *line, size_t length)
+{
+	const char *at, *end;
+
+	if (length == 0 || length > USUAL_BYTES_MAX || line[length - 1] != '}')
+		return false;
+	end = line + length - 1;
+	at = read_usual_id(line, end, "{\"src\":", &parsed->src);
+	at = read_usual_id(at, end, ",\"dest\":", &parsed->dest);
+	at = plain_word(at, end, ",\"body\":");
+	if (plain_word(at, end, "{") == NULL || skip_container(at, end, 1) != end)
+		return false;
+	parsed->body = at;
+	parsed->length = (size_t)(end - at);
+	return true;
+}
+
 /* ---- all of it ----------------------------------------------------------- */
 
 const char *
@@ -139,6 +221,8 @@ envelope_parse(struct parsed_envelope *parsed, const char *line, size_t length)
 	struct scan scan;
 	const char *why;
 
+	if (parse_usual(parsed, line, length))
+		return NULL;
 	if (length > 0 && line[length - 1] == '\r')
 		length--;
 	scan = (struct scan){.at = line, .end = line + length};

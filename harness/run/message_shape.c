@@ -1,20 +1,21 @@
 /* One pass over the text. The network has checked it already. */
 #include "message_shape.h"
 
-#include <ctype.h>
 #include <string.h>
 
+#include "common/json/plain.h"
 #include "harness/value/digest.h"
 
 #define DEPTH_MAX 2
 
 /* Returns the closing quote of the string that begins at `at`. */
-static const char *
+static inline const char *
 string_end(const char *at, const char *end)
 {
-	for (at++; at < end && *at != '"'; at++)
-		at += *at == '\\';
-	return at < end ? at : end;
+	while ((at = plain_skip(at + 1, end)) < end && *at != '"')
+		if (*at == '\\' && ++at == end)
+			break;
+	return at;
 }
 
 static const char *
@@ -30,7 +31,7 @@ static bool
 is_field(const char *key, size_t length)
 {
 	for (size_t i = 0; i < length; i++)
-		if (isdigit((unsigned char)key[i]))
+		if (key[i] >= '0' && key[i] <= '9')
 			return false;
 	return length > 0 && key[0] != '_';
 }
@@ -71,6 +72,8 @@ message_shape(const char *body, size_t length, bool by_form)
 	for (const char *at = body; at < end && (by_form || shape.type == 0); at++) {
 		const char *text = at + 1, *next;
 
+		if (*at > '"' && *at < '[') /* digits, commas and colons */
+			continue;
 		if (*at == '{' || *at == '[')
 			depth++;
 		else if (*at == '}' || *at == ']')

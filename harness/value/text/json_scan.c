@@ -4,8 +4,8 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "common/json/plain.h"
 #include "common/json/utf8.h"
-#include "harness/os/byte_order.h"
 #include "harness/value/value.h"
 
 /* ---- bytes --------------------------------------------------------------- */
@@ -87,40 +87,6 @@ count_units(const char *at, const char *end)
 	return units;
 }
 
-#define EACH(byte) (~(uint64_t)0 / 0xff * (byte))
-
-/*
- * Looks at eight bytes at once, with the first byte lowest, and sets the high bit of each that is
- * not plain. Plain bytes behind such a byte may be marked by mistake, so only the first mark
- * counts.
- */
-static uint64_t
-marks(const char *at)
-{
-	uint64_t bytes, quotes, escapes;
-
-	memcpy(&bytes, at, sizeof(bytes));
-	bytes = from_little_endian(bytes);
-	quotes = bytes ^ EACH('"');
-	escapes = bytes ^ EACH('\\');
-	return (bytes | ((quotes - EACH(1)) & ~quotes) | ((escapes - EACH(1)) & ~escapes) | (bytes - EACH(0x20))) &
-	       EACH(0x80);
-}
-
-static const char *
-skip_plain(const char *at, const char *end)
-{
-	for (; end - at >= (ptrdiff_t)sizeof(uint64_t); at += sizeof(uint64_t)) {
-		uint64_t found = marks(at);
-
-		if (found != 0)
-			return at + __builtin_ctzll(found) / 8;
-	}
-	while (at < end && in_string[(unsigned char)*at] == STRING_PLAIN)
-		at++;
-	return at;
-}
-
 /* The slow part of scan_string(), from `at` on: for strings with more than plain bytes in them, or with too many. */
 static __attribute__((noinline)) bool
 scan_rest(struct scan *scan, const char *start, const char *at, size_t max)
@@ -148,7 +114,7 @@ scan_rest(struct scan *scan, const char *start, const char *at, size_t max)
 		default:
 			scan_high(scan);
 		}
-		at = skip_plain(scan->at, end);
+		at = plain_skip(scan->at, end);
 	}
 }
 
@@ -156,7 +122,7 @@ scan_rest(struct scan *scan, const char *start, const char *at, size_t max)
 static inline bool
 scan_string(struct scan *scan, size_t max)
 {
-	const char *start = scan->at + 1, *at = skip_plain(start, scan->end);
+	const char *start = scan->at + 1, *at = plain_skip(start, scan->end);
 
 	if (at == scan->end || *at != '"' || (size_t)(at - start) > max)
 		return scan_rest(scan, start, at, max);

@@ -32,7 +32,7 @@ static inline char
 scan_next(struct scan *scan)
 {
 	for (; scan->at < scan->end; scan->at++)
-		if (*scan->at != ' ' && *scan->at != '\t')
+		if (*scan->at > ' ' || (*scan->at != ' ' && *scan->at != '\t'))
 			return *scan->at;
 	return '\0';
 }
