@@ -119,63 +119,22 @@ word(struct decode *d, const char *word, size_t length, json_t *value)
 	return value;
 }
 
-/* Reads this character, if it is the next one. */
-static bool
-take(struct decode *d, char c)
-{
-	if (decode_next(d) != c)
-		return false;
-	d->at++;
-	return true;
-}
-
-/* Reads the '{' or '['. */
-static void
-enter(struct decode *d)
-{
-	d->at++;
-	if (d->depth > d->deepest)
-		d->deepest = d->depth;
-}
-
 static json_t *
 array(struct decode *d)
 {
 	json_t *array = json_array(), *element;
 
-	enter(d);
-	if (take(d, ']'))
+	decode_enter(d);
+	if (decode_take(d, ']'))
 		return array;
 	do {
 		element = decode_value(d);
 		json_array_append_new(array, element);
-	} while (element != NULL && take(d, ','));
-	if (element != NULL && take(d, ']'))
+	} while (element != NULL && decode_take(d, ','));
+	if (element != NULL && decode_take(d, ']'))
 		return array;
 	json_decref(array);
 	return NULL;
-}
-
-/* Reads a key and its colon. */
-static bool
-read_key(struct decode *d, struct quoted *key)
-{
-	return decode_next(d) == '"' && decode_quoted(d, key) && take(d, ':');
-}
-
-bool
-decode_members(struct decode *d, member_fn *member, void *arg)
-{
-	struct quoted key;
-
-	enter(d);
-	if (take(d, '}'))
-		return true;
-	do
-		if (!read_key(d, &key) || !member(d, &key, arg))
-			return false;
-	while (take(d, ','));
-	return take(d, '}');
 }
 
 bool
@@ -246,7 +205,8 @@ skip_nested(struct decode *d)
 	return true;
 }
 
-static json_t *
+/* Not inline, so that decode_value() saves no registers for it when it reads a plain integer. */
+static __attribute__((noinline)) json_t *
 value_at_depth(struct decode *d)
 {
 	char c = decode_next(d);
@@ -274,10 +234,16 @@ value_at_depth(struct decode *d)
 json_t *
 decode_value(struct decode *d)
 {
+	const char *behind;
+	int64_t integer;
 	json_t *json;
 
 	if (d->depth == JSON_PARSER_MAX_DEPTH && !d->partly)
 		return NULL;
+	if ((behind = plain_integer(d->at, d->end, &integer)) != NULL) {
+		d->at = behind;
+		return json_integer(integer);
+	}
 	d->depth++;
 	json = value_at_depth(d);
 	d->depth--;

@@ -21,6 +21,18 @@
  */
 json_t *decode_json(const char *text, size_t length);
 
+#define DECODED_MEMBERS_MAX 24 /* a body with more members becomes an object at once */
+#define DECODED_KEY_MAX     23 /* and so does one with a key of more bytes */
+#define DECODED_CHAINS      32 /* members are chained by the first byte of their key, modulo this */
+
+/* A member of a body that is not yet an object. */
+struct decoded_member {
+	char key[DECODED_KEY_MAX + 1];
+	json_t *value;    /* owned, unless it is `integer` */
+	json_t *integer;  /* owned, or NULL. It is reused from line to line, while nobody else has a reference */
+	uint8_t previous; /* the member before it in its chain, counted from 1; 0: none */
+};
+
 /*
  * The parts of a message {"src", "dest", "body"}. Zero-initialise it once, and use
  * it for one line after the other. All parts are valid until the next call.
@@ -32,6 +44,10 @@ struct decoded {
 	int64_t id;                                  /* the number beside src; -1 if absent or no integer */
 	int depth;                                   /* how deep the objects and arrays of the line are nested */
 	struct buffer src_text, dest_text, key_text; /* memory for the texts */
+	bool is_listed; /* the body is in `members`, and `body` is NULL until decoded_body() */
+	size_t count;
+	uint8_t chains[DECODED_CHAINS];                     /* the last member of each chain, counted from 1; 0: none */
+	struct decoded_member members[DECODED_MEMBERS_MAX]; /* in the order of the line; a key may occur twice */
 };
 
 /*
@@ -40,6 +56,16 @@ struct decoded {
  * refuse it.
  */
 bool decode_line(struct decoded *, const char *line, size_t length);
+
+/*
+ * Like decode_line(), but may only list the members of the body. That saves the
+ * hash table of an object, which costs more than the parsing.
+ */
+bool decode_line_lazily(struct decoded *, const char *line, size_t length);
+/* Returns the body (borrowed), or NULL if there is none. Makes an object of listed members. */
+json_t *decoded_body(struct decoded *);
+/* Returns a member of the body (borrowed), or NULL. The body need not be an object yet. */
+json_t *decoded_get(const struct decoded *, const char *key);
 
 /*
  * Like decode_line(), but also reads JSON that jansson's values cannot hold, and

@@ -74,7 +74,7 @@ skip_escape(struct decode *d)
 }
 
 bool
-decode_quoted(struct decode *d, struct quoted *quoted)
+decode_any_quoted(struct decode *d, struct quoted *quoted)
 {
 	const char *start = ++d->at;
 	size_t length;

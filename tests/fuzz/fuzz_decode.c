@@ -47,6 +47,16 @@ check_message(const struct decoded *mine, const json_t *root)
 	check(mine->in_reply_to == json_object_get(mine->body, "in_reply_to"));
 }
 
+static void
+check_listed(const struct decoded *mine, json_t *body)
+{
+	const char *key;
+	json_t *value;
+
+	json_object_foreach (body, key, value)
+		check_same(decoded_get(mine, key), value);
+}
+
 int
 LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
@@ -61,6 +71,12 @@ LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	check(decode_line(&decoded, text, length) == json_is_object(theirs));
 	if (json_is_object(theirs))
 		check_message(&decoded, theirs);
+	check(decode_line_lazily(&decoded, text, length) == json_is_object(theirs));
+	if (json_is_object(theirs)) {
+		check_listed(&decoded, json_object_get(theirs, "body"));
+		decoded_body(&decoded);
+		check_message(&decoded, theirs);
+	}
 	check(decode_line_partly(&decoded, text, length) || !json_is_object(theirs));
 	if (json_is_object(theirs))
 		check_message(&decoded, theirs);
