@@ -98,14 +98,14 @@ canonical_text(const json_t *value)
 uint64_t
 canonical_hash(const json_t *value)
 {
+	struct buffer text = {0};
 	uint64_t hash;
-	char *text;
 
 	if (value == NULL)
 		return 1;
-	text = canonical_text(value);
-	hash = fnv_text(FNV_BASIS, text);
-	free(text);
+	write_value(&text, (json_t *)(uintptr_t)value, real_text);
+	hash = fnv_text(FNV_BASIS, buffer_string(&text));
+	buffer_free(&text);
 	return hash | 1;
 }
 

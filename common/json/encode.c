@@ -17,13 +17,14 @@
 
 /* ---- strings ------------------------------------------------------------- */
 
-static const char letters[] = {
+/* What follows the backslash in an escape. Other control characters become \u00XX. */
+static const char letters[256] = {
     ['"'] = '"', ['\\'] = '\\', ['\b'] = 'b', ['\f'] = 'f', ['\n'] = 'n', ['\r'] = 'r', ['\t'] = 't'};
 
 static bool
 needs_escape(unsigned char c)
 {
-	return c < 0x20 || c == '"' || c == '\\';
+	return c < 0x20 || letters[c] != '\0';
 }
 
 /* Appends the escape of a quote, a backslash or a control character. */
@@ -38,8 +39,8 @@ append_escape(struct buffer *buffer, unsigned char c)
 	buffer_append_char(buffer, letters[c]);
 }
 
-void
-encode_string(struct buffer *buffer, const char *bytes, size_t length)
+static __attribute__((noinline)) void
+append_escaped(struct buffer *buffer, const char *bytes, size_t length)
 {
 	size_t done = 0;
 
@@ -57,21 +58,46 @@ encode_string(struct buffer *buffer, const char *bytes, size_t length)
 	buffer_append_char(buffer, '"');
 }
 
+/* Copies while it checks, and starts again if a byte needs an escape. */
+void
+encode_string(struct buffer *buffer, const char *bytes, size_t length)
+{
+	char *to = buffer_reserve(buffer, length + 2);
+
+	for (size_t i = 0; i < length; i++) {
+		if (needs_escape((unsigned char)bytes[i])) {
+			append_escaped(buffer, bytes, length);
+			return;
+		}
+		to[i + 1] = bytes[i];
+	}
+	to[0] = to[length + 1] = '"';
+	buffer->length += length + 2;
+}
+
 /* ---- numbers -------------------------------------------------------------- */
 
+#define TEN(tens) tens "0" tens "1" tens "2" tens "3" tens "4" tens "5" tens "6" tens "7" tens "8" tens "9"
+static const char pairs[] = TEN("0") TEN("1") TEN("2") TEN("3") TEN("4") TEN("5") TEN("6") TEN("7") TEN("8") TEN("9");
+
+/* Counts the digits first, so that it can write them in place, two at a time. */
 void
 encode_integer(struct buffer *buffer, int64_t number)
 {
-	char text[2 * INTEGER_MAX] = "", *end = text + INTEGER_MAX, *at = end;
 	uint64_t rest = number < 0 ? -(uint64_t)number : (uint64_t)number;
+	char *to = buffer_reserve(buffer, INTEGER_MAX);
+	size_t length = 1 + (number < 0);
 
-	do
-		*--at = (char)('0' + rest % 10);
-	while ((rest /= 10) > 0);
-	if (number < 0)
-		*--at = '-';
-	memcpy(buffer_reserve(buffer, INTEGER_MAX), at, INTEGER_MAX); /* with a fixed size this is no call */
-	buffer->length += (size_t)(end - at);
+	for (uint64_t power = 10; power <= rest; power *= 10)
+		length++;
+	buffer->length += length;
+	to[0] = '-'; /* a digit replaces it, unless the number is negative */
+	for (to += length; rest >= 100; rest /= 100)
+		memcpy(to -= 2, &pairs[rest % 100 * 2], 2);
+	if (rest >= 10)
+		memcpy(to - 2, &pairs[rest * 2], 2);
+	else
+		to[-1] = (char)('0' + rest);
 }
 
 static void

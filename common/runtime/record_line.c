@@ -7,8 +7,8 @@
 
 #include <assert.h>
 #include <ctype.h>
-#include <inttypes.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <stdlib.h>
 #include <zlib.h>
 
@@ -26,10 +26,10 @@ static void
 make_head(char *head, const char *line, size_t length)
 {
 	uint32_t sum = (uint32_t)crc32_z(0, (const unsigned char *)line + HEAD_BYTES, length - HEAD_BYTES);
-	char text[HEAD_BYTES + 1];
 
-	snprintf(text, sizeof(text), "%08" PRIx32 " ", sum);
-	memcpy(head, text, HEAD_BYTES);
+	head[HEAD_BYTES - 1] = ' ';
+	for (int i = HEAD_BYTES - 2; i >= 0; i--, sum >>= 4)
+		head[i] = "0123456789abcdef"[sum & 0xf];
 }
 
 /* Leaves room for the head, and indents. Returns where the line begins. */

@@ -65,8 +65,12 @@ write_anew(struct storage *storage, struct record_survey intact)
 	loaded->length = intact.bytes;
 	for (size_t i = 0, at = storage->at; i < intact.lines; i++) {
 		struct record_line line = record_line_next(loaded, &at);
+		enum record_kind kind = replaced_kind(i, intact.lines);
 
-		record_line_copy(&storing->bytes, replaced_kind(i, intact.lines), &line);
+		if (line.kind == kind) /* its checksum stays, too */
+			buffer_append(&storing->bytes, line.start, line.length + 1);
+		else
+			record_line_copy(&storing->bytes, kind, &line);
 	}
 	storage->stored = storing->bytes.length;
 }
