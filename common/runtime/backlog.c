@@ -72,6 +72,12 @@ backlog_stamp(struct node *node, const char *dest)
 	node->backlog.told_ms[i] = node->now_ms;
 }
 
+bool
+backlog_is_stamped(const struct node *node)
+{
+	return decoded_get(&node->decoded, STAMP) != NULL;
+}
+
 /* Takes the stamp off a body, and returns its time as node_now_ms(). INT64_MIN: there is none that can be true. */
 static int64_t
 take_stamp(struct node *node, json_t *body)

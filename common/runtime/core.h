@@ -110,6 +110,8 @@ void backlog_begin(struct node *);
 void backlog_free(struct node *);
 /* Adds the time to the last line of the output, which is no reply, if it may end a long silence at a peer. */
 void backlog_stamp(struct node *, const char *dest);
+/* Returns whether the line that is being handled has such a time. */
+bool backlog_is_stamped(const struct node *);
 /* Called for each message that comes. Takes that time out of its body, which may be NULL. */
 void backlog_line(struct node *, const struct message *);
 /* Returns the earliest time at which a client can have sent the message that came last. */
@@ -187,6 +189,7 @@ struct node {
 	struct buffer output;
 	const struct message *current; /* the message whose handler is running, or NULL */
 	bool answered;                 /* that handler has replied or deferred */
+	handler_fn *direct;            /* of wire_direct_handler(), or NULL */
 
 	/* startup_queue.c */
 	bool startup_over; /* all nodes and services exist: nothing waits any more */
@@ -252,6 +255,9 @@ void send_message(struct node *, const char *src, const char *dest, json_t *body
 /* Appends the same line, with its newline, to a buffer. */
 void send_write(
     struct node *, struct buffer *, const char *src, const char *dest, json_t *body, const char *key, int64_t id);
+/* The two ends of such a line: all before the first member of the body, and all behind the last one. */
+void send_write_head(struct node *, struct buffer *, const char *src, const char *dest);
+void send_write_tail(struct buffer *);
 /*
  * Sends the last line of the output, which begins at `start`. Takes it out again
  * if it must wait in the startup queue, or is too long and dropped.
@@ -278,7 +284,7 @@ const char *string_text(const json_t *);
 /*
  * Parses a line into a message, which borrows from node->decoded. If the line is
  * no message, logs it, answers it if possible, frees what was decoded, and
- * returns false.
+ * returns false. The message's body is NULL while its members are only listed.
  */
 bool message_parse(struct node *, const char *line, size_t length, struct message *);
 

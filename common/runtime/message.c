@@ -78,7 +78,7 @@ read_message(struct message *message, const struct decoded *decoded)
 		return "no src";
 	if ((message->dest = decoded->dest) == NULL)
 		return "no dest";
-	if ((message->body = decoded->body) == NULL)
+	if ((message->body = decoded->body) == NULL && !decoded->is_listed)
 		return "no body";
 	if ((message->type = string_text(decoded->type)) == NULL)
 		return "no type";
@@ -142,7 +142,7 @@ message_parse(struct node *node, const char *line, size_t length, struct message
 {
 	const char *why;
 
-	if (!decode_line(&node->decoded, line, length))
+	if (!decode_line_lazily(&node->decoded, line, length))
 		refuse(node, line, length);
 	else if ((why = read_message(message, &node->decoded)) != NULL)
 		log_skipped(node, line, length, why);

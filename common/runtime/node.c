@@ -98,12 +98,14 @@ node_random(struct node *node, uint64_t bound)
 
 /* ---- messages -------------------------------------------------------------- */
 
+/* Returns NULL for a reply, and for an unknown type. */
 static const struct route *
-find_route(const struct node *node, const char *type)
+find_route(const struct node *node, const struct message *message)
 {
-	const struct route *route = node->program->routes;
+	const struct route *route = message->in_reply_to == -1 ? node->program->routes : NULL;
 
-	while (route != NULL && route->type != NULL && strcmp(route->type, type) != 0)
+	while (route != NULL && route->type != NULL &&
+	       (route->type[0] != message->type[0] || strcmp(route->type, message->type) != 0))
 		route++;
 	return route != NULL && route->type != NULL ? route : NULL;
 }
@@ -119,10 +121,8 @@ handle_unknown(struct node *node, const struct message *message)
 }
 
 static void
-handle_request(struct node *node, const struct message *message)
+handle_request(struct node *node, const struct message *message, const struct route *route)
 {
-	const struct route *route = find_route(node, message->type);
-
 	node->current = message;
 	node->answered = false;
 	if (route != NULL)
@@ -134,8 +134,8 @@ handle_request(struct node *node, const struct message *message)
 		request_forgotten(node, message);
 }
 
-void
-node_dispatch(struct node *node, const struct message *message)
+static void
+dispatch(struct node *node, const struct message *message, const struct route *route)
 {
 	if (strcmp(message->type, "init") == 0 && message->in_reply_to == -1) {
 		init_again(node, message);
@@ -146,12 +146,27 @@ node_dispatch(struct node *node, const struct message *message)
 	if (message->in_reply_to != -1)
 		rpc_answered(node, message);
 	else if (!request_is_late(node, message))
-		handle_request(node, message);
+		handle_request(node, message, route);
+}
+
+void
+node_dispatch(struct node *node, const struct message *message)
+{
+	dispatch(node, message, find_route(node, message));
+}
+
+/* Only the handler of wire_direct_handler() does without an object, and only if the runtime needs none either. */
+static bool
+needs_body(const struct node *node, const struct message *message, const struct route *route)
+{
+	return route == NULL || route->handler != node->direct || node->phase == PHASE_NEW || is_client(message->src) ||
+	       backlog_is_stamped(node);
 }
 
 void
 node_receive(struct node *node, const char *line, size_t length)
 {
+	const struct route *route;
 	struct message message;
 
 	if (node->failed)
@@ -160,10 +175,13 @@ node_receive(struct node *node, const char *line, size_t length)
 		node_log(node, LOG_LEVEL_TRACE, "receive %.*s", length < 2000 ? (int)length : 2000, line);
 	if (!message_parse(node, line, length, &message))
 		return;
+	route = find_route(node, &message);
+	if (needs_body(node, &message, route))
+		message.body = decoded_body(&node->decoded);
 	if (node->phase == PHASE_NEW)
 		init_receive(node, &message);
 	else
-		node_dispatch(node, &message);
+		dispatch(node, &message, route);
 	decoded_clear(&node->decoded);
 }
 

@@ -11,7 +11,10 @@
 json_t *
 type_body(const char *type)
 {
-	return json_pack("{s:s}", "type", type);
+	json_t *body = json_object();
+
+	json_object_set_new_nocheck(body, "type", memory_made(json_string(type)));
+	return body;
 }
 
 /* An error's text may hold bytes that are not UTF-8, and a single one would make the whole line invalid. */
@@ -27,7 +30,7 @@ json_t *
 error_body_v(int code, const char *fmt, va_list ap)
 {
 	struct buffer text = {0};
-	json_t *string;
+	json_t *body = type_body("error"), *string;
 
 	buffer_vprintf(&text, fmt, ap);
 	string = json_stringn(buffer_string(&text), text.length);
@@ -36,7 +39,9 @@ error_body_v(int code, const char *fmt, va_list ap)
 		string = json_stringn(buffer_string(&text), text.length);
 	}
 	buffer_free(&text);
-	return json_pack("{s:s, s:i, s:o}", "type", "error", "code", code, "text", string);
+	json_object_set_new_nocheck(body, "code", json_integer(code));
+	json_object_set_new_nocheck(body, "text", string);
+	return body;
 }
 
 json_t *
@@ -54,10 +59,8 @@ node_error_body(enum error code, const char *fmt, ...)
 /* ---- lines ----------------------------------------------------------------- */
 
 void
-send_write(struct node *node, struct buffer *line, const char *src, const char *dest, json_t *body, const char *key,
-    int64_t id)
+send_write_head(struct node *node, struct buffer *line, const char *src, const char *dest)
 {
-	assert(json_is_object(body) && "the arguments of json_pack(3) were wrong if the body is NULL");
 	if (src == NULL)
 		src = node->id;
 	buffer_append(line, "{\"src\":", 7);
@@ -65,6 +68,20 @@ send_write(struct node *node, struct buffer *line, const char *src, const char *
 	buffer_append(line, ",\"dest\":", 8);
 	encode_string(line, dest, strlen(dest));
 	buffer_append(line, ",\"body\":{", 9);
+}
+
+void
+send_write_tail(struct buffer *line)
+{
+	buffer_append(line, "}}\n", 3);
+}
+
+void
+send_write(struct node *node, struct buffer *line, const char *src, const char *dest, json_t *body, const char *key,
+    int64_t id)
+{
+	assert(json_is_object(body) && "the arguments of json_pack(3) were wrong if the body is NULL");
+	send_write_head(node, line, src, dest);
 	encode_members(line, body, key);
 	if (key != NULL) {
 		if (line->bytes[line->length - 1] != '{')
@@ -73,7 +90,7 @@ send_write(struct node *node, struct buffer *line, const char *src, const char *
 		buffer_append_char(line, ':');
 		encode_integer(line, id);
 	}
-	buffer_append(line, "}}\n", 3);
+	send_write_tail(line);
 }
 
 void

@@ -4,28 +4,9 @@
 #include <string.h>
 
 #include "memory.h"
-
-static const char *
-name_of(const struct wire_member *member)
-{
-	return member->as != NULL ? member->as : member->name;
-}
+#include "wire_internal.h"
 
 /* ---- members of a struct ---------------------------------------------------------- */
-
-static int64_t
-get_number(const struct wire_member *member, const char *at)
-{
-	int64_t wide;
-	int narrow;
-
-	if (member->size == sizeof(wide)) {
-		memcpy(&wide, at, sizeof(wide));
-		return wide;
-	}
-	memcpy(&narrow, at, sizeof(narrow));
-	return narrow;
-}
 
 static void
 set_number(const struct wire_member *member, char *at, int64_t wide)
@@ -62,7 +43,7 @@ is_none(const struct wire_member *member, const char *from)
 	case WIRE_KIND_NUMBER:
 	case WIRE_KIND_NODE:
 	case WIRE_KIND_NAME:
-		return get_number(member, at) == -1;
+		return wire_number(member, at) == -1;
 	case WIRE_KIND_FLAG:
 		return !*(const bool *)at;
 	case WIRE_KIND_STRUCT:
@@ -107,15 +88,13 @@ set_none(const struct wire_member *member, char *to)
 
 /* ---- encoding ---------------------------------------------------------------------- */
 
-static json_t *encode_value(const struct node *, const struct wire_member *, const char *from);
-
 static json_t *
 encode_tuple(const struct node *n, const struct wire_member *members, const char *from)
 {
 	json_t *tuple = json_array();
 
 	for (const struct wire_member *member = members; member->kind != WIRE_KIND_END; member++) {
-		json_t *value = encode_value(n, member, from);
+		json_t *value = wire_encode_member(n, member, from);
 
 		if (value == NULL)
 			break;
@@ -124,9 +103,8 @@ encode_tuple(const struct node *n, const struct wire_member *members, const char
 	return tuple;
 }
 
-/* Returns a new reference, or NULL if there is nothing to write. */
-static json_t *
-encode_value(const struct node *n, const struct wire_member *member, const char *from)
+json_t *
+wire_encode_member(const struct node *n, const struct wire_member *member, const char *from)
 {
 	const char *at = from + member->offset;
 
@@ -134,15 +112,15 @@ encode_value(const struct node *n, const struct wire_member *member, const char 
 		return NULL;
 	switch (member->kind) {
 	case WIRE_KIND_NUMBER:
-		return json_integer(get_number(member, at));
+		return json_integer(wire_number(member, at));
 	case WIRE_KIND_FLAG:
 		return json_boolean(*(const bool *)at);
 	case WIRE_KIND_TEXT:
 		return get_pointer(at) != NULL ? memory_made(json_string(get_pointer(at))) : NULL;
 	case WIRE_KIND_NODE:
-		return is_none(member, from) ? json_null() : json_string(node_peer(n, (int)get_number(member, at)));
+		return is_none(member, from) ? json_null() : json_string(node_peer(n, (int)wire_number(member, at)));
 	case WIRE_KIND_NAME:
-		return is_none(member, from) ? json_null() : json_string(member->names[get_number(member, at)]);
+		return is_none(member, from) ? json_null() : json_string(member->names[wire_number(member, at)]);
 	case WIRE_KIND_JSON:
 	case WIRE_KIND_ARRAY:
 	case WIRE_KIND_OBJECT:
@@ -168,8 +146,8 @@ wire_add(const struct node *n, json_t *object, const struct wire_member *members
 
 		if (member->kind == WIRE_KIND_INLINE)
 			wire_add(n, object, member->members, (const char *)from + member->offset);
-		else if ((value = encode_value(n, member, from)) != NULL)
-			json_object_set_new_nocheck(object, name_of(member), value);
+		else if ((value = wire_encode_member(n, member, from)) != NULL)
+			json_object_set_new_nocheck(object, wire_name(member), value);
 	}
 	return object;
 }
@@ -191,8 +169,6 @@ wire_message(const struct node *n, const struct wire_type *type, const void *fro
 
 /* ---- decoding ---------------------------------------------------------------------- */
 
-static bool decode_member(const struct node *, const struct wire_member *, json_t *, char *to);
-
 /* Whether a value is this string. The length counts, too: a JSON string may go on after a NUL. */
 static bool
 is_string(const json_t *value, const char *text)
@@ -207,7 +183,7 @@ decode_number(const struct wire_member *member, const json_t *value, char *at)
 	const int64_t number = json_integer_value(value), max = member->max != 0 ? member->max : ORDINAL_MAX;
 
 	set_number(member, at, number);
-	return json_is_integer(value) && number >= member->min && number <= max && get_number(member, at) == number;
+	return json_is_integer(value) && number >= member->min && number <= max && wire_number(member, at) == number;
 }
 
 static bool
@@ -227,7 +203,7 @@ decode_tuple(const struct node *n, const struct wire_member *members, json_t *tu
 	size_t count = 0;
 
 	for (; members[count].kind != WIRE_KIND_END; count++)
-		if (!decode_member(n, &members[count], json_array_get(tuple, count), to))
+		if (!wire_decode_member(n, &members[count], json_array_get(tuple, count), to))
 			return false;
 	return json_is_array(tuple) && json_array_size(tuple) <= count;
 }
@@ -246,7 +222,7 @@ decode_value(const struct node *n, const struct wire_member *member, json_t *val
 		return json_is_string(value);
 	case WIRE_KIND_NODE:
 		set_number(member, at, json_is_string(value) ? node_find(n, json_string_value(value)) : -1);
-		return get_number(member, at) != -1;
+		return wire_number(member, at) != -1;
 	case WIRE_KIND_NAME:
 		return decode_name(member, value, at);
 	case WIRE_KIND_STRUCT:
@@ -262,9 +238,8 @@ decode_value(const struct node *n, const struct wire_member *member, json_t *val
 	}
 }
 
-/* `value` is NULL if the member is missing. */
-static bool
-decode_member(const struct node *n, const struct wire_member *member, json_t *value, char *to)
+bool
+wire_decode_member(const struct node *n, const struct wire_member *member, json_t *value, char *to)
 {
 	if (value != NULL && decode_value(n, member, value, to + member->offset) &&
 	    (member->check == NULL || member->check(value)))
@@ -286,7 +261,7 @@ decode_object(const struct node *n, const struct wire_member *members, json_t *o
 			set_pointer(to + m->offset, object);
 		else if (m->kind == WIRE_KIND_EXACTLY)
 			misfit = json_object_size(object) != (size_t)m->max ? m : NULL;
-		else if (!decode_member(n, m, json_object_get(object, name_of(m)), to))
+		else if (!wire_decode_member(n, m, json_object_get(object, wire_name(m)), to))
 			misfit = m;
 	}
 	return misfit;
@@ -308,22 +283,28 @@ wire_unpack(struct node *n, const struct message *m, const struct wire_member *m
 	if (misfit->kind == WIRE_KIND_EXACTLY)
 		node_error(n, m, ERROR_MALFORMED_REQUEST, "%s must have %d members", m->type, (int)misfit->max);
 	else
-		node_error(n, m, ERROR_MALFORMED_REQUEST, "the member \"%s\" of %s is %s", name_of(misfit), m->type,
-		    json_object_get(m->body, name_of(misfit)) == NULL ? "missing"
-								      : "of the wrong type, or out of range");
+		node_error(n, m, ERROR_MALFORMED_REQUEST, "the member \"%s\" of %s is %s", wire_name(misfit), m->type,
+		    json_object_get(m->body, wire_name(misfit)) == NULL ? "missing"
+									: "of the wrong type, or out of range");
 	return false;
+}
+
+const struct wire_type *
+wire_find_type(const void *rows, size_t count, size_t row_size, const json_t *name)
+{
+	for (size_t i = 0; i < count; i++) {
+		const struct wire_type *type = (const void *)((const char *)rows + i * row_size);
+
+		if (is_string(name, type->name))
+			return type;
+	}
+	return NULL;
 }
 
 const void *
 wire_read(const struct node *n, const void *rows, size_t count, size_t row_size, json_t *body, void *to)
 {
-	const json_t *name = json_object_get(body, "type");
+	const struct wire_type *type = wire_find_type(rows, count, row_size, json_object_get(body, "type"));
 
-	for (size_t i = 0; i < count; i++) {
-		const struct wire_type *type = (const void *)((const char *)rows + i * row_size);
-
-		if (is_string(name, type->name))
-			return wire_decode(n, type->members, body, to) ? type : NULL;
-	}
-	return NULL;
+	return type != NULL && wire_decode(n, type->members, body, to) ? type : NULL;
 }
