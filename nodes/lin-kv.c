@@ -22,6 +22,7 @@
  */
 #include <stdlib.h>
 
+#include "common/runtime/wire_direct.h"
 #include "kv_machine.h"
 #include "kv_register.h"
 #include "memory.h"
@@ -145,6 +146,7 @@ start(struct node *n)
 
 	store->map.values = json_object();
 	store->raft = raft_new(n, &machine, &options);
+	wire_direct_handler(n, handle_raft);
 	if (store->reconfigure_ms > 0)
 		node_every(n, store->reconfigure_ms, reconfigure, NULL, NULL);
 }

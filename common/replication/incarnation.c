@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/runtime/wire_direct.h"
 #include "memory.h"
 
 #define AGAIN_MIN_MS NODE_HOLD_MS /* who has not answered is told again; each time after twice as long */
@@ -89,15 +90,21 @@ heed(struct incarnations *lives, int peer, int64_t life)
 	return false;
 }
 
+/* Returns the incarnation that a message names, or 0. */
+static int64_t
+life_of(const struct incarnations *lives, const struct message *m)
+{
+	return json_integer_value(wire_direct_get(lives->node, m, "life"));
+}
+
 /* A message about lives. */
 static void
-receive(struct incarnations *lives, int peer, json_t *body)
+receive(struct incarnations *lives, int peer, const struct message *m)
 {
-	json_int_t life, known;
-	int met;
+	const json_t *their = wire_direct_get(lives->node, m, "known"), *met = wire_direct_get(lives->node, m, "met");
+	const int64_t life = life_of(lives, m), known = json_integer_value(their);
 
-	if (lives->own == 0 ||
-	    json_unpack(body, "{s:I, s:I, s:b}", "life", &life, "known", &known, "met", &met) == -1 || life <= 0)
+	if (lives->own == 0 || !json_is_integer(their) || !json_is_boolean(met) || life <= 0)
 		return;
 	if (known != 0 && known != lives->own) {
 		bool first = !lives->over;
@@ -109,7 +116,7 @@ receive(struct incarnations *lives, int peer, json_t *body)
 	}
 	if (known == lives->own)
 		lives->met[peer] = true;
-	if (heed(lives, peer, life) && !met)
+	if (heed(lives, peer, life) && json_is_false(met))
 		tell(lives, peer);
 }
 
@@ -118,8 +125,8 @@ incarnations_admits(struct incarnations *lives, int peer, const struct message *
 {
 	incarnations_revive(lives);
 	if (strcmp(m->type, lives->type) == 0) {
-		receive(lives, peer, m->body);
+		receive(lives, peer, m);
 		return false;
 	}
-	return !lives->over && heed(lives, peer, json_integer_value(json_object_get(m->body, "life")));
+	return !lives->over && heed(lives, peer, life_of(lives, m));
 }

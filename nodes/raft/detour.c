@@ -34,15 +34,18 @@ send_by(struct raft *r, int via, int peer, enum raft_type type, struct raft_mess
 }
 
 bool
-detour_send(struct raft *r, int peer, json_t *body)
+detour_is_taken(const struct raft *r, int peer)
 {
 	const struct raft_detour *detour = &r->peers[peer].detour;
 
-	if (detour->via == -1 || (r->role != ROLE_LEADER && raft_now(r) >= detour->until))
-		return false;
-	send_by(r, detour->via, peer, RAFT_DETOUR, (struct raft_message){.json = body});
+	return detour->via != -1 && (r->role == ROLE_LEADER || raft_now(r) < detour->until);
+}
+
+void
+detour_send(struct raft *r, int peer, json_t *body)
+{
+	send_by(r, r->peers[peer].detour.via, peer, RAFT_DETOUR, (struct raft_message){.json = body});
 	json_decref(body);
-	return true;
 }
 
 /* ---- the leader looks for a way ------------------------------------------ */

@@ -235,8 +235,11 @@ stash(struct raft *r, const struct raft_message *m)
 		r->follower.gap_since = 0;
 		return false;
 	}
-	if (count > 0)
-		reorder_keep(&r->follower.stash, r->limits.stash, m->prev, m->prev + count, m->json);
+	if (count > 0) {
+		json_auto_t *body = wire_encode(r->node, raft_append_members, m);
+
+		reorder_keep(&r->follower.stash, r->limits.stash, m->prev, m->prev + count, body);
+	}
 	return true;
 }
 

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/runtime/wire_direct.h"
 #include "fnv.h"
 #include "memory.h"
 #include "raft_internal.h"
@@ -184,7 +185,7 @@ void
 raft_groups_receive(struct raft_groups *groups, const struct message *m)
 {
 	int peer = node_sender(groups->node, m);
-	json_t *name = json_object_get(m->body, "group");
+	json_t *name = wire_direct_get(groups->node, m, "group");
 	struct raft *r;
 
 	if (peer == -1)

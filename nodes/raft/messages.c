@@ -4,6 +4,7 @@
  */
 #include <assert.h>
 
+#include "common/runtime/wire_direct.h"
 #include "raft_internal.h"
 
 #define M struct raft_message
@@ -58,7 +59,6 @@ static const struct wire_member echo[] = {
 /* ---- AppendEntries ------------------------------------------------------- */
 
 const struct wire_member raft_append_members[] = {
-    {WIRE_WHOLE(M, json)},
     {WIRE_NUMBER(M, prev), .max = RAFT_TERM_MAX - 1},
     {WIRE_NUMBER(M, prev_term)},
     {WIRE_INTEGER(M, commit)},
@@ -152,24 +152,37 @@ static const struct type {
     [RAFT_PROBE_OK] = {{"raft_probe_ok", way}, detour_probe_ok},
 };
 
+/* What follows the members of every type. */
+struct sender {
+	const char *group;
+	int64_t life;
+};
+
+static const struct wire_member sender_members[] = {
+    {WIRE_TEXT(struct sender, group), .optional = true},
+    {WIRE_INTEGER(struct sender, life), .optional = true},
+    {0},
+};
+
 void
 raft_send(struct raft *r, int peer, enum raft_type type, const struct raft_message *m)
 {
-	json_t *body = wire_message(r->node, &types[type].wire, m);
+	const int64_t life = r->groups->incarnations.own;
+	const struct sender sender = {.group = r->name[0] != '\0' ? r->name : NULL, .life = life != 0 ? life : -1};
+	const struct wire_type *wire = &types[type].wire;
 
 	assert(peer != r->self);
-	if (r->name[0] != '\0')
-		json_object_set_new(body, "group", json_string(r->name));
-	incarnations_stamp(&r->groups->incarnations, body);
-	if (type >= RAFT_VOTE || !detour_send(r, peer, body))
-		node_send(r->node, node_peer(r->node, peer), body);
+	if (type < RAFT_VOTE && detour_is_taken(r, peer))
+		detour_send(r, peer, wire_add(r->node, wire_message(r->node, wire, m), sender_members, &sender));
+	else
+		wire_direct_send(r->node, node_peer(r->node, peer), wire, m, sender_members, &sender);
 }
 
 void
 raft_take(struct raft *r, int peer, const struct message *m)
 {
 	struct raft_message message = {.peer = peer};
-	const struct type *type = WIRE_READ(r->node, types, m->body, &message);
+	const struct type *type = WIRE_DIRECT_READ(r->node, types, m, &message);
 
 	if (type == NULL)
 		return;

@@ -53,7 +53,7 @@ struct raft_message {
 	bool probe;              /* the leader does not know yet where the logs agree */
 	bool answer;             /* it wants a result */
 	json_t *reads;           /* queries that the follower may answer once it has applied last_index (read.c) */
-	json_t *json;            /* the whole message, for the stash; on a detour, the one that it carries */
+	json_t *json;            /* on a detour: the message that it carries */
 
 	/* Its result. */
 	int64_t match;              /* the sender's log agrees with the leader's up to here; -1: it does not say */
@@ -123,8 +123,10 @@ int64_t raft_now(const struct raft *);
 
 /* All ways are direct again. */
 void detour_forget(struct raft *);
-/* If the way to the peer is a detour, sends the body on it, steals it and returns true. */
-bool detour_send(struct raft *, int peer, json_t *body);
+/* Returns whether messages to this peer go through another node now. */
+bool detour_is_taken(const struct raft *, int peer);
+/* Sends a message that way. Steals the body. */
+void detour_send(struct raft *, int peer, json_t *body);
 /* Leader: sends the probes that are due. Heartbeats set the pace, so they need no timer. */
 void detour_tick(struct raft *);
 /* Leader: a peer has answered in this term. */

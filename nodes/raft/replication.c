@@ -103,13 +103,13 @@ batch(struct raft *r, int64_t first, int64_t *after)
 
 	for (index = first; index <= log_last(&r->log) && index - first < (int64_t)r->limits.batch_entries; index++) {
 		const struct raft_entry *entry = log_at(&r->log, index);
-		json_t *packed = json_pack("[I]", (json_int_t)entry->term);
+		json_t *packed;
 
-		if (index > first && bytes + entry->bytes > r->limits.batch_bytes) {
-			json_decref(packed);
+		if (index > first && bytes + entry->bytes > r->limits.batch_bytes)
 			break;
-		}
 		bytes += entry->bytes;
+		packed = json_array();
+		json_array_append_new(packed, json_integer(entry->term));
 		if (entry->command != NULL)
 			json_array_append(packed, entry->command);
 		json_array_append_new(entries, packed);
