@@ -33,22 +33,25 @@ raft_quorum(const struct raft_voters *voters)
 	return voters->count / 2 + 1;
 }
 
+/* Returns the highest value that a majority has reached. Each count narrows the range in which it can lie. */
 static int64_t
 majority_value(
     const struct raft *r, const struct raft_voters *voters, int64_t own, int64_t (*of)(const struct raft_peer *))
 {
-	int64_t best = INT64_MIN;
+	int64_t best = INT64_MIN, at_most = INT64_MAX;
 
 	for (int i = 0; i < r->count; i++) {
 		int64_t value = i == r->self ? own : of(&r->peers[i]);
 		int reached = 0;
 
-		if (value <= best)
+		if (value <= best || value > at_most)
 			continue;
 		for (int k = 0; k < r->count; k++)
 			reached += voters->has[k] && (k == r->self ? own : of(&r->peers[k])) >= value;
 		if (reached >= raft_quorum(voters))
 			best = value;
+		else
+			at_most = value - 1;
 	}
 	return best;
 }
