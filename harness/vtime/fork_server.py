@@ -142,15 +142,15 @@ else:
                         self.kill(pid)
                     os._exit(0)
 
-        def serve(self) -> None:
-            """Returns only in a new node, which then has its stdin, stdout, stderr and EDDY_SEED."""
+        def serve(self) -> str:
+            """Returns only in a new node, which then has its stdin, stdout and stderr. The result is its EDDY_SEED."""
             gc.freeze()  # or a child's first collection would copy every page
             with socket.socket(fileno=SOCKET) as eddy:
                 pipes = self.answer_requests(eddy)
             for standard, pipe in enumerate(pipes):
                 os.dup2(pipe, standard)
                 os.close(pipe)
-            os.environ["EDDY_SEED"] = str(*struct.unpack("I", os.read(0, 4)))
+            return str(int.from_bytes(os.read(0, 4), sys.byteorder))
 
 if __name__ == "__main__":
     script_path, directories, *sys.argv = sys.argv[1:]
@@ -162,5 +162,5 @@ if __name__ == "__main__":
         os.wait()
         os._exit(0)
     os.setpgid(0, 0)
-    Server().serve()
+    os.environ["EDDY_SEED"] = Server().serve()
     script.run()

@@ -9,29 +9,24 @@ It exits with the status 1, before it answers eddy, if the system refuses any st
 """
 import ctypes
 import os
-import re
 import resource
 import signal
 import sys
 import types
-from typing import Any, NoReturn, Optional
 
-fork_server: Any = types.ModuleType("fork_server")
+fork_server = types.ModuleType("fork_server")
 exec(os.environ.pop("EDDY_FORK"), vars(fork_server))
 
 NEW_MOUNTS, NEW_UTS, NEW_IPC, NEW_USER, NEW_PID, NEW_NET = 1 << 17, 1 << 26, 1 << 27, 1 << 28, 1 << 29, 1 << 30
 NO_SUID, NO_DEV, NO_EXEC = 2, 4, 8
-CAPABILITY_VERSION = 0x20080522
 
 # Importing these opens nothing that nodes could share, and runs no other program. Nodes import the rest themselves.
 HARMLESS_MODULES = """__future__ abc bisect collections collections.abc copy dataclasses enum functools hashlib heapq
     itertools json logging math operator os random re string sys threading time traceback typing""".split()
-# The end of the script that python/build.sh writes.
-PYTHON_PROGRAM = re.compile(rb'\nPYTHONHASHSEED=0 exec \S+ -B -S (/work/\w+\.py) "\$@"\n\Z')
 
 libc = ctypes.CDLL(None, use_errno=True)
 unshare, setns, mount, capset, waitpid = libc.unshare, libc.setns, libc.mount, libc.capset, libc.waitpid
-Capabilities = ctypes.c_uint32 * 6
+CAPABILITY_HEADER, NO_CAPABILITIES = (ctypes.c_uint32 * 2)(0x20080522), (ctypes.c_uint32 * 6)()  # version 3
 
 
 def must(result: int) -> None:
@@ -39,12 +34,12 @@ def must(result: int) -> None:
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
 
 
-class Script(fork_server.Script):  # type: ignore[misc]
+class Script(fork_server.Script):  # type: ignore[misc, name-defined]
     def may_import(self, name: str) -> bool:
         return name in HARMLESS_MODULES
 
 
-class Server(fork_server.Server):  # type: ignore[misc]
+class Server(fork_server.Server):  # type: ignore[misc, name-defined]
     """It must be the first process of a PID namespace, and have all capabilities there."""
 
     def __init__(self, cpu_s: int, threads: int, tmp_bytes: int) -> None:
@@ -76,7 +71,7 @@ class Server(fork_server.Server):  # type: ignore[misc]
         for kind, path, flags, options in self.mounts:
             must(mount(kind, path, kind, ctypes.c_ulong(flags), options))
         must(unshare(NEW_USER))
-        must(capset(Capabilities(CAPABILITY_VERSION), Capabilities()))
+        must(capset(CAPABILITY_HEADER, NO_CAPABILITIES))
         for which, limit in self.limits.items():
             resource.setrlimit(which, (limit, limit))
 
@@ -110,17 +105,11 @@ def enter_namespaces() -> None:
     os.set_inheritable(fork_server.SOCKET, False)
 
 
-def python_script(program: str) -> Optional[Script]:
+def python_source(program: str) -> str:
+    """Returns the source that a program from python/build.sh runs, or "" for any other program."""
     with open(program, "rb") as file:
-        match = PYTHON_PROGRAM.search(file.read(4096))
-    return Script(match[1].decode(), ["/work", *sys.path]) if match else None
-
-
-def execute(command: list[str]) -> NoReturn:
-    """Runs the command without what Python has changed in this process."""
-    for ignored in signal.SIGPIPE, signal.SIGXFSZ:
-        signal.signal(ignored, signal.SIG_DFL)
-    os.execve(command[0], command, {name: os.environ[name] for name in ("PATH", "HOME", "PWD", "EDDY_SEED")})
+        words = file.read(4096).rstrip().rpartition(b"\n")[2].decode("latin-1").split()
+    return words[5] if words[:2] + words[3:5] + words[6:] == ["PYTHONHASHSEED=0", "exec", "-B", "-S", '"$@"'] else ""
 
 
 def main() -> None:
@@ -129,12 +118,18 @@ def main() -> None:
     enter_namespaces()
     server = Server(*limits)
     server.rehearse()
-    script = python_script(command[0])
-    server.serve()
-    if script is None:
-        execute(command)
-    sys.argv = [script.path]
-    script.run()
+    if source := python_source(command[0]):
+        script = Script(source, ["/work", *sys.path])
+        sys.argv = [source]
+        os.environ["EDDY_SEED"] = server.serve()
+        script.run()
+    else:
+        # The command must not see what Python has changed. That is undone here, since a forked process is slow.
+        for ignored in signal.SIGPIPE, signal.SIGXFSZ:
+            signal.signal(ignored, signal.SIG_DFL)
+        variables = {name: os.environ[name] for name in ("PATH", "HOME", "PWD")}
+        variables["EDDY_SEED"] = server.serve()
+        os.execve(command[0], command, variables)
 
 
 main()
