@@ -55,7 +55,7 @@ class Server(fork_server.Server):  # type: ignore[misc, name-defined]
     def fork(self) -> int:
         """The first process of a namespace ignores most signals, even abort(). So the node is the second."""
         must(unshare(NEW_PID))
-        init = os.posix_spawn("/bin/sleep", ["sleep", "2147483647"], {}, setsid=True)
+        init = os.posix_spawn("/bin/sleep", ["sleep", "2147483647"], dict[str, str](), setsid=True)
         if (pid := os.fork()) == 0:
             self.isolate()
         else:
