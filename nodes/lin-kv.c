@@ -22,12 +22,12 @@
  */
 #include <stdlib.h>
 
-#include "common/runtime/wire_direct.h"
 #include "kv_machine.h"
 #include "kv_register.h"
 #include "memory.h"
 #include "node.h"
 #include "raft.h"
+#include "wire_direct.h"
 
 #define PATIENCE_MS        900 /* clients wait for a second or longer */
 #define RECONFIGURE_MAX_MS 3600000

@@ -8,8 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/runtime/wire_direct.h"
 #include "memory.h"
+#include "wire_direct.h"
 
 #define AGAIN_MIN_MS NODE_HOLD_MS /* who has not answered is told again; each time after twice as long */
 #define AGAIN_MAX_MS 8000

@@ -9,10 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/runtime/wire_direct.h"
 #include "fnv.h"
 #include "memory.h"
 #include "raft_internal.h"
+#include "wire_direct.h"
 
 static int
 by_name(const struct raft *a, const struct raft *b)

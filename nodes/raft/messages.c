@@ -4,8 +4,8 @@
  */
 #include <assert.h>
 
-#include "common/runtime/wire_direct.h"
 #include "raft_internal.h"
+#include "wire_direct.h"
 
 #define M struct raft_message
 

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "common/runtime/host.h"
-#include "common/runtime/wire_direct.h"
+#include "wire_direct.h"
 
 struct paths_point {
 	int x;
