@@ -34,7 +34,7 @@ check 'and threads that begin late, under races' same_without_shim -w echo --nod
 ${CC:-cc} -O2 -fexceptions -pthread -o "$scratch/interrupted" tests/vtime/interrupted.c
 check 'signals and cancellation find a thread at its own instruction' prints_the_same interrupted "$scratch/interrupted"
 
-# The first restart of a node is a new process, and later ones are copies. In a sweep the first one is a copy, too.
+# The first two restarts of a node are new processes, and later ones are copies. In a later seed of a sweep all are.
 noise='random.random(), os.getpid(), time.time_ns(), hash("x"), id(object()), os.urandom(4).hex()'
 as_alone() {
 	restarted "$noise" --store "$scratch/sweep" --seeds 1..3 --jobs 1 >/dev/null &&
@@ -45,22 +45,32 @@ check 'restarts of Python begin from a snapshot' restarts_from_snapshot
 check 'also in Docker' in_docker restarts_from_snapshot
 check 'a copy runs as a new process does' as_alone
 
-# counts_in FILE: a node that reads a file before anything else finds there what its last incarnation wrote.
-counts_in() {
-	cat >"$scratch/counts.py" <<-EOF
-		import os
-		starts = len(open("$1").read()) if os.path.exists("$1") else 0
-		import json, sys
-		open("$1", "a").write("x")
+# begins_with CODE: ids are unique if this code, which runs before `random` is seeded, sets `start` anew each time.
+begins_with() {
+	cat >"$scratch/ids.py" <<-EOF
+		import os, time
+		$1
+		import json, random, sys
+		os.write(2, b"started\n")
 		for count, line in enumerate(sys.stdin):
 		    m = json.loads(line)
-		    body = {"type": m["body"]["type"] + "_ok", "in_reply_to": m["body"]["msg_id"], "id": [starts, count]}
+		    body = {"type": m["body"]["type"] + "_ok", "in_reply_to": m["body"]["msg_id"], "id": [start, count]}
 		    print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
+		    ${2:-pass}
 	EOF
-	sim -q -w unique-ids --node-count 1 --time-limit 20 --nemesis kill --nemesis-interval 1 --minimise=false \
-		--bin python3 -- "$scratch/counts.py"
+	says 0 started sim -q -w unique-ids --node-count 1 --time-limit 20 --nemesis kill --nemesis-interval 1 --log-stderr \
+		--minimise=false --bin python3 -- "$scratch/ids.py" && [ "$(grep -c started "$said")" -ge 6 ]
 }
+
+counts_in() { begins_with "start = len(open('$1').read()) if os.path.exists('$1') else 0" "open('$1', 'a').write('x')"; }
+
 mkdir "$scratch/data"
 check 'a restart sees its own files' counts_in starts
 check 'and files elsewhere' counts_in "$scratch/data/starts"
+for early in 'time.monotonic()' 'time.perf_counter_ns()' 'time.time()' 'os.getpid()' 'os.urandom(8).hex()' \
+	'time.sleep(0.001) or time.monotonic()'; do
+	check "$early differs after each restart" begins_with "start = $early"
+done
+check 'also if the script catches all exceptions' begins_with "$(printf '%s\n' 'try: start = time.monotonic()' \
+	'except Exception: start = 0')"
 finish

@@ -441,8 +441,8 @@ int64_t vclock_left(const struct thread *);
 bool vclock_spin(struct thread *);
 /* Makes the next reading of the clock in its process a system call. */
 void vclock_trap_reading(struct thread *);
-/* Undoes that for a process that has never read the clock. */
-void vclock_untrap_reading(struct thread *);
+/* Sets how often its process has read the clock. */
+void vclock_set_readings(struct thread *, int64_t);
 /* If the thread got SIGSEGV for reading the cycle counter, does that for it and returns true. */
 bool vclock_read_counter(struct thread *);
 sys_fn sys_time, sys_sleep, sys_yield;
@@ -479,6 +479,8 @@ sys_fn sys_getrandom;
 
 /* ---- scout.c: the part of a start that is the same after each kill ---------------- */
 
+#define SCOUT_ERROR 4021 /* with which the monotonic clock fails under a scout; no error has this number */
+
 /* Returns a scout for a process that is about to start in this directory, which is borrowed. */
 struct scout *scout_new(const char *directory);
 void scout_free(struct scout *); /* NULL is allowed */
@@ -487,6 +489,8 @@ void scout_free(struct scout *); /* NULL is allowed */
  * next. It then stands at another, harmless call, and `call` is set to its own.
  */
 bool scout_has_arrived(struct scout *, struct thread *, long *call);
+/* For a thread that has arrived: returns false if the scout may have changed what it does. It must then start anew. */
+bool scout_went_unnoticed(const struct scout *, const struct thread *, long call);
 /* Returns whether all files that the process has looked at are as they were. */
 bool scout_is_current(const struct scout *);
 /* Returns whether the thread's program is CPython. */
@@ -530,8 +534,11 @@ void environment_choose(struct shell_words *, const struct node_options *);
 bool snapshot_start(struct machine *, struct buffer *error);
 /* To be called at each system call of a starting machine. At the right one it keeps a copy, and ends the start. */
 void snapshot_consider(struct thread *);
-/* To be called at each STOP_RETURN of a machine with a scout. At the right one it keeps a copy, and ends that. */
-void snapshot_scout(struct thread *);
+/*
+ * To be called at each STOP_RETURN of a machine with a scout. At the right one it keeps a copy, and dismisses the
+ * scout. Returns false if it has replaced the process with a new one, and freed the thread.
+ */
+bool snapshot_scout(struct thread *);
 /* Gives a starting machine the time and the randomness of its run. */
 void snapshot_end_start(struct machine *);
 

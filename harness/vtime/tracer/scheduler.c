@@ -140,9 +140,8 @@ step(struct thread *t)
 	case STOP_CALL:
 		return take_call(t);
 	case STOP_RETURN:
-		snapshot_scout(t);
 		t->slice++;
-		return STEP_GO_ON;
+		return snapshot_scout(t) ? STEP_GO_ON : STEP_GONE;
 	case STOP_EVENT(PTRACE_EVENT_EXEC):
 		family_executed(t);
 		return STEP_GO_ON;

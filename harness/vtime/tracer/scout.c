@@ -5,18 +5,27 @@
  * Most runtimes draw random numbers or read the clock at once, and eddy cannot tell what they do with them. It knows
  * that of CPython: before any script runs, it seeds malloc(3) and the hashes of strings, and notes its thread's id.
  * Compiling the script and importing modules, up to `random`, then take most of the start.
+ *
+ * Python 3.11 also reads the monotonic clock for each lock that it takes, and makes no use of the time. The scout tells
+ * these readings from the script's by letting them all fail. A lock does not mind. For the script Python makes an
+ * exception, and glibc keeps the text of its error number on the heap. If the scout finds that text, the node starts
+ * anew.
  */
 #include "machine.h"
 
 #if TRACER
+#include <fnmatch.h>
 #include <limits.h>
 #include <linux/futex.h>
 #include <sys/ioctl.h>
 #include <sys/random.h>
+#include <time.h>
 
 #include "common/toolkit/array.h"
 
+#define ERROR_TEXT        "Unknown error " CPU_TEXT(SCOUT_ERROR)
 #define MALLOC_SEED_BYTES 8
+#define READINGS_MAX      20000 /* a script that ignores the exceptions may be waiting for the clock */
 #define HASH_SEED_BYTES   24
 
 /* PTRACE_GET_SYSCALL_INFO, and the first byte of its answer at the beginning of a call. */
@@ -38,6 +47,7 @@ struct scout {
 	const char *directory;
 	struct sighting *sightings;
 	size_t count, capacity;
+	int64_t readings;   /* of the clock; those of the monotonic one have failed */
 	bool seeded_malloc; /* in the present program */
 	bool imports;       /* it has turned to its first module, `encodings` */
 };
@@ -132,6 +142,14 @@ link_stays(const struct scout *scout, const struct thread *t, uint64_t address)
 	return read_path(scout, t, address, path);
 }
 
+/* A module in C that does not come with Python might overlook that a reading of the clock has failed. */
+static bool
+is_foreign_module(const char *path)
+{
+	return (fnmatch("*.cpython-*.so", path, 0) == 0 || fnmatch("*.abi3.so", path, 0) == 0) &&
+	       strstr(path, "/lib-dynload/") == NULL && access(path, F_OK) == 0;
+}
+
 /* Returns whether the path at an address names a file that is likely to stay as it is, and notes that file. */
 static bool
 stays(struct scout *scout, const struct thread *t, uint64_t address)
@@ -140,6 +158,8 @@ stays(struct scout *scout, const struct thread *t, uint64_t address)
 
 	if (!read_path(scout, t, address, path))
 		return path[0] == '\0'; /* the call is about a descriptor */
+	if (is_foreign_module(path))
+		return false;
 	for (size_t i = 0; i < scout->count; i++)
 		if (strcmp(scout->sightings[i].path, path) == 0)
 			return true;
@@ -157,6 +177,19 @@ is_own_draw(struct scout *scout, const struct thread *t)
 	if (scout->seeded_malloc || t->args[1] != MALLOC_SEED_BYTES || t->args[2] != GRND_NONBLOCK)
 		return scout_is_hash_seed(t);
 	return scout->seeded_malloc = true;
+}
+
+/* The module `time` asks for the date when it is loaded, to find the time zone of this year. */
+static bool
+is_own_reading(struct scout *scout, const struct thread *t)
+{
+	const int clock = t->call == SYS_time ? CLOCK_REALTIME_COARSE : (int)t->args[0];
+
+	if (scout->readings == READINGS_MAX || !scout_knows(t) ||
+	    (clock != CLOCK_MONOTONIC && (clock != CLOCK_REALTIME_COARSE || scout->imports)))
+		return false;
+	scout->readings++;
+	return true;
 }
 
 /* Returns whether a call does the same in each incarnation, and changes nothing outside the process. */
@@ -191,6 +224,9 @@ is_constant(struct scout *scout, const struct thread *t)
 		return _IOC_TYPE(t->args[1]) == _IOC_TYPE(TCGETS) && t->args[1] != FIONREAD && t->args[1] != FIONBIO;
 	case SYS_futex:
 		return t->args[1] == FUTEX_WAKE_PRIVATE;
+	case SYS_clock_gettime:
+	case SYS_time:
+		return is_own_reading(scout, t);
 	case SYS_getrandom:
 		return is_own_draw(scout, t);
 	case SYS_gettid:
@@ -237,11 +273,46 @@ scout_has_arrived(struct scout *scout, struct thread *t, long *call)
 	vclock_trap_reading(t);
 	if (is_constant(scout, t))
 		return false;
-	vclock_untrap_reading(t);
+	vclock_set_readings(t, scout->readings);
 	*call = t->call;
 	cpu_store(t->tid, &t->regs, SYS_getppid);
 	thread_resume(t, PTRACE_CONT, 0);
 	thread_load(t);
 	return true;
+}
+
+/* ---- readings of the clock that have failed ------------------------------- */
+
+/* Returns false if the text is there, or if that cannot be told. A line of the map is "7f00-7f10 rw-p ... [heap]". */
+static bool
+heap_lacks(const struct thread *t, const char *text)
+{
+	char *map = thread_proc(t, "maps"), *line = strstr(map, "[heap]");
+	bool lacks = line != NULL && strstr(map, "/libc.so.6") != NULL;
+
+	if (lacks) {
+		uint64_t begin, size;
+		char *heap;
+
+		while (line > map && line[-1] != '\n')
+			line--;
+		begin = strtoull(line, &line, 16);
+		size = strtoull(line + 1, NULL, 16) - begin;
+		heap = memory_alloc(size);
+		lacks = thread_read(t, begin, heap, size) && memmem(heap, size, text, strlen(text)) == NULL;
+		free(heap);
+	}
+	free(map);
+	return lacks;
+}
+
+/* A call that waits may have got its deadline from a reading. */
+bool
+scout_went_unnoticed(const struct scout *scout, const struct thread *t, long call)
+{
+	const bool timeless = call == SYS_getrandom || call == SYS_clock_gettime || call == SYS_getpid ||
+			      call == SYS_gettid || call == SYS_read || call == SYS_openat || call == SYS_newfstatat;
+
+	return scout->readings == 0 || (timeless && heap_lacks(t, ERROR_TEXT));
 }
 #endif

@@ -37,7 +37,8 @@ struct snapshot {
 /* What stays of a node from one run to the next. */
 struct place {
 	char *directory;
-	bool reused; /* this is not the first run in this process, so more may follow */
+	bool reused;    /* this is not the first run in this process, so more may follow */
+	bool restarted; /* the same for restarts */
 	struct snapshot start, restart;
 	struct scout *scout; /* that led to `restart` */
 	long restart_call;   /* the call that `restart` was about to make */
@@ -297,23 +298,49 @@ take_up_call(struct thread *t, long call)
 	thread_rewind(t);
 }
 
-void
+/* Replaces the machine's process with a new one. */
+static void
+start_anew(struct thread *t, const struct place *place)
+{
+	struct machine *m = t->machine;
+	const pid_t id = t->id;
+	struct buffer error = {0};
+
+	m->root = 0;
+	family_kill(m, t->tracee);
+	for (int i = 0; i < PIPE_ENDS; i++)
+		close(m->state.pipes[i]);
+	m->state = (struct machine_state){.pipes = {-1, -1, -1, -1}, .next_id = id};
+	snapshot_end_start(m);
+	if (launch_program(m, place->directory, &error))
+		family_executed(TAILQ_FIRST(&m->threads));
+	else
+		guest_fail(m->guest, ENDING_NOT_STARTED, NULL, "%s", buffer_string(&error));
+	m->loaded = false;
+	buffer_free(&error);
+}
+
+bool
 snapshot_scout(struct thread *t)
 {
 	struct machine *m = t->machine;
 	struct place *place = &places[m->guest->node.index];
+	bool unnoticed;
 
 	if (!scout_has_arrived(m->scout, t, &place->restart_call))
-		return;
+		return true;
 	scout_free(place->scout);
 	place->scout = m->scout;
 	m->scout = NULL;
-	place->scouts++;
-	if (scout_knows(t) && can_copy(t))
+	unnoticed = scout_went_unnoticed(place->scout, t, place->restart_call);
+	if (unnoticed && scout_knows(t) && can_copy(t))
 		keep(&place->restart, t);
+	place->scouts = place->restart.thread.tid != 0 ? place->scouts + 1 : SCOUTS_MAX;
+	if (unnoticed)
+		take_up_call(t, place->restart_call);
 	else
-		place->scouts = SCOUTS_MAX;
-	take_up_call(t, place->restart_call);
+		start_anew(t, place);
+	return unnoticed;
 }
 
 /* Makes a copy what a new process would be by now. The C library has noted its id where its end clears it. */
@@ -345,8 +372,9 @@ restart(struct place *place, struct machine *m, struct buffer *error)
 	if (place->restart.key != key_of(node))
 		place->scouts = 0;
 	place->restart.key = key_of(node);
-	if (node->index < SNAPSHOTS_MAX && place->scouts < SCOUTS_MAX)
+	if (place->restarted && node->index < SNAPSHOTS_MAX && place->scouts < SCOUTS_MAX)
 		m->scout = scout_new(place->directory);
+	place->restarted = true;
 	snapshot_end_start(m);
 	return launch_program(m, place->directory, error);
 }

@@ -144,7 +144,7 @@ streams_feed(struct machine *m)
 {
 	bool fed;
 
-	if (m->streams.input.length == 0 || m->starting || m->now < m->races.input_due)
+	if (m->streams.input.length == 0 || m->starting || m->scout != NULL || m->now < m->races.input_due)
 		return false;
 	if ((fed = hand_over(m) || fill_pipe(m)))
 		races_fed(m);

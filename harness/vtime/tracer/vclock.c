@@ -138,8 +138,8 @@ get_readings(const struct thread *t)
 	return readings;
 }
 
-static void
-set_readings(struct thread *t, int64_t readings)
+void
+vclock_set_readings(struct thread *t, int64_t readings)
 {
 	thread_write(t, t->tracee->pages + PAGES_READINGS, &readings, sizeof(readings));
 }
@@ -147,13 +147,7 @@ set_readings(struct thread *t, int64_t readings)
 void
 vclock_trap_reading(struct thread *t)
 {
-	set_readings(t, get_readings(t) | (VCLOCK_READINGS - 1));
-}
-
-void
-vclock_untrap_reading(struct thread *t)
-{
-	set_readings(t, 0);
+	vclock_set_readings(t, get_readings(t) | (VCLOCK_READINGS - 1));
 }
 
 /* Does what the code of cpu.h does. A program that keeps asking waits for time to pass. */
@@ -162,13 +156,15 @@ sys_time(struct thread *t)
 {
 	int64_t readings = get_readings(t) + 1, time;
 
+	if (t->machine->scout != NULL && t->call == SYS_clock_gettime && (int)t->args[0] == CLOCK_MONOTONIC)
+		return thread_answer(t, -SCOUT_ERROR);
 	if (!t->hold.again && t->calibration.slow_readings > 0) {
 		t->calibration.slow_readings--;
 		return vclock_waited(t, 1);
 	}
 	if (!t->hold.again && readings % VCLOCK_READINGS == 0)
 		return vclock_waited(t, 0);
-	set_readings(t, readings);
+	vclock_set_readings(t, readings);
 	time = readings + vclock_shown(t->machine, t->call == SYS_clock_gettime ? (int)t->args[0] : CLOCK_REALTIME);
 	switch (t->call) {
 	case SYS_clock_gettime:
