@@ -273,6 +273,13 @@ def input_by_other_ways():
         line += os.read(0, 1) + os.read(copy, 1)
     line += os.read(0, 1000)
     assert not any(wait(0) for wait in waits(0))
+    by_select, by_poll, by_epoll = waits(0)
+    for look in (lambda: fcntl.ioctl(0, termios.FIONREAD, bytes(4)) != bytes(4), lambda: by_epoll(0), lambda: waits(copy)[0](0),
+                 lambda: os.read(0, 0) == b"") * 2:
+        for wait in by_select, by_poll:
+            answer(json.loads(line))
+            assert wait(100) and (line := os.read(0, 1)) and look()
+            line += os.read(0, 1) + os.read(copy, 1) + os.read(0, 1000)
     serve(json.loads(line))
 
 

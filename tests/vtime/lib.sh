@@ -25,7 +25,7 @@ sim() {
 }
 
 # calls FUNCTION FLAG...: runs one function of calls.py. These are the ones that must pass.
-calls() { sim -w echo --node-count 1 --time-limit 1 --init-timeout 10000 --bin tests/vtime/calls.py "$@"; }
+calls() { sim -w echo --node-count 1 --time-limit 1 --rate 100 --init-timeout 10000 --bin tests/vtime/calls.py "$@"; }
 # shellcheck disable=SC2034 # for the scripts that read this file
 kernel_functions='clocks descriptors transfers reused_descriptors time_left long_writes busy_waits signals timers children
 	own_ids robust_mutex computer main_thread_ends bad_addresses replaced_output input_by_other_ways many_waiters'

@@ -5,6 +5,7 @@
 #if TRACER
 #include <linux/filter.h>
 #include <linux/seccomp.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
 
 #define X32_CALLS 0x40000000 /* the numbers from here on are those of x32 */
@@ -199,12 +200,12 @@ add_rule(struct sock_fprog *program, unsigned call, const struct sock_filter *co
 	program->len += length;
 }
 
-/* Programs open many files when they start, but few for writing. */
+/* Stops a call if an argument passes a test: BPF_JEQ for a value, or BPF_JSET for any of some bits. */
 static void
-trace_opening(struct sock_fprog *program, unsigned call, unsigned argument)
+trace_if(struct sock_fprog *program, unsigned call, unsigned argument, uint16_t test, uint32_t value)
 {
 	const struct sock_filter code[] = {
-	    LOAD_HALF(argument, 0), BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, OPEN_WRITING, 0, 1), TRACE, ALLOW};
+	    LOAD_HALF(argument, 0), BPF_JUMP(BPF_JMP | test | BPF_K, value, 0, 1), TRACE, ALLOW};
 
 	add_rule(program, call, code, sizeof(code));
 }
@@ -230,7 +231,7 @@ trace_unless_from_shim(struct sock_fprog *program, unsigned call)
 	add_rule(program, call, code, sizeof(code));
 }
 
-/* The first rule for a call decides. */
+/* The first rule for a call decides. Programs open many files when they start, but few for writing. */
 static void
 add_rules(struct sock_fprog *program)
 {
@@ -242,8 +243,9 @@ add_rules(struct sock_fprog *program)
 	for (unsigned call = 0; call < CALLS; call++)
 		if (calls_are_traced((int)call))
 			add_rule(program, call, &trace, sizeof(trace));
-	trace_opening(program, SYS_open, 1);
-	trace_opening(program, SYS_openat, 2);
+	trace_if(program, SYS_open, 1, BPF_JSET, OPEN_WRITING);
+	trace_if(program, SYS_openat, 2, BPF_JSET, OPEN_WRITING);
+	trace_if(program, SYS_ioctl, 1, BPF_JEQ, FIONREAD);
 	trace_closing(program, SYS_close, 0);
 	trace_closing(program, CALL_CLOSE_RANGE, 0);
 	trace_closing(program, SYS_dup2, 1);

@@ -20,6 +20,7 @@ descriptors_watch(struct thread *t, int fd, short events)
 		hold->awaits_input = true;
 		return t->machine->state.pipes[PIPE_THEIR_INPUT];
 	}
+	streams_unpark(t->machine); /* the descriptor may lead to stdin */
 	if ((copy = thread_descriptor(t, fd)) != -1) {
 		ARRAY_GROW(hold->fds, hold->fd_count, hold->fd_capacity);
 		hold->fds[hold->fd_count++] = (struct pollfd){.fd = copy, .events = events};
@@ -57,7 +58,7 @@ descriptors_intercept(struct thread *t)
 	const unsigned first = (unsigned)t->args[replaces];
 
 	if (!replaces && t->call != SYS_close && t->call != CALL_CLOSE_RANGE)
-		return false;
+		return t->call == SYS_ioctl;
 	if (first <= STDERR_FILENO)
 		streams_forget(t->machine);
 	courier_closing(t, first, t->call == CALL_CLOSE_RANGE ? (unsigned)t->args[1] : first);

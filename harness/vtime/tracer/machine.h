@@ -174,11 +174,12 @@ struct machine_state {
 
 /* What eddy knows of a machine's pipes. */
 struct streams {
-	struct buffer input; /* for stdin, as soon as the pipe takes it */
-	size_t unread;       /* bytes in that pipe */
-	bool miscounted;     /* the kernel may have read some of them */
-	bool piped;          /* the pipes of stdout and stderr may have bytes */
-	size_t untaken;      /* bytes of output since machine_poll() last took the lines */
+	struct buffer input;  /* for stdin, as soon as the pipe takes it */
+	size_t unread;        /* bytes in that pipe */
+	struct buffer parked; /* those bytes, if they are kept for a shim and not really there */
+	bool miscounted;      /* the kernel may have read some of them */
+	bool piped;           /* the pipes of stdout and stderr may have bytes */
+	size_t untaken;       /* bytes of output since machine_poll() last took the lines */
 };
 
 struct machine {
@@ -311,9 +312,10 @@ void streams_will_write(struct machine *);
 bool streams_drain(struct machine *);
 /* Gives the guest bytes as if they had come through one of these pipes, which must be empty. */
 void streams_print(struct machine *, int stream, const char *, size_t);
-/* Return `unread` and `printable` of struct shim_memory. */
-uint32_t streams_readable(const struct thread *);
-uint32_t streams_printable(const struct thread *);
+/* Tells the shim of a thread that is about to run what it may read and print. Returns `unread`. */
+uint32_t streams_offer(const struct thread *, struct shim_memory *);
+/* Puts the parked input into the pipe. To be called before anything but the shim can look there. */
+void streams_unpark(struct machine *);
 /* Notes that the shim has read so many of the bytes that were readable. */
 void streams_consumed(struct machine *, size_t);
 
@@ -380,8 +382,9 @@ void descriptors_drain(int fd);
 /* Closes the thread's copies. */
 void descriptors_forget(struct thread *);
 /*
- * For a thread at STOP_CALL: if it closes or replaces descriptors, notes that and returns true. The scheduler never
- * sees these stops, since there are more of them with the courier than without.
+ * For a thread at STOP_CALL: if it closes or replaces descriptors, notes that and returns true. So it does for the
+ * ioctl(2) that counts unread bytes, which only stops so that no input is parked. The scheduler never sees these stops,
+ * since there are more of them with the courier than without.
  */
 bool descriptors_intercept(struct thread *);
 sys_fn sys_poll, sys_select, sys_epoll_wait, sys_read, sys_write;

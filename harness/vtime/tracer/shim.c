@@ -35,9 +35,16 @@ answer(struct shim_call *call, int64_t result)
 IN_SHIM static bool
 read_input(struct shim_call *call, struct shim_memory *memory)
 {
-	if (call->args[0] != 0 || call->args[2] == 0 || memory->unread == 0)
+	const uint64_t length = call->args[2] < memory->unread ? call->args[2] : memory->unread;
+
+	if (call->args[0] != 0 || length == 0)
 		return false;
-	call->result = shim_kernel(0, call->args[1], call->args[2], 0, SYS_read);
+	if (memory->parked == 0)
+		call->result = shim_kernel(0, call->args[1], call->args[2], 0, SYS_read);
+	else if (shim_copy(call->args[1], address_of(memory->input + memory->parked - memory->unread), length))
+		call->result = (int64_t)length;
+	else
+		return false;
 	memory->unread -= call->result > 0 ? (uint32_t)call->result : 0;
 	memory->spins = 0;
 	return true;
@@ -95,7 +102,7 @@ IN_SHIM static bool
 look(struct shim_call *call, struct shim_memory *memory)
 {
 	if ((int)call->args[3] != 0 || (call->number == SYS_epoll_pwait && call->args[4] != 0) || memory->spins > 0 ||
-	    memory->alone == 0)
+	    memory->alone == 0 || (memory->parked > 0 && memory->unread > 0))
 		return false;
 	memory->spins = 1;
 	return answer(call, shim_kernel(call->args[0], call->args[1], call->args[2], 0, call->number));

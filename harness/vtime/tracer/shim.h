@@ -42,7 +42,8 @@
 #define SHIM_COPIES_MAX  4
 #define SHIM_COPY_BYTES  32
 #define SHIM_WRITE_MAX   32768 /* bytes; a longer write goes through the pipe */
-#define SHIM_RECORDS_MAX 57344 /* bytes */
+#define SHIM_RECORDS_MAX 53248 /* bytes */
+#define SHIM_INPUT_MAX   4096  /* bytes, which an empty pipe is sure to take */
 
 /* What a process reads its clocks from. */
 struct vdso_clock {
@@ -95,12 +96,14 @@ struct shim_memory {
 	int32_t pid, tid;        /* as getpid(2) and gettid(2) tell them */
 	int32_t waiter_count;    /* -1: there are too many */
 	uint32_t unread;         /* bytes that a read of descriptor 0 is sure to find */
+	uint32_t parked;         /* 0, or those bytes are not in the pipe: they are the last of so many in `input` */
 	uint32_t printable;      /* a bit for each descriptor whose output may go to `records` */
 	uint32_t alone;          /* 1: machine_is_alone() */
 	uint32_t records_length;
 	uint8_t traced[SHIM_CALLS / 8]; /* a bit for each call */
 	struct shim_question question;  /* with SHIM_ANSWERED, `call` has the result */
 	struct shim_waiter waiters[SHIM_WAITERS_MAX];
+	char input[SHIM_INPUT_MAX];
 	_Alignas(struct shim_record) char records[SHIM_RECORDS_MAX];
 };
 _Static_assert(sizeof(struct shim_memory) <= PAGES_SIZE - PAGES_SHARED, "the shared memory is too small");

@@ -93,6 +93,7 @@ shim_leave(struct thread *t)
 	if (!asked->waits)
 		return;
 	asked->waits = false;
+	streams_unpark(t->machine);
 	while ((bytes = next_record(asked->stores.bytes, asked->stores.length, &at, &record)) != NULL)
 		if (!thread_write(t, record.place, bytes, record.length))
 			asked->question.call.result = -EFAULT;
@@ -165,13 +166,14 @@ make_offer(struct thread *t, struct shim_memory *memory, struct offer *offer)
 {
 	memory->state = SHIM_IDLE;
 	memory->records_length = 0;
-	if (t->asked.waits && t->answered)
+	if (t->asked.waits && t->answered) {
 		offer_answer(t, memory);
-	else
+	} else {
 		shim_leave(t);
+		streams_unpark(t->machine);
+	}
 	memory->calls_left = offer->calls = calibration_watches(t) ? 0 : t->slice - 1;
-	memory->unread = offer->unread = streams_readable(t);
-	memory->printable = streams_printable(t);
+	offer->unread = streams_offer(t, memory);
 	memory->spins = t->spins;
 	memory->pid = t->tracee->id;
 	memory->tid = t->id;
@@ -271,12 +273,15 @@ shim_resume(struct thread *t, int request, int signal)
 
 	if (memory != NULL)
 		make_offer(t, memory, &offer);
+	else
+		streams_unpark(t->machine);
 	stop = thread_resume(t, request, signal);
 	if (memory != NULL) {
 		while (stop < NSIG && absorbs(t, memory, &offer, stop))
 			stop = thread_resume(t, request, 0);
 		t->asked.waits = stop == STOP_CALL && memory->state == SHIM_ASKING && take_question(t, memory);
 		take_effects(t, memory, &offer);
+		streams_unpark(t->machine);
 	}
 	if (stop >= NSIG && !t->asked.waits)
 		thread_load(t);

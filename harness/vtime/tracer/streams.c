@@ -5,9 +5,11 @@
 #include "machine.h"
 
 #if TRACER
+#include <err.h>
 #include <sys/ioctl.h>
 #include <sys/param.h>
 
+#include "harness/exit.h"
 #include "harness/os/os.h"
 
 #define UNREAD_MAX ((size_t)256 << 20) /* bytes of input that a program may leave unread */
@@ -90,19 +92,22 @@ streams_will_read(struct machine *m)
 	m->streams.miscounted |= m->streams.unread > 0;
 }
 
-uint32_t
-streams_readable(const struct thread *t)
+void
+streams_unpark(struct machine *m)
 {
-	const struct streams *streams = &t->machine->streams;
+	struct buffer *parked = &m->streams.parked;
 
-	return t->tracee->standard[STDIN_FILENO] == STANDARD_PIPE && !streams->miscounted ? (uint32_t)streams->unread
-											  : 0;
+	if (parked->length > 0 && write(m->state.pipes[STDIN_FILENO], parked->bytes, parked->length) == -1)
+		err(EXIT_CRASH, "cannot write to a node");
+	parked->length = 0;
 }
 
 void
 streams_consumed(struct machine *m, size_t count)
 {
 	m->streams.unread -= count;
+	if (m->streams.parked.length > 0)
+		buffer_consume(&m->streams.parked, count);
 }
 
 /* Gives all input to the thread that waits for it in read(2), if there is one and it has the room. */
@@ -126,13 +131,35 @@ hand_over(struct machine *m)
 	return true;
 }
 
+/* Keeps the input for the shim, if a thread with one polls stdin, and nothing else waits for any descriptor. */
+static bool
+park(struct machine *m)
+{
+	struct streams *streams = &m->streams;
+	const struct thread *t, *reader = NULL;
+
+	TAILQ_FOREACH (t, &m->threads, link) {
+		if (t->hold.fd_count > 0 || (t->hold.awaits_input && reader != NULL))
+			return false;
+		if (t->hold.awaits_input)
+			reader = t;
+	}
+	if (reader == NULL || !reader->asked.waits || streams->input.length > SHIM_INPUT_MAX || streams_unread(m) > 0)
+		return false;
+	buffer_append(&streams->parked, streams->input.bytes, streams->input.length);
+	streams->unread = streams->input.length;
+	streams->input.length = 0;
+	return true;
+}
+
 static bool
 fill_pipe(struct machine *m)
 {
 	struct buffer *input = &m->streams.input;
-	ssize_t put = write(m->state.pipes[STDIN_FILENO], input->bytes, input->length);
+	ssize_t put;
 
-	if (put <= 0)
+	streams_unpark(m);
+	if ((put = write(m->state.pipes[STDIN_FILENO], input->bytes, input->length)) <= 0)
 		return false;
 	buffer_consume(input, (size_t)put);
 	m->streams.unread += (size_t)put;
@@ -146,7 +173,7 @@ streams_feed(struct machine *m)
 
 	if (m->streams.input.length == 0 || m->starting || m->scout != NULL || m->now < m->races.input_due)
 		return false;
-	if ((fed = hand_over(m) || fill_pipe(m)))
+	if ((fed = hand_over(m) || park(m) || fill_pipe(m)))
 		races_fed(m);
 	if (m->streams.input.length > UNREAD_MAX)
 		guest_fail(m->guest, ENDING_HUNG, "it-has-stopped-reading",
@@ -166,16 +193,6 @@ void
 streams_will_write(struct machine *m)
 {
 	m->streams.piped = true;
-}
-
-uint32_t
-streams_printable(const struct thread *t)
-{
-	uint32_t bits = 0;
-
-	for (int fd = STDOUT_FILENO; fd <= STDERR_FILENO && !t->machine->streams.piped; fd++)
-		bits |= (uint32_t)(t->tracee->standard[fd] == STANDARD_PIPE) << fd;
-	return bits;
 }
 
 bool
@@ -202,5 +219,25 @@ streams_print(struct machine *m, int stream, const char *bytes, size_t length)
 	framing_fed(framing_of(m, stream), length);
 	m->streams.untaken += length;
 	m->spoke = true;
+}
+
+/* ---- the shim ------------------------------------------------------------ */
+
+uint32_t
+streams_offer(const struct thread *t, struct shim_memory *memory)
+{
+	const enum standard *standard = t->tracee->standard;
+	const struct streams *streams = &t->machine->streams;
+	const uint32_t unread =
+	    standard[STDIN_FILENO] == STANDARD_PIPE && !streams->miscounted ? (uint32_t)streams->unread : 0;
+
+	memory->unread = unread;
+	memory->parked = (uint32_t)streams->parked.length;
+	if (streams->parked.length > 0)
+		memcpy(memory->input, streams->parked.bytes, streams->parked.length);
+	memory->printable = 0;
+	for (int fd = STDOUT_FILENO; fd <= STDERR_FILENO && !streams->piped; fd++)
+		memory->printable |= (uint32_t)(standard[fd] == STANDARD_PIPE) << fd;
+	return unread;
 }
 #endif

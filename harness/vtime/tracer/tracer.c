@@ -35,6 +35,7 @@ machine_free(struct machine *m)
 	for (int i = 0; i < PIPE_ENDS; i++)
 		close(m->state.pipes[i]);
 	buffer_free(&m->streams.input);
+	buffer_free(&m->streams.parked);
 	buffer_free(&m->polled);
 	scout_free(m->scout);
 	free(m);
