@@ -201,6 +201,7 @@ look_bench() { look_build; }
 look_counts() {
 	look_valgrind
 	have strace || need strace strace strace ''
+	have python3 || need Python python3 python3 python
 }
 
 look() {

@@ -25,6 +25,9 @@ for function in $hot_functions; do
 done
 check 'a wild pointer harms only the node' says 255 'killed by signal 11' calls hot_wild_pointer
 
+small_files() (ulimit -f 16 && sim -q --node-count 1 --time-limit 5 $(set_in cc))
+check 'a limit on the size of files only makes it slower' small_files
+
 raft="-w lin-kv --bin $build/bin/lin-kv --concurrency 2n --rate 20 --node-count 3"
 check 'Raft under all faults runs as without the shim' same_without_shim $raft \
 	--nemesis partition,loss,duplicate,slow,pause,kill,clock,disk -- --data-dir data

@@ -6,6 +6,7 @@
 
 #if TRACER
 #include <sys/mman.h>
+#include <sys/resource.h>
 
 #define STOPS_BEFORE_PATCH 20 /* about what it costs to bring the shim in */
 #define SHARED_SIZE        (PAGES_SIZE - PAGES_SHARED)
@@ -31,6 +32,15 @@ shim_site_of(const struct shim *shim, uint64_t origin)
 
 /* ---- bringing the shim in ------------------------------------------------ */
 
+/* A limit on the size of files holds for this memory, too, and ends the process that exceeds it. */
+static bool
+may_grow_file(void)
+{
+	struct rlimit limit;
+
+	return getrlimit(RLIMIT_FSIZE, &limit) == 0 && limit.rlim_cur >= SHARED_SIZE;
+}
+
 /* Returns eddy's view of the memory behind a new descriptor of the thread, or NULL. */
 static struct shim_memory *
 share(struct thread *t, int fd)
@@ -40,7 +50,7 @@ share(struct thread *t, int fd)
 	const int copy = thread_descriptor(t, fd);
 	void *memory = MAP_FAILED;
 
-	if (copy != -1 && ftruncate(copy, SHARED_SIZE) == 0)
+	if (copy != -1 && may_grow_file() && ftruncate(copy, SHARED_SIZE) == 0)
 		memory = mmap(NULL, SHARED_SIZE, PROT_READ | PROT_WRITE, MAP_SHARED, copy, 0);
 	if (memory != MAP_FAILED && thread_inject(t, SYS_mmap, args) < 0) {
 		munmap(memory, SHARED_SIZE);

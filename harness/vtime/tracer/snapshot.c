@@ -38,7 +38,7 @@ struct snapshot {
 struct place {
 	char *directory;
 	bool reused;    /* this is not the first run in this process, so more may follow */
-	bool restarted; /* the same for restarts */
+	bool restarted; /* it has been restarted before, so more restarts may follow */
 	struct snapshot start, restart;
 	struct scout *scout; /* that led to `restart` */
 	long restart_call;   /* the call that `restart` was about to make */
