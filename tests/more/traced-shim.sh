@@ -76,4 +76,8 @@ for early in 'time.monotonic()' 'time.perf_counter_ns()' 'time.time()' 'os.getpi
 done
 check 'also if the script catches all exceptions' begins_with "$(printf '%s\n' 'try: start = time.monotonic()' \
 	'except Exception: start = 0')"
+check 'a thread can signal the main thread of a copy' begins_with 'import signal, _thread; start = os.urandom(8).hex()
+def signal_main(main):
+    try: signal.pthread_kill(main, signal.SIGURG)
+    except OSError: os._exit(3)' '_thread.start_new_thread(signal_main, (_thread.get_ident(),))'
 finish

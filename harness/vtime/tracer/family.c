@@ -24,10 +24,17 @@ family_add(struct machine *m, struct tracee *tracee, pid_t tid)
 		m->tracee_count++;
 	}
 	*t = (struct thread){.machine = m, .tracee = tracee, .tid = tid, .id = m->state.next_id++};
+	t->former_id = t->id;
 	t->racer.stalled_until = INT64_MIN;
 	TAILQ_INSERT_TAIL(&m->threads, t, link);
 	m->thread_count++;
 	return t;
+}
+
+bool
+family_is(const struct thread *t, pid_t id)
+{
+	return t->tid == id || t->id == id || t->former_id == id;
 }
 
 struct thread *
@@ -36,7 +43,7 @@ family_find(const struct machine *m, pid_t id)
 	struct thread *t;
 
 	TAILQ_FOREACH (t, &m->threads, link)
-		if (t->tid == id || t->id == id)
+		if (family_is(t, id))
 			break;
 	return t;
 }

@@ -49,7 +49,7 @@ abandon(struct thread *t, uint64_t address)
 	thread_read(t, address, &value, sizeof(value));
 	owner = value & FUTEX_TID_MASK;
 	value = (value & FUTEX_WAITERS) | FUTEX_OWNER_DIED;
-	if ((owner == (uint32_t)t->tid || owner == (uint32_t)t->id) && thread_write(t, address, &value, sizeof(value)))
+	if (family_is(t, (pid_t)owner) && thread_write(t, address, &value, sizeof(value)))
 		wake(t, address, FUTEX_BITSET_MATCH_ANY, 1, 0);
 }
 

@@ -142,7 +142,8 @@ struct thread {
 	TAILQ_ENTRY(thread) link;
 	struct machine *machine;
 	struct tracee *tracee;
-	pid_t tid, id; /* the real id, and the one that it is told */
+	pid_t tid, id;   /* the real id, and the one that it is told */
+	pid_t former_id; /* in a restart from a snapshot, the C library knows the thread by this id; otherwise `id` */
 	enum thread_state state;
 	struct user_regs_struct regs; /* at the beginning of its system call */
 	long call;
@@ -340,7 +341,9 @@ void courier_keep_open(struct thread *);
 
 /* Adds a stopped thread, which is ready. With a NULL tracee it is the main thread of a new one. */
 struct thread *family_add(struct machine *, struct tracee *, pid_t tid);
-/* Returns the thread with this real or told id, or NULL. */
+/* Returns whether a thread has this real or told id. */
+bool family_is(const struct thread *, pid_t);
+/* Returns the thread with such an id, or NULL. */
 struct thread *family_find(const struct machine *, pid_t);
 /* Handle the stops after clone(2) or a fork, after execve(2), and at a thread's end, which may free it. */
 void family_cloned(struct thread *, bool vfork);

@@ -150,6 +150,8 @@ step(struct thread *t)
 		return STEP_GONE;
 	default:
 		family_cloned(t, stop == STOP_EVENT(PTRACE_EVENT_VFORK));
+		if (t->machine->guest->server.incarnation > 0 && t->machine->thread_count == 2)
+			t->slice = SLICE_CALLS; /* a scout or a snapshot may have changed the count so far */
 		t->machine->guest->server.threaded |= t->machine->thread_count > t->machine->tracee_count;
 		return races_preempt(t) ? STEP_GIVE_WAY : STEP_GO_ON;
 	}

@@ -79,7 +79,7 @@ static bool
 is_meant(const struct thread *sender, pid_t id, const struct thread *t)
 {
 	if (id > 0 || sender->call != SYS_kill)
-		return t->id == id || t->tid == id;
+		return family_is(t, id);
 	if (t->tid != t->tracee->pid)
 		return false;
 	if (id == -1)

@@ -343,18 +343,16 @@ snapshot_scout(struct thread *t)
 	return unnoticed;
 }
 
-/* Makes a copy what a new process would be by now. The C library has noted its id where its end clears it. */
+/* Makes a copy what a new process would be by now. */
 static void
 renew(struct thread *t, const struct place *place)
 {
 	struct machine *m = t->machine;
-	pid_t noted;
 
 	m->state.next_id = t->id + 1;
 	for (uint64_t i = 0; i < m->state.drawn; i++)
 		random_next(&m->random);
-	if (thread_read(t, t->clear_tid, &noted, sizeof(noted)) && noted == place->restart.thread.id)
-		thread_write(t, t->clear_tid, &t->id, sizeof(t->id));
+	t->former_id = place->restart.thread.id;
 	take_up_call(t, place->restart_call);
 }
 
