@@ -25,6 +25,11 @@ for function in $hot_functions; do
 done
 check 'a wild pointer harms only the node' says 255 'killed by signal 11' calls hot_wild_pointer
 
+check 'a write through the pipe at the end of a slice' calls end_of_slice
+check 'a stdin that was opened anew' calls reopened_input
+check 'snapshots in a swarm whose clusters grow' "$eddy" sim -q -w g-set --swarm --time-limit 1 --rate 5 --jobs 1 \
+	--seeds 64..76 $(set_in cc)
+
 small_files() (ulimit -f 16 && sim -q --node-count 1 --time-limit 5 $(set_in cc))
 check 'a limit on the size of files only makes it slower' small_files
 
@@ -74,6 +79,11 @@ for early in 'time.monotonic()' 'time.perf_counter_ns()' 'time.time()' 'os.getpi
 	'time.sleep(0.001) or time.monotonic()'; do
 	check "$early differs after each restart" begins_with "start = $early"
 done
+check 'and a reading through ctypes' begins_with \
+	'import ctypes; now = (ctypes.c_long * 2)(); ctypes.CDLL(None).clock_gettime(1, now); start = list(now)'
+ln -s 0 "$scratch/data/link"
+check 'and a symbolic link' begins_with "link = '$scratch/data/link'; start = int(os.readlink(link))" \
+	'os.unlink(link); os.symlink(str(start + 1), link)'
 check 'also if the script catches all exceptions' begins_with "$(printf '%s\n' 'try: start = time.monotonic()' \
 	'except Exception: start = 0')"
 check 'a thread can signal the main thread of a copy' begins_with 'import signal, _thread; start = os.urandom(8).hex()

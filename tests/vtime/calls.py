@@ -283,6 +283,29 @@ def input_by_other_ways():
     serve(json.loads(line))
 
 
+def end_of_slice():
+    """A thread gives way after 1000 calls. Each answer follows another number of calls, and goes through the pipe."""
+    os.set_blocking(1, False)
+    message = init
+    for calls in range(990, 1010):
+        body = {"type": message["body"]["type"] + "_ok", "in_reply_to": message["body"]["msg_id"], "echo": message["body"].get("echo")}
+        if message is init:
+            del body["echo"]
+        text = json.dumps({"src": message["dest"], "dest": message["src"], "body": body}).encode() + b" " * 40000
+        time.sleep(0.001)
+        for _ in range(calls):
+            os.getppid()
+        assert os.write(1, text) == len(text) and os.write(1, b"\n") == 1
+        message = json.loads(sys.stdin.readline())
+    serve(message)
+
+
+def reopened_input():
+    os.dup2(os.open("/dev/stdin", os.O_RDONLY | os.O_NONBLOCK), 0)
+    assert libc.read(0, ctypes.create_string_buffer(1), 1) == -1
+    os.set_blocking(0, True)
+
+
 def many_waiters():
     """Threads wake in the order in which they began to wait, also if they are more than the shim is told of."""
     for count in 5, 80:

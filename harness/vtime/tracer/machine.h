@@ -121,7 +121,8 @@ struct hold {
 	uint64_t mask, awaited; /* `awaited`: the signals of sigtimedwait(2) */
 	uint64_t futex;
 	uint32_t bitset;
-	size_t done; /* bytes that eddy has read or written for it so far */
+	bool reads, writes; /* see streams_resume() */
+	size_t done;        /* bytes that eddy has read or written for it so far */
 };
 
 /* What calibration.c knows of a thread. */
@@ -306,9 +307,11 @@ void streams_forget(struct machine *);
 bool streams_feed(struct machine *);
 /* Returns how many bytes are in the pipe of stdin. */
 size_t streams_unread(struct machine *);
-/* To be called last before the kernel does a read that may be of stdin, or a write to stdout or stderr. */
-void streams_will_read(struct machine *);
-void streams_will_write(struct machine *);
+/*
+ * To be called before a thread runs. Notes that the kernel is going to read stdin for it, if its handler has set
+ * `hold.reads`, or to write stdout or stderr, if it has set `hold.writes`. Other threads may have run since then.
+ */
+void streams_resume(const struct thread *);
 /* Moves what is in the pipes of stdout and stderr to the guest. Returns whether there was anything. */
 bool streams_drain(struct machine *);
 /* Gives the guest bytes as if they had come through one of these pipes, which must be empty. */

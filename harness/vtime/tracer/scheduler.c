@@ -101,6 +101,7 @@ resume(struct thread *t, int signal)
 	int stop;
 
 	overtime_running(t);
+	streams_resume(t);
 	if (t->calibration.slow_readings > 0)
 		vclock_trap_reading(t);
 	stop = shim_resume(t, request, signal);
@@ -206,7 +207,7 @@ machine_is_alone(const struct thread *t)
 	TAILQ_FOREACH (other, &t->machine->threads, link)
 		if (other != t && due_time(other) <= t->machine->now)
 			return false;
-	return t->machine->races.points == RACES_NONE;
+	return !t->machine->signalled && t->machine->races.points == RACES_NONE;
 }
 
 /* Returns a thread that may be able to go on. If there is none, sets when the first one is due. */

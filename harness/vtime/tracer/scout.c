@@ -40,7 +40,7 @@ enum { SYS_access = 330, SYS_arch_prctl, SYS_lstat, SYS_readlink, SYS_stat };
 /* A file that the process has looked at. */
 struct sighting {
 	char *path;
-	struct stat file; /* zero: there was none */
+	struct stat link, file; /* of lstat(2) and stat(2); zero: there was none */
 };
 
 struct scout {
@@ -93,23 +93,33 @@ scout_is_hash_seed(const struct thread *t)
 
 /* ---- files --------------------------------------------------------------- */
 
-static struct stat
-look_at(const char *path)
+static struct sighting
+look_at(char *path)
 {
-	struct stat file;
+	struct sighting seen = {.path = path};
 
-	return stat(path, &file) == 0 ? file : (struct stat){0};
+	if (lstat(path, &seen.link) == -1)
+		seen.link = (struct stat){0};
+	if (!S_ISLNK(seen.link.st_mode) || stat(path, &seen.file) == -1)
+		seen.file = seen.link;
+	return seen;
 }
 
 /* Any change of a file's contents, or of a directory's names, sets that time. */
+static bool
+is_unchanged(const struct stat *then, const struct stat *now)
+{
+	return now->st_ino == then->st_ino && now->st_size == then->st_size &&
+	       now->st_ctim.tv_sec == then->st_ctim.tv_sec && now->st_ctim.tv_nsec == then->st_ctim.tv_nsec;
+}
+
 bool
 scout_is_current(const struct scout *scout)
 {
 	for (size_t i = 0; i < scout->count; i++) {
-		const struct stat *then = &scout->sightings[i].file, now = look_at(scout->sightings[i].path);
+		const struct sighting *then = &scout->sightings[i], now = look_at(then->path);
 
-		if (now.st_ino != then->st_ino || now.st_size != then->st_size ||
-		    now.st_ctim.tv_sec != then->st_ctim.tv_sec || now.st_ctim.tv_nsec != then->st_ctim.tv_nsec)
+		if (!is_unchanged(&then->link, &now.link) || !is_unchanged(&then->file, &now.file))
 			return false;
 	}
 	return true;
@@ -133,21 +143,12 @@ read_path(const struct scout *scout, const struct thread *t, uint64_t address, c
 	       !is_below(path, "/sys") && !is_below(path, "/dev");
 }
 
-/* realpath(3) tries each folder on the way. What is in those folders does not matter. */
-static bool
-link_stays(const struct scout *scout, const struct thread *t, uint64_t address)
-{
-	char path[PATH_MAX];
-
-	return read_path(scout, t, address, path);
-}
-
-/* A module in C that does not come with Python might overlook that a reading of the clock has failed. */
+/* Code in C that does not come with Python, or that ctypes calls, might overlook that a reading has failed. */
 static bool
 is_foreign_module(const char *path)
 {
 	return (fnmatch("*.cpython-*.so", path, 0) == 0 || fnmatch("*.abi3.so", path, 0) == 0) &&
-	       strstr(path, "/lib-dynload/") == NULL && access(path, F_OK) == 0;
+	       (strstr(path, "/lib-dynload/") == NULL || strstr(path, "/_ctypes.") != NULL) && access(path, F_OK) == 0;
 }
 
 /* Returns whether the path at an address names a file that is likely to stay as it is, and notes that file. */
@@ -164,9 +165,18 @@ stays(struct scout *scout, const struct thread *t, uint64_t address)
 		if (strcmp(scout->sightings[i].path, path) == 0)
 			return true;
 	ARRAY_GROW(scout->sightings, scout->count, scout->capacity);
-	scout->sightings[scout->count++] = (struct sighting){memory_copy(path, strlen(path)), look_at(path)};
+	scout->sightings[scout->count++] = look_at(memory_copy(path, strlen(path)));
 	scout->imports |= strstr(path, "/encodings") != NULL;
 	return true;
+}
+
+/* The same for readlink(2). realpath(3) tries each folder on the way, and what is in those does not matter. */
+static bool
+link_stays(struct scout *scout, const struct thread *t, uint64_t address)
+{
+	char path[PATH_MAX];
+
+	return read_path(scout, t, address, path) && (S_ISDIR(look_at(path).link.st_mode) || stays(scout, t, address));
 }
 
 /* ---- calls --------------------------------------------------------------- */

@@ -173,7 +173,6 @@ keep(struct snapshot *snapshot, struct thread *t)
 	if ((snapshot->thread.tid = duplicate(t)) == 0)
 		return;
 	snapshot->tracee = *t->tracee;
-	snapshot->thread.tracee = &snapshot->tracee;
 	copy_state(&snapshot->state, &t->machine->state);
 	for (int fd = 0; fd < SHARED_MAX; fd++) {
 		snapshot->shared[fd].copy = thread_descriptor(t, fd);
@@ -188,6 +187,7 @@ restore(struct snapshot *snapshot, struct machine *m)
 	struct thread *t;
 	cpu_set_t here;
 
+	snapshot->thread.tracee = &snapshot->tracee; /* `places` moves when it grows */
 	if (sched_getaffinity(0, sizeof(here), &here) == 0)
 		sched_setaffinity(snapshot->thread.tid, sizeof(here), &here);
 	if ((m->root = duplicate(&snapshot->thread)) == 0)

@@ -44,6 +44,23 @@ streams_identify(const struct machine *m, const struct stat *file)
 	return -1;
 }
 
+/* A program that opens /dev/stdin has flags of its own for the pipe. So this changes a flag that has no effect. */
+static bool
+shares_flags(const struct thread *t)
+{
+	const int ours = t->machine->state.pipes[PIPE_THEIR_INPUT], flags = fcntl(ours, F_GETFL);
+	char *info, *theirs;
+	bool shares;
+
+	fcntl(ours, F_SETFL, flags ^ O_APPEND);
+	info = thread_proc(t, "fdinfo/0");
+	fcntl(ours, F_SETFL, flags);
+	theirs = strstr(info, "flags:");
+	shares = theirs != NULL && ((strtol(theirs + strlen("flags:"), NULL, 8) ^ flags) & O_APPEND) != 0;
+	free(info);
+	return shares;
+}
+
 bool
 streams_is_standard(const struct thread *t, int fd)
 {
@@ -57,7 +74,9 @@ streams_is_standard(const struct thread *t, int fd)
 	if (*known == STANDARD_UNKNOWN) {
 		snprintf(path, sizeof(path), "/proc/%d/fd/%d", t->tid, fd);
 		if (stat(path, &file) == 0)
-			*known = streams_identify(t->machine, &file) == fd ? STANDARD_PIPE : STANDARD_REPLACED;
+			*known = streams_identify(t->machine, &file) == fd && (fd != STDIN_FILENO || shares_flags(t))
+				     ? STANDARD_PIPE
+				     : STANDARD_REPLACED;
 	}
 	return *known == STANDARD_PIPE;
 }
@@ -84,12 +103,6 @@ streams_unread(struct machine *m)
 		streams->unread = (size_t)count;
 	streams->miscounted = false;
 	return streams->unread;
-}
-
-void
-streams_will_read(struct machine *m)
-{
-	m->streams.miscounted |= m->streams.unread > 0;
 }
 
 void
@@ -189,12 +202,6 @@ framing_of(struct machine *m, int stream)
 	return stream == STDOUT_FILENO ? &m->guest->out : &m->guest->err;
 }
 
-void
-streams_will_write(struct machine *m)
-{
-	m->streams.piped = true;
-}
-
 bool
 streams_drain(struct machine *m)
 {
@@ -221,7 +228,16 @@ streams_print(struct machine *m, int stream, const char *bytes, size_t length)
 	m->spoke = true;
 }
 
-/* ---- the shim ------------------------------------------------------------ */
+/* ---- a thread that is about to run --------------------------------------- */
+
+void
+streams_resume(const struct thread *t)
+{
+	struct streams *streams = &t->machine->streams;
+
+	streams->miscounted |= t->hold.reads && streams->unread > 0;
+	streams->piped |= t->hold.writes;
+}
 
 uint32_t
 streams_offer(const struct thread *t, struct shim_memory *memory)

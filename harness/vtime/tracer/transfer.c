@@ -193,7 +193,7 @@ sys_read(struct thread *t)
 		return read_all(t, copy);
 	if (!is_ready(t))
 		return positioned || has_waited(t, copy, SO_RCVTIMEO);
-	streams_will_read(t->machine);
+	t->hold.reads = true;
 	if (t->hold.again || t->hold.awaits_input || fstat(copy, &file) == -1)
 		return true;
 	files_read(t, &file);
@@ -270,7 +270,7 @@ sys_write(struct thread *t)
 	if ((stream = stream_of(t, copy)) > STDIN_FILENO) {
 		if (!standard && print(t, stream, &pieces))
 			return true;
-		streams_will_write(t->machine);
+		t->machine->streams.piped = t->hold.writes = true;
 	}
 	if (pieces.name != 0)
 		return sockets_address(t, pieces.name, pieces.name_length);
