@@ -24,7 +24,7 @@ static const char letters[256] = {
 static bool
 needs_escape(unsigned char c)
 {
-	return c < 0x20 || letters[c] != '\0';
+	return letters[c] != '\0' || c < 0x20;
 }
 
 /* Appends the escape of a quote, a backslash or a control character. */
