@@ -12,7 +12,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/bench/figures.sh
 eddy=$build/bin/eddy
 rounds=5 # of what is repeated
-parts="machine echo start saturation delivered simulation traced paired large raft checkers histories linearizable pages class messages length"
+parts="machine echo start saturation delivered simulation traced paired large raft checkers histories linearizable pages class sandbox messages length"
 
 # ---- help -------------------------------------------------------------------
 
@@ -184,18 +184,18 @@ eddys_time() {
 	calc '%.0f %d ' "$(field 1) * 1e6, $(delivered)"
 }
 
-# delivered_real WHAT LIMIT ARGUMENTS...: measures `eddy test` without the cost of starting and ending, which a test of few
+# delivered_real WHAT ARGUMENTS...: measures `eddy test` without the cost of starting and ending, which a test of few
 # operations shows.
 delivered_real() {
-	what=$1 limit=$2
-	shift 2
+	what=$1
+	shift
 	for _ in $(seq "$rounds"); do
 		eddys_time "$@"
 		eddys_time "$@" --rate 3
 		echo
 	done | awk '{ printf "%.2f\n", ($1 - $3) / ($2 - $4) }' | sort -n >"$scratch/delivered"
 	row "$what, real processes" "$(median <"$scratch/delivered")" \
-		"us ($(sed -n 1p "$scratch/delivered") to $(tail -n 1 "$scratch/delivered"))" '<=' "$limit"
+		"us ($(sed -n 1p "$scratch/delivered") to $(tail -n 1 "$scratch/delivered"))" '<=' 5
 	command_line "$eddy test $*; $eddy test $* --rate 3" >>"$scratch/commands"
 }
 
@@ -215,20 +215,17 @@ part_delivered() {
 	: >"$scratch/commands"
 	heading "A delivered message"
 	table "eddy's processor time, checking and the report included, by messages delivered; medians of $rounds, with real processes of 11"
-	rounds=11 delivered_real "echo" 5 -w echo --bin "$build/bin/echo" --node-count 1 --concurrency 10 --rate 1000000 --time-limit 3
-	pipes=$(for _ in $(seq "$rounds"); do "$build/bench/calls"; done | median)
-	row "the system calls of broadcast-flood alone" "$pipes" ""
+	rounds=11 delivered_real "echo" -w echo --bin "$build/bin/echo" --node-count 1 --concurrency 10 --rate 1000000 --time-limit 3
 	# There are few broadcasts, so that reads return about 100 elements.
 	# shellcheck disable=SC2086 # several flags
-	rounds=11 delivered_real "broadcast-flood" "$(calc %.1f "5 + ${pipes%% *}")" $flood --bin "$build/bin/broadcast-flood" \
-		--rate 100 --time-limit 2 --recovery 2
+	rounds=11 delivered_real "broadcast-flood" $flood --bin "$build/bin/broadcast-flood" --rate 100 --time-limit 2 --recovery 2
+	row "of that, about as many system calls alone" "$(for _ in $(seq "$rounds"); do "$build/bench/calls"; done | median)" ""
 	command_line "$build/bench/calls" >>"$scratch/commands"
 	delivered_simulated "echo" -w echo --node echo --node-count 5 --rate 1000 --time-limit 10 --seeds 1..5
 	# shellcheck disable=SC2086
 	delivered_simulated "broadcast-flood" $flood --node broadcast-flood --rate 10 --time-limit 15 --seeds 1..20
 	echo
-	echo "A message of echo shares its system calls with nine others. Those of broadcast-flood come in short bursts, each"
-	echo "after a sleep. So their bound is 5 us more than the sleeps and the pipes alone take (tests/bench/calls.c)."
+	echo "The system calls are those of broadcast-flood: what reads nothing but makes them is tests/bench/calls.c."
 	cat "$scratch/commands"
 }
 
@@ -447,12 +444,27 @@ part_pages() {
 
 # Complete solutions take longest. A sandbox does not pass on its processor time, so this is the time on the clock.
 part_class() {
-	local lab=(--lab broadcast --seeds secret --jobs 2) TIMEFORMAT=%R language student inside outside
+	local began
 
 	heading "A class"
+	table "100 solutions of the lab broadcast in Python, in sandboxes"
+	for student in $(seq 100); do
+		mkdir -p "$scratch/class/$student" && cp tests/labs/broadcast/{node.py,break-5.txt} "$scratch/class/$student"
+	done
+	began=$SECONDS
+	"$eddy" lab grade "$scratch/class" --lab broadcast --seeds secret --jobs 2 --out "$scratch/marks" >"$scratch/output"
+	row "marked in" $((SECONDS - began)) s '<=' 600
+	row "with all points" "$(grep -c 100/100 "$scratch/output")" students '>=' 100
+	command_line "$eddy lab grade CLASS --lab broadcast --seeds secret --jobs 2"
+}
+
+part_sandbox() {
+	local lab=(--lab broadcast --seeds secret --jobs 2) TIMEFORMAT=%R language student inside outside
+
+	heading "The sandbox"
 	table "a solution of the lab broadcast"
 	for language in py c; do
-		student=$scratch/class-$language/student
+		student=$scratch/sandbox-$language/student
 		mkdir -p "$student" && cp tests/labs/broadcast/break-5.txt tests/labs/*.h workloads/lab-kit/python/helper*.py "$student"
 		sed 's|"\.\./|"|' "tests/labs/broadcast/node.$language" >"$student/node.$language"
 		inside=$({ time "$eddy" lab --in "$student" "${lab[@]}" --confine sandbox >"$scratch/output" 2>&1; } 2>&1) || inside=

@@ -25,7 +25,6 @@ environment() {
 	echo "# libc: $(getconf GNU_LIBC_VERSION), $(ldd "$build/bin/echo" >/dev/null 2>&1 && echo shared || echo static)"
 	echo "# jansson: $(pkg-config --modversion jansson)"
 	echo "# valgrind: $(valgrind --version)"
-	echo "# python: $(python3 --version)"
 	echo "# processor: $(uname -m), $(simd)"
 }
 
