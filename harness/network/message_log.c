@@ -18,7 +18,7 @@ envelope_write(struct buffer *buffer, const struct envelope *envelope)
 
 /* What a line says, but for the body of its message. In `early`, the body's text follows. */
 struct line {
-	const char *type, *why; /* why: only of "drop", of a lie, and of an old answer */
+	const char *type, *why; /* why: only of "drop", of a lie, a segment and an old answer */
 	int64_t time_ns;
 	int64_t id;
 	size_t length;
@@ -77,13 +77,21 @@ show(struct message_log *log, const char *type, const struct envelope *envelope)
 	fwrite(line->bytes, 1, line->length, stderr);
 }
 
+static const char *
+remark_on(const struct message_log *log, const struct envelope *envelope)
+{
+	if (envelope->cargo != NULL)
+		return "socket";
+	return envelope->untrue ? "lie" : log->old ? "old" : NULL;
+}
+
 static void
 tell(struct message_log *log, bool showing, const char *type, int64_t time_ns, const struct envelope *envelope)
 {
 	if (showing)
 		show(log, type, envelope);
 	if (log->file != NULL)
-		record(log, type, envelope->untrue ? "lie" : log->old ? "old" : NULL, time_ns, envelope);
+		record(log, type, remark_on(log, envelope), time_ns, envelope);
 }
 
 void

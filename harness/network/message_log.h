@@ -8,6 +8,7 @@
  *
  * "why":"lie" marks the drop of a message that a liar has withheld or altered, and the sending and receiving of one
  * that it has made up. "why":"old" marks the sending of an answer of seq-kv that its newest state would not have given.
+ * "why":"socket" marks the sending and receiving of a segment of TCP or UDP (ip.h).
  *
  * Times are nanoseconds since operations could begin, as in history.edn. Messages of the set-up before have negative
  * times.

@@ -5,6 +5,7 @@
 #include "net.h"
 
 #include "harness/value/digest.h"
+#include "ip/ip.h"
 #include "memory.h"
 #include "net_internal.h"
 
@@ -33,6 +34,7 @@ packet_envelope(const struct packet *packet, const struct endpoint *dest)
 	    .text = packet->text,
 	    .text_length = packet->length,
 	    .untrue = packet->untrue,
+	    .cargo = packet->cargo > 0 ? packet->text + packet->length : NULL,
 	};
 }
 
@@ -85,7 +87,7 @@ tell(struct net *net, int64_t now, enum happening what, const struct packet *pac
 void
 packet_forget(struct endpoint *dest, struct packet *packet)
 {
-	size_t size = packet_size(packet->length);
+	size_t size = packet_weight(packet);
 
 	dest->bytes -= size;
 	dest->net->bytes -= size;
@@ -98,6 +100,13 @@ void
 packet_lose(struct endpoint *dest, struct packet *packet, const char *why)
 {
 	tell(dest->net, loop_now(dest->net->loop), HAPPENS_DROP, packet, dest, why);
+	if (packet->cargo > 0) {
+		const struct envelope envelope = packet_envelope(packet, dest);
+
+		ip_lost(&envelope);
+	} else if (link_carries(dest, packet)) {
+		link_lost(dest, packet);
+	}
 	packet_forget(dest, packet);
 }
 
@@ -182,6 +191,10 @@ deliver_taken(struct endpoint *dest, int64_t now)
 
 	if (dest->paused || dest->suspended || dest->net->frozen)
 		return false;
+	if (dest->net->orders && !dest->blocked && link_carries(dest, packet) && !link_admits(dest, packet)) {
+		dest->taken = NULL;
+		return true;
+	}
 	if (!dest->blocked)
 		tell(dest->net, now, HAPPENS_RECEIVE, packet, dest, NULL);
 	if (dest->net->holds)
@@ -281,6 +294,7 @@ endpoint_lose(struct endpoint *dest)
 	int64_t now = loop_now(dest->net->loop);
 
 	dest->dead = true;
+	link_reset_all(dest);
 	if (dest->net->keeps)
 		down_take_queue(dest);
 	if (dest->taken != NULL && dest->taken->deadline <= now) {
@@ -357,11 +371,19 @@ packet_sent(struct endpoint *dest, const struct packet *packet, int64_t now)
 	struct net *net = dest->net;
 
 	tell(net, now, HAPPENS_SEND, packet, dest, NULL);
+	if (net->orders && link_carries(dest, packet))
+		link_sent(dest, packet);
 	if (!loop_is_virtual(net->loop))
 		return;
 	loop_mix_number(net->loop, packet->src->hash);
 	loop_mix_number(net->loop, dest->hash);
-	loop_mix(net->loop, packet_body(packet), packet_body_length(packet));
+	if (packet->cargo > 0) {
+		const struct envelope envelope = packet_envelope(packet, dest);
+
+		loop_mix_number(net->loop, ip_digest(&envelope));
+	} else {
+		loop_mix(net->loop, packet_body(packet), packet_body_length(packet));
+	}
 }
 
 void
@@ -386,6 +408,23 @@ absence(const struct endpoint *to)
 	return to->is_client && to->registered > 0 ? NET_CLOSED_CLIENT : NET_UNKNOWN_DEST;
 }
 
+bool
+packet_fits(const struct endpoint *dest, size_t size)
+{
+	return dest->bytes + size <= dest->net->endpoint_bytes_max && dest->net->bytes + size <= dest->net->bytes_max;
+}
+
+static inline void
+dispatch(struct endpoint *to, struct packet *packet)
+{
+	if (to->net->holds && packet->between_servers)
+		packet_hold(to, packet);
+	else if (to->net->shaped)
+		packet_shape(to, packet);
+	else
+		packet_post(to, packet);
+}
+
 enum net_fault
 net_send(struct net *net, const char *src, const char *dest, const char *body, size_t length)
 {
@@ -393,7 +432,6 @@ net_send(struct net *net, const char *src, const char *dest, const char *body, s
 	enum net_fault fault = NET_OK;
 	struct packet *packet;
 	int64_t now;
-	size_t size;
 
 	if (from == NULL || from->deliver == NULL)
 		return NET_UNKNOWN_SRC;
@@ -404,8 +442,7 @@ net_send(struct net *net, const char *src, const char *dest, const char *body, s
 		if (fault != NET_EARLY)
 			return fault;
 	}
-	size = packet_size(from->src.length + to->dest.length + length + 1);
-	if (to->bytes + size > net->endpoint_bytes_max || net->bytes + size > net->bytes_max)
+	if (!packet_fits(to, packet_size(from->src.length + to->dest.length + length + 1)))
 		return NET_FLOODED;
 	now = loop_now(net->loop);
 	packet = packet_make(net, now, from, to, body, length);
@@ -414,11 +451,28 @@ net_send(struct net *net, const char *src, const char *dest, const char *body, s
 		storm_sent(packet, to);
 	if (fault == NET_EARLY)
 		packet_push(&to->late, packet);
-	else if (net->holds && packet->between_servers)
-		packet_hold(to, packet);
-	else if (net->shaped)
-		packet_shape(to, packet);
 	else
-		packet_post(to, packet);
+		dispatch(to, packet);
 	return fault;
+}
+
+/* The watch for storms does not see it: it cannot tell what a segment repeats. */
+bool
+net_send_cargo(struct endpoint *src, struct endpoint *dest, const struct buffer *body, const struct buffer *cargo)
+{
+	struct net *net = dest->net;
+	const size_t length = src->src.length + dest->dest.length + body->length + 1;
+	const size_t more = packet_size(length + cargo->length) - packet_size(length);
+	const int64_t now = loop_now(net->loop);
+	struct packet *packet;
+
+	if (dest->deliver == NULL || !packet_fits(dest, packet_size(length) + more))
+		return false;
+	packet = packet_make(net, now, src, dest, body->bytes, body->length);
+	packet = packet_load(&net->pool, packet, cargo->bytes, cargo->length);
+	dest->bytes += more;
+	net->bytes += more;
+	packet_sent(dest, packet, now);
+	dispatch(dest, packet);
+	return true;
 }

@@ -57,6 +57,8 @@ struct envelope {
 	const char *text; /* the whole message as JSON, from "src" on: without the opening brace and the id */
 	size_t text_length;
 	bool untrue; /* the fault `lie` has made it up */
+	const char
+	    *cargo; /* NULL, or it is a segment of TCP or UDP, which is for ip_receive() and not for the program */
 };
 
 /* Appends the message as Maelstrom writes it to a node's stdin, without the newline. */
@@ -160,6 +162,14 @@ enum net_fault { NET_OK, NET_EARLY, NET_UNKNOWN_SRC, NET_UNKNOWN_DEST, NET_CLOSE
  * receiver's callback runs later, from the loop, never during this call.
  */
 enum net_fault net_send(struct net *, const char *src, const char *dest, const char *body, size_t length);
+
+/*
+ * From now on what one node sends to another travels as on a connection that is made anew whenever it breaks. Messages
+ * arrive in order, and never twice. If one is lost, or the receiver is killed, so are all later ones that are under
+ * way.
+ */
+void net_order_links(struct net *);
+#define NET_RESET "reset" /* why those are dropped, in the log of messages */
 
 /*
  * A partition: until net_heal(), `dest` drops this many per thousand of the messages from `src`.

@@ -16,7 +16,7 @@ waiting(const struct endpoint *dest)
 bool
 down_takes(struct endpoint *dest, struct packet *packet)
 {
-	if (!dest->dead && !dest->suspended)
+	if ((!dest->dead && !dest->suspended) || packet->cargo > 0)
 		return false;
 	if (waiting(dest) >= NET_KEPT_MAX) {
 		packet_lose(dest, packet, dest->dead ? "killed" : "paused");
@@ -40,7 +40,7 @@ down_take_queue(struct endpoint *dest)
 	while (dest->taken != NULL || dest->queue.count > 0) {
 		struct packet *packet = dest->taken != NULL ? packet_untake(dest) : packet_pop(&dest->queue);
 
-		if (dest->blocked || dest->starting)
+		if (dest->blocked || dest->starting || packet->cargo > 0)
 			packet_lose(dest, packet, "killed");
 		else
 			down_takes(dest, packet);

@@ -6,6 +6,7 @@
 #include "encode.h"
 #include "fnv.h"
 #include "harness/value/digest.h"
+#include "ip/ip.h"
 #include "memory.h"
 #include "net_internal.h"
 
@@ -173,6 +174,7 @@ net_remove(struct net *net, struct endpoint *endpoint)
 		packet_forget(endpoint, packet_pop(&endpoint->withheld));
 	while (endpoint->kept.count > 0)
 		packet_forget(endpoint, packet_pop(&endpoint->kept));
+	link_free_all(endpoint);
 	loop_cancel(net->loop, endpoint->late_event);
 	endpoint->late_event = 0;
 	endpoint->delivering = endpoint->blocked = endpoint->paused = endpoint->suspended = false;
@@ -219,6 +221,7 @@ net_free(struct net *net)
 	for (size_t i = 0; i < net->held_count; i++)
 		packet_forget(net->held[i].dest, net->held[i].packet);
 	free(net->held);
+	ip_free(net);
 	RB_FOREACH_SAFE (endpoint, endpoint_tree, &net->endpoints, next)
 		endpoint_free(net, endpoint);
 	storm_free(net->storms);

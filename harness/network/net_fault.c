@@ -146,19 +146,13 @@ is_to_lag(const struct endpoint *dest, const struct packet *packet)
 	return fits;
 }
 
-static bool
-has_room(const struct endpoint *dest, size_t size)
-{
-	return dest->bytes + size <= dest->net->endpoint_bytes_max && dest->net->bytes + size <= dest->net->bytes_max;
-}
-
 struct packet *
 packet_duplicate(struct endpoint *dest, const struct packet *packet)
 {
-	size_t size = packet_size(packet->length);
+	size_t size = packet_weight(packet);
 	struct net *net = dest->net;
 
-	if (!has_room(dest, size))
+	if (!packet_fits(dest, size) || link_carries(dest, packet))
 		return NULL;
 	dest->bytes += size;
 	net->bytes += size;
@@ -233,11 +227,13 @@ send_lie(struct endpoint *dest, struct packet *packet)
 	struct buffer bodies = {0};
 	enum lie lie = liar_lie(packet->src->liar, now, packet->src->lies, &envelope, &bodies);
 
+	if ((lie == LIE_WITHHOLD || lie == LIE_ALTER) && link_carries(dest, packet))
+		link_lost(dest, packet); /* before the lies join the link, which would be reset with them */
 	for (size_t at = 0, length; at < bodies.length; at += length + 1) {
 		struct packet *untrue;
 
 		length = strcspn(buffer_string(&bodies) + at, "\n");
-		if (!has_room(dest, packet_size(packet->body + length + 1)))
+		if (!packet_fits(dest, packet_size(packet->body + length + 1)))
 			break;
 		untrue = packet_make(net, now, packet->src, dest, bodies.bytes + at, length);
 		untrue->untrue = true;
@@ -255,12 +251,14 @@ send_lie(struct endpoint *dest, struct packet *packet)
 void
 packet_shape(struct endpoint *dest, struct packet *packet)
 {
-	if (dest->lies > 0 && packet->src->is_node) {
+	const bool is_readable = packet->cargo == 0;
+
+	if (dest->lies > 0 && packet->src->is_node && is_readable) {
 		const struct envelope envelope = packet_envelope(packet, dest);
 
 		liar_hear(dest->liar, &envelope);
 	}
-	if (packet->src->lies > 0 && dest->is_node && dest != packet->src)
+	if (packet->src->lies > 0 && dest->is_node && dest != packet->src && is_readable)
 		send_lie(dest, packet);
 	else
 		travel(dest, packet);

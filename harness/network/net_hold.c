@@ -89,9 +89,12 @@ net_held_duplicate(struct net *net, size_t place)
 	int64_t now = loop_now(net->loop);
 	struct packet *copy;
 
-	if (dest->deliver == NULL)
+	if (dest->deliver == NULL || link_carries(dest, packet))
 		return;
-	copy = packet_make(net, now, packet->src, dest, packet_body(packet), packet_body_length(packet));
+	if (packet->cargo == 0)
+		copy = packet_make(net, now, packet->src, dest, packet_body(packet), packet_body_length(packet));
+	else if ((copy = packet_duplicate(dest, packet)) == NULL)
+		return;
 	copy->deadline = now;
 	packet_post(dest, copy);
 }

@@ -2,7 +2,8 @@
  * What the parts of the network share. net.c sends and delivers, net_endpoint.c keeps the
  * addresses, net_fault.c applies partitions, loss, duplicates and delays, net_intercept.c takes
  * back messages that are under way, net_down.c keeps messages for nodes that are down, and
- * net_hold.c keeps them for the controlled scheduler. storm.c follows what causes what.
+ * net_hold.c keeps them for the controlled scheduler. net_link.c keeps them in order. storm.c
+ * follows what causes what.
  */
 #ifndef NET_INTERNAL_H
 #define NET_INTERNAL_H
@@ -79,6 +80,9 @@ struct endpoint {
 	struct packet_queue kept; /* for the next incarnation */
 	bool starting;            /* revived, but not ready yet */
 
+	struct link *links; /* to it, by the number of the sender; see net_order_links() */
+	size_t link_count;
+
 	uint64_t *drops;   /* a bit for each endpoint, by number: whether messages from it are dropped */
 	int drop_permille; /* how many of those, per thousand */
 
@@ -102,6 +106,7 @@ struct net {
 	int64_t transit_ns;
 	struct random transit;
 	bool keeps;  /* net_keep_for_down_nodes() was called */
+	bool orders; /* net_order_links() was called */
 	bool shaped; /* loss, duplicates or delays are, or were, switched on */
 	struct endpoint_tree endpoints;
 	struct endpoint *cache[CACHE_SIZE];
@@ -122,6 +127,9 @@ struct net {
 	struct packet *cause;       /* the message that is being handled; NULL: none */
 	struct endpoint *handler;   /* its receiver */
 	bool frozen;                /* by storm_freeze() */
+
+	struct ip_host **hosts; /* by the index of the node; some may be NULL */
+	size_t host_count;
 
 	bool holds;
 	struct held *held; /* in the order of sending, except for delayed ones */
@@ -153,6 +161,10 @@ void packet_forget(struct endpoint *dest, struct packet *); /* frees it without 
  */
 struct packet *packet_make(
     struct net *, int64_t now, struct endpoint *src, struct endpoint *dest, const char *body, size_t length);
+/* Returns whether the receiver has room for a further packet of this size. */
+bool packet_fits(const struct endpoint *dest, size_t size);
+/* Sends a message with a cargo, like net_send(). Returns false if the receiver is gone or has no room for it. */
+bool net_send_cargo(struct endpoint *src, struct endpoint *dest, const struct buffer *body, const struct buffer *cargo);
 /* Counts and logs a message as sent. */
 void packet_sent(struct endpoint *dest, const struct packet *, int64_t now);
 struct envelope packet_envelope(const struct packet *, const struct endpoint *dest);
@@ -164,7 +176,7 @@ uint64_t packet_digest(uint64_t digest, const struct packet *);
 bool net_drops(struct endpoint *dest, const struct endpoint *src);
 /* Applies lies, loss, duplicates and delays to a message, and posts what is left of it, now or later. */
 void packet_shape(struct endpoint *dest, struct packet *);
-/* Returns a copy with the same id, counted as a duplicate; NULL if the receiver has no room for it. */
+/* Returns a copy with the same id, counted as a duplicate; NULL if it cannot have one, or there is no room. */
 struct packet *packet_duplicate(struct endpoint *dest, const struct packet *);
 /* Sets the event that posts the receiver's late messages when they are due. */
 void packet_await_late(struct endpoint *dest);
@@ -180,6 +192,18 @@ void down_take_queue(struct endpoint *dest);
 
 /* Keeps a message until the controlled scheduler picks it. */
 void packet_hold(struct endpoint *dest, struct packet *);
+
+/* ---- net_link.c ------------------------------------------------------------ */
+
+/* Returns whether a message travels on an ordered link. The next three functions take only those. */
+bool link_carries(const struct endpoint *dest, const struct packet *);
+void link_sent(struct endpoint *dest, const struct packet *);
+void link_lost(struct endpoint *dest, const struct packet *);
+/* Returns whether it is the turn of a message that has arrived. If not, it keeps or drops the message. */
+bool link_admits(struct endpoint *dest, struct packet *);
+/* Resets all links to a receiver that has been killed. */
+void link_reset_all(struct endpoint *dest);
+void link_free_all(struct endpoint *dest);
 
 /* ---- storm.c --------------------------------------------------------------- */
 

@@ -44,7 +44,7 @@ take_memory(struct packet_pool *pool, size_t length)
 void
 packet_free(struct packet_pool *pool, struct packet *packet)
 {
-	if (MEMORY_WATCHED || pool->count == POOL_MAX || packet_size(packet->length) > PACKET_SMALL) {
+	if (MEMORY_WATCHED || pool->count == POOL_MAX || packet_weight(packet) > PACKET_SMALL) {
 		free(packet);
 		return;
 	}
@@ -73,7 +73,8 @@ packet_new(struct packet_pool *pool, const struct beginning *src, const struct b
 
 	packet->cascade = NULL;
 	packet->repeats = 0;
-	packet->body = head;
+	packet->body = (uint32_t)head;
+	packet->cargo = 0;
 	packet->length = head + length + 1;
 	memcpy(packet->text, src->text, src->length);
 	memcpy(packet->text + src->length, dest->text, dest->length);
@@ -83,11 +84,23 @@ packet_new(struct packet_pool *pool, const struct beginning *src, const struct b
 }
 
 struct packet *
+packet_load(struct packet_pool *pool, struct packet *packet, const char *cargo, size_t length)
+{
+	struct packet *loaded = take_memory(pool, packet->length + length);
+
+	memcpy(loaded, packet, offsetof(struct packet, text) + packet->length);
+	memcpy(loaded->text + loaded->length, cargo, length);
+	loaded->cargo = (uint32_t)length;
+	packet_free(pool, packet);
+	return loaded;
+}
+
+struct packet *
 packet_copy(struct packet_pool *pool, const struct packet *packet)
 {
-	struct packet *copy = take_memory(pool, packet->length);
+	struct packet *copy = take_memory(pool, packet->length + packet->cargo);
 
-	memcpy(copy, packet, sizeof(*packet) + packet->length);
+	memcpy(copy, packet, sizeof(*packet) + packet->length + packet->cargo);
 	copy->cascade = NULL;
 	copy->repeats = 0;
 	return copy;

@@ -18,7 +18,8 @@ struct packet {
 		struct endpoint *src;
 		struct packet *next; /* while it is in a pool */
 	};
-	size_t body;             /* where the body begins in the text; it ends one byte before the text does */
+	uint32_t body;           /* where the body begins in the text; it ends one byte before the text does */
+	uint32_t cargo;          /* bytes behind the text: see struct envelope */
 	size_t length;           /* of the text */
 	struct cascade *cascade; /* that it belongs to (storm.h); NULL: nothing has caused it, or followed from it */
 	uint32_t repeats;        /* how many repeats in a row end with it */
@@ -54,12 +55,21 @@ struct packet_pool {
  */
 struct packet *packet_new(
     struct packet_pool *, const struct beginning *src, const struct beginning *dest, const char *body, size_t length);
+/* Returns a packet that has these bytes behind the text of the given one, and frees that. */
+struct packet *packet_load(struct packet_pool *, struct packet *, const char *cargo, size_t length);
 /* A copy with the same id and deadline, but of no cascade; free it with packet_free(), too. */
 struct packet *packet_copy(struct packet_pool *, const struct packet *);
 void packet_free(struct packet_pool *, struct packet *);
 /* Frees the pool's memory. Packets in use are not touched. */
 void packet_pool_free(struct packet_pool *);
 size_t packet_size(size_t length); /* bytes that a packet with a text of that length takes */
+
+/* Returns the bytes that this one takes. */
+static inline size_t
+packet_weight(const struct packet *packet)
+{
+	return packet_size(packet->length + packet->cargo);
+}
 
 static inline const char *
 packet_body(const struct packet *packet)

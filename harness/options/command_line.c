@@ -149,6 +149,8 @@ put_world(const struct options *o, struct buffer *line)
 	if (o->test.latency.dist != LATENCY_CONSTANT)
 		put_text(line, "latency-dist", latency_dist_name(o->test.latency.dist));
 	put_integer(line, "transit", o->test.transit_us, o->transit_given ? -1 : NET_TRANSIT_US);
+	if (o->test.ordered_links)
+		buffer_append_string(line, " --ordered-links");
 	put_habits(o, line);
 	put_faults(o, line);
 	put_number(line, "nemesis-interval", o->test.nemesis.interval_s, 10);

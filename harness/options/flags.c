@@ -556,6 +556,9 @@ const struct flag flags[] = {
 	"distribution of the latency: constant, uniform or exponential [constant]"},
     {"transit", 0, IN_SIM, "MICROS", parse_transit, AT(test.transit_us), 0, 1e6,
 	"mean delay of every message on top of --latency, as between real processes [200; 0 in a scenario]"},
+    {"ordered-links", 0, IN_RUN, NULL, parse_bool, AT(test.ordered_links), 0, 0,
+	"messages from one node to another arrive in order and only once, as over TCP; a loss resets the link, and "
+	"loses the later ones that are under way"},
     {"nemesis", 0, IN_RUN, "FAULTS", parse_faults, AT(test.nemesis.faults), 0, 0,
 	"faults to inject, separated by commas: partition, loss, duplicate, slow, service, lag, pause, kill, lie; "
 	"in `eddy sim` also "

@@ -49,8 +49,8 @@ static const struct {
     {"Nodes", "node-count nodes nodes-file init-timeout turn-limit races no-files strict-start"},
     {"Clients", "rate time-limit concurrency clients recovery topology key-count live-keys max-txn-length "
 		"max-writes-per-key"},
-    {"Network and faults", "latency latency-dist transit nemesis nemesis-interval partitions adversary liars "
-			   "keep-unsynced fresh-reads"},
+    {"Network and faults", "latency latency-dist transit ordered-links nemesis nemesis-interval partitions "
+			   "adversary liars keep-unsynced fresh-reads"},
     {"Reading the history", "key independent value ignore order initial"},
     {"Checks", "consistency-models anomalies availability liveness core strict as-maelstrom sequential-keys "
 	       "linearizable-keys ordered-ids elle allow-negative-balances total-amount group-size"},

@@ -6,6 +6,7 @@
 
 #include "adversary_internal.h"
 #include "depose.h"
+#include "harness/network/ip/ip.h"
 #include "message_shape.h"
 
 /* The chance that a message between two nodes that are cut off is saved. The others may never learn of it. */
@@ -70,11 +71,20 @@ index_of(const struct adversary *a, const char *id)
 	return -1;
 }
 
+/* A segment of TCP or UDP has no type that eddy could read. */
+static struct message_shape
+shape_of(const struct adversary *a, const struct envelope *envelope)
+{
+	if (envelope->cargo != NULL)
+		return (struct message_shape){.type = ip_shape(envelope), .form = ip_shape(envelope)};
+	return message_shape(envelope->body, envelope->length, a->profile.by_form);
+}
+
 static void
 on_received(void *arg, const struct envelope *envelope)
 {
 	struct adversary *a = arg;
-	const struct message_shape shape = message_shape(envelope->body, envelope->length, a->profile.by_form);
+	const struct message_shape shape = shape_of(a, envelope);
 	int node = index_of(a, envelope->dest);
 
 	if (node < 0)
@@ -104,7 +114,7 @@ static void
 on_sent(void *arg, const struct envelope *envelope)
 {
 	struct adversary *a = arg;
-	const struct message_shape shape = message_shape(envelope->body, envelope->length, a->profile.by_form);
+	const struct message_shape shape = shape_of(a, envelope);
 	int node = index_of(a, envelope->src), dest = index_of(a, envelope->dest);
 	uint64_t to_save = (uint64_t)a->profile.keepsakes;
 	const struct step_kind *kind;

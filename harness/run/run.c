@@ -715,6 +715,8 @@ run_test(struct run *run, const struct test_options *options)
 	test.net = net_new(test.loop, &options->latency, options->seed);
 	if (loop_is_virtual(test.loop) && options->scheduler == NULL)
 		net_transit(test.net, options->transit_us);
+	if (options->ordered_links)
+		net_order_links(test.net);
 	if (options->keeps_messages)
 		net_keep_for_down_nodes(test.net);
 	test.clients = (struct clients){.loop = test.loop, .net = test.net, .protocol = &run->protocol};

@@ -41,6 +41,7 @@ struct test_options {
 	int64_t live_keys; /* of each group of workers in lin-kv; 0: one */
 	int64_t max_txn_length, max_writes_per_key;
 
+	bool ordered_links;  /* see net_order_links() */
 	bool keeps_messages; /* for nodes that are down, as Maelstrom does: see net_keep_for_down_nodes() */
 	struct nemesis_plan nemesis;
 	struct check_options check;

@@ -6,6 +6,7 @@
 #include <sys/wait.h>
 
 #include "harness/cluster/watchdog.h"
+#include "harness/network/ip/ip.h"
 #include "harness/network/storm.h"
 #include "memory.h"
 
@@ -45,7 +46,7 @@ set_wake(struct guest *guest)
 	guest->wake = 0;
 	if (!guest_runs(guest) || guest->paused)
 		return;
-	if (guest->unfinished)
+	if (guest->unfinished || guest->stirred)
 		guest->wake = loop_after(loop, 0, wake, guest);
 	else if (guest->due < GUEST_NEVER / 2) /* a century: later times could overflow on a slow clock */
 		guest->wake = loop_at(loop, node_clocks_when(&guest->clocks, guest->due), wake, guest);
@@ -76,7 +77,7 @@ turn(struct guest *guest, const struct buffer *message)
 
 	server_enter(&guest->server);
 	watchdog_enter(guest->server.id, "a timer", message != NULL ? message->bytes : NULL, guest->line.length);
-	guest->unfinished = guest->has_sent = false;
+	guest->unfinished = guest->has_sent = guest->stirred = false;
 	guest->in_turn = true;
 	guest->server.handling = message;
 	guest->driver->turn(guest, message);
@@ -97,11 +98,21 @@ static void
 wake(void *arg)
 {
 	struct guest *guest = arg;
+	const char *cause = guest->unfinished ? "synced" : guest->stirred ? "socket" : "timer";
 
 	guest->wake = 0;
 	endpoint_note(guest->server.endpoint, 0);
-	loop_trace(guest->server.loop, "%s %s", guest->unfinished ? "synced " : "timer  ", guest->server.id);
+	loop_trace(guest->server.loop, "%-7s %s", cause, guest->server.id);
 	turn(guest, NULL);
+}
+
+void
+guest_stir(struct guest *guest)
+{
+	if (guest->in_turn || guest->stirred)
+		return;
+	guest->stirred = true;
+	set_wake(guest);
 }
 
 static bool
@@ -109,7 +120,12 @@ deliver(void *arg, const struct envelope *envelope)
 {
 	struct guest *guest = arg;
 
-	if (!guest->killed) {
+	if (envelope->cargo != NULL) {
+		storm_timer_is_due(guest->node.net);
+		ip_receive(envelope);
+		if (guest->stirred && !guest->killed)
+			turn(guest, NULL);
+	} else if (!guest->killed) {
 		if (server_is_threaded(&guest->server))
 			storm_has_threads(guest->node.net);
 		if (guest->due <= guest_monotonic(guest))
@@ -270,7 +286,7 @@ guest_start(struct server *server, struct buffer *error)
 	guest->out = (struct framing){.limit = NODE_LINE_MAX};
 	guest->err = (struct framing){.limit = LOG_LINE_MAX};
 	guest->due = GUEST_NEVER;
-	guest->resumed = false;
+	guest->resumed = guest->stirred = false;
 	guest->process = guest->driver->start(guest, error);
 	guest->killed = guest->process == NULL;
 	server->died = false;

@@ -46,12 +46,13 @@ struct guest {
 	bool resumed;
 	struct framing out, err;
 	struct storing storing; /* for guest_store() */
+	bool has_sent;          /* a message or bytes for another node, in this turn and since its last sync */
 
 	/* Only for guest.c and guest_output.c. */
 	struct node_clocks clocks;
 	bool killed, paused, in_turn;
 	bool unfinished;        /* a sync has interrupted its turn */
-	bool has_sent;          /* a message, in this turn and since its last sync */
+	bool stirred;           /* by guest_stir(), since its last turn */
 	uint64_t wake, syncing; /* events; 0: none */
 	int status;             /* as of waitpid(2), if it has ended by itself */
 	size_t logged;          /* bytes in its log */
@@ -67,6 +68,8 @@ bool guest_runs(const struct guest *);
 /* Return what its clocks show, in ns: since the run began, and since 1970. */
 int64_t guest_monotonic(const struct guest *);
 int64_t guest_wall(const struct guest *);
+/* Gives it a turn as soon as it can have one, since one of its sockets has changed. Within a turn it does nothing. */
+void guest_stir(struct guest *);
 /* Writes `storing` to its disk and syncs it. A faulty disk takes time for that, or ends the guest. */
 void guest_store(struct guest *);
 /*

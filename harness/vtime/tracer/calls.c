@@ -25,6 +25,13 @@ sys_missing(struct thread *t)
 	return thread_answer(t, -ENOSYS);
 }
 
+/* Go copies between sockets in this way, and only falls back on reading and writing after EINVAL. */
+static bool
+sys_splice(struct thread *t)
+{
+	return thread_answer(t, t->machine->bells != NULL ? -EINVAL : -ENOSYS);
+}
+
 static bool
 sys_shared(struct thread *t)
 {
@@ -43,11 +50,13 @@ static sys_fn *const handlers[] = {
     [SYS_preadv2] = sys_read,
     [SYS_recvfrom] = sys_read,
     [SYS_recvmsg] = sys_read,
+    [SYS_recvmmsg] = sys_read,
     [SYS_write] = sys_write,
     [SYS_writev] = sys_write,
     [SYS_pwritev2] = sys_write,
     [SYS_sendto] = sys_write,
     [SYS_sendmsg] = sys_write,
+    [SYS_sendmmsg] = sys_write,
     [SYS_poll] = sys_poll,
     [SYS_ppoll] = sys_poll,
     [SYS_select] = sys_select,
@@ -138,12 +147,10 @@ static sys_fn *const handlers[] = {
     [SYS_io_setup] = sys_missing,
     [SYS_pidfd_open] = sys_missing,
     [SYS_pidfd_send_signal] = sys_missing,
-    [SYS_splice] = sys_missing,
+    [SYS_splice] = sys_splice,
     [SYS_tee] = sys_missing,
     [SYS_vmsplice] = sys_missing,
     [SYS_sendfile] = sys_missing,
-    [SYS_sendmmsg] = sys_missing,
-    [SYS_recvmmsg] = sys_missing,
     [CALL_EPOLL_PWAIT2] = sys_missing,
     [CALL_FUTEX_WAITV] = sys_missing,
     [CALL_FUTEX_WAKE] = sys_missing,
@@ -153,9 +160,12 @@ static sys_fn *const handlers[] = {
     [SYS_clock_adjtime] = sys_missing,
 
     [SYS_socket] = sys_socket,
-    [SYS_connect] = sys_address,
-    [SYS_bind] = sys_address,
+    [SYS_connect] = sys_connect,
+    [SYS_bind] = sys_bind,
     [SYS_listen] = sys_listen,
+    [SYS_accept] = sys_accept,
+    [SYS_accept4] = sys_accept,
+
     [SYS_shmget] = sys_shared,
     [SYS_semget] = sys_shared,
     [SYS_msgget] = sys_shared,
@@ -178,6 +188,24 @@ bool
 calls_are_traced(int call)
 {
 	return (size_t)call < CALLS && handlers[call] != NULL && handlers[call] != sys_open;
+}
+
+/* These never wait. They only stop for simulated sockets and for the name of the host. */
+static const unsigned quick_calls[] = {
+    SYS_setsockopt, SYS_getsockopt, SYS_getsockname, SYS_getpeername, SYS_shutdown, SYS_uname};
+
+bool
+calls_intercept(struct thread *t)
+{
+	bool quick = t->call == SYS_ioctl;
+
+	for (size_t i = 0; i < sizeof(quick_calls) / sizeof(quick_calls[0]); i++)
+		quick |= t->call == quick_calls[i];
+	if (t->call == SYS_uname)
+		hardware_uname(t);
+	else if (quick)
+		sockets_intercept(t);
+	return quick || descriptors_intercept(t);
 }
 
 /* ---- the filter ---------------------------------------------------------- */
@@ -243,6 +271,8 @@ add_rules(struct sock_fprog *program)
 	for (unsigned call = 0; call < CALLS; call++)
 		if (calls_are_traced((int)call))
 			add_rule(program, call, &trace, sizeof(trace));
+	for (size_t i = 0; i < sizeof(quick_calls) / sizeof(quick_calls[0]); i++)
+		add_rule(program, quick_calls[i], &trace, sizeof(trace));
 	trace_if(program, SYS_open, 1, BPF_JSET, OPEN_WRITING);
 	trace_if(program, SYS_openat, 2, BPF_JSET, OPEN_WRITING);
 	trace_if(program, SYS_ioctl, 1, BPF_JEQ, FIONREAD);

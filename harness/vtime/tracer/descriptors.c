@@ -58,7 +58,7 @@ descriptors_intercept(struct thread *t)
 	const unsigned first = (unsigned)t->args[replaces];
 
 	if (!replaces && t->call != SYS_close && t->call != CALL_CLOSE_RANGE)
-		return t->call == SYS_ioctl;
+		return false;
 	if (first <= STDERR_FILENO)
 		streams_forget(t->machine);
 	courier_closing(t, first, t->call == CALL_CLOSE_RANGE ? (unsigned)t->args[1] : first);
@@ -129,6 +129,7 @@ sys_poll(struct thread *t)
 
 	if (count > DESCRIPTORS_MAX)
 		return refuse_many(t);
+	sockets_notice_closings(t->machine);
 	if (span < 0 || t->hold.interrupted || !thread_read(t, t->args[0], fds, count * sizeof(*fds)))
 		return pass_timed(t, limit);
 	for (size_t i = 0; i < count; i++) {
@@ -174,7 +175,7 @@ answer_sets(struct thread *t, unsigned count, bool readable)
 	return thread_answer(t, readable);
 }
 
-/* The third set is not watched: only sockets and terminals have exceptional conditions. */
+/* The third set is not watched: only urgent data and terminals have exceptional conditions. */
 bool
 sys_select(struct thread *t)
 {
@@ -185,6 +186,7 @@ sys_select(struct thread *t)
 
 	if (count > DESCRIPTORS_MAX)
 		return refuse_many(t);
+	sockets_notice_closings(t->machine);
 	if (t->hold.timed && !t->hold.pausing)
 		vclock_write(t, t->args[4], unit, vclock_left(t));
 	if (span < 0 || t->hold.interrupted || !watch_set(t, t->args[1], count, POLLIN) ||

@@ -8,6 +8,8 @@
 #include <limits.h>
 #include <sys/mman.h>
 
+#include "harness/network/ip/ip.h"
+
 /* What a node has of files in one run, through all its incarnations. */
 struct files {
 	const char *directory;
@@ -195,6 +197,8 @@ files_synced(struct machine *m)
 
 	if (files->syncing && files->power != NULL)
 		power_sync(files->power, files->synced[0] != '\0' ? files->synced : NULL);
+	if (files->syncing)
+		ip_synced(m->host);
 	files->syncing = false;
 }
 

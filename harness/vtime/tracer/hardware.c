@@ -1,12 +1,18 @@
 /*
  * What a program can find out about its computer, by system calls and in /proc and /sys: the processors, the time since
- * the boot, the load and the free memory. The computer is always idle, and half of its memory is free.
+ * the boot, the load, the free memory, its name and those of the others. The computer is always idle, and half of its
+ * memory is free.
  */
 #include "machine.h"
 
 #if TRACER
 #include <sys/sysinfo.h>
+#include <sys/utsname.h>
 #include <time.h>
+
+#include "harness/network/ip/ip.h"
+
+#define HOSTS "/etc/hosts"
 
 static uint64_t
 total_memory(void)
@@ -59,6 +65,18 @@ sys_sysinfo(struct thread *t)
 	shown.procs = (unsigned short)t->machine->thread_count;
 	shown.mem_unit = 1;
 	return t->args[0] == 0 || thread_answer_with(t, 0, t->args[0], &shown, sizeof(shown));
+}
+
+void
+hardware_uname(struct thread *t)
+{
+	struct utsname names;
+
+	uname(&names);
+	memset(names.nodename, 0, sizeof(names.nodename));
+	strlcpy(names.nodename, t->machine->guest->server.id, sizeof(names.nodename));
+	if (t->args[0] != 0)
+		thread_answer_with(t, 0, t->args[0], &names, sizeof(names));
 }
 
 /* ---- files --------------------------------------------------------------- */
@@ -146,7 +164,17 @@ write_meminfo(struct machine *m, struct buffer *text)
 }
 
 bool
-hardware_text(struct machine *m, int fd, struct buffer *text)
+hardware_is_hosts(const struct stat *file)
+{
+	static struct stat hosts;
+
+	if (hosts.st_ino == 0)
+		stat(HOSTS, &hosts);
+	return file->st_ino == hosts.st_ino && file->st_dev == hosts.st_dev;
+}
+
+bool
+hardware_text(struct machine *m, int fd, const struct stat *file, struct buffer *text)
 {
 	static const struct {
 		const char *path;
@@ -163,6 +191,10 @@ hardware_text(struct machine *m, int fd, struct buffer *text)
 	};
 	char link[32], path[64] = "";
 
+	if (hardware_is_hosts(file)) {
+		ip_names(m->host, text);
+		return m->knows_peers = true;
+	}
 	snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
 	if (readlink(link, path, sizeof(path) - 1) == -1)
 		return false;

@@ -32,6 +32,8 @@
 #include "races.h"
 #include "shim.h"
 
+struct bells;
+struct ip_host;
 struct scout;
 struct shell_words;
 
@@ -199,8 +201,11 @@ struct machine {
 	struct scout *scout; /* follows the start of a node that was killed; NULL: none does */
 	bool signalled;      /* a held thread may have a pending signal */
 	bool spoke;          /* it has printed something */
+	bool knows_peers;    /* it has read the names of the other nodes */
 	struct streams streams;
-	struct buffer polled; /* room for an array of struct pollfd */
+	struct ip_host *host;
+	struct bells *bells;   /* of its sockets (sockets.h); NULL: it has never had one */
+	struct buffer scratch; /* room for the work of one function */
 };
 
 /* Handles the system call at which a thread has stopped. Returns true if the thread goes on, false to hold it. */
@@ -366,6 +371,11 @@ bool calls_filter(void);
 bool calls_are_traced(int call);
 /* Calls the handler of the thread's system call. */
 sys_fn calls_handle;
+/*
+ * For a thread at STOP_CALL: handles a call that the scheduler never sees, and returns true. Such a call is no point at
+ * which threads switch, so a run does not depend on whether it has stopped.
+ */
+bool calls_intercept(struct thread *);
 
 /* ---- futex.c --------------------------------------------------------------------- */
 
@@ -387,22 +397,31 @@ bool descriptors_ready(struct thread *);
 void descriptors_drain(int fd);
 /* Closes the thread's copies. */
 void descriptors_forget(struct thread *);
-/*
- * For a thread at STOP_CALL: if it closes or replaces descriptors, notes that and returns true. So it does for the
- * ioctl(2) that counts unread bytes, which only stops so that no input is parked. The scheduler never sees these stops,
- * since there are more of them with the courier than without.
- */
+/* For calls_intercept(): if the thread closes or replaces descriptors, notes that and returns true. */
 bool descriptors_intercept(struct thread *);
 sys_fn sys_poll, sys_select, sys_epoll_wait, sys_read, sys_write;
 
-/* ---- sockets.c: no network; hardware.c: the computer that a program sees ---------- */
+/* ---- sockets.h: TCP and UDP ------------------------------------------------------- */
 
-/* Handles a call that has the address of a socket at this address. */
-bool sockets_address(struct thread *, uint64_t address, size_t length);
-sys_fn sys_socket, sys_address, sys_listen;
+/* For calls_intercept(). The ioctl(2) that counts unread bytes also stops so that no input is parked. */
+void sockets_intercept(struct thread *);
+/* Closes the simulated sockets whose last descriptor has been closed. */
+void sockets_notice_closings(struct machine *);
+/* To be called when the node has been killed. */
+void sockets_end(struct machine *);
+sys_fn sys_socket, sys_bind, sys_listen, sys_connect, sys_accept;
 
-/* If eddy's descriptor is a file in /proc or /sys that has another text for programs, appends that and returns true. */
-bool hardware_text(struct machine *, int fd, struct buffer *);
+/* ---- hardware.c: the computer that a program sees -------------------------------- */
+
+/* Returns whether a file is /etc/hosts. */
+bool hardware_is_hosts(const struct stat *);
+/*
+ * If eddy's descriptor, with this fstat(2), is that file or one in /proc or /sys that has another text for programs,
+ * appends that and returns true.
+ */
+bool hardware_text(struct machine *, int fd, const struct stat *, struct buffer *);
+/* For calls_intercept(): the name of the host is the node's id. */
+void hardware_uname(struct thread *);
 sys_fn sys_affinity, sys_getcpu, sys_sysinfo;
 
 /* ---- files.c: what outlasts an incarnation --------------------------------------- */
@@ -474,6 +493,8 @@ sys_fn sys_itimer, sys_timer_create, sys_timerfd_create, sys_timer;
 
 /* Returns a thread whose wait a signal interrupts, or NULL. It must be the next to run. */
 struct thread *signals_interrupt(struct machine *);
+/* Ends the call of an interrupted thread: it fails with EINTR or begins anew, as the handler wants. Returns true. */
+bool signals_restart(struct thread *);
 /* Notes the signal mask that the call waits with, unless the address is 0. */
 void signals_mask(struct thread *, uint64_t address);
 /* For a thread that has stopped with a signal: returns the signal to pass on, or 0. */

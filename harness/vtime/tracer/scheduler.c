@@ -17,12 +17,12 @@ stir_threads(struct machine *m)
 	struct thread *t;
 	bool ready = false;
 
-	m->polled.length = 0;
+	m->scratch.length = 0;
 	TAILQ_FOREACH (t, &m->threads, link)
 		if (t->hold.fd_count > 0)
-			buffer_append(&m->polled, t->hold.fds, t->hold.fd_count * sizeof(*fd));
-	fd = (struct pollfd *)m->polled.bytes;
-	while (m->polled.length > 0 && poll(fd, m->polled.length / sizeof(*fd), 0) == -1 && errno == EINTR)
+			buffer_append(&m->scratch, t->hold.fds, t->hold.fd_count * sizeof(*fd));
+	fd = (struct pollfd *)m->scratch.bytes;
+	while (m->scratch.length > 0 && poll(fd, m->scratch.length / sizeof(*fd), 0) == -1 && errno == EINTR)
 		continue;
 	TAILQ_FOREACH (t, &m->threads, link) {
 		if (t->hold.awaits_input && streams_unread(m) > 0)
@@ -40,6 +40,7 @@ machine_poll(struct machine *m)
 	bool ready = streams_feed(m);
 
 	ready |= streams_drain(m);
+	sockets_notice_closings(m);
 	ready |= stir_threads(m);
 	m->streams.untaken = 0;
 	guest_take_lines(m->guest);
@@ -105,7 +106,7 @@ resume(struct thread *t, int signal)
 	if (t->calibration.slow_readings > 0)
 		vclock_trap_reading(t);
 	stop = shim_resume(t, request, signal);
-	while (stop == STOP_CALL && descriptors_intercept(t))
+	while (stop == STOP_CALL && calls_intercept(t))
 		stop = shim_resume(t, request, 0);
 	return stop;
 }

@@ -27,6 +27,22 @@ has_signal(const struct thread *t)
 	return (pending & (t->hold.awaited | ~(blocked | ignored))) != 0;
 }
 
+/* The thread must stand at the end of a system call. */
+static void
+interrupt_call(struct thread *t)
+{
+	thread_set(t, CPU_RESULT, (uint64_t)-ERESTARTSYS);
+	cpu_store(t->tid, &t->regs, t->call);
+}
+
+bool
+signals_restart(struct thread *t)
+{
+	thread_execute(t, SYS_getuid, t->args);
+	interrupt_call(t);
+	return true;
+}
+
 /* As in the kernel, a main thread is the first choice for a signal to its process. */
 struct thread *
 signals_interrupt(struct machine *m)
@@ -42,8 +58,7 @@ signals_interrupt(struct machine *m)
 		return NULL;
 	chosen->hold.interrupted = true;
 	if (chosen->state == THREAD_WAITING) {
-		thread_set(chosen, CPU_RESULT, (uint64_t)-ERESTARTSYS);
-		cpu_store(chosen->tid, &chosen->regs, chosen->call);
+		interrupt_call(chosen);
 		chosen->state = THREAD_READY;
 	}
 	return chosen;

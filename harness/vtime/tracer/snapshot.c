@@ -1,6 +1,7 @@
 /*
  * Saves a sweep the start of an interpreter, which often takes longer than the run. When a program first turns to its
- * input or output, or starts a thread, eddy makes it fork and keeps the child stopped. Later runs fork that snapshot.
+ * input or output, makes a socket or starts a thread, eddy makes it fork and keeps the child stopped. Later runs fork
+ * that snapshot.
  *
  * A run must be the same with and without a snapshot. So up to that moment time and randomness always depend only on
  * the node and on seed / MACHINE_START_SEEDS. Each node has a snapshot of its own, and so its own random state.
@@ -14,6 +15,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <sched.h>
+#include <sys/socket.h>
 
 #include "harness/os/zeroed_array.h"
 #include "harness/value/digest.h"
@@ -144,7 +146,7 @@ static bool
 can_copy(const struct thread *t)
 {
 	char *map = thread_proc(t, "smaps"), *children, path[64];
-	bool can = !t->machine->spoke;
+	bool can = !t->machine->spoke && !t->machine->knows_peers;
 	const struct dirent *entry;
 	DIR *fds;
 
@@ -234,6 +236,8 @@ ends_start(const struct thread *t)
 		return t->args[0] <= STDERR_FILENO;
 	case SYS_clone:
 		return (t->args[0] & CLONE_THREAD) != 0;
+	case SYS_socket:
+		return (int)t->args[0] == AF_INET;
 	case SYS_epoll_create:
 	case SYS_epoll_create1:
 	case SYS_poll:
@@ -265,10 +269,13 @@ snapshot_consider(struct thread *t)
 }
 
 static uint64_t
-key_of(const struct simulated_node *node)
+key_of(const struct guest *guest)
 {
+	const struct simulated_node *node = &guest->node;
+	const char *id = guest->server.id;
 	uint64_t key = digest_number(0, node->seed / MACHINE_START_SEEDS);
 
+	key = digest_bytes(key, id, strlen(id) + 1);
 	key = digest_bytes(key, node->options->bin, strlen(node->options->bin));
 	for (char *const *arg = node->options->args; arg != NULL && *arg != NULL; arg++)
 		key = digest_bytes(key, *arg, strlen(*arg) + 1);
@@ -283,7 +290,7 @@ fits(const struct snapshot *snapshot, const struct machine *m)
 {
 	const struct simulated_node *node = &m->guest->node;
 
-	return snapshot->thread.tid != 0 && snapshot->key == key_of(node) &&
+	return snapshot->thread.tid != 0 && snapshot->key == key_of(m->guest) &&
 	       (snapshot->state.processors == 0 || snapshot->state.processors == races_processors(node->options));
 }
 
@@ -367,9 +374,9 @@ restart(struct place *place, struct machine *m, struct buffer *error)
 		return true;
 	}
 	discard(&place->restart);
-	if (place->restart.key != key_of(node))
+	if (place->restart.key != key_of(m->guest))
 		place->scouts = 0;
-	place->restart.key = key_of(node);
+	place->restart.key = key_of(m->guest);
 	if (place->restarted && node->index < SNAPSHOTS_MAX && place->scouts < SCOUTS_MAX)
 		m->scout = scout_new(place->directory);
 	place->restarted = true;
@@ -395,7 +402,7 @@ snapshot_start(struct machine *m, struct buffer *error)
 	if (fits(&place->start, m) && restore(&place->start, m) != NULL)
 		return true;
 	discard(&place->start);
-	place->start.key = key_of(node);
+	place->start.key = key_of(m->guest);
 	m->starting = true;
 	random_seed(&m->random, node->seed / MACHINE_START_SEEDS, "start", (uint64_t)node->index);
 	m->now = -(int64_t)random_below(&m->random, 10 * MS_NS); /* some programs seed themselves with the time */

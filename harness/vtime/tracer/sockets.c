@@ -1,162 +1,172 @@
-/*
- * No program reaches a network, or another process of the host. It may make a socket, but ends the run when it gives
- * one an address. Some runtimes do that unasked, for services that they can do without: they are told what lets them
- * go on.
- */
-#include "machine.h"
+/* The system calls that make sockets, give them addresses, and connect them. */
+#include "sockets.h"
 
 #if TRACER
-#include <arpa/inet.h>
-#include <fnmatch.h>
-#include <limits.h>
-#include <sys/socket.h>
-#include <sys/un.h>
+#include <netinet/in.h>
+#include <sys/param.h>
 
-#define ANY_CALL (-1)
+#define DESCRIPTOR_FLAGS (SOCK_NONBLOCK | SOCK_CLOEXEC)
 
-static const struct excuse {
-	const char *program; /* the name of its file; this and the address are patterns of glob(7) */
-	long call;
-	const char *address;
-	int answer;
-} excuses[] = {
-    /* The C library asks daemons for the names of users, and reads /etc/passwd if they are not there. */
-    {"*", SYS_connect, "*/nscd/*", -ENOENT},
-    {"*", SYS_connect, "*/systemd/*", -ENOENT},
-    {"*", SYS_connect, "*/sss/*", -ENOENT},
-    /* tsx listens for its child, which tells it of signals and loaded files if it can. */
-    {"node*", SYS_bind, "/*/tsx-*/[0-9]*.pipe", 0},
-    {"node*", SYS_connect, "/*/tsx-*/[0-9]*.pipe", -ENOENT},
-    /* .NET listens for debuggers. */
-    {"*", SYS_bind, "*/dotnet-diagnostic-*-socket", -EACCES},
-    /* Erlang asks a socket for the name of the host, and then has a helper look that name up. */
-    {"beam.smp", SYS_bind, "0.0.0.0:0", 0},
-    {"inet_gethost", ANY_CALL, "*", -ENETUNREACH},
-};
+/* ---- addresses ----------------------------------------------------------- */
 
-/* Writes the address at which a thread points as text. */
-static void
-describe(const struct thread *t, uint64_t address, size_t length, char *text, size_t size)
+int
+sockets_read_address(const struct thread *t, uint64_t from, uint64_t length, struct ip_address *address)
 {
-	union {
-		struct sockaddr_un local;
-		struct sockaddr_in v4;
-		struct sockaddr_in6 v6;
-		char bytes[sizeof(struct sockaddr_un) + 1]; /* the last one ends a path */
-	} name = {.bytes = ""};
-	char host[INET6_ADDRSTRLEN] = "";
+	struct sockaddr_in name;
 
-	thread_read(t, address, &name, length < sizeof(name.local) ? length : sizeof(name.local));
-	switch (name.local.sun_family) {
-	case AF_UNIX:
-		if (name.local.sun_path[0] == '\0')
-			name.local.sun_path[0] = '@';
-		strlcpy(text, name.bytes + offsetof(struct sockaddr_un, sun_path), size);
-		break;
-	case AF_INET:
-		inet_ntop(AF_INET, &name.v4.sin_addr, host, sizeof(host));
-		snprintf(text, size, "%s:%d", host, ntohs(name.v4.sin_port));
-		break;
-	case AF_INET6:
-		inet_ntop(AF_INET6, &name.v6.sin6_addr, host, sizeof(host));
-		snprintf(text, size, "[%s]:%d", host, ntohs(name.v6.sin6_port));
-		break;
-	case AF_NETLINK:
-		strlcpy(text, "netlink, which tells of the host's network", size);
-		break;
-	default:
-		snprintf(text, size, "an address of the family %d", name.local.sun_family);
+	if ((socklen_t)length < sizeof(name))
+		return -EINVAL;
+	if (!thread_read(t, from, &name, sizeof(name)))
+		return -EFAULT;
+	*address = (struct ip_address){.host = ntohl(name.sin_addr.s_addr), .port = ntohs(name.sin_port)};
+	return name.sin_family == AF_INET ? 0 : -EAFNOSUPPORT;
+}
+
+bool
+sockets_write_address(struct thread *t, uint64_t to, uint64_t length_at, const struct ip_address *address)
+{
+	struct sockaddr_in name = {.sin_family = AF_INET};
+	const socklen_t size = address != NULL ? sizeof(name) : 0;
+	socklen_t room;
+
+	if (address != NULL) {
+		name.sin_addr.s_addr = htonl(address->host);
+		name.sin_port = htons(address->port);
 	}
+	return thread_read(t, length_at, &room, sizeof(room)) && thread_write(t, to, &name, MIN(room, size)) &&
+	       thread_write(t, length_at, &size, sizeof(size));
 }
 
-/* Finds the name of the file that a thread runs. */
-static void
-find_program(const struct thread *t, char *name, size_t size)
-{
-	char link[64], path[PATH_MAX] = "";
-	const char *slash;
-
-	snprintf(link, sizeof(link), "/proc/%d/exe", t->tid);
-	slash = readlink(link, path, sizeof(path) - 1) > 0 ? strrchr(path, '/') : NULL;
-	strlcpy(name, slash != NULL ? slash + 1 : "the program", size);
-}
-
-static bool
-refuse(struct thread *t, const char *does, const char *what)
-{
-	char program[NAME_MAX + 1], detail[3 * NAME_MAX];
-
-	find_program(t, program, sizeof(program));
-	snprintf(detail, sizeof(detail), "%s %s %s\n", program, does, what);
-	return thread_refuse_with(t, "it uses sockets", detail);
-}
-
-/* Puts a descriptor that is never ready in the place of a socket. To listen at it is to wait for ever. */
-static void
-deafen(struct thread *t, uint64_t fd)
-{
-	int64_t silent = thread_inject(t, SYS_eventfd2, (uint64_t[6]){0, O_NONBLOCK});
-
-	if (silent < 0)
-		return;
-	courier_forget(t->tracee, (unsigned)fd, (unsigned)fd);
-	thread_inject(t, SYS_dup3, (uint64_t[6]){(uint64_t)silent, fd, O_CLOEXEC});
-	thread_inject(t, SYS_close, (uint64_t[6]){(uint64_t)silent});
-}
+/* ---- waiting ------------------------------------------------------------- */
 
 bool
-sockets_address(struct thread *t, uint64_t address, size_t length)
+sockets_wait(struct thread *t, int copy, int option, int64_t failure)
 {
-	char program[NAME_MAX + 1], text[NAME_MAX];
+	const int64_t result = t->hold.done > 0 ? (int64_t)t->hold.done : failure;
+	int64_t limit;
 
-	find_program(t, program, sizeof(program));
-	describe(t, address, length, text, sizeof(text));
-	for (const struct excuse *e = excuses; e < excuses + sizeof(excuses) / sizeof(excuses[0]); e++) {
-		if (fnmatch(e->program, program, 0) != 0 || (e->call != ANY_CALL && e->call != t->call) ||
-		    fnmatch(e->address, text, 0) != 0)
-			continue;
-		if (e->answer == 0 && text[0] == '/')
-			deafen(t, t->args[0]);
-		return thread_answer(t, e->answer);
-	}
-	return refuse(t,
-	    t->call == SYS_bind      ? "binds one to"
-	    : t->call == SYS_connect ? "connects to"
-				     : "sends to",
-	    text);
+	if (!transfer_blocks(t, copy))
+		return (t->hold.done > 0 || vclock_spin(t)) && thread_answer(t, result);
+	limit = transfer_time_limit(t, copy, option);
+	if (t->hold.interrupted && t->hold.done == 0)
+		return limit == GUEST_NEVER ? signals_restart(t) : thread_answer(t, -EINTR);
+	return (t->hold.interrupted || vclock_waited(t, limit)) && thread_answer(t, result);
 }
 
-bool
-sys_address(struct thread *t)
-{
-	return sockets_address(t, t->args[1], (socklen_t)t->args[2]);
-}
+/* ---- system calls -------------------------------------------------------- */
 
-/* Without an address the kernel would choose one. What is no socket has been deafened. */
-bool
-sys_listen(struct thread *t)
-{
-	int copy = descriptors_watch(t, (int)t->args[0], 0);
-	struct stat file;
-
-	if (copy == -1 || fstat(copy, &file) == -1)
-		return thread_answer(t, -EBADF);
-	return S_ISSOCK(file.st_mode) ? refuse(t, "listens at", "a port that the kernel is to choose")
-				      : thread_answer(t, 0);
-}
-
-/* Other kinds, such as raw sockets, send or receive without an address. */
+/* The kernel of a node has neither IPv6 nor netlink, which would tell of the real network. */
 bool
 sys_socket(struct thread *t)
 {
-	int family = (int)t->args[0], type = (int)t->args[1] & ~(SOCK_CLOEXEC | SOCK_NONBLOCK),
-	    protocol = (int)t->args[2];
+	const int family = (int)t->args[0], flags = (int)t->args[1] & DESCRIPTOR_FLAGS;
+	const int type = (int)t->args[1] & ~DESCRIPTOR_FLAGS, protocol = (int)t->args[2];
 
-	if (family == AF_UNIX || family == AF_NETLINK)
+	if (family == AF_UNIX)
 		return true;
-	if ((family != AF_INET && family != AF_INET6) || (type != SOCK_STREAM && type != SOCK_DGRAM))
-		return refuse(t, "opens", "one that is neither local, TCP nor UDP");
-	return protocol == 0 || protocol == IPPROTO_TCP || protocol == IPPROTO_UDP ||
-	       thread_answer(t, -EPROTONOSUPPORT);
+	if (family == AF_INET6 || family == AF_NETLINK)
+		return thread_answer(t, -EAFNOSUPPORT);
+	if (family != AF_INET || (type != SOCK_STREAM && type != SOCK_DGRAM))
+		return unix_sockets_refuse(t, "opens", "one that is neither local, TCP nor UDP");
+	if (protocol != 0 && protocol != (type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP))
+		return thread_answer(t, -EPROTONOSUPPORT);
+	return thread_answer(t, bells_add(t, ip_open(t->machine->host, type == SOCK_STREAM ? IP_TCP : IP_UDP), flags));
+}
+
+bool
+sys_bind(struct thread *t)
+{
+	struct bell *bell = bells_find(t->machine, descriptors_watch(t, (int)t->args[0], 0));
+	struct ip_address address;
+	int result;
+
+	if (bell == NULL)
+		return unix_sockets_address(t, t->args[1], (socklen_t)t->args[2]);
+	result = sockets_read_address(t, t->args[1], t->args[2], &address);
+	return thread_answer(t, result == 0 ? ip_bind(bell->socket, address) : result);
+}
+
+/*
+ * For a socket that has begun to connect or to listen. If it has failed before, its bell has hung up for good. Returns
+ * eddy's copy of the descriptor, which may be a new one.
+ */
+static int
+revive(struct thread *t, struct bell *bell, int copy)
+{
+	if (!bell->ended || (ip_events(bell->socket) & IP_ENDED) != 0 || !bell_renew(t, bell, (int)t->args[0]))
+		return copy;
+	descriptors_forget(t);
+	return descriptors_watch(t, (int)t->args[0], POLLOUT);
+}
+
+bool
+sys_listen(struct thread *t)
+{
+	const int copy = descriptors_watch(t, (int)t->args[0], 0);
+	struct bell *bell = bells_find(t->machine, copy);
+	int result;
+
+	if (bell == NULL)
+		return unix_sockets_listen(t, copy);
+	if ((result = ip_listen(bell->socket, (int)t->args[1])) == 0)
+		bell_update(bell, revive(t, bell, copy));
+	return thread_answer(t, result);
+}
+
+static bool
+disconnects(const struct thread *t)
+{
+	sa_family_t family;
+
+	return (socklen_t)t->args[2] >= sizeof(family) && thread_read(t, t->args[1], &family, sizeof(family)) &&
+	       family == AF_UNSPEC;
+}
+
+bool
+sys_connect(struct thread *t)
+{
+	int copy = descriptors_watch(t, (int)t->args[0], POLLOUT), result;
+	struct bell *bell = bells_find(t->machine, copy);
+	struct ip_address address;
+
+	if (bell == NULL)
+		return unix_sockets_address(t, t->args[1], (socklen_t)t->args[2]);
+	if (disconnects(t))
+		return thread_answer(t, ip_disconnect(bell->socket));
+	if ((result = sockets_read_address(t, t->args[1], t->args[2], &address)) != 0)
+		return thread_answer(t, result);
+	if ((result = ip_connect(bell->socket, address)) == -EINPROGRESS) {
+		copy = revive(t, bell, copy);
+		if (transfer_blocks(t, copy))
+			result = ip_connect(bell->socket, address);
+	}
+	bell_update(bell, copy);
+	if (result == -EALREADY)
+		return sockets_wait(t, copy, SO_SNDTIMEO, transfer_blocks(t, copy) ? -EINPROGRESS : result);
+	return thread_answer(t, result);
+}
+
+/* No real socket listens, so the kernel refuses any other descriptor at once. */
+bool
+sys_accept(struct thread *t)
+{
+	const int copy = descriptors_watch(t, (int)t->args[0], POLLIN);
+	const int flags = t->call == SYS_accept4 ? (int)t->args[3] : 0;
+	struct bell *bell = bells_find(t->machine, copy);
+	struct ip_socket *accepted;
+	struct ip_address peer;
+	int64_t result;
+
+	if (bell == NULL || (flags & ~DESCRIPTOR_FLAGS) != 0)
+		return true;
+	if ((result = ip_accept(bell->socket, &accepted)) != 0)
+		return result == -EAGAIN ? sockets_wait(t, copy, SO_RCVTIMEO, result) : thread_answer(t, result);
+	bell_update(bell, copy);
+	t->spins = 0;
+	peer = ip_status(accepted)->peer;
+	if (t->args[1] == 0 || sockets_write_address(t, t->args[1], t->args[2], &peer))
+		return thread_answer(t, bells_add(t, accepted, flags));
+	ip_close(accepted);
+	return thread_answer(t, -EFAULT);
 }
 #endif

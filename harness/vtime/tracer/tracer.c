@@ -7,6 +7,7 @@
 	"one that cooperates (docs/cooperation.md)."
 
 #if TRACER
+#include "harness/network/ip/ip.h"
 #include "harness/os/affinity.h"
 
 static int machines;
@@ -30,13 +31,14 @@ count_machine(int change)
 static void
 machine_free(struct machine *m)
 {
+	sockets_end(m);
 	while (!TAILQ_EMPTY(&m->threads))
 		family_kill(m, TAILQ_FIRST(&m->threads)->tracee);
 	for (int i = 0; i < PIPE_ENDS; i++)
 		close(m->state.pipes[i]);
 	buffer_free(&m->streams.input);
 	buffer_free(&m->streams.parked);
-	buffer_free(&m->polled);
+	buffer_free(&m->scratch);
 	scout_free(m->scout);
 	free(m);
 	count_machine(-1);
@@ -49,6 +51,8 @@ traced_start(struct guest *guest, struct buffer *error)
 
 	*m = (struct machine){.guest = guest, .state.pipes = {-1, -1, -1, -1}};
 	TAILQ_INIT(&m->threads);
+	m->host = ip_host(guest->node.net, guest->server.id, guest->node.index);
+	ip_boot(m->host);
 	races_begin(m);
 	count_machine(1);
 	if (snapshot_start(m, error))

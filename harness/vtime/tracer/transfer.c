@@ -1,23 +1,13 @@
 /* Reading and writing. A thread is held until the kernel can do its call without waiting. */
-#include "machine.h"
+#include "sockets.h"
 
 #if TRACER
 #include <fcntl.h>
 #include <limits.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <sys/time.h>
 #include <sys/uio.h>
-
-/* The buffers of a call, laid out as struct iovec. */
-struct pieces {
-	size_t count, length;
-	uint64_t name, name_length; /* of the socket that it sends to; name 0: none */
-	struct {
-		uint64_t address, length;
-	} items[IOV_MAX];
-};
 
 static bool
 has_offset(const struct thread *t)
@@ -25,16 +15,21 @@ has_offset(const struct thread *t)
 	return t->call == SYS_preadv2 || t->call == SYS_pwritev2;
 }
 
-/* Returns false if the kernel would refuse the arguments. */
-static bool
-read_pieces(const struct thread *t, struct pieces *pieces)
+bool
+transfer_has_header(const struct thread *t)
+{
+	return t->call == SYS_sendmsg || t->call == SYS_recvmsg || t->call == SYS_sendmmsg || t->call == SYS_recvmmsg;
+}
+
+bool
+transfer_pieces(const struct thread *t, struct pieces *pieces)
 {
 	uint64_t address = t->args[1], count = t->args[2];
 	struct msghdr header;
 
-	pieces->name = t->call == SYS_sendto ? t->args[4] : 0;
+	pieces->name = t->call == SYS_sendto || t->call == SYS_recvfrom ? t->args[4] : 0;
 	pieces->name_length = (socklen_t)t->args[5];
-	if (t->call == SYS_sendmsg) {
+	if (transfer_has_header(t)) {
 		if (!thread_read(t, address, &header, sizeof(header)))
 			return false;
 		address = (uintptr_t)header.msg_iov;
@@ -47,28 +42,27 @@ read_pieces(const struct thread *t, struct pieces *pieces)
 		pieces->items[0].length = pieces->length = count;
 		return true;
 	}
-	if (count > IOV_MAX || !thread_read(t, address, pieces->items, count * sizeof(pieces->items[0])))
+	if (count > PIECES_MAX || !thread_read(t, address, pieces->items, count * sizeof(pieces->items[0])))
 		return false;
 	for (pieces->count = pieces->length = 0; pieces->count < count; pieces->count++)
 		pieces->length += pieces->items[pieces->count].length;
 	return true;
 }
 
-/* Returns those of send(2) and recv(2), or the one of them that a flag of preadv2(2) stands for. */
-static uint64_t
-flags_of(const struct thread *t)
+uint64_t
+transfer_flags(const struct thread *t)
 {
-	if (t->call == SYS_recvfrom || t->call == SYS_sendto)
-		return t->args[3];
 	if (t->call == SYS_recvmsg || t->call == SYS_sendmsg)
 		return t->args[2];
+	if (t->call == SYS_recvfrom || t->call == SYS_sendto || transfer_has_header(t))
+		return t->args[3];
 	return has_offset(t) && (t->args[5] & RWF_NOWAIT) != 0 ? MSG_DONTWAIT : 0;
 }
 
-static bool
-is_blocking(const struct thread *t, int copy)
+bool
+transfer_blocks(const struct thread *t, int copy)
 {
-	return (flags_of(t) & MSG_DONTWAIT) == 0 && (fcntl(copy, F_GETFL) & O_NONBLOCK) == 0;
+	return (transfer_flags(t) & MSG_DONTWAIT) == 0 && (fcntl(copy, F_GETFL) & O_NONBLOCK) == 0;
 }
 
 static bool
@@ -91,9 +85,8 @@ is_ready(struct thread *t)
 	return ready;
 }
 
-/* Returns how long a blocking call waits. A socket may have a limit, SO_RCVTIMEO or SO_SNDTIMEO. */
-static int64_t
-patience(const struct thread *t, int copy, int option)
+int64_t
+transfer_time_limit(const struct thread *t, int copy, int option)
 {
 	struct timeval limit = {0};
 
@@ -110,9 +103,9 @@ patience(const struct thread *t, int copy, int option)
 static bool
 has_waited(struct thread *t, int copy, int option)
 {
-	bool blocking = is_blocking(t, copy);
+	bool blocking = transfer_blocks(t, copy);
 
-	if (!t->hold.interrupted && !vclock_waited(t, blocking ? patience(t, copy, option) : 0))
+	if (!t->hold.interrupted && !vclock_waited(t, blocking ? transfer_time_limit(t, copy, option) : 0))
 		return false;
 	if (t->hold.done > 0)
 		return thread_answer(t, (int64_t)t->hold.done);
@@ -139,12 +132,12 @@ read_random(struct thread *t, const struct pieces *pieces)
 
 /* Answers from the text that a file has for programs, if it has one. The real file keeps the position. */
 static bool
-read_hardware(struct thread *t, int copy, const struct pieces *pieces)
+read_hardware(struct thread *t, int copy, const struct stat *file, const struct pieces *pieces)
 {
 	struct buffer text = {0};
 	size_t begin, at;
 
-	if (!hardware_text(t->machine, copy, &text))
+	if (!hardware_text(t->machine, copy, file, &text))
 		return true;
 	begin = at = (size_t)lseek(copy, 0, SEEK_CUR);
 	for (size_t i = 0; i < pieces->count && at < text.length; i++) {
@@ -186,10 +179,15 @@ sys_read(struct thread *t)
 	bool positioned = has_offset(t) && (int64_t)t->args[3] != -1;
 	struct pieces pieces;
 	struct stat file;
+	struct bell *bell;
 
+	if (!t->hold.awaits_input && (bell = bells_find(t->machine, copy)) != NULL)
+		return sockets_receive(t, bell, copy);
+	if (t->call == SYS_recvmmsg)
+		return thread_answer(t, -ENOSYS);
 	if (copy == -1 || (t->call == SYS_read && t->args[2] == 0))
 		return true;
-	if (t->call == SYS_recvfrom && flags_of(t) == MSG_WAITALL && is_blocking(t, copy) && is_stream(copy))
+	if (t->call == SYS_recvfrom && transfer_flags(t) == MSG_WAITALL && transfer_blocks(t, copy) && is_stream(copy))
 		return read_all(t, copy);
 	if (!is_ready(t))
 		return positioned || has_waited(t, copy, SO_RCVTIMEO);
@@ -198,9 +196,9 @@ sys_read(struct thread *t)
 		return true;
 	files_read(t, &file);
 	if (is_random(&file))
-		return !read_pieces(t, &pieces) || read_random(t, &pieces);
-	if (S_ISREG(file.st_mode) && file.st_blocks == 0 && !positioned)
-		return !read_pieces(t, &pieces) || read_hardware(t, copy, &pieces);
+		return !transfer_pieces(t, &pieces) || read_random(t, &pieces);
+	if (S_ISREG(file.st_mode) && (file.st_blocks == 0 || hardware_is_hosts(&file)) && !positioned)
+		return !transfer_pieces(t, &pieces) || read_hardware(t, copy, &file, &pieces);
 	return true;
 }
 
@@ -263,22 +261,27 @@ sys_write(struct thread *t)
 	const bool standard = fd != STDIN_FILENO && streams_is_standard(t, fd);
 	struct pieces pieces;
 	int copy, stream;
+	struct bell *bell;
 
-	if (!read_pieces(t, &pieces) || (standard && print(t, fd, &pieces)) ||
+	if (!transfer_pieces(t, &pieces) || (standard && print(t, fd, &pieces)) ||
 	    (copy = descriptors_watch(t, fd, POLLOUT)) == -1)
 		return true;
+	if ((bell = bells_find(t->machine, copy)) != NULL)
+		return sockets_send(t, bell, copy);
+	if (t->call == SYS_sendmmsg)
+		return thread_answer(t, -ENOSYS);
 	if ((stream = stream_of(t, copy)) > STDIN_FILENO) {
 		if (!standard && print(t, stream, &pieces))
 			return true;
 		t->machine->streams.piped = t->hold.writes = true;
 	}
 	if (pieces.name != 0)
-		return sockets_address(t, pieces.name, pieces.name_length);
+		return unix_sockets_address(t, pieces.name, pieces.name_length);
 	if (has_offset(t) && (t->args[5] & (RWF_DSYNC | RWF_SYNC)) != 0)
 		return thread_answer(t, -EOPNOTSUPP);
 	if (has_offset(t) && (int64_t)t->args[3] != -1)
 		return true;
-	if (t->hold.done == 0 && (pieces.length <= PIPE_BUF || !is_blocking(t, copy) || !is_stream(copy)))
+	if (t->hold.done == 0 && (pieces.length <= PIPE_BUF || !transfer_blocks(t, copy) || !is_stream(copy)))
 		return is_ready(t) || has_waited(t, copy, SO_SNDTIMEO);
 	while (t->hold.done < pieces.length) {
 		if (t->hold.interrupted || !is_ready(t))

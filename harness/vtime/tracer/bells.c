@@ -1,0 +1,268 @@
+/*
+ * Makes the program's end of a socket pair show what a simulated socket is ready for.
+ *
+ * - It is readable while it holds a byte from eddy. Each arrival adds one, which is an edge for epoll(7).
+ * - It is not writable while eddy's end holds a jam: more bytes than its small buffer likes to have under way.
+ * - It shows the end of the stream once eddy has shut its own end down, and hangs up once eddy has closed that.
+ * - It shows an error if eddy's end held a byte when it was closed. So one spare byte always lies there.
+ *
+ * A socket only stops being ready by a call of the program, and only then does eddy have a copy of the program's end.
+ * It must keep none, since its own end hangs up when the program has closed the last one. That is how eddy learns of
+ * it.
+ */
+#include "sockets.h"
+
+#if TRACER
+#include <err.h>
+#include <limits.h>
+#include <sys/epoll.h>
+
+#include "harness/exit.h"
+#include "harness/value/number_map.h"
+
+#define SEND_BUFFER  8192 /* which the kernel doubles. An end is writable while a quarter of that is under way */
+#define JAM_BYTES    4096
+#define CLOSINGS_MAX 256 /* that are taken at a time */
+#define AT_ONCE      (MSG_DONTWAIT | MSG_NOSIGNAL)
+
+struct bells {
+	LIST_HEAD(, bell)
+	all;
+	struct number_map by_inode; /* their addresses; 0: it is gone */
+	uint64_t count;             /* that there have been */
+	int closings;               /* an epoll descriptor for eddy's ends */
+};
+
+static char jam[JAM_BYTES + 1];
+
+static _Noreturn void
+give_up(void)
+{
+	errx(EXIT_CRASH, "too many open files for the sockets of all nodes: raise the limit with `ulimit -n`");
+}
+
+/* ---- what it shows ------------------------------------------------------- */
+
+static void
+hang_up(struct bell *bell)
+{
+	if (bell->own == -1)
+		return;
+	epoll_ctl(bell->machine->bells->closings, EPOLL_CTL_DEL, bell->own, NULL);
+	close(bell->own);
+	bell->own = -1;
+}
+
+/* Makes it as ready as its socket is. Returns whether that has changed anything. */
+static bool
+ring(struct bell *bell, unsigned events, bool arrived)
+{
+	const bool rings = (events & (IP_READABLE | IP_FAILED)) != 0 && (arrived || !bell->rung) && !bell->ended;
+	const bool clears = (events & IP_WRITABLE) != 0 && bell->jammed;
+	const bool ends = (events & IP_ENDED) != 0 && !bell->ended, closes = (events & IP_CLOSED) != 0;
+
+	if (bell->own == -1)
+		return false;
+	if (rings)
+		send(bell->own, "", 1, AT_ONCE);
+	if (clears)
+		recv(bell->own, jam, sizeof(jam), AT_ONCE);
+	if (ends && !closes)
+		shutdown(bell->own, SHUT_WR);
+	bell->rung |= rings;
+	bell->jammed &= !clears;
+	bell->ended |= ends;
+	if (closes) {
+		if (!(bell->failed = (events & IP_FAILED) != 0))
+			recv(bell->own, jam, 1, AT_ONCE);
+		hang_up(bell);
+	}
+	return rings || clears || ends || closes;
+}
+
+static void
+on_change(void *arg, bool arrived)
+{
+	struct bell *bell = arg;
+
+	if (ring(bell, ip_events(bell->socket), arrived))
+		guest_stir(bell->machine->guest);
+}
+
+/* A new spare byte follows the jam. It is sent apart, since the kernel counts a whole send until all of it is read. */
+void
+bell_update(struct bell *bell, int copy)
+{
+	const unsigned events = ip_events(bell->socket);
+
+	ring(bell, events, false);
+	if (bell->rung && (events & (IP_READABLE | IP_FAILED)) == 0) {
+		recv(copy, jam, sizeof(jam), AT_ONCE);
+		bell->rung = false;
+	}
+	if (!bell->jammed && (events & IP_WRITABLE) == 0 && bell->own != -1) {
+		send(copy, jam, JAM_BYTES, AT_ONCE);
+		send(copy, "", 1, AT_ONCE);
+		bell->jammed = true;
+	}
+	if (bell->failed && (events & IP_FAILED) == 0) {
+		getsockopt(copy, SOL_SOCKET, SO_ERROR, &(int){0}, &(socklen_t){sizeof(int)});
+		bell->failed = false;
+	}
+}
+
+/* ---- making them --------------------------------------------------------- */
+
+static struct bells *
+bells_of(struct machine *m)
+{
+	if (m->bells == NULL) {
+		m->bells = memory_zero(sizeof(*m->bells));
+		if ((m->bells->closings = epoll_create1(EPOLL_CLOEXEC)) == -1)
+			give_up();
+	}
+	return m->bells;
+}
+
+static void
+enter(struct bells *bells, uint64_t inode, const struct bell *bell)
+{
+	*number_map_add(&bells->by_inode, inode, 0) = (intptr_t)bell;
+}
+
+static void
+close_theirs(struct thread *t, int fd)
+{
+	courier_forget(t->tracee, (unsigned)fd, (unsigned)fd);
+	thread_inject(t, SYS_close, (uint64_t[6]){(uint64_t)fd});
+}
+
+/* Has the thread make a pair, and takes one end away for the bell. Returns the other, or a negative errno. */
+static int64_t
+make_pair(struct thread *t, struct bell *bell, int flags)
+{
+	const uint64_t room = t->tracee->pages + PAGES_ROOM;
+	const int64_t result = thread_inject(t, SYS_socketpair, (uint64_t[6]){AF_UNIX, SOCK_STREAM | flags, 0, room});
+	struct bells *bells = bells_of(t->machine);
+	struct stat file;
+	int ends[2], copy;
+
+	if (result < 0 || !thread_read(t, room, ends, sizeof(ends)))
+		return result < 0 ? result : -ESRCH;
+	bell->own = thread_descriptor(t, ends[1]);
+	copy = thread_descriptor(t, ends[0]);
+	close_theirs(t, ends[1]);
+	if (bell->own == -1 || fstat(copy, &file) == -1 ||
+	    epoll_ctl(bells->closings, EPOLL_CTL_ADD, bell->own, &(struct epoll_event){.data.ptr = bell}) == -1)
+		give_up();
+	bell->inode = file.st_ino;
+	bell->rung = bell->jammed = bell->ended = bell->failed = false;
+	enter(bells, bell->inode, bell);
+	setsockopt(copy, SOL_SOCKET, SO_SNDBUF, &(int){SEND_BUFFER}, sizeof(int));
+	send(copy, "", 1, AT_ONCE);
+	bell_update(bell, copy);
+	close(copy);
+	return ends[0];
+}
+
+int64_t
+bells_add(struct thread *t, struct ip_socket *socket, int flags)
+{
+	struct bells *bells = bells_of(t->machine);
+	struct bell *bell = memory_alloc(sizeof(*bell));
+	int64_t fd;
+
+	*bell = (struct bell){.machine = t->machine, .socket = socket, .number = bells->count++};
+	if ((fd = make_pair(t, bell, flags)) < 0) {
+		ip_close(socket);
+		free(bell);
+		return fd;
+	}
+	LIST_INSERT_HEAD(&bells->all, bell, link);
+	ip_watch(socket, on_change, bell);
+	return fd;
+}
+
+bool
+bell_renew(struct thread *t, struct bell *bell, int fd)
+{
+	const bool blocks = (thread_inject(t, SYS_fcntl, (uint64_t[6]){(uint64_t)fd, F_GETFL}) & O_NONBLOCK) == 0;
+	const bool stays = thread_inject(t, SYS_fcntl, (uint64_t[6]){(uint64_t)fd, F_GETFD}) == 0;
+	const uint64_t former = bell->inode;
+	int64_t fresh;
+
+	hang_up(bell);
+	if ((fresh = make_pair(t, bell, blocks ? 0 : SOCK_NONBLOCK)) < 0)
+		return false;
+	enter(t->machine->bells, former, NULL);
+	courier_forget(t->tracee, (unsigned)fd, (unsigned)fd);
+	thread_inject(t, SYS_dup3, (uint64_t[6]){(uint64_t)fresh, (uint64_t)fd, stays ? 0 : O_CLOEXEC});
+	close_theirs(t, (int)fresh);
+	return true;
+}
+
+/* ---- finding and closing them -------------------------------------------- */
+
+struct bell *
+bells_find(struct machine *m, int copy)
+{
+	struct stat file;
+	struct bell *bell;
+
+	if (m->bells == NULL || fstat(copy, &file) == -1 || !S_ISSOCK(file.st_mode))
+		return NULL;
+	if ((bell = (struct bell *)(intptr_t)*number_map_add(&m->bells->by_inode, file.st_ino, 0)) != NULL)
+		sockets_notice_closings(m);
+	return bell;
+}
+
+static void
+bell_free(struct bell *bell)
+{
+	hang_up(bell);
+	enter(bell->machine->bells, bell->inode, NULL);
+	LIST_REMOVE(bell, link);
+	free(bell);
+}
+
+static int
+by_number(const void *a, const void *b)
+{
+	const struct bell *first = ((const struct epoll_event *)a)->data.ptr;
+	const struct bell *second = ((const struct epoll_event *)b)->data.ptr;
+
+	return (first->number > second->number) - (first->number < second->number);
+}
+
+/* The order in which the kernel closes the descriptors of a process is none of the simulation's. */
+void
+sockets_notice_closings(struct machine *m)
+{
+	struct epoll_event events[CLOSINGS_MAX];
+	int count;
+
+	while (m->bells != NULL && (count = epoll_wait(m->bells->closings, events, CLOSINGS_MAX, 0)) > 0) {
+		qsort(events, (size_t)count, sizeof(*events), by_number);
+		for (int i = 0; i < count; i++) {
+			struct bell *bell = events[i].data.ptr;
+
+			ip_close(bell->socket);
+			bell_free(bell);
+		}
+	}
+}
+
+void
+sockets_end(struct machine *m)
+{
+	ip_crash(m->host);
+	if (m->bells == NULL)
+		return;
+	while (!LIST_EMPTY(&m->bells->all))
+		bell_free(LIST_FIRST(&m->bells->all));
+	close(m->bells->closings);
+	number_map_free(&m->bells->by_inode);
+	free(m->bells);
+	m->bells = NULL;
+}
+#endif

@@ -1,0 +1,169 @@
+/* The system calls that read from a simulated socket and write to it. */
+#include "sockets.h"
+
+#if TRACER
+#include <stddef.h>
+#include <sys/param.h>
+
+/* Copies between eddy's bytes and those of the thread's buffers from an offset on. */
+static bool
+copy_pieces(struct thread *t, const struct pieces *pieces, size_t offset, const char *from, char *to, size_t length)
+{
+	for (size_t i = 0, done = 0; i < pieces->count && done < length; i++) {
+		const size_t skipped = MIN(offset, pieces->items[i].length);
+		const size_t part = MIN(pieces->items[i].length - skipped, length - done);
+		const uint64_t address = pieces->items[i].address + skipped;
+
+		if (part > 0 && !(from != NULL ? thread_write(t, address, from + done, part)
+					       : thread_read(t, address, to + done, part)))
+			return false;
+		offset -= skipped;
+		done += part;
+	}
+	return true;
+}
+
+/* A call for several messages handles only the first, as it may. */
+static bool
+finish(struct thread *t, int64_t result)
+{
+	const unsigned length = (unsigned)result;
+
+	if (result >= 0 && (t->call == SYS_sendmmsg || t->call == SYS_recvmmsg))
+		return thread_answer_with(
+		    t, 1, t->args[1] + offsetof(struct mmsghdr, msg_len), &length, sizeof(length));
+	return thread_answer(t, result);
+}
+
+static bool
+is_stream(const struct bell *bell)
+{
+	return ip_status(bell->socket)->protocol == IP_TCP;
+}
+
+/* ---- reading ------------------------------------------------------------- */
+
+/* Tells the thread who has sent a datagram, and whether that was cut. There is never any ancillary data. */
+static bool
+describe(struct thread *t, const struct pieces *pieces, struct ip_address from, bool cut)
+{
+	const uint64_t header = t->args[1];
+	const bool has_header = transfer_has_header(t);
+	const uint64_t length_at = has_header ? header + offsetof(struct msghdr, msg_namelen) : t->args[5];
+	const int flags = cut ? MSG_TRUNC : 0;
+	const size_t none = 0;
+
+	if (pieces->name != 0 && !sockets_write_address(t, pieces->name, length_at, from.port != 0 ? &from : NULL))
+		return false;
+	return !has_header || (thread_write(t, header + offsetof(struct msghdr, msg_controllen), &none, sizeof(none)) &&
+				  thread_write(t, header + offsetof(struct msghdr, msg_flags), &flags, sizeof(flags)));
+}
+
+/* Returns how many bytes it has read behind those that the call has already, or a negative errno. */
+static int64_t
+receive_some(struct thread *t, struct bell *bell, const struct pieces *pieces)
+{
+	const uint64_t flags = transfer_flags(t);
+	const bool stream = is_stream(bell);
+	struct ip_address from;
+	const char *bytes;
+	const ssize_t available = ip_peek(bell->socket, &bytes, &from);
+	const size_t length = MIN((size_t)available, pieces->length - t->hold.done);
+
+	if (available < 0)
+		return available;
+	if (!copy_pieces(t, pieces, t->hold.done, bytes, NULL, length) ||
+	    !describe(t, pieces, from, !stream && length < (size_t)available))
+		return -EFAULT;
+	if ((flags & MSG_PEEK) == 0)
+		ip_consume(bell->socket, length);
+	t->spins = available > 0 ? 0 : t->spins;
+	return !stream && (flags & MSG_TRUNC) != 0 ? available : (int64_t)length;
+}
+
+/* A call that has some bytes leaves an error for the next one. */
+static bool
+must_return(const struct thread *t, const struct bell *bell)
+{
+	return t->hold.done > 0 && ip_unread(bell->socket) == 0 && (ip_events(bell->socket) & IP_FAILED) != 0;
+}
+
+bool
+sockets_receive(struct thread *t, struct bell *bell, int copy)
+{
+	const uint64_t flags = transfer_flags(t);
+	const bool wants_all = (flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL && is_stream(bell);
+	struct pieces pieces;
+	int64_t result = 0;
+
+	if (!transfer_pieces(t, &pieces))
+		return thread_answer(t, -EFAULT);
+	if ((flags & (MSG_OOB | MSG_ERRQUEUE)) != 0)
+		return thread_answer(t, (flags & MSG_OOB) != 0 ? -EINVAL : -EAGAIN);
+	if (pieces.length == 0 && (t->call == SYS_read || t->call == SYS_readv))
+		return thread_answer(t, 0);
+	while (!must_return(t, bell) && (result = receive_some(t, bell, &pieces)) > 0) {
+		t->hold.done += (size_t)result;
+		if (!wants_all || t->hold.done == pieces.length)
+			break;
+	}
+	bell_update(bell, copy);
+	if (result == -EAGAIN)
+		return sockets_wait(t, copy, SO_RCVTIMEO, result);
+	return finish(t, t->hold.done > 0 ? (int64_t)t->hold.done : result);
+}
+
+/* ---- writing ------------------------------------------------------------- */
+
+/* Returns how many bytes it has sent behind those that the call has sent already, or a negative errno. */
+static int64_t
+send_some(struct thread *t, struct bell *bell, const struct pieces *pieces, const struct ip_address *to)
+{
+	const struct ip_status *status = ip_status(bell->socket);
+	const size_t most = is_stream(bell) ? (size_t)status->options.send_buffer : IP_DATAGRAM_MAX + 1;
+	const bool has_room = (ip_events(bell->socket) & IP_WRITABLE) != 0;
+	const size_t length = MIN(pieces->length - t->hold.done, has_room ? most : 1);
+	struct buffer *bytes = &t->machine->scratch;
+	int64_t result;
+
+	bytes->length = 0;
+	if (!copy_pieces(t, pieces, t->hold.done, NULL, buffer_reserve(bytes, length), length))
+		return -EFAULT;
+	if ((result = ip_send(bell->socket, bytes->bytes, length, to)) >= 0) {
+		t->machine->guest->has_sent |= ip_is_remote(bell->socket, to != NULL ? *to : status->peer);
+		t->spins = 0;
+	}
+	return result;
+}
+
+bool
+sockets_send(struct thread *t, struct bell *bell, int copy)
+{
+	const uint64_t flags = transfer_flags(t);
+	struct ip_address address;
+	const struct ip_address *to = NULL;
+	struct pieces pieces;
+	int64_t result = 0;
+
+	if (!transfer_pieces(t, &pieces))
+		return thread_answer(t, -EFAULT);
+	if ((flags & (MSG_OOB | MSG_FASTOPEN)) != 0)
+		return thread_answer(t, -EOPNOTSUPP);
+	if (pieces.name != 0 && !is_stream(bell)) {
+		if ((result = sockets_read_address(t, pieces.name, pieces.name_length, &address)) != 0)
+			return thread_answer(t, result);
+		to = &address;
+	}
+	while (t->hold.done == 0 || (t->hold.done < pieces.length && (ip_events(bell->socket) & IP_FAILED) == 0)) {
+		if ((result = send_some(t, bell, &pieces, to)) <= 0)
+			break;
+		t->hold.done += (size_t)result;
+	}
+	bell_update(bell, copy);
+	if (result == -EAGAIN)
+		return sockets_wait(t, copy, SO_SNDTIMEO, result);
+	if (result == -EPIPE && t->hold.done == 0 && is_stream(bell) && (flags & MSG_NOSIGNAL) == 0)
+		t->machine->signalled |= syscall(SYS_tkill, t->tid, SIGPIPE) == 0;
+	return finish(t, t->hold.done > 0 ? (int64_t)t->hold.done : result);
+}
+#endif

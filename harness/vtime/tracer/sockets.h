@@ -1,0 +1,102 @@
+/*
+ * The sockets of traced programs. eddy answers every call on them from its own TCP and UDP (ip.h), so no program ever
+ * has a real socket of the Internet's family.
+ *
+ * The descriptor that a program gets is a bell: one end of a Unix socket pair, whose other end eddy keeps. It carries
+ * none of the program's bytes. eddy only makes it readable, writable or hung up as the simulated socket is. So poll(2),
+ * epoll(7), dup(2), fork(2), close(2) and O_NONBLOCK need no simulation.
+ *
+ * bells.c keeps the bells. sockets.c has the calls that make sockets and connections, socket_transfer.c those that read
+ * and write, and socket_options.c those that never wait. unix_sockets.c guards the real sockets that remain.
+ */
+#ifndef SOCKETS_H
+#define SOCKETS_H
+
+#include "machine.h"
+
+#if TRACER
+#include <sys/socket.h>
+
+#include "harness/network/ip/ip.h"
+
+#define BELL_OPTIONS_MAX 24
+
+struct bell {
+	LIST_ENTRY(bell) link;
+	struct machine *machine;
+	struct ip_socket *socket;
+	uint64_t number;                  /* in the order of creation */
+	uint64_t inode;                   /* of the program's end */
+	int own;                          /* eddy's end; -1: it has hung up */
+	bool rung, jammed, ended, failed; /* what the program's end shows: see bells.c */
+	struct remembered_option {
+		int level, name, value;
+	} options[BELL_OPTIONS_MAX]; /* those without an effect that the program has set */
+	size_t option_count;
+};
+
+/* ---- bells.c ------------------------------------------------------------- */
+
+/* Gives the thread a descriptor for the socket, with SOCK_NONBLOCK and SOCK_CLOEXEC. Returns it, or a negative errno.
+ */
+int64_t bells_add(struct thread *, struct ip_socket *, int flags);
+/* Returns the bell that eddy's copy of a descriptor leads to, or NULL. -1 is allowed. */
+struct bell *bells_find(struct machine *, int copy);
+/* To be called after each call on a socket, with a copy of its descriptor. */
+void bell_update(struct bell *, int copy);
+/* Puts a new descriptor in the place of one that has hung up. Returns false if that fails. */
+bool bell_renew(struct thread *, struct bell *, int fd);
+
+/* ---- sockets.c ----------------------------------------------------------- */
+
+/* Reads a struct sockaddr_in. Returns 0, or a negative errno. */
+int sockets_read_address(const struct thread *, uint64_t from, uint64_t length, struct ip_address *);
+/* Writes one, cut to the socklen_t at `length_at`, and then its size there. NULL has the size 0. */
+bool sockets_write_address(struct thread *, uint64_t to, uint64_t length_at, const struct ip_address *);
+/*
+ * For a call that cannot go on now. Holds the thread if the call blocks, for as long as this option allows. Then it
+ * answers with what the call has done so far, or else with `failure`.
+ */
+bool sockets_wait(struct thread *, int copy, int option, int64_t failure);
+
+/* ---- socket_transfer.c --------------------------------------------------- */
+
+/* Handle any call that reads or writes. */
+bool sockets_receive(struct thread *, struct bell *, int copy);
+bool sockets_send(struct thread *, struct bell *, int copy);
+
+/* ---- unix_sockets.c ------------------------------------------------------ */
+
+/* Handles a call that gives a real socket the address at this address. */
+bool unix_sockets_address(struct thread *, uint64_t address, size_t length);
+/* Handles listen(2) for eddy's copy of a descriptor that is no bell. */
+bool unix_sockets_listen(struct thread *, int copy);
+/* Ends the run: "redis-server `does` `what`". */
+bool unix_sockets_refuse(struct thread *, const char *does, const char *what);
+
+/* ---- transfer.c ---------------------------------------------------------- */
+
+#define PIECES_MAX 1024 /* IOV_MAX */
+
+/* The buffers of a call, laid out as struct iovec. */
+struct pieces {
+	size_t count, length;
+	uint64_t name, name_length; /* of the socket that it sends to, or the room for the sender's; name 0: none */
+	struct {
+		uint64_t address, length;
+	} items[PIECES_MAX];
+};
+
+/* Returns false if the kernel would refuse the arguments. Of several messages it reads the first. */
+bool transfer_pieces(const struct thread *, struct pieces *);
+/* Returns whether the second argument of the call points to a struct msghdr. */
+bool transfer_has_header(const struct thread *);
+/* Returns the flags of send(2) and recv(2), or the one of them that a flag of preadv2(2) stands for. */
+uint64_t transfer_flags(const struct thread *);
+/* Returns whether the call waits, given eddy's copy of its descriptor. */
+bool transfer_blocks(const struct thread *, int copy);
+/* Returns for how long. A socket may have a limit: `option` is SO_RCVTIMEO or SO_SNDTIMEO. */
+int64_t transfer_time_limit(const struct thread *, int copy, int option);
+
+#endif
+#endif
