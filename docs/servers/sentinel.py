@@ -4,7 +4,6 @@ import io
 import json
 import os
 import socket
-import time
 from typing import Any
 
 from adapter import UNAVAILABLE, Body, Refusal, serve, spawn
@@ -12,23 +11,22 @@ from adapter import UNAVAILABLE, Body, Refusal, serve, spawn
 REDIS, SENTINEL = 6379, 26379
 
 
-def configure(path: str, text: str) -> None:
+def configure(path: str, *lines: str) -> None:
     """Both programs keep their state in their configuration, so a restart must find it as they left it."""
     if not os.path.exists(path):
         with open(path, "w") as file:
-            file.write(text)
+            file.write("\n".join(lines) + "\n")
 
 
 def start(me: str, nodes: list[str]) -> None:
-    master, is_new = socket.gethostbyname(nodes[0]), not os.path.exists("sentinel.conf")
-    configure("redis.conf", "protected-mode no\nappendonly yes\nappendfsync always\nrepl-diskless-sync-delay 0\n" +
-              ("" if me == nodes[0] else f"replicaof {master} {REDIS}\n"))
-    configure("sentinel.conf", f"sentinel monitor set {master} {REDIS} {len(nodes) // 2 + 1}\n"
-              "sentinel down-after-milliseconds set 1000\nsentinel failover-timeout set 2000\n")
+    master, *replicas = [socket.gethostbyname(node) for node in nodes]
+    configure("redis.conf", "protected-mode no", "appendonly yes", "appendfsync always", "repl-diskless-sync-delay 0",
+              "" if me == nodes[0] else f"replicaof {master} {REDIS}")
+    configure("sentinel.conf", f"sentinel monitor set {master} {REDIS} {len(nodes) // 2 + 1}",
+              "sentinel down-after-milliseconds set 1000", "sentinel failover-timeout set 2000",
+              *[f"sentinel known-replica set {replica} {REDIS}" for replica in replicas])
     spawn("redis-server", "redis.conf")
-    time.sleep(3 if is_new else 0)  # a Sentinel only asks the master for its replicas every 10 s
     spawn("redis-sentinel", "sentinel.conf")
-    time.sleep(3 if is_new else 0)  # the Sentinels find each other
 
 
 def read_reply(stream: io.BufferedReader) -> Any:

@@ -203,6 +203,7 @@ start_simulated_process(struct member *member, const char *id, const struct serv
 	    .seed = cluster->seed,
 	    .index = member->index,
 	    .count = cluster->options->node_count,
+	    .ids = cluster->options->nodes,
 	    .disk = member->disk,
 	    .log = member->log,
 	    .events = *events};

@@ -107,7 +107,8 @@ struct simulated_node {
 	const struct node_options *options;
 	const char *id;
 	uint64_t seed;
-	int index, count; /* its place among so many nodes */
+	int index, count;       /* its place among so many nodes */
+	const char *const *ids; /* of all of them */
 	struct disk *disk;
 	FILE *log;
 	char *files; /* the directory that gets a copy of its files in the end; NULL: none does */

@@ -128,7 +128,7 @@ struct net {
 	struct endpoint *handler;   /* its receiver */
 	bool frozen;                /* by storm_freeze() */
 
-	struct ip_host **hosts; /* by the index of the node; some may be NULL */
+	struct ip_host *hosts; /* of all nodes, or of none */
 	size_t host_count;
 
 	bool holds;

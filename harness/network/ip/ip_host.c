@@ -1,37 +1,35 @@
 /* The hosts of a network: their addresses and names, which socket gets a segment, and what a kill leaves. */
 #include <stdlib.h>
 
-#include "harness/os/zeroed_array.h"
 #include "ip_internal.h"
 #include "memory.h"
 
 struct ip_host *
-ip_host(struct net *net, const char *id, int index)
+ip_host(struct net *net, const char *const *ids, int count, int index)
 {
-	struct ip_host *host;
+	if (net->hosts == NULL)
+		net->hosts = memory_resize(NULL, (size_t)count, sizeof(*net->hosts));
+	for (; net->host_count < (size_t)count; net->host_count++) {
+		const size_t i = net->host_count;
+		struct ip_host *host = &net->hosts[i];
 
-	ZEROED_ARRAY_EXTEND(net->hosts, net->host_count, index);
-	if (net->hosts[index] != NULL)
-		return net->hosts[index];
-	host = net->hosts[index] = memory_alloc(sizeof(*host));
-	*host = (struct ip_host){
-	    .net = net, .endpoint = net_lookup(net, id), .address = IP_FIRST_HOST + (uint32_t)index, .synced_at = -1};
-	TAILQ_INIT(&host->sockets);
-	random_seed(&host->random, net->seed, "host", (uint64_t)index);
-	return host;
+		*host = (struct ip_host){
+		    .net = net, .endpoint = net_endpoint(net, ids[i]), .address = IP_FIRST_HOST + (uint32_t)i, .synced_at = -1};
+		TAILQ_INIT(&host->sockets);
+		random_seed(&host->random, net->seed, "host", i);
+	}
+	return &net->hosts[index];
 }
 
 void
 ip_names(const struct ip_host *host, struct buffer *text)
 {
-	buffer_append_string(text, "127.0.0.1 localhost\n");
-	for (size_t i = 0; i < host->net->host_count; i++) {
-		const struct ip_host *other = host->net->hosts[i];
+	const struct net *net = host->net;
 
-		if (other != NULL)
-			buffer_printf(text, "%u.%u.%u.%u %s\n", other->address >> 24, other->address >> 16 & 255,
-			    other->address >> 8 & 255, other->address & 255, other->endpoint->id);
-	}
+	buffer_append_string(text, "127.0.0.1 localhost\n");
+	for (const struct ip_host *h = net->hosts; h < net->hosts + net->host_count; h++)
+		buffer_printf(text, "%u.%u.%u.%u %s\n", h->address >> 24, h->address >> 16 & 255, h->address >> 8 & 255,
+		    h->address & 255, h->endpoint->id);
 }
 
 struct ip_host *
@@ -39,7 +37,7 @@ ip_route(struct ip_host *host, uint32_t address)
 {
 	if (address >> 24 == IP_LOOPBACK >> 24)
 		return host;
-	return address - IP_FIRST_HOST < host->net->host_count ? host->net->hosts[address - IP_FIRST_HOST] : NULL;
+	return address - IP_FIRST_HOST < host->net->host_count ? &host->net->hosts[address - IP_FIRST_HOST] : NULL;
 }
 
 /* Returns how well a socket fits, or 0. One with a peer comes first, then one with an address. */
@@ -109,12 +107,9 @@ ip_free(struct net *net)
 	for (size_t i = 0; i < net->host_count; i++) {
 		struct ip_socket *s, *next;
 
-		if (net->hosts[i] == NULL)
-			continue;
-		TAILQ_FOREACH_SAFE (s, &net->hosts[i]->sockets, link, next)
+		TAILQ_FOREACH_SAFE (s, &net->hosts[i].sockets, link, next)
 			ip_discard(s);
-		tcp_free(net->hosts[i]);
-		free(net->hosts[i]);
+		tcp_free(&net->hosts[i]);
 	}
 	free(net->hosts);
 }

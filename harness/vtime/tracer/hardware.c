@@ -6,6 +6,7 @@
 #include "machine.h"
 
 #if TRACER
+#include <fnmatch.h>
 #include <sys/sysinfo.h>
 #include <sys/utsname.h>
 #include <time.h>
@@ -13,6 +14,8 @@
 #include "harness/network/ip/ip.h"
 
 #define HOSTS "/etc/hosts"
+#define STAT_FIELDS 52 /* of /proc/PID/stat */
+#define STAT_FIELDS_SHOWN 24 /* up to the resident size */
 
 static uint64_t
 total_memory(void)
@@ -163,6 +166,26 @@ write_meminfo(struct machine *m, struct buffer *text)
 		buffer_printf(text, "%s: 0 kB\n", unused[i]);
 }
 
+/*
+ * Servers tell each other how much time and memory they have used, as Redis does. So once a machine has sockets, each of
+ * its processes has used no time, has a mebibyte, and has copied no page since its fork.
+ */
+static bool
+write_usage(const struct machine *m, const char *path, struct buffer *text)
+{
+	if (m->bells == NULL || strncmp(path, "/proc/", strlen("/proc/")) != 0)
+		return false;
+	if (fnmatch("/proc/[0-9]*/statm", path, FNM_PATHNAME) == 0) {
+		buffer_append_string(text, "256 256 0 0 0 0 0\n");
+	} else if (fnmatch("/proc/[0-9]*/stat", path, FNM_PATHNAME) == 0) {
+		buffer_append_string(text, "1 (node) R 0 1 1 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 0 1048576 256");
+		for (int field = STAT_FIELDS_SHOWN; field < STAT_FIELDS; field++)
+			buffer_append_string(text, " 0");
+		buffer_append_char(text, '\n');
+	}
+	return text->length > 0 || fnmatch("/proc/[0-9]*/smaps", path, FNM_PATHNAME) == 0;
+}
+
 bool
 hardware_is_hosts(const struct stat *file)
 {
@@ -204,6 +227,6 @@ hardware_text(struct machine *m, int fd, const struct stat *file, struct buffer 
 			return true;
 		}
 	}
-	return false;
+	return write_usage(m, path, text);
 }
 #endif

@@ -51,7 +51,7 @@ traced_start(struct guest *guest, struct buffer *error)
 
 	*m = (struct machine){.guest = guest, .state.pipes = {-1, -1, -1, -1}};
 	TAILQ_INIT(&m->threads);
-	m->host = ip_host(guest->node.net, guest->server.id, guest->node.index);
+	m->host = ip_host(guest->node.net, guest->node.ids, guest->node.count, guest->node.index);
 	ip_boot(m->host);
 	races_begin(m);
 	count_machine(1);

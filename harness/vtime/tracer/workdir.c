@@ -89,17 +89,20 @@ create_deep(char *path)
 	return open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
 }
 
+/* Zeros become holes. Databases make their logs large in advance: etcd has two of 64 MB. */
 static bool
 pour(int from, int to)
 {
+	static const char zeros[GUEST_CHUNK];
 	char chunk[GUEST_CHUNK];
+	off_t size = 0;
 	ssize_t got;
 
 	errno = ENOSPC; /* a short write sets none */
-	while ((got = read(from, chunk, sizeof(chunk))) > 0)
-		if (write(to, chunk, (size_t)got) != got)
+	for (; (got = read(from, chunk, sizeof(chunk))) > 0; size += got)
+		if (memcmp(chunk, zeros, (size_t)got) != 0 && pwrite(to, chunk, (size_t)got, size) != got)
 			return false;
-	return got == 0;
+	return got == 0 && ftruncate(to, size) == 0;
 }
 
 static void
