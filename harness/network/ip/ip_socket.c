@@ -100,13 +100,13 @@ may_share(const struct ip_status *a, const struct ip_status *b)
 	       (a->options.reuse_address && b->options.reuse_address && !b->listens);
 }
 
-/* A connection that is over holds no port: its owner may never tell that it has closed the socket. */
+/* A connection that is over keeps only a port that it has asked for. */
 static bool
 holds(const struct ip_socket *s, enum ip_protocol protocol, struct ip_address address)
 {
-	const struct ip_address local = s->status.local;
+	const struct ip_address local = s->state == TCP_BROKEN ? s->bound : s->status.local;
 
-	return s->status.protocol == protocol && local.port == address.port && !(s->read_shut && s->write_shut) &&
+	return s->status.protocol == protocol && local.port == address.port &&
 	       (local.host == address.host || local.host == IP_ANY || address.host == IP_ANY);
 }
 

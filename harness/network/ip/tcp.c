@@ -47,7 +47,9 @@ ip_listen(struct ip_socket *s, int backlog)
 		return -EOPNOTSUPP;
 	if (s->state != TCP_IDLE)
 		return -EINVAL;
-	if (s->status.local.port != 0 ? ip_is_taken(s, s->status.local) : ip_choose_port(s) != 0)
+	if (s->status.local.port != 0 && !s->status.listens && ip_is_taken(s, s->status.local))
+		return -EADDRINUSE;
+	if (ip_choose_port(s) != 0)
 		return -EADDRINUSE;
 	s->backlog = backlog < 0 ? BACKLOG_MAX : MIN(backlog, BACKLOG_MAX);
 	s->status.listens = true;

@@ -3,18 +3,18 @@
  *
  * - It is readable while it holds a byte from eddy. Each arrival adds one, which is an edge for epoll(7).
  * - It is not writable while eddy's end holds a jam: more bytes than its small buffer likes to have under way.
- * - It shows the end of the stream once eddy has shut its own end down, and hangs up once eddy has closed that.
- * - It shows an error if eddy's end held a byte when it was closed. So one spare byte always lies there.
+ * - It shows the end of the stream, or hangs up, once eddy has shut its own end down.
+ * - It shows an error once eddy has closed its end while that held a byte. So one spare byte always lies there.
  *
  * A socket only stops being ready by a call of the program, and only then does eddy have a copy of the program's end.
- * It must keep none, since its own end hangs up when the program has closed the last one. That is how eddy learns of
- * it.
+ * It must keep none, since it learns from its own end that the program has closed the last one: that end then hangs up,
+ * or, if it has done so before, shows an error. After an error eddy has no end, and looks in /proc now and then.
  */
 #include "sockets.h"
 
 #if TRACER
+#include <dirent.h>
 #include <err.h>
-#include <limits.h>
 #include <sys/epoll.h>
 
 #include "harness/exit.h"
@@ -23,6 +23,7 @@
 #define SEND_BUFFER  8192 /* which the kernel doubles. An end is writable while a quarter of that is under way */
 #define JAM_BYTES    4096
 #define CLOSINGS_MAX 256 /* that are taken at a time */
+#define SWEEP_EVERY 64 /* new bells */
 #define AT_ONCE      (MSG_DONTWAIT | MSG_NOSIGNAL)
 
 struct bells {
@@ -44,7 +45,7 @@ give_up(void)
 /* ---- what it shows ------------------------------------------------------- */
 
 static void
-hang_up(struct bell *bell)
+close_own(struct bell *bell)
 {
 	if (bell->own == -1)
 		return;
@@ -59,7 +60,8 @@ ring(struct bell *bell, unsigned events, bool arrived)
 {
 	const bool rings = (events & (IP_READABLE | IP_FAILED)) != 0 && (arrived || !bell->rung) && !bell->ended;
 	const bool clears = (events & IP_WRITABLE) != 0 && bell->jammed;
-	const bool ends = (events & IP_ENDED) != 0 && !bell->ended, closes = (events & IP_CLOSED) != 0;
+	const bool ends = (events & IP_ENDED) != 0 && !bell->ended, hangs_up = (events & IP_CLOSED) != 0 && !bell->hung_up;
+	const bool fails = (events & IP_CLOSED) != 0 && (events & IP_FAILED) != 0;
 
 	if (bell->own == -1)
 		return false;
@@ -67,17 +69,16 @@ ring(struct bell *bell, unsigned events, bool arrived)
 		send(bell->own, "", 1, AT_ONCE);
 	if (clears)
 		recv(bell->own, jam, sizeof(jam), AT_ONCE);
-	if (ends && !closes)
-		shutdown(bell->own, SHUT_WR);
+	if (fails)
+		close_own(bell);
+	else if (ends || hangs_up)
+		shutdown(bell->own, hangs_up ? SHUT_RDWR : SHUT_WR);
 	bell->rung |= rings;
 	bell->jammed &= !clears;
 	bell->ended |= ends;
-	if (closes) {
-		if (!(bell->failed = (events & IP_FAILED) != 0))
-			recv(bell->own, jam, 1, AT_ONCE);
-		hang_up(bell);
-	}
-	return rings || clears || ends || closes;
+	bell->hung_up |= hangs_up;
+	bell->failed = fails;
+	return rings || clears || ends || hangs_up || fails;
 }
 
 static void
@@ -96,11 +97,11 @@ bell_update(struct bell *bell, int copy)
 	const unsigned events = ip_events(bell->socket);
 
 	ring(bell, events, false);
-	if (bell->rung && (events & (IP_READABLE | IP_FAILED)) == 0) {
+	if (bell->rung && !bell->ended && (events & (IP_READABLE | IP_FAILED)) == 0) {
 		recv(copy, jam, sizeof(jam), AT_ONCE);
 		bell->rung = false;
 	}
-	if (!bell->jammed && (events & IP_WRITABLE) == 0 && bell->own != -1) {
+	if (!bell->jammed && (events & IP_WRITABLE) == 0 && !bell->hung_up) {
 		send(copy, jam, JAM_BYTES, AT_ONCE);
 		send(copy, "", 1, AT_ONCE);
 		bell->jammed = true;
@@ -153,10 +154,10 @@ make_pair(struct thread *t, struct bell *bell, int flags)
 	copy = thread_descriptor(t, ends[0]);
 	close_theirs(t, ends[1]);
 	if (bell->own == -1 || fstat(copy, &file) == -1 ||
-	    epoll_ctl(bells->closings, EPOLL_CTL_ADD, bell->own, &(struct epoll_event){.data.ptr = bell}) == -1)
+	    epoll_ctl(bells->closings, EPOLL_CTL_ADD, bell->own, &(struct epoll_event){.events = EPOLLET, .data.ptr = bell}) == -1)
 		give_up();
 	bell->inode = file.st_ino;
-	bell->rung = bell->jammed = bell->ended = bell->failed = false;
+	bell->rung = bell->jammed = bell->ended = bell->hung_up = bell->failed = false;
 	enter(bells, bell->inode, bell);
 	setsockopt(copy, SOL_SOCKET, SO_SNDBUF, &(int){SEND_BUFFER}, sizeof(int));
 	send(copy, "", 1, AT_ONCE);
@@ -172,6 +173,8 @@ bells_add(struct thread *t, struct ip_socket *socket, int flags)
 	struct bell *bell = memory_alloc(sizeof(*bell));
 	int64_t fd;
 
+	if (bells->count % SWEEP_EVERY == 0)
+		bells_sweep(t->machine);
 	*bell = (struct bell){.machine = t->machine, .socket = socket, .number = bells->count++};
 	if ((fd = make_pair(t, bell, flags)) < 0) {
 		ip_close(socket);
@@ -191,7 +194,7 @@ bell_renew(struct thread *t, struct bell *bell, int fd)
 	const uint64_t former = bell->inode;
 	int64_t fresh;
 
-	hang_up(bell);
+	close_own(bell);
 	if ((fresh = make_pair(t, bell, blocks ? 0 : SOCK_NONBLOCK)) < 0)
 		return false;
 	enter(t->machine->bells, former, NULL);
@@ -219,10 +222,17 @@ bells_find(struct machine *m, int copy)
 static void
 bell_free(struct bell *bell)
 {
-	hang_up(bell);
+	close_own(bell);
 	enter(bell->machine->bells, bell->inode, NULL);
 	LIST_REMOVE(bell, link);
 	free(bell);
+}
+
+static void
+bell_close(struct bell *bell)
+{
+	ip_close(bell->socket);
+	bell_free(bell);
 }
 
 static int
@@ -246,10 +256,49 @@ sockets_notice_closings(struct machine *m)
 		for (int i = 0; i < count; i++) {
 			struct bell *bell = events[i].data.ptr;
 
-			ip_close(bell->socket);
-			bell_free(bell);
+			if (!bell->hung_up || (events[i].events & EPOLLERR) != 0)
+				bell_close(bell);
 		}
 	}
+}
+
+static void
+add_open_files(const struct thread *t, struct number_map *inodes)
+{
+	const struct dirent *entry;
+	struct stat file;
+	char path[32];
+	DIR *fds;
+
+	snprintf(path, sizeof(path), "/proc/%d/fd", t->tid);
+	if ((fds = opendir(path)) == NULL)
+		return;
+	while ((entry = readdir(fds)) != NULL)
+		if (fstatat(dirfd(fds), entry->d_name, &file, 0) == 0 && S_ISSOCK(file.st_mode))
+			number_map_add(inodes, file.st_ino, 0);
+	closedir(fds);
+}
+
+void
+bells_sweep(struct machine *m)
+{
+	struct number_map open = {0}, seen = {0};
+	struct bell *bell, *next;
+	const struct thread *t;
+
+	LIST_FOREACH (bell, &m->bells->all, link)
+		if (bell->own == -1)
+			break;
+	if (bell == NULL)
+		return;
+	TAILQ_FOREACH (t, &m->threads, link)
+		if (t->state != THREAD_EXITED && (*number_map_add(&seen, (uint64_t)t->tracee->pid, 0))++ == 0)
+			add_open_files(t, &open);
+	LIST_FOREACH_SAFE (bell, &m->bells->all, link, next)
+		if (bell->own == -1 && !number_map_has(&open, bell->inode))
+			bell_close(bell);
+	number_map_free(&open);
+	number_map_free(&seen);
 }
 
 void

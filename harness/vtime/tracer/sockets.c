@@ -82,6 +82,7 @@ sys_bind(struct thread *t)
 
 	if (bell == NULL)
 		return unix_sockets_address(t, t->args[1], (socklen_t)t->args[2]);
+	bells_sweep(t->machine);
 	result = sockets_read_address(t, t->args[1], t->args[2], &address);
 	return thread_answer(t, result == 0 ? ip_bind(bell->socket, address) : result);
 }

@@ -27,8 +27,8 @@ struct bell {
 	struct ip_socket *socket;
 	uint64_t number;                  /* in the order of creation */
 	uint64_t inode;                   /* of the program's end */
-	int own;                          /* eddy's end; -1: it has hung up */
-	bool rung, jammed, ended, failed; /* what the program's end shows: see bells.c */
+	int own;                          /* eddy's end; -1: it has been closed, for an error */
+	bool rung, jammed, ended, hung_up, failed; /* what the program's end shows: see bells.c */
 	struct remembered_option {
 		int level, name, value;
 	} options[BELL_OPTIONS_MAX]; /* those without an effect that the program has set */
@@ -42,6 +42,8 @@ struct bell {
 int64_t bells_add(struct thread *, struct ip_socket *, int flags);
 /* Returns the bell that eddy's copy of a descriptor leads to, or NULL. -1 is allowed. */
 struct bell *bells_find(struct machine *, int copy);
+/* Closes the sockets that have failed, and that the program has closed since. The machine must have bells. */
+void bells_sweep(struct machine *);
 /* To be called after each call on a socket, with a copy of its descriptor. */
 void bell_update(struct bell *, int copy);
 /* Puts a new descriptor in the place of one that has hung up. Returns false if that fails. */
