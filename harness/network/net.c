@@ -295,7 +295,7 @@ endpoint_lose(struct endpoint *dest)
 
 	dest->dead = true;
 	link_reset_all(dest);
-	if (dest->net->keeps)
+	if (dest->net->keeps || (dest->starting && dest->net->has_sockets)) /* a second init would start two servers */
 		down_take_queue(dest);
 	if (dest->taken != NULL && dest->taken->deadline <= now) {
 		loop_cancel(dest->net->loop, dest->event);

@@ -1,6 +1,7 @@
 /*
- * Makes random calls on a few TCP and UDP sockets at 127.0.0.1, and prints each result to stderr. It must print the same
- * under the kernel and under `eddy sim`. With a third argument it then runs that program, which speaks the protocol.
+ * Makes random calls on a few TCP and UDP sockets at 127.0.0.1, and prints each result to stderr. It must print the
+ *same under the kernel and under `eddy sim`. With a third argument it then runs that program, which speaks the
+ *protocol.
  *
  *	socket_calls FIRST_SEED LAST_SEED [PROGRAM]
  *
@@ -32,9 +33,9 @@
 static struct slot {
 	int fd; /* -1: the slot is free */
 	bool is_udp, listens;
-	bool attempted; /* it has a connection, or an outcome of one to report */
+	bool attempted;           /* it has a connection, or an outcome of one to report */
 	bool has_tried, has_shut; /* it has called connect(2), shutdown(2): kernels differ in what may follow */
-	uint16_t port;  /* that it was bound to; 0: none */
+	uint16_t port;            /* that it was bound to; 0: none */
 } slots[SLOTS];
 
 static uint64_t state;
@@ -144,8 +145,8 @@ do_connect(struct slot *s)
 		return;
 	s->has_tried = true;
 	errno = 0;
-	s->attempted = connect(s->fd, (const struct sockaddr *)&address, sizeof(address)) == 0 || errno == EINPROGRESS ||
-		       errno == EISCONN;
+	s->attempted = connect(s->fd, (const struct sockaddr *)&address, sizeof(address)) == 0 ||
+		       errno == EINPROGRESS || errno == EISCONN;
 	tell("connect", errno != 0 ? -1 : 0);
 }
 
@@ -247,7 +248,8 @@ do_poll(struct slot *s)
 static void
 do_ask(struct slot *s)
 {
-	static const int names[] = {SO_ERROR, SO_ERROR, SO_TYPE, SO_ACCEPTCONN, SO_REUSEADDR, SO_KEEPALIVE, SO_PROTOCOL};
+	static const int names[] = {
+	    SO_ERROR, SO_ERROR, SO_TYPE, SO_ACCEPTCONN, SO_REUSEADDR, SO_KEEPALIVE, SO_PROTOCOL};
 	struct sockaddr_in address;
 	socklen_t length = sizeof(address);
 	int value = 0;
@@ -261,7 +263,8 @@ do_ask(struct slot *s)
 		tell("FIONREAD", ioctl(s->fd, FIONREAD, &value) == 0 ? value : -1);
 		break;
 	default:
-		getsockopt(s->fd, SOL_SOCKET, names[draw(sizeof(names) / sizeof(*names))], &value, &(socklen_t){sizeof(value)});
+		getsockopt(s->fd, SOL_SOCKET, names[draw(sizeof(names) / sizeof(*names))], &value,
+		    &(socklen_t){sizeof(value)});
 		tell("getsockopt", value);
 	}
 }
@@ -273,7 +276,8 @@ do_set(struct slot *s)
 
 	switch (draw(4)) {
 	case 0:
-		tell("SO_LINGER", setsockopt(s->fd, SOL_SOCKET, SO_LINGER, &(struct linger){1, 0}, sizeof(struct linger)));
+		tell("SO_LINGER",
+		    setsockopt(s->fd, SOL_SOCKET, SO_LINGER, &(struct linger){1, 0}, sizeof(struct linger)));
 		break;
 	case 1:
 		tell("SO_KEEPALIVE", setsockopt(s->fd, SOL_SOCKET, SO_KEEPALIVE, &value, sizeof(value)));
@@ -319,7 +323,8 @@ do_open(struct slot *s)
 {
 	const bool is_udp = draw(4) == 0;
 
-	*s = (struct slot){.fd = socket(AF_INET, (is_udp ? SOCK_DGRAM : SOCK_STREAM) | SOCK_NONBLOCK, 0), .is_udp = is_udp};
+	*s = (struct slot){
+	    .fd = socket(AF_INET, (is_udp ? SOCK_DGRAM : SOCK_STREAM) | SOCK_NONBLOCK, 0), .is_udp = is_udp};
 	setsockopt(s->fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
 	tell(is_udp ? "udp" : "tcp", s->fd < 0 ? -1 : 0);
 	if (draw(4) == 0)

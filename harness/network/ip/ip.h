@@ -31,7 +31,8 @@ struct ip_socket;
 
 /* ---- hosts --------------------------------------------------------------- */
 
-/* Returns the host of one of so many nodes. The first call makes the hosts of all, which last as long as the network. */
+/* Returns the host of one of so many nodes. The first call makes the hosts of all, which last as long as the network.
+ */
 struct ip_host *ip_host(struct net *, const char *const *ids, int count, int index);
 /* Appends the text of hosts(5), with the ids of all nodes. */
 void ip_names(const struct ip_host *, struct buffer *);

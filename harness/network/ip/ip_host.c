@@ -13,8 +13,10 @@ ip_host(struct net *net, const char *const *ids, int count, int index)
 		const size_t i = net->host_count;
 		struct ip_host *host = &net->hosts[i];
 
-		*host = (struct ip_host){
-		    .net = net, .endpoint = net_endpoint(net, ids[i]), .address = IP_FIRST_HOST + (uint32_t)i, .synced_at = -1};
+		*host = (struct ip_host){.net = net,
+		    .endpoint = net_endpoint(net, ids[i]),
+		    .address = IP_FIRST_HOST + (uint32_t)i,
+		    .synced_at = -1};
 		TAILQ_INIT(&host->sockets);
 		random_seed(&host->random, net->seed, "host", i);
 	}

@@ -23,7 +23,7 @@
 #define SEND_BUFFER  8192 /* which the kernel doubles. An end is writable while a quarter of that is under way */
 #define JAM_BYTES    4096
 #define CLOSINGS_MAX 256 /* that are taken at a time */
-#define SWEEP_EVERY 64 /* new bells */
+#define SWEEP_EVERY  64  /* new bells */
 #define AT_ONCE      (MSG_DONTWAIT | MSG_NOSIGNAL)
 
 struct bells {
@@ -60,7 +60,8 @@ ring(struct bell *bell, unsigned events, bool arrived)
 {
 	const bool rings = (events & (IP_READABLE | IP_FAILED)) != 0 && (arrived || !bell->rung) && !bell->ended;
 	const bool clears = (events & IP_WRITABLE) != 0 && bell->jammed;
-	const bool ends = (events & IP_ENDED) != 0 && !bell->ended, hangs_up = (events & IP_CLOSED) != 0 && !bell->hung_up;
+	const bool ends = (events & IP_ENDED) != 0 && !bell->ended,
+		   hangs_up = (events & IP_CLOSED) != 0 && !bell->hung_up;
 	const bool fails = (events & IP_CLOSED) != 0 && (events & IP_FAILED) != 0;
 
 	if (bell->own == -1)
@@ -154,7 +155,8 @@ make_pair(struct thread *t, struct bell *bell, int flags)
 	copy = thread_descriptor(t, ends[0]);
 	close_theirs(t, ends[1]);
 	if (bell->own == -1 || fstat(copy, &file) == -1 ||
-	    epoll_ctl(bells->closings, EPOLL_CTL_ADD, bell->own, &(struct epoll_event){.events = EPOLLET, .data.ptr = bell}) == -1)
+	    epoll_ctl(bells->closings, EPOLL_CTL_ADD, bell->own,
+		&(struct epoll_event){.events = EPOLLET, .data.ptr = bell}) == -1)
 		give_up();
 	bell->inode = file.st_ino;
 	bell->rung = bell->jammed = bell->ended = bell->hung_up = bell->failed = false;

@@ -13,8 +13,8 @@
 
 #include "harness/network/ip/ip.h"
 
-#define HOSTS "/etc/hosts"
-#define STAT_FIELDS 52 /* of /proc/PID/stat */
+#define HOSTS             "/etc/hosts"
+#define STAT_FIELDS       52 /* of /proc/PID/stat */
 #define STAT_FIELDS_SHOWN 24 /* up to the resident size */
 
 static uint64_t
@@ -167,8 +167,8 @@ write_meminfo(struct machine *m, struct buffer *text)
 }
 
 /*
- * Servers tell each other how much time and memory they have used, as Redis does. So once a machine has sockets, each of
- * its processes has used no time, has a mebibyte, and has copied no page since its fork.
+ * Servers tell each other how much time and memory they have used, as Redis does. So once a machine has sockets, each
+ * of its processes has used no time, has a mebibyte, and has copied no page since its fork.
  */
 static bool
 write_usage(const struct machine *m, const char *path, struct buffer *text)

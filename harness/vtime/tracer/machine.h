@@ -592,8 +592,8 @@ void overtime_watch(bool on);
 /* Begins a turn that may take so long. */
 void overtime_begin(double limit_s);
 /*
- * Names the thread that is about to run, or NULL. Its process is killed when the time is up. Once races have begun, a
- * thread gets SIGSTOP after half a second of computing: it may be spinning on a lock that another one holds.
+ * Names the thread that is about to run, or NULL. Its process is killed when the time is up. Under --races a thread
+ * gets SIGSTOP when it has computed for long: it may be spinning on a lock that another one holds.
  */
 void overtime_running(const struct thread *);
 /* Ends the run if that has happened in this turn. */

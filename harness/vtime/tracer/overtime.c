@@ -13,7 +13,9 @@
 #include "harness/cluster/watchdog.h"
 
 #define TICK_NS (100 * MS_NS)
-#define SPIN_NS (500 * MS_NS)
+/* A thread that computes for so long gives way: once races have begun, and before that if it has two processors. */
+#define SPIN_NS       (500 * MS_NS)
+#define EARLY_SPIN_NS (3 * S_NS)
 
 enum overtime { IN_TIME, COMPUTED, SLEPT };
 
@@ -23,7 +25,7 @@ static volatile struct {
 	int64_t seen_time;   /* its processor time then */
 	int64_t limit, used; /* of this turn */
 	int64_t unbroken;    /* the part of `used` since the last stop */
-	bool kept_waiting;   /* other threads are: see overtime_running() */
+	int64_t spin;        /* after which it gives way; 0: it never does */
 	bool stepping;
 	enum overtime verdict;
 } turn;
@@ -51,8 +53,8 @@ look(pid_t pid, int state)
 	if (turn.used >= turn.limit) {
 		turn.verdict = asleep ? SLEPT : COMPUTED;
 		kill(pid, SIGKILL);
-	} else if (turn.kept_waiting && !asleep && turn.unbroken >= SPIN_NS) {
-		turn.kept_waiting = false;
+	} else if (turn.spin > 0 && !asleep && turn.unbroken >= turn.spin) {
+		turn.spin = 0;
 		syscall(SYS_tgkill, pid, turn.tid, SIGSTOP);
 	}
 }
@@ -87,13 +89,21 @@ overtime_begin(double limit_s)
 	turn.verdict = IN_TIME;
 }
 
+static int64_t
+longest_spin(const struct machine *m)
+{
+	if (m->thread_count == 1)
+		return 0;
+	return m->races.begun ? SPIN_NS : m->state.processors > 1 ? EARLY_SPIN_NS : 0;
+}
+
 void
 overtime_running(const struct thread *t)
 {
 	turn.tid = t != NULL ? t->tid : 0;
 	turn.pid = t != NULL ? t->tracee->pid : 0;
 	turn.stepping = t != NULL && t->racer.stretch.on && t->racer.stretch.return_to == 0;
-	turn.kept_waiting = t != NULL && t->machine->races.begun && t->machine->thread_count > 1;
+	turn.spin = t != NULL ? longest_spin(t->machine) : 0;
 	turn.unbroken = 0;
 }
 

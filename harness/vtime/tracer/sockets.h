@@ -25,9 +25,9 @@ struct bell {
 	LIST_ENTRY(bell) link;
 	struct machine *machine;
 	struct ip_socket *socket;
-	uint64_t number;                  /* in the order of creation */
-	uint64_t inode;                   /* of the program's end */
-	int own;                          /* eddy's end; -1: it has been closed, for an error */
+	uint64_t number;                           /* in the order of creation */
+	uint64_t inode;                            /* of the program's end */
+	int own;                                   /* eddy's end; -1: it has been closed, for an error */
 	bool rung, jammed, ended, hung_up, failed; /* what the program's end shows: see bells.c */
 	struct remembered_option {
 		int level, name, value;
