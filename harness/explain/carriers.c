@@ -12,8 +12,7 @@
 static bool
 is_inside(const struct carriers *c, const struct trace_message *m)
 {
-	return c->trace->endpoints[m->src].kind != ENDPOINT_CLIENT &&
-	       c->trace->endpoints[m->dest].kind != ENDPOINT_CLIENT;
+	return trace_is_inside(c->trace, m) && !m->is_segment;
 }
 
 /* The element that a client's request adds, or NULL. */
@@ -277,7 +276,7 @@ infer(struct carriers *c)
 	explain(c, c->learned, true);
 	choose_fields(c, c->learned);
 	learn(c, &(struct pass){.learned = c->learned}, false);
-	c->complete = all_explained(c);
+	c->complete = all_explained(c) && !c->trace->has_segments;
 }
 
 /* ---- the interface --------------------------------------------------------------------------- */

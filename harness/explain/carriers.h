@@ -29,7 +29,7 @@ void carriers_free(struct carriers *);
 
 /*
  * Returns whether messages explain everything that nodes have shown. If not, elements also travel in ways that nobody
- * can read here (as ranges, or compressed), and that no message carries an element proves nothing.
+ * can read here (as ranges, compressed, or over sockets), and that no message carries an element proves nothing.
  */
 bool carriers_complete(const struct carriers *);
 

@@ -198,6 +198,12 @@ story_body(struct arena *arena, const struct trace_message *m, const struct trac
 	const struct value *body = m->body;
 	struct buffer all = {0}, cut = {0};
 
+	if (m->is_segment) {
+		trace_describe_segment(&all, m, body, FIELDS_MAX);
+		text = arena_copy(arena, all.bytes, all.length);
+		buffer_free(&all);
+		return text;
+	}
 	for (size_t i = 0; body != NULL && body->type == VALUE_MAP && i + 1 < body->count; i += 2) {
 		const char *key = body->items[i]->text;
 
@@ -316,7 +322,10 @@ print_message(const struct trace *trace, const struct trace_message *m, const ch
 {
 	struct buffer text = {0};
 
-	trace_excerpt(&text, m, BODY_MAX);
+	if (m->is_segment && m->body != NULL)
+		trace_describe_segment(&text, m, m->body, FIELDS_MAX);
+	else
+		trace_excerpt(&text, m, BODY_MAX);
 	fprintf(out, "  %-*s%9.3f s  %-3s -> %-4s ", MARGIN - 2, label, (double)m->sent_ns / S_NS,
 	    trace_name(trace, m->src), trace_name(trace, m->dest));
 	story_print_plain(out, text.bytes, text.length);

@@ -1,6 +1,8 @@
 /* Reads messages.jsonl, and follows messages from endpoint to endpoint. */
 #include "trace.h"
 
+#include <sys/param.h>
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -141,6 +143,23 @@ trace_excerpt(struct buffer *to, const struct trace_message *message, size_t max
 		excerpt_text(to, message->excerpt, strlen(message->excerpt), max);
 }
 
+void
+trace_describe_segment(struct buffer *to, const struct trace_message *m, const struct value *body, size_t max)
+{
+	const struct value *connection = value_get(body, "connection"), *text = value_get(body, "text");
+	struct value beginning;
+
+	buffer_append_string(to, m->type);
+	if (connection != NULL && connection->type == VALUE_STRING && strchr(connection->text, ':') != NULL)
+		buffer_printf(to, " %s", strrchr(connection->text, ':'));
+	if (text == NULL || text->type != VALUE_STRING)
+		return;
+	beginning = (struct value){.type = VALUE_STRING, .text = text->text, .length = MIN(text->length, max)};
+	buffer_append_char(to, ' ');
+	json_write(to, &beginning);
+	buffer_append_string(to, text->length > max ? "..." : "");
+}
+
 static const char *
 add_sent(struct trace *trace, int64_t id, int64_t time, const struct value *message, const struct value *why)
 {
@@ -159,11 +178,13 @@ add_sent(struct trace *trace, int64_t id, int64_t time, const struct value *mess
 	    .dest = add_endpoint(trace, dest),
 	    .type = keep_text(trace, type, ""),
 	    .untrue = why != NULL && value_is_string(why, "lie"),
+	    .is_segment = why != NULL && value_is_string(why, "socket"),
 	    .old = why != NULL && value_is_string(why, "old"),
 	    .sent_ns = time,
 	    .ended_ns = time,
 	    .ended = TRACE_NEVER};
 	keep_body(trace, added, body);
+	trace->has_segments |= added->is_segment;
 	added->sent = add_event(trace, trace->message_count++, TRACE_SEND, time);
 	if (strcmp(added->type, "init") == 0)
 		trace->endpoints[added->dest].kind = ENDPOINT_NODE;

@@ -35,6 +35,7 @@ struct trace_message {
 	const char *dropped; /* why it was dropped: "partition", "loss", "killed" and so on; NULL: it was not */
 	int copies;          /* how often it was received */
 	bool untrue;         /* the fault `lie` has made it up */
+	bool is_segment;     /* it is one of TCP or UDP, and its body is eddy's description of that */
 	bool old; /* a service has answered from an old state, and its newest one would have done otherwise */
 };
 
@@ -48,6 +49,7 @@ struct trace_event {
 struct trace {
 	size_t limit; /* the most messages that are read; 0: TRACE_MESSAGES_MAX */
 	bool brief;   /* keep only excerpts of bodies: enough for pictures, but not for explanations */
+	bool has_segments;
 	struct arena arena;
 	struct trace_message *messages; /* in the order in which they were sent */
 	size_t message_count, message_capacity;
@@ -65,6 +67,9 @@ void trace_free(struct trace *);
 
 /* Appends the body as JSON, cut to about `max` bytes, at most TRACE_EXCERPT_MAX. It works in any trace. */
 void trace_excerpt(struct buffer *, const struct trace_message *, size_t max);
+
+/* Appends the type of a segment, the server's port, and about `max` bytes of its text: tcp :6379 "PING". */
+void trace_describe_segment(struct buffer *, const struct trace_message *, const struct value *body, size_t max);
 
 /* The index of an endpoint with that name, or -1. */
 int trace_endpoint(const struct trace *, const char *name);

@@ -565,6 +565,10 @@ story_activity(
 
 	if (last == NULL || trace->message_count >= trace->limit)
 		return; /* later messages were not read */
+	if (trace->has_segments) {
+		story_socket_trouble(story, trace, a.node, since, until);
+		return;
+	}
 	pair_answers(&a);
 	find_groups(&a, true, own);
 	find_groups(&a, false, others);

@@ -302,10 +302,12 @@ story_context(struct story *story, const struct evidence *evidence)
 {
 	const size_t ops = count_ops(evidence->history);
 	const struct trace *trace = evidence->trace;
-	const bool has_all =
-	    add_news(story, trace, story->op_count > 0 ? period_of(story, evidence).to + AFTERMATH_NS : INT64_MAX);
+	const int64_t until = story->op_count > 0 ? period_of(story, evidence).to + AFTERMATH_NS : INT64_MAX;
+	const bool has_all = trace->has_segments || add_news(story, trace, until);
 	struct census census = {0};
 
+	if (trace->has_segments)
+		story_socket_calls(story, evidence);
 	story_begin_examples(story);
 	if (ops <= FEW_OPS && story->op_count > 0 && story->numbered == NULL)
 		add_ops(story, evidence);

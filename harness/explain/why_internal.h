@@ -36,6 +36,13 @@ void story_activity(struct story *, const struct evidence *, struct exchange, in
 /* Adds further operations and messages, as far as the story has room for them. */
 void story_context(struct story *, const struct evidence *);
 
+/* ---- why_sockets.c ---- */
+
+/* Adds the segments by which nodes have asked others for their answers to the story's operations. */
+void story_socket_calls(struct story *, const struct evidence *);
+/* Adds what became of a node's connections in that time. */
+void story_socket_trouble(struct story *, const struct trace *, int node, int64_t since, int64_t until);
+
 /* ---- why_traffic.c ---- */
 
 /* Explains a run that its limit on messages has cut short. */

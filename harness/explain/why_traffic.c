@@ -228,7 +228,7 @@ story_traffic(struct story *story, const struct evidence *evidence)
 	story_printf(story, seen, "Servers sent %zu messages in %s: %s.", t.total,
 	    story_time(story->arena, t.trace->messages[t.trace->message_count - 1].sent_ns),
 	    types_words(story->arena, &t));
-	if (t.first == NULL || tell_ping_pong(story, &t))
+	if (t.first == NULL || t.first->is_segment || tell_ping_pong(story, &t))
 		return;
 	if (2 * t.repeats < t.main->count) {
 		tell_spread(story, &t);

@@ -8,6 +8,7 @@
 #define TYPE_MAX    24 /* bytes */
 #define CAPTION_MAX 26 /* bytes of type and members between nodes */
 #define CLIENTS_MAX 24 /* bytes of the members for a client */
+#define SEGMENT_MAX 16 /* bytes of its text */
 
 static bool
 is_worth_showing(const struct value *name, const struct value *body)
@@ -55,6 +56,11 @@ caption_write(struct buffer *to, const struct trace *trace, const struct trace_m
 
 	if (body == NULL)
 		body = json_read(&arena, &at, at + strlen(at), &error);
+	if (m->is_segment) {
+		trace_describe_segment(to, m, body, SEGMENT_MAX);
+		arena_free(&arena);
+		return;
+	}
 	if (body != NULL && body->type == VALUE_MAP && strcmp(m->type, "init") != 0)
 		whole = write_members(&members, body, m->type);
 	if (of_client)

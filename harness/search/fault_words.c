@@ -57,8 +57,9 @@ parameters(const struct telling *t)
 static const char *
 sending(const struct telling *t, const struct trace_message *m)
 {
-	return arena_printf(
-	    t->arena, "%s to %s", *m->type != '\0' ? m->type : "a message", trace_name(t->trace, m->dest));
+	const char *what = m->is_segment ? "a segment" : *m->type != '\0' ? m->type : "a message";
+
+	return arena_printf(t->arena, "%s to %s", what, trace_name(t->trace, m->dest));
 }
 
 /* Returns whether this very kill has kept the message from leaving. */

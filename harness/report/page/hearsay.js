@@ -23,13 +23,34 @@ const peerMessages = messages.flatMap((message) =>
 /** The same by the lane of their sender. */
 const sentBy = lanes.map((_, lane) => peerMessages.filter(({ message }) => message.from === lane));
 
-/** For each lane the last message of each type that it sent, as if that were its state. */
+/**
+ * The connection of a segment of TCP or UDP, or undefined.
+ * @param {Message} message
+ */
+function connectionOf(message) {
+  const { connection } = /^(tcp|udp)(_|$)/.test(message.type) ? membersOf(message) : { connection: undefined };
+  return typeof connection === "string" ? connection : undefined;
+}
+
+const hasSegments = messages.some((message) => connectionOf(message) !== undefined);
+
+/** For each lane the last message that it sent of each type and on each open connection, as if that were its state. */
 const hearsay = lanes.map(() => new Biography());
 for (const message of messages) {
   if (message.from === CLIENTS || biographies[message.from].members.size > 0) continue;
   if (steps[message.sent].time < 0 || message.type === "init_ok") continue;
+  const connection = connectionOf(message);
   const whole = parse(message.body) !== undefined;
-  hearsay[message.from].add(message.type, message.sent, JSON.stringify(whole ? membersOf(message) : message.body));
+  if (connection === undefined) {
+    hearsay[message.from].add(message.type, message.sent, JSON.stringify(whole ? membersOf(message) : message.body));
+    continue;
+  }
+  const shown = JSON.stringify(membersOf(message).text ?? message.type);
+  if (message.type !== "tcp_fin" && message.type !== "tcp_rst") {
+    hearsay[message.from].add(connection, message.sent, shown);
+    continue;
+  }
+  for (const lane of [message.from, message.to]) hearsay[lane].add(connection, message.sent, "");
 }
 
 /**

@@ -112,6 +112,7 @@ function lastLines(lane, index) {
 
 /** @param {Step} step */
 function showStates(step) {
+  const kinds = hasSegments ? "type or connection" : "type";
   const cards = lanes.slice(1).map((name, i) => {
     const lane = i + 1;
     const own = biographies[lane].members.size > 0;
@@ -119,7 +120,7 @@ function showStates(step) {
       (spell) => spell.lane === lane && spell.firstStep <= step.index && step.index < spell.lastStep,
     );
     const members = (own ? biographies : hearsay)[lane].at(step.index);
-    const note = own || members.length === 0 ? "" : html("span", "dim", "last sent, by type");
+    const note = own || members.length === 0 ? "" : html("span", "dim", `last sent, by ${kinds}`);
     return html(
       "div",
       `node${lane === (step.lane || (step.got?.from ?? step.sent[0]?.to)) ? " acts" : ""}`,
