@@ -81,7 +81,8 @@ tell_losses(struct story *story, const struct evidence *evidence, const struct o
 	size_t count = 0;
 
 	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++)
-		if (m->dest == node && m->dropped != NULL && !m->is_segment && trace->endpoints[m->src].kind == ENDPOINT_NODE) {
+		if (m->dest == node && m->dropped != NULL && !m->is_segment &&
+		    trace->endpoints[m->src].kind == ENDPOINT_NODE) {
 			lost = m;
 			count++;
 		}

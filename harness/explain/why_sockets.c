@@ -1,6 +1,6 @@
 /*
- * What can be told of nodes that talk over sockets. eddy knows nothing of their protocol, so it draws no conclusions from
- * their bytes. It shows which of them went with an operation, if they are text, and what the network did to them.
+ * What can be told of nodes that talk over sockets. eddy knows nothing of their protocol, so it draws no conclusions
+ * from their bytes. It shows which of them went with an operation, if they are text, and what the network did to them.
  */
 #include <string.h>
 
@@ -49,12 +49,14 @@ story_socket_calls(struct story *story, const struct evidence *evidence)
 
 	for (size_t i = 0; i < story->op_count; i++) {
 		const struct exchange e = trace_exchange(trace, evidence->history, story->ops[i]);
-		const struct trace_message *answer = e.request != NULL && e.reply != NULL ? prompt_of(trace, e.reply) : NULL;
+		const struct trace_message *answer =
+		    e.request != NULL && e.reply != NULL ? prompt_of(trace, e.reply) : NULL;
 
 		if (answer == NULL || !is_text(answer))
 			continue;
 		for (const struct trace_message *m = answer; m > e.request; m--) {
-			if (m->src == answer->dest && is_text(m) && strcmp(connection_of(m), connection_of(answer)) == 0) {
+			if (m->src == answer->dest && is_text(m) &&
+			    strcmp(connection_of(m), connection_of(answer)) == 0) {
 				story_message(story, m);
 				break;
 			}

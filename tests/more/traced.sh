@@ -44,13 +44,7 @@ if has python3; then
 	check 'each run has empty directories' calls files --node-count 2 --seeds 1..3 --jobs 1 -q
 	check 'sockets' says 255 'it uses sockets' calls sockets
 	check 'the socket is named' grep -q 'python.* binds one to mine$' "$said"
-	for function in tcp_server udp_server raw_socket; do
-		check $function says 255 'it uses sockets' calls $function
-	done
-	for function in tcp_client udp_client; do
-		check "$function reaches nobody" says 255 'python.* to 127.0.0.1:[0-9]*$' tests/vtime/unreached.py \
-			"$eddy" sim -w echo --node-count 1 --turn-limit 600 --bin tests/vtime/calls.py -- $function
-	done
+	check 'raw sockets' says 255 'it uses sockets' calls raw_socket
 	check 'shared memory' says 255 'shared memory between processes' calls shared_memory
 	check 'spinning' says 255 'computed for 1 s without waiting' calls spinning --turn-limit 1
 	check 'a call that waits in the kernel' says 255 'in a system call that cannot' calls file_lock --turn-limit 5

@@ -370,20 +370,159 @@ def sockets():
     socket.socket(socket.AF_UNIX).bind("mine")
 
 
-def tcp_client():
-    socket.create_connection(("127.0.0.1", int(sys.argv[2])))
+def fails(code, function, *args):
+    try:
+        function(*args)
+    except OSError as error:
+        assert error.errno == code, error
+    else:
+        raise AssertionError(function)
 
 
-def udp_client():
-    socket.socket(socket.AF_INET, socket.SOCK_DGRAM).sendmsg([b"x"], [], 0, ("127.0.0.1", int(sys.argv[2])))
+def connected():
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return socket.create_connection(listener.getsockname()), listener.accept()[0]
 
 
-def tcp_server():
-    socket.socket().listen()
+def strangers():
+    """Something of the host listens at the port in the second argument."""
+    for host in "127.0.0.1", "0.0.0.0", "localhost", "n0":
+        address = host, int(sys.argv[2])
+        fails(errno.ECONNREFUSED, socket.create_connection, address)
+        socket.socket(socket.AF_INET, socket.SOCK_DGRAM).sendmsg([b"x"], [], 0, address)
+    fails(errno.EAFNOSUPPORT, socket.socket, socket.AF_INET6)
+    fails(errno.ENOENT, socket.socket(socket.AF_UNIX).connect, f"{sys.argv[3]}/stream")
+    fails(errno.ENOENT, socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM).sendto, b"x", f"{sys.argv[3]}/datagrams")
 
 
-def udp_server():
-    socket.socket(socket.AF_INET, socket.SOCK_DGRAM).bind(("", 0))
+def names():
+    assert socket.gethostname() == "n0" and socket.gethostbyname("n0") == "10.0.0.10"
+    assert socket.gethostbyaddr("10.0.0.10")[0] == "n0" and socket.gethostbyname("localhost") == "127.0.0.1"
+    fails(errno.EADDRNOTAVAIL, socket.socket().bind, ("10.0.0.11", 0))
+    with socket.socket() as asked:
+        assert fcntl.ioctl(asked, 0x8915, b"eth0".ljust(40, b"\0"))[20:24] == bytes([10, 0, 0, 10])  # SIOCGIFADDR
+        assert fcntl.ioctl(asked, termios.TIOCOUTQ, bytes(4)) == bytes(4)
+
+
+def waiting_sockets():
+    client, address = socket.socket(), ("127.0.0.1", 7000)
+    limit = struct.pack("ll", 100, 0)
+    client.setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, limit)
+    fails(errno.ECONNREFUSED, client.connect, address)
+    listener = socket.create_server(address)
+    with takes(1):
+        later(1, client.connect, address)
+        server = listener.accept()[0]
+    assert client.getsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, len(limit)) == limit
+    for wait in waits(server.fileno()):
+        with takes(2):
+            assert not wait(1)
+            later(1, client.send, b"a")
+            assert wait(5) and server.recv(5) == b"a"
+    with takes(2):
+        later(1, client.send, b"ab")
+        later(2, client.send, b"cde")
+        assert server.recv(4, socket.MSG_WAITALL) == b"abcd" and server.recv(4) == b"e"
+    data = os.urandom(1 << 20)
+    later(1, client.sendmsg, [data[:5000], b"", data[5000:]])
+    assert server.recv(len(data), socket.MSG_WAITALL) == data
+    server.setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack("ll", 3, 0))
+    with takes(3):
+        fails(errno.EAGAIN, server.recv, 1)
+    with takes(1):
+        later(1, listener.shutdown, socket.SHUT_RDWR)
+        fails(errno.EINVAL, listener.accept)
+
+
+def peeking_sockets():
+    client, server = connected()
+    client.send(b"a")
+    with takes(2):
+        later(1, client.send, b"b")
+        later(2, client.send, b"c")
+        while len(server.recv(2, socket.MSG_PEEK)) < 2:
+            pass
+        assert server.recv(3, socket.MSG_PEEK | socket.MSG_WAITALL) == b"abc"
+
+
+def reconnecting_sockets():
+    """A call that waits keeps its socket, although another one gets the number."""
+    client, server = connected()
+    number, got = client.fileno(), []
+    reader = threading.Thread(target=lambda: got.append(os.read(number, 5)))
+    reader.start()
+    time.sleep(1)
+    successor, peer = connected()
+    client.shutdown(socket.SHUT_RDWR)
+    os.dup2(successor.fileno(), number)
+    peer.send(b"new")
+    reader.join()
+    assert got == [b""] and client.recv(5) == b"new"
+
+
+def interrupted_sockets():
+    listener = socket.create_server(("127.0.0.1", 0))
+    signal.signal(signal.SIGALRM, lambda *_: None)
+    with takes(1):
+        signal.alarm(1)
+        assert libc.accept(listener.fileno(), None, None) == -1
+    signal.siginterrupt(signal.SIGALRM, False)
+    with takes(2):
+        signal.alarm(1)
+        later(2, socket.create_connection, listener.getsockname())
+        assert libc.accept(listener.fileno(), None, None) > 0
+
+
+def socket_edges():
+    client, server = connected()
+    client.setblocking(False)
+    epoll = select.epoll()
+    epoll.register(client, select.EPOLLIN | select.EPOLLOUT | select.EPOLLRDHUP | select.EPOLLET)
+
+    def edge():
+        return sum(events for _, events in epoll.poll(1))
+
+    assert edge() == select.EPOLLOUT and edge() == 0
+    taken = client.send(bytes(1 << 20))
+    assert 0 < taken < 1 << 20 and edge() == 0
+    fails(errno.EAGAIN, client.send, b"a")
+    for _ in range(2):
+        server.send(b"a")
+        assert edge() == select.EPOLLIN and edge() == 0
+    assert client.recv(5) == b"aa" and len(server.recv(taken, socket.MSG_WAITALL)) == taken
+    assert edge() == select.EPOLLOUT
+    server.close()
+    assert edge() == select.EPOLLIN | select.EPOLLOUT | select.EPOLLRDHUP
+
+
+def tracer():
+    return next(line.split()[1] for line in open("/proc/self/status") if line.startswith("TracerPid"))
+
+
+def closed_sockets():
+    """A socket is closed with its last descriptor, in whichever process, and whatever has become of it before."""
+    client, server = connected()
+    if os.fork() == 0:
+        time.sleep(1)
+        os._exit(0)
+    with takes(1):
+        server.close()
+        assert client.recv(1) == b""
+    client, server = connected()
+    server.send(b"never read")
+    client.shutdown(socket.SHUT_RDWR)
+    client.close()
+    fails(errno.EPIPE, server.send, b"a")
+    owned = len(os.listdir(f"/proc/{tracer()}/fd"))
+    for _ in range(100):
+        client, server = connected()
+        server.shutdown(socket.SHUT_WR)
+        client.close()
+        server.close()
+        with socket.socket() as client:
+            client.bind(("127.0.0.1", 7001))
+            fails(errno.ECONNREFUSED, client.connect, ("127.0.0.1", 7002))
+    assert len(os.listdir(f"/proc/{tracer()}/fd")) < owned + 20
 
 
 def raw_socket():

@@ -28,11 +28,13 @@ sim() {
 calls() { sim -w echo --node-count 1 --time-limit 1 --rate 100 --init-timeout 10000 --bin tests/vtime/calls.py "$@"; }
 # shellcheck disable=SC2034 # for the scripts that read this file
 kernel_functions='clocks descriptors transfers reused_descriptors time_left long_writes busy_waits signals timers children
-	own_ids robust_mutex computer main_thread_ends bad_addresses replaced_output input_by_other_ways many_waiters'
+	own_ids robust_mutex computer main_thread_ends bad_addresses replaced_output input_by_other_ways many_waiters
+	names waiting_sockets peeking_sockets reconnecting_sockets interrupted_sockets socket_edges closed_sockets'
 # Those that the shim has a part in.
 # shellcheck disable=SC2034
 hot_functions='hot_few_stops hot_descriptors hot_time_left hot_long_writes hot_busy_waits hot_signals hot_timers hot_children
-	hot_robust_mutex hot_bad_addresses hot_replaced_output hot_input_by_other_ways hot_many_waiters'
+	hot_robust_mutex hot_bad_addresses hot_replaced_output hot_input_by_other_ways hot_many_waiters
+	hot_waiting_sockets hot_socket_edges'
 
 # says STATUS REGEX COMMAND...: the command ends with this status, and prints such a line. Its output stays in $said.
 said=$scratch/said

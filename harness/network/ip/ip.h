@@ -115,6 +115,8 @@ int ip_shutdown(struct ip_socket *, bool reading, bool writing);
 
 /* Returns how many of the bytes it has taken. `to` may be NULL, and only counts for UDP. */
 ssize_t ip_send(struct ip_socket *, const char *bytes, size_t length, const struct ip_address *to);
+/* Returns how many of all those have not arrived yet. */
+size_t ip_unsent(const struct ip_socket *);
 /* Returns whether what a socket sends to that address leaves its host. */
 bool ip_is_remote(const struct ip_socket *, struct ip_address);
 /*

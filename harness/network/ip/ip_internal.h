@@ -125,7 +125,9 @@ void udp_receive(const struct segment *, const char *bytes);
 
 /* Gives a socket one end of a new connection to its peer, and sends the SYN. */
 void tcp_begin(struct ip_socket *);
-/* Returns how many bytes the end can take. */
+/* Returns how many bytes of the end have not arrived. */
+size_t tcp_unsent(const struct tcp_end *);
+/* Returns how many more it can take. */
 size_t tcp_room(const struct tcp_end *);
 /* Sends so many at most. */
 void tcp_write(struct tcp_end *, const char *bytes, size_t length);

@@ -213,6 +213,12 @@ ip_send(struct ip_socket *s, const char *bytes, size_t length, const struct ip_a
 }
 
 size_t
+ip_unsent(const struct ip_socket *s)
+{
+	return s->end != NULL ? tcp_unsent(s->end) : 0;
+}
+
+size_t
 ip_unread(const struct ip_socket *s)
 {
 	return is_tcp(s) || s->received.length == 0 ? s->received.length : udp_next(s).length;

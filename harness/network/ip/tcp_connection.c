@@ -50,8 +50,9 @@ struct tcp_end {
 	int64_t stalled_at; /* when the first of those was lost */
 
 	uint64_t keepalive_timer;
-	int64_t heard_at; /* when something last got through, in either direction */
-	int probes;       /* since then */
+	int64_t heard_at;  /* when something last got through, in either direction */
+	int probes;        /* since then */
+	int64_t probed_at; /* when the last of them was sent */
 };
 
 /* It stays until the network is freed, since segments and timers point to it. */
@@ -199,6 +200,16 @@ gives_up_at(const struct tcp_end *end)
 	return end->stalled_at + (end->arrived == 0 ? CONNECT_TIMEOUT_NS : SEND_TIMEOUT_NS);
 }
 
+static void send_soon(struct tcp_end *);
+
+/* A peer that has been waiting for room must find out that nobody reads. */
+static void
+time_out(struct tcp_end *end)
+{
+	vanish(end, ETIMEDOUT);
+	send_soon(end->peer);
+}
+
 static void
 on_timer(void *arg)
 {
@@ -206,7 +217,7 @@ on_timer(void *arg)
 
 	end->timer = 0;
 	if (end->host->silent || (end->pause > 0 && loop_now(loop_of(end)) >= gives_up_at(end)))
-		vanish(end, ETIMEDOUT);
+		time_out(end);
 	else
 		transmit(end);
 }
@@ -253,7 +264,8 @@ next_probe_at(const struct tcp_end *end)
 {
 	const struct ip_options *options = &end->socket->status.options;
 
-	return end->heard_at + (options->keep_idle_s + (int64_t)end->probes * options->keep_interval_s) * S_NS;
+	return end->probes > 0 ? end->probed_at + options->keep_interval_s * S_NS
+			       : end->heard_at + options->keep_idle_s * S_NS;
 }
 
 static void
@@ -277,9 +289,11 @@ on_keepalive_timer(void *arg)
 	end->keepalive_timer = 0;
 	if (end->pause > 0) {
 		end->heard_at = now;
+		end->probes = 0;
 	} else if (now >= next_probe_at(end)) {
+		end->probed_at = now;
 		if (end->probes++ >= end->socket->status.options.keep_count)
-			vanish(end, ETIMEDOUT);
+			time_out(end);
 		else
 			segment_send(segment_from(end, SEGMENT_KEEPALIVE), NULL);
 	}
@@ -325,18 +339,30 @@ hand_over(struct tcp_end *sender, size_t length)
 	ip_notify(s, length > 0);
 }
 
+/* The RST may be lost, so a segment that it answers counts as lost, too. */
+static void
+refuse(const struct segment *segment)
+{
+	struct tcp_end *sender = segment->end;
+
+	if (sender->state != END_OPEN)
+		return;
+	tcp_lost(segment);
+	segment_send(segment_from(sender->peer, SEGMENT_RST), NULL);
+}
+
 /* Bytes that nobody is going to read reset the connection. */
 static void
-advance(struct tcp_end *sender, uint64_t reached)
+advance(const struct segment *segment, uint64_t reached)
 {
-	struct tcp_end *receiver = sender->peer;
+	struct tcp_end *sender = segment->end, *receiver = sender->peer;
 	const size_t length = bytes_before(sender, reached) - bytes_before(sender, sender->arrived);
 	const struct ip_socket *s = receiver->socket;
 	const bool was_full = sender->socket != NULL && tcp_room(sender) == 0;
 
 	if (length > 0 && (s == NULL || (s->read_shut && s->write_shut))) {
 		vanish(receiver, ECONNRESET);
-		segment_send(segment_from(receiver, SEGMENT_RST), NULL);
+		refuse(segment);
 		return;
 	}
 	sender->arrived = reached;
@@ -379,18 +405,6 @@ error_of_reset(const struct ip_socket *s)
 	return s != NULL && s->at_end && !s->write_shut ? EPIPE : ECONNRESET;
 }
 
-/* The RST may be lost, so a segment that it answers counts as lost, too. */
-static void
-refuse(const struct segment *segment)
-{
-	struct tcp_end *sender = segment->end;
-
-	if (sender->state != END_OPEN)
-		return;
-	tcp_lost(segment);
-	segment_send(segment_from(sender->peer, SEGMENT_RST), NULL);
-}
-
 void
 tcp_receive(const struct segment *segment)
 {
@@ -413,7 +427,7 @@ tcp_receive(const struct segment *segment)
 	sender->heard_at = receiver->heard_at = loop_now(loop_of(sender));
 	sender->probes = receiver->probes = 0;
 	if (segment->kind != SEGMENT_KEEPALIVE && (reached = reassemble(sender, segment)) > sender->arrived)
-		advance(sender, reached);
+		advance(segment, reached);
 	if (segment->kind == SEGMENT_SYN)
 		send_soon(receiver);
 }
@@ -441,6 +455,12 @@ tcp_begin(struct ip_socket *s)
 	s->host->connections = c;
 	s->end = &c->client;
 	send_soon(s->end);
+}
+
+size_t
+tcp_unsent(const struct tcp_end *end)
+{
+	return end->bytes.length;
 }
 
 size_t

@@ -21,6 +21,7 @@
 #include "harness/value/number_map.h"
 
 #define SEND_BUFFER  8192 /* which the kernel doubles. An end is writable while a quarter of that is under way */
+#define RINGS_KEPT   32   /* the kernel takes about 200 */
 #define JAM_BYTES    4096
 #define CLOSINGS_MAX 256 /* that are taken at a time */
 #define SWEEP_EVERY  64  /* new bells */
@@ -58,23 +59,22 @@ close_own(struct bell *bell)
 static bool
 ring(struct bell *bell, unsigned events, bool arrived)
 {
-	const bool rings = (events & (IP_READABLE | IP_FAILED)) != 0 && (arrived || !bell->rung) && !bell->ended;
+	const bool rings = (events & (IP_READABLE | IP_FAILED)) != 0 && (arrived || bell->rings == 0) && !bell->ended;
 	const bool clears = (events & IP_WRITABLE) != 0 && bell->jammed;
 	const bool ends = (events & IP_ENDED) != 0 && !bell->ended,
 		   hangs_up = (events & IP_CLOSED) != 0 && !bell->hung_up;
 	const bool fails = (events & IP_CLOSED) != 0 && (events & IP_FAILED) != 0;
 
-	if (bell->own == -1)
-		return false;
-	if (rings)
-		send(bell->own, "", 1, AT_ONCE);
+	if (bell->own == -1 || (hangs_up && !fails && poll(&(struct pollfd){.fd = bell->own}, 1, 0) > 0))
+		return false; /* the program has closed its end, which is about to be noticed */
+	if (rings && send(bell->own, "", 1, AT_ONCE) == 1)
+		bell->rings++;
 	if (clears)
 		recv(bell->own, jam, sizeof(jam), AT_ONCE);
 	if (fails)
 		close_own(bell);
 	else if (ends || hangs_up)
 		shutdown(bell->own, hangs_up ? SHUT_RDWR : SHUT_WR);
-	bell->rung |= rings;
 	bell->jammed &= !clears;
 	bell->ended |= ends;
 	bell->hung_up |= hangs_up;
@@ -96,11 +96,12 @@ void
 bell_update(struct bell *bell, int copy)
 {
 	const unsigned events = ip_events(bell->socket);
+	const bool is_readable = (events & (IP_READABLE | IP_FAILED)) != 0;
 
 	ring(bell, events, false);
-	if (bell->rung && !bell->ended && (events & (IP_READABLE | IP_FAILED)) == 0) {
-		recv(copy, jam, sizeof(jam), AT_ONCE);
-		bell->rung = false;
+	if (bell->rings > (is_readable ? RINGS_KEPT : 0) && !bell->ended) {
+		recv(copy, jam, bell->rings - is_readable, AT_ONCE);
+		bell->rings = is_readable;
 	}
 	if (!bell->jammed && (events & IP_WRITABLE) == 0 && !bell->hung_up) {
 		send(copy, jam, JAM_BYTES, AT_ONCE);
@@ -159,7 +160,8 @@ make_pair(struct thread *t, struct bell *bell, int flags)
 		&(struct epoll_event){.events = EPOLLET, .data.ptr = bell}) == -1)
 		give_up();
 	bell->inode = file.st_ino;
-	bell->rung = bell->jammed = bell->ended = bell->hung_up = bell->failed = false;
+	bell->rings = 0;
+	bell->jammed = bell->ended = bell->hung_up = bell->failed = false;
 	enter(bells, bell->inode, bell);
 	setsockopt(copy, SOL_SOCKET, SO_SNDBUF, &(int){SEND_BUFFER}, sizeof(int));
 	send(copy, "", 1, AT_ONCE);

@@ -25,7 +25,7 @@ sys_missing(struct thread *t)
 	return thread_answer(t, -ENOSYS);
 }
 
-/* Go copies between sockets in this way, and only falls back on reading and writing after EINVAL. */
+/* Go and Java copy to sockets with these calls, and only fall back on reading and writing after EINVAL. */
 static bool
 sys_splice(struct thread *t)
 {
@@ -150,7 +150,7 @@ static sys_fn *const handlers[] = {
     [SYS_splice] = sys_splice,
     [SYS_tee] = sys_missing,
     [SYS_vmsplice] = sys_missing,
-    [SYS_sendfile] = sys_missing,
+    [SYS_sendfile] = sys_splice,
     [CALL_EPOLL_PWAIT2] = sys_missing,
     [CALL_FUTEX_WAITV] = sys_missing,
     [CALL_FUTEX_WAKE] = sys_missing,
@@ -249,6 +249,17 @@ trace_closing(struct sock_fprog *program, unsigned call, unsigned argument)
 	add_rule(program, call, code, sizeof(code));
 }
 
+/* Those that count bytes, and those about network interfaces. */
+static void
+trace_ioctls(struct sock_fprog *program)
+{
+	const struct sock_filter code[] = {LOAD_HALF(1, 0), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, FIONREAD, 3, 0),
+	    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, TIOCOUTQ, 2, 0), BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, SIOCGIFNAME, 0, 2),
+	    BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, SIOCPROTOPRIVATE, 1, 0), TRACE, ALLOW};
+
+	add_rule(program, SYS_ioctl, code, sizeof(code));
+}
+
 static void
 trace_unless_from_shim(struct sock_fprog *program, unsigned call)
 {
@@ -275,7 +286,7 @@ add_rules(struct sock_fprog *program)
 		add_rule(program, quick_calls[i], &trace, sizeof(trace));
 	trace_if(program, SYS_open, 1, BPF_JSET, OPEN_WRITING);
 	trace_if(program, SYS_openat, 2, BPF_JSET, OPEN_WRITING);
-	trace_if(program, SYS_ioctl, 1, BPF_JEQ, FIONREAD);
+	trace_ioctls(program);
 	trace_closing(program, SYS_close, 0);
 	trace_closing(program, CALL_CLOSE_RANGE, 0);
 	trace_closing(program, SYS_dup2, 1);

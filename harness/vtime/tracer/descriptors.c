@@ -16,12 +16,12 @@ descriptors_watch(struct thread *t, int fd, short events)
 	struct hold *hold = &t->hold;
 	int copy;
 
-	if (fd == STDIN_FILENO && (events & POLLIN) != 0 && streams_is_standard(t, fd)) {
+	if (hold->pin == 0 && fd == STDIN_FILENO && (events & POLLIN) != 0 && streams_is_standard(t, fd)) {
 		hold->awaits_input = true;
 		return t->machine->state.pipes[PIPE_THEIR_INPUT];
 	}
 	streams_unpark(t->machine); /* the descriptor may lead to stdin */
-	if ((copy = thread_descriptor(t, fd)) != -1) {
+	if ((copy = hold->pin > 0 ? fcntl(hold->pin, F_DUPFD_CLOEXEC, 0) : thread_descriptor(t, fd)) != -1) {
 		ARRAY_GROW(hold->fds, hold->fd_count, hold->fd_capacity);
 		hold->fds[hold->fd_count++] = (struct pollfd){.fd = copy, .events = events};
 	}
@@ -49,6 +49,22 @@ descriptors_forget(struct thread *t)
 	t->hold.fds = NULL;
 	t->hold.fd_capacity = 0;
 	t->hold.awaits_input = false;
+}
+
+void
+descriptors_pin(struct thread *t, int copy)
+{
+	if (t->hold.pin <= 0)
+		t->hold.pin = fcntl(copy, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+}
+
+void
+descriptors_release(struct thread *t)
+{
+	descriptors_forget(t);
+	if (t->hold.pin > 0)
+		close(t->hold.pin);
+	t->hold.pin = 0;
 }
 
 bool

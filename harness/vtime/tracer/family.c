@@ -125,7 +125,7 @@ forget(struct machine *m, struct thread *t)
 {
 	TAILQ_REMOVE(&m->threads, t, link);
 	m->thread_count--;
-	descriptors_forget(t);
+	descriptors_release(t);
 	buffer_free(&t->asked.stores);
 	free(t);
 }

@@ -116,6 +116,7 @@ struct hold {
 	int64_t deadline;
 	struct pollfd *fds; /* eddy's copies of descriptors */
 	size_t fd_count, fd_capacity;
+	int pin;                /* see descriptors_pin(); 0: none */
 	bool awaits_input;      /* it waits for the machine's stdin, too, which needs no copy */
 	bool stirred;           /* one of them was ready */
 	bool interrupted;       /* a signal is pending for the thread */
@@ -397,6 +398,10 @@ bool descriptors_ready(struct thread *);
 void descriptors_drain(int fd);
 /* Closes the thread's copies. */
 void descriptors_forget(struct thread *);
+/* Lets the first argument of the thread's call keep leading to this copy's file, whatever other threads close. */
+void descriptors_pin(struct thread *, int copy);
+/* Closes the copies and that file, when the call is over. */
+void descriptors_release(struct thread *);
 /* For calls_intercept(): if the thread closes or replaces descriptors, notes that and returns true. */
 bool descriptors_intercept(struct thread *);
 sys_fn sys_poll, sys_select, sys_epoll_wait, sys_read, sys_write;

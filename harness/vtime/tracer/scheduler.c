@@ -64,7 +64,7 @@ try_call(struct thread *t)
 	t->machine->signalled |= t->missed_signal;
 	t->missed_signal = false;
 	if (calls_handle(t)) {
-		descriptors_forget(t);
+		descriptors_release(t);
 		return;
 	}
 	t->state = THREAD_HELD;
@@ -111,6 +111,15 @@ resume(struct thread *t, int signal)
 	return stop;
 }
 
+/* The thread may be waiting for one that is stalled, or for one that is held for a moment: then time must pass. */
+static void
+stop_spinning(struct thread *t)
+{
+	races_give_up(t->machine);
+	if (machine_is_alone(t))
+		t->racer.stalled_until = t->machine->now + MS_NS;
+}
+
 /* Runs a thread to its next stop that is no signal, and returns that; or 0 if it is to give way where it stands. */
 static int
 run_to_stop(struct thread *t)
@@ -122,7 +131,7 @@ run_to_stop(struct thread *t)
 		enum trap trap = stop == SIGTRAP ? races_trapped(t) : TRAP_OF_PROGRAM;
 
 		if (stop == SIGSTOP) /* from overtime.c */
-			races_give_up(t->machine);
+			stop_spinning(t);
 		if (stop == SIGSTOP || trap == TRAP_STALLED)
 			return 0;
 		signal = trap == TRAP_OF_PROGRAM ? signals_deliver(t, stop) : 0;

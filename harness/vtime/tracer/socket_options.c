@@ -197,10 +197,20 @@ tell_address(struct thread *t, const struct ip_address *address)
 }
 
 static int64_t
+count_bytes(struct thread *t, const struct ip_socket *socket)
+{
+	const int count = (int)((unsigned)t->args[1] == FIONREAD ? ip_unread(socket) : ip_unsent(socket));
+
+	if (ip_status(socket)->listens)
+		return -EINVAL;
+	return thread_write(t, t->args[2], &count, sizeof(count)) ? 0 : -EFAULT;
+}
+
+static int64_t
 handle(struct thread *t, struct bell *bell)
 {
 	const struct ip_status *status = ip_status(bell->socket);
-	const int how = (int)t->args[1], unread = (int)ip_unread(bell->socket);
+	const int how = (int)t->args[1];
 
 	switch (t->call) {
 	case SYS_setsockopt:
@@ -214,10 +224,8 @@ handle(struct thread *t, struct bell *bell)
 	case SYS_shutdown:
 		return how < SHUT_RD || how > SHUT_RDWR ? -EINVAL
 							: ip_shutdown(bell->socket, how != SHUT_WR, how != SHUT_RD);
-	default: /* FIONREAD */
-		if (status->listens)
-			return -EINVAL;
-		return thread_write(t, t->args[2], &unread, sizeof(unread)) ? 0 : -EFAULT;
+	default: /* ioctl(2) */
+		return (unsigned)t->args[1] >= SIOCGIFNAME ? interfaces_answer(t) : count_bytes(t, bell->socket);
 	}
 }
 

@@ -75,9 +75,10 @@ receive_some(struct thread *t, struct bell *bell, const struct pieces *pieces)
 	if (!copy_pieces(t, pieces, t->hold.done, bytes, NULL, length) ||
 	    !describe(t, pieces, from, !stream && length < (size_t)available))
 		return -EFAULT;
-	if ((flags & MSG_PEEK) == 0)
+	if ((flags & MSG_PEEK) == 0) {
 		ip_consume(bell->socket, length);
-	t->spins = available > 0 ? 0 : t->spins;
+		t->spins = available > 0 ? 0 : t->spins;
+	}
 	return !stream && (flags & MSG_TRUNC) != 0 ? available : (int64_t)length;
 }
 
@@ -88,11 +89,27 @@ must_return(const struct thread *t, const struct bell *bell)
 	return t->hold.done > 0 && ip_unread(bell->socket) == 0 && (ip_events(bell->socket) & IP_FAILED) != 0;
 }
 
+/*
+ * For a peek that has found some bytes. A thread may do that until there are enough, so time must pass. The bell cannot
+ * tell when there are.
+ */
+static bool
+finish_peek(struct thread *t, const struct bell *bell, int copy, size_t wanted, int64_t found)
+{
+	const bool lacks = (transfer_flags(t) & MSG_WAITALL) != 0 && is_stream(bell) && (size_t)found < wanted;
+
+	if (!lacks || t->hold.interrupted || !transfer_blocks(t, copy) || (ip_events(bell->socket) & IP_ENDED) != 0)
+		return vclock_spin(t) && finish(t, found);
+	descriptors_forget(t);
+	t->hold.pausing = true;
+	return vclock_waited(t, MS_NS);
+}
+
 bool
 sockets_receive(struct thread *t, struct bell *bell, int copy)
 {
 	const uint64_t flags = transfer_flags(t);
-	const bool wants_all = (flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL && is_stream(bell);
+	const bool wants_all = (flags & MSG_WAITALL) != 0 && is_stream(bell);
 	struct pieces pieces;
 	int64_t result = 0;
 
@@ -103,6 +120,8 @@ sockets_receive(struct thread *t, struct bell *bell, int copy)
 	if (pieces.length == 0 && (t->call == SYS_read || t->call == SYS_readv))
 		return thread_answer(t, 0);
 	while (!must_return(t, bell) && (result = receive_some(t, bell, &pieces)) > 0) {
+		if ((flags & MSG_PEEK) != 0)
+			return finish_peek(t, bell, copy, pieces.length, result);
 		t->hold.done += (size_t)result;
 		if (!wants_all || t->hold.done == pieces.length)
 			break;

@@ -4,6 +4,7 @@
 #if TRACER
 #include <netinet/in.h>
 #include <sys/param.h>
+#include <sys/time.h>
 
 #define DESCRIPTOR_FLAGS (SOCK_NONBLOCK | SOCK_CLOEXEC)
 
@@ -47,6 +48,7 @@ sockets_wait(struct thread *t, int copy, int option, int64_t failure)
 
 	if (!transfer_blocks(t, copy))
 		return (t->hold.done > 0 || vclock_spin(t)) && thread_answer(t, result);
+	descriptors_pin(t, copy);
 	limit = transfer_time_limit(t, copy, option);
 	if (t->hold.interrupted && t->hold.done == 0)
 		return limit == GUEST_NEVER ? signals_restart(t) : thread_answer(t, -EINTR);
@@ -76,13 +78,14 @@ sys_socket(struct thread *t)
 bool
 sys_bind(struct thread *t)
 {
-	struct bell *bell = bells_find(t->machine, descriptors_watch(t, (int)t->args[0], 0));
 	struct ip_address address;
+	struct bell *bell;
 	int result;
 
-	if (bell == NULL)
+	if (t->machine->bells != NULL)
+		bells_sweep(t->machine);
+	if ((bell = bells_find(t->machine, descriptors_watch(t, (int)t->args[0], 0))) == NULL)
 		return unix_sockets_address(t, t->args[1], (socklen_t)t->args[2]);
-	bells_sweep(t->machine);
 	result = sockets_read_address(t, t->args[1], t->args[2], &address);
 	return thread_answer(t, result == 0 ? ip_bind(bell->socket, address) : result);
 }
@@ -94,8 +97,18 @@ sys_bind(struct thread *t)
 static int
 revive(struct thread *t, struct bell *bell, int copy)
 {
+	static const int limits[] = {SO_RCVTIMEO, SO_SNDTIMEO};
+	const int former = copy;
+
 	if (!bell->ended || (ip_events(bell->socket) & IP_ENDED) != 0 || !bell_renew(t, bell, (int)t->args[0]))
 		return copy;
+	copy = descriptors_watch(t, (int)t->args[0], 0);
+	for (int i = 0; i < 2; i++) {
+		struct timeval limit = {0};
+
+		getsockopt(former, SOL_SOCKET, limits[i], &limit, &(socklen_t){sizeof(limit)});
+		setsockopt(copy, SOL_SOCKET, limits[i], &limit, sizeof(limit));
+	}
 	descriptors_forget(t);
 	return descriptors_watch(t, (int)t->args[0], POLLOUT);
 }

@@ -7,7 +7,8 @@
  * epoll(7), dup(2), fork(2), close(2) and O_NONBLOCK need no simulation.
  *
  * bells.c keeps the bells. sockets.c has the calls that make sockets and connections, socket_transfer.c those that read
- * and write, and socket_options.c those that never wait. unix_sockets.c guards the real sockets that remain.
+ * and write, and socket_options.c and interfaces.c those that never wait. unix_sockets.c guards the real sockets that
+ * remain.
  */
 #ifndef SOCKETS_H
 #define SOCKETS_H
@@ -25,10 +26,11 @@ struct bell {
 	LIST_ENTRY(bell) link;
 	struct machine *machine;
 	struct ip_socket *socket;
-	uint64_t number;                           /* in the order of creation */
-	uint64_t inode;                            /* of the program's end */
-	int own;                                   /* eddy's end; -1: it has been closed, for an error */
-	bool rung, jammed, ended, hung_up, failed; /* what the program's end shows: see bells.c */
+	uint64_t number;                     /* in the order of creation */
+	uint64_t inode;                      /* of the program's end */
+	int own;                             /* eddy's end; -1: it has been closed, for an error */
+	unsigned rings;                      /* bytes in the program's end */
+	bool jammed, ended, hung_up, failed; /* what the program's end shows: see bells.c */
 	struct remembered_option {
 		int level, name, value;
 	} options[BELL_OPTIONS_MAX]; /* those without an effect that the program has set */
@@ -66,6 +68,11 @@ bool sockets_wait(struct thread *, int copy, int option, int64_t failure);
 /* Handle any call that reads or writes. */
 bool sockets_receive(struct thread *, struct bell *, int copy);
 bool sockets_send(struct thread *, struct bell *, int copy);
+
+/* ---- interfaces.c -------------------------------------------------------- */
+
+/* Does an ioctl(2) about network interfaces. Returns 0, or a negative errno. */
+int64_t interfaces_answer(struct thread *);
 
 /* ---- unix_sockets.c ------------------------------------------------------ */
 
