@@ -35,7 +35,8 @@ usage: ./run.sh                     a case of each node and a planted bug of eac
   --deps WHAT           only check (and install) what is needed to build, test, tidy, valgrind, bench or deb, or for
                         `make test-more` (more), parts of which are fuzz, gallery, sweep, pages, languages, manual,
                         arm64 and packages; or for `make test-arm` (arm_system) or `make release` (cross_arm64,
-                        cross_amd64); or the libraries of docs/libraries.md (libraries); or the test of the Dockerfile (image)
+                        cross_amd64); or the libraries of docs/libraries.md (libraries); or the servers of
+                        docs/servers.md (servers); or the test of the Dockerfile (image)
 
 Exit status: 0 if every verdict is as expected (or both harnesses agree), 1 if not, 254 for bad arguments.
 END
@@ -129,6 +130,11 @@ look_libraries() {
 		need "HashiCorp's Raft" 'golang-github-hashicorp-raft-dev golang-github-hashicorp-raft-boltdb-dev' '' ''
 }
 
+look_servers() {
+	have redis-check-rdb || need Redis redis-tools '' ''
+	/usr/bin/python3 -c 'import pysyncobj' 2>/dev/null || need PySyncObj python3-pysyncobj '' ''
+}
+
 look_manual() {
 	have mandoc || need mandoc mandoc mandoc mandoc
 	have zsh || need zsh zsh zsh zsh
@@ -179,6 +185,7 @@ look_more() {
 	look_sweep
 	look_manual
 	! have dpkg || look_awks
+	! have dpkg || look_servers
 	! have dpkg || look_packages
 	! have dpkg || look_arm64
 }

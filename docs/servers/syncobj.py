@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """lin-kv on PySyncObj, with its own TCP transport and a journal. Reads go through the log, too."""
 import json
+import threading
 from typing import Any
 
 from adapter import MISMATCH, NO_KEY, TIMEOUT, UNAVAILABLE, Body, Refusal, serve
@@ -11,8 +12,14 @@ PORT = 4321
 
 class Store(SyncObj):  # type: ignore
     def __init__(self, me: str, others: list[str]) -> None:
-        super().__init__(me, others, SyncObjConf(journalFile="journal", fullDumpFile="dump", connectionRetryTime=1))
+        super().__init__(me, others, SyncObjConf(journalFile="journal", connectionRetryTime=1, autoTick=False))
         self.values: dict[str, Any] = {}
+        threading.Thread(target=self.run, daemon=True).start()
+
+    def run(self) -> None:
+        """The library's own thread would end with the one that has handled init."""
+        while True:
+            self.doTick(0.05)
 
     @replicated  # type: ignore
     def apply(self, body: Body) -> Body:

@@ -12,7 +12,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/bench/figures.sh
 eddy=$build/bin/eddy
 rounds=5 # of what is repeated
-parts="machine echo start saturation delivered simulation traced paired large raft checkers histories linearizable pages class sandbox messages length"
+parts="machine echo start saturation delivered simulation traced servers paired large raft checkers histories linearizable pages class sandbox messages length"
 
 # ---- help -------------------------------------------------------------------
 
@@ -259,6 +259,19 @@ part_traced() (
 	done
 	command_line "$build/bin/eddy sim $flags $sweep"
 	command_line "$build/bin/eddy sim $flags -w g-set --time-limit 20 --bin SET  # and 120; the sets of tests/vtime/"
+)
+
+# shellcheck disable=SC2086,SC2154 # flags that are words; $etcd
+part_servers() (
+	heading "A real server"
+	# shellcheck source=/dev/null
+	. tests/vtime/lib.sh && . tests/vtime/servers.sh
+	can_trace && find_servers || exit 0
+	flags="-q $etcd --concurrency 2n --rate 20 --time-limit 30"
+	table "processor time"
+	usage "$eddy" sim $flags
+	row "three members of etcd, 30 s at 20 operations a second" "$(simulated >/dev/null && calc %.1f "$(spent)")" s '<=' 10
+	command_line "$build/bin/eddy sim $flags"
 )
 
 part_paired() {

@@ -10,6 +10,7 @@
 #   memory        whether an hour of lin-kv takes more memory than some minutes
 #   out-of-memory what every node does when any of its allocations fails
 #   libraries     etcd's and HashiCorp's Raft behind the adapters of docs/libraries.md
+#   servers       etcd, Redis and PySyncObj behind the adapters of docs/servers.md
 #   labs          that right solutions keep their points, how rarely each mistake escapes, and that causes are true
 #   traced        that swarms find each race of tests/races/, and that right threads and SQLite pass
 #   gallery       that the slow bugs of the gallery are minimised, and that the right nodes pass 2,000 seeds of each run
@@ -105,6 +106,8 @@ part_out_of_memory() { unit 'every allocation that fails is reported' EVERY=1 te
 
 part_libraries() { tests/soak/libraries.sh "$1"; }
 
+part_servers() { tests/soak/servers.sh; }
+
 # The lines of a lab's proof are parts of their own: labs/bank/wrong/node.py/aborts-alone/3.
 part_labs() {
 	case $1/${2:-} in
@@ -167,7 +170,7 @@ part_image() { tests/debian/image.sh; }
 
 list_parts() {
 	printf 'upkeep/%s\n' valgrind load bench-count test-arm coverage search length minimise/{python,gallery} macos first-run
-	printf '%s\n' debian-13 image first-command availability memory out-of-memory traced/{races,files} libraries/{etcd,hashicorp}
+	printf '%s\n' debian-13 image first-command availability memory out-of-memory traced/{races,files} libraries/{etcd,hashicorp} servers
 	nodes | sed 's, ,/,; s,^,swarm/,'
 	gallery_parts | sed 's,^,gallery/,'
 	lab_parts | sed 's,^,labs/,'

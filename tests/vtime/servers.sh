@@ -1,0 +1,34 @@
+# shellcheck shell=sh disable=SC2154,SC2034 # variables of tests/lib.sh, and for the scripts that read this file
+#
+# The servers of docs/servers.md, for the scripts that read this file after tests/vtime/lib.sh.
+
+etcd='-w lin-kv --bin docs/servers/etcd.py --node-count 3'
+sentinel='-w g-set --bin docs/servers/sentinel.py --node-count 3'
+syncobj='-w lin-kv --bin docs/servers/syncobj.py --node-count 3'
+
+# Debian's packages of the servers would start them as services. So Redis comes from redis-tools, whose program is the
+# server under another name, and etcd's package is only unpacked. Returns false if they cannot be had.
+find_servers() {
+	servers=$build_path/servers
+	mkdir -p "$servers/usr/bin"
+	PATH=$PATH:$servers/usr/bin
+	command -v dpkg >/dev/null && ./run.sh --deps servers >&2 || return
+	for name in redis-server redis-sentinel; do
+		ln -sf "$(command -v redis-check-rdb)" "$servers/usr/bin/$name"
+	done
+	command -v etcd >/dev/null || (cd "$scratch" && apt-get download etcd-server && dpkg -x etcd-server_*.deb "$servers") >&2
+}
+
+# serve FLAG...: `eddy sim` on a machine that may be slow.
+serve() { "$eddy" sim --turn-limit 600 --scenario "$scratch/scenario" "$@"; }
+
+# same_hash N FLAG...: so many runs have one hash, whatever their verdict.
+same_hash() {
+	runs=$1
+	shift
+	for _ in $(seq "$runs"); do
+		serve -q "$@" | grep '^hash '
+	done >"$scratch/hashes"
+	cat "$scratch/hashes"
+	[ "$(wc -l <"$scratch/hashes")" -eq "$runs" ] && [ "$(sort -u "$scratch/hashes" | wc -l)" -eq 1 ]
+}
