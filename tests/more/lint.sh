@@ -73,7 +73,7 @@ check 'what students get runs on Node.js 12' fits_node_12
 each js node --check
 if command -v go >/dev/null; then
 	cp docs/cooperation/turns.go tests/vtime/cooperative.go "$scratch"
-	for files in "$scratch/*.go" tests/vtime/set.go tests/bench/echo.go tests/bench/flood.go \
+	for files in "$scratch/*.go" tests/vtime/set.go tests/vtime/udp_set.go tests/bench/echo.go tests/bench/flood.go \
 		tests/labs/glomers/node.go tests/races/ids.go; do
 		check "go vet ${files##*/}" env GOCACHE="$scratch/cache" go vet $files
 	done

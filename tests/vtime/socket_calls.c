@@ -154,7 +154,7 @@ static void
 do_accept(struct slot *s)
 {
 	struct slot *accepted = free_slot();
-	struct sockaddr_in address;
+	struct sockaddr_in address = {0};
 	socklen_t length = sizeof(address);
 	int fd;
 
@@ -201,7 +201,7 @@ do_receive(struct slot *s)
 	const size_t room = 1 + draw(2 * BYTES_MAX);
 	unsigned char bytes[2 * BYTES_MAX];
 	struct iovec halves[] = {{bytes, room / 2}, {bytes + room / 2, room - room / 2}};
-	struct sockaddr_in from;
+	struct sockaddr_in from = {0};
 	struct msghdr header = {.msg_name = &from, .msg_namelen = sizeof(from), .msg_iov = halves, .msg_iovlen = 2};
 	const unsigned way = draw(3);
 	unsigned sum = 0;
@@ -250,7 +250,7 @@ do_ask(struct slot *s)
 {
 	static const int names[] = {
 	    SO_ERROR, SO_ERROR, SO_TYPE, SO_ACCEPTCONN, SO_REUSEADDR, SO_KEEPALIVE, SO_PROTOCOL};
-	struct sockaddr_in address;
+	struct sockaddr_in address = {0};
 	socklen_t length = sizeof(address);
 	int value = 0;
 

@@ -308,11 +308,13 @@ bells_sweep(struct machine *m)
 void
 sockets_end(struct machine *m)
 {
+	struct bell *bell, *next;
+
 	ip_crash(m->host);
 	if (m->bells == NULL)
 		return;
-	while (!LIST_EMPTY(&m->bells->all))
-		bell_free(LIST_FIRST(&m->bells->all));
+	LIST_FOREACH_SAFE (bell, &m->bells->all, link, next)
+		bell_free(bell);
 	close(m->bells->closings);
 	number_map_free(&m->bells->by_inode);
 	free(m->bells);
