@@ -38,6 +38,8 @@ for program in build/bin/g-set build/bin/set-go; do
 	check "$program runs as without the shim" $way same_without_shim --node-count 2 --time-limit 5 --bin $program
 done
 check 'addresses repeat' $way prints_the_same addresses "$build_path/bin/addresses"
+mkdir -p /etc && echo '127.0.0.1 localhost' >/etc/hosts # as on any system; eddy replaces its text
+echo 'hosts: files' >/etc/nsswitch.conf
 for function in $kernel_functions $hot_functions; do
 	check $function $way calls $function
 done
