@@ -17,10 +17,19 @@ typedef bool why_fn(struct story *, const struct evidence *, const struct value 
 /* Adds the kinds of errors in an invalid result to the signature, the gravest first. */
 typedef void signature_fn(struct signature *);
 
+/* What a screen says besides the checker's own sentence about an error (named_error_tell()). */
+struct advice {
+	const char *error; /* its name; NULL ends a table */
+	const char *promised;
+	const char *hint;  /* may be NULL */
+	bool is_ignorance; /* the later operation ignores the earlier one, so it matters whether news could travel */
+};
+
 /* All members are optional. */
 struct explainer {
 	/* NULL: only errors that the checker has put into words are told (named_error_tell()). */
 	why_fn *why;
+	const struct advice *advice;
 	/* Explains replies that the workload's client has reported (call_breach()) better than that report does. */
 	why_fn *wrong_reply;
 	/* Tells why values took long to reach all nodes, in a valid run. It sets no title, and gets no subject. */

@@ -307,6 +307,19 @@ tell_kills(struct story *story, const struct history *h)
 
 /* ---- the explanation ------------------------------------------------------------------------ */
 
+static void
+advise(struct story *story, const struct evidence *evidence, const char *name)
+{
+	for (const struct advice *row = evidence->explainer->advice; row != NULL && row->error != NULL; row++) {
+		if (strcmp(row->error, name) != 0)
+			continue;
+		story->promised = row->promised;
+		story->hint = row->hint;
+		if (row->is_ignorance && story->op_count == 2)
+			story_contact(story, evidence, story->ops[0], story->ops[1]);
+	}
+}
+
 /* An error that its checker has put into words (named_error_tell()). */
 static bool
 why_told(struct story *story, const struct evidence *evidence)
@@ -330,6 +343,7 @@ why_told(struct story *story, const struct evidence *evidence)
 		if (i + 1 == ops->count && evidence_has_failed(op) && !evidence_is_refusal(evidence, op))
 			story_failed_op(story, evidence, op, evidence_began(evidence, op));
 	}
+	advise(story, evidence, name);
 	return true;
 }
 

@@ -166,6 +166,19 @@ turns_to(const struct generator *g, int worker)
 	return worker >= g->turn ? worker - g->turn : worker - g->turn + g->options->concurrency + 1;
 }
 
+int
+op_template_choose_worker(struct op_template *next, struct random *random)
+{
+	uint64_t seen = 0;
+
+	next->first = 0;
+	next->count = 1;
+	for (int i = 0; i < next->workers->count; i++)
+		if (next->workers->free[i] && random_below(random, ++seen) == 0)
+			next->first = i;
+	return next->first;
+}
+
 bool
 generator_may_do(const struct op_template *next, int worker)
 {

@@ -125,6 +125,9 @@ struct op_template {
 	int first, count;
 };
 
+/* Gives the operation to one of the free workers, each as likely as the others, and returns that worker. */
+int op_template_choose_worker(struct op_template *, struct random *);
+
 /* ---- figures for labs -------------------------------------------------------- */
 
 struct inspector;

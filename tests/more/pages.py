@@ -89,6 +89,7 @@ RUNS = {
     "election": "election-raft",
     "members": "members-heartbeat",
     "mapreduce": "mapreduce",
+    "zookeeper": "zookeeper",
 }
 
 

@@ -100,6 +100,7 @@ static const struct {
 	"without a round trip to any other node."},
     {"-w mapreduce --node broken:mapreduce-adds-answers --time-limit 8 --latency 100 --latency-dist exponential",
 	"a map_ok with \"p"},
+    {"-w zookeeper --node broken:zookeeper-ignores-versions --rate 100 --time-limit 20", "But the set succeeded"},
     {"-w cache --node broken:cache-island --node-count 2 --rate 20 --time-limit 5",
 	"had never read the key from the service."},
     {"-w members --node broken:members-all --node-count 3 --time-limit 60 --nemesis kill",

@@ -35,31 +35,16 @@ static const char *const choices[][8] = {
     [RELEASED_CLAIM] = {"acquire", "acquire", "acquire", "acquire", "acquire", "acquire", "write", "release"},
 };
 
-/* Returns a worker that is free; each is as likely as the others. */
-static int
-choose_worker(struct random *random, const struct workers *workers)
-{
-	int chosen = 0;
-	uint64_t seen = 0;
-
-	for (int i = 0; i < workers->count; i++)
-		if (workers->free[i] && random_below(random, ++seen) == 0)
-			chosen = i;
-	return chosen;
-}
-
 static bool
 generate(
     void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
 {
 	struct state *state = arg;
-	int worker = choose_worker(random, next->workers);
+	int worker = op_template_choose_worker(next, random);
 
 	(void)options;
 	if (state->pasts == NULL)
 		state->pasts = arena_zero(arena, (size_t)next->workers->count * sizeof(*state->pasts));
-	next->first = worker;
-	next->count = 1;
 	next->f = choices[state->pasts[worker]][random_below(random, 8)];
 	if (strcmp(next->f, "acquire") == 0)
 		next->value = value_int(arena, TTL_MIN_MS + (int64_t)random_below(random, TTL_MAX_MS - TTL_MIN_MS + 1));

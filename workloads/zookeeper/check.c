@@ -1,0 +1,360 @@
+/*
+ * Checks ZooKeeper's promises. Every answer names its place in the order of all changes, its zxid, so the checker need
+ * not search for that order. This file checks that the order agrees with real time and with each session, and that
+ * sessions last as long as they should. replay.c checks that each answer is right at its place.
+ *
+ * An example that is wrong, since a session goes back:
+ *
+ *	set {:path "/k", :data 2}	ok {:session 1, :zxid 8}
+ *	get {:path "/k"}		ok {:session 1, :zxid 7, :data 1}
+ */
+#include <inttypes.h>
+#include <string.h>
+
+#include "harness/check/refusals.h"
+#include "harness/network/loop.h"
+#include "harness/value/value_table.h"
+#include "znodes.h"
+
+#define TIMEOUT_NS (SESSION_TIMEOUT_MS * MS_NS)
+/* A node's clock may run fast. */
+#define LEAST_LIFE_NS (TIMEOUT_NS / 10 * 9)
+/* Reads must keep a session alive if they come twice in a time-out, and this many latencies fit between two of them. */
+#define PING_LATENCIES 20
+
+struct client {
+	struct session *session; /* NULL: no answer has named its present one */
+	int64_t unanswered_ns;   /* when its first operation since the last answer began; -1: there is none */
+	struct step open;        /* its operation under way */
+};
+
+struct pass {
+	struct judgement *judgement;
+	const struct check_options *options;
+	struct calm calm;
+	struct value_table processes, ids;
+	struct client **clients;   /* by their number in `processes` */
+	struct session **sessions; /* by their number in `ids` */
+	const struct step *latest; /* the answer with the highest zxid */
+	const struct step *spread; /* the same among the changes that have had time to reach all nodes */
+	size_t unspread;           /* the first step that has not had that time */
+};
+
+bool
+step_is_change(const struct step *step)
+{
+	return step->zxid != -1 && step->refusal == NOT_REFUSED && (step->kind <= SET || step->kind == CLOSE);
+}
+
+const char *
+step_text(struct arena *arena, const struct step *step)
+{
+	const char *what = step->kind == CHILDREN ? "listing" : zookeeper_ops[step->kind].f;
+	const struct value *path = step->created != NULL ? step->created : step->path;
+
+	return arena_printf(arena, "%s %s%s%s%s at %s (%.3f s, zxid %" PRId64 ")",
+	    step->refusal != NOT_REFUSED && step->kind <= SET ? "the refused" : "the", what, path != NULL ? " of " : "",
+	    path != NULL ? check_text(arena, path) : "", step->syncs ? " after a sync" : "",
+	    step->done->node != NULL ? step->done->node : "a node", named_error_seconds(step->done), step->zxid);
+}
+
+/* ---- reading operations ----------------------------------------------------------- */
+
+static bool
+has_flag(const struct value *map, const char *name)
+{
+	return value_get(map, name) != NULL && value_equal(value_get(map, name), &value_true);
+}
+
+/* Returns a member that is an integer from 0 on, or -1. */
+static int64_t
+natural(const struct value *map, const char *name)
+{
+	const struct value *number = value_get(map, name);
+
+	return number != NULL && number->type == VALUE_INT && number->integer >= 0 ? number->integer : -1;
+}
+
+static struct client *
+client_of(struct pass *pass, const struct op *op)
+{
+	struct arena *arena = pass->judgement->arena;
+	size_t count = pass->processes.count, i = value_table_add(&pass->processes, value_int(arena, op->process));
+
+	if (i == count) {
+		pass->clients[i] = arena_zero(arena, sizeof(struct client));
+		pass->clients[i]->unanswered_ns = -1;
+	}
+	return pass->clients[i];
+}
+
+/* Returns the session that a member of an :ok names, or NULL if no earlier one has named it. */
+static struct session *
+find_session(const struct pass *pass, const struct op *op, const char *member)
+{
+	const struct value *id = value_get(op->value, member);
+	size_t i = id != NULL ? value_table_find(&pass->ids, id) : VALUE_TABLE_NONE;
+
+	return i != VALUE_TABLE_NONE ? pass->sessions[i] : NULL;
+}
+
+/* The client has opened the session at some time after its last answer. */
+static struct session *
+add_session(struct pass *pass, const struct client *client, const struct op *op)
+{
+	struct session *session = arena_zero(pass->judgement->arena, sizeof(*session));
+
+	*session = (struct session){.id = natural(op->value, "session"),
+	    .process = op->process,
+	    .heard_ns = client->unanswered_ns,
+	    .pinged_ns = client->unanswered_ns};
+	pass->sessions[value_table_add(&pass->ids, value_get(op->value, "session"))] = session;
+	return session;
+}
+
+static void
+read_arguments(struct arena *arena, struct step *step, const struct op *op)
+{
+	*step = (struct step){.asked = op, .kind = zookeeper_kind(op->f), .zxid = -1};
+	if (step->kind <= CHILDREN)
+		step->path =
+		    op->value->type == VALUE_NIL ? value_string(arena, SERVICES) : value_get(op->value, "path");
+	step->data = value_get(op->value, "data");
+	step->watches = has_flag(op->value, "watch") && (step->kind == GET || step->kind == CHILDREN);
+	step->syncs = has_flag(op->value, "sync");
+	step->is_ephemeral = has_flag(op->value, "ephemeral");
+	step->is_sequential = has_flag(op->value, "sequential") && step->kind == CREATE;
+}
+
+/* Returns false if the value lacks something, or has it in another form. */
+static bool
+read_answer(struct step *step, const struct value *answer)
+{
+	for (enum refusal refusal = NO_NODE; refusal < REFUSALS; refusal++)
+		if (value_is_keyword(value_get(answer, "refused"), zookeeper_refusals[refusal]))
+			step->refusal = refusal;
+	step->zxid = natural(answer, "zxid");
+	step->version = natural(answer, "version");
+	step->expected = natural(answer, "expected");
+	step->events = value_get(answer, "events");
+	if (step->zxid == -1 || natural(answer, "session") == -1)
+		return false;
+	if (step->events != NULL && !zookeeper_are_events(step->events))
+		return false;
+	if (step->refusal != NOT_REFUSED)
+		return step->kind <= CHILDREN;
+	if (step->is_sequential) {
+		step->created = value_get(answer, "created");
+		return step->created != NULL && step->created->type == VALUE_STRING && step->created->text[0] == '/' &&
+		       zookeeper_sequence(step->created) != -1;
+	}
+	if (step->kind == CHILDREN)
+		return zookeeper_are_names(step->children = value_get(answer, "children"));
+	if (step->kind == GET)
+		step->data = value_get(answer, "data");
+	return (step->kind != GET && step->kind != SET) || (step->data != NULL && step->version != -1);
+}
+
+/* ---- the order of zxids ------------------------------------------------------------ */
+
+static void
+report_order(struct pass *pass, enum zookeeper_error error, const struct step *earlier, const struct step *step,
+    const char *relation)
+{
+	struct arena *arena = pass->judgement->arena;
+
+	named_error_tell(arena, &pass->judgement->errors[error], earlier->done, step->done,
+	    "After %s was answered, %s %s, but got %s zxid.", step_text(arena, earlier), relation,
+	    step_text(arena, step), step->zxid == earlier->zxid ? "the same" : "a lower");
+}
+
+static void
+check_order(struct pass *pass, const struct step *step)
+{
+	const struct step *floor = step->floor, *last = step->session->last;
+	bool is_read = step->kind == GET || step->kind == CHILDREN;
+	bool is_stale = floor != NULL && step->zxid < floor->zxid;
+
+	if (step->kind <= SET || step->kind == CLOSE) {
+		if (is_stale || (floor != NULL && step->zxid == floor->zxid && step_is_change(step)))
+			report_order(pass, WRITE_ORDER, floor, step, "a client began");
+		return;
+	}
+	pass->judgement->stale_reads += is_read && is_stale;
+	if (last != NULL && step->zxid < last->zxid)
+		report_order(pass, WENT_BACK, last, step, "the same session began");
+	else if (is_read && is_stale && (step->syncs || check_has_model(pass->options, "linearizable")))
+		report_order(pass, STALE_READ, floor, step, "a client began");
+	else if (step->spread != NULL && step->zxid < step->spread->zxid)
+		report_order(pass, UNSEEN_WRITE, step->spread, step, "and a long time without faults, a client began");
+}
+
+/* Moves on to the changes that every node must know when this operation begins. */
+static void
+note_spread(struct pass *pass, const struct op *asked)
+{
+	for (; pass->unspread < pass->judgement->count; pass->unspread++) {
+		const struct step *step = &pass->judgement->steps[pass->unspread];
+
+		if (!calm_has_spread(&pass->calm, step->done, asked))
+			return;
+		if (step_is_change(step) && (pass->spread == NULL || step->zxid > pass->spread->zxid))
+			pass->spread = step;
+	}
+}
+
+/* ---- the life of a session ----------------------------------------------------------- */
+
+/* A write has been at the leader. Any other request only tells the client's own node, which may be cut off. */
+static void
+note_life(const struct pass *pass, struct session *session, const struct step *step)
+{
+	bool is_quick = pass->options->latency_ms <= SESSION_TIMEOUT_MS / 2 / PING_LATENCIES;
+
+	if (step_is_change(step) && step->asked->time > session->heard_ns)
+		session->heard_ns = session->pinged_ns = step->asked->time;
+	else if (is_quick && step->done->time - session->pinged_ns <= TIMEOUT_NS / 2)
+		session->pinged_ns = step->asked->time;
+	session->last = step;
+	session->last_zxid = step->zxid > session->last_zxid ? step->zxid : session->last_zxid;
+}
+
+static void
+check_expiry(struct pass *pass, const struct step *step)
+{
+	struct judgement *judgement = pass->judgement;
+	const struct session *session = step->expired;
+	int64_t alive_ns = pass->calm.disturbed ? session->heard_ns : session->pinged_ns;
+
+	judgement->expiries++;
+	if (alive_ns >= 0 && step->done->time >= alive_ns && step->done->time - alive_ns < LEAST_LIFE_NS)
+		named_error_tell(judgement->arena, &judgement->errors[EARLY_EXPIRY], session->last->done, step->done,
+		    "Session %" PRId64
+		    " has a time-out of %d s, and was in use at %.3f s. But by %.3f s its client was "
+		    "told that it had expired.",
+		    session->id, SESSION_TIMEOUT_MS / 1000, (double)alive_ns / (double)S_NS,
+		    named_error_seconds(step->done));
+}
+
+/* ---- one pass through the history ------------------------------------------------------ */
+
+static void
+take_answer(struct pass *pass, struct client *client, struct step *step)
+{
+	struct judgement *judgement = pass->judgement;
+
+	step->expired = find_session(pass, step->done, "expired");
+	step->session = find_session(pass, step->done, "session");
+	if (step->session == NULL)
+		step->session = add_session(pass, client, step->done);
+	else if (step->session != client->session)
+		named_error_tell(judgement->arena, &judgement->errors[SHARED_SESSION], step->session->last->done,
+		    step->done,
+		    "A client asked for a new session, and got %" PRId64 " for %s. That was the session of %s.",
+		    step->session->id, step_text(judgement->arena, step),
+		    step_text(judgement->arena, step->session->last));
+	check_order(pass, step);
+	if (step->expired != NULL && step->expired != step->session)
+		check_expiry(pass, step);
+	note_life(pass, step->session, step);
+	step->session->last_used = step->done;
+	client->session = step->kind != CLOSE ? step->session : NULL;
+	client->unanswered_ns = -1;
+	if (pass->latest == NULL || step->zxid > pass->latest->zxid)
+		pass->latest = step;
+}
+
+/* Returns false if the operation is an :ok with a value of another form. */
+static bool
+take_end(struct pass *pass, struct client *client, const struct op *op)
+{
+	struct judgement *judgement = pass->judgement;
+	struct step *step = &judgement->steps[judgement->count];
+
+	*step = client->open;
+	step->done = op;
+	step->calm = pass->calm;
+	if (step->kind == CRASH) {
+		client->session = NULL;
+		return true;
+	}
+	if (client->session != NULL)
+		client->session->last_used = op;
+	if (op->type == OP_FAIL || (op->type != OP_OK && step->kind > SET))
+		return true;
+	if (op->type == OP_OK && !read_answer(step, op->value))
+		return false;
+	judgement->count++;
+	if (op->type == OP_OK)
+		take_answer(pass, client, step);
+	return true;
+}
+
+/* Returns the first operation that is not one of this workload, or NULL. One without an end counts as an :info. */
+static const struct op *
+take_history(struct pass *pass, const struct history *history)
+{
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
+		const struct op *end = op->type == OP_INVOKE ? op_partner(history, op) : op;
+		struct client *client;
+
+		calm_note(&pass->calm, op);
+		if (!op_is_client(op))
+			continue;
+		if (zookeeper_kind(op->f) == KINDS || (op->type != OP_INVOKE && op->pair < 0))
+			return op;
+		client = client_of(pass, op);
+		if (op->type == OP_INVOKE) {
+			if (!zookeeper_has_arguments(zookeeper_kind(op->f), op->value) &&
+			    (end == NULL || end->type != OP_FAIL))
+				return op;
+			note_spread(pass, op);
+			read_arguments(pass->judgement->arena, &client->open, op);
+			client->open.floor = pass->latest;
+			client->open.spread = pass->spread;
+			client->unanswered_ns = client->unanswered_ns == -1 ? op->time : client->unanswered_ns;
+		}
+		if ((end == op || end == NULL) && !take_end(pass, client, op))
+			return op;
+	}
+	return NULL;
+}
+
+static const struct value *
+result_of(const struct judgement *judgement)
+{
+	struct arena *arena = judgement->arena;
+	struct value *result = value_collection(arena, VALUE_MAP);
+
+	named_errors_put(arena, result, judgement->errors, ZOOKEEPER_ERRORS, NULL);
+	value_put_int(arena, result, "event-count", judgement->events);
+	value_put_int(arena, result, "expired-count", judgement->expiries);
+	value_put_int(arena, result, "stale-read-count", judgement->stale_reads);
+	return result;
+}
+
+const struct value *
+check_zookeeper(struct arena *arena, const struct history *history, const struct check_options *options)
+{
+	struct judgement judgement = {.arena = arena};
+	struct pass pass = {.judgement = &judgement, .options = options, .calm = calm_begin(options)};
+	size_t most = history->count + 1;
+	const struct op *odd;
+
+	if (history->fault != NULL)
+		return check_failed(arena, "%s", history->fault);
+	for (int i = 0; i < ZOOKEEPER_ERRORS; i++)
+		judgement.errors[i].name = zookeeper_meanings[i].name;
+	judgement.steps = arena_zero(arena, most * sizeof(struct step));
+	pass.clients = arena_zero(arena, most * sizeof(struct client *));
+	pass.sessions = arena_zero(arena, most * sizeof(struct session *));
+	odd = take_history(&pass, history);
+	value_table_free(&pass.processes);
+	value_table_free(&pass.ids);
+	if (odd != NULL)
+		return check_failed(arena, "operation %" PRId64 " does not have the form of the workload zookeeper: %s",
+		    odd->index, check_text(arena, odd->value));
+	replay_steps(&judgement);
+	refusals_judge(arena, history, options, NULL, &judgement.errors[ALWAYS_REFUSED]);
+	return result_of(&judgement);
+}

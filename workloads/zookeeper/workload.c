@@ -1,0 +1,42 @@
+/* A tree of small znodes with sessions and watches, as ZooKeeper offers it. */
+#include "znodes.h"
+
+static const struct promise promises[] = {
+    {.node = "zookeeper",
+	.faults = EVERYTHING,
+	.core = "majority,clean",
+	.reach = {.nodes = 9, .latency_ms = 250, .random_ms = 150}},
+    {0},
+};
+
+static const char *const kinds[] = {"create", "delete", "set", "get", "children", "wait", "close", NULL};
+static const char *const idempotent[] = {"get", "children", "wait", NULL};
+
+const struct workload zookeeper_workload = {
+    .name = "zookeeper",
+    .summary = "a tree of znodes: writes are linearizable, sessions never go back, and watches fire in time",
+    .maelstrom_lacks = true,
+
+    .generator.state_size = sizeof(struct recipes),
+    .generator.generate = recipes_generate,
+    .generator.skip = recipes_skip,
+    .generator.update = recipes_update,
+    .generator.final = {.f = "children", .flagged = true},
+
+    .client.ops = zookeeper_ops,
+    .client.invoke = zookeeper_invoke,
+    .client.catches_errors = true,
+    .client.idempotent = idempotent,
+    .client.expects_error = zookeeper_expects_error,
+    .client.forbids_malformed = true,
+
+    .checker.check = check_zookeeper,
+    .checker.explain = {.advice = zookeeper_advice, .meanings = zookeeper_meanings},
+    .checker.histories.flags = FUNCTIONS("consistency-models"),
+    .checker.histories.functions = FUNCTIONS("children", "close", "create", "delete", "get", "set", "wait"),
+    .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 68, .functions = FUNCTIONS("children")},
+
+    .liveness.kinds = kinds,
+
+    .faults.promises = promises,
+};
