@@ -88,6 +88,7 @@ RUNS = {
     "cache": "broken:cache-island",
     "election": "election-raft",
     "members": "members-heartbeat",
+    "gfs": "gfs",
     "mapreduce": "mapreduce",
     "zookeeper": "zookeeper",
 }

@@ -101,6 +101,8 @@ static const struct {
     {"-w mapreduce --node broken:mapreduce-adds-answers --time-limit 8 --latency 100 --latency-dist exponential",
 	"a map_ok with \"p"},
     {"-w zookeeper --node broken:zookeeper-ignores-versions --rate 100 --time-limit 20", "But the set succeeded"},
+    {"-w gfs --node broken:gfs-own-offsets --rate 50 --time-limit 10 --latency 30 --latency-dist exponential",
+	"It has the record at offset"},
     {"-w cache --node broken:cache-island --node-count 2 --rate 20 --time-limit 5",
 	"had never read the key from the service."},
     {"-w members --node broken:members-all --node-count 3 --time-limit 60 --nemesis kill",

@@ -1,0 +1,91 @@
+/*
+ * Files to which many clients append records, as in the Google File System: a master, leases, and chunks with versions.
+ * gfs.h has the parts, and nodes/gfs/gfs_internal.h says why it works.
+ *
+ * Promises: an acknowledged record is whole, at its offset, in every replica that a later read is given. A file may
+ * also have padding, and copies of records, and its replicas may differ in those. Appends and reads work while the
+ * master and an up-to-date replica are alive and connected.
+ *
+ * Assumes: with --data-dir, that disks keep what they have synced. Without it, no node is started again.
+ *
+ * Differences from the paper: the master is not replicated. There are no directories, snapshots or writes at an offset.
+ * nodes/gfs/README.md has the others.
+ *
+ * Source: Ghemawat, Gobioff and Leung, The Google File System (SOSP 2003).
+ */
+#include "gfs.h"
+
+struct file_system {
+	int64_t replicas, chunk_bytes;
+	bool no_versions;
+	struct gfs *gfs;
+};
+
+static void
+handle(struct node *n, const struct message *m)
+{
+	const struct file_system *fs = node_state(n);
+
+	gfs_receive(fs->gfs, m);
+}
+
+static void
+start(struct node *n)
+{
+	struct file_system *fs = node_state(n);
+	const struct gfs_config config = {
+	    .replicas = (int)fs->replicas, .chunk_bytes = (size_t)fs->chunk_bytes, .no_versions = fs->no_versions};
+
+	fs->gfs = gfs_new(n, &config);
+}
+
+static void
+stop(struct node *n)
+{
+	const struct file_system *fs = node_state(n);
+
+	gfs_free(fs->gfs);
+}
+
+static json_t *
+describe(struct node *n)
+{
+	const struct file_system *fs = node_state(n);
+
+	return gfs_describe(fs->gfs);
+}
+
+static const struct route routes[] = {GFS_ROUTES(handle), {NULL, NULL}};
+
+static const struct option_spec options[] = {
+    {.name = "replicas",
+	.help = "replicas of each chunk",
+	.type = OPTION_INT,
+	.offset = offsetof(struct file_system, replicas),
+	.initial = 3,
+	.min = 1,
+	.max = GFS_REPLICAS_MAX},
+    {.name = "chunk-bytes",
+	.help = "size of a chunk; a record may have a quarter of it",
+	.type = OPTION_INT,
+	.offset = offsetof(struct file_system, chunk_bytes),
+	.initial = 256,
+	.min = 16,
+	.max = GFS_CHUNK_BYTES_MAX},
+    {.name = "no-versions",
+	.help = "unsafe: the master takes stale replicas for up to date",
+	.type = OPTION_FLAG,
+	.offset = offsetof(struct file_system, no_versions)},
+    {0},
+};
+
+const struct program gfs_program = {
+    .name = "gfs",
+    .summary = "record append as in the Google File System: a master, leases, and chunks with versions",
+    .state_size = sizeof(struct file_system),
+    .start = start,
+    .stop = stop,
+    .routes = routes,
+    .options = options,
+    .describe = describe,
+};
