@@ -90,6 +90,7 @@ RUNS = {
     "members": "members-heartbeat",
     "gfs": "gfs",
     "mapreduce": "mapreduce",
+    "text": "text-fugue",
     "zookeeper": "zookeeper",
 }
 

@@ -104,6 +104,7 @@ static const struct {
     {"gfs",
 	DONE(1, 0, append, "{:file \"f\", :record \"<1>\"}", "{:file \"f\", :record \"<1>\", :chunk 0, :offset 0}")
 	    DONE(2, 0, read, "{:file \"f\", :chunk 0, :replica 0}", "{:file \"f\", :chunk 0, :replica 0, :data \"\"}")},
+    {"text", DONE(1, 0, read, "{:doc \"d\"}", "{:doc \"d\", :result \"a\"}")},
     {"cache", DONE(1, 0, put, "[0 1]", "[0 1]") DONE(2, 0, put, "[0 2]", "[0 2]") DONE(3000, 0, get, "[0 nil]",
 		  "[0 nil]") DONE(4000, 0, get, "[0 nil]", "[0 1]") DONE(4000, 0, get, "[0 nil]", "[0 7]")},
     {"lock", DONE(1, 0, acquire, "9", "2") DONE(2, 1, acquire, "9", "1") DONE(3, 0, write, "nil", "2")

@@ -103,6 +103,7 @@ static const struct {
     {"-w zookeeper --node broken:zookeeper-ignores-versions --rate 100 --time-limit 20", "But the set succeeded"},
     {"-w gfs --node broken:gfs-own-offsets --rate 50 --time-limit 10 --latency 30 --latency-dist exponential",
 	"It has the record at offset"},
+    {"-w text --node broken:text-sends-indexes --rate 20 --time-limit 10 --latency 100", "was before"},
     {"-w cache --node broken:cache-island --node-count 2 --rate 20 --time-limit 5",
 	"had never read the key from the service."},
     {"-w members --node broken:members-all --node-count 3 --time-limit 60 --nemesis kill",

@@ -1,0 +1,21 @@
+/*
+ * What the files of the workload text share. The values of its operations are maps, and an :ok adds the answer:
+ *
+ *	insert {:doc "d1", :index 1, :text "b"}		ok {..., :result "abc"}
+ *	delete {:doc "d1", :index 0}			ok {..., :result "bc", :deleted "a"}
+ *	read {:doc "d1"}				ok {..., :result "bc"}
+ */
+#ifndef WORKLOADS_DOCUMENTS_H
+#define WORKLOADS_DOCUMENTS_H
+
+#include "harness/run/workload.h"
+
+/* Returns whether the value of an operation has the arguments that its function needs. A text must be ASCII. */
+bool documents_has_arguments(const struct op *);
+
+check_fn check_text_editing;
+
+extern const struct meaning text_meanings[];
+extern const struct advice text_advice[];
+
+#endif
