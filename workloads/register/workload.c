@@ -163,6 +163,12 @@ static const struct promise promises[] = {
 	.flags = "--consistency-models eventual",
 	.reach = {.random_ms = 200},
 	.rounds = 2},
+    {.node = "register-kademlia",
+	.core = "one",
+	.faults = EVERYTHING,
+	.flags = "--consistency-models eventual",
+	.variants = {{""}, {"--alpha 1"}, {"--bucket-size 3"}, {"--bucket-size 8"}},
+	.reach = {.latency_ms = 200, .random_ms = 100}},
     {0},
 };
 

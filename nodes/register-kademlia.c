@@ -1,0 +1,135 @@
+/*
+ * Registers in the distributed hash table Kademlia (kademlia.h). A read or a write first finds the k nodes whose
+ * identifiers are closest to the key's, by XOR. A write stores its value there, and a read takes the latest that they
+ * have.
+ *
+ * Promises: in the end all nodes read one value, which no client has read and then overwritten. Reads may be stale
+ * until then. Every node answers, even if it is cut off. A write is acknowledged when one node has stored it.
+ *
+ * Kills: with --data-dir the promises hold. Without, a write is lost if all nodes that have it are killed. And where
+ * wall clocks disagree, a write may then lose to a value that its client read before the kill.
+ *
+ * Assumes: the same list of nodes everywhere; no two names have the same hash; clients stay with their node.
+ *
+ * Differences from the paper: keys have versions, and never expire. The buckets begin filled from the list of nodes.
+ * nodes/kademlia/README.md has the others.
+ *
+ * Source: Maymounkov and Mazières, Kademlia: A Peer-to-peer Information System Based on the XOR Metric (IPTPS 2002).
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "canonical.h"
+#include "capacity.h"
+#include "kademlia.h"
+#include "tables.h"
+
+struct registers {
+	struct tables tables; /* first */
+	int64_t k, alpha;     /* options */
+	struct kademlia *dht;
+};
+
+static struct kademlia *
+dht_of(struct node *n)
+{
+	const struct registers *r = node_state(n);
+
+	return r->dht;
+}
+
+static void
+has_read(struct request *client, json_t *value)
+{
+	request_reply(client, json_pack("{s:s, s:O?}", "type", "read_ok", "value", value));
+}
+
+static void
+has_written(struct request *client, json_t *value)
+{
+	(void)value;
+	request_reply_type(client, "write_ok");
+}
+
+static void
+handle_client(struct node *n, const struct message *m)
+{
+	bool writes = strcmp(m->type, "write") == 0;
+	json_t *name, *value = NULL;
+	char *key;
+
+	if (!node_unpack(n, m, writes ? "{s:o, s:o}" : "{s:o, s?o}", "key", &name, "value", &value))
+		return;
+	if (!capacity_admits(n, m, writes ? node_state_limit(n, KADEMLIA_ENTRY_BYTES) : KADEMLIA_ENTRY_BYTES))
+		return;
+	key = canonical_text(name);
+	if (writes)
+		kademlia_put(dht_of(n), key, value, node_defer(n, m), has_written);
+	else
+		kademlia_get(dht_of(n), key, node_defer(n, m), has_read);
+	free(key);
+}
+
+static void
+handle_peer(struct node *n, const struct message *m)
+{
+	kademlia_receive(dht_of(n), m);
+}
+
+static void
+start(struct node *n)
+{
+	struct registers *r = node_state(n);
+
+	tables_start(n);
+	r->dht = kademlia_new(n, &(struct kademlia_config){.k = (int)r->k, .alpha = (int)r->alpha});
+}
+
+static void
+stop(struct node *n)
+{
+	kademlia_free(dht_of(n));
+	tables_stop(n);
+}
+
+static json_t *
+describe(struct node *n)
+{
+	return kademlia_describe(dht_of(n));
+}
+
+static const struct route routes[] = {
+    {"read", handle_client},
+    {"write", handle_client},
+    KADEMLIA_ROUTES(handle_peer),
+    {NULL, NULL},
+};
+
+static const struct option_spec options[] = {
+    {.name = "bucket-size",
+	.help = "the paper's k: contacts in a bucket, and copies of a key",
+	.type = OPTION_INT,
+	.offset = offsetof(struct registers, k),
+	.initial = 4,
+	.min = 2,
+	.max = KADEMLIA_K_MAX},
+    {.name = "alpha",
+	.help = "questions of a lookup at a time",
+	.type = OPTION_INT,
+	.offset = offsetof(struct registers, alpha),
+	.initial = 3,
+	.min = 1,
+	.max = KADEMLIA_K_MAX},
+    {0},
+};
+
+const struct program register_kademlia_program = {
+    .name = "register-kademlia",
+    .summary = "registers in a distributed hash table: Kademlia, with k-buckets and parallel lookups by XOR",
+    .state_size = sizeof(struct registers),
+    .start = start,
+    .stop = stop,
+    .routes = routes,
+    .options = options,
+    .describe = describe,
+};
