@@ -4,12 +4,13 @@
  *	{"accepted_epoch"}				before the node says that it has accepted it
  *	{"epoch", "after", "snapshot"?, "entries"}	a leader's history together with its epoch (struct zab_tail)
  *	[zxid, transaction]				before the node acknowledges or proposes it
+ *	{"delivered"}					now and then: all up to this zxid is committed
  *
  * The second kind must be one record. With the epoch but without the history, a node would look more recent than it is,
  * and could become a leader that lacks committed transactions.
  *
- * Nothing says what is committed. After a restart a node begins at its last snapshot, and waits for a leader to tell
- *it.
+ * Safety does not need the last kind. But a new leader sends all that it has not delivered in one message. If all nodes
+ * began at their last snapshots after a restart, that could be too much for a message, and no leader would ever serve.
  */
 #include <inttypes.h>
 
@@ -174,6 +175,7 @@ zab_deliver(struct zab *z, int64_t committed)
 	rest = zab_entries_after(z, history->before, SIZE_MAX);
 	json_decref(history->entries);
 	history->entries = rest;
+	record_log_append(&z->records, json_pack("{s:I}", "delivered", (json_int_t)history->delivered));
 }
 
 /* ---- the disk ------------------------------------------------------------------- */
@@ -194,13 +196,15 @@ static bool
 load(void *arg, json_t *record)
 {
 	struct zab *z = arg;
-	int64_t accepted = ordinal(record, "accepted_epoch");
+	int64_t accepted = ordinal(record, "accepted_epoch"), delivered = ordinal(record, "delivered");
 	struct zab_tail tail;
 
 	if (is_entry(record, zab_last_zxid(z)))
 		zab_append(z, record);
 	else if (accepted >= z->accepted_epoch && accepted <= ZAB_EPOCH_MAX)
 		zab_accept_epoch(z, accepted);
+	else if (delivered >= 0 && delivered <= zab_last_zxid(z))
+		zab_deliver(z, delivered);
 	else
 		return wire_decode(z->node, zab_tail_members, record, &tail) && zab_adopt(z, &tail);
 	return true;

@@ -1,8 +1,8 @@
 /*
  * Zab, ZooKeeper's atomic broadcast. It replicates the results of requests, where Raft and Paxos replicate the requests
  * themselves. The leader works out what a request changes, and broadcasts that as a transaction. It does so while
- * earlier transactions are still under way, and so each transaction makes sense only after exactly those that its
- *leader had. Zab keeps this primary order through every change of the leader.
+ * earlier transactions are still under way. So each transaction makes sense only after exactly those that its leader
+ * had. Zab keeps this primary order through every change of the leader.
  *
  *	s->zab = zab_new(n, &program);      in start()
  *	zab_receive(s->zab, m);             in the handler that you give to ZAB_ROUTES
@@ -38,17 +38,18 @@ struct zab_program {
 	json_t *(*prepare)(void *arg, int64_t zxid, json_t *request);
 	/* At every node, in the same order: applies a committed transaction. After a restart they come again. */
 	void (*deliver)(void *arg, int64_t zxid, json_t *transaction);
-	/* Returns the state after the delivered transactions (a new reference). Later ones must not change that value.
-	 */
+	/* Returns the state after the delivered transactions (a new reference). Later ones must not change it. */
 	json_t *(*snapshot)(void *arg);
-	/* Replaces the state, at a node that is not serving. Returns false, and changes nothing, if it is no snapshot.
-	 */
+	/* Replaces the state of a node that is not serving. Returns false, and changes nothing, if it is malformed. */
 	bool (*restore)(void *arg, json_t *snapshot);
 	/* The node begins or stops to serve. When a leader begins, it has delivered all transactions that it has. */
 	void (*on_service)(void *arg, enum zab_service);
 };
 
-/* Copies the program. May call restore(), with what is in --data-dir. A snapshot must fit into a message. */
+/*
+ * Copies the program. May call restore() and deliver(), with what is in --data-dir, and in a cluster of one node
+ * on_service(). One message must hold a snapshot, 512 transactions, and all those that are not committed yet.
+ */
 struct zab *zab_new(struct node *, const struct zab_program *);
 /* Calls none of the program's functions. Does nothing with NULL. */
 void zab_free(struct zab *);

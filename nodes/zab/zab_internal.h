@@ -87,8 +87,7 @@ struct zab_message {
 
 	int64_t zxid;
 	json_t *requests;
-	int64_t
-	    number; /* of the first of them, from 0 in each link; in a commit or ping, of the first that has not come */
+	int64_t number; /* of the first of them, from 0 in each link. In a commit or ping: of the next one expected */
 };
 
 typedef void zab_handler_fn(struct zab *, const struct zab_message *);
@@ -118,7 +117,7 @@ struct zab_link {
 	int leader;
 	int64_t number;
 	bool is_promise;      /* as in the message */
-	int64_t committed;    /* the highest zxid that the leader has said so of */
+	int64_t committed;    /* the highest zxid that the leader has committed */
 	struct reorder early; /* proposals */
 	json_t *requests;     /* that the leader has not acknowledged */
 	int64_t taken;        /* the number of the first of them */
@@ -211,7 +210,7 @@ bool zab_adopt(struct zab *, const struct zab_tail *);
 
 /* Delivers the transactions up to this zxid, as far as the history has them. */
 void zab_deliver(struct zab *, int64_t committed);
-/* Takes up what an earlier process has stored. Returns how many there were. */
+/* Takes up what an earlier process has stored. Returns how often the node has started before. */
 int64_t zab_load(struct zab *);
 
 /* ---- messages.c ---------------------------------------------------------- */
