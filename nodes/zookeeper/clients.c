@@ -5,6 +5,8 @@
 
 #define HOLD_MS    2500                /* a connect waits so long for the server to serve */
 #define TICKET_MAX ((uint64_t)1 << 52) /* every JSON library keeps it exactly */
+/* A session that connects again keeps its old connection until the new one is established. */
+#define CONNECTIONS_MAX (2 * ZOOKEEPER_SESSIONS_MAX)
 
 /* ---- reads ---------------------------------------------------------------------- */
 
@@ -113,7 +115,7 @@ zk_send_touches(struct zookeeper *server)
 static void
 serve_connect(struct zookeeper *server, const struct message *m, const struct zk_operation *op)
 {
-	if (server->connection_count >= ZOOKEEPER_SESSIONS_MAX) {
+	if (server->connection_count >= CONNECTIONS_MAX) {
 		node_error(server->node, m, ERROR_TEMPORARILY_UNAVAILABLE, "this server has too many connections");
 		return;
 	}
@@ -190,6 +192,8 @@ zk_deliver(void *arg, int64_t zxid, json_t *transaction)
 	server->zxid = zxid;
 	if (!zk_decode(server->node, transaction, &txn))
 		return;
+	if (server->service == ZAB_SERVING_AS_LEADER)
+		server->pending_bytes -= zk_transaction_bytes(&txn);
 	zk_apply(server->tree, zxid, &txn, zk_trigger, server);
 	TAILQ_FOREACH_SAFE (c, &server->connections, entry, next) {
 		bool ends = (txn.type == ZK_CONNECT || txn.type == ZK_CLOSE) && c->id != 0 && c->session == txn.session;

@@ -23,16 +23,19 @@ zk_is_path(json_t *json)
 static bool
 are_watches(json_t *watches)
 {
+	size_t of_data = 0;
 	const char *kind;
 	json_t *watch, *path;
 	size_t i;
 
-	json_array_foreach (watches, i, watch)
+	json_array_foreach (watches, i, watch) {
 		if (json_unpack(watch, "[s, o!]", &kind, &path) == -1 || !zk_is_path(path) ||
 		    (strcmp(kind, zk_watch_kinds[ZK_WATCH_DATA]) != 0 &&
 			strcmp(kind, zk_watch_kinds[ZK_WATCH_CHILDREN]) != 0))
 			return false;
-	return json_array_size(watches) <= (size_t)ZK_WATCH_KINDS * ZOOKEEPER_WATCHES_MAX;
+		of_data += strcmp(kind, zk_watch_kinds[ZK_WATCH_DATA]) == 0;
+	}
+	return of_data <= ZOOKEEPER_WATCHES_MAX && json_array_size(watches) - of_data <= ZOOKEEPER_WATCHES_MAX;
 }
 
 #define O struct zk_operation

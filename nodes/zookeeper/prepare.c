@@ -26,6 +26,7 @@ zk_begin_leading(struct zookeeper *server)
 
 	server->future = zk_restore(server->node, snapshot);
 	assert(server->future != NULL);
+	server->pending_bytes = 0;
 	while ((session = zk_next_session(server->future, session)) != NULL)
 		session->heard_ms = node_now_ms(server->node);
 }
@@ -88,7 +89,10 @@ prepare_set_or_delete(struct draft *draft)
 		op->version = znode->version + 1;
 }
 
-/* A write of an old connection may come late. It must not overtake what the client has done since. */
+/*
+ * A write of an old connection may come late. It must not overtake what the client has done since. Uncommitted writes
+ * have a limit, because a new leader sends them all in one message.
+ */
 static void
 check(struct draft *draft, int64_t zxid)
 {
@@ -105,6 +109,8 @@ check(struct draft *draft, int64_t zxid)
 		refuse(draft, ZOOKEEPER_SESSION_EXPIRED, "the session has expired: connect without one");
 	else if (op->type != ZK_CONNECT && op->connection != session->connection)
 		refuse(draft, ERROR_TEMPORARILY_UNAVAILABLE, "the session has a newer connection");
+	else if (op->path != NULL && draft->server->pending_bytes >= ZOOKEEPER_PENDING_BYTES)
+		refuse(draft, ERROR_TEMPORARILY_UNAVAILABLE, "too many writes are under way: try again");
 	else if (op->type == ZK_CREATE)
 		prepare_create(draft);
 	else if (op->type == ZK_SET || op->type == ZK_DELETE)
@@ -138,6 +144,7 @@ zk_prepare(void *arg, int64_t zxid, json_t *request)
 	}
 	touch(server, draft.op.session); /* also if the request is refused */
 	check(&draft, zxid);
+	server->pending_bytes += zk_transaction_bytes(&draft.op);
 	zk_apply(server->future, zxid, &draft.op, NULL, NULL);
 	if (draft.op.type == ZK_CONNECT)
 		touch(server, draft.op.session);

@@ -64,6 +64,12 @@ zk_znode_bytes(const char *path, json_t *data)
 	return ZNODE_OVERHEAD + encode_member_length(path, data);
 }
 
+size_t
+zk_transaction_bytes(const struct zk_operation *txn)
+{
+	return txn->path != NULL ? zk_znode_bytes(txn->path, txn->data != NULL ? txn->data : json_null()) : 0;
+}
+
 /* ---- adding and removing --------------------------------------------------------- */
 
 /* Adds a copy of a znode. Returns NULL if its path is taken, or if its parent or its owner is missing. */

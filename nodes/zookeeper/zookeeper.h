@@ -2,9 +2,9 @@
  * A ZooKeeper server: a tree of small znodes, which all nodes keep equal with Zab (zab.h).
  *
  * A client has a session, and a connection to one server. That server answers reads from its own tree, and keeps the
- * client's watches. It passes writes on to the leader, and answers them when it has applied them itself. The leader
- *ends the sessions that nobody has heard of, and their ephemeral znodes go with them. workloads/zookeeper/README.md has
- *the clients' protocol.
+ * client's watches. It passes writes on to the leader, and answers them when it has applied them itself.
+ * The leader ends the sessions that have fallen silent, and their ephemeral znodes go with them.
+ * workloads/zookeeper/README.md has the clients' protocol.
  *
  *	s->server = zookeeper_new(n);        in start()
  *	zookeeper_receive(s->server, m);     in the handler that you give to ZOOKEEPER_ROUTES
@@ -23,7 +23,8 @@
 
 #define ZOOKEEPER_PATH_MAX       1024               /* bytes */
 #define ZOOKEEPER_DATA_BYTES     ((size_t)32 << 10) /* of a znode's data, as JSON */
-#define ZOOKEEPER_SESSIONS_MAX   4096               /* in the cluster; also of connections to one server */
+#define ZOOKEEPER_PENDING_BYTES  ((size_t)8 << 20)  /* of the writes that are not committed yet */
+#define ZOOKEEPER_SESSIONS_MAX   4096               /* in the cluster */
 #define ZOOKEEPER_WATCHES_MAX    1024               /* of each kind, in one session */
 #define ZOOKEEPER_TIMEOUT_MIN_MS 1000               /* of a session */
 #define ZOOKEEPER_TIMEOUT_MAX_MS 600000

@@ -132,6 +132,7 @@ struct zookeeper {
 	struct zk_tree *tree;
 	int64_t zxid;           /* of the last transaction that was delivered */
 	struct zk_tree *future; /* at the leader: the tree after all that it has proposed */
+	size_t pending_bytes;   /* at the leader: of the transactions that it has proposed, but not delivered */
 	TAILQ_HEAD(, zk_connection)
 	connections;
 	size_t connection_count;
@@ -156,6 +157,8 @@ struct zk_session *zk_next_session(struct zk_tree *, struct zk_session *);
 
 /* Returns how much a znode adds to the tree's `bytes`. */
 size_t zk_znode_bytes(const char *path, json_t *data);
+/* Returns about how large a transaction is, or 0 if it has no path. */
+size_t zk_transaction_bytes(const struct zk_operation *);
 /* Applies a transaction, and tells the function of its changes, unless that is NULL. */
 void zk_apply(struct zk_tree *, int64_t zxid, const struct zk_operation *, zk_change_fn *, struct zookeeper *);
 
