@@ -219,15 +219,24 @@ note_life(const struct pass *pass, struct session *session, const struct step *s
 	session->last_zxid = step->zxid > session->last_zxid ? step->zxid : session->last_zxid;
 }
 
+int64_t
+session_recent_use_ns(const struct session *session, const struct step *step)
+{
+	int64_t alive_ns = step->calm.disturbed ? session->heard_ns : session->pinged_ns;
+
+	return alive_ns >= 0 && step->done->time >= alive_ns && step->done->time - alive_ns < LEAST_LIFE_NS ? alive_ns
+													    : -1;
+}
+
 static void
 check_expiry(struct pass *pass, const struct step *step)
 {
 	struct judgement *judgement = pass->judgement;
 	const struct session *session = step->expired;
-	int64_t alive_ns = pass->calm.disturbed ? session->heard_ns : session->pinged_ns;
+	int64_t alive_ns = session_recent_use_ns(session, step);
 
 	judgement->expiries++;
-	if (alive_ns >= 0 && step->done->time >= alive_ns && step->done->time - alive_ns < LEAST_LIFE_NS)
+	if (alive_ns != -1)
 		named_error_tell(judgement->arena, &judgement->errors[EARLY_EXPIRY], session->last->done, step->done,
 		    "Session %" PRId64
 		    " has a time-out of %d s, and was in use at %.3f s. But by %.3f s its client was "
@@ -320,6 +329,39 @@ take_history(struct pass *pass, const struct history *history)
 	return NULL;
 }
 
+/* Returns a name for an operation that uses a feature which most of its kind do without, or NULL. */
+static const char *
+feature_of(const struct op *op)
+{
+	if (has_flag(op->value, "sequential"))
+		return "create of a sequential znode";
+	if (has_flag(op->value, "ephemeral"))
+		return "create of an ephemeral znode";
+	return has_flag(op->value, "sync") ? "read after a sync" : NULL;
+}
+
+/* A node must not get by without such a feature. So each counts as a kind of its own, in a copy of the history. */
+static void
+check_refusals(struct judgement *judgement, const struct history *history, const struct check_options *options)
+{
+	struct history features = *history;
+
+	refusals_judge(judgement->arena, history, options, NULL, &judgement->errors[ALWAYS_REFUSED]);
+	if (judgement->errors[ALWAYS_REFUSED].count > 0)
+		return;
+	features.ops = arena_zero(judgement->arena, (history->count + 1) * sizeof(*features.ops));
+	for (size_t i = 0; i < history->count; i++) {
+		struct op *op = &features.ops[i];
+
+		*op = history->ops[i];
+		if (op_is_client(op) && feature_of(op) != NULL)
+			op->f = feature_of(op);
+		else if (op_is_client(op))
+			op->pair = -1; /* so it does not count */
+	}
+	refusals_judge(judgement->arena, &features, options, NULL, &judgement->errors[ALWAYS_REFUSED]);
+}
+
 static const struct value *
 result_of(const struct judgement *judgement)
 {
@@ -355,6 +397,6 @@ check_zookeeper(struct arena *arena, const struct history *history, const struct
 		return check_failed(arena, "operation %" PRId64 " does not have the form of the workload zookeeper: %s",
 		    odd->index, check_text(arena, odd->value));
 	replay_steps(&judgement);
-	refusals_judge(arena, history, options, NULL, &judgement.errors[ALWAYS_REFUSED]);
+	check_refusals(&judgement, history, options);
 	return result_of(&judgement);
 }

@@ -480,6 +480,8 @@ zookeeper_invoke(struct call *call)
 
 	if (handle->watches == NULL || kind_of(call) == CRASH)
 		forget_session(call);
+	if (has_flag(call, "reconnect"))
+		handle->is_connected = false;
 	handle->retries = 0;
 	handle->has_synced = false;
 	if (kind_of(call) == CRASH)

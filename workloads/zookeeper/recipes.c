@@ -32,6 +32,7 @@ struct cook {
 	int step;
 	int length;                  /* drawn for each recipe: from 1 to 8 */
 	const char *path;            /* that the recipe is about */
+	const char *entry;           /* its child of a barrier */
 	const struct value *created; /* the last sequential znode of this worker */
 	bool has_company;            /* its last look at a directory showed PARTIES children */
 };
@@ -78,7 +79,7 @@ watch(struct order *order, enum kind kind, const char *path)
 	return kind;
 }
 
-/* Waits for an event. That also tells the node that the client is alive. */
+/* A wait also tells the node that the client is alive. */
 static enum kind
 wait_for(struct order *order, int64_t ms)
 {
@@ -91,6 +92,14 @@ static const char *
 own_name(struct order *order, const char *directory, const char *end)
 {
 	return arena_printf(order->arena, "%s/p%" PRId64 "%s", directory, order->all->next_data, end);
+}
+
+/* Sometimes the client connects again first, as if it had lost its connection. Its watches must survive that. */
+static enum kind
+wait_for_event(struct order *order)
+{
+	put_flag(order, "reconnect", one_in(order, 4));
+	return wait_for(order, 200);
 }
 
 /* ---- service discovery ------------------------------------------------------------ */
@@ -118,7 +127,7 @@ discover(struct order *order)
 {
 	if (order->cook->step > order->cook->length)
 		return KINDS;
-	return order->cook->step % 2 == 0 ? watch(order, CHILDREN, SERVICES) : wait_for(order, 200);
+	return order->cook->step % 2 == 0 ? watch(order, CHILDREN, SERVICES) : wait_for_event(order);
 }
 
 /* ---- a barrier ---------------------------------------------------------------------- */
@@ -133,11 +142,15 @@ meet(struct order *order)
 		cook->path = arena_printf(order->arena, "/b%" PRId64, order->all->entrants++ / PARTIES);
 		return at(order, CREATE, cook->path);
 	}
-	if (cook->step == 1)
-		return create_ephemeral(order, own_name(order, cook->path, ""), false);
+	if (cook->step == 1) {
+		cook->entry = own_name(order, cook->path, "");
+		return create_ephemeral(order, cook->entry, false);
+	}
+	if (cook->step == 3 && one_in(order, 4))
+		return at(order, SET, cook->entry); /* this must not fire the watches on the barrier */
 	if (cook->step % 2 == 0)
 		return watch(order, CHILDREN, cook->path);
-	return cook->has_company || cook->step > 2 * BARRIER_LOOKS ? KINDS : wait_for(order, 200);
+	return cook->has_company || cook->step > 2 * BARRIER_LOOKS ? KINDS : wait_for_event(order);
 }
 
 /* ---- configuration ------------------------------------------------------------------ */

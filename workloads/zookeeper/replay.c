@@ -48,7 +48,8 @@ struct znode {
 	int64_t version;       /* -1: unknown */
 	struct session *owner; /* NULL: it is persistent, or `may_vanish` */
 	bool may_vanish;       /* it may be ephemeral, but its owner is unknown */
-	bool has_expired;      /* it is gone because its owner's session has ended */
+	bool is_unexplained; /* it exists although it should not. That was reported, so its data and its end are not */
+	bool has_expired;    /* it is gone because its owner's session has ended */
 
 	struct unanswered *unanswered;
 	int used[SET + 1];            /* by kind: so many of these have explained a difference */
@@ -172,7 +173,8 @@ is_doubtful(const struct model *model, struct znode *znode)
 static bool
 may_have_expired(const struct model *model, const struct znode *znode)
 {
-	return znode->may_vanish || (znode->owner != NULL && znode->owner->last_zxid < model->step->zxid);
+	return znode->may_vanish || znode->is_unexplained ||
+	       (znode->owner != NULL && znode->owner->last_zxid < model->step->zxid);
 }
 
 /* ---- changes of the model ---------------------------------------------------------- */
@@ -208,7 +210,7 @@ set_exists(const struct model *model, struct znode *znode, bool exists)
 	znode->exists = exists;
 	znode->known_by = model->step;
 	znode->owner = NULL;
-	znode->may_vanish = znode->has_expired = false;
+	znode->may_vanish = znode->is_unexplained = znode->has_expired = false;
 	znode->numbered_by = NULL;
 	write_data(model, znode, NULL, -1);
 	trigger(model, znode, WATCH_CHILDREN);
@@ -275,27 +277,45 @@ subject(const struct model *model, const struct znode *znode)
 	    model->arena, "According to %s, %s", text_of(model, model->step), check_text(model->arena, znode->path));
 }
 
+/* Only the end of its owner's session explains that a znode is gone. A close without an answer may have ended it. */
+static void
+check_owner_expired(const struct model *model, const struct znode *znode)
+{
+	const struct session *owner = znode->owner;
+	int64_t used_ns = session_recent_use_ns(owner, model->step);
+
+	if (owner->last != NULL && used_ns != -1 && zookeeper_kind(owner->last_used->f) != CLOSE)
+		REPORT(model, EARLY_EXPIRY, owner->last,
+		    "%s is gone, although nobody has deleted it. But its session %" PRId64
+		    " has a time-out of %d s, and was in use at %.3f s.",
+		    subject(model, znode), owner->id, SESSION_TIMEOUT_MS / 1000, (double)used_ns / (double)S_NS);
+}
+
 static void
 see_absent(const struct model *model, struct znode *znode)
 {
 	struct session *owner = znode->owner;
 	const struct step *earlier = znode->known_by;
+	const char *absent =
+	    model->step->kind == CREATE && step_is_change(model->step) ? "was absent before" : "is absent";
 
 	if (!znode->exists)
 		return;
 	if (may_have_expired(model, znode)) {
-		if (owner != NULL && spare(model, znode, DELETE) <= 0)
+		if (owner != NULL && spare(model, znode, DELETE) <= 0) {
+			check_owner_expired(model, znode);
 			end_session(model, owner);
+		}
 	} else if (use_spare(model, znode, DELETE)) {
 		/* That explains it. */
 	} else if (owner != NULL) {
 		REPORT(model, LOST_EPHEMERAL, earlier,
-		    "%s does not exist. But nobody has deleted it, and its session %" PRId64 " was still alive at %s.",
-		    subject(model, znode), owner->id, text_of(model, owner->last));
+		    "%s %s. But nobody has deleted it, and its session %" PRId64 " was still alive at %s.",
+		    subject(model, znode), absent, owner->id, text_of(model, owner->last));
 	} else {
-		REPORT(model, WRONG_STATE, earlier,
-		    "%s does not exist. But it did%s%s, and nobody has deleted it since.", subject(model, znode),
-		    earlier != NULL ? " after " : "", earlier != NULL ? text_of(model, earlier) : "");
+		REPORT(model, WRONG_STATE, earlier, "%s %s. But it existed%s%s, and nobody has deleted it since.",
+		    subject(model, znode), absent, earlier != NULL ? " after " : "",
+		    earlier != NULL ? text_of(model, earlier) : "");
 	}
 	set_exists(model, znode, false);
 }
@@ -330,8 +350,7 @@ see_present(const struct model *model, struct znode *znode)
 		    subject(model, znode));
 	else if (!is_explained && znode->has_expired)
 		REPORT(model, LEFT_EPHEMERAL, earlier,
-		    "%s exists. But it is ephemeral, and %s shows that its session "
-		    "has ended.",
+		    "%s exists. But it is ephemeral, and its session had ended by the time of %s.",
 		    subject(model, znode), text_of(model, earlier));
 	else if (!is_explained)
 		REPORT(model, WRONG_STATE, earlier,
@@ -339,6 +358,7 @@ see_present(const struct model *model, struct znode *znode)
 		    text_of(model, earlier));
 	set_exists(model, znode, true);
 	adopt_creator(model, znode);
+	znode->is_unexplained = !is_explained;
 	check_owner_lives(model, znode);
 }
 
@@ -384,7 +404,7 @@ see_data(const struct model *model, struct znode *znode)
 		    "%s holds %s. But it held %s after %s, and nobody has set it since.", subject(model, znode),
 		    check_text(model->arena, step->data), check_text(model->arena, znode->data),
 		    text_of(model, znode->data_by));
-	else
+	else if (!znode->is_unexplained)
 		REPORT(model, WRONG_STATE, znode->known_by,
 		    "%s holds %s. But nobody has written that since it was created.", subject(model, znode),
 		    check_text(model->arena, step->data));
@@ -461,10 +481,14 @@ replay_set(const struct model *model, struct znode *znode)
 	int64_t version = is_doubtful(model, znode) ? -1 : znode->version;
 
 	if (step->refusal != NOT_REFUSED) {
-		if (step->expected == -1 || step->expected == version)
-			REPORT(model, WRONG_VERSION, earlier, "%s has the wrong version. But the set expected %s.",
-			    subject(model, znode),
-			    step->expected == -1 ? "no particular one" : "just the one that it had");
+		if (step->expected == -1)
+			REPORT(model, WRONG_VERSION, earlier,
+			    "%s has another version than expected. But the set expected none.", subject(model, znode));
+		else if (step->expected == version)
+			REPORT(model, WRONG_VERSION, earlier,
+			    "%s does not have the expected version %" PRId64
+			    ". But it had that after %s, and nobody has set it since.",
+			    subject(model, znode), version, text_of(model, earlier));
 		return;
 	}
 	if (step->expected != -1 && step->version - 1 != step->expected)

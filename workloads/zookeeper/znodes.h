@@ -128,6 +128,9 @@ bool step_is_change(const struct step *);
 /* Returns words for an answered step: "a get of "/k1" at n2 (3.104 s, zxid 1000007)". */
 const char *step_text(struct arena *, const struct step *);
 
+/* Returns when a session was last in use, if that is too recent for it to have expired by this step. Otherwise -1. */
+int64_t session_recent_use_ns(const struct session *, const struct step *);
+
 /* Performs the answered steps on a model of the tree, in the order of their zxids, and reports what does not fit. */
 void replay_steps(struct judgement *);
 
