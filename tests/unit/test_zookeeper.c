@@ -585,6 +585,53 @@ malformed_messages_of_a_follower_are_ignored(void **state)
 	world_free(&w);
 }
 
+/* The follower's history has grown since the election, in the same epoch. */
+static void
+a_leader_yields_to_a_longer_history(void **state)
+{
+	(void)state;
+	for (int longer = 0; longer <= 1; longer++) {
+		struct world w;
+
+		world_new(&w, program(), 2, 1, NULL);
+		world_kill(&w, 1);
+		world_tell(&w, "n1", 0,
+		    parse("{'type': 'follower_info', 'link': 1, 'accepted_epoch': 0, 'current_epoch': 0, 'last_zxid': "
+			  "0}"));
+		world_tell(&w, "n1", 0,
+		    parse("{'type': 'ack_epoch', 'link': 1, 'epoch': 1, 'is_promise': true, 'current_epoch': 0, "
+			  "'last_zxid': %d, 'delivered': 0}",
+			longer));
+		assert_int_equal(described(&w, 0, "current_epoch"), !longer);
+		world_free(&w);
+	}
+}
+
+/* Late copies of its messages would bring its requests a second time. */
+static void
+a_closed_link_stays_closed(void **state)
+{
+	static const char *const copies[] = {
+	    "'follower_info', 'accepted_epoch': 0",
+	    "'ack_epoch', 'epoch': 1, 'is_promise': true, 'delivered': 0",
+	    "'ack', 'zxid': 0",
+	    "'request', 'number': 0, 'requests': [" CONNECT ", 'connection': 0, 'ticket': 1}]",
+	};
+	struct world w;
+
+	(void)state;
+	begin(&w, NODES, NULL);
+	world_kill(&w, 1);
+	world_run(&w, 2 * ZAB_SILENCE_MS);
+	for (int link = 1; link <= 2; link++) {
+		for (size_t i = 0; i < sizeof(copies) / sizeof(copies[0]); i++)
+			world_tell(&w, "n1", 0,
+			    parse("{'type': %s, 'link': %d, 'current_epoch': 0, 'last_zxid': 0}", copies[i], link));
+		assert_int_equal(described(&w, 0, "last_zxid"), link == 1 ? 0 : ZAB_EPOCH_SIZE + 1);
+	}
+	world_free(&w);
+}
+
 int
 main(void)
 {
@@ -602,6 +649,8 @@ main(void)
 	    cmocka_unit_test(bad_requests_are_refused),
 	    cmocka_unit_test(malformed_messages_of_a_leader_are_ignored),
 	    cmocka_unit_test(malformed_messages_of_a_follower_are_ignored),
+	    cmocka_unit_test(a_leader_yields_to_a_longer_history),
+	    cmocka_unit_test(a_closed_link_stays_closed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
