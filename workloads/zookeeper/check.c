@@ -385,8 +385,10 @@ check_zookeeper(struct arena *arena, const struct history *history, const struct
 
 	if (history->fault != NULL)
 		return check_failed(arena, "%s", history->fault);
-	for (int i = 0; i < ZOOKEEPER_ERRORS; i++)
+	for (int i = 0; i < UNSEEN_WRITE; i++)
 		judgement.errors[i].name = zookeeper_meanings[i].name;
+	judgement.errors[UNSEEN_WRITE].name = "unseen-write";
+	judgement.errors[ALWAYS_REFUSED].name = REFUSALS_ERROR;
 	judgement.steps = arena_zero(arena, most * sizeof(struct step));
 	pass.clients = arena_zero(arena, most * sizeof(struct client *));
 	pass.sessions = arena_zero(arena, most * sizeof(struct session *));

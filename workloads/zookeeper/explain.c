@@ -1,5 +1,4 @@
 /* What the errors mean, which promise each breaks, and the usual mistake behind it. The checker has the particulars. */
-#include "harness/check/refusals.h"
 #include "znodes.h"
 
 const struct meaning zookeeper_meanings[] = {
@@ -17,8 +16,6 @@ const struct meaning zookeeper_meanings[] = {
     [UNASKED_EVENT] = {"unasked-event", "A client got an event without a watch, or without a change."},
     [EARLY_EXPIRY] = {"early-expiry", "A session expired before its time-out."},
     [LATE_EXPIRY] = {"late-expiry", "The session of a dead client did not expire."},
-    [UNSEEN_WRITE] = {"unseen-write", "A node lagged behind for a whole fault-free period."},
-    [ALWAYS_REFUSED] = {REFUSALS_ERROR, "One kind of operation kept failing, although there was no fault."},
 
     /* Other keys of the result. */
     {"event-count", "How many events of watches the clients got."},

@@ -74,7 +74,7 @@ enum zookeeper_error {
 	UNASKED_EVENT,
 	EARLY_EXPIRY,
 	LATE_EXPIRY,
-	UNSEEN_WRITE,
+	UNSEEN_WRITE, /* from here on, other workloads have them, too */
 	ALWAYS_REFUSED,
 	ZOOKEEPER_ERRORS,
 };
@@ -136,7 +136,7 @@ void replay_steps(struct judgement *);
 
 /* ---- explain.c ----------------------------------------------------------------- */
 
-/* Begins with a row for each error, in the order of enum zookeeper_error. */
+/* Begins with a row for each error before UNSEEN_WRITE, in the order of enum zookeeper_error. */
 extern const struct meaning zookeeper_meanings[];
 extern const struct advice zookeeper_advice[];
 
