@@ -149,7 +149,8 @@ on_heartbeat_answer(struct node *n, const struct message *reply, void *arg)
 	free(arg);
 	if (!gfs_read_answer(gfs, GFS_HEARTBEAT, reply, &m))
 		return;
-	gfs->chunkserver.must_report = m.wants_report;
+	gfs->chunkserver.must_report = m.incarnation != 0;
+	gfs->chunkserver.asked_by = m.incarnation;
 	json_array_foreach (m.leases, i, item)
 		if (json_unpack(item, "[I, I]", &handle, &version) == 0 &&
 		    (replica = gfs_find_replica(gfs, handle)) != NULL && replica->version == version &&
@@ -179,7 +180,8 @@ gfs_send_heartbeat(struct gfs *gfs)
 	struct gfs_chunkserver *server = &gfs->chunkserver;
 	struct heartbeat *heartbeat = memory_alloc(sizeof(*heartbeat));
 	json_auto_t *busy = server->busy, *report = server->must_report ? list_replicas(server) : NULL;
-	const struct gfs_message m = {.leases = json_array_size(busy) > 0 ? busy : NULL, .replicas = report};
+	const struct gfs_message m = {
+	    .leases = json_array_size(busy) > 0 ? busy : NULL, .replicas = report, .incarnation = server->asked_by};
 
 	*heartbeat = (struct heartbeat){.gfs = gfs, .sent_ms = node_now_ms(gfs->node)};
 	server->busy = json_array();

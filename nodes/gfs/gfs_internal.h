@@ -90,7 +90,8 @@ struct gfs_message {
 	/* Arrays of [handle, version]. */
 	json_t *leases;    /* to extend; in the answer, those that are extended */
 	json_t *replicas;  /* all that the chunkserver has, if it was asked for them; in the answer, the stale ones */
-	bool wants_report; /* the master asks for them */
+	/* The master's. In the answer it asks for a report, which then repeats it; otherwise it is 0. */
+	int64_t incarnation;
 };
 
 typedef void gfs_handler_fn(struct gfs *, const struct gfs_message *);
@@ -122,6 +123,7 @@ struct gfs_master {
 	struct gfs_chunk **chunks; /* by handle */
 	size_t count, capacity;
 	struct gfs_peer *peers; /* by node */
+	int64_t incarnation; /* from 1 on */
 	int64_t started_ms;
 	size_t unchecked; /* the chunks from this one on may have too few replicas */
 	int grant_count;
@@ -144,6 +146,7 @@ struct gfs_chunkserver {
 	json_t *pushed; /* {id: record, ...}, the oldest first */
 	json_t *busy;   /* [[handle, version], ...] of the leases that were used since the last heartbeat */
 	bool must_report;
+	int64_t asked_by; /* the incarnation of the master that wants the report; 0: none */
 };
 
 /* ---- a client ------------------------------------------------------------------ */

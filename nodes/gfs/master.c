@@ -141,7 +141,10 @@ extend_leases(struct gfs *gfs, const struct gfs_message *m)
 	return extended;
 }
 
-/* Returns the stale replicas. A report may be old, but a replica's version never goes back. */
+/*
+ * Returns the stale replicas. A report may be old, but a replica's version never goes back, so what it lists is true.
+ * It is complete only if this incarnation has asked for it: an older one lacks the chunks that were created since.
+ */
 static json_t *
 take_report(struct gfs *gfs, const struct gfs_message *m)
 {
@@ -157,7 +160,8 @@ take_report(struct gfs *gfs, const struct gfs_message *m)
 		else if (chunk != NULL)
 			json_array_append(stale, item);
 	}
-	gfs->master.peers[m->from].has_reported = true;
+	if (m->incarnation == gfs->master.incarnation)
+		gfs->master.peers[m->from].has_reported = true;
 	gfs->master.unchecked = 0;
 	return stale;
 }
@@ -168,7 +172,8 @@ gfs_on_heartbeat(struct gfs *gfs, const struct gfs_message *m)
 	struct gfs_peer *peer = &gfs->master.peers[m->from];
 	json_auto_t *extended = m->leases != NULL ? extend_leases(gfs, m) : NULL;
 	json_auto_t *stale = m->replicas != NULL ? take_report(gfs, m) : NULL;
-	const struct gfs_message answer = {.leases = extended, .replicas = stale, .wants_report = !peer->has_reported};
+	const struct gfs_message answer = {
+	    .leases = extended, .replicas = stale, .incarnation = peer->has_reported ? 0 : gfs->master.incarnation};
 
 	peer->heard_ms = node_now_ms(gfs->node);
 	peer->is_alive = true;

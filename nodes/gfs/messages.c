@@ -104,10 +104,9 @@ static const struct wire_member find_primary_ok[] = {{WIRE_NUMBER(M, chunk)}, {W
 static const struct wire_member heartbeat[] = {
     {WIRE_ARRAY(M, leases), .optional = true},
     {WIRE_ARRAY(M, replicas), .optional = true},
+    {WIRE_NUMBER(M, incarnation)},
     {0},
 };
-static const struct wire_member heartbeat_ok[] = {
-    {WIRE_ALSO(heartbeat)}, {WIRE_FLAG(M, wants_report), .optional = true}, {0}};
 static const struct wire_member set_version[] = {{WIRE_ALSO(replicas)}, {WIRE_NUMBER(M, least)}, {0}};
 static const struct wire_member push[] = {{WIRE_ALSO(data)}, {WIRE_NUMBER(M, id)}, {0}};
 static const struct wire_member record_append[] = {{WIRE_ALSO(replica)}, {WIRE_NUMBER(M, id)}, {0}};
@@ -132,7 +131,7 @@ static const struct type {
     [GFS_WRITE] = {{"write", write_request}, {"write_ok", nothing}, gfs_on_write, false},
     [GFS_RECORD_APPEND] = {{"record_append", record_append}, {"record_append_ok", record_append_ok},
 	gfs_on_record_append, false},
-    [GFS_HEARTBEAT] = {{"heartbeat", heartbeat}, {"heartbeat_ok", heartbeat_ok}, gfs_on_heartbeat, true},
+    [GFS_HEARTBEAT] = {{"heartbeat", heartbeat}, {"heartbeat_ok", heartbeat}, gfs_on_heartbeat, true},
     [GFS_LOCATE] = {{"locate", place}, {"locate_ok", replicas}, gfs_on_locate, true},
     [GFS_READ_CHUNK] = {{"read_chunk", replica}, {"read_chunk_ok", data}, gfs_on_read_chunk, false},
     [GFS_FIND_PRIMARY] = {{"find_primary", find_primary}, {"find_primary_ok", find_primary_ok}, gfs_on_find_primary,

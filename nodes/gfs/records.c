@@ -95,5 +95,5 @@ load(void *arg, json_t *json)
 void
 gfs_load(struct gfs *gfs)
 {
-	(void)record_log_start(&gfs->records, gfs->node, "gfs", load, all_records, gfs);
+	gfs->master.incarnation = 1 + record_log_start(&gfs->records, gfs->node, "gfs", load, all_records, gfs);
 }
