@@ -6,17 +6,26 @@
 #include "gfs_internal.h"
 #include "memory.h"
 
+/* Also finds a replica that was removed. */
+static struct gfs_replica *
+find_entry(const struct gfs *gfs, int64_t handle)
+{
+	return handle >= 0 && (size_t)handle < gfs->chunkserver.count ? gfs->chunkserver.replicas[handle] : NULL;
+}
+
 struct gfs_replica *
 gfs_find_replica(const struct gfs *gfs, int64_t handle)
 {
-	return handle >= 0 && (size_t)handle < gfs->chunkserver.count ? gfs->chunkserver.replicas[handle] : NULL;
+	struct gfs_replica *replica = find_entry(gfs, handle);
+
+	return replica != NULL && replica->data != NULL ? replica : NULL;
 }
 
 void
 gfs_put_replica(struct gfs *gfs, int64_t handle, int64_t version, const char *data)
 {
 	struct gfs_chunkserver *server = &gfs->chunkserver;
-	struct gfs_replica *old = gfs_find_replica(gfs, handle), *replica = NULL;
+	struct gfs_replica *old = find_entry(gfs, handle), *replica = memory_alloc(sizeof(*replica));
 
 	assert(handle >= 0 && handle < GFS_CHUNKS_MAX);
 	if ((size_t)handle >= server->count) {
@@ -26,11 +35,8 @@ gfs_put_replica(struct gfs *gfs, int64_t handle, int64_t version, const char *da
 		while (server->count < count)
 			server->replicas[server->count++] = NULL;
 	}
-	if (data != NULL) {
-		replica = memory_alloc(sizeof(*replica));
-		*replica =
-		    (struct gfs_replica){.handle = handle, .version = version, .data = memory_copy(data, strlen(data))};
-	}
+	*replica = (struct gfs_replica){
+	    .handle = handle, .version = version, .data = data != NULL ? memory_copy(data, strlen(data)) : NULL};
 	server->replicas[handle] = replica;
 	if (old != NULL)
 		free(old->data);
@@ -56,7 +62,7 @@ gfs_on_read_chunk(struct gfs *gfs, const struct gfs_message *m)
 static int64_t
 version_of(const struct gfs *gfs, int64_t handle)
 {
-	const struct gfs_replica *replica = gfs_find_replica(gfs, handle);
+	const struct gfs_replica *replica = find_entry(gfs, handle);
 
 	return replica != NULL ? replica->version : 0;
 }
@@ -72,13 +78,14 @@ become_primary(struct gfs *gfs, const struct gfs_message *m)
 		gfs_add(&replica->secondaries, m->servers.nodes[i]);
 }
 
+/* Only a clone brings back a removed replica. A late copy of the message that created it would make it empty. */
 void
 gfs_on_set_version(struct gfs *gfs, const struct gfs_message *m)
 {
-	const struct gfs_replica *replica = gfs_find_replica(gfs, m->handle);
+	const struct gfs_replica *replica = find_entry(gfs, m->handle);
 	int64_t version = version_of(gfs, m->handle);
 
-	if (version < m->least || version > m->version) {
+	if (version < m->least || version > m->version || (replica != NULL && replica->data == NULL)) {
 		node_error(
 		    gfs->node, m->raw, ERROR_PRECONDITION_FAILED, "this replica is stale, or has a later version");
 		return;
@@ -159,7 +166,7 @@ on_heartbeat_answer(struct node *n, const struct message *reply, void *arg)
 	json_array_foreach (m.replicas, i, item)
 		if (json_unpack(item, "[I, I]", &handle, &version) == 0 &&
 		    (replica = gfs_find_replica(gfs, handle)) != NULL && replica->version == version)
-			gfs_put_replica(gfs, handle, 0, NULL);
+			gfs_put_replica(gfs, handle, version, NULL);
 }
 
 static json_t *
@@ -168,7 +175,7 @@ list_replicas(const struct gfs_chunkserver *server)
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < server->count; i++)
-		if (server->replicas[i] != NULL)
+		if (server->replicas[i] != NULL && server->replicas[i]->data != NULL)
 			json_array_append_new(
 			    list, json_pack("[I, I]", (json_int_t)i, (json_int_t)server->replicas[i]->version));
 	return list;

@@ -78,7 +78,7 @@ gfs_describe(const struct gfs *gfs)
 	for (size_t i = gfs->master.count; i-- > 0 && json_array_size(chunks) < DESCRIBED;)
 		json_array_insert_new(chunks, 0, describe_chunk(gfs->master.chunks[i]));
 	for (size_t i = gfs->chunkserver.count; i-- > 0 && json_array_size(replicas) < DESCRIBED;) {
-		const struct gfs_replica *replica = gfs->chunkserver.replicas[i];
+		const struct gfs_replica *replica = gfs_find_replica(gfs, (int64_t)i);
 
 		if (replica != NULL)
 			json_array_insert_new(replicas, 0,

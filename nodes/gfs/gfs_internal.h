@@ -133,7 +133,7 @@ struct gfs_master {
 
 struct gfs_replica {
 	int64_t handle, version;
-	char *data;
+	char *data; /* NULL: it was stale and is removed. Its version stays, so that it never goes back */
 
 	/* Of a primary. */
 	int64_t lease_end_ms; /* 0: this is no primary */
@@ -141,7 +141,7 @@ struct gfs_replica {
 };
 
 struct gfs_chunkserver {
-	struct gfs_replica **replicas; /* by handle; NULL: there is none */
+	struct gfs_replica **replicas; /* by handle; NULL: there never was one */
 	size_t count;
 	json_t *pushed; /* {id: record, ...}, the oldest first */
 	json_t *busy;   /* [[handle, version], ...] of the leases that were used since the last heartbeat */
@@ -194,7 +194,7 @@ json_t *gfs_lease_body(const struct gfs_chunk *);
 /* ---- chunkserver.c ----------------------------------------------------------------- */
 
 gfs_handler_fn gfs_on_set_version, gfs_on_clone, gfs_on_read_chunk;
-/* Returns NULL if there is none. */
+/* Returns NULL if there is none, or if it was removed. */
 struct gfs_replica *gfs_find_replica(const struct gfs *, int64_t handle);
 /* Replaces a replica, or removes it if the data is NULL, and stores that. Copies the data. Ends its lease. */
 void gfs_put_replica(struct gfs *, int64_t handle, int64_t version, const char *data);

@@ -34,13 +34,9 @@ chunk_record(const struct gfs_chunk *chunk)
 static json_t *
 replica_record(const struct gfs *gfs, int64_t handle)
 {
-	const struct gfs_replica *replica = gfs_find_replica(gfs, handle);
-	struct record record = {.handle = handle, .offered = -1};
+	const struct gfs_replica *replica = gfs->chunkserver.replicas[handle];
+	const struct record record = {.handle = handle, .version = replica->version, .offered = -1, .data = replica->data};
 
-	if (replica != NULL) {
-		record.version = replica->version;
-		record.data = replica->data;
-	}
 	return wire_encode(gfs->node, members, &record);
 }
 
