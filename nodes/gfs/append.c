@@ -36,7 +36,10 @@ gfs_on_push(struct gfs *gfs, const struct gfs_message *m)
 	node_reply(gfs->node, m->raw, gfs_answer(gfs, GFS_PUSH, m));
 }
 
-/* Returns a pushed record (a new reference) and forgets it, or returns NULL. */
+/*
+ * Returns a pushed record (a new reference) and forgets it, or returns NULL. A request whose record is gone gets no
+ * answer. It is usually a copy, and an error could overtake the answer to the original.
+ */
 static json_t *
 take_pushed(struct gfs *gfs, int64_t id)
 {
@@ -81,9 +84,10 @@ gfs_on_write(struct gfs *gfs, const struct gfs_message *m)
 	struct gfs_replica *replica = current_replica(gfs, m);
 	json_auto_t *record = take_pushed(gfs, m->id);
 
-	if (replica == NULL || record == NULL || (size_t)m->offset + json_string_length(record) > GFS_CHUNK_BYTES_MAX) {
-		node_error(
-		    gfs->node, m->raw, ERROR_ABORT, "this server lacks that version of the chunk, or that record");
+	if (record == NULL)
+		return;
+	if (replica == NULL || (size_t)m->offset + json_string_length(record) > GFS_CHUNK_BYTES_MAX) {
+		node_error(gfs->node, m->raw, ERROR_ABORT, "this server has no such place in that version of the chunk");
 		return;
 	}
 	write_at(gfs, replica, (size_t)m->offset, json_string_value(record));
@@ -154,10 +158,12 @@ gfs_on_record_append(struct gfs *gfs, const struct gfs_message *m)
 	struct gfs_message order = *m;
 	struct mutation *mutation;
 
-	if (replica == NULL || node_now_ms(gfs->node) >= replica->lease_end_ms || record == NULL) {
-		node_error(gfs->node, m->raw, ERROR_ABORT, "this server lacks that lease, or that record");
+	if (replica == NULL || node_now_ms(gfs->node) >= replica->lease_end_ms) {
+		node_error(gfs->node, m->raw, ERROR_ABORT, "this server lacks that lease");
 		return;
 	}
+	if (record == NULL)
+		return;
 	order.offset = (int64_t)strlen(replica->data);
 	if ((size_t)order.offset + json_string_length(record) > gfs->config.chunk_bytes) {
 		pad(gfs, replica, m);

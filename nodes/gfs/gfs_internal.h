@@ -12,7 +12,7 @@
  * A replica may store a version, and its answer be lost. If the master granted that version to the others, the replica
  * would miss appends and yet look up to date. So the master then begins again, with a higher version.
  *
- * Each message but pad is a request. Its answer has the same type with "_ok", or is an error.
+ * Each message but pad is a request. Its answer, if it gets one, has the same type with "_ok", or is an error.
  *
  *	find_primary	client to master	who has the lease of this file's last chunk?	master.c, lease.c
  *	locate		client to master	which up-to-date replicas has this chunk?
