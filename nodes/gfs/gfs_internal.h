@@ -108,6 +108,7 @@ struct gfs_chunk {
 	int64_t offered;  /* the highest version that a replica may have been told */
 
 	int64_t index;              /* in its file */
+	bool is_full;               /* a client has said so */
 	struct gfs_servers holders; /* known to be up to date; polled, and not stored (2.6.2) */
 	int64_t lease_end_ms;       /* of the first holder's lease; 0: it has none */
 	struct gfs_grant *grant;    /* a new lease that is being made; NULL: none */

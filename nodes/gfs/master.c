@@ -73,7 +73,9 @@ gfs_on_find_primary(struct gfs *gfs, const struct gfs_message *m)
 	struct gfs_chunk *chunk = find_chunk(&gfs->master, m->file, -1);
 	bool has_failed;
 
-	if (chunk == NULL || (m->is_full && m->handle == chunk->handle)) {
+	if (chunk != NULL && m->is_full && m->handle == chunk->handle)
+		chunk->is_full = true;
+	if (chunk == NULL || chunk->is_full) {
 		if (gfs->master.count >= chunks_max(gfs)) {
 			node_error(gfs->node, m->raw, ERROR_ABORT, "the file system is full: it has %zu chunks",
 			    gfs->master.count);
