@@ -33,6 +33,7 @@ const struct meaning gfs_meanings[] = {
     {0},
 };
 
+#define OFFSETS "An offset counts the bytes of the chunk before the record."
 #define WHOLE "An acknowledged record is whole, at its offset, in every replica that a later read is given."
 
 const struct advice gfs_advice[] = {
@@ -49,16 +50,17 @@ const struct advice gfs_advice[] = {
     {.error = "damaged-record",
 	.promised = WHOLE,
 	.hint =
-	    "Either this replica has missed the write, or a later one has covered it. A secondary must write at the "
-	    "primary's offset, and refuse the writes of an earlier primary."},
+	    "This replica may have missed the write, or a later one may have covered it. A secondary must write at the "
+	    "primary's offset, and refuse the writes of an earlier primary. " OFFSETS},
     {.error = "missing-record",
 	.promised = WHOLE,
 	.hint = "An append succeeds only if all replicas have stored it. To go on without one, first give the others a "
-		"new version of the chunk, and never hand out a replica with an older one.",
+		"new version of the chunk, and never hand out a replica with an older one. " OFFSETS,
 	.is_ignorance = true},
     {.error = "refused-record",
-	.promised = "A file has only records that were appended to it. After a definite error, a record is not.",
-	.hint = "Once a primary may have the record, the only right error is an indefinite one, such as 0."},
+	.promised = "A file has only the records that were appended to it, and none that got a definite error.",
+	.hint = "Once a primary may have the record, the only right error is an indefinite one, such as 0. Each "
+		"file needs chunks of its own."},
     {0},
 };
 
@@ -215,6 +217,19 @@ judge_append(struct files *files, const struct op *op)
 
 /* ---- reads ------------------------------------------------------------------------- */
 
+/* Returns some bytes of a text for a message. It takes a few more rather than cut a character of UTF-8. */
+static const char *
+excerpt(struct arena *arena, const struct value *data, size_t begin, size_t length)
+{
+	size_t end = length < data->length - begin ? begin + length : data->length;
+
+	while (begin > 0 && (data->text[begin] & 0xc0) == 0x80)
+		begin--;
+	while (end < data->length && (data->text[end] & 0xc0) == 0x80)
+		end++;
+	return check_text(arena, value_string_n(arena, data->text + begin, end - begin));
+}
+
 static void
 report_region(struct files *files, const struct op *read, const struct region *region)
 {
@@ -231,8 +246,7 @@ report_region(struct files *files, const struct op *read, const struct region *r
 		    arena_printf(arena, "got the replica of %s, which has only %zu bytes", server->text, data->length);
 	else
 		seen = arena_printf(arena, "got the replica of %s, which has %s there", server->text,
-		    check_text(arena, value_string_n(arena, data->text + offset,
-					  length < data->length - offset ? length : data->length - offset)));
+		    excerpt(arena, data, offset, length));
 	named_error_tell(arena, &files->errors[is_short ? MISSING : DAMAGED], region->done, read,
 	    "%s. A read that began at %.3f s %s.%s", region_text(files, region),
 	    named_error_seconds(op_partner(files->history, read)), seen,
@@ -254,10 +268,10 @@ judge_copy(struct files *files, const struct op *read, struct record *record, si
 	if (is_refused || !value_equal(file, value_get(record->asked->value, "file")))
 		named_error_tell(files->arena, &files->errors[REFUSED_RECORD],
 		    record->done != NULL ? record->done : record->asked, read,
-		    "The append of %s to %s %s. But a read of %s has that record.",
-		    check_text(files->arena, value_get(record->asked->value, "record")),
+		    "A client sent record %s %sto %s%s. But a read of %s has it.",
+		    check_text(files->arena, value_get(record->asked->value, "record")), is_refused ? "" : "only ",
 		    check_text(files->arena, value_get(record->asked->value, "file")),
-		    is_refused ? "got a definite error" : "was the only one", check_text(files->arena, file));
+		    is_refused ? ", and got a definite error" : "", check_text(files->arena, file));
 	else if (record->done != NULL && record->done->type == OP_OK && is_elsewhere && !record->is_duplicated) {
 		record->is_duplicated = true;
 		files->duplicates++;

@@ -9,12 +9,12 @@ files: dict[str, list[str]] = {}
 
 
 def serve(body: dict[str, Any], server: str) -> dict[str, Any]:
-    chunks = files.setdefault(body["file"], [""])
+    chunks = files.setdefault(body["file"], [])
     if body["type"] == "read":
         if body["chunk"] >= len(chunks):
             return {"type": "error", "code": 20}
         return {"type": "read_ok", "server": server, "data": chunks[body["chunk"]]}
-    if len(chunks[-1]) + len(body["record"]) > CHUNK_BYTES:
+    if not chunks or len(chunks[-1]) + len(body["record"]) > CHUNK_BYTES:
         chunks.append("")
     offset = len(chunks[-1])
     chunks[-1] += body["record"]
