@@ -87,7 +87,8 @@ gfs_on_write(struct gfs *gfs, const struct gfs_message *m)
 	if (record == NULL)
 		return;
 	if (replica == NULL || (size_t)m->offset + json_string_length(record) > GFS_CHUNK_BYTES_MAX) {
-		node_error(gfs->node, m->raw, ERROR_ABORT, "this server has no such place in that version of the chunk");
+		node_error(
+		    gfs->node, m->raw, ERROR_ABORT, "this server has no such place in that version of the chunk");
 		return;
 	}
 	write_at(gfs, replica, (size_t)m->offset, json_string_value(record));

@@ -88,8 +88,8 @@ struct gfs_message {
 	int server;      /* read_ok: who has it */
 
 	/* Arrays of [handle, version]. */
-	json_t *leases;    /* to extend; in the answer, those that are extended */
-	json_t *replicas;  /* all that the chunkserver has, if it was asked for them; in the answer, the stale ones */
+	json_t *leases;   /* to extend; in the answer, those that are extended */
+	json_t *replicas; /* all that the chunkserver has, if it was asked for them; in the answer, the stale ones */
 	/* The master's. In the answer it asks for a report, which then repeats it; otherwise it is 0. */
 	int64_t incarnation;
 };
@@ -124,7 +124,7 @@ struct gfs_master {
 	struct gfs_chunk **chunks; /* by handle */
 	size_t count, capacity;
 	struct gfs_peer *peers; /* by node */
-	int64_t incarnation; /* from 1 on */
+	int64_t incarnation;    /* from 1 on */
 	int64_t started_ms;
 	size_t unchecked; /* the chunks from this one on may have too few replicas */
 	int grant_count;

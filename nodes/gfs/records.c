@@ -35,7 +35,8 @@ static json_t *
 replica_record(const struct gfs *gfs, int64_t handle)
 {
 	const struct gfs_replica *replica = gfs->chunkserver.replicas[handle];
-	const struct record record = {.handle = handle, .version = replica->version, .offered = -1, .data = replica->data};
+	const struct record record = {
+	    .handle = handle, .version = replica->version, .offered = -1, .data = replica->data};
 
 	return wire_encode(gfs->node, members, &record);
 }

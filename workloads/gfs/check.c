@@ -34,7 +34,7 @@ const struct meaning gfs_meanings[] = {
 };
 
 #define OFFSETS "An offset counts the bytes of the chunk before the record."
-#define WHOLE "An acknowledged record is whole, at its offset, in every replica that a later read is given."
+#define WHOLE   "An acknowledged record is whole, at its offset, in every replica that a later read is given."
 
 const struct advice gfs_advice[] = {
     {.error = "overlap",
