@@ -207,13 +207,39 @@ a_removed_replica_is_not_created_again(void **state)
 	assert_kept(&w, "<2b>", append(&w, "f", "<2b>"));
 	world_restart(&w, program(), 2, args);
 	assert_int_equal(replicas_at(&w, 2), 1);
-	world_run(&w, 2000);
+	world_run(&w, NODE_STARTUP_MS + 1000);
+	assert_int_equal(replicas_at(&w, 2), 0);
 	for (int restarts = 0; restarts < 30; restarts++) { /* enough for its records to be rewritten */
 		tell(&w, "n0", 2,
 		    "{\"type\": \"set_version\", \"handle\": 0, \"version\": 1, \"least\": 0, \"servers\": [\"n0\"]}");
 		assert_int_equal(replicas_at(&w, 2), 0);
 		world_restart(&w, program(), 2, args);
 	}
+	world_free(&w);
+}
+
+static void
+late_messages_do_not_cover_a_record(void **state)
+{
+	struct world w;
+	json_t *first, *second;
+
+	(void)state;
+	begin(&w, 3, 1, NULL);
+	first = append(&w, "f", "<1a>");
+	world_run(&w, 3000); /* the lease ends, and the next one has version 2 */
+	append(&w, "f", "<2b>");
+	tell(&w, "n0", 1, "{\"type\": \"push\", \"id\": 7, \"data\": \"<9z>\"}");
+	tell(&w, "n0", 1, "{\"type\": \"write\", \"handle\": 0, \"version\": 1, \"id\": 7, \"offset\": 0}");
+	/* n1 fetches the primary's data, and the answer takes longer than a whole append. */
+	tell(&w, "n0", 1, "{\"type\": \"clone\", \"handle\": 0, \"version\": 2, \"servers\": [\"n0\"]}");
+	w.latency_min_ms = w.latency_max_ms = 200;
+	world_run(&w, 6);
+	w.latency_min_ms = w.latency_max_ms = 5;
+	second = append(&w, "f", "<3c>");
+	world_run(&w, 1000);
+	assert_kept(&w, "<1a>", first);
+	assert_kept(&w, "<3c>", second);
 	world_free(&w);
 }
 
@@ -377,6 +403,7 @@ main(void)
 	    cmocka_unit_test(reads_may_not_keep_failing),
 	    cmocka_unit_test(an_old_report_does_not_count),
 	    cmocka_unit_test(a_removed_replica_is_not_created_again),
+	    cmocka_unit_test(late_messages_do_not_cover_a_record),
 	    cmocka_unit_test(appends_work_while_all_messages_come_twice),
 	    cmocka_unit_test(records_outlive_restarts),
 	    cmocka_unit_test(a_lost_replica_is_replaced),
