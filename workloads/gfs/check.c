@@ -23,7 +23,6 @@ const struct meaning gfs_meanings[] = {
     [DAMAGED] = {"damaged-record", "A replica has other bytes in the place of an acknowledged record."},
     [MISSING] = {"missing-record", "A replica lacks an acknowledged record."},
     [REFUSED_RECORD] = {"refused-record", "A file has a record whose append was refused, or was for another file."},
-    [ALWAYS_REFUSED] = {REFUSALS_ERROR, "One kind of operation kept failing, although there was no fault."},
 
     /* Other keys of the result. */
     {"record-count", "How many records were acknowledged."},
@@ -355,8 +354,9 @@ check_gfs(struct arena *arena, const struct history *history, const struct check
 
 	if (history->fault != NULL)
 		return check_failed(arena, "%s", history->fault);
-	for (int i = 0; i < ERRORS; i++)
+	for (int i = 0; i < ALWAYS_REFUSED; i++)
 		files.errors[i].name = gfs_meanings[i].name;
+	files.errors[ALWAYS_REFUSED].name = REFUSALS_ERROR;
 	odd = judge(&files);
 	value_table_free(&files.texts);
 	value_table_free(&files.places);
