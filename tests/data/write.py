@@ -489,6 +489,7 @@ STORES = {
     "lin-kv-quorums": Store(lin_kv_quorums, together=True, program="lin-kv-paxos", option="--quorums=3,1"),
     "lin-kv-pbft": Store(lin_kv_slots),
     "lin-kv-hotstuff": Store(lin_kv_slots),
+    "lin-kv-tendermint": Store(lin_kv_slots),
     "or-set": Store(or_set, True, "value"),
     # Its sums of what was added, and of what was taken away, are larger than the counter may be.
     "pn-counter": Store(counter([2**63 - 1, -(2**63), 1] * 3 + [-42], -42), True),
