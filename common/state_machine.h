@@ -1,6 +1,6 @@
 /*
- * What a program hands to paxos.h, pbft.h or hotstuff.h: a state, and commands that change it. Every node performs the
- * same commands in the same order, so all go through the same states.
+ * What a program hands to paxos.h, pbft.h, hotstuff.h or tendermint.h: a state, and commands that change it. Every node
+ * performs the same commands in the same order, so all go through the same states.
  *
  * As with every engine, the program owns the machine, and keeps it until it has freed the engine. These also work
  * if it keeps only the state: they copy the struct.

@@ -125,6 +125,8 @@ struct zk_connection {
 	int64_t asked_ms, timeout, seen_zxid;
 };
 
+TAILQ_HEAD(zk_connections, zk_connection);
+
 struct zookeeper {
 	struct node *node;
 	struct zab *zab;
@@ -133,8 +135,7 @@ struct zookeeper {
 	int64_t zxid;           /* of the last transaction that was delivered */
 	struct zk_tree *future; /* at the leader: the tree after all that it has proposed */
 	size_t pending_bytes;   /* at the leader: of the transactions that it has proposed, but not delivered */
-	TAILQ_HEAD(, zk_connection)
-	connections;
+	struct zk_connections connections;
 	size_t connection_count;
 };
 

@@ -73,6 +73,7 @@ class Cluster:
     def __init__(self, program: Path, directory: Path) -> None:
         self.program = program
         self.arguments: list[str] = []  # for nodes that are started from now on
+        self.ignored: str | None = None  # as in Store
         self.directory = directory
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.rest: dict[str, bytes] = {}
@@ -132,6 +133,8 @@ class Cluster:
             self.pump()
         reply = self.replies.pop(self.last_id)
         del reply["in_reply_to"]
+        if self.ignored is not None:
+            reply.pop(self.ignored, None)
         return reply
 
     def until(self, node: str, body: Body, answer: Body, *loosely: str | None) -> None:
@@ -455,12 +458,73 @@ def kafka(cluster: Cluster) -> list[Read]:
     ]
 
 
+def gfs(cluster: Cluster) -> list[Read]:
+    """A full chunk, and one whose replica at n2 became stale and was replaced."""
+    records = [f"<{letter * 58}>" for letter in "abcdef"]
+    for i, record in enumerate(records):
+        if i == 5:
+            cluster.kill("n2")
+            cluster.idle(5)
+        answer = {"type": "append_ok", "chunk": i // 4, "offset": i % 4 * 60}
+        cluster.until(NODES[i % 2], {"type": "append", "file": "Grüße", "record": record}, answer)
+    cluster.start("n2")
+    cluster.idle(5)
+    chunks = ["".join(records[:4]).ljust(256, "."), "".join(records[4:])]
+    return [
+        Read({"type": "read", "file": "Grüße", "chunk": i, "replica": replica}, {"type": "read_ok", "data": data})
+        for i, data in enumerate(chunks)
+        for replica in range(3)
+    ]
+
+
+def text(cluster: Cluster) -> list[Read]:
+    """Children on both sides, a tombstone, and a restart."""
+    edits: list[tuple[Body, Body]] = [
+        ({"type": "insert", "index": 0, "text": "Grße"}, {"result": "Grße"}),
+        ({"type": "insert", "index": 2, "text": "üx"}, {"result": "Grüxße"}),
+        ({"type": "delete", "index": 3}, {"deleted": "x", "result": "Grüße"}),
+        ({"type": "insert", "index": 0, "text": "\U0001f30a\n"}, {"result": "\U0001f30a\nGrüße"}),
+    ]
+    for i, (edit, answer) in enumerate(edits):
+        assert cluster.ask(NODES[i % 3], edit | {"doc": "d"}) == answer | {"type": edit["type"] + "_ok"}
+        reads = [Read({"type": "read", "doc": "d"}, {"type": "read_ok", "result": answer["result"]})]
+        check(cluster, reads)
+        if i == 1:
+            cluster.restart()
+    return reads
+
+
+def zookeeper(cluster: Cluster) -> list[Read]:
+    """A session for each node, znodes of every kind, records that were rewritten, and a second epoch."""
+    connects: dict[str, Body] = {node: {"type": "connect", "timeout": 600000} for node in NODES}
+    for node, connect in connects.items():
+        connect["session"] = cluster.ask(node, connect)["session"]
+
+    def write(node: str, body: Body) -> None:
+        assert cluster.ask(node, body | {"session": connects[node]["session"]})["type"] == body["type"] + "_ok"
+
+    write("n0", {"type": "create", "path": "/q", "data": 0})
+    write("n1", {"type": "create", "path": "/q/a-", "data": VALUES, "ephemeral": True, "sequential": True})
+    for _ in range(12):
+        write("n2", {"type": "set", "path": "/q", "data": FILLER})
+    cluster.restart()
+    reads = [Read(c, {"type": "connect_ok", "session": c["session"], "events": []}, [node]) for node, c in connects.items()]
+    check(cluster, reads)
+    write("n2", {"type": "set", "path": "/q", "data": "last", "version": 12})
+    for node, connect in connects.items():
+        for path, data, version in ("/q", "last", 13), ("/q/a-0000000000", VALUES, 0):
+            answer = {"type": "get_ok", "data": data, "version": version, "events": []}
+            reads.append(Read({"type": "get", "session": connect["session"], "path": path}, answer, [node]))
+    return reads
+
+
 @dataclass
 class Store:
     write: Callable[[Cluster], list[Read]]
     alone: bool = False  # a node answers by itself, from its own file
     unordered: str | None = None  # the member of the answers whose order does not matter
     grows: str | None = None  # a number in the answers that may be greater later; then all else may differ, too
+    ignored: str | None = None  # a member of the answers that may be anything
     together: bool = False  # an answer takes all nodes
     program: str | None = None  # if the store has another name than its program
     option: str | None = None  # a word that the nodes need on their command line, always
@@ -478,6 +542,7 @@ STORES = {
     "election-raft": Store(election_raft, grows="term"),
     "g-counter": Store(counter([1, 2**62, 0, 40, 2**61, 1], 2**62 + 2**61 + 42), True),
     "g-set": Store(elements("add", "element", "value"), True, "value"),
+    "gfs": Store(gfs, ignored="server", together=True),
     "kafka": Store(kafka, True),
     "lin-kv": Store(lin_kv),
     "lin-kv-voters": Store(lin_kv_voters, together=True, program="lin-kv"),
@@ -496,11 +561,14 @@ STORES = {
     "register-abd": Store(plain_registers),
     "register-chord": Store(chord),
     "register-dynamo": Store(plain_registers),
+    "register-kademlia": Store(chord),
+    "text-fugue": Store(text, True),
     "txn-list-append": Store(txn_list_append),
     "txn-list-append-spanner": Store(txn_list_append),
     "txn-list-append-calvin": Store(txn_list_append),
     "txn-rw-register": Store(txn_rw_register),
     "txn-rw-register-hat": Store(txn_rw_register, True),
+    "zookeeper": Store(zookeeper, ignored="zxid"),
 }
 
 
@@ -518,6 +586,7 @@ def expected(store: Store, reads: list[Read], service: Body) -> str:
     head = json.dumps(
         {"node_ids": NODES, "alone": store.alone, "unordered": store.unordered, "grows": store.grows}
         | ({"lin-kv": service} if service else {})
+        | ({"ignored": store.ignored} if store.ignored else {})
         | ({"together": True} if store.together else {})
         | ({"option": store.option} if store.option else {})
     )
@@ -530,6 +599,7 @@ def write_store(name: str, program: Path, out: Path) -> None:
     with tempfile.TemporaryDirectory() as scratch:
         cluster = Cluster(program, Path(scratch))
         cluster.arguments = [store.option] if store.option else []
+        cluster.ignored = store.ignored
         cluster.start(*NODES)
         reads = store.write(cluster)
         check(cluster, reads, store.unordered, store.grows)

@@ -82,6 +82,8 @@ take_reply(void *arg, const struct envelope *envelope)
 		return true;
 	}
 	json_object_del(body, "in_reply_to");
+	if (json_is_string(json_object_get(c->expected, "ignored")))
+		json_object_del(body, json_string_value(json_object_get(c->expected, "ignored")));
 	json_decref(c->reply);
 	c->reply = body;
 	loop_stop(c->loop);
