@@ -71,11 +71,12 @@ struct zk_operation {
 
 enum zk_watch_kind { ZK_WATCH_DATA, ZK_WATCH_CHILDREN, ZK_WATCH_KINDS };
 
+TAILQ_HEAD(zk_znode_list, zk_znode);
+
 struct zk_znode {
 	RB_ENTRY(zk_znode) by_path;
 	TAILQ_ENTRY(zk_znode) of_parent, of_owner;
-	TAILQ_HEAD(, zk_znode)
-	children;
+	struct zk_znode_list children;
 	struct zk_znode *parent; /* NULL for the root */
 
 	const char *path; /* stands behind the struct */
@@ -88,18 +89,18 @@ struct zk_znode {
 
 struct zk_session {
 	RB_ENTRY(zk_session) by_id;
-	TAILQ_HEAD(, zk_znode)
-	ephemerals;
+	struct zk_znode_list ephemerals;
 	int64_t id, timeout;
 	int64_t connection; /* the zxid of its last connect. Writes of earlier connections are refused */
 	int64_t heard_ms;   /* only in the leader's second tree, and not replicated */
 };
 
+RB_HEAD(zk_znodes, zk_znode);
+RB_HEAD(zk_sessions, zk_session);
+
 struct zk_tree {
-	RB_HEAD(zk_znodes, zk_znode)
-	znodes;
-	RB_HEAD(zk_sessions, zk_session)
-	sessions;
+	struct zk_znodes znodes;
+	struct zk_sessions sessions;
 	size_t session_count;
 	size_t bytes; /* that the znodes take in a snapshot, at most */
 };

@@ -35,6 +35,8 @@ struct owned {
 	struct znode *znode; /* it may have another owner by now */
 };
 
+LIST_HEAD(znodes, znode);
+
 /* All that is known about a path. */
 struct znode {
 	const struct value *path;
@@ -55,8 +57,7 @@ struct znode {
 	int used[SET + 1];            /* by kind: so many of these have explained a difference */
 	const struct op *child_doubt; /* the first create or delete of a child without an answer; NULL: none */
 
-	LIST_HEAD(, znode)
-	children; /* that exist */
+	struct znodes children; /* that exist */
 	LIST_ENTRY(znode) sibling;
 	const struct step *listed_by, *numbered_by; /* its parent's last listing with it; its last sequential child */
 	struct watch *watches[WATCH_KINDS];         /* that wait for a change */
