@@ -26,8 +26,7 @@
 enum side { LEFT, RIGHT, SIDES };
 
 struct id {
-	int64_t
-	    time; /* of Lamport's clock, so it is later than that of every character that its author knew. -1: none */
+	int64_t time; /* Lamport's: one more than the latest time that its author knew. -1: none */
 	int64_t author;
 };
 
@@ -79,7 +78,7 @@ is_character(json_t *text)
 static const char *const side_names[] = {[LEFT] = "left", [RIGHT] = "right", NULL};
 
 static const struct wire_member id_members[] = {
-    {WIRE_NUMBER(struct id, time), .max = LAMPORT_MAX / 2},
+    {WIRE_NUMBER(struct id, time)},
     {WIRE_INTEGER(struct id, author)},
     {0},
 };
@@ -251,9 +250,13 @@ static enum fugue_outcome
 apply_insert(struct fugue *f, const struct change *change)
 {
 	const struct key key = key_of(change->id);
-	struct character *parent = find_parent(f, change), *c, **link;
+	struct character *parent, *c, **link;
 
-	if (parent == NULL || change->side == -1)
+	/* In causal order no time is skipped. So a malformed change cannot use up the clock. */
+	if (change->id.time > f->clock.time + 1 || change->side == -1)
+		return FUGUE_INVALID;
+	parent = find_parent(f, change);
+	if (parent == NULL)
 		return FUGUE_INVALID;
 	c = add(f, f->characters, key.text,
 	    &(struct character){.id = change->id, .side = (enum side)change->side, .parent = parent});

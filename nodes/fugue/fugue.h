@@ -35,7 +35,10 @@ json_t *fugue_delete(const struct fugue *, const char *doc, int64_t index, const
 
 enum fugue_outcome { FUGUE_NEW, FUGUE_KNOWN, FUGUE_INVALID };
 
-/* Applies a change (borrowed). It is invalid if it is malformed, or names a character that is not there yet. */
+/*
+ * Applies a change (borrowed). It is invalid if it is malformed, or if its parent, its time or the character that it
+ * deletes shows that it has come too early.
+ */
 enum fugue_outcome fugue_apply(struct fugue *, json_t *change);
 
 /* Returns a document's text, as a new string. */
