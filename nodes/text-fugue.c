@@ -43,7 +43,8 @@ struct edit {
 };
 
 static const struct wire_member read_members[] = {{WIRE_TEXT(struct edit, doc)}, {0}};
-static const struct wire_member delete_members[] = {{WIRE_ALSO(read_members)}, {WIRE_NUMBER(struct edit, index)}, {0}};
+static const struct wire_member delete_members[] = {
+    {WIRE_ALSO(read_members)}, {WIRE_NUMBER(struct edit, index), .max = INT64_MAX}, {0}};
 static const struct wire_member insert_members[] = {{WIRE_ALSO(delete_members)}, {WIRE_TEXT(struct edit, text)}, {0}};
 
 static bool
