@@ -25,7 +25,7 @@
 enum { INVENTED, REPEATED, MISPLACED, REORDERED, LOST, REVIVED, DIVERGED, ALWAYS_REFUSED, ERRORS };
 
 const struct meaning text_meanings[] = {
-    [INVENTED] = {"invented-character", "A document has a character that nobody typed."},
+    [INVENTED] = {"invented-character", "A document has a character that was never inserted."},
     [REPEATED] = {"repeated-character", "A character was typed once, but is there twice."},
     [MISPLACED] = {"misplaced-edit", "An edit was not done at its index."},
     [REORDERED] = {"reordered", "Two characters changed their order."},
@@ -84,6 +84,7 @@ struct document {
 struct character {
 	int typed;                /* how often; one that was typed twice cannot be followed */
 	const struct op *typing;  /* the invocation of its first insert */
+	const struct op *refused; /* the failure of its first insert that failed */
 	const struct op *known;   /* the first answer with it */
 	const struct op *deleted; /* the answer of the delete of it that began first */
 	bool is_excused;          /* a delete without an answer has probably hit it */
@@ -163,7 +164,7 @@ answer_text(const struct judge *judge, const struct op *op)
 	const struct value *deleted = string_of(op, "deleted");
 	const char *what = is(op, "insert") ? "an insert" : op->final ? "a final read" : "a read";
 
-	if (deleted != NULL)
+	if (is(op, "delete"))
 		what = arena_printf(judge->arena, "a delete of %s", check_text(judge->arena, deleted));
 	return arena_printf(judge->arena, "%s answered %s with %s at %.3f s", op->node != NULL ? op->node : "a node",
 	    what, check_text(judge->arena, string_of(op, "result")), named_error_seconds(op));
@@ -173,6 +174,20 @@ answer_text(const struct judge *judge, const struct op *op)
 
 /* ---- one answer by itself ------------------------------------------------------------- */
 
+static void
+report_invented(struct judge *judge, const struct op *op, char c)
+{
+	const struct op *refused = judge->characters[(int)c].refused;
+
+	if (refused != NULL && op_partner(judge->history, refused) < op)
+		REPORT(judge, INVENTED, refused, op,
+		    "%s. But the insert of \"%c\" got a definite error at %.3f s, so it must have no effect.",
+		    answer_text(judge, op), c, named_error_seconds(refused));
+	else
+		REPORT(judge, INVENTED, NULL, op, "%s. But nobody had typed \"%c\" into that document.",
+		    answer_text(judge, op), c);
+}
+
 /* Returns whether all characters of a text were typed by then, and as often as they are there. */
 static bool
 check_characters(struct judge *judge, const struct op *op, const struct value *text)
@@ -180,15 +195,14 @@ check_characters(struct judge *judge, const struct op *op, const struct value *t
 	int counts[CHARACTERS] = {0};
 
 	if (!is_ascii(text)) {
-		REPORT(judge, INVENTED, NULL, op, "%s. But clients type only ASCII.", answer_text(judge, op));
+		REPORT(judge, INVENTED, NULL, op, "%s. But clients type only printable ASCII.", answer_text(judge, op));
 		return false;
 	}
 	for (const char *c = text->text; *c != '\0'; c++) {
 		const struct character *character = &judge->characters[(int)*c];
 
 		if (character->typed == 0 || character->typing > op) {
-			REPORT(judge, INVENTED, NULL, op, "%s. But no insert into that document has had \"%c\".",
-			    answer_text(judge, op), *c);
+			report_invented(judge, op, *c);
 			return false;
 		}
 		if (++counts[(int)*c] > character->typed) {
@@ -234,15 +248,22 @@ undo_delete(struct judge *judge, const struct op *op)
 
 /* ---- one answer against the others ------------------------------------------------------ */
 
+static bool
+deletes_either(const struct op *op, char a, char b)
+{
+	const char *deleted = is(op, "delete") ? string_of(op, "deleted")->text : "";
+
+	return deleted[0] == a || deleted[0] == b;
+}
+
 /* Returns words for an answer that has one character before another. A delete tells that by its index. */
 static const char *
 order_text(const struct judge *judge, const struct op *op, char first, char second)
 {
-	const struct value *deleted = string_of(op, "deleted");
-	bool is_deleted = deleted != NULL && (deleted->text[0] == first || deleted->text[0] == second);
-
 	return arena_printf(judge->arena, "%s%s, so \"%c\" was before \"%c\"", answer_text(judge, op),
-	    is_deleted ? arena_printf(judge->arena, " for index %" PRId64, value_get(op->value, "index")->integer) : "",
+	    deletes_either(op, first, second)
+		? arena_printf(judge->arena, " for index %" PRId64, value_get(op->value, "index")->integer)
+		: "",
 	    first, second);
 }
 
@@ -260,9 +281,13 @@ check_order(struct judge *judge, const struct op *op, const struct value *text)
 			const struct op *other = judge->before[(int)order[k]][(int)order[i]];
 
 			if (other != NULL) {
-				REPORT(judge, REORDERED, other, op, "%s. But %s.",
+				bool is_by_index =
+				    deletes_either(other, order[i], order[k]) || deletes_either(op, order[i], order[k]);
+
+				REPORT(judge, REORDERED, other, op, "%s. But %s.%s",
 				    order_text(judge, other, order[k], order[i]),
-				    order_text(judge, op, order[i], order[k]));
+				    order_text(judge, op, order[i], order[k]),
+				    is_by_index ? " Or else the delete took the wrong character." : "");
 				return;
 			}
 			if (judge->before[(int)order[i]][(int)order[k]] == NULL)
@@ -293,7 +318,8 @@ may_be_deleted(struct judge *judge, struct character *character, const struct op
 	    (character->deleted != NULL && op_partner(judge->history, character->deleted) < op))
 		return true;
 	for (const struct edit *edit = judge->edits; edit != NULL; edit = edit->next)
-		unanswered += is(edit->asked, "delete") && edit->done->type != OP_OK && edit->asked < op;
+		unanswered += is(edit->asked, "delete") && edit->done->type != OP_OK && edit->done->type != OP_FAIL &&
+			      edit->asked < op;
 	character->is_excused = unanswered > judge->excused;
 	judge->excused += character->is_excused;
 	return character->is_excused;
@@ -372,7 +398,9 @@ note_edit(struct judge *judge, const struct edit *edit)
 
 	for (const char *c = is(edit->asked, "insert") ? string_of(edit->asked, "text")->text : ""; *c != '\0'; c++) {
 		character = &judge->characters[(int)*c];
-		if (character->typed++ == 0 || edit->asked < character->typing)
+		if (edit->done->type == OP_FAIL)
+			character->refused = character->refused != NULL ? character->refused : edit->done;
+		else if (character->typed++ == 0 || edit->asked < character->typing)
 			character->typing = edit->asked;
 	}
 	if (!is(edit->asked, "delete") || deleted == NULL || deleted->length != 1 || !is_ascii(deleted))
@@ -440,8 +468,10 @@ sort_edits(
 		struct edit *edit;
 
 		calm_note(&calm, op);
-		if (!op_is_client(op) || op->type == OP_FAIL || (op->type == OP_INVOKE && op->pair >= 0))
+		if (!op_is_client(op) || (op->type == OP_INVOKE && op->pair >= 0))
 			continue;
+		if (op->type == OP_FAIL && (asked == NULL || !documents_has_arguments(asked)))
+			continue; /* the client has refused to send it */
 		if (asked == NULL || !documents_has_arguments(asked) || (op->type == OP_OK && !has_answer(op)))
 			return op;
 		edit = arena_zero(arena, sizeof(*edit));
