@@ -1,13 +1,14 @@
 /*
- * Documents that clients edit at all nodes at once, with the sequence CRDT Fugue (fugue.h). A node does each edit at
- *once in its own copy, and tells the others which character it has put beside which. replication.h delivers these
- *changes in causal order.
+ * Documents that clients edit at all nodes at once, with the sequence CRDT Fugue (fugue.h). A node does each edit in
+ * its own copy, and tells the others which character it has put beside which. replication.h delivers these changes in
+ * causal order.
  *
  *	insert, delete, read	from a client
  *	log			between nodes: changes, and acknowledgements
  *
- * Promises: total availability; strong eventual consistency; no two characters ever change their order. Words that two
- * clients type at one place are not mixed, whether they type forwards or backwards.
+ * Promises: total availability; strong eventual consistency; no two characters ever change their order. Words that are
+ * typed at one place, at nodes that do not hear of each other meanwhile, are not mixed. That holds whether they are
+ * typed forwards or backwards.
  *
  * Kills: with --data-dir the promises hold through kills of any nodes. Without, a killed node forgets, and gets back
  * within seconds what others have.
