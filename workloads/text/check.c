@@ -377,9 +377,9 @@ judge_answer(struct judge *judge, const struct edit *edit)
 	if (is(op, "insert"))
 		check_insert(judge, op);
 	check_order(judge, op, text);
-	for (char c = ' '; c <= '~'; c++)
-		if (judge->characters[(int)c].typed == 1)
-			check_presence(judge, edit, client, text, c);
+	for (int c = ' '; c <= '~'; c++)
+		if (judge->characters[c].typed == 1)
+			check_presence(judge, edit, client, text, (char)c);
 	client->last = op;
 	if (op->final && judge->final == NULL)
 		judge->final = op;
