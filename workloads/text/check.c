@@ -32,7 +32,6 @@ const struct meaning text_meanings[] = {
     [LOST] = {"lost-character", "A character is missing, although nobody deleted it."},
     [REVIVED] = {"revived-character", "A deleted character is there again, or still."},
     [DIVERGED] = {"diverged", "The nodes have different texts in the end."},
-    [ALWAYS_REFUSED] = {REFUSALS_ERROR, "One kind of operation kept failing, although there was no fault."},
 
     /* Other keys of the result. */
     {"document-count", "How many documents were edited or read."},
@@ -494,8 +493,9 @@ check_text_editing(struct arena *arena, const struct history *history, const str
 		return check_failed(arena, "%s", history->fault);
 	judge->arena = arena;
 	judge->history = history;
-	for (int i = 0; i < ERRORS; i++)
+	for (int i = 0; i < ALWAYS_REFUSED; i++)
 		judge->errors[i].name = text_meanings[i].name;
+	judge->errors[ALWAYS_REFUSED].name = REFUSALS_ERROR;
 	odd = sort_edits(&library, arena, history, options);
 	count = library.names.count;
 	for (size_t i = 0; odd == NULL && i < count; i++)
