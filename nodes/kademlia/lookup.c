@@ -15,8 +15,8 @@
 struct candidate {
 	int node;
 	enum { UNASKED, ASKED, ANSWERED, FAILED } state;
-	int hops;     /* the length of the chain of answers that has led to it */
-	bool has_key; /* it has answered with some version */
+	int hops;        /* the length of the chain of answers that has led to it */
+	bool has_latest; /* it has answered with the latest version that was found */
 };
 
 struct lookup {
@@ -85,7 +85,7 @@ on_stored(struct kademlia *dht, int node, const struct kademlia_message *answer,
 	release(lookup);
 }
 
-/* A put stores at all of them, and a get at those that lack the key. Returns whether this node is one of them. */
+/* A put stores at all of them, and a get at those that lag. Returns whether this node is one of them. */
 static bool
 store(struct lookup *lookup)
 {
@@ -101,7 +101,7 @@ store(struct lookup *lookup)
 		if (c->node == node_index(dht->node)) {
 			kademlia_keep(dht, lookup->key, lookup->version);
 			is_kept = true;
-		} else if (!c->has_key) {
+		} else if (!c->has_latest) {
 			lookup->storing++;
 			ask(lookup, c->node, KADEMLIA_STORE, &(struct kademlia_message){.versions = versions},
 			    on_stored);
@@ -212,11 +212,13 @@ take_answer(struct lookup *lookup, struct candidate *from, const struct kademlia
 	bool is_closer = false;
 
 	from->state = ANSWERED;
-	from->has_key = !lookup->is_put && answer->version != NULL;
-	if (from->has_key && kademlia_is_later(answer->version, lookup->version)) {
+	if (kademlia_is_later(answer->version, lookup->version)) {
 		json_decref(lookup->version);
 		lookup->version = json_incref(answer->version);
+		for (struct candidate *c = lookup->candidates; c < lookup->candidates + lookup->count; c++)
+			c->has_latest = false;
 	}
+	from->has_latest = !kademlia_is_later(lookup->version, answer->version);
 	for (int i = 0; i < answer->closest.count; i++)
 		is_closer |= add_candidate(lookup, (struct candidate){.node = answer->closest.nodes[i], .hops = hops});
 	lookup->width = is_closer ? config->alpha : config->k;
