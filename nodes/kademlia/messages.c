@@ -20,7 +20,7 @@ decode_nodes(const struct node *n, json_t *names, void *member)
 {
 	struct kademlia_nodes *closest = member;
 
-	if (json_array_size(names) > KADEMLIA_K_MAX)
+	if (!json_is_array(names) || json_array_size(names) > KADEMLIA_K_MAX)
 		return false;
 	for (closest->count = 0; (size_t)closest->count < json_array_size(names); closest->count++) {
 		const char *name = json_string_value(json_array_get(names, (size_t)closest->count));
