@@ -6,8 +6,9 @@
  * Promises: in the end all nodes read one value, which no client has read and then overwritten. Reads may be stale
  * until then. Every node answers, even if it is cut off. A write is acknowledged when one node has stored it.
  *
- * Kills: with --data-dir the promises hold. Without, a write is lost if all nodes that have it are killed. And where
- * wall clocks disagree, a write may then lose to a value that its client read before the kill.
+ * Kills: with --data-dir the promises hold. Without, a write may be lost if the nodes closest to its key are all
+ * killed before the next read of it. And where wall clocks disagree, a write may then lose to a value that its client
+ * read before the kill.
  *
  * Assumes: the same list of nodes everywhere; no two names have the same hash; clients stay with their node.
  *

@@ -38,11 +38,14 @@ void kademlia_free(struct kademlia *);
 /* Must answer the request. The value is borrowed, and NULL if no node that was asked has the key. */
 typedef void kademlia_done_fn(struct request *, json_t *value);
 
-/* Finds the latest version of a key at the nodes closest to it. The function may be called before this returns. */
+/*
+ * Finds the latest version of a key at the nodes closest to it, and stores it at those that lack it. The function may
+ * be called before this returns.
+ */
 void kademlia_get(struct kademlia *, const char *key, struct request *, kademlia_done_fn *);
 /*
  * Stores a value (borrowed) at those nodes, as a later version than any that this node has got or put. Calls the
- * function when one of them has it. If none answers, this node keeps the value until they do.
+ * function when one of them has it. If none answers, this node stores the value itself, and hands it over later.
  */
 void kademlia_put(struct kademlia *, const char *key, json_t *value, struct request *, kademlia_done_fn *);
 

@@ -2,12 +2,18 @@
  * The state of Kademlia, its messages, and what its files call of each other.
  *
  * Why a lookup ends at the closest node. Bucket i of a node has contacts whose identifiers first differ from its own in
- * bit i. If another node is closer to a key, then so are all nodes in the range of that one's bucket. A bucket is never
- * empty if its range has a node. So every node but the closest knows a closer one, which has one more bit right.
+ * bit i. A bucket is never empty if its range has a node. Take the bucket whose range has the closest node to a key.
+ * All its contacts are closer to the key than the bucket's owner, and share more leading bits with the closest node.
+ * So every node but the closest knows a closer one.
  *
- * Why the registers converge. A node that has a version of a key tells it to the k closest nodes that it knows, and
- *does so anew when it learns of others. So by the same argument the latest version reaches the closest node, and its
- *neighbours.
+ * Why the registers converge. A node that has a version of a key tells it to the k closest nodes that it knows, until
+ * each has acknowledged it. It does so anew when its contacts change, and after a restart. A stale contact is pinged
+ * until it answers or is replaced, so no contact stays stale once all nodes can talk again. Then, by the same argument,
+ * the latest version reaches the closest node and its neighbours.
+ *
+ * This assumes that dead nodes come back with their data. If they stay dead, a bucket may have no living contact until
+ * a lookup finds one. If they lose their data, nobody tells them again what they have acknowledged. In both cases a get
+ * repairs the key: it stores the latest version that it finds at those of the k closest nodes that lack it.
  *
  * These are the paper's four RPCs. Each answer has the same type with "_ok".
  *
