@@ -274,6 +274,21 @@ versions_of_the_same_time_have_one_winner(void **state)
 	assert_in_place(0, read_at(0, 0));
 }
 
+static void
+a_version_that_comes_during_a_hand_over_is_not_forgotten(void **state)
+{
+	(void)state;
+	begin(K, 1, no_disk);
+	w.latency_min_ms = w.latency_max_ms = 100;
+	for (int value = 1; value <= 20; value += 2) {
+		store_at(0, value, value);
+		world_run(&w, 25 * value);
+		store_at(0, value + 1, value + 1);
+		world_run(&w, 4 * KADEMLIA_TICK_MS - 25 * value);
+		assert_in_place(0, value + 1);
+	}
+}
+
 /* The network fails between the lookup and its stores. */
 static void
 a_write_that_nobody_stores_stays_with_its_node(void **state)
@@ -437,6 +452,7 @@ main(void)
 	    cmocka_unit_test_teardown(a_read_repairs_a_node_that_has_lost_its_data, end),
 	    cmocka_unit_test_teardown(a_write_replaces_what_was_read_before_a_kill, end),
 	    cmocka_unit_test_teardown(versions_of_the_same_time_have_one_winner, end),
+	    cmocka_unit_test_teardown(a_version_that_comes_during_a_hand_over_is_not_forgotten, end),
 	    cmocka_unit_test(a_write_that_nobody_stores_stays_with_its_node),
 	    cmocka_unit_test_teardown(long_values_are_handed_over_in_parts, end),
 	    cmocka_unit_test_teardown(odd_values_come_back_as_they_were, end),
