@@ -282,9 +282,9 @@ a_version_that_comes_during_a_hand_over_is_not_forgotten(void **state)
 	w.latency_min_ms = w.latency_max_ms = 100;
 	for (int value = 1; value <= 20; value += 2) {
 		store_at(0, value, value);
-		world_run(&w, 25 * value);
+		world_run(&w, 50 * value);
 		store_at(0, value + 1, value + 1);
-		world_run(&w, 4 * KADEMLIA_TICK_MS - 25 * value);
+		world_run(&w, 4 * KADEMLIA_TICK_MS - 50 * value);
 		assert_in_place(0, value + 1);
 	}
 }
@@ -299,6 +299,7 @@ a_write_that_nobody_stores_stays_with_its_node(void **state)
 	(void)state;
 	for (int ms = 0; ms < 120; ms += 10) {
 		begin(8, 1, disk);
+		w.latency_min_ms = w.latency_max_ms = 10;
 		far = closest(0, 7);
 		id = ask_write(far, 0, json_integer(7));
 		world_run(&w, ms);
