@@ -1,4 +1,7 @@
-/* What Multi-Paxos, PBFT and HotStuff all promise beyond a checker's verdict: limits, catching up, and flat memory. */
+/*
+ * What Multi-Paxos, PBFT, HotStuff and Tendermint all promise beyond a checker's verdict: limits, catching up, and flat
+ * memory.
+ */
 #include <malloc.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -14,7 +17,7 @@
 
 static struct world w;
 static char paxos[] = "lin-kv-paxos", pbft[] = "lin-kv-pbft", flag[] = "--data-dir";
-static char hotstuff[] = "lin-kv-hotstuff";
+static char hotstuff[] = "lin-kv-hotstuff", tendermint[] = "lin-kv-tendermint";
 static char *const args[] = {paxos, flag, paxos, NULL};
 
 static int
@@ -131,9 +134,11 @@ main(void)
 	    TEST(keeps_its_limits, paxos),
 	    TEST(keeps_its_limits, pbft),
 	    TEST(keeps_its_limits, hotstuff),
+	    TEST(keeps_its_limits, tendermint),
 	    TEST(catches_up_and_stays_small, paxos),
 	    TEST(catches_up_and_stays_small, pbft),
 	    TEST(catches_up_and_stays_small, hotstuff),
+	    TEST(catches_up_and_stays_small, tendermint),
 	    cmocka_unit_test_prestate_setup_teardown(retires_without_a_disk, NULL, end, paxos),
 	};
 

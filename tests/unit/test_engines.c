@@ -22,13 +22,14 @@
 #include "raft.h"
 #include "ring.h"
 #include "swim.h"
+#include "tendermint.h"
 #include "work_queue.h"
 #include "world.h"
 
 #define NODES      4
 #define LATENCY_MS 5
 
-enum engine { RAFT, RAFT_GROUPS, PAXOS, PBFT, HOTSTUFF, CASPAXOS, CHAIN, ENGINES };
+enum engine { RAFT, RAFT_GROUPS, PAXOS, PBFT, HOTSTUFF, TENDERMINT, CASPAXOS, CHAIN, ENGINES };
 
 /* The node's state. Only the pointers of one engine are set. */
 struct counter {
@@ -39,6 +40,7 @@ struct counter {
 	struct paxos *paxos;
 	struct pbft *pbft;
 	struct hotstuff *hotstuff;
+	struct tendermint *tendermint;
 	struct caspaxos *caspaxos;
 	struct chain *chain;
 };
@@ -139,6 +141,9 @@ start(struct node *n)
 	case HOTSTUFF:
 		c->hotstuff = hotstuff_new(n, &copied);
 		break;
+	case TENDERMINT:
+		c->tendermint = tendermint_new(n, &copied, false);
+		break;
 	case CASPAXOS:
 		c->caspaxos = caspaxos_new(n, apply_to_register);
 		break;
@@ -159,6 +164,7 @@ stop(struct node *n)
 	paxos_free(c->paxos);
 	pbft_free(c->pbft);
 	hotstuff_free(c->hotstuff);
+	tendermint_free(c->tendermint);
 	caspaxos_free(c->caspaxos);
 	chain_free(c->chain);
 	if (c->calls == calls && c->total->refcount == 1)
@@ -189,6 +195,9 @@ handle_add(struct node *n, const struct message *m)
 	case HOTSTUFF:
 		hotstuff_submit(c->hotstuff, request, command);
 		break;
+	case TENDERMINT:
+		tendermint_submit(c->tendermint, request, command);
+		break;
 	case CASPAXOS:
 		caspaxos_submit(c->caspaxos, request, json_null(), command, false);
 		break;
@@ -218,6 +227,9 @@ handle_peer(struct node *n, const struct message *m)
 	case HOTSTUFF:
 		hotstuff_receive(c->hotstuff, m);
 		break;
+	case TENDERMINT:
+		tendermint_receive(c->tendermint, m);
+		break;
 	case CASPAXOS:
 		caspaxos_receive(c->caspaxos, m);
 		break;
@@ -234,6 +246,7 @@ static const struct route routes[ENGINES][ROUTES_MAX] = {
     [PAXOS] = {{"add", handle_add}, PAXOS_ROUTES(handle_peer)},
     [PBFT] = {{"add", handle_add}, PBFT_ROUTES(handle_peer)},
     [HOTSTUFF] = {{"add", handle_add}, HOTSTUFF_ROUTES(handle_peer)},
+    [TENDERMINT] = {{"add", handle_add}, TENDERMINT_ROUTES(handle_peer)},
     [CASPAXOS] = {{"add", handle_add}, CASPAXOS_ROUTES(handle_peer)},
     [CHAIN] = {{"add", handle_add}, CHAIN_ROUTES(handle_peer)},
 };
@@ -311,6 +324,7 @@ freeing_null_does_nothing(void **state)
 	raft_groups_free(NULL);
 	ring_free(NULL);
 	swim_free(NULL);
+	tendermint_free(NULL);
 	work_queue_free(NULL);
 }
 

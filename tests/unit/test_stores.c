@@ -334,6 +334,7 @@ a_full_store_refuses_to_grow(void **state)
 	    {"lin-kv-paxos", write, 6, true},
 	    {"lin-kv-pbft", write, 6, true},
 	    {"lin-kv-hotstuff", write, 6, true},
+	    {"lin-kv-tendermint", write, 6, true},
 	    {"lin-kv-sharded", write, 8 * 6, true},
 	    {"txn-rw-register", "{'type':'txn','txn':[['w',K,V]]}", 6, true},
 	    {"txn-rw-register-hat", "{'type':'txn','txn':[['w',K,V]]}", 6, true},
