@@ -44,7 +44,6 @@ void
 tendermint_start_height(struct tendermint *t, int64_t height)
 {
 	t->at.height = height;
-	t->moved_ms = node_now_ms(t->node);
 	forget_lock(t);
 	start_round(t, 0);
 }
@@ -185,7 +184,11 @@ upon_proposal(struct tendermint *t)
 	return true;
 }
 
-/* A polka has honest prevotes, so its block is valid. A node that has precommitted nil still takes it as valid value.
+/*
+ * A polka has honest prevotes, so its block is valid. A node that has precommitted nil still takes it as valid value.
+ *
+ * A liar may complete the polka at this node alone, whose lock would then spoil the next round, and so on. The paper
+ * relies on gossip here. Instead the node shows the polka to the next proposer, once a round of this height has failed.
  */
 static bool
 upon_polka(struct tendermint *t)
@@ -205,6 +208,9 @@ upon_polka(struct tendermint *t)
 	t->at.locked_id = m->id;
 	t->at.locked_round = t->at.round;
 	vote(t, PRECOMMIT, m->id);
+	if (t->at.round > 0)
+		tendermint_send(t, tendermint_proposer(t, t->at.height, t->at.round + 1), POLKA,
+		    &(struct tendermint_message){.polka = t->valid});
 	return true;
 }
 

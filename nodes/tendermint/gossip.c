@@ -7,11 +7,14 @@
 
 #include "tendermint_internal.h"
 
-#define STALL_MS      250  /* a height that takes longer makes the node ask */
+#define STALL_MS      250  /* a request that waits longer makes the node ask */
 #define STATUS_MAX_MS 1000 /* between two questions, however long nothing moves */
-#define HELP_MS       50   /* between two answers to one peer, so that a liar cannot keep a node busy */
+#define HELP_MS       50   /* between two answers to one peer, however often a liar asks */
 
-/* The node also makes sure that all have the request which it waits for: its sender may have died, or may lie. */
+/*
+ * A growing height is no reason to keep quiet: a liar could hand a lagging node one old decision after another. The
+ * node also makes sure that all have the request which it waits for: its sender may have died, or may lie.
+ */
 void
 tendermint_gossip_tick(struct tendermint *t)
 {
@@ -19,10 +22,8 @@ tendermint_gossip_tick(struct tendermint *t)
 	    .height = t->at.height, .round = t->at.round, .valid_round = t->valid.round};
 	int64_t now = node_now_ms(t->node), waited_ms;
 
-	if (t->pending.count == 0)
-		t->moved_ms = now;
-	waited_ms = now - t->moved_ms;
 	pending_resend(&t->pending, STATUS_MAX_MS);
+	waited_ms = t->pending.count > 0 ? now - t->pending.requests[0].came_ms : 0;
 	if (waited_ms < STALL_MS || now - t->status_ms < MIN(MAX(waited_ms / 4, STALL_MS), STATUS_MAX_MS))
 		return;
 	t->status_ms = now;
@@ -73,13 +74,13 @@ tendermint_on_status(struct tendermint *t, const struct tendermint_message *stat
 
 /* ---- being helped -------------------------------------------------------------------- */
 
-/* A valid value only decides what this node proposes. So it is safe to take one from a round that is over. */
+/* A valid value only decides what this node proposes in later rounds. So it is safe to take one at any step. */
 void
 tendermint_on_polka(struct tendermint *t, const struct tendermint_message *m)
 {
 	const struct tendermint_certificate *polka = &m->polka;
 
-	if (polka->height == t->at.height && polka->round > t->valid.round && polka->round < t->at.round &&
+	if (polka->height == t->at.height && polka->round > t->valid.round && polka->round <= t->at.round &&
 	    !t->forgets_locks && tendermint_is_certified(t, PREVOTE, polka))
 		tendermint_set_valid(t, polka);
 }

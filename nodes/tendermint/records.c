@@ -2,8 +2,7 @@
  * What a node keeps in its --data-dir, so that it does not become a liar by a restart.
  *
  *	{"height", "round", "step", ...}	its promises, before each proposal and vote
- *	{"valid": polka}			before it locks. If all forgot the block, no lock could ever be
- *satisfied
+ *	{"valid": polka}			before it locks: somebody must be able to propose that block again
  *	{"decision", "snapshot"?}		before its promises of the next height
  */
 #include "tendermint_internal.h"

@@ -20,7 +20,7 @@
  *	prevote		all to all		I accept this block, or nil
  *	precommit	all to all		I have seen a polka and am locked, or nil
  *	status		any to all		I wait, and have come so far			gossip.c
- *	polka		in answer		a later valid value than yours
+ *	polka		in answer		a later valid value than yours; also to the next proposer
  *	decisions	in answer		the blocks that you lack, perhaps with a snapshot
  *
  * Every message is signed. Arguments are borrowed unless it says otherwise.
@@ -112,7 +112,6 @@ struct tendermint {
 	json_t *next_snapshot; /* the state now, if this height is a checkpoint; otherwise NULL */
 	int64_t next_digest;   /* its fingerprint */
 
-	int64_t moved_ms;  /* when the height last grew, or the node had nothing to wait for */
 	int64_t status_ms; /* when it last sent its status */
 };
 
@@ -160,7 +159,7 @@ bool tendermint_adopt(struct tendermint *, json_t *decision, json_t *snapshot);
 
 /* ---- gossip.c ------------------------------------------------------------ */
 
-/* Repeats requests, and asks for help while nothing moves. */
+/* Repeats requests, and asks for help while one has waited too long. */
 void tendermint_gossip_tick(struct tendermint *);
 tendermint_handler_fn tendermint_on_status, tendermint_on_polka, tendermint_on_decisions;
 
