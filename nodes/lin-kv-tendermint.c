@@ -21,9 +21,9 @@
 #include "tendermint.h"
 
 struct replica {
-	bool no_locks; /* option */
-	struct kv_map map;
 	struct tendermint *engine;
+	struct kv_map map;
+	bool no_locks; /* option */
 };
 
 static struct tendermint *
