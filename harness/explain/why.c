@@ -10,6 +10,7 @@
 #include "why_internal.h"
 
 #define KILLS_TOLD 3   /* more are only counted */
+#define CHAIN_TOLD 4   /* messages */
 #define BODY_TOLD  120 /* bytes */
 
 /* ---- evidence ------------------------------------------------------------------------- */
@@ -307,6 +308,19 @@ tell_kills(struct story *story, const struct history *h)
 
 /* ---- the explanation ------------------------------------------------------------------------ */
 
+/* Adds the last message that a node got before its answer, and the chain that led to it from the request. */
+static void
+add_last_chain(struct story *story, const struct trace *trace, struct exchange exchange)
+{
+	const struct trace_message *m = exchange.reply;
+
+	for (int count = 0; m != NULL && m->sent > exchange.request->sent && count < CHAIN_TOLD; count++) {
+		m = last_heard(trace, m->src, m->sent);
+		story_message(story, m != NULL && (count == 0 || m->sent > exchange.request->sent) ? m : NULL);
+	}
+}
+
+/* After a fault, the rare messages that story_context() adds say more than the way of one operation. */
 static void
 advise(struct story *story, const struct evidence *evidence, const char *name)
 {
@@ -317,6 +331,9 @@ advise(struct story *story, const struct evidence *evidence, const char *name)
 		story->hint = row->hint;
 		if (row->is_ignorance && story->op_count == 2)
 			story_contact(story, evidence, story->ops[0], story->ops[1]);
+		if (story->op_count > 0 && !evidence_has_faults(evidence))
+			add_last_chain(story, evidence->trace,
+			    trace_exchange(evidence->trace, evidence->history, story->ops[story->op_count - 1]));
 	}
 }
 
