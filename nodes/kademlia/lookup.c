@@ -156,9 +156,9 @@ end(struct lookup *lookup)
 static struct candidate *
 find_candidate(const struct lookup *lookup, int node)
 {
-	for (struct candidate *c = lookup->candidates; c < lookup->candidates + lookup->count; c++)
-		if (c->node == node)
-			return c;
+	for (size_t i = 0; i < lookup->count; i++)
+		if (lookup->candidates[i].node == node)
+			return &lookup->candidates[i];
 	return NULL;
 }
 
