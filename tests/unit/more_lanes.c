@@ -87,7 +87,8 @@ static void
 catches_up_and_stays_small(void **name)
 {
 	size_t stored_max = (*name == paxos || *name == pbft ? 2 : 4) * RECORD_LOG_BYTES; /* others keep more blocks */
-	int pause_ms = *name == tendermint ? 500 : 5; /* it waits for the dead node in every fourth block */
+	int pause_ms = *name == tendermint ? 500 : 5;   /* it waits for the dead node in every fourth block */
+	int writes = *name == tendermint ? 2048 : 2000; /* its halves must end equally far from a checkpoint */
 	size_t used[2];
 	uint64_t messages;
 
@@ -95,7 +96,7 @@ catches_up_and_stays_small(void **name)
 	assert_int_equal(code_of(ask_write(3, 100, json_integer(5))), -1);
 	world_kill(&w, 3);
 	for (int half = 0; half < 2; half++) {
-		for (int i = 0; i < 2048; i++) { /* both halves end equally far from a checkpoint */
+		for (int i = 0; i < writes; i++) {
 			ask_write(i % 3, i % 10, json_integer(i));
 			world_run(&w, pause_ms);
 			json_object_clear(w.replies);
@@ -109,7 +110,7 @@ catches_up_and_stays_small(void **name)
 	world_kill(&w, 0);
 	for (int i = 1; i < 4; i++)
 		world_restart(&w, w.options.program, i, args);
-	assert_reads(3, 9, 2039);
+	assert_reads(3, 9, writes / 10 * 10 - 1);
 	assert_reads(1, 100, 5);
 	messages = w.server_messages;
 	world_run(&w, 10000);

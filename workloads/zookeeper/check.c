@@ -60,12 +60,6 @@ step_text(struct arena *arena, const struct step *step)
 
 /* ---- reading operations ----------------------------------------------------------- */
 
-static bool
-has_flag(const struct value *map, const char *name)
-{
-	return value_get(map, name) != NULL && value_equal(value_get(map, name), &value_true);
-}
-
 /* Returns a member that is an integer from 0 on, or -1. */
 static int64_t
 natural(const struct value *map, const char *name)
@@ -120,10 +114,10 @@ read_arguments(struct arena *arena, struct step *step, const struct op *op)
 		step->path =
 		    op->value->type == VALUE_NIL ? value_string(arena, SERVICES) : value_get(op->value, "path");
 	step->data = value_get(op->value, "data");
-	step->watches = has_flag(op->value, "watch") && (step->kind == GET || step->kind == CHILDREN);
-	step->syncs = has_flag(op->value, "sync");
-	step->is_ephemeral = has_flag(op->value, "ephemeral");
-	step->is_sequential = has_flag(op->value, "sequential") && step->kind == CREATE;
+	step->watches = zookeeper_has_flag(op->value, "watch") && (step->kind == GET || step->kind == CHILDREN);
+	step->syncs = zookeeper_has_flag(op->value, "sync");
+	step->is_ephemeral = zookeeper_has_flag(op->value, "ephemeral");
+	step->is_sequential = zookeeper_has_flag(op->value, "sequential") && step->kind == CREATE;
 }
 
 /* Returns false if the value lacks something, or has it in another form. */
@@ -333,11 +327,11 @@ take_history(struct pass *pass, const struct history *history)
 static const char *
 feature_of(const struct op *op)
 {
-	if (has_flag(op->value, "sequential"))
+	if (zookeeper_has_flag(op->value, "sequential"))
 		return "create of a sequential znode";
-	if (has_flag(op->value, "ephemeral"))
+	if (zookeeper_has_flag(op->value, "ephemeral"))
 		return "create of an ephemeral znode";
-	return has_flag(op->value, "sync") ? "read after a sync" : NULL;
+	return zookeeper_has_flag(op->value, "sync") ? "read after a sync" : NULL;
 }
 
 /* A node must not get by without such a feature. So each counts as a kind of its own, in a copy of the history. */

@@ -90,6 +90,12 @@ zookeeper_has_arguments(enum kind kind, const struct value *value)
 }
 
 bool
+zookeeper_has_flag(const struct value *map, const char *name)
+{
+	return value_get(map, name) != NULL && value_equal(value_get(map, name), &value_true);
+}
+
+bool
 zookeeper_are_events(const struct value *events)
 {
 	if (!value_is_sequence(events))
@@ -157,7 +163,7 @@ argument(const struct call *call, const char *name)
 static bool
 has_flag(const struct call *call, const char *name)
 {
-	return argument(call, name) != NULL && value_equal(argument(call, name), &value_true);
+	return zookeeper_has_flag(call_op(call)->value, name);
 }
 
 static const struct value *

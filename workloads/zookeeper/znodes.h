@@ -29,6 +29,8 @@ extern const char *const zookeeper_watch_kinds[WATCH_KINDS];
 enum kind zookeeper_kind(const char *f);
 /* Returns whether the value of an invocation has what its kind needs. */
 bool zookeeper_has_arguments(enum kind, const struct value *);
+/* Returns whether a member of a map is true. */
+bool zookeeper_has_flag(const struct value *map, const char *name);
 /* Returns whether a value is a vector of events, such as [["data" "/k1"] ["children" "/services"]]. */
 bool zookeeper_are_events(const struct value *);
 /* Returns whether a value is a vector of names without slashes. */
