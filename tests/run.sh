@@ -152,7 +152,7 @@ part_python_example() { tests/quick/readme.sh --python; }
 
 part_lab() { tests/more/labs.sh "$1"; }
 
-# The known seed of a planted bug must show it. `make gallery` sweeps from the first seed, and minimises all runs.
+# The known seed of a planted bug must show it, and so must the minimised run of a bug of the gallery.
 part_planted() {
 	if command -v patch >/dev/null; then
 		QUICK=1 tests/gallery/gallery.sh --brief "$1"

@@ -1,10 +1,11 @@
 #!/bin/bash
 #
 # `make gallery`: finds planted bugs, each a patch of a node or an algorithm, in
-# tests/broken/*.patch. A sweep over SEEDS (2000) seeds must find the bug, and
-# report it as its patch says. The minimised scenario must fail in the same way,
-# and pass with the right node, which must also pass all seeds. The searches in
-# tests/explore/ have the same test.
+# tests/broken/*.patch. A sweep from the known seed up to SEEDS (2000) must find
+# the bug, and report it as its patch says. Earlier seeds may show it in another
+# way. The minimised scenario must fail in the same way, and pass with the right
+# node, which must also pass all seeds. The searches in tests/explore/ have the
+# same test.
 #
 #	tests/gallery/gallery.sh [NAME...]		check these, or all
 #	tests/gallery/gallery.sh --brief [NAME...]	without the sweeps of right nodes: minutes, not an hour
@@ -22,7 +23,6 @@
 #	Run:		-w WORKLOAD and flags of eddy sim [-- of the node]
 #	Found:		checker: what its report says, an extended regular expression
 #	Cause:		what its explanation says, another one; absent where a broken invariant ends the run
-#	Slow:		yes, if it takes many seconds to minimise. With QUICK=1 the right node must pass its seed instead
 #	Seed:		a seed that shows the bug. `make renew` writes this line
 #
 # A mutant that swarms miss has no seed, but a file NAME.scenario beside it.
@@ -121,16 +121,13 @@ check_written_scenario() { # NAME SCENARIO
 
 # A mutant has no line Found, and is never minimised. It must make a run invalid, or end it.
 check_patch() {
-	local name=$1 range=1..$seeds small=yes advice='' budget=() output status seed expected
+	local name=$1 advice="; \`make renew NAME=$1\` looks for another seed" budget=() range output status seed expected
 
 	expected=$(field "$name" Found | sed 's/^[^:]*:[[:space:]]*//')
-	if [ -n "${QUICK:-}" ]; then
-		seed=$(field "$name" Seed) advice="; \`make renew NAME=$name\` looks for another seed"
-		range=${seed:-1}..${seed:-1}
-		[ "$(field "$name" Slow)" != yes ] || small=''
-	fi
-	[ -n "$expected" ] || small=''
-	[ -n "$small" ] || budget=(--minimise-budget 0)
+	seed=$(field "$name" Seed)
+	range=${seed:=1}..$seeds
+	[[ -z ${QUICK:-} && $seed -le $seeds ]] || range=$seed..$seed
+	[ -n "$expected" ] || budget=(--minimise-budget 0)
 	if ! output=$(build_broken "$name" 2>&1); then
 		printf '%s\n' "$output"
 		fail "$name: its patch does not apply, or does not compile; try \`make renew NAME=$name\`"
@@ -151,7 +148,7 @@ check_patch() {
 		fail "$name: found, but not as $expected$advice"
 	else
 		pass "$name: seed $seed${expected:+: $(field "$name" Found)}"
-		if [ -n "$small" ]; then
+		if [ -n "$expected" ]; then
 			check_scenario "$name" "$build/gallery/$name/eddy" "$expected"
 		else
 			check_right "$name" "$seed..$seed"

@@ -13,7 +13,7 @@
 #   servers       etcd, Redis and PySyncObj behind the adapters of docs/servers.md
 #   labs          that right solutions keep their points, how rarely each mistake escapes, and that causes are true
 #   traced        that swarms find each race of tests/races/, and that right threads and SQLite pass
-#   gallery       that the slow bugs of the gallery are minimised, and that the right nodes pass 2,000 seeds of each run
+#   gallery       that the right nodes pass 2,000 seeds of each run of the gallery
 #   upkeep        the checks that have make targets of their own, and the first commands on a fresh Debian 12
 #   debian-13     the packages and the tarball in a fresh Debian 13, as root
 #   image         the Dockerfile, with buildah on a fresh Debian 12, as root
@@ -138,13 +138,12 @@ lab_parts() {
 part_traced() { ALL=1 "tests/more/$1.sh"; }
 
 # SEEDS is meant for the partitions, so the gallery and the make targets do not get it.
-part_gallery() { SEEDS='' tests/gallery/gallery.sh "--$1" "$2"; }
+part_gallery() { SEEDS='' tests/gallery/gallery.sh --right "$2"; }
 
-# CI minimises the bugs that are not slow. Patches with the same run share the sweep of the right node.
+# Patches with the same run share the sweep of the right node.
 gallery_parts() {
 	local patch
 
-	grep -l '^Slow:' tests/broken/*.patch | sed 's,.*/,brief/,; s,\.patch$,,'
 	for patch in tests/broken/*.patch; do
 		echo "$(basename "$patch" .patch) $(patch_field "$patch" Node) $(patch_field "$patch" Run)"
 	done | awk '{ name = $1; $1 = "" } !seen[$0]++ { print "right/" name }'
