@@ -46,9 +46,9 @@ def fields(output):
 
 
 def sentences(lines):
-    """Those that begin with a time, each with its time."""
+    """Those that begin with a time, each with its time. A summary, which begins with "Since", looks back."""
     parts = re.split(r"(?:^|(?<=\. ))At " + TIME, " ".join(lines))
-    return [(float(time), text) for time, text in zip(parts[1::2], parts[2::2])]
+    return [(float(time), text.partition(" Since ")[0]) for time, text in zip(parts[1::2], parts[2::2])]
 
 
 def check_order(story):
