@@ -46,9 +46,9 @@ def fields(output):
 
 
 def sentences(lines):
-    """Those that begin with a time, each with its time. A summary, which begins with "Since", looks back."""
-    parts = re.split(r"(?:^|(?<=\. ))At " + TIME, " ".join(lines))
-    return [(float(time), text.partition(" Since ")[0]) for time, text in zip(parts[1::2], parts[2::2])]
+    """Those that begin with a time, each with its time. A line that follows the end of one may look back."""
+    found = re.findall(r"(?:^|(?<=\. ))At " + TIME + r"(.*?)(?:\.$|(?=\sAt \d)|\Z)", "\n".join(lines), re.M | re.S)
+    return [(float(time), " " + " ".join(text.split())) for time, text in found]
 
 
 def check_order(story):
@@ -74,7 +74,8 @@ class Scenario:
     def check_relief(self, claim, lines, *flags):
         status, output = self.replay(lines, *flags)
         if claim == "the run is valid":
-            assert status == 0, f"the run is not valid as claimed:\n{output}"
+            missing = [line for line in self.lines if line not in lines]
+            assert status == 0, f"the run is not valid as claimed, without {missing}:\n{output}"
         else:
             assert "but now ends as 'unknown'" in output, f"the failure is not gone as claimed:\n{output}"
 
@@ -83,14 +84,24 @@ class Scenario:
         return re.findall(r'"(\w+)"(?! #\{\})', self.lines[i])
 
     def find(self, time, text, after):
-        """The index of the first line from `after` on that the sentence describes."""
+        """The indexes of the lines from `after` on that the sentence describes: faults may share a millisecond."""
         for i in range(after, len(self.lines)):
             words = self.lines[i].split()
             if words[:1] == ["fault"] and words[2] == "start" and abs(float(words[1]) - time) < 0.00051 and \
                     KINDS[words[3]] in text and (" others" in text or " more" in text or
                                                  all(node in text for node in self.struck(i))):
+                yield i
+
+    def find_needed(self, time, text, after, claim):
+        """The first of these without which the claim holds."""
+        error = AssertionError(f"no such fault in the scenario: {time}{text}")
+        for i in self.find(time, text, after):
+            try:
+                self.check_relief(claim, self.lines[:i] + self.lines[i + 1:])
                 return i
-        raise AssertionError(f"no such fault in the scenario: {time}{text}")
+            except AssertionError as refuted:
+                error = refuted
+        raise error
 
     def check_right_after(self, line, text):
         said = re.match(r" (\w+) is \w+, right after it sent (\S+) to ([\w-]+)", text)
@@ -116,8 +127,7 @@ def check_cause(story, scenario):
         blamed, at = sentences(story["cause"]), -1
         assert re.match("It needs this fault" if len(blamed) == 1 else f"It needs these {len(blamed)} faults", cause)
         for time, text in blamed:
-            at = scenario.find(time, text, at + 1)
-            scenario.check_relief(relief[0], lines[:at] + lines[at + 1:])
+            at = scenario.find_needed(time, text, at + 1, relief[0])
             scenario.check_right_after(lines[at], text)
     if "--fresh-reads" in cause:
         scenario.check_relief(relief[-1], lines, "--fresh-reads")
@@ -132,7 +142,7 @@ def check_story(output, scenario, wanted=()):
         for want in wanted:
             assert (want[2:] in text) == (want[0] == "+"), f"not as expected: {want}"
     except AssertionError as error:
-        raise AssertionError(f"{output}\n{error}") from None
+        raise AssertionError("\n".join([*scenario.lines, output, str(error)])) from None
 
 
 # ---- what is tried ---------------------------------------------------------------------------------------------------
