@@ -122,6 +122,15 @@ is_late(const struct activity *a, const struct trace_message *m)
 	return m != NULL && m->dropped == NULL && (m->ended == TRACE_NEVER || m->ended_ns > a->until);
 }
 
+static bool
+has_peer(const struct group *g, const char *peer)
+{
+	for (size_t i = 0; i < g->peer_count; i++)
+		if (g->peers[i] == peer)
+			return true;
+	return false;
+}
+
 static void
 count_message(const struct activity *a, struct groups *groups, const struct trace_message *m)
 {
@@ -129,7 +138,6 @@ count_message(const struct activity *a, struct groups *groups, const struct trac
 	const char *peer = trace_name(a->trace, m->dest);
 	bool under_way = is_late(a, m) || is_late(a, answer);
 	struct group *g = groups->items;
-	size_t known = 0;
 
 	while (g < groups->items + groups->count && (g->last->src != m->src || g->under_way != under_way ||
 							!is_like(g->last, m) || !is_like(g->answer, answer)))
@@ -144,9 +152,7 @@ count_message(const struct activity *a, struct groups *groups, const struct trac
 	g->lost += m->dropped != NULL || (answer != NULL && answer->dropped != NULL);
 	if (answer != NULL && answer->copies > 0)
 		g->round_trips_ns += answer->ended_ns - m->sent_ns;
-	while (known < g->peer_count && g->peers[known] != peer)
-		known++;
-	if (known == g->peer_count && known < PEERS_MAX)
+	if (!has_peer(g, peer) && g->peer_count < PEERS_MAX)
 		g->peers[g->peer_count++] = peer;
 }
 
@@ -174,35 +180,91 @@ find_groups(const struct activity *a, bool own, struct groups *groups)
 	qsort(groups->items, groups->count, sizeof(groups->items[0]), by_count);
 }
 
-static void
-tell_group(const struct activity *a, const struct group *g)
+/* Counts the messages of the group's kind to its peers. Those under way count only beside a group of such. */
+static size_t
+count_alike(const struct activity *a, const struct group *g)
+{
+	size_t count = 0;
+
+	for (const struct trace_message *m = a->trace->messages;
+	     m < a->trace->messages + a->trace->message_count && m->sent_ns <= a->until; m++)
+		count += m->sent_ns >= a->since && m->src == g->last->src && is_like(m, g->last) &&
+			 value_get(m->body, "in_reply_to") == NULL && has_peer(g, trace_name(a->trace, m->dest)) &&
+			 (g->under_way || !(is_late(a, m) || is_late(a, answer_to(a, m))));
+	return count;
+}
+
+/* What became of the messages of a group that are all of their kind. */
+static const char *
+outcome_of_all(const struct activity *a, const struct group *g)
 {
 	struct arena *arena = a->story->arena;
-	const char *outcome = "";
 
 	if (g->under_way)
-		outcome = arena_printf(arena, "; %s were still under way", g->answer != NULL ? "the answers" : "they");
-	else if (g->answer != NULL && g->lost == 0)
-		outcome = arena_printf(arena, ", and got %s each time", kind_of(a, g->answer));
-	else if (g->answer != NULL)
-		outcome = arena_printf(arena, "; %zu of the answers (%s) were lost", g->lost, kind_of(a, g->answer));
-	else if (g->lost > 0)
-		outcome = arena_printf(
+		return arena_printf(arena, "; %s were still under way", g->answer != NULL ? "the answers" : "they");
+	if (g->answer != NULL && g->lost == 0)
+		return arena_printf(arena, ", and got %s each time", kind_of(a, g->answer));
+	if (g->answer != NULL)
+		return arena_printf(arena, "; %zu of the answers (%s) were lost", g->lost, kind_of(a, g->answer));
+	if (g->lost > 0)
+		return arena_printf(
 		    arena, "; %s of them were lost", g->lost == g->count ? "all" : arena_printf(arena, "%zu", g->lost));
-	else if (value_get(g->last->body, "msg_id") != NULL)
-		outcome = ", and got no reply";
+	return value_get(g->last->body, "msg_id") != NULL ? ", and got no reply" : "";
+}
+
+/* The same for a group that has only some of them. */
+static const char *
+outcome_of_some(const struct activity *a, const struct group *g)
+{
+	struct arena *arena = a->story->arena;
+	const char *fate;
+
+	if (g->under_way)
+		fate = g->answer != NULL ? "had answers that were still under way" : "were still under way";
+	else if (g->answer != NULL && g->lost == 0)
+		fate = arena_printf(arena, "got %s", kind_of(a, g->answer));
+	else if (g->answer != NULL)
+		fate = arena_printf(
+		    arena, "were answered (%s), but %zu answers were lost", kind_of(a, g->answer), g->lost);
+	else
+		fate = g->lost == g->count ? "were lost" : "got no reply";
+	return arena_printf(arena, "; %zu of them %s", g->count, fate);
+}
+
+/* All messages of a group were lost. If other peers have answered the same call, the node wants more than theirs. */
+static void
+hint_at_lost_calls(const struct activity *a, const struct groups *own, const struct group *lost)
+{
+	for (const struct group *g = own->items; g < own->items + own->count; g++)
+		if (is_like(g->last, lost->last) && g->answer != NULL && g->count - g->lost >= REPEATS_MIN) {
+			story_printf(a->story, hint,
+			    "Some of %s's %s messages were answered, but it probably waits for the lost ones, too. Any "
+			    "peer can be cut off: ask all of them, and wait only for a majority. A node that must stay "
+			    "available waits for none.",
+			    a->name, lost->last->type);
+			return;
+		}
+	story_printf(a->story, hint,
+	    "%s probably answers the client only after a peer has replied to its %s. A node that must stay "
+	    "available answers first, and repeats such messages in the background.",
+	    a->name, lost->last->type);
+}
+
+static void
+tell_group(const struct activity *a, const struct groups *groups, const struct group *g)
+{
+	struct arena *arena = a->story->arena;
+	const size_t alike = g->peer_count < PEERS_MAX ? count_alike(a, g) : g->count;
+
 	story_add(a->story, "%s %s sent %s to %s %zu times%s.",
 	    a->since < a->request->sent_ns ? arena_printf(arena, "Since %s", story_time(arena, a->since)) : "Meanwhile",
-	    trace_name(a->trace, g->last->src), kind_of(a, g->last), story_list(arena, g->peers, g->peer_count),
-	    g->count, outcome);
+	    trace_name(a->trace, g->last->src), kind_of(a, g->last), story_list(arena, g->peers, g->peer_count), alike,
+	    alike > g->count ? outcome_of_some(a, g) : outcome_of_all(a, g));
 	story_message(a->story, g->last);
 	story_message(a->story, g->answer);
 	if (a->story->hint == NULL && g->last->src == a->node && g->answer == NULL && g->lost == g->count &&
 	    !is_a_service(a, g->last->dest))
-		story_printf(a->story, hint,
-		    "%s probably answers the client only after a peer has replied to its %s. A node that must stay "
-		    "available answers first, and repeats such messages in the background.",
-		    a->name, g->last->type);
+		hint_at_lost_calls(a, groups, g);
 }
 
 /* The node kept waiting for answers that did come. */
@@ -251,7 +313,7 @@ hint_at_errors(const struct activity *a, const struct groups *own)
 	    (10 * changes > failing->count && code_of(failing->answer) != ERROR_KEY_DOES_NOT_EXIST))
 		return;
 	if (failing >= own->items + GROUPS_TOLD)
-		tell_group(a, failing);
+		tell_group(a, own, failing);
 	if (code_of(failing->answer) == ERROR_KEY_DOES_NOT_EXIST)
 		a->story->hint = "Error 20 says that the key does not exist. A cas creates it only with "
 				 "create_if_not_exists.";
@@ -573,9 +635,9 @@ story_activity(
 	find_groups(&a, true, own);
 	find_groups(&a, false, others);
 	for (size_t i = 0; i < own->count && i < GROUPS_TOLD && own->items[i].count >= REPEATS_MIN; i++)
-		tell_group(&a, &own->items[i]);
+		tell_group(&a, own, &own->items[i]);
 	if (others->items[0].count >= LOOP_MIN && others->items[0].count > 2 * own->items[0].count)
-		tell_group(&a, &others->items[0]);
+		tell_group(&a, others, &others->items[0]);
 	hint_at_errors(&a, own);
 	if (exchange.reply != NULL) {
 		hint_at_unread_reply(&a, exchange.reply);

@@ -79,6 +79,13 @@ partitions='--node-count 2 --time-limit 3 --nemesis partition --nemesis-interval
 explains broadcast waits-for-peers "$partitions --availability total" 'but the message was lost (partition)' \
 	'probably waits for a reply from n0'
 
+# This register always asks the same two peers, and one of them is mostly cut off.
+expect 1 "$eddy" sim -w register --node lab:register --seed 6 --node-count 5 --concurrency 20 --rate 25 --time-limit 12 \
+	--latency 10 --latency-dist uniform --clients recall,chase,crowd --nemesis partition,loss --adversary isolate \
+	--nemesis-interval 1 --key-count 1 --minimise-budget 0 -- --bug 3 --data-dir disk >"$scratch/report" 2>&1
+check 'messages with several fates are counted together' has '162 times; 130 of them were lost' \
+	'162 times; 32 of them were answered (sync_ok), but 5 answers were lost' 'wait only for a majority' '!all of them were'
+
 # ---- too many messages
 
 wanted=2 flood='--node-count 2 --latency 50 --message-limit 300'
