@@ -148,11 +148,8 @@ check_patch() {
 		fail "$name: found, but not as $expected$advice"
 	else
 		pass "$name: seed $seed${expected:+: $(field "$name" Found)}"
-		if [ -n "$expected" ]; then
-			check_scenario "$name" "$build/gallery/$name/eddy" "$expected"
-		else
-			check_right "$name" "$seed..$seed"
-		fi
+		[ -z "$expected" ] || check_scenario "$name" "$build/gallery/$name/eddy" "$expected"
+		check_right "$name" "$seed..$seed"
 	fi
 }
 
