@@ -50,10 +50,7 @@ try_parts(struct experiment *e, struct parts parts)
 {
 	const struct rerun *rerun = e->runner.rerun;
 
-	if (parts.options.test.messages != NULL) /* a scenario's text cannot name that file */
-		rerun_parts(e->runner.rerun, &parts);
-	else
-		runner_begin(&e->runner, &parts);
+	runner_begin(&e->runner, &parts);
 	runner_await(&e->runner);
 	parts_free(&parts);
 	if (rerun->valid)
@@ -74,21 +71,10 @@ static bool
 observe(struct experiment *e)
 {
 	struct parts parts = parts_of(e->scenario, e->arena);
-	struct buffer error = {0};
-	FILE *messages = tmpfile();
-	bool same;
 
-	parts.options.test.messages = messages;
-	same = try_parts(e, parts) == OUTCOME_SAME;
-	if (messages == NULL)
-		return same;
-	rewind(messages);
-	e->trace.brief = true;
-	if (e->runner.rerun->hash != 0)
-		trace_read(&e->trace, messages, &error);
-	fclose(messages);
-	buffer_free(&error);
-	return same;
+	rerun_traced(e->runner.rerun, &parts, &e->trace);
+	parts_free(&parts);
+	return failure_is_same(e->failure, e->runner.rerun->failure);
 }
 
 /* ---- faults ------------------------------------------------------------------------- */

@@ -39,7 +39,7 @@ targets(const struct telling *t)
 	return story_list(t->arena, names, (size_t)t->event->target_count);
 }
 
-/* " (permille 300, delay-ms 10)" for a single target, as a scenario and docs/faults.md call them. */
+/* " (30 %, delay-ms 10)" for a single target. A share of the messages is in percent; the rest is as in a scenario. */
 static const char *
 parameters(const struct telling *t)
 {
@@ -47,9 +47,14 @@ parameters(const struct telling *t)
 	const struct fault_target *target = t->event->targets;
 	const char *text = "";
 
-	for (int i = 0; t->event->target_count == 1 && i < fault_value_count(fault, target); i++)
-		text = arena_printf(t->arena, "%s%s%s %lld", text, i == 0 ? " (" : ", ", fault->values[i],
-		    (long long)target->values[i]);
+	for (int i = 0; t->event->target_count == 1 && i < fault_value_count(fault, target); i++) {
+		const char *parameter =
+		    strcmp(fault->values[i], "permille") == 0
+			? arena_printf(t->arena, "%g %%", (double)target->values[i] / 10)
+			: arena_printf(t->arena, "%s %lld", fault->values[i], (long long)target->values[i]);
+
+		text = arena_printf(t->arena, "%s%s%s", text, i == 0 ? " (" : ", ", parameter);
+	}
 	return *text != '\0' ? arena_printf(t->arena, "%s)", text) : "";
 }
 
@@ -184,12 +189,17 @@ is_linked(const struct telling *t, const struct trace_message *m)
 	return false;
 }
 
-/* " (append and vote)": the types of the messages that are under way on the links at this moment. */
-static const char *
+/* The messages that are under way on the links at this moment. */
+struct caught {
+	size_t count;
+	const char *types; /* " (append and vote)"; empty if there are none */
+};
+
+static struct caught
 under_way(const struct telling *t)
 {
 	const char *types[LINKS_TOLD];
-	size_t count = 0;
+	size_t messages = 0, count = 0;
 
 	for (size_t i = 0; i < t->trace->message_count && t->trace->messages[i].sent_ns <= t->event->time; i++) {
 		const struct trace_message *m = &t->trace->messages[i];
@@ -197,12 +207,25 @@ under_way(const struct telling *t)
 
 		if ((m->ended != TRACE_NEVER && m->ended_ns < t->event->time) || !is_linked(t, m))
 			continue;
+		messages++;
 		while (k < count && strcmp(types[k], m->type) != 0)
 			k++;
 		if (k == count && count < LINKS_TOLD)
 			types[count++] = m->type;
 	}
-	return count > 0 ? arena_printf(t->arena, " (%s)", story_list(t->arena, types, count)) : "";
+	return (struct caught){
+	    messages, count > 0 ? arena_printf(t->arena, " (%s)", story_list(t->arena, types, count)) : ""};
+}
+
+static const char *
+interception_words(const struct telling *t)
+{
+	static const char *const verbs[] = {
+	    [INTERCEPT_HOLD] = "holds back", [INTERCEPT_COPY] = "keeps copies of", [INTERCEPT_DROP] = "drops"};
+	const struct caught caught = under_way(t);
+
+	return arena_printf(t->arena, "the network %s %s %s%s", verbs[faults[t->event->kind].interception],
+	    caught.count == 1 ? "one message" : "what is under way", links(t), caught.types);
 }
 
 /* ---- the sentence ---------------------------------------------------------------------------- */
@@ -210,8 +233,6 @@ under_way(const struct telling *t)
 static const char *
 beginning(const struct telling *t)
 {
-	static const char *const interceptions[] = {
-	    [INTERCEPT_HOLD] = "holds back", [INTERCEPT_COPY] = "keeps copies of", [INTERCEPT_DROP] = "drops"};
 	enum fault_kind kind = t->event->kind;
 
 	switch (kind) {
@@ -226,8 +247,7 @@ beginning(const struct telling *t)
 	case FAULT_HOLD:
 	case FAULT_COPY:
 	case FAULT_DROP:
-		return arena_printf(t->arena, "the network %s what is under way %s%s",
-		    interceptions[faults[kind].interception], links(t), under_way(t));
+		return interception_words(t);
 	default:
 		return arena_printf(
 		    t->arena, "%s%s%s%s", effects[kind][0], targets(t), effects[kind][1], parameters(t));

@@ -10,6 +10,7 @@
 
 #define SMALL_OPS    12 /* a run with no more operations ... */
 #define SMALL_FAULTS 4  /* ... and faults is not worth any luck */
+#define FEW_LOSSES   6  /* faults that still fit on a screen, once each lost message is one */
 #define FAULT_WEIGHT 2  /* a fault is as much to read as so many operations */
 
 /*
@@ -41,9 +42,10 @@
 #define SHRINK_SHARE  0.6 /* for one run, while there may be better ones */
 #define SHAKE_SHARE   0.6
 
-/* The last steps get this share of the budget on top of it, but at least so many seconds, or all of it again. */
+/* The last steps get these shares of the budget on top of it, but at least so many seconds, or all of it again. */
+#define LOSSES_SHARE   0.5
 #define CONCLUDE_SHARE 0.1
-#define CONCLUDE_S     1.0
+#define EXTRA_S        1.0
 
 /* ---- sizes ------------------------------------------------------------------------ */
 
@@ -207,6 +209,14 @@ is_affordable(const struct minimiser *m, struct minimise_limits limits)
 	return m->now.work * RUNS_MIN <= attempts_work_of(limits.seconds);
 }
 
+/* Notes whether the last shrinking was complete, or which limit has ended it. */
+static void
+note_end(const struct minimiser *m, struct minimised *minimised, bool complete)
+{
+	minimised->ended = !complete;
+	minimised->limit = complete ? MINIMISE_LIMIT_NONE : attempts_limit(&m->attempts);
+}
+
 static void
 shrink_all(struct minimiser *m, struct minimised *minimised, struct minimise_limits limits)
 {
@@ -235,16 +245,45 @@ shrink_all(struct minimiser *m, struct minimised *minimised, struct minimise_lim
 	do
 		complete = minimiser_shrink(m);
 	while (complete && shake(m, 0));
-	minimised->ended = !complete;
-	minimised->limit = complete ? MINIMISE_LIMIT_NONE : attempts_limit(&m->attempts);
+	note_end(m, minimised, complete);
+}
+
+static void
+allow_extra(struct minimiser *m, struct minimise_limits limits, double share)
+{
+	limits.seconds = MAX(limits.seconds * share, MIN(limits.seconds, EXTRA_S));
+	attempts_allow(&m->attempts, &limits);
+}
+
+/* A few single losses say more than a random fault. Many say less, so then the run stays as it is. */
+static void
+single_out_losses(struct minimiser *m, struct minimised *minimised)
+{
+	struct failing before = m->now;
+
+	if (parts_count(&m->now.parts, PART_FAULTS) > SMALL_FAULTS)
+		return;
+	before.parts = parts_copy(&m->now.parts);
+	if (minimiser_single_out_losses(m)) {
+		const bool complete = minimiser_shrink(m);
+
+		if (parts_count(&m->now.parts, PART_FAULTS) > FEW_LOSSES) {
+			parts_free(&m->now.parts);
+			m->now = before;
+			return;
+		}
+		note_end(m, minimised, complete);
+	}
+	parts_free(&before.parts);
 }
 
 /* These few attempts are made even if the budget is used up. */
 static void
 conclude(struct minimiser *m, struct minimised *minimised, struct minimise_limits limits)
 {
-	limits.seconds = MAX(limits.seconds * CONCLUDE_SHARE, MIN(limits.seconds, CONCLUDE_S));
-	attempts_allow(&m->attempts, &limits);
+	allow_extra(m, limits, LOSSES_SHARE);
+	single_out_losses(m, minimised);
+	allow_extra(m, limits, CONCLUDE_SHARE);
 	minimiser_unhurry(m);
 	if (is_large(&m->now) && minimiser_cut_faults(m)) {
 		minimised->damage_known = true;

@@ -1,6 +1,7 @@
 /*
  * The steps of minimising. minimise.c puts them in order, minimise_record.c turns a run into a fair scenario,
- * minimise_shrink.c leaves things out of it, and minimise_chance.c looks for other runs that fail in the same way.
+ * minimise_shrink.c leaves things out of it, minimise_chance.c looks for other runs that fail in the same way, and
+ * minimise_losses.c finds the lost messages that matter.
  */
 #ifndef MINIMISER_H
 #define MINIMISER_H
@@ -88,5 +89,13 @@ void minimiser_unhurry(struct minimiser *);
 bool minimiser_redraw(struct minimiser *, const struct options *model, size_t count);
 /* Tries up to `count` random changes that make `now` smaller. Returns whether one of them still fails. */
 bool minimiser_shake(struct minimiser *, size_t count);
+
+/* ---- minimise_losses.c ------------------------------------------------------------- */
+
+/*
+ * Replaces the faults that lose messages at random by a `drop` for each message that they have lost. Returns whether
+ * there are such faults, and the run still fails. The caller should then shrink it.
+ */
+bool minimiser_single_out_losses(struct minimiser *);
 
 #endif

@@ -179,6 +179,24 @@ rerun_parts(struct rerun *rerun, const struct parts *parts)
 }
 
 void
+rerun_traced(struct rerun *rerun, const struct parts *parts, struct trace *trace)
+{
+	struct parts logged = *parts;
+	struct buffer error = {0};
+	FILE *messages = logged.options.test.messages = tmpfile();
+
+	rerun_parts(rerun, &logged);
+	if (messages == NULL)
+		return;
+	rewind(messages);
+	trace->brief = true;
+	if (rerun->hash != 0)
+		trace_read(trace, messages, &error);
+	fclose(messages);
+	buffer_free(&error);
+}
+
+void
 rerun_series(struct rerun *rerun, rerun_next_fn *next, void *arg)
 {
 	rerun->next = next;

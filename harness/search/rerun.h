@@ -2,6 +2,7 @@
 #ifndef RERUN_H
 #define RERUN_H
 
+#include "harness/explain/trace.h"
 #include "minimise_internal.h"
 
 /* Sets the parts of the next run of a series, which then owns them. Returns false if there is none. */
@@ -30,6 +31,8 @@ void rerun_free(struct rerun *); /* NULL is allowed */
 void rerun_test(struct rerun *, const struct test_options *);
 /* The same for the parts of a scenario. */
 void rerun_parts(struct rerun *, const struct parts *);
+/* The same, and reads the run's messages into a brief trace. That stays empty if the run ends its process. */
+void rerun_traced(struct rerun *, const struct parts *, struct trace *);
 /*
  * Does one run after the other in the same child. `next` is called there, and sees the outcome of the run before. A
  * crash or an obstacle ends the series early, and so does a linked node, which may have damaged the child's memory.
