@@ -344,6 +344,18 @@ trace_reply(const struct trace *trace, const struct trace_message *request)
 	return NULL;
 }
 
+const struct trace_message *
+trace_last_heard(const struct trace *trace, int endpoint, size_t end)
+{
+	for (size_t i = end; i-- > 0;) {
+		const struct trace_message *m = &trace->messages[trace->events[i].message];
+
+		if (trace->events[i].what == TRACE_RECEIVE && m->dest == endpoint && !trace_is_client(trace, m->src))
+			return m;
+	}
+	return NULL;
+}
+
 void
 trace_reach(const struct trace *trace, int from, size_t place, size_t end, size_t *reached)
 {

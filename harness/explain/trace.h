@@ -104,6 +104,8 @@ struct exchange trace_last_exchange(const struct trace *, const struct history *
 const struct trace_message *trace_request(const struct trace *, const struct trace_message *reply);
 /* The first reply that was sent to a request, or NULL. */
 const struct trace_message *trace_reply(const struct trace *, const struct trace_message *request);
+/* The last message that an endpoint received from a node or a service before a place, or NULL. */
+const struct trace_message *trace_last_heard(const struct trace *, int endpoint, size_t end);
 
 /*
  * Finds out whether news could travel: sets reached[e], for each endpoint e, to the place where the first chain of

@@ -183,20 +183,6 @@ story_exchange(struct story *story, const struct evidence *evidence, struct exch
 
 /* ---- who could know --------------------------------------------------------------------- */
 
-/* The last message that the node received from another node or a service before the place, or NULL. */
-static const struct trace_message *
-last_heard(const struct trace *trace, int node, size_t end)
-{
-	for (size_t i = end; i-- > 0;) {
-		const struct trace_message *m = &trace->messages[trace->events[i].message];
-
-		if (trace->events[i].what == TRACE_RECEIVE && m->dest == node &&
-		    trace->endpoints[m->src].kind != ENDPOINT_CLIENT)
-			return m;
-	}
-	return NULL;
-}
-
 /* Whether a chain of messages leads from one endpoint at a place to another one before `end`. */
 static bool
 leads(const struct trace *trace, int from, size_t place, int to, size_t end)
@@ -225,7 +211,7 @@ story_contact(struct story *story, const struct evidence *evidence, const struct
 	    story, asked, "%s received %s from a client.", earlier->node, story_article(story->arena, asked->type));
 	story_sent(story, answer, "%s answered %s, but no chain of messages had led from %s to %s in between.",
 	    later->node, story_article(story->arena, later->f), earlier->node, later->node);
-	if ((heard = last_heard(trace, answer->src, answer->sent)) == NULL)
+	if ((heard = trace_last_heard(trace, answer->src, answer->sent)) == NULL)
 		story_add(story, "%s had no message from any other node.", later->node);
 	story_message(story, heard);
 	if (!evidence_sends_to(evidence, ENDPOINT_NODE) && !evidence_sends_to(evidence, ENDPOINT_SERVICE))
@@ -315,7 +301,7 @@ add_last_chain(struct story *story, const struct trace *trace, struct exchange e
 	const struct trace_message *m = exchange.reply;
 
 	for (int count = 0; m != NULL && m->sent > exchange.request->sent && count < CHAIN_TOLD; count++) {
-		m = last_heard(trace, m->src, m->sent);
+		m = trace_last_heard(trace, m->src, m->sent);
 		story_message(story, m != NULL && (count == 0 || m->sent > exchange.request->sent) ? m : NULL);
 	}
 }

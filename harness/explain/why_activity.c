@@ -11,13 +11,14 @@
 #include "node.h"
 #include "why_internal.h"
 
-#define GROUPS_MAX  32 /* further kinds of messages are not counted */
-#define GROUPS_TOLD 2
-#define PEERS_MAX   32
-#define REPEATS_MIN 3       /* messages of a kind that count as repeating */
-#define LOOP_MIN    20      /* and as a loop */
-#define REACTION_NS 2000000 /* a node that sends this soon after a request has reacted to it */
-#define BUSY_SHARE  80      /* percent of a client's wait in which round trips must be under way to get the blame */
+#define GROUPS_MAX   32 /* further kinds of messages are not counted */
+#define GROUPS_TOLD  2
+#define PEERS_MAX    32
+#define REPEATS_MIN  3       /* messages of a kind that count as repeating */
+#define LOOP_MIN     20      /* and as a loop */
+#define REACTION_NS  2000000 /* a node that sends this soon after a request has reacted to it */
+#define PROMPT_SHARE 100     /* a request is refused at once if the whole stall is so many times as long as its wait */
+#define BUSY_SHARE   80      /* percent of a client's wait in which round trips must be under way to get the blame */
 
 /* The messages of one sender with the same type, and the same answer. */
 struct group {
@@ -265,6 +266,22 @@ tell_group(const struct activity *a, const struct groups *groups, const struct g
 	if (a->story->hint == NULL && g->last->src == a->node && g->answer == NULL && g->lost == g->count &&
 	    !is_a_service(a, g->last->dest))
 		hint_at_lost_calls(a, groups, g);
+}
+
+/*
+ * Returns whether the node sends such messages for each request that it refuses at once. Their number then says no more
+ * than the number of requests does, unless they were lost or answered.
+ */
+static bool
+is_routine(const struct activity *a, const struct group *g)
+{
+	if (g->answer != NULL || g->lost > 0 || (a->until - a->request->sent_ns) * PROMPT_SHARE > a->until - a->since)
+		return false;
+	for (const struct trace_message *m = a->request;
+	     m < a->trace->messages + a->trace->message_count && m->sent_ns <= a->until; m++)
+		if (m->src == g->last->src && is_like(m, g->last))
+			return true;
+	return false;
 }
 
 /* The node kept waiting for answers that did come. */
@@ -589,6 +606,16 @@ tell_first_call(const struct activity *a, const struct trace_message *request)
 	}
 }
 
+/* If the node sent its error in reaction to a message, that message shows who has refused, and perhaps why. */
+static void
+tell_refuser(const struct activity *a, const struct trace_message *error)
+{
+	const struct trace_message *heard = trace_last_heard(a->trace, a->node, error->sent);
+
+	if (heard != NULL && heard->sent > a->request->ended && error->sent_ns - heard->ended_ns < REACTION_NS)
+		story_message(a->story, heard);
+}
+
 /* The node has answered with a time-out of its own, although the reply to its last call had long been there. */
 static void
 hint_at_unread_reply(const struct activity *a, const struct trace_message *error)
@@ -635,11 +662,14 @@ story_activity(
 	find_groups(&a, true, own);
 	find_groups(&a, false, others);
 	for (size_t i = 0; i < own->count && i < GROUPS_TOLD && own->items[i].count >= REPEATS_MIN; i++)
-		tell_group(&a, own, &own->items[i]);
-	if (others->items[0].count >= LOOP_MIN && others->items[0].count > 2 * own->items[0].count)
+		if (!is_routine(&a, &own->items[i]))
+			tell_group(&a, own, &own->items[i]);
+	if (others->items[0].count >= LOOP_MIN && others->items[0].count > 2 * own->items[0].count &&
+	    !is_routine(&a, &others->items[0]))
 		tell_group(&a, others, &others->items[0]);
 	hint_at_errors(&a, own);
 	if (exchange.reply != NULL) {
+		tell_refuser(&a, exchange.reply);
 		hint_at_unread_reply(&a, exchange.reply);
 		return;
 	}

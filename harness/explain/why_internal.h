@@ -31,6 +31,11 @@ void story_failed_op(struct story *, const struct evidence *, const struct op *,
  */
 void story_activity(struct story *, const struct evidence *, struct exchange, int64_t since, int64_t until);
 
+/* ---- why_loss.c ---- */
+
+/* Adds the messages between servers that were lost until that time, and never sent again. It may set the hint. */
+void story_losses(struct story *, const struct evidence *, int64_t until);
+
 /* ---- why_context.c ---- */
 
 /* Adds further operations and messages, as far as the story has room for them. */

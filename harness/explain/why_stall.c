@@ -2,8 +2,11 @@
 #include <string.h>
 
 #include "harness/check/silence.h"
+#include "harness/network/loop.h"
 #include "node.h"
 #include "why_internal.h"
+
+#define REPEAT_NS S_NS /* a sender gets this long to repeat a lost message before that is held against it */
 
 /* The failed operations of one kind that follow its last success. */
 struct stall {
@@ -183,6 +186,9 @@ tell_stall(
 	story_op(story, stall.first);
 	/* An error may come at once, so what the nodes did before it counts, too. */
 	story_failed_op(story, evidence, stall.last, evidence_timed_out(stall.last) ? began : story->from_ns);
+	/* While faults last, messages are lost all the time, and the nodes must get by without them. */
+	if (value_get(value_get(evidence->results, "liveness"), "core") == NULL)
+		story_losses(story, evidence, began - REPEAT_NS);
 }
 
 /* Whether the failure lies in the program's handler, whatever the network and the state are. */

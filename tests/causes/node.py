@@ -81,6 +81,26 @@ def counter_told_once(message, body):
                 turns.send(me, node, {"type": "added", "delta": body["delta"]})
 
 
+def ids_unlocked_once(message, body):
+    """Takes a lock at the first node for each id, and gives it back with one message that nobody acknowledges."""
+    def finish(**answer):
+        if not finished:
+            finished.append(True)
+            reply(message, **answer)
+            turns.send(me, nodes[0], {"type": "unlock", "holder": holder})
+
+    if body["type"] == "lock":
+        reply(message, granted=state.setdefault("holder", body["holder"]) == body["holder"])
+    elif body["type"] == "unlock":
+        if state.get("holder") == body["holder"]:
+            del state["holder"]
+    else:
+        finished, holder = [], f"{me}-{len(waiting)}"
+        call(nodes[0], lambda a: finish(id=holder) if a["granted"] else finish(type="error", code=11),
+             type="lock", holder=holder)
+        turns.after(300, lambda: finish(type="error", code=11))
+
+
 def handle(message):
     global me, nodes
     body = message["body"]

@@ -1,0 +1,149 @@
+/*
+ * The lost messages that may have left a cluster stuck. A stall shows long after its cause: a commit is lost, its lock
+ * stays, and every later request is refused. So this looks back for messages that were lost and never sent again.
+ */
+#include <string.h>
+
+#include "harness/check/calm.h"
+#include "harness/network/net.h"
+#include "why_internal.h"
+
+#define LOSSES_MAX  256 /* only the last ones before the stall are looked at */
+#define LOSSES_TOLD 3
+
+struct loss {
+	const struct trace_message *message;
+	uint64_t gist;
+};
+
+struct losses {
+	struct loss items[LOSSES_MAX]; /* the latest first */
+	size_t count;
+};
+
+/* ---- finding them ------------------------------------------------------------------- */
+
+/* What a liar withholds, or a killed node could not send, is no loss that a sender could make up for. */
+static bool
+is_lost(const struct trace *trace, const struct trace_message *m)
+{
+	return m->dropped != NULL && m->copies == 0 && !m->untrue && strcmp(m->dropped, "lie") != 0 &&
+	       strcmp(m->dropped, NET_UNSENT) != 0 && trace_is_inside(trace, m);
+}
+
+/* Returns the place of a message that says the same on the same link, or `count`. */
+static size_t
+find_repeat(const struct losses *losses, const struct trace_message *m)
+{
+	for (size_t i = 0; i < losses->count; i++) {
+		const struct trace_message *lost = losses->items[i].message;
+
+		if (lost->src == m->src && lost->dest == m->dest && strcmp(lost->type, m->type) == 0 &&
+		    losses->items[i].gist == trace_gist(m))
+			return i;
+	}
+	return losses->count;
+}
+
+/* Of several lost copies the last one counts. */
+static void
+find_losses(struct losses *losses, const struct trace *trace, int64_t until)
+{
+	for (const struct trace_message *m = trace->messages + trace->message_count; m-- > trace->messages;)
+		if (losses->count < LOSSES_MAX && m->sent_ns <= until && is_lost(trace, m) &&
+		    find_repeat(losses, m) == losses->count)
+			losses->items[losses->count++] = (struct loss){.message = m, .gist = trace_gist(m)};
+}
+
+static void
+remove_repeated(struct losses *losses, const struct trace *trace)
+{
+	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++) {
+		const size_t i = find_repeat(losses, m);
+
+		if (i < losses->count && m > losses->items[i].message)
+			memmove(&losses->items[i], &losses->items[i + 1], (--losses->count - i) * sizeof(struct loss));
+	}
+}
+
+/*
+ * Returns whether a later loss has the same type. Heartbeats and the like are lost by the dozen, and must not crowd out
+ * the one message of another type.
+ */
+static bool
+is_outdone(const struct losses *losses, size_t place)
+{
+	for (size_t i = 0; i < place; i++)
+		if (strcmp(losses->items[i].message->type, losses->items[place].message->type) == 0)
+			return true;
+	return false;
+}
+
+/* ---- telling them ------------------------------------------------------------------- */
+
+/* The operation that began last of those whose clients were waiting at that time, or NULL. */
+static const struct op *
+op_pending_at(const struct evidence *evidence, int64_t time)
+{
+	const struct history *h = evidence->history;
+
+	for (const struct op *op = h->ops + h->count; op-- > h->ops;)
+		if (op_is_client(op) && op->type == OP_INVOKE && op->time <= time && op->pair >= 0 &&
+		    h->ops[op->pair].time >= time)
+			return &h->ops[op->pair];
+	return NULL;
+}
+
+static bool
+has_only_lossy_faults(const struct history *h)
+{
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
+		if (calm_is_disturbed_by(op) && strstr(op->f, "partition") == NULL && strstr(op->f, "loss") == NULL &&
+		    strcmp(op->f, "drop") != 0)
+			return false;
+	return true;
+}
+
+/* The story may have told the loss already, as that of a call for which the node waits. */
+static void
+tell_loss(struct story *story, const struct trace *trace, const struct trace_message *m)
+{
+	for (const struct story_fact *fact = story->facts; fact < story->facts + story->fact_count; fact++)
+		if (fact->message == m)
+			return;
+	story_sent(story, m, "%s sent %s to %s, but it was lost%s and never sent again.", trace_name(trace, m->src),
+	    story_body(story->arena, m, NULL), trace_name(trace, m->dest),
+	    strcmp(m->dropped, "loss") == 0 ? "" : arena_printf(story->arena, " (%s)", m->dropped));
+}
+
+void
+story_losses(struct story *story, const struct evidence *evidence, int64_t until)
+{
+	const struct trace *trace = evidence->trace;
+	struct losses *losses = arena_zero(story->arena, sizeof(*losses));
+	const struct trace_message *last;
+	size_t told = 0;
+
+	if (trace->has_segments || trace->message_count >= trace->limit)
+		return; /* the kernel repeats segments, and a repeat may be among the messages that were not read */
+	find_losses(losses, trace, until);
+	remove_repeated(losses, trace);
+	if (losses->count == 0)
+		return;
+	for (size_t i = 0; i < losses->count && told < LOSSES_TOLD; i++) {
+		if (losses->count > LOSSES_TOLD && is_outdone(losses, i))
+			continue;
+		tell_loss(story, trace, losses->items[i].message);
+		told++;
+	}
+	last = losses->items[0].message;
+	story_op(story, op_pending_at(evidence, last->sent_ns));
+	if (told < losses->count)
+		story_add(story, "In all, at least %zu lost messages were never sent again.", losses->count);
+	else if (story->hint == NULL && has_only_lossy_faults(evidence->history))
+		story_printf(story, hint,
+		    "%s probably still waits for the lost %s, or %s for an answer to it. Any message can be lost: "
+		    "repeat "
+		    "it until it is acknowledged, or let the node that waits ask again or time out.",
+		    trace_name(trace, last->dest), last->type, trace_name(trace, last->src));
+}
