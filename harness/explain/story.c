@@ -222,6 +222,12 @@ story_body(struct arena *arena, const struct trace_message *m, const struct trac
 }
 
 const char *
+story_lost(struct arena *arena, const struct trace_message *m)
+{
+	return strcmp(m->dropped, "loss") == 0 ? "lost" : arena_printf(arena, "lost (%s)", m->dropped);
+}
+
+const char *
 story_article(struct arena *arena, const char *word)
 {
 	return arena_printf(arena, "%s %s", word[0] != '\0' && strchr("aeiou", word[0]) != NULL ? "an" : "a", word);

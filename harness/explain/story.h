@@ -82,6 +82,8 @@ const char *story_duration(struct arena *, int64_t ns);
 const char *story_value(struct arena *, const struct value *);
 /* A message without its ids: "read_ok {value: 3}". Fields that `other` has, too, are left out; it may be NULL. */
 const char *story_body(struct arena *, const struct trace_message *, const struct trace_message *other);
+/* What became of a message that was dropped: "lost (partition)", or just "lost" if the fault is loss itself. */
+const char *story_lost(struct arena *, const struct trace_message *);
 /* A word with its indefinite article: "an echo". */
 const char *story_article(struct arena *, const char *word);
 /* Names joined as in a sentence: "n1, n2 and n3". Of many only the first are named: "n1, n2, n3 and 20 others". */

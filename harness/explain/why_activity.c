@@ -395,8 +395,8 @@ tell_unanswered(const struct activity *a, const struct trace_message *m)
 			    a->name, peer, m->type);
 		return;
 	}
-	story_sent(story, m, "%s sent %s to %s, but %s was lost (%s).", a->name, m->type, peer,
-	    answer != NULL ? "the reply" : "the message", lost->dropped);
+	story_sent(story, m, "%s sent %s to %s, but %s was %s.", a->name, m->type, peer,
+	    answer != NULL ? "the reply" : "the message", story_lost(story->arena, lost));
 	if (story->hint == NULL && !is_repeated(a, m))
 		story_printf(story, hint,
 		    "%s probably waits for a reply from %s before it answers the client. Any message can be lost, so "

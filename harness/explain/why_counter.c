@@ -88,8 +88,8 @@ tell_losses(struct story *story, const struct evidence *evidence, const struct o
 		}
 	if (lost == NULL)
 		return;
-	story_sent(story, lost, "%s sent %s to %s, but the message was lost (%s)%s.", trace_name(trace, lost->src),
-	    lost->type, read->node, lost->dropped,
+	story_sent(story, lost, "%s sent %s to %s, but the message was %s%s.", trace_name(trace, lost->src), lost->type,
+	    read->node, story_lost(story->arena, lost),
 	    count > 1 ? arena_printf(story->arena, ", like %zu before it", count - 1) : "");
 	for (const struct trace_message *m = lost + 1; m < trace->messages + trace->message_count; m++)
 		if (m->src == lost->src && m->dest == node)

@@ -111,9 +111,8 @@ tell_loss(struct story *story, const struct trace *trace, const struct trace_mes
 	for (const struct story_fact *fact = story->facts; fact < story->facts + story->fact_count; fact++)
 		if (fact->message == m)
 			return;
-	story_sent(story, m, "%s sent %s to %s, but it was lost%s and never sent again.", trace_name(trace, m->src),
-	    story_body(story->arena, m, NULL), trace_name(trace, m->dest),
-	    strcmp(m->dropped, "loss") == 0 ? "" : arena_printf(story->arena, " (%s)", m->dropped));
+	story_sent(story, m, "%s sent %s to %s, but it was %s and never sent again.", trace_name(trace, m->src),
+	    story_body(story->arena, m, NULL), trace_name(trace, m->dest), story_lost(story->arena, m));
 }
 
 void

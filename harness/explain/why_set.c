@@ -155,7 +155,7 @@ tell_lost(struct quest *q, const struct trace_message *last, size_t count)
 		story_add(story, "That message was still under way when %s answered.", q->read->node);
 		return;
 	}
-	story_ended(story, last, "the message to %s was lost (%s).", to, last->dropped);
+	story_ended(story, last, "the message to %s was %s.", to, story_lost(story->arena, last));
 	story_add(story, "No later message of %s carried %s to %s.", from, q->name, to);
 	if (quest_was_killed(q, from, last->sent_ns))
 		story_printf(

@@ -81,8 +81,8 @@ story_socket_trouble(struct story *story, const struct trace *trace, int node, i
 		received += m->dest == node && m->copies > 0;
 	}
 	if (lost != NULL)
-		story_ended(story, lost, "a segment from %s to %s was lost (%s).", trace_name(trace, lost->src),
-		    trace_name(trace, lost->dest), lost->dropped);
+		story_ended(story, lost, "a segment from %s to %s was %s.", trace_name(trace, lost->src),
+		    trace_name(trace, lost->dest), story_lost(story->arena, lost));
 	if (reset != NULL)
 		story_ended(story, reset, "%s reset or refused the connection from %s.", trace_name(trace, reset->src),
 		    connection_of(reset));

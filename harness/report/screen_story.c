@@ -113,15 +113,9 @@ add_op(struct telling *t, size_t i)
 /* ---- messages ---------------------------------------------------------------------- */
 
 static const char *
-lost_by(struct arena *arena, const char *why)
-{
-	return strcmp(why, "loss") == 0 ? ", lost" : arena_printf(arena, ", lost (%s)", why);
-}
-
-static const char *
 fate_of(struct arena *arena, const struct trace_message *m)
 {
-	const char *fate = m->dropped != NULL        ? lost_by(arena, m->dropped)
+	const char *fate = m->dropped != NULL        ? arena_printf(arena, ", %s", story_lost(arena, m))
 			   : m->ended == TRACE_NEVER ? ", still under way"
 			   : m->ended_ns - m->sent_ns > LONG_WAIT_NS
 			       ? arena_printf(arena, ", arrived at %s", story_time(arena, m->ended_ns))

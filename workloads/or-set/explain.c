@@ -118,8 +118,9 @@ tell_news(const struct finding *f, const struct op *change, const struct op *rea
 		story_ended(f->story, search.last, "%s last got a message with %s, %s of %s.", read->node, f->name,
 		    search.last->type, trace_name(trace, search.last->src));
 	} else if (search.lost != NULL) {
-		story_ended(f->story, search.lost, "the last message with %s for %s, %s of %s, was lost (%s).", f->name,
-		    read->node, search.lost->type, trace_name(trace, search.lost->src), search.lost->dropped);
+		story_ended(f->story, search.lost, "the last message with %s for %s, %s of %s, was %s.", f->name,
+		    read->node, search.lost->type, trace_name(trace, search.lost->src),
+		    story_lost(f->story->arena, search.lost));
 	} else {
 		story_contact(f->story, f->evidence, change, read);
 	}
