@@ -190,6 +190,8 @@ void net_heal(struct net *);
  * - net_slow() delays messages between nodes, and between nodes and services, by a random time with
  *   the given mean.
  *
+ * A message of a node to itself is never lost or duplicated.
+ *
  * Random times are exponentially distributed, and cut off at four times the mean. A delayed message
  * waits outside the receiver's queue, so it does not block others.
  */

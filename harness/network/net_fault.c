@@ -190,11 +190,12 @@ travel(struct endpoint *dest, struct packet *packet)
 	}
 	if (with_service)
 		slow_ms += src->services_ms + dest->services_ms;
-	if (between_nodes && happens(dest->net, CHANCE_LOSS, loss)) {
+	/* A message of a node to itself crosses no network. It has its draws all the same, which scenarios rely on. */
+	if (between_nodes && happens(dest->net, CHANCE_LOSS, loss) && src != dest) {
 		packet_lose(dest, packet, "loss");
 		return;
 	}
-	if (between_nodes && happens(dest->net, CHANCE_DUPLICATE, twice->duplication))
+	if (between_nodes && happens(dest->net, CHANCE_DUPLICATE, twice->duplication) && src != dest)
 		duplicate(dest, packet, twice->duplicate_ms);
 	if (slow_ms > 0 && packet->between_servers)
 		hold_back(dest, packet, CHANCE_SLOW, slow_ms);

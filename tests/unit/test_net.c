@@ -580,6 +580,20 @@ test_loss_at_both_ends(void **state)
 	assert_int_equal(came("n0", "n1") + came("n1", "n0") + came("n1", "n2"), 0);
 }
 
+/* A program may use a message to itself as a local call. */
+static void
+test_faults_spare_messages_to_oneself(void **state)
+{
+	(void)state;
+	net_lose(net, "n0", 1000);
+	net_duplicate(net, "n1", 1000, 10);
+	send("n0", "n0", "1");
+	send("n1", "n1", "2");
+	loop_run(loop);
+	assert_int_equal(came("n0", "n0"), 1);
+	assert_int_equal(came("n1", "n1"), 1);
+}
+
 static void
 test_duplicates(void **state)
 {
@@ -1027,6 +1041,7 @@ main(void)
 	    cmocka_unit_test_setup_teardown(test_floods_are_refused, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_loss, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_loss_at_both_ends, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(test_faults_spare_messages_to_oneself, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_duplicates, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_a_duplicate_is_late, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_slow, set_up, tear_down),
