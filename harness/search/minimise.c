@@ -26,8 +26,7 @@
 #define HEAVY       30 /* a run of more weight is compared with drawn ones before it is shrunk in earnest */
 #define MANY_FAULTS 12 /* if leaving things out has left so many, few can go on their own */
 
-#define CUT_STEPS       6 /* halvings of the time at which a run is cut off */
-#define ROUGH_CUT_STEPS 3
+#define ROUGH_CUT_STEPS 3 /* in place of CUT_STEPS, for a first impression */
 #define CHEAP_WORK      0.1
 
 #define HEAVY_DRAWS 1000 /* runs that are drawn in vain before a heavy run is kept, ... */
@@ -143,8 +142,7 @@ redraw(struct minimiser *m, const struct options *model, size_t draws, void (*im
 			return LUCK_SMALLER;
 		}
 	}
-	parts_free(&m->now.parts);
-	m->now = best;
+	minimiser_restore(m, best);
 	return LUCK_SETBACK;
 }
 
@@ -259,17 +257,16 @@ allow_extra(struct minimiser *m, struct minimise_limits limits, double share)
 static void
 single_out_losses(struct minimiser *m, struct minimised *minimised)
 {
-	struct failing before = m->now;
+	struct failing before;
 
 	if (parts_count(&m->now.parts, PART_FAULTS) > SMALL_FAULTS)
 		return;
-	before.parts = parts_copy(&m->now.parts);
+	before = minimiser_save(m);
 	if (minimiser_single_out_losses(m)) {
 		const bool complete = minimiser_shrink(m);
 
 		if (parts_count(&m->now.parts, PART_FAULTS) > FEW_LOSSES) {
-			parts_free(&m->now.parts);
-			m->now = before;
+			minimiser_restore(m, before);
 			return;
 		}
 		note_end(m, minimised, complete);

@@ -17,6 +17,8 @@
 #define FAULT_SHARE   0.1
 #define CHANCE_FAULTS 4 /* with more faults than this, another seed hardly ever meets them all */
 
+#define WAIT_NS (5 * S_NS) /* the longest that a client waits for an answer */
+
 /* ---- attempts -------------------------------------------------------------------- */
 
 struct series {
@@ -85,6 +87,22 @@ bool
 minimiser_take(struct minimiser *m, struct parts parts)
 {
 	return take_by_chance(m, parts, 0, 1);
+}
+
+struct failing
+minimiser_save(const struct minimiser *m)
+{
+	struct failing saved = m->now;
+
+	saved.parts = parts_copy(&m->now.parts);
+	return saved;
+}
+
+void
+minimiser_restore(struct minimiser *m, struct failing saved)
+{
+	parts_free(&m->now.parts);
+	m->now = saved;
 }
 
 /* ---- lists ------------------------------------------------------------------------ */
@@ -194,14 +212,46 @@ minimiser_can_remove(const struct parts *parts, int node)
 	return left > 3 * liars && left > parts->options.test.nemesis.liars && can_renumber(parts);
 }
 
+/* Returns whether the run has faults, but fails without them, too. */
+static bool
+has_needless_faults(struct minimiser *m)
+{
+	struct parts calm = parts_without_kinds(&m->now.parts, ~0u);
+	const bool fails = m->now.parts.faults.count > 0 && attempts_first(&m->attempts, 1, make_reseeded, &calm) == 0;
+
+	parts_free(&calm);
+	return fails;
+}
+
+/*
+ * Many programs do not work with fewer nodes than they were written for: a primary waits for a backup that is not
+ * there. That is another bug, although its signature may be the same. It shows in that the faults no longer matter.
+ */
+static bool
+remove_node(struct minimiser *m, int node)
+{
+	struct failing before = minimiser_save(m);
+	const bool is_removed = minimiser_take(m, parts_without_node(&m->now.parts, node));
+
+	if (is_removed && has_needless_faults(m)) {
+		minimiser_restore(m, before);
+		return false;
+	}
+	parts_free(&before.parts);
+	return is_removed;
+}
+
+/* A stall keeps two nodes. Without any fault nothing would tell it from that of a lone node which waits for peers. */
 static bool
 shrink_nodes(struct minimiser *m)
 {
+	const int *count = &m->now.parts.options.test.cluster.node_count;
+	const int least = failure_is_stall(m->attempts.wanted) ? 2 : 1;
 	bool any = false;
 
-	for (int node = m->now.parts.options.test.cluster.node_count - 1; node >= 0; node--)
+	for (int node = *count - 1; node >= 0 && *count > least; node--)
 		if (minimiser_can_remove(&m->now.parts, node))
-			any |= minimiser_take(m, parts_without_node(&m->now.parts, node));
+			any |= remove_node(m, node);
 	return any;
 }
 
@@ -247,6 +297,31 @@ minimiser_cut(struct minimiser *m, int steps)
 		if (!minimiser_take(m, parts_until(now, middle)))
 			early = middle;
 	}
+}
+
+/*
+ * Faults end with the main phase, which waits for its operations. So the last operation may be needed only because it
+ * keeps a fault going until its client gives up. This tries a longer main phase in its place.
+ */
+static bool
+shrink_waiting(struct minimiser *m)
+{
+	const struct parts *now = &m->now.parts;
+	const size_t count = parts_count(now, PART_OPS);
+	struct parts fewer;
+	bool *keep, fails;
+
+	if (count == 0 || now->faults.count == 0 || now->operations.end < 0 || parts_list_probes(now))
+		return false;
+	keep = memory_zero(count);
+	memset(keep, true, count - 1);
+	fewer = parts_keep(now, PART_OPS, keep);
+	fails = minimiser_take(m, parts_until(&fewer, fewer.operations.end + WAIT_NS));
+	if (fails)
+		minimiser_cut(m, CUT_STEPS);
+	parts_free(&fewer);
+	free(keep);
+	return fails;
 }
 
 /* The first attempt is without the last fault alone, which is mostly needed if the run has been cut. */
@@ -351,7 +426,7 @@ minimiser_shrink(struct minimiser *m)
 		any |= !whole && can_renumber(now) && shrink(m, PART_WORKERS);
 		any |= parts_list_probes(now) && minimiser_take(m, parts_continuing(now, true, false));
 		any |= shrink_end(m);
-		any = any || shrink_by_chance(m);
+		any = any || (!whole && shrink_waiting(m)) || shrink_by_chance(m);
 		if (attempts_limit(&m->attempts) != MINIMISE_LIMIT_NONE)
 			return false;
 		m->now.minimal = !any;

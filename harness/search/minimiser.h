@@ -10,6 +10,8 @@
 
 #include "attempts.h"
 
+#define CUT_STEPS 6 /* halvings of the time at which a run is cut off */
+
 /* A scenario that fails. */
 struct failing {
 	struct parts parts;
@@ -40,6 +42,9 @@ struct minimiser {
 size_t minimiser_take_first(struct minimiser *, size_t count, attempt_fn *, void *arg);
 /* The same for one scenario, which it frees. Returns whether it still fails. */
 bool minimiser_take(struct minimiser *, struct parts);
+/* Returns a copy of `now`. Either go back to it with minimiser_restore(), or free its parts. */
+struct failing minimiser_save(const struct minimiser *);
+void minimiser_restore(struct minimiser *, struct failing);
 
 /* Returns whether all operations must stay: even a correct node may miss the required fraction of fewer. */
 bool minimiser_keeps_ops(const struct minimiser *);
