@@ -42,6 +42,15 @@ story_order_ops(struct story *story)
 		qsort(story->ops, story->op_count, sizeof(*story->ops), by_place);
 }
 
+bool
+story_tells(const struct story *story, const struct trace_message *m)
+{
+	for (size_t i = 0; m != NULL && i < story->fact_count; i++)
+		if (story->facts[i].message == m)
+			return true;
+	return false;
+}
+
 void
 story_begin_examples(struct story *story)
 {

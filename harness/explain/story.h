@@ -49,6 +49,9 @@ struct story {
 void story_op(struct story *, const struct op *);
 void story_message(struct story *, const struct trace_message *);
 
+/* Returns whether a sentence of the story tells of the message. */
+bool story_tells(const struct story *, const struct trace_message *);
+
 /* Says that further operations and messages are only examples of what else happened. A picture shows that anyway. */
 void story_begin_examples(struct story *);
 /* Returns a copy with the operations and messages that the story had then. */

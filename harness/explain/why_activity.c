@@ -14,11 +14,10 @@
 #define GROUPS_MAX   32 /* further kinds of messages are not counted */
 #define GROUPS_TOLD  2
 #define PEERS_MAX    32
-#define REPEATS_MIN  3       /* messages of a kind that count as repeating */
-#define LOOP_MIN     20      /* and as a loop */
-#define REACTION_NS  2000000 /* a node that sends this soon after a request has reacted to it */
-#define PROMPT_SHARE 100     /* a request is refused at once if the whole stall is so many times as long as its wait */
-#define BUSY_SHARE   80      /* percent of a client's wait in which round trips must be under way to get the blame */
+#define REPEATS_MIN  3   /* messages of a kind that count as repeating */
+#define LOOP_MIN     20  /* and as a loop */
+#define PROMPT_SHARE 100 /* a request is refused at once if the whole stall is so many times as long as its wait */
+#define BUSY_SHARE   80  /* percent of a client's wait in which round trips must be under way to get the blame */
 
 /* The messages of one sender with the same type, and the same answer. */
 struct group {
@@ -206,10 +205,11 @@ outcome_of_all(const struct activity *a, const struct group *g)
 	if (g->answer != NULL && g->lost == 0)
 		return arena_printf(arena, ", and got %s each time", kind_of(a, g->answer));
 	if (g->answer != NULL)
-		return arena_printf(arena, "; %zu of the answers (%s) were lost", g->lost, kind_of(a, g->answer));
+		return arena_printf(arena, "; %zu of the answers (%s) %s lost", g->lost, kind_of(a, g->answer),
+		    g->lost == 1 ? "was" : "were");
 	if (g->lost > 0)
-		return arena_printf(
-		    arena, "; %s of them were lost", g->lost == g->count ? "all" : arena_printf(arena, "%zu", g->lost));
+		return arena_printf(arena, "; %s of them %s lost",
+		    g->lost == g->count ? "all" : arena_printf(arena, "%zu", g->lost), g->lost == 1 ? "was" : "were");
 	return value_get(g->last->body, "msg_id") != NULL ? ", and got no reply" : "";
 }
 
@@ -251,6 +251,21 @@ hint_at_lost_calls(const struct activity *a, const struct groups *own, const str
 	    a->name, lost->last->type);
 }
 
+/* Replies need not name a msg_id. Returns what the peer sent back right after the group's last message, or NULL. */
+static const struct trace_message *
+last_reaction(const struct activity *a, const struct group *g)
+{
+	const struct trace *trace = a->trace;
+
+	for (const struct trace_message *m = g->last + 1;
+	     g->last->copies > 0 && m < trace->messages + trace->message_count &&
+	     m->sent_ns - g->last->ended_ns < REACTION_NS;
+	     m++)
+		if (m->src == g->last->dest && m->dest == g->last->src && m->sent > g->last->ended)
+			return m;
+	return NULL;
+}
+
 static void
 tell_group(const struct activity *a, const struct groups *groups, const struct group *g)
 {
@@ -262,9 +277,9 @@ tell_group(const struct activity *a, const struct groups *groups, const struct g
 	    trace_name(a->trace, g->last->src), kind_of(a, g->last), story_list(arena, g->peers, g->peer_count), alike,
 	    alike > g->count ? outcome_of_some(a, g) : outcome_of_all(a, g));
 	story_message(a->story, g->last);
-	story_message(a->story, g->answer);
+	story_message(a->story, g->answer != NULL ? g->answer : last_reaction(a, g));
 	if (a->story->hint == NULL && g->last->src == a->node && g->answer == NULL && g->lost == g->count &&
-	    !is_a_service(a, g->last->dest))
+	    g->last > a->request && !is_a_service(a, g->last->dest))
 		hint_at_lost_calls(a, groups, g);
 }
 

@@ -17,6 +17,7 @@
 #define RARE_SHARE  6  /* a type is rare if no more than one in so many messages between servers has it, ... */
 #define RARER_SHARE 30 /* ... or in so many, if the run is not small */
 #define RARE_TOLD   10
+#define LOST_TOLD   2  /* messages, for one operation */
 #define CALLS_TOLD  12 /* messages, for all operations */
 
 /* What is sent so soon after the last answer may have been meant to come before it. */
@@ -38,7 +39,7 @@ count_ops(const struct history *h)
 	return count;
 }
 
-/* Reads show nothing that the explanation has not chosen. */
+/* Reads show nothing that the explanation has not chosen, and neither do further failures during a stall. */
 static void
 add_ops(struct story *story, const struct evidence *evidence)
 {
@@ -46,8 +47,16 @@ add_ops(struct story *story, const struct evidence *evidence)
 
 	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
 		if (is_ordinary(op) && strcmp(op->f, "read") != 0 &&
+		    !(story->from_ns < story->to_ns && op->time > story->from_ns && evidence_has_failed(op)) &&
 		    trace_exchange(evidence->trace, h, op).request != NULL)
 			story_op(story, op);
+}
+
+/* A copy that arrives is no mere repeat of one that was lost. */
+static bool
+repeats(const struct trace_message *m, const struct trace_message *earlier)
+{
+	return trace_gist(m) == trace_gist(earlier) && (earlier->copies > 0 || m->copies == 0);
 }
 
 /* Adds all messages between servers that repeat no earlier one, if there is room. Returns whether there was. */
@@ -64,7 +73,7 @@ add_news(struct story *story, const struct trace *trace, int64_t until)
 
 		if (!trace_is_inside(trace, m) || m->sent_ns > until)
 			continue;
-		while (same < count && trace_gist(news[same]) != trace_gist(m))
+		while (same < count && !repeats(m, news[same]))
 			same++;
 		/* Replies look alike, so each goes with its request. */
 		if (value_get(m->body, "in_reply_to") != NULL && (request = trace_request(trace, m)) != NULL)
@@ -178,8 +187,17 @@ is_between_nodes(const struct trace *trace, const struct trace_message *m)
 	return trace->endpoints[m->src].kind == ENDPOINT_NODE && trace->endpoints[m->dest].kind == ENDPOINT_NODE;
 }
 
-/* Adds the last messages of rare types, since those change a cluster: votes, for instance. Returns how many. */
-static size_t
+static bool
+is_shown(const struct story *story, const struct trace_message *m)
+{
+	for (size_t i = 0; i < story->message_count; i++)
+		if (trace_gist(story->messages[i]) == trace_gist(m))
+			return true;
+	return false;
+}
+
+/* Adds the last messages of rare types, since those change a cluster: votes, for instance. */
+static void
 add_rare(struct story *story, struct period p, const struct census *census, size_t share)
 {
 	size_t count = 0;
@@ -189,12 +207,12 @@ add_rare(struct story *story, struct period p, const struct census *census, size
 		const struct trace_message *m = &p.trace->messages[i];
 
 		if (is_within(&p, m) && is_between_nodes(p.trace, m) &&
-		    count_of(census, m->type) * share <= census->total && !is_relayed(p.trace, m)) {
+		    count_of(census, m->type) * share <= census->total && !is_relayed(p.trace, m) &&
+		    !is_shown(story, m)) {
 			story_message(story, m);
 			count++;
 		}
 	}
-	return count;
 }
 
 /* The messages of one type from one sender. */
@@ -234,6 +252,27 @@ add_examples(struct story *story, struct period p, const struct census *census)
 	qsort(kinds, count, sizeof(*kinds), by_rarity);
 	for (size_t k = 0; k < count && k < EXAMPLES; k++)
 		story_message(story, kinds[k].last);
+}
+
+/* Adds the messages that were lost while the client of an operation waited, each with the first copy that arrived. */
+static void
+add_lost(struct story *story, const struct trace *trace, struct exchange e)
+{
+	const struct trace_message *end = trace->messages + trace->message_count;
+	size_t count = 0;
+
+	for (const struct trace_message *m = e.request;
+	     e.reply != NULL && m < end && m->sent_ns <= e.reply->sent_ns && count < LOST_TOLD; m++) {
+		const struct trace_message *copy = m;
+
+		if (m->dropped == NULL || m->copies > 0 || !is_between_nodes(trace, m) || is_shown(story, m))
+			continue;
+		while (copy < end && (copy->copies == 0 || copy->src != m->src || trace_gist(copy) != trace_gist(m)))
+			copy++;
+		story_message(story, m);
+		story_message(story, copy < end ? copy : NULL);
+		count++;
+	}
 }
 
 /* ---- in a large run ------------------------------------------------------------------ */
@@ -297,6 +336,59 @@ shows_inside(const struct story *story, const struct trace *trace)
 	return false;
 }
 
+static void
+add_all_lost(struct story *story, const struct evidence *evidence)
+{
+	for (size_t i = 0; i < story->op_count; i++)
+		if (story->ops[i]->type == OP_OK)
+			add_lost(
+			    story, evidence->trace, trace_exchange(evidence->trace, evidence->history, story->ops[i]));
+}
+
+/* A fault does its damage before the final operations, whose own messages would crowd out those of that time. */
+static struct period
+before_finals(struct period p, const struct evidence *evidence)
+{
+	const struct history *h = evidence->history;
+
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
+		if (op->final)
+			return (struct period){
+			    p.trace, p.from, evidence_has_faults(evidence) ? MIN(p.to, op->time) : p.to};
+	return p;
+}
+
+/* Rare messages and lost ones tell most. Examples of the others are the last resort. */
+static void
+add_in_small_run(struct story *story, const struct evidence *evidence)
+{
+	struct census census = {0};
+
+	take_census(&census, evidence->trace);
+	if (!shows_inside(story, evidence->trace))
+		add_rare(story, before_finals(period_of(story, evidence), evidence), &census, RARE_SHARE);
+	add_all_lost(story, evidence);
+	if (!shows_inside(story, evidence->trace))
+		add_examples(story, period_of(story, evidence), &census);
+}
+
+static void
+add_in_large_run(struct story *story, const struct evidence *evidence)
+{
+	const struct trace *trace = evidence->trace;
+	struct census census = {0};
+
+	if (shows_inside(story, trace))
+		return;
+	for (size_t i = 0; i < story->op_count; i++)
+		add_calls(story, trace, trace_exchange(trace, evidence->history, story->ops[i]),
+		    CALLS_TOLD / count_keyed(story, evidence));
+	if (shows_inside(story, trace))
+		return;
+	take_census(&census, trace);
+	add_rare(story, period_of(story, evidence), &census, RARER_SHARE);
+}
+
 void
 story_context(struct story *story, const struct evidence *evidence)
 {
@@ -304,23 +396,16 @@ story_context(struct story *story, const struct evidence *evidence)
 	const struct trace *trace = evidence->trace;
 	const int64_t until = story->op_count > 0 ? period_of(story, evidence).to + AFTERMATH_NS : INT64_MAX;
 	const bool has_all = trace->has_segments || add_news(story, trace, until);
-	struct census census = {0};
 
 	if (trace->has_segments)
 		story_socket_calls(story, evidence);
 	story_begin_examples(story);
 	if (ops <= FEW_OPS && story->op_count > 0 && story->numbered == NULL)
 		add_ops(story, evidence);
-	if (has_all || shows_inside(story, trace))
+	if (has_all)
 		return;
-	for (size_t i = 0; ops > SMALL_OPS && i < story->op_count; i++)
-		add_calls(story, trace, trace_exchange(trace, evidence->history, story->ops[i]),
-		    CALLS_TOLD / count_keyed(story, evidence));
-	if (shows_inside(story, trace))
-		return;
-	take_census(&census, trace);
 	if (ops > SMALL_OPS)
-		add_rare(story, period_of(story, evidence), &census, RARER_SHARE);
-	else if (add_rare(story, period_of(story, evidence), &census, RARE_SHARE) == 0)
-		add_examples(story, period_of(story, evidence), &census);
+		add_in_large_run(story, evidence);
+	else
+		add_in_small_run(story, evidence);
 }

@@ -4,6 +4,8 @@
 
 #include "why.h"
 
+#define REACTION_NS 2000000 /* a node that sends this soon after a message has reacted to it */
+
 /* Whether the result of this checker ("stats") is there, and invalid. */
 bool evidence_is_invalid(const struct evidence *, const char *checker);
 
@@ -33,8 +35,11 @@ void story_activity(struct story *, const struct evidence *, struct exchange, in
 
 /* ---- why_loss.c ---- */
 
-/* Adds the messages between servers that were lost until that time, and never sent again. It may set the hint. */
-void story_losses(struct story *, const struct evidence *, int64_t until);
+/*
+ * Adds the messages between servers that were lost until that time, and never sent again. It may set the hint. Returns
+ * whether there are any, and it has told all of them.
+ */
+bool story_losses(struct story *, const struct evidence *, int64_t until);
 
 /* ---- why_context.c ---- */
 

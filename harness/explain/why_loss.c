@@ -12,8 +12,9 @@
 #define LOSSES_TOLD 3
 
 struct loss {
-	const struct trace_message *message;
+	const struct trace_message *message; /* the last copy that was sent */
 	uint64_t gist;
+	size_t tries; /* the copies that were sent up to then, and lost */
 };
 
 struct losses {
@@ -45,14 +46,18 @@ find_repeat(const struct losses *losses, const struct trace_message *m)
 	return losses->count;
 }
 
-/* Of several lost copies the last one counts. */
 static void
 find_losses(struct losses *losses, const struct trace *trace, int64_t until)
 {
-	for (const struct trace_message *m = trace->messages + trace->message_count; m-- > trace->messages;)
-		if (losses->count < LOSSES_MAX && m->sent_ns <= until && is_lost(trace, m) &&
-		    find_repeat(losses, m) == losses->count)
+	for (const struct trace_message *m = trace->messages + trace->message_count; m-- > trace->messages;) {
+		size_t i;
+
+		if (m->sent_ns > until || !is_lost(trace, m) || (i = find_repeat(losses, m)) == LOSSES_MAX)
+			continue;
+		if (i == losses->count)
 			losses->items[losses->count++] = (struct loss){.message = m, .gist = trace_gist(m)};
+		losses->items[i].tries++;
+	}
 }
 
 static void
@@ -106,43 +111,78 @@ has_only_lossy_faults(const struct history *h)
 
 /* The story may have told the loss already, as that of a call for which the node waits. */
 static void
-tell_loss(struct story *story, const struct trace *trace, const struct trace_message *m)
+tell_loss(struct story *story, const struct trace *trace, const struct loss *loss)
 {
-	for (const struct story_fact *fact = story->facts; fact < story->facts + story->fact_count; fact++)
-		if (fact->message == m)
-			return;
-	story_sent(story, m, "%s sent %s to %s, but it was %s and never sent again.", trace_name(trace, m->src),
-	    story_body(story->arena, m, NULL), trace_name(trace, m->dest), story_lost(story->arena, m));
+	const struct trace_message *m = loss->message;
+	const char *src = trace_name(trace, m->src), *dest = trace_name(trace, m->dest);
+	const char *body = story_body(story->arena, m, NULL), *lost = story_lost(story->arena, m);
+
+	if (story_tells(story, m))
+		return;
+	if (loss->tries == 1)
+		story_sent(story, m, "%s sent %s to %s, but it was %s and never sent again.", src, body, dest, lost);
+	else
+		story_sent(story, m, "%s sent %s to %s for the last time; %zu copies were %s.", src, body, dest,
+		    loss->tries, lost);
 }
 
-void
+/* If the lost message was an answer, and its question has reached the sender again, returns that copy. */
+static const struct trace_message *
+asked_again(const struct trace *trace, const struct trace_message *lost)
+{
+	const struct trace_message *question = trace_last_heard(trace, lost->src, lost->sent);
+
+	if (question == NULL || question->src != lost->dest || lost->sent_ns - question->ended_ns >= REACTION_NS)
+		return NULL;
+	for (const struct trace_message *m = lost; m < trace->messages + trace->message_count; m++)
+		if (m->src == question->src && m->copies > 0 && trace_gist(m) == trace_gist(question))
+			return m;
+	return NULL;
+}
+
+static void
+hint_at_loss(struct story *story, const struct trace *trace, const struct loss *loss)
+{
+	const struct trace_message *m = loss->message, *again = asked_again(trace, m);
+
+	if (again != NULL)
+		story_printf(story, hint,
+		    "%s repeated its %s, but %s did not repeat its %s. An answer can be lost, too, so a node must "
+		    "also answer a duplicate, even if it does not act on it.",
+		    trace_name(trace, m->dest), again->type, trace_name(trace, m->src), m->type);
+	else if (loss->tries == 1)
+		story_printf(story, hint,
+		    "A node probably still waits for the lost %s, or for an answer to it. Any message can be lost: "
+		    "repeat it until it is acknowledged, or let the node that waits ask again or time out.",
+		    m->type);
+	else
+		story_printf(story, hint,
+		    "%s gave up on its %s. That probably leaves something behind: a lock or a counter at %s, or a gap "
+		    "that %s waits to be filled.",
+		    trace_name(trace, m->src), m->type, trace_name(trace, m->src), trace_name(trace, m->dest));
+}
+
+bool
 story_losses(struct story *story, const struct evidence *evidence, int64_t until)
 {
 	const struct trace *trace = evidence->trace;
 	struct losses *losses = arena_zero(story->arena, sizeof(*losses));
-	const struct trace_message *last;
 	size_t told = 0;
 
-	if (trace->has_segments || trace->message_count >= trace->limit)
-		return; /* the kernel repeats segments, and a repeat may be among the messages that were not read */
 	find_losses(losses, trace, until);
 	remove_repeated(losses, trace);
 	if (losses->count == 0)
-		return;
+		return false;
 	for (size_t i = 0; i < losses->count && told < LOSSES_TOLD; i++) {
 		if (losses->count > LOSSES_TOLD && is_outdone(losses, i))
 			continue;
-		tell_loss(story, trace, losses->items[i].message);
+		tell_loss(story, trace, &losses->items[i]);
 		told++;
 	}
-	last = losses->items[0].message;
-	story_op(story, op_pending_at(evidence, last->sent_ns));
+	story_op(story, op_pending_at(evidence, losses->items[0].message->sent_ns));
 	if (told < losses->count)
 		story_add(story, "In all, at least %zu lost messages were never sent again.", losses->count);
 	else if (story->hint == NULL && has_only_lossy_faults(evidence->history))
-		story_printf(story, hint,
-		    "%s probably still waits for the lost %s, or %s for an answer to it. Any message can be lost: "
-		    "repeat "
-		    "it until it is acknowledged, or let the node that waits ask again or time out.",
-		    trace_name(trace, last->dest), last->type, trace_name(trace, last->src));
+		hint_at_loss(story, trace, &losses->items[0]);
+	return told == losses->count;
 }

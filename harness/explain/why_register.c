@@ -174,6 +174,51 @@ explain_refused(struct story *story, const struct evidence *evidence, const stru
 	}
 }
 
+/* Returns whether a client's write of the misfit's value was under way at the sender of a message with that value. */
+static bool
+carries_write(const struct evidence *evidence, const struct misfit *misfit, const struct trace_message *m)
+{
+	const struct history *h = evidence->history;
+
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
+		if (op_is_client(op) && op->type != OP_INVOKE && op->node != NULL && written(op) != NULL &&
+		    value_equal(item(op->value, 0), misfit->key) && value_equal(written(op), misfit->wanted) &&
+		    strcmp(op->node, trace_name(evidence->trace, m->src)) == 0 &&
+		    evidence_began(evidence, op) <= m->sent_ns && m->sent_ns <= op->time)
+			return evidence_contains(m->body, misfit->wanted) && evidence_contains(m->body, misfit->key);
+	return false;
+}
+
+/* The misfit's node has received a message with the old value before the change, and again after it had begun. */
+static void
+hint_at_retry(
+    struct story *story, const struct evidence *evidence, const struct misfit *misfit, const struct op *change)
+{
+	const struct trace *trace = evidence->trace;
+	const struct trace_message *end = trace->messages + trace->message_count;
+	const int node = trace_endpoint(trace, misfit->op->node);
+
+	for (const struct trace_message *m = trace->messages; m < end && m->sent_ns <= change->time; m++) {
+		if (m->dest != node || m->copies == 0 || m->ended_ns > change->time || !trace_is_inside(trace, m) ||
+		    !evidence_contains(m->body, misfit->wanted) || !carries_write(evidence, misfit, m))
+			continue;
+		for (const struct trace_message *again = m + 1; again < end && again->sent_ns <= misfit->op->time;
+		     again++) {
+			if (again->dest != node || again->copies == 0 ||
+			    again->ended_ns < evidence_began(evidence, change) || trace_gist(again) != trace_gist(m))
+				continue;
+			story_ended(story, m, "%s received %s from %s.", misfit->op->node,
+			    story_body(story->arena, m, NULL), trace_name(trace, m->src));
+			story_ended(story, again, "%s received the same %s again.", misfit->op->node, m->type);
+			story_printf(story, hint,
+			    "%s probably carried out that %s twice, and so brought the old value back. A node must "
+			    "recognise every repeated request, also after it has handled others.",
+			    misfit->op->node, m->type);
+			return;
+		}
+	}
+}
+
 /* `writers` and `readers` are what story_involved() has returned for the change and for the misfit. */
 static void
 hint_at_copies(struct story *story, const struct evidence *evidence, const struct misfit *misfit,
@@ -231,6 +276,8 @@ explain(struct story *story, const struct evidence *evidence, const struct misfi
 	}
 	readers = story_involved(story, evidence, misfit->op);
 	if (change != NULL) {
+		if (readers == 1 && story->hint == NULL && misfit->op->type != OP_FAIL)
+			hint_at_retry(story, evidence, misfit, change);
 		hint_at_copies(story, evidence, misfit, change, writers, readers);
 		hint_at_zero(story, evidence, misfit, change);
 	} else {

@@ -76,6 +76,25 @@ screen_lines(struct arena *arena, const struct screen *screen, size_t *count)
 }
 
 bool
+screen_remove_at(struct screen *screen, enum screen_kind kind, int64_t ns)
+{
+	struct arena arena = {0};
+	size_t count, found = 0;
+	const struct screen_line *lines = screen_lines(&arena, screen, &count);
+
+	for (size_t i = 0; i < count; i++)
+		found += lines[i].kind == kind && lines[i].time == ns;
+	if (found == 1) {
+		screen->lines.length = 0;
+		for (size_t i = 0; i < count; i++)
+			if (lines[i].kind != kind || lines[i].time != ns)
+				screen_add_at(screen, lines[i].kind, lines[i].time, lines[i].text);
+	}
+	arena_free(&arena);
+	return found == 1;
+}
+
+bool
 screen_has(const struct screen *screen, enum screen_kind kind)
 {
 	struct arena arena = {0};

@@ -56,6 +56,24 @@ has_fact(const struct telling *t, const struct trace_message *m, const struct op
 	return false;
 }
 
+/*
+ * Returns the kind of the row that tells of a message's loss. If a fault has dropped only this message, that row takes
+ * the place of the fault's, so that one loss does not look like two.
+ */
+static enum screen_kind
+kind_of_loss(struct telling *t, const struct trace_message *m, enum screen_kind usual)
+{
+	const struct trace *trace = t->recording->trace;
+
+	if (m == NULL || m->dropped == NULL || strcmp(m->dropped, "loss") != 0 || m->ended_ns == m->sent_ns)
+		return usual;
+	for (const struct trace_message *other = trace->messages; other < trace->messages + trace->message_count;
+	     other++)
+		if (other != m && other->dropped != NULL && other->ended_ns == m->ended_ns)
+			return usual;
+	return screen_remove_at(t->screen, SCREEN_FAULT, m->ended_ns) ? SCREEN_FAULT : usual;
+}
+
 /* ---- operations -------------------------------------------------------------------- */
 
 /* For an operation whose messages are unknown. */
@@ -206,7 +224,7 @@ add_message(struct telling *t, size_t i)
 		return;
 	text =
 	    arena_printf(t->arena, "%s  %s%s", fold_twins(t, i), story_body(t->arena, m, NULL), fate_of(t->arena, m));
-	add_row(t, SCREEN_MESSAGE, m->sent_ns, m->sent, fold_later(t, i, text));
+	add_row(t, kind_of_loss(t, m, SCREEN_MESSAGE), m->sent_ns, m->sent, fold_later(t, i, text));
 }
 
 /* ---- the whole --------------------------------------------------------------------- */
@@ -219,7 +237,9 @@ add_fact(struct telling *t, const struct story_fact *fact)
 
 	length -= fact->time != STORY_UNTIMED && length > 0 && fact->text[length - 1] == '.';
 	if (!is_told(t, fact->message))
-		add_row(t, SCREEN_FACT, fact->time, fact->place, arena_copy(t->arena, fact->text, length));
+		add_row(t,
+		    strstr(fact->text, "lost") != NULL ? kind_of_loss(t, fact->message, SCREEN_FACT) : SCREEN_FACT,
+		    fact->time, fact->place, arena_copy(t->arena, fact->text, length));
 }
 
 static int

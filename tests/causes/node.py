@@ -101,6 +101,104 @@ def ids_unlocked_once(message, body):
         turns.after(300, lambda: finish(type="error", code=11))
 
 
+def ids_need_two_copies(message, body):
+    """Tells two other nodes of each id, one id at a time, and never again. A smaller cluster gives out none."""
+    def begin():
+        state["missing"] = 2
+        for node in [node for node in nodes if node != me][:2]:
+            call(node, copied, type="copy")
+
+    def copied(_):
+        state["missing"] -= 1
+        if state["missing"] == 0:
+            reply(state["queue"].pop(0), id=f"{me}-{len(waiting)}")
+            if state["queue"]:
+                begin()
+
+    if body["type"] == "copy":
+        reply(message)
+        return
+    state.setdefault("queue", []).append(message)
+    if len(state["queue"]) == 1:
+        begin()
+
+
+def ask_next_node(message, body, tries, acknowledges_duplicates):
+    """Has the next node note each id, one at a time. It stays busy if it gives up, or never hears `noted`."""
+    def ask(number, left):
+        if state.get("busy") is message and left > 0:
+            turns.send(me, nodes[(nodes.index(me) + 1) % len(nodes)], {"type": "note", "number": number})
+            turns.after(100, lambda: ask(number, left - 1))
+
+    if body["type"] == "note":
+        if acknowledges_duplicates or body["number"] not in state.setdefault("seen", set()):
+            turns.send(me, message["src"], {"type": "noted", "number": body["number"]})
+        state.setdefault("seen", set()).add(body["number"])
+    elif body["type"] == "noted":
+        if "busy" in state and body["number"] == state["number"]:
+            reply(state.pop("busy"), id=f"{me}-{state['number']}")
+    elif "busy" in state:
+        reply(message, type="error", code=11)
+    else:
+        state.update(busy=message, number=state.get("number", 0) + 1)
+        ask(state["number"], tries)
+
+
+def ids_give_up(message, body):
+    ask_next_node(message, body, 3, True)
+
+
+def ids_ignore_duplicates(message, body):
+    ask_next_node(message, body, 1000, False)
+
+
+def ids_renew_in_time(message, body):
+    """Serves under a lease from the next node. A grant that comes too late ends its renewals."""
+    def renew():
+        state["tick"] = state.get("tick", 0) + 1
+        if state["tick"] < 100:
+            turns.send(me, nodes[(nodes.index(me) + 1) % len(nodes)], {"type": "renew"})
+            turns.after(100, renew)
+
+    if "tick" not in state:
+        renew()
+    if body["type"] == "renew":
+        turns.send(me, message["src"], {"type": "grant"})
+    elif body["type"] == "grant":
+        state["tick"] = 0 if state["tick"] < 5 else 100
+    elif state["tick"] < 5:
+        state["number"] = state.get("number", 0) + 1
+        reply(message, id=f"{me}-{state['number']}")
+    else:
+        reply(message, type="error", code=11)
+
+
+def register_writes_twice(message, body):
+    """The first node has the only copy. The others repeat a request until it answers, and it carries out each one."""
+    def forward():
+        if message in state["open"]:
+            call(nodes[0], finish, type="perform", request=body)
+            turns.after(200, forward)
+
+    def finish(answer):
+        if message in state["open"]:
+            state["open"].remove(message)
+            reply(message, **answer["result"])
+
+    def perform(request):
+        if request["type"] == "write":
+            state[request["key"]] = request["value"]
+        return {"value": state.get(request["key"])} if request["type"] == "read" else {}
+
+    if body["type"] == "perform":
+        reply(message, result=perform(body["request"]))
+    elif me == nodes[0]:
+        reply(message, **perform(body))
+    else:
+        state.setdefault("open", []).append(message)
+        forward()
+
+
 def handle(message):
     global me, nodes
     body = message["body"]

@@ -138,7 +138,7 @@ def check_story(output, scenario, wanted=()):
     try:
         check_order(story)
         check_cause(story, scenario)
-        text = text.partition(" clients ")[0]
+        text = text.partition(" clients ")[0] + "".join(text.partition(" hint ")[1:])
         for want in wanted:
             assert (want[2:] in text) == (want[0] == "+"), f"not as expected: {want}"
     except AssertionError as error:

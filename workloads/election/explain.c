@@ -67,8 +67,8 @@ explain_one(struct story *story, const struct evidence *evidence, const struct o
 	if (op->type == OP_OK)
 		story_printf(story, seen, "%s named %s, which never named a leader itself.", op->node, leader_of(op));
 	else if (exchange.reply != NULL)
-		story_printf(story, seen, "%s answered with %s at %s.", op->node, exchange.reply->type,
-		    story_time(story->arena, op->time));
+		story_printf(story, seen, "%s answered with %s at %s.", op->node,
+		    story_body(story->arena, exchange.reply, NULL), story_time(story->arena, op->time));
 	else
 		story_printf(story, seen, "%s had not answered by %s.", op->node, story_time(story->arena, op->time));
 }
