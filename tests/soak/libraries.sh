@@ -52,7 +52,11 @@ hashicorp_passes() {
 	failing=$(sed -n 's/^\(first \)*failing seed \([0-9]*\);.*/\2/p' "$said")
 	[ -n "$failing" ] && grep -q "^seeds 1\.\.$seeds: " "$said" || return
 	for seed in $failing; do
-		is_snapshot_loop "$1" "$seed" || { echo "seed $seed fails, and not by the snapshot loop" && return 1; }
+		is_snapshot_loop "$1" "$seed" && continue
+		cat "$said"
+		echo "seed $seed fails, and not by the snapshot loop. Alone it ends like this:"
+		grep -v '^ *[0-9]*\.[0-9]\{6\} ' "$scratch/loop"
+		return 1
 	done
 }
 
