@@ -67,9 +67,23 @@ code_of(const struct trace_message *m)
 	return code != NULL && code->type == VALUE_INT ? code->integer : -1;
 }
 
+/* A reply often says no with a member that is false, such as "success". Returns the first one's name, or "". */
+static const char *
+denial_of(const struct trace_message *m)
+{
+	if (m == NULL || value_get(m->body, "in_reply_to") == NULL)
+		return "";
+	for (size_t i = 0; i + 1 < m->body->count; i += 2)
+		if (value_equal(m->body->items[i + 1], &value_false))
+			return m->body->items[i]->text;
+	return "";
+}
+
 static const char *
 kind_of(const struct activity *a, const struct trace_message *m)
 {
+	if (code_of(m) < 0 && *denial_of(m) != '\0')
+		return arena_printf(a->story->arena, "%s {%s: false}", m->type, denial_of(m));
 	return code_of(m) >= 0 ? arena_printf(a->story->arena, "error %" PRId64, code_of(m)) : m->type;
 }
 
@@ -113,7 +127,7 @@ is_like(const struct trace_message *a, const struct trace_message *b)
 {
 	if (a == NULL || b == NULL)
 		return a == b;
-	return strcmp(a->type, b->type) == 0 && code_of(a) == code_of(b);
+	return strcmp(a->type, b->type) == 0 && code_of(a) == code_of(b) && strcmp(denial_of(a), denial_of(b)) == 0;
 }
 
 static bool
@@ -297,6 +311,21 @@ is_routine(const struct activity *a, const struct group *g)
 		if (m->src == g->last->src && is_like(m, g->last))
 			return true;
 	return false;
+}
+
+/* Tells of calls that the node keeps denying, or else of a loop among the other nodes. */
+static void
+tell_others(const struct activity *a, const struct groups *own, const struct groups *others)
+{
+	const struct group *most = &others->items[0];
+
+	for (const struct group *g = others->items; g < others->items + others->count; g++)
+		if (g->count >= REPEATS_MIN && *denial_of(g->answer) != '\0' && g->answer->src == a->node) {
+			tell_group(a, others, g);
+			return;
+		}
+	if (most->count >= LOOP_MIN && most->count > 2 * own->items[0].count && !is_routine(a, most))
+		tell_group(a, others, most);
 }
 
 /* The node kept waiting for answers that did come. */
@@ -679,9 +708,7 @@ story_activity(
 	for (size_t i = 0; i < own->count && i < GROUPS_TOLD && own->items[i].count >= REPEATS_MIN; i++)
 		if (!is_routine(&a, &own->items[i]))
 			tell_group(&a, own, &own->items[i]);
-	if (others->items[0].count >= LOOP_MIN && others->items[0].count > 2 * own->items[0].count &&
-	    !is_routine(&a, &others->items[0]))
-		tell_group(&a, others, &others->items[0]);
+	tell_others(&a, own, others);
 	hint_at_errors(&a, own);
 	if (exchange.reply != NULL) {
 		tell_refuser(&a, exchange.reply);

@@ -17,7 +17,8 @@
 #define RARE_SHARE  6  /* a type is rare if no more than one in so many messages between servers has it, ... */
 #define RARER_SHARE 30 /* ... or in so many, if the run is not small */
 #define RARE_TOLD   10
-#define LOST_TOLD   2  /* messages, for one operation */
+#define LOST_TOLD   2 /* messages, for one operation */
+#define COPIES_TOLD 2
 #define CALLS_TOLD  12 /* messages, for all operations */
 
 /* What is sent so soon after the last answer may have been meant to come before it. */
@@ -88,6 +89,30 @@ add_news(struct story *story, const struct trace *trace, int64_t until)
 	for (size_t i = 0; i < count; i++)
 		story_message(story, news[i]);
 	return true;
+}
+
+/* Tells when further copies of messages have arrived, if they are few. A list of messages has only the first ones. */
+static void
+tell_copies(struct story *story, const struct trace *trace, int64_t until)
+{
+	const struct trace_event *copies[COPIES_TOLD];
+	size_t count = 0;
+
+	for (size_t place = 0; place < trace->event_count && trace->events[place].time_ns <= until; place++) {
+		const struct trace_event *event = &trace->events[place];
+
+		if (event->what != TRACE_RECEIVE || trace->messages[event->message].ended == place)
+			continue;
+		if (count == COPIES_TOLD)
+			return;
+		copies[count++] = event;
+	}
+	for (size_t i = 0; i < count; i++) {
+		const struct trace_message *m = &trace->messages[copies[i]->message];
+
+		story_at(story, copies[i]->time_ns, "%s received a duplicate of an earlier %s from %s.",
+		    trace_name(trace, m->dest), story_body(story->arena, m, NULL), trace_name(trace, m->src));
+	}
 }
 
 /* ---- in a run with too many messages to show all ----------------------------------- */
@@ -399,6 +424,8 @@ story_context(struct story *story, const struct evidence *evidence)
 
 	if (trace->has_segments)
 		story_socket_calls(story, evidence);
+	else
+		tell_copies(story, trace, until);
 	story_begin_examples(story);
 	if (ops <= FEW_OPS && story->op_count > 0 && story->numbered == NULL)
 		add_ops(story, evidence);

@@ -33,6 +33,11 @@ void story_failed_op(struct story *, const struct evidence *, const struct op *,
  */
 void story_activity(struct story *, const struct evidence *, struct exchange, int64_t since, int64_t until);
 
+/* ---- why_origin.c ---- */
+
+/* Adds what faults have done before the stall that the story is about. Its last failed operation `began` then. */
+void story_origin(struct story *, const struct evidence *, int64_t began);
+
 /* ---- why_loss.c ---- */
 
 /*

@@ -1,6 +1,6 @@
 /*
- * The lost messages that may have left a cluster stuck. A stall shows long after its cause: a commit is lost, its lock
- * stays, and every later request is refused. So this looks back for messages that were lost and never sent again.
+ * The lost messages that may have left a cluster stuck: a commit is lost, its lock stays, and every later request is
+ * refused. A loss counts only if no later message has made up for it.
  */
 #include <string.h>
 
@@ -180,9 +180,7 @@ story_losses(struct story *story, const struct evidence *evidence, int64_t until
 		told++;
 	}
 	story_op(story, op_pending_at(evidence, losses->items[0].message->sent_ns));
-	if (told < losses->count)
-		story_add(story, "In all, at least %zu lost messages were never sent again.", losses->count);
-	else if (story->hint == NULL && has_only_lossy_faults(evidence->history))
+	if (told == losses->count && story->hint == NULL && has_only_lossy_faults(evidence->history))
 		hint_at_loss(story, trace, &losses->items[0]);
 	return told == losses->count;
 }

@@ -2,13 +2,8 @@
 #include <string.h>
 
 #include "harness/check/silence.h"
-#include "harness/network/loop.h"
 #include "node.h"
 #include "why_internal.h"
-
-#define KINDS_MAX   256 /* pairs of a sender and a type of message; further ones are not looked at */
-#define CEASED_TOLD 2
-#define REPEAT_NS   S_NS /* a sender gets this long to repeat a lost message before that is held against it */
 
 /* The failed operations of one kind that follow its last success. */
 struct stall {
@@ -164,51 +159,6 @@ find_stall(const struct history *h, const char *node, const char *f, int64_t unt
 	return stall;
 }
 
-/* Returns whether a message is the first of its sender and type among those seen, and then adds it to them. */
-static bool
-is_new_kind(const struct trace_message **seen, size_t *count, const struct trace_message *m)
-{
-	for (size_t i = 0; i < *count; i++)
-		if (seen[i]->src == m->src && strcmp(seen[i]->type, m->type) == 0)
-			return false;
-	seen[(*count)++] = m;
-	return true;
-}
-
-/* Tells what the servers have stopped doing: the last messages before that time whose senders sent no more such. */
-static void
-tell_ceased(struct story *story, const struct trace *trace, int64_t before)
-{
-	const struct trace_message *seen[KINDS_MAX];
-	size_t count = 0, told = 0;
-
-	for (const struct trace_message *m = trace->messages + trace->message_count;
-	     m-- > trace->messages && count < KINDS_MAX && told < CEASED_TOLD;) {
-		if (!trace_is_inside(trace, m) || !is_new_kind(seen, &count, m) || m->sent_ns >= before)
-			continue;
-		told++;
-		if (!story_tells(story, m))
-			story_sent(story, m, "%s sent %s to %s, its last %s of the run%s.", trace_name(trace, m->src),
-			    story_body(story->arena, m, NULL), trace_name(trace, m->dest), m->type,
-			    m->dropped != NULL ? arena_printf(story->arena, "; it was %s", story_lost(story->arena, m))
-					       : "");
-	}
-}
-
-/* Looks back for what a fault has left behind. `began` is when the last failed operation did. */
-static void
-tell_origin(struct story *story, const struct evidence *evidence, int64_t began)
-{
-	const struct trace *trace = evidence->trace;
-
-	if (!evidence_has_faults(evidence) || trace->has_segments || trace->message_count >= trace->limit)
-		return;
-	/* While faults last, messages are lost all the time, and the nodes must get by without them. */
-	if (value_get(value_get(evidence->results, "liveness"), "core") != NULL ||
-	    !story_losses(story, evidence, began - REPEAT_NS))
-		tell_ceased(story, trace, story->from_ns + (story->to_ns - story->from_ns) / 2);
-}
-
 /* The title is `summary`, and how the last operation failed. */
 static void
 tell_stall(
@@ -233,7 +183,7 @@ tell_stall(
 	story_op(story, stall.first);
 	/* An error may come at once, so what the nodes did before it counts, too. */
 	story_failed_op(story, evidence, stall.last, evidence_timed_out(stall.last) ? began : story->from_ns);
-	tell_origin(story, evidence, began);
+	story_origin(story, evidence, began);
 }
 
 /* Whether the failure lies in the program's handler, whatever the network and the state are. */

@@ -12,6 +12,7 @@
 
 #define LONG_RUN_OPS 50
 #define CHOICES_TOLD 12
+#define FAULTS_SHOWN 6
 
 /* What became of the failure in a changed scenario. */
 enum outcome {
@@ -145,6 +146,18 @@ kinds_of(const struct experiment *e)
 	return story_list(e->arena, names, count);
 }
 
+/* If no single fault is to blame, the timeline still shows a few faults, since the failure needs some of them. */
+static void
+show_all(struct experiment *e)
+{
+	const struct fault_list *list = &e->scenario->faults;
+
+	for (size_t i = 0; i < list->count; i++)
+		if (list->events[i].start)
+			screen_add_at(e->screen, SCREEN_FAULT, list->events[i].time,
+			    fault_words(e->arena, e->scenario, i, &e->trace));
+}
+
 static void
 tell_each(struct experiment *e, const struct tally *t, enum outcome without_all)
 {
@@ -184,6 +197,8 @@ blame_faults(struct experiment *e, double deadline)
 	} else {
 		try_each(e, &tally, starts, deadline);
 		tell_each(e, &tally, outcome);
+		if (tally.needed == 0 && starts <= FAULTS_SHOWN)
+			show_all(e);
 	}
 	buffer_free(&tally.lines);
 }

@@ -221,7 +221,7 @@ static const char *
 interception_words(const struct telling *t)
 {
 	static const char *const verbs[] = {
-	    [INTERCEPT_HOLD] = "holds back", [INTERCEPT_COPY] = "keeps copies of", [INTERCEPT_DROP] = "drops"};
+	    [INTERCEPT_HOLD] = "holds back", [INTERCEPT_COPY] = "keeps a copy of", [INTERCEPT_DROP] = "drops"};
 	const struct caught caught = under_way(t);
 
 	return arena_printf(t->arena, "the network %s %s %s%s", verbs[faults[t->event->kind].interception],

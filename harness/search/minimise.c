@@ -10,7 +10,7 @@
 
 #define SMALL_OPS    12 /* a run with no more operations ... */
 #define SMALL_FAULTS 4  /* ... and faults is not worth any luck */
-#define FEW_LOSSES   6  /* faults that still fit on a screen, once each lost message is one */
+#define FEW_SINGLES  6  /* faults that still fit on a screen, if each is about one message */
 #define FAULT_WEIGHT 2  /* a fault is as much to read as so many operations */
 
 /*
@@ -42,7 +42,7 @@
 #define SHAKE_SHARE   0.6
 
 /* The last steps get these shares of the budget on top of it, but at least so many seconds, or all of it again. */
-#define LOSSES_SHARE   0.5
+#define SINGLES_SHARE  0.5
 #define CONCLUDE_SHARE 0.1
 #define EXTRA_S        1.0
 
@@ -253,19 +253,19 @@ allow_extra(struct minimiser *m, struct minimise_limits limits, double share)
 	attempts_allow(&m->attempts, &limits);
 }
 
-/* A few single losses say more than a random fault. Many say less, so then the run stays as it is. */
+/* A few faults for single messages say more than a random fault. Many say less, so then the run stays as it is. */
 static void
-single_out_losses(struct minimiser *m, struct minimised *minimised)
+single_out(struct minimiser *m, struct minimised *minimised)
 {
 	struct failing before;
 
 	if (parts_count(&m->now.parts, PART_FAULTS) > SMALL_FAULTS)
 		return;
 	before = minimiser_save(m);
-	if (minimiser_single_out_losses(m)) {
+	if (minimiser_single_out(m)) {
 		const bool complete = minimiser_shrink(m);
 
-		if (parts_count(&m->now.parts, PART_FAULTS) > FEW_LOSSES) {
+		if (parts_count(&m->now.parts, PART_FAULTS) > FEW_SINGLES) {
 			minimiser_restore(m, before);
 			return;
 		}
@@ -278,8 +278,8 @@ single_out_losses(struct minimiser *m, struct minimised *minimised)
 static void
 conclude(struct minimiser *m, struct minimised *minimised, struct minimise_limits limits)
 {
-	allow_extra(m, limits, LOSSES_SHARE);
-	single_out_losses(m, minimised);
+	allow_extra(m, limits, SINGLES_SHARE);
+	single_out(m, minimised);
 	allow_extra(m, limits, CONCLUDE_SHARE);
 	minimiser_unhurry(m);
 	if (is_large(&m->now) && minimiser_cut_faults(m)) {

@@ -1,7 +1,7 @@
 /*
  * The steps of minimising. minimise.c puts them in order, minimise_record.c turns a run into a fair scenario,
  * minimise_shrink.c leaves things out of it, minimise_chance.c looks for other runs that fail in the same way, and
- * minimise_losses.c finds the lost messages that matter.
+ * minimise_random.c finds the single messages that a random fault must hit.
  */
 #ifndef MINIMISER_H
 #define MINIMISER_H
@@ -95,12 +95,12 @@ bool minimiser_redraw(struct minimiser *, const struct options *model, size_t co
 /* Tries up to `count` random changes that make `now` smaller. Returns whether one of them still fails. */
 bool minimiser_shake(struct minimiser *, size_t count);
 
-/* ---- minimise_losses.c ------------------------------------------------------------- */
+/* ---- minimise_random.c ------------------------------------------------------------- */
 
 /*
- * Replaces the faults that lose messages at random by a `drop` for each message that they have lost. Returns whether
- * there are such faults, and the run still fails. The caller should then shrink it.
+ * Replaces the faults that lose or duplicate messages at random by faults for each message that they have hit. Returns
+ * whether there are such faults, and the run still fails. The caller should then shrink it.
  */
-bool minimiser_single_out_losses(struct minimiser *);
+bool minimiser_single_out(struct minimiser *);
 
 #endif

@@ -23,7 +23,7 @@ TIME = r"(-?\d+\.\d{3}) s"
 # A word that the sentence of each kind of fault has.
 KINDS = {"partition": "a partition", "loss": "lose", "duplicate": "twice", "slow": "delay and", "service": "services",
          "clock": "clocks", "disk": "disk", "pause": "paused", "kill": "killed", "lie": "lies", "hold": "holds back",
-         "copy": "copies", "drop": "network drops", "release": "has kept"}
+         "copy": "a copy of", "drop": "network drops", "release": "has kept"}
 
 
 def eddy(*words):

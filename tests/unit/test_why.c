@@ -93,7 +93,7 @@ static const struct {
     {"-w election --node election-raft --node-count 3 --time-limit 20 --nemesis kill,partition --nemesis-interval 2 "
      "--seed 15",
 	"At 5.924 s n0, n1 and n2 were killed."},
-    {"-w election --node election-raft --node-count 3 --time-limit 3 --latency 3000", "answered with error at"},
+    {"-w election --node election-raft --node-count 3 --time-limit 3 --latency 3000", "answered with error {code: 11"},
     {"-w limit --node broken:limit-island --node-count 3 --rate 20 --key-count 1 --time-limit 8",
 	"tokens of key 0, and the limit allows"},
     {"-w limit --node broken:limit-island --node-count 5 --rate 20 --time-limit 5",

@@ -538,8 +538,9 @@ tell_unseen(struct story *story, const struct evidence *evidence, const struct v
 	if (unread) {
 		story_final_failure(story, evidence, polls.failed,
 		    arena_printf(story->arena,
-			"%zu final poll%s failed, so no client read %s. Jepsen calls that unseen, and the run invalid; "
-			"it does not show that data was lost.",
+			"%zu final poll%s failed, so no successful one returned %s. Jepsen calls that unseen, and the "
+			"run "
+			"invalid; it does not show that data was lost.",
 			polls.failures, polls.failures == 1 ? "" : "s", count));
 		return;
 	}
