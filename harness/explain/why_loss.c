@@ -36,14 +36,12 @@ is_lost(const struct trace *trace, const struct trace_message *m)
 static size_t
 find_repeat(const struct losses *losses, const struct trace_message *m)
 {
-	for (size_t i = 0; i < losses->count; i++) {
-		const struct trace_message *lost = losses->items[i].message;
+	const uint64_t gist = trace_gist(m);
+	size_t i = 0;
 
-		if (lost->src == m->src && lost->dest == m->dest && strcmp(lost->type, m->type) == 0 &&
-		    losses->items[i].gist == trace_gist(m))
-			return i;
-	}
-	return losses->count;
+	while (i < losses->count && losses->items[i].gist != gist)
+		i++;
+	return i;
 }
 
 static void
@@ -63,7 +61,8 @@ find_losses(struct losses *losses, const struct trace *trace, int64_t until)
 static void
 remove_repeated(struct losses *losses, const struct trace *trace)
 {
-	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++) {
+	for (const struct trace_message *m = trace->messages;
+	     losses->count > 0 && m < trace->messages + trace->message_count; m++) {
 		const size_t i = find_repeat(losses, m);
 
 		if (i < losses->count && m > losses->items[i].message)
@@ -126,18 +125,21 @@ tell_loss(struct story *story, const struct trace *trace, const struct loss *los
 		    loss->tries, lost);
 }
 
-/* If the lost message was an answer, and its question has reached the sender again, returns that copy. */
+/* If the lost message was an answer, and its question came again but got no more of them, returns that question. */
 static const struct trace_message *
 asked_again(const struct trace *trace, const struct trace_message *lost)
 {
-	const struct trace_message *question = trace_last_heard(trace, lost->src, lost->sent);
+	const struct trace_message *question = trace_last_heard(trace, lost->src, lost->sent), *again = NULL;
 
 	if (question == NULL || question->src != lost->dest || lost->sent_ns - question->ended_ns >= REACTION_NS)
 		return NULL;
-	for (const struct trace_message *m = lost; m < trace->messages + trace->message_count; m++)
-		if (m->src == question->src && m->copies > 0 && trace_gist(m) == trace_gist(question))
-			return m;
-	return NULL;
+	for (const struct trace_message *m = lost + 1; m < trace->messages + trace->message_count; m++) {
+		if (m->src == lost->src && m->dest == lost->dest && strcmp(m->type, lost->type) == 0)
+			return NULL;
+		if (again == NULL && m->src == question->src && m->copies > 0 && trace_gist(m) == trace_gist(question))
+			again = m;
+	}
+	return again;
 }
 
 static void

@@ -92,7 +92,8 @@ tell_ceased(struct story *story, const struct trace *trace, int64_t before)
 
 	for (const struct trace_message *m = trace->messages + trace->message_count;
 	     m-- > trace->messages && count < KINDS_MAX && told < CEASED_TOLD;) {
-		if (!trace_is_inside(trace, m) || !is_new_kind(seen, &count, m) || m->sent_ns >= before)
+		if (trace_is_client(trace, m->src) || !is_new_kind(seen, &count, m) || !trace_is_inside(trace, m) ||
+		    m->sent_ns >= before)
 			continue;
 		told++;
 		if (!story_tells(story, m))

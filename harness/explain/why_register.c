@@ -3,6 +3,8 @@
 
 #include "why_register.h"
 
+#define OLD_WRITES_MAX 8 /* the last writes of a stale value that are looked at */
+
 static const struct value *
 item(const struct value *vector, size_t i)
 {
@@ -174,48 +176,64 @@ explain_refused(struct story *story, const struct evidence *evidence, const stru
 	}
 }
 
-/* Returns whether a client's write of the misfit's value was under way at the sender of a message with that value. */
-static bool
-carries_write(const struct evidence *evidence, const struct misfit *misfit, const struct trace_message *m)
+/* The first message that brought a write's key and value from its node to another one, or NULL. */
+static const struct trace_message *
+first_carrier(const struct evidence *evidence, const struct op *write, int dest)
 {
-	const struct history *h = evidence->history;
+	const struct trace *trace = evidence->trace;
+	const struct trace_message *request = trace_exchange(trace, evidence->history, write).request;
 
-	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
-		if (op_is_client(op) && op->type != OP_INVOKE && op->node != NULL && written(op) != NULL &&
-		    value_equal(item(op->value, 0), misfit->key) && value_equal(written(op), misfit->wanted) &&
-		    strcmp(op->node, trace_name(evidence->trace, m->src)) == 0 &&
-		    evidence_began(evidence, op) <= m->sent_ns && m->sent_ns <= op->time)
-			return evidence_contains(m->body, misfit->wanted) && evidence_contains(m->body, misfit->key);
-	return false;
+	for (const struct trace_message *m = request;
+	     request != NULL && m < trace->messages + trace->message_count && m->sent_ns <= write->time; m++)
+		if (m->src == request->dest && m->dest == dest && m->copies > 0 &&
+		    evidence_contains(m->body, written(write)) && evidence_contains(m->body, item(write->value, 0)))
+			return m;
+	return NULL;
 }
 
-/* The misfit's node has received a message with the old value before the change, and again after it had begun. */
+/* A repeat of a message that has arrived between two places, or NULL. */
+static const struct trace_message *
+repeat_between(const struct trace *trace, const struct trace_message *first, size_t from, size_t to)
+{
+	for (const struct trace_message *m = first + 1; m < trace->messages + trace->message_count && m->sent < to; m++)
+		if (m->src == first->src && m->dest == first->dest && m->copies > 0 && from < m->ended &&
+		    m->ended < to && trace_gist(m) == trace_gist(first))
+			return m;
+	return NULL;
+}
+
+/* The misfit's node has received the old value, then the change, and then the message with the old value again. */
 static void
 hint_at_retry(
     struct story *story, const struct evidence *evidence, const struct misfit *misfit, const struct op *change)
 {
+	const struct history *h = evidence->history;
 	const struct trace *trace = evidence->trace;
-	const struct trace_message *end = trace->messages + trace->message_count;
-	const int node = trace_endpoint(trace, misfit->op->node);
+	const struct trace_message *answer = trace_exchange(trace, h, misfit->op).reply;
+	const struct trace_message *news = trace_exchange(trace, h, change).request;
+	size_t tried = 0;
 
-	for (const struct trace_message *m = trace->messages; m < end && m->sent_ns <= change->time; m++) {
-		if (m->dest != node || m->copies == 0 || m->ended_ns > change->time || !trace_is_inside(trace, m) ||
-		    !evidence_contains(m->body, misfit->wanted) || !carries_write(evidence, misfit, m))
+	if (answer == NULL || news == NULL ||
+	    (news->dest != answer->src && (news = first_carrier(evidence, change, answer->src)) == NULL))
+		return;
+	for (const struct op *op = misfit->op; op-- > h->ops && tried < OLD_WRITES_MAX;) {
+		const struct trace_message *m, *again;
+
+		if (!op_is_client(op) || op->type == OP_INVOKE || written(op) == NULL ||
+		    !value_equal(item(op->value, 0), misfit->key) || !value_equal(written(op), misfit->wanted))
 			continue;
-		for (const struct trace_message *again = m + 1; again < end && again->sent_ns <= misfit->op->time;
-		     again++) {
-			if (again->dest != node || again->copies == 0 ||
-			    again->ended_ns < evidence_began(evidence, change) || trace_gist(again) != trace_gist(m))
-				continue;
-			story_ended(story, m, "%s received %s from %s.", misfit->op->node,
-			    story_body(story->arena, m, NULL), trace_name(trace, m->src));
-			story_ended(story, again, "%s received the same %s again.", misfit->op->node, m->type);
-			story_printf(story, hint,
-			    "%s probably carried out that %s twice, and so brought the old value back. A node must "
-			    "recognise every repeated request, also after it has handled others.",
-			    misfit->op->node, m->type);
-			return;
-		}
+		tried++;
+		if ((m = first_carrier(evidence, op, answer->src)) == NULL || m->ended > news->ended ||
+		    (again = repeat_between(trace, m, news->ended, answer->sent)) == NULL)
+			continue;
+		story_ended(story, m, "%s received %s from %s.", misfit->op->node, story_body(story->arena, m, NULL),
+		    trace_name(trace, m->src));
+		story_ended(story, again, "%s received the same %s again.", misfit->op->node, m->type);
+		story_printf(story, hint,
+		    "%s probably carried out that %s twice, and so brought the old value back. A node must recognise "
+		    "every repeated request, also after it has handled others.",
+		    misfit->op->node, m->type);
+		return;
 	}
 }
 

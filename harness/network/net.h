@@ -233,7 +233,7 @@ enum interception {
 };
 /* No copies are made for a receiver while so many messages wait for it: copies of copies would multiply. */
 #define NET_COPIES_MAX 32
-/* Never call it while a receiver handles a message. */
+/* Never call it while a receiver handles a message. It neither copies nor drops what a node sends to itself. */
 void net_intercept(struct net *, const char *src, const char *dest, enum interception);
 /*
  * For a node that dies in the middle of a turn: takes back the messages that it has just sent, from the one with this

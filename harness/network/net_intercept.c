@@ -1,4 +1,6 @@
 /* Takes messages that are under way out of the network, and puts them back later. */
+#include <string.h>
+
 #include "net_internal.h"
 
 /* Moves the packets of one sender from one queue to another, if their ids are at least `first_id`. */
@@ -96,6 +98,8 @@ net_intercept(struct net *net, const char *src, const char *dest, enum intercept
 	static void (*const actions[])(struct endpoint *, const struct endpoint *) = {
 	    [INTERCEPT_HOLD] = hold, [INTERCEPT_COPY] = copy, [INTERCEPT_DROP] = drop, [INTERCEPT_RELEASE] = release};
 
+	if (strcmp(src, dest) == 0 && (what == INTERCEPT_COPY || what == INTERCEPT_DROP))
+		return;
 	actions[what](net_endpoint(net, dest), net_endpoint(net, src));
 }
 

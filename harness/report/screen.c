@@ -76,22 +76,22 @@ screen_lines(struct arena *arena, const struct screen *screen, size_t *count)
 }
 
 bool
-screen_remove_at(struct screen *screen, enum screen_kind kind, int64_t ns)
+screen_remove_at(struct screen *screen, int64_t ns, const char *beginning)
 {
 	struct arena arena = {0};
-	size_t count, found = 0;
+	size_t count;
 	const struct screen_line *lines = screen_lines(&arena, screen, &count);
+	bool found = false;
 
-	for (size_t i = 0; i < count; i++)
-		found += lines[i].kind == kind && lines[i].time == ns;
-	if (found == 1) {
-		screen->lines.length = 0;
-		for (size_t i = 0; i < count; i++)
-			if (lines[i].kind != kind || lines[i].time != ns)
-				screen_add_at(screen, lines[i].kind, lines[i].time, lines[i].text);
+	screen->lines.length = 0;
+	for (size_t i = 0; i < count; i++) {
+		if (lines[i].time == ns && strncmp(lines[i].text, beginning, strlen(beginning)) == 0)
+			found = true;
+		else
+			screen_add_at(screen, lines[i].kind, lines[i].time, lines[i].text);
 	}
 	arena_free(&arena);
-	return found == 1;
+	return found;
 }
 
 bool

@@ -49,8 +49,8 @@ void screen_add(struct screen *, enum screen_kind, const char *text);
 void screen_add_at(struct screen *, enum screen_kind, int64_t ns, const char *text);
 /* Adds all lines of another screen, which may be NULL. */
 void screen_add_all(struct screen *, const struct screen *other);
-/* Removes a row of this kind and time, and returns true, if there is exactly one. */
-bool screen_remove_at(struct screen *, enum screen_kind, int64_t ns);
+/* Removes the rows of this time whose text has this beginning. Returns whether there were any. */
+bool screen_remove_at(struct screen *, int64_t ns, const char *beginning);
 bool screen_has(const struct screen *, enum screen_kind);
 void screen_free(struct screen *);
 

@@ -71,7 +71,7 @@ kind_of_loss(struct telling *t, const struct trace_message *m, enum screen_kind 
 	     other++)
 		if (other != m && other->dropped != NULL && other->ended_ns == m->ended_ns)
 			return usual;
-	return screen_remove_at(t->screen, SCREEN_FAULT, m->ended_ns) ? SCREEN_FAULT : usual;
+	return screen_remove_at(t->screen, m->ended_ns, "the network drops one message") ? SCREEN_FAULT : usual;
 }
 
 /* ---- operations -------------------------------------------------------------------- */

@@ -146,18 +146,6 @@ kinds_of(const struct experiment *e)
 	return story_list(e->arena, names, count);
 }
 
-/* If no single fault is to blame, the timeline still shows a few faults, since the failure needs some of them. */
-static void
-show_all(struct experiment *e)
-{
-	const struct fault_list *list = &e->scenario->faults;
-
-	for (size_t i = 0; i < list->count; i++)
-		if (list->events[i].start)
-			screen_add_at(e->screen, SCREEN_FAULT, list->events[i].time,
-			    fault_words(e->arena, e->scenario, i, &e->trace));
-}
-
 static void
 tell_each(struct experiment *e, const struct tally *t, enum outcome without_all)
 {
@@ -196,9 +184,11 @@ blame_faults(struct experiment *e, double deadline)
 		    e->runner.rerun->failure);
 	} else {
 		try_each(e, &tally, starts, deadline);
+		/* If no single fault is to blame, a few are told all the same, since the failure needs some of them. */
+		for (size_t i = 0; tally.needed == 0 && starts <= FAULTS_SHOWN && i < e->scenario->faults.count; i++)
+			if (e->scenario->faults.events[i].start)
+				tell_fault(e, &tally, i);
 		tell_each(e, &tally, outcome);
-		if (tally.needed == 0 && starts <= FAULTS_SHOWN)
-			show_all(e);
 	}
 	buffer_free(&tally.lines);
 }

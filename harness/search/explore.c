@@ -165,9 +165,11 @@ static void
 add_faults(struct explorer *x, struct frame *frame, const struct world *world)
 {
 	for (size_t i = 0; i < net_held(world->net); i++) {
-		if (is_repeated(world, i))
+		const struct choice drop = message_choice(x, world, CHOICE_DROP, i);
+
+		if (is_repeated(world, i) || strcmp(drop.src, drop.dest) == 0) /* that one crosses no network */
 			continue;
-		add(x, frame, message_choice(x, world, CHOICE_DROP, i), 1, i);
+		add(x, frame, drop, 1, i);
 		add(x, frame, message_choice(x, world, CHOICE_DUPLICATE, i), 1, i);
 	}
 	for (int i = 0; i < x->options->test.cluster.node_count; i++)

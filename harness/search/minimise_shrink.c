@@ -212,15 +212,17 @@ minimiser_can_remove(const struct parts *parts, int node)
 	return left > 3 * liars && left > parts->options.test.nemesis.liars && can_renumber(parts);
 }
 
-/* Returns whether the run has faults, but fails without them, too. */
+/* Returns whether the run has no faults, or is known to need some. The allowance may have no room to find out. */
 static bool
-has_needless_faults(struct minimiser *m)
+needs_its_faults(struct minimiser *m)
 {
 	struct parts calm = parts_without_kinds(&m->now.parts, ~0u);
-	const bool fails = m->now.parts.faults.count > 0 && attempts_first(&m->attempts, 1, make_reseeded, &calm) == 0;
+	const size_t runs = m->attempts.runs;
+	const bool needs = m->now.parts.faults.count == 0 ||
+			   (attempts_first(&m->attempts, 1, make_reseeded, &calm) == 1 && m->attempts.runs > runs);
 
 	parts_free(&calm);
-	return fails;
+	return needs;
 }
 
 /*
@@ -233,7 +235,7 @@ remove_node(struct minimiser *m, int node)
 	struct failing before = minimiser_save(m);
 	const bool is_removed = minimiser_take(m, parts_without_node(&m->now.parts, node));
 
-	if (is_removed && has_needless_faults(m)) {
+	if (is_removed && !needs_its_faults(m)) {
 		minimiser_restore(m, before);
 		return false;
 	}

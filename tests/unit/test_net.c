@@ -589,6 +589,9 @@ test_faults_spare_messages_to_oneself(void **state)
 	net_duplicate(net, "n1", 1000, 10);
 	send("n0", "n0", "1");
 	send("n1", "n1", "2");
+	net_intercept(net, "n0", "n0", INTERCEPT_DROP);
+	net_intercept(net, "n1", "n1", INTERCEPT_COPY);
+	net_intercept(net, "n1", "n1", INTERCEPT_RELEASE);
 	loop_run(loop);
 	assert_int_equal(came("n0", "n0"), 1);
 	assert_int_equal(came("n1", "n1"), 1);
