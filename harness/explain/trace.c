@@ -93,6 +93,19 @@ trace_gist(const struct trace_message *m)
 	return digest_number(digest_number(trace_content(m), (uint64_t)m->src), (uint64_t)m->dest);
 }
 
+bool
+trace_are_related(const struct trace_message *a, const struct trace_message *b)
+{
+	for (size_t i = 0; a->body->type == VALUE_MAP && i + 1 < a->body->count; i += 2) {
+		const char *key = a->body->items[i]->text;
+		const struct value *other = value_get(b->body, key);
+
+		if (!trace_is_envelope(key) && other != NULL && value_equal(a->body->items[i + 1], other))
+			return true;
+	}
+	return false;
+}
+
 /* ---- reading --------------------------------------------------------------------------- */
 
 static size_t

@@ -85,6 +85,8 @@ bool trace_is_envelope(const char *key);
 uint64_t trace_content(const struct trace_message *);
 /* The same with its sender and receiver. A repeat has the same one. */
 uint64_t trace_gist(const struct trace_message *);
+/* Whether two messages have a member of their own with the same value, such as the id of a transaction. */
+bool trace_are_related(const struct trace_message *, const struct trace_message *);
 
 /* The request that a client sent for an operation, and the reply that ended it; NULL: there is none, or it is unknown.
  */

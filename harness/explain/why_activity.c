@@ -14,10 +14,11 @@
 #define GROUPS_MAX   32 /* further kinds of messages are not counted */
 #define GROUPS_TOLD  2
 #define PEERS_MAX    32
-#define REPEATS_MIN  3   /* messages of a kind that count as repeating */
-#define LOOP_MIN     20  /* and as a loop */
-#define PROMPT_SHARE 100 /* a request is refused at once if the whole stall is so many times as long as its wait */
-#define BUSY_SHARE   80  /* percent of a client's wait in which round trips must be under way to get the blame */
+#define REPEATS_MIN  3       /* messages of a kind that count as repeating */
+#define LOOP_MIN     20      /* and as a loop */
+#define REACTION_NS  2000000 /* a node that sends this soon after a message has reacted to it */
+#define PROMPT_SHARE 100     /* a request is refused at once if the whole stall is so many times as long as its wait */
+#define BUSY_SHARE   80      /* percent of a client's wait in which round trips must be under way to get the blame */
 
 /* The messages of one sender with the same type, and the same answer. */
 struct group {

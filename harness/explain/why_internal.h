@@ -4,8 +4,6 @@
 
 #include "why.h"
 
-#define REACTION_NS 2000000 /* a node that sends this soon after a message has reacted to it */
-
 /* Whether the result of this checker ("stats") is there, and invalid. */
 bool evidence_is_invalid(const struct evidence *, const char *checker);
 

@@ -58,6 +58,7 @@ find_losses(struct losses *losses, const struct trace *trace, int64_t until)
 	}
 }
 
+/* A later copy makes up for a loss. A series of copies that began to arrive before the losses is a heartbeat. */
 static void
 remove_repeated(struct losses *losses, const struct trace *trace)
 {
@@ -65,7 +66,8 @@ remove_repeated(struct losses *losses, const struct trace *trace)
 	     losses->count > 0 && m < trace->messages + trace->message_count; m++) {
 		const size_t i = find_repeat(losses, m);
 
-		if (i < losses->count && m > losses->items[i].message)
+		if (i < losses->count &&
+		    (m > losses->items[i].message || (m->copies > 0 && losses->items[i].tries > 1)))
 			memmove(&losses->items[i], &losses->items[i + 1], (--losses->count - i) * sizeof(struct loss));
 	}
 }
@@ -125,13 +127,26 @@ tell_loss(struct story *story, const struct trace *trace, const struct loss *los
 		    loss->tries, lost);
 }
 
+/* Returns the message that one may be the answer to: by its msg_id, or else the last one about the same thing. */
+static const struct trace_message *
+question_of(const struct trace *trace, const struct trace_message *answer)
+{
+	if (value_get(answer->body, "in_reply_to") != NULL)
+		return trace_request(trace, answer);
+	for (const struct trace_message *m = answer; m-- > trace->messages;)
+		if (m->src == answer->dest && m->dest == answer->src && m->copies > 0 && m->ended < answer->sent &&
+		    trace_are_related(m, answer))
+			return m;
+	return NULL;
+}
+
 /* If the lost message was an answer, and its question came again but got no more of them, returns that question. */
 static const struct trace_message *
 asked_again(const struct trace *trace, const struct trace_message *lost)
 {
-	const struct trace_message *question = trace_last_heard(trace, lost->src, lost->sent), *again = NULL;
+	const struct trace_message *question = question_of(trace, lost), *again = NULL;
 
-	if (question == NULL || question->src != lost->dest || lost->sent_ns - question->ended_ns >= REACTION_NS)
+	if (question == NULL)
 		return NULL;
 	for (const struct trace_message *m = lost + 1; m < trace->messages + trace->message_count; m++) {
 		if (m->src == lost->src && m->dest == lost->dest && strcmp(m->type, lost->type) == 0)

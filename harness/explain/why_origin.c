@@ -14,20 +14,6 @@
 
 /* ---- a message that was overtaken ------------------------------------------------------- */
 
-/* Returns whether two messages have a member with the same value, such as the id of a transaction. */
-static bool
-are_related(const struct trace_message *a, const struct trace_message *b)
-{
-	for (size_t i = 0; a->body->type == VALUE_MAP && i + 1 < a->body->count; i += 2) {
-		const char *key = a->body->items[i]->text;
-		const struct value *other = value_get(b->body, key);
-
-		if (!trace_is_envelope(key) && other != NULL && value_equal(a->body->items[i + 1], other))
-			return true;
-	}
-	return false;
-}
-
 /* Returns a later message of another type about the same thing, which has arrived before this one; or NULL. */
 static const struct trace_message *
 overtaker_of(const struct trace *trace, const struct trace_message *m)
@@ -36,7 +22,7 @@ overtaker_of(const struct trace *trace, const struct trace_message *m)
 	     later < trace->messages + trace->message_count && later - m <= LATER_MAX && later->sent < m->ended;
 	     later++)
 		if (later->src == m->src && later->dest == m->dest && later->copies > 0 && later->ended < m->ended &&
-		    strcmp(later->type, m->type) != 0 && are_related(m, later))
+		    strcmp(later->type, m->type) != 0 && trace_are_related(m, later))
 			return later;
 	return NULL;
 }

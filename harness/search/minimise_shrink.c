@@ -248,7 +248,8 @@ static bool
 shrink_nodes(struct minimiser *m)
 {
 	const int *count = &m->now.parts.options.test.cluster.node_count;
-	const int least = failure_is_stall(m->attempts.wanted) ? 2 : 1;
+	const int least =
+	    failure_has(m->attempts.wanted, "liveness") || failure_has(m->attempts.wanted, "availability") ? 2 : 1;
 	bool any = false;
 
 	for (int node = *count - 1; node >= 0 && *count > least; node--)
