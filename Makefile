@@ -91,9 +91,10 @@ help:
 
 libraries = jansson $(if $(linux),libbsd-overlay) zlib
 # A new Makefile may come with sources that were moved: dependencies that were noted before could name what is gone.
+# Builds in subfolders lose theirs, too, so they must also begin anew.
 $(BUILD)/config.mk: Makefile run.sh harness/make/config.sh
 	@mkdir -p $(@D)
-	@find $(@D) -type f -name '*.d' -delete
+	@find $(@D) -type f \( -name '*.d' -o -name config.mk \) -delete
 	@[ $(SYSTEM) != "$$(uname -s)" ] || ./run.sh --deps build >&2
 	@harness/make/config.sh $@ '$(STATIC)' '$(libraries)' $(CC) $(CFLAGS) $(LDFLAGS)
 

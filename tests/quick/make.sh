@@ -101,4 +101,12 @@ check 'once mended, they are in eddy' is_mended
 command -v objcopy >/dev/null && check 'two nodes may have functions of one name' same_names
 check 'what is built is left alone' has_nothing_to_do
 
+
+# This comes last, since everything would be compiled again after it.
+inner_build_begins_anew() {
+	mkdir build/inner && touch build/inner/config.mk build/inner/a.d && touch -t 200001010000 build/config.mk &&
+		MAKEFLAGS='' MAKELEVEL=0 BUILD=build make build/config.mk && [ -e build/config.mk ] &&
+		[ ! -e build/inner/a.d ] && [ ! -e build/inner/config.mk ]
+}
+check 'a build that loses its dependencies begins anew' inner_build_begins_anew
 finish
