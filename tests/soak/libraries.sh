@@ -38,19 +38,12 @@ swarm() {
 	"$eddy" sim -w lin-kv $node --swarm --nemesis "$nemesis" --seeds "1..$last" --minimise-budget 0 "$@"
 }
 
-# Prints how many snapshots a trace installs in its last 30 s. A run that does not recover has no faults by then.
-late_snapshots() {
-	awk '$2 == "deliver" { end = $1 } $2 == "deliver" && /"install_snapshot_ok"/ { times[++count] = $1 }
-		END { for (i = 1; i <= count; i++) late += times[i] > end - 30; print late + 0 }' "$1"
-}
-
-# is_snapshot_loop FAULTS SEED: the run fails only for want of progress, and installs snapshots over and over. One for
-# each follower would do. How fast the loop turns depends on the latency.
+# is_snapshot_loop FAULTS SEED: the run fails only for want of progress, and installs snapshots over and over.
 is_snapshot_loop() {
 	"$eddy" sim -w lin-kv $node --swarm --nemesis "$1" --seed "$2" --trace >"$scratch/loop" 2>&1
 	grep -q '^  workload  *valid' "$scratch/loop" && grep -q '^  protocol  *valid' "$scratch/loop" &&
 		grep -q '^A node did not recover' "$scratch/loop" &&
-		[ "$(late_snapshots "$scratch/loop")" -ge 30 ]
+		[ "$(grep -c 'deliver .*"install_snapshot_ok"' "$scratch/loop")" -gt 1000 ]
 }
 
 # hashicorp_passes FAULTS: every seed is valid, or shows the library's known livelock (docs/libraries.md).
