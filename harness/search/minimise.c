@@ -253,6 +253,26 @@ allow_extra(struct minimiser *m, struct minimise_limits limits, double share)
 	attempts_allow(&m->attempts, &limits);
 }
 
+/* Returns whether the run no longer fails at all without one of its faults, so that a cause can name that fault. */
+static bool
+has_decisive_fault(struct minimiser *m)
+{
+	const size_t count = parts_count(&m->now.parts, PART_FAULTS);
+	bool keep[FEW_SINGLES], found = false;
+
+	for (size_t fault = 0; fault < count && !found; fault++) {
+		struct parts fewer;
+
+		for (size_t i = 0; i < count; i++)
+			keep[i] = i != fault;
+		fewer = parts_keep(&m->now.parts, PART_FAULTS, keep);
+		rerun_parts(m->attempts.rerun, &fewer);
+		found = m->attempts.rerun->failure[0] == '\0';
+		parts_free(&fewer);
+	}
+	return found || count == 0;
+}
+
 /* A few faults for single messages say more than a random fault. Many say less, so then the run stays as it is. */
 static void
 single_out(struct minimiser *m, struct minimised *minimised)
@@ -265,7 +285,7 @@ single_out(struct minimiser *m, struct minimised *minimised)
 	if (minimiser_single_out(m)) {
 		const bool complete = minimiser_shrink(m);
 
-		if (parts_count(&m->now.parts, PART_FAULTS) > FEW_SINGLES) {
+		if (parts_count(&m->now.parts, PART_FAULTS) > FEW_SINGLES || !has_decisive_fault(m)) {
 			minimiser_restore(m, before);
 			return;
 		}

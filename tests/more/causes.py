@@ -138,9 +138,10 @@ def check_story(output, scenario, wanted=()):
     try:
         check_order(story)
         check_cause(story, scenario)
-        text = text.partition(" clients ")[0] + "".join(text.partition(" hint ")[1:])
+        text, hint = text.partition(" clients ")[0], text.partition(" hint ")[2]
         for want in wanted:
-            assert (want[2:] in text) == (want[0] == "+"), f"not as expected: {want}"
+            said = want[8:] in hint if want[2:].startswith("hint: ") else want[2:] in text
+            assert said == (want[0] == "+"), f"not as expected: {want}"
     except AssertionError as error:
         raise AssertionError("\n".join([*scenario.lines, output, str(error)])) from None
 
