@@ -29,7 +29,8 @@ struct story {
 	const char *numbered; /* "T": the texts call these operations T1, T2 and so on; NULL: they do not */
 	const struct trace_message *messages[STORY_MESSAGES]; /* in the order in which they were sent */
 	size_t message_count;
-	const char *culprit; /* the node that the story is mostly about; the mistake may be another's */
+	const char *culprit;                 /* the node that the story is mostly about; the mistake may be another's */
+	const struct trace_message *in_vain; /* the last of some retries that a node has ignored or refused, or NULL */
 	struct story_fact {
 		int64_t time;     /* STORY_UNTIMED: it has none */
 		const char *text; /* without its time */

@@ -6,19 +6,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "harness/value/value_table.h"
-#include "memory.h"
+#include "answers.h"
 #include "node.h"
 #include "why_internal.h"
 
 #define GROUPS_MAX   32 /* further kinds of messages are not counted */
 #define GROUPS_TOLD  2
 #define PEERS_MAX    32
-#define REPEATS_MIN  3       /* messages of a kind that count as repeating */
-#define LOOP_MIN     20      /* and as a loop */
-#define REACTION_NS  2000000 /* a node that sends this soon after a message has reacted to it */
-#define PROMPT_SHARE 100     /* a request is refused at once if the whole stall is so many times as long as its wait */
-#define BUSY_SHARE   80      /* percent of a client's wait in which round trips must be under way to get the blame */
+#define REPEATS_MIN  3   /* messages of a kind that count as repeating */
+#define LOOP_MIN     20  /* and as a loop */
+#define PROMPT_SHARE 100 /* a request is refused at once if the whole stall is so many times as long as its wait */
+#define BUSY_SHARE   80  /* percent of a client's wait in which round trips must be under way to get the blame */
 
 /* The messages of one sender with the same type, and the same answer. */
 struct group {
@@ -59,76 +57,25 @@ answer_to(const struct activity *a, const struct trace_message *m)
 	return a->answers[m - a->trace->messages];
 }
 
-/* Returns the code of an error, or -1 for any other message and for NULL. */
-static int64_t
-code_of(const struct trace_message *m)
+static bool
+is_reply(const struct trace_message *m)
 {
-	const struct value *code = m != NULL && strcmp(m->type, "error") == 0 ? value_get(m->body, "code") : NULL;
-
-	return code != NULL && code->type == VALUE_INT ? code->integer : -1;
+	return value_get(m->body, "in_reply_to") != NULL;
 }
 
-/* A reply often says no with a member that is false, such as "success". Returns the first one's name, or "". */
-static const char *
-denial_of(const struct trace_message *m)
-{
-	if (m == NULL || value_get(m->body, "in_reply_to") == NULL)
-		return "";
-	for (size_t i = 0; i + 1 < m->body->count; i += 2)
-		if (value_equal(m->body->items[i + 1], &value_false))
-			return m->body->items[i]->text;
-	return "";
-}
-
+/* A member that is false sets a reply apart, but not a request. */
 static const char *
 kind_of(const struct activity *a, const struct trace_message *m)
 {
-	if (code_of(m) < 0 && *denial_of(m) != '\0')
-		return arena_printf(a->story->arena, "%s {%s: false}", m->type, denial_of(m));
-	return code_of(m) >= 0 ? arena_printf(a->story->arena, "error %" PRId64, code_of(m)) : m->type;
-}
-
-static const struct value *
-call_key(struct arena *arena, const struct trace *trace, int caller, int callee, const struct value *id)
-{
-	return value_pair(arena, value_int(arena, (int64_t)caller * (int64_t)trace->endpoint_count + callee), id);
-}
-
-static void
-pair_answers(struct activity *a)
-{
-	const struct trace *trace = a->trace;
-	size_t *latest = memory_alloc(trace->message_count * sizeof(*latest)); /* by call: its last request */
-	struct value_table calls = {0};
-	struct arena keys = {0};
-
-	a->answers = arena_zero(a->story->arena, trace->message_count * sizeof(*a->answers));
-	for (size_t i = 0; i < trace->message_count && trace->messages[i].sent_ns <= a->until; i++) {
-		const struct trace_message *m = &trace->messages[i];
-		const struct value *asks = value_get(m->body, "msg_id"), *answers = value_get(m->body, "in_reply_to");
-		size_t call;
-
-		if (answers != NULL) {
-			call = value_table_find(&calls, call_key(&keys, trace, m->dest, m->src, answers));
-			if (call < calls.count && a->answers[latest[call]] == NULL)
-				a->answers[latest[call]] = m;
-		} else if (asks != NULL) {
-			latest[value_table_add(&calls, call_key(&keys, trace, m->src, m->dest, asks))] = i;
-		}
-	}
-	value_table_free(&calls);
-	arena_free(&keys);
-	free(latest);
+	return is_reply(m) || answer_code(m) >= 0 ? answer_kind(a->story->arena, m) : m->type;
 }
 
 /* ---- exchanges that repeat --------------------------------------------------------------- */
 
 static bool
-is_like(const struct trace_message *a, const struct trace_message *b)
+has_same_type(const struct trace_message *a, const struct trace_message *b)
 {
-	if (a == NULL || b == NULL)
-		return a == b;
-	return strcmp(a->type, b->type) == 0 && code_of(a) == code_of(b) && strcmp(denial_of(a), denial_of(b)) == 0;
+	return strcmp(a->type, b->type) == 0;
 }
 
 static bool
@@ -154,8 +101,9 @@ count_message(const struct activity *a, struct groups *groups, const struct trac
 	bool under_way = is_late(a, m) || is_late(a, answer);
 	struct group *g = groups->items;
 
-	while (g < groups->items + groups->count && (g->last->src != m->src || g->under_way != under_way ||
-							!is_like(g->last, m) || !is_like(g->answer, answer)))
+	while (g < groups->items + groups->count &&
+	       (g->last->src != m->src || g->under_way != under_way || !has_same_type(g->last, m) ||
+		   !answers_are_alike(g->answer, answer)))
 		g++;
 	if (g == groups->items + GROUPS_MAX)
 		return;
@@ -189,7 +137,7 @@ find_groups(const struct activity *a, bool own, struct groups *groups)
 		const struct trace_message *m = &a->trace->messages[i];
 
 		if (m->sent_ns >= a->since && (m->src == a->node) == own && !trace_is_client(a->trace, m->src) &&
-		    !trace_is_client(a->trace, m->dest) && value_get(m->body, "in_reply_to") == NULL)
+		    !trace_is_client(a->trace, m->dest) && !is_reply(m))
 			count_message(a, groups, m);
 	}
 	qsort(groups->items, groups->count, sizeof(groups->items[0]), by_count);
@@ -203,8 +151,8 @@ count_alike(const struct activity *a, const struct group *g)
 
 	for (const struct trace_message *m = a->trace->messages;
 	     m < a->trace->messages + a->trace->message_count && m->sent_ns <= a->until; m++)
-		count += m->sent_ns >= a->since && m->src == g->last->src && is_like(m, g->last) &&
-			 value_get(m->body, "in_reply_to") == NULL && has_peer(g, trace_name(a->trace, m->dest)) &&
+		count += m->sent_ns >= a->since && m->src == g->last->src && has_same_type(m, g->last) &&
+			 !is_reply(m) && has_peer(g, trace_name(a->trace, m->dest)) &&
 			 (g->under_way || !(is_late(a, m) || is_late(a, answer_to(a, m))));
 	return count;
 }
@@ -252,7 +200,7 @@ static void
 hint_at_lost_calls(const struct activity *a, const struct groups *own, const struct group *lost)
 {
 	for (const struct group *g = own->items; g < own->items + own->count; g++)
-		if (is_like(g->last, lost->last) && g->answer != NULL && g->count - g->lost >= REPEATS_MIN) {
+		if (has_same_type(g->last, lost->last) && g->answer != NULL && g->count - g->lost >= REPEATS_MIN) {
 			story_printf(a->story, hint,
 			    "Some of %s's %s messages were answered, but it probably waits for the lost ones, too. Any "
 			    "peer can be cut off: ask all of them, and wait only for a majority. A node that must stay "
@@ -281,12 +229,28 @@ last_reaction(const struct activity *a, const struct group *g)
 	return NULL;
 }
 
+/* Returns whether story_retries() has told of these messages, or of a retry beside which a bare count is only noise. */
+static bool
+yields_to_retry(const struct activity *a, const struct group *g)
+{
+	const struct trace_message *retry = a->story->in_vain;
+
+	if (retry == NULL || g->lost > 0)
+		return false;
+	if (value_get(g->last->body, "msg_id") == NULL)
+		return true;
+	return retry->src == g->last->src && has_same_type(retry, g->last) && g->peer_count == 1 &&
+	       g->last->dest == retry->dest;
+}
+
 static void
 tell_group(const struct activity *a, const struct groups *groups, const struct group *g)
 {
 	struct arena *arena = a->story->arena;
 	const size_t alike = g->peer_count < PEERS_MAX ? count_alike(a, g) : g->count;
 
+	if (yields_to_retry(a, g))
+		return;
 	story_add(a->story, "%s %s sent %s to %s %zu times%s.",
 	    a->since < a->request->sent_ns ? arena_printf(arena, "Since %s", story_time(arena, a->since)) : "Meanwhile",
 	    trace_name(a->trace, g->last->src), kind_of(a, g->last), story_list(arena, g->peers, g->peer_count), alike,
@@ -309,7 +273,7 @@ is_routine(const struct activity *a, const struct group *g)
 		return false;
 	for (const struct trace_message *m = a->request;
 	     m < a->trace->messages + a->trace->message_count && m->sent_ns <= a->until; m++)
-		if (m->src == g->last->src && is_like(m, g->last))
+		if (m->src == g->last->src && has_same_type(m, g->last))
 			return true;
 	return false;
 }
@@ -321,7 +285,7 @@ tell_others(const struct activity *a, const struct groups *own, const struct gro
 	const struct group *most = &others->items[0];
 
 	for (const struct group *g = others->items; g < others->items + others->count; g++)
-		if (g->count >= REPEATS_MIN && *denial_of(g->answer) != '\0' && g->answer->src == a->node) {
+		if (g->count >= REPEATS_MIN && *answer_denial(g->answer) != '\0' && g->answer->src == a->node) {
 			tell_group(a, others, g);
 			return;
 		}
@@ -364,7 +328,7 @@ hint_at_errors(const struct activity *a, const struct groups *own)
 	for (const struct group *g = own->items; g < own->items + own->count; g++) {
 		if (g->answer == NULL || !is_a_service(a, g->last->dest))
 			continue;
-		if (strcmp(g->last->type, "cas") == 0 && code_of(g->answer) >= 0)
+		if (strcmp(g->last->type, "cas") == 0 && answer_code(g->answer) >= 0)
 			failing = failing != NULL ? failing : g;
 		else if (strcmp(g->last->type, "read") == 0)
 			reads += g->count;
@@ -372,18 +336,18 @@ hint_at_errors(const struct activity *a, const struct groups *own)
 			changes += g->count;
 	}
 	if (failing == NULL || failing->count < LOOP_MIN ||
-	    (10 * changes > failing->count && code_of(failing->answer) != ERROR_KEY_DOES_NOT_EXIST))
+	    (10 * changes > failing->count && answer_code(failing->answer) != ERROR_KEY_DOES_NOT_EXIST))
 		return;
 	if (failing >= own->items + GROUPS_TOLD)
 		tell_group(a, own, failing);
-	if (code_of(failing->answer) == ERROR_KEY_DOES_NOT_EXIST)
+	if (answer_code(failing->answer) == ERROR_KEY_DOES_NOT_EXIST)
 		a->story->hint = "Error 20 says that the key does not exist. A cas creates it only with "
 				 "create_if_not_exists.";
-	else if (code_of(failing->answer) == ERROR_PRECONDITION_FAILED && 2 * reads < failing->count)
+	else if (answer_code(failing->answer) == ERROR_PRECONDITION_FAILED && 2 * reads < failing->count)
 		story_printf(a->story, hint,
 		    "%s probably repeats a failed cas with the same old value. Read the key again before each attempt.",
 		    a->name);
-	else if (code_of(failing->answer) == ERROR_PRECONDITION_FAILED)
+	else if (answer_code(failing->answer) == ERROR_PRECONDITION_FAILED)
 		story_printf(a->story, hint,
 		    "The cas keeps failing although %s reads again. Check that `from` is exactly what the read "
 		    "returned.",
@@ -407,7 +371,7 @@ is_unanswered(const struct activity *a, const struct trace_message *m)
 {
 	const struct trace_message *answer = answer_to(a, m);
 
-	return !trace_is_client(a->trace, m->dest) && value_get(m->body, "in_reply_to") == NULL &&
+	return !trace_is_client(a->trace, m->dest) && !is_reply(m) &&
 	       (m->dropped != NULL || (value_get(m->body, "msg_id") != NULL && m->copies > 0 &&
 					  m->ended_ns < a->until && (answer == NULL || answer->dropped != NULL)));
 }
@@ -417,7 +381,8 @@ static bool
 is_repeated(const struct activity *a, const struct trace_message *sent)
 {
 	for (const struct trace_message *m = sent + 1; m < a->trace->messages + a->trace->message_count; m++)
-		if (m->src == sent->src && m->dest == sent->dest && is_like(m, sent) && m->copies > 0 && !is_late(a, m))
+		if (m->src == sent->src && m->dest == sent->dest && has_same_type(m, sent) && m->copies > 0 &&
+		    !is_late(a, m))
 			return true;
 	return false;
 }
@@ -465,8 +430,7 @@ static bool
 has_replied(const struct activity *a, int endpoint, size_t since)
 {
 	for (const struct trace_message *m = a->trace->messages; m < a->trace->messages + a->trace->message_count; m++)
-		if (m->src == endpoint && m->sent > since && m->sent_ns <= a->until &&
-		    value_get(m->body, "in_reply_to") != NULL)
+		if (m->src == endpoint && m->sent > since && m->sent_ns <= a->until && is_reply(m))
 			return true;
 	return false;
 }
@@ -478,9 +442,9 @@ first_ignored(const struct activity *a, const struct trace_message *last)
 	const struct trace_message *first = last;
 
 	for (const struct trace_message *m = last; m-- > a->trace->messages;) {
-		if (m->src == last->src && value_get(m->body, "in_reply_to") != NULL)
+		if (m->src == last->src && is_reply(m))
 			break;
-		if (m->src == last->src && m->dest == last->dest && is_like(m, last) && m->dropped == NULL)
+		if (m->src == last->src && m->dest == last->dest && has_same_type(m, last) && m->dropped == NULL)
 			first = m;
 	}
 	return first;
@@ -600,7 +564,7 @@ tell_last_call(const struct activity *a, const struct trace_message *call, bool 
 	if (!evidence_has_only_partitions(a->evidence) || story->hint != NULL)
 		return;
 	/* A node that only mishandles an error would have made a call for the next request. */
-	if (code_of(answer) >= 0 && !(is_last && call->sent < a->request->ended))
+	if (answer_code(answer) >= 0 && !(is_last && call->sent < a->request->ended))
 		story_printf(story, hint, "%s probably does not handle %s, and so never answers the client.", a->name,
 		    kind_of(a, answer));
 	else if (is_last)
@@ -668,9 +632,9 @@ hint_at_unread_reply(const struct activity *a, const struct trace_message *error
 	const struct trace_message *call = NULL, *answer;
 
 	for (const struct trace_message *m = a->request; m < error; m++)
-		if (m->src == a->node && trace_is_inside(a->trace, m) && value_get(m->body, "in_reply_to") == NULL)
+		if (m->src == a->node && trace_is_inside(a->trace, m) && !is_reply(m))
 			call = m;
-	if (a->story->hint != NULL || code_of(error) != ERROR_TIMEOUT || call == NULL ||
+	if (a->story->hint != NULL || answer_code(error) != ERROR_TIMEOUT || call == NULL ||
 	    (answer = answer_to(a, call)) == NULL || answer->copies == 0 ||
 	    error->sent_ns - answer->ended_ns < (error->sent_ns - a->request->ended_ns) / 2)
 		return;
@@ -703,7 +667,7 @@ story_activity(
 		story_socket_trouble(story, trace, a.node, since, until);
 		return;
 	}
-	pair_answers(&a);
+	a.answers = answers_find(story->arena, trace, until);
 	find_groups(&a, true, own);
 	find_groups(&a, false, others);
 	for (size_t i = 0; i < own->count && i < GROUPS_TOLD && own->items[i].count >= REPEATS_MIN; i++)

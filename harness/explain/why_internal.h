@@ -31,6 +31,14 @@ void story_failed_op(struct story *, const struct evidence *, const struct op *,
  */
 void story_activity(struct story *, const struct evidence *, struct exchange, int64_t since, int64_t until);
 
+/* ---- why_retry.c ---- */
+
+/*
+ * Adds the retries between nodes that are ignored or refused until the stall of the story ends. Returns a hint for the
+ * case that the story finds no better one, or NULL.
+ */
+const char *story_retries(struct story *, const struct evidence *);
+
 /* ---- why_origin.c ---- */
 
 /* Adds what faults have done before the stall that the story is about. Its last failed operation `began` then. */

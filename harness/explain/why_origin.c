@@ -104,6 +104,8 @@ story_origin(struct story *story, const struct evidence *evidence, int64_t began
 		return;
 	if (!faults_last && story_losses(story, evidence, began - REPEAT_NS))
 		return;
-	if (!has_delays(evidence->history) || !tell_overtaken(story, trace, midway))
+	if (has_delays(evidence->history) && tell_overtaken(story, trace, midway))
+		return;
+	if (story->in_vain == NULL)
 		tell_ceased(story, trace, midway);
 }

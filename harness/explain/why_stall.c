@@ -166,6 +166,7 @@ tell_stall(
 {
 	const char *where = node != NULL ? arena_printf(story->arena, " at %s", node) : "", *f = stall.last->f;
 	int64_t began = evidence_began(evidence, stall.last);
+	const char *hint;
 
 	if (why_rejected(story, evidence, stall.last))
 		return;
@@ -181,9 +182,12 @@ tell_stall(
 		    story_time(story->arena, story->from_ns), story_time(story->arena, story->to_ns));
 	story_op(story, stall.succeeded);
 	story_op(story, stall.first);
+	story->culprit = stall.last->node;
+	hint = story_retries(story, evidence);
 	/* An error may come at once, so what the nodes did before it counts, too. */
 	story_failed_op(story, evidence, stall.last, evidence_timed_out(stall.last) ? began : story->from_ns);
 	story_origin(story, evidence, began);
+	story->hint = story->hint != NULL ? story->hint : hint;
 }
 
 /* Whether the failure lies in the program's handler, whatever the network and the state are. */
@@ -405,7 +409,7 @@ why_handler_failed(struct story *story, const struct evidence *evidence)
 void
 story_final_failure(struct story *story, const struct evidence *evidence, const struct op *op, const char *result)
 {
-	const char *asked = request_of(evidence, op);
+	const char *asked = request_of(evidence, op), *hint;
 	int64_t began = evidence_began(evidence, op);
 
 	if (why_rejected(story, evidence, op))
@@ -419,7 +423,10 @@ story_final_failure(struct story *story, const struct evidence *evidence, const 
 	story->seen = result;
 	story->from_ns = began;
 	story->to_ns = op->time;
+	story->culprit = op->node;
+	hint = story_retries(story, evidence);
 	story_failed_op(story, evidence, op, began);
+	story->hint = story->hint != NULL ? story->hint : hint;
 }
 
 /* A checker that has no final read to judge cannot decide. */

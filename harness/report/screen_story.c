@@ -2,6 +2,8 @@
  * Turns the story of a run into the lines of a screen. Each event gets one row: the fact that tells it, or else the
  * operation or the message as it is. Operations appear as the messages that the node has seen.
  */
+#include <sys/param.h>
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -214,16 +216,55 @@ fold_twins(struct telling *t, size_t i)
 	return arena_printf(t->arena, "%s -> %s", senders, receivers);
 }
 
+/*
+ * A node may send the same again and again, while a story has only one of these messages. Returns the fate of all that
+ * have arrived until the story ends, or NULL if no other one has, or if they have rows of their own.
+ */
+static const char *
+fate_of_repeats(const struct telling *t, const struct trace_message *m)
+{
+	const struct trace *trace = t->recording->trace;
+	int64_t end = MAX(t->story->to_ns, m->ended_ns), first = m->ended_ns, last = m->ended_ns;
+	size_t count = 0;
+
+	if (m->copies == 0 || m->is_segment || m->untrue || trace->endpoints[m->src].kind != ENDPOINT_NODE ||
+	    trace->endpoints[m->dest].kind != ENDPOINT_NODE || value_get(m->body, "in_reply_to") != NULL)
+		return NULL;
+	for (size_t i = 0; i < t->story->message_count; i++)
+		if (t->story->messages[i] != m && trace_gist(t->story->messages[i]) == trace_gist(m))
+			return NULL;
+	for (size_t i = 0; i < t->story->op_count; i++)
+		end = MAX(end, t->story->ops[i]->time);
+	for (const struct trace_message *other = trace->messages; other < trace->messages + trace->message_count;
+	     other++)
+		if (other->src == m->src && other->dest == m->dest && other->copies > 0 && other->ended_ns <= end &&
+		    strcmp(other->type, m->type) == 0 && trace_content(other) == trace_content(m)) {
+			first = MIN(first, other->ended_ns);
+			last = MAX(last, other->ended_ns);
+			count++;
+		}
+	if (count < 2)
+		return NULL;
+	if (count == 2)
+		return arena_printf(
+		    t->arena, ", arrived twice, at %s and %s", story_time(t->arena, first), story_time(t->arena, last));
+	return arena_printf(t->arena, ", arrived %zu times from %s to %s", count, story_time(t->arena, first),
+	    story_time(t->arena, last));
+}
+
 static void
 add_message(struct telling *t, size_t i)
 {
 	const struct trace_message *m = t->story->messages[i];
-	const char *text;
+	const size_t told = t->told_count;
+	const char *link, *repeats, *text;
 
 	if (!needs_row(t, m))
 		return;
-	text =
-	    arena_printf(t->arena, "%s  %s%s", fold_twins(t, i), story_body(t->arena, m, NULL), fate_of(t->arena, m));
+	link = fold_twins(t, i);
+	repeats = t->told_count == told ? fate_of_repeats(t, m) : NULL; /* those of twins may differ */
+	text = arena_printf(t->arena, "%s  %s%s", link, story_body(t->arena, m, NULL),
+	    repeats != NULL ? repeats : fate_of(t->arena, m));
 	add_row(t, kind_of_loss(t, m, SCREEN_MESSAGE), m->sent_ns, m->sent, fold_later(t, i, text));
 }
 

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "common/runtime/host.h"
+#include "harness/explain/answers.h"
 #include "harness/explain/why.h"
 #include "harness/run/workload.h"
 #include "pages.h"
@@ -276,6 +277,31 @@ tell_exception(struct story *story, const struct run *run, const struct test_opt
 	}
 }
 
+/* A node that ignores or refuses a retry may log why. Lines that only quote a message say nothing new. */
+static void
+tell_reason(struct story *story, const struct run *run, const struct trace *trace)
+{
+	const struct trace_message *m = story->in_vain;
+	const char *line = NULL;
+	size_t next; /* the place of the receiver's next message */
+
+	if (story->printed != NULL || m == NULL)
+		return;
+	for (next = m->ended + 1; next < trace->event_count; next++)
+		if (trace->events[next].what == TRACE_RECEIVE &&
+		    trace->messages[trace->events[next].message].dest == m->dest)
+			break;
+	for (const struct remark *r = run->remarks.items; r < run->remarks.items + run->remarks.count; r++)
+		if (r->kind == REMARK_PRINT && r->at.place > m->ended && r->at.place <= next &&
+		    r->at.time - run->remarks.origin - m->ended_ns < REACTION_NS &&
+		    strcmp(r->at.node, trace_name(trace, m->dest)) == 0 && strstr(r->text, "body") == NULL)
+			line = r->text;
+	if (line != NULL)
+		show_printed(story, arena_printf(story->arena, "%s", line),
+		    arena_printf(story->arena, "%s logged the line above when it received the last %s from %s.",
+			trace_name(trace, m->dest), m->type, trace_name(trace, m->src)));
+}
+
 /* A program that catches its exceptions may only log them. This looks at the last line of the story's node. */
 static void
 tell_complaint(struct story *story, const struct run *run, const struct test_options *options)
@@ -316,6 +342,7 @@ report_explain(
 	hint_at_unhandled(story, run);
 	if (run->remarks.count > 0) {
 		tell_exception(story, run, options);
+		tell_reason(story, run, trace);
 		tell_complaint(story, run, options);
 	}
 	return true;

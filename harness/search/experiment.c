@@ -27,7 +27,8 @@ struct experiment {
 	const struct scenario *scenario;
 	const char *failure;
 	struct runner runner;
-	struct trace trace; /* of the unchanged scenario; empty if that ends its process */
+	struct trace trace;              /* of the unchanged scenario; empty if that ends its process */
+	int64_t stopped_ns[FAULT_KINDS]; /* in that run, as in struct rerun */
 	struct buffer text;
 	struct screen *screen;
 };
@@ -74,6 +75,7 @@ observe(struct experiment *e)
 	struct parts parts = parts_of(e->scenario, e->arena);
 
 	rerun_traced(e->runner.rerun, &parts, &e->trace);
+	memcpy(e->stopped_ns, e->runner.rerun->stopped_ns, sizeof(e->stopped_ns));
 	parts_free(&parts);
 	return failure_is_same(e->failure, e->runner.rerun->failure);
 }
@@ -102,7 +104,7 @@ static void
 tell_fault(struct experiment *e, struct tally *tally, size_t event)
 {
 	const int64_t time = e->scenario->faults.events[event].time;
-	const char *words = fault_words(e->arena, e->scenario, event, &e->trace);
+	const char *words = fault_words(e->arena, e->scenario, event, &e->trace, e->stopped_ns);
 
 	buffer_printf(&tally->lines, "\nAt %s %s.", story_time(e->arena, time), words);
 	screen_add_at(e->screen, SCREEN_FAULT, time, words);

@@ -254,31 +254,40 @@ beginning(const struct telling *t)
 	}
 }
 
-/* ", until 3.100 s", if the fault has a stop before the main phase ends. */
 static const char *
-ending(const struct telling *t, const struct scenario *scenario)
+stop_words(const struct telling *t, int64_t time)
+{
+	if (t->event->kind != FAULT_KILL)
+		return arena_printf(t->arena, ", until %s", story_time(t->arena, time));
+	if (time - t->event->time < MS_NS)
+		return "; the restart follows at once";
+	return arena_printf(t->arena, "; the restart is at %s", story_time(t->arena, time));
+}
+
+/* ", until 3.100 s". A fault without a stop in the scenario ends with the main phase, if another phase follows. */
+static const char *
+ending(const struct telling *t, const struct scenario *scenario, const int64_t *stopped_ns)
 {
 	const struct fault_list *list = &scenario->faults;
 	const struct fault_event *start = t->event;
 
-	for (const struct fault_event *stop = start; start->kind < FAULT_KINDS && stop < list->events + list->count;
-	     stop++) {
-		if (stop->kind != start->kind || stop->start)
-			continue;
-		if (start->kind == FAULT_KILL && stop->time - start->time < MS_NS)
-			return "; the restart follows at once";
-		return arena_printf(t->arena, "%s %s", start->kind == FAULT_KILL ? "; the restart is at" : ", until",
-		    story_time(t->arena, stop->time));
-	}
+	if (start->kind >= FAULT_KINDS)
+		return "";
+	for (const struct fault_event *stop = start; stop < list->events + list->count; stop++)
+		if (stop->kind == start->kind && !stop->start)
+			return stop_words(t, stop->time);
 	if (test_has_core(&scenario->options.test) && (CORE_FAULTS & FAULT_BIT(start->kind)) != 0)
 		return "; this lasts";
-	return start->kind == FAULT_KILL ? "; the restart follows the main phase" : "";
+	if (stopped_ns != NULL && stopped_ns[start->kind] > 0 && stopped_ns[start->kind] >= start->time)
+		return stop_words(t, stopped_ns[start->kind]);
+	return "";
 }
 
 const char *
-fault_words(struct arena *arena, const struct scenario *scenario, size_t event, const struct trace *trace)
+fault_words(struct arena *arena, const struct scenario *scenario, size_t event, const struct trace *trace,
+    const int64_t *stopped_ns)
 {
 	const struct telling t = {arena, trace, scenario->options.test.cluster.nodes, &scenario->faults.events[event]};
 
-	return arena_printf(arena, "%s%s", beginning(&t), ending(&t, scenario));
+	return arena_printf(arena, "%s%s", beginning(&t), ending(&t, scenario, stopped_ns));
 }

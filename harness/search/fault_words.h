@@ -8,8 +8,9 @@
 /*
  * Returns what happens at the start of a fault with this index among the scenario's events, in the arena: "n1 is
  * killed, right after it sent vote_ok to n0; the restart is at 3.100 s". The trace is of a run of the scenario, and may
- * be empty.
+ * be empty. `stopped_ns` says when that run last stopped each kind of fault (struct rerun), and may be NULL.
  */
-const char *fault_words(struct arena *, const struct scenario *, size_t event, const struct trace *);
+const char *fault_words(
+    struct arena *, const struct scenario *, size_t event, const struct trace *, const int64_t *stopped_ns);
 
 #endif

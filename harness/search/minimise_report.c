@@ -177,8 +177,8 @@ tell_damage(struct retelling *r)
 		puts(sentence);
 	for (size_t i = 0; !has_rows && i < scenario->faults.count; i++)
 		if (scenario->faults.events[i].start && scenario->faults.events[i].time == time)
-			screen_add_at(
-			    &r->findings, SCREEN_FAULT, time, fault_words(r->arena, scenario, i, &(struct trace){0}));
+			screen_add_at(&r->findings, SCREEN_FAULT, time,
+			    fault_words(r->arena, scenario, i, &(struct trace){0}, NULL));
 }
 
 /* Returns whether it has explained the failure. */

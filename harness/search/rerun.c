@@ -80,8 +80,18 @@ rerun_forget(struct rerun *rerun)
 	rerun->valid = false;
 	rerun->work = 0;
 	rerun->hash = 0;
+	memset(rerun->stopped_ns, 0, sizeof(rerun->stopped_ns));
 	if (ftruncate(fileno(rerun->output), 0) == -1 || lseek(fileno(rerun->output), 0, SEEK_SET) == -1)
 		err(EXIT_CRASH, "the output of a run");
+}
+
+static void
+note_stops(struct rerun *rerun, const struct history *h)
+{
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
+		for (int kind = 0; op->process == PROCESS_NEMESIS && kind < FAULT_KINDS; kind++)
+			if (strcmp(op->f, faults[kind].stop_f) == 0)
+				rerun->stopped_ns[kind] = op->time;
 }
 
 /* Returns false if there was an obstacle. */
@@ -105,6 +115,7 @@ run_here(struct rerun *rerun, const struct test_options *options)
 	rerun->valid = run_exit_status(&run) == 0;
 	rerun->hash = run.hash;
 	rerun->work = rerun_work_of(&test, &run);
+	note_stops(rerun, &run.history);
 	obstacle = run.workload_failed ? workload_failure(test.workload) : run.crashed ? run.leak : NULL;
 	if (obstacle == NULL)
 		failure_of_run(rerun->failure, &run);

@@ -173,6 +173,48 @@ def ids_renew_in_time(message, body):
         reply(message, type="error", code=11)
 
 
+def number_at_first_node(message, body, refuses):
+    """Has the first node note each id, and numbers its requests anew after a restart. Beats and polls go unanswered."""
+    def ask(number):
+        if number in state["open"]:
+            turns.send(me, nodes[0], {"type": "note", "number": number})
+            turns.after(500, lambda: ask(number))
+
+    def chatter():
+        for node in nodes:
+            turns.send(me, node, {"type": "beat", "epoch": 1})
+        turns.send(me, nodes[0], {"type": "poll", "from": me})
+        turns.after(50, chatter)
+
+    if not state:
+        state.update(open={}, number=0, highest={})
+        chatter()
+    if body["type"] == "note" and body["number"] >= state["highest"].get(message["src"], 0):
+        state["highest"][message["src"]] = body["number"]
+        turns.send(me, message["src"], {"type": "noted", "number": body["number"], "ok": True})
+    elif body["type"] == "note":
+        print(f"number {body['number']} is outdated", file=sys.stderr, flush=True)
+        if refuses:
+            turns.send(me, message["src"], {"type": "noted", "number": body["number"], "ok": False})
+    elif body["type"] == "noted" and body["ok"] and body["number"] in state["open"]:
+        asked = state["open"].pop(body["number"])
+        reply(asked, id=f"{asked['src']}-{asked['body']['msg_id']}")
+    elif body["type"] == "generate" and state["open"]:
+        reply(message, type="error", code=11)
+    elif body["type"] == "generate":
+        state["number"] += 1
+        state["open"][state["number"]] = message
+        ask(state["number"])
+
+
+def ids_ignore_old_numbers(message, body):
+    number_at_first_node(message, body, False)
+
+
+def ids_refuse_old_numbers(message, body):
+    number_at_first_node(message, body, True)
+
+
 def register_writes_twice(message, body):
     """The first node has the only copy. The others repeat a request until it answers, and it carries out each one."""
     def forward():

@@ -147,6 +147,33 @@ conclude
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}, "n2" #{}}
 EOF
 
+# ---- retries that get nowhere, beside far more heartbeats
+
+# restarts MISTAKE FLAG...: n1 of tests/causes/node.py asks n0 twice, and numbers its next request as the first again.
+restarts() {
+	cat >"$scratch/scenario" <<-EOF
+		format 2
+		run -w unique-ids --node-count 3 --latency 5 --liveness 6 --cooperative --turn-limit 600 --bin tests/causes/node.py -- $1
+		end 1
+		op 0.1 1 generate nil
+		op 0.2 1 generate nil
+		conclude
+		fault 0.5 start kill - {"n1" []}
+	EOF
+	shift
+	expect 1 "$eddy" sim --replay "$scratch/scenario" "$@" >"$scratch/report" 2>&1 || : >"$scratch/report"
+}
+
+restarts ids-ignore-old-numbers --store "$scratch/ignored"
+check 'a retry that is ignored' has 'n1 sent note {number: 1} to n0, then 11 copies until 6.527 s' 'n0 received each, but answered none with noted' \
+	'n0 answered note {number: 2} from n1 with noted {number: 2, ok: true}' 'n1 probably waits for an answer to its note' \
+	'!sent beat' '!sent poll {' '!of the run'
+check 'what its receiver has logged' has 'number 1 is outdated' 'n0 logged the line above when it received the last note'
+check 'the time of a restart that follows the main phase' has 'to n0; the restart is at 1.000 s'
+restarts ids-refuse-old-numbers
+check 'a retry that is refused' has 'and got noted {ok: false} each time' \
+	'n1 repeats its note unchanged, and n0 keeps refusing it' '!received each'
+
 # ---- a value that starts anew after a restart has not decreased
 
 # counts_under_kills COMMAND: in real time the kills may leave no operation that succeeds, so only the claim counts.

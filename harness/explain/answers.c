@@ -1,0 +1,105 @@
+/* Pairs messages with their answers. */
+#include "answers.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "memory.h"
+
+static const struct value *
+call_key(struct arena *arena, const struct trace *trace, int caller, int callee, const struct value *id)
+{
+	return value_pair(arena, value_int(arena, (int64_t)caller * (int64_t)trace->endpoint_count + callee), id);
+}
+
+const struct trace_message **
+answers_find(struct arena *arena, const struct trace *trace, int64_t until)
+{
+	const struct trace_message **found = arena_zero(arena, trace->message_count * sizeof(*found));
+	size_t *latest = memory_alloc(trace->message_count * sizeof(*latest)); /* by call: its last request */
+	struct value_table calls = {0};
+	struct arena keys = {0};
+
+	for (size_t i = 0; i < trace->message_count && trace->messages[i].sent_ns <= until; i++) {
+		const struct trace_message *m = &trace->messages[i];
+		const struct value *asks = value_get(m->body, "msg_id"), *answers = value_get(m->body, "in_reply_to");
+		size_t call;
+
+		if (answers != NULL) {
+			call = value_table_find(&calls, call_key(&keys, trace, m->dest, m->src, answers));
+			if (call < calls.count && found[latest[call]] == NULL)
+				found[latest[call]] = m;
+		} else if (asks != NULL) {
+			latest[value_table_add(&calls, call_key(&keys, trace, m->src, m->dest, asks))] = i;
+		}
+	}
+	value_table_free(&calls);
+	arena_free(&keys);
+	free(latest);
+	return found;
+}
+
+/* `heard` is the last message that the sender of `m` had received. */
+static bool
+is_reaction(const struct trace_message *m, const struct trace_message *heard)
+{
+	const int64_t delay = m->sent_ns - heard->ended_ns;
+
+	if (m->dest != heard->src || value_get(m->body, "in_reply_to") != NULL ||
+	    value_get(heard->body, "in_reply_to") != NULL)
+		return false;
+	return delay == 0 || (delay < REACTION_NS && (trace_are_related(m, heard) ||
+							 strncmp(m->type, heard->type, strlen(heard->type)) == 0));
+}
+
+void
+answers_add_reactions(const struct trace_message **answers, const struct trace *trace)
+{
+	const struct trace_message **heard = memory_zero(trace->endpoint_count * sizeof(*heard));
+
+	for (const struct trace_event *e = trace->events; e < trace->events + trace->event_count; e++) {
+		const struct trace_message *m = &trace->messages[e->message], *cause = heard[m->src];
+
+		if (e->what == TRACE_RECEIVE)
+			heard[m->dest] = m;
+		else if (e->what == TRACE_SEND && cause != NULL && answers[cause - trace->messages] == NULL &&
+			 is_reaction(m, cause))
+			answers[cause - trace->messages] = m;
+	}
+	free(heard);
+}
+
+int64_t
+answer_code(const struct trace_message *m)
+{
+	const struct value *code = m != NULL && strcmp(m->type, "error") == 0 ? value_get(m->body, "code") : NULL;
+
+	return code != NULL && code->type == VALUE_INT ? code->integer : -1;
+}
+
+const char *
+answer_denial(const struct trace_message *m)
+{
+	for (size_t i = 0; m != NULL && m->body->type == VALUE_MAP && i + 1 < m->body->count; i += 2)
+		if (value_equal(m->body->items[i + 1], &value_false))
+			return m->body->items[i]->text;
+	return "";
+}
+
+const char *
+answer_kind(struct arena *arena, const struct trace_message *m)
+{
+	if (answer_code(m) >= 0)
+		return arena_printf(arena, "error %" PRId64, answer_code(m));
+	return *answer_denial(m) != '\0' ? arena_printf(arena, "%s {%s: false}", m->type, answer_denial(m)) : m->type;
+}
+
+bool
+answers_are_alike(const struct trace_message *a, const struct trace_message *b)
+{
+	if (a == NULL || b == NULL)
+		return a == b;
+	return strcmp(a->type, b->type) == 0 && answer_code(a) == answer_code(b) &&
+	       strcmp(answer_denial(a), answer_denial(b)) == 0;
+}

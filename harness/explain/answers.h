@@ -1,0 +1,29 @@
+/* Finds the answers to messages, and tells their kinds apart, without any knowledge of the nodes' protocol. */
+#ifndef ANSWERS_H
+#define ANSWERS_H
+
+#include "trace.h"
+
+#define REACTION_NS 2000000 /* a node that sends this soon after a message has reacted to it */
+
+/*
+ * Returns an array in the arena that has, for the index of each message, the first reply that names its msg_id, or
+ * NULL. Messages that were sent after `until` do not count.
+ */
+const struct trace_message **answers_find(struct arena *, const struct trace *, int64_t until);
+/*
+ * Many protocols do without msg_id. This adds to such an array what a receiver sent back in reaction to a message: in
+ * the same instant, or within REACTION_NS if the two messages have a member or the beginning of their type in common.
+ */
+void answers_add_reactions(const struct trace_message **answers, const struct trace *);
+
+/* Returns the code of an error, or -1 for any other message and for NULL. */
+int64_t answer_code(const struct trace_message *);
+/* An answer often says no with a member that is false, such as "success". Returns the first one's name, or "". */
+const char *answer_denial(const struct trace_message *);
+/* Returns words for what sets an answer apart: "error 11", "vote {granted: false}", or just its type. */
+const char *answer_kind(struct arena *, const struct trace_message *);
+/* Returns whether two answers are of the same kind. NULL is only like NULL. */
+bool answers_are_alike(const struct trace_message *, const struct trace_message *);
+
+#endif
