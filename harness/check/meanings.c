@@ -49,7 +49,7 @@ static const struct meaning shared[] = {
     {"dirty-update", "A successful transaction changed a value that a failed one had written."},
     {"duplicate-elements", "A list has an element twice that was appended only once."},
     {"future-read", "A transaction read an element before it appended the element itself."},
-    {"incompatible-order", "Two reads of a list returned its elements in different orders."},
+    {"incompatible-order", "Two reads of a list contradict each other."},
     {"internal", "A transaction contradicts itself: it did not read what it had written or read before."},
     {"lost-update",
 	"Several transactions read the same value and replaced it, so all but one of the updates were lost."},

@@ -40,17 +40,21 @@ answers_find(struct arena *arena, const struct trace *trace, int64_t until)
 	return found;
 }
 
+bool
+answer_is_prompt(const struct trace_message *m, const struct trace_message *heard)
+{
+	const int64_t delay = m->sent_ns - heard->ended_ns;
+
+	return delay == 0 || (delay < REACTION_NS && (trace_are_related(m, heard) ||
+							 strncmp(m->type, heard->type, strlen(heard->type)) == 0));
+}
+
 /* `heard` is the last message that the sender of `m` had received. */
 static bool
 is_reaction(const struct trace_message *m, const struct trace_message *heard)
 {
-	const int64_t delay = m->sent_ns - heard->ended_ns;
-
-	if (m->dest != heard->src || value_get(m->body, "in_reply_to") != NULL ||
-	    value_get(heard->body, "in_reply_to") != NULL)
-		return false;
-	return delay == 0 || (delay < REACTION_NS && (trace_are_related(m, heard) ||
-							 strncmp(m->type, heard->type, strlen(heard->type)) == 0));
+	return m->dest == heard->src && value_get(m->body, "in_reply_to") == NULL &&
+	       value_get(heard->body, "in_reply_to") == NULL && answer_is_prompt(m, heard);
 }
 
 void

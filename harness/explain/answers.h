@@ -11,11 +11,13 @@
  * NULL. Messages that were sent after `until` do not count.
  */
 const struct trace_message **answers_find(struct arena *, const struct trace *, int64_t until);
-/*
- * Many protocols do without msg_id. This adds to such an array what a receiver sent back in reaction to a message: in
- * the same instant, or within REACTION_NS if the two messages have a member or the beginning of their type in common.
- */
+/* Many protocols do without msg_id. This adds to such an array what a receiver has promptly sent back. */
 void answers_add_reactions(const struct trace_message **answers, const struct trace *);
+/*
+ * Returns whether a node has sent a message so promptly after it `heard` another one that it must be a reaction: in the
+ * same instant, or within REACTION_NS if the two have a member or the beginning of their type in common.
+ */
+bool answer_is_prompt(const struct trace_message *, const struct trace_message *heard);
 
 /* Returns the code of an error, or -1 for any other message and for NULL. */
 int64_t answer_code(const struct trace_message *);

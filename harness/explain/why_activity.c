@@ -25,6 +25,7 @@ struct group {
 	size_t count, lost;
 	int64_t round_trips_ns; /* their sum */
 	const char *peers[PEERS_MAX];
+	const struct trace_message *elsewhere; /* the last one to another peer than that of `last`, or NULL */
 	size_t peer_count;
 };
 
@@ -108,6 +109,8 @@ count_message(const struct activity *a, struct groups *groups, const struct trac
 	if (g == groups->items + GROUPS_MAX)
 		return;
 	groups->count += g->count == 0;
+	if (g->last != NULL && g->last->dest != m->dest)
+		g->elsewhere = g->last;
 	g->last = m;
 	g->answer = answer;
 	g->under_way = under_way;
@@ -257,6 +260,8 @@ tell_group(const struct activity *a, const struct groups *groups, const struct g
 	    alike > g->count ? outcome_of_some(a, g) : outcome_of_all(a, g));
 	story_message(a->story, g->last);
 	story_message(a->story, g->answer != NULL ? g->answer : last_reaction(a, g));
+	if (g->answer == NULL && g->elsewhere != NULL && trace_content(g->elsewhere) != trace_content(g->last))
+		story_message(a->story, g->elsewhere);
 	if (a->story->hint == NULL && g->last->src == a->node && g->answer == NULL && g->lost == g->count &&
 	    g->last > a->request && !is_a_service(a, g->last->dest))
 		hint_at_lost_calls(a, groups, g);

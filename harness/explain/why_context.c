@@ -30,27 +30,39 @@ is_ordinary(const struct op *op)
 	return op_is_client(op) && op->type != OP_INVOKE && !op->final;
 }
 
+/* Counts the operations that began before that time. */
 static size_t
-count_ops(const struct history *h)
+count_ops(const struct evidence *evidence, int64_t before)
 {
+	const struct history *h = evidence->history;
 	size_t count = 0;
 
-	for (size_t i = 0; i < h->count; i++)
-		count += is_ordinary(&h->ops[i]);
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
+		count += is_ordinary(op) && evidence_began(evidence, op) < before;
 	return count;
 }
 
-/* Reads show nothing that the explanation has not chosen, and neither do further failures during a stall. */
+/*
+ * Adds the operations that began before that time, if they are few. Reads show nothing that the explanation has not
+ * chosen, and neither do further failures during a stall.
+ */
 static void
-add_ops(struct story *story, const struct evidence *evidence)
+add_few_ops(struct story *story, const struct evidence *evidence, int64_t before)
 {
 	const struct history *h = evidence->history;
 
-	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
-		if (is_ordinary(op) && strcmp(op->f, "read") != 0 &&
-		    !(story->from_ns < story->to_ns && op->time > story->from_ns && evidence_has_failed(op)) &&
-		    trace_exchange(evidence->trace, h, op).request != NULL)
+	if (count_ops(evidence, before) > FEW_OPS)
+		return;
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++) {
+		const struct trace_message *request;
+
+		if (!is_ordinary(op) || strcmp(op->f, "read") == 0 || evidence_began(evidence, op) >= before)
+			continue;
+		request = trace_exchange(evidence->trace, h, op).request;
+		if (request != NULL && !(story->from_ns < story->to_ns && evidence_has_failed(op) &&
+					   (op->time > story->from_ns || story_tells(story, request))))
 			story_op(story, op);
+	}
 }
 
 /* A copy that arrives is no mere repeat of one that was lost. */
@@ -417,7 +429,7 @@ add_in_large_run(struct story *story, const struct evidence *evidence)
 void
 story_context(struct story *story, const struct evidence *evidence)
 {
-	const size_t ops = count_ops(evidence->history);
+	const size_t ops = count_ops(evidence, INT64_MAX);
 	const struct trace *trace = evidence->trace;
 	const int64_t until = story->op_count > 0 ? period_of(story, evidence).to + AFTERMATH_NS : INT64_MAX;
 	const bool has_all = trace->has_segments || add_news(story, trace, until);
@@ -427,8 +439,10 @@ story_context(struct story *story, const struct evidence *evidence)
 	else
 		tell_copies(story, trace, until);
 	story_begin_examples(story);
-	if (ops <= FEW_OPS && story->op_count > 0 && story->numbered == NULL)
-		add_ops(story, evidence);
+	/* However many operations a stall has, those before it may be few. */
+	if (story->op_count > 0 && story->numbered == NULL)
+		add_few_ops(
+		    story, evidence, ops > FEW_OPS && story->from_ns < story->to_ns ? story->from_ns : INT64_MAX);
 	if (has_all)
 		return;
 	if (ops > SMALL_OPS)

@@ -10,6 +10,7 @@
 
 #define LOSSES_MAX  256 /* only the last ones before the stall are looked at */
 #define LOSSES_TOLD 3
+#define LOSSES_MANY 7 /* none of so many stands out, so a retry that gets nowhere says more */
 
 struct loss {
 	const struct trace_message *message; /* the last copy that was sent */
@@ -164,9 +165,12 @@ hint_at_loss(struct story *story, const struct trace *trace, const struct loss *
 
 	if (again != NULL)
 		story_printf(story, hint,
-		    "%s repeated its %s, but %s did not repeat its %s. An answer can be lost, too, so a node must "
+		    "%s repeated its %s, but %s did not repeat its %s%s. An answer can be lost, too, so a node must "
 		    "also answer a duplicate, even if it does not act on it.",
-		    trace_name(trace, m->dest), again->type, trace_name(trace, m->src), m->type);
+		    trace_name(trace, m->dest), again->type, trace_name(trace, m->src), m->type,
+		    loss->tries > 1 ? " after these losses" : "");
+	else if (story->in_vain != NULL)
+		return; /* a node that keeps sending does not just wait */
 	else if (loss->tries == 1)
 		story_printf(story, hint,
 		    "A node probably still waits for the lost %s, or for an answer to it. Any message can be lost: "
@@ -188,7 +192,7 @@ story_losses(struct story *story, const struct evidence *evidence, int64_t until
 
 	find_losses(losses, trace, until);
 	remove_repeated(losses, trace);
-	if (losses->count == 0)
+	if (losses->count == 0 || (losses->count >= LOSSES_MANY && story->in_vain != NULL))
 		return false;
 	for (size_t i = 0; i < losses->count && told < LOSSES_TOLD; i++) {
 		if (losses->count > LOSSES_TOLD && is_outdone(losses, i))

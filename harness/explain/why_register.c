@@ -264,9 +264,9 @@ hint_at_copies(struct story *story, const struct evidence *evidence, const struc
 	else if (readers == 0 && evidence_has_faults(evidence) && evidence_sends_to(evidence, ENDPOINT_NODE) &&
 		 !evidence_sends_to(evidence, ENDPOINT_SERVICE))
 		story_printf(story, hint,
-		    "Messages of a majority reached both nodes in time, yet the %s was missed. Check what happened in "
-		    "between: can a node that lacks an acknowledged write take over, or forget it, or overwrite it?",
-		    change->f);
+		    "Both operations heard from a majority, yet the %s does not fit the %s. A node has probably lost, "
+		    "skipped or replaced a change in between, for instance after a gap or under a new leader.",
+		    misfit->op->f, change->f);
 }
 
 static void

@@ -30,7 +30,8 @@ struct series {
 	uint64_t content; /* of the last one */
 	size_t count;
 	const struct trace_message *precedent; /* a message of this type that was answered and not refused, or NULL */
-	bool heard_back;                       /* the receiver has sent the sender anything meanwhile */
+	const struct trace_message *last_back; /* the receiver's last message to the sender meanwhile, or NULL */
+	bool one_refusal;                      /* all refusals have the same content */
 	enum weight weight;
 };
 
@@ -113,12 +114,28 @@ may_answer(const struct retries *r, const struct series *s, const struct trace_m
 	       !(s->identical && trace_are_related(usual, s->precedent));
 }
 
+/* Returns whether the receiver of a message has reacted with a message to anybody. */
+static bool
+has_effect(const struct trace *trace, const struct trace_message *m)
+{
+	for (const struct trace_event *e = &trace->events[m->ended + 1];
+	     e < trace->events + trace->event_count && e->time_ns - m->ended_ns < REACTION_NS; e++) {
+		const struct trace_message *next = &trace->messages[e->message];
+
+		if (e->what == TRACE_RECEIVE && next->dest == m->dest)
+			return false;
+		if (e->what == TRACE_SEND && next->src == m->dest && answer_is_prompt(next, m))
+			return true;
+	}
+	return false;
+}
+
 /* Follows a series back from its last message. */
 static void
 follow(const struct retries *r, struct series *s)
 {
 	const struct trace_message *const refusal = answer_to(r, s->last);
-	bool heard_back = false;
+	const struct trace_message *last_back = NULL;
 
 	for (const struct trace_message *m = r->trace->messages + r->trace->message_count; m-- > r->trace->messages;) {
 		const struct trace_message *answer = answer_to(r, m);
@@ -126,14 +143,18 @@ follow(const struct retries *r, struct series *s)
 		if (m->src == s->last->dest && m->dest == s->last->src) {
 			if (refusal == NULL && may_answer(r, s, m))
 				return;
-			heard_back = true;
+			if (last_back == NULL && m->sent_ns <= r->story->to_ns)
+				last_back = m;
 		}
 		if (m > s->last || !belongs_to(s, m) || !is_try(r->trace, m))
 			continue;
-		if (!answers_are_alike(answer, refusal) || (answer != NULL && answer->dropped != NULL))
+		if (!answers_are_alike(answer, refusal) ||
+		    (answer != NULL ? answer->dropped != NULL : has_effect(r->trace, m)))
 			return;
 		s->first = m;
-		s->heard_back = heard_back;
+		s->last_back = last_back;
+		s->one_refusal = answer != NULL && (s->count == 0 || s->one_refusal) &&
+				 trace_content(answer) == trace_content(refusal);
 		s->count++;
 	}
 }
@@ -172,6 +193,14 @@ is_routine(const struct retries *r, const struct series *s)
 	return unanswered >= COPIES_MIN && unanswered >= answered && !is_follow_up(r, s);
 }
 
+static bool
+is_an_answer(const struct retries *r, const struct trace_message *m)
+{
+	const struct trace_message *heard = trace_last_heard(r->trace, m->src, m->sent);
+
+	return heard != NULL && answer_to(r, heard) == m;
+}
+
 static enum weight
 weigh(const struct retries *r, const struct series *s)
 {
@@ -184,11 +213,10 @@ weigh(const struct retries *r, const struct series *s)
 		return WEIGHT_NONE;
 	if (s->precedent != NULL)
 		return WEIGHT_IGNORED;
-	if (s->first->sent_ns < r->worked_ns)
-		return WEIGHT_NONE;
 	/* A message without members of its own is related to nothing, not even to itself. It is a mere sign of life. */
-	return trace_are_related(s->last, s->last) && (s->identical || !s->heard_back) ? WEIGHT_UNANSWERED
-										       : WEIGHT_NONE;
+	if (s->first->sent_ns < r->worked_ns || !trace_are_related(s->last, s->last) || is_an_answer(r, s->last))
+		return WEIGHT_NONE;
+	return WEIGHT_UNANSWERED;
 }
 
 static bool
@@ -237,7 +265,10 @@ rank(const struct retries *r, const struct series *s)
 	return 8 * (s->weight > WEIGHT_UNANSWERED) + 4 * s->identical + 2 * (s->weight == WEIGHT_REFUSED) + is_own;
 }
 
-/* Returns the series that says most, the earliest among equals, or one of no weight. It rules out those of its type. */
+/*
+ * Returns the series that says most, the earliest among equals, or one of no weight. It rules out the others of its
+ * type, but for those of its receiver, which may be stuck for that reason.
+ */
 static struct series
 take_best(struct retries *r)
 {
@@ -248,7 +279,7 @@ take_best(struct retries *r)
 						    (rank(r, s) == rank(r, &best) && s->first < best.first)))
 			best = *s;
 	for (struct series *s = r->items; best.weight != WEIGHT_NONE && s < r->items + r->count; s++)
-		if (strcmp(s->last->type, best.last->type) == 0)
+		if (strcmp(s->last->type, best.last->type) == 0 && s->last->src != best.last->dest)
 			s->weight = WEIGHT_NONE;
 	return best;
 }
@@ -261,12 +292,13 @@ fate_of(const struct retries *r, const struct series *s)
 	const char *dest = trace_name(r->trace, s->last->dest);
 
 	if (refusal != NULL)
-		return arena_printf(arena, ", and got %s each time", answer_kind(arena, refusal));
+		return arena_printf(arena, ", and got %s each time",
+		    s->one_refusal ? story_body(arena, refusal, NULL) : answer_kind(arena, refusal));
 	if (s->precedent != NULL)
 		return arena_printf(
 		    arena, "; %s received each, but answered none with %s", dest, answer_to(r, s->precedent)->type);
-	return arena_printf(
-	    arena, "; %s received each, but %s", dest, s->heard_back ? "gave no direct answer" : "sent nothing back");
+	return arena_printf(arena, "; %s received each, but %s", dest,
+	    s->last_back != NULL ? "gave no direct answer" : "sent nothing back");
 }
 
 static void
@@ -281,7 +313,7 @@ tell_series(const struct retries *r, const struct series *s)
 	    story_time(story->arena, s->last->sent_ns), fate_of(r, s));
 	if (!s->identical)
 		story_message(story, s->last);
-	story_message(story, answer_to(r, s->last));
+	story_message(story, s->weight == WEIGHT_UNANSWERED ? s->last_back : answer_to(r, s->last));
 	if (s->weight == WEIGHT_IGNORED && earlier->dest == s->last->dest && earlier < s->first)
 		story_sent(story, answer_to(r, earlier), "%s answered %s from %s with %s.", dest,
 		    story_body(story->arena, earlier, NULL), trace_name(r->trace, earlier->src),

@@ -225,6 +225,7 @@ fate_of_repeats(const struct telling *t, const struct trace_message *m)
 {
 	const struct trace *trace = t->recording->trace;
 	int64_t end = MAX(t->story->to_ns, m->ended_ns), first = m->ended_ns, last = m->ended_ns;
+	const char *often;
 	size_t count = 0;
 
 	if (m->copies == 0 || m->is_segment || m->untrue || trace->endpoints[m->src].kind != ENDPOINT_NODE ||
@@ -245,11 +246,11 @@ fate_of_repeats(const struct telling *t, const struct trace_message *m)
 		}
 	if (count < 2)
 		return NULL;
-	if (count == 2)
-		return arena_printf(
-		    t->arena, ", arrived twice, at %s and %s", story_time(t->arena, first), story_time(t->arena, last));
-	return arena_printf(t->arena, ", arrived %zu times from %s to %s", count, story_time(t->arena, first),
-	    story_time(t->arena, last));
+	often = count == 2 ? "twice" : arena_printf(t->arena, "%zu times", count);
+	if (last - first < MS_NS)
+		return arena_printf(t->arena, ", arrived %s at %s", often, story_time(t->arena, first));
+	return arena_printf(
+	    t->arena, ", arrived %s from %s to %s", often, story_time(t->arena, first), story_time(t->arena, last));
 }
 
 static void

@@ -174,7 +174,10 @@ def ids_renew_in_time(message, body):
 
 
 def number_at_first_node(message, body, refuses):
-    """Has the first node note each id, and numbers its requests anew after a restart. Beats and polls go unanswered."""
+    """Has the first node note each id, and numbers its requests anew after a restart.
+
+    Beside that, beats and polls go unanswered, and the first node passes rumours on to the last one.
+    """
     def ask(number):
         if number in state["open"]:
             turns.send(me, nodes[0], {"type": "note", "number": number})
@@ -184,6 +187,7 @@ def number_at_first_node(message, body, refuses):
         for node in nodes:
             turns.send(me, node, {"type": "beat", "epoch": 1})
         turns.send(me, nodes[0], {"type": "poll", "from": me})
+        turns.send(me, nodes[0], {"type": "rumour", "origin": me})
         turns.after(50, chatter)
 
     if not state:
@@ -196,6 +200,8 @@ def number_at_first_node(message, body, refuses):
         print(f"number {body['number']} is outdated", file=sys.stderr, flush=True)
         if refuses:
             turns.send(me, message["src"], {"type": "noted", "number": body["number"], "ok": False})
+    elif body["type"] == "rumour":
+        turns.send(me, nodes[-1], {"type": "hearsay", "origin": body["origin"]})
     elif body["type"] == "noted" and body["ok"] and body["number"] in state["open"]:
         asked = state["open"].pop(body["number"])
         reply(asked, id=f"{asked['src']}-{asked['body']['msg_id']}")

@@ -105,6 +105,18 @@ check 'a broadcast takes one row' says 1 ' s  n[0-9] -> n[0-9], n[0-9]' on_termi
 	--topology total --time-limit 1 --rate 5 --minimise-budget 0 --cooperative --turn-limit 600 --bin "$root/tests/causes/usual.py" \
 	-- skips-one broadcast
 
+cat >repeats <<EOF
+format 2
+run -w g-set --node-count 1 --latency 5 --cooperative --turn-limit 600 --bin $root/tests/causes/node.py -- set-without-disk
+end 3
+op 0.1 0 read nil
+op 2.2 0 add 7
+conclude
+fault 2.3 start kill - {"n0" []}
+EOF
+check 'a node that repeats a message' one_screen 1 sim --replay repeats
+check 'has one row for all copies' has 'n0 -> n0  have \{elements: \[\]\}, arrived 5 times from 0.105 s to 2.105 s'
+
 # Every broken node of the cases fits on a screen.
 (cd "$root" && "$eddy" cases --list) | awk '$2 ~ /^broken:/ && $3 == "invalid" && !seen[$2]++ {
 	printf "%s %s", $1, $2
