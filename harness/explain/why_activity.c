@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "answers.h"
 #include "node.h"
+#include "replies.h"
 #include "why_internal.h"
 
 #define GROUPS_MAX   32 /* further kinds of messages are not counted */
@@ -68,15 +68,15 @@ is_reply(const struct trace_message *m)
 static const char *
 kind_of(const struct activity *a, const struct trace_message *m)
 {
-	return is_reply(m) || answer_code(m) >= 0 ? answer_kind(a->story->arena, m) : m->type;
+	return is_reply(m) || reply_code(m) >= 0 ? reply_kind(a->story->arena, m) : m->type;
 }
 
 /* ---- exchanges that repeat --------------------------------------------------------------- */
 
 static bool
-has_same_type(const struct trace_message *a, const struct trace_message *b)
+is_like(const struct trace_message *a, const struct trace_message *b)
 {
-	return strcmp(a->type, b->type) == 0;
+	return strcmp(a->type, b->type) == 0 && reply_code(a) == reply_code(b);
 }
 
 static bool
@@ -102,9 +102,8 @@ count_message(const struct activity *a, struct groups *groups, const struct trac
 	bool under_way = is_late(a, m) || is_late(a, answer);
 	struct group *g = groups->items;
 
-	while (g < groups->items + groups->count &&
-	       (g->last->src != m->src || g->under_way != under_way || !has_same_type(g->last, m) ||
-		   !answers_are_alike(g->answer, answer)))
+	while (g < groups->items + groups->count && (g->last->src != m->src || g->under_way != under_way ||
+							!is_like(g->last, m) || !replies_are_alike(g->answer, answer)))
 		g++;
 	if (g == groups->items + GROUPS_MAX)
 		return;
@@ -154,8 +153,8 @@ count_alike(const struct activity *a, const struct group *g)
 
 	for (const struct trace_message *m = a->trace->messages;
 	     m < a->trace->messages + a->trace->message_count && m->sent_ns <= a->until; m++)
-		count += m->sent_ns >= a->since && m->src == g->last->src && has_same_type(m, g->last) &&
-			 !is_reply(m) && has_peer(g, trace_name(a->trace, m->dest)) &&
+		count += m->sent_ns >= a->since && m->src == g->last->src && is_like(m, g->last) && !is_reply(m) &&
+			 has_peer(g, trace_name(a->trace, m->dest)) &&
 			 (g->under_way || !(is_late(a, m) || is_late(a, answer_to(a, m))));
 	return count;
 }
@@ -203,7 +202,7 @@ static void
 hint_at_lost_calls(const struct activity *a, const struct groups *own, const struct group *lost)
 {
 	for (const struct group *g = own->items; g < own->items + own->count; g++)
-		if (has_same_type(g->last, lost->last) && g->answer != NULL && g->count - g->lost >= REPEATS_MIN) {
+		if (is_like(g->last, lost->last) && g->answer != NULL && g->count - g->lost >= REPEATS_MIN) {
 			story_printf(a->story, hint,
 			    "Some of %s's %s messages were answered, but it probably waits for the lost ones, too. Any "
 			    "peer can be cut off: ask all of them, and wait only for a majority. A node that must stay "
@@ -238,11 +237,11 @@ yields_to_retry(const struct activity *a, const struct group *g)
 {
 	const struct trace_message *retry = a->story->in_vain;
 
-	if (retry == NULL || g->lost > 0)
+	if (retry == NULL || g->lost > 0 || g->under_way)
 		return false;
 	if (value_get(g->last->body, "msg_id") == NULL)
 		return true;
-	return retry->src == g->last->src && has_same_type(retry, g->last) && g->peer_count == 1 &&
+	return retry->src == g->last->src && is_like(retry, g->last) && g->peer_count == 1 &&
 	       g->last->dest == retry->dest;
 }
 
@@ -278,7 +277,7 @@ is_routine(const struct activity *a, const struct group *g)
 		return false;
 	for (const struct trace_message *m = a->request;
 	     m < a->trace->messages + a->trace->message_count && m->sent_ns <= a->until; m++)
-		if (m->src == g->last->src && has_same_type(m, g->last))
+		if (m->src == g->last->src && is_like(m, g->last))
 			return true;
 	return false;
 }
@@ -290,7 +289,7 @@ tell_others(const struct activity *a, const struct groups *own, const struct gro
 	const struct group *most = &others->items[0];
 
 	for (const struct group *g = others->items; g < others->items + others->count; g++)
-		if (g->count >= REPEATS_MIN && *answer_denial(g->answer) != '\0' && g->answer->src == a->node) {
+		if (g->count >= REPEATS_MIN && *reply_denial(g->answer) != '\0' && g->answer->src == a->node) {
 			tell_group(a, others, g);
 			return;
 		}
@@ -333,7 +332,7 @@ hint_at_errors(const struct activity *a, const struct groups *own)
 	for (const struct group *g = own->items; g < own->items + own->count; g++) {
 		if (g->answer == NULL || !is_a_service(a, g->last->dest))
 			continue;
-		if (strcmp(g->last->type, "cas") == 0 && answer_code(g->answer) >= 0)
+		if (strcmp(g->last->type, "cas") == 0 && reply_code(g->answer) >= 0)
 			failing = failing != NULL ? failing : g;
 		else if (strcmp(g->last->type, "read") == 0)
 			reads += g->count;
@@ -341,18 +340,18 @@ hint_at_errors(const struct activity *a, const struct groups *own)
 			changes += g->count;
 	}
 	if (failing == NULL || failing->count < LOOP_MIN ||
-	    (10 * changes > failing->count && answer_code(failing->answer) != ERROR_KEY_DOES_NOT_EXIST))
+	    (10 * changes > failing->count && reply_code(failing->answer) != ERROR_KEY_DOES_NOT_EXIST))
 		return;
 	if (failing >= own->items + GROUPS_TOLD)
 		tell_group(a, own, failing);
-	if (answer_code(failing->answer) == ERROR_KEY_DOES_NOT_EXIST)
+	if (reply_code(failing->answer) == ERROR_KEY_DOES_NOT_EXIST)
 		a->story->hint = "Error 20 says that the key does not exist. A cas creates it only with "
 				 "create_if_not_exists.";
-	else if (answer_code(failing->answer) == ERROR_PRECONDITION_FAILED && 2 * reads < failing->count)
+	else if (reply_code(failing->answer) == ERROR_PRECONDITION_FAILED && 2 * reads < failing->count)
 		story_printf(a->story, hint,
 		    "%s probably repeats a failed cas with the same old value. Read the key again before each attempt.",
 		    a->name);
-	else if (answer_code(failing->answer) == ERROR_PRECONDITION_FAILED)
+	else if (reply_code(failing->answer) == ERROR_PRECONDITION_FAILED)
 		story_printf(a->story, hint,
 		    "The cas keeps failing although %s reads again. Check that `from` is exactly what the read "
 		    "returned.",
@@ -386,8 +385,7 @@ static bool
 is_repeated(const struct activity *a, const struct trace_message *sent)
 {
 	for (const struct trace_message *m = sent + 1; m < a->trace->messages + a->trace->message_count; m++)
-		if (m->src == sent->src && m->dest == sent->dest && has_same_type(m, sent) && m->copies > 0 &&
-		    !is_late(a, m))
+		if (m->src == sent->src && m->dest == sent->dest && is_like(m, sent) && m->copies > 0 && !is_late(a, m))
 			return true;
 	return false;
 }
@@ -449,7 +447,7 @@ first_ignored(const struct activity *a, const struct trace_message *last)
 	for (const struct trace_message *m = last; m-- > a->trace->messages;) {
 		if (m->src == last->src && is_reply(m))
 			break;
-		if (m->src == last->src && m->dest == last->dest && has_same_type(m, last) && m->dropped == NULL)
+		if (m->src == last->src && m->dest == last->dest && is_like(m, last) && m->dropped == NULL)
 			first = m;
 	}
 	return first;
@@ -569,7 +567,7 @@ tell_last_call(const struct activity *a, const struct trace_message *call, bool 
 	if (!evidence_has_only_partitions(a->evidence) || story->hint != NULL)
 		return;
 	/* A node that only mishandles an error would have made a call for the next request. */
-	if (answer_code(answer) >= 0 && !(is_last && call->sent < a->request->ended))
+	if (reply_code(answer) >= 0 && !(is_last && call->sent < a->request->ended))
 		story_printf(story, hint, "%s probably does not handle %s, and so never answers the client.", a->name,
 		    kind_of(a, answer));
 	else if (is_last)
@@ -639,7 +637,7 @@ hint_at_unread_reply(const struct activity *a, const struct trace_message *error
 	for (const struct trace_message *m = a->request; m < error; m++)
 		if (m->src == a->node && trace_is_inside(a->trace, m) && !is_reply(m))
 			call = m;
-	if (a->story->hint != NULL || answer_code(error) != ERROR_TIMEOUT || call == NULL ||
+	if (a->story->hint != NULL || reply_code(error) != ERROR_TIMEOUT || call == NULL ||
 	    (answer = answer_to(a, call)) == NULL || answer->copies == 0 ||
 	    error->sent_ns - answer->ended_ns < (error->sent_ns - a->request->ended_ns) / 2)
 		return;
@@ -672,7 +670,7 @@ story_activity(
 		story_socket_trouble(story, trace, a.node, since, until);
 		return;
 	}
-	a.answers = answers_find(story->arena, trace, until);
+	a.answers = replies_find(story->arena, trace, until);
 	find_groups(&a, true, own);
 	find_groups(&a, false, others);
 	for (size_t i = 0; i < own->count && i < GROUPS_TOLD && own->items[i].count >= REPEATS_MIN; i++)

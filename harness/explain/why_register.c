@@ -262,7 +262,8 @@ hint_at_copies(struct story *story, const struct evidence *evidence, const struc
 		    "with a majority that it still leads.",
 		    node);
 	else if (readers == 0 && evidence_has_faults(evidence) && evidence_sends_to(evidence, ENDPOINT_NODE) &&
-		 !evidence_sends_to(evidence, ENDPOINT_SERVICE))
+		 !evidence_sends_to(evidence, ENDPOINT_SERVICE) &&
+		 evidence->trace->message_count < evidence->trace->limit)
 		story_printf(story, hint,
 		    "Both operations heard from a majority, yet the %s does not fit the %s. A node has probably lost, "
 		    "skipped or replaced a change in between, for instance after a gap or under a new leader.",

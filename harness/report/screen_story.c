@@ -237,13 +237,18 @@ fate_of_repeats(const struct telling *t, const struct trace_message *m)
 	for (size_t i = 0; i < t->story->op_count; i++)
 		end = MAX(end, t->story->ops[i]->time);
 	for (const struct trace_message *other = trace->messages; other < trace->messages + trace->message_count;
-	     other++)
-		if (other->src == m->src && other->dest == m->dest && other->copies > 0 && other->ended_ns <= end &&
-		    strcmp(other->type, m->type) == 0 && trace_content(other) == trace_content(m)) {
-			first = MIN(first, other->ended_ns);
-			last = MAX(last, other->ended_ns);
-			count++;
-		}
+	     other++) {
+		if (other->src != m->src || other->dest != m->dest || other->copies == 0 || other->ended_ns > end ||
+		    strcmp(other->type, m->type) != 0 || trace_content(other) != trace_content(m))
+			continue;
+		/* The times of duplicates are not known here, and a delay of this message must not get lost. */
+		if (other->copies > 1 ||
+		    m->ended_ns - m->sent_ns > 2 * (other->ended_ns - other->sent_ns) + LONG_WAIT_NS)
+			return NULL;
+		first = MIN(first, other->ended_ns);
+		last = MAX(last, other->ended_ns);
+		count++;
+	}
 	if (count < 2)
 		return NULL;
 	often = count == 2 ? "twice" : arena_printf(t->arena, "%zu times", count);

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "common/runtime/host.h"
-#include "harness/explain/answers.h"
+#include "harness/explain/replies.h"
 #include "harness/explain/why.h"
 #include "harness/run/workload.h"
 #include "pages.h"
@@ -277,16 +277,13 @@ tell_exception(struct story *story, const struct run *run, const struct test_opt
 	}
 }
 
-/* A node that ignores or refuses a retry may log why. Lines that only quote a message say nothing new. */
-static void
-tell_reason(struct story *story, const struct run *run, const struct trace *trace)
+/* Returns what a node has logged while it handled a message, or NULL. A line that quotes a message says nothing new. */
+static const char *
+logged_for(const struct trace_message *m, const struct run *run, const struct trace *trace)
 {
-	const struct trace_message *m = story->in_vain;
 	const char *line = NULL;
-	size_t next; /* the place of the receiver's next message */
+	size_t next; /* the place of the node's next message */
 
-	if (story->printed != NULL || m == NULL)
-		return;
 	for (next = m->ended + 1; next < trace->event_count; next++)
 		if (trace->events[next].what == TRACE_RECEIVE &&
 		    trace->messages[trace->events[next].message].dest == m->dest)
@@ -294,31 +291,53 @@ tell_reason(struct story *story, const struct run *run, const struct trace *trac
 	for (const struct remark *r = run->remarks.items; r < run->remarks.items + run->remarks.count; r++)
 		if (r->kind == REMARK_PRINT && r->at.place > m->ended && r->at.place <= next &&
 		    r->at.time - run->remarks.origin - m->ended_ns < REACTION_NS &&
-		    strcmp(r->at.node, trace_name(trace, m->dest)) == 0 && strstr(r->text, "body") == NULL)
+		    strcmp(r->at.node, trace_name(trace, m->dest)) == 0 && strstr(r->text, "\"body\"") == NULL &&
+		    strstr(r->text, "'body'") == NULL)
 			line = r->text;
-	if (line != NULL)
-		show_printed(story, arena_printf(story->arena, "%s", line),
-		    arena_printf(story->arena, "%s logged the line above when it received the last %s from %s.",
-			trace_name(trace, m->dest), m->type, trace_name(trace, m->src)));
+	return line;
 }
 
-/* A program that catches its exceptions may only log them. This looks at the last line of the story's node. */
-static void
-tell_complaint(struct story *story, const struct run *run, const struct test_options *options)
+static bool
+is_complaint(const char *line)
 {
 	static const char *const words[] = {"error", "exception", "failed", "panic"};
-	struct traceback last;
 
-	if (story->printed != NULL || story->culprit == NULL || options->cluster.node.program != NULL)
+	for (size_t i = 0; line != NULL && i < sizeof(words) / sizeof(words[0]); i++)
+		if (traceback_says(&(struct traceback){.error = line}, words[i]))
+			return true;
+	return false;
+}
+
+/* Returns the last line that the story's node has printed, or NULL. */
+static const char *
+last_line(const struct story *story, const struct run *run, const struct test_options *options)
+{
+	const char *lines;
+
+	if (story->culprit == NULL || options->cluster.node.program != NULL)
+		return NULL;
+	lines = traceback_find(story->arena, printed_by(story->arena, &run->remarks, story->culprit)).lines;
+	return lines != NULL && strrchr(lines, '\n') != NULL ? strrchr(lines, '\n') + 1 : lines;
+}
+
+/* A program that catches its exceptions may only log them, and a node that turns a retry down may log why. */
+static void
+tell_log(struct story *story, const struct run *run, const struct test_options *options, const struct trace *trace)
+{
+	const struct trace_message *retry = story->in_vain;
+	const char *reason, *last;
+
+	if (story->printed != NULL)
 		return;
-	last = traceback_find(story->arena, printed_by(story->arena, &run->remarks, story->culprit));
-	if (last.lines == NULL)
-		return;
-	last.error = strrchr(last.lines, '\n') != NULL ? strrchr(last.lines, '\n') + 1 : last.lines;
-	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]) && story->printed == NULL; i++)
-		if (traceback_says(&last, words[i]))
-			show_printed(
-			    story, last.error, arena_printf(story->arena, "%s logged the line above.", story->culprit));
+	reason = retry != NULL ? logged_for(retry, run, trace) : NULL;
+	last = last_line(story, run, options);
+	if (is_complaint(last) && !is_complaint(reason))
+		show_printed(story, last, arena_printf(story->arena, "%s logged the line above.", story->culprit));
+	else if (reason != NULL)
+		show_printed(story, arena_printf(story->arena, "%s", reason),
+		    arena_printf(story->arena, "%s logged the line above when it received the %s from %s at %s.",
+			trace_name(trace, retry->dest), retry->type, trace_name(trace, retry->src),
+			story_time(story->arena, retry->ended_ns)));
 }
 
 bool
@@ -342,8 +361,7 @@ report_explain(
 	hint_at_unhandled(story, run);
 	if (run->remarks.count > 0) {
 		tell_exception(story, run, options);
-		tell_reason(story, run, trace);
-		tell_complaint(story, run, options);
+		tell_log(story, run, options, trace);
 	}
 	return true;
 }

@@ -176,7 +176,8 @@ def ids_renew_in_time(message, body):
 def number_at_first_node(message, body, refuses):
     """Has the first node note each id, and numbers its requests anew after a restart.
 
-    Beside that, beats and polls go unanswered, and the first node passes rumours on to the last one.
+    Beside that, beats and polls go unanswered, pongs have a member that is false, and the first node passes
+    rumours on to the last one.
     """
     def ask(number):
         if number in state["open"]:
@@ -188,6 +189,7 @@ def number_at_first_node(message, body, refuses):
             turns.send(me, node, {"type": "beat", "epoch": 1})
         turns.send(me, nodes[0], {"type": "poll", "from": me})
         turns.send(me, nodes[0], {"type": "rumour", "origin": me})
+        turns.send(me, nodes[0], {"type": "ping"})
         turns.after(50, chatter)
 
     if not state:
@@ -200,6 +202,8 @@ def number_at_first_node(message, body, refuses):
         print(f"number {body['number']} is outdated", file=sys.stderr, flush=True)
         if refuses:
             turns.send(me, message["src"], {"type": "noted", "number": body["number"], "ok": False})
+    elif body["type"] == "ping":
+        turns.send(me, message["src"], {"type": "pong", "suspected": False})
     elif body["type"] == "rumour":
         turns.send(me, nodes[-1], {"type": "hearsay", "origin": body["origin"]})
     elif body["type"] == "noted" and body["ok"] and body["number"] in state["open"]:

@@ -57,7 +57,7 @@ refuses_first_entry() {
 }
 
 # is_known_livelock FAULTS SEED: the run ends in one of the library's livelocks (docs/libraries.md). The snapshot loop
-# turns slowly on a slow network, so a run that has not shown it gets ten more minutes to recover or to show one.
+# turns slowly on a slow network, so a run that has not shown it gets ten more minutes. It must not recover in them.
 is_known_livelock() {
 	stalls "$1" "$2" || return
 	repeats_snapshots && return
@@ -72,7 +72,7 @@ hashicorp_passes() {
 	for seed in $failing; do
 		is_known_livelock "$1" "$seed" && continue
 		cat "$said"
-		echo "seed $seed fails, and not by a known livelock. Alone it ends like this:"
+		echo "seed $seed fails, and not by a known livelock. Its last run alone, perhaps the longer one, ends like this:"
 		grep -v '^ *[0-9]*\.[0-9]\{6\} ' "$scratch/stall"
 		return 1
 	done

@@ -1,5 +1,5 @@
 /* Pairs messages with their answers. */
-#include "answers.h"
+#include "replies.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -14,7 +14,7 @@ call_key(struct arena *arena, const struct trace *trace, int caller, int callee,
 }
 
 const struct trace_message **
-answers_find(struct arena *arena, const struct trace *trace, int64_t until)
+replies_find(struct arena *arena, const struct trace *trace, int64_t until)
 {
 	const struct trace_message **found = arena_zero(arena, trace->message_count * sizeof(*found));
 	size_t *latest = memory_alloc(trace->message_count * sizeof(*latest)); /* by call: its last request */
@@ -41,7 +41,7 @@ answers_find(struct arena *arena, const struct trace *trace, int64_t until)
 }
 
 bool
-answer_is_prompt(const struct trace_message *m, const struct trace_message *heard)
+reply_is_prompt(const struct trace_message *m, const struct trace_message *heard)
 {
 	const int64_t delay = m->sent_ns - heard->ended_ns;
 
@@ -54,11 +54,11 @@ static bool
 is_reaction(const struct trace_message *m, const struct trace_message *heard)
 {
 	return m->dest == heard->src && value_get(m->body, "in_reply_to") == NULL &&
-	       value_get(heard->body, "in_reply_to") == NULL && answer_is_prompt(m, heard);
+	       value_get(heard->body, "in_reply_to") == NULL && reply_is_prompt(m, heard);
 }
 
 void
-answers_add_reactions(const struct trace_message **answers, const struct trace *trace)
+replies_add_reactions(const struct trace_message **answers, const struct trace *trace)
 {
 	const struct trace_message **heard = memory_zero(trace->endpoint_count * sizeof(*heard));
 
@@ -75,7 +75,7 @@ answers_add_reactions(const struct trace_message **answers, const struct trace *
 }
 
 int64_t
-answer_code(const struct trace_message *m)
+reply_code(const struct trace_message *m)
 {
 	const struct value *code = m != NULL && strcmp(m->type, "error") == 0 ? value_get(m->body, "code") : NULL;
 
@@ -83,7 +83,7 @@ answer_code(const struct trace_message *m)
 }
 
 const char *
-answer_denial(const struct trace_message *m)
+reply_denial(const struct trace_message *m)
 {
 	for (size_t i = 0; m != NULL && m->body->type == VALUE_MAP && i + 1 < m->body->count; i += 2)
 		if (value_equal(m->body->items[i + 1], &value_false))
@@ -92,18 +92,18 @@ answer_denial(const struct trace_message *m)
 }
 
 const char *
-answer_kind(struct arena *arena, const struct trace_message *m)
+reply_kind(struct arena *arena, const struct trace_message *m)
 {
-	if (answer_code(m) >= 0)
-		return arena_printf(arena, "error %" PRId64, answer_code(m));
-	return *answer_denial(m) != '\0' ? arena_printf(arena, "%s {%s: false}", m->type, answer_denial(m)) : m->type;
+	if (reply_code(m) >= 0)
+		return arena_printf(arena, "error %" PRId64, reply_code(m));
+	return *reply_denial(m) != '\0' ? arena_printf(arena, "%s {%s: false}", m->type, reply_denial(m)) : m->type;
 }
 
 bool
-answers_are_alike(const struct trace_message *a, const struct trace_message *b)
+replies_are_alike(const struct trace_message *a, const struct trace_message *b)
 {
 	if (a == NULL || b == NULL)
 		return a == b;
-	return strcmp(a->type, b->type) == 0 && answer_code(a) == answer_code(b) &&
-	       strcmp(answer_denial(a), answer_denial(b)) == 0;
+	return strcmp(a->type, b->type) == 0 && reply_code(a) == reply_code(b) &&
+	       strcmp(reply_denial(a), reply_denial(b)) == 0;
 }
