@@ -167,7 +167,7 @@ restarts() {
 restarts ids-ignore-old-numbers --store "$scratch/ignored"
 check 'a retry that is ignored' has 'n1 sent note {number: 1} to n0, then 11 copies until 6.527 s' 'n0 received each, but answered none with noted' \
 	'n0 answered note {number: 2} from n1 with noted {number: 2, ok: true}' 'n1 probably waits for an answer to its note' \
-	'!sent beat' '!sent poll {' '!sent rumour {' '!sent ping' '!of the run'
+	'!sent beat' '!sent poll {' '!sent rumour {' '!n1 sent ping' '!of the run'
 check 'what its receiver has logged' has 'number 1 is outdated' 'n0 logged the line above when it received the note from n1 at 6.5'
 check 'the few operations before the stall' has 'at n1 generate "c6-1"'
 check 'the time of a restart that follows the main phase' has '; the restart is at 1.000 s'
