@@ -288,6 +288,25 @@ endpoint_revive(struct endpoint *endpoint)
 	endpoint->taken = NULL;
 }
 
+/* The init of a node that is starting may still be under way. The next incarnation gets its own, and must get no other.
+ */
+static void
+lose_init(struct endpoint *dest)
+{
+	struct packet_queue all = dest->queue;
+
+	dest->queue = (struct packet_queue){0};
+	while (all.count > 0) {
+		struct packet *packet = packet_pop(&all);
+
+		if (packet->between_servers)
+			packet_push(&dest->queue, packet);
+		else
+			packet_lose(dest, packet, "killed");
+	}
+	packet_queue_free(&all);
+}
+
 void
 endpoint_lose(struct endpoint *dest)
 {
@@ -295,9 +314,10 @@ endpoint_lose(struct endpoint *dest)
 
 	dest->dead = true;
 	link_reset_all(dest);
-	if (dest->net->keeps || (dest->starting && dest->net->has_sockets)) /* a second init would start two servers */
+	if (dest->net->keeps)
 		down_take_queue(dest);
-	if (dest->taken != NULL && dest->taken->deadline <= now) {
+	if (dest->taken != NULL &&
+	    (dest->taken->deadline <= now || (dest->starting && !dest->taken->between_servers))) {
 		loop_cancel(dest->net->loop, dest->event);
 		dest->event = 0;
 		packet_lose(dest, dest->taken, "killed");
@@ -306,6 +326,8 @@ endpoint_lose(struct endpoint *dest)
 	}
 	while (dest->queue.count > 0 && dest->queue.heap[0].deadline <= now)
 		packet_lose(dest, packet_pop(&dest->queue), "killed");
+	if (dest->starting)
+		lose_init(dest);
 	if (dest->delivering)
 		return;
 	dest->slept = false;

@@ -125,7 +125,8 @@ void endpoint_resume(struct endpoint *);
 void endpoint_pause(struct endpoint *);
 /*
  * Drops all messages that were already due but still wait for this receiver, as when a process dies
- * with unread input. The message log calls what arrives later dropped, too, until endpoint_revive().
+ * with unread input. The message log calls what arrives later dropped, too, until endpoint_revive(). A receiver that
+ * was revived and is not ready yet also loses all that clients have sent it, since its init is among that.
  */
 void endpoint_lose(struct endpoint *);
 /*
@@ -137,7 +138,7 @@ void endpoint_revive(struct endpoint *);
 /*
  * From now on the network treats nodes that are down as Maelstrom does: NET_KEPT_MAX messages wait for each, and
  * further ones are dropped. A node is down after endpoint_suspend() or endpoint_lose(), which then keeps what is under
- * way. Without this call the next two functions do nothing.
+ * way. Without this call endpoint_suspend() does nothing, and no messages are kept.
  */
 #define NET_KEPT_MAX 10
 void net_keep_for_down_nodes(struct net *);

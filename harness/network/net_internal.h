@@ -130,7 +130,6 @@ struct net {
 
 	struct ip_host *hosts; /* of all nodes, or of none */
 	size_t host_count;
-	bool has_sockets; /* one of them has opened one */
 
 	bool holds;
 	struct held *held; /* in the order of sending, except for delayed ones */

@@ -255,6 +255,7 @@ def handle(message):
     global me, nodes
     body = message["body"]
     if body["type"] == "init":
+        assert not me, "a second init"
         me, nodes = body["node_id"], body["node_ids"]
         reply(message)
     elif "in_reply_to" in body:

@@ -175,6 +175,23 @@ restarts ids-refuse-old-numbers
 check 'a retry that is refused' has 'and got noted {number: 1, ok: false} each time' \
 	'n1 repeats its note unchanged, and n0 keeps refusing it' '!received each'
 
+# ---- a node that is killed while its init is under way
+
+for gap in 00000 00001 00005 00015; do
+	cat >"$scratch/scenario" <<-EOF
+		format 2
+		run -w g-counter --node-count 3 --latency 5 --transit 200 --cooperative --turn-limit 600 --bin tests/causes/node.py -- counter-without-cas
+		end 1
+		op 0.1 0 add 1
+		conclude
+		fault 0.5 start kill - {"n0" [], "n1" [], "n2" []}
+		fault 0.5 stop kill
+		fault 0.5$gap start kill - {"n0" [], "n1" [], "n2" []}
+		fault 0.5$gap stop kill
+	EOF
+	check "gets only the next one, if that is at 0.5$gap s" "$eddy" sim --replay "$scratch/scenario"
+done
+
 # ---- a value that starts anew after a restart has not decreased
 
 # counts_under_kills COMMAND: in real time the kills may leave no operation that succeeds, so only the claim counts.

@@ -24,7 +24,6 @@ ip_open(struct ip_host *host, enum ip_protocol protocol)
 
 	*s = (struct ip_socket){.status = {.protocol = protocol, .options = default_options}, .host = host};
 	TAILQ_INSERT_TAIL(&host->sockets, s, link);
-	host->net->has_sockets = true;
 	return s;
 }
 
