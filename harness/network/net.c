@@ -288,8 +288,7 @@ endpoint_revive(struct endpoint *endpoint)
 	endpoint->taken = NULL;
 }
 
-/* The init of a node that is starting may still be under way. The next incarnation gets its own, and must get no other.
- */
+/* The init of a node that is starting may still be under way. The next incarnation must get only its own. */
 static void
 lose_init(struct endpoint *dest)
 {

@@ -224,7 +224,7 @@ static const char *
 fate_of_repeats(const struct telling *t, const struct trace_message *m)
 {
 	const struct trace *trace = t->recording->trace;
-	int64_t end = MAX(t->story->to_ns, m->ended_ns), first = m->ended_ns, last = m->ended_ns;
+	int64_t end = MAX(t->story->to_ns, m->ended_ns), first = INT64_MAX, last = INT64_MIN;
 	const char *often;
 	size_t count = 0;
 
