@@ -38,42 +38,24 @@ swarm() {
 	"$eddy" sim -w lin-kv $node --swarm --nemesis "$nemesis" --seeds "1..$last" --minimise-budget 0 "$@"
 }
 
-# stalls FAULTS SEED [FLAG...]: the run fails only for want of progress. Its trace goes to $scratch/stall.
-stalls() {
-	nemesis=$1 stalled=$2
-	shift 2
-	"$eddy" sim -w lin-kv $node --swarm --nemesis "$nemesis" --seed "$stalled" --trace "$@" >"$scratch/stall" 2>&1
-	grep -q '^  workload  *valid' "$scratch/stall" && grep -q '^  protocol  *valid' "$scratch/stall" &&
-		grep -q '^A node did not recover' "$scratch/stall"
+# is_snapshot_loop FAULTS SEED: the run fails only for want of progress, and installs snapshots over and over.
+is_snapshot_loop() {
+	"$eddy" sim -w lin-kv $node --swarm --nemesis "$1" --seed "$2" --trace >"$scratch/loop" 2>&1
+	grep -q '^  workload  *valid' "$scratch/loop" && grep -q '^  protocol  *valid' "$scratch/loop" &&
+		grep -q '^A node did not recover' "$scratch/loop" &&
+		[ "$(grep -c 'deliver .*"install_snapshot_ok"' "$scratch/loop")" -gt 1000 ]
 }
 
-repeats_snapshots() { [ "$(grep -c 'deliver .*"install_snapshot_ok"' "$scratch/stall")" -gt 1000 ]; }
-
-# In the last 30 s of the run, a follower still refuses the first entry of the log, because it has compacted it.
-refuses_first_entry() {
-	awk '$2 == "deliver" { end = $1 }
-		$2 == "print" && /raft: failed to get log entry: index=1 / { refused = $1 }
-		END { exit !(refused > 0 && end - refused < 30) }' "$scratch/stall"
-}
-
-# is_known_livelock FAULTS SEED: the run ends in one of the library's livelocks (docs/libraries.md). The snapshot loop
-# turns slowly on a slow network, so a run that has not shown it gets ten more minutes. It must not recover in them.
-is_known_livelock() {
-	stalls "$1" "$2" || return
-	repeats_snapshots && return
-	stalls "$1" "$2" --liveness 660 && { repeats_snapshots || refuses_first_entry; }
-}
-
-# hashicorp_passes FAULTS: every seed is valid, or ends in a known livelock.
+# hashicorp_passes FAULTS: every seed is valid, or shows the library's known livelock (docs/libraries.md).
 hashicorp_passes() {
 	swarm "$1" "$seeds" --failures "$seeds" >"$said" 2>&1 && return
 	failing=$(sed -n 's/^\(first \)*failing seed \([0-9]*\);.*/\2/p' "$said")
 	[ -n "$failing" ] && grep -q "^seeds 1\.\.$seeds: " "$said" || return
 	for seed in $failing; do
-		is_known_livelock "$1" "$seed" && continue
+		is_snapshot_loop "$1" "$seed" && continue
 		cat "$said"
-		echo "seed $seed fails, and not by a known livelock. Its last run alone, perhaps the longer one, ends like this:"
-		grep -v '^ *[0-9]*\.[0-9]\{6\} ' "$scratch/stall"
+		echo "seed $seed fails, and not by the snapshot loop. Alone it ends like this:"
+		grep -v '^ *[0-9]*\.[0-9]\{6\} ' "$scratch/loop"
 		return 1
 	done
 }
