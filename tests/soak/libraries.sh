@@ -38,30 +38,6 @@ swarm() {
 	"$eddy" sim -w lin-kv $node --swarm --nemesis "$nemesis" --seeds "1..$last" --minimise-budget 0 "$@"
 }
 
-# is_snapshot_loop FAULTS SEED: the run fails only for want of progress, and installs snapshots over and over.
-is_snapshot_loop() {
-	"$eddy" sim -w lin-kv $node --swarm --nemesis "$1" --seed "$2" --trace >"$scratch/loop" 2>&1
-	grep -q '^  workload  *valid' "$scratch/loop" && grep -q '^  protocol  *valid' "$scratch/loop" &&
-		grep -q '^A node did not recover' "$scratch/loop" &&
-		[ "$(grep -c 'deliver .*"install_snapshot_ok"' "$scratch/loop")" -gt 1000 ]
-}
-
-# hashicorp_passes FAULTS: every seed is valid, or shows the library's known livelock (docs/libraries.md).
-hashicorp_passes() {
-	swarm "$1" "$seeds" --failures "$seeds" >"$said" 2>&1 && return
-	failing=$(sed -n 's/^\(first \)*failing seed \([0-9]*\);.*/\2/p' "$said")
-	[ -n "$failing" ] && grep -q "^seeds 1\.\.$seeds: " "$said" || return
-	for seed in $failing; do
-		is_snapshot_loop "$1" "$seed" && continue
-		cat "$said"
-		echo "seed $seed fails, and not by the snapshot loop. Alone it ends like this:"
-		grep -v '^ *[0-9]*\.[0-9]\{6\} ' "$scratch/loop"
-		return 1
-	done
-}
-
-etcd_passes() { says 0 ': all valid$' swarm "$1" "$seeds"; }
-
 # caught FAULTS: a seed fails, by a verdict or because the library panics.
 caught() { ! swarm "$1" 100 >"$said" 2>&1 && grep -q '^first failing seed' "$said"; }
 
@@ -73,7 +49,7 @@ right() {
 	check "$1 repeats its runs" repeats 2 $busy
 	check "$1 sends snapshots" says 0 "deliver .*\"type\":\"$2\"" sim $busy --trace
 	for faults in $kills $all; do
-		check "$1 under $faults" "$1_passes" "$faults"
+		check "$1 under $faults" says 0 ': all valid$' swarm "$faults" "$seeds"
 		tail -n 1 "$said"
 	done
 }
@@ -87,12 +63,12 @@ mistake() {
 
 replay() { "$eddy" sim --replay docs/libraries/hashicorp/snapshot-loop $node "$@"; }
 
-# The scenario needs n0 as the first leader, which it is in one seed of three.
+# The scenario turns the workaround off. It needs n0 as the first leader, which it is in one seed of three.
 loops() {
 	for seed in $(seq 30); do
 		installed=$(replay --seed "$seed" --trace 2>&1 | grep -c 'deliver .*"install_snapshot_ok"')
 		[ "$installed" -gt 100 ] || continue
-		says 1 'Too few operations succeeded' replay --seed "$seed"
+		says 1 'Too few operations succeeded' replay --seed "$seed" && replay --seed "$seed" -- --workaround=true
 		return
 	done
 	return 1
@@ -106,7 +82,7 @@ if [ "${1:-etcd}" = etcd ]; then
 fi
 if [ "${1:-hashicorp}" = hashicorp ] && can_trace; then
 	right hashicorp install_snapshot
-	check 'hashicorp sends one snapshot for ever' loops
+	check 'hashicorp sends one snapshot for ever, unless the workaround is on' loops
 	mistake hashicorp reads-locally $kills
 	mistake hashicorp sends-first $kills
 fi

@@ -5,13 +5,17 @@ package main
 
 import (
 	"encoding/json"
+	"flag"
 	"io"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb"
 )
+
+var workaround = flag.Bool("workaround", true, "avoid the library's livelocks")
 
 // message is a line of stdin or stdout.
 type message struct {
@@ -29,10 +33,13 @@ type forwardBody struct {
 type node struct {
 	transport *transport
 	raft      *raft.Raft
+	logs      raft.LogStore
 	kv        *KV
+	serving   sync.Mutex // admits one request of another node at a time
 }
 
 func main() {
+	flag.Parse()
 	n := &node{}
 	for input := json.NewDecoder(os.Stdin); input.More(); {
 		var received message
@@ -52,9 +59,23 @@ func (n *node) handle(received message) {
 		n.propose(n.kv.Accept(received.Src, received.Body))
 	case header.Type == "forward":
 		n.append(decode[forwardBody](received.Body).Command)
+	case header.InReplyTo != 0:
+		n.transport.answer(decode[rpcBody](received.Body))
 	default:
-		n.transport.receive(received.Src, decode[rpcBody](received.Body))
+		go n.serve(received.Src, decode[rpcBody](received.Body))
 	}
+}
+
+// serve answers a request of another node's library.
+func (n *node) serve(src string, body rpcBody) {
+	n.serving.Lock()
+	defer n.serving.Unlock()
+	request := decodeRequest(body)
+	result := n.transport.submit(request, body.Snapshot)
+	if !accepted(result) && *workaround {
+		result = n.retry(request, result)
+	}
+	n.transport.respond(src, body.Header, result)
 }
 
 func configure(name string) *raft.Config {
@@ -85,7 +106,8 @@ func (n *node) start(init Init) {
 		}
 		check(raft.BootstrapCluster(config, store, store, snapshots, n.transport, cluster))
 	}
-	n.raft = must(raft.NewRaft(config, fsm{n.kv}, store, store, snapshots, n.transport))
+	n.logs = store
+	n.raft = must(raft.NewRaft(config, fsm{n.kv}, n.logs, store, snapshots, n.transport))
 }
 
 // propose brings a client's command to the leader.

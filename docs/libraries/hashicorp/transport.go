@@ -60,23 +60,31 @@ func (t *transport) call(dest raft.ServerAddress, kind string, request, response
 	}
 }
 
-// receive takes a message from another node. It never blocks.
-func (t *transport) receive(src string, body rpcBody) {
-	if body.InReplyTo == 0 {
-		go t.serve(src, body)
-	} else if answered, waits := t.calls.LoadAndDelete(body.InReplyTo); waits {
+// answer takes a response from another node to the call that waits for it. It never blocks.
+func (t *transport) answer(body rpcBody) {
+	if answered, waits := t.calls.LoadAndDelete(body.InReplyTo); waits {
 		answered.(chan rpcBody) <- body
 	}
 }
 
-// serve hands a request to the library and sends the response. If the library fails, the caller times out.
-func (t *transport) serve(src string, body rpcBody) {
+// submit hands a request to the library and waits for the result.
+func (t *transport) submit(request any, snapshot []byte) raft.RPCResponse {
 	done := make(chan raft.RPCResponse, 1)
-	t.requests <- raft.RPC{Command: decodeRequest(body), Reader: bytes.NewReader(body.Snapshot), RespChan: done}
-	if result := <-done; result.Error == nil {
-		header := Header{Type: body.Type + outcome(result.Response), InReplyTo: body.MsgID}
-		t.send(src, rpcBody{Header: header, Raft: encode(result.Response)})
+	t.requests <- raft.RPC{Command: request, Reader: bytes.NewReader(snapshot), RespChan: done}
+	return <-done
+}
+
+// respond sends the result of a request. If the library has failed, it sends nothing, and the caller times out.
+func (t *transport) respond(dest string, request Header, result raft.RPCResponse) {
+	if result.Error != nil {
+		return
 	}
+	// Types should tell what happens, since eddy's reports and searches go by them.
+	header := Header{Type: request.Type + "_refused", InReplyTo: request.MsgID}
+	if accepted(result) {
+		header.Type = request.Type + "_ok"
+	}
+	t.send(dest, rpcBody{Header: header, Raft: encode(result.Response)})
 }
 
 func decodeRequest(body rpcBody) any {
@@ -90,21 +98,16 @@ func decodeRequest(body rpcBody) any {
 	}
 }
 
-// outcome ends the type of a response. Types should tell what happens, since eddy's reports and searches go by them.
-func outcome(response any) string {
-	accepted := false
-	switch response := response.(type) {
+func accepted(result raft.RPCResponse) bool {
+	switch response := result.Response.(type) {
 	case *raft.RequestVoteResponse:
-		accepted = response.Granted
+		return response.Granted
 	case *raft.InstallSnapshotResponse:
-		accepted = response.Success
+		return response.Success
 	case *raft.AppendEntriesResponse:
-		accepted = response.Success
+		return response.Success
 	}
-	if accepted {
-		return "_ok"
-	}
-	return "_refused"
+	return false
 }
 
 func (t *transport) AppendEntries(_ raft.ServerID, dest raft.ServerAddress, request *raft.AppendEntriesRequest,
