@@ -74,12 +74,29 @@ replies_add_reactions(const struct trace_message **answers, const struct trace *
 	free(heard);
 }
 
+static int64_t
+error_code(const struct value *body)
+{
+	const struct value *type = value_get(body, "type"), *code = value_get(body, "code");
+	const bool is_error = type != NULL && type->type == VALUE_STRING && strcmp(type->text, "error") == 0;
+
+	return is_error && code != NULL && code->type == VALUE_INT ? code->integer : -1;
+}
+
 int64_t
 reply_code(const struct trace_message *m)
 {
-	const struct value *code = m != NULL && strcmp(m->type, "error") == 0 ? value_get(m->body, "code") : NULL;
+	return m != NULL ? error_code(m->body) : -1;
+}
 
-	return code != NULL && code->type == VALUE_INT ? code->integer : -1;
+/* The answer to a forwarded request often wraps the reply for the client. Returns the code of such an error, or -1. */
+static int64_t
+wrapped_code(const struct trace_message *m)
+{
+	for (size_t i = 0; m->body->type == VALUE_MAP && i + 1 < m->body->count; i += 2)
+		if (error_code(m->body->items[i + 1]) >= 0)
+			return error_code(m->body->items[i + 1]);
+	return -1;
 }
 
 const char *
@@ -96,6 +113,8 @@ reply_kind(struct arena *arena, const struct trace_message *m)
 {
 	if (reply_code(m) >= 0)
 		return arena_printf(arena, "error %" PRId64, reply_code(m));
+	if (wrapped_code(m) >= 0)
+		return arena_printf(arena, "%s {error %" PRId64 "}", m->type, wrapped_code(m));
 	return *reply_denial(m) != '\0' ? arena_printf(arena, "%s {%s: false}", m->type, reply_denial(m)) : m->type;
 }
 
@@ -104,6 +123,6 @@ replies_are_alike(const struct trace_message *a, const struct trace_message *b)
 {
 	if (a == NULL || b == NULL)
 		return a == b;
-	return strcmp(a->type, b->type) == 0 && reply_code(a) == reply_code(b) &&
+	return strcmp(a->type, b->type) == 0 && reply_code(a) == reply_code(b) && wrapped_code(a) == wrapped_code(b) &&
 	       strcmp(reply_denial(a), reply_denial(b)) == 0;
 }

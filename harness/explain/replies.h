@@ -23,7 +23,10 @@ bool reply_is_prompt(const struct trace_message *, const struct trace_message *h
 int64_t reply_code(const struct trace_message *);
 /* An answer often says no with a member that is false, such as "success". Returns the first one's name, or "". */
 const char *reply_denial(const struct trace_message *);
-/* Returns words for what sets an answer apart: "error 11", "vote {granted: false}", or just its type. */
+/*
+ * Returns words for what sets an answer apart: "error 11", "vote {granted: false}", "forward_ok {error 11}" if a member
+ * holds an error, or just its type.
+ */
 const char *reply_kind(struct arena *, const struct trace_message *);
 /* Returns whether two answers are of the same kind. NULL is only like NULL. */
 bool replies_are_alike(const struct trace_message *, const struct trace_message *);

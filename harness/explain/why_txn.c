@@ -84,18 +84,20 @@ tell_cycle(struct story *story, const struct evidence *evidence, const struct va
 
 /* ---- other anomalies -------------------------------------------------------------------- */
 
-/* The first transaction that read that of the key. */
+/* The first transaction with such a step ("r" or "append") of that key and value. A read counts only if it succeeded.
+ */
 static const struct op *
-reader_of(const struct evidence *evidence, const struct value *key, const struct value *value)
+txn_with(const struct evidence *evidence, const char *f, const struct value *key, const struct value *value)
 {
-	for (size_t i = 0; i < evidence->history->count; i++) {
-		const struct op *op = &evidence->history->ops[i];
+	const struct history *h = evidence->history;
 
-		for (size_t k = 0; op->type == OP_OK && op_is_client(op) && is_list(op->value) && k < op->value->count;
-		     k++) {
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++) {
+		const bool counts = strcmp(f, "r") == 0 ? op->type == OP_OK : op->type != OP_INVOKE;
+
+		for (size_t k = 0; counts && op_is_client(op) && is_list(op->value) && k < op->value->count; k++) {
 			const struct value *mop = op->value->items[k];
 
-			if (is_list(mop) && mop->count > 2 && value_is_keyword(mop->items[0], "r") &&
+			if (is_list(mop) && mop->count > 2 && value_is_keyword(mop->items[0], f) &&
 			    value_equal(mop->items[1], key) && value_equal(mop->items[2], value))
 				return op;
 		}
@@ -103,15 +105,45 @@ reader_of(const struct evidence *evidence, const struct value *key, const struct
 	return NULL;
 }
 
+/* Adds the transaction that appended an element. Returns the element with its name: "5 (appended by T3)". */
+static const char *
+name_element(struct story *story, const struct evidence *evidence, const struct value *key, const struct value *element)
+{
+	const struct op *writer = txn_with(evidence, "append", key, element);
+	const char *text = story_value(story->arena, element);
+
+	story_op(story, writer);
+	for (size_t i = 0; i < story->op_count; i++)
+		if (story->ops[i] == writer)
+			return arena_printf(story->arena, "%s (appended by T%zu)", text, i + 1);
+	return text;
+}
+
 static void
 explain_orders(
     struct story *story, const struct evidence *evidence, const struct value *key, const struct value *values)
 {
-	for (size_t i = 0; i < values->count; i++)
-		story_op(story, reader_of(evidence, key, values->items[i]));
+	const struct value *a = values->items[0], *b = values->items[1];
+	const char *one, *other;
+	size_t same = 0;
+
+	story_op(story, txn_with(evidence, "r", key, a));
+	story_op(story, txn_with(evidence, "r", key, b));
 	story_printf(story, seen, "Key %s was read as %s and as %s: neither is a prefix of the other.",
-	    story_value(story->arena, key), story_value(story->arena, values->items[0]),
-	    story_value(story->arena, values->items[1]));
+	    story_value(story->arena, key), story_value(story->arena, a), story_value(story->arena, b));
+	if (!is_list(a) || !is_list(b))
+		return;
+	while (same < a->count && same < b->count && value_equal(a->items[same], b->items[same]))
+		same++;
+	if (same == a->count || same == b->count)
+		return;
+	one = name_element(story, evidence, key, a->items[same]);
+	other = name_element(story, evidence, key, b->items[same]);
+	story_add(story, "One list %s %s, and the other with %s.",
+	    same == 0
+		? "begins with"
+		: arena_printf(story->arena, "goes on after %s with", story_value(story->arena, a->items[same - 1])),
+	    one, other);
 }
 
 /* What a transaction should have read, as it is in results.edn: [... 2] is a list that ends in 2. */

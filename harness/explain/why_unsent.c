@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "harness/network/loop.h"
+#include "replies.h"
 #include "why_set_internal.h"
 
 #define NAMES_MAX 64
@@ -60,6 +61,59 @@ next_gossip(const struct quest *q)
 	return NULL;
 }
 
+static bool
+has_list(const struct trace_message *m)
+{
+	for (size_t i = 0; m->body->type == VALUE_MAP && i + 1 < m->body->count; i += 2)
+		if (value_is_sequence(m->body->items[i + 1]))
+			return true;
+	return false;
+}
+
+/*
+ * Nodes may pull values. If a message is a list for which a peer has asked since the element came, returns the
+ * question. A question with a list of its own is more likely gossip, and the message its acknowledgement.
+ */
+static const struct trace_message *
+pull_for(const struct quest *q, const struct trace_message *m)
+{
+	const struct trace_message *question;
+
+	if (m->src != q->told->dest || !trace_is_inside(q->trace, m) || !has_list(m))
+		return NULL;
+	if (value_get(m->body, "in_reply_to") != NULL)
+		question = trace_request(q->trace, m);
+	else if ((question = trace_last_heard(q->trace, m->src, m->sent)) != NULL && !reply_is_prompt(m, question))
+		return NULL;
+	if (question == NULL || question->src != m->dest || question->ended < q->told->ended ||
+	    value_get(question->body, "in_reply_to") != NULL || has_list(question))
+		return NULL;
+	return question;
+}
+
+/* Returns whether a peer has pulled from the client's node without getting the element, and tells it if so. */
+static bool
+tell_pull(struct quest *q)
+{
+	struct story *story = q->story;
+
+	for (const struct trace_message *m = q->told; m < q->answer; m++) {
+		const struct trace_message *pull = pull_for(q, m);
+		const char *asker = trace_name(q->trace, m->dest);
+
+		if (pull == NULL)
+			continue;
+		story_sent(story, m, "%s answered %s from %s with %s, without %s.", story->culprit,
+		    story_body(story->arena, pull, NULL), asker, story_body(story->arena, m, NULL), q->name);
+		story_printf(story, hint,
+		    "Either %s asks for the wrong thing, for example from too late a position, or %s leaves %s out of "
+		    "its %s. Compare the %s with what %s has really received.",
+		    asker, story->culprit, q->name, m->type, pull->type, asker);
+		return true;
+	}
+	return false;
+}
+
 /* The client's node has kept it to itself, although nodes do exchange messages. */
 static void
 tell_kept(struct quest *q)
@@ -67,6 +121,8 @@ tell_kept(struct quest *q)
 	struct story *story = q->story;
 	const struct trace_message *next = next_gossip(q);
 
+	if ((next == NULL || !has_list(next) || pull_for(q, next) != NULL) && tell_pull(q))
+		return;
 	if (next == NULL) {
 		story_printf(story, hint,
 		    "%s never passed %s on, and sent nothing after it. Check that a new value leads to a message, and "

@@ -42,12 +42,27 @@ def resend():
     turns.after(10, resend)
 
 
+def pull(node):
+    page = yield node, {"type": "pull", "since": len(values) + 1}
+    values.extend(page["values"])
+
+
+def keep_pulling():
+    for node in neighbours:
+        resume(pull(node), {"body": {}}, None)
+    turns.after(500, keep_pulling)
+
+
 def broadcast(body):
     global blocked
     if body["type"] == "topology":
         neighbours.extend(body["topology"][me])
         if MISTAKE in ("resends", "ignores-acks", "never-acks", "trips-on-reply", "one-ack-for-all"):
             resend()
+        if MISTAKE == "pulls-too-late":
+            keep_pulling()
+    elif body["type"] == "pull":
+        return {"values": values[body["since"]:]}
     elif body["type"] == "read":
         if MISTAKE == "final-read-hangs" and turns.now > 5000:
             yield "nobody", None
@@ -186,8 +201,21 @@ def txn_rw_register(body):
     return {"txn": done}
 
 
+def txn_list_append(body):
+    """Each node has lists of its own."""
+    for f, key, value in body["txn"]:
+        if f == "append":
+            store.setdefault(key, []).append(value)
+    return {"txn": [[f, key, store.get(key) if f == "r" else value] for f, key, value in body["txn"]]}
+    yield
+
+
 def lin_kv(body):
     """Without a mistake it is right."""
+    if MISTAKE == "never-leads":
+        if body["type"] == "forward":
+            return {"result": {"type": "error", "code": 11}}
+        return (yield "n0", {"type": "forward"})["result"]
     if MISTAKE == "cas-twice" and body["type"] == "cas":
         yield "lin-kv", body
     if MISTAKE == "compares-early":

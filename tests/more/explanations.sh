@@ -69,6 +69,7 @@ explains txn-rw-register alone '--node-count 2 --rate 50' 'This violates strict 
 
 # ---- stalls
 
+explains lin-kv never-leads '--node-count 2 --concurrency 4 --latency 5 --liveness 2' 'got forward_ok {error 11} each time'
 contended='--node-count 2 --rate 100 --time-limit 1 --latency 20 --availability total'
 explains g-counter same-cas-again "$contended" 'Message storm' 'got error 22 again and again' 'with the same old value'
 explains g-counter drops-error "$contended" 'the last call of n1 (cas) with error 22' 'does not handle error 22'
@@ -134,6 +135,19 @@ EOF
 replays lin-kv zero-is-false '--node-count 1 --concurrency 2 --strict' 'take 0 for false' <<EOF
 op 0 0 write [0 0]
 op 0.1 0 read [0 nil]
+EOF
+replays txn-list-append alone '--node-count 2 --concurrency 2 --consistency-models read-committed' \
+	'One list begins with' '1 (appended by T' '2 (appended by T' <<EOF
+op 0 0 txn [[:append 0 1]]
+op 0.1 1 txn [[:append 0 2]]
+op 0.2 0 txn [[:r 0 nil]]
+op 0.3 1 txn [[:r 0 nil]]
+EOF
+replays broadcast pulls-too-late '--node-count 2' 'n0 answered pull {since: 1} from n1 with pull_ok {values: []}, without 7' \
+	'Either n1 asks for the wrong thing' '!puts into a pull' <<EOF
+end 1
+op 0.1 0 broadcast 7
+conclude
 EOF
 replays broadcast retries-first '--node-count 2 --availability total' 'answers first, and repeats such messages' <<EOF
 end 1
