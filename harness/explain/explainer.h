@@ -21,7 +21,9 @@ typedef void signature_fn(struct signature *);
 struct advice {
 	const char *error; /* its name; NULL ends a table */
 	const char *promised;
-	const char *hint;  /* may be NULL */
+	/* The parts of the hint; any may be NULL. A run without a fault, or without a kill, does not get those parts.
+	 */
+	const char *hint, *after_fault, *after_kill;
 	bool is_ignorance; /* the later operation ignores the earlier one, so it matters whether news could travel */
 };
 

@@ -172,6 +172,16 @@ story_done(struct story *story, const struct op *op, const char *fmt, ...)
 	va_end(ap);
 }
 
+void
+story_at_place(struct story *story, const struct trace *trace, size_t place, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	add_fact(story, (struct story_fact){.time = trace->events[place].time_ns, .place = place}, fmt, ap);
+	va_end(ap);
+}
+
 /* ---- texts ------------------------------------------------------------------------- */
 
 const char *
@@ -222,7 +232,7 @@ story_body(struct arena *arena, const struct trace_message *m, const struct trac
 		json_write(&all, body->items[i + 1]);
 	}
 	if (all.length > 0) {
-		excerpt_text(&cut, all.bytes, all.length, FIELDS_MAX);
+		excerpt_items(&cut, all.bytes, all.length, FIELDS_MAX);
 		text = arena_printf(arena, "%s {%s}", text, buffer_string(&cut));
 	}
 	buffer_free(&all);

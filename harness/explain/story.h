@@ -23,6 +23,7 @@ struct story {
 	const char *observed;   /* facts from the history and the messages, which blame nobody: see story_at() */
 	const char *printed;    /* a few lines that a node wrote, such as a traceback: shown as they are */
 	const char *hint;       /* the usual mistake behind exactly this evidence, and its remedy */
+	const char *usual;      /* that behind all errors of this kind; it becomes the hint if there is no other */
 	int64_t from_ns, to_ns; /* a failure that lasts, such as a stall, on the history's clock; equal: it does not */
 	const struct op *ops[STORY_OPS]; /* the operations concerned: completions, or invocations without one */
 	size_t op_count;
@@ -77,6 +78,10 @@ void story_sent(struct story *, const struct trace_message *, const char *fmt, .
 void story_ended(struct story *, const struct trace_message *, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
 void story_done(struct story *, const struct op *, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+
+/* The same as story_at() for any other event of the trace, such as the arrival of a duplicate. */
+void story_at_place(struct story *, const struct trace *, size_t place, const char *fmt, ...)
+    __attribute__((format(printf, 4, 5)));
 
 /* Text for a time in nanoseconds: "3.512 s". */
 const char *story_time(struct arena *, int64_t ns);

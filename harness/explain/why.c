@@ -209,8 +209,8 @@ story_contact(struct story *story, const struct evidence *evidence, const struct
 	story->culprit = later->node;
 	story_ended(
 	    story, asked, "%s received %s from a client.", earlier->node, story_article(story->arena, asked->type));
-	story_sent(story, answer, "%s answered %s, but no chain of messages had led from %s to %s in between.",
-	    later->node, story_article(story->arena, later->f), earlier->node, later->node);
+	story_sent(story, answer, "%s answered %s, but no chain of messages had led from %s to %s since the %s.",
+	    later->node, story_article(story->arena, later->f), earlier->node, later->node, asked->type);
 	if ((heard = trace_last_heard(trace, answer->src, answer->sent)) == NULL)
 		story_add(story, "%s had no message from any other node.", later->node);
 	story_message(story, heard);
@@ -306,6 +306,43 @@ add_last_chain(struct story *story, const struct trace *trace, struct exchange e
 	}
 }
 
+static bool
+is_asked_once(const struct trace *trace, const struct trace_message *request, const struct value *value)
+{
+	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++)
+		if (m != request && trace_is_client(trace, m->src) && evidence_contains(m->body, value))
+			return false;
+	return true;
+}
+
+/* If a request has a text that no other one has, such as a record, adds the first message that took it to a node. */
+static void
+add_carrier(struct story *story, const struct trace *trace, const struct trace_message *request, int node)
+{
+	for (size_t i = 0; request != NULL && request->body->type == VALUE_MAP && i + 1 < request->body->count;
+	     i += 2) {
+		const struct value *text = request->body->items[i + 1];
+
+		if (text->type != VALUE_STRING || trace_is_envelope(request->body->items[i]->text) ||
+		    !is_asked_once(trace, request, text))
+			continue;
+		for (const struct trace_message *m = request; m < trace->messages + trace->message_count; m++)
+			if (m->dest == node && trace_is_inside(trace, m) && evidence_contains(m->body, text)) {
+				story_message(story, m);
+				return;
+			}
+	}
+}
+
+/* Joins two sentences, of which any may be NULL. */
+static const char *
+joined(struct arena *arena, const char *first, const char *second)
+{
+	if (first == NULL || second == NULL)
+		return first != NULL ? first : second;
+	return arena_printf(arena, "%s %s", first, second);
+}
+
 /* After a fault, the rare messages that story_context() adds say more than the way of one operation. */
 static void
 advise(struct story *story, const struct evidence *evidence, const char *name)
@@ -314,9 +351,15 @@ advise(struct story *story, const struct evidence *evidence, const char *name)
 		if (strcmp(row->error, name) != 0)
 			continue;
 		story->promised = row->promised;
-		story->hint = row->hint;
+		story->usual = joined(story->arena, row->hint, evidence_has_faults(evidence) ? row->after_fault : NULL);
+		if (evidence_kill(evidence, NULL, 0, INT64_MAX) != NULL)
+			story->usual = joined(story->arena, row->after_kill, story->usual);
 		if (row->is_ignorance && story->op_count == 2)
 			story_contact(story, evidence, story->ops[0], story->ops[1]);
+		if (story->op_count == 2 && story->ops[1]->node != NULL)
+			add_carrier(story, evidence->trace,
+			    trace_exchange(evidence->trace, evidence->history, story->ops[0]).request,
+			    trace_endpoint(evidence->trace, story->ops[1]->node));
 		if (story->op_count > 0 && !evidence_has_faults(evidence))
 			add_last_chain(story, evidence->trace,
 			    trace_exchange(evidence->trace, evidence->history, story->ops[story->op_count - 1]));
@@ -393,5 +436,7 @@ why_explain(struct story *story, const struct evidence *evidence, const struct v
 		tell_kills(story, evidence->history);
 	story_context(story, evidence);
 	story_order_ops(story);
+	if (story->hint == NULL)
+		story->hint = story->usual;
 	return true;
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "harness/network/loop.h"
+#include "replies.h"
 #include "why_internal.h"
 
 #define FEW_OPS     6  /* before the final ones; so many are all shown */
@@ -17,8 +18,7 @@
 #define RARE_SHARE  6  /* a type is rare if no more than one in so many messages between servers has it, ... */
 #define RARER_SHARE 30 /* ... or in so many, if the run is not small */
 #define RARE_TOLD   10
-#define LOST_TOLD   2 /* messages, for one operation */
-#define COPIES_TOLD 2
+#define LOST_TOLD   2  /* messages, for one operation */
 #define CALLS_TOLD  12 /* messages, for all operations */
 
 /* What is sent so soon after the last answer may have been meant to come before it. */
@@ -103,28 +103,20 @@ add_news(struct story *story, const struct trace *trace, int64_t until)
 	return true;
 }
 
-/* Tells when further copies of messages have arrived, if they are few. A list of messages has only the first ones. */
+/* Adds the first message that the node of the last operation sent to a peer, if it had sent none since its restart. */
 static void
-tell_copies(struct story *story, const struct trace *trace, int64_t until)
+add_first_after_restart(struct story *story, const struct evidence *evidence, int64_t until)
 {
-	const struct trace_event *copies[COPIES_TOLD];
-	size_t count = 0;
+	const struct trace *trace = evidence->trace;
+	const struct op *op = story->op_count > 0 ? story->ops[story->op_count - 1] : NULL;
+	const struct op *kill = op != NULL && op->node != NULL ? evidence_kill(evidence, op->node, 0, op->time) : NULL;
 
-	for (size_t place = 0; place < trace->event_count && trace->events[place].time_ns <= until; place++) {
-		const struct trace_event *event = &trace->events[place];
-
-		if (event->what != TRACE_RECEIVE || trace->messages[event->message].ended == place)
-			continue;
-		if (count == COPIES_TOLD)
+	for (const struct trace_message *m = trace->messages;
+	     kill != NULL && m < trace->messages + trace->message_count; m++)
+		if (m->sent_ns > kill->time && trace_is_inside(trace, m) && m->src == trace_endpoint(trace, op->node)) {
+			story_message(story, m->sent_ns > until && m->sent_ns - until < S_NS ? m : NULL);
 			return;
-		copies[count++] = event;
-	}
-	for (size_t i = 0; i < count; i++) {
-		const struct trace_message *m = &trace->messages[copies[i]->message];
-
-		story_at(story, copies[i]->time_ns, "%s received a duplicate of an earlier %s from %s.",
-		    trace_name(trace, m->dest), story_body(story->arena, m, NULL), trace_name(trace, m->src));
-	}
+		}
 }
 
 /* ---- in a run with too many messages to show all ----------------------------------- */
@@ -233,17 +225,16 @@ is_shown(const struct story *story, const struct trace_message *m)
 	return false;
 }
 
-/* Adds the last messages of rare types, since those change a cluster: votes, for instance. */
+/* Adds the last messages of rare types, since those change a cluster: votes, for instance. They may come too late. */
 static void
 add_rare(struct story *story, struct period p, const struct census *census, size_t share)
 {
 	size_t count = 0;
 
-	p.from = 0;
 	for (size_t i = p.trace->message_count; i-- > 0 && count < RARE_TOLD;) {
 		const struct trace_message *m = &p.trace->messages[i];
 
-		if (is_within(&p, m) && is_between_nodes(p.trace, m) &&
+		if (m->sent_ns <= p.to && m->copies > 0 && is_between_nodes(p.trace, m) &&
 		    count_of(census, m->type) * share <= census->total && !is_relayed(p.trace, m) &&
 		    !is_shown(story, m)) {
 			story_message(story, m);
@@ -362,6 +353,18 @@ count_keyed(const struct story *story, const struct evidence *evidence)
 	return MAX(count, 1);
 }
 
+/* Adds the call that a node made for an operation, if that was lost and the operation has succeeded all the same. */
+static void
+add_lost_call(struct story *story, const struct trace *trace, struct exchange e)
+{
+	for (const struct trace_message *m = e.request; e.reply != NULL && m < e.reply; m++)
+		if (m->src == e.reply->src && m->sent > e.request->ended && trace_is_inside(trace, m) &&
+		    m->dropped != NULL && reply_is_prompt(m, e.request)) {
+			story_message(story, m);
+			return;
+		}
+}
+
 /* ---- all of it ------------------------------------------------------------------------- */
 
 static bool
@@ -424,6 +427,9 @@ add_in_large_run(struct story *story, const struct evidence *evidence)
 		return;
 	take_census(&census, trace);
 	add_rare(story, period_of(story, evidence), &census, RARER_SHARE);
+	for (size_t i = 0; i < story->op_count; i++)
+		if (story->ops[i]->type == OP_OK)
+			add_lost_call(story, trace, trace_exchange(trace, evidence->history, story->ops[i]));
 }
 
 void
@@ -437,7 +443,8 @@ story_context(struct story *story, const struct evidence *evidence)
 	if (trace->has_segments)
 		story_socket_calls(story, evidence);
 	else
-		tell_copies(story, trace, until);
+		story_duplicates(story, evidence, until);
+	add_first_after_restart(story, evidence, until);
 	story_begin_examples(story);
 	/* However many operations a stall has, those before it may be few. */
 	if (story->op_count > 0 && story->numbered == NULL)

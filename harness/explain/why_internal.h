@@ -52,6 +52,11 @@ void story_origin(struct story *, const struct evidence *, int64_t began);
  */
 bool story_losses(struct story *, const struct evidence *, int64_t until);
 
+/* ---- why_duplicate.c ---- */
+
+/* Adds the further copies of messages that arrived until that time, if they are few. It may set the hint. */
+void story_duplicates(struct story *, const struct evidence *, int64_t until);
+
 /* ---- why_context.c ---- */
 
 /* Adds further operations and messages, as far as the story has room for them. */

@@ -58,7 +58,9 @@ static void
 hint_at_schema(struct story *story, struct exchange exchange, const char *cause)
 {
 	const struct value *reply = exchange.reply->body;
-	const char *asked = exchange.request->type, *wanted = arena_printf(story->arena, "%s_ok", asked);
+	const char *asked = exchange.request->type;
+	const char *wanted =
+	    strcmp(exchange.reply->type, "error") == 0 ? "error" : arena_printf(story->arena, "%s_ok", asked);
 
 	if (strcmp(exchange.reply->type, wanted) != 0) {
 		story_printf(story, hint, "The reply to %s must have the type %s, but this one has \"%s\".", asked,

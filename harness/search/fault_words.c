@@ -20,7 +20,6 @@ static const char *const effects[FAULT_KINDS][2] = {
     [FAULT_LOSS] = {"the network begins to lose messages from and to ", ""},
     [FAULT_DUPLICATE] = {"the network begins to deliver messages from and to ", " twice"},
     [FAULT_SLOW] = {"the network begins to delay and reorder messages from and to ", ""},
-    [FAULT_SERVICE] = {"the services begin to answer ", " late or not at all"},
     [FAULT_CLOCK] = {"the clocks of ", " go wrong"},
     [FAULT_DISK] = {"syncs begin to be slow, or writes to fail, on the disk of ", ""},
     [FAULT_LIE] = {"messages of ", " begin to be lies"},
@@ -56,6 +55,20 @@ parameters(const struct telling *t)
 		text = arena_printf(t->arena, "%s%s%s", text, i == 0 ? " (" : ", ", parameter);
 	}
 	return *text != '\0' ? arena_printf(t->arena, "%s)", text) : "";
+}
+
+/* Each node has values of its own: whether the services are silent, and how late they answer otherwise. */
+static const char *
+service_words(const struct telling *t)
+{
+	const struct fault_target *target = t->event->targets;
+
+	if (t->event->target_count != 1)
+		return arena_printf(t->arena, "the services begin to answer %s late or not at all", targets(t));
+	if (target->values[0] == 1)
+		return arena_printf(t->arena, "the services stop answering %s", targets(t));
+	return arena_printf(
+	    t->arena, "the services begin to answer %s %lld ms late", targets(t), (long long)target->values[1]);
 }
 
 /* "vote_ok to n0" */
@@ -248,6 +261,8 @@ beginning(const struct telling *t)
 	case FAULT_COPY:
 	case FAULT_DROP:
 		return interception_words(t);
+	case FAULT_SERVICE:
+		return service_words(t);
 	default:
 		return arena_printf(
 		    t->arena, "%s%s%s%s", effects[kind][0], targets(t), effects[kind][1], parameters(t));

@@ -29,6 +29,28 @@ excerpt_text(struct buffer *to, const char *text, size_t length, size_t max)
 	buffer_append(to, text + length - tail, tail);
 }
 
+void
+excerpt_items(struct buffer *to, const char *text, size_t length, size_t max)
+{
+	size_t head = max / 2, tail = head;
+
+	if (length <= max + strlen(ELLIPSIS)) {
+		buffer_append(to, text, length);
+		return;
+	}
+	while (head > max / 4 && strchr(",:[{ ", text[head - 1]) == NULL)
+		head--;
+	while (tail > max / 4 && strchr(",:[{ ", text[length - tail - 1]) == NULL)
+		tail--;
+	if (head == max / 4 || tail == max / 4) { /* one item is too long */
+		excerpt_text(to, text, length, max);
+		return;
+	}
+	buffer_append(to, text, text[head - 1] == ' ' ? head - 1 : head);
+	buffer_append_string(to, ELLIPSIS);
+	buffer_append(to, text + length - tail, tail);
+}
+
 static void
 excerpt_value(
     struct buffer *to, const struct value *value, size_t max, void (*write)(struct buffer *, const struct value *))

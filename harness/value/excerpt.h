@@ -9,7 +9,9 @@
  * together about `max` bytes. Characters are never cut in two.
  */
 void excerpt_text(struct buffer *, const char *text, size_t length, size_t max);
-/* The same for a value, written as JSON. */
+/* The same for text like JSON. It cuts between words, numbers and members where it can, so none seems shorter. */
+void excerpt_items(struct buffer *, const char *text, size_t length, size_t max);
+/* As excerpt_text(), for a value written as JSON. */
 void excerpt_json(struct buffer *, const struct value *, size_t max);
 /* The same for a value, written as EDN. */
 void excerpt_edn(struct buffer *, const struct value *, size_t max);

@@ -234,7 +234,73 @@ def lin_kv(body):
     return (yield "lin-kv", body)
 
 
+def zookeeper(body):
+    """Its errors lack what every reply must have."""
+    if body["type"] == "connect":
+        values.append(0)
+        return {"session": len(values), "zxid": len(values), "events": []}
+    return {"type": "error", "code": 20}
+    yield
+
+
+def gfs(body):
+    """n0 is the primary of one chunk. The other nodes append at their own end, and nobody uses the disk."""
+    if body["type"] == "read":
+        return {"server": me, "data": "".join(values)} if body["chunk"] == 0 else {"type": "error", "code": 20}
+    offset = len("".join(values))
+    values.append(body["record"])
+    if body["type"] == "append":
+        turns.after(300 if offset == 0 else 1, lambda: tell(["n1"], type="write", record=body["record"]))
+    return {"chunk": 0, "offset": offset}
+    yield
+
+
+def limit(body):
+    """Each node has a bucket of its own, which never fills again."""
+    left = store.get(body["key"], body["burst"]) - body["tokens"]
+    if left < 0:
+        return {"type": "error", "code": 11}
+    store[body["key"]] = left
+    return {}
+    yield
+
+
+def beat():
+    store[me] = store.get(me, 0) + 1
+    tell(["n0", "n1", "n2"], type="beats", counts=store)
+    turns.after(500, beat)
+
+
+def members(body):
+    """Whoever is named in a message counts as alive."""
+    if me not in store:
+        beat()
+    for node, count in body.get("counts", {}).items():
+        store[node] = max(count, store.get(node, 0))
+    return {"members": list(store)}
+    yield
+
+
+def or_set(body):
+    """It stores nothing, and tells its peer a little later."""
+    if body["type"] == "add":
+        values.append(body["element"])
+        turns.after(300, lambda: tell(["n0", "n1"], type="tags", tags=list(enumerate(values))))
+    return {"value": values} if body["type"] == "read" else {}
+    yield
+
+
 def unique_ids(body):
+    if MISTAKE == "takes-twice":  # n0 counts, and tells n2 the next id, which starts again after 2
+        if body["type"] == "take":
+            values.append(0)
+            tell(["n2"], type="next", id=len(values) % 2)
+        elif body["type"] == "next":
+            store["id"] = body["id"]
+        else:
+            tell(["n0"] if me == "n1" else [], type="take")
+            return {"id": store.get("id", 0)}
+        return {}
     if MISTAKE == "counts-requests":
         values.append(turns.now)
         print(f"@monotonic requests = {len(values)}", file=sys.stderr, flush=True)

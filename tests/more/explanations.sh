@@ -161,6 +161,49 @@ conclude
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}, "n2" #{}}
 EOF
 
+replays unique-ids takes-twice '--node-count 3 --latency 5' 'n0 received a duplicate of an earlier take' \
+	'{"type":"next","id":1}' '{"type":"next","id":0}' 'n0 probably carries out the duplicate of the take' <<EOF
+op 0.1 1 generate nil
+op 0.5 2 generate nil
+fault 0 start duplicate - {"n1" [1000 10]}
+EOF
+replays or-set forgets '--node-count 2' 'A read of process 0 lacked it' '"tags":[[0,8]]' 'must store a change' <<EOF
+end 2
+op 0.1 0 add 7
+op 1.1 0 add 8
+op 1.2 0 read nil
+fault 0.6 start kill - {"n0" []}
+fault 0.7 stop kill
+EOF
+appends='op 0.1 0 append {:file "f0", :record "<1aa>"}
+op 0.2 0 append {:file "f0", :record "<2bbb>"}
+op 1 1 read {:file "f0", :chunk 0, :replica 1}'
+replays gfs own-offsets '--node-count 2' 'in whatever order the writes arrive' '{"type":"write","record":"<1aa>"}' \
+	'!earlier primary' <<EOF
+$appends
+EOF
+replays gfs own-offsets '--node-count 2' 'on its disk before it acknowledges' 'a new version of the chunk' <<EOF
+$appends
+fault 0.6 start kill - {"n1" []}
+fault 0.7 stop kill
+EOF
+replays limit own-buckets '--node-count 2' 'n1 granted 20 of them, all without hearing from anybody' \
+	'Several nodes grant tokens on their own' <<EOF
+op 0.1 0 take [0 20 10 20]
+op 0.2 1 take [0 20 10 20]
+EOF
+replays limit own-buckets '--node-count 1' 'clients had got 20 tokens in all. The burst is 20.' '!duplicated' <<EOF
+op 0.1 0 take [0 20 10 20]
+op 5 0 take [0 1 10 20]
+EOF
+replays members believes-old-news '--node-count 3' 'said the same of n1: 4.' <<EOF
+op 0.1 0 members nil
+op 14 0 members nil
+fault 2 start kill - {"n1" []}
+fault 15 stop kill
+EOF
+explains zookeeper bare-errors '' 'and so do the errors 20 to 22' '!must have the type'
+
 # ---- retries that get nowhere, beside far more heartbeats
 
 # restarts MISTAKE FLAG...: n1 of tests/causes/node.py asks n0 twice, and numbers its next request as the first again.

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "common/json/utf8.h"
+#include "harness/value/excerpt.h"
 #include "harness/value/number.h"
 #include "harness/value/value_table.h"
 #include "value_help.h"
@@ -487,6 +488,26 @@ malformed_utf8_as_java_replaces_it(void **state)
 	}
 }
 
+static void
+is_cut_to(const char *text, const char *expected)
+{
+	struct buffer cut = {0};
+
+	excerpt_items(&cut, text, strlen(text), 24);
+	assert_string_equal(buffer_string(&cut), expected);
+	buffer_free(&cut);
+}
+
+static void
+excerpts_keep_items_whole(void **state)
+{
+	(void)state;
+	is_cut_to("[1000,2000,3000]", "[1000,2000,3000]");
+	is_cut_to("[1000,2000,3000,4000,5000,6000,7000]", "[1000,2000, ... 6000,7000]");
+	is_cut_to("the quick brown fox jumps over a lazy dog", "the quick ... a lazy dog");
+	is_cut_to("abcdefghijklmnopqrstuvwxyz0123456789", "abcdefghijkl ... yz0123456789");
+}
+
 int
 main(void)
 {
@@ -505,6 +526,7 @@ main(void)
 	    cmocka_unit_test_teardown(dedupe_keeps_first_place_and_last_value, teardown),
 	    cmocka_unit_test(numbers_as_java_prints_them),
 	    cmocka_unit_test(every_number_reads_back),
+	    cmocka_unit_test(excerpts_keep_items_whole),
 	    cmocka_unit_test(malformed_utf8_as_java_replaces_it),
 	};
 

@@ -75,6 +75,7 @@ struct search {
 	int dest;
 	size_t end;
 	const struct trace_message *last, *received; /* the last one of all, and of those that arrived */
+	const struct trace_message *lost;            /* the first one that was lost */
 	int copies;                                  /* how often the post arrived */
 };
 
@@ -86,6 +87,8 @@ note_sent(void *arg, const struct trace_message *m)
 	if (m->dest != search->dest || m->sent > search->end)
 		return;
 	search->last = m;
+	if (search->lost == NULL && m->dropped != NULL)
+		search->lost = m;
 	if (m->copies == 0 || m->ended > search->end)
 		return;
 	search->received = m;
@@ -133,10 +136,12 @@ compare_arrivals(const struct finding *f, const struct value *question, const ch
 	if (second == NULL || !carriers_complete(f->carriers))
 		return;
 	story_ended(story, second, "%s reached %s, from %s.", f->name, node, trace_name(trace, second->src));
-	if (first != NULL)
-		story_ended(story, first, "%s reached %s, from %s.", asked, node, trace_name(trace, first->src));
-	else
+	if (first == NULL) {
 		tell_missing(f, question, asked);
+		return;
+	}
+	story_ended(story, first, "%s reached %s, from %s.", asked, node, trace_name(trace, first->src));
+	story_message(story, search_post(f, question).lost);
 }
 
 static void

@@ -48,13 +48,15 @@ const struct advice gfs_advice[] = {
 	.is_ignorance = true},
     {.error = "damaged-record",
 	.promised = WHOLE,
-	.hint =
-	    "This replica may have missed the write, or a later one may have covered it. A secondary must write at the "
-	    "primary's offset, and refuse the writes of an earlier primary. " OFFSETS},
+	.hint = "A secondary must write at the primary's offset, in whatever order the writes arrive. " OFFSETS,
+	.after_fault = "This replica may also have missed the write, or have taken one of an earlier primary."},
     {.error = "missing-record",
 	.promised = WHOLE,
-	.hint = "An append succeeds only if all replicas have stored it. To go on without one, first give the others a "
-		"new version of the chunk, and never hand out a replica with an older one. " OFFSETS,
+	.hint = "An append succeeds only if all replicas have stored it. " OFFSETS,
+	.after_fault =
+	    "To go on without a replica, first give the others a new version of the chunk, and never hand out "
+	    "a replica with an older one.",
+	.after_kill = "A replica must have a record on its disk before it acknowledges it.",
 	.is_ignorance = true},
     {.error = "refused-record",
 	.promised = "A file has only the records that were appended to it, and none that got a definite error.",

@@ -22,22 +22,64 @@ is_take(const struct op *op)
 	return op != NULL && op->node != NULL && value_is_sequence(op->value) && op->value->count == FIELDS;
 }
 
-/* Returns the tokens that a node granted in the window from an invocation to a completion of the same limit. */
-static int64_t
-granted_by(const struct history *h, const char *node, const struct op *first, const struct op *last)
+static bool
+has_same_limit(const struct op *a, const struct op *b)
 {
-	int64_t tokens = 0;
+	for (int i = 0; i < FIELDS; i++)
+		if (i != TOKENS && !value_equal(a->value->items[i], b->value->items[i]))
+			return false;
+	return true;
+}
+
+/* Returns whether the node has heard from no other node and no service between the request and its answer. */
+static bool
+was_alone(const struct evidence *evidence, const struct op *op)
+{
+	const struct trace *trace = evidence->trace;
+	const struct exchange e = trace_exchange(trace, evidence->history, op);
+
+	if (e.reply == NULL || e.request->ended > e.reply->sent)
+		return false;
+	for (size_t place = e.request->ended; place < e.reply->sent; place++) {
+		const struct trace_message *m = &trace->messages[trace->events[place].message];
+
+		if (trace->events[place].what == TRACE_RECEIVE && m->dest == e.reply->src &&
+		    !trace_is_client(trace, m->src))
+			return false;
+	}
+	return true;
+}
+
+struct grants {
+	long long tokens;
+	long long alone; /* those of takes during which the node heard from nobody */
+};
+
+/* Counts what a node (NULL: any) granted in the window from an invocation to a completion of the same limit. */
+static struct grants
+granted_by(const struct evidence *evidence, const char *node, const struct op *first, const struct op *last)
+{
+	struct grants grants = {0};
 
 	for (const struct op *op = first; op <= last; op++) {
-		bool counts =
-		    op->type == OP_OK && is_take(op) && op->pair >= first - h->ops && strcmp(op->node, node) == 0;
-
-		for (int i = 0; i < FIELDS && counts; i++)
-			counts = i == TOKENS || value_equal(op->value->items[i], last->value->items[i]);
-		if (counts)
-			tokens += op->value->items[TOKENS]->integer;
+		if (op->type != OP_OK || !is_take(op) || op->pair < first - evidence->history->ops ||
+		    (node != NULL && strcmp(op->node, node) != 0) || !has_same_limit(op, last))
+			continue;
+		grants.tokens += op->value->items[TOKENS]->integer;
+		grants.alone += was_alone(evidence, op) ? op->value->items[TOKENS]->integer : 0;
 	}
-	return tokens;
+	return grants;
+}
+
+static void
+tell_grants(struct story *story, const char *node, struct grants grants)
+{
+	if (grants.alone == 0)
+		story_add(story, "%s granted %lld of them.", node, grants.tokens);
+	else
+		story_add(story, "%s granted %lld of them, %s without hearing from anybody else during the take.", node,
+		    grants.tokens,
+		    grants.alone == grants.tokens ? "all" : arena_printf(story->arena, "%lld", grants.alone));
 }
 
 static void
@@ -45,7 +87,7 @@ explain_excess(struct story *story, const struct evidence *evidence, const struc
     const struct op *last)
 {
 	const struct trace *trace = evidence->trace;
-	int named = 0;
+	int named = 0, alone = 0;
 
 	story->title = "More tokens were granted than the limit allows";
 	story->promised = "In any window, all nodes together grant at most burst + 1.05 x rate x length.";
@@ -58,14 +100,32 @@ explain_excess(struct story *story, const struct evidence *evidence, const struc
 	story_message(story, trace_exchange(trace, evidence->history, last).reply);
 	for (int i = 0; i < (int)trace->endpoint_count && named < STORY_OPS; i++) {
 		const char *node = trace_name(trace, i);
-		int64_t tokens;
+		struct grants grants;
 
 		if (trace->endpoints[i].kind != ENDPOINT_NODE ||
-		    (tokens = granted_by(evidence->history, node, first, last)) == 0)
+		    (grants = granted_by(evidence, node, first, last)).tokens == 0)
 			continue;
 		named++;
-		story_add(story, "%s granted %lld of them.", node, (long long)tokens);
+		alone += grants.alone > 0;
+		tell_grants(story, node, grants);
 	}
+	if (alone > 1)
+		story->hint =
+		    "Several nodes grant tokens on their own. Together, their buckets must not hold more than the "
+		    "burst, nor fill faster than the rate, also while they cannot reach each other.";
+}
+
+/* Says how much of the limit clients had got before a refusal. */
+static void
+tell_earlier_grants(struct story *story, const struct evidence *evidence, const struct op *refused)
+{
+	const struct op *first = evidence->history->ops;
+
+	while (!is_take(first) || !has_same_limit(first, refused))
+		first++;
+	story_add(story, "Since the first take at %s, clients had got %lld tokens in all. The burst is %s.",
+	    story_time(story->arena, first->time), granted_by(evidence, NULL, first, refused).tokens,
+	    story_value(story->arena, refused->value->items[BURST]));
 }
 
 static void
@@ -74,8 +134,8 @@ explain_refusal(struct story *story, const struct evidence *evidence, const stru
 	const struct exchange exchange = trace_exchange(evidence->trace, evidence->history, op);
 
 	story->title = "A take was refused although demand was low";
-	story->promised =
-	    "After 2 s of demand below 80 % of the rate, a node must grant a take, even if messages are duplicated.";
+	story_printf(story, promised, "After 2 s of demand below 80 %% of the rate, a node must grant a take%s.",
+	    evidence_has_faults(evidence) ? ", even if messages are duplicated" : "");
 	story_printf(story, seen,
 	    "%s did not grant a take at %s. Clients had asked for %s tokens in 2 s, and the rate is %s a second.",
 	    op->node, story_time(story->arena, op->time), story_value(story->arena, value_get(error, "demand")),
@@ -85,6 +145,7 @@ explain_refusal(struct story *story, const struct evidence *evidence, const stru
 	story_message(story, exchange.reply);
 	story->culprit = op->node;
 	story_involved(story, evidence, op);
+	tell_earlier_grants(story, evidence, op);
 }
 
 bool

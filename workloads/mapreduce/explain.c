@@ -73,8 +73,8 @@ is_first_copy(const struct value *splits, size_t number)
 struct miscount {
 	size_t number;
 	int64_t times, copies;
-	const struct value *word; /* that only this split has; NULL: there is no such split */
-	int others;               /* further such splits */
+	const struct value *word;  /* that only this split has; NULL: there is no such split */
+	int too_often, too_rarely; /* further such splits */
 };
 
 /* Their own words tell how often the splits were counted. Returns whether that explains all counts of the result. */
@@ -94,14 +94,24 @@ find_miscount(const struct wrong_job *job, struct miscount *first)
 		if (times < 0 || times > TIMES_MAX)
 			times = copies;
 		tally_add(&guess, job->story->arena, split, times);
-		if (times != copies && first->word != NULL)
-			first->others++;
-		else if (times != copies)
+		if (first->word != NULL) {
+			first->too_often += times > copies;
+			first->too_rarely += times < copies;
+		} else if (times != copies) {
 			*first = (struct miscount){.number = i, .times = times, .copies = copies, .word = word};
+		}
 	}
 	explains = first->word != NULL && tally_difference(&guess, job->op->value) == NULL;
 	tally_free(&guess);
 	return explains;
+}
+
+static const char *
+others_text(struct arena *arena, int count, const char *how)
+{
+	if (count == 0)
+		return "";
+	return arena_printf(arena, " %d other %s counted %s.", count, count == 1 ? "split was" : "splits were", how);
 }
 
 static void
@@ -114,22 +124,23 @@ tell_miscount(const struct wrong_job *job, const struct miscount *miscount)
 	const char *copies = miscount->copies == 1 ? ""
 						   : arena_printf(story->arena, ", although the job has that text %s",
 							 times_text(story->arena, miscount->copies));
-	const char *others = "";
 
-	if (miscount->others > 0)
-		others = arena_printf(story->arena, " %d other %s counted too often or too rarely.", miscount->others,
-		    miscount->others == 1 ? "split was" : "splits were");
 	story_printf(story, title, "A split was %s", how);
-	story_printf(story, seen, "%s Split %zu of the job, %s, was %s%s.%s", story->seen, miscount->number,
-	    story_value(story->arena, job->splits->items[miscount->number]), how, copies, others);
+	story_printf(story, seen, "%s Split %zu of the job, %s, was %s%s.%s%s", story->seen, miscount->number,
+	    story_value(story->arena, job->splits->items[miscount->number]), how, copies,
+	    others_text(story->arena, miscount->too_often, "too often"),
+	    others_text(story->arena, miscount->too_rarely, "too rarely"));
 	if (miscount->times > miscount->copies)
 		story->hint =
 		    "A task may run twice, and its answer may arrive twice. Use only the first output of each.";
 	else if (miscount->times > 0)
 		story->hint = "Two splits may have the same text. Tell them apart by their numbers.";
 	else
-		story->hint = "A job is done when each task has an output, whatever the number of answers is. And an "
-			      "output that was at a failed worker must be made again.";
+		story_printf(story, hint,
+		    "A job is done when each task has an output, whatever the number of answers is.%s",
+		    evidence_has_faults(job->evidence)
+			? " And an output that was at a failed worker must be made again."
+			: "");
 }
 
 /* ---- single words ------------------------------------------------------------------ */

@@ -21,7 +21,21 @@ struct news {
 	const struct trace_message *direct; /* the last message of the other one; NULL: there was none */
 	const struct trace_message *told;   /* the last one since then in which anybody else named it, or NULL */
 	int count;                          /* how many of those there were */
+	const struct value *entry;          /* what the last one has under the other one's name, or NULL */
+	int repeats;                        /* how many in a row had that entry */
 };
+
+/* Returns the first value with the member's name as its key, at any depth, or NULL. */
+static const struct value *
+entry_of(const struct value *body, const struct value *member)
+{
+	const struct value *entry = value_get(body, member->text);
+
+	for (size_t i = 0; entry == NULL && (body->type == VALUE_MAP || body->type == VALUE_VECTOR) && i < body->count;
+	     i++)
+		entry = entry_of(body->items[i], member);
+	return entry;
+}
 
 static struct news
 find_news(const struct trace *trace, const char *node, const struct value *member, size_t end)
@@ -38,6 +52,12 @@ find_news(const struct trace *trace, const char *node, const struct value *membe
 		if (m->src == source) {
 			news = (struct news){.direct = m};
 		} else if (evidence_contains(m->body, member)) {
+			const struct value *entry = entry_of(m->body, member);
+
+			news.repeats = entry != NULL && news.entry != NULL && value_equal(entry, news.entry)
+					   ? news.repeats + 1
+					   : 1;
+			news.entry = entry;
 			news.told = m;
 			news.count++;
 		}
@@ -61,6 +81,9 @@ explain_news(
 	if (news.told != NULL)
 		story_ended(story, news.told, "%s got the last of %d further messages that named %s (%s of %s).", node,
 		    news.count, member->text, news.told->type, trace_name(evidence->trace, news.told->src));
+	if (news.repeats > 1)
+		story_add(story, "The last %d of these said the same of %s: %s.", news.repeats, member->text,
+		    story_value(story->arena, news.entry));
 }
 
 static void

@@ -199,9 +199,10 @@ judge_early(struct set *set, size_t number, bool there, const struct op *read)
 	if (missed != NULL)
 		named_error_tell(set->arena, &set->errors[missed->process == read->process ? OWN_UNSEEN : UNSEEN],
 		    missed, read,
-		    "The %s of %s by process %lld was acknowledged at %.3f s. Process %lld %s it at %.3f s.", missed->f,
-		    check_text(set->arena, missed->value), (long long)missed->process, named_error_seconds(missed),
-		    (long long)read->process, there ? "still read" : "did not read", named_error_seconds(read));
+		    "The %s of %s by process %lld was acknowledged at %.3f s. A read of process %lld %s it at %.3f s.",
+		    missed->f, check_text(set->arena, missed->value), (long long)missed->process,
+		    named_error_seconds(missed), (long long)read->process, there ? "still had" : "lacked",
+		    named_error_seconds(read));
 }
 
 /* A read has returned the element. If there is only one add, it has shown that one. */

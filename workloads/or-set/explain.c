@@ -23,6 +23,14 @@ const struct meaning or_set_meanings[] = {
     {0},
 };
 
+#define TAGS "A node must store a change before it answers, and must not give out a tag again after a restart."
+
+const struct advice or_set_advice[] = {
+    {.error = "own-write-unseen", .promised = "A client sees its own changes at once.", .after_kill = TAGS},
+    {.error = "unseen-write", .promised = "Without faults, every node soon has every change.", .after_kill = TAGS},
+    {0},
+};
+
 static const struct element_protocol protocol = {.request = "add", .element = "element", .elements = "value"};
 
 /* A final read that is wrong about an element. */

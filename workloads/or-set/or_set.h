@@ -13,5 +13,6 @@ check_fn check_or_set;
 
 why_fn why_or_set;
 extern const struct meaning or_set_meanings[];
+extern const struct advice or_set_advice[];
 
 #endif

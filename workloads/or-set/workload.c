@@ -103,7 +103,7 @@ const struct workload or_set_workload = {
     .client.reusable = true,
 
     .checker.check = check_or_set,
-    .checker.explain = {.why = why_or_set, .meanings = or_set_meanings},
+    .checker.explain = {.why = why_or_set, .advice = or_set_advice, .meanings = or_set_meanings},
     .checker.histories.functions = FUNCTIONS("add", "read", "remove"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 55, .functions = FUNCTIONS("remove")},
 

@@ -58,9 +58,10 @@ const struct advice text_advice[] = {
 	.hint =
 	    "Send an edit until each node has it. An insert may come before its neighbour, and a delete must name its "
 	    "character by an id.",
+	.after_kill = "A node must store an edit before it answers, and must not give out an id again after a restart.",
 	.is_ignorance = true},
     {.error = "revived-character",
-	.promised = "A deleted character stays away, and in the end at every node.",
+	.promised = "A deleted character never comes back, and in the end it is gone at every node.",
 	.hint = "Keep a deleted character as a tombstone: its insert may come again, or after the delete.",
 	.is_ignorance = true},
     {.error = "diverged",

@@ -158,8 +158,9 @@ report_order(struct pass *pass, enum zookeeper_error error, const struct step *e
 	struct arena *arena = pass->judgement->arena;
 
 	named_error_tell(arena, &pass->judgement->errors[error], earlier->done, step->done,
-	    "After %s was answered, %s %s, but got %s zxid.", step_text(arena, earlier), relation,
-	    step_text(arena, step), step->zxid == earlier->zxid ? "the same" : "a lower");
+	    "After %s was answered, %s %s, but got %s zxid. That operation began at %.3f s.", step_text(arena, earlier),
+	    relation, step_text(arena, step), step->zxid == earlier->zxid ? "the same" : "a lower",
+	    named_error_seconds(step->asked));
 }
 
 static void

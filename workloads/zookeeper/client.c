@@ -262,6 +262,8 @@ recover(struct call *call, const struct value *reply)
 
 /* ---- replies ------------------------------------------------------------------------- */
 
+#define IN_ERRORS ". Every reply has zxid and events, and so do the errors 20 to 22"
+
 /* Takes what every reply has. Returns false if it was malformed, which has ended the operation. */
 static bool
 take_reply(struct call *call, const struct value *reply)
@@ -270,11 +272,12 @@ take_reply(struct call *call, const struct value *reply)
 	const struct value *zxid = value_get(reply, "zxid"), *events = value_get(reply, "events");
 
 	if (!is_natural(zxid)) {
-		call_malformed(call, reply, "it needs a zxid, which is an integer from 0 to 2^63 - 1");
+		call_malformed(call, reply, "it needs a zxid, which is an integer from 0 to 2^63 - 1" IN_ERRORS);
 		return false;
 	}
 	if (!zookeeper_are_events(events)) {
-		call_malformed(call, reply, "it needs events, an array of [\"data\", path] and [\"children\", path]");
+		call_malformed(
+		    call, reply, "it needs events, an array of [\"data\", path] and [\"children\", path]" IN_ERRORS);
 		return false;
 	}
 	handle->is_connected = true;

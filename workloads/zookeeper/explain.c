@@ -41,8 +41,8 @@ const struct advice zookeeper_advice[] = {
 	.is_ignorance = true},
     {.error = "went-back",
 	.promised = "A session never sees an older state than it has seen before.",
-	.hint = "A node must have applied a write before it answers it. After a restart it must catch up before it "
-		"accepts a connect."},
+	.hint = "A node must have applied a write before it answers it.",
+	.after_kill = "After a restart, a node must catch up before it accepts a connect."},
     {.error = "stale-read",
 	.promised = "A read sees all that ended before it, if it follows a sync, or if the model is linearizable.",
 	.hint = "A node answers reads from its own copy, which may lag. A sync must wait for all that the leader has "
@@ -52,7 +52,8 @@ const struct advice zookeeper_advice[] = {
 	.promised = "Each answer shows the result of exactly the changes up to its zxid.",
 	.hint =
 	    "A leader must check a write against all changes that it has proposed, also those that are not committed "
-	    "yet. After a fault, a committed change may have been lost instead."},
+	    "yet.",
+	.after_fault = "The fault may also have led to the loss of a committed change."},
     {.error = "wrong-version",
 	.promised = "A version begins at 0 and counts the sets. A set with a version happens only at that version.",
 	.hint = "The leader must compare versions, and count the sets that it has proposed but not committed yet."},
@@ -71,9 +72,9 @@ const struct advice zookeeper_advice[] = {
 	    "anything."},
     {.error = "missed-event",
 	.promised = "A watch fires before its client sees the change, or anything later.",
-	.hint =
-	    "A reply must have the events of all changes up to its zxid. A connect must fire at once the watches that "
-	    "have changed since the client's zxid."},
+	.hint = "A reply must have the events of all changes up to its zxid, also of the deletions at the end of a "
+		"session. "
+		"If the client has connected again, the watches that have changed since its zxid must fire at once."},
     {.error = "unasked-event",
 	.promised = "A watch fires once, and only for a change.",
 	.hint = "Remove a watch when it fires. A connect replaces all watches and waiting events of its session."},
