@@ -23,7 +23,7 @@ struct story {
 	const char *observed;   /* facts from the history and the messages, which blame nobody: see story_at() */
 	const char *printed;    /* a few lines that a node wrote, such as a traceback: shown as they are */
 	const char *hint;       /* the usual mistake behind exactly this evidence, and its remedy */
-	const char *usual;      /* that behind all errors of this kind; it becomes the hint if there is no other */
+	const char *usual;      /* the usual mistake behind this kind of error; the hint, if there is no other */
 	int64_t from_ns, to_ns; /* a failure that lasts, such as a stall, on the history's clock; equal: it does not */
 	const struct op *ops[STORY_OPS]; /* the operations concerned: completions, or invocations without one */
 	size_t op_count;

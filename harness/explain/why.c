@@ -209,8 +209,9 @@ story_contact(struct story *story, const struct evidence *evidence, const struct
 	story->culprit = later->node;
 	story_ended(
 	    story, asked, "%s received %s from a client.", earlier->node, story_article(story->arena, asked->type));
-	story_sent(story, answer, "%s answered %s, but no chain of messages had led from %s to %s since the %s.",
-	    later->node, story_article(story->arena, later->f), earlier->node, later->node, asked->type);
+	story_sent(story, answer,
+	    "%s answered %s, but no chain of messages had led from %s to %s since %s received its %s.", later->node,
+	    story_article(story->arena, later->f), earlier->node, later->node, earlier->node, asked->type);
 	if ((heard = trace_last_heard(trace, answer->src, answer->sent)) == NULL)
 		story_add(story, "%s had no message from any other node.", later->node);
 	story_message(story, heard);
@@ -343,6 +344,33 @@ joined(struct arena *arena, const char *first, const char *second)
 	return arena_printf(arena, "%s %s", first, second);
 }
 
+/* A fault that comes after the story's last operation explains nothing. */
+static const char *
+usual_hint(const struct story *story, const struct evidence *evidence, const struct advice *row)
+{
+	const struct history *h = evidence->history;
+	const int64_t end = story->op_count > 0 ? story->ops[story->op_count - 1]->time : INT64_MAX;
+	bool had_fault = false;
+
+	for (const struct op *op = h->ops; op < h->ops + h->count && op->time <= end; op++)
+		had_fault = had_fault || calm_is_disturbed_by(op);
+	return joined(story->arena, evidence_kill(evidence, NULL, 0, end) != NULL ? row->after_kill : NULL,
+	    joined(story->arena, row->hint, had_fault ? row->after_fault : NULL));
+}
+
+/* Adds the ways of the first operation's text to the node of the last operation, and of that one's answer. */
+static void
+add_ways(struct story *story, const struct evidence *evidence)
+{
+	const struct trace *trace = evidence->trace;
+	const struct op *first = story->ops[0], *last = story->ops[story->op_count - 1];
+
+	if (first != last && last->node != NULL)
+		add_carrier(story, trace, trace_exchange(trace, evidence->history, first).request,
+		    trace_endpoint(trace, last->node));
+	add_last_chain(story, trace, trace_exchange(trace, evidence->history, last));
+}
+
 /* After a fault, the rare messages that story_context() adds say more than the way of one operation. */
 static void
 advise(struct story *story, const struct evidence *evidence, const char *name)
@@ -351,18 +379,11 @@ advise(struct story *story, const struct evidence *evidence, const char *name)
 		if (strcmp(row->error, name) != 0)
 			continue;
 		story->promised = row->promised;
-		story->usual = joined(story->arena, row->hint, evidence_has_faults(evidence) ? row->after_fault : NULL);
-		if (evidence_kill(evidence, NULL, 0, INT64_MAX) != NULL)
-			story->usual = joined(story->arena, row->after_kill, story->usual);
+		story->usual = usual_hint(story, evidence, row);
 		if (row->is_ignorance && story->op_count == 2)
 			story_contact(story, evidence, story->ops[0], story->ops[1]);
-		if (story->op_count == 2 && story->ops[1]->node != NULL)
-			add_carrier(story, evidence->trace,
-			    trace_exchange(evidence->trace, evidence->history, story->ops[0]).request,
-			    trace_endpoint(evidence->trace, story->ops[1]->node));
 		if (story->op_count > 0 && !evidence_has_faults(evidence))
-			add_last_chain(story, evidence->trace,
-			    trace_exchange(evidence->trace, evidence->history, story->ops[story->op_count - 1]));
+			add_ways(story, evidence);
 	}
 }
 

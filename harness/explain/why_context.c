@@ -105,7 +105,7 @@ add_news(struct story *story, const struct trace *trace, int64_t until)
 
 /* Adds the first message that the node of the last operation sent to a peer, if it had sent none since its restart. */
 static void
-add_first_after_restart(struct story *story, const struct evidence *evidence, int64_t until)
+add_first_after_restart(struct story *story, const struct evidence *evidence)
 {
 	const struct trace *trace = evidence->trace;
 	const struct op *op = story->op_count > 0 ? story->ops[story->op_count - 1] : NULL;
@@ -114,7 +114,7 @@ add_first_after_restart(struct story *story, const struct evidence *evidence, in
 	for (const struct trace_message *m = trace->messages;
 	     kill != NULL && m < trace->messages + trace->message_count; m++)
 		if (m->sent_ns > kill->time && trace_is_inside(trace, m) && m->src == trace_endpoint(trace, op->node)) {
-			story_message(story, m->sent_ns > until && m->sent_ns - until < S_NS ? m : NULL);
+			story_message(story, m->sent_ns >= op->time && m->sent_ns - op->time < S_NS ? m : NULL);
 			return;
 		}
 }
@@ -442,18 +442,17 @@ story_context(struct story *story, const struct evidence *evidence)
 
 	if (trace->has_segments)
 		story_socket_calls(story, evidence);
-	else
-		story_duplicates(story, evidence, until);
-	add_first_after_restart(story, evidence, until);
 	story_begin_examples(story);
 	/* However many operations a stall has, those before it may be few. */
 	if (story->op_count > 0 && story->numbered == NULL)
 		add_few_ops(
 		    story, evidence, ops > FEW_OPS && story->from_ns < story->to_ns ? story->from_ns : INT64_MAX);
-	if (has_all)
-		return;
-	if (ops > SMALL_OPS)
+	if (!has_all && ops > SMALL_OPS)
 		add_in_large_run(story, evidence);
-	else
+	else if (!has_all)
 		add_in_small_run(story, evidence);
+	/* These come last, since a story that has a message between servers gets no examples. */
+	if (!trace->has_segments)
+		story_duplicates(story, evidence, until);
+	add_first_after_restart(story, evidence);
 }

@@ -17,7 +17,9 @@ effect_of(const struct trace *trace, size_t place, const struct trace_message *l
 {
 	const struct trace_event *arrival = &trace->events[place];
 	const struct trace_message *heard = &trace->messages[arrival->message];
+	struct trace_message copy = *heard;
 
+	copy.ended_ns = arrival->time_ns;
 	for (const struct trace_event *e = arrival + 1;
 	     e < trace->events + trace->event_count && e->time_ns - arrival->time_ns < REACTION_NS; e++) {
 		const struct trace_message *m = &trace->messages[e->message];
@@ -25,7 +27,7 @@ effect_of(const struct trace *trace, size_t place, const struct trace_message *l
 		if (e->what == TRACE_RECEIVE && m->dest == heard->dest)
 			break;
 		if (e->what == TRACE_SEND && m->src == heard->dest && m->dest != heard->src &&
-		    trace_is_inside(trace, m) &&
+		    trace_is_inside(trace, m) && reply_is_prompt(m, &copy) &&
 		    (like == NULL || (m->dest == like->dest && strcmp(m->type, like->type) == 0)))
 			return m;
 	}
@@ -43,7 +45,7 @@ has_only_duplicates(const struct history *h)
 	return true;
 }
 
-/* A node that only passes a duplicate on says the same twice. One that says something new has carried it out again. */
+/* A node that only passes a duplicate on says the same twice. One that says something new may have acted again. */
 static void
 tell_effects(struct story *story, const struct evidence *evidence, size_t place)
 {
@@ -56,12 +58,12 @@ tell_effects(struct story *story, const struct evidence *evidence, size_t place)
 		return;
 	story_message(story, first);
 	story_message(story, second);
-	if (story->hint == NULL && has_only_duplicates(evidence->history))
+	if (story->hint == NULL && value_get(m->body, "in_reply_to") == NULL && has_only_duplicates(evidence->history))
 		story_printf(story, hint,
-		    "%s probably carries out the duplicate of the %s as if it were new: each of the two led to another "
-		    "%s. "
-		    "Give each request an id, and remember which ones are done.",
-		    trace_name(trace, m->dest), m->type, second->type);
+		    "The %s and its duplicate were each followed by a different %s. If %s has carried it out twice, "
+		    "give each "
+		    "request an id, and remember which ones are done.",
+		    m->type, second->type, trace_name(trace, m->dest));
 }
 
 void

@@ -6,6 +6,7 @@
 #include "why_set_internal.h"
 
 #define NAMES_MAX 64
+#define LISTS_MAX 32 /* messages of a node that are examined for an answer to a pull */
 
 /* ---- who passed it on ------------------------------------------------------------------ */
 
@@ -79,8 +80,6 @@ pull_for(const struct quest *q, const struct trace_message *m)
 {
 	const struct trace_message *question;
 
-	if (m->src != q->told->dest || !trace_is_inside(q->trace, m) || !has_list(m))
-		return NULL;
 	if (value_get(m->body, "in_reply_to") != NULL)
 		question = trace_request(q->trace, m);
 	else if ((question = trace_last_heard(q->trace, m->src, m->sent)) != NULL && !reply_is_prompt(m, question))
@@ -96,19 +95,25 @@ static bool
 tell_pull(struct quest *q)
 {
 	struct story *story = q->story;
+	size_t count = 0;
 
-	for (const struct trace_message *m = q->told; m < q->answer; m++) {
-		const struct trace_message *pull = pull_for(q, m);
+	for (const struct trace_message *m = q->told; m < q->answer && count < LISTS_MAX; m++) {
+		const struct trace_message *pull;
 		const char *asker = trace_name(q->trace, m->dest);
 
-		if (pull == NULL)
+		if (m->src != q->told->dest || m->sent < q->told->ended || !trace_is_inside(q->trace, m) ||
+		    !has_list(m))
+			continue;
+		count++;
+		if ((pull = pull_for(q, m)) == NULL)
 			continue;
 		story_sent(story, m, "%s answered %s from %s with %s, without %s.", story->culprit,
 		    story_body(story->arena, pull, NULL), asker, story_body(story->arena, m, NULL), q->name);
 		story_printf(story, hint,
-		    "Either %s asks for the wrong thing, for example from too late a position, or %s leaves %s out of "
-		    "its %s. Compare the %s with what %s has really received.",
-		    asker, story->culprit, q->name, m->type, pull->type, asker);
+		    "If values are meant to spread by %s, then either %s asks for the wrong thing, for example from "
+		    "too late a "
+		    "position, or %s leaves %s out of its %s.",
+		    pull->type, asker, story->culprit, q->name, m->type);
 		return true;
 	}
 	return false;

@@ -57,7 +57,7 @@ parameters(const struct telling *t)
 	return *text != '\0' ? arena_printf(t->arena, "%s)", text) : "";
 }
 
-/* Each node has values of its own: whether the services are silent, and how late they answer otherwise. */
+/* Each node has values of its own: whether the services are silent, and else the mean delay of a message. */
 static const char *
 service_words(const struct telling *t)
 {
@@ -67,8 +67,9 @@ service_words(const struct telling *t)
 		return arena_printf(t->arena, "the services begin to answer %s late or not at all", targets(t));
 	if (target->values[0] == 1)
 		return arena_printf(t->arena, "the services stop answering %s", targets(t));
-	return arena_printf(
-	    t->arena, "the services begin to answer %s %lld ms late", targets(t), (long long)target->values[1]);
+	return arena_printf(t->arena,
+	    "the network begins to delay messages between %s and the services (delay-ms %lld)", targets(t),
+	    (long long)target->values[1]);
 }
 
 /* "vote_ok to n0" */

@@ -3,7 +3,8 @@
 
 #include <string.h>
 
-#define ELLIPSIS " ... "
+#define ELLIPSIS   " ... "
+#define SEPARATORS ",:[{ "
 
 static bool
 is_within_character(char c)
@@ -11,12 +12,26 @@ is_within_character(char c)
 	return ((unsigned char)c & 0xc0) == 0x80;
 }
 
+static bool
+is_short(size_t length, size_t max)
+{
+	return length <= max + strlen(ELLIPSIS);
+}
+
+static void
+append_ends(struct buffer *to, const char *text, size_t length, size_t head, size_t tail)
+{
+	buffer_append(to, text, head);
+	buffer_append_string(to, ELLIPSIS);
+	buffer_append(to, text + length - tail, tail);
+}
+
 void
 excerpt_text(struct buffer *to, const char *text, size_t length, size_t max)
 {
 	size_t head = max / 2, tail = head;
 
-	if (length <= max + strlen(ELLIPSIS)) {
+	if (is_short(length, max)) {
 		buffer_append(to, text, length);
 		return;
 	}
@@ -24,31 +39,23 @@ excerpt_text(struct buffer *to, const char *text, size_t length, size_t max)
 		head--;
 	while (tail > 0 && is_within_character(text[length - tail]))
 		tail--;
-	buffer_append(to, text, head);
-	buffer_append_string(to, ELLIPSIS);
-	buffer_append(to, text + length - tail, tail);
+	append_ends(to, text, length, head, tail);
 }
 
 void
 excerpt_items(struct buffer *to, const char *text, size_t length, size_t max)
 {
+	const size_t least = is_short(length, max) ? max / 2 : max / 4;
 	size_t head = max / 2, tail = head;
 
-	if (length <= max + strlen(ELLIPSIS)) {
-		buffer_append(to, text, length);
-		return;
-	}
-	while (head > max / 4 && strchr(",:[{ ", text[head - 1]) == NULL)
+	while (head > least && strchr(SEPARATORS, text[head - 1]) == NULL)
 		head--;
-	while (tail > max / 4 && strchr(",:[{ ", text[length - tail - 1]) == NULL)
+	while (tail > least && strchr(SEPARATORS, text[length - tail - 1]) == NULL)
 		tail--;
-	if (head == max / 4 || tail == max / 4) { /* one item is too long */
+	if (head == least || tail == least) /* the text is short, or one item is too long */
 		excerpt_text(to, text, length, max);
-		return;
-	}
-	buffer_append(to, text, text[head - 1] == ' ' ? head - 1 : head);
-	buffer_append_string(to, ELLIPSIS);
-	buffer_append(to, text + length - tail, tail);
+	else
+		append_ends(to, text, length, text[head - 1] == ' ' ? head - 1 : head, tail);
 }
 
 static void

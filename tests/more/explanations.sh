@@ -144,7 +144,7 @@ op 0.2 0 txn [[:r 0 nil]]
 op 0.3 1 txn [[:r 0 nil]]
 EOF
 replays broadcast pulls-too-late '--node-count 2' 'n0 answered pull {since: 1} from n1 with pull_ok {values: []}, without 7' \
-	'Either n1 asks for the wrong thing' '!puts into a pull' <<EOF
+	'either n1 asks for the wrong thing' '!puts into a pull' <<EOF
 end 1
 op 0.1 0 broadcast 7
 conclude
@@ -162,7 +162,7 @@ fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}, "n2" #{}}
 EOF
 
 replays unique-ids takes-twice '--node-count 3 --latency 5' 'n0 received a duplicate of an earlier take' \
-	'{"type":"next","id":1}' '{"type":"next","id":0}' 'n0 probably carries out the duplicate of the take' <<EOF
+	'{"type":"next","id":1}' '{"type":"next","id":0}' 'If n0 has carried it out twice' <<EOF
 op 0.1 1 generate nil
 op 0.5 2 generate nil
 fault 0 start duplicate - {"n1" [1000 10]}
@@ -192,11 +192,11 @@ replays limit own-buckets '--node-count 2' 'n1 granted 20 of them, all without h
 op 0.1 0 take [0 20 10 20]
 op 0.2 1 take [0 20 10 20]
 EOF
-replays limit own-buckets '--node-count 1' 'clients had got 20 tokens in all. The burst is 20.' '!duplicated' <<EOF
+replays limit own-buckets '--node-count 1' 'clients had got 20 of its tokens. The burst is 20.' '!duplicated' <<EOF
 op 0.1 0 take [0 20 10 20]
 op 5 0 take [0 1 10 20]
 EOF
-replays members believes-old-news '--node-count 3' 'said the same of n1: 4.' <<EOF
+replays members believes-old-news '--node-count 3' 'had the same entry for n1: 4.' <<EOF
 op 0.1 0 members nil
 op 14 0 members nil
 fault 2 start kill - {"n1" []}

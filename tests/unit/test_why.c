@@ -87,7 +87,7 @@ static const struct {
     {"-w echo --node broken:echo-swapped --node-count 1 --concurrency 4n --rate 50 --time-limit 3",
 	"had asked the same node for that text."},
     {"-w lock --node broken:lock-island --node-count 2 --rate 20 --time-limit 3",
-	"no chain of messages had led from n1 to n0 since the acquire."},
+	"no chain of messages had led from n1 to n0 since n1 received its acquire."},
     {"-w election --node broken:election-island --node-count 2 --time-limit 3",
 	"n0 named n0 at 0.000 s, and n1 named n1"},
     {"-w election --node election-raft --node-count 3 --time-limit 20 --nemesis kill,partition --nemesis-interval 2 "

@@ -49,8 +49,8 @@ explain_probes(struct story *story, const struct evidence *evidence, const struc
 	story_printf(story, seen, "%s sent the service a request at %s, and another one %s later.", node,
 	    story_time(story->arena, earlier->time), story_duration(story->arena, op->time - earlier->time));
 	story_at(story, at->time, "the service fell silent.");
-	story_add(story, "Before %s, the service had left %d requests of %s unanswered.",
-	    story_time(story->arena, earlier->time), count, node);
+	story_add(story, "From %s until %s, the service left %d requests of %s unanswered.",
+	    story_time(story->arena, at->time), story_time(story->arena, earlier->time), count, node);
 	story->hint = "Probably the circuit breaker does not open, or it lets more than one request through while it "
 		      "waits for the answer to a probe.";
 	story_message(story, last_request(evidence->trace, node, NULL, earlier->time));

@@ -123,9 +123,9 @@ tell_earlier_grants(struct story *story, const struct evidence *evidence, const 
 
 	while (!is_take(first) || !has_same_limit(first, refused))
 		first++;
-	story_add(story, "Since the first take at %s, clients had got %lld tokens in all. The burst is %s.",
-	    story_time(story->arena, first->time), granted_by(evidence, NULL, first, refused).tokens,
-	    story_value(story->arena, refused->value->items[BURST]));
+	story_add(story, "Since the first take of key %s at %s, clients had got %lld of its tokens. The burst is %s.",
+	    story_value(story->arena, refused->value->items[KEY]), story_time(story->arena, first->time),
+	    granted_by(evidence, NULL, first, refused).tokens, story_value(story->arena, refused->value->items[BURST]));
 }
 
 static void

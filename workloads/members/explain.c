@@ -82,7 +82,7 @@ explain_news(
 		story_ended(story, news.told, "%s got the last of %d further messages that named %s (%s of %s).", node,
 		    news.count, member->text, news.told->type, trace_name(evidence->trace, news.told->src));
 	if (news.repeats > 1)
-		story_add(story, "The last %d of these said the same of %s: %s.", news.repeats, member->text,
+		story_add(story, "The last %d of these had the same entry for %s: %s.", news.repeats, member->text,
 		    story_value(story->arena, news.entry));
 }
 
