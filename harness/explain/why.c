@@ -335,6 +335,22 @@ add_carrier(struct story *story, const struct trace *trace, const struct trace_m
 	}
 }
 
+/* An operation may take several exchanges, such as a sync and a read. Adds the one before that which its row shows. */
+static void
+add_earlier_exchange(struct story *story, const struct evidence *evidence, const struct op *op)
+{
+	const struct trace *trace = evidence->trace;
+	const struct trace_message *request = trace_exchange(trace, evidence->history, op).request;
+
+	for (const struct trace_message *m = request;
+	     m != NULL && m-- > trace->messages && m->sent_ns >= evidence_began(evidence, op);)
+		if (m->src == request->src && m->sent_ns < request->sent_ns) {
+			story_message(story, m);
+			story_message(story, trace_reply(trace, m));
+			return;
+		}
+}
+
 /* Joins two sentences, of which any may be NULL. */
 static const char *
 joined(struct arena *arena, const char *first, const char *second)
@@ -407,6 +423,8 @@ why_told(struct story *story, const struct evidence *evidence)
 		if (op == NULL)
 			continue;
 		story_message(story, trace_exchange(evidence->trace, evidence->history, op).reply);
+		if (i + 1 == ops->count)
+			add_earlier_exchange(story, evidence, op);
 		if (i + 1 == ops->count && evidence_has_failed(op) && !evidence_is_refusal(evidence, op))
 			story_failed_op(story, evidence, op, evidence_began(evidence, op));
 	}

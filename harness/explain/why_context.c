@@ -225,16 +225,26 @@ is_shown(const struct story *story, const struct trace_message *m)
 	return false;
 }
 
-/* Adds the last messages of rare types, since those change a cluster: votes, for instance. They may come too late. */
+/* Returns whether an event is the arrival of a message in time, or the sending of one that arrives too late. */
+static bool
+is_last_news(const struct period *p, size_t place)
+{
+	const struct trace_message *m = &p->trace->messages[p->trace->events[place].message];
+
+	return m->copies > 0 && p->trace->events[place].time_ns <= p->to &&
+	       place == (m->ended_ns <= p->to ? m->ended : m->sent);
+}
+
+/* Adds the last messages of rare types, since those change a cluster: votes, for instance. */
 static void
 add_rare(struct story *story, struct period p, const struct census *census, size_t share)
 {
 	size_t count = 0;
 
-	for (size_t i = p.trace->message_count; i-- > 0 && count < RARE_TOLD;) {
-		const struct trace_message *m = &p.trace->messages[i];
+	for (size_t place = p.trace->event_count; place-- > 0 && count < RARE_TOLD;) {
+		const struct trace_message *m = &p.trace->messages[p.trace->events[place].message];
 
-		if (m->sent_ns <= p.to && m->copies > 0 && is_between_nodes(p.trace, m) &&
+		if (is_last_news(&p, place) && is_between_nodes(p.trace, m) &&
 		    count_of(census, m->type) * share <= census->total && !is_relayed(p.trace, m) &&
 		    !is_shown(story, m)) {
 			story_message(story, m);

@@ -1,5 +1,4 @@
-/* The duplicates that the network has delivered, if they are few, and whether a node has acted on one as if it were
- * new. */
+/* Tells of the duplicates that a node has treated as something new, and of all duplicates if they are few. */
 #include <string.h>
 
 #include "harness/check/calm.h"
@@ -8,30 +7,56 @@
 
 #define COPIES_TOLD 2
 
-/*
- * Returns the first message with which a node has reacted towards a third party to what it received at a place, or
- * NULL. If `like` is not NULL, only messages of that type and to that receiver count.
- */
-static const struct trace_message *
-effect_of(const struct trace *trace, size_t place, const struct trace_message *like)
-{
-	const struct trace_event *arrival = &trace->events[place];
-	const struct trace_message *heard = &trace->messages[arrival->message];
-	struct trace_message copy = *heard;
+/* What a node has sent because of a message, and the different one that it has sent because of a duplicate. */
+struct effects {
+	const struct trace_message *first, *second;
+};
 
-	copy.ended_ns = arrival->time_ns;
-	for (const struct trace_event *e = arrival + 1;
-	     e < trace->events + trace->event_count && e->time_ns - arrival->time_ns < REACTION_NS; e++) {
+/* Returns the next message after `place` with which a node has reacted to what it received at `cause`, or NULL. */
+static const struct trace_message *
+next_reaction(const struct trace *trace, size_t cause, size_t place)
+{
+	struct trace_message heard = trace->messages[trace->events[cause].message];
+
+	heard.ended_ns = trace->events[cause].time_ns; /* of this copy */
+	while (++place < trace->event_count && trace->events[place].time_ns - heard.ended_ns < REACTION_NS) {
+		const struct trace_event *e = &trace->events[place];
 		const struct trace_message *m = &trace->messages[e->message];
 
-		if (e->what == TRACE_RECEIVE && m->dest == heard->dest)
+		if (e->what == TRACE_RECEIVE && m->dest == heard.dest)
 			break;
-		if (e->what == TRACE_SEND && m->src == heard->dest && m->dest != heard->src &&
-		    trace_is_inside(trace, m) && reply_is_prompt(m, &copy) &&
-		    (like == NULL || (m->dest == like->dest && strcmp(m->type, like->type) == 0)))
+		if (e->what == TRACE_SEND && m->src == heard.dest && trace_is_inside(trace, m) &&
+		    reply_is_prompt(m, &heard))
 			return m;
 	}
 	return NULL;
+}
+
+/* Returns the first reaction to what a node received at `cause` that has the type and receiver of `like`, or NULL. */
+static const struct trace_message *
+reaction_like(const struct trace *trace, size_t cause, const struct trace_message *like)
+{
+	const struct trace_message *m = next_reaction(trace, cause, cause);
+
+	while (m != NULL && (m->dest != like->dest || strcmp(m->type, like->type) != 0))
+		m = next_reaction(trace, cause, m->sent);
+	return m;
+}
+
+/* A node that knows the duplicate at a place says the same again, or nothing. Then both members are NULL. */
+static struct effects
+effects_of(const struct trace *trace, size_t place)
+{
+	const size_t original = trace->messages[trace->events[place].message].ended;
+
+	for (const struct trace_message *m = next_reaction(trace, place, place); m != NULL;
+	     m = next_reaction(trace, place, m->sent)) {
+		const struct trace_message *first = reaction_like(trace, original, m);
+
+		if (first != NULL && trace_content(first) != trace_content(m))
+			return (struct effects){first, m};
+	}
+	return (struct effects){0};
 }
 
 /* A single duplicate is a copy that is kept, and its release. */
@@ -45,46 +70,50 @@ has_only_duplicates(const struct history *h)
 	return true;
 }
 
-/* A node that only passes a duplicate on says the same twice. One that says something new may have acted again. */
+static bool
+is_duplicate(const struct trace *trace, size_t place, int64_t until)
+{
+	const struct trace_event *e = &trace->events[place];
+
+	return e->what == TRACE_RECEIVE && e->time_ns <= until && trace->messages[e->message].ended != place;
+}
+
 static void
-tell_effects(struct story *story, const struct evidence *evidence, size_t place)
+tell_duplicate(struct story *story, const struct evidence *evidence, size_t place)
 {
 	const struct trace *trace = evidence->trace;
 	const struct trace_message *m = &trace->messages[trace->events[place].message];
-	const struct trace_message *second = effect_of(trace, place, NULL);
-	const struct trace_message *first = second != NULL ? effect_of(trace, m->ended, second) : NULL;
+	const struct effects effects = effects_of(trace, place);
 
-	if (first == NULL || trace_content(first) == trace_content(second))
+	story_at_place(story, trace, place, "%s received a duplicate of an earlier %s from %s.",
+	    trace_name(trace, m->dest), story_body(story->arena, m, NULL), trace_name(trace, m->src));
+	if (effects.first == NULL)
 		return;
-	story_message(story, first);
-	story_message(story, second);
+	story_sent(story, effects.first, "%s sent %s to %s, after the original %s.", trace_name(trace, m->dest),
+	    story_body(story->arena, effects.first, NULL), trace_name(trace, effects.first->dest), m->type);
+	story_message(story, effects.second);
 	if (story->hint == NULL && value_get(m->body, "in_reply_to") == NULL && has_only_duplicates(evidence->history))
 		story_printf(story, hint,
 		    "The %s and its duplicate were each followed by a different %s. If %s has carried it out twice, "
 		    "give each "
 		    "request an id, and remember which ones are done.",
-		    m->type, second->type, trace_name(trace, m->dest));
+		    m->type, effects.first->type, trace_name(trace, m->dest));
 }
 
 void
 story_duplicates(struct story *story, const struct evidence *evidence, int64_t until)
 {
 	const struct trace *trace = evidence->trace;
-	size_t places[COPIES_TOLD], count = 0;
+	size_t count = 0, told = 0;
 
-	for (size_t place = 0; place < trace->event_count && trace->events[place].time_ns <= until; place++) {
-		if (trace->events[place].what != TRACE_RECEIVE ||
-		    trace->messages[trace->events[place].message].ended == place)
-			continue;
-		if (count == COPIES_TOLD)
-			return;
-		places[count++] = place;
-	}
-	for (size_t i = 0; i < count; i++) {
-		const struct trace_message *m = &trace->messages[trace->events[places[i]].message];
-
-		story_at_place(story, trace, places[i], "%s received a duplicate of an earlier %s from %s.",
-		    trace_name(trace, m->dest), story_body(story->arena, m, NULL), trace_name(trace, m->src));
-		tell_effects(story, evidence, places[i]);
-	}
+	for (size_t place = 0; place < trace->event_count; place++)
+		count += is_duplicate(trace, place, until);
+	if (count > COPIES_TOLD && !has_only_duplicates(evidence->history))
+		return;
+	for (size_t place = trace->event_count; place-- > 0 && told < COPIES_TOLD;)
+		if (is_duplicate(trace, place, until) &&
+		    (count <= COPIES_TOLD || effects_of(trace, place).first != NULL)) {
+			tell_duplicate(story, evidence, place);
+			told++;
+		}
 }

@@ -54,7 +54,7 @@ bool story_losses(struct story *, const struct evidence *, int64_t until);
 
 /* ---- why_duplicate.c ---- */
 
-/* Adds the further copies of messages that arrived until that time, if they are few. It may set the hint. */
+/* Adds a few of the duplicates that arrived until that time, and what they led to. It may set the hint. */
 void story_duplicates(struct story *, const struct evidence *, int64_t until);
 
 /* ---- why_context.c ---- */

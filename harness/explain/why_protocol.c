@@ -53,6 +53,21 @@ find_exchange(const struct trace *trace, const struct value *entry)
 
 /* ---- replies that do not fit their schema ------------------------------------------------ */
 
+/* Returns the first string of digits among the values in a value, at any depth, or NULL. Keys are always strings. */
+static const struct value *
+quoted_number(const struct value *value)
+{
+	const size_t step = value->type == VALUE_MAP ? 2 : 1;
+	const struct value *found = NULL;
+
+	if (value->type == VALUE_STRING)
+		return value->length > 0 && strspn(value->text, "0123456789") == value->length ? value : NULL;
+	if (value->type == VALUE_MAP || value_is_sequence(value))
+		for (size_t i = step - 1; found == NULL && i < value->count; i += step)
+			found = quoted_number(value->items[i]);
+	return found;
+}
+
 /* `cause` names the key that is wrong, in quotes. */
 static void
 hint_at_schema(struct story *story, struct exchange exchange, const char *cause)
@@ -81,6 +96,10 @@ hint_at_schema(struct story *story, struct exchange exchange, const char *cause)
 			    wanted);
 		else if (reply->items[i + 1]->type == VALUE_STRING)
 			story_printf(story, hint, "\"%s\" is a JSON string here. Check the type of this key.", key);
+		else if (quoted_number(reply->items[i + 1]) != NULL)
+			story_printf(story, hint,
+			    "%s is a JSON string here, and no number. Was it the key of an object before?",
+			    story_value(story->arena, quoted_number(reply->items[i + 1])));
 		else if (reply->items[i + 1]->type == VALUE_NIL)
 			story_printf(story, hint,
 			    "\"%s\" is null here. A nil map or pointer becomes null in Go, None does in Python, and "
@@ -95,7 +114,8 @@ static const char *
 promise_of(const struct value *entry)
 {
 	if (has_rule(entry, "schema"))
-		return "A reply has the type and exactly the keys that the workload's protocol names.";
+		return "A reply has exactly the type, the keys and the kinds of values that the workload's protocol "
+		       "names.";
 	if (has_rule(entry, "reply"))
 		return "A reply is about what its request asked for, and returns only values that clients wrote.";
 	if (has_rule(entry, "in-reply-to"))

@@ -178,7 +178,7 @@ tell_lost(struct quest *q, const struct trace_message *last, size_t count)
 	else
 		story_printf(story, hint,
 		    "%s stopped after %zu attempts. A fault can outlast any number of retries: go on until the "
-		    "receiver acknowledges the value.",
+		    "receiver acknowledges this value. The acknowledgement of another one must not end them.",
 		    from, count);
 }
 

@@ -182,8 +182,9 @@ explain_txns(struct story *story, const struct evidence *evidence, const char *n
 	else if (strcmp(name, "internal") == 0 && expected != NULL)
 		story_printf(story, seen, "%s After its own operations before that, it should have been %s.", read,
 		    expected_text(arena, expected));
-	else if (strcmp(name, "future-read") == 0)
-		story_printf(story, seen, "%s It wrote that only afterwards.", read);
+	else if (strcmp(name, "future-read") == 0 && value_get(found, "element") != NULL)
+		story_printf(story, seen, "%s It appended %s only afterwards.", read,
+		    story_value(arena, value_get(found, "element")));
 	else if (strcmp(name, "duplicate-elements") == 0 && duplicates != NULL && duplicates->count > 1)
 		story_printf(story, seen, "%s %s is there more than once, though it was appended once.", read,
 		    story_value(arena, duplicates->items[0]));

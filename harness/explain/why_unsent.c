@@ -6,7 +6,7 @@
 #include "why_set_internal.h"
 
 #define NAMES_MAX 64
-#define LISTS_MAX 32 /* messages of a node that are examined for an answer to a pull */
+#define LISTS_MAX 32 /* messages that are examined for an answer to a pull */
 
 /* ---- who passed it on ------------------------------------------------------------------ */
 
@@ -72,22 +72,52 @@ has_list(const struct trace_message *m)
 }
 
 /*
- * Nodes may pull values. If a message is a list for which a peer has asked since the element came, returns the
- * question. A question with a list of its own is more likely gossip, and the message its acknowledgement.
+ * Nodes may pull values. If a peer has asked for this list, returns the question. A question with a list of its own is
+ * more likely gossip, and the message its acknowledgement.
  */
 static const struct trace_message *
-pull_for(const struct quest *q, const struct trace_message *m)
+pull_for(const struct trace *trace, const struct trace_message *list)
 {
 	const struct trace_message *question;
 
-	if (value_get(m->body, "in_reply_to") != NULL)
-		question = trace_request(q->trace, m);
-	else if ((question = trace_last_heard(q->trace, m->src, m->sent)) != NULL && !reply_is_prompt(m, question))
+	if (value_get(list->body, "in_reply_to") != NULL)
+		question = trace_request(trace, list);
+	else if ((question = trace_last_heard(trace, list->src, list->sent)) != NULL &&
+		 !reply_is_prompt(list, question))
 		return NULL;
-	if (question == NULL || question->src != m->dest || question->ended < q->told->ended ||
-	    value_get(question->body, "in_reply_to") != NULL || has_list(question))
+	if (question == NULL || question->src != list->dest || value_get(question->body, "in_reply_to") != NULL ||
+	    has_list(question))
 		return NULL;
 	return question;
+}
+
+/* Returns the first list between nodes that answers a pull, or NULL. `node` must have sent it, unless that is -1. */
+static const struct trace_message *
+first_pulled(const struct quest *q, int node, size_t since)
+{
+	size_t count = 0;
+
+	for (const struct trace_message *m = q->trace->messages; m < q->answer && count < LISTS_MAX; m++) {
+		const struct trace_message *pull;
+
+		if ((node >= 0 && m->src != node) || m->sent < since || !trace_is_inside(q->trace, m) || !has_list(m))
+			continue;
+		count++;
+		if ((pull = pull_for(q->trace, m)) != NULL && pull->ended >= since)
+			return m;
+	}
+	return NULL;
+}
+
+/* Returns the first message of a type that the client's node has received since it had the element, or NULL. */
+static const struct trace_message *
+next_received(const struct quest *q, const char *type)
+{
+	for (const struct trace_message *m = q->told; m < q->answer; m++)
+		if (m->dest == q->told->dest && m->copies > 0 && m->ended > q->told->ended && m->ended < q->end &&
+		    strcmp(m->type, type) == 0)
+			return m;
+	return NULL;
 }
 
 /* Returns whether a peer has pulled from the client's node without getting the element, and tells it if so. */
@@ -95,28 +125,27 @@ static bool
 tell_pull(struct quest *q)
 {
 	struct story *story = q->story;
-	size_t count = 0;
+	const struct trace_message *answer = first_pulled(q, q->told->dest, q->told->ended);
+	const struct trace_message *list = answer != NULL ? answer : first_pulled(q, -1, 0), *pull;
+	const char *asker;
 
-	for (const struct trace_message *m = q->told; m < q->answer && count < LISTS_MAX; m++) {
-		const struct trace_message *pull;
-		const char *asker = trace_name(q->trace, m->dest);
-
-		if (m->src != q->told->dest || m->sent < q->told->ended || !trace_is_inside(q->trace, m) ||
-		    !has_list(m))
-			continue;
-		count++;
-		if ((pull = pull_for(q, m)) == NULL)
-			continue;
-		story_sent(story, m, "%s answered %s from %s with %s, without %s.", story->culprit,
-		    story_body(story->arena, pull, NULL), asker, story_body(story->arena, m, NULL), q->name);
-		story_printf(story, hint,
-		    "If values are meant to spread by %s, then either %s asks for the wrong thing, for example from "
-		    "too late a "
-		    "position, or %s leaves %s out of its %s.",
-		    pull->type, asker, story->culprit, q->name, m->type);
-		return true;
-	}
-	return false;
+	if (list == NULL)
+		return false;
+	pull = pull_for(q->trace, list);
+	if (answer == NULL && (pull = next_received(q, pull->type)) == NULL)
+		return false;
+	asker = trace_name(q->trace, pull->src);
+	if (answer != NULL)
+		story_sent(story, answer, "%s answered %s from %s with %s, without %s.", story->culprit,
+		    story_body(story->arena, pull, NULL), asker, story_body(story->arena, answer, NULL), q->name);
+	else
+		story_ended(story, pull, "%s received %s from %s, but did not send %s.", story->culprit,
+		    story_body(story->arena, pull, NULL), asker, q->name);
+	story_printf(story, hint,
+	    "If values are meant to spread by %s, then either %s asks for the wrong thing, for example from too late a "
+	    "position, or %s leaves %s out of its %s.",
+	    pull->type, asker, story->culprit, q->name, list->type);
+	return true;
 }
 
 /* The client's node has kept it to itself, although nodes do exchange messages. */
@@ -126,7 +155,7 @@ tell_kept(struct quest *q)
 	struct story *story = q->story;
 	const struct trace_message *next = next_gossip(q);
 
-	if ((next == NULL || !has_list(next) || pull_for(q, next) != NULL) && tell_pull(q))
+	if ((next == NULL || !has_list(next) || pull_for(q->trace, next) != NULL) && tell_pull(q))
 		return;
 	if (next == NULL) {
 		story_printf(story, hint,

@@ -66,8 +66,9 @@ tell(struct net *net, int64_t now, enum happening what, const struct packet *pac
 	count(&net->stats, what, packet->between_servers);
 	net->stats.to_services += what == HAPPENS_SEND && packet->between_servers && !dest->is_node;
 	if (what != HAPPENS_SEND && loop_is_traced(net->loop))
-		loop_trace(net->loop, "%-7s %s -> %s  %.*s", what == HAPPENS_RECEIVE ? "deliver" : "drop", envelope.src,
-		    envelope.dest, (int)envelope.length, envelope.body);
+		loop_trace(net->loop, "%-7s %s -> %s  %.*s",
+		    what == HAPPENS_RECEIVE && !dest->dead ? "deliver" : "drop", envelope.src, envelope.dest,
+		    (int)envelope.length, envelope.body);
 	if (loop_is_virtual(net->loop)) {
 		loop_mix_number(net->loop, (uint64_t)now);
 		loop_mix_number(net->loop, (uint64_t)packet->id << 2 | what);

@@ -225,7 +225,6 @@ fate_of_repeats(const struct telling *t, const struct trace_message *m)
 {
 	const struct trace *trace = t->recording->trace;
 	int64_t end = MAX(t->story->to_ns, m->ended_ns), first = INT64_MAX, last = INT64_MIN;
-	const char *often;
 	size_t count = 0;
 
 	if (m->copies == 0 || m->is_segment || m->untrue || trace->endpoints[m->src].kind != ENDPOINT_NODE ||
@@ -251,11 +250,11 @@ fate_of_repeats(const struct telling *t, const struct trace_message *m)
 	}
 	if (count < 2)
 		return NULL;
-	often = count == 2 ? "twice" : arena_printf(t->arena, "%zu times", count);
 	if (last - first < MS_NS)
-		return arena_printf(t->arena, ", arrived %s at %s", often, story_time(t->arena, first));
-	return arena_printf(
-	    t->arena, ", arrived %s from %s to %s", often, story_time(t->arena, first), story_time(t->arena, last));
+		return arena_printf(
+		    t->arena, ", sent repeatedly; %zu arrived at %s", count, story_time(t->arena, first));
+	return arena_printf(t->arena, ", sent repeatedly; %zu arrived from %s to %s", count,
+	    story_time(t->arena, first), story_time(t->arena, last));
 }
 
 static void

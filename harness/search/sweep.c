@@ -137,6 +137,24 @@ report_briefly(struct finished *f, const struct options *given)
 	return printed;
 }
 
+/* Takes the checker's first warning, or else a wrong message. Right nodes also send errors, and talk too early. */
+static void
+note_warning(struct workers_figures *figures, const struct value *results)
+{
+	const struct value *breaches = value_get(value_get(results, "protocol"), "warnings");
+
+	if (results_warning(results) != NULL)
+		strlcpy(figures->warning, results_warning(results), sizeof(figures->warning));
+	for (size_t i = 0; figures->warning[0] == '\0' && breaches != NULL && i < breaches->count; i++) {
+		const struct value *breach = breaches->items[i], *rule = value_get(breach, "rule");
+
+		if (!value_is_keyword(rule, "error") && !value_is_keyword(rule, "early"))
+			snprintf(figures->warning, sizeof(figures->warning), "%s %s", value_get(breach, "node")->text,
+			    value_get(breach, "cause")->text);
+	}
+	figures->warning[strcspn(figures->warning, "\n")] = '\0';
+}
+
 /* Runs in a worker. */
 static int
 run_seed(void *arg, uint64_t seed, struct workers_figures *figures)
@@ -154,9 +172,8 @@ run_seed(void *arg, uint64_t seed, struct workers_figures *figures)
 	figures->late = f.run.late > 0;
 	figures->workload_failed = f.run.workload_failed;
 	figures->tried = tried_of_run(&f.run, one.test.workload);
-	if (f.run.results != NULL && results_warning(f.run.results) != NULL)
-		strlcpy(figures->warning, results_warning(f.run.results), sizeof(figures->warning));
-	figures->warning[strcspn(figures->warning, "\n")] = '\0';
+	if (f.run.results != NULL)
+		note_warning(figures, f.run.results);
 	status = run_exit_status(&f.run);
 	figures->cut = status == verdict_exit_status(VERDICT_UNKNOWN) ? f.run.cut : CUT_NONE;
 	if (figures->cut != CUT_NONE) {

@@ -23,7 +23,7 @@ struct workers_figures {
 	bool workload_failed; /* as in struct run */
 	bool late;            /* the run had late replies that its faults excuse */
 	enum run_cut cut;     /* a budget has cut the run short, so it tells nothing; `warning` says how */
-	char warning[256];    /* the beginning of results_warning(); empty: there is none */
+	char warning[256];    /* the beginning of its first warning; empty: there is none */
 };
 
 /* The outcome of a task. */

@@ -55,7 +55,8 @@ excerpt_items(struct buffer *to, const char *text, size_t length, size_t max)
 	if (head == least || tail == least) /* the text is short, or one item is too long */
 		excerpt_text(to, text, length, max);
 	else
-		append_ends(to, text, length, text[head - 1] == ' ' ? head - 1 : head, tail);
+		append_ends(to, text, length, text[head - 1] == ' ' ? head - 1 : head,
+		    text[length - tail] == ' ' ? tail - 1 : tail);
 }
 
 static void

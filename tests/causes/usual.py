@@ -43,7 +43,7 @@ def resend():
 
 
 def pull(node):
-    page = yield node, {"type": "pull", "since": len(values) + 1}
+    page = yield node, {"type": "pull", "since": 2 * len(values) if MISTAKE == "skips-a-page" else len(values) + 1}
     values.extend(page["values"])
 
 
@@ -59,9 +59,11 @@ def broadcast(body):
         neighbours.extend(body["topology"][me])
         if MISTAKE in ("resends", "ignores-acks", "never-acks", "trips-on-reply", "one-ack-for-all"):
             resend()
-        if MISTAKE == "pulls-too-late":
+        if MISTAKE in ("pulls-too-late", "skips-a-page"):
             keep_pulling()
     elif body["type"] == "pull":
+        if MISTAKE == "skips-a-page" and not values[body["since"]:]:
+            yield "nobody", None
         return {"values": values[body["since"]:]}
     elif body["type"] == "read":
         if MISTAKE == "final-read-hangs" and turns.now > 5000:
@@ -176,6 +178,8 @@ def kafka(body):
         return {"offset": len(log) - 1}
     if body["type"] == "poll":
         found = {key: logs.get(key, [])[start + (MISTAKE == "polls-late"):] for key, start in body["offsets"].items()}
+        if MISTAKE == "quotes-offsets" and turns.now < 1000:
+            found = {key: [[str(offset), message] for offset, message in log] for key, log in found.items()}
         if MISTAKE == "renumbers":
             found = {key: list(enumerate(message for _, message in log)) for key, log in found.items()}
         if MISTAKE == "slow-polls":
@@ -202,7 +206,7 @@ def txn_rw_register(body):
 
 
 def txn_list_append(body):
-    """Each node has lists of its own."""
+    """Each node has lists of its own. A read also returns what its transaction appends later."""
     for f, key, value in body["txn"]:
         if f == "append":
             store.setdefault(key, []).append(value)
@@ -235,10 +239,15 @@ def lin_kv(body):
 
 
 def zookeeper(body):
-    """Its errors lack what every reply must have."""
+    """Its errors lack what every reply must have. Or a sync takes it back to an older state."""
     if body["type"] == "connect":
         values.append(0)
         return {"session": len(values), "zxid": len(values), "events": []}
+    if MISTAKE == "goes-back":
+        if body["type"] == "sync":
+            store["zxid"] = 2
+            return {"zxid": 2, "events": []}
+        return {"zxid": store.get("zxid", 9), "events": [], "children": []}
     return {"type": "error", "code": 20}
     yield
 
@@ -268,7 +277,8 @@ def limit(body):
 def beat():
     store[me] = store.get(me, 0) + 1
     tell(["n0", "n1", "n2"], type="beats", counts=store)
-    turns.after(500, beat)
+    if MISTAKE != "stops-beating" or store[me] < 3:
+        turns.after(500, beat)
 
 
 def members(body):

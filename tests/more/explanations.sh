@@ -162,7 +162,7 @@ fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}, "n2" #{}}
 EOF
 
 replays unique-ids takes-twice '--node-count 3 --latency 5' 'n0 received a duplicate of an earlier take' \
-	'{"type":"next","id":1}' '{"type":"next","id":0}' 'If n0 has carried it out twice' <<EOF
+	'next {id: 1} to n2, after the original take' '{"type":"next","id":0}' 'If n0 has carried it out twice' <<EOF
 op 0.1 1 generate nil
 op 0.5 2 generate nil
 fault 0 start duplicate - {"n1" [1000 10]}
@@ -187,7 +187,7 @@ $appends
 fault 0.6 start kill - {"n1" []}
 fault 0.7 stop kill
 EOF
-replays limit own-buckets '--node-count 2' 'n1 granted 20 of them, all without hearing from anybody' \
+replays limit own-buckets '--node-count 2' 'n1 granted 20 of them, 20 without hearing from anybody' \
 	'Several nodes grant tokens on their own' <<EOF
 op 0.1 0 take [0 20 10 20]
 op 0.2 1 take [0 20 10 20]
@@ -202,6 +202,37 @@ op 14 0 members nil
 fault 2 start kill - {"n1" []}
 fault 15 stop kill
 EOF
+replays members stops-beating '--node-count 3' 'sent its last message to n0 (beats), which was lost' <<EOF
+op 0.1 0 members nil
+op 0.1 1 members nil
+op 14 0 members nil
+fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}}
+fault 2 stop partition
+EOF
+replays limit own-buckets '--node-count 1' 'Clients got 20 of them before the last kill' '!without hearing' <<EOF
+op 0.1 0 take [0 20 10 20]
+op 0.3 0 take [0 15 10 20]
+fault 0.2 start kill - {"n0" []}
+fault 0.21 stop kill
+EOF
+replays txn-list-append reads-late '--node-count 1' 'It appended 2 only afterwards' <<EOF
+op 0 0 txn [[:append 0 1] [:r 0 nil] [:append 0 2]]
+EOF
+replays broadcast skips-a-page '--node-count 2' 'n0 received pull {since: 2} from n1, but did not send 8' \
+	'either n1 asks for the wrong thing' <<EOF
+end 2
+op 0.1 0 broadcast 7
+op 1.1 0 broadcast 8
+conclude
+EOF
+replays zookeeper goes-back '--node-count 1 --transit 200' '{"type":"sync"' '{"type":"sync_ok","zxid":2' <<EOF
+op 0 0 children {:path "/"}
+op 0.1 0 children {:path "/", :sync true}
+EOF
+explains kafka quotes-offsets '--rate 100 --key-count 1 --availability total' 'is a JSON string here, and no number'
+wanted=0
+explains kafka quotes-offsets '--rate 100 --key-count 1 --seeds 1..2' 'warning in 2 of 2 runs, first in seed 1: n0 answered poll with a malformed'
+wanted=1
 explains zookeeper bare-errors '' 'and so do the errors 20 to 22' '!must have the type'
 
 # ---- retries that get nowhere, beside far more heartbeats
@@ -248,6 +279,16 @@ for gap in 00000 00001 00005 00015; do
 	EOF
 	check "gets only the next one, if that is at 0.5$gap s" "$eddy" sim --replay "$scratch/scenario"
 done
+
+cat >"$scratch/scenario" <<-EOF
+	format 2
+	run -w broadcast --node-count 2 --cooperative --turn-limit 600 --bin tests/causes/usual.py -- sends-once broadcast
+	op 0.2 0 broadcast 7
+	end 1
+	fault 0.1 start kill - {"n1" []}
+EOF
+"$eddy" sim --replay "$scratch/scenario" --trace >"$scratch/report" 2>&1
+check 'a trace delivers nothing to a dead node' has 'drop n0 -> n1' '!deliver n0 -> n1'
 
 # ---- a value that starts anew after a restart has not decreased
 

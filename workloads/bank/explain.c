@@ -110,7 +110,7 @@ why_bank(struct story *story, const struct evidence *evidence, const struct valu
 	story_printf(story, promised,
 	    "The bank has %d, no account is overdrawn, and a transfer changes both accounts or none.", (int)TOTAL);
 	story_printf(story, seen, "%s answered the %s at %s with %s %s.", op->node, op->f,
-	    story_time(story->arena, op->time), total != NULL ? "a total of" : "such a balance in account",
+	    story_time(story->arena, op->time), total != NULL ? "a total of" : "a wrong balance in account",
 	    story_value(story->arena, total != NULL ? total : value_get(error, "account")));
 	if (last != NULL && last != op)
 		story_at(story, last->time, "the total of the final read was %s.", has_total(last) ? "right" : "wrong");

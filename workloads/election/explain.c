@@ -45,11 +45,17 @@ count_last_terms(const struct history *h)
 static void
 explain_two(struct story *story, const struct evidence *evidence, const struct op *first, const struct op *second)
 {
+	const struct value *term = election_term(first->value), *later = election_term(second->value);
 	size_t terms = count_last_terms(evidence->history);
 
 	story_printf(story, seen, "%s named %s at %s, and %s named %s at %s.", first->node, leader_of(first),
 	    story_time(story->arena, first->time), second->node, leader_of(second),
 	    story_time(story->arena, second->time));
+	if (term != NULL && later != NULL && value_equal(term, later))
+		story_printf(story, seen, "%s Both named term %s.", story->seen, story_value(story->arena, term));
+	else if (term != NULL && later != NULL)
+		story_printf(story, seen, "%s They named the terms %s and %s.", story->seen,
+		    story_value(story->arena, term), story_value(story->arena, later));
 	story_message(story, trace_exchange(evidence->trace, evidence->history, first).reply);
 	story_message(story, trace_exchange(evidence->trace, evidence->history, second).reply);
 	if (terms > 2)

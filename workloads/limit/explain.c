@@ -55,7 +55,7 @@ struct grants {
 	long long alone; /* those of takes during which the node heard from nobody */
 };
 
-/* Counts what a node (NULL: any) granted in the window from an invocation to a completion of the same limit. */
+/* Counts what a node (NULL: any) granted of the limit of an invocation, from there up to another operation. */
 static struct grants
 granted_by(const struct evidence *evidence, const char *node, const struct op *first, const struct op *last)
 {
@@ -63,7 +63,7 @@ granted_by(const struct evidence *evidence, const char *node, const struct op *f
 
 	for (const struct op *op = first; op <= last; op++) {
 		if (op->type != OP_OK || !is_take(op) || op->pair < first - evidence->history->ops ||
-		    (node != NULL && strcmp(op->node, node) != 0) || !has_same_limit(op, last))
+		    (node != NULL && strcmp(op->node, node) != 0) || !has_same_limit(op, first))
 			continue;
 		grants.tokens += op->value->items[TOKENS]->integer;
 		grants.alone += was_alone(evidence, op) ? op->value->items[TOKENS]->integer : 0;
@@ -71,24 +71,54 @@ granted_by(const struct evidence *evidence, const char *node, const struct op *f
 	return grants;
 }
 
+/* One node may well decide alone, for all others. So it is told only if several nodes do. */
 static void
-tell_grants(struct story *story, const char *node, struct grants grants)
+tell_grants(struct story *story, const struct evidence *evidence, const struct op *first, const struct op *last)
 {
-	if (grants.alone == 0)
-		story_add(story, "%s granted %lld of them.", node, grants.tokens);
-	else
-		story_add(story, "%s granted %lld of them, %s without hearing from anybody else during the take.", node,
-		    grants.tokens,
-		    grants.alone == grants.tokens ? "all" : arena_printf(story->arena, "%lld", grants.alone));
+	const struct trace *trace = evidence->trace;
+	struct grants grants[STORY_OPS];
+	const char *nodes[STORY_OPS];
+	int count = 0, alone = 0;
+
+	for (int i = 0; i < (int)trace->endpoint_count && count < STORY_OPS; i++) {
+		if (trace->endpoints[i].kind != ENDPOINT_NODE)
+			continue;
+		nodes[count] = trace_name(trace, i);
+		grants[count] = granted_by(evidence, nodes[count], first, last);
+		alone += grants[count].alone > 0;
+		count += grants[count].tokens > 0;
+	}
+	for (int i = 0; i < count; i++)
+		story_add(story, "%s granted %lld of them%s.", nodes[i], grants[i].tokens,
+		    alone > 1 && grants[i].alone > 0
+			? arena_printf(
+			      story->arena, ", %lld without hearing from anybody else during the take", grants[i].alone)
+			: "");
+	if (alone > 1)
+		story->hint =
+		    "Several nodes grant tokens on their own. Together, their buckets must not hold more than the "
+		    "burst, nor fill faster than the rate, also while they cannot reach each other.";
+}
+
+/* A bucket goes wrong where something happens to it: at a restart, or when it runs empty. */
+static void
+tell_turns(struct story *story, const struct evidence *evidence, const struct op *first, const struct op *last)
+{
+	const struct op *kill = evidence_kill(evidence, NULL, first->time, last->time), *refusal = NULL;
+
+	if (kill != NULL)
+		story_add(story, "Clients got %lld of them before the last kill.",
+		    granted_by(evidence, NULL, first, kill).tokens);
+	for (const struct op *op = first; op < last; op++)
+		if (op->type == OP_FAIL && is_take(op) && has_same_limit(op, last))
+			refusal = op;
+	story_op(story, refusal);
 }
 
 static void
 explain_excess(struct story *story, const struct evidence *evidence, const struct value *error, const struct op *first,
     const struct op *last)
 {
-	const struct trace *trace = evidence->trace;
-	int named = 0, alone = 0;
-
 	story->title = "More tokens were granted than the limit allows";
 	story->promised = "In any window, all nodes together grant at most burst + 1.05 x rate x length.";
 	story_printf(story, seen, "From %s to %s clients got %s tokens of key %s, and the limit allows %s.",
@@ -97,22 +127,9 @@ explain_excess(struct story *story, const struct evidence *evidence, const struc
 	    story_value(story->arena, value_get(error, "allowed")));
 	story_op(story, &evidence->history->ops[first->pair]);
 	story_op(story, last);
-	story_message(story, trace_exchange(trace, evidence->history, last).reply);
-	for (int i = 0; i < (int)trace->endpoint_count && named < STORY_OPS; i++) {
-		const char *node = trace_name(trace, i);
-		struct grants grants;
-
-		if (trace->endpoints[i].kind != ENDPOINT_NODE ||
-		    (grants = granted_by(evidence, node, first, last)).tokens == 0)
-			continue;
-		named++;
-		alone += grants.alone > 0;
-		tell_grants(story, node, grants);
-	}
-	if (alone > 1)
-		story->hint =
-		    "Several nodes grant tokens on their own. Together, their buckets must not hold more than the "
-		    "burst, nor fill faster than the rate, also while they cannot reach each other.";
+	story_message(story, trace_exchange(evidence->trace, evidence->history, last).reply);
+	tell_grants(story, evidence, first, last);
+	tell_turns(story, evidence, first, last);
 }
 
 /* Says how much of the limit clients had got before a refusal. */

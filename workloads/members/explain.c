@@ -65,12 +65,28 @@ find_news(const struct trace *trace, const char *node, const struct value *membe
 	return news;
 }
 
+/* Returns the last message that one node sent to another before a place, or NULL. */
+static const struct trace_message *
+last_sent(const struct trace *trace, const char *from, const char *to, size_t end)
+{
+	const int src = trace_endpoint(trace, from), dest = trace_endpoint(trace, to);
+
+	for (const struct trace_message *m = trace->messages + trace->message_count; m-- > trace->messages;)
+		if (m->src == src && m->dest == dest && m->sent < end)
+			return m;
+	return NULL;
+}
+
 static void
 explain_news(
     struct story *story, const struct evidence *evidence, const char *node, const struct value *member, size_t end)
 {
 	const struct news news = find_news(evidence->trace, node, member, end);
+	const struct trace_message *last = last_sent(evidence->trace, member->text, node, end);
 
+	if (last != NULL && last->dropped != NULL)
+		story_sent(story, last, "%s sent its last message to %s (%s), which was %s.", member->text, node,
+		    last->type, story_lost(story->arena, last));
 	story_message(story, news.direct);
 	story_message(story, news.told);
 	if (news.direct != NULL)

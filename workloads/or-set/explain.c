@@ -150,6 +150,8 @@ tell_missing(const struct finding *f)
 				    story_time(f->story->arena, f->remove->time)),
 	    f->read->node, story_time(f->story->arena, f->read->time));
 	tell_news(f, f->add, f->read);
+	if (evidence_kill(f->evidence, f->add->node, 0, f->read->time) != NULL)
+		f->story->usual = TAGS;
 }
 
 static void
