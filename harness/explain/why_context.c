@@ -103,22 +103,6 @@ add_news(struct story *story, const struct trace *trace, int64_t until)
 	return true;
 }
 
-/* Adds the first message that the node of the last operation sent to a peer, if it had sent none since its restart. */
-static void
-add_first_after_restart(struct story *story, const struct evidence *evidence)
-{
-	const struct trace *trace = evidence->trace;
-	const struct op *op = story->op_count > 0 ? story->ops[story->op_count - 1] : NULL;
-	const struct op *kill = op != NULL && op->node != NULL ? evidence_kill(evidence, op->node, 0, op->time) : NULL;
-
-	for (const struct trace_message *m = trace->messages;
-	     kill != NULL && m < trace->messages + trace->message_count; m++)
-		if (m->sent_ns > kill->time && trace_is_inside(trace, m) && m->src == trace_endpoint(trace, op->node)) {
-			story_message(story, m->sent_ns >= op->time && m->sent_ns - op->time < S_NS ? m : NULL);
-			return;
-		}
-}
-
 /* ---- in a run with too many messages to show all ----------------------------------- */
 
 /* Returns whether a node has a message from or for a client at this very time, just before or after a place. */
@@ -440,6 +424,23 @@ add_in_large_run(struct story *story, const struct evidence *evidence)
 	for (size_t i = 0; i < story->op_count; i++)
 		if (story->ops[i]->type == OP_OK)
 			add_lost_call(story, trace, trace_exchange(trace, evidence->history, story->ops[i]));
+}
+
+/* Adds the first message that the node of the last operation sent to a peer, if it had sent none since its restart. */
+static void
+add_first_after_restart(struct story *story, const struct evidence *evidence)
+{
+	const struct trace *trace = evidence->trace;
+	const struct op *op = story->op_count > 0 ? story->ops[story->op_count - 1] : NULL;
+	const struct op *kill = op != NULL && op->node != NULL ? evidence_kill(evidence, op->node, 0, op->time) : NULL;
+
+	for (const struct trace_message *m = trace->messages;
+	     kill != NULL && m < trace->messages + trace->message_count; m++)
+		if (m->sent_ns > kill->time && trace_is_inside(trace, m) && m->src == trace_endpoint(trace, op->node)) {
+			if (m->sent_ns >= op->time && m->sent_ns - op->time < S_NS && !is_shown(story, m))
+				story_message(story, m);
+			return;
+		}
 }
 
 void

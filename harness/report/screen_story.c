@@ -251,10 +251,9 @@ fate_of_repeats(const struct telling *t, const struct trace_message *m)
 	if (count < 2)
 		return NULL;
 	if (last - first < MS_NS)
-		return arena_printf(
-		    t->arena, ", sent repeatedly; %zu arrived at %s", count, story_time(t->arena, first));
-	return arena_printf(t->arena, ", sent repeatedly; %zu arrived from %s to %s", count,
-	    story_time(t->arena, first), story_time(t->arena, last));
+		return arena_printf(t->arena, ", repeated: %zu arrived at %s", count, story_time(t->arena, first));
+	return arena_printf(t->arena, ", repeated: %zu arrived from %s to %s", count, story_time(t->arena, first),
+	    story_time(t->arena, last));
 }
 
 static void

@@ -202,11 +202,13 @@ op 14 0 members nil
 fault 2 start kill - {"n1" []}
 fault 15 stop kill
 EOF
+printf '%s\n' 'format 2' 'run -w members --node members-heartbeat --node-count 3' 'op 11 0 members nil' >"$scratch/scenario"
+check 'a node that no client has asked is a member, too' "$eddy" sim --replay "$scratch/scenario"
 replays members stops-beating '--node-count 3' 'sent its last message to n0 (beats), which was lost' <<EOF
 op 0.1 0 members nil
 op 0.1 1 members nil
 op 14 0 members nil
-fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}}
+fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0" "n2"}, "n2" #{"n1"}}
 fault 2 stop partition
 EOF
 replays limit own-buckets '--node-count 1' 'Clients got 20 of them before the last kill' '!without hearing' <<EOF

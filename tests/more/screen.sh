@@ -115,7 +115,7 @@ conclude
 fault 2.3 start kill - {"n0" []}
 EOF
 check 'a node that repeats a message' one_screen 1 sim --replay repeats
-check 'has one row for all copies' has 'n0 -> n0  have \{elements: \[\]\}, sent repeatedly; 5 arrived from 0.105 s to 2.104 s'
+check 'has one row for all copies' has 'n0 -> n0  have \{elements: \[\]\}, repeated: 5 arrived from 0.105 s to 2.104 s'
 
 # Every broken node of the cases fits on a screen.
 (cd "$root" && "$eddy" cases --list) | awk '$2 ~ /^broken:/ && $3 == "invalid" && !seen[$2]++ {

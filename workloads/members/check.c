@@ -12,7 +12,8 @@
  *	process 0  members	ok, ["n0" "n1" "n2"]
  *
  * The cluster consists of the nodes that clients have asked, at any time, and of those that were killed. A history from
- * elsewhere may not say whom clients asked. Then all that counts is that nobody names a dead node.
+ * elsewhere may not say whom clients asked. Then all that counts is that nobody names a dead node. A scenario may leave
+ * some nodes of its run alone. An answer may then have as many further names as there are such nodes.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -34,7 +35,8 @@ struct members {
 	struct value_table nodes;
 	bool *dead; /* by number of the node */
 	size_t capacity;
-	bool asked; /* the history says whom clients asked */
+	bool asked;         /* the history says whom clients asked */
+	int64_t node_count; /* of the run; 0: it is unknown */
 	struct calm calm;
 	int64_t judged;
 	struct named_error errors[ERRORS];
@@ -115,8 +117,11 @@ names(const struct op *op, const struct value *node)
 static void
 judge_answer(struct members *members, const struct op *op)
 {
+	int64_t unseen = members->node_count - (int64_t)members->nodes.count;
+
 	for (size_t i = 0; i < op->value->count; i++)
-		if (members->asked && value_table_find(&members->nodes, op->value->items[i]) == VALUE_TABLE_NONE)
+		if (members->asked && value_table_find(&members->nodes, op->value->items[i]) == VALUE_TABLE_NONE &&
+		    unseen-- <= 0)
 			complain(members, UNKNOWN_MEMBER, op->value->items[i], op);
 	for (size_t i = 0; i < members->nodes.count; i++) {
 		const struct value *node = members->nodes.values[i];
@@ -185,6 +190,7 @@ check_members(struct arena *arena, const struct history *history, const struct c
 	struct members members = {
 	    .arena = arena,
 	    .history = history,
+	    .node_count = options->node_count,
 	    .errors = {[DEAD_MEMBER] = {"dead-member"},
 		[MISSING_MEMBER] = {"missing-member"},
 		[UNKNOWN_MEMBER] = {"unknown-member"},
@@ -193,7 +199,6 @@ check_members(struct arena *arena, const struct history *history, const struct c
 	const struct value *result;
 	const char *fault = history->fault;
 
-	(void)options;
 	find_nodes(&members);
 	if (fault == NULL)
 		fault = judge(&members);
