@@ -10,12 +10,15 @@
 #include "harness/network/loop.h"
 #include "harness/value/excerpt.h"
 
-#define BODY_MAX   100 /* bytes of a message's body */
-#define FIELDS_MAX 80
-#define VALUE_MAX  60
-#define NAMES_MAX  6
-#define TEXT_WIDTH 104
-#define MARGIN     11
+#define BODY_MAX    100 /* bytes of a message's body */
+#define FIELDS_MAX  80  /* bytes of its members, if cutting their values is enough */
+#define MEMBERS_MAX 120 /* and otherwise */
+#define MEMBER_MIN  16  /* bytes that a value keeps */
+#define MEMBER_STEP 8
+#define VALUE_MAX   60
+#define NAMES_MAX   6
+#define TEXT_WIDTH  104
+#define MARGIN      11
 
 void
 story_op(struct story *story, const struct op *op)
@@ -210,29 +213,50 @@ story_value(struct arena *arena, const struct value *value)
 	return copy;
 }
 
+static bool
+is_told(const struct value *key, const struct trace_message *other)
+{
+	return !trace_is_envelope(key->text) && (other == NULL || value_get(other->body, key->text) == NULL);
+}
+
+/* Appends the members of a body, and cuts each value to about `max` bytes. */
+static void
+write_members(struct buffer *to, const struct value *body, const struct trace_message *other, size_t max)
+{
+	struct buffer value = {0};
+
+	for (size_t i = 0; body != NULL && body->type == VALUE_MAP && i + 1 < body->count; i += 2) {
+		if (!is_told(body->items[i], other))
+			continue;
+		buffer_printf(to, "%s%s: ", to->length > 0 ? ", " : "", body->items[i]->text);
+		value.length = 0;
+		json_write(&value, body->items[i + 1]);
+		excerpt_items(to, value.bytes, value.length, max);
+	}
+	buffer_free(&value);
+}
+
+/* The longest values are cut first. A cut across members would make the end of one look like that of another. */
 const char *
 story_body(struct arena *arena, const struct trace_message *m, const struct trace_message *other)
 {
 	const char *text = *m->type != '\0' ? m->type : "a message";
-	const struct value *body = m->body;
 	struct buffer all = {0}, cut = {0};
 
 	if (m->is_segment) {
-		trace_describe_segment(&all, m, body, FIELDS_MAX);
+		trace_describe_segment(&all, m, m->body, FIELDS_MAX);
 		text = arena_copy(arena, all.bytes, all.length);
 		buffer_free(&all);
 		return text;
 	}
-	for (size_t i = 0; body != NULL && body->type == VALUE_MAP && i + 1 < body->count; i += 2) {
-		const char *key = body->items[i]->text;
-
-		if (trace_is_envelope(key) || (other != NULL && value_get(other->body, key) != NULL))
-			continue;
-		buffer_printf(&all, "%s%s: ", all.length > 0 ? ", " : "", key);
-		json_write(&all, body->items[i + 1]);
+	for (size_t max = FIELDS_MAX; max >= MEMBER_MIN; max -= MEMBER_STEP) {
+		all.length = 0;
+		write_members(&all, m->body, other, max);
+		if (all.length <= FIELDS_MAX + MEMBER_STEP)
+			break;
 	}
 	if (all.length > 0) {
-		excerpt_items(&cut, all.bytes, all.length, FIELDS_MAX);
+		excerpt_items(&cut, all.bytes, all.length, MEMBERS_MAX);
 		text = arena_printf(arena, "%s {%s}", text, buffer_string(&cut));
 	}
 	buffer_free(&all);

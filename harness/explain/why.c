@@ -123,11 +123,11 @@ evidence_has_faults(const struct evidence *evidence)
 }
 
 bool
-evidence_has_only_partitions(const struct evidence *evidence)
+evidence_has_only(const struct evidence *evidence, const char *fault)
 {
 	for (size_t i = 0; i < evidence->history->count; i++)
 		if (calm_is_disturbed_by(&evidence->history->ops[i]) &&
-		    strstr(evidence->history->ops[i].f, "partition") == NULL)
+		    strstr(evidence->history->ops[i].f, fault) == NULL)
 			return false;
 	return true;
 }
@@ -290,7 +290,8 @@ tell_kills(struct story *story, const struct history *h)
 	for (size_t i = 0; count <= KILLS_TOLD && i < count; i++)
 		story_at(story, kills[i]->time, "%s killed.", killed_by(story->arena, kills[i]));
 	if (count > KILLS_TOLD)
-		story_add(story, "Between these operations there were %zu kills.", count);
+		story_add(story, "%s there were %zu kills.",
+		    story->op_count > 1 ? "Between these operations" : "Meanwhile", count);
 }
 
 /* ---- the explanation ------------------------------------------------------------------------ */

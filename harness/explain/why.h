@@ -33,8 +33,8 @@ struct evidence {
  */
 bool why_explain(struct story *, const struct evidence *, const struct value *subject);
 /*
- * Whether the run is not valid only because it was too short: each operation of some kind was rightly refused, or no
- * transaction met another one. It needs no trace.
+ * Whether the run is not valid only because it was too short: each operation of some kind was rightly refused or went
+ * to a dead node, or no transaction met another one. It needs no trace.
  */
 bool why_is_too_short(const struct evidence *);
 
@@ -85,8 +85,8 @@ bool evidence_is_refusal(const struct evidence *, const struct op *);
 int64_t evidence_began(const struct evidence *, const struct op *);
 /* Whether any fault was injected. */
 bool evidence_has_faults(const struct evidence *);
-/* Whether no fault of another kind was. */
-bool evidence_has_only_partitions(const struct evidence *);
+/* Whether no fault of another kind than this one ("partition", "kill") was. */
+bool evidence_has_only(const struct evidence *, const char *fault);
 /* The last kill of a node (NULL: of any node) between two times, or NULL. */
 const struct op *evidence_kill(const struct evidence *, const char *node, int64_t from_ns, int64_t to_ns);
 /* Whether any node has sent a message to an endpoint of this kind. */

@@ -564,7 +564,7 @@ tell_last_call(const struct activity *a, const struct trace_message *call, bool 
 	story_ended(story, answer, "%s answered the last call of %s (%s) with %s.", peer, a->name, call->type,
 	    kind_of(a, answer));
 	/* A partition keeps no node from reacting to a reply that has arrived. Other faults may. */
-	if (!evidence_has_only_partitions(a->evidence) || story->hint != NULL)
+	if (!evidence_has_only(a->evidence, "partition") || story->hint != NULL)
 		return;
 	/* A node that only mishandles an error would have made a call for the next request. */
 	if (reply_code(answer) >= 0 && !(is_last && call->sent < a->request->ended))

@@ -211,10 +211,10 @@ why_counter(struct story *story, const struct evidence *evidence, const struct v
 	if (wrong == NULL || wrong->value->type != VALUE_INT)
 		return false;
 	add_all(&sums, evidence->history);
-	story_printf(story, title,
-	    "The counter is wrong: the final read%s%s returned %" PRId64 " instead of %s%" PRId64,
+	story_printf(story, title, "The counter is wrong: the final read%s%s returned %" PRId64 "%s",
 	    wrong->node != NULL ? " at " : "", wrong->node != NULL ? wrong->node : "", wrong->value->integer,
-	    sums.certain ? "" : "about ", sums.total);
+	    sums.certain ? arena_printf(story->arena, " instead of %" PRId64, sums.total)
+			 : ", which the adds cannot explain");
 	story_printf(story, promised, "After the last add, every node eventually returns the sum of all adds.");
 	story_printf(story, seen, "The acknowledged adds sum to %" PRId64 "%s. The final reads: %s.", sums.total,
 	    sums.certain ? "" : ", and some adds have an unknown outcome", all_reads(story, evidence));

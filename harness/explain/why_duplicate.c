@@ -5,7 +5,8 @@
 #include "replies.h"
 #include "why_internal.h"
 
-#define COPIES_TOLD 2
+#define COPIES_TOLD  3
+#define EFFECTS_TOLD 2 /* if there are more duplicates */
 
 /* What a node has sent because of a message, and the different one that it has sent because of a duplicate. */
 struct effects {
@@ -78,26 +79,21 @@ is_duplicate(const struct trace *trace, size_t place, int64_t until)
 	return e->what == TRACE_RECEIVE && e->time_ns <= until && trace->messages[e->message].ended != place;
 }
 
-static void
-tell_duplicate(struct story *story, const struct evidence *evidence, size_t place)
+/* Returns whether the duplicate has had an effect of its own. */
+static bool
+tell_duplicate(struct story *story, const struct trace *trace, size_t place)
 {
-	const struct trace *trace = evidence->trace;
 	const struct trace_message *m = &trace->messages[trace->events[place].message];
 	const struct effects effects = effects_of(trace, place);
 
 	story_at_place(story, trace, place, "%s received a duplicate of an earlier %s from %s.",
 	    trace_name(trace, m->dest), story_body(story->arena, m, NULL), trace_name(trace, m->src));
 	if (effects.first == NULL)
-		return;
+		return false;
 	story_sent(story, effects.first, "%s sent %s to %s, after the original %s.", trace_name(trace, m->dest),
 	    story_body(story->arena, effects.first, NULL), trace_name(trace, effects.first->dest), m->type);
 	story_message(story, effects.second);
-	if (story->hint == NULL && value_get(m->body, "in_reply_to") == NULL && has_only_duplicates(evidence->history))
-		story_printf(story, hint,
-		    "The %s and its duplicate were each followed by a different %s. If %s has carried it out twice, "
-		    "give each "
-		    "request an id, and remember which ones are done.",
-		    m->type, effects.first->type, trace_name(trace, m->dest));
+	return true;
 }
 
 void
@@ -105,15 +101,20 @@ story_duplicates(struct story *story, const struct evidence *evidence, int64_t u
 {
 	const struct trace *trace = evidence->trace;
 	size_t count = 0, told = 0;
+	bool has_effect = false;
 
 	for (size_t place = 0; place < trace->event_count; place++)
 		count += is_duplicate(trace, place, until);
 	if (count > COPIES_TOLD && !has_only_duplicates(evidence->history))
 		return;
-	for (size_t place = trace->event_count; place-- > 0 && told < COPIES_TOLD;)
+	for (size_t place = trace->event_count; place-- > 0 && told < (count <= COPIES_TOLD ? count : EFFECTS_TOLD);)
 		if (is_duplicate(trace, place, until) &&
 		    (count <= COPIES_TOLD || effects_of(trace, place).first != NULL)) {
-			tell_duplicate(story, evidence, place);
+			has_effect |= tell_duplicate(story, trace, place);
 			told++;
 		}
+	if (has_effect && story->hint == NULL && has_only_duplicates(evidence->history))
+		story->hint =
+		    "A node probably acts on a duplicate as if it were new. Any message can arrive twice, a reply too: "
+		    "give each an id, and remember which ones are done.";
 }

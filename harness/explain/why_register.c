@@ -261,6 +261,11 @@ hint_at_copies(struct story *story, const struct evidence *evidence, const struc
 		    "%s probably answers from its own copy, which can be out of date. Even a leader must first confirm "
 		    "with a majority that it still leads.",
 		    node);
+	else if (readers == 0 && evidence_kill(evidence, NULL, change->time, misfit->op->time) != NULL &&
+		 evidence_has_only(evidence, "kill"))
+		story->hint =
+		    "A node was killed between the two operations. It has probably restored another state than it had: "
+		    "check what it stores, and that recovery applies each change exactly as the first time.";
 	else if (readers == 0 && evidence_has_faults(evidence) && evidence_sends_to(evidence, ENDPOINT_NODE) &&
 		 !evidence_sends_to(evidence, ENDPOINT_SERVICE) &&
 		 evidence->trace->message_count < evidence->trace->limit)

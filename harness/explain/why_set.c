@@ -138,6 +138,31 @@ other_acknowledger(const struct quest *q, const struct trace_message *lost)
 	return -1;
 }
 
+/* Returns the last message between two nodes that arrived after a loss and before the read's answer, or NULL. */
+static const struct trace_message *
+last_after(const struct quest *q, const struct trace_message *lost, int src, int dest)
+{
+	for (const struct trace_message *m = q->answer; m > lost; m--)
+		if (m->src == src && m->dest == dest && m->copies > 0 && m->ended < q->end)
+			return m;
+	return NULL;
+}
+
+/* Acknowledgements and digests are what should have made up for the loss. */
+static void
+tell_later_contact(struct quest *q, const struct trace_message *lost)
+{
+	const struct trace_message *back = last_after(q, lost, lost->dest, lost->src);
+
+	story_message(q->story, last_after(q, lost, lost->src, lost->dest));
+	story_message(q->story, back);
+	if (back != NULL)
+		story_printf(q->story, hint,
+		    "%s If there is such a repair, does %s take the %s of %s for a sign that it has %s?",
+		    q->story->hint, trace_name(q->trace, lost->src), back->type, trace_name(q->trace, lost->dest),
+		    q->name);
+}
+
 /* It was sent to others, but did not arrive. `last` is the last of `count` such messages between the same two nodes. */
 static void
 tell_lost(struct quest *q, const struct trace_message *last, size_t count)
@@ -148,7 +173,7 @@ tell_lost(struct quest *q, const struct trace_message *last, size_t count)
 
 	story->culprit = from;
 	quest_tell_received(q, last->src);
-	story_sent(story, last, "%s sent %s to %s (%s)%s.", from, q->name, to, last->type,
+	story_sent(story, last, "%s sent %s to %s, in %s%s.", from, q->name, to, story_body(story->arena, last, NULL),
 	    count == 1 ? "" : arena_printf(story->arena, ", the last of %zu times", count));
 	if (last->dropped == NULL || last->ended > q->end) {
 		q->fate = arena_printf(story->arena, "had not reached %s by its last read", q->read->node);
@@ -178,8 +203,10 @@ tell_lost(struct quest *q, const struct trace_message *last, size_t count)
 	else
 		story_printf(story, hint,
 		    "%s stopped after %zu attempts. A fault can outlast any number of retries: go on until the "
-		    "receiver acknowledges this value. The acknowledgement of another one must not end them.",
+		    "receiver acknowledges the value.",
 		    from, count);
+	if (!quest_was_killed(q, from, last->sent_ns) && other < 0)
+		tell_later_contact(q, last);
 }
 
 /* Nobody has given it to the node that answered. */
@@ -230,7 +257,8 @@ tell_forgotten(struct quest *q)
 	const struct trace_message *first = quest_tell_received(q, q->reader), *last = first, *other;
 
 	q->story->culprit = node;
-	q->fate = arena_printf(q->story->arena, "%s lost it", node);
+	q->fate = arena_printf(
+	    q->story->arena, quest_was_killed(q, node, first->ended_ns) ? "%s lost it" : "%s does not return it", node);
 	for (size_t i = 0; i < q->carried_count; i++)
 		if (q->carried[i]->dest == q->reader && q->carried[i]->copies > 0 && q->carried[i]->ended <= q->end &&
 		    q->carried[i]->ended > last->ended)
@@ -246,8 +274,8 @@ tell_forgotten(struct quest *q)
 		    node, q->name);
 	else
 		story_printf(q->story, hint,
-		    "%s received %s, but does not return it. It probably never added it to its set, or replaced the "
-		    "set instead of merging into it.",
+		    "%s has received %s. It probably never added it to its set, or still holds it back, or has "
+		    "replaced the set instead of merging into it.",
 		    node, q->name);
 	if (!quest_was_killed(q, node, first->ended_ns) && (other = namesake(q->trace, first)) != NULL)
 		story_printf(q->story, hint,
@@ -389,8 +417,7 @@ tell(struct quest *q, const struct value *lost)
 	else
 		story_printf(story, seen, "The read at %s lacks %s.", story_time(story->arena, q->read->time), q->name);
 	if (lost != NULL && lost->count > 1)
-		story_printf(story, seen, "%s %zu more value%s lost.", story->seen, lost->count - 1,
-		    lost->count == 2 ? " was" : "s were");
+		story_printf(story, seen, "%s The checker counts %zu more as lost.", story->seen, lost->count - 1);
 	return true;
 }
 

@@ -247,7 +247,7 @@ length_of(const char *name, const struct value *found)
 	const struct value *cycle = value_get(found, "cycle");
 
 	if (is_list(cycle))
-		return cycle->count - 1;
+		return cycle->count; /* one more than it has transactions, since a cycle is harder to read */
 	if (found->type != VALUE_MAP || strstr(name, "-exists") != NULL || strcmp(name, "cycle-search-timeout") == 0 ||
 	    strcmp(name, "empty-transaction-graph") == 0)
 		return SIZE_MAX - 1;

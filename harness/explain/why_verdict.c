@@ -4,8 +4,9 @@
 
 #include "why_internal.h"
 
-#define SHORT_TRIES_MAX      40 /* a right node does not refuse more operations of a kind by chance */
-#define SHORT_OPERATIONS_MAX 50 /* some of more transactions depend on each other */
+#define SOON_NS              500000000 /* a right node may need so long for an answer */
+#define SHORT_TRIES_MAX      40        /* a right node does not refuse more operations of a kind by chance */
+#define SHORT_OPERATIONS_MAX 50        /* some of more transactions depend on each other */
 
 static int64_t
 count_of(const struct value *stats, const char *key)
@@ -15,7 +16,22 @@ count_of(const struct value *stats, const char *key)
 	return count != NULL && count->type == VALUE_INT ? count->integer : 0;
 }
 
-/* Whether every operation of a kind (NULL: of any kind) succeeded, or was refused as the state demanded. */
+/* Whether an operation has timed out at a node that was dead when it began, or was killed right then. */
+static bool
+was_down(const struct evidence *evidence, const struct op *op)
+{
+	const int64_t began = evidence_began(evidence, op);
+	const struct op *kill = op->node != NULL ? evidence_kill(evidence, op->node, 0, began + SOON_NS) : NULL;
+
+	if (kill == NULL || !evidence_timed_out(op))
+		return false;
+	for (const struct op *later = kill; later < op && later->time < began; later++)
+		if (later->process == PROCESS_NEMESIS && value_is_keyword(value_get(later->value, op->node), "started"))
+			return false;
+	return true;
+}
+
+/* Whether every operation of a kind (NULL: of any kind) succeeded, was rightly refused, or went to a dead node. */
 static bool
 all_answered(const struct evidence *evidence, const char *f)
 {
@@ -23,7 +39,7 @@ all_answered(const struct evidence *evidence, const char *f)
 
 	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
 		if (evidence_has_failed(op) && (f == NULL || strcmp(op->f, f) == 0) &&
-		    !evidence_is_refusal(evidence, op))
+		    !evidence_is_refusal(evidence, op) && !was_down(evidence, op))
 			return false;
 	return true;
 }
@@ -67,7 +83,7 @@ why_too_short(struct story *story, const struct evidence *evidence)
 {
 	const struct value *stats = value_get(evidence->results, "stats");
 	const char *f = refused_kind(evidence);
-	int64_t count = count_of(f != NULL ? value_get(value_get(stats, "by-f"), f) : stats, "count");
+	int64_t count = count_of(f != NULL ? value_get(value_get(stats, "by-f"), f) : stats, "count"), down = 0;
 
 	if (!why_is_too_short(evidence))
 		return false;
@@ -80,11 +96,18 @@ why_too_short(struct story *story, const struct evidence *evidence)
 	}
 	story_printf(story, title, "The run was too short: no %s happened to succeed", f);
 	story->promised = "Jepsen demands that at least one operation of each kind succeeds.";
-	story_printf(story, seen, "Clients tried only %" PRId64 ", and the checker found %s refusal correct.", count,
-	    count == 1 ? "the" : "each");
-	for (size_t i = 0; i < evidence->history->count; i++)
-		if (evidence_has_failed(&evidence->history->ops[i]) && strcmp(evidence->history->ops[i].f, f) == 0)
-			story_op(story, &evidence->history->ops[i]);
+	for (const struct op *op = evidence->history->ops; op < evidence->history->ops + evidence->history->count; op++)
+		if (evidence_has_failed(op) && strcmp(op->f, f) == 0) {
+			story_op(story, op);
+			down += was_down(evidence, op);
+		}
+	if (down > 0)
+		story_printf(story, seen,
+		    "Clients tried only %" PRId64 ", and %" PRId64 " went to a node that was killed.%s", count, down,
+		    down < count ? " The checker found the refusals of the others correct." : "");
+	else
+		story_printf(story, seen, "Clients tried only %" PRId64 ", and the checker found %s refusal correct.",
+		    count, count == 1 ? "the" : "each");
 	return true;
 }
 

@@ -66,7 +66,7 @@ attempt_passes(const struct test_case *line, struct options *options, struct tri
 	if (attempt_needs_messages(line, test->workload) && (test->messages = tmpfile()) == NULL)
 		err(EXIT_ARGUMENTS, "a temporary file");
 	run_test(&run, test);
-	*tried = tried_of_run(&run, test->workload);
+	*tried = tried_of_run(&run, test);
 	passes = run_exit_status(&run) == 0 && run.net.all.sent <= TRACE_MESSAGES_MAX;
 	if (test->messages != NULL) {
 		rewind(test->messages);

@@ -270,7 +270,7 @@ print_faults(const struct run *run)
 static void
 print_tried(const struct run *run, const struct test_options *options)
 {
-	const struct tried tried = tried_of_run(run, options->workload);
+	const struct tried tried = tried_of_run(run, options);
 	struct buffer in_vain = {0};
 
 	tried_in_vain(&tried, options->workload, "this run", &in_vain);

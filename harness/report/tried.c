@@ -9,6 +9,9 @@
 #include "harness/run/workload.h"
 
 #define SUCCESSES_FEW    100
+#define WAITED_SHARE     3 /* workers that spend more than one part in so many on time-outs are too few */
+#define MORE_WORKERS     5 /* times as many */
+#define WORKERS_MANY     200
 #define OVERLAP_FEW      10 /* percent of the successes */
 #define INTERVALS_ENOUGH 6  /* of --nemesis-interval in a run, as by default */
 
@@ -74,10 +77,26 @@ count_overlapping(const struct run *run)
 	return count;
 }
 
+/* Returns for how long the clients of the main phase waited for answers that never came. */
+static double
+count_waited(const struct run *run, double limit_s)
+{
+	const struct op *ops = run->history.ops;
+	double waited = 0;
+
+	for (size_t i = 0; i < run->history.count && i < run->final_from; i++)
+		if (ops[i].timed_out && ops[i].pair >= 0)
+			waited +=
+			    fmax(0, fmin((double)ops[i].time / S_NS, limit_s) - (double)ops[ops[i].pair].time / S_NS);
+	return waited;
+}
+
 struct tried
-tried_of_run(const struct run *run, const struct workload *workload)
+tried_of_run(const struct run *run, const struct test_options *o)
 {
 	struct tried tried = {.overlapping = count_overlapping(run),
+	    .seconds = (double)o->concurrency * (double)o->schedule.time_limit_s,
+	    .waited = count_waited(run, (double)o->schedule.time_limit_s),
 	    .threaded = run->threaded,
 	    .raced = run->raced,
 	    .uses_services = run->net.to_services > 0,
@@ -87,7 +106,7 @@ tried_of_run(const struct run *run, const struct workload *workload)
 		const struct op *op = &run->history.ops[i];
 
 		if (op_is_client(op) && op->type == OP_INVOKE && op->pair >= 0)
-			count_operation(&tried, workload, op, run->history.ops[op->pair].type == OP_OK);
+			count_operation(&tried, o->workload, op, run->history.ops[op->pair].type == OP_OK);
 	}
 	for (size_t i = 0; i < run->fault_count; i++)
 		tried.faults += run->faults[i].start && has_effect(&run->faults[i]);
@@ -100,6 +119,8 @@ tried_add(struct tried *sum, const struct tried *more)
 	sum->operations += more->operations;
 	sum->successes += more->successes;
 	sum->overlapping += more->overlapping;
+	sum->seconds += more->seconds;
+	sum->waited += more->waited;
 	sum->faults += more->faults;
 	sum->threaded |= more->threaded;
 	sum->raced |= more->raced;
@@ -131,7 +152,10 @@ suggest(const struct tried *tried, const struct test_options *o, struct buffer *
 	bool needs_faults = tried->faults == 0 && o->nemesis.faults == 0;
 	double seconds = (double)o->schedule.time_limit_s;
 
-	if (is_serial && o->concurrency == 1 && !(needs_faults && strstr(hardship(o), "--concurrency") != NULL))
+	/* A higher rate does not help workers that wait. */
+	if (tried->waited * WAITED_SHARE > tried->seconds && o->concurrency < WORKERS_MANY)
+		buffer_printf(flags, " --concurrency %lld", (long long)o->concurrency * MORE_WORKERS);
+	else if (is_serial && o->concurrency == 1 && !(needs_faults && strstr(hardship(o), "--concurrency") != NULL))
 		buffer_append_string(flags, " --concurrency 4");
 	if (is_serial || o->schedule.rate == 0)
 		buffer_printf(flags, " --rate %.0f", o->schedule.rate < 10 ? 100 : 10 * o->schedule.rate);

@@ -10,17 +10,18 @@
 /* Plain numbers, so that worker processes can send them. All zero: nothing. */
 struct tried {
 	uint64_t operations, successes;
-	uint64_t overlapping; /* successes before the final phase that were open together with another success */
-	uint64_t faults;      /* that began, and hit some node */
-	bool threaded, raced; /* as in struct run, of any */
-	bool uses_services;   /* some node has sent a message to one */
+	uint64_t overlapping;   /* successes before the final phase that were open together with another success */
+	double seconds, waited; /* of all workers in the main phase, and what time-outs took of these */
+	uint64_t faults;        /* that began, and hit some node */
+	bool threaded, raced;   /* as in struct run, of any */
+	bool uses_services;     /* some node has sent a message to one */
 	struct tried_kind {
 		uint64_t operations, successes;
 	} kinds[TRIED_KINDS_MAX]; /* those that should succeed: the workload's liveness.kinds and subkinds */
 	struct places places;
 };
 
-struct tried tried_of_run(const struct run *, const struct workload *);
+struct tried tried_of_run(const struct run *, const struct test_options *);
 void tried_add(struct tried *sum, const struct tried *);
 
 /* Prints one line with the figures and, where they are low, the flags that raise them. Then says which races

@@ -303,7 +303,7 @@ run_path(struct explorer *x)
 	}
 	status = run_exit_status(&run);
 	if (!x->explored->has_success)
-		x->explored->has_success = tried_of_run(&run, one.test.workload).successes > 0;
+		x->explored->has_success = tried_of_run(&run, &one.test).successes > 0;
 	x->explored->workload_failed = run.workload_failed;
 	if (run.workload_failed) {
 		status_erase();

@@ -171,7 +171,7 @@ run_seed(void *arg, uint64_t seed, struct workers_figures *figures)
 	figures->messages = f.run.net.all.received;
 	figures->late = f.run.late > 0;
 	figures->workload_failed = f.run.workload_failed;
-	figures->tried = tried_of_run(&f.run, one.test.workload);
+	figures->tried = tried_of_run(&f.run, &one.test);
 	if (f.run.results != NULL)
 		note_warning(figures, f.run.results);
 	status = run_exit_status(&f.run);

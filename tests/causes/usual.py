@@ -61,6 +61,8 @@ def broadcast(body):
             resend()
         if MISTAKE in ("pulls-too-late", "skips-a-page"):
             keep_pulling()
+        if MISTAKE == "trusts-digests":
+            turns.after(2000, lambda: tell(neighbours, type="empty", size=1))
     elif body["type"] == "pull":
         if MISTAKE == "skips-a-page" and not values[body["since"]:]:
             yield "nobody", None
@@ -97,7 +99,7 @@ def broadcast(body):
             tell(neighbours, type="empty")
         if MISTAKE == "sends-to-itself":
             turns.send(me, me, {"type": "news", "message": body["message"]})
-        if MISTAKE in ("sends-once", "answers-in-kind"):
+        if MISTAKE in ("sends-once", "answers-in-kind", "trusts-digests"):
             tell(neighbours, type="news", message=body["message"])
         if MISTAKE == "waits-for-peers" and body["type"] == "broadcast":
             for node in neighbours:
@@ -216,6 +218,12 @@ def txn_list_append(body):
 
 def lin_kv(body):
     """Without a mistake it is right."""
+    if MISTAKE == "forgets":
+        if me != "n0":
+            return (yield "n0", body)
+        if body["type"] == "write":
+            store[body["key"]] = body["value"]
+        return {"value": store.get(body["key"], 1)} if body["type"] == "read" else {}
     if MISTAKE == "never-leads":
         if body["type"] == "forward":
             return {"result": {"type": "error", "code": 11}}

@@ -162,7 +162,7 @@ fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}, "n2" #{}}
 EOF
 
 replays unique-ids takes-twice '--node-count 3 --latency 5' 'n0 received a duplicate of an earlier take' \
-	'next {id: 1} to n2, after the original take' '{"type":"next","id":0}' 'If n0 has carried it out twice' <<EOF
+	'next {id: 1} to n2, after the original take' '{"type":"next","id":0}' 'acts on a duplicate as if it were new' <<EOF
 op 0.1 1 generate nil
 op 0.5 2 generate nil
 fault 0 start duplicate - {"n1" [1000 10]}
@@ -234,6 +234,31 @@ EOF
 explains kafka quotes-offsets '--rate 100 --key-count 1 --availability total' 'is a JSON string here, and no number'
 wanted=0
 explains kafka quotes-offsets '--rate 100 --key-count 1 --seeds 1..2' 'warning in 2 of 2 runs, first in seed 1: n0 answered poll with a malformed'
+wanted=1
+replays broadcast trusts-digests '--node-count 2' 'sent 7 to n1, in news {message: 7}' 'n1 -> n0 {"type":"empty"' \
+	'does n0 take the empty of n1 for a sign' <<EOF
+end 3
+op 0.1 0 broadcast 7
+conclude
+fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}}
+fault 1 stop partition
+EOF
+replays lin-kv forgets '--node-count 2 --concurrency 4' 'restored another state' '!new leader' <<EOF
+op 0 1 write [0 1]
+op 0.1 1 write [0 2]
+op 1 1 read [0 nil]
+fault 0.5 start kill - {"n0" []}
+fault 0.6 stop kill
+EOF
+replays txn-rw-register alone '--node-count 2' '(lost-update)' '!G2-item) promised' <<EOF
+op 0 0 txn [[:r 0 nil] [:w 0 1]]
+op 0 1 txn [[:r 0 nil] [:w 0 2]]
+EOF
+explains unique-ids counts-requests '--nemesis kill --nemesis-interval 1 --seed 2' 'The run was too short' \
+	'1 went to a node that was killed'
+wanted=0
+explains unique-ids counts-requests '--nemesis kill --nemesis-interval 0.2 --time-limit 20 --concurrency 4' \
+	'For more: --concurrency 20'
 wanted=1
 explains zookeeper bare-errors '' 'and so do the errors 20 to 22' '!must have the type'
 

@@ -22,7 +22,7 @@ static const struct {
 	"was lost (partition). At 17.999 s n0 answered a read without 0. No later message of n3 carried"},
     {"-w g-set --node broken:g-set-once --node-count 5 --rate 20 --time-limit 6 --nemesis partition "
      "--nemesis-interval 1",
-	"(delta). At 0.113 s the message to n3 was lost (partition)."},
+	"in delta {element: 1}. At 0.113 s the message to n3 was lost (partition)."},
     {"-w g-set --node broken:g-set-overwrites --node-count 3 --rate 30 --time-limit 3",
 	"n2 answered a read without 0, although it had received it."},
     {"-w causal --node broken:causal-arrival --node-count 3 --rate 50 --time-limit 3 --latency 50 "

@@ -237,8 +237,9 @@ explain_leap(
 		story_message(story, reply);
 		story->culprit = trace_name(trace, reply->src);
 		story_sent(story, reply,
-		    "%s answered a poll of key %s from offset %" PRId64 ", and left out offset %" PRId64 ".",
-		    story->culprit, story_value(story->arena, key), from->integer, offset);
+		    "%s answered a poll of key %s from offset %" PRId64 ", and left out offset %" PRId64 ": %s.",
+		    story->culprit, story_value(story->arena, key), from->integer, offset,
+		    story_value(story->arena, value_find(answer, key)));
 		hint_at_skip(story, trace, (struct exchange){request, reply}, from->integer == offset,
 		    strcmp(story->culprit, writer) == 0);
 		return true;

@@ -56,7 +56,7 @@ tell_nodes(struct story *story, const struct evidence *evidence, const struct op
 		    "%s was restarted in between, and probably lost its count. An id must also differ from those of "
 		    "earlier incarnations.",
 		    again->node);
-	else if (alone && evidence_has_only_partitions(evidence))
+	else if (alone && evidence_has_only(evidence, "partition"))
 		story->hint =
 		    "The id probably comes from a clock that ticks too slowly, from the client's msg_id, "
 		    "from a counter that concurrent handlers update without a lock, or from a number that overflows.";

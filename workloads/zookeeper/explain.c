@@ -50,9 +50,8 @@ const struct advice zookeeper_advice[] = {
 	.is_ignorance = true},
     {.error = "wrong-state",
 	.promised = "Each answer shows the result of exactly the changes up to its zxid.",
-	.hint =
-	    "A leader must check a write against all changes that it has proposed, also those that are not committed "
-	    "yet.",
+	.hint = "A leader must check a write against all changes that it has proposed, also those that are not "
+		"committed yet.",
 	.after_fault = "The fault may also have led to the loss of a committed change."},
     {.error = "wrong-version",
 	.promised = "A version begins at 0 and counts the sets. A set with a version happens only at that version.",
@@ -73,8 +72,8 @@ const struct advice zookeeper_advice[] = {
     {.error = "missed-event",
 	.promised = "A watch fires before its client sees the change, or anything later.",
 	.hint = "A reply must have the events of all changes up to its zxid, also of the deletions at the end of a "
-		"session. "
-		"If the client has connected again, the watches that have changed since its zxid must fire at once."},
+		"session. If the client has connected again, the watches that have changed since its zxid must fire "
+		"at once."},
     {.error = "unasked-event",
 	.promised = "A watch fires once, and only for a change.",
 	.hint = "Remove a watch when it fires. A connect replaces all watches and waiting events of its session."},
