@@ -60,6 +60,7 @@ struct check_options {
 	double recovery_s;
 	bool is_never_calm; /* a scheduler has delayed or dropped messages at will, and the history does not show where
 			     */
+	const char *const *nodes;    /* the names of the node_count nodes; NULL: only the history is known */
 	const struct net_stats *net; /* NULL: messages were not counted, and the results have no :net */
 	const char *directory;       /* where a checker may write explanations and pictures; NULL: nowhere */
 	const void *context;         /* for a checker that was made at run time: what it belongs to */

@@ -61,8 +61,8 @@ is_refusal(const struct trace_message *answer)
 static bool
 is_try(const struct trace *trace, const struct trace_message *m)
 {
-	return m->copies > 0 && m->src != m->dest && trace->endpoints[m->src].kind == ENDPOINT_NODE &&
-	       trace->endpoints[m->dest].kind == ENDPOINT_NODE && value_get(m->body, "in_reply_to") == NULL;
+	return m->copies > 0 && m->src != m->dest && trace_is_between_nodes(trace, m) &&
+	       value_get(m->body, "in_reply_to") == NULL;
 }
 
 /* Returns whether the receiver of a message has reacted with a message to anybody. */

@@ -67,6 +67,12 @@ trace_is_inside(const struct trace *trace, const struct trace_message *m)
 /* ---- bodies ---------------------------------------------------------------------------- */
 
 bool
+trace_is_between_nodes(const struct trace *trace, const struct trace_message *m)
+{
+	return trace->endpoints[m->src].kind == ENDPOINT_NODE && trace->endpoints[m->dest].kind == ENDPOINT_NODE;
+}
+
+bool
 trace_is_envelope(const char *key)
 {
 	return strcmp(key, "type") == 0 || strcmp(key, "msg_id") == 0 || strcmp(key, "in_reply_to") == 0;

@@ -79,6 +79,8 @@ const char *trace_name(const struct trace *, int endpoint);
 bool trace_is_client(const struct trace *, int endpoint);
 /* Whether a message is between nodes and services. */
 bool trace_is_inside(const struct trace *, const struct trace_message *);
+/* Whether it is between nodes alone. */
+bool trace_is_between_nodes(const struct trace *, const struct trace_message *);
 /* Whether a key of a body is one that any message may have: its type or one of its ids. */
 bool trace_is_envelope(const char *key);
 /* Returns a hash of a message's body, without its ids. */

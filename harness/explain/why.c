@@ -109,17 +109,25 @@ evidence_began(const struct evidence *evidence, const struct op *op)
 }
 
 /* A search drops messages without a word in the history. */
+static bool
+had_fault_by(const struct evidence *evidence, int64_t end)
+{
+	const struct history *h = evidence->history;
+	const struct trace *trace = evidence->trace;
+
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
+		if (op->time <= end && calm_is_disturbed_by(op))
+			return true;
+	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++)
+		if (m->dropped != NULL && m->ended_ns <= end && trace_is_inside(trace, m))
+			return true;
+	return false;
+}
+
 bool
 evidence_has_faults(const struct evidence *evidence)
 {
-	for (size_t i = 0; i < evidence->history->count; i++)
-		if (calm_is_disturbed_by(&evidence->history->ops[i]))
-			return true;
-	for (size_t i = 0; i < evidence->trace->message_count; i++)
-		if (evidence->trace->messages[i].dropped != NULL &&
-		    trace_is_inside(evidence->trace, &evidence->trace->messages[i]))
-			return true;
-	return false;
+	return had_fault_by(evidence, INT64_MAX);
 }
 
 bool
@@ -365,14 +373,10 @@ joined(struct arena *arena, const char *first, const char *second)
 static const char *
 usual_hint(const struct story *story, const struct evidence *evidence, const struct advice *row)
 {
-	const struct history *h = evidence->history;
 	const int64_t end = story->op_count > 0 ? story->ops[story->op_count - 1]->time : INT64_MAX;
-	bool had_fault = false;
 
-	for (const struct op *op = h->ops; op < h->ops + h->count && op->time <= end; op++)
-		had_fault = had_fault || calm_is_disturbed_by(op);
 	return joined(story->arena, evidence_kill(evidence, NULL, 0, end) != NULL ? row->after_kill : NULL,
-	    joined(story->arena, row->hint, had_fault ? row->after_fault : NULL));
+	    joined(story->arena, row->hint, had_fault_by(evidence, end) ? row->after_fault : NULL));
 }
 
 /* Adds the ways of the first operation's text to the node of the last operation, and of that one's answer. */

@@ -195,12 +195,6 @@ take_census(struct census *c, const struct trace *trace)
 }
 
 static bool
-is_between_nodes(const struct trace *trace, const struct trace_message *m)
-{
-	return trace->endpoints[m->src].kind == ENDPOINT_NODE && trace->endpoints[m->dest].kind == ENDPOINT_NODE;
-}
-
-static bool
 is_shown(const struct story *story, const struct trace_message *m)
 {
 	for (size_t i = 0; i < story->message_count; i++)
@@ -228,7 +222,7 @@ add_rare(struct story *story, struct period p, const struct census *census, size
 	for (size_t place = p.trace->event_count; place-- > 0 && count < RARE_TOLD;) {
 		const struct trace_message *m = &p.trace->messages[p.trace->events[place].message];
 
-		if (is_last_news(&p, place) && is_between_nodes(p.trace, m) &&
+		if (is_last_news(&p, place) && trace_is_between_nodes(p.trace, m) &&
 		    count_of(census, m->type) * share <= census->total && !is_relayed(p.trace, m) &&
 		    !is_shown(story, m)) {
 			story_message(story, m);
@@ -287,7 +281,7 @@ add_lost(struct story *story, const struct trace *trace, struct exchange e)
 	     e.reply != NULL && m < end && m->sent_ns <= e.reply->sent_ns && count < LOST_TOLD; m++) {
 		const struct trace_message *copy = m;
 
-		if (m->dropped == NULL || m->copies > 0 || !is_between_nodes(trace, m) || is_shown(story, m))
+		if (m->dropped == NULL || m->copies > 0 || !trace_is_between_nodes(trace, m) || is_shown(story, m))
 			continue;
 		while (copy < end && (copy->copies == 0 || copy->src != m->src || trace_gist(copy) != trace_gist(m)))
 			copy++;
@@ -392,32 +386,35 @@ before_finals(struct period p, const struct evidence *evidence)
 	return p;
 }
 
-/* Rare messages and lost ones tell most. Examples of the others are the last resort. */
+/*
+ * Rare messages and lost ones tell most. Examples of the others are the last resort. Here and below, a story with
+ * `bare` messages has none that shows what the servers usually do.
+ */
 static void
-add_in_small_run(struct story *story, const struct evidence *evidence)
+add_in_small_run(struct story *story, const struct evidence *evidence, size_t bare)
 {
 	struct census census = {0};
 
 	take_census(&census, evidence->trace);
-	if (!shows_inside(story, evidence->trace))
+	if (story->message_count == bare)
 		add_rare(story, before_finals(period_of(story, evidence), evidence), &census, RARE_SHARE);
 	add_all_lost(story, evidence);
-	if (!shows_inside(story, evidence->trace))
+	if (story->message_count == bare)
 		add_examples(story, period_of(story, evidence), &census);
 }
 
 static void
-add_in_large_run(struct story *story, const struct evidence *evidence)
+add_in_large_run(struct story *story, const struct evidence *evidence, size_t bare)
 {
 	const struct trace *trace = evidence->trace;
 	struct census census = {0};
 
-	if (shows_inside(story, trace))
+	if (story->message_count != bare)
 		return;
 	for (size_t i = 0; i < story->op_count; i++)
 		add_calls(story, trace, trace_exchange(trace, evidence->history, story->ops[i]),
 		    CALLS_TOLD / count_keyed(story, evidence));
-	if (shows_inside(story, trace))
+	if (story->message_count != bare)
 		return;
 	take_census(&census, trace);
 	add_rare(story, period_of(story, evidence), &census, RARER_SHARE);
@@ -450,20 +447,25 @@ story_context(struct story *story, const struct evidence *evidence)
 	const struct trace *trace = evidence->trace;
 	const int64_t until = story->op_count > 0 ? period_of(story, evidence).to + AFTERMATH_NS : INT64_MAX;
 	const bool has_all = trace->has_segments || add_news(story, trace, until);
+	size_t bare;
+	bool is_bare;
 
 	if (trace->has_segments)
 		story_socket_calls(story, evidence);
+	is_bare = !shows_inside(story, trace);
+	if (!trace->has_segments)
+		story_duplicates(story, evidence, until);
+	add_first_after_restart(story, evidence);
+	bare = is_bare ? story->message_count : SIZE_MAX;
 	story_begin_examples(story);
 	/* However many operations a stall has, those before it may be few. */
 	if (story->op_count > 0 && story->numbered == NULL)
 		add_few_ops(
 		    story, evidence, ops > FEW_OPS && story->from_ns < story->to_ns ? story->from_ns : INT64_MAX);
-	if (!has_all && ops > SMALL_OPS)
-		add_in_large_run(story, evidence);
-	else if (!has_all)
-		add_in_small_run(story, evidence);
-	/* These come last, since a story that has a message between servers gets no examples. */
-	if (!trace->has_segments)
-		story_duplicates(story, evidence, until);
-	add_first_after_restart(story, evidence);
+	if (has_all)
+		return;
+	if (ops > SMALL_OPS)
+		add_in_large_run(story, evidence, bare);
+	else
+		add_in_small_run(story, evidence, bare);
 }

@@ -33,15 +33,23 @@ next_reaction(const struct trace *trace, size_t cause, size_t place)
 	return NULL;
 }
 
-/* Returns the first reaction to what a node received at `cause` that has the type and receiver of `like`, or NULL. */
+/*
+ * Returns the first reaction to what a node received at `cause` that has the type and receiver of `like`. Returns NULL
+ * if there is none, or if any of these has its content, too.
+ */
 static const struct trace_message *
-reaction_like(const struct trace *trace, size_t cause, const struct trace_message *like)
+other_reaction(const struct trace *trace, size_t cause, const struct trace_message *like)
 {
-	const struct trace_message *m = next_reaction(trace, cause, cause);
+	const struct trace_message *first = NULL;
 
-	while (m != NULL && (m->dest != like->dest || strcmp(m->type, like->type) != 0))
-		m = next_reaction(trace, cause, m->sent);
-	return m;
+	for (const struct trace_message *m = next_reaction(trace, cause, cause); m != NULL;
+	     m = next_reaction(trace, cause, m->sent)) {
+		if (trace_gist(m) == trace_gist(like))
+			return NULL;
+		if (first == NULL && m->dest == like->dest && strcmp(m->type, like->type) == 0)
+			first = m;
+	}
+	return first;
 }
 
 /* A node that knows the duplicate at a place says the same again, or nothing. Then both members are NULL. */
@@ -52,9 +60,9 @@ effects_of(const struct trace *trace, size_t place)
 
 	for (const struct trace_message *m = next_reaction(trace, place, place); m != NULL;
 	     m = next_reaction(trace, place, m->sent)) {
-		const struct trace_message *first = reaction_like(trace, original, m);
+		const struct trace_message *first = other_reaction(trace, original, m);
 
-		if (first != NULL && trace_content(first) != trace_content(m))
+		if (first != NULL)
 			return (struct effects){first, m};
 	}
 	return (struct effects){0};
@@ -92,7 +100,8 @@ tell_duplicate(struct story *story, const struct trace *trace, size_t place)
 		return false;
 	story_sent(story, effects.first, "%s sent %s to %s, after the original %s.", trace_name(trace, m->dest),
 	    story_body(story->arena, effects.first, NULL), trace_name(trace, effects.first->dest), m->type);
-	story_message(story, effects.second);
+	story_sent(story, effects.second, "%s sent %s to %s, after the duplicate.", trace_name(trace, m->dest),
+	    story_body(story->arena, effects.second, NULL), trace_name(trace, effects.second->dest));
 	return true;
 }
 
@@ -113,8 +122,9 @@ story_duplicates(struct story *story, const struct evidence *evidence, int64_t u
 			has_effect |= tell_duplicate(story, trace, place);
 			told++;
 		}
+	/* A right node may answer a late duplicate from a newer state, so this is no more than a question. */
 	if (has_effect && story->hint == NULL && has_only_duplicates(evidence->history))
-		story->hint =
-		    "A node probably acts on a duplicate as if it were new. Any message can arrive twice, a reply too: "
-		    "give each an id, and remember which ones are done.";
+		story_printf(story, hint,
+		    "Does a node act on a duplicate as if it were new? Any message can arrive twice, a reply too.%s%s",
+		    story->usual != NULL ? " Otherwise: " : "", story->usual != NULL ? story->usual : "");
 }

@@ -96,7 +96,7 @@ hint_at_schema(struct story *story, struct exchange exchange, const char *cause)
 			    wanted);
 		else if (reply->items[i + 1]->type == VALUE_STRING)
 			story_printf(story, hint, "\"%s\" is a JSON string here. Check the type of this key.", key);
-		else if (quoted_number(reply->items[i + 1]) != NULL)
+		else if (quoted_number(reply->items[i + 1]) != NULL && strstr(cause, "not allowed") == NULL)
 			story_printf(story, hint,
 			    "%s is a JSON string here, and no number. Was it the key of an object before?",
 			    story_value(story->arena, quoted_number(reply->items[i + 1])));

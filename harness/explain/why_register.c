@@ -243,6 +243,9 @@ hint_at_copies(struct story *story, const struct evidence *evidence, const struc
     const struct op *change, size_t writers, size_t readers)
 {
 	const char *node = misfit->op->node;
+	const bool had_majority = readers == 0 && evidence_sends_to(evidence, ENDPOINT_NODE) &&
+				  !evidence_sends_to(evidence, ENDPOINT_SERVICE) &&
+				  evidence->trace->message_count < evidence->trace->limit;
 
 	if (story->hint != NULL || change->node == NULL || node == NULL)
 		return;
@@ -261,14 +264,12 @@ hint_at_copies(struct story *story, const struct evidence *evidence, const struc
 		    "%s probably answers from its own copy, which can be out of date. Even a leader must first confirm "
 		    "with a majority that it still leads.",
 		    node);
-	else if (readers == 0 && evidence_kill(evidence, NULL, change->time, misfit->op->time) != NULL &&
-		 evidence_has_only(evidence, "kill"))
+	else if (had_majority && evidence_has_only(evidence, "kill") &&
+		 evidence_kill(evidence, NULL, change->time, misfit->op->time) != NULL)
 		story->hint =
 		    "A node was killed between the two operations. It has probably restored another state than it had: "
 		    "check what it stores, and that recovery applies each change exactly as the first time.";
-	else if (readers == 0 && evidence_has_faults(evidence) && evidence_sends_to(evidence, ENDPOINT_NODE) &&
-		 !evidence_sends_to(evidence, ENDPOINT_SERVICE) &&
-		 evidence->trace->message_count < evidence->trace->limit)
+	else if (had_majority && evidence_has_faults(evidence))
 		story_printf(story, hint,
 		    "Both operations heard from a majority, yet the %s does not fit the %s. A node has probably lost, "
 		    "skipped or replaced a change in between, for instance after a gap or under a new leader.",

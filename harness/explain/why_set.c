@@ -158,9 +158,8 @@ tell_later_contact(struct quest *q, const struct trace_message *lost)
 	story_message(q->story, back);
 	if (back != NULL)
 		story_printf(q->story, hint,
-		    "%s If there is such a repair, does %s take the %s of %s for a sign that it has %s?",
-		    q->story->hint, trace_name(q->trace, lost->src), back->type, trace_name(q->trace, lost->dest),
-		    q->name);
+		    "%s If it has code for that, does %s take the %s of %s for a sign that it has %s?", q->story->hint,
+		    trace_name(q->trace, lost->src), back->type, trace_name(q->trace, lost->dest), q->name);
 }
 
 /* It was sent to others, but did not arrive. `last` is the last of `count` such messages between the same two nodes. */

@@ -100,7 +100,8 @@ first_pulled(const struct quest *q, int node, size_t since)
 	for (const struct trace_message *m = q->trace->messages; m < q->answer && count < LISTS_MAX; m++) {
 		const struct trace_message *pull;
 
-		if ((node >= 0 && m->src != node) || m->sent < since || !trace_is_inside(q->trace, m) || !has_list(m))
+		if ((node >= 0 && m->src != node) || m->sent < since || !trace_is_between_nodes(q->trace, m) ||
+		    !has_list(m))
 			continue;
 		count++;
 		if ((pull = pull_for(q->trace, m)) != NULL && pull->ended >= since)
@@ -114,8 +115,8 @@ static const struct trace_message *
 next_received(const struct quest *q, const char *type)
 {
 	for (const struct trace_message *m = q->told; m < q->answer; m++)
-		if (m->dest == q->told->dest && m->copies > 0 && m->ended > q->told->ended && m->ended < q->end &&
-		    strcmp(m->type, type) == 0)
+		if (m->dest == q->told->dest && trace_is_between_nodes(q->trace, m) && m->copies > 0 &&
+		    m->ended > q->told->ended && m->ended < q->end && strcmp(m->type, type) == 0)
 			return m;
 	return NULL;
 }

@@ -80,6 +80,7 @@ run_check(struct run *run, const struct test_options *test, const struct value *
 	struct value *all = value_collection(arena, VALUE_MAP);
 	const struct value *results;
 
+	options.nodes = test->cluster.nodes;
 	options.net = &run->net;
 	options.directory = run->store_path.length > 0 ? buffer_string(&run->store_path) : NULL;
 	run->workload = test->workload;

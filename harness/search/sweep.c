@@ -137,7 +137,7 @@ report_briefly(struct finished *f, const struct options *given)
 	return printed;
 }
 
-/* Takes the checker's first warning, or else a wrong message. Right nodes also send errors, and talk too early. */
+/* Takes the checker's first warning, or else one of the protocol. Right nodes also send errors, and talk too early. */
 static void
 note_warning(struct workers_figures *figures, const struct value *results)
 {
@@ -171,7 +171,7 @@ run_seed(void *arg, uint64_t seed, struct workers_figures *figures)
 	figures->messages = f.run.net.all.received;
 	figures->late = f.run.late > 0;
 	figures->workload_failed = f.run.workload_failed;
-	figures->tried = tried_of_run(&f.run, &one.test);
+	figures->tried = tried_of_run(&f.run, &f.options->test);
 	if (f.run.results != NULL)
 		note_warning(figures, f.run.results);
 	status = run_exit_status(&f.run);

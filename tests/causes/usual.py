@@ -295,7 +295,7 @@ def members(body):
         beat()
     for node, count in body.get("counts", {}).items():
         store[node] = max(count, store.get(node, 0))
-    return {"members": list(store)}
+    return {"members": ["n0", "ghost"] if MISTAKE == "sees-ghosts" else list(store)}
     yield
 
 

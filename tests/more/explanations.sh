@@ -162,7 +162,7 @@ fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}, "n2" #{}}
 EOF
 
 replays unique-ids takes-twice '--node-count 3 --latency 5' 'n0 received a duplicate of an earlier take' \
-	'next {id: 1} to n2, after the original take' '{"type":"next","id":0}' 'acts on a duplicate as if it were new' <<EOF
+	'next {id: 1} to n2, after the original take' 'next {id: 0} to n2, after the duplicate' 'act on a duplicate as if it were new' <<EOF
 op 0.1 1 generate nil
 op 0.5 2 generate nil
 fault 0 start duplicate - {"n1" [1000 10]}
@@ -204,14 +204,17 @@ fault 15 stop kill
 EOF
 printf '%s\n' 'format 2' 'run -w members --node members-heartbeat --node-count 3' 'op 11 0 members nil' >"$scratch/scenario"
 check 'a node that no client has asked is a member, too' "$eddy" sim --replay "$scratch/scenario"
-replays members stops-beating '--node-count 3' 'sent its last message to n0 (beats), which was lost' <<EOF
+replays members sees-ghosts '--node-count 3' 'n0 named ghost' <<EOF
+op 11 0 members nil
+EOF
+replays members stops-beating '--node-count 3' 'sent its last message to n0 before the answer (beats), which was lost' <<EOF
 op 0.1 0 members nil
 op 0.1 1 members nil
 op 14 0 members nil
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0" "n2"}, "n2" #{"n1"}}
 fault 2 stop partition
 EOF
-replays limit own-buckets '--node-count 1' 'Clients got 20 of them before the last kill' '!without hearing' <<EOF
+replays limit own-buckets '--node-count 1' 'Clients got 20 of them before the kill at 0.200 s' '!without hearing' <<EOF
 op 0.1 0 take [0 20 10 20]
 op 0.3 0 take [0 15 10 20]
 fault 0.2 start kill - {"n0" []}

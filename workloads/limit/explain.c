@@ -107,8 +107,8 @@ tell_turns(struct story *story, const struct evidence *evidence, const struct op
 	const struct op *kill = evidence_kill(evidence, NULL, first->time, last->time), *refusal = NULL;
 
 	if (kill != NULL)
-		story_add(story, "Clients got %lld of them before the last kill.",
-		    granted_by(evidence, NULL, first, kill).tokens);
+		story_add(story, "Clients got %lld of them before the kill at %s.",
+		    granted_by(evidence, NULL, first, kill).tokens, story_time(story->arena, kill->time));
 	for (const struct op *op = first; op < last; op++)
 		if (op->type == OP_FAIL && is_take(op) && has_same_limit(op, last))
 			refusal = op;

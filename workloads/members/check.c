@@ -13,7 +13,7 @@
  *
  * The cluster consists of the nodes that clients have asked, at any time, and of those that were killed. A history from
  * elsewhere may not say whom clients asked. Then all that counts is that nobody names a dead node. A scenario may leave
- * some nodes of its run alone. An answer may then have as many further names as there are such nodes.
+ * some nodes of its run alone. An answer may name those, too.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -35,8 +35,8 @@ struct members {
 	struct value_table nodes;
 	bool *dead; /* by number of the node */
 	size_t capacity;
-	bool asked;         /* the history says whom clients asked */
-	int64_t node_count; /* of the run; 0: it is unknown */
+	bool asked; /* the history says whom clients asked */
+	const struct check_options *options;
 	struct calm calm;
 	int64_t judged;
 	struct named_error errors[ERRORS];
@@ -114,14 +114,20 @@ names(const struct op *op, const struct value *node)
 	return false;
 }
 
+static bool
+is_known(const struct members *members, const struct value *node)
+{
+	for (int64_t i = 0; members->options->nodes != NULL && i < members->options->node_count; i++)
+		if (value_is_string(node, members->options->nodes[i]))
+			return true;
+	return value_table_find(&members->nodes, node) != VALUE_TABLE_NONE;
+}
+
 static void
 judge_answer(struct members *members, const struct op *op)
 {
-	int64_t unseen = members->node_count - (int64_t)members->nodes.count;
-
 	for (size_t i = 0; i < op->value->count; i++)
-		if (members->asked && value_table_find(&members->nodes, op->value->items[i]) == VALUE_TABLE_NONE &&
-		    unseen-- <= 0)
+		if (members->asked && !is_known(members, op->value->items[i]))
 			complain(members, UNKNOWN_MEMBER, op->value->items[i], op);
 	for (size_t i = 0; i < members->nodes.count; i++) {
 		const struct value *node = members->nodes.values[i];
@@ -190,7 +196,7 @@ check_members(struct arena *arena, const struct history *history, const struct c
 	struct members members = {
 	    .arena = arena,
 	    .history = history,
-	    .node_count = options->node_count,
+	    .options = options,
 	    .errors = {[DEAD_MEMBER] = {"dead-member"},
 		[MISSING_MEMBER] = {"missing-member"},
 		[UNKNOWN_MEMBER] = {"unknown-member"},

@@ -85,8 +85,8 @@ explain_news(
 	const struct trace_message *last = last_sent(evidence->trace, member->text, node, end);
 
 	if (last != NULL && last->dropped != NULL)
-		story_sent(story, last, "%s sent its last message to %s (%s), which was %s.", member->text, node,
-		    last->type, story_lost(story->arena, last));
+		story_sent(story, last, "%s sent its last message to %s before the answer (%s), which was %s.",
+		    member->text, node, last->type, story_lost(story->arena, last));
 	story_message(story, news.direct);
 	story_message(story, news.told);
 	if (news.direct != NULL)
