@@ -21,6 +21,7 @@ model() {
 	register-chord | register-dynamo | bank-saga | bank-2pc) echo --recovery 10 --liveness 60 ;;
 	bank-3pc) echo --recovery 10 --liveness 60 --nemesis duplicate -- --delay-ms 2000 ;;
 	election-* | members-*) echo --recovery 10 ;;
+	lin-kv*) echo --liveness 60 ;; # on a busy machine, no cas may happen to succeed in the main phase
 	esac
 }
 

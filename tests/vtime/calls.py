@@ -514,7 +514,9 @@ def closed_sockets():
     client.close()
     fails(errno.EPIPE, server.send, b"a")
     owned = len(os.listdir(f"/proc/{tracer()}/fd"))
-    for _ in range(100):
+    for i in range(100):
+        if i % 20 == 0:
+            time.sleep(0.001)  # an emulator on a busy machine needs more than a turn may take for all of them
         client, server = connected()
         server.shutdown(socket.SHUT_WR)
         client.close()
