@@ -21,8 +21,7 @@ typedef void signature_fn(struct signature *);
 struct advice {
 	const char *error; /* its name; NULL ends a table */
 	const char *promised;
-	/* The parts of the hint; any may be NULL. A run without a fault, or without a kill, does not get those parts.
-	 */
+	/* The parts of the hint; any may be NULL. The last two need such a fault before the error. */
 	const char *hint, *after_fault, *after_kill;
 	bool is_ignorance; /* the later operation ignores the earlier one, so it matters whether news could travel */
 };

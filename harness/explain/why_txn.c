@@ -84,8 +84,7 @@ tell_cycle(struct story *story, const struct evidence *evidence, const struct va
 
 /* ---- other anomalies -------------------------------------------------------------------- */
 
-/* The first transaction with such a step ("r" or "append") of that key and value. A read counts only if it succeeded.
- */
+/* The first transaction with such a step ("r" or "append") of that key and value. A read must have succeeded. */
 static const struct op *
 txn_with(const struct evidence *evidence, const char *f, const struct value *key, const struct value *value)
 {
