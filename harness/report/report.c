@@ -238,31 +238,31 @@ print_checker(const struct run *run, const char *name, const struct value *resul
 		print_protocol(run);
 }
 
-/* How often each fault began, and what became of messages by it. */
+/* How often each fault hit a node or a link, and what became of messages by it. */
 static void
 print_faults(const struct run *run)
 {
 	const char *separator = "";
 	uint64_t counts[FAULT_ROWS] = {0};
-	bool liars = false;
+	bool began[FAULT_ROWS] = {false};
 
 	for (size_t i = 0; i < run->fault_count; i++) {
-		counts[run->faults[i].kind] += run->faults[i].start;
-		liars |= run->faults[i].kind == FAULT_LIE && run->faults[i].target_count > 0;
+		began[run->faults[i].kind] |= run->faults[i].start;
+		counts[run->faults[i].kind] += fault_event_hits(&run->faults[i]);
 	}
 	if (run->fault_count == 0)
 		return;
 	printf("  %-*s %-8s ", COLUMN, "faults", "");
 	for (int kind = 0; kind < FAULT_ROWS; kind++) {
-		if (counts[kind] == 0)
+		if (!began[kind])
 			continue;
 		printf("%s%s %" PRIu64, separator, faults[kind].name, counts[kind]);
 		separator = ", ";
 	}
 	printf("; messages dropped %" PRIu64 ", doubled %" PRIu64, run->net.dropped, run->net.duplicated);
-	if (counts[FAULT_LIE] > 0)
+	if (began[FAULT_LIE])
 		printf(", false %" PRIu64 "%s", run->net.untrue,
-		    liars ? "" : " (nobody lies: give it 4 nodes, or --liars)");
+		    counts[FAULT_LIE] > 0 ? "" : " (nobody lies: give it 4 nodes, or --liars)");
 	putchar('\n');
 }
 

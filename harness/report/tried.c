@@ -44,18 +44,6 @@ count_operation(struct tried *tried, const struct workload *workload, const stru
 	}
 }
 
-/* A lie needs a liar, and a partition two sides. */
-static bool
-has_effect(const struct fault_event *fault)
-{
-	if (fault->partition == NULL)
-		return fault->target_count > 0;
-	for (int i = 0; i < fault->partition->n * fault->partition->n; i++)
-		if (fault->partition->drops[i])
-			return true;
-	return false;
-}
-
 /* Final reads all begin at once, and change nothing. */
 static uint64_t
 count_overlapping(const struct run *run)
@@ -109,7 +97,7 @@ tried_of_run(const struct run *run, const struct test_options *o)
 			count_operation(&tried, o->workload, op, run->history.ops[op->pair].type == OP_OK);
 	}
 	for (size_t i = 0; i < run->fault_count; i++)
-		tried.faults += run->faults[i].start && has_effect(&run->faults[i]);
+		tried.faults += fault_event_hits(&run->faults[i]);
 	return tried;
 }
 

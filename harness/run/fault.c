@@ -268,6 +268,19 @@ faults_allow(unsigned kinds, enum fault_kind kind)
 	return (kinds & (FAULT_BIT(kind) | faults[kind].case_of)) != 0;
 }
 
+bool
+fault_event_hits(const struct fault_event *event)
+{
+	if (!event->start)
+		return false;
+	if (event->partition == NULL)
+		return event->target_count > 0;
+	for (int i = 0; i < event->partition->n * event->partition->n; i++)
+		if (event->partition->drops[i])
+			return true;
+	return false;
+}
+
 void
 fault_list_add(struct fault_list *list, const struct fault_event *event)
 {

@@ -69,6 +69,9 @@ struct fault_event {
 	const struct partition *partition; /* the links of a partition or an interception; otherwise NULL */
 };
 
+/* Returns whether an event begins a fault at some node or link. A random subset of the nodes may be empty. */
+bool fault_event_hits(const struct fault_event *);
+
 /*
  * Events by ascending time. Zero-initialise it before use. It owns its array, which is freed with free(3), but not what
  * the events point to.

@@ -541,6 +541,11 @@ test_print(void **state)
 	    "-w g-set --node g-set --time-limit 10 --nemesis kill,loss --nemesis-interval 100", output, sizeof(output));
 	assert_shows(output, "\n  faults                  loss 1, kill 1; messages dropped ");
 	assert_shows(output, ", replies to clients that had given up 0\n");
+	/* The history has six kills and six partitions. One kill chose no node, and one node cannot be cut off. */
+	show("-w g-set --node g-set --node-count 1 --time-limit 10 --nemesis kill,partition --nemesis-interval 1 "
+	     "--seed 1",
+	    output, sizeof(output));
+	assert_shows(output, "\n  faults                  partition 0, kill 5; ");
 
 	show("-w echo --node echo --time-limit 1 -q", output, sizeof(output));
 	assert_int_equal(strncmp(output, "Valid: ", 7), 0);
