@@ -55,6 +55,8 @@ read_confirm(struct raft *r)
 	struct raft_request *request, *next;
 	int64_t round;
 
+	if (TAILQ_EMPTY(&r->clients.requests[REQUEST_READING]))
+		return;
 	if (leads && log_term(&r->log, r->commit_index) != r->term)
 		return;
 	round = raft_quorum_value(r, r->rounds.last, round_acked);

@@ -13,7 +13,7 @@
  */
 #include <inttypes.h>
 
-#include "canonical.h"
+#include "common/json/fingerprint.h"
 #include "raft_internal.h"
 
 /* Facts of different groups have different names: the group's hash is part of the first number. */
@@ -21,6 +21,13 @@ static int64_t
 own(const struct raft *r, int64_t a)
 {
 	return (int64_t)((uint64_t)a ^ r->hash);
+}
+
+/* A command or a configuration as the value of a fact. It may be NULL. */
+static uint64_t
+hash_of(json_t *value)
+{
+	return value != NULL ? (uint64_t)fingerprint(value) : 1;
 }
 
 /* Claims that the fact (what, a, b) has this value, which is not 0. */
@@ -72,7 +79,7 @@ safety_check_entry(struct raft *r, int64_t index)
 	if (!node_claims(r->node))
 		return;
 	entry = log_at(&r->log, index);
-	claim(r, "entry", index, entry->term, canonical_hash(entry->command));
+	claim(r, "entry", index, entry->term, hash_of(entry->command));
 	claim(r, "term before entry", index, entry->term, (uint64_t)log_term(&r->log, index - 1) + 1);
 }
 
@@ -81,7 +88,7 @@ static void
 check_configuration(struct raft *r, int64_t index)
 {
 	if (node_claims(r->node))
-		claim(r, "configuration after entry", index, 0, canonical_hash(log_configuration(&r->log, index)));
+		claim(r, "configuration after entry", index, 0, hash_of(log_configuration(&r->log, index)));
 }
 
 /*
