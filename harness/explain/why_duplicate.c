@@ -1,4 +1,4 @@
-/* Tells of the duplicates that a node has treated as something new, and of all duplicates if they are few. */
+/* Tells of all duplicates if they are few, and else of those that a node has treated as new, or that came late. */
 #include <string.h>
 
 #include "harness/check/calm.h"
@@ -105,6 +105,53 @@ tell_duplicate(struct story *story, const struct trace *trace, size_t place)
 	return true;
 }
 
+/* Returns whether another message of the same sender has overtaken the duplicate at a place. */
+static bool
+is_overtaken(const struct trace *trace, size_t place)
+{
+	const struct trace_message *m = &trace->messages[trace->events[place].message];
+
+	for (size_t at = m->ended + 1; at < place; at++) {
+		const struct trace_message *other = &trace->messages[trace->events[at].message];
+
+		if (trace->events[at].what == TRACE_RECEIVE && other > m && other->src == m->src &&
+		    other->dest == m->dest && trace_content(other) != trace_content(m))
+			return true;
+	}
+	return false;
+}
+
+static bool
+has_value_of_ops(const struct story *story, const struct trace_message *m)
+{
+	for (size_t i = 0; i < story->op_count; i++)
+		if (evidence_contains(m->body, story->ops[i]->value))
+			return true;
+	return false;
+}
+
+/*
+ * A duplicate can undo a later message without any visible reaction. Tells the last such ones at the culprit, and
+ * returns their number. With `only_related` they must have the value of one of the story's operations.
+ */
+static size_t
+tell_overtaken(struct story *story, const struct trace *trace, int64_t until, bool only_related)
+{
+	const int node = story->culprit != NULL ? trace_endpoint(trace, story->culprit) : -1;
+	size_t told = 0;
+
+	for (size_t place = trace->event_count; place-- > 0 && told < EFFECTS_TOLD;) {
+		const struct trace_message *m = &trace->messages[trace->events[place].message];
+
+		if (is_duplicate(trace, place, until) && m->dest == node &&
+		    (!only_related || has_value_of_ops(story, m)) && is_overtaken(trace, place)) {
+			tell_duplicate(story, trace, place);
+			told++;
+		}
+	}
+	return told;
+}
+
 void
 story_duplicates(struct story *story, const struct evidence *evidence, int64_t until)
 {
@@ -122,6 +169,8 @@ story_duplicates(struct story *story, const struct evidence *evidence, int64_t u
 			has_effect |= tell_duplicate(story, trace, place);
 			told++;
 		}
+	if (told == 0 && tell_overtaken(story, trace, until, true) == 0)
+		tell_overtaken(story, trace, until, false);
 	/* A right node may answer a late duplicate from a newer state, so this is no more than a question. */
 	if (has_effect && story->hint == NULL && has_only_duplicates(evidence->history))
 		story_printf(story, hint,

@@ -71,7 +71,17 @@ last_change(const struct evidence *evidence, const struct misfit *misfit)
 	return last;
 }
 
-/* The one operation that could have written the value, if a node said that it failed; NULL: there are others. */
+/* These errors say what the key held. */
+static bool
+is_from_state(const struct op *failed)
+{
+	return op_error_is(failed, "precondition-failed") || op_error_is(failed, "key-does-not-exist");
+}
+
+/*
+ * The one operation that could have written the value, if a node said that it failed; NULL: there are others. A cas
+ * may also succeed without comparing, and many others fail on the state, so for a cas these do not count.
+ */
 static const struct op *
 denied(const struct evidence *evidence, const struct misfit *misfit)
 {
@@ -89,7 +99,7 @@ denied(const struct evidence *evidence, const struct misfit *misfit)
 			return NULL;
 		last = op;
 	}
-	return last;
+	return last != NULL && !is_read(misfit->op) && is_from_state(last) ? NULL : last;
 }
 
 /* No client was told that a write succeeded, but an earlier read has shown its value. */
@@ -152,13 +162,16 @@ explain_refused(struct story *story, const struct evidence *evidence, const stru
 	const struct trace_message *refusal = trace_exchange(evidence->trace, evidence->history, failed).reply;
 	const struct value *code = refusal != NULL ? value_get(refusal->body, "code") : NULL;
 
+	story_printf(story, title, "A %s of key %s %s %s, which only a refused %s could have written", misfit->op->f,
+	    story_value(story->arena, misfit->key), is_read(misfit->op) ? "returned" : "found",
+	    story_value(story->arena, misfit->wanted), failed->f);
 	story_op(story, failed);
 	story_message(story, refusal);
 	story_done(story, failed, "%s refused%s a %s that would have written %s, and no other operation could have.",
 	    failed->node != NULL ? failed->node : "a node",
 	    code != NULL ? arena_printf(story->arena, " (error %s)", story_value(story->arena, code)) : "", failed->f,
 	    story_value(story->arena, misfit->wanted));
-	if (!op_error_is(failed, "precondition-failed") && !op_error_is(failed, "key-does-not-exist")) {
+	if (!is_from_state(failed)) {
 		story_printf(story, hint,
 		    "A definite error promises that the operation never takes effect. If the %s may still be applied, "
 		    "answer with error 0 or 13, or not at all.",
@@ -280,8 +293,8 @@ static void
 explain(struct story *story, const struct evidence *evidence, const struct misfit *misfit)
 {
 	const struct exchange answered = trace_exchange(evidence->trace, evidence->history, misfit->op);
-	const struct op *change = last_change(evidence, misfit),
-			*failed = is_read(misfit->op) && misfit->op->type != OP_FAIL ? denied(evidence, misfit) : NULL;
+	const struct op *change = last_change(evidence, misfit);
+	const struct op *failed = misfit->op->type != OP_FAIL ? denied(evidence, misfit) : NULL;
 	size_t writers = 0, readers;
 
 	story_message(story, answered.request);

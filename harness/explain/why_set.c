@@ -148,15 +148,32 @@ last_after(const struct quest *q, const struct trace_message *lost, int src, int
 	return NULL;
 }
 
-/* Acknowledgements and digests are what should have made up for the loss. */
+/* Returns the question that a lost message has answered, if its sender never asked the like again; otherwise NULL. */
+static const struct trace_message *
+last_pull(const struct quest *q, const struct trace_message *lost)
+{
+	const struct trace_message *pull = quest_pull_for(q->trace, lost);
+
+	for (const struct trace_message *m = pull; m != NULL && ++m < q->answer;)
+		if (m->src == pull->src && strcmp(m->type, pull->type) == 0)
+			return NULL;
+	return pull;
+}
+
+/* Pulls, acknowledgements and digests are what should have made up for the loss. */
 static void
 tell_later_contact(struct quest *q, const struct trace_message *lost)
 {
-	const struct trace_message *back = last_after(q, lost, lost->dest, lost->src);
+	const struct trace_message *back = last_after(q, lost, lost->dest, lost->src), *pull = last_pull(q, lost);
 
 	story_message(q->story, last_after(q, lost, lost->src, lost->dest));
 	story_message(q->story, back);
-	if (back != NULL)
+	story_message(q->story, pull);
+	if (pull != NULL)
+		story_printf(q->story, hint,
+		    "%s Or is %s meant to ask again? The lost %s followed its %s, and it never sent another one.",
+		    q->story->hint, trace_name(q->trace, pull->src), lost->type, pull->type);
+	else if (back != NULL)
 		story_printf(q->story, hint,
 		    "%s If it has code for that, does %s take the %s of %s for a sign that it has %s?", q->story->hint,
 		    trace_name(q->trace, lost->src), back->type, trace_name(q->trace, lost->dest), q->name);

@@ -71,12 +71,9 @@ has_list(const struct trace_message *m)
 	return false;
 }
 
-/*
- * Nodes may pull values. If a peer has asked for this list, returns the question. A question with a list of its own is
- * more likely gossip, and the message its acknowledgement.
- */
-static const struct trace_message *
-pull_for(const struct trace *trace, const struct trace_message *list)
+/* A question with a list of its own is more likely gossip, and the message its acknowledgement. */
+const struct trace_message *
+quest_pull_for(const struct trace *trace, const struct trace_message *list)
 {
 	const struct trace_message *question;
 
@@ -104,7 +101,7 @@ first_pulled(const struct quest *q, int node, size_t since)
 		    !has_list(m))
 			continue;
 		count++;
-		if ((pull = pull_for(q->trace, m)) != NULL && pull->ended >= since)
+		if ((pull = quest_pull_for(q->trace, m)) != NULL && pull->ended >= since)
 			return m;
 	}
 	return NULL;
@@ -132,7 +129,7 @@ tell_pull(struct quest *q)
 
 	if (list == NULL)
 		return false;
-	pull = pull_for(q->trace, list);
+	pull = quest_pull_for(q->trace, list);
 	if (answer == NULL && (pull = next_received(q, pull->type)) == NULL)
 		return false;
 	asker = trace_name(q->trace, pull->src);
@@ -156,7 +153,7 @@ tell_kept(struct quest *q)
 	struct story *story = q->story;
 	const struct trace_message *next = next_gossip(q);
 
-	if ((next == NULL || !has_list(next) || pull_for(q->trace, next) != NULL) && tell_pull(q))
+	if ((next == NULL || !has_list(next) || quest_pull_for(q->trace, next) != NULL) && tell_pull(q))
 		return;
 	if (next == NULL) {
 		story_printf(story, hint,

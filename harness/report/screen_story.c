@@ -230,9 +230,12 @@ fate_of_repeats(const struct telling *t, const struct trace_message *m)
 	if (m->copies == 0 || m->is_segment || m->untrue || trace->endpoints[m->src].kind != ENDPOINT_NODE ||
 	    trace->endpoints[m->dest].kind != ENDPOINT_NODE || value_get(m->body, "in_reply_to") != NULL)
 		return NULL;
-	for (size_t i = 0; i < t->story->message_count; i++)
-		if (t->story->messages[i] != m && trace_gist(t->story->messages[i]) == trace_gist(m))
+	for (size_t i = 0; i < t->story->message_count; i++) {
+		const struct trace_message *other = t->story->messages[i];
+
+		if (other != m && other->copies > 0 && trace_gist(other) == trace_gist(m))
 			return NULL;
+	}
 	for (size_t i = 0; i < t->story->op_count; i++)
 		end = MAX(end, t->story->ops[i]->time);
 	for (const struct trace_message *other = trace->messages; other < trace->messages + trace->message_count;
@@ -259,8 +262,9 @@ fate_of_repeats(const struct telling *t, const struct trace_message *m)
 static void
 add_message(struct telling *t, size_t i)
 {
-	const struct trace_message *m = t->story->messages[i];
+	const struct trace_message *m = t->story->messages[i], *reply = trace_reply(t->recording->trace, m);
 	const size_t told = t->told_count;
+	const bool had_reply = is_told(t, reply);
 	const char *link, *repeats, *text;
 
 	if (!needs_row(t, m))
@@ -269,7 +273,9 @@ add_message(struct telling *t, size_t i)
 	repeats = t->told_count == told ? fate_of_repeats(t, m) : NULL; /* those of twins may differ */
 	text = arena_printf(t->arena, "%s  %s%s", link, story_body(t->arena, m, NULL),
 	    repeats != NULL ? repeats : fate_of(t->arena, m));
-	add_row(t, kind_of_loss(t, m, SCREEN_MESSAGE), m->sent_ns, m->sent, fold_later(t, i, text));
+	text = fold_later(t, i, text);
+	add_row(
+	    t, kind_of_loss(t, !had_reply && is_told(t, reply) ? reply : m, SCREEN_MESSAGE), m->sent_ns, m->sent, text);
 }
 
 /* ---- the whole --------------------------------------------------------------------- */

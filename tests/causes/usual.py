@@ -43,7 +43,8 @@ def resend():
 
 
 def pull(node):
-    page = yield node, {"type": "pull", "since": 2 * len(values) if MISTAKE == "skips-a-page" else len(values) + 1}
+    since = {"skips-a-page": 2 * len(values), "pulls-too-late": len(values) + 1}.get(MISTAKE, len(values))
+    page = yield node, {"type": "pull", "since": since}
     values.extend(page["values"])
 
 
@@ -61,6 +62,8 @@ def broadcast(body):
             resend()
         if MISTAKE in ("pulls-too-late", "skips-a-page"):
             keep_pulling()
+        if MISTAKE == "pulls-once" and me == "n1":
+            turns.after(1000, lambda: resume(pull("n0"), {"body": {}}, None))
         if MISTAKE == "trusts-digests":
             turns.after(2000, lambda: tell(neighbours, type="empty", size=1))
     elif body["type"] == "pull":
@@ -125,8 +128,23 @@ def counter_that_overwrites(body):
     return {"value": store.get("sum", 0)} if body["type"] == "read" else {}
 
 
+def counter_that_retries(body):
+    """n0 sends each add to n1 three times, and n1 counts each one that arrives."""
+    def credit():
+        yield "n1", {"type": "credit", "delta": body["delta"]}
+
+    if body["type"] == "read":
+        return {"value": store.get("sum", 0)}
+    store["sum"] = store.get("sum", 0) + body["delta"]
+    for delay in (0, 300, 600) if body["type"] == "add" else ():
+        turns.after(delay, lambda: resume(credit(), {"body": {}}, None))
+    return {}
+
+
 def g_counter(body):
     global blocked
+    if MISTAKE == "counts-retries":
+        return counter_that_retries(body)
     if MISTAKE in ("overwrites", "gossips-once"):
         return counter_that_overwrites(body)
     service = "seq-kv" if MISTAKE == "trusts-seq-kv" else "lin-kv"
@@ -224,6 +242,9 @@ def lin_kv(body):
         if body["type"] == "write":
             store[body["key"]] = body["value"]
         return {"value": store.get(body["key"], 1)} if body["type"] == "read" else {}
+    if MISTAKE == "denies-write" and body["type"] == "write" and body["value"] == 4:
+        yield "lin-kv", body
+        return {"type": "error", "code": 11}
     if MISTAKE == "never-leads":
         if body["type"] == "forward":
             return {"result": {"type": "error", "code": 11}}
@@ -274,12 +295,28 @@ def gfs(body):
 
 def limit(body):
     """Each node has a bucket of its own, which never fills again."""
+    if MISTAKE == "no-cap":  # n0 has the only one, which starts with too much
+        if me != "n0":
+            yield "n0", body
+            return {}
+        return {"left": 2 * body["burst"] - body["tokens"]}
     left = store.get(body["key"], body["burst"]) - body["tokens"]
     if left < 0:
         return {"type": "error", "code": 11}
     store[body["key"]] = left
     return {}
     yield
+
+
+def cache(body):
+    """It has its own names for the keys in the service, and never reads one again."""
+    name = f"k{body['key']}"
+    if body["type"] == "put":
+        yield "lin-kv", {"type": "write", "key": name, "value": {"v": body["value"]}}
+        return {}
+    if name not in store:
+        store[name] = (yield "lin-kv", {"type": "read", "key": name})["value"]["v"]
+    return {"value": store[name]}
 
 
 def beat():
@@ -295,12 +332,20 @@ def members(body):
         beat()
     for node, count in body.get("counts", {}).items():
         store[node] = max(count, store.get(node, 0))
+    if MISTAKE == "counts-anew" and turns.now > 12000:
+        return {"members": [me]}
     return {"members": ["n0", "ghost"] if MISTAKE == "sees-ghosts" else list(store)}
     yield
 
 
 def or_set(body):
-    """It stores nothing, and tells its peer a little later."""
+    """It stores nothing, and tells its peer a little later. Or it tells it at once, but keeps no tombstones."""
+    if MISTAKE == "no-tombstones":
+        if body["type"] in ("add", "remove"):
+            tell(["n0", "n1"], type="peer_" + body["type"], element=body["element"])
+        if body["type"] != "read":
+            store[body["element"]] = body["type"].endswith("add")
+        return {"value": [element for element in store if store[element]]} if body["type"] == "read" else {}
     if body["type"] == "add":
         values.append(body["element"])
         turns.after(300, lambda: tell(["n0", "n1"], type="tags", tags=list(enumerate(values))))

@@ -127,6 +127,12 @@ op 0 0 write [0 1]
 op 0.1 0 cas [0 [1 2]]
 op 0.2 1 read [0 nil]
 EOF
+replays lin-kv denies-write '--node-count 1 --concurrency 2' 'found 4, which only a refused write could have written' \
+	'A definite error promises' '!but the key held' <<EOF
+op 0 0 write [0 1]
+op 0.1 0 write [0 4]
+op 0.2 0 cas [0 [4 3]]
+EOF
 replays lin-kv compares-early '--node-count 1 --concurrency 2 --latency 5' 'Two cas from 1 overlapped' <<EOF
 op 0 0 write [0 1]
 op 0.1 0 cas [0 [1 2]]
@@ -148,6 +154,29 @@ replays broadcast pulls-too-late '--node-count 2' 'n0 answered pull {since: 1} f
 end 1
 op 0.1 0 broadcast 7
 conclude
+EOF
+replays broadcast pulls-once '--node-count 2 --latency 10' 'Or is n1 meant to ask again?' 'followed its pull' <<EOF
+end 2
+op 0.1 0 broadcast 7
+conclude
+fault 0.5 start partition one {"n0" #{}, "n1" #{"n0"}}
+fault 1.5 stop partition
+EOF
+replays g-counter counts-retries '--node-count 2 --latency 10' 'returned 2 instead of 1' <<EOF
+end 1
+op 0.1 0 add 1
+conclude
+fault 0.105 start drop - {"n0" #{}, "n1" #{"n0"}}
+fault 0.415 start drop - {"n0" #{"n1"}, "n1" #{}}
+EOF
+NO_COLOR=1 python3 tests/terminal.py 120 "$eddy" sim --replay "$scratch/scenario" --store "$scratch/store" >"$scratch/report"
+check 'a screen has each retry that arrived, and each loss once' has 'repeated: 2 arrived' 'reply: credit_ok, lost' \
+	'!the network drops one message'
+replays cache own-names '--node-count 2' 'n1 asked the service for the key, for the last time' '!never read' <<EOF
+op 0.1 0 put [3 1009]
+op 0.2 1 get [3 nil]
+op 0.3 0 put [3 2018]
+op 3 1 get [3 nil]
 EOF
 replays broadcast retries-first '--node-count 2 --availability total' 'answers first, and repeats such messages' <<EOF
 end 1
@@ -175,6 +204,17 @@ op 1.2 0 read nil
 fault 0.6 start kill - {"n0" []}
 fault 0.7 stop kill
 EOF
+replays or-set no-tombstones '--node-count 2 --latency 5' 'n1 received a duplicate of an earlier peer_add {element: 7}' <<EOF
+end 1
+op 0.1 0 add 1
+op 0.11 0 add 2
+op 0.12 0 add 3
+op 0.13 0 add 7
+op 0.16 0 remove 7
+conclude
+fault 0 start duplicate - {"n1" [1000 3000]}
+fault 0.15 stop duplicate
+EOF
 appends='op 0.1 0 append {:file "f0", :record "<1aa>"}
 op 0.2 0 append {:file "f0", :record "<2bbb>"}
 op 1 1 read {:file "f0", :chunk 0, :replica 1}'
@@ -195,6 +235,18 @@ EOF
 replays limit own-buckets '--node-count 1' 'clients had got 20 of its tokens. The burst is 20.' '!duplicated' <<EOF
 op 0.1 0 take [0 20 10 20]
 op 5 0 take [0 1 10 20]
+EOF
+replays limit no-cap '--node-count 2' 'n0 -> n1 {"type":"take_ok","left":20' <<EOF
+op 0.1 1 take [0 20 10 20]
+op 0.2 1 take [0 20 10 20]
+EOF
+replays members counts-anew '--node-count 3' 'from n1 before the kill: beats {counts:' 'from n1 itself: beats {counts:' <<EOF
+op 0.1 0 members nil
+op 0.1 1 members nil
+op 2.2 1 members nil
+op 14 0 members nil
+fault 2 start kill - {"n1" []}
+fault 2.1 stop kill
 EOF
 replays members believes-old-news '--node-count 3' 'had the same entry for n1: 4.' <<EOF
 op 0.1 0 members nil

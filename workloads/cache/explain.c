@@ -57,13 +57,49 @@ explain_probes(struct story *story, const struct evidence *evidence, const struc
 	story_message(story, last_request(evidence->trace, node, NULL, op->time));
 }
 
-/* Says when the node that answered had last asked the service for the key itself. */
-static void
-tell_last_read(struct story *story, const struct trace *trace, const struct op *op, const struct trace_message *reply)
+/* Returns the last value that a client had asked to put under the key of an operation, or NULL. */
+static const struct value *
+last_put(const struct evidence *evidence, const struct op *about)
 {
-	const struct trace_message *read = last_request(trace, op->node, op->value->items[0], reply->sent_ns);
+	for (const struct op *op = about; op-- > evidence->history->ops;)
+		if (op->type == OP_INVOKE && strcmp(op->f, "put") == 0 && value_is_sequence(op->value) &&
+		    op->value->count == 2 && value_equal(op->value->items[0], about->value->items[0]))
+			return op->value->items[1];
+	return NULL;
+}
 
-	story->culprit = op->node;
+/*
+ * Returns what the key of an operation is called in the service, or NULL if the messages do not tell. Nodes may name
+ * keys as they like. But no value is put twice, so the request that stores one shows the name.
+ */
+static const struct value *
+stored_key(const struct evidence *evidence, const struct op *op)
+{
+	const struct trace *trace = evidence->trace;
+	const struct value *key = op->value->items[0], *put = last_put(evidence, op);
+	bool has_own_name = false, has_requests = false;
+
+	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++) {
+		const struct value *name = value_get(m->body, "key");
+		const struct value *stored = value_get(m->body, strcmp(m->type, "cas") == 0 ? "to" : "value");
+
+		if (trace->endpoints[m->dest].kind != ENDPOINT_SERVICE || name == NULL)
+			continue;
+		if (put != NULL && stored != NULL && evidence_contains(stored, put))
+			return name;
+		has_own_name |= value_equal(name, key);
+		has_requests = true;
+	}
+	return has_own_name || !has_requests ? key : NULL;
+}
+
+/* Says when the node that answered had last asked the service for the key itself. `key` is its name there. */
+static void
+tell_last_read(struct story *story, const struct trace *trace, const struct op *op, const struct trace_message *reply,
+    const struct value *key)
+{
+	const struct trace_message *read = last_request(trace, op->node, key, reply->sent_ns);
+
 	story_message(story, read);
 	if (read != NULL)
 		story_sent(
@@ -78,6 +114,7 @@ explain_answer(struct story *story, const struct evidence *evidence, const struc
 {
 	const struct exchange exchange = trace_exchange(evidence->trace, evidence->history, op);
 	struct arena *arena = story->arena;
+	const struct value *key;
 
 	story->promised = "A get returns a value that was current within the last 2 s, or error 11.";
 	story_op(story, newer);
@@ -89,8 +126,11 @@ explain_answer(struct story *story, const struct evidence *evidence, const struc
 	if (newer != NULL)
 		story_printf(story, seen, "%s But a %s of %s had ended at %s.", story->seen, newer->f,
 		    story_value(arena, newer->value), story_time(arena, newer->time));
-	if (op->type == OP_OK && exchange.reply != NULL && strcmp(op->f, "get") == 0)
-		tell_last_read(story, evidence->trace, op, exchange.reply);
+	if (op->type != OP_OK || exchange.reply == NULL || strcmp(op->f, "get") != 0)
+		return;
+	story->culprit = op->node;
+	if ((key = stored_key(evidence, op)) != NULL)
+		tell_last_read(story, evidence->trace, op, exchange.reply, key);
 }
 
 bool

@@ -31,23 +31,35 @@ has_same_limit(const struct op *a, const struct op *b)
 	return true;
 }
 
-/* Returns whether the node has heard from no other node and no service between the request and its answer. */
-static bool
-was_alone(const struct evidence *evidence, const struct op *op)
+/* Returns the last message of a server that a node received between a request and its reply, or NULL. */
+static const struct trace_message *
+heard_during(const struct trace *trace, struct exchange e)
 {
-	const struct trace *trace = evidence->trace;
-	const struct exchange e = trace_exchange(trace, evidence->history, op);
-
-	if (e.reply == NULL || e.request->ended > e.reply->sent)
-		return false;
-	for (size_t place = e.request->ended; place < e.reply->sent; place++) {
+	for (size_t place = e.reply != NULL ? e.reply->sent : 0; place > 0 && --place > e.request->ended;) {
 		const struct trace_message *m = &trace->messages[trace->events[place].message];
 
 		if (trace->events[place].what == TRACE_RECEIVE && m->dest == e.reply->src &&
 		    !trace_is_client(trace, m->src))
-			return false;
+			return m;
 	}
-	return true;
+	return NULL;
+}
+
+/* Returns whether the node has heard from no other node and no service during an operation. */
+static bool
+was_alone(const struct evidence *evidence, const struct op *op)
+{
+	const struct exchange e = trace_exchange(evidence->trace, evidence->history, op);
+
+	return e.reply != NULL && e.request->ended < e.reply->sent && heard_during(evidence->trace, e) == NULL;
+}
+
+/* Adds a take, with the message on which its node may have decided. */
+static void
+add_take(struct story *story, const struct evidence *evidence, const struct op *op)
+{
+	story_op(story, op);
+	story_message(story, heard_during(evidence->trace, trace_exchange(evidence->trace, evidence->history, op)));
 }
 
 struct grants {
@@ -125,8 +137,8 @@ explain_excess(struct story *story, const struct evidence *evidence, const struc
 	    story_time(story->arena, first->time), story_time(story->arena, last->time),
 	    story_value(story->arena, value_get(error, "granted")), story_value(story->arena, last->value->items[KEY]),
 	    story_value(story->arena, value_get(error, "allowed")));
-	story_op(story, &evidence->history->ops[first->pair]);
-	story_op(story, last);
+	add_take(story, evidence, &evidence->history->ops[first->pair]);
+	add_take(story, evidence, last);
 	story_message(story, trace_exchange(evidence->trace, evidence->history, last).reply);
 	tell_grants(story, evidence, first, last);
 	tell_turns(story, evidence, first, last);

@@ -77,6 +77,25 @@ last_sent(const struct trace *trace, const char *from, const char *to, size_t en
 	return NULL;
 }
 
+/* A node that has restarted may count from the beginning, and its peers may take that for old news. */
+static void
+tell_earlier_incarnation(struct story *story, const struct evidence *evidence, const char *node,
+    const struct value *member, const struct trace_message *latest)
+{
+	const struct trace *trace = evidence->trace;
+	const struct op *kill = evidence_kill(evidence, member->text, 0, latest->sent_ns - 1);
+	const struct trace_message *earlier;
+	size_t place = 0;
+
+	if (kill == NULL)
+		return;
+	while (trace->events[place].time_ns < kill->time)
+		place++;
+	if ((earlier = find_news(trace, node, member, place).direct) != NULL)
+		story_ended(story, earlier, "%s last heard from %s before the kill: %s.", node, member->text,
+		    story_body(story->arena, earlier, NULL));
+}
+
 static void
 explain_news(
     struct story *story, const struct evidence *evidence, const char *node, const struct value *member, size_t end)
@@ -89,11 +108,13 @@ explain_news(
 		    member->text, node, last->type, story_lost(story->arena, last));
 	story_message(story, news.direct);
 	story_message(story, news.told);
-	if (news.direct != NULL)
-		story_ended(
-		    story, news.direct, "%s last heard from %s itself (%s).", node, member->text, news.direct->type);
-	else
+	if (news.direct != NULL) {
+		story_ended(story, news.direct, "%s last heard from %s itself: %s.", node, member->text,
+		    story_body(story->arena, news.direct, NULL));
+		tell_earlier_incarnation(story, evidence, node, member, news.direct);
+	} else {
 		story_add(story, "%s had never heard from %s itself.", node, member->text);
+	}
 	if (news.told != NULL)
 		story_ended(story, news.told, "%s got the last of %d further messages that named %s (%s of %s).", node,
 		    news.count, member->text, news.told->type, trace_name(evidence->trace, news.told->src));
