@@ -109,7 +109,7 @@ static const struct {
     {"-w members --node broken:members-all --node-count 3 --time-limit 60 --nemesis kill",
 	"n2 had never heard from n1 itself."},
     {"-w members --node members-heartbeat --node-count 2 --time-limit 3 --latency 4000",
-	"n0 last heard from n1 itself (alive)."},
+	"n0 last heard from n1 itself: alive {silence: {\"n1\":0}}."},
 };
 
 /* The explanation of the first seed that fails, in one line. */
