@@ -154,7 +154,9 @@ last_pull(const struct quest *q, const struct trace_message *lost)
 {
 	const struct trace_message *pull = quest_pull_for(q->trace, lost);
 
-	for (const struct trace_message *m = pull; m != NULL && ++m < q->answer;)
+	if (pull == NULL)
+		return NULL;
+	for (const struct trace_message *m = pull + 1; m < q->answer; m++)
 		if (m->src == pull->src && strcmp(m->type, pull->type) == 0)
 			return NULL;
 	return pull;
