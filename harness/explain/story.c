@@ -185,6 +185,23 @@ story_at_place(struct story *story, const struct trace *trace, size_t place, con
 	va_end(ap);
 }
 
+void
+story_arrived(struct story *story, const struct trace *trace, size_t place, const char *fmt, ...)
+{
+	const struct trace_message *m = &trace->messages[trace->events[place].message];
+	const char *text;
+	va_list ap;
+
+	va_start(ap, fmt);
+	text = arena_vprintf(story->arena, fmt, ap);
+	va_end(ap);
+	story_message(story, m);
+	if (m->ended == place)
+		story_ended(story, m, "%s", text);
+	else
+		story_at_place(story, trace, place, "%s That was a duplicate.", text);
+}
+
 /* ---- texts ------------------------------------------------------------------------- */
 
 const char *

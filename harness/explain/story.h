@@ -82,6 +82,9 @@ void story_done(struct story *, const struct op *, const char *fmt, ...) __attri
 /* The same as story_at() for any other event of the trace, such as the arrival of a duplicate. */
 void story_at_place(struct story *, const struct trace *, size_t place, const char *fmt, ...)
     __attribute__((format(printf, 4, 5)));
+/* The same as story_ended() for the message that is received at a place. If that is a duplicate, it says so. */
+void story_arrived(struct story *, const struct trace *, size_t place, const char *fmt, ...)
+    __attribute__((format(printf, 4, 5)));
 
 /* Text for a time in nanoseconds: "3.512 s". */
 const char *story_time(struct arena *, int64_t ns);

@@ -375,6 +375,20 @@ trace_last_heard(const struct trace *trace, int endpoint, size_t end)
 	return NULL;
 }
 
+size_t
+trace_last_arrival(const struct trace *trace, const struct trace_message *m, size_t end)
+{
+	size_t last = TRACE_NEVER;
+	int seen = 0;
+
+	for (size_t i = m->ended; i < end && i < trace->event_count && seen < m->copies; i++)
+		if (trace->events[i].what == TRACE_RECEIVE && &trace->messages[trace->events[i].message] == m) {
+			last = i;
+			seen++;
+		}
+	return last;
+}
+
 void
 trace_reach(const struct trace *trace, int from, size_t place, size_t end, size_t *reached)
 {

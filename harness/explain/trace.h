@@ -110,6 +110,8 @@ const struct trace_message *trace_request(const struct trace *, const struct tra
 const struct trace_message *trace_reply(const struct trace *, const struct trace_message *request);
 /* The last message that an endpoint received from a node or a service before a place, or NULL. */
 const struct trace_message *trace_last_heard(const struct trace *, int endpoint, size_t end);
+/* The last place before `end` at which a message or a duplicate of it was received, or TRACE_NEVER. */
+size_t trace_last_arrival(const struct trace *, const struct trace_message *, size_t end);
 
 /*
  * Finds out whether news could travel: sets reached[e], for each endpoint e, to the place where the first chain of

@@ -154,9 +154,12 @@ needs_row(const struct telling *t, const struct trace_message *m)
 	       (trace->endpoints[m->dest].kind != ENDPOINT_SERVICE || !has_fact(t, trace_reply(trace, m), NULL));
 }
 
-/* Returns the text of a row with its later repeats, and with its reply if that fits. They need no rows then. */
+/*
+ * Returns the text of a row with its later repeats, and with its reply if that fits. They need no rows then. Sets *last
+ * to the reply if the row ends with it.
+ */
 static const char *
-fold_later(struct telling *t, size_t i, const char *text)
+fold_later(struct telling *t, size_t i, const char *text, const struct trace_message **last)
 {
 	const struct trace_message *m = t->story->messages[i], *reply = trace_reply(t->recording->trace, m);
 	bool repeated = false;
@@ -168,12 +171,14 @@ fold_later(struct telling *t, size_t i, const char *text)
 
 		if (!needs_row(t, later))
 			continue;
-		if (later == reply && strlen(both) <= ROW_WIDTH)
+		if (later == reply && strlen(both) <= ROW_WIDTH) {
 			text = both;
-		else if (m->dropped != NULL && later->dropped != NULL && trace_gist(later) == trace_gist(m))
+			*last = reply;
+		} else if (m->dropped != NULL && later->dropped != NULL && trace_gist(later) == trace_gist(m)) {
 			repeated = true;
-		else
+		} else {
 			continue;
+		}
 		t->told[t->told_count++] = later;
 	}
 	return repeated ? arena_printf(t->arena, "%s, and so were later copies", text) : text;
@@ -262,9 +267,8 @@ fate_of_repeats(const struct telling *t, const struct trace_message *m)
 static void
 add_message(struct telling *t, size_t i)
 {
-	const struct trace_message *m = t->story->messages[i], *reply = trace_reply(t->recording->trace, m);
+	const struct trace_message *m = t->story->messages[i], *last = m;
 	const size_t told = t->told_count;
-	const bool had_reply = is_told(t, reply);
 	const char *link, *repeats, *text;
 
 	if (!needs_row(t, m))
@@ -273,9 +277,8 @@ add_message(struct telling *t, size_t i)
 	repeats = t->told_count == told ? fate_of_repeats(t, m) : NULL; /* those of twins may differ */
 	text = arena_printf(t->arena, "%s  %s%s", link, story_body(t->arena, m, NULL),
 	    repeats != NULL ? repeats : fate_of(t->arena, m));
-	text = fold_later(t, i, text);
-	add_row(
-	    t, kind_of_loss(t, !had_reply && is_told(t, reply) ? reply : m, SCREEN_MESSAGE), m->sent_ns, m->sent, text);
+	text = fold_later(t, i, text, &last);
+	add_row(t, kind_of_loss(t, last, SCREEN_MESSAGE), m->sent_ns, m->sent, text);
 }
 
 /* ---- the whole --------------------------------------------------------------------- */

@@ -204,7 +204,8 @@ op 1.2 0 read nil
 fault 0.6 start kill - {"n0" []}
 fault 0.7 stop kill
 EOF
-replays or-set no-tombstones '--node-count 2 --latency 5' 'n1 received a duplicate of an earlier peer_add {element: 7}' <<EOF
+replays or-set no-tombstones '--node-count 2 --latency 5' 'n1 received a duplicate of an earlier peer_add {element: 7}' \
+	'last got a message with 7, peer_add of n0. That was a duplicate.' <<EOF
 end 1
 op 0.1 0 add 1
 op 0.11 0 add 2
@@ -253,6 +254,14 @@ op 0.1 0 members nil
 op 14 0 members nil
 fault 2 start kill - {"n1" []}
 fault 15 stop kill
+EOF
+replays members believes-old-news '--node-count 3' 'At 12.257 s n0 last heard from n1 itself' 'That was a duplicate.' <<EOF
+op 0.1 0 members nil
+op 16 0 members nil
+fault 0 start duplicate - {"n0" [1000 3000]}
+fault 2 start kill - {"n1" []}
+fault 2.1 stop duplicate
+fault 17 stop kill
 EOF
 printf '%s\n' 'format 2' 'run -w members --node members-heartbeat --node-count 3' 'op 11 0 members nil' >"$scratch/scenario"
 check 'a node that no client has asked is a member, too' "$eddy" sim --replay "$scratch/scenario"

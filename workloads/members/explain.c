@@ -92,7 +92,8 @@ tell_earlier_incarnation(struct story *story, const struct evidence *evidence, c
 	while (trace->events[place].time_ns < kill->time)
 		place++;
 	if ((earlier = find_news(trace, node, member, place).direct) != NULL)
-		story_ended(story, earlier, "%s last heard from %s before the kill: %s.", node, member->text,
+		story_arrived(story, trace, trace_last_arrival(trace, earlier, place),
+		    "%s last heard from %s before the kill: %s.", node, member->text,
 		    story_body(story->arena, earlier, NULL));
 }
 
@@ -100,8 +101,9 @@ static void
 explain_news(
     struct story *story, const struct evidence *evidence, const char *node, const struct value *member, size_t end)
 {
-	const struct news news = find_news(evidence->trace, node, member, end);
-	const struct trace_message *last = last_sent(evidence->trace, member->text, node, end);
+	const struct trace *trace = evidence->trace;
+	const struct news news = find_news(trace, node, member, end);
+	const struct trace_message *last = last_sent(trace, member->text, node, end);
 
 	if (last != NULL && last->dropped != NULL)
 		story_sent(story, last, "%s sent its last message to %s before the answer (%s), which was %s.",
@@ -109,15 +111,17 @@ explain_news(
 	story_message(story, news.direct);
 	story_message(story, news.told);
 	if (news.direct != NULL) {
-		story_ended(story, news.direct, "%s last heard from %s itself: %s.", node, member->text,
+		story_arrived(story, trace, trace_last_arrival(trace, news.direct, end),
+		    "%s last heard from %s itself: %s.", node, member->text,
 		    story_body(story->arena, news.direct, NULL));
 		tell_earlier_incarnation(story, evidence, node, member, news.direct);
 	} else {
 		story_add(story, "%s had never heard from %s itself.", node, member->text);
 	}
 	if (news.told != NULL)
-		story_ended(story, news.told, "%s got the last of %d further messages that named %s (%s of %s).", node,
-		    news.count, member->text, news.told->type, trace_name(evidence->trace, news.told->src));
+		story_arrived(story, trace, trace_last_arrival(trace, news.told, end),
+		    "%s got the last of %d further messages that named %s (%s of %s).", node, news.count, member->text,
+		    news.told->type, trace_name(trace, news.told->src));
 	if (news.repeats > 1)
 		story_add(story, "The last %d of these had the same entry for %s: %s.", news.repeats, member->text,
 		    story_value(story->arena, news.entry));

@@ -84,8 +84,10 @@ holds(const struct finding *f, const struct op *read)
 
 /* Finds the last messages with the element that reached a node between two places, or were lost on their way to it. */
 struct search {
+	const struct trace *trace;
 	int dest;
 	size_t from, end;
+	size_t arrival; /* of `last`; `from` while there is none */
 	const struct trace_message *last, *lost;
 };
 
@@ -93,13 +95,17 @@ static void
 note_arrival(void *arg, const struct trace_message *m)
 {
 	struct search *search = arg;
+	size_t arrival;
 
-	if (m->dest != search->dest || m->ended <= search->from || m->ended >= search->end)
+	if (m->dest != search->dest || m->ended >= search->end)
 		return;
-	if (m->copies > 0)
-		search->last = m;
-	else
+	arrival = trace_last_arrival(search->trace, m, search->end);
+	if (arrival == TRACE_NEVER && m->ended > search->from) {
 		search->lost = m;
+	} else if (arrival != TRACE_NEVER && arrival > search->arrival) {
+		search->last = m;
+		search->arrival = arrival;
+	}
 }
 
 /* Says what the node that answered a read knew of a change, and whether others told it of the element since. */
@@ -118,13 +124,15 @@ tell_news(const struct finding *f, const struct op *change, const struct op *rea
 		return;
 	f->story->culprit = read->node;
 	carriers = carriers_find(trace, &protocol);
-	search = (struct search){.dest = answer->src, .from = asked.request->ended, .end = answer->sent};
+	search =
+	    (struct search){.trace = trace, .dest = answer->src, .from = asked.request->ended, .end = answer->sent};
+	search.arrival = search.from;
 	if (carriers_complete(carriers))
 		carriers_each(carriers, f->element, note_arrival, &search);
 	carriers_free(carriers);
 	if (search.last != NULL) {
-		story_ended(f->story, search.last, "%s last got a message with %s, %s of %s.", read->node, f->name,
-		    search.last->type, trace_name(trace, search.last->src));
+		story_arrived(f->story, trace, search.arrival, "%s last got a message with %s, %s of %s.", read->node,
+		    f->name, search.last->type, trace_name(trace, search.last->src));
 	} else if (search.lost != NULL) {
 		story_ended(f->story, search.lost, "the last message with %s for %s, %s of %s, was %s.", f->name,
 		    read->node, search.lost->type, trace_name(trace, search.lost->src),
