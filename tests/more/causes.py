@@ -104,13 +104,20 @@ class Scenario:
         raise error
 
     def check_right_after(self, line, text):
+        """A message that the kill has kept from leaving is in the file, but does not count as sent."""
         said = re.match(r" (\w+) is \w+, right after it sent (\S+) to ([\w-]+)", text)
-        if said:
-            self.replay(self.lines, "--store", "sent")
-            events = map(json.loads, open("sent/latest/messages.jsonl"))
-            last = [e["message"] for e in events if e["type"] == "send" and e["message"]["src"] == said[1] and
-                    e["time"] <= int(line.split()[1].replace(".", ""))][-1]
-            assert (last["body"]["type"], last["dest"]) == (said[2], said[3]), f"its last message was {last}"
+        if not said:
+            return
+        self.replay(self.lines, "--store", "sent")
+        time = int(line.split()[1].replace(".", ""))
+        events = [e for e in map(json.loads, open("sent/latest/messages.jsonl"))
+                  if e["message"]["src"] == said[1] and e["time"] <= time]
+        unsent = [e for e in events if e.get("why") == "sender-killed" and e["time"] == time]
+        sent = [e for e in events if e["type"] == "send" and all(e["id"] != cut["id"] for cut in unsent)]
+        words = [f"{e['message']['body']['type']} to {e['message']['dest']}" for e in [sent[-1], *unsent]]
+        assert words[0] == f"{said[2]} to {said[3]}", f"its last message was {words[0]}"
+        missed = re.findall(r"before it could send (\S+ to [\w-]+)", text)
+        assert missed == words[1:2], f"the messages that it could not send were {words[1:]}"
 
 
 def check_cause(story, scenario):
