@@ -115,7 +115,7 @@ test_registered_workloads_are_whole(void **state)
 	assert_true(workload_find("g-counter")->generator.final.flagged &&
 		    workload_find("pn-counter")->generator.final.flagged);
 	assert_string_equal(workload_find("g-set")->generator.final.f, "read");
-	assert_false(workload_find("g-set")->generator.final.flagged);
+	assert_true(workload_find("g-set")->generator.final.flagged);
 	assert_null(workload_find("echo")->generator.final.f);
 	assert_true(workload_find("unique-ids")->client.reusable && !workload_find("echo")->client.reusable);
 }

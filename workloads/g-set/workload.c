@@ -77,7 +77,7 @@ static const struct promise promises[] = {
 
 static const char *const kinds[] = {"add", "read", NULL};
 
-/* Final reads are not flagged as such here, and errors are not caught: so it is in Maelstrom. */
+/* Errors are not caught: so it is in Maelstrom. */
 static const struct op_kind ops[] = {{"add", OP_SCHEMA_ANY}, {"read", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
 
 /* Counters have been ruled out. Without final reads it is the model set-full. */
@@ -94,7 +94,8 @@ const struct workload g_set_workload = {
     .generator.state_size = sizeof(struct state),
     .generator.generate = generate,
     .generator.skip = skip,
-    .generator.final = {.f = "read"},
+    /* Maelstrom does not flag these reads, but the checker must know them to compare them. */
+    .generator.final = {.f = "read", .flagged = true},
 
     .client.ops = ops,
     .client.invoke = invoke,
