@@ -243,8 +243,10 @@ choose_fields(struct carriers *c, uint32_t *scratch)
 		explain(c, scratch, true);
 	}
 	take_unshown(c, choices);
-	for (size_t i = 0; i < c->field_count; i++)
+	for (size_t i = 0; i < c->field_count; i++) {
+		c->fields[i].possible = !c->fields[i].out;
 		c->fields[i].out = !c->fields[i].taken;
+	}
 }
 
 static void
@@ -330,7 +332,7 @@ carriers_learned(const struct carriers *c, const struct value *element, int endp
 
 struct search {
 	size_t element;
-	bool found;
+	bool taken, possible; /* such a field has the element */
 };
 
 static void
@@ -340,7 +342,8 @@ look_for(struct carriers *c, const struct trace_message *m, struct field *field,
 
 	(void)c;
 	(void)m;
-	search->found = search->found || (field->taken && element == search->element);
+	search->taken |= field->taken && element == search->element;
+	search->possible |= field->possible && element == search->element;
 }
 
 void
@@ -355,7 +358,26 @@ carriers_each(
 		if (!is_inside(c, &c->trace->messages[i]))
 			continue;
 		carriers_walk(c, &c->trace->messages[i], look_for, &search);
-		if (search.found)
+		if (search.taken)
 			visit(arg, &c->trace->messages[i]);
 	}
+}
+
+size_t
+carriers_last(struct carriers *c, const struct value *element, int endpoint, size_t end, bool lost)
+{
+	struct search search = {.element = value_table_find(&c->elements, element)};
+
+	for (size_t place = end; search.element != VALUE_TABLE_NONE && place-- > 0;) {
+		const struct trace_event *e = &c->trace->events[place];
+		const struct trace_message *m = &c->trace->messages[e->message];
+		const bool is_wanted = lost ? e->what == TRACE_DROP && m->copies == 0 : e->what == TRACE_RECEIVE;
+
+		if (!is_wanted || m->dest != endpoint || !is_inside(c, m))
+			continue;
+		carriers_walk(c, m, look_for, &search);
+		if (search.possible)
+			return place;
+	}
+	return TRACE_NEVER;
 }

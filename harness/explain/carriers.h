@@ -40,4 +40,10 @@ size_t carriers_learned(const struct carriers *, const struct value *element, in
 void carriers_each(
     struct carriers *, const struct value *element, void (*visit)(void *arg, const struct trace_message *), void *arg);
 
+/*
+ * The last place before `end` at which a message with the element reached an endpoint, or with `lost` was lost on its
+ * way there; or TRACE_NEVER. All fields count that rule 1 has left, so that no later message has it.
+ */
+size_t carriers_last(struct carriers *, const struct value *element, int endpoint, size_t end, bool lost);
+
 #endif

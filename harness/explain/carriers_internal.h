@@ -11,6 +11,7 @@ struct field {
 	size_t count;  /* elements in it */
 	bool out;      /* it cannot carry elements */
 	bool taken;    /* it carries them */
+	bool possible; /* it breaks no rule, but need not be taken */
 };
 
 struct carriers {

@@ -189,6 +189,7 @@ void
 story_arrived(struct story *story, const struct trace *trace, size_t place, const char *fmt, ...)
 {
 	const struct trace_message *m = &trace->messages[trace->events[place].message];
+	const struct trace_message *overtaker = trace_overtaker(trace, place);
 	const char *text;
 	va_list ap;
 
@@ -196,10 +197,13 @@ story_arrived(struct story *story, const struct trace *trace, size_t place, cons
 	text = arena_vprintf(story->arena, fmt, ap);
 	va_end(ap);
 	story_message(story, m);
-	if (m->ended == place)
-		story_ended(story, m, "%s", text);
-	else
+	if (m->ended != place)
 		story_at_place(story, trace, place, "%s That was a duplicate.", text);
+	else if (overtaker != NULL)
+		story_ended(story, m, "%s That message took %s, and a later %s overtook it.", text,
+		    story_time(story->arena, m->ended_ns - m->sent_ns), overtaker->type);
+	else
+		story_ended(story, m, "%s", text);
 }
 
 /* ---- texts ------------------------------------------------------------------------- */

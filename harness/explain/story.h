@@ -82,7 +82,7 @@ void story_done(struct story *, const struct op *, const char *fmt, ...) __attri
 /* The same as story_at() for any other event of the trace, such as the arrival of a duplicate. */
 void story_at_place(struct story *, const struct trace *, size_t place, const char *fmt, ...)
     __attribute__((format(printf, 4, 5)));
-/* The same as story_ended() for the message that is received at a place. If that is a duplicate, it says so. */
+/* The same as story_ended() for the message that is received at a place. It says if that is a duplicate, or late. */
 void story_arrived(struct story *, const struct trace *, size_t place, const char *fmt, ...)
     __attribute__((format(printf, 4, 5)));
 

@@ -389,6 +389,21 @@ trace_last_arrival(const struct trace *trace, const struct trace_message *m, siz
 	return last;
 }
 
+const struct trace_message *
+trace_overtaker(const struct trace *trace, size_t place)
+{
+	const struct trace_message *m = &trace->messages[trace->events[place].message];
+
+	for (size_t at = place; at-- > m->sent;) {
+		const struct trace_message *other = &trace->messages[trace->events[at].message];
+
+		if (trace->events[at].what == TRACE_RECEIVE && other > m && other->src == m->src &&
+		    other->dest == m->dest && trace_content(other) != trace_content(m))
+			return other;
+	}
+	return NULL;
+}
+
 void
 trace_reach(const struct trace *trace, int from, size_t place, size_t end, size_t *reached)
 {

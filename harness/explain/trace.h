@@ -112,6 +112,8 @@ const struct trace_message *trace_reply(const struct trace *, const struct trace
 const struct trace_message *trace_last_heard(const struct trace *, int endpoint, size_t end);
 /* The last place before `end` at which a message or a duplicate of it was received, or TRACE_NEVER. */
 size_t trace_last_arrival(const struct trace *, const struct trace_message *, size_t end);
+/* The last message that has overtaken the one received at a place: a later, different one on the same way; or NULL. */
+const struct trace_message *trace_overtaker(const struct trace *, size_t place);
 
 /*
  * Finds out whether news could travel: sets reached[e], for each endpoint e, to the place where the first chain of

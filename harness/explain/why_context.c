@@ -270,9 +270,27 @@ add_examples(struct story *story, struct period p, const struct census *census)
 		story_message(story, kinds[k].last);
 }
 
-/* Adds the messages that were lost while the client of an operation waited, each with the first copy that arrived. */
+/* Replies look alike, so they are only copies if their requests are, too. */
+static bool
+is_copy(const struct trace *trace, const struct trace_message *m, const struct trace_message *of)
+{
+	const struct trace_message *request, *other;
+
+	if (m->src != of->src || trace_gist(m) != trace_gist(of))
+		return false;
+	if (value_get(of->body, "in_reply_to") == NULL)
+		return true;
+	request = trace_request(trace, of);
+	other = trace_request(trace, m);
+	return request == NULL || other == NULL || trace_gist(request) == trace_gist(other);
+}
+
+/*
+ * Adds the messages that were lost while the client of an operation waited, each with the first copy that arrived, if
+ * that was sent by the time `until`.
+ */
 static void
-add_lost(struct story *story, const struct trace *trace, struct exchange e)
+add_lost(struct story *story, const struct trace *trace, struct exchange e, int64_t until)
 {
 	const struct trace_message *end = trace->messages + trace->message_count;
 	size_t count = 0;
@@ -283,10 +301,10 @@ add_lost(struct story *story, const struct trace *trace, struct exchange e)
 
 		if (m->dropped == NULL || m->copies > 0 || !trace_is_between_nodes(trace, m) || is_shown(story, m))
 			continue;
-		while (copy < end && (copy->copies == 0 || copy->src != m->src || trace_gist(copy) != trace_gist(m)))
+		while (copy < end && (copy->copies == 0 || !is_copy(trace, copy, m)))
 			copy++;
 		story_message(story, m);
-		story_message(story, copy < end ? copy : NULL);
+		story_message(story, copy < end && copy->sent_ns <= until ? copy : NULL);
 		count++;
 	}
 }
@@ -367,10 +385,12 @@ shows_inside(const struct story *story, const struct trace *trace)
 static void
 add_all_lost(struct story *story, const struct evidence *evidence)
 {
+	const struct trace *trace = evidence->trace;
+	const int64_t until = period_of(story, evidence).to;
+
 	for (size_t i = 0; i < story->op_count; i++)
 		if (story->ops[i]->type == OP_OK)
-			add_lost(
-			    story, evidence->trace, trace_exchange(evidence->trace, evidence->history, story->ops[i]));
+			add_lost(story, trace, trace_exchange(trace, evidence->history, story->ops[i]), until);
 }
 
 /* A fault does its damage before the final operations, whose own messages would crowd out those of that time. */

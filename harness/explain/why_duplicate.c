@@ -105,22 +105,6 @@ tell_duplicate(struct story *story, const struct trace *trace, size_t place)
 	return true;
 }
 
-/* Returns whether another message of the same sender has overtaken the duplicate at a place. */
-static bool
-is_overtaken(const struct trace *trace, size_t place)
-{
-	const struct trace_message *m = &trace->messages[trace->events[place].message];
-
-	for (size_t at = m->ended + 1; at < place; at++) {
-		const struct trace_message *other = &trace->messages[trace->events[at].message];
-
-		if (trace->events[at].what == TRACE_RECEIVE && other > m && other->src == m->src &&
-		    other->dest == m->dest && trace_content(other) != trace_content(m))
-			return true;
-	}
-	return false;
-}
-
 static bool
 has_value_of_ops(const struct story *story, const struct trace_message *m)
 {
@@ -144,7 +128,7 @@ tell_overtaken(struct story *story, const struct trace *trace, int64_t until, bo
 		const struct trace_message *m = &trace->messages[trace->events[place].message];
 
 		if (is_duplicate(trace, place, until) && m->dest == node &&
-		    (!only_related || has_value_of_ops(story, m)) && is_overtaken(trace, place)) {
+		    (!only_related || has_value_of_ops(story, m)) && trace_overtaker(trace, place) != NULL) {
 			tell_duplicate(story, trace, place);
 			told++;
 		}

@@ -1,6 +1,7 @@
 /* Why a register is not linearizable: the answer that does not fit, and what its node could know. */
 #include <string.h>
 
+#include "replies.h"
 #include "why_register.h"
 
 #define OLD_WRITES_MAX 8 /* the last writes of a stale value that are looked at */
@@ -250,6 +251,56 @@ hint_at_retry(
 	}
 }
 
+/* Returns the place of the last message that the node received before it answered, or TRACE_NEVER. */
+static size_t
+last_before_answer(const struct trace *trace, struct exchange e)
+{
+	for (size_t at = e.reply->sent; at > e.request->ended; at--)
+		if (trace->events[at].what == TRACE_RECEIVE &&
+		    trace->messages[trace->events[at].message].dest == e.reply->src)
+			return at;
+	return TRACE_NEVER;
+}
+
+/* Returns whether the message at a place answers a request for which its receiver has got an answer since `from`. */
+static bool
+is_second_reply(const struct trace *trace, size_t from, size_t place)
+{
+	const struct trace_message *m = &trace->messages[trace->events[place].message];
+	const struct value *id = value_get(m->body, "in_reply_to");
+
+	for (size_t at = from; id != NULL && at < place; at++) {
+		const struct trace_message *first = &trace->messages[trace->events[at].message];
+
+		if (trace->events[at].what == TRACE_RECEIVE && first->src == m->src && first->dest == m->dest &&
+		    trace_content(first) == trace_content(m) && value_get(first->body, "in_reply_to") != NULL &&
+		    value_equal(value_get(first->body, "in_reply_to"), id))
+			return true;
+	}
+	return false;
+}
+
+/* A node has answered an operation at the very moment when a peer's reply came for the second time. */
+static void
+hint_at_counting(struct story *story, const struct evidence *evidence, const struct op *op)
+{
+	const struct trace *trace = evidence->trace;
+	const struct exchange e = trace_exchange(trace, evidence->history, op);
+	const size_t place = e.request != NULL && e.reply != NULL ? last_before_answer(trace, e) : TRACE_NEVER;
+	const struct trace_message *m = place != TRACE_NEVER ? &trace->messages[trace->events[place].message] : NULL;
+
+	if (story->hint != NULL || m == NULL || !trace_is_between_nodes(trace, m) ||
+	    e.reply->sent_ns - trace->events[place].time_ns >= REACTION_NS ||
+	    !is_second_reply(trace, e.request->ended, place))
+		return;
+	story_at_place(story, trace, place, "%s received the same %s from %s again, and then answered the %s.",
+	    trace_name(trace, m->dest), m->type, trace_name(trace, m->src), op->f);
+	story_printf(story, hint,
+	    "%s probably counted the reply of %s twice. Any message can arrive twice, so a majority must be one of "
+	    "different nodes: keep the set of those that have replied.",
+	    trace_name(trace, m->dest), trace_name(trace, m->src));
+}
+
 /* `writers` and `readers` are what story_involved() has returned for the change and for the misfit. */
 static void
 hint_at_copies(struct story *story, const struct evidence *evidence, const struct misfit *misfit,
@@ -316,6 +367,8 @@ explain(struct story *story, const struct evidence *evidence, const struct misfi
 	if (change != NULL) {
 		if (readers == 1 && story->hint == NULL && misfit->op->type != OP_FAIL)
 			hint_at_retry(story, evidence, misfit, change);
+		hint_at_counting(story, evidence, change);
+		hint_at_counting(story, evidence, misfit->op);
 		hint_at_copies(story, evidence, misfit, change, writers, readers);
 		hint_at_zero(story, evidence, misfit, change);
 	} else {

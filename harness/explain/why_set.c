@@ -272,25 +272,15 @@ static void
 tell_forgotten(struct quest *q)
 {
 	const char *node = trace_name(q->trace, q->reader);
-	const struct trace_message *first = quest_tell_received(q, q->reader), *last = first, *other;
-	size_t latest = first->ended;
+	const struct trace_message *first = quest_tell_received(q, q->reader), *other;
+	const size_t last = carriers_last(q->carriers, q->element, q->reader, q->end, false);
 
 	q->story->culprit = node;
 	q->fate = arena_printf(
 	    q->story->arena, quest_was_killed(q, node, first->ended_ns) ? "%s lost it" : "%s does not return it", node);
-	for (size_t i = 0; i < q->carried_count; i++) {
-		const struct trace_message *m = q->carried[i];
-		const size_t arrival = m->dest == q->reader ? trace_last_arrival(q->trace, m, q->end) : TRACE_NEVER;
-
-		if (arrival != TRACE_NEVER && arrival > latest) {
-			last = m;
-			latest = arrival;
-		}
-	}
-	story_message(q->story, last);
-	if (latest != first->ended)
-		story_arrived(q->story, q->trace, latest, "%s received %s for the last time, from %s.", node, q->name,
-		    trace_name(q->trace, last->src));
+	if (last != TRACE_NEVER && last > first->ended)
+		story_arrived(q->story, q->trace, last, "%s received %s for the last time, from %s.", node, q->name,
+		    trace_name(q->trace, q->trace->messages[q->trace->events[last].message].src));
 	if (quest_was_killed(q, node, first->ended_ns))
 		story_printf(q->story, hint,
 		    "%s was killed after it had received %s, and probably kept it only in memory. A node must store a "

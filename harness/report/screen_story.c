@@ -154,6 +154,44 @@ needs_row(const struct telling *t, const struct trace_message *m)
 	       (trace->endpoints[m->dest].kind != ENDPOINT_SERVICE || !has_fact(t, trace_reply(trace, m), NULL));
 }
 
+/* Returns the time at which the story ends, which is not before the message does. */
+static int64_t
+end_with(const struct telling *t, const struct trace_message *m)
+{
+	int64_t end = MAX(t->story->to_ns, m->ended_ns);
+
+	for (size_t i = 0; i < t->story->op_count; i++)
+		end = MAX(end, t->story->ops[i]->time);
+	return end;
+}
+
+/* A story may have only the first of several equal messages that were lost. Returns words for the others, or "". */
+static const char *
+later_losses(const struct telling *t, const struct trace_message *m)
+{
+	const struct trace *trace = t->recording->trace;
+	const struct trace_message *last = NULL;
+	const int64_t end = end_with(t, m);
+	size_t count = 0;
+
+	if (m->dropped == NULL || m->is_segment || value_get(m->body, "in_reply_to") != NULL)
+		return "";
+	for (const struct trace_message *other = m + 1;
+	     other < trace->messages + trace->message_count && other->sent_ns <= end; other++) {
+		if (other->src != m->src || other->dest != m->dest || trace_content(other) != trace_content(m))
+			continue;
+		if (other->dropped == NULL || has_fact(t, other, NULL))
+			break;
+		last = other;
+		count++;
+	}
+	if (last == NULL)
+		return "";
+	if (count == 1)
+		return arena_printf(t->arena, ", and again at %s", story_time(t->arena, last->sent_ns));
+	return arena_printf(t->arena, ", and %zu more times until %s", count, story_time(t->arena, last->sent_ns));
+}
+
 /*
  * Returns the text of a row with its later repeats, and with its reply if that fits. They need no rows then. Sets *last
  * to the reply if the row ends with it.
@@ -229,7 +267,8 @@ static const char *
 fate_of_repeats(const struct telling *t, const struct trace_message *m)
 {
 	const struct trace *trace = t->recording->trace;
-	int64_t end = MAX(t->story->to_ns, m->ended_ns), first = INT64_MAX, last = INT64_MIN;
+	const int64_t end = end_with(t, m);
+	int64_t first = INT64_MAX, last = INT64_MIN;
 	size_t count = 0;
 
 	if (m->copies == 0 || m->is_segment || m->untrue || trace->endpoints[m->src].kind != ENDPOINT_NODE ||
@@ -241,8 +280,6 @@ fate_of_repeats(const struct telling *t, const struct trace_message *m)
 		if (other != m && other->copies > 0 && trace_gist(other) == trace_gist(m))
 			return NULL;
 	}
-	for (size_t i = 0; i < t->story->op_count; i++)
-		end = MAX(end, t->story->ops[i]->time);
 	for (const struct trace_message *other = trace->messages; other < trace->messages + trace->message_count;
 	     other++) {
 		if (other->src != m->src || other->dest != m->dest || other->copies == 0 || other->ended_ns > end ||
@@ -278,6 +315,8 @@ add_message(struct telling *t, size_t i)
 	text = arena_printf(t->arena, "%s  %s%s", link, story_body(t->arena, m, NULL),
 	    repeats != NULL ? repeats : fate_of(t->arena, m));
 	text = fold_later(t, i, text, &last);
+	if (t->told_count == told) /* nothing has joined the row */
+		text = arena_printf(t->arena, "%s%s", text, later_losses(t, m));
 	add_row(t, kind_of_loss(t, last, SCREEN_MESSAGE), m->sent_ns, m->sent, text);
 }
 

@@ -256,6 +256,14 @@ def lin_kv(body):
         yield "lin-kv", {"type": "read", "key": "anything"}
         store[body["key"]] = body.get("to", body.get("value"))
         return {}
+    if MISTAKE == "counts-replies":  # a write waits for two replies, and takes both from n1
+        if body["type"] == "read":
+            return {"value": store.get(body["key"])}
+        store[body["key"]] = body["value"]
+        if body["type"] == "write":
+            yield "n1", {**body, "type": "copy"}
+            yield "nobody", None
+        return {}
     if MISTAKE == "zero-is-false":
         answer = yield "lin-kv", body
         return {"type": "error", "code": 20} if answer.get("value") == 0 else answer
@@ -309,10 +317,15 @@ def limit(body):
 
 
 def cache(body):
-    """It has its own names for the keys in the service, and never reads one again."""
+    """It has its own names for the keys in the service, and reads one again only if it is told to."""
     name = f"k{body['key']}"
     if body["type"] == "put":
         yield "lin-kv", {"type": "write", "key": name, "value": {"v": body["value"]}}
+        if MISTAKE == "invalidates-once":
+            tell(["n1"], type="invalidate", key=body["key"])
+        return {}
+    if body["type"] == "invalidate":
+        store.pop(name, None)
         return {}
     if name not in store:
         store[name] = (yield "lin-kv", {"type": "read", "key": name})["value"]["v"]
@@ -335,6 +348,14 @@ def members(body):
     if MISTAKE == "counts-anew" and turns.now > 12000:
         return {"members": [me]}
     return {"members": ["n0", "ghost"] if MISTAKE == "sees-ghosts" else list(store)}
+    yield
+
+
+def g_set(body):
+    """It tells nobody."""
+    if body["type"] == "add":
+        values.append(body["element"])
+    return {"value": values} if body["type"] == "read" else {}
     yield
 
 
@@ -378,7 +399,7 @@ def resume(handler, request, answer):
         dest, body = handler.send(answer)
     except StopIteration as end:
         asked = request["body"]
-        if "msg_id" in asked:
+        if "msg_id" in asked and end.value is not None:  # None: the handler had ended before
             turns.send(me, request["src"], {"type": asked["type"] + "_ok", **end.value, "in_reply_to": asked["msg_id"]})
         return
     if body is not None:

@@ -138,6 +138,12 @@ op 0 0 write [0 1]
 op 0.1 0 cas [0 [1 2]]
 op 0.101 1 cas [0 [1 3]]
 EOF
+replays lin-kv counts-replies '--node-count 3 --concurrency 6 --latency 5 --strict' 'counted the reply of n1 twice' \
+	'n0 received the same copy_ok from n1 again, and then answered the write' <<EOF
+op 0 0 write [0 1]
+op 0.5 2 read [0 nil]
+fault 0 start duplicate - {"n1" [1000 10]}
+EOF
 replays lin-kv zero-is-false '--node-count 1 --concurrency 2 --strict' 'take 0 for false' <<EOF
 op 0 0 write [0 0]
 op 0.1 0 read [0 nil]
@@ -178,6 +184,23 @@ op 0.2 1 get [3 nil]
 op 0.3 0 put [3 2018]
 op 3 1 get [3 nil]
 EOF
+replays cache invalidates-once '--node-count 2' 'n1 asked the service for the key, for the last time' <<EOF
+op 0.1 0 put [3 1009]
+op 0.2 1 get [3 nil]
+op 0.3 0 put [3 2018]
+op 3 1 get [3 nil]
+fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}}
+EOF
+NO_COLOR=1 python3 tests/terminal.py 120 "$eddy" sim --replay "$scratch/scenario" --store "$scratch/store" >"$scratch/report"
+check 'a screen has the later loss of an equal message, too' has 'invalidate {key: 3}, lost (partition), and again at 0.3'
+# Jepsen sees only the final read that began last.
+for worker in 0 1; do
+	replays g-set alone '--node-count 2 --strict' "The last read of n$((1 - worker)) lacks 7" <<EOF
+end 1
+op 0.1 $worker add 7
+conclude
+EOF
+done
 replays broadcast retries-first '--node-count 2 --availability total' 'answers first, and repeats such messages' <<EOF
 end 1
 op 0.1 0 broadcast 1
@@ -189,12 +212,29 @@ op 0.1 0 broadcast 1
 conclude
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}, "n2" #{}}
 EOF
+replays broadcast never-relays '--node-count 2' 'n1 received 7 for the last time, from n0. That was a duplicate.' <<EOF
+end 2
+op 0.1 0 broadcast 7
+conclude
+fault 0 start duplicate - {"n0" [1000 300]}
+fault 1 start kill - {"n1" []}
+fault 1.1 stop kill
+EOF
 
 replays unique-ids takes-twice '--node-count 3 --latency 5' 'n0 received a duplicate of an earlier take' \
 	'next {id: 1} to n2, after the original take' 'next {id: 0} to n2, after the duplicate' 'act on a duplicate as if it were new' <<EOF
 op 0.1 1 generate nil
 op 0.5 2 generate nil
 fault 0 start duplicate - {"n1" [1000 10]}
+EOF
+replays or-set no-tombstones '--node-count 2 --latency 5' 'n1 last got a message with 7, peer_add of n0' \
+	'and a later peer_remove overtook it' <<EOF
+end 3
+op 0.1 0 add 7
+op 0.12 0 remove 7
+conclude
+fault 0 start slow - {"n1" [2000]}
+fault 0.11 stop slow
 EOF
 replays or-set forgets '--node-count 2' 'A read of process 0 lacked it' '"tags":[[0,8]]' 'must store a change' <<EOF
 end 2

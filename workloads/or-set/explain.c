@@ -82,30 +82,31 @@ holds(const struct finding *f, const struct op *read)
 
 /* ---- messages -------------------------------------------------------------------------- */
 
-/* Finds the last messages with the element that reached a node between two places, or were lost on their way to it. */
-struct search {
-	const struct trace *trace;
-	int dest;
-	size_t from, end;
-	size_t arrival; /* of `last`; `from` while there is none */
-	const struct trace_message *last, *lost;
-};
-
-static void
-note_arrival(void *arg, const struct trace_message *m)
+/*
+ * Tells of the last message with the element that reached a node between the request for a change and its answer to a
+ * read, or else of the last one that was lost on its way. Returns whether there is one.
+ */
+static bool
+tell_last(const struct finding *f, struct carriers *carriers, size_t from, const struct trace_message *answer)
 {
-	struct search *search = arg;
-	size_t arrival;
+	const struct trace *trace = f->evidence->trace;
+	const char *node = trace_name(trace, answer->src);
+	size_t place = carriers_last(carriers, f->element, answer->src, answer->sent, false);
+	const bool lost = place == TRACE_NEVER || place < from;
+	const struct trace_message *m;
 
-	if (m->dest != search->dest || m->ended >= search->end)
-		return;
-	arrival = trace_last_arrival(search->trace, m, search->end);
-	if (arrival == TRACE_NEVER && m->ended > search->from) {
-		search->lost = m;
-	} else if (arrival != TRACE_NEVER && arrival > search->arrival) {
-		search->last = m;
-		search->arrival = arrival;
-	}
+	if (lost)
+		place = carriers_last(carriers, f->element, answer->src, answer->sent, true);
+	if (place == TRACE_NEVER || place < from)
+		return false;
+	m = &trace->messages[trace->events[place].message];
+	if (lost)
+		story_ended(f->story, m, "the last message with %s for %s, %s of %s, was %s.", f->name, node, m->type,
+		    trace_name(trace, m->src), story_lost(f->story->arena, m));
+	else
+		story_arrived(f->story, trace, place, "%s last got a message with %s, %s of %s.", node, f->name,
+		    m->type, trace_name(trace, m->src));
+	return true;
 }
 
 /* Says what the node that answered a read knew of a change, and whether others told it of the element since. */
@@ -116,7 +117,6 @@ tell_news(const struct finding *f, const struct op *change, const struct op *rea
 	const struct exchange asked = trace_exchange(trace, f->evidence->history, change);
 	const struct trace_message *answer = trace_exchange(trace, f->evidence->history, read).reply;
 	struct carriers *carriers;
-	struct search search;
 
 	story_message(f->story, asked.reply);
 	story_message(f->story, answer);
@@ -124,22 +124,9 @@ tell_news(const struct finding *f, const struct op *change, const struct op *rea
 		return;
 	f->story->culprit = read->node;
 	carriers = carriers_find(trace, &protocol);
-	search =
-	    (struct search){.trace = trace, .dest = answer->src, .from = asked.request->ended, .end = answer->sent};
-	search.arrival = search.from;
-	if (carriers_complete(carriers))
-		carriers_each(carriers, f->element, note_arrival, &search);
-	carriers_free(carriers);
-	if (search.last != NULL) {
-		story_arrived(f->story, trace, search.arrival, "%s last got a message with %s, %s of %s.", read->node,
-		    f->name, search.last->type, trace_name(trace, search.last->src));
-	} else if (search.lost != NULL) {
-		story_ended(f->story, search.lost, "the last message with %s for %s, %s of %s, was %s.", f->name,
-		    read->node, search.lost->type, trace_name(trace, search.lost->src),
-		    story_lost(f->story->arena, search.lost));
-	} else {
+	if (!carriers_complete(carriers) || !tell_last(f, carriers, asked.request->ended, answer))
 		story_contact(f->story, f->evidence, change, read);
-	}
+	carriers_free(carriers);
 }
 
 /* ---- each error -------------------------------------------------------------------------- */
