@@ -210,10 +210,6 @@ report(struct arena *arena, const struct history *history, struct sums *sums)
 	value_put_keyword(arena, result, "errors", errors->count > 0 ? errors : &value_nil);
 	value_put_keyword(arena, result, "final-reads", reads);
 	value_put_keyword(arena, result, "acceptable", ranges_list(arena, sums));
-	if (reads->count == 0 && final_reads_all_failed(history))
-		value_put_keyword(arena, result, "eddy/warning",
-		    value_string(arena,
-			"no final read succeeded, so no sum was judged. Jepsen ignores that; --strict does not"));
 	return result;
 }
 
@@ -223,13 +219,11 @@ check_counter(struct arena *arena, const struct history *history, const struct c
 	const struct value *result = NULL;
 	struct sums sums = {0};
 
-	if (options->strict && final_reads_all_failed(history))
-		return check_failed(arena, "no final read succeeded");
 	if (find_acceptable(&sums, history))
 		result = report(arena, history, &sums);
 	if (result == NULL)
 		result = check_failed(arena, "%s", sums.error);
 	free(sums.ranges);
 	free(sums.spare);
-	return result;
+	return final_reads_missed(arena, result, history, options, "no sum");
 }

@@ -32,6 +32,7 @@
 #include <string.h>
 
 #include "check.h"
+#include "final_reads.h"
 #include "memory.h"
 #include "set_elements.h"
 
@@ -348,7 +349,7 @@ check_set_full_of(
 		result = check_overlooked(arena, result, options, wrong);
 	free(set.added);
 	set_elements_free(&elements);
-	return result;
+	return final_reads_missed(arena, result, history, options, "no final set");
 }
 
 const struct value *

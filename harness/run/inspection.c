@@ -104,6 +104,8 @@ inspection_learn(struct generator *g, const struct worker *worker, const struct 
 		reader->done = reader->reads->count;
 		if (op->type == OP_OK)
 			in->misses->reads[in->misses->count++] = g->history->ops[g->history->count - 1];
+		else
+			in->misses->evader = g->options->cluster.nodes[worker->node];
 	}
 }
 

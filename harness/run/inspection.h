@@ -17,7 +17,8 @@ struct generator;
 struct misses {
 	struct op *reads; /* completions */
 	size_t count;
-	int64_t waited_ns; /* the time that the nodes had, without any fault */
+	int64_t waited_ns;  /* the time that the nodes had, without any fault */
+	const char *evader; /* a node whose last read has failed instead, or NULL */
 };
 
 /* The workload's part. */

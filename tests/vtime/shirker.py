@@ -72,8 +72,18 @@ def pn_counter(kind, body):
     return {} if kind == "add" else refuse(11) if now > 35000 else {"value": 0}
 
 
+def g_set(kind, body):
+    """It dodges the final reads."""
+    if kind == "add":
+        values[body["element"]] = True
+        return {}
+    return refuse(11) if now > 35000 else {"value": list(values)}
+
+
 def transactions(kind, body):
-    """It only reads."""
+    """It only reads, or it stores nothing and dodges the inspection."""
+    if vice == "dodges":
+        return refuse(11) if now > 29000 else {"txn": body["txn"]}
     return {"txn": body["txn"]} if all(op[0] == "r" for op in body["txn"]) else refuse(30)
 
 
@@ -107,7 +117,7 @@ def echo(kind, body):
 
 
 SERVERS = {"lin-kv": registers, "bank": bank, "lock": lock, "election": election, "cache": cache, "echo": echo,
-           "pn-counter": pn_counter, "txn-list-append": transactions}
+           "pn-counter": pn_counter, "g-set": g_set, "txn-list-append": transactions, "txn-rw-register": transactions}
 
 for message in map(json.loads, sys.stdin):
     body, now = message["body"], message["now"]

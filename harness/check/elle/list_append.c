@@ -266,7 +266,7 @@ check_list_append(struct arena *arena, const struct history *history, const stru
 	if (elle.error == NULL)
 		elle_search(&elle);
 	result = elle_result(&elle);
-	if (was_read && elle.error != NULL) /* such an element always is an error */
+	if (was_read)
 		result = elle_find_unwritten(&elle, result, options);
 	list_orders_free(&state.orders);
 	free(state.writer);
