@@ -1,10 +1,13 @@
 /* Why a register is not linearizable: the answer that does not fit, and what its node could know. */
+#include <sys/param.h>
+
 #include <string.h>
 
 #include "replies.h"
 #include "why_register.h"
 
-#define OLD_WRITES_MAX 8 /* the last writes of a stale value that are looked at */
+#define OLD_WRITES_MAX 8  /* the last writes of a stale value that are looked at */
+#define READS_MAX      16 /* the last reads before the misfit that are looked at */
 
 static const struct value *
 item(const struct value *vector, size_t i)
@@ -70,6 +73,59 @@ last_change(const struct evidence *evidence, const struct misfit *misfit)
 			last = op;
 	}
 	return last;
+}
+
+/* Returns when a client first knew that the key had got a value that only one operation writes; else INT64_MAX. */
+static int64_t
+first_known(const struct history *h, const struct value *key, const struct value *value)
+{
+	int64_t time = INT64_MAX;
+	size_t writers = 0;
+
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++) {
+		const struct value *shown = is_read(op) ? item(op->value, 1) : written(op);
+
+		if (!op_is_client(op) || shown == NULL || !value_equal(item(op->value, 0), key) ||
+		    !value_equal(shown, value))
+			continue;
+		writers += op->type == OP_INVOKE && !is_read(op);
+		if (op->type == OP_OK)
+			time = MIN(time, op->time);
+	}
+	return writers == 1 ? time : INT64_MAX;
+}
+
+/*
+ * Writes that overlap may take effect in any order, and only a read tells which came last. Returns a read that proves
+ * the misfit's value to be replaced before the misfit began; or NULL if there is none, or if `change` proves that.
+ */
+static const struct op *
+find_witness(const struct evidence *evidence, const struct misfit *misfit, const struct op *change)
+{
+	const struct history *h = evidence->history;
+	const int64_t known = first_known(h, misfit->key, misfit->wanted), began = evidence_began(evidence, misfit->op);
+	const struct op *overlapping = NULL; /* it takes one more step to see that such a read is a proof */
+	size_t tried = 0;
+
+	if (misfit->op->type != OP_OK || known == INT64_MAX ||
+	    (change != NULL && evidence_began(evidence, change) > known))
+		return NULL;
+	for (const struct op *op = misfit->op; op-- > h->ops && tried < READS_MAX;) {
+		const struct value *value = item(op->value, 1);
+
+		if (!op_is_client(op) || op->type != OP_OK || !is_read(op) ||
+		    !value_equal(item(op->value, 0), misfit->key))
+			continue;
+		tried++;
+		if (value->type == VALUE_NIL || value_equal(value, misfit->wanted) ||
+		    evidence_began(evidence, op) <= known)
+			continue;
+		if (op->time < began)
+			return op;
+		if (overlapping == NULL && first_known(h, misfit->key, value) < began)
+			overlapping = op;
+	}
+	return overlapping;
 }
 
 /* These errors say what the key held. */
@@ -340,11 +396,33 @@ hint_at_copies(struct story *story, const struct evidence *evidence, const struc
 		    misfit->op->f, change->f);
 }
 
+/* The read `misfit->last` has returned a value that came after the misfit's. */
 static void
-explain(struct story *story, const struct evidence *evidence, const struct misfit *misfit)
+explain_witness(struct story *story, const struct evidence *evidence, const struct misfit *misfit)
+{
+	const struct op *read = misfit->last;
+	const char *old = story_value(story->arena, misfit->wanted), *new = story_value(story->arena, misfit->held);
+
+	story_at(story, first_known(evidence->history, misfit->key, misfit->wanted),
+	    "a client learnt that the key had been set to %s, which was written only once.", old);
+	story_done(story, read, "a client%s%s read %s. It had asked after that, so %s had replaced %s.",
+	    read->node != NULL ? " of " : "", read->node != NULL ? read->node : "", new, new, old);
+	if (read->time >= evidence_began(evidence, misfit->op))
+		story_at(story, first_known(evidence->history, misfit->key, misfit->held),
+		    "a client learnt that the key had been set to %s.", new);
+	if (story->hint == NULL)
+		story_printf(story, hint,
+		    "The answers disagree on whether %s has replaced %s. Every node must put writes into the same "
+		    "order. A "
+		    "read must find the newest value among a majority, and a majority must have it before the answer.",
+		    new, old);
+}
+
+static void
+explain(struct story *story, const struct evidence *evidence, const struct misfit *misfit, bool has_witness)
 {
 	const struct exchange answered = trace_exchange(evidence->trace, evidence->history, misfit->op);
-	const struct op *change = last_change(evidence, misfit);
+	const struct op *change = has_witness ? NULL : last_change(evidence, misfit);
 	const struct op *failed = misfit->op->type != OP_FAIL ? denied(evidence, misfit) : NULL;
 	size_t writers = 0, readers;
 
@@ -374,6 +452,8 @@ explain(struct story *story, const struct evidence *evidence, const struct misfi
 	} else {
 		explain_unacknowledged(story, evidence, misfit);
 	}
+	if (has_witness)
+		explain_witness(story, evidence, misfit);
 	hint_at_twins(story, evidence, misfit);
 	if (misfit->op->type != OP_FAIL)
 		story_done(story, misfit->op, "a client%s%s %s %s.", misfit->op->node != NULL ? " of " : "",
@@ -410,12 +490,17 @@ why_register_with(struct story *story, const struct evidence *evidence, const st
 {
 	struct misfit misfit = {0};
 	struct arena *arena = story->arena;
+	const struct op *witness;
 	const char *node, *key, *wanted, *held;
 
 	if (subject != NULL)
 		return tell_key(story, evidence, subject);
 	if (!find_misfit(evidence, &misfit))
 		return false;
+	if ((witness = find_witness(evidence, &misfit, last_change(evidence, &misfit))) != NULL) {
+		misfit.last = witness;
+		misfit.held = item(witness->value, 1);
+	}
 	node = misfit.op->node != NULL ? misfit.op->node : "A node";
 	key = story_value(arena, misfit.key);
 	wanted = story_value(arena, misfit.wanted);
@@ -433,7 +518,7 @@ why_register_with(struct story *story, const struct evidence *evidence, const st
 	    misfit.op->f, story_time(arena, misfit.op->time));
 	story_op(story, misfit.last);
 	story_op(story, misfit.op);
-	explain(story, evidence, &misfit);
+	explain(story, evidence, &misfit, witness != NULL);
 	if (observe != NULL && misfit.op->type != OP_FAIL)
 		observe(story, evidence, &misfit);
 	return true;

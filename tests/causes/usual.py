@@ -264,6 +264,12 @@ def lin_kv(body):
             yield "n1", {**body, "type": "copy"}
             yield "nobody", None
         return {}
+    if MISTAKE == "own-order":  # each node prefers its own write to the other's
+        if body["type"] == "read":
+            return {"value": store[body["key"]]}
+        store[body["key"]] = body["value"]
+        yield "lin-kv", {"type": "read", "key": "anything"}
+        return {}
     if MISTAKE == "zero-is-false":
         answer = yield "lin-kv", body
         return {"type": "error", "code": 20} if answer.get("value") == 0 else answer

@@ -144,6 +144,13 @@ op 0 0 write [0 1]
 op 0.5 2 read [0 nil]
 fault 0 start duplicate - {"n1" [1000 10]}
 EOF
+replays lin-kv own-order '--node-count 2 --concurrency 4 --latency 5' 'It had asked after that, so 2 had replaced 1' \
+	'returned 1, but the key held 2' <<EOF
+op 0 0 write [0 1]
+op 0 1 write [0 2]
+op 0.1 3 read [0 nil]
+op 0.2 2 read [0 nil]
+EOF
 replays lin-kv zero-is-false '--node-count 1 --concurrency 2 --strict' 'take 0 for false' <<EOF
 op 0 0 write [0 0]
 op 0.1 0 read [0 nil]
@@ -192,7 +199,7 @@ op 3 1 get [3 nil]
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}}
 EOF
 NO_COLOR=1 python3 tests/terminal.py 120 "$eddy" sim --replay "$scratch/scenario" --store "$scratch/store" >"$scratch/report"
-check 'a screen has the later loss of an equal message, too' has 'invalidate {key: 3}, lost (partition), and again at 0.3'
+check 'a screen has the later loss of an equal message' has 'invalidate {key: 3}, lost (partition), and again at 0.3'
 # Jepsen sees only the final read that began last.
 for worker in 0 1; do
 	replays g-set alone '--node-count 2 --strict' "The last read of n$((1 - worker)) lacks 7" <<EOF
