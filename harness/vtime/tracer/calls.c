@@ -276,6 +276,7 @@ add_rules(struct sock_fprog *program)
 {
 	const struct sock_filter trace = TRACE;
 
+	add_rule(program, SYS_getppid, &trace, sizeof(trace)); /* the shim's stop, which is the most frequent call */
 	trace_unless_from_shim(program, SYS_read);
 	trace_unless_from_shim(program, SYS_epoll_wait);
 	trace_unless_from_shim(program, SYS_epoll_pwait);

@@ -65,8 +65,9 @@ __asm__(".pushsection " SHIM_SECTION ", \"ax\"\n"
 /* ---- patches ------------------------------------------------------------- */
 
 /*
- * `syscall` has two bytes, and a jump to a trampoline needs five. The jump replaces the instruction before, if that
- * loads the number of the call. Otherwise it is hidden in padding nearby, and `syscall` becomes a short jump to it.
+ * `syscall` has two bytes, and a jump to a trampoline needs five. The jump replaces the instruction that loads the
+ * number of the call, if only loads from the stack follow that. Otherwise it is hidden in padding nearby, and `syscall`
+ * becomes a short jump to it.
  */
 #define LOAD_NUMBER 0xb8 /* mov $NUMBER, %eax */
 #define SHORT_JUMP  0xeb /* and one byte of distance from its end */
@@ -75,6 +76,8 @@ __asm__(".pushsection " SHIM_SECTION ", \"ax\"\n"
 #define PREFIX_REX  0x40 /* to 0x4f */
 #define JUMP_LENGTH 5
 #define ALIGNMENT   16 /* of functions */
+#define RELOAD_LENGTH 4 /* mov OFFSET(%rsp), REGISTER */
+#define RELOADS_MAX 2
 
 /* Instructions that do nothing. The first one does nothing with any last five bytes. */
 static const uint8_t long_nop[] = {0x0f, 0x1f, 0x84, 0, 0, 0, 0, 0}, nop[] = {0x0f, 0x1f, 0x80, 0, 0, 0, 0};
@@ -99,13 +102,14 @@ put(uint8_t *code, size_t at, uint64_t bytes, size_t length)
 	return at + length;
 }
 
-/* The first instruction is only for a patch that has replaced it. */
+/* The trampoline begins with the last `moved` bytes before `syscall`. */
 static void
-write_trampoline(const struct cpu_site *site, uint8_t *code)
+write_trampoline(const struct cpu_site *site, size_t moved, uint8_t *code)
 {
-	size_t at = put(code, 0, (uint64_t)site->call << 8 | LOAD_NUMBER, JUMP_LENGTH);
+	size_t at;
 
-	at = put(code, at, 0x0d0d8d48, 7); /* lea 13(%rip), %rcx */
+	memcpy(code, site->code + CPU_SITE_REACH - moved, moved);
+	at = put(code, moved, 0x0d0d8d48, 7); /* lea 13(%rip), %rcx */
 	at = put(code, at, 0xbb49, 2);     /* movabs $ENTRY, %r11 */
 	at = put(code, at, site->entry, 8);
 	at = put(code, at, 0xe3ff41, 3); /* jmp *%r11 */
@@ -113,14 +117,26 @@ write_trampoline(const struct cpu_site *site, uint8_t *code)
 	put(code, at, jump(site->trampoline + at, site->address + cpu.call.length).code.bytes, JUMP_LENGTH);
 }
 
-/* With a prefix the same bytes would load another register. */
 static bool
-loads_number(const struct cpu_site *site)
+is_reload(const uint8_t *code)
 {
-	const uint8_t *load = site->code + CPU_SITE_REACH - JUMP_LENGTH;
+	return code[0] == 0x8b && (code[1] & 0xc7) == 0x44 && code[2] == 0x24;
+}
+
+/*
+ * Returns how many bytes before `syscall` the number is loaded, or 0 if these bytes cannot move to a trampoline. With a
+ * prefix the same bytes would load another register.
+ */
+static size_t
+movable_length(const struct cpu_site *site)
+{
+	const uint8_t *call = site->code + CPU_SITE_REACH, *load = call;
 	const uint64_t expected = (uint64_t)site->call << 8 | LOAD_NUMBER;
 
-	return memcmp(load, &expected, JUMP_LENGTH) == 0 && (load[-1] & 0xf0) != PREFIX_REX;
+	for (int i = 0; i < RELOADS_MAX && is_reload(load - RELOAD_LENGTH); i++)
+		load -= RELOAD_LENGTH;
+	load -= JUMP_LENGTH;
+	return memcmp(load, &expected, JUMP_LENGTH) == 0 && (load[-1] & 0xf0) != PREFIX_REX ? (size_t)(call - load) : 0;
 }
 
 /* Returns whether five traps begin here that fill the room between a function's last `ret` and the next function. */
@@ -138,7 +154,7 @@ is_between_functions(const struct cpu_site *site, size_t at)
 static bool
 hide_jump(const struct cpu_site *site, size_t at, struct cpu_change *change)
 {
-	const uint64_t address = address_of(site, at), target = site->trampoline + JUMP_LENGTH;
+	const uint64_t address = address_of(site, at), target = site->trampoline;
 	const uint64_t skip = JUMP_LENGTH << 8 | SHORT_JUMP;
 
 	if (is_between_functions(site, at))
@@ -167,13 +183,14 @@ bool
 cpu_plan_patch(const struct cpu_site *site, struct cpu_patch *patch)
 {
 	const struct cpu_change *hidden = &patch->changes[0];
+	const size_t moved = movable_length(site);
 	uint8_t distance;
 
 	if (memcmp(site->code + CPU_SITE_REACH, &cpu.call.bytes, cpu.call.length) != 0)
 		return false;
-	write_trampoline(site, patch->trampoline);
-	if (loads_number(site)) {
-		patch->changes[patch->count++] = jump(site->address - JUMP_LENGTH, site->trampoline);
+	write_trampoline(site, moved, patch->trampoline);
+	if (moved > 0) {
+		patch->changes[patch->count++] = jump(site->address - moved, site->trampoline);
 		return true;
 	}
 	if (!hide_jump_near(site, &patch->changes[patch->count++]))

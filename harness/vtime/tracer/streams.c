@@ -165,17 +165,19 @@ park(struct machine *m)
 	return true;
 }
 
+/* The shim only reads if the count is exact. Otherwise the kernel would, and spoil the count for the next read, too. */
 static bool
 fill_pipe(struct machine *m)
 {
 	struct buffer *input = &m->streams.input;
+	const size_t unread = streams_unread(m);
 	ssize_t put;
 
 	streams_unpark(m);
 	if ((put = write(m->state.pipes[STDIN_FILENO], input->bytes, input->length)) <= 0)
 		return false;
 	buffer_consume(input, (size_t)put);
-	m->streams.unread += (size_t)put;
+	m->streams.unread = unread + (size_t)put;
 	return true;
 }
 
