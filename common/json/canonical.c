@@ -81,12 +81,14 @@ static char *
 text_of(const json_t *value, real_text_fn *spell)
 {
 	struct buffer text = {0};
+	char *exact;
 
 	if (value == NULL)
 		return NULL;
 	write_value(&text, (json_t *)(uintptr_t)value, spell);
-	buffer_append_char(&text, '\0');
-	return memory_resize(text.bytes, text.length, 1);
+	exact = memory_copy(text.bytes, text.length); /* realloc(3) would split the block, which is slower */
+	buffer_free(&text);
+	return exact;
 }
 
 char *

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "core.h"
+#include "short_name.h"
 
 /* ---- who am I -------------------------------------------------------------- */
 
@@ -35,7 +36,7 @@ node_peer(const struct node *node, int i)
 static int
 by_id(const void *a, const void *b)
 {
-	return strcmp(((const struct peer *)a)->id, ((const struct peer *)b)->id);
+	return short_name_compare(((const struct peer *)a)->id, ((const struct peer *)b)->id);
 }
 
 int

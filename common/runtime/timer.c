@@ -85,7 +85,7 @@ timer_count_one(struct node *node)
 static uint64_t
 timer_new(struct node *node, int64_t delay_ms, int64_t period_ms, timer_fn *fn, void *arg, drop_fn *drop)
 {
-	struct timer *timer = memory_zero(sizeof(*timer));
+	struct timer *timer = memory_alloc(sizeof(*timer));
 
 	timer_count_one(node);
 	*timer = (struct timer){.alarm.kind = &timer_kind, .period_ms = period_ms, .fn = fn, .arg = arg, .drop = drop};

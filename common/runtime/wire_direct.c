@@ -28,7 +28,7 @@ write_members(struct node *node, const struct wire_member *members, const char *
 
 		if (m->kind == WIRE_KIND_INLINE) {
 			write_members(node, m->members, from + m->offset);
-		} else if (m->kind == WIRE_KIND_NUMBER && !m->optional) {
+		} else if (m->kind == WIRE_KIND_NUMBER && (!m->optional || wire_number(m, from + m->offset) != -1)) {
 			write_key(&node->output, wire_name(m));
 			encode_integer(&node->output, wire_number(m, from + m->offset));
 		} else if ((value = wire_encode_member(node, m, from)) != NULL) {

@@ -66,6 +66,7 @@ calm_note(struct calm *calm, const struct op *op)
 		if (strcmp(op->f, kinds[i].begin) == 0 || strcmp(op->f, kinds[i].end) == 0) {
 			bit = kinds[i].bit;
 			ends = strcmp(op->f, kinds[i].end) == 0;
+			break;
 		}
 	if ((calm->ignored & bit) != 0)
 		return;

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "calm.h"
+#include "common/runtime/short_name.h"
 #include "common/toolkit/array.h"
 
 #define STOPPED_MIN  2  /* time-outs in a row; a single one says little */
@@ -35,7 +36,7 @@ static struct series *
 series_of(struct tally *tally, const struct op *op)
 {
 	for (struct series *s = tally->series; s < tally->series + tally->count; s++)
-		if (strcmp(s->node, op->node) == 0 && strcmp(s->f, op->f) == 0)
+		if (short_name_equal(s->node, op->node) && strcmp(s->f, op->f) == 0)
 			return s;
 	ARRAY_GROW(tally->series, tally->count, tally->capacity);
 	tally->series[tally->count] = (struct series){.node = op->node, .f = op->f};

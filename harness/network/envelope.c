@@ -181,7 +181,7 @@ skip_container(const char *at, const char *end, int depth)
 }
 
 /* Reads the id that follows `before` into `text`. Like plain_word(), it takes and returns NULL. */
-static inline const char *
+static inline __attribute__((always_inline)) const char *
 read_usual_id(const char *at, const char *end, const char *before, struct buffer *text)
 {
 	const char *start = plain_word(at, end, before);

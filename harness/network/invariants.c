@@ -1,17 +1,18 @@
-/* Facts are kept in a tree, sorted by name. */
+/* Facts are kept in an array, and chained by a hash of their two numbers. */
 #include "invariants.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "memory.h"
+#include "common/toolkit/array.h"
+#include "harness/value/digest.h"
 
 struct invariant {
-	RB_ENTRY(invariant) entry;
 	const char *what;
 	int64_t a, b;
 	uint64_t value;
+	uint32_t older; /* the next fact of its chain; 0: none */
 	bool asked; /* in a node's own set: it first asked with value 0, so another value is no contradiction */
 };
 
@@ -22,23 +23,55 @@ by_name(const struct invariant *x, const struct invariant *y)
 		return x->a < y->a ? -1 : 1;
 	if (x->b != y->b)
 		return x->b < y->b ? -1 : 1;
-	return strcmp(x->what, y->what);
+	return x->what == y->what ? 0 : strcmp(x->what, y->what);
 }
 
-RB_GENERATE_INTERNAL(invariant_tree, invariant, entry, by_name, static __attribute__((unused)))
+static uint32_t *
+chain_of(const struct invariants *all, const struct invariant *key)
+{
+	const uint64_t hash = digest_number(digest_number(0, (uint64_t)key->a), (uint64_t)key->b);
+
+	return &all->chains[hash & (all->capacity - 1)];
+}
+
+static struct invariant *
+find(const struct invariants *all, const struct invariant *key)
+{
+	for (uint32_t i = all->count > 0 ? *chain_of(all, key) : 0; i > 0; i = all->facts[i - 1].older)
+		if (by_name(&all->facts[i - 1], key) == 0)
+			return &all->facts[i - 1];
+	return NULL;
+}
+
+static void
+add_to_chain(struct invariants *all, size_t index)
+{
+	uint32_t *chain = chain_of(all, &all->facts[index]);
+
+	all->facts[index].older = *chain;
+	*chain = (uint32_t)index + 1;
+}
+
+static void
+grow(struct invariants *all)
+{
+	ARRAY_GROW(all->facts, all->count, all->capacity);
+	free(all->chains);
+	all->chains = memory_zero(all->capacity * sizeof(*all->chains));
+	for (size_t i = 0; i < all->count; i++)
+		add_to_chain(all, i);
+}
 
 static struct invariant *
 make(struct invariants *all, const struct invariant *key)
 {
-	struct invariant *fact;
-
 	if (all->count >= INVARIANTS_MAX)
 		invariants_free(all);
-	fact = memory_zero(sizeof(*fact));
-	*fact = *key;
-	RB_INSERT(invariant_tree, &all->tree, fact);
-	all->count++;
-	return fact;
+	if (all->count == all->capacity)
+		grow(all);
+	all->facts[all->count] = *key;
+	add_to_chain(all, all->count);
+	return &all->facts[all->count++];
 }
 
 uint64_t
@@ -48,7 +81,7 @@ invariants_agree(struct invariants *all, const char *what, int64_t a, int64_t b,
 
 	if (all->off)
 		return value;
-	fact = RB_FIND(invariant_tree, &all->tree, &key);
+	fact = find(all, &key);
 	if (fact == NULL && value != 0)
 		fact = make(all, &key);
 	return fact != NULL ? fact->value : 0;
@@ -63,7 +96,7 @@ invariants_propose(
 
 	if (all->off || standing != 0)
 		return all->off ? value : standing;
-	fact = RB_FIND(invariant_tree, &own->tree, &key);
+	fact = find(own, &key);
 	if (fact == NULL)
 		fact = make(own, &key);
 	else if (fact->value == 0)
@@ -71,23 +104,30 @@ invariants_propose(
 	return fact->value;
 }
 
+/* Of several contradictions it names the first by name, since failure signatures record that one. */
 bool
 invariants_commit(struct invariants *all, struct invariants *own, struct buffer *contradiction)
 {
-	struct invariant *fact;
+	const struct invariant *broken = NULL;
+	uint64_t elsewhere = 0;
 
-	RB_FOREACH (fact, invariant_tree, &own->tree) {
+	for (size_t i = 0; i < own->count; i++) {
+		const struct invariant *fact = &own->facts[i];
 		uint64_t standing = invariants_agree(all, fact->what, fact->a, fact->b, fact->value);
 
-		if (standing == fact->value || fact->asked)
-			continue;
-		buffer_printf(contradiction,
-		    INVARIANT_BROKEN "%s (%" PRId64 ", %" PRId64 ") is %" PRIu64 " here and %" PRIu64 " elsewhere",
-		    fact->what, fact->a, fact->b, fact->value, standing);
-		return false;
+		if (standing != fact->value && !fact->asked && (broken == NULL || by_name(fact, broken) < 0)) {
+			broken = fact;
+			elsewhere = standing;
+		}
 	}
-	invariants_free(own);
-	return true;
+	if (broken == NULL) {
+		invariants_free(own);
+		return true;
+	}
+	buffer_printf(contradiction,
+	    INVARIANT_BROKEN "%s (%" PRId64 ", %" PRId64 ") is %" PRIu64 " here and %" PRIu64 " elsewhere",
+	    broken->what, broken->a, broken->b, broken->value, elsewhere);
+	return false;
 }
 
 void
@@ -100,11 +140,7 @@ invariants_off(struct invariants *all)
 void
 invariants_free(struct invariants *all)
 {
-	struct invariant *fact, *next;
-
-	RB_FOREACH_SAFE (fact, invariant_tree, &all->tree, next) {
-		RB_REMOVE(invariant_tree, &all->tree, fact);
-		free(fact);
-	}
-	all->count = 0;
+	free(all->facts);
+	free(all->chains);
+	*all = (struct invariants){.off = all->off};
 }

@@ -7,8 +7,6 @@
 #ifndef INVARIANTS_H
 #define INVARIANTS_H
 
-#include <sys/tree.h>
-
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -19,12 +17,11 @@
 /* Whoever finds a contradiction, a node or eddy, prints this before the fact's name and aborts. */
 #define INVARIANT_BROKEN "invariant broken: "
 
-RB_HEAD(invariant_tree, invariant);
-
 /* Zero-initialise before use. */
 struct invariants {
-	struct invariant_tree tree;
-	size_t count;
+	struct invariant *facts; /* in the order in which they were stated */
+	size_t count, capacity;
+	uint32_t *chains; /* `capacity` of them: the number of the newest fact with that hash, from 1 */
 	bool off; /* nothing is checked any more */
 };
 

@@ -7,6 +7,7 @@
 #include "fnv.h"
 #include "harness/value/digest.h"
 #include "ip/ip.h"
+#include "common/runtime/short_name.h"
 #include "memory.h"
 #include "net_internal.h"
 
@@ -41,7 +42,7 @@ net_service(const char *id)
 	static const char *const services[] = {"lin-kv", "seq-kv", "lww-kv", "lin-tso"};
 
 	for (size_t i = 0; i < sizeof(services) / sizeof(services[0]); i++)
-		if (strcmp(services[i], id) == 0)
+		if (short_name_equal(services[i], id))
 			return services[i];
 	return NULL;
 }
@@ -51,7 +52,7 @@ net_lookup(struct net *net, const char *id)
 {
 	struct endpoint **cached = &net->cache[fnv_text(FNV_BASIS, id) % CACHE_SIZE];
 
-	if (*cached == NULL || strcmp((*cached)->id, id) != 0) {
+	if (*cached == NULL || !short_name_equal((*cached)->id, id)) {
 		struct endpoint *found = endpoint_find(&net->endpoints, id);
 
 		if (found == NULL)

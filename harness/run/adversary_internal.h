@@ -3,6 +3,7 @@
 #define ADVERSARY_INTERNAL_H
 
 #include "adversary.h"
+#include "message_shape.h"
 
 #define STEP_KINDS_MAX 1024 /* steps of further kinds count as common */
 #define FUSE_MAX       5
@@ -44,6 +45,15 @@ struct episode {
 	int64_t end;
 };
 
+#define KNOWN_SHAPES 256
+
+/* The shape of a message that was sent, for when it arrives. */
+struct known_shape {
+	bool is_known;
+	int64_t id;
+	struct message_shape shape;
+};
+
 struct adversary {
 	struct loop *loop;
 	struct fault_world world;
@@ -58,6 +68,7 @@ struct adversary {
 	uint64_t init_type, error_type;         /* these types of messages, as message_shape() gives them */
 	struct step steps[NODE_SET_MAX];        /* by node */
 	struct step_kind kinds[STEP_KINDS_MAX]; /* a hash table */
+	struct known_shape shapes[KNOWN_SHAPES]; /* by the id of the message */
 };
 
 /* Draws whether something with this chance happens. */

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "adversary_internal.h"
+#include "common/runtime/short_name.h"
 #include "depose.h"
 #include "harness/network/ip/ip.h"
-#include "message_shape.h"
 
 /* The chance that a message between two nodes that are cut off is saved. The others may never learn of it. */
 #define MINORITY_CHANCE 120
@@ -66,18 +66,24 @@ static int
 index_of(const struct adversary *a, const char *id)
 {
 	for (int i = 0; id[0] != 'c' && i < a->world.node_count; i++)
-		if (strcmp(a->world.nodes[i], id) == 0)
+		if (short_name_equal(a->world.nodes[i], id))
 			return i;
 	return -1;
 }
 
 /* A segment of TCP or UDP has no type that eddy could read. */
 static struct message_shape
-shape_of(const struct adversary *a, const struct envelope *envelope)
+shape_of(struct adversary *a, const struct envelope *envelope)
 {
+	struct known_shape *known = &a->shapes[(uint64_t)envelope->id % KNOWN_SHAPES];
+
 	if (envelope->cargo != NULL)
 		return (struct message_shape){.type = ip_shape(envelope), .form = ip_shape(envelope)};
-	return message_shape(envelope->body, envelope->length, a->profile.by_form);
+	if (!known->is_known || known->id != envelope->id)
+		*known = (struct known_shape){.is_known = true,
+		    .id = envelope->id,
+		    .shape = message_shape(envelope->body, envelope->length, a->profile.by_form)};
+	return known->shape;
 }
 
 static void

@@ -12,7 +12,7 @@
 #define SMALLEST 24
 #define STEP     16
 #define SIZES    10
-#define KEPT_MAX 2048 /* blocks of one size */
+#define KEPT_MAX 65536 /* blocks of one size */
 
 static struct stack {
 	size_t count;

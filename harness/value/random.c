@@ -82,13 +82,10 @@ log2_fraction(uint64_t m)
 
 	for (int i = 0; i < 32; i++) {
 		unsigned __int128 square = (unsigned __int128)m * m;
+		const unsigned digit = (unsigned)(square >> 127);
 
-		bits <<= 1;
-		if (square >> 127) {
-			bits |= 1;
-			m = square >> 64;
-		} else
-			m = square >> 63;
+		bits = bits << 1 | digit;
+		m = (uint64_t)(square >> (63 + digit));
 	}
 	return bits;
 }
