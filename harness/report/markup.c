@@ -62,9 +62,13 @@ markup_value(FILE *out, const struct value *value, size_t max)
 void
 markup_json(FILE *out, const struct buffer *json)
 {
-	for (size_t i = 0; i < json->length; i++)
-		if (json->bytes[i] == '<')
+	for (size_t at = 0; at < json->length;) {
+		const char *text = json->bytes + at, *bracket = memchr(text, '<', json->length - at);
+		const size_t length = bracket != NULL ? (size_t)(bracket - text) : json->length - at;
+
+		fwrite(text, 1, length, out);
+		if (bracket != NULL)
 			fputs("\\u003c", out); /* it can only be in a string */
-		else
-			putc(json->bytes[i], out);
+		at += length + 1;
+	}
 }

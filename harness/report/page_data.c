@@ -7,6 +7,7 @@
 
 #include "bands.h"
 #include "caption.h"
+#include "encode.h"
 #include "harness/run/remarks.h"
 #include "harness/value/excerpt.h"
 #include "memory.h"
@@ -51,7 +52,7 @@ static void
 add_number(struct writer *w, int64_t number)
 {
 	separate(w);
-	buffer_printf(w->json, "%" PRId64, number);
+	encode_integer(w->json, number);
 }
 
 static void

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/json/plain.h"
 #include "harness/value/value.h"
 #include "harness/value/value_table.h"
 #include "text_read.h"
@@ -31,7 +32,7 @@ is_space(char c)
 	return c == ' ' || c == '\t' || c == '\n' || c == '\r';
 }
 
-static void
+static inline void
 skip_space(struct reader *reader)
 {
 	while (reader->cursor < reader->end && is_space(*reader->cursor))
@@ -59,9 +60,9 @@ skip_digits(struct reader *reader)
 }
 
 static bool
-skip_if(struct reader *reader, const char *any_of)
+skip_if(struct reader *reader, char c)
 {
-	if (reader->cursor == reader->end || *reader->cursor == '\0' || strchr(any_of, *reader->cursor) == NULL)
+	if (reader->cursor == reader->end || *reader->cursor != c)
 		return false;
 	reader->cursor++;
 	return true;
@@ -81,26 +82,32 @@ real(struct reader *reader, const char *start)
 static const struct value *
 read_number(struct reader *reader)
 {
-	const char *start = reader->cursor, *digits_start;
+	const char *start = reader->cursor, *digits_start, *behind;
 	bool is_real = false;
 	size_t digits, more;
+	int64_t integer;
 
-	skip_if(reader, "-");
+	if ((behind = plain_integer(start, reader->end, &integer)) != NULL) {
+		reader->cursor = behind;
+		return value_int(reader->arena, integer);
+	}
+	skip_if(reader, '-');
 	digits_start = reader->cursor;
 	digits = skip_digits(reader);
 	if (digits == 0)
 		return fail(reader, "invalid number");
 	if (digits > 1 && *digits_start == '0')
 		return fail(reader, "number with a leading zero");
-	if (skip_if(reader, ".")) {
+	if (skip_if(reader, '.')) {
 		is_real = true;
 		digits += more = skip_digits(reader);
 		if (more == 0)
 			return fail(reader, "no digit behind the point");
 	}
-	if (skip_if(reader, "eE")) {
+	if (skip_if(reader, 'e') || skip_if(reader, 'E')) {
 		is_real = true;
-		skip_if(reader, "+-");
+		if (!skip_if(reader, '+'))
+			skip_if(reader, '-');
 		digits += more = skip_digits(reader);
 		if (more == 0)
 			return fail(reader, "no digit in the exponent");
@@ -156,9 +163,9 @@ read_array(struct reader *reader)
 				return NULL;
 			value_push(reader->arena, array, item);
 			skip_space(reader);
-		} while (skip_if(reader, ","));
+		} while (skip_if(reader, ','));
 	}
-	return skip_if(reader, "]") ? array : fail(reader, "expected a comma or ]");
+	return skip_if(reader, ']') ? array : fail(reader, "expected a comma or ]");
 }
 
 static bool
@@ -174,7 +181,7 @@ read_pair(struct reader *reader, struct value *object)
 	if (key == NULL)
 		return false;
 	skip_space(reader);
-	if (!skip_if(reader, ":")) {
+	if (!skip_if(reader, ':')) {
 		fail(reader, "expected a colon");
 		return false;
 	}
@@ -195,9 +202,9 @@ read_object(struct reader *reader)
 			if (!read_pair(reader, object))
 				return NULL;
 			skip_space(reader);
-		} while (skip_if(reader, ","));
+		} while (skip_if(reader, ','));
 	}
-	if (!skip_if(reader, "}"))
+	if (!skip_if(reader, '}'))
 		return fail(reader, "expected a comma or }");
 	value_dedupe(object);
 	return object;

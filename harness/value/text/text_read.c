@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/json/plain.h"
 #include "common/json/utf8.h"
 
 /* A string while it is being read. Two escapes in a row that form a surrogate pair become one character. */
@@ -35,15 +36,24 @@ append(struct text *text, int32_t c)
 }
 
 static struct value *
-finish(struct arena *arena, enum value_type type, struct text *text)
+copied(struct arena *arena, enum value_type type, const char *bytes, size_t length)
 {
 	struct value *value = arena_zero(arena, sizeof(*value));
 
+	value->type = type;
+	value->text = arena_copy(arena, bytes, length);
+	value->length = length;
+	return value;
+}
+
+static struct value *
+finish(struct arena *arena, enum value_type type, struct text *text)
+{
+	struct value *value;
+
 	if (text->pending != 0)
 		append_raw(text, text->pending);
-	value->type = type;
-	value->length = text->bytes.length;
-	value->text = arena_copy(arena, text->bytes.bytes, text->bytes.length);
+	value = copied(arena, type, text->bytes.bytes, text->bytes.length);
 	buffer_free(&text->bytes);
 	return value;
 }
@@ -63,15 +73,9 @@ text_value(struct arena *arena, enum value_type type, const char *bytes, size_t 
 {
 	const char *cursor = bytes, *end = bytes + length;
 	struct text text = {0};
-	struct value *value;
 
-	if (ascii_length(bytes, length) == length) {
-		value = arena_zero(arena, sizeof(*value));
-		value->type = type;
-		value->text = arena_copy(arena, bytes, length);
-		value->length = length;
-		return value;
-	}
+	if (ascii_length(bytes, length) == length)
+		return copied(arena, type, bytes, length);
 	while (cursor < end)
 		append(&text, utf8_next(&cursor, end));
 	return finish(arena, type, &text);
@@ -118,7 +122,7 @@ escape(const struct string_rules *rules, const char **cursor, const char *end)
 static const char *
 plain_end(const char *p, const char *end)
 {
-	while (p < end && *p != '"' && *p != '\\' && (unsigned char)*p < 0x80)
+	while ((p = plain_skip(p, end)) < end && (unsigned char)*p < ' ')
 		p++;
 	return p;
 }
@@ -179,7 +183,7 @@ string_read(
 
 	if (plain < end && *plain == '"' && (rules->limit == 0 || (size_t)(plain - start) <= rules->limit)) {
 		*cursor = plain + 1;
-		return text_value(arena, VALUE_STRING, start, (size_t)(plain - start));
+		return copied(arena, VALUE_STRING, start, (size_t)(plain - start));
 	}
 	*cursor = start;
 	if (!read_rest(rules, &text, cursor, end, error)) {
