@@ -22,8 +22,8 @@
 #define PROCESSES 25
 #define BURSTS    500
 #define PAUSE_MS  5
-#define WRITES    4   /* in a burst, each to another process */
-#define MESSAGES  6   /* in each of them */
+#define WRITES    12  /* in a burst, each to another process */
+#define MESSAGES  2   /* in each of them */
 #define SIZE      110 /* bytes of a message */
 
 struct process {

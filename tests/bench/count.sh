@@ -78,7 +78,8 @@ counts() {
 			--time-limit 20 --seed 1 &&
 		count list-append "$build/bench/transactions" list-append 10000 &&
 		count_traced traced-c "$build/bin/broadcast-flood" &&
-		count_traced traced-python tests/bench/flood.py
+		count_traced traced-python tests/bench/flood.py &&
+		count_traced traced-epoll tests/bench/flood_epoll.py
 }
 
 # ---- comparing ---------------------------------------------------------------

@@ -97,11 +97,30 @@ test_proposals(void **state)
 	invariants_free(&claims);
 }
 
+static void
+test_first_contradiction_by_name(void **state)
+{
+	struct invariants claims = {0}, mine = {0};
+	struct buffer contradiction = {0};
+
+	(void)state;
+	for (int i = 0; i < 100; i++)
+		assert_int_equal(invariants_propose(&claims, &mine, "entry", (i + 50) % 100, 0, 1), 1);
+	for (int i = 7; i < 100; i++)
+		assert_int_equal(invariants_agree(&claims, "entry", i, 0, 2), 2);
+	assert_false(invariants_commit(&claims, &mine, &contradiction));
+	assert_string_equal(buffer_string(&contradiction), "invariant broken: entry (7, 0) is 1 here and 2 elsewhere");
+	buffer_free(&contradiction);
+	invariants_free(&mine);
+	invariants_free(&claims);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_proposals),
+	    cmocka_unit_test(test_first_contradiction_by_name),
 	    cmocka_unit_test(first_stands),
 	    cmocka_unit_test(are_bounded),
 	    cmocka_unit_test(end_with_a_lost_memory),
