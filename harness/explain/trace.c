@@ -392,16 +392,20 @@ trace_last_arrival(const struct trace *trace, const struct trace_message *m, siz
 const struct trace_message *
 trace_overtaker(const struct trace *trace, size_t place)
 {
-	const struct trace_message *m = &trace->messages[trace->events[place].message];
+	const struct trace_message *m = &trace->messages[trace->events[place].message], *last = NULL;
 
 	for (size_t at = place; at-- > m->sent;) {
 		const struct trace_message *other = &trace->messages[trace->events[at].message];
 
-		if (trace->events[at].what == TRACE_RECEIVE && other > m && other->src == m->src &&
-		    other->dest == m->dest && trace_content(other) != trace_content(m))
+		if (trace->events[at].what != TRACE_RECEIVE || other <= m || other->src != m->src ||
+		    other->dest != m->dest || trace_content(other) == trace_content(m))
+			continue;
+		if (m->body != NULL && trace_are_related(m, other))
 			return other;
+		if (last == NULL)
+			last = other;
 	}
-	return NULL;
+	return last;
 }
 
 void

@@ -112,7 +112,10 @@ const struct trace_message *trace_reply(const struct trace *, const struct trace
 const struct trace_message *trace_last_heard(const struct trace *, int endpoint, size_t end);
 /* The last place before `end` at which a message or a duplicate of it was received, or TRACE_NEVER. */
 size_t trace_last_arrival(const struct trace *, const struct trace_message *, size_t end);
-/* The last message that has overtaken the one received at a place: a later, different one on the same way; or NULL. */
+/*
+ * The last message that has overtaken the one received at a place: a later, different one on the same way; or NULL.
+ * A related message is preferred to others, such as heartbeats.
+ */
 const struct trace_message *trace_overtaker(const struct trace *, size_t place);
 
 /*

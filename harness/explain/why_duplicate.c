@@ -136,6 +136,16 @@ tell_overtaken(struct story *story, const struct trace *trace, int64_t until, bo
 	return told;
 }
 
+static bool
+has_told_one(const struct story *story, const struct trace *trace, int64_t until)
+{
+	for (size_t i = 0; i < story->fact_count; i++)
+		if (story->facts[i].place < trace->event_count && is_duplicate(trace, story->facts[i].place, until))
+			return true;
+	return false;
+}
+
+/* Of many duplicates it can only guess which ones matter. It does not, if the story has found one and has a hint. */
 void
 story_duplicates(struct story *story, const struct evidence *evidence, int64_t until)
 {
@@ -145,7 +155,8 @@ story_duplicates(struct story *story, const struct evidence *evidence, int64_t u
 
 	for (size_t place = 0; place < trace->event_count; place++)
 		count += is_duplicate(trace, place, until);
-	if (count > COPIES_TOLD && !has_only_duplicates(evidence->history))
+	if (count > COPIES_TOLD &&
+	    (!has_only_duplicates(evidence->history) || (story->hint != NULL && has_told_one(story, trace, until))))
 		return;
 	for (size_t place = trace->event_count; place-- > 0 && told < (count <= COPIES_TOLD ? count : EFFECTS_TOLD);)
 		if (is_duplicate(trace, place, until) &&

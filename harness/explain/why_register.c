@@ -396,26 +396,74 @@ hint_at_copies(struct story *story, const struct evidence *evidence, const struc
 		    misfit->op->f, change->f);
 }
 
-/* The read `misfit->last` has returned a value that came after the misfit's. */
-static void
-explain_witness(struct story *story, const struct evidence *evidence, const struct misfit *misfit)
+/* The last operation that may have written a value and had begun by that time, or NULL. */
+static const struct op *
+writer_by(const struct evidence *evidence, const struct value *key, const struct value *value, int64_t time)
 {
-	const struct op *read = misfit->last;
-	const char *old = story_value(story->arena, misfit->wanted), *new = story_value(story->arena, misfit->held);
+	const struct history *h = evidence->history;
+	const struct op *last = NULL;
 
-	story_at(story, first_known(evidence->history, misfit->key, misfit->wanted),
-	    "a client learnt that the key had been set to %s, which was written only once.", old);
-	story_done(story, read, "a client%s%s read %s. It had asked after that, so %s had replaced %s.",
-	    read->node != NULL ? " of " : "", read->node != NULL ? read->node : "", new, new, old);
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
+		if (op_is_client(op) && (op->type == OP_OK || op->type == OP_INFO) && written(op) != NULL &&
+		    value_equal(item(op->value, 0), key) && value_equal(written(op), value) &&
+		    evidence_began(evidence, op) <= time)
+			last = op;
+	return last;
+}
+
+/* `own_copy` is an answer that took no round trip, or NULL. */
+static void
+hint_at_order(struct story *story, const struct evidence *evidence, const struct op *own_copy)
+{
+	const char *rule = "Every node must put writes into the same order.";
+
+	if (story->hint != NULL)
+		return;
+	if (own_copy != NULL)
+		story_printf(story, hint, "%s probably answers from its own copy, which can be out of date. %s",
+		    own_copy->node, rule);
+	else if (evidence_sends_to(evidence, ENDPOINT_NODE))
+		story_printf(story, hint,
+		    "%s With quorums, a read must find the newest value among a majority, and a majority must have it "
+		    "before the answer.",
+		    rule);
+	else
+		story->hint = rule;
+}
+
+/*
+ * By the answer of the read `misfit->last`, its value came after the misfit's. If its write had begun before anybody
+ * knew of the misfit's value, either answer may be the stale one. `readers` is as in hint_at_copies().
+ */
+static void
+explain_witness(struct story *story, const struct evidence *evidence, const struct misfit *misfit, size_t readers)
+{
+	const struct op *read = misfit->last, *own_copy = readers == 1 ? misfit->op : NULL;
+	const char *old = story_value(story->arena, misfit->wanted), *new = story_value(story->arena, misfit->held);
+	const int64_t known = first_known(evidence->history, misfit->key, misfit->wanted);
+	const struct op *ops[] = {writer_by(evidence, misfit->key, misfit->wanted, known),
+	    writer_by(evidence, misfit->key, misfit->held, read->time), read, misfit->op};
+
+	if (writer_by(evidence, misfit->key, misfit->held, known) != NULL) {
+		story_printf(story, title, "Two answers disagree on whether %s or %s was written to key %s last", old,
+		    new, story_value(story->arena, misfit->key));
+		if (story_involved(story, evidence, read) == 1 && own_copy == NULL)
+			own_copy = read;
+	}
+	story_at(story, known, "a client learnt that the key had been set to %s, which was written only once.", old);
+	story_done(story, read, "a client%s%s read %s. It had asked after %s, so by this answer %s had replaced %s.",
+	    read->node != NULL ? " of " : "", read->node != NULL ? read->node : "", new,
+	    story_time(story->arena, known), new, old);
 	if (read->time >= evidence_began(evidence, misfit->op))
 		story_at(story, first_known(evidence->history, misfit->key, misfit->held),
 		    "a client learnt that the key had been set to %s.", new);
-	if (story->hint == NULL)
-		story_printf(story, hint,
-		    "The answers disagree on whether %s has replaced %s. Every node must put writes into the same "
-		    "order. A "
-		    "read must find the newest value among a majority, and a majority must have it before the answer.",
-		    new, old);
+	for (size_t i = 0; i < sizeof(ops) / sizeof(ops[0]); i++) {
+		if (ops[i] == NULL)
+			continue;
+		story_op(story, ops[i]);
+		hint_at_counting(story, evidence, ops[i]);
+	}
+	hint_at_order(story, evidence, own_copy);
 }
 
 static void
@@ -453,7 +501,7 @@ explain(struct story *story, const struct evidence *evidence, const struct misfi
 		explain_unacknowledged(story, evidence, misfit);
 	}
 	if (has_witness)
-		explain_witness(story, evidence, misfit);
+		explain_witness(story, evidence, misfit, readers);
 	hint_at_twins(story, evidence, misfit);
 	if (misfit->op->type != OP_FAIL)
 		story_done(story, misfit->op, "a client%s%s %s %s.", misfit->op->node != NULL ? " of " : "",

@@ -267,20 +267,40 @@ namesake(const struct trace *trace, const struct trace_message *m)
 	return NULL;
 }
 
+/* Other types of message may have the same number with another meaning, so this speaks of one type only. */
+static void
+tell_last_copy(struct quest *q, const struct trace_message *first)
+{
+	const struct trace_message *last = NULL;
+	size_t place = first->ended;
+
+	for (size_t i = 0; i < q->carried_count; i++) {
+		const struct trace_message *m = q->carried[i];
+		size_t arrival;
+
+		if (m->dest != q->reader || m->copies == 0 || m->ended >= q->end)
+			continue;
+		if ((arrival = trace_last_arrival(q->trace, m, q->end)) > place) {
+			last = m;
+			place = arrival;
+		}
+	}
+	if (last != NULL)
+		story_arrived(q->story, q->trace, place, "%s received its last %s with %s, from %s.",
+		    trace_name(q->trace, q->reader), last->type, q->name, trace_name(q->trace, last->src));
+}
+
 /* The node that answered had got it. */
 static void
 tell_forgotten(struct quest *q)
 {
 	const char *node = trace_name(q->trace, q->reader);
 	const struct trace_message *first = quest_tell_received(q, q->reader), *other;
-	const size_t last = carriers_last(q->carriers, q->element, q->reader, q->end, false);
 
 	q->story->culprit = node;
 	q->fate = arena_printf(
 	    q->story->arena, quest_was_killed(q, node, first->ended_ns) ? "%s lost it" : "%s does not return it", node);
-	if (last != TRACE_NEVER && last > first->ended)
-		story_arrived(q->story, q->trace, last, "%s received %s for the last time, from %s.", node, q->name,
-		    trace_name(q->trace, q->trace->messages[q->trace->events[last].message].src));
+	tell_last_copy(q, first);
 	if (quest_was_killed(q, node, first->ended_ns))
 		story_printf(q->story, hint,
 		    "%s was killed after it had received %s, and probably kept it only in memory. A node must store a "

@@ -367,6 +367,42 @@ tell_dead_end(struct quest *q, int end)
 	    origin, reader, reader, name);
 }
 
+/* Returns the longest time between two nodes' getting the element, on its way to this place. */
+static int64_t
+longest_hop(const struct quest *q, size_t place)
+{
+	const struct trace_event *events = q->trace->events;
+	int64_t longest = 0;
+
+	for (;;) {
+		const int sender = q->trace->messages[events[place].message].src;
+		const size_t before = carriers_learned(q->carriers, q->element, sender);
+
+		if (before >= place)
+			return longest;
+		if (events[place].time_ns - events[before].time_ns > longest)
+			longest = events[place].time_ns - events[before].time_ns;
+		place = before;
+	}
+}
+
+/* Gives a hint, and returns true, if `end` had less time to pass the element on than an earlier hop had taken. */
+static bool
+tell_slow(struct quest *q, int end)
+{
+	const struct trace *trace = q->trace;
+	const size_t got = carriers_learned(q->carriers, q->element, end);
+	const int64_t left = q->answer->sent_ns - trace->events[got].time_ns, hop = longest_hop(q, got);
+
+	if (hop <= left || evidence_has_faults(q->evidence))
+		return false;
+	story_printf(q->story, hint,
+	    "%s was probably still spreading: a hop took up to %s, and %s got it only %s before the read. Pass values "
+	    "on sooner, or to more nodes. A longer --recovery shows whether it would arrive.",
+	    q->name, story_time(q->story->arena, hop), trace_name(trace, end), story_time(q->story->arena, left));
+	return true;
+}
+
 void
 quest_tell_unsent(struct quest *q)
 {
@@ -395,7 +431,7 @@ quest_tell_unsent(struct quest *q)
 		    story->culprit, q->name);
 	else if (count <= 1)
 		tell_kept(q);
-	else if (follows_topology(q) && tell_skipped(q))
+	else if ((end >= 0 && tell_slow(q, end)) || (follows_topology(q) && tell_skipped(q)))
 		return;
 	else if (end >= 0 && !was_relayed(q))
 		tell_dead_end(q, end);

@@ -13,7 +13,7 @@ struct invariant {
 	int64_t a, b;
 	uint64_t value;
 	uint32_t older; /* the next fact of its chain; 0: none */
-	bool asked; /* in a node's own set: it first asked with value 0, so another value is no contradiction */
+	bool asked;     /* in a node's own set: it first asked with value 0, so another value is no contradiction */
 };
 
 static int

@@ -22,7 +22,7 @@ struct invariants {
 	struct invariant *facts; /* in the order in which they were stated */
 	size_t count, capacity;
 	uint32_t *chains; /* `capacity` of them: the number of the newest fact with that hash, from 1 */
-	bool off; /* nothing is checked any more */
+	bool off;         /* nothing is checked any more */
 };
 
 /*

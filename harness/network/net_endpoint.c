@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/runtime/short_name.h"
 #include "encode.h"
 #include "fnv.h"
 #include "harness/value/digest.h"
 #include "ip/ip.h"
-#include "common/runtime/short_name.h"
 #include "memory.h"
 #include "net_internal.h"
 

@@ -180,7 +180,7 @@ later_losses(const struct telling *t, const struct trace_message *m)
 	     other < trace->messages + trace->message_count && other->sent_ns <= end; other++) {
 		if (other->src != m->src || other->dest != m->dest || trace_content(other) != trace_content(m))
 			continue;
-		if (other->dropped == NULL || has_fact(t, other, NULL))
+		if (other->dropped == NULL || strcmp(other->dropped, m->dropped) != 0 || has_fact(t, other, NULL))
 			break;
 		last = other;
 		count++;

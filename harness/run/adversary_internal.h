@@ -65,9 +65,9 @@ struct adversary {
 	struct depose *depose; /* NULL, unless that is the tactic */
 	uint64_t timer, step_count;
 	struct episode episode;
-	uint64_t init_type, error_type;         /* these types of messages, as message_shape() gives them */
-	struct step steps[NODE_SET_MAX];        /* by node */
-	struct step_kind kinds[STEP_KINDS_MAX]; /* a hash table */
+	uint64_t init_type, error_type;          /* these types of messages, as message_shape() gives them */
+	struct step steps[NODE_SET_MAX];         /* by node */
+	struct step_kind kinds[STEP_KINDS_MAX];  /* a hash table */
 	struct known_shape shapes[KNOWN_SHAPES]; /* by the id of the message */
 };
 

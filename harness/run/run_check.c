@@ -139,10 +139,11 @@ run_check_further(struct run *run, const struct test_options *test, const struct
 	if (misses->count > 0)
 		replace_workload_result(run, run->workload->checker.inspector->judge(run, test, misses));
 	if (misses->evader != NULL && run->verdict == VERDICT_VALID)
-		run_warn(run, arena_printf(arena,
-				  "%s still failed to answer reads %lld s after the test, so it is unknown whether it "
-				  "has all writes",
-				  misses->evader, (long long)(misses->waited_ns / S_NS)));
+		run_warn(
+		    run, arena_printf(arena,
+			     "%s failed to answer its last read, %lld s after the test, so it is unknown whether it "
+			     "has all writes",
+			     misses->evader, (long long)(misses->waited_ns / S_NS)));
 	if (run->verdict != VERDICT_VALID ||
 	    (silence = silence_warning(arena, &run->history, &options, test->cluster.nodes, &unanswered)) == NULL)
 		return;

@@ -358,16 +358,28 @@ def members(body):
 
 
 def g_set(body):
-    """It tells nobody."""
-    if body["type"] == "add":
+    """It tells nobody, or the next node of a ring much later, or a peer that does not listen."""
+    if body["type"] == "add" or (MISTAKE == "slow-ring" and body["type"] == "news"):
         values.append(body["element"])
+        if MISTAKE == "slow-ring":
+            turns.after(4000, lambda: tell([f"n{int(me[1:]) + 1}"], type="news", element=body["element"]))
+        if MISTAKE == "ignores-news":
+            for delay in 1, 100:
+                turns.after(delay, lambda: tell(["n1"], type="news", element=body["element"]))
+            turns.after(500, lambda: tell(["n1"], type="heartbeat", epoch=0))
     return {"value": values} if body["type"] == "read" else {}
     yield
 
 
 def or_set(body):
     """It stores nothing, and tells its peer a little later. Or it tells it at once, but keeps no tombstones."""
-    if MISTAKE == "no-tombstones":
+    if body["type"] == "ping":
+        return {"element": body["element"]} if "element" in body else {}
+    if MISTAKE == "chatters" and body["type"] == "remove":
+        turns.after(10, lambda: tell(["n1"], type="ping"))
+    if MISTAKE == "chatters" and body["type"] == "peer_add":
+        yield "n0", {"type": "ping", "element": body["element"]}
+    if MISTAKE in ("no-tombstones", "chatters"):
         if body["type"] in ("add", "remove"):
             tell(["n0", "n1"], type="peer_" + body["type"], element=body["element"])
         if body["type"] != "read":
@@ -377,7 +389,6 @@ def or_set(body):
         values.append(body["element"])
         turns.after(300, lambda: tell(["n0", "n1"], type="tags", tags=list(enumerate(values))))
     return {"value": values} if body["type"] == "read" else {}
-    yield
 
 
 def unique_ids(body):

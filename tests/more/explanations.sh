@@ -144,8 +144,9 @@ op 0 0 write [0 1]
 op 0.5 2 read [0 nil]
 fault 0 start duplicate - {"n1" [1000 10]}
 EOF
-replays lin-kv own-order '--node-count 2 --concurrency 4 --latency 5' 'It had asked after that, so 2 had replaced 1' \
-	'returned 1, but the key held 2' <<EOF
+replays lin-kv own-order '--node-count 2 --concurrency 4 --latency 5' 's, so by this answer 2 had replaced 1' \
+	'Two answers disagree on whether 1 or 2 was written to key 0 last' '!but the key held' 'write [0,1]' 'write [0,2]' \
+	'n1 answered the read without a round trip' 'answers from its own copy' '!majority' <<EOF
 op 0 0 write [0 1]
 op 0 1 write [0 2]
 op 0.1 3 read [0 nil]
@@ -208,6 +209,16 @@ op 0.1 $worker add 7
 conclude
 EOF
 done
+replays g-set slow-ring '--node-count 4 --strict' 'still spreading: a hop took up to 4.0' '!No node even tried' <<EOF
+end 1
+op 0.1 0 add 7
+conclude
+EOF
+replays g-set ignores-news '--node-count 2 --strict' 'n1 received its last news with 0' '!last heartbeat' <<EOF
+end 1
+op 0.1 0 add 0
+conclude
+EOF
 replays broadcast retries-first '--node-count 2 --availability total' 'answers first, and repeats such messages' <<EOF
 end 1
 op 0.1 0 broadcast 1
@@ -219,7 +230,7 @@ op 0.1 0 broadcast 1
 conclude
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}, "n2" #{}}
 EOF
-replays broadcast never-relays '--node-count 2' 'n1 received 7 for the last time, from n0. That was a duplicate.' <<EOF
+replays broadcast never-relays '--node-count 2' 'n1 received its last news with 7, from n0. That was a duplicate.' <<EOF
 end 2
 op 0.1 0 broadcast 7
 conclude
@@ -235,6 +246,15 @@ op 0.5 2 generate nil
 fault 0 start duplicate - {"n1" [1000 10]}
 EOF
 replays or-set no-tombstones '--node-count 2 --latency 5' 'n1 last got a message with 7, peer_add of n0' \
+	'and a later peer_remove overtook it' <<EOF
+end 3
+op 0.1 0 add 7
+op 0.12 0 remove 7
+conclude
+fault 0 start slow - {"n1" [2000]}
+fault 0.11 stop slow
+EOF
+replays or-set chatters '--node-count 2 --latency 5' 'with 7 (acknowledgements aside), peer_add of n0' \
 	'and a later peer_remove overtook it' <<EOF
 end 3
 op 0.1 0 add 7

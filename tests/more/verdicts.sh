@@ -39,7 +39,7 @@ shirks 0 '^warning: no final read succeeded' pn-counter forgets
 shirks 2 '^Unknown: no final read succeeded' pn-counter forgets --strict
 shirks 0 '^warning: no final read succeeded' g-set dodges
 shirks 2 '^Unknown: no final read succeeded' g-set dodges --strict
-shirks 0 '^warning: n0 still failed to answer reads' txn-rw-register dodges -c read-uncommitted --max-txn-length 1
+shirks 0 '^warning: n0 failed to answer its last read' txn-rw-register dodges -c read-uncommitted --max-txn-length 1
 shirks 1 'A write of key [0-9]* got error 20, but' lin-kv false-20 --strict
 shirks 0 '^warning: key .*--strict' lin-kv null
 shirks 0 '^warning in 2 of 2 runs' lin-kv false-22 --seeds 1..2 --summary "$scratch/summary"

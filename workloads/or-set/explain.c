@@ -82,6 +82,46 @@ holds(const struct finding *f, const struct op *read)
 
 /* ---- messages -------------------------------------------------------------------------- */
 
+/* Returns whether a message is a reply that only repeats members of its request. */
+static bool
+is_acknowledgement(const struct trace *trace, const struct trace_message *m)
+{
+	const struct trace_message *request = trace_request(trace, m);
+
+	for (size_t i = 0; request != NULL && i + 1 < m->body->count; i += 2) {
+		const char *key = m->body->items[i]->text;
+		const struct value *asked = value_get(request->body, key);
+
+		if (!trace_is_envelope(key) && (asked == NULL || !value_equal(asked, m->body->items[i + 1])))
+			return false;
+	}
+	return request != NULL;
+}
+
+/* The last message with the element that tells a node something. */
+struct news {
+	const struct trace_message *message; /* NULL: there is none */
+	size_t place;
+	const char *proviso; /* words for the acknowledgements that were passed over, or "" */
+};
+
+static struct news
+last_news(
+    const struct finding *f, struct carriers *carriers, size_t from, const struct trace_message *answer, bool lost)
+{
+	const struct trace *trace = f->evidence->trace;
+	struct news news = {.place = answer->sent, .proviso = ""};
+
+	while ((news.place = carriers_last(carriers, f->element, answer->src, news.place, lost)) != TRACE_NEVER &&
+	       news.place >= from) {
+		news.message = &trace->messages[trace->events[news.place].message];
+		if (!is_acknowledgement(trace, news.message))
+			return news;
+		news.proviso = " (acknowledgements aside)";
+	}
+	return (struct news){0};
+}
+
 /*
  * Tells of the last message with the element that reached a node between the request for a change and its answer to a
  * read, or else of the last one that was lost on its way. Returns whether there is one.
@@ -91,22 +131,19 @@ tell_last(const struct finding *f, struct carriers *carriers, size_t from, const
 {
 	const struct trace *trace = f->evidence->trace;
 	const char *node = trace_name(trace, answer->src);
-	size_t place = carriers_last(carriers, f->element, answer->src, answer->sent, false);
-	const bool lost = place == TRACE_NEVER || place < from;
-	const struct trace_message *m;
+	struct news news = last_news(f, carriers, from, answer, false);
 
-	if (lost)
-		place = carriers_last(carriers, f->element, answer->src, answer->sent, true);
-	if (place == TRACE_NEVER || place < from)
-		return false;
-	m = &trace->messages[trace->events[place].message];
-	if (lost)
-		story_ended(f->story, m, "the last message with %s for %s, %s of %s, was %s.", f->name, node, m->type,
-		    trace_name(trace, m->src), story_lost(f->story->arena, m));
-	else
-		story_arrived(f->story, trace, place, "%s last got a message with %s, %s of %s.", node, f->name,
-		    m->type, trace_name(trace, m->src));
-	return true;
+	if (news.message != NULL) {
+		story_arrived(f->story, trace, news.place, "%s last got a message with %s%s, %s of %s.", node, f->name,
+		    news.proviso, news.message->type, trace_name(trace, news.message->src));
+		return true;
+	}
+	news = last_news(f, carriers, from, answer, true);
+	if (news.message != NULL)
+		story_ended(f->story, news.message, "the last message with %s for %s%s, %s of %s, was %s.", f->name,
+		    node, news.proviso, news.message->type, trace_name(trace, news.message->src),
+		    story_lost(f->story->arena, news.message));
+	return news.message != NULL;
 }
 
 /* Says what the node that answered a read knew of a change, and whether others told it of the element since. */

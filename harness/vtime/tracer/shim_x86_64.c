@@ -69,15 +69,15 @@ __asm__(".pushsection " SHIM_SECTION ", \"ax\"\n"
  * number of the call, if only loads from the stack follow that. Otherwise it is hidden in padding nearby, and `syscall`
  * becomes a short jump to it.
  */
-#define LOAD_NUMBER 0xb8 /* mov $NUMBER, %eax */
-#define SHORT_JUMP  0xeb /* and one byte of distance from its end */
-#define RETURN      0xc3
-#define TRAP        0xcc
-#define PREFIX_REX  0x40 /* to 0x4f */
-#define JUMP_LENGTH 5
-#define ALIGNMENT   16 /* of functions */
-#define RELOAD_LENGTH 4 /* mov OFFSET(%rsp), REGISTER */
-#define RELOADS_MAX 2
+#define LOAD_NUMBER   0xb8 /* mov $NUMBER, %eax */
+#define SHORT_JUMP    0xeb /* and one byte of distance from its end */
+#define RETURN        0xc3
+#define TRAP          0xcc
+#define PREFIX_REX    0x40 /* to 0x4f */
+#define JUMP_LENGTH   5
+#define ALIGNMENT     16 /* of functions */
+#define RELOAD_LENGTH 4  /* mov OFFSET(%rsp), REGISTER */
+#define RELOADS_MAX   2
 
 /* Instructions that do nothing. The first one does nothing with any last five bytes. */
 static const uint8_t long_nop[] = {0x0f, 0x1f, 0x84, 0, 0, 0, 0, 0}, nop[] = {0x0f, 0x1f, 0x80, 0, 0, 0, 0};
@@ -110,7 +110,7 @@ write_trampoline(const struct cpu_site *site, size_t moved, uint8_t *code)
 
 	memcpy(code, site->code + CPU_SITE_REACH - moved, moved);
 	at = put(code, moved, 0x0d0d8d48, 7); /* lea 13(%rip), %rcx */
-	at = put(code, at, 0xbb49, 2);     /* movabs $ENTRY, %r11 */
+	at = put(code, at, 0xbb49, 2);        /* movabs $ENTRY, %r11 */
 	at = put(code, at, site->entry, 8);
 	at = put(code, at, 0xe3ff41, 3); /* jmp *%r11 */
 	at = put(code, at, cpu.call.bytes, cpu.call.length);
