@@ -15,12 +15,16 @@ is_inside(const struct carriers *c, const struct trace_message *m)
 	return trace_is_inside(c->trace, m) && !m->is_segment;
 }
 
-/* The element that a client's request adds, or NULL. */
+/* The element that a client's request adds or removes, or NULL. */
 static const struct value *
 told(const struct carriers *c, const struct trace_message *m)
 {
-	return c->trace->endpoints[m->src].kind == ENDPOINT_CLIENT && strcmp(m->type, c->protocol->request) == 0
-		   ? value_get(m->body, c->protocol->element)
+	const struct element_protocol *p = c->protocol;
+
+	if (c->trace->endpoints[m->src].kind != ENDPOINT_CLIENT)
+		return NULL;
+	return strcmp(m->type, p->request) == 0 || (p->removal != NULL && strcmp(m->type, p->removal) == 0)
+		   ? value_get(m->body, p->element)
 		   : NULL;
 }
 

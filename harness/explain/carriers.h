@@ -15,6 +15,7 @@
 /* How clients tell and ask: the names of fields in a workload's protocol. */
 struct element_protocol {
 	const char *request, *element; /* the request that adds an element, and its field: "broadcast", "message" */
+	const char *removal;           /* a request that names an element in the same field; may be NULL */
 	const char *elements;          /* the field of a reply that lists elements: "messages" */
 	const char *topology;          /* the request and field that name each node's neighbours; may be NULL */
 	/* Returns the element in the value of an operation that adds it. NULL: the value is the element. */

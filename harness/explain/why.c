@@ -228,6 +228,25 @@ story_contact(struct story *story, const struct evidence *evidence, const struct
 			      "The nodes must replicate it, or keep it in one place.";
 }
 
+bool
+evidence_took_part(const struct evidence *evidence, const char *node, const struct op *op)
+{
+	const struct trace *trace = evidence->trace;
+	const struct exchange e = trace_exchange(trace, evidence->history, op);
+	const int endpoint = trace_endpoint(trace, node);
+	size_t *reached;
+	bool took_part;
+
+	if (endpoint < 0 || e.reply == NULL || e.request->ended > e.reply->sent)
+		return false;
+	reached = memory_zero(trace->endpoint_count * sizeof(*reached));
+	trace_reach(trace, e.request->dest, e.request->ended, e.reply->sent, reached);
+	took_part =
+	    reached[endpoint] != TRACE_NEVER && leads(trace, endpoint, reached[endpoint], e.reply->src, e.reply->sent);
+	free(reached);
+	return took_part;
+}
+
 /* An endpoint has taken part in an answer if a chain of messages leads from the request over it to the reply. */
 size_t
 story_involved(struct story *story, const struct evidence *evidence, const struct op *op)

@@ -108,5 +108,7 @@ void story_contact(struct story *, const struct evidence *, const struct op *ear
  * how many they are. Otherwise it returns 0.
  */
 size_t story_involved(struct story *, const struct evidence *, const struct op *);
+/* Whether a chain of messages leads from an operation's request over this node to its reply. */
+bool evidence_took_part(const struct evidence *, const char *node, const struct op *);
 
 #endif

@@ -375,6 +375,12 @@ hint_at_copies(struct story *story, const struct evidence *evidence, const struc
 		    "If a majority was meant, check what counts as a confirmation, and how many are needed. If not, "
 		    "every read must ask a node that has every acknowledged write.",
 		    change->node, change->f, node);
+	else if (writers > 0 && !evidence_has_faults(evidence) &&
+		 evidence_took_part(evidence, change->node, misfit->op))
+		story_printf(story, hint,
+		    "%s acknowledged the %s, and also took part in the %s. Check that the new value is stored before "
+		    "the acknowledgement, and that no older change can replace it.",
+		    change->node, change->f, misfit->op->f);
 	else if (writers > 0)
 		story_printf(story, hint,
 		    "%s did not wait for a majority before it acknowledged the %s, which is the likely cause.",
@@ -415,7 +421,7 @@ writer_by(const struct evidence *evidence, const struct value *key, const struct
 static void
 hint_at_order(struct story *story, const struct evidence *evidence, const struct op *own_copy)
 {
-	const char *rule = "Every node must put writes into the same order.";
+	const char *rule = "Every node must put writes into the same order, also those with equal timestamps.";
 
 	if (story->hint != NULL)
 		return;

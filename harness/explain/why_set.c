@@ -267,6 +267,36 @@ namesake(const struct trace *trace, const struct trace_message *m)
 	return NULL;
 }
 
+bool
+quest_tell_dropped(struct quest *q, int node)
+{
+	const struct trace_message *with = NULL, *without = NULL;
+	const char *name = trace_name(q->trace, node);
+
+	for (const struct trace_message *m = q->told; m <= q->answer; m++) {
+		const struct value *list = value_get(m->body, q->protocol->elements);
+
+		if (m->src != node || !trace_is_client(q->trace, m->dest) || !value_is_sequence(list))
+			continue;
+		if (evidence_contains(list, q->element)) {
+			with = m;
+			without = NULL;
+		} else if (without == NULL) {
+			without = m;
+		}
+	}
+	if (with == NULL || without == NULL)
+		return false;
+	story_sent(q->story, with, "%s answered a read with %s.", name, q->name);
+	if (without != q->answer)
+		story_sent(q->story, without, "%s answered its next read without %s.", name, q->name);
+	story_printf(q->story, hint,
+	    "%s had %s, and then dropped it. Check whether it has replaced the set instead of merging into it, or "
+	    "limits its size.",
+	    name, q->name);
+	return true;
+}
+
 /* Other types of message may have the same number with another meaning, so this speaks of one type only. */
 static void
 tell_last_copy(struct quest *q, const struct trace_message *first)
@@ -306,6 +336,8 @@ tell_forgotten(struct quest *q)
 		    "%s was killed after it had received %s, and probably kept it only in memory. A node must store a "
 		    "value before it acknowledges it, or get it back from the others.",
 		    node, q->name);
+	else if (quest_tell_dropped(q, q->reader))
+		return;
 	else
 		story_printf(q->story, hint,
 		    "%s has received %s. It probably never added it to its set, or still holds it back, or has "
@@ -451,7 +483,8 @@ tell(struct quest *q, const struct value *lost)
 	else
 		story_printf(story, seen, "The read at %s lacks %s.", story_time(story->arena, q->read->time), q->name);
 	if (lost != NULL && lost->count > 1)
-		story_printf(story, seen, "%s The checker counts %zu more as lost.", story->seen, lost->count - 1);
+		story_printf(story, seen, "%s The checker counts %zu more as %s.", story->seen, lost->count - 1,
+		    lost == value_get(value_get(q->evidence->results, "workload"), "lost") ? "lost" : "left behind");
 	return true;
 }
 

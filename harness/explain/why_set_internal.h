@@ -32,6 +32,8 @@ const char *quest_knowing(const struct quest *, size_t *count);
 bool quest_was_killed(const struct quest *, const char *node, int64_t since);
 /* Says how an endpoint got the element. Returns that message, or NULL. */
 const struct trace_message *quest_tell_received(struct quest *, int endpoint);
+/* If a node has returned the element and later has not, says so with a hint, and returns true. */
+bool quest_tell_dropped(struct quest *, int node);
 /* Nodes may pull values. If a peer has asked for the values in this message, returns the question; otherwise NULL. */
 const struct trace_message *quest_pull_for(const struct trace *, const struct trace_message *);
 /* Explains an element that was never sent to a node that lacked it. */

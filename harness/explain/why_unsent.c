@@ -153,6 +153,8 @@ tell_kept(struct quest *q)
 	struct story *story = q->story;
 	const struct trace_message *next = next_gossip(q);
 
+	if (quest_tell_dropped(q, q->told->dest))
+		return;
 	if ((next == NULL || !has_list(next) || quest_pull_for(q->trace, next) != NULL) && tell_pull(q))
 		return;
 	if (next == NULL) {
@@ -165,8 +167,8 @@ tell_kept(struct quest *q)
 	story_sent(story, next, "%s sent %s to %s, without %s.", story->culprit, story_body(story->arena, next, NULL),
 	    trace_name(q->trace, next->dest), q->name);
 	story_printf(story, hint,
-	    "%s never passed %s on. Check what it puts into a %s: whether a field gets lost on the way to JSON, or "
-	    "whether it clears its queue before it has sent all of it.",
+	    "%s never passed %s on. Check what it puts into a %s: whether a field gets lost on the way to JSON, "
+	    "whether it clears its queue before it has sent all of it, or sends too little to keep up.",
 	    story->culprit, q->name, next->type);
 }
 
@@ -431,7 +433,7 @@ quest_tell_unsent(struct quest *q)
 		    story->culprit, q->name);
 	else if (count <= 1)
 		tell_kept(q);
-	else if ((end >= 0 && tell_slow(q, end)) || (follows_topology(q) && tell_skipped(q)))
+	else if ((end >= 0 && was_relayed(q) && tell_slow(q, end)) || (follows_topology(q) && tell_skipped(q)))
 		return;
 	else if (end >= 0 && !was_relayed(q))
 		tell_dead_end(q, end);

@@ -231,7 +231,7 @@ minimise_report(const struct options *options, const struct choice_list *choices
 	if (!recorded)
 		fprintf(stderr, "eddy: the run could not be recorded: %s\n", buffer_string(&error));
 	else if (minimised.gave_up && !brief_is_wanted(options))
-		puts("to learn which faults it needs, add --minimise");
+		puts("to shorten the run and find its cause, add --minimise");
 	else if (minimised.failure[0] != '\0' && !minimised.gave_up)
 		told = tell(options, &minimised);
 	else if (is_asked(options) && minimised.obstacle[0] == '\0' && !brief_is_wanted(options))

@@ -264,6 +264,13 @@ def lin_kv(body):
             yield "n1", {**body, "type": "copy"}
             yield "nobody", None
         return {}
+    if MISTAKE == "stores-from":  # n0 has the only copy
+        if me != "n0":
+            return (yield "n0", body)
+        if body["type"] == "read":
+            return {"value": store[body["key"]]}
+        store[body["key"]] = body.get("from", body.get("value"))
+        return {}
     if MISTAKE == "own-order":  # each node prefers its own write to the other's
         if body["type"] == "read":
             return {"value": store[body["key"]]}
@@ -359,6 +366,8 @@ def members(body):
 
 def g_set(body):
     """It tells nobody, or the next node of a ring much later, or a peer that does not listen."""
+    if MISTAKE == "keeps-one" and body["type"] == "add":
+        values.clear()
     if body["type"] == "add" or (MISTAKE == "slow-ring" and body["type"] == "news"):
         values.append(body["element"])
         if MISTAKE == "slow-ring":

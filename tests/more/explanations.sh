@@ -152,6 +152,11 @@ op 0 1 write [0 2]
 op 0.1 3 read [0 nil]
 op 0.2 2 read [0 nil]
 EOF
+replays lin-kv stores-from '--node-count 3 --concurrency 6' 'also took part in the read' '!majority' <<EOF
+op 0 0 write [0 1]
+op 0.1 0 cas [0 [1 2]]
+op 0.2 1 read [0 nil]
+EOF
 replays lin-kv zero-is-false '--node-count 1 --concurrency 2 --strict' 'take 0 for false' <<EOF
 op 0 0 write [0 0]
 op 0.1 0 read [0 nil]
@@ -214,6 +219,14 @@ end 1
 op 0.1 0 add 7
 conclude
 EOF
+replays g-set keeps-one '--node-count 1' 'n0 had 7, and then dropped it' 'its next read without 7' '!never added' <<EOF
+end 1
+op 0.1 0 add 7
+op 0.2 0 read nil
+op 0.3 0 add 8
+op 0.4 0 read nil
+conclude
+EOF
 replays g-set ignores-news '--node-count 2 --strict' 'n1 received its last news with 0' '!last heartbeat' <<EOF
 end 1
 op 0.1 0 add 0
@@ -253,6 +266,24 @@ op 0.12 0 remove 7
 conclude
 fault 0 start slow - {"n1" [2000]}
 fault 0.11 stop slow
+EOF
+replays or-set no-tombstones '--node-count 2 --latency 5' 'n0 acknowledged a remove of 7' 'peer_add of n0' \
+	'keep removed tags' <<EOF
+end 3
+op 0.1 0 add 7
+op 0.12 0 remove 7
+op 0.13 1 remove 7
+conclude
+fault 0 start slow - {"n1" [2000]}
+fault 0.11 stop slow
+EOF
+replays or-set no-tombstones '--node-count 2' 'peer_remove of n0, was lost' 'send a change again' <<EOF
+end 1
+op 0 1 remove 9
+op 0.1 0 add 7
+op 0.3 0 remove 7
+conclude
+fault 0.2 start partition one {"n0" #{"n1"}, "n1" #{"n0"}}
 EOF
 replays or-set chatters '--node-count 2 --latency 5' 'with 7 (acknowledgements aside), peer_add of n0' \
 	'and a later peer_remove overtook it' <<EOF

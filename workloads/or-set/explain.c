@@ -31,7 +31,8 @@ const struct advice or_set_advice[] = {
     {0},
 };
 
-static const struct element_protocol protocol = {.request = "add", .element = "element", .elements = "value"};
+static const struct element_protocol protocol = {
+    .request = "add", .removal = "remove", .element = "element", .elements = "value"};
 
 /* A final read that is wrong about an element. */
 struct finding {
@@ -52,17 +53,39 @@ is_change(const struct finding *f, const struct op *op, const char *name)
 	       value_equal(op->value, f->element);
 }
 
-/* The acknowledged operation on the element that was asked for last, or NULL. */
+/* The operation on the element that was acknowledged last, or NULL. `node` may be NULL for any node. */
 static const struct op *
-last_change(const struct finding *f, const char *name)
+last_change(const struct finding *f, const char *name, const char *node)
 {
 	const struct history *h = f->evidence->history;
 	const struct op *last = NULL;
 
 	for (size_t i = 0; i < h->count; i++)
-		if (is_change(f, &h->ops[i], name) && (last == NULL || h->ops[i].pair > last->pair))
+		if (is_change(f, &h->ops[i], name) && (node == NULL || strcmp(h->ops[i].node, node) == 0))
 			last = &h->ops[i];
 	return last;
+}
+
+/* The acknowledged add that was asked for last, or NULL. If any add began after all removes, this one did. */
+static const struct op *
+last_add(const struct finding *f)
+{
+	const struct history *h = f->evidence->history;
+	const struct op *last = NULL;
+
+	for (size_t i = 0; i < h->count; i++)
+		if (is_change(f, &h->ops[i], "add") && (last == NULL || h->ops[i].pair > last->pair))
+			last = &h->ops[i];
+	return last;
+}
+
+/* A remove at another node may not have known of the last add, so one at the same node is the better proof. */
+static const struct op *
+cancelling_remove(const struct finding *f)
+{
+	const struct op *there = f->add != NULL ? last_change(f, "remove", f->add->node) : NULL;
+
+	return there != NULL && there > f->add ? there : last_change(f, "remove", NULL);
 }
 
 static bool
@@ -136,14 +159,18 @@ tell_last(const struct finding *f, struct carriers *carriers, size_t from, const
 	if (news.message != NULL) {
 		story_arrived(f->story, trace, news.place, "%s last got a message with %s%s, %s of %s.", node, f->name,
 		    news.proviso, news.message->type, trace_name(trace, news.message->src));
+		f->story->usual = "Changes can arrive late, twice or out of order. Give each add a unique tag, let a "
+				  "remove name the tags that it has seen, and keep removed tags.";
 		return true;
 	}
 	news = last_news(f, carriers, from, answer, true);
-	if (news.message != NULL)
-		story_ended(f->story, news.message, "the last message with %s for %s%s, %s of %s, was %s.", f->name,
-		    node, news.proviso, news.message->type, trace_name(trace, news.message->src),
-		    story_lost(f->story->arena, news.message));
-	return news.message != NULL;
+	if (news.message == NULL)
+		return false;
+	story_ended(f->story, news.message, "the last message with %s for %s%s, %s of %s, was %s.", f->name, node,
+	    news.proviso, news.message->type, trace_name(trace, news.message->src),
+	    story_lost(f->story->arena, news.message));
+	f->story->usual = "A node must send a change again until each peer has acknowledged that very change.";
+	return true;
 }
 
 /* Says what the node that answered a read knew of a change, and whether others told it of the element since. */
@@ -196,8 +223,8 @@ tell_removed(const struct finding *f)
 		return;
 	}
 	story_printf(f->story, title, "Element %s was removed, but a read returned it", f->name);
-	story_printf(f->story, seen, "%s acknowledged the last remove of %s at %s. %s returned it at %s.",
-	    f->remove->node, f->name, story_time(f->story->arena, f->remove->time), f->read->node,
+	story_printf(f->story, seen, "%s acknowledged a remove of %s at %s. %s returned it at %s.", f->remove->node,
+	    f->name, story_time(f->story->arena, f->remove->time), f->read->node,
 	    story_time(f->story->arena, f->read->time));
 	tell_news(f, f->remove, f->read);
 }
@@ -217,9 +244,9 @@ other_read(const struct finding *f)
 static void
 tell_unequal(const struct finding *f)
 {
-	const struct op *other = other_read(f), *with, *without, *last = f->add;
+	const struct op *other = other_read(f), *with, *without, *last = last_change(f, "add", NULL);
 
-	if (f->remove != NULL && (last == NULL || f->remove->pair > last->pair))
+	if (f->remove != NULL && (last == NULL || f->remove > last))
 		last = f->remove;
 	story_printf(f->story, title, "Nodes disagree about %s", f->name);
 	f->story->promised = "In the end all nodes have the same set.";
@@ -233,7 +260,7 @@ tell_unequal(const struct finding *f)
 	if (last == NULL)
 		return;
 	story_done(f->story, last, "%s acknowledged the last change, %s %s.", last->node, last->f, f->name);
-	tell_news(f, last, last == f->add ? without : with);
+	tell_news(f, last, last == f->remove ? with : without);
 }
 
 /* ---- the story ----------------------------------------------------------------------------- */
@@ -309,9 +336,9 @@ why_or_set(struct story *story, const struct evidence *evidence, const struct va
 	f.name = story_value(story->arena, f.element);
 	if (subject != NULL)
 		return tell_element(&f);
-	f.add = last_change(&f, "add");
-	f.remove = last_change(&f, "remove");
-	removed_last = f.add != NULL && f.remove != NULL && f.remove->pair > f.add->pair;
+	f.add = last_add(&f);
+	f.remove = kinds[kind].tell == tell_removed ? cancelling_remove(&f) : last_change(&f, "remove", NULL);
+	removed_last = f.add != NULL && f.remove != NULL && f.remove > f.add;
 	story_op(story, removed_last ? f.add : f.remove);
 	story_op(story, removed_last ? f.remove : f.add);
 	story_op(story, f.read);
