@@ -13,13 +13,15 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 . tests/bench/figures.sh
 . tests/vtime/lib.sh
-unset PYTHONUNBUFFERED
+unset PYTHONUNBUFFERED NODE_EXTRA_CA_CERTS # either gives the nodes work that is no part of the test
 baseline=${BASELINE:-333d2f9}
 earlier=$build_path/baseline/$baseline/build
 rounds=${ROUNDS:-3}
 flood='-w broadcast --node-count 25 --time-limit 20 --rate 100 --latency 100'
 raft='-w lin-kv --bin tests/search/raft.py'
 raft_seeds=6
+linked='-w lin-kv --node lin-kv'
+linked_seeds=80 # with the flags of seed 83, the run of 333d2f9 is not valid
 
 build_baseline() {
 	[ ! -x "$earlier/bin/eddy" ] || return 0
@@ -65,32 +67,36 @@ row_node() { has node && compare "traced Node.js" 2 cost $flood --bin tests/benc
 
 # ---- swarms -----------------------------------------------------------------------
 
-# Swarms change, so both get the flags that the earlier one draws. Prints them for each seed.
+# drawn SEEDS FLAG...: swarms change, so both get the flags that the earlier one draws. Prints them for each seed.
 drawn() {
-	for seed in $(seq $raft_seeds); do
-		"$earlier/bin/eddy" sim -q $raft --cooperative --swarm --nemesis "$1" --seed $seed |
-			sed -n 's/^drawn: .* \(--seed .*\)/\1/p'
+	for seed in $(seq "$1"); do
+		"$earlier/bin/eddy" sim -q "${@:2}" --swarm --seed $seed | sed -n 's/^drawn: .* \(--seed .*\)/\1/p'
 	done
 }
 
-# raft_runs BUILD FLAG...: one run for each line of drawn flags.
-raft_runs() {
+# drawn_runs BUILD 'FLAGS' FLAG...: one run for each line of drawn flags, which stand between these.
+drawn_runs() {
 	while read -r flags; do
-		cost "$1" $raft $flags "${@:2}" </dev/null
+		cost "$1" $2 $flags "${@:3}" </dev/null
 	done <"$scratch/drawn"
 }
 
 row_kills() {
-	has python3 && drawn partition,kill >"$scratch/drawn" &&
-		compare "swarm seeds with kills, traced Raft in Python" 4 raft_runs -- --data-dir data
+	has python3 && drawn $raft_seeds $raft --cooperative --nemesis partition,kill >"$scratch/drawn" &&
+		compare "swarm seeds with kills, traced Raft in Python" 4 drawn_runs "$raft" -- --data-dir data
 }
 
 row_cooperative() {
-	has python3 && drawn partition,kill,pause,loss,duplicate,slow >"$scratch/drawn" &&
-		compare "swarm seeds, cooperating Raft in Python" 1.5 raft_runs --cooperative
+	has python3 &&
+		drawn $raft_seeds $raft --cooperative --nemesis partition,kill,pause,loss,duplicate,slow >"$scratch/drawn" &&
+		compare "swarm seeds, cooperating Raft in Python" 1.5 drawn_runs "$raft" --cooperative
 }
 
-row_linked() { compare "the swarm of \`lin-kv\`" 1.5 cost -w lin-kv --node lin-kv --swarm --seeds 1..100 --jobs 1; }
+row_linked() {
+	drawn $linked_seeds $linked >"$scratch/drawn" &&
+		compare "the same swarm seeds of \`lin-kv\`" 1.5 drawn_runs "$linked"
+	compare "each eddy's own swarm of \`lin-kv\`" 1.5 cost $linked --swarm --seeds 1..100 --jobs 1
+}
 
 # ---- all of them ------------------------------------------------------------------
 
@@ -106,4 +112,5 @@ for name in ${ROWS:-c go python node kills cooperative linked}; do
 done
 command_line "$build/bin/eddy sim -q $flood --bin PROGRAM  # broadcast-flood, and tests/bench/flood.*"
 command_line "$build/bin/eddy sim -q $raft DRAWN [--cooperative]  # seeds 1 to $raft_seeds of the earlier swarm"
-command_line "$build/bin/eddy sim -q -w lin-kv --node lin-kv --swarm --seeds 1..100 --jobs 1"
+command_line "$build/bin/eddy sim -q $linked DRAWN  # seeds 1 to $linked_seeds of the earlier swarm"
+command_line "$build/bin/eddy sim -q $linked --swarm --seeds 1..100 --jobs 1"
