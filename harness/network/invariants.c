@@ -1,12 +1,15 @@
 /* Facts are kept in an array, and chained by a hash of their two numbers. */
 #include "invariants.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
 #include "harness/value/digest.h"
+#include "memory.h"
+
+#define CAPACITY_FIRST 16 /* a power of two, as all capacities are */
 
 struct invariant {
 	const char *what;
@@ -55,7 +58,8 @@ add_to_chain(struct invariants *all, size_t index)
 static void
 grow(struct invariants *all)
 {
-	ARRAY_GROW(all->facts, all->count, all->capacity);
+	all->capacity = all->capacity > 0 ? 2 * all->capacity : CAPACITY_FIRST;
+	all->facts = memory_resize(all->facts, all->capacity, sizeof(*all->facts));
 	free(all->chains);
 	all->chains = memory_zero(all->capacity * sizeof(*all->chains));
 	for (size_t i = 0; i < all->count; i++)
@@ -69,6 +73,7 @@ make(struct invariants *all, const struct invariant *key)
 		invariants_free(all);
 	if (all->count == all->capacity)
 		grow(all);
+	assert(all->facts != NULL);
 	all->facts[all->count] = *key;
 	add_to_chain(all, all->count);
 	return &all->facts[all->count++];
@@ -142,5 +147,7 @@ invariants_free(struct invariants *all)
 {
 	free(all->facts);
 	free(all->chains);
-	*all = (struct invariants){.off = all->off};
+	all->facts = NULL;
+	all->chains = NULL;
+	all->count = all->capacity = 0;
 }

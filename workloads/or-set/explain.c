@@ -123,8 +123,8 @@ is_acknowledgement(const struct trace *trace, const struct trace_message *m)
 
 /* The last message with the element that tells a node something. */
 struct news {
-	const struct trace_message *message; /* NULL: there is none */
-	size_t place;
+	const struct trace_message *message;
+	size_t place;        /* TRACE_NEVER: there is none */
 	const char *proviso; /* words for the acknowledgements that were passed over, or "" */
 };
 
@@ -142,7 +142,7 @@ last_news(
 			return news;
 		news.proviso = " (acknowledgements aside)";
 	}
-	return (struct news){0};
+	return (struct news){.place = TRACE_NEVER};
 }
 
 /*
@@ -156,7 +156,7 @@ tell_last(const struct finding *f, struct carriers *carriers, size_t from, const
 	const char *node = trace_name(trace, answer->src);
 	struct news news = last_news(f, carriers, from, answer, false);
 
-	if (news.message != NULL) {
+	if (news.place != TRACE_NEVER) {
 		story_arrived(f->story, trace, news.place, "%s last got a message with %s%s, %s of %s.", node, f->name,
 		    news.proviso, news.message->type, trace_name(trace, news.message->src));
 		f->story->usual = "Changes can arrive late, twice or out of order. Give each add a unique tag, let a "
@@ -164,7 +164,7 @@ tell_last(const struct finding *f, struct carriers *carriers, size_t from, const
 		return true;
 	}
 	news = last_news(f, carriers, from, answer, true);
-	if (news.message == NULL)
+	if (news.place == TRACE_NEVER)
 		return false;
 	story_ended(f->story, news.message, "the last message with %s for %s%s, %s of %s, was %s.", f->name, node,
 	    news.proviso, news.message->type, trace_name(trace, news.message->src),
