@@ -375,7 +375,7 @@ hint_at_copies(struct story *story, const struct evidence *evidence, const struc
 		    "If a majority was meant, check what counts as a confirmation, and how many are needed. If not, "
 		    "every read must ask a node that has every acknowledged write.",
 		    change->node, change->f, node);
-	else if (writers > 0 && !evidence_has_faults(evidence) &&
+	else if (writers == 1 && readers != 1 && !evidence_has_faults(evidence) &&
 		 evidence_took_part(evidence, change->node, misfit->op))
 		story_printf(story, hint,
 		    "%s acknowledged the %s, and also took part in the %s. Check that the new value is stored before "
