@@ -32,6 +32,6 @@ for package in libc6 libjansson-dev libbsd-dev libmd-dev zlib1g-dev; do
 done
 
 mkdir -p "${archive%/*}"
-tar -czf "$archive.new" -C "$above" --sort=name --owner=0 --group=0 --numeric-owner "$name"
+tar -I 'gzip -9' -cf "$archive.new" -C "$above" --sort=name --owner=0 --group=0 --numeric-owner "$name"
 mv "$archive.new" "$archive"
 echo "$archive"
