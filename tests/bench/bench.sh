@@ -184,18 +184,18 @@ eddys_time() {
 	calc '%.0f %d ' "$(field 1) * 1e6, $(delivered)"
 }
 
-# delivered_real WHAT LIMIT ARGUMENTS...: measures `eddy test` without the cost of starting and ending, which a test of
-# few operations shows.
+# delivered_real WHAT ARGUMENTS...: measures `eddy test` without the cost of starting and ending, which a test of few
+# operations shows.
 delivered_real() {
-	what=$1 limit=$2
-	shift 2
+	what=$1
+	shift
 	for _ in $(seq "$rounds"); do
 		eddys_time "$@"
 		eddys_time "$@" --rate 3
 		echo
 	done | awk '{ printf "%.2f\n", ($1 - $3) / ($2 - $4) }' | sort -n >"$scratch/delivered"
 	row "$what, real processes" "$(median <"$scratch/delivered")" \
-		"us ($(sed -n 1p "$scratch/delivered") to $(tail -n 1 "$scratch/delivered"))" '<=' "$limit"
+		"us ($(sed -n 1p "$scratch/delivered") to $(tail -n 1 "$scratch/delivered"))" '<=' 5
 	command_line "$eddy test $*; $eddy test $* --rate 3" >>"$scratch/commands"
 }
 
@@ -215,14 +215,11 @@ part_delivered() {
 	: >"$scratch/commands"
 	heading "A delivered message"
 	table "eddy's processor time, checking and the report included, by messages delivered; medians of $rounds, with real processes of 11"
-	rounds=11 delivered_real "echo" 5 -w echo --bin "$build/bin/echo" --node-count 1 --concurrency 10 --rate 1000000 --time-limit 3
-	# These messages come one or two at a time, so their limit is that of echo on top of what the pipes cost.
-	calls=$(for _ in $(seq "$rounds"); do "$build/bench/calls"; done | median)
+	rounds=11 delivered_real "echo" -w echo --bin "$build/bin/echo" --node-count 1 --concurrency 10 --rate 1000000 --time-limit 3
 	# There are few broadcasts, so that reads return about 100 elements.
 	# shellcheck disable=SC2086 # several flags
-	rounds=11 delivered_real "broadcast-flood" "$(calc %.2f "5 + ${calls%% *}")" $flood \
-		--bin "$build/bin/broadcast-flood" --rate 100 --time-limit 2 --recovery 2
-	row "of that, about as many system calls alone" "$calls" ""
+	rounds=11 delivered_real "broadcast-flood" $flood --bin "$build/bin/broadcast-flood" --rate 100 --time-limit 2 --recovery 2
+	row "of that, about as many system calls alone" "$(for _ in $(seq "$rounds"); do "$build/bench/calls"; done | median)" ""
 	command_line "$build/bench/calls" >>"$scratch/commands"
 	delivered_simulated "echo" -w echo --node echo --node-count 5 --rate 1000 --time-limit 10 --seeds 1..5
 	# shellcheck disable=SC2086
