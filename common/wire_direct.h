@@ -5,6 +5,7 @@
 #ifndef WIRE_DIRECT_H
 #define WIRE_DIRECT_H
 
+#include "common/json/decode.h"
 #include "wire.h"
 
 /*
@@ -28,5 +29,10 @@ json_t *wire_direct_get(const struct node *, const struct message *, const char 
 	wire_direct_read(node, rows, sizeof(rows) / sizeof((rows)[0]), sizeof((rows)[0]), message, to)
 const void *wire_direct_read(
     struct node *, const void *rows, size_t count, size_t row_size, const struct message *, void *to);
+
+/* Like node_next_record(), but makes no object. decoded_get() returns a member, and decoded_body() the whole record. */
+struct decoded *wire_direct_next_record(struct node *);
+/* Like wire_decode(), for such a record. To pass an object instead, make it the `body` of a zeroed struct decoded. */
+bool wire_direct_decode(const struct node *, const struct wire_member *, struct decoded *, void *to);
 
 #endif

@@ -39,7 +39,7 @@ struct decoded_member {
  */
 struct decoded {
 	const char *src, *dest;                      /* NULL if absent, no string, or with a NUL inside */
-	json_t *body;                                /* owned; NULL if absent or no object */
+	json_t *body;                                /* owned; NULL if a message has no object there */
 	const json_t *type, *msg_id, *in_reply_to;   /* members of the body, borrowed; NULL if absent */
 	int64_t id;                                  /* the number beside src; -1 if absent or no integer */
 	int depth;                                   /* how deep the objects and arrays of the line are nested */
@@ -62,6 +62,8 @@ bool decode_line(struct decoded *, const char *line, size_t length);
  * hash table of an object, which costs more than the parsing.
  */
 bool decode_line_lazily(struct decoded *, const char *line, size_t length);
+/* The same for a text that is a body alone, which may be of any type. Returns false if jansson would refuse it. */
+bool decode_body_lazily(struct decoded *, const char *text, size_t length);
 /* Returns the body (borrowed), or NULL if there is none. Makes an object of listed members. */
 json_t *decoded_body(struct decoded *);
 /* Returns a member of the body (borrowed), or NULL. The body need not be an object yet. */

@@ -199,21 +199,27 @@ member_of_line(struct decode *d, const struct quoted *key, void *arg)
 	return skip_value(d);
 }
 
+/* Returns whether the text was good to its end. Otherwise there is no body. */
+static bool
+finish(struct decode *d, struct decoded *decoded, bool good)
+{
+	decoded->key_text = d->text;
+	decoded->depth = d->deepest;
+	if (good && decode_is_done(d))
+		return true;
+	decoded_clear(decoded);
+	return false;
+}
+
 static bool
 read_line(struct decoded *decoded, const char *line, size_t length, bool partly)
 {
 	struct decode d = {.at = line, .end = line + length, .depth = 1, .partly = partly, .text = decoded->key_text};
-	bool good;
 
 	decoded_clear(decoded);
 	decoded->src = decoded->dest = NULL;
 	decoded->id = -1;
-	good = decode_next(&d) == '{' && decode_members(&d, member_of_line, decoded) && decode_is_done(&d);
-	decoded->key_text = d.text;
-	decoded->depth = d.deepest;
-	if (!good)
-		decoded_clear(decoded);
-	return good;
+	return finish(&d, decoded, decode_next(&d) == '{' && decode_members(&d, member_of_line, decoded));
 }
 
 static bool
@@ -235,6 +241,17 @@ bool
 decode_line_lazily(struct decoded *decoded, const char *line, size_t length)
 {
 	return read_line(decoded, line, length, false);
+}
+
+bool
+decode_body_lazily(struct decoded *decoded, const char *text, size_t length)
+{
+	struct decode d = {.at = text, .end = text + length, .text = decoded->key_text};
+	bool good;
+
+	decoded_clear(decoded);
+	good = decode_next(&d) == '{' ? read_body(&d, decoded) : (decoded->body = decode_value(&d)) != NULL;
+	return finish(&d, decoded, good);
 }
 
 bool

@@ -152,7 +152,7 @@ struct storage {
 	bool is_named;          /* the file was found with an identity */
 	struct buffer loaded;   /* the records that were found; freed after start() */
 	size_t at;              /* where in `loaded` the next record begins */
-	json_t *record;         /* the last record that start() has asked for */
+	struct decoded record;  /* the last record that start() has asked for */
 	struct storing storing; /* what the host must store at the end of this turn */
 	size_t stored;          /* bytes of all records, those of this turn included */
 	size_t rewritten;       /* the same just after the last node_rewrite(); 0 before */

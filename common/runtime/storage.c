@@ -11,6 +11,7 @@
  */
 #include "core.h"
 #include "record_line.h"
+#include "wire_direct.h"
 
 #define KEPT_BYTES ((size_t)1 << 20) /* a larger buffer is freed after its turn */
 
@@ -105,28 +106,28 @@ storage_load(struct node *node)
 	return true;
 }
 
-static void
-forget_record(struct storage *storage)
+struct decoded *
+wire_direct_next_record(struct node *node)
 {
-	json_decref(storage->record);
-	storage->record = NULL;
+	struct storage *storage = &node->storage;
+	struct record_line line;
+
+	if (storage->at >= storage->loaded.length || node->failed)
+		return NULL;
+	line = record_line_next(&storage->loaded, &storage->at);
+	if (decode_body_lazily(&storage->record, line.json, line.json_length))
+		return &storage->record;
+	node_fail(node, "a record is no JSON, though its checksum is right: %.*s",
+	    line.length < 200 ? (int)line.length : 200, line.start);
+	return NULL;
 }
 
 json_t *
 node_next_record(struct node *node)
 {
-	struct storage *storage = &node->storage;
-	struct record_line line;
+	struct decoded *record = wire_direct_next_record(node);
 
-	forget_record(storage);
-	if (storage->at >= storage->loaded.length || node->failed)
-		return NULL;
-	line = record_line_next(&storage->loaded, &storage->at);
-	storage->record = decode_json(line.json, line.json_length);
-	if (storage->record == NULL)
-		node_fail(node, "a record is no JSON, though its checksum is right: %.*s",
-		    line.length < 200 ? (int)line.length : 200, line.start);
-	return storage->record;
+	return record != NULL ? decoded_body(record) : NULL;
 }
 
 /* A program that has not read the records of an earlier format has no claim to them, so their file stays unnamed. */
@@ -139,7 +140,7 @@ storage_loaded(struct node *node)
 		json_decref(storage->storing.identity);
 		storage->storing.identity = NULL;
 	}
-	forget_record(storage);
+	decoded_free(&storage->record);
 	buffer_free(&storage->loaded);
 }
 

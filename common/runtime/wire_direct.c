@@ -71,19 +71,18 @@ wire_direct_get(const struct node *node, const struct message *message, const ch
 	return message->body != NULL ? json_object_get(message->body, name) : decoded_get(&node->decoded, name);
 }
 
-static bool
-read_members(struct node *node, const struct wire_member *members, char *to)
+bool
+wire_direct_decode(const struct node *node, const struct wire_member *members, struct decoded *from, void *to)
 {
-	bool fits = true;
+	bool fits = from->is_listed || json_is_object(from->body);
 
 	for (const struct wire_member *m = members; fits && m != NULL && m->kind != WIRE_KIND_END; m++) {
 		if (m->kind == WIRE_KIND_INLINE)
-			fits = read_members(node, m->members, to + m->offset);
+			fits = wire_direct_decode(node, m->members, from, (char *)to + m->offset);
 		else if (m->kind == WIRE_KIND_WHOLE || m->kind == WIRE_KIND_EXACTLY)
-			fits =
-			    wire_decode(node, (const struct wire_member[]){*m, {0}}, decoded_body(&node->decoded), to);
+			fits = wire_decode(node, (const struct wire_member[]){*m, {0}}, decoded_body(from), to);
 		else
-			fits = wire_decode_member(node, m, decoded_get(&node->decoded, wire_name(m)), to);
+			fits = wire_decode_member(node, m, decoded_get(from, wire_name(m)), to);
 	}
 	return fits;
 }
@@ -97,5 +96,5 @@ wire_direct_read(
 	if (message->body != NULL)
 		return wire_read(node, rows, count, row_size, message->body, to);
 	type = wire_find_type(rows, count, row_size, node->decoded.type);
-	return type != NULL && read_members(node, type->members, to) ? type : NULL;
+	return type != NULL && wire_direct_decode(node, type->members, &node->decoded, to) ? type : NULL;
 }

@@ -20,12 +20,6 @@
 
 /* ---- helpers of all modules ---------------------------------------------- */
 
-int64_t
-raft_now(const struct raft *r)
-{
-	return node_now_ms(r->node);
-}
-
 /* Any two majorities share a node. Elections, commitment and reads all rest on that. */
 int
 raft_quorum(const struct raft_voters *voters)

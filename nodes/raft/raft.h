@@ -125,13 +125,13 @@ void raft_free(struct raft *);
  */
 void raft_receive(struct raft *, const struct message *);
 
-#define RAFT_ROUTES(handler)                                                                                      \
-	{"raft_vote", handler}, {"raft_vote_ok", handler}, {"raft_append", handler}, {"raft_append_ok", handler}, \
-	    {"raft_snapshot", handler}, {"raft_snapshot_ok", handler}, {"raft_timeout_now", handler},             \
-	    {"raft_forward", handler}, {"raft_life", handler}, {"raft_detour", handler}, {"raft_probe", handler}, \
-	    {"raft_probe_ok", handler},                                                                           \
-	{                                                                                                         \
-		"raft_forward_ok", handler                                                                        \
+#define RAFT_ROUTES(handler)                                                                          \
+	{"raft_append", handler}, {"raft_append_ok", handler}, {"raft_forward", handler},             \
+	    {"raft_forward_ok", handler}, {"raft_vote", handler}, {"raft_vote_ok", handler},          \
+	    {"raft_snapshot", handler}, {"raft_snapshot_ok", handler}, {"raft_timeout_now", handler}, \
+	    {"raft_life", handler}, {"raft_detour", handler}, {"raft_probe", handler},                \
+	{                                                                                             \
+		"raft_probe_ok", handler                                                              \
 	}
 
 /*

@@ -117,7 +117,12 @@ void raft_wake(struct raft *);
 
 /* Logs one decision of the protocol, at level debug. */
 void raft_trace(struct raft *, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-int64_t raft_now(const struct raft *);
+
+static inline int64_t
+raft_now(const struct raft *r)
+{
+	return node_now_ms(r->node);
+}
 
 /* ---- detour.c: ways around a cut link ------------------------------------ */
 

@@ -263,12 +263,13 @@ replication_flush(struct raft *r)
 int64_t
 replication_next(const struct raft *r)
 {
-	int64_t next = INT64_MAX;
+	int64_t next;
 
 	if (r->role != ROLE_LEADER)
-		return next;
+		return INT64_MAX;
+	next = thrifty_next(r);
 	for (int i = 0; i < r->count; i++)
 		if (i != r->self && raft_heartbeat_due(&r->peers[i]) < next)
 			next = raft_heartbeat_due(&r->peers[i]);
-	return thrifty_next(r) < next ? thrifty_next(r) : next;
+	return next;
 }

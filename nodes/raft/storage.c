@@ -27,6 +27,7 @@
 #include <stdlib.h>
 
 #include "raft_internal.h"
+#include "wire_direct.h"
 
 #define INCARNATIONS_MAX  ((int64_t)1 << 30)
 #define INCARNATION_SHIFT 32  /* one incarnation forwards fewer than 2^32 requests */
@@ -121,36 +122,36 @@ entry_record(const struct raft *r, int64_t index)
 /* Each of these takes one record. False if it is none that this program can have written. */
 
 static bool
-take_incarnation(struct raft_groups *groups, json_t *json)
+take_incarnation(struct raft_groups *groups, struct decoded *stored)
 {
 	struct record record;
 
-	if (!wire_decode(groups->node, start, json, &record) || record.starts <= groups->starts)
+	if (!wire_direct_decode(groups->node, start, stored, &record) || record.starts <= groups->starts)
 		return false;
 	groups->starts = record.starts;
 	return true;
 }
 
 static bool
-take_vote(struct raft *r, json_t *json)
+take_vote(struct raft *r, struct decoded *stored)
 {
 	struct record record;
 
-	if (!wire_decode(r->node, vote, json, &record) || record.term < r->term ||
+	if (!wire_direct_decode(r->node, vote, stored, &record) || record.term < r->term ||
 	    record.promise_ms < r->storage.promise_ms)
 		return false;
 	r->term = record.term;
 	r->voted_for = record.voted_for;
 	r->storage.promise_ms = record.promise_ms;
-	return r->voted_for != -1 || !json_is_string(json_object_get(json, "vote")); /* else it is of another cluster */
+	return r->voted_for != -1 || !json_is_string(decoded_get(stored, "vote")); /* else it is of another cluster */
 }
 
 static bool
-take_snapshot(struct raft *r, json_t *json)
+take_snapshot(struct raft *r, struct decoded *stored)
 {
 	struct record record;
 
-	if (!wire_decode(r->node, snapshot, json, &record) || record.term > r->term || log_last(&r->log) > 0)
+	if (!wire_direct_decode(r->node, snapshot, stored, &record) || record.term > r->term || log_last(&r->log) > 0)
 		return false;
 	if (record.configuration != NULL && !configuration_is_valid(r, record.configuration))
 		return false;
@@ -163,11 +164,11 @@ take_snapshot(struct raft *r, json_t *json)
 }
 
 static bool
-take_entry(struct raft *r, json_t *json)
+take_entry(struct raft *r, struct decoded *stored)
 {
 	struct record record;
 
-	if (!wire_decode(r->node, append, json, &record) || record.index <= r->log.base ||
+	if (!wire_direct_decode(r->node, append, stored, &record) || record.index <= r->log.base ||
 	    record.index > log_last(&r->log) + 1)
 		return false;
 	if (record.term > r->term || record.term < log_term(&r->log, record.index - 1))
@@ -180,11 +181,11 @@ take_entry(struct raft *r, json_t *json)
 }
 
 static bool
-take(struct raft *r, json_t *record)
+take(struct raft *r, struct decoded *record)
 {
-	if (json_object_get(record, "append") != NULL)
+	if (decoded_get(record, "append") != NULL)
 		return take_entry(r, record);
-	if (json_object_get(record, "snapshot") != NULL)
+	if (decoded_get(record, "snapshot") != NULL)
 		return take_snapshot(r, record);
 	return take_vote(r, record);
 }
@@ -200,22 +201,23 @@ keep(struct raft_groups *groups, const char *name, json_t *record)
 
 /* Gives a record to its group, if that is there. */
 static bool
-distribute(struct raft_groups *groups, json_t *record)
+distribute(struct raft_groups *groups, struct decoded *record)
 {
-	json_t *group = json_object_get(record, "group");
+	json_t *group = decoded_get(record, "group");
 	const char *name = group != NULL ? json_string_value(group) : "";
 	struct raft *r;
 
-	if (json_object_get(record, "life") != NULL)
+	if (decoded_get(record, "life") != NULL)
 		return take_incarnation(groups, record);
-	if (name == NULL || !json_is_object(record))
+	if (name == NULL)
 		return false;
 	r = raft_groups_find(groups, name);
 	if (r != NULL)
 		return take(r, record);
-	if (!groups->is_single)
-		keep(groups, name, record);
-	return !groups->is_single;
+	if (groups->is_single || !json_is_object(decoded_body(record)))
+		return false;
+	keep(groups, name, decoded_body(record));
+	return true;
 }
 
 static void
@@ -230,14 +232,14 @@ refuse(struct node *node, json_t *record)
 void
 storage_open(struct raft_groups *groups)
 {
-	json_t *record;
+	struct decoded *record;
 
 	groups->durable = node_is_durable(groups->node);
 	if (!groups->durable)
 		return;
-	while ((record = node_next_record(groups->node)) != NULL)
+	while ((record = wire_direct_next_record(groups->node)) != NULL)
 		if (!distribute(groups, record)) {
-			refuse(groups->node, record);
+			refuse(groups->node, decoded_body(record));
 			break;
 		}
 	groups->starts++;
@@ -253,7 +255,7 @@ storage_claim(struct raft *r)
 
 	r->groups->has_claimed |= records != NULL;
 	json_array_foreach (records, i, record)
-		if (!take(r, record)) {
+		if (!take(r, &(struct decoded){.body = record})) {
 			refuse(r->node, record);
 			break;
 		}

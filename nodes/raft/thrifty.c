@@ -36,10 +36,12 @@ thrifty_is_pair_with(const struct raft *r, int peer)
 static int64_t
 answer_due(const struct raft *r, const struct raft_peer *p)
 {
-	int64_t bound = rtt_bound(&r->latency);
+	int64_t bound;
 
-	return p->unanswered_ms == INT64_MAX ? INT64_MAX
-					     : p->unanswered_ms + (bound > ANSWER_MIN_MS ? bound : ANSWER_MIN_MS);
+	if (p->unanswered_ms == INT64_MAX)
+		return INT64_MAX;
+	bound = rtt_bound(&r->latency);
+	return p->unanswered_ms + (bound > ANSWER_MIN_MS ? bound : ANSWER_MIN_MS);
 }
 
 static bool
@@ -103,7 +105,7 @@ thrifty_next(const struct raft *r)
 	for (int i = 0; i < r->count; i++) {
 		int64_t due = i == r->self ? INT64_MAX : answer_due(r, &r->peers[i]);
 
-		if (due > raft_now(r) && due < next)
+		if (due < next && due > raft_now(r))
 			next = due;
 	}
 	return next;

@@ -80,6 +80,11 @@ LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	check(decode_line_partly(&decoded, text, length) || !json_is_object(theirs));
 	if (json_is_object(theirs))
 		check_message(&decoded, theirs);
+	check(decode_body_lazily(&decoded, text, length) == (theirs != NULL));
+	if (theirs != NULL) {
+		check_listed(&decoded, theirs);
+		check_same(decoded_body(&decoded), theirs);
+	}
 	decoded_free(&decoded);
 	json_decref(mine);
 	json_decref(theirs);
