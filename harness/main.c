@@ -20,6 +20,7 @@
 #include "harness/cluster/interrupt.h"
 #include "harness/compile/node_source.h"
 #include "harness/lab/lab_command.h"
+#include "harness/lab/sandbox_server.h"
 #include "harness/options/options.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
@@ -250,6 +251,8 @@ main(int argc, char *argv[])
 		os_arguments = argv;
 	if ((node = node_called(home_called())) != NULL)
 		return node_main(node, argc, argv);
+	if (argc > 1 && strcmp(argv[1], SANDBOX_SERVER_FLAG) == 0)
+		sandbox_server_main(argc - 2, argv + 2);
 	json_blocks_serve();
 	node_source_begin();
 	keep_standard_descriptors();

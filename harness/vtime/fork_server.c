@@ -1,4 +1,4 @@
-/* eddy's side of the socket to fork_server.py. A request is a kind and a node's number, and an answer is one number. */
+/* eddy's side of the socket to a fork server. */
 #include "fork_server.h"
 
 #include <errno.h>
@@ -11,10 +11,6 @@
 
 #include "harness/os/os.h"
 #include "memory.h"
-
-enum request_kind { START, POLL, KILL }; /* as in fork_server.py */
-#define RUNNING (-1)                     /* an answer to POLL */
-#define PIPES   3
 
 extern const char fork_server_py[];
 
@@ -86,15 +82,20 @@ fork_server_invite(struct spawned *process, const struct node_options *options, 
 {
 	int ends[2];
 	bool started;
+	char *self;
 
 	if (socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == -1) {
 		buffer_printf(error, "cannot start %s: %s", options->bin, strerror(errno));
 		return -1;
 	}
-	if (setenv("EDDY_FORK", fork_server_py, 1) == -1)
+	self = os_self();
+	if (setenv("EDDY_FORK", fork_server_py, 1) == -1 ||
+	    setenv("EDDY_FORK_PROGRAM", self != NULL ? self : "", 1) == -1)
 		memory_exhausted();
+	free(self);
 	started = spawn_node(process, options, ends[1], error);
 	unsetenv("EDDY_FORK");
+	unsetenv("EDDY_FORK_PROGRAM");
 	close(ends[1]);
 	if (!started)
 		close(ends[0]);
@@ -129,24 +130,21 @@ fork_server_take_answer(const struct spawned *process, int socket)
 
 /* `pipes` may be NULL. Returns false if the server has gone. */
 static bool
-ask(enum request_kind kind, uint32_t number, const int pipes[PIPES], int32_t *answer)
+ask(enum fork_kind kind, pid_t node, const int pipes[FORK_PIPES], int32_t *answer)
 {
-	uint32_t request[] = {kind, number};
-	struct msghdr message = {.msg_iov = &(struct iovec){request, sizeof(request)}, .msg_iovlen = 1};
-	union {
-		struct cmsghdr header;
-		char room[CMSG_SPACE(sizeof(int[PIPES]))];
-	} control;
+	struct fork_request request = {kind, node};
+	struct msghdr message = {.msg_iov = &(struct iovec){&request, sizeof(request)}, .msg_iovlen = 1};
+	union fork_pipes control;
 	ssize_t length;
 
 	if (server.state != FORKING_SERVED)
 		return false;
 	if (pipes != NULL) {
 		memset(&control, 0, sizeof(control));
-		control.header.cmsg_len = CMSG_LEN(sizeof(int[PIPES]));
+		control.header.cmsg_len = CMSG_LEN(sizeof(int[FORK_PIPES]));
 		control.header.cmsg_level = SOL_SOCKET;
 		control.header.cmsg_type = SCM_RIGHTS;
-		memcpy(CMSG_DATA(&control.header), pipes, sizeof(int[PIPES]));
+		memcpy(CMSG_DATA(&control.header), pipes, sizeof(int[FORK_PIPES]));
 		message.msg_control = &control;
 		message.msg_controllen = sizeof(control);
 	}
@@ -162,9 +160,9 @@ fork_server_start(struct spawned *node, uint32_t seed, pid_t *process, struct bu
 {
 	int in[2] = {-1, -1}, out[2] = {-1, -1}, err[2] = {-1, -1};
 	bool opened = os_pipe(in) && os_pipe(out) && os_pipe(err);
-	const int ours[PIPES] = {in[1], out[0], err[0]}, theirs[PIPES] = {in[0], out[1], err[1]};
+	const int ours[FORK_PIPES] = {in[1], out[0], err[0]}, theirs[FORK_PIPES] = {in[0], out[1], err[1]};
 	int32_t pid = 0;
-	bool started = opened && ask(START, 0, theirs, &pid);
+	bool started = opened && ask(FORK_START, 0, theirs, &pid);
 
 	/*
 	 * The server has made the node the owner of its stdin, and the kernel translates that id between namespaces.
@@ -177,7 +175,7 @@ fork_server_start(struct spawned *node, uint32_t seed, pid_t *process, struct bu
 	if (!started)
 		buffer_printf(error, "cannot start %s: %s", server.program.bytes,
 		    opened ? "the interpreter that forks it has ended" : strerror(errno));
-	for (int i = 0; i < PIPES && ours[i] != -1; i++) {
+	for (int i = 0; i < FORK_PIPES && ours[i] != -1; i++) {
 		close(theirs[i]);
 		started ? fcntl(ours[i], F_SETFL, O_NONBLOCK) : close(ours[i]);
 	}
@@ -191,7 +189,7 @@ fork_server_has_ended(pid_t pid, int *status)
 {
 	int32_t answer;
 
-	if (!ask(POLL, (uint32_t)pid, NULL, &answer) || answer == RUNNING)
+	if (!ask(FORK_POLL, pid, NULL, &answer) || answer == FORK_RUNNING)
 		return false;
 	*status = answer;
 	return true;
@@ -202,5 +200,5 @@ fork_server_kill(pid_t pid)
 {
 	int32_t status;
 
-	ask(KILL, (uint32_t)pid, NULL, &status);
+	ask(FORK_KILL, pid, NULL, &status);
 }

@@ -6,15 +6,43 @@
  * run. When the socket closes, it kills those that are left and ends. eddy never signals a process that the server
  * names.
  *
- * The labs' sandbox accepts the invitation for a program in any language (workloads/lab-kit/sandbox.py).
+ * The labs' sandbox accepts the invitation for a program in any language (harness/lab/sandbox_server.h). For that the
+ * invitation also has the path of eddy itself, in EDDY_FORK_PROGRAM.
  *
  * A process of eddy has at most one server, and does not use that of its parent.
  */
 #ifndef FORK_SERVER_H
 #define FORK_SERVER_H
 
+#include <sys/socket.h>
+
 #include "harness/cluster/process/spawn.h"
 #include "harness/cluster/server.h"
+
+/* ---- the protocol, as in fork_server.py ------------------------------------ */
+
+#define FORK_SOCKET  3 /* the server's descriptor */
+#define FORK_PIPES   3 /* stdin, stdout and stderr */
+#define FORK_RUNNING (-1)
+
+/* Each answer is an int32_t. */
+enum fork_kind {
+	FORK_START, /* the node's number */
+	FORK_POLL,  /* its status as of waitpid(2), or FORK_RUNNING */
+	FORK_KILL,  /* any number, once it has ended */
+};
+
+struct fork_request {
+	int32_t kind, node;
+};
+
+/* The control message of FORK_START. The node then reads its seed from its stdin, as a uint32_t. */
+union fork_pipes {
+	struct cmsghdr header;
+	char room[CMSG_SPACE(sizeof(int[FORK_PIPES]))];
+};
+
+/* ---- eddy's side ----------------------------------------------------------- */
 
 enum forking { FORKING_UNKNOWN, FORKING_DECLINED, FORKING_SERVED };
 

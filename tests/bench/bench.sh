@@ -472,18 +472,22 @@ part_class() {
 }
 
 part_sandbox() {
-	local lab=(--lab broadcast --seeds secret --jobs 2) TIMEFORMAT=%R language student inside outside
+	local lab=(--lab broadcast --seeds secret --jobs 2) TIMEFORMAT=%R language student ratio inside outside
 
 	heading "The sandbox"
-	table "a solution of the lab broadcast"
+	table "a solution of the lab broadcast: the median of $rounds pairs"
 	for language in py c; do
 		student=$scratch/sandbox-$language/student
 		mkdir -p "$student" && cp tests/labs/broadcast/break-5.txt tests/labs/*.h workloads/lab-kit/python/helper*.py "$student"
 		sed 's|"\.\./|"|' "tests/labs/broadcast/node.$language" >"$student/node.$language"
-		inside=$({ time "$eddy" lab --in "$student" "${lab[@]}" --confine sandbox >"$scratch/output" 2>&1; } 2>&1) || inside=
-		outside=$({ time "$eddy" lab --in "$student" "${lab[@]}" >"$scratch/output" 2>&1; } 2>&1) || inside=
-		row "node.$language with all points: $inside s in the sandbox, $outside s outside" \
-			"${inside:+$(calc %.2f "$inside / $outside")}" times '<=' 1.5
+		for _ in $(seq "$rounds"); do
+			inside=$({ time "$eddy" lab --in "$student" "${lab[@]}" --confine sandbox >"$scratch/output" 2>&1; } 2>&1) &&
+				outside=$({ time "$eddy" lab --in "$student" "${lab[@]}" >"$scratch/output" 2>&1; } 2>&1) &&
+				echo "$(calc %.2f "$inside / $outside") $inside $outside"
+		done >"$scratch/pairs"
+		read -r ratio inside outside < <(median <"$scratch/pairs")
+		[ "$(wc -l <"$scratch/pairs")" -eq "$rounds" ] || ratio=
+		row "node.$language with all points: $inside s in the sandbox, $outside s outside" "$ratio" times '<=' 1.5
 	done
 	command_line "$eddy lab --in STUDENT ${lab[*]} [--confine sandbox]"
 }

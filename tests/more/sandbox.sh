@@ -1,6 +1,6 @@
 #!/bin/sh
 #
-# The sandbox of `eddy lab` keeps nodes, incarnations and seeds apart: with its fork server, and without.
+# The sandbox of `eddy lab` keeps nodes, incarnations and seeds apart: with either fork server, and without.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -27,10 +27,17 @@ check 'forked nodes find no trace of each other' mark
 
 # Programs in other languages are executed in the forked process. A script stands for them.
 cp -R "$me" "$scratch/other" && chmod -R a+rX "$scratch/other"
-sed 's/^FORKED = True/FORKED = False/' tests/class/neighbour.py >"$scratch/other/node.py"
-printf '#!/bin/sh\nexec python3 -B -S node.py\n' >"$scratch/other/program" && chmod 755 "$scratch/other/program"
-check 'nor do executed ones' "$eddy" sim -q -w echo --node-count 3 --time-limit 3 --nemesis kill --nemesis-interval 1 \
-	--cooperative --bin workloads/lab-kit/confine.sh -- sandbox "$scratch/other" ./program
+neighbour() { sed "s/^INIT = .*/INIT = '$1'/" tests/class/neighbour.py; }
+execute() {
+	printf '#!/bin/sh\n%s\n' "$1" >"$scratch/other/program" && chmod 755 "$scratch/other/program" &&
+		"$eddy" sim -q -w echo --node-count 3 --time-limit 3 --nemesis kill --nemesis-interval 1 --minimise-budget 0 \
+			--store "$scratch/store" --cooperative --bin workloads/lab-kit/confine.sh -- sandbox "$scratch/other" ./program
+}
+neighbour --sandbox-server >"$scratch/other/node.py"
+check 'nor do executed ones' execute 'exec python3 -B -S node.py'
+check 'the status of an executed node is told' says 255 'status 7' execute 'sleep 600 & exit 7'
+check 'and its signal, which eddy itself ignores' says 255 'SIGPIPE|signal 13' execute 'kill -PIPE $$'
+check 'the server is no command for users' says 1 'use eddy lab' "$eddy" --sandbox-server 1 2
 
 # Importing this module would run the student's tests in the server, whose memory all nodes inherit.
 printf '%s\n' 'import os, sys' 'if "EDDY_SEED" not in os.environ: sys.early = True' >"$me/test_early.py"
@@ -40,8 +47,10 @@ echo 'import os; os.abort()' >"$me/node.py"
 check 'a signal ends a node as it does outside' says 1 'SIGABRT|signal 6|[Aa]bort' mark
 
 # This bubblewrap refuses to start the server.
-printf '#!/bin/sh\ncase "$*" in *sandbox.py*) exit 1 ;; esac\nexec "%s" "$@"\n' "$(command -v bwrap)" >"$scratch/bin/bwrap"
+printf '#!/bin/sh\ncase "$*" in *sandbox.py* | *--sandbox-server*) exit 1 ;; esac\nexec "%s" "$@"\n' \
+	"$(command -v bwrap)" >"$scratch/bin/bwrap"
 chmod +x "$scratch/bin/bwrap" && PATH=$scratch/bin:$PATH
-cp "$scratch/other/node.py" "$me"
+neighbour bwrap | tee "$me/node.py" >"$scratch/other/node.py"
 check 'without the server each node has a bubblewrap' mark
+check 'an executed one, too' execute 'exec python3 -B -S node.py'
 finish

@@ -7,7 +7,7 @@
 #
 # In the sandbox it sees only the system's programs, FOLDER (which only a build may write to) and a small /tmp of its
 # own. It has no network, sees no other process, and all that it starts ends with it. If eddy invites a fork
-# server (harness/vtime/fork_server.h), sandbox.py becomes one, and gives each node all that at a fraction of the cost.
+# server (harness/vtime/fork_server.h), the sandbox gets one, which gives each node all that at a fraction of the cost.
 #
 # With `user`, which is for root where namespaces are refused, it runs as a user of its own without any rights.
 # shellcheck disable=SC3045 # dash, bash and the BSDs' sh all have these flags of ulimit
@@ -56,17 +56,26 @@ enter() {
 		--dir /etc --proc /proc --dev /dev --remount-ro /dev --perms 1777 --size $tmp_bytes --tmpfs /tmp --chdir /work "$@"
 }
 
-# Unless a signal ends it, the server fails only before it answers eddy: for want of Python or of nested namespaces.
-# Then this node and all later ones get a bubblewrap each.
+# serve COMMAND...: replaces this shell with a fork server: sandbox.py for a program from python/build.sh, and for any
+# other eddy itself (harness/lab/sandbox_server.h). That runs from a descriptor, so that nodes do not see its file.
 # shellcheck disable=SC2086 # lists of words
-if [ "$how" = sandbox ] && [ -n "${EDDY_FORK:-}" ]; then
+serve() {
 	# For root, bubblewrap covers parts of /proc. Linux then mounts no further one in a user namespace.
-	(
-		enter --ro-bind "$folder" /work --file 4 /sandbox.py --remount-ro / \
-			--setenv EDDY_FORK "$EDDY_FORK" --setenv PYTHONHASHSEED 0 \
-			${become:+--cap-add CAP_SYS_ADMIN unshare --mount-proc} $become prlimit $memory -- \
-			python3 -B -S /sandbox.py $cpu_s $threads $tmp_bytes "$@"
-	) 4<"${0%/*}/sandbox.py" 2>/dev/null && exit
+	inside="--remount-ro / ${become:+--cap-add CAP_SYS_ADMIN unshare --mount-proc} $become"
+	if grep -qs '^PYTHONHASHSEED=0 exec ' "$folder/$1"; then
+		enter --ro-bind "$folder" /work --file 4 /sandbox.py --setenv EDDY_FORK "$EDDY_FORK" \
+			--setenv PYTHONHASHSEED 0 $inside prlimit $memory -- \
+			python3 -B -S /sandbox.py $cpu_s $threads $tmp_bytes "$1" 4<"${0%/*}/sandbox.py"
+	else
+		enter --ro-bind "$folder" /work $inside /proc/self/fd/4 --sandbox-server \
+			$cpu_s $threads $((data_kib * 1024)) $((address_kib * 1024)) $tmp_bytes "$@" 4<"$EDDY_FORK_PROGRAM"
+	fi
+}
+
+# Unless a signal ends it, a server fails only before it answers eddy, such as for want of nested namespaces. Then this
+# node and all later ones get a bubblewrap each.
+if [ "$how" = sandbox ] && [ -n "${EDDY_FORK:-}" ]; then
+	(serve "$@") 2>/dev/null && exit
 	status=$?
 	[ $status -lt 128 ] || exit $status
 fi

@@ -1,8 +1,8 @@
-"""sandbox.py CPU_SECONDS THREADS TMP_BYTES COMMAND...: a fork server that gives each node a sandbox of its own.
+"""sandbox.py CPU_SECONDS THREADS TMP_BYTES PROGRAM: a fork server that gives each Python node a sandbox of its own.
 
 confine.sh starts it inside bubblewrap, which hides the host. This server hides the nodes from each other: each
-incarnation gets new namespaces, and a new /tmp, /proc and /dev/pts. It then runs the command, or a Python program in
-the forked interpreter.
+incarnation gets new namespaces, and a new /tmp, /proc and /dev/pts. It then runs the program in the forked
+interpreter. For other languages, harness/lab/sandbox_server.h takes the same steps.
 
 Nodes inherit the server's memory. So the server runs no code of the submission, and reads nothing that a node writes.
 It exits with the status 1, before it answers eddy, if the system refuses any step.
@@ -113,23 +113,17 @@ def python_source(program: str) -> str:
 
 
 def main() -> None:
-    limits, command = map(int, sys.argv[1:4]), sys.argv[4:]
+    limits, source = map(int, sys.argv[1:4]), python_source(sys.argv[4])
+    if not source:
+        sys.exit(1)
     del sys.path[0]  # this file's folder
     enter_namespaces()
     server = Server(*limits)
     server.rehearse()
-    if source := python_source(command[0]):
-        script = Script(source, ["/work", *sys.path])
-        sys.argv = [source]
-        os.environ["EDDY_SEED"] = server.serve()
-        script.run()
-    else:
-        # The command must not see what Python has changed. That is undone here, since a forked process is slow.
-        for ignored in signal.SIGPIPE, signal.SIGXFSZ:
-            signal.signal(ignored, signal.SIG_DFL)
-        variables = {name: os.environ[name] for name in ("PATH", "HOME", "PWD")}
-        variables["EDDY_SEED"] = server.serve()
-        os.execve(command[0], command, variables)
+    script = Script(source, ["/work", *sys.path])
+    sys.argv = [source]
+    os.environ["EDDY_SEED"] = server.serve()
+    script.run()
 
 
 main()
