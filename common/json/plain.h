@@ -1,7 +1,7 @@
 /*
- * Quick readers for what most JSON consists of: ASCII strings without escapes, and short integers. Each takes the place
- * where the token begins and the end of the text, and returns the place behind the token. It returns NULL for anything
- * else, valid or not. The caller then reads the same place with its complete parser.
+ * Quick readers for what most JSON consists of: ASCII strings without escapes, and integers of 64 bits. Each takes the
+ * place where the token begins and the end of the text, and returns the place behind the token. It returns NULL for
+ * anything else, valid or not. The caller then reads the same place with its complete parser.
  */
 #ifndef PLAIN_H
 #define PLAIN_H
@@ -11,7 +11,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#define PLAIN_DIGITS_MAX 18 /* an integer with so many always fits into 64 bits */
+#define PLAIN_DIGITS_MAX 19 /* an integer with so many always fits into a uint64_t */
 #define PLAIN_EACH(byte) (~(uint64_t)0 / 0xff * (byte))
 
 /* Returns the first quote, backslash, control character or byte beyond ASCII from `at` on, or `end`. */
@@ -53,8 +53,8 @@ plain_integer(const char *at, const char *end, int64_t *value)
 
 	for (at = first; at < end && *at >= '0' && *at <= '9'; at++)
 		sum = sum * 10 + (uint64_t)(*at - '0');
-	if (at == first || at == end || at - first > PLAIN_DIGITS_MAX || (*first == '0' && at > first + 1) ||
-	    (*at != ',' && *at != '}' && *at != ']'))
+	if (at == first || at == end || at - first > PLAIN_DIGITS_MAX || sum > INT64_MAX ||
+	    (*first == '0' && at > first + 1) || (*at != ',' && *at != '}' && *at != ']'))
 		return NULL;
 	*value = negative ? -(int64_t)sum : (int64_t)sum;
 	return at;

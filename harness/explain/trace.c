@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/json/plain.h"
 #include "common/toolkit/array.h"
 #include "harness/value/bisect.h"
 #include "harness/value/digest.h"
@@ -257,12 +258,26 @@ take_line(void *arg, const struct value *line, bool *stop)
 	return why;
 }
 
+/* Half of all lines say that a message has arrived, and repeat it. If eddy wrote one, its beginning is enough. */
+static bool
+skim_received(void *trace, const char *at, const char *end)
+{
+	int64_t time, id;
+
+	if ((at = plain_word(at, end, "{\"type\":\"recv\",\"time\":")) == NULL ||
+	    (at = plain_word(plain_integer(at, end, &time), end, ",\"id\":")) == NULL ||
+	    plain_integer(at, end, &id) == NULL || plain_word(end - 2, end, "}\n") == NULL)
+		return false;
+	add_end(trace, id, time, NULL);
+	return true;
+}
+
 bool
 trace_read(struct trace *trace, FILE *file, struct buffer *error)
 {
 	if (trace->limit == 0)
 		trace->limit = TRACE_MESSAGES_MAX;
-	return json_lines_read(file, take_line, trace, error);
+	return json_lines_read(file, skim_received, take_line, trace, error);
 }
 
 void

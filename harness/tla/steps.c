@@ -225,7 +225,7 @@ read_states(struct steps *steps, FILE *file, struct buffer *error)
 
 	for (size_t e = 0; e < trace->endpoint_count; e++)
 		r.nodes[e].step = NO_STEP;
-	good = json_lines_read(file, take_line_until_cut, &r, error);
+	good = json_lines_read(file, NULL, take_line_until_cut, &r, error);
 	if (!steps->is_cut)
 		take_events_before(&r, trace->event_count);
 	steps->is_cut |= trace->message_count == trace->limit;

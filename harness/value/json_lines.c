@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 bool
-json_lines_read(FILE *file, json_line_fn *take, void *arg, struct buffer *error)
+json_lines_read(FILE *file, json_skim_fn *skim, json_line_fn *take, void *arg, struct buffer *error)
 {
 	struct arena scratch = {0};
 	const char *why = NULL;
@@ -15,10 +15,12 @@ json_lines_read(FILE *file, json_line_fn *take, void *arg, struct buffer *error)
 
 	while (why == NULL && !stop && (length = getline(&line, &capacity, file)) != -1) {
 		const char *at = line;
-		const struct value *value = json_read(&scratch, &at, line + length, &why);
+		const struct value *value;
 
 		number++;
-		if (value != NULL)
+		if (skim != NULL && skim(arg, line, line + length))
+			continue;
+		if ((value = json_read(&scratch, &at, line + length, &why)) != NULL)
 			why = take(arg, value, &stop);
 		arena_clear(&scratch);
 	}

@@ -12,7 +12,10 @@
  */
 typedef const char *json_line_fn(void *arg, const struct value *, bool *stop);
 
-/* Returns false at the first bad line, and appends "line N: why" to `error`. */
-bool json_lines_read(FILE *, json_line_fn *, void *arg, struct buffer *error);
+/* Gets the text of a line before it is parsed, with its newline. Returns true if it needs no more of that line. */
+typedef bool json_skim_fn(void *arg, const char *line, const char *end);
+
+/* Returns false at the first bad line, and appends "line N: why" to `error`. `skim` may be NULL. */
+bool json_lines_read(FILE *, json_skim_fn *skim, json_line_fn *, void *arg, struct buffer *error);
 
 #endif

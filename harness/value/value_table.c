@@ -141,7 +141,8 @@ value_dedupe(struct value *collection)
 		if (stride == 2)
 			collection->items[place + 1] = collection->items[i + 1];
 	}
-	value_table_free(&table);
+	if (many)
+		value_table_free(&table);
 	collection->count = kept;
 	return kept < count;
 }
