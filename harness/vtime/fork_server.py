@@ -31,6 +31,7 @@ def become_server() -> None:
 
 
 if __name__ not in ("__main__", "fork_server"):
+    os.environ.pop("EDDY_FORK_PROGRAM", None)  # it is for the sandbox
     become_server()
     del os.environ["EDDY_FORK"]
 else:

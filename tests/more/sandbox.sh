@@ -13,6 +13,12 @@ if ! bwrap --unshare-all --ro-bind / / --proc /proc unshare --user /usr/bin/pyth
 	finish
 	exit
 fi
+if "$eddy" --sandbox-server 2>&1 | grep -q 'this build has no server'; then
+	server=bwrap piped='status 141'
+else
+	server=--sandbox-server piped='SIGPIPE|signal 13'
+	check 'the server is no command for users' says 1 'use eddy lab' "$eddy" --sandbox-server 1 2
+fi
 
 lab=$scratch/lab me=$scratch/me
 mkdir "$lab" "$scratch/bin"
@@ -33,11 +39,10 @@ execute() {
 		"$eddy" sim -q -w echo --node-count 3 --time-limit 3 --nemesis kill --nemesis-interval 1 --minimise-budget 0 \
 			--store "$scratch/store" --cooperative --bin workloads/lab-kit/confine.sh -- sandbox "$scratch/other" ./program
 }
-neighbour --sandbox-server >"$scratch/other/node.py"
+neighbour $server >"$scratch/other/node.py"
 check 'nor do executed ones' execute 'exec python3 -B -S node.py'
 check 'the status of an executed node is told' says 255 'status 7' execute 'sleep 600 & exit 7'
-check 'and its signal, which eddy itself ignores' says 255 'SIGPIPE|signal 13' execute 'kill -PIPE $$'
-check 'the server is no command for users' says 1 'use eddy lab' "$eddy" --sandbox-server 1 2
+check 'and its signal, which eddy itself ignores' says 255 "$piped" execute 'kill -PIPE $$'
 
 # Importing this module would run the student's tests in the server, whose memory all nodes inherit.
 printf '%s\n' 'import os, sys' 'if "EDDY_SEED" not in os.environ: sys.early = True' >"$me/test_early.py"
