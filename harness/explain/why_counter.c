@@ -90,7 +90,7 @@ tell_losses(struct story *story, const struct evidence *evidence, const struct o
 		return;
 	story_sent(story, lost, "%s sent %s to %s, but the message was %s%s.", trace_name(trace, lost->src), lost->type,
 	    read->node, story_lost(story->arena, lost),
-	    count > 1 ? arena_printf(story->arena, ", like %zu before it", count - 1) : "");
+	    count > 1 ? arena_printf(story->arena, ". In all, %zu messages to %s were lost", count, read->node) : "");
 	for (const struct trace_message *m = lost + 1; m < trace->messages + trace->message_count; m++)
 		if (m->src == lost->src && m->dest == node)
 			return;
@@ -230,7 +230,8 @@ why_counter(struct story *story, const struct evidence *evidence, const struct v
 		    "again, counts are merged by adding them up, or a node sends the total in place of its own count.";
 	else
 		story_ignored_cas(story, evidence, "add_ok");
-	tell_losses(story, evidence, wrong);
+	if (wrong->value->integer <= sums.most) /* no loss can explain more than all adds */
+		tell_losses(story, evidence, wrong);
 	tell_unshared(story, evidence, wrong);
 	tell_unread(story, evidence, wrong);
 	if (sums.certain)

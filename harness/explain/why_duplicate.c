@@ -87,6 +87,15 @@ is_duplicate(const struct trace *trace, size_t place, int64_t until)
 	return e->what == TRACE_RECEIVE && e->time_ns <= until && trace->messages[e->message].ended != place;
 }
 
+static bool
+has_fact_at(const struct story *story, size_t place)
+{
+	for (size_t i = 0; i < story->fact_count; i++)
+		if (story->facts[i].place == place)
+			return true;
+	return false;
+}
+
 /* Returns whether the duplicate has had an effect of its own. */
 static bool
 tell_duplicate(struct story *story, const struct trace *trace, size_t place)
@@ -94,8 +103,9 @@ tell_duplicate(struct story *story, const struct trace *trace, size_t place)
 	const struct trace_message *m = &trace->messages[trace->events[place].message];
 	const struct effects effects = effects_of(trace, place);
 
-	story_at_place(story, trace, place, "%s received a duplicate of an earlier %s from %s.",
-	    trace_name(trace, m->dest), story_body(story->arena, m, NULL), trace_name(trace, m->src));
+	if (story->hint == NULL || !has_fact_at(story, place))
+		story_at_place(story, trace, place, "%s received a duplicate of an earlier %s from %s.",
+		    trace_name(trace, m->dest), story_body(story->arena, m, NULL), trace_name(trace, m->src));
 	if (effects.first == NULL)
 		return false;
 	story_sent(story, effects.first, "%s sent %s to %s, after the original %s.", trace_name(trace, m->dest),

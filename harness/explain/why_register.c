@@ -211,6 +211,20 @@ hint_at_zero(struct story *story, const struct evidence *evidence, const struct 
 	    story->hint != NULL ? story->hint : "", story->hint != NULL ? " " : "");
 }
 
+/* Counts the requests with its new value that servers have received while the client of a write or cas waited. */
+static int
+count_handovers(const struct evidence *evidence, const struct op *op)
+{
+	const struct exchange e = trace_exchange(evidence->trace, evidence->history, op);
+	int count = 0;
+
+	for (const struct trace_message *m = e.request; e.reply != NULL && m < e.reply; m++)
+		if (trace_is_inside(evidence->trace, m) && value_get(m->body, "in_reply_to") == NULL &&
+		    evidence_contains(m->body, written(op)))
+			count += m->copies;
+	return count;
+}
+
 /* A value has appeared although its only writer was refused. `change` may be NULL. */
 static void
 explain_refused(struct story *story, const struct evidence *evidence, const struct misfit *misfit,
@@ -235,11 +249,18 @@ explain_refused(struct story *story, const struct evidence *evidence, const stru
 		    failed->f);
 		return;
 	}
-	/* These errors come from a state, so there were two of them. */
+	if (refusal != NULL && count_handovers(evidence, failed) <= 1) {
+		story_printf(story, hint,
+		    "The %s was refused, but has probably taken effect all the same. Does the handler go on after the "
+		    "error? If the %s is also applied to another copy, can that one decide otherwise?",
+		    failed->f, failed->f);
+		return;
+	}
 	story_printf(story, hint,
 	    "The %s was probably carried out twice, with different outcomes: by a retry, or on two copies that differ.",
 	    failed->f);
-	if (change != NULL && change->node != NULL && story_involved(story, evidence, change) > 0) {
+	if (change != NULL && change->node != NULL && evidence_has_faults(evidence) &&
+	    story_involved(story, evidence, change) > 0) {
 		story_op(story, change);
 		story_printf(story, hint, "%s Before that, %s had acknowledged a %s without waiting for a majority.",
 		    story->hint, change->node, change->f);
@@ -261,48 +282,66 @@ first_carrier(const struct evidence *evidence, const struct op *write, int dest)
 	return NULL;
 }
 
-/* A repeat of a message that has arrived between two places, or NULL. */
-static const struct trace_message *
+/* Returns where a repeat or a duplicate of a message has arrived between two places, or TRACE_NEVER. */
+static size_t
 repeat_between(const struct trace *trace, const struct trace_message *first, size_t from, size_t to)
 {
-	for (const struct trace_message *m = first + 1; m < trace->messages + trace->message_count && m->sent < to; m++)
-		if (m->src == first->src && m->dest == first->dest && m->copies > 0 && from < m->ended &&
-		    m->ended < to && trace_gist(m) == trace_gist(first))
-			return m;
-	return NULL;
+	for (size_t place = from; place < to; place++) {
+		const struct trace_message *m = &trace->messages[trace->events[place].message];
+
+		if (place > from && trace->events[place].what == TRACE_RECEIVE && m->src == first->src &&
+		    m->dest == first->dest && trace_gist(m) == trace_gist(first))
+			return place;
+	}
+	return TRACE_NEVER;
 }
 
-/* The misfit's node has received the old value, then the change, and then the message with the old value again. */
+/* If a node has passed a client's request on to a peer, and that peer's reply back, returns this reply; else NULL. */
+static const struct trace_message *
+relayed_reply(const struct trace *trace, struct exchange e)
+{
+	const struct trace_message *m = e.reply != NULL ? trace_last_heard(trace, e.reply->src, e.reply->sent) : NULL;
+
+	return m != NULL && m > e.request && trace_is_between_nodes(trace, m) &&
+		       trace_content(m) == trace_content(e.reply)
+		   ? m
+		   : NULL;
+}
+
+/*
+ * The node from whose copy the misfit's answer comes has received the old value, then the change, and then the message
+ * with the old value again. `answer` may be NULL.
+ */
 static void
-hint_at_retry(
-    struct story *story, const struct evidence *evidence, const struct misfit *misfit, const struct op *change)
+hint_at_retry(struct story *story, const struct evidence *evidence, const struct misfit *misfit,
+    const struct op *change, const struct trace_message *answer)
 {
 	const struct history *h = evidence->history;
 	const struct trace *trace = evidence->trace;
-	const struct trace_message *answer = trace_exchange(trace, h, misfit->op).reply;
 	const struct trace_message *news = trace_exchange(trace, h, change).request;
-	size_t tried = 0;
+	size_t tried = 0, again;
 
 	if (answer == NULL || news == NULL ||
 	    (news->dest != answer->src && (news = first_carrier(evidence, change, answer->src)) == NULL))
 		return;
 	for (const struct op *op = misfit->op; op-- > h->ops && tried < OLD_WRITES_MAX;) {
-		const struct trace_message *m, *again;
+		const char *node = trace_name(trace, answer->src);
+		const struct trace_message *m;
 
 		if (!op_is_client(op) || op->type == OP_INVOKE || written(op) == NULL ||
 		    !value_equal(item(op->value, 0), misfit->key) || !value_equal(written(op), misfit->wanted))
 			continue;
 		tried++;
 		if ((m = first_carrier(evidence, op, answer->src)) == NULL || m->ended > news->ended ||
-		    (again = repeat_between(trace, m, news->ended, answer->sent)) == NULL)
+		    (again = repeat_between(trace, m, news->ended, answer->sent)) == TRACE_NEVER)
 			continue;
-		story_ended(story, m, "%s received %s from %s.", misfit->op->node, story_body(story->arena, m, NULL),
+		story_ended(story, m, "%s received %s from %s.", node, story_body(story->arena, m, NULL),
 		    trace_name(trace, m->src));
-		story_ended(story, again, "%s received the same %s again.", misfit->op->node, m->type);
+		story_arrived(story, trace, again, "%s received the same %s again.", node, m->type);
 		story_printf(story, hint,
 		    "%s probably carried out that %s twice, and so brought the old value back. A node must recognise "
 		    "every repeated request, also after it has handled others.",
-		    misfit->op->node, m->type);
+		    node, m->type);
 		return;
 	}
 }
@@ -357,6 +396,18 @@ hint_at_counting(struct story *story, const struct evidence *evidence, const str
 	    trace_name(trace, m->dest), trace_name(trace, m->src));
 }
 
+/* A node that sends nothing but replies does not replicate, so it has no majority to wait for. */
+static bool
+only_replies(const struct trace *trace, const char *name)
+{
+	const int node = trace_endpoint(trace, name);
+
+	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++)
+		if (m->src == node && value_get(m->body, "in_reply_to") == NULL)
+			return false;
+	return true;
+}
+
 /* `writers` and `readers` are what story_involved() has returned for the change and for the misfit. */
 static void
 hint_at_copies(struct story *story, const struct evidence *evidence, const struct misfit *misfit,
@@ -375,8 +426,8 @@ hint_at_copies(struct story *story, const struct evidence *evidence, const struc
 		    "If a majority was meant, check what counts as a confirmation, and how many are needed. If not, "
 		    "every read must ask a node that has every acknowledged write.",
 		    change->node, change->f, node);
-	else if (writers == 1 && readers != 1 && !evidence_has_faults(evidence) &&
-		 evidence_took_part(evidence, change->node, misfit->op))
+	else if (writers == 1 && evidence_took_part(evidence, change->node, misfit->op) &&
+		 ((readers != 1 && !evidence_has_faults(evidence)) || only_replies(evidence->trace, change->node)))
 		story_printf(story, hint,
 		    "%s acknowledged the %s, and also took part in the %s. Check that the new value is stored before "
 		    "the acknowledgement, and that no older change can replace it.",
@@ -497,8 +548,9 @@ explain(struct story *story, const struct evidence *evidence, const struct misfi
 	}
 	readers = story_involved(story, evidence, misfit->op);
 	if (change != NULL) {
-		if (readers == 1 && story->hint == NULL && misfit->op->type != OP_FAIL)
-			hint_at_retry(story, evidence, misfit, change);
+		if (story->hint == NULL && misfit->op->type != OP_FAIL)
+			hint_at_retry(story, evidence, misfit, change,
+			    readers == 1 ? answered.reply : relayed_reply(evidence->trace, answered));
 		hint_at_counting(story, evidence, change);
 		hint_at_counting(story, evidence, misfit->op);
 		hint_at_copies(story, evidence, misfit, change, writers, readers);

@@ -257,7 +257,7 @@ story_ignored_cas(struct story *story, const struct evidence *evidence, const ch
 	const struct trace *trace = evidence->trace;
 
 	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++) {
-		const struct trace_message *reply, *cas;
+		const struct trace_message *reply, *cas, *request;
 
 		if (trace->endpoints[m->src].kind != ENDPOINT_SERVICE || strcmp(m->type, "error") != 0 ||
 		    (reply = reaction_to(trace, m)) == NULL || strcmp(reply->type, type) != 0 ||
@@ -266,8 +266,9 @@ story_ignored_cas(struct story *story, const struct evidence *evidence, const ch
 			continue;
 		story_message(story, cas);
 		tell_answer(story, trace, &(struct call){.request = cas, .reply = m});
-		story_sent(
-		    story, reply, "%s answered a client with %s all the same.", trace_name(trace, reply->src), type);
+		request = trace_request(trace, reply);
+		story_sent(story, reply, "%s answered %s with %s all the same.", trace_name(trace, reply->src),
+		    request != NULL ? story_body(story->arena, request, NULL) : "a client", type);
 		story_printf(story, hint,
 		    "%s probably ignores that its cas failed. A failed cas has changed nothing: read again and retry "
 		    "before you acknowledge.",

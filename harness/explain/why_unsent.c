@@ -146,6 +146,90 @@ tell_pull(struct quest *q)
 	return true;
 }
 
+/* Returns whether the client's node lacks the element itself in the end, and tells it if so. */
+static bool
+tell_own_lack(struct quest *q)
+{
+	const char *node = q->story->culprit;
+
+	for (const struct trace_message *m = q->trace->messages + q->trace->message_count; --m > q->told;) {
+		const struct value *list = value_get(m->body, q->protocol->elements);
+
+		if (m->src != q->told->dest || !trace_is_client(q->trace, m->dest) || !value_is_sequence(list))
+			continue;
+		if (m->sent_ns <= q->add->time || evidence_contains(list, q->element))
+			return false;
+		story_sent(q->story, m, "%s itself answered a read without %s.", node, q->name);
+		story_printf(q->story, hint,
+		    "%s does not return %s itself. It probably never added it to its set, or has replaced the set "
+		    "instead of merging into it.",
+		    node, q->name);
+		return true;
+	}
+	return false;
+}
+
+/* Returns whether the element came while a list of its node waited for a reply, and gives a hint if so. */
+static bool
+tell_crossed_reply(struct quest *q)
+{
+	const struct trace_message *batch = q->told, *reply;
+
+	while (batch > q->trace->messages &&
+	       (batch->src != q->told->dest || !trace_is_between_nodes(q->trace, batch) || !has_list(batch)))
+		batch--;
+	if (batch->src != q->told->dest || (reply = trace_reply(q->trace, batch)) == NULL || reply->copies == 0 ||
+	    reply->ended < q->told->ended)
+		return false;
+	story_message(q->story, batch);
+	story_message(q->story, reply);
+	story_printf(q->story, hint,
+	    "%s got %s between sending %s and receiving its %s, and never passed it on. Does that reply clear values "
+	    "that were queued later? If not, check that a timer repeats.",
+	    q->story->culprit, q->name, batch->type, reply->type);
+	return true;
+}
+
+/* Returns whether a node's last message of this type to the same peer had another content. */
+static bool
+has_changed(const struct trace *trace, const struct trace_message *m)
+{
+	for (const struct trace_message *before = m; before-- > trace->messages;)
+		if (before->src == m->src && before->dest == m->dest && strcmp(before->type, m->type) == 0)
+			return trace_content(before) != trace_content(m);
+	return false;
+}
+
+/* Returns the last message of a type that a node has sent before the answer, or NULL. */
+static const struct trace_message *
+last_sent(const struct quest *q, int node, const char *type)
+{
+	for (const struct trace_message *m = q->answer; m > q->told; m--)
+		if (m->src == node && strcmp(m->type, type) == 0)
+			return m;
+	return NULL;
+}
+
+/*
+ * A message without a list that has changed with the element, and has come to rest, probably sums up a set. Returns
+ * whether the reader says the same in the end, and tells it if so.
+ */
+static bool
+tell_equal_digests(struct quest *q, const struct trace_message *next)
+{
+	const struct trace_message *own = last_sent(q, next->src, next->type),
+				   *other = last_sent(q, q->reader, next->type);
+
+	if (own == NULL || other == NULL || !has_changed(q->trace, next) || has_changed(q->trace, own) ||
+	    trace_content(own) != trace_content(other))
+		return false;
+	story_printf(q->story, hint,
+	    "In the end %s and %s both send %s, although their sets differ. If that is how nodes compare their sets, "
+	    "it cannot tell these two apart.",
+	    q->story->culprit, trace_name(q->trace, q->reader), story_body(q->story->arena, own, NULL));
+	return true;
+}
+
 /* The client's node has kept it to itself, although nodes do exchange messages. */
 static void
 tell_kept(struct quest *q)
@@ -155,13 +239,17 @@ tell_kept(struct quest *q)
 
 	if (quest_tell_dropped(q, q->told->dest))
 		return;
+	if (next != NULL && !has_list(next) ? tell_equal_digests(q, next) : tell_own_lack(q))
+		return;
 	if ((next == NULL || !has_list(next) || quest_pull_for(q->trace, next) != NULL) && tell_pull(q))
 		return;
 	if (next == NULL) {
-		story_printf(story, hint,
-		    "%s never passed %s on, and sent nothing after it. Check that a new value leads to a message, and "
-		    "that a timer repeats.",
-		    story->culprit, q->name);
+		if (!tell_crossed_reply(q))
+			story_printf(story, hint,
+			    "%s never passed %s on, and sent nothing after it. Check that a new value leads to a "
+			    "message, and "
+			    "that a timer repeats.",
+			    story->culprit, q->name);
 		return;
 	}
 	story_sent(story, next, "%s sent %s to %s, without %s.", story->culprit, story_body(story->arena, next, NULL),

@@ -311,7 +311,15 @@ add_message(struct telling *t, size_t i)
 	if (!needs_row(t, m))
 		return;
 	link = fold_twins(t, i);
-	repeats = t->told_count == told ? fate_of_repeats(t, m) : NULL; /* those of twins may differ */
+	repeats = fate_of_repeats(t, m);
+	for (size_t k = told; repeats != NULL && k < t->told_count; k++) {
+		const char *of_twin = fate_of_repeats(t, t->told[k]);
+
+		if (of_twin == NULL || strcmp(of_twin, repeats) != 0)
+			repeats = NULL;
+	}
+	if (repeats != NULL && t->told_count > told)
+		repeats = arena_printf(t->arena, "%s on each link", repeats);
 	text = arena_printf(t->arena, "%s  %s%s", link, story_body(t->arena, m, NULL),
 	    repeats != NULL ? repeats : fate_of(t->arena, m));
 	text = fold_later(t, i, text, &last);

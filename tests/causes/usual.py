@@ -192,14 +192,18 @@ def kafka_that_reads_again(body):
 def kafka(body):
     if MISTAKE == "reads-again" and body["type"] in ("send", "poll"):
         return (yield from kafka_that_reads_again(body))
+    if MISTAKE == "counts-from-one" and me != "n0":
+        return (yield "n0", body)
     if body["type"] == "send":
         log = logs.setdefault(body["key"], [])
         log.append([len(log), body["msg"]])
-        return {"offset": len(log) - 1}
+        return {"offset": len(log) - (MISTAKE != "counts-from-one")}
     if body["type"] == "poll":
         found = {key: logs.get(key, [])[start + (MISTAKE == "polls-late"):] for key, start in body["offsets"].items()}
         if MISTAKE == "quotes-offsets" and turns.now < 1000:
             found = {key: [[str(offset), message] for offset, message in log] for key, log in found.items()}
+        if MISTAKE == "keeps-last":
+            found = {key: log[-2:] for key, log in found.items()}
         if MISTAKE == "renumbers":
             found = {key: list(enumerate(message for _, message in log)) for key, log in found.items()}
         if MISTAKE == "slow-polls":
@@ -271,6 +275,14 @@ def lin_kv(body):
             return {"value": store[body["key"]]}
         store[body["key"]] = body.get("from", body.get("value"))
         return {}
+    if MISTAKE in ("one-copy", "goes-on"):  # n0 has it, and knows no request again
+        if me != "n0":
+            return (yield "n0", body)
+        held = store.get(body["key"])
+        if body["type"] == "read":
+            return {"value": held}
+        store[body["key"]] = body.get("to", body.get("value"))
+        return {"type": "error", "code": 22} if body.get("from", held) != held else {}
     if MISTAKE == "own-order":  # each node prefers its own write to the other's
         if body["type"] == "read":
             return {"value": store[body["key"]]}
@@ -364,8 +376,41 @@ def members(body):
     yield
 
 
+def send_queue(peer):
+    yield peer, {"type": "batch", "values": sorted(unacknowledged)}
+    unacknowledged.clear()
+
+
+def gossip():
+    peer = "n1" if me == "n0" else "n0"
+    if MISTAKE == "compares-sizes":
+        tell([peer], type="digest", size=len(values))
+    elif MISTAKE == "replaces":
+        tell([peer], type="state", values=values)
+    elif unacknowledged:
+        resume(send_queue(peer), {"body": {}}, None)
+    turns.after(500, gossip)
+
+
+def set_that_gossips(body):
+    """Two nodes, each of which gossips from its first message on."""
+    if body["type"] == "add":
+        values.append(body["element"])
+        unacknowledged.add(body["element"])
+    elif body["type"] == "state":
+        values[:] = body["values"]
+    elif body["type"] == "batch":
+        values.extend(body["values"])
+    if me not in store:
+        store[me] = True
+        gossip()
+    return {"value": values} if body["type"] == "read" else {}
+
+
 def g_set(body):
     """It tells nobody, or the next node of a ring much later, or a peer that does not listen."""
+    if MISTAKE in ("compares-sizes", "replaces", "clears-queue"):
+        return set_that_gossips(body)
     if MISTAKE == "keeps-one" and body["type"] == "add":
         values.clear()
     if body["type"] == "add" or (MISTAKE == "slow-ring" and body["type"] == "news"):

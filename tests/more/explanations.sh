@@ -157,6 +157,62 @@ op 0 0 write [0 1]
 op 0.1 0 cas [0 [1 2]]
 op 0.2 1 read [0 nil]
 EOF
+for worker in 0 1; do
+	replays lin-kv goes-on '--node-count 2 --concurrency 4' 'go on after the error' '!twice' '!majority' <<EOF
+op 0 0 write [0 1]
+op 0.1 $worker cas [0 [3 4]]
+op 0.2 0 read [0 nil]
+EOF
+	replays lin-kv one-copy '--node-count 2 --concurrency 4 --latency 20' 'n0 probably carried out that write twice' \
+		'the same write again. That was a duplicate' '!a duplicate of an earlier' '!majority' <<EOF
+op 0.1 1 write [0 7]
+op 0.2 2 write [0 8]
+op 0.5 $worker read [0 nil]
+fault 0.11 start copy - {"n0" #{"n1"}, "n1" #{}}
+fault 0.3 start release - {"n0" #{"n1"}, "n1" #{}}
+EOF
+done
+replays lin-kv stores-from '--node-count 3 --concurrency 6' 'n0 acknowledged the cas, and also took part' '!majority' <<EOF
+op 0 0 write [0 1]
+op 0.1 0 cas [0 [1 2]]
+op 0.2 0 read [0 nil]
+fault 0 start partition one {"n0" #{"n2"}, "n1" #{}, "n2" #{"n0"}}
+EOF
+replays kafka keeps-last '--node-count 1' 'keep the last messages in place of the first' '!No poll ever' <<EOF
+end 1
+op 0.1 0 send [[:send "9" 1]]
+op 0.2 0 send [[:send "9" 2]]
+op 0.3 0 send [[:send "9" 3]]
+conclude
+EOF
+for worker in 0 1; do
+	replays kafka counts-from-one '--node-count 2' 'that its send_ok has named' '!Each node probably' <<EOF
+end 1
+op 0.1 $worker send [[:send "9" 1]]
+op 0.2 $worker send [[:send "9" 2]]
+conclude
+EOF
+done
+replays g-set replaces '--node-count 2 --latency 100 --strict' 'n0 does not return 8 itself' '!on the way to JSON' <<EOF
+end 1
+op 0.1 0 add 7
+op 0.15 0 add 8
+final 11 0 read nil
+final 11.1 1 read nil
+EOF
+replays g-set clears-queue '--node-count 2 --latency 100 --strict' 'between sending batch and receiving its batch_ok' <<EOF
+end 1
+op 0.1 0 add 7
+op 0.15 0 add 8
+conclude
+EOF
+replays g-set compares-sizes '--node-count 2 --strict' 'both send digest {size: 1}, although their sets differ' <<EOF
+end 1
+op 0.1 0 read nil
+op 0.2 0 add 7
+op 0.3 1 add 8
+conclude
+EOF
 replays lin-kv zero-is-false '--node-count 1 --concurrency 2 --strict' 'take 0 for false' <<EOF
 op 0 0 write [0 0]
 op 0.1 0 read [0 nil]
@@ -181,7 +237,7 @@ conclude
 fault 0.5 start partition one {"n0" #{}, "n1" #{"n0"}}
 fault 1.5 stop partition
 EOF
-replays g-counter counts-retries '--node-count 2 --latency 10' 'returned 2 instead of 1' <<EOF
+replays g-counter counts-retries '--node-count 2 --latency 10' 'returned 2 instead of 1' '!but the message was lost' <<EOF
 end 1
 op 0.1 0 add 1
 conclude

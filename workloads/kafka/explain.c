@@ -205,8 +205,8 @@ hint_at_skip(struct story *story, const struct trace *trace, struct exchange pol
 {
 	if (was_first && !polls_include_start(trace))
 		story->hint =
-		    "No poll ever returned the offset that it asked for, so polls probably begin one too late. "
-		    "The requested offset is included.";
+		    "In this run no poll returned the offset that it asked for, which must be included. Do polls begin "
+		    "one too late, or does a limit on their size keep the last messages in place of the first?";
 	else if (found_gap(trace, poll))
 		story->hint =
 		    "The poll probably skips an offset that is reserved, but whose message is not written yet. "
@@ -368,6 +368,7 @@ explain_duplicate(
 	const struct history *h = evidence->history;
 	const char *name = story_value(story->arena, message);
 	const struct op *first = NULL, *other = NULL;
+	bool is_confirmed = false; /* a poll has the message where `first` has */
 
 	for (const struct op *op = h->ops; op < h->ops + h->count; op++) {
 		if (op->type != OP_OK || op->node == NULL || offset_in(op, key, message) == NULL)
@@ -380,7 +381,9 @@ explain_duplicate(
 			return;
 		}
 		first = first != NULL ? first : op;
-		if (other == NULL && !value_equal(offset_in(op, key, message), offset_in(first, key, message)))
+		if (value_equal(offset_in(op, key, message), offset_in(first, key, message)))
+			is_confirmed |= !is_send(op);
+		else if (other == NULL)
 			other = op;
 	}
 	if (other == NULL)
@@ -388,7 +391,7 @@ explain_duplicate(
 	show_exchange(story, evidence, other);
 	tell_place(story, evidence, first, key, message);
 	tell_place(story, evidence, other, key, message);
-	if (story->hint == NULL && strcmp(first->node, other->node) != 0 &&
+	if (story->hint == NULL && is_confirmed && strcmp(first->node, other->node) != 0 &&
 	    !evidence_sends_to(evidence, ENDPOINT_SERVICE))
 		story->hint =
 		    "Each node probably appends in the order in which messages reach it, or appends one twice. "
