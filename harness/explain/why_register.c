@@ -9,6 +9,10 @@
 #define OLD_WRITES_MAX 8  /* the last writes of a stale value that are looked at */
 #define READS_MAX      16 /* the last reads before the misfit that are looked at */
 
+#define DEFINITE                                                                                            \
+	"A definite error promises that the operation never takes effect. If the %s may still be applied, " \
+	"answer with error 0 or 13, or not at all."
+
 static const struct value *
 item(const struct value *vector, size_t i)
 {
@@ -148,8 +152,9 @@ denied(const struct evidence *evidence, const struct misfit *misfit)
 	for (size_t i = 0; i < h->count; i++) {
 		const struct op *op = &h->ops[i];
 
-		if (!op_is_client(op) || op->type == OP_INVOKE || !value_equal(item(op->value, 0), misfit->key) ||
-		    written(op) == NULL || !value_equal(written(op), misfit->wanted) ||
+		if (op == misfit->op || !op_is_client(op) || op->type == OP_INVOKE ||
+		    !value_equal(item(op->value, 0), misfit->key) || written(op) == NULL ||
+		    !value_equal(written(op), misfit->wanted) ||
 		    (op->pair >= 0 && h->ops[op->pair].time > misfit->op->time))
 			continue;
 		if (op->type != OP_FAIL)
@@ -243,10 +248,7 @@ explain_refused(struct story *story, const struct evidence *evidence, const stru
 	    code != NULL ? arena_printf(story->arena, " (error %s)", story_value(story->arena, code)) : "", failed->f,
 	    story_value(story->arena, misfit->wanted));
 	if (!is_from_state(failed)) {
-		story_printf(story, hint,
-		    "A definite error promises that the operation never takes effect. If the %s may still be applied, "
-		    "answer with error 0 or 13, or not at all.",
-		    failed->f);
+		story_printf(story, hint, DEFINITE, failed->f);
 		return;
 	}
 	if (refusal != NULL && count_handovers(evidence, failed) <= 1) {
@@ -264,6 +266,24 @@ explain_refused(struct story *story, const struct evidence *evidence, const stru
 		story_op(story, change);
 		story_printf(story, hint, "%s Before that, %s had acknowledged a %s without waiting for a majority.",
 		    story->hint, change->node, change->f);
+	}
+}
+
+/* Older operations have written the value, too. But a later one was refused after it had reached another server. */
+static void
+hint_at_refusal(
+    struct story *story, const struct evidence *evidence, const struct misfit *misfit, const struct op *change)
+{
+	const struct history *h = evidence->history;
+
+	for (const struct op *op = op_partner(h, change); op < h->ops + h->count && story->hint == NULL; op++) {
+		if (!op_is_client(op) || op->type != OP_FAIL || is_from_state(op) || written(op) == NULL ||
+		    !value_equal(item(op->value, 0), misfit->key) || !value_equal(written(op), misfit->wanted) ||
+		    evidence_began(evidence, op) > misfit->op->time || count_handovers(evidence, op) == 0)
+			continue;
+		story_op(story, op);
+		story_printf(story, hint, "The refused %s would have written %s. Has it taken effect? " DEFINITE, op->f,
+		    story_value(story->arena, misfit->wanted), op->f);
 	}
 }
 
@@ -396,42 +416,36 @@ hint_at_counting(struct story *story, const struct evidence *evidence, const str
 	    trace_name(trace, m->dest), trace_name(trace, m->src));
 }
 
-/* A node that sends nothing but replies does not replicate, so it has no majority to wait for. */
-static bool
-only_replies(const struct trace *trace, const char *name)
-{
-	const int node = trace_endpoint(trace, name);
-
-	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++)
-		if (m->src == node && value_get(m->body, "in_reply_to") == NULL)
-			return false;
-	return true;
-}
-
 /* `writers` and `readers` are what story_involved() has returned for the change and for the misfit. */
 static void
 hint_at_copies(struct story *story, const struct evidence *evidence, const struct misfit *misfit,
     const struct op *change, size_t writers, size_t readers)
 {
-	const char *node = misfit->op->node;
+	const char *node = misfit->op->node, *keeper;
 	const bool had_majority = readers == 0 && evidence_sends_to(evidence, ENDPOINT_NODE) &&
 				  !evidence_sends_to(evidence, ENDPOINT_SERVICE) &&
 				  evidence->trace->message_count < evidence->trace->limit;
 
 	if (story->hint != NULL || change->node == NULL || node == NULL)
 		return;
-	if (writers > 0 && readers == 1 && strcmp(change->node, node) != 0)
+	keeper = story_single_copy(story, evidence, misfit, change);
+	if (keeper != NULL && (story->hint != NULL || writers + readers == 0))
+		return;
+	if (keeper == NULL && writers == 1 && readers != 1 && !evidence_has_faults(evidence) &&
+	    evidence_took_part(evidence, change->node, misfit->op))
+		keeper = change->node;
+	if (keeper != NULL)
+		story_printf(story, hint,
+		    "%s acknowledged the %s, and also took part in the %s that followed. Check that the new value is "
+		    "stored before the acknowledgement, that no older change can replace it, and that no request gets "
+		    "another's answer.",
+		    keeper, change->f, misfit->op->f);
+	else if (writers > 0 && readers == 1 && strcmp(change->node, node) != 0)
 		story_printf(story, hint,
 		    "%s did not wait for a majority before it acknowledged the %s, and %s answered from its own copy. "
 		    "If a majority was meant, check what counts as a confirmation, and how many are needed. If not, "
 		    "every read must ask a node that has every acknowledged write.",
 		    change->node, change->f, node);
-	else if (writers == 1 && evidence_took_part(evidence, change->node, misfit->op) &&
-		 ((readers != 1 && !evidence_has_faults(evidence)) || only_replies(evidence->trace, change->node)))
-		story_printf(story, hint,
-		    "%s acknowledged the %s, and also took part in the %s. Check that the new value is stored before "
-		    "the acknowledgement, and that no older change can replace it.",
-		    change->node, change->f, misfit->op->f);
 	else if (writers > 0)
 		story_printf(story, hint,
 		    "%s did not wait for a majority before it acknowledged the %s, which is the likely cause.",
@@ -553,6 +567,8 @@ explain(struct story *story, const struct evidence *evidence, const struct misfi
 			    readers == 1 ? answered.reply : relayed_reply(evidence->trace, answered));
 		hint_at_counting(story, evidence, change);
 		hint_at_counting(story, evidence, misfit->op);
+		if (misfit->op->type != OP_FAIL)
+			hint_at_refusal(story, evidence, misfit, change);
 		hint_at_copies(story, evidence, misfit, change, writers, readers);
 		hint_at_zero(story, evidence, misfit, change);
 	} else {

@@ -19,4 +19,10 @@ typedef void misfit_fn(struct story *, const struct evidence *, const struct mis
 /* Does what why_register() does, and calls `observe` for a read or a cas that was answered. */
 bool why_register_with(struct story *, const struct evidence *, const struct value *subject, misfit_fn *observe);
 
+/*
+ * If one node keeps the only copy, and has answered both the misfit and the change before it, returns its name;
+ * otherwise NULL. It gives a hint if that node was killed in between, or got a request twice.
+ */
+const char *story_single_copy(struct story *, const struct evidence *, const struct misfit *, const struct op *change);
+
 #endif

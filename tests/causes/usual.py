@@ -240,9 +240,10 @@ def txn_list_append(body):
 
 def lin_kv(body):
     """Without a mistake it is right."""
-    if MISTAKE == "forgets":
+    if MISTAKE == "forgets":  # its heartbeat makes n0 look like a leader
         if me != "n0":
-            return (yield "n0", body)
+            return {} if body["type"] == "heartbeat" else (yield "n0", body)
+        turns.after(50, lambda: tell(["n1"], type="heartbeat"))
         if body["type"] == "write":
             store[body["key"]] = body["value"]
         return {"value": store.get(body["key"], 1)} if body["type"] == "read" else {}
@@ -283,6 +284,9 @@ def lin_kv(body):
             return {"value": held}
         store[body["key"]] = body.get("to", body.get("value"))
         return {"type": "error", "code": 22} if body.get("from", held) != held else {}
+    if MISTAKE == "denies-later" and body["type"] == "write" and turns.now > 1000:
+        yield "lin-kv", body
+        return {"type": "error", "code": 11}
     if MISTAKE == "own-order":  # each node prefers its own write to the other's
         if body["type"] == "read":
             return {"value": store[body["key"]]}

@@ -178,6 +178,33 @@ op 0.1 0 cas [0 [1 2]]
 op 0.2 0 read [0 nil]
 fault 0 start partition one {"n0" #{"n2"}, "n1" #{}, "n2" #{"n0"}}
 EOF
+for worker in 0 1; do
+	replays lin-kv one-copy '--node-count 2 --concurrency 4 --strict' 'n0 has the only copy, and was killed' '!majority' <<EOF
+op 0.1 1 write [0 7]
+op 1 $worker read [0 nil]
+fault 0.3 start kill - {"n0" []}
+fault 0.4 stop kill
+EOF
+done
+replays lin-kv one-copy '--node-count 2 --concurrency 4 --latency 20 --strict' 'Has n0 carried out that write twice?' \
+	'!majority' <<EOF
+op 0.1 1 write [0 7]
+op 0.2 2 write [0 8]
+op 0.5 0 cas [0 [8 9]]
+fault 0.11 start copy - {"n0" #{"n1"}, "n1" #{}}
+fault 0.3 start release - {"n0" #{"n1"}, "n1" #{}}
+EOF
+replays lin-kv denies-later '--node-count 1 --concurrency 2' 'The refused write would have written 4' <<EOF
+op 0 0 write [0 4]
+op 0.1 0 write [0 1]
+op 2 0 write [0 4]
+op 2.1 0 read [0 nil]
+EOF
+replays lin-kv denies-write '--node-count 1 --concurrency 2' 'A cas of key 0 found 4, which only a refused write' <<EOF
+op 0 0 write [0 1]
+op 0.1 0 write [0 4]
+op 0.2 0 cas [0 [4 4]]
+EOF
 replays kafka keeps-last '--node-count 1' 'keep the last messages in place of the first' '!No poll ever' <<EOF
 end 1
 op 0.1 0 send [[:send "9" 1]]
