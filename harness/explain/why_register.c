@@ -71,8 +71,9 @@ last_change(const struct evidence *evidence, const struct misfit *misfit)
 	for (size_t i = 0; i < h->count; i++) {
 		const struct op *op = &h->ops[i];
 
-		if (op->type == OP_OK && op_is_client(op) && value_equal(item(op->value, 0), misfit->key) &&
-		    written(op) != NULL && (misfit->op->type == OP_FAIL || !value_equal(written(op), misfit->wanted)) &&
+		if (op != misfit->op && op->type == OP_OK && op_is_client(op) &&
+		    value_equal(item(op->value, 0), misfit->key) && written(op) != NULL &&
+		    (misfit->op->type == OP_FAIL || !value_equal(written(op), misfit->wanted)) &&
 		    op->time <= h->ops[misfit->op->pair].time)
 			last = op;
 	}
@@ -139,9 +140,23 @@ is_from_state(const struct op *failed)
 	return op_error_is(failed, "precondition-failed") || op_error_is(failed, "key-does-not-exist");
 }
 
+/* Counts the requests with its new value that servers have received while the client of a write or cas waited. */
+static int
+count_handovers(const struct evidence *evidence, const struct op *op)
+{
+	const struct exchange e = trace_exchange(evidence->trace, evidence->history, op);
+	int count = 0;
+
+	for (const struct trace_message *m = e.request; e.reply != NULL && m < e.reply; m++)
+		if (trace_is_inside(evidence->trace, m) && value_get(m->body, "in_reply_to") == NULL &&
+		    evidence_contains(m->body, written(op)))
+			count += m->copies;
+	return count;
+}
+
 /*
- * The one operation that could have written the value, if a node said that it failed; NULL: there are others. A cas
- * may also succeed without comparing, and many others fail on the state, so for a cas these do not count.
+ * If all operations that could have written the value have failed, returns the one that servers got most often; else
+ * NULL. A cas may also succeed without comparing, and many others fail on the state, so for a cas these do not count.
  */
 static const struct op *
 denied(const struct evidence *evidence, const struct misfit *misfit)
@@ -159,7 +174,8 @@ denied(const struct evidence *evidence, const struct misfit *misfit)
 			continue;
 		if (op->type != OP_FAIL)
 			return NULL;
-		last = op;
+		if (last == NULL || count_handovers(evidence, op) >= count_handovers(evidence, last))
+			last = op;
 	}
 	return last != NULL && !is_read(misfit->op) && is_from_state(last) ? NULL : last;
 }
@@ -216,24 +232,10 @@ hint_at_zero(struct story *story, const struct evidence *evidence, const struct 
 	    story->hint != NULL ? story->hint : "", story->hint != NULL ? " " : "");
 }
 
-/* Counts the requests with its new value that servers have received while the client of a write or cas waited. */
-static int
-count_handovers(const struct evidence *evidence, const struct op *op)
-{
-	const struct exchange e = trace_exchange(evidence->trace, evidence->history, op);
-	int count = 0;
-
-	for (const struct trace_message *m = e.request; e.reply != NULL && m < e.reply; m++)
-		if (trace_is_inside(evidence->trace, m) && value_get(m->body, "in_reply_to") == NULL &&
-		    evidence_contains(m->body, written(op)))
-			count += m->copies;
-	return count;
-}
-
-/* A value has appeared although its only writer was refused. `change` may be NULL. */
+/* A value has appeared although all its writers were refused. */
 static void
-explain_refused(struct story *story, const struct evidence *evidence, const struct misfit *misfit,
-    const struct op *failed, const struct op *change)
+explain_refused(
+    struct story *story, const struct evidence *evidence, const struct misfit *misfit, const struct op *failed)
 {
 	const struct trace_message *refusal = trace_exchange(evidence->trace, evidence->history, failed).reply;
 	const struct value *code = refusal != NULL ? value_get(refusal->body, "code") : NULL;
@@ -243,7 +245,8 @@ explain_refused(struct story *story, const struct evidence *evidence, const stru
 	    story_value(story->arena, misfit->wanted), failed->f);
 	story_op(story, failed);
 	story_message(story, refusal);
-	story_done(story, failed, "%s refused%s a %s that would have written %s, and no other operation could have.",
+	story_done(story, failed,
+	    "%s refused%s a %s that would have written %s, and only a refused operation could have.",
 	    failed->node != NULL ? failed->node : "a node",
 	    code != NULL ? arena_printf(story->arena, " (error %s)", story_value(story->arena, code)) : "", failed->f,
 	    story_value(story->arena, misfit->wanted));
@@ -261,12 +264,6 @@ explain_refused(struct story *story, const struct evidence *evidence, const stru
 	story_printf(story, hint,
 	    "The %s was probably carried out twice, with different outcomes: by a retry, or on two copies that differ.",
 	    failed->f);
-	if (change != NULL && change->node != NULL && evidence_has_faults(evidence) &&
-	    story_involved(story, evidence, change) > 0) {
-		story_op(story, change);
-		story_printf(story, hint, "%s Before that, %s had acknowledged a %s without waiting for a majority.",
-		    story->hint, change->node, change->f);
-	}
 }
 
 /* Older operations have written the value, too. But a later one was refused after it had reached another server. */
@@ -344,12 +341,13 @@ hint_at_retry(struct story *story, const struct evidence *evidence, const struct
 	if (answer == NULL || news == NULL ||
 	    (news->dest != answer->src && (news = first_carrier(evidence, change, answer->src)) == NULL))
 		return;
-	for (const struct op *op = misfit->op; op-- > h->ops && tried < OLD_WRITES_MAX;) {
+	for (const struct op *op = h->ops + h->count; op-- > h->ops && tried < OLD_WRITES_MAX;) {
 		const char *node = trace_name(trace, answer->src);
 		const struct trace_message *m;
 
 		if (!op_is_client(op) || op->type == OP_INVOKE || written(op) == NULL ||
-		    !value_equal(item(op->value, 0), misfit->key) || !value_equal(written(op), misfit->wanted))
+		    evidence_began(evidence, op) > news->ended_ns || !value_equal(item(op->value, 0), misfit->key) ||
+		    !value_equal(written(op), misfit->wanted))
 			continue;
 		tried++;
 		if ((m = first_carrier(evidence, op, answer->src)) == NULL || m->ended > news->ended ||
@@ -549,7 +547,7 @@ explain(struct story *story, const struct evidence *evidence, const struct misfi
 	story_message(story, answered.reply);
 	story->culprit = misfit->op->node;
 	if (failed != NULL) {
-		explain_refused(story, evidence, misfit, failed, change);
+		explain_refused(story, evidence, misfit, failed);
 		return;
 	}
 	if (change != NULL) {

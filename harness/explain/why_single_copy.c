@@ -64,7 +64,22 @@ earlier_arrival(const struct trace *trace, size_t place)
 	return TRACE_NEVER;
 }
 
-/* If a node has received a change before its answer, and again at any time since `from`, says so with a hint. */
+/* Returns the content of the next message in the opposite direction to the one that is received at a place, or 0. */
+static uint64_t
+answer_at(const struct trace *trace, size_t place)
+{
+	const struct trace_message *request = &trace->messages[trace->events[place].message];
+
+	for (const struct trace_message *m = request; m < trace->messages + trace->message_count; m++)
+		if (m->sent > place && m->src == request->dest && m->dest == request->src)
+			return trace_content(m);
+	return 0;
+}
+
+/*
+ * Tells of a change that a node has received before its answer, and again since `from`, with a hint. The repeat must
+ * have got another result, or have been able to undo the change at `from`.
+ */
 static void
 tell_repeat(struct story *story, const struct trace *trace, const struct value *key, size_t from,
     const struct trace_message *answer)
@@ -80,6 +95,8 @@ tell_repeat(struct story *story, const struct trace *trace, const struct value *
 			continue;
 		tried++;
 		if ((first = earlier_arrival(trace, place)) > answer->sent)
+			continue;
+		if ((first > from || place > answer->sent) && answer_at(trace, first) == answer_at(trace, place))
 			continue;
 		story_arrived(story, trace, first, "%s received %s from %s.", node, story_body(story->arena, m, NULL),
 		    trace_name(trace, m->src));

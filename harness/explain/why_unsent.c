@@ -211,8 +211,8 @@ last_sent(const struct quest *q, int node, const char *type)
 }
 
 /*
- * A message without a list that has changed with the element, and has come to rest, probably sums up a set. Returns
- * whether the reader says the same in the end, and tells it if so.
+ * A message without a list or a null that has changed with the element, and has come to rest, probably sums up a set.
+ * Returns whether the reader says the same in the end, and tells it if so.
  */
 static bool
 tell_equal_digests(struct quest *q, const struct trace_message *next)
@@ -220,8 +220,8 @@ tell_equal_digests(struct quest *q, const struct trace_message *next)
 	const struct trace_message *own = last_sent(q, next->src, next->type),
 				   *other = last_sent(q, q->reader, next->type);
 
-	if (own == NULL || other == NULL || !has_changed(q->trace, next) || has_changed(q->trace, own) ||
-	    trace_content(own) != trace_content(other))
+	if (own == NULL || other == NULL || evidence_contains(own->body, &value_nil) || !has_changed(q->trace, next) ||
+	    has_changed(q->trace, own) || trace_content(own) != trace_content(other))
 		return false;
 	story_printf(q->story, hint,
 	    "In the end %s and %s both send %s, although their sets differ. If that is how nodes compare their sets, "

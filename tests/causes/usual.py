@@ -287,6 +287,10 @@ def lin_kv(body):
     if MISTAKE == "denies-later" and body["type"] == "write" and turns.now > 1000:
         yield "lin-kv", body
         return {"type": "error", "code": 11}
+    if MISTAKE == "never-compares":
+        if me != "n0":
+            return (yield "n0", body)
+        return {}
     if MISTAKE == "own-order":  # each node prefers its own write to the other's
         if body["type"] == "read":
             return {"value": store[body["key"]]}

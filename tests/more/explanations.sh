@@ -205,6 +205,15 @@ op 0 0 write [0 1]
 op 0.1 0 write [0 4]
 op 0.2 0 cas [0 [4 4]]
 EOF
+replays lin-kv never-compares '--node-count 2 --concurrency 4 --latency 20' 'n0 acknowledged a write that set the key to 1' \
+	'!acknowledged a cas' '!twice?' <<EOF
+op 0 0 write [0 1]
+op 0.1 1 write [0 2]
+op 0.13 0 cas [0 [3 4]]
+op 0.5 0 write [0 5]
+fault 0.11 start copy - {"n0" #{"n1"}, "n1" #{}}
+fault 0.3 start release - {"n0" #{"n1"}, "n1" #{}}
+EOF
 replays kafka keeps-last '--node-count 1' 'keep the last messages in place of the first' '!No poll ever' <<EOF
 end 1
 op 0.1 0 send [[:send "9" 1]]
