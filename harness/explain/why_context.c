@@ -411,16 +411,18 @@ before_finals(struct period p, const struct evidence *evidence)
  * `bare` messages has none that shows what the servers usually do.
  */
 static void
-add_in_small_run(struct story *story, const struct evidence *evidence, size_t bare)
+add_in_small_run(struct story *story, const struct evidence *evidence, size_t bare, int64_t until)
 {
+	struct period period = period_of(story, evidence);
 	struct census census = {0};
 
+	period.to = MIN(period.to, until); /* the messages of later operations cannot have caused the failure */
 	take_census(&census, evidence->trace);
 	if (story->message_count == bare)
-		add_rare(story, before_finals(period_of(story, evidence), evidence), &census, RARE_SHARE);
+		add_rare(story, before_finals(period, evidence), &census, RARE_SHARE);
 	add_all_lost(story, evidence);
 	if (story->message_count == bare)
-		add_examples(story, period_of(story, evidence), &census);
+		add_examples(story, period, &census);
 }
 
 static void
@@ -487,5 +489,5 @@ story_context(struct story *story, const struct evidence *evidence)
 	if (ops > SMALL_OPS)
 		add_in_large_run(story, evidence, bare);
 	else
-		add_in_small_run(story, evidence, bare);
+		add_in_small_run(story, evidence, bare, until);
 }

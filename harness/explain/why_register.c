@@ -463,6 +463,10 @@ hint_at_copies(struct story *story, const struct evidence *evidence, const struc
 		    "Both operations heard from a majority, yet the %s does not fit the %s. A node has probably lost, "
 		    "skipped or replaced a change in between, for instance after a gap or under a new leader.",
 		    misfit->op->f, change->f);
+	else if (had_majority)
+		story->usual =
+		    "Both operations heard from a majority, so check how nodes order and apply changes. A later write "
+		    "must win over an earlier one, and nothing may come between the comparison of a cas and its write.";
 }
 
 /* The last operation that may have written a value and had begun by that time, or NULL. */

@@ -291,6 +291,13 @@ def lin_kv(body):
         if me != "n0":
             return (yield "n0", body)
         return {}
+    if MISTAKE == "first-wins":  # each operation asks the other node
+        if "value" in body:
+            store.setdefault(body["key"], body["value"])
+        if body["type"] != "copy":
+            for step in range(5):
+                yield "n1" if me == "n0" else "n0", {**body, "type": "copy", "step": step}
+        return {"value": store[body["key"]]} if body["type"] == "read" else {}
     if MISTAKE == "own-order":  # each node prefers its own write to the other's
         if body["type"] == "read":
             return {"value": store[body["key"]]}

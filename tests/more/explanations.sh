@@ -214,6 +214,12 @@ op 0.5 0 write [0 5]
 fault 0.11 start copy - {"n0" #{"n1"}, "n1" #{}}
 fault 0.3 start release - {"n0" #{"n1"}, "n1" #{}}
 EOF
+replays lin-kv first-wins '--node-count 2 --concurrency 4' 'A later write must win' '"type":"copy"' '!"value":9' <<EOF
+op 0 0 write [0 1]
+op 0.1 1 write [0 2]
+op 0.2 0 read [0 nil]
+op 0.5 0 write [0 9]
+EOF
 replays kafka keeps-last '--node-count 1' 'keep the last messages in place of the first' '!No poll ever' <<EOF
 end 1
 op 0.1 0 send [[:send "9" 1]]
