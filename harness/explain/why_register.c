@@ -524,9 +524,9 @@ explain_witness(struct story *story, const struct evidence *evidence, const stru
 			own_copy = read;
 	}
 	story_at(story, known, "a client learnt that the key had been set to %s, which was written only once.", old);
-	story_done(story, read, "a client%s%s read %s. It had asked after %s, so by this answer %s had replaced %s.",
-	    read->node != NULL ? " of " : "", read->node != NULL ? read->node : "", new,
-	    story_time(story->arena, known), new, old);
+	story_done(story, read,
+	    "a client%s%s read %s. It had asked after %s was known, so by this answer %s had replaced %s.",
+	    read->node != NULL ? " of " : "", read->node != NULL ? read->node : "", new, old, new, old);
 	if (read->time >= evidence_began(evidence, misfit->op))
 		story_at(story, first_known(evidence->history, misfit->key, misfit->held),
 		    "a client learnt that the key had been set to %s.", new);

@@ -144,7 +144,7 @@ op 0 0 write [0 1]
 op 0.5 2 read [0 nil]
 fault 0 start duplicate - {"n1" [1000 10]}
 EOF
-replays lin-kv own-order '--node-count 2 --concurrency 4 --latency 5' 's, so by this answer 2 had replaced 1' \
+replays lin-kv own-order '--node-count 2 --concurrency 4 --latency 5' 'after 1 was known, so by this answer 2 had replaced 1' \
 	'Two answers disagree on whether 1 or 2 was written to key 0 last' '!but the key held' 'write [0,1]' 'write [0,2]' \
 	'n1 answered the read without a round trip' 'answers from its own copy' '!majority' <<EOF
 op 0 0 write [0 1]
