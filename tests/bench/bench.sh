@@ -184,33 +184,19 @@ eddys_time() {
 	calc '%.0f %d ' "$(field 1) * 1e6, $(delivered)"
 }
 
-# real_us ARGUMENTS...: prints what a message costs `eddy test`. A test of few operations shows the cost of starting and
-# ending, which is left out.
-real_us() { echo "$(eddys_time "$@")$(eddys_time "$@" --rate 3)" | awk '{ printf "%.2f\n", ($1 - $3) / ($2 - $4) }'; }
-
-# delivered_real WHAT ARGUMENTS...: for a test at saturation, in which many messages share each system call.
+# delivered_real WHAT ARGUMENTS...: measures `eddy test` without the cost of starting and ending, which a test of few
+# operations shows.
 delivered_real() {
 	what=$1
 	shift
 	for _ in $(seq "$rounds"); do
-		real_us "$@"
-	done | sort -n >"$scratch/delivered"
+		eddys_time "$@"
+		eddys_time "$@" --rate 3
+		echo
+	done | awk '{ printf "%.2f\n", ($1 - $3) / ($2 - $4) }' | sort -n >"$scratch/delivered"
 	row "$what, real processes" "$(median <"$scratch/delivered")" \
 		"us ($(sed -n 1p "$scratch/delivered") to $(tail -n 1 "$scratch/delivered"))" '<=' 5
 	command_line "$eddy test $*; $eddy test $* --rate 3" >>"$scratch/commands"
-}
-
-# delivered_sparse WHAT ARGUMENTS...: for one in which eddy sleeps between a few messages. The machine then decides what
-# they cost, so the limit is a multiple of what the system calls alone take right after each test.
-delivered_sparse() {
-	local what=$1 ratio us calls
-	shift
-
-	read -r ratio us calls < <(for _ in $(seq "$rounds"); do
-		echo "$(real_us "$@") $("$build/bench/calls")"
-	done | awk '{ printf "%.2f %s %s\n", $1 / $2, $1, $2 }' | median)
-	row "$what, real processes: $us us, and $calls us for the pipes alone" "$ratio" times '<=' 4
-	command_line "$eddy test $*; $eddy test $* --rate 3; $build/bench/calls" >>"$scratch/commands"
 }
 
 # delivered_simulated WHAT ARGUMENTS...: measures `eddy sim`, which counts delivered messages.
@@ -232,7 +218,9 @@ part_delivered() {
 	rounds=11 delivered_real "echo" -w echo --bin "$build/bin/echo" --node-count 1 --concurrency 10 --rate 1000000 --time-limit 3
 	# There are few broadcasts, so that reads return about 100 elements.
 	# shellcheck disable=SC2086 # several flags
-	rounds=11 delivered_sparse "broadcast-flood" $flood --bin "$build/bin/broadcast-flood" --rate 100 --time-limit 2 --recovery 2
+	rounds=11 delivered_real "broadcast-flood" $flood --bin "$build/bin/broadcast-flood" --rate 100 --time-limit 2 --recovery 2
+	row "of that, about as many system calls alone" "$(for _ in $(seq "$rounds"); do "$build/bench/calls"; done | median)" ""
+	command_line "$build/bench/calls" >>"$scratch/commands"
 	delivered_simulated "echo" -w echo --node echo --node-count 5 --rate 1000 --time-limit 10 --seeds 1..5
 	# shellcheck disable=SC2086
 	delivered_simulated "broadcast-flood" $flood --node broadcast-flood --rate 10 --time-limit 15 --seeds 1..20
