@@ -273,7 +273,8 @@ hint_at_refusal(
 {
 	const struct history *h = evidence->history;
 
-	for (const struct op *op = op_partner(h, change); op < h->ops + h->count && story->hint == NULL; op++) {
+	for (const struct op *op = op_partner(h, change); op != NULL && op < h->ops + h->count && story->hint == NULL;
+	     op++) {
 		if (!op_is_client(op) || op->type != OP_FAIL || is_from_state(op) || written(op) == NULL ||
 		    !value_equal(item(op->value, 0), misfit->key) || !value_equal(written(op), misfit->wanted) ||
 		    evidence_began(evidence, op) > misfit->op->time || count_handovers(evidence, op) == 0)
