@@ -267,17 +267,13 @@ struct request;
  * other nodes have no deadline.
  *
  * Some cases are rarer. docs/protocol.md says what they guarantee:
- * - With a slow network, Maelstrom may deliver a request late, after a message
- *   from a peer that was ahead of it. If that may have happened, the deadline
- *   is NODE_LATEST_MS after the earliest time at which the client can have sent
- *   the request, if that comes first. A request that may be NODE_SILENCE_MS old
- *   when it is read reaches no handler and gets no answer. To tell a quiet
- *   network from a slow one, the runtime adds "_sent_ms" to the first message to
- *   a peer after 3 s without any, and the peer's runtime takes it off again.
+ * - With a slow network, Maelstrom may deliver a request late, behind a message
+ *   from a peer. If that may have happened, the deadline comes earlier: by less
+ *   than a second, unless that message is a reply that has taken longer.
  * - If the process stood still for more than NODE_STALL_MS, all open requests of
  *   clients are dropped without an answer. A request that comes within
- *   NODE_RESUME_MS after a stall counts as sent when the stall began. So after a
- *   long one it reaches no handler, whether that would defer it or not.
+ *   NODE_RESUME_MS after a stall counts as sent when the stall began. So after one
+ *   of NODE_SILENCE_MS it reaches no handler, whether that would defer it or not.
  * - A request that was sent before a restarted node's init reaches no handler.
  * - If NODE_REQUESTS_MAX requests are deferred already, this one is answered
  *   with error 0 at once. It must still be given one answer, which goes nowhere.
@@ -453,7 +449,7 @@ size_t node_limit(const struct node *, const char *name, size_t usual, size_t le
 #define NODE_STARTUP_MS  2000 /* after init, messages wait in the startup queue for at most this long */
 #define NODE_DEADLINE_MS 4000 /* a client's request is answered with error 0 this long after it was read ... */
 #define NODE_LATEST_MS   4250 /* ... or this long after it may have been sent, whichever is earlier */
-#define NODE_SILENCE_MS  4500 /* a request that may have been sent this long ago gets no answer at all */
+#define NODE_SILENCE_MS  4500 /* a request that is this old after a stall gets no answer at all */
 #define NODE_STALL_MS    500  /* if turns are further apart than this, the process stood still */
 #define NODE_RESUME_MS   100  /* requests that come this soon after a stall may have waited since it began */
 

@@ -12,7 +12,7 @@
  * Messages between nodes, each with the sender's "term":
  *
  *	elect	to the stronger nodes: is any of you alive?
- *	alive	the answer to "elect", and to "lead"
+ *	alive	the answer to "elect"
  *	lead	to all: I lead in this term
  *
  * Nobody votes, so each side of a partition has a leader. To tell them apart, each leads in a term of its own: of n
@@ -188,10 +188,6 @@ handle_alive(struct node *n, const struct message *m)
 		wait_for_leader(n);
 }
 
-/*
- * The election needs no answer to "lead". But a leader that heard from nobody could not tell how long a client's
- * request was under way (node_defer()).
- */
 static void
 handle_lead(struct node *n, const struct message *m)
 {
@@ -204,7 +200,6 @@ handle_lead(struct node *n, const struct message *m)
 	if (term < e->term || owner_of(n, term) != peer)
 		return;
 	e->term = term;
-	tell(n, peer, "alive");
 	if (is_stronger(peer, node_index(n)))
 		wait_for_leader(n);
 	else

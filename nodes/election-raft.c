@@ -14,7 +14,6 @@
  *	ask_vote	to all: vote for me; the paper's RequestVote
  *	vote		the answer, if the vote is granted; a refusal is silent
  *	lead		to all: I lead; the paper's heartbeat, an empty AppendEntries
- *	follow		the answer to that
  *
  * Promises: a term has one leader. Where a majority of the nodes can talk to each other, and the others are down or cut
  * off completely, they soon have one. A node that is heard but hears nobody keeps deposing it. A node names the leader
@@ -236,17 +235,6 @@ handle_lead(struct node *n, const struct message *m)
 		return;
 	e->leader = leader;
 	reset_election_timer(n, WAIT_MS);
-	tell(n, leader, "follow");
-}
-
-/*
- * The election does not need this message. But a leader that heard from nobody could not tell how long a client's
- * request was under way (node_defer()).
- */
-static void
-handle_follow(struct node *n, const struct message *m)
-{
-	receive(n, m);
 }
 
 /* ---- clients ------------------------------------------------------------------------ */
@@ -306,7 +294,6 @@ static const struct route routes[] = {
     {"ask_vote", handle_ask_vote},
     {"vote", handle_vote},
     {"lead", handle_lead},
-    {"follow", handle_follow},
     {NULL, NULL},
 };
 

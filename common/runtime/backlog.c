@@ -1,144 +1,69 @@
 /*
- * Estimates how long a client's request may have waited before this node could
- * read it.
+ * What a node knows of the time that a client's request has waited before it was
+ * read. The request itself does not tell.
  *
- * One thread of Maelstrom writes a node's input. It sleeps until the next
- * message from a peer or service is due, and writes it. Then it writes at once
- * everything that has come in the meantime, the oldest first, clients' requests
- * included. So a request that comes right after such a silence may have been
- * sent at any time during it. Any other request was sent just now.
+ * A request is dropped only on evidence that its client has gone: the node was
+ * down, or stood still, for as long as a client waits. Maelstrom numbers messages
+ * in the order of sending, so a request with a lower id than init was sent to an
+ * earlier incarnation. The host reports a stall, and the lines that come right
+ * after it count as sent when it began.
  *
- * A silence may also mean that nobody had anything to say. The thread cannot
- * have slept on a message before it was sent, so that time bounds the wait. A
- * reply was sent after its request. Other messages tell their time if they may
- * end a long silence; Maelstrom's nodes all share one wall clock.
- *
- * A request also waits while the node stands still, in the pipe or in
- * Maelstrom's queue. The host reports such a stall. All lines that come right
- * after it may be as old as the stall is long.
- *
- * A restarted node gets requests that were sent while it was down, and cannot
- * know their age. Maelstrom numbers messages in the order of sending, so these
- * have a lower id than init.
+ * A silence is no evidence. Maelstrom sleeps until a peer's message is due, and
+ * then writes it and all requests that have come meanwhile. But the silence before
+ * that message may as well mean that nobody had anything to say. So these requests
+ * are served like all others, only with a somewhat earlier deadline.
  */
-#include <stdlib.h>
+#include <sys/param.h>
+
 #include <string.h>
 
 #include "core.h"
 
-#define STAMP "_sent_ms" /* the member of a body that tells node_wall_ms(); handlers never see it */
+#define BURST_MS 20 /* lines that have waited together come within this time. A shorter silence counts as none */
 
-/* Lines that waited during the same silence come within this many ms of its end. A shorter silence counts as none. */
-#define BURST_MS 20
+/* The longest wait that a silence makes likely. A reply can show that the network is slower, by its round trip. */
+#define SLEEP_MS      1000
+#define ROUND_TRIP_MS 3000
 
-/*
- * Such lines follow each other within GAP_MS, unless the machine is busy. A line after a longer gap has most likely not
- * waited at all. So it counts as at most LOOSE_MS old, which is young enough to be answered.
- */
-#define GAP_MS   2
-#define LOOSE_MS 3000
+_Static_assert(ROUND_TRIP_MS + BURST_MS < NODE_LATEST_MS, "a silence could leave a request no time at all");
 
 void
 backlog_begin(struct node *node)
 {
 	node->backlog.line_ms = node->backlog.from_ms = node->backlog.to_ms = node->now_ms;
 	node->backlog.init_id = node->decoded.id;
-	node->backlog.told_ms = memory_alloc((size_t)node->count * sizeof(int64_t));
-	for (int i = 0; i < node->count; i++)
-		node->backlog.told_ms[i] = node->now_ms;
-}
-
-void
-backlog_free(struct node *node)
-{
-	free(node->backlog.told_ms);
 }
 
 /* ---- silences -------------------------------------------------------------- */
 
 void
-backlog_stamp(struct node *node, const char *dest)
-{
-	struct buffer *output = &node->output;
-	int i = node_find(node, dest);
-
-	if (i < 0)
-		return;
-	if (node->now_ms - node->backlog.told_ms[i] > LOOSE_MS) {
-		output->length -= sizeof("}}\n") - 1;
-		buffer_printf(output, "%s\"" STAMP "\":%lld}}\n", output->bytes[output->length - 1] == '{' ? "" : ",",
-		    (long long)node_wall_ms(node));
-	}
-	node->backlog.told_ms[i] = node->now_ms;
-}
-
-bool
-backlog_is_stamped(const struct node *node)
-{
-	return decoded_get(&node->decoded, STAMP) != NULL;
-}
-
-/* Takes the stamp off a body, and returns its time as node_now_ms(). INT64_MIN: there is none that can be true. */
-static int64_t
-take_stamp(struct node *node, json_t *body)
-{
-	const json_t *stamp = json_object_get(body, STAMP);
-	int64_t then, now;
-
-	if (stamp == NULL)
-		return INT64_MIN;
-	then = json_integer_value(stamp);
-	now = node_wall_ms(node);
-	json_object_del(body, STAMP);
-	return then > 0 && then <= now ? node->now_ms - (now - then) : INT64_MIN;
-}
-
-/* Returns the earliest time at which Maelstrom can have written a line that was read at read_ms. */
-static int64_t
-written_ms(const struct backlog *backlog, int64_t read_ms)
-{
-	return read_ms <= backlog->recovered_ms && backlog->stalled_ms < read_ms ? backlog->stalled_ms : read_ms;
-}
-
-void
 backlog_line(struct node *node, const struct message *message)
 {
 	struct backlog *backlog = &node->backlog;
-	bool from_server = !is_client(message->src);
-	int64_t sent_ms = from_server ? take_stamp(node, message->body) : INT64_MIN;
+	int64_t now = node->now_ms, sent_ms = now - SLEEP_MS;
 
-	if (from_server && node->now_ms - backlog->line_ms > BURST_MS) {
-		int64_t silent_ms = written_ms(backlog, backlog->line_ms);
-
+	if (now - backlog->line_ms > BURST_MS && !is_client(message->src)) {
 		if (message->in_reply_to != -1)
-			sent_ms = rpc_begun_ms(node, message);
-		backlog->from_ms = sent_ms > silent_ms ? sent_ms : silent_ms;
-		backlog->to_ms = node->now_ms;
-		backlog->loose = false;
-	} else if (node->now_ms - backlog->line_ms > GAP_MS) {
-		backlog->loose = true;
+			sent_ms = MAX(rpc_begun_ms(node, message), now - ROUND_TRIP_MS);
+		backlog->from_ms = MAX(backlog->line_ms, sent_ms);
+		backlog->to_ms = now;
 	}
-	backlog->line_ms = node->now_ms;
+	backlog->line_ms = now;
 }
 
-/* Returns the earliest time at which a request that is read now can have been sent, if the node never stood still. */
-static int64_t
-queued_ms(const struct backlog *backlog, int64_t now)
+int64_t
+backlog_queued_ms(const struct node *node)
 {
-	if (now - backlog->to_ms > BURST_MS)
-		return now;
-	return backlog->loose && now - backlog->from_ms > LOOSE_MS ? now - LOOSE_MS : backlog->from_ms;
+	return node->now_ms - node->backlog.to_ms <= BURST_MS ? node->backlog.from_ms : node->now_ms;
 }
+
+/* ---- restarts and stalls --------------------------------------------------- */
 
 int64_t
 backlog_sent_ms(const struct node *node)
 {
-	int64_t queued = queued_ms(&node->backlog, node->now_ms), written = written_ms(&node->backlog, node->now_ms);
-
-	return queued < written ? queued : written;
+	return backlog_queued_ms(node) <= node->backlog.recovered_ms ? node->backlog.stalled_ms : node->now_ms;
 }
-
-/* ---- restarts and stalls --------------------------------------------------- */
 
 bool
 backlog_is_inherited(const struct node *node)

@@ -96,9 +96,7 @@ struct limits {
 
 struct backlog {
 	int64_t line_ms;        /* when the last line came */
-	int64_t from_ms, to_ms; /* the last silence that ended with a message from a peer or service */
-	bool loose;             /* there was a gap between lines since then */
-	int64_t *told_ms;       /* for each node: when this one last sent it anything but a reply */
+	int64_t from_ms, to_ms; /* when Maelstrom may last have slept on a message from a peer or service */
 	int64_t stalled_ms;     /* when the last stall began */
 	int64_t recovered_ms;   /* lines that come until then may have waited since that */
 	int64_t init_id;        /* the network's id of init; -1: it had none */
@@ -107,18 +105,15 @@ struct backlog {
 
 /* Called at init. */
 void backlog_begin(struct node *);
-void backlog_free(struct node *);
-/* Adds the time to the last line of the output, which is no reply, if it may end a long silence at a peer. */
-void backlog_stamp(struct node *, const char *dest);
-/* Returns whether the line that is being handled has such a time. */
-bool backlog_is_stamped(const struct node *);
-/* Called for each message that comes. Takes that time out of its body, which may be NULL. */
+/* Called for each message that comes. */
 void backlog_line(struct node *, const struct message *);
-/* Returns the earliest time at which a client can have sent the message that came last. */
+/* Returns since when the line that came last may have waited behind a peer's message. That is only a suspicion. */
+int64_t backlog_queued_ms(const struct node *);
+/* Returns when that line counts as sent: when the stall began that it has waited for, or else now. */
 int64_t backlog_sent_ms(const struct node *);
 /* Returns whether the line that is being handled was sent before init, to an earlier incarnation of this node. */
 bool backlog_is_inherited(const struct node *);
-/* Called for each reply to a client, with the earliest time at which its request can have been sent. */
+/* Called for each reply to a client, with the time at which its request counts as sent. */
 void backlog_answered(struct node *, int64_t sent_ms);
 
 /* ---- the node (node.c) ---------------------------------------------------- */
@@ -310,7 +305,7 @@ void startup_queue_free(struct node *);
 
 /*
  * Returns whether the message that came last must be dropped, and logs it: it is
- * a client's request that may be NODE_SILENCE_MS old, or that was sent before init.
+ * a client's request that has waited through a stall of NODE_SILENCE_MS, or that was sent before init.
  */
 bool request_is_late(struct node *, const struct message *);
 /* Called after a handler that neither answered nor deferred a client's request: answers it at the deadline. */

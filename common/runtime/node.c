@@ -159,8 +159,7 @@ node_dispatch(struct node *node, const struct message *message)
 static bool
 needs_body(const struct node *node, const struct message *message, const struct route *route)
 {
-	return route == NULL || route->handler != node->direct || node->phase == PHASE_NEW || is_client(message->src) ||
-	       backlog_is_stamped(node);
+	return route == NULL || route->handler != node->direct || node->phase == PHASE_NEW || is_client(message->src);
 }
 
 void
@@ -280,7 +279,6 @@ node_free(struct node *node)
 	requests_free(node);
 	tasks_free(node);
 	startup_queue_free(node);
-	backlog_free(node);
 	storage_free(node);
 	node_options_free(node);
 	init_free(node);

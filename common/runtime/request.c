@@ -2,9 +2,11 @@
  * Requests that are answered later. Clients give up after 5 s and may be gone
  * for good by then, and Maelstrom cuts a node off if it answers a client that is
  * gone. So each client's request has a deadline, when it is answered with an
- * error, and soon after it nothing is sent at all. If a request may have waited
- * before it was read, both come earlier.
+ * error, and soon after it nothing is sent at all. backlog.c says how long a
+ * request may have waited before it was read.
  */
+#include <sys/param.h>
+
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
@@ -23,7 +25,7 @@ struct request {
 	TAILQ_ENTRY(request) entry;
 	struct node *node;
 	int64_t msg_id, read_ms;
-	int64_t sent_ms;   /* the earliest time at which it can have been sent */
+	int64_t sent_ms;   /* see backlog_sent_ms() */
 	int64_t latest_ms; /* the latest deadline that it may have */
 	enum error code;   /* the error that is sent at the deadline */
 	bool open;         /* it may still be answered */
@@ -117,13 +119,13 @@ request_is_late(struct node *node, const struct message *message)
 	return true;
 }
 
-/* Returns the deadline of a client's request. */
+/* Returns the deadline of the client's request that came last. */
 static int64_t
-latest(int64_t read_ms, int64_t sent_ms)
+latest(const struct node *node)
 {
-	int64_t by_reading = read_ms + NODE_DEADLINE_MS, by_sending = sent_ms + NODE_LATEST_MS;
+	int64_t earliest_ms = MIN(backlog_sent_ms(node), backlog_queued_ms(node));
 
-	return by_reading < by_sending ? by_reading : by_sending;
+	return MIN(node->now_ms + NODE_DEADLINE_MS, earliest_ms + NODE_LATEST_MS);
 }
 
 static struct request *
@@ -139,7 +141,7 @@ request_new(struct node *node, const struct message *message)
 	request->code = ERROR_TIMEOUT;
 	request->timed = is_client(message->src) && message->msg_id != -1;
 	request->sent_ms = backlog_sent_ms(node);
-	request->latest_ms = request->timed ? latest(request->read_ms, request->sent_ms) : INT64_MAX;
+	request->latest_ms = request->timed ? latest(node) : INT64_MAX;
 	memcpy(request->src, message->src, length);
 	TAILQ_INSERT_TAIL(&node->requests, request, entry);
 	return request;

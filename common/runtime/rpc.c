@@ -158,7 +158,6 @@ attempt(struct node *node, struct rpc *rpc)
 	}
 	if (rpc->sent && !startup_queue_has(node, rpc->dest)) {
 		buffer_append(&node->output, rpc->line, rpc->length);
-		backlog_stamp(node, rpc->dest);
 		send_line(node, rpc->dest, start);
 	}
 	set_next_attempt(node, rpc);

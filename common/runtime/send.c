@@ -118,8 +118,6 @@ send_message(struct node *node, const char *src, const char *dest, json_t *body,
 	if (node->phase == PHASE_ENDING)
 		return;
 	send_write(node, &node->output, src, dest, body, key, id);
-	if (key == NULL || strcmp(key, "msg_id") == 0)
-		backlog_stamp(node, dest);
 	send_line(node, dest, start);
 }
 

@@ -53,7 +53,6 @@ wire_direct_send(struct node *node, const char *dest, const struct wire_type *ty
 	write_members(node, type->members, from);
 	write_members(node, more, more_from);
 	send_write_tail(&node->output);
-	backlog_stamp(node, dest);
 	send_line(node, dest, start);
 }
 

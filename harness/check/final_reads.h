@@ -1,7 +1,6 @@
 /*
- * Final reads that must be answered. A right node may drop a request that comes just behind a peer's message after a
- * long silence, as at the end of the recovery, if it cannot tell the message's age (node_defer()). So clients try
- * again.
+ * Final reads that must be answered. On a slow network a right node may miss the deadline of a request now and then,
+ * so clients try again.
  */
 #ifndef FINAL_READS_H
 #define FINAL_READS_H

@@ -92,17 +92,6 @@ json_bytes(const struct value *value)
 	return bytes;
 }
 
-/* The runtime for C stamps the first message after a silence. Its user can neither see nor avoid that. */
-static int64_t
-body_bytes(const struct value *body)
-{
-	const struct value *stamp = value_get(body, "_sent_ms");
-
-	if (stamp == NULL || stamp->type != VALUE_INT)
-		return json_bytes(body);
-	return json_bytes(body) - (int64_t)strlen(",\"_sent_ms\":") - json_bytes(stamp);
-}
-
 static void
 measure_answers(struct measured measured[MEASURES], const struct history *history)
 {
@@ -246,7 +235,7 @@ measure_messages(struct measured measured[MEASURES], struct arena *arena, const 
 			continue;
 		if (m->sent_ns - asked > IDLE_NS && measured[IDLE].number++ == 0)
 			measured[IDLE].message = m;
-		keep_greatest(&measured[MESSAGE_BYTES], (struct measured){.number = body_bytes(m->body), .message = m});
+		keep_greatest(&measured[MESSAGE_BYTES], (struct measured){.number = json_bytes(m->body), .message = m});
 		if (sender->has_sent_to == NULL)
 			sender->has_sent_to = arena_zero(arena, trace->endpoint_count * sizeof(bool));
 		sender->peers += !sender->has_sent_to[m->dest];

@@ -263,26 +263,37 @@ silence(struct fake *fake, int64_t ms)
 	fake_from(fake, "n1", "{'type':'ignore'}");
 }
 
+/* Expects that a request which comes now, and which the node ignores, gets its error after so many ms. */
+static void
+expect_deadline(struct fake *fake, int64_t ms)
+{
+	const int64_t now = node_now_ms(fake->node);
+	char error[100];
+
+	fake_from(fake, "c9", "{'type':'ignore','msg_id':9}");
+	fake_until(fake, now + ms - 1);
+	fake_expect_nothing(fake);
+	fake_until(fake, now + ms);
+	snprintf(
+	    error, sizeof(error), "{'type':'error','code':0,'text':'no answer within %d ms','in_reply_to':9}", (int)ms);
+	fake_expect_to(fake, "c9", error);
+}
+
 static void
 the_deadline_counts_from_the_earliest_sending(void **unused)
 {
 	struct fake fake;
 
 	(void)unused;
-	silence(&fake, 3000);
-	fake_from(&fake, "c1", "{'type':'defer','msg_id':1}");
+	silence(&fake, 700);
 	fake_from(&fake, "c2", "{'type':'hurry','msg_id':2,'ms':300}");
-	fake_from(&fake, "c3", "{'type':'hurry','msg_id':3,'ms':3000}");
-	fake_from(&fake, "c4", "{'type':'answer','msg_id':4}");
-	fake_expect_to(&fake, "c4", "{'type':'answer_ok','in_reply_to':4}");
-	fake_until(&fake, READ + 3300);
+	fake_from(&fake, "c3", "{'type':'hurry','msg_id':3,'ms':3900}");
+	fake_until(&fake, READ + 1000);
 	fake_expect_to(&fake, "c2", "{'type':'error','code':30,'text':'no answer within 300 ms','in_reply_to':2}");
 	fake_until(&fake, READ + NODE_LATEST_MS - 1);
 	fake_expect_nothing(&fake);
 	fake_until(&fake, READ + NODE_LATEST_MS);
-	fake_expect_to(&fake, "c1", "{'type':'error','code':0,'text':'no answer within 1250 ms','in_reply_to':1}");
-	fake_expect_to(&fake, "c3", "{'type':'error','code':30,'text':'no answer within 1250 ms','in_reply_to':3}");
-	fake_expect_nothing(&fake);
+	fake_expect_to(&fake, "c3", "{'type':'error','code':30,'text':'no answer within 3550 ms','in_reply_to':3}");
 	fake_close(&fake);
 }
 
@@ -302,47 +313,20 @@ a_short_wait_changes_nothing(void **unused)
 	fake_close(&fake);
 }
 
-/* A request that is read after its deadline can be answered only at once. If a handler defers it, it gets error 0. */
+/* However long the network was quiet, a request is served, and has most of its time. */
 static void
-answers_at_once_after_the_deadline(void **unused)
+a_silence_drops_nothing(void **unused)
 {
-	struct fake fake;
-
 	(void)unused;
-	silence(&fake, NODE_SILENCE_MS - 1);
-	fake_from(&fake, "c1", "{'type':'answer','msg_id':1}");
-	fake_expect_to(&fake, "c1", "{'type':'answer_ok','in_reply_to':1}");
-	fake_from(&fake, "c1", "{'type':'defer','msg_id':2}");
-	fake_expect_to(
-	    &fake, "c1", "{'type':'error','code':0,'text':'it came too late to be answered in time','in_reply_to':2}");
-	assert_true(request_closed(kept(&fake, 0)));
-	request_reply_type(kept(&fake, 0), "ok");
-	fake_expect_nothing(&fake);
-	fake_close(&fake);
-}
+	for (int64_t ms = 1000; ms < 100000; ms *= 2) {
+		struct fake fake;
 
-/* The client may be gone, so nothing at all is sent, not even an error for a malformed line. */
-static void
-drops_what_may_have_waited_too_long(void **unused)
-{
-	struct fake fake;
-
-	(void)unused;
-	silence(&fake, NODE_SILENCE_MS);
-	fake_from(&fake, "c1", "{'type':'answer','msg_id':1}");
-	fake_from(&fake, "c1", "{'type':'defer','msg_id':2}");
-	fake_from(&fake, "c1", "{'type':'unheard of','msg_id':3}");
-	fake_from(&fake, "c1", "{'type':'answer','msg_id':4,'x':123456789012345678901234567890}");
-	fake_expect_nothing(&fake);
-	assert_true(fake_logged(&fake, "dropped c1's 1: it may have waited for 4500 ms"));
-	assert_true(fake_logged(&fake, "dropped c1's 4"));
-	assert_int_equal(((struct state *)node_state(fake.node))->count, 0);
-	fake_from(&fake, "c1", "{'type':'defer'}"); /* without a msg_id: no answer is needed */
-	fake_from(&fake, "n1", "{'type':'answer','msg_id':5}");
-	fake_expect_to(&fake, "n1", "{'type':'answer_ok','in_reply_to':5}");
-	assert_int_equal(((struct state *)node_state(fake.node))->count, 1);
-	request_reply_type(kept(&fake, 0), "ok");
-	fake_close(&fake);
+		silence(&fake, ms);
+		fake_from(&fake, "c1", "{'type':'answer','msg_id':1}");
+		fake_expect_to(&fake, "c1", "{'type':'answer_ok','in_reply_to':1}");
+		expect_deadline(&fake, 3250);
+		fake_close(&fake);
+	}
 }
 
 /* Only requests that come right after a message of a peer or service may have waited. */
@@ -353,20 +337,11 @@ a_request_without_a_peers_message_did_not_wait(void **unused)
 
 	(void)unused;
 	silence(&fake, 60000);
-	node_turn(fake.node, READ + 60003); /* later than the next line usually comes */
-	fake_from(&fake, "c1", "{'type':'answer','msg_id':1}");
-	fake_expect_to(&fake, "c1", "{'type':'answer_ok','in_reply_to':1}");
-	fake_from(&fake, "c1", "{'type':'ignore','msg_id':2}");
-	fake_until(&fake, READ + 60003 + 1250);
-	fake_expect_to(&fake, "c1", "{'type':'error','code':0,'text':'no answer within 1250 ms','in_reply_to':2}");
-	node_turn(fake.node, READ + 120000); /* after a client's message */
-	fake_from(&fake, "c1", "{'type':'answer','msg_id':3}");
-	fake_expect_to(&fake, "c1", "{'type':'answer_ok','in_reply_to':3}");
-	fake_from(&fake, "c2", "{'type':'ignore','msg_id':4}");
-	fake_until(&fake, READ + 120000 + NODE_DEADLINE_MS - 1);
-	fake_expect_nothing(&fake);
-	fake_until(&fake, READ + 120000 + NODE_DEADLINE_MS);
-	fake_expect_to(&fake, "c2", TIMED_OUT(4));
+	node_turn(fake.node, READ + 60021);
+	expect_deadline(&fake, NODE_DEADLINE_MS);
+	node_turn(fake.node, READ + 120000);
+	fake_from(&fake, "c1", "{'type':'ignore'}");
+	expect_deadline(&fake, NODE_DEADLINE_MS);
 	fake_close(&fake);
 }
 
@@ -380,47 +355,10 @@ all_lines_of_a_burst_have_waited(void **unused)
 	silence(&fake, 5000);
 	for (int ms = 0; ms <= 20; ms += 2) {
 		node_turn(fake.node, READ + 5000 + ms);
-		fake_from(&fake, "c1", "{'type':'answer','msg_id':1}");
-		fake_expect_nothing(&fake);
 		fake_from(&fake, "n1", "{'type':'ignore'}");
 	}
-	node_turn(fake.node, READ + 5022);
-	fake_from(&fake, "c1", "{'type':'answer','msg_id':1}");
-	fake_expect_to(&fake, "c1", "{'type':'answer_ok','in_reply_to':1}");
+	expect_deadline(&fake, 3230);
 	fake_close(&fake);
-}
-
-/* After a minute of silence, a peer's message with this stamp comes, and then a request. Is that answered? */
-static bool
-is_answered_behind(const char *stamp)
-{
-	struct fake fake;
-	char body[100];
-	bool answered;
-
-	begin(&fake);
-	fake.wall_ms = 100000;
-	node_turn(fake.node, READ + 60000);
-	snprintf(body, sizeof(body), "{'type':'bare','_sent_ms':%s}", stamp);
-	fake_from(&fake, "n1", body);
-	fake_from(&fake, "c1", "{'type':'answer','msg_id':1}");
-	answered = !fake_logged(&fake, "dropped c1's 1");
-	if (answered)
-		fake_expect_to(&fake, "c1", "{'type':'answer_ok','in_reply_to':1}");
-	fake_close(&fake);
-	return answered;
-}
-
-static void
-a_request_is_younger_than_the_message_before_it(void **unused)
-{
-	(void)unused;
-	assert_true(is_answered_behind("100000"));
-	assert_true(is_answered_behind("95501"));
-	assert_false(is_answered_behind("95500"));
-	assert_false(is_answered_behind("100001")); /* the clocks differ */
-	assert_false(is_answered_behind("-9223372036854775808"));
-	assert_false(is_answered_behind("'now'"));
 }
 
 static void
@@ -430,49 +368,28 @@ replied(struct node *node, const struct message *reply, void *arg)
 	ignore(node, reply);
 }
 
+/* After a minute without input comes a reply that has taken some time, and behind it a request. */
 static void
-a_reply_is_younger_than_its_request(void **unused)
+a_round_trip_tells_how_slow_the_network_is(void **unused)
 {
+	static const struct {
+		int64_t round_trip_ms, deadline_ms;
+	} cases[] = {{30, NODE_DEADLINE_MS}, {2000, 2250}, {3000, 1250}, {50000, 1250}};
+
 	(void)unused;
-	for (int ms = NODE_SILENCE_MS - 1; ms <= NODE_SILENCE_MS; ms++) {
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct fake fake;
 
 		begin(&fake);
 		fake.node->next_msg_id = 7;
+		node_turn(fake.node, READ + 60000 - cases[i].round_trip_ms);
 		node_rpc(fake.node, "lin-kv", type_body("read"), 60000, replied, NULL, NULL);
 		fake_expect_to(&fake, "lin-kv", "{'type':'read','msg_id':7}");
-		node_turn(fake.node, READ + ms);
+		node_turn(fake.node, READ + 60000);
 		fake_from(&fake, "lin-kv", "{'type':'read_ok','in_reply_to':7}");
-		fake_from(&fake, "c1", "{'type':'answer','msg_id':1}");
-		if (ms < NODE_SILENCE_MS)
-			fake_expect_to(&fake, "c1", "{'type':'answer_ok','in_reply_to':1}");
-		fake_expect_nothing(&fake);
+		expect_deadline(&fake, cases[i].deadline_ms);
 		fake_close(&fake);
 	}
-}
-
-static void
-the_first_message_after_a_pause_tells_its_time(void **unused)
-{
-	struct fake fake;
-
-	(void)unused;
-	begin(&fake);
-	fake.wall_ms = 5;
-	fake.node->next_msg_id = 7;
-	node_send(fake.node, "n1", json_object());
-	fake_expect_to(&fake, "n1", "{'_sent_ms':5}");
-	node_turn(fake.node, READ + 3000);
-	node_send(fake.node, "n1", type_body("a"));
-	fake_expect_to(&fake, "n1", "{'type':'a'}");
-	node_rpc(fake.node, "n0", type_body("b"), 100, replied, NULL, NULL);
-	fake_expect_to(&fake, "n0", "{'type':'b','msg_id':7,'_sent_ms':5}");
-	node_turn(fake.node, READ + 6001);
-	node_rpc_retry(fake.node, "n1", type_body("c"), &(struct retry){2, 2, 0}, replied, NULL, NULL);
-	fake_expect_to(&fake, "n1", "{'type':'c','msg_id':8,'_sent_ms':5}");
-	node_turn(fake.node, READ + 6003);
-	fake_expect_to(&fake, "n1", "{'type':'c','msg_id':8}");
-	fake_close(&fake);
 }
 
 /* ---- stalls ----------------------------------------------------------------- */
@@ -564,12 +481,32 @@ drops_what_comes_right_after_a_long_stall(void **unused)
 	stall(&fake, 9000);
 	fake_from(&fake, "c1", "{'type':'defer','msg_id':1}");
 	fake_from(&fake, "c2", "{'type':'unheard of','msg_id':1}");
+	fake_from(&fake, "c3", "{'type':'answer','msg_id':1,'x':123456789012345678901234567890}");
+	assert_true(fake_logged(&fake, "dropped c3's 1: it may have waited for 9000 ms"));
 	fake_from(&fake, "n1", "{'type':'answer','msg_id':1}");
 	fake_expect_to(&fake, "n1", "{'type':'answer_ok','in_reply_to':1}");
 	assert_false(is_answered_at(&fake, READ + 9000));
 	assert_false(is_answered_at(&fake, READ + 9000 + NODE_RESUME_MS));
 	assert_true(is_answered_at(&fake, READ + 9001 + NODE_RESUME_MS));
 	assert_int_equal(fake.node->request_count, 0);
+	fake_close(&fake);
+}
+
+/* A request that is read after its deadline can be answered only at once. If a handler defers it, it gets error 0. */
+static void
+answers_at_once_after_the_deadline(void **unused)
+{
+	struct fake fake;
+
+	(void)unused;
+	stall(&fake, NODE_SILENCE_MS - 1);
+	assert_true(is_answered_at(&fake, READ + NODE_SILENCE_MS - 1));
+	fake_from(&fake, "c1", "{'type':'defer','msg_id':2}");
+	fake_expect_to(
+	    &fake, "c1", "{'type':'error','code':0,'text':'it came too late to be answered in time','in_reply_to':2}");
+	assert_true(request_closed(kept(&fake, 0)));
+	request_reply_type(kept(&fake, 0), "ok");
+	fake_expect_nothing(&fake);
 	fake_close(&fake);
 }
 
@@ -616,6 +553,20 @@ a_silence_after_a_stall_may_have_begun_in_it(void **unused)
 	node_turn(fake.node, READ + 6000);
 	fake_from(&fake, "n1", "{'type':'ignore'}");
 	assert_true(is_answered_at(&fake, READ + 6000));
+	fake_close(&fake);
+}
+
+static void
+a_long_silence_after_a_stall_drops_nothing(void **unused)
+{
+	struct fake fake;
+
+	(void)unused;
+	stall(&fake, 9000);
+	fake_from(&fake, "n1", "{'type':'ignore'}");
+	node_turn(fake.node, READ + 11000);
+	fake_from(&fake, "n1", "{'type':'ignore'}");
+	assert_true(is_answered_at(&fake, READ + 11000));
 	fake_close(&fake);
 }
 
@@ -751,20 +702,19 @@ main(void)
 	    cmocka_unit_test(a_late_turn_still_answers),
 	    cmocka_unit_test(the_deadline_counts_from_the_earliest_sending),
 	    cmocka_unit_test(a_short_wait_changes_nothing),
-	    cmocka_unit_test(answers_at_once_after_the_deadline),
-	    cmocka_unit_test(drops_what_may_have_waited_too_long),
+	    cmocka_unit_test(a_silence_drops_nothing),
 	    cmocka_unit_test(a_request_without_a_peers_message_did_not_wait),
 	    cmocka_unit_test(all_lines_of_a_burst_have_waited),
-	    cmocka_unit_test(a_request_is_younger_than_the_message_before_it),
-	    cmocka_unit_test(a_reply_is_younger_than_its_request),
-	    cmocka_unit_test(the_first_message_after_a_pause_tells_its_time),
+	    cmocka_unit_test(a_round_trip_tells_how_slow_the_network_is),
 	    cmocka_unit_test(a_stall_drops_open_requests),
 	    cmocka_unit_test(sends_nothing_after_a_long_stall),
 	    cmocka_unit_test(asks_for_turns_while_clients_wait),
 	    cmocka_unit_test(drops_what_comes_right_after_a_long_stall),
+	    cmocka_unit_test(answers_at_once_after_the_deadline),
 	    cmocka_unit_test(a_short_stall_only_shortens_deadlines),
 	    cmocka_unit_test(stalls_add_up_only_if_one_follows_at_once),
 	    cmocka_unit_test(a_silence_after_a_stall_may_have_begun_in_it),
+	    cmocka_unit_test(a_long_silence_after_a_stall_drops_nothing),
 	    cmocka_unit_test(a_stall_before_init_counts_too),
 	    cmocka_unit_test(withdraws_replies_that_have_become_late),
 	    cmocka_unit_test(withdraws_no_young_reply),

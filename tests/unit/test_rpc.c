@@ -65,23 +65,12 @@ answer(struct fake *fake, const char *src, int64_t msg_id, const char *members)
 	fake_from(fake, src, body);
 }
 
-/* The first message to a peer after a silence has one more member (backlog.c). */
-static void
-end_silence(struct fake *fake)
-{
-	for (int i = 1; i <= 2; i++) {
-		node_send(fake->node, node_peer(fake->node, i), type_body("hello"));
-		assert_non_null(fake_next(fake));
-	}
-}
-
 /* Starts a node, and waits until its startup queue is over. */
 static void
 begin(struct fake *fake)
 {
 	fake_init(fake, &program);
 	node_turn(fake->node, 10000);
-	end_silence(fake);
 }
 
 #define assert_outcome(o, r, t, d)                 \
@@ -212,7 +201,6 @@ drops_what_is_cancelled(void **state)
 	answer(&fake, "n1", msg_id, "'type':'read_ok'");
 	fake_until(&fake, 20000);
 	assert_outcome(a, 0, 0, 1);
-	end_silence(&fake);
 	b.again = call(&fake, "n1", 100, &b); /* cancelling it when it has ended does nothing */
 	answer(&fake, "n1", sent(&fake, "n1"), "'type':'read_ok'");
 	assert_outcome(b, 1, 0, 0);

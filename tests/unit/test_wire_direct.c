@@ -21,8 +21,8 @@ static const char *const fitting[] = {"'term':3", "'time':-9223372036854775808",
     "'leader':'n1'", "'colour':'green'", "'urgent':true", "'key':'a\\n\\u00e9'", "'value':{'a':[1.5,null]}",
     "'items':[[1],2]", "'nested':{'x':1}", "'pair':[1,2]", "'y':12"};
 static const char *const keys[] = {"term", "t\\u0065rm", "time", "hint", "leader", "colour", "granted", "key", "value",
-    "items", "nested", "pair", "x", "type", "msg_id", "in_reply_to", "_sent_ms", "", "term\\u0000",
-    "a_key_of_24_bytes_______", "a_key_of_23_bytes______"};
+    "items", "nested", "pair", "x", "type", "msg_id", "in_reply_to", "", "term\\u0000", "a_key_of_24_bytes_______",
+    "a_key_of_23_bytes______"};
 static const char *const values[] = {"0", "1", "-1", "2147483648", "999999999999999999", "9223372036854775807",
     "9223372036854775808", "1.0", "true", "null", "'n0'", "'red'", "'red\\u0000'", "'bare'", "[]", "[1]", "[1,2,3]",
     "{}", "{'x':-1}"};
@@ -72,7 +72,7 @@ both_paths_print_the_same(void **unused)
 	random_seed(&random, 1, "wire", 0);
 	for (int i = 0; i < LINES; i++) {
 		draw_line(&random, &line);
-		now_ms += random_below(&random, 50) == 0 ? 4000 : 1; /* after a silence, messages tell their time */
+		now_ms += random_below(&random, 50) == 0 ? 4000 : 1;
 		if (!paths_agree(tree, direct, now_ms, line.bytes, line.length))
 			fail_msg("%s gives %s", buffer_string(&line), buffer_string(node_output(direct)));
 	}
