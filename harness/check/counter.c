@@ -15,14 +15,13 @@
  * other out. Sums are 64-bit integers as in Jepsen, and an overflow makes the verdict unknown. So
  * do acceptable sums that form too many separate ranges to be listed.
  *
- * If all final reads fail, nothing is judged, and to Jepsen that is valid. It is a warning here, and
- * with --strict the verdict is unknown.
+ * If all final reads fail, nothing is judged, and to Jepsen that is valid. harness/run/evasion.h
+ * takes care of that.
  */
 #include <stdlib.h>
 #include <string.h>
 
 #include "check.h"
-#include "final_reads.h"
 #include "harness/value/bisect.h"
 #include "memory.h"
 
@@ -219,11 +218,12 @@ check_counter(struct arena *arena, const struct history *history, const struct c
 	const struct value *result = NULL;
 	struct sums sums = {0};
 
+	(void)options;
 	if (find_acceptable(&sums, history))
 		result = report(arena, history, &sums);
 	if (result == NULL)
 		result = check_failed(arena, "%s", sums.error);
 	free(sums.ranges);
 	free(sums.spare);
-	return final_reads_missed(arena, result, history, options, "no sum");
+	return result;
 }

@@ -37,16 +37,3 @@ final_reads_all_failed(const struct history *history)
 	}
 	return asked;
 }
-
-const struct value *
-final_reads_missed(struct arena *arena, const struct value *result, const struct history *history,
-    const struct check_options *options, const char *unjudged)
-{
-	if (verdict_of(result) == VERDICT_INVALID || !final_reads_all_failed(history))
-		return result;
-	if (options->strict)
-		return check_failed(arena, "no final read succeeded");
-	return check_warn(arena, result,
-	    arena_printf(
-		arena, "no final read succeeded, so %s was judged. Jepsen ignores that; --strict does not", unjudged));
-}

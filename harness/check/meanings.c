@@ -118,6 +118,7 @@ static const struct meaning shared[] = {
     {"always-refused", "One kind of operation kept failing while there was no fault."},
     {"invented-read", "A read returned a value that nobody had written."},
     {"own-write-unseen", "A client did not see its own write."},
+    {"refused-request", "Valid requests were refused while there was no fault."},
     {"unseen-write", "A write was still not seen after a long time without faults."},
 
     /* Reasons why there is no verdict. */

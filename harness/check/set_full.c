@@ -32,7 +32,6 @@
 #include <string.h>
 
 #include "check.h"
-#include "final_reads.h"
 #include "memory.h"
 #include "set_elements.h"
 
@@ -349,7 +348,7 @@ check_set_full_of(
 		result = check_overlooked(arena, result, options, wrong);
 	free(set.added);
 	set_elements_free(&elements);
-	return final_reads_missed(arena, result, history, options, "no final set");
+	return result;
 }
 
 const struct value *

@@ -5,6 +5,7 @@
 
 #include "harness/check/audit/audit.h"
 #include "harness/check/independent.h"
+#include "harness/run/evasion.h"
 #include "harness/run/guess.h"
 #include "harness/run/workload.h"
 
@@ -154,12 +155,26 @@ run_checker(struct arena *arena, const struct history *history, const struct sub
 	    arena, history, &check, keyed ? check_independent : one.check, one.meanings);
 }
 
+/* Adds what a run would find. For other people's histories of Jepsen's workloads, only --strict changes the verdict. */
+static const struct value *
+with_evasions(struct arena *arena, const struct value *results, const struct history *history,
+    const struct workload *workload, const struct test_options *test)
+{
+	bool is_own = workload != NULL && (workload->maelstrom_lacks || is_of_eddy(history));
+	bool decides = is_own && (workload->maelstrom_lacks || !test->as_maelstrom);
+
+	if (is_own)
+		results = evasion_judge_errors(arena, results, history, workload, decides);
+	return evasion_judge_finals(arena, results, history, workload, SIZE_MAX, decides || test->check.strict);
+}
+
 /* `plain` is the history without its keys; `pairs` is NULL if it has none. */
 static struct judgement
 judge_as(struct arena *arena, const struct keyed_history *histories, const struct subject *subject,
-    const struct check_options *check)
+    const struct test_options *test, const struct check_options *check)
 {
 	const struct history *plain = histories->plain;
+	const struct value *results;
 	const char *why = guess_misfit(arena, plain, subject->name);
 	bool keyed = histories->pairs != NULL;
 
@@ -168,8 +183,9 @@ judge_as(struct arena *arena, const struct keyed_history *histories, const struc
 	assert(subject->histories != NULL);
 	if ((why = obstacle(arena, plain, subject, &check->reading)) != NULL)
 		return check_unjudged(arena, plain, why);
+	results = run_checker(arena, keyed ? histories->pairs : plain, subject, keyed, *check);
 	return (struct judgement){
-	    .results = run_checker(arena, keyed ? histories->pairs : plain, subject, keyed, *check),
+	    .results = with_evasions(arena, results, plain, subject->workload, test),
 	    .name = subject->name,
 	    .histories = subject->histories,
 	    .is_workload = subject->workload != NULL,
@@ -203,7 +219,9 @@ check_judge(struct arena *arena, const struct history *history, const struct opt
 
 	if (given != NULL && given->folder != NULL) /* its name may be that of one of eddy's own */
 		return (struct judgement){
-		    .results = check_all(arena, history, check, given->checker.check, given->checker.explain.meanings),
+		    .results = with_evasions(arena,
+			check_all(arena, history, check, given->checker.check, given->checker.explain.meanings),
+			history, given, &options->test),
 		    .name = given->name,
 		    .history = history,
 		};
@@ -220,7 +238,7 @@ check_judge(struct arena *arena, const struct history *history, const struct opt
 			return check_unjudged(arena, history, histories.error);
 		subject = subject_of(arena, histories.plain, options, check);
 	}
-	judgement = judge_as(arena, &histories, &subject, check);
+	judgement = judge_as(arena, &histories, &subject, &options->test, check);
 	judgement.history = history;
 	judgement.keys = fields;
 	judgement.has_pairs = fields == NULL && histories.pairs != NULL;

@@ -156,6 +156,15 @@ error_name(int64_t code, bool *definite)
 	return "unknown";
 }
 
+bool
+error_is_named(const char *name)
+{
+	for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++)
+		if (strcmp(errors[i].name, name) == 0)
+			return true;
+	return strcmp(name, "unknown") == 0;
+}
+
 const char *
 error_body_name(const struct value *body, bool *definite)
 {

@@ -48,5 +48,7 @@ bool rpc_fits(const struct rpc *, const struct value *body, struct buffer *why);
 const char *error_name(int64_t code, bool *definite);
 /* The same for the body of an error message, whose code may be missing or no integer. */
 const char *error_body_name(const struct value *body, bool *definite);
+/* Returns whether these functions give that name to some code. */
+bool error_is_named(const char *name);
 
 #endif

@@ -626,9 +626,9 @@ const struct flag flags[] = {
 	"the most writes to one key [16]"},
     {"fresh-reads", 0, IN_RUN, NULL, parse_bool, AT(test.cluster.fresh_reads), 0, 0,
 	"seq-kv and lww-kv never return stale values; shows whether a failure depends on stale reads"},
-    {"as-maelstrom", 0, IN_RUN, NULL, parse_bool, AT(test.as_maelstrom), 0, 0,
-	"behave like Maelstrom: protocol errors and claims do not fail a run, a node that prints a bad line is ignored "
-	"from then on, and messages wait for nodes that are down"},
+    {"as-maelstrom", 0, IN_ALL, NULL, parse_bool, AT(test.as_maelstrom), 0, 0,
+	"behave like Maelstrom: protocol errors, claims and refused requests do not fail a run, a node that prints a "
+	"bad line is ignored from then on, and messages wait for nodes that are down"},
     {"strict-start", 0, IN_RUN, NULL, parse_bool, AT(test.cluster.strict_start), 0, 0,
 	"start the last node late; a message to a node that has not started is a protocol error"},
     {"log-stderr", 0, IN_RUN, NULL, parse_bool, AT(test.cluster.node.log_stderr), 0, 0,

@@ -214,6 +214,9 @@ void
 outside_set_operations(struct outside *outside)
 {
 	static const char *const answers[] = {REFUSED, NULL}; /* a node that refuses by the rules is alive */
+	/* The program judges the errors that it has listed. Its protocol cannot say whether these two are right. */
+	static const struct allowed_error allowed_errors[] = {
+	    {.code = ERROR_TEMPORARILY_UNAVAILABLE}, {.code = ERROR_TXN_CONFLICT}, {0}};
 	struct workload *workload = &outside->workload;
 
 	workload->generator.state_size = sizeof(struct state);
@@ -225,6 +228,7 @@ outside_set_operations(struct outside *outside)
 	workload->client.catches_errors = true;
 	workload->client.forbids_malformed = true;
 	workload->client.reusable = true;
+	workload->checker.allowed_errors = allowed_errors;
 	workload->liveness.answers = answers;
 	if (outside->first_final.kind == NULL)
 		return;

@@ -367,6 +367,8 @@ answered(void *arg, enum answer answer, const struct value *body)
 {
 	struct call *call = arg;
 
+	if (answer == ANSWER_ERROR)
+		call->op.refused = call->request;
 	if (answer == ANSWER_REPLY)
 		reply_answered(call, body);
 	else if (answer == ANSWER_ERROR && is_expected(call, body))

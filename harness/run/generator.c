@@ -194,10 +194,7 @@ end_main(struct generator *g)
 static bool
 has_final(const struct generator *g)
 {
-	const struct workload *workload = g->options->workload;
-
-	return workload->generator.final.f != NULL || workload->generator.final.due != NULL ||
-	       has_habit(g->options, HABIT_AUDIT);
+	return workload_has_final(g->options->workload) || has_habit(g->options, HABIT_AUDIT);
 }
 
 static void

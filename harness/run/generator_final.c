@@ -1,5 +1,8 @@
 /* The final phase: each worker does one operation, a sequence of its own, an audit, or what is listed. */
 #include "generator_internal.h"
+#include "harness/check/final_reads.h"
+
+#define RETRY_NS (2 * S_NS) /* the pause before a final operation that has failed is tried again */
 
 static int64_t
 final_due(struct generator *g, const struct worker *worker)
@@ -15,7 +18,7 @@ final_due(struct generator *g, const struct worker *worker)
 		return habits_audit_is_due(&g->habits, worker->node) ? 0 : NEVER;
 	if (workload->generator.final.due != NULL)
 		return workload->generator.final.due(g->state, worker->index);
-	return worker->concluded ? NEVER : 0;
+	return worker->final_due;
 }
 
 /*
@@ -59,8 +62,15 @@ conclude(struct generator *g, struct worker *worker)
 		habits_audit(&g->habits, worker->node, &next);
 	else if (workload->generator.final.generate != NULL)
 		workload->generator.final.generate(g->state, &g->random, &g->history->arena, worker->index, &next);
-	worker->concluded = true;
+	worker->final_due = NEVER;
 	generator_invoke(g, worker, &next, workload->generator.final.flagged);
+}
+
+void
+final_learn(struct generator *g, struct worker *worker, const struct op *op)
+{
+	if (op->type != OP_OK && test_forbids_evasion(g->options) && ++worker->final_failures < FINAL_READS_FAILURES)
+		worker->final_due = op->time + RETRY_NS;
 }
 
 /*

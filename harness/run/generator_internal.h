@@ -19,10 +19,12 @@ struct worker {
 	struct generator *generator;
 	int index, node;
 	struct client *client;
-	bool replace;   /* its client is replaced before the next operation */
-	bool chases;    /* its operation chases another one, and is not chased in turn */
-	bool crowds;    /* it begins an operation at `reaction_due` */
-	bool concluded; /* it has done its one final operation */
+	bool replace; /* its client is replaced before the next operation */
+	bool chases;  /* its operation chases another one, and is not chased in turn */
+	bool crowds;  /* it begins an operation at `reaction_due` */
+	/* For its one final operation: how often that has failed, and when it is due; NEVER: it is done. */
+	int final_failures;
+	int64_t final_due;
 };
 
 struct generator {
@@ -128,7 +130,9 @@ bool probing_is_over(struct generator *); /* does what is due, and returns wheth
 /* ---- generator_final.c ---------------------------------------------------------------- */
 
 void final_begin(void *);
-bool final_is_over(struct generator *); /* the same for the final phase */
+/* Learns of a completed operation. A worker tries its one final operation again if that has failed. */
+void final_learn(struct generator *, struct worker *, const struct op *);
+bool final_is_over(struct generator *); /* as probing_is_over() */
 
 /* ---- inspection.c --------------------------------------------------------------------- */
 

@@ -68,6 +68,8 @@ completed(void *arg, const struct op *completion)
 	count_completion(g, worker, &op);
 	if (g->progress.phase == PHASE_LIVENESS)
 		probing_learn(g, worker, &op);
+	if (g->progress.phase == PHASE_FINAL)
+		final_learn(g, worker, &op);
 	if (g->inspection != NULL)
 		inspection_learn(g, worker, &op);
 	if (g->options->workload->generator.update != NULL && !list_has_finals(g))

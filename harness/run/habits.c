@@ -18,7 +18,7 @@ has_habit(const struct test_options *o, enum habit habit)
 
 	if ((o->schedule.habits & HABIT_BIT(habit)) == 0)
 		return false;
-	if (habit == HABIT_AUDIT && (workload->generator.final.f != NULL || workload->generator.final.due != NULL))
+	if (habit == HABIT_AUDIT && workload_has_final(workload))
 		return false;
 	return workload->generator.read_back != NULL ||
 	       (habit != HABIT_RECALL && habit != HABIT_CHASE && habit != HABIT_AUDIT);

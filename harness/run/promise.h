@@ -48,6 +48,7 @@ struct promise {
 		const char *core; /* replaces the one below; NULL: it does not */
 	} variants[VARIANTS_MAX];
 	const char *core;   /* where it serves while faults last, as --core takes it; NULL: nowhere */
+	bool always;        /* every operation succeeds, as long as the faults leave all nodes running */
 	struct reach reach; /* a member that is 0 is that of REACH_USUAL */
 	int rounds;         /* to recover, it also needs the time for a message to pass all nodes so often */
 };

@@ -1,4 +1,5 @@
 /* Calls the checkers after a run, and puts their results together. */
+#include "evasion.h"
 #include "fault.h"
 #include "harness/check/silence.h"
 #include "harness/network/loop.h"
@@ -87,6 +88,12 @@ run_check(struct run *run, const struct test_options *test, const struct value *
 	run->workload = test->workload;
 	results = check_all(
 	    arena, &run->history, &options, run->workload->checker.check, run->workload->checker.explain.meanings);
+	if (!options.is_never_calm)
+		results =
+		    evasion_judge_errors(arena, results, &run->history, run->workload, test_forbids_evasion(test));
+	results = evasion_judge_finals(arena, results, &run->history, run->workload,
+	    workload_has_final(run->workload) ? run->final_from : SIZE_MAX,
+	    test_forbids_evasion(test) || options.strict);
 	run->verdict = judge(run, test, results);
 	if (liveness != NULL)
 		run->verdict = verdict_worse(run->verdict, verdict_of(liveness));
@@ -138,12 +145,15 @@ run_check_further(struct run *run, const struct test_options *test, const struct
 		return;
 	if (misses->count > 0)
 		replace_workload_result(run, run->workload->checker.inspector->judge(run, test, misses));
-	if (misses->evader != NULL && run->verdict == VERDICT_VALID)
-		run_warn(
-		    run, arena_printf(arena,
-			     "%s failed to answer its last read, %lld s after the test, so it is unknown whether it "
-			     "has all writes",
-			     misses->evader, (long long)(misses->waited_ns / S_NS)));
+	if (misses->evader != NULL && run->verdict == VERDICT_VALID) {
+		run->results = evasion_unchecked(arena, run->results,
+		    arena_printf(arena,
+			"%s failed to answer its last read, %lld s after the test, so its final state could not be "
+			"checked",
+			misses->evader, (long long)(misses->waited_ns / S_NS)),
+		    test_forbids_evasion(test) || options.strict);
+		run->verdict = verdict_of(run->results);
+	}
 	if (run->verdict != VERDICT_VALID ||
 	    (silence = silence_warning(arena, &run->history, &options, test->cluster.nodes, &unanswered)) == NULL)
 		return;

@@ -20,6 +20,7 @@
 #include "harness/explain/explainer.h"
 #include "harness/value/random.h"
 #include "harness/value/value.h"
+#include "node.h"
 #include "promise.h"
 #include "schema.h"
 #include "test.h"
@@ -221,9 +222,21 @@ struct workload_client {
 	bool reusable;
 };
 
+/* An error that a right node may give to a valid request, although there is no fault. */
+struct allowed_error {
+	enum error code;
+	const char *f; /* only for this kind of operation; NULL: for all */
+	bool if_busy;  /* only while another operation is under way at the same node */
+};
+
 /* The checker judges the history of a run, and explains its verdict. Only `check` is required. */
 struct workload_checker {
 	check_fn *check;
+	/*
+	 * Any other error is a refusal, and a node that keeps refusing is wrong (evasion.h). Ends with a code of 0.
+	 * NULL allows none. If an error says something of the state, check() must test whether that is true.
+	 */
+	const struct allowed_error *allowed_errors;
 	bool may_be_eventual; /* the checker knows --consistency-models eventual */
 	/* The history ends with :stored, all numbers in the values that these services took. Ends with NULL. */
 	const char *const *stores;
@@ -316,6 +329,20 @@ const struct workload *workload_default(void);
 const char *workload_refusal(struct arena *, const struct test_options *);
 /* Returns how the workload has broken down (see `failure`), or NULL if it works. */
 const char *workload_failure(const struct workload *);
+
+/* Returns whether it has a final phase of its own. An audit (habits.h) is none. */
+static inline bool
+workload_has_final(const struct workload *workload)
+{
+	return workload->generator.final.f != NULL || workload->generator.final.due != NULL;
+}
+
+/* Returns whether a node that dodges its work fails the test (evasion.h). Maelstrom lets it pass. */
+static inline bool
+test_forbids_evasion(const struct test_options *test)
+{
+	return !test->as_maelstrom || test->workload->maelstrom_lacks;
+}
 
 /* ---- call.c ---------------------------------------------------------------- */
 

@@ -108,6 +108,14 @@ const struct style style_of_locks = {
     .seconds = 20,
     .messages = 8000};
 
+const struct style style_of_quiet = {.faults = PARTITION,
+    .settings = {{"--node-count", {"2", "3", "5", "5", "7"}}, {"--latency", {"100"}}},
+    .intervals = {5, 10, 20},
+    .rates = {0.2, 0.5, 1, 2},
+    .operations = 100,
+    .seconds = 200,
+    .messages = 10000};
+
 static int
 share_of(const struct style *style, unsigned allowed)
 {

@@ -33,6 +33,8 @@ struct style {
 
 /* For traced programs: requests that come so fast that a node often has two, with --races locks. */
 extern const struct style style_of_locks;
+/* Few requests on a slow network, so that nodes hear nothing for seconds. */
+extern const struct style style_of_quiet;
 
 /* Returns the style of a seed. `allowed` are the faults that an adversary may inject; with 0 the style has none. */
 const struct style *style_of(uint64_t seed, unsigned allowed);

@@ -24,6 +24,17 @@
 #define LOCKS_EVERY 10 /* one in so many runs of a traced program stalls threads at locks */
 #define BRISK_EVERY 5  /* one in so many runs ignores the tempo: a slow program has quick parts, too */
 
+/* One in so many runs is a quiet one: of a node that must always answer, and of another one that has a promise. */
+#define QUIET_ALWAYS_EVERY 5
+#define QUIET_EVERY        25
+
+#define FAULTLESS_S 10 /* a run without faults lasts so long at least, to show whether refusals are systematic */
+
+/* The faults that leave every node running. */
+#define RUNNING_FAULTS                                                                                             \
+	(FAULT_BIT(FAULT_PARTITION) | FAULT_BIT(FAULT_LOSS) | FAULT_BIT(FAULT_DUPLICATE) | FAULT_BIT(FAULT_SLOW) | \
+	    FAULT_BIT(FAULT_CLOCK))
+
 #define SMALL_LIMITS_PATH_MS 200 /* the most of latency times nodes with --small-limits */
 
 /* Flags of which every run has one value. */
@@ -199,7 +210,7 @@ draw_short_length(struct drawing *d)
 	int count = operations[draw(d, "operations", 5)], time = seconds[draw(d, "--time-limit", 5)];
 
 	shell_words_add_flag(&d->words, "--rate", arena_printf(d->words.arena, "%d", count / time));
-	add_number(d, "--time-limit", time);
+	add_number(d, "--time-limit", d->faults == 0 ? MAX(time, FAULTLESS_S) : time);
 	add_number(d, "--message-budget", SWARM_MESSAGE_BUDGET);
 }
 
@@ -249,6 +260,8 @@ draw_faults(const struct drawing *d, const struct options *o)
 	for (int i = 0; i < FAULT_KINDS; i++)
 		if (draw(d, faults[i].name, 8) < MAX(eighths, least_eighths[i]))
 			kinds |= FAULT_BIT(i);
+	if (d->style == &style_of_quiet && promise_of(o)->always)
+		kinds &= RUNNING_FAULTS;
 	if (o->test.nemesis.liars > 0)
 		kinds |= FAULT_BIT(FAULT_LIE);
 	if ((d->style->faults != 0 || o->test.nemesis.core.size != CORE_ALL) && (kinds & allowed & CORE_FAULTS) == 0)
@@ -350,6 +363,14 @@ draw_core(struct drawing *d, const struct options *o, const struct test_options 
 		shell_words_add_flag(&d->words, "--core", core);
 }
 
+/* Like draw_core(), but every run that can hold the node to its promise does. */
+static void
+add_availability(struct drawing *d, const struct options *o)
+{
+	if (promise_of(o)->always && o->test.cluster.node.args[0] == NULL && (d->faults & ~RUNNING_FAULTS) == 0)
+		shell_words_add_flag(&d->words, "--availability", "total");
+}
+
 /* Nodes that may be restarted get a disk. The others keep their memory, so half of their runs have none. */
 static void
 draw_disk(struct drawing *d, const struct options *so_far)
@@ -419,6 +440,14 @@ add_node_arguments(struct drawing *d, const struct options *o)
 		shell_words_add(&d->words, *arg);
 }
 
+static bool
+draw_quiet(const struct drawing *d, const struct options *o)
+{
+	if (promise_of(o)->always || o->test.check.availability != AVAILABILITY_ANY)
+		return draw(d, "quiet", QUIET_ALWAYS_EVERY) == 0;
+	return promise_of(o) != &promise_unlisted && draw(d, "quiet", QUIET_EVERY) == 0;
+}
+
 /*
  * The adversary needs faults, and cannot follow any number of nodes. A checker that waits until faults have lasted
  * sees little under it, so such a workload gets it half as often.
@@ -433,6 +462,8 @@ draw_style(const struct drawing *d, const struct options *o)
 		return style_for(o->test.nemesis.adversary);
 	if (server_is_traced(&o->test.cluster.node) && draw(d, "locks", LOCKS_EVERY) == 0 && !is_given(o, "--races"))
 		return &style_of_locks;
+	if (draw_quiet(d, o))
+		return &style_of_quiet;
 	if (o->test.workload->faults.long_kills && draw(d, "lasting", 2) != 0)
 		adversary = false;
 	return style_of(d->seed, adversary ? allowed_faults(o) : 0);
@@ -469,6 +500,10 @@ draw_flags(struct drawing *d, const struct options *o, const struct promise *pro
 	draw_habits(d);
 	draw_partitions(d);
 	add_all(d, o->test.workload->flags.swarm);
+	if (d->style == &style_of_quiet) {
+		draw_style_length(d); /* again, whatever the workload prefers */
+		draw_beyond(d, "--latency", 1, LATENCY_LISTED_MS, promise_reach(promise).latency_ms);
+	}
 }
 
 /* The node's arguments and the flags of its promise depend on the faults, so a line without them is parsed first. */
@@ -498,10 +533,12 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 	fit_latency(&d, promise, &swarm->options.test);
 	add_all(&d, has_fault(&swarm->options, promise->unless) ? promise->otherwise : promise->flags);
 	variant = draw_variant(&d, promise, &swarm->options);
-	if (state_bytes > 0)
+	if (state_bytes > 0) {
 		add_number(&d, "--liveness", 0);
-	else
+	} else {
 		draw_core(&d, o, &swarm->options.test, variant.core != NULL ? variant.core : promise->core);
+		add_availability(&d, o);
+	}
 	add_given(&d, o);
 	shell_words_add(&d.words, "--");
 	if (o->test.cluster.node.simulator == NULL) {

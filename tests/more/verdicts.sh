@@ -35,11 +35,29 @@ check 'the report for CI says so' grep -q 'no cas succeeded' "$scratch/junit"
 shirks 1 '^no txn that writes succeeded in any seed' txn-list-append reads --seeds 1..2
 shirks 0 '^warning: no cas succeeded in this run' lin-kv refuses --swarm --seed 1 --liveness 0 --clients plain
 shirks 2 'no operation succeeded on any path' lin-kv refuses --concurrency 2 --explore --ops 2
-shirks 0 '^warning: no final read succeeded' pn-counter forgets
-shirks 2 '^Unknown: no final read succeeded' pn-counter forgets --strict
-shirks 0 '^warning: no final read succeeded' g-set dodges
-shirks 2 '^Unknown: no final read succeeded' g-set dodges --strict
-shirks 0 '^warning: n0 failed to answer its last read' txn-rw-register dodges -c read-uncommitted --max-txn-length 1
+shirks 2 '^Unknown: no final read succeeded at n0' pn-counter forgets
+shirks 2 '^Unknown: no final read succeeded at n0' g-set dodges
+shirks 2 '^Unknown: no final read succeeded at n0' g-set dodges --as-maelstrom --strict
+shirks 0 '^warning: no final read succeeded at n0' g-set dodges --as-maelstrom
+shirks 0 '^Valid' g-set stumbles
+shirks 2 '^Unknown: n0 failed to answer its last read' txn-rw-register dodges -c read-uncommitted --max-txn-length 1
+shirks 0 '^warning: n0 failed to answer its last read' txn-rw-register dodges -c read-uncommitted --max-txn-length 1 \
+	--as-maelstrom
+shirks 1 'n0 refused {"type":"add","element":[0-9]*} with the error abort' g-set picky
+shirks 1 ':refused-request' g-set picky --swarm --seeds 1..20
+shirks 0 '^warning: n0 refused {"type":"add"' g-set picky --as-maelstrom
+shirks 1 'n0 refused {"type":"transfer"' bank picky --as-maelstrom
+
+# stored STATUS FLAG...: eddy check must judge the stored run of a picky node as the run did.
+stored() {
+	stored_status=$1
+	shift
+	says "$stored_status" refused -w g-set --bin tests/vtime/shirker.py --cooperative --node-count 1 \
+		--store "$scratch/store" "$@" -- g-set picky &&
+		expect "$stored_status" "$build/bin/eddy" check "$scratch/store/latest"
+}
+check 'eddy check finds the refusals of a run' stored 1
+check 'eddy check passes them with --as-maelstrom' stored 0 --as-maelstrom
 shirks 1 'A write of key [0-9]* got error 20, but' lin-kv false-20 --strict
 shirks 0 '^warning: key .*--strict' lin-kv null
 shirks 0 '^warning in 2 of 2 runs' lin-kv false-22 --seeds 1..2 --summary "$scratch/summary"
@@ -92,7 +110,7 @@ check 'a replay that ends otherwise' says 0 "recorded as 'workload:lost', but no
 for scenario in "$old"/*-*; do
 	check "${scenario##*/} ends as recorded" test -z "$("$build/bin/eddy" sim --replay "$scenario" 2>&1 | grep recorded)"
 done
-check 'an old scenario keeps its timing' says 1 '^hash 3ed43836c506c148 ' --replay $old/broadcast-lost
+check 'an old scenario keeps its timing' says 1 '^hash db69eaf4b6ae83a2 ' --replay $old/broadcast-lost
 
 # serves WORKLOAD NODE FLAG...
 serves() {

@@ -5,6 +5,7 @@
 #   swarm         SWARM (50000) seeds, split evenly over all nodes, each with faults and sizes of its own
 #   partitions    SEEDS (20000) seeds under partitions of each node that promises an order, half as many of the
 #                 others, with the consistency that it promises
+#   always        1,000 seeds at each of several low rates of the nodes that promise to answer always
 #   first-command 1,000 seeds of each case of ./run.sh
 #   availability  how soon lin-kv is available after a partition
 #   memory        whether an hour of lin-kv takes more memory than some minutes
@@ -97,6 +98,7 @@ unit() {
 	finish
 }
 
+part_always() { SEEDS=1000 tests/more/always.sh; }
 part_first_command() { unit 'the cases of run.sh do not depend on luck' SEEDS=1000 more_first_command; }
 part_availability() { unit 'lin-kv is soon available' AVAILABILITY_SEEDS=$((seeds / 80 + 1)) test_lin_kv_availability; }
 part_memory() { unit 'an hour of lin-kv stays flat' MEMORY_MINUTES=60 test_lin_kv_memory; }
@@ -169,7 +171,8 @@ part_image() { tests/debian/image.sh; }
 
 list_parts() {
 	printf 'upkeep/%s\n' valgrind load bench-count test-arm coverage search length minimise/{python,gallery} macos first-run
-	printf '%s\n' debian-13 image first-command availability memory out-of-memory traced/{races,files} libraries/{etcd,hashicorp} servers
+	printf '%s\n' debian-13 image always first-command availability memory out-of-memory traced/{races,files}
+	printf '%s\n' libraries/{etcd,hashicorp} servers
 	nodes | sed 's, ,/,; s,^,swarm/,'
 	gallery_parts | sed 's,^,gallery/,'
 	lab_parts | sed 's,^,labs/,'

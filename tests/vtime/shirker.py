@@ -39,6 +39,8 @@ def bank(kind, body):
         late = {account: money[account] - 10 for account in money}
         frozen = {"value": dict.fromkeys(money, 10), "under_way": late if vice == "never-arrives" else {}}
         return frozen if vice in ("frozen", "never-arrives") else {"value": money, "under_way": {}}
+    if vice == "picky" and body["amount"] == 5:
+        return refuse(10)
     if vice == "tires" and now > 2000:
         return refuse(14)
     if money[str(body["from"])] < body["amount"] + (vice == "keeps-one"):
@@ -73,11 +75,14 @@ def pn_counter(kind, body):
 
 
 def g_set(kind, body):
-    """It dodges the final reads."""
+    """It dodges the final reads or only their first tries, or it refuses some elements."""
+    if kind == "add" and vice == "picky" and body["element"] % 4 == 3:
+        return refuse(14)
     if kind == "add":
         values[body["element"]] = True
         return {}
-    return refuse(11) if now > 35000 else {"value": list(values)}
+    is_dodged = now > 35000 and (vice == "dodges" or vice == "stumbles" and now < 41000)
+    return refuse(11) if is_dodged else {"value": list(values)}
 
 
 def transactions(kind, body):

@@ -168,6 +168,14 @@ has_snapshots(const struct history_shape *shape)
 	return false;
 }
 
+static const struct allowed_error allowed_errors[] = {
+    {.code = ERROR_PRECONDITION_FAILED, .f = "transfer"},     /* the payer has too little */
+    {.code = ERROR_ABORT, .f = "transfer"},                   /* the money was refunded */
+    {.code = ERROR_TXN_CONFLICT},                             /* another operation was in the way */
+    {.code = ERROR_TEMPORARILY_UNAVAILABLE, .if_busy = true}, /* the node has too much work */
+    {0},
+};
+
 const struct workload bank_workload = {
     .name = "bank",
     .summary = "transfers between accounts: reads and snapshots must find all the money",
@@ -185,6 +193,7 @@ const struct workload bank_workload = {
     .client.reusable = true,
 
     .checker.check = check_accounts,
+    .checker.allowed_errors = allowed_errors,
     .checker.may_be_eventual = true,
     .checker.explain = {.why = why_bank, .meanings = bank_meanings},
     .checker.histories.flags = FUNCTIONS("allow-negative-balances", "consistency-models", "total-amount"),

@@ -176,16 +176,18 @@ static const char *const idempotent[] = {"read", NULL};
 
 static const struct promise promises[] = {
     {.node = "broadcast",
+	.always = true,
 	.core = "one",
 	.faults = EVERYTHING,
 	.variants = {{.args = ""}, {.args = "--batch-ms 0"}, {.args = "--batch-ms 1000"}}},
-    {.node = "broadcast-direct", .core = "one", .faults = EVERYTHING},
+    {.node = "broadcast-direct", .always = true, .core = "one", .faults = EVERYTHING},
     {.node = "broadcast-flood",
+	.always = true,
 	.core = "one",
 	.faults = EVERYTHING,
 	.flags = "--rate 5 --message-budget 1000",
 	.rounds = 2},
-    {.node = "broadcast-plumtree", .core = "one", .faults = EVERYTHING, .rounds = 2},
+    {.node = "broadcast-plumtree", .always = true, .core = "one", .faults = EVERYTHING, .rounds = 2},
     {0},
 };
 

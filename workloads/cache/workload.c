@@ -98,6 +98,11 @@ is_keyed(const struct history_shape *shape)
 	return shape->is_keyed;
 }
 
+static const struct allowed_error allowed_errors[] = {
+    {.code = ERROR_TEMPORARILY_UNAVAILABLE, .if_busy = true}, /* the node has too much work */
+    {0},
+};
+
 const struct workload cache_workload = {
     .name = "cache",
     .summary = "values from the service lin-kv that are at most 2 s old, and no flood of requests when it fails",
@@ -114,6 +119,7 @@ const struct workload cache_workload = {
 
     .checker.stores = stores,
     .checker.check = check_cache,
+    .checker.allowed_errors = allowed_errors,
     .checker.explain = {.why = why_cache, .meanings = cache_meanings},
     .checker.histories.foreign = "kv",
     .checker.histories.functions = FUNCTIONS("get", "put"),

@@ -94,10 +94,12 @@ static const char *const idempotent[] = {"read", NULL};
 
 static const struct promise promises[] = {
     {.node = "causal-vector",
+	.always = true,
 	.core = "one",
 	.faults = EVERYTHING,
 	.variants = {{.args = ""}, {.args = "--gossip-ms 1"}}},
     {.node = "causal-total",
+	.always = true,
 	.core = "one",
 	.faults = EVERYTHING,
 	.flags = "--consistency-models prefix",

@@ -31,7 +31,7 @@ invoke(struct call *call)
 }
 
 static const struct promise promises[] = {
-    {.node = "echo", .core = "one", .faults = EVERYTHING},
+    {.node = "echo", .always = true, .core = "one", .faults = EVERYTHING},
     {0},
 };
 

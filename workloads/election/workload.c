@@ -100,6 +100,11 @@ static const char *const kinds[] = {"leader", NULL};
 
 static const struct op_kind ops[] = {{"leader", OP_SCHEMA_NIL}, {NULL, OP_SCHEMA_ANY}};
 
+static const struct allowed_error allowed_errors[] = {
+    {.code = ERROR_TEMPORARILY_UNAVAILABLE}, /* the node knows of no leader */
+    {0},
+};
+
 const struct workload election_workload = {
     .name = "election",
     .summary = "a leader that all nodes agree on, and terms that have only one",
@@ -118,6 +123,7 @@ const struct workload election_workload = {
 
     .checker.stores = stores,
     .checker.check = check_election,
+    .checker.allowed_errors = allowed_errors,
     .checker.explain = {.why = why_election, .meanings = election_meanings},
     .checker.histories.flags = FUNCTIONS("consistency-models"),
     .checker.histories.functions = FUNCTIONS("leader"),

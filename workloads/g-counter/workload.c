@@ -17,10 +17,11 @@ generate(void *state, struct random *random, struct arena *arena, const struct t
 
 static const struct promise promises[] = {
     {.node = "g-counter",
+	.always = true,
 	.core = "one",
 	.faults = EVERYTHING,
 	.variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}}},
-    {.node = "g-counter-plain", .core = "one", .faults = "partition,pause,loss,duplicate,clock,slow"},
+    {.node = "g-counter-plain", .always = true, .core = "one", .faults = "partition,pause,loss,duplicate,clock,slow"},
     {.node = "g-counter-seq-kv", .core = "one", .faults = EVERYTHING},
     {0},
 };
@@ -28,6 +29,12 @@ static const struct promise promises[] = {
 static const char *const kinds[] = {"add", "read", NULL};
 
 static const struct op_kind ops[] = {{"add", OP_SCHEMA_INT}, {"read", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
+
+static const struct allowed_error allowed_errors[] = {
+    {.code = ERROR_PRECONDITION_FAILED, .f = "add"}, /* a cas on a service has lost a race */
+    {.code = ERROR_TXN_CONFLICT, .f = "add"},        /* the same */
+    {0},
+};
 
 const struct workload g_counter_workload = {
     .name = "g-counter",
@@ -40,6 +47,7 @@ const struct workload g_counter_workload = {
     .client.invoke = counter_invoke,
 
     .checker.check = check_counter,
+    .checker.allowed_errors = allowed_errors,
     .checker.explain = {.why = why_counter, .signature = signature_of_counter},
     .checker.histories.is_one_object = true,
     .checker.histories.needs_finals = true,

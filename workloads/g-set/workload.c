@@ -68,10 +68,11 @@ invoke(struct call *call)
 
 static const struct promise promises[] = {
     {.node = "g-set",
+	.always = true,
 	.core = "one",
 	.faults = EVERYTHING,
 	.variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}}},
-    {.node = "g-set-plain", .core = "one", .faults = "partition,pause,loss,duplicate,clock,slow"},
+    {.node = "g-set-plain", .always = true, .core = "one", .faults = "partition,pause,loss,duplicate,clock,slow"},
     {0},
 };
 

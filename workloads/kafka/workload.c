@@ -340,6 +340,13 @@ has_other_transactions(const struct history_shape *shape)
 	return shape->txn != NULL && !sends_or_polls(shape);
 }
 
+static const struct allowed_error allowed_errors[] = {
+    {.code = ERROR_TEMPORARILY_UNAVAILABLE}, /* the node does not own the key */
+    {.code = ERROR_TXN_CONFLICT},            /* a cas on a service has lost a race */
+    {.code = ERROR_PRECONDITION_FAILED},     /* the same */
+    {0},
+};
+
 const struct workload kafka_workload = {
     .name = "kafka",
     .summary = "append-only logs: no acknowledged message is lost, and all are read in order",
@@ -357,6 +364,7 @@ const struct workload kafka_workload = {
     .client.idempotent = idempotent,
 
     .checker.check = check_kafka,
+    .checker.allowed_errors = allowed_errors,
     .checker.explain = {.why = why_kafka_or_gap, .meanings = kafka_meanings, .signature = signature_of_kafka},
     .checker.histories.functions = FUNCTIONS("assign", "poll", "send", "subscribe", "txn"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 30,

@@ -86,6 +86,11 @@ static const char *const collisions[] = {"temporarily-unavailable", NULL}; /* ot
 
 static const struct op_kind ops[] = {{"take", OP_SCHEMA_KEYS}, {NULL, OP_SCHEMA_ANY}};
 
+static const struct allowed_error allowed_errors[] = {
+    {.code = ERROR_TEMPORARILY_UNAVAILABLE}, /* there are too few tokens */
+    {0},
+};
+
 const struct workload limit_workload = {
     .name = "limit",
     .summary = "all nodes together grant no more tokens than a rate and a burst allow",
@@ -99,6 +104,7 @@ const struct workload limit_workload = {
     .client.catches_errors = true,
 
     .checker.check = check_limit,
+    .checker.allowed_errors = allowed_errors,
     .checker.explain = {.why = why_limit, .meanings = limit_meanings},
     .checker.histories.functions = FUNCTIONS("take"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 60, .functions = FUNCTIONS("take")},

@@ -406,6 +406,15 @@ is_keyed(const struct history_shape *shape)
 	return shape->is_keyed;
 }
 
+static const struct allowed_error allowed_errors[] = {
+    {.code = ERROR_KEY_DOES_NOT_EXIST, .f = "read"}, /* the key has no value */
+    {.code = ERROR_KEY_DOES_NOT_EXIST, .f = "cas"},  /* the same */
+    {.code = ERROR_PRECONDITION_FAILED, .f = "cas"}, /* the key has another value */
+    {.code = ERROR_TEMPORARILY_UNAVAILABLE},         /* the node does not lead */
+    {.code = ERROR_TXN_CONFLICT},                    /* another operation was in the way */
+    {0},
+};
+
 const struct workload lin_kv_workload = {
     .name = "lin-kv",
     .summary = "a key-value store that behaves as if there were one copy: linearizable reads, writes, compare-and-sets",
@@ -425,6 +434,7 @@ const struct workload lin_kv_workload = {
     .client.reusable = true,
 
     .checker.check = check_linearizable,
+    .checker.allowed_errors = allowed_errors,
     .checker.explain = {.why = why_register, .signature = signature_of_register},
     .checker.histories.flags = FUNCTIONS("initial", "search-budget"),
     .checker.histories.functions = FUNCTIONS("cas", "read", "write"),

@@ -143,6 +143,12 @@ expires(const struct history_shape *shape)
 	return false;
 }
 
+static const struct allowed_error allowed_errors[] = {
+    {.code = ERROR_TEMPORARILY_UNAVAILABLE, .f = "acquire"}, /* somebody else has the lock */
+    {.code = ERROR_PRECONDITION_FAILED},                     /* the token is out of date */
+    {0},
+};
+
 const struct workload lock_workload = {
     .name = "lock",
     .summary = "a lock that one client holds at a time, until it releases it or its time is up",
@@ -157,6 +163,7 @@ const struct workload lock_workload = {
     .client.catches_errors = true,
 
     .checker.check = check_lock,
+    .checker.allowed_errors = allowed_errors,
     .checker.explain = {.why = why_pair, .meanings = lock_meanings},
     .checker.histories.foreign = "mutex",
     .checker.histories.functions = FUNCTIONS("acquire", "release", "write"),

@@ -91,6 +91,11 @@ static const char *const collisions[] = {"temporarily-unavailable", NULL}; /* ot
 
 static const struct op_kind ops[] = {{"job", OP_SCHEMA_KEYED}, {NULL, OP_SCHEMA_ANY}};
 
+static const struct allowed_error allowed_errors[] = {
+    {.code = ERROR_TEMPORARILY_UNAVAILABLE, .if_busy = true}, /* other jobs fill the node */
+    {0},
+};
+
 const struct workload mapreduce_workload = {
     .name = "mapreduce",
     .summary = "a job's word counts are those of counting one word after another",
@@ -106,6 +111,7 @@ const struct workload mapreduce_workload = {
     .client.forbids_malformed = true,
 
     .checker.check = check_mapreduce,
+    .checker.allowed_errors = allowed_errors,
     .checker.explain = {.why = why_mapreduce, .meanings = mapreduce_meanings},
     .checker.histories.functions = FUNCTIONS("job"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 75, .functions = FUNCTIONS("job")},

@@ -51,9 +51,9 @@ refuse(struct arena *arena, const struct test_options *options)
 static const char *const idempotent[] = {"members", NULL};
 
 static const struct promise promises[] = {
-    {.node = "members-heartbeat", .core = "one", .faults = EVERYTHING},
-    {.node = "members-phi", .core = "one", .faults = EVERYTHING, .reach.random_ms = 100},
-    {.node = "members-swim", .core = "one", .faults = EVERYTHING},
+    {.node = "members-heartbeat", .always = true, .core = "one", .faults = EVERYTHING},
+    {.node = "members-phi", .always = true, .core = "one", .faults = EVERYTHING, .reach.random_ms = 100},
+    {.node = "members-swim", .always = true, .core = "one", .faults = EVERYTHING},
     {0},
 };
 

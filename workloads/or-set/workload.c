@@ -77,7 +77,11 @@ invoke(struct call *call)
 static const char *const idempotent[] = {"read", NULL};
 
 static const struct promise promises[] = {
-    {.node = "or-set", .core = "one", .faults = EVERYTHING, .variants = {{.args = ""}, {.args = "--gossip-ms 20"}}},
+    {.node = "or-set",
+	.always = true,
+	.core = "one",
+	.faults = EVERYTHING,
+	.variants = {{.args = ""}, {.args = "--gossip-ms 20"}}},
     {0},
 };
 

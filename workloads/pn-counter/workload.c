@@ -61,6 +61,7 @@ generate(void *state, struct random *random, struct arena *arena, const struct t
 
 static const struct promise promises[] = {
     {.node = "pn-counter",
+	.always = true,
 	.core = "one",
 	.faults = EVERYTHING,
 	.variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}}},
@@ -78,6 +79,12 @@ is_sum_with_final_reads(const struct history_shape *shape)
 	return shape->has_final && history_shape_is_sum(shape);
 }
 
+static const struct allowed_error allowed_errors[] = {
+    {.code = ERROR_PRECONDITION_FAILED, .f = "add"}, /* a cas on a service has lost a race */
+    {.code = ERROR_TXN_CONFLICT, .f = "add"},        /* the same */
+    {0},
+};
+
 const struct workload pn_counter_workload = {
     .name = "pn-counter",
     .summary = "a counter that goes up and down: in the end every node reads the sum of all changes",
@@ -89,6 +96,7 @@ const struct workload pn_counter_workload = {
     .client.invoke = counter_invoke,
 
     .checker.check = check_counter,
+    .checker.allowed_errors = allowed_errors,
     .checker.explain = {.why = why_counter, .signature = signature_of_counter},
     .checker.histories.is_one_object = true,
     .checker.histories.needs_finals = true,

@@ -164,6 +164,7 @@ static const struct promise promises[] = {
 	.reach = {.random_ms = 200},
 	.rounds = 2},
     {.node = "register-kademlia",
+	.always = true,
 	.core = "one",
 	.faults = EVERYTHING,
 	.flags = "--consistency-models eventual",

@@ -206,7 +206,11 @@ invoke(struct call *call)
 /* ---- the workload ------------------------------------------------------------------- */
 
 static const struct promise promises[] = {
-    {.node = "text-fugue", .core = "one", .faults = EVERYTHING, .variants = {{""}, {"--gossip-ms 20"}, {"--rga"}}},
+    {.node = "text-fugue",
+	.always = true,
+	.core = "one",
+	.faults = EVERYTHING,
+	.variants = {{""}, {"--gossip-ms 20"}, {"--rga"}}},
     {0},
 };
 

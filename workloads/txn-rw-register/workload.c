@@ -36,6 +36,7 @@ static const struct promise promises[] = {
 	.faults = EVERYTHING,
 	.variants = {{.args = ""}, {.args = "--lease", .unless = "clock"}}},
     {.node = "txn-rw-register-hat",
+	.always = true,
 	.core = "one",
 	.faults = EVERYTHING,
 	.flags = "--consistency-models causal-cerone",
@@ -53,6 +54,14 @@ static const char *const collisions[] = {"txn-conflict", NULL};
 
 static const struct op_kind ops[] = {{"txn", OP_SCHEMA_TXN}, {NULL, OP_SCHEMA_ANY}};
 
+static const struct allowed_error allowed_errors[] = {
+    {.code = ERROR_TEMPORARILY_UNAVAILABLE}, /* the node does not lead */
+    {.code = ERROR_TXN_CONFLICT},            /* another transaction was in the way */
+    {.code = ERROR_ABORT},                   /* the same */
+    {.code = ERROR_PRECONDITION_FAILED},     /* the same, if a cas on a service has shown it */
+    {0},
+};
+
 const struct workload txn_rw_register_workload = {
     .name = "txn-rw-register",
     .summary = "transactions that read and write registers: strict serializable, or what --consistency-models says",
@@ -69,6 +78,7 @@ const struct workload txn_rw_register_workload = {
     .client.reusable = true,
 
     .checker.check = check_rw_register,
+    .checker.allowed_errors = allowed_errors,
     .checker.inspector = &txn_inspector,
     .checker.explain = {.why = why_txn_or_visibility,
 	.wrong_reply = why_txn_reply,

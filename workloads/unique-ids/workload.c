@@ -26,8 +26,9 @@ invoke(struct call *call)
 }
 
 static const struct promise promises[] = {
-    {.node = "unique-ids", .core = "one", .faults = EVERYTHING},
+    {.node = "unique-ids", .always = true, .core = "one", .faults = EVERYTHING},
     {.node = "unique-ids-hlc",
+	.always = true,
 	.core = "one",
 	.faults = EVERYTHING,
 	.flags = "--ordered-ids 1",

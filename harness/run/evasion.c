@@ -1,0 +1,271 @@
+/* Each rule is one pass over the history. */
+#include "evasion.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/toolkit/array.h"
+#include "harness/check/calm.h"
+#include "harness/check/named_errors.h"
+#include "harness/value/excerpt.h"
+#include "workload.h"
+
+#define OCCASIONS_MIN 5   /* refusals are systematic if they come so often, */
+#define ONE_IN        100 /* and hit one in so many operations */
+
+/* Refusals within this time are one occasion. An outage, as during an election, may last longer. */
+#define OCCASION_NS (S_NS / 4)
+#define OUTAGE_NS   S_NS
+
+#define REQUEST_SHOWN 200 /* bytes */
+
+static const struct value *
+with_workload_result(struct arena *arena, const struct value *results, const struct value *result)
+{
+	enum verdict verdict = verdict_worse(verdict_of(results), verdict_of(result));
+
+	return check_with(arena, check_with(arena, results, "workload", result), "valid?", verdict_value(verdict));
+}
+
+/* ---- groups of operations ---------------------------------------------------------- */
+
+/* The operations of one kind, or at one node, or both. */
+struct group {
+	const char *node, *f;     /* "": any */
+	const struct op *success; /* the first one; NULL: there was none */
+	int open;                 /* how many are under way */
+};
+
+struct groups {
+	struct group *items;
+	size_t count, capacity;
+};
+
+/* The result is valid until the next call. A NULL node counts as "". */
+static struct group *
+group_of(struct groups *groups, const char *node, const char *f)
+{
+	node = node != NULL ? node : "";
+	for (struct group *group = groups->items; group < groups->items + groups->count; group++)
+		if (strcmp(group->node, node) == 0 && strcmp(group->f, f) == 0)
+			return group;
+	ARRAY_GROW(groups->items, groups->count, groups->capacity);
+	groups->items[groups->count] = (struct group){.node = node, .f = f};
+	return &groups->items[groups->count++];
+}
+
+/* ---- errors ------------------------------------------------------------------------ */
+
+struct refusals {
+	struct groups groups;
+	size_t operations, count, occasions;
+	const struct op *first, *occasion; /* the first refusal of all, and of the present occasion */
+};
+
+/* Returns Maelstrom's name of the error that a node has answered, or NULL if the operation has ended otherwise. */
+static const char *
+error_of(const struct op *op)
+{
+	const struct value *data = value_get(op->exception, "data"), *name = NULL;
+
+	if (value_is_keyword(value_get(data, "type"), "rpc-error"))
+		name = value_get(data, "name");
+	else if (value_is_sequence(op->error) && op->error->count > 0)
+		name = op->error->items[0];
+	return name != NULL && name->type == VALUE_KEYWORD && error_is_named(name->text) ? name->text : NULL;
+}
+
+static bool
+has_code(const struct op *op, enum error code)
+{
+	bool definite;
+
+	return strcmp(error_of(op), error_name(code, &definite)) == 0;
+}
+
+/* Returns whether the error says "not now" rather than "not this". */
+static bool
+is_outage(const struct op *op)
+{
+	return has_code(op, ERROR_TEMPORARILY_UNAVAILABLE) || has_code(op, ERROR_TIMEOUT);
+}
+
+static bool
+is_allowed(struct refusals *refusals, const struct workload *workload, const struct op *op)
+{
+	for (const struct allowed_error *allowed = workload->checker.allowed_errors;
+	     allowed != NULL && allowed->code != 0; allowed++)
+		if (has_code(op, allowed->code) && (allowed->f == NULL || strcmp(allowed->f, op->f) == 0) &&
+		    (!allowed->if_busy || group_of(&refusals->groups, op->node, "")->open > 0))
+			return true;
+	return false;
+}
+
+/* Any cluster may need time to start. And a node that gives up after a long try has timed out, not refused. */
+static bool
+is_excused(struct refusals *refusals, const struct op *invocation, const struct op *op)
+{
+	const struct op *success = group_of(&refusals->groups, "", op->f)->success;
+
+	return is_outage(op) && (success == NULL || invocation->time - success->time < OUTAGE_NS ||
+				    op->time - invocation->time >= OUTAGE_NS);
+}
+
+static void
+count_refusal(struct refusals *refusals, const struct op *op)
+{
+	if (refusals->count++ == 0)
+		refusals->first = op;
+	else if (op->time - refusals->occasion->time < (is_outage(op) ? OUTAGE_NS : OCCASION_NS))
+		return;
+	refusals->occasion = op;
+	refusals->occasions++;
+}
+
+static void
+count_refusals(struct refusals *refusals, const struct history *history, const struct workload *workload)
+{
+	for (const struct op *op = history->ops; op < history->ops + history->count && !calm_is_disturbed_by(op);
+	     op++) {
+		const struct op *invocation = op_partner(history, op);
+		struct group *kind;
+
+		if (!op_is_client(op) || invocation == NULL)
+			continue;
+		group_of(&refusals->groups, op->node, "")->open += op->type == OP_INVOKE ? 1 : -1;
+		if (op->type == OP_INVOKE)
+			continue;
+		refusals->operations++;
+		kind = group_of(&refusals->groups, "", op->f);
+		if (op->type == OP_OK && kind->success == NULL)
+			kind->success = op;
+		if (error_of(op) != NULL && !is_allowed(refusals, workload, op) &&
+		    !is_excused(refusals, invocation, op))
+			count_refusal(refusals, op);
+	}
+}
+
+static bool
+has_errors(const struct history *history)
+{
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++)
+		if (op->error != NULL)
+			return true;
+	return false;
+}
+
+/* A history from a file has no messages, so there the operation stands for its request. */
+static const char *
+tell(struct arena *arena, const struct refusals *refusals)
+{
+	const struct op *op = refusals->first;
+	struct buffer request = {0};
+	const char *text;
+
+	if (op->refused != NULL) {
+		excerpt_json(&request, op->refused, REQUEST_SHOWN);
+	} else {
+		buffer_printf(&request, "%s ", op->f);
+		excerpt_edn(&request, op->value, REQUEST_SHOWN);
+	}
+	text = arena_printf(arena,
+	    "%s refused %s with the error %s, although there was no fault. %zu of %zu operations got an error that "
+	    "this "
+	    "workload does not allow",
+	    op->node != NULL ? op->node : "A node", buffer_string(&request), error_of(op), refusals->count,
+	    refusals->operations);
+	buffer_free(&request);
+	return text;
+}
+
+static const struct value *
+with_error(struct arena *arena, const struct value *result, const struct refusals *refusals)
+{
+	struct value *found = value_collection(arena, VALUE_MAP), *lines = value_collection(arena, VALUE_VECTOR);
+	struct named_error error = {.name = EVASION_ERROR};
+	const char *seen = tell(arena, refusals);
+
+	named_error_tell(arena, &error, NULL, refusals->first, "%s.", seen);
+	error.count = refusals->count;
+	named_errors_put(arena, found, &error, 1, NULL);
+	check_say(arena, lines, "%s.", seen);
+	value_put_keyword(arena, found, "eddy/explanation", lines);
+	result = check_with(arena, result, "error", NULL);
+	for (size_t i = 0; i < found->count; i += 2)
+		result = check_with(arena, result, found->items[i]->text, found->items[i + 1]);
+	return result;
+}
+
+const struct value *
+evasion_judge_errors(struct arena *arena, const struct value *results, const struct history *history,
+    const struct workload *workload, bool decides)
+{
+	const struct value *result = value_get(results, "workload");
+	struct refusals refusals = {0};
+
+	if (has_errors(history))
+		count_refusals(&refusals, history, workload);
+	free(refusals.groups.items);
+	if (refusals.count == 0)
+		return results;
+	if (decides && refusals.occasions >= OCCASIONS_MIN && refusals.count * ONE_IN >= refusals.operations &&
+	    verdict_of(result) != VERDICT_INVALID && !result_lacks_transactions(result))
+		return with_workload_result(arena, results, with_error(arena, result, &refusals));
+	return with_workload_result(arena, results, check_warn(arena, result, tell(arena, &refusals)));
+}
+
+/* ---- the final state ----------------------------------------------------------------- */
+
+const struct value *
+evasion_unchecked(struct arena *arena, const struct value *results, const char *why, bool decides)
+{
+	const struct value *result = value_get(results, "workload");
+
+	if (verdict_of(result) != VERDICT_VALID)
+		return results;
+	if (!decides)
+		result = check_warn(arena, result, arena_printf(arena, "%s. Jepsen ignores that", why));
+	else
+		result = check_with(arena, check_with(arena, result, "valid?", verdict_value(VERDICT_UNKNOWN)), "error",
+		    value_string(arena, why));
+	return with_workload_result(arena, results, result);
+}
+
+static bool
+is_answered(const struct op *op, const struct workload *workload)
+{
+	for (const char *const *name = workload != NULL ? workload->liveness.answers : NULL;
+	     name != NULL && *name != NULL; name++)
+		if (op_error_is(op, *name))
+			return true;
+	return op->type == OP_OK;
+}
+
+const struct value *
+evasion_judge_finals(struct arena *arena, const struct value *results, const struct history *history,
+    const struct workload *workload, size_t final_from, bool decides)
+{
+	struct groups groups = {0};
+	const char *why = NULL;
+
+	for (size_t i = 0; i < history->count; i++) {
+		const struct op *op = &history->ops[i];
+		bool is_final = op->final || (op->pair >= 0 && (size_t)op->pair >= final_from);
+		struct group *group;
+
+		if (!is_final || !op_is_client(op) || op->type == OP_INVOKE || stats_may_fail(op->f))
+			continue;
+		group = group_of(&groups, op->node, op->f);
+		if (is_answered(op, workload))
+			group->success = op;
+	}
+	for (size_t i = 0; why == NULL && i < groups.count; i++) {
+		const struct group *group = &groups.items[i];
+
+		if (group->success == NULL)
+			why = arena_printf(arena, "no final %s succeeded%s%s, so the final state could not be checked",
+			    group->f, group->node[0] != '\0' ? " at " : "", group->node);
+	}
+	free(groups.items);
+	return why != NULL ? evasion_unchecked(arena, results, why, decides) : results;
+}

@@ -1,0 +1,35 @@
+/*
+ * A node can keep every promise about its answers by refusing the hard half of its job, or by failing the final reads
+ * that would show its losses. These rules hold for every workload, so no checker can forget them.
+ *
+ * Each takes the results of check_all() or check_one(), and returns them with what it has found under :workload. If
+ * `decides` is false, the verdict must stay Jepsen's, and they only add a warning.
+ */
+#ifndef EVASION_H
+#define EVASION_H
+
+#include "harness/check/check.h"
+
+struct workload;
+
+#define EVASION_ERROR "refused-request" /* the name of the error */
+
+/*
+ * Looks for errors that the workload does not allow (`allowed_errors`), before the first fault. Any of them gets a
+ * warning that shows the request. They make the verdict invalid if they are systematic: they come on five separate
+ * occasions, and hit one operation in a hundred. docs/verdicts.md has the details.
+ */
+const struct value *evasion_judge_errors(
+    struct arena *, const struct value *results, const struct history *, const struct workload *, bool decides);
+
+/*
+ * Makes the verdict unknown if a node has failed all its final operations of some kind. Final operations are those with
+ * :final? true, and all from the place `final_from` on. The workload is NULL for a model.
+ */
+const struct value *evasion_judge_finals(struct arena *, const struct value *results, const struct history *,
+    const struct workload *, size_t final_from, bool decides);
+
+/* Does the same for any other reason why the final state could not be checked. `why` is a sentence without a stop. */
+const struct value *evasion_unchecked(struct arena *, const struct value *results, const char *why, bool decides);
+
+#endif
