@@ -283,13 +283,13 @@ check_cache(struct arena *arena, const struct history *history, const struct che
 	struct cache c = {
 	    .arena = arena,
 	    .history = history,
-	    .errors = {[STALE_VALUE] = {"stale-value"},
-		[HIDDEN_KEY] = {"hidden-key"},
-		[INVENTED_VALUE] = {"invented-value"},
-		[WRONG_ERROR] = {"wrong-error"},
-		[EAGER_PROBE] = {"eager-probe"},
-		[UNSTORED] = {"unstored-value"},
-		[REFUSED] = {REFUSALS_ERROR}},
+	    .errors = {[STALE_VALUE] = {.name = "stale-value"},
+		[HIDDEN_KEY] = {.name = "hidden-key"},
+		[INVENTED_VALUE] = {.name = "invented-value"},
+		[WRONG_ERROR] = {.name = "wrong-error"},
+		[EAGER_PROBE] = {.name = "eager-probe"},
+		[UNSTORED] = {.name = "unstored-value"},
+		[REFUSED] = {.name = REFUSALS_ERROR}},
 	};
 	const struct value *result;
 

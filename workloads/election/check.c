@@ -244,14 +244,14 @@ check_election(struct arena *arena, const struct history *history, const struct 
 	struct election election = {
 	    .arena = arena,
 	    .history = history,
-	    .errors = {[TWO_LEADERS] = {"two-leaders"},
-		[OTHER_LEADER] = {"other-leader"},
-		[NO_LEADER] = {"no-leader"},
-		[ABSENT_LEADER] = {"absent-leader"},
-		[DEAD_LEADER] = {"dead-leader"},
-		[LEADERLESS] = {"leaderless"},
-		[RESTLESS] = {"changing-leader"},
-		[FALLING_TERM] = {"falling-term"}},
+	    .errors = {[TWO_LEADERS] = {.name = "two-leaders"},
+		[OTHER_LEADER] = {.name = "other-leader"},
+		[NO_LEADER] = {.name = "no-leader"},
+		[ABSENT_LEADER] = {.name = "absent-leader"},
+		[DEAD_LEADER] = {.name = "dead-leader"},
+		[LEADERLESS] = {.name = "leaderless"},
+		[RESTLESS] = {.name = "changing-leader"},
+		[FALLING_TERM] = {.name = "falling-term"}},
 	    .monotonic = check_has_model(options, "monotonic-reads"),
 	};
 	const struct value *result;

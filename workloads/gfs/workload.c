@@ -237,7 +237,8 @@ invoke(struct call *call)
 static const struct promise promises[] = {
     {.node = "gfs",
 	.faults = EVERYTHING,
-	.variants = {{""}, {"--replicas 2"}, {"--replicas 4"}, {"--chunk-bytes 128"}, {"--chunk-bytes 1024"}},
+	.variants = {{.args = ""}, {.args = "--replicas 2"}, {.args = "--replicas 4"}, {.args = "--chunk-bytes 128"},
+	    {.args = "--chunk-bytes 1024"}},
 	.reach = {.latency_ms = 100, .random_ms = 50}},
     {0},
 };

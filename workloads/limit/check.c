@@ -268,7 +268,7 @@ check_limit(struct arena *arena, const struct history *history, const struct che
 	    .calm = calm_begin(options),
 	    .events = memory_alloc(history->count * sizeof(*l.events)),
 	    .places = memory_alloc(history->count * sizeof(*l.places)),
-	    .errors = {[OVER_LIMIT] = {"over-limit"}, [NEEDLESS_REFUSAL] = {"needless-refusal"}},
+	    .errors = {[OVER_LIMIT] = {.name = "over-limit"}, [NEEDLESS_REFUSAL] = {.name = "needless-refusal"}},
 	};
 	struct value_table names = {0};
 	const char *fault = find_events(&l, &names);

@@ -183,7 +183,9 @@ check_lock(struct arena *arena, const struct history *history, const struct chec
 	struct lock lock = {
 	    .arena = arena,
 	    .history = history,
-	    .errors = {[OVERLAP] = {"overlap"}, [OLD_TOKEN] = {"old-token"}, [STALE_WRITE] = {"stale-write"}},
+	    .errors = {[OVERLAP] = {.name = "overlap"},
+		[OLD_TOKEN] = {.name = "old-token"},
+		[STALE_WRITE] = {.name = "stale-write"}},
 	};
 	bool whole;
 

@@ -81,7 +81,8 @@ static const struct promise promises[] = {
     {.node = "mapreduce",
 	.faults = EVERYTHING,
 	.core = "one",
-	.variants = {{""}, {"--reducers 1"}, {"--reducers 5"}, {"--straggler n0"}, {"--no-backups"}},
+	.variants = {{.args = ""}, {.args = "--reducers 1"}, {.args = "--reducers 5"}, {.args = "--straggler n0"},
+	    {.args = "--no-backups"}},
 	.reach = {.latency_ms = 100, .random_ms = 100}},
     {0},
 };

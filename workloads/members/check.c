@@ -197,10 +197,10 @@ check_members(struct arena *arena, const struct history *history, const struct c
 	    .arena = arena,
 	    .history = history,
 	    .options = options,
-	    .errors = {[DEAD_MEMBER] = {"dead-member"},
-		[MISSING_MEMBER] = {"missing-member"},
-		[UNKNOWN_MEMBER] = {"unknown-member"},
-		[NO_ANSWER] = {"no-answer"}},
+	    .errors = {[DEAD_MEMBER] = {.name = "dead-member"},
+		[MISSING_MEMBER] = {.name = "missing-member"},
+		[UNKNOWN_MEMBER] = {.name = "unknown-member"},
+		[NO_ANSWER] = {.name = "no-answer"}},
 	};
 	const struct value *result;
 	const char *fault = history->fault;

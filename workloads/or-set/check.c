@@ -299,14 +299,14 @@ check_or_set(struct arena *arena, const struct history *history, const struct ch
 	struct set set = {
 	    .arena = arena,
 	    .history = history,
-	    .errors = {[MISSING] = {"missing-element"},
-		[REMOVED] = {"removed-element"},
-		[UNEQUAL] = {"unequal-reads"},
-		[OWN_UNSEEN] = {"own-write-unseen"},
-		[UNSEEN] = {"unseen-write"},
-		[INVENTED] = {"invented-read"},
-		[KEPT] = {"kept-element"},
-		[REFUSED] = {REFUSALS_ERROR}},
+	    .errors = {[MISSING] = {.name = "missing-element"},
+		[REMOVED] = {.name = "removed-element"},
+		[UNEQUAL] = {.name = "unequal-reads"},
+		[OWN_UNSEEN] = {.name = "own-write-unseen"},
+		[UNSEEN] = {.name = "unseen-write"},
+		[INVENTED] = {.name = "invented-read"},
+		[KEPT] = {.name = "kept-element"},
+		[REFUSED] = {.name = REFUSALS_ERROR}},
 	    .calm = calm_begin(options),
 	};
 	const char *error = judge(&set);

@@ -168,7 +168,7 @@ static const struct promise promises[] = {
 	.core = "one",
 	.faults = EVERYTHING,
 	.flags = "--consistency-models eventual",
-	.variants = {{""}, {"--alpha 1"}, {"--bucket-size 3"}, {"--bucket-size 8"}},
+	.variants = {{.args = ""}, {.args = "--alpha 1"}, {.args = "--bucket-size 3"}, {.args = "--bucket-size 8"}},
 	.reach = {.latency_ms = 200, .random_ms = 100}},
     {0},
 };

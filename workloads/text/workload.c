@@ -210,7 +210,7 @@ static const struct promise promises[] = {
 	.always = true,
 	.core = "one",
 	.faults = EVERYTHING,
-	.variants = {{""}, {"--gossip-ms 20"}, {"--rga"}}},
+	.variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--rga"}}},
     {0},
 };
 

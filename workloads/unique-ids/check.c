@@ -230,7 +230,7 @@ report(struct arena *arena, struct ids *ids, bool ordered)
 const struct value *
 check_unique_ids(struct arena *arena, const struct history *history, const struct check_options *options)
 {
-	struct ids ids = {.comparable = true, .unordered = {"unordered-ids"}};
+	struct ids ids = {.comparable = true, .unordered = {.name = "unordered-ids"}};
 	bool ordered = options->ordered_ids_ms > 0, timed;
 	const struct value *result;
 
