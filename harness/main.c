@@ -24,6 +24,7 @@
 #include "harness/options/options.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
+#include "harness/os/safe_output.h"
 #include "harness/os/status_line.h"
 #include "harness/os/version.h"
 #include "harness/report/junit.h"
@@ -256,6 +257,7 @@ main(int argc, char *argv[])
 	json_blocks_serve();
 	node_source_begin();
 	keep_standard_descriptors();
+	safe_output_open();
 	allow_descriptors();
 	/* Writing to a closed pipe, or to a file at its size limit, then returns an error and does not end eddy. */
 	signal(SIGPIPE, SIG_IGN);

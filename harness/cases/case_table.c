@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "case_judge.h"
+#include "harness/os/safe_output.h"
 
 #define LIVE_MS    300 /* the interval at which runs under way are redrawn */
 #define ROW_FORMAT "%-10s %-26s %5s  %-20s"
@@ -199,8 +200,12 @@ print_header(const struct case_table *view)
 static void
 wipe(struct case_table *view)
 {
-	if (view->live > 0)
-		printf("\r\033[%dA\033[J", view->live);
+	char sequence[32];
+
+	if (view->live == 0)
+		return;
+	snprintf(sequence, sizeof(sequence), "\r\033[%dA\033[J", view->live);
+	safe_output_control(stdout, sequence);
 	view->live = 0;
 }
 

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "harness/cluster/process/crash.h"
+#include "harness/os/safe_output.h"
 #include "harness/os/status_line.h"
 #include "memory.h"
 
@@ -102,9 +103,7 @@ put_message(struct line *line)
 static void
 say(const char *text, size_t length)
 {
-	ssize_t written = write(STDERR_FILENO, text, length);
-
-	(void)written;
+	safe_output_write(STDERR_FILENO, text, length);
 }
 
 /*

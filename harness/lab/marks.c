@@ -1,5 +1,6 @@
 /* Runs the stages of a submission in order, and reports the marks: as a table, as JSON, and as JUnit's XML. */
 #include <err.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -63,11 +64,12 @@ attempt_in_child(void *arg)
 {
 	struct attempt *a = arg;
 	const struct submission *s = a->submission;
+	const int output = open(folder_path(s->arena, s->out, a->output), O_WRONLY | O_CREAT | O_TRUNC, 0666);
 	const char *why;
 
-	if (freopen(folder_path(s->arena, s->out, a->output), "w", stdout) == NULL ||
-	    dup2(fileno(stdout), STDERR_FILENO) == -1)
+	if (output == -1 || dup2(output, STDOUT_FILENO) == -1 || dup2(output, STDERR_FILENO) == -1)
 		err(EXIT_ARGUMENTS, "%s", s->out);
+	close(output);
 	if (s->confine != NULL) {
 		umask(022); /* the sandbox may have a user of its own */
 		setrlimit(RLIMIT_FSIZE, &(struct rlimit){STAGE_FILE_MAX, STAGE_FILE_MAX});

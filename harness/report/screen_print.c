@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "harness/network/loop.h"
+#include "harness/os/safe_output.h"
 #include "screen_internal.h"
 
 #define WIDTH_MIN   60
@@ -57,13 +58,14 @@ static struct printer
 printer_for(FILE *out)
 {
 	const char *no_color = getenv("NO_COLOR"), *term = getenv("TERM");
+	const int fd = safe_output_descriptor(out);
 	struct printer p = {.out = out, .width = WIDTH_MAX};
 	struct winsize size;
 
-	if (fileno(out) == -1 || isatty(fileno(out)) != 1)
+	if (fd == -1 || isatty(fd) != 1)
 		return p;
 	p.coloured = (no_color == NULL || *no_color == '\0') && (term == NULL || strcmp(term, "dumb") != 0);
-	if (ioctl(fileno(out), TIOCGWINSZ, &size) == 0 && size.ws_col > 0)
+	if (ioctl(fd, TIOCGWINSZ, &size) == 0 && size.ws_col > 0)
 		p.width = MAX(WIDTH_MIN, MIN(size.ws_col, WIDTH_MAX));
 	return p;
 }
@@ -72,7 +74,7 @@ static void
 begin_colour(const struct printer *p, const char *colour)
 {
 	if (p->coloured && colour != NULL)
-		fputs(colour, p->out);
+		safe_output_control(p->out, colour);
 }
 
 static void

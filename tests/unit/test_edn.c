@@ -68,6 +68,7 @@ reads_and_prints(void **state)
 	    {"\\backspace", "\\backspace"},
 	    {"\\formfeed", "\\formfeed"},
 	    {"\\u0041", "\\A"},
+	    {"[\\u001b \\u009b]", "[\\u001b \\u009b]"},
 	    {"\\o101", "\\A"},
 	    {"\\(", "\\("},
 	    {"\\\xc3\xa9", "\\\xc3\xa9"},

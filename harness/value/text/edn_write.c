@@ -40,7 +40,10 @@ write_character(struct buffer *out, int32_t c)
 			buffer_append_string(out, names[i].name);
 			return;
 		}
-	out->length += utf8_put(buffer_reserve(out, 4), c);
+	if (c < ' ' || (c >= 0x7f && c <= 0x9f)) /* on stdout, it would become an escape behind the backslash */
+		buffer_printf(out, "u%04x", (unsigned)c);
+	else
+		out->length += utf8_put(buffer_reserve(out, 4), c);
 }
 
 static void
