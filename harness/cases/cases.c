@@ -23,6 +23,9 @@
 #include "harness/report/junit.h"
 #include "harness/run/workload.h"
 
+/* What Windows and GitHub's upload-artifact refuse in the name of a file. */
+#define NOT_IN_NAMES "\"*/:<>?\\|"
+
 struct batch {
 	struct cases_options options;
 	struct arena arena;
@@ -286,11 +289,21 @@ static const struct {
     [HARNESS_COMPARE] = {{ENGINE_TEST, ENGINE_MAELSTROM}, 2},
 };
 
+/* Returns the name for the folder of the next run. A dash replaces the colon of "broken:NAME", and its like. */
+static const char *
+folder_name(struct batch *b, const struct test_case *c)
+{
+	char *name = arena_printf(&b->arena, "%02zu-%s-%s", b->pool.count + 1, c->workload, c->node);
+
+	for (char *at = name; (at = strpbrk(at, NOT_IN_NAMES)) != NULL;)
+		*at = '-';
+	return name;
+}
+
 static void
 add_run(struct batch *b, struct row *row, enum engine engine)
 {
-	const char *directory = arena_printf(
-	    &b->arena, "%s/%02zu-%s-%s", b->directory, b->pool.count + 1, row->test->workload, row->test->node);
+	const char *directory = arena_printf(&b->arena, "%s/%s", b->directory, folder_name(b, row->test));
 	struct case_run *run;
 
 	make_directory(directory);
