@@ -28,6 +28,7 @@ usage: ./run.sh                     a case of each node and a planted bug of eac
 
   --node NAME           only cases of this node; with flags, the node to run (default: the workload's name)
   --list                print the cases
+  --jobs N              under Maelstrom, so many runs at a time (default: 3); otherwise about so many processes
   --maelstrom           run them under the real Maelstrom: $MAELSTROM, or maelstrom on the PATH.
                         Workloads that it lacks are skipped
   --install-maelstrom   the same, after downloading its release 0.2.4 to a cache directory if there is none
@@ -338,6 +339,7 @@ run_one() {
 run_cases() {
 	[ -z "$workload" ] || set -- "$@" --workload "$workload"
 	[ -z "$node" ] || set -- "$@" --node "$node"
+	[ -z "$jobs" ] || set -- "$@" --jobs "$jobs"
 	[ -z "$list" ] || exec "$build/bin/eddy" cases --list "$@"
 	[ -n "$all$workload$node" ] || [ "$harness" != test ] || set -- "$@" --brief
 	case $harness in
@@ -353,7 +355,7 @@ if [ "${1:-}" = --deps ]; then
 	exit 0
 fi
 
-workload='' node='' harness=test all='' list='' install=''
+workload='' node='' jobs='' harness=test all='' list='' install=''
 left=$# # arguments not looked at yet; those for the harness move behind them
 while [ "$left" -gt 0 ]; do
 	argument=$1 left=$((left - 1))
@@ -371,6 +373,12 @@ while [ "$left" -gt 0 ]; do
 		shift
 		;;
 	--node=*) node=${argument#--node=} ;;
+	--jobs)
+		[ "$left" -gt 0 ] || bad "--jobs wants a number"
+		jobs=$1 left=$((left - 1))
+		shift
+		;;
+	--jobs=*) jobs=${argument#--jobs=} ;;
 	--) # what follows is the node's
 		[ -n "$workload" ] || bad "unknown argument or workload: --"
 		set -- "$@" --
@@ -393,6 +401,7 @@ while [ "$left" -gt 0 ]; do
 done
 
 [ -z "$list" ] || [ $# -eq 0 ] || bad "--list takes no flags: $*"
+[ -z "$jobs" ] || [ $# -eq 0 ] || bad "--jobs is for cases, but these flags ask for one run: $*"
 [ $harness = test ] || [ -n "$list" ] || find_maelstrom
 compile
 if [ $# -gt 0 ]; then run_one "$@"; else run_cases; fi

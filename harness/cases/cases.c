@@ -308,6 +308,8 @@ add_run(struct batch *b, struct row *row, enum engine engine)
 
 	make_directory(directory);
 	run = case_run_new(&b->arena, &b->options.run, row->test, engine, directory);
+	if (b->options.counts_runs)
+		run->job.weight = 1;
 	row->runs[row->count++] = run;
 	b->pool.jobs[b->pool.count++] = &run->job;
 }

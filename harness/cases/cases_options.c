@@ -28,7 +28,7 @@ static const char usage[] =
     "  --recovery S                  pause before the final reads in eddy test, unless the case has its own\n"
     "  --seeds N                     seeds of each sweep (default 10; up to 1000 if one must fail)\n"
     "  --time-budget S               seconds for further seeds, which all sweeps share (default 0)\n"
-    "  --jobs N                      how much runs at a time: about the number of processes\n"
+    "  --jobs N                      about so many processes at a time; with Maelstrom, so many runs\n"
     "  --maelstrom PATH              the command maelstrom\n"
     "  --workloads-dir DIR           the folder with the cases (default: workloads, or else eddy's own)\n"
     "  --bin-dir DIR                 the programs of the nodes (default: those that come with eddy)\n"
@@ -189,6 +189,7 @@ cases_parse(struct cases_options *o, int argc, char *argv[])
 		cases_bad("unknown argument: %s (see --help)", *words);
 	if (o->flags != NULL && o->workload == NULL)
 		cases_bad("flags after -- need a --workload");
+	o->counts_runs = o->capacity > 0 && (o->harness == HARNESS_MAELSTROM || o->harness == HARNESS_COMPARE);
 	if (o->capacity == 0)
 		o->capacity = o->harness == HARNESS_SIM ? (int)sysconf(_SC_NPROCESSORS_ONLN) : REAL_TIME_CAPACITY;
 }

@@ -13,9 +13,10 @@ struct cases_options {
 	const char *store;           /* the directory for results; NULL: keep them only after a failure */
 	const char *junit;           /* the file for a report in JUnit's XML; NULL: none */
 	bool list, no_broken, brief;
-	int capacity;   /* how much runs at a time, in the weights of case_run.h */
-	double sweep_s; /* the time for further seeds, in seconds, which all sweeps share */
-	char **flags;   /* run a single case with these flags; NULL: the table's cases */
+	int capacity;     /* how much runs at a time, in the weights of case_run.h */
+	bool counts_runs; /* every run has the weight 1 */
+	double sweep_s;   /* the time for further seeds, in seconds, which all sweeps share */
+	char **flags;     /* run a single case with these flags; NULL: the table's cases */
 	struct case_run_options run;
 };
 

@@ -41,6 +41,9 @@ check 'unknown flag of a run' is 254 'bogus' one_line ./run.sh echo --bogus
 check 'unknown node' is 254 'no such node: bogus' one_line ./run.sh echo --node bogus --rate 5
 check 'no case of a node' is 254 'no case of node bogus' one_line ./run.sh --node bogus
 check 'missing value' is 254 -- one_line ./run.sh --node
+check '--jobs without a number' is 254 'wants a number' one_line ./run.sh --jobs
+check '--jobs reaches the cases' is 254 'jobs: not a number from 1' one_line ./run.sh echo --jobs=0
+check '--jobs for one run' is 254 'ask for one run: --rate 5' one_line ./run.sh echo --jobs 2 --rate 5
 check 'bad --deps' is 254 'not build, test' one_line ./run.sh --deps bogus
 check 'list' is 0 '^broadcast  *broadcast-flood  *valid' ./run.sh --list
 check 'list of one workload' is 0 '^echo  *echo ' ./run.sh echo --list
@@ -137,6 +140,10 @@ echo invalid --nemesis kill,pause,loss
 echo valid --nemesis kill,pause
 echo valid --nemesis kill,loss' --brief --list
 nodes_of() { "$build/bin/eddy" cases --list --no-broken "$@" | awk '{ print $1, $2 }' | sort; }
+partitioned_nodes() {
+	"$build/bin/eddy" cases --list --no-broken --harness maelstrom 2>/dev/null |
+		awk '$3 == "valid" && / --nemesis partition/ { print $1, $2 }' | sort -u
+}
 check 'every node has one brief case' test "$(nodes_of --brief)" = "$(nodes_of | uniq)"
 check 'a bad flag' is 1 'FAILED: exit status 254' cases 'echo valid --bogus 1'
 check 'a bad table' is 254 'echo/cases:1: not a verdict' cases 'echo perhaps'
@@ -156,7 +163,27 @@ check 'eddy is given the same' is 1 'eddy test .* --node-count 1 --time-limit 1 
 	cases "echo valid $faulty" --compare --recovery 1 --maelstrom "$scratch/bin/maelstrom-4"
 check 'a bug that needs other faults' is 0 '^skipped a case of echo: Maelstrom has no --nemesis kill' \
 	cases "echo invalid $faulty" --compare --maelstrom /bogus
+check 'every node has a case with partitions under Maelstrom' \
+	test "$(nodes_of --harness maelstrom 2>/dev/null | uniq)" = "$(partitioned_nodes)"
 check 'Maelstrom without one' is 254 'no maelstrom given' cases 'echo valid' --compare
+
+# Each of these Maelstroms ends only when four have begun, which is one more than the default allows.
+mkdir "$scratch/begun"
+fake maelstrom-together "touch '$scratch/begun/'\$\$
+until [ \$(ls '$scratch/begun' | wc -l) -ge 4 ]; do sleep 0.1; done
+exit 4"
+four_at_a_time() {
+	cases "$(printf 'echo valid --rate %s\n' 1 2 3 4)" --harness maelstrom --jobs 4 \
+		--maelstrom "$scratch/bin/maelstrom-together" | grep -c '^echo .*FAILED: exit status 4' | grep -x 4
+}
+check '--jobs counts the runs of Maelstrom' four_at_a_time
+
+has_portable_names() {
+	cases 'broken:echo-wrong invalid --node-count 1 --time-limit 2 --rate 30' --store "$scratch/store" &&
+		ls "$scratch"/store/cases/*/01-echo-broken-echo-wrong/latest/results.edn &&
+		! (cd "$scratch/store" && find . | grep '[":<>|*?]')
+}
+check 'a store can be uploaded' has_portable_names
 
 # ---- nothing is left running ------------------------------------------------
 
