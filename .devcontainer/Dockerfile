@@ -1,4 +1,5 @@
-# eddy with Go, Python and a C compiler, for x86-64 and arm64. docs/install.md says how to use it. In the checkout:
+# eddy with Go, Python, Node.js and a C compiler, for x86-64 and arm64. docs/install.md says how to use it.
+# In the checkout:
 #
 #	docker build -t eddy -f .devcontainer/Dockerfile .
 
@@ -9,7 +10,7 @@ FROM $BASE AS tools
 # Debian 12 has Go 1.19, which cannot read the go.mod of later versions. Its backports have one that can.
 RUN set -eu; export DEBIAN_FRONTEND=noninteractive; \
 	apt-get update -qq; \
-	apt-get install -qq -y --no-install-recommends ca-certificates git passwd python3 tini \
+	apt-get install -qq -y --no-install-recommends ca-certificates git nodejs passwd python3 tini \
 		gcc libc6-dev make pkg-config libjansson-dev libbsd-dev zlib1g-dev; \
 	suite=; \
 	if grep -qx VERSION_CODENAME=bookworm /etc/os-release; then \

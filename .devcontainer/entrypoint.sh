@@ -39,8 +39,23 @@ build_again() {
 	build "${source%/node}"
 }
 
-# Succeeds if the word after $previous can be the program.
-program_is_next() { [ "$previous" = --bin ] || { [ "$command" = glomers ] && [ "$previous" != --out ]; }; }
+# Sets $role to what eddy takes $word for, and $awaited to the role of the next word that belongs to no flag. As in
+# eddy, a challenge begins with a digit and is no path. It does not matter whether a folder has the same name.
+find_role() {
+	case $previous in
+	--bin) role=program awaited=argument && return ;;
+	--verbose | --real | *=*) ;;
+	--*) role=value && return ;;
+	esac
+	case $awaited:$word in
+	command:glomers) role=command awaited=challenge ;;
+	challenge:--stage*) role=flag awaited=program ;;
+	*:-*) role=flag ;;
+	challenge:*[./]* | challenge:[!0-9]* | program:*) role=program awaited=argument ;;
+	challenge:*) role=challenge awaited=program ;;
+	*) role=argument awaited=argument ;;
+	esac
+}
 
 owner=$(stat -c %u .)
 if [ "$(id -u)" = 0 ] && [ "$owner" != 0 ]; then
@@ -50,9 +65,10 @@ fi
 case ${1:-} in
 eddy | */eddy) shift ;; # a command as eddy prints it
 esac
-command=${1:-} previous=''
+awaited=command previous=''
 for word; do
 	shift
+	find_role
 	if [ "$previous" = -- ]; then # the rest is the program's
 		set -- "$@" "$word"
 		continue
@@ -61,7 +77,7 @@ for word; do
 	elif [ "$previous" = --replay ] && [ -f "$word" ]; then
 		named=$(sed -n "s,^run .*--bin \\($programs/[^ ]*/node\\).*,\\1,p" "$word")
 		[ -z "$named" ] || build_again "$named"
-	elif program_is_next && is_go "$word"; then
+	elif [ $role = program ] && is_go "$word"; then
 		build "$word"
 		word=$program
 	fi

@@ -56,7 +56,7 @@ results_are_the_users() {
 }
 
 # A folder as today's Go makes it: Go 1.19 refuses this go.mod.
-mkdir "$home" && cp tests/vtime/broadcast.py tests/labs/glomers/node.go "$home" &&
+mkdir "$home" && cp tests/vtime/broadcast.py tests/vtime/set.js tests/labs/glomers/node.go "$home" &&
 	mkdir "$home/c" && sed s/g_set_program/my_node_program/ nodes/g-set.c >"$home/c/my-node.c" &&
 	printf 'module node\n\ngo 1.22.0\n' >"$home/go.mod" && chown -R $user "$home" || exit 1
 
@@ -71,6 +71,7 @@ check 'it builds' make_image
 check 'a bug is found in simulation' in_new_container 1 lost sim -w broadcast --bin . --rate 10 --time-limit 10 \
 	--nemesis partition --nemesis-interval 2 --seeds 1..20 -- broadcast once
 check 'its scenario replays in another container' in_new_container 1 lost sim --replay "$(cd "$home" && echo scenario-*)"
+check 'a node in JavaScript passes' in_new_container 0 Valid sim -w g-set --bin ./set.js --time-limit 5
 check 'a node in C is compiled' in_new_container 0 'all valid' sim -w g-set --node c/my-node.c --seeds 1..2
 check "the results are the user's" results_are_the_users
 finish

@@ -81,6 +81,14 @@ if command -v python3 >/dev/null && command -v go >/dev/null; then
 	echo "run -w echo --bin $built/node --seed 1" >"$home/scenario"
 	check 'so does a scenario' gives '<sim><--replay><scenario>' "$built/node" sim --replay scenario
 	check 'other programs stay as they are' gives '<glomers><1><./node.py>' /bin/sh glomers 1 ./node.py
+	for folder in 1 3a; do cp -R "$home/cmd/echo" "$home/$folder"; done
+	check 'a challenge is no folder' gives "<glomers><3a><$built/3a/node>" "$built/3a/node" glomers 3a ./3a
+	check 'nor is the value of a flag, or an argument of the program' \
+		gives "<glomers><--jobs><1><-v><3a><--real><$built/3a/node><1>" "$built/3a/node" \
+		glomers --jobs 1 -v 3a --real 3a 1
+	check 'a path is no challenge' gives "<glomers><$built/3a/node>" "$built/3a/node" glomers 3a/
+	check 'nor is a word behind --stage' gives "<glomers><--stage><3a><$built/3a/node>" "$built/3a/node" \
+		glomers --stage 3a 3a
 	echo mistake >>"$home/main.go"
 	check 'a program that does not compile has no verdict' expect 255 enter glomers 1 .
 else
