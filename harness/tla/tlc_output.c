@@ -212,7 +212,9 @@ find_trouble(struct arena *arena, const struct job *job, const char *log)
 		buffer_printf(&text, "TLC has not finished within %d s. Validate a shorter run.\n", TLC_LIMIT_S);
 	else if (strstr(log, "-noGenerateSpecTE") != NULL ||
 		 strstr(log, "Cannot find source file for module Json") != NULL)
-		buffer_append_string(&text, "This TLC is too old to read JSON.\n" TLC_ADVICE ".\n");
+		buffer_append_string(&text,
+		    "This TLC is too old. The stable release 1.7.4 and earlier ones cannot read JSON.\n" TLC_ADVICE
+		    ".\n");
 	else if (strstr(log, "Could not find or load main class") != NULL)
 		buffer_append_string(
 		    &text, "The file that " TLC_VARIABLE " names does not contain TLC.\n" TLC_ADVICE ".\n");

@@ -96,6 +96,9 @@ check '... with its step' shows 'At 0.004 s n1 received add'
 echo 'Error: Invariant Small is violated.' >"$ANSWERS/other"
 check 'a violated invariant' with STATUS=12 validates 1 'rejected, since an invariant is violated'
 
+echo 'Error: Error: unrecognized option: -noGenerateSpecTE' >"$ANSWERS/other"
+check 'TLC 1.7.4' with STATUS=1 validates 255 '^This TLC is too old'
+check '... with the version that is needed' shows 'version 1.8.0 or later'
 check 'no TLC' with TLA2TOOLS= validates 254 'TLA2TOOLS is not set. Download tla2tools.jar'
 check 'no such TLC' with TLA2TOOLS=/nowhere.jar validates 254 'names /nowhere.jar, which is no file'
 check 'no such module' prints 254 'there is no specification Paxos.tla' tla validate Paxos "$run"

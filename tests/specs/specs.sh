@@ -246,5 +246,9 @@ if [ ! -f "${TLA2TOOLS:-}" ] || ! command -v java >/dev/null; then
 	echo 'These checks need java, and the path of tla2tools.jar in TLA2TOOLS. docs/specs.md says where to get them.' >&2
 	exit 254
 fi
+if ! java -cp "$TLA2TOOLS" tlc2.TLC -help 2>&1 | grep -q -e -noGenerateSpecTE; then
+	echo "These checks need TLC 1.8.0 or later, which $TLA2TOOLS is not. The stable release 1.7.4 is too old." >&2
+	exit 254
+fi
 TLA2TOOLS=$(realpath "$TLA2TOOLS")
 run_suite "$processors"
