@@ -39,7 +39,6 @@ override CPPFLAGS += -D_GNU_SOURCE -I. $(public:%=-I%) -I$(BUILD)/gen
 ifdef portable
 # Fused multiplications would round otherwise on ARM, and a seed would give another run.
 override CPPFLAGS += -DOS_PORTABLE -I$(compat) -include compat.h -ffp-contract=off
-warnings += -Wno-missing-field-initializers
 endif
 compile  = $(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) -MMD -MP -c -o $@ $<
 link     = $(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(program_libs)
