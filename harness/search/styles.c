@@ -109,11 +109,12 @@ const struct style style_of_locks = {
     .messages = 8000};
 
 const struct style style_of_quiet = {.faults = PARTITION,
-    .settings = {{"--node-count", {"2", "3", "5", "5", "7"}}, {"--latency", {"100"}}},
-    .intervals = {5, 10, 20},
+    .settings = {{"--node-count", {"2", "3", "5", "5", "7"}}, {"--latency", {"100"}},
+	{"--latency-dist", {"constant", "constant", "uniform", "exponential"}}},
+    .intervals = {5, 10},
     .rates = {0.2, 0.5, 1, 2},
-    .operations = 100,
-    .seconds = 200,
+    .operations = 200,
+    .seconds = 400,
     .messages = 10000};
 
 static int
