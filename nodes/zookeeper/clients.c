@@ -123,6 +123,15 @@ serve_connect(struct zookeeper *server, const struct message *m, const struct zk
 	zk_send_connects(server);
 }
 
+/* An older data directory may have a znode with an invalid path. Clients can still read, set and delete it. */
+static bool
+has_invalid_path(struct zookeeper *server, const struct zk_operation *op)
+{
+	if (op->path == NULL || zk_is_valid_path(op->path, op->type == ZK_CREATE && op->sequential))
+		return false;
+	return op->type == ZK_CREATE || zk_find(server->tree, op->path) == NULL;
+}
+
 void
 zk_serve(struct zookeeper *server, const struct message *m, struct zk_operation *op)
 {
@@ -135,6 +144,13 @@ zk_serve(struct zookeeper *server, const struct message *m, struct zk_operation 
 	if (c == NULL || c->client != NULL) {
 		node_error(server->node, m, ERROR_TEMPORARILY_UNAVAILABLE, "the session %s: connect again",
 		    c == NULL ? "has no connection here" : "still waits for an answer");
+		return;
+	}
+	if (has_invalid_path(server, op)) {
+		c->is_touched = true;
+		node_error(server->node, m, ERROR_MALFORMED_REQUEST,
+		    "a name is not empty, \".\" or \"..\", and has no control character, "
+		    "and none from U+D800 to U+F8FF or above U+FFEF");
 		return;
 	}
 	c->client = node_defer(server->node, m);

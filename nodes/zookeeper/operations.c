@@ -4,21 +4,7 @@
 #include "encode.h"
 #include "zookeeper_internal.h"
 
-#define SEQUENCE_DIGITS 10
-
 const char *const zk_watch_kinds[ZK_WATCH_KINDS] = {"data", "children"};
-
-/* The number of a sequential znode may come on top of the limit. */
-bool
-zk_is_path(json_t *json)
-{
-	const char *path = json_string_value(json);
-	size_t length = json_string_length(json);
-
-	if (path == NULL || path[0] != '/' || strlen(path) != length || length > ZOOKEEPER_PATH_MAX + SEQUENCE_DIGITS)
-		return false;
-	return length == 1 || (path[length - 1] != '/' && strstr(path, "//") == NULL);
-}
 
 static bool
 are_watches(json_t *watches)
@@ -56,7 +42,8 @@ static const struct wire_member connect_members[] = {
     {0},
 };
 static const struct wire_member create_members[] = {
-    {WIRE_ALSO(at_path)},
+    {WIRE_TEXT(O, path), .check = zk_is_path_prefix},
+    {WIRE_ALSO(in_session)},
     {WIRE_JSON(O, data)},
     {WIRE_FLAG(O, ephemeral), .optional = true},
     {WIRE_FLAG(O, sequential), .optional = true},
@@ -118,8 +105,10 @@ static bool
 is_within_limits(struct node *n, const struct message *m, enum zk_type type)
 {
 	json_t *path = json_object_get(m->body, "path"), *data = json_object_get(m->body, "data");
+	bool is_path = type == ZK_CREATE ? zk_is_path_prefix(path) && json_string_length(path) <= ZOOKEEPER_PATH_MAX
+					 : zk_is_path(path);
 
-	if (path != NULL && (!zk_is_path(path) || (type == ZK_CREATE && json_string_length(path) > ZOOKEEPER_PATH_MAX)))
+	if (path != NULL && !is_path)
 		node_error(n, m, ERROR_MALFORMED_REQUEST,
 		    "a path is like \"/a/b\": it has no empty name, and at most %d bytes", ZOOKEEPER_PATH_MAX);
 	else if (data != NULL && encode_length(data) > ZOOKEEPER_DATA_BYTES)

@@ -72,7 +72,7 @@ zk_transaction_bytes(const struct zk_operation *txn)
 
 /* ---- adding and removing --------------------------------------------------------- */
 
-/* Adds a copy of a znode. Returns NULL if its path is taken, or if its parent or its owner is missing. */
+/* Adds a copy of a znode. Returns NULL if its path is taken, or if its name, its parent or its owner is missing. */
 static struct zk_znode *
 add_znode(struct zk_tree *tree, const struct zk_znode *from)
 {
@@ -81,6 +81,8 @@ add_znode(struct zk_tree *tree, const struct zk_znode *from)
 	size_t size = strlen(from->path) + 1;
 
 	if (zk_find(tree, from->path) != NULL || (owner == NULL && from->owner != -1))
+		return NULL;
+	if (parent != NULL && from->path[size - 2] == '/') /* only the root has no name */
 		return NULL;
 	if (parent != NULL ? parent->owner != -1 : strcmp(from->path, "/") != 0 || owner != NULL)
 		return NULL;

@@ -207,11 +207,19 @@ zk_change_fn zk_trigger;
 /* Fires the watches of a new connection whose znodes have changed since the client's last zxid. */
 void zk_trigger_missed(struct zk_connection *);
 
+/* ---- paths.c -------------------------------------------------------------------------- */
+
+/* Returns whether a value has the form of a path: it is "/", or like "/a/b" with no empty name. */
+bool zk_is_path(json_t *);
+/* The same, but the last name may be empty: the number of a sequential znode may follow. */
+bool zk_is_path_prefix(json_t *);
+/* Returns whether Apache ZooKeeper accepts such a prefix as a path, with a number behind it if `is_sequential`. */
+bool zk_is_valid_path(const char *prefix, bool is_sequential);
+
 /* ---- operations.c --------------------------------------------------------------------- */
 
 extern const char *const zk_watch_kinds[ZK_WATCH_KINDS];
 
-bool zk_is_path(json_t *);
 /* Returns the type of a client's request with this name, or ZK_TYPES. */
 enum zk_type zk_client_type(const char *name);
 /* Reads a client's request of the operation's type. If it returns false, the client has got an error. */
