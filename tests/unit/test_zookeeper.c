@@ -16,13 +16,16 @@
 #define UNANSWERED(process, f, arguments) \
 	OP(0, process, invoke, f, "{" arguments "}") OP(0, process, info, f, "{" arguments "}")
 
-#define K                                 ":path \"/k\""
-#define NUMBERED                          ":path \"/n\" :data 1 :sequential true"
-#define ABSENT                            ":refused :no-node"
-#define FIRST                             ":data 1 :version 0"
-#define EVENT                             ":events [[\"data\" \"/k\"]]"
-#define CREATED                           DO(1, create, K " :data 1", 5, "")
-#define EPHEMERAL                         DO(1, create, K " :data 1 :ephemeral true", 5, "")
+#define K         ":path \"/k\""
+#define NUMBERED  ":path \"/n\" :data 1 :sequential true"
+#define ABSENT    ":refused :no-node"
+#define FIRST     ":data 1 :version 0"
+#define EVENT     ":events [[\"data\" \"/k\"]]"
+#define CREATED   DO(1, create, K " :data 1", 5, "")
+#define EPHEMERAL DO(1, create, K " :data 1 :ephemeral true", 5, "")
+#define LASTING   DO(1, create, K " :data 1 :ephemeral true", 5, ":session-timeout 40000")
+#define STILLBORN(ms) \
+	OP(0, 1, invoke, wait, "{:ms 1}") OP(ms, 1, fail, wait, "{:ms 1}, :error [:new-session-expired nil]")
 #define CHANGED                           DO(1, set, K " :data 2", 6, ":version 1")
 #define WATCHED                           DO(2, get, K " :watch true", 5, FIRST)
 #define WAITED(ms, process, zxid, answer) AT(ms, process, wait, ":ms 1", zxid, answer)
@@ -44,6 +47,10 @@ examples(void **state)
 	    {CREATED DO(2, get, K " :sync true", 4, ABSENT), "(:stale-read)"},
 	    {CREATED AT(20000, 2, get, K, 4, ABSENT), "(:unseen-write)"},
 
+	    {DO(1, create, ":path \"/.\" :data 1", 5, ""), "(:accepted-path)"},
+	    {DO(1, get, ":path \"/.\"", 5, ABSENT), "()"},
+	    {UNANSWERED(1, create, ":path \"/.\" :data 1") DO(2, children, ":path \"/\"", 5, ":children [\".\"]"),
+		"(:wrong-state)"},
 	    {CREATED DO(2, get, K, 5, ABSENT), "(:wrong-state)"},
 	    {CREATED UNANSWERED(3, delete, K) DO(2, get, K, 6, ABSENT), "()"},
 	    {CREATED DO(2, get, K, 6, ":data 2 :version 1"), "(:wrong-state)"},
@@ -67,6 +74,14 @@ examples(void **state)
 	    {EPHEMERAL DO(1, close, "", 6, "") DO(2, get, K, 5, FIRST), "()"},
 	    {EPHEMERAL DO(1, close, "", 6, "") DO(2, get, K, 6, FIRST) DO(2, get, K, 7, ABSENT), "(:left-ephemeral)"},
 	    {EPHEMERAL AT(20000, 2, get, K, 5, FIRST), "(:late-expiry)"},
+	    {LASTING AT(35000, 2, get, K, 6, ABSENT), "(:early-expiry)"},
+	    {LASTING AT(37000, 2, get, K, 6, ABSENT), "()"},
+	    {LASTING AT(45000, 2, get, K, 5, FIRST), "()"},
+	    {LASTING AT(47000, 2, get, K, 5, FIRST), "(:late-expiry)"},
+	    {UNANSWERED(1, create, K " :data 1 :ephemeral true") AT(20000, 2, get, K, 5, FIRST), "(:late-expiry)"},
+	    {UNANSWERED(1, create, K " :data 1 :ephemeral true :timeout 40000") AT(20000, 2, get, K, 5, FIRST), "()"},
+	    {STILLBORN(3000), "(:early-expiry)"},
+	    {STILLBORN(4000), "()"},
 	    {CREATED NEW_SESSION(4000, ":expired 1"), "()"},
 	    {CREATED NEW_SESSION(3000, ":expired 1"), "(:early-expiry)"},
 
@@ -509,6 +524,104 @@ bad_requests_are_refused(void **state)
 	world_free(&w);
 }
 
+/* The node and the workload have the rules of Apache's PathUtils.validatePath, each in its own code. */
+static void
+paths_are_those_of_apache(void **state)
+{
+	static const struct {
+		const char *path;
+		bool is_valid, is_valid_sequential;
+	} cases[] = {
+	    {"/", true, true},
+	    {"/a/...", true, true},
+	    {"/.a/..b/c./ ~", true, true},
+	    {"/\\u00a0\\ud7ff\\uf900\\uffef", true, true},
+	    {"/a/", false, true},
+	    {"/.", false, true},
+	    {"/a/..", false, true},
+	    {"", false, false},
+	    {"a", false, false},
+	    {"//", false, false},
+	    {"/a//b", false, false},
+	    {"/./a", false, false},
+	    {"/a/../", false, false},
+	    {"/\\u0000", false, false},
+	    {"/\\u001f", false, false},
+	    {"/\\u007f", false, false},
+	    {"/\\u009f/a", false, false},
+	    {"/\\ue000", false, false},
+	    {"/\\uf8ff", false, false},
+	    {"/\\ufff0", false, false},
+	    {"/\\uffff", false, false},
+	    {"/\\ud800\\udc00", false, false},
+	    {"/\\udbff\\udfff", false, false},
+	};
+	struct arena arena = {0};
+	struct world w;
+	struct user user;
+
+	(void)state;
+	begin(&w, NODES, NULL);
+	user = open_session(&w, 1);
+	for (size_t i = 0; i < 2 * sizeof(cases) / sizeof(cases[0]); i++) {
+		bool is_sequential = i % 2 == 1;
+		bool is_valid = is_sequential ? cases[i / 2].is_valid_sequential : cases[i / 2].is_valid;
+		json_auto_t *path = parse("'%s'", cases[i / 2].path);
+		int64_t request = ask(&user, json_pack("{s:s, s:O, s:i, s:b}", "type", "create", "path", path, "data",
+						 0, "sequential", is_sequential));
+
+		world_run(&w, 100);
+		assert_non_null(world_reply(&w, request));
+		assert_int_equal(number(world_reply(&w, request), "code") != ERROR_MALFORMED_REQUEST, is_valid);
+		assert_int_equal(
+		    zookeeper_is_valid_path(
+			value_string_n(&arena, json_string_value(path), json_string_length(path)), is_sequential),
+		    is_valid);
+	}
+	CALL(&user, ERROR_MALFORMED_REQUEST, "{'type': 'get', 'path': '/.'}");
+	CALL(&user, SUCCESS, "{'type': 'create', 'path': '/q', 'data': 0}");
+	assert_member(CALL(&user, SUCCESS, "{'type': 'create', 'path': '/q/', 'data': 0, 'sequential': true}"), "path",
+	    "'/q/0000000000'");
+	arena_free(&arena);
+	world_free(&w);
+}
+
+/* The test gives the leader the requests that an earlier release would have passed on. */
+static void
+stored_znodes_keep_their_invalid_paths(void **state)
+{
+	static const char *const paths[] = {"/..", "/\\u001b", "/\\ud83d\\ude00"};
+
+	(void)state;
+	for (int sets = 0; sets <= 20; sets += 20) { /* 20 are enough for a snapshot on the disk */
+		struct world w;
+		struct user user;
+
+		begin(&w, NODES, durable);
+		user = open_session(&w, 0);
+		for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]); i++)
+			zab_submit((*(struct zookeeper **)node_state(w.nodes[0].node))->zab,
+			    parse("{'type': 'create', 'path': '%s', 'data': 7, 'session': %lld, 'connection': %lld, "
+				  "'ticket': 0}",
+				paths[i], user.session, user.session));
+		CALL(&user, SUCCESS, "{'type': 'sync'}");
+		for (int i = 0; i < sets; i++)
+			await(&w,
+			    ask(&user,
+				with(parse("{'type': 'set', 'path': '/'}"), "data", data_of(ZOOKEEPER_DATA_BYTES))),
+			    SUCCESS);
+		restart_all(&w);
+		user.node = 2;
+		CALL(&user, SUCCESS, CONNECT "}");
+		for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]); i++) {
+			assert_member(CALL(&user, SUCCESS, "{'type': 'get', 'path': '%s'}", paths[i]), "data", "7");
+			CALL(&user, SUCCESS, "{'type': 'delete', 'path': '%s'}", paths[i]);
+			CALL(&user, ERROR_MALFORMED_REQUEST, "{'type': 'create', 'path': '%s', 'data': 0}", paths[i]);
+		}
+		world_free(&w);
+	}
+}
+
 #define ROOT(more)       "{'path': '/', 'data': 0, 'version': 0, 'sequence': 0, 'mzxid': 0, 'pzxid': 0" more "}"
 #define NEW_LEADER(rest) "{'type': 'new_leader', 'link': 1, 'epoch': 1, " rest "}"
 
@@ -647,6 +760,8 @@ main(void)
 	    cmocka_unit_test(the_last_session_can_connect_again),
 	    cmocka_unit_test(watches_and_the_tree_have_limits),
 	    cmocka_unit_test(bad_requests_are_refused),
+	    cmocka_unit_test(paths_are_those_of_apache),
+	    cmocka_unit_test(stored_znodes_keep_their_invalid_paths),
 	    cmocka_unit_test(malformed_messages_of_a_leader_are_ignored),
 	    cmocka_unit_test(malformed_messages_of_a_follower_are_ignored),
 	    cmocka_unit_test(a_leader_yields_to_a_longer_history),

@@ -10,22 +10,21 @@
  */
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "harness/check/refusals.h"
 #include "harness/network/loop.h"
 #include "harness/value/value_table.h"
 #include "znodes.h"
 
-#define TIMEOUT_NS (SESSION_TIMEOUT_MS * MS_NS)
-/* A node's clock may run fast. */
-#define LEAST_LIFE_NS (TIMEOUT_NS / 10 * 9)
 /* Reads must keep a session alive if they come twice in a time-out, and this many latencies fit between two of them. */
 #define PING_LATENCIES 20
 
 struct client {
-	struct session *session; /* NULL: no answer has named its present one */
-	int64_t unanswered_ns;   /* when its first operation since the last answer began; -1: there is none */
-	struct step open;        /* its operation under way */
+	struct session *session;    /* NULL: no answer has named its present one */
+	int64_t unanswered_ns;      /* when its first operation since the last answer began; -1: there is none */
+	int64_t longest_timeout_ms; /* that it has asked for so far */
+	struct step open;           /* its operation under way */
 };
 
 struct pass {
@@ -100,6 +99,7 @@ add_session(struct pass *pass, const struct client *client, const struct op *op)
 
 	*session = (struct session){.id = natural(op->value, "session"),
 	    .process = op->process,
+	    .timeout_ms = zookeeper_timeout_ms(op->value, "session-timeout"),
 	    .heard_ns = client->unanswered_ns,
 	    .pinged_ns = client->unanswered_ns};
 	pass->sessions[value_table_add(&pass->ids, value_get(op->value, "session"))] = session;
@@ -200,6 +200,13 @@ note_spread(struct pass *pass, const struct op *asked)
 
 /* ---- the life of a session ----------------------------------------------------------- */
 
+/* Returns whether a session cannot have expired between two times. A node's clock may run fast by a tenth. */
+static bool
+is_within_timeout(int64_t timeout_ms, int64_t from_ns, int64_t to_ns)
+{
+	return from_ns >= 0 && to_ns >= from_ns && to_ns - from_ns < timeout_ms * MS_NS / 10 * 9;
+}
+
 /* A write has been at the leader. Any other request only tells the client's own node, which may be cut off. */
 static void
 note_life(const struct pass *pass, struct session *session, const struct step *step)
@@ -208,7 +215,7 @@ note_life(const struct pass *pass, struct session *session, const struct step *s
 
 	if (step_is_change(step) && step->asked->time > session->heard_ns)
 		session->heard_ns = session->pinged_ns = step->asked->time;
-	else if (is_quick && step->done->time - session->pinged_ns <= TIMEOUT_NS / 2)
+	else if (is_quick && step->done->time - session->pinged_ns <= session->timeout_ms * MS_NS / 2)
 		session->pinged_ns = step->asked->time;
 	session->last = step;
 	session->last_zxid = step->zxid > session->last_zxid ? step->zxid : session->last_zxid;
@@ -219,8 +226,7 @@ session_recent_use_ns(const struct session *session, const struct step *step)
 {
 	int64_t alive_ns = step->calm.disturbed ? session->heard_ns : session->pinged_ns;
 
-	return alive_ns >= 0 && step->done->time >= alive_ns && step->done->time - alive_ns < LEAST_LIFE_NS ? alive_ns
-													    : -1;
+	return is_within_timeout(session->timeout_ms, alive_ns, step->done->time) ? alive_ns : -1;
 }
 
 static void
@@ -234,10 +240,24 @@ check_expiry(struct pass *pass, const struct step *step)
 	if (alive_ns != -1)
 		named_error_tell(judgement->arena, &judgement->errors[EARLY_EXPIRY], session->last->done, step->done,
 		    "Session %" PRId64
-		    " has a time-out of %d s, and was in use at %.3f s. But by %.3f s its client was "
+		    " has a time-out of %g s, and was in use at %.3f s. But by %.3f s its client was "
 		    "told that it had expired.",
-		    session->id, SESSION_TIMEOUT_MS / 1000, (double)alive_ns / (double)S_NS,
+		    session->id, (double)session->timeout_ms / 1000, (double)alive_ns / (double)S_NS,
 		    named_error_seconds(step->done));
+}
+
+/* No :ok names a session that has expired within the operation that opened it. */
+static void
+check_failure(struct judgement *judgement, const struct step *step)
+{
+	int64_t timeout_ms = zookeeper_timeout_ms(step->asked->value, "timeout");
+
+	if (op_error_is(step->done, NEW_SESSION_EXPIRED) &&
+	    is_within_timeout(timeout_ms, step->asked->time, step->done->time))
+		named_error_tell(judgement->arena, &judgement->errors[EARLY_EXPIRY], NULL, step->done,
+		    "A client asked for a new session with a time-out of %g s, at %.3f s or later. But by %.3f s it "
+		    "was told that this session had expired.",
+		    (double)timeout_ms / 1000, named_error_seconds(step->asked), named_error_seconds(step->done));
 }
 
 /* ---- one pass through the history ------------------------------------------------------ */
@@ -284,6 +304,8 @@ take_end(struct pass *pass, struct client *client, const struct op *op)
 	}
 	if (client->session != NULL)
 		client->session->last_used = op;
+	if (op->type == OP_FAIL)
+		check_failure(judgement, step);
 	if (op->type == OP_FAIL || (op->type != OP_OK && step->kind > SET))
 		return true;
 	if (op->type == OP_OK && !read_answer(step, op->value))
@@ -314,6 +336,9 @@ take_history(struct pass *pass, const struct history *history)
 				return op;
 			note_spread(pass, op);
 			read_arguments(pass->judgement->arena, &client->open, op);
+			client->longest_timeout_ms =
+			    MAX(client->longest_timeout_ms, zookeeper_timeout_ms(op->value, "timeout"));
+			client->open.longest_timeout_ms = client->longest_timeout_ms;
 			client->open.floor = pass->latest;
 			client->open.spread = pass->spread;
 			client->unanswered_ns = client->unanswered_ns == -1 ? op->time : client->unanswered_ns;
@@ -339,9 +364,10 @@ feature_of(const struct op *op)
 static void
 check_refusals(struct judgement *judgement, const struct history *history, const struct check_options *options)
 {
+	static const char *const excused[] = {INVALID_PATH, NULL};
 	struct history features = *history;
 
-	refusals_judge(judgement->arena, history, options, NULL, &judgement->errors[ALWAYS_REFUSED]);
+	refusals_judge(judgement->arena, history, options, excused, &judgement->errors[ALWAYS_REFUSED]);
 	if (judgement->errors[ALWAYS_REFUSED].count > 0)
 		return;
 	features.ops = arena_zero(judgement->arena, (history->count + 1) * sizeof(*features.ops));
@@ -354,7 +380,7 @@ check_refusals(struct judgement *judgement, const struct history *history, const
 		else if (op_is_client(op))
 			op->pair = -1; /* so it does not count */
 	}
-	refusals_judge(judgement->arena, &features, options, NULL, &judgement->errors[ALWAYS_REFUSED]);
+	refusals_judge(judgement->arena, &features, options, excused, &judgement->errors[ALWAYS_REFUSED]);
 }
 
 static const struct value *

@@ -4,6 +4,7 @@
  */
 #include <string.h>
 
+#include "common/json/utf8.h"
 #include "node.h"
 #include "znodes.h"
 
@@ -45,6 +46,7 @@ static const struct rpc rpcs[KINDS] = {
 struct handle {
 	const struct value *session;                /* NULL: it has none */
 	const struct value *expired;                /* a session that has ended, until an :ok has said so */
+	int64_t timeout_ms;                         /* of the session */
 	int64_t zxid;                               /* the last one that it has seen */
 	bool is_connected;                          /* the last request was answered */
 	struct value *watches;                      /* that have not fired, in the form of their events */
@@ -54,6 +56,7 @@ struct handle {
 	/* Of the operation under way. */
 	int retries;
 	bool has_synced;
+	bool has_new_session; /* it has asked for one */
 };
 
 /* ---- forms of values -------------------------------------------------------------- */
@@ -72,15 +75,59 @@ is_path(const struct value *path)
 	return path != NULL && path->type == VALUE_STRING && path->text[0] == '/' && strlen(path->text) == path->length;
 }
 
+/* Apache reads a path as UTF-16, so its rule against surrogates also forbids every character above U+FFFF. */
+static bool
+is_forbidden(int32_t character)
+{
+	bool is_control = character <= 0x1f || (character >= 0x7f && character <= 0x9f);
+
+	return is_control || (character >= 0xd800 && character <= 0xf8ff) || character >= 0xfff0;
+}
+
+bool
+zookeeper_is_valid_path(const struct value *path, bool is_sequential)
+{
+	const char *at = path->text, *end = at + path->length;
+
+	if (!is_path(path) || path->length == 1)
+		return is_path(path);
+	while (at < end) {
+		const char *name = ++at;
+		size_t length = strcspn(name, "/");
+		bool gets_number = is_sequential && name + length == end;
+
+		if (length <= 2 && strspn(name, ".") == length && !gets_number) /* "", "." or ".." */
+			return false;
+		while (at < name + length)
+			if (is_forbidden(utf8_next(&at, name + length)))
+				return false;
+	}
+	return true;
+}
+
 static bool
 is_natural(const struct value *number)
 {
 	return number != NULL && number->type == VALUE_INT && number->integer >= 0;
 }
 
+static bool
+is_timeout(const struct value *ms)
+{
+	return is_natural(ms) && ms->integer >= SESSION_TIMEOUT_MS && ms->integer <= TIMEOUT_MAX_MS;
+}
+
+int64_t
+zookeeper_timeout_ms(const struct value *map, const char *name)
+{
+	return is_timeout(value_get(map, name)) ? value_get(map, name)->integer : SESSION_TIMEOUT_MS;
+}
+
 bool
 zookeeper_has_arguments(enum kind kind, const struct value *value)
 {
+	if (value_get(value, "timeout") != NULL && !is_timeout(value_get(value, "timeout")))
+		return false;
 	if (kind == CLOSE || kind == CRASH || (kind == CHILDREN && value->type == VALUE_NIL))
 		return true;
 	if (kind == WAIT)
@@ -216,10 +263,18 @@ refusal_of(enum kind kind, int64_t code)
 	return code == ERROR_PRECONDITION_FAILED && kind == SET ? BAD_VERSION : NOT_REFUSED;
 }
 
+static bool
+refuses_invalid_path(const struct call *call, int64_t code)
+{
+	return code == ERROR_MALFORMED_REQUEST && kind_of(call) <= CHILDREN && argument(call, "path") != NULL &&
+	       !zookeeper_is_valid_path(
+		   argument(call, "path"), kind_of(call) == CREATE && has_flag(call, "sequential"));
+}
+
 bool
 zookeeper_expects_error(const struct call *call, int64_t code)
 {
-	return code == ERROR_TEMPORARILY_UNAVAILABLE || code == SESSION_EXPIRED ||
+	return code == ERROR_TEMPORARILY_UNAVAILABLE || code == SESSION_EXPIRED || refuses_invalid_path(call, code) ||
 	       refusal_of(kind_of(call), code) != NOT_REFUSED;
 }
 
@@ -230,15 +285,24 @@ code_of(const struct value *reply)
 	return value_is_string(value_get(reply, "type"), "error") ? value_get(reply, "code")->integer : -1;
 }
 
+static const char *
+failure_name(struct call *call, const struct value *reply)
+{
+	bool definite;
+
+	if (code_of(reply) == SESSION_EXPIRED)
+		return handle_of(call)->has_new_session ? NEW_SESSION_EXPIRED : "session-expired";
+	return refuses_invalid_path(call, code_of(reply)) ? INVALID_PATH : error_body_name(reply, &definite);
+}
+
 static void
 fail(struct call *call, const struct value *reply)
 {
 	struct arena *arena = call_arena(call);
 	const struct value *text = value_get(reply, "text");
-	bool definite;
-	const char *name = code_of(reply) == SESSION_EXPIRED ? "session-expired" : error_body_name(reply, &definite);
 
-	call_fail(call, value_pair(arena, value_keyword(arena, name), text != NULL ? text : &value_nil));
+	call_fail(
+	    call, value_pair(arena, value_keyword(arena, failure_name(call, reply)), text != NULL ? text : &value_nil));
 }
 
 static void go_on(struct call *);
@@ -254,7 +318,7 @@ recover(struct call *call, const struct value *reply)
 		forget_session(call);
 	}
 	handle->has_synced = false;
-	if (handle->retries++ < RETRIES_MAX)
+	if (handle->retries++ < RETRIES_MAX && code_of(reply) != ERROR_MALFORMED_REQUEST)
 		go_on(call);
 	else
 		fail(call, reply);
@@ -371,6 +435,8 @@ outcome(struct call *call, const struct value *reply, enum refusal refusal)
 	put_if_any(arena, map, "events", handle->events->count > 0 ? handle->events : NULL);
 	value_put_int(arena, map, "zxid", handle->zxid);
 	value_put_keyword(arena, map, "session", handle->session);
+	if (handle->timeout_ms != SESSION_TIMEOUT_MS)
+		value_put_int(arena, map, "session-timeout", handle->timeout_ms);
 	put_if_any(arena, map, "expired", handle->expired);
 	return map;
 }
@@ -428,9 +494,13 @@ static void
 add_connect_fields(struct call *call, struct value *fields)
 {
 	struct arena *arena = call_arena(call);
-	const struct handle *handle = handle_of(call);
+	struct handle *handle = handle_of(call);
 
-	value_put_string(arena, fields, "timeout", value_int(arena, SESSION_TIMEOUT_MS));
+	if (handle->session == NULL) {
+		handle->timeout_ms = zookeeper_timeout_ms(call_op(call)->value, "timeout");
+		handle->has_new_session = true;
+	}
+	value_put_string(arena, fields, "timeout", value_int(arena, handle->timeout_ms));
 	if (handle->session == NULL)
 		return;
 	value_put_string(arena, fields, "zxid", value_int(arena, handle->zxid));
@@ -493,11 +563,13 @@ zookeeper_invoke(struct call *call)
 		handle->is_connected = false;
 	handle->retries = 0;
 	handle->has_synced = false;
+	handle->has_new_session = false;
 	if (kind_of(call) == CRASH)
 		call_ok(call, &value_nil);
 	else if (zookeeper_has_arguments(kind_of(call), call_op(call)->value))
 		go_on(call);
 	else
 		call_fail(call, value_pair(arena, value_keyword(arena, "malformed-operation"),
-				    value_string(arena, "its value needs a :path and :data, or :ms for a wait")));
+				    value_string(arena, "its value needs a :path and :data, or :ms for a wait. "
+							"A :timeout is from 4000 to 600000")));
 }

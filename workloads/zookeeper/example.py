@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """The simplest right node for zookeeper: the first node keeps the tree, and the others pass requests on to it."""
 import json
+import re
 import sys
 import time
 from dataclasses import dataclass, field
@@ -29,6 +30,7 @@ class Refusal(Exception):
     """Has the code of the error."""
 
 
+FORBIDDEN = re.compile(r"[\x00-\x1f\x7f-\x9f\ud800-\uf8ff\ufff0-\U0010ffff]")
 tree = {"/": Znode()}
 sessions: dict[int, Session] = {}
 zxid = 0
@@ -36,6 +38,10 @@ zxid = 0
 
 def parent(path: str) -> str:
     return path.rpartition("/")[0] or "/"
+
+
+def is_valid(path: str) -> bool:
+    return path == "/" or not (FORBIDDEN.search(path) or {"", ".", ".."} & set(path.split("/")[1:]))
 
 
 def find(path: str) -> Znode:
@@ -74,6 +80,8 @@ def create(body: Body) -> Body:
 
 def perform(body: Body, session: Session) -> Body:
     kind = body["type"]
+    if "path" in body and not is_valid(body["path"] + ("0" if body.get("sequential") else "")):
+        raise Refusal(12)
     if kind == "connect":
         session.watches = {(what, path): body["zxid"] for what, path in body.get("watches", [])}
         return {"session": body["session"]}

@@ -7,6 +7,7 @@ const struct meaning zookeeper_meanings[] = {
     [WRITE_ORDER] = {"write-order", "A write was ordered before an operation that had already ended."},
     [WENT_BACK] = {"went-back", "A session went back in time."},
     [STALE_READ] = {"stale-read", "A read was stale."},
+    [ACCEPTED_PATH] = {"accepted-path", "An operation with an invalid path succeeded."},
     [WRONG_STATE] = {"wrong-state", "An answer contradicts the changes up to its zxid."},
     [WRONG_VERSION] = {"wrong-version", "A znode's version is wrong, or was not checked."},
     [SEQUENCE_ORDER] = {"sequence-order", "The numbers of sequential znodes do not grow."},
@@ -48,6 +49,7 @@ const struct advice zookeeper_advice[] = {
 	.hint = "A node answers reads from its own copy, which may lag. A sync must wait for all that the leader has "
 		"committed, and make sure that it still is the leader.",
 	.is_ignorance = true},
+    {.error = "accepted-path", .promised = "A request with an invalid path gets error 12."},
     {.error = "wrong-state",
 	.promised = "Each answer shows the result of exactly the changes up to its zxid.",
 	.hint = "A leader must check a write against all changes that it has proposed, also those that are not "
@@ -78,7 +80,7 @@ const struct advice zookeeper_advice[] = {
 	.promised = "A watch fires once, and only for a change.",
 	.hint = "Remove a watch when it fires. A connect replaces all watches and waiting events of its session."},
     {.error = "early-expiry",
-	.promised = "A session lives as long as its client keeps using it.",
+	.promised = "A session lives until its client has been silent for the time-out that it has asked for.",
 	.hint = "Every request counts as a sign of life, so the leader must hear of reads, too. A new leader must give "
 		"each session its whole time-out."},
     {.error = "late-expiry",

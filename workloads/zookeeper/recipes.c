@@ -9,11 +9,12 @@
 
 #include "znodes.h"
 
-#define KEYS          2       /* in use at a time */
-#define KEY_LIFE      12      /* about so many edits, and a new key replaces the oldest */
-#define PARTIES       3       /* a barrier opens for so many */
-#define BARRIER_LOOKS 4       /* after so many looks a client stops waiting for the others */
-#define FIRST_DATA    7000001 /* so that people can tell data from other numbers */
+#define KEYS            2       /* in use at a time */
+#define KEY_LIFE        12      /* about so many edits, and a new key replaces the oldest */
+#define PARTIES         3       /* a barrier opens for so many */
+#define BARRIER_LOOKS   4       /* after so many looks a client stops waiting for the others */
+#define LONG_TIMEOUT_MS 40000   /* of some sessions, so that no fixed time-out passes */
+#define FIRST_DATA      7000001 /* so that people can tell data from other numbers */
 
 /* What a recipe gets to make its next operation. */
 struct order {
@@ -34,6 +35,8 @@ struct cook {
 	const char *path;            /* that the recipe is about */
 	const char *entry;           /* its child of a barrier */
 	const struct value *created; /* the last sequential znode of this worker */
+	bool has_session;            /* it has begun an operation since its last close or crash */
+	bool has_long_timeout;       /* its present session has asked for LONG_TIMEOUT_MS */
 	bool has_company;            /* its last look at a directory showed PARTIES children */
 };
 
@@ -118,7 +121,7 @@ serve(struct order *order)
 		return KINDS;
 	if (cook->created != NULL && one_in(order, 4))
 		return at(order, DELETE, cook->created->text);
-	return one_in(order, 2) ? CLOSE : CRASH;
+	return !cook->has_long_timeout && one_in(order, 2) ? CLOSE : CRASH; /* only a crash tests the time-out */
 }
 
 /* Its users list the directory, and list it again when the watch has fired. */
@@ -172,6 +175,11 @@ edit(struct order *order)
 		return one_in(order, 4) ? create_ephemeral(order, cook->path, false) : at(order, CREATE, cook->path);
 	if (one_in(order, 8))
 		return at(order, DELETE, cook->path);
+	put_flag(order, "reconnect", one_in(order, 8));
+	if (one_in(order, 32))
+		return at(order, CREATE, own_name(order, "/nowhere", "")); /* its parent does not exist */
+	if (one_in(order, 8))
+		return watch(order, CHILDREN, cook->path); /* it has none, so only its deletion fires this watch */
 	if (cook->step % 2 == 0 || one_in(order, 4))
 		return one_in(order, 2) ? watch(order, GET, cook->path) : at(order, GET, cook->path);
 	at(order, SET, cook->path);
@@ -197,6 +205,21 @@ next_step(struct order *order)
 	return kind;
 }
 
+/* The first operation of a session says how long that may be silent. */
+static void
+choose_timeout(struct order *order, enum kind kind)
+{
+	struct cook *cook = order->cook;
+	bool had_session = cook->has_session;
+
+	cook->has_session = kind != CLOSE && kind != CRASH;
+	if (had_session || !cook->has_session)
+		return;
+	cook->has_long_timeout = one_in(order, 3);
+	if (cook->has_long_timeout)
+		value_put_int(order->arena, order->value, "timeout", LONG_TIMEOUT_MS);
+}
+
 bool
 recipes_generate(
     void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
@@ -204,13 +227,20 @@ recipes_generate(
 	struct recipes *all = arg;
 	struct order order = {
 	    .all = all, .random = random, .arena = arena, .value = value_collection(arena, VALUE_MAP)};
+	bool is_first = all->cooks == NULL;
 	enum kind kind;
 
 	(void)options;
-	if (all->cooks == NULL)
+	if (is_first)
 		all->cooks = arena_zero(arena, (size_t)next->workers->count * sizeof(*all->cooks));
 	order.cook = &all->cooks[op_template_choose_worker(next, random)];
-	kind = !all->has_directory && one_in(&order, 2) ? at(&order, CREATE, SERVICES) : next_step(&order);
+	if (is_first)
+		kind = at(&order, CHILDREN, "/");
+	else if (!all->has_directory && one_in(&order, 2))
+		kind = at(&order, CREATE, SERVICES);
+	else
+		kind = next_step(&order);
+	choose_timeout(&order, kind);
 	next->f = zookeeper_ops[kind].f;
 	next->value = order.value->count > 0 ? order.value : NULL;
 	return true;

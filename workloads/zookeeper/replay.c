@@ -12,6 +12,7 @@
 #include <sys/queue.h>
 
 #include "common/toolkit/array.h"
+#include "harness/network/loop.h"
 #include "harness/value/value_table.h"
 #include "znodes.h"
 
@@ -126,6 +127,8 @@ note_unanswered(struct model *model, const struct step *step)
 	struct znode *znode = find(model, step->path), *parent = znode->parent;
 	struct unanswered *write = arena_zero(model->arena, sizeof(*write));
 
+	if (!zookeeper_is_valid_path(step->path, step->is_sequential))
+		return; /* it cannot have happened */
 	*write = (struct unanswered){.next = znode->unanswered, .step = step};
 	znode->unanswered = write;
 	if (step->kind != SET && parent != NULL && (parent->child_doubt == NULL || step->asked < parent->child_doubt))
@@ -265,7 +268,8 @@ adopt_creator(const struct model *model, struct znode *znode)
 	if (creator == NULL || count > 1)
 		return;
 	owner = arena_zero(model->arena, sizeof(*owner));
-	*owner = (struct session){.id = -1, .last_zxid = -1, .last_used = creator->done};
+	*owner = (struct session){
+	    .id = -1, .timeout_ms = creator->longest_timeout_ms, .last_zxid = -1, .last_used = creator->done};
 	set_owner(model, znode, owner);
 }
 
@@ -288,8 +292,8 @@ check_owner_expired(const struct model *model, const struct znode *znode)
 	if (owner->last != NULL && used_ns != -1 && zookeeper_kind(owner->last_used->f) != CLOSE)
 		REPORT(model, EARLY_EXPIRY, owner->last,
 		    "%s is gone, although nobody has deleted it. But its session %" PRId64
-		    " has a time-out of %d s, and was in use at %.3f s.",
-		    subject(model, znode), owner->id, SESSION_TIMEOUT_MS / 1000, (double)used_ns / (double)S_NS);
+		    " has a time-out of %g s, and was in use at %.3f s.",
+		    subject(model, znode), owner->id, (double)owner->timeout_ms / 1000, (double)used_ns / (double)S_NS);
 }
 
 static void
@@ -321,18 +325,21 @@ see_absent(const struct model *model, struct znode *znode)
 	set_exists(model, znode, false);
 }
 
-/* A session that nobody uses must end once the faults are over. */
+/* A session that nobody uses must end once the faults are over. The settling time includes the usual time-out. */
 static void
 check_owner_lives(const struct model *model, struct znode *znode)
 {
 	const struct op *last_used = znode->owner != NULL ? znode->owner->last_used : NULL;
+	struct calm calm = model->step->calm;
 
-	if (last_used == NULL || last_used->type == OP_INVOKE || spare(model, znode, CREATE) > 0 ||
-	    !calm_has_spread(&model->step->calm, last_used, model->step->asked))
+	if (last_used == NULL || last_used->type == OP_INVOKE || spare(model, znode, CREATE) > 0)
+		return;
+	calm.settle_ns += (znode->owner->timeout_ms - SESSION_TIMEOUT_MS) * MS_NS;
+	if (!calm_has_spread(&calm, last_used, model->step->asked))
 		return;
 	named_error_tell(model->arena, &model->judgement->errors[LATE_EXPIRY], last_used, model->step->done,
-	    "%s still exists. But it is ephemeral, and its client has been silent since %.3f s. The time-out is %d s.",
-	    subject(model, znode), named_error_seconds(last_used), SESSION_TIMEOUT_MS / 1000);
+	    "%s still exists. But it is ephemeral, and its client has been silent since %.3f s. The time-out is %g s.",
+	    subject(model, znode), named_error_seconds(last_used), (double)znode->owner->timeout_ms / 1000);
 }
 
 static void
@@ -510,6 +517,9 @@ replay_on_znode(struct model *model, struct znode *znode)
 {
 	const struct step *step = model->step;
 
+	if (step->refusal == NOT_REFUSED && !zookeeper_is_valid_path(step->path, step->is_sequential))
+		named_error_tell(model->arena, &model->judgement->errors[ACCEPTED_PATH], NULL, step->done,
+		    "A node accepted %s. But that path is invalid.", text_of(model, step));
 	if (step->kind == CREATE) {
 		replay_create(model, znode);
 		return;

@@ -2,8 +2,8 @@
  * What the files of the workload zookeeper share.
  *
  * An operation's value is a map of its arguments, such as {:path "/k1", :watch true}. Its :ok adds what the client has
- * learned: :session, :zxid, and whichever of :events, :expired, :refused, :created, :data, :version, :expected and
- * :children apply. README.md says what they mean.
+ * learned: :session, :zxid, and whichever of :session-timeout, :events, :expired, :refused, :created, :data, :version,
+ * :expected and :children apply. README.md says what they mean.
  */
 #ifndef WORKLOADS_ZNODES_H
 #define WORKLOADS_ZNODES_H
@@ -12,8 +12,13 @@
 #include "harness/check/named_errors.h"
 #include "harness/run/workload.h"
 
-#define SESSION_TIMEOUT_MS 4000 /* what all clients ask for */
-#define SEQUENCE_DIGITS    10   /* that the name of a sequential znode ends with */
+#define SESSION_TIMEOUT_MS 4000   /* what a client asks for, unless the operation has a :timeout */
+#define TIMEOUT_MAX_MS     600000 /* the greatest :timeout */
+#define SEQUENCE_DIGITS    10     /* that the name of a sequential znode ends with */
+
+/* The errors of two kinds of :fail. */
+#define INVALID_PATH        "invalid-path"        /* error 12 for a path that is invalid indeed */
+#define NEW_SESSION_EXPIRED "new-session-expired" /* error 1000 for a session that this operation has asked for */
 
 enum kind { CREATE, DELETE, SET, GET, CHILDREN, WAIT, CLOSE, CRASH, KINDS };
 enum refusal { NOT_REFUSED, NO_NODE, NODE_EXISTS, BAD_VERSION, REFUSALS };
@@ -29,6 +34,10 @@ extern const char *const zookeeper_watch_kinds[WATCH_KINDS];
 enum kind zookeeper_kind(const char *f);
 /* Returns whether the value of an invocation has what its kind needs. */
 bool zookeeper_has_arguments(enum kind, const struct value *);
+/* Returns whether Apache ZooKeeper accepts a path, with a number behind it if `is_sequential`. */
+bool zookeeper_is_valid_path(const struct value *path, bool is_sequential);
+/* Returns a member of a map if it is a time-out in milliseconds, and otherwise SESSION_TIMEOUT_MS. */
+int64_t zookeeper_timeout_ms(const struct value *map, const char *name);
 /* Returns whether a member of a map is true. */
 bool zookeeper_has_flag(const struct value *map, const char *name);
 /* Returns whether a value is a vector of events, such as [["data" "/k1"] ["children" "/services"]]. */
@@ -67,6 +76,7 @@ enum zookeeper_error {
 	WRITE_ORDER,
 	WENT_BACK,
 	STALE_READ,
+	ACCEPTED_PATH,
 	WRONG_STATE,
 	WRONG_VERSION,
 	SEQUENCE_ORDER,
@@ -82,7 +92,7 @@ enum zookeeper_error {
 };
 
 struct session {
-	int64_t id, process;
+	int64_t id, process, timeout_ms;
 	int64_t last_zxid;          /* the highest that it was answered with. It ended after that, if at all */
 	const struct step *last;    /* the last one that was answered */
 	const struct op *last_used; /* the end of the last operation that may have reached a node in its name */
@@ -101,6 +111,7 @@ struct step {
 	const struct value *path; /* NULL: it has none */
 	const struct value *data; /* that it has written or read */
 	bool watches, syncs, is_ephemeral, is_sequential;
+	int64_t longest_timeout_ms; /* that its client has asked for so far */
 
 	/* The answer. */
 	int64_t zxid; /* -1: there was none */
