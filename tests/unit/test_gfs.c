@@ -36,7 +36,10 @@ examples(void **state)
 	    {ENDS(fail, "<1a>") READ("<1a>"), "(:refused-record)"},
 	    {ENDS(info, "<1a>") READ("<1a>"), "()"},
 	    {ENDS(fail, "<1a>") APPEND("<1a>", 0) READ("<1a>"), "()"},
-	    {APPEND("<1a>", 0) LOOK("g", 0) SEE("g", 0, "<1a>"), "(:refused-record)"},
+	    {APPEND("<1a>", 0) LOOK("g", 0) SEE("g", 0, "<1a>"), "(:refused-record :phantom-chunk)"},
+	    {READ(""), "(:phantom-chunk)"},
+	    {LOOK("f", 0) OP(0, 1, ok, read, PLACE("f", 0) ", :server nil, :data \"\"}"), "()"},
+	    {APPEND("<1a>", 0) LOOK("f", 1000000000) SEE("f", 1000000000, ""), "(:phantom-chunk)"},
 	};
 
 	(void)state;

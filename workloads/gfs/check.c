@@ -15,7 +15,7 @@
 #include "harness/check/refusals.h"
 #include "harness/value/value_table.h"
 
-enum { OVERLAP, OFFSET_ORDER, DAMAGED, MISSING, REFUSED_RECORD, ALWAYS_REFUSED, ERRORS };
+enum { OVERLAP, OFFSET_ORDER, DAMAGED, MISSING, REFUSED_RECORD, PHANTOM_CHUNK, ALWAYS_REFUSED, ERRORS };
 
 const struct meaning gfs_meanings[] = {
     [OVERLAP] = {"overlap", "Two records were acknowledged at the same place."},
@@ -23,6 +23,7 @@ const struct meaning gfs_meanings[] = {
     [DAMAGED] = {"damaged-record", "A replica has other bytes in the place of an acknowledged record."},
     [MISSING] = {"missing-record", "A replica lacks an acknowledged record."},
     [REFUSED_RECORD] = {"refused-record", "A file has a record whose append was refused, or was for another file."},
+    [PHANTOM_CHUNK] = {"phantom-chunk", "A read returned a chunk that does not exist."},
 
     /* Other keys of the result. */
     {"record-count", "How many records were acknowledged."},
@@ -63,6 +64,8 @@ const struct advice gfs_advice[] = {
 	.promised = "A file has only the records that were appended to it, and none that got a definite error.",
 	.hint = "Once a primary may have the record, the only right error is an indefinite one, such as 0. Each "
 		"file needs chunks of its own."},
+    {.error = "phantom-chunk",
+	.promised = "A file begins with its first append, and a chunk that does not exist gives error 20."},
     {0},
 };
 
@@ -89,6 +92,7 @@ struct files {
 	struct arena *arena;
 	const struct history *history;
 	struct value_table texts, places; /* of records; [file chunk] of chunks */
+	struct value_table names;         /* of the files to which an append has begun */
 	struct record *records;
 	struct chunk *chunks;
 	size_t record_capacity, chunk_capacity;
@@ -176,6 +180,7 @@ note_record(struct files *files, const struct op *asked)
 {
 	size_t count = files->texts.count, i = value_table_add(&files->texts, value_get(asked->value, "record"));
 
+	value_table_add(&files->names, value_get(asked->value, "file"));
 	if (i < count) {
 		files->records[i].is_repeated = true;
 		return;
@@ -304,6 +309,22 @@ scan(struct files *files, const struct op *read)
 	return (int64_t)other;
 }
 
+/* A chunk without an acknowledged record may exist all the same, since an attempt that has failed may have made it. */
+static void
+judge_existence(struct files *files, const struct op *read, const struct chunk *chunk)
+{
+	const struct value *file = value_get(read->value, "file"), *server = chunks_text(read->value, "server");
+	int64_t number = chunks_number(read->value, "chunk");
+	bool has_file = value_table_find(&files->names, file) != VALUE_TABLE_NONE;
+
+	if (server == NULL || chunk->regions != NULL || (has_file && number != FAR_CHUNK))
+		return;
+	named_error_tell(files->arena, &files->errors[PHANTOM_CHUNK], NULL, read,
+	    "A read of chunk %" PRId64 " of %s got a replica of %s at %.3f s, and not error 20. But %s.", number,
+	    check_text(files->arena, file), server->text, named_error_seconds(read),
+	    has_file ? "no record was acknowledged in that chunk" : "no append to that file had begun");
+}
+
 static void
 judge_read(struct files *files, const struct op *read)
 {
@@ -314,6 +335,7 @@ judge_read(struct files *files, const struct op *read)
 
 	files->padding += padding - chunk->padding;
 	chunk->padding = padding;
+	judge_existence(files, read, chunk);
 	for (const struct region *region = chunk->regions; region != NULL; region = region->next)
 		if (region->done < op_partner(files->history, read) &&
 		    (end_of(region) > (int64_t)data->length ||
@@ -363,6 +385,7 @@ check_gfs(struct arena *arena, const struct history *history, const struct check
 	odd = judge(&files);
 	value_table_free(&files.texts);
 	value_table_free(&files.places);
+	value_table_free(&files.names);
 	free(files.records);
 	free(files.chunks);
 	if (odd != NULL)

@@ -9,6 +9,8 @@
 
 #include "harness/run/workload.h"
 
+#define FAR_CHUNK 1000000000 /* no file gets so far, unless an append is acknowledged there */
+
 /* Returns a member of a map if it is an integer from 0 to 2^62, and otherwise -1. */
 int64_t chunks_number(const struct value *map, const char *name);
 /* Returns a member of a map if it is a string, and otherwise NULL. */

@@ -14,6 +14,7 @@
 #define LETTERS_MAX 20 /* of a record, which has at most 32 bytes with them */
 #define REPLICAS    3  /* so many reads of each chunk in the end */
 #define RECENT      4  /* most reads are of the last so many chunks */
+#define ASTRAY      8  /* one read in so many asks for a chunk that does not exist */
 
 static const struct rpc append_record = {"append", "append_ok", {{"chunk", SCHEMA_INT}, {"offset", SCHEMA_INT}}};
 static const struct rpc read_chunk = {"read", "read_ok", {{"server", SCHEMA_ANY}, {"data", SCHEMA_ANY}}};
@@ -65,21 +66,38 @@ draw_record(struct state *state, struct random *random, struct arena *arena)
 	return value_printf(arena, "<%" PRId64 "%s>", state->records, letters);
 }
 
+/* Some reads ask for a file that nobody has appended to yet, or for a chunk far behind the end of a file. */
+static void
+draw_read(const struct state *state, struct random *random, struct arena *arena, const struct value *file,
+    struct op_template *next)
+{
+	size_t count = state->chunks->count, range = count > RECENT && random_below(random, 4) > 0 ? RECENT : count;
+	const struct value *chunk = value_int(arena, 0);
+
+	if (count > 0 && random_below(random, ASTRAY) > 0) {
+		const struct value *known = state->chunks->items[count - 1 - random_below(random, range)];
+
+		file = known->items[0];
+		chunk = known->items[1];
+	} else if (count > 0 && random_below(random, 2) == 0) {
+		file = value_printf(arena, "f%" PRId64, state->file + FILES);
+	} else if (count > 0) {
+		chunk = value_int(arena, FAR_CHUNK);
+	}
+	make_read(arena, file, chunk, (int64_t)random_below(random, REPLICAS), next);
+}
+
 static bool
 generate(
     void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
 {
 	struct state *state = arg;
 	const struct value *file = value_printf(arena, "f%" PRId64, state->file + (int64_t)random_below(random, FILES));
-	size_t count = state->chunks->count, range = count > RECENT && random_below(random, 4) > 0 ? RECENT : count;
 	struct value *value;
 
 	(void)options;
 	if (random_below(random, 3) == 0) {
-		const struct value *chunk = count > 0 ? state->chunks->items[count - 1 - random_below(random, range)]
-						      : value_pair(arena, file, value_int(arena, 0));
-
-		make_read(arena, chunk->items[0], chunk->items[1], (int64_t)random_below(random, REPLICAS), next);
+		draw_read(state, random, arena, file, next);
 		return true;
 	}
 	value = value_collection(arena, VALUE_MAP);
