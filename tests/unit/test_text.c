@@ -68,6 +68,8 @@ examples(void **state)
 	    {ABC DELETE(0, 1, "b", "ac") READ(0, "abc"), "(:revived-character)"},
 	    {ABC DELETE(1, 1, "b", "ac") READ(0, "ac") READ(0, "abc"), "(:revived-character)"},
 	    {ABC DELETE(0, 1, "b", "ac") FINAL(1, "abc"), "(:revived-character)"},
+	    {ABC TRY(2, delete, ":index 1", info) READ(0, "ac") READ(1, "abc"), "()"},
+	    {ABC TRY(2, delete, ":index 1", info) READ(0, "ac") FINAL(1, "abc"), "(:revived-character)"},
 
 	    {TRY(2, insert, TYPING(0, "a"), info) FINAL(0, "a") FINAL(1, "a"), "()"},
 	    {TRY(2, insert, TYPING(0, "a"), info) FINAL(0, "a") FINAL(1, ""), "(:diverged)"},

@@ -86,6 +86,7 @@ struct character {
 	const struct op *typing;  /* the invocation of its first insert */
 	const struct op *refused; /* the failure of its first insert that failed */
 	const struct op *known;   /* the first answer with it */
+	const struct op *gone;    /* the first answer in which any client saw it vanish */
 	const struct op *deleted; /* the answer of the delete of it that began first */
 	bool is_excused;          /* a delete without an answer has probably hit it */
 };
@@ -333,7 +334,7 @@ check_presence(struct judge *judge, const struct edit *edit, struct client *clie
 	bool was_seen = client->last != NULL && strchr(string_of(client->last, "result")->text, c) != NULL;
 
 	if (strchr(text->text, c) != NULL) {
-		earlier = client->gone[(int)c] != NULL ? client->gone[(int)c] : character->deleted;
+		earlier = client->gone[(int)c] != NULL ? client->gone[(int)c] : character->gone;
 		if (why_known(edit, earlier) != NULL)
 			REPORT(judge, REVIVED, earlier, op, "\"%c\" was gone when %s. %s %s.", c,
 			    answer_text(judge, earlier), why_known(edit, earlier), answer_text(judge, op));
@@ -344,8 +345,10 @@ check_presence(struct judge *judge, const struct edit *edit, struct client *clie
 			REPORT(judge, LOST, earlier, op, "\"%c\" was there when %s. %s %s.", c,
 			    answer_text(judge, earlier), why_known(edit, earlier), answer_text(judge, op));
 	}
-	if (strchr(string_of(op, "result")->text, c) == NULL && (was_seen || strchr(text->text, c) != NULL))
+	if (strchr(string_of(op, "result")->text, c) == NULL && (was_seen || strchr(text->text, c) != NULL)) {
 		client->gone[(int)c] = op;
+		character->gone = character->gone != NULL ? character->gone : op;
+	}
 }
 
 static struct client *
