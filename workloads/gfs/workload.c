@@ -123,12 +123,15 @@ skip(void *arg, struct arena *arena, const struct test_options *options, const c
 		state->records = number;
 }
 
+/* After a read comes the next replica. After an append, its offset chooses one. */
 static bool
 read_back(struct arena *arena, const struct op *op, struct op_template *next)
 {
+	int64_t last = chunks_number(op->value, strcmp(op->f, "read") == 0 ? "replica" : "offset");
+
 	if (op->type != OP_OK)
 		return false;
-	make_read(arena, value_get(op->value, "file"), value_get(op->value, "chunk"), op->index % REPLICAS, next);
+	make_read(arena, value_get(op->value, "file"), value_get(op->value, "chunk"), (last + 1) % REPLICAS, next);
 	return true;
 }
 
