@@ -29,11 +29,10 @@ with_workload_result(struct arena *arena, const struct value *results, const str
 
 /* ---- groups of operations ---------------------------------------------------------- */
 
-/* The operations of one kind, or at one node, or both. */
+/* The operations of one kind at one node. */
 struct group {
-	const char *node, *f;     /* "": any */
-	const struct op *success; /* the first one; NULL: there was none */
-	int open;                 /* how many are under way */
+	const char *node, *f;     /* the node is "" for all of them */
+	const struct op *success; /* NULL: there was none */
 };
 
 struct groups {
@@ -57,8 +56,9 @@ group_of(struct groups *groups, const char *node, const char *f)
 /* ---- errors ------------------------------------------------------------------------ */
 
 struct refusals {
-	struct groups groups;
-	size_t operations, count, occasions;
+	struct groups kinds;     /* each with its first success */
+	size_t open, operations; /* under way, and completed */
+	size_t count, occasions;
 	const struct op *first, *occasion; /* the first refusal of all, and of the present occasion */
 };
 
@@ -91,12 +91,12 @@ is_outage(const struct op *op)
 }
 
 static bool
-is_allowed(struct refusals *refusals, const struct workload *workload, const struct op *op)
+is_allowed(const struct refusals *refusals, const struct workload *workload, const struct op *op)
 {
 	for (const struct allowed_error *allowed = workload->checker.allowed_errors;
 	     allowed != NULL && allowed->code != 0; allowed++)
 		if (has_code(op, allowed->code) && (allowed->f == NULL || strcmp(allowed->f, op->f) == 0) &&
-		    (!allowed->if_busy || group_of(&refusals->groups, op->node, "")->open > 0))
+		    (!allowed->if_busy || refusals->open > 0))
 			return true;
 	return false;
 }
@@ -105,7 +105,7 @@ is_allowed(struct refusals *refusals, const struct workload *workload, const str
 static bool
 is_excused(struct refusals *refusals, const struct op *invocation, const struct op *op)
 {
-	const struct op *success = group_of(&refusals->groups, "", op->f)->success;
+	const struct op *success = group_of(&refusals->kinds, "", op->f)->success;
 
 	return is_outage(op) && (success == NULL || invocation->time - success->time < OUTAGE_NS ||
 				    op->time - invocation->time >= OUTAGE_NS);
@@ -132,11 +132,13 @@ count_refusals(struct refusals *refusals, const struct history *history, const s
 
 		if (!op_is_client(op) || invocation == NULL)
 			continue;
-		group_of(&refusals->groups, op->node, "")->open += op->type == OP_INVOKE ? 1 : -1;
-		if (op->type == OP_INVOKE)
+		if (op->type == OP_INVOKE) {
+			refusals->open++;
 			continue;
+		}
+		refusals->open--;
 		refusals->operations++;
-		kind = group_of(&refusals->groups, "", op->f);
+		kind = group_of(&refusals->kinds, "", op->f);
 		if (op->type == OP_OK && kind->success == NULL)
 			kind->success = op;
 		if (error_of(op) != NULL && !is_allowed(refusals, workload, op) &&
@@ -205,7 +207,7 @@ evasion_judge_errors(struct arena *arena, const struct value *results, const str
 
 	if (has_errors(history))
 		count_refusals(&refusals, history, workload);
-	free(refusals.groups.items);
+	free(refusals.kinds.items);
 	if (refusals.count == 0)
 		return results;
 	if (decides && refusals.occasions >= OCCASIONS_MIN && refusals.count * ONE_IN >= refusals.operations &&

@@ -226,7 +226,7 @@ struct workload_client {
 struct allowed_error {
 	enum error code;
 	const char *f; /* only for this kind of operation; NULL: for all */
-	bool if_busy;  /* only while another operation is under way at the same node */
+	bool if_busy;  /* only while another operation is under way */
 };
 
 /* The checker judges the history of a run, and explains its verdict. Only `check` is required. */

@@ -61,6 +61,9 @@ for workload in zookeeper gfs mapreduce text; do
 	done <"$scratch/modes"
 done
 
+workload=text mode=only-appends
+check 'a short swarm finds refusals' runs 1 ':bad-error-types (:refused-request)' --swarm --seeds 1..10
+
 # Only a scenario has invalid paths. Of these creates, the last three must succeed.
 cat >"$scratch/paths" <<'END'
 format 2

@@ -27,6 +27,7 @@ MODES = {
     "null-result": (MALFORMED, "gives null for an empty document"),
     "no-deleted": (MALFORMED, "leaves out `deleted` if the document is empty", "--rate 100"),
     "no-deletes": ("always-refused", "refuses all deletes"),
+    "only-appends": ("refused-request", "refuses an insert that is not at the end"),
     "no-final-reads": ("unknown", "refuses reads once the edits have ended"),
     "counts-bytes": (UNSEEN, "takes the index of an insert to count bytes of UTF-8"),
     "unanswered-deletes-first": (UNSEEN, "deletes the first character once, and gives error 0"),
@@ -86,6 +87,8 @@ def serve(request, entry):
         if MODE == "keeps-unanswered" and name not in unanswered:
             unanswered[name] = request["text"]
             return error(0)
+        if MODE == "only-appends" and request["index"] < len(old):
+            return error(13)
         new, reply = insert(old, request["index"], request["text"]), {}
     else:
         if MODE == "no-deletes":

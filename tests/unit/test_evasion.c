@@ -125,19 +125,18 @@ allowed_errors_do_not_count(void **state)
 }
 
 static void
-only_a_busy_node_may_be_full(void **state)
+only_a_busy_cluster_may_be_full(void **state)
 {
-	(void)state;
-	for (int is_here = 0; is_here <= 1; is_here++) {
-		const struct series other = {.f = "job", .process = 1, .node = is_here ? "n1" : "n2"};
-		struct buffer text = {0};
+	const struct series other = {.f = "job", .process = 1, .node = "n2"};
+	struct buffer text = {0};
 
-		add(&text, (struct series){.outcome = OK, .f = "job"});
-		add_line(&text, &other, 1000, ":type :invoke");
-		add(&text, EVERY(1000, 5, UNAVAILABLE, .f = "job"));
-		add_line(&text, &other, 9000, OK);
-		assert_int_equal(judge(workload_find("mapreduce"), &text, true), is_here ? NOTHING : INVALID);
-	}
+	(void)state;
+	assert_int_equal(after_success("mapreduce", EVERY(1000, 5, UNAVAILABLE, .f = "job")), INVALID);
+	add(&text, (struct series){.outcome = OK, .f = "job"});
+	add_line(&text, &other, 1000, ":type :invoke");
+	add(&text, EVERY(1000, 5, UNAVAILABLE, .f = "job"));
+	add_line(&text, &other, 9000, OK);
+	assert_int_equal(judge(workload_find("mapreduce"), &text, true), NOTHING);
 }
 
 static void
@@ -193,7 +192,7 @@ main(void)
 	    cmocka_unit_test(a_few_occasions_are_a_warning),
 	    cmocka_unit_test(rare_refusals_are_a_warning),
 	    cmocka_unit_test(allowed_errors_do_not_count),
-	    cmocka_unit_test(only_a_busy_node_may_be_full),
+	    cmocka_unit_test(only_a_busy_cluster_may_be_full),
 	    cmocka_unit_test(a_start_or_a_time_out_is_no_refusal),
 	    cmocka_unit_test(a_fault_excuses_what_follows),
 	    cmocka_unit_test(each_node_must_answer_a_final_read),

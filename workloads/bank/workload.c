@@ -172,7 +172,7 @@ static const struct allowed_error allowed_errors[] = {
     {.code = ERROR_PRECONDITION_FAILED, .f = "transfer"},     /* the payer has too little */
     {.code = ERROR_ABORT, .f = "transfer"},                   /* the money was refunded */
     {.code = ERROR_TXN_CONFLICT},                             /* another operation was in the way */
-    {.code = ERROR_TEMPORARILY_UNAVAILABLE, .if_busy = true}, /* the node has too much work */
+    {.code = ERROR_TEMPORARILY_UNAVAILABLE, .if_busy = true}, /* there is too much work */
     {0},
 };
 

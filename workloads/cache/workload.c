@@ -99,7 +99,7 @@ is_keyed(const struct history_shape *shape)
 }
 
 static const struct allowed_error allowed_errors[] = {
-    {.code = ERROR_TEMPORARILY_UNAVAILABLE, .if_busy = true}, /* the node has too much work */
+    {.code = ERROR_TEMPORARILY_UNAVAILABLE, .if_busy = true}, /* there is too much work */
     {0},
 };
 

@@ -93,7 +93,7 @@ static const char *const collisions[] = {"temporarily-unavailable", NULL}; /* ot
 static const struct op_kind ops[] = {{"job", OP_SCHEMA_KEYED}, {NULL, OP_SCHEMA_ANY}};
 
 static const struct allowed_error allowed_errors[] = {
-    {.code = ERROR_TEMPORARILY_UNAVAILABLE, .if_busy = true}, /* other jobs fill the node */
+    {.code = ERROR_TEMPORARILY_UNAVAILABLE, .if_busy = true}, /* other jobs fill the cluster */
     {0},
 };
 
