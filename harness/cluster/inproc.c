@@ -44,7 +44,7 @@ host_wall_ms(void *arg)
 	const struct inproc *inproc = arg;
 	int64_t now = loop_now(inproc->server.loop);
 
-	return SERVER_EPOCH_MS + (now + node_clocks_wall_offset(&inproc->clocks, now)) / MS_NS;
+	return server_epoch_ms(inproc->options) + (now + node_clocks_wall_offset(&inproc->clocks, now)) / MS_NS;
 }
 
 static uint64_t

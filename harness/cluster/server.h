@@ -26,7 +26,7 @@ struct simulated_node;
 /* The size in bytes at which the log of a process's stderr ends (it may be a little longer). A warning says so. */
 #define SERVER_LOG_MAX ((size_t)64 << 20)
 
-/* What the wall clock of a simulated node shows when virtual time begins: 2020-01-01. */
+/* What the wall clock of a simulated node shows when virtual time begins, unless it has a date: 2020-01-01. */
 #define SERVER_EPOCH_MS INT64_C(1577836800000)
 
 /* Starts a process in virtual time. Returns NULL, with a message in `error`, if it cannot be started. */
@@ -53,7 +53,15 @@ struct node_options {
 	bool power_fails;              /* they may lose what was not synced, when it is killed */
 	enum race_points races;
 	double turn_limit_s; /* how long a simulated process may take for one message or timer */
+	int64_t date_s;      /* what its simulated wall clock shows first, in seconds since 1970; 0: SERVER_EPOCH_MS */
 };
+
+/* Returns what the wall clock of such a node shows when virtual time begins. */
+static inline int64_t
+server_epoch_ms(const struct node_options *options)
+{
+	return options->date_s != 0 ? options->date_s * 1000 : SERVER_EPOCH_MS;
+}
 
 /* Returns whether such nodes run in virtual time. */
 static inline bool

@@ -71,6 +71,7 @@ parse_given(struct setup *setup, const struct runs *runs, int number)
 	words = arena_zero(&setup->arena, sizeof(*words));
 	words->arena = &setup->arena;
 	shell_words_add(words, "--strict");
+	shell_words_add_flag(words, "--date", runs->submission->date);
 	attempt_add(words, runs->series->run->flags);
 	shell_words_add_flag(words, "--seed", arena_printf(&setup->arena, "%" PRIu64, seed_of(runs, number)));
 	attempt_add(words, runs->program->items);

@@ -220,6 +220,7 @@ add_job(struct grading *g, struct marking *marking, size_t students)
 	shell_words_add_flag(command, "--out", folder_path(s->arena, marking->out, SUBMISSION_RESULTS));
 	shell_words_add_flag(command, "--lab", s->lab->name);
 	shell_words_add_flag(command, "--confine", s->confine);
+	shell_words_add_flag(command, "--date", s->date);
 	shell_words_add_flag(command, "--stage-limit", arena_printf(s->arena, "%d", s->limit_s));
 	shell_words_add_flag(command, "--jobs", arena_printf(s->arena, "%d", jobs));
 	marking->job = (struct job){.argv = command->items,

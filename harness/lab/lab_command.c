@@ -12,6 +12,7 @@
 #include "harness/exit.h"
 #include "harness/options/command_flags.h"
 #include "harness/options/options.h"
+#include "harness/options/start_date.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
 #include "harness/report/junit.h"
@@ -39,6 +40,7 @@ static const char usage[] =
     "  --out DIR              the folder to create, in place of LAB, " SUBMISSION_RESULTS " or marks\n"
     "  --lab LAB              the lab, by its name or the path of its folder\n"
     "  --seeds SECRET         draws the seeds from this text, in place of 1, 2, 3, ... ($" CONFINEMENT_SECRET ")\n"
+    "  --date DATE            the date at which the simulated clocks start, such as 2031-05-17 (the next midnight)\n"
     "  --node PROGRAM         runs the build stages with a program of eddy's, such as the reference lab:LAB\n"
     "  --bug N                with a reference: plants the bug of stage N\n"
     "  --confine HOW          sandbox (the default of grade); user, for root in a container; or only limits\n"
@@ -67,6 +69,7 @@ static const char glomers_usage[] =
     "  --real                 runs the program in real time, even if it could be simulated\n"
     "  --search SECONDS       real time for each further test (20); 0: there are none\n"
     "  --seeds SECRET         draws the seed from this text, in place of 1\n"
+    "  --date DATE            the date at which the simulated clocks start, such as 2031-05-17 (the next midnight)\n"
     "  --out DIR              the folder to create, in place of " SUBMISSION_RESULTS "/" TRACK_NAME "\n"
     "  --stage-limit SECONDS  real time for one simulation (1800)\n"
     "  --jobs N               runs at a time (one for each processor)\n"
@@ -77,7 +80,7 @@ static const char glomers_usage[] =
 /* The values of the flags, as they were typed; NULL: the flag was not given. */
 struct arguments {
 	const char *lang, *stage, *in, *out, *lab, *seeds, *node, *bug, *confine, *stage_limit;
-	const char *jobs, *junit, *minimise_budget, *rates, *run, *bin, *search;
+	const char *jobs, *junit, *minimise_budget, *rates, *run, *bin, *search, *date;
 	bool pay, real, verbose;
 	const char *operand;
 	char *const *program; /* the arguments of the program of --bin */
@@ -96,6 +99,7 @@ static const struct command_flag flags[] = {
     {.name = "out", .offset = AT(out), .subcommands = MARK | START | GRADE | GLOMERS},
     {.name = "lab", .offset = AT(lab), .subcommands = MARK | GRADE | GLOMERS},
     {.name = "seeds", .offset = AT(seeds), .subcommands = MARK | GRADE | GLOMERS},
+    {.name = "date", .offset = AT(date), .subcommands = MARK | GRADE | GLOMERS},
     {.name = "node", .offset = AT(node), .subcommands = MARK},
     {.name = "bug", .offset = AT(bug), .subcommands = MARK},
     {.name = "confine", .offset = AT(confine), .subcommands = MARK | GRADE},
@@ -121,6 +125,19 @@ number_of(const char *flag, const char *text, int max, int otherwise)
 	if (text != NULL && number == 0)
 		errx(EXIT_ARGUMENTS, "%s takes a number from 1 to %d, not '%s'", flag, max, text);
 	return number;
+}
+
+/* All runs of a command get the same date, also if midnight passes. */
+static const char *
+date_of(const struct arguments *a)
+{
+	const char *date = a->date != NULL ? a->date : start_date_default();
+	int64_t seconds;
+
+	if (!start_date_parse(date, &seconds))
+		errx(EXIT_ARGUMENTS, "%s takes " START_DATE_FORM ", not '%s'",
+		    a->date != NULL ? "--date" : START_DATE_VARIABLE, date);
+	return date;
 }
 
 static void
@@ -162,6 +179,8 @@ mark(struct submission *s, const struct arguments *a)
 		errx(EXIT_ARGUMENTS, "--bug needs --node lab:%s", s->lab->name);
 	if (s->node != NULL && s->only > 0 && s->lab->stages[s->only - 1].task != TASK_BUILD)
 		errx(EXIT_ARGUMENTS, "--node is for build stages, and stage %d is none", s->only);
+	if (s->node != NULL && a->date == NULL)
+		s->date = START_DATE_FIXED; /* as in `eddy sim --node` */
 	choose_rates(s, a);
 	s->minimise_by_clock = a->minimise_budget != NULL;
 	if (a->minimise_budget == NULL || strcmp(a->minimise_budget, "0") != 0)
@@ -303,6 +322,7 @@ run(const struct subcommand *command, const struct arguments *a)
 	    .confine = a->confine,
 	    .node = a->node,
 	    .bug = a->bug,
+	    .date = date_of(a),
 	    .junit = a->junit,
 	    .verbose = a->verbose,
 	    .jobs = number_of("--jobs", a->jobs, JOBS_MAX, os_processors()),

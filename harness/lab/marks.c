@@ -291,6 +291,7 @@ save(struct sheet *sheet, const struct submission *s)
 	value_put_int(s->arena, marks, "possible", sheet->possible);
 	value_put_keyword(s->arena, marks, "reason", value_string(s->arena, sheet->shown.reason));
 	value_put_keyword(s->arena, marks, "stages", sheet->stages);
+	value_put_keyword(s->arena, marks, "date", value_string(s->arena, s->date));
 	json_write(&text, marks);
 	buffer_append_char(&text, '\n');
 	folder_write(s->arena, s->out, SUBMISSION_MARKS, buffer_string(&text));

@@ -27,6 +27,7 @@ struct submission {
 	const char *confine; /* "sandbox", "user" or "limits" (confinement.h); NULL: the code is trusted */
 	const char *node;    /* a linked program in place of the student's */
 	const char *bug;     /* the number of its planted bug */
+	const char *date;    /* at which simulated programs start (start_date.h); never NULL */
 	const char *junit;
 	bool verbose;              /* print all details of a failure, in place of its screen */
 	int only;                  /* the one stage to run */

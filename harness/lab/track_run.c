@@ -113,6 +113,8 @@ prepare_program(const struct entrant *e, const struct test_case *c, const char *
 
 	shell_words_add(words, "--as-maelstrom");
 	add_seed(words, s);
+	if (not_simulated == NULL)
+		shell_words_add_flag(words, "--date", s->date);
 	add_program(words, "--bin", e->bin, e->arguments);
 	test = prepare(s, words, NULL, folder, s->limit_s + (not_simulated != NULL ? REAL_TEST_S : 0));
 	test.run.not_simulated = not_simulated;
@@ -366,6 +368,7 @@ track_run_search(const struct entrant *e, const struct test_case *c, const char 
 	    "--minimise-work", MINIMISE_S, "--jobs", arena_printf(s->arena, "%d", s->jobs), NULL};
 	struct shell_words *words = begin_command(s, "sim", c);
 
+	shell_words_add_flag(words, "--date", s->date);
 	add_program(words, "--bin", e->bin, e->arguments);
 	return execute_alone(s, prepare(s, words, own, folder, s->limit_s + e->search_s), TRACK_SUMMARY);
 }

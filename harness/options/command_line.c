@@ -11,6 +11,7 @@
 #include "harness/shell/shell_words.h"
 #include "harness/vtime/vtime.h"
 #include "options.h"
+#include "start_date.h"
 
 /* ---- words ------------------------------------------------------------------------ */
 
@@ -129,6 +130,16 @@ put_program(const struct options *o, struct buffer *line)
 	put_number(line, "turn-limit", node->turn_limit_s, VTIME_TURN_LIMIT_S);
 }
 
+/* The default for a user's program changes from day to day, so its date is always written. */
+static void
+put_date(const struct options *o, struct buffer *line)
+{
+	const int64_t epoch_ms = server_epoch_ms(&o->test.cluster.node);
+
+	if (options_has_own_program(o) || epoch_ms != SERVER_EPOCH_MS)
+		put_text(line, "date", start_date_text(epoch_ms / 1000).text);
+}
+
 static void
 put_world(const struct options *o, struct buffer *line)
 {
@@ -210,6 +221,7 @@ put_all(const struct options *o, uint64_t seed, struct buffer *line)
 	put_number(line, "workload-limit", o->workload_limit_s, OUTSIDE_LIMIT_S);
 	put_program(o, line);
 	buffer_printf(line, " --seed %" PRIu64, seed);
+	put_date(o, line);
 	put_world(o, line);
 	put_checks(o, line);
 }

@@ -13,6 +13,7 @@
 #include "harness/run/registry.h"
 #include "harness/run/workload.h"
 #include "harness/value/decimal.h"
+#include "start_date.h"
 
 static const char *const topologies[] = {"line", "grid", "tree2", "tree3", "tree4", "total"};
 static const char *const latency_dists[] = {"constant", "uniform", "exponential"};
@@ -383,6 +384,12 @@ parse_transit(struct parsing *p, const struct flag *flag, const char *value)
 }
 
 static bool
+parse_date(struct parsing *p, const struct flag *flag, const char *value)
+{
+	return start_date_parse(value, target(p, flag)) || bad_value(p, flag, START_DATE_FORM, value);
+}
+
+static bool
 parse_latency_dist(struct parsing *p, const struct flag *flag, const char *value)
 {
 	int i = parse_one_of(p, flag, value, latency_dists, 3);
@@ -530,6 +537,9 @@ const struct flag flags[] = {
 	"the fault `disk` keeps writes that were not synced; shows whether a failure depends on their loss"},
     {"turn-limit", 0, IN_SIM, "SECONDS", parse_number, AT(test.cluster.node.turn_limit_s), 0.001, SECONDS_MAX,
 	"how long the program of --bin may work on one message or timer [10]"},
+    {"date", 0, IN_SIM, "DATE", parse_date, AT(test.cluster.node.date_s), 0, 0,
+	"the date in UTC at which the clocks of the nodes start, such as 2031-05-17 [the next "
+	"midnight; " START_DATE_FIXED " for eddy's own nodes and in a scenario]"},
     {"node-count", 0, IN_ALL, "NUM", names_parse_count, 0, 0, 0,
 	"number of nodes, named n0, n1, ...; overrides --nodes"},
     {"nodes", 0, IN_ALL, "LIST", names_parse_list, 0, 0, 0, "names of the nodes, separated by commas [n1,n2,n3,n4,n5]"},

@@ -27,6 +27,8 @@ struct parsing {
 	int64_t node_count;
 	struct names hosts, list, file; /* --node, --nodes, --nodes-file */
 	struct names env;
+	const char **given; /* that of the options; it has room for --date and its value */
+	int given_count;
 };
 
 struct flag;

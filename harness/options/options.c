@@ -11,6 +11,7 @@
 
 #include "flags.h"
 #include "harness/cluster/process/program_file.h"
+#include "harness/compile/node_source.h"
 #include "harness/os/home.h"
 #include "harness/outside/outside.h"
 #include "harness/run/partition.h"
@@ -18,6 +19,7 @@
 #include "harness/run/workload.h"
 #include "harness/shell/pasted.h"
 #include "harness/vtime/vtime.h"
+#include "start_date.h"
 
 static const char *const command_names[] = {[COMMAND_TEST] = "test", [COMMAND_SIM] = "sim", [COMMAND_CHECK] = "check"};
 
@@ -168,12 +170,11 @@ take_words(struct parsing *p, int argc, char *argv[], bool *wants_help)
 {
 	struct options *o = p->options;
 	char **args = arena_zero(&o->arena, sizeof(*args) * (size_t)(argc + 1));
-	const char **given = arena_zero(&o->arena, sizeof(*given) * (size_t)(argc + 1));
 	char **beside = arena_zero(&o->arena, sizeof(*beside) * (size_t)(argc + 1));
-	int count = 0, kept = 0, others = 0;
+	int count = 0, others = 0;
 
 	o->test.cluster.node.args = args;
-	o->given = given;
+	o->given = p->given = arena_zero(&o->arena, sizeof(*p->given) * (size_t)(argc + 3));
 	o->beside = beside;
 	for (int i = 0, taken; i < argc; i += taken) {
 		bool flag = argv[i][0] == '-' && argv[i][1] != '\0';
@@ -191,7 +192,7 @@ take_words(struct parsing *p, int argc, char *argv[], bool *wants_help)
 		else if ((taken = take_flag(p, argv + i, wants_help)) == 0)
 			return false;
 		for (int k = 0; k < taken && flag && !is_about_runs(argv[i]); k++)
-			given[kept++] = argv[i + k];
+			p->given[p->given_count++] = argv[i + k];
 		for (int k = 0; k < taken && !is_flag(argv[i], "replay"); k++)
 			beside[others++] = argv[i + k];
 	}
@@ -326,6 +327,33 @@ finish_program(struct parsing *p)
 	return true;
 }
 
+bool
+options_has_own_program(const struct options *o)
+{
+	const struct node_options *node = &o->test.cluster.node;
+
+	return node->program == NULL || (o->test.program_name != NULL && node_source_is(o->test.program_name));
+}
+
+/*
+ * A user's program may rely on today's date. That date joins the flags that were given, so that every command which is
+ * made from them repeats the run on a later day.
+ */
+static bool
+finish_date(struct parsing *p)
+{
+	struct options *o = p->options;
+	const char *date;
+
+	if (o->command != COMMAND_SIM || o->test.cluster.node.date_s != 0 || !options_has_own_program(o))
+		return true;
+	date = start_date_default();
+	p->given[p->given_count++] = "--date";
+	p->given[p->given_count++] = date;
+	return start_date_parse(date, &o->test.cluster.node.date_s) ||
+	       flag_bad(p, START_DATE_VARIABLE ": expected " START_DATE_FORM ", not '%s'", date);
+}
+
 /* Names the workloads that have the model. */
 static bool
 refuse_eventual(struct parsing *p)
@@ -375,7 +403,7 @@ finish(struct parsing *p)
 	if (o->explore.wanted) /* it chooses the order of messages itself */
 		o->test.transit_us = 0;
 	o->test.keeps_messages = o->test.as_maelstrom || home_is_maelstrom();
-	return finish_program(p) && finish_tracing(p) && names_finish(p) && finish_concurrency(p) &&
+	return finish_program(p) && finish_date(p) && finish_tracing(p) && names_finish(p) && finish_concurrency(p) &&
 	       finish_liveness(p) && finish_core(p) && finish_adversary(p) && finish_liars(p);
 }
 

@@ -92,6 +92,9 @@ enum parse { PARSE_OK, PARSE_HELP, PARSE_BAD };
 enum parse options_parse(struct options *, enum command, int argc, char *argv[], struct buffer *text);
 void options_free(struct options *);
 
+/* Returns whether the nodes are the user's own program, from --bin or a C file, and not one that comes with eddy. */
+bool options_has_own_program(const struct options *);
+
 /*
  * Appends the command that repeats the same simulation with this seed, quoted for a shell. options_replay() leaves out
  * the name of this program.

@@ -9,6 +9,7 @@ usage='usage: eddy-sweep [option]... [--] flag...
 Sweeps seeds of `eddy sim flag...` over machines. In DIR are then:
   failing     one line a seed that failed: the seed, and the command that runs it again
   chunks/     what eddy printed for each chunk of seeds
+  date        the default of --date, which is the same for all chunks
   joblog      which chunks are done; the same command goes on from there
   --seeds A..B     which (default 1..10000)
   --chunk N        seeds at a time (default 100)
@@ -59,12 +60,13 @@ outcome() {
 		}'
 }
 
-# GNU parallel calls `--run DIR EDDY A..B flag...` on the machines. It succeeds if all seeds have run, also if some
+# GNU parallel calls `--run DIR EDDY DATE A..B flag...` on the machines. It succeeds if all seeds have run, also if some
 # have failed. Otherwise another machine tries them again.
 if [ "${1:-}" = --run ]; then
 	cd "$2" || exit 1
 	eddy=$3
-	shift 3
+	export EDDY_DATE="$4"
+	shift 4
 	output=$(simulate "$@" 2>&1)
 	printf '%s\n' "$output"
 	printf '%s\n' "$output" | outcome "$1" >/dev/null
@@ -170,10 +172,15 @@ what="--seeds $seeds --chunk $chunk -- $*"
 [ -e "$dir/command" ] || printf '%s\n' "$what" >"$dir/command"
 [ "$(cat "$dir/command")" = "$what" ] || bad "$dir is of another sweep: $(cat "$dir/command")"
 
+# All chunks simulate the same date, on whichever day they run. The second form of date(1) is that of the BSDs.
+if [ ! -s "$dir/date" ]; then
+	echo "${EDDY_DATE:-$(date -u -d tomorrow +%F 2>/dev/null || date -u -v+1d +%F)}" >"$dir/date" || exit 2
+fi
+
 began=$(date +%s)
 ranges | parallel --will-cite --quote --sshlogin "$sshlogin" --joblog "$dir/joblog" --resume-failed --retries 3 \
-	--results "$dir/chunks/{}" "${self:-$remote/harness/search/eddy-sweep.sh}" --run "$remote" "$eddy" '{}' "$@" \
-	>/dev/null 2>"$dir/errors"
+	--results "$dir/chunks/{}" "${self:-$remote/harness/search/eddy-sweep.sh}" --run "$remote" "$eddy" \
+	"$(cat "$dir/date")" '{}' "$@" >/dev/null 2>"$dir/errors"
 
 # ---- what came of it ----------------------------------------------------------
 

@@ -20,7 +20,8 @@
  *	format; its nodes start as with --strict-start.
  * run	the flags of `eddy sim`, 'quoted' as for a shell. Only `format` may come
  *	before it. With --explore among them the operations are those of a search.
- *	Without --transit messages take no time beside their latency.
+ *	Without --transit messages take no time beside their latency. Without
+ *	--date the clocks start on 1 January 2020, whatever the program.
  * op	an operation: its time, the number of its worker, its f, its value, and a
  *	map of its further keys, if any (EDN).
  * final	the same, in the final phase after recovery.

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "failure.h"
+#include "harness/options/start_date.h"
 #include "harness/os/file_read.h"
 #include "harness/run/workload.h"
 #include "harness/shell/pasted.h"
@@ -75,11 +76,14 @@ read_run(struct scenario_reader *r)
 	struct scenario *scenario = r->scenario;
 	int count;
 
+	/* The first word is the default for the date, since a scenario must give the same run on every day. */
 	scenario->words = memory_zero((SHELL_WORDS_MAX + 1) * sizeof(*scenario->words));
+	scenario->words[0] = arena_printf(&scenario->arena, "--date=" START_DATE_FIXED);
 	count = shell_words_split(
-	    &scenario->arena, r->cursor, (size_t)(r->end - r->cursor), scenario->words, SHELL_WORDS_MAX);
+	    &scenario->arena, r->cursor, (size_t)(r->end - r->cursor), scenario->words + 1, SHELL_WORDS_MAX - 1);
 	if (count < 0)
 		return line_bad(r, "an unclosed quote, or more than %d words", SHELL_WORDS_MAX);
+	count++;
 	r->cursor = r->end;
 	return add_extra(r, &count) && parse_words(r, count);
 }

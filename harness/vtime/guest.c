@@ -30,7 +30,7 @@ guest_wall(const struct guest *guest)
 {
 	int64_t now = loop_now(guest->server.loop);
 
-	return SERVER_EPOCH_MS * MS_NS + now + node_clocks_wall_offset(&guest->clocks, now);
+	return server_epoch_ms(guest->node.options) * MS_NS + now + node_clocks_wall_offset(&guest->clocks, now);
 }
 
 /* ---- turns --------------------------------------------------------------- */

@@ -275,6 +275,7 @@ key_of(const struct guest *guest)
 	const char *id = guest->server.id;
 	uint64_t key = digest_number(0, node->seed / MACHINE_START_SEEDS);
 
+	key = digest_number(key, (uint64_t)node->options->date_s);
 	key = digest_bytes(key, id, strlen(id) + 1);
 	key = digest_bytes(key, node->options->bin, strlen(node->options->bin));
 	for (char *const *arg = node->options->args; arg != NULL && *arg != NULL; arg++)
@@ -406,7 +407,7 @@ snapshot_start(struct machine *m, struct buffer *error)
 	m->starting = true;
 	random_seed(&m->random, node->seed / MACHINE_START_SEEDS, "start", (uint64_t)node->index);
 	m->now = -(int64_t)random_below(&m->random, 10 * MS_NS); /* some programs seed themselves with the time */
-	m->wall = SERVER_EPOCH_MS * MS_NS + m->now;
+	m->wall = server_epoch_ms(node->options) * MS_NS + m->now;
 	return launch_program(m, place->directory, error);
 }
 #endif
