@@ -26,6 +26,7 @@
 #include "harness/os/os.h"
 #include "harness/os/safe_output.h"
 #include "harness/os/status_line.h"
+#include "harness/os/trouble.h"
 #include "harness/os/version.h"
 #include "harness/report/junit.h"
 #include "harness/run/registry.h"
@@ -153,6 +154,8 @@ dispatch(int argc, char *argv[])
 {
 	const char *command = argc > 1 ? argv[1] : "";
 
+	if (strcmp(command, "check") != 0) /* it limits its own memory, and names a history that needs more */
+		trouble_open();
 	if (strcmp(command, "test") == 0)
 		return run_command(COMMAND_TEST, argc - 1, argv + 1);
 	if (strcmp(command, "sim") == 0)

@@ -11,7 +11,8 @@
 
 #define LARGE ((size_t)8 << 20) /* bytes */
 
-_Noreturn void
+/* It is weak, since eddy has its own. */
+__attribute__((weak)) _Noreturn void
 memory_exhausted(void)
 {
 	errx(MEMORY_EXHAUSTED, "out of memory");

@@ -339,6 +339,7 @@ job_ended(void *arg, struct job *job)
 {
 	struct batch *b = arg;
 
+	pool_check_job(job);
 	if (case_run_ended(job->arg))
 		return true;
 	case_table_update(&b->view);

@@ -5,6 +5,7 @@
  * answered, a second set of clients sends the workload's set-up, and stays
  * open to the end. A node that is restarted gets only init.
  */
+#include <err.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +13,7 @@
 
 #include "client.h"
 #include "cluster.h"
+#include "harness/os/trouble.h"
 #include "harness/value/random.h"
 #include "memory.h"
 #include "service.h"
@@ -233,6 +235,7 @@ start_server(struct member *member, const char *id, struct buffer *error)
 		member->server = server_process(cluster->loop, cluster->net, &cluster->options->node, id,
 		    path.length > 0 ? buffer_string(&path) : NULL, &events, error);
 	} else if (path.length > 0 && (member->log = fopen(buffer_string(&path), "w")) == NULL) {
+		trouble_note_shortage(errno, buffer_string(&path));
 		buffer_printf(error, "%s: %s", buffer_string(&path), strerror(errno));
 	} else if (cluster->options->node.program == NULL) {
 		start_simulated_process(member, id, &events, error);
@@ -525,6 +528,16 @@ cluster_was_stopped(const struct cluster *cluster, int node)
 
 /* ---- the end --------------------------------------------------------------------------- */
 
+/* A run does not need its logs, so a gap in one only gets a warning, as in real time. */
+static void
+close_log(FILE *log, const char *node)
+{
+	const bool has_gap = ferror(log) != 0;
+
+	if (fclose(log) == EOF || has_gap)
+		warnx("%s: its log could not be written completely", node);
+}
+
 void
 cluster_stop(struct cluster *cluster)
 {
@@ -540,7 +553,7 @@ cluster_stop(struct cluster *cluster)
 		cancel_restart(member);
 		disk_free(member->disk);
 		if (member->log != NULL)
-			fclose(member->log);
+			close_log(member->log, cluster->options->nodes[member->index]);
 	}
 	services_stop(cluster->services);
 	free(cluster->members);

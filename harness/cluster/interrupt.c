@@ -1,7 +1,6 @@
 /* The state here is shared with a signal handler. */
 #include "interrupt.h"
 
-#include <err.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
@@ -10,6 +9,7 @@
 
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
+#include "harness/os/trouble.h"
 #include "server.h"
 
 #define SAME_S 0.2 /* timeout(1) signals a process and then its group: both count as one */
@@ -115,7 +115,7 @@ void
 interrupt_begin(struct loop *loop)
 {
 	if (pipe2(wake, O_CLOEXEC | O_NONBLOCK) == -1)
-		err(255, "pipe");
+		trouble_err("pipe");
 	*came = 0;
 	caught_at = 0;
 	looping = 1;

@@ -17,6 +17,7 @@
 #include "harness/cluster/process/crash.h"
 #include "harness/os/safe_output.h"
 #include "harness/os/status_line.h"
+#include "harness/os/trouble.h"
 #include "memory.h"
 
 #if MEMORY_WATCHED
@@ -214,7 +215,7 @@ on_crash(int number)
 static void
 on_exit_of_node(void)
 {
-	if (watched == NULL || now.node == NULL)
+	if (watched == NULL || now.node == NULL || trouble_is_noted())
 		return;
 	end_for(WATCHDOG_EXIT);
 }

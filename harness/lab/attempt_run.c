@@ -1,10 +1,12 @@
 /* Does one simulation for a stage: only to learn whether it passes, or to store it for the student. */
 #include <err.h>
+#include <errno.h>
 #include <stdio.h>
 
 #include "attempt.h"
 #include "folder.h"
 #include "harness/exit.h"
+#include "harness/os/trouble.h"
 #include "harness/report/report.h"
 #include "harness/report/screen.h"
 #include "harness/run/workload.h"
@@ -45,10 +47,21 @@ read_trace(struct arena *arena, struct run *run, struct trace *trace)
 	if (run->net.all.sent > TRACE_MESSAGES_MAX)
 		return arena_printf(arena, "the nodes sent more than %d messages", TRACE_MESSAGES_MAX);
 	if ((file = fopen(path, "r")) == NULL)
-		err(EXIT_CRASH, "%s", path);
+		trouble_err("%s", path);
 	trace_read(trace, file, &error);
 	fclose(file);
 	return error.length > 0 ? arena_printf(arena, "%s: %s", path, buffer_string(&error)) : NULL;
+}
+
+/* If a write failed long ago, errno no longer says why. One more byte meets the same error. */
+static void
+check_written(FILE *messages)
+{
+	if (ferror(messages))
+		fputc('\n', messages);
+	if (fflush(messages) == EOF || ferror(messages))
+		trouble_note(errno, "a temporary file");
+	trouble_check();
 }
 
 bool
@@ -64,11 +77,12 @@ attempt_passes(const struct test_case *line, struct options *options, struct tri
 	test->store = NULL;
 	test->schedule.skips_inspection = true; /* stages bound what the last reads of their own runs return */
 	if (attempt_needs_messages(line, test->workload) && (test->messages = tmpfile()) == NULL)
-		err(EXIT_ARGUMENTS, "a temporary file");
+		trouble_err("a temporary file");
 	run_test(&run, test);
 	*tried = tried_of_run(&run, test);
 	passes = run_exit_status(&run) == 0 && run.net.all.sent <= TRACE_MESSAGES_MAX;
 	if (test->messages != NULL) {
+		check_written(test->messages);
 		rewind(test->messages);
 		passes = passes && trace_read(&trace, test->messages, &error);
 		fclose(test->messages);

@@ -12,6 +12,7 @@
 
 #include "harness/exit.h"
 #include "harness/os/file_read.h"
+#include "harness/os/trouble.h"
 #include "harness/value/text/text_encoding.h"
 
 mode_t
@@ -226,7 +227,7 @@ folder_write(struct arena *arena, const char *folder, const char *name, const ch
 		errx(EXIT_CRASH, "%s is a link, and eddy does not write through links: remove it", path);
 	if (!folder_make_way(arena, folder, name) || (file = fopen(path, "w")) == NULL || fputs(text, file) == EOF ||
 	    fclose(file) == EOF)
-		err(EXIT_CRASH, "%s", path);
+		trouble_err("%s", path);
 }
 
 const char *
@@ -256,7 +257,7 @@ folder_create(const char *path, mode_t mode)
 		return;
 	if (errno == EEXIST)
 		errx(EXIT_ARGUMENTS, "%s exists already: remove it, or name another folder with --out", path);
-	err(EXIT_CRASH, "%s", path);
+	trouble_err("%s", path);
 }
 
 static int
@@ -264,7 +265,7 @@ remove_one(const char *path, const struct stat *status, int type, struct FTW *pl
 {
 	(void)status, (void)type, (void)place;
 	if (remove(path) == -1)
-		err(EXIT_CRASH, "%s", path);
+		trouble_err("%s", path);
 	return 0;
 }
 

@@ -7,6 +7,7 @@
 #include "folder.h"
 #include "harness/os/home.h"
 #include "harness/os/status_line.h"
+#include "harness/os/trouble.h"
 #include "harness/shell/process_pool.h"
 
 static bool
@@ -103,6 +104,8 @@ kit_build(const struct submission *s, const struct language *language, const cha
 	const char *log = arena_printf(s->arena, "%s.log", folder);
 	bool built = kit_run(s, from, log, s->confine != NULL ? confined : plain);
 
+	if (!built && trouble_disk_is_full(folder))
+		trouble_errx("the build has failed, and the disk of %s is full", folder);
 	if ((*said = folder_text(s->arena, ".", log, &why)) == NULL)
 		*said = why;
 	return built;

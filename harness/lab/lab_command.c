@@ -75,7 +75,7 @@ static const char glomers_usage[] =
     "  --jobs N               runs at a time (one for each processor)\n"
     "  --junit FILE           also writes the outcome as JUnit's XML\n"
     "\n"
-    "Exit status: 0 passed, 1 failed, 254 bad arguments.\n";
+    "Exit status: 0 passed, 1 failed, 254 bad arguments, 255 eddy could not go on.\n";
 
 /* The values of the flags, as they were typed; NULL: the flag was not given. */
 struct arguments {

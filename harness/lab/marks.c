@@ -13,6 +13,7 @@
 #include "folder.h"
 #include "harness/exit.h"
 #include "harness/os/status_line.h"
+#include "harness/os/trouble.h"
 #include "harness/outside/outside.h"
 #include "harness/report/junit.h"
 #include "harness/report/screen.h"
@@ -59,6 +60,18 @@ struct sheet {
 
 /* ---- one stage ------------------------------------------------------------------ */
 
+/* If a limit cannot be set, the machine has a lower one, and the submission is not to blame for reaching that. */
+static void
+limit_stage(void)
+{
+	bool limited = setrlimit(RLIMIT_FSIZE, &(struct rlimit){STAGE_FILE_MAX, STAGE_FILE_MAX}) == 0;
+
+	if (!MEMORY_WATCHED)
+		limited &= setrlimit(RLIMIT_DATA, &(struct rlimit){STAGE_MEMORY_MAX, STAGE_MEMORY_MAX}) == 0;
+	if (limited)
+		trouble_excuse_limits();
+}
+
 static int
 attempt_in_child(void *arg)
 {
@@ -68,13 +81,11 @@ attempt_in_child(void *arg)
 	const char *why;
 
 	if (output == -1 || dup2(output, STDOUT_FILENO) == -1 || dup2(output, STDERR_FILENO) == -1)
-		err(EXIT_ARGUMENTS, "%s", s->out);
+		trouble_err("%s", s->out);
 	close(output);
 	if (s->confine != NULL) {
 		umask(022); /* the sandbox may have a user of its own */
-		setrlimit(RLIMIT_FSIZE, &(struct rlimit){STAGE_FILE_MAX, STAGE_FILE_MAX});
-		if (!MEMORY_WATCHED)
-			setrlimit(RLIMIT_DATA, &(struct rlimit){STAGE_MEMORY_MAX, STAGE_MEMORY_MAX});
+		limit_stage();
 	}
 	outside_look_in(s->lab->folder);
 	alarm((unsigned)s->limit_s);

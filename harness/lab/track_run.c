@@ -10,6 +10,7 @@
 #include "harness/check/check.h"
 #include "harness/exit.h"
 #include "harness/os/status_line.h"
+#include "harness/os/trouble.h"
 #include "harness/run/store.h"
 #include "harness/shell/process_pool.h"
 #include "harness/value/random.h"
@@ -161,12 +162,15 @@ collect(void *arg, struct job *job)
 
 	if (place >= b->needed)
 		return false;
+	pool_check_job(job);
 	run->status = job->status;
 	run->timed_out = job->timed_out;
 	read_output(b->arena, run);
 	if (!run->timed_out)
 		run->results = case_read_map(b->arena, folder_path(b->arena, run->folder, b->results),
 		    strcmp(b->results, TRACK_SUMMARY) == 0 ? json_read : edn_read);
+	if (run->results == NULL && run->status <= verdict_exit_status(VERDICT_UNKNOWN) && !run->timed_out)
+		trouble_errx("%s/%s cannot be read", run->folder, b->results);
 	if (ended->mark == NULL ||
 	    (run->results != NULL && run->status == 0 && track_first_missed(ended->mark, run->results) == NULL))
 		return false;

@@ -8,6 +8,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -18,7 +19,9 @@
 #include "harness/cluster/interrupt.h"
 #include "harness/cluster/process/crash.h"
 #include "harness/cluster/process/placement.h"
+#include "harness/cluster/process/program_file.h"
 #include "harness/cluster/watchdog.h"
+#include "harness/os/trouble.h"
 #include "harness/shell/shell_words.h"
 #include "inspection.h"
 #include "jepsen_log.h"
@@ -49,12 +52,13 @@ struct test {
 	struct state_log states;
 	struct cluster_options cluster_options;
 	struct misses misses;
-	struct run *aside;   /* gets what happens in an inspection that is off the record; NULL: there is none */
-	const char *why_cut; /* how a budget has cut it short */
-	const char *warning; /* of a storm in real time; NULL: there is none */
-	bool ended;          /* early: by a crash, a broken claim, a storm, a budget or a signal */
-	bool probing;        /* the history is complete, and storm_probe() is at work */
-	bool abandoned;      /* the scheduler has abandoned the run: there is no verdict */
+	struct run *aside;     /* gets what happens in an inspection that is off the record; NULL: there is none */
+	const char *why_cut;   /* how a budget has cut it short */
+	const char *warning;   /* of a storm in real time; NULL: there is none */
+	const char *full_disk; /* see find_full_disk(); it is looked for before the files of the nodes are removed */
+	bool ended;            /* early: by a crash, a broken claim, a storm, a budget or a signal */
+	bool probing;          /* the history is complete, and storm_probe() is at work */
+	bool abandoned;        /* the scheduler has abandoned the run: there is no verdict */
 };
 
 /* ---- failures ------------------------------------------------------------------- */
@@ -187,6 +191,33 @@ note_leak(struct run *run)
 	buffer_printf(&run->report, "%s\nthe run has failed, but that may be the only reason\n", run->leak);
 	run->crashed = true;
 	run->results = NULL;
+}
+
+/* Returns the directory in which the nodes keep their files if its disk is full, and otherwise NULL. */
+static const char *
+find_full_disk(const struct node_options *node)
+{
+	const char *temporary = getenv("TMPDIR"), *directory = NODE_DIRECTORY;
+
+	if (node->program != NULL || node->no_files)
+		return NULL;
+	if (server_is_traced(node) && temporary != NULL && temporary[0] != '\0')
+		directory = temporary;
+	return trouble_disk_is_full(directory) ? directory : NULL;
+}
+
+/* Nodes share the disk and the limit on the size of files with eddy. A failure does not count if they may have met one.
+ */
+static void
+note_lack_of_room(const struct test *test)
+{
+	const struct ending *ending = &test->run->mishap.ending;
+
+	if (test->full_disk != NULL && test->run->signal == 0 && run_exit_status(test->run) != 0)
+		trouble_note(0, "the run has failed, but the disk of %s, where nodes keep their files, is full",
+		    test->full_disk);
+	if (ending->kind == ENDING_SIGNALLED && ending->number == SIGXFSZ && !test->options->cluster.node.no_files)
+		trouble_note(EFBIG, "a file of node %s (see `ulimit -f`)", test->run->mishap.node);
 }
 
 /* Announces a violation at once, since the run may take long. The report has all of them. */
@@ -653,6 +684,7 @@ run_phases(struct test *test)
 		test->run->final_from = generator_progress(test->generator)->final_from;
 	}
 	inspect_off_record(test);
+	test->full_disk = find_full_disk(&o->cluster.node);
 	cluster_stop(test->cluster);
 	jepsen_log_teardown(test->log);
 	if (real)
@@ -690,6 +722,15 @@ judge(struct test *test)
 
 /* ---- beginning and end ---------------------------------------------------------------- */
 
+/* The store's functions leave errno as it was at their failure. */
+static void
+lose_store(struct test *test, const char *why)
+{
+	if (!test->options->store_is_optional && !trouble_is_excused(errno))
+		trouble_note(0, "%s", why);
+	give_up(test, why);
+}
+
 static bool
 open_store(struct test *test)
 {
@@ -700,7 +741,7 @@ open_store(struct test *test)
 		return true;
 	test->store = store_open(test->options, &error);
 	if (test->store == NULL) {
-		give_up(test, buffer_string(&error));
+		lose_store(test, buffer_string(&error));
 	} else {
 		buffer_append_string(&test->run->store_path, store_path(test->store));
 		net_message_log(test->net, store_messages(test->store));
@@ -725,7 +766,7 @@ finish_store(struct test *test)
 	if (test->store == NULL)
 		return;
 	if (!store_finish(test->store, test->run, &error))
-		give_up(test, buffer_string(&error));
+		lose_store(test, buffer_string(&error));
 	buffer_free(&error);
 	store_close(test->store);
 }
@@ -759,6 +800,7 @@ run_test(struct run *run, const struct test_options *options)
 		judge(&test);
 		note_workload_failure(&test);
 		note_leak(run);
+		note_lack_of_room(&test);
 		progress_say(test.progress, "%s",
 		    run->crashed       ? "crashed"
 		    : run->signal != 0 ? "interrupted"
@@ -776,6 +818,7 @@ run_test(struct run *run, const struct test_options *options)
 	if (test.aside != NULL)
 		run_free(test.aside);
 	free(test.aside);
+	trouble_check();
 }
 
 void

@@ -65,7 +65,8 @@ struct run {
 
 /*
  * Runs the test and fills in the zeroed or uninitialised `run`, which the caller releases with run_free(). A node that
- * fails, or a store that cannot be written, makes the run crashed. All processes that it started have ended on return.
+ * fails makes the run crashed. All processes that it started have ended on return. It does not return after trouble
+ * of eddy's own (trouble.h), such as a store that cannot be written.
  */
 void run_test(struct run *, const struct test_options *);
 void run_free(struct run *);

@@ -42,6 +42,7 @@ complain(struct buffer *error, const char *what)
 
 	error->length = 0;
 	buffer_printf(error, "%s: %s", what, strerror(code));
+	errno = code;
 	return false;
 }
 

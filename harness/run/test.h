@@ -51,11 +51,12 @@ struct test_options {
 	/* What eddy shows and stores. */
 	bool log_net_send, log_net_recv;
 	bool quiet;
-	bool verbose;          /* print all details of a failure, also on a terminal */
-	bool called_maelstrom; /* also print and store what Maelstrom does (jepsen_log.h, harness/report/pages.h) */
-	bool trace;            /* print every event of a simulation */
-	const char *store;     /* the directory that keeps the results of runs; NULL: store nothing */
-	FILE *messages;        /* gets the messages of a run that is not stored (message_log.h); NULL: nobody does */
+	bool verbose;           /* print all details of a failure, also on a terminal */
+	bool called_maelstrom;  /* also print and store what Maelstrom does (jepsen_log.h, harness/report/pages.h) */
+	bool trace;             /* print every event of a simulation */
+	const char *store;      /* the directory that keeps the results of runs; NULL: store nothing */
+	bool store_is_optional; /* if it cannot be written, only this run crashes, and eddy goes on (trouble.h) */
+	FILE *messages;         /* gets the messages of a run that is not stored (message_log.h); NULL: nobody does */
 
 	/* Chooses each next event of a simulation in place of the generator and the clock; NULL: they decide. */
 	const struct controlled_scheduler *scheduler;

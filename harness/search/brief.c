@@ -51,7 +51,7 @@ print_repeated(const struct options *options, const struct run *run)
 	bool printed;
 
 	again.test.store = BRIEF_STORE;
-	again.test.quiet = true;
+	again.test.store_is_optional = again.test.quiet = true;
 	again.test.trace = again.test.log_net_send = again.test.log_net_recv = again.test.cluster.node.log_stderr =
 	    false;
 	run_test(&stored, &again.test);

@@ -1,8 +1,6 @@
 /* Forks the child, and maps the memory that it shares with its parent. */
 #include "in_child.h"
-#include "harness/exit.h"
 
-#include <err.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -12,6 +10,7 @@
 #include <unistd.h>
 
 #include "harness/os/os.h"
+#include "harness/os/trouble.h"
 #include "harness/outside/outside.h"
 #include "harness/vtime/fork_server.h"
 
@@ -21,7 +20,7 @@ silence(void)
 	int null = open("/dev/null", O_WRONLY);
 
 	if (null == -1 || dup2(null, STDOUT_FILENO) == -1 || dup2(null, STDERR_FILENO) == -1)
-		_exit(255);
+		trouble_err("/dev/null");
 	close(null);
 }
 
@@ -48,7 +47,7 @@ in_child_begin(in_child_fn *fn, void *arg, bool quiet)
 	fflush(stderr);
 	pid = os_fork(SIGKILL);
 	if (pid == -1)
-		err(EXIT_CRASH, "fork");
+		trouble_err("fork");
 	if (pid == 0)
 		be_child(fn, arg, quiet);
 	return pid;
@@ -61,7 +60,8 @@ in_child_await(pid_t pid)
 
 	while (waitpid(pid, &status, 0) == -1)
 		if (errno != EINTR)
-			err(EXIT_CRASH, "waitpid");
+			trouble_err("waitpid");
+	trouble_check_child(status);
 	return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
 }
 
@@ -77,7 +77,7 @@ in_child_memory(size_t size)
 	void *memory = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 
 	if (memory == MAP_FAILED)
-		err(EXIT_CRASH, "mmap");
+		trouble_err("mmap");
 	return memory;
 }
 

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "harness/os/file_read.h"
+#include "harness/os/trouble.h"
 #include "harness/run/workload.h"
 #include "memory.h"
 #include "minimiser.h"
@@ -122,6 +123,9 @@ minimiser_unhurry(struct minimiser *m)
 static void
 write_recording(struct buffer *text, const struct options *options, const struct choice_list *choices, FILE *lines)
 {
+	/* A child may have written the lines. If the disk was full, one more byte meets the same error. */
+	if (fseek(lines, 0, SEEK_END) == -1 || fputc('\n', lines) == EOF || fflush(lines) == EOF || ferror(lines))
+		trouble_err("a temporary file");
 	scenario_write_run(text, options);
 	rewind(lines);
 	file_read_stream(text, lines, FILE_READ_ALL);

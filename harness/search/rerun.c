@@ -1,14 +1,13 @@
 /* Forks a run, and makes a signature from its results or from its last words. */
 #include "rerun.h"
 
-#include <err.h>
 #include <errno.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "harness/exit.h"
 #include "harness/os/file_read.h"
+#include "harness/os/trouble.h"
 #include "harness/run/workload.h"
 #include "in_child.h"
 
@@ -82,7 +81,7 @@ rerun_forget(struct rerun *rerun)
 	rerun->hash = 0;
 	memset(rerun->stopped_ns, 0, sizeof(rerun->stopped_ns));
 	if (ftruncate(fileno(rerun->output), 0) == -1 || lseek(fileno(rerun->output), 0, SEEK_SET) == -1)
-		err(EXIT_CRASH, "the output of a run");
+		trouble_err("the output of a run");
 }
 
 static void

@@ -6,17 +6,16 @@
 #include <sys/wait.h>
 
 #include <assert.h>
-#include <err.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "harness/exit.h"
 #include "harness/os/affinity.h"
 #include "harness/os/os.h"
 #include "harness/os/stopwatch.h"
+#include "harness/os/trouble.h"
 #include "in_child.h"
 
 #define SERIES_S 5 /* of real time; the processor time of a series is only known when it has ended */
@@ -135,12 +134,12 @@ start(struct runner *runner)
 	int pair[2];
 
 	if (socketpair(AF_UNIX, SOCK_STREAM, 0, pair) == -1)
-		err(EXIT_CRASH, "socketpair");
+		trouble_err("socketpair");
 	fcntl(pair[0], F_SETFD, FD_CLOEXEC);
 	fcntl(pair[1], F_SETFD, FD_CLOEXEC);
 	fflush(NULL);
 	if ((runner->pid = os_fork(SIGKILL)) == -1)
-		err(EXIT_CRASH, "fork");
+		trouble_err("fork");
 	runner->socket = pair[runner->pid == 0];
 	close(pair[runner->pid != 0]);
 	if (runner->pid == 0)
@@ -189,7 +188,7 @@ runner_await(struct runner *runner)
 	char answer;
 
 	if (runner->is_busy && !receive_all(runner->socket, &answer, 1, 0))
-		errx(EXIT_CRASH, "a process for smaller runs was killed");
+		trouble_errx("a process for smaller runs was killed");
 	runner->is_busy = false;
 }
 

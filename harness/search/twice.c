@@ -43,7 +43,7 @@ run_trial(void *arg)
 	test.repeat = NULL;
 	budget_set_time(budget_time_left() / SHARE);
 	run_test(&run, &test);
-	return fflush(trial->messages) == EOF || run.crashed || run.cut == CUT_TIME;
+	return fflush(trial->messages) == EOF || ferror(trial->messages) || run.crashed || run.cut == CUT_TIME;
 }
 
 static void

@@ -6,7 +6,6 @@
 #include "worker_pool.h"
 #include "harness/exit.h"
 
-#include <err.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -21,6 +20,7 @@
 #include "harness/os/affinity.h"
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
+#include "harness/os/trouble.h"
 #include "memory.h"
 
 struct worker {
@@ -80,7 +80,7 @@ work(const struct worker_pool *pool, int socket)
 
 	while (outcome.status == 0 && recv(socket, &task, sizeof(task), MSG_WAITALL) == (ssize_t)sizeof(task)) {
 		if (ftruncate(STDOUT_FILENO, 0) == -1 || lseek(STDOUT_FILENO, 0, SEEK_SET) == -1)
-			err(EXIT_CRASH, "output of a worker");
+			trouble_err("output of a worker");
 		outcome.figures = (struct workers_figures){0};
 		outcome.status = pool->run(pool->arg, task, &outcome.figures);
 		fflush(NULL);
@@ -99,16 +99,16 @@ start(struct worker_pool *pool, struct worker *worker)
 	int pair[2];
 
 	if (socketpair(AF_UNIX, SOCK_STREAM, 0, pair) == -1)
-		err(EXIT_CRASH, "socketpair");
+		trouble_err("socketpair");
 	fcntl(pair[0], F_SETFD, FD_CLOEXEC);
 	fcntl(pair[1], F_SETFD, FD_CLOEXEC);
 	*worker = (struct worker){.socket = pair[0], .output = os_unnamed_file()};
 	if (worker->output == -1)
-		err(EXIT_CRASH, "a file for the output of a worker");
+		trouble_err("a file for the output of a worker");
 	fflush(NULL);
 	worker->pid = os_fork(SIGKILL);
 	if (worker->pid == -1)
-		err(EXIT_CRASH, "fork");
+		trouble_err("fork");
 	if (worker->pid == 0) {
 		close(pair[0]);
 		set_up(pool, worker);
@@ -126,7 +126,7 @@ await_end(struct worker *worker)
 	close(worker->socket);
 	while (waitpid(worker->pid, &status, 0) == -1)
 		if (errno != EINTR)
-			err(EXIT_CRASH, "waitpid");
+			trouble_err("waitpid");
 	return status;
 }
 
@@ -152,7 +152,7 @@ receive(struct worker_pool *pool, struct worker *worker, struct workers_result *
 	int end;
 
 	if (!received && !worker->busy)
-		errx(EXIT_CRASH, "an idle worker has ended");
+		trouble_errx("an idle worker has ended");
 	worker->busy = false;
 	*result = (struct workers_result){.task = worker->task, .status = WORKERS_CRASHED, .output = -1};
 	if (received) {
@@ -163,6 +163,7 @@ receive(struct worker_pool *pool, struct worker *worker, struct workers_result *
 		return;
 	result->output = worker->output;
 	end = await_end(worker);
+	trouble_check_child(end);
 	if (end != 0)
 		write_end(worker->output, end);
 	start(pool, worker);
@@ -213,7 +214,7 @@ workers_give(struct worker_pool *pool, uint64_t task)
 	worker->task = task;
 	/* If the worker has died, workers_wait() finds that out next. */
 	if (send(worker->socket, &task, sizeof(task), MSG_NOSIGNAL) == -1 && errno != EPIPE && errno != ECONNRESET)
-		err(EXIT_CRASH, "send to a worker");
+		trouble_err("send to a worker");
 }
 
 enum workers_event

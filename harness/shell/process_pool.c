@@ -16,8 +16,12 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "harness/os/file_read.h"
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
+#include "harness/os/trouble.h"
+
+#define REASON_TAIL 2048 /* bytes at the end of the output of a job that are searched for its trouble */
 
 #define TICK_MS 100
 
@@ -64,12 +68,16 @@ become(const struct job *job, const sigset_t *mask)
 	setpgid(0, 0);
 	signal(SIGPIPE, SIG_DFL);
 	status_before_exec(job->is_watched);
+	trouble_before_exec();
 	sigprocmask(SIG_SETMASK, mask, NULL);
-	if (empty_input() == -1 || open_to(job->output, O_WRONLY | O_CREAT | O_TRUNC, 1) == -1 || dup2(1, 2) == -1)
+	if (empty_input() == -1 || open_to(job->output, O_WRONLY | O_CREAT | O_TRUNC, 1) == -1 || dup2(1, 2) == -1) {
+		trouble_note_shortage(errno, job->output);
 		err(127, "%s", job->output);
+	}
 	if (job->directory != NULL && chdir(job->directory) == -1)
 		err(127, "%s", job->directory);
 	execvp(job->argv[0], job->argv);
+	trouble_note_shortage(errno, job->argv[0]);
 	err(127, "%s", job->argv[0]);
 }
 
@@ -82,7 +90,7 @@ start(struct job *job, const sigset_t *mask)
 	job->timed_out = false;
 	job->pid = os_fork(SIGTERM);
 	if (job->pid == -1)
-		err(255, "fork");
+		trouble_err("fork");
 	if (job->pid == 0)
 		become(job, mask);
 	setpgid(job->pid, job->pid); /* the child does the same; the group exists whoever is first */
@@ -112,9 +120,28 @@ reap(struct job *job)
 	if (waitpid(job->pid, &status, WNOHANG) != job->pid)
 		return false;
 	kill(-job->pid, SIGKILL);
+	trouble_check();
 	job->status = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 	job->state = JOB_DONE;
 	return true;
+}
+
+void
+pool_check_job(const struct job *job)
+{
+	static const char said[] = "eddy: " TROUBLE_WORDS;
+	struct buffer output = {0};
+	const char *reason;
+
+	if (job->status == 128 + SIGKILL && job->kill_ms == 0)
+		trouble_errx(TROUBLE_KILLED);
+	if (job->status != TROUBLE_STATUS)
+		return;
+	file_read_end(&output, job->output, REASON_TAIL);
+	if ((reason = strstr(buffer_string(&output), said)) == NULL)
+		trouble_errx("a run could not be completed, and %s has no room for the reason", job->output);
+	reason += strlen(said);
+	trouble_errx("%.*s", (int)strcspn(reason, "\n"), reason);
 }
 
 /* ---- all jobs -------------------------------------------------------------- */

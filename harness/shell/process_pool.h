@@ -56,4 +56,7 @@ void pool_run_one(struct job *);
 /* Returns the time on the monotonic clock. */
 int64_t pool_now_ms(void);
 
+/* Call it before you judge a job that has run eddy. If that could not go on (trouble.h), this eddy ends, too. */
+void pool_check_job(const struct job *);
+
 #endif

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "harness/os/os.h"
+#include "harness/os/trouble.h"
 #include "memory.h"
 
 extern const char fork_server_py[];
@@ -85,6 +86,7 @@ fork_server_invite(struct spawned *process, const struct node_options *options, 
 	char *self;
 
 	if (socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == -1) {
+		trouble_note_shortage(errno, "cannot start a node");
 		buffer_printf(error, "cannot start %s: %s", options->bin, strerror(errno));
 		return -1;
 	}
@@ -172,6 +174,8 @@ fork_server_start(struct spawned *node, uint32_t seed, pid_t *process, struct bu
 		*process = fcntl(in[0], F_GETOWN);
 		started = write(in[1], &seed, sizeof(seed)) == (ssize_t)sizeof(seed);
 	}
+	if (!opened)
+		trouble_note_shortage(errno, "cannot start a node");
 	if (!started)
 		buffer_printf(error, "cannot start %s: %s", server.program.bytes,
 		    opened ? "the interpreter that forks it has ended" : strerror(errno));

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "harness/os/trouble.h"
 #include "process_internal.h"
 
 #define LOG_LINE_MAX ((size_t)64 << 10) /* a longer line of stderr is split, in reports and on the terminal */
@@ -16,8 +17,10 @@ log_open(struct process *process, const char *path, struct buffer *error)
 	if (path == NULL)
 		return true;
 	process->log = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
-	if (process->log == -1)
+	if (process->log == -1) {
+		trouble_note_shortage(errno, path);
 		buffer_printf(error, "%s: %s", path, strerror(errno));
+	}
 	return process->log != -1;
 }
 

@@ -3,9 +3,7 @@
  * by itself, by a signal that it handles, or by one that it cannot handle.
  */
 #include "spawn.h"
-#include "harness/exit.h"
 
-#include <err.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -17,6 +15,7 @@
 #include "harness/cluster/server.h"
 #include "harness/os/affinity.h"
 #include "harness/os/os.h"
+#include "harness/os/trouble.h"
 #include "memory.h"
 #include "program_file.h"
 
@@ -105,7 +104,7 @@ set_nonblocking(int fd)
 	int flags = fcntl(fd, F_GETFL);
 
 	if (flags == -1 || fcntl(fd, F_SETFL, flags | O_NONBLOCK) == -1)
-		err(EXIT_CRASH, "fcntl");
+		trouble_err("fcntl");
 }
 
 /*
@@ -260,6 +259,7 @@ start(struct spawned *spawned, const struct launch *launch, struct buffer *error
 	int pipes[PIPES][2];
 
 	if (!open_pipes(pipes) || (spawned->pid = fork_child(pipes, launch, spawned->place)) == -1) {
+		trouble_note_shortage(errno, "cannot start a node");
 		buffer_printf(error, "cannot start %s: %s", launch->argv[0], strerror(errno));
 		close_pipes(pipes);
 		spawned->pid = 0;
@@ -271,6 +271,7 @@ start(struct spawned *spawned, const struct launch *launch, struct buffer *error
 		adopt_pipes(spawned, pipes);
 		return true;
 	}
+	trouble_note_shortage(fault.error, "cannot start a node");
 	buffer_printf(error, "cannot start %s", launch->argv[0]);
 	if (fault.what == FAULT_DIRECTORY)
 		buffer_printf(error, " in " NODE_DIRECTORY ": %s", strerror(fault.error));

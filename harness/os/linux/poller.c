@@ -1,8 +1,6 @@
 /* epoll(7) makes the cost of a wait depend on how much happens, not on the number of descriptors. */
 #include "harness/os/poller.h"
-#include "harness/exit.h"
 
-#include <err.h>
 #include <errno.h>
 #include <poll.h>
 #include <stdlib.h>
@@ -11,6 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "harness/os/trouble.h"
 #include "harness/os/zeroed_array.h"
 #include "memory.h"
 
@@ -30,7 +29,7 @@ static int
 must(int result, const char *what)
 {
 	if (result == -1 && errno != EINTR && errno != EAGAIN)
-		err(EXIT_CRASH, "%s", what);
+		trouble_err("%s", what);
 	return result > 0 ? result : 0;
 }
 
@@ -47,7 +46,7 @@ poller_new(void)
 
 	poller->fd = epoll_create1(EPOLL_CLOEXEC);
 	if (poller->fd == -1)
-		err(EXIT_CRASH, "epoll_create1");
+		trouble_err("epoll_create1");
 	return poller;
 }
 
@@ -72,7 +71,7 @@ poller_ask(struct poller *poller, int fd, short events, uint32_t tag)
 		return;
 	op = poller->asked[fd] == 0 ? EPOLL_CTL_ADD : events == 0 ? EPOLL_CTL_DEL : EPOLL_CTL_MOD;
 	if (epoll_ctl(poller->fd, op, fd, &event) == -1)
-		err(EXIT_CRASH, "epoll_ctl");
+		trouble_err("epoll_ctl");
 	poller->asked[fd] = events;
 }
 

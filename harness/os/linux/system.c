@@ -1,5 +1,4 @@
 /* os.h with the system calls of Linux. */
-#include <err.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -11,8 +10,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "harness/exit.h"
 #include "harness/os/os_internal.h"
+#include "harness/os/trouble.h"
 #include "memory.h"
 
 const bool os_has_death_signal = true;
@@ -72,10 +71,10 @@ os_wait(struct pollfd *fds, int count, const sigset_t *set, int timeout_ms)
 	int fd = signalfd(-1, set, SFD_CLOEXEC | SFD_NONBLOCK), number;
 
 	if (fd == -1)
-		err(EXIT_CRASH, "signalfd");
+		trouble_err("signalfd");
 	fds[count] = (struct pollfd){.fd = fd, .events = POLLIN};
 	if (poll(fds, (nfds_t)count + 1, timeout_ms) == -1 && errno != EINTR)
-		err(EXIT_CRASH, "poll");
+		trouble_err("poll");
 	number = read(fd, &came, sizeof(came)) == (ssize_t)sizeof(came) ? (int)came.ssi_signo : 0;
 	close(fd);
 	return number;

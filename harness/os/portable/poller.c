@@ -1,13 +1,12 @@
 /* poll(2) looks at every descriptor in each wait, and its time-outs are rounded up to milliseconds. */
 #include "harness/os/poller.h"
 
-#include <err.h>
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>
 #include <stdlib.h>
 
-#include "harness/exit.h"
+#include "harness/os/trouble.h"
 #include "memory.h"
 
 #define MILLISECOND_NS 1000000
@@ -67,7 +66,7 @@ poller_wait(struct poller *poller, int64_t timeout_ns, poller_fn *ready, void *a
 		poller->fds[count++] = (struct pollfd){.fd = fd, .events = poller->asked[fd].events};
 	}
 	if (poll(poller->fds, count, ms < INT_MAX ? (int)ms : INT_MAX) == -1 && errno != EINTR && errno != EAGAIN)
-		err(EXIT_CRASH, "poll");
+		trouble_err("poll");
 	for (nfds_t i = 0; i < count; i++)
 		if (poller->fds[i].revents != 0)
 			ready(arg, poller->fds[i].fd, poller->fds[i].revents, poller->tags[i]);

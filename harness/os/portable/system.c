@@ -1,12 +1,11 @@
 /* os.h with POSIX alone, so that the tests on Linux run the very code that a Mac runs. */
-#include <err.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <unistd.h>
 
-#include "harness/exit.h"
 #include "harness/os/os_internal.h"
+#include "harness/os/trouble.h"
 
 const bool os_has_death_signal = false;
 
@@ -85,14 +84,14 @@ os_wait(struct pollfd *fds, int count, const sigset_t *set, int timeout_ms)
 	int first = 0, number;
 
 	if (pipe2(signal_pipe, O_NONBLOCK) == -1)
-		err(EXIT_CRASH, "pipe");
+		trouble_err("pipe");
 	fds[count] = (struct pollfd){.fd = signal_pipe[0], .events = POLLIN};
 	for (int i = 1; i < NSIG; i++)
 		if (sigismember(set, i) == 1)
 			sigaction(i, &action, &before[i]);
 	sigprocmask(SIG_UNBLOCK, set, NULL);
 	if (poll(fds, (nfds_t)count + 1, timeout_ms) == -1 && errno != EINTR && errno != EAGAIN)
-		err(EXIT_CRASH, "poll");
+		trouble_err("poll");
 	sigprocmask(SIG_BLOCK, set, NULL);
 	for (int i = 1; i < NSIG; i++)
 		if (sigismember(set, i) == 1)

@@ -14,10 +14,9 @@
 
 #if TRACER
 #include <dirent.h>
-#include <err.h>
 #include <sys/epoll.h>
 
-#include "harness/exit.h"
+#include "harness/os/trouble.h"
 #include "harness/value/number_map.h"
 
 #define SEND_BUFFER  8192 /* which the kernel doubles. An end is writable while a quarter of that is under way */
@@ -40,7 +39,7 @@ static char jam[JAM_BYTES + 1];
 static _Noreturn void
 give_up(void)
 {
-	errx(EXIT_CRASH, "too many open files for the sockets of all nodes: raise the limit with `ulimit -n`");
+	trouble_errx("too many open files for the sockets of all nodes: raise the limit with `ulimit -n`");
 }
 
 /* ---- what it shows ------------------------------------------------------- */

@@ -6,11 +6,10 @@
 #include "machine.h"
 
 #if TRACER
-#include <err.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 
-#include "harness/exit.h"
+#include "harness/os/trouble.h"
 
 #define CHANNEL_MAX 1023 /* the socket's number in a process, if its limit allows: far from those that it uses */
 
@@ -87,7 +86,7 @@ fetch(struct thread *t, int fd)
 	}
 	pack(&parcel, (uintptr_t)&parcel, -1);
 	if (recvmsg(ours, &parcel.header, MSG_CMSG_CLOEXEC) == -1)
-		err(EXIT_CRASH, "cannot receive a node's descriptor");
+		trouble_err("cannot receive a node's descriptor");
 	memcpy(&copy, parcel.control + CMSG_LEN(0), sizeof(copy));
 	errno = EMFILE; /* the only reason why the kernel would have left it out */
 	return copy;

@@ -11,6 +11,7 @@
 
 #include "harness/cluster/process/program_file.h"
 #include "harness/os/os.h"
+#include "harness/os/trouble.h"
 #include "harness/shell/shell_words.h"
 
 #define OPTIONS                                                                                                        \
@@ -182,6 +183,9 @@ launch_probe(struct buffer *error)
 	if ((stop = follow(pid, progress)) != STOP_EXIT)
 		try_access(pid, progress);
 	allowed = progress->step == NULL;
+	if (!allowed)
+		trouble_note_shortage(progress->error, "cannot start a process");
+	trouble_check();
 	if (allowed)
 		warn_of_gaps(stop == SIGSEGV);
 	else
@@ -225,6 +229,8 @@ launch_program(struct machine *m, const char *directory, struct buffer *error)
 		buffer_printf(error, "cannot start %s", path);
 		program_explain(path, progress->error, error);
 	}
+	if (!m->loaded)
+		trouble_note_shortage(progress->error, "cannot start a node");
 	for (int i = 0; i < 3; i++)
 		close(theirs[i]);
 	munmap(progress, sizeof(*progress));

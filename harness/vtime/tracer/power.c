@@ -4,13 +4,12 @@
 #include "machine.h"
 
 #if TRACER
-#include <err.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <sys/param.h>
 #include <sys/stat.h>
 
-#include "harness/exit.h"
+#include "harness/os/trouble.h"
 
 struct file {
 	SLIST_ENTRY(file) link;
@@ -56,7 +55,7 @@ file_at(struct power *power, const char *path)
 		if (file->inode == status.st_ino && file->device == status.st_dev)
 			return file;
 	if ((fd = open(path, O_RDONLY | O_CLOEXEC)) == -1 && errno == EMFILE)
-		errx(EXIT_CRASH, "too many open files for all that the nodes write: raise the limit with `ulimit -n`");
+		trouble_errx("too many open files for all that the nodes write: raise the limit with `ulimit -n`");
 	if (fd == -1)
 		return NULL;
 	file = memory_alloc(sizeof(*file));
@@ -247,7 +246,7 @@ overwrite(const char *path, const struct buffer *bytes)
 	if (fd == -1) /* the node has made it read-only */
 		return false;
 	if (write(fd, bytes->bytes, bytes->length) != (ssize_t)bytes->length || close(fd) == -1)
-		err(EXIT_CRASH, "%s", path);
+		trouble_err("%s", path);
 	return true;
 }
 

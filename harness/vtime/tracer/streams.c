@@ -5,12 +5,11 @@
 #include "machine.h"
 
 #if TRACER
-#include <err.h>
 #include <sys/ioctl.h>
 #include <sys/param.h>
 
-#include "harness/exit.h"
 #include "harness/os/os.h"
+#include "harness/os/trouble.h"
 
 #define UNREAD_MAX ((size_t)256 << 20) /* bytes of input that a program may leave unread */
 
@@ -111,7 +110,7 @@ streams_unpark(struct machine *m)
 	struct buffer *parked = &m->streams.parked;
 
 	if (parked->length > 0 && write(m->state.pipes[STDIN_FILENO], parked->bytes, parked->length) == -1)
-		err(EXIT_CRASH, "cannot write to a node");
+		trouble_err("cannot write to a node");
 	parked->length = 0;
 }
 

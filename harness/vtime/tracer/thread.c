@@ -2,10 +2,9 @@
 #include "machine.h"
 
 #if TRACER
-#include <err.h>
 #include <fcntl.h>
 
-#include "harness/exit.h"
+#include "harness/os/trouble.h"
 
 long
 thread_ptrace(int request, pid_t tid, uint64_t address, uint64_t data)
@@ -257,7 +256,7 @@ thread_descriptor(struct thread *t, int fd)
 	int copy = direct ? (int)syscall(SYS_pidfd_getfd, t->tracee->pidfd, fd, 0) : courier_copy(t, fd);
 
 	if (copy == -1 && (errno == EMFILE || (direct && t->tracee->pidfd == -1)))
-		errx(EXIT_CRASH, "too many open files for so many nodes: raise the limit with `ulimit -n`");
+		trouble_errx("too many open files for so many nodes: raise the limit with `ulimit -n`");
 	return copy;
 }
 

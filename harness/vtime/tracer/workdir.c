@@ -10,6 +10,7 @@
 #include <sys/prctl.h>
 
 #include "harness/os/os.h"
+#include "harness/os/trouble.h"
 
 #define OPEN_FOLDERS 16                  /* for nftw(3) */
 #define COPY_MAX     ((size_t)256 << 20) /* bytes of one node that go to the store */
@@ -179,9 +180,11 @@ make_below(const char *parent, struct buffer *error)
 
 	if (asprintf(&path, "%s/eddy-XXXXXX", parent) == -1)
 		memory_exhausted();
-	if (mkdtemp(path) == NULL || (real = realpath(path, NULL)) == NULL)
+	if (mkdtemp(path) == NULL || (real = realpath(path, NULL)) == NULL) {
+		trouble_note_shortage(errno, parent);
 		buffer_printf(
 		    error, "cannot make a directory in %s: %s; set TMPDIR to another place", parent, strerror(errno));
+	}
 	free(path);
 	return real;
 }
@@ -197,6 +200,7 @@ workdir_prepare(struct buffer *error)
 	if ((root = make_below(parent != NULL && parent[0] != '\0' ? parent : "/tmp", error)) == NULL)
 		return false;
 	if (!os_pipe(ends) || (janitor = fork()) == -1) {
+		trouble_note_shortage(errno, "cannot start a process");
 		buffer_printf(error, "cannot start a process: %s", strerror(errno));
 		rmdir(root);
 		return false;
