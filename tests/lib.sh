@@ -8,6 +8,7 @@
 build=${BUILD:-build}
 export BUILD="$build"
 export EDDY_PROGRESS=off # or the output of eddy would depend on the speed of the machine
+export EDDY_SHOW_WITHIN=100000 # the same for how small the runs on a screen are
 export EDDY_DATE=2020-01-01 # or runs would depend on the day
 # A suite (tests/parts.sh) sets TEST_OUT for the scripts that it runs, and removes it if it is interrupted.
 scratch=$(mktemp -d "${TEST_OUT:-${TMPDIR:-/tmp}}/eddy-test.XXXXXX") || exit 1

@@ -17,6 +17,7 @@
 #include "harness/os/status_line.h"
 #include "harness/search/in_child.h"
 #include "harness/search/minimise.h"
+#include "harness/search/showing.h"
 #include "harness/search/swarm.h"
 #include "harness/search/worker_pool.h"
 #include "harness/value/random.h"
@@ -256,7 +257,8 @@ attempt_minimise(const struct submission *s, const struct shell_words *program)
 	options->minimise_by_clock = s->minimise_by_clock;
 	options->jobs = s->jobs;
 	options->test.store = folder_path(s->arena, s->out, ATTEMPT_RUNS);
-	minimise_report(options, NULL, NULL);
+	showing_begin(options);
+	minimise_report(options, NULL, NULL, NULL);
 	setup_free(&setup);
 }
 

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "confinement.h"
 #include "folder.h"
@@ -17,6 +18,7 @@
 #include "harness/os/os.h"
 #include "harness/report/junit.h"
 #include "harness/run/registry.h"
+#include "harness/search/showing.h"
 #include "submission.h"
 #include "track.h"
 
@@ -330,6 +332,8 @@ run(const struct subcommand *command, const struct arguments *a)
 	int status;
 
 	confinement_begin(&s);
+	if (command == &track_command || isatty(STDOUT_FILENO) == 1)
+		showing_is_awaited();
 	if (a->lab != NULL && command != &track_command)
 		s.lab = lab_load(&arena, a->lab);
 	status = junit_begin("eddy lab", s.junit) ? command->run(&s, a) : EXIT_ARGUMENTS;

@@ -151,6 +151,21 @@ read_output(struct arena *arena, struct track_run *run)
 		run->output = arena_printf(arena, "%s/%s\n", run->folder, why);
 }
 
+/* If --stage-limit has only ended the minimising of a failure, the verdict stands. */
+static void
+read_results(const struct batch *b, struct track_run *run)
+{
+	const bool is_search = strcmp(b->results, TRACK_SUMMARY) == 0;
+	const struct value *results =
+	    case_read_map(b->arena, folder_path(b->arena, run->folder, b->results), is_search ? json_read : edn_read);
+
+	if (run->timed_out && !is_search && results != NULL && verdict_of(results) == VERDICT_INVALID) {
+		run->timed_out = false;
+		run->status = verdict_exit_status(VERDICT_INVALID);
+	}
+	run->results = run->timed_out ? NULL : results;
+}
+
 /* Reads what a command has left. If it has not passed its mark, this stops those behind it. */
 static bool
 collect(void *arg, struct job *job)
@@ -166,9 +181,7 @@ collect(void *arg, struct job *job)
 	run->status = job->status;
 	run->timed_out = job->timed_out;
 	read_output(b->arena, run);
-	if (!run->timed_out)
-		run->results = case_read_map(b->arena, folder_path(b->arena, run->folder, b->results),
-		    strcmp(b->results, TRACK_SUMMARY) == 0 ? json_read : edn_read);
+	read_results(b, run);
 	if (run->results == NULL && run->status <= verdict_exit_status(VERDICT_UNKNOWN) && !run->timed_out)
 		trouble_errx("%s/%s cannot be read", run->folder, b->results);
 	if (ended->mark == NULL ||

@@ -369,6 +369,13 @@ parse_concurrency(struct parsing *p, const struct flag *flag, const char *value)
 }
 
 static bool
+parse_minimise(struct parsing *p, const struct flag *flag, const char *value)
+{
+	p->options->minimise_given = true;
+	return parse_bool(p, flag, value);
+}
+
+static bool
 parse_minimise_budget(struct parsing *p, const struct flag *flag, const char *value)
 {
 	p->options->minimise_s_given = true;
@@ -650,7 +657,8 @@ const struct flag flags[] = {
     {"seed", 0, IN_RUN, "N", parse_seed, 0, 0, 0, "the seed of all randomness [1 in sim, random in test]"},
     {"seeds", 0, IN_SIM, "A..B", parse_seeds, 0, 0, 0, "a sweep: run all these seeds, and stop at the first failure"},
     {"time-budget", 0, IN_SIM, "SECONDS", parse_number, AT(time_budget_s), 0, SECONDS_MAX,
-	"a run, sweep or search ends after this much real time"},
+	"the command ends after this much real time, unless --minimise-work or --minimise-budget gives minimising its "
+	"own"},
     {"swarm", 0, IN_SIM, NULL, parse_bool, AT(swarm), 0, 0,
 	"each seed picks the flags that you leave out: cluster size, latency, rate, and faults that the node must "
 	"tolerate"},
@@ -664,11 +672,11 @@ const struct flag flags[] = {
 	"end the main phase after N delivered messages"},
     {"message-limit", 0, IN_SIM, "N", parse_integer, AT(test.schedule.message_limit), 1, NUMBERS,
 	"cut a run short after N delivered messages, without a verdict (100 times --message-budget, at least 100000)"},
-    {"minimise", 0, IN_SIM, NULL, parse_bool, AT(minimise), 0, 0,
-	"shrink a failing run as far as possible, and write it to a scenario file"},
+    {"minimise", 0, IN_SIM, NULL, parse_minimise, AT(minimise), 0, 0,
+	"shrink a failing run as far as possible, and write it to a scenario file; =false: never do that"},
     {"minimise-work", 0, IN_SIM, "SECONDS", parse_minimise_budget, AT(minimise_s), 0, SECONDS_MAX,
 	"minimise for as many runs as two processors do in about this time; the result is the same on any machine "
-	"[30; 5 unasked after one seed]"},
+	"[30; 8 unasked after one seed]"},
     {"minimise-budget", 0, IN_SIM, "SECONDS", parse_minimise_budget, AT(minimise_s), 0, SECONDS_MAX,
 	"limit minimising by the clock instead; 0: only minimise with --minimise"},
     {"scenario", 0, IN_SIM, "FILE", parse_text, AT(scenario), 0, 0,

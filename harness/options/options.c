@@ -450,6 +450,12 @@ options_parse(struct options *o, enum command command, int argc, char *argv[], s
 	return finish(&p) ? PARSE_OK : PARSE_BAD;
 }
 
+bool
+options_forbid_minimising(const struct options *o)
+{
+	return !o->minimise && (o->minimise_given || o->minimise_s <= 0);
+}
+
 void
 options_free(struct options *o)
 {

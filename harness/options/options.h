@@ -65,8 +65,8 @@ struct options {
 	struct explore_limits explore;
 
 	/* Minimising runs that are not valid. */
-	bool minimise;
-	double minimise_s; /* the budget (struct minimise_limits); 0: no cause is looked for unasked */
+	bool minimise, minimise_given; /* --minimise; if it was given as false, nothing is minimised */
+	double minimise_s;             /* the budget (struct minimise_limits); 0: no cause is looked for unasked */
 	bool minimise_s_given, minimise_by_clock;
 	const char *scenario; /* the file for the minimised run; NULL: one named after the run */
 
@@ -92,6 +92,8 @@ enum parse { PARSE_OK, PARSE_HELP, PARSE_BAD };
 enum parse options_parse(struct options *, enum command, int argc, char *argv[], struct buffer *text);
 void options_free(struct options *);
 
+/* Returns whether --minimise=false, or a budget of 0 without --minimise, has turned minimising off. */
+bool options_forbid_minimising(const struct options *);
 /* Returns whether the nodes are the user's own program, from --bin or a C file, and not one that comes with eddy. */
 bool options_has_own_program(const struct options *);
 

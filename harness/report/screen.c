@@ -24,6 +24,7 @@ static const char *const names[SCREEN_KINDS] = {
     [SCREEN_DIAGRAM] = "diagram",
     [SCREEN_LOGS] = "logs",
     [SCREEN_REPLAY] = "replay",
+    [SCREEN_SHRINK] = "shrink",
 };
 
 void
@@ -122,6 +123,23 @@ screen_save(const struct screen *screen, const char *folder, struct buffer *erro
 	if (file != NULL && screen->lines.length > 0)
 		fwrite(screen->lines.bytes, 1, screen->lines.length, file);
 	return output_close(file, folder, SCREEN_FILE, error);
+}
+
+bool
+screen_amend(const struct screen *screen, const char *folder, struct buffer *error)
+{
+	struct screen saved = {0};
+	struct buffer path = {0};
+	bool amended = true;
+
+	buffer_printf(&path, "%s/" SCREEN_FILE, folder);
+	if (screen->lines.length > 0 && file_read(&saved.lines, buffer_string(&path), FILE_MAX)) {
+		screen_add_all(&saved, screen);
+		amended = screen_save(&saved, folder, error);
+	}
+	screen_free(&saved);
+	buffer_free(&path);
+	return amended;
 }
 
 bool

@@ -35,6 +35,7 @@ enum screen_kind {
 	SCREEN_DIAGRAM, /* a path or a command, never broken either */
 	SCREEN_LOGS,
 	SCREEN_REPLAY,
+	SCREEN_SHRINK,
 	SCREEN_KINDS,
 };
 
@@ -56,6 +57,8 @@ void screen_free(struct screen *);
 
 /* Writes SCREEN_FILE into a folder. Returns false, and appends one line to `error`, if that fails. */
 bool screen_save(const struct screen *, const char *folder, struct buffer *error);
+/* The same, but adds the lines to those that the folder has saved. It does nothing if that has saved none. */
+bool screen_amend(const struct screen *, const char *folder, struct buffer *error);
 /* Adds the lines that a run's folder has saved, and the path of its diagram. Returns false if it has saved none. */
 bool screen_load(struct screen *, const char *folder);
 

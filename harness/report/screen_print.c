@@ -44,6 +44,7 @@ static const struct {
     [SCREEN_DIAGRAM] = {PART_NEXT, "Diagram  ", BOLD, NULL},
     [SCREEN_LOGS] = {PART_NEXT, "Logs     ", BOLD, NULL},
     [SCREEN_REPLAY] = {PART_NEXT, "Replay   ", BOLD, NULL},
+    [SCREEN_SHRINK] = {PART_NEXT, "Shrink   ", BOLD, NULL},
 };
 
 struct printer {

@@ -5,6 +5,7 @@
 #include "common/runtime/host.h"
 #include "harness/explain/replies.h"
 #include "harness/explain/why.h"
+#include "harness/run/budget.h"
 #include "harness/run/workload.h"
 #include "pages.h"
 #include "report.h"
@@ -53,7 +54,7 @@ open_messages(const struct run *run, const struct test_options *options)
 		return NULL;
 	if (run->store_path.length == 0)
 		return server_is_simulated(&options->cluster.node) && run->net.all.sent <= TRACE_MESSAGES_MAX &&
-			       (run->cut == CUT_NONE || met_given_limit) && run->storm == NULL
+			       (run->cut == CUT_NONE || met_given_limit) && run->storm == NULL && budget_time_left() > 0
 			   ? run_again(options, run->hash)
 			   : NULL;
 	buffer_printf(&path, "%.*s/messages.jsonl", (int)run->store_path.length, run->store_path.bytes);

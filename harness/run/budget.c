@@ -1,23 +1,96 @@
 /* Keeps the deadline, and derives the limit on messages. */
 #include "budget.h"
 
+#include <sys/wait.h>
+
+#include <errno.h>
 #include <math.h>
+#include <unistd.h>
 
+#include "harness/check/check.h"
+#include "harness/cluster/server.h"
+#include "harness/exit.h"
+#include "harness/os/os.h"
+#include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
+#include "harness/os/trouble.h"
 
-static double deadline; /* 0: there is none */
+#define GUARD_TICK_MS 100
+
+static double deadline = HUGE_VAL;
+static pid_t guard; /* 0: there is none */
 
 void
 budget_set_time(double seconds)
 {
-	deadline = seconds > 0 ? stopwatch_seconds() + seconds : 0;
+	deadline = seconds > 0 ? stopwatch_seconds() + seconds : HUGE_VAL;
 }
 
 double
 budget_time_left(void)
 {
-	return deadline > 0 ? deadline - stopwatch_seconds() : HUGE_VAL;
+	return isinf(deadline) ? HUGE_VAL : deadline - stopwatch_seconds();
 }
+
+void
+budget_set_deadline(double time)
+{
+	deadline = time;
+}
+
+double
+budget_deadline(void)
+{
+	return deadline;
+}
+
+/* ---- the guard --------------------------------------------------------------------- */
+
+static void
+on_overrun(int number)
+{
+	static const char text[] = "Unknown: --time-budget cut the run short " BUDGET_COMPUTING ".\n";
+
+	(void)number;
+	server_kill_all();
+	status_erase();
+	_exit(write(STDOUT_FILENO, text, sizeof(text) - 1) > 0 ? verdict_exit_status(VERDICT_UNKNOWN) : EXIT_CRASH);
+}
+
+/* The guard is a child that sends a signal, since the tracer uses this process's only timer for real time. */
+void
+budget_guard_begin(void)
+{
+	const pid_t guarded = getpid();
+
+	if (isinf(deadline))
+		return;
+	signal(SIGUSR1, on_overrun);
+	if ((guard = os_fork(SIGKILL)) == -1)
+		trouble_err("fork");
+	if (guard != 0)
+		return;
+	signal(SIGINT, SIG_IGN);
+	while (budget_time_left() > -BUDGET_GRACE_S)
+		poll(NULL, 0, GUARD_TICK_MS);
+	kill(guarded, SIGUSR1);
+	_exit(0);
+}
+
+void
+budget_guard_end(void)
+{
+	if (guard == 0)
+		return;
+	signal(SIGUSR1, SIG_IGN);
+	kill(guard, SIGKILL);
+	while (waitpid(guard, NULL, 0) == -1 && errno == EINTR)
+		continue;
+	signal(SIGUSR1, SIG_DFL);
+	guard = 0;
+}
+
+/* ---- messages ---------------------------------------------------------------------- */
 
 /* A scenario lists its operations, and is replayed to its end. */
 uint64_t

@@ -14,10 +14,24 @@
 #define BUDGET_MESSAGES_FACTOR 100
 #define BUDGET_MESSAGES_MIN    100000
 
+/* After the deadline, for runs that cannot stop at once: they are in a checker, or in one long turn of a node. */
+#define BUDGET_GRACE_S   2
+#define BUDGET_COMPUTING "while a node or a checker was computing"
+
 /* Gives all runs from now on so many seconds together. 0 ends the limit. */
 void budget_set_time(double seconds);
 /* Returns the seconds that are left, which are negative once the time is up; HUGE_VAL if there is no limit. */
 double budget_time_left(void);
+/* Set and return the deadline itself, on the clock of stopwatch_seconds(). HUGE_VAL stands for no limit. */
+void budget_set_deadline(double);
+double budget_deadline(void);
+
+/*
+ * Guards a run in this process: if that outlasts the deadline and the grace, eddy says that the verdict is unknown, and
+ * exits. It does nothing without a deadline.
+ */
+void budget_guard_begin(void);
+void budget_guard_end(void);
 
 /* Returns the most messages that a run may deliver in all its phases; UINT64_MAX if there is no limit. */
 uint64_t budget_message_limit(const struct schedule *);

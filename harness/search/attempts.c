@@ -11,6 +11,7 @@
 #include "harness/cluster/interrupt.h"
 #include "harness/os/os.h"
 #include "harness/os/stopwatch.h"
+#include "harness/run/budget.h"
 #include "memory.h"
 
 #define JOBS_MOST     32 /* more would mostly run attempts behind the winner */
@@ -21,6 +22,9 @@
 #define PROCESSOR_PER_S  8.0
 #define REAL_PER_S       40.0
 #define BACKSTOP_LEAST_S 2.0 /* a smaller budget has the backstops of this one */
+
+/* Of the time until the deadline (budget.h). The rest lets the last attempts end, and is there for later steps. */
+#define DEADLINE_SHARE 0.9
 
 /* A budget stands for two processors. So a run that costs more than this counts twice if the other one has to wait. */
 #define LONE_WORK 0.5
@@ -72,6 +76,8 @@ attempts_allow(struct attempts *a, const struct minimise_limits *limits)
 	else
 		a->allowance = (struct allowance){{a->work + attempts_work_of(limits->seconds),
 		    processor_seconds(a) + backstop * PROCESSOR_PER_S, now + backstop * REAL_PER_S}};
+	a->allowance.until[MEASURE_REAL] =
+	    MIN(a->allowance.until[MEASURE_REAL], now + budget_time_left() * DEADLINE_SHARE);
 }
 
 enum minimise_limit

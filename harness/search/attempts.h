@@ -41,7 +41,7 @@ void attempts_free(struct attempts *);
 
 /* Returns the work that a budget of so many seconds stands for. */
 double attempts_work_of(double seconds);
-/* Sets the allowance to these limits, from now on. */
+/* Sets the allowance to these limits, from now on. It ends before the deadline of budget.h. */
 void attempts_allow(struct attempts *, const struct minimise_limits *);
 /* Returns which limit of the allowance has been reached, if any. */
 enum minimise_limit attempts_limit(const struct attempts *);

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "harness/report/report.h"
+#include "harness/run/budget.h"
 #include "harness/run/workload.h"
 
 bool
@@ -71,5 +72,6 @@ brief_report(const struct options *options, const struct run *run)
 		return false;
 	if (run->store_path.length > 0)
 		return print_stored(run, &options->test);
-	return options->test.store == NULL && run->cut == CUT_NONE && print_repeated(options, run);
+	return options->test.store == NULL && run->cut == CUT_NONE && budget_time_left() > 0 &&
+	       print_repeated(options, run);
 }

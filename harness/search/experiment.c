@@ -8,6 +8,7 @@
 #include "harness/explain/story.h"
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
+#include "harness/run/budget.h"
 #include "runner.h"
 
 #define LONG_RUN_OPS 50
@@ -16,6 +17,7 @@
 
 /* What became of the failure in a changed scenario. */
 enum outcome {
+	OUTCOME_UNTRIED, /* the time budget has ended */
 	OUTCOME_SAME,
 	OUTCOME_OTHER, /* the run fails in another way */
 	OUTCOME_GONE,  /* no promise is broken, but the run is not valid: too little has succeeded, say */
@@ -31,6 +33,7 @@ struct experiment {
 	int64_t stopped_ns[FAULT_KINDS]; /* in that run, as in struct rerun */
 	struct buffer text;
 	struct screen *screen;
+	bool lacks_time; /* an outcome was OUTCOME_UNTRIED */
 };
 
 /* Adds a line to the cause. */
@@ -51,10 +54,17 @@ static enum outcome
 try_parts(struct experiment *e, struct parts parts)
 {
 	const struct rerun *rerun = e->runner.rerun;
+	const bool has_time = budget_time_left() > 0;
 
-	runner_begin(&e->runner, &parts);
-	runner_await(&e->runner);
+	if (has_time) {
+		runner_begin(&e->runner, &parts);
+		runner_await(&e->runner);
+	}
 	parts_free(&parts);
+	if (!has_time || rerun->is_cut) {
+		e->lacks_time = true;
+		return OUTCOME_UNTRIED;
+	}
 	if (rerun->valid)
 		return OUTCOME_VALID;
 	if (failure_is_same(e->failure, rerun->failure))
@@ -77,6 +87,7 @@ observe(struct experiment *e)
 	rerun_traced(e->runner.rerun, &parts, &e->trace);
 	memcpy(e->stopped_ns, e->runner.rerun->stopped_ns, sizeof(e->stopped_ns));
 	parts_free(&parts);
+	e->lacks_time = e->runner.rerun->is_cut;
 	return failure_is_same(e->failure, e->runner.rerun->failure);
 }
 
@@ -116,13 +127,15 @@ try_each(struct experiment *e, struct tally *tally, size_t starts, double deadli
 	const struct fault_list *list = &e->scenario->faults;
 
 	for (size_t i = 0; i < list->count; i++) {
-		enum outcome outcome;
+		enum outcome outcome = OUTCOME_UNTRIED;
 
 		if (!list->events[i].start)
 			continue;
-		if (starts > EXPERIMENT_FAULTS_MAX || (starts > 1 && stopwatch_seconds() >= deadline)) {
+		if (starts == 1 || (starts <= EXPERIMENT_FAULTS_MAX && stopwatch_seconds() < deadline))
+			outcome = try_without(e, i);
+		if (outcome == OUTCOME_UNTRIED) {
 			tally->untried++;
-		} else if ((outcome = try_without(e, i)) < OUTCOME_GONE) {
+		} else if (outcome < OUTCOME_GONE) {
 			tally->needless++;
 		} else {
 			tally->needed++;
@@ -184,7 +197,7 @@ blame_faults(struct experiment *e, double deadline)
 	} else if (outcome == OUTCOME_OTHER) {
 		say(e, "No fault is to blame: without any, the run fails in another way (%s).",
 		    e->runner.rerun->failure);
-	} else {
+	} else if (outcome != OUTCOME_UNTRIED) {
 		try_each(e, &tally, starts, deadline);
 		/* If no single fault is to blame, a few are told all the same, since the failure needs some of them. */
 		for (size_t i = 0; tally.needed == 0 && starts <= FAULTS_SHOWN && i < e->scenario->faults.count; i++)
@@ -205,7 +218,9 @@ blame_choices(struct experiment *e)
 	enum outcome outcome;
 
 	parts.choices.count = 0;
-	if ((outcome = try_parts(e, parts)) < OUTCOME_GONE) {
+	if ((outcome = try_parts(e, parts)) == OUTCOME_UNTRIED)
+		return;
+	if (outcome < OUTCOME_GONE) {
 		say(e, "The run fails without the choices of the search, too.");
 		return;
 	}
@@ -295,8 +310,11 @@ experiment_cause(
 		blame_service(&e);
 		blame_races(&e);
 		blame_power(&e);
-		cause = arena_copy(arena, e.text.bytes, e.text.length);
 	}
+	if (e.lacks_time)
+		say(&e, "The time ran out before the experiments for its cause were complete.");
+	if (e.text.length > 0)
+		cause = arena_copy(arena, e.text.bytes, e.text.length);
 	status_clear(STATUS_STEP);
 	runner_free(&e.runner);
 	trace_free(&e.trace);

@@ -14,8 +14,9 @@
 
 /*
  * Returns the cause in sentences, in the arena. Single faults are tried for at most `budget_s` seconds; the text says
- * if some were left. Returns NULL if the scenario has no failure signature (failure.h), or fails in another way than
- * `failure`. It adds the same to the screen, with the faults as rows of the timeline.
+ * if some were left, or if the deadline of budget.h has ended the experiments. Returns NULL if the scenario has no
+ * failure signature (failure.h), or fails in another way than `failure`. It adds the same to the screen, with the
+ * faults as rows of the timeline.
  */
 const char *experiment_cause(
     struct arena *, const struct scenario *, const char *failure, double budget_s, struct screen *);

@@ -396,7 +396,7 @@ explore(struct explored *explored, const struct options *options)
 	status_clear(STATUS_STEP);
 	*explored = *shared;
 	explored->seconds = stopwatch_seconds() - x->started;
-	if (status != 0) {
+	if (status != 0 && status != IN_CHILD_LATE) {
 		explored->end = EXPLORE_FOUND;
 		explored->status = status;
 	}

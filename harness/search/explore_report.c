@@ -9,6 +9,7 @@
 #include "harness/exit.h"
 #include "memory.h"
 #include "minimise.h"
+#include "showing.h"
 #include "sweep.h"
 
 static void
@@ -52,12 +53,27 @@ print_path(const struct explored *explored)
 	buffer_free(&text);
 }
 
+/* A terminal gets the path only if it gets no screen. */
+static void
+explain_path(struct explored *explored, const struct options *options)
+{
+	const bool brief = brief_is_wanted(options);
+	const struct choice_list path = {.items = explored->path, .count = (size_t)explored->depth};
+	struct options one = explore_run_options(options);
+
+	one.test.quiet = !brief;
+	one.test.store = options->test.store;
+	if (!brief)
+		print_path(explored);
+	showing_begin(options);
+	if (!minimise_report(&one, &path, NULL, NULL) && brief)
+		print_path(explored);
+}
+
 int
 run_explore(const struct options *options)
 {
 	struct explored *explored;
-	struct options one = explore_run_options(options);
-	struct choice_list path;
 	int status;
 
 	if (run_refused(options))
@@ -70,12 +86,7 @@ run_explore(const struct options *options)
 		status = EXIT_CRASH;
 	} else if (explored->end == EXPLORE_FOUND) {
 		status = explored->status == 1 ? 1 : EXIT_CRASH;
-		if (brief_is_wanted(options))
-			one.test.quiet = false;
-		else
-			print_path(explored);
-		path = (struct choice_list){.items = explored->path, .count = (size_t)explored->depth};
-		minimise_report(&one, &path, NULL);
+		explain_path(explored, options);
 	}
 	fflush(stdout);
 	free(explored);

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <math.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/mman.h>
@@ -12,7 +13,12 @@
 #include "harness/os/os.h"
 #include "harness/os/trouble.h"
 #include "harness/outside/outside.h"
+#include "harness/run/budget.h"
 #include "harness/vtime/fork_server.h"
+
+/* Between two looks at a child: with a descriptor that tells of its end, and without one. */
+#define TICK_MS       100
+#define SHORT_TICK_MS 1
 
 static void
 silence(void)
@@ -53,14 +59,41 @@ in_child_begin(in_child_fn *fn, void *arg, bool quiet)
 	return pid;
 }
 
+static bool
+has_ended(pid_t pid)
+{
+	siginfo_t end = {0};
+
+	return waitid(P_PID, (id_t)pid, &end, WEXITED | WNOHANG | WNOWAIT) == -1 || end.si_pid != 0;
+}
+
+/* Waits for the end of a child, or of the time budget and its grace. Returns false if the child still runs then. */
+static bool
+ends_in_time(pid_t pid)
+{
+	struct pollfd child = {.fd = os_child_descriptor(pid), .events = POLLIN};
+	bool ended;
+
+	while (!(ended = has_ended(pid)) && budget_time_left() > -BUDGET_GRACE_S)
+		poll(&child, 1, child.fd != -1 ? TICK_MS : SHORT_TICK_MS);
+	if (child.fd != -1)
+		close(child.fd);
+	return ended;
+}
+
 int
 in_child_await(pid_t pid)
 {
+	const bool is_late = !isinf(budget_deadline()) && !ends_in_time(pid);
 	int status;
 
+	if (is_late)
+		kill(pid, SIGKILL);
 	while (waitpid(pid, &status, 0) == -1)
 		if (errno != EINTR)
 			trouble_err("waitpid");
+	if (is_late)
+		return IN_CHILD_LATE;
 	trouble_check_child(status);
 	return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
 }

@@ -12,8 +12,10 @@ typedef int in_child_fn(void *arg);
 /*
  * Forks, calls fn(arg) in the child, and waits for its end. Returns what fn returned (0 to 255), or 128 + the signal
  * that ended the child. The caller sees what the child writes to memory of in_child_memory(), and no other changes.
- * `quiet` discards what the child prints. This process must have only one thread.
+ * `quiet` discards what the child prints. This process must have only one thread. A child that outlasts the time
+ * budget and its grace (budget.h) is killed, and gives IN_CHILD_LATE.
  */
+#define IN_CHILD_LATE (-1)
 int in_child_run(in_child_fn *, void *arg, bool quiet);
 /* The same in two steps, so that several children can run at a time. */
 pid_t in_child_begin(in_child_fn *, void *arg, bool quiet);

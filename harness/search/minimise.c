@@ -267,7 +267,7 @@ has_decisive_fault(struct minimiser *m)
 			keep[i] = i != fault;
 		fewer = parts_keep(&m->now.parts, PART_FAULTS, keep);
 		rerun_parts(m->attempts.rerun, &fewer);
-		found = m->attempts.rerun->failure[0] == '\0';
+		found = m->attempts.rerun->failure[0] == '\0' && !m->attempts.rerun->is_cut;
 		parts_free(&fewer);
 	}
 	return found || count == 0;
@@ -353,10 +353,13 @@ minimise(struct minimised *minimised, const struct options *options, const struc
 	*minimised = (struct minimised){0};
 	if (recorded)
 		minimised->before = size_of(&m.now.parts);
-	if (recorded && m.now.failure[0] != '\0') {
+	if (recorded && m.attempts.rerun->is_cut) {
+		minimised->ended = minimised->gave_up = true;
+	} else if (recorded && m.now.failure[0] != '\0') {
 		strlcpy(m.attempts.wanted, m.now.failure, sizeof(m.attempts.wanted));
-		shrink_all(&m, minimised, limits);
-		if (!minimised->gave_up)
+		if (!limits.only_records)
+			shrink_all(&m, minimised, limits);
+		if (!limits.only_records && !minimised->gave_up)
 			conclude(&m, minimised, limits);
 		strlcpy(minimised->failure, m.now.failure, sizeof(minimised->failure));
 		minimised->after = size_of(&m.now.parts);

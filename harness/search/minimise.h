@@ -20,6 +20,7 @@
 #include "scenario.h"
 
 struct run;
+struct screen;
 
 #define MINIMISE_RUN_S    20   /* seconds of processor time for one attempt; one that needs more is discarded */
 #define MINIMISE_LINE_MAX 1024 /* bytes, with the NUL */
@@ -34,6 +35,7 @@ struct minimise_limits {
 	bool by_clock; /* they are seconds of real time instead */
 	int jobs;      /* attempts at a time, which does not change the result; 0: one for each processor */
 	bool gives_up; /* on a run that costs about as much as the budget, unless a short one fails in the same way */
+	bool only_records; /* the scenario is the whole run */
 };
 
 /* A run that has ended, and what scenario_recorder() has written of it. It saves minimise() from repeating the run. */
@@ -58,7 +60,7 @@ struct minimised {
 	struct scenario scenario; /* the smallest that still fails; the recorded run if there was no time to minimise */
 	size_t runs;              /* the attempts */
 	bool ended;               /* a limit ended it, so that an even smaller scenario may exist */
-	bool gave_up;             /* see `gives_up` of the limits */
+	bool gave_up;             /* see `gives_up` of the limits; also if there was no time to record the run */
 	enum minimise_limit limit; /* which one; none: no single operation or fault can be left out */
 	struct minimised_size before, after;
 	/*
@@ -88,9 +90,13 @@ bool minimised_is_large(struct minimised_size);
  * options have a store, that run is kept in its folder MINIMISE_STORE, which is a store of its own. The scenario is
  * written to options->scenario, or to a file named after the run, and then it prints how to replay that. A single run
  * that has neither a store nor --minimise leaves no file. On a terminal it prints a screen instead (brief.h).
- * Returns whether it has explained the failure.
+ * Returns whether it has explained the failure. It only writes the scenario if the options turn minimising off.
+ *
+ * It keeps the deadline of budget.h, which the caller has set with showing_begin(). If it gives up, it adds
+ * the command that would go on to `findings`, which may be NULL.
  */
 #define MINIMISE_STORE "minimised"
-bool minimise_report(const struct options *, const struct choice_list *, const struct recorded_run *);
+bool minimise_report(
+    const struct options *, const struct choice_list *, const struct recorded_run *, struct screen *findings);
 
 #endif

@@ -1,6 +1,7 @@
 /* Writes the minimised scenario to a file, and prints the outcome and the story of its run. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "brief.h"
@@ -8,13 +9,26 @@
 #include "fault_words.h"
 #include "harness/cluster/interrupt.h"
 #include "harness/explain/story.h"
+#include "harness/os/os.h"
 #include "harness/os/status_line.h"
+#include "harness/os/stopwatch.h"
 #include "harness/report/report.h"
 #include "harness/run/budget.h"
 #include "harness/run/workload.h"
+#include "harness/shell/shell_words.h"
 #include "in_child.h"
 #include "minimise.h"
 #include "swarm.h"
+
+/* The steps end at these shares of the time that is left when they begin. The story gets the rest. */
+#define SHRINK_SHARE     0.75
+#define EXPERIMENT_SHARE 0.5
+
+#define NO_TIME     "There was no time to shrink this run."
+#define MORE_WORK_S 300 /* the least that the command for shrinking further gives */
+
+/* What the child that retells a run returns. */
+enum { RETOLD_AS_SCREEN, RETOLD_IN_FULL, RETOLD_TOO_LATE };
 
 struct retelling {
 	const struct options *options;
@@ -29,6 +43,18 @@ static bool
 is_asked(const struct options *options)
 {
 	return options->minimise || options->sweep || options->explore.wanted || options->scenario != NULL;
+}
+
+/* Moves the deadline forward, to this share of the time that is left. Returns the old one, which the caller puts back.
+ */
+static double
+ration_time(double share)
+{
+	const double deadline = budget_deadline(), left = budget_time_left();
+
+	if (left > 0)
+		budget_set_deadline(stopwatch_seconds() + left * share);
+	return deadline;
 }
 
 /* ---- the scenario ------------------------------------------------------------------ */
@@ -62,6 +88,32 @@ save(const struct minimised *minimised, const char *path)
 		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
 	buffer_free(&error);
 	return saved;
+}
+
+/* Returns a command that minimises for longer: the scenario in this file, or without one the run itself. */
+static const char *
+shrink_command(struct arena *arena, const struct options *options, const char *path)
+{
+	char *const *args = options->test.cluster.node.args;
+	struct options bare = *options;
+	struct buffer line = {0};
+	const char *command;
+
+	bare.test.cluster.node.args = NULL;
+	if (path != NULL) {
+		shell_words_quote(&line, os_arguments[0]);
+		shell_words_quote_all(&line, (const char *const[]){"sim", "--replay", path, NULL});
+	} else {
+		options_command(&bare, options->test.seed, &line);
+	}
+	buffer_printf(&line, " --minimise --minimise-work %.0f", MAX(MORE_WORK_S, 2 * options->minimise_s));
+	if (path == NULL && args != NULL && args[0] != NULL) {
+		buffer_append_string(&line, " --");
+		shell_words_quote_all(&line, (const char *const *)args);
+	}
+	command = arena_copy(arena, line.bytes, line.length);
+	buffer_free(&line);
+	return command;
 }
 
 /* ---- its size ---------------------------------------------------------------------- */
@@ -100,17 +152,15 @@ size_words(struct arena *arena, const struct minimised *minimised)
 		sizes[1] = sizes[--count];
 	size = story_list(arena, sizes, count);
 	if (after->nodes + after->operations + after->faults < before->nodes + before->operations + before->faults)
-		return arena_printf(arena, "The run was shrunk to %s%s.", size,
-		    minimised->ended && minimised_is_large(*after) ? "; --minimise-work 300 may shrink it further"
-								   : "");
+		return arena_printf(arena, "The run was shrunk to %s.", size);
 	if (minimised->ended)
-		return "There was no time to shrink this run. Try --minimise-work 300.";
+		return NO_TIME;
 	return arena_printf(arena, "The run has %s, and cannot be shrunk.", size);
 }
 
 /* ---- its story --------------------------------------------------------------------- */
 
-/* Runs in a child process. Returns 0 if it has printed a screen. */
+/* Runs in a child process. */
 static int
 retell_in_child(void *arg)
 {
@@ -123,6 +173,10 @@ retell_in_child(void *arg)
 	test->quiet = true;
 	test->repeat = NULL; /* only the scenario repeats it */
 	run_test(&run, test);
+	if (run.cut == CUT_TIME) {
+		run_free(&run);
+		return RETOLD_TOO_LATE;
+	}
 	run.cause = r->cause;
 	run.findings = &r->findings;
 	if (!(shown = r->brief && brief_report(options, &run))) {
@@ -132,32 +186,40 @@ retell_in_child(void *arg)
 			printf("diagram of the minimised run: %s/latest/report.html\n", test->store);
 	}
 	run_free(&run);
-	return shown ? 0 : 1;
+	return shown ? RETOLD_AS_SCREEN : RETOLD_IN_FULL;
 }
 
-/* A run that crashes has told its own story in full, so that the minimised one is only stored. */
-static void
+/*
+ * A run that crashes has told its own story in full, so that the minimised one is only stored. Returns false if there
+ * was no time to repeat the run.
+ */
+static bool
 retell(struct retelling *r)
 {
 	const char *store = r->options->test.store;
 	bool crashes = failure_has(r->minimised->failure, "signal") || failure_has(r->minimised->failure, "crash");
+	int status = RETOLD_IN_FULL;
 
 	r->minimised->scenario.options.test.store =
 	    store != NULL ? arena_printf(r->arena, "%s/" MINIMISE_STORE, store) : NULL;
 	if (r->brief) {
 		if (failure_has(r->minimised->failure, "signal")) /* the child will tell of its own end */
 			brief_print_verdict(&r->options->test, SCREEN_BAD, "CRASHED");
-		if (in_child_run(retell_in_child, r, false) != 0) {
-			putchar('\n');
-			screen_print(&r->findings, stdout);
-		}
+		status = in_child_run(retell_in_child, r, false);
 	} else if (crashes) {
 		story_print(&(struct story){.cause = r->cause}, NULL, stdout);
 		if (store != NULL)
 			in_child_run(retell_in_child, r, true);
 	} else {
-		in_child_run(retell_in_child, r, false);
+		status = in_child_run(retell_in_child, r, false);
 	}
+	if (status == RETOLD_TOO_LATE || status == IN_CHILD_LATE)
+		return false;
+	if (r->brief && status != RETOLD_AS_SCREEN) {
+		putchar('\n');
+		screen_print(&r->findings, stdout);
+	}
+	return true;
 }
 
 /* A run that has stayed large has too many faults to try each. But the last one that it needs is known. */
@@ -181,59 +243,104 @@ tell_damage(struct retelling *r)
 			    fault_words(r->arena, scenario, i, &(struct trace){0}, NULL));
 }
 
+static void
+find_cause(struct retelling *r)
+{
+	const double deadline = ration_time(EXPERIMENT_SHARE);
+
+	r->cause = experiment_cause(r->arena, &r->minimised->scenario, r->minimised->failure,
+	    interrupt_signal() != 0 ? 0 : r->options->minimise_s, &r->findings);
+	budget_set_deadline(deadline);
+}
+
+/* Says how to go on with a run that was not shown any smaller. */
+static void
+offer_more(const struct options *options, const char *command, struct screen *findings)
+{
+	if (!brief_is_wanted(options))
+		printf("to shrink the run further: %s\n", command);
+	if (findings != NULL) {
+		screen_add(findings, SCREEN_CAUSE, NO_TIME);
+		screen_add(findings, SCREEN_SHRINK, command);
+	}
+}
+
 /* Returns whether it has explained the failure. */
 static bool
-tell(const struct options *options, struct minimised *minimised)
+tell(const struct options *options, struct minimised *minimised, struct screen *findings)
 {
 	struct retelling r = {options, minimised, &minimised->scenario.arena, brief_is_wanted(options), NULL, {{0}}};
 	const char *path = name_file(&r);
 	const char *command = path != NULL && save(minimised, path) ? scenario_command(r.arena, path, NULL) : NULL;
+	const char *more = shrink_command(r.arena, options, command != NULL ? path : NULL);
+	const bool may_shrink =
+	    minimised->ended && (minimised->limit == MINIMISE_LIMIT_CLOCK || minimised_is_large(minimised->after));
+	bool told = false;
 
 	if (!r.brief)
 		print_sizes(minimised);
 	screen_add(&r.findings, SCREEN_CAUSE, size_words(r.arena, minimised));
 	screen_add(&r.findings, SCREEN_REPLAY, command);
-	r.cause = experiment_cause(r.arena, &minimised->scenario, minimised->failure,
-	    interrupt_signal() != 0 ? 0 : options->minimise_s, &r.findings);
+	screen_add(&r.findings, SCREEN_SHRINK, may_shrink ? more : NULL);
+	find_cause(&r);
 	tell_damage(&r);
-	if (r.cause != NULL)
-		retell(&r);
-	else
+	if (r.cause == NULL)
 		puts("no cause: the run does not fail in the same way each time, so no experiment can be made");
+	else if (!(told = retell(&r)))
+		offer_more(options, more, findings);
+	if (told && may_shrink)
+		offer_more(options, more, NULL);
 	if (path == NULL)
 		puts("--minimise writes such a run to a scenario file");
 	else if (command != NULL && (!r.brief || r.cause == NULL))
 		printf("scenario %s; again with: %s\n", path, command);
 	screen_free(&r.findings);
-	return r.cause != NULL;
+	return told;
+}
+
+/* Writes the scenario of a run that is not to be minimised. */
+static void
+save_whole(const struct options *options, struct minimised *minimised)
+{
+	const struct retelling r = {.options = options, .arena = &minimised->scenario.arena};
+	const char *path = name_file(&r);
+
+	if (path != NULL && save(minimised, path))
+		printf("scenario %s; again with: %s\n", path, scenario_command(r.arena, path, NULL));
 }
 
 bool
-minimise_report(const struct options *options, const struct choice_list *choices, const struct recorded_run *run)
+minimise_report(const struct options *options, const struct choice_list *choices, const struct recorded_run *run,
+    struct screen *findings)
 {
 	struct minimise_limits limits = minimise_limits_of(options);
 	struct minimised minimised;
 	struct swarm swarm = {0};
 	struct buffer error = {0};
 	bool recorded, told = false;
+	double deadline;
 
 	if (options->swarm && !swarm_draw(&swarm, options, options->test.seed))
 		return false;
-	budget_set_time(0); /* minimising has a budget of its own */
 	interrupt_catch(true);
 	interrupt_spare_runs(true);
 	status_set(STATUS_STEP, "minimising the run");
 	limits.gives_up = !is_asked(options);
+	limits.only_records = options_forbid_minimising(options);
+	deadline = ration_time(limits.only_records ? 1 : SHRINK_SHARE);
 	recorded = minimise(&minimised, options->swarm ? &swarm.options : options, choices, run, limits, &error);
+	budget_set_deadline(deadline);
 	status_clear(STATUS_STEP);
 	if (minimised.obstacle[0] != '\0')
 		printf("while minimising, %s\n", minimised.obstacle);
 	if (!recorded)
 		fprintf(stderr, "eddy: the run could not be recorded: %s\n", buffer_string(&error));
-	else if (minimised.gave_up && !brief_is_wanted(options))
-		puts("to shorten the run and find its cause, add --minimise");
-	else if (minimised.failure[0] != '\0' && !minimised.gave_up)
-		told = tell(options, &minimised);
+	else if (minimised.gave_up)
+		offer_more(options, shrink_command(&minimised.scenario.arena, options, NULL), findings);
+	else if (minimised.failure[0] != '\0' && limits.only_records)
+		save_whole(options, &minimised);
+	else if (minimised.failure[0] != '\0')
+		told = tell(options, &minimised, findings);
 	else if (is_asked(options) && minimised.obstacle[0] == '\0' && !brief_is_wanted(options))
 		printf("nothing to minimise: no checker but :stats complains, or there is too little to judge\n");
 	fflush(stdout);

@@ -8,6 +8,7 @@
 
 #include "harness/os/file_read.h"
 #include "harness/os/trouble.h"
+#include "harness/run/budget.h"
 #include "harness/run/workload.h"
 #include "in_child.h"
 
@@ -76,7 +77,7 @@ void
 rerun_forget(struct rerun *rerun)
 {
 	rerun->failure[0] = '\0';
-	rerun->valid = false;
+	rerun->valid = rerun->is_cut = false;
 	rerun->work = 0;
 	rerun->hash = 0;
 	memset(rerun->stopped_ns, 0, sizeof(rerun->stopped_ns));
@@ -112,6 +113,7 @@ run_here(struct rerun *rerun, const struct test_options *options)
 	if (test.messages != NULL)
 		fflush(test.messages);
 	rerun->valid = run_exit_status(&run) == 0;
+	rerun->is_cut = run.cut == CUT_TIME;
 	rerun->hash = run.hash;
 	rerun->work = rerun_work_of(&test, &run);
 	note_stops(rerun, &run.history);
@@ -171,8 +173,9 @@ rerun_test(struct rerun *rerun, const struct test_options *test)
 	rerun->test = test;
 	rewind(rerun->output);
 	rerun_forget(rerun);
-	status = in_child_run(run_in_child, rerun, true);
+	status = test != NULL && budget_time_left() <= 0 ? IN_CHILD_LATE : in_child_run(run_in_child, rerun, true);
 	rerun->test = NULL;
+	rerun->is_cut |= status == IN_CHILD_LATE;
 	if (status <= 128)
 		return;
 	file_read_stream_end(&output, rerun->output, OUTPUT_MAX);

@@ -12,6 +12,7 @@ typedef bool rerun_next_fn(void *arg, struct parts *);
 struct rerun {
 	char failure[FAILURE_MAX]; /* its signature; empty: it has none, or there is an obstacle */
 	bool valid;
+	bool is_cut;                      /* by the time budget (budget.h), so that it tells nothing */
 	double work;                      /* see rerun_work(); 0: it has ended its process */
 	uint64_t hash;                    /* of its events; 0: it has ended its process */
 	int64_t stopped_ns[FAULT_KINDS];  /* when each kind of fault was last stopped; 0: never */

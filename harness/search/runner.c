@@ -22,7 +22,7 @@
 
 /* The text of the scenario follows. */
 struct request {
-	size_t length; /* 0: there are no more runs */
+	size_t length;
 	bool drawn;
 	uint64_t plans_seed;
 };
@@ -90,7 +90,7 @@ next_parts(void *arg, struct parts *parts)
 	if (shared->owes_answer && stopwatch_seconds() - s->began > SERIES_S)
 		return false;
 	answer(s->runner);
-	shared->has_ended = !receive_all(s->runner->socket, &request, sizeof(request), 0) || request.length == 0 ||
+	shared->has_ended = !receive_all(s->runner->socket, &request, sizeof(request), 0) ||
 			    !receive_all(s->runner->socket, buffer_reserve(&text, request.length), request.length, 0);
 	shared->owes_answer = !shared->has_ended;
 	if (shared->owes_answer)
@@ -198,13 +198,13 @@ runner_processor_s(const struct runner *runner)
 	return runner->shared->processor_s;
 }
 
-/* Other children have inherited the socket, so closing it would tell the process nothing. */
+/* Other children have inherited the socket, so merely closing it would tell the process nothing. */
 void
 runner_free(struct runner *runner)
 {
 	if (runner->pid != 0) {
 		runner_await(runner);
-		send_request(runner, &(struct parts){0}, &(struct buffer){0});
+		shutdown(runner->socket, SHUT_WR);
 		while (waitpid(runner->pid, NULL, 0) == -1 && errno == EINTR)
 			continue;
 		close(runner->socket);

@@ -12,9 +12,12 @@
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
 #include "harness/report/report.h"
+#include "harness/run/budget.h"
 #include "harness/run/run.h"
 #include "harness/shell/shell_words.h"
+#include "minimise.h"
 #include "scenario.h"
+#include "showing.h"
 #include "sweep.h"
 
 const char *
@@ -56,17 +59,29 @@ compare_with_record(const char *path, const struct scenario *scenario, const str
 		    path, scenario->comment, now);
 }
 
-/* A scenario is not made smaller, but tried without each of its faults. */
+/* Unless it is to be minimised, a scenario is tried without each of its faults. */
 static const char *
 find_cause(const struct scenario *scenario, struct run *run, struct screen *findings)
 {
 	const struct options *o = &scenario->options;
 	char failure[FAILURE_MAX];
 
-	if (o->test.quiet || o->minimise_s <= 0 || run->signal != 0 || run->workload_failed)
+	if (o->test.quiet || o->minimise || options_forbid_minimising(o) || run->signal != 0 || run->workload_failed)
 		return NULL;
 	failure_of_run(failure, run);
 	return experiment_cause(&run->history.arena, scenario, failure, o->minimise_s, findings);
+}
+
+/* Returns whether it has explained the failure. */
+static bool
+minimise_again(const struct scenario *scenario, const struct run *run)
+{
+	const struct options *o = &scenario->options;
+
+	if ((!o->minimise && o->scenario == NULL) || run_exit_status(run) == 0 || run->signal != 0 ||
+	    run->workload_failed || run->cut != CUT_NONE)
+		return false;
+	return minimise_report(o, scenario->choices.count > 0 ? &scenario->choices : NULL, NULL, NULL);
 }
 
 static int
@@ -78,15 +93,22 @@ run_once(const char *path, char *const *extra, const struct scenario *scenario)
 
 	if (scenario->options.test.quiet)
 		status_mute();
+	budget_guard_begin();
 	run_test(&run, &scenario->options.test);
+	budget_guard_end();
+	showing_begin(&scenario->options);
 	if (scenario->choices.missed > 0)
 		fprintf(stderr, "eddy: %s: %zu of %zu choices could not be made\n", path, scenario->choices.missed,
 		    scenario->choices.count);
 	run.cause = find_cause(scenario, &run, &findings);
 	run.findings = &findings;
 	screen_add(&findings, SCREEN_REPLAY, scenario_command(&run.history.arena, path, extra));
-	if (!brief_is_wanted(&scenario->options) || !brief_report(&scenario->options, &run))
+	if (!brief_is_wanted(&scenario->options)) {
 		report_run(&run, &scenario->options.test);
+		minimise_again(scenario, &run);
+	} else if (!minimise_again(scenario, &run) && !brief_report(&scenario->options, &run)) {
+		report_run(&run, &scenario->options.test);
+	}
 	compare_with_record(path, scenario, &run);
 	status = run_exit_status(&run);
 	run_free(&run);
@@ -121,8 +143,10 @@ run_scenario(const char *path, char *const *extra)
 	struct scenario scenario = {0};
 	struct buffer error = {0};
 	int status = EXIT_ARGUMENTS;
+	const bool read = scenario_read(&scenario, path, extra, &error);
 
-	if (!scenario_read(&scenario, path, extra, &error))
+	budget_set_time(scenario.options.time_budget_s);
+	if (!read)
 		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
 	else if (scenario.options.source != NULL)
 		status = compile(path, scenario.options.source);
@@ -130,6 +154,7 @@ run_scenario(const char *path, char *const *extra)
 		status = search(path, &scenario);
 	else
 		status = run_once(path, extra, &scenario);
+	budget_set_time(0);
 	scenario_free(&scenario);
 	buffer_free(&error);
 	return status;

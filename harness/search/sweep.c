@@ -29,6 +29,7 @@
 #include "in_child.h"
 #include "memory.h"
 #include "minimise.h"
+#include "showing.h"
 #include "swarm.h"
 #include "sweep.h"
 #include "twice.h"
@@ -37,8 +38,6 @@
 #define AHEAD_MAX 1024 /* seeds that may be started before the first one under way is done */
 #define UNASKED_S 8    /* the budget for minimising a single run without --minimise */
 #define TICK_MS   100  /* the longest wait between updates of the progress line */
-#define GRACE_S \
-	2 /* after the time budget, for runs that cannot stop at once: they are in a checker or in one long turn */
 
 struct sweep {
 	const struct options *options;
@@ -119,22 +118,31 @@ report_in_full(const struct finished *f)
 	fflush(stdout);
 }
 
-/* `given` are the options as the user has typed them: the command of a swarm is shorter than that of its draw. */
+/*
+ * `given` are the options as the user has typed them: the command of a swarm is shorter than that of its draw. It adds
+ * that command to the findings.
+ */
 static bool
-report_briefly(struct finished *f, const struct options *given)
+report_briefly(struct finished *f, const struct options *given, struct screen *findings)
 {
-	struct screen findings = {0};
 	struct buffer command = {0};
 	bool printed;
 
 	options_repeat(&given->test, false, &command);
-	screen_add(&findings, SCREEN_REPLAY, buffer_string(&command));
-	f->run.findings = &findings;
+	screen_add(findings, SCREEN_REPLAY, buffer_string(&command));
+	f->run.findings = findings;
 	printed = brief_report(f->options, &f->run);
 	f->run.findings = NULL;
-	screen_free(&findings);
 	buffer_free(&command);
 	return printed;
+}
+
+/* For a failure that gets no screen: the findings are only worth printing if they say how to shrink it. */
+static void
+print_findings(const struct screen *findings)
+{
+	if (screen_has(findings, SCREEN_SHRINK))
+		screen_print(findings, stdout);
 }
 
 /* Takes the checker's first warning, or else one of the protocol. Right nodes also send errors, and talk too early. */
@@ -430,8 +438,8 @@ await(struct sweep *sweep)
 		sweep->signal = result.status;
 		break;
 	case WORKERS_TIMEOUT:
-		if (budget_time_left() < -GRACE_S)
-			give_up(sweep, "--time-budget ended while a node or a checker was computing");
+		if (budget_time_left() < -BUDGET_GRACE_S)
+			give_up(sweep, "--time-budget ended " BUDGET_COMPUTING);
 		break;
 	}
 }
@@ -445,42 +453,60 @@ discard_rest(struct sweep *sweep)
 			close(sweep->ahead[i % AHEAD_MAX].result.output);
 }
 
+/* The first failing seed, and what is known of it. */
+struct first_failure {
+	struct options options;
+	struct screen findings;
+};
+
 /* Runs in a child process. Returns 0 if it has printed a screen. */
 static int
 show_again(void *arg)
 {
+	struct first_failure *first = arg;
 	struct finished f;
 	bool printed;
 
-	if (!finish(&f, arg, NULL))
+	if (!finish(&f, &first->options, NULL))
 		return 1;
-	printed = report_briefly(&f, arg);
+	printed = f.run.cut != CUT_TIME && report_briefly(&f, &first->options, &first->findings);
 	finished_free(&f);
 	return printed ? 0 : 1;
 }
 
-/* Minimises the first failing seed, unless --minimise-budget is 0 or --quiet is given, and reports it if that is due.
- */
+/* Returns whether the user has asked for the scenario of a failure. Then not even -q prevents it. */
+static bool
+wants_scenario(const struct options *o)
+{
+	return o->minimise || o->scenario != NULL;
+}
+
+/* Minimises the first failing seed if that is wanted, and reports it if that is due. */
 static void
 explain_first(const struct sweep *sweep)
 {
-	const struct workers_result *first = &sweep->unreported;
-	struct options one = *sweep->options;
+	const struct options *o = sweep->options;
+	const struct workers_result *unreported = &sweep->unreported;
+	struct first_failure first = {.options = *o};
 	bool told = false;
 
-	one.test.seed = sweep->first_failing;
-	one.test.brief = true;
-	if (sweep->failures > 0 && sweep->status != EXIT_ARGUMENTS && sweep->signal == 0 && one.minimise_s > 0 &&
-	    !one.test.quiet && !sweep->workload_failed)
-		told = minimise_report(&one, NULL, NULL);
-	if (first->status == 0)
-		return;
-	if (told ||
-	    (sweep->signal == 0 && first->status != WORKERS_CRASHED && in_child_run(show_again, &one, false) == 0))
-		close(first->output);
-	else
-		print_seed(sweep, first);
-	putchar('\n');
+	first.options.test.seed = sweep->first_failing;
+	first.options.test.brief = true;
+	showing_begin(o);
+	if (sweep->failures > 0 && sweep->status != EXIT_ARGUMENTS && sweep->signal == 0 && !sweep->workload_failed &&
+	    (wants_scenario(o) || (!o->test.quiet && !options_forbid_minimising(o))))
+		told = minimise_report(&first.options, NULL, NULL, &first.findings);
+	if (unreported->status != 0) {
+		if (told || (sweep->signal == 0 && unreported->status != WORKERS_CRASHED && budget_time_left() > 0 &&
+				in_child_run(show_again, &first, false) == 0)) {
+			close(unreported->output);
+		} else {
+			print_seed(sweep, unreported);
+			print_findings(&first.findings);
+		}
+		putchar('\n');
+	}
+	screen_free(&first.findings);
 }
 
 /* One short run may have no success of some kind. All of them together must, or nothing was put to the test. */
@@ -539,8 +565,8 @@ run_sweep(const struct options *options)
 	if (!workers_stop(sweep->pool) && sweep->status == 0)
 		sweep->status = EXIT_CRASH;
 	status_clear(STATUS_STEP);
-	budget_set_time(0);
 	explain_first(sweep);
+	budget_set_time(0);
 	if (sweep->signal == 0)
 		sweep->signal = interrupt_signal();
 	judge_all(sweep);
@@ -598,13 +624,40 @@ can_simulate(const struct node_options *node)
 }
 
 /*
- * Returns whether a single simulation is minimised if it fails. One that breaks a promise is also minimised unasked,
- * for the sake of its cause, unless that is in the way of whoever reads a trace.
+ * Returns whether a single simulation is recorded, for its failure. One that breaks a promise is also minimised
+ * unasked, for the sake of its cause, unless that is in the way of whoever reads a trace.
  */
 static bool
 may_minimise(const struct options *o)
 {
-	return o->minimise || (o->command == COMMAND_SIM && !o->test.quiet && !o->test.trace && o->minimise_s > 0);
+	return wants_scenario(o) ||
+	       (o->command == COMMAND_SIM && !o->test.quiet && !o->test.trace && !options_forbid_minimising(o));
+}
+
+/* Returns whether it has explained the failure. */
+static bool
+minimise_one(const struct options *options, const struct run *run, FILE *lines, struct screen *findings)
+{
+	const int status = run_exit_status(run);
+	struct options one = *options;
+
+	if (status == 0 || run->workload_failed || run->cut != CUT_NONE || interrupt_signal() != 0 ||
+	    !may_minimise(options) || (!wants_scenario(options) && status != verdict_exit_status(VERDICT_INVALID)))
+		return false;
+	if (!one.minimise && !one.minimise_s_given)
+		one.minimise_s = UNASKED_S;
+	return minimise_report(&one, NULL, lines != NULL ? &(struct recorded_run){run, lines} : NULL, findings);
+}
+
+/* The screen of a stored run is for another process to print. */
+static void
+store_findings(struct run *run, const struct screen *findings)
+{
+	struct buffer error = {0};
+
+	if (run->store_path.length > 0 && !screen_amend(findings, buffer_string(&run->store_path), &error))
+		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
+	buffer_free(&error);
 }
 
 /* A terminal gets one screen: that of the minimised run, if there is one. */
@@ -614,29 +667,35 @@ run_one(const struct options *options)
 	const bool brief = brief_is_wanted(options);
 	FILE *lines = may_minimise(options) ? tmpfile() : NULL;
 	struct options one = *options;
+	struct screen findings = {0};
 	struct finished f;
-	bool told = false;
+	bool told;
 	int status;
 
 	if (one.command == COMMAND_TEST && !one.seed_given)
 		arc4random_buf(&one.test.seed, sizeof(one.test.seed));
+	budget_guard_begin();
 	if (!finish(&f, &one, lines))
 		exit(EXIT_ARGUMENTS);
+	budget_guard_end();
 	status = run_exit_status(&f.run);
+	if (status != 0 && one.command == COMMAND_SIM)
+		showing_begin(&one);
 	if (!brief)
 		report_in_full(&f);
-	if (!one.minimise && !one.minimise_s_given)
-		one.minimise_s = UNASKED_S;
-	if (status != 0 && !f.run.workload_failed && f.run.cut == CUT_NONE && interrupt_signal() == 0 &&
-	    may_minimise(&one) && (one.minimise || status == verdict_exit_status(VERDICT_INVALID)))
-		told = minimise_report(&one, NULL, lines != NULL ? &(struct recorded_run){&f.run, lines} : NULL);
+	told = minimise_one(&one, &f.run, lines, &findings);
 	if (lines != NULL)
 		fclose(lines);
-	one.minimise_s = options->minimise_s;
-	if (brief && told && f.run.store_path.length > 0)
-		report_story(&f.run, &f.options->test, NULL);
-	if (brief && !told && !report_briefly(&f, &one))
+	if (!brief) {
+		store_findings(&f.run, &findings);
+	} else if (told) {
+		if (f.run.store_path.length > 0)
+			report_story(&f.run, &f.options->test, NULL);
+	} else if (!report_briefly(&f, &one, &findings)) {
 		report_in_full(&f);
+		print_findings(&findings);
+	}
+	screen_free(&findings);
 	finished_free(&f);
 	return status;
 }
@@ -676,7 +735,7 @@ run_kind(const struct options *options)
 		return run_explore(options);
 	if (options->swarm)
 		return run_swarm(options);
-	if ((options->sweep || options->minimise) && run_refused(options))
+	if ((options->sweep || wants_scenario(options)) && run_refused(options))
 		return EXIT_CRASH;
 	return run_seeds(options);
 }
