@@ -114,6 +114,7 @@ run_tests(const struct options *o)
 		status = run_scenario(o->replay, o->beside);
 		junit_add_run(&report, "scenario", o->replay, status, NULL);
 	} else {
+		options_warn_of_unused(o, o->beside);
 		status = run_wanted(o);
 		if (o->sweep)
 			return status;

@@ -71,7 +71,7 @@ struct options {
 	const char *scenario; /* the file for the minimised run; NULL: one named after the run */
 
 	const char *replay; /* the file of a scenario to run, which has all other options */
-	char **beside;      /* with it: all other words of the command line, NULL-terminated */
+	char **beside;      /* all words of the command line but those of --replay, NULL-terminated */
 
 	/* For `eddy check`. */
 	const char *const *histories;    /* the files to judge, NULL-terminated; "-" is standard input */
@@ -91,6 +91,9 @@ enum parse { PARSE_OK, PARSE_HELP, PARSE_BAD };
  */
 enum parse options_parse(struct options *, enum command, int argc, char *argv[], struct buffer *text);
 void options_free(struct options *);
+
+/* Prints a warning on stderr for each flag among these words that has no effect. They end with NULL, or are NULL. */
+void options_warn_of_unused(const struct options *, char *const *words);
 
 /* Returns whether --minimise=false, or a budget of 0 without --minimise, has turned minimising off. */
 bool options_forbid_minimising(const struct options *);

@@ -81,6 +81,8 @@ struct generator *generator_start(
 const struct generator_progress *generator_progress(const struct generator *);
 struct generator_answers generator_answers(const struct generator *, int node);
 const struct nemesis *generator_nemesis(const struct generator *);
+/* Returns how many of the listed operations have not begun. */
+size_t generator_ops_left(const struct generator *);
 
 /*
  * For a controlled scheduler, right after generator_start(), with listed operations. generator_hold() opens the

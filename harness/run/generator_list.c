@@ -84,6 +84,12 @@ list_is_done(struct generator *g)
 	return true;
 }
 
+size_t
+generator_ops_left(const struct generator *g)
+{
+	return list_is_given(g) ? g->listed.list->count - g->listed.taken : 0;
+}
+
 void
 list_invoke(struct generator *g, struct worker *worker, bool final_phase)
 {

@@ -62,4 +62,5 @@ op_cursor_advance(struct op_cursor *cursor, int worker)
 {
 	assert(cursor->places[worker] < cursor->list->count);
 	cursor->places[worker]++;
+	cursor->taken++;
 }

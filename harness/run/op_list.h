@@ -40,6 +40,7 @@ struct op_cursor {
 	const struct op_list *list;
 	size_t *places; /* by worker */
 	int workers;
+	size_t taken; /* operations that op_cursor_advance() has passed */
 };
 
 /* The list is borrowed. Free the cursor with op_cursor_free(). */

@@ -595,6 +595,17 @@ keep_faults(struct test *test)
 	test->run->fault_count = nemesis->done.count;
 }
 
+static void
+count_left(struct test *test)
+{
+	const struct fault_list *listed = test->options->nemesis.list;
+
+	if (generator_progress(test->generator)->phase != PHASE_DONE)
+		return;
+	test->run->ops_left = generator_ops_left(test->generator);
+	test->run->faults_left = listed != NULL ? listed->count - generator_nemesis(test->generator)->next : 0;
+}
+
 /* Announces the run, with the node's arguments: a flag that was meant for eddy, but went to the node, shows there. */
 static void
 announce_run(const struct test *test)
@@ -681,6 +692,7 @@ run_phases(struct test *test)
 	report_silence(test);
 	if (test->generator != NULL) {
 		keep_faults(test);
+		count_left(test);
 		test->run->final_from = generator_progress(test->generator)->final_from;
 	}
 	inspect_off_record(test);

@@ -50,6 +50,7 @@ struct run {
 	uint64_t late;             /* replies to closed clients that were excused, since faults may stall nodes */
 	const struct fault_event *faults; /* what the nemesis did, in the history's arena: can be replayed as a list */
 	size_t fault_count;
+	size_t ops_left, faults_left;  /* of a scenario: they never happened, although the run came to its end */
 	size_t final_from;             /* index in the history where the final phase begins; SIZE_MAX: there was none */
 	struct disk_use disks;         /* in the end */
 	bool threaded;                 /* a traced node has run several threads */

@@ -98,5 +98,7 @@ bool minimised_is_large(struct minimised_size);
 #define MINIMISE_STORE "minimised"
 bool minimise_report(
     const struct options *, const struct choice_list *, const struct recorded_run *, struct screen *findings);
+/* Call it at the end of a command, with its exit status. It says so on stderr if --scenario has got no file. */
+void minimise_warn_of_no_file(const struct options *, int status);
 
 #endif

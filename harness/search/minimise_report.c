@@ -8,6 +8,7 @@
 #include "experiment.h"
 #include "fault_words.h"
 #include "harness/cluster/interrupt.h"
+#include "harness/exit.h"
 #include "harness/explain/story.h"
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
@@ -38,6 +39,8 @@ struct retelling {
 	const char *cause;
 	struct screen findings;
 };
+
+static bool has_tried_saving; /* a scenario, during this command */
 
 static bool
 is_asked(const struct options *options)
@@ -84,10 +87,19 @@ save(const struct minimised *minimised, const char *path)
 	struct buffer error = {0};
 	bool saved = scenario_save(path, &minimised->scenario, minimised->failure, &error);
 
+	has_tried_saving = true;
 	if (!saved)
 		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
 	buffer_free(&error);
 	return saved;
+}
+
+void
+minimise_warn_of_no_file(const struct options *options, int status)
+{
+	if (options->scenario != NULL && !has_tried_saving && status != EXIT_ARGUMENTS)
+		fprintf(stderr, "eddy: %s was not written, since %s\n", options->scenario,
+		    status == 0 ? "no run has failed" : "no failure was recorded");
 }
 
 /* Returns a command that minimises for longer: the scenario in this file, or without one the run itself. */

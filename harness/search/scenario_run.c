@@ -59,6 +59,25 @@ compare_with_record(const char *path, const struct scenario *scenario, const str
 		    path, scenario->comment, now);
 }
 
+/* Says which lines of a scenario were without effect. */
+static void
+warn_of_rest(const char *path, const struct scenario *scenario, const struct run *run)
+{
+	const bool has_end = scenario->operations.end >= 0;
+	const double end_s = has_end ? (double)scenario->operations.end / (double)S_NS
+				     : (double)scenario->options.test.schedule.time_limit_s;
+
+	if (scenario->choices.missed > 0)
+		fprintf(stderr, "eddy: %s: %zu of %zu choices could not be made\n", path, scenario->choices.missed,
+		    scenario->choices.count);
+	if (run->ops_left + run->faults_left > 0)
+		fprintf(stderr,
+		    "eddy: warning: %s: %zu of %zu operations and %zu of %zu faults never ran, since %s ends the main "
+		    "phase at %g s\n",
+		    path, run->ops_left, scenario->operations.count, run->faults_left, scenario->faults.count,
+		    has_end ? "the line 'end'" : "--time-limit", end_s);
+}
+
 /* Unless it is to be minimised, a scenario is tried without each of its faults. */
 static const char *
 find_cause(const struct scenario *scenario, struct run *run, struct screen *findings)
@@ -91,15 +110,14 @@ run_once(const char *path, char *const *extra, const struct scenario *scenario)
 	struct run run;
 	int status;
 
+	options_warn_of_unused(&scenario->options, extra);
 	if (scenario->options.test.quiet)
 		status_mute();
 	budget_guard_begin();
 	run_test(&run, &scenario->options.test);
 	budget_guard_end();
 	showing_begin(&scenario->options);
-	if (scenario->choices.missed > 0)
-		fprintf(stderr, "eddy: %s: %zu of %zu choices could not be made\n", path, scenario->choices.missed,
-		    scenario->choices.count);
+	warn_of_rest(path, scenario, &run);
 	run.cause = find_cause(scenario, &run, &findings);
 	run.findings = &findings;
 	screen_add(&findings, SCREEN_REPLAY, scenario_command(&run.history.arena, path, extra));
@@ -154,6 +172,7 @@ run_scenario(const char *path, char *const *extra)
 		status = search(path, &scenario);
 	else
 		status = run_once(path, extra, &scenario);
+	minimise_warn_of_no_file(&scenario.options, status);
 	budget_set_time(0);
 	scenario_free(&scenario);
 	buffer_free(&error);

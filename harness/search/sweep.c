@@ -747,6 +747,7 @@ run_wanted(const struct options *options)
 
 	budget_set_time(options->time_budget_s);
 	status = run_kind(options);
+	minimise_warn_of_no_file(options, status);
 	budget_set_time(0);
 	return status;
 }
