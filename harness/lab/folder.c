@@ -272,5 +272,7 @@ remove_one(const char *path, const struct stat *status, int type, struct FTW *pl
 void
 folder_remove(const char *path)
 {
-	nftw(path, remove_one, 16, FTW_DEPTH | FTW_PHYS);
+	if (nftw(path, remove_one, 16, FTW_DEPTH | FTW_PHYS) == -1)
+		trouble_note_shortage(errno, path);
+	trouble_check();
 }

@@ -88,6 +88,9 @@ bool track_run_glance(
 /* Runs the program once, in a new folder. It is simulated, unless `not_simulated` says why not. */
 struct track_run track_run_once(
     const struct entrant *, const struct test_case *, const char *folder, const char *not_simulated);
+/* The same for a run that nobody will see, so that its failure is not minimised. */
+struct track_run track_run_probe(
+    const struct entrant *, const struct test_case *, const char *folder, const char *not_simulated);
 /*
  * Simulates the marks of a challenge, and then our own node if there is a folder for it, `jobs` at a time. `folders`
  * ends with NULL, and `runs` gets a run for each. All runs behind the first mark that is not passed are stopped and

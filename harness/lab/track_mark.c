@@ -415,7 +415,7 @@ choose_known(struct marking *m, const struct track *track, const char *not_simul
 			struct track_run run;
 
 			lock(m, c);
-			run = track_run_once(m->entrant, c->probe, folder, not_simulated);
+			run = track_run_probe(m->entrant, c->probe, folder, not_simulated);
 			known = run.results != NULL && track_missed(m->arena, c->probe, run.results) == NULL;
 			if (known)
 				printf("No challenge was named. %s answers the requests of %s.\n", m->entrant->bin,

@@ -105,8 +105,10 @@ prepare(const struct submission *s, const struct shell_words *words, const char 
 		.limit_ms = (int64_t)limit_s * 1000}};
 }
 
+/* `own` is as above. */
 static struct prepared
-prepare_program(const struct entrant *e, const struct test_case *c, const char *folder, const char *not_simulated)
+prepare_program(const struct entrant *e, const struct test_case *c, const char *const own[], const char *folder,
+    const char *not_simulated)
 {
 	const struct submission *s = e->submission;
 	struct shell_words *words = begin_command(s, not_simulated != NULL ? "test" : "sim", c);
@@ -117,7 +119,7 @@ prepare_program(const struct entrant *e, const struct test_case *c, const char *
 	if (not_simulated == NULL)
 		shell_words_add_flag(words, "--date", s->date);
 	add_program(words, "--bin", e->bin, e->arguments);
-	test = prepare(s, words, NULL, folder, s->limit_s + (not_simulated != NULL ? REAL_TEST_S : 0));
+	test = prepare(s, words, own, folder, s->limit_s + (not_simulated != NULL ? REAL_TEST_S : 0));
 	test.run.not_simulated = not_simulated;
 	return test;
 }
@@ -263,7 +265,15 @@ execute_alone(const struct submission *s, struct prepared command, const char *r
 struct track_run
 track_run_once(const struct entrant *e, const struct test_case *c, const char *folder, const char *not_simulated)
 {
-	return execute_alone(e->submission, prepare_program(e, c, folder, not_simulated), RESULTS);
+	return execute_alone(e->submission, prepare_program(e, c, NULL, folder, not_simulated), RESULTS);
+}
+
+struct track_run
+track_run_probe(const struct entrant *e, const struct test_case *c, const char *folder, const char *not_simulated)
+{
+	const char *const own[] = {not_simulated == NULL ? "--minimise=false" : NULL, NULL};
+
+	return execute_alone(e->submission, prepare_program(e, c, own, folder, not_simulated), RESULTS);
 }
 
 void
@@ -274,7 +284,7 @@ track_run_together(
 	int count = 0;
 
 	for (; count < challenge->mark_count; count++) {
-		tests[count] = prepare_program(e, challenge->marks[count].run, folders[count], NULL);
+		tests[count] = prepare_program(e, challenge->marks[count].run, NULL, folders[count], NULL);
 		tests[count].mark = challenge->marks[count].run;
 	}
 	if (folders[count] != NULL) {
@@ -322,7 +332,10 @@ track_run_glance(
 	for (char *const *word = c->flags; *word != NULL; word++)
 		shell_words_add(&flags, word > c->flags && strcmp(word[-1], "--time-limit") == 0 ? seconds : *word);
 	brief.flags = flags.items;
-	*run = track_run_once(e, &brief, folder, NULL);
+	*run = track_run_probe(e, &brief, folder, NULL);
+	if (!is_beyond_repair(run->results))
+		return false;
+	*run = track_run_once(e, &brief, folder, NULL); /* only now it is worth minimising */
 	return is_beyond_repair(run->results);
 }
 
