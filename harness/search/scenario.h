@@ -26,7 +26,7 @@
  *	map of its further keys, if any (EDN).
  * final	the same, in the final phase after recovery.
  * end	the earliest end of the main phase. Without this line the main phase
- *	ends with its last operation.
+ *	ends with its last operation, or at --time-limit.
  * conclude	after the main phase the run continues like any other: with
  *	--liveness every node must do every kind of operation, also if some are
  *	listed for that phase, and if no `final` is listed the workload does its own

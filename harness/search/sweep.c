@@ -641,8 +641,9 @@ minimise_one(const struct options *options, const struct run *run, FILE *lines, 
 	const int status = run_exit_status(run);
 	struct options one = *options;
 
-	if (status == 0 || run->workload_failed || run->cut != CUT_NONE || interrupt_signal() != 0 ||
-	    !may_minimise(options) || (!wants_scenario(options) && status != verdict_exit_status(VERDICT_INVALID)))
+	if (status == 0 || run->workload_failed || run->mishap.ending.kind == ENDING_NO_NODE || run->cut != CUT_NONE ||
+	    interrupt_signal() != 0 || !may_minimise(options) ||
+	    (!wants_scenario(options) && status != verdict_exit_status(VERDICT_INVALID)))
 		return false;
 	if (!one.minimise && !one.minimise_s_given)
 		one.minimise_s = UNASKED_S;
@@ -735,7 +736,7 @@ run_kind(const struct options *options)
 		return run_explore(options);
 	if (options->swarm)
 		return run_swarm(options);
-	if ((options->sweep || wants_scenario(options)) && run_refused(options))
+	if ((options->sweep || options->minimise) && run_refused(options))
 		return EXIT_CRASH;
 	return run_seeds(options);
 }

@@ -17,7 +17,7 @@ int run_wanted(const struct options *);
  * outcome is unknown. A seed whose process dies counts as not valid. The verdict of a seed ignores :stats, since the
  * runs are short. But the sweep is invalid if a kind of operation succeeded in none of them.
  *
- * Prints each failure with the command that repeats it, minimises the first one (--minimise-budget), prints the totals,
+ * Prints each failure with the command that repeats it, minimises the first one (showing.h), prints the totals,
  * and writes them as JSON to options->summary. The output does not depend on the number of workers, except for times,
  * and unless a time budget ends the sweep. Returns the exit status of the first failure, or 128 + the signal that
  * interrupted the sweep.

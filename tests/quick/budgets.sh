@@ -31,6 +31,35 @@ check 'a limit of your own' says 2 '^Unknown: the limit of 500 messages .* in th
 check 'and a sweep with such a run is not valid' says 2 ': unknown, since ' \
 	-w members --node members-heartbeat --message-budget 100 --recovery 80000 --seeds 1..1
 
+printf '%s\n' 'format 2' 'run -w members --node members-heartbeat' 'end 100000000' >"$scratch/endless"
+check 'time holds in a scenario' says 2 '^Unknown: --time-budget cut the run short ' --replay "$scratch/endless" \
+	--time-budget 0.1
+
+# ends_either_way FLAG...: a slow machine may use up the time before it finds the failure.
+ends_either_way() {
+	"$eddy" sim "$@" >"$out" 2>&1
+	grep -e ': not valid$' -e 'no run has finished$' "$out"
+}
+
+# shown_within SECONDS COMMAND...
+shown_within() (
+	export EDDY_SHOW_WITHIN="$1"
+	shift
+	"$@"
+)
+
+# The first smaller run of the stubborn node never ends.
+moody='-w echo --bin tests/vtime/moody.py --cooperative --turn-limit 1000000 --node-count 3 --time-limit 1 --jobs 1'
+further='^to shrink the run further: .* --minimise --minimise-work 300'
+if command -v python3 >/dev/null; then
+	check 'time holds in one long turn' says 2 '^Unknown: --time-budget cut the run short ' $moody --time-budget 0.1 -- busy
+	check 'and while minimising' ends_either_way $moody --seeds 1..9 --time-budget 3 --store "$scratch/store" -- stubborn
+	check 'so does its own budget' says 1 "$further" $moody --minimise-budget 1 -- stubborn
+	check 'and the time for showing a failure' shown_within 1 says 1 "$further" $moody -- stubborn
+else
+	echo 'skipped budgets of a program: no python3'
+fi
+
 # interrupted FLAG...: waits for the first line of progress, and sends SIGTERM.
 interrupted() {
 	: >"$err"

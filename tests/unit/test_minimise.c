@@ -408,7 +408,9 @@ test_sweep_leaves_a_scenario(void **state)
 		saved = keep(stdout);
 		assert_int_equal(run_sweep(&line.options), 1);
 		kept(stdout, saved, output, sizeof(output));
-		assert_int_equal(access(path, R_OK), quiet ? -1 : 0);
+		assert_int_equal(access(path, R_OK), 0);
+		if (quiet)
+			assert_int_equal(unlink(path), 0);
 		options_free(&line.options);
 	}
 	assert_shows(output, "minimised in ");
