@@ -269,5 +269,6 @@ main(int argc, char *argv[])
 	status_open();
 	interrupt_open();
 	status = home_is_maelstrom() ? maelstrom_main(argc, argv, dispatch) : dispatch(argc, argv);
+	trouble_check();
 	return close_output(interrupt_signal() != 0 ? 128 + interrupt_signal() : status);
 }

@@ -20,6 +20,7 @@
 #include "case_table.h"
 #include "cases_options.h"
 #include "harness/options/options.h"
+#include "harness/options/start_date.h"
 #include "harness/report/junit.h"
 #include "harness/run/workload.h"
 
@@ -405,6 +406,7 @@ cases_main(int argc, char *argv[])
 	int status;
 
 	cases_parse(&b.options, argc, argv);
+	setenv(START_DATE_VARIABLE, start_date_default(), 0); /* all runs get the same, also if midnight passes */
 	choose_cases(&b);
 	skip_cases(&b);
 	if (b.options.list || STAILQ_EMPTY(&b.cases)) {

@@ -72,7 +72,7 @@ warn_of_rest(const char *path, const struct scenario *scenario, const struct run
 		    scenario->choices.count);
 	if (run->ops_left + run->faults_left > 0)
 		fprintf(stderr,
-		    "eddy: warning: %s: %zu of %zu operations and %zu of %zu faults never ran, since %s ends the main "
+		    "eddy: warning: %s: %zu of %zu operations and %zu of %zu faults never ran; %s ends the main "
 		    "phase at %g s\n",
 		    path, run->ops_left, scenario->operations.count, run->faults_left, scenario->faults.count,
 		    has_end ? "the line 'end'" : "--time-limit", end_s);

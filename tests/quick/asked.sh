@@ -44,9 +44,9 @@ scenario() { printf '%s\n' 'format 2' 'run -w broadcast --node broadcast' 'op 1 
 is_silent() { "$eddy" sim --replay late "$@" 2>said && ! grep . said; }
 
 scenario 'op 70 0 broadcast 2' 'fault 80 start pause - {"n1" []}'
-check 'lines behind the time limit' says 0 '1 of 2 operations and 1 of 1 faults never ran, since --time-limit .* 60 s' \
+check 'lines behind the time limit' says 0 '1 of 2 operations and 1 of 1 faults never ran; --time-limit .* 60 s' \
 	"$eddy" sim --replay late
 check 'run with a higher one' is_silent --time-limit 90
 scenario 'op 3 0 broadcast 2' 'end 2'
-check 'lines behind the end' says 0 "1 of 2 operations .* never ran, since the line 'end'" "$eddy" sim --replay late
+check 'lines behind the end' says 0 "1 of 2 operations .* never ran; the line 'end'" "$eddy" sim --replay late
 finish

@@ -36,7 +36,7 @@ repeats_later() {
 }
 
 ways=--cooperative
-if "$eddy" sim $node -- after 0 2>&1 | grep -q 'trace'; then
+if "$eddy" sim $node -- after 0 2>&1 | grep -q 'does not let eddy trace'; then
 	echo 'skipped the date of a traced program: eddy cannot trace here'
 else
 	ways="$ways --cooperative=false"
