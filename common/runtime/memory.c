@@ -3,6 +3,7 @@
 
 #include <err.h>
 #include <jansson.h>
+#include <signal.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,10 +12,10 @@
 
 #define LARGE ((size_t)8 << 20) /* bytes */
 
-/* It is weak, since eddy has its own. */
-__attribute__((weak)) _Noreturn void
+_Noreturn void
 memory_exhausted(void)
 {
+	raise(SIGURG); /* a process ignores it by default; eddy catches it, to tell this end from a crash of a node */
 	errx(MEMORY_EXHAUSTED, "out of memory");
 }
 

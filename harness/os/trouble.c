@@ -17,7 +17,6 @@
 #include <unistd.h>
 
 #include "harness/exit.h"
-#include "memory.h"
 #include "status_line.h"
 
 #define VARIABLE   "EDDY_JOB"
@@ -33,9 +32,19 @@ static struct shared {
 static pid_t opener;
 static bool is_job, excuses_limits;
 
+/* memory_exhausted() has raised the signal, so that nothing was interrupted. */
+static void
+on_no_memory(int number, siginfo_t *from, void *context)
+{
+	(void)number, (void)context;
+	if (from->si_pid == getpid() && !trouble_is_excused(ENOMEM))
+		trouble_errx("out of memory");
+}
+
 void
 trouble_open(void)
 {
+	const struct sigaction action = {.sa_sigaction = on_no_memory, .sa_flags = SA_SIGINFO | SA_RESTART};
 	void *memory = mmap(NULL, sizeof(*shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 
 	if (memory == MAP_FAILED)
@@ -43,6 +52,7 @@ trouble_open(void)
 	shared = memory;
 	opener = getpid();
 	is_job = getenv(VARIABLE) != NULL;
+	sigaction(SIGURG, &action, NULL);
 }
 
 void
@@ -165,14 +175,4 @@ trouble_errx(const char *fmt, ...)
 	trouble_check();
 	va_start(ap, fmt);
 	verrx(EXIT_CRASH, fmt, ap);
-}
-
-/* Replaces the runtime's function, which only ends this process. */
-void
-memory_exhausted(void)
-{
-	if (!trouble_is_excused(ENOMEM))
-		trouble_note(0, "out of memory");
-	trouble_check();
-	errx(MEMORY_EXHAUSTED, "out of memory");
 }

@@ -32,12 +32,15 @@ check '--minimise=false in a search' leaves_whole $wrong --explore
 check '--store in a search' says 1 'minimised/latest/report.html' "$eddy" sim $wrong --explore --store kept
 check 'a whole run is written' expect 1 "$eddy" sim $wrong --scenario whole --minimise=false
 check '--minimise with --replay' writes '^minimised in .* 1 of [0-9]+ operations' --replay whole --minimise
-check '--scenario without a failure' says 0 'none was not written, since no run has failed' "$eddy" sim $right --scenario none
+check '--scenario without a failure' says 0 'none was not written, since no run has failed' \
+	"$eddy" sim $right --scenario none
 
-for flags in '--summary file' '--failures 2' '--drops 1' '--partitions one' '--liars 1' --keep-unsynced --cooperative; do
+for flags in '--summary file' '--failures 2' '--drops 1' '--partitions one' '--liars 1' \
+	--keep-unsynced --cooperative; do
 	check "$flags alone" says 0 "warning: ${flags%% *} has no effect" "$eddy" sim $right $flags
 done
-check '--swarm with --replay' says 1 'warning: --swarm has no effect on a scenario' "$eddy" sim --replay whole --swarm -q
+check '--swarm with --replay' says 1 'warning: --swarm has no effect on a scenario' \
+	"$eddy" sim --replay whole --swarm -q
 
 # scenario LINE...
 scenario() { printf '%s\n' 'format 2' 'run -w broadcast --node broadcast' 'op 1 0 broadcast 1' "$@" conclude >late; }

@@ -52,8 +52,10 @@ shown_within() (
 moody='-w echo --bin tests/vtime/moody.py --cooperative --turn-limit 1000000 --node-count 3 --time-limit 1 --jobs 1'
 further='^to shrink the run further: .* --minimise --minimise-work 300'
 if command -v python3 >/dev/null; then
-	check 'time holds in one long turn' says 2 '^Unknown: --time-budget cut the run short ' $moody --time-budget 0.1 -- busy
-	check 'and while minimising' ends_either_way $moody --seeds 1..9 --time-budget 3 --store "$scratch/store" -- stubborn
+	check 'time holds in one long turn' says 2 '^Unknown: --time-budget cut the run short ' \
+		$moody --time-budget 0.1 -- busy
+	check 'and while minimising' ends_either_way $moody --seeds 1..9 --time-budget 3 \
+		--store "$scratch/store" -- stubborn
 	check 'so does its own budget' says 1 "$further" $moody --minimise-budget 1 -- stubborn
 	check 'and the time for showing a failure' shown_within 1 says 1 "$further" $moody -- stubborn
 else

@@ -18,7 +18,10 @@ for date in 2031-02-30 2031-5-17 1970-01-01 2031-05-17T25:00 2031-05-17x tomorro
 done
 check 'the variable is checked, too' says 254 'EDDY_DATE: expected a date' env EDDY_DATE=soon "$eddy" sim $node
 
-hash_on() { EDDY_DATE=$1 "$eddy" sim -q -w txn-list-append --node txn-list-append-spanner --time-limit 2 | grep '^hash '; }
+hash_on() {
+	EDDY_DATE=$1 "$eddy" sim -q -w txn-list-append --node txn-list-append-spanner --time-limit 2 | grep '^hash '
+}
+
 is_dateless() { first=$(hash_on 2020-01-01) && [ "$first" = "$(hash_on 2031-05-17)" ]; }
 check 'the nodes that come with eddy ignore the day' is_dateless
 
