@@ -65,7 +65,7 @@ budget_guard_begin(void)
 
 	if (isinf(deadline))
 		return;
-	signal(SIGUSR1, on_overrun);
+	sigaction(SIGUSR1, &(struct sigaction){.sa_handler = on_overrun}, NULL);
 	if ((guard = os_fork(SIGKILL)) == -1)
 		trouble_err("fork");
 	if (guard != 0)
