@@ -71,7 +71,7 @@ hash_ordered(const struct value *sequence)
 	uint32_t hash = 1;
 
 	for (size_t i = 0; i < sequence->count; i++)
-		hash = 31 * hash + clojure_hash(sequence->items[i]);
+		hash = 31 * hash + clojure_hash(value_at(sequence, i));
 	return finish(mix(0, hash), (uint32_t)sequence->count);
 }
 

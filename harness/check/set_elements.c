@@ -92,7 +92,7 @@ see_all(struct set_elements *set, const struct value *read)
 	case VALUE_VECTOR:
 	case VALUE_SET:
 		for (i = 0; i < read->count; i++)
-			see(set, read->items[i]);
+			see(set, value_at(read, i));
 		return true;
 	case VALUE_MAP:
 		for (i = 0; i < read->count; i += 2) {

@@ -38,6 +38,8 @@ void
 clients_free(struct clients *clients)
 {
 	written_free(&clients->written);
+	value_pool_free(&clients->replies);
+	arena_free(&clients->scratch);
 }
 
 struct client *
@@ -206,16 +208,36 @@ report_stray(struct client *client, const char *node, const struct value *body)
 	buffer_free(&cause);
 }
 
+/* Returns NULL if the body is not a JSON object. */
+static const struct value *
+read_body(struct client *client, const struct envelope *envelope)
+{
+	struct value_pool *pool = &client->all->replies;
+	struct arena *arena = pool->arena != NULL ? &client->all->scratch : client->arena;
+	const char *cursor = envelope->body, *error = NULL;
+	const struct value *body;
+	struct value *shared;
+
+	arena_clear(&client->all->scratch);
+	body = json_read(arena, &cursor, envelope->body + envelope->length, &error);
+	if (body == NULL || body->type != VALUE_MAP)
+		return NULL;
+	if (pool->arena == NULL)
+		return body;
+	shared = value_collection(arena, VALUE_MAP);
+	for (size_t i = 0; i < body->count; i++)
+		value_push(arena, shared, value_pool_share(pool, body->items[i]));
+	return shared;
+}
+
 static bool
 receive(void *arg, const struct envelope *envelope)
 {
 	struct client *client = arg;
-	const char *cursor = envelope->body, *error = NULL;
 	const struct value *body, *in_reply_to;
 
 	assert(client->waiting);
-	body = json_read(client->arena, &cursor, envelope->body + envelope->length, &error);
-	if (body == NULL || body->type != VALUE_MAP)
+	if ((body = read_body(client, envelope)) == NULL)
 		return true;
 	in_reply_to = value_get(body, "in_reply_to");
 	if (in_reply_to == NULL || in_reply_to->type != VALUE_INT || in_reply_to->integer != client->msg_id) {

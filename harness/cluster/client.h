@@ -10,6 +10,7 @@
 #include "harness/network/net.h"
 #include "harness/value/arena.h"
 #include "harness/value/value.h"
+#include "harness/value/value_pool.h"
 #include "protocol.h"
 #include "rpc.h"
 #include "written.h"
@@ -28,6 +29,9 @@ struct clients {
 	struct protocol *protocol; /* collects replies that violate the protocol; may be NULL */
 	int next;                  /* the number of the next client: they are called c0, c1, ... */
 	struct written written;    /* the values that any client has asked nodes to write */
+	struct value_pool
+	    replies;          /* if you set its arena, all replies live there, and share what they have in common */
+	struct arena scratch; /* then the last reply is read into this first */
 };
 void clients_free(struct clients *);
 
@@ -55,7 +59,7 @@ enum answer { ANSWER_REPLY, ANSWER_ERROR, ANSWER_TIMEOUT };
 
 /*
  * Gets the body of the reply or error, NULL after a time-out. As in Maelstrom its keys are keywords. It lives in the
- * arena that was given to client_request().
+ * arena that was given to client_request(), or in that of `replies`.
  */
 typedef void answer_fn(void *arg, enum answer, const struct value *body);
 

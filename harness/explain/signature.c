@@ -106,7 +106,7 @@ static bool
 holds(const struct value *collection, const struct value *element)
 {
 	for (size_t i = 0; i < collection->count; i++)
-		if (value_equal(collection->items[i], element))
+		if (value_equal(value_at(collection, i), element))
 			return true;
 	return false;
 }

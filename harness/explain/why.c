@@ -75,7 +75,7 @@ evidence_contains(const struct value *body, const struct value *value)
 	if (value_equal(body, value))
 		return true;
 	for (size_t i = 0; (body->type == VALUE_MAP || body->type == VALUE_VECTOR) && i < body->count; i++)
-		if (evidence_contains(body->items[i], value))
+		if (evidence_contains(value_at(body, i), value))
 			return true;
 	return false;
 }

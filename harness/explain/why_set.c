@@ -12,7 +12,7 @@ static bool
 holds(const struct value *list, const struct value *element)
 {
 	for (size_t i = 0; (list->type == VALUE_VECTOR || list->type == VALUE_SET) && i < list->count; i++)
-		if (value_equal(list->items[i], element))
+		if (value_equal(value_at(list, i), element))
 			return true;
 	return false;
 }

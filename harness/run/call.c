@@ -291,7 +291,7 @@ void
 call_have_read(struct call *call, const struct value *reply, const struct value *key, const struct value *values)
 {
 	for (size_t i = 0; values->type == VALUE_VECTOR && i < values->count; i++)
-		call_has_read(call, reply, key, values->items[i]);
+		call_has_read(call, reply, key, value_at(values, i));
 }
 
 /* ---- RPCs --------------------------------------------------------------------------- */

@@ -798,6 +798,8 @@ run_test(struct run *run, const struct test_options *options)
 	if (options->keeps_messages)
 		net_keep_for_down_nodes(test.net);
 	test.clients = (struct clients){.loop = test.loop, .net = test.net, .protocol = &run->protocol};
+	if (options->workload->client.replies_grow)
+		test.clients.replies.arena = &run->history.arena;
 	run->protocol = (struct protocol){
 	    .arena = &run->history.arena, .notice = on_notice, .arg = &test, .lenient = options->as_maelstrom};
 	loop_trace_to(test.loop, options->trace ? stdout : NULL);

@@ -220,6 +220,11 @@ struct workload_client {
 	bool forbids_malformed;
 	/* true: a worker keeps its client after an :info (jepsen.client/Reusable). false: it opens a new one. */
 	bool reusable;
+	/*
+	 * true: replies have arrays that grow with the run. They are then kept in shared pieces, so that memory does
+	 * not follow their bytes. Take their items with value_at().
+	 */
+	bool replies_grow;
 };
 
 /* An error that a right node may give to a valid request, although there is no fault. */

@@ -263,7 +263,7 @@ value_copy(struct arena *arena, const struct value *value)
 		copy->items = arena_alloc(arena, value->count * sizeof(*copy->items));
 		copy->capacity = (uint32_t)value->count;
 		for (i = 0; i < value->count; i++)
-			copy->items[i] = value_copy(arena, value->items[i]);
+			copy->items[i] = value_copy(arena, value_at(value, i));
 		break;
 	default:
 		break;

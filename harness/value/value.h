@@ -45,10 +45,20 @@ struct value {
 			size_t length;
 		};
 		struct {
-			const struct value **items;
-			size_t count; /* of items; a map has two for each pair */
+			const struct value **items; /* NULL in a vector in pieces: see value_at() */
+			size_t count;               /* of items; a map has two for each pair */
 		};
 	};
+};
+
+/*
+ * A long vector may be kept in pieces, which it shares with similar vectors (value_pool_share()). As in Clojure's
+ * persistent vectors, the vector of the pieces is in pieces again if it is long.
+ */
+#define VALUE_PIECE_ITEMS 32
+struct value_in_pieces {
+	struct value vector;        /* has the count, but no items */
+	const struct value *pieces; /* a vector of vectors; all but the last have VALUE_PIECE_ITEMS items */
 };
 
 extern const struct value value_nil, value_true, value_false;
@@ -96,6 +106,18 @@ const struct value *value_pair(struct arena *, const struct value *first, const 
 const struct value *value_copy(struct arena *, const struct value *);
 
 /* ---- reading values ------------------------------------------------------ */
+
+/* Item number i of a collection, also of a vector in pieces. What clients have read from a set may be in pieces. */
+static inline const struct value *
+value_at(const struct value *collection, size_t i)
+{
+	const struct value *pieces;
+
+	if (collection->items != NULL)
+		return collection->items[i];
+	pieces = ((const struct value_in_pieces *)collection)->pieces;
+	return value_at(pieces, i / VALUE_PIECE_ITEMS)->items[i % VALUE_PIECE_ITEMS];
+}
 
 /* The tag of a VALUE_TAGGED, without the #. */
 const char *value_tag(const struct value *);

@@ -80,7 +80,7 @@ equal_items(const struct value *a, const struct value *b)
 	if (a->count != b->count)
 		return false;
 	for (i = 0; i < a->count; i++)
-		if (!value_equal(a->items[i], b->items[i]))
+		if (!value_equal(value_at(a, i), value_at(b, i)))
 			return false;
 	return true;
 }
@@ -195,7 +195,7 @@ hash_items(const struct value *value)
 	size_t i;
 
 	for (i = 0; i < value->count; i++)
-		hash = mix(hash ^ value_hash(value->items[i]));
+		hash = mix(hash ^ value_hash(value_at(value, i)));
 	return hash;
 }
 
@@ -311,7 +311,7 @@ compare_items(const struct value *a, const struct value *b, bool *comparable)
 	if (a->count != b->count)
 		return a->count < b->count ? -1 : 1;
 	for (i = 0; i < a->count; i++)
-		if ((order = value_compare(a->items[i], b->items[i], comparable)) != 0)
+		if ((order = value_compare(value_at(a, i), value_at(b, i), comparable)) != 0)
 			return order;
 	return 0;
 }

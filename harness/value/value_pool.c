@@ -1,6 +1,8 @@
 /* Numbers, texts and short collections are found by their hashes, and long collections by how they begin. */
 #include "value_pool.h"
 
+#include <sys/param.h>
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -226,16 +228,88 @@ value_pool_copy(struct value_pool *pool, const struct value *value)
 	case VALUE_SET:
 	case VALUE_MAP:
 		for (size_t i = 0; i < value->count; i++)
-			value_pool_push(pool, value_pool_copy(pool, value->items[i]));
+			value_pool_push(pool, value_pool_copy(pool, value_at(value, i)));
 		return value_pool_collect(pool, value->type, depth);
 	default:
 		return value_copy(pool->arena, value);
 	}
 }
 
+/* ---- vectors in pieces ------------------------------------------------------------------ */
+
+/* The items of a piece are integers, or else pieces. Each piece is made only once, so its address identifies it. */
+static uint64_t
+identity_of(const struct value *item)
+{
+	return item->type == VALUE_INT ? (uint64_t)item->integer : (uintptr_t)item;
+}
+
+static bool
+is_piece_of(const struct value *piece, const struct value *const *items, size_t count)
+{
+	if (piece == NULL || piece->count != count || piece->items[0]->type != items[0]->type)
+		return false;
+	for (size_t i = 0; i < count; i++)
+		if (identity_of(piece->items[i]) != identity_of(items[i]))
+			return false;
+	return true;
+}
+
+static const struct value *
+share_piece(struct value_pool *pool, const struct value *const *items, size_t count)
+{
+	const struct value *known, **copy;
+	uint64_t hash = count;
+	int64_t *address;
+
+	for (size_t i = 0; i < count; i++)
+		hash = digest_number(hash, identity_of(items[i]));
+	address = number_map_add(&pool->pieces, hash, 0);
+	known = (const struct value *)(intptr_t)*address;
+	if (is_piece_of(known, items, count))
+		return known;
+	copy = arena_alloc(pool->arena, count * sizeof(*items));
+	for (size_t i = 0; i < count; i++)
+		copy[i] = items[i]->type == VALUE_INT ? value_pool_number(pool, items[i]->integer) : items[i];
+	known = collection_of(pool, VALUE_VECTOR, copy, count);
+	*address = (intptr_t)known;
+	return known;
+}
+
+static const struct value *
+share_vector(struct value_pool *pool, const struct value *const *items, size_t count)
+{
+	struct value_in_pieces *shared;
+	const struct value **pieces;
+	size_t made = 0;
+
+	if (count <= VALUE_PIECE_ITEMS)
+		return share_piece(pool, items, count);
+	pieces = memory_resize(NULL, count / VALUE_PIECE_ITEMS + 1, sizeof(*pieces));
+	for (size_t i = 0; i < count; i += VALUE_PIECE_ITEMS)
+		pieces[made++] = share_piece(pool, items + i, MIN(count - i, VALUE_PIECE_ITEMS));
+	shared = arena_alloc(pool->arena, sizeof(*shared));
+	shared->vector = (struct value){.type = VALUE_VECTOR, .count = count};
+	shared->pieces = share_vector(pool, pieces, made);
+	free(pieces);
+	return &shared->vector;
+}
+
+const struct value *
+value_pool_share(struct value_pool *pool, const struct value *value)
+{
+	if (value->type != VALUE_VECTOR || value->items == NULL || value->count <= VALUE_PIECE_ITEMS)
+		return value_pool_copy(pool, value);
+	for (size_t i = 0; i < value->count; i++)
+		if (value->items[i]->type != VALUE_INT)
+			return value_pool_copy(pool, value);
+	return share_vector(pool, value->items, value->count);
+}
+
 void
 value_pool_free(struct value_pool *pool)
 {
+	number_map_free(&pool->pieces);
 	free(pool->numbers.slots);
 	free(pool->texts.slots);
 	free(pool->recent);

@@ -4,11 +4,12 @@
  * one did and a little more.
  *
  * Sharing is only an economy. The pool remembers all small values, but only the last few
- * collections, so its work and its own memory are bounded.
+ * whole collections, so its work and its own memory are bounded.
  */
 #ifndef VALUE_POOL_H
 #define VALUE_POOL_H
 
+#include "number_map.h"
 #include "value.h"
 
 #define VALUE_POOL_LISTS 16 /* long collections that the pool remembers */
@@ -34,6 +35,7 @@ struct value_pool {
 		const struct value **items;
 		size_t count, capacity;
 	} lists[VALUE_POOL_LISTS];
+	struct number_map pieces;   /* of value_pool_share(): their addresses, by their hashes */
 	const struct value **stack; /* the items of collections that are being made */
 	size_t depth, stack_capacity;
 };
@@ -65,6 +67,11 @@ const struct value *value_pool_collect(struct value_pool *, enum value_type, siz
 
 /* A deep copy in the pool's arena, which is equal, and also prints and sorts like the value. */
 const struct value *value_pool_copy(struct value_pool *, const struct value *);
+/*
+ * The same, but a long vector of integers comes in pieces (value_at()). The pool remembers all pieces. So a vector that
+ * differs from an earlier one only near its end takes little memory, however long it is.
+ */
+const struct value *value_pool_share(struct value_pool *, const struct value *);
 /* The same as edn_read(), with values of the pool. */
 const struct value *edn_read_shared(struct value_pool *, const char **cursor, const char *end, const char **error);
 /*

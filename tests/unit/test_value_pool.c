@@ -153,6 +153,67 @@ numbers_and_words_of_every_length(void **state)
 		}
 }
 
+/* The vector of the numbers below `count`, but for one that is missing. */
+static const struct value *
+numbers_without(int count, int missing)
+{
+	struct value *numbers = value_collection(&source, VALUE_VECTOR);
+
+	for (int i = 0; i < count; i++)
+		if (i != missing)
+			value_push(&source, numbers, value_int(&source, i));
+	return numbers;
+}
+
+static void
+assert_writes_alike(void (*write)(struct buffer *, const struct value *), const struct value *a, const struct value *b)
+{
+	struct buffer of_a = {0}, of_b = {0};
+
+	write(&of_a, a);
+	write(&of_b, b);
+	assert_string_equal(buffer_string(&of_a), buffer_string(&of_b));
+	buffer_free(&of_a);
+	buffer_free(&of_b);
+}
+
+static void
+a_vector_in_pieces_is_like_any_other(void **state)
+{
+	static const int counts[] = {0, 1, 32, 33, 64, 1024, 1025, 32 * 1024 + 1};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(counts) / sizeof(counts[0]); i++) {
+		const struct value *whole = numbers_without(counts[i], -1), *shared = value_pool_share(&pool, whole);
+		bool comparable = true;
+
+		assert_true(value_equal(shared, whole));
+		assert_true(value_equal(value_copy(&source, shared), whole));
+		assert_true(value_equal(value_pool_share(&pool, shared), whole));
+		assert_int_equal(value_hash(shared), value_hash(whole));
+		assert_int_equal(value_compare(shared, whole, &comparable), 0);
+		assert_writes_alike(edn_write, shared, whole);
+		assert_writes_alike(edn_write_pretty, shared, whole);
+		assert_writes_alike(json_write, shared, whole);
+	}
+}
+
+/* Each read lacks a recent element, as the sorted reads of a set do. So none of them begins with an earlier one. */
+static void
+similar_reads_take_little_memory(void **state)
+{
+	const int reads = 2000;
+
+	(void)state;
+	for (int count = 1; count <= reads; count++) {
+		const struct value *read = numbers_without(count, count - 3);
+
+		assert_true(value_equal(value_pool_share(&pool, read), read));
+		arena_free(&source);
+	}
+	assert_in_range(arena.used, 1, reads * 1000);
+}
+
 int
 main(void)
 {
@@ -163,6 +224,8 @@ main(void)
 	    cmocka_unit_test_setup_teardown(long_reads_share_how_they_begin, setup, teardown),
 	    cmocka_unit_test_setup_teardown(known_vectors_are_read_as_the_first_time, setup, teardown),
 	    cmocka_unit_test_setup_teardown(numbers_and_words_of_every_length, setup, teardown),
+	    cmocka_unit_test_setup_teardown(a_vector_in_pieces_is_like_any_other, setup, teardown),
+	    cmocka_unit_test_setup_teardown(similar_reads_take_little_memory, setup, teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -207,6 +207,7 @@ const struct workload broadcast_workload = {
     .client.setup = setup,
     .client.ops = ops,
     .client.invoke = invoke,
+    .client.replies_grow = true,
     .client.catches_errors = true,
     .client.idempotent = idempotent,
 

@@ -103,10 +103,10 @@ find_places(struct forum *forum, const struct op *read)
 {
 	forum->reads++;
 	for (size_t i = 0; i < read->value->count; i++) {
-		struct post *post = post_of(forum, read->value->items[i]);
+		struct post *post = post_of(forum, value_at(read->value, i));
 
 		if (post->in_read == forum->reads) {
-			complain(forum, REPEATED, read->value->items[i], read);
+			complain(forum, REPEATED, value_at(read->value, i), read);
 			continue;
 		}
 		post->in_read = forum->reads;
@@ -126,7 +126,7 @@ static void
 judge_answers(struct forum *forum, const struct op *read)
 {
 	for (size_t i = 0; i < read->value->count; i++) {
-		const struct value *value = read->value->items[i];
+		const struct value *value = value_at(read->value, i);
 		const struct post post = *post_of(forum, value);
 		size_t k;
 
@@ -135,11 +135,12 @@ judge_answers(struct forum *forum, const struct op *read)
 			continue;
 		}
 		k = causal_first_answered(post.asked->value, post.read);
-		while (post.read != NULL && k < post.read->count && is_before(forum, post.read->items[k], post.place))
+		while (
+		    post.read != NULL && k < post.read->count && is_before(forum, value_at(post.read, k), post.place))
 			k++;
 		if (post.read != NULL && k < post.read->count)
-			value_put_keyword(
-			    forum->arena, complain(forum, EARLY_ANSWER, value, read), "answers", post.read->items[k]);
+			value_put_keyword(forum->arena, complain(forum, EARLY_ANSWER, value, read), "answers",
+			    value_at(post.read, k));
 	}
 }
 
@@ -149,8 +150,8 @@ judge_memory(struct forum *forum, const struct op *read)
 	struct reader *reader = reader_of(forum, read);
 
 	for (size_t i = 0; reader->read != NULL && i < reader->read->count; i++)
-		if (post_of(forum, reader->read->items[i])->in_read != forum->reads)
-			complain(forum, FORGOTTEN, reader->read->items[i], read);
+		if (post_of(forum, value_at(reader->read, i))->in_read != forum->reads)
+			complain(forum, FORGOTTEN, value_at(reader->read, i), read);
 	reader->read = read->value;
 }
 
@@ -185,10 +186,10 @@ judge_order(struct forum *forum, const struct op *read)
 
 	if (!forum->one_order)
 		return;
-	while (b != NULL && i < a->count && i < b->count && value_equal(a->items[i], b->items[i]))
+	while (b != NULL && i < a->count && i < b->count && value_equal(value_at(a, i), value_at(b, i)))
 		i++;
 	if (b != NULL && i < a->count && i < b->count)
-		value_put_keyword(forum->arena, complain(forum, OTHER_ORDER, a->items[i], read), "other",
+		value_put_keyword(forum->arena, complain(forum, OTHER_ORDER, value_at(a, i), read), "other",
 		    op_value(forum->arena, forum->longest));
 	else if (b == NULL || a->count > b->count)
 		forum->longest = read;

@@ -55,7 +55,7 @@ static size_t
 place_in(const struct op *read, const struct value *post)
 {
 	for (size_t i = 0; i < read->value->count; i++)
-		if (value_equal(read->value->items[i], post))
+		if (value_equal(value_at(read->value, i), post))
 			return i;
 	return SIZE_MAX;
 }
@@ -247,7 +247,7 @@ tell_other_order(const struct finding *f)
 	f->story->promised = "Of any two reads, one is a prefix of the other.";
 	if (other == NULL || place >= other->value->count || other->node == NULL || f->read->node == NULL)
 		return;
-	there = other->value->items[place];
+	there = value_at(other->value, place);
 	story_printf(f->story, seen, "After the same %zu posts, %s returned %s at %s, but %s returned %s at %s.", place,
 	    other->node, story_value(f->story->arena, there), story_time(f->story->arena, other->time), f->read->node,
 	    f->name, story_time(f->story->arena, f->read->time));

@@ -83,7 +83,7 @@ invoke(struct call *call)
 	answers = value_collection(arena, VALUE_VECTOR);
 	for (size_t i = causal_first_answered(value, memory->read); memory->read != NULL && i < memory->read->count;
 	     i++)
-		value_push(arena, answers, memory->read->items[i]);
+		value_push(arena, answers, value_at(memory->read, i));
 	value_put_string(arena, fields, "post", value->items[0]);
 	value_put_string(arena, fields, "answers", answers);
 	call_writes(call, NULL, value->items[0]);
@@ -123,6 +123,7 @@ const struct workload causal_workload = {
 
     .client.ops = ops,
     .client.invoke = invoke,
+    .client.replies_grow = true,
     .client.catches_errors = true,
     .client.idempotent = idempotent,
     .client.reusable = true,

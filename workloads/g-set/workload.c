@@ -100,6 +100,7 @@ const struct workload g_set_workload = {
 
     .client.ops = ops,
     .client.invoke = invoke,
+    .client.replies_grow = true,
 
     .checker.check = check_set_full,
     .checker.explain = {.why = why_g_set, .signature = signature_of_set},

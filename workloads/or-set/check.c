@@ -240,7 +240,7 @@ judge_read(struct set *set, const struct op *read)
 	set->reads++;
 	set->final_reads += read->final;
 	for (size_t i = 0; i < read->value->count; i++) {
-		struct element *element = element_of(set, read->value->items[i]);
+		struct element *element = element_of(set, value_at(read->value, i));
 
 		element->read = set->reads;
 		judge_sighting(set, element, read);

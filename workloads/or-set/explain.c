@@ -98,7 +98,7 @@ static bool
 holds(const struct finding *f, const struct op *read)
 {
 	for (size_t i = 0; value_is_sequence(read->value) && i < read->value->count; i++)
-		if (value_equal(read->value->items[i], f->element))
+		if (value_equal(value_at(read->value, i), f->element))
 			return true;
 	return false;
 }

@@ -102,6 +102,7 @@ const struct workload or_set_workload = {
 
     .client.ops = ops,
     .client.invoke = invoke,
+    .client.replies_grow = true,
     .client.catches_errors = true,
     .client.idempotent = idempotent,
     .client.reusable = true,

@@ -140,7 +140,7 @@ write_flat(struct buffer *out, const struct value *value, size_t limit)
 	for (i = 0; i < value->count; i++) {
 		if (i > 0)
 			buffer_append_string(out, value->type == VALUE_MAP && i % 2 == 0 ? ", " : " ");
-		if (!write_flat(out, value->items[i], limit))
+		if (!write_flat(out, value_at(value, i), limit))
 			return false;
 	}
 	buffer_append_string(out, brackets.close);
@@ -195,7 +195,7 @@ write_broken(struct layout *layout, const struct value *value, struct brackets b
 			buffer_append_char(layout->out, ',');
 		if (i > 0)
 			new_line(layout, indent);
-		write_pretty(layout, value->items[i]);
+		write_pretty(layout, value_at(value, i));
 		if (stride == 2) {
 			buffer_append_char(layout->out, ' ');
 			write_pretty(layout, value->items[i + 1]);

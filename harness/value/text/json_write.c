@@ -44,7 +44,7 @@ write_array(struct buffer *out, const struct value *value)
 	for (i = 0; i < value->count; i++) {
 		if (i > 0)
 			buffer_append_char(out, ',');
-		json_write(out, value->items[i]);
+		json_write(out, value_at(value, i));
 	}
 	buffer_append_char(out, ']');
 }
