@@ -39,7 +39,7 @@ packet_envelope(const struct packet *packet, const struct endpoint *dest)
 }
 
 static void
-count(struct net_stats *stats, enum happening what, bool between_servers)
+count(struct net_stats *stats, enum happening what, bool between_servers, size_t bytes)
 {
 	struct net_count *part = between_servers ? &stats->servers : &stats->clients;
 
@@ -47,6 +47,7 @@ count(struct net_stats *stats, enum happening what, bool between_servers)
 	case HAPPENS_SEND:
 		stats->all.sent++;
 		part->sent++;
+		*(between_servers ? &stats->server_bytes : &stats->client_bytes) += bytes;
 		return;
 	case HAPPENS_RECEIVE:
 		stats->all.received++;
@@ -63,7 +64,7 @@ tell(struct net *net, int64_t now, enum happening what, const struct packet *pac
 {
 	const struct envelope envelope = packet_envelope(packet, dest);
 
-	count(&net->stats, what, packet->between_servers);
+	count(&net->stats, what, packet->between_servers, envelope.length);
 	net->stats.to_services += what == HAPPENS_SEND && packet->between_servers && !dest->is_node;
 	if (what != HAPPENS_SEND && loop_is_traced(net->loop))
 		loop_trace(net->loop, "%-7s %s -> %s  %.*s",

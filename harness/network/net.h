@@ -81,6 +81,7 @@ struct net_stats {
 	uint64_t duplicated;                    /* copies made by faults; they count as received, but not as sent */
 	uint64_t untrue;                        /* made up for liars; they count as sent */
 	uint64_t to_services;                   /* of those that were sent */
+	uint64_t client_bytes, server_bytes;    /* of the bodies that were sent */
 };
 
 struct net *net_new(struct loop *, const struct latency *, uint64_t seed);
