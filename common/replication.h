@@ -8,8 +8,8 @@
  * peer lacks. The peer answers "I have all before place N", with its next
  * message or on its own a while later, and what is not acknowledged is told
  * again. A peer that has not acknowledged anything for too long is silent: it is
- * only tried at intervals, until it is heard again. Once everybody has
- * everything, nothing is sent.
+ * only tried at intervals, and with few entries or none, until it is heard again.
+ * Once everybody has everything, nothing is sent.
  *
  * apply() gets the entries of a peer's log in order and without gaps, so a
  * change never arrives before one that its sender had seen. Several ways lead
@@ -33,14 +33,16 @@
 #include "durable.h"
 #include "node.h"
 
-#define REPLICATION_NEVER     INT64_MAX /* what wait() below may return, beside a time */
-#define REPLICATION_AWAITED   (-1)
-#define REPLICATION_PROBE_MS  1500 /* how often a silent peer is tried, unless the node says otherwise */
-#define REPLICATION_GRACE_MS  800  /* how long an acknowledgement may be under way */
-#define REPLICATION_GAP_MS    600  /* how long a node waits for a part that others overtook before it asks for it */
-#define REPLICATION_ASK_MS    400  /* how often a node asks another one while its hub is silent */
-#define REPLICATION_BYTES_MAX ((size_t)1 << 20) /* about so much in one message; the rest follows */
-#define REPLICATION_EARLY_MAX 64                /* messages of a peer that wait for one before them */
+#define REPLICATION_NEVER        INT64_MAX /* what wait() below may return, beside a time */
+#define REPLICATION_AWAITED      (-1)
+#define REPLICATION_PROBE_MS     1500 /* how often a silent peer is tried, unless the node says otherwise */
+#define REPLICATION_GRACE_MS     800  /* how long an acknowledgement may be under way */
+#define REPLICATION_GAP_MS       600  /* how long a node waits for a part that others overtook before it asks for it */
+#define REPLICATION_ASK_MS       400  /* how often a node asks another one while its hub is silent */
+#define REPLICATION_BYTES_MAX    ((size_t)1 << 20) /* about so much in one message; the rest follows */
+#define REPLICATION_PROBE_BYTES  1024              /* more is not sent to a peer that may be out of reach */
+#define REPLICATION_UNSTORED_MAX 32 /* acknowledged entries that a restarted node may tell a peer again */
+#define REPLICATION_EARLY_MAX    64 /* messages of a peer that wait for one before them */
 
 /* What apply() gets; all of it is borrowed. */
 struct replication_entry {

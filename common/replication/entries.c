@@ -128,10 +128,12 @@ load_entry(struct node *n, json_t *json)
 	struct replication_entry entry = {.json = json, .writer = node_index(n), .place = r->log->end};
 	enum replication_outcome outcome = r->program->apply(n, &entry);
 
-	if (outcome == REPLICATION_NEW)
-		entry_log_append(r->log, json, node_index(n));
-	else
+	if (outcome != REPLICATION_NEW)
 		r->log->end++;
+	else if (r->program->key == 0 && r->program->wait == NULL) /* only a peer that lacks it needs it */
+		entry_log_append_text(r->log, json, node_index(n));
+	else
+		entry_log_append(r->log, json, node_index(n));
 	return outcome != REPLICATION_INVALID;
 }
 
@@ -147,7 +149,43 @@ load_entries(struct node *n, json_t *entries)
 	return json_is_array(entries);
 }
 
-/* Loads a record: an array of entries, or {"place": of the first entry that follows}. */
+void
+replication_store_acked(struct node *n, int peer)
+{
+	struct replication *r = replication_of(n);
+	struct replication_link *link = replication_link_of(n, peer);
+
+	if (r->program->copies || !node_is_durable(n) ||
+	    (size_t)(link->acked - link->stored) < node_limit(n, "replication unstored", REPLICATION_UNSTORED_MAX, 1))
+		return;
+	link->stored = link->acked;
+	replication_store(n, json_pack("{s:s, s:I, s:I}", "peer", node_peer(n, peer), "incarnation",
+				 (json_int_t)link->incarnation, "acked", (json_int_t)link->acked));
+}
+
+/* The peer may be in another incarnation by now, so it is asked. */
+static bool
+load_acked(struct node *n, json_t *record)
+{
+	json_int_t incarnation, acked;
+	struct replication_link *link;
+	const char *id;
+	int peer;
+
+	if (json_unpack(record, "{s:s, s:I, s:I!}", "peer", &id, "incarnation", &incarnation, "acked", &acked) == -1 ||
+	    incarnation <= 0 || acked < 0 || acked > replication_of(n)->log->end)
+		return false;
+	peer = node_find(n, id);
+	if (peer == -1 || peer == node_index(n)) /* with --adopt-data */
+		return true;
+	link = replication_link_of(n, peer);
+	link->incarnation = incarnation;
+	link->acked = link->sent = link->next = link->stored = acked;
+	link->doubtful = true;
+	return true;
+}
+
+/* Loads a record: an array of entries, {"place": of the first entry that follows}, or what a peer has acknowledged. */
 static bool
 load(struct node *n, json_t *record)
 {
@@ -156,7 +194,9 @@ load(struct node *n, json_t *record)
 	json_int_t place;
 	bool valid;
 
-	if (json_unpack(record, "{s:I!}", "place", &place) == 0 && place >= r->log->end) {
+	if (json_is_object(record) && load_acked(n, record))
+		return true;
+	if (json_is_object(record) && json_unpack(record, "{s:I!}", "place", &place) == 0 && place >= r->log->end) {
 		r->log->end = place;
 		return true;
 	}

@@ -1,8 +1,10 @@
 /* An array in the order of places. When half of its entries were replaced, the others move together. */
 #include "entry_log.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
+#include "common/json/decode.h"
 #include "encode.h"
 #include "memory.h"
 
@@ -106,20 +108,46 @@ replace(struct entry_log *log, json_t *json)
 	free(key);
 }
 
-void
-entry_log_append(struct entry_log *log, json_t *json, int source)
+static void
+add(struct entry_log *log, struct entry entry)
 {
-	size_t bytes = encode_length(json);
-
-	if (log->key > 0)
-		replace(log, json);
 	if (log->replaced > log->replaced_min && log->replaced > log->count / 2)
 		squeeze(log);
 	if (log->count == log->capacity) {
 		log->capacity = 2 * log->capacity + 64;
 		log->entries = memory_resize(log->entries, log->capacity, sizeof(*log->entries));
 	}
-	log->entries[log->count++] =
-	    (struct entry){.place = log->end++, .json = json_incref(json), .bytes = bytes, .source = source};
-	log->bytes += bytes + 1;
+	entry.place = log->end++;
+	log->entries[log->count++] = entry;
+	log->bytes += entry.bytes + 1;
+}
+
+void
+entry_log_append(struct entry_log *log, json_t *json, int source)
+{
+	if (log->key > 0)
+		replace(log, json);
+	add(log, (struct entry){.json = json_incref(json), .bytes = encode_length(json), .source = source});
+}
+
+void
+entry_log_append_text(struct entry_log *log, json_t *json, int source)
+{
+	struct buffer text = {0};
+
+	assert(log->key == 0);
+	encode_value(&text, json);
+	add(log, (struct entry){.json = memory_made(json_stringn_nocheck(text.bytes, text.length)),
+		     .bytes = text.length,
+		     .is_text = true,
+		     .source = source});
+	buffer_free(&text);
+}
+
+json_t *
+entry_log_value(const struct entry *entry)
+{
+	if (entry->is_text)
+		return memory_made(decode_json(json_string_value(entry->json), entry->bytes));
+	return json_incref(entry->json);
 }

@@ -8,6 +8,7 @@
 #define ENTRY_LOG_H
 
 #include <jansson.h>
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -17,6 +18,7 @@ struct entry {
 	int64_t place;
 	json_t *json; /* owned; NULL: a newer entry has replaced it */
 	size_t bytes; /* of its text */
+	bool is_text; /* `json` is a string with that text: see entry_log_append_text() */
 	int source;   /* the index of the node that told us, or our own */
 };
 
@@ -35,6 +37,13 @@ void entry_log_free(struct entry_log *);
 
 /* Borrows the entry. */
 void entry_log_append(struct entry_log *, json_t *json, int source);
+/*
+ * The same for an entry that will hardly be needed again, in a log without keys. The log keeps only its text, which
+ * takes a fraction of the memory, and of the time to free it.
+ */
+void entry_log_append_text(struct entry_log *, json_t *json, int source);
+/* Returns the value of an entry that was not replaced, as a new reference. */
+json_t *entry_log_value(const struct entry *);
 /* Returns the entry with the same key as this one, or NULL. It is valid until the next append. */
 struct entry *entry_log_newest(const struct entry_log *, json_t *json);
 /* Returns the index of the first entry at that place or behind it; `count` if there is none. */

@@ -16,11 +16,12 @@ struct replication_link {
 	bool linked;
 
 	/* Our log, as far as the peer is concerned. */
-	int64_t acked; /* the peer has all before this place */
-	int64_t sent;  /* ... and all before this one, once what is on its way arrives */
-	int64_t next;  /* at least `sent`: nothing before it is news to the peer */
-	int64_t told;  /* the peer was told entries up to here, and must acknowledge them */
-	int64_t base;  /* the peer may have forgotten what it told us, if that stands before this place */
+	int64_t acked;  /* the peer has all before this place */
+	int64_t stored; /* at most `acked`: the disk says so, too */
+	int64_t sent;   /* ... and all before this one, once what is on its way arrives */
+	int64_t next;   /* at least `sent`: nothing before it is news to the peer */
+	int64_t told;   /* the peer was told entries up to here, and must acknowledge them */
+	int64_t base;   /* the peer may have forgotten what it told us, if that stands before this place */
 
 	/* The peer's log, as far as we are concerned. */
 	int64_t incarnation;  /* of the peer; 0: we never heard from it */
@@ -40,6 +41,7 @@ struct replication_link {
 	int64_t ack_due;     /* NEVER: there is nothing to acknowledge */
 	int64_t mark, since; /* our log before `mark` has waited for an acknowledgement since then */
 	bool asked, silent;  /* the peer did not answer in time: once, more than once */
+	bool holding;        /* there is much news, and it waits until the peer answers */
 };
 
 static inline struct replication *
@@ -54,6 +56,8 @@ replication_of(struct node *n)
 void replication_take(struct node *, int writer, int64_t place, json_t *entry);
 /* Stores as one record what was learned since the last call. */
 void replication_write(struct node *);
+/* Now and then stores how much of our log the peer has, so that a restart does not make us tell it all again. */
+void replication_store_acked(struct node *, int peer);
 
 /* ---- copies.c: what is stored by nodes that keep copies of their peers' logs ---- */
 
@@ -67,10 +71,10 @@ void replication_load_copies(struct node *);
 struct replication_link *replication_link_of(struct node *, int peer);
 /* Returns whether our log has anything that is news to the peer. */
 bool replication_has_news(struct node *, int peer);
-/* Tells the peer this news, and how much of its log we have. With `ask` it answers in the same way, at once. */
-void replication_tell(struct node *, int peer, bool ask);
-/* The same, when all that the peer has not acknowledged counts as lost. */
-void replication_repeat(struct node *, int peer, bool ask);
+/* Tells the peer this news, and how much of its log we have. */
+void replication_tell(struct node *, int peer);
+/* The same, when all that the peer has not acknowledged counts as lost. The peer answers in the same way, at once. */
+void replication_ask(struct node *, int peer);
 
 /* ---- majority.c ------------------------------------------------------------- */
 

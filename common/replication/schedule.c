@@ -13,7 +13,14 @@
 static bool
 is_unanswered(const struct replication_link *link)
 {
-	return link->incarnation == 0 || link->doubtful || link->acked < link->told;
+	return link->incarnation == 0 || link->doubtful || link->holding || link->acked < link->told;
+}
+
+/* Whether news are told to the peer as they come. */
+static bool
+takes_news(const struct replication_link *link)
+{
+	return !link->silent && !link->holding;
 }
 
 static int64_t
@@ -41,7 +48,7 @@ due_of(struct node *n, int peer)
 
 	if (!link->linked) /* a peer may think otherwise, and wait for our acknowledgement */
 		return r->hub == -1 ? due : NEVER;
-	if (!link->silent && replication_has_news(n, peer)) {
+	if (takes_news(link) && replication_has_news(n, peer)) {
 		int64_t earliest = link->last_news + r->pause_ms;
 
 		if (link->news_due == NEVER)
@@ -156,8 +163,8 @@ replication_hurry(struct node *n)
 	const struct replication *r = replication_of(n);
 
 	for (int i = 0, count = node_count(n); i < count; i++)
-		if (r->links[i] != NULL && r->links[i]->linked && !r->links[i]->silent && replication_has_news(n, i))
-			replication_tell(n, i, false);
+		if (r->links[i] != NULL && r->links[i]->linked && takes_news(r->links[i]) && replication_has_news(n, i))
+			replication_tell(n, i);
 	replication_schedule(n);
 }
 
@@ -173,8 +180,7 @@ miss(struct node *n, int peer)
 		node_log(n, LOG_LEVEL_TRACE, "%s is silent", node_peer(n, peer));
 		link->silent = true;
 	}
-	link->asked = true;
-	replication_repeat(n, peer, true);
+	replication_ask(n, peer);
 }
 
 /* Asks the next node that is not the hub. */
@@ -188,7 +194,7 @@ ask_next(struct node *n)
 		r->asked = (r->asked + 1) % node_count(n);
 	while (r->asked == r->hub);
 	if (r->asked != node_index(n))
-		replication_repeat(n, r->asked, true);
+		replication_ask(n, r->asked);
 	r->ask_due = node_now_ms(n) + (all_asked ? PAUSE_ROUNDS : 1) * REPLICATION_ASK_MS;
 }
 
@@ -206,7 +212,7 @@ flush(struct node *n, void *arg)
 		if (r->links[i]->linked && is_unanswered(r->links[i]) && overdue_at(r, r->links[i]) <= now)
 			miss(n, i);
 		else
-			replication_tell(n, i, false);
+			replication_tell(n, i);
 	}
 	if (is_lost(r) && r->ask_due <= now)
 		ask_next(n);

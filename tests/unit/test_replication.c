@@ -110,17 +110,23 @@ assert_told(struct peer *p, int from, int to, const char *places, const char *en
 }
 
 static void
-begin(struct peer *p)
+begin_with(struct peer *p, char *const args[])
 {
 	const struct program *program = registry_find("g-set");
 
 	memset(p, 0, sizeof(*p));
-	world_new(&p->world, program, 3, 1, NULL);
+	world_new(&p->world, program, 3, 1, args);
 	p->world.latency_min_ms = p->world.latency_max_ms = 1000000; /* nothing arrives but what the test brings */
 	world_kill(&p->world, 1);
 	world_kill(&p->world, 2);
 	say_to(p, "7,0,0", 0, 0, "", "", true);
 	assert_told(p, 0, 0, "", "", 0);
+}
+
+static void
+begin(struct peer *p)
+{
+	begin_with(p, NULL);
 }
 
 /* ---- tests ------------------------------------------------------------------------ */
@@ -249,6 +255,81 @@ splits_what_is_long(void **state)
 	world_free(&p.world);
 }
 
+/* Adds an element that is too long to be sent in vain. */
+static void
+add_long(struct peer *p)
+{
+	add(p, json_sprintf("%*d", REPLICATION_PROBE_BYTES, 1));
+}
+
+static void
+probe(struct peer *p)
+{
+	char line[256];
+
+	snprintf(line, sizeof(line),
+	    "{\"src\":\"n1\",\"dest\":\"n0\",\"body\":"
+	    "{\"type\":\"log\",\"log\":[7,0,0,0,0,%lld,0],\"ask\":true,\"probe\":true}}",
+	    (long long)p->ours);
+	world_feed(&p->world, 0, line);
+}
+
+static void
+assert_entry_count(struct peer *p, size_t count)
+{
+	json_auto_t *body = heard(p);
+
+	assert_non_null(body);
+	assert_int_equal(json_array_size(json_object_get(body, "entries")), count);
+}
+
+/* The peer's probes show that it is alive, but not that it hears the node. */
+static void
+holds_much_back_until_the_peer_answers(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	begin(&p);
+	add_long(&p);
+	world_run(&p.world, 0);
+	assert_entry_count(&p, 1);
+	for (int i = 0; i < 3; i++) {
+		world_run(&p.world, 4000);
+		assert_told(&p, 0, 0, "", "", 0);
+		probe(&p);
+		world_run(&p.world, 500);
+		assert_told(&p, 0, 0, "", "", 0);
+	}
+	say(&p, "7,0,0", 0, "", "", false);
+	assert_entry_count(&p, 1);
+	world_free(&p.world);
+}
+
+/* Then the peer has lost its memory, and gets the entries that were loaded. */
+static void
+remembers_what_a_peer_has(void **state)
+{
+	char *disk[] = {(char[]){"node"}, (char[]){"--data-dir"}, (char[]){"disk"}, NULL};
+	const int count = REPLICATION_UNSTORED_MAX;
+	struct peer p;
+
+	(void)state;
+	begin_with(&p, disk);
+	for (int i = 0; i < count; i++)
+		add(&p, json_integer(i));
+	say(&p, "7,0,0", count, "", "", false);
+	add(&p, json_pack("{s:[i]}", "last", 1));
+	world_run(&p.world, 500);
+	json_decref(heard(&p));
+	world_restart(&p.world, p.world.options.program, 0, disk);
+	world_run(&p.world, 4000);
+	assert_told(&p, count, count + 1, "[32]", "[{\"last\":[1]}]", 0);
+	say_to(&p, "8,0,0", 0, 0, "", "", true);
+	assert_entry_count(&p, (size_t)count + 1);
+	world_free(&p.world);
+}
+
 static void
 ignores_nonsense(void **state)
 {
@@ -281,6 +362,8 @@ main(void)
 	    cmocka_unit_test(tells_a_new_incarnation_everything),
 	    cmocka_unit_test(ignores_what_its_former_incarnation_was_told),
 	    cmocka_unit_test(splits_what_is_long),
+	    cmocka_unit_test(holds_much_back_until_the_peer_answers),
+	    cmocka_unit_test(remembers_what_a_peer_has),
 	    cmocka_unit_test(ignores_nonsense),
 	};
 
