@@ -11,7 +11,6 @@
  */
 #include "fugue.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -38,15 +37,18 @@ struct character {
 	struct character *parent;
 	struct character *children[SIDES]; /* the first one of each side */
 	struct character *sibling;         /* the next one on the same side */
+	struct character *contemporary;    /* the next one with the same time in its id */
 };
 
 struct fugue {
 	const struct node *node;
 	bool is_rga;
 	struct lamport clock;
-	struct character **all;
-	size_t count, capacity;
-	json_t *roots, *characters; /* {name of a document: index in `all`, ...}; the same by the text of an id */
+	struct character **by_time; /* the first character with each time, or NULL */
+	size_t time_count, time_capacity;
+	struct character **roots;
+	size_t root_count, root_capacity;
+	json_t *docs; /* {name of a document: index in `roots`, ...} */
 };
 
 /* ---- changes as JSON ------------------------------------------------------------- */
@@ -93,33 +95,22 @@ static const struct wire_member change_members[] = {
 
 /* ---- finding characters ------------------------------------------------------------ */
 
-struct key {
-	char text[48];
-};
-
-static struct key
-key_of(struct id id)
-{
-	struct key key;
-
-	snprintf(key.text, sizeof(key.text), "%" PRId64 " %" PRId64, id.time, id.author);
-	return key;
-}
-
 static struct character *
-find(const struct fugue *f, const json_t *table, const char *key)
+find_root(const struct fugue *f, const char *doc)
 {
-	const json_t *index = json_object_get(table, key);
+	const json_t *index = json_object_get(f->docs, doc);
 
-	return index != NULL ? f->all[json_integer_value(index)] : NULL;
+	return index != NULL ? f->roots[json_integer_value(index)] : NULL;
 }
 
 static struct character *
 find_by_id(const struct fugue *f, struct id id)
 {
-	const struct key key = key_of(id);
+	struct character *c = (uint64_t)id.time < f->time_count ? f->by_time[id.time] : NULL;
 
-	return find(f, f->characters, key.text);
+	while (c != NULL && c->id.author != id.author)
+		c = c->contemporary;
+	return c;
 }
 
 /* Returns the first character of a subtree. */
@@ -146,7 +137,7 @@ successor(const struct character *c)
 static const struct character *
 last_of_first(const struct fugue *f, const char *doc, uint64_t count)
 {
-	const struct character *last = find(f, f->roots, doc);
+	const struct character *last = find_root(f, doc);
 
 	for (const struct character *c = last; c != NULL && count > 0; c = successor(c))
 		if (!c->is_deleted) {
@@ -215,14 +206,31 @@ fugue_delete(const struct fugue *f, const char *doc, int64_t index, const char *
 /* ---- applying changes ------------------------------------------------------------------ */
 
 static struct character *
-add(struct fugue *f, json_t *table, const char *key, const struct character *from)
+add_root(struct fugue *f, const char *doc)
+{
+	struct character *root = memory_alloc(sizeof(*root));
+
+	*root = (struct character){.id.time = -1, .is_deleted = true, .side = RIGHT};
+	json_object_set_new(f->docs, doc, json_integer((json_int_t)f->root_count));
+	ARRAY_GROW(f->roots, f->root_count, f->root_capacity);
+	return f->roots[f->root_count++] = root;
+}
+
+static struct character *
+add_character(struct fugue *f, const struct change *change, struct character *parent)
 {
 	struct character *c = memory_alloc(sizeof(*c));
 
-	*c = *from;
-	json_object_set_new(table, key, json_integer((json_int_t)f->count));
-	ARRAY_GROW(f->all, f->count, f->capacity);
-	return f->all[f->count++] = c;
+	while (f->time_count <= (size_t)change->id.time) {
+		ARRAY_GROW(f->by_time, f->time_count, f->time_capacity);
+		f->by_time[f->time_count++] = NULL;
+	}
+	*c = (struct character){.id = change->id,
+	    .side = (enum side)change->side,
+	    .parent = parent,
+	    .contemporary = f->by_time[change->id.time]};
+	strlcpy(c->text, change->text, sizeof(c->text));
+	return f->by_time[c->id.time] = c;
 }
 
 /* Fugue needs only some order of siblings that all nodes agree on. This one suits RGA, too. */
@@ -235,21 +243,19 @@ comes_before(struct id a, struct id b)
 static struct character *
 find_parent(struct fugue *f, const struct change *change)
 {
-	static const struct character root = {.id.time = -1, .is_deleted = true, .side = RIGHT};
 	struct character *found;
 
 	if (change->doc == NULL)
 		return find_by_id(f, change->parent);
 	if (change->side != RIGHT)
 		return NULL;
-	found = find(f, f->roots, change->doc);
-	return found != NULL ? found : add(f, f->roots, change->doc, &root);
+	found = find_root(f, change->doc);
+	return found != NULL ? found : add_root(f, change->doc);
 }
 
 static enum fugue_outcome
 apply_insert(struct fugue *f, const struct change *change)
 {
-	const struct key key = key_of(change->id);
 	struct character *parent, *c, **link;
 
 	/* In causal order no time is skipped. So a malformed change cannot use up the clock. */
@@ -258,9 +264,7 @@ apply_insert(struct fugue *f, const struct change *change)
 	parent = find_parent(f, change);
 	if (parent == NULL)
 		return FUGUE_INVALID;
-	c = add(f, f->characters, key.text,
-	    &(struct character){.id = change->id, .side = (enum side)change->side, .parent = parent});
-	strlcpy(c->text, change->text, sizeof(c->text));
+	c = add_character(f, change, parent);
 	for (link = &parent->children[c->side]; *link != NULL && comes_before((*link)->id, c->id);)
 		link = &(*link)->sibling;
 	c->sibling = *link;
@@ -294,7 +298,7 @@ fugue_text(const struct fugue *f, const char *doc)
 	struct buffer text = {0};
 	json_t *string;
 
-	for (const struct character *c = find(f, f->roots, doc); c != NULL; c = successor(c))
+	for (const struct character *c = find_root(f, doc); c != NULL; c = successor(c))
 		if (!c->is_deleted)
 			buffer_append_string(&text, c->text);
 	string = json_string(buffer_string(&text));
@@ -308,7 +312,7 @@ fugue_describe(const struct fugue *f)
 	json_t *texts = json_object(), *index;
 	const char *doc;
 
-	json_object_foreach (f->roots, doc, index)
+	json_object_foreach (f->docs, doc, index)
 		json_object_set_new(texts, doc, fugue_text(f, doc));
 	return texts;
 }
@@ -318,7 +322,7 @@ fugue_new(const struct node *n, bool is_rga)
 {
 	struct fugue *f = memory_alloc(sizeof(*f));
 
-	*f = (struct fugue){.node = n, .is_rga = is_rga, .roots = json_object(), .characters = json_object()};
+	*f = (struct fugue){.node = n, .is_rga = is_rga, .docs = json_object()};
 	return f;
 }
 
@@ -327,10 +331,15 @@ fugue_free(struct fugue *f)
 {
 	if (f == NULL)
 		return;
-	for (size_t i = 0; i < f->count; i++)
-		free(f->all[i]);
-	free(f->all);
-	json_decref(f->roots);
-	json_decref(f->characters);
+	for (size_t time = 0; time < f->time_count; time++)
+		for (struct character *c = f->by_time[time], *next; c != NULL; c = next) {
+			next = c->contemporary;
+			free(c);
+		}
+	for (size_t i = 0; i < f->root_count; i++)
+		free(f->roots[i]);
+	free(f->by_time);
+	free(f->roots);
+	json_decref(f->docs);
 	free(f);
 }
