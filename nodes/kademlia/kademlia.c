@@ -35,8 +35,7 @@ kademlia_new(struct node *n, const struct kademlia_config *config)
 	dht->ids = memory_resize(NULL, (size_t)node_count(n), sizeof(*dht->ids));
 	for (int i = 0; i < node_count(n); i++)
 		dht->ids[i] = kademlia_id(node_peer(n, i));
-	dht->told = json_object();
-	dht->untold = json_object();
+	kademlia_init_keys(dht);
 	(void)hybrid_hear(&dht->clock, json_integer_value(tables_get(n, "clock", "latest")));
 	kademlia_init_buckets(dht);
 	node_after(n, NODE_STARTUP_MS, join, dht, NULL); /* earlier questions might time out in the startup queue */
@@ -49,8 +48,8 @@ kademlia_free(struct kademlia *dht)
 {
 	if (dht == NULL)
 		return;
-	json_decref(dht->told);
 	json_decref(dht->untold);
+	json_decref(dht->movable);
 	free(dht->ids);
 	free(dht);
 }

@@ -7,7 +7,7 @@
  * So every node but the closest knows a closer one.
  *
  * Why the registers converge. A node that has a version of a key tells it to the k closest nodes that it knows, until
- * each has acknowledged it. It does so anew when its contacts change, and after a restart. A stale contact is pinged
+ * each has acknowledged it. It does so anew when its contacts change, also by a restart. A stale contact is pinged
  * until it answers or is replaced, so no contact stays stale once all nodes can talk again. Then, by the same argument,
  * the latest version reaches the closest node and its neighbours.
  *
@@ -80,10 +80,13 @@ struct kademlia {
 	bool has_changed; /* the set of living contacts, since the last tick */
 	int lookups;      /* under way */
 
-	/* The versions themselves are in the table "keys". */
+	/*
+	 * The versions themselves are in the table "keys". The table "told" has for each key the ids of the nodes that
+	 * have acknowledged this node's version, or a later one.
+	 */
 	struct hybrid clock;
-	json_t *told;   /* {key: {id of a node that has this node's version, or a later one: true, ...}, ...} */
-	json_t *untold; /* {key that some of its closest nodes may lack: true, ...} */
+	json_t *untold;  /* {key that some of its closest nodes may lack: true, ...} */
+	json_t *movable; /* the same for keys that any node may lack: only these move when the contacts change */
 };
 
 /* ---- buckets.c ----------------------------------------------------------- */
@@ -112,6 +115,8 @@ void kademlia_explore(struct kademlia *, int64_t target);
 
 /* ---- keys.c -------------------------------------------------------------- */
 
+/* Finds the stored keys that may have to move. */
+void kademlia_init_keys(struct kademlia *);
 bool kademlia_is_version(json_t *);
 /* Returns whether a version is later than another. Either may be NULL, which is the earliest. */
 bool kademlia_is_later(json_t *version, json_t *than);

@@ -5,6 +5,7 @@
  * but with acknowledgements. So a key costs nothing while neither it nor the buckets change.
  */
 #include <stdlib.h>
+#include <string.h>
 
 #include "canonical.h"
 #include "encode.h"
@@ -43,15 +44,51 @@ kademlia_version_of(const struct kademlia *dht, const char *key)
 	return tables_get(dht->node, "keys", key);
 }
 
+static bool
+is_among(const struct kademlia *dht, const json_t *names, int node)
+{
+	json_t *name;
+	size_t i;
+
+	json_array_foreach (names, i, name)
+		if (json_is_string(name) && strcmp(json_string_value(name), node_peer(dht->node, node)) == 0)
+			return true;
+	return false;
+}
+
+static bool
+is_everywhere(const struct kademlia *dht, const char *key)
+{
+	return json_array_size(tables_get(dht->node, "told", key)) + 1 >= (size_t)node_count(dht->node);
+}
+
+void
+kademlia_init_keys(struct kademlia *dht)
+{
+	const struct tables *tables = node_state(dht->node);
+	const char *key;
+	json_t *version;
+
+	dht->untold = json_object();
+	dht->movable = json_object();
+	json_object_foreach (json_object_get(tables->all, "keys"), key, version)
+		if (!is_everywhere(dht, key))
+			json_object_set_new(dht->movable, key, json_true());
+}
+
 /* A node has this version of a key, or a later one. */
 static void
 note_told(struct kademlia *dht, const char *key, json_t *version, int node)
 {
-	if (kademlia_is_later(kademlia_version_of(dht, key), version))
+	json_t *told = tables_get(dht->node, "told", key);
+
+	if (kademlia_is_later(kademlia_version_of(dht, key), version) || is_among(dht, told, node))
 		return;
-	if (json_object_get(dht->told, key) == NULL)
-		json_object_set_new(dht->told, key, json_object());
-	json_object_set_new(json_object_get(dht->told, key), node_peer(dht->node, node), json_true());
+	told = told != NULL ? json_copy(told) : json_array();
+	json_array_append_new(told, json_string(node_peer(dht->node, node)));
+	tables_set(dht->node, "told", key, told);
+	if (is_everywhere(dht, key))
+		json_object_del(dht->movable, key);
 }
 
 /* Whoever stores a version need not keep it. So the sender does not count as told. */
@@ -60,8 +97,9 @@ kademlia_keep(struct kademlia *dht, const char *key, json_t *version)
 {
 	if (!kademlia_is_later(version, kademlia_version_of(dht, key)))
 		return;
+	tables_set(dht->node, "told", key, NULL); /* first, since a kill may undo the next record */
 	tables_set(dht->node, "keys", key, json_incref(version));
-	json_object_del(dht->told, key);
+	json_object_set_new(dht->movable, key, json_true());
 	json_object_set_new(dht->untold, key, json_true());
 }
 
@@ -97,6 +135,7 @@ static bool
 pack(struct kademlia *dht, struct parcel *parcels, const char *key)
 {
 	const struct kademlia_nodes closest = kademlia_closest(dht, kademlia_id(key));
+	const json_t *told = tables_get(dht->node, "told", key);
 	json_t *version = kademlia_version_of(dht, key);
 	bool is_lacking = false;
 
@@ -104,8 +143,7 @@ pack(struct kademlia *dht, struct parcel *parcels, const char *key)
 		int node = closest.nodes[i];
 		struct parcel *parcel = &parcels[node];
 
-		if (node == node_index(dht->node) ||
-		    json_object_get(json_object_get(dht->told, key), node_peer(dht->node, node)) != NULL)
+		if (node == node_index(dht->node) || is_among(dht, told, node))
 			continue;
 		is_lacking = true;
 		if (parcel->bytes >= node_limit(dht->node, "kademlia store bytes", STORE_BYTES, 4096))
@@ -121,15 +159,13 @@ pack(struct kademlia *dht, struct parcel *parcels, const char *key)
 void
 kademlia_hand_over(struct kademlia *dht)
 {
-	const struct tables *tables = node_state(dht->node);
 	struct parcel *parcels = memory_zero((size_t)node_count(dht->node) * sizeof(*parcels));
 	const char *key;
 	json_t *value;
 	void *next;
 
 	if (dht->has_changed)
-		json_object_foreach (json_object_get(tables->all, "keys"), key, value)
-			json_object_set_new(dht->untold, key, json_true());
+		json_object_update(dht->untold, dht->movable);
 	dht->has_changed = false;
 	json_object_foreach_safe (dht->untold, next, key, value)
 		if (!pack(dht, parcels, key))

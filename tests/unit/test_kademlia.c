@@ -264,6 +264,23 @@ a_write_replaces_what_was_read_before_a_kill(void **state)
 }
 
 static void
+a_restart_sends_no_key_again(void **state)
+{
+	char value[10000] = "";
+	uint64_t before;
+
+	(void)state;
+	begin(K, 1, disk);
+	memset(value, 'v', sizeof(value) - 1);
+	await(ask_write(0, 0, json_string(value)), "type");
+	world_run(&w, 3000);
+	before = net_stats(w.net)->server_bytes;
+	world_restart(&w, w.options.program, 0, disk);
+	world_run(&w, 5000);
+	assert_in_range(net_stats(w.net)->server_bytes - before, 1, sizeof(value) - 1);
+}
+
+static void
 versions_of_the_same_time_have_one_winner(void **state)
 {
 	(void)state;
@@ -452,6 +469,7 @@ main(void)
 	    cmocka_unit_test_teardown(a_key_that_is_read_outlives_its_first_holders, end),
 	    cmocka_unit_test_teardown(a_read_repairs_a_node_that_has_lost_its_data, end),
 	    cmocka_unit_test_teardown(a_write_replaces_what_was_read_before_a_kill, end),
+	    cmocka_unit_test_teardown(a_restart_sends_no_key_again, end),
 	    cmocka_unit_test_teardown(versions_of_the_same_time_have_one_winner, end),
 	    cmocka_unit_test_teardown(a_version_that_comes_during_a_hand_over_is_not_forgotten, end),
 	    cmocka_unit_test(a_write_that_nobody_stores_stays_with_its_node),
