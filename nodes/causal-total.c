@@ -68,31 +68,35 @@ struct causal {
 	int64_t *heard;          /* by node: the last time that it has said; all that it says later is later */
 	json_t *shown;           /* posts, in order */
 	struct post_queue queue; /* by stamp */
+	struct queued **latest;  /* by node: its last post in the queue; NULL: it has none there */
 	struct authors authors;  /* by time */
 	bool is_stuck;           /* an author has waited in vain, and nothing was shown since */
 };
 
 /* ---- the queue of posts ------------------------------------------------------------------- */
 
-/* A new post is usually one of the latest, so the search begins at the end. Borrows the post. */
+/* A post is later than the last one of its node, so the search begins there. Borrows the post. */
 static void
 enqueue(struct causal *c, struct lamport_stamp stamp, json_t *post)
 {
 	struct queued *queued = memory_alloc(sizeof(*queued));
-	struct queued *before = TAILQ_LAST(&c->queue, post_queue);
+	struct queued *after = c->latest[stamp.node] != NULL ? c->latest[stamp.node] : TAILQ_FIRST(&c->queue);
 
 	*queued = (struct queued){.stamp = stamp, .post = json_incref(post)};
-	while (before != NULL && lamport_before(stamp, before->stamp))
-		before = TAILQ_PREV(before, post_queue, entry);
-	if (before == NULL)
-		TAILQ_INSERT_HEAD(&c->queue, queued, entry);
+	while (after != NULL && lamport_before(after->stamp, stamp))
+		after = TAILQ_NEXT(after, entry);
+	if (after == NULL)
+		TAILQ_INSERT_TAIL(&c->queue, queued, entry);
 	else
-		TAILQ_INSERT_AFTER(&c->queue, before, queued, entry);
+		TAILQ_INSERT_BEFORE(after, queued, entry);
+	c->latest[stamp.node] = queued;
 }
 
 static void
 dequeue(struct causal *c, struct queued *queued)
 {
+	if (c->latest[queued->stamp.node] == queued)
+		c->latest[queued->stamp.node] = NULL;
 	TAILQ_REMOVE(&c->queue, queued, entry);
 	json_decref(queued->post);
 	free(queued);
@@ -262,6 +266,7 @@ start(struct node *n)
 	TAILQ_INIT(&c->queue);
 	TAILQ_INIT(&c->authors);
 	c->heard = memory_zero((size_t)node_count(n) * sizeof(*c->heard));
+	c->latest = memory_zero((size_t)node_count(n) * sizeof(struct queued *));
 	c->shown = memory_made(json_array());
 	c->replication.pause_ms = c->gossip_ms;
 	c->replication.ack_ms = ACK_MS;
@@ -278,6 +283,7 @@ stop(struct node *n)
 	TAILQ_FOREACH_SAFE (queued, &c->queue, entry, next)
 		dequeue(c, queued);
 	free(c->heard);
+	free(c->latest);
 	json_decref(c->shown);
 }
 

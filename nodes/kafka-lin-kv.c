@@ -4,7 +4,8 @@
  * root with compare-and-set. When the root holds CHUNK messages, they are first
  * written under a key of their own, and the new root begins behind them. A chunk
  * never changes, so any node may write it, and more than once. The committed
- * offsets of all keys are one value.
+ * offsets of all keys are one value, so a commit takes one question, but its bytes
+ * grow with the number of keys.
  *
  * Why it works: the service puts all changes of a root in one order, and a node's
  * compare-and-set succeeds only if it knew the whole log. So no two messages get one

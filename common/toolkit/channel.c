@@ -18,6 +18,7 @@
 
 #define TICK_MS   100 /* an acknowledgement waits so long for a message to go with */
 #define EAGER_MAX 4   /* behind more unacknowledged messages, a new one waits for an acknowledgement or a resend */
+#define PROBE_MAX 8   /* so many messages are resent to a peer that has not acknowledged the last resend */
 #define COUNT_MAX ((json_int_t)1 << 62) /* no channel gets there by counting */
 
 /* Both directions between this node and one peer. */
@@ -28,6 +29,7 @@ struct channel {
 	json_t *unacknowledged; /* the last ones of those sent, in an array */
 	size_t fresh;           /* so many of these are of this step */
 	int64_t resend_ms;      /* when they are transmitted again */
+	bool is_silent;         /* the peer has acknowledged nothing since the last resend */
 
 	/* From the peer: */
 	json_int_t received;
@@ -191,7 +193,7 @@ transmit_window(struct node *n, int peer)
 {
 	struct channel *c = channel_of(n, peer);
 	size_t window = node_limit(n, "channel window", CHANNEL_WINDOW, 8);
-	size_t count = MIN(backlog(c), window);
+	size_t count = MIN(backlog(c), c->is_silent ? PROBE_MAX : window);
 
 	transmit(n, peer, count);
 	c->transmitted = acknowledged(c) + (json_int_t)count;
@@ -203,12 +205,14 @@ tick(struct node *n, void *unused)
 {
 	(void)unused;
 	for (int i = 0; i < node_count(n); i++) {
-		const struct channel *c = channel_of(n, i);
+		struct channel *c = channel_of(n, i);
 
-		if (backlog(c) > 0 && node_now_ms(n) >= c->resend_ms)
+		if (backlog(c) > 0 && node_now_ms(n) >= c->resend_ms) {
 			transmit_window(n, i);
-		else if (c->must_acknowledge)
+			c->is_silent = true;
+		} else if (c->must_acknowledge) {
 			transmit_acknowledgement(n, i);
+		}
 	}
 }
 
@@ -294,6 +298,7 @@ channel_handle(struct node *n, const struct message *m)
 		return;
 	c = channel_of(n, from);
 	window_moves = peer_has > acknowledged(c);
+	c->is_silent &= !window_moves;
 	forget_acknowledged(c, peer_has);
 	if (json_array_size(messages) > 0)
 		c->must_acknowledge = true;

@@ -14,6 +14,8 @@
 
 #include "raft_internal.h"
 
+#define GONE_MS 10000 /* without an answer */
+
 /* ---- the leader's own log ------------------------------------------------ */
 
 /*
@@ -150,11 +152,22 @@ send_append(struct raft *r, int peer, int64_t first, bool with_entries)
 
 /* ---- what a follower gets now -------------------------------------------- */
 
+/* A follower that has been silent for long gets neither entries nor a snapshot, until it answers again. */
+static bool
+is_gone(const struct raft *r, const struct raft_peer *p)
+{
+	return raft_now(r) > p->heard_ms + GONE_MS;
+}
+
 /* SNAPSHOT: answers bring the next chunk (snapshot_ok()); this repeats a lost one. */
 static void
 flush_snapshot(struct raft *r, int peer)
 {
-	if (is_heartbeat_due(r, &r->peers[peer]))
+	if (!is_heartbeat_due(r, &r->peers[peer]))
+		return;
+	if (is_gone(r, &r->peers[peer]))
+		send_append(r, peer, r->log.base + 1, false);
+	else
 		snapshot_send(r, peer);
 }
 
@@ -178,7 +191,7 @@ flush_probe(struct raft *r, int peer)
 		snapshot_send(r, peer);
 		return;
 	}
-	send_append(r, peer, p->next_index, true);
+	send_append(r, peer, p->next_index, !is_gone(r, p));
 	p->paused = true;
 }
 
