@@ -16,10 +16,11 @@
 
 #include "memory.h"
 
-#define TICK_MS   100 /* an acknowledgement waits so long for a message to go with */
-#define EAGER_MAX 4   /* behind more unacknowledged messages, a new one waits for an acknowledgement or a resend */
-#define PROBE_MAX 8   /* so many messages are resent to a peer that has not acknowledged the last resend */
-#define COUNT_MAX ((json_int_t)1 << 62) /* no channel gets there by counting */
+#define TICK_MS     100 /* an acknowledgement waits so long for a message to go with */
+#define EAGER_MAX   4   /* behind more unacknowledged messages, a new one waits for an acknowledgement or a resend */
+#define RESENDS_MAX 12  /* after so many resends in vain, the window has its least size until the peer answers */
+#define WINDOW_MIN  8
+#define COUNT_MAX   ((json_int_t)1 << 62) /* no channel gets there by counting */
 
 /* Both directions between this node and one peer. */
 struct channel {
@@ -29,7 +30,7 @@ struct channel {
 	json_t *unacknowledged; /* the last ones of those sent, in an array */
 	size_t fresh;           /* so many of these are of this step */
 	int64_t resend_ms;      /* when they are transmitted again */
-	bool is_silent;         /* the peer has acknowledged nothing since the last resend */
+	int resends;            /* since the peer last acknowledged any; at most RESENDS_MAX */
 
 	/* From the peer: */
 	json_int_t received;
@@ -192,8 +193,8 @@ static void
 transmit_window(struct node *n, int peer)
 {
 	struct channel *c = channel_of(n, peer);
-	size_t window = node_limit(n, "channel window", CHANNEL_WINDOW, 8);
-	size_t count = MIN(backlog(c), c->is_silent ? PROBE_MAX : window);
+	size_t window = node_limit(n, "channel window", CHANNEL_WINDOW, WINDOW_MIN);
+	size_t count = MIN(backlog(c), c->resends < RESENDS_MAX ? window : WINDOW_MIN);
 
 	transmit(n, peer, count);
 	c->transmitted = acknowledged(c) + (json_int_t)count;
@@ -209,7 +210,7 @@ tick(struct node *n, void *unused)
 
 		if (backlog(c) > 0 && node_now_ms(n) >= c->resend_ms) {
 			transmit_window(n, i);
-			c->is_silent = true;
+			c->resends = MIN(c->resends + 1, RESENDS_MAX);
 		} else if (c->must_acknowledge) {
 			transmit_acknowledgement(n, i);
 		}
@@ -298,7 +299,8 @@ channel_handle(struct node *n, const struct message *m)
 		return;
 	c = channel_of(n, from);
 	window_moves = peer_has > acknowledged(c);
-	c->is_silent &= !window_moves;
+	if (window_moves)
+		c->resends = 0;
 	forget_acknowledged(c, peer_has);
 	if (json_array_size(messages) > 0)
 		c->must_acknowledge = true;
