@@ -306,7 +306,8 @@ load: all
 	@BUILD=$(BUILD) tests/load/load.sh
 
 bench: all $(benches:%=$(BUILD)/bench/%)
-	@BUILD=$(BUILD) CC='$(CC)' $(patching) tests/bench/bench.sh
+	@./run.sh --deps counts >&2
+	@BUILD=$(BUILD) CC='$(CC)' CFLAGS='$(CFLAGS)' $(patching) tests/bench/bench.sh
 
 # Where tests/bench/search.sh and minimise.sh get their flags when they are run alone.
 .PHONY: bench-search bench-minimise

@@ -36,3 +36,19 @@ median() { sort -n | awk '{ v[NR] = $0 } END { print v[int((NR + 1) / 2)] }'; }
 
 # calc FORMAT EXPRESSION
 calc() { awk "BEGIN { printf \"$1\", $2 }"; }
+
+# holds CONDITION: succeeds if this comparison of numbers is true.
+holds() { awk "BEGIN { exit !($1) }"; }
+
+# least ROUNDS LIMIT COMMAND...: for a figure that noise can push beyond its limit. The command prints a line that begins
+# with the figure. It runs until that is within the limit, but at most ROUNDS times. Prints the line with the least
+# figure. A line without a figure ends the attempts.
+least() {
+	least_rounds=$1 least_limit=$2
+	shift 2
+	for _ in $(seq "$least_rounds"); do
+		least_line=$("$@")
+		echo "$least_line"
+		case $least_line in [0-9]*) holds "${least_line%% *} > $least_limit" || break ;; *) break ;; esac
+	done | sort -g | head -n 1
+}

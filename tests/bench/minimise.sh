@@ -4,7 +4,6 @@
 # Prints Markdown, and fails if a limit is missed. It takes about half an hour.
 #
 #	NAMES='NAME...'		only these bugs of tests/search/raft/ and tests/broken/; "python" is all of the first
-#	UNTIMED=1		times are shown, but have no limit
 #	JOBS=2			attempts at a time, which does not change the scenarios
 #
 # The times are those of a whole sweep of the failing seed, with its explanation. Whether anything more can be left out
@@ -104,13 +103,10 @@ column() { awk -F ' *[|] *' -v n="$2" '{ print $(n + 2) }' "$scratch/rows-$1" | 
 middle() { awk '{ v[NR] = $0 } END { print v[int(NR / 2) + 1] }'; }
 
 limits() {
-	local timed=('<=' 60)
-
-	[ -z "${UNTIMED:-}" ] || timed=()
 	if [ -e "$scratch/rows-python" ]; then
 		row 'Raft in Python: median' "$(column python 1 | middle)" operations '<=' 15
 		row 'Raft in Python: median' "$(column python 2 | middle)" faults '<=' 10
-		row 'Raft in Python: longest' "$(column python 5 | tail -n 1)" s "${timed[@]}"
+		row 'Raft in Python: longest' "$(column python 5 | tail -n 1)" s
 	fi
 	if [ -e "$scratch/rows-gallery" ]; then
 		row 'gallery: an operation or fault can be dropped in' "$(column gallery 3 | grep -cvx 0)" bugs '<=' 0

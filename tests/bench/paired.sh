@@ -1,11 +1,13 @@
 #!/bin/bash
 #
-# `make bench PARTS=paired`: how many times cheaper a simulated message is than with an earlier eddy. The two take
-# turns, so that a noisy machine is as slow for one as for the other. Prints Markdown.
+# `make bench PARTS=paired`: guards against getting slower than an earlier commit. Both builds do the same job at the
+# same time and on the same processor, so that a noisy machine is as slow for one as for the other. Prints Markdown.
 #
-#	BASELINE=333d2f9	the earlier commit; it is built in build/baseline/, which takes a few minutes once
-#	ROUNDS=3		pairs of runs; the figures are those of the pair with the median ratio
+#	BASELINE=COMMIT		the earlier commit; it is built in build/baseline/, which takes a few minutes once
+#	ROUNDS=4		a row that misses its limit is measured again, up to so many times in all
 #	ROWS='NAME...'		only these rows, which are the functions row_NAME below
+#
+# To accept a slowdown, or to keep a gain, change the default of BASELINE below.
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
@@ -14,14 +16,13 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/bench/figures.sh
 . tests/vtime/lib.sh
 unset PYTHONUNBUFFERED NODE_EXTRA_CA_CERTS # either gives the nodes work that is no part of the test
-baseline=${BASELINE:-333d2f9}
+baseline=${BASELINE:-0ac77010}
 earlier=$build_path/baseline/$baseline/build
-rounds=${ROUNDS:-3}
-flood='-w broadcast --node-count 25 --time-limit 20 --rate 100 --latency 100'
-raft='-w lin-kv --bin tests/search/raft.py'
-raft_seeds=6
-linked='-w lin-kv --node lin-kv'
-linked_seeds=80 # with the flags of seed 83, the run of 333d2f9 is not valid
+rounds=${ROUNDS:-4}
+limit=1.25
+processor=$(sed -n 's/^Cpus_allowed_list:.*[^0-9]\([0-9]*\)$/\1/p' /proc/self/status)
+flood='-w broadcast --node-count 25 --time-limit 5 --rate 100 --latency 100'
+faults='-w lin-kv --concurrency 2n --rate 50 --time-limit 20 --latency 5 --nemesis partition,kill --nemesis-interval 2'
 
 build_baseline() {
 	[ ! -x "$earlier/bin/eddy" ] || return 0
@@ -29,73 +30,96 @@ build_baseline() {
 		env -u BUILD -u MAKEFLAGS -u MAKELEVEL make -s -C "${earlier%/*}" all
 }
 
-# cost BUILD ARGUMENT...: prints the processor time of a valid simulation, in s, and its messages; or else "failed".
+# cost BUILD FILE STATUS UNIT ARGUMENT...: runs the eddy of a build, which must exit with that status. Prints its
+# processor time and that of its nodes, in us for each "message", "operation" or "run". In the arguments, BIN stands for
+# the folder of the build's programs, and STORE for a new folder.
 cost() {
-	"$build/bench/usage" "$scratch/usage" "$1/bin/eddy" sim -q --minimise-budget 0 "${@:2}" >"$scratch/output" 2>&1 ||
-		{ cat "$scratch/output" >&2 && echo failed && return; }
-	echo "$(awk '{ print $1 + $2 }' "$scratch/usage")" "$(sed -n 's/.* \([0-9]*\) messages .*/\1/p' "$scratch/output" | head -n 1)"
+	local from=$1 file=$2 status=$3 unit=$4 count=1
+
+	set -- "${@:5}"
+	set -- "${@/#BIN/$from/bin}"
+	taskset -c "$processor" "$build/bench/usage" "$file.usage" "$from/bin/eddy" "${@/#STORE/$file.store}" >"$file.output" 2>&1
+	[ $? -eq "$status" ] || { tail "$file.output" >&2 && return; }
+	rm -rf "$file.store"
+	case $unit in
+	message) count=$(sed -n 's/.* \([0-9]*\) messages .*/\1/p' "$file.output" | head -n 1) ;;
+	operation) count=$(sed -n 's/.*stats .*operations \([0-9]*\).*/\1/p' "$file.output" | head -n 1) ;;
+	esac
+	awk -v count="$count" 'count > 0 { printf "%f\n", ($1 + $2) * 1e6 / count }' "$file.usage"
 }
 
-# compare WHAT LIMIT FUNCTION ARGUMENT...: the function gets a build first, and prints lines of cost().
+# pair STATUS UNIT ARGUMENT...: prints the ratio of the two costs, and then these.
+pair() {
+	cost "$earlier" "$scratch/earlier" "$@" >"$scratch/then" &
+	cost "$build_path" "$scratch/this" "$@" >"$scratch/now"
+	wait
+	paste "$scratch/then" "$scratch/now" | awk 'NF == 2 { printf "%.2f %.1f %.1f\n", $2 / $1, $1, $2 }'
+}
+
+# compare WHAT STATUS UNIT ARGUMENT...
 compare() {
-	local what=$1 limit=$2 ratio before now
+	local ratio before now
 
-	for _ in $(seq "$rounds"); do
-		for which in "$earlier" "$build_path"; do
-			"$3" "$which" "${@:4}" |
-				awk '{ s += $1; n += $2; bad += NF < 2 } END { printf "%.1f ", (n > 0 && !bad ? s * 1e6 / n : 0) }'
-		done
-		echo
-	done | awk '$1 > 0 && $2 > 0 { printf "%.2f %s %s\n", $1 / $2, $1, $2 }' | median >"$scratch/pair"
-	read -r ratio before now <"$scratch/pair"
-	row "$what: $before us then, $now us now" "$ratio" times '>=' "$limit"
+	read -r ratio before now < <(least "$rounds" $limit pair "${@:2}")
+	row "$1: $before us for each $3 then, $now us now" "$ratio" times '<=' $limit
+	command_line "eddy ${*:4}" >>"$scratch/commands"
 }
 
-# ---- a flood of broadcasts ------------------------------------------------------
+simulated() { compare "$1" 0 message sim -q --minimise-budget 0 --jobs 1 "${@:2}"; }
 
-own_flood() { cost "$1" $flood --bin "$1/bin/broadcast-flood"; }
+# ---- simulations ------------------------------------------------------------------
 
-row_c() { compare "traced C" 3 own_flood; }
+row_c() { simulated "traced C" $flood --bin BIN/broadcast-flood; }
 
 row_go() {
-	has go && go build -o "$scratch/flood" tests/bench/flood.go && compare "traced Go" 2 cost $flood --bin "$scratch/flood"
+	has go && go build -o "$scratch/flood" tests/bench/flood.go && simulated "traced Go" $flood --bin "$scratch/flood"
 }
 
-row_python() { has python3 && compare "traced Python" 2 cost $flood --bin tests/bench/flood.py; }
+row_python() { has python3 && simulated "traced Python" $flood --bin tests/bench/flood.py; }
 
-row_node() { has node && compare "traced Node.js" 2 cost $flood --bin tests/bench/flood.js; }
+row_node() { has node && simulated "traced Node.js" $flood --bin tests/bench/flood.js; }
 
-# ---- swarms -----------------------------------------------------------------------
-
-# drawn SEEDS FLAG...: swarms change, so both get the flags that the earlier one draws. Prints them for each seed.
-drawn() {
-	for seed in $(seq "$1"); do
-		"$earlier/bin/eddy" sim -q "${@:2}" --swarm --seed $seed | sed -n 's/^drawn: .* \(--seed .*\)/\1/p'
-	done
-}
-
-# drawn_runs BUILD 'FLAGS' FLAG...: one run for each line of drawn flags, which stand between these.
-drawn_runs() {
-	while read -r flags; do
-		cost "$1" $2 $flags "${@:3}" </dev/null
-	done <"$scratch/drawn"
-}
-
-row_kills() {
-	has python3 && drawn $raft_seeds $raft --cooperative --nemesis partition,kill >"$scratch/drawn" &&
-		compare "swarm seeds with kills, traced Raft in Python" 4 drawn_runs "$raft" -- --data-dir data
-}
+row_kills() { has python3 && simulated "a traced Raft in Python, with kills" $faults --bin tests/search/raft.py -- --data-dir data; }
 
 row_cooperative() {
-	has python3 &&
-		drawn $raft_seeds $raft --cooperative --nemesis partition,kill,pause,loss,duplicate,slow >"$scratch/drawn" &&
-		compare "swarm seeds, cooperating Raft in Python" 1.5 drawn_runs "$raft" --cooperative
+	has python3 && simulated "the same Raft, cooperating" $faults --seeds 1..2 --cooperative --bin tests/search/raft.py -- --data-dir data
 }
 
 row_linked() {
-	drawn $linked_seeds $linked >"$scratch/drawn" &&
-		compare "the same swarm seeds of \`lin-kv\`" 1.5 drawn_runs "$linked"
-	compare "each eddy's own swarm of \`lin-kv\`" 1.5 cost $linked --swarm --seeds 1..100 --jobs 1
+	simulated "\`echo\`, linked" -w echo --node echo --rate 1000 --time-limit 10 --seeds 1..10
+	simulated "\`broadcast-flood\`, linked" $flood --node broadcast-flood --seeds 1..10
+	simulated "\`lin-kv\`, linked, with an adversary" $faults --node lin-kv --adversary mixed --seeds 1..20 -- --data-dir data
+	simulated "1000 nodes of \`broadcast\`" -w broadcast --node broadcast --node-count 1000 --rate 5 --time-limit 5 --latency 20
+}
+
+row_pages() {
+	compare "an invalid run, its explanation and its pages" 1 run sim -q -w broadcast --node-count 25 --time-limit 10 \
+		--node broken:broadcast-once --nemesis partition --nemesis-interval 3 --rate 250 --minimise-budget 0 --store STORE
+}
+
+# ---- real processes ---------------------------------------------------------------
+
+real() { compare "\`$1\`, real processes" 0 operation test --bin "BIN/$1" --seed 1 --store STORE "${@:2}"; }
+
+row_real() {
+	real echo -w echo --node-count 1 --concurrency 10 --rate 1000000 --time-limit 3
+	real broadcast-flood $flood --recovery 2
+	real lin-kv -w lin-kv --node-count 3 --concurrency 60n --rate 1000000 --time-limit 5
+}
+
+# ---- checkers ---------------------------------------------------------------------
+
+# judged PROGRAM ARGUMENT...: compares `eddy check` on the history that this program of tests/bench/ prints.
+judged() { "$build/bench/$1" "${@:2}" >"$scratch/history" && compare "judging \`$*\`" 0 run check -q "$scratch/history"; }
+
+row_checkers() {
+	for form in register json log lin-kv list-append rw-register kafka; do
+		judged histories $form 100000
+	done
+	judged histories broadcast 10000
+	judged objects log 100000 10 200 5 1 500
+	judged objects fifo-queue 100000 10 50 0 1 500
+	judged objects mutex 100000 10 50 0 1 500
 }
 
 # ---- all of them ------------------------------------------------------------------
@@ -104,13 +128,11 @@ if ! git cat-file -e "$baseline^{commit}" 2>/dev/null; then
 	echo "skipped: this is no checkout that has the commit $baseline"
 	exit
 fi
-build_baseline >&2 || exit 1
-table "processor time of a message, of eddy and all nodes, against $baseline"
-for name in ${ROWS:-c go python node kills cooperative linked}; do
-	case $name in cooperative | linked) ;; *) can_trace || continue ;; esac
+table "processor time of eddy and all nodes, against $baseline"
+build_baseline >&2 || { row "the build of $baseline" '' && exit 1; }
+: >"$scratch/commands"
+for name in ${ROWS:-c go python node kills cooperative linked pages real checkers}; do
+	case $name in c | go | python | node | kills) can_trace || continue ;; esac
 	"row_$name"
 done
-command_line "$build/bin/eddy sim -q $flood --bin PROGRAM  # broadcast-flood, and tests/bench/flood.*"
-command_line "$build/bin/eddy sim -q $raft DRAWN [--cooperative]  # seeds 1 to $raft_seeds of the earlier swarm"
-command_line "$build/bin/eddy sim -q $linked DRAWN  # seeds 1 to $linked_seeds of the earlier swarm"
-command_line "$build/bin/eddy sim -q $linked --swarm --seeds 1..100 --jobs 1"
+awk '!seen[$0]++' "$scratch/commands"

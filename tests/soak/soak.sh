@@ -157,8 +157,8 @@ part_upkeep() {
 	case $1 in
 	valgrind | load | bench-count | test-arm) make_it "$1" ;;
 	coverage) make_it coverage SEEDS=10 ;; # the part swarm has its seeds
-	search | length) make_it bench PARTS="$1" ;; # the benchmarks whose limits are no times
-	minimise) make_it bench PARTS=minimise NAMES="$2" UNTIMED=1 ;;
+	search | length) make_it bench PARTS="$1" ;;
+	minimise) make_it bench PARTS=minimise NAMES="$2" ;;
 	macos) tests/more/cross.sh x86_64-macos ;;
 	first-run) tests/debian/first-run.sh ;;
 	esac
