@@ -487,7 +487,7 @@ sandboxed() {
 }
 
 part_sandbox() {
-	local lab=(--lab broadcast --seeds secret --jobs 2) limit=1.75 language student ratio inside outside
+	local lab=(--lab broadcast --seeds secret --jobs 2) limit=1.5 language student ratio inside outside
 
 	heading "The sandbox"
 	table "a solution of the lab broadcast, on the clock"
