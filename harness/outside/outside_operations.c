@@ -214,9 +214,9 @@ void
 outside_set_operations(struct outside *outside)
 {
 	static const char *const answers[] = {REFUSED, NULL}; /* a node that refuses by the rules is alive */
-	/* The program judges the errors that it has listed. Its protocol cannot say whether these two are right. */
+	/* The program judges the errors that it has listed. Its protocol cannot say which others are right. */
 	static const struct allowed_error allowed_errors[] = {
-	    {.code = ERROR_TEMPORARILY_UNAVAILABLE}, {.code = ERROR_TXN_CONFLICT}, {0}};
+	    {.code = ERROR_TEMPORARILY_UNAVAILABLE}, {.code = ERROR_TXN_CONFLICT}, ALLOWED_IN_COLLISIONS, {0}};
 	struct workload *workload = &outside->workload;
 
 	workload->generator.state_size = sizeof(struct state);

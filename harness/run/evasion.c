@@ -80,23 +80,24 @@ has_code(const struct op *op, enum error code)
 {
 	bool definite;
 
-	return strcmp(error_of(op), error_name(code, &definite)) == 0;
+	return strcmp(error_of(op), error_name(code, &definite)) == 0 ||
+	       (code == ERROR_CRASH && strcmp(error_of(op), error_name(ERROR_TIMEOUT, &definite)) == 0);
 }
 
 /* Returns whether the error says "not now" rather than "not this". */
 static bool
 is_outage(const struct op *op)
 {
-	return has_code(op, ERROR_TEMPORARILY_UNAVAILABLE) || has_code(op, ERROR_TIMEOUT);
+	return has_code(op, ERROR_TEMPORARILY_UNAVAILABLE) || has_code(op, ERROR_CRASH);
 }
 
 static bool
-is_allowed(const struct refusals *refusals, const struct workload *workload, const struct op *op)
+is_allowed(const struct workload *workload, const struct op *op, bool overlaps)
 {
 	for (const struct allowed_error *allowed = workload->checker.allowed_errors;
 	     allowed != NULL && allowed->code != 0; allowed++)
 		if (has_code(op, allowed->code) && (allowed->f == NULL || strcmp(allowed->f, op->f) == 0) &&
-		    (!allowed->if_busy || refusals->open > 0))
+		    (overlaps || !allowed->if_busy))
 			return true;
 	return false;
 }
@@ -141,7 +142,7 @@ count_refusals(struct refusals *refusals, const struct history *history, const s
 		kind = group_of(&refusals->kinds, "", op->f);
 		if (op->type == OP_OK && kind->success == NULL)
 			kind->success = op;
-		if (error_of(op) != NULL && !is_allowed(refusals, workload, op) &&
+		if (error_of(op) != NULL && !is_allowed(workload, op, refusals->open > 0 || invocation + 1 < op) &&
 		    !is_excused(refusals, invocation, op))
 			count_refusal(refusals, op);
 	}

@@ -145,6 +145,11 @@ run_check_further(struct run *run, const struct test_options *test, const struct
 		return;
 	if (misses->count > 0)
 		replace_workload_result(run, run->workload->checker.inspector->judge(run, test, misses));
+	if (run->verdict == VERDICT_VALID &&
+	    (silence = silence_warning(arena, &run->history, &options, test->cluster.nodes, &unanswered)) != NULL)
+		replace_workload_result(
+		    run, check_with(arena, check_warn_first(arena, value_get(run->results, "workload"), silence),
+			     SILENCE_KEY, value_int(arena, unanswered->index)));
 	if (misses->evader != NULL && run->verdict == VERDICT_VALID) {
 		run->results = evasion_unchecked(arena, run->results,
 		    arena_printf(arena,
@@ -154,12 +159,6 @@ run_check_further(struct run *run, const struct test_options *test, const struct
 		    test_forbids_evasion(test) || options.strict);
 		run->verdict = verdict_of(run->results);
 	}
-	if (run->verdict != VERDICT_VALID ||
-	    (silence = silence_warning(arena, &run->history, &options, test->cluster.nodes, &unanswered)) == NULL)
-		return;
-	replace_workload_result(
-	    run, check_with(arena, check_warn_first(arena, value_get(run->results, "workload"), silence), SILENCE_KEY,
-		     value_int(arena, unanswered->index)));
 }
 
 void

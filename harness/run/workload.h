@@ -229,10 +229,19 @@ struct workload_client {
 
 /* An error that a right node may give to a valid request, although there is no fault. */
 struct allowed_error {
-	enum error code;
-	const char *f; /* only for this kind of operation; NULL: for all */
-	bool if_busy;  /* only while another operation is under way */
+	enum error code; /* ERROR_CRASH also stands for ERROR_TIMEOUT: both say "perhaps" */
+	const char *f;   /* only for this kind of operation; NULL: for all */
+	bool if_busy;    /* only for an operation that overlaps another one */
 };
+
+#define ALLOWED_IF_BUSY(error)                   \
+	{                                        \
+		.code = (error), .if_busy = true \
+	}
+/* For a table of these, if operations can get in each other's way: the ways to give up after a collision. */
+#define ALLOWED_IN_COLLISIONS                                                                                       \
+	ALLOWED_IF_BUSY(ERROR_TEMPORARILY_UNAVAILABLE), ALLOWED_IF_BUSY(ERROR_CRASH), ALLOWED_IF_BUSY(ERROR_ABORT), \
+	    ALLOWED_IF_BUSY(ERROR_TXN_CONFLICT)
 
 /* The checker judges the history of a run, and explains its verdict. Only `check` is required. */
 struct workload_checker {

@@ -514,6 +514,7 @@ static void
 judge_all(struct sweep *sweep)
 {
 	const struct options *o = sweep->options;
+	const bool is_undecided = sweep->status == verdict_exit_status(VERDICT_UNKNOWN); /* by a seed */
 
 	if (sweep->warnings > 0)
 		fprintf(o->test.quiet ? stderr : stdout, "warning in %" PRIu64 " of %" PRIu64 " runs, first in %s\n",
@@ -524,14 +525,14 @@ judge_all(struct sweep *sweep)
 		    buffer_string(&sweep->first_cut));
 	if (sweep->status == 0 && (runs_judged(sweep) == 0 || sweep->outgrown))
 		sweep->status = verdict_exit_status(VERDICT_UNKNOWN);
-	if (sweep->status != 0 || sweep->signal != 0)
+	if ((sweep->status != 0 && !is_undecided) || sweep->signal != 0)
 		return;
 	if (tried_in_vain(&sweep->tried, o->test.workload, "any seed", &sweep->in_vain)) {
 		sweep->status = verdict_exit_status(VERDICT_INVALID);
 		buffer_append_string(&sweep->in_vain, "to see one run: ");
 		options_command(o, o->test.seed, &sweep->in_vain);
 		puts(buffer_string(&sweep->in_vain));
-	} else if (!o->test.quiet) {
+	} else if (!o->test.quiet && !is_undecided) {
 		tried_print(&sweep->tried, &o->test);
 	}
 }

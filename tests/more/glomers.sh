@@ -155,7 +155,7 @@ check 'a run without faults names the lag as untried' says 0 '^Not tried: a requ
 check 'a poll may stop at a gap' in_log stops
 check 'but not read on' says 1 'which was taken but not yet written' in_log skips
 
-check 'nodes that hang are named' says 0 'n0 and n1 stopped answering by [0-9.]+ s' \
+check 'nodes that hang are named' says 2 'n0 and n1 stopped answering by [0-9.]+ s' \
 	simulate txn.py hangs -w txn-rw-register --consistency-models read-committed --time-limit 20 --rate 20
 
 # ---- without --stage ----------------------------------------------------------

@@ -35,7 +35,7 @@ check 'snapshots of Python' in_docker as_in_sweep $(set_in python3)
 has ruby && check 'snapshots of Ruby' in_docker as_in_sweep $(set_in ruby)
 check 'they are used' in_docker starts_twice
 check 'a bug is found' in_docker says 1 'workload:lost' sim -w broadcast --bin tests/vtime/broadcast.py --rate 20 \
-	--node-count 2 --time-limit 3 --latency 50 --seeds 1..50 --minimise=false -- --hasty
+	--node-count 2 --time-limit 3 --latency 50 --seeds 1..50 -- --hasty
 check 'an older profile, without pidfd' tests/vtime/forbid.py docker,pidfd_open,pidfd_send_signal \
 	"$eddy" sim -w g-set --turn-limit 600 --nemesis kill $(set_in cc) -- --data-dir data
 

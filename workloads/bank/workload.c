@@ -169,10 +169,10 @@ has_snapshots(const struct history_shape *shape)
 }
 
 static const struct allowed_error allowed_errors[] = {
-    {.code = ERROR_PRECONDITION_FAILED, .f = "transfer"},     /* the payer has too little */
-    {.code = ERROR_ABORT, .f = "transfer"},                   /* the money was refunded */
-    {.code = ERROR_TXN_CONFLICT},                             /* another operation was in the way */
-    {.code = ERROR_TEMPORARILY_UNAVAILABLE, .if_busy = true}, /* there is too much work */
+    {.code = ERROR_PRECONDITION_FAILED, .f = "transfer"}, /* the payer has too little */
+    {.code = ERROR_ABORT, .f = "transfer"},               /* the money was refunded */
+    {.code = ERROR_TXN_CONFLICT},                         /* another operation was in the way */
+    ALLOWED_IN_COLLISIONS,
     {0},
 };
 

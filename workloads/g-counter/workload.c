@@ -33,6 +33,7 @@ static const struct op_kind ops[] = {{"add", OP_SCHEMA_INT}, {"read", OP_SCHEMA_
 static const struct allowed_error allowed_errors[] = {
     {.code = ERROR_PRECONDITION_FAILED, .f = "add"}, /* a cas on a service has lost a race */
     {.code = ERROR_TXN_CONFLICT, .f = "add"},        /* the same */
+    ALLOWED_IN_COLLISIONS,
     {0},
 };
 

@@ -344,6 +344,7 @@ static const struct allowed_error allowed_errors[] = {
     {.code = ERROR_TEMPORARILY_UNAVAILABLE}, /* the node does not own the key */
     {.code = ERROR_TXN_CONFLICT},            /* a cas on a service has lost a race */
     {.code = ERROR_PRECONDITION_FAILED},     /* the same */
+    ALLOWED_IN_COLLISIONS,
     {0},
 };
 

@@ -88,6 +88,7 @@ static const struct op_kind ops[] = {{"take", OP_SCHEMA_KEYS}, {NULL, OP_SCHEMA_
 
 static const struct allowed_error allowed_errors[] = {
     {.code = ERROR_TEMPORARILY_UNAVAILABLE}, /* there are too few tokens */
+    ALLOWED_IN_COLLISIONS,
     {0},
 };
 

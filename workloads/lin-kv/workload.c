@@ -412,6 +412,8 @@ static const struct allowed_error allowed_errors[] = {
     {.code = ERROR_PRECONDITION_FAILED, .f = "cas"}, /* the key has another value */
     {.code = ERROR_TEMPORARILY_UNAVAILABLE},         /* the node does not lead */
     {.code = ERROR_TXN_CONFLICT},                    /* another operation was in the way */
+    {.code = ERROR_ABORT},                           /* the same */
+    ALLOWED_IN_COLLISIONS,
     {0},
 };
 

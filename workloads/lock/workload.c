@@ -146,6 +146,7 @@ expires(const struct history_shape *shape)
 static const struct allowed_error allowed_errors[] = {
     {.code = ERROR_TEMPORARILY_UNAVAILABLE, .f = "acquire"}, /* somebody else has the lock */
     {.code = ERROR_PRECONDITION_FAILED},                     /* the token is out of date */
+    ALLOWED_IN_COLLISIONS,
     {0},
 };
 

@@ -82,6 +82,7 @@ is_sum_with_final_reads(const struct history_shape *shape)
 static const struct allowed_error allowed_errors[] = {
     {.code = ERROR_PRECONDITION_FAILED, .f = "add"}, /* a cas on a service has lost a race */
     {.code = ERROR_TXN_CONFLICT, .f = "add"},        /* the same */
+    ALLOWED_IN_COLLISIONS,
     {0},
 };
 

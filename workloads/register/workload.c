@@ -188,6 +188,8 @@ has_keys_and_final_reads(const struct history_shape *shape)
 	return shape->is_keyed && shape->has_final;
 }
 
+static const struct allowed_error allowed_errors[] = {ALLOWED_IN_COLLISIONS, {0}};
+
 const struct workload register_workload = {
     .name = "register",
     .summary = "registers that are read and written: linearizable, or at least equal in the end",
@@ -209,6 +211,7 @@ const struct workload register_workload = {
     .client.reusable = true,
 
     .checker.check = check_registers,
+    .checker.allowed_errors = allowed_errors,
     .checker.may_be_eventual = true,
     .checker.explain = {.why = why_registers, .meanings = register_meanings, .signature = signature_of_register},
     .checker.histories.flags = FUNCTIONS("consistency-models", "initial", "search-budget"),

@@ -59,6 +59,7 @@ static const struct allowed_error allowed_errors[] = {
     {.code = ERROR_TXN_CONFLICT},            /* another transaction was in the way */
     {.code = ERROR_ABORT},                   /* the same */
     {.code = ERROR_PRECONDITION_FAILED},     /* the same, if a cas on a service has shown it */
+    ALLOWED_IN_COLLISIONS,
     {0},
 };
 
