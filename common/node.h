@@ -288,7 +288,9 @@ void request_error(struct request *, enum error, const char *fmt, ...) __attribu
 
 /*
  * Sets another deadline, `ms` after the request was read, and the error that is
- * sent then. A client's request keeps the deadline above if that is earlier.
+ * sent then. A client's request keeps the deadline above if that is earlier. If
+ * it may have waited in Maelstrom, the runtime now allows for a wait of 3 s, so
+ * the deadline may come after little more than a second.
  */
 void request_deadline(struct request *, int64_t ms, enum error code);
 

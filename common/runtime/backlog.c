@@ -21,40 +21,46 @@
 
 #define BURST_MS 20 /* lines that have waited together come within this time. A shorter silence counts as none */
 
-/* The longest wait that a silence makes likely. A reply can show that the network is slower, by its round trip. */
-#define SLEEP_MS      1000
-#define ROUND_TRIP_MS 3000
+/* How long a request has waited at most after a silence: most likely, and in any network that a node can work in. */
+#define LIKELY_MS   1000
+#define POSSIBLE_MS 3000
 
-_Static_assert(ROUND_TRIP_MS + BURST_MS < NODE_LATEST_MS, "a silence could leave a request no time at all");
+_Static_assert(POSSIBLE_MS + BURST_MS < NODE_LATEST_MS, "a silence could leave a request no time at all");
 
 void
 backlog_begin(struct node *node)
 {
-	node->backlog.line_ms = node->backlog.from_ms = node->backlog.to_ms = node->now_ms;
+	node->backlog.line_ms = node->now_ms;
 	node->backlog.init_id = node->decoded.id;
 }
 
 /* ---- silences -------------------------------------------------------------- */
 
+/* A reply was sent after its request. If that is long ago, the network is slow, and a long wait is likely. */
 void
 backlog_line(struct node *node, const struct message *message)
 {
 	struct backlog *backlog = &node->backlog;
-	int64_t now = node->now_ms, sent_ms = now - SLEEP_MS;
+	const int64_t now = node->now_ms;
 
 	if (now - backlog->line_ms > BURST_MS && !is_client(message->src)) {
+		int64_t from_ms = MAX(backlog->line_ms, now - POSSIBLE_MS);
+
 		if (message->in_reply_to != -1)
-			sent_ms = MAX(rpc_begun_ms(node, message), now - ROUND_TRIP_MS);
-		backlog->from_ms = MAX(backlog->line_ms, sent_ms);
-		backlog->to_ms = now;
+			from_ms = MAX(from_ms, rpc_begun_ms(node, message));
+		backlog->queued.possible_ms = from_ms;
+		backlog->queued.likely_ms = message->in_reply_to != -1 ? from_ms : MAX(from_ms, now - LIKELY_MS);
+		backlog->burst_until_ms = now + BURST_MS;
 	}
 	backlog->line_ms = now;
 }
 
-int64_t
-backlog_queued_ms(const struct node *node)
+struct queued_since
+backlog_queued(const struct node *node)
 {
-	return node->now_ms - node->backlog.to_ms <= BURST_MS ? node->backlog.from_ms : node->now_ms;
+	if (node->now_ms <= node->backlog.burst_until_ms)
+		return node->backlog.queued;
+	return (struct queued_since){.likely_ms = node->now_ms, .possible_ms = node->now_ms};
 }
 
 /* ---- restarts and stalls --------------------------------------------------- */
@@ -62,7 +68,7 @@ backlog_queued_ms(const struct node *node)
 int64_t
 backlog_sent_ms(const struct node *node)
 {
-	return backlog_queued_ms(node) <= node->backlog.recovered_ms ? node->backlog.stalled_ms : node->now_ms;
+	return backlog_queued(node).likely_ms <= node->backlog.recovered_ms ? node->backlog.stalled_ms : node->now_ms;
 }
 
 bool

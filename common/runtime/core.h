@@ -94,21 +94,27 @@ struct limits {
 
 /* ---- backlog (backlog.c): how long a request may have waited in Maelstrom ---- */
 
+/* Since when a request has waited behind a peer's message: most likely, and at the worst. Both are only suspicions. */
+struct queued_since {
+	int64_t likely_ms, possible_ms;
+};
+
 struct backlog {
-	int64_t line_ms;        /* when the last line came */
-	int64_t from_ms, to_ms; /* when Maelstrom may last have slept on a message from a peer or service */
-	int64_t stalled_ms;     /* when the last stall began */
-	int64_t recovered_ms;   /* lines that come until then may have waited since that */
-	int64_t init_id;        /* the network's id of init; -1: it had none */
-	int64_t answered_ms;    /* when the oldest request may have been sent whose reply is in the output */
+	int64_t line_ms;            /* when the last line came */
+	struct queued_since queued; /* of the lines behind the last silence, ... */
+	int64_t burst_until_ms;     /* ... which come until then */
+	int64_t stalled_ms;         /* when the last stall began */
+	int64_t recovered_ms;       /* lines that come until then may have waited since that */
+	int64_t init_id;            /* the network's id of init; -1: it had none */
+	int64_t answered_ms;        /* when the oldest request may have been sent whose reply is in the output */
 };
 
 /* Called at init. */
 void backlog_begin(struct node *);
 /* Called for each message that comes. */
 void backlog_line(struct node *, const struct message *);
-/* Returns since when the line that came last may have waited behind a peer's message. That is only a suspicion. */
-int64_t backlog_queued_ms(const struct node *);
+/* Returns since when the line that came last has waited. Both times are now if it has not waited. */
+struct queued_since backlog_queued(const struct node *);
 /* Returns when that line counts as sent: when the stall began that it has waited for, or else now. */
 int64_t backlog_sent_ms(const struct node *);
 /* Returns whether the line that is being handled was sent before init, to an earlier incarnation of this node. */

@@ -26,7 +26,8 @@ node_new(const struct program *program, const struct host *host, void *arg)
 	    .tasks = NODE_TASKS_MAX,
 	    .record = NODE_RECORD_MAX};
 	node->log_level = LOG_LEVEL_INFO;
-	node->backlog = (struct backlog){.recovered_ms = INT64_MIN, .init_id = -1, .answered_ms = INT64_MAX};
+	node->backlog = (struct backlog){
+	    .burst_until_ms = INT64_MIN, .recovered_ms = INT64_MIN, .init_id = -1, .answered_ms = INT64_MAX};
 	RB_INIT(&node->rpcs);
 	STAILQ_INIT(&node->early);
 	TAILQ_INIT(&node->queued);

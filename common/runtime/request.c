@@ -26,7 +26,8 @@ struct request {
 	struct node *node;
 	int64_t msg_id, read_ms;
 	int64_t sent_ms;   /* see backlog_sent_ms() */
-	int64_t latest_ms; /* the latest deadline that it may have */
+	int64_t usual_ms;  /* its deadline, unless the program sets one */
+	int64_t latest_ms; /* the latest deadline that the program may set */
 	enum error code;   /* the error that is sent at the deadline */
 	bool open;         /* it may still be answered */
 	bool timed;        /* a client waits for the answer */
@@ -119,13 +120,11 @@ request_is_late(struct node *node, const struct message *message)
 	return true;
 }
 
-/* Returns the deadline of the client's request that came last. */
+/* Returns the deadline of the client's request that came last, if that has waited in Maelstrom since then. */
 static int64_t
-latest(const struct node *node)
+latest(const struct node *node, int64_t queued_ms)
 {
-	int64_t earliest_ms = MIN(backlog_sent_ms(node), backlog_queued_ms(node));
-
-	return MIN(node->now_ms + NODE_DEADLINE_MS, earliest_ms + NODE_LATEST_MS);
+	return MIN(node->now_ms + NODE_DEADLINE_MS, MIN(backlog_sent_ms(node), queued_ms) + NODE_LATEST_MS);
 }
 
 static struct request *
@@ -141,7 +140,8 @@ request_new(struct node *node, const struct message *message)
 	request->code = ERROR_TIMEOUT;
 	request->timed = is_client(message->src) && message->msg_id != -1;
 	request->sent_ms = backlog_sent_ms(node);
-	request->latest_ms = request->timed ? latest(node) : INT64_MAX;
+	request->usual_ms = request->timed ? latest(node, backlog_queued(node).likely_ms) : INT64_MAX;
+	request->latest_ms = request->timed ? latest(node, backlog_queued(node).possible_ms) : INT64_MAX;
 	memcpy(request->src, message->src, length);
 	TAILQ_INSERT_TAIL(&node->requests, request, entry);
 	return request;
@@ -157,7 +157,7 @@ request_open(struct request *request)
 	if (!request->timed)
 		return;
 	node->open_count++;
-	alarm_set(node, &request->alarm, request->latest_ms);
+	alarm_set(node, &request->alarm, request->usual_ms);
 }
 
 /* Answers a request that cannot be deferred. The node may act on it all the same, so the error must be indefinite. */
@@ -175,7 +175,7 @@ defer(struct node *node, const struct message *message)
 {
 	struct request *request = request_new(node, message);
 
-	if (request->latest_ms <= node->now_ms)
+	if (request->usual_ms <= node->now_ms)
 		refuse(request, node_error_body(ERROR_TIMEOUT, "it came too late to be answered in time"));
 	else if (node->request_count >= node->limits.requests)
 		refuse(request, node_error_body(ERROR_TIMEOUT, "%zu requests are waiting", node->request_count));

@@ -329,6 +329,22 @@ a_silence_drops_nothing(void **unused)
 	}
 }
 
+/* A program that sets a deadline would rather give up early than answer a client that is gone. */
+static void
+a_programs_deadline_allows_for_a_longer_wait(void **unused)
+{
+	struct fake fake;
+
+	(void)unused;
+	silence(&fake, 60000);
+	fake_from(&fake, "c1", "{'type':'hurry','msg_id':1,'ms':3000}");
+	fake_until(&fake, READ + 60000 + 1249);
+	fake_expect_nothing(&fake);
+	fake_until(&fake, READ + 60000 + 1250);
+	fake_expect_to(&fake, "c1", "{'type':'error','code':30,'text':'no answer within 1250 ms','in_reply_to':1}");
+	fake_close(&fake);
+}
+
 /* Only requests that come right after a message of a peer or service may have waited. */
 static void
 a_request_without_a_peers_message_did_not_wait(void **unused)
@@ -703,6 +719,7 @@ main(void)
 	    cmocka_unit_test(the_deadline_counts_from_the_earliest_sending),
 	    cmocka_unit_test(a_short_wait_changes_nothing),
 	    cmocka_unit_test(a_silence_drops_nothing),
+	    cmocka_unit_test(a_programs_deadline_allows_for_a_longer_wait),
 	    cmocka_unit_test(a_request_without_a_peers_message_did_not_wait),
 	    cmocka_unit_test(all_lines_of_a_burst_have_waited),
 	    cmocka_unit_test(a_round_trip_tells_how_slow_the_network_is),
