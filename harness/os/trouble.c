@@ -161,7 +161,9 @@ trouble_err(const char *fmt, ...)
 	trouble_check();
 	errno = error;
 	va_start(ap, fmt);
-	verr(EXIT_CRASH, fmt, ap);
+	vwarn(fmt, ap);
+	va_end(ap);
+	exit(EXIT_CRASH);
 }
 
 void
@@ -174,5 +176,7 @@ trouble_errx(const char *fmt, ...)
 	va_end(ap);
 	trouble_check();
 	va_start(ap, fmt);
-	verrx(EXIT_CRASH, fmt, ap);
+	vwarnx(fmt, ap);
+	va_end(ap);
+	exit(EXIT_CRASH);
 }

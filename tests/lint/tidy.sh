@@ -37,7 +37,7 @@ linted() {
 	[ ! -s "$scratch/clang-tidy" ]
 }
 
-# cppcheck needs the macros of jansson and libbsd, but not all of /usr/include.
+# cppcheck needs the macros of jansson and libbsd, but not all of /usr/include. It does not know _Noreturn.
 checked() {
 	mkdir "$scratch/include"
 	ln -s "$(pkg-config --variable=includedir jansson)"/jansson*.h "$scratch/include"
@@ -45,7 +45,8 @@ checked() {
 	cppcheck --quiet --error-exitcode=1 --enable=warning,performance,portability --inline-suppr --std=c11 -j "$processors" \
 		--template='{file}:{line}: {message} [{id}]' --suppress='*:/usr/*' --suppress="*:$scratch/*" \
 		--suppress=funcArgOrderDifferent --suppress='nullPointer:tests/*' $in_old_headers \
-		--language=c -D__linux__ -I"$scratch/include" $(echo " $flags" | sed 's/ -isystem */ -I/g') \
+		--language=c -D__linux__ '-D_Noreturn=__attribute__((noreturn))' -I"$scratch/include" \
+		$(echo " $flags" | sed 's/ -isystem */ -I/g') \
 		common harness nodes workloads $new_tests
 }
 

@@ -32,6 +32,8 @@ bool txn_read_back(struct arena *, const struct op *, struct op_template *);
 const char *txn_refuse(struct arena *, const struct test_options *);
 /* Transactions that read, and those that write. Either alone shows no anomaly. */
 extern const struct subkind txn_subkinds[];
+/* The errors that a right node may give without faults. */
+extern const struct allowed_error txn_allowed_errors[];
 
 /* Sends the operation's transaction; `answered` is called with a reply and passes it on to txn_answered(). */
 void txn_invoke(struct call *, call_fn *answered);

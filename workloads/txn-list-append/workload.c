@@ -309,7 +309,7 @@ static const char *const collisions[] = {"txn-conflict", NULL};
 
 static const struct op_kind ops[] = {{"txn", OP_SCHEMA_TXN}, {NULL, OP_SCHEMA_ANY}};
 
-static const struct allowed_error allowed_errors[] = {
+const struct allowed_error txn_allowed_errors[] = {
     {.code = ERROR_TEMPORARILY_UNAVAILABLE}, /* the node does not lead */
     {.code = ERROR_TXN_CONFLICT},            /* another transaction was in the way */
     {.code = ERROR_ABORT},                   /* the same */
@@ -335,7 +335,7 @@ const struct workload txn_list_append_workload = {
     .client.reusable = true,
 
     .checker.check = check_list_append,
-    .checker.allowed_errors = allowed_errors,
+    .checker.allowed_errors = txn_allowed_errors,
     .checker.inspector = &txn_inspector,
     .checker.explain = {.why = why_txn_or_visibility,
 	.wrong_reply = why_txn_reply,

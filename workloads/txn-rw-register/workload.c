@@ -54,15 +54,6 @@ static const char *const collisions[] = {"txn-conflict", NULL};
 
 static const struct op_kind ops[] = {{"txn", OP_SCHEMA_TXN}, {NULL, OP_SCHEMA_ANY}};
 
-static const struct allowed_error allowed_errors[] = {
-    {.code = ERROR_TEMPORARILY_UNAVAILABLE}, /* the node does not lead */
-    {.code = ERROR_TXN_CONFLICT},            /* another transaction was in the way */
-    {.code = ERROR_ABORT},                   /* the same */
-    {.code = ERROR_PRECONDITION_FAILED},     /* the same, if a cas on a service has shown it */
-    ALLOWED_IN_COLLISIONS,
-    {0},
-};
-
 const struct workload txn_rw_register_workload = {
     .name = "txn-rw-register",
     .summary = "transactions that read and write registers: strict serializable, or what --consistency-models says",
@@ -79,7 +70,7 @@ const struct workload txn_rw_register_workload = {
     .client.reusable = true,
 
     .checker.check = check_rw_register,
-    .checker.allowed_errors = allowed_errors,
+    .checker.allowed_errors = txn_allowed_errors,
     .checker.inspector = &txn_inspector,
     .checker.explain = {.why = why_txn_or_visibility,
 	.wrong_reply = why_txn_reply,
