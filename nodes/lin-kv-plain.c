@@ -774,7 +774,7 @@ stop(struct node *n)
 	json_decref(s->store);
 }
 
-/* The state as the report of a simulated run shows it, and as docs/specs/Raft.tla checks it. */
+/* The state as the report of a simulated run shows it, and as examples/specs/Raft.tla checks it. */
 static json_t *
 describe(struct node *n)
 {

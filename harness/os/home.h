@@ -9,7 +9,7 @@
 
 /* Each with its place under the prefix of an installation, and in a checkout. */
 enum home_part {
-	HOME_DATA,            /* share/eddy, the root: has README.md, docs/ and workloads/, under the same paths */
+	HOME_DATA,            /* share/eddy, the root: has README.md, docs/, examples/ and workloads/ */
 	HOME_WORKLOADS,       /* share/eddy/workloads, workloads: all their files but the workloads' own sources */
 	HOME_DOCS,            /* share/eddy/docs, docs */
 	HOME_PROGRAMS,        /* lib/eddy/bin, build/bin: the nodes. Those with planted bugs are in ../broken */

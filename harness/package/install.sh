@@ -28,7 +28,7 @@ copy() {
 	folder=$1
 	shift
 	mkdir -p "$folder"
-	find "$@" -type f ! -name '*.pyc' | tar -chf - -T - | tar -xmof - -C "$folder"
+	find -H "$@" -type f ! -name '*.pyc' | tar -chf - -T - | tar -xmof - -C "$folder"
 	chmod -R u=rwX,go=rX "$folder"
 }
 
@@ -76,9 +76,9 @@ install_libraries() {
 	copy "$to/include/eddy" $(find common nodes -name '*.h' ! -name '*_internal.h') $COMPAT_HEADERS
 }
 
-# The pages, and the cases and labs of the workloads. The C files of a workload itself are part of eddy.
+# The pages, the examples, and the cases and labs of the workloads. The C files of a workload itself are part of eddy.
 install_data() {
-	copy "$to/share/eddy" README.md nodes/*/README.md \
+	copy "$to/share/eddy" README.md nodes/*/README.md examples \
 		$(printf '%s\n' docs/* workloads/*/* | grep -v -e '\.[ch]$' -e '^docs/man$')
 }
 

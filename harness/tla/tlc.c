@@ -43,10 +43,11 @@ static bool
 find_module(struct tlc *tlc, const char *name, struct buffer *error)
 {
 	struct arena *arena = &tlc->arena;
-	const char *docs = home_path(HOME_DOCS), *file = arena_printf(arena, "%s.tla", stem(arena, name));
+	const char *data = home_path(HOME_DATA), *file = arena_printf(arena, "%s.tla", stem(arena, name));
 	struct buffer settings = {0};
 
-	tlc->library = arena_printf(arena, "%s/specs", folder_type(docs) != 0 ? folder_absolute(arena, docs) : docs);
+	tlc->library =
+	    arena_printf(arena, "%s/examples/specs", folder_type(data) != 0 ? folder_absolute(arena, data) : data);
 	tlc->module = find_file(arena, file);
 	tlc->is_users = tlc->module != NULL;
 	if (tlc->module == NULL && strchr(name, '/') == NULL)

@@ -1,6 +1,6 @@
 /*
  * Lets TLC, the model checker for TLA+, search for a behaviour of a specification that explains the steps of a run.
- * The specification extends docs/specs/Steps.tla, which reports how far the search has come.
+ * The specification extends examples/specs/Steps.tla, which reports how far the search has come.
  */
 #ifndef TLC_H
 #define TLC_H
@@ -21,7 +21,7 @@
 struct tlc {
 	struct arena arena;
 	const char *jar;
-	const char *library;  /* docs/specs */
+	const char *library;  /* examples/specs */
 	const char *module;   /* the file of the specification */
 	const char *settings; /* the text of the .cfg beside that; "" if there is none */
 	bool is_users;        /* the module is not from the library */

@@ -271,7 +271,7 @@ part_traced() (
 	for pair in C:cc Rust:rustc Python:python3 cooperative-Python:python3 Ruby:ruby Go:go Node.js:node Java:javac; do
 		has ${pair#*:} || continue
 		program=$(set_in ${pair#*:})
-		[ ${pair%-*} != cooperative ] || program="--cooperative --bin docs/cooperation/g_set.py"
+		[ ${pair%-*} != cooperative ] || program="--cooperative --bin examples/cooperation/g_set.py"
 		usage "$eddy" sim $flags -w g-set --time-limit 20 $program
 		short=$(spent) few=$(simulated)
 		usage "$eddy" sim $flags -w g-set --time-limit 120 $program

@@ -11,7 +11,7 @@ about='cooperative: '
 . tests/vtime/lib.sh
 
 # changed NAME SED: makes a variant of the page's node.
-changed() { sed "$2" docs/cooperation/g_set.py >"$scratch/$1" && chmod +x "$scratch/$1"; }
+changed() { sed "$2" examples/cooperation/g_set.py >"$scratch/$1" && chmod +x "$scratch/$1"; }
 real() { "$eddy" test -q -w g-set --node-count 2 --time-limit 1 --rate 30 --init-timeout 600 --store "$scratch" "$@"; }
 # script TEXT FLAG...: simulates a shell script that has read its first line.
 script() {
@@ -25,24 +25,24 @@ like_unforked() {
 	status=$1 program=$scratch/$2
 	shift 2
 	set -- sim -q --cooperative --bin "$program" --node-count 2 --nemesis kill --seed 1 "$@"
-	sed 's/"EDDY_FORK"/"NO_FORK"/' docs/cooperation/turns.py >"$scratch/turns.py"
+	sed 's/"EDDY_FORK"/"NO_FORK"/' examples/cooperation/turns.py >"$scratch/turns.py"
 	expect "$status" "$@" >"$scratch/unforked" 2>&1 || return
-	cp docs/cooperation/turns.py "$scratch"
+	cp examples/cooperation/turns.py "$scratch"
 	expect "$status" "$@" 2>&1 | diff "$scratch/unforked" -
 }
 # starts_once: a sweep with kills runs the wrapper of a node only once.
 starts_once() {
-	printf '#!/bin/sh\necho >>"%s"\nexec "%s"\n' "$scratch/starts" "$PWD/docs/cooperation/g_set.py" >"$scratch/wrap"
+	printf '#!/bin/sh\necho >>"%s"\nexec "%s"\n' "$scratch/starts" "$PWD/examples/cooperation/g_set.py" >"$scratch/wrap"
 	chmod +x "$scratch/wrap"
 	sim -q --cooperative --bin "$scratch/wrap" --node-count 3 --nemesis kill --seeds 1..3 --jobs 1 &&
 		test "$(wc -l <"$scratch/starts")" -eq 1
 }
 
 if has python3; then
-	node='--cooperative --bin docs/cooperation/g_set.py'
-	cp docs/cooperation/turns.py "$scratch"
+	node='--cooperative --bin examples/cooperation/g_set.py'
+	cp examples/cooperation/turns.py "$scratch"
 	check 'Python, under all faults' repeats 3 $node --nemesis partition,loss,duplicate,slow,pause,kill,clock,disk
-	check 'Python in real time' real --bin docs/cooperation/g_set.py
+	check 'Python in real time' real --bin examples/cooperation/g_set.py
 	check 'a swarm' says 0 'all valid' sim $node --node-count 2 --swarm --seeds 1..3
 	check 'no warning if runs repeat' expect 1 grep differ "$said"
 	check 'a search' says 0 ' states, ' sim $node --node-count 2 --explore --ops 2 --states 10
@@ -98,7 +98,7 @@ if has node; then
 	check 'JavaScript in real time' real --bin tests/vtime/cooperative.js
 fi
 if has go; then
-	cp docs/cooperation/turns.go tests/vtime/cooperative.go "$scratch"
+	cp examples/cooperation/turns.go tests/vtime/cooperative.go "$scratch"
 	check 'Go compiles' go build -o "$scratch/go" "$scratch/turns.go" "$scratch/cooperative.go"
 	check 'Go' repeats 3 --cooperative --bin "$scratch/go"
 fi

@@ -265,7 +265,7 @@ tar -xzf "$build/eddy-handout.tar.gz" -C "$scratch"
 eddy=$scratch/eddy-handout/bin/eddy
 check 'it has no sources but those of the labs' test -z "$(cd "$scratch/eddy-handout" &&
 	find . -name nodes ! -path ./include/eddy/nodes ! -path ./share/eddy/nodes -o \
-		-name tests -o -name broken -o -name '*.c' ! -path '*/lab*' ! -path '*/docs/*')"
+		-name tests -o -name broken -o -name '*.c' ! -path '*/lab*')"
 check 'no bug has a name in it' expect 1 grep -r -l -e BUG_GIVES_UP -e broken:broadcast-once \
 	"$scratch/eddy-handout/bin" "$scratch/eddy-handout/lib"
 begin broadcast c && solve broadcast c "$me"

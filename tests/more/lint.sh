@@ -45,7 +45,7 @@ typed_node_js() {
 
 # Ubuntu 22.04 has Node.js 12, which knows ES2019. tsc refuses newer functions, and rewrites newer syntax.
 fits_node_12() {
-	files=$(find_files -name '*.js' | grep -e '^workloads/' -e '^docs/')
+	files=$(find_files -name '*.js' | grep -e '^workloads/' -e '^examples/')
 	for target in es2019 esnext; do
 		tsc --allowJs --checkJs --skipLibCheck --useDefineForClassFields --lib es2019,es2020.bigint \
 			--target $target --moduleResolution node --outDir "$scratch/$target" \
@@ -72,7 +72,7 @@ check 'types of JavaScript for Node.js' typed_node_js
 check 'what students get runs on Node.js 12' fits_node_12
 each js node --check
 if command -v go >/dev/null; then
-	cp docs/cooperation/turns.go tests/vtime/cooperative.go "$scratch"
+	cp examples/cooperation/turns.go tests/vtime/cooperative.go "$scratch"
 	for files in "$scratch/*.go" tests/vtime/set.go tests/vtime/udp_set.go tests/bench/echo.go tests/bench/flood.go \
 		tests/labs/glomers/node.go tests/races/ids.go; do
 		check "go vet ${files##*/}" env GOCACHE="$scratch/cache" go vet $files
@@ -81,7 +81,7 @@ if command -v go >/dev/null; then
 	mkdir "$scratch/kit/solution"
 	cp tests/labs/helpers/node.go "$scratch/kit/solution"
 	check "go vet of the labs' helper" env -C "$scratch/kit" GOCACHE="$scratch/cache" go vet ./...
-	check 'gofmt' test -z "$(gofmt -l docs/libraries workloads tests/labs tests/races 2>&1)"
+	check 'gofmt' test -z "$(gofmt -l examples/libraries workloads tests/labs tests/races 2>&1)"
 else
 	echo 'skipped the lint of .go: no go'
 fi

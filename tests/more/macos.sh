@@ -10,7 +10,7 @@ eddy=$build/bin/eddy
 
 # Its sed takes the word after -i for a suffix, and its kernel does not reset the handlers of SIGILL and SIGTRAP.
 check 'nothing relies on sed -i or SA_RESETHAND' \
-	expect 1 grep -r -E 'sed -i |sa_flags.*SA_RESETHAND' README.md run.sh common docs harness nodes workloads
+	expect 1 grep -r -E 'sed -i |sa_flags.*SA_RESETHAND' README.md run.sh common docs examples harness nodes workloads
 
 # removes_returns FIRST-LINE: the command that eddy proposes must fix a script with the line ends of Windows.
 removes_returns() {

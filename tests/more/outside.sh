@@ -84,7 +84,7 @@ if ! has python3; then
 	finish
 	exit
 fi
-cp -R "$root/docs/queue" .
+cp -R "$root/examples/queue" .
 
 printed() { awk '/^```python$/ { inside = 1; next } /^```$/ { inside = 0 } inside' "$root/docs/own-workload.md"; }
 printed >printed.py

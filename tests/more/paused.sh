@@ -56,7 +56,7 @@ check 'ten wait under the name maelstrom' counts 11 11 "$scratch/maelstrom" paus
 
 # is_cut_off FAULT: a node that answers whatever it reads is ignored from then on.
 is_cut_off() {
-	replay "$eddy" "$1" 9 --bin "$PWD/docs/cooperation/g_set.py" --cooperative --turn-limit 600 --as-maelstrom
+	replay "$eddy" "$1" 9 --bin "$PWD/examples/cooperation/g_set.py" --cooperative --turn-limit 600 --as-maelstrom
 	grep -q 'answered too late' "$said" && ! grep 'deliver .*_ok"' "$said" | grep -v init_ok
 }
 if has python3; then

@@ -19,7 +19,7 @@ mkdir -p "$small/harness/make" "$small/harness/package" && cp -R .gitattributes 
 cp harness/make/version.sh "$small/harness/make" && mv "$small/dist.sh" "$small/harness/package"
 # shellcheck disable=SC2016 # for git
 echo 'commit $Format:%ct %H$' >"$small/harness/make/origin"
-(cd "$small" && mkdir .ci .devcontainer .github common docs nodes tests workloads &&
+(cd "$small" && mkdir .ci .devcontainer .github common docs examples nodes tests workloads &&
 	touch .clang-format .clang-tidy .dockerignore .editorconfig .gitignore LICENSE Makefile README.md run.sh &&
 	touch .ci/a .devcontainer/a .github/a common/a docs/a nodes/a tests/a workloads/a)
 

@@ -20,9 +20,9 @@ check 'its serializable reads are stale' says 1 'without a round trip to any oth
 	--seeds 1..10 --minimise-budget 0 -- --serializable
 check 'Redis passes without faults' serve $sentinel --time-limit 5
 check 'its runs repeat' same_hash 2 $sentinel $faults
-check 'it loses a write' says 1 'was acknowledged, but a later read lacks it' serve --replay docs/servers/split-brain
+check 'it loses a write' says 1 'was acknowledged, but a later read lacks it' serve --replay examples/servers/split-brain
 check 'the explanation shows a command' grep -q 'tcp :6379 ".*SMEMBERS' "$said"
 check 'PySyncObj passes without faults' serve $syncobj --concurrency 2n --rate 30 --time-limit 8
 check 'its runs repeat' same_hash 2 $syncobj $faults --concurrency 2n
-check 'it forgets its term' says 1 'returned 1, but the key held 2' serve --replay docs/servers/forgotten-term
+check 'it forgets its term' says 1 'returned 1, but the key held 2' serve --replay examples/servers/forgotten-term
 finish

@@ -55,7 +55,7 @@ if has python3; then
 			tests/vtime/forbid.py $call "$eddy" sim -w g-set $(set_in cc) --seeds 1..2
 	done
 	check 'cooperation works there' tests/vtime/forbid.py ptrace "$eddy" sim -w g-set --node-count 1 --turn-limit 600 \
-		--cooperative --bin docs/cooperation/g_set.py
+		--cooperative --bin examples/cooperation/g_set.py
 
 	check 'snapshots of Python' as_in_sweep $(set_in python3)
 	check 'a sweep of ten seeds' ids --node-count 1 --nemesis partition --seeds 1..10 --jobs 1 "open('$scratch/starts', 'a').write('x')"

@@ -1,4 +1,4 @@
-"""A node for docs/queue on the labs' helper: the first node owns the queue. Its first argument may plant a bug."""
+"""A node for examples/queue on the labs' helper: the first node owns the queue. Its first argument may plant a bug."""
 import sys
 from typing import Any
 

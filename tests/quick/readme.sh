@@ -97,6 +97,10 @@ for page in $pages workloads/*/README.md; do
 		check "$link, a link in $page, has its heading" test $? -eq 0
 	done
 done
+for folder in cooperation libraries queue servers specs; do
+	check "docs/$folder, the earlier path, has examples/$folder" diff -r -x __pycache__ docs/$folder/ examples/$folder
+done
+check 'docs/queue can be copied' sh -c "cp -R docs/queue '$scratch' && test -f '$scratch/queue/workload.py'"
 missing=
 for command in test sim check cases why; do
 	for flag in $("$build/bin/eddy" $command --help | grep -o ' --[a-z][a-z-]*'); do

@@ -21,13 +21,13 @@ build() {
 	program=$scratch/$1${2:+-$2}
 	node="--bin $program --turn-limit 600"
 	[ "$1" != etcd ] || node="$node --cooperative"
-	check "${program##*/} compiles" docs/libraries/build.sh "$1" "$program" ${2:+"docs/libraries/$1/$2.patch"}
+	check "${program##*/} compiles" examples/libraries/build.sh "$1" "$program" ${2:+"examples/libraries/$1/$2.patch"}
 }
 
 vetted() {
-	shared='docs/libraries/*.go'
-	[ "$1" != etcd ] || shared="$shared docs/cooperation/turns.go"
-	mkdir "$scratch/vet-$1" && cp $shared "docs/libraries/$1"/*.go "$scratch/vet-$1" &&
+	shared='examples/libraries/*.go'
+	[ "$1" != etcd ] || shared="$shared examples/cooperation/turns.go"
+	mkdir "$scratch/vet-$1" && cp $shared "examples/libraries/$1"/*.go "$scratch/vet-$1" &&
 		GO111MODULE=off GOPATH=/usr/share/gocode CGO_ENABLED=0 go vet "$scratch/vet-$1"/*.go
 }
 
@@ -61,7 +61,7 @@ mistake() {
 	tail -n 1 "$said"
 }
 
-replay() { "$eddy" sim --replay docs/libraries/hashicorp/snapshot-loop $node "$@"; }
+replay() { "$eddy" sim --replay examples/libraries/hashicorp/snapshot-loop $node "$@"; }
 
 # The scenario turns the workaround off. It needs n0 as the first leader, which it is in one seed of three.
 loops() {

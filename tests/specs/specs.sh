@@ -22,12 +22,12 @@ tries=30 # seeds in which a planted bug must show
 
 # ---- models -----------------------------------------------------------------------
 
-rules_of() { sed -n 's/^  \([a-z_]*\) *|-> "[A-Z].*/\1/p' "docs/specs/$1.tla"; }
+rules_of() { sed -n 's/^  \([a-z_]*\) *|-> "[A-Z].*/\1/p' "examples/specs/$1.tla"; }
 
 # model_check SPECIFICATION WITHOUT PATTERN: TLC must print such a line. Shows that line, and the size of the search.
 model_check() {
-	cp docs/specs/* "$scratch"
-	sed "s/Without = {}/Without = {$2}/" "docs/specs/$1Model.cfg" >"$scratch/$1Model.cfg"
+	cp examples/specs/* "$scratch"
+	sed "s/Without = {}/Without = {$2}/" "examples/specs/$1Model.cfg" >"$scratch/$1Model.cfg"
 	java -XX:+UseParallelGC -Djava.io.tmpdir="$scratch" -cp "$TLA2TOOLS" tlc2.TLC -metadir "$scratch/states" \
 		-noGenerateSpecTE "$scratch/$1Model.tla" >"$scratch/log" 2>&1
 	if grep -q -x "$3" "$scratch/log"; then
@@ -180,7 +180,7 @@ part_variant() {
 explains() {
 	local module=$scratch/Mine.tla pattern
 
-	sed -e 's/MODULE PlainRaftTrace/MODULE Mine/' -e "$1" docs/specs/PlainRaftTrace.tla >"$module"
+	sed -e 's/MODULE PlainRaftTrace/MODULE Mine/' -e "$1" examples/specs/PlainRaftTrace.tla >"$module"
 	expect 255 validate
 	status=$?
 	cat "$scratch/validated"
@@ -210,7 +210,7 @@ part_chapter() {
 
 	mkdir "$scratch/root"
 	ln -s "${eddy%/bin/eddy}" "$scratch/root/build"
-	ln -s "$PWD/docs" "$PWD/nodes" "$scratch/root"
+	ln -s "$PWD/examples" "$PWD/nodes" "$scratch/root"
 	take_apart docs/specs.md "$scratch/steps"
 	for command in "$scratch"/steps/*.command; do
 		(cd "$scratch/root" && sh "$command") >"$scratch/output" 2>&1

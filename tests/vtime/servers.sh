@@ -2,9 +2,9 @@
 #
 # The servers of docs/servers.md, for the scripts that read this file after tests/vtime/lib.sh.
 
-etcd='-w lin-kv --bin docs/servers/etcd.py --node-count 3'
-sentinel='-w g-set --bin docs/servers/sentinel.py --node-count 3'
-syncobj='-w lin-kv --bin docs/servers/syncobj.py --node-count 3'
+etcd='-w lin-kv --bin examples/servers/etcd.py --node-count 3'
+sentinel='-w g-set --bin examples/servers/sentinel.py --node-count 3'
+syncobj='-w lin-kv --bin examples/servers/syncobj.py --node-count 3'
 
 # Debian's packages of the servers would start them as services. So Redis comes from redis-tools, whose program is the
 # server under another name, and etcd's package is only unpacked. Returns false if they cannot be had.
