@@ -112,6 +112,13 @@ const char *node_peer(const struct node *, int i);  /* the id of the node with i
 int node_find(const struct node *, const char *id); /* the index of the node with that id, or -1 */
 
 /*
+ * The runtime frees what these two return when the node ends, after stop(). A state that start() builds with them
+ * therefore needs no stop(). Neither returns NULL.
+ */
+void *node_array(struct node *, size_t size);    /* a zeroed array with an item of `size` bytes for each node */
+json_t *node_keep(struct node *, json_t *value); /* steals a value, and returns it borrowed */
+
+/*
  * For a message that only the other nodes of the cluster may send: returns the index of its sender. Anybody else gets
  * error 10, and the result is -1.
  */

@@ -22,15 +22,19 @@
  * each node, plus the latency.
  *
  * Assumes: no node is killed. It would begin again at 0, and its old count would
- * hide its new adds. g-counter.c survives that, and is silent when it has no news.
+ * hide its new adds.
+ *
+ * g-counter.c has a disk and a count for each incarnation, so it tolerates kills. It
+ * also sends only changes, and is silent when it has none:
+ *
+ *	eddy sim -w g-counter --node NODE --node-count 3 --rate 100 --time-limit 20
+ *	messages per operation: 0.2 for g-counter-plain, 0.1 for g-counter
  *
  * Source: Shapiro, Preguiça, Baquero and Zawirski, A comprehensive study of
  * Convergent and Commutative Replicated Data Types (INRIA RR-7506, 2011),
  * specification 6.
  */
 #include <assert.h>
-#include <err.h>
-#include <stdlib.h>
 
 #include "node.h"
 
@@ -144,20 +148,10 @@ start(struct node *n)
 {
 	struct g_counter *counter = node_state(n);
 
-	counter->counts = calloc((size_t)node_count(n), sizeof(*counter->counts));
-	if (counter->counts == NULL)
-		errx(1, "out of memory");
+	counter->counts = node_array(n, sizeof(*counter->counts));
 	counter->last_peer = node_index(n);
 	if (node_count(n) > 1)
 		node_every(n, GOSSIP_MS, send_gossip, NULL, NULL);
-}
-
-static void
-stop(struct node *n)
-{
-	struct g_counter *counter = node_state(n);
-
-	free(counter->counts);
 }
 
 static const struct route routes[] = {
@@ -172,7 +166,6 @@ const struct program g_counter_plain_program = {
     .summary = "grow-only counter: nodes gossip a count for each node and take the maximum",
     .state_size = sizeof(struct g_counter),
     .start = start,
-    .stop = stop,
     .routes = routes,
     .describe = encode_counts,
 };

@@ -122,18 +122,10 @@ start(struct node *n)
 {
 	struct g_set *set = node_state(n);
 
-	set->elements = json_object();
+	set->elements = node_keep(n, json_object());
 	set->last_peer = node_index(n);
 	if (node_count(n) > 1)
 		node_every(n, GOSSIP_MS, send_gossip, NULL, NULL);
-}
-
-static void
-stop(struct node *n)
-{
-	struct g_set *set = node_state(n);
-
-	json_decref(set->elements);
 }
 
 /* The state as the report of a simulated run shows it. */
@@ -155,7 +147,6 @@ const struct program g_set_plain_program = {
     .summary = "grow-only set: nodes gossip their whole state and take the union",
     .state_size = sizeof(struct g_set),
     .start = start,
-    .stop = stop,
     .routes = routes,
     .describe = describe,
 };

@@ -225,6 +225,10 @@ struct node {
 	struct task_stack *stacks; /* free, for the next tasks */
 	size_t stack_count;
 
+	/* kept.c */
+	SLIST_HEAD(, kept)
+	kept;
+
 	/* storage.c */
 	struct storage storage;
 
@@ -236,6 +240,9 @@ struct node {
 
 /* Passes a message that came after init to its handler, or to the RPC that it answers. */
 void node_dispatch(struct node *, const struct message *);
+
+/* Frees what node_array() and node_keep() have returned (kept.c). */
+void kept_free(struct node *);
 
 /* ---- init (init.c) -------------------------------------------------------- */
 

@@ -279,6 +279,7 @@ node_free(struct node *node)
 	end(node);
 	requests_free(node);
 	tasks_free(node);
+	kept_free(node);
 	startup_queue_free(node);
 	storage_free(node);
 	node_options_free(node);
