@@ -16,7 +16,7 @@
  *	push		between nodes, with --direct: see broadcast-direct.c
  *
  * The handlers are in nodes/broadcast_star/broadcast_star.c, which broadcast-direct.c
- * uses, too. Read broadcast-flood.c first: it has the textbook's algorithm.
+ * uses, too. Read broadcast-plain.c first: it has the star and nothing else.
  *
  * Promises: a broadcast is acknowledged at once, and every acknowledged value
  * that any living node has reaches every node, within about four seconds once

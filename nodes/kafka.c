@@ -3,6 +3,8 @@
  * nodes know the owner without asking (rendezvous.h). It gives every message the
  * next offset, and all nodes keep a copy of its log. So any node answers polls.
  *
+ * Read kafka-plain.c first: it has owners and copies and nothing else.
+ *
  * Clients ask send, poll, commit_offsets and list_committed_offsets. Between nodes
  * there is one message, log (replication.h): every node tells all others its own
  * replicated log, in order. That log has three kinds of entries:

@@ -3,7 +3,8 @@
  * transaction on its own copy, at once, and tells the others afterwards. A
  * transaction gets a time from a Lamport clock, later than all that this node
  * has seen. Its writes bear that time, and of two versions of a key the later
- * one wins on every node.
+ * one wins on every node. Read txn-rw-register-plain.c first: it has this
+ * algorithm and nothing else.
  *
  * Why it works: all nodes order versions in the same way, so they converge. All
  * writes of a transaction have one time, so they win or lose against another

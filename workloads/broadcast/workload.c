@@ -180,6 +180,7 @@ static const struct promise promises[] = {
 	.core = "one",
 	.faults = EVERYTHING,
 	.variants = {{.args = ""}, {.args = "--batch-ms 0"}, {.args = "--batch-ms 1000"}}},
+    {.node = "broadcast-plain", .always = true, .core = "one", .faults = "partition,pause,loss,duplicate,clock,slow"},
     {.node = "broadcast-direct", .always = true, .core = "one", .faults = EVERYTHING},
     {.node = "broadcast-flood",
 	.always = true,

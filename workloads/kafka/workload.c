@@ -316,6 +316,7 @@ static const struct promise promises[] = {
     {.node = "kafka",
 	.faults = EVERYTHING,
 	.variants = {{.args = ""}, {.args = "--acks majority"}, {.args = "--batch-ms 50"}, {.args = "--lag-ms 0"}}},
+    {.node = "kafka-plain", .faults = "partition,pause,loss,clock,slow"},
     {.node = "kafka-lin-kv",
 	.core = "one",
 	.faults = EVERYTHING,
