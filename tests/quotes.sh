@@ -3,24 +3,33 @@
 # For the scripts that check what pages quote. A command stands in a fenced block behind "$ ", and lines of its output
 # follow. "..." stands for lines that are left out.
 
-# take_apart PAGE STEPS: for the page's Nth command, the new folder STEPS gets the files N.command, N.quote with the
-# lines under it, and N.figures with the figures between it and the next command.
+# cut_out LANGUAGE PAGE TEXT: prints the block of code in this language that contains the text.
+cut_out() {
+	awk -v language="$1" -v text="$3" '
+		$0 == "```" && inside { if (index(block, text)) printf "%s", block; inside = 0 }
+		inside { block = block $0 "\n" }
+		$0 == "```" language { inside = 1; block = "" }' "$2"
+}
+
+# take_apart PAGE STEPS [indented]: for the page's Nth command, the new folder STEPS gets the files N.command, N.quote
+# with the lines under it, and N.figures with the figures between it and the next command. With the third argument, each
+# line of an indented block counts as a command too, and gets the file N.indented.
 take_apart() {
-	mkdir "$2" && awk -v steps="$2" '
+	mkdir "$2" && awk -v steps="$2" -v indented="${3:-}" '
 		function add(kind, text,    file) {
 			file = sprintf("%s/%03d.%s", steps, count, kind)
 			print text >>file
 			close(file)
 		}
-		/^```/ { fenced = !fenced; quoting = 0; next }
-		fenced && /^\$ / {
+		function add_command(prefix,    more) {
 			count++
 			while (sub(/\\$/, "") && (getline more) > 0)
 				$0 = $0 more
-			add("command", substr($0, 3))
-			quoting = 1
-			next
+			add("command", substr($0, length(prefix) + 1))
 		}
+		/^```/ { fenced = !fenced; quoting = 0; next }
+		fenced && /^\$ / { add_command("$ "); quoting = 1; next }
+		!fenced && indented && /^    [^ ]/ { add_command("    "); add("indented", ""); next }
 		quoting && NF > 0 && $0 !~ /^ *\.\.\.$/ { add("quote", $0) }
 		!fenced && match($0, /\]\([^()]*\.svg\)/) { add("figures", substr($0, RSTART + 2, RLENGTH - 3)) }
 	' "$1"

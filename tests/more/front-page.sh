@@ -1,43 +1,34 @@
 #!/bin/sh
 #
-# Tests what the README shows first. Each `maelstrom test` command must be valid in
-# simulation, and the failed run must print the lines that the page quotes and draw
-# docs/failed-run.svg. REWRITE=1 draws that picture anew.
+# Tests what the README shows. It must have all of echo.c, each `maelstrom test` command must be valid in simulation, also
+# with the tuned node, and the failed run must draw docs/failed-run.svg. REWRITE=1 draws that picture anew.
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
+. tests/quotes.sh
 about='front page: '
 eddy=$build/bin/eddy
 picture=docs/failed-run.svg
 
-# The page, with each command on one line.
-awk '{
-	while (sub(/\\$/, "") && (getline more) > 0)
-		$0 = $0 more
-	print
-}' README.md >"$scratch/page"
+cut_out c README.md echo_program >"$scratch/echo.c"
+check 'it has all of echo.c' cmp "$scratch/echo.c" nodes/echo.c
 
-sed -n 's,^maelstrom test \(.*\) --bin build/bin/,\1 --node ,p' "$scratch/page" >"$scratch/commands"
 for workload in echo unique-ids broadcast g-counter kafka txn-rw-register; do
-	check "a command for $workload" grep -q -e "^-w $workload " "$scratch/commands"
+	row=$(grep "^| \[$workload\]" README.md)
+	flags=$(echo "$row" | sed -n 's,.*.maelstrom test \(.*\) --bin build/bin/[^ ]*\(.*\). |$,\1\2,p')
+	nodes=$(echo "$row" | grep -o '(nodes/[a-z-]*' | cut -d / -f 2)
+	check "the command for $workload tests its plain node" \
+		grep -q -F "maelstrom test -w $workload --bin build/bin/$(echo "$nodes" | head -n 1) " README.md
+	for node in $nodes; do
+		check "$node is valid" "$eddy" sim --node "$node" $flags
+	done
 done
-while read -r flags; do
-	node=${flags#* --node }
-	check "${node%% *} is valid" "$eddy" sim $flags
-done <"$scratch/commands"
 
-fails() { expect 1 "$eddy" sim $1 --minimise-budget 3600 --store "$scratch/store" >"$scratch/report"; }
-
-# Prints the quoted lines that the report lacks.
-prints_the_quote() {
-	sed -n '/^\$ build.bin.eddy sim /,/^```/p' "$scratch/page" | sed '1d; $d; /^\.\.\.$/d' >"$scratch/quote"
-	[ -s "$scratch/quote" ] && ! grep -v -x -F -f "$scratch/report" "$scratch/quote"
-}
-
-check 'the failed run fails' fails "$(sed -n 's,^\$ build/bin/eddy sim \(.*\) --store .*,\1,p' "$scratch/page")"
-check 'it prints what the page quotes' prints_the_quote
+take_apart README.md "$scratch/steps"
+flags=$(sed 's,^build/bin/eddy sim \(.*\) --store .*,\1,' "$scratch/steps/001.command")
+check 'the failed run fails' expect 1 "$eddy" sim $flags --minimise-budget 3600 --store "$scratch/store"
 [ -z "${REWRITE:-}" ] || cp "$scratch/store/latest/messages.svg" $picture
-check "it draws $picture (REWRITE=1 $0 writes it)" cmp "$scratch/store/latest/messages.svg" $picture
+check "it draws $picture (\`make renew\` writes it)" cmp "$scratch/store/latest/messages.svg" $picture
 finish

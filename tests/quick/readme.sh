@@ -8,18 +8,11 @@
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
+. tests/quotes.sh
 about='readme: '
-pages='README.md harness/README.md tests/README.md docs/*.md nodes/*/README.md'
+pages='README.md */README.md docs/*.md nodes/*/README.md'
 
 # ---- examples ---------------------------------------------------------------
-
-# cut_out LANGUAGE PAGE TEXT: prints the block of code in this language that contains the text.
-cut_out() {
-	awk -v language="$1" -v text="$3" '
-		$0 == "```" && inside { if (index(block, text)) printf "%s", block; inside = 0 }
-		inside { block = block $0 "\n" }
-		$0 == "```" language { inside = 1; block = "" }' "$2"
-}
 
 # example PAGE PROGRAM WORKLOAD: builds and tests a node of the page, in Python if its name ends in .py, else in C.
 example() {
@@ -69,32 +62,38 @@ fi
 
 # ---- names ------------------------------------------------------------------
 
-# Every program is in the table of nodes, every page in the README, and every file that is named exists.
+# Every program and algorithm is in the catalogue, every page in the list of pages, and every file that is named exists.
 for node in nodes/*.c; do
 	name=$(basename "$node" .c)
-	check "a row for $name" grep -q "^| \[$name\](../$node) " docs/nodes.md
+	check "a row for $name" grep -q "^| \[$name\]($name.c) " nodes/README.md
 done
-for page in docs/*.md nodes/*/README.md; do
-	check "$page is among the README's pages" grep -q "^|.*($page)" README.md
+for page in nodes/*/README.md; do
+	check "the catalogue links to $page" grep -q -F "](${page#nodes/})" nodes/README.md
 done
-for name in $(grep -oh '`[a-z]*/[A-Za-z/._-]*`' $pages | tr -d '`' | grep -v -e '^build/' -e '^store/' -e g-set-gossip -e broadcast-retry -e counter-seq-kv -e /common/); do
+for page in docs/*.md; do
+	[ "$page" = docs/README.md ] || check "$page is in the list of pages" grep -q "^|.*(${page#docs/})" docs/README.md
+done
+for name in $(grep -oh '`[a-z]*/[A-Za-z/._-]*`' $pages | tr -d '`' | grep -v -e '^build/' -e '^store/' -e /common/); do
 	check "$name is there" test -e "$name"
 done
 for name in $(grep -o '`[a-z_]*\.[ch]`' harness/README.md | tr -d '`' | sort -u); do
 	check "$name is in harness/" test -n "$(find harness -name "$name")"
 done
-for page in $pages; do
-	for link in $(grep -o '](\(\.\./\)*[A-Za-z/_-]*\.[a-z]*' "$page" | cut -c 3-); do
-		check "$link, a link in $page, is there" test -e "$(dirname "$page")/$link"
-	done
-done
-# Links to headings, too. GitHub makes #a-heading of "A heading".
+
+# GitHub makes #a-heading of "A heading".
 headings() { sed -n 's/^##* //p' "$1" | tr 'A-Z ' 'a-z-' | tr -cd 'a-z0-9_\n-'; }
-for page in $pages workloads/*/README.md; do
-	for link in $(grep -o '](\(\.\./\)*[A-Za-z/_.-]*#[a-z0-9_-]*' "$page" | cut -c 3-); do
-		file=${link%%#*}
-		headings "${file:+$(dirname "$page")/}${file:-$page}" | grep -qx -e "${link#*#}"
-		check "$link, a link in $page, has its heading" test $? -eq 0
+
+# leads_somewhere PAGE LINK. A student's folder has the pages of workloads/lab-kit beside the chapter.
+leads_somewhere() {
+	file=${2%%#*}
+	target=$(dirname "$1")/${file:-${1##*/}}
+	case $1 in workloads/*/lab*/*) [ -e "$target" ] || target=workloads/lab-kit/$file ;; esac
+	[ -e "$target" ] && { [ "$file" = "$2" ] || headings "$target" | grep -q -x -e "${2#*#}"; }
+}
+
+for page in $(find README.md docs examples harness nodes tests workloads -name '*.md' | sort); do
+	for link in $(grep -o ']([^() ]*)' "$page" | sed 's/^](//; s/)$//' | grep -v '^https\{0,1\}://' | sort -u); do
+		check "$link, a link in $page" leads_somewhere "$page" "$link"
 	done
 done
 for folder in cooperation libraries queue servers specs; do
