@@ -87,8 +87,8 @@ for latency in 0 100; do # but none overtakes init
 		--nemesis-interval 0.05 --concurrency 3000 --seeds 1..1 -q
 done
 
-shirks 2 '^Unknown: no read succeeded\.' causal refuses --time-limit 5 --seeds 1..2
-shirks 2 '^Unknown: no read returned an element' g-set refuses --seeds 1..2
+shirks 1 '^Unknown: no read succeeded\.' causal refuses --time-limit 5 --seeds 1..2
+shirks 1 '^Unknown: no read returned an element' g-set refuses --seeds 1..2
 check 'a search asks for no progress' says 0 'all were valid$' -w limit --node limit-bucket --node-count 2 \
 	--concurrency 2n --explore --states 200
 check 'too soon for members' says 2 '^Unknown: no client asked' -w members --node members-swim --time-limit 2 --recovery 1
