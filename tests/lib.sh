@@ -15,6 +15,7 @@ scratch=$(mktemp -d "${TEST_OUT:-${TMPDIR:-/tmp}}/eddy-test.XXXXXX") || exit 1
 trap 'rm -rf "$scratch"' EXIT
 passed=0 failed=0
 about='' # begins the name of every check
+said=$scratch/said # has the output of the last command of says or says_text
 
 pass() {
 	echo "ok      $about$*"
@@ -47,6 +48,59 @@ expect() {
 	[ $status -eq "$wanted" ] && return
 	echo "exit status $status, expected $wanted"
 	return 1
+}
+
+# says STATUS REGEX COMMAND...: the command must end with this status, and print a line that matches the extended
+# regular expression. Its output, with stderr, stays in the file $said, and is printed if it is not as expected.
+says() { says_with -E "$@"; }
+
+# says_text STATUS TEXT COMMAND...: the same for a line that contains this text.
+says_text() { says_with -F "$@"; }
+
+# The output has a file of its own until the command ends, since the command may use $said, too.
+says_with() (
+	says_syntax=$1 says_status=$2 says_pattern=$3 says_file=$(mktemp "$said.XXXXXX")
+	shift 3
+	expect "$says_status" "$@" >"$says_file" 2>&1 && grep -a -q "$says_syntax" -e "$says_pattern" "$says_file"
+	says_status=$?
+	[ $says_status -eq 0 ] || { cat "$says_file" && echo "expected: $says_pattern"; }
+	mv "$says_file" "$said" && exit $says_status
+)
+
+# unwrapped COMMAND...: runs the command, and prints its output as one line with single spaces.
+unwrapped() (
+	output=$("$@" 2>&1)
+	status=$?
+	printf '%s\n' "$output" | tr -s ' \n' '  '
+	exit $status
+)
+
+# has_line REGEX [FILE]: a line of the file, or of $said, must match the extended regular expression.
+has_line() { grep -a -q -E -e "$1" "${2:-$said}" || { cat "${2:-$said}" && return 1; }; }
+
+# lacks REGEX [FILE]: the file must be there, and no line may match.
+lacks() { expect 1 grep -a -E -e "$1" "${2:-$said}"; }
+
+# answers_init COMMAND...: this node must answer an init message.
+answers_init() {
+	echo '{"src":"c1","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}' | "$@" | grep init_ok
+}
+
+# has PROGRAM: succeeds if it is installed. Otherwise it says that its tests are skipped.
+has() {
+	command -v "$1" >/dev/null && return
+	echo "skipped ${about}no $1"
+	return 1
+}
+
+# has_python MINOR: succeeds if python3 is 3.MINOR or later.
+has_python() { python3 -c "import sys; sys.exit(sys.version_info < (3, $1))" 2>/dev/null; }
+
+# skip_rest WHAT: says what is skipped and why, and ends the script.
+skip_rest() {
+	echo "skipped $*"
+	finish
+	exit
 }
 
 # The last line of every test. Succeeds if no check has failed.

@@ -19,7 +19,7 @@ parts="machine counts paired length echo start saturation delivered simulation t
 
 # ---- help -------------------------------------------------------------------
 
-has() { command -v "$1" >/dev/null 2>&1; }
+is_installed() { command -v "$1" >/dev/null 2>&1; }
 
 version() { "$@" 2>&1 | head -n 1; }
 
@@ -58,9 +58,9 @@ part_machine() {
 	echo "- load average at the beginning: $(cut -d ' ' -f 1-3 /proc/loadavg)"
 	echo "- $(version "${CC:-cc}" --version); jansson $(pkg-config --modversion jansson)"
 	for tool in cat python3 node; do
-		has $tool && echo "- $(version $tool --version | sed "s/^v/node v/")"
+		is_installed $tool && echo "- $(version $tool --version | sed "s/^v/node v/")"
 	done
-	has go && echo "- $(version go version)"
+	is_installed go && echo "- $(version go version)"
 	echo "- a write that wakes another process: $(woken)"
 	echo "- the same on one processor: $(woken taskset -c 0)"
 	return 0
@@ -116,9 +116,9 @@ jansson_us() { "$build/bench/jansson_echo" <"$scratch/echoes" | sed 's/.*, \([0-
 echo_nodes() {
 	echo "echo $build/bin/echo"
 	echo "cat cat"
-	has python3 && echo "python3 python3 tests/bench/echo.py"
-	has node && echo "node node tests/bench/echo.js"
-	has go && go build -o "$scratch/echo-go" tests/bench/echo.go && echo "go $scratch/echo-go"
+	is_installed python3 && echo "python3 python3 tests/bench/echo.py"
+	is_installed node && echo "node node tests/bench/echo.js"
+	is_installed go && go build -o "$scratch/echo-go" tests/bench/echo.go && echo "go $scratch/echo-go"
 	return 0
 }
 
@@ -264,12 +264,12 @@ part_traced() (
 	flags='-q --node-count 5 --rate 20 --nemesis partition'
 	sweep="-w broadcast --bin tests/vtime/broadcast.py --time-limit 20 --seeds 1..32 --jobs 1"
 	table "five nodes, processor time"
-	if has python3; then
+	if is_installed python3; then
 		usage "$eddy" sim $flags $sweep
 		row "Python, a seed of a sweep" "$(simulated >/dev/null && calc %.2f "$(spent) / 32")" s
 	fi
 	for pair in C:cc Rust:rustc Python:python3 cooperative-Python:python3 Ruby:ruby Go:go Node.js:node Java:javac; do
-		has ${pair#*:} || continue
+		is_installed ${pair#*:} || continue
 		program=$(set_in ${pair#*:})
 		[ ${pair%-*} != cooperative ] || program="--cooperative --bin examples/cooperation/g_set.py"
 		usage "$eddy" sim $flags -w g-set --time-limit 20 $program

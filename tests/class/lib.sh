@@ -2,11 +2,7 @@
 #
 # What the tests of classes share: a tiny lab in $lab, its untouched folder in $started, and its solution in $solved.
 
-if ! command -v bsdtar >/dev/null; then
-	echo "skipped $0: no bsdtar"
-	finish
-	exit
-fi
+command -v bsdtar >/dev/null || skip_rest "$0: no bsdtar"
 # The system's Python starts sooner than that of a version manager.
 ! /usr/bin/python3 -c 'import sys; sys.exit(sys.version_info < (3, 9))' 2>/dev/null || PATH=/usr/bin:$PATH
 

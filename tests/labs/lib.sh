@@ -3,21 +3,7 @@
 # What the tests of labs share. It ends the script if there is no Python, which most labs need.
 
 eddy=$(cd "$build/bin" && pwd)/eddy
-if ! python3 -c 'import sys; sys.exit(sys.version_info < (3, 9))' 2>/dev/null; then
-	echo "skipped $0: no python3 from 3.9 on"
-	finish
-	exit
-fi
-
-# says STATUS PATTERN COMMAND...: the command must end with this status, and print a line that matches.
-says() {
-	says_status=$1 says_pattern=$2
-	shift 2
-	says_output=$(expect "$says_status" "$@" 2>&1)
-	says_status=$?
-	printf '%s\n' "$says_output"
-	[ $says_status -eq 0 ] && printf '%s\n' "$says_output" | grep -a -E -q -e "$says_pattern"
-}
+has_python 9 || skip_rest "$0: no python3 from 3.9 on"
 
 # fails_at STAGE REASON FLAGS...: `eddy lab` must fail at this stage, for this reason.
 fails_at() {

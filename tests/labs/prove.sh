@@ -92,9 +92,9 @@ measure() {
 			more=$(((seeds * eighths + 7) / 8 - done))
 			[ $more -gt 0 ] || continue
 			[ $more -le 10000 ] || more=10000
-			said=$(mark --stage "$1" --run "$run" --rates $more --seeds "proof $eighths") ||
-				{ echo "$said" && return 1; }
-			echo "$said" | tr -d ,: | awk '$1 == "stage" { print $4, $6, $7, $9 }' >>"$scratch/counts"
+			marks=$(mark --stage "$1" --run "$run" --rates $more --seeds "proof $eighths") ||
+				{ echo "$marks" && return 1; }
+			echo "$marks" | tr -d ,: | awk '$1 == "stage" { print $4, $6, $7, $9 }' >>"$scratch/counts"
 			awk -v asked=certain -f tests/labs/escape.awk "$scratch/counts" && return
 		done
 		eighths=$((eighths * 2))
@@ -124,8 +124,8 @@ prove_wrong() {
 
 passes_once() {
 	for stage in $(list_runs | cut -d ' ' -f 1 | uniq); do
-		said=$(mark --stage "$stage" --rates 1) && ! echo "$said" | grep ': 1 of' && continue
-		echo "$said"
+		marks=$(mark --stage "$stage" --rates 1) && ! echo "$marks" | grep ': 1 of' && continue
+		echo "$marks"
 		return 1
 	done
 }

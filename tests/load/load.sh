@@ -38,7 +38,6 @@ run() {
 	check "$title: no process is left" none_left
 }
 
-says() { grep -q -e "$1" "$output"; }
 logged() { grep -q -e "$2" "$store/node-logs/$1.log"; }
 # How many operations of a type are in the history, and how many events of a type in messages.jsonl.
 operations() { grep -c ":type :$1[,}]" "$store/history.edn"; }
@@ -78,15 +77,15 @@ load_lines() {
 	check 'longest-line: it arrives whole' logged n1 'the end: 1 lines, 671088[0-9]* bytes'
 	check 'longest-line: every message arrives, and is in messages.jsonl' all_arrived
 	flooded too-long-line 1
-	check 'too-long-line: the run says so' says 'n0 printed a line of 67108865 bytes, which is over the limit of 67108864'
+	check 'too-long-line: the run says so' has_line 'n0 printed a line of 67108865 bytes, which is over the limit of 67108864' "$output"
 	check 'too-long-line: what comes behind it is heard' logged n1 'the end: 0 lines'
 	flooded many-lines 0
 	check 'many-lines: all of them arrive' logged n1 'the end: 1000000 lines'
 	check 'many-lines: every message is in messages.jsonl' all_arrived
 	flooded endless-line 1
-	check 'endless-line: the run says so' says 'n0 printed a line of [0-9]* bytes, which is over the limit of 67108864'
+	check 'endless-line: the run says so' has_line 'n0 printed a line of [0-9]* bytes, which is over the limit of 67108864' "$output"
 	flooded many-words 0
-	check 'many-words: its log ends, and the run says so' says 'n0: its log is full'
+	check 'many-words: its log ends, and the run says so' has_line 'n0: its log is full' "$output"
 	check 'many-words: what comes behind is heard' logged n1 'the end: 0 lines'
 }
 
@@ -94,7 +93,7 @@ load_lines() {
 load_full() {
 	blocks=256 # of 512 bytes, for every file
 	run 'files that must not grow' 255 -w echo --bin "$build/bin/echo" --rate 1000 --time-limit 5
-	check 'files that must not grow: the run says so' says 'messages.jsonl: File too large'
+	check 'files that must not grow: the run says so' has_line 'messages.jsonl: File too large' "$output"
 	blocks=''
 	if ! unshare -rm mount -t tmpfs -o size=256k load "$scratch" 2>/dev/null; then
 		echo 'skipped a disk that is full: no file system can be mounted here'
@@ -105,7 +104,7 @@ load_full() {
 		"$scratch/store" "$scratch/store" >"$scratch/enter"
 	chmod +x "$scratch/enter"
 	run 'a disk that is full' 255 -w echo --bin "$build/bin/echo" --rate 1000 --time-limit 5
-	check 'a disk that is full: the run says so' says 'messages.jsonl: No space left on device'
+	check 'a disk that is full: the run says so' has_line 'messages.jsonl: No space left on device' "$output"
 	enter=''
 }
 

@@ -11,11 +11,7 @@ archive=$scratch/eddy-linux-aarch64.tar.gz
 home=$scratch/home
 size_max=4500000
 
-lacks() {
-	echo "skipped the build for arm64: $1"
-	finish
-	exit
-}
+skip() { skip_rest "the build for arm64: $1"; }
 
 # Other tests use the build meanwhile, so it is taken as it is.
 releases() {
@@ -29,11 +25,6 @@ same_run() {
 	here=$(hash_of "$build/bin/eddy") && there=$(hash_of qemu-aarch64 "$home/bin/eddy") && [ "$here" = "$there" ]
 }
 
-answers() {
-	echo '{"src":"c1","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}' |
-		qemu-aarch64 "$home/bin/lin-kv" | grep init_ok
-}
-
 # It must call the compiler of the machine that it runs on, and look for the libraries there.
 forgets_the_cross_build() {
 	expect 1 grep -l -e aarch64-linux-gnu-gcc -e arm64-root "$home"/bin/eddy "$home"/lib/*.a "$home"/lib/pkgconfig/*
@@ -45,12 +36,12 @@ is_linux_side() {
 		grep ' T thread_ptrace$' "$scratch/names"
 }
 
-[ "$(uname -m)" = x86_64 ] || lacks 'it is a cross build from x86-64'
-{ command -v dpkg && ./run.sh --deps arm64; } >/dev/null 2>&1 || lacks 'no aarch64-linux-gnu-gcc or qemu-aarch64'
-MAKEFLAGS='' harness/package/cross.sh "$build" arm64 help >"$scratch/log" 2>&1 || lacks "apt cannot fetch Debian's libraries"
+[ "$(uname -m)" = x86_64 ] || skip 'it is a cross build from x86-64'
+{ command -v dpkg && ./run.sh --deps arm64; } >/dev/null 2>&1 || skip 'no aarch64-linux-gnu-gcc or qemu-aarch64'
+MAKEFLAGS='' harness/package/cross.sh "$build" arm64 help >"$scratch/log" 2>&1 || skip "apt cannot fetch Debian's libraries"
 check 'all programs build, and make release packs both archives' releases
 check 'a seed gives the same run' same_run
-check 'a node answers' answers
+check 'a node answers' answers_init qemu-aarch64 "$home/bin/lin-kv"
 check 'it has the tracer' is_linux_side
 check 'nothing names the cross compiler' forgets_the_cross_build
 check 'the archive is small' test "$(wc -c <"$archive")" -le $size_max

@@ -12,11 +12,8 @@ about='autograders: '
 kit=workloads/lab-kit
 secret=a-secret-for-this-test
 
-if ! bwrap --unshare-net --unshare-pid --ro-bind / / --proc /proc /usr/bin/python3 -V >/dev/null 2>&1; then
-	echo "skipped $0: no bubblewrap, no namespaces, or no python3 of the system"
-	finish
-	exit
-fi
+bwrap --unshare-net --unshare-pid --ro-bind / / --proc /proc /usr/bin/python3 -V >/dev/null 2>&1 ||
+	skip_rest "$0: no bubblewrap, no namespaces, or no python3 of the system"
 
 # A hand-out has no broken nodes, so the lab brings its own.
 cp workloads/broadcast/lab/naive.py "$lab/mystery.py"

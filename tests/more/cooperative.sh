@@ -80,7 +80,7 @@ if has python3; then
 	check 'its report has states' grep -q so_many "$scratch/store/g-set/latest/report.html"
 	check 'no process outlives eddy' leaves_nothing KILL 10 $node
 fi
-if has python3 && python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))'; then
+if has python3 && has_python 10; then
 	check 'one interpreter forks all nodes' starts_once
 	changed telling.py 's/^import turns/import os, sys\
 sys.me = [getattr(sys, "me", 0), os.environ["EDDY_SEED"], sys.argv, sys.path, os.getcwd(), __file__, __name__]\

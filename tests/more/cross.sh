@@ -15,7 +15,7 @@ mkdir -p "$build/cross" && cross=$(cd "$build/cross" && pwd) || exit 1
 export ZIG_GLOBAL_CACHE_DIR="$scratch/zig" ZIG_LOCAL_CACHE_DIR="$scratch/zig"
 asked=$#
 
-lacks() {
+give_up() {
 	if [ $asked -eq 0 ]; then echo "skipped the build for macOS: $1"; else cat "$scratch/log" && fail "$1"; fi
 	finish
 	exit
@@ -71,8 +71,8 @@ links() {
 		grep -q "$mark" "$out/bin/eddy"
 }
 
-find_zig >"$scratch/log" 2>&1 || lacks 'no zig: put version 0.15 on the PATH, or set ZIG'
-fetch_sources >"$scratch/log" 2>&1 || lacks "apt cannot fetch Debian's sources of jansson and zlib"
+find_zig >"$scratch/log" 2>&1 || give_up 'no zig: put version 0.15 on the PATH, or set ZIG'
+fetch_sources >"$scratch/log" 2>&1 || give_up "apt cannot fetch Debian's sources of jansson and zlib"
 for target in "${@:-aarch64-macos}"; do
 	check "all programs link for $target" links "$target"
 done

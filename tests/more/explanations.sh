@@ -8,8 +8,8 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/labs/lib.sh
 about='explanation: '
 
-# has TEXT...: the report must have each text, also across lines. It must lack one that begins with "!".
-has() {
+# reports TEXT...: the report must have each text, also across lines. It must lack one that begins with "!".
+reports() {
 	cat "$scratch/report"
 	tr -s ' \n' '  ' <"$scratch/report" >"$scratch/line"
 	for text; do
@@ -21,7 +21,7 @@ has() {
 }
 
 # explains WORKLOAD MISTAKE FLAGS TEXT...: the run must be invalid, or end with $wanted, and its report must be as
-# has() says.
+# reports() says.
 explains() {
 	workload=$1 mistake=$2 flags=$3
 	shift 3
@@ -29,7 +29,7 @@ explains() {
 	expect "${wanted:-1}" "$eddy" sim -w "$workload" --seed 1 --node-count 1 --rate 20 --time-limit 2 --minimise-budget 0 $flags \
 		--cooperative --turn-limit 600 --bin tests/causes/usual.py -- "$mistake" "$workload" >"$scratch/report" 2>&1 ||
 		: >"$scratch/report"
-	check "$workload, $mistake: $1" has "$@"
+	check "$workload, $mistake: $1" reports "$@"
 }
 
 # ---- final reads that fail are not lost data
@@ -38,7 +38,7 @@ slow='--rate 100 --time-limit 20 --latency 100'
 explains kafka slow-polls "$slow --store $scratch/store" 'The final poll at n0 timed out after 5.0 s' \
 	'n0 sent write to lin-kv 48 times' 'the test adds latency (--latency 100)' 'too many round trips' '!Message 1 of'
 "$eddy" why "$scratch/store/latest" >"$scratch/report"
-check 'the same of the stored run' has 'The final poll at n0 timed out after 5.0 s' 'n0 sent write to lin-kv 48 times'
+check 'the same of the stored run' reports 'The final poll at n0 timed out after 5.0 s' 'n0 sent write to lin-kv 48 times'
 explains kafka slow-polls "$slow --minimise --minimise-budget 1 --scenario $scratch/slow" 'timed out after 5.0 s'
 check 'it is a failure of its own' grep -q '^# workload:final-polls-failed workload:unseen' "$scratch/slow"
 explains kafka polls-late '' 'begin one too late' '!timed out'
@@ -84,7 +84,7 @@ explains broadcast waits-for-peers "$partitions --availability total" 'but the m
 expect 1 "$eddy" sim -w register --node lab:register --seed 6 --node-count 5 --concurrency 20 --rate 25 --time-limit 12 \
 	--latency 10 --latency-dist uniform --clients recall,chase,crowd --nemesis partition,loss --adversary isolate \
 	--nemesis-interval 1 --key-count 1 --minimise-budget 0 -- --bug 3 --data-dir disk >"$scratch/report" 2>&1
-check 'messages with several fates are counted together' has '162 times; 130 of them were lost' \
+check 'messages with several fates are counted together' reports '162 times; 130 of them were lost' \
 	'162 times; 32 of them were answered (sync_ok), but 5 answers were lost' 'wait only for a majority' '!all of them were'
 
 # ---- too many messages
@@ -113,7 +113,7 @@ replays() {
 	expect 1 "$eddy" sim --replay "$scratch/scenario" >"$scratch/report" 2>&1 || : >"$scratch/report"
 	title="$1, $2: $4"
 	shift 3
-	check "$title" has "$@"
+	check "$title" reports "$@"
 }
 
 replays lin-kv shows-pending '--node-count 2 --concurrency 4 --strict' 'The write was never acknowledged' 'write [0,7]' <<EOF
@@ -287,7 +287,7 @@ fault 0.105 start drop - {"n0" #{}, "n1" #{"n0"}}
 fault 0.415 start drop - {"n0" #{"n1"}, "n1" #{}}
 EOF
 NO_COLOR=1 python3 tests/terminal.py 120 "$eddy" sim --replay "$scratch/scenario" --store "$scratch/store" >"$scratch/report"
-check 'a screen has each retry that arrived, and each loss once' has 'repeated: 2 arrived' 'reply: credit_ok, lost' \
+check 'a screen has each retry that arrived, and each loss once' reports 'repeated: 2 arrived' 'reply: credit_ok, lost' \
 	'!the network drops one message'
 replays cache own-names '--node-count 2' 'n1 asked the service for the key, for the last time' '!never read' <<EOF
 op 0.1 0 put [3 1009]
@@ -303,7 +303,7 @@ op 3 1 get [3 nil]
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}}
 EOF
 NO_COLOR=1 python3 tests/terminal.py 120 "$eddy" sim --replay "$scratch/scenario" --store "$scratch/store" >"$scratch/report"
-check 'a screen has the later loss of an equal message' has 'invalidate {key: 3}, lost (partition), and again at 0.3'
+check 'a screen has the later loss of an equal message' reports 'invalidate {key: 3}, lost (partition), and again at 0.3'
 # Jepsen sees only the final read that began last.
 for worker in 0 1; do
 	replays g-set alone '--node-count 2 --strict' "The last read of n$((1 - worker)) lacks 7" <<EOF
@@ -540,14 +540,14 @@ restarts() {
 }
 
 restarts ids-ignore-old-numbers --store "$scratch/ignored"
-check 'a retry that is ignored' has 'n1 sent note {number: 1} to n0, then 11 copies until 6.527 s' 'n0 received each, but answered none with noted' \
+check 'a retry that is ignored' reports 'n1 sent note {number: 1} to n0, then 11 copies until 6.527 s' 'n0 received each, but answered none with noted' \
 	'n0 answered note {number: 2} from n1 with noted {number: 2, ok: true}' 'n1 probably waits for an answer to its note' \
 	'!sent beat' '!sent poll {' '!sent rumour {' '!n1 sent ping' '!of the run'
-check 'what its receiver has logged' has 'number 1 is outdated' 'n0 logged the line above when it received the note from n1 at 6.5'
-check 'the few operations before the stall' has 'at n1 generate "c6-1"'
-check 'the time of a restart that follows the main phase' has '; the restart is at 1.000 s'
+check 'what its receiver has logged' reports 'number 1 is outdated' 'n0 logged the line above when it received the note from n1 at 6.5'
+check 'the few operations before the stall' reports 'at n1 generate "c6-1"'
+check 'the time of a restart that follows the main phase' reports '; the restart is at 1.000 s'
 restarts ids-refuse-old-numbers
-check 'a retry that is refused' has 'and got noted {number: 1, ok: false} each time' \
+check 'a retry that is refused' reports 'and got noted {number: 1, ok: false} each time' \
 	'n1 repeats its note unchanged, and n0 keeps refusing it' '!received each'
 
 # ---- a node that is killed while its init is under way
@@ -575,7 +575,7 @@ cat >"$scratch/scenario" <<-EOF
 	fault 0.1 start kill - {"n1" []}
 EOF
 "$eddy" sim --replay "$scratch/scenario" --trace >"$scratch/report" 2>&1
-check 'a trace delivers nothing to a dead node' has 'drop n0 -> n1' '!deliver n0 -> n1'
+check 'a trace delivers nothing to a dead node' reports 'drop n0 -> n1' '!deliver n0 -> n1'
 
 # ---- a value that starts anew after a restart has not decreased
 
@@ -584,7 +584,7 @@ counts_under_kills() {
 	"$eddy" "$1" -w unique-ids --node-count 1 --concurrency 10 --rate 20 --time-limit 4 --nemesis kill --seed 1 \
 		--nemesis-interval 0.5 --store "$scratch/store" --bin tests/causes/usual.py -- counts-requests unique-ids \
 		>"$scratch/report" 2>&1
-	has 'messages per operation' '!has decreased' && shift && has "$@"
+	reports 'messages per operation' '!has decreased' && shift && reports "$@"
 }
 
 check 'a monotonic value under kills, simulated' counts_under_kills sim 'Valid: '

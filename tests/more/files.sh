@@ -17,8 +17,6 @@ keep() {
 		--turn-limit 600 --minimise-budget 3600 --scenario "$scratch/scenario" --bin tests/files/keeper.py "$@"
 }
 
-lacks() { ! grep "$@"; }
-
 # caught WAY: one of 30 seeds fails, and passes if the power does not.
 caught() {
 	keep -q --seeds 1..30 -- "$1" >"$said" 2>&1
@@ -41,9 +39,9 @@ if has python3; then
 	for way in journal whole sqlite; do
 		outside="--time-limit 2 --nemesis partition --strict -- $way $scratch/$way"
 		check "$way: the first run with an absolute path" says 0 '^Valid' keep $outside
-		check "$way: it is not warned of" lacks -q 'left from before' "$said"
+		check "$way: it is not warned of" lacks 'left from before'
 		check "$way: the leak is named" says 255 "leaks between runs: n0 .*/$way," keep --rate 2 --seeds 2..9 $outside
-		check "$way: and not minimised" lacks -q '^minimised' "$said"
+		check "$way: and not minimised" lacks '^minimised'
 	done
 fi
 
@@ -58,13 +56,13 @@ around() {
 }
 
 check 'a log outside is no leak' says 0 'all valid' around "echo started >>$scratch/log" --seeds 1..3
-check 'and is not warned of' lacks -q 'left from before' "$said"
+check 'and is not warned of' lacks 'left from before'
 check 'nor is a file that is emptied first' says 0 'all valid' around "echo new >$scratch/log; read -r x <$scratch/log" \
 	--seeds 1..3
-check 'it is not warned of either' lacks -q 'left from before' "$said"
+check 'it is not warned of either' lacks 'left from before'
 if has python3; then
 	check 'nor is a log that could be read' says 0 'all valid' around "python3 -c \"open('$scratch/log', 'a+')\"" --seeds 1..2
-	check 'nor is that warned of' lacks -q 'left from before' "$said"
+	check 'nor is that warned of' lacks 'left from before'
 fi
 
 kept=$scratch/store/g-set/latest/node-files
@@ -77,11 +75,11 @@ check 'the others are kept' test -s "$kept/n0/small"
 
 export OURS='a secret' OTHER=unwanted
 shows='echo "[${OURS:-}|${GIVEN:-}|${OTHER:-}]" >&2'
-check '--env' says 0 '\[a secret|x=y z|\]' around "$shows" --log-stderr --env OURS --env GIVEN=old --env 'GIVEN=x=y z'
-check '--env in real time' says 0 '\[a secret|x|unwanted\]' "$eddy" test -w g-set --node-count 1 --time-limit 2 --rate 50 \
+check '--env' says 0 '\[a secret\|x=y z\|\]' around "$shows" --log-stderr --env OURS --env GIVEN=old --env 'GIVEN=x=y z'
+check '--env in real time' says 0 '\[a secret\|x\|unwanted\]' "$eddy" test -w g-set --node-count 1 --time-limit 2 --rate 50 \
 	--recovery 0 --store "$scratch/store" --log-stderr --env GIVEN=x --bin sh -- -c "$shows; exec ${eddy%eddy}g-set"
 check 'commands repeat it' says 255 'again with: .* --env OURS --env ' around 'exit 3' --seeds 1..1 -q --env OURS --env 'A=b c'
-check 'but not the value of a name' lacks -q secret "$said"
+check 'but not the value of a name' lacks secret
 check 'a name that is not set' says 254 'UNHEARD_OF is not set' around : --env UNHEARD_OF
 check 'no name' says 254 'NAME or NAME=VALUE' around : --env =x
 finish

@@ -14,15 +14,6 @@ prefix=$scratch/prefix
 # Other tests use the build meanwhile, so it is taken as it is.
 make_it() { ${MAKE:-make} -s -C "$tree" -o all BUILD="$build" PREFIX="$prefix" "$@"; }
 
-# says STATUS TEXT COMMAND...: the command must end with this status and print this text, which is kept in "output".
-says() {
-	says_status=$1 says_text=$2
-	shift 2
-	expect "$says_status" "$@" >output 2>&1 && grep -q -e "$says_text" output && return
-	cat output
-	return 1
-}
-
 check 'make install' make_it install
 mkdir "$scratch/work" "$scratch/tmp" && cd "$scratch/work" || exit 1
 export PATH="$prefix/bin:$PATH" PKG_CONFIG_PATH="$prefix/lib/pkgconfig" TMPDIR="$scratch/tmp"
@@ -31,13 +22,9 @@ sed 's/"echo", value)/"echo", json_null())/' "$tree/nodes/echo.c" >echo.c
 
 # ---- a node in C ------------------------------------------------------------
 
-answers() {
-	echo '{"src":"c1","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}' | "$1" | grep init_ok
-}
-
-builds() { eddy build my-node.c && answers ./my-node; }
+builds() { eddy build my-node.c && answers_init ./my-node; }
 with_pkg_config() { ${CC:-cc} $(pkg-config --cflags eddy-node) "$1" $(pkg-config --libs eddy-node); }
-builds_by_hand() { with_pkg_config my-node.c && answers ./a.out; }
+builds_by_hand() { with_pkg_config my-node.c && answers_init ./a.out; }
 hash_of() { "$1" sim -q -w g-set --node "$2" --nemesis partition | grep '^hash '; }
 linked_in=$(hash_of eddy g-set)
 same_run() { hash=$(hash_of "$@") && [ "$hash" = "$linked_in" ]; }
@@ -92,7 +79,7 @@ cp echo.c other.c && cp echo.c 2pc.c && echo 'int unfinished = ;' >unfinished.c 
 misnamed_by_hand() { with_pkg_config other.c && says 1 'named after the file' ./a.out; }
 shares() {
 	mkdir globals && { cat echo.c && echo 'int total = 1; int f(void) { static int calls; return calls++; }'; } >globals/echo.c &&
-		says 255 node_state eddy sim -w echo --node globals/echo.c && [ "$(grep -c 'shared: .*\(total\|calls\)' output)" = 2 ]
+		says 255 node_state eddy sim -w echo --node globals/echo.c && [ "$(grep -c 'shared: .*\(total\|calls\)' "$said")" = 2 ]
 }
 copied_alone() { mkdir -p alone/bin && cp "$prefix/bin/eddy" alone/bin && alone/bin/eddy build echo.c; }
 
@@ -115,7 +102,7 @@ check 'no temporary file is left' test -z "$(ls -A "$TMPDIR")"
 reports() { [ "$(xmllint --xpath "boolean($2)" "$1")" = true ] || ! cat "$1"; }
 
 check 'the cases are installed' says 0 ' 0 failed' eddy cases --workload echo --junit cases.xml
-count=$(sed -n 's/ passed, .*//p' output)
+count=$(sed -n 's/ passed, .*//p' "$said")
 mkdir -p workloads/echo && printf 'echo valid\necho invalid &"]]\001\377\303\251\n' >workloads/echo/cases
 check "a project's own cases come first" says 1 '2 passed, 2 failed' eddy cases --harness sim --seeds 2 --junit own.xml
 check 'a report that cannot be written' says 254 'no/such.xml: No such' eddy sim -w echo --node echo --junit no/such.xml
@@ -140,7 +127,7 @@ if command -v parallel >/dev/null; then
 	check 'eddy-sweep finds eddy, and files in this folder' says 0 '4 passed, 0 failed' \
 		eddy-sweep --seeds 1..4 --chunk 2 -- -w g-set --bin ./my-node --cooperative --time-limit 1
 fi
-check 'nodes are commands' answers lin-kv
+check 'nodes are commands' answers_init lin-kv
 check "the system's echo is not hidden" test ! -e "$prefix/bin/echo"
 check 'an installation may be moved' moved
 check 'make uninstall leaves no file' uninstalls

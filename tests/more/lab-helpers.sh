@@ -75,11 +75,7 @@ states() {
 }
 check 'a node describes itself only if it is watched' test "$(states true) $(states false)" = '1 0'
 
-if ! command -v go >/dev/null; then
-	echo 'skipped the helper for Go: no go'
-	finish
-	exit
-fi
+command -v go >/dev/null || skip_rest 'the helper for Go: no go'
 begin go go && simulated && ordinary
 if [ -n "${ALL:-}" ]; then
 	cp tests/labs/broadcast/break-*.txt "$me"

@@ -11,11 +11,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lint/files.sh
 about='lint: '
 
-if ! ./run.sh --deps lint >/dev/null 2>&1; then
-	echo 'skipped the lint of other languages: no pyflakes, mypy or TypeScript'
-	finish
-	exit
-fi
+./run.sh --deps lint >/dev/null 2>&1 || skip_rest 'the lint of other languages: no pyflakes, mypy or TypeScript'
 
 typed_js() {
 	tsc --allowJs --checkJs --noEmit --strict --noUnusedLocals --noUnusedParameters --noImplicitReturns \

@@ -43,8 +43,8 @@ examples_hold() {
 	done
 }
 
-# has PAGE WORD...
-has() {
+# mentions PAGE WORD...
+mentions() {
 	local text word
 	text=$(shown "$1") && shift && [ $# -gt 0 ] || return
 	for word; do grep -qw -e "$word" <<<"$text" || ! echo "missing: $word" || return; done
@@ -54,7 +54,7 @@ describes_commands() {
 	local command
 	for command in $(eddy --help | grep -o 'eddy [a-z]\+' | cut -c 6-); do
 		grep -qx ".Ss eddy $command" "$1" || ! echo "no section: $command" || return
-		has "$1" "$command" $(eddy "$command" --help | grep '^ *-' | grep -o -e '--[a-z][a-z-]*') || return
+		mentions "$1" "$command" $(eddy "$command" --help | grep '^ *-' | grep -o -e '--[a-z][a-z-]*') || return
 	done
 }
 
@@ -79,7 +79,7 @@ if command -v mandoc >/dev/null; then
 	check 'mandoc -Tlint' well_formed
 	check 'eddy(1) has all commands and flags' describes_commands "$share/man/man1/eddy.1"
 	check 'eddy-node(3) agrees with node.h' declares_truly "$share/man/man3/eddy-node.3"
-	check 'eddy-scenario(5) has all faults' has "$share/man/man5/eddy-scenario.5" \
+	check 'eddy-scenario(5) has all faults' mentions "$share/man/man5/eddy-scenario.5" \
 		$(eddy sim --nemesis '?' 2>&1 | sed 's/.* one of //; s/,//g')
 else
 	echo 'skipped the form of the manual pages: no mandoc'

@@ -14,7 +14,6 @@ programs=${eddy%/eddy}
 
 # ---- the workload in sh -----------------------------------------------------------
 
-lacks() { ! grep -e "$1" "$2"; }
 has_processes() { test "$(wc -l <"$PIDS")" -ge "$1"; }
 
 # On a slow machine an earlier question may take too long, while the workload is loaded: then the status is 254.
@@ -38,7 +37,7 @@ check 'an outcome may be unknown' says 1 'ok 0, fail 0, info [1-9]' with AT=repl
 
 check 'a sweep ends with its workload' says 255 ' 1 runs.*the workload failed' \
 	with AT=reply MISTAKE=exits register --seeds 1..9 --failures 9 --jobs 2 --junit sweep.xml
-check 'nothing is minimised then' lacks minimis "$said"
+check 'nothing is minimised then' lacks minimis
 check 'JUnit has an error that names it' grep -q 'the workload ./register was asked' sweep.xml
 check 'and no failure' grep -q 'failures="0" errors="1"' sweep.xml
 check 'a search ends with it' says 255 'paths.*the workload failed' with AT=reply MISTAKE=exits register --explore
@@ -54,7 +53,7 @@ register --store store >/dev/null
 check 'eddy check has no verdict without it' says 2 'unknown.the workload ./register .*status 3' \
 	with MODEL=null AT=judge MISTAKE=exits "$eddy" check -q -w ./register store/latest
 echo '{:type :invoke, :process 0, :f :pop} {:type :ok, :process 0, :f :pop}' >other.edn
-check 'nor for the history of another' says 2 ':pop) does not belong to ./register' "$eddy" check -q -w ./register other.edn
+check 'nor for the history of another' says 2 ':pop\) does not belong to ./register' "$eddy" check -q -w ./register other.edn
 
 mkdir lab && cp -R register lab
 printf '%s\n' 'week 1 A register' 'flags -w ./register' 'build 10 one' 'run --time-limit 3 --node-count 1' \

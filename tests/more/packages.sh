@@ -19,12 +19,6 @@ builds='eddy build my-node.c; ./my-node --help
 	cc $(pkg-config --cflags eddy-node) my-node.c $(pkg-config --libs eddy-node); ./a.out --help'
 author="$builds; eddy sim -w g-set --node ./my-node.c --seeds 1..100"
 
-skip_rest() {
-	echo "skipped $*"
-	finish
-	exit
-}
-
 # Other tests use the build meanwhile, so it is taken as it is.
 make_it() { ${MAKE:-make} -s -o all BUILD="$build" "$@"; }
 

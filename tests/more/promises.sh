@@ -9,27 +9,15 @@ cd "$(dirname "$0")/../.." || exit 1
 about='promises: '
 eddy=$build/bin/eddy
 
-if ! command -v python3 >/dev/null; then
-	echo 'skipped promises: no python3'
-	finish
-	exit
-fi
+command -v python3 >/dev/null || skip_rest 'promises: no python3'
 
-# says STATUS PATTERN ARGUMENT...: eddy sim must end with this status, and print a line that matches.
-says() {
-	says_status=$1 says_pattern=$2
-	shift 2
-	expect "$says_status" "$eddy" sim --minimise-budget 0 --jobs 1 "$@" >"$scratch/out" 2>&1 &&
-		grep -q -e "$says_pattern" "$scratch/out" && return
-	cat "$scratch/out"
-	return 1
-}
+sim() { "$eddy" sim --minimise-budget 0 --jobs 1 "$@"; }
 
-# runs STATUS PATTERN FLAG...: the same for the node of $workload in $mode.
+# runs STATUS PATTERN FLAG...: the node of $workload in $mode must end with this status, and print such a line.
 runs() {
 	runs_status=$1 runs_pattern=$2
 	shift 2
-	says "$runs_status" "$runs_pattern" -w "$workload" --bin "tests/promises/$workload.py" --cooperative \
+	says "$runs_status" "$runs_pattern" sim -w "$workload" --bin "tests/promises/$workload.py" --cooperative \
 		--turn-limit 600 "$@" -- "$mode"
 }
 
@@ -62,7 +50,7 @@ for workload in zookeeper gfs mapreduce text; do
 done
 
 workload=text mode=only-appends
-check 'a short swarm finds refusals' runs 1 ':bad-error-types (:refused-request)' --swarm --seeds 1..10
+check 'a short swarm finds refusals' runs 1 ':bad-error-types \(:refused-request\)' --swarm --seeds 1..10
 
 # Only a scenario has invalid paths. Of these creates, the last three must succeed.
 cat >"$scratch/paths" <<'END'
@@ -78,10 +66,10 @@ op 3.6 0 create {:path "/\u00e9", :data 7}
 op 3.7 0 create {:path "/\u00e9/", :data 8, :sequential true}
 op 3.8 0 create {:path "/.", :data 9, :sequential true}
 END
-check 'our node refuses invalid paths' says 0 'ok 3, fail 6, info 0' --replay "$scratch/paths" --node zookeeper
-check 'that is no cause for a warning' expect 1 grep -i warning "$scratch/out"
+check 'our node refuses invalid paths' says 0 'ok 3, fail 6, info 0' sim --replay "$scratch/paths" --node zookeeper
+check 'that is no cause for a warning' expect 1 grep -i warning "$said"
 if "$eddy" sim -q -w echo --bin "$build/bin/echo" --time-limit 1 >/dev/null 2>&1; then
-	check 'the example refuses them' says 0 'ok 3, fail 6, info 0' --replay "$scratch/paths" \
+	check 'the example refuses them' says 0 'ok 3, fail 6, info 0' sim --replay "$scratch/paths" \
 		--bin workloads/zookeeper/example.py
 else
 	echo "skipped ${about}the example's paths: this machine cannot trace"

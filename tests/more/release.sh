@@ -59,12 +59,6 @@ fi
 
 # ---- the archive ------------------------------------------------------------
 
-skip_rest() {
-	echo "skipped $*"
-	finish
-	exit
-}
-
 # Other tests use the build meanwhile, so it is taken as it is.
 unpacks() {
 	archive=$(${MAKE:-make} -s --no-print-directory -o all BUILD="$build" ARCHIVES="$scratch" archive) &&

@@ -8,11 +8,8 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/labs/lib.sh
 about='the sandbox: '
 
-if ! bwrap --unshare-all --ro-bind / / --proc /proc unshare --user /usr/bin/python3 -V >/dev/null 2>&1; then
-	echo "skipped $0: no bubblewrap, no nested namespaces, or no python3 of the system"
-	finish
-	exit
-fi
+bwrap --unshare-all --ro-bind / / --proc /proc unshare --user /usr/bin/python3 -V >/dev/null 2>&1 ||
+	skip_rest "$0: no bubblewrap, no nested namespaces, or no python3 of the system"
 if "$eddy" --sandbox-server 2>&1 | grep -q 'this build has no server'; then
 	server=bwrap piped='status 141'
 else

@@ -14,7 +14,6 @@ cd "$scratch" || exit 1
 export NO_COLOR=1 TERM=xterm
 
 on_terminal() { python3 "$root/tests/terminal.py" "${columns:-110}" "$eddy" "$@"; }
-has() { grep -q -E -e "$1" shown; }
 next_step() { sed -n "s/^$1  *//p" shown; }
 
 # shows STATUS WORDS...: runs eddy on a terminal, and keeps what it shows.
@@ -29,27 +28,27 @@ shows() {
 
 is_one_screen() {
 	[ "$(wc -l <shown)" -le $lines_max ] && [ "$(grep -c -E '^Diagram ' shown)" -eq 1 ] &&
-		! has '^  (workload|stats|promised|seen) |^hash |^drawn: ' && [ -s "$(next_step Diagram)" ]
+		lacks '^  (workload|stats|promised|seen) |^hash |^drawn: ' shown && [ -s "$(next_step Diagram)" ]
 }
 
 one_screen() { shows "$@" && is_one_screen; }
 replays() { one_screen "$@" && expect "$1" sh -c "$(next_step Replay)" >/dev/null; }
-in_full() { has '^  workload +invalid' && has '^Invalid: ' && has '^hash ' && ! has '^Diagram '; }
+in_full() { has_line '^  workload +invalid' shown && has_line '^Invalid: ' shown && has_line '^hash ' shown && lacks '^Diagram ' shown; }
 
 once='-w broadcast --node broken:broadcast-once --node-count 3 --time-limit 5 --rate 20 --nemesis partition --nemesis-interval 2'
 
 # shellcheck disable=SC2086 # words
 {
 	check 'a single seed' replays 1 sim $once
-	check 'begins with the verdict' has '^broken:broadcast-once .*: INVALID$'
-	check 'has the fault in its timeline' has '^ +[0-9.]+ s  a partition '
-	check 'and the size of the minimised run' has '^The run was shrunk to 2 nodes'
+	check 'begins with the verdict' has_line '^broken:broadcast-once .*: INVALID$' shown
+	check 'has the fault in its timeline' has_line '^ +[0-9.]+ s  a partition ' shown
+	check 'and the size of the minimised run' has_line '^The run was shrunk to 2 nodes' shown
 	check 'the scenario again' replays 1 sim --replay store/scenario-broadcast-1
 	check 'a sweep' replays 1 sim $once --seeds 1..20
-	check 'ends with its totals' has '^seeds 1\.\.[0-9]+: .*: not valid$'
+	check 'ends with its totals' has_line '^seeds 1\.\.[0-9]+: .*: not valid$' shown
 	check 'a sweep that minimises nothing' replays 1 sim $once --seeds 1..20 --minimise-budget 0
 	check 'a swarm' replays 1 sim -w broadcast --node broken:broadcast-once --swarm --seeds 1..20 --minimise-budget 0
-	check 'is repeated by its seed alone' has '^Replay .* --swarm --seed [0-9]+$'
+	check 'is repeated by its seed alone' has_line '^Replay .* --swarm --seed [0-9]+$' shown
 	check 'several failures' one_screen 1 sim $once --seeds 1..20 --failures 3
 	check 'are all named' test "$(grep -c 'failing seed' shown)" -eq 3
 	check 'a store of your own' replays 1 sim $once --store 'my store'
@@ -63,17 +62,17 @@ once='-w broadcast --node broken:broadcast-once --node-count 3 --time-limit 5 --
 	"$eddy" sim $once >shown
 	check 'and so has a pipe' in_full
 	check 'a valid run' shows 0 sim -w echo --node echo --time-limit 1
-	check 'keeps its figures' has '^  stats +valid'
+	check 'keeps its figures' has_line '^  stats +valid' shown
 
 	columns=70
 	check 'a narrow terminal' shows 1 sim $once
 	check 'gets short lines' expect 1 sh -c "grep -v '^Replay' shown | grep -E '^.{71}'"
-	check 'NO_COLOR' expect 1 has "$escape"
+	check 'NO_COLOR' lacks "$escape" shown
 	unset NO_COLOR
 	check 'without it' shows 1 sim $once
-	check 'the verdict is red' has "$escape\\[1;31mINVALID"
+	check 'the verdict is red' has_line "$escape\\[1;31mINVALID" shown
 	"$eddy" glomers 3c "$nodes/../broken/broadcast-once" >shown 2>/dev/null
-	check 'a pipe has no colours' expect 1 has "$escape"
+	check 'a pipe has no colours' lacks "$escape" shown
 
 	mkdir taken && cd taken && : >store || exit 1
 	check 'where no store can be made' shows 1 sim $once --minimise-budget 0
@@ -100,7 +99,7 @@ fault 0.384409508 stop kill
 EOF
 check 'a Raft that forgets its vote' one_screen 1 sim --replay two-votes
 check 'shows both votes' test "$(grep -c 'n2 -> n[01]  vote {term: 1, granted: true}' shown)" -eq 2
-check 'and no request that was passed on' expect 1 has forward
+check 'and no request that was passed on' lacks forward shown
 check 'a broadcast takes one row' says 1 ' s  n[0-9] -> n[0-9], n[0-9]' on_terminal sim -w broadcast --node-count 5 \
 	--topology total --time-limit 1 --rate 5 --minimise-budget 0 --cooperative --turn-limit 600 --bin "$root/tests/causes/usual.py" \
 	-- skips-one broadcast
@@ -115,7 +114,7 @@ conclude
 fault 2.3 start kill - {"n0" []}
 EOF
 check 'a node that repeats a message' one_screen 1 sim --replay repeats
-check 'has one row for all copies' has 'n0 -> n0  have \{elements: \[\]\}, repeated: 5 arrived from 0.105 s to 2.104 s'
+check 'has one row for all copies' has_line 'n0 -> n0  have \{elements: \[\]\}, repeated: 5 arrived from 0.105 s to 2.104 s' shown
 
 # Every broken node of the cases fits on a screen.
 (cd "$root" && "$eddy" cases --list) | awk '$2 ~ /^broken:/ && $3 == "invalid" && !seen[$2]++ {

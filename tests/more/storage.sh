@@ -9,44 +9,41 @@ cd "$(dirname "$0")/../.." || exit 1
 about='storage: '
 eddy=$build/bin/eddy
 
-# says STATUS WORDS ARGUMENT...: eddy must end with this status and print the words, however lines are broken.
-says() {
-	says_status=$1 words=$2
+# explains STATUS WORDS ARGUMENT...: eddy must end with this status and print the words, however lines are broken.
+explains() {
+	explains_status=$1 words=$2
 	shift 2
-	expect "$says_status" "$eddy" "$@" >"$scratch/said" 2>&1 &&
-		tr -s '\n ' ' ' <"$scratch/said" | grep -q -F -e "$words" && return
-	cat "$scratch/said"
-	return 1
+	says_text "$explains_status" "$words" unwrapped "$eddy" "$@"
 }
 
-check 'sloppy quorums are not linearizable' says 1 'No order of the operations explains' \
+check 'sloppy quorums are not linearizable' explains 1 'No order of the operations explains' \
 	sim -w register --node register-dynamo --nemesis partition --store "$scratch/dynamo"
-check 'nor is their recorded history' says 1 'does not fit' check -w register "$scratch/dynamo/register/latest"
-check 'but they agree in the end' says 0 ':key-count' check --consistency-models eventual "$scratch/dynamo/register/latest"
-check 'majorities need disks' says 1 'returned null, but the key held' sim -w register --node register-abd --nemesis kill \
+check 'nor is their recorded history' explains 1 'does not fit' check -w register "$scratch/dynamo/register/latest"
+check 'but they agree in the end' explains 0 ':key-count' check --consistency-models eventual "$scratch/dynamo/register/latest"
+check 'majorities need disks' explains 1 'returned null, but the key held' sim -w register --node register-abd --nemesis kill \
 	--nemesis-interval 2
-check 'so do sloppy quorums' says 1 ' killed; the restart' \
+check 'so do sloppy quorums' explains 1 ' killed; the restart' \
 	sim --minimise-budget 3600 -w register --node register-dynamo --nemesis kill --nemesis-interval 2 --consistency-models eventual
-check 'a value that nobody sent' says 1 'had no message from any other node' \
+check 'a value that nobody sent' explains 1 'had no message from any other node' \
 	sim -w register --node broken:register-island --consistency-models eventual
 
-check "the page's half-done transfer" says 1 "$(sed -n '/^  seen /,/^```/p' workloads/bank/README.md | sed '$d' | tr -s '\n ' ' ')" \
+check "the page's half-done transfer" explains 1 "$(sed -n '/^  seen /,/^```/p' workloads/bank/README.md | sed '$d' | tr -s '\n ' ' ')" \
 	sim -w bank --node bank-saga --node-count 3 --latency 50 --time-limit 5 --store "$scratch/saga"
 grep -v ':f :snapshot' "$scratch/saga/bank/latest/history.edn" >"$scratch/jepsen.edn"
-check "Jepsen's model sees it, too" says 1 ':first-error' check -m bank --total-amount 100 "$scratch/jepsen.edn"
-check 'the end is right' says 0 ':read-count 3' check --consistency-models eventual "$scratch/jepsen.edn"
-check 'two-phase commit blocks' says 1 'did not vote in time' \
+check "Jepsen's model sees it, too" explains 1 ':first-error' check -m bank --total-amount 100 "$scratch/jepsen.edn"
+check 'the end is right' explains 0 ':read-count 3' check --consistency-models eventual "$scratch/jepsen.edn"
+check 'two-phase commit blocks' explains 1 'did not vote in time' \
 	sim -w bank --node bank-2pc --nemesis kill --availability 0.9 -- --data-dir disk
-check 'more nodes than accounts' says 0 'Valid' sim -w bank --node bank-2pc --node-count 12 --latency 5
-check 'no other workload is eventual' says 254 "has no model 'eventual'" \
+check 'more nodes than accounts' explains 0 'Valid' sim -w bank --node bank-2pc --node-count 12 --latency 5
+check 'no other workload is eventual' explains 254 "has no model 'eventual'" \
 	sim -w txn-list-append --node txn-list-append --consistency-models eventual
 
 for history in "$scratch/dynamo/register" "$scratch/saga/bank"; do
 	sed '$s/:type :ok/:type :fail/' "$history/latest/history.edn" >"$scratch/failed.edn"
-	check "${history##*/}: a final read that fails" says 2 'a final read failed' \
+	check "${history##*/}: a final read that fails" explains 2 'a final read failed' \
 		check --consistency-models eventual "$scratch/failed.edn"
 	grep -v ':final?' "$history/latest/history.edn" >"$scratch/open.edn"
-	check "${history##*/}: no final read" says 2 ' none' \
+	check "${history##*/}: no final read" explains 2 ' none' \
 		check -w "${history##*/}" --consistency-models eventual "$scratch/open.edn"
 done
 

@@ -19,7 +19,7 @@ check 'retries at a service' storms retry-service 'never answered the request' -
 check 'retries at a peer' storms retry-peer 'sent again as soon as' --node-count 2 --latency 2
 check 'a storm is minimised' storms error-error ' 1 of [0-9]* operations.*still storm' --node-count 2 --latency 50 \
 	--time-limit 2 --rate 3 --minimise --minimise-budget 600 --scenario "$scratch/scenario"
-check 'and replayed' prints 1 '^Message storm' sim --replay "$scratch/scenario" --minimise-budget 0
+check 'and replayed' says 1 '^Message storm' "$eddy" sim --replay "$scratch/scenario" --minimise-budget 0
 for way in gossip token ping-pong; do
 	check "$way is none" is_chatty $way --node-count 2 --transit 600
 done

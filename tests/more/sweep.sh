@@ -8,11 +8,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 about='eddy-sweep: '
 
-if ! command -v parallel >/dev/null; then
-	echo 'skipped eddy-sweep: no GNU parallel'
-	finish
-	exit
-fi
+command -v parallel >/dev/null || skip_rest 'eddy-sweep: no GNU parallel'
 
 # Replaces ssh(1): runs the command here, as after a login, and records the machine's name. The machine "lost" never
 # answers, and "mute" reports success without running anything.

@@ -40,7 +40,7 @@ check 'an older profile, without pidfd' tests/vtime/forbid.py docker,pidfd_open,
 	"$eddy" sim -w g-set --turn-limit 600 --nemesis kill $(set_in cc) -- --data-dir data
 
 emulator=qemu-$(uname -m)
-has "$emulator" && check 'emulation is named as the cause' says 255 "the cause is emulation ($emulator)" \
+has "$emulator" && check 'emulation is named as the cause' says 255 "the cause is emulation \($emulator\)" \
 	"$emulator" "$eddy" sim -w g-set $(set_in cc)
 check 'but not otherwise' says 255 'with Yama' tests/vtime/forbid.py ptrace "$eddy" sim -w g-set $(set_in cc)
 finish

@@ -29,7 +29,7 @@ if has ruby; then
 	check 'an exception in a thread of Ruby' says 255 'exited with status 1' calls --bin tests/vtime/dies.rb
 	check 'it is shown' grep -q 'the real cause (RuntimeError)' "$said"
 fi
-check 'no program' says 255 'chmod +x' sim --bin README.md --seeds 1..2
+check 'no program' says 255 'chmod \+x' sim --bin README.md --seeds 1..2
 check 'an exit' says 255 'exited with status 3' sim --bin sh -- -c 'sleep 600 & exit 3'
 check 'endless output' says 255 'without waiting' sim --turn-limit 0.05 --bin sh -- -c 'while :; do echo >&2; done'
 for signal in KILL TERM; do
@@ -51,7 +51,7 @@ if has python3; then
 	check 'a crash in a thread' says 255 'killed by signal 11' calls crash
 	check 'a kill from outside' says 255 'killed by signal 9' calls killed
 	for call in ptrace process_vm_readv; do
-		check "a system that forbids $call" says 255 "trace programs ($call: " \
+		check "a system that forbids $call" says 255 "trace programs \($call: " \
 			tests/vtime/forbid.py $call "$eddy" sim -w g-set $(set_in cc) --seeds 1..2
 	done
 	check 'cooperation works there' tests/vtime/forbid.py ptrace "$eddy" sim -w g-set --node-count 1 --turn-limit 600 \

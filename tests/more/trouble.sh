@@ -22,11 +22,11 @@ limited() (
 gives_up() {
 	reason=$1
 	shift
-	said=$("$@" 2>&1)
+	gives_up_output=$("$@" 2>&1)
 	gives_up_status=$?
-	printf '%s\n' "$said"
-	[ $gives_up_status -eq 255 ] && printf '%s\n' "$said" | grep -q -E "^eddy: cannot go on: .*$reason" &&
-		! printf '%s\n' "$said" | grep -q -E 'FAILED|[Ii]nvalid|not valid|failing seed|points'
+	printf '%s\n' "$gives_up_output"
+	[ $gives_up_status -eq 255 ] && printf '%s\n' "$gives_up_output" | grep -q -E "^eddy: cannot go on: .*$reason" &&
+		! printf '%s\n' "$gives_up_output" | grep -q -E 'FAILED|[Ii]nvalid|not valid|failing seed|points'
 }
 
 # ---- files that cannot grow ---------------------------------------------------

@@ -20,8 +20,8 @@ ends() {
 	[ $status -eq "$1" ] || ! { cat output errors && echo "exit status $status, expected $1"; }
 }
 
-# has FILE PATTERN...: lines match the patterns, in this order.
-has() {
+# has_in_order FILE PATTERN...: lines match the patterns, in this order.
+has_in_order() {
 	local line=0 found pattern
 	for pattern in "${@:2}"; do
 		found=$(tail -n +$((line + 1)) "$1" | grep -a -E -n -m 1 -e "$pattern") || ! echo "$1 lacks: $pattern" || return
@@ -45,7 +45,7 @@ printf '#!/bin/sh\necho Online >&2\nexec "%s/echo"\n' "$bin" >echo.sh && chmod +
 
 prints_the_log() {
 	ends 0 ./maelstrom test -w echo --bin echo.sh --nodes n1 --time-limit 1 --rate 50 --log-stderr --log-net-send &&
-		has output "^INFO \[$date\] jepsen node n1 - maelstrom.db Setting up n1$" 'n1 stderr - maelstrom.process Online$' \
+		has_in_order output "^INFO \[$date\] jepsen node n1 - maelstrom.db Setting up n1$" 'n1 stderr - maelstrom.process Online$' \
 			"^INFO \[$date\] jepsen worker 0 - jepsen.util 0$tab:invoke$tab:echo$tab\"Please echo [0-9]+\"$" \
 			'maelstrom.net :send .*Please echo' "jepsen.util 0$tab:ok$tab:echo$tab\{" 'Tearing down n1' &&
 		tail -n 1 output | grep '^Everything looks good!' && [ ! -s errors ]
@@ -61,13 +61,13 @@ has_all_operations() {
 		diff - $run/history.txt
 }
 
-repeats_by_its_command() { ends 0 sh -c "$(sed -n '/Command line:$/{n;p;}' $run/jepsen.log)" && has $run/jepsen.log 'Online$' '^Everything'; }
+repeats_by_its_command() { ends 0 sh -c "$(sed -n '/Command line:$/{n;p;}' $run/jepsen.log)" && has_in_order $run/jepsen.log 'Online$' '^Everything'; }
 
 # What a node logs is no operation, whatever it looks like.
 keeps_stderr_apart() {
 	printf '#!/bin/sh\nprintf "50%%%%\\rINFO jepsen.util - 7 :ok :echo 1\\n" >&2\nexec "%s/echo"\n' "$bin" >noisy.sh &&
 		chmod +x noisy.sh && ends 0 ./maelstrom test -w echo --bin noisy.sh --nodes n1 --time-limit 1 --rate 50 --log-stderr &&
-		has $run/jepsen.log '50% INFO' && ends 0 ./maelstrom check $run/jepsen.log
+		has_in_order $run/jepsen.log '50% INFO' && ends 0 ./maelstrom check $run/jepsen.log
 }
 
 # The test would take long, so what it has printed cannot have waited for its end.
@@ -76,19 +76,19 @@ prints_at_once() {
 	wait_for live ":ok$tab" $!
 	seen=$?
 	kill $! && wait $!
-	[ $seen -eq 0 ] && has live 'Test interrupted!' && has $run/history.txt ":ok$tab"
+	[ $seen -eq 0 ] && has_in_order live 'Test interrupted!' && has_in_order $run/history.txt ":ok$tab"
 }
 
 tells_of_a_crash() {
 	printf '#!/bin/sh\necho no handler >&2\nexit 1\n' >crash.sh && chmod +x crash.sh &&
-		ends 255 ./maelstrom test -w echo --bin crash.sh --nodes n1 && has output 'no handler' '^WARN .* Test crashed!' &&
-		has $run/jepsen.log 'Test crashed!' 'no handler' && ! grep 'looks good' output $run/jepsen.log
+		ends 255 ./maelstrom test -w echo --bin crash.sh --nodes n1 && has_in_order output 'no handler' '^WARN .* Test crashed!' &&
+		has_in_order $run/jepsen.log 'Test crashed!' 'no handler' && ! grep 'looks good' output $run/jepsen.log
 }
 
 is_quiet_as_eddy() {
 	ends 0 "$bin/eddy" test -w g-counter --bin "$bin/g-counter" --nodes n1 --time-limit 1 --rate 50 --recovery 0.1 &&
 		! grep -e jepsen -e 'looks good' output errors && [ ! -e $run/rate.png ] &&
-		has $run/jepsen.log ":add$tab" 'Waiting for recovery\.\.\.$' ":invoke$tab:read" ":ok$tab:read" '^Everything looks good!' &&
+		has_in_order $run/jepsen.log ":add$tab" 'Waiting for recovery\.\.\.$' ":invoke$tab:read" ":ok$tab:read" '^Everything looks good!' &&
 		[ "$(sed '1,/Waiting for recovery/d' $run/jepsen.log | grep -c 'jepsen.util')" = "$(grep -c ':final? true' $run/history.edn)" ]
 }
 
@@ -112,7 +112,7 @@ skewed=(sim -w txn-list-append --node txn-list-append-mvcc --node-count 3 --conc
 
 fails() {
 	TZ=ABC-2 ends 1 ./maelstrom "${stale[@]}" && tail -n 1 output | grep '^Analysis invalid!' &&
-		has $run/history.txt "^:nemesis$tab:info$tab:start-partition" "$tab:fail$tab:cas$tab\[.*\]$tab\[:[a-z-]+ "
+		has_in_order $run/history.txt "^:nemesis$tab:info$tab:start-partition" "$tab:fail$tab:cas$tab\[.*\]$tab\[:[a-z-]+ "
 }
 
 has_the_files() {
@@ -161,7 +161,7 @@ if command -v python3 >/dev/null; then check 'latency-raw.png' is_a_chart $run/l
 
 # ---- analyze, demo, doc -------------------------------------------------------
 
-analyzes() { ends "$1" ./maelstrom analyze "${@:3}" && has output "^\{" && tail -n 1 output | grep "^$2"; }
+analyzes() { ends "$1" ./maelstrom analyze "${@:3}" && has_in_order output "^\{" && tail -n 1 output | grep "^$2"; }
 
 takes_the_flags_of_the_run() {
 	mkdir weak && cd weak && ln -s ../maelstrom . &&
@@ -170,12 +170,12 @@ takes_the_flags_of_the_run() {
 
 demonstrates() {
 	mkdir demo && cd demo && ends 0 ../maelstrom demo --time-limit 1 --rate 300 --recovery 0.5 --node-count 1 -q &&
-		has output '^10 successes' '^0 crashed' && ls store/{echo,broadcast,lin-kv,kafka}/latest/results.edn
+		has_in_order output '^10 successes' '^0 crashed' && ls store/{echo,broadcast,lin-kv,kafka}/latest/results.edn
 }
 
 documents() {
-	ends 0 ./maelstrom doc && has doc/workloads.md 'broadcast_ok' 'echo_ok' && has doc/protocol.md 'init_ok' &&
-		echo mine >doc/protocol.md && ends 0 ./maelstrom doc && has output '^kept doc/protocol.md' '^wrote doc/workloads.md' &&
+	ends 0 ./maelstrom doc && has_in_order doc/workloads.md 'broadcast_ok' 'echo_ok' && has_in_order doc/protocol.md 'init_ok' &&
+		echo mine >doc/protocol.md && ends 0 ./maelstrom doc && has_in_order output '^kept doc/protocol.md' '^wrote doc/workloads.md' &&
 		[ "$(cat doc/protocol.md)" = mine ]
 }
 
@@ -200,8 +200,8 @@ ask() {
 }
 
 # HEAD gets the same as GET, up to the empty line.
-answers() { ask GET "$1" && has reply "${@:2}" && LC_ALL=C sed '/^\r$/q' reply >wanted && ask HEAD "$1" && cmp wanted reply; }
-refuses() { ask "${@:2}" && has reply "^HTTP/1.0 $1"; }
+answers() { ask GET "$1" && has_in_order reply "${@:2}" && LC_ALL=C sed '/^\r$/q' reply >wanted && ask HEAD "$1" && cmp wanted reply; }
+refuses() { ask "${@:2}" && has_in_order reply "^HTTP/1.0 $1"; }
 
 serve() {
 	./maelstrom serve -p 0 "$@" >served &

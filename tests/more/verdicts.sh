@@ -8,21 +8,13 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 about='verdicts: '
 
-# says STATUS PATTERN FLAG...: eddy sim must end with this status, and print a line that matches.
-says() {
-	says_status=$1 pattern=$2
-	shift 2
-	expect "$says_status" "$build/bin/eddy" sim --minimise-budget 0 "$@" >"$scratch/out" 2>&1 &&
-		grep -q -e "$pattern" "$scratch/out" && return
-	cat "$scratch/out"
-	return 1
-}
+sim() { "$build/bin/eddy" sim --minimise-budget 0 "$@"; }
 
 # shirks STATUS PATTERN WORKLOAD VICE [FLAG...]
 shirks() {
 	status=$1 pattern=$2 workload=$3 vice=$4
 	shift 4
-	check "$workload $vice $*" says "$status" "$pattern" -w "$workload" --bin tests/vtime/shirker.py --cooperative \
+	check "$workload $vice $*" says "$status" "$pattern" sim -w "$workload" --bin tests/vtime/shirker.py --cooperative \
 		--node-count 1 --concurrency 4n --rate 30 --time-limit 30 "$@" -- "$workload" "$vice"
 }
 
@@ -43,16 +35,16 @@ shirks 0 '^Valid' g-set stumbles
 shirks 2 '^Unknown: n0 failed to answer its last read' txn-rw-register dodges -c read-uncommitted --max-txn-length 1
 shirks 0 '^warning: n0 failed to answer its last read' txn-rw-register dodges -c read-uncommitted --max-txn-length 1 \
 	--as-maelstrom
-shirks 1 'n0 refused {"type":"add","element":[0-9]*} with the error abort' g-set picky
+shirks 1 'n0 refused \{"type":"add","element":[0-9]*\} with the error abort' g-set picky
 shirks 1 ':refused-request' g-set picky --swarm --seeds 1..20
-shirks 0 '^warning: n0 refused {"type":"add"' g-set picky --as-maelstrom
-shirks 1 'n0 refused {"type":"transfer"' bank picky --as-maelstrom
+shirks 0 '^warning: n0 refused \{"type":"add"' g-set picky --as-maelstrom
+shirks 1 'n0 refused \{"type":"transfer"' bank picky --as-maelstrom
 
 # stored STATUS FLAG...: eddy check must judge the stored run of a picky node as the run did.
 stored() {
 	stored_status=$1
 	shift
-	says "$stored_status" refused -w g-set --bin tests/vtime/shirker.py --cooperative --node-count 1 \
+	says "$stored_status" refused sim -w g-set --bin tests/vtime/shirker.py --cooperative --node-count 1 \
 		--store "$scratch/store" "$@" -- g-set picky &&
 		expect "$stored_status" "$build/bin/eddy" check "$scratch/store/latest"
 }
@@ -89,34 +81,34 @@ done
 
 shirks 1 '^Unknown: no read succeeded\.' causal refuses --time-limit 5 --seeds 1..2
 shirks 1 '^Unknown: no read returned an element' g-set refuses --seeds 1..2
-check 'a search asks for no progress' says 0 'all were valid$' -w limit --node limit-bucket --node-count 2 \
+check 'a search asks for no progress' says 0 'all were valid$' sim -w limit --node limit-bucket --node-count 2 \
 	--concurrency 2n --explore --states 200
-check 'too soon for members' says 2 '^Unknown: no client asked' -w members --node members-swim --time-limit 2 --recovery 1
-check 'little was tried' says 0 '^Tried: .* 0 faults\. For more: --rate 100 --nemesis partition$' -w echo --node echo
-check 'faults need time' says 0 'For more: --rate 100 --time-limit 60 --nemesis partition$' -w bank --node bank-2pc \
+check 'too soon for members' says 2 '^Unknown: no client asked' sim -w members --node members-swim --time-limit 2 --recovery 1
+check 'little was tried' says 0 '^Tried: .* 0 faults\. For more: --rate 100 --nemesis partition$' sim -w echo --node echo
+check 'faults need time' says 0 'For more: --rate 100 --time-limit 60 --nemesis partition$' sim -w bank --node bank-2pc \
 	--time-limit 10
-check 'members need kills' says 0 'For more: .*--nemesis kill$' -w members --node members-swim
-check 'faults that hit nobody' says 0 '; 0 faults\.' -w echo --node echo --node-count 1 --nemesis partition,lie
-check 'much was tried' says 0 '^Tried: .* faults\.$' -w register --node register-abd --latency 50 --rate 50 \
+check 'members need kills' says 0 'For more: .*--nemesis kill$' sim -w members --node members-swim
+check 'faults that hit nobody' says 0 '; 0 faults\.' sim -w echo --node echo --node-count 1 --nemesis partition,lie
+check 'much was tried' says 0 '^Tried: .* faults\.$' sim -w register --node register-abd --latency 50 --rate 50 \
 	--nemesis partition --seeds 1..2
 
 printf '%s\n' 'format 2' 'run -w register --node register-abd --node-count 2 --latency 10' 'op 3 0 write [0 1]' \
 	'op 3.001 1 write [0 2]' 'op 4 0 read [0 nil]' 'fault 5 start kill - {"n0" []}' 'op 6 1 read [0 nil]' >"$scratch/four"
 check 'what a scenario tried' says 0 '^Tried: 3 of 4 operations succeeded, 2 of them overlapping; 1 fault\.$' \
-	--replay "$scratch/four"
+	sim --replay "$scratch/four"
 old=tests/data/1/scenarios
 check 'a replay that ends otherwise' says 0 "recorded as 'workload:lost', but now ends as 'valid'" \
-	--replay $old/g-set-faults --node g-set -- --data-dir disk
+	sim --replay $old/g-set-faults --node g-set -- --data-dir disk
 for scenario in "$old"/*-*; do
 	check "${scenario##*/} ends as recorded" test -z "$("$build/bin/eddy" sim --replay "$scenario" 2>&1 | grep recorded)"
 done
-check 'an old scenario keeps its timing' says 1 '^hash db69eaf4b6ae83a2 ' --replay $old/broadcast-lost
+check 'an old scenario keeps its timing' says 1 '^hash db69eaf4b6ae83a2 ' sim --replay $old/broadcast-lost
 
 # serves WORKLOAD NODE FLAG...
 serves() {
 	workload=$1 node=$2
 	shift 2
-	check "$node $*" says 0 'all valid$' -w "$workload" --node "$node" --strict --seeds 1..5 "$@"
+	check "$node $*" says 0 'all valid$' sim -w "$workload" --node "$node" --strict --seeds 1..5 "$@"
 }
 
 for latency in 250 300 400 500; do

@@ -29,7 +29,7 @@ cp register/workload.sh two && cp register/workload.sh two/workload
 check 'no slash' says 254 'as in ./empty' register -w empty
 check 'no folder' says 254 'the workload ./missing cannot be opened' register -w ./missing
 check 'no program' says 254 'the workload ./empty has no program' register -w ./empty
-check 'not executable' says 254 'chmod +x ./plain/workload.sh' register -w ./plain
+check 'not executable' says 254 'chmod \+x ./plain/workload.sh' register -w ./plain
 check 'two programs' says 254 'has two programs' register -w ./two
 printf '#!/no/such/python\n' >two/workload && rm two/workload.sh
 check 'no interpreter' says 254 'the workload ./two does not run.* wants /no/such/python' register -w ./two
@@ -49,7 +49,7 @@ check 'it prints garbage' blames 255 "answered 'Hello!': it is not JSON" AT=repl
 check 'it never ends a line' blames 255 'without a newline' AT=reply MISTAKE=floods
 check 'it prints lines without end' blames 255 'more than one line' AT=reply MISTAKE=floods-lines
 check 'it floods stderr' blames 255 'MiB to stderr' AT=reply MISTAKE=floods-stderr
-check 'its judge exits' blames 255 'asked {"ask":"judge".*exited with status 3' MODEL=null AT=judge MISTAKE=exits
+check 'its judge exits' blames 255 'asked \{"ask":"judge".*exited with status 3' MODEL=null AT=judge MISTAKE=exits
 check 'its judge says no verdict' blames 255 '"verdict" is "valid"' MODEL=null AT=judge SAYS=true
 check 'its judge wavers' blames 255 'not deterministic' MODEL=null AT=judge MISTAKE=wavers
 check 'no process is left' eventually all_have_ended

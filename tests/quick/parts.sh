@@ -29,8 +29,8 @@ run_suite 2
 END
 chmod +x "$scratch/suite"
 
-# ends STATUS LINE ARGUMENT...: the suite has this exit status and this last line.
-ends() {
+# ends_with STATUS LINE ARGUMENT...: the suite has this exit status and this last line.
+ends_with() {
 	ends_status=$1 ends_line=$2
 	shift 2
 	expect "$ends_status" "$@" >"$scratch/said" 2>&1 && [ "$(tail -n 1 "$scratch/said")" = "$ends_line" ] && return
@@ -39,17 +39,17 @@ ends() {
 }
 
 suite=$scratch/suite
-check 'a kind of parts, each once' ends 0 '4 passed, 0 failed' "$suite" good
+check 'a kind of parts, each once' ends_with 0 '4 passed, 0 failed' "$suite" good
 check 'the costs are printed' grep -q '^part  *checks  *seconds  *CPU$' "$scratch/said"
-check 'ONLY chooses by patterns' ends 0 '2 passed, 0 failed, 1 skipped' env ONLY='t*o lacks' "$suite"
+check 'ONLY chooses by patterns' ends_with 0 '2 passed, 0 failed, 1 skipped' env ONLY='t*o lacks' "$suite"
 check 'and is not passed on' grep -q 'with ONLY=$' "$scratch/said"
-check 'names are listed' ends 0 good/two "$suite" --list good/two
+check 'names are listed' ends_with 0 good/two "$suite" --list good/two
 check 'an unknown name is refused' expect 254 "$suite" good goo
-check 'a check that fails' ends 1 '3 passed, 1 failed' "$suite" one check
-check 'a part that fails behind its count' ends 1 '3 passed, 1 failed' "$suite" one status
-check 'a part without a count' ends 1 '2 passed, 1 failed' "$suite" one silent
-check 'a part that is killed' ends 1 '2 passed, 1 failed' "$suite" one killed
-check 'a part that leaves no result' ends 1 '0 passed, 1 failed' "$suite" lost
+check 'a check that fails' ends_with 1 '3 passed, 1 failed' "$suite" one check
+check 'a part that fails behind its count' ends_with 1 '3 passed, 1 failed' "$suite" one status
+check 'a part without a count' ends_with 1 '2 passed, 1 failed' "$suite" one silent
+check 'a part that is killed' ends_with 1 '2 passed, 1 failed' "$suite" one killed
+check 'a part that leaves no result' ends_with 1 '0 passed, 1 failed' "$suite" lost
 check 'it is named' grep -q '^bad/lost FAILED ' "$scratch/said"
 check '.ci/run refuses an unknown part' expect 254 bash .ci/run no-such-part
 finish

@@ -10,7 +10,7 @@ about='storms: '
 . tests/storms/lib.sh
 
 check 'forwarding on a ring' storms forward 'had before' --node-count 4 --store "$scratch"
-check 'eddy why explains it' prints 0 '^Message storm: .*"broadcast".* keeps circling between n' why --store "$scratch"
+check 'eddy why explains it' says 0 '^Message storm: .*"broadcast".* keeps circling between n' "$eddy" why --store "$scratch"
 check 'forwarding that multiplies' storms echo-back 'They multiply' --node-count 3 --topology total
 check 'errors that answer errors' storms error-error 'Replies are answered' --node-count 2
 check 'a token that the first request starts' is_chatty late-token --node-count 2 --rate 2

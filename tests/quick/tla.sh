@@ -15,7 +15,6 @@ mkdir "$ANSWERS"
 # edit COMMAND: makes the run anew, with this edit of its states.
 edit() { rm -rf "$run" && cp -R tests/specs/run "$run" && sed "$1" tests/specs/run/states.jsonl >"$run/states.jsonl"; }
 prints() { prints_status=$1 prints_regex=$2 && shift 2 && says "$prints_status" "$prints_regex" "$eddy" "$@"; }
-shows() { grep -q -e "$1" "$said" || ! cat "$said"; }
 
 # ---- export -----------------------------------------------------------------------
 
@@ -71,14 +70,14 @@ check '... and prints no sum' test "$(wc -l <"$said")" -eq 1
 answer without-once '{"line":5,"sent":0}'
 answer other '{"line":4,"sent":0,"program":{"sum":1},"specification":{"sum":0}}'
 check 'rejects a state' validates 1 'rejected at step 4 of 7$'
-check '... with the step' shows '^  step     At 0.004 s n1 received add from n0 {amount: 1}$'
-check '... the change' shows '^  changed  sum: 0 -> 1$'
-check '... the nearest state' shows '^  nearest  sum is 1 in the program, but 0 in the specification$'
-check '... the notes' shows '^  known    Noted.$'
-check '... the rule' shows '^  rule     An add counts once.$'
-check '... its place' shows 'It is once in add (Sum.tla:2).$'
+check '... with the step' has_line '^  step     At 0.004 s n1 received add from n0 \{amount: 1\}$'
+check '... the change' has_line '^  changed  sum: 0 -> 1$'
+check '... the nearest state' has_line '^  nearest  sum is 1 in the program, but 0 in the specification$'
+check '... the notes' has_line '^  known    Noted.$'
+check '... the rule' has_line '^  rule     An add counts once.$'
+check '... its place' has_line 'It is once in add \(Sum.tla:2\).$'
 check '... no other rule' expect 1 grep Else "$said"
-check '... the link' shows '^Page .*/a run/report.html#at=n1,4000,6$'
+check '... the link' has_line '^Page .*/a run/report.html#at=n1,4000,6$'
 check '... and the trace' cmp "$run/tlc/trace.ndjson" tests/specs/run/trace.ndjson
 answer other '{"line":3,"sent":0}'
 check 'rejects a message' validates 1 '^  refused  The specification does not let n0 send this add message to n1.$'
@@ -92,13 +91,13 @@ echo 'Model checking completed.' >"$ANSWERS/other"
 check 'needs a report' validates 255 'TLC has printed no report'
 printf 'Error: No such field.\nError: The behavior up to this point is:\nline = 3\nline = 4\n' >"$ANSWERS/other"
 check 'quotes an error' with STATUS=75 validates 255 '^Error: No such field.$'
-check '... with its step' shows 'At 0.004 s n1 received add'
+check '... with its step' has_line 'At 0.004 s n1 received add'
 echo 'Error: Invariant Small is violated.' >"$ANSWERS/other"
 check 'a violated invariant' with STATUS=12 validates 1 'rejected, since an invariant is violated'
 
 echo 'Error: Error: unrecognized option: -noGenerateSpecTE' >"$ANSWERS/other"
 check 'TLC 1.7.4' with STATUS=1 validates 255 '^This TLC is too old'
-check '... with the version that is needed' shows 'version 1.8.0 or later'
+check '... with the version that is needed' has_line 'version 1.8.0 or later'
 check 'no TLC' with TLA2TOOLS= validates 254 'TLA2TOOLS is not set. Download tla2tools.jar'
 check 'no such TLC' with TLA2TOOLS=/nowhere.jar validates 254 'names /nowhere.jar, which is no file'
 check 'no such module' prints 254 'there is no specification Paxos.tla' tla validate Paxos "$run"

@@ -8,28 +8,18 @@ has python3 || {
 	exit
 }
 
-# prints STATUS REGEX ARGUMENT...: eddy must end with the status, and print such a line.
-prints() {
-	prints_status=$1 prints_regex=$2
-	shift 2
-	expect "$prints_status" "$build/bin/eddy" "$@" >"$scratch/printed" 2>&1 &&
-		grep -q -e "$prints_regex" "$scratch/printed" && return
-	cat "$scratch/printed"
-	return 1
-}
-
 # storms WAY REGEX FLAG...: tests/storms/node.py must end in a storm, which is explained with such a line.
 storms() {
 	storms_way=$1 storms_regex=$2
 	shift 2
-	prints 1 "$storms_regex" sim -w broadcast --bin tests/storms/node.py --rate 10 --minimise-budget 0 "$@" \
-		-- "$storms_way" && grep '^Message storm' "$scratch/printed"
+	says 1 "$storms_regex" "$eddy" sim -w broadcast --bin tests/storms/node.py --rate 10 --minimise-budget 0 "$@" \
+		-- "$storms_way" && grep '^Message storm' "$said"
 }
 
 # is_chatty WAY FLAG...: it must be valid.
 is_chatty() {
 	chatty_way=$1
 	shift
-	prints 0 '^Valid' sim -w broadcast --bin tests/storms/node.py --rate 10 --time-limit 1 --recovery 1 "$@" \
+	says 0 '^Valid' "$eddy" sim -w broadcast --bin tests/storms/node.py --rate 10 --time-limit 1 --recovery 1 "$@" \
 		-- "$chatty_way"
 }

@@ -11,13 +11,6 @@ if python=$(python3 -c 'import sys; print(sys.executable)' 2>/dev/null); then
 	mkdir "$scratch/path" && ln -s "$python" "$scratch/path/python3" && PATH=$scratch/path:$PATH
 fi
 
-# has COMMAND: says that its tests are skipped if it is not installed.
-has() {
-	command -v "$1" >/dev/null && return
-	echo "skipped ${about}no $1"
-	return 1
-}
-
 # sim FLAG...: five nodes of a set, through 20 virtual seconds of partitions.
 sim() {
 	"$eddy" sim -w g-set --node-count 5 --time-limit 20 --nemesis partition --nemesis-interval 2 --latency 10 \
@@ -35,16 +28,6 @@ kernel_functions='clocks descriptors transfers reused_descriptors time_left long
 hot_functions='hot_few_stops hot_descriptors hot_time_left hot_long_writes hot_busy_waits hot_signals hot_timers hot_children
 	hot_robust_mutex hot_bad_addresses hot_replaced_output hot_input_by_other_ways hot_many_waiters
 	hot_waiting_sockets hot_socket_edges'
-
-# says STATUS REGEX COMMAND...: the command ends with this status, and prints such a line. Its output stays in $said.
-said=$scratch/said
-says() {
-	says_status=$1 says_regex=$2
-	shift 2
-	expect "$says_status" "$@" >"$said" 2>&1 && grep -q -e "$says_regex" "$said" && return
-	cat "$said"
-	return 1
-}
 
 # repeats N FLAG...: so many runs are valid, and have one hash.
 repeats() {
