@@ -152,12 +152,12 @@ part_python_example() { tests/quick/readme.sh --python; }
 
 part_lab() { tests/more/labs.sh "$1"; }
 
-# The known seed of a planted bug must show it, and so must the minimised run of a bug of the gallery.
+# eddy must find a planted bug. SEEDS is meant for other sweeps, and must not shorten this one.
 part_planted() {
-	if command -v patch >/dev/null; then
-		QUICK=1 tests/gallery/gallery.sh --brief "$1"
+	if command -v python3 >/dev/null; then
+		SEEDS='' tests/gallery/gallery.sh --brief "$1"
 	else
-		echo "skipped the planted bug $1: no patch"
+		echo "skipped the planted bug $1: no python3"
 		finish
 	fi
 }

@@ -5,7 +5,7 @@
 #
 #	ROUNDS=3		ranges of seeds, which start at 1, 1000001, ...; the figures are their medians
 #	SEEDS=1000		seeds in a range; a bug that none of them shows is missed
-#	MUTANTS='DIR...'	folders of patches in place of tests/search/mutants; these may apply with fuzz
+#	MUTANTS='DIR...'	folders of patches in place of tests/search/mutants
 #	NAMES='NAME...'		only these patches
 #	JOBS=1			seeds at a time; with more, the times include runs beyond the failing one
 #
@@ -91,11 +91,11 @@ measure() {
 	fi
 }
 
-# mutant PATCH FUZZ: measures a mutant.
+# mutant PATCH: measures a mutant.
 mutant() {
 	local arguments
 
-	patch_copies "$1" "$scratch/mutant" "$2" >/dev/null 2>&1 && patch_link "$scratch/mutant" "$build" >&2 || return
+	patch_copies "$1" "$scratch/mutant" >&2 && patch_link "$scratch/mutant" "$build" >&2 || return
 	read -ra arguments <<<"--node $(patch_field "$1" Node) $(patch_field "$1" Run)"
 	broken=("$scratch/mutant/eddy" "${arguments[@]}")
 	right=("$build/bin/eddy" "${arguments[@]}")
@@ -154,7 +154,7 @@ echo "Runs and CPU seconds until a swarm finds a bug: medians of $rounds ranges 
 bug_table mutant
 for folder in ${MUTANTS:-tests/search/mutants}; do
 	for patch in "$folder"/*.patch; do
-		bug_row mutants mutant "$patch" "$([ "$folder" -ef tests/search/mutants ] && echo 0 || echo 2)"
+		bug_row mutants mutant "$patch"
 	done
 done
 bug_table 'Raft in Python'

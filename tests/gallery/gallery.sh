@@ -1,11 +1,9 @@
 #!/bin/bash
 #
 # `make gallery`: finds planted bugs, each a patch of a node or an algorithm, in
-# tests/broken/*.patch. A sweep from the known seed up to SEEDS (2000) must find
-# the bug, and report it as its patch says. Earlier seeds may show it in another
-# way. The minimised scenario must fail in the same way, and pass with the right
-# node, which must also pass all seeds. The searches in tests/explore/ have the
-# same test.
+# tests/broken/*.patch. One of the first SEEDS (2000) seeds must show the bug as
+# its patch says, and so must the minimised run. The right node must pass that
+# run, and all seeds. The searches in tests/explore/ have the same test.
 #
 #	tests/gallery/gallery.sh [NAME...]		check these, or all
 #	tests/gallery/gallery.sh --brief [NAME...]	without the sweeps of right nodes: minutes, not an hour
@@ -13,7 +11,8 @@
 #	tests/gallery/gallery.sh --run NAME [flags]	one broken node, with its known seed or these flags of eddy sim
 #	tests/gallery/gallery.sh --table [NAME...]	what the patches say, as a table in Markdown
 #
-# With QUICK=1 only the known seed of each patch runs. A NAME may also be one of tests/search/mutants/.
+# The known seed of a patch is tried first, which saves the sweep. QUICK=1 tries no other. REWRITE=1 writes the seed
+# that was found into the patch, and renews its context. A NAME may also be one of tests/search/mutants/.
 #
 # A patch begins with its description, in lines "Key: value":
 #
@@ -23,7 +22,7 @@
 #	Run:		-w WORKLOAD and flags of eddy sim [-- of the node]
 #	Found:		checker: what its report says, an extended regular expression
 #	Cause:		what its explanation says, another one; absent where a broken invariant ends the run
-#	Seed:		a seed that shows the bug. `make renew` writes this line
+#	Seed:		the known seed. `make renew` writes this line
 #
 # A mutant that swarms miss has no seed, but a file NAME.scenario beside it.
 
@@ -32,6 +31,9 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 . tests/gallery/patches.sh
 seeds=${SEEDS:-2000}
+# A seed may show a bug in another way than its patch says. A test gives up after so many, since each is minimised.
+other_ways_max=20
+[ -z "${REWRITE:-}" ] || other_ways_max=$seeds
 
 # field NAME KEY: prints a field of a patch's description.
 field() { patch_field "$(patch_of "$1")" "$2"; }
@@ -63,33 +65,38 @@ check_right() {
 	fi
 }
 
-# The explanation, which is broken into lines, must name the cause.
-check_cause() { # NAME OUTPUT
-	local cause told
-	if [ -e "tests/explore/$1" ]; then
-		cause=$(sed -n 's/^# Cause: //p' "tests/explore/$1")
-	else
-		cause=$(field "$1" Cause)
-	fi
-	[ -n "$cause" ] || return
-	told=$(printf '%s\n' "$2" | awk '/^(  )?[^ ]/ { on = /^  (seen|cause|observed) / } on' | tr -s ' \n' '  ')
-	printf '%s\n' "$told" | grep -Eq -e "$cause"
-	verdict "$1, explained" $? "${told:-no cause}"
+# cause_of NAME: prints the regular expression for the explanation, if there is one.
+cause_of() {
+	if [ -e "tests/explore/$1" ]; then sed -n 's/^# Cause: //p' "tests/explore/$1"; else field "$1" Cause; fi
 }
 
-# The minimised run must fail with the bug, and pass without it.
+# replay NAME EDDY: replays the minimised run, and fails if that is valid. $replayed gets the output, and $told its
+# explanation in one line.
+replay() {
+	local status
+
+	replayed=$("$2" sim --replay "$build/gallery/$1/scenario" 2>&1)
+	status=$?
+	told=$(awk '/^(  )?[^ ]/ { on = /^  (seen|cause|observed) / } on' <<<"$replayed" | tr -s ' \n' '  ')
+	[ $status -ne 0 ]
+}
+
+is_explained() { grep -Eq -e "$(cause_of "$1")" <<<"$told"; }
+
+# The minimised run must fail with the bug and name the cause, and it must pass without the bug.
 check_scenario() { # NAME EDDY EXPECTED [flags of the right node]
 	local name=$1 eddy=$2 expected=$3 scenario=$build/gallery/$1/scenario output status
 	shift 3
 
-	output=$("$eddy" sim --replay "$scenario" 2>&1)
-	status=$?
-	if [ $status -eq 0 ] || ! printf '%s\n' "$output" | grep -Eq -e "$expected"; then
-		printf '%s\n' "$output" | tail -n 20
+	if ! replay "$name" "$eddy" || ! grep -Eq -e "$expected" <<<"$replayed"; then
+		tail -n 20 <<<"$replayed"
 		verdict "$name, made small" 1 "it does not fail as $expected"
 		return
 	fi
-	check_cause "$name" "$output"
+	if [ -n "$(cause_of "$name")" ]; then
+		is_explained "$name"
+		verdict "$name, explained" $? "${told:-no cause}"
+	fi
 	output=$("$build/bin/eddy" sim --replay "$scenario" "$@" 2>&1)
 	status=$?
 	[ $status -eq 0 ] || printf '%s\n' "$output" | tail -n 20
@@ -119,38 +126,90 @@ check_written_scenario() { # NAME SCENARIO
 	check "$1, unbroken: $2" "$build/bin/eddy" sim --replay "$2"
 }
 
-# A mutant has no line Found, and is never minimised. It must make a run invalid, or end it.
-check_patch() {
-	local name=$1 advice="; \`make renew NAME=$1\` looks for another seed" budget=() range output status seed expected
+# ---- finding a seed ------------------------------------------------------------
 
-	expected=$(field "$name" Found | sed 's/^[^:]*:[[:space:]]*//')
-	seed=$(field "$name" Seed)
-	range=${seed:=1}..$seeds
-	[[ -z ${QUICK:-} && $seed -le $seeds ]] || range=$seed..$seed
+# expected_of NAME: prints the regular expression for the report. A mutant has none.
+expected_of() { field "$1" Found | sed 's/^[^:]*:[[:space:]]*//'; }
+
+# shows NAME SEED: succeeds if this seed shows the bug as its patch says. Otherwise it prints what happened instead.
+# A mutant is never minimised. It must make the run invalid, or end it.
+shows() {
+	local name=$1 eddy=$build/gallery/$1/eddy budget=() expected output status
+
+	expected=$(expected_of "$name")
 	[ -n "$expected" ] || budget=(--minimise-budget 0)
-	if ! output=$(build_broken "$name" 2>&1); then
-		printf '%s\n' "$output"
-		fail "$name: its patch does not apply, or does not compile; try \`make renew NAME=$name\`"
+	rm -f "$build/gallery/$name/scenario"
+	output=$(simulate "$eddy" "$name" "${budget[@]}" --scenario "$build/gallery/$name/scenario" --seeds "$2..$2")
+	status=$?
+	if [[ -z $(first_failing_seed <<<"$output") || (-z $expected && $status -ne 1 && $status -ne 255) ]]; then
+		tail -n 5 <<<"$output"
+	elif ! grep -Eq -e "$expected" <<<"$output"; then
+		tail -n 40 <<<"$output" && echo "Seed $2 fails, but not as $expected"
+	elif [ -z "$expected" ] || ! replay "$name" "$eddy"; then
+		return 0 # A minimised run that is valid is eddy's fault and not the seed's, so check_scenario must see it.
+	elif ! grep -Eq -e "$expected" <<<"$replayed" || ! is_explained "$name"; then
+		tail -n 20 <<<"$replayed" && echo "Made small, seed $2 does not say $expected and $(cause_of "$name")"
+	else
+		return 0
+	fi
+	return 1
+}
+
+# find_seed NAME: prints the first seed that shows the bug. $scratch/instead gets what the last failing one showed.
+find_seed() {
+	local seed=0 other_ways=0 output status
+
+	while [ "$seed" -lt "$seeds" ] && [ $other_ways -lt "$other_ways_max" ]; do
+		output=$(simulate "$build/gallery/$1/eddy" "$1" --minimise-budget 0 -q --seeds "$((seed + 1))..$seeds")
+		status=$?
+		seed=$(first_failing_seed <<<"$output")
+		[ -n "$seed" ] || break
+		[ $status -ne 2 ] || continue # Its verdict is unknown.
+		! shows "$1" "$seed" >"$scratch/instead" || { echo "$seed" && return; }
+		other_ways=$((other_ways + 1))
+	done
+	return 1
+}
+
+# write_seed PATCH SEED: the line is the last of the description, and is indented like the first.
+write_seed() {
+	awk -v seed="$2" 'NR == 1 { blank = substr($0, length("Bug:") + 1, 1) }
+		!written && /^Seed:/ { next }
+		!written && /^(--- |$)/ { print "Seed:" blank seed; written = 1 }
+		{ print }' "$1" >"$scratch/written" && cp "$scratch/written" "$1" && echo "renewed $1: seed $2"
+}
+
+# The right node has no say in the choice of the seed. If it fails, no other seed is tried.
+check_patch() {
+	local name=$1 seed expected
+
+	if { [ -n "${REWRITE:-}" ] && ! tests/gallery/plant.py "$(patch_of "$name")"; } || ! build_broken "$name"; then
+		fail "$name: its patch does not apply, or does not compile"
 		return
 	elif [ -e "tests/search/mutants/$name.scenario" ]; then
 		check_written_scenario "$name" "tests/search/mutants/$name.scenario"
 		return
 	fi
-	output=$(simulate "$build/gallery/$name/eddy" "$name" "${budget[@]}" \
-		--scenario "$build/gallery/$name/scenario" --seeds "$range")
-	status=$?
-	seed=$(first_failing_seed <<<"$output")
-	if [ -z "$seed" ] || { [ $status -ne 1 ] && [ $status -ne 255 ] && [ -z "$expected" ]; }; then
-		printf '%s\n' "$output" | tail -n 5
-		fail "$name: not found in seeds $range$advice"
-	elif ! grep -Eq -e "$expected" <<<"$output"; then
-		printf '%s\n' "$output" | tail -n 40
-		fail "$name: found, but not as $expected$advice"
-	else
-		pass "$name: seed $seed${expected:+: $(field "$name" Found)}"
-		[ -z "$expected" ] || check_scenario "$name" "$build/gallery/$name/eddy" "$expected"
-		check_right "$name" "$seed..$seed"
+	seed=$(field "$name" Seed) expected=$(expected_of "$name")
+	: >"$scratch/instead"
+	if [ -z "$seed" ] || ! shows "$name" "$seed" >"$scratch/instead"; then
+		if [ -n "${QUICK:-}" ]; then
+			cat "$scratch/instead"
+			fail "$name: not found by its known seed; \`make renew NAME=$name\` looks for another"
+			return
+		elif ! seed=$(find_seed "$name"); then
+			cat "$scratch/instead"
+			fail "$name: not found in seeds 1..$seeds; \`make renew NAME=$name SEEDS=n\` tries more"
+			return
+		elif [ -n "${REWRITE:-}" ]; then
+			write_seed "$(patch_of "$name")" "$seed"
+		else
+			echo "note    $name took a sweep. \`make renew NAME=$name\` makes this test quick again."
+		fi
 	fi
+	pass "$name: seed $seed${expected:+: $(field "$name" Found)}"
+	[ -z "$expected" ] || check_scenario "$name" "$build/gallery/$name/eddy" "$expected"
+	check_right "$name" "$seed..$seed"
 }
 
 # ---- arguments ------------------------------------------------------------------

@@ -17,17 +17,8 @@ patch_of() {
 # patch_field PATCH KEY: prints a field of a patch's description.
 patch_field() { sed -n "/^--- /q;s/^$2:[[:space:]]*//p" "$1"; }
 
-# patch_copies PATCH DIRECTORY [FUZZ]: makes the directory anew, with patched copies of the files that the patch names.
-patch_copies() {
-	local patch=$1 directory=$2 file
-
-	rm -rf "$directory" && mkdir -p "$directory" || return 1
-	while read -r file; do
-		mkdir -p "$directory/$(dirname "$file")"
-		cp "$file" "$directory/$file" || return 1
-	done < <(sed -n 's,^+++ b/\([^[:space:]]*\).*,\1,p' "$patch")
-	patch -f -s -p1 -F"${3:-0}" --no-backup-if-mismatch -d "$directory" <"$patch"
-}
+# patch_copies PATCH DIRECTORY: makes the directory anew, with patched copies of the files that the patch changes.
+patch_copies() { rm -rf "$2" && tests/gallery/plant.py "$1" "$2"; }
 
 # patch_link DIRECTORY BUILD: compiles these copies, and links them before the libraries of BUILD to DIRECTORY/eddy.
 # Headers that the patch does not change are found beside the original.
@@ -63,8 +54,8 @@ first_failing_seed() { sed -n 's/^first failing seed \([0-9]*\).*/\1/p' | head -
 patch_table() {
 	local patch name
 
-	echo '| name | bug | algorithm | workload | found by: as | seed |'
-	echo '|---|---|---|---|---|---|'
+	echo '| name | bug | algorithm | workload | found by: as |'
+	echo '|---|---|---|---|---|'
 	for patch in $(printf '%s\n' tests/broken/*.patch | LC_ALL=C sort); do
 		name=$(basename "$patch" .patch)
 		awk -v name="$name" '
@@ -73,8 +64,8 @@ patch_table() {
 		END {
 			sub(/.*-w /, "", field["Run:"]); sub(/ .*/, "", field["Run:"])
 			gsub(/[|]/, " or ", field["Found:"]); gsub(/\\/, "", field["Found:"])
-			printf "| [%s](%s.patch) | %s | %s | %s | %s | %s |\n", name, name, field["Bug:"],
-			    field["Algorithm:"], field["Run:"], field["Found:"], field["Seed:"]
+			printf "| [%s](%s.patch) | %s | %s | %s | %s |\n", name, name, field["Bug:"],
+			    field["Algorithm:"], field["Run:"], field["Found:"]
 		}' "$patch"
 	done
 }

@@ -183,10 +183,8 @@ def broken_nodes():
 
 
 def raft_bug(patch):
-    os.makedirs("tests/search")
-    for name in "raft.py", "turns.py":
-        shutil.copy(f"{ROOT}/tests/search/{name}", "tests/search")
-    subprocess.run(["patch", "-s", "-p1", "-i", patch], check=True)
+    subprocess.run([f"{ROOT}/tests/gallery/plant.py", patch, "."], check=True)
+    shutil.copy(f"{ROOT}/tests/search/turns.py", "tests/search")
     path, flags = patch.replace(".patch", ".scenario"), ["--bin", "tests/search/raft.py", "--turn-limit", "600"]
     status, output = eddy("sim", "--replay", path, *flags, *UNHURRIED)
     assert status != 0 and "was recorded as" not in output, f"{output}\nthe scenario no longer shows the bug"

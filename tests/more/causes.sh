@@ -7,9 +7,9 @@ set -u
 cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 
-if command -v patch >/dev/null && python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null; then
+if has_python 10; then
 	tests/more/causes.py "$build" '^(?!broken:)'
 else
-	echo "skipped $0: no patch, or no python3 from 3.10 on"
+	echo "skipped $0: no python3 from 3.10 on"
 	finish
 fi

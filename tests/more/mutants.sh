@@ -24,9 +24,9 @@ finds() {
 table_is_current() { diff <(sed -n '/^| name /,$p' tests/broken/README.md) <(patch_table); }
 
 check 'the table of the gallery is as make renew writes it' table_is_current
-if command -v patch >/dev/null && python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null; then
+if has_python 10; then
 	check 'a swarm finds Figure 8' finds commits-old-term 100
 else
-	echo 'skipped Figure 8: no patch, or no python3 from 3.10 on'
+	echo 'skipped Figure 8: no python3 from 3.10 on'
 fi
 finish

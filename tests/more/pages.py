@@ -242,10 +242,10 @@ class Tests:
 
     def open_figure_8(self, *arguments: str, mute: bool = False) -> list[str]:
         """Returns the events that the first screen lists."""
-        search, raft = ROOT / "tests" / "search", self.store / "raft.py"
-        shutil.copy(search / "turns.py", self.store)
-        shutil.copy(search / "raft.py", raft)
-        subprocess.run(["patch", "-s", raft, search / "raft" / "commits-old-term.patch"], check=True)
+        search, raft = ROOT / "tests" / "search", self.store / "tests" / "search" / "raft.py"
+        plant = ROOT / "tests" / "gallery" / "plant.py"
+        subprocess.run([plant, search / "raft" / "commits-old-term.patch", self.store], check=True)
+        shutil.copy(search / "turns.py", raft.parent)
         if mute:
             raft.write_text(raft.read_text().replace("if self.watched:", "if False:"))
         scenario = search / "raft" / "commits-old-term.scenario"

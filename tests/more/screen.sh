@@ -84,8 +84,8 @@ export NO_COLOR=1
 columns=110
 
 # eddy knows nothing of votes. They are shown because they are rare.
-mkdir -p raft/tests/search && cp "$root"/tests/search/raft.py "$root"/tests/search/turns.py raft/tests/search &&
-	patch -s -d raft -p1 -i "$root/tests/search/raft/vote-not-stored.patch"
+"$root/tests/gallery/plant.py" "$root/tests/search/raft/vote-not-stored.patch" raft &&
+	cp "$root/tests/search/turns.py" raft/tests/search
 cat >two-votes <<'EOF'
 format 2
 run -w lin-kv --bin raft/tests/search/raft.py --turn-limit 600 --cooperative --seed 76 --node-count 3 --concurrency 6 --time-limit 3 --recovery 1 --latency 1 --clients unique,chase,crowd,bursts,audit --nemesis partition,kill --partitions majorities-ring,flaky --adversary restart --nemesis-interval 0.5 --strict --key-count 1 --max-writes-per-key 4 --message-budget 5000
