@@ -5,6 +5,7 @@
 #
 #	seed/NAME		the context and the known seed of a planted bug in C
 #	scenario/NAME		the context and the scenario of a bug of the Raft in Python
+#	bench/simulated		the table of simulated figures in docs/benchmarks.md
 #	unit|quick|more/NAME	each test in these folders that reads the variable REWRITE; make builds the unit tests
 #
 #	tests/renew.sh [--list] [PART...]
@@ -25,6 +26,7 @@ stamps=$build/renew
 part_unit() { REWRITE=1 check "$1" "$build/unit/$1"; finish; }
 part_quick() { SEEDS='' REWRITE=1 "tests/quick/$1.sh"; }
 part_more() { SEEDS='' REWRITE=1 "tests/more/$1.sh"; }
+part_bench() { check "$1" "tests/bench/$1.sh"; finish; }
 part_seed() { QUICK='' REWRITE=1 tests/gallery/gallery.sh --brief "$1"; }
 
 # ---- bugs of the Raft in Python, with a scenario ------------------------------------
@@ -93,6 +95,7 @@ write_stamps() {
 
 list_parts() {
 	grep -l -E '\$\{?REWRITE|"REWRITE"' tests/unit/*.c tests/quick/*.sh tests/more/*.sh | sed 's,^tests/,,; s,\.[a-z]*$,,'
+	echo bench/simulated
 	printf '%s\n' tests/search/raft/*.patch tests/broken/*.patch tests/search/mutants/*.patch |
 		sed 's,\.patch$,,; s,^tests/search/raft,scenario,; s,^tests/.*/,seed/,'
 }

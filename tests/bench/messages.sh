@@ -1,8 +1,7 @@
 #!/bin/bash
 #
-# How few messages the nodes need, beside the best figures that others have
-# published for Maelstrom's workloads: messages between servers for each
-# operation, as Maelstrom counts them, with the latencies that this costs.
+# How few messages the nodes need on Maelstrom's workloads: messages between servers
+# for each operation, as Maelstrom counts them, with the latencies that this costs.
 #
 #	REPEAT=5 tests/bench/messages.sh [REGEX]	only tests whose line below matches
 #	HARNESS=sim ...					simulated, seeds 1 to REPEAT, instead of real processes
@@ -16,17 +15,17 @@ repeat=${REPEAT:-5}
 jobs=${JOBS:-1}
 harness=${HARNESS:-test}
 
-# workload; node; best public: messages (stable latencies, ms); to reach; flags
+# workload; node; to reach; flags
 tests='
-broadcast; broadcast; 8.5 (250 / 390), 1.987 (339 / 678); 1.3; --node-count 25 --rate 100 --latency 100 --time-limit 20
-broadcast; broadcast; 1.92 (764 / 1087); 0.6; --node-count 25 --rate 100 --latency 100 --time-limit 20 -- --batch-ms 1100 --collect-ms 500
-broadcast; broadcast; 13.8 (78 / 96 / 98 / 99); 12.5; --node-count 25 --rate 100 --latency 100 --time-limit 20 -- --direct
-g-counter; g-counter; 0.718; 0.2; --node-count 3 --rate 100 --time-limit 20 --nemesis partition
-kafka; kafka; 1.369 (all 3.835); 0.6; --node-count 2 --concurrency 2n --rate 1000 --time-limit 20
-txn-list-append; txn-list-append-datomic; 8.5; 4; --node-count 2 --rate 100 --time-limit 10
-txn-rw-register; txn-rw-register-hat; none; 0.1; --node-count 2 --concurrency 2n --rate 1000 --time-limit 20 --nemesis partition --consistency-models causal-cerone
-lin-kv; lin-kv; none; 3.5; --node-count 3 --concurrency 2n --rate 100 --time-limit 20
-lin-kv; lin-kv; none; 2.5; --node-count 3 --concurrency 2n --rate 100 --time-limit 20 -- --lease
+broadcast; broadcast; 1.3; --node-count 25 --rate 100 --latency 100 --time-limit 20
+broadcast; broadcast; 0.6; --node-count 25 --rate 100 --latency 100 --time-limit 20 -- --batch-ms 1100 --collect-ms 500
+broadcast; broadcast; 12.5; --node-count 25 --rate 100 --latency 100 --time-limit 20 -- --direct
+g-counter; g-counter; 0.2; --node-count 3 --rate 100 --time-limit 20 --nemesis partition
+kafka; kafka; 0.6; --node-count 2 --concurrency 2n --rate 1000 --time-limit 20
+txn-list-append; txn-list-append-datomic; 4; --node-count 2 --rate 100 --time-limit 10
+txn-rw-register; txn-rw-register-hat; 0.1; --node-count 2 --concurrency 2n --rate 1000 --time-limit 20 --nemesis partition --consistency-models causal-cerone
+lin-kv; lin-kv; 3.5; --node-count 3 --concurrency 2n --rate 100 --time-limit 20
+lin-kv; lin-kv; 2.5; --node-count 3 --concurrency 2n --rate 100 --time-limit 20 -- --lease
 '
 
 # ---- one run --------------------------------------------------------------------
@@ -95,12 +94,12 @@ remarks() {
 }
 
 line() {
-	number=$1 best=$2 limit=$3 results=$4 workload=$5 node=$6
+	number=$1 limit=$2 results=$3 workload=$4 node=$5
 	servers=$(column 1 "$results")
 	reached=$(awk -v x="$servers" -v y="$limit" 'BEGIN { print x != "-" && x <= y ? "reached" : "NOT reached" }')
 	stable="$(column 3 "$results") / $(column 4 "$results") / $(column 5 "$results") / $(column 6 "$results")"
 	[ "$stable" = '- / - / - / -' ] && stable=
-	printf '| %d %s | %s | at most %s | **%s** | %s | %s | %s / %s | %s; %s |\n' "$number" "$node" "$best" "$limit" \
+	printf '| %d %s | at most %s | **%s** | %s | %s | %s / %s | %s; %s |\n' "$number" "$node" "$limit" \
 		"$(column 1 "$results" spread)" "$(column 2 "$results")" "$stable" "$(column 7 "$results")" \
 		"$(column 8 "$results")" "$reached" "$(remarks "$results")"
 }
@@ -109,14 +108,14 @@ if [ "$harness" = sim ]; then how="simulated, seeds 1 to $repeat"; else how="rea
 echo "Messages between servers for each operation; $how; medians, in brackets the spread;"
 echo "$(date -u '+%d %B %Y'), commit $(git describe --always --dirty 2>/dev/null || echo unknown). Latencies in ms."
 echo
-echo "| test | best public | to reach | ours | clients' included | stable latency: median, 95 %, 99 %, most | operation: median, 95 % | |"
-echo "|---|---|---|---|---|---|---|---|"
+echo "| test | to reach | ours | clients' included | stable latency: median, 95 %, 99 %, most | operation: median, 95 % | |"
+echo "|---|---|---|---|---|---|---|"
 : >"$scratch/commands"
 number=0
-while IFS=';' read -r workload node best limit flags; do
+while IFS=';' read -r workload node limit flags; do
 	[ -n "$workload" ] || continue
 	number=$((number + 1))
-	workload=${workload# } node=${node# } best=${best# } limit=${limit# } flags=${flags# }
+	workload=${workload# } node=${node# } limit=${limit# } flags=${flags# }
 	command=$(command_of "$workload" "$node" "$flags")
 	printf '%s' "$command" | grep -q -e "${1:-.}" || continue
 	for i in $(seq "$repeat"); do
@@ -128,7 +127,7 @@ while IFS=';' read -r workload node best limit flags; do
 	done
 	wait
 	cat "$scratch/$number"/*/result >"$scratch/$number/results"
-	line $number "$best" "$limit" "$scratch/$number/results" "$workload" "$node"
+	line $number "$limit" "$scratch/$number/results" "$workload" "$node"
 	echo "$number. \`$command\`" >>"$scratch/commands"
 done <<<"$tests"
 echo

@@ -1,8 +1,8 @@
 #!/bin/sh
 #
 # Writes the figures of the table "Messages, simulated" in docs/benchmarks.md
-# anew, for the nodes and flags that stand there. Read the difference. It takes
-# half a minute, and gives the same on every machine.
+# anew, for the nodes and flags that stand there. It is a part of `make renew`, and
+# gives the same on every machine.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -49,4 +49,3 @@ while IFS= read -r line; do
 	esac
 done <$page >"$new"
 cat "$new" >$page
-git diff --stat -- $page

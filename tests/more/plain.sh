@@ -13,11 +13,8 @@ for file in nodes/*-plain.c; do
 	check "$file includes only node.h" test "$(grep '#include "' "$file")" = '#include "node.h"'
 done
 
-if ! "$eddy" sim -q -w echo --bin "$build/bin/echo" --time-limit 1 >/dev/null 2>&1; then
-	echo "skipped ${about}the challenges: this machine cannot trace"
-	finish
-	exit
-fi
+"$eddy" sim -q -w echo --bin "$build/bin/echo" --time-limit 1 >/dev/null 2>&1 ||
+	skip_rest "${about}the challenges: this machine cannot trace"
 
 passes() { # NODE CHALLENGE
 	"$eddy" glomers "$2" "$build/bin/$1" --search 1200 --stage-limit 1200 --out "$scratch/$2" >"$scratch/report" &&

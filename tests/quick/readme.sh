@@ -35,7 +35,7 @@ examples="$page:g-set-gossip:g-set $page:broadcast-retry:broadcast $page:counter
 examples="$examples $page:counter-declared:g-counter"
 if [ "${1:-}" = --python ]; then
 	examples=docs/protocol.md:g_set.py:g-set
-	if ! python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null; then
+	if ! has_python 10; then
 		echo 'skipped the example in docs/protocol.md: no python3 from 3.10 on'
 		examples=
 	fi
