@@ -91,7 +91,7 @@ help:
 libraries = jansson $(if $(linux),libbsd-overlay) zlib
 # A new Makefile may come with sources that were moved: dependencies that were noted before could name what is gone.
 # Builds in subfolders lose theirs, too, so they must also begin anew.
-$(BUILD)/config.mk: Makefile run.sh harness/make/config.sh
+$(BUILD)/config.mk: Makefile harness/make/deps.sh harness/make/config.sh
 	@mkdir -p $(@D)
 	@find $(@D) -type f \( -name '*.d' -o -name config.mk \) -delete
 	@[ $(SYSTEM) != "$$(uname -s)" ] || ./run.sh --deps build >&2
@@ -200,7 +200,7 @@ FORCE:
 
 # ---- test ----------------------------------------------------------------------
 
-$(BUILD)/test-deps: run.sh
+$(BUILD)/test-deps: harness/make/deps.sh
 	@mkdir -p $(@D)
 	@./run.sh --deps test >&2
 	@touch $@
