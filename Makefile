@@ -29,9 +29,23 @@ NODE_CC	?= $(CC)
 HOST_EDDY ?= $(BUILD)/bin/eddy
 
 warnings = -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wcast-qual -Wwrite-strings
-# Without it the build takes a quarter less time.
+# Without it the build takes a little less time.
 DEBUG_INFO ?= -g
-CFLAGS	?= -O2 $(DEBUG_INFO)
+# CFLAGS that you give apply to every file as they are. Without them, the build saves what time it can.
+ifeq ($(origin CFLAGS),undefined)
+CFLAGS	 = -O2 $(DEBUG_INFO)
+# Simulations and checks spend their time in the hot folders, and next to none in the cold ones. In all other folders,
+# -O1 gives about the speed of -O2.
+hot	:= common/% harness/check/% harness/network/% harness/value/% workloads/%
+cold	:= $(patsubst %,harness/%/%,cases cli compile lab options outside shell tla) tests/%
+savings	 = $(if $(filter $(hot),$<),,$(if $(filter $(cold),$<),-Og,-O1))
+# People debug nodes and the runtime. Of eddy's own code, a debugger only learns the functions and lines.
+savings	+= $(if $(filter harness/% workloads/%,$<),$(DEBUG_INFO:-g=-g1))
+# gcc parses the usual system headers only once. Other compilers just include them.
+savings	+= -include usual_headers.h
+precompiled = $(BUILD)/gen/usual_headers.h.gch
+node_linker = $(fast_linker)
+endif
 # A folder of nodes/ is an algorithm. Programs include its header by its bare name, as they do those of common/.
 algorithms := $(sort $(patsubst %/,%,$(dir $(wildcard nodes/*/*.h))))
 public	:= common common/compat $(algorithms)
@@ -40,13 +54,15 @@ ifdef portable
 # Fused multiplications would round otherwise on ARM, and a seed would give another run.
 override CPPFLAGS += -DOS_PORTABLE -I$(compat) -include compat.h -ffp-contract=off
 endif
-compile  = $(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) -MMD -MP -c -o $@ $<
+compile  = $(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(savings) -MMD -MP -c -o $@ $<
 link     = $(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(program_libs)
 
 # $(call say,CC,$<)COMMAND shows one short line in place of the command; V=1 shows the command, and -s nothing.
 quiet = $(if $(V),,@)
 short = $(if $(V)$(findstring s,$(firstword -$(MAKEFLAGS))),:,echo '$(1) $(2)')
 say   = $(if $(V),,@$(short);)
+# Makes the folder of a target. Most targets find it there, and start no process for it.
+mkdir = $(if $(wildcard $(@D)),,@mkdir -p $(@D))
 
 # A static program starts in two thirds of the time and half the memory, and runs wherever it is copied to. STATIC=no
 # is for shared libraries, which are taken in any case where there are no others, or the compiler needs them.
@@ -92,7 +108,7 @@ libraries = jansson $(if $(linux),libbsd-overlay) zlib
 # A new Makefile may come with sources that were moved: dependencies that were noted before could name what is gone.
 # Builds in subfolders lose theirs, too, so they must also begin anew.
 $(BUILD)/config.mk: Makefile harness/make/deps.sh harness/make/config.sh
-	@mkdir -p $(@D)
+	$(mkdir)
 	@find $(@D) -type f \( -name '*.d' -o -name config.mk \) -delete
 	@[ $(SYSTEM) != "$$(uname -s)" ] || ./run.sh --deps build >&2
 	@harness/make/config.sh $@ '$(STATIC)' '$(libraries)' $(CC) $(CFLAGS) $(LDFLAGS)
@@ -105,15 +121,20 @@ on_target   = $(subst $(PKG_CONFIG_SYSROOT_DIR),,$(1))
 sanitizers  = $(filter -fsanitize=% --coverage,$(CFLAGS))
 $(BUILD)/obj/harness/compile/node_source.o $(BUILD)/fuzz/obj/harness/compile/node_source.o: $(BUILD)/gen/toolchain.h
 $(BUILD)/gen/toolchain.h: harness/make/toolchain.sh $(BUILD)/config.mk
-	@mkdir -p $(@D)
+	$(mkdir)
 	@$< '$(NODE_CC)' '$(sanitizers)' '$(call node_cflags,"$$home")' \
 	    '$(call on_target,$(filter-out -static,$(program_libs)))' >$@
 
-$(BUILD)/obj/%.o: %.c $(BUILD)/config.mk
-	@mkdir -p $(@D)
+$(BUILD)/gen/usual_headers.h.gch: $(BUILD)/config.mk
+	$(mkdir)
+	@printf '#include <%s.h>\n' assert inttypes jansson stdarg stdbool stddef stdio stdlib string >$(basename $@)
+	$(quiet)$(CC) -std=c11 $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) -x c-header -o $@ $(basename $@)
+
+$(BUILD)/obj/%.o: %.c $(BUILD)/config.mk $(precompiled)
+	$(mkdir)
 	$(call say,CC,$<)$(compile)
 
-$(BUILD)/gen/%.o: $(BUILD)/gen/%.c $(BUILD)/config.mk
+$(BUILD)/gen/%.o: $(BUILD)/gen/%.c $(BUILD)/config.mk $(precompiled)
 	$(call say,CC,$<)$(compile)
 
 # eddy copies this code into traced programs. So it must call no library, no sanitizer and no counter of coverage, must
@@ -122,7 +143,7 @@ shim_flags = -O2 -ffreestanding -fno-stack-protector -fno-jump-tables \
 	$(if $(filter x86_64 aarch64,$(processor)),-mgeneral-regs-only)
 $(BUILD)/obj/harness/vtime/tracer/shim.o $(BUILD)/fuzz/obj/harness/vtime/tracer/shim.o: \
 	harness/vtime/tracer/shim.c $(BUILD)/config.mk
-	@mkdir -p $(@D)
+	$(mkdir)
 	$(call say,CC,$<)$(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(filter -Werror,$(CFLAGS)) $(shim_flags) \
 	    -MMD -MP -c -o $@ $<
 
@@ -133,8 +154,8 @@ $(BUILD)/libcommon.a: $(common_o) $(BUILD)/obj/common/runtime/library_main.o
 
 # One main() serves every node: the file's name is the program's.
 symbol = $(subst -,_,$(notdir $(1)))_program
-$(BUILD)/main/%.o: common/runtime/main.c $(BUILD)/config.mk
-	@mkdir -p $(@D)
+$(BUILD)/main/%.o: common/runtime/main.c $(BUILD)/config.mk $(precompiled)
+	$(mkdir)
 	$(quiet)$(compile) -DPROGRAM=$(call symbol,$*)
 
 # A node that does not build must not keep anybody from the others and eddy. Its recipes show the errors and succeed
@@ -142,13 +163,13 @@ $(BUILD)/main/%.o: common/runtime/main.c $(BUILD)/config.mk
 # For the same reason nothing of a node but its program can clash with another's.
 forgive = { rm -f $@; $(if $(filter $@,$(MAKECMDGOALS)),exit 1,:); }
 define build_node
-@mkdir -p $(@D)
+$(mkdir)
 $(call say,CC,$<)$(compile) && { [ -z '$(linux)' ] || ! command -v $(OBJCOPY) >/dev/null || \
 	$(OBJCOPY) --keep-global-symbol=$(call symbol,$*) $@; } || $(forgive)
 endef
 define link_node
-@mkdir -p $(@D)
-$(quiet)if [ ! -e $(word 2,$^) ]; then $(forgive); elif ! { $(call short,LD,$@); $(link); }; then \
+$(mkdir)
+$(quiet)if [ ! -e $(word 2,$^) ]; then $(forgive); elif ! { $(call short,LD,$@); $(link) $(node_linker); }; then \
 	nm $(word 2,$^) | grep -q '$(call symbol,$*)$$' || \
 	    echo "$(1)/$*.c:1: error: it must define 'const struct program $(call symbol,$*)', named after the file" >&2; \
 	rm -f $(word 2,$^); $(forgive); fi
@@ -156,7 +177,7 @@ endef
 
 # The rule names its targets. As a mere pattern it would lose to the one for all objects above in make 3.81,
 # which takes the first pattern that matches. Later versions take the closest.
-$(nodes_o): $(BUILD)/obj/%.o: %.c $(BUILD)/config.mk
+$(nodes_o): $(BUILD)/obj/%.o: %.c $(BUILD)/config.mk $(precompiled)
 	$(build_node)
 
 # The reference of a lab is written like a student's node.c.
@@ -165,7 +186,7 @@ $(BUILD)/obj/tests/labs/%.o $(BUILD)/fuzz/obj/tests/labs/%.o: \
 
 .SECONDARY: $(patsubst %,$(BUILD)/gen/page_%.c,css html js) $(nodes:%=$(BUILD)/main/nodes/%.o) $(broken:%=$(BUILD)/main/broken/%.o)
 $(BUILD)/bin/eddy: $(BUILD)/obj/harness/main.o $(BUILD)/gen/version.o $(BUILD)/libharness.a $(BUILD)/libcommon.a
-	@mkdir -p $(@D)
+	$(mkdir)
 	$(call say,LD,$@)$(link)
 $(BUILD)/bin/%: $(BUILD)/main/nodes/%.o $(BUILD)/obj/nodes/%.o $(BUILD)/libcommon.a
 	$(call link_node,nodes)
@@ -188,10 +209,10 @@ $(BUILD)/gen/fork_server_py.c: harness/vtime/fork_server.py harness/make/embed.s
 
 # The programs and workloads that eddy knows. The file is only rewritten when the lists change.
 $(BUILD)/gen/registry.c: $(programs) FORCE
-	@mkdir -p $(@D)
+	$(mkdir)
 	@harness/make/registry.sh $(BUILD) '$(nodes)' '$(broken)' '$(labs)' '$(workloads)'
 $(BUILD)/gen/version.c: FORCE
-	@mkdir -p $(@D)
+	$(mkdir)
 	@version=$$(harness/make/version.sh) && line="const char *const version_of_eddy = \"$$version\";" && \
 	    { grep -qsxF "$$line" $@ || echo "$$line" >$@; }
 FORCE:
@@ -201,19 +222,19 @@ FORCE:
 # ---- test ----------------------------------------------------------------------
 
 $(BUILD)/test-deps: harness/make/deps.sh
-	@mkdir -p $(@D)
+	$(mkdir)
 	@./run.sh --deps test >&2
 	@touch $@
 
 # Optimising a test takes longer than running it.
 $(BUILD)/unit/%: tests/unit/%.c $(BUILD)/libharness.a $(BUILD)/libcommon.a $(BUILD)/test-deps
-	@mkdir -p $(@D)
+	$(mkdir)
 	$(call say,CC,$<)$(CC) -std=c11 $(warnings) $(CPPFLAGS) -Itests/unit $(pkg_cflags) $$(pkg-config --cflags cmocka) $(CFLAGS) -O0 -MMD -MP \
 	    $(test_linker) $(LDFLAGS) -o $@ $< $(BUILD)/libharness.a $(BUILD)/libcommon.a $(pkg_libs) $$(pkg-config --libs cmocka)
 
 # The targets of fuzzing with a main() that gives them files, for any compiler.
 $(BUILD)/replay/%: tests/fuzz/%.c tests/fuzz/replay.c $(BUILD)/libharness.a $(BUILD)/libcommon.a
-	@mkdir -p $(@D)
+	$(mkdir)
 	$(call say,CC,$<)$(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(test_linker) $(LDFLAGS) -MMD -MP \
 	    -o $@ $^ $(pkg_libs)
 
@@ -222,10 +243,10 @@ FUZZ_CFLAGS ?= -O1 -g
 fuzz_cc = clang -std=c11 $(CPPFLAGS) $(pkg_cflags) $(FUZZ_CFLAGS) -fno-sanitize-recover=undefined
 fuzz_o := $(patsubst $(BUILD)/%,$(BUILD)/fuzz/%,$(common_o) $(harness_o) $(nodes_o))
 $(BUILD)/fuzz/obj/%.o: %.c $(BUILD)/config.mk
-	@mkdir -p $(@D)
+	$(mkdir)
 	$(call say,CC,$<)$(fuzz_cc) -fsanitize=fuzzer-no-link,address,undefined -MMD -MP -c -o $@ $<
 $(BUILD)/fuzz/gen/%.o: $(BUILD)/gen/%.c $(BUILD)/config.mk
-	@mkdir -p $(@D)
+	$(mkdir)
 	$(call say,CC,$<)$(fuzz_cc) -fsanitize=fuzzer-no-link,address,undefined -MMD -MP -c -o $@ $<
 $(BUILD)/fuzz/all.a: $(fuzz_o)
 	$(call say,AR,$@)rm -f $@ && $(AR) qcs $@ $^
@@ -233,7 +254,7 @@ $(BUILD)/fuzz/%: tests/fuzz/%.c $(BUILD)/fuzz/all.a
 	$(call say,CC,$<)$(fuzz_cc) -fsanitize=fuzzer,address,undefined -MMD -MP -o $@ $< $(BUILD)/fuzz/all.a $(pkg_libs)
 
 $(BUILD)/bench/%: tests/bench/%.c $(BUILD)/libharness.a $(BUILD)/libcommon.a
-	@mkdir -p $(@D)
+	$(mkdir)
 	$(call say,CC,$<)$(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(LDFLAGS) -o $@ $< $(BUILD)/libharness.a $(BUILD)/libcommon.a \
 	    $(program_libs)
 
@@ -294,8 +315,8 @@ specs: all
 # Only nodes and engines count their lines: they are linked before the libraries, which have the rest at full speed.
 coverage_o := $(patsubst %.c,$(BUILD)/coverage/%.o,$(sort $(wildcard nodes/*.c nodes/*/*.c) \
 	$(filter-out common/runtime/% common/json/%,$(wildcard common/*/*.c))))
-$(BUILD)/coverage/%.o: %.c $(BUILD)/config.mk
-	@mkdir -p $(@D)
+$(BUILD)/coverage/%.o: %.c $(BUILD)/config.mk $(precompiled)
+	$(mkdir)
 	$(call say,CC,$<)$(compile) -O0 --coverage
 $(BUILD)/coverage/eddy: $(BUILD)/obj/harness/main.o $(coverage_o) $(BUILD)/libharness.a $(BUILD)/libcommon.a
 	$(call say,LD,$@)$(link) --coverage

@@ -28,10 +28,15 @@ fi
 test_linker=-fuse-ld=gold
 links $test_linker "$@" || test_linker=
 
+# The same holds for nodes. But people use those, so gold must show that it can link a program that runs.
+fast_linker=$test_linker
+links "$fast_linker $static_libs" "$@" && "$file.new" 2>/dev/null || fast_linker=
+
 # make must never read half of the file.
 cat >"$file.new" <<END && mv "$file.new" "$file"
 pkg_cflags := $(pkg-config --cflags $libraries)
 pkg_libs := $(pkg-config --libs $libraries) -lm
 program_libs := $program_libs
 test_linker := $test_linker
+fast_linker := $fast_linker
 END
