@@ -291,6 +291,8 @@ case_table_update(struct case_table *view)
 
 	wipe(view);
 	for (; view->printed < view->count && row_ended(&view->rows[view->printed]); view->printed++) {
+		if (view->printed > 0 && view->printed == view->first_group)
+			putchar('\n');
 		line.length = 0;
 		row_result(view, &view->rows[view->printed], &line);
 		puts(buffer_string(&line));

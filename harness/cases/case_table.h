@@ -20,7 +20,8 @@ struct row {
 struct case_table {
 	struct row *rows;
 	size_t count;
-	bool compare; /* the runs of a case are under two harnesses, which must agree */
+	size_t first_group; /* an empty line sets off so many rows from the others; 0: there is no such line */
+	bool compare;       /* the runs of a case are under two harnesses, which must agree */
 
 	/* Private. */
 	bool terminal;

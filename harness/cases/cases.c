@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -315,24 +316,52 @@ add_run(struct batch *b, struct row *row, enum engine engine)
 	b->pool.jobs[b->pool.count++] = &run->job;
 }
 
-static void
-make_runs(struct batch *b)
+/* Returns the number of the challenge that a case's workload has in the Gossip Glomers, or 0. */
+static int
+challenge_of(const struct test_case *c)
 {
-	size_t cases = 0;
+	const struct workload *workload = workload_find(c->workload);
+
+	return workload != NULL ? workload->challenge : 0;
+}
+
+/* Adds a row for each case that has this challenge. */
+static void
+add_rows(struct batch *b, int challenge)
+{
 	const struct test_case *c;
 
-	STAILQ_FOREACH (c, &b->cases, link)
-		cases++;
-	b->options.run.sweep_s = b->options.sweep_s * b->options.capacity / (double)cases;
-	b->view.rows = arena_zero(&b->arena, cases * sizeof(*b->view.rows));
-	b->pool.jobs = arena_zero(&b->arena, cases * ROW_RUNS * sizeof(struct job *));
 	STAILQ_FOREACH (c, &b->cases, link) {
-		struct row *row = &b->view.rows[b->view.count++];
+		struct row *row;
 
+		if (challenge_of(c) != challenge)
+			continue;
+		row = &b->view.rows[b->view.count++];
 		row->test = c;
 		for (size_t i = 0; i < harnesses[b->options.harness].count; i++)
 			add_run(b, row, harnesses[b->options.harness].engines[i]);
 	}
+}
+
+/* The workloads of the Gossip Glomers come first, in the order of their challenges. Most people come for those. */
+static void
+make_runs(struct batch *b)
+{
+	size_t cases = 0;
+	int last_challenge = 0;
+	const struct test_case *c;
+
+	STAILQ_FOREACH (c, &b->cases, link) {
+		cases++;
+		last_challenge = MAX(last_challenge, challenge_of(c));
+	}
+	b->options.run.sweep_s = b->options.sweep_s * b->options.capacity / (double)cases;
+	b->view.rows = arena_zero(&b->arena, cases * sizeof(*b->view.rows));
+	b->pool.jobs = arena_zero(&b->arena, cases * ROW_RUNS * sizeof(struct job *));
+	for (int challenge = 1; challenge <= last_challenge; challenge++)
+		add_rows(b, challenge);
+	b->view.first_group = b->view.count;
+	add_rows(b, 0);
 }
 
 static bool

@@ -311,6 +311,8 @@ struct workload {
 	/* true: Maelstrom has no such workload, so `eddy cases` skips it with --compare and --harness maelstrom. */
 	bool maelstrom_lacks;
 	bool is_default; /* a test without -w runs it, as in Maelstrom */
+	/* The number of its challenge in the Gossip Glomers, or 0. `eddy cases` begins with these workloads. */
+	int challenge;
 	/*
 	 * Returns why a test with these options cannot run although each value is allowed, or NULL if it can. Such a
 	 * run crashes, as in Maelstrom.

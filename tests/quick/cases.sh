@@ -145,6 +145,20 @@ partitioned_nodes() {
 		awk '$3 == "valid" && / --nemesis partition/ { print $1, $2 }' | sort -u
 }
 check 'every node has one brief case' test "$(nodes_of --brief)" = "$(nodes_of | uniq)"
+
+# The rows must begin with these words: the workloads of the challenges, none, and a workload without a challenge.
+begins_with_the_challenges() {
+	{ sed -n 's/^workload \([^ ]*\).*/\1/p' workloads/lab-kit/glomers && printf '\ng-set\n'; } >"$scratch/wanted"
+	grep . "$scratch/wanted" | while read -r workload; do
+		mkdir -p "$scratch/each/$workload"
+		echo "$workload valid --node-count 1 --time-limit 1 --rate 50" >"$scratch/each/$workload/cases"
+	done
+	TMPDIR=$scratch "$build/bin/eddy" cases --workloads-dir "$scratch/each" --harness sim --seeds 1 |
+		sed '1d; $d; s/ .*//' | diff "$scratch/wanted" -
+}
+check 'the workloads of the Gossip Glomers come first, as a group' begins_with_the_challenges
+has_no_empty_line() { ! cases 'echo valid --node-count 1 --time-limit 1' | grep -x ''; }
+check 'one group alone is not set off' has_no_empty_line
 check 'a bad flag' is 1 'FAILED: exit status 254' cases 'echo valid --bogus 1'
 check 'a bad table' is 254 'echo/cases:1: not a verdict' cases 'echo perhaps'
 check 'a node that is not there, for real' is 0 '^1 passed' cases 'bogus crash --time-limit 2' --harness test

@@ -199,6 +199,7 @@ static const struct op_kind ops[] = {{"broadcast", OP_SCHEMA_ANY}, {"read", OP_S
 const struct workload broadcast_workload = {
     .name = "broadcast",
     .summary = "values told to one node reach all, in spite of partitions",
+    .challenge = 3,
 
     .generator.state_size = sizeof(struct state),
     .generator.generate = generate,

@@ -42,6 +42,7 @@ static const struct op_kind ops[] = {{"echo", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_A
 const struct workload echo_workload = {
     .name = "echo",
     .summary = "a message comes back as it was sent",
+    .challenge = 1,
 
     .generator.generate = generate,
     .generator.each_thread = true,

@@ -40,6 +40,7 @@ static const struct allowed_error allowed_errors[] = {
 const struct workload g_counter_workload = {
     .name = "g-counter",
     .summary = "a counter that only goes up: in the end every node reads the sum of all additions",
+    .challenge = 4,
 
     .generator.generate = generate,
     .generator.final = {.f = "read", .flagged = true},

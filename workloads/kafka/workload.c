@@ -352,6 +352,7 @@ static const struct allowed_error allowed_errors[] = {
 const struct workload kafka_workload = {
     .name = "kafka",
     .summary = "append-only logs: no acknowledged message is lost, and all are read in order",
+    .challenge = 5,
     .refuse = refuse,
 
     .generator.state_size = sizeof(struct kafka_state),

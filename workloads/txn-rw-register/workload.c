@@ -62,6 +62,7 @@ static const struct op_kind ops[] = {{"txn", OP_SCHEMA_TXN}, {NULL, OP_SCHEMA_AN
 const struct workload txn_rw_register_workload = {
     .name = "txn-rw-register",
     .summary = "transactions that read and write registers: strict serializable, or what --consistency-models says",
+    .challenge = 6,
     .refuse = txn_refuse,
 
     .generator.state_size = sizeof(struct txn_state),

@@ -44,6 +44,7 @@ static const struct op_kind ops[] = {{"generate", OP_SCHEMA_ANY}, {NULL, OP_SCHE
 const struct workload unique_ids_workload = {
     .name = "unique-ids",
     .summary = "every id that any node gives out is a new one",
+    .challenge = 2,
 
     .generator.generate = generate,
 
