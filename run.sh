@@ -43,13 +43,16 @@ have() { command -v "$1" >/dev/null 2>&1; }
 . harness/make/deps.sh      # deps, and $make
 . harness/make/maelstrom.sh # find_maelstrom
 
-make_quietly() { MAKEFLAGS='' $make -s -j "$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 2)" BUILD="$build" "$@"; }
+run_make() { MAKEFLAGS='' $make -j "$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 2)" BUILD="$build" V= "$@"; }
 
 # A node that does not build is no reason not to run the others.
+build_all() { run_make || run_make "$build/bin/eddy" 2>/dev/null; }
+
 compile() {
 	deps build
 	[ -x "$build/bin/eddy" ] || say "building"
-	make_quietly || make_quietly "$build/bin/eddy" 2>/dev/null || fail "the build failed"
+	files=$(run_make -n 2>/dev/null | grep -c "echo 'CC ")
+	{ build_all && echo 'done'; } | harness/make/progress.sh "$files" || fail "the build failed"
 }
 
 node_binary() {

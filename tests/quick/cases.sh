@@ -53,6 +53,28 @@ from_elsewhere() {
 }
 check 'through a link, from another directory' is 0 '^g-set ' from_elsewhere
 
+# ---- the build --------------------------------------------------------------
+
+# build_with FILES STATUS [VARIABLE=VALUE]: ./run.sh with a make that compiles so many files, and ends with this status.
+build_with() {
+	mkdir -p "$scratch/make"
+	cat >"$scratch/make/make" <<-END
+		#!/bin/sh
+		case " \$* " in
+		*' -n '*) seq -f "echo 'CC %g.c'" $1 ;;
+		*) seq -f 'CC %g.c' $1 && exit $2 ;;
+		esac
+	END
+	chmod +x "$scratch/make/make"
+	{ env PATH="$scratch/make:$PATH" EDDY_PROGRESS='' ${3:+"$3"} ./run.sh echo --list >/dev/null; } 2>&1
+}
+
+check 'a log gets a line for each tenth of the build' \
+	test "$(build_with 50 0)" = "$(seq -f 'run.sh: compiling file %g of 50' 5 5 50)"
+check 'a short build is silent' test -z "$(build_with 3 0)"
+check 'progress can be turned off' test -z "$(build_with 50 0 EDDY_PROGRESS=off)"
+check 'a build that fails' is 1 '^run.sh: the build failed$' build_with 50 2
+
 # ---- missing packages -------------------------------------------------------
 
 # A PATH without a compiler, and with an apt-get that only records its arguments.
