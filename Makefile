@@ -1,5 +1,6 @@
 # Everything is found by wildcard: a new node, workload, checker or test is a
 # new file and nothing else. Objects are under build/, or under BUILD=DIR.
+# A line that begins with ## is what `make help` says of the target below it.
 # The scripts in harness/make/ generate files, and those in harness/package/ install and pack.
 
 # No built-in rules: they would try to remake the dependency files that are included below. make 3.81, which
@@ -94,13 +95,15 @@ programs  := $(nodes:%=$(BUILD)/bin/%) $(broken:%=$(BUILD)/broken/%)
 
 .PHONY: all test test-more fuzzers sanitize valgrind soak gallery renew specs coverage load bench bench-count tidy format \
 	rewrite install uninstall handout deb dist archive release arm64 test-arm check-macos clean help programs FORCE
+## builds eddy and all nodes, as `make` alone does
 all programs: $(programs) $(BUILD)/bin/eddy
 	@missing=; for program in $(programs); do [ -e $$program ] || missing="$$missing $${program##*/}"; done; \
 	[ -z "$$missing" ] || { echo "make: not built, because of the errors above:$$missing (all else is)" >&2; exit 1; }
 
+## prints this list
 help:
-	@echo 'make [all] test test-more sanitize valgrind soak gallery renew specs coverage load bench bench-count tidy' \
-	    'format rewrite install uninstall deb dist archive release handout arm64 test-arm check-macos clean'
+	@sed -n '/^## /{p;n;p;}' Makefile | while read -r mark text && IFS=: read -r targets rest; do \
+	    for target in $$targets; do printf '%-15s %s\n' $$target "$$text"; done; done
 
 # ---- build ---------------------------------------------------------------------
 
@@ -258,22 +261,25 @@ $(BUILD)/bench/%: tests/bench/%.c $(BUILD)/libharness.a $(BUILD)/libcommon.a
 	$(call say,CC,$<)$(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(LDFLAGS) -o $@ $< $(BUILD)/libharness.a $(BUILD)/libcommon.a \
 	    $(program_libs)
 
+## builds the targets of libFuzzer, with clang
 fuzzers: all $(fuzzers:%=$(BUILD)/fuzz/%)
 
 # ONLY='NAME...' chooses parts of test, test-more, sanitize, tidy and soak. Only the programs of these parts are built.
 programs_for = programs=$$(BUILD=$(BUILD) $(1) --programs) && $(MAKE) --no-print-directory programs $$programs
 
+## runs the quick tests; ONLY='PART...' runs some, here and in test-more, sanitize, soak and tidy
 test: all $(BUILD)/test-deps
 	+@$(call programs_for,tests/run.sh)
 	@BUILD=$(BUILD) tests/run.sh
 
-# What needs packages of its own, or other languages.
+## runs the tests that take longer, or need further packages or other languages
 test-more: all $(BUILD)/test-deps
 	+@$(call programs_for,tests/run.sh more)
 	@BUILD=$(BUILD) MAKE='$(MAKE)' $(patching) tests/run.sh more
 
 with_sanitizers = $(MAKE) BUILD=$(BUILD)/sanitize \
 	CFLAGS='-O1 -g -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=undefined'
+## runs the quick tests under AddressSanitizer and UBSan
 sanitize:
 	+@$(with_sanitizers) test
 # One program: eddy proposes it where one has crashed.
@@ -283,11 +289,13 @@ $(BUILD)/sanitize/broken/%: FORCE
 	+@$(with_sanitizers) $@
 
 # With shared libraries: it can put nothing in place of functions that are linked in.
+## runs each node under valgrind
 valgrind:
 	@./run.sh --deps valgrind >&2
 	@$(MAKE) BUILD=$(BUILD)/valgrind STATIC=no all
 	@BUILD=$(BUILD)/valgrind tests/valgrind/valgrind.sh
 
+## runs the long tests, and continues where they stopped
 soak: all $(BUILD)/unit/test_lin_kv_availability $(BUILD)/unit/test_lin_kv_memory $(BUILD)/unit/test_out_of_memory \
 	$(BUILD)/unit/more_first_command
 	@BUILD=$(BUILD) MAKE='$(MAKE)' $(patching) tests/soak/soak.sh
@@ -297,17 +305,20 @@ patching = COMPILE='$(CC) -std=c11 $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(LDFLAGS
 
 # NAME='one another' for some of them; BRIEF=1 without the sweeps of right nodes; TABLE=1 for the table in Markdown;
 # RUN=NAME for the known run of one, or with FLAGS='--seed 7' for another.
+## checks that eddy finds each planted bug
 gallery: all
 	@./run.sh --deps gallery >&2
 	@BUILD=$(BUILD) $(patching) tests/gallery/gallery.sh \
 	    $(if $(RUN),--run $(RUN) $(FLAGS),$(if $(TABLE),--table,$(if $(BRIEF),--brief)) $(NAME))
 
 # Patches whose code has moved, and known seeds that have shifted. NAME='one another' for some of them.
+## regenerates all that a change has outdated; read the difference
 renew: all
 	@./run.sh --deps gallery >&2
 	@BUILD=$(BUILD) $(patching) tests/gallery/renew.sh $(NAME)
 
-# The specifications in TLA+, and runs of their nodes. TLA2TOOLS names TLC. SEEDS=n for so many runs of each node.
+# TLA2TOOLS names TLC. SEEDS=n for so many runs of each node.
+## checks the specifications in TLA+, and runs of their nodes
 specs: all
 	@./run.sh --deps gallery >&2
 	@BUILD=$(BUILD) $(patching) tests/specs/specs.sh
@@ -320,50 +331,60 @@ $(BUILD)/coverage/%.o: %.c $(BUILD)/config.mk $(precompiled)
 	$(call say,CC,$<)$(compile) -O0 --coverage
 $(BUILD)/coverage/eddy: $(BUILD)/obj/harness/main.o $(coverage_o) $(BUILD)/libharness.a $(BUILD)/libcommon.a
 	$(call say,LD,$@)$(link) --coverage
+## lists the lines of nodes and algorithms that swarms never run
 coverage: all $(BUILD)/coverage/eddy
 	@BUILD=$(BUILD) tests/coverage/coverage.sh $(coverage_o)
 
+## overloads eddy, and checks that nothing is lost unnoticed
 load: all
 	@BUILD=$(BUILD) tests/load/load.sh
 
+## measures speed and memory, and fails if a limit is missed; PARTS='...' runs some parts
 bench: all $(benches:%=$(BUILD)/bench/%)
 	@./run.sh --deps counts >&2
 	@BUILD=$(BUILD) CC='$(CC)' CFLAGS='$(CFLAGS)' $(patching) tests/bench/bench.sh
 
 # Where tests/bench/search.sh and minimise.sh get their flags when they are run alone.
 .PHONY: bench-search bench-minimise
+## runs this slow part of bench, which plain bench leaves out
 bench-search bench-minimise: bench-%: all
 	@BUILD=$(BUILD) $(patching) tests/bench/$*.sh
 
+## counts the instructions of the hot paths, and compares them with tests/bench/counts
 bench-count: all $(BUILD)/bench/transactions
 	@./run.sh --deps counts >&2
 	@BUILD=$(BUILD) CC='$(CC)' CFLAGS='$(CFLAGS)' tests/bench/count.sh
 
-# All programs for Linux on arm64, in $(BUILD)/cross/arm64.
+## builds all programs for Linux on arm64, in build/cross/arm64
 arm64:
 	+@MAKE='$(MAKE)' harness/package/cross.sh $(BUILD) arm64 all
 
-# The tracer there, in an emulated machine.
+## tests the tracer on arm64, in an emulated machine
 test-arm: all
 	@BUILD=$(BUILD) MAKE='$(MAKE)' tests/arm/traced.sh
 
+## checks that all programs compile and link for macOS
 check-macos:
 	@BUILD=$(BUILD) MAKE='$(MAKE)' tests/more/cross.sh aarch64-macos x86_64-macos
 
 # ---- upkeep --------------------------------------------------------------------
 
+## runs the linters and the project's own rules
 tidy: all
 	@./run.sh --deps tidy >&2
 	@BUILD=$(BUILD) CC='$(CC)' TIDY_FLAGS='$(CPPFLAGS) $(pkg_cflags)' tests/lint/tidy.sh
 
 # What is compared with what was written down before: written down anew. Read the difference.
+## is an older name of renew
 rewrite: all $(BUILD)/unit/test_raft_scenarios
 	REWRITE=1 $(BUILD)/unit/test_raft_scenarios
 
+## formats the C files
 format:
 	@./run.sh --deps tidy >&2
 	clang-format -i $$(git ls-files '*.c' '*.h')
 
+## removes the build
 clean:
 	rm -rf $(BUILD)
 
@@ -380,33 +401,38 @@ installing = VERSION='$(version)' COMMANDS='$(commands)' COMPAT_HEADERS='$(if $(
 	NODE_CFLAGS='$(call node_cflags,$${home})' NODE_LIBS='$(call on_target,$(pkg_libs))' \
 	SANITIZERS='$(sanitizers)' STRIP='$(STRIP)' HOST_EDDY='$(HOST_EDDY)'
 
+## installs under PREFIX (/usr/local), with DESTDIR before it
 install: all
 	$(call say,INSTALL,$(DESTDIR)$(prefix))$(installing) SMALL='$(SMALL)' \
 	    harness/package/install.sh $(BUILD) '$(DESTDIR)' '$(prefix)'
 
+## removes what install has put there
 uninstall:
 	$(call say,UNINSTALL,$(DESTDIR)$(prefix))harness/package/uninstall.sh '$(DESTDIR)$(prefix)' $(commands)
 
-# An installation for students, without the nodes of tests/broken/.
+## packs an installation for students, without the planted bugs
 handout: all
 	$(call say,TAR,$(BUILD)/eddy-handout.tar.gz)$(installing) AR='$(AR)' PROGRAM_LIBS='$(program_libs)' \
 	    COMPILE='$(CC) $(CPPFLAGS) $(pkg_cflags)' LINK='$(CC) $(CFLAGS) $(LDFLAGS)' \
 	    harness/package/handout.sh $(BUILD) \
 	    $(filter-out $(BUILD)/gen/registry.o $(BUILD)/obj/tests/broken/%,$(harness_o) $(nodes_o))
 
+## builds the packages for Debian
 deb: all
 	@./run.sh --deps deb >&2
 	@MAKE='$(MAKE)' harness/package/deb.sh $(BUILD) $(version)
 
+## packs the sources
 dist:
 	@harness/package/dist.sh $(BUILD)
 
-# An installation in one download: for the processor of this build, and for both.
 processor = $(firstword $(subst -, ,$(shell $(CC) -dumpmachine)))
 ARCHIVES ?= $(BUILD)/release
+## packs an installation for this processor into one download
 archive: all
 	@$(installing) harness/package/archive.sh $(BUILD) $(ARCHIVES) $(processor)
 
+## packs such downloads for x86-64 and arm64
 release: archive
 	+@MAKE='$(MAKE)' harness/package/cross.sh $(BUILD) $(if $(filter aarch64,$(processor)),amd64,arm64) \
 	    ARCHIVES=$(ARCHIVES) archive

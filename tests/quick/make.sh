@@ -92,6 +92,25 @@ needs_no_flag_r() {
 		! grep '^%: %.o' output
 }
 
+help_has_every_target() {
+	LC_ALL=C MAKEFLAGS='' BUILD=build make -n -p help | sed -n 's/^\.PHONY: //p' | tr ' ' '\n' | grep -v -x FORCE |
+		sort -u >targets && [ -s targets ] &&
+		MAKEFLAGS='' MAKELEVEL=0 make help | awk 'NF > 1 { print $1 }' | sort | diff targets -
+}
+
+# flags_for FILE [VARIABLE=VALUE]...: prints the flags that optimise this file, and those that help to debug it.
+flags_for() {
+	file=$1
+	shift
+	env -u CFLAGS -u DEBUG_INFO MAKEFLAGS='' MAKELEVEL=0 BUILD=build make -n -W "$file" "$@" "build/obj/${file%.c}.o" |
+		grep -F " $file" | tr ' ' '\n' | grep -e '^-[Og]' | xargs
+}
+
+check 'help has a line for each target' help_has_every_target
+check 'a node can be debugged' test "$(flags_for nodes/echo.c)" = '-O2 -g -O1'
+check 'the runtime is fast, and can be debugged' test "$(flags_for common/runtime/stdio.c)" = '-O2 -g'
+check 'CFLAGS apply as they are' test "$(flags_for harness/lab/track.c CFLAGS=-O3)" = -O3
+check 'DEBUG_INFO= leaves none' test "$(flags_for harness/value/value.c DEBUG_INFO=)" = -O2
 check 'make 3.81 chooses the same rules' special_rules_come_first
 check 'make 3.81 has no built-in rules to link with' needs_no_flag_r
 check 'a node that does not compile is left out' does_not_compile
@@ -100,7 +119,6 @@ check 'a node that does not link is left out' does_not_link
 check 'once mended, they are in eddy' is_mended
 command -v objcopy >/dev/null && check 'two nodes may have functions of one name' same_names
 check 'what is built is left alone' has_nothing_to_do
-
 
 # This comes last, since everything would be compiled again after it.
 inner_build_begins_anew() {
