@@ -43,7 +43,7 @@ savings	 = $(if $(filter $(hot),$<),,$(if $(filter $(cold),$<),-Og,-O1))
 # People debug nodes and the runtime. Of eddy's own code, a debugger only learns the functions and lines.
 savings	+= $(if $(filter harness/% workloads/%,$<),$(DEBUG_INFO:-g=-g1))
 # gcc parses the usual system headers only once. Other compilers just include them.
-savings	+= -include usual_headers.h
+savings	+= -include usual_headers.h -pipe
 precompiled = $(BUILD)/gen/usual_headers.h.gch
 node_linker = $(fast_linker)
 endif
@@ -311,11 +311,11 @@ gallery: all
 	@BUILD=$(BUILD) $(patching) tests/gallery/gallery.sh \
 	    $(if $(RUN),--run $(RUN) $(FLAGS),$(if $(TABLE),--table,$(if $(BRIEF),--brief)) $(NAME))
 
-# Patches whose code has moved, and known seeds that have shifted. NAME='one another' for some of them.
+# ONLY='PART...', or NAME='one another' for planted bugs, chooses some of it.
 ## regenerates all that a change has outdated; read the difference
-renew: all
+renew: all $(BUILD)/unit/test_raft_scenarios
 	@./run.sh --deps gallery >&2
-	@BUILD=$(BUILD) $(patching) tests/gallery/renew.sh $(NAME)
+	@BUILD=$(BUILD) $(patching) tests/renew.sh $(NAME)
 
 # TLA2TOOLS names TLC. SEEDS=n for so many runs of each node.
 ## checks the specifications in TLA+, and runs of their nodes
@@ -374,8 +374,7 @@ tidy: all
 	@./run.sh --deps tidy >&2
 	@BUILD=$(BUILD) CC='$(CC)' TIDY_FLAGS='$(CPPFLAGS) $(pkg_cflags)' tests/lint/tidy.sh
 
-# What is compared with what was written down before: written down anew. Read the difference.
-## is an older name of renew
+## renews only Raft's expected traces
 rewrite: all $(BUILD)/unit/test_raft_scenarios
 	REWRITE=1 $(BUILD)/unit/test_raft_scenarios
 
@@ -410,12 +409,15 @@ install: all
 uninstall:
 	$(call say,UNINSTALL,$(DESTDIR)$(prefix))harness/package/uninstall.sh '$(DESTDIR)$(prefix)' $(commands)
 
+# Students write these nodes themselves.
+solutions = broadcast-plain kafka-plain txn-rw-register-plain
 ## packs an installation for students, without the planted bugs
 handout: all
 	$(call say,TAR,$(BUILD)/eddy-handout.tar.gz)$(installing) AR='$(AR)' PROGRAM_LIBS='$(program_libs)' \
 	    COMPILE='$(CC) $(CPPFLAGS) $(pkg_cflags)' LINK='$(CC) $(CFLAGS) $(LDFLAGS)' \
-	    harness/package/handout.sh $(BUILD) \
-	    $(filter-out $(BUILD)/gen/registry.o $(BUILD)/obj/tests/broken/%,$(harness_o) $(nodes_o))
+	    SOLUTIONS='$(solutions)' harness/package/handout.sh $(BUILD) \
+	    $(filter-out $(BUILD)/gen/registry.o $(BUILD)/obj/tests/broken/% $(solutions:%=$(BUILD)/obj/nodes/%.o), \
+	    $(harness_o) $(nodes_o))
 
 ## builds the packages for Debian
 deb: all

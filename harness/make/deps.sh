@@ -51,7 +51,11 @@ look_fuzz() {
 	fi
 }
 
-look_gallery() { have patch || need patch patch patch ''; }
+look_gallery() {
+	have patch || need patch patch patch ''
+	have python3 || need Python python3 python3 python
+}
+
 look_sweep() { have parallel || need 'GNU parallel' parallel parallel parallel; }
 
 look_awks() {
@@ -96,6 +100,7 @@ look_servers() {
 }
 
 look_manual() {
+	have jq || need jq jq jq jq
 	have mandoc || need mandoc mandoc mandoc mandoc
 	have zsh || need zsh zsh zsh zsh
 	have xmllint || need xmllint libxml2-utils libxml2 libxml2

@@ -1,11 +1,12 @@
 #!/bin/sh
 #
 # `make handout`: handout.sh BUILD OBJECT... packs an installation for students into BUILD/eddy-handout.tar.gz. The
-# nodes of tests/broken/ are taken out, since their names tell their bugs. So eddy is linked anew, from the objects
-# and a registry without those nodes. The Makefile sets what install.sh needs, and:
+# nodes of tests/broken/ are taken out, since their names tell their bugs, and so are the solutions. So eddy is linked
+# anew, from the objects and a registry without those nodes. The Makefile sets what install.sh needs, and:
 #
 #	COMPILE, LINK, AR	the commands, with their flags
 #	PROGRAM_LIBS		the libraries that eddy needs
+#	SOLUTIONS		the nodes that solve what students are asked to solve
 #
 # shellcheck disable=SC2086 # commands and libraries are words
 
@@ -21,11 +22,16 @@ harness/package/install.sh "$build" "$handout" ''
 (cd "$handout" && rm -rf lib/pkgconfig share/bash-completion share/zsh)
 
 rm -r "$handout/lib/eddy/broken"
+left_out='broken:[^ "]*'
+for node in $SOLUTIONS; do
+	rm "$handout/bin/$node" "$handout/lib/eddy/bin/$node"
+	left_out="$left_out|$node"
+done
 for cases in workloads/*/cases; do
-	sed '/^broken:/d' "$cases" >"$handout/share/eddy/$cases"
+	grep -v -E "^($left_out) " "$cases" >"$handout/share/eddy/$cases"
 done
 
-grep -v '"broken:' "$build/gen/registry.c" | $COMPILE -c -o "$handout/table.o" -x c -
+grep -v -E "\"($left_out)\"" "$build/gen/registry.c" | $COMPILE -c -o "$handout/table.o" -x c -
 rm "$library"
 $AR qcs "$library" "$build/obj/harness/main.o" "$handout/table.o" "$@"
 rm "$handout/table.o"

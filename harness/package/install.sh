@@ -78,7 +78,7 @@ install_libraries() {
 
 # The pages, the examples, and the cases and labs of the workloads. The C files of a workload itself are part of eddy.
 install_data() {
-	copy "$to/share/eddy" README.md nodes/*/README.md examples \
+	copy "$to/share/eddy" README.md nodes/README.md nodes/*/README.md examples \
 		$(printf '%s\n' docs/* workloads/*/* | grep -v -e '\.[ch]$' -e '^docs/man$')
 }
 

@@ -268,6 +268,11 @@ check 'it has no sources but those of the labs' test -z "$(cd "$scratch/eddy-han
 		-name tests -o -name broken -o -name '*.c' ! -path '*/lab*')"
 check 'no bug has a name in it' expect 1 grep -r -l -e BUG_GIVES_UP -e broken:broadcast-once \
 	"$scratch/eddy-handout/bin" "$scratch/eddy-handout/lib"
+for node in broadcast-plain kafka-plain txn-rw-register-plain; do
+	check "it has no $node" test -z "$(find "$scratch/eddy-handout" -name "$node*")"
+	check 'nor can its eddy run that' says 254 "$node" "$eddy" sim -w "${node%-plain}" --node "$node"
+	check 'nor has it a case for that' lacks "^$node " "$scratch/eddy-handout/share/eddy/workloads/${node%-plain}/cases"
+done
 begin broadcast c && solve broadcast c "$me"
 check 'a lab can be done with it' says 0 '^100 of 100' "$eddy" lab --in "$me"
 check 'its chapters have their figures' cmp workloads/broadcast/lab/lost.svg "$me/lost.svg"

@@ -112,6 +112,8 @@ follow() { # PAGE
 			[[ ! $command =~ ^(build/bin/)?eddy\  ]] || check "the flags of $command" has_flags "$command"
 		elif [[ $command == *--bin\ [!b]* || $command == *glomers* ]] && ! $can_trace; then
 			echo "skipped $about$command: this machine cannot trace"
+		elif [[ $command == jq* ]] && ! has jq; then
+			continue
 		elif [ ! -e "${file%.command}.indented" ]; then
 			check "$command" prints "${file%.command}"
 		elif [[ $command =~ ^((make\ \&\&\ )?build/bin/eddy|eddy|(\./)?maelstrom|cp|jq|ln|patch)\  ]]; then

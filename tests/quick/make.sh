@@ -23,7 +23,6 @@ make_it() {
 	return $met
 }
 
-says() { grep -q -e "$1" output || { echo "make did not say: $1" && return 1; }; }
 # Work for programs that are not named like a workload.
 knows() { build/bin/eddy list | grep -q "^  $1 " && [ -x "build/bin/$1" ]; }
 knows_nothing_of() { ! build/bin/eddy list | grep -q "^  $1 " && [ ! -e "build/bin/$1" ]; }
@@ -31,25 +30,25 @@ knows_nothing_of() { ! build/bin/eddy list | grep -q "^  $1 " && [ ! -e "build/b
 does_not_compile() {
 	echo 'int unfinished = ;' >nodes/unfinished.c
 	echo 'int unfinished = ;' >>nodes/broadcast-flood.c # was fine before
-	make_it 2 && says '^nodes/unfinished.c:1:.* error: ' && says '^nodes/broadcast-flood.c:.* error: ' &&
-		says 'not built.*: broadcast-flood unfinished ' && knows lin-kv-proxy && knows_nothing_of unfinished && knows_nothing_of broadcast-flood
+	make_it 2 && has_line '^nodes/unfinished.c:1:.* error: ' output && has_line '^nodes/broadcast-flood.c:.* error: ' output &&
+		has_line 'not built.*: broadcast-flood unfinished ' output && knows lin-kv-proxy && knows_nothing_of unfinished && knows_nothing_of broadcast-flood
 }
 
-still_does_not() { make_it 2 && says '^nodes/unfinished.c:1:.* error: ' && knows lin-kv-proxy; }
+still_does_not() { make_it 2 && has_line '^nodes/unfinished.c:1:.* error: ' output && knows lin-kv-proxy; }
 
 # People begin with a copy of another node, and call functions that do not exist yet.
 does_not_link() {
 	cp nodes/echo.c nodes/unfinished.c
 	cp "$tree/nodes/broadcast-flood.c" nodes/broadcast-flood.c
 	echo 'void not_yet(void); void begun(void); void begun(void) { not_yet(); }' >>nodes/broadcast-flood.c
-	make_it 2 && says "nodes/unfinished.c:1: error: it must define 'const struct program unfinished_program'" &&
-		says 'undefined reference to .not_yet' && knows lin-kv-proxy && knows_nothing_of unfinished && knows_nothing_of broadcast-flood
+	make_it 2 && has_line "nodes/unfinished.c:1: error: it must define 'const struct program unfinished_program'" output &&
+		has_line 'undefined reference to .not_yet' output && knows lin-kv-proxy && knows_nothing_of unfinished && knows_nothing_of broadcast-flood
 }
 
 is_mended() {
 	sed 's/echo_program/unfinished_program/' nodes/echo.c >nodes/unfinished.c
 	cp "$tree/nodes/broadcast-flood.c" nodes/broadcast-flood.c
-	make_it 0 && knows unfinished && knows broadcast-flood && says '^CC nodes/unfinished.c$' && ! grep -q -e '-std=c11' output
+	make_it 0 && knows unfinished && knows broadcast-flood && has_line '^CC nodes/unfinished.c$' output && ! grep -q -e '-std=c11' output
 }
 
 # Two nodes have functions of the same name that are not static.
@@ -88,7 +87,7 @@ special_rules_come_first() {
 # make 3.81 ignores a -r that the Makefile sets. Its built-in rules would then link each NAME.d from a NAME.d.o.
 needs_no_flag_r() {
 	sed '/^MAKEFLAGS += -r$/d' Makefile >without-r &&
-		MAKEFLAGS='' BUILD=build make -f without-r -n -p help >output && says '^build/main/%.o:' &&
+		MAKEFLAGS='' BUILD=build make -f without-r -n -p help >output && has_line '^build/main/%.o:' output &&
 		! grep '^%: %.o' output
 }
 
