@@ -31,7 +31,9 @@
  *
  * JSON values are jansson's (json_t). A function that "steals" one takes over
  * the caller's reference; "borrowed" means that the reference stays where it
- * is, so call json_incref() on what you want to keep.
+ * is, so call json_incref() on what you want to keep. In the formats of
+ * json_pack() and node_unpack(), "s" is a string, "i" an int, "I" a json_int_t,
+ * and "o" any JSON value. json_pack() steals an "o", and only borrows an "O".
  */
 #ifndef NODE_H
 #define NODE_H

@@ -21,12 +21,13 @@
  *	topology             client to node; acknowledged and ignored
  *	gossip {values}      node to neighbour; the reply is gossip_ok
  *
- * Promises: every node answers at any time. A read may lack recent values. On a
- * network that works, a value is everywhere after two latencies and twice BATCH_MS.
- * A node that is cut off from the hub catches up when the partition has healed.
+ * Promises: every node answers at any time. A read may lack recent values. A node
+ * that is cut off from the hub catches up when the partition has healed. Without
+ * faults, a value is everywhere after two latencies and twice BATCH_MS, provided
+ * that a round trip is shorter than WINDOW batches take.
  *
- * Assumes: no node is killed, for the values are only in memory; and what a
- * neighbour lacks fits into a message.
+ * Assumes: no node is killed, for the values are only in memory; and all values fit
+ * into a message.
  *
  * broadcast.c has a disk, and goes round a hub that is silent. It also waits longer
  * at the hub, and sends its acknowledgements along with other messages:

@@ -8,9 +8,10 @@
  *
  * Why it works: one node numbers all messages of a key, so no two get the same
  * offset. A node sends one batch at a time to each other node, and repeats it until
- * it is acknowledged, so batches arrive in order. Every copy is therefore a prefix
- * of the owner's log, and a poll may be stale but never skips a message. Committed
- * offsets merge by their maximum, which does not depend on order or repetition.
+ * it is acknowledged. So new messages arrive in order, and the receiver knows a
+ * repeated one by its offset. Every copy is therefore a prefix of the owner's log,
+ * and a poll may be stale but never skips a message. Committed offsets merge by
+ * their maximum, which does not depend on order or repetition.
  *
  * Messages:
  *	send {key, msg}                client to node, and node to owner; send_ok {offset}
@@ -26,7 +27,8 @@
  * Assumes:
  * - No node is killed. It would forget its logs, and give out their offsets again.
  * - The network does not double a forwarded send: it would be appended twice.
- * - All nodes have the same list of nodes, and what one lacks fits into a message.
+ * - All nodes have the same list of nodes.
+ * - The reply to a poll fits into a message, and so does all that a node lacks.
  *
  * kafka.c has a disk, numbers its forwarded sends so that it can repeat them, and
  * can wait for a majority of copies. So it tolerates kills and doubled messages:
@@ -38,6 +40,8 @@
  * Source: Kreps, Narkhede and Rao, Kafka: a Distributed Messaging System for Log
  * Processing (NetDB 2011).
  */
+#include <string.h>
+
 #include "node.h"
 
 #define BATCH_MS           100
@@ -84,7 +88,7 @@ append(struct kafka *k, const char *key, json_t *msg)
 	json_array_append(json_object_get(k->logs, key), msg);
 }
 
-/* Both objects map keys to offsets. Each offset of `ours` becomes the greater of both. */
+/* Both objects map keys to offsets. Each offset of `ours` becomes the greater of both; a missing one reads as 0. */
 static void
 merge_offsets(json_t *ours, json_t *theirs)
 {
@@ -124,30 +128,47 @@ relay_reply(struct node *n, const struct message *reply, void *request)
 		request_reply(request, json_copy(reply->body));
 }
 
+/* node_defer() keeps the client's request open beyond this handler, until relay_reply() answers it. */
 static void
-handle_send(struct node *n, const struct message *m)
+forward(struct node *n, const struct message *m, int owner)
+{
+	struct request *request = node_defer(n, m);
+
+	node_rpc(n, node_peer(n, owner), json_copy(m->body), FORWARD_TIMEOUT_MS, relay_reply, request, NULL);
+}
+
+/* Only a key's owner does this. Returns the message's offset. */
+static json_int_t
+append_and_tell(struct node *n, const char *key, json_t *msg)
 {
 	struct kafka *k = node_state(n);
-	const char *key;
-	json_t *msg;
-	json_int_t offset;
-	int owner;
+	json_int_t offset = next_offset(k, key);
+	json_auto_t *entry = json_pack("{s:s, s:I, s:O}", "key", key, "offset", offset, "msg", msg);
 
-	if (!node_unpack(n, m, "{s:s, s:o}", "key", &key, "msg", &msg))
-		return; /* the client has been sent an error */
-	owner = owner_of(n, key);
-	if (owner != node_index(n)) {
-		node_rpc(n, node_peer(n, owner), json_copy(m->body), FORWARD_TIMEOUT_MS, relay_reply, node_defer(n, m),
-		    NULL);
-		return;
-	}
-	offset = next_offset(k, key);
 	append(k, key, msg);
 	for (int i = 0; i < node_count(n); i++)
 		if (i != node_index(n))
-			json_array_append_new(k->peers[i].appends,
-			    json_pack("{s:s, s:I, s:O}", "key", key, "offset", offset, "msg", msg));
-	node_reply(n, m, json_pack("{s:s, s:I}", "type", "send_ok", "offset", offset));
+			json_array_append(k->peers[i].appends, entry);
+	return offset;
+}
+
+static void
+handle_send(struct node *n, const struct message *m)
+{
+	const char *key;
+	size_t length;
+	json_t *msg;
+	int owner;
+
+	if (!node_unpack(n, m, "{s:s%, s:o}", "key", &key, &length, "msg", &msg))
+		return; /* the client has been sent an error */
+	owner = owner_of(n, key);
+	if (length != strlen(key))
+		node_error(n, m, ERROR_MALFORMED_REQUEST, "a key must not contain NUL");
+	else if (owner != node_index(n))
+		forward(n, m, owner);
+	else
+		node_reply(n, m, json_pack("{s:s, s:I}", "type", "send_ok", "offset", append_and_tell(n, key, msg)));
 }
 
 static void

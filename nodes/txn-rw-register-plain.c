@@ -10,11 +10,12 @@
  *
  * Why it works: a handler runs a whole transaction, and a new version replaces the
  * old one before anybody else can look. So nobody reads an intermediate value, and
- * since nothing aborts, nobody reads an aborted one. The clock is ahead of every
- * version that the node has seen. So a transaction is later than all whose values
- * it reads or overwrites, and these dependencies cannot form a cycle. Together that
- * is read committed. The latest version wins in whatever order versions arrive, so
- * all copies become equal.
+ * since nothing aborts, nobody reads an aborted one. The clock is never behind a
+ * version that the node has seen, and ticks for each transaction. So a transaction
+ * is later than all whose values it reads or overwrites, and these dependencies
+ * cannot form a cycle. Together that is read committed. The writes of a transaction
+ * also travel in one batch, so a reader sees all of them or none: read atomic. The
+ * latest version wins in whatever order versions arrive, so all copies become equal.
  *
  * Messages:
  *	txn {txn}             client to node; the reply is txn_ok {txn}

@@ -167,6 +167,7 @@ test_bad_requests_change_nothing(void **state)
 
 	world_new(&w, registry_find("kafka-plain"), 1, 1, NULL);
 	assert_member(ask(&w, 0, "{\"type\":\"send\",\"key\":1,\"msg\":1}"), "code", "12");
+	assert_member(ask(&w, 0, "{\"type\":\"send\",\"key\":\"a\\u0000b\",\"msg\":1}"), "code", "12");
 	assert_member(ask(&w, 0, "{\"type\":\"poll\",\"offsets\":{\"a\":-1}}"), "code", "12");
 	assert_member(ask(&w, 0, "{\"type\":\"commit_offsets\",\"offsets\":{\"a\":1,\"b\":\"2\"}}"), "code", "12");
 	assert_member(ask(&w, 0, "{\"type\":\"list_committed_offsets\",\"keys\":[\"a\"]}"), "offsets", "{}");
