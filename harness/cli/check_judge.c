@@ -158,13 +158,13 @@ run_checker(struct arena *arena, const struct history *history, const struct sub
 /* Adds what a run would find. For other people's histories of Jepsen's workloads, only --strict changes the verdict. */
 static const struct value *
 with_evasions(struct arena *arena, const struct value *results, const struct history *history,
-    const struct workload *workload, const struct test_options *test)
+    const struct workload *workload, const struct test_options *test, const struct check_options *check)
 {
 	bool is_own = workload != NULL && (workload->maelstrom_lacks || is_of_eddy(history));
 	bool decides = is_own && (workload->maelstrom_lacks || !test->as_maelstrom);
 
 	if (is_own)
-		results = evasion_judge_errors(arena, results, history, workload, decides);
+		results = evasion_judge_errors(arena, results, history, workload, check, decides);
 	return evasion_judge_finals(arena, results, history, workload, SIZE_MAX, decides || test->check.strict);
 }
 
@@ -185,7 +185,7 @@ judge_as(struct arena *arena, const struct keyed_history *histories, const struc
 		return check_unjudged(arena, plain, why);
 	results = run_checker(arena, keyed ? histories->pairs : plain, subject, keyed, *check);
 	return (struct judgement){
-	    .results = with_evasions(arena, results, plain, subject->workload, test),
+	    .results = with_evasions(arena, results, plain, subject->workload, test, check),
 	    .name = subject->name,
 	    .histories = subject->histories,
 	    .is_workload = subject->workload != NULL,
@@ -221,7 +221,7 @@ check_judge(struct arena *arena, const struct history *history, const struct opt
 		return (struct judgement){
 		    .results = with_evasions(arena,
 			check_all(arena, history, check, given->checker.check, given->checker.explain.meanings),
-			history, given, &options->test),
+			history, given, &options->test, check),
 		    .name = given->name,
 		    .history = history,
 		};

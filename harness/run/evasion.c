@@ -16,6 +16,7 @@
 /* Refusals within this time are one occasion. An outage, as during an election, may last longer. */
 #define OCCASION_NS (S_NS / 4)
 #define OUTAGE_NS   S_NS
+#define LATE_MS     10 /* beyond a round trip, for the time that nodes and messages take besides the latency */
 
 #define REQUEST_SHOWN 200 /* bytes */
 
@@ -56,6 +57,8 @@ group_of(struct groups *groups, const char *node, const char *f)
 /* ---- errors ------------------------------------------------------------------------ */
 
 struct refusals {
+	int64_t startup_ns;      /* how long a cluster may need to start */
+	int64_t timeout_ns;      /* an outage that is reported this late is a time-out */
 	struct groups kinds;     /* each with its first success */
 	size_t open, operations; /* under way, and completed */
 	size_t count, occasions;
@@ -107,9 +110,10 @@ static bool
 is_excused(struct refusals *refusals, const struct op *invocation, const struct op *op)
 {
 	const struct op *success = group_of(&refusals->kinds, "", op->f)->success;
+	bool is_starting =
+	    success == NULL ? invocation->time < refusals->startup_ns : invocation->time - success->time < OUTAGE_NS;
 
-	return is_outage(op) && (success == NULL || invocation->time - success->time < OUTAGE_NS ||
-				    op->time - invocation->time >= OUTAGE_NS);
+	return is_outage(op) && (is_starting || op->time - invocation->time >= refusals->timeout_ns);
 }
 
 static void
@@ -201,11 +205,14 @@ with_error(struct arena *arena, const struct value *result, const struct refusal
 
 const struct value *
 evasion_judge_errors(struct arena *arena, const struct value *results, const struct history *history,
-    const struct workload *workload, bool decides)
+    const struct workload *workload, const struct check_options *options, bool decides)
 {
 	const struct value *result = value_get(results, "workload");
-	struct refusals refusals = {0};
+	struct refusals refusals = {.startup_ns = calm_begin(options).settle_ns, .timeout_ns = OUTAGE_NS};
 
+	/* A node that has waited for more than a round trip may have met a slow message. */
+	if (options->latency_ms > 0 && options->latency_ms < OUTAGE_NS / MS_NS / 2 - LATE_MS)
+		refusals.timeout_ns = (2 * options->latency_ms + LATE_MS) * MS_NS;
 	if (has_errors(history))
 		count_refusals(&refusals, history, workload);
 	free(refusals.kinds.items);

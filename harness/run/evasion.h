@@ -19,8 +19,8 @@ struct workload;
  * warning that shows the request. They make the verdict invalid if they are systematic: they come on five separate
  * occasions, and hit one operation in a hundred. docs/verdicts.md has the details.
  */
-const struct value *evasion_judge_errors(
-    struct arena *, const struct value *results, const struct history *, const struct workload *, bool decides);
+const struct value *evasion_judge_errors(struct arena *, const struct value *results, const struct history *,
+    const struct workload *, const struct check_options *, bool decides);
 
 /*
  * Makes the verdict unknown if a node has failed all its final operations of some kind. Final operations are those with

@@ -89,8 +89,8 @@ run_check(struct run *run, const struct test_options *test, const struct value *
 	results = check_all(
 	    arena, &run->history, &options, run->workload->checker.check, run->workload->checker.explain.meanings);
 	if (!options.is_never_calm)
-		results =
-		    evasion_judge_errors(arena, results, &run->history, run->workload, test_forbids_evasion(test));
+		results = evasion_judge_errors(
+		    arena, results, &run->history, run->workload, &options, test_forbids_evasion(test));
 	results = evasion_judge_finals(arena, results, &run->history, run->workload,
 	    workload_has_final(run->workload) ? run->final_from : SIZE_MAX,
 	    test_forbids_evasion(test) || options.strict);

@@ -28,6 +28,7 @@ shirks 1 '^no txn that writes succeeded in any seed' txn-list-append reads --see
 shirks 0 '^warning: no cas succeeded in this run' lin-kv refuses --swarm --seed 1 --liveness 0 --clients plain
 shirks 2 'no operation succeeded on any path' lin-kv refuses --concurrency 2 --explore --ops 2
 shirks 2 '^Unknown: no final read succeeded at n0' pn-counter forgets
+shirks 1 '^no add that raises succeeded in any seed' pn-counter stays-zero --seeds 1..2
 shirks 2 '^Unknown: no final read succeeded at n0' g-set dodges
 shirks 2 '^Unknown: no final read succeeded at n0' g-set dodges --as-maelstrom --strict
 shirks 0 '^warning: no final read succeeded at n0' g-set dodges --as-maelstrom
@@ -80,7 +81,8 @@ for latency in 0 100; do # but none overtakes init
 done
 
 shirks 1 '^Unknown: no read succeeded\.' causal refuses --time-limit 5 --seeds 1..2
-shirks 1 '^Unknown: no read returned an element' g-set refuses --seeds 1..2
+shirks 1 '^Unknown: no read returned an element' g-set refuses --time-limit 2 --recovery 1 --seeds 1..2
+shirks 1 ':refused-request' g-set refuses # no start takes so long
 check 'a search asks for no progress' says 0 'all were valid$' sim -w limit --node limit-bucket --node-count 2 \
 	--concurrency 2n --explore --states 200
 check 'too soon for members' says 2 '^Unknown: no client asked' sim -w members --node members-swim --time-limit 2 --recovery 1

@@ -45,15 +45,16 @@ passes(struct arena *arena, const struct history *history, const struct check_op
 
 /* Applies both rules to a history that its checker has passed, and frees the text. */
 static enum finding
-judge(const struct workload *workload, struct buffer *text, bool decides)
+judge_at(int64_t latency_ms, const struct workload *workload, struct buffer *text, bool decides)
 {
+	const struct check_options options = {.latency_ms = latency_ms};
 	const struct value *results;
 	enum finding finding;
 	struct history h;
 
 	history_from(&h, buffer_string(text));
-	results = check_one(&h.arena, &h, &(struct check_options){0}, passes, NULL);
-	results = evasion_judge_errors(&h.arena, results, &h, workload, decides);
+	results = check_one(&h.arena, &h, &options, passes, NULL);
+	results = evasion_judge_errors(&h.arena, results, &h, workload, &options, decides);
 	results = evasion_judge_finals(&h.arena, results, &h, workload, SIZE_MAX, decides);
 	if (verdict_of(results) == VERDICT_VALID)
 		finding = results_warning(results) != NULL ? WARNING : NOTHING;
@@ -62,6 +63,12 @@ judge(const struct workload *workload, struct buffer *text, bool decides)
 	history_free(&h);
 	buffer_free(text);
 	return finding;
+}
+
+static enum finding
+judge(const struct workload *workload, struct buffer *text, bool decides)
+{
+	return judge_at(0, workload, text, decides);
 }
 
 /* Judges a series that follows one success of its kind, at the time 0. */
@@ -145,12 +152,28 @@ a_start_or_a_time_out_is_no_refusal(void **state)
 	struct buffer text = {0};
 
 	(void)state;
-	add(&text, EVERY(1000, 9, UNAVAILABLE, .f = "read"));
+	add(&text, EVERY(1000, 8, UNAVAILABLE, .f = "read"));
 	assert_int_equal(judge(workload_find("text"), &text, true), NOTHING);
+	add(&text, EVERY(1000, 13, UNAVAILABLE, .f = "read"));
+	assert_int_equal(judge(workload_find("text"), &text, true), INVALID);
 	add(&text, EVERY(1000, 9, ABORT, .f = "read"));
 	assert_int_equal(judge(workload_find("text"), &text, true), INVALID);
 	assert_int_equal(after_success("text", EVERY(2000, 9, ERROR("timeout"), .takes_ms = 1000)), NOTHING);
 	assert_int_equal(after_success("text", EVERY(2000, 9, ABORT, .takes_ms = 1000)), INVALID);
+}
+
+static void
+a_time_out_may_be_as_short_as_a_round_trip(void **state)
+{
+	(void)state;
+	for (int takes_ms = 209; takes_ms <= 210; takes_ms++) {
+		struct buffer text = {0};
+
+		add(&text, (struct series){.outcome = OK});
+		add(&text, EVERY(2000, 9, ERROR("timeout"), .takes_ms = takes_ms));
+		assert_int_equal(
+		    judge_at(100, workload_find("text"), &text, true), takes_ms == 210 ? NOTHING : INVALID);
+	}
 }
 
 static void
@@ -194,6 +217,7 @@ main(void)
 	    cmocka_unit_test(allowed_errors_do_not_count),
 	    cmocka_unit_test(only_a_busy_cluster_may_be_full),
 	    cmocka_unit_test(a_start_or_a_time_out_is_no_refusal),
+	    cmocka_unit_test(a_time_out_may_be_as_short_as_a_round_trip),
 	    cmocka_unit_test(a_fault_excuses_what_follows),
 	    cmocka_unit_test(each_node_must_answer_a_final_read),
 	};

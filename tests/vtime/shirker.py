@@ -70,7 +70,9 @@ def election(kind, body):
 
 
 def pn_counter(kind, body):
-    """It forgets all adds, and dodges the final reads."""
+    """It forgets all adds, and dodges the final reads. Or it refuses all adds that would change the counter."""
+    if vice == "stays-zero":
+        return {"value": 0} if kind == "read" else refuse(22) if body["delta"] else {}
     return {} if kind == "add" else refuse(11) if now > 35000 else {"value": 0}
 
 

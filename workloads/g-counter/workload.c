@@ -58,6 +58,7 @@ const struct workload g_counter_workload = {
     .checker.figures = g_counter_figures,
 
     .liveness.kinds = kinds,
+    .liveness.subkinds = counter_subkinds,
 
     .faults.promises = promises,
 };

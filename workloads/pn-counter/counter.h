@@ -7,5 +7,7 @@
 /* Draws a read, or an add of -5 to 4. */
 void counter_draw(struct random *, struct arena *, struct op_template *);
 void counter_invoke(struct call *);
+/* Adds that raise the counter, and those that lower it. A node without any state can acknowledge an add of 0. */
+extern const struct subkind counter_subkinds[];
 
 #endif

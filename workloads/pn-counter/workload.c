@@ -51,6 +51,20 @@ counter_invoke(struct call *call)
 }
 
 static bool
+raises(const struct op *op)
+{
+	return strcmp(op->f, "add") == 0 && op->value->integer > 0;
+}
+
+static bool
+lowers(const struct op *op)
+{
+	return strcmp(op->f, "add") == 0 && op->value->integer < 0;
+}
+
+const struct subkind counter_subkinds[] = {{"add that raises", raises}, {"add that lowers", lowers}, {0}};
+
+static bool
 generate(void *state, struct random *random, struct arena *arena, const struct test_options *options,
     struct op_template *next)
 {
@@ -108,6 +122,7 @@ const struct workload pn_counter_workload = {
     .checker.histories.has_other_values = history_shape_reads_several,
 
     .liveness.kinds = kinds,
+    .liveness.subkinds = counter_subkinds,
 
     .faults.promises = promises,
 };
