@@ -46,9 +46,9 @@ static struct group *
 group_of(struct groups *groups, const char *node, const char *f)
 {
 	node = node != NULL ? node : "";
-	for (struct group *group = groups->items; group < groups->items + groups->count; group++)
-		if (strcmp(group->node, node) == 0 && strcmp(group->f, f) == 0)
-			return group;
+	for (size_t i = 0; i < groups->count; i++)
+		if (strcmp(groups->items[i].node, node) == 0 && strcmp(groups->items[i].f, f) == 0)
+			return &groups->items[i];
 	ARRAY_GROW(groups->items, groups->count, groups->capacity);
 	groups->items[groups->count] = (struct group){.node = node, .f = f};
 	return &groups->items[groups->count++];
@@ -155,8 +155,8 @@ count_refusals(struct refusals *refusals, const struct history *history, const s
 static bool
 has_errors(const struct history *history)
 {
-	for (const struct op *op = history->ops; op < history->ops + history->count; op++)
-		if (op->error != NULL)
+	for (size_t i = 0; i < history->count; i++)
+		if (history->ops[i].error != NULL)
 			return true;
 	return false;
 }

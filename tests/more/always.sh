@@ -17,6 +17,7 @@ answers() {
 	mapreduce) latency=100 ;;
 	register-kademlia) latency=200 model=eventual ;;
 	txn-rw-register-hat) model=causal-cerone ;;
+	txn-rw-register-plain) model=read-atomic ;;
 	esac
 	"$eddy" sim -w "$2" --node "$1" --consistency-models $model --rate "$3" --latency $latency --recovery 20 \
 		--nemesis partition --availability total --seeds "1..${SEEDS:-10}" --jobs 1 -q
