@@ -128,6 +128,8 @@ safe_output_open(void)
 
 #else
 
+#ifdef OS_PORTABLE
+
 /* An error is 0, since glibc would take -1 for a number of bytes. */
 static int
 on_write(void *arg, const char *text, int length)
@@ -136,9 +138,32 @@ on_write(void *arg, const char *text, int length)
 }
 
 static FILE *
+new_stream(struct filter *f)
+{
+	return funopen(f, NULL, on_write, NULL, NULL);
+}
+
+#else
+
+static ssize_t
+on_write(void *arg, const char *text, size_t length)
+{
+	return pass_through(arg, text, length) ? (ssize_t)length : 0;
+}
+
+/* libbsd has funopen(), too. But LeakSanitizer takes what that allocates for a leak. */
+static FILE *
+new_stream(struct filter *f)
+{
+	return fopencookie(f, "w", (cookie_io_functions_t){.write = on_write});
+}
+
+#endif
+
+static FILE *
 open_stream(struct filter *f, int fd, int buffering)
 {
-	FILE *stream = funopen(f, NULL, on_write, NULL, NULL);
+	FILE *stream = new_stream(f);
 
 	if (stream == NULL)
 		memory_exhausted();
