@@ -1,4 +1,6 @@
 /* Calls the checkers after a run, and puts their results together. */
+#include <string.h>
+
 #include "evasion.h"
 #include "fault.h"
 #include "harness/check/silence.h"
@@ -31,15 +33,30 @@ verdict_under(const struct value *results, const char *key)
 	return part != NULL ? verdict_of(part) : VERDICT_VALID;
 }
 
-/* Returns whether nodes were down so much that a kind of operation is missing, and the checker cannot judge without. */
+static bool
+was_asked(const struct history *history, const char *f)
+{
+	for (size_t i = 0; i < history->count; i++)
+		if (op_is_client(&history->ops[i]) && strcmp(history->ops[i].f, f) == 0)
+			return true;
+	return false;
+}
+
+/*
+ * Returns whether a kind of operation is missing, and the checker cannot judge without. Either no client has happened
+ * to draw it, or nodes were down too much.
+ */
 static bool
 lacks_operations(const struct run *run, const struct test_options *test, const struct value *results)
 {
-	if (!faults_stall(test->nemesis.faults) || verdict_under(results, "workload") != VERDICT_UNKNOWN ||
+	const bool is_drawn = test->schedule.operations == NULL && test->scheduler == NULL;
+
+	if (verdict_under(results, "workload") != VERDICT_UNKNOWN ||
 	    value_get(value_get(results, "workload"), "error") != NULL)
 		return false;
 	for (const char *const *f = test->workload->liveness.kinds; f != NULL && *f != NULL; f++)
-		if (!history_has_success(&run->history, *f))
+		if ((is_drawn && !was_asked(&run->history, *f)) ||
+		    (faults_stall(test->nemesis.faults) && !history_has_success(&run->history, *f)))
 			return true;
 	return false;
 }

@@ -83,6 +83,8 @@ done
 shirks 1 '^Unknown: no read succeeded\.' causal refuses --time-limit 5 --seeds 1..2
 shirks 1 '^Unknown: no read returned an element' g-set refuses --time-limit 2 --recovery 1 --seeds 1..2
 shirks 1 ':refused-request' g-set refuses # no start takes so long
+check 'a seed without any add does not fail a sweep' says 0 'all valid$' sim -w g-set --node g-set --rate 0.2 \
+	--time-limit 10 --seeds 1..50
 check 'a search asks for no progress' says 0 'all were valid$' sim -w limit --node limit-bucket --node-count 2 \
 	--concurrency 2n --explore --states 200
 check 'too soon for members' says 2 '^Unknown: no client asked' sim -w members --node members-swim --time-limit 2 --recovery 1
