@@ -220,6 +220,8 @@ node_answer_by_task(struct node *node, const struct message *message, task_answe
 {
 	struct question question = {node_defer(node, message), fn, arg};
 
+	/* A task may wait until the deadline, so that must allow for the longest wait before the request was read. */
+	request_deadline(question.request, NODE_DEADLINE_MS, ERROR_TIMEOUT);
 	if (node_task(node, find_answer, &question))
 		return;
 	request_error(question.request, ERROR_TEMPORARILY_UNAVAILABLE, "too many requests are waiting");

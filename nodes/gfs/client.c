@@ -94,6 +94,7 @@ new_operation(struct gfs *gfs, const struct gfs_message *m)
 	    .lease = {.chunk = m->chunk, .handle = -1, .version = -1},
 	    .replica = m->replica};
 	strlcpy(op->lease.file, m->file, sizeof(op->lease.file));
+	request_deadline(op->client, NODE_DEADLINE_MS, ERROR_TIMEOUT); /* allows for a long wait before it was read */
 	return op;
 }
 

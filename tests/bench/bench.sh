@@ -14,7 +14,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 . tests/bench/figures.sh
 eddy=$build/bin/eddy
-rounds=3 # of what is repeated
+rounds=5 # of what is repeated
 parts="machine counts paired length echo start saturation delivered simulation traced servers large raft checkers histories linearizable pages class sandbox messages"
 
 # ---- help -------------------------------------------------------------------
@@ -464,7 +464,7 @@ part_pages() {
 
 # Complete solutions take longest. A sandbox does not pass on its processor time, so this is the time on the clock.
 part_class() {
-	local students=3 began=$SECONDS
+	local students=100 began=$SECONDS
 
 	heading "A class"
 	table "$students solutions of the lab broadcast in Python, in sandboxes"
@@ -490,12 +490,14 @@ part_sandbox() {
 	local lab=(--lab broadcast --seeds secret --jobs 2) limit=1.5 language student ratio inside outside
 
 	heading "The sandbox"
-	table "a solution of the lab broadcast, on the clock"
+	table "a solution of the lab broadcast: the median of $rounds pairs"
 	for language in py c; do
 		student=$scratch/sandbox-$language/student
 		mkdir -p "$student" && cp tests/labs/broadcast/break-5.txt tests/labs/*.h workloads/lab-kit/python/helper*.py "$student"
 		sed 's|"\.\./|"|' "tests/labs/broadcast/node.$language" >"$student/node.$language"
-		read -r ratio inside outside < <(least 5 $limit sandboxed --in "$student" "${lab[@]}")
+		for _ in $(seq "$rounds"); do sandboxed --in "$student" "${lab[@]}"; done >"$scratch/pairs"
+		read -r ratio inside outside < <(median <"$scratch/pairs")
+		[ "$(wc -l <"$scratch/pairs")" -eq "$rounds" ] || ratio=
 		row "node.$language with all points: $inside s in the sandbox, $outside s outside" "$ratio" times '<=' $limit
 	done
 	command_line "$eddy lab --in STUDENT ${lab[*]} [--confine sandbox]"
@@ -503,10 +505,9 @@ part_sandbox() {
 
 # ---- messages --------------------------------------------------------------------------
 
-# With real processes the figures depend on the machine's load.
 part_messages() {
 	heading "Messages"
-	HARNESS=${HARNESS:-sim} tests/bench/messages.sh
+	tests/bench/messages.sh
 }
 
 # ---- length ----------------------------------------------------------------------------

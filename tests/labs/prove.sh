@@ -104,7 +104,7 @@ measure() {
 
 # The cause must be true however far minimising has come in its time.
 has_true_cause() {
-	mark -v --stage "$1" --minimise-budget "${MINIMISE_S:-30}" >"$scratch/said"
+	mark -v --stage "$1" --minimise-budget "${MINIMISE_S:-15}" >"$scratch/said"
 	[ $? -eq 1 ] && tests/more/causes.py "$build" - <"$scratch/said"
 }
 

@@ -2,10 +2,9 @@
 #
 # Which files the linters read. Read it after tests/lib.sh.
 
-# find_files EXPRESSION...: as find(1), in the whole tree but for what builds and runs leave in it, and for docs/queue,
-# which is a copy.
+# find_files EXPRESSION...: as find(1), in the whole tree but for what builds and runs leave in it.
 find_files() {
-	find . \( -path ./.git -o -path ./build -o -path "./$build" -o -path ./store -o -path ./docs/queue \) -prune -o \
+	find . \( -path ./.git -o -path ./build -o -path "./$build" -o -path ./store \) -prune -o \
 		-type f \( "$@" \) -print | sed 's,^\./,,' | sort
 }
 

@@ -15,7 +15,6 @@ simulate_node(struct run *run, const char *workload, const char *node, int laten
 	assert_false(run->crashed);
 }
 
-/* Maelstrom cuts a node off for a late reply, so the nodes of its workloads get a network far beyond their range. */
 static void
 nobody_answers_who_is_gone(void **unused)
 {
@@ -25,11 +24,10 @@ nobody_answers_who_is_gone(void **unused)
 	for (const struct workload *const *w = workloads; *w != NULL; w++)
 		for (const struct promise *p = (*w)->faults.promises; p != NULL && p->node != NULL; p++, nodes++)
 			for (int seed = 1; seed <= SEEDS; seed++) {
-				const int latency = (*w)->maelstrom_lacks ? promise_reach(p).random_ms : 500;
 				struct run run;
 
-				simulate_node(&run, (*w)->name, p->node, latency, seed,
-				    "--nemesis partition --nemesis-interval 5");
+				simulate_node(
+				    &run, (*w)->name, p->node, 500, seed, "--nemesis partition --nemesis-interval 5");
 				if (run.protocol.errors > 0)
 					fail_msg("%s, seed %d: %s", p->node, seed, run.protocol.entries[0].cause);
 				run_free(&run);
