@@ -295,6 +295,7 @@ with_left_behind(struct set *set, const struct value *result, const struct check
 {
 	struct value *items = value_collection(set->arena, VALUE_LIST);
 	const struct op *first = NULL;
+	size_t others = 0; /* that it lacks, too */
 
 	for (const struct judged *judged = set->added; judged < set->added + set->count; judged++) {
 		const struct set_element *element = judged->element;
@@ -304,14 +305,16 @@ with_left_behind(struct set *set, const struct value *result, const struct check
 		    element->known->index > read->index)
 			continue;
 		first = first != NULL ? first : read;
+		others += read == first && items->count > 0;
 		value_push(set->arena, items, element->value);
 	}
 	if (first == NULL || verdict_of(result) == VERDICT_INVALID)
 		return result;
 	return check_overlooked(set->arena, check_with(set->arena, result, "eddy/left-behind", items), options,
-	    arena_printf(set->arena, "the final read%s%s lacks %s, which another final read has",
+	    arena_printf(set->arena, "the final read%s%s lacks %s, which another final read has%s",
 		first->node != NULL ? " at " : "", first->node != NULL ? first->node : "",
-		check_text(set->arena, items->items[0])));
+		check_text(set->arena, items->items[0]),
+		others > 0 ? arena_printf(set->arena, ", and at least %zu more", others) : ""));
 }
 
 /* Says that a read returned an element that cannot be in the set; NULL: none did. */

@@ -12,7 +12,7 @@
 #include "common/toolkit/array.h"
 
 #define STOPPED_MIN  2  /* time-outs in a row; a single one says little */
-#define FREQUENT_MIN 10 /* scattered time-outs are worth a warning from so many on, */
+#define FREQUENT_MIN 10 /* in a run with faults, scattered time-outs are worth a warning from so many on, */
 #define FREQUENT_IN  10 /* if they are also one in so many operations */
 #define NAMES_MAX    4  /* further nodes are only counted */
 
@@ -30,6 +30,7 @@ struct tally {
 	size_t count, capacity;
 	size_t operations, timeouts, unexcused;
 	const struct op *first_unexcused;
+	bool has_faults;
 };
 
 static struct series *
@@ -89,6 +90,7 @@ note_timeouts(struct tally *tally, const struct history *h, const struct check_o
 		s->timeouts++;
 		s->unexcused |= unexcused;
 	}
+	tally->has_faults = calm.disturbed;
 }
 
 /* ---- words ---------------------------------------------------------------------------- */
@@ -175,7 +177,8 @@ tell(struct arena *arena, const struct tally *tally, const char *const *nodes, i
 		    stop.is_partial ? arena_printf(arena, " %s requests", join(arena, stop.kinds, stop.kind_count))
 				    : "",
 		    (double)stop.since / (double)S_NS, tally->timeouts, tally->operations);
-	if (tally->unexcused < FREQUENT_MIN || tally->unexcused * FREQUENT_IN < tally->operations)
+	if (tally->has_faults &&
+	    (tally->unexcused < FREQUENT_MIN || tally->unexcused * FREQUENT_IN < tally->operations))
 		return NULL;
 	return arena_printf(
 	    arena, "%zu of %zu operations timed out while no fault was in force", tally->unexcused, tally->operations);

@@ -8,9 +8,9 @@
 #include "check.h"
 
 /*
- * Returns a warning in the arena if nodes stopped answering, or if many operations timed out in fault-free periods
- * (calm.h), and sets `first` to the first such operation. Otherwise returns NULL. The history must be that of a run: a
- * file does not tell time-outs from errors.
+ * Returns a warning in the arena if nodes stopped answering, if many operations timed out in fault-free periods
+ * (calm.h), or if any did in a run without faults. It then sets `first` to the first such operation. Otherwise it
+ * returns NULL. The history must be that of a run: a file does not tell time-outs from errors.
  */
 const char *silence_warning(struct arena *, const struct history *, const struct check_options *,
     const char *const *nodes, const struct op **first);

@@ -1,25 +1,29 @@
-/* Reads the run that the arguments name, and prints its story. */
+/* Reads the run that the arguments name, and prints its explanation. */
 #include "why_command.h"
 
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "harness/exit.h"
-#include "harness/explain/why.h"
+#include "harness/explain/finding_run.h"
 #include "harness/options/command_flags.h"
+#include "harness/report/screen.h"
 #include "harness/report/stored_run.h"
 
 static const char usage[] =
-    "usage: eddy why [--store DIR] [-w WORKLOAD] [RUN] [VALUE]\n"
+    "usage: eddy why [--store DIR] [-w WORKLOAD] [--transcript] [RUN] [VALUE]\n"
     "Explains why a run is invalid. With a value, an id or a key it tells what became of that, in valid runs, too.\n"
     "  RUN           the folder of a run (default: the latest one in the store)\n"
     "  VALUE         as in history.edn: 17, or \"k\" for text\n"
     "  --store DIR   the folder with all runs (default store)\n"
+    "  --transcript  print all rows of the run, also of a valid one\n"
     "  -w WORKLOAD   what was tested, if the folder's name does not tell\n";
 
 struct request {
 	const char *store, *run, *value;
+	bool transcript;
 	const struct workload *workload; /* NULL: as the folder is called */
 };
 
@@ -50,38 +54,55 @@ read_value(struct arena *arena, const char *text)
 
 /* A number may also be the name of a key, which is text. */
 static bool
-explain(struct story *story, const struct evidence *evidence, const char *text)
+find(struct finding *finding, const struct evidence *evidence, const char *text)
 {
-	const struct value *value = text != NULL ? read_value(story->arena, text) : NULL;
-
-	if (why_explain(story, evidence, value))
-		return true;
-	if (value == NULL || value->type == VALUE_STRING)
-		return false;
-	*story = (struct story){.arena = story->arena};
-	return why_explain(story, evidence, value_string(story->arena, text));
+	if (text == NULL)
+		return finding_of_run(finding, evidence);
+	return finding_of_subject(finding, evidence, read_value(finding->arena, text)) ||
+	       finding_of_subject(finding, evidence, value_string(finding->arena, text));
 }
 
 static int
-tell(const struct stored_run *run, const char *directory, const char *value)
+tell(const struct stored_run *run, const char *directory, const struct request *request)
 {
-	struct arena arena = {0};
-	struct story story = {.arena = &arena, .cause = value == NULL ? run->cause : NULL};
 	const struct evidence evidence = stored_run_evidence(run);
-	bool told = explain(&story, &evidence, value);
+	const bool is_valid = verdict_of(run->results) == VERDICT_VALID, is_general = request->value == NULL;
+	struct screen screen = {0};
+	struct explanation e;
+	bool told;
 
-	if (told)
-		story_print(&story, &run->trace, stdout);
-	else if (value != NULL)
-		printf("%s: nothing to tell about %s. %s\n", directory, value,
-		    story.observed != NULL ? story.observed : "");
-	else
+	explanation_begin(&e, &run->history, &run->trace);
+	e.is_whole = request->transcript;
+	if ((told = find(&e.finding, &evidence, request->value) || (is_general && e.is_whole))) {
+		explanation_finish(&e);
+		screen_add_explanation(&screen, &e, is_general && !is_valid ? run->workload : NULL);
+		screen_add(&screen, SCREEN_CAUSE, is_general ? run->cause : NULL);
+		screen_print(&screen, stdout);
+	} else if (!is_general) {
+		printf("%s: nothing to tell about %s. No operation has it in its value.\n", directory, request->value);
+	} else {
 		printf("%s: %s\n", directory,
-		    verdict_of(run->results) == VERDICT_VALID
-			? "the run is valid. Name a value or a key to see what became of it: eddy why 17"
-			: "results.edn names nothing that could be explained");
+		    is_valid ? "the run is valid. Name a value or a key to see what became of it: eddy why 17"
+			     : "results.edn names nothing that could be explained");
+	}
+	screen_free(&screen);
+	explanation_free(&e);
+	return told || (is_general && is_valid) ? 0 : 1;
+}
+
+/* A screen without EXPLANATION_FILE beside it is of an earlier release, and has no transcript. */
+static bool
+print_saved(const char *directory)
+{
+	struct screen screen = {0};
+	struct arena arena = {0};
+	const bool is_saved = access(arena_printf(&arena, "%s/" EXPLANATION_FILE, directory), F_OK) == 0 &&
+			      screen_load(&screen, directory);
+
+	screen_print(&screen, stdout);
+	screen_free(&screen);
 	arena_free(&arena);
-	return told || (value == NULL && verdict_of(run->results) == VERDICT_VALID) ? 0 : 1;
+	return is_saved;
 }
 
 static bool
@@ -97,6 +118,7 @@ take_workload(void *arguments, const char *name)
 static const struct command_flag flags[] = {
     {.name = "store", .offset = offsetof(struct request, store)},
     {.name = "workload", .letter = 'w', .take = take_workload},
+    {.name = "transcript", .kind = FLAG_SWITCH, .offset = offsetof(struct request, transcript)},
     {.name = "help", .letter = 'h', .kind = FLAG_HELP},
     {0},
 };
@@ -130,11 +152,13 @@ why_main(int argc, char *argv[])
 		buffer_append_string(&path, request.run);
 	else
 		buffer_printf(&path, "%s/latest", request.store);
-	if (stored_run_read(&run, buffer_string(&path), request.workload, &error)) {
+	if (request.value == NULL && !request.transcript && print_saved(buffer_string(&path))) {
+		status = 0;
+	} else if (stored_run_read(&run, buffer_string(&path), request.workload, &error)) {
 		if (run.trace.message_count == 0)
 			fprintf(
 			    stderr, "eddy why: there is no messages.jsonl, so the explanation uses only the history\n");
-		status = tell(&run, buffer_string(&path), request.value);
+		status = tell(&run, buffer_string(&path), &request);
 	} else {
 		status = bad(buffer_string(&error),
 		    is_directory(buffer_string(&path)) ? ""

@@ -276,10 +276,14 @@ monotonic_ms(const struct inproc *inproc)
 static void
 turn(struct inproc *inproc, const struct buffer *line)
 {
+	const int64_t now_ms = monotonic_ms(inproc);
+	/* A turn also runs the timers that are due. */
+	const enum net_trigger by_line = inproc->wake_ms > now_ms ? TRIGGER_DELIVERY : TRIGGER_UNKNOWN;
+
 	server_enter(&inproc->server);
 	watchdog_enter(
 	    inproc->server.id, "a timer", line != NULL ? line->bytes : NULL, line != NULL ? line->length : 0);
-	node_turn(inproc->node, monotonic_ms(inproc));
+	node_turn(inproc->node, now_ms);
 	if (line != NULL)
 		node_receive(inproc->node, line->bytes, line->length);
 	watchdog_leave();
@@ -292,7 +296,9 @@ turn(struct inproc *inproc, const struct buffer *line)
 		take_records(inproc);
 		if (inproc->syncing == 0) {
 			commit_invariants(inproc);
+			net_mark_trigger(inproc->server.net, line != NULL ? by_line : TRIGGER_TIMER);
 			take_output(inproc);
+			net_mark_trigger(inproc->server.net, TRIGGER_UNKNOWN);
 		}
 		tell_state(inproc);
 	}

@@ -64,6 +64,7 @@ entry_value(struct arena *arena, const struct protocol_entry *entry)
 	value_put_keyword(arena, map, "cause", value_string(arena, entry->cause));
 	value_put_keyword(arena, map, "line", entry->line);
 	value_put_int(arena, map, "count", (int64_t)entry->count);
+	value_put_int(arena, map, "time", entry->time);
 	return map;
 }
 

@@ -33,13 +33,14 @@ struct protocol_entry {
 	bool warning;
 	bool excused; /* it is a warning only because the protocol is `lenient` */
 	uint64_t count;
+	int64_t time; /* of the first one, on the history's clock; -1: in the set-up */
 };
 
 /* Zero-initialise it, then set `arena`, which keeps all texts, and `notice` and `lenient` if wanted. */
 struct protocol {
 	struct arena *arena;
-	/* Called with each new entry; may be NULL. */
-	void (*notice)(void *arg, const struct protocol_entry *);
+	/* Called with each new entry, whose time it sets; may be NULL. */
+	void (*notice)(void *arg, struct protocol_entry *);
 	void *arg;
 	bool lenient; /* errors count as warnings */
 	struct protocol_entry entries[PROTOCOL_ENTRIES_MAX];
@@ -51,7 +52,7 @@ struct protocol {
 void protocol_add(struct protocol *, const char *node, const struct breach *);
 
 /*
- * Returns {:valid? :count :errors [{:node :rule :cause :line :count} ...]},
+ * Returns {:valid? :count :errors [{:node :rule :cause :line :count :time} ...]},
  * where :count is the number of errors. If there are warnings, :warning-count
  * and :warnings follow in the same form.
  */

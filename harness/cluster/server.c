@@ -46,21 +46,29 @@ line_write(const char *indent, const char *line, size_t length, struct buffer *t
 	buffer_append_char(text, '\n');
 }
 
-/* Writes the last SERVER_TAIL lines, which may be spread over both buffers. */
+/* Returns one of the last SERVER_TAIL lines by its number, and sets its whole length. */
+static const char *
+tail_line(const struct tail *tail, size_t number, size_t *length)
+{
+	const char *at = tail->stretches[number / SERVER_TAIL % 2].bytes;
+
+	*length = 0;
+	for (size_t i = 0; i <= number % SERVER_TAIL; i++) {
+		at += kept(*length);
+		memcpy(length, at, sizeof(*length));
+		at += sizeof(*length);
+	}
+	return at;
+}
+
 static void
 tail_lines(const struct tail *tail, const char *indent, struct buffer *text)
 {
-	size_t first = tail->lines > SERVER_TAIL ? tail->lines - SERVER_TAIL : 0, length;
-	const char *at = tail->stretches[first / SERVER_TAIL % 2].bytes;
+	for (size_t i = tail->lines > SERVER_TAIL ? tail->lines - SERVER_TAIL : 0; i < tail->lines; i++) {
+		size_t length;
+		const char *line = tail_line(tail, i, &length);
 
-	for (size_t i = first / SERVER_TAIL * SERVER_TAIL; i < tail->lines; i++) {
-		if (i % SERVER_TAIL == 0)
-			at = tail->stretches[i / SERVER_TAIL % 2].bytes;
-		memcpy(&length, at, sizeof(length));
-		at += sizeof(length);
-		if (i >= first)
-			line_write(indent, at, length, text);
-		at += kept(length);
+		line_write(indent, line, length, text);
 	}
 }
 
@@ -311,6 +319,19 @@ first_character(const char *at, const char *end)
 	return at < end ? *at : '\0';
 }
 
+/* An empty line shows nothing, so this quotes the one before it. */
+static void
+refuse_empty_line(struct server *server)
+{
+	const bool is_first = server->out.lines == 1;
+	size_t length = 0;
+	const char *before = is_first ? "" : tail_line(&server->out, server->out.lines - 2, &length);
+
+	buffer_printf(&server->cause, "printed an empty line%s: each line of stdout must be exactly one message",
+	    is_first ? "" : " after the one quoted");
+	breach(server, before, kept(length), "stdout", "printed-an-empty-line", buffer_string(&server->cause));
+}
+
 /*
  * Reports a line that is not a message. Text that was printed by mistake is distinguished from a message with a mistake
  * in it.
@@ -325,13 +346,11 @@ refuse_line(struct server *server, const char *line, size_t length, const char *
 	if (length >= strlen(mark) && memcmp(line, mark, strlen(mark)) == 0) {
 		breach(server, line, length, "json", "printed-a-line-that-begins-with-a-byte",
 		    "printed a line that begins with a byte order mark: write UTF-8 without one");
+	} else if (first_character(line, end) == '\0') {
+		refuse_empty_line(server);
 	} else if (first_character(line, end) != '{') {
-		bool empty = first_character(line, end) == '\0';
-
-		buffer_printf(&server->cause, "printed %s, but stdout is for messages only: log to stderr",
-		    empty ? "an empty line" : "other text");
-		breach(server, line, length, "stdout", empty ? "printed-an-empty-line" : "printed-other-text",
-		    buffer_string(&server->cause));
+		breach(server, line, length, "stdout", "printed-other-text",
+		    "printed other text, but stdout is for messages only: log to stderr");
 	} else {
 		buffer_printf(&server->cause, "printed a message that cannot be read: %s%s", why,
 		    first_character(brace + 1, end) == '\'' ? "; JSON needs double quotes" : "");

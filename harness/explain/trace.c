@@ -65,18 +65,36 @@ trace_is_inside(const struct trace *trace, const struct trace_message *m)
 	return !trace_is_client(trace, m->src) && !trace_is_client(trace, m->dest);
 }
 
-/* ---- bodies ---------------------------------------------------------------------------- */
-
-bool
-trace_is_between_nodes(const struct trace *trace, const struct trace_message *m)
+int
+trace_client_of(const struct trace *trace, const struct op *op)
 {
-	return trace->endpoints[m->src].kind == ENDPOINT_NODE && trace->endpoints[m->dest].kind == ENDPOINT_NODE;
+	char name[16];
+
+	snprintf(name, sizeof(name), "c%d", op->client);
+	return op->node != NULL ? trace_endpoint(trace, name) : -1;
 }
+
+uint64_t
+trace_link(const struct trace *trace, const struct trace_message *m)
+{
+	const uint64_t src = trace_is_client(trace, m->src) ? 0 : value_hash(trace->names.values[m->src]);
+	const uint64_t dest = trace_is_client(trace, m->dest) ? 0 : value_hash(trace->names.values[m->dest]);
+
+	return digest_number(digest_number(1, src), dest);
+}
+
+/* ---- bodies ---------------------------------------------------------------------------- */
 
 bool
 trace_is_envelope(const char *key)
 {
 	return strcmp(key, "type") == 0 || strcmp(key, "msg_id") == 0 || strcmp(key, "in_reply_to") == 0;
+}
+
+size_t
+trace_field_count(const struct trace_message *m)
+{
+	return m != NULL && m->body->type == VALUE_MAP ? m->body->count / 2 : 0;
 }
 
 /* The order of the fields does not count. */
@@ -85,32 +103,13 @@ trace_content(const struct trace_message *m)
 {
 	uint64_t fields = 0;
 
-	for (size_t i = 0; m->body != NULL && m->body->type == VALUE_MAP && i + 1 < m->body->count; i += 2) {
-		const struct value *key = m->body->items[i];
+	for (size_t i = 0; i < trace_field_count(m); i++) {
+		const struct value *key = trace_field_name(m, i);
 
 		if (!trace_is_envelope(key->text) || strcmp(key->text, "type") == 0)
-			fields += digest_number(value_hash(key), value_hash(m->body->items[i + 1]));
+			fields += digest_number(digest_number(1, value_hash(key)), value_hash(trace_field(m, i)));
 	}
 	return fields;
-}
-
-uint64_t
-trace_gist(const struct trace_message *m)
-{
-	return digest_number(digest_number(trace_content(m), (uint64_t)m->src), (uint64_t)m->dest);
-}
-
-bool
-trace_are_related(const struct trace_message *a, const struct trace_message *b)
-{
-	for (size_t i = 0; a->body->type == VALUE_MAP && i + 1 < a->body->count; i += 2) {
-		const char *key = a->body->items[i]->text;
-		const struct value *other = value_get(b->body, key);
-
-		if (!trace_is_envelope(key) && other != NULL && value_equal(a->body->items[i + 1], other))
-			return true;
-	}
-	return false;
 }
 
 /* ---- reading --------------------------------------------------------------------------- */
@@ -181,9 +180,22 @@ trace_describe_segment(struct buffer *to, const struct trace_message *m, const s
 	buffer_append_string(to, text->length > max ? "..." : "");
 }
 
-static const char *
-add_sent(struct trace *trace, int64_t id, int64_t time, const struct value *message, const struct value *why)
+/* A cause must have arrived, whatever the file says. */
+static int
+read_cause(const struct trace *trace, const struct value *cause)
 {
+	const struct trace_message *m =
+	    cause != NULL && cause->type == VALUE_INT ? find_message(trace, cause->integer) : NULL;
+
+	if (m != NULL && m->copies > 0)
+		return (int)(m - trace->messages);
+	return value_is_string(cause, "timer") ? TRACE_TIMER : TRACE_UNKNOWN;
+}
+
+static const char *
+add_sent(struct trace *trace, int64_t id, int64_t time, const struct value *line)
+{
+	const struct value *message = value_get(line, "message"), *why = value_get(line, "why");
 	const struct value *src = value_get(message, "src"), *dest = value_get(message, "dest"),
 			   *body = value_get(message, "body"), *type = value_get(body, "type");
 	struct trace_message *added;
@@ -201,11 +213,11 @@ add_sent(struct trace *trace, int64_t id, int64_t time, const struct value *mess
 	    .untrue = why != NULL && value_is_string(why, "lie"),
 	    .is_segment = why != NULL && value_is_string(why, "socket"),
 	    .old = why != NULL && value_is_string(why, "old"),
+	    .cause = read_cause(trace, value_get(line, "cause")),
 	    .sent_ns = time,
 	    .ended_ns = time,
 	    .ended = TRACE_NEVER};
 	keep_body(trace, added, body);
-	trace->has_segments |= added->is_segment;
 	added->sent = add_event(trace, trace->message_count++, TRACE_SEND, time);
 	if (strcmp(added->type, "init") == 0)
 		trace->endpoints[added->dest].kind = ENDPOINT_NODE;
@@ -222,8 +234,10 @@ add_end(struct trace *trace, int64_t id, int64_t time, const char *dropped)
 		return; /* it was left out */
 	place =
 	    add_event(trace, (size_t)(message - trace->messages), dropped != NULL ? TRACE_DROP : TRACE_RECEIVE, time);
-	if (dropped == NULL)
+	if (dropped == NULL) {
 		message->copies++;
+		message->last_copy = place;
+	}
 	if (message->ended != TRACE_NEVER && (dropped != NULL || message->copies > 1))
 		return; /* another copy of it */
 	message->ended = place;
@@ -240,7 +254,7 @@ add_line(struct trace *trace, const struct value *line)
 	if (type == NULL || time == NULL || time->type != VALUE_INT || id == NULL || id->type != VALUE_INT)
 		return "a line needs type, time and id";
 	if (value_is_string(type, "send"))
-		return add_sent(trace, id->integer, time->integer, value_get(line, "message"), why);
+		return add_sent(trace, id->integer, time->integer, line);
 	if (value_is_string(type, "recv"))
 		add_end(trace, id->integer, time->integer, NULL);
 	else if (value_is_string(type, "drop"))
@@ -280,6 +294,12 @@ trace_read(struct trace *trace, FILE *file, struct buffer *error)
 	return json_lines_read(file, skim_received, take_line, trace, error);
 }
 
+bool
+trace_is_whole(const struct trace *trace)
+{
+	return trace->message_count > 0 && trace->message_count < trace->limit;
+}
+
 void
 trace_free(struct trace *trace)
 {
@@ -312,19 +332,17 @@ answers(const struct trace_message *reply, const struct trace_message *request)
 	return asked != NULL && answered != NULL && value_equal(asked, answered);
 }
 
-static struct exchange
-find_exchange(const struct trace *trace, const struct history *history, const struct op *op, bool last)
+struct exchange
+trace_exchange(const struct trace *trace, const struct history *history, const struct op *op)
 {
 	struct exchange found = {0};
 	const struct op *other = op->pair >= 0 ? &history->ops[op->pair] : NULL;
 	const struct op *invocation = op->type == OP_INVOKE ? op : other, *end = op->type == OP_INVOKE ? other : op;
-	char name[16];
 	int client;
 
 	if (invocation == NULL || invocation->node == NULL)
 		return found;
-	snprintf(name, sizeof(name), "c%d", invocation->client);
-	client = trace_endpoint(trace, name);
+	client = trace_client_of(trace, invocation);
 	for (size_t i = first_since(trace, invocation->time); i < trace->message_count && client >= 0; i++) {
 		const struct trace_message *m = &trace->messages[i];
 
@@ -334,7 +352,7 @@ find_exchange(const struct trace *trace, const struct history *history, const st
 		if (end != NULL && m->src == client && found.request != NULL && m->sent_ns == end->time &&
 		    end->time > invocation->time)
 			break;
-		if (!last && m->src == client && found.reply != NULL && strcmp(found.request->type, op->f) == 0 &&
+		if (m->src == client && found.reply != NULL && strcmp(found.request->type, op->f) == 0 &&
 		    strcmp(m->type, op->f) != 0)
 			break;
 		if (m->src == client)
@@ -345,16 +363,10 @@ find_exchange(const struct trace *trace, const struct history *history, const st
 	return found;
 }
 
-struct exchange
-trace_exchange(const struct trace *trace, const struct history *history, const struct op *op)
+const struct trace_message *
+trace_cause(const struct trace *trace, const struct trace_message *m)
 {
-	return find_exchange(trace, history, op, false);
-}
-
-struct exchange
-trace_last_exchange(const struct trace *trace, const struct history *history, const struct op *op)
-{
-	return find_exchange(trace, history, op, true);
+	return m->cause >= 0 ? &trace->messages[m->cause] : NULL;
 }
 
 const struct trace_message *
@@ -367,60 +379,6 @@ trace_request(const struct trace *trace, const struct trace_message *reply)
 			return m;
 	}
 	return NULL;
-}
-
-const struct trace_message *
-trace_reply(const struct trace *trace, const struct trace_message *request)
-{
-	for (const struct trace_message *m = request + 1; m < trace->messages + trace->message_count; m++)
-		if (m->src == request->dest && m->dest == request->src && answers(m, request))
-			return m;
-	return NULL;
-}
-
-const struct trace_message *
-trace_last_heard(const struct trace *trace, int endpoint, size_t end)
-{
-	for (size_t i = end; i-- > 0;) {
-		const struct trace_message *m = &trace->messages[trace->events[i].message];
-
-		if (trace->events[i].what == TRACE_RECEIVE && m->dest == endpoint && !trace_is_client(trace, m->src))
-			return m;
-	}
-	return NULL;
-}
-
-size_t
-trace_last_arrival(const struct trace *trace, const struct trace_message *m, size_t end)
-{
-	size_t last = TRACE_NEVER;
-	int seen = 0;
-
-	for (size_t i = m->ended; i < end && i < trace->event_count && seen < m->copies; i++)
-		if (trace->events[i].what == TRACE_RECEIVE && &trace->messages[trace->events[i].message] == m) {
-			last = i;
-			seen++;
-		}
-	return last;
-}
-
-const struct trace_message *
-trace_overtaker(const struct trace *trace, size_t place)
-{
-	const struct trace_message *m = &trace->messages[trace->events[place].message], *last = NULL;
-
-	for (size_t at = place; at-- > m->sent;) {
-		const struct trace_message *other = &trace->messages[trace->events[at].message];
-
-		if (trace->events[at].what != TRACE_RECEIVE || other <= m || other->src != m->src ||
-		    other->dest != m->dest || trace_content(other) == trace_content(m))
-			continue;
-		if (m->body != NULL && trace_are_related(m, other))
-			return other;
-		if (last == NULL)
-			last = other;
-	}
-	return last;
 }
 
 void

@@ -17,6 +17,8 @@
 #define TRACE_EXCERPT_MAX  300
 #define TRACE_NEVER        SIZE_MAX
 
+enum { TRACE_UNKNOWN = -1, TRACE_TIMER = -2 };
+
 enum endpoint_kind { ENDPOINT_CLIENT, ENDPOINT_NODE, ENDPOINT_SERVICE };
 
 struct trace_endpoint {
@@ -34,9 +36,11 @@ struct trace_message {
 	size_t sent, ended; /* places; `ended`: when it was first received, or dropped; TRACE_NEVER: it was under way */
 	const char *dropped; /* why it was dropped: "partition", "loss", "killed" and so on; NULL: it was not */
 	int copies;          /* how often it was received */
-	bool untrue;         /* the fault `lie` has made it up */
-	bool is_segment;     /* it is one of TCP or UDP, and its body is eddy's description of that */
-	bool old; /* a service has answered from an old state, and its newest one would have done otherwise */
+	size_t last_copy;    /* the place of the last time */
+	int cause;       /* as the simulator has recorded it: the index of a message, TRACE_TIMER or TRACE_UNKNOWN */
+	bool untrue;     /* the fault `lie` has made it up */
+	bool is_segment; /* it is one of TCP or UDP, and its body is eddy's description of that */
+	bool old;        /* a service has answered from an old state, and its newest one would have done otherwise */
 };
 
 struct trace_event {
@@ -49,7 +53,6 @@ struct trace_event {
 struct trace {
 	size_t limit; /* the most messages that are read; 0: TRACE_MESSAGES_MAX */
 	bool brief;   /* keep only excerpts of bodies: enough for pictures, but not for explanations */
-	bool has_segments;
 	struct arena arena;
 	struct trace_message *messages; /* in the order in which they were sent */
 	size_t message_count, message_capacity;
@@ -63,6 +66,8 @@ struct trace {
 /* Reads the file to its end, or until there are too many messages. On an error it returns false and appends one line
  * with the line's number to `error`. */
 bool trace_read(struct trace *, FILE *, struct buffer *error);
+/* Whether there was a log, and it had no more messages than the limit. */
+bool trace_is_whole(const struct trace *);
 void trace_free(struct trace *);
 
 /* Appends the body as JSON, cut to about `max` bytes, at most TRACE_EXCERPT_MAX. It works in any trace. */
@@ -79,16 +84,19 @@ const char *trace_name(const struct trace *, int endpoint);
 bool trace_is_client(const struct trace *, int endpoint);
 /* Whether a message is between nodes and services. */
 bool trace_is_inside(const struct trace *, const struct trace_message *);
-/* Whether it is between nodes alone. */
-bool trace_is_between_nodes(const struct trace *, const struct trace_message *);
+/* The client that has made an operation, or -1. */
+int trace_client_of(const struct trace *, const struct op *);
+/* Returns a hash of a message's sender and receiver, which is the same in any trace. All clients count as one. */
+uint64_t trace_link(const struct trace *, const struct trace_message *);
+
 /* Whether a key of a body is one that any message may have: its type or one of its ids. */
 bool trace_is_envelope(const char *key);
-/* Returns a hash of a message's body, without its ids. */
+/* Returns a hash of a message's body, without its ids. Here and below, NULL is a message without fields. */
 uint64_t trace_content(const struct trace_message *);
-/* The same with its sender and receiver. A repeat has the same one. */
-uint64_t trace_gist(const struct trace_message *);
-/* Whether two messages have a member of their own with the same value, such as the id of a transaction. */
-bool trace_are_related(const struct trace_message *, const struct trace_message *);
+/* The fields of a body: how many they are, and the name and value of each. */
+size_t trace_field_count(const struct trace_message *);
+#define trace_field_name(m, i) ((m)->body->items[2 * (i)])
+#define trace_field(m, i)      ((m)->body->items[2 * (i) + 1])
 
 /* The request that a client sent for an operation, and the reply that ended it; NULL: there is none, or it is unknown.
  */
@@ -101,22 +109,11 @@ struct exchange {
  * called as the operation, or else the last one.
  */
 struct exchange trace_exchange(const struct trace *, const struct history *, const struct op *);
-/* The same, but always the last exchange: the one at which a failed operation has failed. */
-struct exchange trace_last_exchange(const struct trace *, const struct history *, const struct op *);
 
 /* The request that a reply answers, or NULL. */
 const struct trace_message *trace_request(const struct trace *, const struct trace_message *reply);
-/* The first reply that was sent to a request, or NULL. */
-const struct trace_message *trace_reply(const struct trace *, const struct trace_message *request);
-/* The last message that an endpoint received from a node or a service before a place, or NULL. */
-const struct trace_message *trace_last_heard(const struct trace *, int endpoint, size_t end);
-/* The last place before `end` at which a message or a duplicate of it was received, or TRACE_NEVER. */
-size_t trace_last_arrival(const struct trace *, const struct trace_message *, size_t end);
-/*
- * The last message that has overtaken the one received at a place: a later, different one on the same way; or NULL.
- * A related message is preferred to others, such as heartbeats.
- */
-const struct trace_message *trace_overtaker(const struct trace *, size_t place);
+/* The message whose delivery has caused this one, or NULL. */
+const struct trace_message *trace_cause(const struct trace *, const struct trace_message *);
 
 /*
  * Finds out whether news could travel: sets reached[e], for each endpoint e, to the place where the first chain of

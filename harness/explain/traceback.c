@@ -83,7 +83,7 @@ is_noise(const struct picking *p, const char *line)
 }
 
 static void
-pick(struct picking *p, const char *line, bool is_error)
+pick(struct picking *p, const char *line)
 {
 	struct buffer text = {0};
 
@@ -95,8 +95,6 @@ pick(struct picking *p, const char *line, bool is_error)
 		buffer_append_string(&text, "    ");
 	excerpt_text(&text, line, strcspn(line, "\r"), LINE_BYTES);
 	p->result.lines = arena_copy(p->arena, text.bytes, text.length);
-	if (is_error)
-		p->result.error = arena_printf(p->arena, "%s%s\n", p->result.error, line);
 	buffer_free(&text);
 }
 
@@ -129,14 +127,14 @@ pick_python(struct picking *p, int last_frame)
 	for (int i = first; i <= last_frame; i++) {
 		if (i != first && !is_own_python_frame(p->lines[i]))
 			continue;
-		pick(p, p->lines[i], false);
+		pick(p, p->lines[i]);
 		if (is_indented(p->lines[i + 1]) && !is_python_frame(p->lines[i + 1]))
-			pick(p, p->lines[i + 1], false);
+			pick(p, p->lines[i + 1]);
 	}
 	while (is_indented(p->lines[end]))
 		end++;
 	if (end < p->count)
-		pick(p, p->lines[end++], true);
+		pick(p, p->lines[end++]);
 	return end;
 }
 
@@ -190,17 +188,17 @@ pick_stacks(struct picking *p, int first)
 		if (go || is_frame(line)) {
 			in_stack = true;
 			if (!is_library(line) && frames++ < FRAMES && p->picked + go < TRACEBACK_LINES) {
-				pick(p, line, false);
+				pick(p, line);
 				if (go)
-					pick(p, p->lines[i + 1], false);
+					pick(p, p->lines[i + 1]);
 			}
 			i += go;
 		} else if (ends_report(line) && (in_stack || !begins(line, WORDS("goroutine ")))) {
 			return;
 		} else if (!is_noise(p, line) && !ends_report(line) &&
 			   (!in_stack || begins(unindented(line), WORDS("Caused by", "Previous ", "freed by ")))) {
-			pick(p, line, true);
-			frames = in_stack ? FRAMES - 1 : frames;
+			pick(p, line);
+			frames = in_stack ? 0 : frames;
 		}
 	}
 }
@@ -218,7 +216,7 @@ pick_last(struct picking *p, int from, int most)
 			break;
 	for (int i = first; i < p->count; i++)
 		if (!is_noise(p, p->lines[i]))
-			pick(p, p->lines[i], true);
+			pick(p, p->lines[i]);
 }
 
 static void
@@ -238,7 +236,7 @@ split(struct picking *p, const char *text)
 struct traceback
 traceback_find(struct arena *arena, const char *text)
 {
-	struct picking p = {.arena = arena, .result.error = ""};
+	struct picking p = {.arena = arena};
 	int python = NONE, report = NONE, stack = NONE;
 
 	split(&p, text);
@@ -259,18 +257,4 @@ traceback_find(struct arena *arena, const char *text)
 	else
 		pick_last(&p, 0, LAST_LINES);
 	return p.result;
-}
-
-bool
-traceback_says(const struct traceback *traceback, const char *words)
-{
-	const char *error = traceback->error;
-
-	for (const char *at = error; words[0] != '\0' && (at = strcasestr(at, words)) != NULL; at++) {
-		unsigned char next = (unsigned char)at[strlen(words)];
-
-		if ((at == error || !isalnum((unsigned char)at[-1])) && !isalnum(next) && next != '_')
-			return true;
-	}
-	return false;
 }

@@ -4,11 +4,10 @@
 
 #include "harness/value/value.h"
 
-#define TRACEBACK_LINES 8
+#define TRACEBACK_LINES 12
 
 struct traceback {
 	const char *lines; /* at most TRACEBACK_LINES, joined by newlines; NULL: nothing matters */
-	const char *error; /* those of them that say what went wrong, without frames and source code; never NULL */
 	bool recognised;   /* they are a runtime's report of an error, and not just the last lines */
 };
 
@@ -18,7 +17,5 @@ struct traceback {
  * the arena.
  */
 struct traceback traceback_find(struct arena *, const char *text);
-/* Returns whether the error has these words, in any case. "handle_read" has "read", but "read_ok" has not. */
-bool traceback_says(const struct traceback *, const char *words);
 
 #endif

@@ -7,7 +7,7 @@
 #ifndef ATTEMPT_H
 #define ATTEMPT_H
 
-#include "harness/explain/story.h"
+#include "harness/explain/finding.h"
 #include "harness/options/options.h"
 #include "harness/report/screen.h"
 #include "harness/report/tried.h"
@@ -21,7 +21,7 @@
 /* One for each kind of task: attempt_node.c, attempt_break.c and attempt_judge.c. */
 typedef const char *attempt_fn(const struct submission *, const struct stage *);
 attempt_fn attempt_build, attempt_repair, attempt_break, attempt_judge;
-/* Minimises the submission's failed run, which is of this stage, and prints its story with the cause. */
+/* Minimises the submission's failed run, which is of this stage, and prints its finding with the cause. */
 attempt_fn attempt_cause;
 
 /* ---- attempt_program.c ---- */
@@ -71,19 +71,10 @@ bool attempt_measures(const struct workload *, const char *name);
 /* Returns all such names, with commas between them. */
 const char *attempt_measured(struct arena *, const struct workload *);
 /*
- * Measures a valid run, and returns whether it keeps the budgets of the line. If not, the story, which must be empty
+ * Measures a valid run, and returns whether it keeps the budgets of the line. If not, the finding, which must be empty
  * but for its arena, says so. Without a budget for them, services are forbidden.
  */
-bool attempt_budgets(struct story *, const struct test_case *line, const struct test_options *, const struct run *,
+bool attempt_budgets(struct finding *, const struct test_case *line, const struct test_options *, const struct run *,
     const struct trace *);
-
-/* ---- attempt_explain.c ---- */
-
-/*
- * Explains a stored run that is not valid, or has crashed, and writes its pages. `options` are those that it ran with.
- * The trace is empty if the run has no results. It adds to `findings`, which are the run's. Never returns NULL.
- */
-const char *attempt_explain(const struct submission *, const struct stage *, const struct options *, struct run *,
-    const struct trace *, struct screen *findings);
 
 #endif

@@ -203,8 +203,8 @@ try_program(const struct submission *s, const struct stage *stage, const char *n
 	if (mystery ? why != NULL && verdict != VERDICT_UNKNOWN : why == NULL)
 		return NULL;
 	shell_words_quote(&path, folder_path(s->arena, s->out, "scenario"));
-	printf(
-	    "To see every message, until you run eddy lab again: eddy sim --replay %s --trace\n", buffer_string(&path));
+	printf("To see every message, until you run eddy lab again: eddy sim --replay %s --transcript\n",
+	    buffer_string(&path));
 	if (mystery && why != NULL)
 		return arena_printf(s->arena, "%s must lead to a wrong answer, but gives no verdict: %s", name, why);
 	return mystery ? arena_printf(s->arena, "the mystery program survives %s", name)

@@ -12,7 +12,8 @@
 #include "harness/run/workload.h"
 #include "harness/search/scenario.h"
 
-#define REPLAY "replay.sh"
+#define REPLAY   "replay.sh"
+#define SANITIZE "In C, `CFLAGS=-fsanitize=address eddy lab` shows the line of a crash."
 
 void
 attempt_add(struct shell_words *words, char *const *list)
@@ -88,27 +89,23 @@ attempt_passes(const struct test_case *line, struct options *options, struct tri
 		fclose(test->messages);
 		test->messages = NULL;
 	}
-	passes = passes && attempt_budgets(&(struct story){.arena = &run.history.arena}, line, test, &run, &trace);
+	passes = passes && attempt_budgets(&(struct finding){.arena = &run.history.arena}, line, test, &run, &trace);
 	buffer_free(&error);
 	trace_free(&trace);
 	run_free(&run);
 	return passes;
 }
 
-static const char *
+static void
 judge_valid(const struct submission *s, const struct stage *stage, const struct test_case *line,
-    const struct test_options *test, const struct run *run, const struct trace *trace)
+    const struct test_options *test, const struct run *run, const struct trace *trace, struct screen *screen)
 {
-	struct story story = {.arena = s->arena};
+	struct finding finding = {.arena = s->arena};
 
-	if (attempt_budgets(&story, line, test, run, trace)) {
-		if (stage->task == TASK_BREAK || s->only > 0)
-			report_story(run, test, NULL);
-		return NULL;
-	}
-	story_print(&story, trace, stdout);
-	report_own_verdict(run, test, trace, &story, arena_printf(s->arena, "Failed: %s.", story.title));
-	return story.title;
+	if (!attempt_budgets(&finding, line, test, run, trace))
+		report_own_verdict(run, test, trace, &finding, screen);
+	else if (stage->task == TASK_BREAK || s->only > 0)
+		report_explain(run, test, NULL);
 }
 
 /* The flags of a stage are too many for a screen, so they go into a script. A class gets no files, only the text. */
@@ -122,7 +119,10 @@ offer_replay(
 		screen_add(
 		    screen, SCREEN_REPLAY, scenario_command(s->arena, folder_path(s->arena, s->out, "scenario"), NULL));
 	} else if (s->confine == NULL) {
-		options_command(options, options->test.seed, &text);
+		struct options whole = *options;
+
+		whole.test.transcript = true;
+		options_command(&whole, options->test.seed, &text);
 		folder_write(s->arena, s->out, REPLAY, arena_printf(s->arena, "%s\n", buffer_string(&text)));
 		text.length = 0;
 		buffer_append_string(&text, "sh ");
@@ -137,7 +137,7 @@ attempt_run(const struct submission *s, const struct stage *stage, const struct 
     struct options *options, enum verdict *verdict)
 {
 	struct test_options *test = &options->test;
-	struct screen findings = {0};
+	struct screen footer = {0}, screen = {0};
 	struct trace trace = {0};
 	const char *why;
 	struct run run;
@@ -148,16 +148,25 @@ attempt_run(const struct submission *s, const struct stage *stage, const struct 
 	folder_remove(test->store);
 	run_test(&run, test);
 	attempt_check_workload(test->workload);
-	offer_replay(s, stage, options, &findings);
-	run.findings = &findings;
+	offer_replay(s, stage, options, &footer);
+	if (stage->task != TASK_BREAK && run.mishap.ending.kind == ENDING_SIGNALLED)
+		screen_add(&footer, SCREEN_HINT, SANITIZE);
+	run.footer = &footer;
 	*verdict = run.crashed ? VERDICT_UNKNOWN : run.verdict;
 	why = (run.crashed ? run.mishap.node != NULL : run.results != NULL) ? read_trace(s->arena, &run, &trace) : NULL;
-	if (why == NULL && run_exit_status(&run) == 0)
-		why = judge_valid(s, stage, line, test, &run, &trace);
-	else if (why == NULL)
-		why = attempt_explain(s, stage, options, &run, &trace, &findings);
+	if (why == NULL) {
+		if (run_exit_status(&run) == 0)
+			judge_valid(s, stage, line, test, &run, &trace, &screen);
+		else
+			report_explain(&run, test, &screen);
+		why = screen_text(s->arena, &screen, SCREEN_TITLE);
+		if (why == NULL && run_exit_status(&run) != 0)
+			why = report_verdict(s->arena, &run);
+		screen_print(&screen, stdout);
+	}
+	screen_free(&screen);
 	trace_free(&trace);
 	run_free(&run);
-	screen_free(&findings);
+	screen_free(&footer);
 	return why;
 }

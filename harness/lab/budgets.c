@@ -382,42 +382,41 @@ compare(struct arena *arena, struct figure *budget, const struct workload_figure
 }
 
 static void
-tell_place(struct story *story, const struct measured *measured)
+tell_place(struct finding *finding, const struct measured *measured)
 {
-	story->from_ns = measured->from_ns;
-	story->to_ns = measured->to_ns;
+	finding->from_ns = measured->from_ns;
+	finding->to_ns = measured->to_ns;
 	if (measured->from_ns != measured->to_ns)
-		story_printf(story, seen, "%s That was from %s to %s.", story->seen,
-		    story_time(story->arena, measured->from_ns), story_time(story->arena, measured->to_ns));
-	story_op(story, measured->op);
-	story_message(story, measured->message);
+		finding_printf(finding, seen, "%s That was from %s to %s.", finding->seen,
+		    words_time(finding->arena, measured->from_ns), words_time(finding->arena, measured->to_ns));
+	finding_op(finding, measured->op);
+	finding_message(finding, measured->message);
 }
 
 /* The first budget that is missed gives the title and the place. `example` is what a workload's own figure has told. */
 static void
-tell_missed(struct story *story, const struct figure *budget, const char *why, const struct measured measured[MEASURES],
-    const struct story *example)
+tell_missed(struct finding *finding, const struct figure *budget, const char *why,
+    const struct measured measured[MEASURES], const struct finding *example)
 {
 	int place = find_figure(budget->name);
 
-	if (story->title != NULL) {
-		story_printf(story, seen, "%s It also missed %s: %s.", story->seen, budget->text, why);
+	if (finding->title != NULL) {
+		finding_printf(finding, seen, "%s It also missed %s: %s.", finding->seen, budget->text, why);
 		return;
 	}
-	*story = *example;
-	story->title = why;
-	if (story->promised == NULL || budget->bound != 0)
-		story_printf(story, promised, "Each run of this stage stays within the budget %s.", budget->text);
-	if (story->seen == NULL)
-		story_printf(story, seen, "The run was valid, but it did not meet the budget.");
+	*finding = *example;
+	finding->title = why;
+	if (finding->promised == NULL || budget->bound != 0)
+		finding_printf(finding, promised, "Each run of this stage stays within the budget %s.", budget->text);
+	if (finding->seen == NULL)
+		finding_printf(finding, seen, "The run was valid, but it did not meet the budget.");
 	if (place >= 0 && place < MEASURES)
-		tell_place(story, &measured[place]);
-	story_order_ops(story);
+		tell_place(finding, &measured[place]);
 }
 
 /* A budget for one service allows only that one. */
 static void
-check_services(struct story *story, const struct test_case *line, const struct measured measured[MEASURES])
+check_services(struct finding *finding, const struct test_case *line, const struct measured measured[MEASURES])
 {
 	bool seq_kv = has_budget(line, SEQ_KV), lin_kv = has_budget(line, LIN_KV);
 	int64_t others =
@@ -426,40 +425,40 @@ check_services(struct story *story, const struct test_case *line, const struct m
 	if (others <= 0 || has_budget(line, SERVICES))
 		return;
 	if (seq_kv || lin_kv) {
-		story->title = "a node used a service that this stage does not allow";
-		story_printf(story, promised, "In this stage nodes use no service but %s.",
+		finding->title = "a node used a service that this stage does not allow";
+		finding_printf(finding, promised, "In this stage nodes use no service but %s.",
 		    seq_kv && lin_kv ? "seq-kv and lin-kv" : (seq_kv ? "seq-kv" : "lin-kv"));
-		story_printf(story, seen, "Messages to other services: %lld.", (long long)others);
+		finding_printf(finding, seen, "Messages to other services: %lld.", (long long)others);
 		return;
 	}
-	story->title = "a node used a service, but this stage allows none";
-	story->promised = "In this stage nodes send messages only to each other and to clients.";
-	story_printf(story, seen, "Messages to services: %lld.", (long long)others);
-	tell_place(story, &measured[SERVICES]);
+	finding->title = "a node used a service, but this stage allows none";
+	finding->promised = "In this stage nodes send messages only to each other and to clients.";
+	finding_printf(finding, seen, "Messages to services: %lld.", (long long)others);
+	tell_place(finding, &measured[SERVICES]);
 }
 
 bool
-attempt_budgets(struct story *story, const struct test_case *line, const struct test_options *test,
+attempt_budgets(struct finding *finding, const struct test_case *line, const struct test_options *test,
     const struct run *run, const struct trace *trace)
 {
-	struct value *results = value_collection(story->arena, VALUE_MAP);
+	struct value *results = value_collection(finding->arena, VALUE_MAP);
 	struct measured measured[MEASURES] = {0};
 
-	measure_all(measured, story->arena, test, run, trace);
+	measure_all(measured, finding->arena, test, run, trace);
 	for (size_t i = 0; i < run->results->count; i++)
-		value_push(story->arena, results, run->results->items[i]);
+		value_push(finding->arena, results, run->results->items[i]);
 	for (int i = 0; i < MEASURES; i++)
-		value_put_int(story->arena, results, figures[i].name, measured[i].number);
-	check_services(story, line, measured);
+		value_put_int(finding->arena, results, figures[i].name, measured[i].number);
+	check_services(finding, line, measured);
 	for (size_t i = 0; i < line->figure_count; i++) {
 		const struct workload_figure *own = find_own(test->workload, line->figures[i].name);
-		struct story example = {.arena = story->arena};
+		struct finding example = {.arena = finding->arena};
 		const char *why;
 
 		if (own != NULL && value_get(results, own->name) == NULL)
-			value_put_int(story->arena, results, own->name, own->measure(&example, run, trace));
-		if ((why = compare(story->arena, &line->figures[i], own, results)) != NULL)
-			tell_missed(story, &line->figures[i], why, measured, &example);
+			value_put_int(finding->arena, results, own->name, own->measure(&example, run, trace));
+		if ((why = compare(finding->arena, &line->figures[i], own, results)) != NULL)
+			tell_missed(finding, &line->figures[i], why, measured, &example);
 	}
-	return story->title == NULL;
+	return finding->title == NULL;
 }

@@ -75,6 +75,7 @@ struct track_run {
 	bool timed_out;
 	const struct value *results; /* of its checkers, or the summary of a search; NULL: there are none */
 	const char *not_simulated;   /* why it ran in real time; NULL: it was simulated */
+	const char *hung;            /* the store of that simulation, if a node hung in it; otherwise NULL */
 };
 
 /* Returns whether a node has broken a rule of the protocol that Maelstrom lets pass. The results may be NULL. */

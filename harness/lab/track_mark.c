@@ -320,6 +320,13 @@ mark_one(struct marking *m, const struct challenge *challenge)
 	print_verdict(m, challenge, &mark);
 	if (last->timed_out || has_too_many_messages(last))
 		printf("T%s.\n", mark.why + 1);
+	for (int i = 0; i < mark.count; i++) {
+		if (mark.runs[i].hung == NULL)
+			continue;
+		puts("\nIn the simulation:");
+		submission_print_screen(m->entrant->submission, mark.runs[i].hung);
+		puts("\nIn real time:");
+	}
 	if (!mark.valid) {
 		print_failure(m, last);
 		return false;
@@ -331,7 +338,7 @@ mark_one(struct marking *m, const struct challenge *challenge)
 	if (!explained && m->entrant->search_s > 0)
 		found = search(m, challenge, &mark);
 	if (mark.why == NULL)
-		trim(m, challenge, found);
+		trim(m, challenge, found != NULL ? found : mark.runs[0].hung);
 	return mark.why == NULL;
 }
 

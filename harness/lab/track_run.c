@@ -372,15 +372,19 @@ struct track_run
 track_run_settle(const struct entrant *e, const struct test_case *c, const struct track_run *simulated)
 {
 	const struct submission *s = e->submission;
-	const struct value *crash;
+	const struct value *crash, *hung;
+	struct track_run real;
 
 	if (simulated->results != NULL)
 		return *simulated;
 	crash = case_read_map(s->arena, folder_path(s->arena, simulated->folder, "latest/" STORE_CRASH), json_read);
 	if (!simulated->timed_out && has_crashed_at_work(crash))
 		return *simulated;
-	return track_run_once(
+	real = track_run_once(
 	    e, c, arena_printf(s->arena, "%s-real", simulated->folder), why_not_simulated(s, simulated, crash));
+	if ((hung = value_get(crash, "hung")) != NULL && value_equal(hung, &value_true))
+		real.hung = simulated->folder;
+	return real;
 }
 
 struct track_run

@@ -22,6 +22,8 @@ struct line {
 	int64_t time_ns;
 	int64_t id;
 	size_t length;
+	enum net_trigger trigger;
+	int64_t delivered;
 };
 
 static void
@@ -38,6 +40,12 @@ write_line(struct message_log *log, const struct line *line, const char *text)
 	encode_integer(out, line->id);
 	buffer_append(out, ",\"message\":{", 12);
 	buffer_append(out, text, line->length);
+	if (line->trigger == TRIGGER_TIMER) {
+		buffer_append_string(out, ",\"cause\":\"timer\"");
+	} else if (line->trigger == TRIGGER_DELIVERY) {
+		buffer_append_string(out, ",\"cause\":");
+		encode_integer(out, line->delivered);
+	}
 	if (line->why != NULL)
 		buffer_printf(out, ",\"why\":\"%s\"}\n", line->why);
 	else
@@ -48,7 +56,13 @@ write_line(struct message_log *log, const struct line *line, const char *text)
 static void
 record(struct message_log *log, const char *type, const char *why, int64_t time_ns, const struct envelope *envelope)
 {
-	const struct line line = {type, why, time_ns, envelope->id, envelope->text_length};
+	const struct line line = {.type = type,
+	    .why = why,
+	    .time_ns = time_ns,
+	    .id = envelope->id,
+	    .length = envelope->text_length,
+	    .trigger = strcmp(type, "send") == 0 && !envelope->untrue ? log->trigger : TRIGGER_UNKNOWN,
+	    .delivered = log->delivered};
 
 	log->lines++;
 	if (log->begun) {
@@ -103,6 +117,7 @@ message_log_sent(struct message_log *log, int64_t time_ns, const struct envelope
 void
 message_log_received(struct message_log *log, int64_t time_ns, const struct envelope *envelope)
 {
+	log->delivered = envelope->id;
 	tell(log, log->show_received, "recv", time_ns, envelope);
 }
 

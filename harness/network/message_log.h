@@ -10,6 +10,9 @@
  * that it has made up. "why":"old" marks the sending of an answer of seq-kv that its newest state would not have given.
  * "why":"socket" marks the sending and receiving of a segment of TCP or UDP (ip.h).
  *
+ * Where the simulator knows why a node has sent a message, the line of its sending has "cause":N with the id of the
+ * message that the node was handling, or "cause":"timer".
+ *
  * Times are nanoseconds since operations could begin, as in history.edn. Messages of the set-up before have negative
  * times.
  */
@@ -29,6 +32,8 @@ struct message_log {
 	net_show_fn *show; /* NULL: they are shown on stderr */
 	void *show_arg;
 	bool old; /* see net_mark_old() */
+	enum net_trigger trigger;
+	int64_t delivered; /* the id of the last message that was received */
 	struct buffer line;
 	size_t lines; /* in the file and in `early` */
 

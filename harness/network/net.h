@@ -221,6 +221,9 @@ void net_on_stored(struct net *, void (*fn)(void *arg, const char *service, cons
 void net_stored(struct net *, const char *service, const char *json);
 /* While it is set, the log of messages marks what is sent as a service's answer from an old state. */
 void net_mark_old(struct net *, bool);
+/* Tells that log why a simulated node sends what it sends from now on: for the last delivery, or for a timer. */
+enum net_trigger { TRIGGER_UNKNOWN, TRIGGER_DELIVERY, TRIGGER_TIMER };
+void net_mark_trigger(struct net *, enum net_trigger);
 /* Calls fn(arg, node) whenever a node sends something to a silent service. */
 void net_on_unanswered(struct net *, void (*fn)(void *arg, const char *node), void *arg);
 /* Until it is set to 0, the node lies in this many per thousand of its messages to other nodes (liar.h). */

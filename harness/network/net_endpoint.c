@@ -328,6 +328,12 @@ net_mark_old(struct net *net, bool old)
 	net->message_log.old = old;
 }
 
+void
+net_mark_trigger(struct net *net, enum net_trigger trigger)
+{
+	net->message_log.trigger = trigger;
+}
+
 struct invariants *
 net_invariants(struct net *net)
 {

@@ -230,6 +230,8 @@ void
 options_replay(const struct options *o, uint64_t seed, struct buffer *line)
 {
 	(o->swarm ? put_swarm : put_all)(o, seed, line);
+	if (o->test.transcript)
+		buffer_append_string(line, " --transcript");
 	if (o->test.cluster.node.args != NULL && o->test.cluster.node.args[0] != NULL)
 		buffer_append_string(line, " --");
 	shell_words_quote_all(line, (const char *const *)o->test.cluster.node.args);

@@ -685,6 +685,8 @@ const struct flag flags[] = {
 	"run the scenario in this file; other flags override those in it"},
     {"trace", 0, IN_SIM, NULL, parse_bool, AT(test.trace), 0, 0,
 	"print every delivery, timer, fault, operation and line of stderr with its time"},
+    {"transcript", 0, IN_RUN, NULL, parse_bool, AT(test.transcript), 0, 0,
+	"print all rows of the run, also of a valid one, and do not shrink it"},
     {"explore", 0, IN_SIM, NULL, parse_bool, AT(explore.wanted), 0, 0,
 	"search systematically through the orders of messages, operations and timers"},
     {"ops", 0, IN_SIM, "N", parse_integer, AT(explore.ops), 1, EXPLORE_OPS_MAX, "number of operations in a search [6]"},

@@ -3,7 +3,7 @@
 
 #include <ctype.h>
 
-#include "harness/explain/story.h"
+#include "harness/explain/words.h"
 #include "harness/value/excerpt.h"
 
 #define KEYS(...) ((const char *const[]){__VA_ARGS__, NULL})
@@ -53,7 +53,7 @@ check_object(struct arena *arena, const char *what, const struct value *object, 
 		for (const char *const *key = keys; *key != NULL; key++)
 			allowed = arena_printf(arena, "%s%s\"%s\"", allowed, key > keys ? ", " : "", *key);
 		return arena_printf(arena, "%s has the key %s, but may only have %s", what,
-		    story_value(arena, object->items[i]), allowed);
+		    words_value(arena, object->items[i]), allowed);
 	}
 	return NULL;
 }
@@ -262,7 +262,7 @@ read_blamed(struct arena *arena, const struct value *places, const struct histor
 
 		if (op == NULL)
 			return arena_printf(arena, "%s in \"operations\" is not the \"begin\" of an operation",
-			    story_value(arena, places->items[i]));
+			    words_value(arena, places->items[i]));
 		if (judgement->blamed_count < ANSWER_BLAMED_MAX)
 			judgement->blamed[judgement->blamed_count++] = op->pair >= 0 ? &history->ops[op->pair] : op;
 	}

@@ -134,7 +134,7 @@ outside_new(const char *folder, double limit_s)
 	    .maelstrom_lacks = true,
 	    .failure = failure,
 	    .checker.check = outside_check,
-	    .checker.explain.why = outside_why,
+	    .checker.explain.find = outside_finding,
 	};
 	outside->arena = arena;
 	return outside;

@@ -54,6 +54,6 @@ check_fn outside_check;
 
 /* ---- outside_explain.c ---- */
 
-why_fn outside_why;
+finding_fn outside_finding;
 
 #endif

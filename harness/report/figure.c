@@ -29,7 +29,7 @@
 #define SPELLS_SHOWN 10
 #define CLAIM_MAX    60 /* bytes */
 #define LINES_MAX    (2 * SELECTION_MAX + QUIET_MAX + 2)
-#define POINTS_MAX   (2 * SELECTION_MAX + 2 * SPELLS_SHOWN + STORY_OPS + 2)
+#define POINTS_MAX   (2 * SELECTION_MAX + 2 * SPELLS_SHOWN + FINDING_OPS + 2)
 
 static const char style[] =
     "<style>svg{font:12px system-ui,sans-serif;--ink:#222;--paper:#fff;--sent:#2468a0;--lost:#c03040;--fault:#a85400}"
@@ -384,7 +384,7 @@ draw_times(struct figure *f)
 	int last_y = 0, from = 0, to = 0;
 
 	for (const struct point *p = f->points; p < f->points + f->point_count; p++) {
-		const char *time = story_time(&f->arena, p->time_ns);
+		const char *time = words_time(&f->arena, p->time_ns);
 
 		if (focus->from_ns < focus->to_ns && p->time_ns >= focus->from_ns && p->time_ns <= focus->to_ns) {
 			from = from > 0 ? from : p->y - 8;
@@ -404,14 +404,14 @@ draw_times(struct figure *f)
 static void
 draw(struct figure *f, const char *footer)
 {
-	const struct story *story = f->scene->recording->story;
+	const struct explanation *e = f->scene->recording->explanation;
 	const struct point *end = f->points + f->point_count;
 	int height = f->bottom + 26;
 
 	fprintf(f->out,
 	    "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\" viewBox=\"0 0 %d %d\">\n<title>",
 	    f->width, height, f->width, height);
-	markup_text(f->out, story != NULL && story->title != NULL ? story->title : "Messages");
+	markup_text(f->out, e != NULL ? e->finding.title : "Messages");
 	fprintf(f->out, "</title>\n%s<rect class=\"paper\" width=\"%d\" height=\"%d\"/>\n", style, f->width, height);
 	draw_line(f, LEFT, "clients");
 	for (size_t i = 0; i < f->line_count; i++)

@@ -1,4 +1,4 @@
-/* A failure is at its interval, or else at the last thing that its story tells. */
+/* A failure is at its interval, or else at the last witness. */
 #include "focus.h"
 
 #include "harness/cluster/claims.h"
@@ -37,24 +37,30 @@ reach(struct focus *focus, size_t place, int64_t time_ns)
 static void
 add_message(struct focus *focus, const struct trace_message *m)
 {
-	if (m == NULL || focus_has(focus, m))
+	if (m == NULL || focus->message_count == FOCUS_MESSAGES || focus_has(focus, m))
 		return;
 	focus->messages[focus->message_count++] = m;
 	reach(focus, (m->ended != TRACE_NEVER ? m->ended : m->sent) + 1, m->ended_ns);
 }
 
 static void
-add_op(struct focus *focus, const struct recording *r, const struct op *op)
+add_row(struct focus *focus, const struct transcript *t, size_t number)
 {
-	struct exchange exchange = {0};
+	const struct trace_message *m = t->rows[number].message;
+
+	add_message(focus, m);
+	add_message(focus, m != NULL ? transcript_entry(t, m)->reply : NULL);
+}
+
+static void
+add_op(struct focus *focus, const struct transcript *t, const struct op *op)
+{
+	const size_t row = transcript_row_of(t, op);
 
 	focus->ops[focus->op_count++] = op;
-	if (!r->trace->brief)
-		exchange = trace_exchange(r->trace, r->history, op);
-	add_message(focus, exchange.request);
-	add_message(focus, exchange.reply);
-	if (exchange.reply == NULL)
-		reach(focus, focus_place_at(r->trace, op->time + 1), op->time);
+	add_row(focus, t, row);
+	if (t->rows[row].message == NULL || transcript_entry(t, t->rows[row].message)->reply == NULL)
+		reach(focus, focus_place_at(t->trace, op->time + 1), op->time);
 }
 
 static void
@@ -100,26 +106,42 @@ find_decisive(const struct focus *focus, const struct trace *trace)
 	return best;
 }
 
+/* Adds the row at which a passing run parts, and the nearest one with a lost message. */
+static void
+add_turning_points(struct focus *focus, const struct explanation *e)
+{
+	const struct slice_row *lost = NULL;
+
+	for (const struct slice_row *s = e->slice.rows; s < e->slice.rows + e->slice.count; s++) {
+		const struct trace_message *m = e->transcript.rows[s->number].message;
+
+		if (m != NULL && m->dropped != NULL && m->ended < focus->place &&
+		    (lost == NULL || s->distance < lost->distance))
+			lost = s;
+	}
+	add_row(focus, &e->transcript, lost != NULL ? lost->number : 0);
+	add_row(focus, &e->transcript, e->cause != NULL ? e->cause->parting.row : 0);
+}
+
 struct focus
 focus_find(const struct recording *r)
 {
-	const struct story *story = r->story;
+	const struct finding *finding = r->explanation != NULL ? &r->explanation->finding : NULL;
 	struct focus focus = {0};
 
-	if (story == NULL)
+	if (finding == NULL)
 		return focus;
-	focus.from_ns = story->from_ns;
-	focus.to_ns = story->to_ns;
-	for (size_t i = 0; i < story->message_count; i++)
-		add_message(&focus, story->messages[i]);
-	for (size_t i = 0; i < story->op_count; i++)
-		add_op(&focus, r, story->ops[i]);
+	focus.from_ns = finding->from_ns;
+	focus.to_ns = finding->to_ns;
+	for (size_t i = 0; i < finding->message_count; i++)
+		add_message(&focus, finding->messages[i]);
+	for (size_t i = 0; i < finding->op_count; i++)
+		add_op(&focus, &r->explanation->transcript, finding->ops[i]);
 	if (r->claims->broken != NULL)
 		add_claims(&focus, r);
-	/* An explanation without operations or messages may still name times. */
-	for (size_t i = story->fact_count; i-- > 0 && !focus.found;)
-		if (story->facts[i].time != STORY_UNTIMED)
-			reach(&focus, focus_place_at(r->trace, story->facts[i].time + 1), story->facts[i].time);
+	for (size_t i = finding->moment_count; i-- > 0 && !focus.found;)
+		reach(&focus, focus_place_at(r->trace, finding->moments[i].time_ns + 1), finding->moments[i].time_ns);
+	add_turning_points(&focus, r->explanation);
 	if (focus.from_ns < focus.to_ns) {
 		focus.found = false;
 		reach(&focus, focus_place_at(r->trace, focus.from_ns), focus.from_ns);

@@ -4,7 +4,7 @@
 
 #include "recording.h"
 
-#define FOCUS_MESSAGES (STORY_MESSAGES + 2 * STORY_OPS)
+#define FOCUS_MESSAGES 32
 
 struct remark;
 
@@ -13,9 +13,10 @@ struct focus {
 	size_t place;           /* the failure has just happened, or its interval begins, before this event (trace.h) */
 	int64_t time_ns;        /* the same moment on the history's clock */
 	int64_t from_ns, to_ns; /* of a failure that lasts; equal: it does not */
-	const struct op *ops[STORY_OPS];
+	const struct op *ops[FINDING_OPS];
 	size_t op_count;
-	const struct trace_message *messages[FOCUS_MESSAGES]; /* the story's, and the requests and replies of `ops` */
+	const struct trace_message
+	    *messages[FOCUS_MESSAGES]; /* those of the witnesses, and of rows that faults have hit */
 	size_t message_count;
 	/* One of them, where the damage was done or the explanation begins. NULL: the page opens at `place`. */
 	const struct trace_message *decisive;

@@ -10,8 +10,6 @@
 #include "page_data.h"
 #include "report.h"
 
-#define BODY_MAX 200 /* bytes of a message or a value */
-
 /* Beside the page, for those who want to know all. */
 static const char *const files[] = {
     "history.edn", "results.edn", "results.json", "messages.jsonl", "messages.svg", "timeline.html", "node-logs/"};
@@ -19,80 +17,56 @@ static const char *const files[] = {
 /* The files in page/, which harness/make/embed.sh turns into C. */
 extern const char page_css[], page_js[], page_html[];
 
+/* Writes the screen's lines of one kind between two tags, unless there are none. */
 static void
-write_term(FILE *out, const char *term, const char *text)
+write_lines(FILE *out, const struct screen *screen, enum screen_kind kind, const char *open, const char *close)
 {
-	if (text == NULL)
-		return;
-	fprintf(out, "<dt>%s</dt><dd>", term);
-	markup_lines(out, text);
-	fputs("</dd>\n", out);
+	struct arena arena = {0};
+	const char *text = screen_text(&arena, screen, kind);
+
+	if (text != NULL) {
+		fputs(open, out);
+		markup_lines(out, text);
+		fputs(close, out);
+	}
+	arena_free(&arena);
 }
 
 static void
-write_printed(FILE *out, const char *text)
+write_explanation(const struct screen *screen, FILE *out)
 {
-	if (text == NULL)
-		return;
-	fputs("<dt>Printed</dt><dd class=\"code printed\">", out);
-	markup_lines(out, text);
-	fputs("</dd>\n", out);
-}
-
-/* The evidence comes last, since the list of events beside it tells much of it, too. */
-static void
-write_story(const struct story *story, FILE *out)
-{
-	fputs("<div class=\"story\"><h2>", out);
-	markup_text(out, story->title != NULL ? story->title : "");
-	fputs("</h2>\n<dl>\n", out);
-	write_term(out, "Expected", story->promised);
-	write_term(out, "Actual", story->seen);
-	write_printed(out, story->printed);
-	write_term(out, "Hint", story->hint);
-	write_term(out, "Cause", story->cause);
-	write_term(out, "Evidence", story->observed);
+	fputs("<div class=\"explanation\">", out);
+	write_lines(out, screen, SCREEN_CAVEAT, "<p>", "</p>\n");
+	write_lines(out, screen, SCREEN_TITLE, "<h2>", "</h2>\n");
+	fputs("<dl>\n", out);
+	write_lines(out, screen, SCREEN_EXPECTED, "<dt>Expected</dt><dd>", "</dd>\n");
+	write_lines(out, screen, SCREEN_SEEN, "<dt>Actual</dt><dd>", "</dd>\n");
+	write_lines(out, screen, SCREEN_PRINTED, "<dt>Printed</dt><dd class=\"code printed\">", "</dd>\n");
+	write_lines(out, screen, SCREEN_CAUSE, "<dt>Cause</dt><dd>", "</dd>\n");
+	write_lines(out, screen, SCREEN_HINT, "<dt>Hint</dt><dd>", "</dd>\n");
 	fputs("</dl></div>\n", out);
 }
 
+/* A click on a row goes to its time in the diagram. */
 static void
-write_evidence(const struct recording *r, FILE *out)
+write_transcript(const struct screen *screen, FILE *out)
 {
-	const struct story *story = r->story;
+	struct arena arena = {0};
+	size_t count;
+	const struct screen_line *lines = screen_lines(&arena, screen, &count);
 
-	if (story == NULL || story->op_count + story->message_count == 0)
-		return;
-	fputs("<section class=\"evidence\"><h2>Operations and messages of the explanation</h2>\n<table>\n", out);
-	for (size_t i = 0; i < story->op_count; i++) {
-		const struct op *op = story->ops[i];
-
-		fprintf(out, "<tr><td>%s</td><td>", story_time(story->arena, op->time));
-		if (story->numbered != NULL)
-			fprintf(out, "%s%zu: ", story->numbered, i + 1);
-		fprintf(out, "process %" PRId64 "%s", op->process, op->node != NULL ? " at " : "");
-		markup_text(out, op->node != NULL ? op->node : "");
-		fputs("</td><td class=\"text\">", out);
-		markup_text(out, op->f);
-		putc(' ', out);
-		markup_value(out, op->value, BODY_MAX);
-		fprintf(out, "</td><td>%s</td></tr>\n", op_type_name(op->type));
+	write_lines(out, screen, SCREEN_EXTENT, "<p>", "</p>\n");
+	fputs("<div id=\"transcript\" class=\"code\">\n", out);
+	for (const struct screen_line *line = lines; line < lines + count; line++) {
+		if (!screen_is_row(line->kind))
+			continue;
+		fprintf(out, "<button data-time=\"%" PRId64 "\"%s>", line->time / 1000,
+		    line->kind == SCREEN_WITNESS ? " class=\"witness\"" : "");
+		markup_text(out, line->text);
+		fputs("</button>\n", out);
 	}
-	for (size_t i = 0; i < story->message_count; i++) {
-		const struct trace_message *m = story->messages[i];
-
-		fprintf(out, "<tr><td>%s</td><td>", story_time(story->arena, m->sent_ns));
-		markup_text(out, trace_name(r->trace, m->src));
-		fputs(" to ", out);
-		markup_text(out, trace_name(r->trace, m->dest));
-		fputs("</td><td class=\"text\">", out);
-		markup_value(out, m->body, BODY_MAX);
-		fputs("</td><td>", out);
-		markup_text(out, m->dropped != NULL ? arena_printf(story->arena, "lost: %s", m->dropped)
-				 : m->untrue        ? "forged"
-						    : "");
-		fputs("</td></tr>\n", out);
-	}
-	fputs("</table></section>\n", out);
+	fputs("</div>\n", out);
+	arena_free(&arena);
 }
 
 static void
@@ -154,8 +128,10 @@ write_first_screen(const struct recording *r, const struct page_extent *extent, 
 	fprintf(out, "</h1>\n<p class=\"verdict %s\">", verdict_name(recording_verdict(r)));
 	markup_text(out, r->verdict);
 	fputs("</p></header>\n", out);
-	if (r->story != NULL)
-		write_story(r->story, out);
+	if (r->explanation != NULL) {
+		write_explanation(r->screen, out);
+		write_transcript(r->screen, out);
+	}
 	write_extent(r, extent, out);
 	fprintf(out, "</div>\n%s</main>\n", page_html);
 }
@@ -175,7 +151,6 @@ page_write(const struct scene *scene, FILE *out)
 		markup_text(out, r->command);
 		fputs("</code></p></section>\n", out);
 	}
-	write_evidence(r, out);
 	write_figures(r, out);
 	fputs("<section><h2>Latency and throughput</h2>\n", out);
 	chart_latencies(r->history, PICTURE_SVG, out);

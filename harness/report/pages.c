@@ -59,16 +59,10 @@ write_charts(const struct history *history, enum picture_format format, const ch
 bool
 pages_write(const struct recording *r, const char *directory, struct buffer *error)
 {
-	struct recording drawn = *r;
-	struct story story;
 	struct scene scene;
 	bool good = true;
 
-	if (r->story != NULL) {
-		story = story_without_examples(r->story);
-		drawn.story = &story;
-	}
-	scene_make(&scene, &drawn);
+	scene_make(&scene, r);
 	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]) && good; i++) {
 		FILE *out = output_open(directory, files[i].name);
 

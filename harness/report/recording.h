@@ -3,7 +3,7 @@
 #define RECORDING_H
 
 #include "harness/check/check.h"
-#include "harness/explain/story.h"
+#include "screen.h"
 
 struct claims;
 struct remarks;
@@ -23,7 +23,8 @@ struct recording {
 	bool simulated; /* times are virtual */
 	const struct remarks *remarks;
 	const struct claims *claims;
-	const struct story *story; /* why it is invalid; NULL: there is nothing to explain */
+	const struct explanation *explanation; /* NULL: the run has not failed */
+	const struct screen *screen;           /* the same as text */
 };
 
 static inline enum verdict

@@ -304,19 +304,30 @@ report_verdict(struct arena *arena, const struct run *run)
 	return "Invalid: a promise was broken.";
 }
 
-void
-report_failure(const struct run *run, const struct test_options *options, FILE *out)
+/* The run's own report quotes a node that has crashed, so the explanation need not. */
+static void
+print_failure(const struct run *run, const struct test_options *options, struct screen *later)
 {
+	struct screen now = {0}, *screen = later != NULL ? later : &now;
+
 	if (run->report.length > 0)
 		printf("%.*s", (int)run->report.length, run->report.bytes);
 	if (run->results != NULL || (run->crashed && run->mishap.node != NULL))
-		report_story(run, options, out);
-	else if (out != NULL)
-		story_print(&(struct story){.cause = run->cause}, NULL, out);
+		report_explain(run, options, options->quiet && !options->transcript ? NULL : screen);
+	if (run->crashed)
+		screen_remove(screen, SCREEN_PRINTED);
+	screen_print_apart(&now);
+	screen_free(&now);
 }
 
 void
 report_run(const struct run *run, const struct test_options *options)
+{
+	report_run_deferring(run, options, NULL);
+}
+
+void
+report_run_deferring(const struct run *run, const struct test_options *options, struct screen *later)
 {
 	const struct value *results = run->results;
 	struct arena arena = {0};
@@ -332,7 +343,7 @@ report_run(const struct run *run, const struct test_options *options)
 		print_protocol(run);
 	if (!options->quiet)
 		print_faults(run);
-	report_failure(run, options, options->quiet ? NULL : stdout);
+	print_failure(run, options, later);
 	if (results != NULL)
 		results_print_warnings(results, "warning: ", "\n", options->quiet ? stderr : stdout);
 	if (run_exit_status(run) == 0 && !options->quiet)

@@ -6,23 +6,26 @@
 
 #include "harness/os/file_read.h"
 #include "output_file.h"
-#include "screen_internal.h"
+#include "screen.h"
 
-#define FILE_MAX 65536 /* bytes that are read */
+#define FILE_MAX ((size_t)64 << 20) /* bytes that are read */
 
 static const char *const names[SCREEN_KINDS] = {
+    [SCREEN_CAVEAT] = "caveat",
     [SCREEN_TITLE] = "title",
     [SCREEN_SEEN] = "seen",
     [SCREEN_EXPECTED] = "expected",
     [SCREEN_FAULT] = "fault",
-    [SCREEN_FACT] = "fact",
-    [SCREEN_CLIENT] = "client",
+    [SCREEN_EXTENT] = "extent",
+    [SCREEN_WITNESS] = "witness",
     [SCREEN_MESSAGE] = "message",
     [SCREEN_PRINTED] = "printed",
     [SCREEN_CAUSE] = "cause",
     [SCREEN_HINT] = "hint",
     [SCREEN_DIAGRAM] = "diagram",
     [SCREEN_LOGS] = "logs",
+    [SCREEN_MISTAKES] = "mistakes",
+    [SCREEN_ALL_ROWS] = "all-rows",
     [SCREEN_REPLAY] = "replay",
     [SCREEN_SHRINK] = "shrink",
 };
@@ -34,7 +37,7 @@ screen_add_at(struct screen *screen, enum screen_kind kind, int64_t ns, const ch
 		size_t length = strcspn(text, "\n");
 
 		buffer_printf(&screen->lines, "%s\t", names[kind]);
-		if (ns != STORY_UNTIMED)
+		if (ns != SCREEN_UNTIMED)
 			buffer_printf(&screen->lines, "%" PRId64, ns);
 		buffer_printf(&screen->lines, "\t%.*s\n", (int)length, text);
 		text += length + (text[length] == '\n');
@@ -44,7 +47,7 @@ screen_add_at(struct screen *screen, enum screen_kind kind, int64_t ns, const ch
 void
 screen_add(struct screen *screen, enum screen_kind kind, const char *text)
 {
-	screen_add_at(screen, kind, STORY_UNTIMED, text);
+	screen_add_at(screen, kind, SCREEN_UNTIMED, text);
 }
 
 void
@@ -52,6 +55,32 @@ screen_add_all(struct screen *screen, const struct screen *other)
 {
 	if (other != NULL && other->lines.length > 0)
 		buffer_append(&screen->lines, other->lines.bytes, other->lines.length);
+}
+
+bool
+screen_is_row(enum screen_kind kind)
+{
+	return SCREEN_FAULT <= kind && kind <= SCREEN_MESSAGE;
+}
+
+static bool
+comes_before(const struct screen_line *a, const struct screen_line *b)
+{
+	return a->kind < b->kind && !(screen_is_row(a->kind) && screen_is_row(b->kind));
+}
+
+/* Lines of one kind keep their order, and so do all rows. */
+static void
+sort(struct screen_line *lines, size_t count)
+{
+	for (size_t i = 1; i < count; i++) {
+		const struct screen_line line = lines[i];
+		size_t at = i;
+
+		for (; at > 0 && comes_before(&line, &lines[at - 1]); at--)
+			lines[at] = lines[at - 1];
+		lines[at] = line;
+	}
 }
 
 struct screen_line *
@@ -71,40 +100,45 @@ screen_lines(struct arena *arena, const struct screen *screen, size_t *count)
 		for (int kind = 0; text != NULL && kind < SCREEN_KINDS; kind++)
 			if (strcmp(name, names[kind]) == 0)
 				lines[(*count)++] = (struct screen_line){(enum screen_kind)kind,
-				    *time != '\0' ? strtoll(time, NULL, 10) : STORY_UNTIMED, text};
+				    *time != '\0' ? strtoll(time, NULL, 10) : SCREEN_UNTIMED, text};
 	}
+	sort(lines, *count);
 	return lines;
 }
 
-bool
-screen_remove_at(struct screen *screen, int64_t ns, const char *beginning)
+void
+screen_remove(struct screen *screen, enum screen_kind kind)
 {
 	struct arena arena = {0};
 	size_t count;
 	const struct screen_line *lines = screen_lines(&arena, screen, &count);
-	bool found = false;
 
 	screen->lines.length = 0;
-	for (size_t i = 0; i < count; i++) {
-		if (lines[i].time == ns && strncmp(lines[i].text, beginning, strlen(beginning)) == 0)
-			found = true;
-		else
+	for (size_t i = 0; i < count; i++)
+		if (lines[i].kind != kind)
 			screen_add_at(screen, lines[i].kind, lines[i].time, lines[i].text);
-	}
 	arena_free(&arena);
-	return found;
+}
+
+const char *
+screen_text(struct arena *arena, const struct screen *screen, enum screen_kind kind)
+{
+	size_t count;
+	const struct screen_line *lines = screen_lines(arena, screen, &count);
+	const char *text = NULL;
+
+	for (size_t i = 0; i < count; i++)
+		if (lines[i].kind == kind)
+			text = words_join(arena, text, "\n", lines[i].text);
+	return text;
 }
 
 bool
 screen_has(const struct screen *screen, enum screen_kind kind)
 {
 	struct arena arena = {0};
-	size_t count;
-	const struct screen_line *lines = screen_lines(&arena, screen, &count);
-	bool has = false;
+	const bool has = screen_text(&arena, screen, kind) != NULL;
 
-	for (size_t i = 0; i < count; i++)
-		has |= lines[i].kind == kind;
 	arena_free(&arena);
 	return has;
 }

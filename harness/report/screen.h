@@ -1,6 +1,6 @@
 /*
- * A failure on one screen: what went wrong, a timeline of it, what it needs, and where to go on. That is all that a
- * terminal, a lab and the Gossip Glomers show without -v.
+ * An explanation as text: what went wrong, the rows of the run, what it needs, and where to go on. Terminals, pipes,
+ * labs, JUnit and the page all show these lines.
  *
  * A screen is a list of lines that each have a kind. They may be added in any order, since the kind decides where and
  * in which colour a line is printed. A stored run that has failed keeps its screen in SCREEN_FILE, so that another
@@ -11,20 +11,24 @@
 
 #include <stdio.h>
 
-#include "recording.h"
+#include "harness/explain/explanation.h"
 
-#define SCREEN_FILE     "screen.tsv"
-#define SCREEN_ROWS_MAX 12 /* of the timeline; the least important ones are left out */
+#define SCREEN_FILE    "screen.tsv"
+#define SCREEN_UNTIMED INT64_MAX
 
-/* In the order in which they are printed. The rows of the timeline are sorted by their times. */
+struct workload;
+
+/* In the order in which they are printed. The rows keep the order in which they were added. */
 enum screen_kind {
+	SCREEN_CAVEAT,
+
 	SCREEN_TITLE,
 	SCREEN_SEEN,
 	SCREEN_EXPECTED,
 
-	SCREEN_FAULT, /* the rows of the timeline */
-	SCREEN_FACT,
-	SCREEN_CLIENT,
+	SCREEN_EXTENT, /* how much of the run the rows are */
+	SCREEN_FAULT,  /* the rows */
+	SCREEN_WITNESS,
 	SCREEN_MESSAGE,
 
 	SCREEN_PRINTED, /* never broken into lines */
@@ -34,9 +38,17 @@ enum screen_kind {
 
 	SCREEN_DIAGRAM, /* a path or a command, never broken either */
 	SCREEN_LOGS,
+	SCREEN_MISTAKES,
+	SCREEN_ALL_ROWS,
 	SCREEN_REPLAY,
 	SCREEN_SHRINK,
 	SCREEN_KINDS,
+};
+
+struct screen_line {
+	enum screen_kind kind;
+	int64_t time;
+	const char *text;
 };
 
 /* Zero-initialise before use. */
@@ -46,12 +58,17 @@ struct screen {
 
 /* Adds each line of the text. NULL adds nothing. */
 void screen_add(struct screen *, enum screen_kind, const char *text);
-/* The same for a row of the timeline. One at STORY_UNTIMED comes last. */
+/* The same for a row, which has a time. */
 void screen_add_at(struct screen *, enum screen_kind, int64_t ns, const char *text);
 /* Adds all lines of another screen, which may be NULL. */
 void screen_add_all(struct screen *, const struct screen *other);
-/* Removes the rows of this time whose text has this beginning. Returns whether there were any. */
-bool screen_remove_at(struct screen *, int64_t ns, const char *beginning);
+/* Removes the lines of a kind. */
+void screen_remove(struct screen *, enum screen_kind);
+/* Returns the lines in the order of printing, in the arena. Leaves out those that are malformed. */
+struct screen_line *screen_lines(struct arena *, const struct screen *, size_t *count);
+/* Returns those of one kind with newlines between them, in the arena, or NULL. */
+const char *screen_text(struct arena *, const struct screen *, enum screen_kind);
+bool screen_is_row(enum screen_kind);
 bool screen_has(const struct screen *, enum screen_kind);
 void screen_free(struct screen *);
 
@@ -62,10 +79,10 @@ bool screen_amend(const struct screen *, const char *folder, struct buffer *erro
 /* Adds the lines that a run's folder has saved, and the path of its diagram. Returns false if it has saved none. */
 bool screen_load(struct screen *, const char *folder);
 
-/* ---- screen_story.c ---- */
+/* ---- screen_explanation.c ---- */
 
-/* Adds all that is known of a run that has failed. Its command is left out if the screen has one already. */
-void screen_add_run(struct screen *, const struct recording *);
+/* Adds a finished explanation. It names the page with the usual mistakes of the workload, unless that is NULL. */
+void screen_add_explanation(struct screen *, const struct explanation *, const struct workload *);
 
 /* ---- screen_print.c ---- */
 
@@ -74,6 +91,15 @@ void screen_add_run(struct screen *, const struct recording *);
  * nodes may have written, become '?'.
  */
 void screen_print(const struct screen *, FILE *);
+/* The same on stdout, between two empty lines. An empty screen prints nothing. */
+void screen_print_apart(const struct screen *);
+/* Prints text that a node may have written, with '?' for whatever a terminal would not just show. */
+void screen_print_plain(FILE *, const char *text, size_t length);
+/*
+ * The same, broken between words and at newlines into lines of `width` columns. The first line has `column` characters
+ * already, and the others are indented by `margin`.
+ */
+void screen_print_wrapped(FILE *, const char *text, int column, int margin, int width);
 
 enum screen_mood { SCREEN_GOOD, SCREEN_DOUBTFUL, SCREEN_BAD };
 

@@ -41,7 +41,7 @@ index_entry_write(const struct recording *r, FILE *out)
 	put_text(&arena, map, "node", r->program);
 	put_text(&arena, map, "command", r->command);
 	put_text(&arena, map, "verdict", verdict_name(recording_verdict(r)));
-	put_text(&arena, map, "failure", r->story != NULL ? r->story->title : NULL);
+	put_text(&arena, map, "failure", r->explanation != NULL ? r->explanation->finding.title : NULL);
 	json_write(&json, map);
 	fprintf(out, "%s\n", buffer_string(&json));
 	buffer_free(&json);

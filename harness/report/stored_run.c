@@ -138,6 +138,5 @@ stored_run_evidence(const struct stored_run *run)
 	return (struct evidence){.explainer = &run->workload->checker.explain,
 	    .history = &run->history,
 	    .results = run->results,
-	    .trace = &run->trace,
 	    .refusals = run->workload->liveness.answers};
 }

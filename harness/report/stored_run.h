@@ -2,7 +2,8 @@
 #ifndef STORED_RUN_H
 #define STORED_RUN_H
 
-#include "harness/explain/why.h"
+#include "harness/explain/finding.h"
+#include "harness/explain/trace.h"
 #include "harness/run/workload.h"
 
 #define STORED_CAUSE "cause.txt" /* only of a run with which experiments were made */

@@ -96,8 +96,8 @@ draw_op(FILE *out, const struct recording *r, const struct op *op, const struct 
 	double x = x_of(scale, invocation->time), width = x_of(scale, op->time) - x;
 	bool told = false;
 
-	for (size_t i = 0; r->story != NULL && i < r->story->op_count; i++)
-		told = told || r->story->ops[i] == op;
+	for (size_t i = 0; r->explanation != NULL && i < r->explanation->finding.op_count; i++)
+		told = told || r->explanation->finding.ops[i] == op;
 	fprintf(out, "<rect class=\"bar %s%s\" x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\"><title>",
 	    op_type_name(op->type), told ? " told" : "", x, MARGIN + OP_ROW * row, width < 2 ? 2 : width, OP_ROW - 3);
 	fprintf(out, "%.3f s, %.1f ms, process %lld", (double)invocation->time / S_NS,

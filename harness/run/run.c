@@ -222,10 +222,11 @@ note_lack_of_room(const struct test *test)
 
 /* Announces a violation at once, since the run may take long. The report has all of them. */
 static void
-on_notice(void *arg, const struct protocol_entry *entry)
+on_notice(void *arg, struct protocol_entry *entry)
 {
 	struct test *test = arg;
 
+	entry->time = test->generator != NULL ? elapsed(test) : -1;
 	jepsen_log_mistake(test->log, entry);
 	if (test->run->protocol.entry_count <= ANNOUNCED_MAX)
 		progress_say(test->progress, "%s: %s %s", entry->warning ? "warning" : "protocol error", entry->node,
@@ -263,7 +264,7 @@ now_at(const struct test *test, const struct server *server)
 static void
 keep_remark(struct test *test, enum remark_kind kind, const struct server *server, const char *text, size_t length)
 {
-	if (test->store != NULL)
+	if (test->store != NULL || (test->options->messages != NULL && kind == REMARK_PRINT))
 		remarks_add(&test->run->remarks, kind, now_at(test, server), text, length);
 }
 
@@ -788,7 +789,7 @@ run_test(struct run *run, const struct test_options *options)
 {
 	struct test test = {.run = run, .options = options};
 
-	*run = (struct run){0};
+	*run = (struct run){.history.journal = options->journal};
 	test.loop = loop_new(server_is_simulated(&options->cluster.node) ? CLOCK_VIRTUAL : CLOCK_WALL);
 	test.net = net_new(test.loop, &options->latency, options->seed);
 	if (loop_is_virtual(test.loop) && options->scheduler == NULL)

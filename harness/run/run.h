@@ -14,6 +14,7 @@
 #include "remarks.h"
 #include "test.h"
 
+struct cause;
 struct misses;
 struct screen;
 
@@ -50,18 +51,19 @@ struct run {
 	uint64_t late;             /* replies to closed clients that were excused, since faults may stall nodes */
 	const struct fault_event *faults; /* what the nemesis did, in the history's arena: can be replayed as a list */
 	size_t fault_count;
-	size_t ops_left, faults_left;  /* of a scenario: they never happened, although the run came to its end */
-	size_t final_from;             /* index in the history where the final phase begins; SIZE_MAX: there was none */
-	struct disk_use disks;         /* in the end */
-	bool threaded;                 /* a traced node has run several threads */
-	bool raced;                    /* the seed was allowed to switch between threads */
-	uint64_t hash;                 /* of all events of a simulation: the same for the same seed */
-	uint64_t events;               /* how many the loop was given: a measure of what a simulation costs */
-	int64_t duration_ns;           /* on the run's clock, which is virtual in a simulation */
-	struct remarks remarks;        /* only of a run that is stored */
-	const char *cause;             /* what experiments have shown (harness/search/experiment.h); NULL: nothing */
-	const struct screen *findings; /* the same as lines of a screen (harness/report/screen.h); NULL: none */
-	struct buffer store_path;      /* the directory with the stored results; empty: nothing was stored */
+	size_t ops_left, faults_left; /* of a scenario: they never happened, although the run came to its end */
+	size_t final_from;            /* index in the history where the final phase begins; SIZE_MAX: there was none */
+	struct disk_use disks;        /* in the end */
+	bool threaded;                /* a traced node has run several threads */
+	bool raced;                   /* the seed was allowed to switch between threads */
+	uint64_t hash;                /* of all events of a simulation: the same for the same seed */
+	uint64_t events;              /* how many the loop was given: a measure of what a simulation costs */
+	int64_t duration_ns;          /* on the run's clock, which is virtual in a simulation */
+	struct remarks remarks;       /* only of a run whose messages are kept */
+	const struct cause *cause;    /* what experiments have shown (harness/search/experiment.h); NULL: nothing */
+	const struct screen
+	    *footer; /* further lines for its screen, such as commands (harness/report/screen.h); NULL: none */
+	struct buffer store_path; /* the directory with the stored results; empty: nothing was stored */
 };
 
 /*

@@ -7,7 +7,8 @@
  * does <store>/current, which Jepsen makes when a run begins.
  *
  * A run that crashed has STORE_CRASH in place of results: {"node": its name or null, "how": one line for people,
- * "by-itself": whether the node exited or died of a signal, "operations": how many lines the history has}.
+ * "by-itself": whether the node exited or died of a signal, "hung": whether a simulated turn did not end,
+ * "operations": how many lines the history has}.
  */
 #ifndef STORE_H
 #define STORE_H

@@ -4,7 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "harness/explain/story.h"
+#include "harness/explain/words.h"
 
 #define SHOWN_MAX 64 /* bytes of a body */
 
@@ -65,6 +65,6 @@ storm_warning(struct arena *arena, const struct storm *storm)
 	    "message storm: at the end %" PRIu64
 	    " messages were still circling between %s. %s sent %s to %s at least %" PRIu64
 	    " times. A simulation explains it",
-	    storm->under_way, story_list(arena, storm->servers, storm->server_count), storm->latest.src,
+	    storm->under_way, words_list(arena, storm->servers, storm->server_count), storm->latest.src,
 	    shown(arena, storm->latest.body), storm->latest.dest, storm->sent);
 }

@@ -54,9 +54,11 @@ struct test_options {
 	bool verbose;           /* print all details of a failure, also on a terminal */
 	bool called_maelstrom;  /* also print and store what Maelstrom does (jepsen_log.h, harness/report/pages.h) */
 	bool trace;             /* print every event of a simulation */
+	bool transcript;        /* show all rows of the run, also of a valid one */
 	const char *store;      /* the directory that keeps the results of runs; NULL: store nothing */
 	bool store_is_optional; /* if it cannot be written, only this run crashes, and eddy goes on (trouble.h) */
 	FILE *messages;         /* gets the messages of a run that is not stored (message_log.h); NULL: nobody does */
+	FILE *journal;          /* the same for its history */
 
 	/* Chooses each next event of a simulation in place of the generator and the clock; NULL: they decide. */
 	const struct controlled_scheduler *scheduler;

@@ -141,7 +141,7 @@ struct workload_figure {
 	const char *meaning; /* follows the number in a sentence */
 	/* Gets only valid runs. Unless the figure is 0, it tells of an example: `promised`, `seen` and what shows it.
 	 */
-	int64_t (*measure)(struct story *, const struct run *, const struct trace *);
+	int64_t (*measure)(struct finding *, const struct run *, const struct trace *);
 	bool needs_messages; /* otherwise the trace may be empty */
 };
 

@@ -26,14 +26,14 @@ brief_print_verdict(const struct test_options *test, enum screen_mood mood, cons
 }
 
 static bool
-print_stored(const struct run *run, const struct test_options *test)
+print_stored(const struct run *run, const struct test_options *test, struct screen *shown)
 {
 	const char *word = run->crashed ? "CRASHED" : run->verdict == VERDICT_UNKNOWN ? "UNKNOWN" : "INVALID";
 	struct screen screen = {0};
 	struct arena arena = {0};
 	bool loaded;
 
-	report_story(run, test, NULL);
+	report_explain(run, test, shown);
 	if ((loaded = screen_load(&screen, arena_printf(&arena, "%s/latest", test->store)))) {
 		brief_print_verdict(
 		    test, !run->crashed && run->verdict == VERDICT_UNKNOWN ? SCREEN_DOUBTFUL : SCREEN_BAD, word);
@@ -45,7 +45,7 @@ print_stored(const struct run *run, const struct test_options *test)
 }
 
 static bool
-print_repeated(const struct options *options, const struct run *run)
+print_repeated(const struct options *options, const struct run *run, struct screen *shown)
 {
 	struct options again = *options;
 	struct run stored;
@@ -59,19 +59,19 @@ print_repeated(const struct options *options, const struct run *run)
 	again.test = options->test; /* for the command that repeats it */
 	again.test.store = BRIEF_STORE;
 	stored.cause = run->cause;
-	stored.findings = run->findings;
-	printed = stored.store_path.length > 0 && stored.hash == run->hash && print_stored(&stored, &again.test);
+	stored.footer = run->footer;
+	printed = stored.store_path.length > 0 && stored.hash == run->hash && print_stored(&stored, &again.test, shown);
 	run_free(&stored);
 	return printed;
 }
 
 bool
-brief_report(const struct options *options, const struct run *run)
+brief_report(const struct options *options, const struct run *run, struct screen *shown)
 {
 	if (run_exit_status(run) == 0 || run->signal != 0 || run->workload_failed)
 		return false;
 	if (run->store_path.length > 0)
-		return print_stored(run, &options->test);
+		return print_stored(run, &options->test, shown);
 	return options->test.store == NULL && run->cut == CUT_NONE && budget_time_left() > 0 &&
-	       print_repeated(options, run);
+	       print_repeated(options, run, shown);
 }

@@ -1,56 +1,32 @@
-/* Leaves out one thing at a time, and says what came of it. */
+/* Changes one thing at a time, and notes what came of it. */
 #include "experiment.h"
 
-#include <stdarg.h>
-#include <string.h>
+#include <sys/param.h>
 
-#include "fault_words.h"
-#include "harness/explain/story.h"
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
 #include "harness/run/budget.h"
+#include "harness/value/bisect.h"
+#include "observation.h"
 #include "runner.h"
 
-#define LONG_RUN_OPS 50
-#define CHOICES_TOLD 12
-#define FAULTS_SHOWN 6
-
-/* What became of the failure in a changed scenario. */
-enum outcome {
-	OUTCOME_UNTRIED, /* the time budget has ended */
-	OUTCOME_SAME,
-	OUTCOME_OTHER, /* the run fails in another way */
-	OUTCOME_GONE,  /* no promise is broken, but the run is not valid: too little has succeeded, say */
-	OUTCOME_VALID,
-};
+#define CHOICES_TOLD   12
+#define BISECTION_RUNS (8 * CAUSE_FUTURES) /* about so many find the point of no return */
+#define WORK_PER_S     2                   /* as in struct minimise_limits */
 
 struct experiment {
 	struct arena *arena;
-	const struct scenario *scenario;
+	struct parts parts; /* of the unchanged scenario */
+	struct observation failing;
 	const char *failure;
 	struct runner runner;
-	struct trace trace;              /* of the unchanged scenario; empty if that ends its process */
-	int64_t stopped_ns[FAULT_KINDS]; /* in that run, as in struct rerun */
-	struct buffer text;
-	struct screen *screen;
-	bool lacks_time; /* an outcome was OUTCOME_UNTRIED */
+	double deadline;
+	struct cause *cause;
+	size_t last_needed; /* the index of that fault */
 };
 
-/* Adds a line to the cause. */
-static void __attribute__((format(printf, 2, 3))) say(struct experiment *e, const char *fmt, ...)
-{
-	const char *line;
-	va_list ap;
-
-	va_start(ap, fmt);
-	line = arena_vprintf(e->arena, fmt, ap);
-	va_end(ap);
-	buffer_printf(&e->text, "%s%s", e->text.length > 0 ? "\n" : "", line);
-	screen_add(e->screen, SCREEN_CAUSE, line);
-}
-
 /* Runs a changed copy of the scenario, and frees it. */
-static enum outcome
+static enum cause_outcome
 try_parts(struct experiment *e, struct parts parts)
 {
 	const struct rerun *rerun = e->runner.rerun;
@@ -62,263 +38,283 @@ try_parts(struct experiment *e, struct parts parts)
 	}
 	parts_free(&parts);
 	if (!has_time || rerun->is_cut) {
-		e->lacks_time = true;
-		return OUTCOME_UNTRIED;
+		e->cause->lacks_time = true;
+		return CAUSE_UNTRIED;
 	}
 	if (rerun->valid)
-		return OUTCOME_VALID;
+		return CAUSE_VALID;
 	if (failure_is_same(e->failure, rerun->failure))
-		return OUTCOME_SAME;
-	return rerun->failure[0] == '\0' && rerun->obstacle[0] == '\0' ? OUTCOME_GONE : OUTCOME_OTHER;
+		return CAUSE_SAME;
+	return rerun->failure[0] == '\0' && rerun->obstacle[0] == '\0' ? CAUSE_GONE : CAUSE_OTHER;
 }
 
-static const char *
-relief(enum outcome outcome)
-{
-	return outcome == OUTCOME_VALID ? "the run is valid" : "this failure is gone";
-}
+/* ---- conditions --------------------------------------------------------------------------- */
 
-/* Runs the scenario as it is, to learn its messages. Returns whether it fails as it did. */
+/* A search makes its faults by choices, which depend on each other. So they are only tried together. */
 static bool
-observe(struct experiment *e)
+has_condition(const struct experiment *e, enum cause_condition condition)
 {
-	struct parts parts = parts_of(e->scenario, e->arena);
-
-	rerun_traced(e->runner.rerun, &parts, &e->trace);
-	memcpy(e->stopped_ns, e->runner.rerun->stopped_ns, sizeof(e->stopped_ns));
-	parts_free(&parts);
-	e->lacks_time = e->runner.rerun->is_cut;
-	return failure_is_same(e->failure, e->runner.rerun->failure);
-}
-
-/* ---- faults ------------------------------------------------------------------------- */
-
-/* Only the start goes. Its stop ends other faults of the kind, too, and does nothing if there are none. */
-static enum outcome
-try_without(struct experiment *e, size_t event)
-{
-	struct parts parts = parts_of(e->scenario, e->arena);
-	struct fault_event *events = parts.faults.events;
-
-	memmove(&events[event], &events[event + 1], (--parts.faults.count - event) * sizeof(*events));
-	return try_parts(e, parts);
-}
-
-/* The faults of a scenario, by what became of the failure without each. */
-struct tally {
-	size_t needed, needless, untried;
-	enum outcome least;  /* of the needed ones */
-	struct buffer lines; /* a sentence for each needed one */
-};
-
-static void
-tell_fault(struct experiment *e, struct tally *tally, size_t event)
-{
-	const int64_t time = e->scenario->faults.events[event].time;
-	const char *words = fault_words(e->arena, e->scenario, event, &e->trace, e->stopped_ns);
-
-	buffer_printf(&tally->lines, "\nAt %s %s.", story_time(e->arena, time), words);
-	screen_add_at(e->screen, SCREEN_FAULT, time, words);
-}
-
-static void
-try_each(struct experiment *e, struct tally *tally, size_t starts, double deadline)
-{
-	const struct fault_list *list = &e->scenario->faults;
-
-	for (size_t i = 0; i < list->count; i++) {
-		enum outcome outcome = OUTCOME_UNTRIED;
-
-		if (!list->events[i].start)
-			continue;
-		if (starts == 1 || (starts <= EXPERIMENT_FAULTS_MAX && stopwatch_seconds() < deadline))
-			outcome = try_without(e, i);
-		if (outcome == OUTCOME_UNTRIED) {
-			tally->untried++;
-		} else if (outcome < OUTCOME_GONE) {
-			tally->needless++;
-		} else {
-			tally->needed++;
-			tally->least = outcome < tally->least ? outcome : tally->least;
-			tell_fault(e, tally, i);
-		}
+	switch (condition) {
+	case CAUSE_FAULTS:
+		return e->parts.choices.count == 0;
+	case CAUSE_CHOICES:
+		return e->parts.choices.count > 0;
+	case CAUSE_STALE_READS:
+		return trace_endpoint(&e->failing.trace, "seq-kv") >= 0 ||
+		       trace_endpoint(&e->failing.trace, "lww-kv") >= 0;
+	case CAUSE_RACES:
+		return e->parts.options.test.cluster.node.races != RACES_NONE;
+	default:
+		return test_has_power_failures(&e->parts.options.test);
 	}
 }
 
-static const char *
-kinds_of(const struct experiment *e)
+static struct parts
+without_condition(const struct experiment *e, enum cause_condition condition)
 {
-	const struct fault_list *list = &e->scenario->faults;
-	const char *names[FAULT_ROWS];
-	unsigned seen = 0;
-	size_t count = 0;
+	struct parts parts = parts_copy(&e->parts);
+	struct cluster_options *cluster = &parts.options.test.cluster;
 
-	for (const struct fault_event *event = list->events; event < list->events + list->count; event++) {
-		if (event->start && (seen & FAULT_BIT(event->kind)) == 0)
-			names[count++] = faults[event->kind].name;
-		seen |= event->start ? FAULT_BIT(event->kind) : 0;
-	}
-	return story_list(e->arena, names, count);
-}
-
-static void
-tell_each(struct experiment *e, const struct tally *t, enum outcome without_all)
-{
-	if (t->needed == 0)
-		say(e, "It needs faults: without them %s. The run has these kinds: %s.", relief(without_all),
-		    kinds_of(e));
-	else if (t->needed == 1)
-		say(e, "It needs this fault: without it %s.", relief(t->least));
+	if (condition == CAUSE_FAULTS)
+		parts.faults.count = 0;
+	else if (condition == CAUSE_CHOICES)
+		parts.choices.count = 0;
+	else if (condition == CAUSE_STALE_READS)
+		cluster->fresh_reads = true;
+	else if (condition == CAUSE_RACES)
+		cluster->node.races = RACES_NONE;
 	else
-		say(e, "It needs these %zu faults: without any one of them %s.", t->needed, relief(t->least));
-	buffer_append(&e->text, t->lines.bytes, t->lines.length);
-	if (t->needed > 0 && e->scenario->operations.count > LONG_RUN_OPS)
-		say(e, "In a run this long, a fault may matter only because it shifts the times of later messages.");
-	if (t->needless > 0)
-		say(e, "Faults without which it still fails, one at a time: %zu.", t->needless);
-	if (t->untried > 0)
-		say(e, "Faults that were not tested by leaving out each one: %zu.", t->untried);
+		cluster->node.keep_unsynced = true;
+	return parts;
 }
 
 static void
-blame_faults(struct experiment *e, double deadline)
+try_conditions(struct experiment *e)
 {
-	struct parts calm = parts_of(e->scenario, e->arena);
-	struct tally tally = {.least = OUTCOME_VALID};
-	enum outcome outcome;
-	size_t starts = 0;
-
-	for (size_t i = 0; i < calm.faults.count; i++)
-		starts += calm.faults.events[i].start;
-	calm.faults.count = 0;
-	outcome = try_parts(e, calm);
-	if (outcome == OUTCOME_SAME) {
-		say(e, "It fails without any fault.");
-	} else if (outcome == OUTCOME_OTHER) {
-		say(e, "No fault is to blame: without any, the run fails in another way (%s).",
-		    e->runner.rerun->failure);
-	} else if (outcome != OUTCOME_UNTRIED) {
-		try_each(e, &tally, starts, deadline);
-		/* If no single fault is to blame, a few are told all the same, since the failure needs some of them. */
-		for (size_t i = 0; tally.needed == 0 && starts <= FAULTS_SHOWN && i < e->scenario->faults.count; i++)
-			if (e->scenario->faults.events[i].start)
-				tell_fault(e, &tally, i);
-		tell_each(e, &tally, outcome);
-	}
-	buffer_free(&tally.lines);
-}
-
-/* A search makes its faults by choices, which depend on each other. So they are blamed together. */
-static void
-blame_choices(struct experiment *e)
-{
-	const struct choice_list *choices = &e->scenario->choices;
-	struct parts parts = parts_of(e->scenario, e->arena);
+	const struct choice_list *choices = &e->parts.choices;
 	struct buffer list = {0};
-	enum outcome outcome;
 
-	parts.choices.count = 0;
-	if ((outcome = try_parts(e, parts)) == OUTCOME_UNTRIED)
-		return;
-	if (outcome < OUTCOME_GONE) {
-		say(e, "The run fails without the choices of the search, too.");
-		return;
+	for (enum cause_condition condition = CAUSE_FAULTS; condition < CAUSE_CONDITIONS; condition++) {
+		if (has_condition(e, condition))
+			e->cause->without[condition] = try_parts(e, without_condition(e, condition));
+		if (condition == CAUSE_FAULTS)
+			e->cause->other_failure = arena_printf(e->arena, "%s", e->runner.rerun->failure);
 	}
-	for (size_t i = 0; i < choices->count && i < CHOICES_TOLD; i++) {
+	for (size_t i = 0; i < MIN(choices->count, CHOICES_TOLD); i++) {
 		buffer_append_string(&list, i > 0 ? ", " : "");
 		choice_write(&choices->items[i], &list);
 	}
 	if (choices->count > CHOICES_TOLD)
 		buffer_printf(&list, ", and %zu more", choices->count - CHOICES_TOLD);
-	say(e, "It needs the choices of the search: without them %s.", relief(outcome));
-	say(e, "They are: %s.", buffer_string(&list));
-	buffer_free(&list);
+	e->cause->choices = words_take(e->arena, &list);
 }
 
-/* ---- services ------------------------------------------------------------------------ */
+/* ---- single faults and operations ----------------------------------------------------------- */
 
-static void
-blame_service(struct experiment *e)
+/* Of a fault only the start goes. Its stop ends other faults of the kind, too, and does nothing if there are none. */
+static struct parts
+without_item(const struct experiment *e, enum part part, size_t i)
 {
-	bool sequential = trace_endpoint(&e->trace, "seq-kv") >= 0, eventual = trace_endpoint(&e->trace, "lww-kv") >= 0;
-	struct parts parts;
-	enum outcome outcome;
+	struct parts parts = parts_copy(&e->parts);
+	struct fault_event *events = parts.faults.events;
+	struct listed_op *ops = parts.operations.ops;
 
-	if (!sequential && !eventual)
-		return;
-	parts = parts_of(e->scenario, e->arena);
-	parts.options.test.cluster.fresh_reads = true;
-	if ((outcome = try_parts(e, parts)) < OUTCOME_GONE)
-		return;
-	say(e, "It needs a stale answer of %s. With --fresh-reads, which rules that out, %s.",
-	    !eventual    ? "seq-kv"
-	    : sequential ? "seq-kv or lww-kv"
-			 : "lww-kv",
-	    relief(outcome));
-	if (sequential)
-		say(e, "seq-kv may show a node any state since the last one that this node has read or changed.");
+	if (part == PART_FAULTS)
+		memmove(&events[i], &events[i + 1], (--parts.faults.count - i) * sizeof(*events));
+	else
+		memmove(&ops[i], &ops[i + 1], (--parts.operations.count - i) * sizeof(*ops));
+	return parts;
 }
 
-/* ---- traced programs ------------------------------------------------------------------ */
-
-static void
-blame_races(struct experiment *e)
+/* Returns whether the failure needs the item. One without a row cannot be named, and is not tried. */
+static bool
+try_item(struct experiment *e, struct cause_needs *needs, enum part part, size_t index, bool may_try)
 {
-	struct parts parts;
-	enum outcome outcome;
+	const size_t row = may_try ? observation_row(&e->failing, &e->parts, part, index) : 0;
+	const enum cause_outcome outcome = row != 0 ? try_parts(e, without_item(e, part, index)) : CAUSE_UNTRIED;
 
-	if (e->scenario->options.test.cluster.node.races == RACES_NONE)
-		return;
-	parts = parts_of(e->scenario, e->arena);
-	parts.options.test.cluster.node.races = RACES_NONE;
-	if ((outcome = try_parts(e, parts)) >= OUTCOME_GONE)
-		say(e, "It needs messages that reach a node together, or threads that stall. With --races none %s.",
-		    relief(outcome));
+	if (outcome == CAUSE_UNTRIED) {
+		needs->untried++;
+	} else if (outcome < CAUSE_GONE) {
+		needs->needless++;
+	} else {
+		needs->least = needs->count == 0 ? outcome : MIN(outcome, needs->least);
+		needs->rows[needs->count++] = row;
+	}
+	return outcome >= CAUSE_GONE;
 }
 
 static void
-blame_power(struct experiment *e)
+try_each_fault(struct experiment *e)
 {
-	struct parts parts;
-	enum outcome outcome;
+	const struct fault_list *list = &e->parts.faults;
+	size_t starts = 0;
 
-	if (!test_has_power_failures(&e->scenario->options.test))
-		return;
-	parts = parts_of(e->scenario, e->arena);
-	parts.options.test.cluster.node.keep_unsynced = true;
-	if ((outcome = try_parts(e, parts)) >= OUTCOME_GONE)
-		say(e,
-		    "It needs a power failure that loses what was not synced. With --keep-unsynced %s."
-		    "\n--trace shows which file loses what.",
-		    relief(outcome));
+	for (size_t i = 0; i < list->count; i++)
+		starts += list->events[i].start;
+	for (size_t i = 0; i < list->count; i++) {
+		const bool may_try = starts == 1 || (starts <= CAUSE_TRIED_MAX && stopwatch_seconds() < e->deadline);
+
+		if (list->events[i].start && try_item(e, &e->cause->faults, PART_FAULTS, i, may_try))
+			e->last_needed = i;
+	}
 }
 
-const char *
-experiment_cause(
-    struct arena *arena, const struct scenario *scenario, const char *failure, double budget_s, struct screen *screen)
+/* Among many operations, most matter only since they shift the times of the others. */
+static void
+try_each_operation(struct experiment *e)
 {
+	const size_t count = parts_count(&e->parts, PART_OPS);
+	const bool are_few = !minimised_is_large((struct minimised_size){.operations = count});
+
+	for (size_t i = 0; i < count; i++)
+		try_item(e, &e->cause->operations, PART_OPS, i, are_few && stopwatch_seconds() < e->deadline);
+}
+
+/* ---- the nearest run without the failure ------------------------------------------------------ */
+
+/* A flag changes less than a fault does, and of the faults the last one leaves most of the run as it is. */
+static void
+find_parting(struct experiment *e)
+{
+	enum cause_condition condition = CAUSE_CONDITIONS - 1;
+	struct observation passing;
+	struct parts parts;
+
+	while (condition > CAUSE_FAULTS && e->cause->without[condition] < CAUSE_GONE)
+		condition--;
+	if (e->cause->without[condition] < CAUSE_GONE)
+		return;
+	if (condition == CAUSE_FAULTS && e->cause->faults.count > 0)
+		parts = without_item(e, PART_FAULTS, e->last_needed);
+	else
+		parts = without_condition(e, condition);
+	observation_make(&passing, e->runner.rerun, &parts);
+	e->cause->parting = observation_parting(e->arena, &e->failing, &passing);
+	e->cause->parting.condition = condition;
+	observation_free(&passing);
+	parts_free(&parts);
+}
+
+/* ---- the point of no return ------------------------------------------------------------------- */
+
+/* An operation of the main phase, or the start of a fault. */
+struct step {
+	enum part part;
+	size_t index;
+	size_t ops, faults; /* how much of each list lies before it */
+};
+
+/* Returns the steps in the order of time. One more stands for the end. */
+static struct step *
+list_steps(const struct experiment *e, size_t *count)
+{
+	const struct fault_list *list = &e->parts.faults;
+	const size_t ops = parts_count(&e->parts, PART_OPS);
+	struct step *steps = arena_alloc(e->arena, (ops + list->count + 1) * sizeof(*steps)), at = {0};
+
+	for (*count = 0; at.ops < ops || at.faults < list->count;) {
+		const bool is_op = at.faults == list->count || (at.ops < ops && e->parts.operations.ops[at.ops].time <
+										    list->events[at.faults].time);
+
+		at.part = is_op ? PART_OPS : PART_FAULTS;
+		at.index = is_op ? at.ops : at.faults;
+		if (is_op || list->events[at.faults].start)
+			steps[(*count)++] = at;
+		at.ops += is_op;
+		at.faults += !is_op;
+	}
+	steps[*count] = at;
+	return steps;
+}
+
+/* From this step on, half of the faults do not happen, and each operation comes at any time before the next one. */
+static struct parts
+other_future(const struct experiment *e, const struct step *from, int number)
+{
+	struct parts parts = parts_copy(&e->parts);
+	struct listed_op *ops = parts.operations.ops;
+	struct random random;
+
+	random_seed(&random, parts.options.test.seed, "future", (uint64_t)number);
+	parts.faults.count = from->faults;
+	for (size_t i = from->faults; i < e->parts.faults.count; i++)
+		if (!e->parts.faults.events[i].start || random_below(&random, 2) == 0)
+			fault_list_add(&parts.faults, &e->parts.faults.events[i]);
+	for (size_t i = parts_count(&parts, PART_OPS); i > from->ops + 1; i--)
+		ops[i - 2].time += (int64_t)random_below(&random, (uint64_t)MAX(ops[i - 1].time - ops[i - 2].time, 1));
+	return parts;
+}
+
+static int
+failing_futures(struct experiment *e, const struct step *from)
+{
+	int count = 0;
+
+	for (int i = 0; i < CAUSE_FUTURES; i++)
+		count += try_parts(e, other_future(e, from, i)) == CAUSE_SAME;
+	return count;
+}
+
+/* There is no such point if nearly all futures fail from the start. */
+static void
+find_no_return(struct experiment *e)
+{
+	size_t count, doomed;
+	const struct step *steps = list_steps(e, &count);
+	int *failing = arena_zero(e->arena, (count + 1) * sizeof(*failing));
+
+	BISECT(doomed, 0, count + 1, (failing[doomed] = failing_futures(e, &steps[doomed])) >= CAUSE_FUTURES - 1);
+	if (doomed > 0 && doomed <= count && !e->cause->lacks_time)
+		e->cause->no_return = (struct cause_no_return){
+		    .row = observation_row(&e->failing, &e->parts, steps[doomed - 1].part, steps[doomed - 1].index),
+		    .before = failing[doomed - 1],
+		    .after = failing[doomed]};
+}
+
+/* ---- all of them ------------------------------------------------------------------------------ */
+
+static void
+try_all(struct experiment *e, double budget_s)
+{
+	const double work = e->runner.rerun->work;
+	const bool is_long = minimised_is_large((struct minimised_size){
+	    .operations = parts_count(&e->parts, PART_OPS), .faults = parts_count(&e->parts, PART_FAULTS)});
+
+	e->deadline = stopwatch_seconds() + budget_s;
+	try_conditions(e);
+	if (e->cause->without[CAUSE_FAULTS] >= CAUSE_GONE)
+		try_each_fault(e);
+	find_parting(e);
+	if (e->parts.choices.count > 0)
+		return;
+	try_each_operation(e);
+	if (is_long && work * BISECTION_RUNS < budget_s * WORK_PER_S)
+		find_no_return(e);
+}
+
+const struct cause *
+experiment_cause(struct arena *arena, const struct scenario *scenario, const char *failure, double budget_s)
+{
+	struct experiment e = {.arena = arena, .parts = parts_of(scenario, arena), .failure = failure};
 	struct buffer error = {0};
-	struct experiment e = {.arena = arena, .scenario = scenario, .failure = failure, .screen = screen};
-	const char *cause = NULL;
 
 	status_set(STATUS_STEP, "finding out which faults matter");
-	if (runner_init(&e.runner, 0, 1, &error) && failure[0] != '\0' && observe(&e)) {
-		if (scenario->choices.count > 0)
-			blame_choices(&e);
-		else
-			blame_faults(&e, stopwatch_seconds() + budget_s);
-		blame_service(&e);
-		blame_races(&e);
-		blame_power(&e);
+	if (runner_init(&e.runner, 0, 1, &error) && failure[0] != '\0') {
+		const struct rerun *rerun = e.runner.rerun;
+
+		observation_make(&e.failing, e.runner.rerun, &e.parts);
+		e.cause = arena_alloc(arena, sizeof(*e.cause));
+		*e.cause = (struct cause){.hash = rerun->hash, .lacks_time = rerun->is_cut};
+		if (failure_is_same(failure, rerun->failure))
+			try_all(&e, budget_s);
+		else if (!rerun->is_cut)
+			e.cause = NULL;
+		observation_free(&e.failing);
 	}
-	if (e.lacks_time)
-		say(&e, "The time ran out before the experiments for its cause were complete.");
-	if (e.text.length > 0)
-		cause = arena_copy(arena, e.text.bytes, e.text.length);
 	status_clear(STATUS_STEP);
 	runner_free(&e.runner);
-	trace_free(&e.trace);
-	buffer_free(&e.text);
+	parts_free(&e.parts);
 	buffer_free(&error);
-	return cause;
+	return e.cause;
 }

@@ -86,18 +86,17 @@ void minimised_free(struct minimised *);
 bool minimised_is_large(struct minimised_size);
 
 /*
- * The same for people: prints the outcome, and the story of the minimised run with its cause (experiment.h). If the
- * options have a store, that run is kept in its folder MINIMISE_STORE, which is a store of its own. The scenario is
+ * The same for people: prints the outcome, and the explanation of the minimised run with its cause (experiment.h). If
+ * the options have a store, that run is kept in its folder MINIMISE_STORE, which is a store of its own. The scenario is
  * written to options->scenario, or to a file named after the run, and then it prints how to replay that. A single run
  * that has neither a store nor --minimise leaves no file. On a terminal it prints a screen instead (brief.h).
  * Returns whether it has explained the failure. It only writes the scenario if the options turn minimising off.
  *
- * It keeps the deadline of budget.h, which the caller has set with showing_begin(). If it gives up, it adds
- * the command that would go on to `findings`, which may be NULL.
+ * It keeps the deadline of budget.h, which the caller has set with showing_begin(). The screen, which may be NULL, gets
+ * the explanation, or else the command that would go on if it has given up.
  */
 #define MINIMISE_STORE "minimised"
-bool minimise_report(
-    const struct options *, const struct choice_list *, const struct recorded_run *, struct screen *findings);
+bool minimise_report(const struct options *, const struct choice_list *, const struct recorded_run *, struct screen *);
 /* Call it at the end of a command, with its exit status. It says so on stderr if --scenario has got no file. */
 void minimise_warn_of_no_file(const struct options *, int status);
 

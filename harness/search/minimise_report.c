@@ -1,4 +1,4 @@
-/* Writes the minimised scenario to a file, and prints the outcome and the story of its run. */
+/* Writes the minimised scenario to a file, and prints the outcome and the explanation of its run. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <sys/param.h>
@@ -6,38 +6,37 @@
 
 #include "brief.h"
 #include "experiment.h"
-#include "fault_words.h"
 #include "harness/cluster/interrupt.h"
 #include "harness/exit.h"
-#include "harness/explain/story.h"
+#include "harness/os/file_read.h"
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
+#include "harness/os/trouble.h"
 #include "harness/report/report.h"
 #include "harness/run/budget.h"
 #include "harness/run/workload.h"
 #include "harness/shell/shell_words.h"
 #include "in_child.h"
 #include "minimise.h"
+#include "observation.h"
 #include "swarm.h"
 
-/* The steps end at these shares of the time that is left when they begin. The story gets the rest. */
+/* The steps end at these shares of the time that is left when they begin. The screen gets the rest. */
 #define SHRINK_SHARE     0.75
 #define EXPERIMENT_SHARE 0.5
 
 #define NO_TIME     "There was no time to shrink this run."
 #define MORE_WORK_S 300 /* the least that the command for shrinking further gives */
 
-/* What the child that retells a run returns. */
-enum { RETOLD_AS_SCREEN, RETOLD_IN_FULL, RETOLD_TOO_LATE };
-
 struct retelling {
 	const struct options *options;
 	struct minimised *minimised;
 	struct arena *arena;
 	bool brief;
-	const char *cause;
-	struct screen findings;
+	const struct cause *cause;
+	struct screen footer;
+	FILE *lines; /* gets the screen from the child that retells the run */
 };
 
 static bool has_tried_saving; /* a scenario, during this command */
@@ -146,23 +145,17 @@ print_sizes(const struct minimised *minimised)
 }
 
 static const char *
-counted(struct arena *arena, size_t count, const char *noun)
-{
-	return arena_printf(arena, "%zu %s%s", count, noun, count == 1 ? "" : "s");
-}
-
-static const char *
 size_words(struct arena *arena, const struct minimised *minimised)
 {
 	const struct minimised_size *before = &minimised->before, *after = &minimised->after;
-	const char *sizes[] = {counted(arena, after->nodes, "node"), counted(arena, after->operations, "operation"),
-	    counted(arena, after->faults, "fault")};
+	const char *sizes[] = {words_count(arena, after->nodes, "node"),
+	    words_count(arena, after->operations, "operation"), words_count(arena, after->faults, "fault")};
 	size_t count = after->faults > 0 ? 3 : 2;
 	const char *size;
 
 	if (after->operations == 0) /* those of the liveness phase are not counted */
 		sizes[1] = sizes[--count];
-	size = story_list(arena, sizes, count);
+	size = words_list(arena, sizes, count);
 	if (after->nodes + after->operations + after->faults < before->nodes + before->operations + before->faults)
 		return arena_printf(arena, "The run was shrunk to %s.", size);
 	if (minimised->ended)
@@ -170,89 +163,76 @@ size_words(struct arena *arena, const struct minimised *minimised)
 	return arena_printf(arena, "The run has %s, and cannot be shrunk.", size);
 }
 
-/* ---- its story --------------------------------------------------------------------- */
+/* ---- its explanation --------------------------------------------------------------------- */
 
-/* Runs in a child process. */
+/* Runs in a child process. Returns 0 if it has printed the explanation. */
 static int
 retell_in_child(void *arg)
 {
 	const struct retelling *r = arg;
 	struct options *options = &r->minimised->scenario.options;
 	struct test_options *test = &options->test;
+	struct screen screen = {0};
 	struct run run;
-	bool shown;
 
 	test->quiet = true;
 	test->repeat = NULL; /* only the scenario repeats it */
 	run_test(&run, test);
 	if (run.cut == CUT_TIME) {
 		run_free(&run);
-		return RETOLD_TOO_LATE;
+		return 1;
 	}
 	run.cause = r->cause;
-	run.findings = &r->findings;
-	if (!(shown = r->brief && brief_report(options, &run))) {
-		run.cause = r->brief ? NULL : r->cause;
-		report_failure(&run, test, stdout);
+	run.footer = &r->footer;
+	if (!r->brief || !brief_report(options, &run, &screen)) {
+		screen.lines.length = 0;
+		report_explain(&run, test, &screen);
+		screen_print_apart(&screen);
 		if (run.store_path.length > 0 && run.results != NULL)
 			printf("diagram of the minimised run: %s/latest/report.html\n", test->store);
 	}
+	fputs(buffer_string(&screen.lines), r->lines);
+	fflush(r->lines);
+	screen_free(&screen);
 	run_free(&run);
-	return shown ? RETOLD_AS_SCREEN : RETOLD_IN_FULL;
+	return 0;
 }
 
-/*
- * A run that crashes has told its own story in full, so that the minimised one is only stored. Returns false if there
- * was no time to repeat the run.
- */
+/* Prints the explanation, and adds it to the empty screen. Returns false if there was no time to repeat the run. */
 static bool
-retell(struct retelling *r)
+retell(struct retelling *r, struct screen *shown)
 {
+	struct test_options *test = &r->minimised->scenario.options.test;
 	const char *store = r->options->test.store;
-	bool crashes = failure_has(r->minimised->failure, "signal") || failure_has(r->minimised->failure, "crash");
-	int status = RETOLD_IN_FULL;
+	bool told;
 
-	r->minimised->scenario.options.test.store =
-	    store != NULL ? arena_printf(r->arena, "%s/" MINIMISE_STORE, store) : NULL;
-	if (r->brief) {
-		if (failure_has(r->minimised->failure, "signal")) /* the child will tell of its own end */
+	test->store = store != NULL ? arena_printf(r->arena, "%s/" MINIMISE_STORE, store) : NULL;
+	test->transcript = r->options->test.transcript;
+	screen_add_all(shown, &r->footer);
+	if (r->cause->hash == 0 && observation_explain_end(shown, &r->minimised->scenario, r->cause)) {
+		if (r->brief)
 			brief_print_verdict(&r->options->test, SCREEN_BAD, "CRASHED");
-		status = in_child_run(retell_in_child, r, false);
-	} else if (crashes) {
-		story_print(&(struct story){.cause = r->cause}, NULL, stdout);
-		if (store != NULL)
-			in_child_run(retell_in_child, r, true);
-	} else {
-		status = in_child_run(retell_in_child, r, false);
+		screen_print(shown, stdout);
+		return true;
 	}
-	if (status == RETOLD_TOO_LATE || status == IN_CHILD_LATE)
-		return false;
-	if (r->brief && status != RETOLD_AS_SCREEN) {
-		putchar('\n');
-		screen_print(&r->findings, stdout);
-	}
-	return true;
+	if ((r->lines = tmpfile()) == NULL)
+		trouble_err("a temporary file");
+	told = in_child_run(retell_in_child, r, false) == 0;
+	rewind(r->lines);
+	shown->lines.length = 0;
+	file_read_stream(&shown->lines, r->lines, FILE_READ_ALL);
+	fclose(r->lines);
+	return told;
 }
 
-/* A run that has stayed large has too many faults to try each. But the last one that it needs is known. */
+/* A run that has stayed large may be too dear for other experiments. But the last fault that it needs is known. */
 static void
 tell_damage(struct retelling *r)
 {
-	const struct scenario *scenario = &r->minimised->scenario;
-	const int64_t time = r->minimised->damage_time;
-	const bool has_rows = screen_has(&r->findings, SCREEN_FAULT);
-	const char *sentence;
-
-	if (!r->minimised->damage_known || !r->minimised->ended)
-		return;
-	sentence = arena_printf(r->arena, "The last fault that it needs begins at %s.", story_time(r->arena, time));
-	screen_add(&r->findings, SCREEN_CAUSE, sentence);
-	if (!r->brief)
-		puts(sentence);
-	for (size_t i = 0; !has_rows && i < scenario->faults.count; i++)
-		if (scenario->faults.events[i].start && scenario->faults.events[i].time == time)
-			screen_add_at(&r->findings, SCREEN_FAULT, time,
-			    fault_words(r->arena, scenario, i, &(struct trace){0}, NULL));
+	if (r->minimised->damage_known && r->minimised->ended)
+		screen_add(&r->footer, SCREEN_CAUSE,
+		    arena_printf(r->arena, "The last fault that it needs begins at %s.",
+			words_time(r->arena, r->minimised->damage_time)));
 }
 
 static void
@@ -261,27 +241,31 @@ find_cause(struct retelling *r)
 	const double deadline = ration_time(EXPERIMENT_SHARE);
 
 	r->cause = experiment_cause(r->arena, &r->minimised->scenario, r->minimised->failure,
-	    interrupt_signal() != 0 ? 0 : r->options->minimise_s, &r->findings);
+	    interrupt_signal() != 0 ? 0 : r->options->minimise_s);
 	budget_set_deadline(deadline);
 }
 
 /* Says how to go on with a run that was not shown any smaller. */
 static void
-offer_more(const struct options *options, const char *command, struct screen *findings)
+offer_more(const struct options *options, const char *command, struct screen *screen)
 {
 	if (!brief_is_wanted(options))
 		printf("to shrink the run further: %s\n", command);
-	if (findings != NULL) {
-		screen_add(findings, SCREEN_CAUSE, NO_TIME);
-		screen_add(findings, SCREEN_SHRINK, command);
+	if (screen != NULL) {
+		screen_add(screen, SCREEN_CAUSE, NO_TIME);
+		screen_add(screen, SCREEN_SHRINK, command);
 	}
 }
 
 /* Returns whether it has explained the failure. */
 static bool
-tell(const struct options *options, struct minimised *minimised, struct screen *findings)
+tell(const struct options *options, struct minimised *minimised, struct screen *screen)
 {
-	struct retelling r = {options, minimised, &minimised->scenario.arena, brief_is_wanted(options), NULL, {{0}}};
+	struct retelling r = {.options = options,
+	    .minimised = minimised,
+	    .arena = &minimised->scenario.arena,
+	    .brief = brief_is_wanted(options)};
+	struct screen shown = {0};
 	const char *path = name_file(&r);
 	const char *command = path != NULL && save(minimised, path) ? scenario_command(r.arena, path, NULL) : NULL;
 	const char *more = shrink_command(r.arena, options, command != NULL ? path : NULL);
@@ -291,22 +275,25 @@ tell(const struct options *options, struct minimised *minimised, struct screen *
 
 	if (!r.brief)
 		print_sizes(minimised);
-	screen_add(&r.findings, SCREEN_CAUSE, size_words(r.arena, minimised));
-	screen_add(&r.findings, SCREEN_REPLAY, command);
-	screen_add(&r.findings, SCREEN_SHRINK, may_shrink ? more : NULL);
+	screen_add(&r.footer, SCREEN_CAUSE, size_words(r.arena, minimised));
+	screen_add(&r.footer, SCREEN_REPLAY, command);
+	screen_add(&r.footer, SCREEN_SHRINK, may_shrink ? more : NULL);
 	find_cause(&r);
 	tell_damage(&r);
 	if (r.cause == NULL)
 		puts("no cause: the run does not fail in the same way each time, so no experiment can be made");
-	else if (!(told = retell(&r)))
-		offer_more(options, more, findings);
+	else if (!(told = retell(&r, &shown)))
+		offer_more(options, more, screen);
+	else if (screen != NULL)
+		screen_add_all(screen, &shown);
 	if (told && may_shrink)
 		offer_more(options, more, NULL);
 	if (path == NULL)
 		puts("--minimise writes such a run to a scenario file");
 	else if (command != NULL && (!r.brief || r.cause == NULL))
 		printf("scenario %s; again with: %s\n", path, command);
-	screen_free(&r.findings);
+	screen_free(&r.footer);
+	screen_free(&shown);
 	return told;
 }
 
@@ -323,7 +310,7 @@ save_whole(const struct options *options, struct minimised *minimised)
 
 bool
 minimise_report(const struct options *options, const struct choice_list *choices, const struct recorded_run *run,
-    struct screen *findings)
+    struct screen *screen)
 {
 	struct minimise_limits limits = minimise_limits_of(options);
 	struct minimised minimised;
@@ -348,11 +335,11 @@ minimise_report(const struct options *options, const struct choice_list *choices
 	if (!recorded)
 		fprintf(stderr, "eddy: the run could not be recorded: %s\n", buffer_string(&error));
 	else if (minimised.gave_up)
-		offer_more(options, shrink_command(&minimised.scenario.arena, options, NULL), findings);
+		offer_more(options, shrink_command(&minimised.scenario.arena, options, NULL), screen);
 	else if (minimised.failure[0] != '\0' && limits.only_records)
 		save_whole(options, &minimised);
 	else if (minimised.failure[0] != '\0')
-		told = tell(options, &minimised, findings);
+		told = tell(options, &minimised, screen);
 	else if (is_asked(options) && minimised.obstacle[0] == '\0' && !brief_is_wanted(options))
 		printf("nothing to minimise: no checker but :stats complains, or there is too little to judge\n");
 	fflush(stdout);

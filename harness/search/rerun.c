@@ -80,18 +80,8 @@ rerun_forget(struct rerun *rerun)
 	rerun->valid = rerun->is_cut = false;
 	rerun->work = 0;
 	rerun->hash = 0;
-	memset(rerun->stopped_ns, 0, sizeof(rerun->stopped_ns));
 	if (ftruncate(fileno(rerun->output), 0) == -1 || lseek(fileno(rerun->output), 0, SEEK_SET) == -1)
 		trouble_err("the output of a run");
-}
-
-static void
-note_stops(struct rerun *rerun, const struct history *h)
-{
-	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
-		for (int kind = 0; op->process == PROCESS_NEMESIS && kind < FAULT_KINDS; kind++)
-			if (strcmp(op->f, faults[kind].stop_f) == 0)
-				rerun->stopped_ns[kind] = op->time;
 }
 
 /* Returns false if there was an obstacle. */
@@ -112,11 +102,12 @@ run_here(struct rerun *rerun, const struct test_options *options)
 	run_test(&run, &test);
 	if (test.messages != NULL)
 		fflush(test.messages);
+	if (test.journal != NULL)
+		fflush(test.journal);
 	rerun->valid = run_exit_status(&run) == 0;
 	rerun->is_cut = run.cut == CUT_TIME;
 	rerun->hash = run.hash;
 	rerun->work = rerun_work_of(&test, &run);
-	note_stops(rerun, &run.history);
 	obstacle = run.workload_failed ? workload_failure(test.workload) : run.crashed ? run.leak : NULL;
 	if (obstacle == NULL)
 		failure_of_run(rerun->failure, &run);

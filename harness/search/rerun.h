@@ -15,7 +15,6 @@ struct rerun {
 	bool is_cut;                      /* by the time budget (budget.h), so that it tells nothing */
 	double work;                      /* see rerun_work(); 0: it has ended its process */
 	uint64_t hash;                    /* of its events; 0: it has ended its process */
-	int64_t stopped_ns[FAULT_KINDS];  /* when each kind of fault was last stopped; 0: never */
 	char obstacle[MINIMISE_LINE_MAX]; /* as in struct minimised: it stays for later runs */
 
 	const struct test_options *test; /* NULL: those of a series */

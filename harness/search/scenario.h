@@ -90,7 +90,7 @@ void scenario_write_choice(struct buffer *, const struct choice *);
 /* Returns a recorder that writes each event of a run as a line at once, so that the lines survive a crash. */
 struct recorder scenario_recorder(FILE *);
 
-/* Returns the command that replays a file with --trace, in the arena. `extra` is as above. */
+/* Returns the command that replays a file with --transcript, in the arena. `extra` is as above. */
 const char *scenario_command(struct arena *, const char *path, char *const *extra);
 /* Runs `eddy sim --replay FILE` with the flags beside it, and prints the result. Returns an exit status. */
 int run_scenario(const char *path, char *const *extra);

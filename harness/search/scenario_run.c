@@ -16,6 +16,7 @@
 #include "harness/run/run.h"
 #include "harness/shell/shell_words.h"
 #include "minimise.h"
+#include "observation.h"
 #include "scenario.h"
 #include "showing.h"
 #include "sweep.h"
@@ -29,9 +30,9 @@ scenario_command(struct arena *arena, const char *path, char *const *extra)
 	shell_words_quote(&command, os_arguments[0]);
 	buffer_append_string(&command, " sim --replay ");
 	shell_words_quote(&command, path);
-	buffer_append_string(&command, " --trace");
+	buffer_append_string(&command, " --transcript");
 	for (; extra != NULL && *extra != NULL; extra++) {
-		if (strcmp(*extra, "--trace") == 0)
+		if (strcmp(*extra, "--transcript") == 0)
 			continue;
 		buffer_append_char(&command, ' ');
 		shell_words_quote(&command, *extra);
@@ -79,8 +80,8 @@ warn_of_rest(const char *path, const struct scenario *scenario, const struct run
 }
 
 /* Unless it is to be minimised, a scenario is tried without each of its faults. */
-static const char *
-find_cause(const struct scenario *scenario, struct run *run, struct screen *findings)
+static const struct cause *
+find_cause(const struct scenario *scenario, struct run *run)
 {
 	const struct options *o = &scenario->options;
 	char failure[FAILURE_MAX];
@@ -88,7 +89,7 @@ find_cause(const struct scenario *scenario, struct run *run, struct screen *find
 	if (o->test.quiet || o->minimise || options_forbid_minimising(o) || run->signal != 0 || run->workload_failed)
 		return NULL;
 	failure_of_run(failure, run);
-	return experiment_cause(&run->history.arena, scenario, failure, o->minimise_s, findings);
+	return experiment_cause(&run->history.arena, scenario, failure, o->minimise_s);
 }
 
 /* Returns whether it has explained the failure. */
@@ -103,34 +104,50 @@ minimise_again(const struct scenario *scenario, const struct run *run)
 	return minimise_report(o, scenario->choices.count > 0 ? &scenario->choices : NULL, NULL, NULL);
 }
 
+/* A linked node that crashes ends this process, so its transcript must come first. */
+static void
+explain_end(const struct scenario *scenario)
+{
+	const struct test_options *test = &scenario->options.test;
+	struct screen screen = {0};
+
+	if (test->transcript && test->cluster.node.program != NULL && observation_explain_end(&screen, scenario, NULL))
+		screen_print(&screen, stdout);
+	screen_free(&screen);
+}
+
 static int
 run_once(const char *path, char *const *extra, const struct scenario *scenario)
 {
-	struct screen findings = {0};
+	struct screen footer = {0}, later = {0};
 	struct run run;
 	int status;
 
 	options_warn_of_unused(&scenario->options, extra);
 	if (scenario->options.test.quiet)
 		status_mute();
+	explain_end(scenario);
 	budget_guard_begin();
 	run_test(&run, &scenario->options.test);
 	budget_guard_end();
 	showing_begin(&scenario->options);
 	warn_of_rest(path, scenario, &run);
-	run.cause = find_cause(scenario, &run, &findings);
-	run.findings = &findings;
-	screen_add(&findings, SCREEN_REPLAY, scenario_command(&run.history.arena, path, extra));
+	run.cause = find_cause(scenario, &run);
+	run.footer = &footer;
+	if (!scenario->options.test.transcript)
+		screen_add(&footer, SCREEN_REPLAY, scenario_command(&run.history.arena, path, extra));
 	if (!brief_is_wanted(&scenario->options)) {
-		report_run(&run, &scenario->options.test);
-		minimise_again(scenario, &run);
-	} else if (!minimise_again(scenario, &run) && !brief_report(&scenario->options, &run)) {
+		report_run_deferring(&run, &scenario->options.test, scenario->options.minimise ? &later : NULL);
+		if (!minimise_again(scenario, &run))
+			screen_print_apart(&later);
+	} else if (!minimise_again(scenario, &run) && !brief_report(&scenario->options, &run, NULL)) {
 		report_run(&run, &scenario->options.test);
 	}
 	compare_with_record(path, scenario, &run);
 	status = run_exit_status(&run);
 	run_free(&run);
-	screen_free(&findings);
+	screen_free(&footer);
+	screen_free(&later);
 	return status;
 }
 

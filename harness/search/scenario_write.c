@@ -135,6 +135,7 @@ scenario_write_run(struct buffer *text, const struct options *options)
 	written.transit_given = options->test.transit_us != 0;
 	if (!written.transit_given)
 		written.test.transit_us = NET_TRANSIT_US;
+	written.test.transcript = false;
 	options_replay(&written, options->test.seed, &command);
 	buffer_printf(text, "format %d\nrun%s\n", SCENARIO_FORMAT, buffer_string(&command) + strlen("sim"));
 	if (options->test.check.strict && inspection_is_wanted(&options->test))

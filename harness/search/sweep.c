@@ -3,6 +3,8 @@
  * are handled in the order of their seeds, and those after the last failure that
  * counts are discarded. So the output is what a single worker would give.
  */
+#include <sys/param.h>
+
 #include <errno.h>
 #include <inttypes.h>
 #include <math.h>
@@ -13,9 +15,11 @@
 
 #include "brief.h"
 #include "explore.h"
+#include "harness/check/silence.h"
 #include "harness/cluster/interrupt.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
+#include "harness/os/file_read.h"
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
@@ -39,6 +43,16 @@
 #define UNASKED_S 8    /* the budget for minimising a single run without --minimise */
 #define TICK_MS   100  /* the longest wait between updates of the progress line */
 
+/* The first failing seed, and what is known of it. */
+struct first_failure {
+	struct workers_result result;
+	struct buffer output; /* of its worker: the report, and then the explanation */
+	size_t report_length;
+	bool is_reported; /* that report has been printed */
+	struct options options;
+	struct screen screen; /* from minimise_report() */
+};
+
 struct sweep {
 	const struct options *options;
 	struct worker_pool *pool;
@@ -49,11 +63,12 @@ struct sweep {
 	} ahead[AHEAD_MAX];      /* results that were not handled yet, by the seed's index modulo AHEAD_MAX */
 	uint64_t messages, most; /* messages delivered in all runs, and the most in one run */
 	struct tried tried;
-	uint64_t late;         /* valid seeds with late replies */
-	uint64_t first_late;   /* the first of them */
-	uint64_t warnings;     /* of valid seeds */
-	struct buffer warning; /* the first one */
-	struct buffer in_vain; /* what succeeded in no seed */
+	uint64_t late;                 /* valid seeds with late replies */
+	uint64_t first_late;           /* the first of them */
+	uint64_t silent, first_silent; /* the same for time-outs that no fault explains */
+	uint64_t warnings;             /* of valid seeds */
+	struct buffer warning;         /* the first one */
+	struct buffer in_vain;         /* what succeeded in no seed */
 	uint64_t failures, first_failing;
 	int status;              /* the exit status of the first failing seed; 0: none has failed */
 	int signal;              /* the signal that interrupted the sweep; 0: none */
@@ -62,8 +77,8 @@ struct sweep {
 	struct buffer first_cut; /* how */
 	bool outgrown; /* the limit on messages has cut one of them, so the node may have a bug that it hides */
 	double started;
-	bool brief;                       /* brief_is_wanted() */
-	struct workers_result unreported; /* then the first failing seed waits here; status 0: there is none */
+	bool brief; /* brief_is_wanted() */
+	struct first_failure first;
 	struct junit junit;
 };
 
@@ -109,40 +124,70 @@ finished_free(struct finished *f)
 	swarm_free(&f->swarm);
 }
 
-static void
-report_in_full(const struct finished *f)
+/* Returns whether the user has asked for the scenario of a failure. Then not even -q prevents it. */
+static bool
+wants_scenario(const struct options *o)
 {
-	report_run(&f->run, &f->options->test);
+	return o->minimise || o->scenario != NULL;
+}
+
+/* Returns whether the first failure of a sweep is minimised. */
+static bool
+minimises_first(const struct options *o)
+{
+	return wants_scenario(o) || (!o->test.quiet && !o->test.transcript && !options_forbid_minimising(o));
+}
+
+/* Adds the command that prints the whole transcript. For a swarm, that of the user's own options is the shorter one. */
+static void
+add_replay(struct screen *footer, const struct options *given)
+{
+	struct options whole = *given;
+	struct buffer command = {0};
+
+	whole.test.transcript = true;
+	options_repeat(&whole.test, false, &command);
+	screen_add(footer, SCREEN_REPLAY, buffer_string(&command));
+	buffer_free(&command);
+}
+
+/* `later` gets the explanation of a failure that can be minimised, unless it is NULL. */
+static void
+report_in_full(struct finished *f, const struct options *given, struct screen *later)
+{
+	char failure[FAILURE_MAX];
+	struct screen footer = {0};
+
+	failure_of_run(failure, &f->run);
+	if (run_exit_status(&f->run) != 0)
+		add_replay(&footer, given);
+	f->run.footer = &footer;
+	report_run_deferring(&f->run, &f->options->test, failure[0] != '\0' ? later : NULL);
+	f->run.footer = NULL;
 	if (f->options == &f->swarm.options)
 		swarm_print(&f->swarm);
 	fflush(stdout);
+	screen_free(&footer);
 }
 
-/*
- * `given` are the options as the user has typed them: the command of a swarm is shorter than that of its draw. It adds
- * that command to the findings.
- */
 static bool
-report_briefly(struct finished *f, const struct options *given, struct screen *findings)
+report_briefly(struct finished *f, const struct options *given, struct screen *footer)
 {
-	struct buffer command = {0};
 	bool printed;
 
-	options_repeat(&given->test, false, &command);
-	screen_add(findings, SCREEN_REPLAY, buffer_string(&command));
-	f->run.findings = findings;
-	printed = brief_report(f->options, &f->run);
-	f->run.findings = NULL;
-	buffer_free(&command);
+	add_replay(footer, given);
+	f->run.footer = footer;
+	printed = brief_report(f->options, &f->run, NULL);
+	f->run.footer = NULL;
 	return printed;
 }
 
-/* For a failure that gets no screen: the findings are only worth printing if they say how to shrink it. */
+/* For a failure that gets no screen: the footer is only worth printing if it says how to shrink it. */
 static void
-print_findings(const struct screen *findings)
+print_footer(const struct screen *footer)
 {
-	if (screen_has(findings, SCREEN_SHRINK))
-		screen_print(findings, stdout);
+	if (screen_has(footer, SCREEN_SHRINK))
+		screen_print(footer, stdout);
 }
 
 /* Takes the checker's first warning, or else one of the protocol. Right nodes also send errors, and talk too early. */
@@ -178,6 +223,7 @@ run_seed(void *arg, uint64_t seed, struct workers_figures *figures)
 		return EXIT_ARGUMENTS;
 	figures->messages = f.run.net.all.received;
 	figures->late = f.run.late > 0;
+	figures->silent = value_get(value_get(f.run.results, "workload"), SILENCE_KEY) != NULL;
 	figures->workload_failed = f.run.workload_failed;
 	figures->tried = tried_of_run(&f.run, &f.options->test);
 	if (f.run.results != NULL)
@@ -188,8 +234,14 @@ run_seed(void *arg, uint64_t seed, struct workers_figures *figures)
 		strlcpy(figures->warning, results_unknown_reason(f.run.results), sizeof(figures->warning));
 		status = 0;
 	}
-	if (status != 0)
-		report_in_full(&f);
+	if (status != 0) {
+		struct screen later = {0};
+
+		report_in_full(&f, &one, minimises_first(&one) ? &later : NULL);
+		figures->explanation = lseek(STDOUT_FILENO, 0, SEEK_CUR);
+		screen_print_apart(&later);
+		screen_free(&later);
+	}
 	finished_free(&f);
 	return status;
 }
@@ -216,15 +268,13 @@ report_drawn(const struct options *options, uint64_t seed)
 
 /* Adds a failing seed to the report of --junit, with the end of its output and the command that repeats it. */
 static void
-add_failure(struct sweep *sweep, const struct workers_result *result)
+add_failure(struct sweep *sweep, const struct workers_result *result, const char *output)
 {
 	const struct options *o = sweep->options;
-	const off_t most = JUNIT_TEXT_MAX / 2, size = lseek(result->output, 0, SEEK_END);
+	const size_t most = JUNIT_TEXT_MAX / 2, size = strlen(output);
 	struct buffer name = {0}, text = {0};
-	ssize_t got = pread(result->output, buffer_reserve(&text, most), most, size > most ? size - most : 0);
 
-	text.length = got > 0 ? strnlen(text.bytes, (size_t)got) : 0;
-	buffer_append_string(&text, "again with: ");
+	buffer_printf(&text, "%sagain with: ", output + (size > most ? size - most : 0));
 	options_command(o, result->task, &text);
 	buffer_printf(&name, "%s seed %" PRIu64, o->test.program_name, result->task);
 	junit_add_run(
@@ -261,10 +311,11 @@ print_failing(const struct sweep *sweep, uint64_t seed)
 	buffer_free(&command);
 }
 
+/* Prints so much of a seed's output. */
 static void
-print_seed(const struct sweep *sweep, const struct workers_result *result)
+print_seed(const struct sweep *sweep, const struct workers_result *result, struct buffer *output, size_t length)
 {
-	workers_show(result->output);
+	fwrite(buffer_string(output), 1, length, stdout);
 	if (result->status == EXIT_ARGUMENTS)
 		return;
 	if (result->status == WORKERS_CRASHED && sweep->options->swarm)
@@ -272,23 +323,31 @@ print_seed(const struct sweep *sweep, const struct workers_result *result)
 	print_failing(sweep, result->task);
 }
 
-/* A terminal gets one screen, of the first failure, at the end. Its report is kept in case that has none. */
+/* The explanation of the first failure waits for the minimiser. A terminal gets nothing else. */
 static void
 report_seed(struct sweep *sweep, const struct workers_result *result)
 {
+	const bool is_first = sweep->failures == 1;
+	const bool in_full = !sweep->brief || result->status == EXIT_ARGUMENTS || result->figures.workload_failed;
+	struct buffer output = {0};
+	size_t length;
+
 	status_erase();
-	if (sweep->options->junit != NULL)
-		add_failure(sweep, result);
-	if (!sweep->brief || result->status == EXIT_ARGUMENTS || result->figures.workload_failed) {
-		print_seed(sweep, result);
+	workers_read(&output, result->output);
+	length = output.length;
+	if (is_first && result->figures.explanation > 0)
+		length = MIN(length, (size_t)result->figures.explanation);
+	if (in_full)
+		print_seed(sweep, result, &output, length);
+	else if (sweep->options->failures > 1)
+		print_failing(sweep, result->task);
+	if (is_first) {
+		sweep->first = (struct first_failure){
+		    .result = *result, .output = output, .report_length = length, .is_reported = in_full};
 		return;
 	}
-	if (sweep->options->failures > 1)
-		print_failing(sweep, result->task);
-	if (sweep->failures == 1)
-		sweep->unreported = *result;
-	else
-		close(result->output);
+	add_failure(sweep, result, buffer_string(&output));
+	buffer_free(&output);
 }
 
 static void
@@ -392,6 +451,8 @@ take(struct sweep *sweep)
 			buffer_printf(&sweep->warning, "seed %" PRIu64 ": %s", result->task, result->figures.warning);
 		if (result->status == 0 && result->figures.late && sweep->late++ == 0)
 			sweep->first_late = result->task;
+		if (result->status == 0 && result->figures.silent && sweep->silent++ == 0)
+			sweep->first_silent = result->task;
 		if (result->status == 0)
 			continue;
 		sweep->workload_failed = result->figures.workload_failed;
@@ -453,12 +514,6 @@ discard_rest(struct sweep *sweep)
 			close(sweep->ahead[i % AHEAD_MAX].result.output);
 }
 
-/* The first failing seed, and what is known of it. */
-struct first_failure {
-	struct options options;
-	struct screen findings;
-};
-
 /* Runs in a child process. Returns 0 if it has printed a screen. */
 static int
 show_again(void *arg)
@@ -469,44 +524,72 @@ show_again(void *arg)
 
 	if (!finish(&f, &first->options, NULL))
 		return 1;
-	printed = f.run.cut != CUT_TIME && report_briefly(&f, &first->options, &first->findings);
+	printed = f.run.cut != CUT_TIME && report_briefly(&f, &first->options, &first->screen);
 	finished_free(&f);
 	return printed ? 0 : 1;
 }
 
-/* Returns whether the user has asked for the scenario of a failure. Then not even -q prevents it. */
-static bool
-wants_scenario(const struct options *o)
+/* Replaces the explanation in the output of the first failing seed by that of its minimised run. */
+static void
+replace_explanation(struct first_failure *first)
 {
-	return o->minimise || o->scenario != NULL;
+	FILE *file = tmpfile();
+
+	if (file == NULL)
+		return;
+	screen_print(&first->screen, file);
+	rewind(file);
+	first->output.length = first->report_length;
+	file_read_stream(&first->output, file, FILE_READ_ALL);
+	fclose(file);
 }
 
-/* Minimises the first failing seed if that is wanted, and reports it if that is due. */
+/* Minimises the first failing seed if that is wanted, and prints what is still due of it. */
 static void
-explain_first(const struct sweep *sweep)
+explain_first(struct sweep *sweep)
 {
 	const struct options *o = sweep->options;
-	const struct workers_result *unreported = &sweep->unreported;
-	struct first_failure first = {.options = *o};
-	bool told = false;
+	struct first_failure *first = &sweep->first;
 
-	first.options.test.seed = sweep->first_failing;
-	first.options.test.brief = true;
+	first->options = *o;
+	first->options.test.seed = sweep->first_failing;
+	first->options.test.brief = true;
 	showing_begin(o);
-	if (sweep->failures > 0 && sweep->status != EXIT_ARGUMENTS && sweep->signal == 0 && !sweep->workload_failed &&
-	    (wants_scenario(o) || (!o->test.quiet && !options_forbid_minimising(o))))
-		told = minimise_report(&first.options, NULL, NULL, &first.findings);
-	if (unreported->status != 0) {
-		if (told || (sweep->signal == 0 && unreported->status != WORKERS_CRASHED && budget_time_left() > 0 &&
-				in_child_run(show_again, &first, false) == 0)) {
-			close(unreported->output);
-		} else {
-			print_seed(sweep, unreported);
-			print_findings(&first.findings);
-		}
-		putchar('\n');
+	if (sweep->status != EXIT_ARGUMENTS && sweep->signal == 0 && !sweep->workload_failed && minimises_first(o) &&
+	    minimise_report(&first->options, NULL, NULL, &first->screen)) {
+		replace_explanation(first);
+	} else if (first->is_reported) {
+		fputs(buffer_string(&first->output) + first->report_length, stdout);
+	} else if (sweep->signal != 0 || first->result.status == WORKERS_CRASHED || budget_time_left() <= 0 ||
+		   in_child_run(show_again, first, false) != 0) {
+		print_seed(sweep, &first->result, &first->output, first->output.length);
+		print_footer(&first->screen);
 	}
-	screen_free(&first.findings);
+	if (!first->is_reported)
+		putchar('\n');
+	add_failure(sweep, &first->result, buffer_string(&first->output));
+	screen_free(&first->screen);
+	buffer_free(&first->output);
+}
+
+/* Prints the operations that failed in a seed which counts as valid. */
+static void
+explain_unsuccessful(const struct sweep *sweep, uint64_t seed)
+{
+	struct options one = *sweep->options;
+	struct screen screen = {0};
+	struct finished f;
+
+	one.test.seed = seed;
+	one.test.quiet = one.test.brief = true;
+	one.test.store = NULL;
+	if (sweep->options->test.quiet || sweep->failures > 0 || sweep->cut > 0 || !finish(&f, &one, NULL))
+		return;
+	report_explain_unsuccessful(&f.run, &f.options->test, &screen);
+	add_replay(&screen, &one);
+	screen_print_apart(&screen);
+	screen_free(&screen);
+	finished_free(&f);
 }
 
 /* One short run may have no success of some kind. All of them together must, or nothing was put to the test. */
@@ -529,10 +612,13 @@ judge_all(struct sweep *sweep)
 		return;
 	if (tried_in_vain(&sweep->tried, o->test.workload, "any seed", &sweep->in_vain)) {
 		sweep->status = verdict_exit_status(VERDICT_INVALID);
+		explain_unsuccessful(sweep, o->test.seed);
 		buffer_append_string(&sweep->in_vain, "to see one run: ");
 		options_command(o, o->test.seed, &sweep->in_vain);
 		puts(buffer_string(&sweep->in_vain));
 	} else if (!o->test.quiet && !is_undecided) {
+		if (sweep->silent > 0)
+			explain_unsuccessful(sweep, sweep->first_silent);
 		tried_print(&sweep->tried, &o->test);
 	}
 }
@@ -566,7 +652,8 @@ run_sweep(const struct options *options)
 	if (!workers_stop(sweep->pool) && sweep->status == 0)
 		sweep->status = EXIT_CRASH;
 	status_clear(STATUS_STEP);
-	explain_first(sweep);
+	if (sweep->failures > 0)
+		explain_first(sweep);
 	budget_set_time(0);
 	if (sweep->signal == 0)
 		sweep->signal = interrupt_signal();
@@ -631,45 +718,50 @@ can_simulate(const struct node_options *node)
 static bool
 may_minimise(const struct options *o)
 {
-	return wants_scenario(o) ||
-	       (o->command == COMMAND_SIM && !o->test.quiet && !o->test.trace && !options_forbid_minimising(o));
+	return wants_scenario(o) || (o->command == COMMAND_SIM && !o->test.quiet && !o->test.trace &&
+					!o->test.transcript && !options_forbid_minimising(o));
+}
+
+static bool
+will_minimise(const struct options *options, const struct run *run)
+{
+	const int status = run_exit_status(run);
+
+	return status != 0 && !run->workload_failed && run->mishap.ending.kind != ENDING_NO_NODE &&
+	       run->cut == CUT_NONE && interrupt_signal() == 0 && may_minimise(options) &&
+	       (wants_scenario(options) || status == verdict_exit_status(VERDICT_INVALID));
 }
 
 /* Returns whether it has explained the failure. */
 static bool
-minimise_one(const struct options *options, const struct run *run, FILE *lines, struct screen *findings)
+minimise_one(const struct options *options, const struct run *run, FILE *lines, struct screen *screen)
 {
-	const int status = run_exit_status(run);
 	struct options one = *options;
 
-	if (status == 0 || run->workload_failed || run->mishap.ending.kind == ENDING_NO_NODE || run->cut != CUT_NONE ||
-	    interrupt_signal() != 0 || !may_minimise(options) ||
-	    (!wants_scenario(options) && status != verdict_exit_status(VERDICT_INVALID)))
-		return false;
 	if (!one.minimise && !one.minimise_s_given)
 		one.minimise_s = UNASKED_S;
-	return minimise_report(&one, NULL, lines != NULL ? &(struct recorded_run){run, lines} : NULL, findings);
+	return minimise_report(&one, NULL, lines != NULL ? &(struct recorded_run){run, lines} : NULL, screen);
 }
 
 /* The screen of a stored run is for another process to print. */
 static void
-store_findings(struct run *run, const struct screen *findings)
+store_footer(struct run *run, const struct screen *footer)
 {
 	struct buffer error = {0};
 
-	if (run->store_path.length > 0 && !screen_amend(findings, buffer_string(&run->store_path), &error))
+	if (run->store_path.length > 0 && !screen_amend(footer, buffer_string(&run->store_path), &error))
 		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
 	buffer_free(&error);
 }
 
-/* A terminal gets one screen: that of the minimised run, if there is one. */
+/* There is one explanation: that of the minimised run, if there is one. */
 static int
 run_one(const struct options *options)
 {
 	const bool brief = brief_is_wanted(options);
 	FILE *lines = may_minimise(options) ? tmpfile() : NULL;
 	struct options one = *options;
-	struct screen findings = {0};
+	struct screen footer = {0}, later = {0};
 	struct finished f;
 	bool told;
 	int status;
@@ -684,20 +776,22 @@ run_one(const struct options *options)
 	if (status != 0 && one.command == COMMAND_SIM)
 		showing_begin(&one);
 	if (!brief)
-		report_in_full(&f);
-	told = minimise_one(&one, &f.run, lines, &findings);
+		report_in_full(&f, &one, will_minimise(&one, &f.run) ? &later : NULL);
+	told = will_minimise(&one, &f.run) && minimise_one(&one, &f.run, lines, &footer);
 	if (lines != NULL)
 		fclose(lines);
-	if (!brief) {
-		store_findings(&f.run, &findings);
-	} else if (told) {
-		if (f.run.store_path.length > 0)
-			report_story(&f.run, &f.options->test, NULL);
-	} else if (!report_briefly(&f, &one, &findings)) {
-		report_in_full(&f);
-		print_findings(&findings);
+	if (told) {
+		if (brief)
+			report_explain(&f.run, &f.options->test, NULL);
+	} else if (!brief) {
+		screen_print_apart(&later);
+		store_footer(&f.run, &footer);
+	} else if (!report_briefly(&f, &one, &footer)) {
+		report_in_full(&f, &one, NULL);
+		print_footer(&footer);
 	}
-	screen_free(&findings);
+	screen_free(&later);
+	screen_free(&footer);
 	finished_free(&f);
 	return status;
 }

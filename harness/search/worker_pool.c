@@ -240,14 +240,14 @@ workers_wait(struct worker_pool *pool, int timeout_ms, struct workers_result *re
 }
 
 void
-workers_show(int output)
+workers_read(struct buffer *to, int output)
 {
 	char text[65536];
 	ssize_t length;
 	off_t at = 0;
 
 	while ((length = pread(output, text, sizeof(text), at)) > 0) {
-		fwrite(text, 1, (size_t)length, stdout);
+		buffer_append(to, text, (size_t)length);
 		at += length;
 	}
 	close(output);
@@ -256,6 +256,7 @@ workers_show(int output)
 bool
 workers_stop(struct worker_pool *pool)
 {
+	struct buffer output = {0};
 	bool clean = true;
 
 	for (int i = 0; i < pool->count; i++)
@@ -271,7 +272,9 @@ workers_stop(struct worker_pool *pool)
 		}
 		clean = false;
 		write_end(worker->output, end);
-		workers_show(worker->output);
+		workers_read(&output, worker->output);
+		fputs(buffer_string(&output), stdout);
+		buffer_free(&output);
 	}
 	status_clear(STATUS_RUN);
 	sigprocmask(SIG_SETMASK, &pool->before, NULL);

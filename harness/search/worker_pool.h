@@ -22,7 +22,9 @@ struct workers_figures {
 	struct tried tried;
 	bool workload_failed; /* as in struct run */
 	bool late;            /* the run had late replies that its faults excuse */
+	bool silent;          /* it had time-outs that no fault explains */
 	enum run_cut cut;     /* a budget has cut the run short, so it tells nothing; `warning` says how */
+	off_t explanation;    /* where it begins in the output, if it is at the end; 0: it is not */
 	char warning[256];    /* the beginning of its first warning; empty: there is none */
 };
 
@@ -62,7 +64,7 @@ enum workers_event workers_wait(struct worker_pool *, int timeout_ms, struct wor
  */
 bool workers_stop(struct worker_pool *);
 
-/* Copies the output of a task to stdout, and closes it. */
-void workers_show(int output);
+/* Appends the output of a task, and closes it. */
+void workers_read(struct buffer *, int output);
 
 #endif

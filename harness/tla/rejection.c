@@ -3,9 +3,9 @@
 
 #include <ctype.h>
 
-#include "harness/explain/story.h"
 #include "harness/lab/folder.h"
 #include "harness/os/status_line.h"
+#include "harness/report/screen.h"
 #include "harness/value/excerpt.h"
 #include "tlc_output.h"
 
@@ -32,7 +32,7 @@ static void
 say(const struct teller *t, const char *label, size_t index, const char *text)
 {
 	fprintf(t->out, "  %-*s", MARGIN - 2, index == 0 ? label : "");
-	story_print_wrapped(t->out, text, MARGIN, MARGIN + 2, WIDTH);
+	screen_print_wrapped(t->out, text, MARGIN, MARGIN + 2, WIDTH);
 	fputc('\n', t->out);
 }
 
@@ -44,11 +44,11 @@ members(const struct teller *t, const struct value *map, bool is_body)
 	const char *text;
 
 	if (map->type != VALUE_MAP)
-		return story_value(t->arena, map);
+		return words_value(t->arena, map);
 	for (size_t i = 0; i < map->count; i += 2)
 		if (!is_body || !trace_is_envelope(map->items[i]->text))
 			buffer_printf(&all, "%s%s: %s", all.length > 0 ? ", " : "", map->items[i]->text,
-			    story_value(t->arena, map->items[i + 1]));
+			    words_value(t->arena, map->items[i + 1]));
 	excerpt_text(&cut, buffer_string(&all), all.length, JSON_SHOWN);
 	text = arena_printf(t->arena, "{%s}", buffer_string(&cut));
 	buffer_free(&all);
@@ -91,7 +91,7 @@ path_to(struct arena *arena, const char *path, const struct value *key)
 	if (*path == '\0')
 		return key->text;
 	return is_word ? arena_printf(arena, "%s.%s", path, key->text)
-		       : arena_printf(arena, "%s[%s]", path, story_value(arena, key));
+		       : arena_printf(arena, "%s[%s]", path, words_value(arena, key));
 }
 
 /* Adds the innermost members in which two values differ. */
@@ -135,7 +135,7 @@ say_beginning(const struct teller *t)
 	const struct trace_message *m = step->received;
 	const char *when = step->began.time < 0
 			       ? "During the set-up"
-			       : arena_printf(t->arena, "At %s", story_time(t->arena, step->began.time));
+			       : arena_printf(t->arena, "At %s", words_time(t->arena, step->began.time));
 	const char *what;
 
 	if (m == NULL)
@@ -360,7 +360,7 @@ rejection_print_trouble(struct tlc *tlc, const struct tlc_search *search, const 
 {
 	fputc('\n', out);
 	for (const char *line = search->trouble; *line != '\0'; line += strcspn(line, "\n") + 1) {
-		story_print_plain(out, line, strcspn(line, "\n"));
+		screen_print_plain(out, line, strcspn(line, "\n"));
 		fputc('\n', out);
 	}
 	if (search->line > 0 && search->line <= steps->count) {

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "harness/exit.h"
-#include "harness/explain/story.h"
+#include "harness/explain/words.h"
 #include "harness/lab/folder.h"
 #include "harness/options/command_flags.h"
 #include "harness/os/os.h"
@@ -50,7 +50,7 @@ static const char *
 cut_text(struct arena *arena, const struct steps *steps)
 {
 	return arena_printf(arena, "the trace ends at %s, since later states or messages were not stored",
-	    story_time(arena, steps->items[steps->count - 1].began.time));
+	    words_time(arena, steps->items[steps->count - 1].began.time));
 }
 
 /* ---- export ------------------------------------------------------------------ */

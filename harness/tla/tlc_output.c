@@ -4,7 +4,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "harness/explain/story.h"
+#include "harness/explain/words.h"
 #include "harness/lab/folder.h"
 #include "harness/os/file_read.h"
 #include "harness/value/excerpt.h"
@@ -279,5 +279,5 @@ tlc_output_find_rule(struct arena *arena, const struct tlc_search *search, const
 
 		find_in_module(arena, arena_copy(arena, path, line_length(path)), call, &places);
 	}
-	return places.count > 0 ? story_list(arena, places.items, places.count) : NULL;
+	return places.count > 0 ? words_list(arena, places.items, places.count) : NULL;
 }

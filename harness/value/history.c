@@ -71,6 +71,8 @@ history_append_indexed(struct history *history, const struct op *op)
 	copy = &history->ops[history->count++];
 	*copy = *op;
 	pair(history, copy);
+	if (history->journal != NULL)
+		history_write(&(struct history){.ops = copy, .count = 1}, history->journal);
 	return copy;
 }
 

@@ -62,6 +62,7 @@ struct history {
 	bool lacks_finals;      /* history.txt: which reads are the final ones */
 	struct value *warnings; /* strings: what of the file was left out; NULL: nothing */
 	struct value *others;   /* names of the processes with numbers below PROCESS_OTHER; NULL: none */
+	FILE *journal;          /* borrowed; gets each operation as it is appended. NULL: nothing does */
 	struct number_map open; /* by process: where in `ops` its open operation is; -1: it has none */
 };
 

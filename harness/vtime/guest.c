@@ -70,6 +70,18 @@ end_process(struct guest *guest)
 	guest->process = NULL;
 }
 
+/* A thread may go on with an earlier message in any turn, and with races a message may wait for a later one. */
+static enum net_trigger
+trigger_of(struct guest *guest, const struct buffer *message)
+{
+	if (guest->unfinished || guest->stirred || server_is_threaded(&guest->server) ||
+	    guest->node.options->races != RACES_NONE)
+		return TRIGGER_UNKNOWN;
+	if (guest->due <= guest_monotonic(guest))
+		return message == NULL ? TRIGGER_TIMER : TRIGGER_UNKNOWN;
+	return message != NULL ? TRIGGER_DELIVERY : TRIGGER_UNKNOWN;
+}
+
 static void
 turn(struct guest *guest, const struct buffer *message)
 {
@@ -77,10 +89,12 @@ turn(struct guest *guest, const struct buffer *message)
 
 	server_enter(&guest->server);
 	watchdog_enter(guest->server.id, "a timer", message != NULL ? message->bytes : NULL, guest->line.length);
+	net_mark_trigger(guest->node.net, trigger_of(guest, message));
 	guest->unfinished = guest->has_sent = guest->stirred = false;
 	guest->in_turn = true;
 	guest->server.handling = message;
 	guest->driver->turn(guest, message);
+	net_mark_trigger(guest->node.net, TRIGGER_UNKNOWN);
 	guest->server.handling = NULL;
 	guest->in_turn = false;
 	watchdog_leave();

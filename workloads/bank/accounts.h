@@ -14,8 +14,6 @@ struct accounts_transfer {
 
 /* Reads Jepsen's {:from 0, :to 1, :amount 5}. Returns false unless all three are integers. */
 bool accounts_transfer(const struct value *, struct accounts_transfer *);
-/* Adds the amounts of {account amount, ...} to a sum. Returns false if it is NULL, or no map to integers. */
-bool accounts_add_up(const struct value *, __int128 *sum);
 
 /* ---- check.c ------------------------------------------------------------------- */
 
@@ -23,7 +21,7 @@ check_fn check_accounts;
 
 /* ---- explain.c ----------------------------------------------------------------- */
 
-why_fn why_bank;
+finding_fn bank_finding;
 extern const struct meaning bank_meanings[];
 
 /* ---- figures.c ----------------------------------------------------------------- */

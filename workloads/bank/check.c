@@ -71,8 +71,9 @@ add_error(struct audit *a, int kind, const struct op *op, const char *key, const
 	return error;
 }
 
-bool
-accounts_add_up(const struct value *money, __int128 *sum)
+/* Adds the amounts of {account amount, ...} to a sum. Returns false if it is NULL, or no map to integers. */
+static bool
+add_up(const struct value *money, __int128 *sum)
 {
 	int64_t amount;
 
@@ -114,7 +115,7 @@ judge(struct audit *a, const struct op *op)
 	const struct value *balances = reads ? op->value : value_get(op->value, "balances");
 	__int128 sum = 0;
 
-	if (!accounts_add_up(balances, &sum) || (!reads && !accounts_add_up(value_get(op->value, "under-way"), &sum)))
+	if (!add_up(balances, &sum) || (!reads && !add_up(value_get(op->value, "under-way"), &sum)))
 		return false;
 	if (reads && !op->final && check_is_eventual(a->options))
 		return true;

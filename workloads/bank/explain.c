@@ -1,10 +1,8 @@
-/* Why money is missing or too much: whether it stayed so, and which transfers concern the wrong account. */
-#include <string.h>
+/* The finding for a wrong total or balance. The checker puts the other errors into words itself. */
+#include <inttypes.h>
 
 #include "accounts.h"
-#include "harness/explain/why.h"
-
-#define TOTAL ((int64_t)ACCOUNTS * ACCOUNTS_BALANCE)
+#include "harness/explain/finding.h"
 
 const struct meaning bank_meanings[] = {
     /* Errors. */
@@ -24,99 +22,77 @@ const struct meaning bank_meanings[] = {
     {0},
 };
 
-static bool
-is_read(const struct op *op)
-{
-	return op_is_client(op) && op->type == OP_OK && strcmp(op->f, "read") == 0 && op->value->type == VALUE_MAP;
-}
-
-static bool
-has_total(const struct op *read)
-{
-	__int128 sum = 0;
-
-	return accounts_add_up(read->value, &sum) && sum == TOTAL;
-}
-
-/* The last read, if it is a final one; otherwise NULL. */
-static const struct op *
-final_read(const struct history *h)
-{
-	for (size_t i = h->count; i-- > 0;)
-		if (is_read(&h->ops[i]))
-			return h->ops[i].final ? &h->ops[i] : NULL;
-	return NULL;
-}
-
-/* Adds the transfers that were open at any time while the operation was. */
+/* Adds the last transfers before a read that may have changed an account; NULL: any account. */
 static void
-show_concurrent(struct story *story, const struct history *h, const struct op *read)
+add_transfers(struct finding *finding, const struct history *h, const struct op *read, const struct value *account)
 {
-	size_t count = 0;
-
-	for (const struct op *op = h->ops; read->pair >= 0 && op < h->ops + h->count; op++) {
-		if (!op_is_client(op) || op->type == OP_INVOKE || strcmp(op->f, "transfer") != 0 || op->pair < 0 ||
-		    &h->ops[op->pair] > read || op < &h->ops[read->pair])
-			continue;
-		story_op(story, op);
-		count++;
-	}
-	story_add(story, "Transfers that were under way during the %s: %zu.", read->f, count);
-}
-
-/* `error` is an example of wrong-balance. */
-static void
-explain_balance(struct story *story, const struct evidence *evidence, const struct value *error)
-{
-	const struct history *h = evidence->history;
-	const struct op *read = evidence_op(evidence, value_get(error, "op"));
-	const struct value *account = value_get(error, "account"), *least = value_get(error, "least"),
-			   *most = value_get(error, "most"), *balance;
-	size_t count = 0;
-
-	if (read == NULL || account == NULL || least == NULL || most == NULL ||
-	    (balance = value_find(read->value, account)) == NULL)
-		return;
-	story_add(story, "Account %lld ended with %lld, where its transfers leave %s.", (long long)account->integer,
-	    (long long)balance->integer,
-	    value_equal(least, most)
-		? story_value(story->arena, least)
-		: arena_printf(story->arena, "%lld to %lld", (long long)least->integer, (long long)most->integer));
 	for (const struct op *op = read; op-- > h->ops;) {
-		struct accounts_transfer t;
+		const struct op *end = op->pair >= 0 ? op_partner(h, op) : op;
 
-		if (op_is_client(op) && op->type != OP_INVOKE && strcmp(op->f, "transfer") == 0 &&
-		    accounts_transfer(op->value, &t) && (t.from == account->integer || t.to == account->integer) &&
-		    count++ < STORY_OPS - 1)
-			story_op(story, op);
+		if (op->type != OP_INVOKE || strcmp(op->f, "transfer") != 0 || end->type == OP_FAIL)
+			continue;
+		if (account == NULL || value_equal(evidence_field(op->value, "from"), account) ||
+		    value_equal(evidence_field(op->value, "to"), account))
+			finding_op(finding, end);
 	}
-	story_add(story, "%zu transfer%s involved that account.", count, count == 1 ? "" : "s");
+}
+
+static void
+tell_balance(struct finding *finding, const struct op *read, const struct value *error)
+{
+	const struct value *account = evidence_field(error, "account"), *snapshot = value_get(read->value, "balances");
+	const struct value *least = value_get(error, "least"), *most = evidence_field(error, "most");
+
+	if ((finding->actual = value_find(snapshot != NULL ? snapshot : read->value, account)) == NULL)
+		return;
+	finding_printf(finding, seen, "A %s at %s returned a balance of %s for account %s%s.", read->f,
+	    evidence_node(read), words_value(finding->arena, finding->actual), words_value(finding->arena, account),
+	    finding_cite(finding, read));
+	if (least != NULL && value_equal(least, most)) {
+		finding->expected = least;
+		finding_printf(
+		    finding, seen, "%s Its transfers leave %s.", finding->seen, words_value(finding->arena, least));
+	} else if (least != NULL) {
+		finding_printf(finding, seen, "%s Its transfers leave %s to %s.", finding->seen,
+		    words_value(finding->arena, least), words_value(finding->arena, most));
+	}
 }
 
 bool
-why_bank(struct story *story, const struct evidence *evidence, const struct value *subject)
+bank_finding(struct finding *finding, const struct evidence *evidence)
 {
 	const char *name;
-	const struct value *error = evidence_error(evidence, &name), *total = value_get(error, "total");
-	const struct value *wrong =
-	    value_get(value_get(value_get(evidence->results, "workload"), "wrong-balance"), "errs");
-	const struct op *op = evidence_op(evidence, value_get(error, "op")), *last = final_read(evidence->history);
+	const struct value *error = evidence_error(evidence, &name);
+	const struct value *final =
+	    evidence_item(value_get(value_get(value_get(evidence->results, "workload"), "wrong-balance"), "errs"), 0);
+	const struct op *read = evidence_op(evidence, value_get(error, "op"));
+	const struct op *last = evidence_op(evidence, value_get(final, "op"));
+	const struct value *account = value_get(error, "account");
+	int64_t total = (int64_t)ACCOUNTS * ACCOUNTS_BALANCE;
 
-	if (subject != NULL || op == NULL || op->node == NULL)
+	if (read == NULL)
 		return false;
-	story_op(story, op);
-	story_message(story, trace_exchange(evidence->trace, evidence->history, op).reply);
-	story_title_of_error(story, evidence, name);
-	story_printf(story, promised,
-	    "The bank has %d, no account is overdrawn, and a transfer changes both accounts or none.", (int)TOTAL);
-	story_printf(story, seen, "%s answered the %s at %s with %s %s.", op->node, op->f,
-	    story_time(story->arena, op->time), total != NULL ? "a total of" : "a wrong balance in account",
-	    story_value(story->arena, total != NULL ? total : value_get(error, "account")));
-	if (last != NULL && last != op)
-		story_at(story, last->time, "the total of the final read was %s.", has_total(last) ? "right" : "wrong");
-	if (value_is_sequence(wrong) && wrong->count > 0)
-		explain_balance(story, evidence, wrong->items[0]);
-	else if (!op->final)
-		show_concurrent(story, evidence->history, op);
+	if (evidence->check != NULL && evidence->check->total_amount != 0)
+		total = evidence->check->total_amount;
+	finding_title_of_error(finding, evidence, name);
+	finding_printf(finding, promised,
+	    "The bank has %" PRId64 ", no account is overdrawn, and a transfer changes both accounts or none.", total);
+	if (account != NULL) {
+		tell_balance(finding, read, error);
+	} else {
+		if (last != NULL) { /* a wrong final balance shows where the money is */
+			tell_balance(finding, last, final);
+			account = value_get(final, "account");
+		}
+		finding->expected = value_int(finding->arena, total);
+		finding->actual = evidence_field(error, "total");
+		finding->seen = words_join(finding->arena,
+		    arena_printf(finding->arena, "A %s at %s returned a total of %s instead of %" PRId64 "%s.", read->f,
+			evidence_node(read), words_value(finding->arena, finding->actual), total,
+			finding_cite(finding, read)),
+		    " ", finding->seen);
+	}
+	finding_subject(finding, account);
+	add_transfers(finding, evidence->history, read, account);
 	return true;
 }

@@ -4,7 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "harness/explain/story.h"
+#include "harness/explain/finding.h"
+#include "harness/explain/trace.h"
 #include "harness/run/run.h"
 #include "harness/run/workload.h"
 
@@ -33,23 +34,24 @@ payers_home(const struct trace *trace, const struct op *op)
 }
 
 static void
-tell_unasked(struct story *story, const struct trace *trace, const struct op *op, struct exchange exchange, int home)
+tell_unasked(
+    struct finding *finding, const struct trace *trace, const struct op *op, struct exchange exchange, int home)
 {
-	story->promised = "Account a is kept at node number a mod n, and nowhere else.";
-	story_printf(story, seen,
+	finding->promised = "Account a is kept at node number a mod n, and nowhere else.";
+	finding_printf(finding, seen,
 	    "%s acknowledged a transfer at %s. Since the request, no chain of messages had reached it from %s, which "
 	    "keeps the payer's account.",
-	    op->node, story_time(story->arena, op->time), trace_name(trace, home));
-	story_op(story, op);
-	story_message(story, exchange.request);
-	story_message(story, exchange.reply);
+	    op->node, words_time(finding->arena, op->time), trace_name(trace, home));
+	finding_op(finding, op);
+	finding_message(finding, exchange.request);
+	finding_message(finding, exchange.reply);
 }
 
 /* Only the payer's node knows whether there is enough money. So in any design it has a say before the reply. */
 static int64_t
-unasked_payers(struct story *story, const struct run *run, const struct trace *trace)
+unasked_payers(struct finding *finding, const struct run *run, const struct trace *trace)
 {
-	size_t *reached = arena_alloc(story->arena, (trace->endpoint_count + 1) * sizeof(*reached));
+	size_t *reached = arena_alloc(finding->arena, (trace->endpoint_count + 1) * sizeof(*reached));
 	int64_t count = 0;
 
 	for (size_t i = 0; i < run->history.count; i++) {
@@ -64,7 +66,7 @@ unasked_payers(struct story *story, const struct run *run, const struct trace *t
 			continue;
 		trace_reach(trace, home, exchange.request->ended, exchange.reply->sent, reached);
 		if (reached[exchange.reply->src] == TRACE_NEVER && count++ == 0)
-			tell_unasked(story, trace, op, exchange, home);
+			tell_unasked(finding, trace, op, exchange, home);
 	}
 	return count;
 }

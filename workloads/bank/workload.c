@@ -195,7 +195,7 @@ const struct workload bank_workload = {
     .checker.check = check_accounts,
     .checker.allowed_errors = allowed_errors,
     .checker.may_be_eventual = true,
-    .checker.explain = {.why = why_bank, .meanings = bank_meanings},
+    .checker.explain = {.find = bank_finding, .meanings = bank_meanings},
     .checker.histories.flags = FUNCTIONS("allow-negative-balances", "consistency-models", "total-amount"),
     .checker.histories.functions = FUNCTIONS("read", "snapshot", "transfer"),
     .checker.histories.exceeds_model = has_snapshots,

@@ -3,14 +3,9 @@
 #define WORKLOADS_BROADCAST_H
 
 #include "harness/check/check.h"
-#include "harness/explain/explainer.h"
 
 /* ---- check.c ------------------------------------------------------------------- */
 
 check_fn check_broadcast;
-
-/* ---- explain.c ----------------------------------------------------------------- */
-
-why_fn why_broadcast, why_broadcast_is_slow;
 
 #endif

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "broadcast.h"
+#include "harness/explain/finding.h"
 #include "harness/explain/signature.h"
 #include "harness/run/workload.h"
 
@@ -214,7 +215,7 @@ const struct workload broadcast_workload = {
     .client.idempotent = idempotent,
 
     .checker.check = check_broadcast,
-    .checker.explain = {.why = why_broadcast, .slow = why_broadcast_is_slow, .signature = signature_of_set},
+    .checker.explain = {.find = finding_of_set, .slow = finding_of_slow_set, .signature = signature_of_set},
     .checker.histories.is_one_object = true,
     .checker.histories.functions = FUNCTIONS("broadcast", "read"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 5, .functions = FUNCTIONS("broadcast")},

@@ -11,7 +11,7 @@ check_fn check_cache;
 
 /* ---- explain.c ----------------------------------------------------------------- */
 
-why_fn why_cache;
+finding_fn cache_finding;
 extern const struct meaning cache_meanings[];
 
 #endif

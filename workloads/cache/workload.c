@@ -120,7 +120,7 @@ const struct workload cache_workload = {
     .checker.stores = stores,
     .checker.check = check_cache,
     .checker.allowed_errors = allowed_errors,
-    .checker.explain = {.why = why_cache, .meanings = cache_meanings},
+    .checker.explain = {.find = cache_finding, .meanings = cache_meanings},
     .checker.histories.foreign = "kv",
     .checker.histories.functions = FUNCTIONS("get", "put"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 65,

@@ -32,6 +32,6 @@ check_fn check_causal;
 
 /* ---- explain.c ----------------------------------------------------------------- */
 
-why_fn why_causal;
+finding_fn causal_finding;
 extern const struct meaning causal_meanings[];
 #endif

@@ -129,7 +129,7 @@ const struct workload causal_workload = {
     .client.reusable = true,
 
     .checker.check = check_causal,
-    .checker.explain = {.why = why_causal, .meanings = causal_meanings},
+    .checker.explain = {.find = causal_finding, .meanings = causal_meanings},
     .checker.histories.flags = FUNCTIONS("consistency-models"),
     .checker.histories.functions = FUNCTIONS("post", "read"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 50, .functions = FUNCTIONS("post")},

@@ -11,7 +11,7 @@ check_fn check_echo;
 
 /* ---- explain.c ----------------------------------------------------------------- */
 
-why_fn why_echo;
+finding_fn echo_finding;
 signature_fn signature_of_echo;
 /* Returns whether both sides of the first error are equal: the operation failed, and that has another reason. */
 bool echo_says_nothing(const struct value *errors);

@@ -1,57 +1,29 @@
-/* Why an echo differs: it is the text of another request, or of none. */
-#include <string.h>
-
+/* The finding for an echo that differs from its request, and the signature of that failure. */
 #include "echo.h"
+#include "harness/explain/finding.h"
 #include "harness/explain/signature.h"
-#include "harness/explain/why.h"
-
-static const struct value *
-echoed(const struct op *op)
-{
-	return value_get(op->value, "echo");
-}
-
-/* Another operation that the text would have answered, or NULL. */
-static const struct op *
-asked_for(const struct history *history, const struct op *wrong)
-{
-	for (size_t i = 0; i < history->count; i++)
-		if (history->ops[i].type == OP_INVOKE && echoed(wrong) != NULL && history->ops[i].time <= wrong->time &&
-		    history->ops[i].node != NULL && wrong->node != NULL &&
-		    strcmp(history->ops[i].node, wrong->node) == 0 && value_equal(history->ops[i].value, echoed(wrong)))
-			return &history->ops[i];
-	return NULL;
-}
 
 bool
-why_echo(struct story *story, const struct evidence *evidence, const struct value *subject)
+echo_finding(struct finding *finding, const struct evidence *evidence)
 {
 	const struct history *h = evidence->history;
 
-	if (subject != NULL)
-		return false;
-	for (size_t i = 0; i < h->count; i++) {
-		const struct op *op = &h->ops[i], *other;
-		struct exchange exchange;
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++) {
+		const struct value *echo = value_get(op->value, "echo");
+		const struct op *asked = op_partner(h, op);
 
-		if (op->type != OP_OK || !op_is_client(op) || strcmp(op->f, "echo") != 0 || op->pair < 0 ||
-		    (echoed(op) != NULL && value_equal(h->ops[op->pair].value, echoed(op))))
+		if (op->type == OP_INVOKE || op->type == OP_INFO || asked == NULL ||
+		    (echo != NULL && value_equal(asked->value, echo)))
 			continue;
-		exchange = trace_exchange(evidence->trace, h, op);
-		other = asked_for(h, op);
-		story->title = "An echo came back changed";
-		story->promised = "A node answers an echo with the same text.";
-		story->culprit = op->node;
-		story_printf(story, seen, "%s received %s, but answered %s.", op->node != NULL ? op->node : "A node",
-		    story_value(story->arena, h->ops[op->pair].value),
-		    echoed(op) != NULL ? story_value(story->arena, echoed(op)) : "nothing");
-		if (other != NULL) {
-			story_at(story, other->time, "another request had asked the same node for that text.");
-			story->hint = "The node probably keeps the text in one variable that all requests share.";
-		}
-		story_op(story, op);
-		story_message(story, exchange.request);
-		story_message(story, exchange.reply);
+		finding->title = op->type == OP_OK ? "An echo came back changed" : "An echo was refused";
+		finding->promised = "A node answers an echo with the same text.";
+		finding->expected = asked->value;
+		finding->actual = echo;
+		finding_printf(finding, seen, "A client sent %s to %s, but got %s back%s.",
+		    words_value(finding->arena, asked->value), evidence_node(op),
+		    echo != NULL ? words_value(finding->arena, echo) : "no echo", finding_cite(finding, op));
+		finding_subject(finding, echo);
+		finding_subject(finding, asked->value);
 		return true;
 	}
 	return false;

@@ -52,7 +52,7 @@ const struct workload echo_workload = {
     .client.catches_errors = true,
 
     .checker.check = check_echo,
-    .checker.explain = {.why = why_echo, .signature = signature_of_echo, .says_nothing = echo_says_nothing},
+    .checker.explain = {.find = echo_finding, .signature = signature_of_echo, .says_nothing = echo_says_nothing},
     .checker.histories.functions = FUNCTIONS("echo"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 10, .functions = FUNCTIONS("echo")},
 

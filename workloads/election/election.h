@@ -34,6 +34,6 @@ check_fn check_election;
 
 /* ---- explain.c ----------------------------------------------------------------- */
 
-why_fn why_election;
+finding_fn election_finding;
 extern const struct meaning election_meanings[];
 #endif

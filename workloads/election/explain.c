@@ -1,7 +1,6 @@
-/* Why nodes named different leaders, or none: what they answered, and when. */
+/* The finding for answers that name different leaders, or none. */
 #include "election.h"
-#include "harness/explain/why.h"
-#include "harness/value/value_table.h"
+#include "harness/explain/finding.h"
 
 const struct meaning election_meanings[] = {
     /* Errors. */
@@ -19,87 +18,38 @@ const struct meaning election_meanings[] = {
     {0},
 };
 
+/* Returns a sentence about what a client was told. */
 static const char *
-leader_of(const struct op *op)
+answer(struct finding *finding, const struct op *op)
 {
-	const struct value *node = election_node(op->value);
+	const struct value *leader = election_node(op->value);
 
-	return node != NULL && node->type == VALUE_STRING ? node->text : "?";
-}
-
-/* Returns how many terms clients were told of in the end. */
-static size_t
-count_last_terms(const struct history *h)
-{
-	struct value_table terms = {0};
-	size_t count;
-
-	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
-		if (op->final && op->type == OP_OK && election_term(op->value) != NULL)
-			value_table_add(&terms, election_term(op->value));
-	count = terms.count;
-	value_table_free(&terms);
-	return count;
-}
-
-static void
-explain_two(struct story *story, const struct evidence *evidence, const struct op *first, const struct op *second)
-{
-	const struct value *term = election_term(first->value), *later = election_term(second->value);
-	size_t terms = count_last_terms(evidence->history);
-
-	story_printf(story, seen, "%s named %s at %s, and %s named %s at %s.", first->node, leader_of(first),
-	    story_time(story->arena, first->time), second->node, leader_of(second),
-	    story_time(story->arena, second->time));
-	if (term != NULL && later != NULL && value_equal(term, later))
-		story_printf(story, seen, "%s Both named term %s.", story->seen, story_value(story->arena, term));
-	else if (term != NULL && later != NULL)
-		story_printf(story, seen, "%s They named the terms %s and %s.", story->seen,
-		    story_value(story->arena, term), story_value(story->arena, later));
-	story_message(story, trace_exchange(evidence->trace, evidence->history, first).reply);
-	story_message(story, trace_exchange(evidence->trace, evidence->history, second).reply);
-	if (terms > 2)
-		story_add(story, "After the recovery clients were told of %zu terms.", terms);
-}
-
-static void
-explain_one(struct story *story, const struct evidence *evidence, const struct op *op)
-{
-	const struct exchange exchange = trace_exchange(evidence->trace, evidence->history, op);
-
-	story_message(story, exchange.request);
-	story_message(story, exchange.reply);
-	story->culprit = op->node;
-	if (op->type == OP_OK)
-		story_printf(story, seen, "%s named %s, which never named a leader itself.", op->node, leader_of(op));
-	else if (exchange.reply != NULL)
-		story_printf(story, seen, "%s answered with %s at %s.", op->node,
-		    story_body(story->arena, exchange.reply, NULL), story_time(story->arena, op->time));
-	else
-		story_printf(story, seen, "%s had not answered by %s.", op->node, story_time(story->arena, op->time));
+	if (op->type != OP_OK || leader == NULL)
+		return arena_printf(finding->arena, "A request to %s %s%s.", evidence_node(op),
+		    evidence_timed_out(op) ? "timed out" : "failed", finding_cite(finding, op));
+	finding_subject(finding, election_term(op->value));
+	finding_subject(finding, leader);
+	return arena_printf(finding->arena, "A client of %s was told that %s leads in term %s%s.", evidence_node(op),
+	    leader->type == VALUE_STRING ? leader->text : words_value(finding->arena, leader),
+	    words_value(finding->arena, election_term(op->value)), finding_cite(finding, op));
 }
 
 bool
-why_election(struct story *story, const struct evidence *evidence, const struct value *subject)
+election_finding(struct finding *finding, const struct evidence *evidence)
 {
 	const char *name;
-	const struct value *error = evidence_error(evidence, &name);
-	const struct value *ops = error != NULL ? value_get(error, "ops") : NULL;
-	const struct op *first, *last;
+	const struct value *ops = value_get(evidence_error(evidence, &name), "ops");
+	const struct op *first = evidence_op(evidence, evidence_item(ops, 0));
+	const struct op *second = evidence_op(evidence, evidence_item(ops, 1));
 
-	if (subject != NULL || ops == NULL || ops->count == 0)
+	if (first == NULL)
 		return false;
-	first = evidence_op(evidence, ops->items[0]);
-	last = evidence_op(evidence, ops->items[ops->count - 1]);
-	if (first == NULL || last == NULL || first->node == NULL || last->node == NULL)
-		return false;
-	story_op(story, first);
-	story_op(story, last);
-	story_title_of_error(story, evidence, name);
-	story->promised = "A term has one leader, and from 10 s after the last fault all nodes name the same one.";
-	if (first != last)
-		explain_two(story, evidence, first, last);
-	else
-		explain_one(story, evidence, first);
+	finding_title_of_error(finding, evidence, name);
+	finding->promised = "A term has one leader, and from 10 s after the last fault all nodes name the same one.";
+	finding->seen = answer(finding, first);
+	if (second != NULL)
+		finding_printf(finding, seen, "%s %s", finding->seen, answer(finding, second));
+	else if (first->type == OP_OK)
+		finding_printf(finding, seen, "%s No final request to that leader succeeded.", finding->seen);
 	return true;
 }

@@ -124,7 +124,7 @@ const struct workload election_workload = {
     .checker.stores = stores,
     .checker.check = check_election,
     .checker.allowed_errors = allowed_errors,
-    .checker.explain = {.why = why_election, .meanings = election_meanings},
+    .checker.explain = {.find = election_finding, .meanings = election_meanings},
     .checker.histories.flags = FUNCTIONS("consistency-models"),
     .checker.histories.functions = FUNCTIONS("leader"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 20, .functions = FUNCTIONS("leader")},

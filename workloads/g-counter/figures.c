@@ -5,7 +5,7 @@
 #include <inttypes.h>
 
 #include "g_counter.h"
-#include "harness/explain/story.h"
+#include "harness/explain/finding.h"
 #include "harness/run/run.h"
 #include "harness/value/bisect.h"
 
@@ -32,10 +32,10 @@ first_above(const struct subtotal *subtotals, size_t count, int64_t value)
 }
 
 static int64_t
-stale_ms(struct story *story, const struct run *run, const struct trace *trace)
+stale_ms(struct finding *finding, const struct run *run, const struct trace *trace)
 {
 	const struct op *ops = run->history.ops, *stalest = NULL;
-	struct subtotal *subtotals = arena_alloc(story->arena, (run->history.count + 1) * sizeof(*subtotals));
+	struct subtotal *subtotals = arena_alloc(finding->arena, (run->history.count + 1) * sizeof(*subtotals));
 	const struct subtotal *missed = NULL;
 	int64_t sum = 0, longest = -1;
 	size_t count = 0;
@@ -56,18 +56,18 @@ stale_ms(struct story *story, const struct run *run, const struct trace *trace)
 	}
 	if (stalest == NULL)
 		return 0;
-	story->promised = "A read includes the adds that were acknowledged before it.";
-	story_printf(story, seen,
+	finding->promised = "A read includes the adds that were acknowledged before it.";
+	finding_printf(finding, seen,
 	    "By %s the acknowledged adds came to %" PRId64 ". At %s a client asked %s, and it answered %" PRId64 ".",
-	    story_time(story->arena, missed->add->time), missed->sum, story_time(story->arena, ops[stalest->pair].time),
-	    stalest->node, stalest->value->integer);
-	story_op(story, stalest);
-	story_op(story, missed->add);
+	    words_time(finding->arena, missed->add->time), missed->sum,
+	    words_time(finding->arena, ops[stalest->pair].time), stalest->node, stalest->value->integer);
+	finding_op(finding, stalest);
+	finding_op(finding, missed->add);
 	return longest / MS_NS + 1;
 }
 
 static int64_t
-excess_reads(struct story *story, const struct run *run, const struct trace *trace)
+excess_reads(struct finding *finding, const struct run *run, const struct trace *trace)
 {
 	int64_t asked = 0, count = 0;
 
@@ -77,10 +77,11 @@ excess_reads(struct story *story, const struct run *run, const struct trace *tra
 			asked += op->value->integer;
 		if (!is(op, OP_OK, "read") || op->value->integer <= asked || count++ > 0)
 			continue;
-		story->promised = "A read counts no add twice, and none that nobody has asked for.";
-		story_printf(story, seen, "At %s, %s answered %" PRId64 ", but all adds so far come to %" PRId64 ".",
-		    story_time(story->arena, op->time), op->node, op->value->integer, asked);
-		story_op(story, op);
+		finding->promised = "A read counts no add twice, and none that nobody has asked for.";
+		finding_printf(finding, seen,
+		    "At %s, %s answered %" PRId64 ", but all adds so far come to %" PRId64 ".",
+		    words_time(finding->arena, op->time), op->node, op->value->integer, asked);
+		finding_op(finding, op);
 	}
 	return count;
 }

@@ -1,8 +1,8 @@
 /* A counter that only goes up (maelstrom.workload.g-counter): the PN-counter's operations without negative deltas. */
 #include "../pn-counter/counter.h"
 #include "g_counter.h"
+#include "harness/explain/finding.h"
 #include "harness/explain/signature.h"
-#include "harness/explain/why.h"
 
 static bool
 generate(void *state, struct random *random, struct arena *arena, const struct test_options *options,
@@ -50,7 +50,7 @@ const struct workload g_counter_workload = {
 
     .checker.check = check_counter,
     .checker.allowed_errors = allowed_errors,
-    .checker.explain = {.why = why_counter, .signature = signature_of_counter},
+    .checker.explain = {.find = finding_of_counter, .signature = signature_of_counter},
     .checker.histories.is_one_object = true,
     .checker.histories.needs_finals = true,
     .checker.histories.functions = FUNCTIONS("add", "read"),

@@ -1,7 +1,7 @@
 /* A set that only grows (maelstrom.workload.g-set). */
 #include <string.h>
 
-#include "g_set.h"
+#include "harness/explain/finding.h"
 #include "harness/explain/signature.h"
 #include "harness/run/workload.h"
 
@@ -103,7 +103,7 @@ const struct workload g_set_workload = {
     .client.replies_grow = true,
 
     .checker.check = check_set_full,
-    .checker.explain = {.why = why_g_set, .signature = signature_of_set},
+    .checker.explain = {.find = finding_of_set, .signature = signature_of_set},
     .checker.histories.is_one_object = true,
     .checker.histories.functions = FUNCTIONS("add", "read"),
     .checker.histories.clues[0] = {.rank = CLUE_ADD + 30, .functions = FUNCTIONS("add"), .fits = has_final_reads},

@@ -33,39 +33,15 @@ const struct meaning gfs_meanings[] = {
     {0},
 };
 
-#define OFFSETS "An offset counts the bytes of the chunk before the record."
-#define WHOLE   "An acknowledged record is whole, at its offset, in every replica that a later read is given."
+#define WHOLE "An acknowledged record is whole, at its offset, in every replica that a later read is given."
 
-const struct advice gfs_advice[] = {
-    {.error = "overlap",
-	.promised = "Each acknowledged record has a place of its own.",
-	.hint =
-	    "One primary must choose all offsets of a chunk, and reserve each at once. Its successor must have every "
-	    "acknowledged record, and replicas must then refuse the old primary's writes.",
-	.is_ignorance = true},
-    {.error = "offset-order",
-	.promised = "In a chunk, a record comes after all that were acknowledged before its append began.",
-	.hint = "A primary appends at the end of its replica, so it must have every acknowledged record.",
-	.is_ignorance = true},
-    {.error = "damaged-record",
-	.promised = WHOLE,
-	.hint = "A secondary must write at the primary's offset, in whatever order the writes arrive. " OFFSETS,
-	.after_fault = "This replica may also have missed the write, or have taken one of an earlier primary.",
-	.after_kill = "After a restart, a replica must have each record at its offset again."},
-    {.error = "missing-record",
-	.promised = WHOLE,
-	.hint = "An append succeeds only if all replicas have stored it. " OFFSETS,
-	.after_fault =
-	    "To go on without a replica, first give the others a new version of the chunk, and never hand out "
-	    "a replica with an older one.",
-	.after_kill = "A replica must have a record on its disk before it acknowledges it.",
-	.is_ignorance = true},
-    {.error = "refused-record",
-	.promised = "A file has only the records that were appended to it, and none that got a definite error.",
-	.hint = "Once a primary may have the record, the only right error is an indefinite one, such as 0. Each "
-		"file needs chunks of its own."},
-    {.error = "phantom-chunk",
-	.promised = "A file begins with its first append, and a chunk that does not exist gives error 20."},
+const struct meaning gfs_promises[] = {
+    {"overlap", "Each acknowledged record has a place of its own."},
+    {"offset-order", "In a chunk, a record comes after all that were acknowledged before its append began."},
+    {"damaged-record", WHOLE},
+    {"missing-record", WHOLE},
+    {"refused-record", "A file has only the records that were appended to it, and none that got a definite error."},
+    {"phantom-chunk", "A file begins with its first append, and a chunk that does not exist gives error 20."},
     {0},
 };
 

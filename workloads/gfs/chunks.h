@@ -21,6 +21,6 @@ bool chunks_has_arguments(const struct op *);
 check_fn check_gfs;
 
 extern const struct meaning gfs_meanings[];
-extern const struct advice gfs_advice[];
+extern const struct meaning gfs_promises[];
 
 #endif

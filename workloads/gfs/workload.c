@@ -301,7 +301,7 @@ const struct workload gfs_workload = {
     .client.forbids_malformed = true,
 
     .checker.check = check_gfs,
-    .checker.explain = {.advice = gfs_advice, .meanings = gfs_meanings},
+    .checker.explain = {.promises = gfs_promises, .meanings = gfs_meanings},
     .checker.histories.functions = FUNCTIONS("append", "read"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_VALUES + 20,
 	.functions = FUNCTIONS("append"),

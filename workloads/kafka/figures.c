@@ -4,7 +4,8 @@
  */
 #include <inttypes.h>
 
-#include "harness/explain/story.h"
+#include "harness/explain/finding.h"
+#include "harness/explain/trace.h"
 #include "harness/run/run.h"
 #include "kafka.h"
 
@@ -63,10 +64,10 @@ node_of(const struct trace *trace, const struct exchange *exchange)
 }
 
 static void
-show(struct story *story, const struct exchange *exchange)
+show(struct finding *finding, const struct exchange *exchange)
 {
-	story_message(story, exchange->request);
-	story_message(story, exchange->reply);
+	finding_message(finding, exchange->request);
+	finding_message(finding, exchange->reply);
 }
 
 /* ---- committed offsets ------------------------------------------------------------------ */
@@ -96,33 +97,34 @@ bounds_of(const struct requests *commits, const struct exchange *list, const str
 }
 
 static void
-tell_wrong_commit(struct story *story, const struct trace *trace, const struct exchange *list, const struct value *key,
-    const struct bounds *bounds)
+tell_wrong_commit(struct finding *finding, const struct trace *trace, const struct exchange *list,
+    const struct value *key, const struct bounds *bounds)
 {
-	struct arena *arena = story->arena;
+	struct arena *arena = finding->arena;
 	int64_t listed = offset_in(list->reply, key);
 	const char *answer =
 	    arena_printf(arena, "At %s, %s was asked for the committed offset of key %s, and answered %s",
-		story_time(arena, list->request->sent_ns), node_of(trace, list), story_value(arena, key),
+		words_time(arena, list->request->sent_ns), node_of(trace, list), words_value(arena, key),
 		listed == NO_OFFSET ? "that there is none" : arena_printf(arena, "%" PRId64, listed));
 
-	story->promised = "The committed offset of a key is the highest one that clients have committed, at any node.";
-	show(story, list);
+	finding->promised =
+	    "The committed offset of a key is the highest one that clients have committed, at any node.";
+	show(finding, list);
 	if (bounds->acknowledged == NULL || listed > bounds->most) {
-		story_printf(story, seen, "%s. No client had committed that offset.", answer);
+		finding_printf(finding, seen, "%s. No client had committed that offset.", answer);
 		return;
 	}
-	story_printf(story, seen, "%s. But %s had acknowledged a commit of %" PRId64 " at %s.", answer,
+	finding_printf(finding, seen, "%s. But %s had acknowledged a commit of %" PRId64 " at %s.", answer,
 	    node_of(trace, bounds->acknowledged), bounds->least,
-	    story_time(arena, bounds->acknowledged->reply->sent_ns));
-	show(story, bounds->acknowledged);
+	    words_time(arena, bounds->acknowledged->reply->sent_ns));
+	show(finding, bounds->acknowledged);
 }
 
 static int64_t
-wrong_commits(struct story *story, const struct run *run, const struct trace *trace)
+wrong_commits(struct finding *finding, const struct run *run, const struct trace *trace)
 {
-	struct requests commits = requests_of(story->arena, trace, "commit_offsets");
-	struct requests lists = requests_of(story->arena, trace, "list_committed_offsets");
+	struct requests commits = requests_of(finding->arena, trace, "commit_offsets");
+	struct requests lists = requests_of(finding->arena, trace, "list_committed_offsets");
 	int64_t count = 0;
 
 	(void)run;
@@ -134,7 +136,7 @@ wrong_commits(struct story *story, const struct run *run, const struct trace *tr
 			int64_t listed = offset_in(list->reply, keys->items[i]);
 
 			if ((listed < bounds.least || listed > bounds.most) && count++ == 0)
-				tell_wrong_commit(story, trace, list, keys->items[i], &bounds);
+				tell_wrong_commit(finding, trace, list, keys->items[i], &bounds);
 		}
 	}
 	return count;
@@ -172,10 +174,10 @@ first_missed(const struct requests *sends, const struct exchange *poll)
 }
 
 static int64_t
-stale_ms(struct story *story, const struct run *run, const struct trace *trace)
+stale_ms(struct finding *finding, const struct run *run, const struct trace *trace)
 {
-	struct requests sends = requests_of(story->arena, trace, "send");
-	struct requests polls = requests_of(story->arena, trace, "poll");
+	struct requests sends = requests_of(finding->arena, trace, "send");
+	struct requests polls = requests_of(finding->arena, trace, "poll");
 	const struct exchange *stalest = NULL, *missed = NULL, *send;
 	int64_t longest = -1;
 
@@ -191,15 +193,15 @@ stale_ms(struct story *story, const struct run *run, const struct trace *trace)
 	}
 	if (stalest == NULL)
 		return 0;
-	story->promised = "A poll finds the messages that were acknowledged before it.";
-	story_printf(story, seen,
+	finding->promised = "A poll finds the messages that were acknowledged before it.";
+	finding_printf(finding, seen,
 	    "At %s, %s acknowledged offset %s of key %s. At %s a poll at %s asked for it, and got no message at all.",
-	    story_time(story->arena, missed->reply->sent_ns), node_of(trace, missed),
-	    story_value(story->arena, value_get(missed->reply->body, "offset")),
-	    story_value(story->arena, value_get(missed->request->body, "key")),
-	    story_time(story->arena, stalest->request->sent_ns), node_of(trace, stalest));
-	show(story, missed);
-	show(story, stalest);
+	    words_time(finding->arena, missed->reply->sent_ns), node_of(trace, missed),
+	    words_value(finding->arena, value_get(missed->reply->body, "offset")),
+	    words_value(finding->arena, value_get(missed->request->body, "key")),
+	    words_time(finding->arena, stalest->request->sent_ns), node_of(trace, stalest));
+	show(finding, missed);
+	show(finding, stalest);
 	return longest / MS_NS + 1;
 }
 
@@ -207,7 +209,7 @@ stale_ms(struct story *story, const struct run *run, const struct trace *trace)
 
 /* This takes the place of --availability total, which counts the clients' own crashes as failures. */
 static int64_t
-failed_operations(struct story *story, const struct run *run, const struct trace *trace)
+failed_operations(struct finding *finding, const struct run *run, const struct trace *trace)
 {
 	int64_t count = 0;
 
@@ -218,12 +220,12 @@ failed_operations(struct story *story, const struct run *run, const struct trace
 		    count++ > 0)
 			continue;
 		exchange = trace_exchange(trace, &run->history, op);
-		story->promised = "Every request is answered, and not with an error.";
-		story_printf(story, seen, "The operation '%s' that began at %s at %s ended with %s.", op->f, op->node,
-		    story_time(story->arena, run->history.ops[op->pair].time),
-		    op->timed_out || op->error == NULL ? "no answer" : story_value(story->arena, op->error));
-		story_op(story, op);
-		show(story, &exchange);
+		finding->promised = "Every request is answered, and not with an error.";
+		finding_printf(finding, seen, "The operation '%s' that began at %s at %s ended with %s.", op->f,
+		    op->node, words_time(finding->arena, run->history.ops[op->pair].time),
+		    op->timed_out || op->error == NULL ? "no answer" : words_value(finding->arena, op->error));
+		finding_op(finding, op);
+		show(finding, &exchange);
 	}
 	return count;
 }

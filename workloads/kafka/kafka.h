@@ -67,13 +67,8 @@ extern const struct workload_figure kafka_figures[];
 
 /* ---- explain.c ----------------------------------------------------------------- */
 
-why_fn why_kafka;
+finding_fn kafka_finding;
 signature_fn signature_of_kafka;
 extern const struct meaning kafka_meanings[];
-
-/* ---- explain_gap.c ------------------------------------------------------------- */
-
-/* Calls why_kafka(), and says more if a poll has passed over a message that was still on its way to a service. */
-why_fn why_kafka_or_gap;
 
 #endif

@@ -368,7 +368,7 @@ const struct workload kafka_workload = {
 
     .checker.check = check_kafka,
     .checker.allowed_errors = allowed_errors,
-    .checker.explain = {.why = why_kafka_or_gap, .meanings = kafka_meanings, .signature = signature_of_kafka},
+    .checker.explain = {.find = kafka_finding, .meanings = kafka_meanings, .signature = signature_of_kafka},
     .checker.histories.functions = FUNCTIONS("assign", "poll", "send", "subscribe", "txn"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 30,
 	.functions = FUNCTIONS("assign", "poll", "send", "subscribe")},

@@ -11,7 +11,7 @@ check_fn check_limit;
 
 /* ---- explain.c ----------------------------------------------------------------- */
 
-why_fn why_limit;
+finding_fn limit_finding;
 extern const struct meaning limit_meanings[];
 
 #endif

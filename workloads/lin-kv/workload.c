@@ -9,8 +9,8 @@
 #include <string.h>
 
 #include "cas_chain.h"
+#include "harness/explain/finding.h"
 #include "harness/explain/signature.h"
-#include "harness/explain/why.h"
 #include "harness/run/key_pool.h"
 #include "harness/run/workload.h"
 
@@ -437,7 +437,7 @@ const struct workload lin_kv_workload = {
 
     .checker.check = check_linearizable,
     .checker.allowed_errors = allowed_errors,
-    .checker.explain = {.why = why_register, .signature = signature_of_register},
+    .checker.explain = {.find = finding_of_register, .signature = signature_of_register},
     .checker.histories.flags = FUNCTIONS("initial", "search-budget"),
     .checker.histories.functions = FUNCTIONS("cas", "read", "write"),
     .checker.histories.clues[0] = {.rank = CLUE_REGISTER + 40,

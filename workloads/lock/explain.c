@@ -1,4 +1,4 @@
-/* What the errors of a lock mean. why_pair() tells the rest: each shows two operations that contradict each other. */
+/* What the errors of a lock mean, and which promise each breaks. finding_of_pair() or the checker tells the rest. */
 #include "lock.h"
 
 const struct meaning lock_meanings[] = {
@@ -14,5 +14,12 @@ const struct meaning lock_meanings[] = {
     /* Other keys of the result. */
     {"claim-count", "How often a client got the lock."},
     {"write-count", "How many writes were acknowledged."},
+    {0},
+};
+
+const struct meaning lock_promises[] = {
+    {"old-token", "An acquire that is sent after another one was answered gets a greater token."},
+    {"overlap", "Claims never overlap. A claim lasts until its release, or for its ttl from the request on."},
+    {"stale-write", "Once a write is acknowledged, later writes with smaller tokens get error 22."},
     {0},
 };

@@ -11,6 +11,6 @@ check_fn check_lock;
 
 /* ---- explain.c ----------------------------------------------------------------- */
 
-extern const struct meaning lock_meanings[];
+extern const struct meaning lock_meanings[], lock_promises[];
 
 #endif

@@ -5,7 +5,7 @@
  */
 #include <string.h>
 
-#include "harness/explain/why.h"
+#include "harness/explain/finding.h"
 #include "harness/run/workload.h"
 #include "lock.h"
 
@@ -165,7 +165,7 @@ const struct workload lock_workload = {
 
     .checker.check = check_lock,
     .checker.allowed_errors = allowed_errors,
-    .checker.explain = {.why = why_pair, .meanings = lock_meanings},
+    .checker.explain = {.find = finding_of_pair, .promises = lock_promises, .meanings = lock_meanings},
     .checker.histories.foreign = "mutex",
     .checker.histories.functions = FUNCTIONS("acquire", "release", "write"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_VALUES + 10, .functions = FUNCTIONS("acquire"), .fits = expires},

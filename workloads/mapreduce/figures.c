@@ -3,7 +3,8 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "harness/explain/why.h"
+#include "harness/explain/finding.h"
+#include "harness/explain/trace.h"
 #include "harness/network/loop.h"
 #include "harness/run/run.h"
 #include "node.h"
@@ -13,7 +14,7 @@
 
 /* A job that has succeeded, with the messages that were sent while it ran. */
 struct job {
-	struct story *story;
+	struct finding *finding;
 	const struct trace *trace;
 	const struct op *asked, *answered;
 	const struct value *splits;
@@ -23,14 +24,15 @@ struct job {
 
 /* Returns false if the operation is not the success of a job, or its messages are unknown. */
 static bool
-find_job(struct job *job, struct story *story, const struct run *run, const struct trace *trace, const struct op *op)
+find_job(
+    struct job *job, struct finding *finding, const struct run *run, const struct trace *trace, const struct op *op)
 {
 	struct exchange exchange;
 
 	if (!op_is_client(op) || op->type != OP_OK)
 		return false;
 	exchange = trace_exchange(trace, &run->history, op);
-	*job = (struct job){.story = story,
+	*job = (struct job){.finding = finding,
 	    .trace = trace,
 	    .asked = &run->history.ops[op->pair],
 	    .answered = op,
@@ -84,7 +86,7 @@ has_text(const struct value *value, const struct value *text)
 static bool
 add_split(const struct job *job, const struct value *split, int64_t split_ns, struct shift *shifts)
 {
-	bool *has_it = arena_zero(job->story->arena, job->trace->endpoint_count * sizeof(*has_it)), is_done = false;
+	bool *has_it = arena_zero(job->finding->arena, job->trace->endpoint_count * sizeof(*has_it)), is_done = false;
 
 	for (const struct trace_message *m = job->request; m < job->reply; m++) {
 		struct shift *shift = &shifts[m->dest];
@@ -103,7 +105,7 @@ add_split(const struct job *job, const struct value *split, int64_t split_ns, st
 static const char *
 find_rush(const struct job *job)
 {
-	struct arena *arena = job->story->arena;
+	struct arena *arena = job->finding->arena;
 	struct shift *shifts = arena_zero(arena, job->trace->endpoint_count * sizeof(*shifts));
 	int64_t split_ns = MAX(MIN(job_ms(job->asked), CLIENT_WAITS_MS) * MS_NS / 10 * 9, 1), needed = 0, possible = 0;
 
@@ -128,20 +130,21 @@ find_rush(const struct job *job)
 }
 
 static int64_t
-rushed_jobs(struct story *story, const struct run *run, const struct trace *trace)
+rushed_jobs(struct finding *finding, const struct run *run, const struct trace *trace)
 {
 	int64_t count = 0;
 	struct job job;
 
 	for (const struct op *op = run->history.ops; op < run->history.ops + run->history.count; op++) {
-		const char *rush = find_job(&job, story, run, trace, op) ? find_rush(&job) : NULL;
+		const char *rush = find_job(&job, finding, run, trace, op) ? find_rush(&job) : NULL;
 
 		if (rush == NULL || count++ > 0)
 			continue;
-		story->promised = "Other nodes map the splits. Each maps one at a time, and takes the job's ms for it.";
-		story_printf(
-		    story, seen, "%s answered a job at %s. %s", op->node, story_time(story->arena, op->time), rush);
-		story_op(story, op);
+		finding->promised =
+		    "Other nodes map the splits. Each maps one at a time, and takes the job's ms for it.";
+		finding_printf(
+		    finding, seen, "%s answered a job at %s. %s", op->node, words_time(finding->arena, op->time), rush);
+		finding_op(finding, op);
 	}
 	return count;
 }
@@ -160,26 +163,27 @@ mentions(const struct job *job, const struct trace_message *m, const struct valu
 static void
 tell_repeats(const struct job *job, const struct value *word, int64_t count)
 {
-	struct story *story = job->story;
+	struct finding *finding = job->finding;
 
-	story->promised = "Workers add up the counts of a word, so the coordinator gets only the sum.";
-	story_printf(story, seen, "%s was told of the word %s %" PRId64 " times during the job that it answered at %s.",
-	    job->answered->node, story_value(story->arena, word), count, story_time(story->arena, job->answered->time));
-	story_op(story, job->answered);
+	finding->promised = "Workers add up the counts of a word, so the coordinator gets only the sum.";
+	finding_printf(finding, seen,
+	    "%s was told of the word %s %" PRId64 " times during the job that it answered at %s.", job->answered->node,
+	    words_value(finding->arena, word), count, words_time(finding->arena, job->answered->time));
+	finding_op(finding, job->answered);
 	for (const struct trace_message *m = job->request; m < job->reply; m++)
 		if (mentions(job, m, word) > 0)
-			story_message(story, m);
+			finding_message(finding, m);
 }
 
 static int64_t
-word_repeats(struct story *story, const struct run *run, const struct trace *trace)
+word_repeats(struct finding *finding, const struct run *run, const struct trace *trace)
 {
 	const struct value *repeated = NULL;
 	struct job job, worst = {0};
 	int64_t most = 0;
 
 	for (const struct op *op = run->history.ops; op < run->history.ops + run->history.count; op++) {
-		if (!find_job(&job, story, run, trace, op))
+		if (!find_job(&job, finding, run, trace, op))
 			continue;
 		for (size_t i = 0; i < op->value->count; i += 2) {
 			int64_t count = 0;
@@ -238,7 +242,7 @@ had_workers(const struct run *run, const struct trace *trace, const struct op *a
 }
 
 static int64_t
-job_duration_ms(struct story *story, const struct run *run, const struct trace *trace)
+job_duration_ms(struct finding *finding, const struct run *run, const struct trace *trace)
 {
 	const struct op *ops = run->history.ops, *worst = NULL;
 	int64_t longest = 0;
@@ -256,15 +260,16 @@ job_duration_ms(struct story *story, const struct run *run, const struct trace *
 	}
 	if (worst == NULL)
 		return 0;
-	story->promised = "While its own node and more than half of all nodes run, a job succeeds soon.";
-	story_printf(story, seen, "%s got a job at %s, which %s at %s%s.", worst->node,
-	    story_time(story->arena, ops[worst->pair].time), worst->type == OP_OK ? "succeeded" : "failed",
-	    story_time(story->arena, worst->time),
+	finding->promised = "While its own node and more than half of all nodes run, a job succeeds soon.";
+	finding_printf(finding, seen, "%s got a job at %s, which %s at %s%s.", worst->node,
+	    words_time(finding->arena, ops[worst->pair].time), worst->type == OP_OK ? "succeeded" : "failed",
+	    words_time(finding->arena, worst->time),
 	    worst->type == OP_OK ? "" : ". A failure counts as 5000 milliseconds");
-	story_op(story, worst);
+	finding_op(finding, worst);
 	for (const struct trace_endpoint *e = trace->endpoints; e < trace->endpoints + trace->endpoint_count; e++)
 		if (e->kind == ENDPOINT_NODE && was_out(&run->history, e->name, &ops[worst->pair], worst))
-			story_add(story, "%s was down or paused in that time, or had just come back.", e->name);
+			finding_printf(finding, seen, "%s %s was down or paused in that time, or had just come back.",
+			    finding->seen, e->name);
 	return longest;
 }
 

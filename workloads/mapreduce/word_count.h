@@ -21,9 +21,7 @@ struct tally {
 	size_t capacity;
 };
 
-/* Adds each word of a split so many times. The words are in the arena. */
-void tally_add(struct tally *, struct arena *, const struct value *split, int64_t times);
-/* Adds each word of all these splits once. */
+/* Adds each word of all these splits once. The words are in the arena. */
 void tally_add_all(struct tally *, struct arena *, const struct value *splits);
 /* Returns the count of a word, which may be 0. */
 int64_t tally_of(const struct tally *, const struct value *word);
@@ -40,7 +38,7 @@ check_fn check_mapreduce;
 
 /* ---- explain.c ----------------------------------------------------------------- */
 
-why_fn why_mapreduce;
+finding_fn mapreduce_finding;
 extern const struct meaning mapreduce_meanings[];
 
 /* ---- figures.c ----------------------------------------------------------------- */

@@ -49,8 +49,8 @@ next_word(const struct value *string, size_t *at)
 	return end - *at;
 }
 
-void
-tally_add(struct tally *tally, struct arena *arena, const struct value *split, int64_t times)
+static void
+tally_add(struct tally *tally, struct arena *arena, const struct value *split)
 {
 	for (size_t at = 0, length; (length = next_word(split, &at)) > 0; at += length) {
 		size_t known = tally->words.count;
@@ -59,7 +59,7 @@ tally_add(struct tally *tally, struct arena *arena, const struct value *split, i
 		ARRAY_GROW(tally->counts, known, tally->capacity);
 		if (number == known)
 			tally->counts[number] = 0;
-		tally->counts[number] += times;
+		tally->counts[number]++;
 	}
 }
 
@@ -67,7 +67,7 @@ void
 tally_add_all(struct tally *tally, struct arena *arena, const struct value *splits)
 {
 	for (size_t i = 0; i < splits->count; i++)
-		tally_add(tally, arena, splits->items[i], 1);
+		tally_add(tally, arena, splits->items[i]);
 }
 
 int64_t

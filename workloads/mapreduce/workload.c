@@ -113,7 +113,7 @@ const struct workload mapreduce_workload = {
 
     .checker.check = check_mapreduce,
     .checker.allowed_errors = allowed_errors,
-    .checker.explain = {.why = why_mapreduce, .meanings = mapreduce_meanings},
+    .checker.explain = {.find = mapreduce_finding, .meanings = mapreduce_meanings},
     .checker.histories.functions = FUNCTIONS("job"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 75, .functions = FUNCTIONS("job")},
     .checker.figures = mapreduce_figures,

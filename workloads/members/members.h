@@ -11,7 +11,7 @@ check_fn check_members;
 
 /* ---- explain.c ----------------------------------------------------------------- */
 
-why_fn why_members;
+finding_fn members_finding;
 extern const struct meaning members_meanings[];
 
 #endif

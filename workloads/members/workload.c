@@ -77,7 +77,7 @@ const struct workload members_workload = {
     .client.reusable = true,
 
     .checker.check = check_members,
-    .checker.explain = {.why = why_members, .meanings = members_meanings},
+    .checker.explain = {.find = members_finding, .meanings = members_meanings},
     .checker.histories.functions = FUNCTIONS("members"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 25, .functions = FUNCTIONS("members")},
 

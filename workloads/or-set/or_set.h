@@ -11,8 +11,8 @@ check_fn check_or_set;
 
 /* ---- explain.c ----------------------------------------------------------------- */
 
-why_fn why_or_set;
+finding_fn or_set_finding;
 extern const struct meaning or_set_meanings[];
-extern const struct advice or_set_advice[];
+extern const struct meaning or_set_promises[];
 
 #endif

@@ -108,7 +108,7 @@ const struct workload or_set_workload = {
     .client.reusable = true,
 
     .checker.check = check_or_set,
-    .checker.explain = {.why = why_or_set, .advice = or_set_advice, .meanings = or_set_meanings},
+    .checker.explain = {.find = or_set_finding, .promises = or_set_promises, .meanings = or_set_meanings},
     .checker.histories.functions = FUNCTIONS("add", "read", "remove"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 55, .functions = FUNCTIONS("remove")},
 

@@ -2,8 +2,8 @@
 #include <string.h>
 
 #include "counter.h"
+#include "harness/explain/finding.h"
 #include "harness/explain/signature.h"
-#include "harness/explain/why.h"
 
 static const struct rpc add = {"add", "add_ok", {{0}}};
 static const struct rpc read_counter = {"read", "read_ok", {{"value", SCHEMA_INT}}};
@@ -112,7 +112,7 @@ const struct workload pn_counter_workload = {
 
     .checker.check = check_counter,
     .checker.allowed_errors = allowed_errors,
-    .checker.explain = {.why = why_counter, .signature = signature_of_counter},
+    .checker.explain = {.find = finding_of_counter, .signature = signature_of_counter},
     .checker.histories.is_one_object = true,
     .checker.histories.needs_finals = true,
     .checker.histories.functions = FUNCTIONS("add", "read"),

@@ -1,10 +1,5 @@
-/*
- * Why a register has a wrong value in the end: which operations contradict the final read. Where it must be
- * linearizable, why_register() explains, and this file adds an earlier read of a write that was still under way.
- */
-#include <string.h>
-
-#include "harness/explain/why_register.h"
+/* The finding for a wrong final read. Registers that must be linearizable are left to finding_of_register(). */
+#include "harness/explain/finding.h"
 #include "registers.h"
 
 const struct meaning register_meanings[] = {
@@ -19,67 +14,61 @@ const struct meaning register_meanings[] = {
     {0},
 };
 
-/* Returns whether the operation's value is [key value]. */
-static bool
-is_about(const struct op *op, const struct value *key, const struct value *value)
+/* Tells of a write that replaced the final value, and of the read in which its client had seen that value. */
+static void
+tell_overwritten(struct finding *finding, const struct history *h, const struct op *write, const struct op *final)
 {
-	return value_is_sequence(op->value) && op->value->count == 2 && value_equal(op->value->items[0], key) &&
-	       value_equal(op->value->items[1], value);
+	const struct value *value = evidence_item(final->value, 1);
+	const struct op *read = NULL;
+
+	for (const struct op *op = h->ops; op < write && value->type != VALUE_NIL; op++)
+		if (evidence_is_ok(op, "read") && op->process == write->process && value_equal(op->value, final->value))
+			read = op;
+	finding_printf(finding, seen, "%s But a write of %s at %s was acknowledged%s.", finding->seen,
+	    words_value(finding->arena, evidence_item(write->value, 1)), evidence_node(write),
+	    finding_cite(finding, write));
+	if (read != NULL)
+		finding_printf(finding, seen, "%s Its client had read %s before%s.", finding->seen,
+		    words_value(finding->arena, value), finding_cite(finding, read));
 }
 
-/* Tells of an earlier read that had returned a value whose only write was not acknowledged when this one began. */
+/* Adds the value that an operation shows, and the last write of it. */
 static void
-explain_inversion(struct story *story, const struct evidence *evidence, const struct misfit *misfit)
+add_source(struct finding *finding, const struct history *h, const struct op *shown)
 {
-	const struct op *ops = evidence->history->ops, *read = NULL, *write = NULL;
-	int64_t began = misfit->op->pair;
-
-	for (int64_t i = 0; i < began && misfit->held != NULL; i++) {
-		if (!op_is_client(&ops[i]) || !is_about(&ops[i], misfit->key, misfit->held))
-			continue;
-		if (strcmp(ops[i].f, "write") == 0) {
-			if (write != NULL && ops[i].type != OP_INFO)
-				return;
-			write = &ops[i];
-		} else if (ops[i].type == OP_OK) {
-			read = &ops[i];
+	if (evidence_item(shown->value, 1)->type != VALUE_NIL)
+		finding_subject(finding, evidence_item(shown->value, 1));
+	for (const struct op *op = shown + 1; op-- > h->ops;)
+		if (op->type != OP_INVOKE && strcmp(op->f, "write") == 0 && value_equal(op->value, shown->value)) {
+			finding_op(finding, op);
+			return;
 		}
-	}
-	if (read == NULL || read->node == NULL || write == NULL)
-		return;
-	story_op(story, read);
-	story_message(story, trace_exchange(evidence->trace, evidence->history, read).reply);
-	story_done(story, read, "%s returned %s, whose write had not been acknowledged.", read->node,
-	    story_value(story->arena, misfit->held));
 }
 
 bool
-why_registers(struct story *story, const struct evidence *evidence, const struct value *subject)
+registers_finding(struct finding *finding, const struct evidence *evidence)
 {
 	const char *name;
 	const struct value *ops = value_get(evidence_error(evidence, &name), "ops");
-	const struct op *other, *final;
+	const struct op *other = evidence_op(evidence, evidence_item(ops, 0));
+	const struct op *final = evidence_op(evidence, evidence_item(ops, evidence_length(ops) - 1));
 
-	if (subject != NULL || !value_is_sequence(ops) || ops->count == 0)
-		return why_register_with(story, evidence, subject, explain_inversion);
-	other = evidence_op(evidence, ops->items[0]);
-	final = evidence_op(evidence, ops->items[ops->count - 1]);
-	if (other == NULL || final == NULL || other->node == NULL || final->node == NULL)
-		return false;
-	story_op(story, other);
-	story_op(story, final);
-	story_title_of_error(story, evidence, name);
-	story->promised =
+	if (other == NULL || final == NULL)
+		return finding_of_register(finding, evidence);
+	finding_title_of_error(finding, evidence, name);
+	finding->promised =
 	    "In the end all nodes read one value that was written, and that no client read and then overwrote.";
-	story_printf(story, seen, "In the end %s read %s under key %s.", final->node,
-	    story_value(story->arena, final->value->items[1]), story_value(story->arena, final->value->items[0]));
-	if (other != final)
-		story_printf(story, seen, "%s %s had %s %s at %s.", story->seen, other->node,
-		    other->final ? "read" : "acknowledged", story_value(story->arena, other->value->items[1]),
-		    story_time(story->arena, other->time));
-	story_message(story, trace_exchange(evidence->trace, evidence->history, final).reply);
-	story->culprit = final->node;
-	if (!other->final)
-		story_contact(story, evidence, other, final);
+	finding->actual = evidence_item(final->value, 1);
+	finding_printf(finding, seen, "The final read of key %s at %s returned %s%s.",
+	    words_value(finding->arena, evidence_item(final->value, 0)), evidence_node(final),
+	    words_value(finding->arena, finding->actual), finding_cite(finding, final));
+	if (evidence_is_ok(other, "write"))
+		tell_overwritten(finding, evidence->history, other, final);
+	else if (other != final)
+		finding_printf(finding, seen, "%s Another at %s returned %s%s.", finding->seen, evidence_node(other),
+		    words_value(finding->arena, evidence_item(other->value, 1)), finding_cite(finding, other));
+	add_source(finding, evidence->history, other);
+	add_source(finding, evidence->history, final);
+	finding_subject(finding, evidence_item(final->value, 0));
 	return true;
 }

@@ -11,7 +11,7 @@ check_fn check_registers;
 
 /* ---- explain.c ----------------------------------------------------------------- */
 
-why_fn why_registers;
+finding_fn registers_finding;
 extern const struct meaning register_meanings[];
 
 #endif

@@ -213,7 +213,7 @@ const struct workload register_workload = {
     .checker.check = check_registers,
     .checker.allowed_errors = allowed_errors,
     .checker.may_be_eventual = true,
-    .checker.explain = {.why = why_registers, .meanings = register_meanings, .signature = signature_of_register},
+    .checker.explain = {.find = registers_finding, .meanings = register_meanings, .signature = signature_of_register},
     .checker.histories.flags = FUNCTIONS("consistency-models", "initial", "search-budget"),
     .checker.histories.functions = FUNCTIONS("cas", "read", "write"),
     .checker.histories.clues[0] = {.rank = CLUE_REGISTER + 30,

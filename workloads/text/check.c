@@ -38,35 +38,14 @@ const struct meaning text_meanings[] = {
     {0},
 };
 
-const struct advice text_advice[] = {
-    {.error = "invented-character", .promised = "A document has only characters that were inserted into it."},
-    {.error = "repeated-character",
-	.promised = "Each insert takes effect once.",
-	.hint = "An insert may reach a node twice. Give each character an id, and ignore one that is known."},
-    {.error = "misplaced-edit",
-	.promised = "An edit is done at its index, or at the end if the text is too short for that.",
-	.hint =
-	    "An index counts only the characters that are not deleted. And a new character must come directly after "
-	    "its left neighbour, before whatever was inserted there earlier."},
-    {.error = "reordered",
-	.promised = "Two characters have the same order at all nodes, and at all times.",
-	.hint =
-	    "An index means another place at another node, so place a character by the id of a neighbour. Concurrent "
-	    "inserts at one place need an order that does not depend on their arrival."},
-    {.error = "lost-character",
-	.promised = "A character stays until it is deleted, and reaches every node.",
-	.hint =
-	    "Send an edit until each node has it. An insert may come before its neighbour, and a delete must name its "
-	    "character by an id.",
-	.after_kill = "A node must store an edit before it answers, and must not give out an id again after a restart.",
-	.is_ignorance = true},
-    {.error = "revived-character",
-	.promised = "A deleted character never comes back, and in the end it is gone at every node.",
-	.hint = "Keep a deleted character as a tombstone: its insert may come again, or after the delete.",
-	.is_ignorance = true},
-    {.error = "diverged",
-	.promised = "After the faults, all nodes come to the same text.",
-	.hint = "An edit whose client got no answer must also reach all nodes, or none."},
+const struct meaning text_promises[] = {
+    {"invented-character", "A document has only characters that were inserted into it."},
+    {"repeated-character", "Each insert takes effect once."},
+    {"misplaced-edit", "An edit is done at its index, or at the end if the text is too short for that."},
+    {"reordered", "Two characters have the same order at all nodes, and at all times."},
+    {"lost-character", "A character stays until it is deleted, and reaches every node."},
+    {"revived-character", "A deleted character never comes back, and in the end it is gone at every node."},
+    {"diverged", "After the faults, all nodes come to the same text."},
     {0},
 };
 

@@ -16,6 +16,6 @@ bool documents_has_arguments(const struct op *);
 check_fn check_text_editing;
 
 extern const struct meaning text_meanings[];
-extern const struct advice text_advice[];
+extern const struct meaning text_promises[];
 
 #endif

@@ -248,7 +248,7 @@ const struct workload text_workload = {
     .client.reusable = true,
 
     .checker.check = check_text_editing,
-    .checker.explain = {.advice = text_advice, .meanings = text_meanings},
+    .checker.explain = {.promises = text_promises, .meanings = text_meanings},
     .checker.histories.functions = FUNCTIONS("delete", "insert", "read"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_VALUES + 30,
 	.functions = FUNCTIONS("insert"),

@@ -22,8 +22,8 @@ extern const struct inspector txn_inspector;
 
 /* ---- visibility_explain.c ---- */
 
-extern const struct meaning txn_meanings[];
-/* Explains these two errors, and leaves all others to why_txn(). */
-why_fn why_txn_or_visibility;
+extern const struct meaning txn_meanings[], txn_promises[];
+/* Explains these two errors, and leaves all others to finding_of_txn(). */
+finding_fn txn_finding;
 
 #endif

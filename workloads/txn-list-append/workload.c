@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "harness/explain/signature.h"
-#include "harness/explain/why.h"
+#include "harness/explain/words.h"
 #include "harness/run/habits.h"
 #include "visibility.h"
 
@@ -207,8 +207,8 @@ compare(const struct txn_kind *kind, struct call *call, const struct value *repl
 	const struct value *asked = call_op(call)->value;
 
 	if (asked->count != answered->count) {
-		call_breach(call, reply, "was-asked-operations", "was asked %zu operations, answered %s", asked->count,
-		    answered->count > 0 ? arena_printf(call_arena(call), "%zu", answered->count) : "none");
+		call_breach(call, reply, "was-asked-operations", "sent a txn_ok with %s, but the request had %zu",
+		    words_count(call_arena(call), answered->count, "operation"), asked->count);
 		return;
 	}
 	for (size_t i = 0; i < asked->count; i++) {
@@ -337,8 +337,8 @@ const struct workload txn_list_append_workload = {
     .checker.check = check_list_append,
     .checker.allowed_errors = txn_allowed_errors,
     .checker.inspector = &txn_inspector,
-    .checker.explain = {.why = why_txn_or_visibility,
-	.wrong_reply = why_txn_reply,
+    .checker.explain = {.find = txn_finding,
+	.promises = txn_promises,
 	.meanings = txn_meanings,
 	.signature = signature_of_txn},
     .checker.histories.flags = FUNCTIONS("anomalies", "consistency-models", "elle"),

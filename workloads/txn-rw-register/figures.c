@@ -2,38 +2,38 @@
  * Weak models ask for so little that nodes which never talk to each other satisfy them. These figures ask for what such
  * a store can give besides: its copies converge, none goes back, and a transaction appears as a whole.
  */
-#include "harness/explain/story.h"
+#include "harness/explain/finding.h"
 #include "harness/run/run.h"
 #include "sightings.h"
 #include "txn_rw_register.h"
 
 /* Returns "n0 read 3 under key 7 at 1.200 s". */
 static const char *
-tell(struct story *story, const struct sighting *s)
+tell(struct finding *finding, const struct sighting *s)
 {
-	story_op(story, s->txn);
-	return arena_printf(story->arena, "%s %s %s under key %s at %s", s->txn->node, s->is_read ? "read" : "wrote",
-	    story_value(story->arena, s->value), story_value(story->arena, s->key),
-	    story_time(story->arena, s->txn->time));
+	finding_op(finding, s->txn);
+	return arena_printf(finding->arena, "%s %s %s under key %s at %s", s->txn->node, s->is_read ? "read" : "wrote",
+	    words_value(finding->arena, s->value), words_value(finding->arena, s->key),
+	    words_time(finding->arena, s->txn->time));
 }
 
 /* Tells of a read, and of the sighting which shows that its value was old by then. */
 static void
-tell_old(struct story *story, const struct sighting *read, const struct sighting *newer)
+tell_old(struct finding *finding, const struct sighting *read, const struct sighting *newer)
 {
-	const char *first = tell(story, newer), *second = tell(story, read);
+	const char *first = tell(finding, newer), *second = tell(finding, read);
 
 	if (read->value->type == VALUE_NIL)
-		story_printf(story, seen, "%s. After that, %s.", first, second);
+		finding_printf(finding, seen, "%s. After that, %s.", first, second);
 	else
-		story_printf(story, seen, "%s, in place of %s. After that, %s.", first,
-		    story_value(story->arena, read->value), second);
+		finding_printf(finding, seen, "%s, in place of %s. After that, %s.", first,
+		    words_value(finding->arena, read->value), second);
 }
 
 static int64_t
-stale_ms(struct story *story, const struct run *run, const struct trace *trace)
+stale_ms(struct finding *finding, const struct run *run, const struct trace *trace)
 {
-	struct sightings all = sightings_of(story->arena, &run->history);
+	struct sightings all = sightings_of(finding->arena, &run->history);
 	const struct sighting *stalest = NULL, *missed = NULL, *newer;
 	int64_t longest = -1;
 
@@ -51,15 +51,15 @@ stale_ms(struct story *story, const struct run *run, const struct trace *trace)
 	}
 	if (stalest == NULL)
 		return 0;
-	story->promised = "A value that one node has replaced is soon replaced at all nodes.";
-	tell_old(story, stalest, missed);
+	finding->promised = "A value that one node has replaced is soon replaced at all nodes.";
+	tell_old(finding, stalest, missed);
 	return longest / MS_NS + 1;
 }
 
 static int64_t
-reverted_reads(struct story *story, const struct run *run, const struct trace *trace)
+reverted_reads(struct finding *finding, const struct run *run, const struct trace *trace)
 {
-	struct sightings all = sightings_of(story->arena, &run->history);
+	struct sightings all = sightings_of(finding->arena, &run->history);
 	const struct sighting *newer;
 	int64_t count = 0;
 
@@ -68,8 +68,8 @@ reverted_reads(struct story *story, const struct run *run, const struct trace *t
 		if (!s->is_read || (newer = sighting_that_replaces(s, s->txn->node, NULL)) == NULL ||
 		    !sighting_precedes(newer, s) || count++ > 0)
 			continue;
-		story->promised = "A node never goes back to a value that it has replaced.";
-		tell_old(story, s, newer);
+		finding->promised = "A node never goes back to a value that it has replaced.";
+		tell_old(finding, s, newer);
 	}
 	return count;
 }
@@ -78,17 +78,17 @@ reverted_reads(struct story *story, const struct run *run, const struct trace *t
 
 /* Counts the transactions whose sightings show a mistake. */
 static int64_t
-count_transactions(
-    struct story *story, const struct history *history, bool (*is_wrong)(struct story *, const struct sightings *))
+count_transactions(struct finding *finding, const struct history *history,
+    bool (*is_wrong)(struct finding *, const struct sightings *))
 {
-	struct sightings all = sightings_of(story->arena, history), one = {.items = all.items};
+	struct sightings all = sightings_of(finding->arena, history), one = {.items = all.items};
 	int64_t count = 0;
 
 	for (; one.items < all.items + all.count; one.items += one.count) {
 		one.count = 1;
 		while (one.items + one.count < all.items + all.count && one.items[one.count].txn == one.items->txn)
 			one.count++;
-		count += is_wrong(story, &one);
+		count += is_wrong(finding, &one);
 	}
 	return count;
 }
@@ -115,58 +115,58 @@ source_of(const struct sighting *read)
 
 /* Looks among the sightings of one transaction for a read that is older than what the writer of `source` wrote. */
 static bool
-misses_a_part(struct story *story, const struct sightings *reader, const struct sighting *source)
+misses_a_part(struct finding *finding, const struct sightings *reader, const struct sighting *source)
 {
-	struct arena *arena = story->arena;
+	struct arena *arena = finding->arena;
 	const struct sighting *missed;
 
 	for (const struct sighting *s = reader->items; s < reader->items + reader->count; s++) {
 		if (!s->is_read || (missed = write_by(s, source->txn)) == NULL ||
 		    sighting_that_replaces(s, NULL, missed->value) == NULL)
 			continue;
-		if (story->seen != NULL)
+		if (finding->seen != NULL)
 			return true;
-		story->promised = "A transaction that sees one write of another sees all of them, or later ones.";
-		story_printf(story, seen,
+		finding->promised = "A transaction that sees one write of another sees all of them, or later ones.";
+		finding_printf(finding, seen,
 		    "At %s one transaction at %s wrote %s under key %s and %s under key %s. At %s one at %s read that "
 		    "%s, "
 		    "but under key %s the earlier value %s.",
-		    story_time(arena, source->txn->time), source->txn->node, story_value(arena, source->value),
-		    story_value(arena, source->key), story_value(arena, missed->value), story_value(arena, missed->key),
-		    story_time(arena, s->txn->time), s->txn->node, story_value(arena, source->value),
-		    story_value(arena, s->key), story_value(arena, s->value));
-		story_op(story, source->txn);
-		story_op(story, s->txn);
+		    words_time(arena, source->txn->time), source->txn->node, words_value(arena, source->value),
+		    words_value(arena, source->key), words_value(arena, missed->value), words_value(arena, missed->key),
+		    words_time(arena, s->txn->time), s->txn->node, words_value(arena, source->value),
+		    words_value(arena, s->key), words_value(arena, s->value));
+		finding_op(finding, source->txn);
+		finding_op(finding, s->txn);
 		return true;
 	}
 	return false;
 }
 
 static bool
-is_fractured(struct story *story, const struct sightings *reader)
+is_fractured(struct finding *finding, const struct sightings *reader)
 {
 	const struct sighting *source;
 
 	for (const struct sighting *s = reader->items; s < reader->items + reader->count; s++)
 		if (s->is_read && (source = source_of(s)) != NULL && source->txn != s->txn &&
-		    misses_a_part(story, reader, source))
+		    misses_a_part(finding, reader, source))
 			return true;
 	return false;
 }
 
 static int64_t
-fractured_reads(struct story *story, const struct run *run, const struct trace *trace)
+fractured_reads(struct finding *finding, const struct run *run, const struct trace *trace)
 {
 	(void)trace;
-	return count_transactions(story, &run->history, is_fractured);
+	return count_transactions(finding, &run->history, is_fractured);
 }
 
 /* Returns whether the first write was replaced by the second, and under another key it was the other way round. */
 static bool
-is_dirty(
-    struct story *story, const struct sightings *writer, const struct sighting *first, const struct sighting *second)
+is_dirty(struct finding *finding, const struct sightings *writer, const struct sighting *first,
+    const struct sighting *second)
 {
-	struct arena *arena = story->arena;
+	struct arena *arena = finding->arena;
 	const struct sighting *loser;
 
 	for (const struct sighting *s = writer->items; s < writer->items + writer->count; s++) {
@@ -174,17 +174,17 @@ is_dirty(
 		    sighting_that_replaces(loser, NULL, s->value) == NULL ||
 		    sighting_that_replaces(first, NULL, second->value) == NULL)
 			continue;
-		if (story->seen != NULL)
+		if (finding->seen != NULL)
 			return true;
-		story->promised = "Two transactions that write the same keys have the same order under all of them.";
-		story_printf(story, seen,
+		finding->promised = "Two transactions that write the same keys have the same order under all of them.";
+		finding_printf(finding, seen,
 		    "Under key %s, the value %s of a transaction at %s replaced the %s of one at %s. But under key %s "
 		    "the second one's %s replaced the first one's %s.",
-		    story_value(arena, first->key), story_value(arena, second->value), second->txn->node,
-		    story_value(arena, first->value), first->txn->node, story_value(arena, s->key),
-		    story_value(arena, s->value), story_value(arena, loser->value));
-		story_op(story, first->txn);
-		story_op(story, second->txn);
+		    words_value(arena, first->key), words_value(arena, second->value), second->txn->node,
+		    words_value(arena, first->value), first->txn->node, words_value(arena, s->key),
+		    words_value(arena, s->value), words_value(arena, loser->value));
+		finding_op(finding, first->txn);
+		finding_op(finding, second->txn);
 		return true;
 	}
 	return false;
@@ -192,28 +192,28 @@ is_dirty(
 
 /* Adya's G0, for two transactions. Each pair is looked at from the one that ended first. */
 static bool
-has_dirty_write(struct story *story, const struct sightings *writer)
+has_dirty_write(struct finding *finding, const struct sightings *writer)
 {
 	for (const struct sighting *s = writer->items; s < writer->items + writer->count; s++)
 		for (const struct sighting *later = s->next; !s->is_read && later != NULL; later = later->next)
-			if (!later->is_read && is_dirty(story, writer, s, later))
+			if (!later->is_read && is_dirty(finding, writer, s, later))
 				return true;
 	return false;
 }
 
 static int64_t
-dirty_writes(struct story *story, const struct run *run, const struct trace *trace)
+dirty_writes(struct finding *finding, const struct run *run, const struct trace *trace)
 {
 	(void)trace;
-	return count_transactions(story, &run->history, has_dirty_write);
+	return count_transactions(finding, &run->history, has_dirty_write);
 }
 
 /* ---- the end: these need --clients audit ------------------------------------------------------ */
 
 static int64_t
-diverged_keys(struct story *story, const struct run *run, const struct trace *trace)
+diverged_keys(struct finding *finding, const struct run *run, const struct trace *trace)
 {
-	struct sightings all = sightings_of(story->arena, &run->history);
+	struct sightings all = sightings_of(finding->arena, &run->history);
 	int64_t count = 0;
 
 	(void)trace;
@@ -229,15 +229,15 @@ diverged_keys(struct story *story, const struct run *run, const struct trace *tr
 			other = other->next;
 		if (other == NULL || count++ > 0)
 			continue;
-		first = tell(story, one);
-		story->promised = "In the end all nodes have the same value under each key.";
-		story_printf(story, seen, "%s, but %s.", first, tell(story, other));
+		first = tell(finding, one);
+		finding->promised = "In the end all nodes have the same value under each key.";
+		finding_printf(finding, seen, "%s, but %s.", first, tell(finding, other));
 	}
 	return count;
 }
 
 static int64_t
-failed_audits(struct story *story, const struct run *run, const struct trace *trace)
+failed_audits(struct finding *finding, const struct run *run, const struct trace *trace)
 {
 	int64_t count = 0;
 
@@ -247,10 +247,10 @@ failed_audits(struct story *story, const struct run *run, const struct trace *tr
 
 		if (!op_is_client(op) || op->type == OP_INVOKE || op->type == OP_OK || count++ > 0)
 			continue;
-		story->promised = "When all faults have ended, every node answers.";
-		story_printf(story, seen, "The read at %s that began at %s did not succeed.", op->node,
-		    story_time(story->arena, run->history.ops[op->pair].time));
-		story_op(story, op);
+		finding->promised = "When all faults have ended, every node answers.";
+		finding_printf(finding, seen, "The read at %s that began at %s did not succeed.", op->node,
+		    words_time(finding->arena, run->history.ops[op->pair].time));
+		finding_op(finding, op);
 	}
 	return count;
 }

@@ -6,7 +6,6 @@
 #include "../txn-list-append/txn.h"
 #include "../txn-list-append/visibility.h"
 #include "harness/explain/signature.h"
-#include "harness/explain/why.h"
 #include "txn_rw_register.h"
 
 static const struct txn_kind writes = {"w", false};
@@ -78,8 +77,8 @@ const struct workload txn_rw_register_workload = {
     .checker.check = check_rw_register,
     .checker.allowed_errors = txn_allowed_errors,
     .checker.inspector = &txn_inspector,
-    .checker.explain = {.why = why_txn_or_visibility,
-	.wrong_reply = why_txn_reply,
+    .checker.explain = {.find = txn_finding,
+	.promises = txn_promises,
 	.meanings = txn_meanings,
 	.signature = signature_of_txn},
     .checker.figures = txn_rw_register_figures,

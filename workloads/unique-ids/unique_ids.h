@@ -11,8 +11,8 @@ check_fn check_unique_ids;
 
 /* ---- explain.c ----------------------------------------------------------------- */
 
-why_fn why_unique_ids;
+finding_fn unique_ids_finding;
 signature_fn signature_of_unique_ids;
-extern const struct meaning unique_ids_meanings[];
+extern const struct meaning unique_ids_meanings[], unique_ids_promises[];
 
 #endif

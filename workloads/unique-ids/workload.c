@@ -54,7 +54,10 @@ const struct workload unique_ids_workload = {
     .client.reusable = true,
 
     .checker.check = check_unique_ids,
-    .checker.explain = {.why = why_unique_ids, .meanings = unique_ids_meanings, .signature = signature_of_unique_ids},
+    .checker.explain = {.find = unique_ids_finding,
+	.promises = unique_ids_promises,
+	.meanings = unique_ids_meanings,
+	.signature = signature_of_unique_ids},
     .checker.histories.flags = FUNCTIONS("ordered-ids"),
     .checker.histories.functions = FUNCTIONS("generate"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 15, .functions = FUNCTIONS("generate")},

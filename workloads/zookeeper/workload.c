@@ -31,7 +31,7 @@ const struct workload zookeeper_workload = {
     .client.forbids_malformed = true,
 
     .checker.check = check_zookeeper,
-    .checker.explain = {.advice = zookeeper_advice, .meanings = zookeeper_meanings},
+    .checker.explain = {.promises = zookeeper_promises, .meanings = zookeeper_meanings},
     .checker.histories.flags = FUNCTIONS("consistency-models"),
     .checker.histories.functions = FUNCTIONS("children", "close", "create", "delete", "get", "set", "wait"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 68, .functions = FUNCTIONS("children")},

@@ -151,6 +151,6 @@ void replay_steps(struct judgement *);
 
 /* Begins with a row for each error before UNSEEN_WRITE, in the order of enum zookeeper_error. */
 extern const struct meaning zookeeper_meanings[];
-extern const struct advice zookeeper_advice[];
+extern const struct meaning zookeeper_promises[];
 
 #endif

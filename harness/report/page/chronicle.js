@@ -1,7 +1,7 @@
 // @ts-check
 
 /**
- * The list beside the story: the few events that led up to the failure, or what a search has found. Each leads to its
+ * The list beside the explanation: the few events that led up to the failure, or what a search has found. Each leads to its
  * step.
  *
  * @typedef {{

@@ -141,6 +141,8 @@
     diagram.scroller.focus({ preventScroll: true });
     remember();
   });
+  for (const row of document.querySelectorAll("#transcript button"))
+    row.addEventListener("click", () => visit(stepAt(Number(row.getAttribute("data-time")))));
   diagram.scroller.addEventListener("keyup", remember);
   text.addEventListener("keydown", ({ key }) => {
     if (key === "Enter" && found.length > 0) goAndUnfold((found.find(({ step }) => step > chosen) ?? found[0]).step);

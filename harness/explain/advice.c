@@ -1,0 +1,72 @@
+/*
+ * All the advice that eddy gives. A row needs a fact that makes it certain: a rule of the protocol that was broken, a
+ * runtime's own error text, or a condition that experiments have proved. Mistakes that are merely usual belong on the
+ * workload's page.
+ */
+#include "explanation.h"
+
+enum source { FACT, PRINTED, NEEDED_FAULT, NEEDED_CONDITION };
+
+static const struct advice {
+	enum source source;
+	enum cause_condition condition;
+	const char *key, *text;
+} table[] = {
+    {FACT, .key = "no-newline", "End each message with a newline, and flush stdout."},
+    {FACT, .key = "no-output", "Read stdin line by line, reply to init, and flush stdout after each line."},
+    {FACT, .key = "exit-0", "A node must not end by itself: read stdin in a loop until it is closed."},
+    {FACT, .key = "race", "Two threads use this memory, one of them writes, and no lock orders them."},
+    {FACT, .key = "too-short", "Run it again with a higher --time-limit or --rate."},
+
+    {PRINTED, .key = "fatal error: concurrent map",
+	"Two goroutines used one map at the same time. Hold a sync.Mutex around every read and write of it, also while "
+	"it is encoded as JSON."},
+    {PRINTED, .key = "changed size during iteration",
+	"A collection changed while a loop went through it. Loop over a copy, and hold a lock if threads share it."},
+    {PRINTED, .key = "No handler for",
+	"Each type of message needs a handler. So does the reply to a message that had no msg_id: send that as an RPC, "
+	"or do not reply to it."},
+
+    {NEEDED_FAULT, .key = "kill", "A node that is killed keeps only what it has stored."},
+    {NEEDED_FAULT, .key = "start-duplicate", "Any message may arrive twice, and the second copy may come much later."},
+
+    {NEEDED_CONDITION, CAUSE_STALE_READS,
+	.text = "Only lin-kv always reads the newest value. seq-kv may show a node any state since the last one that "
+		"this node has read or changed."},
+    {NEEDED_CONDITION, CAUSE_POWER, .text = "Add --trace to the replay to see which file loses what."},
+};
+
+static bool
+needs_fault(const struct explanation *e, const char *f)
+{
+	for (size_t i = 0; e->cause != NULL && i < e->cause->faults.count; i++)
+		if (strcmp(e->transcript.rows[e->cause->faults.rows[i]].op->f, f) == 0)
+			return true;
+	return false;
+}
+
+static bool
+applies(const struct explanation *e, const struct advice *row)
+{
+	switch (row->source) {
+	case FACT:
+		return e->finding.fact != NULL && strcmp(e->finding.fact, row->key) == 0;
+	case PRINTED:
+		return e->finding.printed != NULL && strstr(e->finding.printed, row->key) != NULL;
+	case NEEDED_FAULT:
+		return needs_fault(e, row->key);
+	default:
+		return e->cause != NULL && e->cause->without[row->condition] >= CAUSE_GONE;
+	}
+}
+
+const char *
+explanation_advice(const struct explanation *e)
+{
+	const char *lines = NULL;
+
+	for (size_t i = 0; i < sizeof(table) / sizeof(table[0]); i++)
+		if (applies(e, &table[i]))
+			lines = words_join(e->finding.arena, lines, "\n", table[i].text);
+	return lines;
+}

@@ -1,0 +1,150 @@
+/* Puts the parts of an explanation together, and writes them as JSON. */
+#include "explanation.h"
+
+void
+explanation_begin(struct explanation *e, const struct history *history, const struct trace *trace)
+{
+	*e = (struct explanation){.finding = {.arena = &e->arena, .transcript = &e->transcript}};
+	e->transcript = transcript_make(&e->arena, history, trace);
+}
+
+static void
+add_moment(struct explanation *e, const struct finding_moment *moment)
+{
+	e->rows[e->row_count++] = (struct explanation_row){.time_ns = moment->time_ns,
+	    .who = "",
+	    .what = words_join(&e->arena, moment->node, " ", moment->text),
+	    .outcome = "",
+	    .notes = ""};
+}
+
+void
+explanation_finish(struct explanation *e)
+{
+	const struct finding_moment *moment = e->finding.moments, *end = moment + e->finding.moment_count;
+
+	e->slice = slice_make(&e->arena, &e->transcript, &e->finding, e->cause, e->is_whole);
+	e->rows = arena_zero(&e->arena, (e->slice.count + FINDING_MOMENTS) * sizeof(*e->rows));
+	for (size_t i = 0; i < e->slice.count; i++) {
+		const struct explanation_row row = explanation_row(e, &e->slice.rows[i]);
+
+		while (moment < end && moment->time_ns < row.time_ns)
+			add_moment(e, moment++);
+		e->rows[e->row_count++] = row;
+	}
+	while (moment < end)
+		add_moment(e, moment++);
+	e->advice = words_join(&e->arena, explanation_advice(e), "\n", e->advice);
+}
+
+void
+explanation_free(struct explanation *e)
+{
+	arena_free(&e->arena);
+}
+
+/* ---- JSON ------------------------------------------------------------------------------- */
+
+static void
+put_value(struct arena *arena, struct value *map, const char *key, const struct value *value)
+{
+	if (value != NULL)
+		value_put_keyword(arena, map, key, value);
+}
+
+static void
+put_text(struct arena *arena, struct value *map, const char *key, const char *text)
+{
+	if (text != NULL && *text != '\0')
+		value_put_keyword(arena, map, key, value_string(arena, text));
+}
+
+static const struct value *
+finding_value(struct arena *arena, const struct finding *finding)
+{
+	struct value *map = value_collection(arena, VALUE_MAP), *ops = value_collection(arena, VALUE_VECTOR);
+
+	put_text(arena, map, "title", finding->title);
+	put_text(arena, map, "seen", finding->seen);
+	put_text(arena, map, "promised", finding->promised);
+	put_value(arena, map, "expected", finding->expected);
+	put_value(arena, map, "actual", finding->actual);
+	for (size_t i = 0; i < finding->op_count; i++)
+		value_push(arena, ops, value_int(arena, finding->ops[i]->index));
+	put_value(arena, map, "witnesses", ops);
+	put_text(arena, map, "printed", finding->printed);
+	return map;
+}
+
+/* Returns the ids of the messages in a row: the requests, or their replies. NULL: there are none. */
+static const struct value *
+ids_of(struct arena *arena, const struct transcript *t, const struct transcript_row *row, bool replies)
+{
+	struct value *ids = value_collection(arena, VALUE_VECTOR);
+
+	for (size_t i = 0; i < row->message_count; i++) {
+		const struct trace_message *m =
+		    replies ? transcript_entry(t, &row->message[i])->reply : &row->message[i];
+
+		if (m != NULL)
+			value_push(arena, ids, value_int(arena, m->id));
+	}
+	return ids->count > 0 ? ids : NULL;
+}
+
+/* Says where the log and the history have a row. */
+static void
+put_sources(struct arena *arena, struct value *map, const struct explanation *e, const struct slice_row *shown)
+{
+	const struct transcript *t = &e->transcript;
+	const struct transcript_row *row = &t->rows[shown->number];
+	struct value *repeats = value_collection(arena, VALUE_VECTOR);
+
+	value_put_int(arena, map, "row", (int64_t)shown->number);
+	put_value(arena, map, "messages", ids_of(arena, t, row, false));
+	put_value(arena, map, "replies", ids_of(arena, t, row, true));
+	if (row->op != NULL)
+		value_put_int(arena, map, "operation", row->op->index);
+	for (size_t i = shown->number + 1; i <= shown->last; i++)
+		if (e->slice.shown_as[i] == shown->number)
+			value_push(arena, repeats, value_int(arena, t->rows[i].message->id));
+	put_value(arena, map, "repeats", repeats->count > 0 ? repeats : NULL);
+	put_value(arena, map, "changes", shown->changes);
+	put_value(arena, map, "reply-changes", shown->reply_changes);
+}
+
+static const struct value *
+row_value(struct arena *arena, const struct explanation *e, const struct explanation_row *row)
+{
+	struct value *map = value_collection(arena, VALUE_MAP);
+
+	if (row->shown != NULL)
+		put_sources(arena, map, e, row->shown);
+	value_put_int(arena, map, "time", row->time_ns);
+	put_value(arena, map, "witness", value_bool(row->shown == NULL || row->shown->is_witness));
+	put_text(arena, map, "who", row->who);
+	put_text(arena, map, "what", row->what);
+	put_text(arena, map, "outcome", row->outcome);
+	put_text(arena, map, "notes", row->notes);
+	return map;
+}
+
+void
+explanation_write(struct buffer *to, const struct explanation *e)
+{
+	struct arena arena = {0};
+	struct value *map = value_collection(&arena, VALUE_MAP), *rows = value_collection(&arena, VALUE_VECTOR);
+
+	put_text(&arena, map, "caveat", e->caveat);
+	put_value(&arena, map, "finding", finding_value(&arena, &e->finding));
+	for (size_t i = 0; i < e->row_count; i++)
+		value_push(&arena, rows, row_value(&arena, e, &e->rows[i]));
+	put_value(&arena, map, "rows", rows);
+	value_put_int(&arena, map, "row-count", (int64_t)e->transcript.count);
+	value_put_int(&arena, map, "left-out", (int64_t)e->slice.left_out);
+	put_value(&arena, map, "cause", e->cause != NULL ? cause_value(&arena, e->cause) : NULL);
+	put_text(&arena, map, "advice", e->advice);
+	json_write(to, map);
+	buffer_append_char(to, '\n');
+	arena_free(&arena);
+}

@@ -1,0 +1,58 @@
+/*
+ * All that eddy says about a failure. Each part is true by construction:
+ *
+ *	history      -> checker      -> finding      finding.h
+ *	message log  -> fold, slice  -> transcript   transcript.h, slice.h
+ *	reruns       -> experiments  -> cause        cause.h
+ *
+ * The terminal, labs, JUnit and the page all show it as a screen (harness/report/screen.h). No part knows an algorithm
+ * or a typical mistake. If a screen does not help, find the fact that it lacks, and record that for every program.
+ */
+#ifndef EXPLANATION_H
+#define EXPLANATION_H
+
+#include "slice.h"
+
+#define EXPLANATION_FILE "explanation.json"
+
+/* A row in words. No text is NULL. */
+struct explanation_row {
+	const struct slice_row *shown; /* NULL: it is a moment of the finding */
+	int64_t time_ns;
+	const char *who;     /* "c1 -> n1"; empty for a fault or a moment */
+	const char *what;    /* "read {key: 1}" */
+	const char *outcome; /* "read_ok {value: 3}", "lost (partition)" */
+	const char *notes;   /* "on a timer; 12 times until 3.200 s" */
+};
+
+/* It points into itself, so do not move it. */
+struct explanation {
+	struct arena arena;
+	struct transcript transcript;
+
+	/* The caller sets these, between explanation_begin() and explanation_finish(). */
+	struct finding finding;
+	const struct cause *cause; /* NULL: there were no experiments */
+	const char *caveat; /* the test went beyond the faults that the node claims to tolerate; NULL: it did not */
+	const char *advice; /* beside that of advice.c; may be NULL */
+	bool is_whole;      /* show all rows, and elide much less */
+
+	struct slice slice;
+	struct explanation_row *rows;
+	size_t row_count;
+};
+
+/* Makes the transcript and an empty finding. It borrows the history and the trace until explanation_free(). */
+void explanation_begin(struct explanation *, const struct history *, const struct trace *);
+/* Chooses the rows, words them, and adds the advice. */
+void explanation_finish(struct explanation *);
+void explanation_free(struct explanation *);
+/* Appends a finished explanation as JSON (docs/history.md). */
+void explanation_write(struct buffer *, const struct explanation *);
+
+/* row_words.c: words one row of the slice. */
+struct explanation_row explanation_row(const struct explanation *, const struct slice_row *);
+/* advice.c: returns the advice that its facts make certain, a line for each, or NULL. */
+const char *explanation_advice(const struct explanation *);
+
+#endif

@@ -1,0 +1,143 @@
+/* Names the nodes or links that a fault hits, and its parameters. */
+#include "fault_words.h"
+
+#include "finding.h"
+#include "harness/value/value_table.h"
+
+/* The nodes or links stand between `before` and `after`. */
+static const struct wording {
+	const char *start, *stop; /* as in the history */
+	const char *before, *after, *healing;
+	bool follows_sending;
+} wordings[] = {
+    {"start-partition", "stop-partition", "a partition hits messages ", "", "the partition heals", false},
+    {"start-loss", "stop-loss", "the network loses messages of ", "", "the losses end", false},
+    {"start-duplicate", "stop-duplicate", "the network duplicates messages of ", "", "the duplication ends", false},
+    {"start-slow", "stop-slow", "the network delays and reorders messages of ", "", "the delays end", false},
+    {"disturb-service", "restore-service", "the services are slow or silent for ", "", "the services recover", false},
+    {"bump-clock", "reset-clock", "the clocks of ", " go wrong", "the clocks are reset", false},
+    {"start-disk", "stop-disk", "the disk is slow or fails at ", "", "the disks recover", false},
+    {"pause", "resume", "", "paused", "the paused nodes resume", true},
+    {"kill", "start", "", "killed", "the killed nodes restart", true},
+    {"start-lie", "stop-lie", "messages of ", " begin to be lies", "the lies end", false},
+    {"start-lag", "stop-lag", "the network will delay one request of ", " to a service", "the lag ends", false},
+    {"hold", "release-all", "the network holds back what is under way ", "", "the network releases all it holds", true},
+    {"copy", "release-all", "the network keeps a copy of what is under way ", "", NULL, true},
+    {"drop", "", "the network drops what is under way ", "", NULL, true},
+    {"release", "", "the network releases what it holds ", "", NULL, false},
+    {0},
+};
+
+/* Returns the last row for any other operation. */
+static const struct wording *
+wording_of(const struct op *op)
+{
+	const struct wording *w = wordings;
+
+	while (w->start != NULL &&
+	       (op->process != PROCESS_NEMESIS || (strcmp(op->f, w->start) != 0 && strcmp(op->f, w->stop) != 0)))
+		w++;
+	return w;
+}
+
+/* A map from each node to its parameters, or to the set of nodes that it does not hear. */
+static const struct value *
+targets_of(const struct op *op)
+{
+	return value_is_pair(op->value) ? op->value->items[1] : op->value;
+}
+
+bool
+fault_is_stop(const struct op *op)
+{
+	return fault_is_ended_by(op, op);
+}
+
+bool
+fault_is_start(const struct op *op)
+{
+	const struct value *targets;
+
+	if (wording_of(op)->start == NULL || fault_is_stop(op) || (targets = targets_of(op))->type != VALUE_MAP)
+		return false;
+	for (size_t i = 0; i < targets->count; i += 2)
+		if (targets->items[i]->type != VALUE_STRING)
+			return false;
+	for (size_t i = 1; i < targets->count; i += 2)
+		if (targets->items[i]->type != VALUE_SET || targets->items[i]->count > 0)
+			return true;
+	return false;
+}
+
+bool
+fault_is_ended_by(const struct op *start, const struct op *op)
+{
+	return wording_of(start)->stop != NULL && strcmp(wording_of(start)->stop, op->f) == 0;
+}
+
+bool
+fault_follows_sending(const struct op *op)
+{
+	return wording_of(op)->follows_sending && !fault_is_stop(op);
+}
+
+/* Returns the set of nodes that the map gives this value. */
+static const struct value *
+nodes_with(struct arena *arena, const struct value *targets, const struct value *value)
+{
+	struct value *nodes = value_collection(arena, VALUE_SET);
+
+	for (size_t i = 0; i < targets->count; i += 2)
+		if (value_equal(targets->items[i + 1], value))
+			value_push(arena, nodes, targets->items[i]);
+	return nodes;
+}
+
+/* "from n1 and n2 to n0", "n0 (permille 300)" or "n0 and n1 are ". */
+static const char *
+group_words(struct arena *arena, const struct value *nodes, const struct value *value)
+{
+	const char *parameters = "";
+
+	if (value->type == VALUE_SET)
+		return arena_printf(arena, "from %s to %s", words_names(arena, value), words_names(arena, nodes));
+	if (value->type != VALUE_MAP)
+		return arena_printf(arena, "%s %s ", words_names(arena, nodes), nodes->count > 1 ? "are" : "is");
+	for (size_t i = 0; i < value->count && value->items[i]->type == VALUE_KEYWORD; i += 2)
+		parameters = words_join(arena, parameters, ", ",
+		    arena_printf(arena, "%s %s", value->items[i]->text, words_value(arena, value->items[i + 1])));
+	return arena_printf(arena, "%s (%s)", words_names(arena, nodes), parameters);
+}
+
+/* Nodes with the same value are named together. */
+static const char *
+start_words(struct arena *arena, const struct wording *w, const struct value *targets)
+{
+	struct value *values = value_collection(arena, VALUE_SET);
+	const char **groups = arena_zero(arena, targets->count * sizeof(*groups));
+
+	for (size_t i = 1; i < targets->count; i += 2)
+		if (targets->items[i]->type != VALUE_SET || targets->items[i]->count > 0)
+			value_push(arena, values, targets->items[i]);
+	value_dedupe(values);
+	if (w == wordings && values->count == 2 &&
+	    value_equal(values->items[0], nodes_with(arena, targets, values->items[1])) &&
+	    value_equal(values->items[1], nodes_with(arena, targets, values->items[0])))
+		return arena_printf(arena, "a partition separates %s from %s", words_names(arena, values->items[1]),
+		    words_names(arena, values->items[0]));
+	for (size_t i = 0; i < values->count; i++)
+		groups[i] = group_words(arena, nodes_with(arena, targets, values->items[i]), values->items[i]);
+	return arena_printf(arena, "%s%s%s", w->before, words_list(arena, groups, values->count), w->after);
+}
+
+const char *
+fault_words(struct arena *arena, const struct op *op)
+{
+	const struct wording *w = wording_of(op);
+
+	if (fault_is_stop(op))
+		return w->healing;
+	/* Only the intent, which stands just before, says that a partition lets some messages through. */
+	return words_join(arena, start_words(arena, w, targets_of(op)), ", ",
+	    op->pair >= 0 && value_is_keyword(op[-1].value, "flaky") ? "but lets some messages through" : NULL);
+}

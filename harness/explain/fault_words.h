@@ -1,0 +1,18 @@
+/* Reads the faults in a history. The nemesis writes each event twice: what it intends, and then what it has done. */
+#ifndef FAULT_WORDS_H
+#define FAULT_WORDS_H
+
+#include "harness/value/history.h"
+
+/* Whether an operation says that a fault has begun at some node or link. */
+bool fault_is_start(const struct op *);
+/* Whether it stops the faults of some kind. There may be none to stop. */
+bool fault_is_stop(const struct op *);
+/* Whether it stops those of the kind of `start`. */
+bool fault_is_ended_by(const struct op *start, const struct op *);
+/* Whether it is a fault that acts on what has been sent already, or ends the sending. */
+bool fault_follows_sending(const struct op *);
+/* Returns a clause for a start or a stop, in the arena: "n1 is killed". */
+const char *fault_words(struct arena *, const struct op *);
+
+#endif

@@ -1,0 +1,186 @@
+/* What all findings are made with. */
+#include "finding.h"
+
+#include "harness/value/bisect.h"
+#include "transcript.h"
+
+/* ---- making a finding ------------------------------------------------------------------ */
+
+void
+finding_op(struct finding *finding, const struct op *op)
+{
+	if (op == NULL || finding->op_count == FINDING_OPS)
+		return;
+	for (size_t i = 0; i < finding->op_count; i++)
+		if (finding->ops[i] == op)
+			return;
+	finding->ops[finding->op_count++] = op;
+}
+
+void
+finding_message(struct finding *finding, const struct trace_message *message)
+{
+	if (message != NULL && finding->message_count < FINDING_MESSAGES)
+		finding->messages[finding->message_count++] = message;
+}
+
+void
+finding_subject(struct finding *finding, const struct value *subject)
+{
+	if (subject != NULL && finding->subject_count < FINDING_SUBJECTS)
+		finding->subjects[finding->subject_count++] = subject;
+}
+
+void
+finding_moment(struct finding *finding, int64_t time_ns, const char *node, const char *text)
+{
+	if (finding->moment_count < FINDING_MOMENTS)
+		finding->moments[finding->moment_count++] = (struct finding_moment){time_ns, node, text};
+}
+
+const char *
+finding_cite(struct finding *finding, const struct op *op)
+{
+	const size_t row = op != NULL && finding->transcript != NULL ? transcript_row_of(finding->transcript, op) : 0;
+
+	finding_op(finding, op);
+	return row != 0 ? arena_printf(finding->arena, " (row %zu)", row) : "";
+}
+
+void
+finding_title_of_error(struct finding *finding, const struct evidence *evidence, const char *name)
+{
+	const char *meaning = evidence_meaning(evidence, name);
+
+	if (meaning != NULL)
+		finding_printf(finding, title, "%.*s", (int)strcspn(meaning, "."), meaning);
+	else
+		finding_printf(finding, title, "%s", name);
+}
+
+/* ---- reading the evidence --------------------------------------------------------------- */
+
+const struct op *
+evidence_op(const struct evidence *evidence, const struct value *shown)
+{
+	const struct history *h = evidence->history;
+	size_t i;
+
+	if (shown != NULL && shown->type == VALUE_TAGGED)
+		shown = shown->items[0];
+	if (shown != NULL && shown->type == VALUE_MAP)
+		shown = value_get(shown, "index");
+	if (shown == NULL || shown->type != VALUE_INT)
+		return NULL;
+	BISECT(i, 0, h->count, h->ops[i].index >= shown->integer); /* indices ascend */
+	return i < h->count && h->ops[i].index == shown->integer ? &h->ops[i] : NULL;
+}
+
+const struct value *
+evidence_error(const struct evidence *evidence, const char **name)
+{
+	const struct value *result = value_get(evidence->results, "workload");
+	const struct value *names = value_get(result, "bad-error-types"), *examples;
+
+	if (names == NULL || names->count == 0)
+		return NULL;
+	*name = names->items[0]->text;
+	examples = value_get(value_get(result, *name), "errs");
+	return examples != NULL && examples->count > 0 ? examples->items[0] : NULL;
+}
+
+const char *
+evidence_meaning(const struct evidence *evidence, const char *name)
+{
+	return meaning_of(evidence->explainer->meanings, name);
+}
+
+const char *
+evidence_promise(const struct evidence *evidence, const char *name)
+{
+	for (const struct meaning *row = evidence->explainer->promises; row != NULL && row->name != NULL; row++)
+		if (strcmp(row->name, name) == 0)
+			return row->text;
+	return NULL;
+}
+
+bool
+evidence_is_invalid(const struct evidence *evidence, const char *checker)
+{
+	const struct value *result = value_get(evidence->results, checker);
+
+	return result != NULL && verdict_of(result) == VERDICT_INVALID;
+}
+
+int64_t
+evidence_number(const struct value *map, const char *key)
+{
+	const struct value *value = value_get(map, key);
+
+	return value != NULL && value->type == VALUE_INT ? value->integer : 0;
+}
+
+const char *
+evidence_text(const struct value *map, const char *key)
+{
+	const struct value *value = value_get(map, key);
+
+	return value != NULL && (value->type == VALUE_STRING || value->type == VALUE_KEYWORD) ? value->text : "";
+}
+
+bool
+evidence_contains(const struct value *whole, const struct value *part)
+{
+	const bool has_items = whole->type == VALUE_MAP || whole->type == VALUE_SET || value_is_sequence(whole);
+
+	for (size_t i = 0; has_items && i < whole->count; i++)
+		if (evidence_contains(value_at(whole, i), part))
+			return true;
+	return value_equal(whole, part);
+}
+
+const char *
+evidence_node(const struct op *op)
+{
+	return op->node != NULL ? op->node : "a node";
+}
+
+bool
+evidence_has_failed(const struct op *op)
+{
+	return op_is_client(op) && (op->type == OP_FAIL || op->type == OP_INFO) && !stats_may_fail(op->f);
+}
+
+bool
+evidence_timed_out(const struct op *op)
+{
+	return op->timed_out || op_error_is(op, "net-timeout") ||
+	       value_is_keyword(value_get(value_get(op->exception, "data"), "type"), "maelstrom.client/timeout");
+}
+
+bool
+evidence_is_refusal(const struct evidence *evidence, const struct op *op)
+{
+	for (const char *const *name = evidence->refusals; name != NULL && *name != NULL; name++)
+		if (op->type == OP_FAIL && op_error_is(op, *name))
+			return true;
+	return false;
+}
+
+int64_t
+evidence_began(const struct evidence *evidence, const struct op *op)
+{
+	return (op->type != OP_INVOKE && op->pair >= 0 ? &evidence->history->ops[op->pair] : op)->time;
+}
+
+const struct op *
+evidence_kill(const struct evidence *evidence, const char *node, int64_t from_ns, int64_t to_ns)
+{
+	const struct history *h = evidence->history;
+
+	for (const struct op *op = h->ops + h->count; op-- > h->ops;)
+		if (op->process == PROCESS_NEMESIS && strcmp(op->f, "kill") == 0 && from_ns <= op->time &&
+		    op->time <= to_ns && (node == NULL || value_is_keyword(value_get(op->value, node), "killed")))
+			return op;
+	return NULL;
+}

@@ -1,0 +1,163 @@
+/*
+ * A finding: what a checker saw. It has the promise that was broken, the operations that witness it, and the expected
+ * and actual values. It is the only part of an explanation that knows the workload. A workload makes it from the
+ * history and the results alone, and never says why it happened.
+ */
+#ifndef FINDING_H
+#define FINDING_H
+
+#include "explainer.h"
+#include "harness/check/check.h"
+#include "words.h"
+
+#define FINDING_OPS      8
+#define FINDING_MESSAGES 8
+#define FINDING_SUBJECTS 4
+#define FINDING_MOMENTS  2
+
+struct trace_message;
+struct transcript;
+
+/* Set `arena`, which keeps all texts. Only the title is required. */
+struct finding {
+	struct arena *arena;
+	const struct transcript *transcript; /* for finding_cite(); NULL: rows have no numbers */
+
+	const char *title;    /* one line without a full stop. It also stands alone, so it cites no row */
+	const char *seen;     /* a sentence or two about the witnesses */
+	const char *promised; /* a sentence */
+	const struct value *expected, *actual; /* the part of an answer that is wrong, where that is one value */
+
+	/* The witnesses: completions, or invocations that have none. */
+	const struct op *ops[FINDING_OPS];
+	size_t op_count;
+	/* The elements, keys or ids in question. No row elides them, and a slice prefers messages that have them. */
+	const struct value *subjects[FINDING_SUBJECTS];
+	size_t subject_count;
+	int64_t from_ns, to_ns; /* of a failure that lasts, such as a stall; equal: it does not */
+
+	/* The rest is for failures that are not in the history, such as a crash or a protocol violation. */
+	const struct trace_message *messages[FINDING_MESSAGES]; /* further witnesses */
+	size_t message_count;
+	struct finding_moment {
+		int64_t time_ns;
+		const char *node, *text; /* "n1", "exited with status 1" */
+	} moments[FINDING_MOMENTS];      /* in the order of time */
+	size_t moment_count;
+	const char *printed; /* lines that a node wrote, such as a traceback */
+	const char *fact;    /* its key in the table of advice.c */
+};
+
+/* What a finding is made from. The history and the results may come from files, so any key may be missing. */
+struct evidence {
+	const struct explainer *explainer; /* the workload's */
+	const struct history *history;
+	const struct value *results;
+	/* Errors that are right answers in some states, such as "precondition-failed". Ends with NULL; may be NULL. */
+	const char *const *refusals;
+	/* What the test asked for. A stored run does not tell: then both are zero. */
+	const struct check_options *check;
+	bool ignores_stats; /* the verdict does not demand a success of each kind of operation */
+};
+
+/* ---- making a finding ------------------------------------------------------------------ */
+
+/* Sets one of the texts. */
+#define finding_printf(finding, member, ...) ((finding)->member = arena_printf((finding)->arena, __VA_ARGS__))
+
+/* These add a witness or a subject. They ignore NULL, and what is beyond the limits. */
+void finding_op(struct finding *, const struct op *);
+void finding_message(struct finding *, const struct trace_message *);
+void finding_subject(struct finding *, const struct value *);
+void finding_moment(struct finding *, int64_t time_ns, const char *node, const char *text);
+/* Calls finding_op(), and returns " (row 5)" for a sentence, or "" if the operation has no row. */
+const char *finding_cite(struct finding *, const struct op *);
+/* Sets the title to the first sentence of an error's meaning, or to its name if it has none. */
+void finding_title_of_error(struct finding *, const struct evidence *, const char *name);
+/* Makes the whole finding for a final read that has failed. `result` says what the checker made of that. */
+void finding_final_failure(struct finding *, const struct evidence *, const struct op *, const char *result);
+
+/* ---- findings that several workloads use ------------------------------------------------ */
+
+finding_fn finding_of_counter;  /* for check_counter() */
+finding_fn finding_of_register; /* for check_linearizable() */
+finding_fn finding_of_txn;      /* for Elle's checkers */
+finding_fn finding_of_pair;     /* for named errors whose :ops are two operations that contradict each other */
+finding_fn finding_of_set;      /* for check_set_full() */
+finding_fn finding_of_slow_set; /* a `slow` for it */
+/* Sets `seen` and the witnesses from one of Elle's cycles: {:cycle [...], :steps [...]}. */
+void finding_cycle(struct finding *, const struct evidence *, const struct value *anomaly);
+
+/* ---- reading the evidence --------------------------------------------------------------- */
+
+/* The operation with that index in the history, or NULL. `shown` is the index, or an operation in a result. */
+const struct op *evidence_op(const struct evidence *, const struct value *shown);
+/* The first example of the first error that the workload's result names, and that name; NULL: there is none. */
+const struct value *evidence_error(const struct evidence *, const char **name);
+/* What a name in the workload's result means, or NULL. */
+const char *evidence_meaning(const struct evidence *, const char *name);
+/* The promise that an error breaks, or NULL. */
+const char *evidence_promise(const struct evidence *, const char *name);
+/* Whether the result of this checker ("stats") is there, and invalid. */
+bool evidence_is_invalid(const struct evidence *, const char *checker);
+/* The integer under a key of a map, or else 0. */
+int64_t evidence_number(const struct value *map, const char *key);
+/* The string or keyword under a key of a map, or else "". */
+const char *evidence_text(const struct value *map, const char *key);
+/* Whether `part` is the whole value, or anywhere in it. */
+bool evidence_contains(const struct value *whole, const struct value *part);
+/* The node that an operation asked, or "a node" if the history does not say. */
+const char *evidence_node(const struct op *);
+/* Whether a client's operation has ended without success. False for kinds that never succeed by design. */
+bool evidence_has_failed(const struct op *);
+/* Whether its client gave up waiting. It also works for a history that was read from a file. */
+bool evidence_timed_out(const struct op *);
+/* Whether it has ended with one of the evidence's `refusals`. */
+bool evidence_is_refusal(const struct evidence *, const struct op *);
+/* When it was invoked. */
+int64_t evidence_began(const struct evidence *, const struct op *);
+/* The last kill of a node (NULL: of any node) between two times, or NULL. */
+const struct op *evidence_kill(const struct evidence *, const char *node, int64_t from_ns, int64_t to_ns);
+
+/* The value under a key of a map, or else nil. */
+static inline const struct value *
+evidence_field(const struct value *map, const char *key)
+{
+	const struct value *value = value_get(map, key);
+
+	return value != NULL ? value : &value_nil;
+}
+
+/* The length of a list, vector or set, or else 0. */
+static inline size_t
+evidence_length(const struct value *list)
+{
+	return value_is_sequence(list) || (list != NULL && list->type == VALUE_SET) ? list->count : 0;
+}
+
+/* One of its items, or else nil. */
+static inline const struct value *
+evidence_item(const struct value *list, size_t i)
+{
+	return i < evidence_length(list) ? value_at(list, i) : &value_nil;
+}
+
+/* How often it has this item. */
+static inline size_t
+evidence_occurrences(const struct value *list, const struct value *item)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < evidence_length(list); i++)
+		count += value_equal(value_at(list, i), item);
+	return count;
+}
+
+/* Whether it is the success of a client's operation of this kind. */
+static inline bool
+evidence_is_ok(const struct op *op, const char *f)
+{
+	return op_is_client(op) && op->type == OP_OK && strcmp(op->f, f) == 0;
+}
+
+#endif

@@ -1,0 +1,166 @@
+/* Chooses the failure to explain, and words those that the results describe themselves. */
+#include "finding_run.h"
+
+#include <inttypes.h>
+
+#include "transcript.h"
+
+/* ---- too many messages ------------------------------------------------------------------- */
+
+void
+finding_of_traffic(struct finding *finding)
+{
+	const struct trace *trace = finding->transcript->trace;
+	size_t *counts = arena_zero(finding->arena, trace->message_count * sizeof(*counts)), total = 0;
+	struct value_table types = {0};
+	const char **parts;
+
+	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++) {
+		const struct value *type = value_get(m->body, "type");
+
+		if (!trace_is_inside(trace, m))
+			continue;
+		counts[value_table_add(&types, type != NULL ? type : &value_nil)]++;
+		total++;
+		finding->to_ns = m->sent_ns;
+	}
+	parts = arena_alloc(finding->arena, types.count * sizeof(*parts));
+	for (size_t i = 0; i < types.count; i++)
+		parts[i] =
+		    arena_printf(finding->arena, "%zu %s", counts[i], words_value(finding->arena, types.values[i]));
+	if (total > 0)
+		finding_printf(finding, seen, "Servers sent %zu messages in %s: %s.", total,
+		    words_time(finding->arena, finding->to_ns), words_list(finding->arena, parts, types.count));
+	value_table_free(&types);
+}
+
+static bool
+is_set(const struct value *map, const char *key)
+{
+	return value_get(map, key) != NULL && value_equal(value_get(map, key), &value_true);
+}
+
+static bool
+find_message_limit(struct finding *finding, const struct evidence *evidence)
+{
+	if (!is_set(value_get(evidence->results, "budget"), "too-many-messages?"))
+		return false;
+	finding->title = "The run had too many messages, so eddy ended it early and could not check it";
+	finding_of_traffic(finding);
+	return true;
+}
+
+/* See harness/run/storm_result.h. */
+static bool
+find_storm(struct finding *finding, const struct evidence *evidence)
+{
+	const struct value *storm = value_get(evidence->results, "storm"), *servers = value_get(storm, "servers");
+	const struct value *root = value_get(storm, "root"), *latest = value_get(storm, "latest");
+
+	if (!value_is_sequence(servers))
+		return false;
+	finding_printf(finding, title, "Message storm: %s keeps circling %s %s", evidence_text(latest, "body"),
+	    servers->count == 1 ? "at" : "between", words_names(finding->arena, servers));
+	finding->promised = "The messages that one request or one timer causes come to an end.";
+	finding->from_ns = evidence_number(root, "time");
+	finding->to_ns = evidence_number(latest, "time");
+	finding_printf(finding, seen,
+	    "It began at %s, when %s got %s from %s. %" PRId64 " messages between servers followed, %s.",
+	    words_time(finding->arena, finding->from_ns), evidence_text(root, "dest"), evidence_text(root, "body"),
+	    evidence_text(root, "src"), evidence_number(storm, "sent"),
+	    is_set(storm, "multiplies?") ? "and they multiplied until eddy ended the run" : "until eddy ended the run");
+	return true;
+}
+
+/* ---- the workload's checker ---------------------------------------------------------------- */
+
+/* An error that its checker has put into words (named_error_tell()). */
+static bool
+find_told(struct finding *finding, const struct evidence *evidence)
+{
+	const char *name = "";
+	const struct value *error = evidence_error(evidence, &name), *ops = value_get(error, "ops");
+
+	if (*evidence_text(error, "seen") == '\0' || !value_is_sequence(ops) ||
+	    evidence_meaning(evidence, name) == NULL)
+		return false;
+	finding_title_of_error(finding, evidence, name);
+	finding->seen = evidence_text(error, "seen");
+	finding->promised = evidence_promise(evidence, name);
+	for (size_t i = 0; i < ops->count; i++)
+		finding_op(finding, evidence_op(evidence, ops->items[i]));
+	return true;
+}
+
+static bool
+find_anomaly(struct finding *finding, const struct evidence *evidence)
+{
+	finding_fn *find = evidence->explainer->find;
+
+	return find_told(finding, evidence) ||
+	       (find != NULL && evidence_is_invalid(evidence, "workload") && find(finding, evidence));
+}
+
+/* Repeats what the checkers say. */
+static bool
+find_verdict(struct finding *finding, const struct evidence *evidence)
+{
+	const struct value *lines = value_get(value_get(evidence->results, "workload"), "eddy/explanation");
+
+	if (evidence_is_invalid(evidence, "workload"))
+		finding->title = "The checker rejects the history";
+	else if (results_unknown_reason(evidence->results) != NULL)
+		finding_printf(
+		    finding, title, "The run cannot be judged: %s", results_unknown_reason(evidence->results));
+	else
+		return false;
+	for (size_t i = 0; value_is_sequence(lines) && i < lines->count && lines->items[i]->type == VALUE_STRING; i++)
+		finding->seen = words_join(finding->arena, finding->seen, "\n", lines->items[i]->text);
+	if (results_warning(evidence->results) != NULL)
+		finding->seen = words_join(finding->arena, finding->seen, "\n",
+		    arena_printf(finding->arena, "The checker warns: %s.", results_warning(evidence->results)));
+	return true;
+}
+
+bool
+finding_of_run(struct finding *finding, const struct evidence *evidence)
+{
+	if (verdict_of(evidence->results) == VERDICT_VALID)
+		return false;
+	if (find_storm(finding, evidence) || find_message_limit(finding, evidence) ||
+	    finding_of_violation(finding, evidence) ||
+	    (!evidence->ignores_stats && finding_of_never(finding, evidence, evidence_is_unhandled)) ||
+	    finding_of_short_run(finding, evidence))
+		return true;
+	/* A checker that finds no dependency between transactions has found no anomaly either. */
+	if (evidence_is_invalid(evidence, "workload") && !results_lack_transactions(evidence->results))
+		return find_anomaly(finding, evidence) || find_verdict(finding, evidence);
+	return finding_of_stall(finding, evidence) || finding_of_rule(finding, evidence, "late-reply", NULL) ||
+	       find_anomaly(finding, evidence) || find_verdict(finding, evidence);
+}
+
+/* ---- any value ----------------------------------------------------------------------------- */
+
+bool
+finding_of_subject(struct finding *finding, const struct evidence *evidence, const struct value *subject)
+{
+	const struct history *h = evidence->history;
+	const struct op *last = NULL;
+	size_t count = 0;
+
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++) {
+		if (!op_is_client(op) || op->type == OP_INVOKE || !evidence_contains(op->value, subject))
+			continue;
+		if (count++ == 0)
+			finding_op(finding, op);
+		last = op;
+	}
+	if (count == 0)
+		return false;
+	finding_op(finding, last);
+	finding_subject(finding, subject);
+	finding_printf(finding, title, "%s is in the value of %s", words_value(finding->arena, subject),
+	    words_count(finding->arena, count, "operation"));
+	finding->seen = count > 1 ? "The first and the last of them are marked." : NULL;
+	return true;
+}

@@ -1,0 +1,51 @@
+/*
+ * The findings that are the same in all workloads. They need a finding that has a transcript. Those that return false
+ * have nothing to say, and leave it alone.
+ */
+#ifndef FINDING_RUN_H
+#define FINDING_RUN_H
+
+#include "finding.h"
+
+/* ---- finding_run.c ---- */
+
+/* Of a run that is not valid. If several checkers complain, it takes the failure from which the others follow. */
+finding_fn finding_of_run;
+/* Of the operations that have a value, in any run. */
+bool finding_of_subject(struct finding *, const struct evidence *, const struct value *);
+/* Counts the messages between servers by their types. The caller sets the title. */
+void finding_of_traffic(struct finding *);
+
+/* ---- finding_short.c ---- */
+
+/*
+ * Whether the run is not valid only because it was too short: each operation of some kind was rightly refused or went
+ * to a dead node, or no transaction met another one.
+ */
+bool evidence_is_too_short(const struct evidence *);
+/* Of such a run. */
+finding_fn finding_of_short_run;
+
+/* ---- finding_stall.c ---- */
+
+/* Of operations that had to succeed, and did not. */
+finding_fn finding_of_stall;
+/* Of the time-outs that silence_warning() has warned of, in a valid run. */
+finding_fn finding_of_silence;
+/* Of a kind of operation that never succeeded, and whose last failure `counts`. */
+bool finding_of_never(struct finding *, const struct evidence *, bool (*counts)(const struct op *));
+/* Of one failed operation, which may be NULL. The title is the summary, and how it failed. */
+bool finding_of_failed(struct finding *, const struct evidence *, const struct op *, const char *summary);
+/* The first operation that failed and `counts`, or NULL. Right refusals, and those at a killed node, come last. */
+const struct op *evidence_first_failure(const struct evidence *, bool (*counts)(const struct op *));
+/* Whether an operation ended with a malformed reply, or with error 10, 12 or 13. */
+bool evidence_is_unhandled(const struct op *);
+
+/* ---- finding_protocol.c ---- */
+
+/* Of a protocol violation from which other failures follow, such as a reply of the wrong form. */
+finding_fn finding_of_violation;
+/* Of the first violation of a rule (struct breach) by a node, also if it is only a warning. NULL: by any node. */
+bool finding_of_rule(struct finding *, const struct evidence *, const char *rule, const char *node);
+
+#endif

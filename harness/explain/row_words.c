@@ -1,0 +1,264 @@
+/* Words a row. Rows stand in the order of sending, so notes say where things arrive in another order. */
+#include <inttypes.h>
+
+#include "abridge.h"
+#include "explanation.h"
+#include "fault_words.h"
+
+#define BODY_BYTES       72
+#define WHOLE_BODY_BYTES 1000
+#define CHANGE_BYTES     24
+
+struct wording {
+	struct arena *arena;
+	const struct explanation *e;
+	const struct transcript *t;
+	const struct slice_row *shown;
+	const struct transcript_row *row;
+	size_t body_bytes;
+	const char *notes;
+};
+
+#define note(w, ...) ((w)->notes = words_join((w)->arena, (w)->notes, "; ", arena_printf((w)->arena, __VA_ARGS__)))
+
+/* ---- order ------------------------------------------------------------------------------ */
+
+/* Whether a later row has begun before the reply to a client: at the node that replies, or as another witness. */
+static bool
+precedes_answer(const struct wording *w, const struct slice_row *shown, const struct trace_message *reply)
+{
+	const struct trace_message *later = w->t->rows[shown->number].message;
+
+	if (shown->is_witness && w->shown->is_witness)
+		return later->sent < reply->ended;
+	return later->sent_ns < reply->sent_ns && (later->src == reply->src || later->dest == reply->src);
+}
+
+/* Whether a later row has happened at a message's receiver before a place. */
+static bool
+overtakes(const struct wording *w, const struct slice_row *shown, const struct trace_message *m, size_t place)
+{
+	const struct transcript_row *later = &w->t->rows[shown->number];
+
+	if (later->message == NULL)
+		return later->time_ns < w->t->trace->events[place].time_ns;
+	if (trace_is_client(w->t->trace, m->dest))
+		return precedes_answer(w, shown, m);
+	if (later->message->src == m->dest)
+		return later->place < place && (m->dest != w->row->message->src || later->time_ns > w->row->time_ns);
+	for (size_t i = 0; i < later->message_count; i++)
+		if (later->message[i].dest == m->dest && later->message[i].copies > 0 &&
+		    later->message[i].ended < place)
+			return true;
+	return false;
+}
+
+/* Returns the last row shown that has overtaken the arrival at a place, or 0. */
+static size_t
+overtaker(const struct wording *w, const struct trace_message *m, size_t place)
+{
+	const struct slice_row *end = w->e->slice.rows + w->e->slice.count;
+	size_t last = 0;
+
+	for (const struct slice_row *s = w->shown + 1; s < end && w->t->rows[s->number].place <= place; s++)
+		if (overtakes(w, s, m, place))
+			last = s->number;
+	return last;
+}
+
+/* Says when the row's messages, or their replies, have arrived. Of several it names the one that came last. */
+static void
+note_arrival(struct wording *w, bool of_replies)
+{
+	const struct trace_message *last = NULL, *doubled = NULL;
+	size_t after = 0;
+
+	for (const struct trace_message *sent = w->row->message; sent < w->row->message + w->row->message_count;
+	     sent++) {
+		const struct trace_message *m = of_replies ? transcript_entry(w->t, sent)->reply : sent;
+
+		if (m->copies > 0 && overtaker(w, m, m->ended) > after) {
+			after = overtaker(w, m, m->ended);
+			last = sent;
+		}
+		if (m->copies > 1 && (doubled == NULL || m->last_copy > doubled->last_copy))
+			doubled = m;
+	}
+	if (last != NULL && w->row->message_count > 1)
+		note(w, "%s %s after row %zu", of_replies ? "reply of" : "reaches", trace_name(w->t->trace, last->dest),
+		    after);
+	else if (last != NULL)
+		note(w, "%s after row %zu", of_replies ? "reply" : "arrives", after);
+	if (doubled != NULL)
+		note(w, "%sarrives %d times, last at %s", of_replies ? "reply " : "", doubled->copies,
+		    words_time(w->arena, w->t->trace->events[doubled->last_copy].time_ns));
+}
+
+/* A cause in the row above goes without saying. */
+static void
+note_cause(struct wording *w)
+{
+	const struct trace_message *cause = trace_cause(w->t->trace, w->row->message);
+	const size_t row = cause != NULL ? transcript_entry(w->t, cause)->row : 0;
+
+	if (w->row->message->cause == TRACE_TIMER)
+		note(w, "timer");
+	else if (row != 0 && w->e->slice.shown_as[row] == row && w->shown[-1].number != row)
+		note(w, "caused by row %zu", row);
+}
+
+/* ---- repetitions -------------------------------------------------------------------------- */
+
+/* Appends "seq (last: 57)" to a list for each field. */
+static const char *
+add_changes(const struct wording *w, const char *list, const struct value *changes, const char *whose)
+{
+	for (size_t i = 0; changes != NULL && i < changes->count; i += 2) {
+		const char *last = abridge_value(&w->e->finding, changes->items[i + 1], CHANGE_BYTES);
+		const char *name = changes->items[i]->text;
+
+		list = words_join(
+		    w->arena, list, ", ", arena_printf(w->arena, "%s%.*s", whose, (int)strcspn(name, "\n"), name));
+		if (strlen(words_value(w->arena, changes->items[i + 1])) <= CHANGE_BYTES)
+			list = arena_printf(w->arena, "%s (last: %s)", list, last);
+	}
+	return list;
+}
+
+static void
+note_repeats(struct wording *w)
+{
+	const struct slice_row *s = w->shown;
+	const char *changes = add_changes(w, add_changes(w, NULL, s->changes, ""), s->reply_changes, "the reply's ");
+
+	if (trace_is_client(w->t->trace, w->row->message->src) && w->row->op == NULL)
+		note(w, "%zu times over all nodes", s->times);
+	else
+		note(w, "%zu times until %s%s%s", s->times, words_time(w->arena, w->t->rows[s->last].time_ns),
+		    changes != NULL ? ", the same but for " : "", changes != NULL ? changes : "");
+}
+
+/* ---- outcomes ------------------------------------------------------------------------------ */
+
+/* Whether the receiver has later sent anything back that is no reply to another request. */
+static bool
+has_heard_back(const struct transcript *t, const struct trace_message *m)
+{
+	for (const struct trace_message *back = m + 1; back < t->trace->messages + t->trace->message_count; back++)
+		if (back->src == m->dest && back->dest == m->src && transcript_entry(t, back)->request == NULL)
+			return true;
+	return false;
+}
+
+static const char *
+without_reply(const struct wording *w, const struct trace_message *m)
+{
+	const struct op *time_out = transcript_time_out(w->t, w->row);
+
+	if (m->dropped != NULL)
+		return arena_printf(w->arena, "lost (%s)", m->dropped);
+	if (!trace_is_whole(w->t->trace))
+		return "";
+	if (m->copies == 0)
+		return "not delivered";
+	if (value_get(m->body, "msg_id") == NULL || value_get(m->body, "in_reply_to") != NULL)
+		return "";
+	if (w->row->op != NULL && strcmp(w->row->op->node, trace_name(w->t->trace, m->dest)) != 0)
+		return ""; /* a node has passed it on, and the reply is in the client's own row */
+	for (size_t i = 0; i < w->row->message_count; i++)
+		if (has_heard_back(w->t, &m[i]))
+			return "no reply to its msg_id";
+	if (time_out != NULL)
+		return arena_printf(w->arena, "no reply in %s", words_duration(w->arena, time_out->time - m->sent_ns));
+	return "no reply";
+}
+
+static void
+note_reply(struct wording *w, const struct trace_message *m, const struct trace_message *reply)
+{
+	const struct trace_message *replaced = transcript_entry(w->t, m)->replaced;
+
+	if (replaced != NULL)
+		note(w, "replaces %s, which %s wrote",
+		    abridge_value(&w->e->finding, transcript_written(replaced), CHANGE_BYTES),
+		    trace_name(w->t->trace, replaced->src));
+	if (reply->src != m->dest)
+		note(w, "answered by %s", trace_name(w->t->trace, reply->src));
+	if (reply->old)
+		note(w, "from an old state");
+	if (reply->untrue)
+		note(w, "reply forged");
+	if (reply->dropped != NULL)
+		note(w, "reply lost (%s)", reply->dropped);
+	else if (reply->copies == 0 && trace_is_whole(w->t->trace))
+		note(w, "reply not delivered");
+	if (transcript_time_out(w->t, w->row) != NULL)
+		note(w, "after the time-out");
+	note_arrival(w, true);
+}
+
+/* ---- the kinds of rows --------------------------------------------------------------------- */
+
+static void
+word_message(struct wording *w, struct explanation_row *words)
+{
+	const struct trace_message *m = w->row->message, *reply = transcript_entry(w->t, m)->reply;
+	const char *receivers = NULL;
+
+	for (size_t i = 0; i < w->row->message_count; i++)
+		receivers = words_join(w->arena, receivers, ",", trace_name(w->t->trace, m[i].dest));
+	words->who = arena_printf(w->arena, "%s -> %s", trace_name(w->t->trace, m->src), receivers);
+	words->what = abridge_message(&w->e->finding, m, w->body_bytes);
+	words->outcome = reply != NULL ? abridge_message(&w->e->finding, reply, w->body_bytes) : without_reply(w, m);
+	if (m->untrue)
+		note(w, "forged");
+	else
+		note_cause(w);
+	note_arrival(w, false);
+	if (reply != NULL)
+		note_reply(w, m, reply);
+	if (w->shown->times > 1)
+		note_repeats(w);
+}
+
+static void
+word_operation(struct wording *w, struct explanation_row *words)
+{
+	const struct op *op = w->row->op, *end = op_partner(w->t->history, op);
+
+	words->who = words_join(w->arena, arena_printf(w->arena, "process %" PRId64, op->process), " -> ", op->node);
+	words->what = words_join(w->arena, op->f, " ", abridge_value(&w->e->finding, op->value, w->body_bytes));
+	words->outcome = "no reply";
+	if (end == NULL)
+		return;
+	words->outcome = words_join(w->arena, op_type_name(end->type), " ",
+	    abridge_value(&w->e->finding, end->error != NULL ? end->error : end->value, w->body_bytes));
+	note(w, "ends at %s", words_time(w->arena, end->time));
+}
+
+struct explanation_row
+explanation_row(const struct explanation *e, const struct slice_row *shown)
+{
+	const struct transcript_row *row = &e->transcript.rows[shown->number];
+	struct explanation_row words = {.shown = shown, .time_ns = row->time_ns, .who = "", .outcome = ""};
+	struct wording w = {.arena = e->finding.arena,
+	    .e = e,
+	    .t = &e->transcript,
+	    .shown = shown,
+	    .row = row,
+	    .body_bytes = e->is_whole ? WHOLE_BODY_BYTES : BODY_BYTES * (shown->is_witness ? 2 : 1),
+	    .notes = ""};
+
+	if (row->kind == TRANSCRIPT_MESSAGE)
+		word_message(&w, &words);
+	else if (row->kind == TRANSCRIPT_OPERATION)
+		word_operation(&w, &words);
+	else if (row->kind == TRANSCRIPT_RESTART)
+		words.what = arena_printf(w.arena, "%s restarts", trace_name(w.t->trace, row->message->dest));
+	else
+		words.what = fault_words(w.arena, row->op);
+	if (row->end != NULL && e->slice.left_out > 0)
+		note(&w, "until %s", words_time(w.arena, row->end->time));
+	words.notes = w.notes;
+	return words;
+}

@@ -1,0 +1,185 @@
+/* Takes the cheapest row until there are enough. Each other row is then folded into one that it repeats, or left out.
+ */
+#include "slice.h"
+
+#include <sys/param.h>
+
+#include "distance.h"
+
+#define DETOUR 4 /* a row counts as so many times farther if it lacks the subjects, and again if it is not new */
+
+struct choosing {
+	const struct transcript *t;
+	const struct fold *folds;
+	int64_t *distances;
+	bool *is_shown;
+	size_t count;
+	struct number_map all_kinds, kinds; /* how many different rows of each kind there are, and are shown */
+};
+
+static bool
+is_mere_repeat(const struct fold *fold)
+{
+	return fold->repeats != 0 && !fold->follows_news;
+}
+
+static void
+show(struct choosing *c, size_t row)
+{
+	if (row == 0 || row > c->t->count || c->is_shown[row])
+		return;
+	c->is_shown[row] = true;
+	c->count++;
+	++*number_map_add(&c->kinds, c->folds[row].kind, 0);
+}
+
+/*
+ * A row is dearer if its kind is common in the run, and for each one of its kind that is shown. So one refusal or one
+ * vote gets in before the tenth heartbeat.
+ */
+static int64_t
+cost_of(struct choosing *c, size_t row)
+{
+	const struct fold *fold = &c->folds[row];
+	int64_t commonness = 0; /* the logarithm of its count */
+
+	for (int64_t count = *number_map_add(&c->all_kinds, fold->kind, 0); count > 0; count /= 2)
+		commonness++;
+	return (1 + c->distances[row]) * commonness * (1 + *number_map_add(&c->kinds, fold->kind, 0)) *
+	       (fold->has_subject ? 1 : DETOUR) * (fold->follows_news ? DETOUR : 1);
+}
+
+/* Returns 0 if no row is left. The end of a fault needs no row, since its start can name the time. */
+static size_t
+cheapest(struct choosing *c)
+{
+	int64_t least = INT64_MAX;
+	size_t best = 0;
+
+	for (size_t row = 1; row <= c->t->count; row++) {
+		if (c->is_shown[row] || c->distances[row] >= MIN(least, DISTANCE_FAR) ||
+		    is_mere_repeat(&c->folds[row]) || c->t->rows[row].kind == TRANSCRIPT_HEALING ||
+		    cost_of(c, row) >= least)
+			continue;
+		least = cost_of(c, row);
+		best = row;
+	}
+	return best;
+}
+
+static void
+choose(struct choosing *c, bool whole)
+{
+	const size_t enough = c->count + SLICE_ROWS;
+	size_t different = 0, row;
+
+	/* The first of some repetitions is as near as the nearest. */
+	for (row = c->t->count; row > 0; row--) {
+		const size_t earlier = c->folds[row].repeats;
+
+		different += earlier == 0;
+		*number_map_add(&c->all_kinds, c->folds[row].kind, 0) += earlier == 0;
+		c->distances[earlier] = MIN(c->distances[earlier], c->distances[row]);
+	}
+	for (row = 1; different <= SLICE_WHOLE_ROWS && row <= c->t->count; row++)
+		if (c->folds[row].repeats == 0)
+			show(c, row);
+	/* A write that has replaced a value comes with the write of that value. */
+	while (c->count < enough && (row = cheapest(c)) != 0) {
+		const struct trace_message *m = c->t->rows[row].message;
+		const struct trace_message *replaced = m != NULL ? transcript_entry(c->t, m)->replaced : NULL;
+
+		show(c, row);
+		show(c, replaced != NULL ? transcript_entry(c->t, replaced)->row : 0);
+	}
+	for (row = 1; whole && different > SLICE_WHOLE_ROWS && row <= c->t->count; row++)
+		if (!is_mere_repeat(&c->folds[row]))
+			show(c, row);
+}
+
+/* Rows that repeat each other have the same fields. */
+static void
+note_changes(struct arena *arena, struct value **changes, const struct trace_message *first,
+    const struct trace_message *other, const struct trace_message *last)
+{
+	for (size_t i = 0; i < trace_field_count(first); i++) {
+		const struct value *name = trace_field_name(first, i);
+
+		if (trace_is_envelope(name->text) || value_find(*changes, name) != NULL ||
+		    value_equal(trace_field(first, i), value_find(other->body, name)))
+			continue;
+		if (*changes == NULL)
+			*changes = value_collection(arena, VALUE_MAP);
+		value_put(arena, *changes, name, value_find(last->body, name));
+	}
+}
+
+/* Call it for the last repetition first. */
+static void
+fold_into(struct arena *arena, const struct transcript *t, struct slice_row *shown, size_t row)
+{
+	const struct trace_message *first = t->rows[shown->number].message, *other = t->rows[row].message, *last;
+
+	shown->times++;
+	shown->last = MAX(shown->last, row);
+	if (row == shown->number)
+		return;
+	last = t->rows[shown->last].message;
+	note_changes(arena, &shown->changes, first, other, last);
+	note_changes(arena, &shown->reply_changes, transcript_entry(t, first)->reply, transcript_entry(t, other)->reply,
+	    transcript_entry(t, last)->reply);
+}
+
+static struct slice
+collect(struct arena *arena, const struct choosing *c, const bool *is_witness)
+{
+	const struct transcript *t = c->t;
+	size_t *indices = arena_zero(arena, (t->count + 1) * sizeof(*indices));
+	struct slice slice = {.rows = arena_zero(arena, c->count * sizeof(*slice.rows)),
+	    .shown_as = arena_zero(arena, (t->count + 1) * sizeof(*slice.shown_as))};
+
+	for (size_t row = 1; row <= t->count; row++) {
+		slice.shown_as[row] = c->is_shown[row] ? row : slice.shown_as[c->folds[row].repeats];
+		indices[row] = slice.count;
+		if (c->is_shown[row])
+			slice.rows[slice.count++] = (struct slice_row){
+			    .number = row, .is_witness = is_witness[row], .distance = c->distances[row]};
+	}
+	for (size_t row = t->count; row > 0; row--) {
+		if (slice.shown_as[row] != 0) {
+			fold_into(arena, t, &slice.rows[indices[slice.shown_as[row]]], row);
+		} else {
+			slice.left_out++;
+			slice.faults_left_out += t->rows[row].kind == TRANSCRIPT_FAULT;
+		}
+	}
+	return slice;
+}
+
+struct slice
+slice_make(struct arena *arena, const struct transcript *t, const struct finding *finding, const struct cause *cause,
+    bool whole)
+{
+	struct choosing c = {
+	    .t = t, .folds = fold_rows(arena, t, finding), .is_shown = arena_zero(arena, t->count + 1)};
+	bool *is_witness = arena_alloc(arena, t->count + 1);
+
+	for (size_t i = 0; i < finding->op_count; i++)
+		show(&c, transcript_row_of(t, finding->ops[i]));
+	for (size_t i = 0; i < finding->message_count; i++)
+		show(&c, transcript_entry(t, finding->messages[i])->row);
+	memcpy(is_witness, c.is_shown, t->count + 1);
+	if (cause != NULL) {
+		show(&c, cause->parting.row);
+		show(&c, cause->no_return.row);
+		for (size_t i = 0; i < MIN(cause->faults.count, CAUSE_ROWS_NAMED); i++)
+			show(&c, cause->faults.rows[i]);
+		for (size_t i = 0; i < MIN(cause->operations.count, CAUSE_ROWS_NAMED); i++)
+			show(&c, cause->operations.rows[i]);
+	}
+	c.distances = distance_of_rows(arena, t, finding, c.folds, c.is_shown);
+	choose(&c, whole);
+	number_map_free(&c.kinds);
+	number_map_free(&c.all_kinds);
+	return collect(arena, &c, is_witness);
+}

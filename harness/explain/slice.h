@@ -1,0 +1,35 @@
+/*
+ * The rows of a transcript that a reader gets. A small run is shown whole, with its repetitions folded. A large one
+ * gives the witnesses and the rows that are nearest to them (distance.h).
+ */
+#ifndef SLICE_H
+#define SLICE_H
+
+#include "cause.h"
+#include "finding.h"
+#include "transcript.h"
+
+#define SLICE_WHOLE_ROWS 26 /* a run with no more different rows is small */
+#define SLICE_ROWS       14 /* of a large run, beside those that the finding and the cause name */
+
+struct slice_row {
+	size_t number;
+	bool is_witness;
+	int64_t distance;
+	size_t times, last; /* how many rows it stands for, with itself, and the number of the last */
+	/* The fields in which these differ from it, as maps to the last values. NULL: there are none. */
+	struct value *changes, *reply_changes;
+};
+
+struct slice {
+	struct slice_row *rows; /* by ascending numbers */
+	size_t count;
+	size_t *shown_as; /* by the number of a row: that of the row which stands for it; 0: it is left out */
+	size_t left_out, faults_left_out;
+};
+
+/* Makes a slice in the arena. It has the rows that the cause names, which may be NULL. `whole` leaves nothing out. */
+struct slice slice_make(
+    struct arena *, const struct transcript *, const struct finding *, const struct cause *, bool whole);
+
+#endif

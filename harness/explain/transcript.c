@@ -1,0 +1,334 @@
+/* Pairs requests with replies and with operations, and merges the messages with the history. */
+#include "transcript.h"
+
+#include "fault_words.h"
+#include "finding.h"
+#include "harness/network/loop.h"
+#include "harness/value/bisect.h"
+#include "harness/value/digest.h"
+
+#define NONE (-1)
+
+struct transcript_entry *
+transcript_entry(const struct transcript *t, const struct trace_message *m)
+{
+	return &t->entries[m - t->trace->messages];
+}
+
+uint64_t
+transcript_fate(const struct trace_message *m, const struct trace_message *reply)
+{
+	uint64_t hash = digest_number(reply != NULL ? transcript_fate(reply, NULL) : 0, (uint64_t)m->copies + 1);
+
+	hash = digest_number(digest_number(hash, m->untrue), m->old);
+	return m->dropped != NULL ? digest_bytes(hash, m->dropped, strlen(m->dropped)) : hash;
+}
+
+/* ---- requests and replies --------------------------------------------------------------- */
+
+/* A message is in at most one pair, so that it has one row. */
+static void
+pair(const struct transcript *t, const struct trace_message *request, const struct trace_message *reply)
+{
+	struct transcript_entry *asked = transcript_entry(t, request), *answer = transcript_entry(t, reply);
+
+	if (asked->request != NULL || asked->reply != NULL || answer->request != NULL || answer->reply != NULL)
+		return;
+	asked->reply = reply;
+	answer->request = request;
+}
+
+/* Any node may answer a client. */
+static uint64_t
+call_key(const struct trace *trace, int caller, int callee, const struct value *id)
+{
+	const uint64_t key = digest_number(value_hash(id), (uint64_t)caller);
+
+	return trace_is_client(trace, caller) ? key : digest_number(key, (uint64_t)callee);
+}
+
+/*
+ * A node that restarts uses its ids again, so a reply answers the last request with its id that has arrived. But a node
+ * may pass on a client's request under the client's name, and then the client's own one counts.
+ */
+static void
+pair_by_ids(const struct transcript *t)
+{
+	const struct trace *trace = t->trace;
+	struct number_map calls = {0};
+
+	for (const struct trace_event *e = trace->events; e < trace->events + trace->event_count; e++) {
+		const struct trace_message *m = &trace->messages[e->message];
+		const struct value *id = value_get(m->body, e->what == TRACE_SEND ? "in_reply_to" : "msg_id");
+		int64_t *request;
+
+		if (id != NULL && e->what == TRACE_RECEIVE) {
+			request = number_map_add(&calls, call_key(trace, m->src, m->dest, id), NONE);
+			if (*request == NONE || !trace_is_client(trace, m->src) || t->entries[*request].reply != NULL)
+				*request = e->message;
+		} else if (id != NULL && e->what == TRACE_SEND) {
+			request = number_map_add(&calls, call_key(trace, m->dest, m->src, id), NONE);
+			if (*request != NONE)
+				pair(t, &trace->messages[*request], m);
+		}
+	}
+	number_map_free(&calls);
+}
+
+/* Many protocols answer without ids. A type is one of answers if it only ever goes back to the sender of its cause. */
+static void
+pair_by_causes(const struct transcript *t)
+{
+	const struct trace *trace = t->trace;
+	const struct trace_message *end = trace->messages + trace->message_count, *cause;
+	struct number_map others = {0};
+
+	for (const struct trace_message *m = trace->messages; m < end; m++)
+		if (m->cause == TRACE_TIMER || ((cause = trace_cause(trace, m)) != NULL && cause->src != m->dest))
+			number_map_add(&others, digest_bytes(0, m->type, strlen(m->type)), 0);
+	for (const struct trace_message *m = trace->messages; m < end; m++)
+		if ((cause = trace_cause(trace, m)) != NULL && trace_is_inside(trace, m) &&
+		    !number_map_has(&others, digest_bytes(0, m->type, strlen(m->type))) &&
+		    value_get(m->body, "in_reply_to") == NULL && value_get(cause->body, "in_reply_to") == NULL)
+			pair(t, cause, m);
+	number_map_free(&others);
+}
+
+/* ---- what the services held ---------------------------------------------------------------- */
+
+const struct value *
+transcript_written(const struct trace_message *m)
+{
+	return value_get(m->body, strcmp(m->type, "cas") == 0 ? "to" : "value");
+}
+
+/* lin-kv and seq-kv apply changes in the order of their replies. What seq-kv does in an old state changes nothing. */
+static void
+find_replaced(const struct transcript *t)
+{
+	const struct trace *trace = t->trace;
+	const int linear = trace_endpoint(trace, "lin-kv"), sequential = trace_endpoint(trace, "seq-kv");
+	struct number_map changes = {0}; /* by service and key: the request that last changed its value */
+
+	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++) {
+		const struct trace_message *request = transcript_entry(t, m)->request, *before;
+		const bool is_write = strcmp(m->type, "write_ok") == 0;
+		const struct value *key;
+		int64_t *last;
+
+		if ((m->src != linear && m->src != sequential) || m->old ||
+		    (!is_write && strcmp(m->type, "cas_ok") != 0))
+			continue;
+		if (request == NULL || (key = value_get(request->body, "key")) == NULL ||
+		    transcript_written(request) == NULL) {
+			number_map_free(&changes); /* any key may have changed */
+			continue;
+		}
+		last = number_map_add(&changes, digest_number(value_hash(key), (uint64_t)m->src), NONE);
+		before = *last != NONE ? &trace->messages[*last] : NULL;
+		if (before != NULL && value_equal(transcript_written(before), transcript_written(request)))
+			continue;
+		transcript_entry(t, request)->replaced =
+		    is_write && before != NULL && before->src != request->src ? before : NULL;
+		*last = request - trace->messages;
+	}
+	number_map_free(&changes);
+}
+
+/* ---- rows of messages --------------------------------------------------------------------- */
+
+static uint64_t
+exchange_hash(const struct transcript *t, const struct trace_message *m)
+{
+	const struct trace_message *reply = transcript_entry(t, m)->reply;
+
+	return digest_number(digest_number(transcript_fate(m, reply), trace_content(m)), trace_content(reply));
+}
+
+static bool
+joins_row(const struct transcript *t, const struct transcript_row *row, const struct trace_message *m)
+{
+	const struct trace_message *first = row->message;
+
+	if (first == NULL || first + row->message_count != m || first->src != m->src || first->cause != m->cause ||
+	    m->sent_ns - first->sent_ns >= MS_NS || !trace_is_inside(t->trace, m) || !trace_is_inside(t->trace, first))
+		return false;
+	for (const struct trace_message *other = first; other < m; other++)
+		if (other->dest == m->dest)
+			return false;
+	return exchange_hash(t, first) == exchange_hash(t, m);
+}
+
+static void
+add_message(struct transcript *t, const struct trace_message *m, bool *has_started)
+{
+	struct transcript_entry *entry = transcript_entry(t, m);
+	const bool is_init = trace_is_client(t->trace, m->src) && strcmp(m->type, "init") == 0;
+	const bool is_restart = is_init && has_started[m->dest];
+
+	has_started[m->dest] |= is_init;
+	if (entry->request != NULL) {
+		entry->row = transcript_entry(t, entry->request)->row;
+		return;
+	}
+	if (is_init && !is_restart && entry->reply != NULL && strcmp(entry->reply->type, "init_ok") == 0)
+		return;
+	if (!joins_row(t, &t->rows[t->count], m))
+		t->rows[++t->count] =
+		    (struct transcript_row){.kind = is_restart ? TRANSCRIPT_RESTART : TRANSCRIPT_MESSAGE,
+			.time_ns = m->sent_ns,
+			.place = m->sent,
+			.message = m};
+	t->rows[t->count].message_count++;
+	entry->row = t->count;
+}
+
+/* ---- rows of the history ------------------------------------------------------------------ */
+
+static void
+add_row_of(struct transcript *t, enum transcript_kind kind, const struct op *op)
+{
+	size_t place;
+
+	BISECT(place, t->rows[t->count].place, t->trace->event_count, t->trace->events[place].time_ns >= op->time);
+	t->rows[++t->count] = (struct transcript_row){.kind = kind, .time_ns = op->time, .place = place, .op = op};
+}
+
+/* Returns whether the operation has ended any fault. */
+static bool
+end_faults(struct transcript *t, const struct op *op)
+{
+	bool has_ended = false;
+
+	for (struct transcript_row *row = &t->rows[t->count]; row > t->rows; row--) {
+		if (row->kind != TRANSCRIPT_FAULT || !fault_is_ended_by(row->op, op))
+			continue;
+		if (row->end != NULL)
+			break;
+		row->end = op;
+		has_ended = true;
+	}
+	return has_ended;
+}
+
+/* Where there are messages, they show the requests of clients and the restarts. */
+static void
+add_op(struct transcript *t, const struct op *op, bool has_messages)
+{
+	if (op->type == OP_INVOKE && op_is_client(op) && !has_messages)
+		add_row_of(t, TRANSCRIPT_OPERATION, op);
+	else if (fault_is_start(op))
+		add_row_of(t, TRANSCRIPT_FAULT, op);
+	else if (fault_is_stop(op) && end_faults(t, op) && (!has_messages || strcmp(op->f, "start") != 0))
+		add_row_of(t, TRANSCRIPT_HEALING, op);
+}
+
+/* The history does not say whether a fault came before a message of the same nanosecond, but its kind does. */
+static bool
+precedes(const struct trace *trace, const struct op *op, const struct trace_message *m)
+{
+	if (op->time != m->sent_ns)
+		return op->time < m->sent_ns;
+	return !fault_follows_sending(op) || (trace_is_client(trace, m->src) && strcmp(m->type, "init") == 0);
+}
+
+/* ---- operations --------------------------------------------------------------------------- */
+
+/* Where a client is in the history. */
+struct caller {
+	const struct op *current, *next; /* invocations */
+	bool has_asked;                  /* for `current` */
+};
+
+/* Operations may take no time, and may have several requests or none. */
+static bool
+has_moved_on(const struct caller *c, const struct trace_message *request)
+{
+	if (c->next == NULL || c->next->time > request->sent_ns)
+		return false;
+	return c->current == NULL || c->has_asked || c->current->time < request->sent_ns ||
+	       (strcmp(c->current->f, request->type) != 0 && strcmp(c->next->f, request->type) == 0);
+}
+
+static void
+find_operations(struct arena *arena, struct transcript *t)
+{
+	const struct history *h = t->history;
+	struct caller *callers = arena_zero(arena, t->trace->endpoint_count * sizeof(*callers));
+	const struct op **after = arena_zero(arena, h->count * sizeof(const struct op *));
+
+	for (size_t i = h->count; i-- > 0;) {
+		const int client = h->ops[i].type == OP_INVOKE ? trace_client_of(t->trace, &h->ops[i]) : NONE;
+
+		if (client == NONE)
+			continue;
+		after[i] = callers[client].next;
+		callers[client].next = &h->ops[i];
+	}
+	for (struct transcript_row *row = t->rows + 1; row <= t->rows + t->count; row++) {
+		struct caller *c;
+
+		if (row->kind != TRANSCRIPT_MESSAGE)
+			continue;
+		c = &callers[row->message->src];
+		while (has_moved_on(c, row->message))
+			*c = (struct caller){.current = c->next, .next = after[c->next - h->ops]};
+		c->has_asked = true;
+		row->op = c->current;
+	}
+}
+
+size_t
+transcript_row_of(const struct transcript *t, const struct op *op)
+{
+	const struct op *partner = op_partner(t->history, op);
+	const struct op *end = op->type == OP_INVOKE && partner != NULL ? partner : op;
+	size_t last = 0, named = 0;
+
+	for (size_t i = 1; i <= t->count; i++) {
+		const struct transcript_row *row = &t->rows[i];
+
+		if (row->op == NULL || (row->op != op && (row->op != partner || !op_is_client(op))))
+			continue;
+		if (last != 0 && row->message != NULL && transcript_entry(t, row->message)->reply == NULL &&
+		    row->message->dest != t->rows[last].message->dest)
+			continue; /* a node has passed it on */
+		last = i;
+		if (row->message != NULL && strcmp(row->message->type, op->f) == 0)
+			named = i;
+	}
+	return named != 0 && end->type == OP_OK ? named : last;
+}
+
+const struct op *
+transcript_time_out(const struct transcript *t, const struct transcript_row *row)
+{
+	const struct op *end = row->op != NULL ? op_partner(t->history, row->op) : NULL;
+	const struct trace_message *reply = row->message != NULL ? transcript_entry(t, row->message)->reply : NULL;
+
+	return end != NULL && evidence_timed_out(end) && (reply == NULL || reply->ended_ns > end->time) ? end : NULL;
+}
+
+struct transcript
+transcript_make(struct arena *arena, const struct history *h, const struct trace *trace)
+{
+	struct transcript t = {.history = h,
+	    .trace = trace,
+	    .rows = arena_zero(arena, (1 + trace->message_count + h->count) * sizeof(*t.rows)),
+	    .entries = arena_zero(arena, trace->message_count * sizeof(*t.entries))};
+	bool *has_started = arena_zero(arena, trace->endpoint_count * sizeof(*has_started));
+	size_t next = 0;
+
+	pair_by_ids(&t);
+	pair_by_causes(&t);
+	find_replaced(&t);
+	for (size_t i = 0; i < trace->message_count; i++) {
+		while (next < h->count && precedes(trace, &h->ops[next], &trace->messages[i]))
+			add_op(&t, &h->ops[next++], true);
+		add_message(&t, &trace->messages[i], has_started);
+	}
+	while (next < h->count)
+		add_op(&t, &h->ops[next++], trace_is_whole(trace));
+	find_operations(arena, &t);
+	return t;
+}

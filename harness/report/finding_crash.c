@@ -1,0 +1,254 @@
+/* Words how a node has ended. It blames a message only if the simulator saw the node end while it handled that one. */
+#include "finding_crash.h"
+
+#include <ctype.h>
+
+#include "common/runtime/host.h"
+#include "harness/explain/traceback.h"
+#include "harness/explain/transcript.h"
+
+/* ---- mishaps ----------------------------------------------------------------------------- */
+
+/* Makes a sentence of the first line of a message. One that ends with a command gets no full stop. */
+static const char *
+sentence(struct arena *arena, const char *text, bool full_stop)
+{
+	char *copy = arena_printf(arena, "%.*s%s", (int)strcspn(text, "\n"), text, full_stop ? "." : "");
+
+	copy[0] = (char)toupper((unsigned char)copy[0]);
+	return copy;
+}
+
+static const char *
+what_it_did(struct arena *arena, const struct ending *ending)
+{
+	switch (ending->kind) {
+	case ENDING_EXITED:
+		return arena_printf(arena, "exited with status %d", ending->number);
+	case ENDING_SIGNALLED:
+		return arena_printf(arena, "was killed by signal %d (%s)", ending->number, strsignal(ending->number));
+	case ENDING_RACE:
+		return "reported a data race";
+	case ENDING_HUNG:
+		return "hung";
+	case ENDING_UNSUPPORTED:
+		return "did something that eddy cannot simulate";
+	default:
+		return "had to be stopped";
+	}
+}
+
+/* Returns the last message that a node has received, or NULL. */
+static const struct trace_message *
+last_received(const struct trace *trace, const char *name)
+{
+	const int node = trace_endpoint(trace, name);
+
+	for (size_t i = trace->event_count; trace_is_whole(trace) && i-- > 0;)
+		if (trace->events[i].what == TRACE_RECEIVE && trace->messages[trace->events[i].message].dest == node)
+			return &trace->messages[trace->events[i].message];
+	return NULL;
+}
+
+/* With threads, the one that ends the node may still be at work on an earlier message. */
+static void
+tell_death(struct finding *finding, const struct run *run)
+{
+	const struct mishap *mishap = &run->mishap;
+	const enum ending_kind kind = mishap->ending.kind;
+	const char *did = what_it_did(finding->arena, &mishap->ending), *at = mishap->remains.handling, *error;
+	const struct value *handling = json_read(finding->arena, &at, at + strlen(at), &error);
+	const char *type = evidence_text(value_get(handling, "body"), "type");
+
+	finding_printf(finding, title, "%s %s", mishap->node, did);
+	finding_moment(finding, mishap->at_work ? mishap->time : -1, mishap->node, did);
+	if (!mishap->at_work && mishap->remains.lines == 0) {
+		finding_printf(finding, title, "%s before it answered init", finding->title);
+	} else if (handling != NULL && kind != ENDING_RACE) {
+		finding_printf(finding, title, "%s %s %.60s from %s", finding->title,
+		    run->threaded || run->raced ? "just after it got" : "while it handled",
+		    words_article(finding->arena, *type != '\0' ? type : "message"), evidence_text(handling, "src"));
+		finding_message(finding, last_received(finding->transcript->trace, mishap->node));
+	}
+	if (kind == ENDING_EXITED || kind == ENDING_SIGNALLED)
+		finding->promised = "A node runs until the test ends.";
+	else if (kind == ENDING_RACE)
+		finding->fact = "race";
+	else
+		finding->seen = sentence(finding->arena, mishap->how, true);
+	if (kind == ENDING_EXITED && mishap->ending.number == 0)
+		finding->fact = "exit-0";
+}
+
+/* Returns the first violation of the protocol by the node of the mishap, or NULL. */
+static const struct protocol_entry *
+first_violation(const struct run *run)
+{
+	for (size_t i = 0; i < run->protocol.entry_count; i++)
+		if ((!run->protocol.entries[i].warning || run->protocol.entries[i].excused) &&
+		    strcmp(run->protocol.entries[i].node, run->mishap.node) == 0)
+			return &run->protocol.entries[i];
+	return NULL;
+}
+
+static void
+tell_silence(struct finding *finding, const struct run *run)
+{
+	const struct mishap *mishap = &run->mishap;
+	const struct protocol_entry *violation = first_violation(run);
+
+	if (mishap->ending.kind == ENDING_NO_ANSWER) {
+		finding_printf(finding, title, "%s %s", mishap->node, mishap->how);
+		finding_printf(
+		    finding, promised, "A node answers %s with %s_ok.", mishap->ending.request, mishap->ending.request);
+	} else if (mishap->ending.number == 1) {
+		finding_printf(finding, title, "%s did not answer its only request", mishap->node);
+	} else {
+		finding_printf(
+		    finding, title, "%s answered none of its %d requests", mishap->node, mishap->ending.number);
+	}
+	if (violation != NULL)
+		finding_printf(finding, seen, "It %s.%s%s", violation->cause,
+		    violation->line->length > 0 ? "\nThe line was " : "", violation->line->text);
+	else if (mishap->remains.unfinished > 0)
+		finding_printf(
+		    finding, seen, "Its stdout ends with %zu bytes without a newline.", mishap->remains.unfinished);
+	else if (mishap->remains.lines == 0)
+		finding->seen = "It wrote nothing to stdout.";
+	if (mishap->remains.unfinished > 0)
+		finding->fact = "no-newline";
+	else if (mishap->remains.lines == 0 && mishap->remains.unread == 0)
+		finding->fact = "no-output";
+}
+
+static void
+tell_mishap(struct finding *finding, const struct run *run)
+{
+	const struct mishap *mishap = &run->mishap;
+
+	switch (mishap->ending.kind) {
+	case ENDING_NO_NODE:
+		finding->title = run->workload_failed ? "the workload failed, not a node" : "the test could not run";
+		finding->seen = mishap->how;
+		break;
+	case ENDING_NOT_STARTED:
+		finding_printf(finding, title, "%s could not be started", mishap->node);
+		finding->seen = sentence(finding->arena, mishap->how, false);
+		break;
+	case ENDING_WRONG_ANSWER:
+		finding_printf(finding, title, "%s gave a wrong answer to %s", mishap->node, mishap->ending.request);
+		finding_printf(
+		    finding, promised, "A node answers %s with %s_ok.", mishap->ending.request, mishap->ending.request);
+		finding_printf(finding, seen, "It %s.", mishap->how);
+		break;
+	case ENDING_NO_ANSWER:
+	case ENDING_SILENT:
+		tell_silence(finding, run);
+		break;
+	default:
+		tell_death(finding, run);
+	}
+}
+
+bool
+finding_of_crash(struct finding *finding, const struct run *run)
+{
+	struct traceback traceback;
+
+	if (run->crashed && run->leak != NULL) {
+		finding->title = "the run failed, but perhaps only because of data from an earlier run";
+		finding->seen = sentence(finding->arena, run->leak, true);
+		return true;
+	}
+	if (run->mishap.ending.kind == ENDING_NONE)
+		return false;
+	tell_mishap(finding, run);
+	traceback = traceback_find(finding->arena, run->mishap.remains.errors);
+	if (traceback.recognised || run->mishap.ending.kind != ENDING_SILENT)
+		finding->printed = traceback.lines;
+	return true;
+}
+
+const char *
+finding_crash_advice(struct arena *arena, const struct run *run)
+{
+	const struct mishap *mishap = &run->mishap;
+	enum ending_kind kind = mishap->ending.kind;
+	const char *more;
+	size_t length;
+	char *text;
+
+	/* A node that has answered, if wrongly, needs no advice on flushing. */
+	if (mishap->node == NULL || kind == ENDING_WRONG_ANSWER || kind == ENDING_SILENT ||
+	    (kind == ENDING_NO_ANSWER && first_violation(run) != NULL))
+		return NULL;
+	more = strchr(mishap->how, '\n');
+	text = arena_printf(arena, "%s%s%s", more != NULL ? more + 1 : "", more != NULL && more[1] != '\0' ? "\n" : "",
+	    mishap->remains.advice);
+	length = strlen(text);
+	while (length > 0 && text[length - 1] == '\n')
+		text[--length] = '\0';
+	text[0] = (char)toupper((unsigned char)text[0]);
+	return length > 0 ? text : NULL;
+}
+
+/* ---- claims ------------------------------------------------------------------------------ */
+
+void
+finding_of_claim(struct finding *finding, const struct claims *claims)
+{
+	const struct claim *before = &claims->sides[0], *after = &claims->sides[1];
+
+	if (claims->kind == CLAIM_ASSERTION) {
+		finding_printf(finding, title, "An assertion of %s has failed: %s", after->by.node, claims->broken);
+		finding->promised = "Everything that a node asserts is true.";
+		finding_moment(finding, after->by.time, after->by.node, "finds it false");
+		return;
+	}
+	for (const struct claim *side = before; side <= after; side++)
+		finding_moment(
+		    finding, side->by.time, side->by.node, arena_printf(finding->arena, "claims %s", side->value));
+	if (claims->kind == CLAIM_EQUAL) {
+		finding_printf(finding, title, "Two values were claimed for %s", claims->broken);
+		finding->promised = "All claims for one key have the same value.";
+		return;
+	}
+	finding_printf(finding, title, "At %s, %s has decreased from %s to %s", after->by.node, claims->broken,
+	    before->value, after->value);
+	finding->seen = claims_span_restart(claims) ? "The node was restarted in between." : NULL;
+	finding->promised = claims->kind == CLAIM_DURABLE
+				? "The node claims that this value never decreases, even across restarts."
+				: "The node claims that this value never decreases until it is restarted.";
+}
+
+/* ---- errors that a node survives ------------------------------------------------------------ */
+
+/* Returns a runtime's report among the lines that a node has printed, or NULL. Ours logs a message without a route. */
+static const char *
+error_of(struct arena *arena, const struct remarks *remarks, const char *node)
+{
+	const char *unhandled = NULL;
+	struct buffer lines = {0};
+	struct traceback traceback;
+
+	for (const struct remark *remark = remarks->items; remark < remarks->items + remarks->count; remark++) {
+		if (remark->kind != REMARK_PRINT || strcmp(remark->at.node, node) != 0)
+			continue;
+		buffer_printf(&lines, "%s\n", remark->text);
+		if (unhandled == NULL && strstr(remark->text, NODE_DROPPED) != NULL &&
+		    strstr(remark->text, NODE_UNKNOWN_TYPE) != NULL)
+			unhandled = remark->text;
+	}
+	traceback = traceback_find(arena, buffer_string(&lines));
+	buffer_free(&lines);
+	return traceback.recognised ? traceback.lines : unhandled;
+}
+
+void
+finding_add_exception(struct finding *finding, const struct run *run, const struct cluster_options *cluster)
+{
+	for (int i = 0; finding->printed == NULL && run->remarks.count > 0 && i < cluster->node_count; i++)
+		if ((finding->printed = error_of(finding->arena, &run->remarks, cluster->nodes[i])) != NULL)
+			finding->seen = words_join(finding->arena, finding->seen, "\n",
+			    arena_printf(finding->arena, "%s printed the error below, and ran on.", cluster->nodes[i]));
+}

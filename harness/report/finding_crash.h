@@ -1,0 +1,17 @@
+/* The findings that only a run which has just ended can give, since its results do not have them. */
+#ifndef FINDING_CRASH_H
+#define FINDING_CRASH_H
+
+#include "harness/explain/finding.h"
+#include "harness/run/run.h"
+
+/* Of a node that crashed, hung, was not set up or never answered. Returns false if the run has no such mishap. */
+bool finding_of_crash(struct finding *, const struct run *);
+/* Returns the advice that the run's report has for its mishap, in the arena, or NULL. */
+const char *finding_crash_advice(struct arena *, const struct run *);
+/* Of a claim that is broken. */
+void finding_of_claim(struct finding *, const struct claims *);
+/* An exception may end only one thread. Adds the first one that a node has printed, unless lines are there already. */
+void finding_add_exception(struct finding *, const struct run *, const struct cluster_options *);
+
+#endif

@@ -1,0 +1,308 @@
+/* Explains a run that has just ended, and writes its pages. */
+#include "finding_crash.h"
+#include "harness/explain/finding_run.h"
+#include "harness/os/os.h"
+#include "harness/run/budget.h"
+#include "harness/run/workload.h"
+#include "harness/shell/shell_words.h"
+#include "output_file.h"
+#include "pages.h"
+#include "report.h"
+#include "scene.h"
+#include "store_index.h"
+#include "stored_run.h"
+
+/* ---- the messages ------------------------------------------------------------------------ */
+
+static bool
+can_run_again(const struct run *run, const struct test_options *options)
+{
+	const bool met_given_limit = run->cut == CUT_MESSAGES && options->schedule.message_limit > 0;
+	const enum ending_kind ending = run->mishap.ending.kind;
+
+	if (!server_is_simulated(&options->cluster.node) || (run->cut != CUT_NONE && !met_given_limit) ||
+	    budget_time_left() <= 0)
+		return false;
+	/* A flood, or a node that hung or was stopped, would take as long again. */
+	return options->transcript || (run->net.all.sent <= TRACE_MESSAGES_MAX &&
+					  (!run->crashed || ending == ENDING_EXITED || ending == ENDING_SIGNALLED));
+}
+
+/* A simulation without a store has kept no messages. It is done once more to get them: it is the same again. */
+static FILE *
+run_again(struct run *again, const struct run *run, const struct test_options *options)
+{
+	struct test_options test = *options;
+
+	if (!can_run_again(run, options) || (test.messages = tmpfile()) == NULL)
+		return NULL;
+	test.quiet = true;
+	test.trace = test.log_net_send = test.log_net_recv = false;
+	test.store = NULL;
+	test.repeat = NULL; /* it only works for options from the command line, not for a copy */
+	run_test(again, &test);
+	rewind(test.messages);
+	/* How far a node gets before it counts as hung depends on the machine. */
+	if (again->hash == run->hash ||
+	    (again->mishap.ending.kind == ENDING_HUNG && run->mishap.ending.kind == ENDING_HUNG))
+		return test.messages;
+	fclose(test.messages);
+	run_free(again);
+	return NULL;
+}
+
+/* `again` gets the run that was made for the purpose, if any. What was read before an error still counts. */
+static void
+read_messages(struct trace *trace, struct run *again, const struct run *run, const struct test_options *options)
+{
+	struct buffer path = {0}, error = {0};
+	FILE *file;
+
+	if (run->store_path.length > 0)
+		buffer_printf(&path, "%.*s/messages.jsonl", (int)run->store_path.length, run->store_path.bytes);
+	if ((file = path.length > 0 ? fopen(buffer_string(&path), "re") : run_again(again, run, options)) != NULL) {
+		trace_read(trace, file, &error);
+		fclose(file);
+	}
+	buffer_free(&path);
+	buffer_free(&error);
+}
+
+/* ---- the explanation ---------------------------------------------------------------------- */
+
+static struct evidence
+evidence_of(const struct run *run, const struct workload *workload)
+{
+	return (struct evidence){
+	    .explainer = &workload->checker.explain,
+	    .history = &run->history,
+	    .results = run->results,
+	    .refusals = workload->liveness.answers,
+	};
+}
+
+bool
+report_is_too_short(const struct run *run)
+{
+	struct evidence evidence;
+
+	if (run->results == NULL || run->workload == NULL)
+		return false;
+	evidence = evidence_of(run, run->workload);
+	return evidence_is_too_short(&evidence);
+}
+
+/* `logged` is the same run, with what its nodes have printed. */
+static void
+find_failure(struct explanation *e, const struct run *run, const struct run *logged, const struct test_options *options)
+{
+	struct evidence evidence = evidence_of(run, options->workload);
+	struct finding *finding = &e->finding;
+
+	evidence.check = &options->check;
+	evidence.ignores_stats = options->brief;
+	if (run->crashed) {
+		if (finding_of_crash(finding, run) &&
+		    (finding->fact == NULL || run->mishap.ending.kind != ENDING_NO_ANSWER))
+			e->advice = finding_crash_advice(&e->arena, run);
+		return;
+	}
+	if (run->claims.broken != NULL)
+		finding_of_claim(finding, &run->claims);
+	else if (run->results != NULL && !finding_of_run(finding, &evidence))
+		finding_of_crash(finding, run);
+	if (finding->from_ns < finding->to_ns && finding->op_count > 0 && options->latency.mean_ms > 0)
+		finding->seen = words_join(&e->arena, finding->seen, " ",
+		    arena_printf(
+			&e->arena, "The test adds latency (--latency %lld).", (long long)options->latency.mean_ms));
+	finding_add_exception(finding, logged, &options->cluster);
+}
+
+/* Only a linked node is certainly the one that the workload's table means. */
+static const char *
+find_caveat(struct explanation *e, const struct test_options *options)
+{
+	const struct promise *promise = promise_find(options->workload, options->program_name);
+	const char *beyond[FAULT_ROWS];
+	unsigned claimed = 0;
+	size_t count = 0;
+
+	if (promise == &promise_unlisted || options->cluster.node.program == NULL)
+		return NULL;
+	for (int kind = 0; kind < FAULT_KINDS; kind++)
+		claimed |= promise_includes(promise, faults[kind].name) ? FAULT_BIT(kind) : 0;
+	for (enum fault_kind kind = 0; kind < FAULT_ROWS; kind++) {
+		bool has_hit = false;
+
+		for (size_t i = 1; i <= e->transcript.count; i++)
+			has_hit |= e->transcript.rows[i].kind == TRANSCRIPT_FAULT &&
+				   strcmp(e->transcript.rows[i].op->f, faults[kind].start_f) == 0;
+		if (has_hit && !faults_allow(claimed, kind))
+			beyond[count++] = faults[kind].name;
+	}
+	return count == 0 ? NULL
+			  : arena_printf(&e->arena, "This run has faults that %s does not claim to tolerate: %s.",
+				options->program_name, words_list(&e->arena, beyond, count));
+}
+
+void
+report_finish(struct explanation *e, const struct test_options *options)
+{
+	e->caveat = find_caveat(e, options);
+	e->is_whole = options->transcript;
+	explanation_finish(e);
+}
+
+/* ---- its views ---------------------------------------------------------------------------- */
+
+static bool
+write_text(const char *directory, const char *name, const char *text, struct buffer *error)
+{
+	FILE *file = output_open(directory, name);
+
+	if (file != NULL)
+		fputs(text, file);
+	return output_close(file, directory, name, error);
+}
+
+static bool
+store_explanation(const struct recording *r, const char *directory, struct buffer *error)
+{
+	struct arena *arena = r->explanation->finding.arena;
+	const char *cause = r->explanation->cause != NULL ? cause_words(arena, r->explanation->cause) : NULL;
+	struct buffer json = {0};
+
+	explanation_write(&json, r->explanation);
+	return write_text(directory, EXPLANATION_FILE, words_take(arena, &json), error) &&
+	       (cause == NULL || write_text(directory, STORED_CAUSE, cause, error)) &&
+	       screen_save(r->screen, directory, error);
+}
+
+static struct recording
+recording_of(const struct run *run, const struct test_options *options, const struct trace *trace, const char *verdict)
+{
+	return (struct recording){
+	    .workload = options->workload,
+	    .program = options->program_name,
+	    .verdict = verdict,
+	    .history = &run->history,
+	    .results = run->results,
+	    .trace = trace,
+	    .sent = run->net.all.sent,
+	    .simulated = server_is_simulated(&options->cluster.node),
+	    .remarks = &run->remarks,
+	    .claims = &run->claims,
+	};
+}
+
+static void
+write_pages(const struct run *run, const struct test_options *options, struct recording *recording)
+{
+	struct buffer command = {0}, error = {0}, directory = {0};
+
+	if (run->store_path.length == 0)
+		return;
+	buffer_append(&directory, run->store_path.bytes, run->store_path.length);
+	if (options->repeat != NULL && options->repeat(options, false, &command))
+		recording->command = buffer_string(&command);
+	if (!pages_write(recording, buffer_string(&directory), &error) ||
+	    (options->called_maelstrom && !pages_write_as_maelstrom(recording, buffer_string(&directory), &error)) ||
+	    (recording->explanation != NULL && !store_explanation(recording, buffer_string(&directory), &error)) ||
+	    !index_write(options->store, &error))
+		printf("%s\n", buffer_string(&error));
+	buffer_free(&command);
+	buffer_free(&error);
+	buffer_free(&directory);
+}
+
+/* Finishes the explanation, and lays it out. A run in real time cannot be replayed, so its rows come from the store. */
+static void
+fill_screen(struct screen *screen, struct explanation *e, const struct run *run, const struct test_options *options,
+    bool failed)
+{
+	struct buffer command = {0};
+
+	report_finish(e, options);
+	screen_add_all(screen, run->footer);
+	screen_add_explanation(screen, e, failed ? options->workload : NULL);
+	if (e->slice.left_out == 0 || server_is_simulated(&options->cluster.node) || run->results == NULL ||
+	    run->store_path.length == 0)
+		return;
+	shell_words_quote(&command, os_arguments[0]);
+	buffer_append_string(&command, " why --transcript ");
+	shell_words_quote(&command, arena_copy(&e->arena, run->store_path.bytes, run->store_path.length));
+	screen_add(screen, SCREEN_ALL_ROWS, words_take(&e->arena, &command));
+}
+
+void
+report_own_verdict(const struct run *run, const struct test_options *options, const struct trace *trace,
+    const struct finding *finding, struct screen *screen)
+{
+	struct explanation e;
+	struct recording recording;
+
+	explanation_begin(&e, &run->history, trace);
+	e.finding = *finding;
+	fill_screen(screen, &e, run, options, true);
+	recording = recording_of(run, options, trace, arena_printf(&e.arena, "Failed: %s.", finding->title));
+	recording.failed = true;
+	recording.explanation = &e;
+	recording.screen = screen;
+	write_pages(run, options, &recording);
+	explanation_free(&e);
+}
+
+void
+report_explain_unsuccessful(const struct run *run, const struct test_options *options, struct screen *screen)
+{
+	const struct evidence evidence = evidence_of(run, options->workload);
+	struct trace trace = {0};
+	struct run again = {0};
+	struct explanation e;
+
+	read_messages(&trace, &again, run, options);
+	explanation_begin(&e, &run->history, &trace);
+	if (!finding_of_silence(&e.finding, &evidence) && !finding_of_never(&e.finding, &evidence, evidence_has_failed))
+		finding_of_failed(
+		    &e.finding, &evidence, evidence_first_failure(&evidence, evidence_has_failed), "The first failure");
+	fill_screen(screen, &e, run, options, true);
+	explanation_free(&e);
+	trace_free(&trace);
+	run_free(&again);
+}
+
+void
+report_explain(const struct run *run, const struct test_options *options, struct screen *screen)
+{
+	const bool stored = run->store_path.length > 0, failed = run->crashed || run->verdict != VERDICT_VALID;
+	const bool has_rows = failed || options->transcript;
+	struct trace trace = {.limit = has_rows ? TRACE_MESSAGES_MAX : SCENE_MESSAGES, .brief = !has_rows};
+	struct explanation e = {0};
+	struct screen lines = {0};
+	struct run again = {0};
+	struct recording recording;
+
+	if (!stored && (screen == NULL || !has_rows))
+		return;
+	read_messages(&trace, &again, run, options);
+	if (has_rows) {
+		explanation_begin(&e, &run->history, &trace);
+		find_failure(&e, run, stored ? run : &again, options);
+		if (failed && e.finding.title == NULL)
+			e.finding.title = report_verdict(&e.arena, run);
+		/* The rows of the cause are those of another run if the program does not repeat itself. */
+		e.cause =
+		    run->cause != NULL && run->cause->hash == run->hash && trace.message_count > 0 ? run->cause : NULL;
+		fill_screen(&lines, &e, run, options, failed);
+	}
+	recording = recording_of(run, options, &trace, report_verdict(&e.arena, run));
+	recording.explanation = failed ? &e : NULL;
+	recording.screen = &lines;
+	write_pages(run, options, &recording);
+	if (screen != NULL)
+		screen_add_all(screen, &lines);
+	screen_free(&lines);
+	explanation_free(&e);
+	trace_free(&trace);
+	run_free(&again);
+}

@@ -1,0 +1,94 @@
+/* Lays out an explanation as the lines of a screen, with its rows in columns. */
+#include <sys/param.h>
+
+#include <unistd.h>
+
+#include "harness/os/home.h"
+#include "harness/run/workload.h"
+#include "screen.h"
+
+/* Longer texts do not widen their column. */
+#define WHO_WIDTH  14
+#define WHAT_WIDTH 42
+
+struct columns {
+	int number, who, what;
+};
+
+static struct columns
+measure(const struct explanation *e)
+{
+	struct columns widths = {.number = snprintf(NULL, 0, "%2zu", e->transcript.count)};
+
+	for (const struct explanation_row *row = e->rows; row < e->rows + e->row_count; row++) {
+		if (strlen(row->who) <= WHO_WIDTH)
+			widths.who = MAX(widths.who, (int)strlen(row->who));
+		if (strlen(row->what) <= WHAT_WIDTH && *row->who != '\0')
+			widths.what = MAX(widths.what, (int)strlen(row->what));
+	}
+	return widths;
+}
+
+static void
+add_row(struct screen *screen, struct arena *arena, const struct explanation_row *row, struct columns widths)
+{
+	const bool is_marked = row->shown == NULL || row->shown->is_witness, is_event = *row->who == '\0';
+	const char *notes = *row->notes != '\0' ? arena_printf(arena, "(%s)", row->notes) : "";
+	const char *rest = words_join(arena, row->outcome, "  ", notes), *text = row->what;
+
+	if (!is_event)
+		text =
+		    arena_printf(arena, "%-*s  %-*s", widths.who, row->who, *rest != '\0' ? widths.what : 0, row->what);
+	text = arena_printf(arena, "%c %*s %9s  %s", is_marked ? '>' : ' ', widths.number,
+	    row->shown != NULL ? arena_printf(arena, "%zu", row->shown->number) : "",
+	    row->time_ns >= 0 ? words_time(arena, row->time_ns) : "set-up", words_join(arena, text, "  ", rest));
+	if (is_marked)
+		screen_add_at(screen, SCREEN_WITNESS, row->time_ns, text);
+	else
+		screen_add_at(screen, is_event ? SCREEN_FAULT : SCREEN_MESSAGE, row->time_ns, text);
+}
+
+static const char *
+extent_words(struct arena *arena, const struct explanation *e)
+{
+	const struct trace *trace = e->transcript.trace;
+	const struct slice *slice = &e->slice;
+	const char *extent = trace_is_whole(trace) ? "This is the whole run:" : "These are all rows:";
+
+	if (slice->left_out > 0)
+		extent = arena_printf(arena, "These are the nearest rows. %zu of %zu are left out%s:", slice->left_out,
+		    e->transcript.count,
+		    slice->faults_left_out > 0
+			? arena_printf(arena, ", with %s", words_count(arena, slice->faults_left_out, "fault"))
+			: "");
+	if (trace->message_count == 0)
+		return arena_printf(arena, "There is no log of messages, only the history. %s", extent);
+	if (!trace_is_whole(trace))
+		return arena_printf(arena, "Only the first %zu messages were read. %s", trace->message_count, extent);
+	return extent;
+}
+
+void
+screen_add_explanation(struct screen *screen, const struct explanation *e, const struct workload *workload)
+{
+	const struct columns widths = measure(e);
+	struct arena arena = {0};
+
+	screen_add(screen, SCREEN_CAVEAT, e->caveat);
+	screen_add(screen, SCREEN_TITLE, e->finding.title);
+	screen_add(screen, SCREEN_SEEN, e->finding.seen);
+	screen_add(screen, SCREEN_EXPECTED, e->finding.promised);
+	screen_add(screen, SCREEN_EXTENT, e->transcript.count > 0 ? extent_words(&arena, e) : NULL);
+	for (size_t i = 0; i < e->row_count; i++)
+		add_row(screen, &arena, &e->rows[i], widths);
+	screen_add(screen, SCREEN_PRINTED, e->finding.printed);
+	screen_add(screen, SCREEN_CAUSE, e->cause != NULL ? cause_words(&arena, e->cause) : NULL);
+	screen_add(screen, SCREEN_HINT, e->advice);
+	for (const struct workload *const *own = workloads; *own != NULL; own++) {
+		const char *page = arena_printf(&arena, "%s/%s/README.md", home_path(HOME_WORKLOADS), (*own)->name);
+
+		if (*own == workload && access(page, R_OK) == 0)
+			screen_add(screen, SCREEN_MISTAKES, arena_printf(&arena, "%s#usual-mistakes", page));
+	}
+	arena_free(&arena);
+}
