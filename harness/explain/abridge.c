@@ -6,7 +6,7 @@
 #include "harness/value/excerpt.h"
 
 #define ITEM_BYTES    8 /* of a string count as one item */
-#define RECORD_FIELDS 8 /* a map with no more keeps all of them, while it can shorten their values */
+#define RECORD_FIELDS 8 /* a record keeps all its items, and only shortens them */
 #define COPIES_KEPT   2 /* items of one collection that are kept for the same value of the finding */
 #define KEPT_VALUES   (FINDING_SUBJECTS + 2)
 #define NAME_BYTES    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
@@ -54,12 +54,22 @@ write_key(struct abridging *a, const struct value *key, int depth)
 	buffer_append_string(&a->text, ": ");
 }
 
+/* A short map, or a short list of numbers, has a meaning for each place. */
+static bool
+is_record(const struct value *all, size_t count)
+{
+	for (size_t i = 0; all->type != VALUE_MAP && i < MIN(count, RECORD_FIELDS); i++)
+		if (value_at(all, i)->type != VALUE_INT)
+			return false;
+	return count <= RECORD_FIELDS;
+}
+
 static void
 write_items(struct abridging *a, const struct value *all, int depth)
 {
 	const bool is_map = all->type == VALUE_MAP;
 	const size_t step = is_map ? 2 : 1, count = all->count / step;
-	const bool is_whole = count <= 2 * a->ends + 1 || (is_map && (depth == 0 || count <= RECORD_FIELDS));
+	const bool is_whole = count <= 2 * a->ends + 1 || (is_map && depth == 0) || is_record(all, count);
 	int copies[KEPT_VALUES] = {0};
 	bool was_shown = true;
 
