@@ -3,6 +3,8 @@
 
 #include <sys/param.h>
 
+#include <ctype.h>
+
 #include "harness/value/excerpt.h"
 
 #define ITEM_BYTES    8 /* of a string count as one item */
@@ -43,11 +45,12 @@ is_kept(const struct abridging *a, const struct value *item, int copies[KEPT_VAL
 	return kept;
 }
 
+/* A key such as "7" keeps its quotes, since it is no number. */
 static void
 write_key(struct abridging *a, const struct value *key, int depth)
 {
-	if (key->type == VALUE_STRING && key->length > 0 && key->length <= RECORD_FIELDS * ITEM_BYTES &&
-	    strspn(key->text, NAME_BYTES) == key->length)
+	if (key->type == VALUE_STRING && isalpha((unsigned char)key->text[0]) &&
+	    key->length <= RECORD_FIELDS * ITEM_BYTES && strspn(key->text, NAME_BYTES) == key->length)
 		buffer_append_string(&a->text, key->text);
 	else
 		write_value(a, key, depth);

@@ -1,7 +1,7 @@
 /*
  * Walks through the events once forwards and once backwards. Each node has a distance as well. A near message lowers
- * it, each further event at the node raises it, and each message there takes it on. A recorded cause, or the request of
- * a reply, is one step away however much lies between.
+ * it, each further event at the node raises it, and each message there takes it on. A recorded cause, the request of
+ * a reply, and the lost message that a retry repeats are one step away, however much lies between.
  */
 #include "distance.h"
 
@@ -16,6 +16,7 @@ struct walk {
 	const struct fold *folds;
 	int64_t *messages;       /* their distances */
 	struct number_map nodes; /* theirs, at the present event */
+	struct number_map lost;  /* those of the lost messages so far, by their links and contents */
 	int64_t elsewhere;       /* that of the nodes that are not in the map yet */
 };
 
@@ -51,6 +52,19 @@ follow(const struct walk *w, const struct trace_message *earlier, const struct t
 }
 
 static void
+follow_retry(struct walk *w, const struct trace_message *m)
+{
+	const uint64_t key = digest_number(trace_link(w->t->trace, m), trace_content(m));
+	int64_t *lost;
+
+	if (m->dropped == NULL && !number_map_has(&w->lost, key))
+		return;
+	lost = number_map_add(&w->lost, key, DISTANCE_FAR);
+	lower(distance_of(w, m), *lost + 1);
+	*lost = m->dropped != NULL ? MIN(*lost, *distance_of(w, m)) : DISTANCE_FAR;
+}
+
+static void
 visit(struct walk *w, const struct trace_event *event, bool forwards)
 {
 	const struct trace_message *m = &w->t->trace->messages[event->message];
@@ -67,8 +81,12 @@ visit(struct walk *w, const struct trace_event *event, bool forwards)
 	if (event->what == TRACE_SEND) {
 		follow(w, trace_cause(w->t->trace, m), m, forwards);
 		follow(w, entry->request, m, forwards);
+		if (forwards && entry->request == NULL)
+			follow_retry(w, m);
 	}
-	if (event->what == TRACE_RECEIVE ? forwards || *distance_of(w, m) == 0 : !forwards && event->what == TRACE_SEND)
+	/* A message passes its distance on where the walk leaves it. A request without a reply has a past, too. */
+	if (event->what == (forwards ? TRACE_RECEIVE : TRACE_SEND) ||
+	    (event->what == TRACE_RECEIVE && *distance_of(w, m) == 0))
 		lower(node, *distance_of(w, m));
 }
 
@@ -134,6 +152,7 @@ distance_of_rows(struct arena *arena, const struct transcript *t, const struct f
 		w.messages[i] = t->entries[i].row != 0 && is_origin[t->entries[i].row] ? 0 : DISTANCE_FAR;
 	for (end = 0; end < trace->event_count && trace->events[end].time_ns <= end_ns; end++)
 		visit(&w, &trace->events[end], true);
+	number_map_free(&w.lost);
 	number_map_free(&w.nodes);
 	/* Any node may keep a stall going, also one that the witnesses never hear of. */
 	if (finding->from_ns < finding->to_ns || end_ns == INT64_MAX)

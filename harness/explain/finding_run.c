@@ -7,6 +7,39 @@
 
 /* ---- too many messages ------------------------------------------------------------------- */
 
+static bool
+is_server_request(const struct transcript *t, const struct trace_message *m)
+{
+	return trace_is_inside(t->trace, m) && transcript_entry(t, m)->request == NULL;
+}
+
+/* Makes witnesses of the first and the last copy of the body that servers have sent most often. */
+static void
+tell_commonest(struct finding *finding)
+{
+	const struct transcript *t = finding->transcript;
+	const struct trace_message *last = NULL, *end = t->trace->messages + t->trace->message_count;
+	struct number_map counts = {0}, links = {0};
+	int64_t most = 0;
+
+	for (const struct trace_message *m = t->trace->messages; m < end; m++)
+		if (is_server_request(t, m) && ++*number_map_add(&counts, trace_content(m), 0) > most) {
+			most++;
+			last = m;
+		}
+	for (const struct trace_message *m = t->trace->messages; most > 1 && m <= last; m++) {
+		if (!is_server_request(t, m) || trace_content(m) != trace_content(last))
+			continue;
+		finding_message(finding, links.count == 0 || m == last ? m : NULL);
+		number_map_add(&links, trace_link(t->trace, m), 0);
+	}
+	if (most > 1)
+		finding_printf(finding, seen, "%s The marked request was sent most often: %" PRId64 " times, on %s.",
+		    finding->seen, most, words_count(finding->arena, links.count, "link"));
+	number_map_free(&counts);
+	number_map_free(&links);
+}
+
 void
 finding_of_traffic(struct finding *finding)
 {
@@ -14,6 +47,7 @@ finding_of_traffic(struct finding *finding)
 	size_t *counts = arena_zero(finding->arena, trace->message_count * sizeof(*counts)), total = 0;
 	struct value_table types = {0};
 	const char **parts;
+	int64_t end_ns = 0;
 
 	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++) {
 		const struct value *type = value_get(m->body, "type");
@@ -22,7 +56,7 @@ finding_of_traffic(struct finding *finding)
 			continue;
 		counts[value_table_add(&types, type != NULL ? type : &value_nil)]++;
 		total++;
-		finding->to_ns = m->sent_ns;
+		end_ns = m->sent_ns;
 	}
 	parts = arena_alloc(finding->arena, types.count * sizeof(*parts));
 	for (size_t i = 0; i < types.count; i++)
@@ -30,8 +64,9 @@ finding_of_traffic(struct finding *finding)
 		    arena_printf(finding->arena, "%zu %s", counts[i], words_value(finding->arena, types.values[i]));
 	if (total > 0)
 		finding_printf(finding, seen, "Servers sent %zu messages in %s: %s.", total,
-		    words_time(finding->arena, finding->to_ns), words_list(finding->arena, parts, types.count));
+		    words_time(finding->arena, end_ns), words_list(finding->arena, parts, types.count));
 	value_table_free(&types);
+	tell_commonest(finding);
 }
 
 static bool

@@ -113,22 +113,23 @@ static void
 offer_replay(
     const struct submission *s, const struct stage *stage, const struct options *options, struct screen *screen)
 {
+	struct options whole = *options;
 	struct buffer text = {0};
 
 	if (stage->task == TASK_BREAK) {
 		screen_add(
 		    screen, SCREEN_REPLAY, scenario_command(s->arena, folder_path(s->arena, s->out, "scenario"), NULL));
-	} else if (s->confine == NULL) {
-		struct options whole = *options;
-
-		whole.test.transcript = true;
-		options_command(&whole, options->test.seed, &text);
+		return;
+	}
+	whole.test.transcript = true;
+	options_command(&whole, options->test.seed, &text);
+	if (s->confine == NULL) {
 		folder_write(s->arena, s->out, REPLAY, arena_printf(s->arena, "%s\n", buffer_string(&text)));
 		text.length = 0;
 		buffer_append_string(&text, "sh ");
 		shell_words_quote(&text, folder_path(s->arena, s->out, REPLAY));
-		screen_add(screen, SCREEN_REPLAY, buffer_string(&text));
 	}
+	screen_add(screen, SCREEN_REPLAY, buffer_string(&text));
 	buffer_free(&text);
 }
 
@@ -162,6 +163,7 @@ attempt_run(const struct submission *s, const struct stage *stage, const struct 
 		why = screen_text(s->arena, &screen, SCREEN_TITLE);
 		if (why == NULL && run_exit_status(&run) != 0)
 			why = report_verdict(s->arena, &run);
+		screen_remove(&screen, SCREEN_REPLAY); /* students get this text while the seed is still a secret */
 		screen_print(&screen, stdout);
 	}
 	screen_free(&screen);

@@ -33,7 +33,7 @@ if has python3; then
 		check "$way passes" keep -q --seeds "1..$([ -n "${ALL:-}" ] && echo 300 || echo 3)" -- $way
 	done
 	check 'kills alone lose nothing' keep -q --seeds 1..3 --nemesis kill -- journal-unsynced
-	check 'the cause' says 1 'With --keep-unsynced the run is valid' keep --time-limit 4 --rate 5 --seeds 1..30 -- journal-unsynced
+	check 'the cause' says 1 'with --keep-unsynced the run is valid' unwrapped keep --time-limit 4 --rate 5 --seeds 1..30 -- journal-unsynced
 	check 'its scenario shows the loss' says 1 'the power fails: set loses writes' "$eddy" sim --replay "$scratch/scenario" --trace
 
 	for way in journal whole sqlite; do

@@ -44,8 +44,8 @@ fi
 
 check 'gossip passes 3c' says 0 'messages between servers per operation +[0-9.]+ +[0-9.]+$' in_python 3c ''
 check 'sending once passes 3b' in_python 3b once
-check 'but not 3c' says 1 'was acknowledged, but never reached' in_python 3c once
-check 'the short command, with words for the program' says 1 '^Hint: .* once and never retried' \
+check 'but not 3c' says 1 'was acknowledged, but is missing' in_python 3c once
+check 'the short command, with words for the program' says 1 'n. -> n. .* lost \(partition\)' \
 	"$eddy" glomers 3c "$python" "$root/tests/labs/glomers/node.py" once
 check '-v has the checkers' says 1 'workload +invalid' "$eddy" glomers 3c "$nodes/../broken/broadcast-once" -v
 check 'the results of other challenges stay' test -s eddy-results/glomers/3b-test/latest/results.json
@@ -53,10 +53,10 @@ check 'a failure keeps its messages' test -s eddy-results/glomers/3c-test/latest
 check 'a value read twice is only a warning' says 0 'PASSED, but .* more than once' in_python 3a twice
 check 'and so is a stray reply' says 0 'PASSED, but n0 sent read_ok' in_python 3a strays
 check 'time-outs count as waits' says 0 'longest wait of a client, ms +5000' in_python 3a drops
-check 'the first of many is explained' says 0 '^The first time-out without a fault: n0 did not answer a broadcast' \
+check 'the first of many is explained' says 0 '^The first time-out without a fault: a broadcast at n0 timed out' \
 	in_python 3a tires
-check 'and the first of many errors' says 0 '^Many operations failed. The first: ' in_python 3a refuses
-check 'so is the first error 13' says 0 '^The first error 13: ' in_python 3a throws
+check 'and the first of many errors' says 0 '^Many operations failed, such as this one: ' in_python 3a refuses
+check 'so is the first error 13' says 0 '^> .* error .code: 13, text: .oops' in_python 3a throws
 check 'an exception in a thread is shown' says 1 '^  . RuntimeError: the gossip ends' in_python 3b thread-dies
 check 'claims do not count' in_python 3a claims
 check 'text on stdout silences the node' says 1 '^n0 printed .* stdout is for messages only' in_python 3a prints
@@ -68,9 +68,10 @@ check 'a crash at work is final' says 1 '^Replay .* sim -w echo' glomers --stage
 glomers --stage 3d --bin "$nodes/broadcast" -- --batch-ms 1100 --collect-ms 500 >slow
 check 'a bound decides' test $? -eq 1
 check 'and is named' grep -e 'misses a bound. Median latency .* is not < 400' slow
-check 'with the way of the slowest value' grep -e '^The slowest value, [0-9]*, took [0-9] hops to reach' slow
-check 'and where it waited' grep -e '^Hint: A value waits at each hop' slow
-check 'too many messages get their reason' says 1 '^Hint: Retries are not the problem' \
+check 'with the slowest value' grep -e '^The slowest value, [0-9]*, was acknowledged (row [0-9]*)' slow
+slowest=$(sed -n 's/^The slowest value, \([0-9]*\),.*/\1/p' slow)
+check 'and a message that carried it' says 0 "entries: .([0-9.]+,)*${slowest}[],]" unwrapped cat slow
+check 'too many messages are counted' says 1 '^Servers sent [0-9]+ messages in .*: [0-9]+ "log"' \
 	glomers --stage 3e --bin "$nodes/broadcast-flood"
 check 'a long test that fails early ends early' says 1 'FAILED in the first 2 s of the test$' \
 	glomers --stage 2 --bin "$nodes/../broken/unique-ids-counter"
@@ -134,10 +135,11 @@ check 'retries in the order of arrival are enough' in_txn '' --strict --seeds 1.
 check 'storing nothing is a warning' says 0 'no read ever saw a write.*never exchanged a message' in_txn forgets
 check 'so is not replicating' says 0 'no write at n. was ever read at n.' in_txn alone --store aside
 check 'and its reads are off the record' expect 1 grep -Eq ':time [0-9]{11}' aside/latest/history.edn
-check '--strict demands the write' says 1 'acknowledged a write to key .* cannot read it' \
+check '--strict demands the write' says 1 'A write to key .* at (n.) is not visible at \1' \
 	in_txn forgets --strict --minimise-budget 0
-check 'sending once loses one' says 1 'send it again|again from a timer' in_txn once --strict --minimise-budget 0
-check 'retries that arrive in vain get no such hint' says 1 'the key and the value occur' \
+check 'sending once loses one' says 1 'writes: ..11.: 1.. +lost .partition.$' \
+	in_txn once --strict --minimise-budget 0
+check 'retries that arrive in vain are shown' says 1 'writes: ..11.: 1..( +[^l ].*)?$' \
 	in_txn strings --strict --minimise-budget 0
 cat >one-write <<EOF
 format 2
@@ -153,7 +155,8 @@ check 'a kill excuses a missing write' "$eddy" sim --replay one-write
 check 'a run without faults names the lag as untried' says 0 '^Not tried: a request to a service .* --nemesis lag .* --key-count 1 ' \
 	simulate log.py skips -w kafka --time-limit 1 --rate 50
 check 'a poll may stop at a gap' in_log stops
-check 'but not read on' says 1 'which was taken but not yet written' in_log skips
+check 'but not read on' says 1 'skipped message .* write_ok .arrives after row .* error .code: 20' \
+	unwrapped in_log skips
 
 check 'nodes that hang are named' says 2 'n0 and n1 stopped answering by [0-9.]+ s' \
 	simulate txn.py hangs -w txn-rw-register --consistency-models read-committed --time-limit 20 --rate 20

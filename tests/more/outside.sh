@@ -129,6 +129,6 @@ check 'its page has them, too' grep -q 'came out twice' store/queue/latest/repor
 check 'a right node passes it' says 0 '^Valid' "$eddy" sim --replay small -- -S "$scratch/solved/node.py"
 rm -r queue
 check 'eddy why needs no program' says 0 'came out twice' "$eddy" why -w ./queue
-element=$(sed -n 's/.* \([0-9]*\) came out twice.*/\1/p' "$said")
+element=$(sed -n 's/^[^0-9]*\([0-9]*\) came out twice.*/\1/p' "$said")
 check 'and follows an element' says 0 "$element is in the value of 3 operations" "$eddy" why "$element"
 finish

@@ -205,7 +205,7 @@ class Tests:
         )  # fmt: skip
         self.open_report(run)
         broken = node.startswith("broken:")
-        assert self.browser.run("document.querySelector('.story') !== null") == broken, "an explanation"
+        assert self.browser.run("document.querySelector('.explanation') !== null") == broken, "an explanation"
         assert len(self.browser.screenshot()) > 3 * self.blank, "the picture is blank"
         for name in ("timeline.html", "messages.svg", "latency-raw.svg", "latency-quantiles.svg", "rate.svg"):
             self.browser.open((run / name).as_uri())
@@ -258,6 +258,7 @@ class Tests:
         assert "\n".join(events) in (ROOT / "docs" / "page.md").read_text(), f"docs/page.md does not show {events}"
         assert events == [
             "0.389 s n2 is leader, term 1",
+            "0.729 s c6 (process 2) at n2: write [0,1] → ok",
             "1.363 s n1 is leader, term 2",
             "1.827 s n2 is leader, term 4",
             "1.867 s c6 (process 2) at n2: write [0,2] → ok",
@@ -266,7 +267,7 @@ class Tests:
             "3.220 s c8 (process 4) at n1: read [0,1] → ok",
         ], events
         assert {f"leader, term {term}" for term in (1, 2, 4, 6)} <= set(browser.sees("#overview text"))
-        assert "Cause" in browser.sees(".story dt") and browser.sees(".verdict.invalid")
+        assert "Cause" in browser.sees(".explanation dt") and browser.sees(".verdict.invalid")
         assert self.step() == "1.085000 s: n2 gets write from c6"
         browser.press("#scroller", "f")
         assert self.step() == "3.220000 s: c8 gets read_ok from n1"
@@ -307,12 +308,12 @@ class Tests:
         assert any(mark.startswith("@claim slot 2") for mark in self.browser.sees(".node.acts mark"))
 
     def assert_interval(self, verdict: str) -> None:
-        """The page opens where the interval begins that its story names, and marks it."""
+        """The page opens where the interval begins that its explanation names, and marks it."""
         browser = self.browser
         assert browser.sees(".verdict.invalid")[0].startswith(verdict), browser.sees(".verdict")
         (line,) = [line for line in browser.sees("#chronicle li") if "failure begins" in line]
         begins, ends = re.findall(r"\d+\.\d+ s", line)
-        assert ends in browser.sees(".story")[0], (ends, browser.sees(".story"))
+        assert ends in browser.sees(".explanation")[0], (ends, browser.sees(".explanation"))
         assert abs(float(self.step().split()[0]) - float(begins[:-2])) < 0.001, (begins, self.step())
         assert browser.sees("#overview .interval") and browser.sees("#diagram .interval"), "the interval is not marked"
 

@@ -71,7 +71,7 @@ if has rustc; then
 	check 'without --races the run says so' says 0 '^Not tried: races' ids $busy --time-limit 2 $rust log
 	check 'a thread that spins on a stalled one' passes_twice $busy --time-limit 2 --races calls $rust spin
 	has python3 && has_locks && check 'in Docker' in_docker found $busy --time-limit 6 --races locks $rust lock
-	check 'the cause' says 1 'With --races none the run is valid' \
+	check 'the cause' says 1 'with --races none the run is valid' unwrapped \
 		ids $busy --rate 20 --time-limit 1 --races calls --seeds 1..100 --minimise-budget 3600 $rust log
 	check 'its scenario shows the stall' says 1 ' stall   n0  thread ' "$eddy" sim --replay "$scratch/scenario" --trace
 	sed 's/ -- log$//' "$scratch/scenario" >"$scratch/plain"
