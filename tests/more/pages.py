@@ -268,7 +268,8 @@ class Tests:
         ], events
         assert {f"leader, term {term}" for term in (1, 2, 4, 6)} <= set(browser.sees("#overview text"))
         assert "Cause" in browser.sees(".explanation dt") and browser.sees(".verdict.invalid")
-        assert self.step() == "1.085000 s: n2 gets write from c6"
+        parting = self.step()  # the message that would have told n0 of the commit
+        assert re.match(r"1\.9\d+ s: append_entries from n2 to n0 is lost", parting), parting
         browser.press("#scroller", "f")
         assert self.step() == "3.220000 s: c8 gets read_ok from n1"
         assert "to c8: read_ok 1" in browser.sees("#diagram text.told")
@@ -288,7 +289,9 @@ class Tests:
         assert state[:3] == ["role leader", "term 4", "commit 1 2"], state
         assert state[-1].endswith("term 1: c6 write 0 2"), state
         browser.press("#scroller", HOME)
-        assert self.step() == "1.085000 s: n2 gets write from c6"
+        assert self.step() == parting
+        browser.run("document.querySelector('#transcript .witness').click()")
+        assert self.step().startswith("0.70"), self.step()
 
     def figure_8_from_messages(self) -> None:
         events = self.open_figure_8(mute=True)
