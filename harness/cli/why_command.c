@@ -2,6 +2,7 @@
 #include "why_command.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -11,6 +12,7 @@
 #include "harness/options/command_flags.h"
 #include "harness/report/screen.h"
 #include "harness/report/stored_run.h"
+#include "harness/search/minimise.h"
 
 static const char usage[] =
     "usage: eddy why [--store DIR] [-w WORKLOAD] [--transcript] [RUN] [VALUE]\n"
@@ -105,6 +107,21 @@ print_saved(const char *directory)
 	return is_saved;
 }
 
+/* Returns whether the newest run of a store is a minimised one. Runs are named after their start. */
+static bool
+is_minimised(const char *store)
+{
+	struct arena arena = {0};
+	char *whole = realpath(arena_printf(&arena, "%s/latest", store), NULL);
+	char *small = realpath(arena_printf(&arena, "%s/" MINIMISE_STORE "/latest", store), NULL);
+	const bool is_newer = small != NULL && (whole == NULL || strcmp(strrchr(small, '/'), strrchr(whole, '/')) > 0);
+
+	free(whole);
+	free(small);
+	arena_free(&arena);
+	return is_newer;
+}
+
 static bool
 take_workload(void *arguments, const char *name)
 {
@@ -150,6 +167,8 @@ why_main(int argc, char *argv[])
 		return status;
 	if (request.run != NULL)
 		buffer_append_string(&path, request.run);
+	else if (request.value == NULL && is_minimised(request.store))
+		buffer_printf(&path, "%s/" MINIMISE_STORE "/latest", request.store);
 	else
 		buffer_printf(&path, "%s/latest", request.store);
 	if (request.value == NULL && !request.transcript && print_saved(buffer_string(&path))) {

@@ -15,6 +15,7 @@
 #include "folder.h"
 #include "harness/exit.h"
 #include "harness/os/status_line.h"
+#include "harness/report/report.h"
 #include "harness/search/in_child.h"
 #include "harness/search/minimise.h"
 #include "harness/search/showing.h"
@@ -230,6 +231,25 @@ in_vain(const struct runs *runs)
 	return why;
 }
 
+/* Prints the operations that failed in the first run. */
+static void
+show_unsuccessful(const struct runs *runs)
+{
+	struct setup setup;
+	struct test_options *test = &setup_run(&setup, runs, 0)->test;
+	struct screen screen = {0};
+	struct run run;
+
+	test->quiet = test->schedule.skips_inspection = true;
+	test->store = NULL;
+	run_test(&run, test);
+	report_explain_unsuccessful(&run, test, &screen);
+	screen_print(&screen, stdout);
+	screen_free(&screen);
+	run_free(&run);
+	setup_free(&setup);
+}
+
 const char *
 attempt_series(const struct submission *s, const struct stage *stage, const struct series *series,
     const struct shell_words *program)
@@ -240,8 +260,10 @@ attempt_series(const struct submission *s, const struct stage *stage, const stru
 	run_all(&runs, true);
 	if (runs.failures > 0)
 		return show_run(&runs, runs.first_failure);
-	if ((why = in_vain(&runs)) != NULL)
+	if ((why = in_vain(&runs)) != NULL) {
+		show_unsuccessful(&runs);
 		return why;
+	}
 	/* A student who asks for one stage gets a run to look at. */
 	return s->only > 0 && runs.place == stage->series_count - 1 ? show_run(&runs, runs.count - 1) : NULL;
 }

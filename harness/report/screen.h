@@ -91,7 +91,9 @@ void screen_add_explanation(struct screen *, const struct explanation *, const s
  * nodes may have written, become '?'.
  */
 void screen_print(const struct screen *, FILE *);
-/* The same on stdout, between two empty lines. An empty screen prints nothing. */
+/* Appends what a pipe would get. */
+void screen_write(struct buffer *, const struct screen *);
+/* Prints it on stdout, between two empty lines. An empty screen prints nothing. */
 void screen_print_apart(const struct screen *);
 /* Prints text that a node may have written, with '?' for whatever a terminal would not just show. */
 void screen_print_plain(FILE *, const char *text, size_t length);

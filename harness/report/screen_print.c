@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "harness/os/safe_output.h"
+#include "harness/os/trouble.h"
 #include "screen.h"
 
 #define WIDTH_MIN  60
@@ -194,6 +195,21 @@ screen_print(const struct screen *screen, FILE *out)
 	}
 	fflush(out);
 	arena_free(&arena);
+}
+
+void
+screen_write(struct buffer *to, const struct screen *screen)
+{
+	char *text = NULL;
+	size_t length = 0;
+	FILE *stream = open_memstream(&text, &length);
+
+	if (stream == NULL)
+		trouble_err("memory");
+	screen_print(screen, stream);
+	fclose(stream);
+	buffer_append(to, text, length);
+	free(text);
 }
 
 void

@@ -19,7 +19,6 @@
 #include "harness/cluster/interrupt.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
-#include "harness/os/file_read.h"
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
@@ -69,6 +68,7 @@ struct sweep {
 	uint64_t warnings;             /* of valid seeds */
 	struct buffer warning;         /* the first one */
 	struct buffer in_vain;         /* what succeeded in no seed */
+	struct buffer unsuccessful;    /* the rows that were shown of it */
 	uint64_t failures, first_failing;
 	int status;              /* the exit status of the first failing seed; 0: none has failed */
 	int signal;              /* the signal that interrupted the sweep; 0: none */
@@ -292,9 +292,10 @@ write_junit(struct sweep *sweep, int status)
 
 	buffer_printf(&name, "%s seeds %" PRIu64 "..%" PRIu64, o->test.program_name, o->test.seed,
 	    o->test.seed + (sweep->taken > 0 ? sweep->taken - 1 : 0));
+	buffer_append_string(&sweep->unsuccessful, buffer_string(&sweep->in_vain));
 	if (sweep->failures == 0)
 		junit_add_run(&sweep->junit, o->test.workload->name, buffer_string(&name), status,
-		    sweep->in_vain.length > 0 ? buffer_string(&sweep->in_vain) : NULL);
+		    buffer_string(&sweep->unsuccessful));
 	buffer_free(&name);
 	return junit_save(&sweep->junit, "eddy", o->junit);
 }
@@ -529,21 +530,6 @@ show_again(void *arg)
 	return printed ? 0 : 1;
 }
 
-/* Replaces the explanation in the output of the first failing seed by that of its minimised run. */
-static void
-replace_explanation(struct first_failure *first)
-{
-	FILE *file = tmpfile();
-
-	if (file == NULL)
-		return;
-	screen_print(&first->screen, file);
-	rewind(file);
-	first->output.length = first->report_length;
-	file_read_stream(&first->output, file, FILE_READ_ALL);
-	fclose(file);
-}
-
 /* Minimises the first failing seed if that is wanted, and prints what is still due of it. */
 static void
 explain_first(struct sweep *sweep)
@@ -557,7 +543,8 @@ explain_first(struct sweep *sweep)
 	showing_begin(o);
 	if (sweep->status != EXIT_ARGUMENTS && sweep->signal == 0 && !sweep->workload_failed && minimises_first(o) &&
 	    minimise_report(&first->options, NULL, NULL, &first->screen)) {
-		replace_explanation(first);
+		first->output.length = first->report_length;
+		screen_write(&first->output, &first->screen);
 	} else if (first->is_reported) {
 		fputs(buffer_string(&first->output) + first->report_length, stdout);
 	} else if (sweep->signal != 0 || first->result.status == WORKERS_CRASHED || budget_time_left() <= 0 ||
@@ -574,7 +561,7 @@ explain_first(struct sweep *sweep)
 
 /* Prints the operations that failed in a seed which counts as valid. */
 static void
-explain_unsuccessful(const struct sweep *sweep, uint64_t seed)
+explain_unsuccessful(struct sweep *sweep, uint64_t seed)
 {
 	struct options one = *sweep->options;
 	struct screen screen = {0};
@@ -588,6 +575,7 @@ explain_unsuccessful(const struct sweep *sweep, uint64_t seed)
 	report_explain_unsuccessful(&f.run, &f.options->test, &screen);
 	add_replay(&screen, &one);
 	screen_print_apart(&screen);
+	screen_write(&sweep->unsuccessful, &screen);
 	screen_free(&screen);
 	finished_free(&f);
 }
@@ -667,6 +655,7 @@ run_sweep(const struct options *options)
 	buffer_free(&sweep->warning);
 	buffer_free(&sweep->first_cut);
 	buffer_free(&sweep->in_vain);
+	buffer_free(&sweep->unsuccessful);
 	free(sweep);
 	return status;
 }
