@@ -8,7 +8,7 @@
 #define ABORT       ERROR("abort")
 #define UNAVAILABLE ERROR("temporarily-unavailable")
 
-enum finding { NOTHING, WARNING, UNKNOWN, INVALID };
+enum judgement { NOTHING, WARNING, UNKNOWN, INVALID };
 
 /* Operations that begin `step_ms` apart. Zero stands for: one operation, a read of process 0 at n1, answered at once.
  */
@@ -44,12 +44,12 @@ passes(struct arena *arena, const struct history *history, const struct check_op
 }
 
 /* Applies both rules to a history that its checker has passed, and frees the text. */
-static enum finding
+static enum judgement
 judge_at(int64_t latency_ms, const struct workload *workload, struct buffer *text, bool decides)
 {
 	const struct check_options options = {.latency_ms = latency_ms};
 	const struct value *results;
-	enum finding finding;
+	enum judgement finding;
 	struct history h;
 
 	history_from(&h, buffer_string(text));
@@ -65,14 +65,14 @@ judge_at(int64_t latency_ms, const struct workload *workload, struct buffer *tex
 	return finding;
 }
 
-static enum finding
+static enum judgement
 judge(const struct workload *workload, struct buffer *text, bool decides)
 {
 	return judge_at(0, workload, text, decides);
 }
 
 /* Judges a series that follows one success of its kind, at the time 0. */
-static enum finding
+static enum judgement
 after_success(const char *workload, struct series series)
 {
 	struct buffer text = {0};

@@ -1,6 +1,6 @@
 /* MapReduce: the checker, what the explanation makes of wrong counts, and the node with failing workers. */
 #include "check_help.h"
-#include "harness/explain/why.h"
+#include "harness/explain/finding.h"
 #include "harness/run/registry.h"
 #include "mapreduce.h"
 #include "workloads/mapreduce/word_count.h"
@@ -54,29 +54,33 @@ static void
 explanations(void **state)
 {
 	static const char *const histories[][2] = {
-	    {TWO_SPLITS("\"a\" 2, \"b\" 1, \"x\" 5, \"y\" 1"), "A split was counted twice"},
-	    {TWO_SPLITS("\"a\" 1, \"x\" 2"), "A split was not counted"},
-	    {JOB("\"a\" \"b\" \"a\"", ok, "{\"a\" 1, \"b\" 1}"), "A split was counted once"},
-	    {TWO_SPLITS("\"a\" 2, \"b\" 1, \"x\" 6, \"y\" 1"), "Words are counted twice"},
-	    {TWO_SPLITS("\"a\" 1, \"b\" 1"), "Words are missing"},
-	    {TWO_SPLITS("\"a\" 1, \"b\" 1, \"x\" 2, \"y\" 1"), "The counts of words are wrong"},
-	    {TWO_SPLITS("\"a\" -9223372036854775808, \"b\" 1, \"x\" 3, \"y\" 1"), "The counts of words are wrong"},
+	    {TWO_SPLITS("\"a\" 2, \"b\" 1, \"x\" 5, \"y\" 1"),
+		"\"a\" is 2, but should be 1. Of the job's 4 different words, 2 have a wrong count."},
+	    {TWO_SPLITS("\"a\" 1, \"x\" 2"),
+		"\"b\" is missing, but should be 1. Of the job's 4 different words, 3 have a wrong count."},
+	    {JOB("\"a\" \"b\" \"a\"", ok, "{\"a\" 1, \"b\" 1}"), "\"a\" is 1, but should be 2."},
+	    {TWO_SPLITS("\"a\" 2, \"b\" 1, \"x\" 6, \"y\" 1"),
+		"\"a\" is 2, but should be 1. Of the job's 4 different words, 2 have a wrong count."},
+	    {TWO_SPLITS("\"a\" 1, \"b\" 1"),
+		"\"y\" is missing, but should be 1. Of the job's 4 different words, 2 have a wrong count."},
+	    {TWO_SPLITS("\"a\" 1, \"b\" 1, \"x\" 2, \"y\" 1"), "wrong: The count of \"x\" is 2, but should be 3."},
+	    {TWO_SPLITS("\"a\" -9223372036854775808, \"b\" 1, \"x\" 3, \"y\" 1"),
+		"\"a\" is -9223372036854775808, but should be 1."},
 	    {TWO_SPLITS("\"a\" 1, \"b\" 1, \"x\" 3, \"y\" 1, \"z\" 1"),
 		"A job's result has a word that is in none of its splits"},
 	};
 	const struct check_options options = {0};
-	const struct trace trace = {0};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(histories) / sizeof(histories[0]); i++) {
 		struct history history;
-		struct story story = {.arena = &history.arena};
-		struct evidence evidence = {.history = &history, .trace = &trace};
+		struct finding finding = {.arena = &history.arena};
+		struct evidence evidence = {.history = &history};
 
 		history_from(&history, histories[i][0]);
 		evidence.results = check_one(&history.arena, &history, &options, check_mapreduce, mapreduce_meanings);
-		assert_true(why_mapreduce(&story, &evidence, NULL));
-		assert_string_equal(story.title, histories[i][1]);
+		assert_true(mapreduce_finding(&finding, &evidence));
+		assert_non_null(strstr(words_join(finding.arena, finding.title, ": ", finding.seen), histories[i][1]));
 		history_free(&history);
 	}
 }

@@ -7,9 +7,9 @@
 
 enum { REQUEST, PASSED, LOST, LOST_AGAIN, REPLY, MESSAGES };
 
-static struct arena arena;
 static struct trace trace;
-static struct story story;
+static struct explanation explanation;
+static struct screen screen;
 static const struct history history;
 static const struct remarks remarks;
 static const struct claims claims;
@@ -19,7 +19,8 @@ static struct recording recording = {.verdict = "Invalid",
     .trace = &trace,
     .remarks = &remarks,
     .claims = &claims,
-    .story = &story};
+    .explanation = &explanation,
+    .screen = &screen};
 
 static int
 set_up(void **state)
@@ -43,7 +44,7 @@ set_up(void **state)
 	assert_true(trace_read(&trace, file, &error));
 	fclose(file);
 	buffer_free(&lines);
-	story = (struct story){.arena = &arena};
+	explanation_begin(&explanation, &history, &trace);
 	recording.workload = workload_find("echo");
 	return 0;
 }
@@ -53,14 +54,15 @@ tear_down(void **state)
 {
 	(void)state;
 	trace_free(&trace);
-	arena_free(&arena);
+	explanation_free(&explanation);
+	screen_free(&screen);
 	return 0;
 }
 
 static void
 tell_and_expect(int told, int decisive)
 {
-	story_message(&story, &trace.messages[told]);
+	finding_message(&explanation.finding, &trace.messages[told]);
 	assert_ptr_equal(focus_find(&recording).decisive, &trace.messages[decisive]);
 }
 
@@ -73,22 +75,22 @@ test_the_first_lost_message_is_decisive(void **state)
 	tell_and_expect(PASSED, PASSED);
 	tell_and_expect(LOST_AGAIN, LOST_AGAIN);
 	tell_and_expect(LOST, LOST);
-	story.to_ns = 1000; /* an interval opens where it begins */
+	explanation.finding.to_ns = 1000; /* an interval opens where it begins */
 	assert_null(focus_find(&recording).decisive);
 }
 
 static void
-test_facts_alone_have_a_place(void **state)
+test_moments_alone_have_a_place(void **state)
 {
 	(void)state;
-	story_add(&story, "Something is so.");
+	explanation.finding.seen = "Something is so.";
 	assert_false(focus_find(&recording).found);
-	story_at(&story, 3000, "n1 dies.");
+	finding_moment(&explanation.finding, 3000, "n1", "dies");
 	assert_int_equal(focus_find(&recording).place, 4);
 }
 
 static void
-test_printed_lines_and_hints_stay_text(void **state)
+test_rows_printed_lines_and_hints_stay_text(void **state)
 {
 	struct scene scene;
 	char *page;
@@ -96,14 +98,18 @@ test_printed_lines_and_hints_stay_text(void **state)
 	FILE *file = open_memstream(&page, &size);
 
 	(void)state;
-	story.title = "n0 died";
-	story.printed = "  File \"<stdin>\"\nKeyError";
-	story.hint = "Use <b> & more.";
+	explanation.finding.title = "n0 died";
+	explanation.finding.printed = "  File \"<stdin>\"\nKeyError";
+	explanation.advice = "Use <b> & more.";
+	finding_moment(&explanation.finding, 3000, "n1", "claims <i>");
+	explanation_finish(&explanation);
+	screen_add_explanation(&screen, &explanation, NULL);
 	scene_make(&scene, &recording);
 	page_write(&scene, file);
 	fclose(file);
 	assert_non_null(strstr(page, ">  File &quot;&lt;stdin&gt;&quot;<br>\nKeyError</dd>"));
 	assert_non_null(strstr(page, "<dt>Hint</dt><dd>Use &lt;b&gt; &amp; more.</dd>"));
+	assert_non_null(strstr(page, "n1 claims &lt;i&gt;"));
 	scene_free(&scene);
 	free(page);
 }
@@ -113,8 +119,8 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test_setup_teardown(test_the_first_lost_message_is_decisive, set_up, tear_down),
-	    cmocka_unit_test_setup_teardown(test_facts_alone_have_a_place, set_up, tear_down),
-	    cmocka_unit_test_setup_teardown(test_printed_lines_and_hints_stay_text, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(test_moments_alone_have_a_place, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(test_rows_printed_lines_and_hints_stay_text, set_up, tear_down),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,4 @@
-/* The layout of a screen: its order, its length, and that nothing in it controls a terminal. */
+/* The layout of a screen: its order, its width, and that nothing in it controls a terminal. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -35,7 +35,7 @@ assert_prints(struct screen *screen, const char *expected)
 }
 
 static void
-kinds_and_times_decide_the_order(void **state)
+kinds_decide_the_order(void **state)
 {
 	struct screen screen = {0};
 
@@ -43,22 +43,23 @@ kinds_and_times_decide_the_order(void **state)
 	screen_add(&screen, SCREEN_REPLAY, "eddy sim --replay x");
 	screen_add(&screen, SCREEN_CAUSE, "It is small.");
 	screen_add(&screen, SCREEN_HINT, "Retry.\nOr gossip.");
-	screen_add(&screen, SCREEN_FACT, "It is never sent again.");
-	screen_add_at(&screen, SCREEN_CLIENT, 10 * S_NS, "a read");
-	screen_add_at(&screen, SCREEN_FACT, 5 * MS_NS, "first");
-	screen_add_at(&screen, SCREEN_FACT, 5 * MS_NS, "second");
-	screen_add_at(&screen, SCREEN_FAULT, 5 * MS_NS, "a partition");
+	screen_add_at(&screen, SCREEN_MESSAGE, 5 * MS_NS, "  1  a message");
+	screen_add_at(&screen, SCREEN_WITNESS, 5 * MS_NS, "> 2  a read");
+	screen_add(&screen, SCREEN_EXTENT, "This is the whole run:");
+	screen_add_at(&screen, SCREEN_FAULT, 5 * MS_NS, "  3  a partition");
+	screen_add(&screen, SCREEN_CAVEAT, "It does not claim that.");
 	screen_add(&screen, SCREEN_CAUSE, "It needs this fault.");
 	screen_add(&screen, SCREEN_PRINTED, "  File \"node.py\"\nKeyError");
 	screen_add(&screen, SCREEN_SEEN, NULL);
 	screen_add(&screen, SCREEN_TITLE, "Lost");
-	assert_prints(&screen, "Lost\n"
+	assert_prints(&screen, "It does not claim that.\n"
 			       "\n"
-			       "    0.005 s  a partition\n"
-			       "    0.005 s  first\n"
-			       "    0.005 s  second\n"
-			       "   10.000 s  a read\n"
-			       "             It is never sent again.\n"
+			       "Lost\n"
+			       "\n"
+			       "This is the whole run:\n"
+			       "  1  a message\n"
+			       "> 2  a read\n"
+			       "  3  a partition\n"
 			       "\n"
 			       "  |   File \"node.py\"\n"
 			       "  | KeyError\n"
@@ -70,35 +71,18 @@ kinds_and_times_decide_the_order(void **state)
 			       "Replay   eddy sim --replay x\n");
 }
 
-static int
-count_of(const char *text, const char *word)
-{
-	int count = 0;
-
-	for (; (text = strstr(text, word)) != NULL; text++)
-		count++;
-	return count;
-}
+#define TEN "0,1,2,3,4,5,6,7,8,9,"
 
 static void
-a_long_timeline_keeps_its_facts_and_last_faults(void **state)
+a_long_row_breaks_between_columns_or_items(void **state)
 {
 	struct screen screen = {0};
-	char *text;
 
 	(void)state;
-	for (int i = 0; i < 30; i++) {
-		screen_add_at(&screen, SCREEN_FAULT, i * S_NS, "a kill");
-		screen_add_at(&screen, SCREEN_MESSAGE, i * S_NS, "a message");
-	}
-	for (int i = 0; i < 7; i++)
-		screen_add_at(&screen, SCREEN_FACT, i * S_NS, "a fact");
-	text = printed(&screen);
-	assert_int_equal(count_of(text, "\n"), SCREEN_ROWS_MAX + 1);
-	assert_int_equal(count_of(text, "a fact"), 7);
-	assert_non_null(strstr(text, "25.000 s  a kill"));
-	assert_non_null(strstr(text, "(-v shows 55 more events, with 25 earlier faults)"));
-	free(text);
+	screen_add(&screen, SCREEN_MESSAGE, "put " TEN TEN TEN "  ok " TEN TEN TEN);
+	assert_prints(&screen, "put " TEN TEN TEN "\n                    ok " TEN TEN TEN "\n");
+	screen_add(&screen, SCREEN_MESSAGE, TEN TEN TEN TEN TEN TEN);
+	assert_prints(&screen, TEN TEN TEN TEN TEN "0,1,2,3,4,\n                    5,6,7,8,9,\n");
 }
 
 static void
@@ -116,8 +100,8 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(kinds_and_times_decide_the_order),
-	    cmocka_unit_test(a_long_timeline_keeps_its_facts_and_last_faults),
+	    cmocka_unit_test(kinds_decide_the_order),
+	    cmocka_unit_test(a_long_row_breaks_between_columns_or_items),
 	    cmocka_unit_test(what_nodes_wrote_stays_text),
 	};
 

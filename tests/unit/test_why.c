@@ -1,6 +1,7 @@
 /*
- * Explanations of failures: what is observed of each planted bug. Each line of the table is a run of `eddy sim`, and
- * the words that must be in what it prints. tests/more/causes.py tests the causes that experiments find.
+ * The finding and the rows of each planted bug, in a run that is not minimised. Each line of the table is a run of
+ * `eddy sim`, and the texts that its explanation must have. tests/more/causes.py tests the causes that experiments
+ * find.
  */
 #include "runs.h"
 
@@ -13,103 +14,113 @@
 #define SEEDS 20 /* one of these fails */
 
 static const struct {
-	const char *run, *words;
+	const char *run;
+	const char *words; /* texts in their order, with a | between two */
 } planted[] = {
     {"-w broadcast --node broken:broadcast-forgetful --node-count 3 --rate 30 --time-limit 3",
-	"no message of n0 carried 7 to another node."},
+	"Value 7 was acknowledged, but is missing at n2|n0 broadcast {message: 7} broadcast_ok|places: [7], entries: "
+	"[8]}"},
     {"-w broadcast --node broken:broadcast-once --node-count 5 --rate 40 --time-limit 8 --nemesis partition "
      "--nemesis-interval 1",
-	"was lost (partition). At 17.999 s n0 answered a read without 0. No later message of n3 carried"},
-    {"-w g-set --node broken:g-set-once --node-count 5 --rate 20 --time-limit 6 --nemesis partition "
-     "--nemesis-interval 1",
-	"in delta {element: 1}. At 0.113 s the message to n3 was lost (partition)."},
+	"missing at n0|n3 -> n0,n4 pass {message: 0} lost (partition)|17.999 s c14 -> n0 read read_ok {messages: [1,"},
+    {"-w g-set --node broken:g-set-once --node-count 5 --rate 20 --time-limit 6 --nemesis partition --nemesis-interval "
+     "1",
+	"missing at n3|0.113 s n4 -> n2,n3 delta {element: 1} lost (partition)"},
     {"-w g-set --node broken:g-set-overwrites --node-count 3 --rate 30 --time-limit 3",
-	"n2 answered a read without 0, although it had received it."},
-    {"-w causal --node broken:causal-arrival --node-count 3 --rate 50 --time-limit 3 --latency 50 "
-     "--latency-dist exponential",
-	"46 reached n2, from n0. At 1.406 s 43 reached n2"},
-    {"-w causal --node causal-vector --node-count 3 --rate 50 --time-limit 3 --latency 50 "
-     "--consistency-models prefix",
-	"n2 got 3, before it had 2."},
-    {"-w or-set --node broken:or-set-revives --node-count 3 --rate 30 --time-limit 4", "n1 last got a message with 6"},
+	"the final read at n2 lacks it|n2 add {element: 0} add_ok|n0 -> n2 merge {elements: [1]}"},
+    {"-w causal --node broken:causal-arrival --node-count 3 --rate 50 --time-limit 3 --latency 50 --latency-dist "
+     "exponential",
+	"A read at n2 returned 46 before 43|share {post: 43}|reaches n2 after row|share {post: 46}"},
+    {"-w causal --node causal-vector --node-count 3 --rate 50 --time-limit 3 --latency 50 --consistency-models prefix",
+	"a read at n2 has post 3|n2 post {post: 3,|entries: [[2,[2,0,1]]]} (timer; arrives after row"},
+    {"-w or-set --node broken:or-set-revives --node-count 3 --rate 30 --time-limit 4",
+	"The final read at n1 still has it|n0 remove {element: 6} remove_ok|n2 -> n0,n1 elements {|\"6\": 6"},
     {"-w or-set --node broken:g-set-once --time-limit 10 --nemesis partition --nemesis-interval 2",
-	"delta of n5, was lost (partition)."},
+	"was added, but a read lacks it|n5 -> |delta {element: |lost (partition)"},
     {"-w or-set --node broken:or-set-last-writer --nemesis clock --rate 10 --time-limit 30",
-	"the last remove had ended at"},
+	"The last remove (row 1950) had ended before that add.|the clocks of"},
     {"-w g-counter --node broken:counter-island --node-count 2 --rate 20 --time-limit 3",
-	"had no message from any other node."},
+	"the final read at n1 returned 8 instead of 32|The other final read returned 24 at n0."},
     {"-w g-counter --node broken:counter-stale --node-count 15 --rate 60 --time-limit 3",
-	"with 86, from an old state."},
-    {"-w g-counter --node broken:counter-maximum --node-count 3 --rate 30 --time-limit 4", "The final reads: 47 at n1"},
+	"n2 -> seq-kv read {key: \"counter\"} read_ok {value: 86} (caused by row 490; from an old state)"},
+    {"-w g-counter --node broken:counter-maximum --node-count 3 --rate 30 --time-limit 4",
+	"the final read at n1 returned 47|47 at n2 and 47 at n0"},
     {"-w pn-counter --node broken:counter-twice --node-count 3 --rate 20 --time-limit 4 --latency 100",
-	"The acknowledged adds sum to 5."},
+	"The acknowledged adds sum to 5, but the final read at n0 returned 10"},
     {"-w lin-kv --node broken:lin-kv-stale --node-count 2 --concurrency 4n --rate 100 --time-limit 5 --latency 10",
-	"without a round trip to any other node."},
+	"fits no order|n0 read {key: 0} read_ok {value: 2}|n1 read {key: 0} read_ok {value: 3}"},
     {"-w lin-kv --node broken:lin-kv-torn --node-count 3 --concurrency 4n --rate 200 --time-limit 6 --latency 20",
-	"and so replaced a write that it had not read."},
+	"n2 cas {key: 0, from: 2, to: 3} cas_ok|n2 -> lin-kv write {key: 0, value: 3} write_ok (replaces 1, which n0 "
+	"wrote"},
     {"-w lin-kv --node broken:lin-kv-denies --node-count 2 --concurrency 4n --rate 150 --time-limit 6",
-	"refused (error 22) a cas that would have written 1"},
-    {"-w lin-kv --node broken:lin-kv-caspaxos-half --node-count 3 --concurrency 4n --rate 300 --time-limit 1 "
-     "--latency 10",
-	"without a round trip to any other node."},
+	"returned 1, which only a refused cas could have written|cas {key: 0, from: 2, to: 1} error {code: 22"},
+    {"-w lin-kv --node broken:lin-kv-caspaxos-half --node-count 3 --concurrency 4n --rate 300 --time-limit 1 --latency "
+     "10",
+	"but the key held 2|n2 cas {key: 0, from: 3, to: 2} cas_ok|n0 cas {key: 0, from: 3, to: 0} cas_ok"},
     {"-w lin-kv --node broken:lin-kv-caspaxos-again --node-count 3 --concurrency 8n --rate 600 --time-limit 1 "
      "--latency 5 --latency-dist exponential",
-	"explains its answer. observed At 0.375 s n2 acknowledged a write that set the key to 2. "
-	"At 0.409 s a client of n0 read 4. clients"},
-    {"-w lin-kv --node broken:lin-kv-frozen --node-count 3 --concurrency 2n --rate 30 --time-limit 6 "
-     "--nemesis partition --nemesis-interval 2 --liveness 10",
-	"the first node is dead"},
-    {"-w kafka --node broken:kafka-loses --node-count 1 --rate 100 --time-limit 5", "left out offset"},
+	"At n2, a write of 2 succeeded (row 492). After that, at n0, a read returned 4|write {key: 0, value: 4}"},
+    {"-w lin-kv --node broken:lin-kv-frozen --node-count 3 --concurrency 2n --rate 30 --time-limit 6 --nemesis "
+     "partition --nemesis-interval 2 --liveness 10",
+	"A node is stuck|the first node is dead"},
+    {"-w kafka --node broken:kafka-loses --node-count 1 --rate 100 --time-limit 5",
+	"polls passed over it|got offset 5 for message 6|[4,5],[6,7]"},
     {"-w kafka --node broken:kafka-reuses --node-count 2 --rate 100 --time-limit 5",
-	"n1 acknowledged message 7 with offset 0."},
+	"both have offset 0|A send at n1 got offset 0 for message 7"},
     {"-w kafka --node broken:kafka-twice --node-count 3 --concurrency 4n --rate 300 --time-limit 5 --latency 20",
-	"value 11, offsets [10,11]."},
-    {"-w kafka --node broken:kafka-denies --node-count 2 --rate 100 --time-limit 5", "n0 refused message 6."},
-    {"-w kafka --node broken:kafka-gaps --node-count 1 --concurrency 4n --rate 200 --time-limit 1", "left out offset"},
-    {"-w kafka --node broken:kafka-skips --node-count 1 --concurrency 4n --rate 200 --time-limit 1", "left out offset"},
+	"returned message 11 at offset 10|got offset 11 for message 11"},
+    {"-w kafka --node broken:kafka-denies --node-count 2 --rate 100 --time-limit 5",
+	"was refused, but a poll returned it|n0 send {key: \"8\", msg: 6} error {code: 11"},
+    {"-w kafka --node broken:kafka-gaps --node-count 1 --concurrency 4n --rate 200 --time-limit 1",
+	"polls passed over it|got offset 5 for message 6|[4,5],[6,7]"},
+    {"-w kafka --node broken:kafka-skips --node-count 1 --concurrency 4n --rate 200 --time-limit 1",
+	"polls passed over it|got offset 0 for message 1|returned [[1,2],"},
     {"-w kafka --node broken:kafka-rewinds --node-count 1 --rate 100 --time-limit 2",
-	"although it was asked to begin at"},
+	"A client went back in a log|poll {offsets: {\"4\": 1, \"5\": 2,|\"5\": [[0,1],[1,2]]"},
     {"-w kafka --node broken:kafka-reorders --node-count 1 --rate 100 --time-limit 2",
-	"although an earlier send had got"},
-    {"-w txn-list-append --node broken:txn-stale --node-count 3 --concurrency 4n --rate 100 --time-limit 4 "
-     "--latency 20",
-	"stale read"},
-    {"-w txn-list-append --node broken:txn-twice --node-count 3 --concurrency 2n --rate 50 --time-limit 4 "
-     "--latency 50 --latency-dist uniform --consistency-models read-uncommitted",
-	"is there more than once, though it was appended once."},
+	"the second one got a lower offset|msg: 1} send_ok {offset: 3}|msg: 2} send_ok {offset: 2}"},
+    {"-w txn-list-append --node broken:txn-stale --node-count 3 --concurrency 4n --rate 100 --time-limit 4 --latency "
+     "20",
+	"stale read|T1 read key 32 without 6, which T2 wrote."},
+    {"-w txn-list-append --node broken:txn-twice --node-count 3 --concurrency 2n --rate 50 --time-limit 4 --latency 50 "
+     "--latency-dist uniform --consistency-models read-uncommitted",
+	"that was appended only once|3 is there more than once."},
     {"-w txn-rw-register --node broken:txn-lost-update --node-count 3 --concurrency 8n --rate 200 --time-limit 4 "
      "--latency 50 --consistency-models snapshot-isolation",
-	"Each read"},
+	"read 4 from key 16 and then wrote to it (row 239), and so did another"},
     {"-w unique-ids --node broken:unique-ids-counter --node-count 2 --rate 50 --time-limit 3",
-	"n0 and n1 each gave it out."},
+	"A generate at n0 returned 1 (row 1), and so did another at n1 (row 2)."},
     {"-w unique-ids --node unique-ids --node-count 2 --rate 20 --time-limit 3 --ordered-ids 100",
-	"no chain of messages had led from"},
+	"An id is not greater|One generate at n1 succeeded|and then a generate at n0"},
     {"-w echo --node broken:echo-swapped --node-count 1 --concurrency 4n --rate 50 --time-limit 3",
-	"had asked the same node for that text."},
+	"but got \"Please echo 88\" back|n0 echo {echo: \"Please echo 88\"}"},
     {"-w lock --node broken:lock-island --node-count 2 --rate 20 --time-limit 3",
-	"no chain of messages had led from n1 to n0 since n1 received its acquire."},
+	"Two clients held the lock|n1 acquire {ttl: 659} acquire_ok {token: 1}|n0 acquire {ttl: 1829} acquire_ok "
+	"{token: 1}"},
     {"-w election --node broken:election-island --node-count 2 --time-limit 3",
-	"n0 named n0 at 0.000 s, and n1 named n1"},
+	"0.000 s c4 -> n0 leader leader_ok {node: \"n0\", term: 1}|n1 leader leader_ok {node: \"n1\", term: 1}"},
     {"-w election --node election-raft --node-count 3 --time-limit 20 --nemesis kill,partition --nemesis-interval 2 "
      "--seed 15",
-	"At 5.924 s n0, n1 and n2 were killed."},
-    {"-w election --node election-raft --node-count 3 --time-limit 3 --latency 3000", "answered with error {code: 11"},
+	"the leader of the same term|s n0, n1 and n2 are killed"},
+    {"-w election --node election-raft --node-count 3 --time-limit 3 --latency 3000",
+	"did not say who leads|n0 leader error {code: 11"},
     {"-w limit --node broken:limit-island --node-count 3 --rate 20 --key-count 1 --time-limit 8",
-	"tokens of key 0, and the limit allows"},
+	"tokens of key 0. The limit allows"},
     {"-w limit --node broken:limit-island --node-count 5 --rate 20 --time-limit 5",
-	"without a round trip to any other node."},
+	"refused although demand was low|n1 take {key: 1, tokens: 3, rate: 33, burst: 66} error {code: 11"},
     {"-w mapreduce --node broken:mapreduce-adds-answers --time-limit 8 --latency 100 --latency-dist exponential",
-	"a map_ok with \"p"},
+	"The count of \"p9\" is 2, but should be 1|n3 -> n5 map {text: \"p9 ran\"} map_ok|n3 -> n2 map {text: \"p9 "
+	"ran\"} map_ok"},
     {"-w zookeeper --node broken:zookeeper-ignores-versions --rate 100 --time-limit 20", "But the set succeeded"},
     {"-w gfs --node broken:gfs-own-offsets --rate 50 --time-limit 10 --latency 30 --latency-dist exponential",
 	"It has the record at offset"},
     {"-w text --node broken:text-sends-indexes --rate 20 --time-limit 10 --latency 100", "was before"},
     {"-w cache --node broken:cache-island --node-count 2 --rate 20 --time-limit 5",
-	"had never read the key from the service."},
+	"A get of key 2 at n1 ended with 1009|n0 put {key: 2, value: 2018} put_ok"},
     {"-w members --node broken:members-all --node-count 3 --time-limit 60 --nemesis kill",
-	"n2 had never heard from n1 itself."},
+	"A request to n2 returned [\"n0\",\"n1\",\"n2\"]|This is the whole run:|10.210 s n1 is killed"},
     {"-w members --node members-heartbeat --node-count 2 --time-limit 3 --latency 4000",
-	"n0 last heard from n1 itself: alive {silence: {\"n1\":0}}."},
+	"That leaves out n1, which was alive.|n0 -> n1 ask alive {silence: {n1: 0}}"},
 };
 
 /* The explanation of the first seed that fails, in one line. */
@@ -123,6 +134,7 @@ explain(const char *command)
 		char words[1024];
 		struct line line;
 		struct run run;
+		struct screen screen = {0};
 		FILE *out;
 
 		snprintf(words, sizeof(words), "--transit 0 %s --seed %d", command, seed);
@@ -131,7 +143,9 @@ explain(const char *command)
 		run_test(&run, &line.options.test);
 		if (run_exit_status(&run) != 0) {
 			out = open_memstream(&text, &length);
-			report_story(&run, &line.options.test, out);
+			report_explain(&run, &line.options.test, &screen);
+			screen_print(&screen, out);
+			screen_free(&screen);
 			fclose(out);
 		}
 		run_free(&run);
@@ -155,9 +169,22 @@ unfold(char *text)
 	*to = '\0';
 }
 
+static bool
+has_in_order(const char *text, const char *words)
+{
+	char copy[256], *rest = copy;
+
+	strlcpy(copy, words, sizeof(copy));
+	while (text != NULL && rest != NULL)
+		text = strstr(text, strsep(&rest, "|"));
+	return text != NULL;
+}
+
 static void
 test_planted(void **state)
 {
+	int wrong = 0;
+
 	(void)state;
 	for (size_t i = 0; i < sizeof(planted) / sizeof(planted[0]); i++) {
 		char *text = explain(planted[i].run);
@@ -165,10 +192,13 @@ test_planted(void **state)
 		if (text == NULL)
 			fail_msg("%s: nothing is wrong", planted[i].run);
 		unfold(text);
-		if (strstr(text, planted[i].words) == NULL)
-			fail_msg("%s: no \"%s\" in: %s", planted[i].run, planted[i].words, text);
+		if (!has_in_order(text, planted[i].words)) {
+			fprintf(stderr, "%s: no \"%s\" in: %s\n", planted[i].run, planted[i].words, text);
+			wrong++;
+		}
 		free(text);
 	}
+	assert_int_equal(wrong, 0);
 }
 
 /* `eddy why` with these words, on the run that was stored last. */
@@ -196,16 +226,17 @@ test_stored(void **state)
 		const char *run, *value, *words;
 	} valid[] = {
 	    {"-w echo --node echo --node-count 1", NULL, "the run is valid."},
-	    {"-w broadcast --node broadcast --node-count 3", "7", "n0 knew it"},
-	    {"-w g-set --node g-set --node-count 3", "7", "n0 knew it"},
-	    {"-w causal --node causal-vector --node-count 3", "7", "n0 knew it"},
-	    {"-w or-set --node or-set --node-count 3", "3", "What became of 3"},
+	    {"-w broadcast --node broadcast --node-count 3", "7",
+		"7 is in the value of|broadcast {message: 7}|entries: [5,6,7,"},
+	    {"-w g-set --node g-set --node-count 3", "7", "7 is in the value of|add {element: 7} add_ok"},
+	    {"-w causal --node causal-vector --node-count 3", "7", "7 is in the value of|post {post: 7,"},
+	    {"-w or-set --node or-set --node-count 3", "3", "3 is in the value of|{element: 3}"},
 	    {"-w g-counter --node g-counter --node-count 3", NULL, "the run is valid."},
 	    {"-w pn-counter --node pn-counter --node-count 3", NULL, "the run is valid."},
-	    {"-w lin-kv --node lin-kv --node-count 3 --concurrency 2n", "0", "Key 0: the last of"},
-	    {"-w kafka --node kafka --node-count 3", "9", "Key \"9\": the first of"},
-	    {"-w txn-list-append --node txn-list-append --node-count 3", "9", "Key 9: the last of"},
-	    {"-w txn-rw-register --node txn-rw-register --node-count 3", "9", "Key 9: the last of"},
+	    {"-w lin-kv --node lin-kv --node-count 3 --concurrency 2n", "0", "0 is in the value of|{key: 0"},
+	    {"-w kafka --node kafka --node-count 3", "9", "is in the value of|send {key: \"9\""},
+	    {"-w txn-list-append --node txn-list-append --node-count 3", "9", "9 is in the value of|txn {txn: |\",9,"},
+	    {"-w txn-rw-register --node txn-rw-register --node-count 3", "9", "9 is in the value of|txn {txn: |\",9,"},
 	    {"-w unique-ids --node unique-ids --node-count 3", NULL, "the run is valid."},
 	};
 	char command[512], output[8192];
@@ -219,7 +250,7 @@ test_stored(void **state)
 		assert_int_equal(run_exit_status(&run), 0);
 		run_free(&run);
 		assert_int_equal(why(valid[i].value, output, sizeof(output)), 0);
-		if (strstr(output, valid[i].words) == NULL)
+		if (!has_in_order(output, valid[i].words))
 			fail_msg("%s: no \"%s\" in: %s", valid[i].run, valid[i].words, output);
 	}
 	assert_int_equal(why("nobody", output, sizeof(output)), 1);

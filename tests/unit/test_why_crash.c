@@ -1,4 +1,4 @@
-/* The explanation of a crash: the message that the node died of, the lines that matter, and the usual mistake. */
+/* The explanation of a crash: the message that the node died of, the lines that matter, and the advice. */
 #include "scripted.h"
 
 #include "harness/explain/traceback.h"
@@ -59,56 +59,69 @@ test_tracebacks(void **state)
 
 static const struct {
 	const char *flags, *cases;
-	const char *title, *hint; /* a part of the hint; NULL: there must be none */
+	const char *title, *row; /* a part of the rows */
+	const char *hint;        /* a part of the hint; NULL: there must be none */
 } crashes[] = {
     {TWO, ASK("") DIE("ping_ok", "No handler for $line"), "n0 exited with status 1 while it handled a ping_ok from n1",
-	"n0 sent its ping without a msg_id, so it expects no reply, but n1 replied"},
+	"ping_ok", "So does the reply to a message that had no msg_id"},
     {TWO, ASK("") DIE("ping_ok", "division by zero"), "n0 exited with status 1 while it handled a ping_ok from n1",
-	NULL},
+	"ping_ok", NULL},
     {TWO, ASK(",\"msg_id\":5") DIE("ping_ok", "KeyError: 'ping_ok'"),
-	"n0 exited with status 1 while it handled a ping_ok from n1", "by in_reply_to"},
+	"n0 exited with status 1 while it handled a ping_ok from n1", "ping_ok", NULL},
     {TWO, ASK("") DIE("ping", "KeyError: 'msg_id'"), "n1 exited with status 1 while it handled a ping from n0",
-	"Reply only to messages that have a msg_id"},
+	"n0 -> n1  ping", NULL},
     {"-w echo", DIE("echo", "unknown variant 'echo'"), "n0 exited with status 1 while it handled an echo from c2",
-	"no handler for messages of type \"echo\""},
-    {"-w echo", DIE("echo", "KeyError: 'value'"), "n0 exited with status 1 while it handled an echo from c2", NULL},
+	"c2 -> n0  echo", NULL},
+    {"-w echo", DIE("echo", "KeyError: 'value'"), "n0 exited with status 1 while it handled an echo from c2",
+	"c2 -> n0  echo", NULL},
     {"-w echo", "echo) send lin-kv '\"type\":\"read\",\"key\":1,\"msg_id\":1' ;; " DIE("error", "no value"),
-	"n0 exited with status 1 while it handled an error from lin-kv", "error 20 (key-does-not-exist)"},
+	"n0 exited with status 1 while it handled an error from lin-kv", "error {code: 20", NULL},
     {"-w echo", DIE("echo", "fatal error: concurrent map writes"),
-	"n0 exited with status 1 while it handled an echo from c2", "sync.Mutex"},
-    {"-w echo", "init) exit 0", "n0 exited with status 0 before it answered init", "must not end by itself"},
-    {"-w echo", "init) :", "n0 did not answer init within 10 s (--init-timeout)", "flush stdout"},
-    {"-w echo", "init) send $src '\"type\":\"init_ok\"'", "n0 did not answer init within 10 s (--init-timeout)", NULL},
-    {"-w echo", "init) reply '\"type\":\"ok\"'", "n0 gave a wrong answer to init", NULL},
-    {"-w broadcast", "topology) :", "n0 did not answer topology within 5000 ms", "a handler for \"topology\""},
-    {"-w echo --turn-limit 0.2", "init) read -r line", "n0 hung before it answered init", "in a loop"},
-    {"-w echo --bin /", "x) :", "n0 could not be started", NULL},
+	"n0 exited with status 1 while it handled an echo from c2", "c2 -> n0  echo", "sync.Mutex"},
+    {"-w echo", "init) exit 0", "n0 exited with status 0 before it answered init", "n0 exited with status 0",
+	"must not end by itself"},
+    {"-w echo", "init) :", "n0 did not answer init within 10 s (--init-timeout)", "n0  init", "flush stdout"},
+    {"-w echo", "init) send $src '\"type\":\"init_ok\"'", "n0 did not answer init within 10 s (--init-timeout)",
+	"init_ok", NULL},
+    {"-w echo", "init) reply '\"type\":\"ok\"'", "n0 gave a wrong answer to init", "  ok", NULL},
+    {"-w broadcast", "topology) :", "n0 did not answer topology within 5000 ms", "no reply", NULL},
+    {"-w echo --turn-limit 0.2", "init) read -r line", "n0 hung before it answered init", "n0 hung", "in a loop"},
+    {"-w echo --bin /", "x) :", "n0 could not be started", "", NULL},
 };
+
+static const char *
+rows_of(struct arena *arena, const struct screen *screen)
+{
+	const char *rows = words_join(
+	    arena, screen_text(arena, screen, SCREEN_WITNESS), "\n", screen_text(arena, screen, SCREEN_MESSAGE));
+
+	return rows != NULL ? rows : "";
+}
 
 static void
 test_crashes(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < sizeof(crashes) / sizeof(crashes[0]); i++) {
-		struct buffer error = {0};
-		struct trace trace = {0};
+		struct screen screen = {0};
 		struct line line;
 		struct run run;
-		struct story story = {.arena = &run.history.arena};
+		struct arena *arena = &run.history.arena;
+		const char *hint;
+		char flags[256];
 
-		parse_scripted(&line, crashes[i].flags, crashes[i].cases);
-		assert_non_null(line.options.test.messages = tmpfile());
+		snprintf(flags, sizeof(flags), "%s --store %s/store", crashes[i].flags, directory);
+		parse_scripted(&line, flags, crashes[i].cases);
 		run_test(&run, &line.options.test);
-		rewind(line.options.test.messages);
-		assert_true(trace_read(&trace, line.options.test.messages, &error));
-		assert_true(report_explain(&story, &run, &line.options.test, &trace));
-		assert_string_equal(story.title, crashes[i].title);
+		report_explain(&run, &line.options.test, &screen);
+		assert_string_equal(screen_text(arena, &screen, SCREEN_TITLE), crashes[i].title);
+		assert_shows(rows_of(arena, &screen), crashes[i].row);
+		hint = screen_text(arena, &screen, SCREEN_HINT);
 		if (crashes[i].hint != NULL)
-			assert_shows(story.hint != NULL ? story.hint : crashes[i].cases, crashes[i].hint);
-		else if (story.hint != NULL)
-			fail_msg("%s: %s", crashes[i].cases, story.hint);
-		fclose(line.options.test.messages);
-		trace_free(&trace);
+			assert_shows(hint != NULL ? hint : crashes[i].cases, crashes[i].hint);
+		else if (hint != NULL)
+			fail_msg("%s: %s", crashes[i].cases, hint);
+		screen_free(&screen);
 		run_free(&run);
 		options_free(&line.options);
 	}
@@ -130,7 +143,7 @@ test_output(void **state)
 	kept(stdout, saved, output, sizeof(output));
 	options_free(&line.options);
 	assert_shows(output, "node n0 ended before the test did: exited with status 1\n");
-	assert_shows(output, "n0 sent its ping without a msg_id");
+	assert_shows(output, "Hint: Each type of message needs a handler.");
 	snprintf(path, sizeof(path), "%s/store/latest/report.html", directory);
 	assert_int_equal(access(path, R_OK), 0);
 	snprintf(path, sizeof(path), "%s/store/latest/crash.json", directory);

@@ -1,5 +1,6 @@
 /* The figures that workloads measure for labs, on runs that are written by hand: each with a right twin. */
-#include "harness/explain/story.h"
+#include "harness/explain/finding.h"
+#include "harness/explain/trace.h"
 #include "runs.h"
 
 #define EVENTS_MAX 16
@@ -8,13 +9,13 @@ static int64_t
 measure(const char *workload, const char *name, struct run *run, const struct trace *trace)
 {
 	const struct workload_figure *figure = workload_find(workload)->checker.figures;
-	struct story story = {.arena = &run->history.arena};
+	struct finding finding = {.arena = &run->history.arena};
 	int64_t number;
 
 	while (strcmp(figure->name, name) != 0)
 		figure++;
-	number = figure->measure(&story, run, trace);
-	assert_int_equal(story.seen != NULL, number != 0);
+	number = figure->measure(&finding, run, trace);
+	assert_int_equal(finding.seen != NULL, number != 0);
 	history_free(&run->history);
 	return number;
 }
