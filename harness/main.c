@@ -29,6 +29,7 @@
 #include "harness/os/trouble.h"
 #include "harness/os/version.h"
 #include "harness/report/junit.h"
+#include "harness/report/screen.h"
 #include "harness/run/registry.h"
 #include "harness/run/run.h"
 #include "harness/run/workload.h"
@@ -99,6 +100,17 @@ usage(FILE *out)
 	return out == stdout ? 0 : EXIT_ARGUMENTS;
 }
 
+/* The details of a failure are the explanation that was shown, unless the workload itself has failed. */
+static void
+add_run(struct junit *report, const char *group, const char *name, int status, const char *failure)
+{
+	struct buffer text = {0};
+
+	screen_write(&text, screen_shown());
+	junit_add_run(report, group, name, status, failure != NULL ? failure : buffer_string(&text));
+	buffer_free(&text);
+}
+
 /* Runs `eddy test` or `eddy sim`. A sweep writes its own report for --junit; anything else is one test in it. */
 static int
 run_tests(const struct options *o)
@@ -112,13 +124,13 @@ run_tests(const struct options *o)
 		return node_source_simulate(o->source);
 	if (o->replay != NULL) {
 		status = run_scenario(o->replay, o->beside);
-		junit_add_run(&report, "scenario", o->replay, status, NULL);
+		add_run(&report, "scenario", o->replay, status, NULL);
 	} else {
 		options_warn_of_unused(o, o->beside);
 		status = run_wanted(o);
 		if (o->sweep)
 			return status;
-		junit_add_run(
+		add_run(
 		    &report, o->test.workload->name, o->test.program_name, status, workload_failure(o->test.workload));
 	}
 	return junit_save(&report, "eddy", o->junit) || status != 0 ? status : EXIT_CRASH;

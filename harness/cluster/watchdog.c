@@ -139,7 +139,7 @@ tell(const char *what, int signal)
 		put_message(&line);
 	}
 	if (cause != NULL && now.node != NULL) {
-		put_text(&line, "\nmost likely ");
+		put_text(&line, "\nusual causes of this signal: ");
 		put_text(&line, cause);
 	}
 	put_text(&line, "\n");

@@ -4,12 +4,14 @@
 #include <sys/param.h>
 
 #include <ctype.h>
+#include <stdlib.h>
 
 #include "harness/value/excerpt.h"
+#include "memory.h"
 
-#define ITEM_BYTES    8 /* of a string count as one item */
-#define RECORD_FIELDS 8 /* a record keeps all its items, and only shortens them */
-#define COPIES_KEPT   2 /* items of one collection that are kept for the same value of the finding */
+#define ITEM_BYTES    8  /* of a string count as one item */
+#define RECORD_FIELDS 10 /* a record keeps all its items, and only shortens them */
+#define COPIES_KEPT   2  /* items of one collection that are kept for the same value of the finding */
 #define KEPT_VALUES   (FINDING_SUBJECTS + 2)
 #define NAME_BYTES    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
 
@@ -57,42 +59,49 @@ write_key(struct abridging *a, const struct value *key, int depth)
 	buffer_append_string(&a->text, ": ");
 }
 
-/* A short map, or a short list of numbers, has a meaning for each place. */
+/* A short map, or a short list of numbers or names, has a meaning for each place. */
 static bool
 is_record(const struct value *all, size_t count)
 {
 	for (size_t i = 0; all->type != VALUE_MAP && i < MIN(count, RECORD_FIELDS); i++)
-		if (value_at(all, i)->type != VALUE_INT)
+		if (value_at(all, i)->type != VALUE_INT &&
+		    (value_at(all, i)->type != VALUE_STRING || value_at(all, i)->length > ITEM_BYTES))
 			return false;
 	return count <= RECORD_FIELDS;
 }
 
+/* A list also keeps the item before one that is kept, so that a gap or a wrong order shows. */
 static void
 write_items(struct abridging *a, const struct value *all, int depth)
 {
 	const bool is_map = all->type == VALUE_MAP;
 	const size_t step = is_map ? 2 : 1, count = all->count / step;
 	const bool is_whole = count <= 2 * a->ends + 1 || (is_map && depth == 0) || is_record(all, count);
+	bool *is_shown = memory_zero(count + 1);
 	int copies[KEPT_VALUES] = {0};
-	bool was_shown = true;
 
+	for (size_t i = 0; i < all->count; i++) {
+		const bool kept = is_whole || is_kept(a, value_at(all, i), copies);
+
+		is_shown[i / step] |= kept || i / step < a->ends || i / step >= count - a->ends;
+		if (kept && !is_map && i > 0 && a->ends > 0)
+			is_shown[i - 1] = true;
+	}
 	buffer_append_char(&a->text, is_map ? '{' : '[');
 	for (size_t i = 0; i < count; i++) {
-		const struct value *key = value_at(all, step * i), *item = value_at(all, step * i + step - 1);
-		const bool is_shown = is_whole || is_kept(a, item, copies) || (is_map && is_kept(a, key, copies)) ||
-				      i < a->ends || i >= count - a->ends;
-
-		if (i > 0 && (is_shown || was_shown))
+		if (i > 0 && !is_shown[i] && !is_shown[i - 1])
+			continue;
+		if (i > 0)
 			buffer_append_string(&a->text, is_map ? ", " : ",");
-		if (is_shown && is_map)
-			write_key(a, key, depth + 1);
-		if (is_shown)
-			write_value(a, item, depth + 1);
-		else if (was_shown)
+		if (is_shown[i] && is_map)
+			write_key(a, value_at(all, 2 * i), depth + 1);
+		if (is_shown[i])
+			write_value(a, value_at(all, step * i + step - 1), depth + 1);
+		else
 			buffer_append_string(&a->text, "...");
-		was_shown = is_shown;
 	}
 	buffer_append_char(&a->text, is_map ? '}' : ']');
+	free(is_shown);
 }
 
 static void

@@ -16,6 +16,9 @@ static const struct advice {
     {FACT, .key = "no-output", "Read stdin line by line, reply to init, and flush stdout after each line."},
     {FACT, .key = "exit-0", "A node must not end by itself: read stdin in a loop until it is closed."},
     {FACT, .key = "race", "Two threads use this memory, one of them writes, and no lock orders them."},
+    {FACT, .key = "no-files",
+	"In a lab, or with --no-files, a node cannot write files. A lab's TASKS.md shows how to store a record, and "
+	"how to print."},
     {FACT, .key = "too-short", "Run it again with a higher --time-limit or --rate."},
 
     {PRINTED, .key = "fatal error: concurrent map",
@@ -27,7 +30,7 @@ static const struct advice {
 	"Each type of message needs a handler. So does the reply to a message that had no msg_id: send that as an RPC, "
 	"or do not reply to it."},
 
-    {NEEDED_FAULT, .key = "kill", "A node that is killed keeps only what it has stored."},
+    {NEEDED_FAULT, .key = "kill", "A node that restarts has only what it had stored."},
     {NEEDED_FAULT, .key = "start-duplicate", "Any message may arrive twice, and the second copy may come much later."},
 
     {NEEDED_CONDITION, CAUSE_STALE_READS,
@@ -36,12 +39,22 @@ static const struct advice {
     {NEEDED_CONDITION, CAUSE_POWER, .text = "Add --trace to the replay to see which file loses what."},
 };
 
+/* A kill counts only if the node was restarted before a witness. */
 static bool
 needs_fault(const struct explanation *e, const char *f)
 {
-	for (size_t i = 0; e->cause != NULL && i < e->cause->faults.count; i++)
-		if (strcmp(e->transcript.rows[e->cause->faults.rows[i]].op->f, f) == 0)
+	int64_t last_ns = INT64_MIN;
+
+	for (size_t i = 0; i < e->row_count; i++)
+		if (e->rows[i].shown == NULL || e->rows[i].shown->is_witness)
+			last_ns = e->rows[i].time_ns;
+	for (size_t i = 0; e->cause != NULL && i < e->cause->faults.count; i++) {
+		const struct transcript_row *row = &e->transcript.rows[e->cause->faults.rows[i]];
+
+		if (strcmp(row->op->f, f) == 0 &&
+		    (strcmp(f, "kill") != 0 || (row->end != NULL && row->end->time <= last_ns)))
 			return true;
+	}
 	return false;
 }
 

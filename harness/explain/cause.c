@@ -49,9 +49,11 @@ write_faults(struct buffer *to, struct arena *arena, const struct cause *cause)
 	else if (cause->without[CAUSE_FAULTS] >= CAUSE_GONE)
 		buffer_printf(to, "It needs faults: without them %s.\n", relief(cause->without[CAUSE_FAULTS]));
 	if (faults->needless > 0)
-		buffer_printf(to, "Faults without which it still fails, one at a time: %zu.\n", faults->needless);
+		buffer_printf(to, "It still fails after leaving out %s, one at a time.\n",
+		    words_count(arena, faults->needless, faults->count > 0 ? "other fault" : "fault"));
 	if (faults->untried > 0)
-		buffer_printf(to, "Faults that were not tested by leaving out each one: %zu.\n", faults->untried);
+		buffer_printf(to, "eddy did not try to leave out %s one at a time.\n",
+		    words_count(arena, faults->untried, "fault"));
 }
 
 static void

@@ -9,7 +9,8 @@
 
 #include "harness/value/digest.h"
 
-#define NODE_STEP 2 /* from one event at a node to the next */
+#define NODE_STEP     2  /* from one event at a node to the next */
+#define UNLINKED_STEP 32 /* from one operation to the next, where no messages link them */
 
 struct walk {
 	const struct transcript *t;
@@ -121,17 +122,24 @@ end_of(const struct finding *finding)
 	return end != INT64_MIN ? end : INT64_MAX;
 }
 
-/* The history has no causes, so there the distance is the number of such rows up to the next origin. */
+/*
+ * The history has no causes, so there the distance is the number of such rows up to the next origin. An operation that
+ * no chain of messages links to a witness may be the very one that it should have heard of.
+ */
 static void
 measure_history(const struct transcript *t, const bool *is_origin, int64_t end_ns, int64_t *rows)
 {
-	int64_t between = 0;
+	int64_t events = 0, requests = 0;
 
 	for (size_t i = t->count; i > 0; i--) {
 		if (is_origin[i])
-			rows[i] = between = 0;
-		else if (t->rows[i].message == NULL && t->rows[i].time_ns <= end_ns)
-			rows[i] = ++between;
+			rows[i] = events = requests = 0;
+		else if (t->rows[i].time_ns > end_ns)
+			continue;
+		else if (t->rows[i].message == NULL)
+			rows[i] = ++events;
+		else if (t->rows[i].op != NULL && rows[i] == DISTANCE_FAR)
+			rows[i] = UNLINKED_STEP * ++requests;
 	}
 }
 

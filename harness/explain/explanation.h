@@ -13,7 +13,8 @@
 
 #include "slice.h"
 
-#define EXPLANATION_FILE "explanation.json"
+#define EXPLANATION_FILE    "explanation.json"
+#define EXPLANATION_SOON_NS 20000000 /* "right after": Go's runtime may sleep for 10 ms before a handler runs */
 
 /* A row in words. No text is NULL. */
 struct explanation_row {

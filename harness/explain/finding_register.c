@@ -85,6 +85,17 @@ writer_of(const struct misfit *m, const struct value *value)
 	return NULL;
 }
 
+/* The last refused operation after a change, which may be NULL, that tried to write the misfit's value; or NULL. */
+static const struct op *
+refused_writer(const struct misfit *m, const struct op *change)
+{
+	for (const struct op *op = previous(m, NULL); op != NULL && op != change; op = previous(m, op))
+		if (!is_read(op) && op->type == OP_FAIL && !op_error_is(op, "precondition-failed") &&
+		    value_equal(value_after(op), m->wanted))
+			return op;
+	return NULL;
+}
+
 /* The last write or cas that precedes the misfit, or NULL. */
 static const struct op *
 last_change(const struct misfit *m)
@@ -152,7 +163,7 @@ headline(struct arena *arena, const struct misfit *m)
 
 /* ---- the finding ------------------------------------------------------------------------ */
 
-/* Nothing can have written the misfit's value. Tells of the refused operations that tried, and retitles a read. */
+/* Nothing can have written the misfit's value. Tells of the refused operations that tried. */
 static void
 tell_unwritten(struct finding *finding, const struct misfit *m)
 {
@@ -170,12 +181,12 @@ tell_unwritten(struct finding *finding, const struct misfit *m)
 	if (kind == NULL)
 		finding_printf(finding, seen, "%s\nNo other operation had tried to write %s to that key.",
 		    finding->seen, words_value(finding->arena, m->wanted));
-	else if (is_read(m->op))
+	else
 		finding_printf(finding, title, "%s, which only a refused %s could have written",
 		    headline(finding->arena, m), kind);
 }
 
-/* The history proves what the key held: the value of a change, or none if that is NULL. */
+/* The history leaves one right value: the value of a change, or none if that is NULL. */
 static void
 tell_held(struct finding *finding, const struct misfit *m, const struct op *change)
 {
@@ -184,7 +195,7 @@ tell_held(struct finding *finding, const struct misfit *m, const struct op *chan
 
 	if (m->op->type == OP_FAIL)
 		held = op_error_is(m->op, "key-does-not-exist") ? "a value" : "the expected value";
-	finding_printf(finding, title, "%s, but the key held %s", headline(arena, m), held);
+	finding_printf(finding, title, "%s, but the key should have held %s", headline(arena, m), held);
 	if (change == NULL) {
 		finding->seen = sentence(finding, m->op);
 		return;
@@ -270,6 +281,8 @@ finding_of_register(struct finding *finding, const struct evidence *evidence)
 		tell_disputed(finding, &m, change);
 	if (found_value && writer == NULL && begins_empty)
 		tell_unwritten(finding, &m);
+	else if (found_value)
+		finding_op(finding, refused_writer(&m, change));
 	finding_subject(finding, found_value ? m.wanted : NULL);
 	finding_subject(finding, key);
 	return true;

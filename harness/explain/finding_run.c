@@ -85,6 +85,20 @@ find_message_limit(struct finding *finding, const struct evidence *evidence)
 	return true;
 }
 
+/* Returns the message that a storm's result describes by its link and its time, or NULL. */
+static const struct trace_message *
+storm_message(const struct trace *trace, const struct value *shown)
+{
+	const int src = trace_endpoint(trace, evidence_text(shown, "src")),
+		  dest = trace_endpoint(trace, evidence_text(shown, "dest"));
+	const int64_t time = evidence_number(shown, "time");
+
+	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++)
+		if (m->src == src && m->dest == dest && m->ended_ns == time)
+			return m;
+	return NULL;
+}
+
 /* See harness/run/storm_result.h. */
 static bool
 find_storm(struct finding *finding, const struct evidence *evidence)
@@ -97,6 +111,7 @@ find_storm(struct finding *finding, const struct evidence *evidence)
 	finding_printf(finding, title, "Message storm: %s keeps circling %s %s", evidence_text(latest, "body"),
 	    servers->count == 1 ? "at" : "between", words_names(finding->arena, servers));
 	finding->promised = "The messages that one request or one timer causes come to an end.";
+	finding_message(finding, storm_message(finding->transcript->trace, root));
 	finding->from_ns = evidence_number(root, "time");
 	finding->to_ns = evidence_number(latest, "time");
 	finding_printf(finding, seen,

@@ -171,11 +171,10 @@ tell_stall(
 	finding->from_ns = evidence_began(evidence, stall.first);
 	finding->to_ns = stall.last->time;
 	if (stall.succeeded != NULL)
-		since = arena_printf(arena, " after %s%s", words_time(arena, stall.succeeded->time),
-		    finding_cite(finding, stall.succeeded));
-	finding_printf(finding, seen, "No %s succeeded%s%s until %s. Clients tried %zu, from %s on%s.", f, where, since,
-	    words_time(arena, finding->to_ns), stall.count, words_time(arena, finding->from_ns),
-	    finding_cite(finding, stall.first));
+		since = arena_printf(arena, " since the last success%s", finding_cite(finding, stall.succeeded));
+	finding_printf(finding, seen, "Every %s%s failed%s: %zu in all, from %s%s until %s.", f, where, since,
+	    stall.count, words_time(arena, finding->from_ns), finding_cite(finding, stall.first),
+	    words_time(arena, finding->to_ns));
 	finding_of_failed(finding, evidence, stall.last, summary);
 }
 
@@ -227,7 +226,7 @@ find_liveness(struct finding *finding, const struct evidence *evidence)
 			core = value_get(item, "core");
 		}
 	}
-	finding->title = "A node is stuck";
+	finding->title = "A node fails the liveness check";
 	finding->promised = "While there is no fault, every node completes every kind of operation.";
 	if (*evidence_text(result, "core") != '\0') {
 		finding->title = "A healthy node is stuck while faults last elsewhere";
@@ -257,7 +256,10 @@ find_availability(struct finding *finding, const struct evidence *evidence)
 		finding->promised = "As many requests succeed as --availability demands.";
 	finding_printf(finding, seen, "%" PRId64 " of %" PRId64 " operations succeeded.",
 	    evidence_number(stats, "ok-count"), evidence_number(stats, "count"));
-	finding_of_failed(finding, evidence, evidence_first_failure(evidence, evidence_has_failed), finding->title);
+	if (!finding_of_failed(
+		finding, evidence, evidence_first_failure(evidence, evidence_has_failed), finding->title))
+		finding_printf(finding, seen,
+		    "%s No request failed, but Jepsen also counts the crashes of its clients.", finding->seen);
 	return true;
 }
 

@@ -7,7 +7,7 @@
 
 #define BODY_BYTES       72
 #define WHOLE_BODY_BYTES 1000
-#define CHANGE_BYTES     24
+#define CHANGE_BYTES     48
 
 struct wording {
 	struct arena *arena;
@@ -84,11 +84,16 @@ note_arrival(struct wording *w, bool of_replies)
 		if (m->copies > 1 && (doubled == NULL || m->last_copy > doubled->last_copy))
 			doubled = m;
 	}
-	if (last != NULL && w->row->message_count > 1)
-		note(w, "%s %s after row %zu", of_replies ? "reply of" : "reaches", trace_name(w->t->trace, last->dest),
-		    after);
-	else if (last != NULL)
-		note(w, "%s after row %zu", of_replies ? "reply" : "arrives", after);
+	if (last != NULL) {
+		const char *node = w->row->message_count > 1 ? trace_name(w->t->trace, last->dest) : NULL;
+
+		if (of_replies)
+			note(w, "%s after row %zu", words_join(w->arena, "reply", " of ", node), after);
+		else
+			note(w, "%s at %s, after row %zu",
+			    node != NULL ? arena_printf(w->arena, "reaches %s", node) : "arrives",
+			    words_time(w->arena, last->ended_ns), after);
+	}
 	if (doubled != NULL)
 		note(w, "%sarrives %d times, last at %s", of_replies ? "reply " : "", doubled->copies,
 		    words_time(w->arena, w->t->trace->events[doubled->last_copy].time_ns));
@@ -119,7 +124,7 @@ add_changes(const struct wording *w, const char *list, const struct value *chang
 
 		list = words_join(
 		    w->arena, list, ", ", arena_printf(w->arena, "%s%.*s", whose, (int)strcspn(name, "\n"), name));
-		if (strlen(words_value(w->arena, changes->items[i + 1])) <= CHANGE_BYTES)
+		if (strlen(last) <= CHANGE_BYTES && strcmp(last, "[...]") != 0)
 			list = arena_printf(w->arena, "%s (last: %s)", list, last);
 	}
 	return list;
@@ -140,13 +145,18 @@ note_repeats(struct wording *w)
 
 /* ---- outcomes ------------------------------------------------------------------------------ */
 
-/* Whether the receiver has later sent anything back that is no reply to another request. */
+/* Whether a receiver has sent anything back that is no reply to another request, at most so long after the arrival. */
 static bool
-has_heard_back(const struct transcript *t, const struct trace_message *m)
+has_heard_back(const struct wording *w, int64_t within_ns)
 {
-	for (const struct trace_message *back = m + 1; back < t->trace->messages + t->trace->message_count; back++)
-		if (back->src == m->dest && back->dest == m->src && transcript_entry(t, back)->request == NULL)
-			return true;
+	const struct trace_message *end = w->t->trace->messages + w->t->trace->message_count;
+
+	for (const struct trace_message *m = w->row->message; m < w->row->message + w->row->message_count; m++)
+		for (const struct trace_message *back = m + 1; back < end && back->sent_ns - m->ended_ns <= within_ns;
+		     back++)
+			if (back->src == m->dest && back->dest == m->src && back->sent > m->ended &&
+			    transcript_entry(w->t, back)->request == NULL)
+				return true;
 	return false;
 }
 
@@ -161,13 +171,16 @@ without_reply(const struct wording *w, const struct trace_message *m)
 		return "";
 	if (m->copies == 0)
 		return "not delivered";
-	if (value_get(m->body, "msg_id") == NULL || value_get(m->body, "in_reply_to") != NULL)
+	if (value_get(m->body, "in_reply_to") != NULL)
 		return "";
+	if (value_get(m->body, "msg_id") == NULL)
+		return transcript_entry(w->t, m)->is_asking && !has_heard_back(w, EXPLANATION_SOON_NS)
+			   ? "no direct reply"
+			   : "";
 	if (w->row->op != NULL && strcmp(w->row->op->node, trace_name(w->t->trace, m->dest)) != 0)
 		return ""; /* a node has passed it on, and the reply is in the client's own row */
-	for (size_t i = 0; i < w->row->message_count; i++)
-		if (has_heard_back(w->t, &m[i]))
-			return "no reply to its msg_id";
+	if (has_heard_back(w, INT64_MAX))
+		return "no reply to its msg_id";
 	if (time_out != NULL)
 		return arena_printf(w->arena, "no reply in %s", words_duration(w->arena, time_out->time - m->sent_ns));
 	return "no reply";
@@ -203,7 +216,7 @@ static void
 word_message(struct wording *w, struct explanation_row *words)
 {
 	const struct trace_message *m = w->row->message, *reply = transcript_entry(w->t, m)->reply;
-	const char *receivers = NULL;
+	const char *receivers = NULL, *logged = transcript_entry(w->t, m)->logged;
 
 	for (size_t i = 0; i < w->row->message_count; i++)
 		receivers = words_join(w->arena, receivers, ",", trace_name(w->t->trace, m[i].dest));
@@ -219,6 +232,9 @@ word_message(struct wording *w, struct explanation_row *words)
 		note_reply(w, m, reply);
 	if (w->shown->times > 1)
 		note_repeats(w);
+	if (logged != NULL && (reply == NULL || strcmp(reply->type, "error") == 0))
+		note(w, "then %s logs %s", trace_name(w->t->trace, m->dest),
+		    abridge_value(&w->e->finding, value_string(w->arena, logged), 2 * BODY_BYTES));
 }
 
 static void

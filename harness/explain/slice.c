@@ -6,13 +6,13 @@
 
 #include "distance.h"
 
-#define DETOUR 4 /* a row counts as so many times farther if it lacks the subjects, and again if it is not new */
+#define DETOUR 4 /* a row counts as so many times farther if it lacks the subjects, and again if it is dull */
 
 struct choosing {
 	const struct transcript *t;
 	const struct fold *folds;
 	int64_t *distances;
-	bool *is_shown;
+	bool *is_shown, *is_witness;
 	size_t count;
 	struct number_map all_kinds, kinds; /* how many different rows of each kind there are, and are shown */
 };
@@ -35,18 +35,24 @@ show(struct choosing *c, size_t row)
 
 /*
  * A row is dearer if its kind is common in the run, and for each one of its kind that is shown. So one refusal or one
- * vote gets in before the tenth heartbeat.
+ * vote gets in before the tenth heartbeat. But the first of each kind that a witness has caused is cheap.
  */
 static int64_t
 cost_of(struct choosing *c, size_t row)
 {
 	const struct fold *fold = &c->folds[row];
+	const struct trace_message *m = c->t->rows[row].message,
+				   *cause = m != NULL ? trace_cause(c->t->trace, m) : NULL;
+	const int64_t shown = *number_map_add(&c->kinds, fold->kind, 0);
+	const bool is_dull = fold->follows_news || (m != NULL && m->ended == TRACE_NEVER);
 	int64_t commonness = 0; /* the logarithm of its count */
 
+	if (cause != NULL && c->is_witness[transcript_entry(c->t, cause)->row] && shown == 0)
+		return c->distances[row];
 	for (int64_t count = *number_map_add(&c->all_kinds, fold->kind, 0); count > 0; count /= 2)
 		commonness++;
-	return (1 + c->distances[row]) * commonness * (1 + *number_map_add(&c->kinds, fold->kind, 0)) *
-	       (fold->has_subject ? 1 : DETOUR) * (fold->follows_news ? DETOUR : 1);
+	return (1 + c->distances[row]) * commonness * (1 + shown) * (fold->has_subject ? 1 : DETOUR) *
+	       (is_dull ? DETOUR : 1);
 }
 
 /* Returns 0 if no row is left. The end of a fault needs no row, since its start can name the time. */
@@ -67,30 +73,49 @@ cheapest(struct choosing *c)
 	return best;
 }
 
+/* A write that has replaced a value comes with the write of that value, and a refused call with the next try. */
+static size_t
+companion_of(const struct transcript *t, size_t row)
+{
+	const struct trace_message *m = t->rows[row].message, *reply;
+
+	if (m == NULL || !trace_is_inside(t->trace, m))
+		return 0;
+	if (transcript_entry(t, m)->replaced != NULL)
+		return transcript_entry(t, transcript_entry(t, m)->replaced)->row;
+	if ((reply = transcript_entry(t, m)->reply) == NULL || strcmp(reply->type, "error") != 0)
+		return 0;
+	for (const struct trace_message *next = reply; next < t->trace->messages + t->trace->message_count; next++)
+		if (next->sent > reply->ended && next->src == m->src && next->dest == m->dest &&
+		    strcmp(next->type, m->type) == 0 &&
+		    value_equal(evidence_field(next->body, "key"), evidence_field(m->body, "key")))
+			return transcript_entry(t, next)->row;
+	return 0;
+}
+
 static void
 choose(struct choosing *c, bool whole)
 {
 	const size_t enough = c->count + SLICE_ROWS;
 	size_t different = 0, row;
 
-	/* The first of some repetitions is as near as the nearest. */
+	/* The first of some repetitions is as near as the nearest, unless news lies between them. */
 	for (row = c->t->count; row > 0; row--) {
 		const size_t earlier = c->folds[row].repeats;
 
 		different += earlier == 0;
 		*number_map_add(&c->all_kinds, c->folds[row].kind, 0) += earlier == 0;
-		c->distances[earlier] = MIN(c->distances[earlier], c->distances[row]);
+		c->distances[earlier] =
+		    MIN(c->distances[earlier], c->distances[row] * (c->folds[row].follows_news ? DETOUR : 1));
 	}
 	for (row = 1; different <= SLICE_WHOLE_ROWS && row <= c->t->count; row++)
 		if (c->folds[row].repeats == 0)
 			show(c, row);
-	/* A write that has replaced a value comes with the write of that value. */
 	while (c->count < enough && (row = cheapest(c)) != 0) {
-		const struct trace_message *m = c->t->rows[row].message;
-		const struct trace_message *replaced = m != NULL ? transcript_entry(c->t, m)->replaced : NULL;
-
 		show(c, row);
-		show(c, replaced != NULL ? transcript_entry(c->t, replaced)->row : 0);
+		row = companion_of(c->t, row);
+		if (c->folds[row].repeats == 0 || !c->is_shown[c->folds[row].repeats])
+			show(c, row);
 	}
 	for (row = 1; whole && different > SLICE_WHOLE_ROWS && row <= c->t->count; row++)
 		if (!is_mere_repeat(&c->folds[row]))
@@ -131,7 +156,7 @@ fold_into(struct arena *arena, const struct transcript *t, struct slice_row *sho
 }
 
 static struct slice
-collect(struct arena *arena, const struct choosing *c, const bool *is_witness)
+collect(struct arena *arena, const struct choosing *c)
 {
 	const struct transcript *t = c->t;
 	size_t *indices = arena_zero(arena, (t->count + 1) * sizeof(*indices));
@@ -143,7 +168,7 @@ collect(struct arena *arena, const struct choosing *c, const bool *is_witness)
 		indices[row] = slice.count;
 		if (c->is_shown[row])
 			slice.rows[slice.count++] = (struct slice_row){
-			    .number = row, .is_witness = is_witness[row], .distance = c->distances[row]};
+			    .number = row, .is_witness = c->is_witness[row], .distance = c->distances[row]};
 	}
 	for (size_t row = t->count; row > 0; row--) {
 		if (slice.shown_as[row] != 0) {
@@ -162,13 +187,12 @@ slice_make(struct arena *arena, const struct transcript *t, const struct finding
 {
 	struct choosing c = {
 	    .t = t, .folds = fold_rows(arena, t, finding), .is_shown = arena_zero(arena, t->count + 1)};
-	bool *is_witness = arena_alloc(arena, t->count + 1);
 
 	for (size_t i = 0; i < finding->op_count; i++)
 		show(&c, transcript_row_of(t, finding->ops[i]));
 	for (size_t i = 0; i < finding->message_count; i++)
 		show(&c, transcript_entry(t, finding->messages[i])->row);
-	memcpy(is_witness, c.is_shown, t->count + 1);
+	c.is_witness = memcpy(arena_alloc(arena, t->count + 1), c.is_shown, t->count + 1);
 	if (cause != NULL) {
 		show(&c, cause->parting.row);
 		show(&c, cause->no_return.row);
@@ -181,5 +205,5 @@ slice_make(struct arena *arena, const struct transcript *t, const struct finding
 	choose(&c, whole);
 	number_map_free(&c.kinds);
 	number_map_free(&c.all_kinds);
-	return collect(arena, &c, is_witness);
+	return collect(arena, &c);
 }

@@ -364,6 +364,19 @@ trace_exchange(const struct trace *trace, const struct history *history, const s
 }
 
 const struct trace_message *
+trace_last_received(const struct trace *trace, const char *name)
+{
+	for (size_t i = trace->event_count; trace_is_whole(trace) && i-- > 0;) {
+		const struct trace_message *m = &trace->messages[trace->events[i].message];
+
+		if (trace->events[i].what == TRACE_RECEIVE && trace->endpoints[m->dest].kind == ENDPOINT_NODE &&
+		    (name == NULL || strcmp(trace_name(trace, m->dest), name) == 0))
+			return m;
+	}
+	return NULL;
+}
+
+const struct trace_message *
 trace_cause(const struct trace *trace, const struct trace_message *m)
 {
 	return m->cause >= 0 ? &trace->messages[m->cause] : NULL;

@@ -112,6 +112,8 @@ struct exchange trace_exchange(const struct trace *, const struct history *, con
 
 /* The request that a reply answers, or NULL. */
 const struct trace_message *trace_request(const struct trace *, const struct trace_message *reply);
+/* The last message that the node of this name (NULL: any node) has received, or NULL. */
+const struct trace_message *trace_last_received(const struct trace *, const char *name);
 /* The message whose delivery has caused this one, or NULL. */
 const struct trace_message *trace_cause(const struct trace *, const struct trace_message *);
 

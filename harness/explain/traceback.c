@@ -57,9 +57,8 @@ is_blank(const char *line)
 	return line[strspn(line, " \t\r^~=")] == '\0';
 }
 
-/* Returns whether a line only logs a message: "2020/01/01 00:00:00 Received {c1 n0 {...}}". */
-static bool
-repeats_message(struct arena *arena, const char *line)
+bool
+traceback_logs_message(struct arena *arena, const char *line)
 {
 	char *before = arena_copy(arena, line, strcspn(line, "{"));
 	bool has_words = false;
@@ -78,7 +77,7 @@ repeats_message(struct arena *arena, const char *line)
 static bool
 is_noise(const struct picking *p, const char *line)
 {
-	return is_blank(line) || repeats_message(p->arena, line) ||
+	return is_blank(line) || traceback_logs_message(p->arena, line) ||
 	       begins(line, WORDS("note: run with `RUST_BACKTRACE", "Node.js v", "exit status ", "stack backtrace:"));
 }
 
@@ -212,7 +211,7 @@ pick_last(struct picking *p, int from, int most)
 
 	/* What comes before the log of a message is about earlier ones. */
 	for (int found = 0; first > from && found < most; found += !is_noise(p, p->lines[--first]))
-		if (found > 0 && repeats_message(p->arena, p->lines[first - 1]))
+		if (found > 0 && traceback_logs_message(p->arena, p->lines[first - 1]))
 			break;
 	for (int i = first; i < p->count; i++)
 		if (!is_noise(p, p->lines[i]))

@@ -17,5 +17,7 @@ struct traceback {
  * the arena.
  */
 struct traceback traceback_find(struct arena *, const char *text);
+/* Returns whether a line only logs a message: "2020/01/01 00:00:00 Received {c1 n0 {...}}". */
+bool traceback_logs_message(struct arena *, const char *line);
 
 #endif

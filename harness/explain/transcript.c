@@ -75,6 +75,12 @@ pair_by_ids(const struct transcript *t)
 	number_map_free(&calls);
 }
 
+static uint64_t
+type_hash(const struct trace_message *m)
+{
+	return digest_bytes(0, m->type, strlen(m->type));
+}
+
 /* Many protocols answer without ids. A type is one of answers if it only ever goes back to the sender of its cause. */
 static void
 pair_by_causes(const struct transcript *t)
@@ -85,13 +91,26 @@ pair_by_causes(const struct transcript *t)
 
 	for (const struct trace_message *m = trace->messages; m < end; m++)
 		if (m->cause == TRACE_TIMER || ((cause = trace_cause(trace, m)) != NULL && cause->src != m->dest))
-			number_map_add(&others, digest_bytes(0, m->type, strlen(m->type)), 0);
+			number_map_add(&others, type_hash(m), 0);
 	for (const struct trace_message *m = trace->messages; m < end; m++)
 		if ((cause = trace_cause(trace, m)) != NULL && trace_is_inside(trace, m) &&
-		    !number_map_has(&others, digest_bytes(0, m->type, strlen(m->type))) &&
-		    value_get(m->body, "in_reply_to") == NULL && value_get(cause->body, "in_reply_to") == NULL)
+		    !number_map_has(&others, type_hash(m)) && value_get(m->body, "in_reply_to") == NULL &&
+		    value_get(cause->body, "in_reply_to") == NULL)
 			pair(t, cause, m);
 	number_map_free(&others);
+}
+
+static void
+find_asking(const struct transcript *t)
+{
+	struct number_map answered = {0};
+
+	for (size_t i = 0; i < t->trace->message_count; i++)
+		if (t->entries[i].reply != NULL && trace_is_inside(t->trace, t->entries[i].reply))
+			number_map_add(&answered, type_hash(&t->trace->messages[i]), 0);
+	for (size_t i = 0; i < t->trace->message_count; i++)
+		t->entries[i].is_asking = number_map_has(&answered, type_hash(&t->trace->messages[i]));
+	number_map_free(&answered);
 }
 
 /* ---- what the services held ---------------------------------------------------------------- */
@@ -321,6 +340,7 @@ transcript_make(struct arena *arena, const struct history *h, const struct trace
 
 	pair_by_ids(&t);
 	pair_by_causes(&t);
+	find_asking(&t);
 	find_replaced(&t);
 	for (size_t i = 0; i < trace->message_count; i++) {
 		while (next < h->count && precedes(trace, &h->ops[next], &trace->messages[i]))

@@ -33,6 +33,8 @@ struct transcript_entry {
 	const struct trace_message *request, *reply;
 	/* Of a write to a service: the write or cas of another node whose value it has replaced by a different one. */
 	const struct trace_message *replaced;
+	bool is_asking;     /* some message of its type has got a reply */
+	const char *logged; /* what its receiver wrote to stderr right after it; the owner may set that */
 };
 
 struct transcript {

@@ -24,9 +24,11 @@ words_duration(struct arena *arena, int64_t ns)
 const char *
 words_value(struct arena *arena, const struct value *value)
 {
-	struct buffer text = {0};
+	struct buffer json = {0}, text = {0};
 
-	excerpt_json(&text, value, VALUE_MAX);
+	json_write(&json, value);
+	excerpt_items(&text, json.bytes, json.length, VALUE_MAX);
+	buffer_free(&json);
 	return words_take(arena, &text);
 }
 

@@ -38,18 +38,6 @@ what_it_did(struct arena *arena, const struct ending *ending)
 	}
 }
 
-/* Returns the last message that a node has received, or NULL. */
-static const struct trace_message *
-last_received(const struct trace *trace, const char *name)
-{
-	const int node = trace_endpoint(trace, name);
-
-	for (size_t i = trace->event_count; trace_is_whole(trace) && i-- > 0;)
-		if (trace->events[i].what == TRACE_RECEIVE && trace->messages[trace->events[i].message].dest == node)
-			return &trace->messages[trace->events[i].message];
-	return NULL;
-}
-
 /* With threads, the one that ends the node may still be at work on an earlier message. */
 static void
 tell_death(struct finding *finding, const struct run *run)
@@ -68,7 +56,7 @@ tell_death(struct finding *finding, const struct run *run)
 		finding_printf(finding, title, "%s %s %.60s from %s", finding->title,
 		    run->threaded || run->raced ? "just after it got" : "while it handled",
 		    words_article(finding->arena, *type != '\0' ? type : "message"), evidence_text(handling, "src"));
-		finding_message(finding, last_received(finding->transcript->trace, mishap->node));
+		finding_message(finding, trace_last_received(finding->transcript->trace, mishap->node));
 	}
 	if (kind == ENDING_EXITED || kind == ENDING_SIGNALLED)
 		finding->promised = "A node runs until the test ends.";

@@ -115,8 +115,8 @@ add_turning_points(struct focus *focus, const struct explanation *e)
 	for (const struct slice_row *s = e->slice.rows; s < e->slice.rows + e->slice.count; s++) {
 		const struct trace_message *m = e->transcript.rows[s->number].message;
 
-		if (m != NULL && m->dropped != NULL && m->ended < focus->place &&
-		    (lost == NULL || s->distance < lost->distance))
+		if (m != NULL && m->dropped != NULL && trace_is_inside(e->transcript.trace, m) &&
+		    m->ended < focus->place && (lost == NULL || s->distance < lost->distance))
 			lost = s;
 	}
 	add_row(focus, &e->transcript, lost != NULL ? lost->number : 0);

@@ -1,6 +1,9 @@
 /* Explains a run that has just ended, and writes its pages. */
+#include <ctype.h>
+
 #include "finding_crash.h"
 #include "harness/explain/finding_run.h"
+#include "harness/explain/traceback.h"
 #include "harness/os/os.h"
 #include "harness/run/budget.h"
 #include "harness/run/workload.h"
@@ -92,6 +95,28 @@ report_is_too_short(const struct run *run)
 	return evidence_is_too_short(&evidence);
 }
 
+/* Gives each message the last line that its receiver printed right after it, and before the next one arrived. */
+static void
+add_logs(struct explanation *e, const struct remarks *remarks)
+{
+	const struct trace *trace = e->transcript.trace;
+	const struct trace_event **last = arena_zero(&e->arena, trace->endpoint_count * sizeof(struct trace_event *));
+	size_t place = 0;
+
+	for (size_t i = 0; i < remarks->count && remarks->items[i].at.place <= trace->event_count; i++) {
+		const struct remark *r = &remarks->items[i];
+		const int node = r->kind == REMARK_PRINT ? trace_endpoint(trace, r->at.node) : -1;
+
+		for (; place < r->at.place; place++)
+			if (trace->events[place].what == TRACE_RECEIVE)
+				last[trace->messages[trace->events[place].message].dest] = &trace->events[place];
+		if (node >= 0 && last[node] != NULL &&
+		    r->at.time - remarks->origin - last[node]->time_ns <= EXPLANATION_SOON_NS &&
+		    isgraph((unsigned char)r->text[0]) && !traceback_logs_message(&e->arena, r->text))
+			e->transcript.entries[last[node]->message].logged = r->text;
+	}
+}
+
 /* `logged` is the same run, with what its nodes have printed. */
 static void
 find_failure(struct explanation *e, const struct run *run, const struct run *logged, const struct test_options *options)
@@ -105,8 +130,13 @@ find_failure(struct explanation *e, const struct run *run, const struct run *log
 		if (finding_of_crash(finding, run) &&
 		    (finding->fact == NULL || run->mishap.ending.kind != ENDING_NO_ANSWER))
 			e->advice = finding_crash_advice(&e->arena, run);
+		if (options->cluster.node.no_files && finding->printed != NULL &&
+		    (strcasestr(finding->printed, "permission denied") != NULL ||
+			strcasestr(finding->printed, "file too large") != NULL))
+			finding->fact = "no-files";
 		return;
 	}
+	add_logs(e, &logged->remarks);
 	if (run->claims.broken != NULL)
 		finding_of_claim(finding, &run->claims);
 	else if (run->results != NULL && !finding_of_run(finding, &evidence))

@@ -91,6 +91,8 @@ void screen_add_explanation(struct screen *, const struct explanation *, const s
  * nodes may have written, become '?'.
  */
 void screen_print(const struct screen *, FILE *);
+/* Returns the last explanation that this process has printed on stdout. Replace it if a child has printed one. */
+struct screen *screen_shown(void);
 /* Appends what a pipe would get. */
 void screen_write(struct buffer *, const struct screen *);
 /* Prints it on stdout, between two empty lines. An empty screen prints nothing. */

@@ -171,6 +171,14 @@ print_line(const struct printer *p, const struct screen_line *line, bool continu
 	putc('\n', p->out);
 }
 
+struct screen *
+screen_shown(void)
+{
+	static struct screen shown;
+
+	return &shown;
+}
+
 void
 screen_print(const struct screen *screen, FILE *out)
 {
@@ -194,6 +202,10 @@ screen_print(const struct screen *screen, FILE *out)
 			putc('\n', out);
 	}
 	fflush(out);
+	if (out == stdout && screen_has(screen, SCREEN_TITLE)) {
+		screen_free(screen_shown());
+		screen_add_all(screen_shown(), screen);
+	}
 	arena_free(&arena);
 }
 

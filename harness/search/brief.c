@@ -26,14 +26,14 @@ brief_print_verdict(const struct test_options *test, enum screen_mood mood, cons
 }
 
 static bool
-print_stored(const struct run *run, const struct test_options *test, struct screen *shown)
+print_stored(const struct run *run, const struct test_options *test)
 {
 	const char *word = run->crashed ? "CRASHED" : run->verdict == VERDICT_UNKNOWN ? "UNKNOWN" : "INVALID";
 	struct screen screen = {0};
 	struct arena arena = {0};
 	bool loaded;
 
-	report_explain(run, test, shown);
+	report_explain(run, test, NULL);
 	if ((loaded = screen_load(&screen, arena_printf(&arena, "%s/latest", test->store)))) {
 		brief_print_verdict(
 		    test, !run->crashed && run->verdict == VERDICT_UNKNOWN ? SCREEN_DOUBTFUL : SCREEN_BAD, word);
@@ -45,7 +45,7 @@ print_stored(const struct run *run, const struct test_options *test, struct scre
 }
 
 static bool
-print_repeated(const struct options *options, const struct run *run, struct screen *shown)
+print_repeated(const struct options *options, const struct run *run)
 {
 	struct options again = *options;
 	struct run stored;
@@ -60,18 +60,18 @@ print_repeated(const struct options *options, const struct run *run, struct scre
 	again.test.store = BRIEF_STORE;
 	stored.cause = run->cause;
 	stored.footer = run->footer;
-	printed = stored.store_path.length > 0 && stored.hash == run->hash && print_stored(&stored, &again.test, shown);
+	printed = stored.store_path.length > 0 && stored.hash == run->hash && print_stored(&stored, &again.test);
 	run_free(&stored);
 	return printed;
 }
 
 bool
-brief_report(const struct options *options, const struct run *run, struct screen *shown)
+brief_report(const struct options *options, const struct run *run)
 {
 	if (run_exit_status(run) == 0 || run->signal != 0 || run->workload_failed)
 		return false;
 	if (run->store_path.length > 0)
-		return print_stored(run, &options->test, shown);
+		return print_stored(run, &options->test);
 	return options->test.store == NULL && run->cut == CUT_NONE && budget_time_left() > 0 &&
-	       print_repeated(options, run, shown);
+	       print_repeated(options, run);
 }

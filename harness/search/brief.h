@@ -17,8 +17,8 @@ void brief_print_verdict(const struct test_options *, enum screen_mood, const ch
 /*
  * Prints the verdict and the screen of a run that has failed, and writes its pages. A simulation without a store is
  * repeated in BRIEF_STORE, so that it has a diagram. Prints nothing and returns false if the run has not failed, or
- * cannot be stored: then it is for report_run(). The explanation is added to `shown`, unless that is NULL.
+ * cannot be stored: then it is for report_run().
  */
-bool brief_report(const struct options *, const struct run *, struct screen *shown);
+bool brief_report(const struct options *, const struct run *);
 
 #endif

@@ -92,8 +92,8 @@ bool minimised_is_large(struct minimised_size);
  * that has neither a store nor --minimise leaves no file. On a terminal it prints a screen instead (brief.h).
  * Returns whether it has explained the failure. It only writes the scenario if the options turn minimising off.
  *
- * It keeps the deadline of budget.h, which the caller has set with showing_begin(). The screen, which may be NULL, gets
- * the explanation, or else the command that would go on if it has given up.
+ * It keeps the deadline of budget.h, which the caller has set with showing_begin(). If it gives up, it adds
+ * the command that would go on to the screen, which may be NULL.
  */
 #define MINIMISE_STORE "minimised"
 bool minimise_report(const struct options *, const struct choice_list *, const struct recorded_run *, struct screen *);

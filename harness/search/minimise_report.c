@@ -101,9 +101,9 @@ minimise_warn_of_no_file(const struct options *options, int status)
 		    status == 0 ? "no run has failed" : "no failure was recorded");
 }
 
-/* Returns a command that minimises for longer: the scenario in this file, or without one the run itself. */
+/* Returns a command that minimises with so much work: the scenario in this file, or without one the run itself. */
 static const char *
-shrink_command(struct arena *arena, const struct options *options, const char *path)
+minimise_command(struct arena *arena, const struct options *options, const char *path, double work_s)
 {
 	char *const *args = options->test.cluster.node.args;
 	struct options bare = *options;
@@ -117,7 +117,7 @@ shrink_command(struct arena *arena, const struct options *options, const char *p
 	} else {
 		options_command(&bare, options->test.seed, &line);
 	}
-	buffer_printf(&line, " --minimise --minimise-work %.0f", MAX(MORE_WORK_S, 2 * options->minimise_s));
+	buffer_printf(&line, " --minimise --minimise-work %g", work_s);
 	if (path == NULL && args != NULL && args[0] != NULL) {
 		buffer_append_string(&line, " --");
 		shell_words_quote_all(&line, (const char *const *)args);
@@ -125,6 +125,22 @@ shrink_command(struct arena *arena, const struct options *options, const char *p
 	command = arena_copy(arena, line.bytes, line.length);
 	buffer_free(&line);
 	return command;
+}
+
+static const char *
+shrink_command(struct arena *arena, const struct options *options, const char *path)
+{
+	return minimise_command(arena, options, path, MAX(MORE_WORK_S, 2 * options->minimise_s));
+}
+
+/* Without a scenario file, only minimising again leads to the same rows. A budget by the clock does not repeat. */
+static const char *
+replay_command(struct arena *arena, const struct options *options)
+{
+	struct options whole = *options;
+
+	whole.test.transcript = true;
+	return options->minimise_by_clock ? NULL : minimise_command(arena, &whole, NULL, options->minimise_s);
 }
 
 /* ---- its size ---------------------------------------------------------------------- */
@@ -184,23 +200,22 @@ retell_in_child(void *arg)
 	}
 	run.cause = r->cause;
 	run.footer = &r->footer;
-	if (!r->brief || !brief_report(options, &run, &screen)) {
-		screen.lines.length = 0;
+	if (!r->brief || !brief_report(options, &run)) {
 		report_explain(&run, test, &screen);
 		screen_print_apart(&screen);
 		if (run.store_path.length > 0 && run.results != NULL)
 			printf("diagram of the minimised run: %s/latest/report.html\n", test->store);
 	}
-	fputs(buffer_string(&screen.lines), r->lines);
+	fputs(buffer_string(&screen_shown()->lines), r->lines);
 	fflush(r->lines);
 	screen_free(&screen);
 	run_free(&run);
 	return 0;
 }
 
-/* Prints the explanation, and adds it to the empty screen. Returns false if there was no time to repeat the run. */
+/* Prints the explanation. Returns false if there was no time to repeat the run. */
 static bool
-retell(struct retelling *r, struct screen *shown)
+retell(struct retelling *r)
 {
 	struct test_options *test = &r->minimised->scenario.options.test;
 	const char *store = r->options->test.store;
@@ -208,19 +223,18 @@ retell(struct retelling *r, struct screen *shown)
 
 	test->store = store != NULL ? arena_printf(r->arena, "%s/" MINIMISE_STORE, store) : NULL;
 	test->transcript = r->options->test.transcript;
-	screen_add_all(shown, &r->footer);
-	if (r->cause->hash == 0 && observation_explain_end(shown, &r->minimised->scenario, r->cause)) {
+	if (r->cause->hash == 0 && observation_explain_end(&r->footer, &r->minimised->scenario, r->cause)) {
 		if (r->brief)
 			brief_print_verdict(&r->options->test, SCREEN_BAD, "CRASHED");
-		screen_print(shown, stdout);
+		screen_print(&r->footer, stdout);
 		return true;
 	}
 	if ((r->lines = tmpfile()) == NULL)
 		trouble_err("a temporary file");
 	told = in_child_run(retell_in_child, r, false) == 0;
 	rewind(r->lines);
-	shown->lines.length = 0;
-	file_read_stream(&shown->lines, r->lines, FILE_READ_ALL);
+	screen_free(screen_shown());
+	file_read_stream(&screen_shown()->lines, r->lines, FILE_READ_ALL);
 	fclose(r->lines);
 	return told;
 }
@@ -265,7 +279,6 @@ tell(const struct options *options, struct minimised *minimised, struct screen *
 	    .minimised = minimised,
 	    .arena = &minimised->scenario.arena,
 	    .brief = brief_is_wanted(options)};
-	struct screen shown = {0};
 	const char *path = name_file(&r);
 	const char *command = path != NULL && save(minimised, path) ? scenario_command(r.arena, path, NULL) : NULL;
 	const char *more = shrink_command(r.arena, options, command != NULL ? path : NULL);
@@ -276,16 +289,14 @@ tell(const struct options *options, struct minimised *minimised, struct screen *
 	if (!r.brief)
 		print_sizes(minimised);
 	screen_add(&r.footer, SCREEN_CAUSE, size_words(r.arena, minimised));
-	screen_add(&r.footer, SCREEN_REPLAY, command);
+	screen_add(&r.footer, SCREEN_REPLAY, path != NULL ? command : replay_command(r.arena, options));
 	screen_add(&r.footer, SCREEN_SHRINK, may_shrink ? more : NULL);
 	find_cause(&r);
 	tell_damage(&r);
 	if (r.cause == NULL)
 		puts("no cause: the run does not fail in the same way each time, so no experiment can be made");
-	else if (!(told = retell(&r, &shown)))
+	else if (!(told = retell(&r)))
 		offer_more(options, more, screen);
-	else if (screen != NULL)
-		screen_add_all(screen, &shown);
 	if (told && may_shrink)
 		offer_more(options, more, NULL);
 	if (path == NULL)
@@ -293,7 +304,6 @@ tell(const struct options *options, struct minimised *minimised, struct screen *
 	else if (command != NULL && (!r.brief || r.cause == NULL))
 		printf("scenario %s; again with: %s\n", path, command);
 	screen_free(&r.footer);
-	screen_free(&shown);
 	return told;
 }
 

@@ -127,7 +127,8 @@ difference(struct arena *arena, const struct trace_message *m, const struct trac
 	if (trace_content(m) != trace_content(twin))
 		return arena_printf(
 		    arena, "%s is %s", it, abridge_message(&(struct finding){.arena = arena}, twin, BODY_BYTES));
-	if (m->copies == twin->copies || twin->ended == TRACE_NEVER)
+	/* No row shows that a duplicate was lost. */
+	if (m->copies == twin->copies || (m->copies > 0 && m->copies < twin->copies) || twin->ended == TRACE_NEVER)
 		return NULL;
 	if (twin->copies == 0)
 		return arena_printf(arena, "%s is lost", it);
@@ -207,7 +208,9 @@ observation_explain_end(struct screen *screen, const struct scenario *scenario, 
 	observation_make(&o, rerun, &parts);
 	if ((ends = rerun->hash == 0 && !rerun->is_cut && rerun->failure[0] != '\0')) {
 		file_read_stream_end(&output, rerun->output, OUTPUT_MAX);
-		finding_printf(&e->finding, title, "A node has ended the simulation (%s)", rerun->failure);
+		e->finding.title = "A node has ended the simulation";
+		e->finding.seen = "The marked row has the last message that reached a node.";
+		finding_message(&e->finding, trace_last_received(&o.trace, NULL));
 		e->finding.printed = traceback_find(&e->arena, buffer_string(&output)).lines;
 		e->cause = cause;
 		report_finish(e, test);

@@ -109,9 +109,11 @@ static void
 explain_end(const struct scenario *scenario)
 {
 	const struct test_options *test = &scenario->options.test;
+	const bool was_killed = scenario->comment != NULL && failure_has(scenario->comment, "signal");
 	struct screen screen = {0};
 
-	if (test->transcript && test->cluster.node.program != NULL && observation_explain_end(&screen, scenario, NULL))
+	if ((test->transcript || (was_killed && !test->quiet)) && test->cluster.node.program != NULL &&
+	    observation_explain_end(&screen, scenario, NULL))
 		screen_print(&screen, stdout);
 	screen_free(&screen);
 }
@@ -140,7 +142,7 @@ run_once(const char *path, char *const *extra, const struct scenario *scenario)
 		report_run_deferring(&run, &scenario->options.test, scenario->options.minimise ? &later : NULL);
 		if (!minimise_again(scenario, &run))
 			screen_print_apart(&later);
-	} else if (!minimise_again(scenario, &run) && !brief_report(&scenario->options, &run, NULL)) {
+	} else if (!minimise_again(scenario, &run) && !brief_report(&scenario->options, &run)) {
 		report_run(&run, &scenario->options.test);
 	}
 	compare_with_record(path, scenario, &run);

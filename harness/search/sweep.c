@@ -49,7 +49,7 @@ struct first_failure {
 	size_t report_length;
 	bool is_reported; /* that report has been printed */
 	struct options options;
-	struct screen screen; /* from minimise_report() */
+	struct screen footer; /* from minimise_report() */
 };
 
 struct sweep {
@@ -177,7 +177,7 @@ report_briefly(struct finished *f, const struct options *given, struct screen *f
 
 	add_replay(footer, given);
 	f->run.footer = footer;
-	printed = brief_report(f->options, &f->run, NULL);
+	printed = brief_report(f->options, &f->run);
 	f->run.footer = NULL;
 	return printed;
 }
@@ -525,7 +525,7 @@ show_again(void *arg)
 
 	if (!finish(&f, &first->options, NULL))
 		return 1;
-	printed = f.run.cut != CUT_TIME && report_briefly(&f, &first->options, &first->screen);
+	printed = f.run.cut != CUT_TIME && report_briefly(&f, &first->options, &first->footer);
 	finished_free(&f);
 	return printed ? 0 : 1;
 }
@@ -542,20 +542,20 @@ explain_first(struct sweep *sweep)
 	first->options.test.brief = true;
 	showing_begin(o);
 	if (sweep->status != EXIT_ARGUMENTS && sweep->signal == 0 && !sweep->workload_failed && minimises_first(o) &&
-	    minimise_report(&first->options, NULL, NULL, &first->screen)) {
+	    minimise_report(&first->options, NULL, NULL, &first->footer)) {
 		first->output.length = first->report_length;
-		screen_write(&first->output, &first->screen);
+		screen_write(&first->output, screen_shown());
 	} else if (first->is_reported) {
 		fputs(buffer_string(&first->output) + first->report_length, stdout);
 	} else if (sweep->signal != 0 || first->result.status == WORKERS_CRASHED || budget_time_left() <= 0 ||
 		   in_child_run(show_again, first, false) != 0) {
 		print_seed(sweep, &first->result, &first->output, first->output.length);
-		print_footer(&first->screen);
+		print_footer(&first->footer);
 	}
 	if (!first->is_reported)
 		putchar('\n');
 	add_failure(sweep, &first->result, buffer_string(&first->output));
-	screen_free(&first->screen);
+	screen_free(&first->footer);
 	buffer_free(&first->output);
 }
 

@@ -95,7 +95,7 @@ guest_advise(const struct server *server, struct buffer *text)
 	char *path = NULL;
 
 	if (cause != NULL)
-		buffer_printf(text, "most likely %s\n", cause);
+		buffer_printf(text, "usual causes of this signal: %s\n", cause);
 	else if (guest->status != 0 && (path = program_find(guest->node.options->bin, &ignored)) != NULL)
 		program_doubt(path, text);
 	else if (!guest->killed && server->out.lines <= 1 && guest->driver->intercept == NULL)

@@ -544,10 +544,10 @@ test_advice_for_the_dead(void **state)
 	static const struct {
 		const char *script, *how, *advice;
 	} ends[] = {
-	    {"kill -SEGV $$", "killed by signal 11\n", "most likely a NULL pointer"},
-	    {"kill -ABRT $$", "killed by signal 6\n", "most likely the program called abort()"},
+	    {"kill -SEGV $$", "killed by signal 11\n", "usual causes of this signal: a NULL pointer"},
+	    {"kill -ABRT $$", "killed by signal 6\n", "usual causes of this signal: the program called abort()"},
 	    {"echo 'corrupted double-linked list' >&2; exit 134", "exited with status 134\n",
-		"  corrupted double-linked list\nmost likely the program called abort()"},
+		"  corrupted double-linked list\nusual causes of this signal: the program called abort()"},
 	    {"kill -SEGV $$", "killed by signal 11\n", "build it with -g -fsanitize=address,undefined\n"},
 	    {"kill -KILL $$", "killed by signal 9\n", "for lack of memory, or another process did\n"},
 	};
@@ -586,7 +586,7 @@ test_first_lines_of_a_crash_report(void **state)
 		buffer_printf(&text, "its report on stderr begins:\n  %s\n  frame 1\n", reports[i]);
 		assert_non_null(strstr(tail(), strdupa(buffer_string(&text))));
 		assert_null(strstr(tail(), "frame 90"));
-		assert_null(strstr(tail(), "most likely"));
+		assert_null(strstr(tail(), "usual causes"));
 		server_stop(server);
 		server = NULL;
 	}

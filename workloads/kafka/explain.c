@@ -1,7 +1,9 @@
 /* The findings for a log: messages that nobody polls, offsets that are used twice, polls that leap or go back. */
-#include "harness/explain/finding.h"
+#include "harness/explain/abridge.h"
 #include "harness/explain/signature.h"
 #include "kafka.h"
+
+#define LOG_BYTES 60 /* of a poll's messages in a sentence */
 
 const struct meaning kafka_meanings[] = {
     /* Errors. */
@@ -89,7 +91,8 @@ tell_op(struct finding *finding, const struct op *op, const struct value *key)
 		    op->type == OP_FAIL ? "got a definite error" : "has an unknown outcome", words_value(arena, sent));
 	else if (strcmp(op->f, "poll") == 0)
 		what = arena_printf(arena, "returned %s for key %s",
-		    evidence_length(log) > 0 ? words_value(arena, log) : "nothing", words_value(arena, key));
+		    evidence_length(log) > 0 ? abridge_value(finding, log, LOG_BYTES) : "nothing",
+		    words_value(arena, key));
 	else
 		what = arena_printf(arena, "ended with %s", words_value(arena, op->value));
 	add_sentence(finding,
@@ -284,19 +287,26 @@ tell_shared_offset(struct finding *finding, const struct evidence *evidence, con
 		tell_place(finding, evidence->history, key, offset, evidence_item(messages, i));
 }
 
-/* The first poll that ended with a later offset of the key than a send has got, or NULL. */
+/* The first [offset message] of a log with a greater offset, or NULL. */
+static const struct value *
+first_past(const struct value *log, const struct value *offset)
+{
+	for (size_t i = 0; offset->type == VALUE_INT && i < evidence_length(log); i++) {
+		const struct value *later = evidence_item(evidence_item(log, i), 0);
+
+		if (later->type == VALUE_INT && later->integer > offset->integer)
+			return evidence_item(log, i);
+	}
+	return NULL;
+}
+
+/* The first poll that returned a later offset of the key than a send has got, or NULL. */
 static const struct op *
 first_poll_past(const struct history *h, const struct value *key, const struct op *send)
 {
-	const struct value *offset = send != NULL ? evidence_item(sent_to(send, key), 0) : &value_nil;
-
-	for (const struct op *op = h->ops; offset->type == VALUE_INT && op < h->ops + h->count; op++) {
-		const struct value *log = polled_log(op, key);
-		const struct value *last = evidence_item(evidence_item(log, evidence_length(log) - 1), 0);
-
-		if (last->type == VALUE_INT && last->integer > offset->integer)
+	for (const struct op *op = h->ops; send != NULL && op < h->ops + h->count; op++)
+		if (first_past(polled_log(op, key), evidence_item(sent_to(send, key), 0)) != NULL)
 			return op;
-	}
 	return NULL;
 }
 
@@ -309,6 +319,8 @@ tell_lost(struct finding *finding, const struct evidence *evidence, const struct
 
 	finding_printf(finding, title, "Message %s of key %s was acknowledged, but polls passed over it",
 	    words_value(finding->arena, message), words_value(finding->arena, key));
+	if (poll != NULL) /* so that no row elides the gap */
+		finding_subject(finding, first_past(polled_log(poll, key), evidence_item(sent_to(send, key), 0)));
 	tell_op(finding, poll != NULL ? poll : evidence_op(evidence, value_get(error, "max-read")), key);
 }
 
@@ -334,6 +346,8 @@ tell_step(struct finding *finding, const struct evidence *evidence, const struct
 		    words_value(finding->arena, evidence_item(skipped, 0)));
 		tell_send(finding, evidence->history, key, evidence_item(skipped, 0));
 	}
+	for (size_t i = 0; i < evidence_length(value_get(error, "values")); i++)
+		finding_subject(finding, evidence_item(value_get(error, "values"), i));
 	tell_op(finding, evidence_op(evidence, value_get(error, "op")), key);
 	for (size_t i = 0; i < 2; i++)
 		tell_op(finding, evidence_op(evidence, evidence_item(value_get(error, "ops"), i)), key);

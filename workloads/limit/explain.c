@@ -49,7 +49,7 @@ limit_finding(struct finding *finding, const struct evidence *evidence)
 	    op->type == OP_FAIL ? "was refused" : "was not granted");
 	finding->promised = "After 2 s of demand below 80 % of the rate, a node must grant a take.";
 	finding_printf(finding, seen,
-	    "A take at %s was not granted%s. Clients had asked for %s tokens in 2 s; the rate is %s a second, and the "
+	    "A take at %s was not granted%s. The demand for tokens was %s in 2 s; the rate is %s a second, and the "
 	    "burst %s.",
 	    evidence_node(op), finding_cite(finding, op), words_value(finding->arena, evidence_field(error, "demand")),
 	    words_value(finding->arena, evidence_item(op->value, RATE)),

@@ -7,7 +7,7 @@
 
 #include "common/runtime/buffer.h"
 
-/* Returns the usual mistakes of a program that this signal has ended, to follow "most likely"; NULL: unknown. */
+/* Returns the usual mistakes of a program that this signal has ended, to follow "usual causes"; NULL: unknown. */
 const char *crash_cause(int signal);
 
 /*

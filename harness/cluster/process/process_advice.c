@@ -63,7 +63,7 @@ advise_crashed(const struct process *process, int signal, struct buffer *text)
 
 	if (cause == NULL)
 		return;
-	buffer_printf(text, "most likely %s\n", cause);
+	buffer_printf(text, "usual causes of this signal: %s\n", cause);
 	if (signal == SIGKILL)
 		return;
 	if (process->options->advice != NULL)
