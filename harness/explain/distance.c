@@ -10,6 +10,7 @@
 #include "harness/value/digest.h"
 
 #define NODE_STEP     2  /* from one event at a node to the next */
+#define ORIGIN        4  /* the distance of an origin that is no witness */
 #define UNLINKED_STEP 32 /* from one operation to the next, where no messages link them */
 
 struct walk {
@@ -145,7 +146,7 @@ measure_history(const struct transcript *t, const bool *is_origin, int64_t end_n
 
 int64_t *
 distance_of_rows(struct arena *arena, const struct transcript *t, const struct finding *finding,
-    const struct fold *folds, const bool *is_origin)
+    const struct fold *folds, const bool *is_witness, const bool *is_origin)
 {
 	const struct trace *trace = t->trace;
 	const int64_t end_ns = end_of(finding);
@@ -156,8 +157,11 @@ distance_of_rows(struct arena *arena, const struct transcript *t, const struct f
 	    .elsewhere = DISTANCE_FAR};
 	size_t end;
 
-	for (size_t i = 0; i < trace->message_count; i++)
-		w.messages[i] = t->entries[i].row != 0 && is_origin[t->entries[i].row] ? 0 : DISTANCE_FAR;
+	for (size_t i = 0; i < trace->message_count; i++) {
+		w.messages[i] = is_origin[t->entries[i].row] ? ORIGIN : DISTANCE_FAR;
+		if (is_witness[t->entries[i].row])
+			w.messages[i] = 0;
+	}
 	for (end = 0; end < trace->event_count && trace->events[end].time_ns <= end_ns; end++)
 		visit(&w, &trace->events[end], true);
 	number_map_free(&w.lost);

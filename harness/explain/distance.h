@@ -10,8 +10,9 @@
 
 #define DISTANCE_FAR INT32_MAX
 
-/* Returns an array by the numbers of the rows, in the arena. The rows that are set in `is_origin` have distance 0. */
-int64_t *distance_of_rows(
-    struct arena *, const struct transcript *, const struct finding *, const struct fold *, const bool *is_origin);
+/* Returns an array by the numbers of the rows, in the arena. Distances count from the rows that are set in `is_origin`,
+ * and begin at 0 for the witnesses among them. */
+int64_t *distance_of_rows(struct arena *, const struct transcript *, const struct finding *, const struct fold *,
+    const bool *is_witness, const bool *is_origin);
 
 #endif

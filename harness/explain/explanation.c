@@ -4,8 +4,13 @@
 void
 explanation_begin(struct explanation *e, const struct history *history, const struct trace *trace)
 {
+	/* Loops add the count to an array, which C does not allow for NULL. */
+	static struct trace_message no_messages[1];
+	static struct trace_event no_events[1];
+	static const struct trace empty = {.messages = no_messages, .events = no_events};
+
 	*e = (struct explanation){.finding = {.arena = &e->arena, .transcript = &e->transcript}};
-	e->transcript = transcript_make(&e->arena, history, trace);
+	e->transcript = transcript_make(&e->arena, history, trace->message_count > 0 ? trace : &empty);
 }
 
 static void

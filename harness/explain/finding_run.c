@@ -175,7 +175,7 @@ find_verdict(struct finding *finding, const struct evidence *evidence)
 bool
 finding_of_run(struct finding *finding, const struct evidence *evidence)
 {
-	if (verdict_of(evidence->results) == VERDICT_VALID)
+	if (evidence->results->type != VALUE_MAP || verdict_of(evidence->results) == VERDICT_VALID)
 		return false;
 	if (find_storm(finding, evidence) || find_message_limit(finding, evidence) ||
 	    finding_of_violation(finding, evidence) ||

@@ -6,7 +6,8 @@
 
 #include "distance.h"
 
-#define DETOUR 4 /* a row counts as so many times farther if it lacks the subjects, and again if it is dull */
+#define DETOUR 4 /* a row counts as so many times farther unless it has a subject or a fault, and again if it is dull \
+		  */
 
 struct choosing {
 	const struct transcript *t;
@@ -51,8 +52,8 @@ cost_of(struct choosing *c, size_t row)
 		return c->distances[row];
 	for (int64_t count = *number_map_add(&c->all_kinds, fold->kind, 0); count > 0; count /= 2)
 		commonness++;
-	return (1 + c->distances[row]) * commonness * (1 + shown) * (fold->has_subject ? 1 : DETOUR) *
-	       (is_dull ? DETOUR : 1);
+	return (1 + c->distances[row]) * commonness * (1 + shown) *
+	       (fold->has_subject || (m != NULL && (m->untrue || m->copies > 1)) ? 1 : DETOUR) * (is_dull ? DETOUR : 1);
 }
 
 /* Returns 0 if no row is left. The end of a fault needs no row, since its start can name the time. */
@@ -201,7 +202,7 @@ slice_make(struct arena *arena, const struct transcript *t, const struct finding
 		for (size_t i = 0; i < MIN(cause->operations.count, CAUSE_ROWS_NAMED); i++)
 			show(&c, cause->operations.rows[i]);
 	}
-	c.distances = distance_of_rows(arena, t, finding, c.folds, c.is_shown);
+	c.distances = distance_of_rows(arena, t, finding, c.folds, c.is_witness, c.is_shown);
 	choose(&c, whole);
 	number_map_free(&c.kinds);
 	number_map_free(&c.all_kinds);

@@ -79,6 +79,10 @@ read_results(struct stored_run *run, FILE *file, struct buffer *error)
 	cursor = text.bytes;
 	run->results = edn_read(&run->history.arena, &cursor, text.bytes + text.length, &why);
 	buffer_free(&text);
+	if (run->results != NULL && run->results->type != VALUE_MAP) {
+		run->results = NULL;
+		why = "it is not a map of results";
+	}
 	if (run->results == NULL)
 		buffer_append_string(error, why != NULL ? why : "it is empty");
 	return run->results != NULL;

@@ -137,6 +137,13 @@ difference(struct arena *arena, const struct trace_message *m, const struct trac
 	return arena_printf(arena, "%s arrives%s", it, m->copies > 0 ? " once" : "");
 }
 
+/* Whether any other message counts as a reply depends on the rest of its run. */
+static bool
+is_named_reply(const struct transcript *t, const struct trace_message *m)
+{
+	return transcript_entry(t, m)->request != NULL && value_get(m->body, "in_reply_to") != NULL;
+}
+
 /* Returns each message's twin in the other run, or NULL. That of a reply answers the twin of its request. */
 static const struct trace_message **
 find_twins(struct arena *arena, const struct transcript *t, const struct transcript *other)
@@ -146,18 +153,18 @@ find_twins(struct arena *arena, const struct transcript *t, const struct transcr
 	struct number_map counts = {0}, indices = {0};
 
 	for (size_t i = 0; i < other->trace->message_count; i++)
-		if (other->entries[i].request == NULL)
+		if (!is_named_reply(other, &other->trace->messages[i]))
 			number_map_add(
 			    &indices, identify(&counts, other->trace, &other->trace->messages[i]), (int64_t)i);
 	number_map_free(&counts);
 	for (size_t i = 0; i < t->trace->message_count; i++) {
 		int64_t twin;
 
-		if (t->entries[i].request != NULL ||
+		if (is_named_reply(t, &t->trace->messages[i]) ||
 		    (twin = *number_map_add(&indices, identify(&counts, t->trace, &t->trace->messages[i]), -1)) < 0)
 			continue;
 		twins[i] = &other->trace->messages[twin];
-		if (t->entries[i].reply != NULL)
+		if (t->entries[i].reply != NULL && is_named_reply(t, t->entries[i].reply))
 			twins[t->entries[i].reply - t->trace->messages] = other->entries[twin].reply;
 	}
 	number_map_free(&counts);
@@ -165,7 +172,16 @@ find_twins(struct arena *arena, const struct transcript *t, const struct transcr
 	return twins;
 }
 
-/* The set-up of a node that restarts is a part of the fault. */
+/* Clients may ask other things in the other run, such as the set-up of a node that restarts. That tells nothing. */
+static bool
+is_comparable(const struct transcript *t, const struct trace_message **twins, const struct trace_message *m)
+{
+	const struct trace_message *request = t->rows[transcript_entry(t, m)->row].message;
+
+	return request != NULL && (!trace_is_client(t->trace, request->src) ||
+				      trace_content(request) == trace_content(twins[request - t->trace->messages]));
+}
+
 struct cause_parting
 observation_parting(struct arena *arena, const struct observation *failing, const struct observation *other)
 {
@@ -179,7 +195,8 @@ observation_parting(struct arena *arena, const struct observation *failing, cons
 		const bool is_reply = t->entries[i].request != NULL;
 		const char *it = is_reply ? "the reply" : "the message";
 
-		if ((row->op == NULL && !trace_is_inside(t->trace, m)) || difference(arena, m, twins[i], it) == NULL)
+		if (row->kind != TRANSCRIPT_MESSAGE || !is_comparable(t, twins, m) ||
+		    difference(arena, m, twins[i], it) == NULL)
 			continue;
 		if (row->message_count > 1)
 			it = words_join(
