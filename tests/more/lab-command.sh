@@ -47,7 +47,7 @@ check 'and skipped for JUnit' test "$(grep -o -e '<skipped' -e '<failure' "$scra
 check 'a failure has its page' test -s "$me/eddy-results/runs/latest/report.html"
 answer 1 node.py 'does not build' 'def'
 answer 1 node.py 'exited with status 1 while it handled an echo' 'import helper' 'helper.run({"echo": lambda src, body: 1 / 0})'
-answer 1 node.py 'did not answer an echo' 'import helper' 'helper.run({"echo": print})'
+answer 1 node.py 'an echo at n0 timed out' 'import helper' 'helper.run({"echo": print})'
 answer 1 node.py 'malformed reply: its type is not echo_ok' 'import helper' 'helper.run({"echo": lambda s, b: helper.reply(s, b, {"type": "ok"})})'
 answer 1 node.py 'used a service' 'import helper as h' \
 	'h.run({"echo": lambda s, b: h.reply(s, b, {**b, "type": "echo_ok"}), "ts_ok": print},' \
@@ -100,7 +100,7 @@ check 'a message before init, in Python' remembers
 begin unique-ids c && solve unique-ids c "$me"
 check 'a message before init, in C' remembers
 slip 1 's/s:I}/s:d}/' 'node.c:[0-9]+: json_pack'
-slip 5 's/{"time", handle/{"tim", handle/' 'dropped time .* needs a handler'
+slip 5 's/{"time", handle/{"tim", handle/' 'dropped time from n[0-9]: unknown type'
 
 begin members python
 answer 4 break-4.txt 'even the right program' 'op 1 0 members nil'
@@ -178,7 +178,7 @@ check 'seeds belong to their run' test "$(linked --stage 1 --rates 1 | cut -d : 
 check 'rates count on after a failure' says 0 ': ([2-9]|1[0-9]) of 20 failed' linked --bug 4 --stage 1 --run 3 --rates 20
 check 'a later run decides, too' says 1 'The run was: .*--nemesis [a-z,]*kill' linked -v --bug 4
 check 'only that run is stored' test "$(find "$me/eddy-results/runs" -name history.edn | wc -l)" -eq 1
-check 'a failed stage has a cause' says 1 'It needs (this|these) .*fault' linked --bug 4 --minimise-budget 3600
+check 'a failed stage has a cause' says 1 'It needs the faults? in row' linked --bug 4 --minimise-budget 3600
 has_true_cause() { linked --bug 4 --minimise-budget 3600 | tests/more/causes.py "$build" -; }
 check 'and it is true' has_true_cause
 check 'marks do not depend on the number of jobs' test "$(linked --bug 4 --seeds s --jobs 1)" = \
@@ -226,7 +226,7 @@ row() { check "$1 has $2" says 0 "^$2" cat "$scratch/$1/marks.csv"; }
 rows() {
 	row "$1" '"ada",100,100,20,30,20,30,""'
 	row "$1" '"dennis",96,100,16,'
-	row "$1" '"lazy",0,100,0,0,0,0,"No echo ever succeeded: n0 answered'
+	row "$1" '"lazy",0,100,0,0,0,0,"No echo ever succeeded: an echo at n0 got an error'
 	row "$1" '"link",0,.*links are not followed'
 	row "$1" "\"'=empty, \"\"really\"\"\",0,.*no source"
 }
@@ -277,7 +277,7 @@ begin broadcast c && solve broadcast c "$me"
 check 'a lab can be done with it' says 0 '^100 of 100' "$eddy" lab --in "$me"
 check 'its chapters have their figures' cmp workloads/broadcast/lab/lost.svg "$me/lost.svg"
 check 'and their naive programs' says 0 '^Valid' "$eddy" sim -w broadcast --bin "$me/naive.py" --cooperative --time-limit 2
-check 'its bugs run under numbers' fails_at 3 'never reached' --in "$me" --node lab:broadcast --bug 3
+check 'its bugs run under numbers' fails_at 3 'was acknowledged, but is missing at' --in "$me" --node lab:broadcast --bug 3
 check 'its public nodes run' "$eddy" sim -q -w broadcast --node broadcast
 check 'and so does a C file' "$eddy" sim -q -w broadcast --node "$me/node.c"
 finish

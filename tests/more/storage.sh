@@ -16,18 +16,19 @@ explains() {
 	says_text "$explains_status" "$words" unwrapped "$eddy" "$@"
 }
 
-check 'sloppy quorums are not linearizable' explains 1 'No order of the operations explains' \
+check 'sloppy quorums are not linearizable' explains 1 'returned null, but the key held' \
 	sim -w register --node register-dynamo --nemesis partition --store "$scratch/dynamo"
 check 'nor is their recorded history' explains 1 'does not fit' check -w register "$scratch/dynamo/register/latest"
 check 'but they agree in the end' explains 0 ':key-count' check --consistency-models eventual "$scratch/dynamo/register/latest"
 check 'majorities need disks' explains 1 'returned null, but the key held' sim -w register --node register-abd --nemesis kill \
 	--nemesis-interval 2
-check 'so do sloppy quorums' explains 1 ' killed; the restart' \
+check 'so do sloppy quorums' says 1 'write_ok .* is killed .* restarts .*value: null.* It needs the fault' unwrapped "$eddy" \
 	sim --minimise-budget 3600 -w register --node register-dynamo --nemesis kill --nemesis-interval 2 --consistency-models eventual
-check 'a value that nobody sent' explains 1 'had no message from any other node' \
-	sim -w register --node broken:register-island --consistency-models eventual
+# All rows between the write and the read are requests of clients.
+check 'a value that nobody sent' says 1 'whole run:([ >0-9.]+ s c[0-9]+ -> [^>]*)+value: null. The run was' \
+	unwrapped "$eddy" sim -w register --node broken:register-island --consistency-models eventual
 
-check "the page's half-done transfer" explains 1 "$(sed -n '/^  seen /,/^```/p' workloads/bank/README.md | sed '$d' | tr -s '\n ' ' ')" \
+check "the page's half-done transfer" explains 1 "$(grep '^A read at ' workloads/bank/README.md || echo no quote)" \
 	sim -w bank --node bank-saga --node-count 3 --latency 50 --time-limit 5 --store "$scratch/saga"
 grep -v ':f :snapshot' "$scratch/saga/bank/latest/history.edn" >"$scratch/jepsen.edn"
 check "Jepsen's model sees it, too" explains 1 ':first-error' check -m bank --total-amount 100 "$scratch/jepsen.edn"
