@@ -70,6 +70,11 @@ done
 for page in nodes/*/README.md; do
 	check "the catalogue links to $page" grep -q -F "](${page#nodes/})" nodes/README.md
 done
+# The screen of a failure links to this section.
+lists_mistakes() { sed -n '/^## Usual mistakes$/,/^## /p' "$1" | grep -q '^- '; }
+for file in workloads/*/workload.c; do
+	check "${file%/*} lists its usual mistakes" lists_mistakes "${file%/*}/README.md"
+done
 for page in docs/*.md; do
 	[ "$page" = docs/README.md ] || check "$page is in the list of pages" grep -q "^|.*(${page#docs/})" docs/README.md
 done
