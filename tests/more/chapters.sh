@@ -11,20 +11,10 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/quotes.sh
 least_words=1200
 
-# The eddy of the commands does not minimise a failed run. That takes seconds, and chapters quote nothing of it.
-mkdir "$scratch/bin"
-cat >"$scratch/bin/eddy" <<'END'
-#!/bin/sh
-command=$1
-case "$1 ${2:--}" in 'sim '* | 'lab -'*) shift && set -- "$command" --minimise-budget 0 "$@" ;; esac
-exec "$CHAPTERS_EDDY" "$@"
-END
-chmod +x "$scratch/bin/eddy"
-
 # follow STEP: runs its command. It must print what is quoted, or succeed if nothing is.
 follow() {
 	rm -f "$student/eddy-results/latest"
-	(cd "$student" && CHAPTERS_EDDY=$eddy PATH=$scratch/bin:$PATH sh "$1.command") >"$1.output" 2>&1
+	(cd "$student" && PATH=${eddy%/*}:$PATH sh "$1.command") >"$1.output" 2>&1
 	follow_status=$?
 	cat "$1.output"
 	if [ -e "$1.quote" ]; then has_lines "$1.quote" "$1.output"; else [ $follow_status -eq 0 ]; fi
