@@ -16,12 +16,12 @@ explains() {
 	says_text "$explains_status" "$words" unwrapped "$eddy" "$@"
 }
 
-check 'sloppy quorums are not linearizable' explains 1 'returned null, but the key held' \
+check 'sloppy quorums are not linearizable' explains 1 'returned null, but the key should have held' \
 	sim -w register --node register-dynamo --nemesis partition --store "$scratch/dynamo"
 check 'nor is their recorded history' explains 1 'does not fit' check -w register "$scratch/dynamo/register/latest"
 check 'but they agree in the end' explains 0 ':key-count' check --consistency-models eventual "$scratch/dynamo/register/latest"
-check 'majorities need disks' explains 1 'returned null, but the key held' sim -w register --node register-abd --nemesis kill \
-	--nemesis-interval 2
+check 'majorities need disks' explains 1 'returned null, but the key should have held' \
+	sim -w register --node register-abd --nemesis kill --nemesis-interval 2
 check 'so do sloppy quorums' says 1 'write_ok .* is killed .* restarts .*value: null.* It needs the fault' unwrapped "$eddy" \
 	sim --minimise-budget 3600 -w register --node register-dynamo --nemesis kill --nemesis-interval 2 --consistency-models eventual
 # All rows between the write and the read are requests of clients.
