@@ -38,11 +38,14 @@ names_what_has_stopped(void **state)
 }
 
 static void
-spares_nodes_that_come_back(void **state)
+few_timeouts_count_only_without_faults(void **state)
 {
 	(void)state;
-	assert_warning(HANGS ANSWER(12000, 4, add) ANSWER(13000, 4, read), "");
-	assert_warning(ANSWER(0, 0, add) TIMEOUT(1000, 6000, 0, add), "");
+	assert_warning(HANGS ANSWER(12000, 4, add) ANSWER(13000, 4, read),
+	    "2 of 4 operations timed out while no fault was in force");
+	assert_warning(
+	    ANSWER(0, 0, add) TIMEOUT(1000, 6000, 0, add), "1 of 2 operations timed out while no fault was in force");
+	assert_warning(CUT HEAL ANSWER(21000, 0, add) TIMEOUT(22000, 27000, 0, add), "");
 }
 
 static void
@@ -61,8 +64,9 @@ counts_scattered_timeouts(void **state)
 	struct buffer text = {0};
 
 	(void)state;
+	buffer_append_string(&text, CUT HEAL);
 	for (int i = 0; i < 10; i++)
-		buffer_append_string(&text, TIMEOUT(0, 0, 0, add) ANSWER(0, 0, add));
+		buffer_append_string(&text, TIMEOUT(30000, 30000, 0, add) ANSWER(30000, 0, add));
 	assert_warning(buffer_string(&text), "10 of 20 operations timed out while no fault was in force");
 	buffer_free(&text);
 }
@@ -84,7 +88,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(names_what_has_stopped),
-	    cmocka_unit_test(spares_nodes_that_come_back),
+	    cmocka_unit_test(few_timeouts_count_only_without_faults),
 	    cmocka_unit_test(faults_excuse_until_the_recovery),
 	    cmocka_unit_test(counts_scattered_timeouts),
 	    cmocka_unit_test(the_gravest_warning_comes_first),

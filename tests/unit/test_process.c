@@ -282,7 +282,7 @@ test_rubbish_is_a_breach_and_the_run_goes_on(void **state)
 	assert_string_equal(buffer_string(&received), "{\"last\":1}\n");
 	assert_string_equal(buffer_string(&breaches),
 	    "[hello] printed other text, but stdout is for messages only: log to stderr\n"
-	    "[] printed an empty line, but stdout is for messages only: log to stderr\n"
+	    "[hello] printed an empty line after the one quoted: each line of stdout must be exactly one message\n"
 	    "[\377] printed other text, but stdout is for messages only: log to stderr\n"
 	    "[{\"src\":\"n0\",\"dest\":\"c0\",\"body\":{},\"extra\":1}] printed a message that cannot be read: "
 	    "a top-level key other than id, src, dest and body\n"

@@ -30,9 +30,10 @@ static const struct {
 	"the final read at n2 lacks it|n2 add {element: 0} add_ok|n0 -> n2 merge {elements: [1]}"},
     {"-w causal --node broken:causal-arrival --node-count 3 --rate 50 --time-limit 3 --latency 50 --latency-dist "
      "exponential",
-	"A read at n2 returned 46 before 43|share {post: 43}|reaches n2 after row|share {post: 46}"},
+	"A read at n2 returned 46 before 43|share {post: 43}|reaches n2 at 1.406 s|share {post: 46}|reaches n2 at "
+	"1.396 s"},
     {"-w causal --node causal-vector --node-count 3 --rate 50 --time-limit 3 --latency 50 --consistency-models prefix",
-	"a read at n2 has post 3|n2 post {post: 3,|entries: [[2,[2,0,1]]]} (timer; arrives after row"},
+	"a read at n2 has post 3|n2 post {post: 3,|entries: [[2,[2,0,1]]]} (timer; arrives at"},
     {"-w or-set --node broken:or-set-revives --node-count 3 --rate 30 --time-limit 4",
 	"The final read at n1 still has it|n0 remove {element: 6} remove_ok|n2 -> n0,n1 elements {|\"6\": 6"},
     {"-w or-set --node broken:g-set-once --time-limit 10 --nemesis partition --nemesis-interval 2",
@@ -50,19 +51,20 @@ static const struct {
     {"-w lin-kv --node broken:lin-kv-stale --node-count 2 --concurrency 4n --rate 100 --time-limit 5 --latency 10",
 	"fits no order|n0 read {key: 0} read_ok {value: 2}|n1 read {key: 0} read_ok {value: 3}"},
     {"-w lin-kv --node broken:lin-kv-torn --node-count 3 --concurrency 4n --rate 200 --time-limit 6 --latency 20",
-	"n2 cas {key: 0, from: 2, to: 3} cas_ok|n2 -> lin-kv write {key: 0, value: 3} write_ok (replaces 1, which n0 "
+	"n2 cas {key: 0, from: 2, to: 3} cas_ok|n2 -> lin-kv read {key: 0} read_ok {value: 2}|n2 -> lin-kv write {key: "
+	"0, value: 3} write_ok (|replaces 1, which n0 "
 	"wrote"},
     {"-w lin-kv --node broken:lin-kv-denies --node-count 2 --concurrency 4n --rate 150 --time-limit 6",
 	"returned 1, which only a refused cas could have written|cas {key: 0, from: 2, to: 1} error {code: 22"},
     {"-w lin-kv --node broken:lin-kv-caspaxos-half --node-count 3 --concurrency 4n --rate 300 --time-limit 1 --latency "
      "10",
-	"but the key held 2|n2 cas {key: 0, from: 3, to: 2} cas_ok|n0 cas {key: 0, from: 3, to: 0} cas_ok"},
+	"should have held 2|n2 cas {key: 0, from: 3, to: 2} cas_ok|n0 cas {key: 0, from: 3, to: 0} cas_ok"},
     {"-w lin-kv --node broken:lin-kv-caspaxos-again --node-count 3 --concurrency 8n --rate 600 --time-limit 1 "
      "--latency 5 --latency-dist exponential",
 	"At n2, a write of 2 succeeded (row 492). After that, at n0, a read returned 4|write {key: 0, value: 4}"},
     {"-w lin-kv --node broken:lin-kv-frozen --node-count 3 --concurrency 2n --rate 30 --time-limit 6 --nemesis "
      "partition --nemesis-interval 2 --liveness 10",
-	"A node is stuck|the first node is dead"},
+	"A node fails the liveness check|the first node is dead"},
     {"-w kafka --node broken:kafka-loses --node-count 1 --rate 100 --time-limit 5",
 	"polls passed over it|got offset 5 for message 6|[4,5],[6,7]"},
     {"-w kafka --node broken:kafka-reuses --node-count 2 --rate 100 --time-limit 5",

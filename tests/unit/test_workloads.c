@@ -336,10 +336,10 @@ test_answers_that_are_not_to_the_request(void **state)
 	(void)state;
 	assert_breach(
 	    "txn-list-append", "txn", txn, "\"type\":\"txn_ok\",\"txn\":[[\"r\",3,null],[\"append\",4,5]]", NULL);
-	assert_breach(
-	    "txn-list-append", "txn", txn, "\"type\":\"txn_ok\",\"txn\":[]", "txn_ok with 0 operations, but the request had 2");
+	assert_breach("txn-list-append", "txn", txn, "\"type\":\"txn_ok\",\"txn\":[]",
+	    "sent a txn_ok with 0 operations, but the request had 2");
 	assert_breach("txn-list-append", "txn", txn, "\"type\":\"txn_ok\",\"txn\":[[\"r\",3,[]]]",
-	    "was asked 2 operations, answered 1");
+	    "sent a txn_ok with 1 operation, but the request had 2");
 	assert_breach("txn-list-append", "txn", txn,
 	    "\"type\":\"txn_ok\",\"txn\":[[\"r\",\"3\",null],[\"append\",4,5]]",
 	    "was asked for key 3, answered key \"3\"");
