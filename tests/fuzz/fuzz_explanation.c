@@ -1,0 +1,93 @@
+/*
+ * A stored run, as `eddy why` explains it. The input has a workload's name, messages.jsonl, history.edn and
+ * results.edn, with form feeds between them. Each row must be shown, folded into an earlier one, or counted as left
+ * out.
+ */
+#include <assert.h>
+#include <stdint.h>
+#include <stdlib.h>
+
+#include "harness/explain/finding_run.h"
+#include "harness/report/screen.h"
+#include "harness/report/stored_run.h"
+
+enum { WORKLOAD, MESSAGES, HISTORY, RESULTS, PARTS };
+
+int LLVMFuzzerTestOneInput(const uint8_t *, size_t);
+
+static void
+check_slice(const struct explanation *e)
+{
+	size_t count = e->slice.left_out;
+
+	for (size_t i = 0; i < e->slice.count; i++) {
+		assert(i == 0 || e->slice.rows[i - 1].number < e->slice.rows[i].number);
+		count += e->slice.rows[i].times;
+	}
+	assert(count == e->transcript.count);
+	assert(!e->is_whole || e->slice.left_out == 0);
+}
+
+static void
+show(const struct explanation *e)
+{
+	struct screen screen = {0};
+	struct buffer json = {0};
+	char *text;
+	size_t length;
+	FILE *out = open_memstream(&text, &length);
+
+	screen_add_explanation(&screen, e, NULL);
+	screen_print(&screen, out);
+	explanation_write(&json, e);
+	fclose(out);
+	free(text);
+	buffer_free(&json);
+	screen_free(&screen);
+}
+
+static void
+explain(const struct stored_run *run, bool is_whole)
+{
+	const struct evidence evidence = stored_run_evidence(run);
+	struct explanation e;
+
+	explanation_begin(&e, &run->history, &run->trace);
+	e.is_whole = is_whole;
+	if (run->results == NULL || !finding_of_run(&e.finding, &evidence))
+		finding_of_subject(&e.finding, &evidence, value_int(&e.arena, 1));
+	explanation_finish(&e);
+	check_slice(&e);
+	show(&e);
+	explanation_free(&e);
+}
+
+int
+LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	struct stored_run run = {0};
+	struct buffer error = {0};
+	struct arena arena = {0};
+	char *rest = arena_printf(&arena, "%.*s\f\f\f", (int)size, size > 0 ? (const char *)data : ""), *parts[PARTS];
+	const char *cursor, *why;
+	FILE *file;
+
+	for (int i = 0; i < PARTS; i++)
+		parts[i] = strsep(&rest, "\f");
+	/* What was read before an error still counts, as it does after a run. */
+	if ((file = fmemopen(parts[MESSAGES], strlen(parts[MESSAGES]), "r")) != NULL) {
+		trace_read(&run.trace, file, &error);
+		fclose(file);
+	}
+	cursor = parts[RESULTS];
+	run.results = edn_read(&arena, &cursor, cursor + strlen(cursor), &why);
+	run.workload = workload_find(parts[WORKLOAD]);
+	if (run.workload != NULL && history_parse(&run.history, parts[HISTORY], strlen(parts[HISTORY]), &error)) {
+		explain(&run, false);
+		explain(&run, true);
+	}
+	stored_run_free(&run);
+	buffer_free(&error);
+	arena_free(&arena);
+	return 0;
+}
