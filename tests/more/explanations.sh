@@ -1,33 +1,38 @@
 #!/bin/sh
 #
-# What eddy says of the usual mistakes in tests/causes/usual.py: the title, the facts and the hint.
+# A corpus of wrong programs, most of them in tests/causes/usual.py. Each has its verdict, its finding, and the rows
+# that show its mistake. If a mistake is that a message is never sent, the run must be shown whole, without that message.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 . tests/labs/lib.sh
 about='explanation: '
+whole='This is the whole run:'
 
-# reports TEXT...: the report must have each text, also across lines. It must lack one that begins with "!".
+# reports TEXT...: the report must have the texts in this order, also across lines.
+# It must lack any text that begins with "!".
 reports() {
 	cat "$scratch/report"
 	tr -s ' \n' '  ' <"$scratch/report" >"$scratch/line"
+	rest=$(cat "$scratch/line")
 	for text; do
 		case $text in
 		!*) ! grep -q -F -e "${text#!}" "$scratch/line" ;;
-		*) grep -q -F -e "$text" "$scratch/line" ;;
+		*) before=$rest rest=${rest#*"$text"} && [ "$rest" != "$before" ] ;;
 		esac || { echo "not as expected: $text" && return 1; }
 	done
 }
 
 # explains WORKLOAD MISTAKE FLAGS TEXT...: the run must be invalid, or end with $wanted, and its report must be as
-# reports() says.
+# reports() says. The run is minimised, unless the flags forbid it: that may be slow, or lead to another mistake.
 explains() {
 	workload=$1 mistake=$2 flags=$3
 	shift 3
 	# shellcheck disable=SC2086 # flags that are words
-	expect "${wanted:-1}" "$eddy" sim -w "$workload" --seed 1 --node-count 1 --rate 20 --time-limit 2 --minimise-budget 0 $flags \
-		--cooperative --turn-limit 600 --bin tests/causes/usual.py -- "$mistake" "$workload" >"$scratch/report" 2>&1 ||
+	expect "${wanted:-1}" "$eddy" sim -w "$workload" --seed 1 --node-count 1 --rate 20 --time-limit 2 \
+		--minimise-work 2 --jobs 1 --scenario "$scratch/minimised" $flags --cooperative --turn-limit 600 \
+		--bin tests/causes/usual.py -- "$mistake" "$workload" >"$scratch/report" 2>&1 ||
 		: >"$scratch/report"
 	check "$workload, $mistake: $1" reports "$@"
 }
@@ -35,76 +40,99 @@ explains() {
 # ---- final reads that fail are not lost data
 
 slow='--rate 100 --time-limit 20 --latency 100'
-explains kafka slow-polls "$slow --store $scratch/store" 'The final poll at n0 timed out after 5.0 s' \
-	'n0 sent write to lin-kv 48 times' 'the test adds latency (--latency 100)' 'too many round trips' '!Message 1 of'
+explains kafka slow-polls "$slow --store $scratch/store --minimise-budget 0" \
+	'The final poll failed: a poll at n0 timed out' 'does not show that data was lost' \
+	'The test adds latency (--latency 100)' 'no reply in 5.0 s' 'n0 -> lin-kv write' 'write_ok (50 times until' \
+	'!Message 1 of'
 "$eddy" why "$scratch/store/latest" >"$scratch/report"
-check 'the same of the stored run' reports 'The final poll at n0 timed out after 5.0 s' 'n0 sent write to lin-kv 48 times'
-explains kafka slow-polls "$slow --minimise --minimise-budget 1 --scenario $scratch/slow" 'timed out after 5.0 s'
+check 'the same of the stored run' reports 'The final poll failed: a poll at n0 timed out' 'no reply in 5.0 s' \
+	'write_ok (50 times until'
+explains kafka slow-polls "$slow --minimise --scenario $scratch/slow" 'a poll at n0 timed out' \
+	'no reply in 5.0 s'
 check 'it is a failure of its own' grep -q '^# workload:final-polls-failed workload:unseen' "$scratch/slow"
-explains kafka polls-late '' 'begin one too late' '!timed out'
-explains broadcast final-read-hangs '--node-count 2' 'The final read at n1 timed out' 'nothing at all until' \
-	'!never reached'
+explains kafka polls-late '' 'polls passed over it' 'msg: 1} send_ok {offset: 0}' \
+	'poll {offsets: {"9": 0}} poll_ok {msgs: {"9": [[1,2]]}}' '!timed out'
+explains broadcast final-read-hangs '--node-count 2' 'The final read failed: a read at n1 timed out' \
+	'n1 read no reply in 5.0 s' '!is missing at'
 
 # ---- a reply of the wrong form comes first
 
 for strictness in '' --as-maelstrom; do
 	explains txn-rw-register omits-writes "--consistency-models read-uncommitted $strictness" \
-		'txn_ok must repeat every operation of the request, writes too' 'leaves out the writes' '!too short' '!This violates'
+		'n0 sent a txn_ok with 0 operations, but the request had 3' \
+		'txn_ok must repeat every operation of the request, writes too' '["w",8,2]]} txn_ok {txn: []}' \
+		'!too short' '!This violates'
 done
-explains txn-rw-register string-keys '' 'returned ["w","9",1] for ["w",9,1]' 'must keep their JSON type'
-explains txn-rw-register unfilled-reads '' 'No read in the whole run returned a value'
-explains broadcast capital '' 'the key "Messages" is not allowed, and "messages" is missing' 'needs a json tag'
-explains broadcast returns-request '' 'answered {"type":"broadcast_ok","message":0,' "sends the request's body back"
-explains broadcast strings '' '"0" was never written promised' '!was acknowledged'
+explains txn-rw-register string-keys '' 'n0 was asked for key 9, answered key "9"' 'txn {txn: [["w",9,1],' \
+	'txn_ok {txn: [["w","9",1],'
+explains txn-rw-register unfilled-reads '' 'A transaction contradicts itself' 'txn_ok {txn: [["w",9,2],["r",9,null],'
+explains broadcast capital '' 'the key "Messages" is not allowed, and "messages" is missing' \
+	'read read_ok {Messages: []}'
+explains broadcast returns-request '' 'the key "message" is not allowed' \
+	'broadcast {message: 0} broadcast_ok {message: 0}'
+explains broadcast strings '' '"0" was never written' 'broadcast {message: 0}' 'read_ok {messages: ["0"]}' \
+	'!was acknowledged'
 
 # ---- only short runs are called short, and only the model of the test is named
 
 explains lin-kv right '--concurrency 2n --rate 5' 'The run was too short: no cas happened to succeed' \
-	'Invalid: the run was too short' '!promise was broken'
-explains txn-rw-register right '--rate 1 --time-limit 1' 'Invalid: the run was too short'
-explains kafka no-handler '--time-limit 12' 'n0 did not answer a poll' 'nothing at all since its init_ok' \
-	'has no handler' '!too short' '!No transaction depends'
-explains txn-rw-register alone '--node-count 2 --rate 50' 'This violates strict serializable.' \
-	'each has a state of its own'
+	'to: 4} error {code: 20' 'Invalid: the run was too short' '!promise was broken'
+explains txn-rw-register right '--rate 1 --time-limit 1' 'no transaction depends on another one' 'n0 txn {' \
+	'Invalid: the run was too short'
+explains kafka no-handler '--time-limit 12' 'No poll ever succeeded' "$whole" \
+	'n0 poll {offsets: {}} no reply in 5.0 s' '!n0 ->' '!too short' '!o transaction depends'
+explains txn-rw-register alone '--node-count 2 --rate 50' 'stale read' 'This violates strict serializable.' "$whole" \
+	'n0 txn {txn: [["w",9,1],' 'n1 txn' 'txn_ok {txn: [["w",8,3],["r",9,null]]}' '!n0 -> n1'
 
 # ---- stalls
 
-explains lin-kv never-leads '--node-count 2 --concurrency 4 --latency 5 --liveness 2' 'got forward_ok {error 11} each time'
+explains lin-kv never-leads '--node-count 2 --concurrency 4 --latency 5 --liveness 2' 'A node fails the liveness check' \
+	'n1 -> n0 forward forward_ok {result: {type: "error", code: 11}} (43 times'
 contended='--node-count 2 --rate 100 --time-limit 1 --latency 20 --availability total'
-explains g-counter same-cas-again "$contended" 'Message storm' 'got error 22 again and again' 'with the same old value'
-explains g-counter drops-error "$contended" 'the last call of n1 (cas) with error 22' 'does not handle error 22'
-explains g-counter never-creates '--latency 20' 'got error 20 again and again' create_if_not_exists '!too many round trips'
-explains broadcast holds-lock '--node-count 2 --concurrency 2n --rate 100 --latency 20 --liveness 5 --seed 2' \
-	'A node is stuck without any fault' 'which received it but never replied' 'n0 and n1 wait for each other' '!recover'
+explains g-counter same-cas-again "$contended" 'Message storm' 'n1 -> lin-kv cas {key: "sum", from: 0, to: 4,' \
+	'error {code: 22, text: "current value 1 is not 0"}' '157 times' '!the same but for'
+explains g-counter drops-error "$contended" 'an add at n1 timed out' 'n1 add {delta: 4} no reply' 'n1 -> lin-kv cas' \
+	'error {code: 22'
+explains g-counter never-creates '--latency 20' 'Message storm' 'create_if_not_exists: false} error {code: 20' \
+	'78 times'
+explains broadcast holds-lock '--node-count 2 --concurrency 2n --rate 100 --latency 20 --liveness 5 --seed 2 --minimise-budget 0' \
+	'A node fails the liveness check' 'n1 -> n0 news {message: 4} no reply' 'n0 -> n1 news {message: 3} no reply' '!recover'
 partitions='--node-count 2 --time-limit 3 --nemesis partition --nemesis-interval 1'
-explains broadcast waits-for-peers "$partitions --availability total" 'but the message was lost (partition)' \
-	'probably waits for a reply from n0'
+explains broadcast waits-for-peers "$partitions --availability total" 'a broadcast at n0 timed out' \
+	'n0 broadcast {message: 0} no reply' 'n0 -> n1 news {message: 0} lost (partition)'
 
 # This register always asks the same two peers, and one of them is mostly cut off.
 expect 1 "$eddy" sim -w register --node lab:register --seed 6 --node-count 5 --concurrency 20 --rate 25 --time-limit 12 \
 	--latency 10 --latency-dist uniform --clients recall,chase,crowd --nemesis partition,loss --adversary isolate \
 	--nemesis-interval 1 --key-count 1 --minimise-budget 0 -- --bug 3 --data-dir disk >"$scratch/report" 2>&1
-check 'messages with several fates are counted together' reports '162 times; 130 of them were lost' \
-	'162 times; 32 of them were answered (sync_ok), but 5 answers were lost' 'wait only for a majority' '!all of them were'
+check 'messages with different fates have different rows' reports 'No write ever succeeded' \
+	'n0 -> n1,n2 sync {key: 0} lost (partition)' 'times until' 'n4 -> n0,n1 sync {key: 0} sync_ok' \
+	'reply lost (partition)'
 
 # ---- too many messages
 
 wanted=2 flood='--node-count 2 --latency 50 --message-limit 300'
-explains broadcast resends "$flood" 'The run had too many messages' 'sent the same again, 10 ms later' \
-	'sends again before an answer can be there: a round trip takes 100 ms'
-explains broadcast ignores-acks "$flood --latency 1" 'keeps sending after it has got the answer' '!round trip'
-explains broadcast never-acks "$flood" 'did not reply to the first one' 'the receiver must send one'
-explains broadcast answers-in-kind "$flood" '% of the news messages answer another news' 'Give the answer another type'
+explains broadcast resends "$flood" 'The run had too many messages' '11 times, on 1 link' \
+	'0.059 s n0 -> n1 news {message: 0} news_ok (timer; reply after row' 'times until'
+explains broadcast ignores-acks "$flood --latency 1" 'The run had too many messages' \
+	'n0 -> n1 news {message: 0} news_ok (timer; 43 times'
+explains broadcast never-acks "$flood" 'The run had too many messages' 'n0 -> n1 news {message: 0} (timer;' \
+	'times until' '!news_ok'
+explains broadcast answers-in-kind "$flood" 'The run had too many messages' '267 "news".' 'n1 -> n0 news' \
+	'n0 -> n1 news' '!(timer'
 wanted=0
 explains broadcast resends "$flood --message-limit 100000" 'Valid: ' '!too many'
 wanted=255
-explains broadcast trips-on-reply '--node-count 2' 'is the first one that it got'
+explains broadcast trips-on-reply '--node-count 2' 'n0 exited with status 1 while it handled a news_ok from n1' \
+	"$whole" 'n0 -> n1 news {message: 0} news_ok (timer)' 'ValueError: bad request'
 wanted=1
 
 # ---- what else happened
 
 explains kafka reads-again '--node-count 2 --concurrency 4n --rate 200 --key-count 1 --time-limit 1 --latency 5 --latency-dist exponential' \
-	'-> lin-kv {"type":"cas","key":"log ' 'the offset that its send_ok has named'
+	'was reported at two offsets' 'msg: 3} send_ok {offset: 1}' \
+	'n1 -> lin-kv cas {key: "log 0", from: [], to: [3],' 'n0 -> lin-kv cas {key: "log 0", from: [3], to: [3,4],' \
+	'n1 -> lin-kv read {key: "log 0"} read_ok {value: [3,4]}'
 
 # replays WORKLOAD MISTAKE FLAGS TEXT...: the same for the scenario whose other lines are on stdin.
 replays() {
@@ -116,55 +144,62 @@ replays() {
 	check "$title" reports "$@"
 }
 
-replays lin-kv shows-pending '--node-count 2 --concurrency 4 --strict' 'The write was never acknowledged' 'write [0,7]' <<EOF
+replays lin-kv shows-pending '--node-count 2 --concurrency 4 --strict' 'a write of 7 has an unknown outcome' \
+	'value: 7} no reply' 'n0 read {key: 0} read_ok {value: 7}' 'n1 read {key: 0} read_ok {value: null}' <<EOF
 op 0 0 write [0 7]
 op 0.1 2 read [0 nil]
 op 0.2 3 read [0 nil]
 EOF
-replays lin-kv cas-twice '--node-count 2 --concurrency 4' 'carried out twice' 'refused (error 22) a cas' \
-	'!answer with error 0' <<EOF
+replays lin-kv cas-twice '--node-count 2 --concurrency 4' 'which only a refused cas could have written' \
+	'lin-kv cas {key: 0, from: 1, to: 2} cas_ok' 'lin-kv cas {key: 0, from: 1, to: 2} error {code: 22' <<EOF
 op 0 0 write [0 1]
 op 0.1 0 cas [0 [1 2]]
 op 0.2 1 read [0 nil]
 EOF
-replays lin-kv denies-write '--node-count 1 --concurrency 2' 'found 4, which only a refused write could have written' \
-	'A definite error promises' '!but the key held' <<EOF
+replays lin-kv denies-write '--node-count 1 --concurrency 2' 'Only refused operations had tried to write 4' \
+	'n0 write {key: 0, value: 4} error {code: 11}' 'lin-kv write {key: 0, value: 4} write_ok' \
+	'!but the key held' <<EOF
 op 0 0 write [0 1]
 op 0.1 0 write [0 4]
 op 0.2 0 cas [0 [4 3]]
 EOF
-replays lin-kv compares-early '--node-count 1 --concurrency 2 --latency 5' 'Two cas from 1 overlapped' <<EOF
+replays lin-kv compares-early '--node-count 1 --concurrency 2 --latency 5' 'A cas of key 0 from 1 succeeded' \
+	'from: 1, to: 2} cas_ok (reply after row' 'from: 1, to: 3} cas_ok' <<EOF
 op 0 0 write [0 1]
 op 0.1 0 cas [0 [1 2]]
 op 0.101 1 cas [0 [1 3]]
 EOF
-replays lin-kv counts-replies '--node-count 3 --concurrency 6 --latency 5 --strict' 'counted the reply of n1 twice' \
-	'n0 received the same copy_ok from n1 again, and then answered the write' <<EOF
+replays lin-kv counts-replies '--node-count 3 --concurrency 6 --latency 5 --strict' 'A read of key 0 returned null' \
+	"$whole" 'n0 -> n1 copy {key: 0, value: 1} copy_ok' 'reply arrives 2 times' 'n2 read' \
+	'It needs the fault in row 1' '!n0 -> n2' <<EOF
 op 0 0 write [0 1]
 op 0.5 2 read [0 nil]
 fault 0 start duplicate - {"n1" [1000 10]}
 EOF
-replays lin-kv own-order '--node-count 2 --concurrency 4 --latency 5' 'after 1 was known, so by this answer 2 had replaced 1' \
-	'Two answers disagree on whether 1 or 2 was written to key 0 last' '!but the key held' 'write [0,1]' 'write [0,2]' \
-	'n1 answered the read without a round trip' 'answers from its own copy' '!majority' <<EOF
+replays lin-kv own-order '--node-count 2 --concurrency 4 --latency 5' 'which fits no order' "$whole" \
+	'n0 write {key: 0, value: 1}' 'n1 write {key: 0, value: 2}' 'n1 read {key: 0} read_ok {value: 2}' \
+	'n0 read {key: 0} read_ok {value: 1}' '!but the key held' '!n1 -> n0' <<EOF
 op 0 0 write [0 1]
 op 0 1 write [0 2]
 op 0.1 3 read [0 nil]
 op 0.2 2 read [0 nil]
 EOF
-replays lin-kv stores-from '--node-count 3 --concurrency 6' 'also took part in the read' '!majority' <<EOF
+replays lin-kv stores-from '--node-count 3 --concurrency 6' 'A read of key 0 returned 1' \
+	'n0 cas {key: 0, from: 1, to: 2} cas_ok' 'n1 -> n0 read {key: 0} read_ok {value: 1}' <<EOF
 op 0 0 write [0 1]
 op 0.1 0 cas [0 [1 2]]
 op 0.2 1 read [0 nil]
 EOF
 for worker in 0 1; do
-	replays lin-kv goes-on '--node-count 2 --concurrency 4' 'go on after the error' '!twice' '!majority' <<EOF
+	replays lin-kv goes-on '--node-count 2 --concurrency 4' 'which only a refused cas could have written' \
+		'n0 cas {key: 0, from: 3, to: 4} error {code: 22}' 'read_ok {value: 4}' <<EOF
 op 0 0 write [0 1]
 op 0.1 $worker cas [0 [3 4]]
 op 0.2 0 read [0 nil]
 EOF
-	replays lin-kv one-copy '--node-count 2 --concurrency 4 --latency 20' 'n0 probably carried out that write twice' \
-		'the same write again. That was a duplicate' '!a duplicate of an earlier' '!majority' <<EOF
+	replays lin-kv one-copy '--node-count 2 --concurrency 4 --latency 20' 'A read of key 0 returned 7' \
+		'n1 -> n0 write {key: 0, value: 7}' 'arrives 2 times, last at 0.300 s' 'value: 8} write_ok' \
+		'n0 -> n1 write_ok (caused by row 2)' <<EOF
 op 0.1 1 write [0 7]
 op 0.2 2 write [0 8]
 op 0.5 $worker read [0 nil]
@@ -172,41 +207,48 @@ fault 0.11 start copy - {"n0" #{"n1"}, "n1" #{}}
 fault 0.3 start release - {"n0" #{"n1"}, "n1" #{}}
 EOF
 done
-replays lin-kv stores-from '--node-count 3 --concurrency 6' 'n0 acknowledged the cas, and also took part' '!majority' <<EOF
+replays lin-kv stores-from '--node-count 3 --concurrency 6' 'A read of key 0 returned 1' \
+	'n0 cas {key: 0, from: 1, to: 2} cas_ok' 'n0 read {key: 0} read_ok {value: 1}' \
+	'It fails without any fault' <<EOF
 op 0 0 write [0 1]
 op 0.1 0 cas [0 [1 2]]
 op 0.2 0 read [0 nil]
 fault 0 start partition one {"n0" #{"n2"}, "n1" #{}, "n2" #{"n0"}}
 EOF
 for worker in 0 1; do
-	replays lin-kv one-copy '--node-count 2 --concurrency 4 --strict' 'n0 has the only copy, and was killed' '!majority' <<EOF
+	replays lin-kv one-copy '--node-count 2 --concurrency 4 --strict' 'A read of key 0 returned null' \
+		'n1 -> n0 write {key: 0, value: 7} write_ok' 'n0 is killed' 'n0 read {key: 0} read_ok {value: null}' \
+		'has only what it had stored' <<EOF
 op 0.1 1 write [0 7]
 op 1 $worker read [0 nil]
 fault 0.3 start kill - {"n0" []}
 fault 0.4 stop kill
 EOF
 done
-replays lin-kv one-copy '--node-count 2 --concurrency 4 --latency 20 --strict' 'Has n0 carried out that write twice?' \
-	'!majority' <<EOF
+replays lin-kv one-copy '--node-count 2 --concurrency 4 --latency 20 --strict' 'A cas of key 0 got error 22' \
+	'n1 -> n0 write {key: 0, value: 7}' 'arrives 2 times, last at 0.300 s' 'value: 8} write_ok' \
+	'n0 -> n1 write_ok (caused by row 2)' <<EOF
 op 0.1 1 write [0 7]
 op 0.2 2 write [0 8]
 op 0.5 0 cas [0 [8 9]]
 fault 0.11 start copy - {"n0" #{"n1"}, "n1" #{}}
 fault 0.3 start release - {"n0" #{"n1"}, "n1" #{}}
 EOF
-replays lin-kv denies-later '--node-count 1 --concurrency 2' 'The refused write would have written 4' <<EOF
+replays lin-kv denies-later '--node-count 1 --concurrency 2' 'A read of key 0 returned 4' \
+	'n0 write {key: 0, value: 4} error {code: 11}' 'lin-kv write {key: 0, value: 4} write_ok' <<EOF
 op 0 0 write [0 4]
 op 0.1 0 write [0 1]
 op 2 0 write [0 4]
 op 2.1 0 read [0 nil]
 EOF
-replays lin-kv denies-write '--node-count 1 --concurrency 2' 'A cas of key 0 found 4, which only a refused write' <<EOF
+replays lin-kv denies-write '--node-count 1 --concurrency 2' 'Only refused operations had tried to write 4' \
+	'value: 4} error {code: 11}' 'from: 4, to: 4} cas_ok' '!but the key held' <<EOF
 op 0 0 write [0 1]
 op 0.1 0 write [0 4]
 op 0.2 0 cas [0 [4 4]]
 EOF
-replays lin-kv never-compares '--node-count 2 --concurrency 4 --latency 20' 'n0 acknowledged a write that set the key to 1' \
-	'!acknowledged a cas' '!twice?' <<EOF
+replays lin-kv never-compares '--node-count 2 --concurrency 4 --latency 20' 'At n0, a write of 1 succeeded' \
+	'No other operation had tried to write 3' 'from: 3, to: 4} cas_ok' 'It fails without any fault' <<EOF
 op 0 0 write [0 1]
 op 0.1 1 write [0 2]
 op 0.13 0 cas [0 [3 4]]
@@ -214,13 +256,16 @@ op 0.5 0 write [0 5]
 fault 0.11 start copy - {"n0" #{"n1"}, "n1" #{}}
 fault 0.3 start release - {"n0" #{"n1"}, "n1" #{}}
 EOF
-replays lin-kv first-wins '--node-count 2 --concurrency 4' 'A later write must win' '"type":"copy"' '!"value":9' <<EOF
+replays lin-kv first-wins '--node-count 2 --concurrency 4' 'A read of key 0 returned 1' \
+	'n1 -> n0 copy {key: 0, value: 2, step: 0} copy_ok' 'n0 read {key: 0} read_ok {value: 1}' \
+	'It needs the operations in rows 1, 7 and 13.' <<EOF
 op 0 0 write [0 1]
 op 0.1 1 write [0 2]
 op 0.2 0 read [0 nil]
 op 0.5 0 write [0 9]
 EOF
-replays kafka keeps-last '--node-count 1' 'keep the last messages in place of the first' '!No poll ever' <<EOF
+replays kafka keeps-last '--node-count 1' 'polls passed over it' \
+	'poll {offsets: {"9": 0}} poll_ok {msgs: {"9": [[1,2],[2,3]]}}' '!No poll ever' <<EOF
 end 1
 op 0.1 0 send [[:send "9" 1]]
 op 0.2 0 send [[:send "9" 2]]
@@ -228,58 +273,67 @@ op 0.3 0 send [[:send "9" 3]]
 conclude
 EOF
 for worker in 0 1; do
-	replays kafka counts-from-one '--node-count 2' 'that its send_ok has named' '!Each node probably' <<EOF
+	replays kafka counts-from-one '--node-count 2' 'was reported at two offsets' \
+		'n0 send {key: "9", msg: 1} send_ok {offset: 1}' 'poll_ok {msgs: {"9": [[0,1],[1,2]]}}' <<EOF
 end 1
 op 0.1 $worker send [[:send "9" 1]]
 op 0.2 $worker send [[:send "9" 2]]
 conclude
 EOF
 done
-replays g-set replaces '--node-count 2 --latency 100 --strict' 'n0 does not return 8 itself' '!on the way to JSON' <<EOF
+replays g-set replaces '--node-count 2 --latency 100 --strict' 'Value 8 was acknowledged, but is missing at n1' \
+	'n0 add {element: 8}' 'n1 -> n0 state {values: [7]}' 'n0 -> n1 state {values: [7]}' \
+	'n0 read read_ok {value: [7]}' <<EOF
 end 1
 op 0.1 0 add 7
 op 0.15 0 add 8
 final 11 0 read nil
 final 11.1 1 read nil
 EOF
-replays g-set clears-queue '--node-count 2 --latency 100 --strict' 'between sending batch and receiving its batch_ok' <<EOF
+replays g-set clears-queue '--node-count 2 --latency 100 --strict' 'Value 8 was acknowledged, but is missing at n1' \
+	"$whole" 'batch {values: [7]} batch_ok (reply after row 3)' '> 3 0.150 s c4 -> n0 add {element: 8}' <<EOF
 end 1
 op 0.1 0 add 7
 op 0.15 0 add 8
 conclude
 EOF
-replays g-set compares-sizes '--node-count 2 --strict' 'both send digest {size: 1}, although their sets differ' <<EOF
+replays g-set compares-sizes '--node-count 2 --strict' 'Value 8 was acknowledged, but is missing at n0' \
+	'n0 -> n1 digest {size: 1}' 'n1 -> n0 digest {size: 1}' 'read_ok {value: [8]}' 'read_ok {value: [7]}' <<EOF
 end 1
 op 0.1 0 read nil
 op 0.2 0 add 7
 op 0.3 1 add 8
 conclude
 EOF
-replays lin-kv zero-is-false '--node-count 1 --concurrency 2 --strict' 'take 0 for false' <<EOF
+replays lin-kv zero-is-false '--node-count 1 --concurrency 2 --strict' 'A read of key 0 got error 20' \
+	'n0 read {key: 0} error {code: 20}' 'lin-kv read {key: 0} read_ok {value: 0}' <<EOF
 op 0 0 write [0 0]
 op 0.1 0 read [0 nil]
 EOF
 replays txn-list-append alone '--node-count 2 --concurrency 2 --consistency-models read-committed' \
-	'One list begins with' '1 (appended by T' '2 (appended by T' <<EOF
+	'Two reads of a list contradict each other' 'elements 2 (row 2) and 1 (row 1)' \
+	'n0 txn {txn: [["append",0,1]]}' 'n1 txn {txn: [["append",0,2]]}' <<EOF
 op 0 0 txn [[:append 0 1]]
 op 0.1 1 txn [[:append 0 2]]
 op 0.2 0 txn [[:r 0 nil]]
 op 0.3 1 txn [[:r 0 nil]]
 EOF
-replays broadcast pulls-too-late '--node-count 2' 'n0 answered pull {since: 1} from n1 with pull_ok {values: []}, without 7' \
-	'either n1 asks for the wrong thing' '!puts into a pull' <<EOF
+replays broadcast pulls-too-late '--node-count 2' 'Value 7 was acknowledged, but is missing at n1' \
+	'n0 broadcast {message: 7}' 'n1 -> n0 pull {since: 1} pull_ok {values: []}' <<EOF
 end 1
 op 0.1 0 broadcast 7
 conclude
 EOF
-replays broadcast pulls-once '--node-count 2 --latency 10' 'Or is n1 meant to ask again?' 'followed its pull' <<EOF
+replays broadcast pulls-once '--node-count 2 --latency 10' 'Value 7 was acknowledged, but is missing at n1' "$whole" \
+	'n1 -> n0 pull {since: 0} pull_ok {values: [7]} (timer; reply lost (partition))' <<EOF
 end 2
 op 0.1 0 broadcast 7
 conclude
 fault 0.5 start partition one {"n0" #{}, "n1" #{"n0"}}
 fault 1.5 stop partition
 EOF
-replays g-counter counts-retries '--node-count 2 --latency 10' 'returned 2 instead of 1' '!but the message was lost' <<EOF
+replays g-counter counts-retries '--node-count 2 --latency 10' 'returned 2 instead of 1' 'credit {delta: 1} credit_ok' \
+	'credit {delta: 1} credit_ok' 'It fails without any fault' <<EOF
 end 1
 op 0.1 0 add 1
 conclude
@@ -287,15 +341,17 @@ fault 0.105 start drop - {"n0" #{}, "n1" #{"n0"}}
 fault 0.415 start drop - {"n0" #{"n1"}, "n1" #{}}
 EOF
 NO_COLOR=1 python3 tests/terminal.py 120 "$eddy" sim --replay "$scratch/scenario" --store "$scratch/store" >"$scratch/report"
-check 'a screen has each retry that arrived, and each loss once' reports 'repeated: 2 arrived' 'reply: credit_ok, lost' \
-	'!the network drops one message'
-replays cache own-names '--node-count 2' 'n1 asked the service for the key, for the last time' '!never read' <<EOF
+check 'a screen has each retry that arrived, and each loss once' reports 'credit {delta: 1} lost (loss)' \
+	'credit_ok (timer; reply lost (loss))' 'credit_ok (timer)'
+replays cache own-names '--node-count 2' 'A get returned a value that had been replaced' "$whole" \
+	'n1 -> lin-kv read {key: "k3"}' 'value: {v: 2018}} write_ok' 'get_ok {value: 1009}' <<EOF
 op 0.1 0 put [3 1009]
 op 0.2 1 get [3 nil]
 op 0.3 0 put [3 2018]
 op 3 1 get [3 nil]
 EOF
-replays cache invalidates-once '--node-count 2' 'n1 asked the service for the key, for the last time' <<EOF
+replays cache invalidates-once '--node-count 2' 'A get returned a value that had been replaced' \
+	'n1 -> lin-kv read {key: "k3"}' 'invalidate {key: 3} lost (partition)' 'get_ok {value: 1009}' <<EOF
 op 0.1 0 put [3 1009]
 op 0.2 1 get [3 nil]
 op 0.3 0 put [3 2018]
@@ -303,21 +359,26 @@ op 3 1 get [3 nil]
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}}
 EOF
 NO_COLOR=1 python3 tests/terminal.py 120 "$eddy" sim --replay "$scratch/scenario" --store "$scratch/store" >"$scratch/report"
-check 'a screen has the later loss of an equal message' reports 'invalidate {key: 3}, lost (partition), and again at 0.3'
+check 'a screen has the later loss of an equal message' reports \
+	'0.100 s n0 -> n1 invalidate {key: 3} lost (partition)' \
+	'0.300 s n0 -> n1 invalidate {key: 3} lost (partition)'
 # Jepsen sees only the final read that began last.
 for worker in 0 1; do
-	replays g-set alone '--node-count 2 --strict' "The last read of n$((1 - worker)) lacks 7" <<EOF
+	replays g-set alone '--node-count 2 --strict' "the final read at n$((1 - worker)) lacks it" "$whole" \
+		"n$worker add {element: 7} add_ok" "!n$worker ->" <<EOF
 end 1
 op 0.1 $worker add 7
 conclude
 EOF
 done
-replays g-set slow-ring '--node-count 4 --strict' 'still spreading: a hop took up to 4.0' '!No node even tried' <<EOF
+replays g-set slow-ring '--node-count 4 --strict' 'Value 7 was acknowledged, but is missing at n3' \
+	'4.099 s n0 -> n1 news {element: 7}' '8.099 s n1 -> n2 news {element: 7}' <<EOF
 end 1
 op 0.1 0 add 7
 conclude
 EOF
-replays g-set keeps-one '--node-count 1' 'n0 had 7, and then dropped it' 'its next read without 7' '!never added' <<EOF
+replays g-set keeps-one '--node-count 1' 'An earlier read at n0 had it' 'read_ok {value: [7]}' 'add {element: 8}' \
+	'0.400 s c2 -> n0 read read_ok {value: [8]}' <<EOF
 end 1
 op 0.1 0 add 7
 op 0.2 0 read nil
@@ -325,23 +386,28 @@ op 0.3 0 add 8
 op 0.4 0 read nil
 conclude
 EOF
-replays g-set ignores-news '--node-count 2 --strict' 'n1 received its last news with 0' '!last heartbeat' <<EOF
+replays g-set ignores-news '--node-count 2 --strict' 'Value 0 was acknowledged, but is missing at n1' \
+	'n0 -> n1 news {element: 0} (timer; 2 times' 'n1 read read_ok {value: []}' <<EOF
 end 1
 op 0.1 0 add 0
 conclude
 EOF
-replays broadcast retries-first '--node-count 2 --availability total' 'answers first, and repeats such messages' <<EOF
+replays broadcast retries-first '--node-count 2 --availability total' 'a broadcast at n0 timed out' \
+	'n0 broadcast {message: 1} no reply' 'news {message: 1} lost (partition) (501 times' <<EOF
 end 1
 op 0.1 0 broadcast 1
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}}
 EOF
-replays broadcast one-ack-for-all '--node-count 3 --topology total' 'One acknowledgement probably ends the retries' <<EOF
+replays broadcast one-ack-for-all '--node-count 3 --topology total' 'Value 1 was acknowledged, but is missing at n1' \
+	"$whole" 'n0 -> n1 news {message: 1} lost (partition) (timer)' 'n0 -> n2 news {message: 1} news_ok' <<EOF
 end 1
 op 0.1 0 broadcast 1
 conclude
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}, "n2" #{}}
 EOF
-replays broadcast never-relays '--node-count 2' 'n1 received its last news with 7, from n0. That was a duplicate.' <<EOF
+replays broadcast never-relays '--node-count 2' 'Value 7 was acknowledged, but is missing at n1' \
+	'n0 -> n1 news {message: 7} (arrives 2 times' '6 1.000 s n1 is killed' 'It needs the fault in row 6' \
+	'!may arrive twice' <<EOF
 end 2
 op 0.1 0 broadcast 7
 conclude
@@ -350,14 +416,15 @@ fault 1 start kill - {"n1" []}
 fault 1.1 stop kill
 EOF
 
-replays unique-ids takes-twice '--node-count 3 --latency 5' 'n0 received a duplicate of an earlier take' \
-	'next {id: 1} to n2, after the original take' 'next {id: 0} to n2, after the duplicate' 'act on a duplicate as if it were new' <<EOF
+replays unique-ids takes-twice '--node-count 3 --latency 5' 'Id 0 was given out more than once' \
+	'n1 -> n0 take (arrives 2 times' 'n0 -> n2 next {id: 1}' 'n0 -> n2 next {id: 0} (caused by row 3)' \
+	'Any message may arrive twice' <<EOF
 op 0.1 1 generate nil
 op 0.5 2 generate nil
 fault 0 start duplicate - {"n1" [1000 10]}
 EOF
-replays or-set no-tombstones '--node-count 2 --latency 5' 'n1 last got a message with 7, peer_add of n0' \
-	'and a later peer_remove overtook it' <<EOF
+replays or-set no-tombstones '--node-count 2 --latency 5' 'Element 7 was removed, but a read returned it' \
+	'peer_add {element: 7} (arrives at' ', after row 6' '6 0.120 s n0 -> n1 peer_remove {element: 7}' <<EOF
 end 3
 op 0.1 0 add 7
 op 0.12 0 remove 7
@@ -365,8 +432,9 @@ conclude
 fault 0 start slow - {"n1" [2000]}
 fault 0.11 stop slow
 EOF
-replays or-set no-tombstones '--node-count 2 --latency 5' 'n0 acknowledged a remove of 7' 'peer_add of n0' \
-	'keep removed tags' <<EOF
+replays or-set no-tombstones '--node-count 2 --latency 5' 'Element 7 was removed, but a read returned it' \
+	'peer_add {element: 7} (arrives at' ', after row 8' 'n0 remove {element: 7} remove_ok' \
+	'8 0.130 s n1 -> n0 peer_remove' <<EOF
 end 3
 op 0.1 0 add 7
 op 0.12 0 remove 7
@@ -375,7 +443,8 @@ conclude
 fault 0 start slow - {"n1" [2000]}
 fault 0.11 stop slow
 EOF
-replays or-set no-tombstones '--node-count 2' 'peer_remove of n0, was lost' 'send a change again' <<EOF
+replays or-set no-tombstones '--node-count 2' 'Element 7 was removed, but a read returned it' \
+	'n0 -> n1 peer_remove {element: 7} lost (partition)' <<EOF
 end 1
 op 0 1 remove 9
 op 0.1 0 add 7
@@ -383,8 +452,8 @@ op 0.3 0 remove 7
 conclude
 fault 0.2 start partition one {"n0" #{"n1"}, "n1" #{"n0"}}
 EOF
-replays or-set chatters '--node-count 2 --latency 5' 'with 7 (acknowledgements aside), peer_add of n0' \
-	'and a later peer_remove overtook it' <<EOF
+replays or-set chatters '--node-count 2 --latency 5' 'Element 7 was removed, but a read returned it' \
+	'peer_add {element: 7} (arrives at' ', after row 7' '6 0.120 s n0 -> n1 peer_remove {element: 7}' <<EOF
 end 3
 op 0.1 0 add 7
 op 0.12 0 remove 7
@@ -392,7 +461,8 @@ conclude
 fault 0 start slow - {"n1" [2000]}
 fault 0.11 stop slow
 EOF
-replays or-set forgets '--node-count 2' 'A read of process 0 lacked it' '"tags":[[0,8]]' 'must store a change' <<EOF
+replays or-set forgets '--node-count 2' 'A read of process 0 lacked it' '{tags: [[0,7]]}' 'n0 is killed' \
+	'{tags: [[0,8]]}' 'has only what it had stored' <<EOF
 end 2
 op 0.1 0 add 7
 op 1.1 0 add 8
@@ -400,8 +470,8 @@ op 1.2 0 read nil
 fault 0.6 start kill - {"n0" []}
 fault 0.7 stop kill
 EOF
-replays or-set no-tombstones '--node-count 2 --latency 5' 'n1 received a duplicate of an earlier peer_add {element: 7}' \
-	'last got a message with 7, peer_add of n0. That was a duplicate.' <<EOF
+replays or-set no-tombstones '--node-count 2 --latency 5' 'Element 7 was removed, but a read returned it' \
+	'peer_add {element: 7} (arrives 2 times, last at 0.407 s)' '0.160 s n0 -> n1 peer_remove {element: 7}' <<EOF
 end 1
 op 0.1 0 add 1
 op 0.11 0 add 2
@@ -415,29 +485,33 @@ EOF
 appends='op 0.1 0 append {:file "f0", :record "<1aa>"}
 op 0.2 0 append {:file "f0", :record "<2bbb>"}
 op 1 1 read {:file "f0", :chunk 0, :replica 1}'
-replays gfs own-offsets '--node-count 2' 'in whatever order the writes arrive' '{"type":"write","record":"<1aa>"}' \
-	'!earlier primary' <<EOF
+replays gfs own-offsets '--node-count 2' 'A replica has other bytes' 'n0 -> n1 write {record: "<2bbb>"}' \
+	'n0 -> n1 write {record: "<1aa>"}' 'data: "<2bbb><1aa>"' <<EOF
 $appends
 EOF
-replays gfs own-offsets '--node-count 2' 'on its disk before it acknowledges' 'a new version of the chunk' <<EOF
+replays gfs own-offsets '--node-count 2' 'A replica lacks an acknowledged record' 'n0 -> n1 write {record: "<1aa>"}' \
+	'n1 is killed' 'data: ""' 'Without faults the run fails in another way' <<EOF
 $appends
 fault 0.6 start kill - {"n1" []}
 fault 0.7 stop kill
 EOF
-replays limit own-buckets '--node-count 2' 'n1 granted 20 of them, 20 without hearing from anybody' \
-	'Several nodes grant tokens on their own' <<EOF
+replays limit own-buckets '--node-count 2' 'clients got 40 tokens' "$whole" 'n0 take {key: 0, tokens: 20,' \
+	'n1 take {key: 0, tokens: 20,' '!n0 -> n1' '!n1 -> n0' <<EOF
 op 0.1 0 take [0 20 10 20]
 op 0.2 1 take [0 20 10 20]
 EOF
-replays limit own-buckets '--node-count 1' 'clients had got 20 of its tokens. The burst is 20.' '!duplicated' <<EOF
+replays limit own-buckets '--node-count 1' 'A take was refused although demand was low' \
+	'tokens: 20, rate: 10, burst: 20} take_ok' 'tokens: 1, rate: 10, burst: 20} error {code: 11}' <<EOF
 op 0.1 0 take [0 20 10 20]
 op 5 0 take [0 1 10 20]
 EOF
-replays limit no-cap '--node-count 2' 'n0 -> n1 {"type":"take_ok","left":20' <<EOF
+replays limit no-cap '--node-count 2' 'clients got 40 tokens' \
+	'n1 -> n0 take {key: 0, tokens: 20, rate: 10, burst: 20} take_ok {left: 20}' <<EOF
 op 0.1 1 take [0 20 10 20]
 op 0.2 1 take [0 20 10 20]
 EOF
-replays members counts-anew '--node-count 3' 'from n1 before the kill: beats {counts:' 'from n1 itself: beats {counts:' <<EOF
+replays members counts-anew '--node-count 3' 'That leaves out n1, which was alive' '(last: {n1: 4,' 'n1 restarts' \
+	'n1 -> n0,n2 beats {counts: {n1: 1}}' <<EOF
 op 0.1 0 members nil
 op 0.1 1 members nil
 op 2.2 1 members nil
@@ -445,13 +519,16 @@ op 14 0 members nil
 fault 2 start kill - {"n1" []}
 fault 2.1 stop kill
 EOF
-replays members believes-old-news '--node-count 3' 'had the same entry for n1: 4.' <<EOF
+replays members believes-old-news '--node-count 3' 'A node was reported alive' 'n1 is killed' \
+	'n2 -> n0 beats {counts: {n2: 5, n0: 4, n1: 4}}' '(last: {n2: 28, n0: 27, n1: 4})' \
+	'!has only what it had stored' <<EOF
 op 0.1 0 members nil
 op 14 0 members nil
 fault 2 start kill - {"n1" []}
 fault 15 stop kill
 EOF
-replays members believes-old-news '--node-count 3' 'At 12.257 s n0 last heard from n1 itself' 'That was a duplicate.' <<EOF
+replays members believes-old-news '--node-count 3' 'A node was reported alive' 'n1 -> n0 beats' \
+	'arrives 2 times, last at 12.257 s' 'n1 is killed' <<EOF
 op 0.1 0 members nil
 op 16 0 members nil
 fault 0 start duplicate - {"n0" [1000 3000]}
@@ -461,66 +538,75 @@ fault 17 stop kill
 EOF
 printf '%s\n' 'format 2' 'run -w members --node members-heartbeat --node-count 3' 'op 11 0 members nil' >"$scratch/scenario"
 check 'a node that no client has asked is a member, too' "$eddy" sim --replay "$scratch/scenario"
-replays members sees-ghosts '--node-count 3' 'n0 named ghost' <<EOF
+replays members sees-ghosts '--node-count 3' 'The cluster has no node ghost' \
+	'members_ok {members: ["n0","ghost"]}' <<EOF
 op 11 0 members nil
 EOF
-replays members stops-beating '--node-count 3' 'sent its last message to n0 before the answer (beats), which was lost' <<EOF
+replays members stops-beating '--node-count 3' 'That leaves out n1, which was alive' "$whole" \
+	'n1 -> n0,n2 beats {counts: {n1: 3}} lost (partition) (timer)' 'the partition heals > 20 14.000 s' <<EOF
 op 0.1 0 members nil
 op 0.1 1 members nil
 op 14 0 members nil
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0" "n2"}, "n2" #{"n1"}}
 fault 2 stop partition
 EOF
-replays limit own-buckets '--node-count 1' 'Clients got 20 of them before the kill at 0.200 s' '!without hearing' <<EOF
+replays limit own-buckets '--node-count 1' 'clients got 35 tokens' 'tokens: 20, rate: 10, burst: 20} take_ok' \
+	'0.200 s n0 is killed' 'tokens: 15, rate: 10, burst: 20} take_ok' <<EOF
 op 0.1 0 take [0 20 10 20]
 op 0.3 0 take [0 15 10 20]
 fault 0.2 start kill - {"n0" []}
 fault 0.21 stop kill
 EOF
-replays txn-list-append reads-late '--node-count 1' 'It appended 2 only afterwards' <<EOF
+replays txn-list-append reads-late '--node-count 1' 'It appended 2 only afterwards' \
+	'["r",0,[1,2]],["append",0,2]]}' <<EOF
 op 0 0 txn [[:append 0 1] [:r 0 nil] [:append 0 2]]
 EOF
-replays broadcast skips-a-page '--node-count 2' 'n0 received pull {since: 2} from n1, but did not send 8' \
-	'either n1 asks for the wrong thing' <<EOF
+replays broadcast skips-a-page '--node-count 2' 'Value 8 was acknowledged, but is missing at n1' \
+	'pull {since: 0} pull_ok {values: [7]}' 'broadcast {message: 8}' 'n1 -> n0 pull {since: 2} no reply' <<EOF
 end 2
 op 0.1 0 broadcast 7
 op 1.1 0 broadcast 8
 conclude
 EOF
-replays zookeeper goes-back '--node-count 1 --transit 200' '{"type":"sync"' '{"type":"sync_ok","zxid":2' <<EOF
+replays zookeeper goes-back '--node-count 1 --transit 200' 'A session went back in time' 'children_ok {zxid: 9' \
+	'sync {session: 1} sync_ok {zxid: 2' <<EOF
 op 0 0 children {:path "/"}
 op 0.1 0 children {:path "/", :sync true}
 EOF
-explains kafka quotes-offsets '--rate 100 --key-count 1 --availability total' 'is a JSON string here, and no number'
+explains kafka quotes-offsets '--rate 100 --key-count 1 --availability total --minimise-budget 0' \
+	'n0 answered poll with a malformed reply' 'poll_ok {msgs: {"0": [["0",'
 wanted=0
 explains kafka quotes-offsets '--rate 100 --key-count 1 --seeds 1..2' 'warning in 2 of 2 runs, first in seed 1: n0 answered poll with a malformed'
 wanted=1
-replays broadcast trusts-digests '--node-count 2' 'sent 7 to n1, in news {message: 7}' 'n1 -> n0 {"type":"empty"' \
-	'does n0 take the empty of n1 for a sign' <<EOF
+replays broadcast trusts-digests '--node-count 2' 'Value 7 was acknowledged, but is missing at n1' "$whole" \
+	'n0 -> n1 news {message: 7} lost (partition)' 'n1 -> n0 empty {size: 1}' <<EOF
 end 3
 op 0.1 0 broadcast 7
 conclude
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}}
 fault 1 stop partition
 EOF
-replays lin-kv forgets '--node-count 2 --concurrency 4' 'restored another state' '!new leader' <<EOF
+replays lin-kv forgets '--node-count 2 --concurrency 4' 'A read of key 0 returned 1' \
+	'n1 -> n0 write {key: 0, value: 2} write_ok' 'n0 restarts' 'n1 -> n0 read {key: 0} read_ok {value: 1}' <<EOF
 op 0 1 write [0 1]
 op 0.1 1 write [0 2]
 op 1 1 read [0 nil]
 fault 0.5 start kill - {"n0" []}
 fault 0.6 stop kill
 EOF
-replays txn-rw-register alone '--node-count 2' '(lost-update)' '!G2-item) promised' <<EOF
+replays txn-rw-register alone '--node-count 2' '(lost-update)' 'txn_ok {txn: [["r",0,null],["w",0,1]]}' \
+	'txn_ok {txn: [["r",0,null],["w",0,2]]}' '!transactions form a cycle' <<EOF
 op 0 0 txn [[:r 0 nil] [:w 0 1]]
 op 0 1 txn [[:r 0 nil] [:w 0 2]]
 EOF
 explains unique-ids counts-requests '--nemesis kill --nemesis-interval 1 --seed 2' 'The run was too short' \
-	'1 went to a node that was killed'
+	'1 went to a node that was killed' 'generate lost (killed)'
 wanted=0
 explains unique-ids counts-requests '--nemesis kill --nemesis-interval 0.2 --time-limit 20 --concurrency 4' \
 	'For more: --concurrency 20'
 wanted=1
-explains zookeeper bare-errors '' 'and so do the errors 20 to 22' '!must have the type'
+explains zookeeper bare-errors '' 'and so do the errors 20 to 22' 'watch: false} error {code: 20}' \
+	'!must have the type'
 
 # ---- retries that get nowhere, beside far more heartbeats
 
@@ -540,15 +626,14 @@ restarts() {
 }
 
 restarts ids-ignore-old-numbers --store "$scratch/ignored"
-check 'a retry that is ignored' reports 'n1 sent note {number: 1} to n0, then 11 copies until 6.527 s' 'n0 received each, but answered none with noted' \
-	'n0 answered note {number: 2} from n1 with noted {number: 2, ok: true}' 'n1 probably waits for an answer to its note' \
-	'!sent beat' '!sent poll {' '!sent rumour {' '!n1 sent ping' '!of the run'
-check 'what its receiver has logged' reports 'number 1 is outdated' 'n0 logged the line above when it received the note from n1 at 6.5'
-check 'the few operations before the stall' reports 'at n1 generate "c6-1"'
-check 'the time of a restart that follows the main phase' reports '; the restart is at 1.000 s'
+check 'a retry that is ignored' reports 'A node fails the liveness check' 'n1 -> n0 note {number: 2} noted {number: 2, ok: true}' \
+	'n1 restarts' 'n1 -> n0 note {number: 1} no direct reply' '12 times until 6.527 s' '!ok: false'
+check 'what its receiver has logged' reports 'A node fails the liveness check' 'number 1 is outdated'
+check 'the few operations before the stall' reports 'n1 generate generate_ok {id: "c6-1"}'
+check 'the time of a restart that follows the main phase' reports '1.000 s n1 restarts'
 restarts ids-refuse-old-numbers
-check 'a retry that is refused' reports 'and got noted {number: 1, ok: false} each time' \
-	'n1 repeats its note unchanged, and n0 keeps refusing it' '!received each'
+check 'a retry that is refused' reports 'A node fails the liveness check' 'n1 -> n0 note {number: 1} noted {number: 1, ok: false}' \
+	'12 times until 6.527 s'
 
 # ---- a node that is killed while its init is under way
 
@@ -590,34 +675,57 @@ counts_under_kills() {
 check 'a monotonic value under kills, simulated' counts_under_kills sim 'Valid: '
 check 'and in real time' counts_under_kills test
 
-# ---- hints
+# ---- first solutions
 
-explains broadcast sends-once "$partitions" 'Value 0 was acknowledged, but never reached n1' 'once and never retried'
-explains broadcast never-relays '--node-count 5 --topology line --rate 10' 'did not forward what it got' '!retried'
-explains broadcast alone '--node-count 2' 'No node sent any message to another node' 'the topology handler'
-explains broadcast skips-one '--node-count 3 --topology total' 'gives it as a neighbour' 'reaches every neighbour'
-explains broadcast shares-receiver '--node-count 3 --topology total --strict' 'share the variable for the receiver'
+explains broadcast sends-once "$partitions" 'Value 0 was acknowledged, but is missing at n1' "$whole" \
+	'n0 -> n1 news {message: 0} lost (partition)' 'there the message arrives'
+explains broadcast never-relays '--node-count 5 --topology line --rate 10' \
+	'Value 0 was acknowledged, but is missing at n0' "$whole" 'n2 -> n1 news {message: 0}' '!n1 -> n0'
+explains broadcast alone '--node-count 2' 'Value 5 was acknowledged, but is missing at n0' "$whole" \
+	'n1 broadcast {message: 5}' '!n1 -> n0'
+explains broadcast skips-one '--node-count 3 --topology total' 'Value 1 was acknowledged, but is missing at n1' \
+	"$whole" '{topology: {n0: ["n1"],' 'n0 broadcast {message: 1}' '!n0 -> n1'
+explains broadcast shares-receiver '--node-count 3 --topology total --strict' \
+	'Value 0 was acknowledged, but is missing at n0' "$whole" 'n2 -> n1 news {message: 0} (2 times' '!n2 -> n0'
 wanted=0
 explains broadcast shares-receiver '--node-count 3 --topology total' 'the final read at n0 lacks 0'
 wanted=1
-explains broadcast own-star '--node-count 5 --topology line' 'sent nothing more to n4'
-explains g-counter no-sum '' '"value" is null here'
-explains g-counter misses-reply '' 'It probably never saw that reply' 'Since '
-explains g-counter loses-sum '' 'sums them wrongly'
+explains broadcast own-star '--node-count 5 --topology line' 'Value 0 was acknowledged, but is missing at n4' "$whole" \
+	'n2 -> n0,n1,n3 news {message: 0}' '!n4 news'
+explains g-counter no-sum '' '"value" is not an integer' 'n0 read read_ok {value: null}'
+explains g-counter misses-reply '' 'No add ever succeeded' "$whole" 'n0 add {delta: 1} error {code: 0}' \
+	'n0 -> lin-kv read {key: "sum"} error {code: 20' '!lin-kv cas'
+explains g-counter loses-sum '' 'returned 0 instead of 1' 'n0 read read_ok {value: 0}' \
+	'lin-kv read {key: "sum"} read_ok {value: 1}'
 explains g-counter ignores-failed-cas '--node-count 3 --rate 100 --time-limit 1 --latency 10' \
-	'with add_ok all the same' 'ignores that its cas failed'
-explains g-counter trusts-seq-kv '--node-count 5 --rate 50 --time-limit 1 --seed 2' 'trusts a read of seq-kv' '!cas failed'
-explains g-counter overwrites '--node-count 2 --rate 100 --time-limit 1 --latency 20' 'how it merges what it gets'
-explains g-counter gossips-once '--node-count 2' 'never sent a message to another server again' 'its timer repeats'
-explains g-counter never-hears "$partitions --time-limit 1" 'probably never processed it'
-explains broadcast sends-to-itself '--node-count 2' 'only to itself'
-explains kafka renumbers '--rate 100 --key-count 1' 'answered a poll from offset' 'numbers the part of the log'
-explains g-counter does-not-wait '' 'answered before any read of the service had returned'
-explains broadcast knows-by-msg-id '--concurrency 2' 'had the same msg_id'
-explains unique-ids overflows '--node-count 2 --nemesis partition' 'gave it out twice' 'overflows' "!node's name"
-explains broadcast sends-nothing '--node-count 2' 'sent empty to n' 'whether a field gets lost'
-explains txn-rw-register swallows "--availability total --store $scratch/swallows" 'failed to handle message: 7' \
-	'n0 logged the line above'
-explains kafka alone '--node-count 2 --rate 50' 'both have offset 0' 'assigns offsets on its own'
-explains unique-ids counter '--node-count 2' 'n0 and n1 each gave it out' 'they probably make the same sequence'
+	'returned 1 instead of 5' 'n0 add {delta: 4} add_ok' \
+	'n0 -> lin-kv cas {key: "sum", from: 0, to: 4, create_if_not_exists: true} error {code: 22'
+explains g-counter trusts-seq-kv '--node-count 5 --rate 50 --time-limit 1 --seed 2' 'returned 0 instead of 2' \
+	'n0 -> seq-kv read' 'from an old state' 'with --fresh-reads the run is valid' 'Hint: Only lin-kv' '!code: 22'
+explains g-counter overwrites '--node-count 2 --rate 100 --time-limit 1 --latency 20' 'returned 9 instead of 11' \
+	'n1 -> n0 merge {total: 9}' 'n0 -> n1 merge {total: 8}' 'n1 read read_ok {value: 8}'
+explains g-counter gossips-once '--node-count 2' 'returned 0 instead of 3' "$whole" 'n0 add {delta: 3} add_ok' \
+	'!n0 -> n1'
+explains g-counter never-hears "$partitions --time-limit 1" 'No read ever succeeded' 'n1 read no reply' \
+	'n1 -> lin-kv read {key: "sum"} error {code: 20'
+explains broadcast sends-to-itself '--node-count 2' 'Value 5 was acknowledged, but is missing at n0' \
+	'n1 -> n1 news {message: 5}'
+explains kafka renumbers '--rate 100 --key-count 1' 'was reported at two offsets' 'msg: 5} send_ok {offset: 1}' \
+	'"1": 1}} poll_ok {msgs: {"0": [], "1": [[0,5]]}}'
+explains g-counter does-not-wait '' 'returned 0 instead of 1' "$whole" 'cas_ok' 'n0 read read_ok {value: 0}' \
+	'!read_ok {value: 1}'
+# Rows have no ids, so they show only that the second client is ignored.
+explains broadcast knows-by-msg-id '--concurrency 2' 'Value 5 was acknowledged, but is missing at n0' \
+	'c2 -> n0 broadcast {message: 4}' 'c3 -> n0 broadcast {message: 5}' 'It needs the operations in rows 2 and 3'
+explains unique-ids overflows '--node-count 2 --nemesis partition --minimise-budget 0' 'was given out more than once' \
+	'generate_ok {id: 3}' 'generate_ok {id: 0}' 'generate_ok {id: 1}'
+explains broadcast sends-nothing '--node-count 2' 'Value 5 was acknowledged, but is missing at n0' 'n1 -> n0 empty' \
+	'!empty {'
+explains txn-rw-register swallows "--availability total --store $scratch/swallows" 'a txn at n0 timed out' \
+	'no reply in 5.0 s' 'failed to handle message: 7'
+explains kafka alone '--node-count 2 --rate 50' 'both have offset 0' "$whole" \
+	'n1 send {key: "8", msg: 1} send_ok {offset: 0}' 'n0 send {key: "8", msg: 2} send_ok {offset: 0}' '!n0 ->' \
+	'!n1 ->'
+explains unique-ids counter '--node-count 2' 'Id 1 was given out more than once' 'n0 generate generate_ok {id: 1}' \
+	'n1 generate generate_ok {id: 1}'
 finish

@@ -8,12 +8,15 @@ has python3 || {
 	exit
 }
 
-# storms WAY REGEX FLAG...: tests/storms/node.py must end in a storm, which is explained with such a line.
+# shellcheck disable=SC2034 # for the scripts that read this file
+often='\([^()]*[0-9]{2} times until' # the notes of a row that is repeated ten times or more
+
+# storms WAY REGEX FLAG...: tests/storms/node.py must end in a storm, which is explained with such a text.
 storms() {
 	storms_way=$1 storms_regex=$2
 	shift 2
-	says 1 "$storms_regex" "$eddy" sim -w broadcast --bin tests/storms/node.py --rate 10 --minimise-budget 0 "$@" \
-		-- "$storms_way" && grep '^Message storm' "$said"
+	says 1 "Message storm: .*$storms_regex" unwrapped "$eddy" sim -w broadcast --bin tests/storms/node.py \
+		--rate 10 --minimise-budget 0 "$@" -- "$storms_way"
 }
 
 # is_chatty WAY FLAG...: it must be valid.
