@@ -480,6 +480,15 @@ def unique_ids(body):
     yield
 
 
+def echo(body):
+    values.append(body["echo"])
+    if len(values) == 3 and MISTAKE == "skips-third":
+        yield "nobody", None
+    if len(values) == 3 and MISTAKE == "prints-empty-line":
+        print()
+    return {"echo": body["echo"]}
+
+
 def resume(handler, request, answer):
     try:
         dest, body = handler.send(answer)
