@@ -178,7 +178,7 @@ fault 0 start duplicate - {"n1" [1000 10]}
 EOF
 replays lin-kv own-order '--node-count 2 --concurrency 4 --latency 5' 'which fits no order' "$whole" \
 	'n0 write {key: 0, value: 1}' 'n1 write {key: 0, value: 2}' 'n1 read {key: 0} read_ok {value: 2}' \
-	'n0 read {key: 0} read_ok {value: 1}' '!but the key held' '!n1 -> n0' <<EOF
+	'n0 read {key: 0} read_ok {value: 1}' '!but the key' '!n1 -> n0' <<EOF
 op 0 0 write [0 1]
 op 0 1 write [0 2]
 op 0.1 3 read [0 nil]

@@ -55,7 +55,7 @@ shirks 1 'A write of key [0-9]* got error 20, but' lin-kv false-20 --strict
 shirks 0 '^warning: key .*--strict' lin-kv null
 shirks 0 '^warning in 2 of 2 runs' lin-kv false-22 --seeds 1..2 --summary "$scratch/summary"
 check 'the summary counts them' grep -q '"warnings": 2' "$scratch/summary"
-shirks 1 'A read of key [0-9]* returned n.*, but the key held' lin-kv null --strict
+shirks 1 'A read of key [0-9]* returned n.*, but the key should have held' lin-kv null --strict
 shirks 1 'A cas of key [0-9]* got error 22, but' lin-kv false-22 --swarm --seeds 1..3
 shirks 1 'The read at .* leave at' bank cached
 shirks 1 'The snapshot at .*, with its money' bank frozen
