@@ -527,8 +527,8 @@ op 14 0 members nil
 fault 2 start kill - {"n1" []}
 fault 15 stop kill
 EOF
-replays members believes-old-news '--node-count 3' 'A node was reported alive' 'n1 -> n0 beats' \
-	'arrives 2 times, last at 12.257 s' 'n1 is killed' <<EOF
+replays members believes-old-news '--node-count 3' 'A node was reported alive' 'n1 is killed' \
+	'n2 -> n0 beats' 'n1: 4}} (timer; 26 times until 15.599 s' <<EOF
 op 0.1 0 members nil
 op 16 0 members nil
 fault 0 start duplicate - {"n0" [1000 3000]}
@@ -536,6 +536,8 @@ fault 2 start kill - {"n1" []}
 fault 2.1 stop duplicate
 fault 17 stop kill
 EOF
+"$eddy" sim --replay "$scratch/scenario" --transcript >"$scratch/report"
+check 'the whole transcript has the last duplicate of the dead node' reports 'arrives 2 times, last at 12.257 s' 'n1 is killed'
 printf '%s\n' 'format 2' 'run -w members --node members-heartbeat --node-count 3' 'op 11 0 members nil' >"$scratch/scenario"
 check 'a node that no client has asked is a member, too' "$eddy" sim --replay "$scratch/scenario"
 replays members sees-ghosts '--node-count 3' 'The cluster has no node ghost' \

@@ -166,6 +166,8 @@ compare_views() {
 # shellcheck disable=SC2086 # words
 {
 	compare_views 'a slice' views/latest $once --minimise-budget 0
+	echo '"some text here"' >views/latest/results.edn
+	check 'eddy why refuses results that are no map' says 254 'not a map of results' "$eddy" why views/latest
 	compare_views 'a single seed' views/minimised/latest $once
 	check 'it ends with the scenario' ends_with '^scenario views/scenario-broadcast-1; again with: '
 	compare_views 'a sweep' views/minimised/latest $once --seeds 1..20
