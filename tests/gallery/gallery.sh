@@ -4,6 +4,7 @@
 # tests/broken/*.patch. One of the first SEEDS (2000) seeds must show the bug as
 # its patch says, and so must the minimised run. The right node must pass that
 # run, and all seeds. The searches in tests/explore/ have the same test.
+# rows.py must find each row and figure of each explanation in the run's log.
 #
 #	tests/gallery/gallery.sh [NAME...]		check these, or all
 #	tests/gallery/gallery.sh --brief [NAME...]	without the sweeps of right nodes: minutes, not an hour
@@ -21,7 +22,8 @@
 #	Node:		whose sources are patched
 #	Run:		-w WORKLOAD and flags of eddy sim [-- of the node]
 #	Found:		checker: what its report says, an extended regular expression
-#	Cause:		what its explanation says, another one; absent where a broken invariant ends the run
+#	Cause:		another one, for a line that screen.py makes of the explanation. There may be several, or none.
+#			Name the needed fault and the deciding row or finding, but no numbers of rows and no times
 #	Seed:		the known seed. `make renew` writes this line
 #
 # A mutant that swarms miss has no seed, but a file NAME.scenario beside it.
@@ -31,6 +33,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 . tests/gallery/patches.sh
 seeds=${SEEDS:-2000}
+store=$scratch/store
 # A seed may show a bug in another way than its patch says. A test gives up after so many, since each is minimised.
 other_ways_max=20
 [ -z "${REWRITE:-}" ] || other_ways_max=$seeds
@@ -65,23 +68,38 @@ check_right() {
 	fi
 }
 
-# cause_of NAME: prints the regular expression for the explanation, if there is one.
+# cause_of NAME: prints the regular expressions for the explanation, one on a line.
 cause_of() {
 	if [ -e "tests/explore/$1" ]; then sed -n 's/^# Cause: //p' "tests/explore/$1"; else field "$1" Cause; fi
 }
 
-# replay NAME EDDY: replays the minimised run, and fails if that is valid. $replayed gets the output, and $told its
-# explanation in one line.
+# replay NAME EDDY: replays the minimised run and stores it, and fails if it is valid. $replayed gets the output.
 replay() {
-	local status
-
-	replayed=$("$2" sim --replay "$build/gallery/$1/scenario" 2>&1)
-	status=$?
-	told=$(awk '/^(  )?[^ ]/ { on = /^  (seen|cause|observed) / } on' <<<"$replayed" | tr -s ' \n' '  ')
-	[ $status -ne 0 ]
+	rm -rf "$store"
+	! replayed=$("$2" sim --replay "$build/gallery/$1/scenario" --store "$store" 2>&1)
 }
 
-is_explained() { grep -Eq -e "$(cause_of "$1")" <<<"$told"; }
+is_explained() {
+	local facts='' pattern
+
+	while read -r pattern; do
+		facts=${facts:-$(tests/gallery/screen.py <<<"$replayed")}
+		grep -Eq -e "$pattern" <<<"$facts" || { echo "Its explanation does not say $pattern" && return 1; }
+	done < <(cause_of "$1")
+}
+
+# check_rows NAME EDDY SCENARIO OUTPUT: checks the explanation of the run in $store. A run that has ended its process is
+# not stored, so it is replayed for its whole transcript and its messages.
+check_rows() {
+	local output=$4 log=$store/latest
+
+	if [ ! -e "$log/explanation.json" ]; then
+		log=$scratch/messages
+		output=$("$2" sim --replay "$3" --transcript --minimise-budget 0 --log-net-send --log-net-recv 2>"$log")
+	fi
+	tests/gallery/rows.py "$log" <<<"$output"
+	verdict "$1" $? 'its rows are in its log'
+}
 
 # The minimised run must fail with the bug and name the cause, and it must pass without the bug.
 check_scenario() { # NAME EDDY EXPECTED [flags of the right node]
@@ -94,9 +112,9 @@ check_scenario() { # NAME EDDY EXPECTED [flags of the right node]
 		return
 	fi
 	if [ -n "$(cause_of "$name")" ]; then
-		is_explained "$name"
-		verdict "$name, explained" $? "${told:-no cause}"
+		check "$name, explained" is_explained "$name"
 	fi
+	check_rows "$name" "$eddy" "$scenario" "$replayed"
 	output=$("$build/bin/eddy" sim --replay "$scenario" "$@" 2>&1)
 	status=$?
 	[ $status -eq 0 ] || printf '%s\n' "$output" | tail -n 20
@@ -120,9 +138,11 @@ check_search() {
 check_written_scenario() { # NAME SCENARIO
 	local output
 
-	output=$("$build/gallery/$1/eddy" sim --replay "$2" -q 2>&1)
+	rm -rf "$store"
+	output=$("$build/gallery/$1/eddy" sim --replay "$2" --minimise-budget 0 --store "$store" 2>&1)
 	grep -q -e '^Invalid' -e 'invariant broken' <<<"$output"
-	verdict "$1" $? "$(head -n 1 <<<"$output")"
+	verdict "$1" $? "$2"
+	check_rows "$1" "$build/gallery/$1/eddy" "$2" "$output"
 	check "$1, unbroken: $2" "$build/bin/eddy" sim --replay "$2"
 }
 
@@ -132,15 +152,16 @@ check_written_scenario() { # NAME SCENARIO
 expected_of() { field "$1" Found | sed 's/^[^:]*:[[:space:]]*//'; }
 
 # shows NAME SEED: succeeds if this seed shows the bug as its patch says. Otherwise it prints what happened instead.
-# A mutant is never minimised. It must make the run invalid, or end it.
+# A mutant is never minimised. It must make the run invalid, or end it. Its output stays in $scratch/shown.
 shows() {
-	local name=$1 eddy=$build/gallery/$1/eddy budget=() expected output status
+	local name=$1 eddy=$build/gallery/$1/eddy flags=() expected output status
 
 	expected=$(expected_of "$name")
-	[ -n "$expected" ] || budget=(--minimise-budget 0)
-	rm -f "$build/gallery/$name/scenario"
-	output=$(simulate "$eddy" "$name" "${budget[@]}" --scenario "$build/gallery/$name/scenario" --seeds "$2..$2")
+	[ -n "$expected" ] || flags=(--minimise-budget 0 --store "$store")
+	rm -rf "$store" "$build/gallery/$name/scenario"
+	output=$(simulate "$eddy" "$name" "${flags[@]}" --scenario "$build/gallery/$name/scenario" --seeds "$2..$2")
 	status=$?
+	printf '%s\n' "$output" >"$scratch/shown"
 	if [[ -z $(first_failing_seed <<<"$output") || (-z $expected && $status -ne 1 && $status -ne 255) ]]; then
 		tail -n 5 <<<"$output"
 	elif ! grep -Eq -e "$expected" <<<"$output"; then
@@ -208,7 +229,11 @@ check_patch() {
 		fi
 	fi
 	pass "$name: seed $seed${expected:+: $(field "$name" Found)}"
-	[ -z "$expected" ] || check_scenario "$name" "$build/gallery/$name/eddy" "$expected"
+	if [ -n "$expected" ]; then
+		check_scenario "$name" "$build/gallery/$name/eddy" "$expected"
+	else
+		check_rows "$name" "$build/gallery/$name/eddy" "$build/gallery/$name/scenario" "$(<"$scratch/shown")"
+	fi
 	check_right "$name" "$seed..$seed"
 }
 

@@ -1,7 +1,7 @@
 #!/bin/bash
 #
 # A swarm must still find Figure 8 of the Raft paper, by what clients see alone. And the table of the gallery must say
-# what its patches do.
+# what its patches do, and its check of rows must reject false ones.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -25,8 +25,9 @@ table_is_current() { diff <(sed -n '/^| name /,$p' tests/broken/README.md) <(pat
 
 check 'the table of the gallery is as make renew writes it' table_is_current
 if has_python 10; then
+	check 'rows.py rejects corrupted screens' tests/gallery/corrupt.py "$build/bin/eddy" "$scratch/store"
 	check 'a swarm finds Figure 8' finds commits-old-term 100
 else
-	echo 'skipped Figure 8: no python3 from 3.10 on'
+	echo 'skipped corrupted screens and Figure 8: no python3 from 3.10 on'
 fi
 finish

@@ -1,0 +1,338 @@
+#!/usr/bin/env python3
+"""Checks that every row and figure of the explanation on stdin is found in the run's own log.
+
+    rows.py FOLDER    for a stored run
+    rows.py FILE      for a run that ends its process; the file has the output of --log-net-send --log-net-recv
+
+This is a second implementation of docs/why.md. explanation.json only splits a row into columns, and says which messages
+it means. A note that this script does not know is an error. tests/more/causes.py checks the experiments.
+"""
+import json
+import re
+import sys
+from pathlib import Path
+
+from screen import Screen, unwrapped
+from stored import FAULTS, Message, Run, is_client, targets
+
+TIME = r"(-?\d+\.\d{3} s)"
+NODE = r"\bn\d+\b"
+
+
+def seconds(ns):
+    return f"{ns / 1e9:.3f} s"
+
+
+def written(value):
+    if isinstance(value, Message):
+        return f"{value.type} {written(value.fields)}" if value.fields else value.type
+    if isinstance(value, dict):
+        keys = [key if re.fullmatch(r"[A-Za-z][\w-]{0,63}", key, re.A) else written(key) for key in value]
+        return "{" + ", ".join(f"{key}: {written(item)}" for key, item in zip(keys, value.values())) + "}"
+    return "[" + ",".join(map(written, value)) + "]" if isinstance(value, list) else json.dumps(value, ensure_ascii=False)
+
+
+def squeezed(text):
+    """A line may break at a space or after a comma, so spaces do not count."""
+    return "".join(text.split())
+
+
+def shows(text, value):
+    """Whether the text is the value or the message. `...` stands for anything but a whole field of a message."""
+    pattern = ".+?".join(map(re.escape, squeezed(text).split("...")))
+    return re.fullmatch(pattern, squeezed(written(value))) and all(key in text for key in getattr(value, "fields", ()))
+
+
+def words(text):
+    return set(re.findall(r"-?\w+", text))
+
+
+class Explanation:
+    def __init__(self, screen, data, run):
+        self.screen, self.data, self.run = screen, data, run
+        self.rows = {row["row"]: row for row in data["rows"] if "row" in row}
+
+    def requests(self, number):
+        return [self.run.messages[i] for i in self.rows[int(number)].get("messages", [])]
+
+    def operation(self, number):
+        """Returns the invocation and the completion, or the start and the stop. A missing one is empty."""
+        index = self.rows[int(number)].get("operation")
+        return ({}, {}) if index is None else (self.run.history[index], self.run.ends.get(index, {}))
+
+    def check(self):
+        assert len(self.screen.rows) == len(self.data["rows"]), "the screen and the JSON differ in their rows"
+        for number in map(int, re.findall(r"\brow (\d+)", self.screen.facts()) + self.screen.cited("ROWS")):
+            assert number in self.rows, f"row {number} is cited, but not shown"
+        for printed, row in zip(self.screen.rows, self.data["rows"]):
+            try:
+                self.check_row(printed, row)
+            except AssertionError as error:
+                raise AssertionError(f"row {printed.number}: {error}: {printed.text}") from None
+        self.check_extent()
+        self.check_finding()
+        self.check_cause()
+
+    # ---- rows --------------------------------------------------------------------------------------------------------
+
+    def check_row(self, printed, row):
+        text = "".join(row.get(column, "") for column in ("who", "what", "outcome"))
+        assert squeezed(printed.text) == squeezed(text + (f"({row['notes']})" if "notes" in row else "")), "not as in JSON"
+        assert (printed.number, printed.is_witness) == (row.get("row", 0), row["witness"]), "not as in JSON"
+        assert printed.time == (seconds(row["time"]) if row["time"] >= 0 else "set-up"), "wrong time"
+        if "messages" in row:
+            self.check_messages(row, self.requests(row["row"]))
+        elif "row" in row:
+            self.check_fault(row, *self.operation(row["row"]))
+
+    def check_fault(self, row, op, stop):
+        text, hit = row["what"], targets(op)
+        assert row["time"] == op["time"] and self.run.faults.get(op["index"], "?") in text, "no such fault"
+        assert "notes" not in row or (stop and row["notes"] == f"until {seconds(stop['time'])}"), "wrong end"
+        assert ("lets some" in text) == (self.run.history[op["index"] - 1]["value"] == "flaky"), "wrong kind"
+        true = set()
+        for node, how in hit.items() if op["f"] in FAULTS else ():
+            parameters = ", ".join(f"{key} {written(how[key])}" for key in how) if isinstance(how, dict) else how
+            true |= {(sender, node) for sender in how} if isinstance(how, list) else {(node, parameters)}
+        nodes = r"(n\d+(?:(?:,| and) (?:n\d+|\d+ others))*)"
+        sides = re.findall(f"separates {nodes} from {nodes}", text)
+        pairs = sides + [side[::-1] for side in sides] + re.findall(f"from {nodes} to {nodes}", text)
+        pairs += re.findall(nodes + r" (?:\(|is |are )([^)]*)", text)
+        said = {(a, b) for left, right in pairs for a in re.findall(NODE, left) for b in re.findall(NODE, right) or [right]}
+        assert said == true or (" others" in text and said < true), f"the fault hits {hit}"
+
+    def check_messages(self, row, group):
+        first, (op, end) = group[0], self.operation(row["row"])
+        assert group == self.run.groups.get(first.id), "these messages are not one row"
+        assert row.get("replies", []) == [m.reply.id for m in group if m.reply], "these are not their replies"
+        assert row["time"] == first.time, "wrong time"
+        if "who" not in row:
+            assert (first.type, row["what"]) == ("init", f"{first.dest} restarts"), "no such restart"
+            return
+        assert row["who"] == f"{first.src} -> {','.join(m.dest for m in group)}", "wrong sender or receivers"
+        assert shows(row["what"], first), f"the body is {first.body}"
+        assert not op or (op["client"] == first.src and op["time"] <= first.time), "wrong operation"
+        assert self.is_outcome(row.get("outcome", ""), group, op, end), f"wrong outcome for {first.fate()}"
+        notes = re.findall(r'((?:"(?:\\.|[^"\\])*"|[^;])+)(?:; |$)', row.get("notes", ""))
+        if notes and (said := re.fullmatch(f"then {first.dest} logs (.*)", notes[-1])):
+            log = (self.run.folder / "node-logs" / f"{first.dest}.log").read_text(encoding="utf-8")
+            assert any(shows(said[1], line) for line in log.splitlines()), "the node did not log that"
+            notes.pop()
+        for note in self.due_notes(group):
+            assert note in notes, f"the note '{note}' is missing"
+            notes.remove(note)
+        if "repeats" in row:
+            self.check_repeats(notes.pop() if notes else "", group, [self.run.groups.get(i) for i in row["repeats"]])
+        for note in notes:
+            assert self.is_true_note(note, group, end), f"the note '{note}' is false"
+
+    def is_outcome(self, text, group, op, end):
+        m = group[0]
+        if m.reply:
+            return shows(text, m.reply)
+        if not m.arrivals:
+            return text == (f"lost ({m.dropped})" if m.dropped else "not delivered")
+        if text == "no direct reply":
+            return not any(b.cause in group and b.dest == m.src for b in self.run.messages.values())
+        if "msg_id" not in m.body or "in_reply_to" in m.body or op.get("node", m.dest) != m.dest:
+            return text == ""
+        back = [b for b in self.run.messages.values() for one in group
+                if (b.src, b.dest) == (one.dest, one.src) and b.place > one.place]
+        if any(b.cause is m and b.body.get("in_reply_to") == m.body["msg_id"] for b in back):
+            return False
+        if said := re.fullmatch(r"no reply in ([\d.]+) (m?s)", text):
+            waited = (end.get("time", 0) - m.time) / (1e9 if said[2] == "s" else 1e6)
+            return said[1] in (f"{waited:.0f}", f"{waited:.1f}")
+        return text == "no reply" or (text == "no reply to its msg_id" and back)
+
+    def due_notes(self, group):
+        """Returns the notes that a row must have."""
+        m, reply = group[0], group[0].reply
+        notes = {"forged": m.why == "lie", "timer": m.cause == "timer" and m.why != "lie"}
+        for prefix, messages in ("", group), ("reply ", [one.reply for one in group]):
+            if messages[0] and len(messages[0].arrivals) > 1:
+                last = self.run.times[max(one.arrivals[-1] for one in messages)]
+                notes[f"{prefix}arrives {len(messages[0].arrivals)} times, last at {seconds(last)}"] = True
+        if reply:
+            notes.update({f"answered by {reply.src}": reply.src != m.dest, "from an old state": reply.why == "old",
+                          "reply forged": reply.why == "lie", f"reply lost ({reply.dropped})": reply.dropped,
+                          "reply not delivered": not reply.dropped and not reply.arrivals})
+        return [note for note, is_due in notes.items() if is_due]
+
+    def is_true_note(self, note, group, end):
+        m = group[0]
+        if said := re.fullmatch(r"caused by row (\d+)", note):
+            return m.cause and any(m.cause in (one, one.reply) for one in self.requests(said[1]))
+        if said := re.fullmatch(rf"(arrives|reply|reaches|reply of) (?:(\S+) )?(?:at {TIME}, )?after row (\d+)", note):
+            late = [one.reply if "reply" in said[1] else one for one in group if said[2] in (None, one.dest)]
+            return late and all(one and one.arrivals and self.arrives_after(one, int(said[4])) and
+                                said[3] in (None, seconds(self.run.times[one.arrivals[0]])) for one in late)
+        if said := re.fullmatch(r"replaces (.*), which (\S+) wrote", note):
+            value, writer = self.stored_before(m)
+            return shows(said[1], value) and said[2] == writer != m.src and value != m.body.get("value")
+        return (note == "after the time-out" and "timeout" in str(end.get("error")) and
+                all(self.run.times[place] >= end["time"] for place in m.reply.arrivals))
+
+    def arrives_after(self, m, number):
+        """If that row goes to the same receiver, it must also have arrived first."""
+        others = self.requests(number)
+        if not others:
+            return self.rows[number]["time"] <= self.run.times[m.arrivals[0]]
+        rivals = [other for other in others if other.dest == m.dest != other.src]
+        return others[0].place < m.arrivals[0] and all(r.arrivals and r.arrivals[0] < m.arrivals[0] for r in rivals)
+
+    def stored_before(self, write):
+        value = writer = None
+        for reply in self.run.messages.values():
+            if reply is write.reply:
+                break
+            if reply.src == write.dest and reply.type in ("write_ok", "cas_ok") and reply.why != "old":
+                asked = (reply.request or reply.cause).body
+                if asked["key"] == write.body.get("key") and asked.get("to", asked.get("value")) != value:
+                    value, writer = asked.get("to", asked.get("value")), reply.dest
+        return value, writer
+
+    def check_repeats(self, note, group, repeats):
+        said = re.fullmatch(rf"(\d+) times (?:over all nodes|until {TIME}(?:, the same but for (.*))?)", note)
+        assert said and all(repeats) and int(said[1]) == 1 + len(repeats), "wrong count"
+        first, last, changing = group[0], repeats[-1][0], {}
+        assert said[2] in (None, seconds(last.time)), "wrong end"
+        for other in repeats:
+            assert first.id < other[0].id <= last.id and other[0].fate() == first.fate(), "a repetition fares otherwise"
+            assert not said[2] or {m.link for m in other} == {m.link for m in group}, "a repetition goes elsewhere"
+            for whose, old, new, newest in zip(("", "the reply's "), first.content(), other[0].content(), last.content()):
+                changing.update({whose + key: newest.get(key) for key in {*(old or ()), *(new or ())}
+                                 if old.get(key, ...) != new.get(key, ...)})
+        named = dict(re.findall(r"(.+?)(?: \(last: (.*?)\))?(?:, |$)", said[3] or ""))
+        assert set(named) == set(changing), f"the fields that change are {list(changing)}"
+        assert all(shows(text, changing[name]) for name, text in named.items() if text), f"the last values are {changing}"
+
+    # ---- the whole ---------------------------------------------------------------------------------------------------
+
+    def check_extent(self):
+        run, rows = self.run, self.rows.values()
+        covered = [i for row in rows for i in row.get("messages", [])[:1] + row.get("repeats", [])]
+        assert len(covered) == len(set(covered)), "a message is in two rows"
+        hidden = set(run.faults) - {row.get("operation") for row in rows}
+        left_out, count = len(run.groups) - len(covered) + len(hidden), len(run.groups) + len(run.faults)
+        faults = sum(run.history[i]["f"] in FAULTS for i in hidden)
+        figures = [n for n in (left_out, count, faults) if n and left_out]
+        assert list(map(int, re.findall(r"\d+", self.screen.extent))) == figures, f"wrong extent: it is {figures}"
+        assert (self.data["left-out"], self.data["row-count"]) == (left_out, count), f"wrong extent: {count} rows"
+        times = sorted([group[0].time for group in run.groups.values()] + [run.history[i]["time"] for i in run.faults])
+        assert all(times[row["row"] - 1:row["row"]] == [row["time"]] for row in rows), "a row has a wrong number"
+        for key in "row", "time", "messages":
+            column = [row[key] for row in self.data["rows"] if key in row]
+            assert column == sorted(column), "the rows are out of order"
+
+    def check_finding(self):
+        run, finding = self.run, self.data["finding"]
+        seen = finding.get("seen", "")
+        assert unwrapped(f"{finding['title']} {seen}") in self.screen.finding, "the finding is not as in JSON"
+        marked = {row.get("operation") for row in self.rows.values() if row["witness"]}
+        for index in finding["witnesses"]:
+            op = run.starts.get(index, run.history[index])
+            assert op["index"] in marked or "client" not in op, f"the witness {index} is not marked"
+        moments = {*run.times, *(one["time"] for one in run.history + self.data["rows"])}
+        assert set(re.findall(TIME, seen)) <= set(map(seconds, moments)), "nothing happened at a time of the finding"
+        for clause, number in re.findall(r"(.*?) \(row (\d+)\)", seen):
+            assert self.rows[int(number)]["witness"], f"row {number} is cited, but not marked"
+            self.check_clause(clause.rpartition(". ")[2], number)
+        for pattern, holds in self.relations().items():
+            for said in re.finditer(pattern, unwrapped(seen)):
+                assert holds(*said.groups()), f"the finding is false: {said[0]}"
+
+    def check_clause(self, clause, number):
+        """The words before a citation describe its operation: the node, the kind, the values and the outcome."""
+        op, end = self.operation(number)
+        known = words(written([one.get(key) for one in (op, end) for key in ("f", "node", "value")] +
+                              [[m.src, m.dest, m.type, *m.content()] for m in self.requests(number)]))
+        values = re.findall(r'\b(?:returned|read|as|(?<!total )(?<!instead )(?<!sum )(?:of|to)|at|from|with|before|key|offset|'
+                            r'message|value|account|term) (null|n\d+|-?\d+(?![.\d]| m?s\b)|["[]\S*)', clause, re.I)
+        kinds = {one["f"] for one in self.run.starts.values()} & set(re.findall(r"\b(?:[Aa]n?|One|final) (\w+)", clause))
+        false = words(" ".join(value for value in values if " ... " not in clause)) - known
+        assert not false and (not kinds or kinds & known), f"row {number} does not show {false or kinds}: {clause}"
+        if re.search("(succeeded|was acknowledged)$", clause):
+            assert end.get("type") == "ok", f"row {number} has not succeeded"
+
+    def relations(self):
+        """Returns the sentences that relate several operations, each with its test."""
+        def precedes(a, b):
+            return self.operation(a)[1]["index"] < self.operation(b)[0]["index"]
+
+        def none_succeeded(f, start, end):
+            return not any(op["f"] == f and float(start) < round(op["time"] / 1e9, 3) < float(end) for op in done)
+
+        def all_failed(f, node, success, count, end):
+            since = self.operation(success)[1]["index"] if success else 0
+            ended = [op for op in self.run.history[since + 1:] if op["index"] in self.run.starts and
+                     f in (op["f"], "operation") and node in (op["node"], None)][:int(count)]
+            return (len(ended) == int(count) and all(op["type"] != "ok" for op in ended) and
+                    seconds(ended[-1]["time"]) == end)
+
+        done = [op for op in self.run.history if op["type"] == "ok"]
+        named = dict(re.findall(r"(T\d+) \(row (\d+)\)", self.screen.finding))
+        return {
+            r"\(row (\d+)\)\. After that, .*?\(row (\d+)\)": precedes,
+            r"(T\d+) ended before (T\d+) began": lambda a, b: precedes(named[a], named[b]),
+            r"No (\S+) succeeded from (\S+) s to (\S+) s": none_succeeded,
+            rf"Every (\S+) (?:at (n\d+) )?failed(?: since .*?row (\d+)\))?: (\d+) in all, .*? until {TIME}": all_failed,
+            r"adds sum to (-?\d+)": lambda total: int(total) == sum(op["value"] for op in done if op["f"] == "add"),
+            r"Value (\d+) [^.]* lacks it \(row (\d+)\)": lambda value, row: int(value) not in self.operation(row)[1]["value"],
+        }
+
+    def check_cause(self):
+        cause, cited = self.data.get("cause", {}), self.screen.cited
+        faults = [n for n in self.rows if self.operation(n)[0].get("index") in self.run.faults and
+                  self.operation(n)[0]["f"] in FAULTS]
+        operations = [n for n in self.rows if self.operation(n)[0].get("type") == "invoke"]
+        for part, fitting in ("faults", faults), ("operations", operations):
+            said, needed = cited(f"It needs the {part}? in ROWS"), cause.get(part, {}).get("needed", [])
+            more = sum(map(int, re.findall(rf"the {part} in rows [^.:]*, and (\d+) more", self.screen.cause)))
+            assert set(said) <= set(fitting), f"the cause names other rows than {part}"
+            assert set(said) <= set(needed) and len(said) + more == len(set(needed)), "the cause is not as in JSON"
+        assert set(cited("The run without ROWS")) <= set(faults), "the neighbour lacks no fault"
+        assert all(map(self.requests, cited("this one at ROWS"))), "the runs part at no message"
+        assert set(cited("ROWS is the point")) <= {*faults, *operations}, "the point of no return is no step"
+
+
+def check_stored(output, folder):
+    data = json.loads(Path(folder, "explanation.json").read_text(encoding="utf-8"))
+    explanation = Explanation(Screen(output), data, Run(folder))
+    explanation.check()
+    return explanation
+
+
+def check_logged(output, log):
+    """Such a log has no times, causes or faults. So this checks the order, links, bodies, replies and losses."""
+    sent = [Message(**json.loads(line)) for line in re.findall(r"^:send (.*)", log, re.M)]
+    received = set(map(int, re.findall(r'^:recv \{"id":(\d+)', log, re.M)))
+
+    def fits(at, text):
+        m = sent[at]
+        for cut in re.finditer(r"(?<![,:]) (?=[a-z(])|$", text):
+            if shows(text[:cut.start()], m):
+                outcome = re.sub(r"(^| )\([^{]*(\(last: .*)?\)$", "", text[cut.end():])
+                if outcome in ("lost", "not delivered"):
+                    return m.id not in received
+                back = (sent[i] for i in range(at + 1, len(sent)) if sent[i].dest == m.src)
+                return m.id in received and (not outcome or outcome.startswith("no ") or any(
+                    (b.src == m.dest or is_client(m.src)) and shows(outcome, b) for b in back))
+        return False
+
+    unread = enumerate(sent)
+    for row in Screen(output).rows:
+        said = re.fullmatch(r"(\S+) -> (\S+) (.*)", row.text)
+        for dest in said[2].split(",") if said else ():
+            assert any((m.src, m.dest) == (said[1], dest) and fits(at, said[3]) for at, m in unread), \
+                f"row {row.number} is not in the log: {row.text}"
+
+
+if __name__ == "__main__":
+    try:
+        if Path(sys.argv[1]).is_dir():
+            check_stored(sys.stdin.read(), sys.argv[1])
+        else:
+            check_logged(sys.stdin.read(), Path(sys.argv[1]).read_text(encoding="utf-8"))
+    except AssertionError as error:
+        sys.exit(error)

@@ -1,0 +1,163 @@
+"""Reads a stored run, and arranges its messages and faults as docs/why.md describes. It never reads the explanation."""
+import json
+import re
+from dataclasses import dataclass, field
+from pathlib import Path
+
+# For each start of a fault in the history: words of its row, its stop, and words of that row.
+FAULTS = {
+    "start-partition": ("a partition", "stop-partition", "partition heals"),
+    "start-loss": ("loses", "stop-loss", "losses end"),
+    "start-duplicate": ("duplicates", "stop-duplicate", "duplication ends"),
+    "start-slow": ("delays", "stop-slow", "delays end"),
+    "start-disk": ("disk is", "stop-disk", "disks recover"),
+    "start-lie": ("be lies", "stop-lie", "lies end"),
+    "start-lag": ("delay one request", "stop-lag", "lag ends"),
+    "disturb-service": ("services are", "restore-service", "services recover"),
+    "bump-clock": ("clocks of", "reset-clock", "clocks are reset"),
+    "pause": ("paused", "resume", "resume"),
+    "kill": ("killed", "start", None),  # each node's init is a row instead
+    "hold": ("holds back", "release-all", "releases all"),
+    "copy": ("keeps a copy", "release-all", "releases all"),
+    "drop": ("drops", None, None),
+    "release": ("releases what", None, None),
+}
+
+
+def from_edn(text):
+    """Keywords, symbols and the keys of maps become strings, and sets become lists."""
+    stack = [[]]
+    for token in re.findall(r'"(?:\\.|[^"\\])*"|#\{|[][(){}]|[^][(){}\s,]+', text):
+        if token in ("[", "(", "{", "#{"):
+            stack.append([token])
+        elif token in "])}":
+            bracket, *items = stack.pop()
+            stack[-1].append(dict(zip(map(str, items[::2]), items[1::2])) if bracket == "{" else items)
+        elif re.match(r'"|-?\d', token):
+            stack[-1].append(json.loads(token, strict=False))
+        else:
+            stack[-1].append({"nil": None, "true": True, "false": False}.get(token, token.lstrip(":")))
+    return stack[0]
+
+
+def is_client(name):
+    return name[0] == "c"
+
+
+@dataclass(eq=False, repr=False)
+class Message:
+    """A place is the number of a line in the log."""
+    id: int
+    src: str
+    dest: str
+    body: dict
+    place: int = 0
+    time: int = 0
+    why: str = None
+    cause: object = None  # a message, or "timer"
+    dropped: str = None
+    arrivals: list = field(default_factory=list)  # places
+    request: object = None
+    reply: object = None
+
+    def __post_init__(self):
+        self.type = self.body.get("type")
+        self.fields = {key: value for key, value in self.body.items() if key not in ("type", "msg_id", "in_reply_to")}
+        self.is_inside = not is_client(self.src) and not is_client(self.dest)
+        self.link = tuple("client" if is_client(name) else name for name in (self.src, self.dest))
+
+    def fate(self):
+        return self.type, self.why, self.dropped, len(self.arrivals), self.reply and self.reply.fate()
+
+    def content(self):
+        return self.fields, self.reply and self.reply.fields
+
+    def answer(self, request):
+        if request and not (request.request or request.reply or self.request or self.reply):
+            request.reply, self.request = self, request
+
+
+def are_one_row(group, m):
+    first = group[0]
+    return (first.is_inside and m.is_inside and m.id == group[-1].id + 1 and m.time - first.time < 10**6 and
+            (first.src, first.cause, first.fate(), first.content()) == (m.src, m.cause, m.fate(), m.content()) and
+            all(other.dest != m.dest for other in group))
+
+
+class Run:
+    def __init__(self, folder):
+        self.folder = Path(folder)
+        self.messages = {}  # by id
+        self.times = []  # by place
+        self.groups = {}  # the requests of each row, by the id of the first
+        self.ends = {}  # by the index of an invocation or a fault: its completion or its stop
+        self.starts = {}  # by the index of a completion: its invocation
+        self.faults = {}  # by the index of each start or stop that has a row: words of that row
+        self.history = from_edn(Path(folder, "history.edn").read_text(encoding="utf-8"))
+        with open(Path(folder, "messages.jsonl"), encoding="utf-8") as log:
+            self.read_messages(map(json.loads, log))
+        self.pair_without_ids()
+        self.group_messages()
+        self.pair_operations()
+
+    def read_messages(self, events):
+        def call(caller, callee, number):
+            return caller, is_client(caller) or callee, str(number)  # any node may answer a client
+
+        calls = {}
+        for place, event in enumerate(events):
+            self.times.append(event["time"])
+            m = self.messages.get(event["id"])
+            if event["type"] == "send":
+                cause = event.get("cause")
+                m = self.messages[event["id"]] = Message(event["id"], **event["message"], place=place, time=event["time"],
+                                                         why=event.get("why"), cause=self.messages.get(cause, cause))
+                m.answer(calls.get(call(m.dest, m.src, m.body.get("in_reply_to"))))
+            elif event["type"] == "drop":
+                m.dropped = None if m.arrivals else m.dropped or event["why"]
+            else:
+                m.dropped = None  # only a copy was lost
+                m.arrivals.append(place)
+                key = call(m.src, m.dest, m.body.get("msg_id"))
+                is_passed_on = is_client(m.src) and key in calls and not calls[key].reply
+                if "msg_id" in m.body and not is_passed_on:
+                    calls[key] = m
+
+    def pair_without_ids(self):
+        caused = [m for m in self.messages.values() if m.cause]
+        no_answers = {m.type for m in caused if m.cause == "timer" or m.cause.src != m.dest}
+        for m in caused:
+            if m.is_inside and m.type not in no_answers and "in_reply_to" not in {*m.body, *m.cause.body}:
+                m.answer(m.cause)
+
+    def group_messages(self):
+        group = None
+        for m in self.messages.values():
+            if m.request or (m.type == "init" and m.time <= 0 and m.reply and m.reply.type == "init_ok"):
+                continue
+            if not group or not are_one_row(group, m):
+                group = self.groups[m.id] = []
+            group.append(m)
+
+    def pair_operations(self):
+        invoked, active = {}, {}
+        for op in self.history:
+            if op["type"] == "invoke":
+                invoked[op["process"]] = op
+            elif op["process"] in invoked:
+                start = self.starts[op["index"]] = invoked.pop(op["process"])
+                self.ends[start["index"]] = op
+            elif op["f"] in FAULTS and targets(op):
+                self.faults[op["index"]], stop, _ = FAULTS[op["f"]]
+                active.setdefault(stop, []).append(op)
+            else:
+                for start in active.pop(op["f"], []):
+                    self.ends[start["index"]] = op
+                    if healing := FAULTS[start["f"]][2]:
+                        self.faults[op["index"]] = healing
+
+
+def targets(op):
+    """Returns the nodes that a fault hits, each with its parameters or with the nodes that it does not hear."""
+    value = op["value"][-1] if isinstance(op["value"], list) else op["value"]
+    return {node: how for node, how in value.items() if how != []} if isinstance(value, dict) else {}
