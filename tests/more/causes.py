@@ -1,13 +1,14 @@
 #!/usr/bin/env python3
 """causes.py BUILD [PATTERN | -]: holds what eddy says of failures against replays.
 
-Whatever a cause blames must be needed: this script takes its line out of the scenario, and replays the rest. Times must
-be in order. It tries the runs of tests/causes/mistakes, each broken node of the cases, each bug of the Raft in Python
-from its scenario, the examples of docs/why.md, and the stores of Maelstrom in tests/golden/. PATTERN picks some by name.
+Whatever a cause blames must be needed: this script takes its line out of the scenario, and replays the rest. That run
+must part from the failing one where eddy says. tests/gallery/rows.py checks the rows.
+
+It tries the runs of tests/causes/mistakes, each broken node of the cases, each bug of the Raft in Python from its
+scenario, the examples of docs/why.md, and the stores of Maelstrom in tests/golden/. PATTERN picks some by name.
 With `-` it checks the output of `eddy lab` on stdin instead, for `tests/labs/prove.sh --causes`.
 """
 import glob
-import json
 import os
 import re
 import shlex
@@ -15,15 +16,17 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from collections import Counter
+
+sys.path.insert(0, os.path.abspath(os.path.join(os.path.dirname(__file__), "../gallery")))
+import rows
+from screen import Screen
+from stored import Run, from_edn
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
 EDDY = os.path.abspath(os.path.join(sys.argv[1], "bin/eddy"))
 UNHURRIED = ["--minimise-budget", "3600"]  # the clock must not decide how far a run is minimised
-TIME = r"(-?\d+\.\d{3}) s"
-# A word that the sentence of each kind of fault has.
-KINDS = {"partition": "a partition", "loss": "lose", "duplicate": "twice", "slow": "delay and", "service": "services",
-         "clock": "clocks", "disk": "disk", "pause": "paused", "kill": "killed", "lie": "lies", "hold": "holds back",
-         "copy": "a copy of", "drop": "network drops", "release": "has kept"}
+RELIEF = "(the run is valid|this failure is gone)"
 
 
 def eddy(*words):
@@ -31,124 +34,122 @@ def eddy(*words):
     return done.returncode, done.stdout.decode(errors="replace")
 
 
-def fields(output):
-    """The last story in the output: the lines under each label."""
-    found, label = {}, None
-    for line in output.rpartition("\nminimised in ")[2].splitlines():
-        if re.match(r"  (promised|seen|cause|observed|clients|messages) ", line):
-            label = line.split()[0]
-            found[label] = []
-        elif not line.startswith(" " * 11):
-            label = None
-        if label:
-            found[label].append(line[11:].strip())
-    return found
-
-
-def sentences(lines):
-    """Those that begin with a time, each with its time. A line that follows the end of one may look back."""
-    found = re.findall(r"(?:^|(?<=\. ))At " + TIME + r"(.*?)(?:\.$|(?=\sAt \d)|\Z)", "\n".join(lines), re.M | re.S)
-    return [(float(time), " " + " ".join(text.split())) for time, text in found]
-
-
-def check_order(story):
-    for label in "cause", "observed":
-        told = sentences(story.get(label, []))
-        assert [time for time, _ in told] == sorted(time for time, _ in told), f"{label}: times are out of order"
-        for time, text in told:
-            assert all(float(later) >= time for later in re.findall(TIME, text)), f"ends before it begins: {text}"
-    for label in "clients", "messages":
-        times = [float(line.split()[0]) for line in story.get(label, []) if " T1: " not in " ".join(story[label])]
-        assert times == sorted(times), f"{label}: times are out of order"
-
-
 class Scenario:
     def __init__(self, path, flags=()):
         self.lines, self.flags = open(path).read().splitlines(), list(flags)
 
-    def replay(self, lines, *flags):
+    def find(self, pattern):
+        return [i for i, line in enumerate(self.lines) if re.match(pattern, line)]
+
+    def replay(self, without, *flags):
+        """Leaves out the lines with these indices."""
         with open("changed.scenario", "w") as file:
-            file.write("\n".join(lines) + "\n")
+            file.writelines(line + "\n" for i, line in enumerate(self.lines) if i not in without)
         return eddy("sim", "--replay", "changed.scenario", "-q", *flags, *self.flags)
 
-    def check_relief(self, claim, lines, *flags):
-        status, output = self.replay(lines, *flags)
-        if claim == "the run is valid":
-            missing = [line for line in self.lines if line not in lines]
-            assert status == 0, f"the run is not valid as claimed, without {missing}:\n{output}"
+    def check_relief(self, claim, without, *flags):
+        status, output = self.replay(without, *flags)
+        is_gone = claim == "this failure is gone" and "but now ends as 'unknown'" in output
+        assert status == 0 or is_gone, f"not '{claim}' with {flags}, without {[self.lines[i] for i in without]}:\n{output}"
+
+    def line_of_fault(self, op, history):
+        """The history has each start twice, and faults may share their time."""
+        twins = [one for one in history if (one["f"], one["time"]) == (op["f"], op["time"])]
+        lines = self.find(rf"fault \S+ start {op['f'].rpartition('-')[2]} ")
+        lines = [i for i in lines if round(float(self.lines[i].split()[1]) * 1e9) == op["time"]]
+        assert 2 * len(lines) == len(twins), f"no such fault in the scenario: {op}"
+        return lines[twins.index(op) // 2]
+
+    def line_of_operation(self, op, history):
+        """An operation begins late if its worker is still busy."""
+        run = self.lines[self.find("run ")[0]]
+        flags = dict(re.findall(r"--(concurrency|node-count|nodes) (\S+)", run))
+        nodes = len(flags["nodes"].split(",")) if "nodes" in flags else int(flags.get("node-count", 5))
+        given = flags.get("concurrency", "1n")
+        concurrency = int(given.rstrip("n")) * (nodes if given.endswith("n") else 1)
+        worker = op["process"] % concurrency
+        own = [one for one in history if one["type"] == "invoke" and one["process"] % concurrency == worker]
+        line = self.find(rf"op \S+ {worker} ")[own.index(op)]
+        _, time, _, f, *_ = self.lines[line].split()
+        assert f == op["f"] and round(float(time) * 1e9) <= op["time"], f"no such operation in the scenario: {op}"
+        return line
+
+
+def by_order(run):
+    """Names each message by its link, its type and its order. A reply with `in_reply_to` is named after its request."""
+    counts, named = Counter(), {}
+    for m in run.messages.values():
+        if m.request and "in_reply_to" in m.body:
+            named[m] = named[m.request], "reply"
         else:
-            assert "but now ends as 'unknown'" in output, f"the failure is not gone as claimed:\n{output}"
-
-    def struck(self, i):
-        """The nodes of a fault. A map of links also lists those that lose nothing."""
-        return re.findall(r'"(\w+)"(?! #\{\})', self.lines[i])
-
-    def find(self, time, text, after):
-        """The indexes of the lines from `after` on that the sentence describes: faults may share a millisecond."""
-        for i in range(after, len(self.lines)):
-            words = self.lines[i].split()
-            if words[:1] == ["fault"] and words[2] == "start" and abs(float(words[1]) - time) < 0.00051 and \
-                    KINDS[words[3]] in text and (" others" in text or " more" in text or
-                                                 all(node in text for node in self.struck(i))):
-                yield i
-
-    def find_needed(self, time, text, after, claim):
-        """The first of these without which the claim holds."""
-        error = AssertionError(f"no such fault in the scenario: {time}{text}")
-        for i in self.find(time, text, after):
-            try:
-                self.check_relief(claim, self.lines[:i] + self.lines[i + 1:])
-                return i
-            except AssertionError as refuted:
-                error = refuted
-        raise error
-
-    def check_right_after(self, line, text):
-        """A message that the kill has kept from leaving is in the file, but does not count as sent."""
-        said = re.match(r" (\w+) is \w+, right after it sent (\S+) to ([\w-]+)", text)
-        if not said:
-            return
-        self.replay(self.lines, "--store", "sent")
-        time = int(line.split()[1].replace(".", ""))
-        events = [e for e in map(json.loads, open("sent/latest/messages.jsonl"))
-                  if e["message"]["src"] == said[1] and e["time"] <= time]
-        unsent = [e for e in events if e.get("why") == "sender-killed" and e["time"] == time]
-        sent = [e for e in events if e["type"] == "send" and all(e["id"] != cut["id"] for cut in unsent)]
-        words = [f"{e['message']['body']['type']} to {e['message']['dest']}" for e in [sent[-1], *unsent]]
-        assert words[0] == f"{said[2]} to {said[3]}", f"its last message was {words[0]}"
-        missed = re.findall(r"before it could send (\S+ to [\w-]+)", text)
-        assert missed == words[1:2], f"the messages that it could not send were {words[1:]}"
+            counts[m.link, m.type] += 1
+            named[m] = m.link, m.type, counts[m.link, m.type]
+    return {name: m for m, name in named.items()}
 
 
-def check_cause(story, scenario):
-    assert "cause" in story, "there is no cause"
-    cause, lines = " ".join(story["cause"]), scenario.lines
-    relief = re.findall("the run is valid|this failure is gone", cause)
-    calm = [line for line in lines if not line.startswith("fault ")]
-    assert scenario.replay(lines)[0] != 0, "the scenario does not fail"
-    if cause.startswith(("It fails without any fault.", "No fault is to blame")):
-        assert scenario.replay(calm)[0] != 0, "without faults the run is valid"
-    elif cause.startswith("It needs faults:"):
-        scenario.check_relief(relief[0], calm)
-    else:
-        blamed, at = sentences(story["cause"]), -1
-        assert re.match("It needs this fault" if len(blamed) == 1 else f"It needs these {len(blamed)} faults", cause)
-        for time, text in blamed:
-            at = scenario.find_needed(time, text, at + 1, relief[0])
-            scenario.check_right_after(lines[at], text)
-    if "--fresh-reads" in cause:
-        scenario.check_relief(relief[-1], lines, "--fresh-reads")
+def difference(m, twin):
+    """Returns words, the twin if its content differs, or None. A duplicate that was lost is in no row."""
+    if not twin:
+        return "is not sent"
+    if (m.type, m.fields) != (twin.type, twin.fields):
+        return twin
+    copies = len(twin.arrivals)
+    if copies == len(m.arrivals) or 0 < len(m.arrivals) < copies or not (copies or twin.dropped):
+        return None
+    return {0: "is lost", 1: "arrives once" if m.arrivals else "arrives"}.get(copies, f"arrives {copies} times")
 
 
-def check_story(output, scenario, wanted=()):
-    story, text = fields(output), " ".join(output.rpartition("\nminimised in ")[2].split())
+def check_parting(explanation, neighbour):
+    """The messages that set up a node do not count."""
+    parting, twins = explanation.data["cause"]["parting"], by_order(neighbour)
+    assert f"at row {parting['row']}: there {parting['there']}." in explanation.screen.cause, "not as in JSON"
+    clients = {op.get("client") for op in explanation.run.history}
+    differences = {m: difference(m, twins.get(name)) for name, m in by_order(explanation.run).items()
+                   if m.is_inside or clients & {m.src, m.dest}}
+    first = min(filter(differences.get, differences), key=lambda m: m.id, default=None)
+    assert first, "the runs do not part"
+    request, true = first.request or first, differences[first]
+    assert request in explanation.requests(parting["row"]), f"the runs part at message {first.id}: {first.body}"
+    which, node, said = re.fullmatch(r"the (message|reply) (?:(?:to|of) (\S+) )?(.*)", parting["there"]).groups()
+    assert (which == "message") == (first is request) and node in (None, request.dest), "another message differs first"
+    assert said == true or rows.shows(said.removeprefix("is "), true), f"there it is: {rows.written(true)}"
+
+
+def check_cause(explanation, scenario):
+    text, cause, history = explanation.screen.cause, explanation.data.get("cause"), explanation.run.history
+    assert cause and re.search("It fails without|Without faults|It needs (the fault|faults)", text), "there is no cause"
+    assert scenario.replay([])[0] != 0, "the scenario does not fail"
+    faults = scenario.find("fault ")
+
+    def line_of_fault(row):
+        return scenario.line_of_fault(explanation.operation(row)[0], history)
+
+    if "It fails without any fault." in text or "Without faults the run fails in another way" in text:
+        status, output = scenario.replay(faults)
+        assert status != 0 and ("but now ends as" in output) == ("in another way" in text), f"without faults:\n{output}"
+    for claim in re.findall(f"It needs faults: without them {RELIEF}", text):
+        scenario.check_relief(claim, faults)
+    for row in explanation.screen.cited("It needs the faults? in ROWS"):
+        scenario.check_relief(re.search(RELIEF, text)[0], [line_of_fault(row)])
+    for row in explanation.screen.cited("It needs the operations? in ROWS"):
+        line = scenario.line_of_operation(explanation.operation(row)[0], history)
+        scenario.check_relief("this failure is gone", [line])
+    for flags, claim in re.findall(f": with (--[^.]*) {RELIEF}", text):
+        scenario.check_relief(claim, [], *flags.split())
+    counted = len(cause["faults"]["needed"]) + cause["faults"]["needless"] + cause["faults"]["untried"]
+    assert counted in (0, len(scenario.find(r"fault \S+ start "))), "the counts of faults do not add up"
+    for row, flags in re.findall(r"The run (?:without row (\d+)|without faults|with (--[^.]*)) parts", text):
+        scenario.replay([line_of_fault(row)] if row else [] if flags else faults, *flags.split(), "--store", "neighbour")
+        check_parting(explanation, Run("neighbour/latest"))
+
+
+def check_explanation(output, folder, scenario, wanted=()):
     try:
-        check_order(story)
-        check_cause(story, scenario)
-        text, hint = text.partition(" clients ")[0], text.partition(" hint ")[2]
+        explanation = rows.check_stored(output, folder)
+        check_cause(explanation, scenario)
         for want in wanted:
-            said = want[8:] in hint if want[2:].startswith("hint: ") else want[2:] in text
-            assert said == (want[0] == "+"), f"not as expected: {want}"
+            is_said = re.search(want[2:], explanation.screen.facts(), re.M) is not None
+            assert is_said == (want[0] == "+"), f"not as expected: {want}"
     except AssertionError as error:
         raise AssertionError("\n".join([*scenario.lines, output, str(error)])) from None
 
@@ -156,9 +157,10 @@ def check_story(output, scenario, wanted=()):
 # ---- what is tried ---------------------------------------------------------------------------------------------------
 
 def sweep(flags, wanted=()):
-    _, output = eddy("sim", "--seeds", "1..300", "--jobs", "1", "--scenario", "found", *UNHURRIED, *flags)
+    _, output = eddy("sim", "--seeds", "1..300", "--jobs", "1", "--scenario", "found", "--store", "store",
+                     *UNHURRIED, *flags)
     assert os.path.exists("found"), f"{output}\nno run was minimised"
-    check_story(output, Scenario("found"), wanted)
+    check_explanation(output, "store/minimised/latest", Scenario("found"), wanted)
 
 
 def listed_mistakes():
@@ -166,6 +168,21 @@ def listed_mistakes():
     for block in re.findall(r"^-w .*\n(?:\t.*\n)*", open(f"{ROOT}/tests/causes/mistakes").read(), re.M):
         flags, *wanted = [line.strip() for line in block.splitlines()]
         yield flags, sweep, shlex.split(flags.replace("NODE", node)), wanted
+
+
+def point_of_no_return(second):
+    """The node stores nothing, so the kill dooms the run. The faults of its clock do not matter."""
+    lines = ["format 2", "run -w g-set --node-count 1 --nemesis kill,clock --cooperative -- set-without-disk", "end 17"]
+    lines += [f"op {i} 0 add {i}" for i in range(16)] + ["final 27 0 read nil"]
+    for i in range(1, 16, 2):
+        kind, nodes = ("kill", '{"n0" []}') if i == second else ("clock", '{"n0" [5 0]}')
+        lines += [f"fault {i}.5 start {kind} triggered {nodes}", f"fault {i}.501 stop {kind}"]
+    with open("long", "w") as file:
+        file.write("\n".join(lines) + "\n")
+    flags = ["--bin", f"{ROOT}/tests/causes/node.py", "--turn-limit", "600"]
+    _, output = eddy("sim", "--replay", "long", "--store", "store", *flags, *UNHURRIED)
+    check_explanation(output, "store/latest", Scenario("long", flags),
+                      ["+ ^no return: n0 is killed", "+ 8 fail if they begin after it, and [0-6] if", "+ 7 other faults"])
 
 
 def broken_nodes():
@@ -186,11 +203,11 @@ def raft_bug(patch):
     subprocess.run([f"{ROOT}/tests/gallery/plant.py", patch, "."], check=True)
     shutil.copy(f"{ROOT}/tests/search/turns.py", "tests/search")
     path, flags = patch.replace(".patch", ".scenario"), ["--bin", "tests/search/raft.py", "--turn-limit", "600"]
-    status, output = eddy("sim", "--replay", path, *flags, *UNHURRIED)
+    status, output = eddy("sim", "--replay", path, "--store", "store", *flags, *UNHURRIED)
     assert status != 0 and "was recorded as" not in output, f"{output}\nthe scenario no longer shows the bug"
     shutil.copy(f"{ROOT}/tests/search/raft.py", "tests/search/right.py")
     assert eddy("sim", "--replay", path, "-q", *flags, "--bin", "tests/search/right.py")[0] == 0, "the right Raft fails"
-    check_story(output, Scenario(path, flags), re.findall(r"^# ([+-] .*)", open(path).read(), re.M))
+    check_explanation(output, "store/latest", Scenario(path, flags), re.findall(r"^# ([+-] .*)", open(path).read(), re.M))
 
 
 def documented():
@@ -206,20 +223,28 @@ def maelstrom_store(folder):
     """Its history does not say which node was asked, and it has no messages."""
     status, output = eddy("why", folder)
     assert status == 0 and not re.search(r"\(null\)| [.,]( |$)|\b(of|at|to|from)  ", output, re.M), output
-    check_order(fields(output))
+    history = from_edn(open(f"{folder}/history.edn").read())
+    invoked = iter([(rows.seconds(op["time"]), ["process", str(op["process"]), op["f"]])
+                    for op in history if op["type"] == "invoke"])
+    for row in Screen(output).rows:
+        assert not row.text.startswith("process ") or (row.time, row.text.split()[:3]) in invoked, f"{output}\nno {row}"
 
 
 def lab_output(output):
     path = re.search(r"^scenario (.*); again with", output, re.M)
     if path:
-        check_story(output, Scenario(path[1]))
+        check_explanation(output, f"{os.path.dirname(path[1])}/minimised/latest", Scenario(path[1]))
     else:  # a budget was missed, or too little has succeeded
-        assert "cause" not in fields(output), output
-        check_order(fields(output))
+        assert not re.search("It (needs the|needs faults|fails without)", output), output
+        folder = re.search(r"^Diagram +(.*)/report.html", output, re.M)
+        if folder and os.path.exists(f"{folder[1]}/explanation.json"):
+            rows.check_stored(output, folder[1])
 
 
 def all_trials():
     yield from listed_mistakes()
+    for second in 3, 13:
+        yield f"a point of no return after {second} s", point_of_no_return, second
     yield from broken_nodes()
     for patch in sorted(glob.glob(f"{ROOT}/tests/search/raft/*.patch")):
         yield "Raft: " + os.path.basename(patch), raft_bug, patch
