@@ -21,7 +21,7 @@ from collections import Counter
 sys.path.insert(0, os.path.abspath(os.path.join(os.path.dirname(__file__), "../gallery")))
 import rows
 from screen import Screen
-from stored import Run, from_edn
+from stored import Run, from_edn, is_client
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
 EDDY = os.path.abspath(os.path.join(sys.argv[1], "bin/eddy"))
@@ -75,11 +75,16 @@ class Scenario:
         return line
 
 
-def by_order(run):
-    """Names each message by its link, its type and its order. A reply with `in_reply_to` is named after its request."""
+def by_order(run, other):
+    """Names each message by its link, its type and its order. A reply is named after its request.
+
+    A type without `in_reply_to` may count as a reply in one run, but not in the other. Then its order decides.
+    """
+    sent = other.messages.values()
+    unpaired = {m.type for m in sent} - {m.type for m in sent if m.request}
     counts, named = Counter(), {}
     for m in run.messages.values():
-        if m.request and "in_reply_to" in m.body:
+        if m.request and ("in_reply_to" in m.body or m.type not in unpaired):
             named[m] = named[m.request], "reply"
         else:
             counts[m.link, m.type] += 1
@@ -100,12 +105,12 @@ def difference(m, twin):
 
 
 def check_parting(explanation, neighbour):
-    """The messages that set up a node do not count."""
-    parting, twins = explanation.data["cause"]["parting"], by_order(neighbour)
+    """Clients may ask other things in the other run. These requests and their replies do not count."""
+    parting, twins = explanation.data["cause"]["parting"], by_order(neighbour, explanation.run)
     assert f"at row {parting['row']}: there {parting['there']}." in explanation.screen.cause, "not as in JSON"
-    clients = {op.get("client") for op in explanation.run.history}
-    differences = {m: difference(m, twins.get(name)) for name, m in by_order(explanation.run).items()
-                   if m.is_inside or clients & {m.src, m.dest}}
+    twin = {m: twins.get(name) for name, m in by_order(explanation.run, neighbour).items()}
+    skipped = {m for m in twin if is_client(m.src) and (m.type == "init" or not twin[m] or twin[m].fields != m.fields)}
+    differences = {m: difference(m, twin[m]) for m in twin if (m.request or m) not in skipped}
     first = min(filter(differences.get, differences), key=lambda m: m.id, default=None)
     assert first, "the runs do not part"
     request, true = first.request or first, differences[first]
@@ -136,6 +141,8 @@ def check_cause(explanation, scenario):
         scenario.check_relief("this failure is gone", [line])
     for flags, claim in re.findall(f": with (--[^.]*) {RELIEF}", text):
         scenario.check_relief(claim, [], *flags.split())
+    for row in explanation.screen.cited("ROWS is the point of no return"):
+        assert all(needed <= row for needed in cause["faults"]["needed"]), "it needs a fault after the point of no return"
     counted = len(cause["faults"]["needed"]) + cause["faults"]["needless"] + cause["faults"]["untried"]
     assert counted in (0, len(scenario.find(r"fault \S+ start "))), "the counts of faults do not add up"
     for row, flags in re.findall(r"The run (?:without row (\d+)|without faults|with (--[^.]*)) parts", text):
