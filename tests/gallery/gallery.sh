@@ -24,6 +24,7 @@
 #	Found:		checker: what its report says, an extended regular expression
 #	Cause:		another one, for a line that screen.py makes of the explanation. There may be several, or none.
 #			Name the needed fault and the deciding row or finding, but no numbers of rows and no times
+#	Hidden:		the same for a deciding row that the slice misses. --transcript must show it
 #	Seed:		the known seed. `make renew` writes this line
 #
 # A mutant that swarms miss has no seed, but a file NAME.scenario beside it.
@@ -86,6 +87,11 @@ is_explained() {
 		facts=${facts:-$(tests/gallery/screen.py <<<"$replayed")}
 		grep -Eq -e "$pattern" <<<"$facts" || { echo "Its explanation does not say $pattern" && return 1; }
 	done < <(cause_of "$1")
+}
+
+has_hidden_row() {
+	"$build/gallery/$1/eddy" sim --replay "$build/gallery/$1/scenario" --transcript | tests/gallery/screen.py |
+		grep -E -e "$(field "$1" Hidden)"
 }
 
 # check_rows NAME EDDY SCENARIO OUTPUT: checks the explanation of the run in $store. A run that has ended its process is
@@ -231,6 +237,7 @@ check_patch() {
 	pass "$name: seed $seed${expected:+: $(field "$name" Found)}"
 	if [ -n "$expected" ]; then
 		check_scenario "$name" "$build/gallery/$name/eddy" "$expected"
+		[ -z "$(field "$name" Hidden)" ] || check "$name, in the whole transcript" has_hidden_row "$name"
 	else
 		check_rows "$name" "$build/gallery/$name/eddy" "$build/gallery/$name/scenario" "$(<"$scratch/shown")"
 	fi
