@@ -239,9 +239,9 @@ def maelstrom_store(folder):
 
 def lab_output(output):
     path = re.search(r"^scenario (.*); again with", output, re.M)
-    if path:
+    if path and "diagram of the minimised run" in output:
         check_explanation(output, f"{os.path.dirname(path[1])}/minimised/latest", Scenario(path[1]))
-    else:  # a budget was missed, or too little has succeeded
+    else:  # a budget was missed, too little has succeeded, or there was no time to repeat the run
         assert not re.search("It (needs the|needs faults|fails without)", output), output
         folder = re.search(r"^Diagram +(.*)/report.html", output, re.M)
         if folder and os.path.exists(f"{folder[1]}/explanation.json"):
