@@ -12,7 +12,8 @@
 #define ITEM_BYTES    8  /* of a string count as one item */
 #define RECORD_FIELDS 10 /* a record keeps all its items, and only shortens them */
 #define COPIES_KEPT   2  /* items of one collection that are kept for the same value of the finding */
-#define KEPT_VALUES   (FINDING_SUBJECTS + 2)
+#define DIFFERENCES   4  /* between the expected and the actual value, and between the two of a cas, each way */
+#define KEPT_VALUES   (DIFFERENCES + FINDING_SUBJECTS)
 #define NAME_BYTES    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
 
 struct abridging {
@@ -40,7 +41,8 @@ is_kept(const struct abridging *a, const struct value *item, int copies[KEPT_VAL
 	bool kept = false;
 
 	for (int i = 0; i < KEPT_VALUES; i++)
-		if (a->kept[i] != NULL && copies[i] < COPIES_KEPT && evidence_contains(item, a->kept[i])) {
+		if (a->kept[i] != NULL && (copies[i] < COPIES_KEPT || item == a->kept[i]) &&
+		    evidence_contains(item, a->kept[i])) {
 			copies[i]++;
 			kept = true;
 		}
@@ -118,12 +120,14 @@ write_value(struct abridging *a, const struct value *value, int depth)
 const char *
 abridge_value(const struct finding *finding, const struct value *value, size_t max)
 {
+	const struct value *from = value_get(value, "from"), *to = value_get(value, "to");
 	struct abridging a = {.kept = {first_difference(finding->actual, finding->expected),
-				  first_difference(finding->expected, finding->actual)},
+				  first_difference(finding->expected, finding->actual), first_difference(from, to),
+				  first_difference(to, from)},
 	    .ends = max};
 
 	for (size_t i = 0; i < finding->subject_count; i++)
-		a.kept[2 + i] = finding->subjects[i];
+		a.kept[DIFFERENCES + i] = finding->subjects[i];
 	/* Collections lose both ends only if the text is still far too long. */
 	do {
 		a.ends = a.ends * 2 / 3;

@@ -44,7 +44,7 @@ wording_of(const struct op *op)
 static const struct value *
 targets_of(const struct op *op)
 {
-	return value_is_pair(op->value) ? op->value->items[1] : op->value;
+	return op->value->type == VALUE_VECTOR && op->value->count == 2 ? op->value->items[1] : op->value;
 }
 
 bool

@@ -134,7 +134,8 @@ static void
 note_repeats(struct wording *w)
 {
 	const struct slice_row *s = w->shown;
-	const char *changes = add_changes(w, add_changes(w, NULL, s->changes, ""), s->reply_changes, "the reply's ");
+	const char *client = s->has_other_clients ? "the client" : NULL;
+	const char *changes = add_changes(w, add_changes(w, client, s->changes, ""), s->reply_changes, "the reply's ");
 
 	if (trace_is_client(w->t->trace, w->row->message->src) && w->row->op == NULL)
 		note(w, "%zu times over all nodes", s->times);
@@ -170,7 +171,7 @@ without_reply(const struct wording *w, const struct trace_message *m)
 	if (!trace_is_whole(w->t->trace))
 		return "";
 	if (m->copies == 0)
-		return "not delivered";
+		return "still under way";
 	if (value_get(m->body, "in_reply_to") != NULL)
 		return "";
 	if (value_get(m->body, "msg_id") == NULL)
@@ -204,7 +205,7 @@ note_reply(struct wording *w, const struct trace_message *m, const struct trace_
 	if (reply->dropped != NULL)
 		note(w, "reply lost (%s)", reply->dropped);
 	else if (reply->copies == 0 && trace_is_whole(w->t->trace))
-		note(w, "reply not delivered");
+		note(w, "reply still under way");
 	if (transcript_time_out(w->t, w->row) != NULL)
 		note(w, "after the time-out");
 	note_arrival(w, true);
@@ -233,7 +234,7 @@ word_message(struct wording *w, struct explanation_row *words)
 	if (w->shown->times > 1)
 		note_repeats(w);
 	if (logged != NULL && (reply == NULL || strcmp(reply->type, "error") == 0))
-		note(w, "then %s logs %s", trace_name(w->t->trace, m->dest),
+		note(w, "%s logs %s", trace_name(w->t->trace, m->dest),
 		    abridge_value(&w->e->finding, value_string(w->arena, logged), 2 * BODY_BYTES));
 }
 

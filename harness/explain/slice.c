@@ -6,8 +6,8 @@
 
 #include "distance.h"
 
-#define DETOUR 4 /* a row counts as so many times farther unless it has a subject or a fault, and again if it is dull \
-		  */
+/* A row counts as so many times farther unless it has a subject or a fault, and again if it is dull. */
+#define DETOUR 4
 
 struct choosing {
 	const struct transcript *t;
@@ -150,6 +150,7 @@ fold_into(struct arena *arena, const struct transcript *t, struct slice_row *sho
 	shown->last = MAX(shown->last, row);
 	if (row == shown->number)
 		return;
+	shown->has_other_clients |= other->src != first->src;
 	last = t->rows[shown->last].message;
 	note_changes(arena, &shown->changes, first, other, last);
 	note_changes(arena, &shown->reply_changes, transcript_entry(t, first)->reply, transcript_entry(t, other)->reply,
@@ -196,6 +197,7 @@ slice_make(struct arena *arena, const struct transcript *t, const struct finding
 	c.is_witness = memcpy(arena_alloc(arena, t->count + 1), c.is_shown, t->count + 1);
 	if (cause != NULL) {
 		show(&c, cause->parting.row);
+		show(&c, cause->faults.count > 0 ? cause->faults.rows[cause->faults.count - 1] : 0);
 		show(&c, cause->no_return.row);
 		for (size_t i = 0; i < MIN(cause->faults.count, CAUSE_ROWS_NAMED); i++)
 			show(&c, cause->faults.rows[i]);

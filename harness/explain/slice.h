@@ -19,6 +19,7 @@ struct slice_row {
 	size_t times, last; /* how many rows it stands for, with itself, and the number of the last */
 	/* The fields in which these differ from it, as maps to the last values. NULL: there are none. */
 	struct value *changes, *reply_changes;
+	bool has_other_clients;
 };
 
 struct slice {

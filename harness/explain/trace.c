@@ -91,6 +91,12 @@ trace_is_envelope(const char *key)
 	return strcmp(key, "type") == 0 || strcmp(key, "msg_id") == 0 || strcmp(key, "in_reply_to") == 0;
 }
 
+uint64_t
+trace_type(const struct trace_message *m)
+{
+	return digest_bytes(0, m->type, strlen(m->type));
+}
+
 size_t
 trace_field_count(const struct trace_message *m)
 {

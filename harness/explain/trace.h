@@ -91,6 +91,8 @@ uint64_t trace_link(const struct trace *, const struct trace_message *);
 
 /* Whether a key of a body is one that any message may have: its type or one of its ids. */
 bool trace_is_envelope(const char *key);
+/* Returns a hash of a message's type. */
+uint64_t trace_type(const struct trace_message *);
 /* Returns a hash of a message's body, without its ids. Here and below, NULL is a message without fields. */
 uint64_t trace_content(const struct trace_message *);
 /* The fields of a body: how many they are, and the name and value of each. */

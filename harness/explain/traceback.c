@@ -92,7 +92,7 @@ pick(struct picking *p, const char *line)
 		buffer_printf(&text, "%s\n", p->result.lines);
 	for (; *line == '\t'; line++)
 		buffer_append_string(&text, "    ");
-	excerpt_text(&text, line, strcspn(line, "\r"), LINE_BYTES);
+	excerpt_items(&text, line, strcspn(line, "\r"), LINE_BYTES);
 	p->result.lines = arena_copy(p->arena, text.bytes, text.length);
 	buffer_free(&text);
 }

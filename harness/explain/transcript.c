@@ -75,12 +75,6 @@ pair_by_ids(const struct transcript *t)
 	number_map_free(&calls);
 }
 
-static uint64_t
-type_hash(const struct trace_message *m)
-{
-	return digest_bytes(0, m->type, strlen(m->type));
-}
-
 /* Many protocols answer without ids. A type is one of answers if it only ever goes back to the sender of its cause. */
 static void
 pair_by_causes(const struct transcript *t)
@@ -91,10 +85,10 @@ pair_by_causes(const struct transcript *t)
 
 	for (const struct trace_message *m = trace->messages; m < end; m++)
 		if (m->cause == TRACE_TIMER || ((cause = trace_cause(trace, m)) != NULL && cause->src != m->dest))
-			number_map_add(&others, type_hash(m), 0);
+			number_map_add(&others, trace_type(m), 0);
 	for (const struct trace_message *m = trace->messages; m < end; m++)
 		if ((cause = trace_cause(trace, m)) != NULL && trace_is_inside(trace, m) &&
-		    !number_map_has(&others, type_hash(m)) && value_get(m->body, "in_reply_to") == NULL &&
+		    !number_map_has(&others, trace_type(m)) && value_get(m->body, "in_reply_to") == NULL &&
 		    value_get(cause->body, "in_reply_to") == NULL)
 			pair(t, cause, m);
 	number_map_free(&others);
@@ -107,9 +101,9 @@ find_asking(const struct transcript *t)
 
 	for (size_t i = 0; i < t->trace->message_count; i++)
 		if (t->entries[i].reply != NULL && trace_is_inside(t->trace, t->entries[i].reply))
-			number_map_add(&answered, type_hash(&t->trace->messages[i]), 0);
+			number_map_add(&answered, trace_type(&t->trace->messages[i]), 0);
 	for (size_t i = 0; i < t->trace->message_count; i++)
-		t->entries[i].is_asking = number_map_has(&answered, type_hash(&t->trace->messages[i]));
+		t->entries[i].is_asking = number_map_has(&answered, trace_type(&t->trace->messages[i]));
 	number_map_free(&answered);
 }
 
@@ -309,7 +303,8 @@ transcript_row_of(const struct transcript *t, const struct op *op)
 
 		if (row->op == NULL || (row->op != op && (row->op != partner || !op_is_client(op))))
 			continue;
-		if (last != 0 && row->message != NULL && transcript_entry(t, row->message)->reply == NULL &&
+		if (t->rows[last].message != NULL && row->message != NULL &&
+		    transcript_entry(t, row->message)->reply == NULL &&
 		    row->message->dest != t->rows[last].message->dest)
 			continue; /* a node has passed it on */
 		last = i;

@@ -256,16 +256,19 @@ failing_futures(struct experiment *e, const struct step *from)
 	return count;
 }
 
-/* There is no such point if nearly all futures fail from the start. */
+/* It cannot lie before a fault that the failure needs. There is none if nearly all futures fail from the start. */
 static void
 find_no_return(struct experiment *e)
 {
-	size_t count, doomed;
+	size_t count, first = 0, doomed;
 	const struct step *steps = list_steps(e, &count);
 	int *failing = arena_zero(e->arena, (count + 1) * sizeof(*failing));
 
-	BISECT(doomed, 0, count + 1, (failing[doomed] = failing_futures(e, &steps[doomed])) >= CAUSE_FUTURES - 1);
-	if (doomed > 0 && doomed <= count && !e->cause->lacks_time)
+	if (e->cause->faults.count > 0)
+		while (steps[first].part != PART_FAULTS || steps[first].index != e->last_needed)
+			first++;
+	BISECT(doomed, first, count + 1, (failing[doomed] = failing_futures(e, &steps[doomed])) >= CAUSE_FUTURES - 1);
+	if (doomed > first && doomed <= count && !e->cause->lacks_time)
 		e->cause->no_return = (struct cause_no_return){
 		    .row = observation_row(&e->failing, &e->parts, steps[doomed - 1].part, steps[doomed - 1].index),
 		    .before = failing[doomed - 1],

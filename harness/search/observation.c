@@ -113,7 +113,7 @@ observation_row(const struct observation *o, const struct parts *parts, enum par
 static uint64_t
 identify(struct number_map *counts, const struct trace *trace, const struct trace_message *m)
 {
-	const uint64_t series = digest_bytes(trace_link(trace, m), m->type, strlen(m->type));
+	const uint64_t series = digest_number(trace_link(trace, m), trace_type(m));
 
 	return digest_number(series, (uint64_t)++ * number_map_add(counts, series, 0));
 }
@@ -137,11 +137,26 @@ difference(struct arena *arena, const struct trace_message *m, const struct trac
 	return arena_printf(arena, "%s arrives%s", it, m->copies > 0 ? " once" : "");
 }
 
-/* Whether any other message counts as a reply depends on the rest of its run. */
-static bool
-is_named_reply(const struct transcript *t, const struct trace_message *m)
+/* Adds the types of which no message counts as a reply in this run. In another run they may, by their causes. */
+static void
+add_unpaired(struct number_map *unpaired, const struct transcript *t)
 {
-	return transcript_entry(t, m)->request != NULL && value_get(m->body, "in_reply_to") != NULL;
+	struct number_map paired = {0};
+
+	for (size_t i = 0; i < t->trace->message_count; i++)
+		if (t->entries[i].request != NULL)
+			number_map_add(&paired, trace_type(&t->trace->messages[i]), 0);
+	for (size_t i = 0; i < t->trace->message_count; i++)
+		if (!number_map_has(&paired, trace_type(&t->trace->messages[i])))
+			number_map_add(unpaired, trace_type(&t->trace->messages[i]), 0);
+	number_map_free(&paired);
+}
+
+static bool
+is_reply_in_both(const struct number_map *unpaired, const struct transcript *t, const struct trace_message *m)
+{
+	return transcript_entry(t, m)->request != NULL &&
+	       (value_get(m->body, "in_reply_to") != NULL || !number_map_has(unpaired, trace_type(m)));
 }
 
 /* Returns each message's twin in the other run, or NULL. That of a reply answers the twin of its request. */
@@ -150,25 +165,28 @@ find_twins(struct arena *arena, const struct transcript *t, const struct transcr
 {
 	const struct trace_message **twins =
 	    arena_zero(arena, t->trace->message_count * sizeof(struct trace_message *));
-	struct number_map counts = {0}, indices = {0};
+	struct number_map counts = {0}, indices = {0}, unpaired = {0};
 
+	add_unpaired(&unpaired, t);
+	add_unpaired(&unpaired, other);
 	for (size_t i = 0; i < other->trace->message_count; i++)
-		if (!is_named_reply(other, &other->trace->messages[i]))
+		if (!is_reply_in_both(&unpaired, other, &other->trace->messages[i]))
 			number_map_add(
 			    &indices, identify(&counts, other->trace, &other->trace->messages[i]), (int64_t)i);
 	number_map_free(&counts);
 	for (size_t i = 0; i < t->trace->message_count; i++) {
 		int64_t twin;
 
-		if (is_named_reply(t, &t->trace->messages[i]) ||
+		if (is_reply_in_both(&unpaired, t, &t->trace->messages[i]) ||
 		    (twin = *number_map_add(&indices, identify(&counts, t->trace, &t->trace->messages[i]), -1)) < 0)
 			continue;
 		twins[i] = &other->trace->messages[twin];
-		if (t->entries[i].reply != NULL && is_named_reply(t, t->entries[i].reply))
+		if (t->entries[i].reply != NULL && is_reply_in_both(&unpaired, t, t->entries[i].reply))
 			twins[t->entries[i].reply - t->trace->messages] = other->entries[twin].reply;
 	}
 	number_map_free(&counts);
 	number_map_free(&indices);
+	number_map_free(&unpaired);
 	return twins;
 }
 

@@ -114,7 +114,7 @@ class Explanation:
         assert not op or (op["client"] == first.src and op["time"] <= first.time), "wrong operation"
         assert self.is_outcome(row.get("outcome", ""), group, op, end), f"wrong outcome for {first.fate()}"
         notes = re.findall(r'((?:"(?:\\.|[^"\\])*"|[^;])+)(?:; |$)', row.get("notes", ""))
-        if notes and (said := re.fullmatch(f"then {first.dest} logs (.*)", notes[-1])):
+        if notes and (said := re.fullmatch(f"{first.dest} logs (.*)", notes[-1])):
             log = (self.run.folder / "node-logs" / f"{first.dest}.log").read_text(encoding="utf-8")
             assert any(shows(said[1], line) for line in log.splitlines()), "the node did not log that"
             notes.pop()
@@ -131,7 +131,7 @@ class Explanation:
         if m.reply:
             return shows(text, m.reply)
         if not m.arrivals:
-            return text == (f"lost ({m.dropped})" if m.dropped else "not delivered")
+            return text == (f"lost ({m.dropped})" if m.dropped else "still under way")
         if text == "no direct reply":
             return not any(b.cause in group and b.dest == m.src for b in self.run.messages.values())
         if "msg_id" not in m.body or "in_reply_to" in m.body or op.get("node", m.dest) != m.dest:
@@ -156,7 +156,7 @@ class Explanation:
         if reply:
             notes.update({f"answered by {reply.src}": reply.src != m.dest, "from an old state": reply.why == "old",
                           "reply forged": reply.why == "lie", f"reply lost ({reply.dropped})": reply.dropped,
-                          "reply not delivered": not reply.dropped and not reply.arrivals})
+                          "reply still under way": not reply.dropped and not reply.arrivals})
         return [note for note, is_due in notes.items() if is_due]
 
     def is_true_note(self, note, group, end):
@@ -200,6 +200,8 @@ class Explanation:
         for other in repeats:
             assert first.id < other[0].id <= last.id and other[0].fate() == first.fate(), "a repetition fares otherwise"
             assert not said[2] or {m.link for m in other} == {m.link for m in group}, "a repetition goes elsewhere"
+            if said[2] and other[0].src != first.src:
+                changing["the client"] = None
             for whose, old, new, newest in zip(("", "the reply's "), first.content(), other[0].content(), last.content()):
                 changing.update({whose + key: newest.get(key) for key in {*(old or ()), *(new or ())}
                                  if old.get(key, ...) != new.get(key, ...)})
@@ -313,7 +315,7 @@ def check_logged(output, log):
         for cut in re.finditer(r"(?<![,:]) (?=[a-z(])|$", text):
             if shows(text[:cut.start()], m):
                 outcome = re.sub(r"(^| )\([^{]*(\(last: .*)?\)$", "", text[cut.end():])
-                if outcome in ("lost", "not delivered"):
+                if outcome in ("lost", "still under way"):
                     return m.id not in received
                 back = (sent[i] for i in range(at + 1, len(sent)) if sent[i].dest == m.src)
                 return m.id in received and (not outcome or outcome.startswith("no ") or any(
