@@ -60,8 +60,33 @@ find(struct finding *finding, const struct evidence *evidence, const char *text)
 {
 	if (text == NULL)
 		return finding_of_run(finding, evidence);
-	return finding_of_subject(finding, evidence, read_value(finding->arena, text)) ||
-	       finding_of_subject(finding, evidence, value_string(finding->arena, text));
+	return finding_of_subject(finding, read_value(finding->arena, text)) ||
+	       finding_of_subject(finding, value_string(finding->arena, text));
+}
+
+/* A screen without EXPLANATION_FILE beside it is of an earlier release, and has no transcript. */
+static bool
+load_saved(struct screen *screen, const char *directory)
+{
+	struct arena arena = {0};
+	const bool is_saved = access(arena_printf(&arena, "%s/" EXPLANATION_FILE, directory), F_OK) == 0 &&
+			      screen_load(screen, directory);
+
+	arena_free(&arena);
+	return is_saved;
+}
+
+/* Only the saved screen knows of crashes, claims and the test's flags. So it gives all lines but the rows. */
+static void
+merge_saved(struct screen *screen, const char *directory)
+{
+	struct screen saved = {0};
+
+	if (load_saved(&saved, directory))
+		for (enum screen_kind kind = 0; kind < SCREEN_KINDS; kind++)
+			screen_remove(kind == SCREEN_EXTENT || screen_is_row(kind) ? &saved : screen, kind);
+	screen_add_all(screen, &saved);
+	screen_free(&saved);
 }
 
 static int
@@ -79,6 +104,8 @@ tell(const struct stored_run *run, const char *directory, const struct request *
 		explanation_finish(&e);
 		screen_add_explanation(&screen, &e, is_general && !is_valid ? run->workload : NULL);
 		screen_add(&screen, SCREEN_CAUSE, is_general ? run->cause : NULL);
+		if (is_general)
+			merge_saved(&screen, directory);
 		screen_print(&screen, stdout);
 	} else if (!is_general) {
 		printf("%s: nothing to tell about %s. No operation has it in its value.\n", directory, request->value);
@@ -90,21 +117,6 @@ tell(const struct stored_run *run, const char *directory, const struct request *
 	screen_free(&screen);
 	explanation_free(&e);
 	return told || (is_general && is_valid) ? 0 : 1;
-}
-
-/* A screen without EXPLANATION_FILE beside it is of an earlier release, and has no transcript. */
-static bool
-print_saved(const char *directory)
-{
-	struct screen screen = {0};
-	struct arena arena = {0};
-	const bool is_saved = access(arena_printf(&arena, "%s/" EXPLANATION_FILE, directory), F_OK) == 0 &&
-			      screen_load(&screen, directory);
-
-	screen_print(&screen, stdout);
-	screen_free(&screen);
-	arena_free(&arena);
-	return is_saved;
 }
 
 /* Returns whether the newest run of a store is a minimised one. Runs are named after their start. */
@@ -159,6 +171,7 @@ why_main(int argc, char *argv[])
 	const struct command_syntax syntax = {.usage = usage, .flags = flags};
 	struct request request = {.store = "store"};
 	struct stored_run run = {0};
+	struct screen saved = {0};
 	struct buffer path = {0}, error = {0};
 	int status;
 	char **words = command_flags_parse(&syntax, &request, argc, argv, &status);
@@ -171,7 +184,8 @@ why_main(int argc, char *argv[])
 		buffer_printf(&path, "%s/" MINIMISE_STORE "/latest", request.store);
 	else
 		buffer_printf(&path, "%s/latest", request.store);
-	if (request.value == NULL && !request.transcript && print_saved(buffer_string(&path))) {
+	if (request.value == NULL && !request.transcript && load_saved(&saved, buffer_string(&path))) {
+		screen_print(&saved, stdout);
 		status = 0;
 	} else if (stored_run_read(&run, buffer_string(&path), request.workload, &error)) {
 		if (run.trace.message_count == 0)
@@ -183,6 +197,7 @@ why_main(int argc, char *argv[])
 		    is_directory(buffer_string(&path)) ? ""
 						       : ": eddy test stores its runs, eddy sim does with --store DIR");
 	}
+	screen_free(&saved);
 	stored_run_free(&run);
 	buffer_free(&path);
 	buffer_free(&error);

@@ -110,9 +110,8 @@ put_sources(struct arena *arena, struct value *map, const struct explanation *e,
 	put_value(arena, map, "replies", ids_of(arena, t, row, true));
 	if (row->op != NULL)
 		value_put_int(arena, map, "operation", row->op->index);
-	for (size_t i = shown->number + 1; i <= shown->last; i++)
-		if (e->slice.shown_as[i] == shown->number)
-			value_push(arena, repeats, value_int(arena, t->rows[i].message->id));
+	for (size_t i = e->slice.next[shown->number]; i != 0; i = e->slice.next[i])
+		value_push(arena, repeats, value_int(arena, t->rows[i].message->id));
 	put_value(arena, map, "repeats", repeats->count > 0 ? repeats : NULL);
 	put_value(arena, map, "changes", shown->changes);
 	put_value(arena, map, "reply-changes", shown->reply_changes);

@@ -191,26 +191,47 @@ finding_of_run(struct finding *finding, const struct evidence *evidence)
 
 /* ---- any value ----------------------------------------------------------------------------- */
 
-bool
-finding_of_subject(struct finding *finding, const struct evidence *evidence, const struct value *subject)
+/* Marks the first and the last operation with this key, or with the subject anywhere in its value. Returns the count.
+ */
+static size_t
+mark_operations(struct finding *finding, const struct value *subject, bool as_key)
 {
-	const struct history *h = evidence->history;
+	const struct transcript *t = finding->transcript;
+	const char *name = words_value(finding->arena, subject); /* users type 9 for the key "9" */
+	bool *has_key = arena_zero(finding->arena, t->history->count * sizeof(*has_key));
 	const struct op *last = NULL;
 	size_t count = 0;
 
-	for (const struct op *op = h->ops; op < h->ops + h->count; op++) {
-		if (!op_is_client(op) || op->type == OP_INVOKE || !evidence_contains(op->value, subject))
+	for (const struct transcript_row *row = t->rows + 1; row <= t->rows + t->count; row++) {
+		const struct value *key = row->message != NULL ? value_get(row->message->body, "key") : NULL;
+
+		if (row->op != NULL && key != NULL && (value_equal(key, subject) || value_is_string(key, name)))
+			has_key[row->op - t->history->ops] = true;
+	}
+	for (size_t i = 0; i < t->history->count; i++) {
+		const struct op *op = &t->history->ops[i];
+
+		if (!op_is_client(op) || op->type == OP_INVOKE || op->pair < 0 ||
+		    !(as_key ? has_key[op->pair] : evidence_contains(op->value, subject)))
 			continue;
-		if (count++ == 0)
-			finding_op(finding, op);
+		finding_op(finding, count++ == 0 ? op : NULL);
 		last = op;
 	}
+	finding_op(finding, last);
+	return count;
+}
+
+bool
+finding_of_subject(struct finding *finding, const struct value *subject)
+{
+	const size_t keys = mark_operations(finding, subject, true);
+	const size_t count = keys > 0 ? keys : mark_operations(finding, subject, false);
+
 	if (count == 0)
 		return false;
-	finding_op(finding, last);
 	finding_subject(finding, subject);
-	finding_printf(finding, title, "%s is in the value of %s", words_value(finding->arena, subject),
-	    words_count(finding->arena, count, "operation"));
+	finding_printf(finding, title, "%s is %s of %s", words_value(finding->arena, subject),
+	    keys > 0 ? "the key" : "in the value", words_count(finding->arena, count, "operation"));
 	finding->seen = count > 1 ? "The first and the last of them are marked." : NULL;
 	return true;
 }

@@ -11,8 +11,8 @@
 
 /* Of a run that is not valid. If several checkers complain, it takes the failure from which the others follow. */
 finding_fn finding_of_run;
-/* Of the operations that have a value, in any run. */
-bool finding_of_subject(struct finding *, const struct evidence *, const struct value *);
+/* Of the operations that have a key, or else a value, in any run. */
+bool finding_of_subject(struct finding *, const struct value *);
 /* Counts the messages between servers by their types. The caller sets the title. */
 void finding_of_traffic(struct finding *);
 

@@ -157,6 +157,22 @@ fold_row(struct folding *f, size_t number)
 	return fold;
 }
 
+/* Two rows that differ are no series yet. */
+static void
+loosen_pairs(struct arena *arena, const struct transcript *t, struct fold *folds)
+{
+	bool *is_repeated = arena_zero(arena, t->count + 1);
+
+	for (size_t i = t->count; i > 0; i--) {
+		const size_t earlier = folds[i].repeats;
+
+		is_repeated[earlier] = true;
+		if (earlier != 0 && !is_repeated[i] && folds[earlier].repeats == 0 &&
+		    whole_content(t, &t->rows[i]) != whole_content(t, &t->rows[earlier]))
+			folds[i].follows_news = true;
+	}
+}
+
 struct fold *
 fold_rows(struct arena *arena, const struct transcript *t, const struct finding *finding)
 {
@@ -176,6 +192,7 @@ fold_rows(struct arena *arena, const struct transcript *t, const struct finding 
 		else
 			f.fault = i;
 	}
+	loosen_pairs(arena, t, folds);
 	number_map_free(&f.uses);
 	number_map_free(&f.values);
 	number_map_free(&f.seen);

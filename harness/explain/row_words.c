@@ -4,6 +4,7 @@
 #include "abridge.h"
 #include "explanation.h"
 #include "fault_words.h"
+#include "harness/value/bisect.h"
 
 #define BODY_BYTES       72
 #define WHOLE_BODY_BYTES 1000
@@ -57,13 +58,14 @@ overtakes(const struct wording *w, const struct slice_row *shown, const struct t
 static size_t
 overtaker(const struct wording *w, const struct trace_message *m, size_t place)
 {
-	const struct slice_row *end = w->e->slice.rows + w->e->slice.count;
-	size_t last = 0;
+	const struct slice_row *rows = w->e->slice.rows;
+	size_t end;
 
-	for (const struct slice_row *s = w->shown + 1; s < end && w->t->rows[s->number].place <= place; s++)
-		if (overtakes(w, s, m, place))
-			last = s->number;
-	return last;
+	BISECT(end, 0, w->e->slice.count, w->t->rows[rows[end].number].place > place);
+	while (end > 0 && &rows[--end] > w->shown)
+		if (overtakes(w, &rows[end], m, place))
+			return rows[end].number;
+	return 0;
 }
 
 /* Says when the row's messages, or their replies, have arrived. Of several it names the one that came last. */
@@ -146,18 +148,13 @@ note_repeats(struct wording *w)
 
 /* ---- outcomes ------------------------------------------------------------------------------ */
 
-/* Whether a receiver has sent anything back that is no reply to another request, at most so long after the arrival. */
+/* Whether a receiver has sent anything back that is no reply to another request: at all, or right after the arrival. */
 static bool
-has_heard_back(const struct wording *w, int64_t within_ns)
+has_heard_back(const struct wording *w, bool soon)
 {
-	const struct trace_message *end = w->t->trace->messages + w->t->trace->message_count;
-
 	for (const struct trace_message *m = w->row->message; m < w->row->message + w->row->message_count; m++)
-		for (const struct trace_message *back = m + 1; back < end && back->sent_ns - m->ended_ns <= within_ns;
-		     back++)
-			if (back->src == m->dest && back->dest == m->src && back->sent > m->ended &&
-			    transcript_entry(w->t, back)->request == NULL)
-				return true;
+		if (transcript_entry(w->t, m)->back_ns < (soon ? m->ended_ns + EXPLANATION_SOON_NS : INT64_MAX))
+			return true;
 	return false;
 }
 
@@ -175,12 +172,14 @@ without_reply(const struct wording *w, const struct trace_message *m)
 	if (value_get(m->body, "in_reply_to") != NULL)
 		return "";
 	if (value_get(m->body, "msg_id") == NULL)
-		return transcript_entry(w->t, m)->is_asking && !has_heard_back(w, EXPLANATION_SOON_NS)
-			   ? "no direct reply"
-			   : "";
+		return transcript_entry(w->t, m)->is_asking && !has_heard_back(w, true) ? "no direct reply" : "";
 	if (w->row->op != NULL && strcmp(w->row->op->node, trace_name(w->t->trace, m->dest)) != 0)
 		return ""; /* a node has passed it on, and the reply is in the client's own row */
-	if (has_heard_back(w, INT64_MAX))
+	if (transcript_entry(w->t, m)->shares_id)
+		return "msg_id reused";
+	if (transcript_entry(w->t, m)->has_stranger)
+		return arena_printf(w->arena, "no reply from %s", trace_name(w->t->trace, m->dest));
+	if (has_heard_back(w, false))
 		return "no reply to its msg_id";
 	if (time_out != NULL)
 		return arena_printf(w->arena, "no reply in %s", words_duration(w->arena, time_out->time - m->sent_ns));
@@ -198,6 +197,8 @@ note_reply(struct wording *w, const struct trace_message *m, const struct trace_
 		    trace_name(w->t->trace, replaced->src));
 	if (reply->src != m->dest)
 		note(w, "answered by %s", trace_name(w->t->trace, reply->src));
+	if (value_get(m->body, "msg_id") != NULL && value_get(reply->body, "in_reply_to") == NULL)
+		note(w, "without in_reply_to");
 	if (reply->old)
 		note(w, "from an old state");
 	if (reply->untrue)
@@ -263,7 +264,8 @@ explanation_row(const struct explanation *e, const struct slice_row *shown)
 	    .t = &e->transcript,
 	    .shown = shown,
 	    .row = row,
-	    .body_bytes = e->is_whole ? WHOLE_BODY_BYTES : BODY_BYTES * (shown->is_witness ? 2 : 1),
+	    .body_bytes =
+		e->is_whole ? WHOLE_BODY_BYTES : BODY_BYTES * (shown->is_witness || e->slice.left_out == 0 ? 2 : 1),
 	    .notes = ""};
 
 	if (row->kind == TRANSCRIPT_MESSAGE)

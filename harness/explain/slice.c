@@ -163,10 +163,12 @@ collect(struct arena *arena, const struct choosing *c)
 	const struct transcript *t = c->t;
 	size_t *indices = arena_zero(arena, (t->count + 1) * sizeof(*indices));
 	struct slice slice = {.rows = arena_zero(arena, c->count * sizeof(*slice.rows)),
-	    .shown_as = arena_zero(arena, (t->count + 1) * sizeof(*slice.shown_as))};
+	    .shown_as = arena_zero(arena, (t->count + 1) * sizeof(*slice.shown_as)),
+	    .next = arena_zero(arena, (t->count + 1) * sizeof(*slice.next))};
 
 	for (size_t row = 1; row <= t->count; row++) {
 		slice.shown_as[row] = c->is_shown[row] ? row : slice.shown_as[c->folds[row].repeats];
+		slice.next[c->folds[row].repeats] = c->is_shown[row] ? 0 : row;
 		indices[row] = slice.count;
 		if (c->is_shown[row])
 			slice.rows[slice.count++] = (struct slice_row){

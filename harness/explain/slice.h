@@ -26,6 +26,7 @@ struct slice {
 	struct slice_row *rows; /* by ascending numbers */
 	size_t count;
 	size_t *shown_as; /* by the number of a row: that of the row which stands for it; 0: it is left out */
+	size_t *next;     /* the same for the next row that is folded into that one; 0: there is none */
 	size_t left_out, faults_left_out;
 };
 

@@ -1,4 +1,4 @@
-/* Pairs requests with replies and with operations, and merges the messages with the history. */
+/* Merges the messages with the history, and finds the operation of each request. */
 #include "transcript.h"
 
 #include "fault_words.h"
@@ -22,130 +22,6 @@ transcript_fate(const struct trace_message *m, const struct trace_message *reply
 
 	hash = digest_number(digest_number(hash, m->untrue), m->old);
 	return m->dropped != NULL ? digest_bytes(hash, m->dropped, strlen(m->dropped)) : hash;
-}
-
-/* ---- requests and replies --------------------------------------------------------------- */
-
-/* A message is in at most one pair, so that it has one row. */
-static void
-pair(const struct transcript *t, const struct trace_message *request, const struct trace_message *reply)
-{
-	struct transcript_entry *asked = transcript_entry(t, request), *answer = transcript_entry(t, reply);
-
-	if (asked->request != NULL || asked->reply != NULL || answer->request != NULL || answer->reply != NULL)
-		return;
-	asked->reply = reply;
-	answer->request = request;
-}
-
-/* Any node may answer a client. */
-static uint64_t
-call_key(const struct trace *trace, int caller, int callee, const struct value *id)
-{
-	const uint64_t key = digest_number(value_hash(id), (uint64_t)caller);
-
-	return trace_is_client(trace, caller) ? key : digest_number(key, (uint64_t)callee);
-}
-
-/*
- * A node that restarts uses its ids again, so a reply answers the last request with its id that has arrived. But a node
- * may pass on a client's request under the client's name, and then the client's own one counts.
- */
-static void
-pair_by_ids(const struct transcript *t)
-{
-	const struct trace *trace = t->trace;
-	struct number_map calls = {0};
-
-	for (const struct trace_event *e = trace->events; e < trace->events + trace->event_count; e++) {
-		const struct trace_message *m = &trace->messages[e->message];
-		const struct value *id = value_get(m->body, e->what == TRACE_SEND ? "in_reply_to" : "msg_id");
-		int64_t *request;
-
-		if (id != NULL && e->what == TRACE_RECEIVE) {
-			request = number_map_add(&calls, call_key(trace, m->src, m->dest, id), NONE);
-			if (*request == NONE || !trace_is_client(trace, m->src) || t->entries[*request].reply != NULL)
-				*request = e->message;
-		} else if (id != NULL && e->what == TRACE_SEND) {
-			request = number_map_add(&calls, call_key(trace, m->dest, m->src, id), NONE);
-			if (*request != NONE)
-				pair(t, &trace->messages[*request], m);
-		}
-	}
-	number_map_free(&calls);
-}
-
-/* Many protocols answer without ids. A type is one of answers if it only ever goes back to the sender of its cause. */
-static void
-pair_by_causes(const struct transcript *t)
-{
-	const struct trace *trace = t->trace;
-	const struct trace_message *end = trace->messages + trace->message_count, *cause;
-	struct number_map others = {0};
-
-	for (const struct trace_message *m = trace->messages; m < end; m++)
-		if (m->cause == TRACE_TIMER || ((cause = trace_cause(trace, m)) != NULL && cause->src != m->dest))
-			number_map_add(&others, trace_type(m), 0);
-	for (const struct trace_message *m = trace->messages; m < end; m++)
-		if ((cause = trace_cause(trace, m)) != NULL && trace_is_inside(trace, m) &&
-		    !number_map_has(&others, trace_type(m)) && value_get(m->body, "in_reply_to") == NULL &&
-		    value_get(cause->body, "in_reply_to") == NULL)
-			pair(t, cause, m);
-	number_map_free(&others);
-}
-
-static void
-find_asking(const struct transcript *t)
-{
-	struct number_map answered = {0};
-
-	for (size_t i = 0; i < t->trace->message_count; i++)
-		if (t->entries[i].reply != NULL && trace_is_inside(t->trace, t->entries[i].reply))
-			number_map_add(&answered, trace_type(&t->trace->messages[i]), 0);
-	for (size_t i = 0; i < t->trace->message_count; i++)
-		t->entries[i].is_asking = number_map_has(&answered, trace_type(&t->trace->messages[i]));
-	number_map_free(&answered);
-}
-
-/* ---- what the services held ---------------------------------------------------------------- */
-
-const struct value *
-transcript_written(const struct trace_message *m)
-{
-	return value_get(m->body, strcmp(m->type, "cas") == 0 ? "to" : "value");
-}
-
-/* lin-kv and seq-kv apply changes in the order of their replies. What seq-kv does in an old state changes nothing. */
-static void
-find_replaced(const struct transcript *t)
-{
-	const struct trace *trace = t->trace;
-	const int linear = trace_endpoint(trace, "lin-kv"), sequential = trace_endpoint(trace, "seq-kv");
-	struct number_map changes = {0}; /* by service and key: the request that last changed its value */
-
-	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++) {
-		const struct trace_message *request = transcript_entry(t, m)->request, *before;
-		const bool is_write = strcmp(m->type, "write_ok") == 0;
-		const struct value *key;
-		int64_t *last;
-
-		if ((m->src != linear && m->src != sequential) || m->old ||
-		    (!is_write && strcmp(m->type, "cas_ok") != 0))
-			continue;
-		if (request == NULL || (key = value_get(request->body, "key")) == NULL ||
-		    transcript_written(request) == NULL) {
-			number_map_free(&changes); /* any key may have changed */
-			continue;
-		}
-		last = number_map_add(&changes, digest_number(value_hash(key), (uint64_t)m->src), NONE);
-		before = *last != NONE ? &trace->messages[*last] : NULL;
-		if (before != NULL && value_equal(transcript_written(before), transcript_written(request)))
-			continue;
-		transcript_entry(t, request)->replaced =
-		    is_write && before != NULL && before->src != request->src ? before : NULL;
-		*last = request - trace->messages;
-	}
-	number_map_free(&changes);
 }
 
 /* ---- rows of messages --------------------------------------------------------------------- */
@@ -333,10 +209,7 @@ transcript_make(struct arena *arena, const struct history *h, const struct trace
 	bool *has_started = arena_zero(arena, trace->endpoint_count * sizeof(*has_started));
 	size_t next = 0;
 
-	pair_by_ids(&t);
-	pair_by_causes(&t);
-	find_asking(&t);
-	find_replaced(&t);
+	transcript_pair(arena, &t);
 	for (size_t i = 0; i < trace->message_count; i++) {
 		while (next < h->count && precedes(trace, &h->ops[next], &trace->messages[i]))
 			add_op(&t, &h->ops[next++], true);

@@ -34,6 +34,9 @@ struct transcript_entry {
 	/* Of a write to a service: the write or cas of another node whose value it has replaced by a different one. */
 	const struct trace_message *replaced;
 	bool is_asking;     /* some message of its type has got a reply */
+	bool shares_id;     /* with another open request on its link, so that only a cause tells whose a reply is */
+	bool has_stranger;  /* a third node has sent its sender a reply with its id */
+	int64_t back_ns;    /* when its receiver next sent anything back but a reply; INT64_MAX: never */
 	const char *logged; /* what its receiver wrote to stderr right after it; the owner may set that */
 };
 
@@ -47,6 +50,9 @@ struct transcript {
 
 /* Makes a transcript in the arena. It borrows the history and the trace, which may be empty but not brief. */
 struct transcript transcript_make(struct arena *, const struct history *, const struct trace *);
+
+/* transcript_pairs.c: the part of that which fills in the entries, but for their rows. */
+void transcript_pair(struct arena *, const struct transcript *);
 
 /* Returns what it knows of a message of its trace. */
 struct transcript_entry *transcript_entry(const struct transcript *, const struct trace_message *);

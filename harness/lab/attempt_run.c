@@ -163,7 +163,7 @@ attempt_run(const struct submission *s, const struct stage *stage, const struct 
 		why = screen_text(s->arena, &screen, SCREEN_TITLE);
 		if (why == NULL && run_exit_status(&run) != 0)
 			why = report_verdict(s->arena, &run);
-		screen_remove(&screen, SCREEN_REPLAY); /* students get this text while the seed is still a secret */
+		screen_remove(&screen, SCREEN_REPLAY); /* the caller names the run */
 		screen_print(&screen, stdout);
 	}
 	screen_free(&screen);

@@ -214,7 +214,8 @@ record(struct sheet *sheet, const struct submission *s, const struct row *row)
 				     .details = failed ? row->details : NULL});
 }
 
-/* Minimises the first failure, which takes some seconds, and returns its story. Nothing of it counts for the marks. */
+/* Minimises the first failure, which takes some seconds, and returns its explanation. Nothing of it counts for the
+ * marks. */
 static const char *
 find_cause(const struct submission *s)
 {

@@ -41,10 +41,10 @@ put_test(const struct options *o, const char *program, struct buffer *line)
 	for (const char *const *word = o->given; word != NULL && *word != NULL; word++) {
 		if (strcmp(*word, "--bin") == 0)
 			word++;
-		else if (strncmp(*word, "--bin=", strlen("--bin=")) != 0 && strcmp(*word, "--transcript") != 0)
+		else if (strncmp(*word, "--bin=", strlen("--bin=")) != 0)
 			shell_words_quote_all(line, (const char *const[]){*word, NULL});
 	}
-	buffer_printf(line, " --seed %" PRIu64 "%s", o->test.seed, o->test.transcript ? " --transcript" : "");
+	buffer_printf(line, " --seed %" PRIu64, o->test.seed);
 	if (o->test.cluster.node.args != NULL && o->test.cluster.node.args[0] != NULL)
 		buffer_append_string(line, " --");
 	shell_words_quote_all(line, (const char *const *)o->test.cluster.node.args);

@@ -255,13 +255,12 @@ fill_screen(struct screen *screen, struct explanation *e, const struct run *run,
 	report_finish(e, options);
 	screen_add_all(screen, run->footer);
 	screen_add_explanation(screen, e, failed ? options->workload : NULL);
-	if (e->slice.left_out == 0 || server_is_simulated(&options->cluster.node) || run->results == NULL ||
-	    run->store_path.length == 0)
+	if (server_is_simulated(&options->cluster.node) || run->store_path.length == 0)
 		return;
 	shell_words_quote(&command, os_arguments[0]);
 	buffer_append_string(&command, " why --transcript ");
 	shell_words_quote(&command, arena_copy(&e->arena, run->store_path.bytes, run->store_path.length));
-	screen_add(screen, SCREEN_ALL_ROWS, words_take(&e->arena, &command));
+	screen_add(screen, SCREEN_REPLAY, words_take(&e->arena, &command));
 }
 
 void

@@ -25,21 +25,25 @@ static const char *const names[SCREEN_KINDS] = {
     [SCREEN_DIAGRAM] = "diagram",
     [SCREEN_LOGS] = "logs",
     [SCREEN_MISTAKES] = "mistakes",
-    [SCREEN_ALL_ROWS] = "all-rows",
+    [SCREEN_AGAIN] = "again",
     [SCREEN_REPLAY] = "replay",
     [SCREEN_SHRINK] = "shrink",
 };
 
+/* A title or a row is one line, whatever a node has put into it. */
 void
 screen_add_at(struct screen *screen, enum screen_kind kind, int64_t ns, const char *text)
 {
 	while (text != NULL && *text != '\0') {
-		size_t length = strcspn(text, "\n");
+		const size_t length = kind == SCREEN_TITLE || screen_is_row(kind) ? strlen(text) : strcspn(text, "\n");
 
 		buffer_printf(&screen->lines, "%s\t", names[kind]);
 		if (ns != SCREEN_UNTIMED)
 			buffer_printf(&screen->lines, "%" PRId64, ns);
-		buffer_printf(&screen->lines, "\t%.*s\n", (int)length, text);
+		buffer_append_char(&screen->lines, '\t');
+		for (size_t i = 0; i < length; i++)
+			buffer_append(&screen->lines, text[i] == '\n' ? "?" : &text[i], 1);
+		buffer_append_char(&screen->lines, '\n');
 		text += length + (text[length] == '\n');
 	}
 }

@@ -39,7 +39,7 @@ enum screen_kind {
 	SCREEN_DIAGRAM, /* a path or a command, never broken either */
 	SCREEN_LOGS,
 	SCREEN_MISTAKES,
-	SCREEN_ALL_ROWS,
+	SCREEN_AGAIN,
 	SCREEN_REPLAY,
 	SCREEN_SHRINK,
 	SCREEN_KINDS,

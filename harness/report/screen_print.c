@@ -43,7 +43,7 @@ static const struct {
     [SCREEN_DIAGRAM] = {PART_NEXT, "Diagram  ", BOLD, NULL},
     [SCREEN_LOGS] = {PART_NEXT, "Logs     ", BOLD, NULL},
     [SCREEN_MISTAKES] = {PART_NEXT, "Mistakes ", BOLD, NULL},
-    [SCREEN_ALL_ROWS] = {PART_NEXT, "All rows ", BOLD, NULL},
+    [SCREEN_AGAIN] = {PART_NEXT, "Again    ", BOLD, NULL},
     [SCREEN_REPLAY] = {PART_NEXT, "Replay   ", BOLD, NULL},
     [SCREEN_SHRINK] = {PART_NEXT, "Shrink   ", BOLD, NULL},
 };

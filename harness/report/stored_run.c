@@ -8,6 +8,7 @@
 
 #include "harness/os/file_read.h"
 #include "harness/outside/outside.h"
+#include "harness/run/store.h"
 
 const struct workload *
 stored_run_workload(const char *name)
@@ -112,8 +113,11 @@ is_missing(struct stored_run *run, const char *directory, const char *name)
 bool
 stored_run_read(struct stored_run *run, const char *directory, const struct workload *workload, struct buffer *error)
 {
-	if (!read_file(run, directory, "history.edn", read_history, error) ||
-	    !read_file(run, directory, "results.edn", read_results, error))
+	if (!read_file(run, directory, "history.edn", read_history, error))
+		return false;
+	if (!is_missing(run, directory, STORE_CRASH))
+		run->results = value_collection(&run->history.arena, VALUE_MAP);
+	else if (!read_file(run, directory, "results.edn", read_results, error))
 		return false;
 	if (outside_has_judged(run->results))
 		run->workload = outside_stored();

@@ -11,8 +11,8 @@
 /* Zero-initialise before use. */
 struct stored_run {
 	const struct workload *workload;
-	struct history history; /* the results live in its arena, too */
-	const struct value *results;
+	struct history history;      /* the results live in its arena, too */
+	const struct value *results; /* an empty map if the run has crashed */
 	struct trace trace;
 	const char *cause; /* NULL: none is stored */
 };

@@ -138,7 +138,8 @@ minimises_first(const struct options *o)
 	return wants_scenario(o) || (!o->test.quiet && !o->test.transcript && !options_forbid_minimising(o));
 }
 
-/* Adds the command that prints the whole transcript. For a swarm, that of the user's own options is the shorter one. */
+/* Adds the command that repeats the run, with all rows. For a swarm, that of the user's own options is the shorter one.
+ */
 static void
 add_replay(struct screen *footer, const struct options *given)
 {
@@ -147,7 +148,7 @@ add_replay(struct screen *footer, const struct options *given)
 
 	whole.test.transcript = true;
 	options_repeat(&whole.test, false, &command);
-	screen_add(footer, SCREEN_REPLAY, buffer_string(&command));
+	screen_add(footer, given->command == COMMAND_SIM ? SCREEN_REPLAY : SCREEN_AGAIN, buffer_string(&command));
 	buffer_free(&command);
 }
 
@@ -536,6 +537,7 @@ explain_first(struct sweep *sweep)
 {
 	const struct options *o = sweep->options;
 	struct first_failure *first = &sweep->first;
+	struct buffer later_cases = sweep->junit.cases;
 
 	first->options = *o;
 	first->options.test.seed = sweep->first_failing;
@@ -554,7 +556,10 @@ explain_first(struct sweep *sweep)
 	}
 	if (!first->is_reported)
 		putchar('\n');
+	sweep->junit.cases = (struct buffer){0};
 	add_failure(sweep, &first->result, buffer_string(&first->output));
+	buffer_append_string(&sweep->junit.cases, buffer_string(&later_cases));
+	buffer_free(&later_cases);
 	screen_free(&first->footer);
 	buffer_free(&first->output);
 }

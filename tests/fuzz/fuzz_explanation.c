@@ -55,7 +55,7 @@ explain(const struct stored_run *run, bool is_whole)
 	explanation_begin(&e, &run->history, &run->trace);
 	e.is_whole = is_whole;
 	if (run->results == NULL || run->results->type != VALUE_MAP || !finding_of_run(&e.finding, &evidence))
-		finding_of_subject(&e.finding, &evidence, value_int(&e.arena, 1));
+		finding_of_subject(&e.finding, value_int(&e.arena, 1));
 	explanation_finish(&e);
 	check_slice(&e);
 	show(&e);

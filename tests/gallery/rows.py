@@ -136,6 +136,13 @@ class Explanation:
             return not any(b.cause in group and b.dest == m.src for b in self.run.messages.values())
         if "msg_id" not in m.body or "in_reply_to" in m.body or op.get("node", m.dest) != m.dest:
             return text == ""
+        if text == "msg_id reused":
+            return any(b is not m and (b.link, b.body.get("msg_id")) == (m.link, m.body["msg_id"])
+                       for b in self.run.messages.values())
+        strangers = [b for b in self.run.messages.values() if b.place > m.place and b.dest == m.src and not b.request and
+                     b.src != m.dest and b.body.get("in_reply_to") == m.body["msg_id"]]
+        if text == f"no reply from {m.dest}":
+            return strangers
         back = [b for b in self.run.messages.values() for one in group
                 if (b.src, b.dest) == (one.dest, one.src) and b.place > one.place]
         if any(b.cause is m and b.body.get("in_reply_to") == m.body["msg_id"] for b in back):
@@ -155,6 +162,7 @@ class Explanation:
                 notes[f"{prefix}arrives {len(messages[0].arrivals)} times, last at {seconds(last)}"] = True
         if reply:
             notes.update({f"answered by {reply.src}": reply.src != m.dest, "from an old state": reply.why == "old",
+                          "without in_reply_to": "msg_id" in m.body and "in_reply_to" not in reply.body,
                           "reply forged": reply.why == "lie", f"reply lost ({reply.dropped})": reply.dropped,
                           "reply still under way": not reply.dropped and not reply.arrivals})
         return [note for note, is_due in notes.items() if is_due]

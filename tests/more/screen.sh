@@ -191,7 +191,8 @@ is_sliced_in_real_time() {
 	done
 }
 check 'a large run in real time gets a slice' is_sliced_in_real_time
-check 'and a command for all rows' gives_all_rows 'All rows' 0
+check 'and a command for all rows' gives_all_rows Replay 0
+check 'and one for a new run' has_line '^Again .* test --bin ' shown
 
 # ---- failures that are no anomaly of the workload
 

@@ -96,10 +96,22 @@ what_nodes_wrote_stays_text(void **state)
 	assert_prints(&screen, "?[2J?gone\n\n  | a?]0;title?\n  | replay  rm -r x\n");
 }
 
+static void
+a_title_and_a_row_stay_one_line(void **state)
+{
+	struct screen screen = {0};
+
+	(void)state;
+	screen_add(&screen, SCREEN_TITLE, "a\nValid");
+	screen_add_at(&screen, SCREEN_MESSAGE, 0, "b\nValid");
+	assert_prints(&screen, "a?Valid\n\nb?Valid\n");
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_title_and_a_row_stay_one_line),
 	    cmocka_unit_test(kinds_decide_the_order),
 	    cmocka_unit_test(a_long_row_breaks_between_columns_or_items),
 	    cmocka_unit_test(what_nodes_wrote_stays_text),

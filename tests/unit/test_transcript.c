@@ -76,6 +76,13 @@ call(int cause, const char *caller, const char *callee, const char *request, con
 	return deliver(id, callee, caller, text("%s :in_reply_to %d", reply, id));
 }
 
+static void
+start_nodes(void)
+{
+	call(TRACE_UNKNOWN, "c0", "n0", "init", "init_ok");
+	call(TRACE_UNKNOWN, "c0", "n1", "init", "init_ok");
+}
+
 /* ---- reading its rows ---------------------------------------------------------------------- */
 
 static void
@@ -118,12 +125,12 @@ static void
 an_id_is_used_again_after_a_restart(void **state)
 {
 	(void)state;
-	call(TRACE_UNKNOWN, "c0", "n0", "init", "init_ok");
+	start_nodes();
 	tell("n0", "n1", "ask :msg_id 1 :life 1");
 	call(TRACE_UNKNOWN, "c0", "n0", "init", "init_ok");
 	tell("n0", "n1", "ask :msg_id 1 :life 2");
 	tell("n1", "n0", "ask_ok :in_reply_to 1");
-	begin(NEMESIS(2, kill, "{\"n0\" :killed}"));
+	begin(NEMESIS(4, kill, "{\"n0\" :killed}"));
 	assert_string_equal(rows(), "1|n0 -> n1|ask {life: 1}|no reply|\n"
 				    "2||n0 is killed||\n"
 				    "3||n0 restarts||\n"
@@ -133,14 +140,39 @@ an_id_is_used_again_after_a_restart(void **state)
 static void
 a_reply_answers_the_copy_that_arrived_last(void **state)
 {
-	const int first = tell("n0", "n1", "ask :msg_id 1 :life 1");
+	int first;
 
 	(void)state;
+	start_nodes();
+	first = tell("n0", "n1", "ask :msg_id 1 :life 1");
 	tell("n0", "n1", "ask :msg_id 1 :life 2");
 	deliver(end("recv", first), "n1", "n0", "ask_ok :in_reply_to 1");
 	begin("");
 	assert_rows_have("ask {life: 1}|ask_ok|arrives 2 times");
-	assert_rows_have("ask {life: 2}|no reply|");
+	assert_rows_have("ask {life: 2}|msg_id reused|");
+}
+
+static void
+two_open_requests_with_one_id_get_no_reply_by_guess(void **state)
+{
+	(void)state;
+	start_nodes();
+	tell("n0", "n1", "ask :msg_id 1 :key 1");
+	tell("n0", "n1", "ask :msg_id 1 :key 2");
+	tell("n1", "n0", "ask_ok :in_reply_to 1 :key 1");
+	begin("");
+	assert_string_equal(rows(), "1|n0 -> n1|ask {key: 1}|msg_id reused|\n"
+				    "2|n0 -> n1|ask {key: 2}|msg_id reused|\n"
+				    "3|n1 -> n0|ask_ok {key: 1}||\n");
+}
+
+static void
+a_reply_that_lacks_its_id_says_so(void **state)
+{
+	(void)state;
+	deliver(tell("n0", "n1", "ask :msg_id 1"), "n1", "n0", "ask_ok");
+	begin("");
+	assert_string_equal(rows(), "1|n0 -> n1|ask|ask_ok|without in_reply_to\n");
 }
 
 static void
@@ -167,7 +199,7 @@ only_a_client_is_answered_by_another_node(void **state)
 	tell("n1", "c1", "read_ok :in_reply_to 1 :value 3");
 	begin("");
 	assert_rows_have("1|c1 -> n0|read|read_ok {value: 3}|answered by n1");
-	assert_rows_have("2|n0 -> n1|forward|no reply|\n3|n2 -> n0|forward_ok||\n");
+	assert_rows_have("2|n0 -> n1|forward|no reply from n1|\n3|n2 -> n0|forward_ok||\n");
 }
 
 static void
@@ -338,6 +370,8 @@ main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test_teardown(an_id_is_used_again_after_a_restart, tear_down),
 	    cmocka_unit_test_teardown(a_reply_answers_the_copy_that_arrived_last, tear_down),
+	    cmocka_unit_test_teardown(two_open_requests_with_one_id_get_no_reply_by_guess, tear_down),
+	    cmocka_unit_test_teardown(a_reply_that_lacks_its_id_says_so, tear_down),
 	    cmocka_unit_test_teardown(a_lost_request_has_no_reply, tear_down),
 	    cmocka_unit_test_teardown(only_a_client_is_answered_by_another_node, tear_down),
 	    cmocka_unit_test_teardown(a_reply_without_an_id_needs_a_recorded_cause, tear_down),

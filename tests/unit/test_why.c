@@ -177,9 +177,10 @@ has_in_order(const char *text, const char *words)
 	char copy[256], *rest = copy;
 
 	strlcpy(copy, words, sizeof(copy));
-	while (text != NULL && rest != NULL)
-		text = strstr(text, strsep(&rest, "|"));
-	return text != NULL;
+	for (const char *word; (word = strsep(&rest, "|")) != NULL; text += strlen(word))
+		if ((text = strstr(text, word)) == NULL)
+			return false;
+	return true;
 }
 
 static void
@@ -235,8 +236,8 @@ test_stored(void **state)
 	    {"-w or-set --node or-set --node-count 3", "3", "3 is in the value of|{element: 3}"},
 	    {"-w g-counter --node g-counter --node-count 3", NULL, "the run is valid."},
 	    {"-w pn-counter --node pn-counter --node-count 3", NULL, "the run is valid."},
-	    {"-w lin-kv --node lin-kv --node-count 3 --concurrency 2n", "0", "0 is in the value of|{key: 0"},
-	    {"-w kafka --node kafka --node-count 3", "9", "is in the value of|send {key: \"9\""},
+	    {"-w lin-kv --node lin-kv --node-count 3 --concurrency 2n", "0", "0 is the key of|{key: 0"},
+	    {"-w kafka --node kafka --node-count 3", "9", "9 is the key of|send {key: \"9\""},
 	    {"-w txn-list-append --node txn-list-append --node-count 3", "9", "9 is in the value of|txn {txn: |\",9,"},
 	    {"-w txn-rw-register --node txn-rw-register --node-count 3", "9", "9 is in the value of|txn {txn: |\",9,"},
 	    {"-w unique-ids --node unique-ids --node-count 3", NULL, "the run is valid."},
