@@ -24,6 +24,13 @@ is_mere_repeat(const struct fold *fold)
 	return fold->repeats != 0 && !fold->follows_news;
 }
 
+/* Such a segment only opens, closes or acknowledges. */
+static bool
+is_bare_segment(const struct trace_message *m)
+{
+	return m->is_segment && *evidence_text(m->body, "text") == '\0';
+}
+
 static void
 show(struct choosing *c, size_t row)
 {
@@ -45,7 +52,7 @@ cost_of(struct choosing *c, size_t row)
 	const struct trace_message *m = c->t->rows[row].message,
 				   *cause = m != NULL ? trace_cause(c->t->trace, m) : NULL;
 	const int64_t shown = *number_map_add(&c->kinds, fold->kind, 0);
-	const bool is_dull = fold->follows_news || (m != NULL && m->ended == TRACE_NEVER);
+	const bool is_dull = fold->follows_news || (m != NULL && (m->ended == TRACE_NEVER || is_bare_segment(m)));
 	int64_t commonness = 0; /* the logarithm of its count */
 
 	if (cause != NULL && c->is_witness[transcript_entry(c->t, cause)->row] && shown == 0)
@@ -94,6 +101,25 @@ companion_of(const struct transcript *t, size_t row)
 	return 0;
 }
 
+/* Where causes are unknown, shows the first and the last thing that a node sent while a witness waited for its reply.
+ */
+static void
+show_work(struct choosing *c, const struct transcript_row *witness)
+{
+	const struct trace_message *request = witness->message;
+	const struct trace_message *reply = request != NULL ? transcript_entry(c->t, request)->reply : NULL;
+	size_t last = 0;
+
+	for (const struct trace_message *m = request; reply != NULL && m < reply; m++) {
+		if (m->src != request->dest || m->sent < request->ended || m->cause != TRACE_UNKNOWN ||
+		    is_bare_segment(m) || transcript_entry(c->t, m)->request != NULL)
+			continue;
+		show(c, last == 0 ? transcript_entry(c->t, m)->row : 0);
+		last = transcript_entry(c->t, m)->row;
+	}
+	show(c, last);
+}
+
 static void
 choose(struct choosing *c, bool whole)
 {
@@ -112,6 +138,9 @@ choose(struct choosing *c, bool whole)
 	for (row = 1; different <= SLICE_WHOLE_ROWS && row <= c->t->count; row++)
 		if (c->folds[row].repeats == 0)
 			show(c, row);
+	for (row = 1; row <= c->t->count; row++)
+		if (c->is_witness[row] && c->count < enough)
+			show_work(c, &c->t->rows[row]);
 	while (c->count < enough && (row = cheapest(c)) != 0) {
 		show(c, row);
 		row = companion_of(c->t, row);

@@ -121,6 +121,7 @@ explain_end(const struct scenario *scenario)
 static int
 run_once(const char *path, char *const *extra, const struct scenario *scenario)
 {
+	const bool may_minimise = scenario->options.minimise || scenario->options.scenario != NULL;
 	struct screen footer = {0}, later = {0};
 	struct run run;
 	int status;
@@ -139,7 +140,7 @@ run_once(const char *path, char *const *extra, const struct scenario *scenario)
 	if (!scenario->options.test.transcript)
 		screen_add(&footer, SCREEN_REPLAY, scenario_command(&run.history.arena, path, extra));
 	if (!brief_is_wanted(&scenario->options)) {
-		report_run_deferring(&run, &scenario->options.test, scenario->options.minimise ? &later : NULL);
+		report_run_deferring(&run, &scenario->options.test, may_minimise ? &later : NULL);
 		if (!minimise_again(scenario, &run))
 			screen_print_apart(&later);
 	} else if (!minimise_again(scenario, &run) && !brief_report(&scenario->options, &run)) {

@@ -238,8 +238,8 @@ def maelstrom_store(folder):
 
 
 def lab_output(output):
-    path = re.search(r"^scenario (.*); again with", output, re.M)
-    if path and "diagram of the minimised run" in output:
+    path = re.search(r"^Replay .* --replay (\S+)", output, re.M)
+    if path and "minimised/latest/report.html" in output:
         check_explanation(output, f"{os.path.dirname(path[1])}/minimised/latest", Scenario(path[1]))
     else:  # a budget was missed, too little has succeeded, or there was no time to repeat the run
         assert not re.search("It (needs the|needs faults|fails without)", output), output

@@ -155,7 +155,7 @@ check 'a kill excuses a missing write' "$eddy" sim --replay one-write
 check 'a run without faults names the lag as untried' says 0 '^Not tried: a request to a service .* --nemesis lag .* --key-count 1 ' \
 	simulate log.py skips -w kafka --time-limit 1 --rate 50
 check 'a poll may stop at a gap' in_log stops
-check 'but not read on' says 1 'skipped message .* write_ok .arrives after row .* error .code: 20' \
+check 'but not read on' says 1 'skipped message .* write_ok .arrives at .* after row .* error .code: 20' \
 	unwrapped in_log skips
 
 check 'nodes that hang are named' says 2 'n0 and n1 stopped answering by [0-9.]+ s' \
