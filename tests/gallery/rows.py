@@ -288,7 +288,8 @@ class Explanation:
             r"No (\S+) succeeded from (\S+) s to (\S+) s": none_succeeded,
             rf"Every (\S+) (?:at (n\d+) )?failed(?: since .*?row (\d+)\))?: (\d+) in all, .*? until {TIME}": all_failed,
             r"adds sum to (-?\d+)": lambda total: int(total) == sum(op["value"] for op in done if op["f"] == "add"),
-            r"Value (\d+) [^.]* lacks it \(row (\d+)\)": lambda value, row: int(value) not in self.operation(row)[1]["value"],
+            r"Value (\d+) [^.]* lacks it \(row (\d+)\)":
+                lambda value, row: int(value) not in (self.operation(row)[1]["value"] or []),
         }
 
     def check_cause(self):
