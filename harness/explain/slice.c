@@ -101,21 +101,39 @@ companion_of(const struct transcript *t, size_t row)
 	return 0;
 }
 
-/* Where causes are unknown, shows the first and the last thing that a node sent while a witness waited for its reply.
+/* A companion that only repeats a row which is shown adds nothing. */
+static void
+show_with_companion(struct choosing *c, size_t row)
+{
+	const size_t companion = companion_of(c->t, row);
+
+	show(c, row);
+	if (!c->is_shown[c->folds[companion].repeats])
+		show(c, companion);
+}
+
+/*
+ * Of what a node sent while a witness waited for its reply, shows the first call that was refused. Where causes are
+ * unknown, it also shows the first and the last message.
  */
 static void
 show_work(struct choosing *c, const struct transcript_row *witness)
 {
 	const struct trace_message *request = witness->message;
 	const struct trace_message *reply = request != NULL ? transcript_entry(c->t, request)->reply : NULL;
-	size_t last = 0;
+	size_t last = 0, refusals = 0;
 
 	for (const struct trace_message *m = request; reply != NULL && m < reply; m++) {
-		if (m->src != request->dest || m->sent < request->ended || m->cause != TRACE_UNKNOWN ||
-		    is_bare_segment(m) || transcript_entry(c->t, m)->request != NULL)
+		const struct transcript_entry *entry = transcript_entry(c->t, m);
+
+		if (m->src != request->dest || m->sent < request->ended || is_bare_segment(m) || entry->request != NULL)
 			continue;
-		show(c, last == 0 ? transcript_entry(c->t, m)->row : 0);
-		last = transcript_entry(c->t, m)->row;
+		if (entry->reply != NULL && strcmp(entry->reply->type, "error") == 0 && refusals++ == 0)
+			show_with_companion(c, entry->row);
+		if (m->cause != TRACE_UNKNOWN)
+			continue;
+		show(c, last == 0 ? entry->row : 0);
+		last = entry->row;
 	}
 	show(c, last);
 }
@@ -141,12 +159,8 @@ choose(struct choosing *c, bool whole)
 	for (row = 1; row <= c->t->count; row++)
 		if (c->is_witness[row] && c->count < enough)
 			show_work(c, &c->t->rows[row]);
-	while (c->count < enough && (row = cheapest(c)) != 0) {
-		show(c, row);
-		row = companion_of(c->t, row);
-		if (c->folds[row].repeats == 0 || !c->is_shown[c->folds[row].repeats])
-			show(c, row);
-	}
+	while (c->count < enough && (row = cheapest(c)) != 0)
+		show_with_companion(c, row);
 	for (row = 1; whole && different > SLICE_WHOLE_ROWS && row <= c->t->count; row++)
 		if (!is_mere_repeat(&c->folds[row]))
 			show(c, row);

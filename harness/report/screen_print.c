@@ -151,6 +151,13 @@ print_row(const struct printer *p, const char *text)
 	}
 }
 
+/* A hint that ends with a command has no full stop, and must not be broken. */
+static bool
+may_end_in_command(const struct screen_line *line)
+{
+	return line->kind == SCREEN_HINT && *line->text != '\0' && line->text[strlen(line->text) - 1] != '.';
+}
+
 static void
 print_line(const struct printer *p, const struct screen_line *line, bool continues)
 {
@@ -163,7 +170,7 @@ print_line(const struct printer *p, const struct screen_line *line, bool continu
 	begin_colour(p, styles[line->kind].text_colour);
 	if (screen_is_row(line->kind))
 		print_row(p, line->text);
-	else if (part == PART_PRINTED || part == PART_NEXT)
+	else if (part == PART_PRINTED || part == PART_NEXT || may_end_in_command(line))
 		screen_print_plain(p->out, line->text, strlen(line->text));
 	else
 		screen_print_wrapped(p->out, line->text, (int)strlen(label), (int)strlen(label), p->width);
