@@ -174,12 +174,12 @@ unknown_reason(const struct value *result)
 
 	if (error != NULL && error->type == VALUE_STRING)
 		return error->text;
-	for (size_t i = 1; keys != NULL && i < keys->count; i += 2)
+	for (size_t i = 1; keys != NULL && keys->type == VALUE_MAP && i < keys->count; i += 2)
 		if (verdict_of(keys->items[i]) == VERDICT_UNKNOWN)
 			return unknown_reason(value_get(keys->items[i], "linearizable"));
 	if (value_get(result, "stable-count") != NULL)
 		return "no read returned an element that was added, and none had to";
-	for (size_t i = 0; anomalies != NULL && i < anomalies->count; i++)
+	for (size_t i = 0; value_is_sequence(anomalies) && i < anomalies->count; i++)
 		if (value_is_keyword(anomalies->items[i], "empty-transaction-graph"))
 			return "no transaction depends on another one, so the history proves nothing";
 	if (anomalies != NULL)

@@ -82,11 +82,11 @@ evidence_error(const struct evidence *evidence, const char **name)
 	const struct value *result = value_get(evidence->results, "workload");
 	const struct value *names = value_get(result, "bad-error-types"), *examples;
 
-	if (names == NULL || names->count == 0)
+	if (evidence_length(names) == 0)
 		return NULL;
-	*name = names->items[0]->text;
+	*name = evidence_name(names->items[0]);
 	examples = value_get(value_get(result, *name), "errs");
-	return examples != NULL && examples->count > 0 ? examples->items[0] : NULL;
+	return evidence_length(examples) > 0 ? examples->items[0] : NULL;
 }
 
 const char *
@@ -121,11 +121,15 @@ evidence_number(const struct value *map, const char *key)
 }
 
 const char *
+evidence_name(const struct value *value)
+{
+	return value != NULL && (value->type == VALUE_STRING || value->type == VALUE_KEYWORD) ? value->text : "";
+}
+
+const char *
 evidence_text(const struct value *map, const char *key)
 {
-	const struct value *value = value_get(map, key);
-
-	return value != NULL && (value->type == VALUE_STRING || value->type == VALUE_KEYWORD) ? value->text : "";
+	return evidence_name(value_get(map, key));
 }
 
 bool

@@ -102,7 +102,9 @@ const char *evidence_promise(const struct evidence *, const char *name);
 bool evidence_is_invalid(const struct evidence *, const char *checker);
 /* The integer under a key of a map, or else 0. */
 int64_t evidence_number(const struct value *map, const char *key);
-/* The string or keyword under a key of a map, or else "". */
+/* The text of a string or a keyword, or else "". */
+const char *evidence_name(const struct value *);
+/* The same for what is under a key of a map. */
 const char *evidence_text(const struct value *map, const char *key);
 /* Whether `part` is the whole value, or anywhere in it. */
 bool evidence_contains(const struct value *whole, const struct value *part);

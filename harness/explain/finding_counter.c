@@ -23,7 +23,7 @@ sum_adds(const struct history *h)
 		if (!may_have_added(op))
 			continue;
 		if (op->type == OP_OK) {
-			adds.sum += op->value->integer;
+			adds.sum = (int64_t)((uint64_t)adds.sum + (uint64_t)op->value->integer);
 			adds.count++;
 		} else {
 			adds.unknown++;

@@ -148,7 +148,8 @@ find_missing(struct finding *finding, const struct evidence *evidence, const str
 	const struct set_element *element = number != VALUE_TABLE_NONE ? &set->elements[number] : NULL;
 	const struct op **reads, *failed;
 
-	if (evidence_length(lost) == 0 || element == NULL || element->known == NULL || element->last_absent == NULL)
+	if (evidence_length(lost) == 0 || element == NULL || element->known == NULL || element->last_absent == NULL ||
+	    element->last_absent->pair < 0)
 		return false;
 	reads = last_reads(finding->arena, evidence->history);
 	if ((failed = failed_last_read(reads, evidence_node(element->last_absent))) != NULL) {

@@ -43,8 +43,8 @@ refused_kind(const struct evidence *evidence)
 	const struct value *by_f = value_get(value_get(evidence->results, "stats"), "by-f");
 	const char *kind = NULL;
 
-	for (size_t i = 0; by_f != NULL && i + 1 < by_f->count; i += 2) {
-		const char *f = by_f->items[i]->text;
+	for (size_t i = 0; by_f != NULL && by_f->type == VALUE_MAP && i + 1 < by_f->count; i += 2) {
+		const char *f = evidence_name(by_f->items[i]);
 
 		if (verdict_of(by_f->items[i + 1]) == VERDICT_VALID || stats_may_fail(f))
 			continue;

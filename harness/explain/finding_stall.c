@@ -184,12 +184,12 @@ finding_of_never(struct finding *finding, const struct evidence *evidence, bool 
 	const struct value *by_f = value_get(value_get(evidence->results, "stats"), "by-f");
 	struct stall chosen = {0};
 
-	for (size_t i = 0; by_f != NULL && i + 1 < by_f->count; i += 2) {
+	for (size_t i = 0; by_f != NULL && by_f->type == VALUE_MAP && i + 1 < by_f->count; i += 2) {
 		struct stall stall;
 
-		if (verdict_of(by_f->items[i + 1]) != VERDICT_INVALID || stats_may_fail(by_f->items[i]->text))
+		if (verdict_of(by_f->items[i + 1]) != VERDICT_INVALID || stats_may_fail(evidence_name(by_f->items[i])))
 			continue;
-		stall = find_stall(evidence->history, NULL, by_f->items[i]->text, INT64_MAX);
+		stall = find_stall(evidence->history, NULL, evidence_name(by_f->items[i]), INT64_MAX);
 		/* Reads are rightly refused for ever if writes do not work. */
 		if (stall.count > 0 && counts(stall.last) &&
 		    (chosen.count == 0 ||

@@ -281,13 +281,13 @@ shortest(const struct value *anomalies, const char **name)
 
 		for (size_t k = 0; k < (value_is_sequence(found) ? found->count : 1); k++) {
 			const struct value *one = value_is_sequence(found) ? found->items[k] : found;
-			size_t length = length_of(anomalies->items[i]->text, one);
+			size_t length = length_of(evidence_name(anomalies->items[i]), one);
 
 			if (length >= least)
 				continue;
 			least = length;
 			best = one;
-			*name = anomalies->items[i]->text;
+			*name = evidence_name(anomalies->items[i]);
 		}
 	}
 	return best;

@@ -143,8 +143,11 @@ stored_run_free(struct stored_run *run)
 struct evidence
 stored_run_evidence(const struct stored_run *run)
 {
+	static struct op none[1];
+	static const struct history empty = {.ops = none}; /* loops add the count to `ops`, which must not be NULL */
+
 	return (struct evidence){.explainer = &run->workload->checker.explain,
-	    .history = &run->history,
+	    .history = run->history.count > 0 ? &run->history : &empty,
 	    .results = run->results,
 	    .refusals = run->workload->liveness.answers};
 }
