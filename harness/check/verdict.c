@@ -140,7 +140,7 @@ check_text(struct arena *arena, const struct value *value)
 static bool
 is_only(const struct value *list, const char *name)
 {
-	return list != NULL && list->count == 1 && value_is_keyword(list->items[0], name);
+	return value_is_sequence(list) && list->count == 1 && value_is_keyword(list->items[0], name);
 }
 
 bool
