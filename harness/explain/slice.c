@@ -1,5 +1,4 @@
-/* Takes the cheapest row until there are enough. Each other row is then folded into one that it repeats, or left out.
- */
+/* Takes the cheapest row until there are enough. Any other row is folded into one that it repeats, or left out. */
 #include "slice.h"
 
 #include <sys/param.h>
@@ -14,6 +13,7 @@ struct choosing {
 	const struct fold *folds;
 	int64_t *distances;
 	bool *is_shown, *is_witness;
+	bool *is_origin; /* the witnesses, and the rows that the cause names */
 	size_t count;
 	struct number_map all_kinds, kinds; /* how many different rows of each kind there are, and are shown */
 };
@@ -63,6 +63,17 @@ cost_of(struct choosing *c, size_t row)
 	       (fold->has_subject || (m != NULL && (m->untrue || m->copies > 1)) ? 1 : DETOUR) * (is_dull ? DETOUR : 1);
 }
 
+/* Whether a node sent the row's message for a client's read that neither finding nor cause names. */
+static bool
+serves_other_read(const struct choosing *c, size_t row)
+{
+	const struct trace_message *m = c->t->rows[row].message,
+				   *cause = m != NULL ? trace_cause(c->t->trace, m) : NULL;
+
+	return cause != NULL && trace_is_client(c->t->trace, cause->src) && strcmp(cause->type, "read") == 0 &&
+	       !c->is_origin[transcript_entry(c->t, cause)->row];
+}
+
 /* Returns 0 if no row is left. The end of a fault needs no row, since its start can name the time. */
 static size_t
 cheapest(struct choosing *c)
@@ -73,7 +84,7 @@ cheapest(struct choosing *c)
 	for (size_t row = 1; row <= c->t->count; row++) {
 		if (c->is_shown[row] || c->distances[row] >= MIN(least, DISTANCE_FAR) ||
 		    is_mere_repeat(&c->folds[row]) || c->t->rows[row].kind == TRANSCRIPT_HEALING ||
-		    cost_of(c, row) >= least)
+		    serves_other_read(c, row) || cost_of(c, row) >= least)
 			continue;
 		least = cost_of(c, row);
 		best = row;
@@ -249,7 +260,8 @@ slice_make(struct arena *arena, const struct transcript *t, const struct finding
 		for (size_t i = 0; i < MIN(cause->operations.count, CAUSE_ROWS_NAMED); i++)
 			show(&c, cause->operations.rows[i]);
 	}
-	c.distances = distance_of_rows(arena, t, finding, c.folds, c.is_witness, c.is_shown);
+	c.is_origin = memcpy(arena_alloc(arena, t->count + 1), c.is_shown, t->count + 1);
+	c.distances = distance_of_rows(arena, t, finding, c.folds, c.is_witness, c.is_origin);
 	choose(&c, whole);
 	number_map_free(&c.kinds);
 	number_map_free(&c.all_kinds);

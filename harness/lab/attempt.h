@@ -21,7 +21,7 @@
 /* One for each kind of task: attempt_node.c, attempt_break.c and attempt_judge.c. */
 typedef const char *attempt_fn(const struct submission *, const struct stage *);
 attempt_fn attempt_build, attempt_repair, attempt_break, attempt_judge;
-/* Minimises the submission's failed run, which is of this stage, and prints its finding with the cause. */
+/* Minimises the submission's failed run, which is of this stage, and prints its explanation. */
 attempt_fn attempt_cause;
 
 /* ---- attempt_program.c ---- */

@@ -239,13 +239,9 @@ def maelstrom_store(folder):
 
 def lab_output(output):
     path = re.search(r"^Replay .* --replay (\S+)", output, re.M)
-    if path and "minimised/latest/report.html" in output:
-        folder = f"{os.path.dirname(path[1])}/minimised/latest"
-        explanation = rows.check_stored(output, folder)
-        # A lab's budget goes by the clock, so on a busy machine it may end before the first experiment.
-        if explanation.data.get("cause", {}).get("without") or "The time ran out" not in explanation.screen.cause:
-            check_explanation(output, folder, Scenario(path[1]))
-    else:  # a budget was missed, too little has succeeded, or there was no time to repeat the run
+    if path:
+        check_explanation(output, f"{os.path.dirname(path[1])}/minimised/latest", Scenario(path[1]))
+    else:  # a budget was missed, or too little has succeeded
         assert not re.search("It (needs the|needs faults|fails without)", output), output
         folder = re.search(r"^Diagram +(.*)/report.html", output, re.M)
         if folder and os.path.exists(f"{folder[1]}/explanation.json"):

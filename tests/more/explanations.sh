@@ -158,7 +158,7 @@ op 0.2 1 read [0 nil]
 EOF
 replays lin-kv denies-write '--node-count 1 --concurrency 2' 'Only refused operations had tried to write 4' \
 	'n0 write {key: 0, value: 4} error {code: 11}' 'lin-kv write {key: 0, value: 4} write_ok' \
-	'!but the key held' <<EOF
+	'!should have held' <<EOF
 op 0 0 write [0 1]
 op 0.1 0 write [0 4]
 op 0.2 0 cas [0 [4 3]]
@@ -242,7 +242,7 @@ op 2 0 write [0 4]
 op 2.1 0 read [0 nil]
 EOF
 replays lin-kv denies-write '--node-count 1 --concurrency 2' 'Only refused operations had tried to write 4' \
-	'value: 4} error {code: 11}' 'from: 4, to: 4} cas_ok' '!but the key held' <<EOF
+	'value: 4} error {code: 11}' 'from: 4, to: 4} cas_ok' '!should have held' <<EOF
 op 0 0 write [0 1]
 op 0.1 0 write [0 4]
 op 0.2 0 cas [0 [4 4]]
@@ -629,7 +629,7 @@ restarts() {
 
 restarts ids-ignore-old-numbers --store "$scratch/ignored"
 check 'a retry that is ignored' reports 'A node fails the liveness check' 'n1 -> n0 note {number: 2} noted {number: 2, ok: true}' \
-	'n1 restarts' 'n1 -> n0 note {number: 1} no direct reply' '12 times until 6.527 s' '!ok: false'
+	'n1 restarts' 'n1 -> n0 note {number: 1} no direct reply' '12 times until 6.527 s' '!ok: false' '!of the run'
 check 'what its receiver has logged' reports 'A node fails the liveness check' 'number 1 is outdated'
 check 'the few operations before the stall' reports 'n1 generate generate_ok {id: "c6-1"}'
 check 'the time of a restart that follows the main phase' reports '1.000 s n1 restarts'

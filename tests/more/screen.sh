@@ -9,8 +9,9 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/labs/lib.sh
 about='screen: '
 root=$PWD nodes=$(dirname "$eddy") escape=$(printf '\033')
-rows_max=28  # a small run whole, and witnesses that repeat a row
-lines_max=24 # around the rows
+lines_max=28  # unless tall-screens lists the check
+rows_max=28   # a small run whole, and witnesses that repeat a row
+around_max=24 # lines around the rows
 cd "$scratch" || exit 1
 export NO_COLOR=1 TERM=xterm
 
@@ -29,8 +30,10 @@ shows() {
 }
 
 is_one_screen() {
-	[ "$(rows shown | wc -l)" -le $rows_max ] && [ -n "$(rows shown)" ] &&
-		[ "$(grep -c -v -E '^[> ] +[0-9]|^ {20}' shown)" -le $lines_max ] &&
+	own_max=$(sed -n "s/^\([0-9]*\) $check_name\$/\1/p" "$root/tests/more/tall-screens")
+	[ "$(wc -l <shown)" -le "${own_max:-$lines_max}" ] &&
+		[ "$(rows shown | wc -l)" -le $rows_max ] && [ -n "$(rows shown)" ] &&
+		[ "$(grep -c -v -E '^[> ] +[0-9]|^ {20}' shown)" -le $around_max ] &&
 		[ "$(grep -c -E '^Diagram ' shown)" -eq 1 ] &&
 		lacks '^  (workload|stats|promised|seen) |^hash |^drawn: ' shown && [ -s "$(next_step Diagram)" ]
 }
@@ -110,6 +113,7 @@ fault 0.384409508 stop kill
 EOF
 check 'a Raft that forgets its vote' one_screen 1 sim --replay two-votes
 check 'shows both votes' test "$(rows shown | grep -c 'n[01]->n2request_vote.*}vote{term:1,granted:true}')" -eq 2
+check 'and no request that was passed on' lacks forward shown
 check 'and that the second one needs the kill' says 0 'there the reply is vote .term: 1, granted: false' unwrapped cat shown
 check 'a broadcast takes one row' says 1 ' s  n[0-9] -> n[0-9],n[0-9]' on_terminal sim -w broadcast --node-count 5 \
 	--topology total --time-limit 1 --rate 5 --minimise-budget 0 --cooperative --turn-limit 600 --bin "$root/tests/causes/usual.py" \

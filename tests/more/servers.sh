@@ -18,6 +18,7 @@ check 'its runs repeat' same_hash 2 $etcd $faults --concurrency 2n
 check 'its serializable reads are stale' says 1 '^A read of key .* but the key should have held' \
 	serve $etcd --concurrency 2n --rate 20 --time-limit 10 --nemesis partition --nemesis-interval 2 --clients unique \
 	--seeds 1..10 --minimise-budget 0 -- --serializable
+check 'the stale read waits for no other node' has_line '^> .* read \{key: [0-9]+\} +read_ok \{value: [0-9]+\}$'
 check 'Redis passes without faults' serve $sentinel --time-limit 5
 check 'its runs repeat' same_hash 2 $sentinel $faults
 check 'it loses a write' says 1 'was acknowledged, but is missing at' serve --replay examples/servers/split-brain

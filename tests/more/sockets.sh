@@ -48,6 +48,7 @@ if has python3; then
 	check 'a read may get half a line' says 255 'half a line' sim $tcp --minimise=false -- --hasty
 	check 'a kill loses what was not passed on' says 1 'minimised .* 1 of [0-9]* faults' \
 		sim $tcp --nemesis kill --rate 20 --seeds 1..10
+	check 'nothing is concluded from the bytes' expect 1 grep 'never reached\|no message of' "$said"
 	check 'the finding needs only the history' has_line '^Value .* was acknowledged, but is missing at'
 
 	counting='-w echo --bin tests/vtime/in_order.py --rate 50 --time-limit 5 --latency-dist exponential'
