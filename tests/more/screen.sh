@@ -68,8 +68,10 @@ once='-w broadcast --node broken:broadcast-once --node-count 3 --time-limit 5 --
 	check 'a store of your own' replays 1 sim $once --store 'my store'
 	check 'has the whole run, too' test -s 'my store/latest/report.html'
 	check 'a search' replays 1 sim --replay "$root/tests/explore/lin-kv-forgets"
-	check 'a real run' one_screen 1 test -w echo --bin "$nodes/../broken/echo-wrong" --node-count 1 --time-limit 1 --rate 200
-	check 'a crash' one_screen 255 test -w echo --bin "$nodes/../broken/echo-crashes" --node-count 1 --time-limit 5 --rate 50
+	check 'a real run' one_screen 1 test -w echo --bin "$nodes/../broken/echo-wrong" --seed 1 \
+		--node-count 1 --time-limit 1 --rate 200
+	check 'a crash' one_screen 255 test -w echo --bin "$nodes/../broken/echo-crashes" --seed 1 \
+		--node-count 1 --time-limit 5 --rate 50
 
 	check '-v' shows 1 sim $once -v
 	check 'has the whole report' in_full
