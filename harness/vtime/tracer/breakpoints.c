@@ -64,6 +64,8 @@ breakpoints_next_instruction(const struct thread *t)
 	const uint8_t *at = code;
 
 	thread_read(t, next.address, code, sizeof(code));
+	if (observer != NULL)
+		observer->hide(t, next.address, code, sizeof(code));
 	at += *at == PREFIX_WORD;
 	at += (*at & 0xf0) == PREFIX_REX;
 	if (at[0] == PREFIX_LOCK || ((at[0] & ~1) == EXCHANGE && at[1] >> 6 != 3))

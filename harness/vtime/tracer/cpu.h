@@ -41,6 +41,7 @@ enum {
 enum cpu_register {
 	CPU_PC,
 	CPU_STACK,
+	CPU_FRAME,
 	CPU_NUMBER, /* of the system call that the next instruction makes */
 	CPU_RESULT,
 	CPU_ARGUMENT, /* the first of six */
@@ -86,6 +87,8 @@ extern const struct cpu {
 	uint32_t audit_arch;                  /* as a seccomp filter sees it */
 	size_t offsets[CPU_REGISTERS];        /* in struct user_regs_struct */
 	struct cpu_instruction call;          /* makes a system call */
+	struct cpu_instruction trap;          /* a breakpoint */
+	size_t trap_advance;                  /* how far behind its address a thread stops */
 	int clear_tid_argument;               /* of clone(2) */
 	uint64_t jump_reach;                  /* of cpu_jump(), in bytes */
 	const char *code, *code_end;          /* works at PAGES_VDSO (shim.h) */
@@ -97,6 +100,8 @@ extern const struct cpu {
 bool cpu_load(pid_t, struct user_regs_struct *, long *call);
 /* Writes them. With the call -1 the kernel skips the one that the thread is in, and never restarts it. */
 void cpu_store(pid_t, const struct user_regs_struct *, long call);
+/* Puts a thread back on the instruction at which it has met `trap`. A debug register does not stop it there again. */
+void cpu_rewind_trap(struct user_regs_struct *);
 /* Returns code for the beginning of a function that jumps so many bytes from there. */
 struct cpu_instruction cpu_jump(int64_t distance);
 /*

@@ -66,8 +66,9 @@ static const struct cpu_function functions[] = {
 const struct cpu cpu = {
     .name = "aarch64",
     .audit_arch = AUDIT_ARCH_AARCH64,
-    .offsets = {AT(pc), AT(sp), X(8), X(0), X(0), X(1), X(2), X(3), X(4), X(5)},
+    .offsets = {AT(pc), AT(sp), AT(regs[29]), X(8), X(0), X(0), X(1), X(2), X(3), X(4), X(5)},
     .call = {SVC, LENGTH},
+    .trap = {0xd4200000, 4}, /* brk #0 */
     .clear_tid_argument = 4,
     .jump_reach = (1 << 27) - 2 * LENGTH,
     .code = vdso_code,
@@ -103,6 +104,12 @@ cpu_store(pid_t tid, const struct user_regs_struct *regs, long call)
 
 	transfer(PTRACE_SETREGSET, tid, NT_PRSTATUS, &copy, sizeof(copy));
 	transfer(PTRACE_SETREGSET, tid, NT_ARM_SYSTEM_CALL, &number, sizeof(number));
+}
+
+void
+cpu_rewind_trap(struct user_regs_struct *regs)
+{
+	(void)regs;
 }
 
 struct cpu_instruction

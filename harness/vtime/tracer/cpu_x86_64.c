@@ -7,6 +7,7 @@
 #define CODE_SEGMENT_64 0x33
 #define JUMP            0xe9 /* and four bytes of distance from its end */
 #define JUMP_LENGTH     5
+#define RESUME_FLAG     0x10000
 #define RDTSC           0x310f
 #define RDTSCP          0xf9010f
 
@@ -58,8 +59,10 @@ static const struct cpu_function functions[] = {
 const struct cpu cpu = {
     .name = "x86_64",
     .audit_arch = AUDIT_ARCH_X86_64,
-    .offsets = {AT(rip), AT(rsp), AT(rax), AT(rax), AT(rdi), AT(rsi), AT(rdx), AT(r10), AT(r8), AT(r9)},
+    .offsets = {AT(rip), AT(rsp), AT(rbp), AT(rax), AT(rax), AT(rdi), AT(rsi), AT(rdx), AT(r10), AT(r8), AT(r9)},
     .call = {0x050f, 2}, /* syscall */
+    .trap = {0xcc, 1},   /* int3 */
+    .trap_advance = 1,
     .clear_tid_argument = 3,
     .jump_reach = INT32_MAX - JUMP_LENGTH,
     .code = vdso_code,
@@ -83,6 +86,13 @@ cpu_store(pid_t tid, const struct user_regs_struct *regs, long call)
 
 	changed.orig_rax = (uint64_t)call;
 	thread_ptrace(PTRACE_SETREGS, tid, 0, (uintptr_t)&changed);
+}
+
+void
+cpu_rewind_trap(struct user_regs_struct *regs)
+{
+	regs->rip -= cpu.trap_advance;
+	regs->eflags |= RESUME_FLAG;
 }
 
 struct cpu_instruction

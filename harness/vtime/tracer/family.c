@@ -103,6 +103,8 @@ family_executed(struct thread *t)
 		thread_refuse(t, "it is a 32-bit program");
 	else if (!start_program(t))
 		thread_refuse(t, "it is a program whose memory eddy may not change");
+	else if (observer != NULL)
+		observer->executed(t);
 	vclock_update(t->machine);
 }
 

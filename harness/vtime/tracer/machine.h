@@ -29,6 +29,7 @@
 
 #include "cpu.h"
 #include "memory.h"
+#include "observer.h"
 #include "races.h"
 #include "shim.h"
 

@@ -99,15 +99,16 @@ static int
 resume(struct thread *t, int signal)
 {
 	const int request = t->machine->scout != NULL ? PTRACE_SYSCALL : races_resume(t);
+	int (*const run)(struct thread *, int, int) = observer != NULL ? observer->resume : shim_resume;
 	int stop;
 
 	overtime_running(t);
 	streams_resume(t);
 	if (t->calibration.slow_readings > 0)
 		vclock_trap_reading(t);
-	stop = shim_resume(t, request, signal);
+	stop = run(t, request, signal);
 	while (stop == STOP_CALL && calls_intercept(t))
-		stop = shim_resume(t, request, 0);
+		stop = run(t, request, 0);
 	return stop;
 }
 

@@ -192,7 +192,7 @@ shim_consider(struct thread *t)
 	struct shim_site *site;
 
 	if (t->asked.waits || tracee->unpatchable || t->machine->starting || t->machine->scout != NULL ||
-	    has_races(t->machine) || !is_worthwhile(t))
+	    observer != NULL || has_races(t->machine) || !is_worthwhile(t))
 		return;
 	if (tracee->shim == NULL) {
 		tracee->shim = memory_zero(sizeof(*tracee->shim));

@@ -378,7 +378,7 @@ restart(struct place *place, struct machine *m, struct buffer *error)
 	if (place->restart.key != key_of(m->guest))
 		place->scouts = 0;
 	place->restart.key = key_of(m->guest);
-	if (place->restarted && node->index < SNAPSHOTS_MAX && place->scouts < SCOUTS_MAX)
+	if (place->restarted && node->index < SNAPSHOTS_MAX && place->scouts < SCOUTS_MAX && observer == NULL)
 		m->scout = scout_new(place->directory);
 	place->restarted = true;
 	snapshot_end_start(m);

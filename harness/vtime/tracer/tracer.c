@@ -10,6 +10,8 @@
 #include "harness/network/ip/ip.h"
 #include "harness/os/affinity.h"
 
+const struct observer *observer;
+
 static int machines;
 
 /* eddy and its machines never run at the same time. On one processor they hand over to each other much faster. */
@@ -73,6 +75,8 @@ traced_turn(struct guest *guest, const struct buffer *message)
 		buffer_append(&m->streams.input, message->bytes, message->length);
 		buffer_append_char(&m->streams.input, '\n');
 	}
+	if (observer != NULL)
+		observer->turn(m);
 	overtime_begin(guest->node.options->turn_limit_s);
 	if (m->loaded)
 		family_executed(TAILQ_FIRST(&m->threads));
@@ -83,6 +87,8 @@ traced_turn(struct guest *guest, const struct buffer *message)
 static void
 traced_end(struct guest *guest)
 {
+	if (observer != NULL)
+		observer->ending(guest->process);
 	machine_free(guest->process);
 	if (!server_stopped(&guest->server) && !guest->server.died)
 		files_lose(guest);
