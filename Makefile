@@ -123,6 +123,7 @@ node_cflags = -I$(1) $(public:%=-I$(1)/%) -D_GNU_SOURCE $(if $(portable),-I$(1)/
 on_target   = $(subst $(PKG_CONFIG_SYSROOT_DIR),,$(1))
 sanitizers  = $(filter -fsanitize=% --coverage,$(CFLAGS))
 $(BUILD)/obj/harness/compile/node_source.o $(BUILD)/fuzz/obj/harness/compile/node_source.o: $(BUILD)/gen/toolchain.h
+$(BUILD)/obj/harness/compile/recipe_c.o $(BUILD)/fuzz/obj/harness/compile/recipe_c.o: $(BUILD)/gen/toolchain.h
 $(BUILD)/gen/toolchain.h: harness/make/toolchain.sh $(BUILD)/config.mk
 	$(mkdir)
 	@$< '$(NODE_CC)' '$(sanitizers)' '$(call node_cflags,"$$home")' \

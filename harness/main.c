@@ -113,7 +113,7 @@ add_run(struct junit *report, const char *group, const char *name, int status, c
 
 /* Runs `eddy test` or `eddy sim`. A sweep writes its own report for --junit; anything else is one test in it. */
 static int
-run_tests(const struct options *o)
+run_tests(struct options *o)
 {
 	struct junit report = {0};
 	int status;
@@ -122,6 +122,8 @@ run_tests(const struct options *o)
 		return EXIT_ARGUMENTS;
 	if (o->source != NULL)
 		return node_source_simulate(o->source);
+	if ((status = options_build(o)) != 0)
+		return status;
 	if (o->replay != NULL) {
 		status = run_scenario(o->replay, o->beside);
 		add_run(&report, "scenario", o->replay, status, NULL);

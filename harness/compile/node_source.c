@@ -1,33 +1,26 @@
 /*
  * Compiles the node, and links it with a few lines of generated C and eddy's libraries.
- * It is linked and not loaded, because a static eddy cannot load anything. The shell
- * runs the commands, so that $CC and $CFLAGS mean what they mean to make(1).
+ * It is linked and not loaded, because a static eddy cannot load anything.
  */
 #include "node_source.h"
 
 #include <ctype.h>
 #include <errno.h>
-#include <poll.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <toolchain.h> /* generated: the flags that eddy's libraries were built for */
 #include <unistd.h>
 
 #include "harness/exit.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
-#include "harness/os/status_line.h"
 #include "harness/os/version.h"
-#include "harness/shell/shell_words.h"
-
-#define WAIT_MS 5 /* between two looks at a command */
+#include "tool.h"
 
 /* The node's struct program is compiled under this name: eddy may have a node of the same name in it. */
 #define SYMBOL   "program_named_after_the_file"
-#define COMPILER "${CC:-" TOOLCHAIN_CC "} " TOOLCHAIN_SANITIZERS
+#define COMPILER TOOL_CC " " TOOLCHAIN_SANITIZERS
 
 struct build {
 	struct arena arena;
@@ -64,22 +57,6 @@ node_source_begin(void)
 		remove_folder(node_source_folder);
 }
 
-static int __attribute__((format(printf, 2, 3))) fail(int status, const char *fmt, ...);
-
-static int
-fail(int status, const char *fmt, ...)
-{
-	struct buffer text = {0};
-	va_list args;
-
-	va_start(args, fmt);
-	buffer_vprintf(&text, fmt, args);
-	va_end(args);
-	fprintf(stderr, "eddy: %s\n", buffer_string(&text));
-	buffer_free(&text);
-	return status;
-}
-
 /* ---- what must be there ---------------------------------------------------- */
 
 static int
@@ -90,17 +67,17 @@ check_source(struct build *b)
 	char *symbol;
 
 	if (!node_source_is(name))
-		return fail(EXIT_ARGUMENTS, "%s: expected a C file, such as my-node.c", b->source);
+		return tool_fail(EXIT_ARGUMENTS, "%s: expected a C file, such as my-node.c", b->source);
 	if (stat(b->source, &status) == -1 || access(b->source, R_OK) == -1)
-		return fail(EXIT_ARGUMENTS, "%s: %s", b->source, strerror(errno));
+		return tool_fail(EXIT_ARGUMENTS, "%s: %s", b->source, strerror(errno));
 	if (!S_ISREG(status.st_mode))
-		return fail(EXIT_ARGUMENTS, "%s: not a file", b->source);
+		return tool_fail(EXIT_ARGUMENTS, "%s: not a file", b->source);
 	b->symbol = symbol = arena_printf(&b->arena, "%.*s_program", (int)strlen(name) - 2, name);
 	for (char *c = symbol; *c != '\0'; c++) {
 		if (*c == '-')
 			*c = '_';
 		if (*c != '_' && !isalpha((unsigned char)*c) && (c == symbol || !isdigit((unsigned char)*c)))
-			return fail(EXIT_ARGUMENTS,
+			return tool_fail(EXIT_ARGUMENTS,
 			    "%s: the file's name becomes a name in C: use a letter, then letters, digits, - and _",
 			    b->source);
 	}
@@ -115,7 +92,7 @@ check_home(struct build *b)
 
 	for (size_t i = 0; i < sizeof(needed) / sizeof(*needed); i++)
 		if (access(needed[i], R_OK) == -1)
-			return fail(EXIT_CRASH,
+			return tool_fail(EXIT_CRASH,
 			    "cannot build %s without %s: install the package libeddy-node-dev, or all with `make "
 			    "install`",
 			    b->source, needed[i]);
@@ -130,7 +107,8 @@ make_folder(struct build *b)
 	if (tmp == NULL || tmp[0] == '\0')
 		tmp = "/tmp";
 	b->folder = mkdtemp(arena_printf(&b->arena, "%s/eddy-build.XXXXXX", tmp));
-	return b->folder != NULL ? 0 : fail(EXIT_CRASH, "%s: %s; set TMPDIR to another folder", tmp, strerror(errno));
+	return b->folder != NULL ? 0
+				 : tool_fail(EXIT_CRASH, "%s: %s; set TMPDIR to another folder", tmp, strerror(errno));
 }
 
 /* ---- the generated C ------------------------------------------------------- */
@@ -151,9 +129,9 @@ write_glue(struct build *b)
 	FILE *out = fopen(path, "w");
 
 	if (out == NULL)
-		return fail(EXIT_CRASH, "%s: %s", path, strerror(errno));
+		return tool_fail(EXIT_CRASH, "%s: %s", path, strerror(errno));
 	fputs("extern const struct program " SYMBOL ";\n", out);
-	if (b->product == NODE_PROGRAM) {
+	if (b->product != NODE_SIMULATOR) {
 		fputs("int node_main(const struct program *, int, char **);\n"
 		      "int main(int argc, char **argv) { return node_main(&" SYMBOL ", argc, argv); }\n",
 		    out);
@@ -163,71 +141,32 @@ write_glue(struct build *b)
 		define_text(out, "node_source_path", b->source);
 		define_text(out, "node_source_folder", b->output == NULL ? b->folder : NULL);
 	}
-	return fclose(out) == 0 ? 0 : fail(EXIT_CRASH, "%s: %s", path, strerror(errno));
+	return fclose(out) == 0 ? 0 : tool_fail(EXIT_CRASH, "%s: %s", path, strerror(errno));
 }
 
 /* ---- the commands ---------------------------------------------------------- */
 
-/* Quotes a path for the shell, and keeps the compiler from taking it for a flag or a file of flags. */
 static const char *
 quoted(struct build *b, const char *path)
 {
-	struct buffer word = {0};
-	const char *copy;
-
-	shell_words_quote(&word, path);
-	copy = arena_printf(&b->arena, "%s%s", path[0] == '-' || path[0] == '@' ? "./" : "", buffer_string(&word));
-	buffer_free(&word);
-	return copy;
-}
-
-/* As system(3), but the status line goes on. */
-static int
-shell(const char *command)
-{
-	void (*before)(int) = signal(SIGINT, SIG_IGN);
-	pid_t pid = fork(), ended = pid;
-	int status = 0;
-
-	if (pid == 0) {
-		signal(SIGINT, SIG_DFL);
-		execl("/bin/sh", "sh", "-c", command, (char *)NULL);
-		_exit(127);
-	}
-	while (pid != -1 && (ended = waitpid(pid, &status, WNOHANG)) == 0) {
-		status_tick();
-		poll(NULL, 0, WAIT_MS);
-	}
-	signal(SIGINT, before);
-	return ended == -1 ? -1 : status;
+	return tool_quote(&b->arena, path);
 }
 
 /* Runs a command. If it fails, says `problem` of the source. */
 static int
 run(struct build *b, const char *command, const char *problem)
 {
-	int status;
-
-	status_set(STATUS_STEP, "building %s", b->source);
-	status = shell(command);
-	status_clear(STATUS_STEP);
-	if (status == -1)
-		return fail(EXIT_CRASH, "cannot start the compiler: %s", strerror(errno));
-	if (WIFSIGNALED(status) && WTERMSIG(status) == SIGINT)
-		return 128 + SIGINT;
-	if (WIFEXITED(status) && WEXITSTATUS(status) == 127)
-		problem = "needs a C compiler: install gcc or clang, or set CC";
-	return status == 0 ? 0 : fail(EXIT_CRASH, "%s %s", b->source, problem);
+	return tool_run(&(struct tool){.source = b->source, .missing = TOOL_CC_MISSING}, command, problem);
 }
 
 static int
 compile(struct build *b)
 {
 	const char *command = arena_printf(&b->arena,
-	    "home=%s; " COMPILER " -std=gnu11 -O2 -g -Wall -Wextra -Wno-unused-parameter "
+	    "home=%s; " COMPILER " -std=gnu11 %s -Wall -Wextra -Wno-unused-parameter "
 	    "%s -D%s=" SYMBOL " $CFLAGS -c -o %s/node.o %s",
-	    quoted(b, home_path(HOME_HEADERS)), TOOLCHAIN_CFLAGS, b->symbol, quoted(b, b->folder),
-	    quoted(b, b->source));
+	    quoted(b, home_path(HOME_HEADERS)), b->product == NODE_PROGRAM ? "-O2 -g" : TOOL_CC_DEBUG, TOOLCHAIN_CFLAGS,
+	    b->symbol, quoted(b, b->folder), quoted(b, b->source));
 
 	return run(b, command, "does not compile");
 }
@@ -274,16 +213,18 @@ output_path(struct build *b)
 
 /*
  * On macOS debug information stays in node.o, which is removed. With -g the compiler saves it in OUTPUT.dSYM, since the
- * command also has a source. A temporary simulator must leave no such folder.
+ * command also has a source. A temporary simulator must leave no such folder. The name of the temporary folder stays
+ * out of the program, so that each build gives the same bytes.
  */
 static int
 link_all(struct build *b)
 {
 	const char *folder = quoted(b, b->folder);
 	const char *harness = b->product == NODE_SIMULATOR ? quoted(b, home_path(HOME_HARNESS_LIBRARY)) : "";
-	const char *command = arena_printf(&b->arena, COMPILER " %s -o %s %s/glue.c %s/node.o $LDFLAGS %s %s %s",
-	    b->output != NULL ? "-g $CFLAGS" : "$CFLAGS -g0", quoted(b, output_path(b)), folder, folder, harness,
-	    quoted(b, home_path(HOME_NODE_LIBRARY)), TOOLCHAIN_LIBS);
+	const char *command =
+	    arena_printf(&b->arena, COMPILER " %s -fdebug-prefix-map=%s=. -o %s %s/glue.c %s/node.o $LDFLAGS %s %s %s",
+		b->output != NULL ? "-g $CFLAGS" : "$CFLAGS -g0", folder, quoted(b, output_path(b)), folder, folder,
+		harness, quoted(b, home_path(HOME_NODE_LIBRARY)), TOOLCHAIN_LIBS);
 
 	return run(b, command, "does not link");
 }
@@ -297,15 +238,14 @@ build(struct build *b)
 	    check_source, check_home, make_folder, compile, export_program, refuse_globals, write_glue, link_all};
 	int status = 0;
 
-	fflush(NULL);
-	signal(SIGCHLD, SIG_DFL); /* if it were ignored, exit statuses would be lost */
 	for (size_t i = 0; status == 0 && i < sizeof(steps) / sizeof(*steps); i++)
 		status = steps[i](b);
 	if (status == 0 && b->output == NULL) {
 		const char *path = output_path(b);
 
 		execv(path, os_arguments);
-		status = fail(EXIT_CRASH, "%s: %s; set TMPDIR to a folder that allows programs", path, strerror(errno));
+		status =
+		    tool_fail(EXIT_CRASH, "%s: %s; set TMPDIR to a folder that allows programs", path, strerror(errno));
 	}
 	if (b->folder != NULL)
 		remove_folder(b->folder);
@@ -323,6 +263,7 @@ int
 node_source_simulate(const char *source)
 {
 	if (node_source_path != NULL)
-		return fail(EXIT_ARGUMENTS, "this eddy was built for --node %s, not for %s", node_source_path, source);
+		return tool_fail(
+		    EXIT_ARGUMENTS, "this eddy was built for --node %s, not for %s", node_source_path, source);
 	return build(&(struct build){.source = source, .product = NODE_SIMULATOR});
 }

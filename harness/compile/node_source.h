@@ -9,8 +9,9 @@
 #include "node.h"
 
 enum node_product {
-	NODE_PROGRAM,   /* for `eddy test --bin` and Maelstrom */
-	NODE_SIMULATOR, /* an eddy whose `sim --node SOURCE` compiles nothing, if SOURCE is spelled as it was here */
+	NODE_PROGRAM,       /* for `eddy test --bin` and Maelstrom */
+	NODE_DEBUG_PROGRAM, /* the same, but optimised only as far as a debugger can follow */
+	NODE_SIMULATOR,     /* an eddy whose `sim --node SOURCE` compiles nothing, if SOURCE is spelled as here */
 };
 
 /* Returns whether a node's name is that of a C file. */

@@ -2,6 +2,7 @@
 #include "traceback.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "harness/value/excerpt.h"
@@ -17,6 +18,7 @@ struct picking {
 	struct arena *arena;
 	char **lines; /* and "" behind the last */
 	int count, picked;
+	traceback_reader *read; /* NULL: source lines are not shown */
 	struct traceback result;
 };
 
@@ -202,6 +204,83 @@ pick_stacks(struct picking *p, int first)
 	}
 }
 
+/* ---- data races: two accesses, each with a stack -------------------------------------------- */
+
+struct frame {
+	const char *function, *file;
+	long line; /* 0: it is unknown */
+};
+
+static bool
+begins_race(const char *line)
+{
+	return begins(line, WORDS("WARNING: DATA RACE", "WARNING: ThreadSanitizer: data race"));
+}
+
+/* Reads Go's "main.add()" and "/n/main.go:4 +0x5", or ThreadSanitizer's "#0 add /n/main.c:4 (node+0x5)". */
+static struct frame
+read_frame(const struct picking *p, int i)
+{
+	char *function = arena_printf(p->arena, "%s", unindented(p->lines[i])), *place;
+	const char *file;
+
+	if (is_go_frame(p, i)) {
+		place = arena_printf(p->arena, "%s", unindented(p->lines[i + 1]));
+	} else {
+		if ((place = strstr(function, " (")) != NULL)
+			*place = '\0';
+		if ((place = strstr(function, " /")) == NULL && (place = strrchr(function, ' ')) == NULL)
+			return (struct frame){0};
+		*place++ = '\0';
+	}
+	file = strsep(&place, ":");
+	return (struct frame){.function = function, .file = file, .line = place != NULL ? strtol(place, NULL, 10) : 0};
+}
+
+/* Go has its own package sort in .../go.../src/sort/, and downloaded ones in .../pkg/mod/. */
+static bool
+is_own_frame(struct arena *arena, const struct frame *frame)
+{
+	const char *go, *package;
+
+	if (frame->line <= 0 || is_library(frame->function) || is_library(frame->file) ||
+	    contains(frame->file, WORDS("/pkg/mod/", "/usr/include/")))
+		return false;
+	go = strstr(frame->file, "/go");
+	package = arena_printf(arena, "/src/%.*s/", (int)strcspn(frame->function, "."), frame->function);
+	return go == NULL || strstr(go, package) == NULL;
+}
+
+/* Picks an access and the user's frames, or else its innermost one. Returns the index of the line behind its stack. */
+static int
+pick_access(struct picking *p, int first)
+{
+	int i = first + 1, frames = 0;
+
+	pick(p, unindented(p->lines[first]));
+	for (; i < p->count && !is_blank(p->lines[i]); i += 1 + is_go_frame(p, i)) {
+		const struct frame frame = read_frame(p, i);
+		const char *code;
+
+		if (!is_own_frame(p->arena, &frame) || frames++ >= FRAMES)
+			continue;
+		pick(p, arena_printf(p->arena, "  %s  %s:%ld", frame.function, frame.file, frame.line));
+		if (frames == 1 && p->read != NULL && (code = p->read(p->arena, frame.file, frame.line)) != NULL)
+			pick(p, arena_printf(p->arena, "      %s", unindented(code)));
+	}
+	if (frames == 0 && i > first + 1)
+		pick(p, p->lines[first + 1]);
+	return i;
+}
+
+static void
+pick_race(struct picking *p, int first)
+{
+	pick(p, p->lines[first]);
+	for (int i = first + 1, accesses = 0; accesses < 2 && i < p->count; accesses++)
+		i = pick_access(p, i) + 1;
+}
+
 /* ---- all of it --------------------------------------------------------------------------- */
 
 static void
@@ -235,7 +314,13 @@ split(struct picking *p, const char *text)
 struct traceback
 traceback_find(struct arena *arena, const char *text)
 {
-	struct picking p = {.arena = arena};
+	return traceback_find_with_source(arena, text, NULL);
+}
+
+struct traceback
+traceback_find_with_source(struct arena *arena, const char *text, traceback_reader *read)
+{
+	struct picking p = {.arena = arena, .read = read};
 	int python = NONE, report = NONE, stack = NONE;
 
 	split(&p, text);
@@ -251,6 +336,8 @@ traceback_find(struct arena *arena, const char *text)
 	p.result.recognised = python != NONE || report != NONE || stack != NONE;
 	if (python != NONE)
 		pick_last(&p, pick_python(&p, python), 1);
+	else if (report != NONE && begins_race(p.lines[report]))
+		pick_race(&p, report);
 	else if (p.result.recognised)
 		pick_stacks(&p, report != NONE ? report : stack);
 	else

@@ -17,6 +17,12 @@ struct traceback {
  * the arena.
  */
 struct traceback traceback_find(struct arena *, const char *text);
+
+/* Returns a line of a file, counted from 1, or NULL. The node has chosen both, so neither can be trusted. */
+typedef const char *traceback_reader(struct arena *, const char *file, long line);
+/* As traceback_find(), but each access of a data race also gets the source line of the user's innermost frame. */
+struct traceback traceback_find_with_source(struct arena *, const char *text, traceback_reader *);
+
 /* Returns whether a line only logs a message: "2020/01/01 00:00:00 Received {c1 n0 {...}}". */
 bool traceback_logs_message(struct arena *, const char *line);
 

@@ -61,6 +61,7 @@ static const char glomers_usage[] =
     "Tests a program in any language on Fly.io's Gossip Glomers, " TRACK_PAGES "\n"
     "\n"
     "  $ eddy glomers 3c ./my-node         one challenge, and further tests if it is passed\n"
+    "  $ eddy glomers 3c .                 the same from source: Go, a Cargo project, or a C file\n"
     "  $ eddy glomers 3 python3 node.py    3a to 3e, a line for each\n"
     "  $ eddy glomers ./my-node            all challenges whose requests the program answers\n"
     "\n"

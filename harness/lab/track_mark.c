@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +14,7 @@
 #include "folder.h"
 #include "harness/check/check.h"
 #include "harness/cluster/process/program_file.h"
+#include "harness/compile/bin_source.h"
 #include "harness/exit.h"
 #include "harness/report/junit.h"
 #include "harness/report/screen.h"
@@ -228,6 +230,26 @@ print_search(const struct marking *m, const struct trial *trial, const struct tr
 	return found;
 }
 
+/* Returns whether a search is for this program. One with --race-detector needs a build of its own. */
+static bool
+prepare_search(const struct entrant *e, const struct trial *trial)
+{
+	char *const *flag = trial->run->flags;
+	int status;
+
+	while (*flag != NULL && strcmp(*flag, "--race-detector") != 0)
+		flag++;
+	if (*flag == NULL)
+		return true;
+	if (!bin_source_has_race_detector(e->bin))
+		return false;
+	if ((status = bin_source_build(e->bin, BIN_RACE_DETECTOR, !e->submission->verbose)) == 128 + SIGINT)
+		exit(status);
+	if (status != 0)
+		printf("  %s: skipped, since `go build -race` fails here; -v shows why\n", trial->title);
+	return status == 0;
+}
+
 /*
  * Searches end with the first that finds something: the next would most likely find the same. Each uses all jobs.
  * Returns the folder of that search, or NULL.
@@ -240,12 +262,14 @@ search(const struct marking *m, const struct challenge *challenge, const struct 
 		return NULL;
 	}
 	puts("\nFurther tests (they do not affect the result):");
-	for (int i = 0; i < challenge->search_count; i++) {
+	for (int i = 0, done = 0; i < challenge->search_count; i++) {
 		const struct trial *trial = &challenge->searches[i];
 		struct track_run run;
 
+		if (!prepare_search(m->entrant, trial))
+			continue;
 		fflush(stdout);
-		run = track_run_search(m->entrant, trial->run, folder_for(m, challenge, "search", i));
+		run = track_run_search(m->entrant, trial->run, folder_for(m, challenge, "search", done++));
 		if (print_search(m, trial, &run)) {
 			print_failure(m, &run);
 			printf("\nChallenge %s is passed, but a further test has found the failure above.\n",
@@ -441,7 +465,8 @@ static const char *
 check_program(const struct entrant *e)
 {
 	struct buffer error = {0};
-	char *path = program_find(e->bin, &error);
+	const char *built = bin_source_program(e->bin, BIN_PLAIN);
+	char *path = program_find(built != NULL ? built : e->bin, &error);
 	const char *why = NULL;
 
 	if (path == NULL)
@@ -480,10 +505,13 @@ track_mark(const struct entrant *e, const char *stage)
 	const struct challenge *chosen[TRACK_CHALLENGES_MAX + 1] = {0};
 	const struct track *track = track_load(m.arena);
 	bool passed = false;
+	int status;
 
 	m.track = track;
 	if (stage != NULL)
 		choose_named(m.arena, track, stage, chosen);
+	if ((status = bin_source_build(e->bin, BIN_PLAIN, false)) != 0)
+		return status;
 	m.not_simulated = check_program(e);
 	m.out = create_out(e->submission);
 	if (stage == NULL && !choose_known(&m, track, m.not_simulated, chosen) && m.not_simulated == NULL)

@@ -81,6 +81,7 @@ look_languages() {
 	have node || need Node.js nodejs nodejs node
 	have go || need Go golang-go golang go
 	have rustc || need Rust rustc rust rust
+	have cargo || need Cargo cargo cargo rust
 	have javac || need Java default-jdk-headless java-devel openjdk
 	have escript || need Erlang erlang-base erlang erlang
 }

@@ -116,7 +116,9 @@ put_program(const struct options *o, struct buffer *line)
 		put_text(line, "node", o->test.program_name);
 		return;
 	}
-	put_text(line, "bin", node->bin);
+	put_text(line, "bin", options_bin(o));
+	if (o->race_detector)
+		buffer_append_string(line, " --race-detector");
 	if (node->cooperative)
 		buffer_append_string(line, " --cooperative");
 	if (node->no_files)

@@ -11,6 +11,7 @@
 
 #include "flags.h"
 #include "harness/cluster/process/program_file.h"
+#include "harness/compile/bin_source.h"
 #include "harness/compile/node_source.h"
 #include "harness/os/home.h"
 #include "harness/outside/outside.h"
@@ -300,6 +301,27 @@ finish_tracing(struct parsing *p)
 	return true;
 }
 
+static enum bin_variant
+variant_of(const struct options *o)
+{
+	return o->race_detector ? BIN_RACE_DETECTOR : BIN_PLAIN;
+}
+
+/* Puts the program in place of its source, if it has been built. It is named after the source, even if that is ".". */
+static void
+use_built_program(struct options *o)
+{
+	const char *source = options_bin(o), *program = bin_source_program(source, variant_of(o));
+	char *path;
+
+	if (program == NULL || (path = realpath(source, NULL)) == NULL)
+		return;
+	o->bin_source = source;
+	o->test.cluster.node.bin = program;
+	o->test.program_name = arena_printf(&o->arena, "%s", strrchr(path, '/') + 1);
+	free(path);
+}
+
 static bool
 finish_program(struct parsing *p)
 {
@@ -324,6 +346,7 @@ finish_program(struct parsing *p)
 	slash = strrchr(o->test.cluster.node.bin, '/');
 	o->test.program_name = slash != NULL ? slash + 1 : o->test.cluster.node.bin;
 	finish_script(o);
+	use_built_program(o);
 	return true;
 }
 
@@ -448,6 +471,24 @@ options_parse(struct options *o, enum command command, int argc, char *argv[], s
 	if (o->test.check.anomalies != NULL && o->test.check.consistency_models == models)
 		o->test.check.consistency_models = models + 1; /* none */
 	return finish(&p) ? PARSE_OK : PARSE_BAD;
+}
+
+int
+options_build(struct options *o)
+{
+	int status;
+
+	if (options_bin(o) == NULL || o->test.cluster.node.program != NULL || o->source != NULL || o->replay != NULL)
+		return 0;
+	status = bin_source_build(options_bin(o), variant_of(o), false);
+	use_built_program(o);
+	return status;
+}
+
+const char *
+options_bin(const struct options *o)
+{
+	return o->bin_source != NULL ? o->bin_source : o->test.cluster.node.bin;
 }
 
 bool

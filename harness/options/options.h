@@ -47,6 +47,8 @@ struct options {
 	struct test_options test;
 	const char *const *given; /* the flags that define a run, as they were typed; NULL-terminated */
 	const char *source;       /* the C file of --node, if it has yet to be compiled (node_source.h) */
+	const char *bin_source;   /* --bin as it was typed, if test.cluster.node.bin was built from it; or NULL */
+	bool race_detector;       /* it is built with one */
 	const char *junit;        /* the file for a report in JUnit's XML; NULL: none */
 	double workload_limit_s;  /* for each answer of a workload outside the tree */
 	bool seed_given;
@@ -91,6 +93,15 @@ enum parse { PARSE_OK, PARSE_HELP, PARSE_BAD };
  */
 enum parse options_parse(struct options *, enum command, int argc, char *argv[], struct buffer *text);
 void options_free(struct options *);
+
+/*
+ * Makes test.cluster.node.bin runnable: builds it if --bin has named source, and otherwise does nothing. Returns an
+ * exit status, as bin_source_build() does. One call is enough for a command: all options that this process or its
+ * children parse later get the same program for that source.
+ */
+int options_build(struct options *);
+/* Returns --bin as the user has typed it, which is how commands and scenarios name the program. */
+const char *options_bin(const struct options *);
 
 /* Prints a warning on stderr for each flag among these words that has no effect. They end with NULL, or are NULL. */
 void options_warn_of_unused(const struct options *, char *const *words);

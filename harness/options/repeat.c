@@ -129,7 +129,7 @@ options_repeat(const struct test_options *test, bool sanitized, struct buffer *c
 		return command->length > before;
 	}
 	if (o->command == COMMAND_TEST)
-		put_test(o, test->cluster.node.bin, command);
+		put_test(o, options_bin(o), command);
 	else
 		options_command(o, test->seed, command);
 	return true;

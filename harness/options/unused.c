@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "harness/compile/bin_source.h"
 #include "harness/run/fault.h"
 #include "options.h"
 
@@ -53,6 +54,12 @@ is_process(const struct options *o)
 	return o->test.cluster.node.simulator != NULL;
 }
 
+static bool
+has_race_detector(const struct options *o)
+{
+	return o->bin_source != NULL && bin_source_has_race_detector(o->bin_source);
+}
+
 /* A flag has an effect only if all its rules hold. */
 static const struct rule {
 	const char *flags; /* with a blank before and behind each */
@@ -67,6 +74,7 @@ static const struct rule {
     {" liars ", has_lies, "without --nemesis lie"},
     {" keep-unsynced ", is_traced, "unless the program is traced"},
     {" cooperative no-files ", is_process, "without --bin"},
+    {" race-detector ", has_race_detector, "unless --bin names Go source"},
 };
 
 static void

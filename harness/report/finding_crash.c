@@ -2,10 +2,14 @@
 #include "finding_crash.h"
 
 #include <ctype.h>
+#include <sys/stat.h>
 
 #include "common/runtime/host.h"
 #include "harness/explain/traceback.h"
 #include "harness/explain/transcript.h"
+#include "harness/os/file_read.h"
+
+#define SOURCE_BYTES (1 << 20) /* so much of a source file is read */
 
 /* ---- mishaps ----------------------------------------------------------------------------- */
 
@@ -178,6 +182,35 @@ finding_crash_advice(struct arena *arena, const struct run *run)
 		text[--length] = '\0';
 	text[0] = (char)toupper((unsigned char)text[0]);
 	return length > 0 ? text : NULL;
+}
+
+/* ---- data races -------------------------------------------------------------------------- */
+
+/* Reads only regular files that are named like the source of a language with a race detector. */
+static const char *
+read_source_line(struct arena *arena, const char *file, long number)
+{
+	const char *suffix = strrchr(file, '.'), *line = NULL;
+	struct buffer text = {0};
+	struct stat status;
+	char *rest;
+
+	if (suffix == NULL || strstr(".go .c .h .cc .cpp .hpp .rs ", arena_printf(arena, "%s ", suffix)) == NULL ||
+	    lstat(file, &status) == -1 || !S_ISREG(status.st_mode))
+		return NULL;
+	rest = file_read(&text, file, SOURCE_BYTES) ? arena_copy(arena, buffer_string(&text), text.length) : NULL;
+	buffer_free(&text);
+	while (number-- > 0 && (line = strsep(&rest, "\n")) != NULL)
+		continue;
+	return line;
+}
+
+void
+finding_add_race_source(struct finding *finding, const struct run *run, const struct node_options *node)
+{
+	if (run->mishap.ending.kind == ENDING_RACE && !node->cooperative)
+		finding->printed =
+		    traceback_find_with_source(finding->arena, run->mishap.remains.errors, read_source_line).lines;
 }
 
 /* ---- claims ------------------------------------------------------------------------------ */

@@ -9,6 +9,11 @@
 bool finding_of_crash(struct finding *, const struct run *);
 /* Returns the advice that the run's report has for its mishap, in the arena, or NULL. */
 const char *finding_crash_advice(struct arena *, const struct run *);
+/*
+ * Adds the source lines of both accesses to the finding of a data race. It reads no file for a cooperative node: in a
+ * lab that is a student's program, which may print any path.
+ */
+void finding_add_race_source(struct finding *, const struct run *, const struct node_options *);
 /* Of a claim that is broken. */
 void finding_of_claim(struct finding *, const struct claims *);
 /* An exception may end only one thread. Adds the first one that a node has printed, unless lines are there already. */

@@ -314,7 +314,7 @@ print_failure(const struct run *run, const struct test_options *options, struct 
 		printf("%.*s", (int)run->report.length, run->report.bytes);
 	if (run->results != NULL || (run->crashed && run->mishap.node != NULL))
 		report_explain(run, options, options->quiet && !options->transcript ? NULL : screen);
-	if (run->crashed)
+	if (run->crashed && run->mishap.ending.kind != ENDING_RACE) /* its report lacks the source lines */
 		screen_remove(screen, SCREEN_PRINTED);
 	screen_print_apart(&now);
 	screen_free(&now);

@@ -130,6 +130,7 @@ find_failure(struct explanation *e, const struct run *run, const struct run *log
 		if (finding_of_crash(finding, run) &&
 		    (finding->fact == NULL || run->mishap.ending.kind != ENDING_NO_ANSWER))
 			e->advice = finding_crash_advice(&e->arena, run);
+		finding_add_race_source(finding, run, &options->cluster.node);
 		if (options->cluster.node.no_files && finding->printed != NULL &&
 		    (strcasestr(finding->printed, "permission denied") != NULL ||
 			strcasestr(finding->printed, "file too large") != NULL))

@@ -188,10 +188,8 @@ run_scenario(const char *path, char *const *extra)
 		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
 	else if (scenario.options.source != NULL)
 		status = compile(path, scenario.options.source);
-	else if (scenario.options.explore.wanted)
-		status = search(path, &scenario);
-	else
-		status = run_once(path, extra, &scenario);
+	else if ((status = options_build(&scenario.options)) == 0)
+		status = scenario.options.explore.wanted ? search(path, &scenario) : run_once(path, extra, &scenario);
 	minimise_warn_of_no_file(&scenario.options, status);
 	budget_set_time(0);
 	scenario_free(&scenario);

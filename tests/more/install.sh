@@ -93,7 +93,7 @@ check 'nodes may not share variables' shares
 check 'processes may have them' eddy build globals/echo.c
 check 'no compiler' says 255 'needs a C compiler' env CC=no-such-compiler eddy build echo.c
 check 'no library' says 255 libeddy-node-dev copied_alone
-check 'a C file is no program' says 255 'eddy build' eddy test -w echo --bin echo.c
+check 'a C file is built for --bin' env XDG_CACHE_HOME="$scratch/cache" eddy test -w echo --bin echo.c --time-limit 1
 check 'no temporary file is left' test -z "$(ls -A "$TMPDIR")"
 
 # ---- cases and --junit ------------------------------------------------------

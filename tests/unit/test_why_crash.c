@@ -33,6 +33,15 @@ static const struct {
 	"Caused by: java.io.IOException\n    at N.h(N.java:5)"},
     {"n.rb:3:in `f': no key (KeyError)\n\tfrom n.rb:7:in `<main>'",
 	"n.rb:3:in `f': no key (KeyError)\n    from n.rb:7:in `<main>'"},
+    {"WARNING: DATA RACE\nRead at 0x1 by goroutine 7:\n  sort.Ints()\n      /usr/lib/go/src/sort/sort.go:1 +0x5\n"
+     "  main.read()\n      /go/src/n/main.go:4 +0x5\n\nPrevious write at 0x1 by goroutine 8:\n  a.org/set.Add()\n"
+     "      /go/pkg/mod/a.org/set/set.go:2 +0x1\n\nGoroutine 7 (running) created at:\n  main.main()\n      "
+     "/n/main.go:9",
+	"WARNING: DATA RACE\nRead at 0x1 by goroutine 7:\n  main.read()  /go/src/n/main.go:4\n"
+	"Previous write at 0x1 by goroutine 8:\n  a.org/set.Add()"},
+    {"WARNING: ThreadSanitizer: data race\n  Write by T1:\n    #0 add /n/n.c:4:2 (n+0x5) (BuildId: 1)\n\n"
+     "  Previous read by T2:\n    #0 <null> <null> (libc.so.6+0x1)\n    #1 get n.c:9 (n+0x7)\n:",
+	"WARNING: ThreadSanitizer: data race\nWrite by T1:\n  #0 add  /n/n.c:4\nPrevious read by T2:\n  #1 get  n.c:9"},
     {"1\n2\n3\n4", "2\n3\n4"},
     {"Sent {}\n{\"a\":1}", NULL},
     {"", NULL},

@@ -6,6 +6,7 @@
 
 #define REPORT_LINES    40   /* lines of a report that are shown ... */
 #define REPORT_LINE_MAX 1000 /* ... and bytes of each */
+#define RACE_LINES      300  /* of a data race, whose second access comes behind the whole stack of the first */
 #define REPORT_STALE    1000 /* lines of stderr after which a report is out of date */
 
 const char *
@@ -56,6 +57,12 @@ begins_report(const char *line, size_t length)
 	return false;
 }
 
+static size_t
+lines_kept(const struct crash_report *report)
+{
+	return report->of_race ? RACE_LINES : REPORT_LINES;
+}
+
 /* Go's detector is ThreadSanitizer, too. Both end a report with a line of equals signs. */
 void
 crash_report_take(struct crash_report *report, const char *line, size_t length)
@@ -72,7 +79,7 @@ crash_report_take(struct crash_report *report, const char *line, size_t length)
 		return;
 	}
 	report->whole = report->of_race && begins(line, length, "==================");
-	if (report->lines++ < REPORT_LINES && !report->whole)
+	if (report->lines++ < lines_kept(report) && !report->whole)
 		buffer_printf(
 		    &report->text, "%.*s\n", (int)(length < REPORT_LINE_MAX ? length : REPORT_LINE_MAX), line);
 }

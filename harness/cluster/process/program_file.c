@@ -261,7 +261,6 @@ explain_interpreter(const char *path, const unsigned char *head, size_t length, 
 void
 program_explain(const char *path, int error, struct buffer *text)
 {
-	const char *suffix = strrchr(path, '.');
 	unsigned char head[HEAD + 1];
 	size_t length = read_head(path, head);
 
@@ -272,8 +271,6 @@ program_explain(const char *path, int error, struct buffer *text)
 		explain_interpreter(path, head, length, text);
 	else
 		buffer_printf(text, ": %s", strerror(error));
-	if (suffix != NULL && strcmp(suffix, ".c") == 0)
-		buffer_append_string(text, "; it is C: make a program of it with `eddy build`");
-	else if (error == EACCES && access(path, X_OK) == -1)
+	if (error == EACCES && access(path, X_OK) == -1)
 		buffer_printf(text, "; make it executable: chmod +x %s", path);
 }

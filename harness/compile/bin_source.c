@@ -1,0 +1,153 @@
+/*
+ * Finds the recipe for a source, and remembers what was built. It remembers that in the environment, since workers and
+ * the eddys that `eddy glomers` starts must all run one program, even if the user edits its source meanwhile.
+ */
+#include "bin_source.h"
+
+#include <dirent.h>
+#include <err.h>
+#include <fnmatch.h>
+#include <inttypes.h>
+#include <libgen.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "build_cache.h"
+#include "harness/exit.h"
+#include "harness/os/os.h"
+#include "harness/os/trouble.h"
+#include "harness/value/digest.h"
+#include "recipe.h"
+
+static const struct recipe *const recipes[] = {&recipe_cargo, &recipe_go, &recipe_c, NULL};
+
+/* ---- what is source -------------------------------------------------------- */
+
+static bool
+matches(const char *pattern, const char *name)
+{
+	return pattern != NULL && fnmatch(pattern, name, 0) == 0;
+}
+
+static bool
+fits_folder(const struct recipe *recipe, const char *path)
+{
+	DIR *folder = opendir(path);
+	const struct dirent *entry;
+	bool fits = false;
+
+	if (folder == NULL)
+		return false;
+	while (!fits && (entry = readdir(folder)) != NULL)
+		fits = matches(recipe->manifest, entry->d_name) ||
+		       (recipe->builds_folders && matches(recipe->files, entry->d_name));
+	closedir(folder);
+	return fits;
+}
+
+static bool
+is_file(const char *path)
+{
+	struct stat status;
+
+	return stat(path, &status) == 0 && S_ISREG(status.st_mode);
+}
+
+/* Returns NULL if the path does not look like source. */
+static const struct recipe *
+recipe_for(const char *path)
+{
+	for (const struct recipe *const *recipe = recipes; *recipe != NULL; recipe++)
+		if (is_file(path) ? matches((*recipe)->files, path) : fits_folder(*recipe, path))
+			return *recipe;
+	return NULL;
+}
+
+/* Returns why something that looks like source is run as it is, or NULL if it is built. */
+static const char *
+why_not_built(const char *bin)
+{
+	char *in_path;
+
+	if (os_is_program(bin))
+		return "it is executable; chmod -x changes that";
+	if ((in_path = os_find_in_path(bin)) == NULL)
+		return NULL;
+	free(in_path);
+	return "PATH has a program of that name; write ./ before it to mean the source";
+}
+
+bool
+bin_source_has_race_detector(const char *bin)
+{
+	const struct recipe *recipe = recipe_for(bin);
+
+	return recipe != NULL && recipe->has_race_detector && why_not_built(bin) == NULL;
+}
+
+/* ---- building it once ------------------------------------------------------ */
+
+/* Returns the name of the environment variable for a source's program. */
+static const char *
+variable_for(struct arena *arena, const char *path, enum bin_variant variant)
+{
+	return arena_printf(arena, "EDDY_BUILT_%016" PRIX64, digest_bytes(variant, path, strlen(path)));
+}
+
+const char *
+bin_source_program(const char *bin, enum bin_variant variant)
+{
+	struct arena arena = {0};
+	char path[PATH_MAX];
+	const char *program = realpath(bin, path) != NULL ? getenv(variable_for(&arena, path, variant)) : NULL;
+
+	arena_free(&arena);
+	return program;
+}
+
+static int
+build(const struct recipe *recipe, struct recipe_job *job, const char *variable)
+{
+	const char *folder = build_cache_folder(job->arena, job->path, job->detects_races ? "race" : "plain");
+	int lock = build_cache_lock(job->arena, folder), status;
+
+	if (lock == -1)
+		return EXIT_CRASH;
+	job->output = arena_printf(job->arena, "%s/output", folder);
+	status = recipe->build(job);
+	if (status == 0 && setenv(variable, build_cache_keep(job->arena, folder, job->output), 1) == -1)
+		trouble_err("setenv");
+	close(lock);
+	return status;
+}
+
+int
+bin_source_build(const char *bin, enum bin_variant variant, bool quiet)
+{
+	const struct recipe *recipe = recipe_for(bin);
+	struct arena arena = {0};
+	struct recipe_job job;
+	char path[PATH_MAX];
+	const char *why;
+	int status;
+
+	if (recipe == NULL || bin_source_program(bin, variant) != NULL || realpath(bin, path) == NULL)
+		return 0;
+	if ((why = why_not_built(bin)) != NULL) {
+		warnx("warning: %s is not built, since %s", bin, why);
+		return 0;
+	}
+	job = (struct recipe_job){
+	    .arena = &arena,
+	    .tool = {.source = strcmp(bin, ".") == 0 ? "this folder" : bin, .missing = recipe->missing, .quiet = quiet},
+	    .path = path,
+	    .is_file = is_file(path),
+	    .detects_races = variant == BIN_RACE_DETECTOR && recipe->has_race_detector,
+	};
+	job.folder = tool_quote(&arena, job.is_file ? dirname(arena_printf(&arena, "%s", path)) : path);
+	status = build(recipe, &job, variable_for(&arena, path, variant));
+	arena_free(&arena);
+	return status;
+}

@@ -1,0 +1,31 @@
+/*
+ * Builds the program of --bin if it is given as source: a Go folder or file, a Cargo project, or a C file. The program
+ * has symbols, and is hardly optimised, so that a debugger sees its variables and all its frames.
+ */
+#ifndef BIN_SOURCE_H
+#define BIN_SOURCE_H
+
+#include <stdbool.h>
+
+enum bin_variant {
+	BIN_PLAIN,
+	BIN_RACE_DETECTOR, /* the same as BIN_PLAIN, unless bin_source_has_race_detector() */
+};
+
+/*
+ * Builds `bin`, unless it is no source or this command has built it already. An executable file and a name in PATH are
+ * no source. Returns an exit status: 0, 128 + SIGINT, or after a message EXIT_ARGUMENTS or EXIT_CRASH. With `quiet` it
+ * does not say why a compiler fails.
+ */
+int bin_source_build(const char *bin, enum bin_variant, bool quiet);
+
+/*
+ * Returns the absolute path of the program that this process has built from `bin`, or the eddy that has started it;
+ * NULL if there is none. The path and its file stay the same until the process that has built it ends.
+ */
+const char *bin_source_program(const char *bin, enum bin_variant);
+
+/* Returns whether `bin` is source that eddy can build with a race detector. */
+bool bin_source_has_race_detector(const char *bin);
+
+#endif

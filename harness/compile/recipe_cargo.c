@@ -1,0 +1,116 @@
+/* Builds one binary of a Cargo project, which is named by its main file or by the project's folder. */
+#include <jansson.h>
+#include <string.h>
+
+#include "build_cache.h"
+#include "harness/exit.h"
+#include "recipe.h"
+
+/* These override Cargo.toml. */
+#define DEBUG "CARGO_PROFILE_DEV_DEBUG=true CARGO_PROFILE_DEV_STRIP=false CARGO_PROFILE_DEV_OPT_LEVEL=0"
+
+struct choice {
+	int count;         /* of the binaries that the source may mean */
+	const char *flags; /* that make Cargo build the last of them */
+	const char *all;   /* the main files of all binaries, each on a new line */
+};
+
+static const char *
+text_of(const json_t *object, const char *key)
+{
+	const char *text = json_string_value(json_object_get(object, key));
+
+	return text != NULL ? text : "";
+}
+
+static bool
+is_binary(const json_t *target)
+{
+	const char *kind = json_string_value(json_array_get(json_object_get(target, "kind"), 0));
+
+	return kind != NULL && strcmp(kind, "bin") == 0;
+}
+
+/* A folder means the binaries of all packages in it. As for `cargo run`, a package may have a default. */
+static bool
+is_meant(const struct recipe_job *job, const json_t *package, const json_t *target)
+{
+	const char *manifest = text_of(package, "manifest_path"), *usual = text_of(package, "default_run");
+	const size_t length = strlen(job->path);
+
+	if (job->is_file)
+		return strcmp(text_of(target, "src_path"), job->path) == 0;
+	return strncmp(manifest, job->path, length) == 0 && manifest[length] == '/' &&
+	       (*usual == '\0' || strcmp(usual, text_of(target, "name")) == 0);
+}
+
+static void
+consider(const struct recipe_job *job, const json_t *package, struct choice *choice)
+{
+	struct arena *arena = job->arena;
+	const json_t *target;
+	size_t i;
+
+	json_array_foreach (json_object_get(package, "targets"), i, target) {
+		if (!is_binary(target))
+			continue;
+		choice->all =
+		    arena_printf(arena, "%s\n  %s", choice->all, tool_quote(arena, text_of(target, "src_path")));
+		if (!is_meant(job, package, target))
+			continue;
+		choice->count++;
+		choice->flags = arena_printf(arena, "--manifest-path %s --bin %s",
+		    tool_quote(arena, text_of(package, "manifest_path")), tool_quote(arena, text_of(target, "name")));
+	}
+}
+
+/* The binaries of a workspace share their dependencies. Cargo says where it has put the program. */
+static int
+compile(struct recipe_job *job, const char *workspace, const char *flags)
+{
+	const char *command = arena_printf(job->arena,
+	    "cd %s && " DEBUG " cargo build --quiet --message-format json-render-diagnostics --target-dir %s %s",
+	    job->folder, tool_quote(job->arena, build_cache_folder(job->arena, workspace, "cargo")), flags);
+	char *lines;
+	int status = tool_ask(&job->tool, command, "does not compile", job->arena, &lines);
+
+	while (lines != NULL) {
+		json_auto_t *message = json_loads(strsep(&lines, "\n"), 0, NULL);
+
+		if (*text_of(message, "executable") != '\0')
+			job->output = arena_printf(job->arena, "%s", text_of(message, "executable"));
+	}
+	return status;
+}
+
+static int
+build(struct recipe_job *job)
+{
+	const char *command =
+	    arena_printf(job->arena, "cd %s && cargo metadata --quiet --no-deps --format-version 1", job->folder);
+	struct choice choice = {.all = ""};
+	json_auto_t *project = NULL;
+	const json_t *package;
+	char *answer;
+	size_t i;
+	int status = tool_ask(&job->tool, command, "needs a Cargo.toml that Cargo can read", job->arena, &answer);
+
+	if (status != 0)
+		return status;
+	project = json_loads(answer, 0, NULL);
+	json_array_foreach (json_object_get(project, "packages"), i, package)
+		consider(job, package, &choice);
+	if (choice.count == 1)
+		return compile(job, text_of(project, "workspace_root"), choice.flags);
+	if (*choice.all == '\0')
+		return tool_fail(EXIT_ARGUMENTS, "%s is a library: add src/main.rs to its project", job->tool.source);
+	return tool_fail(EXIT_ARGUMENTS, "%s %s. Name the main file of one:%s", job->tool.source,
+	    choice.count > 1 ? "has several binaries" : "is no binary", choice.all);
+}
+
+const struct recipe recipe_cargo = {
+    .files = "*.rs",
+    .manifest = "Cargo.toml",
+    .missing = "needs Cargo: install Rust, and put cargo into PATH",
+    .build = build,
+};
