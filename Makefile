@@ -38,7 +38,7 @@ CFLAGS	 = -O2 $(DEBUG_INFO)
 # Simulations and checks spend their time in the hot folders, and next to none in the cold ones. In all other folders,
 # -O1 gives about the speed of -O2.
 hot	:= common/% harness/check/% harness/network/% harness/value/% workloads/%
-cold	:= $(patsubst %,harness/%/%,cases cli compile lab options outside shell tla) tests/%
+cold	:= $(patsubst %,harness/%/%,cases cli compile lab options outside shell source tla) tests/%
 savings	 = $(if $(filter $(hot),$<),,$(if $(filter $(cold),$<),-Og,-O1))
 # People debug nodes and the runtime. Of eddy's own code, a debugger only learns the functions and lines.
 savings	+= $(if $(filter harness/% workloads/%,$<),$(DEBUG_INFO:-g=-g1))
@@ -84,19 +84,23 @@ fuzzers	  := $(patsubst tests/fuzz/%.c,%,$(wildcard tests/fuzz/fuzz_*.c))
 benches	  := $(patsubst tests/bench/%.c,%,$(wildcard tests/bench/*.c))
 
 other_side := $(wildcard harness/*/$(if $(portable),linux,portable)/*.c)
+symbols_c := $(wildcard harness/source/symbols/*.c)
 object	   = $(patsubst %.c,$(BUILD)/obj/%.o,$(1))
 common_o  := $(call object,$(filter-out common/runtime/%main.c,$(wildcard common/*/*.c nodes/*/*.c)))
 nodes_o	  := $(call object,$(wildcard nodes/*.c) $(wildcard tests/broken/*.c))
-harness_o := $(call object,$(filter-out $(other_side),$(wildcard harness/*/*.c harness/*/*/*.c)) \
+harness_o := $(call object,$(filter-out $(other_side) $(symbols_c),$(wildcard harness/*/*.c harness/*/*/*.c)) \
 		$(wildcard workloads/*/*.c)) $(BUILD)/gen/registry.o $(patsubst %,$(BUILD)/gen/page_%.o,css html js)
 harness_o += $(call object,$(labs:%=tests/labs/%/node.c)) $(BUILD)/gen/fork_server_py.o
+harness_o += $(BUILD)/gen/python_probe_py.o $(BUILD)/gen/javascript_probe_js.o
 
+# Without it eddy shows no source lines of compiled programs. It may be installed at any time.
+libdw	  := $(if $(portable),,$(shell pkg-config --cflags --libs libdw 2>/dev/null))
 programs  := $(nodes:%=$(BUILD)/bin/%) $(broken:%=$(BUILD)/broken/%)
 
 .PHONY: all test test-more fuzzers sanitize valgrind soak gallery renew specs coverage load bench bench-count tidy format \
 	rewrite install uninstall handout deb dist archive release arm64 test-arm check-macos clean help programs FORCE
 ## builds eddy and all nodes, as `make` alone does
-all programs: $(programs) $(BUILD)/bin/eddy
+all programs: $(programs) $(BUILD)/bin/eddy $(if $(libdw),$(BUILD)/eddy-symbols)
 	@missing=; for program in $(programs); do [ -e $$program ] || missing="$$missing $${program##*/}"; done; \
 	[ -z "$$missing" ] || { echo "make: not built, because of the errors above:$$missing (all else is)" >&2; exit 1; }
 
@@ -192,6 +196,8 @@ $(BUILD)/obj/tests/labs/%.o $(BUILD)/fuzz/obj/tests/labs/%.o: \
 $(BUILD)/bin/eddy: $(BUILD)/obj/harness/main.o $(BUILD)/gen/version.o $(BUILD)/libharness.a $(BUILD)/libcommon.a
 	$(mkdir)
 	$(call say,LD,$@)$(link)
+$(BUILD)/eddy-symbols: $(symbols_c) $(wildcard harness/source/symbols/*.h) $(BUILD)/config.mk
+	$(call say,LD,$@)$(CC) -std=c11 $(warnings) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS) -o $@ $(symbols_c) $(libdw)
 $(BUILD)/bin/%: $(BUILD)/main/nodes/%.o $(BUILD)/obj/nodes/%.o $(BUILD)/libcommon.a
 	$(call link_node,nodes)
 $(BUILD)/broken/%: $(BUILD)/main/broken/%.o $(BUILD)/obj/tests/broken/%.o $(BUILD)/libcommon.a
@@ -209,6 +215,10 @@ page_scripts := tools data steps echoes states hearsay phases replacements foldi
 $(BUILD)/gen/page_js.c: $(page_scripts:%=harness/report/page/%.js) harness/make/embed.sh
 	@$(embed)
 $(BUILD)/gen/fork_server_py.c: harness/vtime/fork_server.py harness/make/embed.sh
+	@$(embed)
+$(BUILD)/gen/python_probe_py.c: harness/source/languages/python_probe.py harness/make/embed.sh
+	@$(embed)
+$(BUILD)/gen/javascript_probe_js.c: harness/source/languages/javascript_probe.js harness/make/embed.sh
 	@$(embed)
 
 # The programs and workloads that eddy knows. The file is only rewritten when the lists change.

@@ -14,6 +14,7 @@
 #include "harness/cases/cases.h"
 #include "harness/cli/build_command.h"
 #include "harness/cli/check_command.h"
+#include "harness/cli/debug_command.h"
 #include "harness/cli/maelstrom_command.h"
 #include "harness/cli/serve_command.h"
 #include "harness/cli/why_command.h"
@@ -90,6 +91,7 @@ usage(FILE *out)
 	    "       eddy build [-o FILE] NODE.c                                     compile a node in C\n"
 	    "       eddy check [-w WORKLOAD] [flags] HISTORY...                     judge histories\n"
 	    "       eddy why   [RUN] [VALUE]                                        why a stored run failed\n"
+	    "       eddy debug [RUN] [ROW]                                          a debugger in a simulated node\n"
 	    "       eddy tla   export [RUN] | validate SPEC [RUN...]                stored runs against TLA+\n"
 	    "       eddy serve [--store DIR]                                        stored runs in a browser\n"
 	    "       eddy cases [flags]                                              run the table of cases\n"
@@ -181,6 +183,8 @@ dispatch(int argc, char *argv[])
 		return build_main(argc - 1, argv + 1);
 	if (strcmp(command, "why") == 0)
 		return why_main(argc - 1, argv + 1);
+	if (strcmp(command, "debug") == 0)
+		return debug_main(argc - 1, argv + 1);
 	if (strcmp(command, "tla") == 0)
 		return tla_main(argc - 1, argv + 1);
 	if (strcmp(command, "serve") == 0)

@@ -271,6 +271,8 @@ void send_write_tail(struct buffer *);
  * if it must wait in the startup queue, or is too long and dropped.
  */
 void send_line(struct node *, const char *dest, size_t start);
+/* Does nothing with the line of a message. eddy sets a breakpoint on it, to see which code has sent that. */
+void send_observed(const char *line, size_t length);
 
 /* Answers a message that came before init: this node has no id yet, so the reply comes from the message's `dest`. */
 void reply_before_init(struct node *, const struct message *, enum error, const char *text);

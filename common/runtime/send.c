@@ -93,7 +93,13 @@ send_write(struct node *node, struct buffer *line, const char *src, const char *
 	send_write_tail(line);
 }
 
-void
+__attribute__((noinline)) void
+send_observed(const char *line, size_t length)
+{
+	__asm__ volatile("" : : "r"(line), "r"(length) : "memory");
+}
+
+__attribute__((noinline)) void
 send_line(struct node *node, const char *dest, size_t start)
 {
 	struct buffer *output = &node->output;
@@ -106,6 +112,7 @@ send_line(struct node *node, const char *dest, size_t start)
 	}
 	if (node->log_level >= LOG_LEVEL_TRACE)
 		node_log(node, LOG_LEVEL_TRACE, "send %.*s", length < 2000 ? (int)length : 2000, output->bytes + start);
+	send_observed(output->bytes + start, length + 1);
 	if (startup_queue_wants(node, dest))
 		startup_queue_take(node, dest, start);
 }

@@ -13,6 +13,7 @@
 #include "harness/report/screen.h"
 #include "harness/report/stored_run.h"
 #include "harness/search/minimise.h"
+#include "harness/source/source.h"
 
 static const char usage[] =
     "usage: eddy why [--store DIR] [-w WORKLOAD] [--transcript] [RUN] [VALUE]\n"
@@ -102,10 +103,13 @@ tell(const struct stored_run *run, const char *directory, const struct request *
 	e.is_whole = request->transcript;
 	if ((told = find(&e.finding, &evidence, request->value) || (is_general && e.is_whole))) {
 		explanation_finish(&e);
+		source_attach(&e, run->source);
 		screen_add_explanation(&screen, &e, is_general && !is_valid ? run->workload : NULL);
 		screen_add(&screen, SCREEN_CAUSE, is_general ? run->cause : NULL);
 		if (is_general)
 			merge_saved(&screen, directory);
+		else
+			screen_remove(&screen, SCREEN_SOURCE);
 		screen_print(&screen, stdout);
 	} else if (!is_general) {
 		printf("%s: nothing to tell about %s. No operation has it in its value.\n", directory, request->value);
@@ -117,21 +121,6 @@ tell(const struct stored_run *run, const char *directory, const struct request *
 	screen_free(&screen);
 	explanation_free(&e);
 	return told || (is_general && is_valid) ? 0 : 1;
-}
-
-/* Returns whether the newest run of a store is a minimised one. Runs are named after their start. */
-static bool
-is_minimised(const char *store)
-{
-	struct arena arena = {0};
-	char *whole = realpath(arena_printf(&arena, "%s/latest", store), NULL);
-	char *small = realpath(arena_printf(&arena, "%s/" MINIMISE_STORE "/latest", store), NULL);
-	const bool is_newer = small != NULL && (whole == NULL || strcmp(strrchr(small, '/'), strrchr(whole, '/')) > 0);
-
-	free(whole);
-	free(small);
-	arena_free(&arena);
-	return is_newer;
 }
 
 static bool
@@ -180,8 +169,8 @@ why_main(int argc, char *argv[])
 		return status;
 	if (request.run != NULL)
 		buffer_append_string(&path, request.run);
-	else if (request.value == NULL && is_minimised(request.store))
-		buffer_printf(&path, "%s/" MINIMISE_STORE "/latest", request.store);
+	else if (request.value == NULL)
+		buffer_append_string(&path, minimise_latest(&run.history.arena, request.store));
 	else
 		buffer_printf(&path, "%s/latest", request.store);
 	if (request.value == NULL && !request.transcript && load_saved(&saved, buffer_string(&path))) {

@@ -287,6 +287,7 @@ turn(struct inproc *inproc, const struct buffer *line)
 	if (line != NULL)
 		node_receive(inproc->node, line->bytes, line->length);
 	watchdog_leave();
+	net_show_turn(inproc->server.net, SIGHT_DONE, inproc->server.id);
 	if (node_has_failed(inproc->node)) {
 		inproc->killed = true;
 		inproc->server.handling = line;

@@ -240,6 +240,8 @@ server_discard_claims(struct server *server)
 void
 server_mark(struct server *server, enum server_mark mark)
 {
+	if (mark == MARK_WAKE)
+		net_show_turn(server->net, SIGHT_WOKEN, server->id);
 	if (server->events.mark != NULL)
 		server->events.mark(server->events.arg, server, mark);
 }

@@ -243,6 +243,7 @@ build(struct build *b)
 	if (status == 0 && b->output == NULL) {
 		const char *path = output_path(b);
 
+		setenv(HOME_SYMBOLS_VARIABLE, home_path(HOME_SYMBOLS), 0);
 		execv(path, os_arguments);
 		status =
 		    tool_fail(EXIT_CRASH, "%s: %s; set TMPDIR to a folder that allows programs", path, strerror(errno));

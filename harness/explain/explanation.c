@@ -130,6 +130,7 @@ row_value(struct arena *arena, const struct explanation *e, const struct explana
 	put_text(arena, map, "what", row->what);
 	put_text(arena, map, "outcome", row->outcome);
 	put_text(arena, map, "notes", row->notes);
+	put_text(arena, map, "place", row->place);
 	return map;
 }
 

@@ -16,7 +16,7 @@
 #define EXPLANATION_FILE    "explanation.json"
 #define EXPLANATION_SOON_NS 20000000 /* "right after": Go's runtime may sleep for 10 ms before a handler runs */
 
-/* A row in words. No text is NULL. */
+/* A row in words. No text but the last is NULL. */
 struct explanation_row {
 	const struct slice_row *shown; /* NULL: it is a moment of the finding */
 	int64_t time_ns;
@@ -24,6 +24,7 @@ struct explanation_row {
 	const char *what;    /* "read {key: 1}" */
 	const char *outcome; /* "read_ok {value: 3}", "lost (partition)" */
 	const char *notes;   /* "on a timer; 12 times until 3.200 s" */
+	const char *place;   /* "node.py:31" (harness/source/source.h); NULL: unknown */
 };
 
 /* It points into itself, so do not move it. */
@@ -37,10 +38,12 @@ struct explanation {
 	const char *caveat; /* the test went beyond the faults that the node claims to tolerate; NULL: it did not */
 	const char *advice; /* beside that of advice.c; may be NULL */
 	bool is_whole;      /* show all rows, and elide much less */
+	bool has_hung;      /* a node was stopped in an endless turn, at a point that depends on the machine */
 
 	struct slice slice;
 	struct explanation_row *rows;
 	size_t row_count;
+	const struct value *source; /* what an observed replay has added; NULL: nothing */
 };
 
 /* Makes the transcript and an empty finding. It borrows the history and the trace until explanation_free(). */

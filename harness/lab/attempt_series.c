@@ -13,10 +13,10 @@
 
 #include "attempt.h"
 #include "folder.h"
+#include "harness/child/in_child.h"
 #include "harness/exit.h"
 #include "harness/os/status_line.h"
 #include "harness/report/report.h"
-#include "harness/search/in_child.h"
 #include "harness/search/minimise.h"
 #include "harness/search/showing.h"
 #include "harness/search/swarm.h"

@@ -13,6 +13,7 @@
 #include "folder.h"
 #include "harness/exit.h"
 #include "harness/os/os.h"
+#include "harness/source/source.h"
 #include "names.h"
 
 #define REACHABLE        0711
@@ -60,6 +61,9 @@ confinement_begin(struct submission *s)
 		errx(EXIT_ARGUMENTS, "--confine user needs root, since it runs each node as another user");
 	if (confinement_is(s, "user") && !os_forbid_sockets())
 		err(EXIT_CRASH, "--confine user needs Linux with seccomp");
+	if (s->confine !=
+	    NULL) /* the tracer cannot follow into a sandbox, and a program may name any file as its source */
+		setenv(SOURCE_VARIABLE, "off", 1);
 	if (s->secret == NULL && secret != NULL && *secret == '\0')
 		errx(EXIT_ARGUMENTS, "$" CONFINEMENT_SECRET " is empty: give it a value, or unset it");
 	if (s->secret == NULL && secret != NULL)

@@ -12,11 +12,11 @@
 #include "harness/cases/case_judge.h"
 #include "harness/check/elle/consistency.h"
 #include "harness/check/meanings.h"
+#include "harness/child/in_child.h"
 #include "harness/exit.h"
 #include "harness/outside/outside.h"
 #include "harness/run/registry.h"
 #include "harness/run/workload.h"
-#include "harness/search/in_child.h"
 #include "harness/search/swarm.h"
 #include "kit.h"
 

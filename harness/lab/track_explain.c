@@ -8,8 +8,11 @@
 #include "harness/cases/case_judge.h"
 #include "harness/check/silence.h"
 #include "harness/explain/finding_run.h"
+#include "harness/report/output_file.h"
 #include "harness/report/screen.h"
 #include "harness/report/stored_run.h"
+#include "harness/search/stored_test.h"
+#include "harness/source/source.h"
 #include "track.h"
 
 #define FEW_OK 0.75 /* of the operations */
@@ -40,12 +43,28 @@ find(struct finding *finding, const struct evidence *evidence, const struct figu
 		    finding, evidence, evidence_first_failure(evidence, evidence_is_unhandled), "A handler failed");
 }
 
+/* The run's folder is NULL if it is not going to be kept. */
+static void
+add_source(struct screen *screen, struct explanation *e, const struct stored_run *stored, const char *folder)
+{
+	struct scenario test = {0};
+	struct buffer error = {0};
+
+	if (stored_test_read(&test, stored->replay, &error))
+		screen_observe(screen, e, &test.options.test, folder);
+	if (folder != NULL && !output_json(folder, SOURCE_FILE, e->source, &error))
+		puts(buffer_string(&error));
+	scenario_free(&test);
+	buffer_free(&error);
+}
+
 bool
 track_explain(struct arena *arena, const struct test_case *c, const struct track_run *run)
 {
 	const struct figure *missed = track_first_missed(c, run->results);
 	const bool is_silent = value_get(value_get(run->results, "workload"), SILENCE_KEY) != NULL;
 	const bool fails_often = fails_often_in(run->results);
+	const char *latest = folder_path(arena, run->folder, "latest");
 	struct stored_run stored = {0};
 	struct screen screen = {0};
 	struct buffer error = {0};
@@ -54,7 +73,7 @@ track_explain(struct arena *arena, const struct test_case *c, const struct track
 
 	if (missed == NULL && !is_silent && !fails_often && !track_has_breaches(run->results))
 		return false;
-	is_read = stored_run_read(&stored, folder_path(arena, run->folder, "latest"), NULL, &error);
+	is_read = stored_run_read(&stored, latest, NULL, &error);
 	explanation_begin(&e, &stored.history, &stored.trace);
 	if (missed != NULL) {
 		const char *words = track_missed(arena, c, run->results);
@@ -69,6 +88,7 @@ track_explain(struct arena *arena, const struct test_case *c, const struct track
 	}
 	if ((told = e.finding.title != NULL)) {
 		explanation_finish(&e);
+		add_source(&screen, &e, &stored, missed != NULL || is_silent ? latest : NULL);
 		screen_add_explanation(&screen, &e, stored.workload);
 		putchar('\n');
 		screen_print(&screen, stdout);

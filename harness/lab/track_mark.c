@@ -66,7 +66,7 @@ folder_for(const struct marking *m, const struct challenge *challenge, const cha
 	return arena_printf(m->arena, "%s/%s-%s%.0d", m->out, challenge->name, what, index > 0 ? index + 1 : 0);
 }
 
-/* `spared` is the folder of a further test that has failed, or NULL. */
+/* `spared` is the folder of a run that has been explained, or NULL. */
 static void
 trim(const struct marking *m, const struct challenge *challenge, const char *spared)
 {
@@ -356,7 +356,8 @@ mark_one(struct marking *m, const struct challenge *challenge)
 		return false;
 	}
 	for (int i = mark.count; i-- > 0 && !explained;)
-		explained = track_explain(m->arena, challenge->marks[i].run, &mark.runs[i]);
+		if ((explained = track_explain(m->arena, challenge->marks[i].run, &mark.runs[i])))
+			found = mark.runs[i].folder;
 	fflush(stdout);
 	print_figures(m, challenge, &mark);
 	if (!explained && m->entrant->search_s > 0)

@@ -78,6 +78,10 @@ tell(struct net *net, int64_t now, enum happening what, const struct packet *pac
 		net->watcher.sent(net->watcher.arg, &envelope);
 	if (net->watcher.received != NULL && what == HAPPENS_RECEIVE && dest->is_node && !dest->dead)
 		net->watcher.received(net->watcher.arg, &envelope);
+	if (net->onlooker.see != NULL && what == HAPPENS_SEND)
+		net->onlooker.see(net->onlooker.arg, SIGHT_SENT, envelope.src, now, &envelope);
+	else if (net->onlooker.see != NULL && what == HAPPENS_RECEIVE && dest->is_node && !dest->dead)
+		net->onlooker.see(net->onlooker.arg, SIGHT_RECEIVED, envelope.dest, now, &envelope);
 	if (what == HAPPENS_SEND)
 		message_log_sent(&net->message_log, now, &envelope);
 	else if (what == HAPPENS_RECEIVE && !dest->dead)

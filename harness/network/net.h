@@ -257,6 +257,20 @@ struct net_watcher {
 /* The watcher is copied. NULL: nobody watches any more. */
 void net_watch(struct net *, const struct net_watcher *);
 
+/*
+ * Sees each message that anybody sends, and each turn of a node before it begins: for a message, or without one. Of a
+ * linked node it also sees the end of the turn.
+ */
+enum net_sight { SIGHT_SENT, SIGHT_RECEIVED, SIGHT_WOKEN, SIGHT_DONE };
+typedef void net_onlooker_fn(void *arg, enum net_sight, const char *node, int64_t now, const struct envelope *);
+struct net_onlooker {
+	net_onlooker_fn *see; /* NULL: nobody looks on */
+	void *arg;
+};
+void net_look_on(struct net *, struct net_onlooker);
+/* Tells it of SIGHT_WOKEN or SIGHT_DONE. */
+void net_show_turn(struct net *, enum net_sight, const char *node);
+
 /* If the id is one of Maelstrom's services, returns its name as a constant that is never freed; else NULL. */
 const char *net_service(const char *id);
 

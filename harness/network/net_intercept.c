@@ -128,3 +128,16 @@ net_watch(struct net *net, const struct net_watcher *watcher)
 {
 	net->watcher = watcher != NULL ? *watcher : (struct net_watcher){0};
 }
+
+void
+net_look_on(struct net *net, struct net_onlooker onlooker)
+{
+	net->onlooker = onlooker;
+}
+
+void
+net_show_turn(struct net *net, enum net_sight sight, const char *node)
+{
+	if (net->onlooker.see != NULL)
+		net->onlooker.see(net->onlooker.arg, sight, node, loop_now(net->loop), NULL);
+}

@@ -121,6 +121,7 @@ struct net {
 	void *unanswered_arg;
 	void (*stored)(void *arg, const char *service, const char *json); /* may be NULL */
 	void *stored_arg;
+	struct net_onlooker onlooker;
 	struct net_watcher watcher; /* all NULL: there is none */
 
 	struct storm_watch *storms; /* NULL: nobody watches for them */

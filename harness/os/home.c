@@ -19,6 +19,7 @@ static const struct {
     [HOME_HEADERS] = {"/include/eddy", "", NULL},
     [HOME_NODE_LIBRARY] = {"/lib/libeddy-node.a", NULL, "/libcommon.a"},
     [HOME_HARNESS_LIBRARY] = {"/lib/libeddy.a", NULL, "/libharness.a"},
+    [HOME_SYMBOLS] = {"/lib/eddy/eddy-symbols", NULL, "/eddy-symbols"},
 };
 
 static bool
@@ -88,6 +89,8 @@ home_path(enum home_part part)
 	char *self, *checkout;
 	const char *base;
 
+	if (part == HOME_SYMBOLS && getenv(HOME_SYMBOLS_VARIABLE) != NULL)
+		return getenv(HOME_SYMBOLS_VARIABLE);
 	if (path->length > 0)
 		return buffer_string(path);
 	self = os_self();

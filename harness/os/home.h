@@ -16,8 +16,12 @@ enum home_part {
 	HOME_HEADERS,         /* include/eddy, the root: the folder that has common/node.h */
 	HOME_NODE_LIBRARY,    /* lib/libeddy-node.a, build/libcommon.a */
 	HOME_HARNESS_LIBRARY, /* lib/libeddy.a, build/libharness.a */
+	HOME_SYMBOLS,         /* lib/eddy/eddy-symbols, build/eddy-symbols */
 	HOME_PARTS,
 };
+
+/* Names HOME_SYMBOLS for a temporary simulator, which is in no installation. */
+#define HOME_SYMBOLS_VARIABLE "EDDY_SYMBOLS"
 
 /*
  * Returns the path where a part belongs, which is valid for good. The part may be missing: eddy can be copied alone.

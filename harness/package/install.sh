@@ -61,6 +61,10 @@ install_programs() {
 	mkdir -p "$to/bin" "$to/lib/eddy/bin" "$to/lib/eddy/broken"
 	install "$build/bin/eddy" "$to/bin"
 	strip_files "$to/bin/eddy"
+	if [ -e "$build/eddy-symbols" ]; then
+		install "$build/eddy-symbols" "$to/lib/eddy"
+		strip_files "$to/lib/eddy/eddy-symbols"
+	fi
 	install harness/search/eddy-sweep.sh "$to/bin/eddy-sweep"
 	install_nodes nodes bin
 	install_nodes tests/broken broken

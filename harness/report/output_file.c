@@ -50,3 +50,28 @@ output_link(const char *path, const char *target, struct buffer *error)
 {
 	return is_made(symlink(target, path), path, error);
 }
+
+bool
+output_text(const char *folder, const char *name, const char *text, struct buffer *error)
+{
+	FILE *file = output_open(folder, name);
+
+	if (file != NULL)
+		fputs(text, file);
+	return output_close(file, folder, name, error);
+}
+
+bool
+output_json(const char *folder, const char *name, const struct value *value, struct buffer *error)
+{
+	struct buffer json = {0};
+	bool written;
+
+	if (value == NULL)
+		return true;
+	json_write(&json, value);
+	buffer_append_char(&json, '\n');
+	written = output_text(folder, name, buffer_string(&json), error);
+	buffer_free(&json);
+	return written;
+}

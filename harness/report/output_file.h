@@ -5,12 +5,15 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-#include "common/runtime/buffer.h"
+#include "harness/value/value.h"
 
 /* Creates the file in the folder. Returns NULL if that fails; output_close() then tells why. */
 FILE *output_open(const char *folder, const char *name);
 /* Closes what output_open() returned. Returns whether the file was written completely. */
 bool output_close(FILE *, const char *folder, const char *name, struct buffer *error);
+/* Write a whole file, and return the same. A NULL value writes none. */
+bool output_text(const char *folder, const char *name, const char *text, struct buffer *error);
+bool output_json(const char *folder, const char *name, const struct value *, struct buffer *error);
 
 /* Both return whether the folder, or the symbolic link, is there now. */
 bool output_folder(const char *path, struct buffer *error);

@@ -18,7 +18,8 @@ struct recording {
 	bool failed;         /* whatever the results say */
 	const struct history *history;
 	const struct value *results;
-	const struct trace *trace; /* the first messages, if `sent` is more */
+	const struct value *source; /* of source_observe(); NULL: there is none */
+	const struct trace *trace;  /* the first messages, if `sent` is more */
 	uint64_t sent;
 	bool simulated; /* times are virtual */
 	const struct remarks *remarks;

@@ -1,5 +1,7 @@
 /* Explains a run that has just ended, and writes its pages. */
 #include <ctype.h>
+#include <limits.h>
+#include <unistd.h>
 
 #include "finding_crash.h"
 #include "harness/explain/finding_run.h"
@@ -8,6 +10,7 @@
 #include "harness/run/budget.h"
 #include "harness/run/workload.h"
 #include "harness/shell/shell_words.h"
+#include "harness/source/source.h"
 #include "output_file.h"
 #include "pages.h"
 #include "report.h"
@@ -16,6 +19,12 @@
 #include "stored_run.h"
 
 /* ---- the messages ------------------------------------------------------------------------ */
+
+static bool
+has_hung(const struct run *run)
+{
+	return run->mishap.ending.kind == ENDING_HUNG || run->cut == CUT_TIME;
+}
 
 static bool
 can_run_again(const struct run *run, const struct test_options *options)
@@ -188,13 +197,24 @@ report_finish(struct explanation *e, const struct test_options *options)
 /* ---- its views ---------------------------------------------------------------------------- */
 
 static bool
-write_text(const char *directory, const char *name, const char *text, struct buffer *error)
+store_replay(const struct run *run, const struct recording *r, const char *directory, struct buffer *error)
 {
-	FILE *file = output_open(directory, name);
+	struct arena arena = {0};
+	struct value *map = value_collection(&arena, VALUE_MAP);
+	char folder[PATH_MAX];
+	bool stored;
 
-	if (file != NULL)
-		fputs(text, file);
-	return output_close(file, directory, name, error);
+	if (getcwd(folder, sizeof(folder)) != NULL)
+		value_put_string(&arena, map, "folder", value_string(&arena, folder));
+	if (run->scenario != NULL)
+		value_put_string(&arena, map, "scenario", value_string(&arena, run->scenario));
+	else if (r->command != NULL)
+		value_put_string(&arena, map, "command", value_string(&arena, r->command));
+	value_put_string(&arena, map, "hung", value_bool(has_hung(run)));
+	stored =
+	    output_json(directory, STORED_REPLAY, map, error) && output_json(directory, SOURCE_FILE, r->source, error);
+	arena_free(&arena);
+	return stored;
 }
 
 static bool
@@ -205,8 +225,8 @@ store_explanation(const struct recording *r, const char *directory, struct buffe
 	struct buffer json = {0};
 
 	explanation_write(&json, r->explanation);
-	return write_text(directory, EXPLANATION_FILE, words_take(arena, &json), error) &&
-	       (cause == NULL || write_text(directory, STORED_CAUSE, cause, error)) &&
+	return output_text(directory, EXPLANATION_FILE, words_take(arena, &json), error) &&
+	       (cause == NULL || output_text(directory, STORED_CAUSE, cause, error)) &&
 	       screen_save(r->screen, directory, error);
 }
 
@@ -240,6 +260,7 @@ write_pages(const struct run *run, const struct test_options *options, struct re
 	if (!pages_write(recording, buffer_string(&directory), &error) ||
 	    (options->called_maelstrom && !pages_write_as_maelstrom(recording, buffer_string(&directory), &error)) ||
 	    (recording->explanation != NULL && !store_explanation(recording, buffer_string(&directory), &error)) ||
+	    (recording->simulated && !store_replay(run, recording, buffer_string(&directory), &error)) ||
 	    !index_write(options->store, &error))
 		printf("%s\n", buffer_string(&error));
 	buffer_free(&command);
@@ -256,6 +277,10 @@ fill_screen(struct screen *screen, struct explanation *e, const struct run *run,
 
 	report_finish(e, options);
 	screen_add_all(screen, run->footer);
+	e->has_hung = has_hung(run);
+	if (run->shows_source)
+		screen_observe(screen, e, options,
+		    run->store_path.length > 0 ? arena_printf(&e->arena, "%s/latest", options->store) : NULL);
 	screen_add_explanation(screen, e, failed ? options->workload : NULL);
 	if (server_is_simulated(&options->cluster.node) || run->store_path.length == 0)
 		return;
@@ -328,6 +353,7 @@ report_explain(const struct run *run, const struct test_options *options, struct
 	}
 	recording = recording_of(run, options, &trace, report_verdict(&e.arena, run));
 	recording.explanation = failed ? &e : NULL;
+	recording.source = e.source;
 	recording.screen = &lines;
 	write_pages(run, options, &recording);
 	if (screen != NULL)

@@ -22,11 +22,13 @@ static const char *const names[SCREEN_KINDS] = {
     [SCREEN_PRINTED] = "printed",
     [SCREEN_CAUSE] = "cause",
     [SCREEN_HINT] = "hint",
+    [SCREEN_SOURCE] = "source",
     [SCREEN_DIAGRAM] = "diagram",
     [SCREEN_LOGS] = "logs",
     [SCREEN_MISTAKES] = "mistakes",
     [SCREEN_AGAIN] = "again",
     [SCREEN_REPLAY] = "replay",
+    [SCREEN_DEBUG] = "debug",
     [SCREEN_SHRINK] = "shrink",
 };
 

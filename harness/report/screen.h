@@ -16,6 +16,7 @@
 #define SCREEN_FILE    "screen.tsv"
 #define SCREEN_UNTIMED INT64_MAX
 
+struct test_options;
 struct workload;
 
 /* In the order in which they are printed. The rows keep the order in which they were added. */
@@ -27,7 +28,7 @@ enum screen_kind {
 	SCREEN_EXPECTED,
 
 	SCREEN_EXTENT, /* how much of the run the rows are */
-	SCREEN_FAULT,  /* the rows */
+	SCREEN_FAULT,  /* the rows; a tab stands before the place in the source */
 	SCREEN_WITNESS,
 	SCREEN_MESSAGE,
 
@@ -36,11 +37,14 @@ enum screen_kind {
 	SCREEN_CAUSE, /* all of them make one paragraph */
 	SCREEN_HINT,
 
+	SCREEN_SOURCE, /* a line that begins with a blank is code: it is cut, and not broken */
+
 	SCREEN_DIAGRAM, /* a path or a command, never broken either */
 	SCREEN_LOGS,
 	SCREEN_MISTAKES,
 	SCREEN_AGAIN,
 	SCREEN_REPLAY,
+	SCREEN_DEBUG,
 	SCREEN_SHRINK,
 	SCREEN_KINDS,
 };
@@ -83,6 +87,11 @@ bool screen_load(struct screen *, const char *folder);
 
 /* Adds a finished explanation. It names the page with the usual mistakes of the workload, unless that is NULL. */
 void screen_add_explanation(struct screen *, const struct explanation *, const struct workload *);
+/*
+ * Finds the source lines of a finished explanation, as many as will fit beside it and the lines that the screen has so
+ * far. Unless the run's folder is NULL, it adds the command that debugs the run.
+ */
+void screen_observe(struct screen *, struct explanation *, const struct test_options *, const char *folder);
 
 /* ---- screen_print.c ---- */
 

@@ -4,12 +4,21 @@
 #include <unistd.h>
 
 #include "harness/os/home.h"
+#include "harness/os/os.h"
 #include "harness/run/workload.h"
+#include "harness/shell/shell_words.h"
+#include "harness/source/source.h"
 #include "screen.h"
 
 /* Longer texts do not widen their column. */
 #define WHO_WIDTH  14
 #define WHAT_WIDTH 42
+
+/* In lines. The source gets what is left of the screen, within its limits. */
+#define HEIGHT       40
+#define LATER_HEIGHT 6 /* the verdict, the diagram, and rows that their places make longer */
+#define SOURCE_MIN   7
+#define SOURCE_MAX   24
 
 struct columns {
 	int number, who, what;
@@ -35,13 +44,17 @@ add_row(struct screen *screen, struct arena *arena, const struct explanation_row
 	const bool is_marked = row->shown == NULL || row->shown->is_witness, is_event = *row->who == '\0';
 	const char *notes = *row->notes != '\0' ? arena_printf(arena, "(%s)", row->notes) : "";
 	const char *rest = words_join(arena, row->outcome, "  ", notes), *text = row->what;
+	char *line;
 
 	if (!is_event)
 		text =
 		    arena_printf(arena, "%-*s  %-*s", widths.who, row->who, *rest != '\0' ? widths.what : 0, row->what);
-	text = arena_printf(arena, "%c %*s %9s  %s", is_marked ? '>' : ' ', widths.number,
+	line = arena_printf(arena, "%c %*s %9s  %s", is_marked ? '>' : ' ', widths.number,
 	    row->shown != NULL ? arena_printf(arena, "%zu", row->shown->number) : "",
 	    row->time_ns >= 0 ? words_time(arena, row->time_ns) : "set-up", words_join(arena, text, "  ", rest));
+	for (char *tab = line; (tab = strchr(tab, '\t')) != NULL;)
+		*tab = ' ';
+	text = words_join(arena, line, "\t", row->place);
 	if (is_marked)
 		screen_add_at(screen, SCREEN_WITNESS, row->time_ns, text);
 	else
@@ -84,6 +97,7 @@ screen_add_explanation(struct screen *screen, const struct explanation *e, const
 	screen_add(screen, SCREEN_PRINTED, e->finding.printed);
 	screen_add(screen, SCREEN_CAUSE, e->cause != NULL ? cause_words(&arena, e->cause) : NULL);
 	screen_add(screen, SCREEN_HINT, e->advice);
+	screen_add(screen, SCREEN_SOURCE, evidence_text(e->source, "listing"));
 	for (const struct workload *const *own = workloads; *own != NULL; own++) {
 		const char *page = arena_printf(&arena, "%s/%s/README.md", home_path(HOME_WORKLOADS), (*own)->name);
 
@@ -91,4 +105,35 @@ screen_add_explanation(struct screen *screen, const struct explanation *e, const
 			screen_add(screen, SCREEN_MISTAKES, arena_printf(&arena, "%s#usual-mistakes", page));
 	}
 	arena_free(&arena);
+}
+
+static int
+room_for_source(const struct screen *screen, const struct explanation *e, const struct workload *workload)
+{
+	struct screen whole = {0};
+	struct buffer text = {0};
+	int room = HEIGHT - LATER_HEIGHT;
+
+	screen_add_all(&whole, screen);
+	screen_add_explanation(&whole, e, workload);
+	screen_write(&text, &whole);
+	for (size_t i = 0; i < text.length; i++)
+		room -= text.bytes[i] == '\n';
+	buffer_free(&text);
+	screen_free(&whole);
+	return MAX(SOURCE_MIN, MIN(room, SOURCE_MAX));
+}
+
+void
+screen_observe(struct screen *screen, struct explanation *e, const struct test_options *test, const char *folder)
+{
+	struct buffer command = {0};
+
+	source_attach(
+	    e, source_observe(e, test, e->is_whole ? SOURCE_MAX : room_for_source(screen, e, test->workload)));
+	if (folder == NULL || value_get(e->source, "deciding") == NULL)
+		return;
+	shell_words_quote(&command, os_arguments[0]);
+	shell_words_quote_all(&command, (const char *const[]){"debug", folder, NULL});
+	screen_add(screen, SCREEN_DEBUG, words_take(&e->arena, &command));
 }

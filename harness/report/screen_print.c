@@ -8,6 +8,7 @@
 
 #include "harness/os/safe_output.h"
 #include "harness/os/trouble.h"
+#include "memory.h"
 #include "screen.h"
 
 #define WIDTH_MIN  60
@@ -23,7 +24,7 @@
 #define PLAIN  "\033[0m"
 
 /* An empty line stands between two parts. */
-enum part { PART_CAVEAT, PART_WHAT, PART_ROWS, PART_PRINTED, PART_WHY, PART_NEXT };
+enum part { PART_CAVEAT, PART_WHAT, PART_ROWS, PART_PRINTED, PART_WHY, PART_SOURCE, PART_NEXT };
 
 static const struct {
 	enum part part;
@@ -40,17 +41,20 @@ static const struct {
     [SCREEN_PRINTED] = {PART_PRINTED, "  | ", FAINT, NULL},
     [SCREEN_CAUSE] = {PART_WHY, "", NULL, NULL},
     [SCREEN_HINT] = {PART_WHY, "Hint: ", CYAN, NULL},
+    [SCREEN_SOURCE] = {PART_SOURCE, "", NULL, NULL},
     [SCREEN_DIAGRAM] = {PART_NEXT, "Diagram  ", BOLD, NULL},
     [SCREEN_LOGS] = {PART_NEXT, "Logs     ", BOLD, NULL},
     [SCREEN_MISTAKES] = {PART_NEXT, "Mistakes ", BOLD, NULL},
     [SCREEN_AGAIN] = {PART_NEXT, "Again    ", BOLD, NULL},
     [SCREEN_REPLAY] = {PART_NEXT, "Replay   ", BOLD, NULL},
+    [SCREEN_DEBUG] = {PART_NEXT, "Debug    ", BOLD, NULL},
     [SCREEN_SHRINK] = {PART_NEXT, "Shrink   ", BOLD, NULL},
 };
 
 struct printer {
 	FILE *out;
-	int width;
+	int width, edge;   /* the places of the rows end at the edge */
+	const char *place; /* of the last row that had one; NULL: none had */
 	bool coloured;
 };
 
@@ -139,16 +143,53 @@ row_break(const char *text, size_t room)
 	return room + strcspn(text + room, " ");
 }
 
-static void
-print_row(const struct printer *p, const char *text)
+/* Returns the place without its file, if the one before has named that. */
+static const char *
+shorten_place(const struct printer *p, const char *place)
 {
-	for (int margin = 0; *text != '\0'; margin = ROW_MARGIN) {
+	const size_t file = strcspn(place, ":");
+
+	return p->place != NULL && strncmp(p->place, place, file + 1) == 0 &&
+		       strchr(p->place, ':') == strrchr(p->place, ':') && memchr(place, ' ', file) == NULL
+		   ? place + file
+		   : place;
+}
+
+/* The place stands at the edge of the first line that has room for it, or else on a line of its own. */
+static void
+print_row(struct printer *p, const char *row)
+{
+	char *copy = memory_copy(row, strcspn(row, "\t"));
+	const char *text = copy, *whole = row[strlen(copy)] != '\0' ? row + strlen(copy) + 1 : NULL;
+
+	for (int margin = 0; *text != '\0' || whole != NULL; margin = ROW_MARGIN) {
 		const size_t length = row_break(text, (size_t)(p->width - margin));
+		const int room = p->edge - margin - (int)length;
+		const char *place = whole != NULL && (int)strlen(whole) + 2 > room ? shorten_place(p, whole) : whole;
 
 		fprintf(p->out, "%s%*s", margin > 0 ? "\n" : "", margin, "");
 		screen_print_plain(p->out, text, length);
+		if (place != NULL && ((int)strlen(place) + 2 <= room || length == 0)) {
+			fprintf(p->out, "%*s", MAX(room - (int)strlen(place), 0), "");
+			screen_print_plain(p->out, place, strlen(place));
+			p->place = whole;
+			whole = NULL;
+		}
 		text += length + strspn(text + length, " ");
 	}
+	free(copy);
+}
+
+/* It cuts between two characters of UTF-8. */
+static void
+print_code(const struct printer *p, const char *text)
+{
+	size_t length = strlen(text) > (size_t)p->width ? (size_t)p->width - strlen("...") : strlen(text);
+
+	while ((text[length] & 0xc0) == 0x80)
+		length--;
+	screen_print_plain(p->out, text, length);
+	fputs(text[length] != '\0' ? "..." : "", p->out);
 }
 
 /* A hint that ends with a command has no full stop, and must not be broken. */
@@ -159,7 +200,7 @@ may_end_in_command(const struct screen_line *line)
 }
 
 static void
-print_line(const struct printer *p, const struct screen_line *line, bool continues)
+print_line(struct printer *p, const struct screen_line *line, bool continues)
 {
 	const enum part part = styles[line->kind].part;
 	const char *label = styles[line->kind].label;
@@ -170,6 +211,8 @@ print_line(const struct printer *p, const struct screen_line *line, bool continu
 	begin_colour(p, styles[line->kind].text_colour);
 	if (screen_is_row(line->kind))
 		print_row(p, line->text);
+	else if (part == PART_SOURCE && *line->text == ' ')
+		print_code(p, line->text);
 	else if (part == PART_PRINTED || part == PART_NEXT || may_end_in_command(line))
 		screen_print_plain(p->out, line->text, strlen(line->text));
 	else
@@ -189,11 +232,14 @@ screen_shown(void)
 void
 screen_print(const struct screen *screen, FILE *out)
 {
-	const struct printer p = printer_for(out);
+	struct printer p = printer_for(out);
 	struct arena arena = {0};
 	size_t count;
 	struct screen_line *lines = screen_lines(&arena, screen, &count);
 
+	for (size_t i = 0; i < count; i++)
+		if (screen_is_row(lines[i].kind) && strchr(lines[i].text, '\t') != NULL)
+			p.edge = (int)MIN((size_t)p.width, MAX((size_t)p.edge, strlen(lines[i].text) + 1));
 	for (size_t i = 0; i < count; i++) {
 		struct screen_line *line = &lines[i], *next = line + 1;
 		const bool is_last = i + 1 == count;

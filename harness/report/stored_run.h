@@ -6,7 +6,8 @@
 #include "harness/explain/trace.h"
 #include "harness/run/workload.h"
 
-#define STORED_CAUSE "cause.txt" /* only of a run with which experiments were made */
+#define STORED_CAUSE  "cause.txt"   /* only of a run with which experiments were made */
+#define STORED_REPLAY "replay.json" /* only of a simulation */
 
 /* Zero-initialise before use. */
 struct stored_run {
@@ -14,7 +15,8 @@ struct stored_run {
 	struct history history;      /* the results live in its arena, too */
 	const struct value *results; /* an empty map if the run has crashed */
 	struct trace trace;
-	const char *cause; /* NULL: none is stored */
+	const char *cause;                   /* NULL: none is stored */
+	const struct value *replay, *source; /* STORED_REPLAY and SOURCE_FILE; NULL: it is missing or damaged */
 };
 
 /*

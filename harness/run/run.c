@@ -792,6 +792,7 @@ run_test(struct run *run, const struct test_options *options)
 	*run = (struct run){.history.journal = options->journal};
 	test.loop = loop_new(server_is_simulated(&options->cluster.node) ? CLOCK_VIRTUAL : CLOCK_WALL);
 	test.net = net_new(test.loop, &options->latency, options->seed);
+	net_look_on(test.net, options->onlooker);
 	if (loop_is_virtual(test.loop) && options->scheduler == NULL)
 		net_transit(test.net, options->transit_us);
 	if (options->ordered_links)

@@ -62,7 +62,9 @@ struct run {
 	struct remarks remarks;       /* only of a run whose messages are kept */
 	const struct cause *cause;    /* what experiments have shown (harness/search/experiment.h); NULL: nothing */
 	const struct screen
-	    *footer; /* further lines for its screen, such as commands (harness/report/screen.h); NULL: none */
+	    *footer;          /* further lines for its screen, such as commands (harness/report/screen.h); NULL: none */
+	bool shows_source;    /* its explanation is worth a replay for the source lines (harness/source/source.h) */
+	const char *scenario; /* the text of the one that it has run; NULL: it comes from a seed */
 	struct buffer store_path; /* the directory with the stored results; empty: nothing was stored */
 };
 

@@ -59,6 +59,7 @@ struct test_options {
 	bool store_is_optional; /* if it cannot be written, only this run crashes, and eddy goes on (trouble.h) */
 	FILE *messages;         /* gets the messages of a run that is not stored (message_log.h); NULL: nobody does */
 	FILE *journal;          /* the same for its history */
+	struct net_onlooker onlooker;
 
 	/* Chooses each next event of a simulation in place of the generator and the clock; NULL: they decide. */
 	const struct controlled_scheduler *scheduler;

@@ -60,6 +60,8 @@ print_repeated(const struct options *options, const struct run *run)
 	again.test.store = BRIEF_STORE;
 	stored.cause = run->cause;
 	stored.footer = run->footer;
+	stored.shows_source = run->shows_source;
+	stored.scenario = run->scenario;
 	printed = stored.store_path.length > 0 && stored.hash == run->hash && print_stored(&stored, &again.test);
 	run_free(&stored);
 	return printed;

@@ -11,12 +11,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "harness/child/in_child.h"
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
 #include "harness/report/tried.h"
 #include "harness/run/generator.h"
 #include "harness/run/run.h"
-#include "in_child.h"
 #include "memory.h"
 #include "state_digest.h"
 #include "visited.h"

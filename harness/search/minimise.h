@@ -97,6 +97,8 @@ bool minimised_is_large(struct minimised_size);
  */
 #define MINIMISE_STORE "minimised"
 bool minimise_report(const struct options *, const struct choice_list *, const struct recorded_run *, struct screen *);
+/* Returns the folder of the newest run in a store, which may be a minimised one. */
+const char *minimise_latest(struct arena *, const char *store);
 /* Call it at the end of a command, with its exit status. It says so on stderr if --scenario has got no file. */
 void minimise_warn_of_no_file(const struct options *, int status);
 

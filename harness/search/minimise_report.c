@@ -1,11 +1,13 @@
 /* Writes the minimised scenario to a file, and prints the outcome and the explanation of its run. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/param.h>
 #include <sys/stat.h>
 
 #include "brief.h"
 #include "experiment.h"
+#include "harness/child/in_child.h"
 #include "harness/cluster/interrupt.h"
 #include "harness/exit.h"
 #include "harness/os/file_read.h"
@@ -17,7 +19,6 @@
 #include "harness/run/budget.h"
 #include "harness/run/workload.h"
 #include "harness/shell/shell_words.h"
-#include "in_child.h"
 #include "minimise.h"
 #include "observation.h"
 #include "swarm.h"
@@ -200,6 +201,8 @@ retell_in_child(void *arg)
 	}
 	run.cause = r->cause;
 	run.footer = &r->footer;
+	run.shows_source = true;
+	run.scenario = scenario_text(r->arena, &r->minimised->scenario);
 	if (!r->brief || !brief_report(options, &run)) {
 		report_explain(&run, test, &screen);
 		screen_print_apart(&screen);
@@ -359,4 +362,18 @@ minimise_report(const struct options *options, const struct choice_list *choices
 	swarm_free(&swarm);
 	buffer_free(&error);
 	return told;
+}
+
+/* Runs are named after their start. */
+const char *
+minimise_latest(struct arena *arena, const char *store)
+{
+	const char *links[] = {
+	    arena_printf(arena, "%s/latest", store), arena_printf(arena, "%s/" MINIMISE_STORE "/latest", store)};
+	char *whole = realpath(links[0], NULL), *small = realpath(links[1], NULL);
+	const bool is_newer = small != NULL && (whole == NULL || strcmp(strrchr(small, '/'), strrchr(whole, '/')) > 0);
+
+	free(whole);
+	free(small);
+	return links[is_newer];
 }

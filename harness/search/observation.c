@@ -249,6 +249,8 @@ observation_explain_end(struct screen *screen, const struct scenario *scenario, 
 		e->finding.printed = traceback_find(&e->arena, buffer_string(&output)).lines;
 		e->cause = cause;
 		report_finish(e, test);
+		if (failure_has(rerun->failure, "signal")) /* a hang would take as long again */
+			screen_observe(screen, e, test, NULL);
 		screen_add_explanation(screen, e, test->workload);
 	}
 	observation_free(&o);

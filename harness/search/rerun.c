@@ -6,11 +6,11 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "harness/child/in_child.h"
 #include "harness/os/file_read.h"
 #include "harness/os/trouble.h"
 #include "harness/run/budget.h"
 #include "harness/run/workload.h"
-#include "in_child.h"
 
 #define OUTPUT_MAX 32767 /* bytes at the end of stderr that are searched for the reason of a crash */
 

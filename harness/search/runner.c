@@ -12,11 +12,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "harness/child/in_child.h"
 #include "harness/os/affinity.h"
 #include "harness/os/os.h"
 #include "harness/os/stopwatch.h"
 #include "harness/os/trouble.h"
-#include "in_child.h"
 
 #define SERIES_S 5 /* of real time; the processor time of a series is only known when it has ended */
 

@@ -80,6 +80,8 @@ void scenario_free(struct scenario *);
 
 /* Appends the text of a scenario. */
 void scenario_write(struct buffer *, const struct scenario *);
+/* Returns it in the arena. */
+const char *scenario_text(struct arena *, const struct scenario *);
 /* Writes it to a file, below a comment of one line. Returns false, with one line in `error`, if that fails. */
 bool scenario_save(const char *path, const struct scenario *, const char *comment, struct buffer *error);
 /* Appends only the first lines of a scenario, `format` and `run`. */

@@ -137,6 +137,8 @@ run_once(const char *path, char *const *extra, const struct scenario *scenario)
 	warn_of_rest(path, scenario, &run);
 	run.cause = find_cause(scenario, &run);
 	run.footer = &footer;
+	run.shows_source = !may_minimise && showing_has_source(&scenario->options);
+	run.scenario = scenario_text(&run.history.arena, scenario);
 	if (!scenario->options.test.transcript)
 		screen_add(&footer, SCREEN_REPLAY, scenario_command(&run.history.arena, path, extra));
 	if (!brief_is_wanted(&scenario->options)) {

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "harness/explain/words.h"
 #include "harness/run/inspection.h"
 #include "scenario.h"
 
@@ -167,6 +168,15 @@ scenario_write(struct buffer *text, const struct scenario *scenario)
 		put_fault(text, &scenario->faults.events[i], scenario->options.test.cluster.nodes);
 	for (size_t i = 0; i < scenario->choices.count; i++)
 		scenario_write_choice(text, &scenario->choices.items[i]);
+}
+
+const char *
+scenario_text(struct arena *arena, const struct scenario *scenario)
+{
+	struct buffer text = {0};
+
+	scenario_write(&text, scenario);
+	return words_take(arena, &text);
 }
 
 bool

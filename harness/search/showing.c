@@ -46,3 +46,9 @@ showing_is_awaited(void)
 {
 	setenv(SHOWING_VARIABLE, MINUTE_S, 0);
 }
+
+bool
+showing_has_source(const struct options *o)
+{
+	return o->test.transcript || (!o->test.quiet && !o->test.trace && !options_forbid_minimising(o));
+}

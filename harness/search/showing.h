@@ -18,6 +18,9 @@
  */
 void showing_begin(const struct options *);
 
+/* Returns whether a run that is shown without being minimised gets a replay for its source lines. */
+bool showing_has_source(const struct options *);
+
 /* Says that a person waits for the output of this process and its children, although that goes to files. */
 void showing_is_awaited(void);
 

@@ -16,6 +16,7 @@
 #include "brief.h"
 #include "explore.h"
 #include "harness/check/silence.h"
+#include "harness/child/in_child.h"
 #include "harness/cluster/interrupt.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
@@ -29,7 +30,6 @@
 #include "harness/run/run.h"
 #include "harness/run/workload.h"
 #include "harness/vtime/vtime.h"
-#include "in_child.h"
 #include "memory.h"
 #include "minimise.h"
 #include "showing.h"
@@ -769,6 +769,7 @@ run_one(const struct options *options)
 	status = run_exit_status(&f.run);
 	if (status != 0 && one.command == COMMAND_SIM)
 		showing_begin(&one);
+	f.run.shows_source = !will_minimise(&one, &f.run) && showing_has_source(&one);
 	if (!brief)
 		report_in_full(&f, &one, will_minimise(&one, &f.run) ? &later : NULL);
 	told = will_minimise(&one, &f.run) && minimise_one(&one, &f.run, lines, &footer);

@@ -3,9 +3,9 @@
 
 #include <sys/param.h>
 
+#include "harness/child/in_child.h"
 #include "harness/os/status_line.h"
 #include "harness/run/run.h"
-#include "in_child.h"
 
 #define CUTS            3
 #define PHASE_S         5 /* for the start, and for each cut: longer outages go unnoticed */

@@ -4,13 +4,13 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "harness/child/in_child.h"
 #include "harness/os/affinity.h"
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
 #include "harness/run/budget.h"
 #include "harness/run/run.h"
 #include "harness/value/excerpt.h"
-#include "in_child.h"
 #include "swarm.h"
 
 #define SHOWN_MAX 400 /* bytes of a line */

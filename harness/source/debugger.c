@@ -279,13 +279,6 @@ debugger_resume(struct debugger *d, struct thread *t, int request, int signal)
 	return stop;
 }
 
-/* The code of a stopped thread has no breakpoints. */
-void
-debugger_hide(const struct debugger *d, const struct thread *t, uint64_t address, void *code, size_t length)
-{
-	(void)d, (void)t, (void)address, (void)code, (void)length;
-}
-
 void
 debugger_close(struct debugger *d)
 {

@@ -20,9 +20,8 @@ enum debugger_kind { DEBUGGER_GDB, DEBUGGER_DELVE };
  * exits with EXIT_CRASH.
  */
 struct debugger *debugger_open(enum debugger_kind, struct thread *, int port);
-/* The `resume` and `hide` of observer.h, for all threads of the same machine. */
+/* The `resume` of observer.h, for all threads of the same machine. */
 int debugger_resume(struct debugger *, struct thread *, int request, int signal);
-void debugger_hide(const struct debugger *, const struct thread *, uint64_t address, void *code, size_t length);
 /* Tells the debugger that the process is gone, and waits for the user to quit. */
 _Noreturn void debugger_close(struct debugger *);
 

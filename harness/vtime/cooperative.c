@@ -17,6 +17,7 @@
 #include "harness/os/stopwatch.h"
 #include "harness/value/excerpt.h"
 #include "memory.h"
+#include "tracer/machine.h"
 #include "turn_line.h"
 #include "vtime.h"
 
@@ -40,21 +41,29 @@ struct cooperative {
 	bool placed;  /* it has been moved to eddy's processor */
 	bool working; /* it has been given a line, and has not said "done" */
 	size_t stored;
+	struct machine *machine; /* has the process and its pipes, if it is observed */
 };
 
 static int placed_count; /* eddy is bound to its processor while any node is */
 
 /* ---- the process --------------------------------------------------------- */
 
-static bool
-spawn_seeded(struct cooperative *c, bool invite, struct buffer *error)
+static void
+export_seed(const struct cooperative *c)
 {
 	char seed[16];
-	bool started;
 
 	snprintf(seed, sizeof(seed), "%" PRIu32, c->seed);
 	if (setenv("EDDY_SEED", seed, 1) == -1 || setenv("PYTHONHASHSEED", seed, 1) == -1)
 		memory_exhausted();
+}
+
+static bool
+spawn_seeded(struct cooperative *c, bool invite, struct buffer *error)
+{
+	bool started;
+
+	export_seed(c);
 	if (invite)
 		started = (c->pipes[ANSWER].fd = fork_server_invite(&c->child, c->options, error)) != -1;
 	else
@@ -178,7 +187,6 @@ begin_turn(struct guest *guest, const struct buffer *message)
 	}
 	buffer_append_string(&c->input, "}\n");
 	c->greeted = c->working = true;
-	write_input(c);
 }
 
 /* ---- lines from the program ---------------------------------------------- */
@@ -298,10 +306,12 @@ cooperative_turn(struct guest *guest, const struct buffer *message)
 	struct cooperative *c = guest->process;
 	double limit = c->options->turn_limit_s, deadline = stopwatch_seconds() + limit;
 
-	if (c->working)
+	if (c->working) {
 		guest_take_lines(guest);
-	else
+	} else {
 		begin_turn(guest, message);
+		write_input(c);
+	}
 	while (c->working && guest_runs(guest)) {
 		if (c->pipes[ANSWER].fd != -1 && c->pipes[ANSWER].revents != 0) {
 			take_answer(guest);
@@ -359,6 +369,53 @@ cooperative_end(struct guest *guest)
 	free(c);
 }
 
+/* ---- under the tracer, for an observer (tracer/observer.h) ---------------- */
+
+#if TRACER
+static void *
+observed_start(struct guest *guest, struct buffer *error)
+{
+	struct cooperative *c = memory_zero(sizeof(*c));
+
+	c->seed = (uint32_t)random_next(&guest->random);
+	export_seed(c);
+	if ((c->machine = machine_start(guest, error)) != NULL)
+		return c;
+	free(c);
+	return NULL;
+}
+
+static void
+observed_turn(struct guest *guest, const struct buffer *message)
+{
+	struct cooperative *c = guest->process;
+
+	if (c->working) {
+		machine_turn(c->machine, NULL);
+		return;
+	}
+	begin_turn(guest, message);
+	c->input.length--; /* the machine adds the newline */
+	machine_turn(c->machine, &c->input);
+}
+
+static void
+observed_end(struct guest *guest)
+{
+	struct cooperative *c = guest->process;
+
+	machine_end(c->machine);
+	buffer_free(&c->input);
+	free(c);
+}
+
+static const struct guest_driver observed_driver = {.start = observed_start,
+    .turn = observed_turn,
+    .end = observed_end,
+    .intercept = cooperative_intercept,
+    .finish = files_end};
+#endif
+
 struct server *
 vtime_cooperative(const struct simulated_node *node, struct buffer *error)
 {
@@ -367,5 +424,9 @@ vtime_cooperative(const struct simulated_node *node, struct buffer *error)
 	    .end = cooperative_end,
 	    .intercept = cooperative_intercept};
 
+#if TRACER
+	if (observer != NULL)
+		return guest_new(&observed_driver, node, error);
+#endif
 	return guest_new(&driver, node, error);
 }

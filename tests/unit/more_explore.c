@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "harness/search/explore.h"
-#include "harness/search/in_child.h"
+#include "harness/child/in_child.h"
 #include "harness/search/scenario.h"
 #include "harness/search/visited.h"
 #include "node.h"

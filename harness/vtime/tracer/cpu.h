@@ -42,6 +42,7 @@ enum cpu_register {
 	CPU_PC,
 	CPU_STACK,
 	CPU_FRAME,
+	CPU_LINK,   /* the return address of a function that calls none, or else the same as CPU_PC */
 	CPU_NUMBER, /* of the system call that the next instruction makes */
 	CPU_RESULT,
 	CPU_ARGUMENT, /* the first of six */

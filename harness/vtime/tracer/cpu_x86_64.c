@@ -59,7 +59,8 @@ static const struct cpu_function functions[] = {
 const struct cpu cpu = {
     .name = "x86_64",
     .audit_arch = AUDIT_ARCH_X86_64,
-    .offsets = {AT(rip), AT(rsp), AT(rbp), AT(rax), AT(rax), AT(rdi), AT(rsi), AT(rdx), AT(r10), AT(r8), AT(r9)},
+    .offsets = {AT(rip), AT(rsp), AT(rbp), AT(rip), AT(rax), AT(rax), AT(rdi), AT(rsi), AT(rdx), AT(r10), AT(r8),
+	AT(r9)},
     .call = {0x050f, 2}, /* syscall */
     .trap = {0xcc, 1},   /* int3 */
     .trap_advance = 1,

@@ -1,6 +1,6 @@
 /*
  * The environment of a traced program. It lies on the stack, so each variable moves addresses. Only those that runtimes
- * need are passed on, and those of --env.
+ * need are passed on, and those of --env. A program that cooperates gets all, as it does without the tracer.
  */
 #include "machine.h"
 
@@ -39,7 +39,7 @@ environment_choose(struct shell_words *chosen, const struct node_options *option
 {
 	for (char **variable = environ; *variable != NULL; variable++)
 		for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++)
-			if (strncmp(*variable, prefixes[i], strlen(prefixes[i])) == 0)
+			if (options->cooperative || strncmp(*variable, prefixes[i], strlen(prefixes[i])) == 0)
 				set(chosen, *variable);
 	for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++)
 		set(chosen, settings[i]);

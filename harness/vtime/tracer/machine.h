@@ -213,6 +213,13 @@ struct machine {
 /* Handles the system call at which a thread has stopped. Returns true if the thread goes on, false to hold it. */
 typedef bool sys_fn(struct thread *);
 
+/* ---- tracer.c: a machine's life --------------------------------------------------- */
+
+/* These do the work of a guest_driver. machine_turn() returns when the machine is due. */
+struct machine *machine_start(struct guest *, struct buffer *error);
+int64_t machine_turn(struct machine *, const struct buffer *message);
+void machine_end(struct machine *);
+
 /* ---- scheduler.c: the tracer's loop ---------------------------------------------- */
 
 /* Runs threads until all are held, and returns when the first one is due. */

@@ -46,8 +46,8 @@ machine_free(struct machine *m)
 	count_machine(-1);
 }
 
-static void *
-traced_start(struct guest *guest, struct buffer *error)
+struct machine *
+machine_start(struct guest *guest, struct buffer *error)
 {
 	struct machine *m = memory_alloc(sizeof(*m));
 
@@ -63,11 +63,9 @@ traced_start(struct guest *guest, struct buffer *error)
 	return NULL;
 }
 
-static void
-traced_turn(struct guest *guest, const struct buffer *message)
+int64_t
+machine_turn(struct machine *m, const struct buffer *message)
 {
-	struct machine *m = guest->process;
-
 	files_synced(m);
 	vclock_update(m);
 	if (message != NULL) {
@@ -77,19 +75,37 @@ traced_turn(struct guest *guest, const struct buffer *message)
 	}
 	if (observer != NULL)
 		observer->turn(m);
-	overtime_begin(guest->node.options->turn_limit_s);
+	overtime_begin(m->guest->node.options->turn_limit_s);
 	if (m->loaded)
 		family_executed(TAILQ_FIRST(&m->threads));
 	m->loaded = false;
-	guest->due = machine_run(m);
+	return machine_run(m);
+}
+
+void
+machine_end(struct machine *m)
+{
+	if (observer != NULL)
+		observer->ending(m);
+	machine_free(m);
+}
+
+static void *
+traced_start(struct guest *guest, struct buffer *error)
+{
+	return machine_start(guest, error);
+}
+
+static void
+traced_turn(struct guest *guest, const struct buffer *message)
+{
+	guest->due = machine_turn(guest->process, message);
 }
 
 static void
 traced_end(struct guest *guest)
 {
-	if (observer != NULL)
-		observer->ending(guest->process);
-	machine_free(guest->process);
+	machine_end(guest->process);
 	if (!server_stopped(&guest->server) && !guest->server.died)
 		files_lose(guest);
 }

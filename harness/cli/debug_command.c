@@ -1,0 +1,147 @@
+/* Reads the run and its test, and checks the row. */
+#include "debug_command.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "harness/compile/node_source.h"
+#include "harness/exit.h"
+#include "harness/explain/finding_run.h"
+#include "harness/options/command_flags.h"
+#include "harness/os/os.h"
+#include "harness/report/stored_run.h"
+#include "harness/search/minimise.h"
+#include "harness/search/stored_test.h"
+#include "harness/shell/shell_words.h"
+#include "harness/source/source.h"
+
+static const char usage[] =
+    "usage: eddy debug [--store DIR] [--sender] [--port N] [RUN] [ROW]\n"
+    "Repeats a simulation, and opens gdb, Delve or pdb in the node that is about to handle a row.\n"
+    "  RUN           the folder of a run (default: the latest one in the store)\n"
+    "  ROW           its number in the transcript (default: the step whose source the screen shows first)\n"
+    "  --store DIR   the folder with all runs (default store)\n"
+    "  --sender      stop in the node that sends the row\n"
+    "  --port N      wait for an editor on this port of 127.0.0.1\n";
+
+struct request {
+	struct arena arena;
+	const char *store, *run, *row, *port;
+	struct source_target target;
+};
+
+static const struct command_flag flags[] = {
+    {.name = "store", .offset = offsetof(struct request, store)},
+    {.name = "sender", .kind = FLAG_SWITCH, .offset = offsetof(struct request, target.at_sender)},
+    {.name = "port", .offset = offsetof(struct request, port)},
+    {.name = "help", .letter = 'h', .kind = FLAG_HELP},
+    {0},
+};
+
+#define REFUSE(...) (fprintf(stderr, "eddy debug: " __VA_ARGS__), fputc('\n', stderr), EXIT_ARGUMENTS)
+
+static int
+take_arguments(struct request *r, char *const words[])
+{
+	if (*words != NULL && (words[1] != NULL || strspn(*words, "0123456789") < strlen(*words)))
+		r->run = *words++;
+	if (*words != NULL)
+		r->row = *words++;
+	if (*words != NULL)
+		return REFUSE("only one row at a time: %s", *words);
+	if (r->row != NULL && (r->target.row = (size_t)strtonum(r->row, 1, INT_MAX, NULL)) == 0)
+		return REFUSE("a row is a number from 1 on, not '%s'", r->row);
+	if (r->port != NULL && (r->target.port = (int)strtonum(r->port, 1, UINT16_MAX, NULL)) == 0)
+		return REFUSE("--port takes a number from 1 to 65535, not '%s'", r->port);
+	if (r->target.at_sender && r->row == NULL)
+		return REFUSE("--sender needs a row");
+	if (r->run == NULL || access(arena_printf(&r->arena, "%s/history.edn", r->run), F_OK) == -1)
+		r->run = minimise_latest(&r->arena, r->run != NULL ? r->run : r->store);
+	return 0;
+}
+
+static int
+check_row(const struct request *r, const struct transcript *t)
+{
+	const size_t row = r->target.row;
+
+	if (t->trace->message_count == 0)
+		return REFUSE("%s has no messages: simulate it again with --store", r->run);
+	if (row > t->count)
+		return REFUSE("the run has only %zu rows: `eddy why --transcript` lists them", t->count);
+	if (row != 0 && t->rows[row].message == NULL)
+		return REFUSE("row %zu is no message, so no node handles it: name another", row);
+	return 0;
+}
+
+static int
+debug(const struct request *r, const struct stored_run *run, const struct test_options *test)
+{
+	const struct evidence evidence = stored_run_evidence(run);
+	struct explanation e;
+	int status;
+
+	explanation_begin(&e, &run->history, &run->trace);
+	e.has_hung = value_equal(evidence_field(run->replay, "hung"), &value_true);
+	if ((status = check_row(r, &e.transcript)) == 0) {
+		if (r->target.row == 0 && value_get(run->source, "deciding") == NULL &&
+		    !finding_of_run(&e.finding, &evidence)) {
+			status =
+			    REFUSE("this run has no deciding step. Name a row: `eddy why --transcript` lists them");
+		} else {
+			explanation_finish(&e);
+			status = source_debug(&e, test, run->source, r->target);
+		}
+	}
+	explanation_free(&e);
+	return status;
+}
+
+/* The simulator for a C file is built in the run's directory, and does the command again from there. */
+static int
+debug_in_simulator(struct request *r, const char *run, const char *source)
+{
+	struct shell_words *words = arena_zero(&r->arena, sizeof(*words));
+
+	words->arena = &r->arena;
+	shell_words_add_flag(words, os_arguments[0], "debug");
+	if (r->port != NULL)
+		shell_words_add_flag(words, "--port", r->port);
+	if (r->target.at_sender)
+		shell_words_add(words, "--sender");
+	shell_words_add(words, run);
+	if (r->row != NULL)
+		shell_words_add(words, r->row);
+	os_arguments = words->items;
+	return node_source_simulate(source);
+}
+
+int
+debug_main(int argc, char *argv[])
+{
+	const struct command_syntax syntax = {.usage = usage, .flags = flags};
+	struct request r = {.store = "store"};
+	struct stored_run run = {0};
+	struct scenario test = {0};
+	struct buffer error = {0};
+	char path[PATH_MAX];
+	int status;
+	char **words = command_flags_parse(&syntax, &r, argc, argv, &status);
+
+	if (words == NULL || (status = take_arguments(&r, words)) != 0)
+		return status;
+	if (realpath(r.run, path) == NULL)
+		status = REFUSE("there is no run in %s: eddy sim stores its runs with --store DIR", r.run);
+	else if (!stored_run_read(&run, r.run, NULL, &error) || !stored_test_read(&test, run.replay, &error))
+		status = REFUSE("%s", buffer_string(&error));
+	else if (test.options.source != NULL)
+		status = debug_in_simulator(&r, path, test.options.source);
+	else if ((status = options_build(&test.options)) == 0)
+		status = debug(&r, &run, &test.options.test);
+	scenario_free(&test);
+	stored_run_free(&run);
+	buffer_free(&error);
+	arena_free(&r.arena);
+	return status;
+}

@@ -1,0 +1,281 @@
+/* Collects what native.c and probe.c have seen, and finds the message that each printed line has become. */
+#include "execution.h"
+
+#include <sys/stat.h>
+
+#include <stdlib.h>
+
+#include "common/toolkit/array.h"
+#include "fnv.h"
+#include "harness/os/file_read.h"
+#include "harness/value/digest.h"
+
+void
+execution_begin(struct execution *x, const struct trace *trace)
+{
+	*x = (struct execution){.trace = trace, .strand_word = "thread"};
+	x->nodes = arena_zero(&x->arena, trace->endpoint_count * sizeof(*x->nodes));
+	x->sendings = arena_zero(&x->arena, trace->message_count * sizeof(struct code_sending *));
+}
+
+void *
+execution_object(struct execution *x, uint64_t key, size_t size)
+{
+	const size_t count = x->numbers.count;
+	const size_t number = (size_t)*number_map_add(&x->numbers, digest_number(key, size), (int64_t)count);
+
+	if (number == count) {
+		ARRAY_GROW(x->objects, count, x->object_capacity);
+		x->objects[number] = arena_zero(&x->arena, size);
+	}
+	return x->objects[number];
+}
+
+/* ---- the source ------------------------------------------------------------------- */
+
+static void
+read_lines(struct arena *arena, struct code_file *file)
+{
+	struct buffer text = {0};
+	struct stat status;
+	size_t capacity = 0;
+	char *rest, *line;
+
+	if (stat(file->path, &status) == -1 || !S_ISREG(status.st_mode) || status.st_size > EXECUTION_FILE_BYTES)
+		return;
+	file->changed = status.st_mtime;
+	file_read(&text, file->path, (size_t)status.st_size);
+	rest = arena_printf(arena, "%s", buffer_string(&text));
+	while ((line = strsep(&rest, "\n")) != NULL) {
+		ARRAY_GROW(file->lines, (size_t)file->count + 1, capacity);
+		line[strcspn(line, "\r")] = '\0';
+		file->lines[++file->count] = line;
+	}
+	buffer_free(&text);
+}
+
+/* Adds the folder above it to a file's name. */
+static void
+lengthen_name(struct code_file *file)
+{
+	file->name -= file->name > file->path;
+	while (file->name > file->path && file->name[-1] != '/')
+		file->name--;
+}
+
+static const struct code_file *
+find_file(struct execution *x, const char *path)
+{
+	struct code_file *file = execution_object(x, fnv_text(FNV_BASIS, path), sizeof(*file));
+
+	if (file->path != NULL)
+		return file;
+	file->path = arena_printf(&x->arena, "%s", path);
+	file->name = file->path + strlen(path);
+	lengthen_name(file);
+	read_lines(&x->arena, file);
+	for (struct code_file *other = x->files; other != NULL; other = other->next) {
+		while (strcmp(other->name, file->name) == 0) {
+			lengthen_name(other);
+			lengthen_name(file);
+		}
+		file->number++;
+	}
+	file->next = x->files;
+	return x->files = file;
+}
+
+struct code_line *
+execution_line(struct execution *x, const char *path, int64_t number, const char *name, int first)
+{
+	const struct code_file *file = find_file(x, path);
+	const uint64_t key = fnv_text(digest_number(fnv_text(FNV_BASIS, path), (uint64_t)first), name);
+	struct code_function *function = execution_object(x, key, sizeof(*function));
+	struct code_line *line;
+
+	if (number < 1 || number > file->count)
+		return NULL;
+	if (function->file == NULL)
+		*function =
+		    (struct code_function){.file = file, .name = arena_printf(&x->arena, "%s", name), .first = first};
+	line = execution_object(x, digest_number(key, (uint64_t)number), sizeof(*line));
+	line->function = function;
+	line->number = (int)number;
+	return line;
+}
+
+const char *
+execution_text(const struct code_line *line)
+{
+	return line->function->file->lines[line->number];
+}
+
+bool
+execution_is_plumbing(const struct code_line *line)
+{
+	return line->is_routine || line->function->is_helper;
+}
+
+bool
+execution_is_bare(const struct code_line *line)
+{
+	const char *text = execution_text(line);
+
+	return text[strspn(text, " \t(){}[];,")] == '\0' ||
+	       (line->number == line->function->first && text[strlen(text) - 1] == '{');
+}
+
+const struct code_line *
+execution_own_frame(const struct code_stack *stack)
+{
+	for (size_t i = 0; i < stack->count; i++)
+		if (!execution_is_plumbing(stack->frames[i]))
+			return stack->frames[i];
+	return NULL;
+}
+
+const char *
+execution_place(struct execution *x, const struct code_line *line)
+{
+	return arena_printf(&x->arena, "%s:%d", line->function->file->name, line->number);
+}
+
+/* ---- steps ------------------------------------------------------------------------ */
+
+struct strand *
+execution_strand(struct execution *x, int node, uint64_t key)
+{
+	const size_t known = x->numbers.count;
+	struct strand *strand = execution_object(x, digest_number(fnv_mix(key), (uint64_t)node), sizeof(*strand));
+
+	if (x->numbers.count > known) {
+		*strand = (struct strand){.node = node, .is_lasting = x->nodes[node].turn.is_start, .next = x->strands};
+		x->strands = strand;
+	}
+	return strand;
+}
+
+void
+execution_push(struct code_stack *stack, const struct code_line *line)
+{
+	if (line != NULL && stack->count < EXECUTION_FRAMES)
+		stack->frames[stack->count++] = line;
+}
+
+void
+execution_turn(struct execution *x, int node, struct code_turn turn)
+{
+	if (!x->nodes[node].turn.is_watched)
+		x->nodes[node].printing.length = 0;
+	turn.number = ++x->epoch;
+	x->nodes[node].turn = turn;
+}
+
+static struct code_step *
+current_step(struct execution *x, struct strand *strand)
+{
+	const struct code_turn *turn = &x->nodes[strand->node].turn;
+
+	if (x->step_count == 0 || x->steps[x->step_count].strand != strand ||
+	    x->steps[x->step_count].turn.number != turn->number) {
+		ARRAY_GROW(x->steps, x->step_count + 1, x->step_capacity);
+		x->steps[++x->step_count] =
+		    (struct code_step){.strand = strand, .turn = *turn, .first = x->visit_count, .end = x->visit_count};
+		strand->steps++;
+	}
+	return &x->steps[x->step_count];
+}
+
+void
+execution_visit(struct execution *x, struct strand *strand, struct code_line *line, const char *values)
+{
+	struct code_turn *turn = &x->nodes[strand->node].turn;
+	struct code_step *step = current_step(x, strand);
+
+	ARRAY_GROW(x->visits, x->visit_count, x->visit_capacity);
+	x->visits[x->visit_count++] =
+	    (struct code_visit){line, values != NULL ? arena_printf(&x->arena, "%s", values) : NULL};
+	step->end++;
+	line->steps += line->last_step != x->step_count;
+	line->last_step = x->step_count;
+	line->is_routine |= turn->is_start && turn->time_ns <= 0;
+	if (++turn->visits == EXECUTION_TURN_VISITS)
+		step->turn.is_watched = turn->is_watched = false;
+}
+
+/* ---- messages --------------------------------------------------------------------- */
+
+static uint64_t
+content_of(const char *dest, const struct value *body)
+{
+	return fnv_text(value_hash(body), dest);
+}
+
+/* Returns 0 if the text is not exactly one message. */
+static uint64_t
+parse_content(const struct buffer *text)
+{
+	const char *at = text->bytes, *end = at + text->length, *error;
+	struct arena arena = {0};
+	const struct value *message = json_read(&arena, &at, end, &error);
+	const struct value *dest = value_get(message, "dest"), *body = value_get(message, "body");
+	uint64_t content = 0;
+
+	if (dest != NULL && dest->type == VALUE_STRING && body != NULL && memchr(at, '{', (size_t)(end - at)) == NULL)
+		content = content_of(dest->text, body);
+	arena_free(&arena);
+	return content;
+}
+
+void
+execution_print(
+    struct execution *x, struct strand *strand, const struct code_stack *stack, const char *bytes, size_t length)
+{
+	struct code_node *node = &x->nodes[strand->node];
+	struct code_sending sending = {.stack = *stack, .visits = x->visit_count}, **last = &node->unsent;
+
+	buffer_append(&node->printing, bytes, length);
+	if (length == 0 || bytes[length - 1] != '\n')
+		return;
+	sending.content = parse_content(&node->printing);
+	node->printing.length = 0;
+	x->epoch++;
+	if (sending.content == 0)
+		return;
+	current_step(x, strand);
+	sending.step = x->step_count;
+	while (*last != NULL)
+		last = &(*last)->next;
+	*last = arena_alloc(&x->arena, sizeof(sending));
+	**last = sending;
+}
+
+void
+execution_sent(struct execution *x, const struct trace_message *m)
+{
+	const uint64_t content = content_of(trace_name(x->trace, m->dest), m->body);
+	struct code_sending **at = &x->nodes[m->src].unsent;
+
+	while (*at != NULL && (*at)->content != content)
+		at = &(*at)->next;
+	if (*at == NULL || m->untrue)
+		return;
+	x->sendings[m - x->trace->messages] = *at;
+	*at = (*at)->next;
+}
+
+void
+execution_kill(struct execution *x, int node)
+{
+	x->nodes[node].unsent = NULL;
+	x->nodes[node].printing.length = 0;
+	for (struct strand *strand = x->strands; strand != NULL; strand = strand->next)
+		if (strand->node == node)
+			strand->stack.count = 0;
+}
+
+const struct code_sending *
+execution_sending(const struct execution *x, const struct trace_message *m)
+{
+	return m != NULL ? x->sendings[m - x->trace->messages] : NULL;
+}

@@ -1,0 +1,145 @@
+/*
+ * What the user's code did in a replay: the lines that it ran, and its stack at each message. It is the same for all
+ * languages. A replay has a process of its own, so nothing here is ever freed.
+ */
+#ifndef EXECUTION_H
+#define EXECUTION_H
+
+#include "harness/explain/trace.h"
+#include "harness/value/number_map.h"
+
+#define EXECUTION_FRAMES      12        /* of a stack; the outer ones are left out */
+#define EXECUTION_REPEATS     32        /* how often a line is noted before the next turn or message */
+#define EXECUTION_TURN_VISITS 5000      /* the rest of a longer turn is not watched */
+#define EXECUTION_FILE_BYTES  (1 << 20) /* a longer file is not taken for the user's */
+
+struct code_file {
+	const char *path, *name;
+	const char **lines; /* by their numbers, from 1 */
+	int count;
+	int64_t changed; /* in seconds since 1970 */
+	size_t number;   /* in the order in which files were met */
+	struct code_file *next;
+};
+
+struct code_function {
+	const struct code_file *file;
+	const char *name;
+	int first;      /* the line of its head; 0: unknown */
+	bool is_helper; /* it sends messages for others (senders.h) */
+	bool is_named;  /* on the screen so far */
+};
+
+/* A line of a function. There is only one struct for each, and likewise for functions and files. */
+struct code_line {
+	struct code_function *function;
+	int number;
+	size_t steps, last_step; /* how many steps have run it, and the number of the last */
+	bool is_routine;         /* init has run it too, as it does the main loop and the helpers that send */
+};
+
+/* The user's frames, the innermost first. */
+struct code_stack {
+	const struct code_line *frames[EXECUTION_FRAMES];
+	size_t count;
+	const struct code_line *creator; /* has started the goroutine; NULL: unknown */
+};
+
+/* A thread, a goroutine or a coroutine. */
+struct strand {
+	int node;                /* an endpoint of the trace */
+	size_t steps;            /* how many it has taken */
+	bool is_lasting;         /* it has begun before its node answered init */
+	struct code_stack stack; /* as a probe has last told it */
+	struct code_stack wait;  /* where it stood at `waits_ns` */
+	struct strand *next;
+};
+
+struct code_visit {
+	const struct code_line *line;
+	const char *values; /* NULL: the line begins. Otherwise it has ended, and has changed these: "term = 2" */
+};
+
+/* A node's work on a message or a timer, until all its threads wait. */
+struct code_turn {
+	int64_t time_ns;
+	const struct trace_message *after; /* the message that has just arrived; NULL: none has */
+	bool is_watched, is_start;         /* `is_start`: the node has not answered init before */
+	size_t number, visits;
+};
+
+/* What one strand does in a turn without a break. */
+struct code_step {
+	struct strand *strand;
+	struct code_turn turn;
+	size_t first, end; /* among the visits */
+};
+
+struct code_sending {
+	size_t step, visits; /* the number of its step, and how many visits came before it */
+	struct code_stack stack;
+	uint64_t content;
+	struct code_sending *next;
+};
+
+struct code_node {
+	struct code_turn turn;
+	struct code_sending *unsent; /* what it has printed, and the network has not seen yet */
+	struct buffer printing;      /* the beginning of a line */
+};
+
+struct execution {
+	struct arena arena;
+	const struct trace *trace;
+	struct code_node *nodes;              /* by endpoints */
+	const struct code_sending **sendings; /* by the indices of messages; NULL: unknown */
+	struct code_step *steps;              /* by their numbers, from 1 */
+	struct code_visit *visits;
+	size_t step_count, step_capacity, visit_count, visit_capacity;
+	struct code_file *files; /* the newest first, like the strands */
+	struct strand *strands;
+	const char *strand_word; /* "thread" */
+	size_t epoch;            /* counts turns and messages: see EXECUTION_REPEATS */
+	int64_t waits_ns;        /* when eddy has looked where strands wait */
+	struct number_map numbers;
+	void **objects;
+	size_t object_capacity;
+};
+
+/* Begins an empty execution for a replay of this trace, which it borrows. */
+void execution_begin(struct execution *, const struct trace *);
+/* Returns the object that has this key, which is a digest. For a new key it makes a zeroed one of this size. */
+void *execution_object(struct execution *, uint64_t key, size_t size);
+
+/* Returns a line, or NULL if its file cannot be read or is too short. */
+struct code_line *execution_line(struct execution *, const char *path, int64_t number, const char *function, int first);
+/* Returns the strand of a node that has this key. */
+struct strand *execution_strand(struct execution *, int node, uint64_t key);
+/* Adds an outer frame. It ignores NULL. */
+void execution_push(struct code_stack *, const struct code_line *);
+
+/* Begins a turn, and sets its number. */
+void execution_turn(struct execution *, int node, struct code_turn);
+/* Notes that a strand runs a line. It copies `values`, which are as in struct code_visit. */
+void execution_visit(struct execution *, struct strand *, struct code_line *, const char *values);
+/* Notes that a strand with this stack writes to stdout. Several messages in one write have no known sender. */
+void execution_print(struct execution *, struct strand *, const struct code_stack *, const char *bytes, size_t length);
+/* Notes that a message has reached the network. */
+void execution_sent(struct execution *, const struct trace_message *);
+/* Forgets what a killed node has not sent, and where its strands stood. */
+void execution_kill(struct execution *, int node);
+
+/* Returns how a message was sent, or NULL. The message may be NULL. */
+const struct code_sending *execution_sending(const struct execution *, const struct trace_message *);
+/* Returns the text of a line. */
+const char *execution_text(const struct code_line *);
+/* Returns whether a line is routine, or a part of a helper. */
+bool execution_is_plumbing(const struct code_line *);
+/* Returns whether it has only brackets, or the head of its function. */
+bool execution_is_bare(const struct code_line *);
+/* Returns the innermost frame that is no plumbing, or NULL. */
+const struct code_line *execution_own_frame(const struct code_stack *);
+/* Returns "node.py:31". */
+const char *execution_place(struct execution *, const struct code_line *);
+
+#endif

@@ -1,0 +1,162 @@
+/* Two runs are the same if they send the same messages in the same order, and the same ones arrive. */
+#include "follower.h"
+
+#include <sys/param.h>
+
+#include "common/toolkit/array.h"
+#include "harness/explain/words.h"
+#include "harness/value/bisect.h"
+#include "harness/value/excerpt.h"
+
+#define BODY_BYTES 110
+
+struct followed_node {
+	const struct trace_message *arrived; /* last */
+	int64_t arrived_ns;
+	bool has_started; /* it has answered its last init */
+};
+
+void
+follower_watch(struct follower *f, int endpoint, int64_t from_ns, int64_t to_ns)
+{
+	if (f->trace->endpoints[endpoint].kind != ENDPOINT_NODE)
+		return;
+	ARRAY_GROW(f->windows, f->window_count, f->window_capacity);
+	f->windows[f->window_count++] = (struct follower_window){endpoint, from_ns - f->slack_ns, to_ns + f->slack_ns};
+	f->end_ns = MAX(f->end_ns, to_ns + f->slack_ns);
+}
+
+void
+follower_watch_message(struct follower *f, const struct trace_message *m)
+{
+	if (m != NULL)
+		follower_watch(f, m->src, m->sent_ns, m->sent_ns);
+	if (m != NULL && m->copies > 0)
+		follower_watch(f, m->dest, m->ended_ns, m->ended_ns);
+}
+
+/* ---- departures ------------------------------------------------------------------- */
+
+static const char *
+sending_words(struct arena *arena, const char *src, const char *dest, const char *body, size_t length)
+{
+	struct buffer text = {0};
+
+	buffer_printf(&text, "%s -> %s ", src, dest);
+	excerpt_text(&text, body, length, BODY_BYTES);
+	return words_take(arena, &text);
+}
+
+/* Either message may be NULL, if its run has no further one. */
+static void
+depart(struct follower *f, int64_t time_ns, const struct envelope *now, const struct trace_message *then)
+{
+	const char *is = "no further message", *was = "none";
+	struct news news = {.kind = NEWS_DEPARTURE};
+	struct arena arena = {0};
+	struct buffer body = {0};
+
+	if (now != NULL)
+		is = sending_words(&arena, now->src, now->dest, now->body, now->length);
+	if (then != NULL) {
+		json_write(&body, then->body);
+		was = sending_words(
+		    &arena, trace_name(f->trace, then->src), trace_name(f->trace, then->dest), body.bytes, body.length);
+	}
+	snprintf(news.text, sizeof(news.text), "%s %s the replay has %s, where the run had %s",
+	    time_ns < 0 ? "in" : "at", time_ns < 0 ? "the set-up" : words_time(&arena, time_ns), is, was);
+	buffer_free(&body);
+	arena_free(&arena);
+	f->has_departed = true;
+	f->tell(&news);
+}
+
+static bool
+is_same(const struct trace *trace, const struct envelope *e, const struct trace_message *m)
+{
+	struct arena arena = {0};
+	const char *at = e->body, *error;
+	const struct value *body = json_read(&arena, &at, at + e->length, &error);
+	const bool same = body != NULL && value_equal(body, m->body) &&
+			  strcmp(e->src, trace_name(trace, m->src)) == 0 &&
+			  strcmp(e->dest, trace_name(trace, m->dest)) == 0;
+
+	arena_free(&arena);
+	return same;
+}
+
+/* ---- events ----------------------------------------------------------------------- */
+
+static void
+see_sending(struct follower *f, int64_t time_ns, const struct envelope *e)
+{
+	const struct trace_message *m = f->sent < f->trace->message_count ? &f->trace->messages[f->sent++] : NULL;
+
+	if (m == NULL && f->may_be_longer) {
+		f->tell(&(struct news){.kind = NEWS_END});
+	} else if (m == NULL || !is_same(f->trace, e, m)) {
+		depart(f, time_ns, e, m);
+	} else if (f->trace->endpoints[m->src].kind == ENDPOINT_NODE) {
+		f->nodes[m->src].has_started |= trace_is_client(f->trace, m->dest);
+		f->tell(&(struct news){.kind = NEWS_SENT, .node = m->src, .message = m});
+	}
+}
+
+static void
+see_arrival(struct follower *f, int64_t time_ns, const struct envelope *e)
+{
+	const struct trace_message *m;
+	size_t i;
+
+	BISECT(i, 0, f->sent - 1, f->trace->messages[i].id >= e->id);
+	m = &f->trace->messages[i];
+	if (m->copies == 0 && !f->may_be_longer)
+		depart(f, time_ns, e, NULL);
+	f->nodes[m->dest].arrived = m;
+	f->nodes[m->dest].arrived_ns = time_ns;
+	if (trace_is_client(f->trace, m->src) && strcmp(m->type, "init") == 0)
+		f->nodes[m->dest].has_started = false;
+}
+
+static void
+see_turn(struct follower *f, int node, int64_t time_ns, bool has_message)
+{
+	const struct followed_node *n = &f->nodes[node];
+	struct code_turn turn = {.time_ns = time_ns, .is_start = !n->has_started};
+
+	if (has_message || (f->has_threads && time_ns - n->arrived_ns < f->slack_ns))
+		turn.after = n->arrived;
+	turn.is_watched = f->watches_all || turn.is_start;
+	for (size_t i = 0; i < f->window_count && !turn.is_watched; i++)
+		turn.is_watched =
+		    f->windows[i].node == node && f->windows[i].from_ns <= time_ns && time_ns <= f->windows[i].to_ns;
+	f->tell(&(struct news){.kind = time_ns > f->end_ns ? NEWS_END : NEWS_TURN, .node = node, .turn = turn});
+}
+
+void
+follower_see(void *arg, enum net_sight sight, const char *name, int64_t now, const struct envelope *e)
+{
+	struct follower *f = arg;
+	const int node = sight != SIGHT_SENT ? trace_endpoint(f->trace, name) : -1;
+
+	if (f->nodes == NULL)
+		f->nodes = memory_zero(f->trace->endpoint_count * sizeof(*f->nodes));
+	if (f->sent == 0)
+		f->origin_ns = now - f->trace->messages[0].sent_ns;
+	if (sight == SIGHT_SENT && !f->has_departed)
+		see_sending(f, now - f->origin_ns, e);
+	if (sight == SIGHT_RECEIVED && !f->has_departed)
+		see_arrival(f, now - f->origin_ns, e);
+	if (node >= 0 && sight == SIGHT_DONE)
+		f->tell(&(struct news){.kind = NEWS_DONE, .node = node});
+	else if (node >= 0 && !f->has_departed)
+		see_turn(f, node, now - f->origin_ns, sight == SIGHT_RECEIVED);
+}
+
+void
+follower_end(struct follower *f)
+{
+	if (!f->has_departed && f->sent < f->trace->message_count)
+		depart(f, f->trace->messages[f->sent].sent_ns, NULL, &f->trace->messages[f->sent]);
+	f->tell(&(struct news){.kind = NEWS_END});
+}

@@ -1,0 +1,297 @@
+/* Asks eddy-symbols, and lets the languages say which of its answers are about the user's code. */
+#include "source_language.h"
+
+#if TRACER
+#include <inttypes.h>
+#include <limits.h>
+
+#include "common/toolkit/array.h"
+#include "fnv.h"
+#include "harness/os/home.h"
+#include "harness/os/os.h"
+#include "harness/value/digest.h"
+
+#define FIELDS      4
+#define STACK_BYTES (256 << 10) /* that are unwound */
+#define PAGE_BYTES  4096
+
+const struct source_language *const source_languages[] = {
+    &go_language, &rust_language, &c_language, &python_language, &javascript_language, NULL};
+
+/* ---- questions -------------------------------------------------------------------- */
+
+static void
+start_symbols(struct image *image, pid_t pid)
+{
+	const char *path = home_path(HOME_SYMBOLS);
+	int in[2], out[2];
+
+	if (!os_pipe(in) || !os_pipe(out))
+		return;
+	if (os_fork(SIGKILL) == 0) {
+		dup2(in[0], STDIN_FILENO);
+		dup2(out[1], STDOUT_FILENO);
+		setsid();
+		execl(path, path, arena_printf(&image->execution->arena, "%d", pid), (char *)NULL);
+		_exit(127);
+	}
+	close(in[0]);
+	close(out[1]);
+	image->questions = fdopen(in[1], "w");
+	image->answers = fdopen(out[0], "r");
+}
+
+/* Returns the answer, which is empty if there is none. `stack` follows the question, and may be NULL. */
+static char *
+ask_with(struct image *image, const char *question, const struct buffer *stack)
+{
+	struct buffer text = {0};
+	char line[PATH_MAX] = "", *answer;
+
+	if (image->answers != NULL) {
+		fprintf(image->questions, "%s\n", question);
+		if (stack != NULL)
+			fwrite(stack->bytes, 1, stack->length, image->questions);
+		fflush(image->questions);
+		while (fgets(line, sizeof(line), image->answers) != NULL &&
+		       (line[0] != '\n' || (text.length > 0 && text.bytes[text.length - 1] != '\n')))
+			buffer_append_string(&text, line);
+		if (feof(image->answers))
+			image->answers = NULL;
+	}
+	answer = arena_copy(&image->execution->arena, buffer_string(&text), text.length);
+	buffer_free(&text);
+	return answer;
+}
+
+#define ask(image, ...) ask_with(image, arena_printf(&(image)->execution->arena, __VA_ARGS__), NULL)
+
+/* Splits off the next line of an answer. Missing fields are empty. */
+static bool
+next_fields(char **answer, const char *fields[FIELDS])
+{
+	char *line = strsep(answer, "\n");
+
+	for (int i = 0; i < FIELDS; i++)
+		fields[i] = line != NULL ? strsep(&line, "\t") : "";
+	return *fields[0] != '\0';
+}
+
+uint64_t
+image_number(struct image *image, const char *question)
+{
+	return strtoull(ask_with(image, question, NULL), NULL, 10);
+}
+
+const char *
+image_source_of(struct image *image, const char *function)
+{
+	char *answer = ask(image, "where %llu", strtoull(ask(image, "symbol %s", function), NULL, 10));
+	const char *fields[FIELDS], *path = "";
+
+	while (next_fields(&answer, fields))
+		path = fields[3];
+	return path;
+}
+
+/* ---- the user's lines --------------------------------------------------------------- */
+
+static bool
+is_installed(const char *path)
+{
+	return image_begins(path, "/usr/bin/") || image_begins(path, "/bin/") || image_begins(path, "/usr/lib") ||
+	       image_begins(path, "/usr/include/") || image_begins(path, "/usr/share/");
+}
+
+static bool
+owns_file(const struct image *image, const struct source_language *language, const char *path)
+{
+	return !is_installed(path) && (language->owns_file == NULL || language->owns_file(image, path));
+}
+
+static void
+add_address(struct image *image, uint64_t address)
+{
+	ARRAY_GROW(image->addresses, image->count, image->capacity);
+	image->addresses[image->count++] = address;
+}
+
+/* A line may have no code but that of a library's function, which was inlined. So the first address of that counts. */
+static void
+add_lines(struct image *image, const struct source_language *language, const char *unit)
+{
+	char *answer = ask(image, "lines %s", unit);
+	const char *fields[FIELDS];
+	struct stat source;
+	bool is_own = false, was_own = false;
+
+	while (next_fields(&answer, fields)) {
+		if (*fields[1] != '\0') {
+			is_own = owns_file(image, language, fields[1]) && stat(fields[1], &source) == 0;
+		} else if (is_own || was_own) {
+			add_address(image, strtoull(fields[0], NULL, 10));
+			image->language = language;
+			was_own = is_own;
+		}
+	}
+}
+
+/* A program has one language: the first in the list that owns any of its units. */
+static void
+add_units(struct image *image, const struct source_language *language, const char *units)
+{
+	struct arena *arena = &image->execution->arena;
+	char *answer = arena_printf(arena, "%s", units);
+	const char *fields[FIELDS];
+
+	image->of_language = NULL;
+	while (next_fields(&answer, fields)) {
+		const struct image_unit unit = {.language = atoi(fields[1]),
+		    .name = fields[3],
+		    .path = *fields[3] == '/' ? fields[3] : arena_printf(arena, "%s/%s", fields[2], fields[3])};
+
+		if (language->owns_unit(image, &unit))
+			add_lines(image, language, fields[0]);
+	}
+}
+
+static int
+by_address(const void *a, const void *b)
+{
+	return (*(const uint64_t *)a > *(const uint64_t *)b) - (*(const uint64_t *)a < *(const uint64_t *)b);
+}
+
+static void
+load(struct image *image, pid_t pid)
+{
+	const char *units;
+
+	start_symbols(image, pid);
+	units = ask(image, "units");
+	for (size_t i = 0; image->count == 0 && source_languages[i] != NULL; i++)
+		if (source_languages[i]->owns_unit != NULL)
+			add_units(image, source_languages[i], units);
+	if (image->count == 0)
+		return;
+	if ((image->hook = image_number(image, "symbol send_observed")) != 0) {
+		add_address(image, image->hook);
+		add_address(image, image_number(image, "symbol send_line")); /* a stop between two of the hook */
+	}
+	qsort(image->addresses, image->count, sizeof(*image->addresses), by_address);
+}
+
+static bool
+is_interpreter(const char *path)
+{
+	for (const struct source_language *const *l = source_languages; *l != NULL; l++)
+		if ((*l)->interpreter != NULL && strstr(path, (*l)->interpreter) != NULL)
+			return true;
+	return false;
+}
+
+/* Processes share an image if they have the same file at the same address. */
+static uint64_t
+key_of(const struct thread *t, const char *path)
+{
+	char *maps = thread_proc(t, "maps");
+	const char *line = strstr(maps, path);
+	uint64_t key;
+
+	while (line != NULL && line > maps && line[-1] != '\n')
+		line--;
+	key = fnv_text(line != NULL ? strtoull(line, NULL, 16) : 0, path);
+	free(maps);
+	return key;
+}
+
+struct image *
+image_of(struct execution *x, const struct thread *t)
+{
+	const char *link = arena_printf(&x->arena, "/proc/%d/exe", t->tid);
+	char path[PATH_MAX] = "";
+	struct image *image;
+	struct stat status;
+
+	if (readlink(link, path, sizeof(path) - 1) == -1 || stat(link, &status) == -1 || is_installed(path) ||
+	    is_interpreter(path))
+		return NULL;
+	image = execution_object(x, key_of(t, path), sizeof(*image));
+	if (image->path == NULL) {
+		*image = (struct image){
+		    .execution = x, .path = arena_printf(&x->arena, "%s", path), .built = status.st_mtime};
+		load(image, t->tid);
+	}
+	return image;
+}
+
+/* ---- addresses -------------------------------------------------------------------- */
+
+struct address {
+	bool is_known;
+	struct code_line *innermost;
+	struct code_stack stack;
+};
+
+static const struct address *
+look_up(struct image *image, uint64_t at)
+{
+	const struct source_language *language = image->language;
+	struct address *address =
+	    execution_object(image->execution, digest_number(fnv_mix((uintptr_t)image), at), sizeof(*address));
+	const char *fields[FIELDS];
+
+	if (address->is_known)
+		return address;
+	address->is_known = true;
+	for (char *answer = ask(image, "where %" PRIu64, at); next_fields(&answer, fields);) {
+		const char *name = language->name != NULL ? language->name(fields[2]) : fields[2];
+		struct code_line *line = NULL;
+
+		if (name != NULL && owns_file(image, language, fields[3]))
+			line = execution_line(image->execution, fields[3], atoi(fields[0]), name, atoi(fields[1]));
+		if (line != NULL && line->function->file->changed > image->built)
+			image->newer = line->function->file->path;
+		if (address->innermost == NULL)
+			address->innermost = line;
+		execution_push(&address->stack, line);
+	}
+	return address;
+}
+
+struct code_line *
+image_line(struct image *image, uint64_t address)
+{
+	return look_up(image, address)->innermost;
+}
+
+void
+image_push(struct image *image, struct code_stack *stack, uint64_t address)
+{
+	const struct code_stack *inlined = &look_up(image, address)->stack;
+
+	for (size_t i = 0; i < inlined->count; i++)
+		execution_push(stack, inlined->frames[i]);
+}
+
+struct code_stack
+image_unwind(struct image *image, const struct thread *t)
+{
+	const uint64_t top = thread_get(t, CPU_STACK);
+	struct code_stack stack = {0};
+	struct buffer copy = {0};
+	const char *fields[FIELDS];
+	char page[PAGE_BYTES], *answer;
+
+	for (size_t length = PAGE_BYTES - top % PAGE_BYTES;
+	     copy.length < STACK_BYTES && thread_read(t, top + copy.length, page, length); length = PAGE_BYTES)
+		buffer_append(&copy, page, length);
+	answer = ask_with(image,
+	    arena_printf(&image->execution->arena, "frames %d %" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRIu64 " %zu",
+		t->tid, thread_get(t, CPU_PC), top, thread_get(t, CPU_FRAME), thread_get(t, CPU_LINK), copy.length),
+	    copy.length > 0 ? &copy : NULL);
+	while (next_fields(&answer, fields))
+		image_push(image, &stack, strtoull(fields[0], NULL, 10));
+	buffer_free(&copy);
+	return stack;
+}
+#endif

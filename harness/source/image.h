@@ -1,0 +1,54 @@
+/* A compiled program as its symbols describe it. The program eddy-symbols reads them (symbols/main.c). */
+#ifndef IMAGE_H
+#define IMAGE_H
+
+#include <time.h>
+
+#include "execution.h"
+#include "harness/vtime/tracer/machine.h"
+
+struct source_language;
+struct thread;
+
+struct image_unit {
+	int language; /* DWARF's DW_LANG_ */
+	const char *name, *path;
+};
+
+struct image {
+	struct execution *execution;
+	const char *path;
+	FILE *questions, *answers;              /* NULL: eddy-symbols does not work */
+	const struct source_language *language; /* NULL: none of its code is the user's */
+	void *of_language;
+	uint64_t *addresses; /* at which the user's lines begin, ascending */
+	size_t count, capacity;
+	time_t built;
+	const char *newer; /* a source that has changed since it was built; NULL: none has */
+	uint64_t *code;    /* native.c: what stands at each address */
+	uint64_t hook;     /* the address of send_observed() in eddy's runtime; 0: it has none */
+};
+
+/* Returns the image of a thread's process, which all nodes share. NULL: it is an interpreter or a tool of the system.
+ */
+struct image *image_of(struct execution *, const struct thread *);
+
+/* Asks a question, and returns the first number of the answer, or else 0. */
+uint64_t image_number(struct image *, const char *question);
+/* Returns the path of the source of a function, or "". */
+const char *image_source_of(struct image *, const char *function);
+/* Returns the user's line at an address, or NULL. */
+struct code_line *image_line(struct image *, uint64_t address);
+/* Adds the user's frames at an address: several, if functions were inlined. */
+void image_push(struct image *, struct code_stack *, uint64_t address);
+/* Returns the stack of a thread whose registers are loaded. */
+struct code_stack image_unwind(struct image *, const struct thread *);
+
+/* Returns whether a text begins with a prefix. */
+static inline bool
+image_begins(const char *text, const char *prefix)
+{
+	return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+#endif

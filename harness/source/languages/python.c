@@ -1,0 +1,17 @@
+/* Python imports a module called sitecustomize before the program, unless it has the flag -S, -E or -I. */
+#include "harness/explain/words.h"
+#include "harness/source/source_language.h"
+
+extern const char python_probe_py[];
+
+static const char *
+load_probe(struct arena *arena, const char *folder, const char *old)
+{
+	return words_join(arena, folder, ":", old);
+}
+
+const struct source_language python_language = {.interpreter = "/bin/python",
+    .probe_name = "sitecustomize.py",
+    .probe_text = python_probe_py,
+    .variable = "PYTHONPATH",
+    .load_probe = load_probe};

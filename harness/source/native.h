@@ -1,0 +1,29 @@
+/*
+ * Watches a compiled program, with a breakpoint on each line of the user's code. A breakpoint is taken out when a
+ * thread meets it, and put back at the next one. So no instruction is ever stepped, and a hot loop can be left alone.
+ */
+#ifndef NATIVE_H
+#define NATIVE_H
+
+#include "source_language.h"
+
+/* Puts the breakpoints into a new program, and returns its image as image_of() does. */
+struct image *native_begin(struct execution *, const struct thread *);
+/* Takes them out for good. */
+void native_end(struct execution *, const struct thread *);
+/* Returns the image of the thread's process if that has breakpoints, or else NULL. */
+struct image *native_image(struct execution *, const struct thread *);
+
+/* To be called before a thread runs. */
+void native_prepare(struct execution *, const struct thread *, int node);
+/* For a thread that has got SIGTRAP. If that was for a breakpoint, notes its line and returns true. */
+bool native_trapped(struct execution *, const struct thread *, int node);
+/* The `hide` of observer.h. */
+void native_hide(struct execution *, const struct thread *, uint64_t address, void *code, size_t length);
+
+/* Notes that a thread whose registers are loaded writes these bytes to stdout. */
+void native_print(struct image *, const struct thread *, int node, const char *bytes, size_t length);
+/* Sets `wait` for the strands of a stopped thread. */
+void native_note_waits(struct execution *, const struct thread *, int node);
+
+#endif

@@ -1,0 +1,37 @@
+/*
+ * A probe runs inside an interpreter, and tells eddy what the program does. It writes to PROBE_DESCRIPTOR, which does
+ * not exist: eddy answers the call, and the scheduler never sees it. Each write is one JSON array:
+ *
+ *	["line", TASK, STACK]        the first frame begins a line. The result 1 says to open the debugger there
+ *	["set", TASK, STACK, TEXT]   the line of the first frame has changed these variables
+ *	["at", TASK, STACK]          only the stack has changed; it is empty if it is unknown
+ *	["print", TASK, STACK, TEXT] the program gives this to the buffer of its stdout
+ *	["epoch", ADDRESS, []]       eddy is to keep the execution's epoch there, and 0 while it does not watch
+ *	["say", 0, [], TEXT]         the debugger prints this. It gets a command by reading from the descriptor
+ *	["quit", 0, []]              the user has left the debugger
+ *
+ * A frame is [PATH, LINE, FUNCTION, FIRST LINE]. TASK numbers the coroutines of a thread, and is 0 outside them.
+ */
+#ifndef PROBE_H
+#define PROBE_H
+
+#include "execution.h"
+#include "harness/vtime/tracer/machine.h"
+
+#define PROBE_DESCRIPTOR 0x7edd0000
+
+struct thread;
+
+/* Writes all probes to a temporary folder, and returns the node's `env` with the variables that load them. */
+const char *const *probe_environment(struct arena *, const struct node_options *);
+/* To be called when a process has called execve(2), and before each time that one of its threads runs. */
+void probe_forget(struct execution *, const struct thread *);
+void probe_prepare(struct execution *, struct thread *, int node);
+/* Returns whether a thread at STOP_CALL is calling eddy. */
+bool probe_is_calling(const struct thread *);
+/* Notes what such a call says, and answers it with 0. Only with `has_console` may it use eddy's terminal. */
+void probe_serve(struct execution *, struct thread *, int node, bool has_console);
+/* Notes that a thread writes these bytes to stdout, unless it has no probe, or that has told of them itself. */
+void probe_print(struct execution *, const struct thread *, const char *bytes, size_t length);
+
+#endif

@@ -1,0 +1,322 @@
+/* Plans the replays, and takes their results from the child. */
+#include "source.h"
+
+#include <sys/param.h>
+
+#include <signal.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "harness/child/in_child.h"
+#include "harness/compile/node_source.h"
+#include "harness/os/file_read.h"
+#include "harness/os/status_line.h"
+#include "harness/os/stopwatch.h"
+#include "harness/os/trouble.h"
+#include "harness/run/budget.h"
+#include "harness/value/bisect.h"
+#include "image.h"
+#include "source_data.h"
+#include "source_replay.h"
+
+/* All steps are watched in a run with no more messages. Linked nodes are so fast that watching them costs most. */
+#define SMALL_RUN        500
+#define SMALL_LINKED_RUN 50
+#define ROWS_WATCHED_MAX 2000
+#define HUNG_LIMIT_S     1 /* in place of --turn-limit, for a run that is known to hang */
+
+struct plan {
+	struct source_replay replay; /* first */
+	const struct explanation *explanation;
+	const struct deciding_point *points;
+	size_t point_count;
+	int room;
+	FILE *result; /* gets a map as JSON */
+};
+
+/* ---- before the replay -------------------------------------------------------------- */
+
+/* Only without threads and slow disks does a node handle a message and send at the very time of its arrival. */
+static int64_t
+slack_of(const struct test_options *test)
+{
+	const struct node_options *node = &test->cluster.node;
+
+	if (node->races != RACES_NONE)
+		return 2 * RACES_DELAY_MS * MS_NS;
+	if (server_is_traced(node) || (test->nemesis.faults & FAULT_BIT(FAULT_DISK)) != 0)
+		return EXPLANATION_SOON_NS;
+	return node->slow_stores ? MS_NS / 10 : 0;
+}
+
+static void
+watch_exchange(struct plan *p, const struct trace_message *m)
+{
+	follower_watch_message(&p->replay.follower, m);
+	if (m != NULL)
+		follower_watch_message(&p->replay.follower, transcript_entry(&p->explanation->transcript, m)->reply);
+}
+
+static void
+begin_plan(struct plan *p, const struct test_options *test)
+{
+	const struct explanation *e = p->explanation;
+	struct follower *f = &p->replay.follower;
+
+	p->replay.test = *test;
+	p->replay.stop = SOURCE_REPLAY_NO_STOP;
+	f->trace = e->transcript.trace;
+	f->slack_ns = slack_of(test);
+	f->has_threads = server_is_traced(&test->cluster.node);
+	f->may_be_longer = e->has_hung || !trace_is_whole(f->trace);
+	if (e->has_hung)
+		p->replay.test.cluster.node.turn_limit_s = HUNG_LIMIT_S;
+	for (const struct deciding_point *point = p->points; point < p->points + p->point_count; point++) {
+		if (point->kind == POINT_MOMENT)
+			follower_watch(f, point->node, point->time_ns, point->time_ns);
+		watch_exchange(p, point->message);
+	}
+}
+
+static int
+replay_in_child(void *plan)
+{
+	source_replay_run(plan);
+}
+
+/* Returns what `finish` has written, or NULL. */
+static const struct value *
+carry_out(struct arena *arena, struct plan *p, void (*finish)(struct source_replay *))
+{
+	const struct value *result = NULL;
+	struct buffer text = {0};
+
+	if ((p->result = tmpfile()) == NULL)
+		trouble_err("a temporary file");
+	p->replay.finish = finish;
+	status_set(STATUS_STEP, "finding the lines of the source");
+	if (in_child_run(replay_in_child, p, true) == 0) {
+		const char *at, *error;
+
+		rewind(p->result);
+		file_read_stream(&text, p->result, FILE_READ_ALL);
+		at = buffer_string(&text);
+		result = json_read(arena, &at, at + text.length, &error);
+	}
+	status_clear(STATUS_STEP);
+	fclose(p->result);
+	buffer_free(&text);
+	return result;
+}
+
+/* ---- after it, in the child --------------------------------------------------------- */
+
+/* Returns why nothing of a replay may be shown, or NULL. */
+static const char *
+find_obstacle(struct source_replay *r)
+{
+	struct arena *arena = &r->execution.arena;
+	const struct image *image = r->image;
+	const bool is_blind = r->execution.step_count == 0;
+
+	if (r->obstacle != NULL)
+		return r->obstacle;
+	if (is_blind && image != NULL && image->answers == NULL)
+		return "eddy lacks libdw. Install libdw-dev, and build eddy again";
+	if (is_blind && image != NULL && image->count == 0)
+		return "the program has no symbols, or its source is gone. Build it with -g (Go: without -ldflags=-s "
+		       "and -trimpath; Cargo: without --release), or give eddy the source";
+	if (image != NULL && image->newer != NULL)
+		return arena_printf(arena, "%s has changed since the program was built. Build it again", image->newer);
+	if (budget_time_left() <= 0)
+		return "there was no time for another replay";
+	if (r->departure != NULL)
+		return arena_printf(
+		    arena, "the program did not repeat the run while eddy watched it: %s", r->departure);
+	return NULL;
+}
+
+static void
+write_result(struct plan *p, struct value *map, const char *key, const char *text)
+{
+	struct buffer json = {0};
+
+	value_put_string(&p->replay.execution.arena, map, key, value_string(&p->replay.execution.arena, text));
+	json_write(&json, map);
+	fwrite(json.bytes, 1, json.length, p->result);
+	buffer_free(&json);
+}
+
+/* It says nothing where the user could do nothing: for other languages, and for the nodes of an installed eddy. */
+static void
+finish_observing(struct source_replay *r)
+{
+	struct plan *p = (struct plan *)r;
+	struct execution *x = &r->execution;
+	const struct episodes all = {x, &p->explanation->transcript, senders_find(x)};
+	struct value *map = value_collection(&x->arena, VALUE_MAP);
+	const char *obstacle = find_obstacle(r);
+	const struct deciding_point *point;
+	struct buffer listing = {0};
+
+	if (x->step_count == 0 &&
+	    (r->image == NULL || (r->test.cluster.node.program != NULL && node_source_path == NULL)))
+		return;
+	if (obstacle != NULL) {
+		write_result(p, map, "listing", arena_printf(&x->arena, "No source lines: %s.", obstacle));
+		return;
+	}
+	if ((point = deciding_write(&listing, &all, p->points, p->point_count, p->room)) != NULL && x->visit_count > 0)
+		value_put_string(&x->arena, map, "deciding", source_data_of_point(x, point));
+	source_data_put(map, &all);
+	write_result(p, map, "listing", words_take(&x->arena, &listing));
+}
+
+/* The debugger's replay watches the same turns as this one, so its visits have the same numbers. */
+static void
+finish_aiming(struct source_replay *r)
+{
+	struct plan *p = (struct plan *)r;
+	struct execution *x = &r->execution;
+	const struct episodes all = {x, &p->explanation->transcript, senders_find(x)};
+	struct value *map = value_collection(&x->arena, VALUE_MAP);
+	const char *obstacle = find_obstacle(r);
+	struct episode e = {0};
+
+	for (size_t i = 0; i < p->point_count && (e.anchor == NULL || e.count == 0); i++)
+		e = deciding_episode(&all, p->points[i]);
+	if (e.anchor != NULL && e.count > 0 && (r->image == NULL || r->image->newer == NULL)) {
+		value_put_int(&x->arena, map, "stop", (int64_t)episode_beginning(x, &e));
+		write_result(p, map, "text",
+		    arena_printf(&x->arena,
+			"%s stands before the code that it ran %s. Time stands still while it does.",
+			trace_name(x->trace, e.node), e.occasion));
+	} else if (obstacle == NULL && x->visit_count == 0) {
+		write_result(
+		    p, map, "text", "it has debuggers only for C, C++, Rust, Go, and Python without -S, -E or -I");
+	} else {
+		write_result(
+		    p, map, "text", obstacle != NULL ? obstacle : "none of your code ran for that row: name another");
+	}
+}
+
+/* ---- the screen ------------------------------------------------------------------- */
+
+static void
+watch_rows(struct plan *p)
+{
+	const struct explanation *e = p->explanation;
+	struct source_replay *r = &p->replay;
+
+	for (size_t i = 0; i < MIN(e->slice.count, ROWS_WATCHED_MAX); i++) {
+		const struct transcript_row *row = &e->transcript.rows[e->slice.rows[i].number];
+
+		watch_exchange(p, row->message);
+	}
+	if ((r->unanswered = deciding_unanswered(e, &r->waits_ns)) != NULL)
+		r->follower.end_ns = MAX(r->follower.end_ns, r->waits_ns);
+	if (r->follower.trace->message_count <= (r->test.cluster.node.program != NULL ? SMALL_LINKED_RUN : SMALL_RUN)) {
+		r->follower.watches_all = true;
+		r->follower.end_ns = INT64_MAX;
+	}
+}
+
+const struct value *
+source_observe(struct explanation *e, const struct test_options *test, int room)
+{
+	const char *setting = getenv(SOURCE_VARIABLE);
+	const double deadline = budget_deadline();
+	struct plan p = {.explanation = e, .room = room};
+	const struct value *source;
+
+	if ((setting != NULL && strcmp(setting, "off") == 0) || !server_is_simulated(&test->cluster.node) ||
+	    e->transcript.trace->message_count == 0 || budget_time_left() <= 0)
+		return NULL;
+	p.points = deciding_points(&e->arena, e, &p.point_count);
+	begin_plan(&p, test);
+	watch_rows(&p);
+	budget_set_deadline(stopwatch_seconds() + MIN(budget_time_left() / 2, SOURCE_LIMIT_S));
+	source = carry_out(&e->arena, &p, finish_observing);
+	budget_set_deadline(deadline);
+	free(p.replay.follower.windows);
+	return source;
+}
+
+static const char *
+place_of(const struct value *senders, const struct trace_message *m)
+{
+	size_t i;
+
+	if (m == NULL)
+		return "";
+	BISECT(i, 0, evidence_length(senders), evidence_number(evidence_item(senders, i), "message") >= m->id);
+	return evidence_number(evidence_item(senders, i), "message") == m->id
+		   ? evidence_text(evidence_item(senders, i), "place")
+		   : "";
+}
+
+void
+source_attach(struct explanation *e, const struct value *source)
+{
+	const struct value *senders = value_get(source, "senders");
+
+	e->source = source;
+	for (struct explanation_row *row = e->rows; row < e->rows + e->row_count; row++) {
+		const struct transcript_row *own = row->shown != NULL ? &e->transcript.rows[row->shown->number] : NULL;
+		const char *request, *reply;
+
+		if (own == NULL || own->kind != TRANSCRIPT_MESSAGE)
+			continue;
+		request = place_of(senders, own->message);
+		reply = place_of(senders, transcript_entry(&e->transcript, own->message)->reply);
+		if (strchr(request, ':') != NULL && strncmp(request, reply, strcspn(request, ":") + 1) == 0)
+			reply += strcspn(request, ":") + 1;
+		if (*request != '\0' || e->transcript.trace->endpoints[own->message->src].kind != ENDPOINT_NODE)
+			row->place = words_join(&e->arena, request, " -> ", reply);
+	}
+}
+
+/* ---- the debugger ----------------------------------------------------------------- */
+
+static void
+finish_too_early(struct source_replay *r)
+{
+	fprintf(stderr, "eddy debug: %s\n",
+	    find_obstacle(r) != NULL ? find_obstacle(r) : "the program ran other lines than in the last replay");
+	fflush(stderr);
+	_exit(1);
+}
+
+int
+source_debug(
+    struct explanation *e, const struct test_options *test, const struct value *source, struct source_target target)
+{
+	struct deciding_point point;
+	struct plan p = {.explanation = e, .points = &point, .point_count = 1};
+	const struct value *aim;
+	int status = 1;
+
+	if (target.row != 0) {
+		point = deciding_point_of(e->transcript.trace, e->transcript.rows[target.row].message);
+		point.kind = target.at_sender ? POINT_SENDING : point.kind;
+	} else if (!source_data_point(&point, e->transcript.trace, value_get(source, "deciding"))) {
+		p.points = deciding_points(&e->arena, e, &p.point_count);
+	}
+	begin_plan(&p, test);
+	aim = carry_out(&e->arena, &p, finish_aiming);
+	if (value_get(aim, "stop") != NULL) {
+		puts(evidence_text(aim, "text"));
+		status_mute();
+		signal(SIGINT, SIG_IGN); /* it is for the debugger */
+		p.replay.stop = (size_t)evidence_number(aim, "stop");
+		p.replay.port = target.port;
+		p.replay.test = *test;
+		p.replay.follower.end_ns = INT64_MAX;
+		p.replay.finish = finish_too_early;
+		status = in_child_run(replay_in_child, &p, false);
+	} else {
+		fprintf(stderr, "eddy debug: %s\n", aim != NULL ? evidence_text(aim, "text") : "the replay has failed");
+	}
+	free(p.replay.follower.windows);
+	return status;
+}

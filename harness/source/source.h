@@ -1,0 +1,37 @@
+/*
+ * From a failing run to the lines of the program (docs/debugging.md). It takes one more replay, in a child process:
+ *
+ *	source_replay.h   runs it; follower.h checks that it stays the same run
+ *	native.h, probe.h watch the user's code, with what source_language.h knows
+ *	execution.h       keeps what they see
+ *	senders.h, episode.h, deciding.h, code_listing.h   choose and word the part that people get
+ */
+#ifndef SOURCE_H
+#define SOURCE_H
+
+#include "harness/explain/explanation.h"
+#include "harness/run/test.h"
+
+#define SOURCE_FILE     "source.json" /* in a stored run: the result of source_observe() (docs/history.md) */
+#define SOURCE_VARIABLE "EDDY_SOURCE" /* with the value "off" there is no such replay */
+#define SOURCE_LIMIT_S  30            /* for the replay, unless the budget (budget.h) ends sooner */
+
+/*
+ * Replays the simulation of a finished explanation. Returns a map in the explanation's arena, or NULL if there is
+ * nothing to say. Its "listing" has about `room` lines for the screen, or says why there are none.
+ */
+const struct value *source_observe(struct explanation *, const struct test_options *, int room);
+/* Adds such a map to the explanation, and gives the rows their places. It may be NULL, or come from a damaged file. */
+void source_attach(struct explanation *, const struct value *source);
+
+/* Where a debugger is to stop. */
+struct source_target {
+	size_t row;     /* one with a message; 0: the deciding step */
+	bool at_sender; /* otherwise at the receiver, if that is a node and has got it */
+	int port;       /* as for debugger_open() */
+};
+
+/* Does the work of `eddy debug`, and returns its exit status. `source` is the run's SOURCE_FILE, or NULL. */
+int source_debug(struct explanation *, const struct test_options *, const struct value *source, struct source_target);
+
+#endif
