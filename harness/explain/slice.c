@@ -6,7 +6,8 @@
 #include "distance.h"
 
 /* A row counts as so many times farther unless it has a subject or a fault, and again if it is dull. */
-#define DETOUR 4
+#define CYCLE_TIMES 10 /* a row that is repeated more often belongs to the cycle of a stall */
+#define DETOUR      4
 
 struct choosing {
 	const struct transcript *t;
@@ -149,10 +150,43 @@ show_work(struct choosing *c, const struct transcript_row *witness)
 	show(c, last);
 }
 
-static void
-choose(struct choosing *c, bool whole)
+/* Shows what nodes repeat most among themselves while a failure lasts. Returns whether they repeat anything. */
+static bool
+show_cycle(struct arena *arena, struct choosing *c, const struct finding *finding)
 {
-	const size_t enough = c->count + SLICE_ROWS;
+	size_t *times = arena_zero(arena, (c->t->count + 1) * sizeof(*times)), shown = 0;
+
+	for (size_t row = c->t->count; row > 0; row--) {
+		const struct trace_message *m = c->t->rows[row].message;
+		const size_t earlier = c->folds[row].repeats;
+
+		if (m == NULL || !trace_is_inside(c->t->trace, m) || m->sent_ns < finding->from_ns ||
+		    m->sent_ns >= finding->to_ns)
+			continue;
+		times[row]++;
+		if (earlier != 0) {
+			times[earlier] += times[row];
+			times[row] = 0;
+		}
+	}
+	for (; shown < SLICE_CYCLE_ROWS; shown++) {
+		size_t most = 0;
+
+		for (size_t row = 1; row <= c->t->count; row++)
+			if (times[row] > MAX(times[most], CYCLE_TIMES))
+				most = row;
+		if (most == 0)
+			break;
+		show(c, most);
+		times[most] = 0;
+	}
+	return shown > 0;
+}
+
+static void
+choose(struct choosing *c, size_t further, bool whole)
+{
+	const size_t enough = c->count + further;
 	size_t different = 0, row;
 
 	/* The first of some repetitions is as near as the nearest, unless news lies between them. */
@@ -262,7 +296,7 @@ slice_make(struct arena *arena, const struct transcript *t, const struct finding
 	}
 	c.is_origin = memcpy(arena_alloc(arena, t->count + 1), c.is_shown, t->count + 1);
 	c.distances = distance_of_rows(arena, t, finding, c.folds, c.is_witness, c.is_origin);
-	choose(&c, whole);
+	choose(&c, show_cycle(arena, &c, finding) ? SLICE_STALL_ROWS : SLICE_ROWS, whole);
 	number_map_free(&c.kinds);
 	number_map_free(&c.all_kinds);
 	return collect(arena, &c);

@@ -36,6 +36,18 @@ look_build() {
 	has_library jansson || need jansson libjansson-dev jansson-devel jansson
 	[ "$system" != Linux ] || has_library libbsd-overlay || need libbsd libbsd-dev libbsd-devel libbsd
 	has_library zlib || need zlib zlib1g-dev zlib-devel zlib
+	[ -z "$missing" ] || look_symbols
+}
+
+# eddy builds without libdw. So a build does not ask for it, but installs it along with anything else.
+look_symbols() { [ "$system" != Linux ] || has_library libdw || need libdw libdw-dev elfutils-devel ''; }
+
+look_debuggers() {
+	look_symbols
+	have gdb || need gdb gdb gdb gdb
+	have go || need Go golang-go golang go
+	have dlv || need Delve delve delve delve
+	have c++ || need 'a compiler for C++' g++ gcc-c++ gcc
 }
 
 look_test() {
@@ -143,6 +155,7 @@ look_arm_system() {
 
 look_more() {
 	look_test
+	! have dpkg || look_debuggers
 	look_fuzz
 	[ "$(uname)" != Linux ] || have bwrap || need bubblewrap bubblewrap bubblewrap ''
 	have bsdtar || need bsdtar libarchive-tools bsdtar libarchive
@@ -158,6 +171,7 @@ look_more() {
 
 look_tidy() {
 	look_test
+	look_symbols
 	have clang-format || need clang-format clang-format clang-tools-extra clang-format
 	have clang-tidy || need clang-tidy clang-tidy clang-tools-extra llvm
 	have cppcheck || need cppcheck cppcheck cppcheck cppcheck

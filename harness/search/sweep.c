@@ -577,6 +577,7 @@ explain_unsuccessful(struct sweep *sweep, uint64_t seed)
 	one.test.store = NULL;
 	if (sweep->options->test.quiet || sweep->failures > 0 || sweep->cut > 0 || !finish(&f, &one, NULL))
 		return;
+	f.run.shows_source = showing_has_source(sweep->options);
 	report_explain_unsuccessful(&f.run, &f.options->test, &screen);
 	add_replay(&screen, &one);
 	screen_print_apart(&screen);

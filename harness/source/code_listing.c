@@ -92,6 +92,24 @@ next_shown(const struct listing *l, const struct code_function *function, int nu
 }
 
 static bool
+has_substance(const struct entry *entry)
+{
+	return !execution_is_plumbing(entry->line) && !execution_is_bare(entry->line);
+}
+
+/* A single line in the main loop, or in another function that init has run, only passes the message on. */
+static bool
+matters(const struct listing *l, const struct entry *entry)
+{
+	const struct code_function *f = entry->line->function;
+	size_t lines = 0;
+
+	for (size_t i = 0; i < l->count; i++)
+		lines += l->entries[i].line->function == f && has_substance(&l->entries[i]);
+	return has_substance(entry) && (lines > 1 || !f->is_routine);
+}
+
+static bool
 has_values_apart(const struct entry *entry)
 {
 	return entry->values != NULL && strlen(execution_text(entry->line)) + strlen(entry->values) > COLUMNS;
@@ -167,8 +185,11 @@ choose(struct listing *l)
 	if (l->room < CODE_LISTING_LINES_MIN && has_values_apart(entry_of(l, anchor)))
 		entry_of(l, anchor)->values = NULL;
 	show(l, entry_of(l, anchor));
+	for (size_t i = 0, own = 0; i < l->count; i++)
+		if (l->entries[i].line->function == anchor->function && matters(l, &l->entries[i]) && own++ <= CONTEXT)
+			show(l, &l->entries[i]);
 	for (size_t i = 0; i < l->count; i++)
-		if (!execution_is_plumbing(l->entries[i].line) && !execution_is_bare(l->entries[i].line))
+		if (matters(l, &l->entries[i]))
 			show(l, &l->entries[i]);
 	show_continuation(l, anchor);
 	for (int gap = 1; gap <= GAP_MAX; gap++)
@@ -242,7 +263,7 @@ code_listing_rest(struct execution *x, const struct episode *e)
 	for (const struct entry *entry = l.entries; entry < l.entries + l.count && count < REST_MAX; entry++) {
 		struct code_function *f = entry->line->function;
 
-		if (f->is_named || execution_is_plumbing(entry->line))
+		if (f->is_named || !matters(&l, entry))
 			continue;
 		f->is_named = true;
 		names[count++] = arena_printf(&x->arena, "%s (%s)", f->name,

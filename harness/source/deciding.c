@@ -20,23 +20,26 @@ deciding_point_of(const struct trace *trace, const struct trace_message *m)
 	return (struct deciding_point){.kind = is_handled ? POINT_ARRIVAL : POINT_SENDING, .message = m};
 }
 
+/* If a later witness has its reply, the time-out is no failure: it only leaves open what the operation did. */
 const struct trace_message *
 deciding_unanswered(const struct explanation *e, int64_t *until_ns)
 {
 	const struct transcript *t = &e->transcript;
+	const struct trace_message *first = NULL;
 
-	for (size_t i = 0; i < e->slice.count; i++) {
+	for (size_t i = e->slice.count; i-- > 0;) {
 		const struct transcript_row *row = &t->rows[e->slice.rows[i].number];
 		const struct op *time_out = transcript_time_out(t, row);
 		const struct trace_message *m = row->message;
 
-		if (e->slice.rows[i].is_witness && m != NULL && m->copies > 0 && trace_is_client(t->trace, m->src) &&
-		    (time_out != NULL || transcript_entry(t, m)->reply == NULL)) {
-			*until_ns = time_out != NULL ? time_out->time : INT64_MAX;
-			return m;
-		}
+		if (!e->slice.rows[i].is_witness || m == NULL || m->copies == 0 || !trace_is_client(t->trace, m->src))
+			continue;
+		if (time_out == NULL && transcript_entry(t, m)->reply != NULL)
+			break;
+		*until_ns = time_out != NULL ? time_out->time : INT64_MAX;
+		first = m;
 	}
-	return NULL;
+	return first;
 }
 
 /* A reply may come from a later step than the one that has handled the request. */
@@ -48,8 +51,8 @@ add_row(struct deciding_point *point, const struct transcript *t, size_t number)
 	if (m == NULL)
 		return point;
 	*point++ = (struct deciding_point){.kind = POINT_SENDING, .message = m};
-	*point++ = deciding_point_of(t->trace, m);
 	*point++ = (struct deciding_point){.kind = POINT_SENDING, .message = transcript_entry(t, m)->reply};
+	*point++ = deciding_point_of(t->trace, m);
 	return point;
 }
 
@@ -74,12 +77,21 @@ most_repeated(const struct explanation *e)
 	return most;
 }
 
+static bool
+is_passed_on(const struct trace *trace, const struct trace_message *request)
+{
+	for (const struct trace_message *m = request; m < trace->messages + trace->message_count; m++)
+		if (trace_cause(trace, m) == request)
+			return true;
+	return false;
+}
+
 struct deciding_point *
 deciding_points(struct arena *arena, const struct explanation *e, size_t *count)
 {
 	const struct transcript *t = &e->transcript;
 	const struct trace_message *unanswered = deciding_unanswered(e, &(int64_t){0}), *repeated = most_repeated(e);
-	const size_t rows = 2 + e->slice.count + CAUSE_TRIED_MAX;
+	const size_t rows = 2 + 2 * e->slice.count + CAUSE_TRIED_MAX;
 	struct deciding_point *first = arena_alloc(arena, (FINDING_MOMENTS + 3 * rows) * sizeof(*first)),
 			      *point = first;
 
@@ -91,17 +103,19 @@ deciding_points(struct arena *arena, const struct explanation *e, size_t *count)
 			*point++ =
 			    (struct deciding_point){.kind = POINT_MOMENT, .node = node, .time_ns = moment->time_ns};
 	}
-	if (unanswered != NULL)
+	if (unanswered != NULL && (repeated == NULL || !is_passed_on(t->trace, unanswered)))
 		*point++ = deciding_point_of(t->trace, unanswered);
 	if (repeated != NULL)
 		*point++ = deciding_point_of(t->trace, repeated);
-	if (e->cause != NULL)
+	if (e->cause != NULL && e->slice.left_out == 0) /* in a large run, that row is mostly a lost heartbeat */
 		point = add_row(point, t, e->cause->parting.row);
 	for (size_t i = e->slice.count; i-- > 0;)
 		if (e->slice.rows[i].is_witness)
 			point = add_row(point, t, e->slice.rows[i].number);
 	for (size_t i = e->cause != NULL ? e->cause->operations.count : 0; i-- > 0;)
 		point = add_row(point, t, e->cause->operations.rows[i]);
+	for (size_t i = e->slice.count; i-- > 0 && e->slice.left_out == 0 && !e->is_whole;)
+		point = add_row(point, t, e->slice.rows[i].number);
 	*count = (size_t)(point - first);
 	return first;
 }

@@ -16,7 +16,8 @@ struct deciding_point {
 /*
  * Lists the points of an explanation, the most telling first: where a node has ended or broken a rule, a request
  * without a reply, what repeats in a stall, the row at which the nearest passing run parts, the witnesses from the last
- * one back, and the operations that the failure needs. The result is in the arena.
+ * one back, and the operations that the failure needs. The other rows of a small run follow. The result is in the
+ * arena.
  */
 struct deciding_point *deciding_points(struct arena *, const struct explanation *, size_t *count);
 /* Returns the first witness that is a request without a reply in time, and when its client gave up. NULL: none is. */

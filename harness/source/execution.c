@@ -199,6 +199,7 @@ execution_visit(struct execution *x, struct strand *strand, struct code_line *li
 	line->steps += line->last_step != x->step_count;
 	line->last_step = x->step_count;
 	line->is_routine |= turn->is_start && turn->time_ns <= 0;
+	line->function->is_routine |= line->is_routine;
 	if (++turn->visits == EXECUTION_TURN_VISITS)
 		step->turn.is_watched = turn->is_watched = false;
 }

@@ -25,9 +25,10 @@ struct code_file {
 struct code_function {
 	const struct code_file *file;
 	const char *name;
-	int first;      /* the line of its head; 0: unknown */
-	bool is_helper; /* it sends messages for others (senders.h) */
-	bool is_named;  /* on the screen so far */
+	int first;       /* the line of its head; 0: unknown */
+	bool is_routine; /* one of its lines is */
+	bool is_helper;  /* it sends messages for others (senders.h) */
+	bool is_named;   /* on the screen so far */
 };
 
 /* A line of a function. There is only one struct for each, and likewise for functions and files. */

@@ -247,7 +247,7 @@ look_up(struct image *image, uint64_t at)
 		const char *name = language->name != NULL ? language->name(fields[2]) : fields[2];
 		struct code_line *line = NULL;
 
-		if (name != NULL && owns_file(image, language, fields[3]))
+		if (owns_file(image, language, fields[3]))
 			line = execution_line(image->execution, fields[3], atoi(fields[0]), name, atoi(fields[1]));
 		if (line != NULL && line->function->file->changed > image->built)
 			image->newer = line->function->file->path;

@@ -13,14 +13,15 @@
 #define NEWS_SIGNAL SIGUSR2
 
 static struct news *shared;
-static bool *was_watched; /* by endpoints: the last turn of each */
+static bool is_for_debugger; /* which must know whose each turn is */
+static bool *was_watched;    /* by endpoints: the last turn of each */
 
 /* A stop costs more than a turn does, so the parent hears only of the turns that it watches. */
 static void
 tell_parent(const struct news *news)
 {
 	if (news->kind == NEWS_TURN)
-		was_watched[news->node] = news->turn.is_watched;
+		was_watched[news->node] = news->turn.is_watched || is_for_debugger;
 	if (was_watched[news->node] || news->kind == NEWS_DEPARTURE || news->kind == NEWS_END) {
 		*shared = *news;
 		raise(NEWS_SIGNAL);
@@ -43,6 +44,7 @@ linked_run(struct source_replay *replay, void (*simulate)(void))
 	if ((pid = os_fork(SIGKILL)) == 0) {
 		was_watched = memory_zero(replay->follower.trace->endpoint_count * sizeof(*was_watched));
 		replay->follower.tell = tell_parent;
+		is_for_debugger = replay->stop != SOURCE_REPLAY_NO_STOP;
 		setsid();
 		if (thread_ptrace(PTRACE_TRACEME, 0, 0, 0) == 0 && raise(SIGSTOP) == 0)
 			simulate();

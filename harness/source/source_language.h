@@ -12,8 +12,7 @@ struct source_language {
 	/* Of a compiled language. Only the first function is required. */
 	bool (*owns_unit)(struct image *, const struct image_unit *); /* is it the user's code, in this language? */
 	bool (*owns_file)(const struct image *, const char *path);    /* a unit also has inlined code of others */
-	const char *(*name)(
-	    const char *function); /* returns it as people write it; NULL: the compiler has made it up */
+	const char *(*name)(const char *function);                    /* returns it as people write it */
 	enum debugger_kind debugger;
 
 	/* For a runtime with threads of its own, in place of the system's. The thread has its registers loaded. */

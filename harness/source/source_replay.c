@@ -25,6 +25,7 @@ static struct execution *x;
 static int running;                    /* the node whose turn it is */
 static struct machine *stuck;          /* it has received `unanswered`, and eddy has not looked at it yet */
 static const struct machine *debugged; /* NULL: no debugger has taken over */
+static int debugged_node;              /* linked nodes share a machine */
 static struct debugger *debugger;      /* NULL also if that is pdb */
 
 /* ---- the run ---------------------------------------------------------------------- */
@@ -188,6 +189,7 @@ open_debugger(struct thread *t)
 	const struct image *image = native_image(x, t);
 
 	debugged = t->machine;
+	debugged_node = running;
 	x->nodes[running].turn.is_watched = false;
 	if (image != NULL) {
 		native_end(x, t);
@@ -210,8 +212,8 @@ resume(struct thread *t, int request, int signal)
 			open_debugger(t);
 		native_prepare(x, t, running);
 		probe_prepare(x, t, running);
-		stop = debugger != NULL && t->machine == debugged ? debugger_resume(debugger, t, request, signal)
-								  : shim_resume(t, request, signal);
+		stop = debugger != NULL && running == debugged_node ? debugger_resume(debugger, t, request, signal)
+								    : shim_resume(t, request, signal);
 		if (stop == STOP_CALL && probe_is_calling(t)) {
 			probe_serve(x, t, running, t->machine == debugged);
 		} else if (stop != SIGTRAP || !native_trapped(x, t, running)) {

@@ -103,8 +103,6 @@ name(const char *function)
 {
 	const char *dot = strchr(function + folder_length(function, (int)strcspn(function, "[")), '.');
 
-	if (strstr(function, ".gowrap") != NULL || strstr(function, ".deferwrap") != NULL)
-		return NULL;
 	return dot != NULL ? dot + 1 : function;
 }
 

@@ -165,6 +165,8 @@ print_where_in(Dwarf_Die *unit, Dwarf_Addr address)
 	if (dwarf_lineno(line, &number) != 0 || dwarf_getsrcfiles(unit, &files, NULL) != 0)
 		return;
 	for (Dwarf_Die *function = functions; function < functions + count; function++) {
+		if (dwarf_hasattr(function, DW_AT_trampoline))
+			return;
 		printf("%d\t%" PRIu64 "\t%s\t", number, number_of(function, DW_AT_decl_line),
 		    text_of(function, DW_AT_name));
 		print_path(unit, path);
