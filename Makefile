@@ -118,6 +118,7 @@ $(BUILD)/config.mk: Makefile harness/make/deps.sh harness/make/config.sh
 	$(mkdir)
 	@find $(@D) -type f \( -name '*.d' -o -name config.mk \) -delete
 	@[ $(SYSTEM) != "$$(uname -s)" ] || ./run.sh --deps build >&2
+	@[ -n '$(portable)$(PKG_CONFIG_SYSROOT_DIR)' ] || ./run.sh --deps symbols >&2 || :
 	@harness/make/config.sh $@ '$(STATIC)' '$(libraries)' $(CC) $(CFLAGS) $(LDFLAGS)
 
 # What `eddy build` and pkg-config tell the compiler of a node outside this tree; $(1) is the folder of the headers.

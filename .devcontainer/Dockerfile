@@ -11,7 +11,7 @@ FROM $BASE AS tools
 RUN set -eu; export DEBIAN_FRONTEND=noninteractive; \
 	apt-get update -qq; \
 	apt-get install -qq -y --no-install-recommends ca-certificates git nodejs passwd python3 tini \
-		gcc libc6-dev make pkg-config libjansson-dev libbsd-dev zlib1g-dev; \
+		gcc libc6-dev make pkg-config libjansson-dev libbsd-dev zlib1g-dev libdw-dev; \
 	suite=; \
 	if grep -qx VERSION_CODENAME=bookworm /etc/os-release; then \
 		suite=bookworm-backports; \

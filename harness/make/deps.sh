@@ -36,11 +36,10 @@ look_build() {
 	has_library jansson || need jansson libjansson-dev jansson-devel jansson
 	[ "$system" != Linux ] || has_library libbsd-overlay || need libbsd libbsd-dev libbsd-devel libbsd
 	has_library zlib || need zlib zlib1g-dev zlib-devel zlib
-	[ -z "$missing" ] || look_symbols
 }
 
-# eddy builds without libdw. So a build does not ask for it, but installs it along with anything else.
-look_symbols() { [ "$system" != Linux ] || has_library libdw || need libdw libdw-dev elfutils-devel ''; }
+# eddy builds without libdw. So the Makefile asks for it once, and goes on if it cannot be had.
+look_symbols() { [ "$system" != Linux ] || has_library libdw || need 'libdw, which is optional' libdw-dev elfutils-devel ''; }
 
 look_debuggers() {
 	look_symbols
@@ -48,6 +47,7 @@ look_debuggers() {
 	have go || need Go golang-go golang go
 	have dlv || need Delve delve delve delve
 	have c++ || need 'a compiler for C++' g++ gcc-c++ gcc
+	need_hashicorp
 }
 
 look_test() {
@@ -101,9 +101,12 @@ look_languages() {
 look_libraries() {
 	look_gallery
 	have go || need Go golang-go golang go
-	sources=/usr/share/gocode/src
-	[ -d $sources/go.etcd.io/etcd/raft ] || need "etcd's Raft" golang-etcd-server-dev '' ''
-	[ -d $sources/github.com/hashicorp/raft-boltdb ] ||
+	[ -d /usr/share/gocode/src/go.etcd.io/etcd/raft ] || need "etcd's Raft" golang-etcd-server-dev '' ''
+	need_hashicorp
+}
+
+need_hashicorp() {
+	[ -d /usr/share/gocode/src/github.com/hashicorp/raft-boltdb ] ||
 		need "HashiCorp's Raft" 'golang-github-hashicorp-raft-dev golang-github-hashicorp-raft-boltdb-dev' '' ''
 }
 

@@ -749,6 +749,22 @@ store_footer(struct run *run, const struct screen *footer)
 	buffer_free(&error);
 }
 
+/* The screen has no source lines yet, since a minimised run was expected to replace it. */
+static void
+explain_again(struct finished *f, const struct options *given, struct screen *screen)
+{
+	struct screen footer = {0};
+
+	if (budget_time_left() <= 0)
+		return;
+	add_replay(&footer, given);
+	f->run.footer = &footer;
+	screen_free(screen);
+	report_explain(&f->run, &f->options->test, screen);
+	f->run.footer = NULL;
+	screen_free(&footer);
+}
+
 /* There is one explanation: that of the minimised run, if there is one. */
 static int
 run_one(const struct options *options)
@@ -757,6 +773,7 @@ run_one(const struct options *options)
 	FILE *lines = may_minimise(options) ? tmpfile() : NULL;
 	struct options one = *options;
 	struct screen footer = {0}, later = {0};
+	char failure[FAILURE_MAX];
 	struct finished f;
 	bool told;
 	int status;
@@ -770,16 +787,20 @@ run_one(const struct options *options)
 	status = run_exit_status(&f.run);
 	if (status != 0 && one.command == COMMAND_SIM)
 		showing_begin(&one);
-	f.run.shows_source = !will_minimise(&one, &f.run) && showing_has_source(&one);
+	failure_of_run(failure, &f.run);
+	f.run.shows_source = (!will_minimise(&one, &f.run) || failure[0] == '\0') && showing_has_source(&one);
 	if (!brief)
 		report_in_full(&f, &one, will_minimise(&one, &f.run) ? &later : NULL);
 	told = will_minimise(&one, &f.run) && minimise_one(&one, &f.run, lines, &footer);
 	if (lines != NULL)
 		fclose(lines);
+	f.run.shows_source = !told && showing_has_source(&one);
 	if (told) {
 		if (brief)
 			report_explain(&f.run, &f.options->test, NULL);
 	} else if (!brief) {
+		if (later.lines.length > 0 && f.run.shows_source)
+			explain_again(&f, &one, &later);
 		screen_print_apart(&later);
 		store_footer(&f.run, &footer);
 	} else if (!report_briefly(&f, &one, &footer)) {

@@ -17,8 +17,8 @@
 struct entry {
 	const struct code_line *line;
 	const char *values;
-	size_t first, last; /* among the episode's visits, from 1; 0: it has not run */
-	size_t distance;    /* from the anchor, in visits */
+	size_t first;    /* among the episode's visits, from 1; 0: it has not run */
+	size_t distance; /* from the anchor: in lines within its function, and else in visits */
 	bool is_shown;
 };
 
@@ -63,15 +63,18 @@ rank_lines(struct execution *x, const struct episode *e, int room)
 		const struct code_visit *visit = &x->visits[e->visits[i]];
 		struct entry *entry = entry_of(&l, visit->line);
 
-		entry->last = i + 1;
 		if (entry->first == 0)
 			entry->first = i + 1;
 		if (visit->values != NULL)
 			entry->values = visit->values;
 	}
 	anchor = entry_of(&l, e->anchor)->first;
-	for (struct entry *entry = l.entries; entry < l.entries + l.count; entry++)
-		entry->distance = MAX(entry->first, anchor) - MIN(entry->first, anchor);
+	for (struct entry *entry = l.entries; entry < l.entries + l.count; entry++) {
+		if (entry->line->function == e->anchor->function)
+			entry->distance = (size_t)abs(entry->line->number - e->anchor->number);
+		else
+			entry->distance = MAX(entry->first, anchor) - MIN(entry->first, anchor);
+	}
 	qsort(l.entries, l.count, sizeof(*l.entries), by_rank);
 	return l;
 }

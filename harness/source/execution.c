@@ -156,7 +156,7 @@ execution_strand(struct execution *x, int node, uint64_t key)
 }
 
 void
-execution_push(struct code_stack *stack, const struct code_line *line)
+execution_push(struct code_stack *stack, struct code_line *line)
 {
 	if (line != NULL && stack->count < EXECUTION_FRAMES)
 		stack->frames[stack->count++] = line;
@@ -186,6 +186,14 @@ current_step(struct execution *x, struct strand *strand)
 	return &x->steps[x->step_count];
 }
 
+/* A node that restarts may do much more before it answers init. */
+static void
+note_routine(const struct code_turn *turn, struct code_line *line)
+{
+	if (turn->is_start && turn->time_ns <= 0)
+		line->is_routine = line->function->is_routine = true;
+}
+
 void
 execution_visit(struct execution *x, struct strand *strand, struct code_line *line, const char *values)
 {
@@ -198,8 +206,7 @@ execution_visit(struct execution *x, struct strand *strand, struct code_line *li
 	step->end++;
 	line->steps += line->last_step != x->step_count;
 	line->last_step = x->step_count;
-	line->is_routine |= turn->is_start && turn->time_ns <= 0;
-	line->function->is_routine |= line->is_routine;
+	note_routine(turn, line);
 	if (++turn->visits == EXECUTION_TURN_VISITS)
 		step->turn.is_watched = turn->is_watched = false;
 }
@@ -243,6 +250,8 @@ execution_print(
 	x->epoch++;
 	if (sending.content == 0)
 		return;
+	for (size_t i = 0; i < stack->count; i++)
+		note_routine(&node->turn, stack->frames[i]);
 	current_step(x, strand);
 	sending.step = x->step_count;
 	while (*last != NULL)

@@ -41,7 +41,7 @@ struct code_line {
 
 /* The user's frames, the innermost first. */
 struct code_stack {
-	const struct code_line *frames[EXECUTION_FRAMES];
+	struct code_line *frames[EXECUTION_FRAMES];
 	size_t count;
 	const struct code_line *creator; /* has started the goroutine; NULL: unknown */
 };
@@ -117,7 +117,7 @@ struct code_line *execution_line(struct execution *, const char *path, int64_t n
 /* Returns the strand of a node that has this key. */
 struct strand *execution_strand(struct execution *, int node, uint64_t key);
 /* Adds an outer frame. It ignores NULL. */
-void execution_push(struct code_stack *, const struct code_line *);
+void execution_push(struct code_stack *, struct code_line *);
 
 /* Begins a turn, and sets its number. */
 void execution_turn(struct execution *, int node, struct code_turn);

@@ -228,9 +228,24 @@ image_of(struct execution *x, const struct thread *t)
 
 struct address {
 	bool is_known;
-	struct code_line *innermost;
 	struct code_stack stack;
 };
+
+/* Leaves out the arguments of generics and templates, which may be pages long. */
+static const char *
+plain_name(struct arena *arena, const char *function)
+{
+	char *name = arena_zero(arena, strlen(function) + 1), *end = name;
+	int depth = 0;
+
+	for (const char *c = function; *c != '\0'; c++) {
+		depth += *c == '[' || *c == '<';
+		if (depth == 0)
+			*end++ = *c;
+		depth -= depth > 0 && (*c == ']' || *c == '>');
+	}
+	return name;
+}
 
 static const struct address *
 look_up(struct image *image, uint64_t at)
@@ -244,15 +259,15 @@ look_up(struct image *image, uint64_t at)
 		return address;
 	address->is_known = true;
 	for (char *answer = ask(image, "where %" PRIu64, at); next_fields(&answer, fields);) {
-		const char *name = language->name != NULL ? language->name(fields[2]) : fields[2];
+		const char *name = plain_name(&image->execution->arena, fields[2]);
 		struct code_line *line = NULL;
 
+		if (language->name != NULL)
+			name = language->name(name);
 		if (owns_file(image, language, fields[3]))
 			line = execution_line(image->execution, fields[3], atoi(fields[0]), name, atoi(fields[1]));
 		if (line != NULL && line->function->file->changed > image->built)
 			image->newer = line->function->file->path;
-		if (address->innermost == NULL)
-			address->innermost = line;
 		execution_push(&address->stack, line);
 	}
 	return address;
@@ -261,7 +276,7 @@ look_up(struct image *image, uint64_t at)
 struct code_line *
 image_line(struct image *image, uint64_t address)
 {
-	return look_up(image, address)->innermost;
+	return look_up(image, address)->stack.frames[0];
 }
 
 void

@@ -58,18 +58,22 @@ names_type(const struct code_line *line, const char *type)
 	return false;
 }
 
-/* A line that spells out the message's type is its sender in any case. */
+/*
+ * A line that spells out the message's type is its sender in any case. Beyond routine, only one helper is skipped: in a
+ * short run, callers may differ in their types by chance.
+ */
 static size_t
 count_helpers(struct execution *x, const struct code_stack *stack, const char *type)
 {
 	size_t count = 0;
 
-	for (size_t i = 0; i < stack->count; i++) {
+	for (size_t i = 0; i < stack->count; i++)
 		if (names_type(stack->frames[i], type))
 			return i;
-		if (i + 1 < stack->count && is_in_helper(x, stack->frames[i]))
-			count = i + 1;
-	}
+	while (count < stack->count && stack->frames[count]->is_routine)
+		count++;
+	if (count + 1 < stack->count && !stack->frames[count + 1]->is_routine && is_in_helper(x, stack->frames[count]))
+		count++;
 	return count;
 }
 
@@ -94,18 +98,18 @@ sender_of(struct execution *x, const struct code_sending *sending, const char *t
 {
 	const struct code_stack *stack = &sending->stack;
 	const size_t helpers = count_helpers(x, stack, type);
-	size_t own = helpers;
-	struct sender before;
+	struct sender sender = {.step = sending->step};
 
-	while (own < stack->count && stack->frames[own]->is_routine && !names_type(stack->frames[own], type))
-		own++;
-	if (own == stack->count && (before = last_line_before(x, sending)).line != NULL)
-		return before;
-	if (own == stack->count)
-		own = helpers;
-	for (size_t i = 0; i < own; i++)
-		stack->frames[i]->function->is_helper = true;
-	return (struct sender){.line = own < stack->count ? stack->frames[own] : NULL, .step = sending->step};
+	if (helpers < stack->count) {
+		for (size_t i = 0; i < helpers; i++)
+			stack->frames[i]->function->is_helper |= !stack->frames[i]->is_routine;
+		sender.line = stack->frames[helpers];
+	} else if (last_line_before(x, sending).line != NULL) {
+		sender = last_line_before(x, sending);
+	} else if (stack->count > 0) {
+		sender.line = stack->frames[0];
+	}
+	return sender;
 }
 
 const struct sender *

@@ -1,6 +1,7 @@
 /*
  * Finds the line that has sent each message. That is a frame of its stack, but not one of a helper such as reply(). A
- * line belongs to a helper if two callers have sent through it, and never a message of the same type.
+ * line belongs to a helper if init has run it too, or if two callers have sent through it, and never a message of the
+ * same type.
  */
 #ifndef SENDERS_H
 #define SENDERS_H

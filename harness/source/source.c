@@ -122,7 +122,7 @@ find_obstacle(struct source_replay *r)
 	if (r->obstacle != NULL)
 		return r->obstacle;
 	if (is_blind && image != NULL && image->answers == NULL)
-		return "eddy lacks libdw. Install libdw-dev, and build eddy again";
+		return "eddy lacks libdw. Install libdw-dev, and build eddy again if it was built without";
 	if (is_blind && image != NULL && image->count == 0)
 		return "the program has no symbols, or its source is gone. Build it with -g (Go: without -ldflags=-s "
 		       "and -trimpath; Cargo: without --release), or give eddy the source";

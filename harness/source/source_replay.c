@@ -220,6 +220,8 @@ resume(struct thread *t, int request, int signal)
 			if (stop == STOP_CALL && (t->call == SYS_write || t->call == SYS_writev) &&
 			    (int)t->args[0] == STDOUT_FILENO && x->nodes[running].turn.is_watched)
 				note_output(t);
+			if (stop == STOP_CALL && t->call == SYS_execve)
+				probe_pass_on(t);
 			return stop;
 		}
 	}

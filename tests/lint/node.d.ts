@@ -18,7 +18,18 @@ declare module "fs" {
   function writeFileSync(descriptor: number, text: string): void;
   function readFileSync(path: string, options: { encoding: "utf8"; flag: string }): string;
   function mkdirSync(path: string, options: { recursive: boolean }): void;
+  let writeSync: (descriptor: number, data: unknown) => number;
   function renameSync(from: string, to: string): void;
+}
+declare module "net" {
+  class Socket {
+    fd?: number;
+    write(this: Socket, ...values: unknown[]): boolean;
+  }
+}
+declare const __filename: string;
+interface ErrorConstructor {
+  stackTraceLimit: number;
 }
 declare const console: { log(...values: unknown[]): void; error(...values: unknown[]): void };
 declare function setTimeout(run: () => void, ms: number): { unref(): void };

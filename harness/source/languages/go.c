@@ -101,8 +101,10 @@ owns_file(const struct image *image, const char *path)
 static const char *
 name(const char *function)
 {
-	const char *dot = strchr(function + folder_length(function, (int)strcspn(function, "[")), '.');
+	const char *dot = strchr(function + folder_length(function, (int)strlen(function)), '.');
 
+	if (strstr(function, "-fm.") != NULL) /* the wrapper of a method value, into which it was inlined */
+		return strstr(function, "-fm.") + strlen("-fm.");
 	return dot != NULL ? dot + 1 : function;
 }
 

@@ -152,6 +152,18 @@ find_functions(Dwarf_Die *parent, Dwarf_Addr address, Dwarf_Die found[], int dep
 	return 0;
 }
 
+/* For older versions of Go, only the line of its first instruction tells that. */
+static int
+first_line(Dwarf_Die *unit, Dwarf_Die *function)
+{
+	int number = (int)number_of(function, DW_AT_decl_line);
+	Dwarf_Addr entry;
+
+	if (number == 0 && dwarf_tag(function) == DW_TAG_subprogram && dwarf_entrypc(function, &entry) == 0)
+		dwarf_lineno(dwarf_getsrc_die(unit, entry), &number);
+	return number;
+}
+
 static void
 print_where_in(Dwarf_Die *unit, Dwarf_Addr address)
 {
@@ -167,8 +179,7 @@ print_where_in(Dwarf_Die *unit, Dwarf_Addr address)
 	for (Dwarf_Die *function = functions; function < functions + count; function++) {
 		if (dwarf_hasattr(function, DW_AT_trampoline))
 			return;
-		printf("%d\t%" PRIu64 "\t%s\t", number, number_of(function, DW_AT_decl_line),
-		    text_of(function, DW_AT_name));
+		printf("%d\t%d\t%s\t", number, first_line(unit, function), text_of(function, DW_AT_name));
 		print_path(unit, path);
 		number = (int)number_of(function, DW_AT_call_line);
 		path = dwarf_filesrc(files, number_of(function, DW_AT_call_file), NULL, NULL);

@@ -1,0 +1,25 @@
+# shellcheck shell=sh disable=SC2154,SC2034 # variables of tests/lib.sh, and for the scripts that read this file
+#
+# What tests/more/source.sh and debug.sh share. They work in $scratch, on copies of the programs in this folder.
+
+root=$PWD
+eddy=$(cd "$build" && pwd)/bin/eddy
+[ -x "$build/eddy-symbols" ] || skip_rest "${about}eddy was built without libdw"
+export XDG_CACHE_HOME="$scratch/cache" GOCACHE="$scratch/go" CGO_ENABLED=0
+cp tests/source/* "$scratch"
+cd "$scratch" || exit 1
+
+# line_of FILE MARK: prints the numbers of the lines with this mark, as a regular expression.
+line_of() { echo "($(grep -n " $2\\b" "$1" | cut -d : -f 1 | paste -s -d '|'))"; }
+
+# echoes STATUS FLAG...: simulates one echo node. The output is then in $said.
+echoes() {
+	echoes_status=$1
+	shift
+	rm -rf store
+	says "$echoes_status" '^This is the whole run' "$eddy" sim -w echo --node-count 1 --rate 10 --time-limit 1 \
+		--availability total --store store "$@"
+}
+
+# Optimisation would merge the lines that return.
+build_threads() { "$@" -g -O0 threads.c -pthread -ljansson; }
