@@ -212,7 +212,8 @@ embed = mkdir -p $(@D) && harness/make/embed.sh $(basename $(@F)) $(filter-out %
 $(BUILD)/gen/page_%.c: harness/report/page/page.% harness/make/embed.sh
 	@$(embed)
 # The page's scripts become one, in which each uses only those before it.
-page_scripts := tools data steps echoes states hearsay phases replacements folding chronicle overview layout diagram inspector main
+page_scripts := tools data steps echoes states hearsay phases replacements folding chronicle overview layout diagram \
+	source inspector main
 $(BUILD)/gen/page_js.c: $(page_scripts:%=harness/report/page/%.js) harness/make/embed.sh
 	@$(embed)
 $(BUILD)/gen/fork_server_py.c: harness/vtime/fork_server.py harness/make/embed.sh

@@ -2,6 +2,7 @@
 #include "page.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "charts.h"
 #include "harness/network/loop.h"
@@ -47,6 +48,22 @@ write_explanation(const struct screen *screen, FILE *out)
 	fputs("</dl></div>\n", out);
 }
 
+/* A tab separates a row's text from its place in the source. */
+static void
+write_row(struct arena *arena, const char *text, FILE *out)
+{
+	const char *tab = strchr(text, '\t');
+
+	if (tab == NULL) {
+		markup_text(out, text);
+		return;
+	}
+	markup_text(out, arena_printf(arena, "%.*s", (int)(tab - text), text));
+	fputs("<span class=\"place\">", out);
+	markup_text(out, tab + 1);
+	fputs("</span>", out);
+}
+
 /* A click on a row goes to its time in the diagram. */
 static void
 write_transcript(const struct screen *screen, FILE *out)
@@ -62,7 +79,7 @@ write_transcript(const struct screen *screen, FILE *out)
 			continue;
 		fprintf(out, "<button data-time=\"%" PRId64 "\"%s>", line->time / 1000,
 		    line->kind == SCREEN_WITNESS ? " class=\"witness\"" : "");
-		markup_text(out, line->text);
+		write_row(&arena, line->text, out);
 		fputs("</button>\n", out);
 	}
 	fputs("</div>\n", out);
@@ -131,6 +148,8 @@ write_first_screen(const struct recording *r, const struct page_extent *extent, 
 	if (r->explanation != NULL) {
 		write_explanation(r->screen, out);
 		write_transcript(r->screen, out);
+		write_lines(out, r->screen, SCREEN_SOURCE, "<pre id=\"deciding\" class=\"code\">", "</pre>\n");
+		write_lines(out, r->screen, SCREEN_DEBUG, "<p id=\"debug\">Debug: <code>", "</code></p>\n");
 	}
 	write_extent(r, extent, out);
 	fprintf(out, "</div>\n%s</main>\n", page_html);

@@ -11,6 +11,7 @@
 #include "harness/run/remarks.h"
 #include "harness/value/excerpt.h"
 #include "memory.h"
+#include "page_source.h"
 
 #define BODY_MIN    200 /* bytes of a message or a value that are always there */
 #define BODY_MAX    6400
@@ -367,6 +368,7 @@ page_data_write(struct buffer *json, const struct scene *scene)
 		tables[i].add(&w);
 		buffer_append_char(json, ']');
 	}
+	page_source_write(json, scene, w.numbers);
 	buffer_append_char(json, '}');
 	free(w.numbers);
 	buffer_free(&w.text);

@@ -40,6 +40,39 @@ for line in sys.stdin:
     print(json.dumps({{"src": message["dest"], "dest": message["src"], "body": reply}}), flush=True)
 """
 
+# A set that stays empty, with a timer. Its source and one of its values are hostile.
+FORGETFUL = f"""#!/usr/bin/env python3
+# coding: latin-1
+import json, sys, threading, time
+def send(src, dest, **body):
+    print(json.dumps(dict(src=src, dest=dest, body=body)), flush=True)
+def tick(me, peers):
+    time.sleep(0.5)
+    for peer in peers:
+        send(me, peer, type="tick")
+def handle(me, src, body):
+    if body["type"] == "tick":
+        return
+    if body["type"] == "read":
+        text = {HOSTILE!r}  # \x1b\xff
+        # {"long " * 2000}
+        return send(me, src, type="read_ok", in_reply_to=body["msg_id"], value=[])
+    if body["type"] == "init":
+        threading.Thread(target=tick, args=(me, body["node_ids"]), daemon=True).start()
+    send(me, src, type=body["type"] + "_ok", in_reply_to=body["msg_id"])
+for line in sys.stdin:
+    message = json.loads(line)
+    handle(message["dest"], message["src"], message["body"])
+"""
+
+FORGETFUL_JS = """#!/usr/bin/env node
+require("readline").createInterface({ input: process.stdin }).on("line", (line) => {
+  const { src, dest, body } = JSON.parse(line);
+  const reply = { type: body.type + "_ok", in_reply_to: body.msg_id, value: body.type === "read" ? [] : undefined };
+  console.log(JSON.stringify({ src: dest, dest: src, body: reply }));
+});
+"""
+
 # The texts of the elements that a reader sees without scrolling: no box cuts them off, and nothing covers them.
 VISIBLE = """[...document.querySelectorAll(%s)].filter((element) => {
   const box = element.getBoundingClientRect();
@@ -186,7 +219,7 @@ class Tests:
         """Returns the folder of the run, and keeps what eddy has printed."""
         flags = ["--minimise-budget", "0", "--turn-limit", "600"] if command == "sim" else []
         words = [str(word) for word in (self.eddy, command, "--store", self.store, *flags, *arguments)]
-        done = subprocess.run(words, capture_output=True, text=True, check=False, timeout=600)
+        done = subprocess.run(words, capture_output=True, errors="replace", check=False, timeout=600)
         assert done.returncode in (0, 1), done.stdout + done.stderr
         self.printed = done.stdout
         return (self.store / "latest").resolve()
@@ -493,6 +526,71 @@ class Tests:
         assert self.browser.run("document.getElementById('evil') === null"), "text became an element"
         assert HOSTILE in self.browser.run("document.body.textContent"), "the text is not shown as it was typed"
 
+    def open_source(self, name: str, text: str, adds: int = 1) -> Path:
+        """Opens the page of a set that loses its elements."""
+        node, scenario = self.store / name, self.store / "source.scenario"
+        node.write_text(text, encoding="latin-1")
+        node.chmod(0o755)
+        operations = "".join(f"op {1 + i} 0 add {i}\n" for i in range(adds))
+        flags = f"-w g-set --bin {node} --node-count 1 --time-limit {adds + 1}"
+        scenario.write_text(f"format 2\nrun {flags}\n{operations}final {adds + 2} 0 read nil\n")
+        run = self.store_run("sim", "--replay", scenario, "--minimise-budget", "600")  # 0 turns the source off
+        self.open_report(run)
+        return run
+
+    def texts(self, selector: str) -> list[str]:
+        return list(self.browser.run(f"[...document.querySelectorAll('{selector}')].map((e) => e.textContent)"))
+
+    def source(self) -> None:
+        browser = self.browser
+        self.open_source("set.py", FORGETFUL)
+        assert self.texts("#transcript .witness .place") == ["set.py:19", "set.py:16"], self.texts(".place")
+        assert re.search(r"^ +\d+ \* \| ", self.texts("#deciding")[0], re.M), self.texts("#deciding")
+        assert "eddy debug " in self.texts("#debug code")[0]
+        browser.click("set.py:16")
+        assert self.texts("#source h3") == ["The receiver n0 ran the lines with * after read arrived"]
+        assert browser.sees("#source mark")[0].startswith("↑ sends read_ok to c")
+        assert self.texts("#source .line:has(mark) .number") == ["16 *"]
+        assert {"11 *", "12  ", "13 *", "17  "} <= set(self.texts("#source .number"))
+        browser.press("#scroller", ARROW_RIGHT * 2)
+        assert self.texts("#source h3") == ["The sender n0 ran the lines with * after read arrived"]
+        browser.run("document.getElementById('follow').click()")
+        assert browser.sees(".node.acts"), "the state is out of view"
+        browser.click("set.py:9")
+        assert "as on a timer" in self.step(), self.step()
+        assert self.texts("#source .line:has(mark) .number")[0] == "9 *"
+        assert "12 *" in self.texts("#source .listing:last-child .number"), "the receiver is missing"
+
+    def hostile_source(self) -> None:
+        self.open_source("set.py", FORGETFUL)
+        self.browser.click("set.py:16")
+        lines = self.texts("#source .line")
+        assert any(line.endswith(f"{HOSTILE!r}  # \ufffd\ufffd ⇒ text = {HOSTILE!r}") for line in lines), lines
+        assert max(map(len, lines)) < 300 and not self.texts("#evil")
+
+    def source_of_large_run(self) -> None:
+        self.open_source("set.py", FORGETFUL, adds=400)
+        self.browser.click("set.py:16")
+        assert self.browser.sees("#source mark")
+        self.browser.run("visit(stepAt(200e6))")
+        assert "only steps near the rows" in self.browser.sees("#source p")[0]
+
+    def too_much_source(self) -> None:
+        padding = "".join(f"    {'v' * 150} = {i}\n" for i in range(150))
+        run = self.open_source("set.py", FORGETFUL.replace("src, body):\n", "src, body):\n" + padding), adds=200)
+        assert (run / "report.html").stat().st_size < 3 << 20 < (run / "source.json").stat().st_size
+        self.browser.click("set.py:166")
+        assert self.texts("#source .line:has(mark) .number") == ["166 *"], "the failure's step is left out"
+
+    def senders_only(self) -> None:
+        self.open_source("set.js", FORGETFUL_JS)
+        self.browser.click("set.js:5")
+        assert self.texts("#source .line:has(mark) .number") == ["5  "] and not self.texts("#source .ran")
+
+    def no_source(self) -> None:
+        self.open_talker("sim", "--cooperative")
+        assert not self.browser.sees("#follow") and not self.texts("#source *, #deciding, #debug, .place")
+
     def served(self) -> None:
         server = subprocess.Popen(
             [self.eddy, "serve", "--store", self.store, "--port", "0"], stdout=subprocess.PIPE, text=True
@@ -537,6 +635,13 @@ def main() -> int:
                 tests.check("a request without an answer", tests.no_answer)
                 tests.check("lines that repeat messages", lambda: tests.echoes("sim"))
                 tests.check("output of a traced node", lambda: tests.output("sim", "--trace"))
+                tests.check("source of steps", tests.source)
+                tests.check("source stays text", tests.hostile_source)
+                tests.check("source of a large run", tests.source_of_large_run)
+                tests.check("more source than a page holds", tests.too_much_source)
+                if shutil.which("node"):
+                    tests.check("source of JavaScript", tests.senders_only)
+            tests.check("a page without source", tests.no_source)
             tests.check("output in real time", lambda: tests.output("test"))
             tests.check("lines that repeat messages in real time", lambda: tests.echoes("test"))
             tests.check("a late failure in a long run", tests.late_failure)

@@ -10,6 +10,7 @@
  *   simulated: boolean, first: number, end: number, from: number, to: number,
  *   focus?: { place: number, time: number, from: number, to: number },
  *   decisive?: number,
+ *   source?: Source,
  *   endpoints: [name: string, kind: "client" | "node" | "service"][],
  *   messages: [
  *     src: number, dest: number, type: string, caption: string, body: string, dropped: string,

@@ -1,6 +1,6 @@
 // @ts-check
 
-/** The panel beside the diagram: the chosen step in full, and each node's state after it, with what has changed. */
+/** The panel beside the diagram: the chosen step in full, each node's state after it, and the step's source. */
 
 const ITEMS_SHOWN = 5; // the last ones of a list or object, beside those that have changed
 const SHORT = 16; // characters of an item that shares its line with others
@@ -133,13 +133,24 @@ function showStates(step) {
   byId("states").replaceChildren(...(isInWindow(step) ? cards : [unknown]));
 }
 
+/** Scrolls to the source, or further if its first sending line would be out of view. */
+function scrollToSource() {
+  const [panel, code] = [byId("inspector"), byId("source")];
+  const sending = code.firstElementChild?.querySelector("mark");
+  const hidden = sending ? sending.offsetTop + 2 * sending.offsetHeight - panel.clientHeight : 0;
+  panel.scrollTop = Math.max(hidden, code.offsetTop - byId("details").offsetHeight);
+}
+
 /**
  * @param {Step} step
  * @param {Filter} filter
+ * @param {boolean} followsSource
  */
-function inspect(step, filter) {
+function inspect(step, filter, followsSource) {
   showDetails(step, filter);
   showStates(step);
+  if (run.source) showSource(step);
+  if (followsSource && byId("source").childElementCount > 0) return scrollToSource();
   const [panel, card] = [byId("inspector"), document.querySelector(".node.acts")];
   if (!(card instanceof HTMLElement)) return;
   const hidden = card.offsetTop + card.offsetHeight - panel.clientHeight;

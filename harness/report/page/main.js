@@ -13,6 +13,7 @@
   const text = /** @type {HTMLInputElement} */ (byId("text"));
   const fold = /** @type {HTMLInputElement} */ (byId("fold"));
   const echoes = /** @type {HTMLInputElement} */ (byId("echoes"));
+  const follow = /** @type {HTMLInputElement} */ (byId("follow"));
   /** @type {Set<number>} */
   const opened = new Set();
   /** @returns {Filter} */
@@ -51,7 +52,7 @@
     chosen = index;
     diagram.choose(index, share, anew);
     overview.pointAt(steps[index].time);
-    inspect(steps[index], diagram.layout.filter);
+    inspect(steps[index], diagram.layout.filter, follow.checked);
   }
 
   /** @param {1 | -1} direction */
@@ -141,8 +142,11 @@
     diagram.scroller.focus({ preventScroll: true });
     remember();
   });
-  for (const row of document.querySelectorAll("#transcript button"))
-    row.addEventListener("click", () => visit(stepAt(Number(row.getAttribute("data-time")))));
+  for (const [i, row] of document.querySelectorAll("#transcript button").entries()) {
+    const index = messages[source.rows[i]]?.sent ?? stepAt(Number(row.getAttribute("data-time")));
+    row.addEventListener("click", () => visit(index));
+  }
+  follow.addEventListener("input", () => visit(chosen));
   diagram.scroller.addEventListener("keyup", remember);
   text.addEventListener("keydown", ({ key }) => {
     if (key === "Enter" && found.length > 0) goAndUnfold((found.find(({ step }) => step > chosen) ?? found[0]).step);
@@ -163,6 +167,8 @@
   byId("failure").hidden = !run.focus;
   byId("echoes-label").textContent = `show ${echoCount} send/receive logs`;
   echoes.parentElement?.toggleAttribute("hidden", echoCount === 0);
+  follow.parentElement?.toggleAttribute("hidden", !run.source);
+  follow.checked = run.source !== undefined && biographies.every(({ members }) => members.size === 0);
   showChronicle();
   overview.redraw();
   arrange(diagram.layout);
