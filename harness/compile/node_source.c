@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <toolchain.h> /* generated: the flags that eddy's libraries were built for */
 #include <unistd.h>

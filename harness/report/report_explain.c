@@ -278,7 +278,7 @@ fill_screen(struct screen *screen, struct explanation *e, const struct run *run,
 	report_finish(e, options);
 	screen_add_all(screen, run->footer);
 	e->has_hung = has_hung(run);
-	if (run->shows_source)
+	if (run->shows_source && (e->is_whole || !report_is_too_short(run)))
 		screen_observe(screen, e, options,
 		    run->store_path.length > 0 ? arena_printf(&e->arena, "%s/latest", options->store) : NULL);
 	screen_add_explanation(screen, e, failed ? options->workload : NULL);

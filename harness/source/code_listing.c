@@ -47,6 +47,8 @@ by_rank(const void *first, const void *second)
 
 	if (a->line->steps != b->line->steps)
 		return a->line->steps < b->line->steps ? -1 : 1;
+	if ((a->values != NULL) != (b->values != NULL))
+		return a->values != NULL ? -1 : 1;
 	if (a->distance != b->distance)
 		return a->distance < b->distance ? -1 : 1;
 	return (a->first > b->first) - (a->first < b->first);
@@ -270,7 +272,7 @@ code_listing_rest(struct execution *x, const struct episode *e)
 			continue;
 		f->is_named = true;
 		names[count++] = arena_printf(&x->arena, "%s (%s)", f->name,
-		    execution_place(x, entry->line) + (f->file == last ? strlen(last->name) : 0));
+		    execution_place(x, entry->line) + (f->file == last ? strlen(f->file->name) : 0));
 		last = f->file;
 	}
 	return count > 0 ? words_list(&x->arena, names, count) : NULL;

@@ -7,7 +7,7 @@
  *	  34 * |      send(peer, type="gossip", message=value)
  *	       |      ^^^ sends row 3
  *
- * If not all lines fit, it prefers those that the fewest other steps have run.
+ * If not all lines fit, it prefers those that the fewest other steps have run, and then those that change something.
  */
 #ifndef CODE_LISTING_H
 #define CODE_LISTING_H

@@ -223,20 +223,23 @@ deciding_write(
 	struct episode *episodes = arena_alloc(&x->arena, count * sizeof(*episodes));
 	const struct deciding_point *first = NULL;
 	struct buffer waits = {0};
-	size_t found = 0;
+	size_t found = 0, second = 1;
 
 	for (size_t i = 0; i < count; i++) {
 		episodes[found] = deciding_episode(all, points[i]);
 		if (is_new(episodes, found) && found++ == 0)
 			first = &points[i];
 	}
+	while (second < found && episodes[second].anchor == episodes[0].anchor &&
+	       episodes[second].count <= episodes[0].count)
+		second++;
 	room -= write_waits(&waits, x) + 1; /* and a line of other functions */
 	if (found > 0)
 		room -= write_listing(
-		    to, x, &episodes[0], found > 1 ? MAX(MIN(room, FIRST_ROOM), room - LISTING_ROOM) : room);
+		    to, x, &episodes[0], second < found ? MAX(MIN(room, FIRST_ROOM), room - LISTING_ROOM) : room);
 	buffer_append_string(to, words_take(&x->arena, &waits));
-	if (found > 1 && room >= LISTING_ROOM)
-		write_listing(to, x, &episodes[1], room);
+	if (second < found && room >= LISTING_ROOM)
+		write_listing(to, x, &episodes[second], room);
 	write_rests(to, x, episodes, found);
 	return first;
 }

@@ -4,6 +4,8 @@
 #include "common/toolkit/array.h"
 #include "harness/explain/words.h"
 
+#define DISPATCH_LINES 1 /* with which a main loop calls a handler */
+
 static void
 add_step(struct episode *e, const struct execution *x, size_t number)
 {
@@ -142,14 +144,27 @@ can_stop(const struct code_visit *visit)
 	return visit->values == NULL && !execution_is_bare(visit->line);
 }
 
+/* Returns the first function that runs more than routine, or more than a dispatch if it is the main loop. */
+static const struct code_function *
+find_handler(const struct execution *x, const struct episode *e)
+{
+	const struct code_function *outermost = x->visits[e->visits[0]].line->function;
+
+	for (size_t i = 0, lines = 0; i < e->count; i++) {
+		const struct code_visit *v = &x->visits[e->visits[i]];
+
+		if (can_stop(v) && !v->line->is_routine &&
+		    (v->line->function != outermost || !outermost->is_routine || ++lines > DISPATCH_LINES))
+			return v->line->function;
+	}
+	return e->anchor->function;
+}
+
 size_t
 episode_beginning(const struct execution *x, const struct episode *e)
 {
-	const struct code_function *function = e->anchor->function;
+	const struct code_function *function = find_handler(x, e);
 
-	for (size_t i = e->count; i > 0; i--)
-		if (can_stop(&x->visits[e->visits[i - 1]]) && !x->visits[e->visits[i - 1]].line->is_routine)
-			function = x->visits[e->visits[i - 1]].line->function;
 	for (size_t i = 0; i < e->count; i++)
 		if (can_stop(&x->visits[e->visits[i]]) && x->visits[e->visits[i]].line->function == function)
 			return e->visits[i];

@@ -37,13 +37,36 @@ follower_watch_message(struct follower *f, const struct trace_message *m)
 
 /* ---- departures ------------------------------------------------------------------- */
 
+/* Two long bodies are shown from just before their first difference. */
 static const char *
-sending_words(struct arena *arena, const char *src, const char *dest, const char *body, size_t length)
+sending_words(struct arena *arena, const char *src, const char *dest, const char *body, const char *other)
+{
+	struct buffer text = {0};
+	size_t same = 0;
+
+	while (body[same] != '\0' && body[same] == other[same])
+		same++;
+	same = body[same] != '\0' && same > BODY_BYTES / 2 && strlen(body) > BODY_BYTES ? same - BODY_BYTES / 4 : 0;
+	buffer_printf(&text, "%s -> %s %s", src, dest, same > 0 ? "..." : "");
+	excerpt_text(&text, body + same, strlen(body + same), BODY_BYTES);
+	return words_take(arena, &text);
+}
+
+static const struct value *
+body_of(struct arena *arena, const struct envelope *e)
+{
+	const char *at = e->body, *error;
+	const struct value *body = json_read(arena, &at, at + e->length, &error);
+
+	return body != NULL ? body : &value_nil;
+}
+
+static const char *
+json_of(struct arena *arena, const struct value *body)
 {
 	struct buffer text = {0};
 
-	buffer_printf(&text, "%s -> %s ", src, dest);
-	excerpt_text(&text, body, length, BODY_BYTES);
+	json_write(&text, body);
 	return words_take(arena, &text);
 }
 
@@ -54,18 +77,16 @@ depart(struct follower *f, int64_t time_ns, const struct envelope *now, const st
 	const char *is = "no further message", *was = "none";
 	struct news news = {.kind = NEWS_DEPARTURE};
 	struct arena arena = {0};
-	struct buffer body = {0};
+	const char *new = now != NULL ? json_of(&arena, body_of(&arena, now)) : "";
+	const char *old = then != NULL ? json_of(&arena, then->body) : "";
 
 	if (now != NULL)
-		is = sending_words(&arena, now->src, now->dest, now->body, now->length);
-	if (then != NULL) {
-		json_write(&body, then->body);
-		was = sending_words(
-		    &arena, trace_name(f->trace, then->src), trace_name(f->trace, then->dest), body.bytes, body.length);
-	}
+		is = sending_words(&arena, now->src, now->dest, new, old);
+	if (then != NULL)
+		was =
+		    sending_words(&arena, trace_name(f->trace, then->src), trace_name(f->trace, then->dest), old, new);
 	snprintf(news.text, sizeof(news.text), "%s %s the replay has %s, where the run had %s",
 	    time_ns < 0 ? "in" : "at", time_ns < 0 ? "the set-up" : words_time(&arena, time_ns), is, was);
-	buffer_free(&body);
 	arena_free(&arena);
 	f->has_departed = true;
 	f->tell(&news);
@@ -75,10 +96,7 @@ static bool
 is_same(const struct trace *trace, const struct envelope *e, const struct trace_message *m)
 {
 	struct arena arena = {0};
-	const char *at = e->body, *error;
-	const struct value *body = json_read(&arena, &at, at + e->length, &error);
-	const bool same = body != NULL && value_equal(body, m->body) &&
-			  strcmp(e->src, trace_name(trace, m->src)) == 0 &&
+	const bool same = value_equal(body_of(&arena, e), m->body) && strcmp(e->src, trace_name(trace, m->src)) == 0 &&
 			  strcmp(e->dest, trace_name(trace, m->dest)) == 0;
 
 	arena_free(&arena);

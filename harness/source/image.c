@@ -2,6 +2,7 @@
 #include "source_language.h"
 
 #if TRACER
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <limits.h>
 
@@ -180,13 +181,14 @@ load(struct image *image, pid_t pid)
 	qsort(image->addresses, image->count, sizeof(*image->addresses), by_address);
 }
 
-static bool
-is_interpreter(const char *path)
+static const struct source_language *
+interpreted_by(const char *path)
 {
-	for (const struct source_language *const *l = source_languages; *l != NULL; l++)
-		if ((*l)->interpreter != NULL && strstr(path, (*l)->interpreter) != NULL)
-			return true;
-	return false;
+	const struct source_language *const *l = source_languages;
+
+	while (*l != NULL && ((*l)->interpreter == NULL || fnmatch((*l)->interpreter, path, 0) != 0))
+		l++;
+	return *l;
 }
 
 /* Processes share an image if they have the same file at the same address. */
@@ -212,14 +214,17 @@ image_of(struct execution *x, const struct thread *t)
 	struct image *image;
 	struct stat status;
 
-	if (readlink(link, path, sizeof(path) - 1) == -1 || stat(link, &status) == -1 || is_installed(path) ||
-	    is_interpreter(path))
+	if (readlink(link, path, sizeof(path) - 1) == -1 || stat(link, &status) == -1 ||
+	    (is_installed(path) && interpreted_by(path) == NULL))
 		return NULL;
 	image = execution_object(x, key_of(t, path), sizeof(*image));
 	if (image->path == NULL) {
 		*image = (struct image){
 		    .execution = x, .path = arena_printf(&x->arena, "%s", path), .built = status.st_mtime};
-		load(image, t->tid);
+		if (!is_installed(path)) /* a user's own program may be called bin/node, too */
+			load(image, t->tid);
+		if (image->count == 0)
+			image->language = interpreted_by(path);
 	}
 	return image;
 }

@@ -19,7 +19,7 @@ struct image {
 	struct execution *execution;
 	const char *path;
 	FILE *questions, *answers;              /* NULL: eddy-symbols does not work */
-	const struct source_language *language; /* NULL: none of its code is the user's */
+	const struct source_language *language; /* NULL: it has none of the user's code, and is no interpreter */
 	void *of_language;
 	uint64_t *addresses; /* at which the user's lines begin, ascending */
 	size_t count, capacity;
@@ -29,7 +29,7 @@ struct image {
 	uint64_t hook;     /* the address of send_observed() in eddy's runtime; 0: it has none */
 };
 
-/* Returns the image of a thread's process, which all nodes share. NULL: it is an interpreter or a tool of the system.
+/* Returns the image of a thread's process, which all nodes share. NULL: it is a tool of the system.
  */
 struct image *image_of(struct execution *, const struct thread *);
 

@@ -6,14 +6,9 @@
 
 #include "fnv.h"
 #include "harness/explain/finding.h"
-#include "harness/os/trouble.h"
-#include "harness/shell/shell_words.h"
-#include "source_language.h"
 
-#define EVENT_BYTES    (1 << 20)
-#define COMMAND_BYTES  4096
-#define VARIABLE_BYTES 4096
-#define RED_ZONE       256 /* bytes below the stack pointer that may be in use */
+#define EVENT_BYTES   (1 << 20)
+#define COMMAND_BYTES 4096
 
 /* What eddy knows of the probe in a thread. All but the strand is kept with the main thread. */
 struct probe {
@@ -22,104 +17,10 @@ struct probe {
 	bool tells_output;
 };
 
-static const char *folder; /* has the probes */
-
 static struct probe *
 probe_of(struct execution *x, pid_t id)
 {
 	return execution_object(x, fnv_text((uint64_t)id << 32, "probe"), sizeof(struct probe));
-}
-
-/* ---- loading ---------------------------------------------------------------------- */
-
-/* Returns the value of a "NAME=value" that has this name, or else NULL. */
-static const char *
-value_in(const char *variable, const char *name)
-{
-	return image_begins(variable, name) && variable[strlen(name)] == '=' ? variable + strlen(name) + 1 : NULL;
-}
-
-static const char *
-value_for_node(const struct node_options *options, const char *name)
-{
-	const char *value = getenv(name);
-
-	for (const char *const *given = options->env; given != NULL && *given != NULL; given++)
-		if (value_in(*given, name) != NULL)
-			value = value_in(*given, name);
-	return value;
-}
-
-static const char *
-loading_variable(struct arena *arena, const struct source_language *l, const char *old)
-{
-	return arena_printf(arena, "%s=%s", l->variable, l->load_probe(arena, folder, old));
-}
-
-static void
-write_file(const char *path, const char *text)
-{
-	FILE *file = fopen(path, "we");
-
-	if (file == NULL || fputs(text, file) == EOF || fclose(file) == EOF)
-		trouble_err("%s", path);
-}
-
-const char *const *
-probe_environment(struct arena *arena, const struct node_options *options)
-{
-	struct shell_words *variables = arena_zero(arena, sizeof(*variables));
-	struct buffer error = {0};
-
-	if ((folder = workdir_new(&error)) == NULL)
-		trouble_errx("%s", buffer_string(&error));
-	variables->arena = arena;
-	for (const char *const *given = options->env; given != NULL && *given != NULL; given++)
-		shell_words_add(variables, *given);
-	for (size_t i = 0; source_languages[i] != NULL; i++) {
-		const struct source_language *l = source_languages[i];
-
-		if (l->probe_name == NULL)
-			continue;
-		write_file(arena_printf(arena, "%s/%s", folder, l->probe_name), l->probe_text);
-		shell_words_add(variables, loading_variable(arena, l, value_for_node(options, l->variable)));
-	}
-	shell_words_add(variables, "EDDY_PROBE="); /* for the labs' script that starts Python */
-	return (const char *const *)variables->items;
-}
-
-static const char *
-read_variable(struct arena *arena, const struct thread *t, uint64_t address)
-{
-	char *text = arena_zero(arena, VARIABLE_BYTES + 1);
-
-	if (!thread_read(t, address, text, VARIABLE_BYTES)) /* the next page may be missing */
-		thread_read(t, address, text, VARIABLE_BYTES - address % VARIABLE_BYTES);
-	return strlen(text) < VARIABLE_BYTES ? text : "";
-}
-
-/* The new texts go below the thread's stack. */
-void
-probe_pass_on(struct thread *t)
-{
-	uint64_t room = thread_get(t, CPU_STACK) - RED_ZONE, address;
-	struct arena arena = {0};
-
-	for (uint64_t slot = t->args[2]; thread_read(t, slot, &address, sizeof(address)) && address != 0;
-	     slot += sizeof(slot)) {
-		const char *old = read_variable(&arena, t, address), *text;
-
-		for (const struct source_language *const *l = source_languages; *l != NULL; l++) {
-			if ((*l)->variable == NULL || value_in(old, (*l)->variable) == NULL ||
-			    strstr(old, folder) != NULL)
-				continue;
-			text = loading_variable(&arena, *l, value_in(old, (*l)->variable));
-			room -= strlen(text) + 1;
-			if (thread_write(t, room, text, strlen(text) + 1))
-				thread_write(t, slot, &room, sizeof(room));
-		}
-	}
-	arena_free(&arena);
 }
 
 void

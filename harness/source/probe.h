@@ -20,12 +20,11 @@
 
 #define PROBE_DESCRIPTOR 0x7edd0000
 
+struct source_language;
 struct thread;
 
-/* Writes all probes to a temporary folder, and returns the node's `env` with the variables that load them. */
-const char *const *probe_environment(struct arena *, const struct node_options *);
-/* For a thread that calls execve(2): puts the probes back into the variables that a wrapper script has replaced. */
-void probe_pass_on(struct thread *);
+/* probe_load.c: makes an interpreter load its probe. The thread stands at its first instruction. */
+void probe_load(struct thread *, const struct source_language *);
 /* To be called when a process has called execve(2), and before each time that one of its threads runs. */
 void probe_forget(struct execution *, const struct thread *);
 void probe_prepare(struct execution *, struct thread *, int node);

@@ -22,7 +22,8 @@
 /* All steps are watched in a run with no more messages. Linked nodes are so fast that watching them costs most. */
 #define SMALL_RUN        500
 #define SMALL_LINKED_RUN 50
-#define ROWS_WATCHED_MAX 2000
+#define SMALL_WHOLE_RUN  3000 /* with --transcript */
+#define ROWS_WATCHED_MAX 500
 #define HUNG_LIMIT_S     1 /* in place of --turn-limit, for a run that is known to hang */
 
 struct plan {
@@ -192,8 +193,7 @@ finish_aiming(struct source_replay *r)
 			"%s stands before the code that it ran %s. Time stands still while it does.",
 			trace_name(x->trace, e.node), e.occasion));
 	} else if (obstacle == NULL && x->visit_count == 0) {
-		write_result(
-		    p, map, "text", "it has debuggers only for C, C++, Rust, Go, and Python without -S, -E or -I");
+		write_result(p, map, "text", "it has debuggers only for C, C++, Rust, Go, and Python without -E or -I");
 	} else {
 		write_result(
 		    p, map, "text", obstacle != NULL ? obstacle : "none of your code ran for that row: name another");
@@ -207,6 +207,7 @@ watch_rows(struct plan *p)
 {
 	const struct explanation *e = p->explanation;
 	struct source_replay *r = &p->replay;
+	const size_t small = r->test.cluster.node.program != NULL ? SMALL_LINKED_RUN : SMALL_RUN;
 
 	for (size_t i = 0; i < MIN(e->slice.count, ROWS_WATCHED_MAX); i++) {
 		const struct transcript_row *row = &e->transcript.rows[e->slice.rows[i].number];
@@ -215,7 +216,7 @@ watch_rows(struct plan *p)
 	}
 	if ((r->unanswered = deciding_unanswered(e, &r->waits_ns)) != NULL)
 		r->follower.end_ns = MAX(r->follower.end_ns, r->waits_ns);
-	if (r->follower.trace->message_count <= (r->test.cluster.node.program != NULL ? SMALL_LINKED_RUN : SMALL_RUN)) {
+	if (r->follower.trace->message_count <= (e->is_whole ? SMALL_WHOLE_RUN : small)) {
 		r->follower.watches_all = true;
 		r->follower.end_ns = INT64_MAX;
 	}

@@ -22,7 +22,8 @@ struct source_language {
 	void (*note_waits)(struct image *, const struct thread *, int node); /* sets `wait` for each in the process */
 
 	/* Of an interpreted language. */
-	const char *interpreter; /* a part of the path of that program; NULL: its symbols never lead to a source */
+	const char *interpreter; /* a pattern for its path, as in the shell */
+	const char *hindrance;   /* a flag that would keep it from loading the probe, and is left out; may be NULL */
 	const char *probe_name, *probe_text;
 	/* Returns the value of `variable` that loads the probe from a folder. `old` is its value so far, or NULL. */
 	const char *(*load_probe)(struct arena *, const char *folder, const char *old);

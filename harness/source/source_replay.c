@@ -130,9 +130,13 @@ on_executed(struct thread *t)
 		finish();
 	}
 	probe_forget(x, t);
-	if ((image = native_begin(x, t)) != NULL && (replay->image == NULL || image->count > 0))
+	if ((image = native_begin(x, t)) == NULL)
+		return;
+	if (image->language != NULL && image->language->interpreter != NULL)
+		probe_load(t, image->language);
+	else if (replay->image == NULL || image->count > 0)
 		replay->image = image;
-	if (image != NULL && image->language != NULL && image->language->strand_word != NULL)
+	if (image->language != NULL && image->language->strand_word != NULL)
 		x->strand_word = image->language->strand_word;
 }
 
@@ -220,8 +224,6 @@ resume(struct thread *t, int request, int signal)
 			if (stop == STOP_CALL && (t->call == SYS_write || t->call == SYS_writev) &&
 			    (int)t->args[0] == STDOUT_FILENO && x->nodes[running].turn.is_watched)
 				note_output(t);
-			if (stop == STOP_CALL && t->call == SYS_execve)
-				probe_pass_on(t);
 			return stop;
 		}
 	}
@@ -243,12 +245,10 @@ observe(void)
 	test->messages = test->journal = NULL;
 	test->store = NULL;
 	test->repeat = NULL;
-	if (test->cluster.node.program != NULL) {
+	if (test->cluster.node.program != NULL)
 		linked_run(replay, simulate);
-	} else {
-		test->cluster.node.env = probe_environment(&x->arena, &test->cluster.node);
+	else
 		simulate();
-	}
 	finish();
 }
 #endif

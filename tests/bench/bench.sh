@@ -15,7 +15,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/bench/figures.sh
 eddy=$build/bin/eddy
 rounds=5 # of what is repeated
-parts="machine counts paired length echo start saturation delivered simulation traced servers large raft checkers histories linearizable pages class sandbox messages"
+parts="machine counts paired length echo start saturation delivered simulation traced servers large raft checkers histories linearizable pages source class sandbox messages"
 
 # ---- help -------------------------------------------------------------------
 
@@ -443,6 +443,11 @@ part_linearizable() {
 }
 
 # ---- pages -----------------------------------------------------------------------------
+
+part_source() {
+	heading "Source lines"
+	tests/bench/source.sh
+}
 
 part_pages() {
 	local common=(-w broadcast --node-count 25 --time-limit 20 -q) sent ran paged

@@ -26,10 +26,10 @@ raft() {
 	kind=$1 field=$2
 	shift 2
 	rm -rf store
-	"$eddy" sim -w lin-kv --node-count 3 --concurrency 2n --rate 2 --time-limit 12 --nemesis partition \
-		--nemesis-interval 2 --latency 5 --store store -q "$@"
+	"$eddy" sim -w lin-kv --node-count 3 --concurrency 2n --rate 2 --time-limit 30 --nemesis partition \
+		--partitions majority --nemesis-interval 2 --latency 5 --store store -q "$@"
 	"$eddy" why --transcript | "$root/tests/more/rows.py" /dev/stdin | grep -v -e 'lost(' -e underway |
-		sed -n -E "s/^([0-9]+) .*->n[0-9,n]+$kind\\{([^}]*[,{])?$field:([0-9]+).*/\\1 \\3/p" | tail -n 1 >wanted
+		sed -n -E "s/^([0-9]+) .*->n[0-9,n]+$kind\\{(.*[,{])?$field:([0-9]+).*/\\1 \\3/p" | tail -n 1 >wanted
 	read -r row term <wanted && [ "$term" -ge 2 ]
 }
 
@@ -43,7 +43,7 @@ check 'or at another' says 0 '^0$' typing 'p count' 1
 check 'random numbers and clocks are those of the run' says_text 0 "'$(of_row 3 outcome)'" \
 	typing "b $(number_of echo.py WRONG);c;n;p text;c"
 check 'which goes on unchanged' has_line "$unchanged"
-check 'a changed variable departs from it' says 0 'no longer the stored run: at .* the replay has n0 -> c' typing '!count = 7;c'
+check 'a changed variable departs from it' says 0 'no longer the stored run: at .* the replay has n0 -> c' typing '!request["body"]["echo"] = 7;c' 1
 check 'it works from another folder' says 0 '^2$' sh -c "cd / && echo 'p count' | '$eddy' debug '$PWD/store'"
 check 'it has no port' says 254 'pdb has no port' "$eddy" debug --port 2345
 check 'a row that is not there' says 254 'only 3 rows' "$eddy" debug 4
@@ -56,7 +56,7 @@ check 'a run of an earlier release' says 254 'Simulate it again' "$eddy" debug
 
 check 'a Raft' raft append_entries term --bin "$root/tests/search/raft.py" --cooperative --turn-limit 600
 read -r row term <wanted
-check 'has its term' says 0 "^\\($term, 'leader'\\)" typing 'b Raft.send;c;p self.current_term, self.role;cl 1;c' --sender "$row"
+check 'has its term' says 0 "^\\($term, 'leader'\\)" typing 'p self.current_term, self.role;c' --sender "$row"
 check 'and goes on unchanged' has_line "$unchanged"
 
 thinking() { { echo next && sleep 4 && echo continue; } | "$eddy" debug; }
@@ -72,9 +72,9 @@ if has gdb; then
 
 		program=lin-kv
 		[ $flag = --node ] || program=${eddy%/*}/lin-kv
-		check 'a Raft' raft append term $flag "$program"
+		check 'a Raft' raft raft_append term $flag "$program"
 		read -r row term <wanted
-		check 'has its term' says 0 "= $term\$" typing 'tbreak raft_follow;continue;print term;continue' "$row"
+		check 'has its term' says 0 "= $term\$" typing 'tbreak follower.c:follower_accepts;continue;print m->term;continue' "$row"
 		check 'and goes on unchanged' has_line "$unchanged"
 	done
 	about='debug: gdb: '
@@ -97,7 +97,7 @@ if has dlv; then
 	mkdir hashicorp && cp "$root"/examples/libraries/*.go "$root"/examples/libraries/hashicorp/*.go hashicorp
 	[ -d $GOPATH/src/github.com/hashicorp/raft-boltdb ] || skip_rest "${about}no Raft of HashiCorp"
 	check "HashiCorp's Raft builds" env -C hashicorp go build -gcflags='all=-N -l' -o node
-	check 'and runs' raft AppendEntries Term --bin hashicorp/node
+	check 'and runs' raft append_entries Term --bin hashicorp/node
 	read -r row term <wanted
 	check 'has its term' says 0 "^$term\$" \
 		typing 'break raft.(*Raft).appendEntries;continue;print a.Term;clearall;continue' "$row"

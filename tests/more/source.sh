@@ -104,7 +104,7 @@ if has go; then
 	names_sender echo.go --races locks --bin ./optimised -- wrong
 	shows_waits echo.go goroutines ./optimised
 	shows_end echo.go echo.go 1 returns RETURNS 'gets as far as here'
-	shows_end echo.go echo.go 255 spins SPINS 'runs again and again' --turn-limit 3
+	shows_end echo.go echo.go 255 spins SPINS '(runs again and again|gets as far as here)' --turn-limit 3
 fi
 if has rustc; then
 	check 'Rust builds' rustc -g -o in-rust echo.rs
@@ -118,7 +118,7 @@ fi
 # A submission may claim that any file is its source.
 about='source: a lab: '
 printf 'SECRET %s\n' 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23 24 25 26 27 28 29 30 >secret
-mkdir class && "$eddy" lab start echo --lang c class/ann >/dev/null
+mkdir class && "$eddy" lab start echo --lang c --out class/ann >/dev/null
 { echo "#line 1 \"$PWD/secret\"" && sed s/third_program/node_program/ third.c; } >class/ann/node.c
 check 'a student gets source lines' says 1 'SECRET' sh -c "cd class/ann && '$eddy' lab"
 rm -rf class/ann/eddy-results

@@ -4,8 +4,8 @@
 
 #include <stdio.h>
 
-#include "harness/search/explore.h"
 #include "harness/child/in_child.h"
+#include "harness/search/explore.h"
 #include "harness/search/scenario.h"
 #include "harness/search/visited.h"
 #include "node.h"

@@ -109,8 +109,7 @@ def python_source(program: str) -> str:
     """Returns the source that a program from python/build.sh runs, or "" for any other program."""
     with open(program, "rb") as file:
         words = file.read(4096).rstrip().rpartition(b"\n")[2].decode("latin-1").split()
-    usual = ["PYTHONHASHSEED=0", "exec", "-B", "${EDDY_PROBE--S}", '"$@"']
-    return words[5] if words[:2] + words[3:5] + words[6:] == usual else ""
+    return words[5] if words[:2] + words[3:5] + words[6:] == ["PYTHONHASHSEED=0", "exec", "-B", "-S", '"$@"'] else ""
 
 
 def main() -> None:

@@ -12,5 +12,8 @@ load_probe(struct arena *arena, const char *folder, const char *old)
 	return words_join(arena, arena_printf(arena, "--require \"%s/" PROBE "\"", folder), " ", old);
 }
 
-const struct source_language javascript_language = {
-    .probe_name = PROBE, .probe_text = javascript_probe_js, .variable = "NODE_OPTIONS", .load_probe = load_probe};
+const struct source_language javascript_language = {.interpreter = "*/bin/node*",
+    .probe_name = PROBE,
+    .probe_text = javascript_probe_js,
+    .variable = "NODE_OPTIONS",
+    .load_probe = load_probe};

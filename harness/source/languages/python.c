@@ -10,7 +10,8 @@ load_probe(struct arena *arena, const char *folder, const char *old)
 	return words_join(arena, folder, ":", old);
 }
 
-const struct source_language python_language = {.interpreter = "/bin/python",
+const struct source_language python_language = {.interpreter = "*/bin/python*",
+    .hindrance = "-S",
     .probe_name = "sitecustomize.py",
     .probe_text = python_probe_py,
     .variable = "PYTHONPATH",

@@ -239,7 +239,7 @@ def observe_stdout(stdout: Any) -> None:
 
 def import_original() -> None:
     """This module hides any other sitecustomize."""
-    sys.path.remove(os.path.dirname(__file__))
+    sys.path[:] = [folder for folder in sys.path if folder != os.path.dirname(__file__)]
     probe = sys.modules.pop(__name__)
     try:
         __import__(__name__)

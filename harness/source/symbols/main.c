@@ -204,7 +204,7 @@ static void
 print_symbol(const char *name)
 {
 	for (int i = dwfl_module_getsymtab(program) - 1; i > 0; i--) {
-		GElf_Addr address;
+		GElf_Addr address = 0;
 		const char *its = dwfl_module_getsym_info(program, i, &(GElf_Sym){0}, &address, NULL, NULL, NULL);
 
 		if (its != NULL && strcmp(its, name) == 0)

@@ -551,6 +551,8 @@ struct start {
 	uint64_t *auxiliary; /* among them: the pairs of getauxval(3) */
 };
 
+/* Reads it from a thread at its first instruction. The caller frees `words`. */
+struct start start_read(const struct thread *);
 /* Prepares a thread that has returned from execve(2). Returns false if eddy may not change its memory. */
 bool start_program(struct thread *);
 /* Returns what getauxval(3) would. */

@@ -21,20 +21,22 @@ next_word(const struct thread *t, struct start *start)
 }
 
 /* A new stack has argc, the arguments and the environment, each up to a NULL, and then the pairs of getauxval(3). */
-static void
-read_stack(const struct thread *t, struct start *start)
+struct start
+start_read(const struct thread *t)
 {
+	struct start start = {.entry = thread_get(t, CPU_PC), .stack = thread_get(t, CPU_STACK)};
 	size_t auxiliary;
 
-	next_word(t, start);
+	next_word(t, &start);
 	for (int list = 0; list < 2; list++)
-		while (next_word(t, start) != 0)
+		while (next_word(t, &start) != 0)
 			continue;
-	auxiliary = start->length;
-	while (next_word(t, start) != AT_NULL)
-		next_word(t, start);
-	next_word(t, start);
-	start->auxiliary = start->words + auxiliary;
+	auxiliary = start.length;
+	while (next_word(t, &start) != AT_NULL)
+		next_word(t, &start);
+	next_word(t, &start);
+	start.auxiliary = start.words + auxiliary;
+	return start;
 }
 
 uint64_t
@@ -81,11 +83,10 @@ prepare(struct thread *t, struct start *start)
 bool
 start_program(struct thread *t)
 {
-	struct start start = {.entry = thread_get(t, CPU_PC), .stack = thread_get(t, CPU_STACK)};
+	struct start start = start_read(t);
 	const struct user_regs_struct regs = t->regs;
 	bool done;
 
-	read_stack(t, &start);
 	done = prepare(t, &start);
 	t->regs = regs;
 	thread_set(t, CPU_PC, start.entry);

@@ -1,7 +1,7 @@
 #!/bin/sh
 # build.sh SOURCE PROGRAM. Checks the syntax, and writes a script that starts the node quickly, since a lab starts
 # hundreds: with the interpreter itself in place of a version manager's wrapper, and without site packages. A simulated
-# node gets no arguments: its disk is eddy's. With -S, Python would not load the probe that finds source lines.
+# node gets no arguments: its disk is eddy's.
 # shellcheck disable=SC2016 # the quotes hold Python
 exec python3 -I -S -c '
 import os, py_compile, shlex, sys
@@ -13,7 +13,7 @@ try:
 except py_compile.PyCompileError as error:
     sys.exit(error.msg)
 with open(program, "w") as script:
-    command = f"{shlex.quote(sys.executable)} -B ${{EDDY_PROBE--S}} {shlex.quote(os.path.abspath(source))}"
+    command = shlex.join([sys.executable, "-B", "-S", os.path.abspath(source)])
     script.write("#!/bin/sh\n[ -z \"$EDDY_SEED\" ] || set --\n")
     script.write(f"PYTHONHASHSEED=0 exec {command} \"$@\"\n")
 os.chmod(program, 0o755)
