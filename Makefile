@@ -91,7 +91,7 @@ nodes_o	  := $(call object,$(wildcard nodes/*.c) $(wildcard tests/broken/*.c))
 harness_o := $(call object,$(filter-out $(other_side) $(symbols_c),$(wildcard harness/*/*.c harness/*/*/*.c)) \
 		$(wildcard workloads/*/*.c)) $(BUILD)/gen/registry.o $(patsubst %,$(BUILD)/gen/page_%.o,css html js)
 harness_o += $(call object,$(labs:%=tests/labs/%/node.c)) $(BUILD)/gen/fork_server_py.o
-harness_o += $(BUILD)/gen/python_probe_py.o $(BUILD)/gen/javascript_probe_js.o
+harness_o += $(patsubst %,$(BUILD)/gen/%.o,python_loader_py python_probe_py javascript_probe_js)
 
 # Without it eddy shows no source lines of compiled programs. It may be installed at any time.
 libdw	  := $(if $(portable),,$(shell pkg-config --cflags --libs libdw 2>/dev/null))
@@ -218,7 +218,8 @@ $(BUILD)/gen/page_js.c: $(page_scripts:%=harness/report/page/%.js) harness/make/
 	@$(embed)
 $(BUILD)/gen/fork_server_py.c: harness/vtime/fork_server.py harness/make/embed.sh
 	@$(embed)
-$(BUILD)/gen/python_probe_py.c: harness/source/languages/python_probe.py harness/make/embed.sh
+$(BUILD)/gen/python_loader_py.c $(BUILD)/gen/python_probe_py.c: $(BUILD)/gen/%_py.c: harness/source/languages/%.py \
+	harness/make/embed.sh
 	@$(embed)
 $(BUILD)/gen/javascript_probe_js.c: harness/source/languages/javascript_probe.js harness/make/embed.sh
 	@$(embed)

@@ -26,7 +26,7 @@ struct ending {
 	int number;
 	const char *request; /* the type of a request of the set-up: "init", "topology" */
 	/*
-	 * The words for the failure signature (harness/search/failure.h). Scenario files record them, so they never
+	 * The words for the failure signature (harness/run/failure.h). Scenario files record them, so they never
 	 * change, however messages are worded. NULL: the kind and the number say it all.
 	 */
 	const char *signature;

@@ -83,6 +83,7 @@ build_cache_keep(struct arena *arena, const char *folder, const char *output)
 		trouble_err("%s", program);
 	if ((held = open(program, O_RDONLY | O_CLOEXEC)) == -1 || flock(held, LOCK_SH) == -1)
 		trouble_err("%s", program);
+	futimens(held, NULL); /* it may be an earlier build with the same bytes, and so older than its source */
 	remove_unused(folder);
 	return program;
 }

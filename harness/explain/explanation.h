@@ -35,10 +35,11 @@ struct explanation {
 	/* The caller sets these, between explanation_begin() and explanation_finish(). */
 	struct finding finding;
 	const struct cause *cause; /* NULL: there were no experiments */
-	const char *caveat; /* the test went beyond the faults that the node claims to tolerate; NULL: it did not */
-	const char *advice; /* beside that of advice.c; may be NULL */
-	bool is_whole;      /* show all rows, and elide much less */
-	bool has_hung;      /* a node was stopped in an endless turn, at a point that depends on the machine */
+	const char *caveat;  /* the test went beyond the faults that the node claims to tolerate; NULL: it did not */
+	const char *advice;  /* beside that of advice.c; may be NULL */
+	bool is_whole;       /* show all rows, and elide much less */
+	const char *failure; /* its signature (harness/run/failure.h); NULL: it has none */
+	bool has_hung;       /* a node was stopped in an endless turn, at a point that depends on the machine */
 
 	struct slice slice;
 	struct explanation_row *rows;

@@ -77,6 +77,7 @@ install_libraries() {
 	install -m 644 "$build/libcommon.a" "$to/lib/libeddy-node.a"
 	install -m 644 "$build/libharness.a" "$to/lib/libeddy.a"
 	strip_files -S "$to/lib/libeddy-node.a" "$to/lib/libeddy.a"
+	strip_files -x "$to/lib/libeddy.a" # nobody needs the names of eddy's own static functions
 	copy "$to/include/eddy" $(find common nodes -name '*.h' ! -name '*_internal.h') $COMPAT_HEADERS
 }
 

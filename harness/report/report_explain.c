@@ -8,6 +8,7 @@
 #include "harness/explain/traceback.h"
 #include "harness/os/os.h"
 #include "harness/run/budget.h"
+#include "harness/run/failure.h"
 #include "harness/run/workload.h"
 #include "harness/shell/shell_words.h"
 #include "harness/source/source.h"
@@ -197,7 +198,8 @@ report_finish(struct explanation *e, const struct test_options *options)
 /* ---- its views ---------------------------------------------------------------------------- */
 
 static bool
-store_replay(const struct run *run, const struct recording *r, const char *directory, struct buffer *error)
+store_replay(const struct run *run, const struct test_options *options, const struct recording *r,
+    const char *directory, struct buffer *error)
 {
 	struct arena arena = {0};
 	struct value *map = value_collection(&arena, VALUE_MAP);
@@ -208,7 +210,7 @@ store_replay(const struct run *run, const struct recording *r, const char *direc
 		value_put_string(&arena, map, "folder", value_string(&arena, folder));
 	if (run->scenario != NULL)
 		value_put_string(&arena, map, "scenario", value_string(&arena, run->scenario));
-	else if (r->command != NULL)
+	else if (r->command != NULL && options->schedule.operations == NULL)
 		value_put_string(&arena, map, "command", value_string(&arena, r->command));
 	value_put_string(&arena, map, "hung", value_bool(has_hung(run)));
 	stored =
@@ -260,7 +262,7 @@ write_pages(const struct run *run, const struct test_options *options, struct re
 	if (!pages_write(recording, buffer_string(&directory), &error) ||
 	    (options->called_maelstrom && !pages_write_as_maelstrom(recording, buffer_string(&directory), &error)) ||
 	    (recording->explanation != NULL && !store_explanation(recording, buffer_string(&directory), &error)) ||
-	    (recording->simulated && !store_replay(run, recording, buffer_string(&directory), &error)) ||
+	    (recording->simulated && !store_replay(run, options, recording, buffer_string(&directory), &error)) ||
 	    !index_write(options->store, &error))
 		printf("%s\n", buffer_string(&error));
 	buffer_free(&command);
@@ -273,10 +275,13 @@ static void
 fill_screen(struct screen *screen, struct explanation *e, const struct run *run, const struct test_options *options,
     bool failed)
 {
+	char *failure = arena_alloc(&e->arena, FAILURE_MAX);
 	struct buffer command = {0};
 
 	report_finish(e, options);
 	screen_add_all(screen, run->footer);
+	failure_of_run(failure, run);
+	e->failure = failure;
 	e->has_hung = has_hung(run);
 	if (run->shows_source && (e->is_whole || !report_is_too_short(run)))
 		screen_observe(screen, e, options,

@@ -16,7 +16,7 @@
 #ifndef MINIMISE_H
 #define MINIMISE_H
 
-#include "failure.h"
+#include "harness/run/failure.h"
 #include "scenario.h"
 
 struct run;

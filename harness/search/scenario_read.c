@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "failure.h"
 #include "harness/options/start_date.h"
 #include "harness/os/file_read.h"
+#include "harness/run/failure.h"
 #include "harness/run/workload.h"
 #include "harness/shell/pasted.h"
 #include "harness/shell/shell_words.h"

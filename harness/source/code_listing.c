@@ -68,7 +68,7 @@ rank_lines(struct execution *x, const struct episode *e, int room)
 		if (entry->first == 0)
 			entry->first = i + 1;
 		if (visit->values != NULL)
-			entry->values = visit->values;
+			entry->values = *visit->values != '\0' ? visit->values : NULL;
 	}
 	anchor = entry_of(&l, e->anchor)->first;
 	for (struct entry *entry = l.entries; entry < l.entries + l.count; entry++) {

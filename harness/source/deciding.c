@@ -114,6 +114,7 @@ deciding_points(struct arena *arena, const struct explanation *e, size_t *count)
 			point = add_row(point, t, e->slice.rows[i].number);
 	for (size_t i = e->cause != NULL ? e->cause->operations.count : 0; i-- > 0;)
 		point = add_row(point, t, e->cause->operations.rows[i]);
+	*point++ = (struct deciding_point){.kind = POINT_SENDING, .begins_rest = true};
 	for (size_t i = e->slice.count; i-- > 0 && e->slice.left_out == 0 && !e->is_whole;)
 		point = add_row(point, t, e->slice.rows[i].number);
 	*count = (size_t)(point - first);
@@ -132,13 +133,14 @@ deciding_episode(const struct episodes *all, struct deciding_point point)
 
 /* Returns "node.go:32 in learn, from node.go:61 in handle". */
 static const char *
-wait_words(struct execution *x, const struct code_stack *stack)
+wait_words(struct execution *x, const struct strand *strand)
 {
+	const struct code_stack *stack = &strand->wait;
 	const struct code_file *file = stack->frames[0]->function->file;
 	const char *words = NULL;
 	size_t i = 0;
 
-	while (stack->frames[i] != execution_own_frame(stack))
+	while (stack->frames[i] != execution_wait(strand))
 		i++;
 	for (size_t j = 0; j < MIN(stack->count, MAX(i, 1) + 1); j++)
 		if (j == 0 || j >= i)
@@ -150,7 +152,7 @@ wait_words(struct execution *x, const struct code_stack *stack)
 	return words;
 }
 
-/* Leaves out the strands that wait where they did during init, as the one that reads stdin does. Returns the lines. */
+/* Returns how many lines it has written. */
 static int
 write_waits(struct buffer *to, struct execution *x)
 {
@@ -159,9 +161,9 @@ write_waits(struct buffer *to, struct execution *x)
 	int node = -1;
 
 	for (const struct strand *s = x->strands; s != NULL; s = s->next) {
-		if (execution_own_frame(&s->wait) != NULL) {
+		if (execution_wait(s) != NULL) {
 			++*number_map_add(
-			    &counts, value_table_add(&places, value_string(&x->arena, wait_words(x, &s->wait))), 0);
+			    &counts, value_table_add(&places, value_string(&x->arena, wait_words(x, s))), 0);
 			node = s->node;
 		}
 	}
@@ -225,7 +227,7 @@ deciding_write(
 	struct buffer waits = {0};
 	size_t found = 0, second = 1;
 
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = 0; i < count && (found > 0 || !points[i].begins_rest); i++) {
 		episodes[found] = deciding_episode(all, points[i]);
 		if (is_new(episodes, found) && found++ == 0)
 			first = &points[i];

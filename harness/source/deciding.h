@@ -11,6 +11,7 @@ struct deciding_point {
 	const struct trace_message *message;
 	int node; /* of a moment, with its time */
 	int64_t time_ns;
+	bool begins_rest; /* the points behind it say too little to stand alone */
 };
 
 /*

@@ -1,6 +1,8 @@
 /* Chooses steps, and the line that the screen points at. */
 #include "episode.h"
 
+#include <sys/param.h>
+
 #include "common/toolkit/array.h"
 #include "harness/explain/words.h"
 
@@ -15,10 +17,17 @@ add_step(struct episode *e, const struct execution *x, size_t number)
 	}
 }
 
-static bool
-is_brief(const struct strand *strand)
+/* Returns the request for which a strand was started: the only one that it has answered. NULL: there is none. */
+static const struct trace_message *
+request_of(const struct episodes *all, const struct strand *strand)
 {
-	return !strand->is_lasting && strand->steps <= EPISODE_STRAND_STEPS;
+	const struct trace_message *request =
+	    strand->replies == 1 ? transcript_entry(all->transcript, strand->reply)->request : NULL;
+
+	return request != NULL && request->ended_ns <= all->execution->steps[strand->first_step].turn.time_ns &&
+		       !strand->is_lasting
+		   ? request
+		   : NULL;
 }
 
 static const char *
@@ -34,36 +43,42 @@ row_words(const struct episodes *all, const struct trace_message *m)
 
 /* ---- anchors ---------------------------------------------------------------------- */
 
-/* The line at which its strand waits says most. A line that was noted as often as allowed may hide later ones. */
-static void
-anchor_at_end(struct episode *e, struct execution *x, size_t number)
+/* Returns the last line of the last function that has run more than plumbing, or else the very last one, or NULL. */
+static const struct code_line *
+last_line(const struct execution *x, const struct code_step *step)
 {
-	const struct code_step *step = &x->steps[number];
-	const struct code_stack *wait = &step->strand->wait;
-	const struct code_function *function = NULL;
-	const struct code_line *last = NULL;
-	size_t times = 0;
+	const struct code_line *last = NULL, *own = NULL;
 
 	for (const struct code_visit *v = x->visits + step->first; v < x->visits + step->end; v++) {
 		if (v->values != NULL || execution_is_bare(v->line))
 			continue;
-		if (!execution_is_plumbing(v->line) || (last == NULL ? e->anchor == NULL : execution_is_plumbing(last)))
-			function = v->line->function;
-		if (v->line->function == function &&
-		    (last == NULL || !v->line->is_routine || last->is_routine || v->line->number > last->number))
-			last = v->line;
+		last = v->line;
+		if (!execution_is_plumbing(last) ||
+		    (own != NULL && last->function == own->function && last->number > own->number))
+			own = last;
 	}
-	if (last == NULL)
-		return;
-	for (size_t i = step->first; i < step->end; i++)
-		times += x->visits[i].line == last && x->visits[i].values == NULL;
-	e->step = number;
-	e->anchor = last;
-	e->label =
-	    times >= EXECUTION_REPEATS || !step->turn.is_watched ? "runs again and again" : "gets as far as here";
-	if (execution_own_frame(wait) != NULL && (is_brief(step->strand) || execution_own_frame(wait) == last)) {
-		e->anchor = execution_own_frame(wait);
+	return own != NULL ? own : last;
+}
+
+/* A line that was noted as often as allowed may hide later ones. `is_last`: the strand has done nothing else since. */
+static void
+anchor_at_end(struct episode *e, struct execution *x, size_t number, bool is_last)
+{
+	const struct code_step *step = &x->steps[number];
+	const struct code_line *last = last_line(x, step), *wait = execution_wait(step->strand);
+	size_t times = 0;
+
+	if (wait != NULL && (is_last || wait == last)) {
+		e->anchor = wait;
 		e->label = arena_printf(&x->arena, "waits here at %s", words_time(&x->arena, x->waits_ns));
+		e->step = number;
+	} else if (last != NULL &&
+		   (e->anchor == NULL || execution_is_plumbing(e->anchor) || !execution_is_plumbing(last))) {
+		for (size_t i = step->first; i < step->end; i++)
+			times += x->visits[i].line == last && x->visits[i].values == NULL;
+		e->anchor = last;
+		e->label = times >= EXECUTION_REPEATS ? "runs again and again" : "gets as far as here";
+		e->step = number;
 	}
 }
 
@@ -75,6 +90,7 @@ episode_of_sending(const struct episodes *all, const struct trace_message *m)
 	struct execution *x = all->execution;
 	const struct sender *sender = m != NULL ? &all->senders[m - x->trace->messages] : NULL;
 	const struct code_step *own;
+	size_t until = 0; /* the turn in which a strand has answered the request that it was started for */
 	struct episode e = {0};
 
 	if (sender == NULL || sender->line == NULL)
@@ -86,36 +102,40 @@ episode_of_sending(const struct episodes *all, const struct trace_message *m)
 	    .creator = execution_sending(x, m)->stack.creator};
 	e.label = arena_printf(&x->arena, sender->is_before ? "then it sends %s" : "sends %s", row_words(all, m));
 	e.occasion = arena_printf(&x->arena, "for row %zu", transcript_entry(all->transcript, m)->row);
+	if (request_of(all, own->strand) != NULL)
+		until = x->steps[execution_sending(x, own->strand->reply)->step].turn.number;
 	for (size_t i = 1; i <= x->step_count; i++)
-		if (x->steps[i].strand == own->strand &&
-		    (is_brief(own->strand) || x->steps[i].turn.number == own->turn.number))
+		if (x->steps[i].strand == own->strand && (x->steps[i].turn.number == own->turn.number ||
+							     MAX(x->steps[i].turn.number, own->turn.number) <= until))
 			add_step(&e, x, i);
 	return e;
 }
 
+/* A strand that begins after the arrival is the message's own, unless it answers another one. */
 struct episode
 episode_of_arrival(const struct episodes *all, const struct trace_message *m)
 {
 	struct execution *x = all->execution;
 	struct episode e = episode_of_sending(all, transcript_entry(all->transcript, m)->reply);
-	struct number_map begun = {0}; /* whether each strand has begun after the arrival */
+	bool has_own = false;
 
-	if (e.anchor != NULL && e.node == m->dest &&
-	    (x->steps[e.step].turn.after == m || is_brief(x->steps[e.step].strand)))
+	if (e.anchor != NULL && (x->steps[e.step].turn.after == m || request_of(all, x->steps[e.step].strand) == m))
 		return e;
 	e = (struct episode){
 	    .node = m->dest, .occasion = arena_printf(&x->arena, "after %s arrived", row_words(all, m))};
 	for (size_t i = 1; i <= x->step_count; i++) {
-		const struct code_step *step = &x->steps[i];
-		const bool is_its_own = *number_map_add(&begun, (uintptr_t)step->strand, step->turn.after == m) != 0;
+		const struct strand *strand = x->steps[i].strand;
+		const bool is_own =
+		    x->steps[strand->first_step].turn.after == m && !strand->is_lasting && strand->replies == 0;
+		const bool is_others = request_of(all, strand) != NULL && request_of(all, strand) != m;
 
-		if (step->turn.after != m && !(is_its_own && is_brief(step->strand)))
+		if (!is_own && (x->steps[i].turn.after != m || is_others))
 			continue;
 		add_step(&e, x, i);
-		if (e.anchor == NULL || is_its_own || execution_is_plumbing(e.anchor))
-			anchor_at_end(&e, x, i);
+		if (is_own || !has_own)
+			anchor_at_end(&e, x, i, is_own);
+		has_own |= is_own;
 	}
-	number_map_free(&begun);
 	return e;
 }
 
@@ -133,7 +153,7 @@ episode_of_moment(const struct episodes *all, int node, int64_t time_ns)
 	time_ns = x->steps[i].turn.time_ns;
 	e.occasion = time_ns < 0 ? "in the set-up" : arena_printf(&x->arena, "at %s", words_time(&x->arena, time_ns));
 	add_step(&e, x, i);
-	anchor_at_end(&e, x, i);
+	anchor_at_end(&e, x, i, false);
 	return e;
 }
 

@@ -5,8 +5,6 @@
 #include "harness/explain/transcript.h"
 #include "senders.h"
 
-#define EPISODE_STRAND_STEPS 8 /* a strand with no more steps serves one request, so all of them belong together */
-
 struct episode {
 	int node;
 	size_t *visits; /* the indices of its visits, ascending */

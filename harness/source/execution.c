@@ -3,6 +3,7 @@
 
 #include <sys/stat.h>
 
+#include <fnmatch.h>
 #include <stdlib.h>
 
 #include "common/toolkit/array.h"
@@ -63,6 +64,12 @@ lengthen_name(struct code_file *file)
 		file->name--;
 }
 
+static bool
+is_lab_helper(const char *path)
+{
+	return fnmatch("*/helper.[hjp]*", path, 0) == 0 || fnmatch("*/helper/*.go", path, 0) == 0;
+}
+
 static const struct code_file *
 find_file(struct execution *x, const char *path)
 {
@@ -73,7 +80,8 @@ find_file(struct execution *x, const char *path)
 	file->path = arena_printf(&x->arena, "%s", path);
 	file->name = file->path + strlen(path);
 	lengthen_name(file);
-	read_lines(&x->arena, file);
+	if (!x->has_lab_helper || !is_lab_helper(path))
+		read_lines(&x->arena, file);
 	for (struct code_file *other = x->files; other != NULL; other = other->next) {
 		while (strcmp(other->name, file->name) == 0) {
 			lengthen_name(other);
@@ -126,12 +134,12 @@ execution_is_bare(const struct code_line *line)
 }
 
 const struct code_line *
-execution_own_frame(const struct code_stack *stack)
+execution_wait(const struct strand *strand)
 {
-	for (size_t i = 0; i < stack->count; i++)
-		if (!execution_is_plumbing(stack->frames[i]))
-			return stack->frames[i];
-	return NULL;
+	for (size_t i = 0; i < strand->wait.count; i++)
+		if (!execution_is_plumbing(strand->wait.frames[i]))
+			return strand->wait.frames[i];
+	return strand->wait.count > 0 && !strand->is_lasting ? strand->wait.frames[0] : NULL;
 }
 
 const char *
@@ -181,7 +189,8 @@ current_step(struct execution *x, struct strand *strand)
 		ARRAY_GROW(x->steps, x->step_count + 1, x->step_capacity);
 		x->steps[++x->step_count] =
 		    (struct code_step){.strand = strand, .turn = *turn, .first = x->visit_count, .end = x->visit_count};
-		strand->steps++;
+		if (strand->first_step == 0)
+			strand->first_step = x->step_count;
 	}
 	return &x->steps[x->step_count];
 }
@@ -213,45 +222,36 @@ execution_visit(struct execution *x, struct strand *strand, struct code_line *li
 
 /* ---- messages --------------------------------------------------------------------- */
 
-static uint64_t
-content_of(const char *dest, const struct value *body)
+uint64_t
+execution_content(const char *dest, const struct value *body)
 {
 	return fnv_text(value_hash(body), dest);
 }
 
-/* Returns 0 if the text is not exactly one message. */
+/* Returns 0 if the text is no message. */
 static uint64_t
-parse_content(const struct buffer *text)
+parse_content(const char *at, const char *end)
 {
-	const char *at = text->bytes, *end = at + text->length, *error;
+	const char *error;
 	struct arena arena = {0};
 	const struct value *message = json_read(&arena, &at, end, &error);
 	const struct value *dest = value_get(message, "dest"), *body = value_get(message, "body");
 	uint64_t content = 0;
 
-	if (dest != NULL && dest->type == VALUE_STRING && body != NULL && memchr(at, '{', (size_t)(end - at)) == NULL)
-		content = content_of(dest->text, body);
+	if (dest != NULL && dest->type == VALUE_STRING && body != NULL)
+		content = execution_content(dest->text, body);
 	arena_free(&arena);
 	return content;
 }
 
-void
-execution_print(
-    struct execution *x, struct strand *strand, const struct code_stack *stack, const char *bytes, size_t length)
+static void
+add_unsent(struct execution *x, struct strand *strand, struct code_sending sending)
 {
 	struct code_node *node = &x->nodes[strand->node];
-	struct code_sending sending = {.stack = *stack, .visits = x->visit_count}, **last = &node->unsent;
+	struct code_sending **last = &node->unsent;
 
-	buffer_append(&node->printing, bytes, length);
-	if (length == 0 || bytes[length - 1] != '\n')
-		return;
-	sending.content = parse_content(&node->printing);
-	node->printing.length = 0;
-	x->epoch++;
-	if (sending.content == 0)
-		return;
-	for (size_t i = 0; i < stack->count; i++)
-		note_routine(&node->turn, stack->frames[i]);
+	for (size_t i = 0; i < sending.stack.count; i++)
+		note_routine(&node->turn, sending.stack.frames[i]);
 	current_step(x, strand);
 	sending.step = x->step_count;
 	while (*last != NULL)
@@ -261,9 +261,29 @@ execution_print(
 }
 
 void
-execution_sent(struct execution *x, const struct trace_message *m)
+execution_print(
+    struct execution *x, struct strand *strand, const struct code_stack *stack, const char *bytes, size_t length)
 {
-	const uint64_t content = content_of(trace_name(x->trace, m->dest), m->body);
+	struct buffer *text = &x->nodes[strand->node].printing;
+	struct code_sending sending = {.visits = x->visit_count};
+
+	buffer_append(text, bytes, length);
+	if (length == 0 || bytes[length - 1] != '\n')
+		return;
+	if (!(sending.is_batched = memchr(text->bytes, '\n', text->length - 1) != NULL))
+		sending.stack = *stack;
+	for (const char *line = text->bytes, *end = line + text->length, *newline; line < end; line = newline + 1) {
+		newline = memchr(line, '\n', (size_t)(end - line));
+		if ((sending.content = parse_content(line, newline)) != 0)
+			add_unsent(x, strand, sending);
+	}
+	text->length = 0;
+	x->epoch++;
+}
+
+void
+execution_sent(struct execution *x, const struct trace_message *m, uint64_t content)
+{
 	struct code_sending **at = &x->nodes[m->src].unsent;
 
 	while (*at != NULL && (*at)->content != content)
@@ -271,6 +291,10 @@ execution_sent(struct execution *x, const struct trace_message *m)
 	if (*at == NULL || m->untrue)
 		return;
 	x->sendings[m - x->trace->messages] = *at;
+	if (value_get(m->body, "in_reply_to") != NULL) {
+		x->steps[(*at)->step].strand->reply = m;
+		x->steps[(*at)->step].strand->replies++;
+	}
 	*at = (*at)->next;
 }
 

@@ -48,16 +48,18 @@ struct code_stack {
 
 /* A thread, a goroutine or a coroutine. */
 struct strand {
-	int node;                /* an endpoint of the trace */
-	size_t steps;            /* how many it has taken */
-	bool is_lasting;         /* it has begun before its node answered init */
-	struct code_stack stack; /* as a probe has last told it */
-	struct code_stack wait;  /* where it stood at `waits_ns` */
+	int node;                          /* an endpoint of the trace */
+	size_t first_step;                 /* 0: it has taken none */
+	size_t replies;                    /* that it has sent */
+	const struct trace_message *reply; /* the last of them */
+	bool is_lasting;                   /* it has begun before its node answered init */
+	struct code_stack stack;           /* as a probe has last told it */
+	struct code_stack wait;            /* where it stood at `waits_ns` */
 	struct strand *next;
 };
 
 struct code_visit {
-	const struct code_line *line;
+	struct code_line *line;
 	const char *values; /* NULL: the line begins. Otherwise it has ended, and has changed these: "term = 2" */
 };
 
@@ -79,6 +81,7 @@ struct code_step {
 struct code_sending {
 	size_t step, visits; /* the number of its step, and how many visits came before it */
 	struct code_stack stack;
+	bool is_batched; /* it was written together with other lines */
 	uint64_t content;
 	struct code_sending *next;
 };
@@ -100,6 +103,7 @@ struct execution {
 	struct code_file *files; /* the newest first, like the strands */
 	struct strand *strands;
 	const char *strand_word; /* "thread" */
+	bool has_lab_helper;     /* files with its names are a library (workloads/lab-kit/) */
 	size_t epoch;            /* counts turns and messages: see EXECUTION_REPEATS */
 	int64_t waits_ns;        /* when eddy has looked where strands wait */
 	struct number_map numbers;
@@ -123,10 +127,12 @@ void execution_push(struct code_stack *, struct code_line *);
 void execution_turn(struct execution *, int node, struct code_turn);
 /* Notes that a strand runs a line. It copies `values`, which are as in struct code_visit. */
 void execution_visit(struct execution *, struct strand *, struct code_line *, const char *values);
-/* Notes that a strand with this stack writes to stdout. Several messages in one write have no known sender. */
+/* Notes that a strand with this stack writes to stdout. Several messages in one write get no stack. */
 void execution_print(struct execution *, struct strand *, const struct code_stack *, const char *bytes, size_t length);
-/* Notes that a message has reached the network. */
-void execution_sent(struct execution *, const struct trace_message *);
+/* Returns a digest by which a printed line is matched with its message. */
+uint64_t execution_content(const char *dest, const struct value *body);
+/* Notes that a message with this digest has reached the network. */
+void execution_sent(struct execution *, const struct trace_message *, uint64_t content);
 /* Forgets what a killed node has not sent, and where its strands stood. */
 void execution_kill(struct execution *, int node);
 
@@ -138,8 +144,11 @@ const char *execution_text(const struct code_line *);
 bool execution_is_plumbing(const struct code_line *);
 /* Returns whether it has only brackets, or the head of its function. */
 bool execution_is_bare(const struct code_line *);
-/* Returns the innermost frame that is no plumbing, or NULL. */
-const struct code_line *execution_own_frame(const struct code_stack *);
+/*
+ * Returns the line at which a strand waits, outside of plumbing if it can. Returns NULL if it does not wait, or only
+ * where it has since init, as the one that reads stdin does.
+ */
+const struct code_line *execution_wait(const struct strand *);
 /* Returns "node.py:31". */
 const char *execution_place(struct execution *, const struct code_line *);
 

@@ -1,10 +1,10 @@
-/* Two runs are the same if they send the same messages in the same order, and the same ones arrive. */
+/* Compares each message that is sent with the next one of the trace. */
 #include "follower.h"
 
 #include <sys/param.h>
 
 #include "common/toolkit/array.h"
-#include "harness/explain/words.h"
+#include "harness/explain/finding.h"
 #include "harness/value/bisect.h"
 #include "harness/value/excerpt.h"
 
@@ -72,10 +72,11 @@ json_of(struct arena *arena, const struct value *body)
 
 /* Either message may be NULL, if its run has no further one. */
 static void
-depart(struct follower *f, int64_t time_ns, const struct envelope *now, const struct trace_message *then)
+tell_parting(
+    struct follower *f, bool departs, int64_t time_ns, const struct envelope *now, const struct trace_message *then)
 {
 	const char *is = "no further message", *was = "none";
-	struct news news = {.kind = NEWS_DEPARTURE};
+	struct news news = {.kind = departs ? NEWS_DEPARTURE : NEWS_DIFFERENCE};
 	struct arena arena = {0};
 	const char *new = now != NULL ? json_of(&arena, body_of(&arena, now)) : "";
 	const char *old = then != NULL ? json_of(&arena, then->body) : "";
@@ -88,35 +89,39 @@ depart(struct follower *f, int64_t time_ns, const struct envelope *now, const st
 	snprintf(news.text, sizeof(news.text), "%s %s the replay has %s, where the run had %s",
 	    time_ns < 0 ? "in" : "at", time_ns < 0 ? "the set-up" : words_time(&arena, time_ns), is, was);
 	arena_free(&arena);
-	f->has_departed = true;
+	f->has_departed = departs;
+	f->has_differed = true;
+	if (f->failure != NULL)
+		f->end_ns = INT64_MAX;
 	f->tell(&news);
 }
 
 static bool
-is_same(const struct trace *trace, const struct envelope *e, const struct trace_message *m)
+is_alike(const struct trace *trace, const struct envelope *e, const struct value *body, const struct trace_message *m)
 {
-	struct arena arena = {0};
-	const bool same = value_equal(body_of(&arena, e), m->body) && strcmp(e->src, trace_name(trace, m->src)) == 0 &&
-			  strcmp(e->dest, trace_name(trace, m->dest)) == 0;
-
-	arena_free(&arena);
-	return same;
+	return strcmp(e->src, trace_name(trace, m->src)) == 0 && strcmp(e->dest, trace_name(trace, m->dest)) == 0 &&
+	       strcmp(evidence_text(body, "type"), evidence_text(m->body, "type")) == 0;
 }
 
 /* ---- events ----------------------------------------------------------------------- */
 
 static void
-see_sending(struct follower *f, int64_t time_ns, const struct envelope *e)
+see_sending(struct follower *f, int64_t time_ns, const struct envelope *e, const struct value *body)
 {
 	const struct trace_message *m = f->sent < f->trace->message_count ? &f->trace->messages[f->sent++] : NULL;
 
 	if (m == NULL && f->may_be_longer) {
 		f->tell(&(struct news){.kind = NEWS_END});
-	} else if (m == NULL || !is_same(f->trace, e, m)) {
-		depart(f, time_ns, e, m);
-	} else if (f->trace->endpoints[m->src].kind == ENDPOINT_NODE) {
+		return;
+	}
+	if (m == NULL || !is_alike(f->trace, e, body, m))
+		tell_parting(f, true, time_ns, e, m);
+	else if (!f->has_differed && !value_equal(body, m->body))
+		tell_parting(f, false, time_ns, e, m);
+	if (m != NULL && !f->has_departed && f->trace->endpoints[m->src].kind == ENDPOINT_NODE) {
 		f->nodes[m->src].has_started |= trace_is_client(f->trace, m->dest);
-		f->tell(&(struct news){.kind = NEWS_SENT, .node = m->src, .message = m});
+		f->tell(&(struct news){
+		    .kind = NEWS_SENT, .node = m->src, .message = m, .content = execution_content(e->dest, body)});
 	}
 }
 
@@ -129,7 +134,7 @@ see_arrival(struct follower *f, int64_t time_ns, const struct envelope *e)
 	BISECT(i, 0, f->sent - 1, f->trace->messages[i].id >= e->id);
 	m = &f->trace->messages[i];
 	if (m->copies == 0 && !f->may_be_longer)
-		depart(f, time_ns, e, NULL);
+		tell_parting(f, true, time_ns, e, NULL);
 	f->nodes[m->dest].arrived = m;
 	f->nodes[m->dest].arrived_ns = time_ns;
 	if (trace_is_client(f->trace, m->src) && strcmp(m->type, "init") == 0)
@@ -156,13 +161,15 @@ follower_see(void *arg, enum net_sight sight, const char *name, int64_t now, con
 {
 	struct follower *f = arg;
 	const int node = sight != SIGHT_SENT ? trace_endpoint(f->trace, name) : -1;
+	struct arena arena = {0};
 
 	if (f->nodes == NULL)
 		f->nodes = memory_zero(f->trace->endpoint_count * sizeof(*f->nodes));
 	if (f->sent == 0)
 		f->origin_ns = now - f->trace->messages[0].sent_ns;
 	if (sight == SIGHT_SENT && !f->has_departed)
-		see_sending(f, now - f->origin_ns, e);
+		see_sending(f, now - f->origin_ns, e, body_of(&arena, e));
+	arena_free(&arena);
 	if (sight == SIGHT_RECEIVED && !f->has_departed)
 		see_arrival(f, now - f->origin_ns, e);
 	if (node >= 0 && sight == SIGHT_DONE)
@@ -172,9 +179,11 @@ follower_see(void *arg, enum net_sight sight, const char *name, int64_t now, con
 }
 
 void
-follower_end(struct follower *f)
+follower_end(struct follower *f, const char *failure)
 {
 	if (!f->has_departed && f->sent < f->trace->message_count)
-		depart(f, f->trace->messages[f->sent].sent_ns, NULL, &f->trace->messages[f->sent]);
+		tell_parting(f, true, f->trace->messages[f->sent].sent_ns, NULL, &f->trace->messages[f->sent]);
+	else if (f->has_differed && f->failure != NULL && strcmp(failure, f->failure) != 0)
+		f->tell(&(struct news){.kind = NEWS_DEPARTURE, .text = "it no longer fails in the same way"});
 	f->tell(&(struct news){.kind = NEWS_END});
 }

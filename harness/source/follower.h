@@ -1,4 +1,10 @@
-/* Follows a replay along the trace of the first run. It says which turns to watch, and where the two runs part. */
+/*
+ * Follows a replay along the trace of the first run. It says which turns to watch, and where the two runs part.
+ *
+ * The replay departs if it has other messages, or another order. A message that has only other values, such as a time
+ * in nanoseconds or an address, is a mere difference. But then the replay must go on to its end, and fail in the same
+ * way.
+ */
 #ifndef FOLLOWER_H
 #define FOLLOWER_H
 
@@ -9,11 +15,12 @@
 
 /* It points only into the trace, so a forked process can tell it to its parent. */
 struct news {
-	enum { NEWS_TURN, NEWS_DONE, NEWS_SENT, NEWS_DEPARTURE, NEWS_END } kind;
+	enum { NEWS_TURN, NEWS_DONE, NEWS_SENT, NEWS_DIFFERENCE, NEWS_DEPARTURE, NEWS_END } kind;
 	int node;
 	struct code_turn turn;               /* NEWS_TURN */
 	const struct trace_message *message; /* NEWS_SENT */
-	char text[FOLLOWER_TEXT_MAX];        /* NEWS_DEPARTURE: "at 1.200 s n1 sends ..." */
+	uint64_t content;                    /* its execution_content() in the replay */
+	char text[FOLLOWER_TEXT_MAX];        /* NEWS_DIFFERENCE, NEWS_DEPARTURE: "at 1.200 s n1 sends ..." */
 };
 
 /* The turns of a node between two times of the trace. */
@@ -25,11 +32,12 @@ struct follower_window {
 /* Zero-initialise it, and set the first group. */
 struct follower {
 	const struct trace *trace;
-	bool watches_all;   /* otherwise it watches init and the windows */
-	int64_t slack_ns;   /* how long a node may take to begin with a message, or to send what it has printed */
-	bool has_threads;   /* otherwise a turn without a message has nothing to do with the last one */
-	int64_t end_ns;     /* it tells NEWS_END at the first turn after this time */
-	bool may_be_longer; /* more messages than those of the trace are no departure */
+	bool watches_all;    /* otherwise it watches init and the windows */
+	int64_t slack_ns;    /* how long a node may take to begin with a message, or to send what it has printed */
+	bool has_threads;    /* otherwise a turn without a message has nothing to do with the last one */
+	int64_t end_ns;      /* it tells NEWS_END at the first turn after this time */
+	bool may_be_longer;  /* more messages than those of the trace are no departure */
+	const char *failure; /* the signature of the run (failure.h); NULL: any will do */
 	void (*tell)(const struct news *);
 
 	struct follower_window *windows;
@@ -37,6 +45,7 @@ struct follower {
 	struct followed_node *nodes;
 	size_t sent;       /* messages so far */
 	int64_t origin_ns; /* the time 0 of the trace, on the loop's clock */
+	bool has_differed;
 	bool has_departed; /* then it tells nothing more */
 };
 
@@ -46,7 +55,7 @@ void follower_watch(struct follower *, int endpoint, int64_t from_ns, int64_t to
 void follower_watch_message(struct follower *, const struct trace_message *);
 /* To be given to the run, with the follower as its argument. */
 net_onlooker_fn follower_see;
-/* To be called when the run is over. Tells a departure if messages are missing, and then the end. */
-void follower_end(struct follower *);
+/* To be called when the run is over. Tells a departure if there is one, and then the end. */
+void follower_end(struct follower *, const char *failure);
 
 #endif

@@ -22,7 +22,7 @@ tell_parent(const struct news *news)
 {
 	if (news->kind == NEWS_TURN)
 		was_watched[news->node] = news->turn.is_watched || is_for_debugger;
-	if (was_watched[news->node] || news->kind == NEWS_DEPARTURE || news->kind == NEWS_END) {
+	if (was_watched[news->node] || news->kind >= NEWS_DIFFERENCE) {
 		*shared = *news;
 		raise(NEWS_SIGNAL);
 	}

@@ -10,10 +10,14 @@
 #define EVENT_BYTES   (1 << 20)
 #define COMMAND_BYTES 4096
 
-/* What eddy knows of the probe in a thread. All but the strand is kept with the main thread. */
+/* What eddy knows of the probe in a thread. */
 struct probe {
 	struct strand *strand;
+	uint64_t jobs; /* that it has ended */
+
+	/* Only in a main thread. */
 	uint64_t epoch_address, epoch;
+	int64_t readings; /* of the clock, at "aside" */
 	bool tells_output;
 };
 
@@ -92,7 +96,8 @@ note_event(struct execution *x, const struct thread *t, int node, const struct v
 	const struct value *frames = evidence_item(event, 2);
 	const char *kind = text_at(event, 0), *text = text_at(event, 3);
 	const uint64_t task = (uint64_t)number_at(event, 1);
-	struct strand *strand = execution_strand(x, node, task << 32 | (uint64_t)t->id);
+	struct strand *strand =
+	    execution_strand(x, node, (task != 0 ? task : ~probe_of(x, t->id)->jobs) << 32 | (uint64_t)t->id);
 	struct code_line *line = evidence_length(frames) > 0 ? line_of(x, evidence_item(frames, 0)) : NULL;
 	struct code_stack stack = {0};
 
@@ -101,7 +106,8 @@ note_event(struct execution *x, const struct thread *t, int node, const struct v
 		x->strand_word = "task";
 	for (size_t i = 0; i < evidence_length(frames); i++)
 		execution_push(&stack, line_of(x, evidence_item(frames, i)));
-	if (strcmp(kind, "line") == 0 || strcmp(kind, "at") == 0)
+	probe_of(x, t->id)->jobs += task == 0 && strcmp(kind, "end") == 0;
+	if (strcmp(kind, "set") != 0 && strcmp(kind, "print") != 0)
 		strand->stack = stack;
 	if (!x->nodes[node].turn.is_watched)
 		return;
@@ -111,6 +117,14 @@ note_event(struct execution *x, const struct thread *t, int node, const struct v
 	} else if (line != NULL && strcmp(kind, "at") != 0) {
 		execution_visit(x, strand, line, strcmp(kind, "set") == 0 ? text : NULL);
 	}
+}
+
+static void
+take_back_readings(struct thread *t, int64_t since, int64_t times)
+{
+	const uint64_t now = (uint64_t)vclock_readings(t);
+
+	vclock_set_readings(t, (int64_t)(now - (uint64_t)times * (now - (uint64_t)since)));
 }
 
 static const struct value *
@@ -144,6 +158,10 @@ probe_serve(struct execution *x, struct thread *t, int node, bool has_console)
 		quit();
 	else if (strcmp(kind, "epoch") == 0)
 		probe_of(x, t->tracee->id)->epoch_address = (uint64_t)number_at(event, 1);
+	else if (strcmp(kind, "aside") == 0)
+		probe_of(x, t->tracee->id)->readings = vclock_readings(t);
+	else if (strcmp(kind, "back") == 0)
+		take_back_readings(t, probe_of(x, t->tracee->id)->readings, number_at(event, 1));
 	else
 		note_event(x, t, node, event);
 	thread_answer(t, 0);

@@ -3,12 +3,14 @@
  * not exist: eddy answers the call, and the scheduler never sees it. Each write is one JSON array:
  *
  *	["line", TASK, STACK]        the first frame begins a line. The result 1 says to open the debugger there
- *	["set", TASK, STACK, TEXT]   the line of the first frame has changed these variables
+ *	["set", TASK, STACK, TEXT]   the line of the first frame has changed these variables; "": unknown ones
  *	["at", TASK, STACK]          only the stack has changed; it is empty if it is unknown
+ *	["end", TASK, []]            it has left the user's code, so its next job is another strand
  *	["print", TASK, STACK, TEXT] the program gives this to the buffer of its stdout
  *	["epoch", ADDRESS, []]       eddy is to keep the execution's epoch there, and 0 while it does not watch
+ *	["aside"], ["back", N]       eddy takes back N times the readings of the clock between these two
  *	["say", 0, [], TEXT]         the debugger prints this. It gets a command by reading from the descriptor
- *	["quit", 0, []]              the user has left the debugger
+ *	["quit"]                     the user has left the debugger
  *
  * A frame is [PATH, LINE, FUNCTION, FIRST LINE]. TASK numbers the coroutines of a thread, and is 0 outside them.
  */

@@ -17,15 +17,16 @@ write_probe(struct arena *arena, const struct source_language *language)
 {
 	static const char *folder;
 	struct buffer error = {0};
-	const char *path;
-	FILE *file;
 
 	if (folder == NULL && (folder = workdir_new(&error)) == NULL)
 		trouble_errx("%s", buffer_string(&error));
-	path = arena_printf(arena, "%s/%s", folder, language->probe_name);
-	if (access(path, F_OK) == -1 &&
-	    ((file = fopen(path, "we")) == NULL || fputs(language->probe_text, file) == EOF || fclose(file) == EOF))
-		trouble_err("%s", path);
+	for (const struct probe_file *probe = language->probe; probe->name != NULL; probe++) {
+		const char *path = arena_printf(arena, "%s/%s", folder, probe->name);
+		FILE *file = fopen(path, "wxe");
+
+		if (file == NULL ? errno != EEXIST : fputs(probe->text, file) == EOF || fclose(file) == EOF)
+			trouble_err("%s", path);
+	}
 	return folder;
 }
 

@@ -1,6 +1,8 @@
 /* Compares the stacks of all messages. */
 #include "senders.h"
 
+#include <sys/param.h>
+
 #include "fnv.h"
 
 #define TYPE_BITS 64
@@ -77,20 +79,50 @@ count_helpers(struct execution *x, const struct code_stack *stack, const char *t
 	return count;
 }
 
-/* A strand that only writes has no such line. It has then been given the message by another one in this turn. */
+/*
+ * Returns the last line of a step that is no routine, before a message was printed. It sets `names` if one of them has
+ * the message's type. For a batch of messages it prefers such a line.
+ */
 static struct sender
-last_line_before(const struct execution *x, const struct code_sending *sending)
+last_line_in(const struct execution *x, size_t step, const struct code_sending *sending, const char *type, bool *names)
+{
+	struct sender last = {.is_before = true, .step = step};
+
+	for (size_t i = x->steps[step].first; i < MIN(x->steps[step].end, sending->visits); i++) {
+		if (!x->visits[i].line->is_routine && x->visits[i].values == NULL &&
+		    !execution_is_bare(x->visits[i].line)) {
+			if (!sending->is_batched || !*names || names_type(x->visits[i].line, type))
+				last.line = x->visits[i].line;
+			*names |= names_type(last.line, type);
+		}
+	}
+	return last;
+}
+
+/*
+ * A strand that only writes has no such line, and has got the message from another one in this turn. If there are
+ * several, that must be the only one that has spelled out the message's type.
+ */
+static struct sender
+last_line_before(const struct execution *x, const struct code_sending *sending, const char *type)
 {
 	const struct code_step *own = &x->steps[sending->step];
+	struct sender found[2] = {0}; /* of all strands, and of those that name the type */
+	bool is_ambiguous[2] = {false};
 
-	for (const struct code_step *step = own; step > x->steps && step->turn.number == own->turn.number; step--) {
-		if (step->strand != own->strand && !own->strand->is_lasting)
-			continue;
-		for (size_t i = step == own ? sending->visits : step->end; i > step->first; i--)
-			if (!x->visits[i - 1].line->is_routine && x->visits[i - 1].values == NULL)
-				return (struct sender){x->visits[i - 1].line, true, (size_t)(step - x->steps)};
+	for (size_t step = sending->step; step > 0 && x->steps[step].turn.number == own->turn.number; step--) {
+		bool names = false;
+		const struct sender last = last_line_in(x, step, sending, type, &names);
+
+		if (last.line != NULL && x->steps[step].strand == own->strand)
+			return last;
+		for (int i = 0; last.line != NULL && i <= names; i++) {
+			if (found[i].line == NULL)
+				found[i] = last;
+			is_ambiguous[i] |= x->steps[found[i].step].strand != x->steps[step].strand;
+		}
 	}
-	return (struct sender){0};
+	return !is_ambiguous[0] ? found[0] : !is_ambiguous[1] ? found[1] : (struct sender){0};
 }
 
 static struct sender
@@ -104,12 +136,40 @@ sender_of(struct execution *x, const struct code_sending *sending, const char *t
 		for (size_t i = 0; i < helpers; i++)
 			stack->frames[i]->function->is_helper |= !stack->frames[i]->is_routine;
 		sender.line = stack->frames[helpers];
-	} else if (last_line_before(x, sending).line != NULL) {
-		sender = last_line_before(x, sending);
-	} else if (stack->count > 0) {
-		sender.line = stack->frames[0];
+	} else {
+		sender = last_line_before(x, sending, type);
 	}
 	return sender;
+}
+
+/*
+ * People copy a library for nodes into their folder. It is the file that writes the replies to clients, if only other
+ * files spell out their types. All its lines then count as routine.
+ */
+static void
+find_library(struct execution *x)
+{
+	const struct code_file *writer = NULL;
+	struct number_map seen = {0};
+	bool is_named = false, is_named_there = false;
+
+	for (size_t i = 0; i < x->trace->message_count; i++) {
+		const struct trace_message *m = &x->trace->messages[i];
+
+		if (x->sendings[i] == NULL || x->sendings[i]->stack.count == 0 || !trace_is_client(x->trace, m->dest) ||
+		    strcmp(m->type, "error") == 0 || ++*number_map_add(&seen, trace_type(m), 0) > 1)
+			continue;
+		if (writer == NULL) { /* the reply to init */
+			writer = x->sendings[i]->stack.frames[0]->function->file;
+			continue;
+		}
+		for (size_t j = 0; j < x->visit_count; j++)
+			if (!x->visits[j].line->is_routine && names_type(x->visits[j].line, m->type))
+				*(x->visits[j].line->function->file == writer ? &is_named_there : &is_named) = true;
+	}
+	for (size_t j = 0; is_named && !is_named_there && j < x->visit_count; j++)
+		x->visits[j].line->is_routine |= x->visits[j].line->function->file == writer;
+	number_map_free(&seen);
 }
 
 const struct sender *
@@ -119,6 +179,7 @@ senders_find(struct execution *x)
 	struct sender *senders = arena_zero(&x->arena, trace->message_count * sizeof(*senders));
 	struct number_map types = {0};
 
+	find_library(x);
 	for (size_t i = 0; i < trace->message_count; i++) {
 		if (x->sendings[i] != NULL) {
 			const int64_t type =

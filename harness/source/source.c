@@ -131,9 +131,9 @@ find_obstacle(struct source_replay *r)
 		return arena_printf(arena, "%s has changed since the program was built. Build it again", image->newer);
 	if (budget_time_left() <= 0)
 		return "there was no time for another replay";
-	if (r->departure != NULL)
+	if (r->has_departed)
 		return arena_printf(
-		    arena, "the program did not repeat the run while eddy watched it: %s", r->departure);
+		    arena, "the program did not repeat the run while eddy watched it: %s", r->difference);
 	return NULL;
 }
 
@@ -169,6 +169,9 @@ finish_observing(struct source_replay *r)
 	}
 	if ((point = deciding_write(&listing, &all, p->points, p->point_count, p->room)) != NULL && x->visit_count > 0)
 		value_put_string(&x->arena, map, "deciding", source_data_of_point(x, point));
+	if (r->difference != NULL)
+		buffer_append_string(&listing,
+		    "These lines are from a replay with the same rows and failure, but with some other values.\n");
 	source_data_put(map, &all);
 	write_result(p, map, "listing", words_take(&x->arena, &listing));
 }
@@ -193,7 +196,8 @@ finish_aiming(struct source_replay *r)
 			"%s stands before the code that it ran %s. Time stands still while it does.",
 			trace_name(x->trace, e.node), e.occasion));
 	} else if (obstacle == NULL && x->visit_count == 0) {
-		write_result(p, map, "text", "it has debuggers only for C, C++, Rust, Go, and Python without -E or -I");
+		write_result(
+		    p, map, "text", "it has seen none of your code. It needs C, C++, Rust, Go, or Python from 3.7 on");
 	} else {
 		write_result(
 		    p, map, "text", obstacle != NULL ? obstacle : "none of your code ran for that row: name another");
@@ -236,6 +240,7 @@ source_observe(struct explanation *e, const struct test_options *test, int room)
 	p.points = deciding_points(&e->arena, e, &p.point_count);
 	begin_plan(&p, test);
 	watch_rows(&p);
+	p.replay.follower.failure = e->failure != NULL ? e->failure : "";
 	budget_set_deadline(stopwatch_seconds() + MIN(budget_time_left() / 2, SOURCE_LIMIT_S));
 	source = carry_out(&e->arena, &p, finish_observing);
 	budget_set_deadline(deadline);

@@ -32,7 +32,7 @@ line_value(struct arena *arena, const struct code_line *line, const char *values
 	value_push(arena, list, value_int(arena, (int64_t)line->function->file->number));
 	value_push(arena, list, value_int(arena, line->number));
 	value_push(arena, list, value_string(arena, line->function->name));
-	if (values != NULL)
+	if (values != NULL && *values != '\0')
 		value_push(arena, list, value_string(arena, values));
 	return list;
 }

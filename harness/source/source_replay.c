@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "harness/exit.h"
-#include "harness/run/run.h"
+#include "harness/run/failure.h"
 #include "harness/vtime/tracer/sockets.h"
 #include "harness/vtime/vtime.h"
 #include "native.h"
@@ -62,7 +62,7 @@ finish(void)
 		leave(0);
 	}
 	printf("eddy: the node has ended, and %s\n",
-	    replay->departure == NULL ? "all messages so far were those of the run" : "has departed from the run");
+	    replay->difference == NULL ? "all messages so far were those of the run" : "has departed from the run");
 	fflush(stdout);
 	if (debugger != NULL)
 		debugger_close(debugger);
@@ -75,6 +75,18 @@ is_flood(const struct trace_message *m)
 {
 	return replay->follower.may_be_longer && x->nodes[m->src].turn.visits >= EXECUTION_TURN_VISITS &&
 	       execution_sending(x, m) == NULL && m->sent_ns == x->trace->messages[x->trace->message_count - 1].sent_ns;
+}
+
+static void
+note_difference(const struct news *news)
+{
+	if (replay->difference == NULL)
+		replay->difference = arena_printf(&x->arena, "%s", news->text);
+	replay->has_departed = news->kind == NEWS_DEPARTURE;
+	if (replay->has_departed && debugged == NULL)
+		finish();
+	printf("eddy: this is no longer the stored run: %s\n", news->text);
+	fflush(stdout);
 }
 
 static void
@@ -91,16 +103,13 @@ take_news(const struct news *news)
 		x->nodes[news->node].turn.is_watched = false;
 		break;
 	case NEWS_SENT:
-		execution_sent(x, news->message);
+		execution_sent(x, news->message, news->content);
 		if (debugged == NULL && is_flood(news->message))
 			finish();
 		break;
+	case NEWS_DIFFERENCE:
 	case NEWS_DEPARTURE:
-		replay->departure = arena_printf(&x->arena, "%s", news->text);
-		if (debugged == NULL)
-			finish();
-		printf("eddy: this is no longer the stored run: %s\n", news->text);
-		fflush(stdout);
+		note_difference(news);
 		break;
 	case NEWS_END:
 		finish();
@@ -110,10 +119,12 @@ take_news(const struct news *news)
 static void
 simulate(void)
 {
+	char failure[FAILURE_MAX];
 	struct run run;
 
 	run_test(&run, &replay->test);
-	follower_end(&replay->follower);
+	failure_of_run(failure, &run);
+	follower_end(&replay->follower, failure);
 }
 
 /* ---- the observer ----------------------------------------------------------------- */
@@ -237,6 +248,7 @@ observe(void)
 	struct test_options *test = &replay->test;
 
 	x = &replay->execution;
+	x->has_lab_helper = test->cluster.node.cooperative;
 	observer = &watching;
 	replay->follower.tell = take_news;
 	test->onlooker = (struct net_onlooker){.see = follower_see, .arg = &replay->follower};

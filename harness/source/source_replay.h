@@ -24,7 +24,8 @@ struct source_replay {
 	void (*finish)(struct source_replay *); /* gets the results, unless a debugger has taken over */
 
 	struct execution execution;
-	const char *departure;     /* where it has left the first run; NULL: it has not */
+	const char *difference; /* the first one from the run; NULL: there is none */
+	bool has_departed;
 	const char *obstacle;      /* why this system cannot watch; NULL: it can */
 	const struct image *image; /* of the last compiled program that was started; NULL: none was */
 };

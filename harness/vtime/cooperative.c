@@ -22,6 +22,7 @@
 #include "vtime.h"
 
 #define LOOK_MS    20                  /* how often a silent program is checked for its end */
+#define SLEEPS_MAX 1000                /* in one turn under the tracer */
 #define SHOWN_MAX  200                 /* bytes of a wrong line in its error message */
 #define STORED_MAX ((size_t)256 << 20) /* bytes in all records of a node */
 
@@ -385,18 +386,23 @@ observed_start(struct guest *guest, struct buffer *error)
 	return NULL;
 }
 
+/* A sleep before "done", as in a panic of Go, takes no virtual time. */
 static void
 observed_turn(struct guest *guest, const struct buffer *message)
 {
 	struct cooperative *c = guest->process;
+	const bool is_new = !c->working;
+	int64_t due;
 
-	if (c->working) {
-		machine_turn(c->machine, NULL);
-		return;
+	if (is_new) {
+		begin_turn(guest, message);
+		c->input.length--; /* the machine adds the newline */
 	}
-	begin_turn(guest, message);
-	c->input.length--; /* the machine adds the newline */
-	machine_turn(c->machine, &c->input);
+	due = machine_turn(c->machine, is_new ? &c->input : NULL);
+	for (int i = 0; i < SLEEPS_MAX && c->working && guest_runs(guest) && due != GUEST_NEVER; i++) {
+		c->machine->now = due;
+		due = machine_run(c->machine);
+	}
 }
 
 static void

@@ -49,7 +49,7 @@ check 'it has no port' says 254 'pdb has no port' "$eddy" debug --port 2345
 check 'a row that is not there' says 254 'only 3 rows' "$eddy" debug 4
 check 'or no number' says 254 'a row is a number' "$eddy" debug store x
 check 'a run that is not there' says 254 'there is no run' "$eddy" debug nowhere
-sed -i 's/count == 3:/count == 2:/' echo.py
+sed -i 's/echo_ok/other_ok/' echo.py
 check 'a program that has changed' says 1 'did not repeat the run.* where the run had n0 -> c' "$eddy" debug
 rm store/minimised/latest/replay.json
 check 'a run of an earlier release' says 254 'Simulate it again' "$eddy" debug

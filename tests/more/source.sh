@@ -67,7 +67,9 @@ shows_lines echo.py --bin ./wrapper
 shows_waits echo.py threads ./echo.py
 shows_end echo.py ./echo.py 1 returns RETURNS 'gets as far as here'
 shows_end echo.py ./echo.py 255 spins SPINS 'runs again and again' --turn-limit 3
-check 'that behaves differently when watched' refuses 'did not repeat the run .*"watched"' --bin ./echo.py -- shy
+check 'that is right when watched' refuses 'did not repeat the run .*"Please echo' --bin ./echo.py -- shy
+check 'that is wrong with another value when watched' echoes 1 --bin ./echo.py -- differs
+check 'has lines, and says so' has_line '^These lines are from a replay .* other values'
 names_sender tasks.py --bin ./tasks.py -- wrong
 check 'a reply that is returned was sent after that line' has_line ' after tasks.py:[0-9]+$'
 shows_waits tasks.py tasks ./tasks.py

@@ -18,9 +18,9 @@ def reply(request, **body):
 
 
 def choose(text):
-    if count == 3:
+    if count == 3 and not (mistake == "shy" and sys.gettrace()):
         text = f"{random.random()} at {time.time():.3f}"  # WRONG
-    if mistake == "shy" and count == 3 and sys.gettrace():
+    if mistake == "differs" and count == 3 and sys.gettrace():
         text = "watched"  # UNUSED
     return text
 

@@ -9,7 +9,7 @@
 #include <stdio.h>
 
 #include "harness/cases/casefile.h"
-#include "harness/search/failure.h"
+#include "harness/run/failure.h"
 #include "harness/search/minimise.h"
 #include "harness/shell/shell_words.h"
 

@@ -4,9 +4,9 @@
 
 #include <stdio.h>
 
+#include "harness/run/failure.h"
 #include "harness/search/ddmin.h"
 #include "harness/search/explore.h"
-#include "harness/search/failure.h"
 #include "harness/search/minimise.h"
 
 #define BUDGET_S 600 /* of work; only a minimiser that spins needs as much */

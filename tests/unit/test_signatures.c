@@ -6,7 +6,7 @@
 
 #include <err.h>
 
-#include "harness/search/failure.h"
+#include "harness/run/failure.h"
 #include "harness/search/rerun.h"
 #include "node.h"
 

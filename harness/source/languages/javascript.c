@@ -13,7 +13,6 @@ load_probe(struct arena *arena, const char *folder, const char *old)
 }
 
 const struct source_language javascript_language = {.interpreter = "*/bin/node*",
-    .probe_name = PROBE,
-    .probe_text = javascript_probe_js,
+    .probe = {{PROBE, javascript_probe_js}},
     .variable = "NODE_OPTIONS",
     .load_probe = load_probe};

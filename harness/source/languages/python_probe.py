@@ -10,7 +10,7 @@ import opcode
 import os
 import re
 import sys
-import threading
+from _thread import get_ident
 from types import CodeType, FrameType, ModuleType
 
 TYPE_CHECKING = False  # importing typing would slow down each start
@@ -23,6 +23,8 @@ FRAMES = 12  # EXECUTION_FRAMES
 VALUE_CHARACTERS = 60
 CO_COROUTINE = 0x80
 LIBRARY = os.path.dirname(os.__file__) + os.sep
+NAME = re.compile(r"(?<![\w.'\"])[^\W\d]\w*(?:\.\w+)*")
+AWAITING = ("LOAD_CONST", "YIELD_VALUE", "RESUME")  # where a coroutine rests: before 3.11, since then, and in 3.13
 COMPREHENSIONS = ("<listcomp>", "<setcomp>", "<dictcomp>", "<genexpr>")
 
 libc = ctypes.PyDLL(None)
@@ -50,8 +52,7 @@ def read_names(path: str) -> list[list[str]] | None:
     descriptor = libc.open(os.fsencode(path), os.O_RDONLY)
     libc.pread(descriptor, text, len(text) - 1, ctypes.c_long(0))  # eddy does not see this call
     libc.close(descriptor)
-    return [re.findall(r"(?<![\w.'\"])[^\W\d]\w*(?:\.\w+)*", line)
-            for line in text.value.decode(errors="replace").split("\n")]
+    return [NAME.findall(line) for line in text.value.decode(errors="replace").split("\n")]
 
 
 def is_users(code: CodeType) -> bool:
@@ -89,23 +90,27 @@ def current_task() -> int:
 # ---- variables
 
 
+def names_in(frame: FrameType, line: int) -> list[str]:
+    lines = sources[frame.f_code.co_filename] or []
+    return lines[line - 1] if 0 < line <= len(lines) else []
+
+
 def values(frame: FrameType, line: int) -> dict[str, str]:
     """Returns the variables and attributes that a line names, as text. It runs no property."""
     found, local = {}, frame.f_locals
-    for names in (sources[frame.f_code.co_filename] or [])[line - 1:line]:
-        for name in names:
-            scope, known, value = local if name.split(".")[0] in local else frame.f_globals, [], None
-            try:
-                for part in name.split("."):
-                    if part not in scope:
-                        break
-                    known.append(part)
-                    value = scope[part]
-                    scope = {} if isinstance(value, ModuleType) else getattr(value, "__dict__", {})
-                if known and not callable(value) and not isinstance(value, ModuleType):
-                    found[".".join(known)] = repr(value)
-            except Exception:  # of a __repr__ whose object is not complete yet
-                pass
+    for name in names_in(frame, line):
+        scope, known, value = local if name.split(".")[0] in local else frame.f_globals, [], None
+        try:
+            for part in name.split("."):
+                if part not in scope:
+                    break
+                known.append(part)
+                value = scope[part]
+                scope = {} if isinstance(value, ModuleType) else getattr(value, "__dict__", {})
+            if known and not callable(value) and not isinstance(value, ModuleType):
+                found[".".join(known)] = repr(value)
+        except Exception:  # of a __repr__ whose object is not complete yet
+            pass
     return found
 
 
@@ -137,11 +142,12 @@ class Console:
 
 def open_debugger(frame: FrameType) -> None:
     global debugger
+    tell("aside")
     import pdb
 
     class Debugger(pdb.Pdb):
         def set_quit(self) -> None:
-            tell("quit", 0, [])
+            tell("quit")
 
     console: Any = Console()
     debugger = Debugger(stdin=console, stdout=console, nosigint=True, readrc=False)
@@ -150,6 +156,7 @@ def open_debugger(frame: FrameType) -> None:
     while debugger.botframe.f_back:
         debugger.botframe = debugger.botframe.f_back
     debugger.set_step()
+    tell("back", 1)
 
 
 # ---- tracing
@@ -178,19 +185,23 @@ class Call:
             counts.clear()
         key = frame.f_code, frame.f_lineno
         counts[key] = counts.get(key, 0) + 1
+        if counts[key] == REPEATS + 1:
+            tell("set", task, [place(frame.f_code, frame.f_lineno)], "")
         if counts[key] > REPEATS:
             forget_stack(task)
             return
         self.line, self.before = frame.f_lineno, values(frame, frame.f_lineno)
-        told_tasks.add((threading.get_ident(), task))
+        told_tasks.add((get_ident(), task))
         if tell("line", task, stack(frame, task)) == 1:
             open_debugger(frame)
 
     def is_awaiting(self, frame: FrameType) -> bool:
         instruction = opcode.opname[frame.f_code.co_code[frame.f_lasti]]
-        return bool(frame.f_code.co_flags & CO_COROUTINE) and not self.is_raising and "RETURN" not in instruction
+        return bool(frame.f_code.co_flags & CO_COROUTINE) and not self.is_raising and instruction in AWAITING
 
     def observe(self, frame: FrameType, event: str, task: int) -> None:
+        if event == "line" and frame.f_lineno < self.line and "with" in names_in(frame, frame.f_lineno)[:2]:
+            return  # it only leaves that block
         if event == "line" or (event == "return" and not self.is_awaiting(frame)):
             was_watched = self.line != 0
             if was_watched:
@@ -198,7 +209,8 @@ class Call:
             if event == "line":
                 self.begin_line(frame, task)
             elif was_watched:
-                tell("at", task, stack(frame.f_back, task))
+                callers = stack(frame.f_back, task)
+                tell("at" if callers else "end", task, callers)
 
     def __call__(self, frame: FrameType, event: str, argument: Any) -> Call:
         if not debugger and epoch.value:
@@ -209,19 +221,23 @@ class Call:
                 forget_stack(current_task())
         self.is_raising = event == "exception" and argument[0] is not StopIteration
         if debugger:
+            tell("aside")
             debugger.trace_dispatch(frame, event, argument)
+            tell("back", 1)
         return self
 
 
 def forget_stack(task: int) -> None:
     """A task that goes on unwatched no longer stands where eddy has last seen it."""
-    if (threading.get_ident(), task) in told_tasks:
-        told_tasks.remove((threading.get_ident(), task))
+    if (get_ident(), task) in told_tasks:
+        told_tasks.remove((get_ident(), task))
         tell("at", task, [])
 
 
 def trace(frame: FrameType, event: str, argument: object) -> Any:
     """A coroutine that is resumed keeps its Call."""
+    if frame.f_code.co_name == "start" and frame.f_globals.get("__name__") == "threading":
+        frame.f_globals["settrace"](trace)
     return (frame.f_trace or Call())(frame, event, argument) if is_users(frame.f_code) else None
 
 
@@ -237,18 +253,6 @@ def observe_stdout(stdout: Any) -> None:
     stdout.write = observed_write
 
 
-def import_original() -> None:
-    """This module hides any other sitecustomize."""
-    sys.path[:] = [folder for folder in sys.path if folder != os.path.dirname(__file__)]
-    probe = sys.modules.pop(__name__)
-    try:
-        __import__(__name__)
-    except ImportError:
-        sys.modules[__name__] = probe
-
-
-import_original()
-tell("epoch", ctypes.addressof(epoch), [])
-observe_stdout(sys.stdout)
-threading.settrace(trace)
-sys.settrace(trace)
+def begin() -> None:
+    tell("epoch", ctypes.addressof(epoch), [])
+    observe_stdout(sys.stdout)

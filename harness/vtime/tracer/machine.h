@@ -482,7 +482,8 @@ int64_t vclock_left(const struct thread *);
 bool vclock_spin(struct thread *);
 /* Makes the next reading of the clock in its process a system call. */
 void vclock_trap_reading(struct thread *);
-/* Sets how often its process has read the clock. */
+/* Return and set how often its process has read the clock. Each reading adds a nanosecond. */
+int64_t vclock_readings(const struct thread *);
 void vclock_set_readings(struct thread *, int64_t);
 /* If the thread got SIGSEGV for reading the cycle counter, does that for it and returns true. */
 bool vclock_read_counter(struct thread *);

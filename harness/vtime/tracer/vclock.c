@@ -129,8 +129,8 @@ sys_yield(struct thread *t)
 
 /* ---- telling the time ---------------------------------------------------- */
 
-static int64_t
-get_readings(const struct thread *t)
+int64_t
+vclock_readings(const struct thread *t)
 {
 	int64_t readings;
 
@@ -147,14 +147,14 @@ vclock_set_readings(struct thread *t, int64_t readings)
 void
 vclock_trap_reading(struct thread *t)
 {
-	vclock_set_readings(t, get_readings(t) | (VCLOCK_READINGS - 1));
+	vclock_set_readings(t, vclock_readings(t) | (VCLOCK_READINGS - 1));
 }
 
 /* Does what the code of cpu.h does. A program that keeps asking waits for time to pass. */
 bool
 sys_time(struct thread *t)
 {
-	int64_t readings = get_readings(t) + 1, time;
+	int64_t readings = vclock_readings(t) + 1, time;
 
 	if (t->machine->scout != NULL && t->call == SYS_clock_gettime && (int)t->args[0] == CLOCK_MONOTONIC)
 		return thread_answer(t, -SCOUT_ERROR);

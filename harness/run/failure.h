@@ -7,7 +7,7 @@
 #define FAILURE_H
 
 #include "harness/cluster/watchdog.h"
-#include "harness/run/run.h"
+#include "run.h"
 
 #define FAILURE_MAX 512 /* bytes, with the NUL; words that do not fit are left out */
 

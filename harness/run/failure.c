@@ -11,7 +11,7 @@
 #include "harness/exit.h"
 #include "harness/explain/signature.h"
 #include "harness/network/invariants.h"
-#include "harness/run/workload.h"
+#include "workload.h"
 
 #define CAUSE_WORDS 8      /* how many words of an error message are compared */
 #define CAUSE_ENDS  ":,;(" /* characters that end the cause in an error message */
