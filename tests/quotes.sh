@@ -36,6 +36,7 @@ take_apart() {
 }
 
 # has_lines QUOTE OUTPUT: the output must have the quoted lines in their order. " ..." stands for the rest of a line.
+# A row may be quoted without its place in the source.
 has_lines() {
 	awk '
 		BEGIN { next_one = 1 }
@@ -43,7 +44,9 @@ has_lines() {
 		NR == FNR { quoted[++count] = $0; next }
 		next_one <= count {
 			line = quoted[next_one]
-			if (sub(/ \.\.\.$/, "", line) ? index($0, line) == 1 : $0 == line)
+			row = $0
+			sub(/  +(after )?[^ ]*:[0-9]+( -> (after )?([^ ]+:)?[0-9]+)?$/, "", row)
+			if (sub(/ \.\.\.$/, "", line) ? index($0, line) == 1 : $0 == line || row == line)
 				next_one++
 		}
 		END {

@@ -150,11 +150,11 @@ show_work(struct choosing *c, const struct transcript_row *witness)
 	show(c, last);
 }
 
-/* Shows what nodes repeat most among themselves while a failure lasts. Returns whether they repeat anything. */
+/* If nodes repeat only a few exchanges while a failure lasts, shows those and returns true. */
 static bool
 show_cycle(struct arena *arena, struct choosing *c, const struct finding *finding)
 {
-	size_t *times = arena_zero(arena, (c->t->count + 1) * sizeof(*times)), shown = 0;
+	size_t *times = arena_zero(arena, (c->t->count + 1) * sizeof(*times)), length = 0;
 
 	for (size_t row = c->t->count; row > 0; row--) {
 		const struct trace_message *m = c->t->rows[row].message;
@@ -169,18 +169,14 @@ show_cycle(struct arena *arena, struct choosing *c, const struct finding *findin
 			times[row] = 0;
 		}
 	}
-	for (; shown < SLICE_CYCLE_ROWS; shown++) {
-		size_t most = 0;
-
-		for (size_t row = 1; row <= c->t->count; row++)
-			if (times[row] > MAX(times[most], CYCLE_TIMES))
-				most = row;
-		if (most == 0)
-			break;
-		show(c, most);
-		times[most] = 0;
-	}
-	return shown > 0;
+	for (size_t row = 1; row <= c->t->count; row++)
+		length += times[row] > CYCLE_TIMES;
+	if (length == 0 || length > SLICE_CYCLE_ROWS)
+		return false;
+	for (size_t row = 1; row <= c->t->count; row++)
+		if (times[row] > CYCLE_TIMES)
+			show(c, row);
+	return true;
 }
 
 static void

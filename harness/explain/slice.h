@@ -11,7 +11,7 @@
 
 #define SLICE_WHOLE_ROWS 26 /* a run with no more different rows is small */
 #define SLICE_ROWS       14 /* of a large run, beside those that the finding and the cause name */
-#define SLICE_CYCLE_ROWS 4  /* if nodes keep repeating themselves in a stall, it has so many of those rows instead, */
+#define SLICE_CYCLE_ROWS 2  /* a stall that repeats no more different rows shows those instead, */
 #define SLICE_STALL_ROWS 2  /* and so many others */
 
 struct slice_row {

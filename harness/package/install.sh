@@ -78,6 +78,7 @@ install_libraries() {
 	install -m 644 "$build/libharness.a" "$to/lib/libeddy.a"
 	strip_files -S "$to/lib/libeddy-node.a" "$to/lib/libeddy.a"
 	strip_files -x "$to/lib/libeddy.a" # nobody needs the names of eddy's own static functions
+	[ "${SMALL:-}" != yes ] || strip_files -S -R .eh_frame "$to/lib/libeddy.a" # or to unwind through them
 	copy "$to/include/eddy" $(find common nodes -name '*.h' ! -name '*_internal.h') $COMPAT_HEADERS
 }
 

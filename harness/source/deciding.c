@@ -229,6 +229,8 @@ deciding_write(
 
 	for (size_t i = 0; i < count && (found > 0 || !points[i].begins_rest); i++) {
 		episodes[found] = deciding_episode(all, points[i]);
+		if (points[i].kind == POINT_SENDING && episodes[found].anchor != NULL) /* its row names it */
+			episodes[found].anchor->function->is_named = true;
 		if (is_new(episodes, found) && found++ == 0)
 			first = &points[i];
 	}

@@ -83,7 +83,7 @@ find_file(struct execution *x, const char *path)
 	if (!x->has_lab_helper || !is_lab_helper(path))
 		read_lines(&x->arena, file);
 	for (struct code_file *other = x->files; other != NULL; other = other->next) {
-		while (strcmp(other->name, file->name) == 0) {
+		while (other->count > 0 && file->count > 0 && strcmp(other->name, file->name) == 0) {
 			lengthen_name(other);
 			lengthen_name(file);
 		}

@@ -104,6 +104,7 @@ struct execution {
 	struct strand *strands;
 	const char *strand_word; /* "thread" */
 	bool has_lab_helper;     /* files with its names are a library (workloads/lab-kit/) */
+	const char *linked;      /* the name of the node, if it is a part of eddy; otherwise NULL */
 	size_t epoch;            /* counts turns and messages: see EXECUTION_REPEATS */
 	int64_t waits_ns;        /* when eddy has looked where strands wait */
 	struct number_map numbers;

@@ -37,6 +37,7 @@ linked_run(struct source_replay *replay, void (*simulate)(void))
 	pid_t pid;
 
 	shared = in_child_memory(sizeof(*shared));
+	replay->execution.linked = replay->test.program_name;
 	machine.state.next_id = 1;
 	guest.node.options = &replay->test.cluster.node;
 	if (affinity_begin())

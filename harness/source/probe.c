@@ -119,14 +119,6 @@ note_event(struct execution *x, const struct thread *t, int node, const struct v
 	}
 }
 
-static void
-take_back_readings(struct thread *t, int64_t since, int64_t times)
-{
-	const uint64_t now = (uint64_t)vclock_readings(t);
-
-	vclock_set_readings(t, (int64_t)(now - (uint64_t)times * (now - (uint64_t)since)));
-}
-
 static const struct value *
 read_event(struct arena *arena, const struct thread *t)
 {
@@ -161,7 +153,7 @@ probe_serve(struct execution *x, struct thread *t, int node, bool has_console)
 	else if (strcmp(kind, "aside") == 0)
 		probe_of(x, t->tracee->id)->readings = vclock_readings(t);
 	else if (strcmp(kind, "back") == 0)
-		take_back_readings(t, probe_of(x, t->tracee->id)->readings, number_at(event, 1));
+		vclock_set_readings(t, probe_of(x, t->tracee->id)->readings);
 	else
 		note_event(x, t, node, event);
 	thread_answer(t, 0);

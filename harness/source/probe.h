@@ -8,7 +8,7 @@
  *	["end", TASK, []]            it has left the user's code, so its next job is another strand
  *	["print", TASK, STACK, TEXT] the program gives this to the buffer of its stdout
  *	["epoch", ADDRESS, []]       eddy is to keep the execution's epoch there, and 0 while it does not watch
- *	["aside"], ["back", N]       eddy takes back N times the readings of the clock between these two
+ *	["aside"], ["back"]          eddy takes back the readings of the clock between these two
  *	["say", 0, [], TEXT]         the debugger prints this. It gets a command by reading from the descriptor
  *	["quit"]                     the user has left the debugger
  *

@@ -122,6 +122,8 @@ last_line_before(const struct execution *x, const struct code_sending *sending, 
 			is_ambiguous[i] |= x->steps[found[i].step].strand != x->steps[step].strand;
 		}
 	}
+	if (found[0].line == NULL) /* the whole program is routine */
+		return (struct sender){.line = sending->stack.frames[0], .step = sending->step};
 	return !is_ambiguous[0] ? found[0] : !is_ambiguous[1] ? found[1] : (struct sender){0};
 }
 

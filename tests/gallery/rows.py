@@ -79,6 +79,7 @@ class Explanation:
         text = "".join(row.get(column, "") for column in ("who", "what", "outcome"))
         assert squeezed(printed.text) == squeezed(text + (f"({row['notes']})" if "notes" in row else "")), "not as in JSON"
         assert (printed.number, printed.is_witness) == (row.get("row", 0), row["witness"]), "not as in JSON"
+        assert printed.place in (row.get("place", ""), re.sub("^[^:]*", "", row.get("place", ""))), "wrong place"
         assert printed.time == (seconds(row["time"]) if row["time"] >= 0 else "set-up"), "wrong time"
         if "messages" in row:
             self.check_messages(row, self.requests(row["row"]))

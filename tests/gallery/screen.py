@@ -15,6 +15,8 @@ from typing import NamedTuple
 
 EXTENT = r"^.*(?:This is the whole run|These are the nearest rows|These are all rows)[^:]*:\n"
 ROW = r"^([> ]) +(?:(\d+) +)?(set-up|\d+\.\d{3} s)  (.*(?:\n {20}.*)*)"
+PLACE = re.compile(r"  +((?:after )?\S*:\d+(?: -> (?:after )?(?:\S+:)?\d+)?)$", re.M)
+SOURCE = r"^\S+ ran the lines? with \* |^No source lines: |^At \S+ s, \d+ \w+ of \S+ wait"
 
 
 class Row(NamedTuple):
@@ -22,6 +24,7 @@ class Row(NamedTuple):
     number: int  # 0 for a moment, such as a crash
     time: str
     text: str
+    place: str
 
 
 def unwrapped(text):
@@ -35,10 +38,11 @@ class Screen:
         table, _, rest = output[extents[-1].end():].partition("\n\n")
         self.finding = unwrapped(output[:extents[-1].start()].rstrip().rpartition("\n\n")[2])
         self.extent = unwrapped(extents[-1][0])
-        self.rows = [Row(mark == ">", int(number or 0), time, unwrapped(text))
+        self.rows = [Row(mark == ">", int(number or 0), time, unwrapped(PLACE.sub("", text)),
+                         "".join(PLACE.findall(text)))
                      for mark, number, time, text in re.findall(ROW, table, re.M)]
         self.by_number = {row.number: row for row in self.rows}
-        self.cause = unwrapped(re.split(r"^(?:Mistakes|Replay) ", rest, flags=re.M)[0])
+        self.cause = unwrapped(re.split(r"^(?:Mistakes|Replay) |" + SOURCE, rest, flags=re.M)[0])
 
     def cited(self, pattern):
         """Returns the numbers that stand for ROWS in the cause."""

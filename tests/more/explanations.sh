@@ -14,7 +14,7 @@ whole='This is the whole run:'
 # It must lack any text that begins with "!".
 reports() {
 	cat "$scratch/report"
-	tr -s ' \n' '  ' <"$scratch/report" >"$scratch/line"
+	sed -E -f tests/without-source.sed "$scratch/report" | tr -s ' \n' '  ' >"$scratch/line"
 	rest=$(cat "$scratch/line")
 	for text; do
 		case $text in

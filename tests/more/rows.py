@@ -1,13 +1,18 @@
 #!/usr/bin/env python3
 """rows.py FILE: prints the numbered rows in any view of an explanation, one a line, so that views can be compared.
 
-A line has the row's number, a space, and the rest without spaces, since views break and pad rows differently.
+A line has the row's number, a space, and the rest without spaces, since views break and pad rows differently. Its
+place in the source is left out.
 """
 import html
 import json
 import re
 import sys
 from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).absolute().parents[1] / "gallery"))
+sys.dont_write_bytecode = True
+from screen import PLACE
 
 
 def text_of(row):
@@ -22,6 +27,6 @@ text = path.read_text()
 if path.suffix == ".json":
     text = "\n".join(text_of(row) for row in json.loads(text)["rows"])
 elif path.suffix in (".html", ".xml"):
-    text = html.unescape(re.sub("<[^>\n]*>", "", text))
+    text = html.unescape(re.sub('<span class="place">.*?</span>|<[^>\n]*>', "", text))
 for mark, number, rest in re.findall(r"^([> ]) +(\d+) +((?:set-up|[\d.]+ s)  .*(?:\n {20}\S.*)*)", text, re.M):
-    print(number, "".join((mark + rest).split()))
+    print(number, "".join((mark + PLACE.sub("", rest)).split()))

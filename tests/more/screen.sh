@@ -12,6 +12,8 @@ root=$PWD nodes=$(dirname "$eddy") escape=$(printf '\033')
 lines_max=28  # unless tall-screens lists the check
 rows_max=28   # a small run whole, and witnesses that repeat a row
 around_max=24 # lines around the rows
+# The source may fill up a screen to the first height, or else add the second.
+with_source_max=42 source_max=15
 cd "$scratch" || exit 1
 export NO_COLOR=1 TERM=xterm
 
@@ -31,9 +33,11 @@ shows() {
 
 is_one_screen() {
 	own_max=$(sed -n "s/^\([0-9]*\) $check_name\$/\1/p" "$root/tests/more/tall-screens")
-	[ "$(wc -l <shown)" -le "${own_max:-$lines_max}" ] &&
+	sed -E -f "$root/tests/without-source.sed" shown >plain
+	[ "$(wc -l <plain)" -le "${own_max:-$lines_max}" ] &&
+		{ [ "$(wc -l <shown)" -le $with_source_max ] || [ "$(wc -l <shown)" -le $(($(wc -l <plain) + source_max)) ]; } &&
 		[ "$(rows shown | wc -l)" -le $rows_max ] && [ -n "$(rows shown)" ] &&
-		[ "$(grep -c -v -E '^[> ] +[0-9]|^ {20}' shown)" -le $around_max ] &&
+		[ "$(grep -c -v -E '^[> ] +[0-9]|^ {20}' plain)" -le $around_max ] &&
 		[ "$(grep -c -E '^Diagram ' shown)" -eq 1 ] &&
 		lacks '^  (workload|stats|promised|seen) |^hash |^drawn: ' shown && [ -s "$(next_step Diagram)" ]
 }

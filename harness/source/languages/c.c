@@ -2,6 +2,9 @@
 #include "harness/source/source_language.h"
 
 #if TRACER
+#include <fnmatch.h>
+
+#include "harness/compile/node_source.h"
 
 /* Students must not see the solutions of the labs. */
 static const char *const own_folders[] = {
@@ -32,12 +35,24 @@ owns_file(const struct image *image, const char *path)
 	return true;
 }
 
+/* eddy has all nodes in it, and reading their lines would take longer than the replay. */
+static bool
+is_other_node(const struct image *image, const char *name)
+{
+	const char *linked = image->execution->linked;
+
+	if (linked == NULL || node_source_is(linked) ||
+	    (fnmatch("nodes/*.c", name, FNM_PATHNAME) != 0 && fnmatch("tests/broken/*.c", name, FNM_PATHNAME) != 0))
+		return false;
+	return strstr(name, strchr(linked, ':') != NULL ? strchr(linked, ':') + 1 : linked) == NULL;
+}
+
 static bool
 owns_unit(struct image *image, const struct image_unit *unit)
 {
 	if (image->of_language == NULL)
 		image->of_language = find_checkout(image);
-	return owns_file(image, unit->path) && access(unit->path, R_OK) == 0;
+	return !is_other_node(image, unit->name) && owns_file(image, unit->path) && access(unit->path, R_OK) == 0;
 }
 
 const struct source_language c_language = {.owns_unit = owns_unit, .owns_file = owns_file, .debugger = DEBUGGER_GDB};

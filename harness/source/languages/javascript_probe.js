@@ -37,7 +37,7 @@ fs.writeSync = (...args) => {
 // Merely touching process.stdout would make the pipe non-blocking. So this goes to its class.
 const socket = require("net").Socket.prototype;
 const write = socket.write;
-socket.write = function (...args) {
+socket.write = function (/** @type {unknown[]} */ ...args) {
   if (this.fd === 1) tell(args[0]);
   return write.apply(this, args);
 };

@@ -12,6 +12,6 @@ load_probe(struct arena *arena, const char *folder, const char *old)
 
 const struct source_language python_language = {.interpreter = "*/bin/python*",
     .hindrance = "-S",
-    .probe = {{"sitecustomize.py", python_loader_py}, {"python_probe.py", python_probe_py}, {"python_empty.py", "\n"}},
+    .probe = {{"sitecustomize.py", python_loader_py}, {"python_probe.py", python_probe_py}},
     .variable = "PYTHONPATH",
     .load_probe = load_probe};

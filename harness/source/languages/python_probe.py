@@ -156,7 +156,7 @@ def open_debugger(frame: FrameType) -> None:
     while debugger.botframe.f_back:
         debugger.botframe = debugger.botframe.f_back
     debugger.set_step()
-    tell("back", 1)
+    tell("back")
 
 
 # ---- tracing
@@ -223,7 +223,7 @@ class Call:
         if debugger:
             tell("aside")
             debugger.trace_dispatch(frame, event, argument)
-            tell("back", 1)
+            tell("back")
         return self
 
 
@@ -256,3 +256,4 @@ def observe_stdout(stdout: Any) -> None:
 def begin() -> None:
     tell("epoch", ctypes.addressof(epoch), [])
     observe_stdout(sys.stdout)
+    sys.settrace(trace)

@@ -68,6 +68,8 @@ execute(struct progress *progress, const char *path, const struct node_options *
 		shell_words_add(&words, *args);
 	words.items[words.count] = NULL;
 	environment_choose(&environment, options);
+	if (options->no_files) /* a program that cooperates, under an observer */
+		os_forbid_files();
 	become_traced(progress);
 	execve(path, words.items + 1, environment.items);
 	if (errno == ENOEXEC && program_is_text(path))
