@@ -125,8 +125,11 @@ read_event(struct arena *arena, const struct thread *t)
 	const size_t length = MIN(t->args[2], EVENT_BYTES);
 	char *text = arena_alloc(arena, length);
 	const char *at = text, *error;
+	const struct value *event = NULL;
 
-	return thread_read(t, t->args[1], text, length) ? json_read(arena, &at, text + length, &error) : NULL;
+	if (thread_read(t, t->args[1], text, length))
+		event = json_read(arena, &at, text + length, &error);
+	return event != NULL ? event : &value_nil;
 }
 
 bool
@@ -139,7 +142,7 @@ void
 probe_serve(struct execution *x, struct thread *t, int node, bool has_console)
 {
 	struct arena arena = {0};
-	const struct value *event = t->call == SYS_write ? read_event(&arena, t) : NULL;
+	const struct value *event = t->call == SYS_write ? read_event(&arena, t) : &value_nil;
 	const char *kind = text_at(event, 0);
 
 	if (has_console && t->call == SYS_read)

@@ -189,7 +189,7 @@ note_output(const struct thread *t)
 	if (!transfer_pieces(t, &pieces) || pieces.length > NODE_LINE_MAX)
 		return;
 	bytes = memory_alloc(pieces.length + 1);
-	for (size_t i = 0; i < pieces.count && pieces.items[i].length <= pieces.length;
+	for (size_t i = 0; i < pieces.count && pieces.items[i].length <= pieces.length - length;
 	     length += pieces.items[i++].length)
 		thread_read(t, pieces.items[i].address, bytes + length, pieces.items[i].length);
 	probe_print(x, t, bytes, length);

@@ -1,7 +1,7 @@
 /*
- * A stored run, as `eddy why` explains it. The input has a workload's name, messages.jsonl, history.edn and
- * results.edn, with form feeds between them. Each row must be shown, folded into an earlier one, or counted as left
- * out.
+ * A stored run, as `eddy why` explains it. The input has a workload's name, messages.jsonl, history.edn,
+ * results.edn and source.json, with form feeds between them. Each row must be shown, folded into an earlier one, or
+ * counted as left out.
  */
 #include <assert.h>
 #include <stdint.h>
@@ -10,8 +10,9 @@
 #include "harness/explain/finding_run.h"
 #include "harness/report/screen.h"
 #include "harness/report/stored_run.h"
+#include "harness/source/source.h"
 
-enum { WORKLOAD, MESSAGES, HISTORY, RESULTS, PARTS };
+enum { WORKLOAD, MESSAGES, HISTORY, RESULTS, SOURCE, PARTS };
 
 int LLVMFuzzerTestOneInput(const uint8_t *, size_t);
 
@@ -57,6 +58,7 @@ explain(const struct stored_run *run, bool is_whole)
 	if (run->results == NULL || run->results->type != VALUE_MAP || !finding_of_run(&e.finding, &evidence))
 		finding_of_subject(&e.finding, value_int(&e.arena, 1));
 	explanation_finish(&e);
+	source_attach(&e, run->source);
 	check_slice(&e);
 	show(&e);
 	explanation_free(&e);
@@ -68,7 +70,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct stored_run run = {0};
 	struct buffer error = {0};
 	struct arena arena = {0};
-	char *rest = arena_printf(&arena, "%.*s\f\f\f", (int)size, size > 0 ? (const char *)data : ""), *parts[PARTS];
+	char *rest = arena_printf(&arena, "%.*s\f\f\f\f", (int)size, size > 0 ? (const char *)data : ""), *parts[PARTS];
 	const char *cursor, *why;
 	FILE *file;
 
@@ -81,6 +83,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	}
 	cursor = parts[RESULTS];
 	run.results = edn_read(&arena, &cursor, cursor + strlen(cursor), &why);
+	cursor = parts[SOURCE];
+	run.source = json_read(&arena, &cursor, cursor + strlen(cursor), &why);
 	run.workload = workload_find(parts[WORKLOAD]);
 	if (run.workload != NULL && history_parse(&run.history, parts[HISTORY], strlen(parts[HISTORY]), &error)) {
 		explain(&run, false);

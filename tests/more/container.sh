@@ -61,4 +61,8 @@ check 'and its sources' has_the_sources
 ! has python3 || check 'the dev container fits the Dockerfile' dev_container_fits
 check 'eddy gets the arguments' says 0 '^<glomers><3c><\.><--><a b><>$' enter glomers 3c . -- 'a b' ''
 check 'also those of a printed command' says 0 '^<sim><--bin><\.>$' enter /usr/local/bin/eddy sim --bin .
+built=${TMPDIR:-/tmp}/go/src/main.go/node
+check 'the program of an earlier image is its source' says 0 '^<sim><--bin></src/main.go>$' enter sim --bin "$built"
+echo "run -w echo --bin $built --seed 1" >"$scratch/scenario"
+check 'also in a scenario' says 0 '^<sim><--replay><scenario><--bin></src/main.go>$' enter sim --replay scenario
 finish

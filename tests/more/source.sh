@@ -73,6 +73,15 @@ check 'has lines, and says so' has_line '^These lines are from a replay .* other
 names_sender tasks.py --bin ./tasks.py -- wrong
 check 'a reply that is returned was sent after that line' has_line ' after tasks.py:[0-9]+$'
 shows_waits tasks.py tasks ./tasks.py
+shows_end tasks.py ./tasks.py 1 returns RETURNS 'gets as far as here'
+
+names_sender pool.py --bin ./pool.py -- wrong
+awk '/ ran the lines/ { listings++ } listings == 1' "$said" >first
+check "a worker's earlier requests have no mark" lacks '\* \|.*UNUSED' first
+check 'and a long loop has no values' has_line '# LOOPS$' first
+shows_end pool.py ./pool.py 1 returns RETURNS 'gets as far as here'
+check 'waits' echoes 1 --bin ./pool.py -- waits
+check 'for a lock that init has taken, too' points_at pool.py WAITS 'waits here'
 
 sed "s/# WRONG/# $(printf '\033')[2J/" echo.py >escape.py && chmod +x escape.py
 about='source: '
@@ -81,6 +90,7 @@ check 'stays text' has_line '# \?\[2J'
 
 shows_lines third.c --node third.c
 shows_lines third.c --bin third.c
+sleep 1 && touch third.c # the build gives the same bytes again
 shows_lines third.c --bin third.c --cooperative --turn-limit 600
 check 'C builds' build_threads cc -o in-c
 check 'C++ builds' build_threads c++ -x c++ -o in-c++
@@ -123,6 +133,7 @@ printf 'SECRET %s\n' 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23
 mkdir class && "$eddy" lab start echo --lang c --out class/ann >/dev/null
 { echo "#line 1 \"$PWD/secret\"" && sed s/third_program/node_program/ third.c; } >class/ann/node.c
 check 'a student gets source lines' says 1 'SECRET' sh -c "cd class/ann && '$eddy' lab"
+check 'but none of the helper' lacks 'helper\.h'
 rm -rf class/ann/eddy-results
 "$eddy" lab grade --lab echo --confine limits --out marks class >graded 2>&1
 check 'a class gets the rows' grep -r -q 'echo_ok {echo: null}' marks

@@ -17,6 +17,9 @@ async def handle_echo(body):
     await asyncio.sleep(0.001)
     if count >= 3 and sys.argv[1] == "waits":
         await asyncio.Event().wait()  # WAITS
+    if count == 3 and sys.argv[1] == "returns":
+        async with asyncio.Lock():
+            raise KeyError  # RETURNS
     return {"type": "echo_ok", "echo": body["echo"] if count != 3 else ""}  # SENDS
 
 

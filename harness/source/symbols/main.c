@@ -191,13 +191,12 @@ static void
 print_where(Dwarf_Addr address)
 {
 	Dwarf_Die unit;
+	bool is_found = dwarf_addrdie(dwarf, address - bias, &unit) != NULL && covers(&unit, address - bias);
 
-	for (Dwarf_CU *cursor = NULL; next_unit(&cursor, &unit);) {
-		if (covers(&unit, address - bias)) {
-			print_where_in(&unit, address - bias);
-			return;
-		}
-	}
+	for (Dwarf_CU *cursor = NULL; !is_found && next_unit(&cursor, &unit);)
+		is_found = covers(&unit, address - bias);
+	if (is_found)
+		print_where_in(&unit, address - bias);
 }
 
 static void
