@@ -134,8 +134,10 @@ debug_main(int argc, char *argv[])
 		return status;
 	if (realpath(r.run, path) == NULL)
 		status = REFUSE("there is no run in %s: eddy sim stores its runs with --store DIR", r.run);
-	else if (!stored_run_read(&run, r.run, NULL, &error) || !stored_test_read(&test, run.replay, &error))
+	else if (!stored_run_read(&run, r.run, NULL, &error))
 		status = REFUSE("%s", buffer_string(&error));
+	else if (!stored_test_read(&test, run.replay, &error))
+		status = REFUSE("%s/" STORED_REPLAY ": %s", r.run, buffer_string(&error));
 	else if (test.options.source != NULL)
 		status = debug_in_simulator(&r, path, test.options.source);
 	else if ((status = options_build(&test.options)) == 0)

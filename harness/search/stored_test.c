@@ -18,7 +18,7 @@ parse_command(struct scenario *scenario, const char *command, struct buffer *err
 	    scenario->options.replay == NULL)
 		return true;
 	if (error->length == 0)
-		buffer_append_string(error, "only a run of `eddy sim` can be repeated, and this folder does not say "
+		buffer_append_string(error, "only a run of `eddy sim` can be repeated, and this file does not say "
 					    "how. Simulate it again with --store");
 	return false;
 }

@@ -25,8 +25,7 @@ struct episodes {
 
 /* Returns what the sender of a message ran for it. The message may be NULL. */
 struct episode episode_of_sending(const struct episodes *, const struct trace_message *);
-/* Returns what its receiver ran: the sending of its reply if that came at once, or else all that followed its arrival.
- */
+/* Returns what its receiver ran: for its reply if that came at once, or else all that followed its arrival. */
 struct episode episode_of_arrival(const struct episodes *, const struct trace_message *);
 /* Returns the last step of a node up to this time. */
 struct episode episode_of_moment(const struct episodes *, int node, int64_t time_ns);

@@ -29,8 +29,7 @@ struct image {
 	uint64_t hook;     /* the address of send_observed() in eddy's runtime; 0: it has none */
 };
 
-/* Returns the image of a thread's process, which all nodes share. NULL: it is a tool of the system.
- */
+/* Returns the image of a thread's process, which all nodes share. NULL: it is a tool of the system. */
 struct image *image_of(struct execution *, const struct thread *);
 
 /* Asks a question, and returns the first number of the answer, or else 0. */

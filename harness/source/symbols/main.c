@@ -133,8 +133,7 @@ print_lines(Dwarf_Off offset)
 	}
 }
 
-/* Lists the functions around an address, the innermost first. A lambda may be nested in an entry that lacks its code.
- */
+/* Lists the functions around an address, the innermost first. A lambda's parent may lack its code. */
 static int
 find_functions(Dwarf_Die *parent, Dwarf_Addr address, Dwarf_Die found[], int depth)
 {
