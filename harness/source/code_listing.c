@@ -272,7 +272,7 @@ code_listing_rest(struct execution *x, const struct episode *e)
 			continue;
 		f->is_named = true;
 		names[count++] = arena_printf(&x->arena, "%s (%s)", f->name,
-		    execution_place(x, entry->line) + (f->file == last ? strlen(f->file->name) : 0));
+		    execution_place(x, entry->line) + (last != NULL && f->file == last ? strlen(f->file->name) : 0));
 		last = f->file;
 	}
 	return count > 0 ? words_list(&x->arena, names, count) : NULL;

@@ -104,9 +104,10 @@ last_line_in(const struct execution *x, size_t step, const struct code_sending *
  * several, that must be the only one that has spelled out the message's type.
  */
 static struct sender
-last_line_before(const struct execution *x, const struct code_sending *sending, const char *type)
+last_line_before(struct execution *x, const struct code_sending *sending, const char *type)
 {
 	const struct code_step *own = &x->steps[sending->step];
+	const bool has_helper = sending->stack.count > 1 && is_in_helper(x, sending->stack.frames[0]);
 	struct sender found[2] = {0}; /* of all strands, and of those that name the type */
 	bool is_ambiguous[2] = {false};
 
@@ -116,14 +117,14 @@ last_line_before(const struct execution *x, const struct code_sending *sending, 
 
 		if (last.line != NULL && x->steps[step].strand == own->strand)
 			return last;
-		for (int i = 0; last.line != NULL && i <= names; i++) {
+		for (int i = 0; last.line != NULL && i < (names ? 2 : 1); i++) {
 			if (found[i].line == NULL)
 				found[i] = last;
 			is_ambiguous[i] |= x->steps[found[i].step].strand != x->steps[step].strand;
 		}
 	}
-	if (found[0].line == NULL) /* the whole program is routine */
-		return (struct sender){.line = sending->stack.frames[0], .step = sending->step};
+	if (found[0].line == NULL) /* init has run the same lines */
+		return (struct sender){.line = sending->stack.frames[has_helper ? 1 : 0], .step = sending->step};
 	return !is_ambiguous[0] ? found[0] : !is_ambiguous[1] ? found[1] : (struct sender){0};
 }
 
