@@ -104,6 +104,13 @@ in_child_run(in_child_fn *fn, void *arg, bool quiet)
 	return in_child_await(in_child_begin(fn, arg, quiet));
 }
 
+void
+in_child_exit(int status)
+{
+	fflush(NULL);
+	_exit(status);
+}
+
 void *
 in_child_memory(size_t size)
 {

@@ -20,6 +20,8 @@ int in_child_run(in_child_fn *, void *arg, bool quiet);
 /* The same in two steps, so that several children can run at a time. */
 pid_t in_child_begin(in_child_fn *, void *arg, bool quiet);
 int in_child_await(pid_t);
+/* Ends such a child at once, from anywhere, after flushing its files. */
+_Noreturn void in_child_exit(int status);
 
 /* Returns zeroed memory that is shared with children. Free it with in_child_free() and the same size. */
 void *in_child_memory(size_t);

@@ -61,8 +61,8 @@ confinement_begin(struct submission *s)
 		errx(EXIT_ARGUMENTS, "--confine user needs root, since it runs each node as another user");
 	if (confinement_is(s, "user") && !os_forbid_sockets())
 		err(EXIT_CRASH, "--confine user needs Linux with seccomp");
-	if (s->confine !=
-	    NULL) /* the tracer cannot follow into a sandbox, and a program may name any file as its source */
+	/* The tracer cannot follow into a sandbox, and a program may name any file as its source. */
+	if (s->confine != NULL)
 		setenv(SOURCE_VARIABLE, "off", 1);
 	if (s->secret == NULL && secret != NULL && *secret == '\0')
 		errx(EXIT_ARGUMENTS, "$" CONFINEMENT_SECRET " is empty: give it a value, or unset it");

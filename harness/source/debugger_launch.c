@@ -13,6 +13,7 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include "harness/child/in_child.h"
 #include "harness/exit.h"
 #include "harness/os/affinity.h"
 #include "harness/os/file_read.h"
@@ -28,19 +29,12 @@ static const char helper_script[] = "#!/bin/sh\n"
 				    "while [ $# -gt 0 ] && [ \"$1\" != -R ]; do shift; done\n"
 				    "[ $# -gt 0 ] && echo \"${2#*:}\" >&3 && read -r line <&3\n";
 
-static _Noreturn void
-leave(int status)
-{
-	fflush(NULL);
-	_exit(status);
-}
-
 static void
 require(bool done, const char *what)
 {
 	if (!done) {
 		warn("cannot %s", what);
-		leave(EXIT_CRASH);
+		in_child_exit(EXIT_CRASH);
 	}
 }
 
@@ -48,7 +42,7 @@ static _Noreturn void
 debugger_failed(void)
 {
 	warnx("the debugger has failed");
-	leave(EXIT_CRASH);
+	in_child_exit(EXIT_CRASH);
 }
 
 static void
@@ -103,7 +97,7 @@ require_installed(const char *name, const char *command)
 {
 	if (!is_installed(name)) {
 		warnx("%s is not in PATH; install it with `%s`", name, command);
-		leave(EXIT_CRASH);
+		in_child_exit(EXIT_CRASH);
 	}
 }
 
@@ -323,6 +317,6 @@ debugger_launch_finish(const struct debugger_launch *launch)
 		close(launch->helper);
 	if (launch->pid != 0 && thread_wait(launch->pid) != 0)
 		debugger_failed();
-	leave(0);
+	in_child_exit(0);
 }
 #endif

@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "fnv.h"
+#include "harness/child/in_child.h"
 #include "harness/explain/finding.h"
 
 #define EVENT_BYTES   (1 << 20)
@@ -46,13 +47,6 @@ probe_prepare(struct execution *x, struct thread *t, int node)
 
 /* ---- the debugger's terminal -------------------------------------------------------- */
 
-static _Noreturn void
-quit(void)
-{
-	fflush(stdout);
-	_exit(0);
-}
-
 /* Commands from a file are shown behind the prompt, as if they were typed. */
 static void
 read_command(struct thread *t)
@@ -63,7 +57,7 @@ read_command(struct thread *t)
 	overtime_begin(t->machine->guest->node.options->turn_limit_s);
 	if (fgets(command, sizeof(command), stdin) == NULL) {
 		putchar('\n');
-		quit();
+		in_child_exit(0);
 	}
 	if (!isatty(STDIN_FILENO))
 		fputs(command, stdout);
@@ -150,7 +144,7 @@ probe_serve(struct execution *x, struct thread *t, int node, bool has_console)
 	else if (has_console && strcmp(kind, "say") == 0)
 		fputs(text_at(event, 3), stdout);
 	else if (has_console && strcmp(kind, "quit") == 0)
-		quit();
+		in_child_exit(0);
 	else if (strcmp(kind, "epoch") == 0)
 		probe_of(x, t->tracee->id)->epoch_address = (uint64_t)number_at(event, 1);
 	else if (strcmp(kind, "aside") == 0)

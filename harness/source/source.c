@@ -289,8 +289,7 @@ finish_too_early(struct source_replay *r)
 {
 	fprintf(stderr, "eddy debug: %s\n",
 	    find_obstacle(r) != NULL ? find_obstacle(r) : "the program ran other lines than in the last replay");
-	fflush(stderr);
-	_exit(1);
+	in_child_exit(1);
 }
 
 int

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "harness/child/in_child.h"
 #include "harness/exit.h"
 #include "harness/run/failure.h"
 #include "harness/vtime/tracer/sockets.h"
@@ -12,13 +13,6 @@
 #include "probe.h"
 
 static struct source_replay *replay; /* the callbacks of an observer have no argument */
-
-static _Noreturn void
-leave(int status)
-{
-	fflush(NULL);
-	_exit(status);
-}
 
 #if TRACER
 static struct execution *x;
@@ -59,14 +53,14 @@ finish(void)
 	if (debugged == NULL) {
 		note_waits(replay->waits_ns);
 		replay->finish(replay);
-		leave(0);
+		in_child_exit(0);
 	}
 	printf("eddy: the node has ended, and %s\n",
 	    replay->difference == NULL ? "all messages so far were those of the run" : "has departed from the run");
 	fflush(stdout);
 	if (debugger != NULL)
 		debugger_close(debugger);
-	leave(0);
+	in_child_exit(0);
 }
 
 /* Returns whether the message is in the endless turn that has ended the run, behind the part that was watched. */
@@ -213,7 +207,7 @@ open_debugger(struct thread *t)
 		thread_answer(t, 1);
 	} else {
 		fprintf(stderr, "eddy debug: pdb has no port: leave out --port, and use the editor's terminal\n");
-		leave(EXIT_ARGUMENTS);
+		in_child_exit(EXIT_ARGUMENTS);
 	}
 }
 
@@ -276,5 +270,5 @@ source_replay_run(struct source_replay *r)
 #endif
 	r->obstacle = "this system does not let eddy trace programs";
 	r->finish(r);
-	leave(0);
+	in_child_exit(0);
 }

@@ -27,17 +27,14 @@ compare() {
 	shift
 
 	read -r ratio without with < <(for _ in 1 2 3 4 5; do measure "$@"; done | median)
-	row "$name, from $without s to $with s" "$ratio" times ${limit:+'<=' "$limit"}
+	row "$name, from $without s to $with s" "$ratio" times '<=' 1.25
 	commands+=("eddy sim $*")
 }
 
 broadcast=(-w broadcast --node-count 5 --time-limit 20 --rate 10 --nemesis partition)
 commands=()
 table 'against EDDY_SOURCE=off'
-# Reading eddy's own symbols takes a fixed time, which is more than a quarter of so short a report.
-limit=
 compare 'a node that is a part of eddy' "${broadcast[@]}" --node broken:broadcast-once
-limit=1.25
 compare 'a C file that is linked in' "${broadcast[@]}" --node tests/broken/broadcast-once.c
 compare 'a program in C' "${broadcast[@]}" --bin "$build/broken/broadcast-once"
 compare 'one in Python' "${broadcast[@]}" --latency 10 --seeds 1..50 --bin tests/vtime/broadcast.py -- --hasty

@@ -138,6 +138,14 @@ if has go; then
 	check 'its command repeats it' shows_both_accesses 255 'data race' sh -c "$(sed -n 's/^Replay  *//p' "$said")"
 	check 'it is skipped without a C compiler' says 0 'race detector: skipped' \
 		env CC=no-such-compiler CGO_ENABLED=0 "$eddy" glomers 1 1 --search 1 -- right
+
+	# The folder 3a does not compile, and 1 is right.
+	mkdir 3a && echo mistake >3a/main.go
+	check 'a challenge is no folder' says 1 '^Challenge 3a .*FAILED' "$eddy" glomers 3a ./1 --search 0 -- right
+	check 'nor is the value of a flag, or an argument of the program' says 0 '^Challenge 1 .*PASSED' \
+		"$eddy" glomers --jobs 1 1 --search 0 1 right 3a
+	check 'a path is no challenge' says 255 '3a/ does not compile' "$eddy" glomers 3a/
+	check 'nor is a word behind --stage' says 255 '3a does not compile' "$eddy" glomers --stage 1 3a
 fi
 
 # ---- Rust ---------------------------------------------------------------------

@@ -16,6 +16,7 @@ reports() {
 	cat "$scratch/report"
 	sed -E -f tests/without-source.sed "$scratch/report" | tr -s ' \n' '  ' >"$scratch/line"
 	rest=$(cat "$scratch/line")
+	tr -s ' \n' '  ' <"$scratch/report" >>"$scratch/line" # what it must lack must not be in its source either
 	for text; do
 		case $text in
 		!*) ! grep -q -F -e "${text#!}" "$scratch/line" ;;

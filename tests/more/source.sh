@@ -116,7 +116,7 @@ if has go; then
 	names_sender echo.go --races locks --bin ./optimised -- wrong
 	shows_waits echo.go goroutines ./optimised
 	shows_end echo.go echo.go 1 returns RETURNS 'gets as far as here'
-	shows_end echo.go echo.go 255 spins SPINS '(runs again and again|gets as far as here)' --turn-limit 3
+	shows_end echo.go echo.go 255 spins SPINS 'runs again and again' --turn-limit 3
 fi
 if has rustc; then
 	check 'Rust builds' rustc -g -o in-rust echo.rs

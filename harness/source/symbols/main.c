@@ -97,6 +97,7 @@ print_units(void)
 		    text_of(&unit, DW_AT_comp_dir), text_of(&unit, DW_AT_name));
 }
 
+/* With columns, each expression has an entry, and only the first of a line counts. Without, each is a statement. */
 static void
 print_lines(Dwarf_Off offset)
 {
@@ -113,13 +114,14 @@ print_lines(Dwarf_Off offset)
 		const char *path = dwarf_linesrc(line, NULL, NULL);
 		bool is_statement, is_end;
 		Dwarf_Addr address;
-		int number;
+		int number, column;
 
 		dwarf_linebeginstatement(line, &is_statement);
 		dwarf_lineendsequence(line, &is_end);
 		dwarf_lineaddr(line, &address);
 		dwarf_lineno(line, &number);
-		if (is_end)
+		dwarf_linecol(line, &column);
+		if (is_end || column == 0)
 			last_number = 0;
 		if (!is_statement || is_end || (path == last_path && number == last_number) || !covers(&unit, address))
 			continue;

@@ -89,7 +89,6 @@ extern const struct cpu {
 	size_t offsets[CPU_REGISTERS];        /* in struct user_regs_struct */
 	struct cpu_instruction call;          /* makes a system call */
 	struct cpu_instruction trap;          /* a breakpoint */
-	size_t trap_advance;                  /* how far behind its address a thread stops */
 	int clear_tid_argument;               /* of clone(2) */
 	uint64_t jump_reach;                  /* of cpu_jump(), in bytes */
 	const char *code, *code_end;          /* works at PAGES_VDSO (shim.h) */

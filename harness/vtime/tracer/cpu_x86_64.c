@@ -63,7 +63,6 @@ const struct cpu cpu = {
 	AT(r9)},
     .call = {0x050f, 2}, /* syscall */
     .trap = {0xcc, 1},   /* int3 */
-    .trap_advance = 1,
     .clear_tid_argument = 3,
     .jump_reach = INT32_MAX - JUMP_LENGTH,
     .code = vdso_code,
@@ -92,7 +91,7 @@ cpu_store(pid_t tid, const struct user_regs_struct *regs, long call)
 void
 cpu_rewind_trap(struct user_regs_struct *regs)
 {
-	regs->rip -= cpu.trap_advance;
+	regs->rip -= cpu.trap.length;
 	regs->eflags |= RESUME_FLAG;
 }
 
