@@ -91,7 +91,7 @@ nodes_o	  := $(call object,$(wildcard nodes/*.c) $(wildcard tests/broken/*.c))
 harness_o := $(call object,$(filter-out $(other_side) $(symbols_c),$(wildcard harness/*/*.c harness/*/*/*.c)) \
 		$(wildcard workloads/*/*.c)) $(BUILD)/gen/registry.o $(patsubst %,$(BUILD)/gen/page_%.o,css html js)
 harness_o += $(call object,$(labs:%=tests/labs/%/node.c)) $(BUILD)/gen/fork_server_py.o
-harness_o += $(patsubst %,$(BUILD)/gen/%.o,python_loader_py python_probe_py javascript_probe_js)
+harness_o += $(patsubst %,$(BUILD)/gen/%.o,python_loader_py python_probe_py javascript_probe_js play_html)
 
 # Without it eddy shows no source lines of compiled programs. It may be installed at any time.
 libdw	  := $(if $(portable),,$(shell pkg-config --cflags --libs libdw 2>/dev/null))
@@ -215,6 +215,15 @@ $(BUILD)/gen/page_%.c: harness/report/page/page.% harness/make/embed.sh
 page_scripts := tools data steps echoes states hearsay phases replacements folding chronicle overview layout diagram \
 	source inspector main
 $(BUILD)/gen/page_js.c: $(page_scripts:%=harness/report/page/%.js) harness/make/embed.sh
+	@$(embed)
+# The page of `eddy play` and of the playground. Each adds the scripts that connect it to its simulator.
+play_scripts := scenario film simulator search stage cards actions verdict player main
+play_page := harness/make/play_page.sh harness/play/page/play.html $(patsubst %,harness/report/page/%,shapes.css tools.js shapes.js) \
+	harness/play/page/play.css $(play_scripts:%=harness/play/page/%.js)
+$(BUILD)/gen/play.html: $(play_page) harness/play/page/server.js
+	$(mkdir)
+	@$^ >$@
+$(BUILD)/gen/play_html.c: $(BUILD)/gen/play.html harness/make/embed.sh
 	@$(embed)
 $(BUILD)/gen/fork_server_py.c: harness/vtime/fork_server.py harness/make/embed.sh
 	@$(embed)

@@ -29,6 +29,7 @@
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
 #include "harness/os/version.h"
+#include "harness/play/play_command.h"
 #include "harness/report/junit.h"
 #include "harness/report/screen.h"
 #include "harness/run/registry.h"
@@ -88,6 +89,8 @@ usage(FILE *out)
 	    "       eddy test  -w WORKLOAD --bin FILE [flags] [--] [arguments]      real processes, real time\n"
 	    "       eddy sim   -w WORKLOAD --node PROGRAM [flags] [--] [arguments]  linked-in nodes, virtual time\n"
 	    "       eddy sim   -w WORKLOAD --bin FILE [flags] [--] [arguments]      real processes, virtual time\n"
+	    "       eddy play  [--port N] FLAGS-OF-SIM | RUN | SCENARIO             a cluster to play with, in a "
+	    "browser\n"
 	    "       eddy build [-o FILE] NODE.c                                     compile a node in C\n"
 	    "       eddy check [-w WORKLOAD] [flags] HISTORY...                     judge histories\n"
 	    "       eddy why   [RUN] [VALUE]                                        why a stored run failed\n"
@@ -179,6 +182,8 @@ dispatch(int argc, char *argv[])
 		return run_command(COMMAND_SIM, argc - 1, argv + 1);
 	if (strcmp(command, "check") == 0)
 		return run_command(COMMAND_CHECK, argc - 1, argv + 1);
+	if (strcmp(command, "play") == 0)
+		return play_main(argc - 1, argv + 1);
 	if (strcmp(command, "build") == 0)
 		return build_main(argc - 1, argv + 1);
 	if (strcmp(command, "why") == 0)

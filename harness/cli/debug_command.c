@@ -56,9 +56,7 @@ take_arguments(struct request *r, char *const words[])
 		return REFUSE("--port takes a number from 1 to 65535, not '%s'", r->port);
 	if (r->target.at_sender && r->row == NULL)
 		return REFUSE("--sender needs a row");
-	if (r->run == NULL || access(arena_printf(&r->arena, "%s/latest", r->run), F_OK) == 0 ||
-	    access(arena_printf(&r->arena, "%s/" MINIMISE_STORE, r->run), F_OK) == 0)
-		r->run = minimise_latest(&r->arena, r->run != NULL ? r->run : r->store);
+	r->run = r->run != NULL ? stored_test_folder(&r->arena, r->run) : minimise_latest(&r->arena, r->store);
 	return 0;
 }
 

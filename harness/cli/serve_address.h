@@ -1,4 +1,4 @@
-/* Where `eddy serve` listens, and under which names it answers. */
+/* Where a server of pages listens, and under which names it answers. */
 #ifndef SERVE_ADDRESS_H
 #define SERVE_ADDRESS_H
 

@@ -8,11 +8,9 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -20,11 +18,9 @@
 #include "harness/options/command_flags.h"
 #include "harness/report/markup.h"
 #include "harness/report/store_index.h"
-#include "serve_address.h"
+#include "http.h"
 
-#define PORT        "8080"
-#define REQUEST_MAX 8192
-#define TIMEOUT_S   10
+#define PORT "8080"
 
 static const char usage[] = "usage: eddy serve [--store DIR] [-p N] [-b ADDRESS]\n"
 			    "Shows the stored runs in a browser, by default on this machine only.\n"
@@ -44,36 +40,7 @@ static const struct command_flag flags[] = {
     {0},
 };
 
-struct site {
-	char store[PATH_MAX];
-	struct serve_address address;
-};
-
-struct reply {
-	FILE *out;
-	bool has_body; /* the request was not HEAD */
-};
-
 /* ---- replies -------------------------------------------------------------------------- */
-
-/* Writes the head. Returns whether the body is to follow. */
-static bool
-begin_reply(const struct reply *reply, const char *status, const char *type)
-{
-	fprintf(reply->out,
-	    "HTTP/1.0 %s\r\nContent-Type: %s\r\nX-Content-Type-Options: nosniff\r\nCache-Control: no-cache\r\n"
-	    "Content-Security-Policy: default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; "
-	    "img-src 'self' data:\r\n\r\n",
-	    status, type);
-	return reply->has_body;
-}
-
-static void
-refuse(const struct reply *reply, const char *status, const char *advice)
-{
-	if (begin_reply(reply, status, "text/plain; charset=utf-8"))
-		fprintf(reply->out, "%s\n%s", status, advice);
-}
 
 static const char *
 type_of(const char *path)
@@ -89,32 +56,32 @@ type_of(const char *path)
 }
 
 static void
-send_file(const struct reply *reply, const char *path)
+send_file(const struct http_exchange *exchange, const char *path)
 {
 	char buffer[65536];
 	FILE *file = fopen(path, "re");
 	size_t length;
 
 	if (file == NULL) {
-		refuse(reply, "404 Not Found", "");
+		http_refuse(exchange, "404 Not Found", "");
 		return;
 	}
-	if (begin_reply(reply, "200 OK", type_of(path)))
+	if (http_begin(exchange, "200 OK", type_of(path)))
 		while ((length = fread(buffer, 1, sizeof(buffer), file)) > 0 &&
-		       fwrite(buffer, 1, length, reply->out) == length)
+		       fwrite(buffer, 1, length, exchange->out) == length)
 			continue;
 	fclose(file);
 }
 
 /* A folder without index.html: its files, as links. */
 static void
-send_listing(const struct reply *reply, const char *path)
+send_listing(const struct http_exchange *exchange, const char *path)
 {
 	struct dirent **entries;
-	FILE *out = reply->out;
+	FILE *out = exchange->out;
 	int count;
 
-	if (!begin_reply(reply, "200 OK", "text/html; charset=utf-8"))
+	if (!http_begin(exchange, "200 OK", "text/html; charset=utf-8"))
 		return;
 	count = scandir(path, &entries, NULL, alphasort);
 	fputs("<!DOCTYPE html><html lang=\"en\"><meta charset=\"utf-8\"><title>Files</title><ul>\n", out);
@@ -170,9 +137,9 @@ find_file(const char *store, const char *path, char found[PATH_MAX])
 
 /* Relative links in a folder's page need the slash at the end of its address. */
 static void
-answer_folder(const struct reply *reply, const char *store, const char *path, const char *folder)
+answer_folder(const struct http_exchange *exchange, const char *store, const char *path, const char *folder)
 {
-	FILE *out = reply->out;
+	FILE *out = exchange->out;
 	char page[PATH_MAX];
 	size_t length = strlen(path);
 
@@ -184,60 +151,27 @@ answer_folder(const struct reply *reply, const char *store, const char *path, co
 		fputs("/\r\n\r\n", out);
 	} else if (snprintf(page, sizeof(page), "%s/index.html", path) < (int)sizeof(page) &&
 		   find_file(store, page, page)) {
-		send_file(reply, page);
+		send_file(exchange, page);
 	} else {
-		send_listing(reply, folder);
+		send_listing(exchange, folder);
 	}
 }
 
 static void
-answer(FILE *out, const struct site *site, char *request)
+answer(void *arg, const struct http_exchange *exchange)
 {
-	const struct reply *reply = &(struct reply){out, strncmp(request, "HEAD ", 5) != 0};
-	const char *host = strcasestr(request, "\r\nHost:"), *store = site->store;
-	char *path = request + strcspn(request, "/"), found[PATH_MAX];
+	const char *store = arg;
+	char *path = exchange->path, found[PATH_MAX];
 	struct stat status;
 
-	if (strncmp(request, "GET /", 5) != 0 && strncmp(request, "HEAD /", 6) != 0) {
-		refuse(reply, "405 Method Not Allowed", "");
-		return;
-	}
-	if (host == NULL || !serve_address_answers(&site->address, host + strlen("\r\nHost:"))) {
-		refuse(reply, "403 Forbidden", "Ask for this machine as localhost, or by its address in numbers.\n");
-		return;
-	}
-	path[strcspn(path, " \r\n")] = '\0';
 	decode_path(path);
 	if (!find_file(store, path, found) || stat(found, &status) != 0 ||
 	    (!S_ISDIR(status.st_mode) && !S_ISREG(status.st_mode)))
-		refuse(reply, "404 Not Found", "");
+		http_refuse(exchange, "404 Not Found", "");
 	else if (S_ISDIR(status.st_mode))
-		answer_folder(reply, store, path, found);
+		answer_folder(exchange, store, path, found);
 	else
-		send_file(reply, found);
-}
-
-/* Reads up to the empty line that ends the request. */
-static void
-serve_client(int client, const struct site *site)
-{
-	const struct timeval timeout = {.tv_sec = TIMEOUT_S};
-	char request[REQUEST_MAX + 1];
-	size_t length = 0;
-	ssize_t got;
-	FILE *out = fdopen(client, "w");
-
-	setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
-	setsockopt(client, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout));
-	do {
-		got = read(client, request + length, REQUEST_MAX - length);
-		length += got > 0 ? (size_t)got : 0;
-		request[length] = '\0';
-	} while (got > 0 && length < REQUEST_MAX && strstr(request, "\r\n\r\n") == NULL);
-	if (out != NULL && strstr(request, "\r\n\r\n") != NULL)
-		answer(out, site, request);
-	if (out != NULL)
-		fclose(out);
+		send_file(exchange, found);
 }
 
 /* ---- the server ---------------------------------------------------------------------------- */
@@ -245,12 +179,12 @@ serve_client(int client, const struct site *site)
 static int
 serve(const char *directory, const char *host, int port)
 {
-	struct site site;
+	struct serve_address address;
 	struct buffer error = {0};
-	char *store = site.store;
+	char store[PATH_MAX];
 	int listener;
 
-	if (!serve_address_parse(&site.address, host, port)) {
+	if (!serve_address_parse(&address, host, port)) {
 		fprintf(stderr, "eddy serve: --host %s: expected localhost, or numbers like 127.0.0.1 or ::1\n", host);
 		return EXIT_ARGUMENTS;
 	}
@@ -259,7 +193,7 @@ serve(const char *directory, const char *host, int port)
 		    strerror(errno));
 		return EXIT_ARGUMENTS;
 	}
-	if ((listener = serve_address_listen(&site.address, &port)) == -1) {
+	if ((listener = serve_address_listen(&address, &port)) == -1) {
 		fprintf(stderr, "eddy serve: port %d: %s (%s)\n", port, strerror(errno),
 		    errno == EADDRNOTAVAIL || errno == EAFNOSUPPORT ? "--host must be an address of this machine"
 								    : "--port 0 takes a free one");
@@ -271,22 +205,9 @@ serve(const char *directory, const char *host, int port)
 	printf(
 	    strchr(host, ':') != NULL ? "%s is at http://[%s]:%d/" : "%s is at http://%s:%d/", directory, host, port);
 	printf(" until you press Ctrl-C\n");
-	if (!site.address.is_loopback)
+	if (!address.is_loopback)
 		printf("Anyone who can reach this machine can read it.\n");
-	fflush(stdout);
-	signal(SIGCHLD, SIG_IGN); /* children need not be waited for */
-	for (;;) {
-		int client = accept(listener, NULL, NULL);
-
-		/* Browsers open connections that they may never use: none must block another. */
-		if (client != -1 && fork() == 0) {
-			close(listener);
-			serve_client(client, &site);
-			_exit(0);
-		}
-		if (client != -1)
-			close(client);
-	}
+	http_serve(listener, &address, 0, answer, store);
 }
 
 int

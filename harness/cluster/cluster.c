@@ -521,6 +521,18 @@ cluster_resume(struct cluster *cluster, int node)
 }
 
 bool
+cluster_is_dead(const struct cluster *cluster, int node)
+{
+	return cluster->members[node].dead;
+}
+
+bool
+cluster_is_paused(const struct cluster *cluster, int node)
+{
+	return cluster->members[node].paused;
+}
+
+bool
 cluster_was_stopped(const struct cluster *cluster, int node)
 {
 	return cluster->members[node].stopped;

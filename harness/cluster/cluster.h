@@ -88,6 +88,9 @@ bool cluster_pause(struct cluster *, int node);
  * more, since the pause was to blame. Returns false if the node was not paused.
  */
 bool cluster_resume(struct cluster *, int node);
+/* Return whether the node is dead, or paused, now. */
+bool cluster_is_dead(const struct cluster *, int node);
+bool cluster_is_paused(const struct cluster *, int node);
 /* Returns whether a fault has ever killed or paused the node, or failed its disk. */
 bool cluster_was_stopped(const struct cluster *, int node);
 

@@ -240,6 +240,7 @@ take_records(struct inproc *inproc)
 static void
 tell_state(struct inproc *inproc)
 {
+	const struct server_events *events = &inproc->server.events;
 	struct buffer text = {0};
 	json_t *state;
 
@@ -248,7 +249,8 @@ tell_state(struct inproc *inproc)
 		server_mark(&inproc->server, MARK_GAP);
 		return;
 	}
-	if (inproc->server.events.state == NULL || (state = node_describe(inproc->node)) == NULL)
+	if (events->state == NULL || (events->skips_states != NULL && *events->skips_states) ||
+	    (state = node_describe(inproc->node)) == NULL)
 		return;
 	encode_value(&text, state);
 	json_decref(state);
@@ -256,9 +258,16 @@ tell_state(struct inproc *inproc)
 	if (inproc->state == NULL || strcmp(buffer_string(&text), inproc->state) != 0) {
 		free(inproc->state);
 		inproc->state = memory_copy(text.bytes, text.length);
-		inproc->server.events.state(inproc->server.events.arg, &inproc->server, text.bytes, text.length);
+		events->state(events->arg, &inproc->server, text.bytes, text.length);
 	}
 	buffer_free(&text);
+}
+
+void
+server_describe(struct server *server)
+{
+	assert(server_node(server) != NULL);
+	tell_state((struct inproc *)server);
 }
 
 /* ---- turns --------------------------------------------------------------- */

@@ -106,6 +106,8 @@ struct server_events {
 	void *disk_arg;
 	/* The node has said what its state is, in any of the ways of docs/claims.md. May be NULL. */
 	void (*state)(void *arg, struct server *, const char *json, size_t length);
+	/* While this is true, a linked node is not asked for its state. May be NULL. */
+	const bool *skips_states;
 	/* One of these has happened to the node. Must not stop the server. May be NULL. */
 	void (*mark)(void *arg, struct server *, enum server_mark);
 	/* The node has printed a line on stderr that is for people. Must not stop the server. May be NULL. */
@@ -182,6 +184,8 @@ void server_pause(struct server *);
 void server_resume(struct server *);
 /* Linked programs only: the node itself, to look into its state. Reviving the server replaces it. */
 struct node *server_node(const struct server *);
+/* Linked programs only: asks the node for its state between two turns, and passes that to events.state(). */
+void server_describe(struct server *);
 /* Simulated nodes only: see node_clocks_disturb(). */
 void server_disturb_clocks(struct server *, int64_t jump_ms, int64_t drift_ppm);
 /* Notes an event that is no message in the digest of the network's state: see endpoint_note(). */

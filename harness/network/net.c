@@ -58,6 +58,20 @@ count(struct net_stats *stats, enum happening what, bool between_servers, size_t
 	}
 }
 
+void
+packet_show(const struct endpoint *dest, const struct packet *packet, enum net_fate fate, const char *why)
+{
+	const struct net *net = dest->net;
+
+	if (net->onlooker.follow != NULL) {
+		const struct envelope envelope = packet_envelope(packet, dest);
+
+		net->onlooker.follow(net->onlooker.arg, &envelope,
+		    (struct net_happening){
+			.fate = fate, .now = loop_now(net->loop), .due = packet->deadline, .why = why});
+	}
+}
+
 static void
 tell(struct net *net, int64_t now, enum happening what, const struct packet *packet, const struct endpoint *dest,
     const char *why)
@@ -82,12 +96,17 @@ tell(struct net *net, int64_t now, enum happening what, const struct packet *pac
 		net->onlooker.see(net->onlooker.arg, SIGHT_SENT, envelope.src, now, &envelope);
 	else if (net->onlooker.see != NULL && what == HAPPENS_RECEIVE && dest->is_node && !dest->dead)
 		net->onlooker.see(net->onlooker.arg, SIGHT_RECEIVED, envelope.dest, now, &envelope);
-	if (what == HAPPENS_SEND)
+	if (what == HAPPENS_SEND) {
 		message_log_sent(&net->message_log, now, &envelope);
-	else if (what == HAPPENS_RECEIVE && !dest->dead)
+		packet_show(dest, packet, FATE_SENT, NULL);
+	} else if (what == HAPPENS_RECEIVE && !dest->dead) {
 		message_log_received(&net->message_log, now, &envelope);
-	else
-		message_log_dropped(&net->message_log, now, &envelope, why != NULL ? why : "killed");
+		packet_show(dest, packet, FATE_RECEIVED, NULL);
+	} else {
+		why = why != NULL ? why : "killed";
+		message_log_dropped(&net->message_log, now, &envelope, why);
+		packet_show(dest, packet, FATE_DROPPED, why);
+	}
 }
 
 void

@@ -179,6 +179,8 @@ void net_order_links(struct net *);
  * its senders.
  */
 void net_drop(struct net *, const char *src, const char *dest, int permille);
+/* Returns whether `dest` drops any of them. */
+bool net_is_cut(struct net *, const char *src, const char *dest);
 /* Ends all partitions. Loss, duplicates and delays stay. */
 void net_heal(struct net *);
 
@@ -263,8 +265,16 @@ void net_watch(struct net *, const struct net_watcher *);
  */
 enum net_sight { SIGHT_SENT, SIGHT_RECEIVED, SIGHT_WOKEN, SIGHT_DONE };
 typedef void net_onlooker_fn(void *arg, enum net_sight, const char *node, int64_t now, const struct envelope *);
+/* All that can happen to a message. A copy has the id of its original, and fates of its own. */
+enum net_fate { FATE_SENT, FATE_RECEIVED, FATE_DROPPED, FATE_COPIED, FATE_HELD, FATE_RELEASED };
+struct net_happening {
+	enum net_fate fate;
+	int64_t now, due; /* `due`: when the message would arrive if nothing were in its way */
+	const char *why;  /* it is dropped, as in the log of messages: a constant; otherwise NULL */
+};
 struct net_onlooker {
-	net_onlooker_fn *see; /* NULL: nobody looks on */
+	net_onlooker_fn *see;                                                     /* NULL: nobody looks on */
+	void (*follow)(void *arg, const struct envelope *, struct net_happening); /* each message; may be NULL */
 	void *arg;
 };
 void net_look_on(struct net *, struct net_onlooker);

@@ -17,12 +17,23 @@ happens(struct net *net, enum chance chance, int permille)
 	return permille >= 1000 || (permille > 0 && random_below(&net->chances[chance], 1000) < (uint64_t)permille);
 }
 
+static bool
+is_cut(const struct endpoint *dest, const struct endpoint *src)
+{
+	return src->number / WORD_BITS < dest->drop_words &&
+	       (dest->drops[src->number / WORD_BITS] >> src->number % WORD_BITS & 1) != 0;
+}
+
+bool
+net_is_cut(struct net *net, const char *src, const char *dest)
+{
+	return is_cut(net_endpoint(net, dest), net_endpoint(net, src));
+}
+
 bool
 net_drops(struct endpoint *dest, const struct endpoint *src)
 {
-	return src->number / WORD_BITS < dest->drop_words &&
-	       (dest->drops[src->number / WORD_BITS] >> src->number % WORD_BITS & 1) != 0 &&
-	       happens(dest->net, CHANCE_FLAKY, dest->drop_permille);
+	return is_cut(dest, src) && happens(dest->net, CHANCE_FLAKY, dest->drop_permille);
 }
 
 void
@@ -157,6 +168,7 @@ packet_duplicate(struct endpoint *dest, const struct packet *packet)
 	dest->bytes += size;
 	net->bytes += size;
 	net->stats.duplicated++;
+	packet_show(dest, packet, FATE_COPIED, NULL);
 	return packet_copy(&net->pool, packet);
 }
 

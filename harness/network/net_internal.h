@@ -166,6 +166,8 @@ struct packet *packet_make(
 bool packet_fits(const struct endpoint *dest, size_t size);
 /* Sends a message with a cargo, like net_send(). Returns false if the receiver is gone or has no room for it. */
 bool net_send_cargo(struct endpoint *src, struct endpoint *dest, const struct buffer *body, const struct buffer *cargo);
+/* Tells the onlooker what has happened to a message. */
+void packet_show(const struct endpoint *dest, const struct packet *, enum net_fate, const char *why);
 /* Counts and logs a message as sent. */
 void packet_sent(struct endpoint *dest, const struct packet *, int64_t now);
 struct envelope packet_envelope(const struct packet *, const struct endpoint *dest);

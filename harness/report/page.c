@@ -150,9 +150,20 @@ write_first_screen(const struct recording *r, const struct page_extent *extent, 
 		write_transcript(r->screen, out);
 		write_lines(out, r->screen, SCREEN_SOURCE, "<pre id=\"deciding\" class=\"code\">", "</pre>\n");
 		write_lines(out, r->screen, SCREEN_DEBUG, "<p id=\"debug\">Debug: <code>", "</code></p>\n");
+	} else if (r->lacks_files) {
+		write_transcript(r->screen, out);
 	}
 	write_extent(r, extent, out);
 	fprintf(out, "</div>\n%s</main>\n", page_html);
+}
+
+static void
+write_files(FILE *out)
+{
+	fputs("<section><h2>Files</h2>\n<p>", out);
+	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+		fprintf(out, "<a href=\"%s\">%s</a>\n", files[i], files[i]);
+	fputs("</p></section>\n", out);
 }
 
 void
@@ -175,10 +186,10 @@ page_write(const struct scene *scene, FILE *out)
 	chart_latencies(r->history, PICTURE_SVG, out);
 	chart_quantiles(r->history, PICTURE_SVG, out);
 	chart_rate(r->history, PICTURE_SVG, out);
-	fputs("</section>\n<section><h2>Files</h2>\n<p>", out);
-	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
-		fprintf(out, "<a href=\"%s\">%s</a>\n", files[i], files[i]);
-	fputs("</p></section>\n<script type=\"application/json\" id=\"run\">", out);
+	fputs("</section>\n", out);
+	if (!r->lacks_files)
+		write_files(out);
+	fputs("<script type=\"application/json\" id=\"run\">", out);
 	markup_json(out, &json);
 	fprintf(out, "</script>\n<script>\n%s</script>\n</body></html>\n", page_js);
 	buffer_free(&json);

@@ -21,7 +21,8 @@ struct recording {
 	const struct value *source; /* of source_observe(); NULL: there is none */
 	const struct trace *trace;  /* the first messages, if `sent` is more */
 	uint64_t sent;
-	bool simulated; /* times are virtual */
+	bool simulated;   /* times are virtual */
+	bool lacks_files; /* it is not stored, so its page stands alone */
 	const struct remarks *remarks;
 	const struct claims *claims;
 	const struct explanation *explanation; /* NULL: the run has not failed */

@@ -26,6 +26,11 @@ void report_own_verdict(
     const struct run *, const struct test_options *, const struct trace *, const struct finding *, struct screen *);
 /* Adds the failed operations of a run that counts as valid. It writes no pages. */
 void report_explain_unsuccessful(const struct run *, const struct test_options *, struct screen *);
+/*
+ * Writes report.html for a run that is not stored, but whose test has `messages` and `keeps_remarks`. `verdict` is the
+ * sentence for a run without a failure; with NULL the page explains the failure.
+ */
+void report_page(const struct run *, const struct test_options *, const char *verdict, FILE *);
 /* Calls explanation_finish() as the test asks for. */
 void report_finish(struct explanation *, const struct test_options *);
 

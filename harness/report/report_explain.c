@@ -13,6 +13,7 @@
 #include "harness/shell/shell_words.h"
 #include "harness/source/source.h"
 #include "output_file.h"
+#include "page.h"
 #include "pages.h"
 #include "report.h"
 #include "scene.h"
@@ -244,6 +245,7 @@ recording_of(const struct run *run, const struct test_options *options, const st
 	    .trace = trace,
 	    .sent = run->net.all.sent,
 	    .simulated = server_is_simulated(&options->cluster.node),
+	    .lacks_files = run->store_path.length == 0,
 	    .remarks = &run->remarks,
 	    .claims = &run->claims,
 	};
@@ -278,6 +280,8 @@ fill_screen(struct screen *screen, struct explanation *e, const struct run *run,
 	char *failure = arena_alloc(&e->arena, FAILURE_MAX);
 	struct buffer command = {0};
 
+	if (failed && e->finding.title == NULL)
+		e->finding.title = report_verdict(&e->arena, run);
 	report_finish(e, options);
 	screen_add_all(screen, run->footer);
 	failure_of_run(failure, run);
@@ -349,8 +353,6 @@ report_explain(const struct run *run, const struct test_options *options, struct
 	if (has_rows) {
 		explanation_begin(&e, &run->history, &trace);
 		find_failure(&e, run, stored ? run : &again, options);
-		if (failed && e.finding.title == NULL)
-			e.finding.title = report_verdict(&e.arena, run);
 		/* The rows of the cause are those of another run if the program does not repeat itself. */
 		e.cause =
 		    run->cause != NULL && run->cause->hash == run->hash && trace.message_count > 0 ? run->cause : NULL;
@@ -367,4 +369,33 @@ report_explain(const struct run *run, const struct test_options *options, struct
 	explanation_free(&e);
 	trace_free(&trace);
 	run_free(&again);
+}
+
+void
+report_page(const struct run *run, const struct test_options *options, const char *verdict, FILE *out)
+{
+	const bool failed = verdict == NULL;
+	struct trace trace = {0};
+	struct buffer error = {0};
+	struct screen lines = {0};
+	struct explanation e;
+	struct recording recording;
+	struct scene scene;
+
+	rewind(options->messages);
+	trace_read(&trace, options->messages, &error);
+	explanation_begin(&e, &run->history, &trace);
+	if (failed)
+		find_failure(&e, run, run, options);
+	fill_screen(&lines, &e, run, options, failed);
+	recording = recording_of(run, options, &trace, failed ? report_verdict(&e.arena, run) : verdict);
+	recording.explanation = failed ? &e : NULL;
+	recording.screen = &lines;
+	scene_make(&scene, &recording);
+	page_write(&scene, out);
+	scene_free(&scene);
+	screen_free(&lines);
+	explanation_free(&e);
+	buffer_free(&error);
+	trace_free(&trace);
 }

@@ -84,7 +84,7 @@ void generator_heal(struct generator *, unsigned lasting);
 /* ---- generator_op.c ------------------------------------------------------------------ */
 
 int64_t generator_elapsed(const struct generator *); /* nanoseconds since the start */
-/* Traces the new entries of the history, if tracing is on. */
+/* Traces the new entries of the history, if tracing is on, and tells the spectator of them. */
 void generator_trace(struct generator *);
 void generator_prepare(struct generator *, struct worker *); /* opens its client if it needs a new one */
 void generator_invoke(struct generator *, struct worker *, const struct op_template *, bool final);

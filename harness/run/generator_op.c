@@ -2,6 +2,7 @@
 #include <assert.h>
 
 #include "generator_internal.h"
+#include "spectator.h"
 
 /* ---- one operation ------------------------------------------------------------------ */
 
@@ -28,6 +29,8 @@ generator_trace(struct generator *g)
 			loop_trace(g->loop, "fault   %s %s", op->f, buffer_string(&text));
 	}
 	buffer_free(&text);
+	if (g->options->spectator != NULL)
+		g->options->spectator->recorded(g->options->spectator->arg);
 }
 
 static void

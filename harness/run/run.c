@@ -28,6 +28,7 @@
 #include "memory.h"
 #include "nemesis.h"
 #include "progress.h"
+#include "spectator.h"
 #include "state_log.h"
 #include "store.h"
 #include "storm_probe.h"
@@ -58,7 +59,7 @@ struct test {
 	const char *full_disk; /* see find_full_disk(); it is looked for before the files of the nodes are removed */
 	bool ended;            /* early: by a crash, a broken claim, a storm, a budget or a signal */
 	bool probing;          /* the history is complete, and storm_probe() is at work */
-	bool abandoned;        /* the scheduler has abandoned the run: there is no verdict */
+	bool abandoned;        /* by the scheduler or the spectator: there is no verdict */
 };
 
 /* ---- failures ------------------------------------------------------------------- */
@@ -264,8 +265,12 @@ now_at(const struct test *test, const struct server *server)
 static void
 keep_remark(struct test *test, enum remark_kind kind, const struct server *server, const char *text, size_t length)
 {
-	if (test->store != NULL || (test->options->messages != NULL && kind == REMARK_PRINT))
+	const struct test_options *o = test->options;
+
+	if (test->store != NULL || o->keeps_remarks || (o->messages != NULL && kind == REMARK_PRINT))
 		remarks_add(&test->run->remarks, kind, now_at(test, server), text, length);
+	if (o->spectator != NULL)
+		o->spectator->remark(o->spectator->arg, kind, now_at(test, server), text, length);
 }
 
 /* A liar believes what it has sent, which is not what the others got. */
@@ -460,6 +465,13 @@ on_done(void *arg)
 	loop_stop(((struct test *)arg)->loop);
 }
 
+static struct world
+world_of(struct test *test)
+{
+	return (struct world){
+	    test->loop, test->net, test->cluster, test->generator, &test->run->history, test->options, &test->ended};
+}
+
 static void
 on_ready(void *arg)
 {
@@ -483,6 +495,11 @@ on_ready(void *arg)
 	jepsen_log_operations_begin(test->log, generator_progress(test->generator));
 	if (!loop_is_virtual(test->loop))
 		test->placement = placement_begin(test->loop);
+	if (test->options->spectator != NULL) {
+		const struct world world = world_of(test);
+
+		test->options->spectator->ready(test->options->spectator->arg, &world);
+	}
 	if (test->options->scheduler != NULL) {
 		generator_hold(test->generator);
 		loop_stop(test->loop);
@@ -496,8 +513,7 @@ on_ready(void *arg)
 static void
 run_scheduled(struct test *test)
 {
-	const struct world world = {
-	    test->loop, test->net, test->cluster, test->generator, &test->run->history, test->options, &test->ended};
+	const struct world world = world_of(test);
 	const struct controlled_scheduler *scheduler = test->options->scheduler;
 
 	if (scheduler == NULL || test->ended || test->generator == NULL)
@@ -544,6 +560,8 @@ run_loop(struct test *test)
 	watchdog_begin(
 	    test->loop, WATCHDOG_S * 1000, &(struct watchdog_advice){buffer_string(&again), buffer_string(&sanitized)});
 	loop_run(test->loop);
+	if (test->options->spectator != NULL && test->options->spectator->has_left)
+		test->ended = test->abandoned = true;
 	run_scheduled(test);
 	watchdog_end();
 	buffer_free(&again);
@@ -647,6 +665,7 @@ static void
 run_phases(struct test *test)
 {
 	const struct test_options *o = test->options;
+	const bool takes_remarks = test->store != NULL || o->keeps_remarks || o->spectator != NULL;
 	struct cluster_setup setup = {0};
 	const struct cluster_events events = {
 	    .ready = on_ready,
@@ -658,9 +677,10 @@ run_phases(struct test *test)
 		.died = on_died,
 		.arg = test,
 		.late = run_may_stall(o) && !o->as_maelstrom ? on_late : NULL,
-		.state = test->store != NULL ? on_state : NULL,
+		.state = takes_remarks ? on_state : NULL,
+		.skips_states = o->spectator != NULL ? &o->spectator->looks_away : NULL,
 		.mark = test->store != NULL ? on_mark : NULL,
-		.print = test->store != NULL ? on_print : NULL,
+		.print = takes_remarks ? on_print : NULL,
 		.claim = on_claim,
 		.leak = on_leak,
 		.tolerates_races = o->as_maelstrom},

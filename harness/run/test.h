@@ -19,6 +19,7 @@
 #include "nemesis.h"
 
 struct controlled_scheduler;
+struct spectator;
 struct workload;
 
 /* The neighbours that broadcast's topology message gives to each node. */
@@ -59,7 +60,9 @@ struct test_options {
 	bool store_is_optional; /* if it cannot be written, only this run crashes, and eddy goes on (trouble.h) */
 	FILE *messages;         /* gets the messages of a run that is not stored (message_log.h); NULL: nobody does */
 	FILE *journal;          /* the same for its history */
+	bool keeps_remarks;     /* it has all its remarks in the end, as a stored one has (remarks.h) */
 	struct net_onlooker onlooker;
+	struct spectator *spectator; /* NULL: there is none */
 
 	/* Chooses each next event of a simulation in place of the generator and the clock; NULL: they decide. */
 	const struct controlled_scheduler *scheduler;

@@ -86,7 +86,10 @@ const char *scenario_text(struct arena *, const struct scenario *);
 bool scenario_save(const char *path, const struct scenario *, const char *comment, struct buffer *error);
 /* Appends only the first lines of a scenario, `format` and `run`. */
 void scenario_write_run(struct buffer *, const struct options *);
-/* Appends a `choice` line. */
+/* These append one line. */
+void scenario_write_op(struct buffer *, const struct listed_op *);
+void scenario_write_fault(struct buffer *, const struct fault_event *, const char *const *nodes);
+void scenario_write_end(struct buffer *, int64_t ns);
 void scenario_write_choice(struct buffer *, const struct choice *);
 
 /* Returns a recorder that writes each event of a run as a line at once, so that the lines survive a crash. */

@@ -14,8 +14,8 @@ put_time(struct buffer *text, int64_t ns)
 	buffer_printf(text, " %" PRId64 ".%09" PRId64, ns / S_NS, ns % S_NS);
 }
 
-static void
-put_op(struct buffer *text, const struct listed_op *op)
+void
+scenario_write_op(struct buffer *text, const struct listed_op *op)
 {
 	buffer_append_string(text, op->final_phase ? "final" : "op");
 	put_time(text, op->time);
@@ -55,8 +55,8 @@ targets_value(struct arena *arena, const struct fault_event *event, const char *
 	return map;
 }
 
-static void
-put_fault(struct buffer *text, const struct fault_event *event, const char *const *nodes)
+void
+scenario_write_fault(struct buffer *text, const struct fault_event *event, const char *const *nodes)
 {
 	struct arena arena = {0};
 
@@ -73,8 +73,8 @@ put_fault(struct buffer *text, const struct fault_event *event, const char *cons
 	arena_free(&arena);
 }
 
-static void
-put_end(struct buffer *text, int64_t ns)
+void
+scenario_write_end(struct buffer *text, int64_t ns)
 {
 	buffer_append_string(text, "end");
 	put_time(text, ns);
@@ -96,7 +96,7 @@ note_op(void *file, const struct listed_op *op)
 {
 	struct buffer text = {0};
 
-	put_op(&text, op);
+	scenario_write_op(&text, op);
 	flush(file, &text);
 }
 
@@ -105,7 +105,7 @@ note_fault(void *file, const struct fault_event *event, const char *const *nodes
 {
 	struct buffer text = {0};
 
-	put_fault(&text, event, nodes);
+	scenario_write_fault(&text, event, nodes);
 	flush(file, &text);
 }
 
@@ -114,7 +114,7 @@ note_end(void *file, int64_t ns)
 {
 	struct buffer text = {0};
 
-	put_end(&text, ns);
+	scenario_write_end(&text, ns);
 	flush(file, &text);
 }
 
@@ -159,13 +159,13 @@ scenario_write(struct buffer *text, const struct scenario *scenario)
 
 	scenario_write_run(text, &scenario->options);
 	if (operations->end >= 0)
-		put_end(text, operations->end);
+		scenario_write_end(text, operations->end);
 	for (size_t i = 0; i < operations->count; i++)
-		put_op(text, &operations->ops[i]);
+		scenario_write_op(text, &operations->ops[i]);
 	if (operations->continues)
 		buffer_append_string(text, "conclude\n");
 	for (size_t i = 0; i < scenario->faults.count; i++)
-		put_fault(text, &scenario->faults.events[i], scenario->options.test.cluster.nodes);
+		scenario_write_fault(text, &scenario->faults.events[i], scenario->options.test.cluster.nodes);
 	for (size_t i = 0; i < scenario->choices.count; i++)
 		scenario_write_choice(text, &scenario->choices.items[i]);
 }

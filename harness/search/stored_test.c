@@ -6,6 +6,16 @@
 
 #include "harness/explain/finding.h"
 #include "harness/shell/shell_words.h"
+#include "minimise.h"
+
+const char *
+stored_test_folder(struct arena *arena, const char *folder)
+{
+	const bool is_store = access(arena_printf(arena, "%s/latest", folder), F_OK) == 0 ||
+			      access(arena_printf(arena, "%s/" MINIMISE_STORE, folder), F_OK) == 0;
+
+	return is_store ? minimise_latest(arena, folder) : folder;
+}
 
 /* The first two words are "eddy sim". */
 static bool

@@ -4,6 +4,9 @@
 
 #include "scenario.h"
 
+/* Returns the latest run if the folder is a store, and otherwise the folder itself. */
+const char *stored_test_folder(struct arena *, const char *folder);
+
 /*
  * Fills a zeroed scenario from a run's `replay` (harness/report/stored_run.h), and changes to the directory in which
  * that run was started. For a run from a seed the scenario has only options. Returns false, with one line in `error`,

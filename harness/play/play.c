@@ -1,0 +1,157 @@
+/* Reads a request, and passes it to its command. */
+#include "play.h"
+
+#include "harness/run/workload.h"
+#include "harness/shell/shell_words.h"
+#include "harness/value/decimal.h"
+#include "play_internal.h"
+
+bool
+play_lacks_disks(const struct test_options *test)
+{
+	const struct node_options *node = &test->cluster.node;
+
+	for (char *const *arg = node->args; arg != NULL && *arg != NULL; arg++)
+		if (strncmp(*arg, "--data-dir", strlen("--data-dir")) == 0)
+			return false;
+	return node->program != NULL;
+}
+
+const char *
+play_refusal(struct arena *arena, const struct test_options *test)
+{
+	if (test->cluster.node_count > PLAY_NODES_MAX)
+		return arena_printf(arena, "the page has room for %d nodes, not %d: lower --node-count", PLAY_NODES_MAX,
+		    test->cluster.node_count);
+	return workload_refusal(arena, test);
+}
+
+static void
+describe_cluster(struct play_request *r)
+{
+	const struct test_options *test = r->test;
+	const struct program *linked = test->cluster.node.program;
+	struct answer_writer *a = r->answer;
+	struct value *nodes = value_collection(&a->arena, VALUE_VECTOR);
+
+	for (int i = 0; i < test->cluster.node_count; i++)
+		value_push(&a->arena, nodes, value_string(&a->arena, test->cluster.nodes[i]));
+	answer_begin(a, "cluster");
+	answer_text(a, "workload", test->workload->name);
+	answer_text(a, "program", test->program_name);
+	answer_text(a, "summary", linked != NULL ? linked->summary : NULL);
+	answer_value(a, "nodes", nodes);
+	answer_number(a, "workers", test->concurrency);
+	answer_number(a, "latency", test->latency.mean_ms * MS_NS);
+	answer_value(a, "lacksDisks", value_bool(play_lacks_disks(test)));
+	answer_value(a, "hasChoices", value_bool(test->scheduler != NULL));
+	answer_end(a);
+}
+
+/* ---- requests ------------------------------------------------------------ */
+
+static const struct {
+	const char *name;
+	int number_count;
+	play_fn *run;
+} commands[] = {
+    {"open", 0, describe_cluster},
+    {"record", 0, play_record},
+    {"view", 2, play_view},
+    {"offer", 0, play_offer},
+    {"draw", 2, play_draw},
+    {"judge", 0, play_judge},
+    {"explain", 0, play_explain},
+    {"report", 0, play_report},
+};
+
+/* Returns NULL if the line is no command. */
+static play_fn *
+read_command(struct play_request *r, const char *line, size_t length)
+{
+	char *words[1 + PLAY_NUMBERS_MAX + 1];
+	const int count = shell_words_split(&r->scenario.arena, line, length, words, 1 + PLAY_NUMBERS_MAX);
+
+	for (int i = 1; i < count; i++)
+		if (!decimal_integer(words[i], 0, SECONDS_MAX * S_NS, &r->numbers[i - 1]))
+			return NULL;
+	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++)
+		if (count == 1 + commands[i].number_count && strcmp(words[0], commands[i].name) == 0)
+			return commands[i].run;
+	return NULL;
+}
+
+static bool
+is_event(const char *line)
+{
+	static const char *const words[] = {"op", "final", "fault", "end", "conclude"};
+	const size_t length = strcspn(line, " \t\n");
+
+	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
+		if (length == strlen(words[i]) && strncmp(line, words[i], length) == 0)
+			return true;
+	return *line == '\n' || *line == '\0';
+}
+
+/* A node that a click has stopped answers late, which only --nemesis excuses. */
+static void
+declare_stalls(struct scenario *scenario)
+{
+	for (size_t i = 0; i < scenario->faults.count; i++)
+		scenario->options.test.nemesis.faults |=
+		    FAULT_BIT(scenario->faults.events[i].kind) & (FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_PAUSE));
+}
+
+static void
+silence(struct test_options *test)
+{
+	test->quiet = true;
+	test->trace = test->transcript = test->log_net_send = test->log_net_recv = test->cluster.node.log_stderr =
+	    false;
+	test->store = NULL;
+	test->repeat = NULL;
+}
+
+/* Each of the events follows a newline. Returns why they or the head cannot be taken, or NULL. */
+static const char *
+read_scenario(struct play_request *r, const char *head, const char *events, struct buffer *error)
+{
+	struct arena *arena = &r->scenario.arena;
+	const char *text;
+
+	if (strlen(events) > PLAY_REQUEST_MAX)
+		return arena_printf(arena, "the scenario has more than %zu bytes: shorten the run", PLAY_REQUEST_MAX);
+	for (const char *at = events; *at != '\0'; at = strchrnul(at + 1, '\n'))
+		if (!is_event(at + 1))
+			return "a request may have only events: op, final, fault, end and conclude";
+	text = arena_printf(arena, "%s%s", head, events);
+	if (!scenario_parse(&r->scenario, text, strlen(text), NULL, error))
+		return buffer_string(error);
+	if (r->scenario.options.explore.wanted)
+		return "--explore makes many runs: play the scenario that it writes";
+	r->test = &r->scenario.options.test;
+	r->named_faults = r->test->nemesis.faults;
+	declare_stalls(&r->scenario);
+	silence(r->test);
+	return play_refusal(arena, r->test);
+}
+
+void
+play_answer(const char *head, const char *request, FILE *out)
+{
+	struct answer_writer answer = {.out = out};
+	struct play_request r = {.answer = &answer};
+	struct buffer error = {0};
+	const size_t length = strcspn(request, "\n");
+	play_fn *command = read_command(&r, request, length);
+	const char *why =
+	    command != NULL ? read_scenario(&r, head, request + length, &error) : "there is no such command";
+
+	if (why == NULL)
+		command(&r);
+	else
+		answer_say(&answer, "error", why);
+	scenario_free(&r.scenario);
+	buffer_free(&error);
+	answer_free(&answer);
+}

@@ -1,0 +1,204 @@
+/* Makes a scenario of the command line, a file or a stored run. */
+#include "play_command.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "harness/compile/node_source.h"
+#include "harness/exit.h"
+#include "harness/os/os.h"
+#include "harness/report/stored_run.h"
+#include "harness/search/stored_test.h"
+#include "harness/search/swarm.h"
+#include "harness/value/decimal.h"
+#include "play.h"
+#include "play_server.h"
+
+static const char usage[] =
+    "usage: eddy play [--port N] -w WORKLOAD --node PROGRAM|--bin FILE [flags of eddy sim]\n"
+    "       eddy play [--port N] SCENARIO [flags of eddy sim]\n"
+    "       eddy play [--port N] RUN\n"
+    "Serves a page on which you watch a simulated cluster, send it requests, and inject faults.\n"
+    "  SCENARIO   a file as `eddy sim --replay` takes it; the flags override those in it\n"
+    "  RUN        the folder of a stored simulation, or a store for its latest one\n"
+    "  --port N   the port on 127.0.0.1 (default 8080; 0: any free one)\n"
+    "Example:\n"
+    "  eddy play -w lin-kv --node lin-kv-plain --concurrency 2n --latency 50 --rate 1 -- --data-dir disk\n";
+
+struct arguments {
+	struct arena arena;
+	const char *port;
+	char **words; /* all but --port, NULL-terminated */
+	int count;
+};
+
+static void
+take_port(struct arguments *a, int argc, char *argv[])
+{
+	bool are_flags = true;
+
+	a->words = arena_zero(&a->arena, (size_t)argc * sizeof(*a->words));
+	for (int i = 1; i < argc; i++) {
+		are_flags = are_flags && strcmp(argv[i], "--") != 0;
+		if (are_flags && strcmp(argv[i], "--port") == 0)
+			a->port = ++i < argc ? argv[i] : "";
+		else if (are_flags && strncmp(argv[i], "--port=", strlen("--port=")) == 0)
+			a->port = argv[i] + strlen("--port=");
+		else
+			a->words[a->count++] = argv[i];
+	}
+}
+
+static bool
+refuse(struct buffer *error, const char *why)
+{
+	buffer_append_string(error, why);
+	return false;
+}
+
+/* Reading a run changes to its directory, and the simulator for a C file does this command again from there. */
+static void
+make_absolute(struct arena *arena, const char *word)
+{
+	char **words, path[PATH_MAX];
+	size_t count = 0;
+
+	if (realpath(word, path) == NULL)
+		return;
+	while (os_arguments[count] != NULL)
+		count++;
+	words = arena_zero(arena, (count + 1) * sizeof(*words));
+	for (size_t i = 0; i < count; i++)
+		words[i] = os_arguments[i] == word ? arena_copy(arena, path, strlen(path)) : os_arguments[i];
+	os_arguments = words;
+}
+
+static bool
+read_run(struct scenario *scenario, struct arguments *a, struct buffer *error)
+{
+	struct stored_run run = {0};
+	bool is_read;
+
+	if (a->count > 1)
+		return refuse(error, "a stored run takes no flags but --port");
+	make_absolute(&a->arena, a->words[0]);
+	is_read = stored_run_read(&run, stored_test_folder(&a->arena, a->words[0]), NULL, error) &&
+		  stored_test_read(scenario, run.replay, error);
+	stored_run_free(&run);
+	return is_read;
+}
+
+static bool
+read_flags(struct scenario *scenario, struct arguments *a, struct buffer *error)
+{
+	struct options given;
+	bool is_read;
+
+	if (options_parse(&scenario->options, COMMAND_SIM, a->count, a->words, error) != PARSE_OK)
+		return false;
+	if (scenario->options.replay == NULL)
+		return true;
+	given = scenario->options;
+	scenario->options = (struct options){0};
+	is_read = scenario_read(scenario, given.replay, given.beside, error);
+	options_free(&given);
+	return is_read;
+}
+
+static bool
+read_test(struct scenario *scenario, struct arguments *a, struct buffer *error)
+{
+	struct stat status;
+
+	if (a->words[0][0] == '-')
+		return read_flags(scenario, a, error);
+	if (stat(a->words[0], &status) == 0 && S_ISDIR(status.st_mode))
+		return read_run(scenario, a, error);
+	return scenario_read(scenario, a->words[0], a->words + 1, error);
+}
+
+static int
+serve(struct scenario *scenario, int port, struct buffer *error)
+{
+	const char *why = play_refusal(&scenario->arena, &scenario->options.test);
+
+	if (why == NULL)
+		return play_serve(scenario, port);
+	refuse(error, why);
+	return EXIT_ARGUMENTS;
+}
+
+/* Serves the flags that the swarm draws for the seed. */
+static int
+serve_swarm(struct options *options, int port, struct buffer *error)
+{
+	struct swarm swarm;
+	int status = EXIT_ARGUMENTS;
+
+	options->tempo = swarm_tempo(options);
+	if (swarm_draw(&swarm, options, options->test.seed)) {
+		struct scenario drawn = {.options = swarm.options};
+
+		status = serve(&drawn, port, error);
+		arena_free(&drawn.arena);
+	}
+	swarm_free(&swarm);
+	return status;
+}
+
+static int
+play(struct scenario *scenario, int port, struct buffer *error)
+{
+	struct options *options = &scenario->options;
+	int status;
+
+	if (options->sweep || options->explore.wanted) {
+		refuse(error, "--seeds and --explore make many runs: name one with --seed, or play its scenario");
+		return EXIT_ARGUMENTS;
+	}
+	if (options->source != NULL)
+		return node_source_simulate(options->source);
+	if ((status = options_build(options)) != 0)
+		return status;
+	if (options->swarm && options->test.schedule.operations == NULL)
+		return serve_swarm(options, port, error);
+	return serve(scenario, port, error);
+}
+
+static bool
+asks_for_help(char *const *words)
+{
+	for (; *words != NULL && strcmp(*words, "--") != 0; words++)
+		if (strcmp(*words, "--help") == 0 || strcmp(*words, "-h") == 0)
+			return true;
+	return false;
+}
+
+int
+play_main(int argc, char *argv[])
+{
+	char *const *const typed = os_arguments;
+	struct arguments a = {.port = "8080"};
+	struct scenario scenario = {0};
+	struct buffer error = {0};
+	int64_t port;
+	int status = EXIT_ARGUMENTS;
+
+	if (asks_for_help(argv))
+		return fputs(usage, stdout), 0;
+	take_port(&a, argc, argv);
+	if (!decimal_integer(a.port, 0, UINT16_MAX, &port))
+		buffer_printf(&error, "--port takes a number from 0 to 65535, not '%s'", a.port);
+	else if (a.count == 0)
+		fputs(usage, stderr);
+	else if (read_test(&scenario, &a, &error))
+		status = play(&scenario, (int)port, &error);
+	if (error.length > 0)
+		fprintf(stderr, "eddy play: %s\n", buffer_string(&error));
+	os_arguments = typed;
+	scenario_free(&scenario);
+	buffer_free(&error);
+	arena_free(&a.arena);
+	return status;
+}

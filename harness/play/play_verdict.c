@@ -1,0 +1,106 @@
+/* The commands that run a scenario to its end, and call the checkers. */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "harness/os/trouble.h"
+#include "harness/report/report.h"
+#include "harness/run/failure.h"
+#include "play_internal.h"
+
+/* A run that has too few operations for a verdict has broken no promise. */
+static bool
+has_violation(const struct run *run)
+{
+	if (run->crashed)
+		return run->mishap.node != NULL && run->leak == NULL;
+	return run->verdict == VERDICT_INVALID && !report_is_too_short(run);
+}
+
+static void
+add_finding(struct answer_writer *a, const struct run *run, const struct test_options *test)
+{
+	struct screen screen = {0};
+	const struct screen_line *lines;
+	size_t count;
+	int64_t time = 0;
+
+	report_explain(run, test, &screen);
+	lines = screen_lines(&a->arena, &screen, &count);
+	for (size_t i = 0; i < count; i++)
+		if (lines[i].kind == SCREEN_WITNESS && lines[i].time != SCREEN_UNTIMED)
+			time = MAX(time, lines[i].time);
+	answer_number(a, "time", time);
+	answer_text(a, "title", screen_text(&a->arena, &screen, SCREEN_TITLE));
+	answer_text(a, "seen", screen_text(&a->arena, &screen, SCREEN_SEEN));
+	answer_text(a, "printed", screen_text(&a->arena, &screen, SCREEN_PRINTED));
+	answer_text(a, "caveat", screen_text(&a->arena, &screen, SCREEN_CAVEAT));
+	screen_free(&screen);
+}
+
+static void
+tell_verdict(struct play_request *r, const struct run *run, bool explains)
+{
+	struct answer_writer *a = r->answer;
+	char failure[FAILURE_MAX] = "";
+
+	answer_begin(a, "verdict");
+	answer_text(a, "hash", arena_printf(&a->arena, "%016" PRIx64, run->hash));
+	answer_number(a, "status", run_exit_status(run));
+	if (has_violation(run))
+		failure_of_run(failure, run);
+	else if (run->verdict == VERDICT_UNKNOWN)
+		answer_text(a, "doubt", results_unknown_reason(run->results));
+	answer_text(a, "failure", failure);
+	if (explains && has_violation(run))
+		add_finding(a, run, r->test);
+	answer_end(a);
+}
+
+static void
+judge(struct play_request *r, bool explains)
+{
+	struct run run;
+
+	answer_say(r->answer, "file", scenario_text(&r->scenario.arena, &r->scenario));
+	run_test(&run, r->test);
+	if (run.results == NULL && !has_violation(&run))
+		answer_say(r->answer, "error", buffer_string(&run.report));
+	else
+		tell_verdict(r, &run, explains);
+	run_free(&run);
+}
+
+void
+play_judge(struct play_request *r)
+{
+	judge(r, false);
+}
+
+void
+play_explain(struct play_request *r)
+{
+	judge(r, true);
+}
+
+void
+play_report(struct play_request *r)
+{
+	struct run run;
+	char *page;
+	size_t length;
+	FILE *out = open_memstream(&page, &length);
+
+	if (out == NULL || (r->test->messages = tmpfile()) == NULL)
+		trouble_err("a temporary file");
+	r->test->keeps_remarks = true;
+	run_test(&run, r->test);
+	r->test->transcript = !has_violation(&run);
+	report_page(&run, r->test, has_violation(&run) ? NULL : "No violation so far.", out);
+	if (fclose(out) == EOF)
+		trouble_err("the report");
+	answer_say(r->answer, "report", page);
+	free(page);
+	fclose(r->test->messages);
+	run_free(&run);
+}

@@ -1,0 +1,248 @@
+/*
+ * The command `view`. The run goes at full speed up to the period that the page asks for. The answer begins with how
+ * things stand at that moment, and then has each change. Its times are those of the loop's clock.
+ */
+#include "harness/explain/fault_words.h"
+#include "harness/explain/words.h"
+#include "harness/run/run.h"
+#include "harness/run/spectator.h"
+#include "harness/value/excerpt.h"
+#include "play.h"
+#include "play_internal.h"
+#include "traffic.h"
+
+#define ANSWER_BYTES   ((size_t)2 << 20) /* then the period ends early */
+#define ENTRIES_BEFORE 40                /* of the history, from before the period */
+#define VALUE_MAX      200               /* bytes */
+
+struct view {
+	struct spectator spectator; /* it looks away before the period */
+	struct answer_writer *answer;
+	const struct test_options *test;
+	struct world world; /* all NULL while the nodes are set up */
+	int64_t from, to, origin;
+	bool is_full;
+	struct traffic traffic;
+	size_t entries_told;
+	struct buffer last[PLAY_NODES_MAX]
+			  [REMARK_STATE + 1]; /* each node's last remark of each kind before the period */
+};
+
+/* ---- what is told -------------------------------------------------------- */
+
+static void
+tell_remark(struct view *v, enum remark_kind kind, struct remark_origin at, const char *text, size_t length)
+{
+	struct answer_writer *a = v->answer;
+	struct buffer excerpt = {0};
+
+	excerpt_text(
+	    &excerpt, text, length, kind == REMARK_STATE && length <= REMARK_STATE_MAX ? length : REMARK_LINE_MAX);
+	answer_begin(a, kind == REMARK_STATE ? "state" : "print");
+	answer_number(a, "time", at.time);
+	answer_text(a, "node", at.node);
+	answer_text(a, "text", words_take(&a->arena, &excerpt));
+	answer_end(a);
+}
+
+static void
+tell_outage(struct view *v)
+{
+	const struct cluster_options *cluster = &v->test->cluster;
+	struct answer_writer *a = v->answer;
+	struct arena *arena = &a->arena;
+	struct value *dead = value_collection(arena, VALUE_VECTOR), *paused = value_collection(arena, VALUE_VECTOR);
+	struct value *cuts = value_collection(arena, VALUE_VECTOR);
+
+	for (int src = 0; src < cluster->node_count; src++) {
+		const struct value *name = value_string(arena, cluster->nodes[src]);
+
+		if (cluster_is_dead(v->world.cluster, src))
+			value_push(arena, dead, name);
+		else if (cluster_is_paused(v->world.cluster, src))
+			value_push(arena, paused, name);
+		for (int dest = 0; dest < cluster->node_count; dest++)
+			if (net_is_cut(v->world.net, cluster->nodes[src], cluster->nodes[dest]))
+				value_push(
+				    arena, cuts, value_pair(arena, name, value_string(arena, cluster->nodes[dest])));
+	}
+	answer_begin(a, "outage");
+	answer_number(a, "time", loop_now(v->world.loop));
+	answer_value(a, "dead", dead);
+	answer_value(a, "paused", paused);
+	answer_value(a, "cuts", cuts);
+	answer_end(a);
+}
+
+static void
+tell_operation(struct view *v, const struct op *op)
+{
+	struct answer_writer *a = v->answer;
+
+	answer_begin(a, "op");
+	answer_number(a, "time", v->origin + op->time);
+	answer_number(a, "worker", op->process % v->test->concurrency);
+	answer_text(a, "node", op->node);
+	answer_text(a, "outcome", op_type_name(op->type));
+	answer_text(a, "f", op->f);
+	answer_edn(a, "value", op->value, VALUE_MAX);
+	if (op->error != NULL)
+		answer_edn(a, "error", op->error, VALUE_MAX);
+	answer_end(a);
+}
+
+/* The nemesis writes each fault twice, the second time with its outcome. */
+static void
+tell_entry(struct view *v, const struct op *op)
+{
+	struct answer_writer *a = v->answer;
+
+	if (op_is_client(op)) {
+		tell_operation(v, op);
+	} else if (op->pair >= 0 && op->pair < op->index && (fault_is_start(op) || fault_is_stop(op))) {
+		answer_begin(a, "fault");
+		answer_number(a, "time", v->origin + op->time);
+		answer_text(a, "text", fault_words(&a->arena, op));
+		answer_end(a);
+	}
+}
+
+/* ---- the period ---------------------------------------------------------- */
+
+static void
+begin_period(void *arg)
+{
+	struct view *v = arg;
+	const struct history *history = v->world.history;
+
+	v->spectator.looks_away = false;
+	traffic_begin(&v->traffic, v->answer);
+	for (; v->entries_told < history->count; v->entries_told++)
+		if (v->entries_told + ENTRIES_BEFORE >= history->count || history->ops[v->entries_told].pair < 0)
+			tell_entry(v, &history->ops[v->entries_told]);
+	tell_outage(v);
+	for (int node = 0; node < v->test->cluster.node_count; node++) {
+		const struct remark_origin at = {.node = v->test->cluster.nodes[node], .time = loop_now(v->world.loop)};
+
+		for (enum remark_kind kind = 0; kind <= REMARK_STATE; kind++)
+			if (v->last[node][kind].length > 0)
+				tell_remark(v, kind, at, v->last[node][kind].bytes, v->last[node][kind].length);
+		if (v->test->cluster.node.program != NULL)
+			server_describe(cluster_server(v->world.cluster, node));
+	}
+}
+
+static void
+end_period(void *arg)
+{
+	struct view *v = arg;
+
+	v->spectator.has_left = true;
+	loop_stop(v->world.loop);
+}
+
+/* The choices of a search count the loop's events, so such a run must get no others, and is shown whole. */
+static bool
+may_set_events(const struct view *v)
+{
+	return v->world.loop != NULL && v->test->scheduler == NULL;
+}
+
+/* All events of the present moment still belong to the period. */
+static void
+end_if_full(struct view *v)
+{
+	if (v->is_full || v->answer->bytes < ANSWER_BYTES || !may_set_events(v))
+		return;
+	v->is_full = true;
+	loop_after(v->world.loop, 1, end_period, v);
+}
+
+/* ---- what the run tells -------------------------------------------------- */
+
+static void
+on_ready(void *arg, const struct world *world)
+{
+	struct view *v = arg;
+
+	v->world = *world;
+	v->origin = loop_now(world->loop);
+	answer_begin(v->answer, "ready");
+	answer_number(v->answer, "time", v->origin);
+	answer_end(v->answer);
+	if (v->spectator.looks_away)
+		loop_after(world->loop, v->from, begin_period, v);
+	if (may_set_events(v))
+		loop_after(world->loop, v->to + 1, end_period, v);
+}
+
+static void
+on_recorded(void *arg)
+{
+	struct view *v = arg;
+	const struct history *history = v->world.history;
+
+	if (v->spectator.looks_away || v->entries_told == history->count)
+		return;
+	while (v->entries_told < history->count)
+		tell_entry(v, &history->ops[v->entries_told++]);
+	if (!op_is_client(&history->ops[history->count - 1]))
+		tell_outage(v);
+}
+
+static void
+on_remark(void *arg, enum remark_kind kind, struct remark_origin at, const char *text, size_t length)
+{
+	struct view *v = arg;
+	int node = 0;
+
+	if (kind == REMARK_CLAIM)
+		return;
+	if (!v->spectator.looks_away) {
+		tell_remark(v, kind, at, text, length);
+		end_if_full(v);
+		return;
+	}
+	while (strcmp(v->test->cluster.nodes[node], at.node) != 0)
+		node++;
+	v->last[node][kind].length = 0;
+	buffer_append(&v->last[node][kind], text, length);
+}
+
+static void
+on_message(void *arg, const struct envelope *envelope, struct net_happening happening)
+{
+	struct view *v = arg;
+
+	if (v->spectator.has_left)
+		return;
+	traffic_note(&v->traffic, envelope, happening);
+	end_if_full(v);
+}
+
+void
+play_view(struct play_request *r)
+{
+	struct view v = {.answer = r->answer, .test = r->test, .from = r->numbers[0], .to = r->numbers[1]};
+	struct run run;
+
+	/* A period from 0 includes the time in which the nodes are set up. */
+	v.spectator = (struct spectator){.ready = on_ready,
+	    .recorded = on_recorded,
+	    .remark = on_remark,
+	    .arg = &v,
+	    .looks_away = v.from > 0 && r->test->scheduler == NULL};
+	if (!v.spectator.looks_away)
+		traffic_begin(&v.traffic, r->answer);
+	r->test->spectator = &v.spectator;
+	r->test->onlooker = (struct net_onlooker){.follow = on_message, .arg = &v};
+	run_test(&run, r->test);
+	answer_begin(r->answer, v.spectator.has_left ? "more" : "over");
+	answer_number(r->answer, "time", v.spectator.has_left ? run.duration_ns - 1 : run.duration_ns);
+	answer_end(r->answer);
+	run_free(&run);
+	traffic_free(&v.traffic);
+	for (int node = 0; node < PLAY_NODES_MAX; node++)
+		for (enum remark_kind kind = 0; kind <= REMARK_STATE; kind++)
+			buffer_free(&v.last[node][kind]);
+}
