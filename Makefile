@@ -209,17 +209,19 @@ $(BUILD)/libharness.a: $(BUILD)/obj/harness/main.o $(harness_o) $(nodes_o) $(pro
 
 # Files that eddy has in it as C strings: page.css becomes page_css.
 embed = mkdir -p $(@D) && harness/make/embed.sh $(basename $(@F)) $(filter-out %/embed.sh,$^) >$@
-$(BUILD)/gen/page_%.c: harness/report/page/page.% harness/make/embed.sh
+$(BUILD)/gen/page_html.c: harness/report/page/page.html harness/make/embed.sh
+	@$(embed)
+$(BUILD)/gen/page_css.c: $(patsubst %,harness/report/page/%.css,colours page shapes) harness/make/embed.sh
 	@$(embed)
 # The page's scripts become one, in which each uses only those before it.
-page_scripts := tools data steps echoes states hearsay phases replacements folding chronicle overview layout diagram \
+page_scripts := tools shapes data steps echoes states hearsay phases replacements folding chronicle overview layout diagram \
 	source inspector main
 $(BUILD)/gen/page_js.c: $(page_scripts:%=harness/report/page/%.js) harness/make/embed.sh
 	@$(embed)
 # The page of `eddy play` and of the playground. Each adds the scripts that connect it to its simulator.
-play_scripts := scenario film simulator search stage cards actions verdict player main
-play_page := harness/make/play_page.sh harness/play/page/play.html $(patsubst %,harness/report/page/%,shapes.css tools.js shapes.js) \
-	harness/play/page/play.css $(play_scripts:%=harness/play/page/%.js)
+play_scripts := scenario film simulator search player stage cards actions verdict main
+play_page := harness/make/play_page.sh $(addprefix harness/report/page/,colours.css shapes.css tools.js shapes.js) \
+	$(addprefix harness/play/page/,play.html play.css $(play_scripts:%=%.js))
 $(BUILD)/gen/play.html: $(play_page) harness/play/page/server.js
 	$(mkdir)
 	@$^ >$@

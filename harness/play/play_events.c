@@ -4,7 +4,8 @@
 #include "harness/run/workload.h"
 #include "play_internal.h"
 
-#define OFFER_DRAWS 200 /* enough to meet a rare kind of operation */
+#define OFFER_MAX   100000 /* bytes of a value */
+#define OFFER_DRAWS 200    /* enough to meet a rare kind of operation */
 
 /* ---- events as lines ----------------------------------------------------- */
 
@@ -48,6 +49,7 @@ play_record(struct play_request *r)
 	test.schedule.operations = NULL;
 	test.nemesis.list = NULL;
 	test.schedule.recorder = &recorder;
+	tell_end(r->answer, test.schedule.time_limit_s * S_NS); /* it counts if the run breaks off before its own */
 	run_test(&run, &test);
 	run_free(&run);
 }
@@ -126,9 +128,9 @@ play_offer(struct play_request *r)
 		answer_begin(r->answer, "offer");
 		answer_text(r->answer, "f", op.f);
 		if (kind->value != OP_SCHEMA_NIL)
-			answer_edn(r->answer, "value", op.value, SIZE_MAX);
+			answer_edn(r->answer, "value", op.value, OFFER_MAX);
 		if (op.extra != NULL)
-			answer_edn(r->answer, "extra", op.extra, SIZE_MAX);
+			answer_edn(r->answer, "extra", op.extra, OFFER_MAX);
 		answer_end(r->answer);
 	}
 }

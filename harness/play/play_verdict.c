@@ -1,7 +1,6 @@
 /* The commands that run a scenario to its end, and call the checkers. */
 #include <inttypes.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "harness/os/trouble.h"
 #include "harness/report/report.h"
@@ -21,16 +20,8 @@ static void
 add_finding(struct answer_writer *a, const struct run *run, const struct test_options *test)
 {
 	struct screen screen = {0};
-	const struct screen_line *lines;
-	size_t count;
-	int64_t time = 0;
 
 	report_explain(run, test, &screen);
-	lines = screen_lines(&a->arena, &screen, &count);
-	for (size_t i = 0; i < count; i++)
-		if (lines[i].kind == SCREEN_WITNESS && lines[i].time != SCREEN_UNTIMED)
-			time = MAX(time, lines[i].time);
-	answer_number(a, "time", time);
 	answer_text(a, "title", screen_text(&a->arena, &screen, SCREEN_TITLE));
 	answer_text(a, "seen", screen_text(&a->arena, &screen, SCREEN_SEEN));
 	answer_text(a, "printed", screen_text(&a->arena, &screen, SCREEN_PRINTED));

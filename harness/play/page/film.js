@@ -1,0 +1,162 @@
+// @ts-check
+
+/**
+ * A period of a run, from the answer to `view` (play_view.c, traffic.c). It tells how things stand at any moment in it.
+ *
+ * @typedef {{
+ *   type: "send", time: number, id: number, due: number, src: string, dest: string, kind: string, body: string,
+ * }} Sending
+ * @typedef {{ type: "receive" | "drop" | "copy" | "hold" | "release", time: number, id: number, why?: string }} Fate
+ * @typedef {{ type: "state" | "print", time: number, node: string, text: string }} Remark
+ * @typedef {{ type: "outage", time: number, dead: string[], paused: string[], cuts: [string, string][] }} Outage
+ * @typedef {{
+ *   type: "op", time: number, worker: number, node: string, outcome: "invoke" | "ok" | "fail" | "info",
+ *   f: string, value: string, error?: string,
+ * }} Operation
+ * @typedef {{ type: "fault", time: number, text: string }} Fault
+ * @typedef {{ type: "ready" | "more" | "over", time: number }} Boundary
+ * @typedef {Sending | Fate | Remark | Outage | Operation | Fault | Boundary} FilmLine
+ *
+ * One copy of a message on its way. `switches` are the times at which it is held, released, held again and so on.
+ * @typedef {{ key: string, message: Sending, from: number, to: number, lost?: string, switches: number[] }} Flight
+ */
+
+/**
+ * @template {{ time: number }} T
+ * @param {T[]} lines
+ * @param {number} time
+ * @returns {T | undefined}
+ */
+const lastAt = (lines, time) => lines[countWhile(lines, (line) => line.time <= time) - 1];
+
+/**
+ * Returns when the flight was held, if it still is at this time.
+ * @param {Flight} flight
+ * @param {number} time
+ */
+function heldSince({ switches }, time) {
+  const count = countWhile(switches, (one) => one <= time);
+  return count % 2 === 1 ? switches[count - 1] : undefined;
+}
+
+/** @param {string} name */
+const isClient = (name) => name.startsWith("c");
+
+class Film {
+  /**
+   * @param {FilmLine[]} lines
+   * @param {number} from the time that was asked for
+   */
+  constructor(lines, from) {
+    const origin = lines.find(({ type }) => type === "ready")?.time ?? 0;
+    const last = lines[lines.length - 1];
+    /** When the first node starts. Operations can begin at 0. */
+    this.beginning = -origin;
+    this.from = from > 0 ? from : this.beginning;
+    this.to = (last?.time ?? 0) - origin;
+    /** Whether the run ends at `to`. */
+    this.isLast = last?.type !== "more";
+    /** @type {Map<number, Flight[]>} */
+    this.copies = new Map();
+    /** @type {Map<string, Remark[]>} */
+    this.remarks = new Map();
+    /** @type {Outage[]} */
+    this.outages = [];
+    /** @type {(Operation | Fault)[]} */
+    this.history = [];
+
+    for (const line of lines) {
+      line.time -= origin;
+      if (line.type === "send") line.due -= origin;
+      this.take(line);
+    }
+    /** By ascending id. Clients' messages are shown as operations. */
+    this.flights = [...this.copies.values()]
+      .flat()
+      .filter(({ message }) => !isClient(message.src) && !isClient(message.dest));
+    /** The times at which something happens. */
+    this.steps = lines.flatMap(({ type, time }) => (type !== "more" && time > this.from ? [time] : []));
+  }
+
+  /** @param {FilmLine} line */
+  take(line) {
+    if (line.type === "send") this.addCopy(line, line.time);
+    else if ("id" in line) this.takeFate(line);
+    else if (line.type === "op" || line.type === "fault") this.history.push(line);
+    else if (line.type === "outage") this.outages.push(line);
+    else if ("node" in line) entry(this.remarks, `${line.type} ${line.node}`, []).push(line);
+  }
+
+  /**
+   * @param {Sending} message
+   * @param {number} from
+   */
+  addCopy(message, from) {
+    const copies = entry(this.copies, message.id, []);
+    copies.push({ key: `${message.id}.${copies.length}`, message, from, to: Infinity, switches: [] });
+  }
+
+  /** @param {Fate} fate */
+  takeFate({ type, id, time, why }) {
+    const left = (this.copies.get(id) ?? []).filter(({ to }) => to === Infinity);
+    const fitting = left.filter((flight) => (heldSince(flight, time) !== undefined) === (type === "release"));
+    const flight = (type === "hold" ? fitting.pop() : fitting[0]) ?? left[0];
+    if (!flight) return;
+    if (type === "copy") this.addCopy(flight.message, time);
+    else if (type === "hold" || type === "release") flight.switches.push(time);
+    else Object.assign(flight, { to: time, lost: why });
+  }
+
+  /** @param {number} time */
+  covers(time) {
+    return this.from <= time && time <= this.to;
+  }
+
+  /** @param {number} time */
+  flightsAt(time) {
+    return this.flights.filter(({ from, to }) => from <= time && time < to);
+  }
+
+  /**
+   * @param {Remark["type"]} type
+   * @param {string} node
+   * @param {number} time
+   */
+  remarkAt(type, node, time) {
+    return lastAt(this.remarks.get(`${type} ${node}`) ?? [], time)?.text;
+  }
+
+  /**
+   * @param {string} node
+   * @param {number} time
+   */
+  statusAt(node, time) {
+    const outage = lastAt(this.outages, time);
+    return outage?.dead.includes(node) ? "killed" : outage?.paused.includes(node) ? "paused" : "running";
+  }
+
+  /**
+   * Returns the directions in which the link between two nodes is cut.
+   * @param {string[]} ends
+   * @param {number} time
+   */
+  cutsAt([a, b], time) {
+    const cuts = lastAt(this.outages, time)?.cuts ?? [];
+    return cuts.filter(([src, dest]) => (src === a && dest === b) || (src === b && dest === a));
+  }
+
+  /** @param {number} time */
+  historyAt(time) {
+    return this.history.filter((line) => line.time <= time);
+  }
+
+  /**
+   * Returns the last invocation or completion of each of a node's clients, with the newest at the end.
+   * @param {string} node
+   * @param {number} time
+   */
+  clientsAt(node, time) {
+    const own = this.historyAt(time).flatMap((line) => (line.type === "op" && line.node === node ? [line] : []));
+    return [...new Map(own.map((op) => [op.worker, op])).values()].sort((a, b) => a.time - b.time);
+  }
+}

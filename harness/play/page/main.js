@@ -1,0 +1,245 @@
+// @ts-check
+
+/**
+ * Connects the parts to the controls. A control only changes the player, and each frame draws what the player has.
+ *
+ *   scenario.js   the lines that clicks add      stage.js     the picture of the cluster
+ *   simulator.js  the requests to eddy           cards.js     states, history and events
+ *   film.js       a period of the run            actions.js   what a click can do
+ *   player.js     time, edits and undo           verdict.js   the checker's verdict
+ *   search.js     finds a failure
+ */
+
+/**
+ * Tells the user something, until the next message. "" removes it.
+ * @param {string} text
+ */
+function say(text) {
+  setText(byId("message"), text);
+  byId("notice").hidden = text === "";
+}
+
+/** @param {string} id */
+const inputById = (id) => /** @type {HTMLInputElement} */ (byId(id));
+
+/** One scenario on the page, with all that draws it. */
+class Session {
+  /**
+   * @param {Player} player
+   * @param {Simulator} background for the requests that no click waits for
+   */
+  constructor(player, background) {
+    const { program, workload, summary, nodes } = player.cluster;
+    this.player = player;
+    this.background = background;
+    this.stage = new Stage(player);
+    this.cards = nodes.map((node) => new Card(player, node));
+    this.actions = new Actions(player);
+    this.referee = new Referee(player, background);
+    /** @type {Search | undefined} */
+    this.search = undefined;
+    this.nextSeed = 1;
+    this.isClosed = false;
+    /** @type {unknown[]} What the picture was last drawn from. */
+    this.drawn = [];
+
+    document.title = `${program} · eddy`;
+    setText(byId("program"), program);
+    setText(byId("summary"), summary ?? workload);
+    byId("cards").replaceChildren(...this.cards.map(({ element }) => element));
+    inputById("speed").value = String(player.speed);
+    showNoVerdict("Checking…");
+    this.showCluster();
+  }
+
+  close() {
+    this.isClosed = true;
+    if (this.search) this.search.isStopped = true;
+  }
+
+  updateControls() {
+    const { scenario, film, now, isPlaying, pending, earlier, takesClicks, allowed } = this.player;
+    const last = Math.max(scenario.end, now, film.isLast ? film.to : 0);
+    const faults = () => scenario.events.filter(({ line }) => line.startsWith("fault")).slice(0, SHOWN.marks);
+    if (pending === 0) Object.assign(inputById("time"), { min: film.beginning, max: last, value: now });
+    byId("time").setAttribute("aria-valuetext", timeInWords(now));
+    refill(byId("faults"), [scenario], () => faults().map(({ time }) => new Option("", String(time))));
+    setText(byId("clock"), timeInWords(now));
+    setText(byId("play"), isPlaying ? "Pause" : "Play");
+    setText(byId("search"), this.search ? "Stop the search" : "Find a failure from here");
+    inputById("undo").disabled = earlier.length === 0;
+    inputById("end").disabled = !takesClicks;
+    inputById("search").disabled = !this.search && (!takesClicks || allowed !== undefined);
+  }
+
+  /** @param {number} elapsed real nanoseconds since the last frame */
+  frame(elapsed) {
+    const { player } = this;
+    player.advance(elapsed);
+    const facts = [player.film, player.now, player.selected, player.speed];
+    if (facts.some((fact, i) => fact !== this.drawn[i])) {
+      this.drawn = facts;
+      this.stage.update();
+      for (const card of this.cards) card.update();
+      showHistory(player);
+      showEvents(player);
+    }
+    this.actions.update();
+    if (player.pending === 0) this.referee.update(() => !this.isClosed);
+    this.updateControls();
+    byId("cluster").setAttribute("aria-busy", String(player.pending > 0 || this.actions.isAsking));
+    byId("verdict").classList.toggle("stale", !player.isPlaying && !this.referee.isCurrent);
+  }
+
+  // ---- controls
+
+  async togglePlaying() {
+    if (this.player.isOver) await this.player.seek(this.player.film.beginning);
+    this.player.isPlaying = !this.player.isPlaying;
+  }
+
+  /** Returns the run up to the present, and stays there. */
+  async played() {
+    this.player.isPlaying = false;
+    await this.player.queue;
+    return this.player.scenario.until(this.player.now);
+  }
+
+  async endHere() {
+    const played = await this.played();
+    await this.player.edit(() => [played, this.player.now]);
+    this.player.isPlaying = true;
+  }
+
+  async save() {
+    const { file, failure, hash } = await this.background.judge(await this.played());
+    const name = `${this.player.cluster.program.replace(/[^\w.-]/g, "-")}.scenario`;
+    const comments = hash ? `${failure && `# ${failure}\n`}# hash ${hash}\n` : "";
+    const href = URL.createObjectURL(new Blob([comments, file], { type: "application/octet-stream" }));
+    Object.assign(document.createElement("a"), { href, download: name }).click();
+    say(`To repeat the run up to here${hash ? `, with the hash ${hash}` : ""}: eddy sim --replay ${name}`);
+  }
+
+  async toggleSearch() {
+    if (this.search) {
+      this.search.isStopped = true;
+      return;
+    }
+    const past = await this.played();
+    const search = (this.search = new Search(this.background, past, say));
+    const found = await search.run(this.nextSeed).finally(() => (this.search = undefined));
+    this.nextSeed += search.runs;
+    if (this.isClosed) return say("");
+    if (!found) return say(`None of ${search.runs} random runs from here has failed. Search again to try others.`);
+    const { title } = await this.background.judge(found, "explain");
+    await this.player.edit(() => [found, past.end - 1]);
+    say(`Found a failure: ${title}. Its events are now in the scenario. Press Play to watch them.`);
+  }
+
+  showCluster(shown = true) {
+    byId("cluster").hidden = byId("transport").hidden = !shown;
+    byId("report").hidden = shown;
+    byId("report").replaceChildren();
+    setText(byId("switch"), shown ? "Diagram" : "Cluster");
+  }
+
+  /** The other view is the run's report.html. It opens at its failure, or else at the present moment. */
+  async switchView() {
+    if (byId("cluster").hidden) return this.showCluster();
+    const report = await this.background.report(await this.played());
+    const frame = Object.assign(document.createElement("iframe"), { title: "The diagram and the transcript" });
+    frame.sandbox.add("allow-scripts");
+    frame.srcdoc = report.replace("<body>", `<body data-time="${Math.floor(this.player.now / 1000)}">`);
+    if (this.isClosed) return;
+    this.showCluster(false);
+    byId("report").append(frame);
+  }
+}
+
+/** @type {Record<string, (session: Session) => unknown>} By the id of the button. */
+const CONTROLS = {
+  play: (session) => session.togglePlaying(),
+  back: ({ player }) => player.step(-1),
+  step: ({ player }) => player.step(1),
+  undo: ({ player }) => player.undo(),
+  end: (session) => session.endHere(),
+  search: (session) => session.toggleSearch(),
+  save: (session) => session.save(),
+  switch: (session) => session.switchView(),
+};
+/** @type {Record<string, string>} */
+const SHORTCUTS = { " ": "play", ArrowLeft: "back", ArrowRight: "step", u: "undo" };
+
+/** @param {KeyboardEvent} event */
+function takeShortcut(event) {
+  const needsKey = event.key === " " ? "input, select, button, summary, dialog *" : "input, select, dialog *";
+  if (!(event.key in SHORTCUTS) || event.ctrlKey || event.metaKey || event.altKey || byId("cluster").hidden) return;
+  if (event.target instanceof Element && event.target.matches(needsKey)) return;
+  event.preventDefault();
+  byId(SHORTCUTS[event.key]).click();
+}
+
+class Page {
+  constructor() {
+    this.foreground = new Simulator();
+    this.background = new Simulator();
+    /** @type {Session | undefined} */
+    this.session = undefined;
+    this.opened = 0;
+
+    for (const [id, act] of Object.entries(CONTROLS)) this.on(id, "click", act);
+    for (const speed of SPEEDS)
+      byId("speed").append(new Option(`${speed < 1 ? `1/${1 / speed}` : speed} ×`, `${speed}`));
+    this.on("speed", "input", ({ player }) => (player.speed = Number(inputById("speed").value)));
+    this.on("time", "input", ({ player }) => {
+      player.isPlaying = false;
+      player.seek(Math.round(Number(inputById("time").value)));
+    });
+    byId("dismiss").addEventListener("click", () => say(""));
+    document.addEventListener("keydown", takeShortcut);
+    window.addEventListener("unhandledrejection", (event) => {
+      event.preventDefault();
+      if (this.session) this.session.player.isPlaying = false;
+      say(messageOf(event.reason));
+    });
+    this.animate(performance.now());
+  }
+
+  /**
+   * @param {string} id
+   * @param {string} type of the event
+   * @param {(session: Session) => unknown} act
+   */
+  on(id, type, act) {
+    byId(id).addEventListener(type, () => this.session && act(this.session));
+  }
+
+  /**
+   * A hidden page gets no frames, and must not jump ahead when it comes back.
+   * @param {number} last the time of the last frame, in milliseconds
+   */
+  animate(last) {
+    requestAnimationFrame((time) => {
+      this.animate(time);
+      this.session?.frame(Math.min(Math.max(time - last, 0), 100) * 1e6);
+    });
+  }
+
+  /**
+   * Shows a scenario. Without a time it plays from the start. Returns undefined if a later call has overtaken this one.
+   * @param {string} text
+   * @param {number} [time]
+   */
+  async open(text, time) {
+    const turn = ++this.opened;
+    const { cluster, scenario } = await this.foreground.open(text);
+    const player = new Player(this.foreground, cluster, scenario);
+    await player.begin(time ?? 0);
+    if (turn !== this.opened) return undefined;
+    if (time === undefined) player.now = player.film.beginning;
+    player.isPlaying = time === undefined && !matchMedia("(prefers-reduced-motion)").matches;
+    this.session?.close();
+    this.session = new Session(player, this.background);
+    return player;
+  }
+}

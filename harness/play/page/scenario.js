@@ -1,0 +1,73 @@
+// @ts-check
+
+/**
+ * A scenario as the page edits it (harness/search/scenario.h). The page knows only the first word and the time of each
+ * line. Times are nanoseconds.
+ *
+ * @typedef {{ time: number, line: string }} ScenarioEvent
+ */
+
+const SECOND = 1e9;
+
+/** @param {number} time */
+const timeInFile = (time) => `${Math.floor(time / SECOND)}.${String(time % SECOND).padStart(9, "0")}`;
+
+/** @param {number} time */
+const timeInWords = (time) => seconds(time / 1000);
+
+/** @param {string} word */
+const quoted = (word) => (/^[\w.-]+$/.test(word) ? word : `'${word.replace(/'/g, "'\\''")}'`);
+
+/** It never changes: each edit returns a new one. */
+class Scenario {
+  /**
+   * @param {string} head the lines that choose the program and the flags
+   * @param {ScenarioEvent[]} events by ascending time
+   * @param {number | undefined} statedEnd of the main phase
+   * @param {boolean} concludes
+   */
+  constructor(head, events, statedEnd, concludes) {
+    this.head = head;
+    this.events = events;
+    /** When clients and faults stop. The recovery and the final reads follow. */
+    this.end = statedEnd ?? events.filter(({ line }) => line.startsWith("op")).pop()?.time ?? 0;
+    this.body = [
+      ...(statedEnd === undefined ? [] : [`end ${timeInFile(statedEnd)}`]),
+      ...(concludes ? ["conclude"] : []),
+      ...events.map(({ line }) => line),
+    ].join("\n");
+  }
+
+  /** @param {string} text */
+  static parse(text) {
+    const lines = text.split("\n").map((raw) => {
+      const line = raw.trim();
+      const [word, time] = line.split(/\s+/);
+      return { word, line, time: Math.round(Number(time) * SECOND) };
+    });
+    const having = (/** @type {string[]} */ ...words) => lines.filter(({ word }) => words.includes(word));
+    const head = having("format", "run", "inspect", "choice").map(({ line }) => line);
+    const events = having("op", "fault", "final").sort((a, b) => a.time - b.time);
+    return new Scenario(head.join("\n"), events, having("end").pop()?.time, having("conclude").length > 0);
+  }
+
+  /**
+   * Returns one with other events. What was recorded after the main phase depended on the old ones, so the workload
+   * makes that anew.
+   * @param {ScenarioEvent[]} events
+   */
+  with(events, end = this.end) {
+    const kept = events.filter(({ time, line }) => time <= end && !line.startsWith("final"));
+    kept.sort((a, b) => a.time - b.time);
+    return new Scenario(this.head, kept, end, true);
+  }
+
+  /**
+   * Returns the run that ends if nothing more is done after this time.
+   * @param {number} time
+   */
+  until(time) {
+    const past = this.events.filter((event) => event.time <= time);
+    return time >= this.end ? this : this.with(past, Math.max(time, 0) + 1);
+  }
+}

@@ -65,11 +65,16 @@ function changedValue({ before, json }) {
 /**
  * @param {Change} change
  * @param {number} index of the step
+ * @param {string} node
  */
-function showMember(change, index) {
+function showMember(change, index, node) {
   const name = html("b", "", change.member);
   const value = parse(change.json);
   if (!isCollection(value)) return html("span", "member", name, " ", ...changedValue(change), " ");
+  if (isLog(value) || isRing(value)) {
+    const label = change.before === change.json ? name : html("mark", "", name);
+    return html("span", "member long", label, " ", drawShape(value, node));
+  }
 
   const all = pairItems(parse(change.before), value);
   const changed = new Set(all.filter(({ before, json }) => before !== json).slice(0, 4 * ITEMS_SHOWN));
@@ -125,7 +130,7 @@ function showStates(step) {
       "div",
       `node${lane === (step.lane || (step.got?.from ?? step.sent[0]?.to)) ? " acts" : ""}`,
       html("h3", "", name, ...faults.map(({ begins }) => html("span", "fault", begins)), note),
-      ...members.map((member) => showMember(member, step.index)),
+      ...members.map((member) => showMember(member, step.index, name)),
       ...lastLines(lane, step.index),
     );
   });

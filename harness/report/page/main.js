@@ -2,7 +2,8 @@
 
 /**
  * Connects the parts to each other, and to the keys and controls. The address names the chosen step: #step=17. A link
- * from elsewhere may instead name a node, a time and a place: #at=n1,2505000,88.
+ * from elsewhere may instead name a node, a time and a place: #at=n1,2505000,88. `eddy play` names a time in the
+ * body's attribute data-time.
  */
 (() => {
   if (steps.length === 0) return;
@@ -122,7 +123,7 @@
     f: goToFailure,
     End: () => goAndUnfold(steps.length - 1),
   };
-  const remember = () => history.replaceState(null, "", `#step=${chosen}`);
+  const remember = () => history.replaceState(null, "", `${location.href.split("#")[0]}#step=${chosen}`);
 
   diagram.scroller.addEventListener("keydown", (event) => {
     const action = actions[event.key];
@@ -173,6 +174,7 @@
   overview.redraw();
   arrange(diagram.layout);
   goHome();
+  if (!run.focus && document.body.dataset.time) goAndUnfold(stepAt(Number(document.body.dataset.time)));
   followLink();
   diagram.scroller.focus({ preventScroll: true });
 })();

@@ -45,7 +45,7 @@ function replacementsInStates() {
       if (replaced) {
         const { key, before, json } = replaced;
         entry(byMember, member, []).push({ step: index, where: `replaces ${member}[${key}]`, before, json });
-      } else if (change.json.length > change.before.length) {
+      } else if (change.json.length > change.before.length || isLog(after)) {
         tally(growth, member);
       }
     }

@@ -55,12 +55,26 @@ function shiftOf(before, after) {
 }
 
 /**
- * Pairs the items of two lists or objects by their keys. An item is JSON, or "" on the side that lacks it.
+ * Returns a log as an object whose keys are the indexes. Entries before `from` are only no longer listed.
+ * @param {Log} log
+ * @param {number} from
+ */
+const logItems = (log, from) => ({
+  ...Object.fromEntries(entriesOf(log).filter(([index]) => index >= from)),
+  ...("committed" in log ? { committed: log.committed } : {}),
+});
+
+/**
+ * Pairs the items of two logs, lists or objects by their keys. An item is JSON, or "" on the side that lacks it.
  * @param {unknown} before
  * @param {Record<string, unknown>} after
  * @returns {{ key: string, before: string, json: string }[]}
  */
 function pairItems(before, after) {
+  if (isLog(after)) {
+    const from = typeof after.first === "number" ? after.first : 1;
+    return pairItems(isLog(before) ? logItems(before, from) : {}, logItems(after, from));
+  }
   const texts = (/** @type {unknown} */ value) =>
     new Map(Object.entries(isCollection(value) ? value : {}).map(([key, item]) => [key, JSON.stringify(item)]));
   const now = texts(after);

@@ -32,6 +32,12 @@ const isInWindow = (step) => step.place >= run.first && step.place <= run.end;
  */
 const stepAt = (time) => Math.max(countWhile(steps, (step) => step.time <= time) - 1, 0);
 
+/**
+ * Asks main.js to go to a step.
+ * @param {number} index
+ */
+const visit = (index) => document.dispatchEvent(new CustomEvent("visit", { detail: index }));
+
 (() => {
   const TURN = run.simulated ? 0 : 3000; // what a node does within this time is one step
   const [SEND, RECEIVE] = [0, 1];

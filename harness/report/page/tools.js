@@ -17,13 +17,15 @@ const seconds = (time) => `${(Math.round(time / 1000) / 1000).toFixed(3)} s`;
 const shorten = (text, length) => (text.length > length ? `${text.slice(0, length - 1)}…` : text);
 
 /**
- * Returns undefined for a text that was cut.
+ * Returns undefined for a text that was cut. An integer that a double would round becomes the string of its digits.
  * @param {string} text
  * @returns {Json | undefined}
  */
 function parse(text) {
+  const exact = (/** @type {string} */ token) =>
+    /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${token}"` : token;
   try {
-    return JSON.parse(text);
+    return JSON.parse(/\d{16}/.test(text) ? text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"?|[-+.\deE]+/g, exact) : text);
   } catch {
     return undefined;
   }
@@ -128,9 +130,3 @@ function draw(parent, tag, attributes, text = "") {
   parent.append(added);
   return added;
 }
-
-/**
- * Asks main.js to go to a step.
- * @param {number} index
- */
-const visit = (index) => document.dispatchEvent(new CustomEvent("visit", { detail: index }));
