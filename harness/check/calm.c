@@ -26,6 +26,11 @@ static const struct {
     {"drop", "drop", CALM_FOREIGN << 7},
     {"release", "release", CALM_FOREIGN << 7},
     {"copy", "copy", CALM_DUPLICATE},
+    {"fire-timer", "fire-timer", CALM_FOREIGN << 7},
+    /* These end a part of a fault. Its usual end follows the last part. */
+    {"restart-one", "restart-one", CALM_FOREIGN << 7},
+    {"resume-one", "resume-one", CALM_FOREIGN << 7},
+    {"heal-link", "heal-link", CALM_FOREIGN << 7},
 };
 
 struct calm
@@ -60,7 +65,7 @@ calm_note(struct calm *calm, const struct op *op)
 	unsigned bit = CALM_FOREIGN;
 	bool ends = false;
 
-	if (op_is_client(op))
+	if (op_is_client(op) || strcmp(op->f, "no-effect") == 0)
 		return;
 	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
 		if (strcmp(op->f, kinds[i].begin) == 0 || strcmp(op->f, kinds[i].end) == 0) {

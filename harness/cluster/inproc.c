@@ -379,6 +379,26 @@ inproc_disturb_clocks(struct server *server, int64_t jump_ms, int64_t drift_ppm)
 	set_wake(inproc);
 }
 
+static int64_t
+inproc_until_timer(const struct server *server)
+{
+	const struct inproc *inproc = (const struct inproc *)server;
+
+	if (inproc->wake == 0)
+		return INT64_MAX;
+	return inproc->wake_ms * MS_NS - node_clocks_monotonic(&inproc->clocks, loop_now(server->loop));
+}
+
+static void
+inproc_skip(struct server *server, int64_t ns)
+{
+	struct inproc *inproc = (struct inproc *)server;
+
+	node_clocks_skip(&inproc->clocks, ns);
+	loop_cancel(server->loop, inproc->wake);
+	wake(inproc);
+}
+
 static void
 inproc_free(struct server *server)
 {
@@ -463,6 +483,8 @@ static const struct server_kind inproc_kind = {
     .pause = inproc_pause,
     .resume = inproc_resume,
     .clocks = inproc_disturb_clocks,
+    .until_timer = inproc_until_timer,
+    .skip = inproc_skip,
     .stop = inproc_kill,
     .free = inproc_free,
 };

@@ -40,7 +40,7 @@ node_clocks_when(const struct node_clocks *clocks, int64_t monotonic)
 int64_t
 node_clocks_wall_offset(const struct node_clocks *clocks, int64_t now)
 {
-	return clocks->jump_ms * MS_NS + drifted(clocks, now);
+	return clocks->jump_ms * MS_NS + clocks->skipped + drifted(clocks, now);
 }
 
 void
@@ -51,4 +51,11 @@ node_clocks_disturb(struct node_clocks *clocks, int64_t now, int64_t jump_ms, in
 	clocks->since = now;
 	clocks->drift_ppm = drift_ppm;
 	clocks->jump_ms = jump_ms;
+}
+
+void
+node_clocks_skip(struct node_clocks *clocks, int64_t ns)
+{
+	clocks->ahead += ns;
+	clocks->skipped += ns;
 }

@@ -426,7 +426,7 @@ server_output(struct server *server, const char *line, size_t length)
 	case NET_CLOSED_CLIENT:
 		if (server->events.late != NULL)
 			server->events.late(server->events.arg, server, parsed->dest.bytes);
-		else
+		else if (!server->may_be_late)
 			breach_of(server, line, length, &closed, &parsed->dest,
 			    " has timed out and is gone: answer within 4 s, or not at all");
 		return;
@@ -558,6 +558,34 @@ server_disturb_clocks(struct server *server, int64_t jump_ms, int64_t drift_ppm)
 {
 	assert(server->kind->clocks != NULL);
 	server->kind->clocks(server, jump_ms, drift_ppm);
+}
+
+int64_t
+server_fire_timer(struct server *server)
+{
+	const struct net_stats *stats = net_stats(server->net);
+	const uint64_t sent = stats->all.sent;
+	int64_t skipped = 0;
+	int fired = 0;
+
+	assert(server->kind->skip != NULL);
+	server_enter(server);
+	for (; fired < SERVER_SKIPS_MAX && stats->all.sent == sent && !server_stopped(server); fired++) {
+		const int64_t until = server->kind->until_timer(server), ns = until > 0 ? until : 0;
+
+		if (ns > (fired == 0 ? SERVER_FIRST_SKIP_NS : SERVER_SKIP_NS - skipped))
+			break;
+		server->kind->skip(server, ns);
+		skipped += ns;
+	}
+	server_leave(server);
+	return fired > 0 ? skipped : -1;
+}
+
+void
+server_excuse_late_replies(struct server *server)
+{
+	server->may_be_late = true;
 }
 
 void

@@ -188,6 +188,17 @@ struct node *server_node(const struct server *);
 void server_describe(struct server *);
 /* Simulated nodes only: see node_clocks_disturb(). */
 void server_disturb_clocks(struct server *, int64_t jump_ms, int64_t drift_ppm);
+/*
+ * Simulated nodes only: puts the node's clocks forward to its next timer, which fires. Many programs only tick and
+ * compare a deadline, so this repeats until the node sends a message, or would skip more than SERVER_SKIP_NS in all.
+ * Returns the nanoseconds skipped; -1: the node stands still, or has no timer within SERVER_FIRST_SKIP_NS.
+ */
+#define SERVER_SKIP_NS       (10 * S_NS)
+#define SERVER_FIRST_SKIP_NS (3600 * S_NS)
+#define SERVER_SKIPS_MAX     100000 /* timers in one call */
+int64_t server_fire_timer(struct server *);
+/* From now on a reply to a client that has given up is no violation, even without events.late(). */
+void server_excuse_late_replies(struct server *);
 /* Notes an event that is no message in the digest of the network's state: see endpoint_note(). */
 void server_note(struct server *, uint64_t);
 /* Traced programs only: returns whether the node has ever had several threads. */

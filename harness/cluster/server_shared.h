@@ -32,6 +32,10 @@ struct server_kind {
 	void (*resume)(struct server *);
 	/* NULL: the node uses the machine's clocks. */
 	void (*clocks)(struct server *, int64_t jump_ms, int64_t drift_ppm);
+	/* Returns the nanoseconds until its next timer on its own clock; INT64_MAX: none, or it stands still. */
+	int64_t (*until_timer)(const struct server *);
+	/* Puts its clocks forward, and wakes it at once. Only simulated nodes have these two. */
+	void (*skip)(struct server *, int64_t ns);
 	void (*stop)(struct server *); /* ends the node, and releases processes, pipes and files */
 	void (*free)(struct server *); /* frees the memory: calls server_end() and frees the struct */
 	/*
@@ -63,10 +67,11 @@ struct server {
 	struct ending ending;
 	const struct buffer *handling; /* the message of a simulated node's current turn; NULL: there is none */
 	bool log_stderr;
-	bool cut_off;  /* by server_cut_off() */
-	bool threaded; /* a traced program has run several threads */
-	bool died;     /* events.died() has been called */
-	int entered;   /* calls of server_enter() without their server_leave() */
+	bool cut_off;     /* by server_cut_off() */
+	bool may_be_late; /* by server_excuse_late_replies() */
+	bool threaded;    /* a traced program has run several threads */
+	bool died;        /* events.died() has been called */
+	int entered;      /* calls of server_enter() without their server_leave() */
 };
 
 /* Fills in a zeroed struct and joins the network, which calls the deliver_fn with the node's messages. */

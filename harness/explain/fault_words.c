@@ -3,6 +3,7 @@
 
 #include "finding.h"
 #include "harness/value/value_table.h"
+#include "single_words.h"
 
 /* The nodes or links stand between `before` and `after`. */
 static const struct wording {
@@ -58,6 +59,8 @@ fault_is_start(const struct op *op)
 {
 	const struct value *targets;
 
+	if (single_form_of(op) != FORM_OTHER)
+		return !single_is_stop(op);
 	if (wording_of(op)->start == NULL || fault_is_stop(op) || (targets = targets_of(op))->type != VALUE_MAP)
 		return false;
 	for (size_t i = 0; i < targets->count; i += 2)
@@ -135,6 +138,8 @@ fault_words(struct arena *arena, const struct op *op)
 {
 	const struct wording *w = wording_of(op);
 
+	if (single_form_of(op) != FORM_OTHER)
+		return single_words(arena, op);
 	if (fault_is_stop(op))
 		return w->healing;
 	/* Only the intent, which stands just before, says that a partition lets some messages through. */

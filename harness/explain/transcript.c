@@ -6,6 +6,7 @@
 #include "harness/network/loop.h"
 #include "harness/value/bisect.h"
 #include "harness/value/digest.h"
+#include "single_words.h"
 
 #define NONE (-1)
 
@@ -92,23 +93,47 @@ end_faults(struct transcript *t, const struct op *op)
 	for (struct transcript_row *row = &t->rows[t->count]; row > t->rows; row--) {
 		if (row->kind != TRANSCRIPT_FAULT || !fault_is_ended_by(row->op, op))
 			continue;
-		if (row->end != NULL)
+		if (row->end != NULL && fault_is_stop(row->end))
 			break;
+		if (row->end != NULL)
+			continue;
 		row->end = op;
 		has_ended = true;
 	}
 	return has_ended;
 }
 
+/* Ends the last open fault of the operation's node, link or message. */
+static void
+end_single_fault(struct transcript *t, const struct op *op)
+{
+	for (struct transcript_row *row = &t->rows[t->count]; row > t->rows; row--)
+		if (row->kind == TRANSCRIPT_FAULT && row->end == NULL && single_ends(op, row->op)) {
+			row->end = op;
+			return;
+		}
+}
+
+/* Returns whether other rows say all that a stop has done. */
+static bool
+is_told_otherwise(const struct op *stop, bool has_messages)
+{
+	return value_is_keyword(stop->value, "none-left") ||
+	       (has_messages && (strcmp(stop->f, "start") == 0 || single_form_of(stop) == FORM_RESTART));
+}
+
 /* Where there are messages, they show the requests of clients and the restarts. */
 static void
 add_op(struct transcript *t, const struct op *op, bool has_messages)
 {
+	if (single_is_stop(op) || (single_form_of(op) == FORM_MESSAGE && strcmp(op->f, "release") == 0))
+		end_single_fault(t, op);
 	if (op->type == OP_INVOKE && op_is_client(op) && !has_messages)
 		add_row_of(t, TRANSCRIPT_OPERATION, op);
 	else if (fault_is_start(op))
 		add_row_of(t, TRANSCRIPT_FAULT, op);
-	else if (fault_is_stop(op) && end_faults(t, op) && (!has_messages || strcmp(op->f, "start") != 0))
+	else if ((single_is_stop(op) || (fault_is_stop(op) && end_faults(t, op))) &&
+		 !is_told_otherwise(op, has_messages))
 		add_row_of(t, TRANSCRIPT_HEALING, op);
 }
 

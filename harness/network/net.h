@@ -179,9 +179,13 @@ void net_order_links(struct net *);
  * its senders.
  */
 void net_drop(struct net *, const char *src, const char *dest, int permille);
-/* Returns whether `dest` drops any of them. */
-bool net_is_cut(struct net *, const char *src, const char *dest);
-/* Ends all partitions. Loss, duplicates and delays stay. */
+/* Until net_heal(), `dest` drops all messages from `src`, whatever its rate for other senders is. */
+void net_cut(struct net *, const char *src, const char *dest);
+/* Undoes net_drop() and net_cut() for one sender and receiver. Returns whether there was anything to undo. */
+bool net_join(struct net *, const char *src, const char *dest);
+/* Returns whether net_drop() or net_cut() is in force for them. */
+bool net_separates(struct net *, const char *src, const char *dest);
+/* Ends all partitions and cuts. Loss, duplicates and delays stay. */
 void net_heal(struct net *);
 
 /*
@@ -242,6 +246,17 @@ enum interception {
 #define NET_COPIES_MAX 32
 /* Never call it while a receiver handles a message. It neither copies nor drops what a node sends to itself. */
 void net_intercept(struct net *, const char *src, const char *dest, enum interception);
+/*
+ * The same for one message. `number` counts from 0, by ascending id: the held messages for INTERCEPT_RELEASE, and
+ * otherwise the others that `dest` has yet to get. Returns the id of the message, or one of these two.
+ */
+#define NET_NO_MESSAGE (-1)
+#define NET_NO_COPY    (-2) /* the link is ordered, or the receiver has no room */
+int64_t net_intercept_one(struct net *, const char *src, const char *dest, size_t number, enum interception);
+/* Returns whether any message waits for INTERCEPT_RELEASE. */
+bool net_withholds(struct net *);
+/* Releases all such messages. */
+void net_release_withheld(struct net *);
 /*
  * For a node that dies in the middle of a turn: takes back the messages that it has just sent, from the one with this
  * number on (1 is the first). It does nothing once the first of them may have left (net_transit()). The same

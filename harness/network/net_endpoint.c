@@ -209,6 +209,7 @@ endpoint_free(struct net *net, struct endpoint *endpoint)
 	packet_queue_free(&endpoint->kept);
 	liar_free(endpoint->liar);
 	free(endpoint->drops);
+	free(endpoint->cuts);
 	free(endpoint);
 }
 
@@ -247,7 +248,7 @@ net_heal(struct net *net)
 	struct endpoint *endpoint;
 
 	RB_FOREACH (endpoint, endpoint_tree, &net->endpoints)
-		endpoint->drop_words = 0;
+		endpoint->drop_words = endpoint->cut_count = 0;
 }
 
 /* Everything is summed up, so that order does not matter. */

@@ -18,22 +18,22 @@ happens(struct net *net, enum chance chance, int permille)
 }
 
 static bool
-is_cut(const struct endpoint *dest, const struct endpoint *src)
+is_deaf(const struct endpoint *dest, const struct endpoint *src)
 {
 	return src->number / WORD_BITS < dest->drop_words &&
 	       (dest->drops[src->number / WORD_BITS] >> src->number % WORD_BITS & 1) != 0;
 }
 
-bool
-net_is_cut(struct net *net, const char *src, const char *dest)
+static bool
+is_cut(const struct endpoint *dest, const struct endpoint *src)
 {
-	return is_cut(net_endpoint(net, dest), net_endpoint(net, src));
+	return src->number < dest->cut_count && dest->cuts[src->number];
 }
 
 bool
 net_drops(struct endpoint *dest, const struct endpoint *src)
 {
-	return is_cut(dest, src) && happens(dest->net, CHANCE_FLAKY, dest->drop_permille);
+	return is_deaf(dest, src) && (is_cut(dest, src) || happens(dest->net, CHANCE_FLAKY, dest->drop_permille));
 }
 
 void
@@ -45,6 +45,37 @@ net_drop(struct net *net, const char *src, const char *dest, int permille)
 	ZEROED_ARRAY_EXTEND(receiver->drops, receiver->drop_words, number / WORD_BITS);
 	receiver->drop_permille = permille;
 	receiver->drops[number / WORD_BITS] |= (uint64_t)1 << number % WORD_BITS;
+}
+
+void
+net_cut(struct net *net, const char *src, const char *dest)
+{
+	struct endpoint *receiver = net_endpoint(net, dest);
+	unsigned number = net_endpoint(net, src)->number;
+
+	net_drop(net, src, dest, receiver->drop_permille);
+	ZEROED_ARRAY_EXTEND(receiver->cuts, receiver->cut_count, number);
+	receiver->cuts[number] = true;
+}
+
+bool
+net_separates(struct net *net, const char *src, const char *dest)
+{
+	return is_deaf(net_endpoint(net, dest), net_endpoint(net, src));
+}
+
+bool
+net_join(struct net *net, const char *src, const char *dest)
+{
+	struct endpoint *receiver = net_endpoint(net, dest);
+	const struct endpoint *sender = net_endpoint(net, src);
+
+	if (!is_deaf(receiver, sender))
+		return false;
+	receiver->drops[sender->number / WORD_BITS] &= ~((uint64_t)1 << sender->number % WORD_BITS);
+	if (is_cut(receiver, sender))
+		receiver->cuts[sender->number] = false;
+	return true;
 }
 
 /* ---- loss, duplicates, delays -------------------------------------------- */

@@ -85,6 +85,8 @@ struct endpoint {
 
 	uint64_t *drops;   /* a bit for each endpoint, by number: whether messages from it are dropped */
 	int drop_permille; /* how many of those, per thousand */
+	bool *cuts;        /* by the number of a sender in `drops`: all its messages are dropped */
+	size_t cut_count;
 
 	char id[]; /* followed by the texts of `src` and `dest` */
 };
@@ -204,6 +206,9 @@ void link_sent(struct endpoint *dest, const struct packet *);
 void link_lost(struct endpoint *dest, const struct packet *);
 /* Returns whether it is the turn of a message that has arrived. If not, it keeps or drops the message. */
 bool link_admits(struct endpoint *dest, struct packet *);
+/* Calls visit() with the place of each message from `src` that has come too early. Storing NULL there takes it back. */
+void link_each_early(
+    struct endpoint *dest, const struct endpoint *src, void (*visit)(void *arg, struct packet **), void *arg);
 /* Resets all links to a receiver that has been killed. */
 void link_reset_all(struct endpoint *dest);
 void link_free_all(struct endpoint *dest);

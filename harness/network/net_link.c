@@ -108,6 +108,19 @@ link_admits(struct endpoint *dest, struct packet *packet)
 }
 
 void
+link_each_early(struct endpoint *dest, const struct endpoint *src, void (*visit)(void *, struct packet **), void *arg)
+{
+	struct link *link;
+
+	if (src->number >= dest->link_count)
+		return;
+	link = &dest->links[src->number];
+	for (size_t place = link->first; place < link->count; place++)
+		if (link->messages[place].early != NULL)
+			visit(arg, &link->messages[place].early);
+}
+
+void
 link_free_all(struct endpoint *dest)
 {
 	for (struct link *link = dest->links; dest->link_count > 0; link++, dest->link_count--) {

@@ -93,15 +93,6 @@ is_event(const char *line)
 	return *line == '\n' || *line == '\0';
 }
 
-/* A node that a click has stopped answers late, which only --nemesis excuses. */
-static void
-declare_stalls(struct scenario *scenario)
-{
-	for (size_t i = 0; i < scenario->faults.count; i++)
-		scenario->options.test.nemesis.faults |=
-		    FAULT_BIT(scenario->faults.events[i].kind) & (FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_PAUSE));
-}
-
 static void
 silence(struct test_options *test)
 {
@@ -130,8 +121,6 @@ read_scenario(struct play_request *r, const char *head, const char *events, stru
 	if (r->scenario.options.explore.wanted)
 		return "--explore makes many runs: play the scenario that it writes";
 	r->test = &r->scenario.options.test;
-	r->named_faults = r->test->nemesis.faults;
-	declare_stalls(&r->scenario);
 	silence(r->test);
 	return play_refusal(arena, r->test);
 }

@@ -1,6 +1,7 @@
 /* The commands that make up events for the page to put into its scenario. */
 #include "harness/explain/words.h"
 #include "harness/run/run.h"
+#include "harness/run/single_fault.h"
 #include "harness/run/workload.h"
 #include "play_internal.h"
 
@@ -154,7 +155,20 @@ faults_to_try(const struct play_request *r)
 	if (play_lacks_disks(r->test))
 		claimed &= ~FAULT_BIT(FAULT_KILL);
 	claimed &= ~FAULT_BIT(FAULT_DISK); /* it needs its flag */
-	return (r->named_faults != 0 ? r->named_faults : claimed) & ~FAULT_BIT(FAULT_LIE);
+	return (r->test->nemesis.faults != 0 ? r->test->nemesis.faults : claimed) & ~FAULT_BIT(FAULT_LIE);
+}
+
+/* Without --nemesis, only a line for one node excuses the late replies that follow a kill or a pause. */
+static void
+tell_singly(struct play_request *r, struct fault_event event)
+{
+	struct single_fault single = {.verb = single_verb_find(faults[event.kind].name)};
+
+	event.single = &single;
+	for (int i = 0; i < event.target_count; i++) {
+		single.src = single.dest = r->test->cluster.nodes[event.targets[i].node];
+		tell_fault(r->answer, &event, r->test->cluster.nodes);
+	}
 }
 
 /* The fault begins and ends a few times. */
@@ -172,7 +186,10 @@ draw_faults(struct play_request *r, enum fault_kind kind, struct random *random,
 			fault_draw(&event, kind, test->nemesis.partitions, test->cluster.node_count, random,
 			    &r->scenario.arena);
 		event.time = time;
-		tell_fault(r->answer, &event, test->cluster.nodes);
+		if (event.start && (kind == FAULT_KILL || kind == FAULT_PAUSE))
+			tell_singly(r, event);
+		else
+			tell_fault(r->answer, &event, test->cluster.nodes);
 	}
 }
 

@@ -11,7 +11,6 @@ struct play_request {
 	int64_t numbers[PLAY_NUMBERS_MAX]; /* behind the command's name */
 	struct scenario scenario;
 	struct test_options *test; /* the scenario's */
-	unsigned named_faults;     /* by --nemesis in the head */
 	struct answer_writer *answer;
 };
 

@@ -3,6 +3,7 @@
  * things stand at that moment, and then has each change. Its times are those of the loop's clock.
  */
 #include "harness/explain/fault_words.h"
+#include "harness/explain/single_words.h"
 #include "harness/explain/words.h"
 #include "harness/run/run.h"
 #include "harness/run/spectator.h"
@@ -62,7 +63,7 @@ tell_outage(struct view *v)
 		else if (cluster_is_paused(v->world.cluster, src))
 			value_push(arena, paused, name);
 		for (int dest = 0; dest < cluster->node_count; dest++)
-			if (net_is_cut(v->world.net, cluster->nodes[src], cluster->nodes[dest]))
+			if (net_separates(v->world.net, cluster->nodes[src], cluster->nodes[dest]))
 				value_push(
 				    arena, cuts, value_pair(arena, name, value_string(arena, cluster->nodes[dest])));
 	}
@@ -91,7 +92,14 @@ tell_operation(struct view *v, const struct op *op)
 	answer_end(a);
 }
 
-/* The nemesis writes each fault twice, the second time with its outcome. */
+/* The nemesis writes each fault twice, the second time with its outcome. A stop with none left only sums up. */
+static bool
+is_news(const struct op *op)
+{
+	return op->pair >= 0 && op->pair < op->index && !value_is_keyword(op->value, "none-left") &&
+	       (fault_is_start(op) || fault_is_stop(op) || single_is_stop(op));
+}
+
 static void
 tell_entry(struct view *v, const struct op *op)
 {
@@ -99,7 +107,7 @@ tell_entry(struct view *v, const struct op *op)
 
 	if (op_is_client(op)) {
 		tell_operation(v, op);
-	} else if (op->pair >= 0 && op->pair < op->index && (fault_is_start(op) || fault_is_stop(op))) {
+	} else if (is_news(op)) {
 		answer_begin(a, "fault");
 		answer_number(a, "time", v->origin + op->time);
 		answer_text(a, "text", fault_words(&a->arena, op));

@@ -5,6 +5,7 @@
 
 #include "finding_crash.h"
 #include "harness/explain/finding_run.h"
+#include "harness/explain/single_words.h"
 #include "harness/explain/traceback.h"
 #include "harness/os/os.h"
 #include "harness/run/budget.h"
@@ -161,6 +162,21 @@ find_failure(struct explanation *e, const struct run *run, const struct run *log
 	finding_add_exception(finding, logged, &options->cluster);
 }
 
+/* No node claims to tolerate a timer that fires early: the fault `clock` never makes a monotonic clock jump. */
+static bool
+has_unclaimed_fault(const struct transcript *t, enum fault_kind kind, unsigned claimed)
+{
+	for (size_t i = 1; i <= t->count; i++) {
+		const struct transcript_row *row = &t->rows[i];
+
+		if (row->kind != TRANSCRIPT_FAULT || strcmp(row->op->f, faults[kind].start_f) != 0)
+			continue;
+		if (!(single_is_at_service(row->op) ? faults_allow_at_service : faults_allow)(claimed, kind))
+			return true;
+	}
+	return false;
+}
+
 /* Only a linked node is certainly the one that the workload's table means. */
 static const char *
 find_caveat(struct explanation *e, const struct test_options *options)
@@ -174,15 +190,9 @@ find_caveat(struct explanation *e, const struct test_options *options)
 		return NULL;
 	for (int kind = 0; kind < FAULT_KINDS; kind++)
 		claimed |= promise_includes(promise, faults[kind].name) ? FAULT_BIT(kind) : 0;
-	for (enum fault_kind kind = 0; kind < FAULT_ROWS; kind++) {
-		bool has_hit = false;
-
-		for (size_t i = 1; i <= e->transcript.count; i++)
-			has_hit |= e->transcript.rows[i].kind == TRANSCRIPT_FAULT &&
-				   strcmp(e->transcript.rows[i].op->f, faults[kind].start_f) == 0;
-		if (has_hit && !faults_allow(claimed, kind))
+	for (enum fault_kind kind = 0; kind < FAULT_ROWS; kind++)
+		if (has_unclaimed_fault(&e->transcript, kind, claimed))
 			beyond[count++] = faults[kind].name;
-	}
 	return count == 0 ? NULL
 			  : arena_printf(&e->arena, "This run has faults that %s does not claim to tolerate: %s.",
 				options->program_name, words_list(&e->arena, beyond, count));

@@ -6,6 +6,7 @@
 #include "bands.h"
 #include "common/toolkit/array.h"
 #include "focus.h"
+#include "harness/explain/single_words.h"
 
 #define NODES_NAMED 5 /* of a group */
 #define LINKS_NAMED 4 /* of a partition that does not split the nodes into groups */
@@ -149,15 +150,36 @@ open_spell(struct finder *f, enum fault_kind kind, const char *node)
 
 /* An end that is only the beginning of something else has no words. */
 static void
-end_spells(struct finder *f, enum fault_kind kind, const char *node, int64_t time, const char *words)
+end_spell(struct finder *f, struct spell *s, int64_t time, const char *words)
 {
 	size_t place = focus_place_at(f->recording->trace, time);
 
-	for (struct spell *s; (s = open_spell(f, kind, node)) != NULL;) {
-		s->to = place > s->from ? place : s->from;
-		s->to_ns = time;
-		s->ends = words;
-	}
+	s->to = place > s->from ? place : s->from;
+	s->to_ns = time;
+	s->ends = words;
+}
+
+static void
+end_spells(struct finder *f, enum fault_kind kind, const char *node, int64_t time, const char *words)
+{
+	for (struct spell *s; (s = open_spell(f, kind, node)) != NULL;)
+		end_spell(f, s, time, words);
+}
+
+static struct spell *
+add_spell(struct finder *f, enum fault_kind kind, const char *node, int64_t time, const struct value *outcome)
+{
+	ARRAY_GROW(f->spells, f->count, f->capacity);
+	f->spells[f->count++] = (struct spell){.kind = kind,
+	    .node = node,
+	    .begins = name_fault(f->arena, kind, outcome),
+	    .ends = "",
+	    .deaf = kind == FAULT_PARTITION ? outcome : NULL,
+	    .from_ns = time,
+	    .to_ns = history_end(f->recording->history),
+	    .from = place_of_beginning(f->recording->trace, time),
+	    .to = TRACE_NEVER};
+	return &f->spells[f->count - 1];
 }
 
 static void
@@ -167,15 +189,100 @@ begin_spell(struct finder *f, enum fault_kind kind, const char *node, int64_t ti
 	    (open_spell(f, FAULT_KILL, node) != NULL || open_spell(f, kind, node) != NULL))
 		return; /* it has stopped already */
 	end_spells(f, kind == FAULT_KILL ? FAULT_PAUSE : kind, node, time, "");
-	ARRAY_GROW(f->spells, f->count, f->capacity);
-	f->spells[f->count++] = (struct spell){.kind = kind,
-	    .node = node,
-	    .begins = name_fault(f->arena, kind, outcome),
-	    .ends = "",
-	    .from_ns = time,
-	    .to_ns = history_end(f->recording->history),
-	    .from = place_of_beginning(f->recording->trace, time),
-	    .to = TRACE_NEVER};
+	add_spell(f, kind, node, time, outcome);
+}
+
+/* ---- partitions and cuts ------------------------------------------------- */
+
+/* Returns the cut of this link (NULL: the partition that is no cut) if it has not ended, or NULL. */
+static struct spell *
+open_partition(struct finder *f, const struct value *link)
+{
+	for (size_t i = f->first_open; i < f->count; i++) {
+		struct spell *s = &f->spells[i];
+
+		if (s->to == TRACE_NEVER && s->kind == FAULT_PARTITION && s->is_cut == (link != NULL) &&
+		    (link == NULL || value_equal(s->deaf, link)))
+			return s;
+	}
+	return NULL;
+}
+
+static void
+begin_partition(struct finder *f, int64_t time, const struct value *deaf)
+{
+	struct spell *last = open_partition(f, NULL);
+
+	if (last != NULL)
+		end_spell(f, last, time, "");
+	add_spell(f, FAULT_PARTITION, NULL, time, deaf);
+}
+
+static void
+cut_link(struct finder *f, int64_t time, const struct value *link)
+{
+	struct spell *s;
+
+	if (open_partition(f, link) != NULL)
+		return;
+	s = add_spell(f, FAULT_PARTITION, NULL, time, link);
+	s->is_cut = true;
+	s->begins = arena_printf(f->arena, "cut %s | %s", link->items[0]->text, link->items[2]->text);
+}
+
+/* Returns what is left of a partition; NULL: nothing. */
+static const struct value *
+without_link(struct arena *arena, const struct value *deaf, const struct value *link)
+{
+	struct value *rest = value_collection(arena, VALUE_MAP);
+	size_t links = 0;
+
+	for (size_t a = 0; a < deaf->count; a += 2) {
+		const struct value *before = deaf->items[a + 1], *healed = value_find(link, deaf->items[a]);
+		struct value *after = value_collection(arena, VALUE_SET);
+
+		for (size_t b = 0; b < before->count; b++)
+			if (healed == NULL || !has_item(healed, before->items[b]))
+				value_push(arena, after, before->items[b]);
+		value_put(arena, rest, deaf->items[a], after);
+		links += after->count;
+	}
+	return links > 0 ? rest : NULL;
+}
+
+static void
+heal_link(struct finder *f, int64_t time, const struct value *link)
+{
+	struct spell *cut = open_partition(f, link), *partition = open_partition(f, NULL);
+	const struct value *rest;
+
+	if (cut != NULL)
+		end_spell(f, cut, time, arena_printf(f->arena, "end of %s", cut->begins));
+	if (partition == NULL)
+		return;
+	rest = without_link(f->arena, partition->deaf, link);
+	if (rest == NULL)
+		end_spell(f, partition, time, name_end(f->arena, FAULT_PARTITION));
+	else if (!value_equal(rest, partition->deaf))
+		begin_partition(f, time, rest);
+}
+
+/* ---- the history --------------------------------------------------------- */
+
+/* Returns whether the operation is one of a single node, link or message. */
+static bool
+take_single(struct finder *f, const struct op *op)
+{
+	const enum single_form form = single_form_of(op);
+	const enum fault_kind ended = form == FORM_RESTART ? FAULT_KILL : FAULT_PAUSE;
+
+	if (form == FORM_CUT)
+		cut_link(f, op->time, op->value->items[1]);
+	else if (form == FORM_HEAL)
+		heal_link(f, op->time, op->value->items[1]);
+	else if (form == FORM_RESTART || form == FORM_RESUME)
+		end_spells(f, ended, op->value->items[0]->text, op->time, name_end(f->arena, ended));
+	return form != FORM_OTHER;
 }
 
 /* Each operation is in the history twice. Only the second time it has its outcome: a map by node. */
@@ -186,7 +293,7 @@ take_beginning(struct finder *f, enum fault_kind kind, const struct op *op)
 
 	if (kind == FAULT_PARTITION && value_is_sequence(value) && value->count == 2 &&
 	    value->items[1]->type == VALUE_MAP)
-		begin_spell(f, kind, NULL, op->time, value->items[1]);
+		begin_partition(f, op->time, value->items[1]);
 	for (size_t i = 0; kind != FAULT_PARTITION && value->type == VALUE_MAP && i < value->count; i += 2)
 		begin_spell(f, kind, value->items[i]->text, op->time, value->items[i + 1]);
 }
@@ -199,6 +306,8 @@ spells_find(const struct recording *r, struct arena *arena, size_t *count)
 	for (size_t i = 0; i < r->history->count; i++) {
 		const struct op *op = &r->history->ops[i];
 
+		if (take_single(&f, op))
+			continue;
 		for (enum fault_kind kind = 0; kind < FAULT_KINDS && op->process == PROCESS_NEMESIS; kind++)
 			if (strcmp(op->f, faults[kind].start_f) == 0)
 				take_beginning(&f, kind, op);

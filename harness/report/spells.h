@@ -10,6 +10,8 @@ struct spell {
 	enum fault_kind kind;
 	const char *node;          /* NULL: a partition */
 	const char *begins, *ends; /* for people: "killed" and "restarted"; "partition n0 | n1 n2" and "healed" */
+	const struct value *deaf;  /* of a partition: a map from nodes to those that they do not hear */
+	bool is_cut;               /* it is a partition of one link, which lasts beside others */
 	int64_t from_ns, to_ns;
 	size_t from,
 	    to; /* the places of the events that follow its beginning and its end; TRACE_NEVER: it has no end */

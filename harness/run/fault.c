@@ -260,6 +260,7 @@ const struct fault faults[FAULT_ROWS] = {
 	.start_f = "release",
 	.case_of = FAULT_BIT(FAULT_SLOW) | FAULT_BIT(FAULT_DUPLICATE),
 	.interception = INTERCEPT_RELEASE},
+    [FAULT_TIMER] = {.name = "timer", .simulated = true, .start_f = "fire-timer"},
 };
 
 bool
@@ -269,12 +270,18 @@ faults_allow(unsigned kinds, enum fault_kind kind)
 }
 
 bool
+faults_allow_at_service(unsigned kinds, enum fault_kind kind)
+{
+	return (kinds & FAULT_BIT(FAULT_SERVICE)) != 0 || (kind != FAULT_DROP && faults_allow(kinds, kind));
+}
+
+bool
 fault_event_hits(const struct fault_event *event)
 {
 	if (!event->start)
 		return false;
 	if (event->partition == NULL)
-		return event->target_count > 0;
+		return event->target_count > 0 || event->single != NULL;
 	for (int i = 0; i < event->partition->n * event->partition->n; i++)
 		if (event->partition->drops[i])
 			return true;
@@ -354,6 +361,8 @@ apply_interception(const struct fault_world *world, const struct fault_event *ev
 		for (int src = 0; src < n; src++)
 			if (!event->start || event->partition->drops[dest * n + src])
 				net_intercept(world->net, world->nodes[src], world->nodes[dest], what);
+	if (!event->start)
+		net_release_withheld(world->net); /* those from and to services */
 	return event->start ? partition_value(event->partition, arena, world->nodes) : value_keyword(arena, "released");
 }
 

@@ -15,6 +15,7 @@
 #include "partition.h"
 
 struct cluster;
+struct single_fault;
 
 /*
  * The kinds, in the order in which they end before the final reads. As in Jepsen, paused nodes resume before killed
@@ -37,9 +38,10 @@ enum fault_kind {
 	FAULT_COPY,    /* they go on, and copies of them wait; the same stop */
 	FAULT_DROP,    /* they are lost; there is no stop */
 	FAULT_RELEASE, /* those that wait go on; there is no stop */
+	FAULT_TIMER,   /* a timer fires early (server_fire_timer()); there is no stop */
 };
 #define FAULT_KINDS 11 /* those that --nemesis names */
-#define FAULT_ROWS  15 /* with interceptions */
+#define FAULT_ROWS  16 /* with interceptions and timers */
 
 #define FAULT_BIT(kind) (1u << (kind)) /* a kind in a set of kinds */
 #define FAULT_VALUES    2              /* the most parameters that a target has */
@@ -62,11 +64,16 @@ struct fault_target {
 struct fault_event {
 	int64_t time; /* nanoseconds since the main phase began */
 	enum fault_kind kind;
-	bool start;       /* false: the fault ends, at all nodes */
+	bool start;       /* false: the fault ends, at all nodes unless it is `single` */
 	const char *spec; /* for a start: how its nodes were chosen ("majority"); NULL: a random subset */
 	const struct fault_target *targets; /* for a start: the nodes, by ascending index; none for a partition */
 	int target_count;
 	const struct partition *partition; /* the links of a partition or an interception; otherwise NULL */
+	/*
+	 * The one node, link or message that it acts on (single_fault.h), or NULL. The node is also its target and the
+	 * link its partition, even for a stop. An event of one message has neither.
+	 */
+	const struct single_fault *single;
 };
 
 /* Returns whether an event begins a fault at some node or link. A random subset of the nodes may be empty. */
@@ -128,6 +135,8 @@ extern const struct fault faults[FAULT_ROWS];
 
 /* Returns whether a set of the kinds that --nemesis names allows this kind. An interception is a case of them. */
 bool faults_allow(unsigned kinds, enum fault_kind);
+/* The same for an interception between a node and a service. Losses and partitions spare such messages. */
+bool faults_allow_at_service(unsigned kinds, enum fault_kind);
 
 /* Returns how many of a target's parameters histories and scenarios show. */
 int fault_value_count(const struct fault *, const struct fault_target *);
@@ -143,8 +152,8 @@ void fault_draw_lies(struct fault_event *, const bool *liars, int node_count, st
 /* Sets `count` random nodes in `liars`. */
 void fault_draw_liars(bool *liars, int count, int node_count, struct random *);
 /*
- * Applies an event. Returns its outcome as the history has it: a map from each affected node to what happened, or the
- * partition's groups.
+ * Applies an event that is not `single`. Returns its outcome as the history has it: a map from each affected node to
+ * what happened, or the partition's groups.
  */
 const struct value *fault_apply(const struct fault_world *, const struct fault_event *, struct arena *);
 /* Returns whether any fault in a set of kinds can stall nodes. */

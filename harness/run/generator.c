@@ -97,15 +97,6 @@ generator_wake_at(struct generator *g, int64_t time)
 	return false;
 }
 
-static void
-note_fault(struct generator *g)
-{
-	generator_trace(g);
-	if (g->options->schedule.recorder != NULL)
-		g->options->schedule.recorder->fault(g->options->schedule.recorder->arg,
-		    &g->nemesis.done.events[g->nemesis.done.count - 1], g->options->cluster.nodes);
-}
-
 /*
  * The adversary's faults follow steps so closely that they meet other events at the very same time. They come last
  * then, in its run and in the replay alike.
@@ -145,7 +136,7 @@ main_is_over(struct generator *g)
 			return generator_wake_at(g, soonest);
 		if (fault <= now) {
 			nemesis_act(&g->nemesis, generator_elapsed(g));
-			note_fault(g);
+			generator_trace(g);
 			reaction_to_fault(g, &g->nemesis.done.events[g->nemesis.done.count - 1]);
 			generator_next_turn(g);
 		} else {
@@ -349,6 +340,20 @@ on_strike(void *arg, const struct fault_event *ordered)
 	generator_wake_at(g, fault_due(g));
 }
 
+/* Unlike --nemesis, a single kill or pause excuses late replies only from its time on: it must not change the past. */
+static void
+on_fault(void *arg, const struct fault_event *event)
+{
+	const struct generator *g = arg;
+	const struct test_options *o = g->options;
+
+	if (o->schedule.recorder != NULL)
+		o->schedule.recorder->fault(o->schedule.recorder->arg, event, o->cluster.nodes);
+	if (event->single != NULL && faults[event->kind].stalls && !o->as_maelstrom)
+		for (int node = 0; node < o->cluster.node_count; node++)
+			server_excuse_late_replies(cluster_server(g->nemesis.world.cluster, node));
+}
+
 static void
 make_nemesis(struct generator *g, struct cluster *cluster)
 {
@@ -358,6 +363,8 @@ make_nemesis(struct generator *g, struct cluster *cluster)
 
 	plan.long_kills = o->workload->faults.long_kills;
 	nemesis_init(&g->nemesis, &world, &plan, g->history, o->seed);
+	g->nemesis.announce = on_fault;
+	g->nemesis.announce_arg = g;
 	if (plan.adversary != TACTIC_NONE && plan.list == NULL) {
 		g->adversary = adversary_new(g->loop, &world, &plan, o->seed, &g->history->arena, on_strike, g);
 		g->nemesis.clocked &= ~adversary_kinds(g->adversary);

@@ -57,8 +57,44 @@ note_targets(bool *stopped, int node_count, const struct fault_event *event)
 		stopped[event->targets[i].node] = true;
 }
 
-void
-outage_note(struct outage *outage, const struct fault_event *event)
+static void
+set_open(struct outage *outage, enum fault_kind kind, const bool *hit, int count)
+{
+	outage->open &= ~FAULT_BIT(kind);
+	if (memchr(hit, true, (size_t)count) != NULL)
+		outage->open |= FAULT_BIT(kind);
+}
+
+static void
+note_link(struct outage *outage, const struct fault_event *event)
+{
+	const int links = outage->node_count * outage->node_count;
+
+	for (int link = 0; link < links; link++)
+		if (event->partition->drops[link])
+			outage->deaf[link] = event->start;
+	set_open(outage, FAULT_PARTITION, outage->deaf, links);
+	outage->flaky &= (outage->open & FAULT_BIT(FAULT_PARTITION)) != 0;
+}
+
+/* A pause ends with the process. */
+static void
+note_node(struct outage *outage, const struct fault_event *event)
+{
+	const int node = event->targets[0].node;
+
+	if (event->kind == FAULT_PAUSE) {
+		outage->paused[node] = event->start && !outage->killed[node];
+	} else if (event->start || outage->killed[node]) {
+		outage->killed[node] = event->start;
+		outage->paused[node] = false;
+	}
+	set_open(outage, FAULT_KILL, outage->killed, outage->node_count);
+	set_open(outage, FAULT_PAUSE, outage->paused, outage->node_count);
+}
+
+static void
+note_kind(struct outage *outage, const struct fault_event *event)
 {
 	if (event->start)
 		outage->open |= FAULT_BIT(event->kind);
@@ -70,6 +106,28 @@ outage_note(struct outage *outage, const struct fault_event *event)
 		note_targets(outage->killed, outage->node_count, event);
 	else if (event->kind == FAULT_PAUSE)
 		note_targets(outage->paused, outage->node_count, event);
+}
+
+void
+outage_note(struct outage *outage, const struct fault_event *event)
+{
+	if (event->single == NULL || (FAULT_BIT(event->kind) & CORE_FAULTS) == 0)
+		note_kind(outage, event);
+	else if (event->kind == FAULT_PARTITION)
+		note_link(outage, event);
+	else
+		note_node(outage, event);
+}
+
+bool
+outage_is_eased_by(const struct outage *outage, const struct fault_event *event)
+{
+	if (event->kind != FAULT_PARTITION)
+		return (event->kind == FAULT_KILL ? outage->killed : outage->paused)[event->targets[0].node];
+	for (int link = 0; link < outage->node_count * outage->node_count; link++)
+		if (event->partition->drops[link] && outage->deaf[link])
+			return true;
+	return false;
 }
 
 unsigned

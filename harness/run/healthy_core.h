@@ -45,6 +45,8 @@ struct outage {
 struct outage outage_none(int node_count, const bool *liars, struct arena *);
 /* Takes the next event of a run into account. */
 void outage_note(struct outage *, const struct fault_event *);
+/* Returns whether the stop of a single node or link would end any of the faults. */
+bool outage_is_eased_by(const struct outage *, const struct fault_event *);
 /* Returns the kinds of faults that are in force and last (FAULT_BIT). */
 unsigned outage_lasting(const struct outage *);
 

@@ -14,7 +14,9 @@
 #define SIMULATED_PATIENCE 6
 
 /* After these faults even a correct node may lack a write, unless it promises more than its workload asks for. */
-#define DESTRUCTIVE (FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_DISK) | FAULT_BIT(FAULT_CLOCK) | FAULT_BIT(FAULT_LIE))
+#define DESTRUCTIVE                                                                                      \
+	(FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_DISK) | FAULT_BIT(FAULT_CLOCK) | FAULT_BIT(FAULT_LIE) | \
+	    FAULT_BIT(FAULT_TIMER))
 
 struct inspection {
 	struct misses *misses;

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "harness/network/loop.h"
+#include "single_fault.h"
 
 #define NEVER INT64_MAX
 
@@ -19,13 +20,20 @@ note(struct history *history, int64_t now, const char *f, const struct value *va
 	history_append(history, &op);
 }
 
+/* Writes an outcome, and before it an intent that says nothing. */
+static void
+note_twice(struct history *history, int64_t now, const char *f, const struct value *value)
+{
+	note(history, now, f, &value_nil);
+	note(history, now, f, value);
+}
+
 void
 nemesis_unanswered(struct nemesis *nemesis, int64_t now, const char *node)
 {
 	if (nemesis->unanswered++ >= UNANSWERED_MAX)
 		return;
-	note(nemesis->history, now, "unanswered", &value_nil);
-	note(nemesis->history, now, "unanswered", value_string(&nemesis->history->arena, node));
+	note_twice(nemesis->history, now, "unanswered", value_string(&nemesis->history->arena, node));
 }
 
 void
@@ -46,8 +54,7 @@ nemesis_tell_stored(struct nemesis *nemesis, int64_t now)
 
 	for (size_t i = 0; i < nemesis->stored.count; i++)
 		value_push(&nemesis->history->arena, numbers, nemesis->stored.values[i]);
-	note(nemesis->history, now, "stored", &value_nil);
-	note(nemesis->history, now, "stored", numbers);
+	note_twice(nemesis->history, now, "stored", numbers);
 }
 
 void
@@ -89,6 +96,39 @@ perform(struct nemesis *nemesis, const struct fault_event *event, int64_t now)
 	if (event->start || nemesis->streams[event->kind].event != NULL)
 		nemesis->changed = now;
 	nemesis->streams[event->kind].event = event->start ? event : NULL;
+}
+
+/* Returns whether single events have left nothing of a kind that had begun. */
+static bool
+is_used_up(const struct nemesis *nemesis, enum fault_kind kind)
+{
+	if (nemesis->streams[kind].event == NULL)
+		return false;
+	if (kind == FAULT_HOLD)
+		return !net_withholds(nemesis->world.net);
+	return (nemesis->outage.open & FAULT_BIT(kind)) == 0;
+}
+
+static void
+perform_single(struct nemesis *nemesis, const struct fault_event *event, int64_t now)
+{
+	struct arena *arena = &nemesis->history->arena;
+	const struct single_outcome outcome = single_fault_apply(&nemesis->world, event, arena);
+
+	if (outcome.f != NULL)
+		note_twice(nemesis->history, now, outcome.f, outcome.value);
+	if (!outcome.has_effect)
+		return;
+	nemesis->changed = now;
+	if (event->start)
+		nemesis->streams[event->kind].event = event;
+	for (enum fault_kind kind = 0; kind < FAULT_ROWS; kind++) {
+		if (!is_used_up(nemesis, kind))
+			continue;
+		for (int i = 0; i < 2; i++) /* as intent and as outcome */
+			note(nemesis->history, now, faults[kind].stop_f, value_keyword(arena, "none-left"));
+		nemesis->streams[kind].event = NULL;
+	}
 }
 
 /* Draws the next start or stop of a kind. */
@@ -176,7 +216,13 @@ nemesis_act(struct nemesis *nemesis, int64_t now)
 		*event = nemesis->list->events[nemesis->next++];
 	else
 		draw_event(nemesis, event, (enum fault_kind)next_kind(nemesis), now);
-	perform(nemesis, event, now);
+	if (nemesis->announce != NULL)
+		nemesis->announce(nemesis->announce_arg, event);
+	outage_note(&nemesis->outage, event);
+	if (event->single != NULL)
+		perform_single(nemesis, event, now);
+	else
+		perform(nemesis, event, now);
 	fault_list_add(&nemesis->done, event);
 	nemesis->faults |= FAULT_BIT(event->kind);
 	if (!listed)
@@ -283,6 +329,7 @@ nemesis_init(struct nemesis *nemesis, const struct fault_world *world, const str
 	for (size_t i = 0; list != NULL && i < list->count; i++)
 		nemesis->faults |= FAULT_BIT(list->events[i].kind);
 	choose_liars(nemesis, plan);
+	nemesis->outage = outage_none(world->node_count, nemesis->liars, &history->arena);
 }
 
 void

@@ -55,6 +55,10 @@ struct nemesis {
 	size_t unanswered;
 	struct value_table stored; /* see nemesis_stored() */
 	struct fault_list done;    /* all events so far, except for those of nemesis_heal() */
+	struct outage outage;      /* what they have left in force */
+	/* Is told of each such event before it acts, since a node may crash by it. May be NULL. */
+	void (*announce)(void *arg, const struct fault_event *);
+	void *announce_arg;
 };
 
 /* Initialises the nemesis, which must not move afterwards. It writes its events to the history, and allocates them in

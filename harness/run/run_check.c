@@ -42,6 +42,17 @@ was_asked(const struct history *history, const char *f)
 	return false;
 }
 
+static bool
+stops_nodes(const struct nemesis_plan *plan)
+{
+	unsigned kinds = plan->faults;
+
+	for (size_t i = 0; plan->list != NULL && i < plan->list->count; i++)
+		if (plan->list->events[i].single != NULL)
+			kinds |= FAULT_BIT(plan->list->events[i].kind);
+	return faults_stall(kinds);
+}
+
 /*
  * Returns whether a kind of operation is missing, and the checker cannot judge without. Either no client has happened
  * to draw it, or nodes were down too much.
@@ -56,7 +67,7 @@ lacks_operations(const struct run *run, const struct test_options *test, const s
 		return false;
 	for (const char *const *f = test->workload->liveness.kinds; f != NULL && *f != NULL; f++)
 		if ((is_drawn && !was_asked(&run->history, *f)) ||
-		    (faults_stall(test->nemesis.faults) && !history_has_success(&run->history, *f)))
+		    (stops_nodes(&test->nemesis) && !history_has_success(&run->history, *f)))
 			return true;
 	return false;
 }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "harness/run/single_fault.h"
 #include "harness/run/workload.h"
 #include "harness/value/value_table.h"
 #include "memory.h"
@@ -125,12 +126,12 @@ struct parts
 parts_joining_probes(const struct parts *from)
 {
 	struct parts to = parts_copy(from);
-	bool open[FAULT_ROWS] = {false};
+	struct outage outage = outage_none(from->options.test.cluster.node_count, NULL, to.arena);
 
 	for (size_t i = 0; i < from->faults.count; i++)
-		open[from->faults.events[i].kind] = from->faults.events[i].start;
+		outage_note(&outage, &from->faults.events[i]);
 	for (int kind = 0; kind < FAULT_ROWS; kind++)
-		if (open[kind] && faults[kind].stop_f != NULL)
+		if ((outage.open & FAULT_BIT(kind)) != 0 && faults[kind].stop_f != NULL)
 			fault_list_add(&to.faults,
 			    &(struct fault_event){.time = from->operations.end, .kind = (enum fault_kind)kind});
 	for (size_t i = count_main(from); i < to.operations.count && !to.operations.ops[i].final_phase; i++)
@@ -161,22 +162,30 @@ parts_until(const struct parts *from, int64_t end)
 
 /* ---- faults -------------------------------------------------------------------------- */
 
-/* A stop ends all faults of its kind, so it stays as long as one of them does. */
+static bool
+ends_any(const struct outage *outage, const struct fault_event *stop)
+{
+	return stop->single != NULL ? outage_is_eased_by(outage, stop) : (outage->open & FAULT_BIT(stop->kind)) != 0;
+}
+
+/* A stop stays as long as one of the faults that it ends does. */
 static void
 keep_faults(struct parts *parts, const bool *keep)
 {
-	bool open[FAULT_ROWS] = {false};
+	struct arena arena = {0};
+	struct outage outage = outage_none(parts->options.test.cluster.node_count, NULL, &arena);
 	size_t kept = 0;
 
 	for (size_t i = 0; i < parts->faults.count; i++) {
 		const struct fault_event event = parts->faults.events[i];
 
-		if (event.start ? !*keep++ : !open[event.kind])
+		if (event.start ? !*keep++ : !ends_any(&outage, &event))
 			continue;
-		open[event.kind] = event.start;
+		outage_note(&outage, &event);
 		parts->faults.events[kept++] = event;
 	}
 	parts->faults.count = kept;
+	arena_free(&arena);
 }
 
 static size_t
@@ -472,6 +481,20 @@ remove_target(struct arena *arena, struct fault_event *event, int node)
 		event->partition = shrink_partition(arena, event->partition, node);
 }
 
+static void
+remove_single_faults(struct fault_list *list, const char *node)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < list->count; i++) {
+		const struct single_fault *single = list->events[i].single;
+
+		if (single == NULL || (strcmp(single->src, node) != 0 && strcmp(single->dest, node) != 0))
+			list->events[kept++] = list->events[i];
+	}
+	list->count = kept;
+}
+
 struct parts
 parts_without_node(const struct parts *from, int node)
 {
@@ -482,6 +505,7 @@ parts_without_node(const struct parts *from, int node)
 	to.options.test.cluster.node_count--;
 	to.options.test.concurrency = from->options.test.concurrency / before * (before - 1);
 	remove_ops(&to, node, before);
+	remove_single_faults(&to.faults, from->options.test.cluster.nodes[node]);
 	for (size_t i = 0; i < to.faults.count; i++)
 		remove_target(to.arena, &to.faults.events[i], node);
 	return to;

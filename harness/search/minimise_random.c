@@ -57,7 +57,7 @@ is_lost_at_random(const struct fault_list *list, const struct trace_message *m)
 	if (m->dropped == NULL || m->copies > 0)
 		return false;
 	for (size_t i = 0; i < list->count && list->events[i].time <= m->ended_ns; i++)
-		if (strcmp(faults[list->events[i].kind].name, m->dropped) == 0)
+		if (list->events[i].single == NULL && strcmp(faults[list->events[i].kind].name, m->dropped) == 0)
 			latest = &list->events[i];
 	return latest != NULL && is_random(latest) && (latest->kind != FAULT_LOSS || m->ended_ns == m->sent_ns);
 }

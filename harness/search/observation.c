@@ -6,6 +6,7 @@
 #include "harness/os/file_read.h"
 #include "harness/os/trouble.h"
 #include "harness/report/report.h"
+#include "harness/run/single_fault.h"
 #include "harness/value/digest.h"
 
 #define BODY_BYTES 72
@@ -66,18 +67,25 @@ observation_free(struct observation *o)
 
 /* ---- the scenario's lines in the transcript ---------------------------------------------- */
 
-/* The history has the starts of one kind in the order of the list, each as two operations. */
+static bool
+is_start(const struct op *op)
+{
+	for (int kind = 0; kind < FAULT_ROWS; kind++)
+		if (strcmp(op->f, faults[kind].start_f) == 0)
+			return true;
+	return strcmp(op->f, SINGLE_NO_EFFECT) == 0;
+}
+
+/* The history has the starts in the order of the list, each as two operations. */
 static const struct op *
 find_fault(const struct history *h, const struct fault_list *list, size_t index)
 {
-	const enum fault_kind kind = list->events[index].kind;
 	size_t earlier = 1;
 
 	for (size_t i = 0; i < index; i++)
-		earlier += list->events[i].start && list->events[i].kind == kind ? 2 : 0;
+		earlier += list->events[i].start ? 2 : 0;
 	for (size_t i = 0; i < h->count; i++)
-		if (h->ops[i].process == PROCESS_NEMESIS && strcmp(h->ops[i].f, faults[kind].start_f) == 0 &&
-		    earlier-- == 0)
+		if (h->ops[i].process == PROCESS_NEMESIS && is_start(&h->ops[i]) && earlier-- == 0)
 			return &h->ops[i];
 	return NULL;
 }

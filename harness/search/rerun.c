@@ -56,7 +56,8 @@ rerun_work_of(const struct test_options *test, const struct run *run)
 	size_t starts = (size_t)test->cluster.node_count;
 
 	for (size_t i = 0; i < run->fault_count; i++)
-		starts += run->faults[i].kind == FAULT_KILL ? (size_t)run->faults[i].target_count : 0;
+		starts +=
+		    run->faults[i].kind == FAULT_KILL && run->faults[i].start ? (size_t)run->faults[i].target_count : 0;
 	return rerun_work(test, run->events, starts);
 }
 

@@ -11,6 +11,7 @@
  *	conclude
  *	fault 1.000000000 start partition majority {"n0" #{"n1" "n2"}}
  *	fault 1.500000000 stop partition
+ *	fault 1.600000000 drop n0 n1 0
  *	choice deliver n0 n1 0
  *
  * Times are seconds since the generator started. Operations and faults are
@@ -38,6 +39,10 @@
  *	parameters, or, for a partition, to the set of nodes that it does not hear.
  *	With --core, a partition, kill or pause without a stop lasts (healthy_core.h).
  *	Interceptions (hold, copy, drop, release) have the map of a partition.
+ *	Other events act on a single thing (single_fault.h), whose names are quoted as
+ *	for a shell: kill, restart, pause, resume or timer on a node; cut or heal on
+ *	the link between two nodes; drop, hold, copy or release on a message, given by
+ *	its sender, its receiver and its number among theirs.
  * choice	a decision of --explore: see controlled_scheduler.h.
  */
 #ifndef SCENARIO_H

@@ -111,17 +111,20 @@ read_partition(struct scenario_reader *r, struct fault_event *event, const struc
 }
 
 static bool
-read_fault_kind(struct scenario_reader *r, struct fault_event *event)
+read_fault_kind(struct scenario_reader *r, const char *what, struct fault_event *event)
 {
-	const char *what = line_word(r), *name = line_word(r);
+	const char *name = line_word(r);
 	int kind = 0;
 
 	if (what == NULL || name == NULL || (strcmp(what, "start") != 0 && strcmp(what, "stop") != 0))
-		return line_bad(r, "expected start or stop, and a fault");
+		return line_bad(r, "expected start or stop, and a fault; or kill, restart, pause, resume, timer, cut, "
+				   "heal, drop, hold, copy or release");
 	while (kind < FAULT_ROWS && strcmp(faults[kind].name, name) != 0)
 		kind++;
 	if (kind == FAULT_ROWS)
 		return line_bad(r, "there is no fault '%s'", name);
+	if (kind == FAULT_TIMER)
+		return line_bad(r, "a timer has no start or stop: write 'timer' and a node");
 	event->start = strcmp(what, "start") == 0;
 	event->kind = (enum fault_kind)kind;
 	return event->start || faults[kind].stop_f != NULL ||
@@ -141,10 +144,17 @@ bool
 scenario_read_fault(struct scenario_reader *r)
 {
 	struct fault_event event = {0};
+	const struct single_verb *verb;
+	const char *what;
 	const struct value *map;
 	bool malformed;
 
-	if (!line_later_time(r, &r->fault_time, &event.time) || !read_fault_kind(r, &event))
+	if (!line_later_time(r, &r->fault_time, &event.time))
+		return false;
+	what = line_word(r);
+	if (what != NULL && (verb = single_verb_find(what)) != NULL)
+		return scenario_read_single(r, verb, &event) && add_event(r, &event);
+	if (!read_fault_kind(r, what, &event))
 		return false;
 	if (!event.start)
 		return add_event(r, &event);

@@ -1,10 +1,12 @@
 /*
  * What the modules that read scenarios share. scenario_read.c reads the file,
- * scenario_line.c the words of a line, scenario_fault.c the lines with faults.
+ * scenario_line.c the words of a line, scenario_fault.c the lines with faults, and
+ * scenario_single.c those of a single node, link or message.
  */
 #ifndef SCENARIO_INTERNAL_H
 #define SCENARIO_INTERNAL_H
 
+#include "harness/run/single_fault.h"
 #include "scenario.h"
 
 struct scenario_reader {
@@ -39,5 +41,10 @@ bool line_is_at_end(struct scenario_reader *);
 
 /* Reads the rest of a `fault` line, and adds the fault to the scenario. */
 bool scenario_read_fault(struct scenario_reader *);
+
+/* ---- scenario_single.c --------------------------------------------------------- */
+
+/* Reads what follows the verb of a single fault into an event. */
+bool scenario_read_single(struct scenario_reader *, const struct single_verb *, struct fault_event *);
 
 #endif

@@ -6,6 +6,8 @@
 
 #include "harness/explain/words.h"
 #include "harness/run/inspection.h"
+#include "harness/run/single_fault.h"
+#include "harness/shell/shell_words.h"
 #include "scenario.h"
 
 static void
@@ -55,13 +57,22 @@ targets_value(struct arena *arena, const struct fault_event *event, const char *
 	return map;
 }
 
-void
-scenario_write_fault(struct buffer *text, const struct fault_event *event, const char *const *nodes)
+static void
+put_single(struct buffer *text, const struct single_fault *single)
+{
+	const char *const names[] = {single->src, single->verb->object != SINGLE_NODE ? single->dest : NULL, NULL};
+
+	buffer_printf(text, " %s", single->verb->name);
+	shell_words_quote_all(text, names);
+	if (single->verb->object == SINGLE_MESSAGE)
+		buffer_printf(text, " %zu", single->number);
+}
+
+static void
+put_start_or_stop(struct buffer *text, const struct fault_event *event, const char *const *nodes)
 {
 	struct arena arena = {0};
 
-	buffer_append_string(text, "fault");
-	put_time(text, event->time);
 	buffer_printf(text, " %s %s", event->start ? "start" : "stop", faults[event->kind].name);
 	if (event->start) {
 		buffer_printf(text, " %s ", event->spec != NULL ? event->spec : "-");
@@ -69,8 +80,19 @@ scenario_write_fault(struct buffer *text, const struct fault_event *event, const
 		if (event->partition != NULL && event->partition->permille != 1000)
 			buffer_printf(text, " %d", event->partition->permille);
 	}
-	buffer_append_char(text, '\n');
 	arena_free(&arena);
+}
+
+void
+scenario_write_fault(struct buffer *text, const struct fault_event *event, const char *const *nodes)
+{
+	buffer_append_string(text, "fault");
+	put_time(text, event->time);
+	if (event->single != NULL)
+		put_single(text, event->single);
+	else
+		put_start_or_stop(text, event, nodes);
+	buffer_append_char(text, '\n');
 }
 
 void

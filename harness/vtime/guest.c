@@ -210,6 +210,26 @@ guest_disturb_clocks(struct server *server, int64_t jump_ms, int64_t drift_ppm)
 	set_wake(guest);
 }
 
+static int64_t
+guest_until_timer(const struct server *server)
+{
+	const struct guest *guest = (const struct guest *)server;
+
+	if (guest->wake == 0 || guest->unfinished || guest->due == GUEST_NEVER)
+		return INT64_MAX;
+	return guest->due - guest_monotonic(guest);
+}
+
+static void
+guest_skip(struct server *server, int64_t ns)
+{
+	struct guest *guest = (struct guest *)server;
+
+	node_clocks_skip(&guest->clocks, ns);
+	loop_cancel(server->loop, guest->wake);
+	wake(guest);
+}
+
 static void
 synced(void *arg)
 {
@@ -333,6 +353,8 @@ static const struct server_kind guest_kind = {
     .pause = guest_pause,
     .resume = guest_resume,
     .clocks = guest_disturb_clocks,
+    .until_timer = guest_until_timer,
+    .skip = guest_skip,
     .stop = guest_kill,
     .free = guest_free,
     .unfinished = guest_unfinished,

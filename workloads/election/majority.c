@@ -91,6 +91,8 @@ majority_note(struct majority *m, const struct op *op)
 		    m->deaf == NULL && op->value->type == VALUE_KEYWORD && !value_is_keyword(op->value, "flaky");
 	else if (strcmp(op->f, "start-partition") == 0 || strcmp(op->f, "stop-partition") == 0)
 		m->deaf = map;
+	else if (strcmp(op->f, "heal-link") == 0)
+		m->is_clean = false;
 	for (size_t i = 0; map != NULL && i < map->count; i += 2) {
 		size_t node = value_table_find(&m->nodes, map->items[i]);
 
@@ -99,6 +101,9 @@ majority_note(struct majority *m, const struct op *op)
 		else if (node != VALUE_TABLE_NONE && value_is_keyword(map->items[i + 1], "paused") &&
 			 m->stopped[node] == 0)
 			m->stopped[node] = CALM_PAUSE;
+		else if (node != VALUE_TABLE_NONE &&
+			 (strcmp(op->f, "restart-one") == 0 || strcmp(op->f, "resume-one") == 0))
+			m->stopped[node] = 0;
 	}
 	for (size_t i = 0; i < m->nodes.count; i++)
 		m->stopped[i] &= m->calm.lasting;

@@ -88,7 +88,7 @@ static void
 note_fault(struct members *members, const struct op *op)
 {
 	calm_note(&members->calm, op);
-	if (strcmp(op->f, "kill") == 0 || strcmp(op->f, "start") == 0)
+	if (strcmp(op->f, "kill") == 0 || strcmp(op->f, "start") == 0 || strcmp(op->f, "restart-one") == 0)
 		note_nodes(members, op);
 }
 

@@ -1,0 +1,136 @@
+/* A history may come from anywhere, so the shape of each value is checked. */
+#include "single_words.h"
+
+#include "harness/network/net.h"
+#include "words.h"
+
+enum { SRC, DEST, NUMBER, ID, MESSAGE_ITEMS };
+
+static bool
+is(const struct op *op, const char *f)
+{
+	return strcmp(op->f, f) == 0;
+}
+
+/* Returns whether a value is a map by so many nodes. */
+static bool
+names_nodes(const struct value *map, size_t count)
+{
+	if (map->type != VALUE_MAP || map->count != 2 * count)
+		return false;
+	for (size_t i = 0; i < map->count; i += 2)
+		if (map->items[i]->type != VALUE_STRING)
+			return false;
+	return true;
+}
+
+static bool
+is_link(const struct value *value)
+{
+	return value_is_pair(value) && value_is_keyword(value->items[0], "link") && names_nodes(value->items[1], 2);
+}
+
+static bool
+is_message(const struct value *value)
+{
+	return value->type == VALUE_VECTOR && value->count == MESSAGE_ITEMS &&
+	       value->items[SRC]->type == VALUE_STRING && value->items[DEST]->type == VALUE_STRING;
+}
+
+/* Returns NULL if the operation is no interception. */
+static const char *
+interception_words(const struct op *op)
+{
+	static const struct {
+		const char *f, *words;
+	} verbs[] = {{"drop", "drops"}, {"hold", "holds back"}, {"copy", "keeps a copy of"}, {"release", "releases"}};
+
+	for (size_t i = 0; i < sizeof(verbs) / sizeof(verbs[0]); i++)
+		if (is(op, verbs[i].f))
+			return verbs[i].words;
+	return NULL;
+}
+
+enum single_form
+single_form_of(const struct op *op)
+{
+	if (op->process != PROCESS_NEMESIS)
+		return FORM_OTHER;
+	if (is(op, "start-partition") && is_link(op->value))
+		return FORM_CUT;
+	if (is(op, "heal-link") && is_link(op->value))
+		return FORM_HEAL;
+	if (interception_words(op) != NULL && is_message(op->value))
+		return FORM_MESSAGE;
+	if (is(op, "no-effect") && op->value->type == VALUE_STRING)
+		return FORM_NO_EFFECT;
+	if (!names_nodes(op->value, 1))
+		return FORM_OTHER;
+	if (is(op, "fire-timer") && op->value->items[1]->type == VALUE_INT)
+		return FORM_TIMER;
+	if (is(op, "restart-one"))
+		return FORM_RESTART;
+	return is(op, "resume-one") ? FORM_RESUME : FORM_OTHER;
+}
+
+bool
+single_is_stop(const struct op *op)
+{
+	return single_form_of(op) >= FORM_HEAL;
+}
+
+bool
+single_is_at_service(const struct op *op)
+{
+	return single_form_of(op) == FORM_MESSAGE &&
+	       (net_service(op->value->items[SRC]->text) != NULL || net_service(op->value->items[DEST]->text) != NULL);
+}
+
+bool
+single_ends(const struct op *op, const struct op *start)
+{
+	const enum single_form form = single_form_of(op);
+
+	if (form == FORM_RESTART || form == FORM_RESUME)
+		return is(start, form == FORM_RESTART ? "kill" : "pause") && names_nodes(start->value, 1) &&
+		       value_equal(start->value->items[0], op->value->items[0]);
+	if (form == FORM_MESSAGE && is(op, "release"))
+		return (is(start, "hold") || is(start, "copy")) && is_message(start->value) &&
+		       value_equal(start->value->items[ID], op->value->items[ID]);
+	return form == FORM_HEAL && value_equal(start->value, op->value);
+}
+
+static const char *
+link_words(struct arena *arena, const struct value *deaf, const char *verb)
+{
+	return arena_printf(arena, "the link between %s and %s %s", deaf->items[0]->text, deaf->items[2]->text, verb);
+}
+
+const char *
+single_words(struct arena *arena, const struct op *op)
+{
+	const struct value *value = op->value;
+
+	switch (single_form_of(op)) {
+	case FORM_OTHER:
+		break;
+	case FORM_CUT:
+		return link_words(arena, value->items[1], "is cut");
+	case FORM_HEAL:
+		return link_words(arena, value->items[1], "heals");
+	case FORM_MESSAGE:
+		return arena_printf(arena, "the network %s message %s of those %s from %s to %s",
+		    interception_words(op), words_value(arena, value->items[NUMBER]),
+		    is(op, "release") ? "held" : "under way", value->items[SRC]->text, value->items[DEST]->text);
+	case FORM_TIMER:
+		return arena_printf(arena, "the clocks of %s skip %s, and its timer fires", value->items[0]->text,
+		    words_duration(arena, value->items[1]->integer));
+	case FORM_NO_EFFECT:
+		return arena_printf(arena, "nothing happens: %s", value->text);
+	case FORM_RESTART:
+		return arena_printf(arena, "%s restarts", value->items[0]->text);
+	case FORM_RESUME:
+		return arena_printf(arena, "%s resumes", value->items[0]->text);
+	}
+	return NULL;
+}
