@@ -9,6 +9,7 @@
 #include "harness/cli/http.h"
 #include "harness/exit.h"
 #include "harness/os/file_read.h"
+#include "harness/os/status_line.h"
 #include "harness/run/budget.h"
 #include "harness/value/excerpt.h"
 #include "play.h"
@@ -111,6 +112,7 @@ play_serve(const struct scenario *scenario, int port)
 		fprintf(stderr, "eddy play: port %d: %s (--port 0 takes a free one)\n", port, strerror(errno));
 		return EXIT_ARGUMENTS;
 	}
+	status_mute();
 	scenario_write_run(&site.head, &scenario->options);
 	for (size_t i = 0; i < scenario->choices.count; i++)
 		scenario_write_choice(&site.head, &scenario->choices.items[i]);

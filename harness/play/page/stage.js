@@ -7,6 +7,7 @@
  */
 
 const ORBIT = 190; // the radius of the circle
+const MARGIN = 72; // above and below the nodes' centres
 const FLIGHTS_SHOWN = 300;
 const MESH_MAX = 9; // with more nodes, only the links that are cut are drawn
 
@@ -74,6 +75,8 @@ class Stage {
     this.flights = new Map();
     /** @type {Map<string, string>} */
     this.roles = new Map();
+    const bottom = Math.max(ORBIT / 2, ...[...this.places.values()].map(({ y }) => y));
+    byId("stage").setAttribute("viewBox", `-280 ${-ORBIT - MARGIN} 560 ${ORBIT + bottom + 2 * MARGIN}`);
     for (const layer of byId("stage").children) layer.replaceChildren();
     this.links = nodes.flatMap((a, i) => nodes.slice(i + 1).map((b) => this.addLink([a, b])));
     this.nodes = nodes.map((node) => this.addNode(node));

@@ -90,6 +90,14 @@
     go(index, 0.6);
   }
 
+  /** @param {number} time */
+  function goToTime(time) {
+    const rows = [...document.querySelectorAll("#transcript button")];
+    const count = countWhile(rows, (row) => Number(row.getAttribute("data-time")) <= time);
+    rows[count - 1]?.scrollIntoView({ block: "nearest" });
+    goAndUnfold(stepAt(time));
+  }
+
   function followLink() {
     const numbered = Number(/^#step=(\d+)$/.exec(location.hash)?.[1]);
     if (numbered < steps.length) goAndUnfold(numbered);
@@ -174,7 +182,7 @@
   overview.redraw();
   arrange(diagram.layout);
   goHome();
-  if (!run.focus && document.body.dataset.time) goAndUnfold(stepAt(Number(document.body.dataset.time)));
+  if (!run.focus && document.body.dataset.time) goToTime(Number(document.body.dataset.time));
   followLink();
   diagram.scroller.focus({ preventScroll: true });
 })();

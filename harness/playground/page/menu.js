@@ -1,0 +1,156 @@
+// @ts-check
+
+/**
+ * Starts the playground. What it shows follows the end of its address:
+ *
+ *   #node=NAME                        a cluster from the file `clusters`
+ *   #puzzle=NAME                      one of puzzles/
+ *   #at=SECONDS&scenario=PACKED       a scenario of link.js; with puzzle=NAME, an attempt at that puzzle
+ */
+
+const FIRST_NODE = "broadcast-plain";
+const USUAL_FLAGS = "--node-count 5 --concurrency 2n --rate 1 --latency 100 --time-limit 120 --strict";
+
+/** The files that texts.sh has put into the page, by their names. */
+const texts = new Map(
+  [...document.querySelectorAll("[data-file]")].map((one) => [
+    one.getAttribute("data-file") ?? "",
+    one.textContent ?? "",
+  ]),
+);
+
+/** Fills the menu of nodes, and returns the scenario of each. */
+function listClusters() {
+  /** @type {Map<string, string>} */
+  const clusters = new Map();
+  const menu = byId("node-menu");
+  for (const line of texts.get("clusters")?.split("\n") ?? []) {
+    const [node, ...flags] = line.split(/\s+/);
+    if (node === "" || node === "#") continue;
+    if (line.endsWith(":")) {
+      menu.append(Object.assign(document.createElement("optgroup"), { label: line.slice(0, -1) }));
+    } else {
+      menu.lastElementChild?.append(new Option(node, node));
+      clusters.set(node, `format 2\nrun ${USUAL_FLAGS} --node ${node} -w ${flags.join(" ")} -- --data-dir disk\n`);
+    }
+  }
+  return clusters;
+}
+
+/** The same for the puzzles. */
+function listPuzzles() {
+  /** @type {Map<string, Puzzle>} */
+  const puzzles = new Map();
+  for (const [file, text] of texts) {
+    const [, number, name] = /^(\d+)-(.*)\.scenario$/.exec(file) ?? [];
+    if (name === undefined) continue;
+    const puzzle = entry(puzzles, name, new Puzzle(name, text));
+    byId("puzzle-menu").append(new Option(`${Number(number)}. ${puzzle.field("title")}`, name));
+  }
+  return puzzles;
+}
+
+/**
+ * @template T
+ * @param {Map<string, T>} all
+ * @param {string} name
+ */
+function choiceNamed(all, name) {
+  const found = all.get(name);
+  if (found === undefined) throw new Error(`The link names "${shorten(name, 60)}", which is not in the menus.`);
+  return found;
+}
+
+class Playground {
+  /** @param {Page} page */
+  constructor(page) {
+    this.page = page;
+    this.clusters = listClusters();
+    this.puzzles = listPuzzles();
+    /** @type {Puzzle | undefined} */
+    this.puzzle = undefined;
+
+    for (const kind of ["node", "puzzle"]) {
+      const menu = inputById(`${kind}-menu`);
+      menu.addEventListener("change", () => (location.hash = `${kind}=${menu.value}`));
+    }
+    page.on("link", "click", ({ player }) => this.share(player));
+    page.on("hint", "click", () => say(this.puzzle?.field("hint") ?? ""));
+    page.on("solution", "click", ({ player }) => this.puzzle?.reveal(player));
+    document.addEventListener("verdict", (event) => {
+      this.puzzle?.show(/** @type {CustomEvent<Verdict>} */ (event).detail.failure);
+    });
+    window.addEventListener("hashchange", () => this.followLink());
+  }
+
+  /**
+   * @param {string} text of a scenario
+   * @param {{ time?: number, node?: string, puzzle?: Puzzle }} origin
+   */
+  async open(text, { time, node, puzzle }) {
+    const player = await this.page.open(text, time).catch((error) => {
+      throw new Error(`The scenario cannot be opened: ${shorten(messageOf(error), 500)}`);
+    });
+    if (!player) return;
+    this.puzzle = puzzle?.solved.head === player.scenario.head ? puzzle : undefined;
+    this.puzzle?.begin(player);
+    byId("puzzle").hidden = !this.puzzle;
+    inputById("node-menu").value = node ?? "";
+    inputById("puzzle-menu").value = this.puzzle?.name ?? "";
+    say("");
+  }
+
+  /** @param {string} text */
+  async openFile(text) {
+    await this.open(text, { time: 0 });
+    history.replaceState(null, "", "#");
+  }
+
+  /** @param {string} fragment */
+  async openLink(fragment) {
+    const { node, puzzle: name, scenario, at = "0" } = Object.fromEntries(new URLSearchParams(fragment));
+    const puzzle = name === undefined ? undefined : choiceNamed(this.puzzles, name);
+    if (!/^\d{1,6}(\.\d+)?$/.test(at) || (scenario ?? name ?? node) === undefined) {
+      throw new Error("The link is damaged. Copy the whole link again.");
+    }
+    if (scenario !== undefined) {
+      return this.open(await unpackScenario(scenario), { time: Math.round(Number(at) * SECOND), puzzle });
+    }
+    if (puzzle) return this.open(puzzle.unsolved, { time: puzzle.start, puzzle });
+    return this.open(choiceNamed(this.clusters, node), { node });
+  }
+
+  /** A bad link leaves the page as it is, or opens the first node. */
+  async followLink() {
+    const usual = `node=${FIRST_NODE}`;
+    try {
+      await this.openLink(location.hash.slice(1) || usual);
+    } catch (error) {
+      if (!this.page.session) await this.openLink(usual);
+      throw error;
+    }
+  }
+
+  /** @param {Player} player */
+  async share({ scenario, now }) {
+    const packed = await packScenario(`${scenario.head}\n${scenario.body}\n`);
+    const puzzle = this.puzzle ? `puzzle=${this.puzzle.name}&` : "";
+    history.replaceState(null, "", `#${puzzle}at=${timeInFile(Math.max(now, 0))}&scenario=${packed}`);
+    say("The address of this page now holds the scenario and this moment.");
+    await navigator.clipboard?.writeText(location.href).then(
+      () => say("The address of this page now holds the scenario and this moment. It is in your clipboard, too."),
+      () => undefined,
+    );
+  }
+}
+
+byId("tools").prepend(...byId("menus").children);
+byId("tools").append(...byId("more-tools").children);
+byId("verdict").before(byId("puzzle"));
+byId("about-text").append(byId("licences"));
+byId("help").addEventListener("click", () => /** @type {HTMLDialogElement} */ (byId("about")).showModal());
+
+const page = new Page();
+const playground = new Playground(page);
+new FileDrop((text) => playground.openFile(text));
+playground.followLink();
