@@ -29,4 +29,7 @@ struct breaker {
  */
 int breaker_call(struct node *, struct breaker *, const char *dest, json_t *body, int64_t timeout_ms, json_t **reply);
 
+/* Returns whether the breaker lets only probes pass. */
+bool breaker_is_open(const struct breaker *);
+
 #endif

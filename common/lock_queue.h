@@ -49,4 +49,7 @@ struct lock_client *lock_queue_next(struct lock_queue *);
 /* Removes and frees a client. Returns its request, which you must answer. */
 struct request *lock_queue_take(struct lock_queue *, struct lock_client *);
 
+/* Returns how many clients are in the queue. */
+int lock_queue_length(const struct lock_queue *);
+
 #endif

@@ -98,6 +98,7 @@ struct program {
 	/*
 	 * Describes the state for people, as a new JSON value; it must change nothing. May be NULL. `eddy sim --store`
 	 * calls it after each message and timer, less often once that has cost megabytes. report.html shows the result.
+	 * shapes.h has parts for it.
 	 */
 	json_t *(*describe)(struct node *);
 };

@@ -81,4 +81,10 @@ bool partition_logs_commit(struct partition_logs *, json_t *offsets);
 /* Returns {key: offset, ...}. Keys without a committed offset are absent. */
 json_t *partition_logs_committed(struct partition_logs *, json_t *keys);
 
+/*
+ * For a program's describe(): returns a new object whose "logs" has the ends of a few logs, by key. A program that
+ * keeps the committed offsets elsewhere passes them as {key: offset, ...} (borrowed); others pass NULL.
+ */
+json_t *partition_logs_describe(struct partition_logs *, json_t *committed);
+
 #endif

@@ -167,4 +167,13 @@ void replication_receive(struct node *, const struct message *);
 		"log", replication_receive \
 	}
 
+/*
+ * Adds to a description (shapes.h) the role, if the nodes form a star, and the peers that are silent. Returns that
+ * same description.
+ */
+json_t *replication_describe(struct node *, json_t *description);
+
+/* Returns a new array with the entries of this node's log that were not replaced. */
+json_t *replication_entries(struct node *);
+
 #endif

@@ -7,6 +7,7 @@
 #include "common/json/fingerprint.h"
 #include "encode.h"
 #include "memory.h"
+#include "shapes.h"
 
 static int
 lane_count(const struct lanes *l)
@@ -203,4 +204,12 @@ lanes_claim(const struct lanes *l, int64_t slot, json_t *value)
 	if (own == 0 || node_claim(l->node, "value of slot", slot, 0, own) == own)
 		return;
 	node_broken("value of slot (%" PRId64 ") differs between %s and another node", slot, node_id(l->node));
+}
+
+json_t *
+lanes_add_state(const struct lanes *l, json_t *description)
+{
+	json_auto_t *state = l->machine.snapshot(l->machine.state);
+
+	return shape_add_values(description, "state", state);
 }

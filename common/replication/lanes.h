@@ -80,4 +80,7 @@ bool lanes_restore(struct lanes *, json_t *snapshot);
 /* In a simulation: ends the run if another node has performed something else at this place of the order. */
 void lanes_claim(const struct lanes *, int64_t slot, json_t *value);
 
+/* Adds the machine's state to a description (shapes.h) as "state", and returns that same description. */
+json_t *lanes_add_state(const struct lanes *, json_t *description);
+
 #endif

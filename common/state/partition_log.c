@@ -7,6 +7,7 @@
 #include "common/toolkit/array.h"
 #include "encode.h"
 #include "memory.h"
+#include "shapes.h"
 
 static int
 compare_keys(struct partition_log *a, struct partition_log *b)
@@ -203,4 +204,30 @@ partition_logs_committed(struct partition_logs *logs, json_t *keys)
 			json_object_set_new(found, log->key, json_integer(log->committed));
 	}
 	return found;
+}
+
+static json_t *
+describe_log(const struct partition_log *log, json_t *committed)
+{
+	int64_t first = shape_log_first(0, log->count - 1);
+	json_t *entries = json_array();
+
+	for (int64_t offset = first; offset < log->count; offset++)
+		json_array_append_new(entries, shape_brief(json_array_get(log->messages[offset].pair, 1)));
+	return shape_log(entries, first, json_is_integer(committed) ? json_integer_value(committed) : log->committed);
+}
+
+json_t *
+partition_logs_describe(struct partition_logs *logs, json_t *committed)
+{
+	struct shape_keys keys = {.most = SHAPE_ROWS};
+	json_t *some = json_object();
+	struct partition_log *log;
+
+	RB_FOREACH (log, logs_tree, &logs->tree)
+		if (log->count > 0)
+			shape_keys_offer(&keys, log->key, log);
+	for (const struct shape_key *key = keys.chosen; key < keys.chosen + keys.count; key++)
+		json_object_set_new(some, key->text, describe_log(key->item, json_object_get(committed, key->text)));
+	return shape_add_some(json_object(), "logs", some, keys.offered);
 }

@@ -47,3 +47,9 @@ breaker_call(struct node *n, struct breaker *b, const char *dest, json_t *body, 
 	note_outcome(b, node_now_ms(n), outcome);
 	return outcome;
 }
+
+bool
+breaker_is_open(const struct breaker *b)
+{
+	return b->timeouts >= BREAKER_TIMEOUTS;
+}

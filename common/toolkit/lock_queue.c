@@ -73,3 +73,14 @@ lock_queue_next(struct lock_queue *queue)
 	}
 	return next;
 }
+
+int
+lock_queue_length(const struct lock_queue *queue)
+{
+	const struct lock_client *client;
+	int length = 0;
+
+	TAILQ_FOREACH (client, queue, entry)
+		length++;
+	return length;
+}
