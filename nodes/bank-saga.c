@@ -29,6 +29,7 @@
  */
 #include "branch.h"
 #include "quorum.h"
+#include "shapes.h"
 
 #define SAGAS_MAX 1000 /* sagas that began at this node and have not ended; beyond, clients get error 11 */
 
@@ -258,6 +259,18 @@ start(struct node *n)
 	branch_start(n, json_pack("{s:{}}", "open"), steps);
 }
 
+static json_t *
+describe(struct node *n)
+{
+	json_t *description = branch_describe(n), *value;
+	json_auto_t *ids = json_array();
+	const char *id;
+
+	json_object_foreach (open_sagas(n), id, value)
+		json_array_append_new(ids, json_string(id));
+	return shape_add_set(description, "open", ids);
+}
+
 static const struct route routes[] = {
     {"transfer", handle_transfer},
     {"read", handle_read},
@@ -285,5 +298,5 @@ const struct program bank_saga_program = {
     .stop = branch_stop,
     .routes = routes,
     .options = options,
-    .describe = branch_describe,
+    .describe = describe,
 };

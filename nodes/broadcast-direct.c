@@ -34,4 +34,5 @@ const struct program broadcast_direct_program = {
     .stop = broadcast_star_stop,
     .routes = broadcast_star_routes,
     .options = broadcast_star_options,
+    .describe = broadcast_star_describe,
 };

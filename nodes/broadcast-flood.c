@@ -31,6 +31,7 @@
  */
 #include "json_set.h"
 #include "replication.h"
+#include "shapes.h"
 
 #define ACK_MS 300
 
@@ -162,6 +163,17 @@ stop(struct node *n)
 	json_decref(f->neighbours);
 }
 
+static json_t *
+describe(struct node *n)
+{
+	const struct flood *f = node_state(n);
+	json_t *description = shape_add_set(json_object(), "values", f->values.items);
+
+	if (f->neighbours != NULL)
+		shape_add_set(description, "neighbours", f->neighbours);
+	return replication_describe(n, description);
+}
+
 static const struct route routes[] = {
     {"broadcast", handle_broadcast},
     {"read", handle_read},
@@ -177,4 +189,5 @@ const struct program broadcast_flood_program = {
     .start = start,
     .stop = stop,
     .routes = routes,
+    .describe = describe,
 };

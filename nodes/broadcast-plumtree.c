@@ -36,6 +36,7 @@
 #include "encode.h"
 #include "json_set.h"
 #include "plumtree.h"
+#include "shapes.h"
 
 /* A record is [sender, value] for a value that was delivered, or {"neighbours": [id, ...]}. */
 struct broadcast {
@@ -177,7 +178,7 @@ describe(struct node *n)
 {
 	struct broadcast *b = node_state(n);
 
-	return plumtree_describe(b->plumtree);
+	return shape_add_set(plumtree_describe(b->plumtree), "values", b->values.items);
 }
 
 static const struct route routes[] = {

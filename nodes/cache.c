@@ -27,6 +27,7 @@
 #include "kv.h"
 #include "lru.h"
 #include "ring.h"
+#include "shapes.h"
 
 #define SERVICE_MS    1200 /* how long to wait for the service ... */
 #define OWNER_MS      3500 /* ... and for an owner */
@@ -353,6 +354,29 @@ stop(struct node *n)
 	lru_free(s->entries);
 }
 
+/* Entries are items of a list, because their order matters. */
+static void
+describe_entry(const char *name, const void *text, void *used)
+{
+	json_auto_t *entry = json_loads(text, JSON_ALLOW_NUL, NULL);
+	json_auto_t *value = shape_brief(json_array_get(entry, 1));
+	char *value_text = canonical_text(value);
+
+	json_array_append_new(used, json_sprintf("%s = %s", name, value_text));
+	free(value_text);
+}
+
+static json_t *
+describe(struct node *n)
+{
+	const struct cache *s = node_state(n);
+	json_t *description = json_pack("{s:s, s:i, s:b}", "breaker", breaker_is_open(&s->breaker) ? "open" : "closed",
+	    "timeouts", s->breaker.timeouts, "filter_loaded", s->filter.is_loaded);
+	json_t *used = json_array();
+
+	return shape_add_some(description, "last_used", used, lru_visit(s->entries, SHAPE_CELLS, describe_entry, used));
+}
+
 static const struct route routes[] = {
     {"get", handle_get},
     {"put", handle_put},
@@ -386,4 +410,5 @@ const struct program cache_program = {
     .stop = stop,
     .routes = routes,
     .options = options,
+    .describe = describe,
 };

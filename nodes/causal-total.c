@@ -39,6 +39,7 @@
 #include "clocks.h"
 #include "memory.h"
 #include "replication.h"
+#include "shapes.h"
 
 #define ACK_MS  300  /* an acknowledgement waits so long for news to travel with */
 #define WAIT_MS 3000 /* for a post to be shown, before it is acknowledged all the same */
@@ -246,14 +247,19 @@ static json_t *
 describe(struct node *n)
 {
 	struct causal *c = node_state(n);
+	json_t *description =
+	    json_pack("{s:I, s:o}", "time", (json_int_t)c->clock.time, "heard", shape_vector(n, c->heard));
 	json_t *waiting = json_array();
 	const struct queued *queued;
+	size_t count = 0;
 
 	TAILQ_FOREACH (queued, &c->queue, entry)
-		json_array_append_new(
-		    waiting, json_pack("[I, i, O]", (json_int_t)queued->stamp.time, queued->stamp.node, queued->post));
-	return json_pack("{s:I, s:o, s:O, s:o}", "time", (json_int_t)c->clock.time, "heard",
-	    vector_pack(c->heard, node_count(n)), "shown", c->shown, "waiting", waiting);
+		if (count++ < SHAPE_ROWS)
+			json_array_append_new(
+			    waiting, json_pack("{s:o, s:I, s:o}", "post", shape_brief(queued->post), "time",
+					 (json_int_t)queued->stamp.time, "writer", shape_node(n, queued->stamp.node)));
+	shape_add_set(description, "shown", c->shown);
+	return shape_add_some(description, "waiting", waiting, count);
 }
 
 static const struct replication_program replicated = {.apply = apply, .copies = true, .progress = tell_time};

@@ -32,6 +32,7 @@
 #include "clocks.h"
 #include "memory.h"
 #include "replication.h"
+#include "shapes.h"
 
 #define ACK_MS 300 /* an acknowledgement waits so long for posts to travel with */
 
@@ -170,18 +171,30 @@ handle_read(struct node *n, const struct message *m)
 
 /* ---- the program ---------------------------------------------------------------------------- */
 
+/* Returns a row with the post, and a column for each element of its clock. */
+static json_t *
+describe_delayed(const struct node *n, const struct delayed *delayed)
+{
+	json_t *row =
+	    json_pack("{s:o, s:o}", "post", shape_brief(delayed->post), "writer", shape_node(n, delayed->writer));
+
+	json_object_update_new(row, shape_vector(n, delayed->clock));
+	return row;
+}
+
 static json_t *
 describe(struct node *n)
 {
 	struct causal *c = node_state(n);
-	json_t *waiting = json_array();
+	json_t *description = json_pack("{s:o}", "clock", shape_vector(n, c->clock)), *waiting = json_array();
 	const struct delayed *delayed;
+	size_t count = 0;
 
 	TAILQ_FOREACH (delayed, &c->delayed, entry)
-		json_array_append_new(waiting,
-		    json_pack("[i, O, o]", delayed->writer, delayed->post, vector_pack(delayed->clock, node_count(n))));
-	return json_pack(
-	    "{s:o, s:O, s:o}", "clock", vector_pack(c->clock, node_count(n)), "shown", c->shown, "waiting", waiting);
+		if (count++ < SHAPE_ROWS)
+			json_array_append_new(waiting, describe_delayed(n, delayed));
+	shape_add_set(description, "shown", c->shown);
+	return shape_add_some(description, "waiting", waiting, count);
 }
 
 static const struct replication_program replicated = {.apply = apply, .copies = true};

@@ -31,6 +31,7 @@
 #include <assert.h>
 
 #include "node.h"
+#include "shapes.h"
 
 #define BEAT_MS   200  /* between two messages of a leader */
 #define WAIT_MS   3000 /* how long a node waits for them */
@@ -234,9 +235,10 @@ static json_t *
 describe(struct node *n)
 {
 	struct election *e = node_state(n);
-	const char *leader_id = leader(n) != NOBODY ? node_peer(n, leader(n)) : NULL;
+	const char *role = leader(n) == node_index(n) ? "leader" : "follower";
 
-	return json_pack("{s:s?, s:I, s:b}", "leader", leader_id, "term", e->term, "stands", e->is_candidate);
+	return json_pack("{s:s, s:o, s:I}", "role", e->is_candidate ? "candidate" : role, "leader",
+	    shape_node(n, leader(n)), "term", e->term);
 }
 
 static const struct route routes[] = {

@@ -28,6 +28,7 @@
 
 #include "memory.h"
 #include "node.h"
+#include "shapes.h"
 
 #define BEAT_MS   200  /* between two messages of a leader */
 #define WAIT_MS   3000 /* the least time that a node waits for them; one late message holds up those behind it */
@@ -284,9 +285,12 @@ static json_t *
 describe(struct node *n)
 {
 	struct election *e = node_state(n);
+	bool stands = e->leader == NOBODY && e->voted_for == node_index(n);
+	const char *role = e->leader == node_index(n) ? "leader" : "follower";
 
-	return json_pack("{s:I, s:s?, s:s?}", "term", e->current_term, "vote", name_of(n, e->voted_for), "leader",
-	    name_of(n, e->leader));
+	return json_pack("{s:s, s:I, s:s?, s:s?, s:o*}", "role", stands ? "candidate" : role, "term", e->current_term,
+	    "vote", name_of(n, e->voted_for), "leader", name_of(n, e->leader), "votes",
+	    stands ? shape_nodes(n, e->has_voted) : NULL);
 }
 
 static const struct route routes[] = {

@@ -35,6 +35,7 @@
 #include "memory.h"
 #include "node.h"
 #include "rtt.h"
+#include "shapes.h"
 
 #define BEAT_MS   500  /* between two messages of a leader */
 #define WAIT_MS   3000 /* how long a node waits for them, and for its own name, beside their time under way */
@@ -337,13 +338,30 @@ stop(struct node *n)
 	free(e->is_silent);
 }
 
+/* The successor is the next node that is not silent. */
+static json_t *
+describe_ring(struct node *n)
+{
+	const struct election *e = node_state(n);
+	int next = (node_index(n) + 1) % node_count(n);
+	json_t *ring = json_object();
+
+	for (int i = 0; i < node_count(n); i++)
+		json_object_set_new(ring, node_peer(n, i), json_real((double)i / node_count(n)));
+	while (next != node_index(n) && e->is_silent[next])
+		next = (next + 1) % node_count(n);
+	return json_pack("{s:o, s:s}", "ring", ring, "successor", node_peer(n, next));
+}
+
 static json_t *
 describe(struct node *n)
 {
 	struct election *e = node_state(n);
-	const char *leader_id = e->leader.node != NOBODY ? node_peer(n, e->leader.node) : NULL;
+	const char *role = e->leader.node == node_index(n) ? "leader" : "follower";
 
-	return json_pack("{s:s?, s:I}", "leader", leader_id, "number", e->leader.number);
+	return json_pack("{s:s, s:o, s:I, s:o, s:o}", "role", is_candidate(n) ? "candidate" : role, "leader",
+	    shape_node(n, e->leader.node), "number", e->leader.number, "circle", describe_ring(n), "silent",
+	    shape_nodes(n, e->is_silent));
 }
 
 static const struct route routes[] = {

@@ -154,6 +154,12 @@ start(struct node *n)
 		node_every(n, GOSSIP_MS, send_gossip, NULL, NULL);
 }
 
+static json_t *
+describe(struct node *n)
+{
+	return json_pack("{s:o}", "counts", encode_counts(n));
+}
+
 static const struct route routes[] = {
     {"add", handle_add},
     {"read", handle_read},
@@ -167,5 +173,5 @@ const struct program g_counter_plain_program = {
     .state_size = sizeof(struct g_counter),
     .start = start,
     .routes = routes,
-    .describe = encode_counts,
+    .describe = describe,
 };

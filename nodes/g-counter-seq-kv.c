@@ -29,6 +29,7 @@
 
 #include "kv_cell.h"
 #include "memory.h"
+#include "shapes.h"
 #include "task.h"
 #include "work_queue.h"
 
@@ -223,6 +224,18 @@ stop(struct node *n)
 	kv_cell_free(&c->own);
 }
 
+static json_t *
+describe(struct node *n)
+{
+	const struct counter *c = node_state(n);
+	json_t *seen = json_object();
+
+	for (int i = 0; i < node_count(n); i++)
+		json_object_set_new(seen, node_peer(n, i), json_integer(c->counts[i].most));
+	return json_pack("{s:o, s:o, s:b, s:b}", "own_count", shape_brief(kv_cell_value(&c->own)), "counts_seen", seen,
+	    "adding", c->adds.busy, "reading", c->reads.busy);
+}
+
 static const struct route routes[] = {
     {"add", handle_add},
     {"read", handle_read},
@@ -236,4 +249,5 @@ const struct program g_counter_seq_kv_program = {
     .start = start,
     .stop = stop,
     .routes = routes,
+    .describe = describe,
 };

@@ -42,4 +42,5 @@ const struct program g_counter_program = {
     .stop = replication_stop,
     .routes = routes,
     .options = pn_counter_options,
+    .describe = pn_counter_describe,
 };

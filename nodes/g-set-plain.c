@@ -128,11 +128,16 @@ start(struct node *n)
 		node_every(n, GOSSIP_MS, send_gossip, NULL, NULL);
 }
 
-/* The state as the report of a simulated run shows it. */
 static json_t *
 describe(struct node *n)
 {
-	return list_elements(node_state(n));
+	json_auto_t *all = list_elements(node_state(n));
+	const size_t shown = 20, count = json_array_size(all);
+	json_t *newest = json_array();
+
+	for (size_t i = count > shown ? count - shown : 0; i < count; i++)
+		json_array_append(newest, json_array_get(all, i));
+	return json_pack("{s:I, s:o}", "count", (json_int_t)count, "newest", newest);
 }
 
 static const struct route routes[] = {

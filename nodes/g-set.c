@@ -31,6 +31,7 @@
  */
 #include "json_set.h"
 #include "replication.h"
+#include "shapes.h"
 
 #define ACK_MS 1000
 
@@ -71,9 +72,9 @@ handle_read(struct node *n, const struct message *m)
 static json_t *
 describe(struct node *n)
 {
-	struct g_set *s = node_state(n);
+	const struct g_set *s = node_state(n);
 
-	return json_incref(s->elements.items);
+	return replication_describe(n, shape_add_set(json_object(), "elements", s->elements.items));
 }
 
 static const struct replication_program replicated = {.apply = apply};

@@ -417,6 +417,14 @@ stop(struct node *n)
 	partition_logs_free(&k->logs);
 }
 
+static json_t *
+describe(struct node *n)
+{
+	struct kafka *k = node_state(n);
+
+	return partition_logs_describe(&k->logs, kv_cell_value(&k->committed));
+}
+
 static const struct route routes[] = {
     {"send", handle_send},
     {"poll", handle_poll},
@@ -432,4 +440,5 @@ const struct program kafka_lin_kv_program = {
     .start = start,
     .stop = stop,
     .routes = routes,
+    .describe = describe,
 };

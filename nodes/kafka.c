@@ -397,6 +397,20 @@ stop(struct node *n)
 	partition_logs_free(&k->logs);
 }
 
+static json_t *
+describe(struct node *n)
+{
+	struct kafka *k = node_state(n);
+	json_t *description = partition_logs_describe(&k->logs, NULL), *owners = json_object(), *log;
+	const char *key;
+
+	json_object_foreach (json_object_get(description, "logs"), key, log)
+		json_object_set_new(owners, key, json_string(node_peer(n, rendezvous(n, key))));
+	json_object_set_new(description, "owners", owners);
+	json_object_set_new(description, "open_sends", json_integer((json_int_t)k->send_count));
+	return replication_describe(n, description);
+}
+
 static const struct route routes[] = {
     {"send", handle_send},
     {"poll", handle_poll},
@@ -437,4 +451,5 @@ const struct program kafka_program = {
     .stop = stop,
     .routes = routes,
     .options = options,
+    .describe = describe,
 };

@@ -26,6 +26,7 @@
 #include "lru.h"
 #include "memory.h"
 #include "ring.h"
+#include "shapes.h"
 
 #define SHARES         32                /* of a limit; buckets count in such parts of a token */
 #define BORROW_MS      300               /* how often a node borrows, if it had ... */
@@ -397,6 +398,41 @@ stop(struct node *n)
 	free(s->breakers);
 }
 
+struct limit_table {
+	const struct node *node;
+	json_t *rows;
+};
+
+/* Shows a limit as it was at its last use: only a use fills its bucket and ends its loans. */
+static void
+describe_limit(const char *text, const void *limit, void *arg)
+{
+	const struct limit_table *table = arg;
+	const struct limit *l = limit;
+	json_auto_t *name = json_loads(text, JSON_ALLOW_NUL, NULL);
+	json_t *row = json_pack(
+	    "{s:o, s:I, s:I}", "key", shape_brief(json_array_get(name, 0)), "rate", l->rate, "burst", l->burst);
+
+	json_object_set_new(row, "home", shape_node(table->node, l->home));
+	json_object_set_new(row, "shares", json_sprintf("%d/%d", l->shares, SHARES));
+	json_object_set_new(row, "tokens", json_integer(l->bucket.level / 1000 / SHARES));
+	json_array_append_new(table->rows, row);
+}
+
+static json_t *
+describe(struct node *n)
+{
+	const struct limiter *s = node_state(n);
+	struct limit_table table = {.node = n, .rows = json_array()};
+	size_t count = lru_visit(s->limits, SHAPE_ROWS, describe_limit, &table);
+	json_t *open = json_array();
+
+	for (int i = 0; i < node_count(n); i++)
+		if (breaker_is_open(&s->breakers[i]))
+			json_array_append_new(open, shape_node(n, i));
+	return shape_add_some(json_pack("{s:o}", "open_breakers", open), "limits", table.rows, count);
+}
+
 static const struct route routes[] = {{"take", handle_take}, {"borrow", handle_borrow}, {NULL, NULL}};
 
 static const struct option_spec options[] = {
@@ -418,4 +454,5 @@ const struct program limit_bucket_program = {
     .stop = stop,
     .routes = routes,
     .options = options,
+    .describe = describe,
 };

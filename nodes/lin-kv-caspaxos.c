@@ -58,6 +58,14 @@ stop(struct node *n)
 	caspaxos_free(store->paxos);
 }
 
+static json_t *
+describe(struct node *n)
+{
+	struct store *store = node_state(n);
+
+	return caspaxos_describe(store->paxos);
+}
+
 static const struct route routes[] = {
     {"read", handle_client},
     {"write", handle_client},
@@ -73,4 +81,5 @@ const struct program lin_kv_caspaxos_program = {
     .start = start,
     .stop = stop,
     .routes = routes,
+    .describe = describe,
 };

@@ -774,6 +774,49 @@ stop(struct node *n)
 	json_decref(s->store);
 }
 
+/* The workload's keys and values are integers. Any other command is shown by its type alone. */
+static json_t *
+describe_command(const struct command *c)
+{
+	json_int_t key, from, to;
+
+	if (c->operation == READ && json_unpack(c->body, "{s:I}", "key", &key) == 0)
+		return json_sprintf("read %lld", key);
+	if (c->operation == WRITE && json_unpack(c->body, "{s:I, s:I}", "key", &key, "value", &to) == 0)
+		return json_sprintf("write %lld %lld", key, to);
+	if (c->operation == CAS && json_unpack(c->body, "{s:I, s:I, s:I}", "key", &key, "from", &from, "to", &to) == 0)
+		return json_sprintf("cas %lld %lld→%lld", key, from, to);
+	return json_incref(json_object_get(c->body, "type"));
+}
+
+/* Few entries, because eddy skips some states of a long run if they are large, and TLC needs each one. */
+static json_t *
+describe_log(const struct server *s)
+{
+	const json_int_t shown = 6, first = s->last_log_index > shown ? s->last_log_index - shown + 1 : 1;
+	json_t *entries = json_array();
+
+	for (json_int_t i = first; i <= s->last_log_index; i++)
+		json_array_append_new(entries,
+		    json_pack("{s:I, s:o?}", "term", s->log[i].term, "command", describe_command(&s->log[i].command)));
+	return json_pack("{s:o, s:I, s:I}", "entries", entries, "first", first, "committed", s->commit_index);
+}
+
+static json_t *
+describe_followers(struct node *n)
+{
+	const struct server *s = node_state(n);
+	json_t *next = json_object(), *match = json_object();
+
+	for (int i = 0; i < node_count(n); i++) {
+		if (i != node_index(n)) {
+			json_object_set_new(next, node_peer(n, i), json_integer(s->peers[i].next_index));
+			json_object_set_new(match, node_peer(n, i), json_integer(s->peers[i].match_index));
+		}
+	}
+	return json_pack("{s:o, s:o}", "next_index", next, "match_index", match);
+}
+
 /* The state as the report of a simulated run shows it, and as examples/specs/Raft.tla checks it. */
 static json_t *
 describe(struct node *n)
@@ -782,10 +825,14 @@ describe(struct node *n)
 	const struct server *s = node_state(n);
 	bool has_voted = s->voted_for >= 0 && s->voted_for < node_count(n);
 	const char *voted_for = has_voted ? node_peer(n, s->voted_for) : "nobody";
+	json_t *state = json_pack("{s:s, s:I, s:s, s:I, s:I, s:I}", "role", roles[s->role], "current_term",
+	    s->current_term, "voted_for", voted_for, "last_log_index", s->last_log_index, "last_log_term",
+	    term_at(s, s->last_log_index), "commit_index", s->commit_index);
 
-	return json_pack("{s:s, s:I, s:s, s:I, s:I, s:I}", "role", roles[s->role], "current_term", s->current_term,
-	    "voted_for", voted_for, "last_log_index", s->last_log_index, "last_log_term", term_at(s, s->last_log_index),
-	    "commit_index", s->commit_index);
+	json_object_set_new(state, "log", describe_log(s));
+	if (s->role == LEADER)
+		json_object_update_new(state, describe_followers(n));
+	return state;
 }
 
 static const struct route routes[] = {

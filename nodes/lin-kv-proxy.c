@@ -13,11 +13,17 @@
 
 #define TIMEOUT_MS 3000 /* beyond this no client waits */
 
+struct proxy {
+	int waiting; /* requests that the service has not answered; only describe() reads it */
+};
+
 /* Gives the client what the service has said, errors included. The runtime replaces in_reply_to. */
 static void
 pass_back(struct node *n, const struct message *reply, void *request)
 {
-	(void)n;
+	struct proxy *proxy = node_state(n);
+
+	proxy->waiting--;
 	if (reply == NULL)
 		request_error(request, ERROR_TIMEOUT, "no answer from " LIN_KV);
 	else
@@ -27,6 +33,9 @@ pass_back(struct node *n, const struct message *reply, void *request)
 static void
 pass_on(struct node *n, const struct message *m)
 {
+	struct proxy *proxy = node_state(n);
+
+	proxy->waiting++;
 	node_rpc(n, LIN_KV, json_incref(m->body), TIMEOUT_MS, pass_back, node_defer(n, m), NULL);
 }
 
@@ -58,6 +67,14 @@ handle_cas(struct node *n, const struct message *m)
 		pass_on(n, m);
 }
 
+static json_t *
+describe(struct node *n)
+{
+	const struct proxy *proxy = node_state(n);
+
+	return json_pack("{s:i}", "waiting_for_service", proxy->waiting);
+}
+
 static const struct route routes[] = {
     {"read", handle_read},
     {"write", handle_write},
@@ -68,5 +85,7 @@ static const struct route routes[] = {
 const struct program lin_kv_proxy_program = {
     .name = "lin-kv-proxy",
     .summary = "registers that are kept by the lin-kv service",
+    .state_size = sizeof(struct proxy),
     .routes = routes,
+    .describe = describe,
 };

@@ -286,6 +286,25 @@ stop(struct node *n)
 	free(lock->peers);
 }
 
+static json_t *
+describe(struct node *n)
+{
+	static const char *const phases[] = {[RELEASED] = "released", [WANTED] = "wanted", [HELD] = "held"};
+	const struct lock *lock = node_state(n);
+	json_t *agreed = json_array(), *deferred = json_object();
+	json_t *request = lock->phase != RELEASED ? json_integer(lock->request_time) : json_null();
+
+	for (int i = 0; i < node_count(n); i++) {
+		if (lock->phase != RELEASED && lock->peers[i].has_agreed)
+			json_array_append_new(agreed, json_string(node_peer(n, i)));
+		if (lock->peers[i].deferred != 0)
+			json_object_set_new(deferred, node_peer(n, i), json_integer(lock->peers[i].deferred));
+	}
+	return json_pack("{s:s, s:I, s:o, s:i, s:o, s:o}", "role", phases[lock->phase], "clock",
+	    (json_int_t)lock->clock.time, "request", request, "waiting", lock_queue_length(&lock->waiting), "agreed",
+	    agreed, "deferred", deferred);
+}
+
 static const struct route routes[] = {
     {"acquire", handle_acquire},
     {"release", handle_release},
@@ -302,4 +321,5 @@ const struct program lock_ricart_agrawala_program = {
     .start = start,
     .stop = stop,
     .routes = routes,
+    .describe = describe,
 };

@@ -138,7 +138,14 @@ stop(struct node *n)
 static json_t *
 describe(struct node *n)
 {
-	return json_pack("{s:o}", "alive", detector_list(n, is_alive));
+	const struct members *s = node_state(n);
+	json_t *silences = json_object();
+
+	for (int i = 0; i < node_count(n); i++)
+		if (i != node_index(n))
+			json_object_set_new(
+			    silences, node_peer(n, i), json_integer(detector_silence(&s->detector, n, i) / 1000));
+	return json_pack("{s:o, s:o}", "alive", detector_list(n, is_alive), "seconds_silent", silences);
 }
 
 static const struct route routes[] = {{"members", handle_members}, {"ask", handle_ask}, {NULL, NULL}};

@@ -150,7 +150,14 @@ stop(struct node *n)
 static json_t *
 describe(struct node *n)
 {
-	return json_pack("{s:o}", "alive", detector_list(n, is_alive));
+	json_t *levels = json_object();
+
+	/* Whole numbers change less often. Phi grows without bound, so it is shown only up to the threshold. */
+	for (int i = 0; i < node_count(n); i++)
+		if (i != node_index(n))
+			json_object_set_new(levels, node_peer(n, i),
+			    is_alive(n, i) ? json_integer((json_int_t)phi(n, i)) : json_sprintf("≥%d", (int)PHI_MAX));
+	return json_pack("{s:o, s:o}", "alive", detector_list(n, is_alive), "phi", levels);
 }
 
 static const struct route routes[] = {{"members", handle_members}, {"ask", handle_ask}, {NULL, NULL}};

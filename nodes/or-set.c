@@ -38,7 +38,9 @@
 #include <string.h>
 
 #include "canonical.h"
+#include "fnv.h"
 #include "replication.h"
+#include "shapes.h"
 
 #define ACK_MS     1000
 #define PART_TAGS  16
@@ -355,12 +357,34 @@ handle_read(struct node *n, const struct message *m)
 
 /* ---- the program ------------------------------------------------------------------------------ */
 
+/* Returns the tags of an element as one text. Each is a digest of its part's name, and its number there. */
+static json_t *
+describe_tags(void *s, const char *text, json_t *holders)
+{
+	json_auto_t *tags = json_array();
+	const char *name, *number;
+	json_t *element, *tagged;
+
+	(void)text;
+	json_object_foreach (holders, name, element) {
+		json_auto_t *digest = shape_digest(fnv_text(FNV_BASIS, name));
+		struct part part = find_part(s, name);
+
+		json_object_foreach (part.tags, number, tagged)
+			if (is_same_element(tagged, element))
+				json_array_append_new(tags, json_sprintf("%s.%s", json_string_value(digest), number));
+	}
+	return shape_brief(tags);
+}
+
 static json_t *
 describe(struct node *n)
 {
 	const struct or_set *s = node_state(n);
+	json_t *description = json_pack("{s:I}", "parts", (json_int_t)json_object_size(s->parts));
 
-	return json_deep_copy(s->parts);
+	shape_add_keys(description, "elements", s->holders, SHAPE_CELLS, describe_tags, node_state(n));
+	return replication_describe(n, description);
 }
 
 /* An entry replaces older ones with the same first element, the part's name. */

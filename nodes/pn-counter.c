@@ -60,4 +60,5 @@ const struct program pn_counter_program = {
     .stop = replication_stop,
     .routes = routes,
     .options = pn_counter_options,
+    .describe = pn_counter_describe,
 };

@@ -40,6 +40,7 @@
 #include "memory.h"
 #include "quorum.h"
 #include "ring.h"
+#include "shapes.h"
 #include "siblings.h"
 #include "tables.h"
 
@@ -576,6 +577,59 @@ stop(struct node *n)
 	tables_stop(n);
 }
 
+static json_t *
+describe_homes(struct node *n, const char *key)
+{
+	const int *order = preference_list(n, key);
+	json_t *homes = json_array();
+
+	for (int i = 0; i < home_count(n); i++)
+		json_array_append_new(homes, shape_node(n, order[i]));
+	return homes;
+}
+
+static json_t *
+describe_key(void *n, const char *key, json_t *versions)
+{
+	json_t *row =
+	    json_pack("{s:o, s:b}", "homes", describe_homes(n, key), "hint", tables_get(n, "hints", key) != NULL);
+	json_auto_t *values = json_array();
+
+	for (size_t i = 0; i < json_array_size(versions); i++)
+		json_array_append(values, json_array_get(json_array_get(versions, i), 2));
+	return shape_add_set(row, "siblings", values);
+}
+
+/*
+ * The paper's Figure 2: a key, and the nodes in the order in which they follow it. They are spread evenly, because the
+ * real ring has too many virtual nodes to draw.
+ */
+static json_t *
+describe_ring(struct node *n, const char *key)
+{
+	json_t *ring = json_pack("{s+:f}", "key ", key, 0.0);
+	const int *order = preference_list(n, key);
+
+	for (int i = 0; i < node_count(n); i++)
+		json_object_set_new(ring, node_peer(n, order[i]), json_real((i + 1.0) / (node_count(n) + 1)));
+	return json_pack("{s:o, s:o}", "ring", ring, "homes", describe_homes(n, key));
+}
+
+static json_t *
+describe(struct node *n)
+{
+	const struct dynamo *d = node_state(n);
+	json_t *versions = json_object_get(d->tables.all, "versions"), *row;
+	json_t *description = shape_add_keys(json_object(), "versions", versions, SHAPE_ROWS, describe_key, n);
+	const char *key, *last = NULL;
+
+	json_object_foreach (json_object_get(description, "versions"), key, row)
+		last = key;
+	if (last != NULL)
+		json_object_set_new(description, "preference_list", describe_ring(n, last));
+	return description;
+}
+
 static const struct route routes[] = {
     {"read", handle_read},
     {"write", handle_write},
@@ -591,5 +645,5 @@ const struct program register_dynamo_program = {
     .start = start,
     .stop = stop,
     .routes = routes,
-    .describe = tables_describe,
+    .describe = describe,
 };

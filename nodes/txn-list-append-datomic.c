@@ -37,6 +37,7 @@
 
 #include "fnv.h"
 #include "kv_cell.h"
+#include "shapes.h"
 #include "task.h"
 #include "txn.h"
 #include "work_queue.h"
@@ -354,6 +355,21 @@ stop(struct node *n)
 	json_decref(d->segments);
 }
 
+static json_t *
+describe(struct node *n)
+{
+	const struct datomic *d = node_state(n);
+	struct root root = known_root(d);
+	json_t *description = json_object();
+
+	json_object_set_new(description, "role", json_string(d->queue.busy ? "transacting" : "idle"));
+	json_object_set_new(description, "waiting", json_integer((json_int_t)d->queue.waiting.count));
+	json_object_set_new(description, "races_lost", json_integer(d->root.races));
+	json_object_set_new(description, "cached_segments", json_integer((json_int_t)json_object_size(d->segments)));
+	json_object_set_new(description, "root_segment", shape_brief(root.segment));
+	return shape_add_set(description, "recent", root.recent);
+}
+
 static const struct route routes[] = {
     {"txn", handle_txn},
     {NULL, NULL},
@@ -378,4 +394,5 @@ const struct program txn_list_append_datomic_program = {
     .stop = stop,
     .routes = routes,
     .options = options,
+    .describe = describe,
 };

@@ -8,7 +8,7 @@
 static void
 handle_txn(struct node *n, const struct message *m)
 {
-	percolator_txn(n, m, TXN_APPEND);
+	percolator_txn_listed(n, m, TXN_APPEND);
 }
 
 static const struct route routes[] = {{"txn", handle_txn}, {NULL, NULL}};
@@ -16,5 +16,7 @@ static const struct route routes[] = {{"txn", handle_txn}, {NULL, NULL}};
 const struct program txn_list_append_mvcc_program = {
     .name = "txn-list-append-mvcc",
     .summary = "snapshot isolation over lists: Percolator on lin-kv and lin-tso",
+    .state_size = sizeof(struct percolator),
     .routes = routes,
+    .describe = percolator_describe,
 };

@@ -36,6 +36,7 @@
 
 #include "canonical.h"
 #include "replication.h"
+#include "shapes.h"
 #include "txn.h"
 
 #define ACK_MS   300
@@ -185,6 +186,27 @@ stop(struct node *n)
 	json_decref(hat->values);
 }
 
+static json_t *
+describe_version(void *n, const char *key, json_t *value)
+{
+	struct version version = {.key = key, .value = value};
+	json_auto_t *any_version = version_pack(&version);
+
+	version_unpack(replication_newest(n, any_version), &version);
+	return json_pack("{s:o, s:I, s:o}", "value", shape_brief(value), "time", version.time, "origin",
+	    shape_digest((uint64_t)version.origin));
+}
+
+static json_t *
+describe(struct node *n)
+{
+	const struct hat *hat = node_state(n);
+	json_t *description = json_pack("{s:I}", "clock", (json_int_t)hat->clock);
+
+	shape_add_keys(description, "versions", hat->values, SHAPE_ROWS, describe_version, n);
+	return replication_describe(n, description);
+}
+
 static const struct route routes[] = {{"txn", handle_txn}, REPLICATION_ROUTE, {NULL, NULL}};
 
 static const struct option_spec options[] = {
@@ -207,4 +229,5 @@ const struct program txn_rw_register_hat_program = {
     .stop = stop,
     .routes = routes,
     .options = options,
+    .describe = describe,
 };

@@ -32,7 +32,7 @@
 static void
 handle_txn(struct node *n, const struct message *m)
 {
-	percolator_txn(n, m, TXN_WRITE);
+	percolator_txn_listed(n, m, TXN_WRITE);
 }
 
 static const struct route routes[] = {{"txn", handle_txn}, {NULL, NULL}};
@@ -40,5 +40,7 @@ static const struct route routes[] = {{"txn", handle_txn}, {NULL, NULL}};
 const struct program txn_rw_register_mvcc_program = {
     .name = "txn-rw-register-mvcc",
     .summary = "snapshot isolation over registers: Percolator on lin-kv and lin-tso",
+    .state_size = sizeof(struct percolator),
     .routes = routes,
+    .describe = percolator_describe,
 };

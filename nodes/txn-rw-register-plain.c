@@ -227,13 +227,30 @@ start(struct node *n)
 	node_every(n, BATCH_MS, send_batches, NULL, NULL);
 }
 
-/* The state as the report of a simulated run shows it. */
+static json_t *
+describe_version(const struct node *n, json_t *version)
+{
+	json_int_t writer = json_integer_value(json_object_get(version, "node"));
+	json_t *row = json_copy(version);
+
+	if (writer >= 0 && writer < node_count(n))
+		json_object_set_new(row, "node", json_string(node_peer(n, (int)writer)));
+	return row;
+}
+
 static json_t *
 describe(struct node *n)
 {
 	const struct store *s = node_state(n);
+	const size_t shown = 6, count = json_object_size(s->versions);
+	json_t *newest = json_object(), *version;
+	const char *key;
+	size_t left = count;
 
-	return json_pack("{s:I, s:o}", "clock", s->clock, "versions", json_copy(s->versions));
+	json_object_foreach (s->versions, key, version)
+		if (left-- <= shown)
+			json_object_set_new(newest, key, describe_version(n, version));
+	return json_pack("{s:I, s:I, s:o}", "clock", s->clock, "keys", (json_int_t)count, "versions", newest);
 }
 
 static const struct route routes[] = {

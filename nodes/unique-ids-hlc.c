@@ -25,6 +25,7 @@
 
 #include "clocks.h"
 #include "node.h"
+#include "shapes.h"
 
 struct unique_ids {
 	int64_t gossip_ms; /* option */
@@ -80,6 +81,17 @@ handle_generate(struct node *n, const struct message *m)
 	}
 }
 
+static json_t *
+describe(struct node *n)
+{
+	const struct unique_ids *u = node_state(n);
+	int ms = (int)(u->clock.time / HYBRID_MS % 86400000); /* since midnight */
+	json_t *time = json_sprintf("%02d:%02d:%02d.%03d", ms / 3600000, ms / 60000 % 60, ms / 1000 % 60, ms % 1000);
+
+	return json_pack("{s:o, s:I, s:o}", "time", time, "counter", (json_int_t)(u->clock.time % HYBRID_MS),
+	    "incarnation", shape_digest(u->incarnation));
+}
+
 static const struct route routes[] = {{"generate", handle_generate}, {"time", handle_time}, {NULL, NULL}};
 
 static const struct option_spec options[] = {
@@ -100,4 +112,5 @@ const struct program unique_ids_hlc_program = {
     .start = start,
     .routes = routes,
     .options = options,
+    .describe = describe,
 };

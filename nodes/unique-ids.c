@@ -43,6 +43,15 @@ handle_generate(struct node *n, const struct message *m)
 	node_reply(n, m, json_pack("{s:s, s:s}", "type", "generate_ok", "id", id));
 }
 
+static json_t *
+describe(struct node *n)
+{
+	const struct unique_ids *u = node_state(n);
+
+	return json_pack(
+	    "{s:o, s:I}", "prefix", json_sprintf("%06" PRIx64 "…", u->high >> 40), "count", (json_int_t)u->count);
+}
+
 static const struct route routes[] = {{"generate", handle_generate}, {NULL, NULL}};
 
 const struct program unique_ids_program = {
@@ -51,4 +60,5 @@ const struct program unique_ids_program = {
     .state_size = sizeof(struct unique_ids),
     .start = start,
     .routes = routes,
+    .describe = describe,
 };

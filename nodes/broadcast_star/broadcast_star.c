@@ -5,6 +5,8 @@
  */
 #include "broadcast_star.h"
 
+#include "shapes.h"
+
 #define SPACING_MS 50   /* least time between two messages with news to the hub */
 #define ACK_MS     1600 /* an acknowledgement waits at least so long for news to travel with */
 #define REPAIR_MS  1600 /* --batch-ms is at least this if values are pushed: the star only repairs then */
@@ -161,6 +163,14 @@ broadcast_star_stop(struct node *n)
 	replication_stop(n);
 	json_set_free(&b->values);
 	json_set_free(&b->logged);
+}
+
+json_t *
+broadcast_star_describe(struct node *n)
+{
+	const struct broadcast_star *b = node_state(n);
+
+	return replication_describe(n, shape_add_set(json_object(), "values", b->values.items));
 }
 
 const struct route broadcast_star_routes[] = {

@@ -32,4 +32,7 @@ void broadcast_star_stop(struct node *);
 extern const struct route broadcast_star_routes[];
 extern const struct option_spec broadcast_star_options[];
 
+/* The program's describe(): the role, the newest values, and the peers that are silent. */
+json_t *broadcast_star_describe(struct node *);
+
 #endif

@@ -3,11 +3,11 @@
  *
  * Read on in sequencer.c; nodes/calvin/README.md is a tour through all files.
  */
-#include <inttypes.h>
 #include <stdlib.h>
 
 #include "calvin_internal.h"
 #include "memory.h"
+#include "shapes.h"
 
 #define PATIENCE_MS 3500 /* shorter than NODE_DEADLINE_MS, so that Raft can still answer with a definite error */
 
@@ -101,29 +101,35 @@ calvin_free(struct calvin *c)
 /* ---- for people ---------------------------------------------------------- */
 
 static json_t *
-describe_waits(struct calvin *c)
+describe_batch(json_t *batch)
 {
-	json_t *waits = json_array();
-	struct calvin_txn *txn;
+	json_t *inputs = json_object_get(batch, "inputs"), *sequencer, *id, *ops = NULL;
 
-	RB_FOREACH (txn, calvin_txns, &c->scheduler.txns) {
-		bool locking = txn->phase == CALVIN_LOCKING;
+	json_unpack(inputs, "[[o, o, o]]", &sequencer, &id, &ops);
+	return shape_batch(ops, json_array_size(inputs));
+}
 
-		json_array_append_new(
-		    waits, json_sprintf("%" PRId64 " waits for %s: %zu", txn->position,
-			       locking ? "locks" : "remote reads", locking ? txn->locks_missing : txn->reads_missing));
-	}
-	return waits;
+static json_t *
+describe_wait(const struct calvin_txn *txn)
+{
+	return json_pack("{s:I, s:o, s:s}", "position", (json_int_t)txn->position, "txn", shape_command(txn->input.ops),
+	    "for", txn->phase == CALVIN_LOCKING ? "locks" : "remote reads");
 }
 
 json_t *
 calvin_describe(struct calvin *c)
 {
-	json_t *all = raft_describe(c->raft);
+	json_t *all = raft_describe_consensus(c->raft, describe_batch), *waits = json_array();
+	struct calvin_txn *txn;
+	size_t count = 0;
 
-	json_object_update_new(all,
-	    json_pack("{s:i, s:I, s:I, s:I, s:o, s:o}", "partition", c->partition, "truncated", (json_int_t)c->log.base,
-		"sequenced", (json_int_t)calvin_log_end(&c->log), "finished", (json_int_t)calvin_scheduler_finished(c),
-		"waiting", describe_waits(c), "state", json_copy(c->storage)));
-	return all;
+	json_object_set_new(all, "partition", json_integer(c->partition));
+	json_object_set_new(all, "truncated", json_integer(c->log.base));
+	json_object_set_new(all, "sequenced", json_integer(calvin_log_end(&c->log)));
+	json_object_set_new(all, "finished", json_integer(calvin_scheduler_finished(c)));
+	RB_FOREACH (txn, calvin_txns, &c->scheduler.txns)
+		if (count++ < SHAPE_ROWS)
+			json_array_append_new(waits, describe_wait(txn));
+	shape_add_some(all, "waiting", waits, count);
+	return shape_add_values(all, "state", c->storage);
 }

@@ -52,7 +52,7 @@ void calvin_receive(struct calvin *, const struct message *);
  */
 void calvin_submit(struct calvin *, struct request *, json_t *txn);
 
-/* For the program's describe(): Raft's role, the ends of the log, what transactions wait for, and the partition. */
+/* For the program's describe(): Raft's role and log, what the oldest transactions wait for, and the partition. */
 json_t *calvin_describe(struct calvin *);
 
 #endif

@@ -15,6 +15,7 @@
 
 #include "canonical.h"
 #include "memory.h"
+#include "shapes.h"
 
 /*
  * Rounds are numbered from a random number below this one. So a restarted node does not take the answer to an old
@@ -256,4 +257,45 @@ caspaxos_free(struct caspaxos *paxos)
 	incarnations_free(&paxos->incarnations);
 	free(paxos->peers);
 	free(paxos);
+}
+
+/* Ballots that compete differ in their last digits. */
+static json_t *
+describe_ballot(int64_t ballot)
+{
+	return ballot < 1000000 ? json_integer(ballot) : json_sprintf("…%06d", (int)(ballot % 1000000));
+}
+
+static json_t *
+describe_register(const struct reg *reg)
+{
+	static const char *const phases[] = {
+	    [PHASE_IDLE] = "idle",
+	    [PHASE_WAITING] = "backing off",
+	    [PHASE_READING] = "reading",
+	    [PHASE_PREPARING] = "preparing",
+	    [PHASE_ACCEPTING] = "accepting",
+	};
+
+	return json_pack("{s:o, s:o, s:o, s:s}", "promised", describe_ballot(reg->acceptor.promised), "accepted",
+	    describe_ballot(reg->acceptor.accepted), "value",
+	    shape_brief(json_object_get(reg->acceptor.state, "value")), "proposer", phases[reg->phase]);
+}
+
+json_t *
+caspaxos_describe(struct caspaxos *p)
+{
+	struct shape_keys keys = {.most = SHAPE_ROWS};
+	const char *role = "acceptor";
+	json_t *rows = json_object();
+	struct reg *reg;
+
+	RB_FOREACH (reg, reg_tree, &p->registers) {
+		shape_keys_offer(&keys, reg->text, reg);
+		if (reg->phase != PHASE_IDLE)
+			role = "proposer";
+	}
+	for (size_t i = 0; i < keys.count; i++)
+		json_object_set_new(rows, keys.chosen[i].text, describe_register(keys.chosen[i].item));
+	return shape_add_some(json_pack("{s:s}", "role", role), "registers", rows, keys.offered);
 }

@@ -67,6 +67,9 @@ void caspaxos_free(struct caspaxos *);
  */
 void caspaxos_submit(struct caspaxos *, struct request *, json_t *key, json_t *command, bool reads);
 
+/* For the program's describe(): the acceptor's ballots and value, and the proposer's phase, of a few registers. */
+json_t *caspaxos_describe(struct caspaxos *);
+
 /* Takes a message of any type in CASPAXOS_ROUTES. It is logged and dropped if it is malformed, or not from a peer. */
 void caspaxos_receive(struct caspaxos *, const struct message *);
 

@@ -3,6 +3,7 @@
 
 #include "chain_internal.h"
 #include "memory.h"
+#include "shapes.h"
 
 struct chain *
 chain_new(struct node *node, chain_apply_fn *apply, int64_t lease_ms)
@@ -34,12 +35,44 @@ chain_free(struct chain *c)
 	free(c);
 }
 
+static const char *
+role_of(const struct chain *c)
+{
+	if (!chain_is_member(c))
+		return "outside";
+	if (chain_is_head(c))
+		return chain_is_tail(c) ? "head and tail" : "head";
+	return chain_is_tail(c) ? "tail" : "middle";
+}
+
+/* The paper's Sent: the updates that the tail has not acknowledged. */
+static json_t *
+describe_sent(const struct chain *c)
+{
+	int64_t last = (int64_t)c->pending_count - 1, first = shape_log_first(0, last);
+	json_t *entries = json_array();
+
+	for (int64_t i = first; i <= last; i++) {
+		const struct chain_update *update = &c->pending[i];
+
+		json_array_append_new(entries, json_pack("{s:I, s:o}", "epoch", (json_int_t)update->origin.epoch,
+						   "command", shape_command_at(update->key, update->command)));
+	}
+	return shape_log(entries, c->committed + 1 + first, c->committed);
+}
+
 json_t *
 chain_describe(const struct chain *c)
 {
-	json_auto_t *copy = chain_replica_copy(c);
-	bool may_read = chain_may_read(c, node_now_ms(c->node));
+	json_t *description = json_pack("{s:s, s:I}", "role", role_of(c), "epoch", (json_int_t)c->seen.epoch);
+	json_t *members = json_array();
 
-	return memory_made(json_pack("{s:O?, s:b, s:b, s:o}", "configuration", kv_cell_value(&c->cell), "may read",
-	    may_read, "may commit", chain_may_commit(c), "copy", json_deep_copy(copy)));
+	for (int i = 0; i < c->seen.count; i++)
+		json_array_append_new(members, shape_node(c->node, c->seen.members[i]));
+	json_object_set_new(description, "chain", members);
+	json_object_set_new(description, "may read", json_boolean(chain_may_read(c, node_now_ms(c->node))));
+	json_object_set_new(description, "may commit", json_boolean(chain_may_commit(c)));
+	json_object_set_new(description, "committed", json_integer(c->committed));
+	json_object_set_new(description, "sent", describe_sent(c));
+	return shape_add_values(description, "state", c->registers.values);
 }

@@ -6,6 +6,7 @@
 
 #include "chord_internal.h"
 #include "memory.h"
+#include "shapes.h"
 #include "tables.h"
 
 /* ---- time-outs -------------------------------------------------------------------------- */
@@ -85,6 +86,13 @@ chord_free(struct chord *c)
 
 /* ---- for people --------------------------------------------------------------------------- */
 
+/* Returns whether a finger is known, and differs from the one before it. */
+static bool
+is_new_finger(const struct chord *c, int i)
+{
+	return c->finger[i] != c->self && (i == 0 || c->finger[i] != c->finger[i - 1]);
+}
+
 /* Returns {i: node, ...} with each finger that differs from the one before it. */
 static json_t *
 describe_fingers(const struct chord *c)
@@ -94,7 +102,7 @@ describe_fingers(const struct chord *c)
 	for (int i = 0; i < ID_BITS; i++) {
 		char name[16];
 
-		if (c->finger[i] == c->self || (i > 0 && c->finger[i] == c->finger[i - 1]))
+		if (!is_new_finger(c, i))
 			continue;
 		snprintf(name, sizeof(name), "%d", i);
 		json_object_set_new(fingers, name, json_string(node_peer(c->node, c->finger[i])));
@@ -102,13 +110,51 @@ describe_fingers(const struct chord *c)
 	return fingers;
 }
 
+/* Puts a node on the ring, to a thousandth of a turn, and returns its id. */
+static json_t *
+put_on_ring(const struct chord *c, json_t *ring, int node)
+{
+	uint64_t thousandths = (chord_id(c, node) * 1000) >> ID_BITS;
+
+	json_object_set_new(ring, node_peer(c->node, node), json_real((double)thousandths / 1000));
+	return shape_node(c->node, node);
+}
+
+/* The ring has only the nodes that this node points to. */
+static json_t *
+describe_ring(const struct chord *c)
+{
+	json_t *ring = json_object(), *fingers = json_array(), *view = json_pack("{s:o}", "ring", ring);
+
+	json_decref(put_on_ring(c, ring, c->self));
+	/* The nearest node of each list comes last, and so keeps the arrow. */
+	for (int i = c->successors.count; i-- > 0;)
+		json_object_set_new(view, "successor", put_on_ring(c, ring, c->successors.nodes[i]));
+	for (int i = c->predecessors.count; i-- > 0;)
+		json_object_set_new(view, "predecessor", put_on_ring(c, ring, c->predecessors.nodes[i]));
+	for (int i = 0; i < ID_BITS; i++)
+		if (is_new_finger(c, i))
+			json_array_append_new(fingers, put_on_ring(c, ring, c->finger[i]));
+	json_object_set_new(view, "fingers", fingers);
+	return view;
+}
+
+static json_t *
+describe_version(void *arg, const char *key, json_t *version)
+{
+	(void)arg;
+	(void)key;
+	return shape_brief(chord_version_value(version));
+}
+
 json_t *
 chord_describe(const struct chord *c)
 {
-	json_t *versions = chord_versions(c);
+	json_t *description = json_pack("{s:s}", "role", c->member ? "member" : "joining");
 
-	return json_pack("{s:s, s:I, s:o, s:o, s:o, s:o}", "role", c->member ? "member" : "joining", "id",
-	    (json_int_t)chord_id(c, c->self), "successors", chord_encode_list(c->node, &c->successors), "predecessors",
-	    chord_encode_list(c->node, &c->predecessors), "fingers", describe_fingers(c), "versions",
-	    versions != NULL ? json_deep_copy(versions) : json_object());
+	json_object_set_new(description, "circle", describe_ring(c));
+	json_object_set_new(description, "successors", chord_encode_list(c->node, &c->successors));
+	json_object_set_new(description, "predecessors", chord_encode_list(c->node, &c->predecessors));
+	json_object_set_new(description, "fingers", describe_fingers(c));
+	return shape_add_keys(description, "keys", chord_versions(c), SHAPE_CELLS, describe_version, NULL);
 }

@@ -53,7 +53,7 @@ void chord_put(struct chord *, const char *key, json_t *version, struct request 
 int64_t chord_version_time(json_t *version);
 json_t *chord_version_value(json_t *version);
 
-/* Returns a new object with this node's pointers and versions, for a program's describe(). */
+/* Returns a new object with this node's view of the ring, its pointers and its keys, for a program's describe(). */
 json_t *chord_describe(const struct chord *);
 
 #endif

@@ -7,6 +7,7 @@
 #include "epaxos_internal.h"
 #include "memory.h"
 #include "ordinal.h"
+#include "shapes.h"
 
 #define TICK_MS          20
 #define TIMEOUT_FIRST_MS 600 /* until a round trip has been measured */
@@ -129,30 +130,57 @@ epaxos_free(struct epaxos *e)
 /* ---- for people ---------------------------------------------------------- */
 
 static json_t *
-describe_open(const struct epaxos *e)
+describe_id(const struct epaxos *e, struct epaxos_id id)
 {
-	json_t *open = json_array();
-	struct epaxos_id id = {0};
-	const struct epaxos_instance *instance;
+	return json_sprintf("%s.%" PRId64, node_peer(e->node, id.replica), id.index);
+}
 
-	while ((instance = epaxos_next_open(e, &id)) != NULL)
-		json_array_append_new(
-		    open, json_sprintf("%s.%" PRId64 " %s%s, ballot %" PRId64, node_peer(e->node, id.replica), id.index,
-			      epaxos_status_names[instance->status], instance->is_noop ? " as a no-op" : "",
-			      instance->ballot));
-	return open;
+static json_t *
+describe_instance(const struct epaxos *e, const struct epaxos_instance *instance)
+{
+	json_t *deps = json_array(), *command = NULL;
+
+	if (instance->is_noop)
+		command = json_string("no-op");
+	else if (instance->command.json != NULL)
+		command = shape_command_at(instance->command.key, instance->command.operation);
+	for (int i = 0; i < e->count; i++)
+		if (instance->deps.at[i] > 0)
+			json_array_append_new(deps, describe_id(e, (struct epaxos_id){i, instance->deps.at[i]}));
+	return json_pack("{s:o, s:o?, s:s, s:I, s:o}", "instance", describe_id(e, instance->id), "command", command,
+	    "status", epaxos_status_names[instance->status], "ballot", (json_int_t)instance->ballot, "deps", deps);
+}
+
+/* Shows of each replica the first instance that is not executed, or else the last one that is. */
+static json_t *
+describe_instances(const struct epaxos *e)
+{
+	json_t *rows = json_array();
+
+	for (int i = 0; i < e->count; i++) {
+		const struct epaxos_instance *instance = epaxos_find(e, (struct epaxos_id){i, e->executed.at[i] + 1});
+
+		if (instance == NULL)
+			instance = epaxos_find(e, (struct epaxos_id){i, e->executed.at[i]});
+		if (instance != NULL)
+			json_array_append_new(rows, describe_instance(e, instance));
+	}
+	return rows;
 }
 
 json_t *
 epaxos_describe(const struct epaxos *e)
 {
+	json_auto_t *open = json_array(), *registers = epaxos_describe_registers(e);
 	json_t *description = json_object();
 
+	for (struct epaxos_id id = {0}; epaxos_next_open(e, &id) != NULL;)
+		json_array_append_new(open, describe_id(e, id));
 	json_object_set_new(description, "fast", json_integer(e->fast_commits));
 	json_object_set_new(description, "slow", json_integer(e->slow_commits));
 	json_object_set_new(description, "recovered", json_integer(e->recoveries));
-	json_object_set_new(description, "executed", epaxos_vector_codec.encode(e->node, &e->executed));
-	json_object_set_new(description, "open", describe_open(e));
-	json_object_set_new(description, "state", epaxos_describe_registers(e));
-	return description;
+	json_object_set_new(description, "instances", describe_instances(e));
+	json_object_set_new(description, "executed", shape_vector(e->node, e->executed.at));
+	shape_add_set(description, "open", open);
+	return shape_add_values(description, "state", registers);
 }

@@ -1,10 +1,10 @@
 /* Makes, describes and frees one node's part. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "gfs_internal.h"
 #include "memory.h"
-
-#define DESCRIBED 16 /* chunks, and replicas */
+#include "shapes.h"
 
 static void
 tick(struct node *n, void *arg)
@@ -70,21 +70,33 @@ describe_chunk(const struct gfs_chunk *chunk)
 	    (json_int_t)chunk->index, "version", (json_int_t)chunk->version, "holders", holders);
 }
 
+static json_t *
+describe_replica(const struct gfs *gfs, int64_t handle, const struct gfs_replica *replica)
+{
+	return json_pack("{s:I, s:I, s:b, s:I}", "handle", (json_int_t)handle, "version", (json_int_t)replica->version,
+	    "is_primary", node_now_ms(gfs->node) < replica->lease_end_ms, "bytes", (json_int_t)strlen(replica->data));
+}
+
 json_t *
 gfs_describe(const struct gfs *gfs)
 {
-	json_t *chunks = json_array(), *replicas = json_array();
+	bool is_master = node_index(gfs->node) == GFS_MASTER;
+	json_t *description = json_pack("{s:s}", "role", is_master ? "master" : "chunkserver"),
+	       *replicas = json_array();
+	size_t count = 0;
 
-	for (size_t i = gfs->master.count; i-- > 0 && json_array_size(chunks) < DESCRIBED;)
-		json_array_insert_new(chunks, 0, describe_chunk(gfs->master.chunks[i]));
-	for (size_t i = gfs->chunkserver.count; i-- > 0 && json_array_size(replicas) < DESCRIBED;) {
-		const struct gfs_replica *replica = gfs_find_replica(gfs, (int64_t)i);
+	if (is_master) {
+		json_t *chunks = json_array();
 
-		if (replica != NULL)
-			json_array_insert_new(replicas, 0,
-			    json_pack("{s:I, s:I, s:b, s:s}", "handle", (json_int_t)i, "version",
-				(json_int_t)replica->version, "is_primary",
-				node_now_ms(gfs->node) < replica->lease_end_ms, "data", replica->data));
+		for (size_t i = gfs->master.count; i-- > 0 && json_array_size(chunks) < SHAPE_ROWS;)
+			json_array_insert_new(chunks, 0, describe_chunk(gfs->master.chunks[i]));
+		shape_add_some(description, "chunks", chunks, gfs->master.count);
 	}
-	return json_pack("{s:o, s:o}", "chunks", chunks, "replicas", replicas);
+	for (int64_t handle = (int64_t)gfs->chunkserver.count; handle-- > 0;) {
+		const struct gfs_replica *replica = gfs_find_replica(gfs, handle);
+
+		if (replica != NULL && count++ < SHAPE_ROWS)
+			json_array_insert_new(replicas, 0, describe_replica(gfs, handle, replica));
+	}
+	return shape_add_some(description, "replicas", replicas, count);
 }

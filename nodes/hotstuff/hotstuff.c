@@ -3,6 +3,7 @@
 
 #include "hotstuff_internal.h"
 #include "memory.h"
+#include "shapes.h"
 
 /* ---- going on ------------------------------------------------------------ */
 
@@ -84,21 +85,53 @@ hotstuff_free(struct hotstuff *h)
 	free(h);
 }
 
+/* Returns the block that came last of those that extend b_exec. */
+static const struct hotstuff_block *
+newest_block(const struct hotstuff *h)
+{
+	size_t i = h->block_count - 1;
+
+	while (i > 0 && !hotstuff_extends(h, &h->blocks[i], h->b_exec))
+		i--;
+	return &h->blocks[i];
+}
+
+/* Shows the branch of that block by height. The heights that a new leader has skipped are holes. */
+static json_t *
+describe_log(const struct hotstuff *h)
+{
+	const struct hotstuff_block *block = newest_block(h);
+	int64_t first = shape_log_first(h->blocks[0].id.height + 1, block->id.height);
+	json_t *entries = json_array();
+
+	for (int64_t height = block->id.height; height >= first; height--) {
+		json_t *entry = json_null();
+
+		if (block != NULL && block->id.height == height) {
+			entry = json_pack("{s:I, s:o}", "term", (json_int_t)hotstuff_term_of(h, height), "cmd",
+			    shape_requests(block->cmd));
+			block = hotstuff_parent(h, block);
+		}
+		json_array_insert_new(entries, 0, entry);
+	}
+	return shape_log(entries, first, h->b_exec.height);
+}
+
 json_t *
 hotstuff_describe(const struct hotstuff *h)
 {
-	const struct state_machine *machine = &h->lanes.machine;
-	const char *leader = node_peer(h->node, hotstuff_leader(h, h->pacemaker.term));
+	int leader = hotstuff_leader(h, h->pacemaker.term);
 	json_t *description = json_object();
 
+	json_object_set_new(description, "role", json_string(leader == node_index(h->node) ? "leader" : "replica"));
 	json_object_set_new(description, "term", json_integer(h->pacemaker.term));
-	json_object_set_new(description, "leader", json_string(leader));
+	json_object_set_new(description, "leader", shape_node(h->node, leader));
 	json_object_set_new(description, "wanted", json_integer(h->peers[node_index(h->node)].wanted));
 	json_object_set_new(description, "vheight", json_integer(h->voted.height));
 	json_object_set_new(description, "qc_high", json_integer(h->qc_high.id.height));
 	json_object_set_new(description, "b_lock", json_integer(h->b_lock.height));
 	json_object_set_new(description, "b_exec", json_integer(h->b_exec.height));
 	json_object_set_new(description, "stable", json_integer(h->blocks[0].id.height));
-	json_object_set_new(description, "state", machine->snapshot(machine->state));
-	return description;
+	json_object_set_new(description, "log", describe_log(h));
+	return lanes_add_state(&h->lanes, description);
 }

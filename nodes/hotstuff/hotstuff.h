@@ -56,7 +56,7 @@ void hotstuff_receive(struct hotstuff *, const struct message *);
  */
 void hotstuff_submit(struct hotstuff *, struct request *, json_t *command);
 
-/* For the program's describe(): the term and its leader, the heights of the paper's variables, the state. */
+/* For the program's describe(): the term and its leader, the paper's variables, the newest branch, the state. */
 json_t *hotstuff_describe(const struct hotstuff *);
 
 #endif

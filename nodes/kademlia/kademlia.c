@@ -1,10 +1,10 @@
 /* A node's part as a whole: its beginning and end, its timer, and its description. */
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "kademlia_internal.h"
 #include "memory.h"
+#include "shapes.h"
 #include "tables.h"
 
 static void
@@ -65,11 +65,30 @@ describe_bucket(const struct node *n, const struct kademlia_bucket *bucket)
 	return contacts;
 }
 
+static json_t *
+describe_version(void *arg, const char *key, json_t *version)
+{
+	(void)arg;
+	(void)key;
+	return shape_brief(json_array_get(version, 1));
+}
+
+/* Returns the first bits of an identifier, which decide the buckets in a small cluster. */
+static json_t *
+describe_id(int64_t id)
+{
+	char bits[9] = "";
+
+	for (size_t i = 0; i + 1 < sizeof(bits); i++)
+		bits[i] = (id >> (KADEMLIA_BITS - 1 - i) & 1) != 0 ? '1' : '0';
+	return json_sprintf("%s…", bits);
+}
+
 json_t *
 kademlia_describe(const struct kademlia *dht)
 {
 	const struct tables *tables = node_state(dht->node);
-	json_t *buckets = json_object();
+	json_t *buckets = json_object(), *description;
 
 	for (int bit = KADEMLIA_BITS; bit-- > 0;) {
 		char name[16];
@@ -78,7 +97,7 @@ kademlia_describe(const struct kademlia *dht)
 		if (dht->buckets[bit].count > 0)
 			json_object_set_new(buckets, name, describe_bucket(dht->node, &dht->buckets[bit]));
 	}
-	return json_pack("{s:o, s:o, s:o?}", "id",
-	    json_sprintf("%013" PRIx64, (uint64_t)dht->ids[node_index(dht->node)]), "buckets", buckets, "keys",
-	    json_copy(json_object_get(tables->all, "keys")));
+	description = json_pack("{s:o, s:o}", "id", describe_id(dht->ids[node_index(dht->node)]), "buckets", buckets);
+	return shape_add_keys(
+	    description, "keys", json_object_get(tables->all, "keys"), SHAPE_CELLS, describe_version, NULL);
 }

@@ -1,9 +1,9 @@
 /* Makes, describes and frees one node's coordinator and worker. */
-#include <inttypes.h>
 #include <stdlib.h>
 
 #include "mapreduce_internal.h"
 #include "memory.h"
+#include "shapes.h"
 
 struct mapreduce *
 mapreduce_new(struct node *n, const struct mapreduce_config *config)
@@ -50,7 +50,7 @@ describe_task(const struct node *n, const struct task *task)
 	int first = task->attempts[0].worker, second = task->attempts[1].worker;
 
 	if (task->location != NOBODY)
-		return json_sprintf("completed by %s", node_peer(n, task->location));
+		return json_sprintf("%s ✓", node_peer(n, task->location));
 	if (first == NOBODY && second == NOBODY)
 		return json_string("idle");
 	if (first == NOBODY || second == NOBODY)
@@ -61,7 +61,7 @@ describe_task(const struct node *n, const struct task *task)
 static json_t *
 describe_job(const struct node *n, const struct job *job)
 {
-	json_t *described = json_pack("{s:I}", "job", (json_int_t)job->id);
+	json_t *described = json_pack("{s:o}", "job", shape_digest((uint64_t)job->id));
 
 	for (enum task_kind kind = 0; kind < TASK_KINDS; kind++) {
 		json_t *tasks = json_array();
@@ -73,20 +73,29 @@ describe_job(const struct node *n, const struct job *job)
 	return described;
 }
 
+static json_t *
+describe_work(const struct work *work)
+{
+	json_auto_t *job = shape_digest((uint64_t)work->job);
+
+	return json_sprintf("%s %d of job %s", kind_names[work->kind], work->number, json_string_value(job));
+}
+
 json_t *
 mapreduce_describe(const struct mapreduce *mr)
 {
-	const struct work *work = mr->running;
-	json_t *jobs = json_array(), *failed = json_array(), *running = json_null();
+	json_t *jobs = json_array(), *failed = json_array(), *description;
 	const struct job *job;
+	size_t count = 0;
 
 	TAILQ_FOREACH (job, &mr->jobs, entry)
-		json_array_append_new(jobs, describe_job(mr->node, job));
+		if (count++ < SHAPE_ROWS)
+			json_array_append_new(jobs, describe_job(mr->node, job));
 	for (int i = 0; i < node_count(mr->node); i++)
 		if (mr->workers[i].has_failed)
 			json_array_append_new(failed, json_string(node_peer(mr->node, i)));
-	if (work != NULL)
-		running = json_sprintf("%s %d of job %" PRId64, kind_names[work->kind], work->number, work->job);
-	return json_pack("{s:o, s:o, s:o, s:i}", "jobs", jobs, "failed_workers", failed, "running", running,
-	    "tasks_kept", mr->work_count);
+	description = json_pack("{s:s, s:o?, s:i, s:o}", "role", count > 0 ? "coordinator" : "worker", "running",
+	    mr->running != NULL ? describe_work(mr->running) : NULL, "tasks_kept", mr->work_count, "failed_workers",
+	    failed);
+	return shape_add_some(description, "jobs", jobs, count);
 }

@@ -3,6 +3,7 @@
 
 #include "memory.h"
 #include "paxos_internal.h"
+#include "shapes.h"
 
 /* ---- ballots ------------------------------------------------------------- */
 
@@ -105,6 +106,30 @@ paxos_free(struct paxos *p)
 	free(p);
 }
 
+/* An applied slot has forgotten its ballot, and shows a tick. */
+static json_t *
+describe_slot(const struct paxos_slot *slot)
+{
+	if (slot->value == NULL)
+		return json_null();
+	return json_pack("{s:o, s:o}", "ballot", slot->ballot > 0 ? json_integer(slot->ballot) : json_string("✓"),
+	    "command", shape_command(json_object_get(slot->value, "command")));
+}
+
+static json_t *
+describe_log(const struct paxos *p)
+{
+	int64_t last = p->applied + p->window, first;
+	json_t *entries = json_array();
+
+	while (last > p->applied && paxos_slot(p, last)->value == NULL)
+		last--;
+	first = shape_log_first(p->base + 1, last);
+	for (int64_t slot = first; slot <= last; slot++)
+		json_array_append_new(entries, describe_slot(paxos_slot(p, slot)));
+	return shape_log(entries, first, p->applied);
+}
+
 json_t *
 paxos_describe(const struct paxos *p)
 {
@@ -113,13 +138,14 @@ paxos_describe(const struct paxos *p)
 	    [PAXOS_SCOUT] = "scout",
 	    [PAXOS_LEADER] = "leader",
 	};
-	const struct state_machine *machine = &p->lanes.machine;
 	json_t *description = json_object();
 
 	json_object_set_new(description, "role", json_string(roles[p->role]));
 	json_object_set_new(description, "ballot", json_integer(p->ballot));
 	json_object_set_new(description, "leader", json_string(node_peer(p->node, paxos_leader(p))));
 	json_object_set_new(description, "applied", json_integer(p->applied));
-	json_object_set_new(description, "state", machine->snapshot(machine->state));
-	return description;
+	json_object_set_new(description, "log", describe_log(p));
+	if (p->role == PAXOS_SCOUT)
+		json_object_set_new(description, "promises", shape_nodes(p->node, p->scout.promised));
+	return lanes_add_state(&p->lanes, description);
 }

@@ -70,7 +70,7 @@ void paxos_receive(struct paxos *, const struct message *);
  */
 void paxos_submit(struct paxos *, struct request *, json_t *command);
 
-/* For the program's describe(): the role, the ballot and its leader, the last applied slot, the state. */
+/* For the program's describe(): the role, the ballot and its leader, the last slots, the state. */
 json_t *paxos_describe(const struct paxos *);
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "memory.h"
 #include "pbft_internal.h"
+#include "shapes.h"
 
 /* ---- views --------------------------------------------------------------- */
 
@@ -141,17 +142,63 @@ pbft_free(struct pbft *p)
 	free(p);
 }
 
+static const char *
+role_of(const struct pbft *p)
+{
+	if (pbft_has_left(p))
+		return "view change";
+	return pbft_leads(p) ? "primary" : "backup";
+}
+
+static json_t *
+describe_batch(int64_t view, json_t *batch, const char *phase)
+{
+	return json_pack("{s:I, s:o, s:s}", "view", (json_int_t)view, "batch", shape_requests(batch), "phase", phase);
+}
+
+static bool
+is_empty(const struct pbft_slot *slot)
+{
+	return slot->batch == NULL && slot->prepared.json == NULL && slot->committed.json == NULL;
+}
+
+static json_t *
+describe_slot(const struct pbft *p, const struct pbft_slot *slot)
+{
+	if (is_empty(slot))
+		return json_null();
+	if (slot->committed.json != NULL)
+		return describe_batch(slot->committed.view, slot->committed.batch, "committed");
+	if (slot->prepared.json != NULL && (slot->batch == NULL || slot->prepared.view == p->view))
+		return describe_batch(slot->prepared.view, slot->prepared.batch, "prepared");
+	return describe_batch(p->view, slot->batch, "pre-prepared");
+}
+
+static json_t *
+describe_log(const struct pbft *p)
+{
+	int64_t last = p->stable + p->window, first;
+	json_t *entries = json_array();
+
+	while (last > p->stable && is_empty(&p->slots[last % p->window]))
+		last--;
+	first = shape_log_first(p->stable + 1, last);
+	for (int64_t slot = first; slot <= last; slot++)
+		json_array_append_new(entries, describe_slot(p, &p->slots[slot % p->window]));
+	return shape_log(entries, first, p->executed);
+}
+
 json_t *
 pbft_describe(const struct pbft *p)
 {
-	const struct state_machine *machine = &p->lanes.machine;
 	json_t *description = json_object();
 
+	json_object_set_new(description, "role", json_string(role_of(p)));
 	json_object_set_new(description, "view", json_integer(p->view));
 	json_object_set_new(description, "primary", json_string(node_peer(p->node, pbft_primary(p, p->view))));
 	json_object_set_new(description, "wanted", json_integer(p->wanted));
 	json_object_set_new(description, "stable", json_integer(p->stable));
 	json_object_set_new(description, "executed", json_integer(p->executed));
-	json_object_set_new(description, "state", machine->snapshot(machine->state));
-	return description;
+	json_object_set_new(description, "log", describe_log(p));
+	return lanes_add_state(&p->lanes, description);
 }

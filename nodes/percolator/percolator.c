@@ -1,11 +1,13 @@
 /* Rows of versions and locks, and the two phases in which a transaction changes them. */
 #include "percolator.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "kv_cell.h"
 #include "memory.h"
+#include "shapes.h"
 #include "task.h"
 #include "work_queue.h"
 
@@ -46,6 +48,12 @@ struct transaction {
 	size_t count;          /* rows */
 	json_t *values;        /* the snapshot, and what is to be written */
 	int64_t start, commit; /* timestamps; 0: none */
+};
+
+/* A transaction in the list that percolator_describe() shows. Both live on the stack of its task. */
+struct percolator_open {
+	LIST_ENTRY(percolator_open) entry;
+	const struct transaction *transaction;
 };
 
 /* ---- rows ------------------------------------------------------------------------------ */
@@ -301,10 +309,12 @@ make_rows(struct transaction *t, const json_t *txn)
 }
 
 static void
-transact(struct node *n, void *arg)
+transact(struct node *n, struct percolator *p, struct work *work)
 {
-	struct transaction t = {.work = arg, .values = json_object()};
+	struct transaction t = {.work = work, .values = json_object()};
+	struct percolator_open open = {.transaction = &t};
 
+	LIST_INSERT_HEAD(&p->open, &open, entry);
 	make_rows(&t, json_object_get(t.work->body, "txn"));
 	for (uint64_t pause = PAUSE_MS; !attempt(n, &t) && !request_closed(t.work->request); pause *= 2)
 		if (task_sleep(n, (int64_t)node_random(n, pause)) == TASK_CANCELLED)
@@ -312,6 +322,7 @@ transact(struct node *n, void *arg)
 	work_ready(n, t.work);
 	if (t.commit != 0)
 		each_row(n, &t, end_row);
+	LIST_REMOVE(&open, entry);
 	for (size_t i = 0; i < t.count; i++)
 		kv_cell_free(&t.rows[i].cell);
 	free(t.rows);
@@ -327,14 +338,82 @@ answer(struct node *n, struct work *work)
 	return json_pack("{s:s, s:i}", "type", "error", "code", ERROR_TEMPORARILY_UNAVAILABLE);
 }
 
-void
-percolator_txn(struct node *n, const struct message *m, enum txn_f writes)
+static void
+begin(struct node *n, const struct message *m, enum txn_f writes, task_fn *task)
 {
 	struct work *work;
 
 	if (txn_unpack(n, m, writes) == NULL)
 		return;
 	work = work_new(n, m, answer);
-	if (!node_task(n, transact, work))
+	if (!node_task(n, task, work))
 		work_ready(n, work);
+}
+
+static void
+transact_unlisted(struct node *n, void *work)
+{
+	transact(n, &(struct percolator){0}, work);
+}
+
+void
+percolator_txn(struct node *n, const struct message *m, enum txn_f writes)
+{
+	begin(n, m, writes, transact_unlisted);
+}
+
+static void
+transact_listed(struct node *n, void *work)
+{
+	transact(n, node_state(n), work);
+}
+
+void
+percolator_txn_listed(struct node *n, const struct message *m, enum txn_f writes)
+{
+	begin(n, m, writes, transact_listed);
+}
+
+/* ---- for people ------------------------------------------------------------------------------ */
+
+/* Says of each key whether the transaction writes it, and whose lock it has last seen there. */
+static json_t *
+describe_row(const struct row *row)
+{
+	const char *use = row->writes ? "w" : "r", *key = json_string_value(row->cell.key);
+	int64_t holder = locked_by(&row->cell);
+
+	if (holder == 0)
+		return json_sprintf("%s %s", use, key);
+	if (holder == row->transaction->start)
+		return json_sprintf("%s %s locked", use, key);
+	return json_sprintf("%s %s held by %" PRId64, use, key, holder);
+}
+
+static json_t *
+describe_transaction(const struct transaction *t)
+{
+	json_t *description = json_object();
+	json_auto_t *rows = json_array();
+
+	json_object_set_new(description, "start_ts", t->start != 0 ? json_integer(t->start) : json_null());
+	json_object_set_new(description, "commit_ts", t->commit != 0 ? json_integer(t->commit) : json_null());
+	json_object_set_new(description, "primary", shape_brief(t->primary != NULL ? t->primary->cell.key : NULL));
+	for (size_t i = 0; i < t->count; i++)
+		json_array_append_new(rows, describe_row(&t->rows[i]));
+	return shape_add_set(description, "rows", rows);
+}
+
+json_t *
+percolator_describe(struct node *n)
+{
+	const struct percolator *p = node_state(n);
+	const struct percolator_open *open;
+	json_t *newest = json_array();
+	size_t count = 0;
+
+	LIST_FOREACH (open, &p->open, entry)
+		if (count++ < SHAPE_ROWS)
+			json_array_insert_new(newest, 0, describe_transaction(open->transaction));
+	return shape_add_some(json_object(), "transactions", newest, count);
 }

@@ -1,8 +1,10 @@
 /* The entry: a node's beginning and end, and its neighbours. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "memory.h"
 #include "plumtree_internal.h"
+#include "shapes.h"
 
 struct plumtree *
 plumtree_new(struct node *n, plumtree_deliver_fn *deliver)
@@ -54,22 +56,27 @@ static json_t *
 describe_tree(const struct tree *tree)
 {
 	struct node *n = tree->plumtree->node;
-	json_t *eager = json_array();
+	json_t *root = json_stringn(tree->sender, strcspn(tree->sender, "@")); /* without its incarnation */
+	json_t *eager = json_array(), *lazy = json_array();
 
-	for (int peer = 0; peer < node_count(n); peer++)
-		if (tree->branches[peer].eager && peer != tree->parent)
-			json_array_append_new(eager, json_string(node_peer(n, peer)));
-	return json_pack("{s:I, s:s?, s:I, s:o}", "values", (json_int_t)plumtree_count(tree), "parent",
-	    tree->parent != NO_PARENT ? node_peer(n, tree->parent) : NULL, "round", (json_int_t)tree->round, "eager",
-	    eager);
+	for (int peer = 0; peer < node_count(n); peer++) {
+		if (peer == tree->parent)
+			continue;
+		if (tree->branches[peer].eager)
+			json_array_append_new(eager, shape_node(n, peer));
+		else if (tree->plumtree->links[peer].is_neighbour)
+			json_array_append_new(lazy, shape_node(n, peer));
+	}
+	return json_pack("{s:o, s:I, s:o, s:I, s:o, s:o}", "root", root, "values", (json_int_t)plumtree_count(tree),
+	    "parent", shape_node(n, tree->parent), "round", (json_int_t)tree->round, "eager", eager, "lazy", lazy);
 }
 
 json_t *
 plumtree_describe(const struct plumtree *p)
 {
-	json_t *trees = json_object();
+	json_t *trees = json_array();
 
-	for (size_t i = 0; i < p->tree_count; i++)
-		json_object_set_new(trees, p->trees[i]->sender, describe_tree(p->trees[i]));
-	return trees;
+	for (size_t i = p->tree_count > SHAPE_ITEMS ? p->tree_count - SHAPE_ITEMS : 0; i < p->tree_count; i++)
+		json_array_append_new(trees, describe_tree(p->trees[i]));
+	return shape_add_some(json_object(), "trees", trees, p->tree_count);
 }

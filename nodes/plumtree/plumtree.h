@@ -44,7 +44,7 @@ void plumtree_receive(struct plumtree *, const struct message *);
 #define PLUMTREE_ROUTES(handler) {"gossip", handler}, {"prune", handler}, {"ihave", handler}, {"graft", handler}
 /* clang-format on */
 
-/* Returns a new object with this node's place in each tree, for a program's describe(). */
+/* Returns a new object with this node's place in the newest trees, for a program's describe(). */
 json_t *plumtree_describe(const struct plumtree *);
 
 #endif

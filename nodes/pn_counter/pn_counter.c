@@ -6,6 +6,9 @@
 #include "pn_counter.h"
 
 #include <assert.h>
+#include <stdlib.h>
+
+#include "memory.h"
 
 #define ACK_MS   1000
 #define PROBE_MS 2000
@@ -182,6 +185,50 @@ pn_counter_start(struct node *n)
 	c->replication.probe_ms = PROBE_MS;
 	replication_start(n, &replicated);
 	replication_star(n);
+}
+
+/* A number beyond 64 bits is rounded. */
+static json_t *
+describe_number(__int128 number)
+{
+	return number >= INT64_MIN && number <= INT64_MAX ? json_integer((json_int_t)number)
+							  : json_real((double)number);
+}
+
+/* Adds the entries of all incarnations to the sums of their nodes. */
+static void
+sum_by_node(struct node *n, struct pn_counter_sums *sums)
+{
+	json_auto_t *entries = replication_entries(n);
+	struct entry entry;
+
+	for (size_t i = 0; i < json_array_size(entries); i++) {
+		if (entry_unpack(n, json_array_get(entries, i), &entry)) {
+			struct pn_counter_sums *sum = &sums[node_find(n, entry.node)];
+
+			sum->increments += entry.sums.increments;
+			sum->decrements += entry.sums.decrements;
+		}
+	}
+}
+
+json_t *
+pn_counter_describe(struct node *n)
+{
+	const struct pn_counter *c = node_state(n);
+	struct pn_counter_sums *sums = memory_zero((size_t)node_count(n) * sizeof(*sums));
+	json_auto_t *up = json_object(), *down = json_object();
+	bool has_decrements = false;
+
+	sum_by_node(n, sums);
+	for (int i = 0; i < node_count(n); i++) {
+		json_object_set_new(up, node_peer(n, i), describe_number((__int128)sums[i].increments));
+		json_object_set_new(down, node_peer(n, i), describe_number((__int128)sums[i].decrements));
+		has_decrements = has_decrements || sums[i].decrements > 0;
+	}
+	free(sums);
+	return replication_describe(n, json_pack("{s:o, s:O, s:O*}", "value", describe_number(c->value), "increments",
+					   up, "decrements", has_decrements ? down : NULL));
 }
 
 const struct option_spec pn_counter_options[] = {

@@ -38,4 +38,7 @@ void pn_counter_read(struct node *, const struct message *);
 /* The program's options. */
 extern const struct option_spec pn_counter_options[];
 
+/* The program's describe(): the value, and the paper's vectors P and N. N is left out while it is all zero. */
+json_t *pn_counter_describe(struct node *);
+
 #endif

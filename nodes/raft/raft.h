@@ -180,10 +180,14 @@ bool raft_leads(const struct raft *);
 void raft_transfer(struct raft *, int peer);
 
 /*
- * For the program's describe(): the role, the term with its leader and this node's vote, the log's end, the state, and
- * the configuration if the voters were ever changed.
+ * For the program's describe(): the role, the term with its leader and this node's vote, the last entries, a
+ * leader's indices, the state, and the configuration if the voters were ever changed.
  */
 json_t *raft_describe(const struct raft *);
+/* Returns a few words for a command (borrowed), as a new string. A faulty peer may have sent any value. */
+typedef json_t *raft_command_text_fn(json_t *command);
+/* Like raft_describe(), but without the state, and with the program's own words for its commands. */
+json_t *raft_describe_consensus(const struct raft *, raft_command_text_fn *);
 
 /* ---- changing the voters ------------------------------------------------- */
 
@@ -258,7 +262,7 @@ struct raft *raft_groups_add(struct raft_groups *, const char *name, const struc
 void raft_groups_refuse_others(struct raft_groups *);
 /* Takes a message of any type in RAFT_ROUTES, for whichever group it is. */
 void raft_groups_receive(struct raft_groups *, const struct message *);
-/* For the program's describe(): raft_describe() of each group, by name. */
+/* For the program's describe(): a table with the role, term, leader, vote and commit index of each group, by name. */
 json_t *raft_groups_describe(struct raft_groups *);
 /* Ends all groups, in stop(). Requests are left unanswered. NULL is ignored. */
 void raft_groups_free(struct raft_groups *);

@@ -4,6 +4,7 @@
 #include "canonical.h"
 #include "capacity.h"
 #include "raft.h"
+#include "shapes.h"
 
 #define PATIENCE_MS 3500 /* shorter than NODE_DEADLINE_MS, so that Raft can still answer with a definite error */
 
@@ -128,10 +129,13 @@ txn_replica_stop(struct node *n)
 	json_decref(replica->values);
 }
 
+/* raft_describe() would copy all values first. */
 json_t *
 txn_replica_describe(struct node *n)
 {
-	return raft_describe(((struct txn_replica *)node_state(n))->raft);
+	const struct txn_replica *replica = node_state(n);
+
+	return shape_add_values(raft_describe_consensus(replica->raft, shape_command), "state", replica->values);
 }
 
 const struct route txn_replica_routes[] = {

@@ -1,4 +1,5 @@
 /* A node's part in Spanner: its replicas, the way to their logs, and a transaction from request to reply. */
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -6,6 +7,7 @@
 #include "capacity.h"
 #include "memory.h"
 #include "ordinal.h"
+#include "shapes.h"
 #include "spanner_internal.h"
 #include "txn.h"
 
@@ -57,10 +59,48 @@ spanner_free(struct spanner *sp)
 	free(sp);
 }
 
+/* The first digits of a timestamp are the same all through a run. */
+static json_t *
+describe_timestamp(int64_t timestamp)
+{
+	return timestamp > 0 ? json_sprintf("…%08" PRId64, timestamp % 100000000) : json_null();
+}
+
+/* Shows the oldest transactions, for whose locks the others wait. */
+static void
+describe_group(json_t *row, const struct group_state *state)
+{
+	static const char *const stages[] = {
+	    [STAGE_WAITING] = "waiting",
+	    [STAGE_PREPARED] = "prepared",
+	    [STAGE_COMMITTED] = "commit wait",
+	    [STAGE_APPLIED] = "applied",
+	};
+	json_t *records = json_array();
+
+	for (size_t i = 0; i < state->locks.count && i < SHAPE_ROWS; i++) {
+		const struct record *record = &state->locks.records[i];
+		json_auto_t *id = shape_digest((uint64_t)record->txn.id);
+
+		json_array_append_new(records, json_sprintf("%s %s", json_string_value(id), stages[record->stage]));
+	}
+	json_object_set_new(row, "timestamp", describe_timestamp(state->timestamp));
+	shape_add_some(row, "transactions", records, state->locks.count);
+}
+
 json_t *
 spanner_describe(struct spanner *sp)
 {
-	return raft_groups_describe(sp->raft_groups);
+	json_t *groups = raft_groups_describe(sp->raft_groups);
+	json_auto_t *lists = json_object();
+
+	for (int g = 0; g < SPANNER_GROUPS; g++) {
+		json_auto_t *name = json_sprintf("s%d", g);
+
+		describe_group(json_object_get(groups, json_string_value(name)), &sp->groups[g].state);
+		json_object_update(lists, sp->groups[g].state.tablet.lists);
+	}
+	return shape_add_values(json_pack("{s:o}", "groups", groups), "state", lists);
 }
 
 /* ---- messages ------------------------------------------------------------- */

@@ -55,7 +55,7 @@ void spanner_receive(struct spanner *, const struct message *);
  */
 json_t *task_spanner_run(struct spanner *, json_t *txn);
 
-/* For the program's describe(): raft_describe() of each group, with its lists, versions and locks. */
+/* For the program's describe(): each group with its last timestamp and its open transactions, and the lists. */
 json_t *spanner_describe(struct spanner *);
 
 #endif

@@ -62,9 +62,16 @@ swim_is_alive(const struct swim *swim, int i)
 json_t *
 swim_describe(const struct swim *swim)
 {
-	json_t *all = json_array();
+	json_t *statuses = json_object(), *incarnations = json_object();
 
-	for (int i = 0; i < node_count(swim->node); i++)
-		json_array_append_new(all, swim_encode_member(swim, i));
-	return all;
+	for (int i = 0; i < node_count(swim->node); i++) {
+		json_auto_t *member = swim_encode_member(swim, i);
+		json_t *status, *incarnation;
+		const char *id;
+
+		json_unpack(member, "[s, o, o]", &id, &status, &incarnation);
+		json_object_set(statuses, id, status);
+		json_object_set(incarnations, id, incarnation);
+	}
+	return json_pack("{s:{s:o, s:o}}", "members", "status", statuses, "incarnation", incarnations);
 }

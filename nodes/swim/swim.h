@@ -52,7 +52,7 @@ void swim_receive(struct swim *, const struct message *);
 /* Returns whether the node with index i is a member. A suspected node still is. */
 bool swim_is_alive(const struct swim *, int i);
 
-/* Returns a new array with [id, status, incarnation] for each node, for a program's describe(). */
+/* Returns a new object with the status and the incarnation of each node, for a program's describe(). */
 json_t *swim_describe(const struct swim *);
 
 #endif

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "memory.h"
+#include "shapes.h"
 #include "tendermint_internal.h"
 
 #define TICK_MS 50
@@ -85,15 +86,55 @@ tendermint_free(struct tendermint *t)
 	free(t);
 }
 
+static json_t *
+describe_log(const struct tendermint *t)
+{
+	int64_t oldest = t->at.height - (int64_t)json_array_size(t->decisions);
+	int64_t first = shape_log_first(oldest, t->at.height - 1);
+	json_t *entries = json_array();
+
+	for (int64_t height = first; height < t->at.height; height++) {
+		json_t *decision = json_array_get(t->decisions, (size_t)(height - oldest));
+		json_t *requests = json_object_get(json_object_get(decision, "block"), "requests");
+
+		json_array_append_new(entries, json_pack("{s:O?, s:o}", "round", json_object_get(decision, "round"),
+						   "block", shape_requests(requests)));
+	}
+	return shape_log(entries, first, t->at.height - 1);
+}
+
+/* Returns for which block each node has voted in this round. */
+static json_t *
+describe_votes(const struct tendermint *t, enum tendermint_type step)
+{
+	json_t *votes = json_object();
+
+	for (int i = 0; i < node_count(t->node); i++) {
+		const struct tendermint_message *vote = &t->peers[i].now[step];
+		json_t *id = json_null();
+
+		if (vote->json != NULL)
+			id = vote->id == TENDERMINT_NIL ? json_string("nil") : shape_digest((uint64_t)vote->id);
+		json_object_set_new(votes, node_peer(t->node, i), id);
+	}
+	return votes;
+}
+
 json_t *
 tendermint_describe(const struct tendermint *t)
 {
 	static const char *const steps[] = {"propose", "prevote", "precommit"};
-	const struct state_machine *machine = &t->lanes.machine;
+	int proposer = tendermint_proposer(t, t->at.height, t->at.round);
+	json_t *description = json_pack("{s:s}", "role", proposer == node_index(t->node) ? "proposer" : "validator");
 
-	return json_pack("{s:I, s:I, s:s, s:s, s:I, s:I, s:o}", "height", (json_int_t)t->at.height, "round",
-	    (json_int_t)t->at.round, "step", steps[t->at.step], "proposer",
-	    node_peer(t->node, tendermint_proposer(t, t->at.height, t->at.round)), "locked_round",
-	    (json_int_t)t->at.locked_round, "valid_round", (json_int_t)t->valid.round, "state",
-	    machine->snapshot(machine->state));
+	json_object_set_new(description, "height", json_integer(t->at.height));
+	json_object_set_new(description, "round", json_integer(t->at.round));
+	json_object_set_new(description, "step", json_string(steps[t->at.step]));
+	json_object_set_new(description, "proposer", shape_node(t->node, proposer));
+	json_object_set_new(description, "locked_round", json_integer(t->at.locked_round));
+	json_object_set_new(description, "valid_round", json_integer(t->valid.round));
+	json_object_set_new(description, "log", describe_log(t));
+	json_object_set_new(description, "prevotes", describe_votes(t, PREVOTE));
+	json_object_set_new(description, "precommits", describe_votes(t, PRECOMMIT));
+	return lanes_add_state(&t->lanes, description);
 }

@@ -51,7 +51,7 @@ void tendermint_receive(struct tendermint *, const struct message *);
  */
 void tendermint_submit(struct tendermint *, struct request *, json_t *command);
 
-/* For the program's describe(): the paper's variables, and the state. */
+/* For the program's describe(): the paper's variables, the last decisions, this round's votes, and the state. */
 json_t *tendermint_describe(const struct tendermint *);
 
 #endif

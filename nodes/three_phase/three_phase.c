@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "memory.h"
+#include "shapes.h"
 #include "three_phase_internal.h"
 
 static void
@@ -91,21 +92,32 @@ three_phase_read(struct node *n, const struct message *m, three_phase_reply_fn *
 static json_t *
 describe_transaction(struct node *n, const struct transaction *txn)
 {
-	const char *coordinator = node_peer(n, txn->processes[txn->coordinator].node);
+	static const char *const awaited[] = {
+	    [COLLECTING_VOTES] = "votes", [COLLECTING_STATES] = "states", [COLLECTING_ACKS] = "acks"};
+	const struct transfer *t = &txn->work.transfer;
+	json_t *id = json_sprintf("%s-%" PRId64, node_peer(n, txn->id.home), txn->id.number);
+	json_t *work =
+	    txn->work.is_read ? json_string("read") : json_sprintf("%d from %d to %d", t->amount, t->from, t->to);
 
-	return json_sprintf("%s %" PRId64 " of %s: %s%s, coordinator %s", txn->work.is_read ? "read" : "transfer",
-	    txn->id.number, node_peer(n, txn->id.home), three_phase_state_names[txn->state],
-	    txn->is_recovering ? ", recovering" : "", coordinator);
+	return json_pack("{s:o, s:o, s:s, s:s, s:s?}", "id", id, "work", work, "state",
+	    three_phase_state_names[txn->state], "coordinator", node_peer(n, txn->processes[txn->coordinator].node),
+	    "awaits", txn->is_recovering ? "recovery" : awaited[txn->phase]);
 }
 
 json_t *
 three_phase_describe(struct node *n)
 {
 	const struct three_phase *site = three_phase_of(n);
+	const char *role = site->open > 0 ? "participant" : "idle";
 	const struct transaction *txn;
-	json_t *open = json_array();
+	json_t *oldest = json_array(), *description;
 
-	TAILQ_FOREACH (txn, &site->transactions, entry)
-		json_array_append_new(open, describe_transaction(n, txn));
-	return json_pack("{s:o, s:o}", "balances", json_copy(site->balances), "transactions", open);
+	TAILQ_FOREACH (txn, &site->transactions, entry) {
+		if (txn->phase != NOT_COORDINATING)
+			role = "coordinator";
+		if (json_array_size(oldest) < SHAPE_ROWS)
+			json_array_append_new(oldest, describe_transaction(n, txn));
+	}
+	description = json_pack("{s:s, s:o}", "role", role, "balances", json_copy(site->balances));
+	return shape_add_some(description, "transactions", oldest, site->open);
 }

@@ -29,7 +29,7 @@ struct three_phase; /* one node's part in the cluster */
 void three_phase_start(struct node *, const struct three_phase_options *);
 /* For stop(). Clients that still wait are left unanswered. */
 void three_phase_stop(struct node *);
-/* For describe(): the balances, and each open transaction with its state and its coordinator. */
+/* For describe(): the balances, and the oldest open transactions with their states and coordinators. */
 json_t *three_phase_describe(struct node *);
 
 /* Takes a message of any type in THREE_PHASE_ROUTES. Drops a malformed one; one that is not a peer's gets error 10. */

@@ -74,5 +74,7 @@ void zab_receive(struct zab *, const struct message *);
 
 /* Returns a new object with the node's role, its epochs and the ends of its history, for a program's describe(). */
 json_t *zab_describe(const struct zab *);
+/* Returns the last transactions as a new object, with a log for each epoch. text_of() returns a new string. */
+json_t *zab_describe_history(const struct zab *, json_t *(*text_of)(json_t *transaction));
 
 #endif

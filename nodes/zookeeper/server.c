@@ -1,7 +1,9 @@
 /* A server as a whole: its beginning and end, its timer, and what Zab calls. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "memory.h"
+#include "shapes.h"
 #include "zookeeper_internal.h"
 
 static json_t *
@@ -104,20 +106,67 @@ zookeeper_receive(struct zookeeper *server, const struct message *m)
 		zk_send_connects(server);
 }
 
+static json_t *
+describe_transaction(json_t *transaction)
+{
+	const char *type = "?", *path = NULL;
+	json_auto_t *text = NULL;
+
+	json_unpack(transaction, "{s:s, s?s}", "type", &type, "path", &path);
+	text = path != NULL ? json_sprintf("%s %s", type, path) : json_string(type);
+	return shape_brief(text);
+}
+
+/* Returns the watched paths. A watch on the children of a znode says so. */
+static json_t *
+describe_watches(const struct zookeeper *server)
+{
+	json_t *watches = json_array(), *value;
+	const struct zk_connection *c;
+	const char *path;
+
+	TAILQ_FOREACH (c, &server->connections, entry) {
+		json_object_foreach (c->watches[ZK_WATCH_DATA], path, value)
+			json_array_append_new(watches, json_string(path));
+		json_object_foreach (c->watches[ZK_WATCH_CHILDREN], path, value)
+			json_array_append_new(watches, json_sprintf("children of %s", path));
+	}
+	return watches;
+}
+
+/* Shows the data of the znodes at the top of the tree, and how many znodes are below each of them. */
+static void
+describe_znodes(const struct zookeeper *server, json_t *described)
+{
+	json_auto_t *all = zk_describe_tree(server->tree), *top = json_object(), *below = json_object();
+	const char *path;
+	json_t *data;
+
+	json_object_foreach (all, path, data) {
+		json_auto_t *first = json_stringn(path, 1 + strcspn(path + 1, "/"));
+		const char *name = json_string_value(first);
+
+		if (strcmp(name, path) == 0)
+			json_object_set(top, name, data);
+		else
+			json_object_set_new(
+			    below, name, json_integer(json_integer_value(json_object_get(below, name)) + 1));
+	}
+	shape_add_values(described, "znodes", top);
+	shape_add_values(described, "znodes_below", below);
+}
+
 json_t *
 zookeeper_describe(const struct zookeeper *server)
 {
-	json_t *described = zab_describe(server->zab), *sessions = json_array(), *connections = json_array();
-	const struct zk_connection *c;
+	json_auto_t *watches = describe_watches(server);
+	json_t *described = zab_describe(server->zab);
+	int sessions = 0;
 
 	for (struct zk_session *session = NULL; (session = zk_next_session(server->tree, session)) != NULL;)
-		json_array_append_new(sessions, json_integer(session->id));
-	TAILQ_FOREACH (c, &server->connections, entry)
-		json_array_append_new(connections,
-		    json_pack("{s:I, s:o, s:o}", "session", (json_int_t)c->session, "data",
-			json_copy(c->watches[ZK_WATCH_DATA]), "children", json_copy(c->watches[ZK_WATCH_CHILDREN])));
-	json_object_set_new(described, "sessions", sessions);
-	json_object_set_new(described, "connections", connections);
-	json_object_set_new(described, "znodes", zk_describe_tree(server->tree));
-	return described;
+		sessions++;
+	json_object_set_new(described, "sessions", json_integer(sessions));
+	json_object_set_new(described, "history", zab_describe_history(server->zab, describe_transaction));
+	describe_znodes(server, described);
+	return shape_add_set(described, "watches", watches);
 }

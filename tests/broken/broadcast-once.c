@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "json_set.h"
-#include "node.h"
+#include "shapes.h"
 
 struct state {
 	struct json_set values;
@@ -83,6 +83,15 @@ stop(struct node *n)
 	json_decref(state->topology);
 }
 
+static json_t *
+describe(struct node *n)
+{
+	const struct state *state = node_state(n);
+	json_t *description = shape_add_set(json_object(), "values", state->values.items);
+
+	return shape_add_set(description, "neighbours", json_object_get(state->topology, node_id(n)));
+}
+
 static const struct route routes[] = {
     {"broadcast", handle_broadcast},
     {"read", handle_read},
@@ -98,4 +107,5 @@ const struct program broadcast_once_program = {
     .start = start,
     .stop = stop,
     .routes = routes,
+    .describe = describe,
 };

@@ -58,6 +58,14 @@ start(struct node *n)
 	node_every(n, GOSSIP_MS, gossip, NULL, NULL);
 }
 
+static json_t *
+describe(struct node *n)
+{
+	const struct counter *c = node_state(n);
+
+	return json_pack("{s:I}", "value", c->value);
+}
+
 static const struct route routes[] = {
     {"add", handle_add},
     {"merge", handle_merge},
@@ -71,4 +79,5 @@ const struct program counter_maximum_program = {
     .state_size = sizeof(struct counter),
     .start = start,
     .routes = routes,
+    .describe = describe,
 };

@@ -9,6 +9,7 @@
 #include "kv.h"
 #include "memory.h"
 #include "node.h"
+#include "shapes.h"
 #include "task.h"
 
 #define TIMEOUT_MS 3000
@@ -148,6 +149,14 @@ handle_cas(struct node *n, const struct message *m)
 		ask(n, m, change);
 }
 
+static json_t *
+describe(struct node *n)
+{
+	const struct cache *cache = node_state(n);
+
+	return shape_add_values(json_object(), "cache", cache->values);
+}
+
 static const struct route routes[] = {
     {"read", handle_read}, {"write", handle_write}, {"cas", handle_cas}, {NULL, NULL}};
 
@@ -158,4 +167,5 @@ const struct program lin_kv_stale_program = {
     .start = start,
     .stop = stop,
     .routes = routes,
+    .describe = describe,
 };

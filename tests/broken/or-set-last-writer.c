@@ -7,6 +7,7 @@
  */
 #include "memory.h"
 #include "replication.h"
+#include "shapes.h"
 
 struct or_set {
 	struct replication replication; /* first */
@@ -75,6 +76,19 @@ stop(struct node *n)
 	json_decref(((struct or_set *)node_state(n))->entries);
 }
 
+static json_t *
+describe(struct node *n)
+{
+	const struct or_set *s = node_state(n);
+	json_auto_t *there = json_array(), *removed = json_array();
+	json_t *entry;
+	size_t i;
+
+	json_array_foreach (s->entries, i, entry)
+		json_array_append(json_is_true(json_array_get(entry, 1)) ? there : removed, json_array_get(entry, 0));
+	return shape_add_set(shape_add_set(json_object(), "elements", there), "removed", removed);
+}
+
 static const struct route routes[] = {
     {"add", handle_change}, {"remove", handle_change}, {"read", handle_read}, REPLICATION_ROUTE, {NULL, NULL}};
 
@@ -85,4 +99,5 @@ const struct program or_set_last_writer_program = {
     .start = start,
     .stop = stop,
     .routes = routes,
+    .describe = describe,
 };

@@ -5,6 +5,7 @@
  * replace what others have done meanwhile.
  * To be found by Elle's checks as lost-update.
  */
+#include "shapes.h"
 #include "txn_hub.h"
 
 /* ---- the first node -------------------------------------------------------------- */
@@ -69,6 +70,16 @@ handle_txn(struct node *n, const struct message *m)
 	hub_handle(n, m, fetch_and_modify);
 }
 
+static json_t *
+describe(struct node *n)
+{
+	const struct hub *hub = node_state(n);
+
+	if (!is_hub(n))
+		return json_pack("{s:s}", "role", "spoke");
+	return shape_add_values(json_pack("{s:s}", "role", "hub"), "values", hub->values);
+}
+
 static const struct route routes[] = {
     {"txn", handle_txn}, {"fetch", handle_fetch}, {"store", handle_store}, {NULL, NULL}};
 
@@ -77,4 +88,5 @@ const struct program txn_lost_update_program = {
     .summary = "broken: replaces values without looking whether they are still those that were read",
     .routes = routes,
     HUB_PROGRAM,
+    .describe = describe,
 };

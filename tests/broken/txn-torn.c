@@ -25,6 +25,15 @@ handle_txn(struct node *n, const struct message *m)
 	hub_handle(n, m, run_steps);
 }
 
+/* All values: tests/unit/test_store_cost.c needs a state that grows without a bound. */
+static json_t *
+describe(struct node *n)
+{
+	const struct hub *hub = node_state(n);
+
+	return json_pack("{s:o}", "values", json_copy(hub->values));
+}
+
 static const struct route routes[] = {{"txn", handle_txn}, {NULL, NULL}};
 
 const struct program txn_torn_program = {
@@ -32,4 +41,5 @@ const struct program txn_torn_program = {
     .summary = "broken: performs a transaction one operation after the other",
     .routes = routes,
     HUB_PROGRAM,
+    .describe = describe,
 };

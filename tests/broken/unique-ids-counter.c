@@ -17,6 +17,14 @@ handle_generate(struct node *n, const struct message *m)
 	node_reply(n, m, json_pack("{s:s, s:I}", "type", "generate_ok", "id", ++c->count));
 }
 
+static json_t *
+describe(struct node *n)
+{
+	const struct counter *c = node_state(n);
+
+	return json_pack("{s:I}", "count", c->count);
+}
+
 static const struct route routes[] = {{"generate", handle_generate}, {NULL, NULL}};
 
 const struct program unique_ids_counter_program = {
@@ -24,4 +32,5 @@ const struct program unique_ids_counter_program = {
     .summary = "broken: every node counts from one",
     .state_size = sizeof(struct counter),
     .routes = routes,
+    .describe = describe,
 };

@@ -8,6 +8,7 @@
 
 #include "calvin.h"
 #include "harness/run/registry.h"
+#include "nodes/calvin/calvin_internal.h"
 #include "ordinal.h"
 #include "world.h"
 
@@ -76,11 +77,11 @@ described(int node, const char *member)
 static bool
 stores(int node, int key)
 {
-	json_auto_t *all = node_describe(w.nodes[node].node);
+	struct calvin *const *calvin = node_state(w.nodes[node].node); /* its first member */
 	char text[16];
 
 	snprintf(text, sizeof(text), "%d", key);
-	return json_object_get(json_object_get(all, "state"), text) != NULL;
+	return json_object_get((*calvin)->storage, text) != NULL;
 }
 
 /* Returns the first key above `after` that a node stores. */

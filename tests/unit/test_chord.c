@@ -10,6 +10,7 @@
 #include "common/runtime/host.h"
 #include "harness/run/registry.h"
 #include "nodes/chord/chord_internal.h"
+#include "tables.h"
 #include "world.h"
 
 #define NODES 12
@@ -99,9 +100,7 @@ is_ideal(void)
 static bool
 holds(int i, const char *key)
 {
-	json_auto_t *state = w.nodes[i].node != NULL ? node_describe(w.nodes[i].node) : NULL;
-
-	return json_object_get(json_object_get(state, "versions"), key) != NULL;
+	return w.nodes[i].node != NULL && tables_get(w.nodes[i].node, "versions", key) != NULL;
 }
 
 /* The ring is ideal, and each key is at its successor, at the two nodes after that, and nowhere else. */

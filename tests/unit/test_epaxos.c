@@ -291,7 +291,7 @@ a_long_cycle_is_executed_in_the_order_of_ids(void **state)
 		snprintf(deps, sizeof(deps), "[0,%d,%d]", i - 1, i);
 		tell_commit(1, i, 1000 + i, deps);
 	}
-	assert_describes(0, "executed", "[0,128,128]");
+	assert_describes(0, "executed", "{\"n0\":0,\"n1\":128,\"n2\":128}");
 	assert_describes(0, "state", "{\"0\":2128}");
 }
 
@@ -336,9 +336,9 @@ a_snapshot_is_merged(void **state)
 	    "{'type':'epaxos_missed','snapshot':{'executed':[0,1,5],'registers':{'0':[1,1],'1':[6,60]},'beyond':["
 	    "{'replica':2,'index':7,'deps':[0,1,5],'command':{'key':'1','operation':{'value':60},'room':99}}]}}");
 	assert_describes(0, "state", "{\"0\":2,\"1\":60}");
-	assert_describes(0, "executed", "[0,2,5]");
+	assert_describes(0, "executed", "{\"n0\":0,\"n1\":2,\"n2\":5}");
 	tell_commit(2, 6, 3, "[0,2,5]");
-	assert_describes(0, "executed", "[0,2,7]");
+	assert_describes(0, "executed", "{\"n0\":0,\"n1\":2,\"n2\":7}");
 }
 
 /* ---- bad input ----------------------------------------------------------- */
@@ -371,7 +371,7 @@ malformed_messages_are_dropped(void **state)
 	for (size_t i = 0; i < sizeof(bodies) / sizeof(bodies[0]); i++) {
 		tell("n1", 0, "{'type':'epaxos_%s}", bodies[i]);
 		assert_describes(0, "open", "[]");
-		assert_describes(0, "executed", "[0,0,0]");
+		assert_describes(0, "executed", "{\"n0\":0,\"n1\":0,\"n2\":0}");
 	}
 	assert_null(last(0, 1, "epaxos_missed", 0));
 	tell("c1", 0, "{'type':'epaxos_commit','msg_id':1,'replica':1,'index':1,'deps':[0,0,0]}");

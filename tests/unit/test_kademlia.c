@@ -9,6 +9,7 @@
 #include "common/runtime/host.h"
 #include "harness/run/registry.h"
 #include "nodes/kademlia/kademlia_internal.h"
+#include "tables.h"
 #include "world.h"
 
 #define NODES  24
@@ -111,11 +112,10 @@ closest(int key, int rank)
 static json_int_t
 held(int i, int key)
 {
-	json_auto_t *state = node_describe(w.nodes[i].node);
 	char text[16];
 
 	snprintf(text, sizeof(text), "%d", key);
-	return json_integer_value(json_array_get(json_object_get(json_object_get(state, "keys"), text), 1));
+	return json_integer_value(json_array_get(tables_get(w.nodes[i].node, "keys", text), 1));
 }
 
 static void

@@ -81,10 +81,34 @@ restart(struct world *w, int node, char **args)
 
 /* ---- shards -------------------------------------------------------------- */
 
+/* Returns a shard's "owner", "from" or "step". */
 static json_t *
-shard_in(json_t *described, const char *group, int shard)
+plan_of(json_t *described, int shard, const char *row)
 {
-	return json_array_get(json_object_get(json_object_get(described, group), "state"), (size_t)shard);
+	json_auto_t *column = json_sprintf("%d", shard);
+	json_t *cell = NULL;
+
+	assert_int_equal(json_unpack(described, "{s:{s:{s:o}}}", "shards", row, json_string_value(column), &cell), 0);
+	return cell;
+}
+
+static int
+owner_of(json_t *described, int shard)
+{
+	return json_string_value(plan_of(described, shard, "owner"))[1] - '0';
+}
+
+/* Returns whether a shard is in a group's set "serves" or "frozen". */
+static bool
+has_shard(json_t *described, const char *group, const char *set, int shard)
+{
+	json_t *shards = NULL;
+
+	assert_int_equal(json_unpack(described, "{s:{s:{s:o}}}", "groups", group, set, &shards), 0);
+	for (size_t i = 0; i < json_array_size(shards); i++)
+		if (json_integer_value(json_array_get(shards, i)) == shard)
+			return true;
+	return false;
 }
 
 /* Returns how many moves have begun. The last ones must have gone to another group, and none has too many shards. */
@@ -95,12 +119,12 @@ count_moves(struct world *w)
 	int moves = 0, load[GROUPS] = {0};
 
 	for (int i = 0; i < SHARDS; i++) {
-		json_t *plan = shard_in(described, "config", i);
+		int step = (int)json_integer_value(plan_of(described, i, "step"));
 
-		assert_true(++load[number(plan, "to")] <= 4);
-		assert_false(json_equal(json_object_get(plan, "from"), json_object_get(plan, "to")));
-		if (number(plan, "step") > moves)
-			moves = number(plan, "step");
+		assert_true(++load[owner_of(described, i)] <= 4);
+		assert_false(json_equal(plan_of(described, i, "from"), plan_of(described, i, "owner")));
+		if (step > moves)
+			moves = step;
 	}
 	return moves;
 }
@@ -143,11 +167,10 @@ assert_only_owners_have_data(struct world *w)
 
 	for (int i = 0; i < SHARDS; i++)
 		for (int g = 0; g < GROUPS; g++) {
-			json_t *shard = shard_in(described, groups[g], i);
-			bool owns = number(shard_in(described, "config", i), "to") == g;
+			bool owns = owner_of(described, i) == g;
 
-			assert_int_equal(json_is_true(json_object_get(shard, "serves")), owns);
-			assert_true(owns || json_object_size(json_object_get(shard, "values")) == 0);
+			assert_int_equal(has_shard(described, groups[g], "serves", i), owns);
+			assert_false(has_shard(described, groups[g], "frozen", i));
 		}
 }
 

@@ -160,8 +160,10 @@ static json_int_t
 incarnation(struct world *w, size_t i)
 {
 	json_auto_t *all = registry_find("members-swim")->describe(w->nodes[0].node);
+	json_int_t incarnation = 0;
 
-	return json_integer_value(json_array_get(json_array_get(all, i), 2));
+	assert_int_equal(json_unpack(all, "{s:{s:{s:I}}}", "members", "incarnation", w->ids[i], &incarnation), 0);
+	return incarnation;
 }
 
 /* One broken link raises no suspicion. A short silence does, but the node refutes it and stays a member. */

@@ -66,12 +66,11 @@ static json_t *
 described(int i, int root, const char *member)
 {
 	json_auto_t *trees = node_describe(w.nodes[i].node);
-	size_t length = strlen(w.ids[root]);
-	const char *sender;
 	json_t *tree;
+	size_t row;
 
-	json_object_foreach (trees, sender, tree)
-		if (strncmp(sender, w.ids[root], length) == 0 && sender[length] == '@')
+	json_array_foreach (json_object_get(trees, "trees"), row, tree)
+		if (strcmp(json_string_value(json_object_get(tree, "root")), w.ids[root]) == 0)
 			return json_incref(json_object_get(tree, member));
 	return NULL;
 }
@@ -191,7 +190,7 @@ malformed_gossip_is_dropped(void **state)
 		world_tell(&w, "n1", 0, json_loads(bodies[i], 0, NULL));
 	world_tell(&w, "c1", 0, json_pack("{s:s, s:s}", "type", "prune", "sender", "x"));
 	trees = node_describe(w.nodes[0].node);
-	assert_int_equal(json_object_size(trees), 0);
+	assert_int_equal(json_unpack(trees, "{s:[!]}", "trees"), 0);
 	broadcast_at(0, 1000);
 	assert_all_have_all();
 }

@@ -271,13 +271,14 @@ insist(int node, int value)
 static void
 assert_no_records(int node)
 {
-	json_auto_t *groups = w.options.program->describe(w.nodes[node].node);
+	json_auto_t *described = w.options.program->describe(w.nodes[node].node);
+	json_t *groups = json_object_get(described, "groups");
 	const char *name;
 	json_t *raft;
 
 	assert_int_equal(json_object_size(groups), SPANNER_GROUPS);
 	json_object_foreach (groups, name, raft)
-		assert_says(json_pack("[O]", json_object_get(json_object_get(raft, "state"), "records")), "[[]]");
+		assert_says(json_pack("[O]", json_object_get(raft, "transactions")), "[[]]");
 }
 
 /* Returns whether the transaction of a node that died for good after so long has happened. */

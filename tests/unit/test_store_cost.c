@@ -15,7 +15,7 @@ simulate_stored(struct run *run, const char *flags)
 	assert_int_equal(run_exit_status(run), 0);
 }
 
-/* All of its states together have 15 MB. */
+/* A single node of this program is right, and describes all its values: many megabytes in all. */
 static void
 test_a_growing_state_is_described_less_often(void **state)
 {
@@ -23,10 +23,10 @@ test_a_growing_state_is_described_less_often(void **state)
 	size_t bytes = 0;
 
 	(void)state;
-	simulate_stored(&run, "-w txn-list-append --node txn-list-append --rate 200 --time-limit 12");
+	simulate_stored(&run, "-w txn-list-append --node broken:txn-torn --rate 400 --time-limit 12");
 	for (const struct remark *r = run.remarks.items; r < run.remarks.items + run.remarks.count; r++)
 		bytes += r->head + strlen(r->text) + r->tail;
-	assert_in_range(bytes, 1, (4 << 20) + 512 * run.net.all.received);
+	assert_in_range(bytes, 4 << 20, (4 << 20) + 512 * run.net.all.received);
 	assert_true(run.remarks.items[run.remarks.count - 1].at.time > 11 * S_NS);
 	run_free(&run);
 }
@@ -35,14 +35,16 @@ static void
 test_a_short_run_has_every_state(void **state)
 {
 	struct run run;
-	size_t added = 0;
+	size_t added = 0, changes = 0;
 
 	(void)state;
 	simulate_stored(&run, "-w g-set --node g-set --rate 100 --time-limit 10");
 	for (size_t i = 0; i < run.history.count; i++)
 		added += run.history.ops[i].type == OP_OK && strcmp(run.history.ops[i].f, "add") == 0;
 	assert_in_range(added, 300, 700);
-	assert_int_equal(run.remarks.count, 1 + added);
+	for (const struct remark *r = run.remarks.items; r < run.remarks.items + run.remarks.count; r++)
+		changes += r->kind == REMARK_STATE && strcmp(r->member, "elements") == 0;
+	assert_int_equal(changes, 1 + added);
 	run_free(&run);
 }
 

@@ -393,7 +393,8 @@ an_add_costs_the_same_in_a_large_set(void **state)
 		restart(0);
 		ask(0, "{'type':'read'}", 0, "'value':[]");
 		described = node_describe(w.nodes[0].node);
-		parts[round] = json_object_size(described);
+		parts[round] = (size_t)json_integer_value(json_object_get(described, "parts"));
+		assert_true(parts[round] > 0);
 	}
 	assert_int_equal(parts[1], parts[0]);
 }
