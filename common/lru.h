@@ -36,8 +36,7 @@ void *lru_put(struct lru *, const char *key, size_t size);
 
 /* Gets an entry. It must not use the map. */
 typedef void lru_visit_fn(const char *key, const void *value, void *arg);
-/* Visits up to `most` entries, the most recently used one first. This counts as no use. Returns how many the map has.
- */
+/* Visits up to `most` entries, the most recently used one first. This counts as no use. Returns how many there are. */
 size_t lru_visit(const struct lru *, size_t most, lru_visit_fn *, void *arg);
 
 #endif

@@ -1,6 +1,6 @@
 /*
  * Parts for a program's describe() (node.h), in the shapes that eddy's pages draw: sets, vectors, tables and logs.
- * They keep a description small, however large the state is.
+ * They keep a description small, however large the state is. But choosing among keys looks at each of them.
  *
  * Results are new references. Arguments are borrowed, unless a function says that it steals them.
  */

@@ -174,6 +174,7 @@ start(struct node *n)
 	node_every(n, BATCH_MS, send_batches, NULL, NULL);
 }
 
+/* The state as the report of a simulated run shows it. */
 static json_t *
 describe(struct node *n)
 {

@@ -128,6 +128,7 @@ start(struct node *n)
 		node_every(n, GOSSIP_MS, send_gossip, NULL, NULL);
 }
 
+/* The state as the report of a simulated run shows it. */
 static json_t *
 describe(struct node *n)
 {

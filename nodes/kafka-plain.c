@@ -309,6 +309,7 @@ describe_log(json_t *log, json_t *committed)
 	    committed != NULL ? json_integer_value(committed) : -1);
 }
 
+/* The state as the report of a simulated run shows it. */
 static json_t *
 describe(struct node *n)
 {

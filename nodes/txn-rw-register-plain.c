@@ -238,6 +238,7 @@ describe_version(const struct node *n, json_t *version)
 	return row;
 }
 
+/* The state as the report of a simulated run shows it. */
 static json_t *
 describe(struct node *n)
 {

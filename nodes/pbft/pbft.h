@@ -53,8 +53,7 @@ void pbft_receive(struct pbft *, const struct message *);
  */
 void pbft_submit(struct pbft *, struct request *, json_t *command);
 
-/* For the program's describe(): the role, the view and its primary, the stable checkpoint, the last slots, the state.
- */
+/* For the program's describe(): the view and its primary, the stable checkpoint, the last slots, the state. */
 json_t *pbft_describe(const struct pbft *);
 
 #endif
