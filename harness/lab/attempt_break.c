@@ -11,7 +11,9 @@
 #include "attempt.h"
 #include "folder.h"
 #include "harness/exit.h"
+#include "harness/explain/words.h"
 #include "harness/os/os.h"
+#include "harness/run/single_fault.h"
 #include "harness/search/scenario.h"
 #include "kit.h"
 
@@ -107,6 +109,7 @@ write_head(struct buffer *text, const struct submission *s, const struct stage *
 	if (mystery && stage->wrong == NULL)
 		shell_words_add_flag(&words, "--bug", arena_printf(s->arena, "%d", stage->number));
 	attempt_options(&options, COMMAND_SIM, &words);
+	options.test.schedule.skips_inspection = true; /* as in attempt_run() */
 	scenario_write_run(text, &options);
 	buffer_append_string(text, "conclude\n");
 }
@@ -134,6 +137,39 @@ check_own(const struct submission *s, const struct stage *stage, bool mystery)
 
 /* ---- the student's scenario -------------------------------------------------------- */
 
+/* What the student has written. */
+struct break_file {
+	const char *name, *lines;
+	bool is_whole; /* it is a file as eddy writes them, which begins with `format` */
+};
+
+/* Turns the first line that is neither blank nor a comment into a comment, if it begins with this word. */
+static bool
+comment_out(char *text, const char *word)
+{
+	text += strspn(text, " \t\r\n");
+	while (*text == '#') {
+		text += strcspn(text, "\n");
+		text += strspn(text, " \t\r\n");
+	}
+	if (strcspn(text, " \t\r\n") != strlen(word) || strncmp(text, word, strlen(word)) != 0)
+		return false;
+	*text = '#';
+	return true;
+}
+
+/* The head of a whole file is never read. Its lines keep their places, for the numbers in error messages. */
+static struct break_file
+answer_of(struct arena *arena, const char *name, const char *text)
+{
+	char *lines = arena_copy(arena, text, strlen(text));
+	const bool is_whole = comment_out(lines, "format");
+
+	if (is_whole)
+		comment_out(lines, "run");
+	return (struct break_file){.name = name, .lines = lines, .is_whole = is_whole};
+}
+
 /* Counts the line of "line 7: ..." as the student's editor does. */
 static const char *
 renumber(struct arena *arena, const char *name, const char *error)
@@ -147,13 +183,29 @@ renumber(struct arena *arena, const char *name, const char *error)
 static int64_t
 last_event(const struct scenario *scenario)
 {
-	int64_t last = scenario->operations.end;
+	int64_t last = 0;
 
 	for (size_t i = 0; i < scenario->operations.count; i++)
 		last = MAX(last, scenario->operations.ops[i].time);
 	for (size_t i = 0; i < scenario->faults.count; i++)
 		last = MAX(last, scenario->faults.events[i].time);
 	return last;
+}
+
+/* A whole file keeps the end that it was played with. Else a second is added, or faults would end with the last event.
+ */
+static int64_t
+end_of(const struct scenario *scenario, const struct break_file *answer)
+{
+	const int64_t end = scenario->operations.end, last = last_event(scenario);
+
+	return answer->is_whole && end >= last ? end : MAX(end, last) + S_NS;
+}
+
+static bool
+is_too_long(const struct scenario *scenario)
+{
+	return last_event(scenario) > LATEST_S * S_NS || scenario->operations.end > (LATEST_S + 1) * S_NS;
 }
 
 static const char *
@@ -171,40 +223,74 @@ check_rules(struct arena *arena, const struct stage *stage, const struct scenari
 		    arena, "%s has %zu operations and faults; the limit is %d", name, events, stage->most);
 	for (size_t i = 0; i < scenario->faults.count; i++) {
 		const struct fault_event *event = &scenario->faults.events[i];
+		const bool at_service = single_fault_is_at_service(event->single);
 
-		if (!faults_allow(scenario->options.test.nemesis.faults, event->kind))
-			return arena_printf(
-			    arena, "%s: this stage does not allow the fault '%s'", name, faults[event->kind].name);
+		if (!(at_service ? faults_allow_at_service : faults_allow)(
+			scenario->options.test.nemesis.faults, event->kind))
+			return arena_printf(arena, "%s: this stage does not allow the fault '%s'%s", name,
+			    faults[event->kind].name, at_service ? " between a node and a service" : "");
 	}
-	return last_event(scenario) > LATEST_S * S_NS
-		   ? arena_printf(arena, "%s: times are seconds, and the limit is %d", name, LATEST_S)
-		   : NULL;
+	return is_too_long(scenario) ? arena_printf(arena, "%s: times are seconds, and the limit is %d", name, LATEST_S)
+				     : NULL;
+}
+
+/* Returns NULL, or why the answer is no scenario. */
+static const char *
+read_answer(struct scenario *scenario, const struct submission *s, const struct stage *stage,
+    const struct break_file *answer, bool mystery)
+{
+	struct buffer text = {0}, error = {0};
+
+	write_head(&text, s, stage, mystery);
+	buffer_append_string(&text, answer->lines);
+	if (!scenario_parse(scenario, text.bytes, text.length, NULL, &error))
+		return renumber(s->arena, answer->name, buffer_string(&error));
+	scenario->operations.end = end_of(scenario, answer);
+	scenario->options.test.schedule.skips_inspection = true;
+	return NULL;
 }
 
 static const char *
-try_program(const struct submission *s, const struct stage *stage, const char *name, const char *lines, bool mystery)
+quoted_path(struct arena *arena, const char *folder, const char *name)
 {
-	struct buffer text = {0}, error = {0}, path = {0};
+	struct buffer path = {0};
+
+	shell_words_quote(&path, folder_path(arena, folder, name));
+	return words_take(arena, &path);
+}
+
+/* Leaves a scenario of the mystery program to play with, even if nothing is run. It has the answer, if that can run. */
+static void
+write_playable(const struct submission *s, const struct stage *stage, const struct break_file *answer)
+{
+	struct scenario scenario = {0};
+
+	if (read_answer(&scenario, s, stage, answer, true) != NULL || is_too_long(&scenario)) {
+		scenario_free(&scenario);
+		if (read_answer(&scenario, s, stage, &(struct break_file){.name = answer->name, .lines = ""}, true) !=
+		    NULL)
+			return;
+	}
+	folder_write(s->arena, s->out, "scenario", scenario_text(s->arena, &scenario));
+	scenario_free(&scenario);
+}
+
+static const char *
+try_program(const struct submission *s, const struct stage *stage, const struct break_file *answer, bool mystery)
+{
+	const char *name = answer->name, *why;
 	struct scenario scenario = {0};
 	enum verdict verdict;
-	const char *why;
 
-	write_head(&text, s, stage, mystery);
-	buffer_append_string(&text, lines);
-	if (!scenario_parse(&scenario, text.bytes, text.length, NULL, &error))
-		return renumber(s->arena, name, buffer_string(&error));
-	if ((why = check_rules(s->arena, stage, &scenario, name)) != NULL)
+	if ((why = read_answer(&scenario, s, stage, answer, mystery)) != NULL ||
+	    (why = check_rules(s->arena, stage, &scenario, name)) != NULL)
 		return why;
-	scenario.operations.end = last_event(&scenario) + S_NS; /* or faults would end with the last operation */
-	text.length = 0;
-	scenario_write(&text, &scenario);
-	folder_write(s->arena, s->out, "scenario", buffer_string(&text));
+	folder_write(s->arena, s->out, "scenario", scenario_text(s->arena, &scenario));
 	why = attempt_run(s, stage, stage->series[0].run, &scenario.options, &verdict);
 	if (mystery ? why != NULL && verdict != VERDICT_UNKNOWN : why == NULL)
 		return NULL;
-	shell_words_quote(&path, folder_path(s->arena, s->out, "scenario"));
 	printf("To see every message, until you run eddy lab again: eddy sim --replay %s --transcript\n",
-	    buffer_string(&path));
+	    quoted_path(s->arena, s->out, "scenario"));
 	if (mystery && why != NULL)
 		return arena_printf(s->arena, "%s must lead to a wrong answer, but gives no verdict: %s", name, why);
 	return mystery ? arena_printf(s->arena, "the mystery program survives %s", name)
@@ -216,10 +302,15 @@ attempt_break(const struct submission *s, const struct stage *stage)
 {
 	const char *name = arena_printf(s->arena, "break-%d.txt", stage->number), *why;
 	const char *lines = folder_text(s->arena, s->folder, name, &why);
+	const struct break_file answer = answer_of(s->arena, name, lines != NULL ? lines : "");
 
 	check_own(s, stage, false);
 	check_own(s, stage, true);
-	if (lines == NULL || (why = try_program(s, stage, name, lines, false)) != NULL)
-		return why;
-	return try_program(s, stage, name, lines, true);
+	write_playable(s, stage, &answer);
+	if (lines != NULL && (why = try_program(s, stage, &answer, false)) == NULL)
+		why = try_program(s, stage, &answer, true);
+	if (why != NULL && s->confine == NULL) /* a class gets no files */
+		printf("To make %s with clicks in a browser: eddy play %s\n", name,
+		    quoted_path(s->arena, s->out, "scenario"));
+	return why;
 }

@@ -89,6 +89,20 @@ check 'a secret gives seeds of its own, always the same' test "$({
 } | uniq -c | awk '{ printf "%s", $1 }')" = 121
 
 answer 5 break-5.txt 'put - before the map' 'fault 0 start partition {"n0" ["n1"]}'
+answer 5 break-5.txt "does not allow the fault 'timer'" 'op 1 0 broadcast 1' 'fault 2 timer n0'
+answer 5 break-5.txt "'drop' between a node and a service" 'op 1 0 broadcast 1' 'fault 2 drop n0 lin-kv 0'
+answer 5 break-5.txt "break-5.txt:5: 'cut' takes two" '# mine' 'format 2' 'run --nonsense' inspect 'fault 0 cut n0'
+answer 5 break-5.txt 'mystery program survives' 'format 2' 'run -w echo --node broken:echo-wrong' 'op 1 0 broadcast 1'
+answer 5 break-5.txt 'the limit is 120' 'format 2' run 'end 500' 'op 1 0 broadcast 1'
+
+playable=$me/eddy-results/scenario
+rm "$playable" && : >"$me/break-5.txt"
+check 'an empty answer can be played' says 1 'eddy play .*eddy-results/scenario' "$eddy" lab --in "$me" --stage 5
+{ grep -v '^end' "$playable" && printf '%s\n' 'end 60' 'op 1 0 broadcast 7' 'fault 0 cut n0 n1'; } >"$me/break-5.txt"
+check 'against the mystery program' says 1 '^hash' "$eddy" sim --replay "$me/break-5.txt"
+played=$(grep '^hash' "$said")
+check 'what was played is an answer' "$eddy" lab --in "$me" --stage 5
+check 'and is the graded run' says_text 1 "$played" "$eddy" sim --replay "$playable"
 
 # slip STAGE SED ADVICE: the solution with this change must fail, with this advice.
 slip() {
