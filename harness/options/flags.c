@@ -682,6 +682,8 @@ const struct flag flags[] = {
 	"limit minimising by the clock instead; 0: only minimise with --minimise"},
     {"scenario", 0, IN_SIM, "FILE", parse_text, AT(scenario), 0, 0,
 	"the scenario file to write [scenario-WORKLOAD-SEED, in the directory of --store if given]"},
+    {"record", 0, IN_SIM, "FILE", parse_text, AT(record), 0, 0,
+	"write the whole run to this file as a scenario, whatever its verdict"},
     {"replay", 0, IN_SIM, "FILE", parse_replay, 0, 0, 0,
 	"run the scenario in this file; other flags override those in it"},
     {"trace", 0, IN_SIM, NULL, parse_bool, AT(test.trace), 0, 0,

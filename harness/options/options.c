@@ -156,7 +156,7 @@ static bool
 is_about_runs(const char *word)
 {
 	static const char *const names[] = {"seed", "seeds", "swarm", "jobs", "failures", "time-budget", "summary",
-	    "junit", "store", "quiet", "verbose", NULL};
+	    "junit", "store", "record", "quiet", "verbose", NULL};
 
 	if (word[1] != '-')
 		return word[1] == 'q' || word[1] == 'v';
@@ -423,6 +423,8 @@ finish(struct parsing *p)
 		return flag_bad(p, "--store: expected a directory");
 	if (o->explore.wanted && (o->swarm || o->sweep))
 		return flag_bad(p, "--explore searches one test: leave out --swarm and --seeds");
+	if (o->record != NULL && (o->sweep || o->explore.wanted))
+		return flag_bad(p, "--record writes one run: leave out --seeds and --explore, and give a --seed");
 	if (o->explore.wanted) /* it chooses the order of messages itself */
 		o->test.transit_us = 0;
 	o->test.keeps_messages = o->test.as_maelstrom || home_is_maelstrom();

@@ -72,6 +72,7 @@ struct options {
 	bool minimise_s_given, minimise_by_clock;
 	const char *scenario; /* the file for the minimised run; NULL: one named after the run */
 
+	const char *record; /* the file that gets the whole run as a scenario; NULL: none */
 	const char *replay; /* the file of a scenario to run, which has all other options */
 	char **beside;      /* all words of the command line but those of --replay, NULL-terminated */
 

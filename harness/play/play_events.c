@@ -3,6 +3,7 @@
 #include "harness/run/run.h"
 #include "harness/run/single_fault.h"
 #include "harness/run/workload.h"
+#include "harness/search/scenario_record.h"
 #include "play_internal.h"
 
 #define OFFER_MAX   100000 /* bytes of a value */
@@ -36,7 +37,7 @@ tell_end(void *arg, int64_t time)
 	struct answer_writer *a = arg;
 	struct buffer line = {0};
 
-	scenario_write_end(&line, time);
+	scenario_write_end(&line, time, false);
 	answer_say(a, "event", words_take(&a->arena, &line));
 }
 
@@ -45,12 +46,14 @@ play_record(struct play_request *r)
 {
 	const struct recorder recorder = {.op = tell_op, .fault = tell_fault, .end = tell_end, .arg = r->answer};
 	struct test_options test = *r->test;
+	struct buffer end = {0};
 	struct run run;
 
 	test.schedule.operations = NULL;
 	test.nemesis.list = NULL;
 	test.schedule.recorder = &recorder;
-	tell_end(r->answer, test.schedule.time_limit_s * S_NS); /* it counts if the run breaks off before its own */
+	scenario_record_first_end(&end, &test.schedule);
+	answer_say(r->answer, "event", words_take(&r->scenario.arena, &end));
 	run_test(&run, &test);
 	run_free(&run);
 }

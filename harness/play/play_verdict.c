@@ -42,6 +42,8 @@ tell_verdict(struct play_request *r, const struct run *run, bool explains)
 		failure_of_run(failure, run);
 	else if (run->verdict == VERDICT_UNKNOWN)
 		answer_text(a, "doubt", results_unknown_reason(run->results));
+	else
+		answer_text(a, "warning", results_warning(run->results));
 	answer_text(a, "failure", failure);
 	if (explains && has_violation(run))
 		add_finding(a, run, r->test);

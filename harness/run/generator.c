@@ -109,6 +109,13 @@ must_yield(const struct generator *g)
 	return g->options->nemesis.adversary != TACTIC_NONE && fault_due(g) <= now && loop_due(g->loop) <= now;
 }
 
+/* A drawn operation follows the faults of its time, and a listed one precedes them unless the list is exact. */
+static bool
+listed_op_is_first(const struct generator *g, int64_t op, int64_t fault)
+{
+	return op < fault || (op == fault && (!g->listed.list->is_exact || fault >= g->cutoff));
+}
+
 /* Does everything that is due. Returns whether the main phase is over. */
 static bool
 main_is_over(struct generator *g)
@@ -122,7 +129,7 @@ main_is_over(struct generator *g)
 
 		if (budget_is_used(g))
 			return true;
-		if (list_is_due(g) && client <= fault) {
+		if (list_is_due(g) && listed_op_is_first(g, client, fault)) {
 			act(g);
 			continue;
 		}
@@ -346,9 +353,11 @@ on_fault(void *arg, const struct fault_event *event)
 {
 	const struct generator *g = arg;
 	const struct test_options *o = g->options;
+	struct fault_event timed = *event;
 
+	timed.time = generator_elapsed(g); /* a fault that was due after the time limit may have waited for --core */
 	if (o->schedule.recorder != NULL)
-		o->schedule.recorder->fault(o->schedule.recorder->arg, event, o->cluster.nodes);
+		o->schedule.recorder->fault(o->schedule.recorder->arg, &timed, o->cluster.nodes);
 	if (event->single != NULL && faults[event->kind].stalls && !o->as_maelstrom)
 		for (int node = 0; node < o->cluster.node_count; node++)
 			server_excuse_late_replies(cluster_server(g->nemesis.world.cluster, node));

@@ -59,6 +59,8 @@ list_due(struct generator *g)
 
 	if (due <= g->cutoff)
 		return due;
+	if (g->listed.list->is_exact && g->progress.phase == PHASE_MAIN)
+		return g->cutoff;
 	for (int i = 0; i < g->options->concurrency; i++)
 		if (place >= 0 ? due_of(g, i) <= g->cutoff : due_of(g, i) < NEVER)
 			return g->cutoff;

@@ -27,6 +27,11 @@ struct op_list {
 	size_t count, capacity;
 	/* The earliest end of the main phase, in nanoseconds; -1: it ends with its last operation. */
 	int64_t end;
+	/*
+	 * As in the run that was recorded, the main phase waits for `end` even if only operations of the liveness phase
+	 * are left, and faults precede the operations of their time.
+	 */
+	bool is_exact;
 	bool lists_finals; /* the operations of the final phase are listed, too; false: the workload generates them */
 	bool continues;    /* after the listed operations the workload generates those of the liveness phase */
 };

@@ -28,6 +28,9 @@
  * final	the same, in the final phase after recovery.
  * end	the earliest end of the main phase. Without this line the main phase
  *	ends with its last operation, or at --time-limit.
+ *	If later operations are listed, for the liveness phase, it also ends with its
+ *	last event, unless the word `exactly` follows the time. That word also puts
+ *	faults before the operations of the same time, as in a run that draws them.
  * conclude	after the main phase the run continues like any other: with
  *	--liveness every node must do every kind of operation, also if some are
  *	listed for that phase, and if no `final` is listed the workload does its own
@@ -94,7 +97,7 @@ void scenario_write_run(struct buffer *, const struct options *);
 /* These append one line. */
 void scenario_write_op(struct buffer *, const struct listed_op *);
 void scenario_write_fault(struct buffer *, const struct fault_event *, const char *const *nodes);
-void scenario_write_end(struct buffer *, int64_t ns);
+void scenario_write_end(struct buffer *, int64_t ns, bool exactly);
 void scenario_write_choice(struct buffer *, const struct choice *);
 
 /* Returns a recorder that writes each event of a run as a line at once, so that the lines survive a crash. */

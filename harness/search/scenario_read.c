@@ -32,6 +32,8 @@ parse_words(struct scenario_reader *r, int count)
 		return false;
 	if (scenario->options.replay != NULL || scenario->options.test.seed != scenario->options.last_seed)
 		return line_bad(r, "a scenario is one run: --seeds and --replay are not allowed");
+	if (scenario->options.record != NULL)
+		return line_bad(r, "a scenario is a recorded run already: leave out --record");
 	return true;
 }
 
@@ -170,6 +172,21 @@ read_format(struct scenario_reader *r)
 }
 
 static bool
+read_end(struct scenario_reader *r)
+{
+	const char *rest, *word;
+
+	if (!line_time(r, &r->scenario->operations.end))
+		return false;
+	rest = r->cursor;
+	if ((word = line_word(r)) != NULL && strcmp(word, "exactly") == 0)
+		r->scenario->operations.is_exact = true;
+	else
+		r->cursor = rest;
+	return line_is_at_end(r);
+}
+
+static bool
 read_line(struct scenario_reader *r)
 {
 	const char *word;
@@ -188,7 +205,7 @@ read_line(struct scenario_reader *r)
 	if (strcmp(word, "op") == 0 || strcmp(word, "final") == 0)
 		return read_op(r, word[0] == 'f') && line_is_at_end(r);
 	if (strcmp(word, "end") == 0)
-		return line_time(r, &r->scenario->operations.end) && line_is_at_end(r);
+		return read_end(r);
 	if (strcmp(word, "conclude") == 0)
 		return (r->scenario->operations.continues = true) && line_is_at_end(r);
 	if (strcmp(word, "inspect") == 0)

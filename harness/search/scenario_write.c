@@ -96,11 +96,11 @@ scenario_write_fault(struct buffer *text, const struct fault_event *event, const
 }
 
 void
-scenario_write_end(struct buffer *text, int64_t ns)
+scenario_write_end(struct buffer *text, int64_t ns, bool exactly)
 {
 	buffer_append_string(text, "end");
 	put_time(text, ns);
-	buffer_append_char(text, '\n');
+	buffer_append_string(text, exactly ? " exactly\n" : "\n");
 }
 
 /* ---- line by line ---------------------------------------------------------------- */
@@ -136,7 +136,7 @@ note_end(void *file, int64_t ns)
 {
 	struct buffer text = {0};
 
-	scenario_write_end(&text, ns);
+	scenario_write_end(&text, ns, false);
 	flush(file, &text);
 }
 
@@ -181,7 +181,7 @@ scenario_write(struct buffer *text, const struct scenario *scenario)
 
 	scenario_write_run(text, &scenario->options);
 	if (operations->end >= 0)
-		scenario_write_end(text, operations->end);
+		scenario_write_end(text, operations->end, operations->is_exact);
 	for (size_t i = 0; i < operations->count; i++)
 		scenario_write_op(text, &operations->ops[i]);
 	if (operations->continues)

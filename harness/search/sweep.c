@@ -32,6 +32,7 @@
 #include "harness/vtime/vtime.h"
 #include "memory.h"
 #include "minimise.h"
+#include "scenario_record.h"
 #include "showing.h"
 #include "swarm.h"
 #include "sweep.h"
@@ -99,21 +100,26 @@ struct finished {
 
 /*
  * Returns false if the swarm cannot draw the seed. Otherwise call finished_free(). The run is recorded in `lines`,
- * unless that is NULL.
+ * unless that is NULL, or else in the file of --record.
  */
 static bool
 finish(struct finished *f, struct options *options, FILE *lines)
 {
-	const struct recorder recorder = scenario_recorder(lines);
+	struct recorder recorder;
 	struct test_options *test = options->swarm ? &f->swarm.options.test : &options->test;
 
 	f->swarm = (struct swarm){0};
 	f->options = options->swarm ? &f->swarm.options : options;
 	if (options->swarm && !swarm_draw(&f->swarm, options, options->test.seed))
 		return false;
+	if (options->record != NULL)
+		lines = scenario_record_open(options->record, f->options);
+	recorder = scenario_recorder(lines);
 	test->schedule.recorder = lines != NULL ? &recorder : NULL;
 	run_test(&f->run, test);
 	test->schedule.recorder = NULL;
+	if (options->record != NULL)
+		scenario_record_close(options->record, lines);
 	return true;
 }
 
@@ -770,7 +776,7 @@ static int
 run_one(const struct options *options)
 {
 	const bool brief = brief_is_wanted(options);
-	FILE *lines = may_minimise(options) ? tmpfile() : NULL;
+	FILE *lines = may_minimise(options) && options->record == NULL ? tmpfile() : NULL;
 	struct options one = *options;
 	struct screen footer = {0}, later = {0};
 	char failure[FAILURE_MAX];

@@ -3,6 +3,7 @@
 /** What stands beside the picture: each node's state, the last operations and faults, and the scenario's lines. */
 
 const HISTORY_SHOWN = 6;
+const OMITTED = "_omitted"; // behind a name: how many items that member leaves out
 const EVENTS_SHOWN = 3; // on each side of the present
 
 /** @type {WeakMap<Element, unknown[]>} */
@@ -59,12 +60,17 @@ class Card {
     const members = Object.entries(hasMembers ? state : { state }).sort((a, b) => rank(a[1]) - rank(b[1]));
     const before = this.shown;
     this.shown = new Map(members.map(([name, value]) => [name, JSON.stringify(value)]));
-    return members.map(([name, value]) => {
-      const member = html("div", "member", html("span", "label", shorten(name, 40)), drawShape(value, this.node));
-      member.classList.toggle("changed", before.size > 0 && before.get(name) !== this.shown.get(name));
-      member.classList.toggle("wide", isLog(value));
-      return member;
-    });
+    const isCount = (/** @type {string} */ name) =>
+      name.endsWith(OMITTED) && this.shown.has(name.slice(0, -OMITTED.length));
+    return members
+      .filter(([name]) => !isCount(name))
+      .map(([name, value]) => {
+        const member = html("div", "member", html("span", "label", shorten(name, 40)), drawShape(value, this.node));
+        member.append(drawOmitted(Number(this.shown.get(name + OMITTED))));
+        member.classList.toggle("changed", before.size > 0 && before.get(name) !== this.shown.get(name));
+        member.classList.toggle("wide", isLog(value));
+        return member;
+      });
   }
 
   update() {

@@ -23,16 +23,16 @@ class Scenario {
   /**
    * @param {string} head the lines that choose the program and the flags
    * @param {ScenarioEvent[]} events by ascending time
-   * @param {number | undefined} statedEnd of the main phase
-   * @param {boolean} concludes
+   * @param {{ end?: number, isExact: boolean, concludes: boolean }} ending what the lines `end` and `conclude` say
    */
-  constructor(head, events, statedEnd, concludes) {
+  constructor(head, events, { end, isExact, concludes }) {
     this.head = head;
     this.events = events;
+    this.isExact = isExact;
     /** When clients and faults stop. The recovery and the final reads follow. */
-    this.end = statedEnd ?? events.filter(({ line }) => line.startsWith("op")).pop()?.time ?? 0;
+    this.end = end ?? events.filter(({ line }) => line.startsWith("op")).pop()?.time ?? 0;
     this.body = [
-      ...(statedEnd === undefined ? [] : [`end ${timeInFile(statedEnd)}`]),
+      ...(end === undefined ? [] : [`end ${timeInFile(end)}${isExact ? " exactly" : ""}`]),
       ...(concludes ? ["conclude"] : []),
       ...events.map(({ line }) => line),
     ].join("\n");
@@ -48,7 +48,11 @@ class Scenario {
     const having = (/** @type {string[]} */ ...words) => lines.filter(({ word }) => words.includes(word));
     const head = having("format", "run", "inspect", "choice").map(({ line }) => line);
     const events = having("op", "fault", "final").sort((a, b) => a.time - b.time);
-    return new Scenario(head.join("\n"), events, having("end").pop()?.time, having("conclude").length > 0);
+    return new Scenario(head.join("\n"), events, {
+      end: having("end").pop()?.time,
+      isExact: having("end").some(({ line }) => line.endsWith("exactly")),
+      concludes: having("conclude").length > 0,
+    });
   }
 
   /**
@@ -59,7 +63,7 @@ class Scenario {
   with(events, end = this.end) {
     const kept = events.filter(({ time, line }) => time <= end && !line.startsWith("final"));
     kept.sort((a, b) => a.time - b.time);
-    return new Scenario(this.head, kept, end, true);
+    return new Scenario(this.head, kept, { end, isExact: this.isExact, concludes: true });
   }
 
   /**

@@ -11,7 +11,8 @@
  *
  * `failure` is the signature of a violation, or "". `doubt` says why the checker cannot call the run valid.
  * @typedef {{
- *   failure: string, hash?: string, doubt?: string, title?: string, seen?: string, printed?: string, caveat?: string,
+ *   failure: string, hash?: string, doubt?: string, warning?: string,
+ *   title?: string, seen?: string, printed?: string, caveat?: string,
  * }} Verdict
  *
  * @typedef {{ text: string }} Said

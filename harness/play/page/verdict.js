@@ -31,13 +31,15 @@ class Referee {
    * @param {Verdict} verdict
    * @param {boolean} isWhole
    */
-  show({ failure, doubt, title, seen, printed, caveat }, isWhole) {
+  show({ failure, doubt, warning, title, seen, printed, caveat }, isWhole) {
     const { cluster, scenario, now } = this.player;
     const kills = scenario.until(now).events.some(({ line }) => /^fault\s+\S+\s+(start\s+)?kill\s/.test(line));
     const loss = kills && cluster.lacksDisks && "A node was killed without --data-dir, so it lost its state.";
     const fails = `✗ ${isWhole ? "The run fails" : "If the run ends here, it fails"}: ${title}`;
     const holds = isWhole && !doubt ? "✓ No violation" : "✓ No violation so far";
-    const details = failure ? [seen, printed, caveat, loss] : [doubt && `The checker has no verdict yet: ${doubt}.`];
+    const details = failure
+      ? [seen, printed, caveat, loss]
+      : [doubt && `The checker has no verdict yet: ${doubt}.`, warning && `Warning: ${warning}`];
     byId("verdict").className = failure ? "invalid" : "valid";
     setText(byId("headline"), failure ? fails : holds);
     setText(byId("finding"), details.filter(Boolean).join(" "));

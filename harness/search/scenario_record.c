@@ -1,0 +1,55 @@
+/* Writes a scenario while its run goes on. */
+#include "scenario_record.h"
+
+#include <err.h>
+#include <sys/param.h>
+#include <sys/stat.h>
+
+#include "harness/exit.h"
+#include "harness/os/trouble.h"
+#include "scenario.h"
+
+#define OVERTIME_S 30 /* operations under way at the time limit prolong the main phase, and so does --core */
+
+void
+scenario_record_first_end(struct buffer *text, const struct schedule *schedule)
+{
+	scenario_write_end(
+	    text, MIN(schedule->time_limit_s + OVERTIME_S, SECONDS_MAX) * S_NS, schedule->liveness_s > 0);
+}
+
+FILE *
+scenario_record_open(const char *path, const struct options *options)
+{
+	struct buffer head = {0};
+	struct stat status;
+	FILE *file;
+
+	if (stat(path, &status) == 0 && !S_ISREG(status.st_mode))
+		errx(EXIT_ARGUMENTS, "--record: %s is not a regular file: name one", path);
+	if ((file = fopen(path, "we")) == NULL)
+		err(EXIT_ARGUMENTS, "--record: %s", path);
+	scenario_write_run(&head, options);
+	scenario_record_first_end(&head, &options->test.schedule);
+	fputs(buffer_string(&head), file);
+	buffer_free(&head);
+	fflush(file);
+	return file;
+}
+
+void
+scenario_record_close(const char *path, FILE *file)
+{
+	struct scenario scenario = {0};
+	struct buffer error = {0};
+
+	/* If a write failed long ago, one more byte meets the same error. */
+	if (fputc('\n', file) == EOF || fflush(file) == EOF || ferror(file) || fclose(file) == EOF)
+		trouble_err("%s", path);
+	if (!scenario_read(&scenario, path, NULL, &error))
+		warnx("warning: --replay will refuse %s; record a shorter run", buffer_string(&error));
+	else if (!scenario_save(path, &scenario, "A whole run, written by eddy sim --record.", &error))
+		trouble_errx("%s", buffer_string(&error));
+	scenario_free(&scenario);
+	buffer_free(&error);
+}
