@@ -56,6 +56,9 @@ struct context {
 	json_t *writer; /* the client's own name in vectors; NULL until it writes */
 };
 
+#define CONTEXT_SIZE 16 /* also where pointers are smaller, so that every machine forgets the same contexts */
+_Static_assert(sizeof(struct context) <= CONTEXT_SIZE, "a context fits");
+
 /* Another node, as a home of keys. */
 struct home {
 	const char *id;
@@ -342,7 +345,7 @@ context_of(struct node *n, const char *client, const char *key)
 	struct context *context = lru_get(d->contexts, json_string_value(name));
 
 	if (context == NULL) {
-		context = lru_put(d->contexts, json_string_value(name), sizeof(*context));
+		context = lru_put(d->contexts, json_string_value(name), CONTEXT_SIZE);
 		context->vector = json_object();
 	}
 	return context;

@@ -158,7 +158,7 @@ suspend(struct task *task)
 static void
 task_main(unsigned high, unsigned low)
 {
-	struct task *task = (struct task *)((uintptr_t)high << 32 | (uintptr_t)low);
+	struct task *task = (struct task *)(uintptr_t)((uint64_t)high << 32 | low);
 
 	switch_ended(NULL, &task->resumer_stack, &task->resumer_stack_size);
 	task->fn(task->node, task->arg);

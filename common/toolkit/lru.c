@@ -12,10 +12,14 @@
 struct entry {
 	RB_ENTRY(entry) by_key;
 	TAILQ_ENTRY(entry) by_use;
-	size_t bytes; /* of the whole allocation */
+	size_t bytes; /* that it takes of the capacity */
 	const char *key;
 	max_align_t value[];
 };
+
+/* An entry counts the same on every machine, so that a simulation evicts the same keys everywhere. */
+#define ENTRY_BYTES 64
+_Static_assert(sizeof(struct entry) <= ENTRY_BYTES, "an entry takes no more than it counts for");
 
 RB_HEAD(entry_tree, entry);
 TAILQ_HEAD(entry_list, entry);
@@ -104,13 +108,12 @@ static struct entry *
 make_entry(const char *key, size_t value_size)
 {
 	size_t key_size = strlen(key) + 1;
-	size_t bytes = sizeof(struct entry) + value_size + key_size;
-	struct entry *entry = memory_zero(bytes);
+	struct entry *entry = memory_zero(sizeof(*entry) + value_size + key_size);
 	char *own_key = (char *)entry->value + value_size;
 
 	memcpy(own_key, key, key_size);
 	entry->key = own_key;
-	entry->bytes = bytes;
+	entry->bytes = ENTRY_BYTES + value_size + key_size;
 	return entry;
 }
 

@@ -206,12 +206,12 @@ static bool
 finish_concurrency(struct parsing *p)
 {
 	const char *text = p->concurrency != NULL ? p->concurrency : "1n";
-	long count = strtol(text, NULL, 10);
+	long long count = strtoll(text, NULL, 10);
 
 	if (strchr(text, 'n') != NULL)
 		count *= p->options->test.cluster.node_count;
 	if (count < 1 || count > CONCURRENCY_MAX)
-		return flag_bad(p, "--concurrency: expected 1 to %d workers, not %ld", CONCURRENCY_MAX, count);
+		return flag_bad(p, "--concurrency: expected 1 to %d workers, not %lld", CONCURRENCY_MAX, count);
 	p->options->test.concurrency = (int)count;
 	return true;
 }
