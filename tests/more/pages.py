@@ -3,13 +3,12 @@
 
 usage: tests/more/pages.py BUILD [PATTERN]
 
-It speaks WebDriver's protocol with chromedriver, so it needs nothing but Python's own library. Each test is a line; the
-last line counts: N passed, N failed. With a regular expression, only the tests run whose names match it.
+Each test is a line; the last line counts: N passed, N failed. With a regular expression, only the tests run whose names
+match it.
 """
 
 from __future__ import annotations
 
-import base64
 import json
 import re
 import shutil
@@ -18,13 +17,11 @@ import sys
 import tempfile
 import time
 import traceback
-import urllib.request
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any
 
-ELEMENT = "element-6066-11e4-a52e-4f735466cecf"  # the key of an element's id, as the standard has it
-ARROW_LEFT, ARROW_RIGHT, HOME, END, ENTER = "\ue012", "\ue014", "\ue011", "\ue010", "\ue007"
+from browsers import ARROW_LEFT, ARROW_RIGHT, END, ENTER, HOME, Chromium
+
 ROOT = Path(__file__).resolve().parents[2]
 HOSTILE = "</script><b id=evil>&amp;<!--"
 
@@ -73,17 +70,6 @@ require("readline").createInterface({ input: process.stdin }).on("line", (line) 
 });
 """
 
-# The texts of the elements that a reader sees without scrolling: no box cuts them off, and nothing covers them.
-VISIBLE = """[...document.querySelectorAll(%s)].filter((element) => {
-  const box = element.getBoundingClientRect();
-  for (let outer = element.parentElement; outer; outer = outer.parentElement) {
-    const clip = outer.getBoundingClientRect();
-    const sticksOut = box.top < clip.top - 1 || box.bottom > clip.bottom + 1;
-    if (sticksOut && getComputedStyle(outer).overflowY !== "visible") return false;
-  }
-  return box.width > 0 && box.top >= 0 && box.bottom <= innerHeight && box.left >= 0 && box.right <= innerWidth;
-}).map((element) => (element.innerText ?? element.textContent).replace(/\\s+/g, " ").trim())"""
-
 STAGES = """week 1 Patience
 flags -w lin-kv --node-count 3 --concurrency 2n --rate 20 --time-limit 10 --nemesis kill --liveness 20
 build 100 no client waits
@@ -128,70 +114,10 @@ RUNS = {
 }
 
 
-class Browser:
-    """A window of Chromium that is driven by chromedriver."""
-
-    def __init__(self) -> None:
-        self.driver = subprocess.Popen(["chromedriver", "--port=0"], stdout=subprocess.PIPE, text=True)
-        assert self.driver.stdout is not None
-        line = ""
-        while "on port" not in line or "successfully" not in line:
-            line = self.driver.stdout.readline()
-            if not line:
-                raise RuntimeError("chromedriver did not start")
-        self.base = f"http://127.0.0.1:{line.rstrip().rstrip('.').split()[-1]}/session"
-        options = {"args": ["--headless=new", "--no-sandbox", "--disable-gpu"]}
-        wanted = {"browserName": "chrome", "goog:chromeOptions": options, "goog:loggingPrefs": {"browser": "ALL"}}
-        session = self.call("POST", "", {"capabilities": {"alwaysMatch": wanted}})["sessionId"]
-        self.base += f"/{session}"
-        screen = {"width": 1280, "height": 800, "deviceScaleFactor": 1, "mobile": False}
-        self.call("POST", "/goog/cdp/execute", {"cmd": "Emulation.setDeviceMetricsOverride", "params": screen})
-
-    def call(self, method: str, path: str, body: dict[str, Any] | None = None) -> Any:
-        data = json.dumps(body or {}).encode() if method == "POST" else None
-        request = urllib.request.Request(self.base + path, data, {"Content-Type": "application/json"}, method=method)
-        with urllib.request.urlopen(request, timeout=120) as reply:
-            return json.load(reply)["value"]
-
-    def open(self, url: str) -> None:
-        self.call("POST", "/url", {"url": url})
-
-    def run(self, script: str) -> Any:
-        return self.call("POST", "/execute/sync", {"script": f"return {script}", "args": []})
-
-    def press(self, selector: str, keys: str) -> None:
-        found = self.call("POST", "/element", {"using": "css selector", "value": selector})
-        self.call("POST", f"/element/{found[ELEMENT]}/value", {"text": keys})
-
-    def click(self, text: str) -> None:
-        """Clicks on the first button or text of the diagram that has these words."""
-        path = f'//*[(self::button or local-name()="text") and contains(., "{text}")]'
-        found = self.call("POST", "/element", {"using": "xpath", "value": path})
-        self.call("POST", f"/element/{found[ELEMENT]}/click")
-
-    def sees(self, selector: str) -> list[str]:
-        return list(self.run(VISIBLE % json.dumps(selector)))
-
-    def complaints(self) -> list[str]:
-        """Errors on the console since the last call."""
-        entries = self.call("POST", "/se/log", {"type": "browser"})
-        return [entry["message"] for entry in entries if entry["level"] == "SEVERE"]
-
-    def screenshot(self) -> bytes:
-        return base64.b64decode(self.call("GET", "/screenshot"))
-
-    def close(self) -> None:
-        try:
-            self.call("DELETE", "")
-        finally:
-            self.driver.kill()
-            self.driver.wait()
-
-
 class Tests:
     """Stores runs, opens their pages, and counts."""
 
-    def __init__(self, build: Path, store: Path, browser: Browser, pattern: str) -> None:
+    def __init__(self, build: Path, store: Path, browser: Chromium, pattern: str) -> None:
         self.pattern = pattern
         self.eddy = build / "bin" / "eddy"
         self.store = store
@@ -491,7 +417,7 @@ class Tests:
         self.browser.press("#scroller", ARROW_RIGHT * 3)
         third = self.step()
         assert third != first, "the arrow key shows no other step"
-        self.browser.call("POST", "/refresh")
+        self.browser.reload()
         assert self.step() == third, "the address does not keep the step"
         before = self.browser.sees("#overview .time")
         self.browser.press("#scroller", "+")
@@ -613,7 +539,7 @@ class Tests:
 
 def main() -> int:
     build = Path(sys.argv[1] if len(sys.argv) > 1 else "build").resolve()
-    browser = Browser()
+    browser = Chromium()
     try:
         with tempfile.TemporaryDirectory() as store:
             tests = Tests(build, Path(store), browser, sys.argv[2] if len(sys.argv) > 2 else "")
