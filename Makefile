@@ -85,10 +85,12 @@ benches	  := $(patsubst tests/bench/%.c,%,$(wildcard tests/bench/*.c))
 
 other_side := $(wildcard harness/*/$(if $(portable),linux,portable)/*.c)
 symbols_c := $(wildcard harness/source/symbols/*.c)
+playground_c := $(wildcard harness/playground/*.c)
 object	   = $(patsubst %.c,$(BUILD)/obj/%.o,$(1))
 common_o  := $(call object,$(filter-out common/runtime/%main.c,$(wildcard common/*/*.c nodes/*/*.c)))
 nodes_o	  := $(call object,$(wildcard nodes/*.c) $(wildcard tests/broken/*.c))
-harness_o := $(call object,$(filter-out $(other_side) $(symbols_c),$(wildcard harness/*/*.c harness/*/*/*.c)) \
+harness_o := $(call object,$(filter-out $(other_side) $(symbols_c) $(playground_c), \
+		$(wildcard harness/*/*.c harness/*/*/*.c)) \
 		$(wildcard workloads/*/*.c)) $(BUILD)/gen/registry.o $(patsubst %,$(BUILD)/gen/page_%.o,css html js)
 harness_o += $(call object,$(labs:%=tests/labs/%/node.c)) $(BUILD)/gen/fork_server_py.o
 harness_o += $(patsubst %,$(BUILD)/gen/%.o,python_loader_py python_probe_py javascript_probe_js play_html)
@@ -246,6 +248,13 @@ $(BUILD)/gen/version.c: FORCE
 FORCE:
 
 -include $(shell find $(BUILD) -type f -name '*.d' 2>/dev/null)
+
+.PHONY: playground
+## builds build/playground/index.html, a page with eddy and all nodes in WebAssembly
+playground:
+ifneq ($(filter playground,$(MAKECMDGOALS)),)
+include harness/playground/playground.mk
+endif
 
 # ---- test ----------------------------------------------------------------------
 

@@ -151,6 +151,12 @@ judge_file(void *arg)
 	return status;
 }
 
+int
+check_file(const struct options *options, const char *path)
+{
+	return judge_file(&(struct job){options, path});
+}
+
 /* Names the lowest of all limits on memory, since that is the one that was reached. */
 static const char *
 memory_limit(struct arena *arena, const struct options *options)

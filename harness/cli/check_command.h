@@ -9,5 +9,7 @@
  * verdict, or EXIT_ARGUMENTS if a file cannot be read.
  */
 int check_command(const struct options *);
+/* The same for one history, without a child process. It limits the memory of this process, and a crash ends it. */
+int check_file(const struct options *, const char *path);
 
 #endif

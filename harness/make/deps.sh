@@ -81,6 +81,14 @@ look_pages() {
 	have chromedriver || need 'Chromium with its driver' 'chromium chromium-driver' chromedriver chromedriver
 }
 
+look_firefox() { have firefox-esr || have firefox || need Firefox firefox-esr firefox firefox; }
+
+look_playground() {
+	look_build
+	have emcc || need emscripten emscripten '' emscripten
+	have bzip2 || need bzip2 bzip2 bzip2 bzip2 # for the sources of zlib
+}
+
 look_lint() {
 	have mypy || need mypy mypy python3-mypy mypy
 	have tsc || need TypeScript node-typescript typescript typescript

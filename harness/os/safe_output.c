@@ -118,9 +118,9 @@ safe_output_write(int fd, const char *text, size_t length)
 
 /* ---- the streams ----------------------------------------------------------- */
 
-#ifdef __NetBSD__
+#if defined(__NetBSD__) || defined(__EMSCRIPTEN__)
 
-/* Its stdout and stderr are no variables. */
+/* Their stdout and stderr are no variables. */
 void
 safe_output_open(void)
 {

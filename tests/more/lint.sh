@@ -33,10 +33,10 @@ typed_python() {
 	mypy --strict --cache-dir /dev/null "$scratch"/*.py
 }
 
-# All JavaScript but the page's is for Node.js.
+# All JavaScript but that of the pages is for Node.js.
 typed_node_js() {
 	typed_js --lib es2020 --moduleResolution node tests/lint/node.d.ts \
-		$(find_files -name '*.js' | not_old | grep -v '^harness/report/page/')
+		$(find_files -name '*.js' | not_old | grep -v -e '^harness/[a-z]*/page/' -e '^harness/playground/')
 }
 
 # Ubuntu 22.04 has Node.js 12, which knows ES2019. tsc refuses newer functions, and rewrites newer syntax.
@@ -64,6 +64,9 @@ each() {
 check 'Python' pyflakes3 $(written_in py python)
 check 'types of Python' typed_python
 check 'types of the scripts of the page' typed_js --lib es2020,dom,dom.iterable harness/report/page/*.js
+check "types of the playground's engine" typed_js --lib es2020,dom \
+	harness/playground/types.d.ts harness/playground/engine.js
+check 'types of its worker' typed_js --lib es2020,webworker harness/playground/types.d.ts harness/playground/worker.js
 check 'types of JavaScript for Node.js' typed_node_js
 check 'what students get runs on Node.js 12' fits_node_12
 each js node --check

@@ -1,0 +1,46 @@
+/* Stands in for what other folders use of harness/outside/ and harness/vtime/. */
+#include "absent.h"
+
+#include <string.h>
+
+#include "harness/outside/outside.h"
+#include "harness/vtime/fork_server.h"
+#include "harness/vtime/vtime.h"
+
+bool
+outside_is_folder(const char *name)
+{
+	return strchr(name, '/') != NULL;
+}
+
+const struct workload *
+outside_load(const char *folder, double limit_s, struct buffer *error)
+{
+	(void)limit_s;
+	buffer_printf(error, "the workload %s is a program, but " ABSENT_REMEDY, folder);
+	return NULL;
+}
+
+struct server *
+vtime_traced(const struct simulated_node *node, struct buffer *error)
+{
+	(void)node;
+	buffer_append_string(error, ABSENT_REMEDY);
+	return NULL;
+}
+
+struct server *
+vtime_cooperative(const struct simulated_node *node, struct buffer *error)
+{
+	return vtime_traced(node, error);
+}
+
+void
+outside_end(void)
+{
+}
+
+void
+fork_server_end(void)
+{
+}

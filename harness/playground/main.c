@@ -1,0 +1,106 @@
+/*
+ * eddy in WebAssembly. worker.js starts a new instance for each request, with files that exist only in its memory:
+ *
+ *	play HEAD REQUEST ANSWER	reads two files, and writes the third (harness/play/play.h)
+ *	check FLAG... HISTORY		prints what `eddy check` says on a terminal
+ */
+#include <signal.h>
+#include <stdint.h>
+#include <string.h>
+
+#include "absent.h"
+#include "harness/cli/check_command.h"
+#include "harness/exit.h"
+#include "harness/os/file_read.h"
+#include "harness/os/os.h"
+#include "harness/os/trouble.h"
+#include "harness/play/answer.h"
+#include "harness/play/play.h"
+#include "harness/search/scenario.h"
+#include "harness/value/json_blocks.h"
+
+static const char *
+read_whole(struct buffer *text, const char *path)
+{
+	if (!file_read(text, path, SIZE_MAX))
+		trouble_err("%s", path);
+	return buffer_string(text);
+}
+
+/* Other mistakes in the head are left to play_answer(). */
+static bool
+names_own_program(const char *head)
+{
+	struct scenario scenario = {0};
+	const struct options *o = &scenario.options;
+	struct buffer error = {0};
+	bool is_own;
+
+	scenario_parse(&scenario, head, strlen(head), NULL, &error);
+	is_own = o->source != NULL || (options_bin(o) != NULL && o->test.cluster.node.program == NULL);
+	scenario_free(&scenario);
+	buffer_free(&error);
+	return is_own;
+}
+
+static int
+play(const char *head_path, const char *request_path, const char *answer_path)
+{
+	struct buffer head = {0}, request = {0};
+	struct answer_writer answer = {.out = fopen(answer_path, "w")};
+
+	if (answer.out == NULL)
+		trouble_err("%s", answer_path);
+	if (names_own_program(read_whole(&head, head_path)))
+		answer_say(&answer, "error", "the scenario names a program or a C file, but " ABSENT_REMEDY);
+	else
+		play_answer(buffer_string(&head), read_whole(&request, request_path), answer.out);
+	fclose(answer.out);
+	trouble_check();
+	return 0;
+}
+
+static int
+check(int count, char *words[])
+{
+	struct options options;
+	struct buffer text = {0};
+
+	switch (options_parse(&options, COMMAND_CHECK, count, words, &text)) {
+	case PARSE_OK:
+		break;
+	case PARSE_HELP:
+		fputs(buffer_string(&text), stdout);
+		return 0;
+	case PARSE_BAD:
+		fprintf(stderr, "eddy: %s\n", buffer_string(&text));
+		return EXIT_ARGUMENTS;
+	}
+	if (options.answer == ANSWER_USUAL)
+		options.answer = ANSWER_WORDS;
+	return check_file(&options, options.histories[0]);
+}
+
+/* The handler of trouble_open() asks who has raised the signal, which emscripten does not tell. */
+static void
+on_no_memory(int number)
+{
+	(void)number;
+	trouble_errx("out of memory");
+}
+
+/* The instance is thrown away afterwards, so nothing needs to be freed. */
+int
+main(int argc, char *argv[])
+{
+	os_arguments = argv;
+	json_blocks_serve();
+	trouble_before_exec(); /* as for a job of another eddy, trouble gets an exit status of its own */
+	trouble_open();
+	sigaction(SIGURG, &(struct sigaction){.sa_handler = on_no_memory}, NULL);
+	if (argc == 5 && strcmp(argv[1], "play") == 0)
+		return play(argv[2], argv[3], argv[4]);
+	if (argc > 1 && strcmp(argv[1], "check") == 0)
+		return check(argc - 2, argv + 2);
+	return EXIT_ARGUMENTS;
+}

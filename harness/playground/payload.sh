@@ -1,0 +1,40 @@
+#!/bin/sh
+#
+# payload.sh FOLDER prints the HTML that holds the folder's eddy.wasm and worker.js for engine.js, and the licences of
+# all that is in them.
+
+set -eu
+folder=$1
+debian_notes=/usr/share/doc/emscripten/copyright
+
+# notice TITLE COMMAND...: the command prints the text, which must not be empty.
+notice() {
+	title=$1
+	shift
+	text=$("$@")
+	[ -n "$text" ] || { echo "$0: cannot find the licence of $title" >&2 && exit 1; }
+	echo "<h3>$title</h3><pre style=\"white-space: pre-wrap; overflow-wrap: anywhere\">"
+	printf '%s\n' "$text" | sed 's/&/\&amp;/g; s/</\&lt;/g'
+	echo '</pre>'
+}
+
+# Debian's package has it only as two paragraphs of its own notes: that on all files, and the text of the licence.
+emscripten_licence() {
+	awk -v RS= '/^Files:\n \*\n/ || /^License: Expat\n/' $debian_notes | sed '1,2d; s/^ \.$//'
+}
+
+echo '<details id="licences"><summary>Licences</summary>'
+notice eddy cat LICENSE
+notice Jansson cat "$folder/libraries/jansson/LICENSE"
+notice zlib cat "$folder/libraries/zlib/LICENSE"
+notice 'queue.h of libbsd' sed '/\*\//q' "$folder/include/sys/queue.h"
+notice Emscripten emscripten_licence
+notice musl cat "$(em-config EMSCRIPTEN_ROOT)/system/lib/libc/musl/COPYRIGHT"
+echo '</details>'
+
+# In Base64 nothing can end the element early.
+for file in eddy.wasm worker.js; do
+	echo "<script type=\"text/plain\" id=\"$file\">"
+	base64 -w 0 "$folder/$file"
+	echo '</script>'
+done

@@ -1,0 +1,108 @@
+// Runs the jobs of engine.js. Each gets a new instance of eddy (main.c), so leaks and crashes do no harm.
+// The build puts emscripten's runtime in front of this file.
+
+const TROUBLE_STATUS = 253; // harness/os/trouble.h
+const CRASH_STATUS = 255; // harness/exit.h
+const CRASH_LINES = 12; // of the output, in the report of a crash
+const NO_MEMORY = "eddy needs more memory than the browser gives it. Try a shorter run, or an installed eddy.";
+const NO_STACK = "eddy needs a deeper stack than the browser gives it. Try a shorter run, or an installed eddy.";
+
+/**
+ * Ends the job as soon as the memory cannot grow. A failed malloc() could look like the crash of a node.
+ * @param {WebAssembly.Imports} imports
+ */
+function watchMemory(imports) {
+  const grow = /** @type {(bytes: number) => boolean} */ (imports.env.emscripten_resize_heap);
+  imports.env.emscripten_resize_heap = (/** @type {number} */ bytes) => {
+    if (!grow(bytes)) throw new Error(NO_MEMORY);
+    return true;
+  };
+}
+
+/**
+ * @param {WebAssembly.Module} module
+ * @param {string[]} printed gets the lines of stdout and stderr
+ * @returns {Promise<EddyInstance>}
+ */
+function instantiate(module, printed) {
+  return new Promise((resolve, reject) => {
+    startEddy({
+      thisProgram: "eddy",
+      print: (line) => printed.push(line),
+      printErr: (line) => printed.push(line),
+      instantiateWasm(imports, done) {
+        watchMemory(imports);
+        WebAssembly.instantiate(module, imports).then(done, () => reject(new Error(NO_MEMORY)));
+        return {};
+      },
+    }).then(resolve, reject);
+  });
+}
+
+/**
+ * Runs main(), and returns its exit status. Throws if eddy itself cannot go on.
+ * @param {EddyInstance} eddy
+ * @param {string[]} words
+ * @param {string[]} printed
+ */
+function runMain(eddy, words, printed) {
+  try {
+    const status = eddy.callMain(words);
+    if (status === TROUBLE_STATUS) throw new Error(printed[printed.length - 1]);
+    return status;
+  } catch (error) {
+    // Browsers agree on neither the class of this error nor its words.
+    if (/call stack|recursion/.test(String(error))) throw new Error(NO_STACK);
+    if (!(error instanceof WebAssembly.RuntimeError)) throw error;
+    printed.push(`WebAssembly has stopped the program: ${error.message}`);
+    return CRASH_STATUS;
+  }
+}
+
+/**
+ * @param {EddyInstance} eddy
+ * @param {PlayJob} job
+ * @param {string[]} printed
+ * @returns {JobResult}
+ */
+function play(eddy, job, printed) {
+  eddy.FS.writeFile("head", new TextEncoder().encode(job.head));
+  eddy.FS.writeFile("request", new TextEncoder().encode(job.request));
+  const status = runMain(eddy, ["play", "head", "request", "answer"], printed);
+  const text = new TextDecoder().decode(eddy.FS.readFile("answer"));
+  if (status === 0) return { status, text };
+  const crash = JSON.stringify({ type: "crash", text: printed.slice(-CRASH_LINES).join("\n") });
+  return { status, text: `${text.slice(0, text.lastIndexOf("\n") + 1)}${crash}\n` };
+}
+
+/**
+ * @param {EddyInstance} eddy
+ * @param {CheckJob} job
+ * @param {string[]} printed
+ * @returns {JobResult}
+ */
+function check(eddy, job, printed) {
+  const name = job.name.replace(/[/\0]|^-|^\.*$/g, "_"); // it must not be taken for a folder or a flag
+  eddy.FS.chdir("/tmp");
+  eddy.FS.writeFile(name, job.bytes);
+  const status = runMain(eddy, ["check", ...job.flags, name], printed);
+  return { status, text: printed.map((line) => `${line}\n`).join("") };
+}
+
+/**
+ * @param {WebAssembly.Module} module
+ * @param {PlayJob | CheckJob} job
+ * @returns {Promise<JobReply>}
+ */
+async function runJob(module, job) {
+  /** @type {string[]} */
+  const printed = [];
+  try {
+    const eddy = await instantiate(module, printed);
+    return "head" in job ? play(eddy, job, printed) : check(eddy, job, printed);
+  } catch (error) {
+    return { error: error instanceof Error ? error.message : String(error) };
+  }
+}
+
+self.onmessage = async (event) => self.postMessage(await runJob(event.data.module, event.data.job));
