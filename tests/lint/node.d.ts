@@ -17,6 +17,7 @@ declare module "fs" {
   function fsyncSync(descriptor: number): void;
   function writeFileSync(descriptor: number, text: string): void;
   function readFileSync(path: string, options: { encoding: "utf8"; flag: string }): string;
+  function readFileSync(path: string): Uint8Array;
   function mkdirSync(path: string, options: { recursive: boolean }): void;
   let writeSync: (descriptor: number, data: unknown) => number;
   function renameSync(from: string, to: string): void;
@@ -27,6 +28,7 @@ declare module "net" {
     write(this: Socket, ...values: unknown[]): boolean;
   }
 }
+declare const WebAssembly: { Module: new (bytes: Uint8Array) => object };
 declare const __filename: string;
 interface ErrorConstructor {
   stackTraceLimit: number;
