@@ -58,8 +58,12 @@ $(wasm)/worker.js: harness/playground/worker.js $(wasm)/eddy.wasm
 	@cat $(wasm)/linked.js $< >$@
 $(wasm)/payload.html: harness/playground/payload.sh $(wasm)/eddy.wasm $(wasm)/worker.js LICENSE
 	@$< $(wasm) >$@
+$(wasm)/texts.html: harness/playground/texts.sh harness/playground/clusters \
+	$(sort $(wildcard harness/playground/puzzles/*.scenario))
+	@$^ >$@
 
 playground: $(BUILD)/playground/index.html
-$(BUILD)/playground/index.html: $(play_page) $(wasm)/payload.html harness/playground/engine.js
+$(BUILD)/playground/index.html: $(play_page) $(wasm)/payload.html $(wasm)/texts.html \
+	$(addprefix harness/playground/page/,playground.html playground.css engine.js link.js puzzle.js files.js menu.js)
 	$(mkdir)
 	$(call say,PAGE,$@)$^ >$@

@@ -18,6 +18,12 @@ typed_js() {
 		--skipLibCheck --target es2020 "$@"
 }
 
+# typed_player FILE...: the page that plays with a cluster, with the files that connect it to a simulator.
+typed_player() {
+	typed_js --lib es2020,dom,dom.iterable harness/report/page/tools.js harness/report/page/shapes.js \
+		$(printf '%s\n' harness/play/page/*.js | grep -v /server.js) "$@"
+}
+
 # mypy takes only one module of a name, so it checks copies. Files that share a name, as the skeletons do, are named
 # after their paths. The others keep their names, and so can be imported.
 typed_python() {
@@ -64,8 +70,8 @@ each() {
 check 'Python' pyflakes3 $(written_in py python)
 check 'types of Python' typed_python
 check 'types of the scripts of the page' typed_js --lib es2020,dom,dom.iterable harness/report/page/*.js
-check "types of the playground's engine" typed_js --lib es2020,dom \
-	harness/playground/types.d.ts harness/playground/engine.js
+check 'types of the page of eddy play' typed_player harness/play/page/server.js
+check 'types of the playground' typed_player harness/playground/types.d.ts harness/playground/page/*.js
 check 'types of its worker' typed_js --lib es2020,webworker harness/playground/types.d.ts harness/playground/worker.js
 check 'types of JavaScript for Node.js' typed_node_js
 check 'what students get runs on Node.js 12' fits_node_12

@@ -5,6 +5,9 @@
 const LINK_MAX = 32000; // characters
 const SCENARIO_MAX = 1000000; // bytes, from a link or a file
 
+/** @type {Record<string, new (format: string) => TransformStream<Uint8Array, Uint8Array>>} */
+const streams = Object(globalThis); // older TypeScript does not know the two that compress
+
 /**
  * Returns what comes out of a filter, or undefined as soon as that is more than `max` bytes.
  * @param {string | Uint8Array} input
@@ -25,7 +28,7 @@ async function filtered(input, filter, max) {
 
 /** @param {string} text */
 async function packScenario(text) {
-  const bytes = await filtered(text, new CompressionStream("deflate"), (LINK_MAX / 4) * 3);
+  const bytes = await filtered(text, new streams.CompressionStream("deflate"), (LINK_MAX / 4) * 3);
   if (!bytes || new Blob([text]).size > SCENARIO_MAX) {
     throw new Error("This scenario is too large for a link. Save it, and share the file.");
   }
@@ -40,7 +43,7 @@ async function unpackScenario(packed) {
   const inflate = async () => {
     const binary = atob(packed.replace(/-/g, "+").replace(/_/g, "/"));
     const deflated = Uint8Array.from(binary, (character) => character.charCodeAt(0));
-    return filtered(deflated, new DecompressionStream("deflate"), SCENARIO_MAX);
+    return filtered(deflated, new streams.DecompressionStream("deflate"), SCENARIO_MAX);
   };
   if (packed.length > LINK_MAX) throw tooLarge(`${LINK_MAX} characters`);
   const bytes = await inflate().catch(() => {
