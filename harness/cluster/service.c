@@ -350,7 +350,7 @@ deliver(void *arg, const struct envelope *envelope)
 		ask_read(&all->ask, envelope, body);
 	if (body != NULL && service->kind->handle(service, &all->ask, &all->answer)) {
 		if (service->kind->stores == 1 && service->stores[0].last != before)
-			net_stored(all->net, service->kind->name,
+			net_stored(all->net, service->kind->name, buffer_string(&all->ask.key),
 			    buffer_string(value_is_string(all->ask.type, "cas") ? &all->ask.to : &all->ask.value));
 		buffer_append_string(&all->answer, ",\"in_reply_to\":");
 		json_write(&all->answer, all->ask.id);

@@ -224,7 +224,7 @@ void net_lag(struct net *, const char *node, int64_t delay_ms, enum net_lag_type
 void net_transit(struct net *, int64_t mean_us);
 /* Calls fn(arg, service, json) with each value that a service takes, which the service reports by net_stored(). */
 void net_on_stored(struct net *, void (*fn)(void *arg, const char *service, const char *json), void *arg);
-void net_stored(struct net *, const char *service, const char *json);
+void net_stored(struct net *, const char *service, const char *key, const char *json);
 /* While it is set, the log of messages marks what is sent as a service's answer from an old state. */
 void net_mark_old(struct net *, bool);
 /* Tells that log why a simulated node sends what it sends from now on: for the last delivery, or for a timer. */
@@ -290,6 +290,8 @@ struct net_happening {
 struct net_onlooker {
 	net_onlooker_fn *see;                                                     /* NULL: nobody looks on */
 	void (*follow)(void *arg, const struct envelope *, struct net_happening); /* each message; may be NULL */
+	/* Each call of net_stored(); may be NULL. */
+	void (*stored)(void *arg, int64_t now, const char *service, const char *key, const char *json);
 	void *arg;
 };
 void net_look_on(struct net *, struct net_onlooker);

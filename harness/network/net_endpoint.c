@@ -317,8 +317,10 @@ net_on_stored(struct net *net, void (*fn)(void *, const char *, const char *), v
 }
 
 void
-net_stored(struct net *net, const char *service, const char *json)
+net_stored(struct net *net, const char *service, const char *key, const char *json)
 {
+	if (net->onlooker.stored != NULL)
+		net->onlooker.stored(net->onlooker.arg, loop_now(net->loop), service, key, json);
 	if (net->stored != NULL)
 		net->stored(net->stored_arg, service, json);
 }

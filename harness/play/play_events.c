@@ -129,10 +129,11 @@ play_offer(struct play_request *r)
 	for (const struct op_kind *kind = r->test->workload->client.ops; kind->f != NULL; kind++) {
 		const struct listed_op op = example_of(&r->scenario, kind->f);
 
+		if (!schema_fits(op.value, kind->value))
+			continue;
 		answer_begin(r->answer, "offer");
 		answer_text(r->answer, "f", op.f);
-		if (kind->value != OP_SCHEMA_NIL)
-			answer_edn(r->answer, "value", op.value, OFFER_MAX);
+		answer_edn(r->answer, "value", op.value, OFFER_MAX);
 		if (op.extra != NULL)
 			answer_edn(r->answer, "extra", op.extra, OFFER_MAX);
 		answer_end(r->answer);

@@ -2,19 +2,30 @@
  * The command `view`. The run goes at full speed up to the period that the page asks for. The answer begins with how
  * things stand at that moment, and then has each change. Its times are those of the loop's clock.
  */
+#include <stdlib.h>
+
+#include "common/toolkit/array.h"
 #include "harness/explain/fault_words.h"
 #include "harness/explain/single_words.h"
 #include "harness/explain/words.h"
 #include "harness/run/run.h"
 #include "harness/run/spectator.h"
 #include "harness/value/excerpt.h"
-#include "play.h"
+#include "memory.h"
 #include "play_internal.h"
 #include "traffic.h"
+#include "writes.h"
 
 #define ANSWER_BYTES   ((size_t)2 << 20) /* then the period ends early */
 #define ENTRIES_BEFORE 40                /* of the history, from before the period */
 #define VALUE_MAX      200               /* bytes */
+
+/* A node or a service. */
+struct speaker {
+	char *name;
+	struct buffer state, line; /* the last ones before the period */
+	struct writes writes;
+};
 
 struct view {
 	struct spectator spectator; /* it looks away before the period */
@@ -25,8 +36,8 @@ struct view {
 	bool is_full;
 	struct traffic traffic;
 	size_t entries_told;
-	struct buffer last[PLAY_NODES_MAX]
-			  [REMARK_STATE + 1]; /* each node's last remark of each kind before the period */
+	struct speaker *speakers;
+	size_t speaker_count, speaker_capacity;
 };
 
 /* ---- what is told -------------------------------------------------------- */
@@ -44,6 +55,17 @@ tell_remark(struct view *v, enum remark_kind kind, struct remark_origin at, cons
 	answer_text(a, "node", at.node);
 	answer_text(a, "text", words_take(&a->arena, &excerpt));
 	answer_end(a);
+}
+
+static void
+tell_last_remarks(struct view *v, const struct speaker *s)
+{
+	const struct remark_origin at = {.node = s->name, .time = loop_now(v->world.loop)};
+
+	if (s->state.length > 0)
+		tell_remark(v, REMARK_STATE, at, s->state.bytes, s->state.length);
+	if (s->line.length > 0)
+		tell_remark(v, REMARK_PRINT, at, s->line.bytes, s->line.length);
 }
 
 static void
@@ -129,15 +151,10 @@ begin_period(void *arg)
 		if (v->entries_told + ENTRIES_BEFORE >= history->count || history->ops[v->entries_told].pair < 0)
 			tell_entry(v, &history->ops[v->entries_told]);
 	tell_outage(v);
-	for (int node = 0; node < v->test->cluster.node_count; node++) {
-		const struct remark_origin at = {.node = v->test->cluster.nodes[node], .time = loop_now(v->world.loop)};
-
-		for (enum remark_kind kind = 0; kind <= REMARK_STATE; kind++)
-			if (v->last[node][kind].length > 0)
-				tell_remark(v, kind, at, v->last[node][kind].bytes, v->last[node][kind].length);
-		if (v->test->cluster.node.program != NULL)
-			server_describe(cluster_server(v->world.cluster, node));
-	}
+	for (size_t i = 0; i < v->speaker_count; i++)
+		tell_last_remarks(v, &v->speakers[i]);
+	for (int node = 0; v->test->cluster.node.program != NULL && node < v->test->cluster.node_count; node++)
+		server_describe(cluster_server(v->world.cluster, node));
 }
 
 static void
@@ -198,23 +215,45 @@ on_recorded(void *arg)
 		tell_outage(v);
 }
 
+static struct speaker *
+speaker_named(struct view *v, const char *name)
+{
+	for (size_t i = 0; i < v->speaker_count; i++)
+		if (strcmp(v->speakers[i].name, name) == 0)
+			return &v->speakers[i];
+	ARRAY_GROW(v->speakers, v->speaker_count, v->speaker_capacity);
+	v->speakers[v->speaker_count] = (struct speaker){.name = memory_copy(name, strlen(name))};
+	return &v->speakers[v->speaker_count++];
+}
+
 static void
 on_remark(void *arg, enum remark_kind kind, struct remark_origin at, const char *text, size_t length)
 {
 	struct view *v = arg;
-	int node = 0;
+	struct speaker *s = speaker_named(v, at.node);
+	struct buffer *last = kind == REMARK_STATE ? &s->state : &s->line;
 
-	if (kind == REMARK_CLAIM)
+	if (kind == REMARK_CLAIM || v->spectator.has_left)
 		return;
-	if (!v->spectator.looks_away) {
+	if (v->spectator.looks_away) {
+		last->length = 0;
+		buffer_append(last, text, length);
+	} else {
 		tell_remark(v, kind, at, text, length);
 		end_if_full(v);
-		return;
 	}
-	while (strcmp(v->test->cluster.nodes[node], at.node) != 0)
-		node++;
-	v->last[node][kind].length = 0;
-	buffer_append(&v->last[node][kind], text, length);
+}
+
+static void
+on_stored(void *arg, int64_t now, const char *service, const char *key, const char *json)
+{
+	struct writes *writes = &speaker_named(arg, service)->writes;
+	struct buffer state = {0};
+
+	writes_note(writes, key, json);
+	writes_describe(writes, &state);
+	on_remark(arg, REMARK_STATE, (struct remark_origin){.node = service, .time = now}, state.bytes, state.length);
+	buffer_free(&state);
 }
 
 static void
@@ -226,6 +265,21 @@ on_message(void *arg, const struct envelope *envelope, struct net_happening happ
 		return;
 	traffic_note(&v->traffic, envelope, happening);
 	end_if_full(v);
+}
+
+/* ---- the command --------------------------------------------------------- */
+
+static void
+view_free(struct view *v)
+{
+	for (size_t i = 0; i < v->speaker_count; i++) {
+		free(v->speakers[i].name);
+		buffer_free(&v->speakers[i].state);
+		buffer_free(&v->speakers[i].line);
+		writes_free(&v->speakers[i].writes);
+	}
+	free(v->speakers);
+	traffic_free(&v->traffic);
 }
 
 void
@@ -243,14 +297,11 @@ play_view(struct play_request *r)
 	if (!v.spectator.looks_away)
 		traffic_begin(&v.traffic, r->answer);
 	r->test->spectator = &v.spectator;
-	r->test->onlooker = (struct net_onlooker){.follow = on_message, .arg = &v};
+	r->test->onlooker = (struct net_onlooker){.follow = on_message, .stored = on_stored, .arg = &v};
 	run_test(&run, r->test);
 	answer_begin(r->answer, v.spectator.has_left ? "more" : "over");
 	answer_number(r->answer, "time", v.spectator.has_left ? run.duration_ns - 1 : run.duration_ns);
 	answer_end(r->answer);
 	run_free(&run);
-	traffic_free(&v.traffic);
-	for (int node = 0; node < PLAY_NODES_MAX; node++)
-		for (enum remark_kind kind = 0; kind <= REMARK_STATE; kind++)
-			buffer_free(&v.last[node][kind]);
+	view_free(&v);
 }

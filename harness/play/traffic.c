@@ -31,6 +31,17 @@ static const struct {
     [FATE_RELEASED] = {"release", 0},
 };
 
+/* A message that carries a list of messages is named after the first of them: "prepare in channel". */
+static const char *
+kind_of(struct arena *arena, const struct value *body)
+{
+	const char *inner = "";
+
+	for (size_t i = 1; body != NULL && body->type == VALUE_MAP && i < body->count && *inner == '\0'; i += 2)
+		inner = evidence_text(evidence_item(body->items[i], 0), "type");
+	return words_join(arena, inner, " in ", evidence_text(body, "type"));
+}
+
 static void
 add_content(struct answer_writer *a, const struct envelope *e)
 {
@@ -40,7 +51,7 @@ add_content(struct answer_writer *a, const struct envelope *e)
 	excerpt_text(&body, e->body, e->length, BODY_MAX);
 	answer_text(a, "src", e->src);
 	answer_text(a, "dest", e->dest);
-	answer_text(a, "kind", evidence_text(json_read(&a->arena, &at, at + e->length, &error), "type"));
+	answer_text(a, "kind", kind_of(&a->arena, json_read(&a->arena, &at, at + e->length, &error)));
 	answer_text(a, "body", words_take(&a->arena, &body));
 }
 

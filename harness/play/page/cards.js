@@ -1,39 +1,40 @@
 // @ts-check
 
-/** What stands beside the picture: each node's state, the last operations and faults, and the scenario's lines. */
+/** The states of the nodes and of the services that they write to, one card for each. */
 
-const HISTORY_SHOWN = 6;
 const OMITTED = "_omitted"; // behind a name: how many items that member leaves out
-const EVENTS_SHOWN = 3; // on each side of the present
-
-/** @type {WeakMap<Element, unknown[]>} */
-const shownFacts = new WeakMap();
+const MEMBERS_MAX = 32; // a state with more is drawn as one value
+const TEXT_SCALES = [1.3, 1.2, 1.1, 1, 0.93, 0.86, 0.8];
+const ALIGNED_ENTRIES = 3; // a log keeps at least so many when it is lined up with others
 
 /**
- * Fills an element anew, unless it shows these facts already. The focus stays at its place in the element.
- * @param {HTMLElement} element
- * @param {unknown[]} facts
- * @param {() => (Node | string)[]} makeContent
+ * Returns the members of a state: the role and other plain values first, and logs last.
+ * @param {string | undefined} text
+ * @returns {Map<string, unknown>}
  */
-function refill(element, facts, makeContent) {
-  const old = shownFacts.get(element);
-  if (old?.length === facts.length && old.every((fact, i) => fact === facts[i])) return;
-  const controls = () => /** @type {HTMLElement[]} */ ([...element.querySelectorAll("button, input")]);
-  const focused = controls().findIndex((control) => control === document.activeElement);
-  shownFacts.set(element, facts);
-  element.replaceChildren(...makeContent());
-  if (focused >= 0) (controls()[focused] ?? element).focus({ preventScroll: true });
+function membersOf(text) {
+  if (text === undefined) return new Map();
+  const state = parse(text) ?? text;
+  const isRecord = isObject(state) && !isLog(state) && !isRing(state) && Object.keys(state).length <= MEMBERS_MAX;
+  const rank = (/** @type {[string, unknown]} */ [name, value]) =>
+    isLog(value) ? 3 : isCollection(value) ? 2 : name === "role" ? 0 : 1;
+  return new Map(Object.entries(isRecord ? state : { state }).sort((a, b) => rank(a) - rank(b)));
 }
 
 /**
- * @param {string} text
- * @param {() => unknown} act
+ * Lets the logs of one name begin at the same index at all nodes, so that one can see which node is behind.
+ * @param {Map<string, unknown>[]} states
  */
-function button(text, act, title = "") {
-  const made = html("button", "", text);
-  made.title = title;
-  made.addEventListener("click", act);
-  return made;
+function alignLogs(states) {
+  for (const members of states) {
+    for (const [name, log] of members) {
+      if (!isLog(log)) continue;
+      const all = states.map((other) => other.get(name)).filter(isLog);
+      const first = Math.max(...all.map((one) => entriesOf(one).slice(-SHOWN.entries)[0]?.[0] ?? -Infinity));
+      const entries = entriesOf(log).flatMap(([index, item]) => (index >= first ? [item] : []));
+      if (entries.length >= ALIGNED_ENTRIES) members.set(name, { ...log, first, entries });
+    }
+  }
 }
 
 class Card {
@@ -45,76 +46,92 @@ class Card {
     this.player = player;
     this.node = node;
     this.element = html("article", "card");
-    /** @type {Map<string, string>} The JSON of each member, as it was last shown. */
+    /** @type {Map<string, unknown>} */
     this.shown = new Map();
   }
 
   /**
-   * Plain values come first, and logs last, so that those of all nodes line up.
-   * @param {string} text
+   * @param {string} name
+   * @param {Map<string, unknown>} members
    */
-  drawState(text) {
-    const state = parse(text) ?? text;
-    const hasMembers = isObject(state) && !isLog(state) && Object.keys(state).length <= 32;
-    const rank = (/** @type {unknown} */ value) => (isLog(value) ? 2 : isCollection(value) ? 1 : 0);
-    const members = Object.entries(hasMembers ? state : { state }).sort((a, b) => rank(a[1]) - rank(b[1]));
-    const before = this.shown;
-    this.shown = new Map(members.map(([name, value]) => [name, JSON.stringify(value)]));
-    const isCount = (/** @type {string} */ name) =>
-      name.endsWith(OMITTED) && this.shown.has(name.slice(0, -OMITTED.length));
-    return members
-      .filter(([name]) => !isCount(name))
-      .map(([name, value]) => {
-        const member = html("div", "member", html("span", "label", shorten(name, 40)), drawShape(value, this.node));
-        member.append(drawOmitted(Number(this.shown.get(name + OMITTED))));
-        member.classList.toggle("changed", before.size > 0 && before.get(name) !== this.shown.get(name));
-        member.classList.toggle("wide", isLog(value));
-        return member;
-      });
+  drawMember(name, members) {
+    if (name.endsWith(OMITTED) && members.has(name.slice(0, -OMITTED.length))) return "";
+    const value = members.get(name);
+    const hasChanged = this.shown.size > 0 && JSON.stringify(this.shown.get(name)) !== JSON.stringify(value);
+    return html(
+      "div",
+      `member${isLog(value) ? " wide" : ""}`,
+      html("span", `label${hasChanged ? " changed" : ""}`, shorten(name, 40)),
+      drawShape(value, this.node, this.player.cluster.nodes.includes(this.node) ? SHOWN.depth : 1),
+      drawOmitted(Number(members.get(name + OMITTED))),
+    );
+  }
+
+  /** @param {ReturnType<Film["statusAt"]>} status */
+  drawStatus(status) {
+    const killed = this.player.cluster.lacksDisks
+      ? "Killed. It has no --data-dir, so it has lost all of this."
+      : "Killed. It keeps only what it has stored.";
+    return status === "running" ? "" : html("b", "status wide", status === "killed" ? killed : "Paused.");
+  }
+
+  /**
+   * A ring stands beside the other members. A node without a state shows the last line that it has printed.
+   * @param {Map<string, unknown>} members
+   */
+  update(members) {
+    const { film, now } = this.player;
+    const status = film.statusAt(this.node, now);
+    const printed = members.size === 0 ? film.remarkAt("print", this.node, now) : undefined;
+    const drawAll = (/** @type {boolean} */ rings) =>
+      [...members].flatMap(([name, value]) => (isRing(value) === rings ? [this.drawMember(name, members)] : []));
+    this.element.className = `card ${status}`;
+    refill(this.element, [status, JSON.stringify([...members]), printed], () => {
+      const content = html("div", "members", this.drawStatus(status), ...drawAll(false));
+      if (members.size === 0) content.append(html("span", "omitted", "It has reported no state."));
+      if (printed !== undefined) content.append(html("code", "wide", shorten(printed, 200)));
+      return [html("h2", "", this.node), ...drawAll(true), content];
+    });
+    this.shown = members;
+  }
+}
+
+class Cards {
+  /** @param {Player} player */
+  constructor(player) {
+    this.player = player;
+    /** @type {Card[]} */
+    this.cards = [];
+    /** @type {(string | undefined)[]} */
+    this.texts = [];
+    /** @type {Map<string, unknown>[]} */
+    this.states = [];
+    this.scale = 0;
+  }
+
+  /** Makes the text smaller until all cards are in view. It does not grow again by itself, which would be restless. */
+  fit(scale = this.scale) {
+    const box = byId("cards");
+    this.scale = scale;
+    box.style.setProperty("--scale", String(TEXT_SCALES[scale]));
+    if (box.scrollHeight > box.clientHeight && scale + 1 < TEXT_SCALES.length) this.fit(scale + 1);
   }
 
   update() {
-    const { film, now, cluster } = this.player;
-    const status = film.statusAt(this.node, now);
-    const state = film.remarkAt("state", this.node, now);
-    const printed = state === undefined ? film.remarkAt("print", this.node, now) : undefined;
-    const kept = cluster.lacksDisks
-      ? "It has no --data-dir, so it has lost all of this."
-      : "It keeps only what it stored.";
-    refill(this.element, [status, state, printed], () => {
-      const content = html("div", "members", ...(state === undefined ? [] : this.drawState(state)));
-      if (state === undefined) content.append(html("span", "omitted", "It has reported no state."));
-      if (printed !== undefined) content.append(html("code", "wide", shorten(printed, 200)));
-      if (status !== "running")
-        content.prepend(html("b", "status wide", status === "killed" ? `Killed. ${kept}` : "Paused."));
-      this.element.className = `card ${status}`;
-      return [html("h2", "", this.node), content];
+    const { cluster, film, now } = this.player;
+    const speakers = [...film.remarks.values()].flatMap(([{ node, time }]) => (time <= now ? [node] : []));
+    const names = [...new Set([...cluster.nodes, ...speakers])];
+    refill(byId("cards"), [this, ...names], () => {
+      this.cards = names.map((name) => new Card(this.player, name));
+      return this.cards.map(({ element }) => element);
     });
+    const texts = names.map((node) => film.remarkAt("state", node, now));
+    if (!areSame(texts, this.texts)) {
+      this.texts = texts;
+      this.states = texts.map(membersOf);
+      alignLogs(this.states);
+    }
+    for (const [i, card] of this.cards.entries()) card.update(this.states[i]);
+    this.fit();
   }
-}
-
-/** @param {Player} player */
-function showHistory({ film, now }) {
-  const lines = film.historyAt(now).slice(-HISTORY_SHOWN);
-  const wordsOf = (/** @type {Operation | Fault} */ line) =>
-    line.type === "fault" ? line.text : `${line.node} ${operationWords(line)} ${line.error ?? ""}`;
-  refill(byId("history"), lines, () =>
-    lines.map((line) => html("li", line.type, html("time", "", timeInWords(line.time)), drawWords(wordsOf(line)))),
-  );
-}
-
-/** @param {Player} player */
-function showEvents(player) {
-  const { scenario, now, cluster } = player;
-  const past = countWhile(scenario.events, ({ time }) => time <= now);
-  const remove = (/** @type {ScenarioEvent} */ event) =>
-    player.edit(() => [player.scenario.with(player.scenario.events.filter((one) => one !== event)), player.now]);
-  refill(byId("events"), [scenario, past], () =>
-    scenario.events.slice(Math.max(past - EVENTS_SHOWN, 0), past + EVENTS_SHOWN).map((event) => {
-      const go = button(timeInWords(event.time), () => player.seek(event.time), "Go there");
-      const row = html("li", event.time > now ? "dim" : "", go, drawWords(event.line.replace(/\s+\S+/, "")));
-      if (!cluster.hasChoices && event.time <= scenario.end) row.append(button("remove", () => remove(event)));
-      return row;
-    }),
-  );
 }

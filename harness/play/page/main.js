@@ -4,23 +4,11 @@
  * Connects the parts to the controls. A control only changes the player, and each frame draws what the player has.
  *
  *   scenario.js   the lines that clicks add      stage.js     the picture of the cluster
- *   simulator.js  the requests to eddy           cards.js     states, history and events
+ *   simulator.js  the requests to eddy           cards.js     the nodes' states
  *   film.js       a period of the run            actions.js   what a click can do
  *   player.js     time, edits and undo           verdict.js   the checker's verdict
- *   search.js     finds a failure
+ *   search.js     finds a failure                lists.js     the history and the events
  */
-
-/**
- * Tells the user something, until the next message. "" removes it.
- * @param {string} text
- */
-function say(text) {
-  setText(byId("message"), text);
-  byId("notice").hidden = text === "";
-}
-
-/** @param {string} id */
-const inputById = (id) => /** @type {HTMLInputElement} */ (byId(id));
 
 /** One scenario on the page, with all that draws it. */
 class Session {
@@ -29,11 +17,11 @@ class Session {
    * @param {Simulator} background for the requests that no click waits for
    */
   constructor(player, background) {
-    const { program, workload, summary, nodes } = player.cluster;
+    const { program, workload, summary } = player.cluster;
     this.player = player;
     this.background = background;
     this.stage = new Stage(player);
-    this.cards = nodes.map((node) => new Card(player, node));
+    this.cards = new Cards(player);
     this.actions = new Actions(player);
     this.referee = new Referee(player, background);
     /** @type {Search | undefined} */
@@ -46,7 +34,6 @@ class Session {
     document.title = `${program} · eddy`;
     setText(byId("program"), program);
     setText(byId("summary"), summary ?? workload);
-    byId("cards").replaceChildren(...this.cards.map(({ element }) => element));
     inputById("speed").value = String(player.speed);
     showNoVerdict("Checking…");
     this.showCluster();
@@ -68,7 +55,7 @@ class Session {
     setText(byId("play"), isPlaying ? "Pause" : "Play");
     setText(byId("search"), this.search ? "Stop the search" : "Find a failure from here");
     inputById("undo").disabled = earlier.length === 0;
-    inputById("end").disabled = !takesClicks;
+    inputById("end").disabled = inputById("clear").disabled = !takesClicks;
     inputById("search").disabled = !this.search && (!takesClicks || allowed !== undefined);
   }
 
@@ -77,10 +64,10 @@ class Session {
     const { player } = this;
     player.advance(elapsed);
     const facts = [player.film, player.now, player.selected, player.speed];
-    if (facts.some((fact, i) => fact !== this.drawn[i])) {
+    if (!areSame(facts, this.drawn)) {
       this.drawn = facts;
       this.stage.update();
-      for (const card of this.cards) card.update();
+      this.cards.update();
       showHistory(player);
       showEvents(player);
     }
@@ -162,6 +149,7 @@ const CONTROLS = {
   back: ({ player }) => player.step(-1),
   step: ({ player }) => player.step(1),
   undo: ({ player }) => player.undo(),
+  clear: ({ player }) => player.removeLaterEvents(),
   end: (session) => session.endHere(),
   search: (session) => session.toggleSearch(),
   save: (session) => session.save(),
@@ -196,6 +184,7 @@ class Page {
       player.seek(Math.round(Number(inputById("time").value)));
     });
     byId("dismiss").addEventListener("click", () => say(""));
+    window.addEventListener("resize", () => this.session?.cards.fit(0));
     document.addEventListener("keydown", takeShortcut);
     window.addEventListener("unhandledrejection", (event) => {
       event.preventDefault();

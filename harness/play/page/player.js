@@ -163,6 +163,10 @@ class Player {
     });
   }
 
+  removeLaterEvents() {
+    return this.edit(() => [this.scenario.with(this.scenario.until(this.now).events), this.now]);
+  }
+
   undo() {
     this.isPlaying = false;
     return this.inTurn(async () => {

@@ -8,16 +8,9 @@
 
 const ORBIT = 190; // the radius of the circle
 const MARGIN = 72; // above and below the nodes' centres
+const LANE = 14; // from a link to the messages on it
 const FLIGHTS_SHOWN = 300;
 const MESH_MAX = 9; // with more nodes, only the links that are cut are drawn
-
-/**
- * @param {Element} element
- * @param {string} text
- */
-function setText(element, text) {
-  if (element.textContent !== text) element.textContent = text;
-}
 
 /** @param {Point} point */
 const movedTo = ({ x, y }) => `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
@@ -26,6 +19,17 @@ const movedTo = ({ x, y }) => `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
 function roleOf(text) {
   const state = parse(text ?? "null");
   return isObject(state) && typeof state.role === "string" ? state.role : "";
+}
+
+/**
+ * Returns the role that most nodes have. It gets the plainest colour.
+ * @param {Player} player
+ */
+function usualRole({ cluster, film }) {
+  /** @type {Map<string, number>} */
+  const counts = new Map();
+  for (const node of cluster.nodes) tally(counts, roleOf(film.remarkAt("state", node, film.to)));
+  return ranked(counts)[0];
 }
 
 /** @param {Operation} op */
@@ -49,9 +53,10 @@ class Legend {
 
   /** @param {string} kind */
   add(kind) {
-    const words = kind.match(/\p{Lu}?[\p{Ll}\d]+|\p{L}+/gu) ?? ["?"];
+    const words = kind.split(" in ")[0].match(/\p{Lu}?[\p{Ll}\d]+|\p{L}+/gu) ?? ["?"];
     const initials = words.map((word) => word[0].toUpperCase()).join("");
-    const short = (words.length > 1 ? initials : words[0]).slice(0, 3);
+    const whole = words.length > 1 ? initials : words[0];
+    const short = whole.length > 4 ? whole.slice(0, 3) : whole;
     const taken = [...this.badges.values()].map(({ letters }) => letters);
     const letters = taken.includes(short) ? `${short.slice(0, 2)}${this.badges.size}` : short;
     const badge = { letters, tint: `tint${(this.badges.size + 1) % TINTS}` };
@@ -74,7 +79,7 @@ class Stage {
     /** @type {Map<string, Element>} */
     this.flights = new Map();
     /** @type {Map<string, string>} */
-    this.roles = new Map();
+    this.roles = new Map([[usualRole(player), "tint0"]]);
     const bottom = Math.max(ORBIT / 2, ...[...this.places.values()].map(({ y }) => y));
     byId("stage").setAttribute("viewBox", `-280 ${-ORBIT - MARGIN} 560 ${ORBIT + bottom + 2 * MARGIN}`);
     for (const layer of byId("stage").children) layer.replaceChildren();
@@ -189,7 +194,7 @@ class Stage {
       name.setAttribute("y", words === "" || isSmall ? "0" : "-10");
       role.classList.toggle("long", words.length > 9);
       setText(role, isSmall ? "" : shorten(words, 14));
-      setText(client, op && !isSmall ? shorten(operationWords(op), 22) : "");
+      setText(client, op && !isSmall ? shorten(operationWords(op), Math.abs(place.x) < 1 ? 50 : 24) : "");
     };
   }
 
@@ -219,7 +224,7 @@ class Stage {
     group.classList.add(tint);
     draw(group, "path", { d: "M23 0L12 -9V9z", transform: `rotate(${degrees})` });
     draw(group, "circle", { r: 15 });
-    draw(group, "text", {}, letters);
+    draw(group, "text", { class: letters.length > 3 ? "long" : "" }, letters);
     draw(group, "text", { class: "note", y: 25 }, "held");
     return group;
   }
@@ -238,7 +243,7 @@ class Stage {
       const group = this.flights.get(id) ?? entry(this.flights, id, this.addFlight(flight));
       const lane = entry(lanes, `${message.src} ${message.dest} ${held !== undefined}`, []);
       const share = freeShare(lane, held === undefined ? shareOf(message, now) : 0.5);
-      group.setAttribute("transform", movedTo(this.pointOn(message, share, held === undefined ? 9 : 34)));
+      group.setAttribute("transform", movedTo(this.pointOn(message, share, held === undefined ? LANE : 3 * LANE)));
       group.classList.toggle("held", held !== undefined);
       group.classList.toggle("selected", selected !== undefined && "flight" in selected && selected.flight === key);
       gone.delete(id);
@@ -258,7 +263,7 @@ class Stage {
       if (lost === undefined && to - message.time > afterglow / 5) continue;
       const { letters } = this.legend.badgeOf(message.kind);
       const share = lost === undefined ? 1 : Math.max(shareOf(message, to), 0.2);
-      const [start, end] = [this.pointOn(message, 0, 9), this.pointOn(message, share, 9)];
+      const [start, end] = [this.pointOn(message, 0, LANE), this.pointOn(message, share, LANE)];
       const group = draw(byId("traces"), "g", { class: lost ? "lost" : "", opacity: 1 - (now - to) / afterglow });
       draw(group, "line", { x1: start.x, y1: start.y, x2: end.x, y2: end.y });
       draw(group, "text", end, lost ? `✗ ${letters}` : letters);
@@ -285,7 +290,7 @@ const shareOf = ({ time, due }, now) => (now >= due ? 1 : (now - time) / (due - 
  * @param {number} wanted
  */
 function freeShare(lane, wanted) {
-  const gap = 0.14;
+  const gap = 0.2;
   const near = [0, -1, 1, -2, 2, -3, 3, -4, 4, -5, 5].map((steps) => wanted + steps * gap);
   const isFree = (/** @type {number} */ share) => lane.every((other) => Math.abs(other - share) > 0.9 * gap);
   lane.push(near.find((share) => share >= 0 && share <= 1 && isFree(share)) ?? wanted);

@@ -9,7 +9,8 @@
  */
 
 const FIRST_NODE = "broadcast-plain";
-const USUAL_FLAGS = "--node-count 5 --concurrency 2n --rate 1 --latency 100 --time-limit 120 --strict";
+const USUAL_FLAGS =
+  "--node-count 5 --concurrency 2n --rate 1 --latency 100 --time-limit 120 --max-writes-per-key 200 --strict";
 
 /** The files that texts.sh has put into the page, by their names. */
 const texts = new Map(

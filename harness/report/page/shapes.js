@@ -9,7 +9,7 @@
  */
 
 /** Of a longer collection, the last items are shown. */
-const SHOWN = { entries: 12, items: 20, cells: 25, rows: 6, columns: 8, marks: 200, characters: 60, depth: 3 };
+const SHOWN = { entries: 10, items: 20, cells: 25, rows: 6, columns: 8, marks: 200, characters: 60, depth: 3 };
 const TINTS = 5;
 
 /**
@@ -204,10 +204,11 @@ function drawTable(all, hasLabels, drawCell) {
 /**
  * @param {unknown} value
  * @param {string} self the node whose state it is
+ * @param {number} depth what is nested deeper is put into words
  * @returns {HTMLElement}
  */
-function drawShape(value, self, depth = 0) {
-  if (!isCollection(value) || depth >= SHOWN.depth) return drawWords(value);
+function drawShape(value, self, depth = SHOWN.depth) {
+  if (!isCollection(value) || depth === 0) return drawWords(value);
   const members = Object.entries(value);
   const isList = Array.isArray(value);
   if (members.length === 0) return html("span", "omitted", "none");
@@ -215,5 +216,5 @@ function drawShape(value, self, depth = 0) {
   if (isRing(value)) return drawRing(value, self);
   if (isList && !value.some(isObject)) return drawSet(value);
   if (!members.some(([, item]) => isCollection(item))) return drawVector(members);
-  return drawTable(members, !isList, (item) => drawShape(item, self, depth + 1));
+  return drawTable(members, !isList, (item) => drawShape(item, self, depth - 1));
 }

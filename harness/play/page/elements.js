@@ -1,0 +1,58 @@
+// @ts-check
+
+/** What the parts of the page use to keep their elements up to date. */
+
+/**
+ * @param {Element} element
+ * @param {string} text
+ */
+function setText(element, text) {
+  if (element.textContent !== text) element.textContent = text;
+}
+
+/**
+ * Tells the user something, until the next message. "" removes it.
+ * @param {string} text
+ */
+function say(text) {
+  setText(byId("message"), text);
+  byId("notice").hidden = text === "";
+}
+
+/** @param {string} id */
+const inputById = (id) => /** @type {HTMLInputElement} */ (byId(id));
+
+/**
+ * @param {unknown[]} facts
+ * @param {unknown[] | undefined} old
+ */
+const areSame = (facts, old) => old?.length === facts.length && old.every((fact, i) => fact === facts[i]);
+
+/** @type {WeakMap<Element, unknown[]>} */
+const shownFacts = new WeakMap();
+
+/**
+ * Fills an element anew, unless it shows these facts already. The focus stays at its place in the element.
+ * @param {HTMLElement} element
+ * @param {unknown[]} facts
+ * @param {() => (Node | string)[]} makeContent
+ */
+function refill(element, facts, makeContent) {
+  if (areSame(facts, shownFacts.get(element))) return;
+  const controls = () => /** @type {HTMLElement[]} */ ([...element.querySelectorAll("button, input")]);
+  const focused = controls().findIndex((control) => control === document.activeElement);
+  shownFacts.set(element, facts);
+  element.replaceChildren(...makeContent());
+  if (focused >= 0) (controls()[focused] ?? element).focus({ preventScroll: true });
+}
+
+/**
+ * @param {string} text
+ * @param {() => unknown} act
+ */
+function button(text, act, title = "") {
+  const made = html("button", "", text);
+  made.title = title;
+  made.addEventListener("click", act);
+  return made;
+}
