@@ -7,7 +7,8 @@
 #include "play_internal.h"
 
 #define OFFER_MAX   100000 /* bytes of a value */
-#define OFFER_DRAWS 200    /* enough to meet a rare kind of operation */
+#define OFFER_SEEDS 10
+#define OFFER_DRAWS 200 /* enough to meet a rare kind of operation */
 
 /* ---- events as lines ----------------------------------------------------- */
 
@@ -110,17 +111,19 @@ draw_op(struct source *s, struct listed_op *op)
 	return true;
 }
 
-/* Returns the first drawn operation of a kind, or else one with the value nil. */
+/* Returns the first drawn operation of a kind. It has no value if the workload draws that only after some answer. */
 static struct listed_op
 example_of(struct scenario *scenario, const char *f)
 {
-	struct source source = source_after(scenario, 0);
-	struct listed_op op = {0};
+	for (uint64_t seed = 0; seed < OFFER_SEEDS; seed++) {
+		struct source source = source_after(scenario, seed);
+		struct listed_op op = {0};
 
-	for (int i = 0; i < OFFER_DRAWS && draw_op(&source, &op); i++)
-		if (strcmp(op.f, f) == 0)
-			return op;
-	return (struct listed_op){.f = f, .value = &value_nil};
+		for (int i = 0; i < OFFER_DRAWS && draw_op(&source, &op); i++)
+			if (strcmp(op.f, f) == 0)
+				return op;
+	}
+	return (struct listed_op){.f = f};
 }
 
 void
@@ -129,11 +132,10 @@ play_offer(struct play_request *r)
 	for (const struct op_kind *kind = r->test->workload->client.ops; kind->f != NULL; kind++) {
 		const struct listed_op op = example_of(&r->scenario, kind->f);
 
-		if (!schema_fits(op.value, kind->value))
-			continue;
 		answer_begin(r->answer, "offer");
 		answer_text(r->answer, "f", op.f);
-		answer_edn(r->answer, "value", op.value, OFFER_MAX);
+		if (op.value != NULL ? op.value->type != VALUE_NIL : kind->value != OP_SCHEMA_NIL)
+			answer_edn(r->answer, "value", op.value != NULL ? op.value : &value_nil, OFFER_MAX);
 		if (op.extra != NULL)
 			answer_edn(r->answer, "extra", op.extra, OFFER_MAX);
 		answer_end(r->answer);

@@ -58,12 +58,12 @@ class Actions {
    * @param {Offer} offer
    */
   requestControls(node, { f, value, extra }) {
-    const input = Object.assign(document.createElement("input"), { value, spellcheck: false });
+    const input = Object.assign(document.createElement("input"), { value: value ?? "nil", spellcheck: false });
     const send = () => this.add("op", `${this.workerAt(node)} ${f} ${input.value} ${extra ?? ""}`.trim());
     input.style.width = `${Math.min(input.value.length + 3, 34)}ch`;
     input.setAttribute("aria-label", `value of ${f}`);
     input.addEventListener("keydown", ({ key }) => key === "Enter" && send());
-    return html("span", "request", button(f, send), input.value === "nil" ? "" : input);
+    return html("span", "request", button(f, send), value === undefined ? "" : input);
   }
 
   /**

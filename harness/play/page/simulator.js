@@ -7,7 +7,7 @@
  *   workload: string, program: string, summary?: string, nodes: string[], workers: number, latency: number,
  *   lacksDisks: boolean, hasChoices: boolean,
  * }} Cluster
- * @typedef {{ f: string, value: string, extra?: string }} Offer
+ * @typedef {{ f: string, value?: string, extra?: string }} Offer
  *
  * `failure` is the signature of a violation, or "". `doubt` says why the checker cannot call the run valid.
  * @typedef {{
