@@ -130,6 +130,8 @@ look_manual() {
 	have xmllint || need xmllint libxml2-utils libxml2 libxml2
 }
 
+look_archive() { have libdeflate-gzip || need 'libdeflate, which is optional' libdeflate-tools libdeflate-utils libdeflate; }
+
 look_deb() { have dh || need debhelper debhelper debhelper ''; }
 
 look_packages() {
@@ -178,6 +180,7 @@ look_more() {
 	! have dpkg || look_servers
 	! have dpkg || look_packages
 	! have dpkg || look_arm64
+	! have dpkg || look_archive
 }
 
 look_tidy() {

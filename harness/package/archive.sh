@@ -32,6 +32,8 @@ for package in libc6 libjansson-dev libbsd-dev libmd-dev zlib1g-dev; do
 done
 
 mkdir -p "${archive%/*}"
-tar -I 'gzip -9' -cf "$archive.new" -C "$above" --sort=name --owner=0 --group=0 --numeric-owner "$name"
+# libdeflate writes the same format as gzip, in less space.
+if ./run.sh --deps archive >&2; then pack='libdeflate-gzip -12'; else pack='gzip -9'; fi
+tar -I "$pack" -cf "$archive.new" -C "$above" --sort=name --owner=0 --group=0 --numeric-owner "$name"
 mv "$archive.new" "$archive"
 echo "$archive"
