@@ -216,8 +216,8 @@ $(BUILD)/gen/page_html.c: harness/report/page/page.html harness/make/embed.sh
 $(BUILD)/gen/page_css.c: $(patsubst %,harness/report/page/%.css,colours page shapes) harness/make/embed.sh
 	@$(embed)
 # The page's scripts become one, in which each uses only those before it.
-page_scripts := tools shapes data steps echoes states hearsay phases replacements folding chronicle overview layout diagram \
-	source inspector main
+page_scripts := tools shapes data steps echoes states hearsay phases replacements folding chronicle overview layout \
+	diagram source inspector main
 $(BUILD)/gen/page_js.c: $(page_scripts:%=harness/report/page/%.js) harness/make/embed.sh
 	@$(embed)
 # The page of `eddy play` and of the playground. Each adds the scripts that connect it to its simulator.

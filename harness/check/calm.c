@@ -7,6 +7,8 @@
 #define SETTLE_S_MAX 1e9
 #define ROUNDS       4
 
+#define INSTANT (CALM_FOREIGN << 7) /* the bit of what does not last */
+
 static const struct {
 	const char *begin, *end;
 	unsigned bit;
@@ -23,14 +25,14 @@ static const struct {
     {"hold", "release-all", CALM_FOREIGN << 6},
     {"start-lag", "stop-lag", CALM_FOREIGN << 8},
     /* These act once, and nothing lasts. */
-    {"drop", "drop", CALM_FOREIGN << 7},
-    {"release", "release", CALM_FOREIGN << 7},
+    {"drop", "drop", INSTANT},
+    {"release", "release", INSTANT},
     {"copy", "copy", CALM_DUPLICATE},
-    {"fire-timer", "fire-timer", CALM_FOREIGN << 7},
+    {"fire-timer", "fire-timer", INSTANT},
     /* These end a part of a fault. Its usual end follows the last part. */
-    {"restart-one", "restart-one", CALM_FOREIGN << 7},
-    {"resume-one", "resume-one", CALM_FOREIGN << 7},
-    {"heal-link", "heal-link", CALM_FOREIGN << 7},
+    {"restart-one", "restart-one", INSTANT},
+    {"resume-one", "resume-one", INSTANT},
+    {"heal-link", "heal-link", INSTANT},
 };
 
 struct calm

@@ -83,6 +83,15 @@ skip(void *arg, struct arena *arena, const struct test_options *options, const c
 	state->index = OUTSIDE_LATE_INDEX;
 }
 
+/* It lands between the indexes of a recorded run and those that follow a list. */
+static void
+branch(void *arg, struct random *random)
+{
+	struct state *state = arg;
+
+	state->index = OP_LIST_MAX + (int64_t)random_below(random, OUTSIDE_LATE_INDEX - 2 * OP_LIST_MAX);
+}
+
 /* ---- the final phase ------------------------------------------------------------------- */
 
 static void
@@ -223,6 +232,7 @@ outside_set_operations(struct outside *outside)
 	workload->generator.begin = begin;
 	workload->generator.generate = generate;
 	workload->generator.skip = skip;
+	workload->generator.branch = branch;
 	workload->client.invoke = invoke;
 	workload->client.expects_error = expects_error;
 	workload->client.catches_errors = true;

@@ -31,6 +31,7 @@ describe_cluster(struct play_request *r)
 {
 	const struct test_options *test = r->test;
 	const struct program *linked = test->cluster.node.program;
+	const struct promise *promise = promise_find(test->workload, test->program_name);
 	struct answer_writer *a = r->answer;
 	struct value *nodes = value_collection(&a->arena, VALUE_VECTOR);
 
@@ -44,6 +45,8 @@ describe_cluster(struct play_request *r)
 	answer_number(a, "workers", test->concurrency);
 	answer_number(a, "latency", test->latency.mean_ms * MS_NS);
 	answer_value(a, "lacksDisks", value_bool(play_lacks_disks(test)));
+	answer_value(a, "disclaimsKills",
+	    value_bool(linked != NULL && promise != &promise_unlisted && !promise_includes(promise, "kill")));
 	answer_value(a, "hasChoices", value_bool(test->scheduler != NULL));
 	answer_end(a);
 }

@@ -11,6 +11,7 @@
 #include "harness/report/stored_run.h"
 #include "harness/search/stored_test.h"
 #include "harness/search/swarm.h"
+#include "harness/search/sweep.h"
 #include "harness/value/decimal.h"
 #include "play.h"
 #include "play_server.h"
@@ -161,6 +162,8 @@ play(struct scenario *scenario, int port, struct buffer *error)
 		return node_source_simulate(options->source);
 	if ((status = options_build(options)) != 0)
 		return status;
+	if (options->test.cluster.node.simulator != NULL && !run_can_simulate(&options->test.cluster.node))
+		return EXIT_CRASH;
 	if (options->swarm && options->test.schedule.operations == NULL)
 		return serve_swarm(options, port, error);
 	return serve(scenario, port, error);

@@ -4,6 +4,7 @@
 #include "harness/run/single_fault.h"
 #include "harness/run/workload.h"
 #include "harness/search/scenario_record.h"
+#include "harness/value/digest.h"
 #include "play_internal.h"
 
 #define OFFER_MAX   100000 /* bytes of a value */
@@ -56,6 +57,8 @@ play_record(struct play_request *r)
 	scenario_record_first_end(&end, &test.schedule);
 	answer_say(r->answer, "event", words_take(&r->scenario.arena, &end));
 	run_test(&run, &test);
+	if (run.crashed && run.history.count == 0 && !run.mishap.at_work)
+		answer_say(r->answer, "error", buffer_string(&run.report));
 	run_free(&run);
 }
 
@@ -69,6 +72,16 @@ struct source {
 	struct workers workers;
 	void *state;
 };
+
+static uint64_t
+digest_of(const struct op_list *list)
+{
+	uint64_t digest = 0;
+
+	for (size_t i = 0; i < list->count; i++)
+		digest = digest_number(digest, value_hash(list->ops[i].value));
+	return digest;
+}
 
 /* The generator learns of the scenario's operations, so that it writes none of their values again. */
 static struct source
@@ -87,11 +100,13 @@ source_after(struct scenario *scenario, uint64_t seed)
 	}
 	s.workers = (struct workers){test->concurrency, is_free, processes};
 	s.state = arena_zero(s.arena, generator->state_size);
-	random_seed(&s.random, seed, "play", listed->count);
+	random_seed(&s.random, seed, "play", digest_of(listed));
 	if (generator->begin != NULL)
 		generator->begin(s.state, s.arena, test);
 	for (size_t i = 0; generator->skip != NULL && i < listed->count; i++)
 		generator->skip(s.state, s.arena, test, listed->ops[i].f, listed->ops[i].value);
+	if (generator->branch != NULL)
+		generator->branch(s.state, &s.random);
 	return s;
 }
 

@@ -29,6 +29,20 @@ add_finding(struct answer_writer *a, const struct run *run, const struct test_op
 	screen_free(&screen);
 }
 
+/* What keeps a run without a violation from being a plain success. */
+static void
+add_doubts(struct answer_writer *a, const struct run *run)
+{
+	const struct value *stats = value_get(run->results, "stats");
+	const bool gave_up = run->cut != CUT_NONE || value_get(value_get(run->results, "workload"), "error") != NULL;
+
+	if (run->verdict == VERDICT_UNKNOWN)
+		answer_text(a, gave_up ? "obstacle" : "doubt", results_unknown_reason(run->results));
+	answer_text(a, "warning", results_warning(run->results));
+	answer_value(a, "lacksSuccess",
+	    value_bool(stats != NULL && verdict_of(stats) == VERDICT_INVALID && !report_is_too_short(run)));
+}
+
 static void
 tell_verdict(struct play_request *r, const struct run *run, bool explains)
 {
@@ -40,10 +54,8 @@ tell_verdict(struct play_request *r, const struct run *run, bool explains)
 	answer_number(a, "status", run_exit_status(run));
 	if (has_violation(run))
 		failure_of_run(failure, run);
-	else if (run->verdict == VERDICT_UNKNOWN)
-		answer_text(a, "doubt", results_unknown_reason(run->results));
 	else
-		answer_text(a, "warning", results_warning(run->results));
+		add_doubts(a, run);
 	answer_text(a, "failure", failure);
 	if (explains && has_violation(run))
 		add_finding(a, run, r->test);

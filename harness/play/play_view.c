@@ -301,6 +301,7 @@ play_view(struct play_request *r)
 	run_test(&run, r->test);
 	answer_begin(r->answer, v.spectator.has_left ? "more" : "over");
 	answer_number(r->answer, "time", v.spectator.has_left ? run.duration_ns - 1 : run.duration_ns);
+	answer_text(r->answer, "crashed", run.crashed ? run.mishap.node : NULL);
 	answer_end(r->answer);
 	run_free(&run);
 	view_free(&v);

@@ -164,6 +164,9 @@ struct workload_generator {
 
 	/* Learns of an operation from a list (op_list.h), so that generate() does not write the same value again. */
 	void (*skip)(void *state, struct arena *, const struct test_options *, const char *f, const struct value *);
+	/* For `eddy play`, which extends a list many times: gets to fresh values by chance, where skip() cannot tell.
+	 */
+	void (*branch)(void *state, struct random *);
 	/* Learns of a completed operation and the number of its worker. */
 	void (*update)(void *state, struct arena *, int worker, const struct op *);
 	/*

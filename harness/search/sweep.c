@@ -698,8 +698,8 @@ can_draw(const struct options *options)
 }
 
 /* Returns whether the program of --bin can be simulated here. If not, no seed is to blame. */
-static bool
-can_simulate(const struct node_options *node)
+bool
+run_can_simulate(const struct node_options *node)
 {
 	struct buffer error = {0};
 	char *path = program_find(node->bin, &error);
@@ -848,7 +848,7 @@ run_swarm(const struct options *options)
 static int
 run_kind(const struct options *options)
 {
-	if (options->test.cluster.node.simulator != NULL && !can_simulate(&options->test.cluster.node))
+	if (options->test.cluster.node.simulator != NULL && !run_can_simulate(&options->test.cluster.node))
 		return EXIT_CRASH;
 	if (options->explore.wanted)
 		return run_explore(options);

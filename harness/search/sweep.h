@@ -29,5 +29,7 @@ int run_sweep(const struct options *);
  * reason, as in Maelstrom; a sweep or search does not start.
  */
 bool run_refused(const struct options *);
+/* Returns whether the program of --bin exists and can be simulated here. If not, it prints the reason to stderr. */
+bool run_can_simulate(const struct node_options *);
 
 #endif

@@ -11,6 +11,20 @@ const MORE_TIME = 60 * SECOND;
 const actionRow = (title, ...controls) =>
   controls.every((one) => one === "") ? "" : html("div", "row", html("b", "", title), ...controls);
 
+/**
+ * Refuses bare words, and keywords where the workload has none. They would come back from a node as strings, and the
+ * checker would take that for a mistake of the node.
+ * @param {string} typed
+ * @param {string} example
+ */
+function checkWords(typed, example) {
+  const takesKeywords = example === "nil" || example.includes(":");
+  for (const word of typed.match(/"(?:[^"\\]|\\.)*"?|[^\s,"[\]{}]+/g) ?? []) {
+    const isPlain = /^"|^(-?\d+(\.\d+)?|nil|true|false)$/.test(word);
+    if (!isPlain && !(takesKeywords && word.startsWith(":"))) throw new Error(`put ${word} in double quotes`);
+  }
+}
+
 class Actions {
   /** @param {Player} player */
   constructor(player) {
@@ -20,15 +34,34 @@ class Actions {
     /** @type {Scenario | undefined} The one for which the offers were asked. */
     this.offeredFor = undefined;
     this.isAsking = false;
+    this.hasRefused = false;
   }
 
   /**
    * The panel is out of date while the simulator works, so a click does nothing then.
-   * @param {"op" | "fault"} word
-   * @param {string} rest
+   * @param {string[]} words of the scenario's line
    */
-  add(word, rest) {
-    return this.player.pending > 0 || (word === "op" && this.isAsking) ? undefined : this.player.add(word, rest);
+  async addFault(words) {
+    if (this.player.pending === 0) await this.player.add("fault", words.map(quoted).join(" "));
+  }
+
+  /**
+   * @param {string} node
+   * @param {Offer} offer
+   * @param {string} typed
+   */
+  async addRequest(node, { f, value = "nil", extra = "" }, typed) {
+    if (this.player.pending > 0 || this.isAsking) return;
+    try {
+      checkWords(typed, value);
+      await this.player.add("op", `${this.workerAt(node)} ${f} ${typed} ${extra}`.trim(), typed !== value);
+      if (this.hasRefused) say("");
+      this.hasRefused = false;
+    } catch (error) {
+      const reason = messageOf(error).replace(/^line \d+: |\.$/g, "");
+      say(`The request was not sent: ${reason}.${typed === value ? "" : ` A value looks like this: ${value}`}`);
+      this.hasRefused = true;
+    }
   }
 
   /**
@@ -37,7 +70,7 @@ class Actions {
    */
   faultButton(text, words, title = "") {
     if (this.player.allowed?.includes(words[0]) === false) return "";
-    return button(text, () => this.add("fault", words.map(quoted).join(" ")), title);
+    return button(text, () => this.addFault(words), title);
   }
 
   // ---- nodes and links
@@ -57,9 +90,10 @@ class Actions {
    * @param {string} node
    * @param {Offer} offer
    */
-  requestControls(node, { f, value, extra }) {
+  requestControls(node, offer) {
+    const { f, value } = offer;
     const input = Object.assign(document.createElement("input"), { value: value ?? "nil", spellcheck: false });
-    const send = () => this.add("op", `${this.workerAt(node)} ${f} ${input.value} ${extra ?? ""}`.trim());
+    const send = () => this.addRequest(node, offer, input.value);
     input.style.width = `${Math.min(input.value.length + 3, 34)}ch`;
     input.setAttribute("aria-label", `value of ${f}`);
     input.addEventListener("keydown", ({ key }) => key === "Enter" && send());
@@ -80,7 +114,8 @@ class Actions {
   processButtons(node) {
     const { film, now, cluster } = this.player;
     const status = film.statusAt(node, now);
-    const kill = this.faultButton(cluster.lacksDisks ? "Kill (loses its state)" : "Kill", ["kill", node]);
+    const loss = cluster.lacksDisks ? " (loses its state)" : cluster.disclaimsKills ? " (may lose its state)" : "";
+    const kill = this.faultButton(`Kill${loss}`, ["kill", node]);
     if (status === "killed") return [this.faultButton("Restart", ["restart", node])];
     if (status === "paused") return [kill, this.faultButton("Resume", ["resume", node])];
     const timer = this.faultButton("Fire timer", ["timer", node], "Its clocks jump ahead until it sends a message");
@@ -139,7 +174,8 @@ class Actions {
     const { scenario } = player;
     if (player.cluster.hasChoices)
       return ["A search has chosen the order of this run's messages, so you can only watch."];
-    const longer = scenario.with(scenario.with(scenario.events).events, scenario.end + MORE_TIME);
+    if (player.clickTime < scenario.end) return ["The run has ended here. Go back to change it."];
+    const longer = scenario.with(scenario.mainEvents, scenario.end + MORE_TIME);
     return [
       `Requests and faults have ended at ${timeInWords(scenario.end)}. `,
       button("Go on from there", () => player.edit(() => [longer, scenario.end])),

@@ -69,10 +69,12 @@ class Card {
 
   /** @param {ReturnType<Film["statusAt"]>} status */
   drawStatus(status) {
-    const killed = this.player.cluster.lacksDisks
-      ? "Killed. It has no --data-dir, so it has lost all of this."
-      : "Killed. It keeps only what it has stored.";
-    return status === "running" ? "" : html("b", "status wide", status === "killed" ? killed : "Paused.");
+    const { lacksDisks, disclaimsKills } = this.player.cluster;
+    const kept = `It keeps only what it has stored${disclaimsKills ? ", and does not claim to tolerate a kill" : ""}.`;
+    const killed = `Killed. ${lacksDisks ? "It has no --data-dir, so it has lost all of this." : kept}`;
+    return status === "running"
+      ? ""
+      : html("b", "status wide", { killed, paused: "Paused.", crashed: "Crashed." }[status]);
   }
 
   /**

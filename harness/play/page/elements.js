@@ -19,6 +19,9 @@ function say(text) {
   byId("notice").hidden = text === "";
 }
 
+/** @param {unknown} error */
+const messageOf = (error) => (error instanceof Error ? error.message : String(error));
+
 /** @param {string} id */
 const inputById = (id) => /** @type {HTMLInputElement} */ (byId(id));
 

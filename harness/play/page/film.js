@@ -14,7 +14,7 @@
  *   f: string, value: string, error?: string,
  * }} Operation
  * @typedef {{ type: "fault", time: number, text: string }} Fault
- * @typedef {{ type: "ready" | "more" | "over", time: number }} Boundary
+ * @typedef {{ type: "ready" | "more" | "over", time: number, crashed?: string }} Boundary
  * @typedef {Sending | Fate | Remark | Outage | Operation | Fault | Boundary} FilmLine
  *
  * One copy of a message on its way. `switches` are the times at which it is held, released, held again and so on.
@@ -56,6 +56,8 @@ class Film {
     this.to = (last?.time ?? 0) - origin;
     /** Whether the run ends at `to`. */
     this.isLast = last?.type !== "more";
+    /** The node whose crash has ended it. */
+    this.crashed = last?.type === "over" ? last.crashed : undefined;
     /** @type {Map<number, Flight[]>} */
     this.copies = new Map();
     /** @type {Map<string, Remark[]>} */
@@ -132,6 +134,7 @@ class Film {
    */
   statusAt(node, time) {
     const outage = lastAt(this.outages, time);
+    if (node === this.crashed && time >= this.to) return "crashed";
     return outage?.dead.includes(node) ? "killed" : outage?.paused.includes(node) ? "paused" : "running";
   }
 

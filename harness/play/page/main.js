@@ -27,6 +27,7 @@ class Session {
     /** @type {Search | undefined} */
     this.search = undefined;
     this.nextSeed = 1;
+    this.saved = player.scenario;
     this.isClosed = false;
     /** @type {unknown[]} What the picture was last drawn from. */
     this.drawn = [];
@@ -35,7 +36,7 @@ class Session {
     setText(byId("program"), program);
     setText(byId("summary"), summary ?? workload);
     inputById("speed").value = String(player.speed);
-    showNoVerdict("Checking…");
+    showVerdict("unknown", "Checking…", []);
     this.showCluster();
   }
 
@@ -99,12 +100,16 @@ class Session {
   }
 
   async save() {
-    const { file, failure, hash } = await this.background.judge(await this.played());
+    const played = await this.played();
+    const { file, failure, hash } = await this.background.judge(played);
+    const isPart = played.events.length < this.player.scenario.events.length;
+    const rest = isPart ? "Later events are left out: go to the end to save them, too. " : "";
     const name = `${this.player.cluster.program.replace(/[^\w.-]/g, "-")}.scenario`;
     const comments = hash ? `${failure && `# ${failure}\n`}# hash ${hash}\n` : "";
     const href = URL.createObjectURL(new Blob([comments, file], { type: "application/octet-stream" }));
     Object.assign(document.createElement("a"), { href, download: name }).click();
-    say(`To repeat the run up to here${hash ? `, with the hash ${hash}` : ""}: eddy sim --replay ${name}`);
+    this.saved = this.player.scenario;
+    say(`${rest}To repeat the run up to here${hash ? `, with the hash ${hash}` : ""}: eddy sim --replay ${name}`);
   }
 
   async toggleSearch() {
@@ -113,10 +118,12 @@ class Session {
       return;
     }
     const past = await this.played();
+    const { scenario } = this.player;
     const search = (this.search = new Search(this.background, past, say));
     const found = await search.run(this.nextSeed).finally(() => (this.search = undefined));
     this.nextSeed += search.runs;
     if (this.isClosed) return say("");
+    if (this.player.scenario !== scenario) return say("You have changed the scenario meanwhile. Search again.");
     if (!found) return say(`None of ${search.runs} random runs from here has failed. Search again to try others.`);
     const { title } = await this.background.judge(found, "explain");
     await this.player.edit(() => [found, past.end - 1]);
@@ -167,6 +174,20 @@ function takeShortcut(event) {
   byId(SHORTCUTS[event.key]).click();
 }
 
+/** A control that was used with the mouse gives up the focus, or it would take the space bar and the arrow keys. */
+function keepShortcutsFree() {
+  let usesPointer = false;
+  const release =
+    (/** @type {string} */ selector) =>
+    (/** @type {Event} */ { target }) => {
+      if (usesPointer && target instanceof HTMLElement && target.matches(selector)) target.blur();
+    };
+  document.addEventListener("pointerdown", () => (usesPointer = true), true);
+  document.addEventListener("keydown", () => (usesPointer = false), true);
+  document.addEventListener("click", release("button"));
+  document.addEventListener("change", release("select, #time"));
+}
+
 class Page {
   constructor() {
     this.foreground = new Simulator();
@@ -186,9 +207,11 @@ class Page {
     byId("dismiss").addEventListener("click", () => say(""));
     window.addEventListener("resize", () => this.session?.cards.fit(0));
     document.addEventListener("keydown", takeShortcut);
+    keepShortcutsFree();
     window.addEventListener("unhandledrejection", (event) => {
       event.preventDefault();
       if (this.session) this.session.player.isPlaying = false;
+      else showVerdict("unknown", "? The cluster has not started", []);
       say(messageOf(event.reason));
     });
     this.animate(performance.now());

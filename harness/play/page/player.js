@@ -54,7 +54,7 @@ class Player {
   }
 
   get takesClicks() {
-    return !this.cluster.hasChoices && this.clickTime < this.scenario.end;
+    return !this.cluster.hasChoices && !this.isOver && this.clickTime < this.scenario.end;
   }
 
   // ---- films
@@ -99,11 +99,11 @@ class Player {
    * Makes a move once the earlier ones are done.
    * @param {() => Promise<void>} move
    */
-  inTurn(move) {
+  async inTurn(move) {
     const done = this.queue.then(move).finally(() => this.pending--);
     this.pending++;
     this.queue = done.catch(() => (this.isPlaying = false));
-    return done;
+    await done;
   }
 
   /** @param {number} time */
@@ -151,15 +151,19 @@ class Player {
   }
 
   /**
-   * Adds a line to the scenario for the present moment.
+   * Adds a line to the scenario for the present moment. A request with a typed value replaces later ones that are the
+   * same: the user has not seen them, and a checker may rely on no value being written twice.
    * @param {"op" | "fault"} word
    * @param {string} rest what follows the time
    */
-  add(word, rest) {
+  add(word, rest, isTyped = false) {
+    const requestOf = (/** @type {ScenarioEvent} */ { line }) => line.split(/\s+/).slice(3).join(" ");
     return this.edit(() => {
       const time = this.clickTime;
-      const event = { time, line: `${word} ${timeInFile(time)} ${rest}` };
-      return [this.scenario.with([...this.scenario.events, event]), time];
+      const event = { time, line: `${word} ${timeInFile(time)} ${rest}`, isTyped };
+      const isReplaced = (/** @type {ScenarioEvent} */ one) =>
+        isTyped && one.time > time && requestOf(one) === requestOf(event);
+      return [this.scenario.with([...this.scenario.events.filter((one) => !isReplaced(one)), event]), time];
     });
   }
 

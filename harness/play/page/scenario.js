@@ -4,7 +4,7 @@
  * A scenario as the page edits it (harness/search/scenario.h). The page knows only the first word and the time of each
  * line. Times are nanoseconds.
  *
- * @typedef {{ time: number, line: string }} ScenarioEvent
+ * @typedef {{ time: number, line: string, isTyped?: boolean }} ScenarioEvent
  */
 
 const SECOND = 1e9;
@@ -64,6 +64,11 @@ class Scenario {
     const kept = events.filter(({ time, line }) => time <= end && !line.startsWith("final"));
     kept.sort((a, b) => a.time - b.time);
     return new Scenario(this.head, kept, { end, isExact: this.isExact, concludes: true });
+  }
+
+  /** The events of the main phase. */
+  get mainEvents() {
+    return this.with(this.events).events;
   }
 
   /**

@@ -15,7 +15,7 @@ class Search {
    */
   constructor(simulator, past, tell) {
     this.simulator = simulator;
-    this.past = past.with(past.events);
+    this.past = past;
     this.tell = tell;
     /** Once this is set, run() returns what it has. */
     this.isStopped = false;
@@ -27,7 +27,7 @@ class Search {
    * @param {number} end
    */
   extended(events, end) {
-    return this.past.with([...this.past.events, ...events], end);
+    return this.past.with([...this.past.mainEvents, ...events], end);
   }
 
   /**

@@ -7,6 +7,7 @@ async function post(path, body = "") {
   const response = await fetch(path, { method: "POST", body }).catch(() => {
     throw new Error("eddy play does not answer. Start it again with the same command, and go on.");
   });
+  if (response.status === 413) throw new Error("The run is too large to play. Lower --rate or --time-limit.");
   if (!response.ok) throw new Error(await response.text());
   return response.text();
 }
@@ -23,3 +24,6 @@ class Engine {
 
 const page = new Page();
 post("/scenario").then((text) => page.open(text));
+window.addEventListener("beforeunload", (event) => {
+  if (page.session?.player.scenario !== page.session?.saved) event.preventDefault();
+});

@@ -5,13 +5,14 @@
  *
  * @typedef {{
  *   workload: string, program: string, summary?: string, nodes: string[], workers: number, latency: number,
- *   lacksDisks: boolean, hasChoices: boolean,
+ *   lacksDisks: boolean, disclaimsKills: boolean, hasChoices: boolean,
  * }} Cluster
  * @typedef {{ f: string, value?: string, extra?: string }} Offer
  *
- * `failure` is the signature of a violation, or "". `doubt` says why the checker cannot call the run valid.
+ * `failure` is the signature of a violation, or "". `doubt` says what the checker has yet to see, and `obstacle` why it
+ * has given up.
  * @typedef {{
- *   failure: string, hash?: string, doubt?: string, warning?: string,
+ *   failure: string, hash?: string, doubt?: string, obstacle?: string, warning?: string, lacksSuccess?: boolean,
  *   title?: string, seen?: string, printed?: string, caveat?: string,
  * }} Verdict
  *

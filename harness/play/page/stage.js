@@ -105,7 +105,10 @@ class Stage {
     };
     draw(group, "title", {}, label);
     group.addEventListener("pointerdown", select);
-    group.addEventListener("click", select);
+    group.addEventListener("click", () => {
+      select();
+      byId("actions").scrollIntoView({ block: "nearest" });
+    });
     group.addEventListener("keydown", (event) => {
       if (event.key !== "Enter") return;
       select();

@@ -29,36 +29,51 @@ class Referee {
 
   /**
    * @param {Verdict} verdict
+   * @param {Scenario} run
    * @param {boolean} isWhole
    */
-  show({ failure, doubt, warning, title, seen, printed, caveat }, isWhole) {
-    const { cluster, scenario, now } = this.player;
-    const kills = scenario.until(now).events.some(({ line }) => /^fault\s+\S+\s+(start\s+)?kill\s/.test(line));
-    const loss = kills && cluster.lacksDisks && "A node was killed without --data-dir, so it lost its state.";
-    const fails = `✗ ${isWhole ? "The run fails" : "If the run ends here, it fails"}: ${title}`;
-    const holds = isWhole && !doubt ? "✓ No violation" : "✓ No violation so far";
-    const details = failure
-      ? [seen, printed, caveat, loss]
-      : [doubt && `The checker has no verdict yet: ${doubt}.`, warning && `Warning: ${warning}`];
-    byId("verdict").className = failure ? "invalid" : "valid";
-    setText(byId("headline"), failure ? fails : holds);
-    setText(byId("finding"), details.filter(Boolean).join(" "));
+  showFailure({ title, seen, printed, caveat }, run, isWhole) {
+    const kills = run.events.some(({ line }) => /^fault\s+\S+\s+(start\s+)?kill\s/.test(line));
+    const hasOwnValues = run.events.some(({ isTyped }) => isTyped) && !this.player.allowed;
+    showVerdict("invalid", `✗ ${isWhole ? "The run fails" : "If the run ends here, it fails"}: ${title}`, [
+      seen?.replace(/\(row (\d+)\)/, "(row $1 of the diagram)"),
+      caveat,
+      kills && this.player.cluster.lacksDisks && "A node was killed without --data-dir, so it lost its state.",
+      hasOwnValues && "You have typed values: the checker may rely on their form, and on none being written twice.",
+      printed && `\n${printed}`,
+    ]);
+  }
+
+  /**
+   * @param {Verdict} verdict
+   * @param {boolean} isWhole
+   */
+  showSuccess({ doubt, obstacle, warning, lacksSuccess }, isWhole) {
+    const useless = isWhole && lacksSuccess && "Some kind of request never succeeded, which a test calls invalid.";
+    const warns = warning || useless;
+    if (obstacle) return showVerdict("unknown", "? No verdict", [obstacle]);
+    showVerdict(warns ? "unknown" : "valid", `${warns ? "⚠" : "✓"} No violation${isWhole && !doubt ? "" : " so far"}`, [
+      useless,
+      warning ? `Warning: ${warning}` : doubt && `The checker has no verdict yet: ${doubt}.`,
+    ]);
   }
 
   /** @param {() => boolean} isWanted whether the page still shows this player */
   async update(isWanted) {
-    const { scenario, now, isPlaying } = this.player;
+    const { scenario, now, isPlaying, isOver } = this.player;
     const rests = isPlaying && scenario === this.judged.scenario && performance.now() < this.restsUntil;
     if (this.isCurrent || this.isAsking || rests) return;
     this.judged = { scenario, time: Math.min(now, scenario.end) };
     this.isAsking = true;
     try {
-      const verdict = await this.simulator.judge(scenario.until(now), "explain");
+      const [run, isWhole] = [scenario.until(now), isOver || now >= scenario.end];
+      const verdict = await this.simulator.judge(run, "explain");
       if (!isWanted()) return;
-      this.show(verdict, now >= scenario.end);
+      if (verdict.failure) this.showFailure(verdict, run, isWhole);
+      else this.showSuccess(verdict, isWhole);
       document.dispatchEvent(new CustomEvent("verdict", { detail: verdict }));
     } catch (error) {
-      if (isWanted()) showNoVerdict("? No verdict", messageOf(error));
+      if (isWanted()) showVerdict("unknown", "? No verdict", [messageOf(error)]);
     } finally {
       this.isAsking = false;
       this.restsUntil = performance.now() + VERDICT_REST_MS;
@@ -66,12 +81,13 @@ class Referee {
   }
 }
 
-/** @param {unknown} error */
-const messageOf = (error) => (error instanceof Error ? error.message : String(error));
-
-/** @param {string} headline */
-function showNoVerdict(headline, reason = "") {
-  byId("verdict").className = "unknown";
+/**
+ * @param {"valid" | "invalid" | "unknown"} mood
+ * @param {string} headline
+ * @param {(string | false | undefined)[]} sentences
+ */
+function showVerdict(mood, headline, sentences) {
+  for (const one of ["valid", "invalid", "unknown"]) byId("verdict").classList.toggle(one, one === mood);
   setText(byId("headline"), headline);
-  setText(byId("finding"), reason);
+  setText(byId("finding"), sentences.filter(Boolean).join(" "));
 }

@@ -1,6 +1,6 @@
 // @ts-check
 
-/** Takes a file that is dropped on the page or chosen. A scenario is opened, and anything else is checked as a history. */
+/** Takes a file that is dropped on the page or chosen. It opens a scenario, and checks all else as a history. */
 
 const HISTORY_MAX = 200e6; // bytes
 

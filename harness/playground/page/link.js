@@ -1,6 +1,6 @@
 // @ts-check
 
-/** Packs a scenario into a link, and unpacks it. The form is zlib's, whose checksum shows damage, in URL-safe Base64. */
+/** A link has a scenario in zlib's format, whose checksum shows damage, and in URL-safe Base64. */
 
 const LINK_MAX = 32000; // characters
 const SCENARIO_MAX = 1000000; // bytes, from a link or a file

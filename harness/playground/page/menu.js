@@ -70,6 +70,10 @@ class Playground {
     this.puzzles = listPuzzles();
     /** @type {Puzzle | undefined} */
     this.puzzle = undefined;
+    /** The end of the address that belongs to what the page shows. */
+    this.address = "";
+    /** @type {Scenario | undefined} The one that it stands for. */
+    this.remembered = undefined;
 
     for (const kind of ["node", "puzzle"]) {
       const menu = inputById(`${kind}-menu`);
@@ -79,7 +83,7 @@ class Playground {
     page.on("hint", "click", () => say(this.puzzle?.field("hint") ?? ""));
     page.on("solution", "click", ({ player }) => this.puzzle?.reveal(player));
     document.addEventListener("verdict", (event) => {
-      this.puzzle?.show(/** @type {CustomEvent<Verdict>} */ (event).detail.failure);
+      this.takeVerdict(/** @type {CustomEvent<Verdict>} */ (event).detail);
     });
     window.addEventListener("hashchange", () => this.followLink());
   }
@@ -93,6 +97,8 @@ class Playground {
       throw new Error(`The scenario cannot be opened: ${shorten(messageOf(error), 500)}`);
     });
     if (!player) return;
+    this.address = location.hash;
+    this.remembered = player.scenario;
     this.puzzle = puzzle?.solved.head === player.scenario.head ? puzzle : undefined;
     this.puzzle?.begin(player);
     byId("puzzle").hidden = !this.puzzle;
@@ -104,7 +110,9 @@ class Playground {
   /** @param {string} text */
   async openFile(text) {
     await this.open(text, { time: 0 });
-    history.replaceState(null, "", "#");
+    history.pushState(null, "", "#");
+    this.address = "";
+    this.remembered = undefined;
   }
 
   /** @param {string} fragment */
@@ -128,15 +136,38 @@ class Playground {
       await this.openLink(location.hash.slice(1) || usual);
     } catch (error) {
       if (!this.page.session) await this.openLink(usual);
+      this.address = location.hash;
       throw error;
     }
   }
 
-  /** @param {Player} player */
-  async share({ scenario, now }) {
+  /**
+   * Puts the scenario into the address, unless that has changed since the scenario was opened.
+   * @param {Player} player
+   */
+  async remember(player) {
+    const { scenario, now } = player;
+    this.remembered = scenario;
     const packed = await packScenario(`${scenario.head}\n${scenario.body}\n`);
     const puzzle = this.puzzle ? `puzzle=${this.puzzle.name}&` : "";
+    if (location.hash !== this.address || player !== this.page.session?.player) return;
     history.replaceState(null, "", `#${puzzle}at=${timeInFile(Math.max(now, 0))}&scenario=${packed}`);
+    this.address = location.hash;
+  }
+
+  /**
+   * Each change goes into the address, so that the browser can return to it. One that is too large does not.
+   * @param {Verdict} verdict
+   */
+  takeVerdict({ failure }) {
+    const player = this.page.session?.player;
+    this.puzzle?.show(failure);
+    if (player && player.scenario !== this.remembered) this.remember(player).catch(() => undefined);
+  }
+
+  /** @param {Player} player */
+  async share(player) {
+    await this.remember(player);
     say("The address of this page now holds the scenario and this moment.");
     await navigator.clipboard?.writeText(location.href).then(
       () => say("The address of this page now holds the scenario and this moment. It is in your clipboard, too."),
