@@ -697,7 +697,7 @@ can_draw(const struct options *options)
 	return drawn;
 }
 
-/* Returns whether the program of --bin can be simulated here. If not, no seed is to blame. */
+/* If it cannot, no seed is to blame. */
 bool
 run_can_simulate(const struct node_options *node)
 {
