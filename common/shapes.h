@@ -1,6 +1,7 @@
 /*
  * Parts for a program's describe() (node.h), in the shapes that eddy's pages draw: sets, vectors, tables and logs.
- * They keep a description small, however large the state is. But choosing among keys looks at each of them.
+ * They keep a description small, however large the state is. But choosing among keys looks at each of them, so eddy
+ * asks less often for a description that leaves out many items.
  *
  * Results are new references. Arguments are borrowed, unless a function says that it steals them.
  */

@@ -133,12 +133,12 @@ static json_t *
 describe(struct node *n)
 {
 	json_auto_t *all = list_elements(node_state(n));
-	const size_t shown = 20, count = json_array_size(all);
+	const size_t shown = 20, count = json_array_size(all), omitted = count > shown ? count - shown : 0;
 	json_t *newest = json_array();
 
-	for (size_t i = count > shown ? count - shown : 0; i < count; i++)
+	for (size_t i = omitted; i < count; i++)
 		json_array_append(newest, json_array_get(all, i));
-	return json_pack("{s:I, s:o}", "count", (json_int_t)count, "newest", newest);
+	return json_pack("{s:o, s:I}", "elements", newest, "elements_omitted", (json_int_t)omitted);
 }
 
 static const struct route routes[] = {

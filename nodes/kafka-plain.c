@@ -325,7 +325,8 @@ describe(struct node *n)
 			json_object_set_new(owners, key, json_string(node_peer(n, owner_of(n, key))));
 		}
 	}
-	return json_pack("{s:I, s:o, s:o}", "keys", (json_int_t)count, "logs", logs, "owners", owners);
+	return json_pack("{s:o, s:I, s:o}", "logs", logs, "logs_omitted", (json_int_t)(count - json_object_size(logs)),
+	    "owners", owners);
 }
 
 static const struct route routes[] = {

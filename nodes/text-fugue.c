@@ -22,7 +22,6 @@
 
 #include "fugue.h"
 #include "replication.h"
-#include "shapes.h"
 #include "wire.h"
 
 #define ACK_MS     1000
@@ -149,23 +148,12 @@ stop(struct node *n)
 	fugue_free(editor->fugue);
 }
 
-/* A text is shown whole, because replicas may differ anywhere in it. */
-static json_t *
-describe_text(void *arg, const char *doc, json_t *text)
-{
-	(void)arg;
-	(void)doc;
-	return json_pack("{s:O}", "text", text);
-}
-
 static json_t *
 describe(struct node *n)
 {
 	const struct editor *editor = node_state(n);
-	json_auto_t *texts = fugue_describe(editor->fugue);
 
-	return replication_describe(
-	    n, shape_add_keys(json_object(), "documents", texts, SHAPE_ROWS, describe_text, NULL));
+	return replication_describe(n, fugue_describe(editor->fugue));
 }
 
 static const struct route routes[] = {

@@ -251,7 +251,8 @@ describe(struct node *n)
 	json_object_foreach (s->versions, key, version)
 		if (left-- <= shown)
 			json_object_set_new(newest, key, describe_version(n, version));
-	return json_pack("{s:I, s:I, s:o}", "clock", s->clock, "keys", (json_int_t)count, "versions", newest);
+	return json_pack("{s:I, s:o, s:I}", "clock", s->clock, "versions", newest, "versions_omitted",
+	    (json_int_t)(count - json_object_size(newest)));
 }
 
 static const struct route routes[] = {

@@ -123,6 +123,11 @@ json_t *node_describe(struct node *);
  */
 #define NODE_DESCRIBED_AT_FIRST ((int64_t)4 << 20)
 #define NODE_DESCRIBED_PER_TURN 512
+/*
+ * Returns the further bytes that a description counts for, because of the items that its members "NAME_omitted"
+ * (shapes.h) leave out. The node may have looked at each of them, to choose those that it shows.
+ */
+int64_t node_omitted_bytes(json_t *description);
 
 /* Returns whether the node has failed, and has logged why. Nothing of this turn may then be stored or sent. */
 bool node_has_failed(const struct node *);

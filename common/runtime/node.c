@@ -6,6 +6,8 @@
 
 #include "core.h"
 
+#define OMITTED_ITEM_BYTES 4 /* to look at an item takes about as long as to report so many bytes */
+
 /* ---- making a node --------------------------------------------------------- */
 
 struct node *
@@ -269,6 +271,23 @@ node_describe(struct node *node)
 	if (!node->started || node->failed || node->program->describe == NULL)
 		return NULL; /* a start() that has failed may have set up nothing */
 	return node->program->describe(node);
+}
+
+int64_t
+node_omitted_bytes(json_t *description)
+{
+	int64_t bytes = 0;
+	const char *name;
+	json_t *value;
+
+	json_object_foreach (description, name, value) {
+		const char *suffix = strrchr(name, '_');
+		json_int_t count = json_integer_value(value);
+
+		if (suffix != NULL && strcmp(suffix, "_omitted") == 0 && count > 0 && count <= INT32_MAX)
+			bytes += OMITTED_ITEM_BYTES * count;
+	}
+	return bytes;
 }
 
 void

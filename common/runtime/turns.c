@@ -93,8 +93,8 @@ show_state(struct turns *t)
 	if (t->described > NODE_DESCRIBED_AT_FIRST || (state = node_describe(t->node)) == NULL)
 		return;
 	encode_value(&text, state);
+	t->described += (int64_t)text.length + node_omitted_bytes(state);
 	json_decref(state);
-	t->described += (int64_t)text.length;
 	fprintf(stderr, "@state %s\n", buffer_string(&text));
 	buffer_free(&text);
 }

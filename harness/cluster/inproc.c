@@ -253,8 +253,8 @@ tell_state(struct inproc *inproc)
 	    (state = node_describe(inproc->node)) == NULL)
 		return;
 	encode_value(&text, state);
+	inproc->described += (int64_t)text.length + node_omitted_bytes(state);
 	json_decref(state);
-	inproc->described += (int64_t)text.length;
 	if (inproc->state == NULL || strcmp(buffer_string(&text), inproc->state) != 0) {
 		free(inproc->state);
 		inproc->state = memory_copy(text.bytes, text.length);

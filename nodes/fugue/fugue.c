@@ -18,6 +18,7 @@
 #include "clocks.h"
 #include "common/runtime/buffer.h"
 #include "common/toolkit/array.h"
+#include "shapes.h"
 #include "wire.h"
 
 #define CHARACTER_BYTES 4
@@ -306,15 +307,19 @@ fugue_text(const struct fugue *f, const char *doc)
 	return string;
 }
 
+/* A text is shown whole, because replicas may differ anywhere in it. */
 json_t *
 fugue_describe(const struct fugue *f)
 {
-	json_t *texts = json_object(), *index;
-	const char *doc;
+	struct shape_keys docs = {.most = SHAPE_ROWS};
+	json_t *rows = json_object(), *index;
+	const char *name;
 
-	json_object_foreach (f->docs, doc, index)
-		json_object_set_new(texts, doc, fugue_text(f, doc));
-	return texts;
+	json_object_foreach (f->docs, name, index)
+		shape_keys_offer(&docs, name, NULL);
+	for (const struct shape_key *doc = docs.chosen; doc < docs.chosen + docs.count; doc++)
+		json_object_set_new(rows, doc->text, json_pack("{s:o}", "text", fugue_text(f, doc->text)));
+	return shape_add_some(json_object(), "documents", rows, docs.offered);
 }
 
 struct fugue *

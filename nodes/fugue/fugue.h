@@ -43,7 +43,7 @@ enum fugue_outcome fugue_apply(struct fugue *, json_t *change);
 
 /* Returns a document's text, as a new string. */
 json_t *fugue_text(const struct fugue *, const char *doc);
-/* Returns a new object with the text of each document, for a program's describe(). */
+/* Returns a new object with the texts of the newest documents, for a program's describe(). */
 json_t *fugue_describe(const struct fugue *);
 
 #endif

@@ -153,6 +153,8 @@ describe_znodes(const struct zookeeper *server, json_t *described)
 			    below, name, json_integer(json_integer_value(json_object_get(below, name)) + 1));
 	}
 	shape_add_values(described, "znodes", top);
+	/* Those below the top count as omitted, too. */
+	shape_add_some(described, "znodes", json_incref(json_object_get(described, "znodes")), json_object_size(all));
 	shape_add_values(described, "znodes_below", below);
 }
 

@@ -46,7 +46,7 @@ void zookeeper_receive(struct zookeeper *, const struct message *);
 		"close", handler                                                                               \
 	}
 
-/* Returns a new object with Zab's state, the sessions, the znodes and the watches, for a program's describe(). */
+/* For a program's describe(): Zab's state and history, the number of sessions, the top znodes and the watches. */
 json_t *zookeeper_describe(const struct zookeeper *);
 
 #endif

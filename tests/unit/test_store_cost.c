@@ -2,8 +2,10 @@
 #include "runs.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "harness/explain/trace.h"
+#include "shapes.h"
 
 static void
 simulate_stored(struct run *run, const char *flags)
@@ -31,6 +33,30 @@ test_a_growing_state_is_described_less_often(void **state)
 	run_free(&run);
 }
 
+/* These nodes show a few of their keys, but look at all of them. */
+static void
+test_omitted_items_count_too(void **state)
+{
+	static const char *const nodes[] = {"txn-list-append --node txn-list-append",
+	    "txn-rw-register --node txn-rw-register-plain", "kafka --node kafka-plain"};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(nodes) / sizeof(nodes[0]); i++) {
+		char flags[256];
+		struct run run;
+		size_t omitted = 0;
+
+		snprintf(flags, sizeof(flags), "-w %s --max-writes-per-key 1 --rate 1000 --time-limit 8", nodes[i]);
+		simulate_stored(&run, flags);
+		for (const struct remark *r = run.remarks.items; r < run.remarks.items + run.remarks.count; r++)
+			if (r->kind == REMARK_STATE && strstr(r->member, "_omitted") != NULL)
+				omitted += strtoul(r->text, NULL, 10);
+		assert_in_range(4 * omitted, 1 << 20, (4 << 20) + 512 * run.net.all.received);
+		assert_true(run.remarks.items[run.remarks.count - 1].at.time > 7 * S_NS);
+		run_free(&run);
+	}
+}
+
 static void
 test_a_short_run_has_every_state(void **state)
 {
@@ -45,6 +71,8 @@ test_a_short_run_has_every_state(void **state)
 	for (const struct remark *r = run.remarks.items; r < run.remarks.items + run.remarks.count; r++)
 		changes += r->kind == REMARK_STATE && strcmp(r->member, "elements") == 0;
 	assert_int_equal(changes, 1 + added);
+	/* The other remarks are those of "elements_omitted", and one each of "role" and "silent". */
+	assert_int_equal(run.remarks.count, changes + (added - SHAPE_ITEMS) + 2);
 	run_free(&run);
 }
 
@@ -90,7 +118,8 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {cmocka_unit_test(test_a_growing_state_is_described_less_often),
-	    cmocka_unit_test(test_a_short_run_has_every_state), cmocka_unit_test(test_pictures_need_only_excerpts)};
+	    cmocka_unit_test(test_omitted_items_count_too), cmocka_unit_test(test_a_short_run_has_every_state),
+	    cmocka_unit_test(test_pictures_need_only_excerpts)};
 
 	return cmocka_run_group_tests(tests, make_directory, remove_directory);
 }
