@@ -798,7 +798,7 @@ describe_log(const struct server *s)
 
 	for (json_int_t i = first; i <= s->last_log_index; i++)
 		json_array_append_new(entries,
-		    json_pack("{s:I, s:o?}", "term", s->log[i].term, "command", describe_command(&s->log[i].command)));
+		    json_pack("{s:I, s:o?}", "term", s->log[i].term, "op", describe_command(&s->log[i].command)));
 	return json_pack("{s:o, s:I, s:I}", "entries", entries, "first", first, "committed", s->commit_index);
 }
 

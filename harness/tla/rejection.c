@@ -160,14 +160,37 @@ is_short(const struct value *state)
 	return fits;
 }
 
+/* Returns a map with those members of a state that are no collections. */
+static const struct value *
+scalars_of(struct arena *arena, const struct value *state)
+{
+	struct value *scalars = value_collection(arena, VALUE_MAP);
+
+	for (size_t i = 0; state->type == VALUE_MAP && i < state->count; i += 2)
+		if (state->items[i + 1]->type != VALUE_MAP && state->items[i + 1]->type != VALUE_VECTOR)
+			value_put(arena, scalars, state->items[i], state->items[i + 1]);
+	return scalars;
+}
+
+static void
+say_before(const struct teller *t, const struct value *state)
+{
+	const struct value *scalars = scalars_of(t->arena, state);
+
+	if (is_short(state))
+		say(t, "before", 0, members(t, state, false));
+	else if (scalars->count > 0 && is_short(scalars))
+		say(t, "before", 0, arena_printf(t->arena, "%s and more", members(t, scalars, false)));
+}
+
 static void
 say_changes(const struct teller *t)
 {
 	const struct step *step = t->step;
 	struct differences changes = {0};
 
-	if (step->before != NULL && is_short(step->before))
-		say(t, "before", 0, members(t, step->before, false));
+	if (step->before != NULL)
+		say_before(t, step->before);
 	if (step->state == NULL) {
 		say(t, "changed", 0, "unknown: the node had not reported a state since it started");
 		return;

@@ -79,6 +79,10 @@ check '... its place' has_line 'It is once in add \(Sum.tla:2\).$'
 check '... no other rule' expect 1 grep Else "$said"
 check '... the link' has_line '^Page .*/a run/report.html#at=n1,4000,6$'
 check '... and the trace' cmp "$run/tlc/trace.ndjson" tests/specs/run/trace.ndjson
+check '... and the state before' has_line '^  before   \{sum: 0\}$'
+edit "s/\"sum\":0/&,\"log\":[\"$(printf %0200d 0)\"]/"
+check 'shows the scalars of a large state' validates 1 '^  before   \{sum: 0\} and more$'
+edit ''
 answer other '{"line":3,"sent":0}'
 check 'rejects a message' validates 1 '^  refused  The specification does not let n0 send this add message to n1.$'
 answer without-once '{"line":3,"sent":0}'
