@@ -146,7 +146,7 @@ static const char *
 role_of(const struct pbft *p)
 {
 	if (pbft_has_left(p))
-		return "view change";
+		return "changing view";
 	return pbft_leads(p) ? "primary" : "backup";
 }
 

@@ -263,6 +263,25 @@ class Tests:
         self.browser.press("#scroller", "f")
         assert any(re.match(r"append_reply term: 6", member) for member in self.browser.sees(".node .member"))
 
+    def events_of(self, workload: str, node: str, kind: str) -> list[str]:
+        self.open_report(self.store_run(
+            "sim", "-w", workload, "--node", node, "--node-count", "5", "--concurrency", "2n", "--rate", "15",
+            "--time-limit", "20", "--latency", "20", "--nemesis", "partition", "--nemesis-interval", "3", "--seed", "2",
+        ))  # fmt: skip
+        return list(self.browser.run(f"chronicle.filter((one) => one.kind === '{kind}').map((one) => one.text)"))
+
+    def shapes(self) -> None:
+        """Windows that move, slots that are applied and roles that come with each request are no events."""
+        (raft,) = self.events_of("lin-kv", "lin-kv", "replaced")
+        assert re.match(r"n2 replaces log\[68\].*\nwas: term 1.*\nnow: term 2", raft), raft
+        paxos = self.events_of("lin-kv", "lin-kv-paxos", "replaced")
+        assert 0 < len(paxos) < 10 and all("replaces log" in event for event in paxos), paxos
+        assert not self.events_of("bank", "bank-2pc", "phase")
+        assert not self.events_of("kafka", "kafka", "replaced")
+        self.browser.run("visit(steps.length - 1)")
+        assert self.texts(".keyed-log .entry") and "not reported" in self.texts(".node")[0]
+        assert "logs_omitted" not in self.texts(".node")[0]
+
     def broken_claim(self) -> None:
         claims = [event[:27] for event in self.open_figure_8("--", "--claims") if "@claim" in event]
         assert claims == ["1.867 s n2: @claim slot 2 =", "2.545 s n1: @claim slot 2 ="], claims
@@ -549,6 +568,7 @@ def main() -> int:
             tests.check("the links of a trace for TLC", tests.links_of_trace)
             tests.check("Figure 8 from the first screen", tests.figure_8)
             tests.check("Figure 8 from messages alone", tests.figure_8_from_messages)
+            tests.check("states with shapes", tests.shapes)
             tests.check("a broken claim", tests.broken_claim)
             tests.check("a node that does not recover", tests.no_recovery)
             tests.check("a missed budget", tests.missed_budget)

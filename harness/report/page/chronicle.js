@@ -11,6 +11,7 @@
 
 const BRIEF_LINES = 15; // that the first screen has room for
 const ENTRIES_MAX = 500;
+const ROLES_PER_SECOND = 2; // roles that change more often, as with each request, are no events
 
 /**
  * @param {Entry["kind"]} kind
@@ -92,7 +93,8 @@ function phaseEntries() {
     const text = `${lanes[lane]} ${verb} ${phaseText(phase)}`;
     entry(entries, epoch ? text : String(step), entryAt("phase", steps[step], text));
   }
-  return [...entries.values()];
+  const most = Math.max(2 * BRIEF_LINES, (ROLES_PER_SECOND * (run.to - run.from)) / 1e6);
+  return roleMember !== undefined && entries.size > most ? [] : [...entries.values()];
 }
 
 const chronicle = [...toldEntries(), ...replacementEntries(), ...phaseEntries(), ...faultEntries()].sort(

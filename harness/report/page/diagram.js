@@ -13,6 +13,7 @@ const OUTPUT_INDENT = 32; // for the name of the node
 /**
  * A change in a few words. Of a list or an object it has the first item that has changed.
  * @param {Change} change
+ * @returns {string}
  */
 function changeText({ member, before, json }) {
   const value = parse(json);
@@ -21,6 +22,7 @@ function changeText({ member, before, json }) {
   const [item, ...others] = pairItems(parse(before), value).filter((one) => one.before !== one.json);
   if (!item) return before === "" ? `${member} empty` : `${member} changes`;
   const more = others.length > 0 ? ` and ${others.length} more` : "";
+  if (isLog(parse(item.json))) return changeText({ ...item, member: `${member}[${item.key}]` }) + more;
   return `${member}[${item.key}] ${item.json === "" ? "is gone" : `= ${plain(parse(item.json))}`}${more}`;
 }
 

@@ -63,12 +63,21 @@ function changedValue({ before, json }) {
 }
 
 /**
+ * @param {string} key
+ * @param {Log} log
+ * @param {boolean} hasChanged
+ */
+const showLogItem = (key, log, hasChanged) =>
+  html("span", "keyed-log", hasChanged ? html("mark", "", `${key}:`) : html("span", "dim", `${key}:`), drawLog(log));
+
+/**
  * @param {Change} change
  * @param {number} index of the step
  * @param {string} node
+ * @param {number} omitted how many items the node has left out
  */
-function showMember(change, index, node) {
-  const name = html("b", "", change.member);
+function showMember(change, index, node, omitted) {
+  const name = html("b", "", change.member, omitted > 0 ? html("span", "omitted", ` (${omitted} not reported)`) : "");
   const value = parse(change.json);
   if (!isCollection(value)) return html("span", "member", name, " ", ...changedValue(change), " ");
   if (isLog(value) || isRing(value)) {
@@ -76,7 +85,8 @@ function showMember(change, index, node) {
     return html("span", "member long", label, " ", drawShape(value, node));
   }
 
-  const all = pairItems(parse(change.before), value);
+  // An item that is no longer reported need not be gone.
+  const all = pairItems(parse(change.before), value).filter(({ json }) => json !== "" || omitted === 0);
   const changed = new Set(all.filter(({ before, json }) => before !== json).slice(0, 4 * ITEMS_SHOWN));
   const items = all.filter(
     (item, i) => expanded.has(change.member) || i >= all.length - ITEMS_SHOWN || changed.has(item),
@@ -88,6 +98,8 @@ function showMember(change, index, node) {
     showStates(steps[index]);
   });
   const shown = items.map((item) => {
+    const log = parse(item.json);
+    if (isLog(log)) return showLogItem(item.key, log, item.before !== item.json);
     const long = (item.json || item.before).length > SHORT;
     const key = Array.isArray(value) && !long ? "" : html("span", "dim", `${item.key}: `);
     return html("span", `item${long ? " long" : ""}`, key, ...changedValue(item), " ");
@@ -95,6 +107,19 @@ function showMember(change, index, node) {
   const member = html("span", "member long", name, " ", more, all.length === 0 ? plain(value) : "");
   for (const item of shown) member.append(item);
   return member;
+}
+
+/**
+ * A count of omitted items is shown with its member.
+ * @param {Change[]} members
+ * @param {number} index of the step
+ * @param {string} node
+ */
+function showMembers(members, index, node) {
+  const values = new Map(members.map(({ member, json }) => [member, json]));
+  return members
+    .filter(({ member }) => !omissions.has(member))
+    .map((change) => showMember(change, index, node, Number(values.get(omittedOf(change.member)) ?? 0)));
 }
 
 /**
@@ -130,7 +155,7 @@ function showStates(step) {
       "div",
       `node${lane === (step.lane || (step.got?.from ?? step.sent[0]?.to)) ? " acts" : ""}`,
       html("h3", "", name, ...faults.map(({ begins }) => html("span", "fault", begins)), note),
-      ...members.map((member) => showMember(member, step.index, name)),
+      ...showMembers(members, step.index, name),
       ...lastLines(lane, step.index),
     );
   });

@@ -9,7 +9,7 @@
 
 const PHASE_NAMES_MAX = 8;
 
-/** The first member whose values are a few strings, and no names of nodes; or undefined. */
+/** The member `role`, or else the first, whose values are a few strings and no names of nodes; or undefined. */
 const roleMember = (() => {
   /** @type {Map<string, Set<string>>} */
   const seen = new Map();
@@ -20,7 +20,8 @@ const roleMember = (() => {
     }
   }
   const isName = (/** @type {string} */ json) => json.startsWith('"') && !lanes.includes(String(parse(json)));
-  return [...seen].find(([, all]) => all.size > 1 && all.size <= PHASE_NAMES_MAX && [...all].every(isName))?.[0];
+  const fitting = [...seen].filter(([, all]) => all.size <= PHASE_NAMES_MAX && [...all].every(isName));
+  return (fitting.find(([member]) => member === "role") ?? fitting.find(([, all]) => all.size > 1))?.[0];
 })();
 
 /**
@@ -33,7 +34,7 @@ function companionOf(role) {
   for (const { changes } of steps) {
     const turns = changes.some(({ member, before }) => member === role && before !== "");
     for (const { member, before, json } of changes) {
-      if (before === "" || !(Number(json) > Number(before))) continue;
+      if (before === "" || omissions.has(member) || !(Number(json) > Number(before))) continue;
       tally(all, member);
       if (turns) tally(together, member);
     }

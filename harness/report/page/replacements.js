@@ -1,14 +1,17 @@
 // @ts-check
 
 /**
- * Finds the moments at which an item is replaced in a collection that mostly grows, such as an entry of a log. States
- * show that. If they show none, it looks for messages that name a position and what belongs there.
+ * Finds the moments at which an entry of a log is replaced. If no state has the shape of a log, it takes collections
+ * that mostly grow. If the states show none, it looks for messages that name a position and what belongs there.
  *
  * @typedef {{ step: number, where: string, before: string, json: string }} Replacement
  */
 
-/** @param {string} json */
-const isEntry = (json) => /^["[{]/.test(json); // numbers are overwritten all the time
+/**
+ * Numbers and names of nodes are no entries: they are overwritten all the time.
+ * @param {string} json
+ */
+const isEntry = (json) => /^["[{]/.test(json) && !nodeNames.includes(json.slice(1, -1));
 
 /**
  * Whether the new text only has something inserted, as when an item is added. That is cheaper to see than to parse
@@ -28,7 +31,58 @@ const covers = (after, before) =>
     ? Object.keys(before).every((key) => covers(after[key], before[key]))
     : after === before;
 
-function replacementsInStates() {
+/**
+ * Returns the logs in a member by their names. It may be one itself, or have one under each key.
+ * @param {string} member
+ * @param {string} json
+ * @returns {Map<string, Log>}
+ */
+function logsIn(member, json) {
+  const value = json.includes('"entries"') ? parse(json) : undefined;
+  if (isLog(value)) return new Map([[member, value]]);
+  const items = isObject(value) ? Object.entries(value) : [];
+  return new Map(items.flatMap(([key, item]) => (isLog(item) ? [[`${member}[${key}]`, item]] : [])));
+}
+
+/**
+ * The first two members tell entries apart, as a term and a command do. Further ones may show an entry's progress, and
+ * so may a mark in place of its number. A hole replaces nothing.
+ * @param {unknown} before
+ * @param {unknown} after
+ */
+function isOtherEntry(before, after) {
+  if (before === undefined || before === null || after === null) return false;
+  if (!isObject(before) || !isObject(after)) return !covers(after, before);
+  const [first, second] = Object.keys(before);
+  const differs = (/** @type {string} */ key) => !covers(after[key], before[key]);
+  return differs(second) || (differs(first) && typeof after[first] === typeof before[first]);
+}
+
+/**
+ * Returns the first entry that a change replaces in each log.
+ * @param {Change} change
+ * @param {number} step
+ * @returns {Replacement[]}
+ */
+function replacementsInLogs({ member, before, json }, step) {
+  const oldLogs = logsIn(member, before);
+  return [...logsIn(member, json)].flatMap(([name, log]) => {
+    const old = new Map(entriesOf(oldLogs.get(name) ?? { entries: [] }));
+    const replaced = entriesOf(log).find(([index, item]) => isOtherEntry(old.get(index), item));
+    if (!replaced) return [];
+    const [index, item] = replaced;
+    const where = `replaces ${name}[${index}]`;
+    return [{ step, where, before: JSON.stringify(old.get(index)), json: JSON.stringify(item) }];
+  });
+}
+
+/**
+ * Whether a member ever leaves out items. Then its items have no fixed places.
+ * @param {string} member
+ */
+const isExcerpt = (member) => biographies.some(({ members }) => members.has(omittedOf(member)));
+
+function replacementsInCollections() {
   /** @type {Map<string, Replacement[]>} */
   const byMember = new Map();
   /** @type {Map<string, number>} */
@@ -45,12 +99,14 @@ function replacementsInStates() {
       if (replaced) {
         const { key, before, json } = replaced;
         entry(byMember, member, []).push({ step: index, where: `replaces ${member}[${key}]`, before, json });
-      } else if (change.json.length > change.before.length || isLog(after)) {
-        tally(growth, member);
+      } else {
+        tally(growth, member, Math.sign(change.json.length - change.before.length));
       }
     }
   }
-  return [...byMember].flatMap(([member, found]) => (2 * found.length <= (growth.get(member) ?? 0) ? found : []));
+  return [...byMember].flatMap(([member, found]) =>
+    2 * found.length <= (growth.get(member) ?? 0) && !isExcerpt(member) ? found : [],
+  );
 }
 
 /**
@@ -121,6 +177,12 @@ function replacementsInMessages() {
     const readings = keys.flatMap((position) => keys.flatMap((payload) => tryPositions(all, position, payload) ?? []));
     return readings.sort((a, b) => a.errors - b.errors || a.found.length - b.found.length)[0]?.found ?? [];
   });
+}
+
+function replacementsInStates() {
+  const hasLogs = steps.some(({ changes }) => changes.some(({ member, json }) => logsIn(member, json).size > 0));
+  if (!hasLogs) return replacementsInCollections();
+  return steps.flatMap(({ index, changes }) => changes.flatMap((change) => replacementsInLogs(change, index)));
 }
 
 /** By the index of their step. */

@@ -44,6 +44,15 @@ for (const { lane, index, changes } of steps) {
 }
 
 /**
+ * The name of the member that says how many items another one leaves out.
+ * @param {string} member
+ */
+const omittedOf = (member) => `${member}_omitted`;
+
+/** The names of all such members that the states can have. */
+const omissions = new Set(biographies.flatMap(({ members }) => [...members.keys()].map(omittedOf)));
+
+/**
  * Returns how many items have left the front of a list, as when a log is compacted.
  * @param {string[]} before
  * @param {string[]} after
