@@ -82,13 +82,25 @@ raft_describe(const struct raft *r)
 	return shape_add_values(raft_describe_consensus(r, shape_command), "state", state);
 }
 
-json_t *
-raft_groups_describe(struct raft_groups *groups)
+static json_t *
+describe_each(struct raft_groups *groups, json_t *(*describe)(const struct raft *))
 {
 	json_t *all = json_object();
 	struct raft *r;
 
 	RB_FOREACH (r, raft_tree, &groups->tree)
-		json_object_set_new(all, r->name, describe_role(r));
+		json_object_set_new(all, r->name, describe(r));
 	return all;
+}
+
+json_t *
+raft_groups_describe(struct raft_groups *groups)
+{
+	return describe_each(groups, raft_describe);
+}
+
+json_t *
+raft_groups_describe_roles(struct raft_groups *groups)
+{
+	return describe_each(groups, describe_role);
 }

@@ -262,8 +262,10 @@ struct raft *raft_groups_add(struct raft_groups *, const char *name, const struc
 void raft_groups_refuse_others(struct raft_groups *);
 /* Takes a message of any type in RAFT_ROUTES, for whichever group it is. */
 void raft_groups_receive(struct raft_groups *, const struct message *);
-/* For the program's describe(): a table with the role, term, leader, vote and commit index of each group, by name. */
+/* For the program's describe(): raft_describe() of each group, by name. */
 json_t *raft_groups_describe(struct raft_groups *);
+/* The same as a small table, with only the role, term, leader, vote and commit index. */
+json_t *raft_groups_describe_roles(struct raft_groups *);
 /* Ends all groups, in stop(). Requests are left unanswered. NULL is ignored. */
 void raft_groups_free(struct raft_groups *);
 

@@ -91,7 +91,7 @@ describe_group(json_t *row, const struct group_state *state)
 json_t *
 spanner_describe(struct spanner *sp)
 {
-	json_t *groups = raft_groups_describe(sp->raft_groups);
+	json_t *groups = raft_groups_describe_roles(sp->raft_groups);
 	json_auto_t *lists = json_object();
 
 	for (int g = 0; g < SPANNER_GROUPS; g++) {
