@@ -84,6 +84,7 @@ json_t *partition_logs_committed(struct partition_logs *, json_t *keys);
 /*
  * For a program's describe(): returns a new object whose "logs" has the ends of a few logs, by key. A program that
  * keeps the committed offsets elsewhere passes them as {key: offset, ...} (borrowed); others pass NULL.
+ * In these logs, "committed" is the offset that consumers have committed, and says nothing about replication.
  */
 json_t *partition_logs_describe(struct partition_logs *, json_t *committed);
 

@@ -138,8 +138,8 @@ lru_visit(const struct lru *lru, size_t most, lru_visit_fn *visit, void *arg)
 	const struct entry *entry;
 	size_t count = 0;
 
-	TAILQ_FOREACH_REVERSE(entry, &lru->by_use, entry_list, by_use)
-	if (count++ < most)
-		visit(entry->key, entry->value, arg);
+	TAILQ_FOREACH_REVERSE (entry, &lru->by_use, entry_list, by_use)
+		if (count++ < most)
+			visit(entry->key, entry->value, arg);
 	return count;
 }

@@ -81,8 +81,8 @@ json_t *
 gfs_describe(const struct gfs *gfs)
 {
 	bool is_master = node_index(gfs->node) == GFS_MASTER;
-	json_t *description = json_pack("{s:s}", "role", is_master ? "master" : "chunkserver"),
-	       *replicas = json_array();
+	json_t *description = json_pack("{s:s}", "role", is_master ? "master" : "chunkserver");
+	json_t *replicas = json_array();
 	size_t count = 0;
 
 	if (is_master) {
