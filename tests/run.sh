@@ -186,8 +186,8 @@ swarm/&,'
 
 # The longest parts begin first, and those that wait for the clock or for downloads.
 more_parts() {
-	printf '%s\n' more/packages pages more/arm64 more/cross more/wasm languages python-example \
-		unit/more_first_command more/races
+	printf '%s\n' more/packages pages more/arm64 more/cross more/wasm more/playground more/play languages \
+		python-example unit/more_first_command more/races
 	named more tests/more/*.sh | grep -v -x more/labs
 	named unit tests/unit/more_*.c
 	lab_names | sed 's,^,lab/,'

@@ -22,6 +22,8 @@ from typing import Any
 
 ELEMENT = "element-6066-11e4-a52e-4f735466cecf"  # the key of an element's id, as the standard has it
 ARROW_LEFT, ARROW_RIGHT, HOME, END, ENTER = "\ue012", "\ue014", "\ue011", "\ue010", "\ue007"
+TAB = "\ue004"
+SELECT_ALL = "\ue009a"  # for press(), which holds Control to its end
 TIMEOUT_S = 120
 CAPABILITIES = {"timeouts": {"script": TIMEOUT_S * 1000}}
 
@@ -78,6 +80,12 @@ class Browser(ABC):
         """Clicks with the mouse. That fails if the element is hidden or covered."""
         self.command("ElementClick", id=self.find(selector, using))
 
+    def click_at(self, x: int, y: int) -> None:
+        """Clicks on a point of the window. Firefox cannot click on a group in an SVG in any other way."""
+        move = {"type": "pointerMove", "x": x, "y": y, "duration": 0}
+        steps = [move, {"type": "pointerDown", "button": 0}, {"type": "pointerUp", "button": 0}]
+        self.command("PerformActions", actions=[{"type": "pointer", "id": "mouse", "actions": steps}])
+
     def click(self, text: str) -> None:
         """Clicks on the first button or text of the diagram that has these words."""
         self.click_on(f'//*[(self::button or local-name()="text") and contains(., "{text}")]', "xpath")
@@ -99,11 +107,12 @@ class Chromium(Browser):
         "ElementSendKeys": "POST /element/{id}/value",
         "ElementClick": "POST /element/{id}/click",
         "PerformActions": "POST /actions",
+        "SwitchToFrame": "POST /frame",
         "TakeScreenshot": "GET /screenshot",
     }
     FLAGS = [
         "--headless=new",
-        "--no-sandbox",
+        *(["--no-sandbox"] if os.geteuid() == 0 else []),  # as root, Chromium does not start with its sandbox
         "--disable-gpu",
         "--disable-background-networking",
         "--disable-component-update",
@@ -138,9 +147,22 @@ class Chromium(Browser):
         method, path = self.ROUTES[name].format(**arguments).split()
         return self.call(method, path, arguments)
 
+    def devtools(self, name: str, **arguments: Any) -> None:
+        """Runs a command of Chromium's own protocol."""
+        self.call("POST", "/goog/cdp/execute", {"cmd": name, "params": arguments})
+
     def resize(self, width: int, height: int) -> None:
         screen = {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": False}
-        self.call("POST", "/goog/cdp/execute", {"cmd": "Emulation.setDeviceMetricsOverride", "params": screen})
+        self.devtools("Emulation.setDeviceMetricsOverride", **screen)
+
+    def download_to(self, folder: Path) -> None:
+        self.devtools("Browser.setDownloadBehavior", behavior="allow", downloadPath=str(folder))
+
+    def drop(self, file: Path) -> None:
+        """Drags a file onto the page."""
+        dragged = {"items": [], "files": [str(file)], "dragOperationsMask": 1}
+        for step in ("dragEnter", "dragOver", "drop"):
+            self.devtools("Input.dispatchDragEvent", type=step, x=200, y=200, data=dragged)
 
     def complaints(self) -> list[str]:
         """Errors on the console since the last call. Firefox has no such command."""

@@ -1,0 +1,19 @@
+# shellcheck shell=sh disable=SC2154 # the variables are those of tests/lib.sh
+#
+# For the scripts that need the playground. They may run at the same time, so they take turns to build it.
+
+in_turn() { flock "$build/playground.lock" "$@"; }
+
+# Skips the rest of the script if this machine cannot build the playground.
+need_emscripten() {
+	in_turn ./run.sh --deps playground >/dev/null 2>&1 || skip_rest 'the playground: no emscripten'
+	in_turn harness/make/library_sources.sh "$build/wasm/libraries" 2>/dev/null ||
+		skip_rest "the playground: apt cannot fetch Debian's sources of jansson and zlib"
+}
+
+# Succeeds if the playground builds without a warning.
+builds_playground() {
+	in_turn env MAKEFLAGS='' "${MAKE:-make}" -s -j "$(getconf _NPROCESSORS_ONLN)" BUILD="$build" playground \
+		>"$said" 2>&1 || { cat "$said" && return 1; }
+	lacks 'warning:'
+}
