@@ -7,15 +7,16 @@
 #
 # Each figure with a limit counts as a check. A limit must hold on any machine, so
 # it is on a count, on memory, or on a ratio of two times in one run. A time by
-# itself is only shown.
+# itself is only shown, except that of a click: people feel that on any machine.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 . tests/bench/figures.sh
+. tests/emscripten.sh
 eddy=$build/bin/eddy
 rounds=5 # of what is repeated
-parts="machine counts paired length echo start saturation delivered simulation traced servers large raft checkers histories linearizable pages source class sandbox messages"
+parts="machine counts paired length echo start saturation delivered simulation traced servers large raft checkers histories linearizable pages click source class sandbox messages"
 
 # ---- help -------------------------------------------------------------------
 
@@ -463,6 +464,22 @@ part_pages() {
 	row "a valid run with real processes takes longer by" "$(calc %.1f "100 * $paged / $ran")" %
 	command_line "$build/bench/pages ${large[*]} --store DIR"
 	command_line "$build/bench/pages ${usual[*]} --store DIR"
+}
+
+part_click() {
+	local click=(env PYTHONPATH=tests/more tests/bench/click.py "$build") limit=100
+
+	heading "A click"
+	./run.sh --deps pages >/dev/null 2>&1 || { echo "skipped: no Chromium with its driver" && return; }
+	table "from a click on Kill to its frame: five nodes, 60 s into the run"
+	row "\`lin-kv\` through \`eddy play\`" "$("${click[@]}" linked)" ms '<=' $limit
+	row "\`tests/search/raft.py\` through \`eddy play\`" "$("${click[@]}" python)" ms
+	if ./run.sh --deps playground >/dev/null 2>&1; then
+		row "\`lin-kv\` in the playground" "$(builds_playground >&2 && "${click[@]}" playground)" ms '<=' $limit
+	else
+		row "\`lin-kv\` in the playground" skipped: "no emscripten"
+	fi
+	command_line "${click[*]} linked|python|playground"
 }
 
 # ---- a class ---------------------------------------------------------------------------
