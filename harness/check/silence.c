@@ -36,9 +36,9 @@ struct tally {
 static struct series *
 series_of(struct tally *tally, const struct op *op)
 {
-	for (struct series *s = tally->series; s < tally->series + tally->count; s++)
-		if (short_name_equal(s->node, op->node) && strcmp(s->f, op->f) == 0)
-			return s;
+	for (size_t i = 0; i < tally->count; i++)
+		if (short_name_equal(tally->series[i].node, op->node) && strcmp(tally->series[i].f, op->f) == 0)
+			return &tally->series[i];
 	ARRAY_GROW(tally->series, tally->count, tally->capacity);
 	tally->series[tally->count] = (struct series){.node = op->node, .f = op->f};
 	return &tally->series[tally->count++];

@@ -100,9 +100,10 @@ static void
 take_output(struct inproc *inproc)
 {
 	struct buffer *output = node_output(inproc->node);
-	const char *at = output->bytes, *end = at + output->length;
 
-	while (at < end && !inproc->killed) {
+	if (output->length == 0)
+		return;
+	for (const char *at = output->bytes, *end = at + output->length; at < end && !inproc->killed;) {
 		const char *newline = memchr(at, '\n', (size_t)(end - at));
 
 		assert(newline != NULL);
@@ -245,7 +246,7 @@ tell_state(struct inproc *inproc)
 	json_t *state;
 
 	inproc->described -= NODE_DESCRIBED_PER_TURN;
-	if (inproc->described > NODE_DESCRIBED_AT_FIRST) {
+	if (inproc->described > NODE_DESCRIBED_AT_FIRST && events->skips_states == NULL) {
 		server_mark(&inproc->server, MARK_GAP);
 		return;
 	}

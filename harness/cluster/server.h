@@ -106,7 +106,7 @@ struct server_events {
 	void *disk_arg;
 	/* The node has said what its state is, in any of the ways of docs/claims.md. May be NULL. */
 	void (*state)(void *arg, struct server *, const char *json, size_t length);
-	/* While this is true, a linked node is not asked for its state. May be NULL. */
+	/* A linked node is asked for its state just while this is false. NULL: unless that has cost too much. */
 	const bool *skips_states;
 	/* One of these has happened to the node. Must not stop the server. May be NULL. */
 	void (*mark)(void *arg, struct server *, enum server_mark);

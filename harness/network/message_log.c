@@ -131,17 +131,16 @@ message_log_dropped(struct message_log *log, int64_t time_ns, const struct envel
 void
 message_log_begin(struct message_log *log, int64_t time_ns)
 {
-	const char *at = log->early.bytes, *end = at + log->early.length;
 	struct line line;
 
 	if (log->begun)
 		return;
 	log->begun = true;
 	log->origin = time_ns;
-	for (; at < end; at += line.length) {
-		memcpy(&line, at, sizeof(line));
+	for (size_t at = 0; at < log->early.length; at += line.length) {
+		memcpy(&line, log->early.bytes + at, sizeof(line));
 		at += sizeof(line);
-		write_line(log, &line, at);
+		write_line(log, &line, log->early.bytes + at);
 	}
 	buffer_free(&log->early);
 }

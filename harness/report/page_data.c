@@ -311,7 +311,8 @@ add_operations(struct writer *w)
 	const struct focus *focus = &w->scene->focus;
 	size_t count = 0;
 
-	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
+	for (size_t index = 0; index < history->count; index++) {
+		const struct op *op = &history->ops[index];
 		bool told = false, fits = (history->count <= 2 * SCENE_MESSAGES || op->time >= w->extent.from_ns) &&
 					  count < SCENE_MESSAGES;
 
