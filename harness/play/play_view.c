@@ -32,7 +32,7 @@ struct view {
 	struct answer_writer *answer;
 	const struct test_options *test;
 	struct world world; /* all NULL while the nodes are set up */
-	int64_t from, to, origin;
+	int64_t from, to, origin, time_told;
 	bool is_full;
 	struct traffic traffic;
 	size_t entries_told;
@@ -41,6 +41,15 @@ struct view {
 };
 
 /* ---- what is told -------------------------------------------------------- */
+
+static void
+tell_time(struct view *v, const char *type, int64_t time)
+{
+	answer_begin(v->answer, type);
+	answer_number(v->answer, "time", time);
+	answer_end(v->answer);
+	v->time_told = time;
+}
 
 static void
 tell_remark(struct view *v, enum remark_kind kind, struct remark_origin at, const char *text, size_t length)
@@ -192,9 +201,7 @@ on_ready(void *arg, const struct world *world)
 
 	v->world = *world;
 	v->origin = loop_now(world->loop);
-	answer_begin(v->answer, "ready");
-	answer_number(v->answer, "time", v->origin);
-	answer_end(v->answer);
+	tell_time(v, "ready", v->origin);
 	if (v->spectator.looks_away)
 		loop_after(world->loop, v->from, begin_period, v);
 	if (may_set_events(v))
@@ -263,6 +270,9 @@ on_message(void *arg, const struct envelope *envelope, struct net_happening happ
 
 	if (v->spectator.has_left)
 		return;
+	/* If a linked node ends the process before the period, the page learns about when that was. */
+	if (v->spectator.looks_away && happening.now >= v->time_told + S_NS)
+		tell_time(v, "passed", happening.now);
 	traffic_note(&v->traffic, envelope, happening);
 	end_if_full(v);
 }

@@ -61,8 +61,9 @@ static void
 set_open(struct outage *outage, enum fault_kind kind, const bool *hit, int count)
 {
 	outage->open &= ~FAULT_BIT(kind);
-	if (memchr(hit, true, (size_t)count) != NULL)
-		outage->open |= FAULT_BIT(kind);
+	for (int i = 0; i < count; i++)
+		if (hit[i])
+			outage->open |= FAULT_BIT(kind);
 }
 
 static void

@@ -13,7 +13,7 @@ from unittest import SkipTest
 from browsers import END, HOME
 from play_node import LARGE, MARKUP
 from play_page import Page, labelled, run_in_chromium
-from playing import ROOT, contains, eddy, equal, replays
+from playing import ROOT, contains, eddy, equal, replays, written
 
 QUIET = "--node-count 3 --latency 100 --rate 0 --time-limit 60 --seed 1 --strict".split()
 BROADCAST = [*QUIET, "-w", "broadcast", "--topology", "total"]
@@ -180,12 +180,34 @@ def test_playing_advances(page: Page) -> None:
 
 def test_a_malformed_value_changes_nothing(page: Page) -> None:
     with page.playing(*QUIET, "-w", "lin-kv", "--node", "lin-kv-proxy", "--concurrency", "2n"):
-        for value, explanation in (("[0 1", "unexpected end"), ("7", "has no such value")):
+        for value, explanation in (
+            ("[0 1", "unexpected end"),
+            ("7", "has no such value"),
+            ("[0 hello]", "put hello in double quotes"),
+        ):
             page.ask("n0", "write", value)
             equal((page.now(), page.events(), page.each("#undo", "disabled")), (0, [], [True]))
             page.await_text("#message", explanation)
         page.ask("n0", "write", "[0 1]")
-        equal(page.events(), ["op 0 write [0 1]"])
+        equal((page.events(), page.text("#message")), (["op 0 write [0 1]"], ""))
+        page.seek(10)
+        equal(page.each(f"{card(3)} :is(h2, td)"), ["lin-kv", "0", "1"])
+
+
+def test_a_typed_value_is_not_written_again_later(page: Page) -> None:
+    send = '[[:send "1" 7]]'
+    with page.playing(written("file", f"format 2\nrun -w kafka --node kafka\nop 5 0 send {send}\nend 9\n")):
+        page.ask("n1", "send", send)
+        page.seek(9)
+        equal(page.events(), [f"op 0 send {send}"])
+        contains(page.verdict(), "No violation")
+
+
+def test_the_space_bar_does_not_repeat_a_click(page: Page) -> None:
+    with page.playing(*FLOOD, "--time-limit", "10000"):
+        page.on_node("n0", "Kill")
+        page.keys(" ")
+        equal((page.events(), page.text("#play")), (["fault kill n0"], "Pause"))
 
 
 def test_a_short_run_has_no_violation_so_far(page: Page) -> None:
@@ -280,6 +302,34 @@ def test_text_of_nodes_stays_text(page: Page) -> None:
         page.shows_as_text("#finding", MARKUP)
         with page.diagram():
             page.shows_as_text("body > :not(script)", MARKUP)
+
+
+def test_a_node_that_never_succeeds_gets_no_tick(page: Page) -> None:
+    with page.playing(*QUIET, "-w", "lin-kv", "--node", "lin-kv", "--concurrency", "2n"):
+        page.on_node("n0", "Cut n1", "Cut n2")
+        page.ask("n0", "write", "[0 1]")
+        page.browser.press("#time", END)
+        contains(page.verdict(), "⚠ No violation Some kind of request never succeeded")
+
+
+def test_a_crash_ends_the_run(page: Page) -> None:
+    with python_node(page):
+        page.ask("n0", "broadcast", "666")
+        page.seek(30)
+        contains(page.verdict(), "✗ The run fails")
+        equal((page.role("n0"), page.each("#actions button")), ("crashed", []))
+
+
+def test_a_linked_node_that_aborts_ends_it_too(page: Page) -> None:
+    source = (ROOT / "nodes/echo.c").read_text().replace("echo_program", "node_program")
+    written("node.c", "#include <assert.h>\n" + source.replace("json_t *value;", 'json_t *value; assert(!"planted");'))
+    with page.playing(written("file", 'format 2\nrun -w echo --node node.c\nop 20 0 echo "x"\nend 60\n')):
+        page.seek(19)
+        contains(page.verdict(), "No violation so far")
+        page.seek(0)
+        page.seek(50)
+        equal(page.now(), 20)
+        contains(page.verdict(), "planted")
 
 
 def test_a_lab_takes_the_saved_file(page: Page) -> None:

@@ -150,6 +150,16 @@ def test_a_node_in_a_c_file() -> None:
     equal(played_hash("store"), stored)
 
 
+def test_a_workload_outside_suggests_no_value_twice() -> None:
+    queue = ROOT / "examples/queue"
+    events: list[str] = []
+    with serving("-w", queue, "--node", "echo") as port:
+        for _ in range(8):
+            offers = {offer["f"]: offer for offer in ask(port, "offer", *events)}
+            events.append(f"op 1 0 enqueue {offers['enqueue']['value']}")
+    equal(len(set(events)), 8)
+
+
 def test_the_server_outlives_a_node_that_aborts() -> None:
     source = (ROOT / "nodes/echo.c").read_text().replace("echo_program", "node_program")
     written("node.c", "#include <assert.h>\n" + source.replace("json_t *value;", 'json_t *value; assert(!"planted");'))

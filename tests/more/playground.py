@@ -209,6 +209,15 @@ def test_a_link_holds_the_scenario_and_the_moment(page: Page) -> None:
     assert is_solved(page)
 
 
+def test_the_browser_goes_back_to_the_clicks(page: Page) -> None:
+    begin(page, "lose-a-broadcast")
+    page.on_node("n0", "Cut n1")
+    page.wait("location.hash.includes('scenario=')")
+    choose(page, "node", "echo")
+    page.browser.run("history.back()")
+    page.await_text("#events", "fault cut n0 n1")
+
+
 def test_bad_links_are_explained(page: Page) -> None:
     good = link_to(ECHO)
     page.load(f"{PLAYGROUND}#{good}")

@@ -53,7 +53,7 @@ class Actions {
   async addRequest(node, { f, value = "nil", extra = "" }, typed) {
     if (this.player.pending > 0 || this.isAsking) return;
     try {
-      checkWords(typed, value);
+      if (typed !== value) checkWords(typed, value);
       await this.player.add("op", `${this.workerAt(node)} ${f} ${typed} ${extra}`.trim(), typed !== value);
       if (this.hasRefused) say("");
       this.hasRefused = false;

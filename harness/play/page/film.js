@@ -14,7 +14,7 @@
  *   f: string, value: string, error?: string,
  * }} Operation
  * @typedef {{ type: "fault", time: number, text: string }} Fault
- * @typedef {{ type: "ready" | "more" | "over", time: number, crashed?: string }} Boundary
+ * @typedef {{ type: "ready" | "passed" | "more" | "over", time: number, crashed?: string }} Boundary
  * @typedef {Sending | Fate | Remark | Outage | Operation | Fault | Boundary} FilmLine
  *
  * One copy of a message on its way. `switches` are the times at which it is held, released, held again and so on.

@@ -48,6 +48,11 @@ class Player {
     return this.film.isLast && this.now >= this.film.to;
   }
 
+  /** The run up to the present. One that is over needs no cut, which might come before a crash that has no time. */
+  get played() {
+    return this.isOver ? this.scenario : this.scenario.until(this.now);
+  }
+
   /** A click takes effect right after all that has happened by now. */
   get clickTime() {
     return Math.max(this.now + 1, 0);

@@ -66,7 +66,7 @@ class Referee {
     this.judged = { scenario, time: Math.min(now, scenario.end) };
     this.isAsking = true;
     try {
-      const [run, isWhole] = [scenario.until(now), isOver || now >= scenario.end];
+      const [run, isWhole] = [this.player.played, isOver || now >= scenario.end];
       const verdict = await this.simulator.judge(run, "explain");
       if (!isWanted()) return;
       if (verdict.failure) this.showFailure(verdict, run, isWhole);
