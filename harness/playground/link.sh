@@ -11,7 +11,7 @@ export LC_ALL=C
 
 # functions_of ARCHIVE: prints their names, sorted.
 functions_of() {
-	"$(em-config EMSCRIPTEN_ROOT)/emnm" --defined-only "$1" 2>/dev/null | awk '$2 ~ /^[Tt]$/ { print $3 }' | sort -u
+	"$(em-config EMSCRIPTEN_ROOT)/emnm" --defined-only "$1" 2>/dev/null | sed -n 's/^[^ ]* [Tt] //p' | sort -u
 }
 
 # The imports of context.c will be gone in the end, but emcc must find something for them.

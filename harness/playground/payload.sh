@@ -20,7 +20,7 @@ notice() {
 
 # Debian's package has it only as two paragraphs of its own notes: that on all files, and the text of the licence.
 emscripten_licence() {
-	awk -v RS= '/^Files:\n \*\n/ || /^License: Expat\n/' $debian_notes | sed '1,2d; s/^ \.$//'
+	sed -n '/./{H;$!d;}; x; s/^\nFiles:\n \*\n//p; /^\nLicense: Expat\n/p' $debian_notes | sed 's/^ \.$//'
 }
 
 echo '<details id="licences"><summary>Licences</summary>'
