@@ -42,7 +42,8 @@ typed_python() {
 # All JavaScript but that of the pages is for Node.js.
 typed_node_js() {
 	typed_js --lib es2020 --moduleResolution node tests/lint/node.d.ts \
-		$(find_files -name '*.js' | not_old | grep -v -e '^harness/[a-z]*/page/' -e '^harness/playground/')
+		$(find_files -name '*.js' | not_old |
+			grep -v -E '^harness/((report|play|playground)/page/|playground/worker)')
 }
 
 # Ubuntu 22.04 has Node.js 12, which knows ES2019. tsc refuses newer functions, and rewrites newer syntax.
