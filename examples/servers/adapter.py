@@ -4,11 +4,15 @@ import os
 import subprocess
 import sys
 import threading
-from typing import Any, Callable
+import time
+from typing import Any, Callable, TypeVar
 
 Body = dict[str, Any]
+Result = TypeVar("Result")
 
-TIMEOUT, UNAVAILABLE, NO_KEY, MISMATCH = 0, 11, 20, 22
+TIMEOUT, UNAVAILABLE, NO_KEY, MISMATCH, CONFLICT = 0, 11, 20, 22, 30
+
+current = threading.local()  # has the request that a thread works on
 
 
 class Refusal(Exception):
@@ -19,9 +23,29 @@ class Refusal(Exception):
         self.code = code
 
 
-def spawn(*command: str) -> None:
-    """Starts a server that logs to stderr. If it ends, so does the node."""
-    child = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=sys.stderr)
+def require(present: object, packages: str) -> None:
+    """Ends the node with the command that installs these packages, unless what it needs of them is present."""
+    if not present:
+        sys.exit(f"A package is missing. Install it with: sudo apt install {packages}")
+
+
+def step(text: str) -> None:
+    """Tells eddy what this thread has just done for its request. The transcript of a failure shows it."""
+    sys.stderr.write(f"step {current.request['src']} {current.request['body']['msg_id']} {text}\n")
+
+
+def retry(attempt: Callable[[], Result], *errors: type[Exception]) -> Result:
+    """Repeats an attempt until it raises none of these errors."""
+    while True:
+        try:
+            return attempt()
+        except errors:
+            time.sleep(0.1)
+
+
+def spawn(*command: str, **how: Any) -> None:
+    """Starts a server that logs to stderr, with further arguments for Popen. If it ends, so does the node."""
+    child = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=sys.stderr, **how)
     threading.Thread(target=lambda: os._exit(child.wait() or 1), daemon=True).start()
 
 
@@ -30,6 +54,7 @@ def serve(start: Callable[[str, list[str]], None], handle: Callable[[Body], Body
     printing = threading.Lock()
 
     def answer(request: Body) -> None:
+        current.request = request
         body = request["body"]
         reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
         try:
