@@ -131,7 +131,7 @@ sys_timer(struct thread *t)
 	struct alarm *alarm = find(t->tracee, by_fd, (int)t->args[0]);
 
 	if (alarm == NULL)
-		return by_fd ? thread_refuse(t, "it sets a timerfd through a copy of its descriptor")
+		return by_fd ? refusal(t, "it sets a timerfd through a copy of its descriptor")
 			     : thread_answer(t, -EINVAL);
 	if (t->call == SYS_timer_settime || t->call == SYS_timerfd_settime)
 		return exchange(t, alarm, t->args[2], t->args[3], 1, (t->args[1] & TIMER_ABSTIME) != 0);
@@ -148,6 +148,8 @@ sys_timer(struct thread *t)
 static struct alarm *
 create(struct thread *t)
 {
+	struct buffer culprit = {0};
+
 	t->tracee->has_alarms = true;
 	for (int i = 1; i < TRACEE_ALARMS_MAX; i++) {
 		if (!t->tracee->alarms[i].used) {
@@ -155,8 +157,11 @@ create(struct thread *t)
 			return &t->tracee->alarms[i];
 		}
 	}
+	refusal_name_call(t, t->call, &culprit);
 	guest_fail(t->machine->guest, ENDING_UNSUPPORTED, "it-has-more-than-kernel-timers",
-	    "it has more than %d kernel timers; `eddy test` has no such limit", TRACEE_ALARMS_MAX - 1);
+	    "it has more than %d kernel timers; `eddy test` has no such limit\n%s", TRACEE_ALARMS_MAX - 1,
+	    buffer_string(&culprit));
+	buffer_free(&culprit);
 	return NULL;
 }
 

@@ -1,6 +1,6 @@
 /* The system calls that the tracer sees. One table gives their handlers and the seccomp filter; all others run freely.
  */
-#include "machine.h"
+#include "paths.h"
 
 #if TRACER
 #include <linux/filter.h>
@@ -35,13 +35,8 @@ sys_splice(struct thread *t)
 static bool
 sys_shared(struct thread *t)
 {
-	return thread_refuse(t, "it uses shared memory, semaphores or queues between processes");
-}
-
-static bool
-sys_signalfd(struct thread *t)
-{
-	return thread_refuse(t, "it uses signalfd");
+	return refusal_with(t, "it uses shared memory, semaphores or queues between processes",
+	    "shared memory and POSIX semaphores are simulated, but System V semaphores and message queues are not\n");
 }
 
 static sys_fn *const handlers[] = {
@@ -166,7 +161,15 @@ static sys_fn *const handlers[] = {
     [SYS_accept] = sys_accept,
     [SYS_accept4] = sys_accept,
 
-    [SYS_shmget] = sys_shared,
+    [SYS_setuid] = sys_change_user,
+    [SYS_setreuid] = sys_change_user,
+    [SYS_setresuid] = sys_change_user,
+    [SYS_setgid] = sys_change_user,
+    [SYS_setregid] = sys_change_user,
+    [SYS_setresgid] = sys_change_user,
+    [SYS_shmget] = sys_shmget,
+    [SYS_shmat] = sys_with_segment,
+    [SYS_shmctl] = sys_with_segment,
     [SYS_semget] = sys_shared,
     [SYS_msgget] = sys_shared,
     [SYS_mq_open] = sys_shared,
@@ -190,22 +193,39 @@ calls_are_traced(int call)
 	return (size_t)call < CALLS && handlers[call] != NULL && handlers[call] != sys_open;
 }
 
-/* These never wait. They only stop for simulated sockets and for the name of the host. */
-static const unsigned quick_calls[] = {
-    SYS_setsockopt, SYS_getsockopt, SYS_getsockname, SYS_getpeername, SYS_shutdown, SYS_uname};
+/* These never wait. The filter stops only some uses of ioctl(2) and fcntl(2). */
+static sys_fn *const quick_handlers[CALLS] = {
+    [SYS_setsockopt] = sys_about_socket,
+    [SYS_getsockopt] = sys_about_socket,
+    [SYS_getsockname] = sys_about_socket,
+    [SYS_getpeername] = sys_about_socket,
+    [SYS_shutdown] = sys_about_socket,
+    [SYS_ioctl] = sys_about_socket,
+    [SYS_uname] = sys_uname,
+    [SYS_getpgrp] = sys_with_id,
+    [SYS_setsid] = sys_with_id,
+    [SYS_fcntl] = sys_with_id,
+};
+
+/* Of the calls that take paths, the scheduler sees those that rename a file, or open one for writing. */
+static bool
+changes_files(const struct thread *t)
+{
+	if (t->call == SYS_open || t->call == SYS_openat)
+		return (t->args[t->call == SYS_open ? 1 : 2] & OPEN_WRITING) != 0;
+	return calls_are_traced((int)t->call);
+}
 
 bool
 calls_intercept(struct thread *t)
 {
-	bool quick = t->call == SYS_ioctl;
+	const bool takes_paths = paths_are_taken_by(t->call), diverted = takes_paths && paths_divert(t);
 
-	for (size_t i = 0; i < sizeof(quick_calls) / sizeof(quick_calls[0]); i++)
-		quick |= t->call == quick_calls[i];
-	if (t->call == SYS_uname)
-		hardware_uname(t);
-	else if (quick)
-		sockets_intercept(t);
-	return quick || descriptors_intercept(t);
+	if ((size_t)t->call < CALLS && quick_handlers[t->call] != NULL)
+		return quick_handlers[t->call](t);
+	if (diverted)
+		return thread_answer(t, thread_execute(t, t->call, t->args));
+	return takes_paths ? !changes_files(t) : descriptors_intercept(t);
 }
 
 /* ---- the filter ---------------------------------------------------------- */
@@ -228,12 +248,12 @@ add_rule(struct sock_fprog *program, unsigned call, const struct sock_filter *co
 	program->len += length;
 }
 
-/* Stops a call if an argument passes a test: BPF_JEQ for a value, or BPF_JSET for any of some bits. */
+/* Stops a call if an argument has this value. */
 static void
-trace_if(struct sock_fprog *program, unsigned call, unsigned argument, uint16_t test, uint32_t value)
+trace_if(struct sock_fprog *program, unsigned call, unsigned argument, uint32_t value)
 {
 	const struct sock_filter code[] = {
-	    LOAD_HALF(argument, 0), BPF_JUMP(BPF_JMP | test | BPF_K, value, 0, 1), TRACE, ALLOW};
+	    LOAD_HALF(argument, 0), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 0, 1), TRACE, ALLOW};
 
 	add_rule(program, call, code, sizeof(code));
 }
@@ -270,7 +290,7 @@ trace_unless_from_shim(struct sock_fprog *program, unsigned call)
 	add_rule(program, call, code, sizeof(code));
 }
 
-/* The first rule for a call decides. Programs open many files when they start, but few for writing. */
+/* The first rule for a call decides. */
 static void
 add_rules(struct sock_fprog *program)
 {
@@ -280,14 +300,11 @@ add_rules(struct sock_fprog *program)
 	trace_unless_from_shim(program, SYS_read);
 	trace_unless_from_shim(program, SYS_epoll_wait);
 	trace_unless_from_shim(program, SYS_epoll_pwait);
-	for (unsigned call = 0; call < CALLS; call++)
-		if (calls_are_traced((int)call))
-			add_rule(program, call, &trace, sizeof(trace));
-	for (size_t i = 0; i < sizeof(quick_calls) / sizeof(quick_calls[0]); i++)
-		add_rule(program, quick_calls[i], &trace, sizeof(trace));
-	trace_if(program, SYS_open, 1, BPF_JSET, OPEN_WRITING);
-	trace_if(program, SYS_openat, 2, BPF_JSET, OPEN_WRITING);
 	trace_ioctls(program);
+	trace_if(program, SYS_fcntl, 1, F_SETOWN);
+	for (unsigned call = 0; call < CALLS; call++)
+		if (handlers[call] != NULL || quick_handlers[call] != NULL || paths_are_taken_by(call))
+			add_rule(program, call, &trace, sizeof(trace));
 	trace_closing(program, SYS_close, 0);
 	trace_closing(program, CALL_CLOSE_RANGE, 0);
 	trace_closing(program, SYS_dup2, 1);

@@ -99,7 +99,7 @@ milliseconds(uint64_t argument)
 static bool
 refuse_many(struct thread *t)
 {
-	return thread_refuse(t, "it polls more than 1024 descriptors");
+	return refusal(t, "it polls more than 1024 descriptors");
 }
 
 /*

@@ -1,16 +1,11 @@
-/*
- * Keeps the list of a machine's threads and processes. Each is told an id that is the same in every run, since programs
- * seed their randomness with it. Those ids lie above the kernel's, so system calls can take both kinds.
- */
+/* Keeps the list of a machine's threads and processes. */
 #include "machine.h"
 
 #if TRACER
 #include <dirent.h>
 #include <limits.h>
 #include <sched.h>
-
-/* The id of a clock of processor time holds the complement of a process id, above three bits that tell its kind. */
-#define CLOCK_KIND_BITS 3
+#include <sys/resource.h>
 
 struct thread *
 family_add(struct machine *m, struct tracee *tracee, pid_t tid)
@@ -22,6 +17,7 @@ family_add(struct machine *m, struct tracee *tracee, pid_t tid)
 		*tracee = (struct tracee){.pid = tid, .id = m->state.next_id, .parent_id = 2};
 		tracee->pidfd = (int)syscall(SYS_pidfd_open, tid, 0);
 		m->tracee_count++;
+		ids_add(m, tracee);
 	}
 	*t = (struct thread){.machine = m, .tracee = tracee, .tid = tid, .id = m->state.next_id++};
 	t->former_id = t->id;
@@ -64,8 +60,11 @@ family_cloned(struct thread *parent, bool vfork)
 		child->tracee->pages = parent->tracee->pages;
 		child->tracee->hashes = parent->tracee->hashes;
 		child->tracee->parent_id = parent->tracee->id;
+		parent->forked = child->id;
 	}
 	shim_cloned(parent, child, !vfork && (flags & (CLONE_VM | CLONE_THREAD)) == CLONE_VM);
+	if ((flags & CLONE_FILES) == 0)
+		signal_fds_inherit(parent->tracee, child);
 	if (vfork) {
 		parent->state = THREAD_VFORKED;
 		parent->vforked = child->tid;
@@ -86,6 +85,13 @@ release_parents(struct machine *m, pid_t child)
 			t->state = THREAD_READY;
 }
 
+static void
+refuse_program(struct thread *t, const char *what)
+{
+	t->call = SYS_execve;
+	refusal(t, what);
+}
+
 void
 family_executed(struct thread *t)
 {
@@ -100,9 +106,9 @@ family_executed(struct thread *t)
 	if (thread_resume(t, PTRACE_SYSCALL, 0) != STOP_RETURN)
 		return;
 	if (!thread_load(t))
-		thread_refuse(t, "it is a 32-bit program");
+		refuse_program(t, "it is a 32-bit program");
 	else if (!start_program(t))
-		thread_refuse(t, "it is a program whose memory eddy may not change");
+		refuse_program(t, "it is a program whose memory eddy may not change");
 	else if (observer != NULL)
 		observer->executed(t);
 	vclock_update(t->machine);
@@ -169,9 +175,12 @@ bury(struct machine *m, struct tracee *tracee)
 	courier_forget(tracee, 0, UINT_MAX);
 	status = reap_process(tracee->pid);
 	release_parents(m, tracee->pid);
-	TAILQ_FOREACH_SAFE (t, &m->threads, link, next)
+	TAILQ_FOREACH_SAFE (t, &m->threads, link, next) {
 		if (t->tracee == tracee)
 			forget(m, t);
+		else if (t->tracee->parent_id == tracee->id)
+			t->tracee->parent_id = 1;
+	}
 	m->tracee_count--;
 	m->signalled = true;
 	if (tracee->pid == m->root && guest_runs(m->guest)) {
@@ -180,6 +189,7 @@ bury(struct machine *m, struct tracee *tracee)
 		guest_exited(m->guest, status);
 	}
 	alarms_delete(tracee, 0);
+	signal_fds_end(tracee);
 	shim_forget(tracee);
 	free(tracee);
 }
@@ -206,11 +216,13 @@ has_siblings(const struct thread *t)
 void
 family_exiting(struct thread *t)
 {
-	futex_abandon(t);
+	overtime_exiting(t);
 	if (t->call != SYS_exit || !has_siblings(t)) {
+		futex_abandon_all(t->machine, t->tracee);
 		bury(t->machine, t->tracee);
 		return;
 	}
+	futex_abandon(t);
 	t->state = THREAD_EXITED;
 	if (t->clear_tid != 0 && thread_write(t, t->clear_tid, &(pid_t){0}, sizeof(pid_t)))
 		futex_wake_all(t, t->clear_tid);
@@ -222,51 +234,20 @@ family_exiting(struct thread *t)
 
 /* ---- system calls -------------------------------------------------------- */
 
-bool
-sys_identity(struct thread *t)
-{
-	if (t->call == SYS_set_tid_address)
-		t->clear_tid = t->args[0];
-	if (t->call == SYS_getppid)
-		return thread_answer(t, t->tracee->parent_id);
-	return thread_answer(t, t->call == SYS_getpid ? t->tracee->id : t->id);
-}
-
-/* Returns whether it was a told id. */
+/* Answers a wait that is over. The child has its told id, and has used no time. */
 static bool
-make_real(const struct machine *m, uint64_t *id)
+tell_of_child(struct thread *t, int64_t result, siginfo_t *info)
 {
-	const struct thread *t = family_find(m, (pid_t)*id);
-
-	if (t == NULL || t->tid == (pid_t)*id)
-		return false;
-	*id = (uint64_t)t->tid;
-	return true;
-}
-
-/* For calls whose first or second argument is the id of a thread or process. */
-bool
-sys_with_id(struct thread *t)
-{
-	bool second = t->call == SYS_getpriority || t->call == SYS_setpriority || t->call == SYS_ioprio_get ||
-		      t->call == SYS_ioprio_set;
-	bool changed = make_real(t->machine, &t->args[second]);
-
-	if (t->call == SYS_setpgid)
-		changed |= make_real(t->machine, &t->args[1]);
-	return !changed || thread_answer(t, thread_execute(t, t->call, t->args));
-}
-
-/* clock_getcpuclockid(3) asks for it, to see whether a process exists. */
-bool
-sys_clock_resolution(struct thread *t)
-{
-	int clock = (int)t->args[0];
-
-	if (clock >= 0 || family_find(t->machine, ~clock >> CLOCK_KIND_BITS) == NULL)
-		return true;
-	vclock_write(t, t->args[1], 1, 1);
-	return thread_answer(t, 0);
+	if (info->si_pid != 0) {
+		signals_correct(t, info);
+		thread_write(t, t->args[2], info, sizeof(*info));
+	} else if (result > 0) {
+		result = ids_told(t->machine, (pid_t)result);
+	} else {
+		return thread_answer(t, result);
+	}
+	return thread_answer_with(
+	    t, result, t->args[t->call == SYS_waitid ? 4 : 3], &(struct rusage){0}, sizeof(struct rusage));
 }
 
 /* wait4(2) and waitid(2) are done with WNOHANG, and again whenever a process has ended. */
@@ -282,11 +263,12 @@ sys_wait(struct thread *t)
 	if (!patient && !t->hold.interrupted && !vclock_waited(t, 0))
 		return false;
 	*options |= WNOHANG;
+	ids_make_real(t, waitid);
 	result = thread_execute(t, t->call, t->args);
-	if (waitid)
+	if (waitid && result == 0)
 		thread_read(t, t->args[2], &info, sizeof(info));
 	if (result != 0 || info.si_pid != 0 || !patient)
-		return thread_answer(t, result);
+		return tell_of_child(t, result, &info);
 	thread_rewind(t);
 	t->state = THREAD_WAITING;
 	t->spins = 0;
@@ -298,7 +280,7 @@ bool
 sys_exec(struct thread *t)
 {
 	if (t->tid != t->tracee->pid || has_siblings(t))
-		return thread_refuse(t, "it calls exec while it has other threads");
+		return refusal(t, "it calls exec while it has other threads");
 	courier_keep_open(t);
 	return true;
 }

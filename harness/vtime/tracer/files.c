@@ -1,6 +1,6 @@
 /* The system calls that open files for writing, rename and sync them. They inform power.h and leaks.h. */
 #include "leaks.h"
-#include "machine.h"
+#include "paths.h"
 #include "power.h"
 
 #if TRACER
@@ -78,30 +78,22 @@ files_end(struct guest *guest)
 
 /* ---- paths --------------------------------------------------------------- */
 
-/*
- * Sets `path` to where a name leads for the thread, from a directory's descriptor or AT_FDCWD. Its last part need not
- * exist, and stays as it is. Returns false if there is no such place.
- */
+const char *
+files_directory(const struct guest *guest)
+{
+	const struct files *files = guest->lasting;
+
+	return files->directory;
+}
+
+/* paths_resolve() for the arguments of a call. */
 static bool
 resolve(const struct thread *t, uint64_t from, uint64_t address, char path[PATH_MAX])
 {
-	char name[PATH_MAX], *slash;
-	struct buffer whole = {0};
-	bool found;
+	char name[PATH_MAX];
 
-	thread_read(t, address, name, sizeof(name) - 1); /* it may end before an unmapped page */
-	name[sizeof(name) - 1] = '\0';
-	if (name[0] != '/' && (int)from == AT_FDCWD)
-		buffer_printf(&whole, "/proc/%d/cwd", t->tid);
-	else if (name[0] != '/')
-		buffer_printf(&whole, "/proc/%d/fd/%d", t->tid, (int)from);
-	buffer_printf(&whole, "/%s", name);
-	slash = strrchr(buffer_string(&whole), '/');
-	*slash = '\0';
-	found = slash[1] != '\0' && realpath(whole.bytes, path) != NULL && strlcat(path, "/", PATH_MAX) < PATH_MAX &&
-		strlcat(path, slash + 1, PATH_MAX) < PATH_MAX;
-	buffer_free(&whole);
-	return found;
+	paths_read(t, address, name);
+	return paths_resolve(t, (int)from, name, path);
 }
 
 static bool
@@ -157,7 +149,7 @@ sys_open(struct thread *t)
 	char path[PATH_MAX];
 	int64_t fd;
 
-	if ((flags & OPEN_WRITING) == 0 || !resolve(t, at ? t->args[0] : (uint64_t)AT_FDCWD, t->args[at], path))
+	if (!resolve(t, at ? t->args[0] : (uint64_t)AT_FDCWD, t->args[at], path))
 		return true;
 	if (!is_own(files, path)) {
 		write_outside(t, path, flags);

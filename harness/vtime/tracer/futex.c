@@ -7,6 +7,7 @@
 #include <time.h>
 
 #define ROBUST_MAX 2048 /* mutexes in the list of a thread, as in the kernel */
+#define PAGE_MIN   4096 /* bytes */
 
 void
 futex_release(struct thread *t)
@@ -15,7 +16,49 @@ futex_release(struct thread *t)
 	t->state = THREAD_READY;
 }
 
-/* Wakes at most `most` threads that wait at an address, or moves them to `requeue` if that is not 0. Returns how many.
+/* Where a futex lies in memory that processes share. Even anonymous memory of that kind has a file in the kernel. */
+struct place {
+	unsigned long long major, minor, inode, offset;
+};
+
+/* Returns false for private memory. A line of the map is "7f00-7f10 rw-s OFFSET MAJOR:MINOR INODE ...". */
+static bool
+find_place(const struct thread *t, uint64_t address, struct place *place)
+{
+	char *map = thread_proc(t, "maps");
+	bool shared = false;
+
+	for (char *rest = map, *at; !shared && (at = strsep(&rest, "\n")) != NULL && *at != '\0';) {
+		const uint64_t begin = strtoull(at, &at, 16), end = strtoull(at + 1, &at, 16);
+
+		if (address < begin || address >= end || at[4] != 's')
+			continue;
+		shared = true;
+		place->offset = strtoull(at + 5, &at, 16) + address - begin;
+		place->major = strtoull(at, &at, 16);
+		place->minor = strtoull(at + 1, &at, 16);
+		place->inode = strtoull(at, &at, 10);
+	}
+	free(map);
+	return shared;
+}
+
+/* Returns whether a thread waits for the futex that the waker has at this address. */
+static bool
+waits_at(const struct thread *t, const struct thread *waker, uint64_t address)
+{
+	struct place theirs, ours;
+
+	if (t->tracee == waker->tracee && t->hold.futex == address)
+		return true;
+	return (t->args[1] & FUTEX_PRIVATE_FLAG) == 0 && (t->hold.futex - address) % PAGE_MIN == 0 &&
+	       find_place(waker, address, &ours) && find_place(t, t->hold.futex, &theirs) &&
+	       memcmp(&ours, &theirs, sizeof(ours)) == 0;
+}
+
+/*
+ * Wakes at most `most` threads that wait at an address, or moves them to `requeue` if that is not 0. Returns how many.
+ * That address means nothing in another process, so its threads are woken early instead, as futex(2) allows.
  */
 static int
 wake(const struct thread *waker, uint64_t address, uint32_t bitset, int most, uint64_t requeue)
@@ -24,12 +67,12 @@ wake(const struct thread *waker, uint64_t address, uint32_t bitset, int most, ui
 	int count = 0;
 
 	TAILQ_FOREACH (t, &waker->machine->threads, link) {
-		if (count >= most || t->state != THREAD_HELD || t->tracee != waker->tracee ||
-		    t->hold.futex != address || (t->hold.bitset & bitset) == 0)
+		if (count >= most || t->state != THREAD_HELD || (t->hold.bitset & bitset) == 0 ||
+		    !waits_at(t, waker, address))
 			continue;
 		count++;
 		t->hold.futex = requeue;
-		if (requeue == 0)
+		if (requeue == 0 || t->tracee != waker->tracee)
 			futex_release(t);
 	}
 	return count;
@@ -76,21 +119,17 @@ futex_abandon(struct thread *t)
 	}
 }
 
-/* Returns whether another process may have the futex, too. A line of the map is "7f00-7f10 rw-s ...". */
-static bool
-is_shared(const struct thread *t)
+void
+futex_abandon_all(struct machine *m, const struct tracee *tracee)
 {
-	bool shared = false;
-	char *map;
+	struct thread *t;
 
-	if ((t->args[1] & FUTEX_PRIVATE_FLAG) != 0 || t->machine->tracee_count == 1)
-		return false;
-	map = thread_proc(t, "maps");
-	for (char *rest = map, *at; (at = strsep(&rest, "\n")) != NULL && *at != '\0';)
-		if (strtoull(at, &at, 16) <= t->args[0] && t->args[0] < strtoull(at + 1, &at, 16))
-			shared = at[4] == 's';
-	free(map);
-	return shared;
+	TAILQ_FOREACH (t, &m->threads, link)
+		if (t->tracee == tracee)
+			t->hold.bitset = 0; /* it must not take the place of a waiter that lives on */
+	TAILQ_FOREACH (t, &m->threads, link)
+		if (t->tracee == tracee)
+			futex_abandon(t);
 }
 
 static bool
@@ -127,8 +166,6 @@ sys_futex(struct thread *t)
 	int command = (int)t->args[1] & FUTEX_CMD_MASK, most = (int)t->args[2], woken;
 	uint32_t bitset = command == FUTEX_WAIT_BITSET || command == FUTEX_WAKE_BITSET ? (uint32_t)t->args[5] : any;
 
-	if (is_shared(t))
-		return thread_refuse(t, "it uses a lock in shared memory between processes");
 	switch (command) {
 	case FUTEX_WAIT:
 	case FUTEX_WAIT_BITSET:
@@ -145,7 +182,7 @@ sys_futex(struct thread *t)
 	case FUTEX_WAKE_OP:
 		return thread_answer(t, -ENOSYS);
 	default:
-		return thread_refuse(t, "it uses a lock with priority inheritance");
+		return refusal(t, "it uses a lock with priority inheritance");
 	}
 }
 #endif

@@ -70,16 +70,16 @@ sys_sysinfo(struct thread *t)
 	return t->args[0] == 0 || thread_answer_with(t, 0, t->args[0], &shown, sizeof(shown));
 }
 
-void
-hardware_uname(struct thread *t)
+/* The name of the host is the node's id. */
+bool
+sys_uname(struct thread *t)
 {
 	struct utsname names;
 
 	uname(&names);
 	memset(names.nodename, 0, sizeof(names.nodename));
 	strlcpy(names.nodename, t->machine->guest->server.id, sizeof(names.nodename));
-	if (t->args[0] != 0)
-		thread_answer_with(t, 0, t->args[0], &names, sizeof(names));
+	return t->args[0] == 0 || thread_answer_with(t, 0, t->args[0], &names, sizeof(names));
 }
 
 /* ---- files --------------------------------------------------------------- */

@@ -28,15 +28,19 @@
 #include <unistd.h>
 
 #include "cpu.h"
+#include "harness/value/number_map.h"
 #include "memory.h"
 #include "observer.h"
 #include "races.h"
 #include "shim.h"
 
+struct alias;
 struct bells;
 struct ip_host;
 struct scout;
+struct shared_segment;
 struct shell_words;
+struct signal_fd;
 
 #define MACHINE_THREADS_MAX 2000
 #define TRACEE_ALARMS_MAX   32
@@ -48,8 +52,10 @@ struct shell_words;
 /* Numbers of system calls that older headers lack. They are the same on all processors. */
 #define CALL_CLOSE_RANGE   436
 #define CALL_OPENAT2       437
+#define CALL_FACCESSAT2    439
 #define CALL_EPOLL_PWAIT2  441
 #define CALL_FUTEX_WAITV   449
+#define CALL_FCHMODAT2     452
 #define CALL_FUTEX_WAKE    454
 #define CALL_FUTEX_WAIT    455
 #define CALL_FUTEX_REQUEUE 456
@@ -98,6 +104,8 @@ struct tracee {
 	enum standard standard[3];
 	struct alarm alarms[TRACEE_ALARMS_MAX]; /* the first one is ITIMER_REAL */
 	int copies[TRACEE_COPIES_MAX];          /* for courier.c; 0 or less: none */
+	pid_t senders[NSIG];                    /* the told id of the process that has last sent it each signal */
+	struct signal_fd *signal_fds;
 };
 
 enum thread_state {
@@ -127,6 +135,7 @@ struct hold {
 	uint32_t bitset;
 	bool reads, writes; /* see streams_resume() */
 	size_t done;        /* bytes that eddy has read or written for it so far */
+	int attempts;       /* that have failed, of a call that is tried at intervals */
 };
 
 /* What calibration.c knows of a thread. */
@@ -163,6 +172,7 @@ struct thread {
 	struct calibration calibration;
 	uint64_t clear_tid; /* the futex that its end wakes */
 	pid_t vforked;      /* THREAD_VFORKED: the child */
+	pid_t forked;       /* the told id that its fork has yet to return; 0: none */
 };
 
 enum { PIPE_THEIR_INPUT = 3, PIPE_ENDS };
@@ -206,7 +216,12 @@ struct machine {
 	bool knows_peers;    /* it has read the names of the other nodes */
 	struct streams streams;
 	struct ip_host *host;
-	struct bells *bells;   /* of its sockets (sockets.h); NULL: it has never had one */
+	struct bells *bells;                  /* of its sockets (sockets.h); NULL: it has never had one */
+	struct alias *aliases;                /* the names of its Unix sockets */
+	char *transient;                      /* see paths_transient(); NULL: it has not needed that folder */
+	struct number_map real_ids, told_ids; /* of all processes that it has had, each by the other kind */
+	struct shared_segment *segments;
+	size_t segment_count, segment_capacity;
 	struct buffer scratch; /* room for the work of one function */
 };
 
@@ -273,13 +288,19 @@ bool thread_patch(const struct thread *, uint64_t address, const void *, size_t)
 int thread_descriptor(struct thread *, int fd);
 /* Returns the text of a file in /proc/TID, which the caller frees; "" if it cannot be read. */
 char *thread_proc(const struct thread *, const char *name);
+
+/* ---- refusal.c: what cannot be simulated ----------------------------------------- */
+
 /*
  * Ends the run, since the program does what cannot be simulated: "it uses sockets". These words are also the failure
  * signature (ending.h), so they never change. Returns false.
  */
-bool thread_refuse(struct thread *, const char *what);
+bool refusal(struct thread *, const char *what);
 /* The same, with lines that say more. */
-bool thread_refuse_with(struct thread *, const char *what, const char *lines);
+bool refusal_with(struct thread *, const char *what, const char *lines);
+/* Append "apache2", and "apache2 called semget()". */
+void refusal_name_program(const struct thread *, struct buffer *);
+void refusal_name_call(const struct thread *, long call, struct buffer *);
 
 /* ---- shim_host.c, shim_sites.c: the shim (shim.h) -------------------------------- */
 
@@ -370,7 +391,28 @@ void family_exiting(struct thread *);
 void family_kill(struct machine *, struct tracee *);
 /* Waits until a dying thread is gone, and returns its status. */
 int family_reap(pid_t);
-sys_fn sys_identity, sys_with_id, sys_clock_resolution, sys_wait, sys_exec;
+sys_fn sys_wait, sys_exec;
+
+/* ---- ids.c: their real ids, and those that they are told -------------------------- */
+
+/* Notes the ids of a new process. They outlast it, since its parent waits for it, and its group bears its id. */
+void ids_add(struct machine *, const struct tracee *);
+/* Return the other kind of an id, or of a negated one. Any other number stays as it is. */
+pid_t ids_real(struct machine *, pid_t);
+pid_t ids_told(struct machine *, pid_t);
+/* Replaces a told id in `args`. Returns whether it was one. */
+bool ids_make_real(struct thread *, int argument);
+/* Runs a thread with `forked` to the end of its call, which returns that. Returns false if the thread has ended. */
+bool ids_return_from_fork(struct thread *);
+sys_fn sys_identity, sys_with_id, sys_clock_resolution;
+
+/* ---- users.c, shared_memory.c: what servers of several processes need ------------- */
+
+/* Makes a node's directory eddy's own again, for the next run. */
+void users_take_back(const char *directory);
+/* Frees the segments of a machine that has ended. */
+void shared_memory_end(struct machine *);
+sys_fn sys_change_user, sys_shmget, sys_with_segment;
 
 /* ---- calls.c: the table of system calls ------------------------------------------ */
 
@@ -390,10 +432,12 @@ bool calls_intercept(struct thread *);
 
 /* Wakes a thread that waits for a futex. */
 void futex_release(struct thread *);
-/* Wakes all threads of the same process that wait at an address. */
+/* Wakes all threads that wait at an address. */
 void futex_wake_all(struct thread *, uint64_t address);
 /* For a thread that ends: marks the robust mutexes that it holds, and wakes their waiters. */
 void futex_abandon(struct thread *);
+/* The same for all threads of a process that is about to end. */
+void futex_abandon_all(struct machine *, const struct tracee *);
 sys_fn sys_futex;
 
 /* ---- descriptors.c: waiting for them; transfer.c: reading and writing them ------- */
@@ -416,13 +460,12 @@ sys_fn sys_poll, sys_select, sys_epoll_wait, sys_read, sys_write;
 
 /* ---- sockets.h: TCP and UDP ------------------------------------------------------- */
 
-/* For calls_intercept(). The ioctl(2) that counts unread bytes also stops so that no input is parked. */
-void sockets_intercept(struct thread *);
 /* Closes the simulated sockets whose last descriptor has been closed. */
 void sockets_notice_closings(struct machine *);
 /* To be called when the node has been killed. */
 void sockets_end(struct machine *);
-sys_fn sys_socket, sys_bind, sys_listen, sys_connect, sys_accept;
+void unix_sockets_end(struct machine *);
+sys_fn sys_socket, sys_bind, sys_listen, sys_connect, sys_accept, sys_about_socket;
 
 /* ---- hardware.c: the computer that a program sees -------------------------------- */
 
@@ -433,13 +476,11 @@ bool hardware_is_hosts(const struct stat *);
  * appends that and returns true.
  */
 bool hardware_text(struct machine *, int fd, const struct stat *, struct buffer *);
-/* For calls_intercept(): the name of the host is the node's id. */
-void hardware_uname(struct thread *);
-sys_fn sys_affinity, sys_getcpu, sys_sysinfo;
+sys_fn sys_affinity, sys_getcpu, sys_sysinfo, sys_uname;
 
 /* ---- files.c: what outlasts an incarnation --------------------------------------- */
 
-/* The filter lets open(2) pass unless it has one of these flags. */
+/* sys_open() only sees the calls with one of these flags. */
 #define OPEN_WRITING (O_WRONLY | O_RDWR | O_CREAT)
 
 /* Gives a node its empty directory, which is borrowed, for one run. Returns false with a message in `error`. */
@@ -448,6 +489,8 @@ bool files_begin(struct guest *, const char *directory, struct buffer *error);
 void files_lose(struct guest *);
 /* To be called when the run is over. Copies the files to the store, if there is one. */
 void files_end(struct guest *);
+/* Returns the path of the node's directory. */
+const char *files_directory(const struct guest *);
 /* To be called when a thread reads from a descriptor, with its fstat(2). */
 void files_read(const struct thread *, const struct stat *);
 /* Finishes the sync that has interrupted the last turn, if there is one. */
@@ -513,7 +556,24 @@ bool signals_restart(struct thread *);
 void signals_mask(struct thread *, uint64_t address);
 /* For a thread that has stopped with a signal: returns the signal to pass on, or 0. */
 int signals_deliver(struct thread *, int signal);
+/* Turns what the kernel says of a signal to the thread into what the thread is told. */
+void signals_correct(const struct thread *, siginfo_t *);
+/* Returns the signals that are pending for the thread or its process, as a mask. */
+uint64_t signals_pending(const struct thread *);
 sys_fn sys_kill, sys_suspend, sys_sigtimedwait;
+
+/* ---- signal_fds.c: signalfd(2) --------------------------------------------------- */
+
+/* Makes those of a process readable whose signals are pending, and no others. */
+void signal_fds_update(const struct machine *, struct tracee *);
+/* Gives a process that has not run yet descriptors of its own for those of its parent. */
+void signal_fds_inherit(const struct tracee *parent, struct thread *child);
+/* To be called when a process has ended. */
+void signal_fds_end(struct tracee *);
+/* Given eddy's copy of the descriptor that a thread reads: returns whether it is one, and handles the call. */
+bool signal_fds_has(const struct thread *, int copy);
+bool signal_fds_read(struct thread *, int copy);
+sys_fn sys_signalfd;
 
 /* ---- entropy.c: randomness ------------------------------------------------------- */
 
@@ -612,6 +672,8 @@ void overtime_begin(double limit_s);
  * gets SIGSTOP when it has computed for long: it may be spinning on a lock that another one holds.
  */
 void overtime_running(const struct thread *);
+/* To be called at the end of each thread. */
+void overtime_exiting(const struct thread *);
 /* Ends the run if that has happened in this turn. */
 void overtime_report(struct guest *);
 

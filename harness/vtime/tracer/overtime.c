@@ -30,6 +30,8 @@ static volatile struct {
 	enum overtime verdict;
 } turn;
 
+static char culprit[NAME_MAX + 64]; /* a line about the thread that was killed for the verdict */
+
 static void
 look(pid_t pid, int state)
 {
@@ -87,6 +89,7 @@ overtime_begin(double limit_s)
 	turn.limit = (int64_t)(limit_s * 1e9);
 	turn.used = 0;
 	turn.verdict = IN_TIME;
+	culprit[0] = '\0';
 }
 
 static int64_t
@@ -108,19 +111,37 @@ overtime_running(const struct thread *t)
 }
 
 void
+overtime_exiting(const struct thread *t)
+{
+	struct buffer text = {0};
+
+	if (turn.verdict == SLEPT) {
+		refusal_name_call(t, t->call, &text);
+	} else if (turn.verdict == COMPUTED && t->machine->tracee_count > 1) {
+		buffer_append_string(&text, "the program was ");
+		refusal_name_program(t, &text);
+	}
+	if (text.length > 0)
+		snprintf(culprit, sizeof(culprit), "%s\n", buffer_string(&text));
+	buffer_free(&text);
+}
+
+void
 overtime_report(struct guest *guest)
 {
 	if (turn.verdict == COMPUTED)
 		guest_fail(guest, ENDING_HUNG, "it-computed-for-s-without-waiting",
-		    "it computed for %g s without waiting (--turn-limit)\nis it in an endless loop? One thread runs at "
+		    "it computed for %g s without waiting (--turn-limit)\n%sis it in an endless loop? One thread runs "
+		    "at "
 		    "a time, so a loop that waits for another one must sleep or take a lock; `eddy test` has no such "
 		    "rule",
-		    guest->node.options->turn_limit_s);
+		    guest->node.options->turn_limit_s, culprit);
 	else if (turn.verdict == SLEPT)
 		guest_fail(guest, ENDING_UNSUPPORTED, "it-waited-for-s-in-a-system-call",
-		    "it waited for %g s in a system call that cannot be simulated (--turn-limit)\ndoes it wait for the "
+		    "it waited for %g s in a system call that cannot be simulated (--turn-limit)\n%sdoes it wait for "
+		    "the "
 		    "lock of a file, or open a named pipe? `eddy test` runs such a program in real time",
-		    guest->node.options->turn_limit_s);
+		    guest->node.options->turn_limit_s, culprit);
 	else if (watchdog_is_impatient())
 		guest_fail(guest, ENDING_HUNG, "it-made-system-calls-for-seconds-without-waiting",
 		    "it made system calls for seconds without waiting\n"

@@ -103,6 +103,8 @@ resume(struct thread *t, int signal)
 	int stop;
 
 	overtime_running(t);
+	if (t->forked != 0 && !ids_return_from_fork(t))
+		return STOP_EXIT;
 	streams_resume(t);
 	if (t->calibration.slow_readings > 0)
 		vclock_trap_reading(t);

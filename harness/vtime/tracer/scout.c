@@ -11,7 +11,7 @@
  * exception, and glibc keeps the text of its error number on the heap. If the scout finds that text, the node starts
  * anew.
  */
-#include "machine.h"
+#include "paths.h"
 
 #if TRACER
 #include <fnmatch.h>
@@ -31,11 +31,6 @@
 /* PTRACE_GET_SYSCALL_INFO, and the first byte of its answer at the beginning of a call. */
 #define GET_CALL_INFO 0x420e
 #define CALL_ENTRY    1
-
-/* Old system calls that arm64 never had. */
-#ifndef SYS_access
-enum { SYS_access = 330, SYS_arch_prctl, SYS_lstat, SYS_readlink, SYS_stat };
-#endif
 
 /* A file that the process has looked at. */
 struct sighting {
@@ -125,22 +120,13 @@ scout_is_current(const struct scout *scout)
 	return true;
 }
 
-static bool
-is_below(const char *path, const char *directory)
-{
-	const size_t length = strlen(directory);
-
-	return strncmp(path, directory, length) == 0 && (path[length] == '/' || path[length] == '\0');
-}
-
 /* Reads the path at an address. Returns false if it leads to files that change, or may lead there. */
 static bool
 read_path(const struct scout *scout, const struct thread *t, uint64_t address, char path[PATH_MAX])
 {
-	thread_read(t, address, path, PATH_MAX - 1); /* it may end before an unmapped page */
-	path[PATH_MAX - 1] = '\0';
-	return path[0] == '/' && !is_below(path, scout->directory) && !is_below(path, "/proc") &&
-	       !is_below(path, "/sys") && !is_below(path, "/dev");
+	paths_read(t, address, path);
+	return path[0] == '/' && !paths_is_below(path, scout->directory) && !paths_is_below(path, "/proc") &&
+	       !paths_is_below(path, "/sys") && !paths_is_below(path, "/dev");
 }
 
 /* Code in C that does not come with Python, or that ctypes calls, might overlook that a reading has failed. */

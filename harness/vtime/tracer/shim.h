@@ -28,6 +28,7 @@
 #define PAGES_SAVED_STACK 8200  /* the thread's stack pointer, while it is in the shim */
 #define PAGES_ROOM        8256  /* the arguments of a call that eddy has it make */
 #define PAGES_STACK       12288 /* the end of the shim's stack; a goroutine's has no room to spare */
+#define PAGES_PATHS       12288 /* two paths that take the place of those in a call */
 #define PAGES_SHARED      65536 /* struct shim_memory; only its clock until the first patch */
 #define PAGES_SIZE        131072
 

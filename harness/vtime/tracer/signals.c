@@ -15,11 +15,27 @@ field(const char *status, const char *name)
 	return at != NULL ? strtoull(at + strlen(name), NULL, 16) : 0;
 }
 
+static uint64_t
+pending_in(const char *status)
+{
+	return field(status, "\nSigPnd:") | field(status, "\nShdPnd:");
+}
+
+uint64_t
+signals_pending(const struct thread *t)
+{
+	char *status = thread_proc(t, "status");
+	const uint64_t pending = pending_in(status);
+
+	free(status);
+	return pending;
+}
+
 static bool
 has_signal(const struct thread *t)
 {
 	char *status = thread_proc(t, "status");
-	uint64_t pending = field(status, "\nSigPnd:") | field(status, "\nShdPnd:");
+	uint64_t pending = pending_in(status);
 	uint64_t blocked = t->hold.masked ? t->hold.mask : field(status, "\nSigBlk:");
 	uint64_t ignored = field(status, "\nSigIgn:") | (HARMLESS & ~field(status, "\nSigCgt:"));
 
@@ -50,6 +66,9 @@ signals_interrupt(struct machine *m)
 	struct thread *t, *chosen = NULL;
 
 	TAILQ_FOREACH (t, &m->threads, link)
+		if (t->tid == t->tracee->pid)
+			signal_fds_update(m, t->tracee);
+	TAILQ_FOREACH (t, &m->threads, link)
 		if ((t->state == THREAD_HELD || t->state == THREAD_WAITING) &&
 		    (chosen == NULL || t->tid == t->tracee->pid) && has_signal(t))
 			chosen = t;
@@ -71,7 +90,20 @@ signals_mask(struct thread *t, uint64_t address)
 		t->hold.masked = t->machine->signalled = true;
 }
 
-/* eddy sends signals on behalf of the program, but pthread_cancel(3) only accepts those from the process itself. */
+/* eddy sends signals on behalf of the program. pthread_cancel(3), for one, only accepts those from its own process. */
+void
+signals_correct(const struct thread *t, siginfo_t *info)
+{
+	if (info->si_code == SI_TKILL || info->si_code == SI_USER) {
+		const pid_t sender = t->tracee->senders[info->si_signo];
+
+		info->si_pid = sender != 0 ? sender : t->tracee->id;
+	} else if (info->si_signo == SIGCHLD && info->si_code > 0) {
+		info->si_pid = ids_told(t->machine, info->si_pid);
+		info->si_utime = info->si_stime = 0;
+	}
+}
+
 int
 signals_deliver(struct thread *t, int signal)
 {
@@ -79,9 +111,8 @@ signals_deliver(struct thread *t, int signal)
 
 	if (signal == SIGSEGV && vclock_read_counter(t))
 		return 0;
-	if (thread_ptrace(PTRACE_GETSIGINFO, t->tid, 0, (uintptr_t)&info) == 0 &&
-	    (info.si_code == SI_TKILL || info.si_code == SI_USER)) {
-		info.si_pid = t->tracee->id;
+	if (thread_ptrace(PTRACE_GETSIGINFO, t->tid, 0, (uintptr_t)&info) == 0) {
+		signals_correct(t, &info);
 		thread_ptrace(PTRACE_SETSIGINFO, t->tid, 0, (uintptr_t)&info);
 	}
 	return signal;
@@ -99,7 +130,7 @@ is_meant(const struct thread *sender, pid_t id, const struct thread *t)
 		return false;
 	if (id == -1)
 		return t->tracee != sender->tracee;
-	return id == 0 ? getpgid(t->tid) == getpgid(sender->tid) : -t->id == id || -getpgid(t->tid) == id;
+	return id == 0 ? getpgid(t->tid) == getpgid(sender->tid) : -getpgid(t->tid) == ids_real(t->machine, id);
 }
 
 /* Sends what the call wants, with the arguments from the id on, to a thread or its process. */
@@ -118,7 +149,11 @@ send_signal(const struct thread *sender, const uint64_t *args, const struct thre
 		result = syscall(SYS_rt_sigqueueinfo, t->tid, signal, &info);
 	else
 		result = syscall(SYS_rt_tgsigqueueinfo, t->tracee->pid, t->tid, signal, &info);
-	return result == 0 ? 0 : -errno;
+	if (result != 0)
+		return -errno;
+	t->tracee->senders[signal] = sender->tracee->id;
+	signal_fds_update(t->machine, t->tracee);
+	return 0;
 }
 
 /* Only the processes of the same machine exist for the sender. */
@@ -131,13 +166,14 @@ sys_kill(struct thread *sender)
 	struct thread *t = TAILQ_FIRST(&m->threads);
 
 	if (signal == SIGSTOP)
-		return thread_refuse(sender, "it stops a process with SIGSTOP");
+		return refusal(sender, "it stops a process with SIGSTOP");
 	m->signalled = true;
 	for (struct thread *next; t != NULL; t = next) {
 		next = TAILQ_NEXT(t, link);
 		if (!is_meant(sender, id, t))
 			continue;
 		if (signal == SIGKILL && t->tracee != sender->tracee) {
+			futex_abandon_all(m, t->tracee);
 			family_kill(m, t->tracee);
 			next = TAILQ_FIRST(&m->threads);
 			result = 0;
@@ -155,12 +191,27 @@ sys_suspend(struct thread *t)
 	return t->hold.interrupted || vclock_waited(t, GUEST_NEVER);
 }
 
+static bool
+accept_signal(struct thread *t)
+{
+	const int64_t result = thread_execute(t, t->call, t->args);
+	siginfo_t info;
+
+	if (result > 0 && thread_read(t, t->args[1], &info, sizeof(info))) {
+		signals_correct(t, &info);
+		thread_write(t, t->args[1], &info, sizeof(info));
+	}
+	return thread_answer(t, result);
+}
+
 bool
 sys_sigtimedwait(struct thread *t)
 {
 	int64_t span = vclock_read(t, t->args[2], 1);
 
-	if (span < 0 || t->hold.interrupted || !thread_read(t, t->args[0], &t->hold.awaited, sizeof(t->hold.awaited)))
+	if (t->hold.interrupted)
+		return accept_signal(t);
+	if (span < 0 || !thread_read(t, t->args[0], &t->hold.awaited, sizeof(t->hold.awaited)))
 		return true;
 	t->machine->signalled = true;
 	return vclock_waited(t, span) && thread_answer(t, -EAGAIN);

@@ -150,6 +150,7 @@ can_copy(const struct thread *t)
 	const struct dirent *entry;
 	DIR *fds;
 
+	can &= t->machine->transient == NULL && t->machine->segment_count == 0;
 	/* Memory that is shared, left out of forks, or wiped in them. */
 	can &= strstr(map, " rw-s ") == NULL && strstr(map, " dc ") == NULL && strstr(map, " wf ") == NULL;
 	free(map);
@@ -398,6 +399,7 @@ snapshot_start(struct machine *m, struct buffer *error)
 	if (!place->reused && (place->directory = workdir_new(error)) == NULL)
 		return false;
 	workdir_clear(place->directory);
+	users_take_back(place->directory);
 	if (!files_begin(m->guest, place->directory, error))
 		return false;
 	if (fits(&place->start, m) && restore(&place->start, m) != NULL)

@@ -229,18 +229,22 @@ handle(struct thread *t, struct bell *bell)
 	}
 }
 
-void
-sockets_intercept(struct thread *t)
+/* The ioctl(2) that counts unread bytes also stops so that no input is parked. */
+bool
+sys_about_socket(struct thread *t)
 {
 	const int copy = t->machine->bells != NULL ? thread_descriptor(t, (int)t->args[0]) : -1;
 	struct bell *bell = bells_find(t->machine, copy);
 	int64_t result;
 
-	if (bell != NULL && (result = handle(t, bell)) != KERNEL) {
+	if (bell == NULL) {
+		unix_sockets_intercept(t);
+	} else if ((result = handle(t, bell)) != KERNEL) {
 		bell_update(bell, copy);
 		thread_answer(t, result);
 	}
 	if (copy != -1)
 		close(copy);
+	return true;
 }
 #endif

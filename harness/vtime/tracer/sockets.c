@@ -69,7 +69,8 @@ sys_socket(struct thread *t)
 	if (family == AF_INET6 || family == AF_NETLINK)
 		return thread_answer(t, -EAFNOSUPPORT);
 	if (family != AF_INET || (type != SOCK_STREAM && type != SOCK_DGRAM))
-		return unix_sockets_refuse(t, "opens", "one that is neither local, TCP nor UDP");
+		return refusal_with(
+		    t, "it uses sockets", "only Unix sockets, TCP and UDP are simulated (docs/servers.md)\n");
 	if (protocol != 0 && protocol != (type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP))
 		return thread_answer(t, -EPROTONOSUPPORT);
 	return thread_answer(t, bells_add(t, ip_open(t->machine->host, type == SOCK_STREAM ? IP_TCP : IP_UDP), flags));
@@ -80,12 +81,13 @@ sys_bind(struct thread *t)
 {
 	struct ip_address address;
 	struct bell *bell;
-	int result;
+	int copy, result;
 
 	if (t->machine->bells != NULL)
 		bells_sweep(t->machine);
-	if ((bell = bells_find(t->machine, descriptors_watch(t, (int)t->args[0], 0))) == NULL)
-		return unix_sockets_address(t, t->args[1], (socklen_t)t->args[2]);
+	copy = descriptors_watch(t, (int)t->args[0], 0);
+	if ((bell = bells_find(t->machine, copy)) == NULL)
+		return unix_sockets_address(t, copy, t->args[1], (socklen_t)t->args[2]);
 	result = sockets_read_address(t, t->args[1], t->args[2], &address);
 	return thread_answer(t, result == 0 ? ip_bind(bell->socket, address) : result);
 }
@@ -121,7 +123,7 @@ sys_listen(struct thread *t)
 	int result;
 
 	if (bell == NULL)
-		return unix_sockets_listen(t, copy);
+		return true;
 	if ((result = ip_listen(bell->socket, (int)t->args[1])) == 0)
 		bell_update(bell, revive(t, bell, copy));
 	return thread_answer(t, result);
@@ -144,7 +146,7 @@ sys_connect(struct thread *t)
 	struct ip_address address;
 
 	if (bell == NULL)
-		return unix_sockets_address(t, t->args[1], (socklen_t)t->args[2]);
+		return unix_sockets_address(t, copy, t->args[1], (socklen_t)t->args[2]);
 	if (disconnects(t))
 		return thread_answer(t, ip_disconnect(bell->socket));
 	if ((result = sockets_read_address(t, t->args[1], t->args[2], &address)) != 0)
@@ -160,7 +162,6 @@ sys_connect(struct thread *t)
 	return thread_answer(t, result);
 }
 
-/* No real socket listens, so the kernel refuses any other descriptor at once. */
 bool
 sys_accept(struct thread *t)
 {
@@ -171,8 +172,10 @@ sys_accept(struct thread *t)
 	struct ip_address peer;
 	int64_t result;
 
-	if (bell == NULL || (flags & ~DESCRIPTOR_FLAGS) != 0)
+	if ((flags & ~DESCRIPTOR_FLAGS) != 0)
 		return true;
+	if (bell == NULL)
+		return unix_sockets_accept(t, copy);
 	if ((result = ip_accept(bell->socket, &accepted)) != 0)
 		return result == -EAGAIN ? sockets_wait(t, copy, SO_RCVTIMEO, result) : thread_answer(t, result);
 	bell_update(bell, copy);

@@ -7,8 +7,8 @@
  * epoll(7), dup(2), fork(2), close(2) and O_NONBLOCK need no simulation.
  *
  * bells.c keeps the bells. sockets.c has the calls that make sockets and connections, socket_transfer.c those that read
- * and write, and socket_options.c and interfaces.c those that never wait. unix_sockets.c guards the real sockets that
- * remain.
+ * and write, and socket_options.c and interfaces.c those that never wait. unix_sockets.c keeps the real sockets that
+ * remain within their machine.
  */
 #ifndef SOCKETS_H
 #define SOCKETS_H
@@ -76,12 +76,16 @@ int64_t interfaces_answer(struct thread *);
 
 /* ---- unix_sockets.c ------------------------------------------------------ */
 
-/* Handles a call that gives a real socket the address at this address. */
-bool unix_sockets_address(struct thread *, uint64_t address, size_t length);
-/* Handles listen(2) for eddy's copy of a descriptor that is no bell. */
-bool unix_sockets_listen(struct thread *, int copy);
-/* Ends the run: "redis-server `does` `what`". */
-bool unix_sockets_refuse(struct thread *, const char *does, const char *what);
+/* These take eddy's copy of a descriptor that is no bell. */
+
+/* Handles a call that binds, connects or sends to the name at this address. */
+bool unix_sockets_address(struct thread *, int copy, uint64_t address, size_t length);
+/* Handles accept(2). */
+bool unix_sockets_accept(struct thread *, int copy);
+/* Handles recvfrom(2) and recvmsg(2), once the socket is ready. */
+bool unix_sockets_receive(struct thread *, int copy);
+/* Does the work of sys_about_socket(). */
+void unix_sockets_intercept(struct thread *);
 
 /* ---- transfer.c ---------------------------------------------------------- */
 

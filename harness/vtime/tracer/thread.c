@@ -175,21 +175,6 @@ thread_inject(struct thread *t, long call, const uint64_t args[6])
 	return result;
 }
 
-bool
-thread_refuse_with(struct thread *t, const char *what, const char *lines)
-{
-	machine_poll(t->machine);
-	guest_fail(t->machine->guest, ENDING_UNSUPPORTED, what,
-	    "%s, which cannot be simulated\n%s`eddy test` runs such a program in real time", what, lines);
-	return false;
-}
-
-bool
-thread_refuse(struct thread *t, const char *what)
-{
-	return thread_refuse_with(t, what, "");
-}
-
 /* ---- what it owns -------------------------------------------------------- */
 
 static bool

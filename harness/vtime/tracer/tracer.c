@@ -1,6 +1,6 @@
 /* The driver of traced programs (machine.h), and what stands in for it on other systems. */
 #include "harness/vtime/vtime.h"
-#include "machine.h"
+#include "paths.h"
 
 #define OTHER_WAYS                                                                                             \
 	"Without tracing, `eddy test` runs any program in real time, and `eddy sim --cooperative` simulates\n" \
@@ -36,6 +36,11 @@ machine_free(struct machine *m)
 	sockets_end(m);
 	while (!TAILQ_EMPTY(&m->threads))
 		family_kill(m, TAILQ_FIRST(&m->threads)->tracee);
+	shared_memory_end(m);
+	unix_sockets_end(m);
+	paths_end(m);
+	number_map_free(&m->real_ids);
+	number_map_free(&m->told_ids);
 	for (int i = 0; i < PIPE_ENDS; i++)
 		close(m->state.pipes[i]);
 	buffer_free(&m->streams.input);

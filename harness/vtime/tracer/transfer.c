@@ -183,6 +183,8 @@ sys_read(struct thread *t)
 
 	if (!t->hold.awaits_input && (bell = bells_find(t->machine, copy)) != NULL)
 		return sockets_receive(t, bell, copy);
+	if (signal_fds_has(t, copy))
+		return signal_fds_read(t, copy);
 	if (t->call == SYS_recvmmsg)
 		return thread_answer(t, -ENOSYS);
 	if (copy == -1 || (t->call == SYS_read && t->args[2] == 0))
@@ -191,6 +193,8 @@ sys_read(struct thread *t)
 		return read_all(t, copy);
 	if (!is_ready(t))
 		return positioned || has_waited(t, copy, SO_RCVTIMEO);
+	if (t->machine->aliases != NULL && (t->call == SYS_recvfrom || t->call == SYS_recvmsg))
+		return unix_sockets_receive(t, copy);
 	t->hold.reads = true;
 	if (t->hold.again || t->hold.awaits_input || fstat(copy, &file) == -1)
 		return true;
@@ -276,7 +280,7 @@ sys_write(struct thread *t)
 		t->machine->streams.piped = t->hold.writes = true;
 	}
 	if (pieces.name != 0)
-		return unix_sockets_address(t, pieces.name, pieces.name_length);
+		return unix_sockets_address(t, copy, pieces.name, pieces.name_length);
 	if (has_offset(t) && (t->args[5] & (RWF_DSYNC | RWF_SYNC)) != 0)
 		return thread_answer(t, -EOPNOTSUPP);
 	if (has_offset(t) && (int64_t)t->args[3] != -1)

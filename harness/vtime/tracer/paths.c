@@ -1,0 +1,248 @@
+/*
+ * Where the paths of a program lead. Most lead where they do on the host. But a machine has a /dev/shm of its own and
+ * its own Unix sockets, and /proc knows its processes by the ids that they were told.
+ *
+ * Containers and many distributions refuse namespaces. So eddy stops each call that takes a path, and hands the kernel
+ * another path where that is needed.
+ */
+#include "paths.h"
+
+#if TRACER
+#include <inttypes.h>
+
+#include "harness/os/trouble.h"
+#include "harness/value/digest.h"
+
+#define SHM  "/dev/shm"
+#define PROC "/proc/"
+
+/*
+ * The first arguments of the calls. `p` is a path, and `d` the directory from which the next one starts. `f` is a path
+ * that is of no use if it leads to a socket.
+ */
+static const char *const signatures[] = {
+    [SYS_access] = "p",
+    [SYS_chdir] = "f",
+    [SYS_chmod] = "p",
+    [SYS_chown] = "p",
+    [SYS_creat] = "f",
+    [SYS_faccessat] = "dp",
+    [CALL_FACCESSAT2] = "dp",
+    [SYS_fchmodat] = "dp",
+    [CALL_FCHMODAT2] = "dp",
+    [SYS_fchownat] = "dp",
+    [SYS_getxattr] = "p",
+    [SYS_inotify_add_watch] = "-p",
+    [SYS_lchown] = "p",
+    [SYS_lgetxattr] = "p",
+    [SYS_link] = "pp",
+    [SYS_linkat] = "dpdp",
+    [SYS_listxattr] = "p",
+    [SYS_llistxattr] = "p",
+    [SYS_lstat] = "p",
+    [SYS_mkdir] = "f",
+    [SYS_mkdirat] = "df",
+    [SYS_mknod] = "f",
+    [SYS_mknodat] = "df",
+    [SYS_newfstatat] = "dp",
+    [SYS_open] = "f",
+    [SYS_openat] = "df",
+    [SYS_readlink] = "p",
+    [SYS_readlinkat] = "dp",
+    [SYS_rename] = "pp",
+    [SYS_renameat] = "dpdp",
+    [SYS_renameat2] = "dpdp",
+    [SYS_rmdir] = "f",
+    [SYS_stat] = "p",
+    [SYS_statx] = "dp",
+    [SYS_symlink] = "-f",
+    [SYS_symlinkat] = "-df",
+    [SYS_truncate] = "f",
+    [SYS_unlink] = "p",
+    [SYS_unlinkat] = "dp",
+    [SYS_utimensat] = "dp",
+};
+
+bool
+paths_are_taken_by(long call)
+{
+	return (size_t)call < sizeof(signatures) / sizeof(signatures[0]) && signatures[call] != NULL;
+}
+
+/* ---- on the host --------------------------------------------------------- */
+
+bool
+paths_is_below(const char *path, const char *directory)
+{
+	const size_t length = strlen(directory);
+
+	return strncmp(path, directory, length) == 0 && (path[length] == '/' || path[length] == '\0');
+}
+
+void
+paths_read(const struct thread *t, uint64_t address, char name[PATH_MAX])
+{
+	thread_read(t, address, name, PATH_MAX - 1); /* it may end before an unmapped page */
+	name[PATH_MAX - 1] = '\0';
+}
+
+/* Sets `path` to one by which eddy reaches what the thread reaches by this name. Returns false if it is too long. */
+static bool
+reach(const struct thread *t, int from, const char *name, char path[PATH_MAX])
+{
+	if (name[0] == '/')
+		strlcpy(path, "/", PATH_MAX);
+	else if (from == AT_FDCWD)
+		snprintf(path, PATH_MAX, "/proc/%d/cwd/", t->tid);
+	else
+		snprintf(path, PATH_MAX, "/proc/%d/fd/%d/", t->tid, from);
+	return strlcat(path, name, PATH_MAX) < PATH_MAX;
+}
+
+bool
+paths_resolve(const struct thread *t, int from, const char *name, char path[PATH_MAX])
+{
+	char whole[PATH_MAX], *slash;
+
+	if (!reach(t, from, name, whole))
+		return false;
+	slash = strrchr(whole, '/');
+	*slash = '\0';
+	return slash[1] != '\0' && realpath(whole, path) != NULL && strlcat(path, "/", PATH_MAX) < PATH_MAX &&
+	       strlcat(path, slash + 1, PATH_MAX) < PATH_MAX;
+}
+
+/* ---- in the machine's own folder ----------------------------------------- */
+
+const char *
+paths_transient(struct machine *m)
+{
+	struct buffer text = {0};
+
+	if (m->transient != NULL)
+		return m->transient;
+	if ((m->transient = workdir_new(&text)) == NULL)
+		trouble_errx("%s", buffer_string(&text));
+	buffer_printf(&text, "%s/shm", m->transient);
+	if (mkdir(buffer_string(&text), 0) == -1 || chmod(text.bytes, S_ISVTX | ACCESSPERMS) == -1)
+		trouble_err("%s", text.bytes);
+	buffer_free(&text);
+	return m->transient;
+}
+
+void
+paths_end(struct machine *m)
+{
+	if (m->transient == NULL)
+		return;
+	workdir_clear(m->transient);
+	rmdir(m->transient);
+	free(m->transient);
+}
+
+/* People keep programs and TMPDIR in the host's /dev/shm. So its folders stay, and so does the node's program. */
+static bool
+stays_on_host(const struct machine *m, const char *name)
+{
+	char path[PATH_MAX];
+	struct stat entry, program;
+
+	snprintf(path, sizeof(path), SHM "/%.*s", (int)strcspn(name, "/"), name);
+	if (name[0] == '\0' || stat(path, &entry) == -1)
+		return false;
+	return S_ISDIR(entry.st_mode) || (stat(m->guest->node.options->bin, &program) == 0 &&
+					     program.st_dev == entry.st_dev && program.st_ino == entry.st_ino);
+}
+
+static bool
+divert_to_shm(const struct thread *t, int from, const char *name, char to[PATH_MAX])
+{
+	char path[PATH_MAX];
+
+	if (!paths_is_below(name, SHM) && strstr(name, "shm") != NULL && paths_resolve(t, from, name, path))
+		name = path;
+	if (!paths_is_below(name, SHM))
+		return false;
+	for (name += strlen(SHM); name[0] == '/' || paths_is_below(name, ".");)
+		name++;
+	return !stays_on_host(t->machine, name) &&
+	       snprintf(to, PATH_MAX, "%s/shm/%s", paths_transient(t->machine), name) < PATH_MAX;
+}
+
+static bool
+is_private(const struct machine *m, const char *path)
+{
+	return paths_is_below(path, files_directory(m->guest)) ||
+	       (m->transient != NULL && paths_is_below(path, m->transient));
+}
+
+bool
+paths_of_socket(const struct thread *t, int from, const char *name, char to[PATH_MAX])
+{
+	char path[PATH_MAX], target[PATH_MAX];
+
+	if (!divert_to_shm(t, from, name, to))
+		strlcpy(to, name, PATH_MAX);
+	if (!paths_resolve(t, from, to, path))
+		return false;
+	if (realpath(path, target) == NULL)
+		strlcpy(target, path, sizeof(target));
+	if (!is_private(t->machine, target))
+		snprintf(to, PATH_MAX, "%s/%016" PRIx64, paths_transient(t->machine),
+		    digest_bytes(0, target, strlen(target)));
+	return true;
+}
+
+/* Servers remove a socket that they find in their way. So the sockets of the host are not there for them. */
+static bool
+divert_to_socket(const struct thread *t, int from, const char *name, char to[PATH_MAX])
+{
+	struct stat file;
+
+	if (reach(t, from, name, to) && lstat(to, &file) == 0)
+		return S_ISSOCK(file.st_mode) && paths_of_socket(t, from, name, to);
+	return t->machine->aliases != NULL && paths_of_socket(t, from, name, to) && to[0] == '/' &&
+	       lstat(to, &file) == 0;
+}
+
+static bool
+divert_to_process(const struct thread *t, const char *name, char to[PATH_MAX])
+{
+	pid_t id, real;
+	char *rest;
+
+	if (strncmp(name, PROC, strlen(PROC)) != 0)
+		return false;
+	id = (pid_t)strtol(name + strlen(PROC), &rest, 10);
+	real = ids_real(t->machine, id);
+	return real != id && snprintf(to, PATH_MAX, PROC "%d%s", real, rest) < PATH_MAX;
+}
+
+/* ---- system calls -------------------------------------------------------- */
+
+bool
+paths_divert(struct thread *t)
+{
+	const char *kinds = signatures[t->call];
+	uint64_t room = t->tracee->pages + PAGES_PATHS;
+	bool is_socket = false; /* the first path; the second one of link(2) and rename(2) then becomes a socket */
+
+	for (int i = 0; kinds[i] != '\0'; i++) {
+		const int from = i > 0 && kinds[i - 1] == 'd' ? (int)t->args[i - 1] : AT_FDCWD;
+		char name[PATH_MAX], to[PATH_MAX];
+		bool diverted;
+
+		if (kinds[i] != 'p' && kinds[i] != 'f')
+			continue;
+		paths_read(t, t->args[i], name);
+		diverted = divert_to_shm(t, from, name, to) || divert_to_process(t, name, to);
+		if (!diverted && kinds[i] == 'p' && name[0] != '\0')
+			diverted = is_socket = (is_socket ? paths_of_socket : divert_to_socket)(t, from, name, to);
+		if (diverted && thread_write(t, room, to, strlen(to) + 1)) {
+			t->args[i] = room;
+			room += PATH_MAX;
+		}
+	}
+	return room != t->tracee->pages + PAGES_PATHS;
+}
+#endif
