@@ -43,6 +43,11 @@ echo 'hosts: files' >/etc/nsswitch.conf
 for function in $kernel_functions $hot_functions; do
 	check $function $way calls $function
 done
-check 'sockets' $way says 255 'it uses sockets' calls sockets
+mkdir -p /dev/shm "$scratch/outside"
+for function in $process_functions; do
+	check $function $way calls --bin tests/vtime/processes.py --env "OUTSIDE=$scratch/outside" -w g-set -- \
+		$function "$build_path/bin/g-set"
+done
+check 'raw sockets' $way says 255 'it uses sockets' calls raw_socket
 check 'a crash in a thread' $way says 255 'killed by signal 11' calls crash
 finish

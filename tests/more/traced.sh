@@ -42,12 +42,12 @@ if has python3; then
 		check $function calls $function
 	done
 	check 'each run has empty directories' calls files --node-count 2 --seeds 1..3 --jobs 1 -q
-	check 'sockets' says 255 'it uses sockets' calls sockets
-	check 'the socket is named' grep -q 'python.* binds one to mine$' "$said"
 	check 'raw sockets' says 255 'it uses sockets' calls raw_socket
-	check 'shared memory' says 255 'shared memory between processes' calls shared_memory
+	check 'the program and the call are named' has_line 'python.* called socket\(\)$'
+	check 'semaphores of System V' says 255 'python.* called semget\(\)$' calls semaphores
 	check 'spinning' says 255 'computed for 1 s without waiting' calls spinning --turn-limit 1
 	check 'a call that waits in the kernel' says 255 'in a system call that cannot' calls file_lock --turn-limit 5
+	check 'it is named' has_line 'python.* called flock\(\)$'
 	check 'a crash in a thread' says 255 'killed by signal 11' calls crash
 	check 'a kill from outside' says 255 'killed by signal 9' calls killed
 	for call in ptrace process_vm_readv; do

@@ -366,10 +366,6 @@ def files():
     open("left", "w").close()
 
 
-def sockets():
-    socket.socket(socket.AF_UNIX).bind("mine")
-
-
 def fails(code, function, *args):
     try:
         function(*args)
@@ -531,10 +527,8 @@ def raw_socket():
     socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_UDP)
 
 
-def shared_memory():
-    import multiprocessing
-    lock = multiprocessing.Semaphore(0)
-    lock.acquire() if os.fork() else time.sleep(1)
+def semaphores():
+    libc.semget(0, 1, 0o600)
 
 
 def spinning():

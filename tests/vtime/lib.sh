@@ -28,6 +28,9 @@ kernel_functions='clocks descriptors transfers reused_descriptors time_left long
 hot_functions='hot_few_stops hot_descriptors hot_time_left hot_long_writes hot_busy_waits hot_signals hot_timers hot_children
 	hot_robust_mutex hot_bad_addresses hot_replaced_output hot_input_by_other_ways hot_many_waiters
 	hot_waiting_sockets hot_socket_edges'
+# Those of processes.py, which the real kernel passes too.
+# shellcheck disable=SC2034
+process_functions='ids signal_descriptors segments shared_locks pool shm_folder unix_streams unix_datagrams'
 
 # repeats N FLAG...: so many runs are valid, and have one hash.
 repeats() {
@@ -83,6 +86,12 @@ needs_tracing() {
 	check 'the refusal offers another way' grep -q 'eddy test' "$scratch/probe"
 	finish
 	exit
+}
+
+# Succeeds if a node can become nobody. Bit 19 of the capabilities is CAP_SYS_PTRACE.
+may_change_user() {
+	[ $((0x$(sed -n 's/^CapEff:\t//p' /proc/self/status) >> 19 & 1)) -eq 1 ] &&
+		setpriv --reuid 65534 --regid 65534 --clear-groups test -x "${TMPDIR:-/tmp}" 2>/dev/null
 }
 
 # in_docker FUNCTION ARGUMENT...: its eddy runs under a filter that refuses what Docker's default profile does.

@@ -54,6 +54,7 @@ static const char *const signatures[] = {
     [SYS_renameat2] = "dpdp",
     [SYS_rmdir] = "f",
     [SYS_stat] = "p",
+    [SYS_statfs] = "p",
     [SYS_statx] = "dp",
     [SYS_symlink] = "-f",
     [SYS_symlinkat] = "-df",
@@ -180,6 +181,7 @@ bool
 paths_of_socket(const struct thread *t, int from, const char *name, char to[PATH_MAX])
 {
 	char path[PATH_MAX], target[PATH_MAX];
+	struct stat file;
 
 	if (!divert_to_shm(t, from, name, to))
 		strlcpy(to, name, PATH_MAX);
@@ -187,6 +189,8 @@ paths_of_socket(const struct thread *t, int from, const char *name, char to[PATH
 		return false;
 	if (realpath(path, target) == NULL)
 		strlcpy(target, path, sizeof(target));
+	else if (stat(target, &file) == 0 && !S_ISSOCK(file.st_mode))
+		return true; /* the kernel refuses it */
 	if (!is_private(t->machine, target))
 		snprintf(to, PATH_MAX, "%s/%016" PRIx64, paths_transient(t->machine),
 		    digest_bytes(0, target, strlen(target)));

@@ -71,11 +71,9 @@ func locked(handler func(message) body) func(message) body {
 
 func echo() {
 	if mistake == "sockets" { // no mistake, but nothing that can be simulated
-		listener, err := net.Listen("unix", fmt.Sprintf("@eddy-glomers-test-%d", os.Getpid()))
-		if err != nil {
-			log.Fatal(err)
+		if listener, err := net.ListenPacket("ip4:udp", "127.0.0.1"); err == nil { // a raw socket, for root
+			listener.Close()
 		}
-		listener.Close()
 	}
 	handlers["echo"] = func(m message) body {
 		if mistake == "panics" && m.Body["msg_id"] == 3.0 {
