@@ -5,6 +5,7 @@ import subprocess
 import sys
 import threading
 import time
+import traceback
 from typing import Any, Callable, TypeVar
 
 Body = dict[str, Any]
@@ -53,13 +54,20 @@ def serve(start: Callable[[str, list[str]], None], handle: Callable[[Body], Body
     """Calls start(node_id, node_ids) for init, and handle(body) for any other request, each in a thread of its own."""
     printing = threading.Lock()
 
+    def start_or_end(body: Body) -> None:
+        try:
+            start(body["node_id"], body["node_ids"])
+        except BaseException as error:
+            print(error if isinstance(error, SystemExit) else traceback.format_exc().rstrip(), file=sys.stderr)
+            os._exit(1)
+
     def answer(request: Body) -> None:
         current.request = request
         body = request["body"]
         reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
         try:
             if body["type"] == "init":
-                start(body["node_id"], body["node_ids"])
+                start_or_end(body)
             else:
                 reply.update(handle(body))
         except Refusal as refusal:
