@@ -49,6 +49,7 @@ struct node_options {
 	bool cooperative;              /* the simulator is the one for programs that cooperate */
 	bool no_files;                 /* such a program cannot write files (os_forbid_files()) */
 	bool slow_stores;              /* a simulated process can be killed between a message and a store behind it */
+	const char *node_files;        /* a traced program's directory starts as a copy of this folder; NULL: empty */
 	bool keep_unsynced;            /* a traced program's files lose nothing, whatever the faults */
 	bool power_fails;              /* they may lose what was not synced, when it is killed */
 	enum race_points races;

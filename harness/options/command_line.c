@@ -121,6 +121,8 @@ put_program(const struct options *o, struct buffer *line)
 		buffer_append_string(line, " --race-detector");
 	if (node->cooperative)
 		buffer_append_string(line, " --cooperative");
+	if (node->node_files != NULL)
+		put_text(line, "node-files", node->node_files);
 	if (node->no_files)
 		buffer_append_string(line, " --no-files");
 	for (const char *const *variable = node->env; variable != NULL && *variable != NULL; variable++)

@@ -339,6 +339,7 @@ parse_program(struct parsing *p, const struct flag *flag, const char *value)
 	if (node->bin != NULL) { /* these flags were for the program that this one replaces */
 		node->races = RACES_NONE;
 		node->env = NULL;
+		node->node_files = NULL;
 	}
 	node->program = registry_find(value);
 	p->options->test.program_name = value;
@@ -536,6 +537,8 @@ const struct flag flags[] = {
 	"do not trace the program of --bin: it reads the time from eddy, and prints \"done\" after each message"},
     {"no-files", 0, IN_SIM, NULL, parse_bool, AT(test.cluster.node.no_files), 0, 0,
 	"forbid a cooperative program to write files, so that nodes cannot share any [on in labs]"},
+    {"node-files", 0, IN_RUN, "FOLDER", parse_text, AT(test.cluster.node.node_files), 0, 0,
+	"the directory of each node that `eddy sim` traces starts as a copy of this folder [empty]"},
     {"env", 0, IN_RUN, "NAME[=VALUE]", parse_variable, 0, 0, 0,
 	"set an environment variable for the program of --bin, or pass on eddy's own; may be repeated"},
     {"races", 0, IN_SIM, "WHERE", parse_races, 0, 0, 0,

@@ -46,7 +46,7 @@ static const struct {
 	const char *heading, *names;
 } groups[] = {
     {"What to test", "workload model bin node cooperative env"},
-    {"Nodes", "node-count nodes nodes-file date init-timeout turn-limit races no-files strict-start"},
+    {"Nodes", "node-count nodes nodes-file date init-timeout turn-limit races node-files no-files strict-start"},
     {"Clients", "rate time-limit concurrency clients recovery topology key-count live-keys max-txn-length "
 		"max-writes-per-key"},
     {"Network and faults", "latency latency-dist transit ordered-links nemesis nemesis-interval partitions "

@@ -13,6 +13,7 @@
 #include "harness/cluster/process/program_file.h"
 #include "harness/compile/bin_source.h"
 #include "harness/compile/node_source.h"
+#include "harness/exit.h"
 #include "harness/os/home.h"
 #include "harness/outside/outside.h"
 #include "harness/run/partition.h"
@@ -296,6 +297,9 @@ finish_tracing(struct parsing *p)
 
 	if (node->races != RACES_NONE && node->simulator != vtime_traced)
 		return flag_bad(p, "--races is for a traced program: use --bin without --cooperative, or leave it out");
+	if (node->node_files != NULL && node->simulator != vtime_traced)
+		return flag_bad(p, "--node-files is for a traced program, as no other node has a directory of its own: "
+				   "use `eddy sim --bin` without --cooperative, or leave it out");
 	if (node->env != NULL && (node->program != NULL || p->options->source != NULL))
 		return flag_bad(p, "--env is for the program of --bin: give the node arguments instead, after --");
 	return true;
@@ -475,6 +479,19 @@ options_parse(struct options *o, enum command command, int argc, char *argv[], s
 	return finish(&p) ? PARSE_OK : PARSE_BAD;
 }
 
+/* Parsing does not look at the folder, since a stored run can be checked without it. */
+static bool
+check_node_files(const char *folder)
+{
+	struct buffer error = {0};
+	const bool is_fit = folder == NULL || vtime_can_copy(folder, &error);
+
+	if (!is_fit)
+		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
+	buffer_free(&error);
+	return is_fit;
+}
+
 int
 options_build(struct options *o)
 {
@@ -482,6 +499,8 @@ options_build(struct options *o)
 
 	if (options_bin(o) == NULL || o->test.cluster.node.program != NULL || o->source != NULL || o->replay != NULL)
 		return 0;
+	if (!check_node_files(o->test.cluster.node.node_files))
+		return EXIT_ARGUMENTS;
 	status = bin_source_build(options_bin(o), variant_of(o), false);
 	use_built_program(o);
 	return status;

@@ -98,7 +98,7 @@ void options_free(struct options *);
 /*
  * Makes test.cluster.node.bin runnable: builds it if --bin has named source, and otherwise does nothing. Returns an
  * exit status, as bin_source_build() does. One call is enough for a command: all options that this process or its
- * children parse later get the same program for that source.
+ * children parse later get the same program for that source. It also checks the folder of --node-files.
  */
 int options_build(struct options *);
 /* Returns --bin as the user has typed it, which is how commands and scenarios name the program. */

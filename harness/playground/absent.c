@@ -35,6 +35,14 @@ vtime_cooperative(const struct simulated_node *node, struct buffer *error)
 	return vtime_traced(node, error);
 }
 
+bool
+vtime_can_copy(const char *folder, struct buffer *error)
+{
+	(void)folder;
+	buffer_append_string(error, ABSENT_REMEDY);
+	return false;
+}
+
 void
 outside_end(void)
 {

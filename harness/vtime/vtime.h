@@ -18,5 +18,7 @@ server_simulator vtime_traced;
 /* Returns whether this system lets the tracer work. If not, `error` says in some lines what to change or use instead.
  */
 bool vtime_can_trace(struct buffer *error);
+/* Returns whether a folder is fit for --node-files. If not, `error` says why, and what to change. */
+bool vtime_can_copy(const char *folder, struct buffer *error);
 
 #endif

@@ -52,7 +52,7 @@ check 'a seed in which the only node is always down fails no sweep' "$eddy" sim 
 around() {
 	script=$1
 	shift
-	sim --node-count 2 --time-limit 1 "$@" --bin sh -- -c "$script; exec ${eddy%eddy}g-set"
+	sim --node-count 2 --time-limit 1 "$@" --bin sh -- -c "$script; exec $build_path/bin/g-set"
 }
 
 check 'a log outside is no leak' says 0 'all valid' around "echo started >>$scratch/log" --seeds 1..3
@@ -72,6 +72,58 @@ check 'and follows no link' test ! -e "$kept/n0/link"
 check 'a file beyond the limit is named' says 0 'not all in the store: large: ' \
 	around 'truncate -s 300M large; echo >small' --store "$scratch/store"
 check 'the others are kept' test -s "$kept/n0/small"
+
+folder=$scratch/prepared
+mkdir -p "$folder/empty" "$folder/locked"
+echo first >"$folder/text"
+echo inner >"$folder/locked/text"
+truncate -s 8M "$folder/sparse"
+ln -s text "$folder/link"
+chmod 640 "$folder/text"
+chmod 555 "$folder/locked"
+touch -d 2001-02-03 "$folder/text" "$folder/locked"
+[ "$(id -u)" -ne 0 ] || chown -h 65534:65534 "$folder/text" "$folder/link" "$folder/empty"
+listing='stat -c "%n %F %a %u %g %Y" * */*; stat -c "%s %b" sparse; cat link'
+(cd "$folder" && sh -c "$listing") >"$scratch/listing"
+is_same="{ $listing; } | cmp - $scratch/listing >&2 || exit 1"
+
+# prepared SCRIPT FLAG...
+prepared() { around "$@" --node-files "$folder" --jobs 1; }
+
+check '--node-files: each node and run has a true copy' prepared "$is_same; echo more >>link; rmdir empty" --seeds 1..3
+check '--node-files: the folder stays' sh -c "cd $folder; $is_same"
+check '--node-files: they are durable' prepared "$is_same; exec $build_path/bin/echo" -w echo --time-limit 6 \
+	--nemesis kill,disk --nemesis-interval 1
+check '--node-files: commands repeat it' says 255 "again with: .* --node-files $folder" prepared 'exit 3' --seeds 1..1 -q
+check '--node-files: a run is recorded' prepared "$is_same" --record "$scratch/recorded"
+check '--node-files: and replayed' "$eddy" sim --replay "$scratch/recorded"
+check '--node-files: also on a linked node' "$eddy" sim --replay "$scratch/recorded" --node g-set --
+if has python3; then
+	for start in 'os.stat("text")' 'os.truncate("text", 2)' 'os.chdir("locked")'; do
+		check "--node-files: a sweep after $start" as_in_sweep --node-files "$folder" --bin python3 -- -c "import os, select
+$start
+before = open('text').read()
+select.select([], [], [], 0) # here the snapshot is taken
+assert open('text').read() == before
+os.execl('${eddy%eddy}g-set', 'g-set')"
+	done
+	check '--node-files: in Docker' in_docker prepared "$is_same" --seeds 1..3
+fi
+chmod 755 "$folder/locked"
+
+check '--node-files: missing' says 254 'No such file' around : --node-files "$folder/missing"
+check '--node-files: a file' says 254 'is not a folder' around : --node-files "$folder/text"
+check '--node-files: around TMPDIR' says 254 'set TMPDIR' around : --node-files "${TMPDIR:-/tmp}"
+check '--node-files: cooperative' says 254 'is for a traced program' prepared : --cooperative
+check '--node-files: linked' says 254 'is for a traced program' sim --node g-set --node-files "$folder"
+check '--node-files: in real time' says 254 'is for a traced program' "$eddy" test --bin true --node-files "$folder"
+mkfifo "$folder/odd"
+check '--node-files: a pipe' says 254 'odd is a socket, pipe or device' prepared :
+ln -sf "$folder/new" "$folder/odd"
+check '--node-files: a link to the original' says 254 'make it relative' prepared :
+rm "$folder/odd"
+truncate -s 2G "$folder/sparse"
+check '--node-files: too large' says 254 'more than 1 GiB' prepared :
 
 export OURS='a secret' OTHER=unwanted
 shows='echo "[${OURS:-}|${GIVEN:-}|${OTHER:-}]" >&2'

@@ -58,7 +58,7 @@ static void
 begin(struct scene *scene, uint64_t seed)
 {
 	power_free(scene->power);
-	assert_true(workdir_is_empty(scene->attic));
+	assert_int_equal(workdir_digest(scene->attic), 0);
 	workdir_clear(scene->directory);
 	scene->power = power_new(scene->directory, scene->attic, seed, 0);
 	scene->losses.length = 0;

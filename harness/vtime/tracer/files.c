@@ -30,6 +30,8 @@ files_begin(struct guest *guest, const char *directory, struct buffer *error)
 	*files = (struct files){.directory = directory};
 	guest->lasting = files;
 	nodes++;
+	if (node->options->node_files != NULL && !node_files_copy(node->options->node_files, directory, error))
+		return false;
 	if (!node->options->power_fails)
 		return true;
 	if ((files->attic = workdir_new(error)) != NULL)

@@ -17,6 +17,7 @@
 #if TRACER
 #include <errno.h>
 #include <fcntl.h>
+#include <fts.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -483,7 +484,7 @@ sys_fn sys_affinity, sys_getcpu, sys_sysinfo, sys_uname;
 /* sys_open() only sees the calls with one of these flags. */
 #define OPEN_WRITING (O_WRONLY | O_RDWR | O_CREAT)
 
-/* Gives a node its empty directory, which is borrowed, for one run. Returns false with a message in `error`. */
+/* Lends a node an empty directory for one run, and adds --node-files. Returns false with a message in `error`. */
 bool files_begin(struct guest *, const char *directory, struct buffer *error);
 /* To be called when the node has been killed. Under the fault disk it loses what was not synced. */
 void files_lose(struct guest *);
@@ -648,6 +649,8 @@ bool snapshot_scout(struct thread *);
 /* Gives a starting machine the time and the randomness of its run. */
 void snapshot_end_start(struct machine *);
 
+/* Returns the folder in which all these directories lie: TMPDIR, or /tmp. */
+const char *workdir_parent(void);
 /* Lets the children that eddy forks from now on share its janitor. Returns false with a message in `error`. */
 bool workdir_prepare(struct buffer *error);
 /* Makes a directory that is removed when eddy has ended in any way. Returns its path, which the caller frees, or NULL.
@@ -655,11 +658,21 @@ bool workdir_prepare(struct buffer *error);
 char *workdir_new(struct buffer *error);
 /* Removes all that is in it. */
 void workdir_clear(const char *);
-bool workdir_is_empty(const char *);
+/* Returns a digest of the names, attributes and times of all that is in it, or 0 if it is empty. */
+uint64_t workdir_digest(const char *);
+/* Calls fn with each entry of fts_read(3), in the order of names. Stops and returns false as soon as fn does. */
+bool workdir_walk(const char *, bool (*fn)(void *arg, const FTSENT *), void *arg);
 /* Calls fn with the path of each regular file in it, at any depth, in the order of names. */
 void workdir_each_file(const char *, void (*fn)(void *arg, const char *path), void *arg);
 /* Copies its regular files, if it has any, to a new directory. Returns false with a message in `error`. */
 bool workdir_copy(const char *, const char *to, struct buffer *error);
+/* Copies an open file to an empty one. Zeros become holes. Returns false with errno set. */
+bool workdir_pour(int from, int to);
+
+/* ---- node_files.c: --node-files -------------------------------------------------- */
+
+/* Fills an empty directory with a copy of a folder. Returns false with a message in `error`. */
+bool node_files_copy(const char *folder, const char *directory, struct buffer *error);
 
 /* ---- overtime.c: --turn-limit ---------------------------------------------------- */
 

@@ -290,6 +290,7 @@ power_new(const char *directory, const char *attic, uint64_t seed, int index)
 
 	*power = (struct power){.directory = directory, .attic = attic};
 	random_seed(&power->random, seed, "power", (uint64_t)index);
+	power_sync(power, NULL);
 	return power;
 }
 

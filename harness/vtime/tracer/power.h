@@ -17,7 +17,7 @@
 
 struct power;
 
-/* Starts to follow an empty directory. `attic` is another one, on the same file system. Both are borrowed. */
+/* Starts to follow a directory, which is durable. `attic` is an empty one on its file system. Both are borrowed. */
 struct power *power_new(const char *directory, const char *attic, uint64_t seed, int index);
 void power_free(struct power *); /* NULL is allowed */
 

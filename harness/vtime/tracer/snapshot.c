@@ -14,6 +14,7 @@
 #if TRACER
 #include <dirent.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <sched.h>
 #include <sys/socket.h>
 
@@ -39,6 +40,7 @@ struct snapshot {
 /* What stays of a node from one run to the next. */
 struct place {
 	char *directory;
+	uint64_t files; /* its workdir_digest() when the run began */
 	bool reused;    /* this is not the first run in this process, so more may follow */
 	bool restarted; /* it has been restarted before, so more restarts may follow */
 	struct snapshot start, restart;
@@ -251,6 +253,21 @@ ends_start(const struct thread *t)
 	}
 }
 
+/* Each run gets new files. So a snapshot must not have changed or mapped any, or stand in one of their folders. */
+static bool
+leaves_files_alone(const struct thread *t, const struct place *place)
+{
+	const size_t length = strlen(place->directory);
+	char *map = thread_proc(t, "maps"), link[64], current[PATH_MAX];
+	bool holds = strstr(map, place->directory) != NULL;
+
+	free(map);
+	snprintf(link, sizeof(link), "/proc/%d/cwd", t->tid);
+	holds |= readlink(link, current, sizeof(current)) > (ssize_t)length &&
+		 memcmp(current, place->directory, length) == 0;
+	return !holds && workdir_digest(place->directory) == place->files;
+}
+
 void
 snapshot_consider(struct thread *t)
 {
@@ -264,7 +281,7 @@ snapshot_consider(struct thread *t)
 	/* The original goes on as a copy does: with a new slice, in which its call is handled first. */
 	t->state = THREAD_HELD;
 	t->hold.stirred = true;
-	if (place->reused && index < SNAPSHOTS_MAX && workdir_is_empty(place->directory) && can_copy(t))
+	if (place->reused && index < SNAPSHOTS_MAX && can_copy(t) && leaves_files_alone(t, place))
 		keep(&place->start, t);
 	snapshot_end_start(m);
 }
@@ -283,6 +300,8 @@ key_of(const struct guest *guest)
 		key = digest_bytes(key, *arg, strlen(*arg) + 1);
 	for (const char *const *variable = node->options->env; variable != NULL && *variable != NULL; variable++)
 		key = digest_bytes(key, *variable, strlen(*variable) + 1);
+	if (node->options->node_files != NULL)
+		key = digest_bytes(key, node->options->node_files, strlen(node->options->node_files));
 	return key;
 }
 
@@ -406,6 +425,7 @@ snapshot_start(struct machine *m, struct buffer *error)
 		return true;
 	discard(&place->start);
 	place->start.key = key_of(m->guest);
+	place->files = workdir_digest(place->directory);
 	m->starting = true;
 	random_seed(&m->random, node->seed / MACHINE_START_SEEDS, "start", (uint64_t)node->index);
 	m->now = -(int64_t)random_below(&m->random, 10 * MS_NS); /* some programs seed themselves with the time */

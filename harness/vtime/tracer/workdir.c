@@ -5,48 +5,20 @@
 #include "machine.h"
 
 #if TRACER
-#include <fts.h>
-#include <ftw.h>
 #include <sys/prctl.h>
 
 #include "harness/os/os.h"
 #include "harness/os/trouble.h"
+#include "harness/value/digest.h"
 
-#define OPEN_FOLDERS 16                  /* for nftw(3) */
-#define COPY_MAX     ((size_t)256 << 20) /* bytes of one node that go to the store */
-#define SWEEPS       50                  /* attempts to remove it, 20 ms apart: a dying node may still make a file */
+#define COPY_MAX ((size_t)256 << 20) /* bytes of one node that go to the store */
+#define SWEEPS   50                  /* attempts to remove it, 20 ms apart: a dying node may still make a file */
 
 static char *root;
 static pid_t owner, janitor;
 static int to_janitor;
 
-static int
-remove_entry(const char *path, const struct stat *file, int type, struct FTW *place)
-{
-	(void)file, (void)type;
-	if (place->level > 0)
-		remove(path);
-	return 0;
-}
-
-void
-workdir_clear(const char *path)
-{
-	nftw(path, remove_entry, OPEN_FOLDERS, FTW_DEPTH | FTW_PHYS);
-}
-
-static int
-is_entry(const char *path, const struct stat *file, int type, struct FTW *place)
-{
-	(void)path, (void)file, (void)type;
-	return place->level > 0;
-}
-
-bool
-workdir_is_empty(const char *path)
-{
-	return nftw(path, is_entry, OPEN_FOLDERS, FTW_PHYS) == 0;
-}
+/* ---- walking ------------------------------------------------------------- */
 
 static int
 by_name(const FTSENT **a, const FTSENT **b)
@@ -54,20 +26,86 @@ by_name(const FTSENT **a, const FTSENT **b)
 	return strcmp((*a)->fts_name, (*b)->fts_name);
 }
 
-void
-workdir_each_file(const char *directory, void (*fn)(void *arg, const char *path), void *arg)
+bool
+workdir_walk(const char *directory, bool (*fn)(void *arg, const FTSENT *), void *arg)
 {
 	char *roots[] = {memory_copy(directory, strlen(directory)), NULL};
 	FTS *walk = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, by_name);
 	const FTSENT *entry;
+	bool goes_on = true;
 
 	if (walk == NULL)
 		memory_exhausted();
-	while ((entry = fts_read(walk)) != NULL)
-		if (entry->fts_info == FTS_F)
-			fn(arg, entry->fts_path);
+	while (goes_on && (entry = fts_read(walk)) != NULL)
+		goes_on = fn(arg, entry);
 	fts_close(walk);
 	free(roots[0]);
+	return goes_on;
+}
+
+struct visitor {
+	void (*fn)(void *arg, const char *path);
+	void *arg;
+};
+
+static bool
+visit_file(void *arg, const FTSENT *entry)
+{
+	const struct visitor *visitor = arg;
+
+	if (entry->fts_info == FTS_F)
+		visitor->fn(visitor->arg, entry->fts_path);
+	return true;
+}
+
+void
+workdir_each_file(const char *directory, void (*fn)(void *arg, const char *path), void *arg)
+{
+	workdir_walk(directory, visit_file, &(struct visitor){.fn = fn, .arg = arg});
+}
+
+/* Only root can empty a folder that is read-only. */
+static bool
+remove_entry(void *arg, const FTSENT *entry)
+{
+	(void)arg;
+	if (entry->fts_info == FTS_D && (entry->fts_statp->st_mode & S_IRWXU) != S_IRWXU)
+		chmod(entry->fts_path, S_IRWXU);
+	else if (entry->fts_info != FTS_D && entry->fts_level > 0)
+		remove(entry->fts_path);
+	return true;
+}
+
+void
+workdir_clear(const char *path)
+{
+	workdir_walk(path, remove_entry, NULL);
+}
+
+static bool
+digest_entry(void *arg, const FTSENT *entry)
+{
+	const struct stat *status = entry->fts_statp;
+	uint64_t *digest = arg;
+
+	if (entry->fts_level == 0)
+		return true;
+	*digest = digest_bytes(*digest, entry->fts_path, entry->fts_pathlen);
+	*digest = digest_bytes(*digest, (const char *)&status->st_mtim, sizeof(status->st_mtim));
+	*digest = digest_bytes(*digest, (const char *)&status->st_ctim, sizeof(status->st_ctim));
+	*digest = digest_number(*digest, (uint64_t)status->st_size);
+	*digest = digest_number(*digest, status->st_mode);
+	*digest = digest_number(*digest, (uint64_t)status->st_uid << 32 | status->st_gid);
+	return true;
+}
+
+uint64_t
+workdir_digest(const char *path)
+{
+	uint64_t digest = 0;
+
+	workdir_walk(path, digest_entry, &digest);
+	return digest;
 }
 
 /* ---- copying ------------------------------------------------------------- */
@@ -90,9 +128,9 @@ create_deep(char *path)
 	return open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
 }
 
-/* Zeros become holes. Databases make their logs large in advance: etcd has two of 64 MB. */
-static bool
-pour(int from, int to)
+/* Databases make their logs large in advance: etcd has two of 64 MB. */
+bool
+workdir_pour(int from, int to)
 {
 	static const char zeros[GUEST_CHUNK];
 	char chunk[GUEST_CHUNK];
@@ -124,7 +162,7 @@ copy_file(void *arg, const char *path)
 	buffer_string(&target);
 	from = open(path, O_RDONLY | O_CLOEXEC);
 	to = from != -1 ? create_deep(target.bytes) : -1;
-	if (to != -1 && pour(from, to))
+	if (to != -1 && workdir_pour(from, to))
 		c->bytes += (size_t)file.st_size;
 	else if (c->error->length == 0)
 		buffer_printf(c->error, "%s: %s", name, strerror(errno));
@@ -189,15 +227,22 @@ make_below(const char *parent, struct buffer *error)
 	return real;
 }
 
+const char *
+workdir_parent(void)
+{
+	const char *parent = getenv("TMPDIR");
+
+	return parent != NULL && parent[0] != '\0' ? parent : "/tmp";
+}
+
 bool
 workdir_prepare(struct buffer *error)
 {
-	const char *parent = getenv("TMPDIR");
 	int ends[2];
 
 	if (root != NULL)
 		return true;
-	if ((root = make_below(parent != NULL && parent[0] != '\0' ? parent : "/tmp", error)) == NULL)
+	if ((root = make_below(workdir_parent(), error)) == NULL)
 		return false;
 	if (!os_pipe(ends) || (janitor = fork()) == -1) {
 		trouble_note_shortage(errno, "cannot start a process");
