@@ -208,6 +208,7 @@ server_log(struct server *server, const char *line, size_t length)
 		tail_add(&server->err, line, length);
 		look_for_report(server, line, length);
 		trace_text(server, "print", line, length);
+		net_message_log_printed(server->net, server->id, line, length);
 		if (events->print != NULL)
 			events->print(events->arg, server, line, length);
 	}

@@ -46,7 +46,7 @@ needs_fault(const struct explanation *e, const char *f)
 	int64_t last_ns = INT64_MIN;
 
 	for (size_t i = 0; i < e->row_count; i++)
-		if (e->rows[i].shown == NULL || e->rows[i].shown->is_witness)
+		if (explanation_is_witness(&e->rows[i]))
 			last_ns = e->rows[i].time_ns;
 	for (size_t i = 0; e->cause != NULL && i < e->cause->faults.count; i++) {
 		const struct transcript_row *row = &e->transcript.rows[e->cause->faults.rows[i]];

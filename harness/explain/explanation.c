@@ -23,16 +23,45 @@ add_moment(struct explanation *e, const struct finding_moment *moment)
 	    .notes = ""};
 }
 
+static struct explanation_row
+step_row(const struct trace *trace, const struct trace_step *step)
+{
+	return (struct explanation_row){.step = step,
+	    .time_ns = step->time_ns,
+	    .who = trace_name(trace, trace->messages[step->request].src),
+	    .what = step->text,
+	    .outcome = "",
+	    .notes = ""};
+}
+
+/* Returns whether the slice's step with this index comes before its row with that one. Either list may have ended. */
+static bool
+is_step_next(const struct explanation *e, size_t step, size_t shown)
+{
+	const struct transcript_row *row;
+
+	if (step == e->slice.step_count || shown == e->slice.count)
+		return step < e->slice.step_count;
+	row = &e->transcript.rows[e->slice.rows[shown].number];
+	if (row->message == NULL)
+		return e->slice.steps[step].time_ns < row->time_ns;
+	return e->slice.steps[step].place <= row->place;
+}
+
 void
 explanation_finish(struct explanation *e)
 {
 	const struct finding_moment *moment = e->finding.moments, *end = moment + e->finding.moment_count;
 
 	e->slice = slice_make(&e->arena, &e->transcript, &e->finding, e->cause, e->is_whole);
-	e->rows = arena_zero(&e->arena, (e->slice.count + FINDING_MOMENTS) * sizeof(*e->rows));
-	for (size_t i = 0; i < e->slice.count; i++) {
-		const struct explanation_row row = explanation_row(e, &e->slice.rows[i]);
+	e->rows = arena_zero(&e->arena, (e->slice.count + e->slice.step_count + FINDING_MOMENTS) * sizeof(*e->rows));
+	for (size_t shown = 0, step = 0; shown < e->slice.count || step < e->slice.step_count;) {
+		struct explanation_row row;
 
+		if (is_step_next(e, step, shown))
+			row = step_row(e->transcript.trace, &e->slice.steps[step++]);
+		else
+			row = explanation_row(e, &e->slice.rows[shown++]);
 		while (moment < end && moment->time_ns < row.time_ns)
 			add_moment(e, moment++);
 		e->rows[e->row_count++] = row;
@@ -40,6 +69,12 @@ explanation_finish(struct explanation *e)
 	while (moment < end)
 		add_moment(e, moment++);
 	e->advice = words_join(&e->arena, explanation_advice(e), "\n", e->advice);
+}
+
+bool
+explanation_is_witness(const struct explanation_row *row)
+{
+	return row->shown != NULL ? row->shown->is_witness : row->step == NULL;
 }
 
 void
@@ -124,8 +159,10 @@ row_value(struct arena *arena, const struct explanation *e, const struct explana
 
 	if (row->shown != NULL)
 		put_sources(arena, map, e, row->shown);
+	if (row->step != NULL)
+		value_put_int(arena, map, "step-of", (int64_t)e->transcript.entries[row->step->request].row);
 	value_put_int(arena, map, "time", row->time_ns);
-	put_value(arena, map, "witness", value_bool(row->shown == NULL || row->shown->is_witness));
+	put_value(arena, map, "witness", value_bool(explanation_is_witness(row)));
 	put_text(arena, map, "who", row->who);
 	put_text(arena, map, "what", row->what);
 	put_text(arena, map, "outcome", row->outcome);
@@ -146,7 +183,11 @@ explanation_write(struct buffer *to, const struct explanation *e)
 		value_push(&arena, rows, row_value(&arena, e, &e->rows[i]));
 	put_value(&arena, map, "rows", rows);
 	value_put_int(&arena, map, "row-count", (int64_t)e->transcript.count);
-	value_put_int(&arena, map, "left-out", (int64_t)e->slice.left_out);
+	value_put_int(&arena, map, "left-out", (int64_t)(e->slice.left_out + e->slice.background_rows));
+	if (e->transcript.trace->step_count > 0) {
+		value_put_int(&arena, map, "segments-left-out", (int64_t)e->slice.segments_left_out);
+		value_put_int(&arena, map, "steps-left-out", (int64_t)e->slice.steps_left_out);
+	}
 	put_value(&arena, map, "cause", e->cause != NULL ? cause_value(&arena, e->cause) : NULL);
 	put_text(&arena, map, "advice", e->advice);
 	json_write(to, map);

@@ -18,9 +18,10 @@
 
 /* A row in words. No text but the last is NULL. */
 struct explanation_row {
-	const struct slice_row *shown; /* NULL: it is a moment of the finding */
+	const struct slice_row *shown; /* NULL: it is a moment of the finding, or a step */
+	const struct trace_step *step; /* NULL: it is none */
 	int64_t time_ns;
-	const char *who;     /* "c1 -> n1"; empty for a fault or a moment */
+	const char *who;     /* "c1 -> n1"; "c1" for a step; empty for a fault or a moment */
 	const char *what;    /* "read {key: 1}" */
 	const char *outcome; /* "read_ok {value: 3}", "lost (partition)" */
 	const char *notes;   /* "on a timer; 12 times until 3.200 s" */
@@ -52,6 +53,8 @@ void explanation_begin(struct explanation *, const struct history *, const struc
 /* Chooses the rows, words them, and adds the advice. */
 void explanation_finish(struct explanation *);
 void explanation_free(struct explanation *);
+/* Returns whether a row is a witness or a moment of the finding. */
+bool explanation_is_witness(const struct explanation_row *);
 /* Appends a finished explanation as JSON (docs/history.md). */
 void explanation_write(struct buffer *, const struct explanation *);
 

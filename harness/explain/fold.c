@@ -141,7 +141,8 @@ fold_row(struct folding *f, size_t number)
 	int64_t *last = number_map_add(&f->last, row_key(f, row, &fold), 0);
 	size_t news = f->fault;
 
-	fold.repeats = (size_t)*last;
+	/* A folded row would lose its steps. */
+	fold.repeats = m->step_count > 0 && !is_in_stall(f, row) ? 0 : (size_t)*last;
 	*last = (int64_t)number;
 	for (size_t i = 0; i < row->message_count; i++) {
 		if (fold.repeats == 0)

@@ -15,6 +15,7 @@ struct choosing {
 	int64_t *distances;
 	bool *is_shown, *is_witness;
 	bool *is_origin; /* the witnesses, and the rows that the cause names */
+	bool hides_background;
 	size_t count;
 	struct number_map all_kinds, kinds; /* how many different rows of each kind there are, and are shown */
 };
@@ -32,10 +33,16 @@ is_bare_segment(const struct trace_message *m)
 	return m->is_segment && *evidence_text(m->body, "text") == '\0';
 }
 
+static bool
+is_hidden(const struct choosing *c, size_t row)
+{
+	return c->hides_background && transcript_is_background(c->t, row);
+}
+
 static void
 show(struct choosing *c, size_t row)
 {
-	if (row == 0 || row > c->t->count || c->is_shown[row])
+	if (row == 0 || row > c->t->count || c->is_shown[row] || is_hidden(c, row))
 		return;
 	c->is_shown[row] = true;
 	c->count++;
@@ -83,7 +90,7 @@ cheapest(struct choosing *c)
 	size_t best = 0;
 
 	for (size_t row = 1; row <= c->t->count; row++) {
-		if (c->is_shown[row] || c->distances[row] >= MIN(least, DISTANCE_FAR) ||
+		if (c->is_shown[row] || is_hidden(c, row) || c->distances[row] >= MIN(least, DISTANCE_FAR) ||
 		    is_mere_repeat(&c->folds[row]) || c->t->rows[row].kind == TRANSCRIPT_HEALING ||
 		    serves_other_read(c, row) || cost_of(c, row) >= least)
 			continue;
@@ -161,7 +168,7 @@ show_cycle(struct arena *arena, struct choosing *c, const struct finding *findin
 		const size_t earlier = c->folds[row].repeats;
 
 		if (m == NULL || !trace_is_inside(c->t->trace, m) || m->sent_ns < finding->from_ns ||
-		    m->sent_ns >= finding->to_ns)
+		    m->sent_ns >= finding->to_ns || is_hidden(c, row))
 			continue;
 		times[row]++;
 		if (earlier != 0) {
@@ -189,7 +196,7 @@ choose(struct choosing *c, size_t further, bool whole)
 	for (row = c->t->count; row > 0; row--) {
 		const size_t earlier = c->folds[row].repeats;
 
-		different += earlier == 0;
+		different += earlier == 0 && !is_hidden(c, row);
 		*number_map_add(&c->all_kinds, c->folds[row].kind, 0) += earlier == 0;
 		c->distances[earlier] =
 		    MIN(c->distances[earlier], c->distances[row] * (c->folds[row].follows_news ? DETOUR : 1));
@@ -261,11 +268,15 @@ collect(struct arena *arena, const struct choosing *c)
 	for (size_t row = t->count; row > 0; row--) {
 		if (slice.shown_as[row] != 0) {
 			fold_into(arena, t, &slice.rows[indices[slice.shown_as[row]]], row);
+		} else if (is_hidden(c, row)) {
+			slice.background_rows++;
 		} else {
 			slice.left_out++;
 			slice.faults_left_out += t->rows[row].kind == TRANSCRIPT_FAULT;
 		}
 	}
+	for (size_t i = 0; i < t->trace->message_count; i++)
+		slice.segments_left_out += is_hidden(c, t->entries[i].row) && slice.shown_as[t->entries[i].row] == 0;
 	return slice;
 }
 
@@ -275,6 +286,7 @@ slice_make(struct arena *arena, const struct transcript *t, const struct finding
 {
 	struct choosing c = {
 	    .t = t, .folds = fold_rows(arena, t, finding), .is_shown = arena_zero(arena, t->count + 1)};
+	struct slice slice;
 
 	for (size_t i = 0; i < finding->op_count; i++)
 		show(&c, transcript_row_of(t, finding->ops[i]));
@@ -291,9 +303,12 @@ slice_make(struct arena *arena, const struct transcript *t, const struct finding
 			show(&c, cause->operations.rows[i]);
 	}
 	c.is_origin = memcpy(arena_alloc(arena, t->count + 1), c.is_shown, t->count + 1);
+	c.hides_background = !whole; /* only now, since a row that a sentence cites must be there */
 	c.distances = distance_of_rows(arena, t, finding, c.folds, c.is_witness, c.is_origin);
 	choose(&c, show_cycle(arena, &c, finding) ? SLICE_STALL_ROWS : SLICE_ROWS, whole);
 	number_map_free(&c.kinds);
 	number_map_free(&c.all_kinds);
-	return collect(arena, &c);
+	slice = collect(arena, &c);
+	slice_add_steps(arena, &slice, t, whole);
+	return slice;
 }

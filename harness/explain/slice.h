@@ -13,6 +13,8 @@
 #define SLICE_ROWS       14 /* of a large run, beside those that the finding and the cause name */
 #define SLICE_CYCLE_ROWS 2  /* a stall that repeats no more different rows shows those instead, */
 #define SLICE_STALL_ROWS 2  /* and so many others */
+#define SLICE_ROW_STEPS  12 /* of one request */
+#define SLICE_STEPS      48 /* if the rows have more steps, only the witnesses show theirs */
 
 struct slice_row {
 	size_t number;
@@ -30,10 +32,16 @@ struct slice {
 	size_t *shown_as; /* by the number of a row: that of the row which stands for it; 0: it is left out */
 	size_t *next;     /* the same for the next row that is folded into that one; 0: there is none */
 	size_t left_out, faults_left_out;
+	/* The rows that only a whole slice has (transcript_is_background()), and their messages. Not in `left_out`. */
+	size_t background_rows, segments_left_out;
+	struct trace_step *steps; /* of the rows that are shown, in their order */
+	size_t step_count, steps_left_out;
 };
 
 /* Makes a slice in the arena. It has the rows that the cause names, which may be NULL. `whole` leaves nothing out. */
 struct slice slice_make(
     struct arena *, const struct transcript *, const struct finding *, const struct cause *, bool whole);
+/* slice_steps.c: the part of that which adds the steps to the rows. */
+void slice_add_steps(struct arena *, struct slice *, const struct transcript *, bool whole);
 
 #endif

@@ -257,6 +257,10 @@ add_line(struct trace *trace, const struct value *line)
 	const struct value *type = value_get(line, "type"), *time = value_get(line, "time"),
 			   *id = value_get(line, "id"), *why = value_get(line, "why");
 
+	if (value_is_string(type, "step")) {
+		trace_add_step(trace, line);
+		return NULL;
+	}
 	if (type == NULL || time == NULL || time->type != VALUE_INT || id == NULL || id->type != VALUE_INT)
 		return "a line needs type, time and id";
 	if (value_is_string(type, "send"))
@@ -312,6 +316,8 @@ trace_free(struct trace *trace)
 	free(trace->messages);
 	free(trace->events);
 	free(trace->endpoints);
+	free(trace->steps);
+	number_map_free(&trace->requests);
 	value_table_free(&trace->names);
 	arena_free(&trace->arena);
 	*trace = (struct trace){0};

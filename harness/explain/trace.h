@@ -41,6 +41,16 @@ struct trace_message {
 	bool untrue;     /* the fault `lie` has made it up */
 	bool is_segment; /* it is one of TCP or UDP, and its body is eddy's description of that */
 	bool old;        /* a service has answered from an old state, and its newest one would have done otherwise */
+	uint32_t step_count;
+};
+
+/* What a node has told of its work on a client's request (step_line.h). It is no event, and has no place of its own. */
+struct trace_step {
+	size_t request; /* the index of that message */
+	size_t number;  /* among the steps of its request, from 1 */
+	size_t place;   /* of the next event */
+	int64_t time_ns;
+	const char *text; /* without control characters of ASCII */
 };
 
 struct trace_event {
@@ -61,11 +71,17 @@ struct trace {
 	struct trace_endpoint *endpoints;
 	size_t endpoint_count, endpoint_capacity;
 	struct value_table names; /* of endpoints */
+	struct trace_step *steps; /* in the order in which they were told; a brief trace has none */
+	size_t step_count, step_capacity;
+	struct number_map requests; /* the indices of the clients' requests among the first `indexed` messages */
+	size_t indexed;
 };
 
 /* Reads the file to its end, or until there are too many messages. On an error it returns false and appends one line
  * with the line's number to `error`. */
 bool trace_read(struct trace *, FILE *, struct buffer *error);
+/* trace_steps.c: the part of that for the line of a step. It ignores one that names no request which has arrived. */
+void trace_add_step(struct trace *, const struct value *line);
 /* Whether there was a log, and it had no more messages than the limit. */
 bool trace_is_whole(const struct trace *);
 void trace_free(struct trace *);

@@ -16,6 +16,12 @@ transcript_entry(const struct transcript *t, const struct trace_message *m)
 	return &t->entries[m - t->trace->messages];
 }
 
+bool
+transcript_is_background(const struct transcript *t, size_t row)
+{
+	return t->trace->step_count > 0 && t->rows[row].message != NULL && t->rows[row].message->is_segment;
+}
+
 uint64_t
 transcript_fate(const struct trace_message *m, const struct trace_message *reply)
 {

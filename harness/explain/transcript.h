@@ -63,6 +63,8 @@ struct transcript_entry *transcript_entry(const struct transcript *, const struc
 size_t transcript_row_of(const struct transcript *, const struct op *);
 /* Returns the completion of a row's operation if its client gave up before the row's reply came, or else NULL. */
 const struct op *transcript_time_out(const struct transcript *, const struct transcript_row *);
+/* Returns whether a row is one of segments in a run with steps. The steps say better what the nodes did. */
+bool transcript_is_background(const struct transcript *, size_t row);
 /* Returns the value that a write or a cas asks a service to store, or NULL. */
 const struct value *transcript_written(const struct trace_message *);
 /* Returns a hash of what became of a message and its reply, which may be NULL: lost, doubled, forged and so on. */

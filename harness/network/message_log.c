@@ -1,9 +1,13 @@
 /* Messages as text: in the message log, on stderr, and as a node reads them. */
 #include "message_log.h"
 
+#include <inttypes.h>
 #include <string.h>
 
+#include "common/json/utf8.h"
 #include "encode.h"
+#include "harness/value/excerpt.h"
+#include "step_line.h"
 
 #define TYPE_LENGTH 4 /* of "send", "recv" and "drop" */
 
@@ -126,6 +130,39 @@ message_log_dropped(struct message_log *log, int64_t time_ns, const struct envel
 {
 	if (log->file != NULL)
 		record(log, "drop", why, time_ns, envelope);
+}
+
+/* Appends the text of a step as a string of JSON, which must be UTF-8. */
+static void
+write_step_text(struct buffer *out, const struct step_line *step)
+{
+	struct buffer valid = {0}, kept = {0};
+	char bytes[4];
+
+	for (const char *at = step->text, *end = at + step->length; at < end;)
+		buffer_append(&valid, bytes, utf8_put(bytes, utf8_next(&at, end)));
+	excerpt_items(&kept, valid.bytes, valid.length, STEP_TEXT_MAX);
+	encode_string(out, kept.bytes, kept.length);
+	buffer_free(&valid);
+	buffer_free(&kept);
+}
+
+void
+message_log_printed(struct message_log *log, int64_t time_ns, const char *node, const char *line, size_t length)
+{
+	struct buffer *out = &log->line;
+	struct step_line step;
+
+	if (log->file == NULL || !log->begun || log->steps == STEPS_MAX || !step_line_parse(&step, line, length))
+		return;
+	log->steps++;
+	out->length = 0;
+	buffer_printf(out, "{\"type\":\"step\",\"time\":%" PRId64 ",\"node\":", time_ns - log->origin);
+	encode_string(out, node, strlen(node));
+	buffer_printf(out, ",\"client\":\"c%" PRId64 "\",\"msg_id\":%" PRId64 ",\"text\":", step.client, step.msg_id);
+	write_step_text(out, &step);
+	buffer_append_string(out, "}\n");
+	fwrite_unlocked(out->bytes, 1, out->length, log->file);
 }
 
 void

@@ -13,6 +13,10 @@
  * Where the simulator knows why a node has sent a message, the line of its sending has "cause":N with the id of the
  * message that the node was handling, or "cause":"timer".
  *
+ * A line in the form of a step (step_line.h) is recorded among the messages, but does not count as one of `lines`:
+ *
+ *	{"type":"step","time":NS,"node":"n0","client":"c3","msg_id":12,"text":"COMMIT"}
+ *
  * Times are nanoseconds since operations could begin, as in history.edn. Messages of the set-up before have negative
  * times.
  */
@@ -36,6 +40,7 @@ struct message_log {
 	int64_t delivered; /* the id of the last message that was received */
 	struct buffer line;
 	size_t lines; /* in the file and in `early` */
+	size_t steps;
 
 	/* Until it is known when operations begin, lines wait in `early`. */
 	bool begun;
@@ -50,6 +55,8 @@ struct message_log {
 void message_log_sent(struct message_log *, int64_t time_ns, const struct envelope *);
 void message_log_received(struct message_log *, int64_t time_ns, const struct envelope *);
 void message_log_dropped(struct message_log *, int64_t time_ns, const struct envelope *, const char *why);
+/* Records a line of a node's stderr if it has the form of a step, and operations have begun. */
+void message_log_printed(struct message_log *, int64_t time_ns, const char *node, const char *line, size_t length);
 /* Operations can begin at that time. What waited is written; later calls do nothing. */
 void message_log_begin(struct message_log *, int64_t time_ns);
 void message_log_free(struct message_log *);

@@ -95,7 +95,9 @@ int64_t net_latency_mean_ms(const struct net *);
 void net_message_log(struct net *, FILE *);
 /* Operations can begin at that time of the loop: times in the log count from there (message_log.h). */
 void net_message_log_begin(struct net *, int64_t time_ns);
-/* Returns how many lines the log has, with those that wait for the beginning. */
+/* Gives the log a line of a node's stderr, which it keeps if that is a step (step_line.h). */
+void net_message_log_printed(struct net *, const char *node, const char *line, size_t length);
+/* Returns how many lines about messages the log has, with those that wait for the beginning. */
 size_t net_message_log_lines(const struct net *);
 /* Shows sent, or received, messages on stderr (--log-net-send, --log-net-recv). */
 void net_log(struct net *, bool send, bool receive);

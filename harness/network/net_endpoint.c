@@ -282,6 +282,12 @@ net_message_log_begin(struct net *net, int64_t time_ns)
 	message_log_begin(&net->message_log, time_ns);
 }
 
+void
+net_message_log_printed(struct net *net, const char *node, const char *line, size_t length)
+{
+	message_log_printed(&net->message_log, loop_now(net->loop), node, line, length);
+}
+
 size_t
 net_message_log_lines(const struct net *net)
 {

@@ -7,6 +7,7 @@
 #include "harness/explain/finding_run.h"
 #include "harness/explain/single_words.h"
 #include "harness/explain/traceback.h"
+#include "harness/network/step_line.h"
 #include "harness/os/os.h"
 #include "harness/run/budget.h"
 #include "harness/run/failure.h"
@@ -107,6 +108,15 @@ report_is_too_short(const struct run *run)
 	return evidence_is_too_short(&evidence);
 }
 
+/* A step has a line of its own, and may be about another request. */
+static bool
+is_plain_log(const struct trace *trace, const struct remark *r)
+{
+	struct step_line step;
+
+	return r->kind == REMARK_PRINT && (trace->step_count == 0 || !step_line_parse(&step, r->text, strlen(r->text)));
+}
+
 /* Gives each message the last line that its receiver printed right after it, and before the next one arrived. */
 static void
 add_logs(struct explanation *e, const struct remarks *remarks)
@@ -117,7 +127,7 @@ add_logs(struct explanation *e, const struct remarks *remarks)
 
 	for (size_t i = 0; i < remarks->count && remarks->items[i].at.place <= trace->event_count; i++) {
 		const struct remark *r = &remarks->items[i];
-		const int node = r->kind == REMARK_PRINT ? trace_endpoint(trace, r->at.node) : -1;
+		const int node = is_plain_log(trace, r) ? trace_endpoint(trace, r->at.node) : -1;
 
 		for (; place < r->at.place; place++)
 			if (trace->events[place].what == TRACE_RECEIVE)

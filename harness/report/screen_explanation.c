@@ -32,7 +32,7 @@ measure(const struct explanation *e)
 	for (const struct explanation_row *row = e->rows; row < e->rows + e->row_count; row++) {
 		if (strlen(row->who) <= WHO_WIDTH)
 			widths.who = MAX(widths.who, (int)strlen(row->who));
-		if (strlen(row->what) <= WHAT_WIDTH && *row->who != '\0')
+		if (strlen(row->what) <= WHAT_WIDTH && *row->who != '\0' && row->step == NULL)
 			widths.what = MAX(widths.what, (int)strlen(row->what));
 	}
 	return widths;
@@ -41,12 +41,14 @@ measure(const struct explanation *e)
 static void
 add_row(struct screen *screen, struct arena *arena, const struct explanation_row *row, struct columns widths)
 {
-	const bool is_marked = row->shown == NULL || row->shown->is_witness, is_event = *row->who == '\0';
+	const bool is_marked = explanation_is_witness(row), is_event = *row->who == '\0';
 	const char *notes = *row->notes != '\0' ? arena_printf(arena, "(%s)", row->notes) : "";
 	const char *rest = words_join(arena, row->outcome, "  ", notes), *text = row->what;
 	char *line;
 
-	if (!is_event)
+	if (row->step != NULL)
+		text = arena_printf(arena, "%s: %s", row->who, row->what);
+	else if (!is_event)
 		text =
 		    arena_printf(arena, "%-*s  %-*s", widths.who, row->who, *rest != '\0' ? widths.what : 0, row->what);
 	line = arena_printf(arena, "%c %*s %9s  %s", is_marked ? '>' : ' ', widths.number,
@@ -61,6 +63,22 @@ add_row(struct screen *screen, struct arena *arena, const struct explanation_row
 		screen_add_at(screen, is_event ? SCREEN_FAULT : SCREEN_MESSAGE, row->time_ns, text);
 }
 
+/* Returns what a run with steps has beside its rows, or NULL. */
+static const char *
+omission_words(struct arena *arena, const struct slice *slice)
+{
+	const char *parts[2];
+	size_t count = 0;
+
+	if (slice->segments_left_out > 0)
+		parts[count++] = arena_printf(
+		    arena, "%s between nodes", words_count(arena, slice->segments_left_out, "TCP or UDP segment"));
+	if (slice->steps_left_out > 0)
+		parts[count++] =
+		    arena_printf(arena, "%s of these rows", words_count(arena, slice->steps_left_out, "step"));
+	return count > 0 ? arena_printf(arena, "Only --transcript shows %s.", words_list(arena, parts, count)) : NULL;
+}
+
 static const char *
 extent_words(struct arena *arena, const struct explanation *e)
 {
@@ -68,9 +86,11 @@ extent_words(struct arena *arena, const struct explanation *e)
 	const struct slice *slice = &e->slice;
 	const char *extent = trace_is_whole(trace) ? "This is the whole run:" : "These are all rows:";
 
+	if (omission_words(arena, slice) != NULL)
+		extent = "This is the rest of the run:";
 	if (slice->left_out > 0)
 		extent = arena_printf(arena, "These are the nearest rows. %zu of %zu are left out%s:", slice->left_out,
-		    e->transcript.count,
+		    e->transcript.count - slice->background_rows,
 		    slice->faults_left_out > 0
 			? arena_printf(arena, ", with %s", words_count(arena, slice->faults_left_out, "fault"))
 			: "");
@@ -91,6 +111,7 @@ screen_add_explanation(struct screen *screen, const struct explanation *e, const
 	screen_add(screen, SCREEN_TITLE, e->finding.title);
 	screen_add(screen, SCREEN_SEEN, e->finding.seen);
 	screen_add(screen, SCREEN_EXPECTED, e->finding.promised);
+	screen_add(screen, SCREEN_EXTENT, omission_words(&arena, &e->slice));
 	screen_add(screen, SCREEN_EXTENT, e->transcript.count > 0 ? extent_words(&arena, e) : NULL);
 	for (size_t i = 0; i < e->row_count; i++)
 		add_row(screen, &arena, &e->rows[i], widths);

@@ -191,6 +191,8 @@ find_parting(struct experiment *e)
 		parts = without_condition(e, condition);
 	observation_make(&passing, e->runner.rerun, &parts);
 	e->cause->parting = observation_parting(e->arena, &e->failing, &passing);
+	if (transcript_is_background(&e->failing.explanation.transcript, e->cause->parting.row))
+		e->cause->parting = (struct cause_parting){0};
 	e->cause->parting.condition = condition;
 	observation_free(&passing);
 	parts_free(&parts);

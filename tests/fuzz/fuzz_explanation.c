@@ -1,13 +1,15 @@
 /*
  * A stored run, as `eddy why` explains it. The input has a workload's name, messages.jsonl, history.edn,
  * results.edn and source.json, with form feeds between them. Each row must be shown, folded into an earlier one, or
- * counted as left out.
+ * counted as left out. The input also serves as a line on a node's stderr.
  */
 #include <assert.h>
 #include <stdint.h>
 #include <stdlib.h>
 
 #include "harness/explain/finding_run.h"
+#include "harness/network/message_log.h"
+#include "harness/network/step_line.h"
 #include "harness/report/screen.h"
 #include "harness/report/stored_run.h"
 #include "harness/source/source.h"
@@ -19,14 +21,44 @@ int LLVMFuzzerTestOneInput(const uint8_t *, size_t);
 static void
 check_slice(const struct explanation *e)
 {
-	size_t count = e->slice.left_out;
+	size_t count = e->slice.left_out + e->slice.background_rows;
 
 	for (size_t i = 0; i < e->slice.count; i++) {
 		assert(i == 0 || e->slice.rows[i - 1].number < e->slice.rows[i].number);
 		count += e->slice.rows[i].times;
 	}
 	assert(count == e->transcript.count);
-	assert(!e->is_whole || e->slice.left_out == 0);
+	assert(!e->is_whole || e->slice.left_out + e->slice.background_rows + e->slice.steps_left_out == 0);
+}
+
+/* A step is one short line, and the row of its request is shown. */
+static void
+check_steps(const struct explanation *e)
+{
+	for (const struct explanation_row *row = e->rows; row < e->rows + e->row_count; row++) {
+		if (row->step == NULL)
+			continue;
+		assert(e->slice.shown_as[e->transcript.entries[row->step->request].row] != 0);
+		assert(strpbrk(row->what, "\n\t\033") == NULL && strlen(row->what) <= STEP_TEXT_MAX + strlen(" ... "));
+	}
+}
+
+/* Whatever a node prints, the log of messages can still be read. */
+static void
+print_as_node(const char *line, size_t length)
+{
+	char bytes[8 * STEP_TEXT_MAX];
+	struct message_log log = {.file = fmemopen(bytes, sizeof(bytes), "w+"), .begun = true};
+	struct buffer error = {0};
+	struct trace trace = {0};
+
+	message_log_printed(&log, 0, "n0", line, length);
+	rewind(log.file);
+	trace_read(&trace, log.file, &error);
+	assert(error.length == 0);
+	fclose(log.file);
+	trace_free(&trace);
+	message_log_free(&log);
 }
 
 static void
@@ -60,6 +92,7 @@ explain(const struct stored_run *run, bool is_whole)
 	explanation_finish(&e);
 	source_attach(&e, run->source);
 	check_slice(&e);
+	check_steps(&e);
 	show(&e);
 	explanation_free(&e);
 }
@@ -74,6 +107,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	const char *cursor, *why;
 	FILE *file;
 
+	print_as_node(size > 0 ? (const char *)data : "", size);
 	for (int i = 0; i < PARTS; i++)
 		parts[i] = strsep(&rest, "\f");
 	/* What was read before an error still counts, as it does after a run. */

@@ -1,0 +1,62 @@
+#!/bin/sh
+#
+# Transcripts show the steps that a node tells on stderr, in place of segments.
+
+set -u
+cd "$(dirname "$0")/../.." || exit 1
+. tests/lib.sh
+about='steps: '
+. tests/vtime/lib.sh
+{ has_python 9 && can_trace; } || skip_rest 'steps: no Python 3.9, or no tracer'
+run=$scratch/store/latest
+node="-w txn-list-append --bin $PWD/tests/more/stepper.py --consistency-models serializable"
+
+# skew ARGUMENT FLAG...: two transactions at n1 each read what the other one writes. Two equal ones follow.
+skew() {
+	cat >"$scratch/skew" <<-END
+		format 2
+		run $node --seed 1 --node-count 2 --concurrency 4 --turn-limit 600 --nemesis pause -- $1
+		op 0.100 1 txn [[:r 1 nil] [:append 2 1]]
+		op 0.101 3 txn [[:r 2 nil] [:append 1 1]]
+		fault 0.5 start pause - {"n0" []}
+		fault 0.6 stop pause
+		op 1 1 txn [[:r 3 nil]]
+		op 2 1 txn [[:r 3 nil]]
+	END
+	shift
+	"$eddy" sim --replay "$scratch/skew" "$@"
+}
+
+has_schedule() {
+	says 1 . skew "$@" && sed -n 's/^ *[0-9.]* s  c[0-9]*: //p' "$said" | xargs | grep -x \
+		'BEGIN BEGIN SELECT 1 SELECT 2 INSERT 2 INSERT 1 COMMIT COMMIT BEGIN SELECT 3 COMMIT BEGIN SELECT 3 COMMIT'
+}
+hash_of() { skew "$1" | grep -o '^hash [0-9a-f]*'; }
+
+check 'sessions interleave, and equal ones are not folded' has_schedule plain
+check 'steps leave the hash alone' test "$(hash_of plain)" = "$(hash_of silent || echo none)"
+check 'the same with a store and datagrams' has_schedule datagrams --store "$scratch/store"
+check 'which are not shown' lacks 'n1 -> n0'
+check 'but counted' has_line "shows $(grep -c '^{"type":"send".*"socket"' "$run/messages.jsonl") TCP or UDP segments"
+check 'faults remain' has_line '0.500 s .*pause'
+check 'the page has steps' has_line '<button.*: INSERT 2</button>' "$run/report.html"
+check 'so has the JSON' has_line '"step-of":1,[^}]*"what":"INSERT 2"' "$run/explanation.json"
+check 'and eddy why' says 0 ': INSERT 2$' "$eddy" why "$run"
+check 'also for a value' says 0 ': SELECT 3$' "$eddy" why "$run" 3
+check '--transcript has the datagrams' says 0 'n1 -> n0 +udp' "$eddy" why --transcript "$run"
+check 'so has a run without steps' says 1 'n1 -> n0 +udp' skew 'datagrams silent'
+
+check 'too many steps are counted' says 1 'shows 46 steps of these rows' skew many
+check 'the last one stays' has_line ': COMMIT$'
+check '--transcript has all' says 1 ': SAVEPOINT 19$' skew many --transcript
+
+check 'odd bytes are harmless' says 1 ': <script> \[2J .* odd$' skew odd --store "$scratch/store"
+check 'a long step loses its middle' has_line ' \.\.\. long'
+check 'a line without a request is no step' lacks stray
+check 'but it is in the log' has_line stray "$run/node-logs/n1.log"
+check 'the page escapes steps' lacks ': <script>' "$run/report.html"
+check 'the log of messages is still JSON' python3 -m json.tool --json-lines "$run/messages.jsonl"
+# shellcheck disable=SC2086 # flags
+check 'steps in real time' says 1 ': COMMIT$' "$eddy" test $node --node-count 2 --rate 100 --time-limit 1 \
+	--key-count 1 --store "$scratch/store"
+finish
