@@ -19,9 +19,13 @@ import psycopg2  # type: ignore
 
 BIN = os.path.dirname(max(INSTALLED))
 DATA = os.path.abspath("data")  # as a host, it means the Unix socket in that folder
-TABLES = """CREATE TABLE lists (key int PRIMARY KEY, list int[])
+# The templates are two thirds of the files that each run would copy.
+SET_UP = """CREATE TABLE lists (key int PRIMARY KEY, list int[])
 CREATE TABLE registers (key int PRIMARY KEY, value int)
 CREATE TABLE elements (element int)
+UPDATE pg_database SET datistemplate = false
+DROP DATABASE template0
+DROP DATABASE template1
 """
 # PostgreSQL refuses to run as root.
 USER: dict[str, Any] = {"user": "nobody", "group": "nogroup", "extra_groups": []} if os.geteuid() == 0 else {}
@@ -46,7 +50,7 @@ def create(data: str) -> None:
     """Makes a database with empty tables, which trusts the other nodes."""
     hand_over(data)
     run("initdb", "--username=eddy", "--auth=trust", "--no-locale", "--wal-segsize=1", data)
-    run("postgres", "--single", "-D", data, "postgres", text=TABLES)
+    run("postgres", "--single", "-D", data, "--log_checkpoints=off", "postgres", text=SET_UP)
     with open(f"{data}/pg_hba.conf", "a") as rules:
         rules.write("host all,replication eddy 10.0.0.0/24 trust\n")
 
