@@ -37,6 +37,10 @@ enum race_points { RACES_NONE, RACES_CALLS, RACES_LOCKS };
 /* The longest that this delays a message or stalls a thread at a time. */
 #define RACES_DELAY_MS 100
 
+/* Values of --writeback. The default is that of vm.dirty_expire_centisecs in Linux. */
+#define WRITEBACK_S     30
+#define WRITEBACK_NEVER 0
+
 /* How to start a node. */
 struct node_options {
 	const char *bin;               /* for a process: a path, or a name that is looked up in PATH */
@@ -52,6 +56,7 @@ struct node_options {
 	const char *node_files;        /* a traced program's directory starts as a copy of this folder; NULL: empty */
 	bool keep_unsynced;            /* a traced program's files lose nothing, whatever the faults */
 	bool power_fails;              /* they may lose what was not synced, when it is killed */
+	int64_t writeback_s;           /* but no change that is so old; or WRITEBACK_NEVER */
 	enum race_points races;
 	double turn_limit_s; /* how long a simulated process may take for one message or timer */
 	int64_t date_s;      /* what its simulated wall clock shows first, in seconds since 1970; 0: SERVER_EPOCH_MS */

@@ -108,6 +108,17 @@ put_habits(const struct options *o, struct buffer *line)
 }
 
 static void
+put_writeback(const struct options *o, struct buffer *line)
+{
+	const int64_t seconds = o->test.cluster.node.writeback_s;
+
+	if (seconds == WRITEBACK_NEVER)
+		put_text(line, "writeback", "never");
+	else
+		put_integer(line, "writeback", seconds, o->writeback_given ? -1 : WRITEBACK_S);
+}
+
+static void
 put_program(const struct options *o, struct buffer *line)
 {
 	const struct node_options *node = &o->test.cluster.node;
@@ -131,6 +142,8 @@ put_program(const struct options *o, struct buffer *line)
 		put_text(line, "races", race_points_name(node->races));
 	if (node->keep_unsynced)
 		buffer_append_string(line, " --keep-unsynced");
+	if (test_has_power_failures(&o->test))
+		put_writeback(o, line);
 	put_number(line, "turn-limit", node->turn_limit_s, VTIME_TURN_LIMIT_S);
 }
 

@@ -385,6 +385,17 @@ parse_minimise_budget(struct parsing *p, const struct flag *flag, const char *va
 }
 
 static bool
+parse_writeback(struct parsing *p, const struct flag *flag, const char *value)
+{
+	int64_t *seconds = target(p, flag);
+
+	p->options->writeback_given = true;
+	*seconds = WRITEBACK_NEVER;
+	return strcmp(value, "never") == 0 || decimal_integer(value, (int64_t)flag->min, (int64_t)flag->max, seconds) ||
+	       bad_value(p, flag, "whole seconds from 1 to 86400, or never", value);
+}
+
+static bool
 parse_transit(struct parsing *p, const struct flag *flag, const char *value)
 {
 	p->options->transit_given = true;
@@ -546,6 +557,8 @@ const struct flag flags[] = {
 	"locks (also at locks) [none]"},
     {"keep-unsynced", 0, IN_SIM, NULL, parse_bool, AT(test.cluster.node.keep_unsynced), 0, 0,
 	"the fault `disk` keeps writes that were not synced; shows whether a failure depends on their loss"},
+    {"writeback", 0, IN_SIM, "SECONDS", parse_writeback, AT(test.cluster.node.writeback_s), 1, 86400,
+	"the fault `disk` loses no write that is so old; with `never`, only a sync saves it [30; never in a scenario]"},
     {"turn-limit", 0, IN_SIM, "SECONDS", parse_number, AT(test.cluster.node.turn_limit_s), 0.001, SECONDS_MAX,
 	"how long the program of --bin may work on one message or timer [10]"},
     {"date", 0, IN_SIM, "DATE", parse_date, AT(test.cluster.node.date_s), 0, 0,

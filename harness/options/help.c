@@ -50,7 +50,7 @@ static const struct {
     {"Clients", "rate time-limit concurrency clients recovery topology key-count live-keys max-txn-length "
 		"max-writes-per-key"},
     {"Network and faults", "latency latency-dist transit ordered-links nemesis nemesis-interval partitions "
-			   "adversary liars keep-unsynced fresh-reads"},
+			   "adversary liars keep-unsynced writeback fresh-reads"},
     {"Reading the history", "key independent value ignore order initial"},
     {"Checks", "consistency-models anomalies availability liveness core strict as-maelstrom sequential-keys "
 	       "linearizable-keys ordered-ids elle allow-negative-balances total-amount group-size"},

@@ -450,6 +450,7 @@ options_parse(struct options *o, enum command command, int argc, char *argv[], s
 		    .seed = 1,
 		    .transit_us = NET_TRANSIT_US,
 		    .cluster.node.turn_limit_s = VTIME_TURN_LIMIT_S,
+		    .cluster.node.writeback_s = WRITEBACK_S,
 		    .schedule = {.rate = 5, .time_limit_s = 60, .recovery_s = 10},
 		    .nemesis = {.partitions = PARTITIONS_USUAL, .interval_s = 10},
 		    .topology = TOPOLOGY_GRID,

@@ -43,6 +43,12 @@ has_lies(const struct options *o)
 }
 
 static bool
+has_power_failures(const struct options *o)
+{
+	return may_inject(o, FAULT_DISK) && !o->test.cluster.node.keep_unsynced;
+}
+
+static bool
 is_traced(const struct options *o)
 {
 	return server_is_traced(&o->test.cluster.node);
@@ -72,7 +78,8 @@ static const struct rule {
 	"on a scenario, which lists its operations and faults"},
     {" partitions ", has_partitions, "without --nemesis partition"},
     {" liars ", has_lies, "without --nemesis lie"},
-    {" keep-unsynced ", is_traced, "unless the program is traced"},
+    {" keep-unsynced writeback ", is_traced, "unless the program is traced"},
+    {" writeback ", has_power_failures, "without --nemesis disk, or with --keep-unsynced"},
     {" cooperative no-files ", is_process, "without --bin"},
     {" race-detector ", has_race_detector, "unless --bin names Go source"},
 };

@@ -233,6 +233,8 @@ store_replay(const struct run *run, const struct test_options *options, const st
 		value_put_string(&arena, map, "scenario", value_string(&arena, run->scenario));
 	else if (r->command != NULL && options->schedule.operations == NULL)
 		value_put_string(&arena, map, "command", value_string(&arena, r->command));
+	if (test_has_power_failures(options))
+		value_put_string(&arena, map, "writeback", value_int(&arena, options->cluster.node.writeback_s));
 	value_put_string(&arena, map, "hung", value_bool(has_hung(run)));
 	stored =
 	    output_json(directory, STORED_REPLAY, map, error) && output_json(directory, SOURCE_FILE, r->source, error);

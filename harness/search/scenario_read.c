@@ -284,6 +284,8 @@ finish(struct scenario *scenario)
 	options->test.brief = true;
 	if (!options->transit_given)
 		options->test.transit_us = 0;
+	if (!options->writeback_given)
+		options->test.cluster.node.writeback_s = WRITEBACK_NEVER;
 	if (scenario->choices.count == 0)
 		return;
 	scenario->scheduler = (struct controlled_scheduler){choices_follow, &scenario->choices};

@@ -158,6 +158,10 @@ scenario_write_run(struct buffer *text, const struct options *options)
 	written.transit_given = options->test.transit_us != 0;
 	if (!written.transit_given)
 		written.test.transit_us = NET_TRANSIT_US;
+	/* The same goes for --writeback, whose default in a scenario is never. */
+	written.writeback_given = options->test.cluster.node.writeback_s != WRITEBACK_NEVER;
+	if (!written.writeback_given)
+		written.test.cluster.node.writeback_s = WRITEBACK_S;
 	written.test.transcript = false;
 	options_replay(&written, options->test.seed, &command);
 	buffer_printf(text, "format %d\nrun%s\n", SCENARIO_FORMAT, buffer_string(&command) + strlen("sim"));

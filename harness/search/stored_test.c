@@ -44,5 +44,10 @@ stored_test_read(struct scenario *scenario, const struct value *replay, struct b
 	}
 	if (*text != '\0')
 		return scenario_parse(scenario, text, strlen(text), NULL, error);
-	return parse_command(scenario, evidence_text(replay, "command"), error);
+	if (!parse_command(scenario, evidence_text(replay, "command"), error))
+		return false;
+	/* The command leaves out the default. Earlier releases had no writeback, and their stores lack this key. */
+	if (value_get(replay, "writeback") == NULL)
+		scenario->options.test.cluster.node.writeback_s = WRITEBACK_NEVER;
+	return true;
 }

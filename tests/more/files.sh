@@ -35,6 +35,12 @@ if has python3; then
 	check 'kills alone lose nothing' keep -q --seeds 1..3 --nemesis kill -- journal-unsynced
 	check 'the cause' says 1 'with --keep-unsynced the run is valid' unwrapped keep --time-limit 4 --rate 5 --seeds 1..30 -- journal-unsynced
 	check 'its scenario shows the loss' says 1 'the power fails: set loses writes' "$eddy" sim --replay "$scratch/scenario" --trace
+	check 'and names its writeback' grep -q '^run .* --writeback 30 ' "$scratch/scenario"
+
+	old="$eddy sim -q --replay tests/files/old-write.scenario"
+	check 'an old scenario keeps the harsh disk' says 1 '^hash 83a8b49e91aea8e5 ' $old
+	check 'writeback saves its write' $old --writeback 30
+	check 'unless it comes too late' expect 1 $old --writeback 120
 
 	for way in journal whole sqlite; do
 		outside="--time-limit 2 --nemesis partition --strict -- $way $scratch/$way"
@@ -64,6 +70,18 @@ if has python3; then
 	check 'nor is a log that could be read' says 0 'all valid' around "python3 -c \"open('$scratch/log', 'a+')\"" --seeds 1..2
 	check 'nor is that warned of' lacks 'left from before'
 fi
+
+# installed FLAG...: the nodes write a file once, and never sync it. In seed 1 the first kill comes minutes later.
+installed() {
+	around "[ -e file ] || echo text >file; [ -s file ] && exec $build_path/bin/echo; exit 3" -q -w echo --rate 0.1 \
+		--time-limit 3600 --nemesis kill,disk --nemesis-interval 600 --minimise=false "$@"
+}
+
+check 'old files survive' installed --seeds 1..1
+check 'but not on the harsh disk' says 255 'again with: .* --writeback never ' installed --seeds 1..1 --writeback never
+check '--writeback without power failures' says 0 'writeback has no effect' around : --writeback 5 --record "$scratch/plain"
+check 'such a scenario does not name it' expect 1 grep -q writeback "$scratch/plain"
+check '--writeback 0' says 254 'or never' around : --writeback 0
 
 kept=$scratch/store/g-set/latest/node-files
 check '--store keeps files' around 'mkdir -p a/b; echo $$ >a/b/pid; ln -s /etc link' --store "$scratch/store"
@@ -107,6 +125,9 @@ select.select([], [], [], 0) # here the snapshot is taken
 assert open('text').read() == before
 os.execl('${eddy%eddy}g-set', 'g-set')"
 	done
+	check '--node-files: ten seeds' sim -q -w unique-ids --node-count 1 --time-limit 1 --seeds 1..10 --jobs 1 \
+		--node-files "$folder" --bin tests/vtime/ids.py "open('$scratch/starts', 'a').write('x')"
+	check '--node-files: start from a snapshot' grep -qx xx "$scratch/starts"
 	check '--node-files: in Docker' in_docker prepared "$is_same" --seeds 1..3
 fi
 chmod 755 "$folder/locked"

@@ -11,8 +11,14 @@
 
 #if TRACER
 #include <limits.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+
+#include "harness/vtime/tracer/file_image.h"
 
 #define SEEDS     400
+#define FEW_SEEDS 24
+#define WRITEBACK 30
 #define BYTES_MAX ((size_t)8 * POWER_SECTOR)
 
 struct contents {
@@ -180,6 +186,189 @@ a_deleted_file_does_not_return(void **state)
 	}
 }
 
+static void
+change_by_write(struct scene *scene)
+{
+	put(scene->path, 0, 10, 'b');
+}
+
+static void
+change_by_mapping(struct scene *scene)
+{
+	int fd = open(scene->path, O_RDWR);
+	char *bytes = mmap(NULL, 1, PROT_WRITE, MAP_SHARED, fd, 0);
+
+	bytes[0] = 'b';
+	munmap(bytes, 1);
+	close(fd);
+}
+
+static void
+change_by_emptying(struct scene *scene)
+{
+	assert_int_equal(truncate(scene->path, 0), 0);
+	power_opened(scene->power, scene->path, O_WRONLY | O_TRUNC);
+	put(scene->path, 0, 10, 'a');
+}
+
+static void
+change_by_rename(struct scene *scene)
+{
+	assert_int_equal(power_rename(scene->power, scene->path, scene->other), 0);
+}
+
+/* Returns whether any seed loses a change of this age. In every other seed the node sleeps until the failure. */
+static bool
+can_be_lost(struct scene *scene, void (*change)(struct scene *), int64_t time, int64_t age)
+{
+	for (uint64_t seed = 0; seed < FEW_SEEDS; seed++) {
+		begin(scene, seed);
+		put(scene->path, 0, 10, 'a');
+		power_sync(scene->power, NULL);
+		power_advance(scene->power, time, WRITEBACK);
+		change(scene);
+		for (int64_t now = seed % 2 == 0 ? time : time + age; now <= time + age; now++)
+			power_advance(scene->power, now, WRITEBACK);
+		power_fail(scene->power, &scene->losses);
+		if (scene->losses.length > 0)
+			return true;
+	}
+	return false;
+}
+
+static void
+only_young_changes_are_lost(void **state)
+{
+	void (*const changes[])(struct scene *) = {
+	    change_by_write, change_by_mapping, change_by_emptying, change_by_rename};
+
+	for (size_t i = 0; i < sizeof(changes) / sizeof(*changes); i++) {
+		for (int64_t time = WRITEBACK - 1; time <= WRITEBACK; time++) {
+			assert_true(can_be_lost(*state, changes[i], time, 1));
+			assert_true(can_be_lost(*state, changes[i], time, WRITEBACK / 2));
+			assert_false(can_be_lost(*state, changes[i], time, WRITEBACK));
+		}
+	}
+}
+
+static void
+a_busy_file_keeps_what_is_old_or_synced(void **state)
+{
+	struct scene *scene = *state;
+
+	for (uint64_t seed = 0; seed < FEW_SEEDS; seed++) {
+		const size_t end = 100, synced = 4 * seed;
+
+		begin(scene, seed);
+		for (size_t now = 0; now <= end; now++) {
+			power_advance(scene->power, (int64_t)now, WRITEBACK);
+			put(scene->path, now, 1, 'a');
+			if (now == synced)
+				power_sync(scene->power, scene->path);
+		}
+		power_fail(scene->power, &scene->losses);
+		assert_true(get(scene->path).length > end - WRITEBACK && get(scene->path).length > synced);
+	}
+}
+
+static void
+install_by_link(struct scene *scene)
+{
+	put(scene->other, 0, 10, 'b');
+	power_sync(scene->power, scene->other);
+	assert_int_equal(unlink(scene->path), 0);
+	assert_int_equal(link(scene->other, scene->path), 0);
+	assert_int_equal(unlink(scene->other), 0);
+}
+
+static void
+rotate_log(struct scene *scene)
+{
+	change_by_rename(scene);
+	change_by_write(scene);
+	power_opened(scene->power, scene->path, O_WRONLY | O_DSYNC);
+}
+
+static void
+allocate_in_renamed_folder(struct scene *scene)
+{
+	char inner[2 * PATH_MAX];
+	int fd;
+
+	snprintf(inner, sizeof(inner), "%s/log", scene->other);
+	assert_int_equal(mkdir(scene->other, 0700), 0);
+	fd = open(inner, O_WRONLY | O_CREAT, 0600);
+	assert_int_equal(posix_fallocate(fd, 0, 1 << 20), 0);
+	close(fd);
+	put(inner, 1 << 19, 10, 'b');
+	power_sync(scene->power, inner);
+	assert_int_equal(unlink(scene->path), 0);
+	assert_int_equal(power_rename(scene->power, scene->other, scene->path), 0);
+	power_sync(scene->power, scene->directory);
+}
+
+static void
+the_ways_of_databases_lose_nothing(void **state)
+{
+	assert_false(can_be_lost(*state, install_by_link, 0, 0));
+	assert_false(can_be_lost(*state, rotate_log, 0, 0));
+	assert_false(can_be_lost(*state, allocate_in_renamed_folder, 0, 0));
+}
+
+static void
+files_need_no_descriptors(void **state)
+{
+	struct scene *scene = *state;
+	struct rlimit usual;
+	char path[PATH_MAX];
+
+	begin(scene, 0);
+	getrlimit(RLIMIT_NOFILE, &usual);
+	setrlimit(RLIMIT_NOFILE, &(struct rlimit){.rlim_cur = 64, .rlim_max = usual.rlim_max});
+	for (int i = 0; i < 300; i++) {
+		put(scene->path, 0, 10, 'a');
+		power_sync(scene->power, scene->path);
+		snprintf(path, sizeof(path), "%s/%d", scene->directory, i % 200);
+		assert_int_equal(power_rename(scene->power, scene->path, path), 0);
+	}
+	power_sync(scene->power, scene->directory);
+	power_fail(scene->power, &scene->losses);
+	setrlimit(RLIMIT_NOFILE, &usual);
+	assert_int_equal(scene->losses.length, 0);
+}
+
+static void
+an_image_follows_a_sparse_file(void **state)
+{
+	struct scene *scene = *state;
+	struct file_image image = {0};
+	struct buffer bytes = {0};
+	struct file_view view;
+	struct random random;
+
+	random_seed(&random, 1, "writes", 0);
+	put(scene->path, 0, 1, 'a');
+	assert_true(file_view_open(&view, scene->path));
+	for (int i = 0; i < SEEDS / 2; i++) {
+		const size_t length = BYTES_MAX + 1 + random_below(&random, 1 << 20);
+
+		assert_int_equal(truncate(scene->path, (off_t)random_below(&random, 4 * length)), 0);
+		assert_int_equal(truncate(scene->path, (off_t)length), 0);
+		put(scene->path, random_below(&random, length - BYTES_MAX), BYTES_MAX, (char)i);
+		file_view_resize(&view, length);
+		file_image_update(&image, &view, scene->path);
+		assert_true(file_image_is_current(&image, &view, scene->path));
+		bytes.length = 0;
+		file_image_read(&image, &bytes);
+		assert_true(bytes.length == length && memcmp(bytes.bytes, view.bytes, length) == 0);
+		put(scene->path, random_below(&random, length), 1, (char)(i + 1));
+		assert_false(file_image_is_current(&image, &view, scene->path));
+	}
+	file_view_close(&view);
+	file_image_free(&image);
+	buffer_free(&bytes);
+}
+
 int
 main(void)
 {
@@ -187,6 +376,11 @@ main(void)
 	    cmocka_unit_test_setup_teardown(sectors_are_old_or_new, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(a_rename_needs_a_sync, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(a_deleted_file_does_not_return, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(only_young_changes_are_lost, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(a_busy_file_keeps_what_is_old_or_synced, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(the_ways_of_databases_lose_nothing, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(files_need_no_descriptors, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(an_image_follows_a_sparse_file, set_up, tear_down),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

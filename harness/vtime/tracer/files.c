@@ -40,6 +40,16 @@ files_begin(struct guest *guest, const char *directory, struct buffer *error)
 }
 
 void
+files_write_back(struct guest *guest)
+{
+	const struct files *files = guest->lasting;
+	const int64_t writeback_s = guest->node.options->writeback_s;
+
+	if (files->power != NULL && writeback_s != WRITEBACK_NEVER)
+		power_advance(files->power, loop_now(guest->server.loop), writeback_s * 1000 * MS_NS);
+}
+
+void
 files_lose(struct guest *guest)
 {
 	struct files *files = guest->lasting;
@@ -48,6 +58,7 @@ files_lose(struct guest *guest)
 	if (files == NULL || files->power == NULL)
 		return;
 	files->syncing = false;
+	files_write_back(guest);
 	power_fail(files->power, &losses);
 	for (const char *at = buffer_string(&losses); *at != '\0'; at += strcspn(at, "\n") + 1) {
 		line.length = 0;

@@ -463,6 +463,8 @@ sys_fn sys_poll, sys_select, sys_epoll_wait, sys_read, sys_write;
 
 /* Closes the simulated sockets whose last descriptor has been closed. */
 void sockets_notice_closings(struct machine *);
+/* To be called before each turn. Makes changes durable that are old enough by now. */
+void files_write_back(struct guest *);
 /* To be called when the node has been killed. */
 void sockets_end(struct machine *);
 void unix_sockets_end(struct machine *);

@@ -8,31 +8,43 @@
 #include <inttypes.h>
 #include <sys/param.h>
 #include <sys/stat.h>
+#include <sys/tree.h>
 
+#include "file_image.h"
 #include "harness/os/trouble.h"
 
+#define NEW_FILES_MAX 32 /* after so many new files, deleted ones are looked for */
+
 struct file {
-	SLIST_ENTRY(file) link;
-	int fd; /* keeps the number of the inode from being given to another file */
+	RB_ENTRY(file) link;
 	dev_t device;
 	ino_t inode;
-	struct buffer durable;
-	bool emptied; /* by O_TRUNC, since the last sync */
-	bool safe;    /* it loses nothing: it was opened with O_SYNC or O_DSYNC, or is too large to copy */
+	char *first_path;
+	struct file_view view;
+	struct file_image durable;
+	struct file_image waiting; /* what it held when this period began */
+	bool waits;                /* that is newer than `durable`, and replaces it when the period ends */
+	bool emptied;              /* by O_TRUNC, since it held `durable` */
+	bool emptied_lately;       /* and in this period */
+	bool safe;                 /* it loses nothing: it was opened with O_SYNC or O_DSYNC, or is too large to copy */
+	bool found;                /* during forget_deleted() */
 };
 
 struct rename {
 	SLIST_ENTRY(rename) link;
 	char *from, *to;
 	ino_t moved;
+	int64_t period;
 	char *replaced; /* a name in the attic for the file that `to` was; NULL: there was none */
 };
 
 struct power {
 	const char *directory, *attic;
 	struct random random;
-	SLIST_HEAD(, file)
+	RB_HEAD(file_tree, file)
 	files;
+	int new_files;  /* since forget_deleted() */
+	int64_t period; /* the number of the present one, for writeback */
 	SLIST_HEAD(, rename)
 	renames; /* that are not durable, the latest first */
 	uint64_t replacements;
@@ -41,66 +53,94 @@ struct power {
 
 /* ---- files --------------------------------------------------------------- */
 
-/* Returns the entry of a regular file, which may be new; NULL for anything else. */
+static int
+by_inode(const struct file *a, const struct file *b)
+{
+	if (a->device != b->device)
+		return a->device < b->device ? -1 : 1;
+	return (a->inode > b->inode) - (a->inode < b->inode);
+}
+
+RB_GENERATE_INTERNAL(file_tree, file, link, by_inode, static __attribute__((unused)))
+
+static struct file *
+add_file(struct power *power, const char *path, const struct stat *status)
+{
+	struct file_view view;
+	struct file *file;
+
+	if (!file_view_open(&view, path))
+		return NULL;
+	file = memory_alloc(sizeof(*file));
+	*file = (struct file){.device = status->st_dev, .inode = status->st_ino, .view = view};
+	if ((file->first_path = realpath(path, NULL)) == NULL)
+		file->first_path = memory_copy(path, strlen(path));
+	RB_INSERT(file_tree, &power->files, file);
+	power->new_files++;
+	return file;
+}
+
+/* Returns the entry of a regular file, which may be new; NULL for anything else. Unless it is safe, its view is ready.
+ */
 static struct file *
 file_at(struct power *power, const char *path)
 {
 	struct stat status;
-	struct file *file;
-	int fd;
+	struct file *file, key;
 
 	if (stat(path, &status) == -1 || !S_ISREG(status.st_mode))
 		return NULL;
-	SLIST_FOREACH (file, &power->files, link)
-		if (file->inode == status.st_ino && file->device == status.st_dev)
-			return file;
-	if ((fd = open(path, O_RDONLY | O_CLOEXEC)) == -1 && errno == EMFILE)
-		trouble_errx("too many open files for all that the nodes write: raise the limit with `ulimit -n`");
-	if (fd == -1)
+	key = (struct file){.device = status.st_dev, .inode = status.st_ino};
+	if ((file = RB_FIND(file_tree, &power->files, &key)) == NULL && (file = add_file(power, path, &status)) == NULL)
 		return NULL;
-	file = memory_alloc(sizeof(*file));
-	*file = (struct file){.fd = fd, .device = status.st_dev, .inode = status.st_ino};
-	SLIST_INSERT_HEAD(&power->files, file, link);
+	file->safe |= (size_t)status.st_size > POWER_FILE_MAX;
+	file_view_resize(&file->view, file->safe ? 0 : (size_t)status.st_size);
 	return file;
 }
 
 static void
-free_file(struct file *file)
+forget_file(struct power *power, struct file *file)
 {
-	close(file->fd);
-	buffer_free(&file->durable);
+	RB_REMOVE(file_tree, &power->files, file);
+	file_view_close(&file->view);
+	file_image_free(&file->durable);
+	file_image_free(&file->waiting);
+	free(file->first_path);
 	free(file);
 }
 
 static void
-forget_deleted(struct power *power)
+mark_found(void *power, const char *path)
 {
-	struct stat status;
+	struct file *file = file_at(power, path);
 
-	for (struct file **place = &SLIST_FIRST(&power->files), *file; (file = *place) != NULL;) {
-		if (fstat(file->fd, &status) == 0 && status.st_nlink == 0) {
-			*place = SLIST_NEXT(file, link);
-			free_file(file);
-		} else {
-			place = &SLIST_NEXT(file, link);
-		}
-	}
+	if (file != NULL)
+		file->found = true;
 }
 
-/* Replaces `bytes` by what the file holds now. Returns false, and makes the file safe, if that is not to be had. */
+/* A file that was synced outside the directory, or without a name (O_TMPFILE), may still move in. */
 static bool
-load(struct file *file, struct buffer *bytes)
+is_at_first_path(const struct file *file)
 {
 	struct stat status;
 
-	bytes->length = 0;
-	if (file->safe || fstat(file->fd, &status) == -1 || (size_t)status.st_size > POWER_FILE_MAX ||
-	    pread(file->fd, buffer_reserve(bytes, (size_t)status.st_size + 1), (size_t)status.st_size, 0) !=
-		status.st_size)
-		file->safe = true;
-	else
-		bytes->length = (size_t)status.st_size;
-	return !file->safe;
+	return stat(file->first_path, &status) == 0 && status.st_dev == file->device && status.st_ino == file->inode;
+}
+
+/* All renames must be durable, so that no file is in the attic. */
+static void
+forget_deleted(struct power *power)
+{
+	struct file *file, *next;
+
+	workdir_each_file(power->directory, mark_found, power);
+	RB_FOREACH_SAFE (file, file_tree, &power->files, next) {
+		if (file->found || is_at_first_path(file))
+			file->found = false;
+		else
+			forget_file(power, file);
+	}
+	power->new_files = 0;
 }
 
 static void
@@ -108,10 +148,11 @@ sync_file(void *power, const char *path)
 {
 	struct file *file = file_at(power, path);
 
-	if (file != NULL) {
-		load(file, &file->durable);
-		file->emptied = false;
-	}
+	if (file == NULL || file->safe)
+		return;
+	file_image_update(&file->durable, &file->view, path);
+	file_image_free(&file->waiting);
+	file->waits = file->emptied = file->emptied_lately = false;
 }
 
 void
@@ -121,6 +162,7 @@ power_opened(struct power *power, const char *path, int flags)
 
 	if (file != NULL) {
 		file->emptied |= (flags & O_TRUNC) != 0;
+		file->emptied_lately |= (flags & O_TRUNC) != 0;
 		file->safe |= (flags & O_DSYNC) != 0; /* O_SYNC has this bit, too */
 	}
 }
@@ -146,37 +188,48 @@ power_rename(struct power *power, const char *from, const char *to)
 		buffer_free(&kept);
 		return -error;
 	}
+	file_at(power, to); /* from now on no other file can get the number of its inode */
 	pending = memory_alloc(sizeof(*pending));
 	*pending = (struct rename){.from = memory_copy(from, strlen(from)),
 	    .to = memory_copy(to, strlen(to)),
 	    .moved = moved.st_ino,
+	    .period = power->period,
 	    .replaced = replaces ? memory_copy(kept.bytes, kept.length) : NULL};
 	SLIST_INSERT_HEAD(&power->renames, pending, link);
 	buffer_free(&kept);
 	return 0;
 }
 
+/* Takes a rename out of the list. `place` is the pointer that leads to it. */
 static void
-forget_latest_rename(struct power *power)
+forget_rename(struct rename **place)
 {
-	struct rename *latest = SLIST_FIRST(&power->renames);
+	struct rename *gone = *place;
 
-	SLIST_REMOVE_HEAD(&power->renames, link);
-	if (latest->replaced != NULL)
-		unlink(latest->replaced);
-	free(latest->from);
-	free(latest->to);
-	free(latest->replaced);
-	free(latest);
+	*place = SLIST_NEXT(gone, link);
+	if (gone->replaced != NULL)
+		unlink(gone->replaced);
+	free(gone->from);
+	free(gone->to);
+	free(gone->replaced);
+	free(gone);
 }
 
+/* Makes the renames durable, up to those of this period. */
 static void
-commit_renames(struct power *power)
+commit_renames(struct power *power, int64_t period)
 {
-	while (!SLIST_EMPTY(&power->renames))
-		forget_latest_rename(power);
-	forget_deleted(power);
+	struct rename **place = &SLIST_FIRST(&power->renames);
+
+	while (*place != NULL && (*place)->period > period)
+		place = &SLIST_NEXT(*place, link);
+	while (*place != NULL)
+		forget_rename(place);
+	if (power->new_files >= NEW_FILES_MAX && SLIST_EMPTY(&power->renames))
+		forget_deleted(power);
 }
+
+/* ---- syncs and writeback -------------------------------------------------- */
 
 void
 power_sync(struct power *power, const char *path)
@@ -185,7 +238,55 @@ power_sync(struct power *power, const char *path)
 		sync_file(power, path);
 	else
 		workdir_each_file(power->directory, sync_file, power);
-	commit_renames(power);
+	commit_renames(power, power->period);
+}
+
+static void
+note_waiting(void *power, const char *path)
+{
+	struct file *file = file_at(power, path);
+
+	if (file == NULL || file->safe || file_image_is_current(&file->durable, &file->view, path))
+		return;
+	file_image_update(&file->waiting, &file->view, path);
+	file->waits = true;
+}
+
+static void
+write_back(struct file *file)
+{
+	if (file->waits) {
+		file_image_free(&file->durable);
+		file->durable = file->waiting;
+		file->waiting = (struct file_image){0};
+	}
+	file->emptied = file->emptied_lately;
+	file->waits = file->emptied_lately = false;
+}
+
+/* The state at the beginning of this period becomes durable. The present state waits for the end of the next one. */
+static void
+end_period(struct power *power)
+{
+	struct file *file;
+
+	commit_renames(power, power->period - 1);
+	RB_FOREACH (file, file_tree, &power->files)
+		write_back(file);
+	workdir_each_file(power->directory, note_waiting, power);
+	workdir_each_file(power->attic, note_waiting, power);
+}
+
+void
+power_advance(struct power *power, int64_t now, int64_t writeback)
+{
+	const int64_t period = now / (writeback / 2);
+
+	if (period == power->period + 1)
+		end_period(power);
+	else if (period > power->period)
+		power_sync(power, NULL);
+	power->period = period;
 }
 
 /* ---- the failure --------------------------------------------------------- */
@@ -196,29 +297,41 @@ relative(const struct power *power, const char *path)
 	return path + strlen(power->directory) + 1;
 }
 
-/* Undoes the latest renames. One whose file has been deleted since is durable, and so are all before it. */
+/*
+ * A rename is durable if its file has been deleted since. So it is if a safe file has taken the old name, as when a log
+ * with O_DSYNC is rotated: each write to that was a sync.
+ */
+static bool
+can_undo(struct power *power, const struct rename *pending)
+{
+	const struct file *successor = file_at(power, pending->from);
+	struct stat status;
+
+	return lstat(pending->to, &status) == 0 && status.st_ino == pending->moved &&
+	       (successor == NULL || !successor->safe);
+}
+
+/* Undoes the latest renames. If one is durable, so are all before it. */
 static void
 undo_renames(struct power *power)
 {
 	const struct rename *latest;
-	struct stat status;
 
 	while ((latest = SLIST_FIRST(&power->renames)) != NULL && random_below(&power->random, 2) == 0) {
-		if (lstat(latest->to, &status) == -1 || status.st_ino != latest->moved ||
-		    rename(latest->to, latest->from) == -1)
+		if (!can_undo(power, latest) || rename(latest->to, latest->from) == -1)
 			break;
 		if (latest->replaced != NULL)
 			rename(latest->replaced, latest->to);
 		buffer_printf(power->losses, "the rename of %s to %s is undone: no sync followed it\n",
 		    relative(power, latest->from), relative(power, latest->to));
-		forget_latest_rename(power);
+		forget_rename(&SLIST_FIRST(&power->renames));
 	}
-	commit_renames(power);
+	commit_renames(power, power->period);
 }
 
 /* Turns the old contents into a mixture with the new ones: some of the changed sectors, and the first added ones. */
 static void
-tear(struct random *random, struct buffer *old, const struct buffer *new)
+tear(struct random *random, struct buffer *old, const struct file_view *new)
 {
 	size_t common = MIN(old->length, new->length), grown = 0;
 
@@ -233,7 +346,7 @@ tear(struct random *random, struct buffer *old, const struct buffer *new)
 }
 
 static bool
-are_equal(const struct buffer *a, const struct buffer *b)
+are_equal(const struct file_view *a, const struct buffer *b)
 {
 	return a->length == b->length && (a->length == 0 || memcmp(a->bytes, b->bytes, a->length) == 0);
 }
@@ -252,26 +365,31 @@ overwrite(const char *path, const struct buffer *bytes)
 
 /* All, some or none of the changes are lost. */
 static void
-fail_file(void *arg, const char *path)
+lose_changes(struct power *power, const struct file *file, const char *path)
 {
-	enum { KEPT, TORN, LOST, FATES } fate;
-	struct power *power = arg;
-	struct file *file = file_at(power, path);
-	struct buffer written = {0};
+	const enum { KEPT, TORN, LOST, FATES } fate = random_below(&power->random, FATES);
+	struct buffer left = {0};
 
-	if (file != NULL && load(file, &written) && (file->emptied || !are_equal(&written, &file->durable)) &&
-	    (fate = random_below(&power->random, FATES)) != KEPT) {
-		if (file->emptied && (fate == TORN || random_below(&power->random, 2) == 0))
-			file->durable.length = 0;
-		if (fate == TORN)
-			tear(&power->random, &file->durable, &written);
-		if (!are_equal(&written, &file->durable) && overwrite(path, &file->durable))
-			buffer_printf(power->losses,
-			    "%s loses writes that were not synced: it had %zu bytes, and has %zu\n",
-			    relative(power, path), written.length, file->durable.length);
-	}
+	if (fate == KEPT)
+		return;
+	if (!file->emptied || (fate == LOST && random_below(&power->random, 2) != 0))
+		file_image_read(&file->durable, &left);
+	if (fate == TORN)
+		tear(&power->random, &left, &file->view);
+	if (!are_equal(&file->view, &left) && overwrite(path, &left))
+		buffer_printf(power->losses, "%s loses writes that were not synced: it had %zu bytes, and has %zu\n",
+		    relative(power, path), file->view.length, left.length);
+	buffer_free(&left);
+}
+
+static void
+fail_file(void *power, const char *path)
+{
+	const struct file *file = file_at(power, path);
+
+	if (file != NULL && !file->safe && (file->emptied || !file_image_is_current(&file->durable, &file->view, path)))
+		lose_changes(power, file, path);
 	sync_file(power, path);
-	buffer_free(&written);
 }
 
 void
@@ -301,9 +419,9 @@ power_free(struct power *power)
 
 	if (power == NULL)
 		return;
-	commit_renames(power);
-	SLIST_FOREACH_SAFE (file, &power->files, link, next)
-		free_file(file);
+	commit_renames(power, power->period);
+	RB_FOREACH_SAFE (file, file_tree, &power->files, next)
+		forget_file(power, file);
 	free(power);
 }
 #endif

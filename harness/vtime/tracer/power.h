@@ -1,6 +1,6 @@
 /*
- * Power failures for the real files in a node's directory. eddy keeps a copy of each file as it was last synced, and a
- * list of the renames since the last sync. A failure goes back to that, or a part of the way.
+ * Power failures for the real files in a node's directory. eddy keeps a copy of each file as it was last synced or
+ * written back, and a list of the renames since then. A failure goes back to that, or a part of the way.
  *
  * It only leaves what POSIX allows and a disk can do, and is as kind as ext4 in these points: a sector is written
  * whole, a file grows in order, new and deleted names are durable at once, and any sync makes all earlier renames
@@ -20,6 +20,13 @@ struct power;
 /* Starts to follow a directory, which is durable. `attic` is an empty one on its file system. Both are borrowed. */
 struct power *power_new(const char *directory, const char *attic, uint64_t seed, int index);
 void power_free(struct power *); /* NULL is allowed */
+
+/*
+ * Lets time pass, and writes old changes back. Call it before the node runs and before a failure. Time is divided into
+ * periods of half of `writeback`, and a change is durable when the period after its own ends. So a change that is as
+ * old as `writeback` is never lost, and one of half that age always can be. Without these calls only syncs count.
+ */
+void power_advance(struct power *, int64_t now, int64_t writeback);
 
 /* In the following, a path may be any that leads to the file now, like /proc/7/fd/3. */
 

@@ -71,6 +71,7 @@ machine_start(struct guest *guest, struct buffer *error)
 int64_t
 machine_turn(struct machine *m, const struct buffer *message)
 {
+	files_write_back(m->guest);
 	files_synced(m);
 	vclock_update(m);
 	if (message != NULL) {
