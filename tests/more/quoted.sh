@@ -13,7 +13,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 . tests/quotes.sh
 root=$PWD built=$(cd "$build" && pwd)
-tested_elsewhere=' docs/algorithms.md docs/libraries.md docs/servers.md docs/specs.md docs/why.md '
+tested_elsewhere=' docs/algorithms.md docs/isolation.md docs/libraries.md docs/servers.md docs/specs.md docs/why.md '
 
 # ---- commands that run ------------------------------------------------------
 

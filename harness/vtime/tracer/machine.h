@@ -463,8 +463,6 @@ sys_fn sys_poll, sys_select, sys_epoll_wait, sys_read, sys_write;
 
 /* Closes the simulated sockets whose last descriptor has been closed. */
 void sockets_notice_closings(struct machine *);
-/* To be called before each turn. Makes changes durable that are old enough by now. */
-void files_write_back(struct guest *);
 /* To be called when the node has been killed. */
 void sockets_end(struct machine *);
 void unix_sockets_end(struct machine *);
@@ -488,6 +486,8 @@ sys_fn sys_affinity, sys_getcpu, sys_sysinfo, sys_uname;
 
 /* Lends a node an empty directory for one run, and adds --node-files. Returns false with a message in `error`. */
 bool files_begin(struct guest *, const char *directory, struct buffer *error);
+/* To be called before each turn. Makes changes durable that are old enough by now. */
+void files_write_back(struct guest *);
 /* To be called when the node has been killed. Under the fault disk it loses what was not synced. */
 void files_lose(struct guest *);
 /* To be called when the run is over. Copies the files to the store, if there is one. */
