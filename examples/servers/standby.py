@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import postgres_server as server
-from adapter import MISMATCH, NO_KEY, Body, Refusal, retry, serve, step
+from adapter import MISMATCH, NO_KEY, UNAVAILABLE, Body, Refusal, retry, serve, step
 
 STREAMING = "EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')"
 FOLLOWED = Path("followed")  # exists once this node has been a standby
@@ -85,6 +85,19 @@ def execute(statement: str, *values: int) -> list[int]:
     return column
 
 
+def read(key: int) -> int:
+    if not (found := execute("SELECT value FROM registers WHERE key = %s", key)):
+        raise Refusal(NO_KEY, "no such key")
+    return found[0]
+
+
+def compare_and_set(key: int, old: int, new: int) -> None:
+    """An UPDATE that changes nothing does not wait for the standby. So a deposed primary may be wrong about that."""
+    if not execute("UPDATE registers SET value = %s WHERE key = %s AND value = %s RETURNING value", new, key, old):
+        value = read(key)
+        raise Refusal(MISMATCH if value != old else UNAVAILABLE, f"the value is {value} now")
+
+
 def handle(body: Body) -> Body:
     match body:
         case {"type": "add", "element": element}:
@@ -93,13 +106,9 @@ def handle(body: Body) -> Body:
             execute("INSERT INTO registers VALUES (%s, %s) ON CONFLICT (key) DO UPDATE SET value = %s",
                     key, value, value)
         case {"type": "cas", "key": key, "from": old, "to": new}:
-            if not execute("UPDATE registers SET value = %s WHERE key = %s AND value = %s RETURNING value",
-                           new, key, old):
-                raise Refusal(MISMATCH, "the key does not have that value")
+            compare_and_set(key, old, new)
         case {"type": "read", "key": key}:
-            if not (found := execute("SELECT value FROM registers WHERE key = %s", key)):
-                raise Refusal(NO_KEY, "no such key")
-            return {"value": found[0]}
+            return {"value": read(key)}
         case {"type": "read"}:
             return {"value": execute("SELECT element FROM elements")}
     return {}
