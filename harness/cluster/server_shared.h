@@ -14,6 +14,9 @@
 /* Bytes of a line that a tail keeps. */
 #define TAIL_LINE_MAX 1000
 
+/* For a program that runs, but has written no line to stdout. */
+#define SERVER_STARTING_ADVICE "if it was still starting, give it more time with --init-timeout SECONDS\n"
+
 /*
  * The last lines of an output. Two buffers are filled in turn with SERVER_TAIL
  * lines each; a line is stored as its length and up to TAIL_LINE_MAX of its

@@ -13,7 +13,9 @@ static const struct advice {
 	const char *key, *text;
 } table[] = {
     {FACT, .key = "no-newline", "End each message with a newline, and flush stdout."},
-    {FACT, .key = "no-output", "Read stdin line by line, reply to init, and flush stdout after each line."},
+    {FACT, .key = "no-output",
+	"If the node was still starting, give it more time with --init-timeout SECONDS. Otherwise, read stdin line by "
+	"line, reply to init, and flush stdout after each line."},
     {FACT, .key = "exit-0", "A node must not end by itself: read stdin in a loop until it is closed."},
     {FACT, .key = "race", "Two threads use this memory, one of them writes, and no lock orders them."},
     {FACT, .key = "no-files",

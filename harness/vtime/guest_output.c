@@ -100,6 +100,8 @@ guest_advise(const struct server *server, struct buffer *text)
 		program_doubt(path, text);
 	else if (!guest->killed && server->out.lines <= 1 && guest->driver->intercept == NULL)
 		buffer_append_string(text, "does the program end each message with a newline, and flush after it?\n");
+	if (!guest->killed && guest->status == 0 && server->out.lines == 0)
+		buffer_append_string(text, SERVER_STARTING_ADVICE);
 	free(path);
 	buffer_free(&ignored);
 }

@@ -52,6 +52,8 @@ advise_silent(const struct process *process, struct buffer *text)
 		buffer_append_string(text, "does the program end each message with a newline, and flush after it?\n");
 	else if (process->asked && said <= 1)
 		buffer_append_string(text, "it has read all its input; does the program flush after each line?\n");
+	if (process->asked && left == 0 && said == 0)
+		buffer_append_string(text, SERVER_STARTING_ADVICE);
 }
 
 /* ---- it has ended -------------------------------------------------------------------- */
