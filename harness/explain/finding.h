@@ -57,7 +57,8 @@ struct evidence {
 	const char *const *refusals;
 	/* What the test asked for. A stored run does not tell: then both are zero. */
 	const struct check_options *check;
-	bool ignores_stats; /* the verdict does not demand a success of each kind of operation */
+	bool ignores_stats;  /* the verdict does not demand a success of each kind of operation */
+	const char *anomaly; /* of several anomalies of transactions, tell the one with this name; NULL: any */
 };
 
 /* ---- making a finding ------------------------------------------------------------------ */

@@ -269,9 +269,9 @@ length_of(const char *name, const struct value *found)
 	return value_get(found, "writer") != NULL || value_get(found, "txns") != NULL ? 2 : 1;
 }
 
-/* Of all anomalies the one that is told the quickest. */
+/* Of all anomalies, or of those with the wanted name, the one that is told the quickest. */
 static const struct value *
-shortest(const struct value *anomalies, const char **name)
+shortest(const struct value *anomalies, const char *wanted, const char **name)
 {
 	const struct value *best = NULL;
 	size_t least = SIZE_MAX;
@@ -279,6 +279,8 @@ shortest(const struct value *anomalies, const char **name)
 	for (size_t i = 0; i + 1 < anomalies->count; i += 2) {
 		const struct value *found = anomalies->items[i + 1];
 
+		if (wanted != NULL && strcmp(evidence_name(anomalies->items[i]), wanted) != 0)
+			continue;
 		for (size_t k = 0; k < (value_is_sequence(found) ? found->count : 1); k++) {
 			const struct value *one = value_is_sequence(found) ? found->items[k] : found;
 			size_t length = length_of(evidence_name(anomalies->items[i]), one);
@@ -346,7 +348,8 @@ finding_of_txn(struct finding *finding, const struct evidence *evidence)
 {
 	const struct value *anomalies = evidence_field(value_get(evidence->results, "workload"), "anomalies");
 	const char *name = NULL;
-	const struct value *anomaly = anomalies->type == VALUE_MAP ? shortest(anomalies, &name) : NULL;
+	const struct value *anomaly =
+	    anomalies->type == VALUE_MAP ? shortest(anomalies, evidence->anomaly, &name) : NULL;
 
 	if (anomaly == NULL)
 		return find_unwritten(finding, evidence);

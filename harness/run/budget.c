@@ -14,6 +14,7 @@
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
 #include "harness/os/trouble.h"
+#include "test.h"
 
 #define GUARD_TICK_MS 100
 
@@ -104,4 +105,16 @@ budget_message_limit(const struct schedule *schedule)
 	    __builtin_mul_overflow(schedule->message_budget, BUDGET_MESSAGES_FACTOR, &limit))
 		return UINT64_MAX;
 	return limit > BUDGET_MESSAGES_MIN ? limit : BUDGET_MESSAGES_MIN;
+}
+
+double
+budget_work(const struct test_options *test, uint64_t events, size_t starts)
+{
+	static const struct weights {
+		double run, start, event; /* microseconds */
+	} linked = {1000, 100, 4}, cooperative = {4000, 10000, 55}, traced = {5000, 30000, 100};
+	const struct node_options *node = &test->cluster.node;
+	const struct weights *us = node->simulator == NULL ? &linked : node->cooperative ? &cooperative : &traced;
+
+	return (us->run + us->start * (double)starts + us->event * (double)events) / 1e6;
 }

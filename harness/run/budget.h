@@ -36,4 +36,10 @@ void budget_guard_end(void);
 /* Returns the most messages that a run may deliver in all its phases; UINT64_MAX if there is no limit. */
 uint64_t budget_message_limit(const struct schedule *);
 
+/*
+ * Returns the work of a simulation with so many events and starts of nodes: the seconds of processor time that it
+ * takes with a usual node of its kind on a modest machine. It is an estimate, but always the same.
+ */
+double budget_work(const struct test_options *, uint64_t events, size_t starts);
+
 #endif

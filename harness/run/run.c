@@ -21,6 +21,7 @@
 #include "harness/cluster/process/placement.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/cluster/watchdog.h"
+#include "harness/network/ip/ip.h"
 #include "harness/os/trouble.h"
 #include "harness/shell/shell_words.h"
 #include "inspection.h"
@@ -53,6 +54,7 @@ struct test {
 	struct state_log states;
 	struct cluster_options cluster_options;
 	struct misses misses;
+	size_t restarts, faults_counted; /* see work_so_far() */
 	struct run *aside;     /* gets what happens in an inspection that is off the record; NULL: there is none */
 	const char *why_cut;   /* how a budget has cut it short */
 	const char *warning;   /* of a storm in real time; NULL: there is none */
@@ -416,6 +418,22 @@ probe_for_storm(struct test *test)
 		test->warning = storm_warning(&test->run->history.arena, &storm);
 }
 
+/* Each node that is killed counts as one more start. */
+static double
+work_so_far(struct test *test)
+{
+	const struct fault_list *done = test->generator != NULL ? &generator_nemesis(test->generator)->done : NULL;
+
+	while (done != NULL && test->faults_counted < done->count) {
+		const struct fault_event *event = &done->events[test->faults_counted++];
+
+		if (event->kind == FAULT_KILL && event->start)
+			test->restarts += (size_t)event->target_count;
+	}
+	return budget_work(
+	    test->options, loop_events_set(test->loop), (size_t)test->options->cluster.node_count + test->restarts);
+}
+
 static void
 cut_short(struct test *test, enum run_cut cut)
 {
@@ -423,6 +441,8 @@ cut_short(struct test *test, enum run_cut cut)
 
 	if (cut == CUT_TIME)
 		buffer_append_string(&text, "--time-budget cut the run short ");
+	else if (cut == CUT_WORK)
+		buffer_append_string(&text, "the limit on its work cut the run short ");
 	else
 		buffer_printf(&text, "the limit of %" PRIu64 " messages (--message-limit) cut the run short ",
 		    budget_message_limit(&test->options->schedule));
@@ -454,6 +474,8 @@ on_poll(void *arg)
 		cut_short(test, CUT_MESSAGES);
 	else if (budget_time_left() < 0)
 		cut_short(test, CUT_TIME);
+	else if (test->options->work_limit > 0 && work_so_far(test) > test->options->work_limit)
+		cut_short(test, CUT_WORK);
 	progress_show(test->progress);
 }
 
@@ -708,6 +730,7 @@ run_phases(struct test *test)
 	storm_end(test->net);
 	test->run->disks = cluster_disk_use(test->cluster);
 	test->run->threaded = has_threads(test);
+	test->run->has_servers = ip_has_listened(test->net);
 	test->run->raced = o->cluster.node.races != RACES_NONE;
 	note_workload_failure(test);
 	report_silence(test);
@@ -832,7 +855,7 @@ run_test(struct run *run, const struct test_options *options)
 			run->net = *net_stats(test.net);
 		if (test.aside == NULL)
 			run->hash = loop_hash(test.loop);
-		run->events = loop_events_set(test.loop);
+		run->work = work_so_far(&test);
 		judge(&test);
 		note_workload_failure(&test);
 		note_leak(run);

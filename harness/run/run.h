@@ -29,7 +29,7 @@ struct mishap {
 };
 
 /* The budget that has cut a simulation short (budget.h). */
-enum run_cut { CUT_NONE, CUT_TIME, CUT_MESSAGES };
+enum run_cut { CUT_NONE, CUT_TIME, CUT_MESSAGES, CUT_WORK };
 
 /* The outcome of a run. */
 struct run {
@@ -55,9 +55,10 @@ struct run {
 	size_t final_from;            /* index in the history where the final phase begins; SIZE_MAX: there was none */
 	struct disk_use disks;        /* in the end */
 	bool threaded;                /* a traced node has run several threads */
+	bool has_servers;             /* a traced node has listened on a port */
 	bool raced;                   /* the seed was allowed to switch between threads */
 	uint64_t hash;                /* of all events of a simulation: the same for the same seed */
-	uint64_t events;              /* how many the loop was given: a measure of what a simulation costs */
+	double work;                  /* what a simulation has cost: see budget_work() */
 	int64_t duration_ns;          /* on the run's clock, which is virtual in a simulation */
 	struct remarks remarks;       /* only of a run whose messages are kept */
 	const struct cause *cause;    /* what experiments have shown (harness/search/experiment.h); NULL: nothing */

@@ -48,6 +48,7 @@ struct test_options {
 	struct check_options check;
 	bool as_maelstrom; /* only the checkers decide, and a breach that `cuts_off` does so (protocol.h) */
 	bool brief;        /* a short run, one of many in a sweep: the verdict ignores :stats */
+	double work_limit; /* more work (budget_work()) cuts a simulation short; 0: there is no limit */
 
 	/* What eddy shows and stores. */
 	bool log_net_send, log_net_recv;

@@ -80,6 +80,14 @@ attempts_allow(struct attempts *a, const struct minimise_limits *limits)
 	    MIN(a->allowance.until[MEASURE_REAL], now + budget_time_left() * DEADLINE_SHARE);
 }
 
+void
+attempts_limit_each(struct attempts *a, double failing_work)
+{
+	rerun_limit(a->rerun, failing_work);
+	for (int i = 0; i < a->job_count; i++)
+		rerun_limit(a->jobs[i].runner.rerun, failing_work);
+}
+
 enum minimise_limit
 attempts_limit(const struct attempts *a)
 {
@@ -129,7 +137,7 @@ struct series {
 static bool
 wins(const struct attempts *a, const struct rerun *outcome)
 {
-	return failure_is_same(a->wanted, outcome->failure);
+	return !outcome->is_cut && failure_is_same(a->wanted, outcome->failure);
 }
 
 static bool
@@ -247,7 +255,7 @@ attempts_run(struct attempts *a, const struct test_options *test)
 	a->rerun->obstacle[0] = '\0';
 	rerun_test(a->rerun, test);
 	if (a->last_work == 0)
-		a->last_work = rerun_work(test, 0, (size_t)test->cluster.node_count);
+		a->last_work = budget_work(test, 0, (size_t)test->cluster.node_count);
 	account(a, a->rerun);
 	keep_outcome(a, a->rerun);
 }

@@ -2,7 +2,7 @@
  * Tries series of scenarios on several processors, and keeps account of what that costs.
  *
  * The outcome is that of trying them one after the other: the first one that fails in the wanted way wins, and those
- * behind it are neither counted nor charged. The cost is counted in work (rerun.h), which is the same on every
+ * behind it are neither counted nor charged. The cost is counted in work (budget.h), which is the same on every
  * machine. So the result depends neither on the number of processors nor on their load, unless the clock ends it.
  */
 #ifndef ATTEMPTS_H
@@ -43,6 +43,8 @@ void attempts_free(struct attempts *);
 double attempts_work_of(double seconds);
 /* Sets the allowance to these limits, from now on. It ends before the deadline of budget.h. */
 void attempts_allow(struct attempts *, const struct minimise_limits *);
+/* Calls rerun_limit() for all attempts. One that is cut short does not win, and is charged. */
+void attempts_limit_each(struct attempts *, double failing_work);
 /* Returns which limit of the allowance has been reached, if any. */
 enum minimise_limit attempts_limit(const struct attempts *);
 /* Cuts the allowance down to this share of what is left of it. Returns the old one, which the caller puts back. */

@@ -287,6 +287,7 @@ try_all(struct experiment *e, double budget_s)
 	    .operations = parts_count(&e->parts, PART_OPS), .faults = parts_count(&e->parts, PART_FAULTS)});
 
 	e->deadline = stopwatch_seconds() + budget_s;
+	rerun_limit(e->runner.rerun, work);
 	try_conditions(e);
 	if (e->cause->without[CAUSE_FAULTS] >= CAUSE_GONE)
 		try_each_fault(e);

@@ -11,7 +11,7 @@
 
 /*
  * Returns the cause, in the arena. Single faults and operations are tried for at most `budget_s` seconds, and other
- * futures only if they take less work than that (rerun_work()). The deadline of budget.h ends all experiments. Returns
+ * futures only if they take less work than that (budget_work()). The deadline of budget.h ends all experiments. Returns
  * NULL if the scenario has no failure signature (failure.h), or fails in another way than `failure`.
  */
 const struct cause *experiment_cause(struct arena *, const struct scenario *, const char *failure, double budget_s);

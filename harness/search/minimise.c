@@ -221,12 +221,16 @@ shrink_all(struct minimiser *m, struct minimised *minimised, struct minimise_lim
 	/* Fewer nodes or workers may only do for the run that they were left out of, so drawn runs get these flags. */
 	const struct options model = minimiser_fair_options(m);
 	const bool is_easy = m->now.work <= CHEAP_WORK && !is_long(&m->now);
+	const bool is_focused = minimiser_focus(m) && weight_of(&m->now) <= HEAVY;
 	bool complete;
 
 	if (is_long(&m->now) && m->now.parts.faults.count > 0 && is_affordable(m, limits))
 		minimiser_take(m, parts_without_kinds(&m->now.parts, ~0u));
 	/* A cheap run can be shrunk in earnest at once, and a rival might need a fault that it does without. */
-	if (is_easy || !lighten(m, &model)) {
+	if (is_focused) {
+		minimiser_make_fair(m);
+		minimiser_shrink_roughly(m);
+	} else if (is_easy || !lighten(m, &model)) {
 		if (limits.gives_up && !is_affordable(m, limits)) {
 			minimised->ended = minimised->gave_up = true;
 			return;
@@ -357,6 +361,7 @@ minimise(struct minimised *minimised, const struct options *options, const struc
 		minimised->ended = minimised->gave_up = true;
 	} else if (recorded && m.now.failure[0] != '\0') {
 		strlcpy(m.attempts.wanted, m.now.failure, sizeof(m.attempts.wanted));
+		attempts_limit_each(&m.attempts, m.now.hash != 0 ? m.now.work : 0);
 		if (!limits.only_records)
 			shrink_all(&m, minimised, limits);
 		if (!limits.only_records && !minimised->gave_up)

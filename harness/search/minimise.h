@@ -28,7 +28,7 @@ struct screen;
 /* What minimising may cost. */
 struct minimise_limits {
 	/*
-	 * By default this is work: as many runs as two processors do in about this time (rerun_work()). Then the
+	 * By default this is work: as many runs as two processors do in about this time (budget_work()). Then the
 	 * result is the same on every machine, however busy. The clock is only a backstop.
 	 */
 	double seconds;

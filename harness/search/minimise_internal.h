@@ -5,7 +5,17 @@
 #ifndef MINIMISE_INTERNAL_H
 #define MINIMISE_INTERNAL_H
 
+#include "harness/explain/finding.h"
 #include "minimise.h"
+
+/* When the operations were invoked that witness a failure (finding.h). */
+struct witnesses {
+	int64_t times[FINDING_OPS];
+	size_t count;
+};
+
+/* Returns those of a run of servers that the workload's checker has rejected. Any other run has none. */
+struct witnesses witnesses_of(const struct run *, const struct test_options *);
 
 /*
  * The parts of a scenario that is being made smaller. The operations are those of the main phase, then of the liveness
@@ -36,6 +46,8 @@ enum part { PART_OPS, PART_KEYS, PART_FAULTS, PART_TARGETS, PART_CHOICES, PART_W
 
 /* Returns the length of a list; for workers, how many each node has. */
 size_t parts_count(const struct parts *, enum part);
+/* Returns the key of an operation, or NULL. Two operations have the same key if the same read would check them. */
+const struct value *parts_key(struct arena *, const struct parts *, size_t index);
 /* Returns the time of the last operation or fault event of the main phase; 0 if there is none. */
 int64_t parts_last_event(const struct parts *);
 /* Returns whether operations of the liveness phase are listed. */

@@ -310,29 +310,32 @@ keep_workers(struct parts *parts, const bool *keep)
 
 /* ---- keys ------------------------------------------------------------------------------- */
 
-/*
- * Returns how many keys the main phase has. With `keep`, it leaves out the operations of the others. Two operations
- * have the same key if the same read would check them.
- */
+const struct value *
+parts_key(struct arena *arena, const struct parts *parts, size_t index)
+{
+	const struct workload *workload = parts->options.test.workload;
+	const struct listed_op *listed = &parts->operations.ops[index];
+	const struct op op = {.type = OP_INFO, .f = listed->f, .value = listed->value};
+	struct op_template read = {0};
+
+	if (workload->generator.read_back == NULL || !workload->generator.read_back(arena, &op, &read))
+		return NULL;
+	return read.value;
+}
+
+/* Returns how many keys the main phase has. With `keep`, it leaves out the operations of the others. */
 static size_t
 walk_keys(struct parts *parts, const bool *keep)
 {
-	const struct workload *workload = parts->options.test.workload;
 	size_t main = count_main(parts), kept = 0, count;
 	struct value_table keys = {0};
 	struct arena arena = {0};
 
 	for (size_t i = 0; i < parts->operations.count; i++) {
 		const struct listed_op *listed = &parts->operations.ops[i];
-		const struct op op = {.type = OP_INFO, .f = listed->f, .value = listed->value};
-		struct op_template read = {0};
-		size_t key = VALUE_TABLE_NONE;
+		const struct value *name = i < main ? parts_key(&arena, parts, i) : NULL;
+		const size_t key = name != NULL ? value_table_add(&keys, name) : VALUE_TABLE_NONE;
 
-		if (i < main && workload->generator.read_back != NULL &&
-		    workload->generator.read_back(&arena, &op, &read)) {
-			value_table_add(&keys, read.value);
-			key = value_table_find(&keys, read.value);
-		}
 		if (keep != NULL && (key == VALUE_TABLE_NONE || keep[key]))
 			parts->operations.ops[kept++] = *listed;
 	}

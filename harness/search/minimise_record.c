@@ -161,6 +161,7 @@ take_recording(struct minimiser *m, const struct options *options, const struct 
 	    .parts = parts_of(&recording->scenario, &recording->scenario.arena),
 	    .hash = m->attempts.hash,
 	    .work = m->attempts.last_work,
+	    .witnesses = m->attempts.rerun->witnesses,
 	    .plans_seed = test->nemesis.plans_seed != 0 ? test->nemesis.plans_seed : test->seed,
 	};
 	outlast_events(&m->now.parts);
@@ -200,6 +201,7 @@ minimiser_adopt(
 {
 	failure_of_run(m->attempts.failure, recorded->run);
 	m->attempts.hash = recorded->run->hash;
-	m->attempts.last_work = rerun_work_of(&options->test, recorded->run);
+	m->attempts.last_work = recorded->run->work;
+	m->attempts.rerun->witnesses = witnesses_of(recorded->run, &options->test);
 	return take_recording(m, options, NULL, recorded->lines, error);
 }

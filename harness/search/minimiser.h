@@ -1,7 +1,8 @@
 /*
  * The steps of minimising. minimise.c puts them in order, minimise_record.c turns a run into a fair scenario,
  * minimise_shrink.c leaves things out of it, minimise_chance.c looks for other runs that fail in the same way, and
- * minimise_random.c finds the single messages that a random fault must hit.
+ * minimise_random.c finds the single messages that a random fault must hit. minimise_witnesses.c is a short cut
+ * for real servers.
  */
 #ifndef MINIMISER_H
 #define MINIMISER_H
@@ -15,11 +16,12 @@
 /* A scenario that fails. */
 struct failing {
 	struct parts parts;
-	uint64_t hash;             /* of its run */
-	char failure[FAILURE_MAX]; /* the signature of that run */
-	double work;               /* what that run costs */
-	bool minimal;              /* minimiser_shrink() has found nothing more to leave out */
-	uint64_t plans_seed;       /* of the adversary that has made its faults (struct nemesis_plan) */
+	uint64_t hash;              /* of its run */
+	char failure[FAILURE_MAX];  /* the signature of that run */
+	double work;                /* what that run costs */
+	bool minimal;               /* minimiser_shrink() has found nothing more to leave out */
+	uint64_t plans_seed;        /* of the adversary that has made its faults (struct nemesis_plan) */
+	struct witnesses witnesses; /* of the run that was recorded */
 };
 
 /* A recorded run, into which parts point. */
@@ -102,5 +104,10 @@ bool minimiser_shake(struct minimiser *, size_t count);
  * whether there are such faults, and the run still fails. The caller should then shrink it.
  */
 bool minimiser_single_out(struct minimiser *);
+
+/* ---- minimise_witnesses.c ---------------------------------------------------------- */
+
+/* Tries only the witnesses of a recorded run, then also ever more operations near them. Returns whether that fails. */
+bool minimiser_focus(struct minimiser *);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -38,27 +39,10 @@ rerun_free(struct rerun *rerun)
 	in_child_free(rerun, sizeof(*rerun));
 }
 
-double
-rerun_work(const struct test_options *test, uint64_t events, size_t starts)
+void
+rerun_limit(struct rerun *rerun, double failing_work)
 {
-	static const struct weights {
-		double run, start, event; /* microseconds */
-	} linked = {1000, 100, 4}, cooperative = {4000, 10000, 55}, traced = {5000, 30000, 100};
-	const struct node_options *node = &test->cluster.node;
-	const struct weights *us = node->simulator == NULL ? &linked : node->cooperative ? &cooperative : &traced;
-
-	return (us->run + us->start * (double)starts + us->event * (double)events) / 1e6;
-}
-
-double
-rerun_work_of(const struct test_options *test, const struct run *run)
-{
-	size_t starts = (size_t)test->cluster.node_count;
-
-	for (size_t i = 0; i < run->fault_count; i++)
-		starts +=
-		    run->faults[i].kind == FAULT_KILL && run->faults[i].start ? (size_t)run->faults[i].target_count : 0;
-	return rerun_work(test, run->events, starts);
+	rerun->work_limit = failing_work > 0 ? MAX(RERUN_WORK_FACTOR * failing_work, RERUN_WORK_LEAST) : 0;
 }
 
 /* Gives this process MINIMISE_RUN_S more. */
@@ -81,6 +65,7 @@ rerun_forget(struct rerun *rerun)
 	rerun->valid = rerun->is_cut = false;
 	rerun->work = 0;
 	rerun->hash = 0;
+	rerun->witnesses.count = 0;
 	if (ftruncate(fileno(rerun->output), 0) == -1 || lseek(fileno(rerun->output), 0, SEEK_SET) == -1)
 		trouble_err("the output of a run");
 }
@@ -96,6 +81,7 @@ run_here(struct rerun *rerun, const struct test_options *options)
 	limit_processor_time();
 	rerun->finding = WATCHDOG_NOTHING;
 	watchdog_report_to(&rerun->finding);
+	test.work_limit = rerun->work_limit;
 	test.quiet = true;
 	test.trace = test.log_net_send = test.log_net_recv = false;
 	test.store = NULL;
@@ -106,9 +92,11 @@ run_here(struct rerun *rerun, const struct test_options *options)
 	if (test.journal != NULL)
 		fflush(test.journal);
 	rerun->valid = run_exit_status(&run) == 0;
-	rerun->is_cut = run.cut == CUT_TIME;
+	rerun->is_cut = run.cut == CUT_TIME || run.cut == CUT_WORK;
 	rerun->hash = run.hash;
-	rerun->work = rerun_work_of(&test, &run);
+	rerun->work = run.work;
+	if (test.schedule.recorder != NULL)
+		rerun->witnesses = witnesses_of(&run, &test);
 	obstacle = run.workload_failed ? workload_failure(test.workload) : run.crashed ? run.leak : NULL;
 	if (obstacle == NULL)
 		failure_of_run(rerun->failure, &run);

@@ -5,6 +5,9 @@
 #include "harness/explain/trace.h"
 #include "minimise_internal.h"
 
+#define RERUN_WORK_FACTOR 3   /* a run may cost so many times as much as the failing one, ... */
+#define RERUN_WORK_LEAST  4.0 /* ... or else so much, since a failure may have ended that one early */
+
 /* Sets the parts of the next run of a series, which then owns them. Returns false if there is none. */
 typedef bool rerun_next_fn(void *arg, struct parts *);
 
@@ -12,11 +15,13 @@ typedef bool rerun_next_fn(void *arg, struct parts *);
 struct rerun {
 	char failure[FAILURE_MAX]; /* its signature; empty: it has none, or there is an obstacle */
 	bool valid;
-	bool is_cut;                      /* by the time budget (budget.h), so that it tells nothing */
-	double work;                      /* see rerun_work(); 0: it has ended its process */
+	bool is_cut;                      /* by the time budget or by `work_limit`, so it tells nothing */
+	double work;                      /* see budget_work(); 0: it has ended its process */
 	uint64_t hash;                    /* of its events; 0: it has ended its process */
 	char obstacle[MINIMISE_LINE_MAX]; /* as in struct minimised: it stays for later runs */
+	struct witnesses witnesses;       /* only of a run with a recorder */
 
+	double work_limit;               /* see rerun_limit() */
 	const struct test_options *test; /* NULL: those of a series */
 	rerun_next_fn *next;
 	void *arg;
@@ -27,6 +32,8 @@ struct rerun {
 /* Returns NULL, with one line in `error`, if there is no scratch file. */
 struct rerun *rerun_new(struct buffer *error);
 void rerun_free(struct rerun *); /* NULL is allowed */
+/* Cuts all later runs short that cost far more than a failing run with this work. 0 means unknown, and no limit. */
+void rerun_limit(struct rerun *, double failing_work);
 
 /* Runs a test, for at most MINIMISE_RUN_S. It stores and prints nothing, whatever the options say. */
 void rerun_test(struct rerun *, const struct test_options *);
@@ -42,13 +49,5 @@ void rerun_traced(struct rerun *, const struct parts *, struct trace *);
 void rerun_series(struct rerun *, rerun_next_fn *next, void *arg);
 /* Forgets the outcome of the last run, but for its obstacle. `next` must call it before it returns another run. */
 void rerun_forget(struct rerun *);
-
-/*
- * Returns the work of a simulation with so many events and starts of nodes: the seconds of processor time that it
- * takes with a usual node of its kind on a modest machine. It is an estimate, but always the same.
- */
-double rerun_work(const struct test_options *, uint64_t events, size_t starts);
-/* The same for a run that has ended. */
-double rerun_work_of(const struct test_options *, const struct run *);
 
 #endif

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """txn-list-append on snapshots, which allows write skew. The node tells its statements as steps.
 
-Its arguments add: `datagrams` to n0, `many` steps, `odd` lines. With `silent` it tells nothing.
+Its arguments add: `datagrams` to n0, `many` steps, `odd` lines. With `silent` it tells nothing. A `server` listens
+on a port, a `slow` node takes 20 s to start, and a `restless` n1 wakes each millisecond until key 2 is written.
 """
 import json
 import os
@@ -54,5 +55,16 @@ def reply(request: dict[str, Any], **fields: Any) -> None:
     os.write(1, json.dumps({"src": request["dest"], "dest": request["src"], "body": body}).encode() + b"\n")
 
 
+def fidget() -> None:
+    while socket.gethostname() == "n1" and 2 not in lists:
+        time.sleep(0.001)
+
+
+if "server" in sys.argv:
+    listener = socket.create_server(("127.0.0.1", 0))
+if "slow" in sys.argv:
+    time.sleep(20)
+if "restless" in sys.argv:
+    threading.Thread(target=fidget).start()
 for message in map(json.loads, sys.stdin):
     threading.Thread(target=transact if message["body"]["type"] == "txn" else reply, args=[message]).start()

@@ -1,6 +1,7 @@
 #!/bin/sh
 #
-# Transcripts show the steps that a node tells on stderr, in place of segments.
+# Transcripts show the steps that a node tells on stderr, in place of segments. And what else real servers need:
+# minimising in few runs, none of which takes all the budget, and a hint for a slow start.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -15,13 +16,13 @@ node="-w txn-list-append --bin $PWD/tests/more/stepper.py --consistency-models s
 skew() {
 	cat >"$scratch/skew" <<-END
 		format 2
-		run $node --seed 1 --node-count 2 --concurrency 4 --turn-limit 600 --nemesis pause -- $1
+		run $node --seed 1 --node-count 2 --concurrency 4 --turn-limit 600 --time-limit 200000 --nemesis pause -- $1
 		op 0.100 1 txn [[:r 1 nil] [:append 2 1]]
 		op 0.101 3 txn [[:r 2 nil] [:append 1 1]]
 		fault 0.5 start pause - {"n0" []}
 		fault 0.6 stop pause
 		op 1 1 txn [[:r 3 nil]]
-		op 2 1 txn [[:r 3 nil]]
+		op ${last:-2} 1 txn [[:r 3 nil]]
 	END
 	shift
 	"$eddy" sim --replay "$scratch/skew" "$@"
@@ -59,4 +60,16 @@ check 'the log of messages is still JSON' python3 -m json.tool --json-lines "$ru
 # shellcheck disable=SC2086 # flags
 check 'steps in real time' says 1 ': COMMIT$' "$eddy" test $node --node-count 2 --rate 100 --time-limit 1 \
 	--key-count 1 --store "$scratch/store"
+
+check 'a slow start gets a hint' says 255 'still starting.*--init-timeout' skew slow
+check 'which helps' says 1 G2-item skew slow --init-timeout 30
+
+# Without its first transaction, this run has a hundred million events.
+last=100000
+check 'an endless experiment is cut short' says 1 'needs the operation in row 2' unwrapped skew restless
+check 'so is an endless attempt' says 1 ' 2 of 4 operations' skew restless --minimise --scenario "$scratch/small"
+# shellcheck disable=SC2086 # flags
+check 'a server shrinks to its witnesses in a few runs' says 1 'minimised in .* [23] of [0-9]{3} operations' \
+	"$eddy" sim $node --node-count 1 --concurrency 8 --rate 200 --time-limit 3 --seed 1 --turn-limit 600 \
+	--minimise-work 1 -- server
 finish

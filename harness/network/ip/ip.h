@@ -46,6 +46,9 @@ void ip_crash(struct ip_host *);
 /* Says that the node has just synced a file. That is part of the shape of what it sends at this time. */
 void ip_synced(struct ip_host *);
 
+/* Returns whether any node has ever listened on a port of TCP. */
+bool ip_has_listened(const struct net *);
+
 /* Handles a message with a cargo. The receiver may be dead. */
 void ip_receive(const struct envelope *);
 /* For the network: such a message has been lost. */
