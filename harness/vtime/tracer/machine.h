@@ -143,6 +143,7 @@ struct hold {
 struct calibration {
 	int calls, getcpus;    /* its first system calls, and those of getcpu(2) in a row */
 	int64_t slow_readings; /* so many of its next readings of the clock take time */
+	uint64_t steps;        /* of the clock in a row, that it has brought about by spinning */
 };
 
 /* A call that a thread has handed over through the shim. */
@@ -539,6 +540,8 @@ sys_fn sys_time, sys_sleep, sys_yield;
 void calibration_consider(struct thread *);
 /* Returns whether that function needs to see the thread's next call. */
 bool calibration_watches(const struct thread *);
+/* To be called when a thread has given way at a reading. Returns by how many readings the next such one comes early. */
+int64_t calibration_skip(struct thread *, bool spins);
 
 /* Gives a new program eddy's pages. `library` is the address of vdso(7), or 0. Returns false if that fails. */
 bool vdso_install(struct thread *, uint64_t library);

@@ -164,6 +164,8 @@ sys_time(struct thread *t)
 	}
 	if (!t->hold.again && readings % VCLOCK_READINGS == 0)
 		return vclock_waited(t, 0);
+	if (t->hold.again)
+		readings += calibration_skip(t, t->spins == SPINS_FREE + DOUBLINGS);
 	vclock_set_readings(t, readings);
 	time = readings + vclock_shown(t->machine, t->call == SYS_clock_gettime ? (int)t->args[0] : CLOCK_REALTIME);
 	switch (t->call) {
