@@ -1,12 +1,13 @@
 /*
  * What a program can find out about its computer, by system calls and in /proc and /sys: the processors, the time since
- * the boot, the load, the free memory, its name and those of the others. The computer is always idle, and half of its
- * memory is free.
+ * the boot, the load, the free memory and disk space, its name and those of the others. The computer is always idle,
+ * and half of its memory and of each disk is free.
  */
 #include "machine.h"
 
 #if TRACER
 #include <fnmatch.h>
+#include <sys/statfs.h>
 #include <sys/sysinfo.h>
 #include <sys/utsname.h>
 #include <time.h>
@@ -16,6 +17,9 @@
 #define HOSTS             "/etc/hosts"
 #define STAT_FIELDS       52 /* of /proc/PID/stat */
 #define STAT_FIELDS_SHOWN 24 /* up to the resident size */
+#define DISK_BYTES        (UINT64_C(128) << 30)
+#define DISK_BLOCK        4096
+#define DISK_FILES        (1 << 23)
 
 static uint64_t
 total_memory(void)
@@ -80,6 +84,24 @@ sys_uname(struct thread *t)
 	memset(names.nodename, 0, sizeof(names.nodename));
 	strlcpy(names.nodename, t->machine->guest->server.id, sizeof(names.nodename));
 	return t->args[0] == 0 || thread_answer_with(t, 0, t->args[0], &names, sizeof(names));
+}
+
+/* A file system without blocks, such as /proc, stays as it is. */
+bool
+sys_statfs(struct thread *t)
+{
+	const int64_t result = thread_execute(t, t->call, t->args);
+	struct statfs disk;
+
+	if (result == 0 && thread_read(t, t->args[1], &disk, sizeof(disk)) && disk.f_blocks > 0) {
+		disk.f_bsize = disk.f_frsize = DISK_BLOCK;
+		disk.f_blocks = DISK_BYTES / DISK_BLOCK;
+		disk.f_bfree = disk.f_bavail = disk.f_blocks / 2;
+		disk.f_files = DISK_FILES;
+		disk.f_ffree = DISK_FILES / 2;
+		thread_write(t, t->args[1], &disk, sizeof(disk));
+	}
+	return thread_answer(t, result);
 }
 
 /* ---- files --------------------------------------------------------------- */

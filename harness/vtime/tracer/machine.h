@@ -478,7 +478,7 @@ bool hardware_is_hosts(const struct stat *);
  * appends that and returns true.
  */
 bool hardware_text(struct machine *, int fd, const struct stat *, struct buffer *);
-sys_fn sys_affinity, sys_getcpu, sys_sysinfo, sys_uname;
+sys_fn sys_affinity, sys_getcpu, sys_sysinfo, sys_uname, sys_statfs;
 
 /* ---- files.c: what outlasts an incarnation --------------------------------------- */
 
