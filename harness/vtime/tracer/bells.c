@@ -139,34 +139,48 @@ close_theirs(struct thread *t, int fd)
 	thread_inject(t, SYS_close, (uint64_t[6]){(uint64_t)fd});
 }
 
-/* Has the thread make a pair, and takes one end away for the bell. Returns the other, or a negative errno. */
-static int64_t
-make_pair(struct thread *t, struct bell *bell, int flags)
+int64_t
+bells_pair(struct thread *t, int type, struct socket_pair *pair)
 {
 	const uint64_t room = t->tracee->pages + PAGES_ROOM;
-	const int64_t result = thread_inject(t, SYS_socketpair, (uint64_t[6]){AF_UNIX, SOCK_STREAM | flags, 0, room});
-	struct bells *bells = bells_of(t->machine);
+	const int64_t result = thread_inject(t, SYS_socketpair, (uint64_t[6]){AF_UNIX, (uint64_t)type, 0, room});
 	struct stat file;
-	int ends[2], copy;
+	int ends[2];
 
 	if (result < 0 || !thread_read(t, room, ends, sizeof(ends)))
 		return result < 0 ? result : -ESRCH;
-	bell->own = thread_descriptor(t, ends[1]);
-	copy = thread_descriptor(t, ends[0]);
+	pair->own = thread_descriptor(t, ends[1]);
+	pair->copy = thread_descriptor(t, ends[0]);
 	close_theirs(t, ends[1]);
-	if (bell->own == -1 || fstat(copy, &file) == -1 ||
-	    epoll_ctl(bells->closings, EPOLL_CTL_ADD, bell->own,
-		&(struct epoll_event){.events = EPOLLET, .data.ptr = bell}) == -1)
+	if (pair->own == -1 || fstat(pair->copy, &file) == -1)
 		give_up();
-	bell->inode = file.st_ino;
+	pair->inode = file.st_ino;
+	return ends[0];
+}
+
+/* Gives the bell a new pair. Returns the thread's end, or a negative errno. */
+static int64_t
+make_pair(struct thread *t, struct bell *bell, int flags)
+{
+	struct epoll_event closing = {.events = EPOLLET, .data.ptr = bell};
+	struct bells *bells = bells_of(t->machine);
+	struct socket_pair pair;
+	const int64_t fd = bells_pair(t, SOCK_STREAM | flags, &pair);
+
+	if (fd < 0)
+		return fd;
+	if (epoll_ctl(bells->closings, EPOLL_CTL_ADD, pair.own, &closing) == -1)
+		give_up();
+	bell->own = pair.own;
+	bell->inode = pair.inode;
 	bell->rings = 0;
 	bell->jammed = bell->ended = bell->hung_up = bell->failed = false;
 	enter(bells, bell->inode, bell);
-	setsockopt(copy, SOL_SOCKET, SO_SNDBUF, &(int){SEND_BUFFER}, sizeof(int));
-	send(copy, "", 1, AT_ONCE);
-	bell_update(bell, copy);
-	close(copy);
-	return ends[0];
+	setsockopt(pair.copy, SOL_SOCKET, SO_SNDBUF, &(int){SEND_BUFFER}, sizeof(int));
+	send(pair.copy, "", 1, AT_ONCE);
+	bell_update(bell, pair.copy);
+	close(pair.copy);
+	return fd;
 }
 
 int64_t
@@ -310,6 +324,7 @@ sockets_end(struct machine *m)
 	struct bell *bell, *next;
 
 	ip_crash(m->host);
+	netlink_sweep(m, true);
 	if (m->bells == NULL)
 		return;
 	LIST_FOREACH_SAFE (bell, &m->bells->all, link, next)

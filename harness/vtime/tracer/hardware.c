@@ -3,7 +3,7 @@
  * the boot, the load, the free memory and disk space, its name and those of the others. The computer is always idle,
  * and half of its memory and of each disk is free.
  */
-#include "machine.h"
+#include "sockets.h"
 
 #if TRACER
 #include <fnmatch.h>
@@ -208,6 +208,20 @@ write_usage(const struct machine *m, const char *path, struct buffer *text)
 	return text->length > 0 || fnmatch("/proc/[0-9]*/smaps", path, FNM_PATHNAME) == 0;
 }
 
+/* The tables in /proc/net would show the real network. They are empty, but for interfaces that have counted nothing. */
+static bool
+write_network(const struct machine *m, const char *path, struct buffer *text)
+{
+	if (fnmatch("/proc/[0-9]*/net/dev", path, 0) == 0) {
+		buffer_append_string(text, "Inter-| Receive | Transmit\n"
+					   " face |bytes packets errs drop fifo frame compressed multicast"
+					   "|bytes packets errs drop fifo colls carrier compressed\n");
+		for (int i = 0; i < INTERFACES; i++)
+			buffer_printf(text, "%6s: 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n", interfaces_get(m, i).name);
+	}
+	return fnmatch("/proc/[0-9]*/net/*", path, 0) == 0;
+}
+
 bool
 hardware_is_hosts(const struct stat *file)
 {
@@ -249,6 +263,6 @@ hardware_text(struct machine *m, int fd, const struct stat *file, struct buffer 
 			return true;
 		}
 	}
-	return write_usage(m, path, text);
+	return write_network(m, path, text) || write_usage(m, path, text);
 }
 #endif

@@ -38,6 +38,7 @@
 struct alias;
 struct bells;
 struct ip_host;
+struct netlink;
 struct scout;
 struct shared_segment;
 struct shell_words;
@@ -219,6 +220,7 @@ struct machine {
 	struct streams streams;
 	struct ip_host *host;
 	struct bells *bells;                  /* of its sockets (sockets.h); NULL: it has never had one */
+	struct netlink *netlinks;             /* a list of its sockets of that family */
 	struct alias *aliases;                /* the names of its Unix sockets */
 	char *transient;                      /* see paths_transient(); NULL: it has not needed that folder */
 	struct number_map real_ids, told_ids; /* of all processes that it has had, each by the other kind */
@@ -467,7 +469,7 @@ void sockets_notice_closings(struct machine *);
 /* To be called when the node has been killed. */
 void sockets_end(struct machine *);
 void unix_sockets_end(struct machine *);
-sys_fn sys_socket, sys_bind, sys_listen, sys_connect, sys_accept, sys_about_socket;
+sys_fn sys_socket, sys_bind, sys_listen, sys_connect, sys_accept, sys_about_socket, sys_ioctl;
 
 /* ---- hardware.c: the computer that a program sees -------------------------------- */
 

@@ -225,7 +225,7 @@ handle(struct thread *t, struct bell *bell)
 		return how < SHUT_RD || how > SHUT_RDWR ? -EINVAL
 							: ip_shutdown(bell->socket, how != SHUT_WR, how != SHUT_RD);
 	default: /* ioctl(2) */
-		return (unsigned)t->args[1] >= SIOCGIFNAME ? interfaces_answer(t) : count_bytes(t, bell->socket);
+		return count_bytes(t, bell->socket);
 	}
 }
 
@@ -233,11 +233,15 @@ handle(struct thread *t, struct bell *bell)
 bool
 sys_about_socket(struct thread *t)
 {
-	const int copy = t->machine->bells != NULL ? thread_descriptor(t, (int)t->args[0]) : -1;
+	const bool has_sockets = t->machine->bells != NULL || t->machine->netlinks != NULL;
+	const int copy = has_sockets ? thread_descriptor(t, (int)t->args[0]) : -1;
+	const struct netlink *netlink = netlink_find(t->machine, copy);
 	struct bell *bell = bells_find(t->machine, copy);
 	int64_t result;
 
-	if (bell == NULL) {
+	if (netlink != NULL) {
+		netlink_intercept(t, netlink);
+	} else if (bell == NULL) {
 		unix_sockets_intercept(t);
 	} else if ((result = handle(t, bell)) != KERNEL) {
 		bell_update(bell, copy);

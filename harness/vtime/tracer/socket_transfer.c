@@ -5,9 +5,9 @@
 #include <stddef.h>
 #include <sys/param.h>
 
-/* Copies between eddy's bytes and those of the thread's buffers from an offset on. */
-static bool
-copy_pieces(struct thread *t, const struct pieces *pieces, size_t offset, const char *from, char *to, size_t length)
+bool
+sockets_copy_pieces(
+    struct thread *t, const struct pieces *pieces, size_t offset, const char *from, char *to, size_t length)
 {
 	for (size_t i = 0, done = 0; i < pieces->count && done < length; i++) {
 		const size_t skipped = MIN(offset, pieces->items[i].length);
@@ -43,9 +43,8 @@ is_stream(const struct bell *bell)
 
 /* ---- reading ------------------------------------------------------------- */
 
-/* Tells the thread who has sent a datagram, and whether that was cut. There is never any ancillary data. */
-static bool
-describe(struct thread *t, const struct pieces *pieces, struct ip_address from, bool cut)
+bool
+sockets_describe(struct thread *t, const struct pieces *pieces, const void *sender, socklen_t size, bool cut)
 {
 	const uint64_t header = t->args[1];
 	const bool has_header = transfer_has_header(t);
@@ -53,7 +52,7 @@ describe(struct thread *t, const struct pieces *pieces, struct ip_address from, 
 	const int flags = cut ? MSG_TRUNC : 0;
 	const size_t none = 0;
 
-	if (pieces->name != 0 && !sockets_write_address(t, pieces->name, length_at, from.port != 0 ? &from : NULL))
+	if (pieces->name != 0 && !sockets_write_name(t, pieces->name, length_at, sender, size))
 		return false;
 	return !has_header || (thread_write(t, header + offsetof(struct msghdr, msg_controllen), &none, sizeof(none)) &&
 				  thread_write(t, header + offsetof(struct msghdr, msg_flags), &flags, sizeof(flags)));
@@ -69,11 +68,14 @@ receive_some(struct thread *t, struct bell *bell, const struct pieces *pieces)
 	const char *bytes;
 	const ssize_t available = ip_peek(bell->socket, &bytes, &from);
 	const size_t length = MIN((size_t)available, pieces->length - t->hold.done);
+	struct sockaddr_in sender;
 
 	if (available < 0)
 		return available;
-	if (!copy_pieces(t, pieces, t->hold.done, bytes, NULL, length) ||
-	    !describe(t, pieces, from, !stream && length < (size_t)available))
+	sender = sockets_name(from);
+	if (!sockets_copy_pieces(t, pieces, t->hold.done, bytes, NULL, length) ||
+	    !sockets_describe(
+		t, pieces, &sender, from.port != 0 ? sizeof(sender) : 0, !stream && length < (size_t)available))
 		return -EFAULT;
 	if ((flags & MSG_PEEK) == 0) {
 		ip_consume(bell->socket, length);
@@ -146,7 +148,7 @@ send_some(struct thread *t, struct bell *bell, const struct pieces *pieces, cons
 	int64_t result;
 
 	bytes->length = 0;
-	if (!copy_pieces(t, pieces, t->hold.done, NULL, buffer_reserve(bytes, length), length))
+	if (!sockets_copy_pieces(t, pieces, t->hold.done, NULL, buffer_reserve(bytes, length), length))
 		return -EFAULT;
 	if ((result = ip_send(bell->socket, bytes->bytes, length, to)) >= 0) {
 		t->machine->guest->has_sent |= ip_is_remote(bell->socket, to != NULL ? *to : status->peer);

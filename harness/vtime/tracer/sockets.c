@@ -23,19 +23,28 @@ sockets_read_address(const struct thread *t, uint64_t from, uint64_t length, str
 	return name.sin_family == AF_INET ? 0 : -EAFNOSUPPORT;
 }
 
+struct sockaddr_in
+sockets_name(struct ip_address address)
+{
+	return (struct sockaddr_in){
+	    .sin_family = AF_INET, .sin_port = htons(address.port), .sin_addr = {htonl(address.host)}};
+}
+
+bool
+sockets_write_name(struct thread *t, uint64_t to, uint64_t length_at, const void *name, socklen_t size)
+{
+	socklen_t room;
+
+	return thread_read(t, length_at, &room, sizeof(room)) && thread_write(t, to, name, MIN(room, size)) &&
+	       thread_write(t, length_at, &size, sizeof(size));
+}
+
 bool
 sockets_write_address(struct thread *t, uint64_t to, uint64_t length_at, const struct ip_address *address)
 {
-	struct sockaddr_in name = {.sin_family = AF_INET};
-	const socklen_t size = address != NULL ? sizeof(name) : 0;
-	socklen_t room;
+	const struct sockaddr_in name = sockets_name(*address);
 
-	if (address != NULL) {
-		name.sin_addr.s_addr = htonl(address->host);
-		name.sin_port = htons(address->port);
-	}
-	return thread_read(t, length_at, &room, sizeof(room)) && thread_write(t, to, &name, MIN(room, size)) &&
-	       thread_write(t, length_at, &size, sizeof(size));
+	return sockets_write_name(t, to, length_at, &name, sizeof(name));
 }
 
 /* ---- waiting ------------------------------------------------------------- */
@@ -57,7 +66,7 @@ sockets_wait(struct thread *t, int copy, int option, int64_t failure)
 
 /* ---- system calls -------------------------------------------------------- */
 
-/* The kernel of a node has neither IPv6 nor netlink, which would tell of the real network. */
+/* The kernel of a node has no IPv6. */
 bool
 sys_socket(struct thread *t)
 {
@@ -66,7 +75,9 @@ sys_socket(struct thread *t)
 
 	if (family == AF_UNIX)
 		return true;
-	if (family == AF_INET6 || family == AF_NETLINK)
+	if (family == AF_NETLINK)
+		return thread_answer(t, netlink_open(t, type, flags, protocol));
+	if (family == AF_INET6)
 		return thread_answer(t, -EAFNOSUPPORT);
 	if (family != AF_INET || (type != SOCK_STREAM && type != SOCK_DGRAM))
 		return refusal_with(
@@ -79,13 +90,16 @@ sys_socket(struct thread *t)
 bool
 sys_bind(struct thread *t)
 {
+	const int copy = descriptors_watch(t, (int)t->args[0], 0);
+	struct netlink *netlink = netlink_find(t->machine, copy);
 	struct ip_address address;
 	struct bell *bell;
-	int copy, result;
+	int result;
 
+	if (netlink != NULL)
+		return netlink_address(t, netlink);
 	if (t->machine->bells != NULL)
 		bells_sweep(t->machine);
-	copy = descriptors_watch(t, (int)t->args[0], 0);
 	if ((bell = bells_find(t->machine, copy)) == NULL)
 		return unix_sockets_address(t, copy, t->args[1], (socklen_t)t->args[2]);
 	result = sockets_read_address(t, t->args[1], t->args[2], &address);
@@ -143,8 +157,11 @@ sys_connect(struct thread *t)
 {
 	int copy = descriptors_watch(t, (int)t->args[0], POLLOUT), result;
 	struct bell *bell = bells_find(t->machine, copy);
+	struct netlink *netlink = netlink_find(t->machine, copy);
 	struct ip_address address;
 
+	if (netlink != NULL)
+		return netlink_address(t, netlink);
 	if (bell == NULL)
 		return unix_sockets_address(t, copy, t->args[1], (socklen_t)t->args[2]);
 	if (disconnects(t))

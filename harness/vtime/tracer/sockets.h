@@ -16,11 +16,14 @@
 #include "machine.h"
 
 #if TRACER
+#include <netinet/in.h>
 #include <sys/socket.h>
 
 #include "harness/network/ip/ip.h"
 
 #define BELL_OPTIONS_MAX 24
+
+struct pieces;
 
 struct bell {
 	LIST_ENTRY(bell) link;
@@ -39,6 +42,14 @@ struct bell {
 
 /* ---- bells.c ------------------------------------------------------------- */
 
+/* What eddy has of a pair of Unix sockets. */
+struct socket_pair {
+	int own, copy;  /* its own end, and a copy of the program's */
+	uint64_t inode; /* of the program's end */
+};
+
+/* Has the thread make a pair of this type, and takes one end away. Returns the other, or a negative errno. */
+int64_t bells_pair(struct thread *, int type, struct socket_pair *);
 /* Gives the thread a descriptor for the socket, with SOCK_NONBLOCK and SOCK_CLOEXEC. Returns it, or a negative errno.
  */
 int64_t bells_add(struct thread *, struct ip_socket *, int flags);
@@ -55,7 +66,10 @@ bool bell_renew(struct thread *, struct bell *, int fd);
 
 /* Reads a struct sockaddr_in. Returns 0, or a negative errno. */
 int sockets_read_address(const struct thread *, uint64_t from, uint64_t length, struct ip_address *);
-/* Writes one, cut to the socklen_t at `length_at`, and then its size there. NULL has the size 0. */
+/* Returns the one for an address. */
+struct sockaddr_in sockets_name(struct ip_address);
+/* Write a name of any family, or that of an address, cut to the socklen_t at `length_at`, and then its size there. */
+bool sockets_write_name(struct thread *, uint64_t to, uint64_t length_at, const void *name, socklen_t size);
 bool sockets_write_address(struct thread *, uint64_t to, uint64_t length_at, const struct ip_address *);
 /*
  * For a call that cannot go on now. Holds the thread if the call blocks, for as long as this option allows. Then it
@@ -65,14 +79,43 @@ bool sockets_wait(struct thread *, int copy, int option, int64_t failure);
 
 /* ---- socket_transfer.c --------------------------------------------------- */
 
+/* Copies `from` eddy's bytes to the thread's buffers from an offset on, or, if that is NULL, from there `to` eddy's. */
+bool sockets_copy_pieces(struct thread *, const struct pieces *, size_t offset, const char *from, char *to, size_t);
+/* Tells the thread who has sent a datagram, and whether that was cut. There is never any ancillary data. */
+bool sockets_describe(struct thread *, const struct pieces *, const void *sender, socklen_t size, bool cut);
 /* Handle any call that reads or writes. */
 bool sockets_receive(struct thread *, struct bell *, int copy);
 bool sockets_send(struct thread *, struct bell *, int copy);
 
 /* ---- interfaces.c -------------------------------------------------------- */
 
-/* Does an ioctl(2) about network interfaces. Returns 0, or a negative errno. */
-int64_t interfaces_answer(struct thread *);
+#define INTERFACES       2
+#define INTERFACE_PREFIX 8 /* bits in the netmask of each */
+
+struct interface {
+	const char *name;
+	int index;
+	uint16_t type, flags; /* ARPHRD_*, IFF_* */
+	uint32_t address;
+	uint8_t hardware[6];
+};
+
+/* Returns the loopback for 0, and for 1 the interface that leads to the other nodes. */
+struct interface interfaces_get(const struct machine *, int);
+
+/* ---- netlink.c: the list of interfaces ------------------------------------ */
+
+/* Does socket(2), with SOCK_NONBLOCK and SOCK_CLOEXEC in `flags`. Returns the descriptor, or a negative errno. */
+int64_t netlink_open(struct thread *, int type, int flags, int protocol);
+/* Returns the socket that eddy's copy of a descriptor leads to, or NULL. -1 is allowed. */
+struct netlink *netlink_find(const struct machine *, int copy);
+/* Frees those that the program has closed, or all. */
+void netlink_sweep(struct machine *, bool all);
+/* Handle the calls that write, those that read, bind(2) and connect(2), and those of calls_intercept(). */
+bool netlink_send(struct thread *, const struct netlink *, const struct pieces *);
+bool netlink_receive(struct thread *, int copy);
+bool netlink_address(struct thread *, struct netlink *);
+void netlink_intercept(struct thread *, const struct netlink *);
 
 /* ---- unix_sockets.c ------------------------------------------------------ */
 

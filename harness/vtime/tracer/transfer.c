@@ -187,6 +187,8 @@ sys_read(struct thread *t)
 		return signal_fds_read(t, copy);
 	if (t->call == SYS_recvmmsg)
 		return thread_answer(t, -ENOSYS);
+	if (!t->hold.awaits_input && netlink_find(t->machine, copy) != NULL)
+		return netlink_receive(t, copy);
 	if (copy == -1 || (t->call == SYS_read && t->args[2] == 0))
 		return true;
 	if (t->call == SYS_recvfrom && transfer_flags(t) == MSG_WAITALL && transfer_blocks(t, copy) && is_stream(copy))
@@ -265,6 +267,7 @@ sys_write(struct thread *t)
 	const bool standard = fd != STDIN_FILENO && streams_is_standard(t, fd);
 	struct pieces pieces;
 	int copy, stream;
+	const struct netlink *netlink;
 	struct bell *bell;
 
 	if (!transfer_pieces(t, &pieces) || (standard && print(t, fd, &pieces)) ||
@@ -274,6 +277,8 @@ sys_write(struct thread *t)
 		return sockets_send(t, bell, copy);
 	if (t->call == SYS_sendmmsg)
 		return thread_answer(t, -ENOSYS);
+	if ((netlink = netlink_find(t->machine, copy)) != NULL)
+		return netlink_send(t, netlink, &pieces);
 	if ((stream = stream_of(t, copy)) > STDIN_FILENO) {
 		if (!standard && print(t, stream, &pieces))
 			return true;
