@@ -100,6 +100,7 @@ family_executed(struct thread *t)
 	courier_forget(t->tracee, 0, UINT_MAX);
 	streams_forget(t->machine);
 	shim_forget(t->tracee);
+	aio_forget(t->tracee);
 	t->tracee->hashes = false;
 	t->calibration = (struct calibration){0};
 	t->clear_tid = t->tracee->pages = t->racer.breakpoint = 0;
@@ -191,6 +192,7 @@ bury(struct machine *m, struct tracee *tracee)
 	alarms_delete(tracee, 0);
 	signal_fds_end(tracee);
 	shim_forget(tracee);
+	aio_forget(tracee);
 	free(tracee);
 }
 

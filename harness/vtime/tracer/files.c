@@ -207,20 +207,18 @@ files_synced(struct machine *m)
 	files->syncing = false;
 }
 
-/* The simulated disk decides how long a sync takes, and whether it ends the node. msync(2) counts for all files. */
+/* The simulated disk decides how long a sync takes, and whether it ends the node. */
 bool
-sys_sync(struct thread *t)
+files_sync(struct thread *t, int fd)
 {
 	struct machine *m = t->machine;
 	struct files *files = m->guest->lasting;
 
-	if (t->call == SYS_msync && (t->args[2] & MS_SYNC) == 0)
-		return true;
 	files->synced[0] = '\0';
-	if (t->call == SYS_fsync || t->call == SYS_fdatasync) {
-		snprintf(files->synced, sizeof(files->synced), "/proc/%d/fd/%d", t->tid, (int)t->args[0]);
+	if (fd != -1) {
+		snprintf(files->synced, sizeof(files->synced), "/proc/%d/fd/%d", t->tid, fd);
 		if (access(files->synced, F_OK) == -1)
-			return true;
+			return false;
 	}
 	files->syncing = true;
 	machine_poll(m);
@@ -228,6 +226,18 @@ sys_sync(struct thread *t)
 		guest_store(m->guest);
 	if (guest_runs(m->guest))
 		files_synced(m);
-	return thread_answer(t, 0);
+	return true;
+}
+
+/* msync(2) counts for all files. The kernel refuses a bad descriptor. */
+bool
+sys_sync(struct thread *t)
+{
+	const bool one_file = t->call == SYS_fsync || t->call == SYS_fdatasync;
+	const int fd = one_file ? (int)t->args[0] : -1;
+
+	if ((one_file && fd < 0) || (t->call == SYS_msync && (t->args[2] & MS_SYNC) == 0))
+		return true;
+	return !files_sync(t, fd) || thread_answer(t, 0);
 }
 #endif

@@ -35,6 +35,7 @@
 #include "races.h"
 #include "shim.h"
 
+struct aio_context;
 struct alias;
 struct bells;
 struct ip_host;
@@ -104,6 +105,7 @@ struct tracee {
 	bool hashes;       /* its program has drawn the seed of scout_is_hash_seed() */
 	bool has_alarms;   /* it has used one of `alarms` */
 	enum standard standard[3];
+	struct aio_context *aio;                /* a list */
 	struct alarm alarms[TRACEE_ALARMS_MAX]; /* the first one is ITIMER_REAL */
 	int copies[TRACEE_COPIES_MAX];          /* for courier.c; 0 or less: none */
 	pid_t senders[NSIG];                    /* the told id of the process that has last sent it each signal */
@@ -499,9 +501,17 @@ void files_end(struct guest *);
 const char *files_directory(const struct guest *);
 /* To be called when a thread reads from a descriptor, with its fstat(2). */
 void files_read(const struct thread *, const struct stat *);
+/* Syncs the file of a descriptor, or all for -1, which may end the turn or the node. Returns false for a bad one. */
+bool files_sync(struct thread *, int fd);
 /* Finishes the sync that has interrupted the last turn, if there is one. */
 void files_synced(struct machine *);
 sys_fn sys_open, sys_rename, sys_sync;
+
+/* ---- aio.c: asynchronous reads and writes of files -------------------------------- */
+
+/* To be called when a process has ended, or has called execve(2). */
+void aio_forget(struct tracee *);
+sys_fn sys_io_setup, sys_io_destroy, sys_io_submit, sys_io_getevents;
 
 /* ---- vclock.c, calibration.c: time; vdso.c: its fast path; alarms.c: timers ------- */
 
