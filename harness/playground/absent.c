@@ -43,6 +43,12 @@ vtime_can_copy(const char *folder, struct buffer *error)
 	return false;
 }
 
+bool
+vtime_shows_random(void)
+{
+	return false;
+}
+
 void
 outside_end(void)
 {

@@ -147,7 +147,7 @@ is_crash(const struct thread *t, int stop)
 	copy = *t;
 	thread_load(&copy);
 	thread_read(t, thread_get(&copy, CPU_PC), &code, sizeof(code));
-	return !cpu_emulate_counter(&copy.regs, code, 0);
+	return !cpu_emulate_counter(&copy.regs, code, 0) && !cpu_emulate_features(&copy.regs, code);
 }
 
 static int

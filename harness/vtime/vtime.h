@@ -20,5 +20,7 @@ server_simulator vtime_traced;
 bool vtime_can_trace(struct buffer *error);
 /* Returns whether a folder is fit for --node-files. If not, `error` says why, and what to change. */
 bool vtime_can_copy(const char *folder, struct buffer *error);
+/* Returns whether the processor has random numbers of its own that the tracer cannot hide. */
+bool vtime_shows_random(void);
 
 #endif

@@ -197,7 +197,7 @@ calls_are_traced(int call)
 	return (size_t)call < CALLS && handlers[call] != NULL && handlers[call] != sys_open;
 }
 
-/* These never wait. The filter stops only some uses of ioctl(2) and fcntl(2). */
+/* These never wait. The filter stops only some uses of ioctl(2), fcntl(2) and rt_sigaction(2). */
 static sys_fn *const quick_handlers[CALLS] = {
     [SYS_setsockopt] = sys_about_socket,
     [SYS_getsockopt] = sys_about_socket,
@@ -211,6 +211,7 @@ static sys_fn *const quick_handlers[CALLS] = {
     [SYS_getpgrp] = sys_with_id,
     [SYS_setsid] = sys_with_id,
     [SYS_fcntl] = sys_with_id,
+    [SYS_rt_sigaction] = sys_fault_action,
 };
 
 /* Of the calls that take paths, the scheduler sees those that rename a file, or open one for writing. */
@@ -308,6 +309,7 @@ add_rules(struct sock_fprog *program)
 	trace_unless_from_shim(program, SYS_epoll_pwait);
 	trace_ioctls(program);
 	trace_if(program, SYS_fcntl, 1, F_SETOWN);
+	trace_if(program, SYS_rt_sigaction, 0, SIGSEGV);
 	for (unsigned call = 0; call < CALLS; call++)
 		if (handlers[call] != NULL || quick_handlers[call] != NULL || paths_are_taken_by(call))
 			add_rule(program, call, &trace, sizeof(trace));

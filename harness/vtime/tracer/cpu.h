@@ -9,6 +9,9 @@
 #include <sys/types.h>
 #include <sys/user.h>
 
+struct start;
+struct thread;
+
 /* Old system calls that newer processors never had get numbers there that no call has. */
 #ifndef SYS_poll
 enum {
@@ -122,5 +125,17 @@ bool cpu_plan_patch(const struct cpu_site *, struct cpu_patch *);
 void cpu_read_counter(void);
 /* If the next instruction, which begins with `code`, reads that counter, does it with this value and returns true. */
 bool cpu_emulate_counter(struct user_regs_struct *, uint32_t code, uint64_t ticks);
+
+/* Hides the instructions for random numbers from a new program, which stands at a system call, if that is possible. */
+void cpu_hide_random(struct thread *, struct start *);
+/* Returns whether programs can find such instructions on this machine nevertheless. */
+bool cpu_shows_random(void);
+/* If the next instruction asks for the processor's features, does it without those and returns true. */
+bool cpu_emulate_features(struct user_regs_struct *, uint32_t code);
+/*
+ * Forbids that instruction to eddy, too, or allows it again. Otherwise the kernel would change the processor's setting
+ * at each switch between eddy and a program, which in a virtual machine takes several times as long as the switch.
+ */
+void cpu_match_programs(bool on);
 
 #endif

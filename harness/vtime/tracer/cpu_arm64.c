@@ -17,6 +17,8 @@
 #define MRS_CNTVCTSS  0xd53be0c0
 #define ZERO_REGISTER 31
 
+#define HAS_RNDR (UINT64_C(1) << 16) /* HWCAP2_RNG, which older headers lack */
+
 #define AT(member) offsetof(struct user_regs_struct, member)
 #define X(number)  (AT(regs) + sizeof(uint64_t) * (number))
 
@@ -138,5 +140,35 @@ cpu_emulate_counter(struct user_regs_struct *regs, uint32_t code, uint64_t ticks
 		regs->regs[target] = instruction == MRS_CNTFRQ ? S_NS : ticks;
 	regs->pc += LENGTH;
 	return true;
+}
+
+/* Programs learn the features from getauxval(3) here, so no instruction needs to be trapped. */
+void
+cpu_hide_random(struct thread *t, struct start *start)
+{
+	for (uint64_t *pair = start->auxiliary; pair[0] != AT_NULL; pair += 2)
+		if (pair[0] == AT_HWCAP2)
+			pair[1] &= ~HAS_RNDR;
+	thread_write(t, start->stack, start->words, start->length * sizeof(uint64_t));
+}
+
+bool
+cpu_shows_random(void)
+{
+	return false;
+}
+
+bool
+cpu_emulate_features(struct user_regs_struct *regs, uint32_t code)
+{
+	(void)regs;
+	(void)code;
+	return false;
+}
+
+void
+cpu_match_programs(bool on)
+{
+	(void)on;
 }
 #endif

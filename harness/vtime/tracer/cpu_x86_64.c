@@ -2,6 +2,8 @@
 #include "machine.h"
 
 #if TRACER && defined(__x86_64__)
+#include <asm/prctl.h>
+#include <cpuid.h>
 #include <linux/audit.h>
 
 #define CODE_SEGMENT_64 0x33
@@ -10,6 +12,15 @@
 #define RESUME_FLAG     0x10000
 #define RDTSC           0x310f
 #define RDTSCP          0xf9010f
+#define CPUID           0xa20f
+
+/* What `cpuid` can be asked for. */
+#define LEAF_FEATURES      1
+#define LEAF_MORE_FEATURES 7
+#define LEAF_TOPOLOGY      0xb
+#define LEAF_NEW_TOPOLOGY  0x1f
+#define APIC_ID            0xff000000
+#define LEAVES_KEPT        128
 
 #define AT(member) offsetof(struct user_regs_struct, member)
 
@@ -120,6 +131,87 @@ cpu_emulate_counter(struct user_regs_struct *regs, uint32_t code, uint64_t ticks
 	}
 	regs->rax = (uint32_t)ticks;
 	regs->rdx = ticks >> 32;
+	return true;
+}
+
+/* ---- cpuid --------------------------------------------------------------- */
+
+struct leaf {
+	uint32_t number, part;
+	uint32_t eax, ebx, ecx, edx;
+};
+
+static bool forbidden; /* to eddy itself */
+
+static bool
+allow_cpuid(bool allowed)
+{
+	return syscall(SYS_arch_prctl, (long)ARCH_SET_CPUID, (long)allowed) == 0;
+}
+
+/* The answers are kept, since the instruction is slow in a virtual machine, and each program asks the same. */
+static struct leaf
+real_leaf(uint32_t number, uint32_t part)
+{
+	static struct leaf kept[LEAVES_KEPT];
+	static size_t count;
+	struct leaf leaf = {.number = number, .part = part};
+
+	for (size_t i = 0; i < count && i < LEAVES_KEPT; i++)
+		if (kept[i].number == number && kept[i].part == part)
+			return kept[i];
+	allow_cpuid(true);
+	__asm__ volatile("cpuid"
+			 : "=a"(leaf.eax), "=b"(leaf.ebx), "=c"(leaf.ecx), "=d"(leaf.edx)
+			 : "a"(number), "c"(part)
+			 : "memory");
+	allow_cpuid(!forbidden);
+	return kept[count++ % LEAVES_KEPT] = leaf;
+}
+
+void
+cpu_match_programs(bool on)
+{
+	forbidden = on;
+	allow_cpuid(!on);
+}
+
+/* Forks and threads inherit the setting, and each exec forgets it. */
+void
+cpu_hide_random(struct thread *t, struct start *start)
+{
+	(void)start;
+	thread_inject(t, SYS_arch_prctl, (uint64_t[6]){ARCH_SET_CPUID, false});
+}
+
+bool
+cpu_shows_random(void)
+{
+	return !allow_cpuid(!forbidden) && (real_leaf(LEAF_FEATURES, 0).ecx & bit_RDRND) != 0;
+}
+
+/* The number of the processor is 0 here, too. */
+bool
+cpu_emulate_features(struct user_regs_struct *regs, uint32_t code)
+{
+	struct leaf leaf;
+
+	if ((code & 0xffff) != CPUID)
+		return false;
+	leaf = real_leaf((uint32_t)regs->rax, (uint32_t)regs->rcx);
+	if (leaf.number == LEAF_FEATURES) {
+		leaf.ebx &= ~APIC_ID;
+		leaf.ecx &= ~(uint32_t)bit_RDRND;
+	} else if (leaf.number == LEAF_MORE_FEATURES && leaf.part == 0) {
+		leaf.ebx &= ~(uint32_t)bit_RDSEED;
+	} else if (leaf.number == LEAF_TOPOLOGY || leaf.number == LEAF_NEW_TOPOLOGY) {
+		leaf.edx = 0;
+	}
+	regs->rax = leaf.eax;
+	regs->rbx = leaf.ebx;
+	regs->rcx = leaf.ecx;
+	regs->rdx = leaf.edx;
+	regs->rip += 2;
 	return true;
 }
 #endif

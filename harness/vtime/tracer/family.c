@@ -58,6 +58,7 @@ family_cloned(struct thread *parent, bool vfork)
 	child->clear_tid = (flags & CLONE_CHILD_CLEARTID) != 0 ? parent->args[cpu.clear_tid_argument] : 0;
 	if (child->tracee != parent->tracee) {
 		child->tracee->pages = parent->tracee->pages;
+		child->tracee->fault_action = parent->tracee->fault_action;
 		child->tracee->hashes = parent->tracee->hashes;
 		child->tracee->parent_id = parent->tracee->id;
 		parent->forked = child->id;
@@ -102,6 +103,7 @@ family_executed(struct thread *t)
 	shim_forget(t->tracee);
 	aio_forget(t->tracee);
 	t->tracee->hashes = false;
+	t->tracee->fault_action = (struct fault_action){0};
 	t->calibration = (struct calibration){0};
 	t->clear_tid = t->tracee->pages = t->racer.breakpoint = 0;
 	if (thread_resume(t, PTRACE_SYSCALL, 0) != STOP_RETURN)

@@ -139,7 +139,7 @@ write_cpuinfo(struct machine *m, struct buffer *text)
 
 	while (real != NULL && getline(&line, &capacity, real) > 1)
 		if (tells_kind(line))
-			buffer_append_string(&kind, line);
+			features_list(line, &kind);
 	for (int i = 0; i < machine_processors(m); i++)
 		buffer_printf(text, "processor\t: %d\n%s\n", i, buffer_string(&kind));
 	if (real != NULL)

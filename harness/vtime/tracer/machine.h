@@ -94,6 +94,11 @@ struct shim {
 /* What one of the descriptors 0, 1 and 2 is. */
 enum standard { STANDARD_UNKNOWN, STANDARD_PIPE, STANDARD_REPLACED };
 
+/* What a process does on SIGSEGV, as rt_sigaction(2) has it. */
+struct fault_action {
+	uint64_t handler, flags, restorer, mask;
+};
+
 /* A traced process. */
 struct tracee {
 	pid_t pid, id; /* the real process id, and the one that it is told */
@@ -105,6 +110,7 @@ struct tracee {
 	bool hashes;       /* its program has drawn the seed of scout_is_hash_seed() */
 	bool has_alarms;   /* it has used one of `alarms` */
 	enum standard standard[3];
+	struct fault_action fault_action;
 	struct aio_context *aio;                /* a list */
 	struct alarm alarms[TRACEE_ALARMS_MAX]; /* the first one is ITIMER_REAL */
 	int copies[TRACEE_COPIES_MAX];          /* for courier.c; 0 or less: none */
@@ -598,6 +604,14 @@ sys_fn sys_signalfd;
 /* Writes random bytes from the seed to its memory. Returns how many, or -EFAULT. */
 int64_t entropy_fill(struct thread *, uint64_t address, uint64_t length);
 sys_fn sys_getrandom;
+
+/* ---- features.c: a processor without random numbers ------------------------------- */
+
+/* If the thread, with `regs` loaded, got SIGSEGV for asking what the processor can do, tells it and returns true. */
+bool features_answer(struct thread *);
+/* Appends a line of /proc/cpuinfo without the features that are hidden. */
+void features_list(const char *line, struct buffer *);
+sys_fn sys_fault_action;
 
 /* ---- scout.c: the part of a start that is the same after each kill ---------------- */
 

@@ -109,7 +109,7 @@ signals_deliver(struct thread *t, int signal)
 {
 	siginfo_t info = {0};
 
-	if (signal == SIGSEGV && vclock_read_counter(t))
+	if (signal == SIGSEGV && (vclock_read_counter(t) || features_answer(t)))
 		return 0;
 	if (thread_ptrace(PTRACE_GETSIGINFO, t->tid, 0, (uintptr_t)&info) == 0) {
 		signals_correct(t, &info);

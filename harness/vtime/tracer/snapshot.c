@@ -210,6 +210,7 @@ restore(struct snapshot *snapshot, struct machine *m)
 	t->calibration = snapshot->thread.calibration;
 	t->clear_tid = snapshot->thread.clear_tid;
 	t->tracee->pages = snapshot->tracee.pages;
+	t->tracee->fault_action = snapshot->tracee.fault_action;
 	t->tracee->hashes = snapshot->tracee.hashes;
 	t->tracee->has_alarms = snapshot->tracee.has_alarms;
 	memcpy(t->tracee->alarms, snapshot->tracee.alarms, sizeof(snapshot->tracee.alarms));

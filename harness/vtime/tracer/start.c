@@ -75,6 +75,7 @@ prepare(struct thread *t, struct start *start)
 	if (!thread_read(t, start->entry, &first, cpu.call.length) || !call_at(t, start->entry))
 		return false;
 	thread_inject(t, SYS_prctl, (uint64_t[6]){PR_SET_TSC, PR_TSC_SIGSEGV}); /* on arm64 each exec forgets it */
+	cpu_hide_random(t, start);
 	if (!vdso_install(t, library) || !thread_patch(t, start->entry, &first, cpu.call.length))
 		return false;
 	return launch_has_personality() || (call_at(t, t->tracee->pages + PAGES_SPARE_CODE) && layout_fix(t, start));

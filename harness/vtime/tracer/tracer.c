@@ -21,11 +21,13 @@ count_machine(int change)
 	if (machines == 0) {
 		if (affinity_begin())
 			affinity_bind();
+		cpu_match_programs(true);
 		overtime_watch(true);
 	}
 	machines += change;
 	if (machines == 0) {
 		affinity_release();
+		cpu_match_programs(false);
 		overtime_watch(false);
 	}
 }
@@ -142,7 +144,19 @@ vtime_traced(const struct simulated_node *node, struct buffer *error)
 	return vtime_can_trace(error) ? guest_new(&driver, node, error) : NULL;
 }
 
+bool
+vtime_shows_random(void)
+{
+	return cpu_shows_random();
+}
+
 #else
+
+bool
+vtime_shows_random(void)
+{
+	return false;
+}
 
 bool
 vtime_can_trace(struct buffer *error)
