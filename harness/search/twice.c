@@ -113,9 +113,8 @@ compare(struct trial trials[2], const struct test_options *test)
 		? "the real clock, threads, files, the order of a hash table, or randomness that is not from EDDY_SEED"
 		: "files outside its directory, the times of files, /proc, or the processor's own random numbers");
 	if (!test->cluster.node.cooperative && vtime_shows_random())
-		fputs("This machine cannot hide the instruction rdrand, which C++'s std::random_device uses. That "
-		      "takes a\n"
-		      "processor with the flag cpuid_fault in /proc/cpuinfo.\n",
+		fputs("This machine cannot hide the instruction rdrand, which C++'s std::random_device uses.\n"
+		      "That takes a processor with the flag cpuid_fault in /proc/cpuinfo.\n",
 		    stderr);
 }
 

@@ -39,8 +39,8 @@ compare() {
 	check "$1: also in a sweep with races" as_the_kernel "$1" --races locks --seeds 1..4 --jobs 1
 }
 
-# lacks PATTERN FILE: no line of the file matches for a node.
-lacks() { logged --bin sh -- -c "! grep -E '$1' $2 >&2 && exec $build_path/bin/echo"; }
+# node_lacks PATTERN FILE: no line of the file matches for a node.
+node_lacks() { logged --bin sh -- -c "! grep -E '$1' $2 >&2 && exec $build_path/bin/echo"; }
 
 loses_only_hasty() {
 	uses durable --time-limit 40 --nemesis kill,disk --nemesis-interval 1 &&
@@ -58,8 +58,8 @@ check 'half of it is free' grep -qx 'node has 16777216 free blocks' "$log"
 
 compare interfaces
 check 'a node has two' grep -qx 'node has 1=lo 2=eth0 lo=127.0.0.1/255.0.0.0 eth0=10.0.0.10/255.0.0.0' "$log"
-check "the host's routes do not show" lacks . /proc/net/route
-check 'nor does its traffic' lacks '[1-9]' /proc/net/dev
+check "the host's routes do not show" node_lacks . /proc/net/route
+check 'nor does its traffic' node_lacks '[1-9]' /proc/net/dev
 
 compare random
 if [ "$(uname -m)" != x86_64 ] || grep -qw cpuid_fault /proc/cpuinfo; then
@@ -67,7 +67,7 @@ if [ "$(uname -m)" != x86_64 ] || grep -qw cpuid_fault /proc/cpuinfo; then
 else
 	echo "skipped ${about}this processor cannot hide rdrand"
 fi
-check '/proc/cpuinfo names none' lacks ' (rdrand|rdseed|rng)( |$)' /proc/cpuinfo
+check '/proc/cpuinfo names none' node_lacks ' (rdrand|rdseed|rng)( |$)' /proc/cpuinfo
 
 compare aio
 check 'only a write without a sync is lost' loses_only_hasty

@@ -527,6 +527,16 @@ def raw_socket():
     socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_UDP)
 
 
+def needs_ring():
+    assert libc.syscall(425, 1, bytes(120)) >= 0  # io_uring_setup
+
+
+def needs_no_ring():
+    libc.syscall(425, 1, bytes(120))
+    later(1, os._exit, 1)
+    time.sleep(2)
+
+
 def semaphores():
     libc.semget(0, 1, 0o600)
 

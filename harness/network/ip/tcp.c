@@ -52,9 +52,15 @@ ip_listen(struct ip_socket *s, int backlog)
 	if (ip_choose_port(s) != 0)
 		return -EADDRINUSE;
 	s->backlog = backlog < 0 ? BACKLOG_MAX : MIN(backlog, BACKLOG_MAX);
-	s->status.listens = s->host->net->has_listened = true;
+	s->status.listens = true;
 	s->read_shut = s->write_shut = false;
 	return 0;
+}
+
+void
+ip_note_listener(struct ip_host *host)
+{
+	host->net->has_listened = true;
 }
 
 bool

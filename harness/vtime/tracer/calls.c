@@ -25,6 +25,13 @@ sys_missing(struct thread *t)
 	return thread_answer(t, -ENOSYS);
 }
 
+/* The same for calls that a program may be unable to do without. */
+static bool
+sys_denied(struct thread *t)
+{
+	return refusal_deny(t, ENOSYS);
+}
+
 /* Go and Java copy to sockets with these calls, and only fall back on reading and writing after EINVAL. */
 static bool
 sys_splice(struct thread *t)
@@ -36,7 +43,7 @@ static bool
 sys_shared(struct thread *t)
 {
 	return refusal_with(t, "it uses shared memory, semaphores or queues between processes",
-	    "shared memory and POSIX semaphores are simulated, but System V semaphores and message queues are not\n");
+	    "it uses System V semaphores or message queues", "");
 }
 
 static sys_fn *const handlers[] = {
@@ -142,9 +149,9 @@ static sys_fn *const handlers[] = {
     [SYS_clone3] = sys_missing,
     [SYS_rseq] = sys_missing,
     [CALL_OPENAT2] = sys_missing,
-    [SYS_io_uring_setup] = sys_missing,
+    [SYS_io_uring_setup] = sys_denied,
     [SYS_io_pgetevents] = sys_missing,
-    [SYS_pidfd_open] = sys_missing,
+    [SYS_pidfd_open] = sys_denied,
     [SYS_pidfd_send_signal] = sys_missing,
     [SYS_splice] = sys_splice,
     [SYS_tee] = sys_missing,
@@ -155,8 +162,8 @@ static sys_fn *const handlers[] = {
     [CALL_FUTEX_WAKE] = sys_missing,
     [CALL_FUTEX_WAIT] = sys_missing,
     [CALL_FUTEX_REQUEUE] = sys_missing,
-    [SYS_adjtimex] = sys_missing,
-    [SYS_clock_adjtime] = sys_missing,
+    [SYS_adjtimex] = sys_denied,
+    [SYS_clock_adjtime] = sys_denied,
 
     [SYS_socket] = sys_socket,
     [SYS_connect] = sys_connect,
@@ -186,8 +193,10 @@ _Static_assert(CALLS <= SHIM_CALLS, "the shim would pass a traced call");
 bool
 calls_handle(struct thread *t)
 {
-	if (!t->hold.again)
+	if (!t->hold.again) {
 		calibration_consider(t);
+		refusal_consider(t);
+	}
 	return (size_t)t->call >= CALLS || handlers[t->call] == NULL || handlers[t->call](t);
 }
 

@@ -222,6 +222,7 @@ family_exiting(struct thread *t)
 {
 	overtime_exiting(t);
 	if (t->call != SYS_exit || !has_siblings(t)) {
+		refusal_exiting(t);
 		futex_abandon_all(t->machine, t->tracee);
 		bury(t->machine, t->tracee);
 		return;

@@ -63,8 +63,8 @@ features_answer(struct thread *t)
 
 	thread_read(t, thread_get(t, CPU_PC), &code, sizeof(code));
 	if (!cpu_emulate_features(&t->regs, code)) {
-		if ((t->tracee->fault_action.flags & SA_RESETHAND) !=
-		    0) /* the signal is real, and uses the handler up */
+		/* The signal is real, and may use the handler up. */
+		if ((t->tracee->fault_action.flags & SA_RESETHAND) != 0)
 			t->tracee->fault_action = (struct fault_action){0};
 		return false;
 	}

@@ -99,6 +99,13 @@ struct fault_action {
 	uint64_t handler, flags, restorer, mask;
 };
 
+/* The last call of a process for a facility that is absent. */
+struct denial {
+	long call;
+	int error;
+	int calls_left; /* until it is forgotten */
+};
+
 /* A traced process. */
 struct tracee {
 	pid_t pid, id; /* the real process id, and the one that it is told */
@@ -116,6 +123,7 @@ struct tracee {
 	int copies[TRACEE_COPIES_MAX];          /* for courier.c; 0 or less: none */
 	pid_t senders[NSIG];                    /* the told id of the process that has last sent it each signal */
 	struct signal_fd *signal_fds;
+	struct denial denial;
 };
 
 enum thread_state {
@@ -308,9 +316,14 @@ char *thread_proc(const struct thread *, const char *name);
  * signature (ending.h), so they never change. Returns false.
  */
 bool refusal(struct thread *, const char *what);
-/* The same, with lines that say more. */
-bool refusal_with(struct thread *, const char *what, const char *lines);
-/* Append "apache2", and "apache2 called semget()". */
+/* The same, with a signature that differs from the words, and lines that say more. */
+bool refusal_with(struct thread *, const char *signature, const char *what, const char *lines);
+/* Lets the call fail with this errno, since its facility is absent. Returns true. */
+bool refusal_deny(struct thread *, int error);
+/* To be called at each system call, and at the end of a process. If that fails soon after a denial, eddy warns. */
+void refusal_consider(const struct thread *);
+void refusal_exiting(const struct thread *);
+/* Append "apache2", and "the program apache2 called semget()". */
 void refusal_name_program(const struct thread *, struct buffer *);
 void refusal_name_call(const struct thread *, long call, struct buffer *);
 

@@ -80,8 +80,7 @@ add_file(struct power *power, const char *path, const struct stat *status)
 	return file;
 }
 
-/* Returns the entry of a regular file, which may be new; NULL for anything else. Unless it is safe, its view is ready.
- */
+/* Returns the entry of a regular file, which may be new, or NULL. Unless the file is safe, its view is ready. */
 static struct file *
 file_at(struct power *power, const char *path)
 {

@@ -78,10 +78,9 @@ sys_socket(struct thread *t)
 	if (family == AF_NETLINK)
 		return thread_answer(t, netlink_open(t, type, flags, protocol));
 	if (family == AF_INET6)
-		return thread_answer(t, -EAFNOSUPPORT);
+		return refusal_deny(t, EAFNOSUPPORT);
 	if (family != AF_INET || (type != SOCK_STREAM && type != SOCK_DGRAM))
-		return refusal_with(
-		    t, "it uses sockets", "only Unix sockets, TCP and UDP are simulated (docs/servers.md)\n");
+		return refusal_with(t, "it uses sockets", "it uses sockets other than TCP, UDP and Unix sockets", "");
 	if (protocol != 0 && protocol != (type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP))
 		return thread_answer(t, -EPROTONOSUPPORT);
 	return thread_answer(t, bells_add(t, ip_open(t->machine->host, type == SOCK_STREAM ? IP_TCP : IP_UDP), flags));
@@ -136,6 +135,7 @@ sys_listen(struct thread *t)
 	struct bell *bell = bells_find(t->machine, copy);
 	int result;
 
+	ip_note_listener(t->machine->host);
 	if (bell == NULL)
 		return true;
 	if ((result = ip_listen(bell->socket, (int)t->args[1])) == 0)

@@ -54,7 +54,7 @@ sys_change_user(struct thread *t)
 	char byte;
 
 	if (!thread_read(t, t->tracee->pages, &byte, sizeof(byte)) && errno == EPERM)
-		return refusal_with(t, "it changes its user where eddy lacks CAP_SYS_PTRACE",
+		return refusal_with(t, "it changes its user", "it changes its user where eddy lacks CAP_SYS_PTRACE",
 		    "run eddy as a user other than root, or in Docker with `--cap-add SYS_PTRACE`\n");
 	if (result == 0 && user != geteuid())
 		admit(t, user);
