@@ -3,10 +3,11 @@
 import base64
 import http.client
 import json
+import shutil
 import sys
 from typing import Any
 
-from adapter import MISMATCH, NO_KEY, TIMEOUT, UNAVAILABLE, Body, Refusal, serve, spawn
+from adapter import MISMATCH, NO_KEY, TIMEOUT, UNAVAILABLE, Body, Refusal, require, serve, spawn
 
 idle: list[http.client.HTTPConnection] = []
 
@@ -68,4 +69,5 @@ def handle(body: Body) -> Body:
     return {}
 
 
+require(shutil.which("etcd"), "etcd-server")
 serve(start, handle)

@@ -3,10 +3,11 @@
 import io
 import json
 import os
+import shutil
 import socket
 from typing import Any
 
-from adapter import UNAVAILABLE, Body, Refusal, serve, spawn
+from adapter import UNAVAILABLE, Body, Refusal, require, serve, spawn
 
 REDIS, SENTINEL = 6379, 26379
 
@@ -61,4 +62,5 @@ def handle(body: Body) -> Body:
     return {"value": [json.loads(member) for member in call(master, REDIS, "SMEMBERS", "set")]}
 
 
+require(shutil.which("redis-server") and shutil.which("redis-sentinel"), "redis-server redis-sentinel")
 serve(start, handle)
