@@ -14,9 +14,9 @@ own_apt() {
 		-o Dir::State::Lists="$scratch/lists" "$@"
 }
 
-# own_sources deb|deb-src: gives it Debian 12's packages, or their sources.
+# own_sources deb|deb-src [RELEASE]: gives it the packages of that release or of Debian 12, or their sources.
 own_sources() {
 	mkdir -p "$scratch/lists/partial" &&
-		echo "$1 [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $(debian_mirror) bookworm main" \
+		echo "$1 [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $(debian_mirror) ${2:-bookworm} main" \
 			>"$scratch/sources"
 }
