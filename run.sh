@@ -29,8 +29,8 @@ usage: ./run.sh                     a case of each node and a planted bug of eac
                         `make test-more` (more), parts of which are fuzz, gallery, sweep, pages, languages, manual,
                         arm64 and packages; or for `make test-arm` (arm_system) or `make release` (cross_arm64,
                         cross_amd64); or the libraries of docs/libraries.md (libraries); or the servers of
-                        docs/servers.md (servers); or the test of the Dockerfile (image); or for `make playground`
-                        (playground) and its tests (firefox)
+                        docs/servers.md (servers, databases); or the test of the Dockerfile (image); or for
+                        `make playground` (playground) and its tests (firefox)
 
 Exit status: 0 if every verdict is as expected (or both harnesses agree), 1 if not, 254 for bad arguments.
 END

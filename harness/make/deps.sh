@@ -118,9 +118,20 @@ need_hashicorp() {
 		need "HashiCorp's Raft" 'golang-github-hashicorp-raft-dev golang-github-hashicorp-raft-boltdb-dev' '' ''
 }
 
+has_module() { /usr/bin/python3 -c "import $1" 2>/dev/null; }
+
 look_servers() {
 	have redis-check-rdb || need Redis redis-tools '' ''
-	/usr/bin/python3 -c 'import pysyncobj' 2>/dev/null || need PySyncObj python3-pysyncobj '' ''
+	has_module pysyncobj || need PySyncObj python3-pysyncobj '' ''
+}
+
+# None of these packages starts a service.
+look_databases() {
+	[ -x /usr/sbin/mariadbd ] || need MariaDB mariadb-server-core '' ''
+	has_module pymysql || need PyMySQL python3-pymysql '' ''
+	[ -d /usr/include/nats ] || need "NATS's client" libnats-dev '' ''
+	[ -d /usr/share/zookeeper ] || need ZooKeeper zookeeper '' ''
+	has_module kazoo || need Kazoo python3-kazoo '' ''
 }
 
 look_manual() {

@@ -12,6 +12,7 @@
 #   out-of-memory what every node does when any of its allocations fails
 #   libraries     etcd's and HashiCorp's Raft behind the adapters of docs/libraries.md
 #   servers       etcd, Redis and PySyncObj behind the adapters of docs/servers.md
+#   databases     the anomalies of the databases on that page, and their cures over DATABASE_SEEDS (100) seeds
 #   labs          that right solutions keep their points, how rarely each mistake escapes, and that causes are true
 #   traced        that swarms find each race of tests/races/, and that right threads and SQLite pass
 #   gallery       that the right nodes pass 2,000 seeds of each run of the gallery
@@ -41,7 +42,7 @@ version() {
 	changes=$(
 		{
 			git diff HEAD && git ls-files -z --others --exclude-standard | xargs -0 cat /dev/null
-			env | grep -E '^(SWARM|SEEDS|LIBRARY_SEEDS|SECRETS|EFFORT|SEARCH|MINIMISE_S|SUITES)=' | sort
+			env | grep -E '^(SWARM|SEEDS|LIBRARY_SEEDS|DATABASE_SEEDS|SECRETS|EFFORT|SEARCH|MINIMISE_S|SUITES)=' | sort
 		} 2>/dev/null | cksum
 	)
 	git rev-parse --short=8 HEAD 2>/dev/null | tr -d '\n' | grep . || cksum <"$eddy" | cut -d ' ' -f 1
@@ -109,6 +110,7 @@ part_out_of_memory() { unit 'every allocation that fails is reported' EVERY=1 te
 part_libraries() { tests/soak/libraries.sh "$1"; }
 
 part_servers() { tests/soak/servers.sh; }
+part_databases() { tests/soak/databases.sh "$1"; }
 
 # The lines of a lab's proof are parts of their own: labs/bank/wrong/node.py/aborts-alone/3.
 part_labs() {
@@ -173,6 +175,7 @@ list_parts() {
 	printf 'upkeep/%s\n' valgrind load bench-count test-arm coverage search length minimise/{python,gallery} macos first-run
 	printf '%s\n' debian-13 image always first-command availability memory out-of-memory traced/{races,files}
 	printf '%s\n' libraries/{etcd,hashicorp} servers
+	tests/soak/databases.sh --list | sed 's,^,databases/,'
 	nodes | sed 's, ,/,; s,^,swarm/,'
 	gallery_parts | sed 's,^,gallery/,'
 	lab_parts | sed 's,^,labs/,'
@@ -234,7 +237,7 @@ PART_VERSION=$(version | tr -d '\n')
 export PART_VERSION
 if ! $table_only; then
 	# Packages are installed before any part runs, since several parts skip a language that is not there yet.
-	[ -n "$only" ] || for what in more languages libraries valgrind arm_system image; do
+	[ -n "$only" ] || for what in more languages libraries databases valgrind arm_system image; do
 		./run.sh --deps $what || echo 'Going on without what is missing.'
 	done
 	parts_to_run >"$scratch/waiting"

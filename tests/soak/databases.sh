@@ -1,0 +1,118 @@
+#!/bin/sh
+#
+# databases.sh [SERVER...] proves what docs/servers.md says of databases. Each anomaly is found within DATABASE_SEEDS
+# (100) seeds and minimised, its cure passes as many, and a fifth of those repeat their hashes. `--list` names the
+# servers, and `make soak` runs them all.
+# shellcheck disable=SC2086,SC2317 # flags that are words, and functions that are called by their names
+
+set -u
+cd "$(dirname "$0")/../.." || exit 1
+all='mariadb nats zookeeper znodes'
+[ "${1:-}" != --list ] || exec printf '%s\n' $all
+. tests/lib.sh
+end_together
+. tests/vtime/lib.sh
+. tests/vtime/servers.sh
+
+seeds=${DATABASE_SEEDS:-100}
+repeated=$(((seeds + 4) / 5))
+
+# ---- what is proved of each server ------------------------------------------------
+
+# shows NAME REGEX FLAG...: a sweep fails and is minimised. The explanation of what is left has this line.
+shows() {
+	name=$1 line=$2
+	shift 2
+	rm -f "$scratch/scenario"
+	check "$name" says 1 '^minimised .* still workload' serve --seeds "1..$seeds" --minimise-work 120 "$@"
+	check 'the scenario fits on a screen' awk '{ print } END { exit NR > 24 }' "$scratch/scenario"
+	check 'and shows the anomaly' says 1 "$line" serve --replay "$scratch/scenario" --minimise-budget 0
+}
+
+# passes_twice FLAG...: a run is valid, and a second one has its hash.
+passes_twice() {
+	says 0 '^hash ' serve -q --minimise-budget 0 "$@" &&
+		says_text 0 "$(grep '^hash ' "$said")" serve -q --minimise-budget 0 "$@"
+}
+
+# A server that refuses everything would be valid, too.
+gets_work_done() { awk '$1 == "Tried:" { print; enough = 4 * $2 > $4 } END { exit !enough }' "$said"; }
+
+# passes NAME FLAG...: all seeds are valid, and the first ones repeat.
+passes() {
+	name=$1
+	shift
+	for seed in $(seq $repeated); do
+		check "$name passes seed $seed twice with one hash" passes_twice --seed "$seed" "$@"
+	done
+	check "$name passes the other seeds up to $seeds" \
+		says 0 ': all valid$' serve --seeds "$((repeated + 1))..$seeds" --minimise-budget 0 "$@"
+	check 'over a quarter of their operations succeed' gets_work_done
+}
+
+# ---- the servers --------------------------------------------------------------------
+
+prove_mariadb() {
+	run='-w txn-list-append --bin examples/servers/mariadb.py --node-count 1 --concurrency 4 --rate 100 --key-count 3
+		--time-limit 1 --recovery 0 --consistency-models repeatable-read'
+	shows 'repeatable read is not' 'violates repeatable read' $run
+	passes serializable $run --consistency-models strict-serializable -- --isolation serializable
+}
+
+# nats_of RELEASE: prints the path of its server. To install the package would start a service.
+nats_of() {
+	[ -x "$build_path/$1/usr/sbin/nats-server" ] || harness/package/unpack.sh "$1" nats-server "$build_path/$1" >&2
+	echo "$build_path/$1/usr/sbin/nats-server"
+}
+
+prove_nats() {
+	run='-w g-set --bin examples/servers/jetstream.py --node-count 3 --time-limit 10 --nemesis kill,disk
+		--nemesis-interval 2'
+	shows 'a power failure loses a write' 'was acknowledged, but is missing' $run -- --server "$(nats_of trixie)"
+	passes 'sync_interval: always' $run -- --server "$(nats_of trixie)" --sync-always
+	check 'an older server is refused' \
+		says 2 'needs NATS 2.10' examples/servers/jetstream.py --server "$(nats_of bookworm)" --sync-always
+}
+
+prove_zookeeper() {
+	run='-w lin-kv --bin examples/servers/zookeeper.py --node-count 3 --concurrency 2n --rate 100 --latency 20
+		--time-limit 3 --recovery 0'
+	shows 'a read is stale' '^A read of key' $run
+	passes 'a write before each read' $run -- --before-read write
+	deposed='--replay examples/servers/deposed-leader --minimise-budget 0'
+	check 'a sync is no cure' says 1 'returned 1, but the key should have held 2' serve $deposed
+	check 'a write is one there, too' serve $deposed -- --before-read write
+}
+
+# answers FLAG...: prints what the client of a valid scenario got, without zxids and sessions.
+answers() {
+	says 0 '^Valid' serve --replay tests/scenarios/zookeeper/corners --trace "$@" &&
+		sed -n 's/:zxid.*//; s/.* op  *process//p; s/.* deliver n0 -> c.*"code": *\([0-9]*\).*/error \1/p' "$said"
+}
+
+answers_agree() {
+	answers >"$scratch/ours" && answers --bin examples/servers/znodes.py >"$scratch/theirs" &&
+		diff "$scratch/ours" "$scratch/theirs"
+}
+
+# Apache ZooKeeper judges our checker and our node. These runs are long, so they get only a fifth of the seeds.
+prove_znodes() {
+	run="-w zookeeper --bin examples/servers/znodes.py --node-count 3 --concurrency 2n --rate 50 --latency 10
+		--time-limit 20 --minimise-budget 0"
+	check 'our node answers as Apache does' answers_agree
+	deposed='--replay tests/scenarios/zookeeper/deposed-leader --minimise-budget 0'
+	check "Apache's sync is weaker than ours" says 1 '^A read was stale' serve $deposed
+	check 'our node passes that scenario' serve $deposed --node zookeeper -- --data-dir disk
+	check 'the checker accepts Apache' serve $run --availability total
+	check 'also under faults' says 0 ': all valid$' \
+		serve $run --nemesis partition,kill,pause --nemesis-interval 3 --seeds "1..$repeated"
+	check 'over a quarter of the operations succeed' gets_work_done
+}
+
+./run.sh --deps databases || exit 1
+[ $# -gt 0 ] || set -- $all
+for server in "$@"; do
+	about="$server: "
+	if command -v "prove_$server" >/dev/null; then "prove_$server"; else fail "no such server. There are: $all"; fi
+done
+finish
