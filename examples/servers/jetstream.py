@@ -12,7 +12,7 @@ from pathlib import Path
 from adapter import TIMEOUT, UNAVAILABLE, Body, Refusal, require, retry, serve, spawn, step
 
 NO_MESSAGE = 10037  # JetStream's error at the end of a stream
-PATIENCE_MS = 1000
+TIMEOUT_MS = 1000
 
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("--server", default="/usr/sbin/nats-server", help="the absolute path of the program")
@@ -44,7 +44,7 @@ def ask(subject: str, value: object) -> Body:
     """JetStream's whole interface consists of such requests in JSON."""
     message = ctypes.c_void_p()
     check(nats.natsConnection_RequestString(ctypes.byref(message), connection, subject.encode(),
-                                            json.dumps(value).encode(), ctypes.c_int64(PATIENCE_MS)), TIMEOUT)
+                                            json.dumps(value).encode(), ctypes.c_int64(TIMEOUT_MS)), TIMEOUT)
     answer: Body = json.loads(nats.natsMsg_GetData(message))
     nats.natsMsg_Destroy(message)
     if "error" in answer and answer["error"].get("err_code") != NO_MESSAGE:

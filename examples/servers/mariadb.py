@@ -25,7 +25,7 @@ idle: list[Any] = []
 
 def connect(database: str | None = None) -> Any:
     try:
-        return pymysql.connect(host="127.0.0.1", user="eddy", database=database, autocommit=True).cursor()
+        return pymysql.connect(unix_socket="data/socket", user="eddy", database=database, autocommit=True).cursor()
     except pymysql.OperationalError as error:
         raise Refusal(UNAVAILABLE, str(error)) from error
 
@@ -36,7 +36,7 @@ def start(me: str, nodes: list[str]) -> None:
         sys.exit("This adapter runs one server. Give eddy --node-count 1.")
     os.makedirs("data", exist_ok=True)
     spawn(SERVER, "--no-defaults", f"--datadir={os.path.abspath('data')}", "--tmpdir=.", f"--user={os.geteuid()}",
-          "--bind-address=127.0.0.1", "--socket=", "--skip-grant-tables", "--skip-name-resolve",
+          "--socket=socket", "--skip-networking", "--skip-grant-tables",
           "--innodb-buffer-pool-size=8M", "--innodb-log-file-size=4M", "--innodb-log-buffer-size=2M",
           "--aria-pagecache-buffer-size=1M", "--key-buffer-size=0", f"--transaction-isolation={options.isolation}")
     cursor = retry(connect, Refusal)

@@ -69,10 +69,10 @@ def start(**settings: str) -> None:
     hand_over(DATA)
     settings = {"unix_socket_directories": DATA, "listen_addresses": "", "shared_buffers": "4MB", **settings}
     spawn(f"{BIN}/postgres", "-D", DATA, *[f"--{name}={value}" for name, value in settings.items()], **USER)
-    idle[DATA].append(retry(lambda: connect(DATA), Refusal))
+    idle[DATA].append(retry(connect, Refusal))
 
 
-def connect(host: str) -> Any:
+def connect(host: str = DATA) -> Any:
     try:
         connection = psycopg2.connect(host=host, user="eddy", dbname="postgres", sslmode="disable",
                                       gssencmode="disable", connect_timeout=2)

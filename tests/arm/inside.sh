@@ -45,8 +45,8 @@ for function in $kernel_functions $hot_functions; do
 done
 mkdir -p /dev/shm "$scratch/outside"
 for function in $process_functions; do
-	check $function $way calls --bin tests/vtime/processes.py --env "OUTSIDE=$scratch/outside" -w g-set -- \
-		$function "$build_path/bin/g-set"
+	check $function $way calls --bin tests/vtime/processes.py --env "OUTSIDE=$scratch/outside" \
+		--env "SHM_DEVICE=$(stat -c %d /dev/shm)" -w g-set -- $function "$build_path/bin/g-set"
 done
 check 'raw sockets' $way says 255 'it uses sockets' calls raw_socket
 check 'a crash in a thread' $way says 255 'killed by signal 11' calls crash

@@ -12,7 +12,8 @@ needs_tracing
 has python3 || { finish; exit; }
 
 program=$PWD/tests/vtime/processes.py
-export TMPDIR="$scratch/tmp" OUTSIDE="$scratch/outside"
+SHM_DEVICE=$(stat -c %d /dev/shm/)
+export SHM_DEVICE TMPDIR="$scratch/tmp" OUTSIDE="$scratch/outside"
 mkdir "$TMPDIR" "$OUTSIDE"
 chmod 755 "$scratch" "$TMPDIR"
 
@@ -22,8 +23,8 @@ on_the_kernel() { mkdir -m 755 "$scratch/$1" && (cd "$scratch/$1" && "$program" 
 traced() {
 	called=$1
 	shift
-	sim -w echo --node-count 2 --time-limit 1 --init-timeout 100 --env OUTSIDE --minimise=false --bin "$program" "$@" \
-		-- "$called" "$build_path/bin/echo"
+	sim -w echo --node-count 2 --time-limit 1 --init-timeout 100 --env OUTSIDE --env SHM_DEVICE --minimise=false \
+		--bin "$program" "$@" -- "$called" "$build_path/bin/echo"
 }
 
 # The segment of `litter` has a size that follows from the folder.
@@ -31,7 +32,7 @@ has_segment() { grep -q " 1600  *$(($(stat -c %i "$OUTSIDE") & 0xFFFFFF)) " /pro
 
 left_nothing() {
 	! has_segment && [ -S "$OUTSIDE/taken" ] && [ "$(ls "$OUTSIDE")" = taken ] && [ -z "$(ls "$TMPDIR")" ] &&
-		! ls /dev/shm/*"${scratch##*.}"* 2>/dev/null
+		[ -z "$(find /dev/shm/ -name "*${scratch##*.}*" 2>/dev/null)" ]
 }
 
 killed_midway() {

@@ -179,6 +179,7 @@ def shm_folder():
     assert NAME in os.listdir("/dev/shm") and (path / "c").stat().st_nlink == 2 and os.statvfs(path).f_bsize > 0
     assert subprocess.check_output(["cat", f"{NAME}/b"], cwd="/dev/shm") == b"text"
     assert os.stat("shm", dir_fd=os.open("/dev", os.O_RDONLY)).st_ino == path.parent.stat().st_ino
+    assert path.stat().st_dev == int(os.environ["SHM_DEVICE"])  # databases compare it with that of their files
     subprocess.check_call(["rm", "-r", path])
     assert not path.exists()
 

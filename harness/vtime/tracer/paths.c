@@ -115,6 +115,7 @@ paths_resolve(const struct thread *t, int from, const char *name, char path[PATH
 
 /* ---- in the machine's own folder ----------------------------------------- */
 
+/* It must not lie on the disk of the node's directory. A database does not sync what it finds to be in memory. */
 const char *
 paths_transient(struct machine *m)
 {
@@ -122,7 +123,7 @@ paths_transient(struct machine *m)
 
 	if (m->transient != NULL)
 		return m->transient;
-	if ((m->transient = workdir_new(&text)) == NULL)
+	if ((m->transient = workdir_new_in_memory(&text)) == NULL)
 		trouble_errx("%s", buffer_string(&text));
 	buffer_printf(&text, "%s/shm", m->transient);
 	if (mkdir(buffer_string(&text), 0) == -1 || chmod(text.bytes, S_ISVTX | ACCESSPERMS) == -1)

@@ -9,15 +9,19 @@
 
 #define PASSABLE (S_IRWXU | S_IXGRP | S_IXOTH)
 
-/* A folder that another of the node's users has got before must stay passable for that one. */
+/* The folder above is eddy's own. A folder that another of the node's users has got before stays passable. */
 static void
 hand_over(const char *folder, uid_t user)
 {
+	char path[PATH_MAX];
 	struct stat before;
 
-	if (stat(folder, &before) == 0 && before.st_uid != user && chown(folder, user, (gid_t)-1) == 0 &&
-	    before.st_uid != geteuid())
+	if (stat(folder, &before) == -1 || before.st_uid == user || chown(folder, user, (gid_t)-1) == -1)
+		return;
+	if (before.st_uid != geteuid())
 		chmod(folder, PASSABLE);
+	strlcpy(path, folder, sizeof(path));
+	chmod(dirname(path), PASSABLE);
 }
 
 void
@@ -27,22 +31,18 @@ users_take_back(const char *directory)
 		chmod(directory, S_IRWXU);
 }
 
-/* The folder above the node's is eddy's own. Those above that one are the user's business. */
 static void
 admit(struct thread *t, uid_t user)
 {
 	const char *directory = files_directory(t->machine->guest);
 	const uint64_t room = t->tracee->pages + PAGES_PATHS;
-	char path[PATH_MAX];
 
 	hand_over(directory, user);
 	hand_over(paths_transient(t->machine), user);
-	strlcpy(path, directory, sizeof(path));
-	chmod(dirname(path), PASSABLE);
 	thread_write(t, room, directory, strlen(directory) + 1);
 	if (thread_inject(t, SYS_faccessat, (uint64_t[6]){(uint64_t)AT_FDCWD, room, X_OK}) == -EACCES)
 		guest_warn(t->machine->guest, "user",
-		    "became the user %u, who may not enter %s: set TMPDIR to another place", user, dirname(path));
+		    "became the user %u, who may not enter %s: set TMPDIR to another place", user, workdir_parent());
 }
 
 /* The kernel lets eddy look into the process of another user or group only with CAP_SYS_PTRACE. */

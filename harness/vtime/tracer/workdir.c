@@ -15,6 +15,7 @@
 #define SWEEPS   50                  /* attempts to remove it, 20 ms apart: a dying node may still make a file */
 
 static char *root;
+static char memory_root[32]; /* its namesake in /dev/shm, which is made when it is first needed */
 static pid_t owner, janitor;
 static int to_janitor;
 
@@ -180,6 +181,26 @@ workdir_copy(const char *directory, const char *to, struct buffer *error)
 
 /* ---- making and removing them -------------------------------------------- */
 
+/* Anybody could have made a folder with the name of `memory_root`. */
+static bool
+is_own_folder(const char *path)
+{
+	struct stat folder;
+
+	return lstat(path, &folder) == 0 && S_ISDIR(folder.st_mode) && folder.st_uid == geteuid();
+}
+
+static void
+sweep(const char *folder)
+{
+	for (int i = 0; i < SWEEPS; i++) {
+		workdir_clear(folder);
+		if (rmdir(folder) == 0)
+			break;
+		poll(NULL, 0, 20);
+	}
+}
+
 static _Noreturn void
 be_janitor(int fd)
 {
@@ -194,12 +215,9 @@ be_janitor(int fd)
 	os_close_from(STDIN_FILENO + 1, false);
 	while (read(STDIN_FILENO, &byte, 1) == -1 && errno == EINTR)
 		continue;
-	for (int i = 0; i < SWEEPS; i++) {
-		workdir_clear(root);
-		if (rmdir(root) == 0)
-			break;
-		poll(NULL, 0, 20);
-	}
+	sweep(root);
+	if (is_own_folder(memory_root))
+		sweep(memory_root);
 	_exit(0);
 }
 
@@ -244,6 +262,7 @@ workdir_prepare(struct buffer *error)
 		return true;
 	if ((root = make_below(workdir_parent(), error)) == NULL)
 		return false;
+	snprintf(memory_root, sizeof(memory_root), "/dev/shm%s", strrchr(root, '/'));
 	if (!os_pipe(ends) || (janitor = fork()) == -1) {
 		trouble_note_shortage(errno, "cannot start a process");
 		buffer_printf(error, "cannot start a process: %s", strerror(errno));
@@ -263,5 +282,14 @@ char *
 workdir_new(struct buffer *error)
 {
 	return workdir_prepare(error) ? make_below(root, error) : NULL;
+}
+
+char *
+workdir_new_in_memory(struct buffer *error)
+{
+	if (!workdir_prepare(error))
+		return NULL;
+	mkdir(memory_root, S_IRWXU);
+	return make_below(is_own_folder(memory_root) ? memory_root : root, error);
 }
 #endif
