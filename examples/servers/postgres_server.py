@@ -12,12 +12,12 @@ from typing import Any, Iterator
 
 from adapter import CONFLICT, TIMEOUT, UNAVAILABLE, Refusal, require, retry, spawn, step
 
-INSTALLED = glob.glob("/usr/lib/postgresql/*/bin/postgres")
-require(INSTALLED and find_spec("psycopg2"), "postgresql python3-psycopg2")
+SERVER = shutil.which("postgres") or max(glob.glob("/usr/lib/postgresql/*/bin/postgres"), default="")
+require(SERVER and find_spec("psycopg2"), "postgresql python3-psycopg2")
 
 import psycopg2  # type: ignore
 
-BIN = os.path.dirname(max(INSTALLED))
+BIN = os.path.dirname(os.path.realpath(SERVER))
 DATA = os.path.abspath("data")  # as a host, it means the Unix socket in that folder
 # The templates are two thirds of the files that each run would copy.
 SET_UP = """CREATE TABLE lists (key int PRIMARY KEY, list int[])
@@ -67,8 +67,11 @@ def prepare(folder: str) -> None:
 def start(**settings: str) -> None:
     """Starts the server on the node's database, and waits until it takes connections."""
     hand_over(DATA)
+    for lock in f"{DATA}/postmaster.pid", f"{DATA}/.s.PGSQL.5432.lock":
+        if os.path.exists(lock) and os.path.getsize(lock) == 0:
+            os.remove(lock)  # A power failure has emptied it, and the server leaves that to its operator.
     settings = {"unix_socket_directories": DATA, "listen_addresses": "", "shared_buffers": "4MB", **settings}
-    spawn(f"{BIN}/postgres", "-D", DATA, *[f"--{name}={value}" for name, value in settings.items()], **USER)
+    spawn(SERVER, "-D", DATA, *[f"--{name}={value}" for name, value in settings.items()], **USER)
     idle[DATA].append(retry(connect, Refusal))
 
 

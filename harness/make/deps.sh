@@ -123,6 +123,9 @@ has_module() { /usr/bin/python3 -c "import $1" 2>/dev/null; }
 look_servers() {
 	have redis-check-rdb || need Redis redis-tools '' ''
 	has_module pysyncobj || need PySyncObj python3-pysyncobj '' ''
+	has_module psycopg2 || need Psycopg python3-psycopg2 '' ''
+	have xmllint || need "PostgreSQL's libraries" libxml2-utils '' ''
+	[ -d /usr/share/zoneinfo ] || need 'time zones' tzdata '' ''
 }
 
 # None of these packages starts a service.

@@ -7,12 +7,13 @@
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
-all='mariadb nats zookeeper znodes'
+all='postgres standby chapter mariadb nats zookeeper znodes'
 [ "${1:-}" != --list ] || exec printf '%s\n' $all
 . tests/lib.sh
 end_together
 . tests/vtime/lib.sh
 . tests/vtime/servers.sh
+. tests/quotes.sh
 
 seeds=${DATABASE_SEEDS:-100}
 repeated=$(((seeds + 4) / 5))
@@ -27,12 +28,6 @@ shows() {
 	check "$name" says 1 '^minimised .* still workload' serve --seeds "1..$seeds" --minimise-work 120 "$@"
 	check 'the scenario fits on a screen' awk '{ print } END { exit NR > 24 }' "$scratch/scenario"
 	check 'and shows the anomaly' says 1 "$line" serve --replay "$scratch/scenario" --minimise-budget 0
-}
-
-# passes_twice FLAG...: a run is valid, and a second one has its hash.
-passes_twice() {
-	says 0 '^hash ' serve -q --minimise-budget 0 "$@" &&
-		says_text 0 "$(grep '^hash ' "$said")" serve -q --minimise-budget 0 "$@"
 }
 
 # A server that refuses everything would be valid, too.
@@ -51,6 +46,48 @@ passes() {
 }
 
 # ---- the servers --------------------------------------------------------------------
+
+prepare_postgres() { [ -d "$scratch/pg" ] || { find_postgres && examples/servers/postgres.py --prepare "$scratch/pg"; }; }
+
+prove_postgres() {
+	check 'a folder is prepared' prepare_postgres
+	run="$postgres --node-files $scratch/pg --concurrency 4 --rate 200 --time-limit 2 --key-count 3"
+	shows 'read committed' 'violates snapshot isolation' $run --consistency-models snapshot-isolation
+	shows 'repeatable read' 'write skew, G2-item' $run --consistency-models serializable -- --isolation repeatable-read
+	passes serializable $run --consistency-models serializable -- --isolation serializable
+	check 'read committed keeps its promise' serve $run --seeds "1..$repeated" --consistency-models read-committed
+	check 'repeatable read is snapshot isolation' \
+		serve $run --seeds "1..$repeated" --consistency-models snapshot-isolation -- --isolation repeatable-read
+}
+
+prove_standby() {
+	check 'a folder is prepared' prepare_postgres
+	pair='--bin examples/servers/standby.py --node-count 2 --latency 20'
+	run="-w lin-kv $pair --node-files $scratch/pg --concurrency 2n --rate 100 --time-limit 2"
+	shows 'a read is stale' '^A read of key' $run
+	passes remote_apply $run -- --commit remote_apply
+	run="-w g-set $pair --node-files $scratch/pg --time-limit 5 --nemesis partition --nemesis-interval 2"
+	shows 'a failover loses a commit' 'was acknowledged, but is missing' $run
+	passes 'synchronous commit' $run -- --commit on
+	check 'a standby can start from a base backup' serve -w g-set $pair --time-limit 2 --availability total
+}
+
+# prints STEP: the command prints what the page quotes, or succeeds if that is nothing.
+prints() {
+	(cd "$scratch/reader" && sh "$1.command") >"$1.output" 2>&1 || [ -e "$1.quote" ] || return
+	[ ! -e "$1.quote" ] || has_lines "$1.quote" "$1.output"
+}
+
+# The sweeps of docs/isolation.md are those of prove_postgres.
+prove_chapter() {
+	find_postgres
+	mkdir -p "$scratch/reader/build"
+	ln -s "$build_path/bin" "$scratch/reader/build" && ln -s "$PWD/examples" "$scratch/reader"
+	take_apart docs/isolation.md "$scratch/steps"
+	for command in "$scratch"/steps/*.command; do
+		check "$(cat "$command")" prints "${command%.command}"
+	done
+}
 
 prove_mariadb() {
 	run='-w txn-list-append --bin examples/servers/mariadb.py --node-count 1 --concurrency 4 --rate 100 --key-count 3

@@ -5,6 +5,7 @@
 etcd='-w lin-kv --bin examples/servers/etcd.py --node-count 3'
 sentinel='-w g-set --bin examples/servers/sentinel.py --node-count 3'
 syncobj='-w lin-kv --bin examples/servers/syncobj.py --node-count 3'
+postgres='-w txn-list-append --bin examples/servers/postgres.py --node-count 1'
 
 # Debian's packages of the servers would start them as services. So Redis comes from redis-tools, whose program is the
 # server under another name, and etcd's package is only unpacked. Returns false if they cannot be had.
@@ -19,8 +20,25 @@ find_servers() {
 	command -v etcd >/dev/null || (cd "$scratch" && apt-get download etcd-server && dpkg -x etcd-server_*.deb "$servers") >&2
 }
 
+# The same for PostgreSQL. It is unpacked where the user nobody can reach it.
+find_postgres() {
+	command -v dpkg >/dev/null && ./run.sh --deps servers >&2 || return
+	! ls /usr/lib/postgresql/*/bin/postgres >/dev/null 2>&1 || return 0
+	major=$(apt-cache depends postgresql | sed -n 's/.*: postgresql-\([0-9]*\)$/\1/p')
+	PATH=$scratch/usr/lib/postgresql/$major/bin:$PATH
+	for package in "postgresql-$major" "postgresql-client-$major"; do
+		(cd "$scratch" && apt-get download "$package" && dpkg -x "$package"_*.deb . && chmod 755 .) >&2 || return
+	done
+}
+
 # serve FLAG...: `eddy sim` on a machine that may be slow.
 serve() { "$eddy" sim --turn-limit 600 --scenario "$scratch/scenario" "$@"; }
+
+# passes_twice FLAG...: a run is valid, and a second one has its hash.
+passes_twice() {
+	says 0 '^hash ' serve -q --minimise-budget 0 "$@" &&
+		says_text 0 "$(grep '^hash ' "$said")" serve -q --minimise-budget 0 "$@"
+}
 
 # same_hash N FLAG...: so many runs have one hash, whatever their verdict.
 same_hash() {
