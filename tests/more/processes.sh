@@ -41,6 +41,14 @@ killed_midway() {
 	kill -KILL $! && eventually left_nothing
 }
 
+# Those that matter here, of the capabilities that root has in a container.
+of_docker=+chown,+dac_override,+fowner,+kill,+setgid,+setuid
+
+with_capabilities() {
+	setpriv --inh-caps -all --bounding-set "-all,$1" "$eddy" sim -w echo --node-count 1 --time-limit 1 --turn-limit 600 \
+		--env OUTSIDE --env SHM_DEVICE --minimise=false --bin "$program" -- another_user "$build_path/bin/echo"
+}
+
 for function in $process_functions; do
 	check "$function on the kernel" on_the_kernel $function
 	check "$function under the tracer" traced $function
@@ -57,8 +65,9 @@ if may_change_user; then
 	check 'another user on the kernel' on_the_kernel another_user
 	check 'another user under the tracer' traced another_user --seeds 1..3 --jobs 1
 	check 'another user as in Docker' in_docker traced another_user
-	check 'a missing capability is named' says 255 'cap-add SYS_PTRACE' setpriv --bounding-set -sys_ptrace --inh-caps -sys_ptrace \
-		"$eddy" sim -w echo --turn-limit 600 --env OUTSIDE --minimise=false --bin "$program" -- another_user
+	check 'two other users' traced two_users
+	check 'a missing capability is named' says 255 'cap-add SYS_PTRACE' with_capabilities $of_docker
+	check 'that one is enough' with_capabilities $of_docker,+sys_ptrace
 	chmod 700 "$TMPDIR"
 	check 'so is a folder that the user cannot enter' says 255 'set TMPDIR to another place' traced another_user
 else

@@ -24,7 +24,7 @@ OUTSIDE = os.environ["OUTSIDE"]  # a folder that all nodes see
 NAME = "eddy-test" + OUTSIDE.replace("/", "-")[-30:]
 KEY = os.stat(OUTSIDE).st_ino & 0xFFFFFF | 0x5E000000
 CREATE, EXCLUSIVE, REMOVE, STATUS = 0o1600, 0o2000, 0, 2
-NOBODY = 65534
+NOBODY, SET_DUMPABLE = 65534, 4
 
 
 def fails(code, function, *args):
@@ -62,7 +62,7 @@ def ids():
     signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGCHLD, signal.SIGUSR1])
     pid = child(leader)
     assert int(os.read(r, 20)) == pid == os.getpgid(pid)
-    assert os.readlink(f"/proc/{pid}/exe") == os.readlink(f"/proc/{os.getpid()}/exe")
+    assert os.readlink(f"/proc/{pid}/task/{pid}/exe") == os.readlink(f"/proc/{os.getpid()}/exe")
     fcntl.fcntl(r, fcntl.F_SETOWN, pid)
     os.killpg(pid, signal.SIGTERM)
     assert signal.sigwaitinfo([signal.SIGCHLD]).si_pid == pid
@@ -88,7 +88,10 @@ def signal_descriptors():
         os.kill(os.getpid(), signal.SIGURG)
         assert select.select([fd], [], [], 0)[0] and received() == [(signal.SIGURG, os.getpid(), 0)]
 
-    me, fd, epoll = os.getpid(), listen(-1, signal.SIGURG), select.epoll()
+    me, original, epoll = os.getpid(), listen(-1, signal.SIGURG), select.epoll()
+    fd = os.dup(original)
+    os.close(original)
+    assert listen(-1, signal.SIGUSR2) == original
     epoll.register(fd, select.EPOLLIN)
     for wait in epoll.poll, lambda: select.select([fd], [], []), lambda: None:
         assert not epoll.poll(0.01)
@@ -171,6 +174,7 @@ def pool():
 
 def shm_folder():
     path = Path("/dev/shm", NAME)
+    assert libc.prctl(SET_DUMPABLE, 0) == 0  # would hide its memory from a tracer that is not root
     fails(errno.ENOENT, path.unlink)
     path.mkdir()
     (path / "a").write_text("text")
@@ -180,6 +184,9 @@ def shm_folder():
     assert subprocess.check_output(["cat", f"{NAME}/b"], cwd="/dev/shm") == b"text"
     assert os.stat("shm", dir_fd=os.open("/dev", os.O_RDONLY)).st_ino == path.parent.stat().st_ino
     assert path.stat().st_dev == int(os.environ["SHM_DEVICE"])  # databases compare it with that of their files
+    os.symlink(path, "link")
+    subprocess.check_call(["cp", "/bin/true", "link"])
+    assert (path / "true").exists() and (os.statvfs(path).f_flag & os.ST_NOEXEC or subprocess.call(path / "true") == 0)
     subprocess.check_call(["rm", "-r", path])
     assert not path.exists()
 
@@ -238,6 +245,10 @@ def unix_datagrams():
     join(pid)
     server.sendmsg([b"back"], [], 0, client.getsockname())
     assert client.recvmsg(9) == (b"back", [], 0, name)
+    os.symlink(name, "link")
+    for other_name in "link", f"/proc/self/fd/{os.open(OUTSIDE, os.O_RDONLY)}/datagrams":
+        client.connect(other_name)
+        assert client.getpeername() == name and libc.connect(client.fileno(), bytes(2), 2) == 0  # disconnects
     os.unlink(name)
 
 
@@ -256,6 +267,13 @@ def another_user():
     os.mkdir(data, 0o700)
     os.chown(data, NOBODY, NOBODY)
     join(child(work))
+
+
+def two_users():
+    """Only for root, and under the tracer: both may write to the node's directory."""
+    first = child(lambda: (os.setuid(NOBODY), time.sleep(1), os.mkdir("first")))
+    join(child(lambda: (os.setuid(1), os.mkdir("second"))))
+    join(first)
 
 
 def litter():

@@ -39,6 +39,13 @@ sys_splice(struct thread *t)
 	return thread_answer(t, t->machine->bells != NULL ? -EINVAL : -ENOSYS);
 }
 
+/* A process that forbids dumps of its memory would lock eddy out. It writes none anyway. */
+static bool
+sys_dumpable(struct thread *t)
+{
+	return t->args[1] != 0 || thread_answer(t, 0);
+}
+
 static bool
 sys_shared(struct thread *t)
 {
@@ -206,7 +213,7 @@ calls_are_traced(int call)
 	return (size_t)call < CALLS && handlers[call] != NULL && handlers[call] != sys_open;
 }
 
-/* These never wait. The filter stops only some uses of ioctl(2), fcntl(2) and rt_sigaction(2). */
+/* These never wait. The filter stops only some uses of ioctl(2), fcntl(2), prctl(2) and rt_sigaction(2). */
 static sys_fn *const quick_handlers[CALLS] = {
     [SYS_setsockopt] = sys_about_socket,
     [SYS_getsockopt] = sys_about_socket,
@@ -220,12 +227,13 @@ static sys_fn *const quick_handlers[CALLS] = {
     [SYS_getpgrp] = sys_with_id,
     [SYS_setsid] = sys_with_id,
     [SYS_fcntl] = sys_with_id,
+    [SYS_prctl] = sys_dumpable,
     [SYS_rt_sigaction] = sys_fault_action,
 };
 
-/* Of the calls that take paths, the scheduler sees those that rename a file, or open one for writing. */
+/* Of the calls that take paths, the scheduler sees those that rename or execute a file, or open one for writing. */
 static bool
-changes_files(const struct thread *t)
+is_scheduled(const struct thread *t)
 {
 	if (t->call == SYS_open || t->call == SYS_openat)
 		return (t->args[t->call == SYS_open ? 1 : 2] & OPEN_WRITING) != 0;
@@ -239,9 +247,9 @@ calls_intercept(struct thread *t)
 
 	if ((size_t)t->call < CALLS && quick_handlers[t->call] != NULL)
 		return quick_handlers[t->call](t);
-	if (diverted)
+	if (diverted && t->call != SYS_execve)
 		return thread_answer(t, thread_execute(t, t->call, t->args));
-	return takes_paths ? !changes_files(t) : descriptors_intercept(t);
+	return takes_paths ? !is_scheduled(t) : descriptors_intercept(t);
 }
 
 /* ---- the filter ---------------------------------------------------------- */
@@ -318,6 +326,7 @@ add_rules(struct sock_fprog *program)
 	trace_unless_from_shim(program, SYS_epoll_pwait);
 	trace_ioctls(program);
 	trace_if(program, SYS_fcntl, 1, F_SETOWN);
+	trace_if(program, SYS_prctl, 0, PR_SET_DUMPABLE);
 	trace_if(program, SYS_rt_sigaction, 0, SIGSEGV);
 	for (unsigned call = 0; call < CALLS; call++)
 		if (handlers[call] != NULL || quick_handlers[call] != NULL || paths_are_taken_by(call))

@@ -287,6 +287,9 @@ sys_exec(struct thread *t)
 	if (t->tid != t->tracee->pid || has_siblings(t))
 		return refusal(t, "it calls exec while it has other threads");
 	courier_keep_open(t);
+	shim_leave(t);
+	thread_set(t, CPU_ARGUMENT, t->args[0]); /* paths_divert() may have changed it */
+	cpu_store(t->tid, &t->regs, t->call);
 	return true;
 }
 #endif

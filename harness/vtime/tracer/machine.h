@@ -700,8 +700,8 @@ bool workdir_prepare(struct buffer *error);
 /* Makes a directory that is removed when eddy has ended in any way. Returns its path, which the caller frees, or NULL.
  */
 char *workdir_new(struct buffer *error);
-/* The same in /dev/shm, if eddy may write there. */
-char *workdir_new_in_memory(struct buffer *error);
+/* Makes a companion for such a directory, in /dev/shm if possible. Its path, to be freed, is the same each time. */
+char *workdir_in_memory(const char *directory);
 /* Removes all that is in it. */
 void workdir_clear(const char *);
 /* Returns a digest of the names, attributes and times of all that is in it, or 0 if it is empty. */

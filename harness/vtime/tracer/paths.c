@@ -8,6 +8,7 @@
 #include "paths.h"
 
 #if TRACER
+#include <ctype.h>
 #include <inttypes.h>
 
 #include "harness/os/trouble.h"
@@ -15,6 +16,8 @@
 
 #define SHM  "/dev/shm"
 #define PROC "/proc/"
+#define SELF PROC "self"
+#define TASK "/task/"
 
 /*
  * The first arguments of the calls. `p` is a path, and `d` the directory from which the next one starts. `f` is a path
@@ -26,6 +29,7 @@ static const char *const signatures[] = {
     [SYS_chmod] = "p",
     [SYS_chown] = "p",
     [SYS_creat] = "f",
+    [SYS_execve] = "f",
     [SYS_faccessat] = "dp",
     [CALL_FACCESSAT2] = "dp",
     [SYS_fchmodat] = "dp",
@@ -53,11 +57,12 @@ static const char *const signatures[] = {
     [SYS_renameat] = "dpdp",
     [SYS_renameat2] = "dpdp",
     [SYS_rmdir] = "f",
+    [SYS_setxattr] = "p",
     [SYS_stat] = "p",
     [SYS_statfs] = "p",
     [SYS_statx] = "dp",
-    [SYS_symlink] = "-f",
-    [SYS_symlinkat] = "-df",
+    [SYS_symlink] = "ff",
+    [SYS_symlinkat] = "fdf",
     [SYS_truncate] = "f",
     [SYS_unlink] = "p",
     [SYS_unlinkat] = "dp",
@@ -91,6 +96,8 @@ paths_read(const struct thread *t, uint64_t address, char name[PATH_MAX])
 static bool
 reach(const struct thread *t, int from, const char *name, char path[PATH_MAX])
 {
+	if (paths_is_below(name, SELF))
+		return snprintf(path, PATH_MAX, PROC "%d%s", t->tid, name + strlen(SELF)) < PATH_MAX;
 	if (name[0] == '/')
 		strlcpy(path, "/", PATH_MAX);
 	else if (from == AT_FDCWD)
@@ -123,8 +130,7 @@ paths_transient(struct machine *m)
 
 	if (m->transient != NULL)
 		return m->transient;
-	if ((m->transient = workdir_new_in_memory(&text)) == NULL)
-		trouble_errx("%s", buffer_string(&text));
+	m->transient = workdir_in_memory(files_directory(m->guest));
 	buffer_printf(&text, "%s/shm", m->transient);
 	if (mkdir(buffer_string(&text), 0) == -1 || chmod(text.bytes, S_ISVTX | ACCESSPERMS) == -1)
 		trouble_err("%s", text.bytes);
@@ -142,18 +148,29 @@ paths_end(struct machine *m)
 	free(m->transient);
 }
 
-/* People keep programs and TMPDIR in the host's /dev/shm. So its folders stay, and so does the node's program. */
+static bool
+leads_to(const char *path, const struct stat *file)
+{
+	struct stat found;
+
+	return stat(path, &found) == 0 && found.st_dev == file->st_dev && found.st_ino == file->st_ino;
+}
+
+/* People keep programs and TMPDIR in the host's /dev/shm. So its folders stay, and the files in the node's command. */
 static bool
 stays_on_host(const struct machine *m, const char *name)
 {
+	const struct node_options *options = m->guest->node.options;
 	char path[PATH_MAX];
-	struct stat entry, program;
+	struct stat entry;
 
 	snprintf(path, sizeof(path), SHM "/%.*s", (int)strcspn(name, "/"), name);
 	if (name[0] == '\0' || stat(path, &entry) == -1)
 		return false;
-	return S_ISDIR(entry.st_mode) || (stat(m->guest->node.options->bin, &program) == 0 &&
-					     program.st_dev == entry.st_dev && program.st_ino == entry.st_ino);
+	for (char *const *arg = options->args; arg != NULL && *arg != NULL; arg++)
+		if (leads_to(*arg, &entry))
+			return true;
+	return S_ISDIR(entry.st_mode) || leads_to(options->bin, &entry);
 }
 
 static bool
@@ -178,6 +195,16 @@ is_private(const struct machine *m, const char *path)
 	       (m->transient != NULL && paths_is_below(path, m->transient));
 }
 
+/* On the host, a symbolic link to a socket of the machine leads nowhere. Any other path is its own target. */
+static void
+follow_dangling(const struct thread *t, const char *path, char target[PATH_MAX])
+{
+	char link[PATH_MAX] = "";
+
+	if (readlink(path, link, sizeof(link) - 1) == -1 || link[0] != '/' || !paths_resolve(t, AT_FDCWD, link, target))
+		strlcpy(target, path, PATH_MAX);
+}
+
 bool
 paths_of_socket(const struct thread *t, int from, const char *name, char to[PATH_MAX])
 {
@@ -189,7 +216,7 @@ paths_of_socket(const struct thread *t, int from, const char *name, char to[PATH
 	if (!paths_resolve(t, from, to, path))
 		return false;
 	if (realpath(path, target) == NULL)
-		strlcpy(target, path, sizeof(target));
+		follow_dangling(t, path, target);
 	else if (stat(target, &file) == 0 && !S_ISSOCK(file.st_mode))
 		return true; /* the kernel refuses it */
 	if (!is_private(t->machine, target))
@@ -220,7 +247,12 @@ divert_to_process(const struct thread *t, const char *name, char to[PATH_MAX])
 		return false;
 	id = (pid_t)strtol(name + strlen(PROC), &rest, 10);
 	real = ids_real(t->machine, id);
-	return real != id && snprintf(to, PATH_MAX, PROC "%d%s", real, rest) < PATH_MAX;
+	if (real == id)
+		return false;
+	if (strncmp(rest, TASK, strlen(TASK)) != 0 || !isdigit((unsigned char)rest[strlen(TASK)]))
+		return snprintf(to, PATH_MAX, PROC "%d%s", real, rest) < PATH_MAX;
+	id = (pid_t)strtol(rest + strlen(TASK), &rest, 10);
+	return snprintf(to, PATH_MAX, PROC "%d" TASK "%d%s", real, ids_real(t->machine, id), rest) < PATH_MAX;
 }
 
 /* ---- system calls -------------------------------------------------------- */

@@ -17,6 +17,7 @@ struct shared_segment {
 	int real; /* the kernel's id */
 	size_t size;
 	time_t created;
+	pid_t creator;
 	void *attached; /* in eddy; NULL: the program has removed it */
 };
 
@@ -37,22 +38,27 @@ shared_memory_end(struct machine *m)
 	free(m->segments);
 }
 
-/* The thread makes the segment, so that it belongs to the thread's user. Returns its id, or a negative errno. */
+/* eddy makes the segment, and so keeps the right to remove it. Returns its id, or a negative errno. */
 static int64_t
 create(struct thread *t)
 {
 	struct machine *m = t->machine;
-	struct shared_segment segment = {
-	    .key = (key_t)t->args[0], .size = t->args[1], .created = vclock_shown(m, CLOCK_REALTIME) / S_NS};
+	struct shared_segment segment = {.key = (key_t)t->args[0],
+	    .size = t->args[1],
+	    .creator = t->tracee->id,
+	    .created = vclock_shown(m, CLOCK_REALTIME) / S_NS};
+	struct shmid_ds owner = {.shm_perm.mode = t->args[2] & ACCESSPERMS};
 
-	segment.real = (int)thread_execute(t, SYS_shmget, (uint64_t[6]){IPC_PRIVATE, t->args[1], t->args[2] | SHM_R});
-	if (segment.real < 0)
-		return segment.real;
+	if ((segment.real = shmget(IPC_PRIVATE, segment.size, (int)t->args[2] | SHM_R)) == -1)
+		return -errno;
 	segment.attached = shmat(segment.real, NULL, SHM_RDONLY);
 	shmctl(segment.real, IPC_RMID, NULL);
 	if ((intptr_t)segment.attached == -1)
 		return -ENOMEM;
 	madvise(segment.attached, segment.size, MADV_DONTFORK);
+	owner.shm_perm.uid = (uid_t)thread_inject(t, SYS_geteuid, t->args);
+	owner.shm_perm.gid = (gid_t)thread_inject(t, SYS_getegid, t->args);
+	shmctl(segment.real, IPC_SET, &owner);
 	ARRAY_GROW(m->segments, m->segment_count, m->segment_capacity);
 	m->segments[m->segment_count++] = segment;
 	return (int64_t)m->segment_count;
@@ -88,8 +94,10 @@ correct_status(struct thread *t, const struct shared_segment *segment)
 	}
 	status.shm_perm.__key = segment->key;
 	status.shm_perm.__seq = 0;
+	status.shm_perm.cuid = status.shm_perm.uid;
+	status.shm_perm.cgid = status.shm_perm.gid;
 	status.shm_atime = status.shm_dtime = status.shm_ctime = segment->created;
-	status.shm_cpid = ids_told(t->machine, status.shm_cpid);
+	status.shm_cpid = segment->creator;
 	status.shm_lpid = status.shm_lpid == getpid() ? 0 : ids_told(t->machine, status.shm_lpid);
 	thread_write(t, t->args[2], &status, sizeof(status));
 }

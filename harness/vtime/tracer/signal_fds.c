@@ -12,7 +12,6 @@
 
 struct signal_fd {
 	struct signal_fd *next; /* of the same process */
-	int fd;                 /* the number that the process got */
 	int own;                /* eddy's descriptor for both ends of the pipe */
 	ino_t inode;
 	uint64_t mask;
@@ -81,16 +80,36 @@ signal_fds_end(struct tracee *tracee)
 		discard(&tracee->signal_fds);
 }
 
-/* close(2) is not traced, so one counts as closed when the next one gets its number. */
-static void
-forget_number(struct tracee *tracee, int fd)
+/* Returns a number above all descriptors of the thread. */
+static int
+descriptor_bound(const struct thread *t)
 {
-	struct signal_fd **place = &tracee->signal_fds;
+	char *status = thread_proc(t, "status"), *line = strstr(status, "\nFDSize:");
+	const int bound = line != NULL ? atoi(strchr(line, ':') + 1) : 0;
 
-	while (*place != NULL && (*place)->fd != fd)
-		place = &(*place)->next;
-	if (*place != NULL)
-		discard(place);
+	free(status);
+	return bound;
+}
+
+static bool
+is_open(const struct thread *t, const struct signal_fd *s)
+{
+	for (int fd = 0, bound = descriptor_bound(t); fd < bound; fd++)
+		if (find(t, t->tracee, fd) == s)
+			return true;
+	return false;
+}
+
+/* close(2) is not traced, so eddy looks for closed ones whenever the process makes a new one. */
+static void
+forget_closed(const struct thread *t)
+{
+	for (struct signal_fd **place = &t->tracee->signal_fds; *place != NULL;) {
+		if (is_open(t, *place))
+			place = &(*place)->next;
+		else
+			discard(place);
+	}
 }
 
 /* eddy opens the pipe anew. A copy of the program's end would keep that in an epoll set after it has been closed. */
@@ -110,19 +129,17 @@ create(struct thread *t, uint64_t mask, uint64_t flags)
 	if ((own = open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC)) == -1 || fstat(own, &file) == -1)
 		trouble_err("cannot open a pipe for a node's signals");
 	thread_inject(t, SYS_close, (uint64_t[6]){(uint64_t)ends[1]});
-	forget_number(t->tracee, ends[0]);
+	forget_closed(t);
 	s = memory_alloc(sizeof(*s));
-	*s = (struct signal_fd){
-	    .next = t->tracee->signal_fds, .fd = ends[0], .own = own, .inode = file.st_ino, .mask = mask};
+	*s = (struct signal_fd){.next = t->tracee->signal_fds, .own = own, .inode = file.st_ino, .mask = mask};
 	t->tracee->signal_fds = s;
-	return s->fd;
+	return ends[0];
 }
 
 /* Puts a new pipe in the place of one that the thread has inherited. */
 static void
-replace(struct thread *t, const struct signal_fd *inherited)
+replace(struct thread *t, uint64_t fd, const struct signal_fd *inherited)
 {
-	const uint64_t fd = (uint64_t)inherited->fd;
 	const uint64_t flags = (uint64_t)thread_inject(t, SYS_fcntl, (uint64_t[6]){fd, F_GETFL}) & O_NONBLOCK;
 	const bool stays = thread_inject(t, SYS_fcntl, (uint64_t[6]){fd, F_GETFD}) == 0;
 	const int64_t fresh = create(t, inherited->mask, flags);
@@ -131,7 +148,6 @@ replace(struct thread *t, const struct signal_fd *inherited)
 		return;
 	thread_inject(t, SYS_dup3, (uint64_t[6]){(uint64_t)fresh, fd, stays ? 0 : O_CLOEXEC});
 	thread_inject(t, SYS_close, (uint64_t[6]){(uint64_t)fresh});
-	t->tracee->signal_fds->fd = inherited->fd;
 }
 
 /* The child stands behind the instruction of its fork. It goes back there, to a call that the filter stops. */
@@ -143,9 +159,12 @@ signal_fds_inherit(const struct tracee *parent, struct thread *child)
 	thread_load(child);
 	child->call = SYS_getpid;
 	thread_call_again(child);
-	for (const struct signal_fd *s = parent->signal_fds; s != NULL; s = s->next)
-		if (find(child, parent, s->fd) == s)
-			replace(child, s);
+	for (int fd = 0, bound = descriptor_bound(child); fd < bound; fd++) {
+		const struct signal_fd *inherited = find(child, parent, fd);
+
+		if (inherited != NULL)
+			replace(child, (uint64_t)fd, inherited);
+	}
 	thread_answer(child, 0);
 }
 

@@ -143,6 +143,8 @@ unix_sockets_address(struct thread *t, int copy, uint64_t address, size_t length
 	struct alias alias = {.next = m->aliases};
 	int64_t result = read_name(t, address, length, &alias.given);
 
+	if (t->call == SYS_connect && alias.given.address.sun_family == AF_UNSPEC)
+		return true; /* it disconnects */
 	if (result != 0)
 		return thread_answer(t, result);
 	if (!make_real(t, &alias.given, &alias.real))

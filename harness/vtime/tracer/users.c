@@ -9,7 +9,7 @@
 
 #define PASSABLE (S_IRWXU | S_IXGRP | S_IXOTH)
 
-/* The folder above is eddy's own. A folder that another of the node's users has got before stays passable. */
+/* The folder above is eddy's own. A folder that another of the node's users has got before stays writable. */
 static void
 hand_over(const char *folder, uid_t user)
 {
@@ -19,7 +19,7 @@ hand_over(const char *folder, uid_t user)
 	if (stat(folder, &before) == -1 || before.st_uid == user || chown(folder, user, (gid_t)-1) == -1)
 		return;
 	if (before.st_uid != geteuid())
-		chmod(folder, PASSABLE);
+		chmod(folder, PASSABLE | S_IWGRP | S_IWOTH | S_ISVTX);
 	strlcpy(path, folder, sizeof(path));
 	chmod(dirname(path), PASSABLE);
 }

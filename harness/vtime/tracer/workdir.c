@@ -5,6 +5,7 @@
 #include "machine.h"
 
 #if TRACER
+#include <limits.h>
 #include <sys/prctl.h>
 
 #include "harness/os/os.h"
@@ -285,11 +286,15 @@ workdir_new(struct buffer *error)
 }
 
 char *
-workdir_new_in_memory(struct buffer *error)
+workdir_in_memory(const char *directory)
 {
-	if (!workdir_prepare(error))
-		return NULL;
+	char path[PATH_MAX], *real;
+
 	mkdir(memory_root, S_IRWXU);
-	return make_below(is_own_folder(memory_root) ? memory_root : root, error);
+	snprintf(
+	    path, sizeof(path), "%s%s.m", is_own_folder(memory_root) ? memory_root : root, strrchr(directory, '/'));
+	if (mkdir(path, S_IRWXU) == -1 || (real = realpath(path, NULL)) == NULL)
+		trouble_err("%s", path);
+	return real;
 }
 #endif
