@@ -15,7 +15,7 @@ find_postgres || skip_rest "${about}Debian's packages are missing"
 
 skew='--replay examples/servers/write-skew --minimise-budget 0'
 prepared="--node-files $scratch/pg"
-failures='--concurrency 4 --rate 30 --time-limit 4 --nemesis kill,disk --nemesis-interval 1'
+failures='--concurrency 10 --rate 10 --time-limit 30 --nemesis kill,disk --nemesis-interval 2'
 
 check 'a folder is prepared' examples/servers/postgres.py --prepare "$scratch/pg"
 check 'repeatable read has write skew' says 1 'write skew, G2-item' serve $skew $prepared -- --isolation repeatable-read

@@ -94,6 +94,8 @@ prove_mariadb() {
 		--time-limit 1 --recovery 0 --consistency-models repeatable-read'
 	shows 'repeatable read is not' 'violates repeatable read' $run
 	passes serializable $run --consistency-models strict-serializable -- --isolation serializable
+	check 'it survives power failures' serve $run --rate 20 --time-limit 6 --nemesis kill,disk --nemesis-interval 1 \
+		--seeds "1..$repeated" -- --isolation serializable
 }
 
 # nats_of RELEASE: prints the path of its server. To install the package would start a service.

@@ -527,6 +527,13 @@ def raw_socket():
     socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_UDP)
 
 
+def long_files():
+    """A file that was made long in one call has that length after a power failure, or none."""
+    assert {os.path.getsize(name) for name in os.listdir()} <= {0, 65536}, "a file is torn"
+    for extend in os.ftruncate, lambda fd, size: os.posix_fallocate(fd, 0, size):
+        extend(os.open(str(len(os.listdir())), os.O_RDWR | os.O_CREAT), 65536)
+
+
 def needs_ring():
     assert libc.syscall(425, 1, bytes(120)) >= 0  # io_uring_setup
 

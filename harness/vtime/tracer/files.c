@@ -195,6 +195,24 @@ sys_rename(struct thread *t)
 	return thread_answer(t, power_rename(files->power, from, to));
 }
 
+/* For fallocate(2) and ftruncate(2). The harsh model takes them for writes. */
+bool
+sys_resize(struct thread *t)
+{
+	const struct guest *guest = t->machine->guest;
+	const struct files *files = guest->lasting;
+	struct stat before;
+	char path[48];
+	int64_t result;
+
+	snprintf(path, sizeof(path), "/proc/%d/fd/%d", t->tid, (int)t->args[0]);
+	if (files->power == NULL || guest->node.options->writeback_s == WRITEBACK_NEVER || stat(path, &before) == -1)
+		return true;
+	if ((result = thread_execute(t, t->call, t->args)) == 0)
+		power_resized(files->power, path, (size_t)before.st_size);
+	return thread_answer(t, result);
+}
+
 void
 files_synced(struct machine *m)
 {

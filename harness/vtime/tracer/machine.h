@@ -524,7 +524,7 @@ void files_read(const struct thread *, const struct stat *);
 bool files_sync(struct thread *, int fd);
 /* Finishes the sync that has interrupted the last turn, if there is one. */
 void files_synced(struct machine *);
-sys_fn sys_open, sys_rename, sys_sync;
+sys_fn sys_open, sys_rename, sys_resize, sys_sync;
 
 /* ---- aio.c: asynchronous reads and writes of files -------------------------------- */
 

@@ -23,6 +23,7 @@ struct file {
 	struct file_view view;
 	struct file_image durable;
 	struct file_image waiting; /* what it held when this period began */
+	size_t leap_from, leap_to; /* it has had no length between these since the last sync; 0 and 0: none */
 	bool waits;                /* that is newer than `durable`, and replaces it when the period ends */
 	bool emptied;              /* by O_TRUNC, since it held `durable` */
 	bool emptied_lately;       /* and in this period */
@@ -151,6 +152,7 @@ sync_file(void *power, const char *path)
 		return;
 	file_image_update(&file->durable, &file->view, path);
 	file_image_free(&file->waiting);
+	file->leap_from = file->leap_to = 0;
 	file->waits = file->emptied = file->emptied_lately = false;
 }
 
@@ -164,6 +166,18 @@ power_opened(struct power *power, const char *path, int flags)
 		file->emptied_lately |= (flags & O_TRUNC) != 0;
 		file->safe |= (flags & O_DSYNC) != 0; /* O_SYNC has this bit, too */
 	}
+}
+
+/* Several leaps count as one. */
+void
+power_resized(struct power *power, const char *path, size_t before)
+{
+	struct file *file = file_at(power, path);
+
+	if (file == NULL || file->view.length <= before)
+		return;
+	file->leap_from = file->leap_to == 0 ? before : MIN(file->leap_from, before);
+	file->leap_to = MAX(file->leap_to, file->view.length);
 }
 
 /* ---- names --------------------------------------------------------------- */
@@ -330,13 +344,16 @@ undo_renames(struct power *power)
 
 /* Turns the old contents into a mixture with the new ones: some of the changed sectors, and the first added ones. */
 static void
-tear(struct random *random, struct buffer *old, const struct file_view *new)
+tear(struct random *random, struct buffer *old, const struct file *file)
 {
+	const struct file_view *new = &file->view;
 	size_t common = MIN(old->length, new->length), grown = 0;
 
 	if (new->length > old->length)
 		grown = old->length + (size_t)random_below(random, new->length - old->length + 1);
 	grown -= grown % POWER_SECTOR;
+	if (file->leap_from < grown && grown < file->leap_to)
+		grown = file->leap_from;
 	for (size_t at = 0; at < common; at += POWER_SECTOR)
 		if (random_below(random, 2) == 0 || (at + POWER_SECTOR > old->length && grown > old->length))
 			memcpy(old->bytes + at, new->bytes + at, MIN(POWER_SECTOR, common - at));
@@ -374,7 +391,7 @@ lose_changes(struct power *power, const struct file *file, const char *path)
 	if (!file->emptied || (fate == LOST && random_below(&power->random, 2) != 0))
 		file_image_read(&file->durable, &left);
 	if (fate == TORN)
-		tear(&power->random, &left, &file->view);
+		tear(&power->random, &left, file);
 	if (!are_equal(&file->view, &left) && overwrite(path, &left))
 		buffer_printf(power->losses, "%s loses writes that were not synced: it had %zu bytes, and has %zu\n",
 		    relative(power, path), file->view.length, left.length);

@@ -34,6 +34,8 @@ void power_advance(struct power *, int64_t now, int64_t writeback);
 void power_sync(struct power *, const char *path);
 /* Notes that a file has been opened for writing, with these flags of open(2). */
 void power_opened(struct power *, const char *path, int flags);
+/* Notes that a file has got a new length without a write. If it has grown, it did so all at once. */
+void power_resized(struct power *, const char *path, size_t before);
 /* Does rename(2), and returns 0 or -errno. The paths are absolute, and stay valid when the node has ended. */
 int power_rename(struct power *, const char *from, const char *to);
 
