@@ -290,6 +290,15 @@ rotate_log(struct scene *scene)
 }
 
 static void
+append_to_renamed_log(struct scene *scene)
+{
+	put(scene->other, 0, 10, 'b');
+	power_opened(scene->power, scene->other, O_WRONLY | O_DSYNC);
+	assert_int_equal(power_rename(scene->power, scene->other, scene->path), 0);
+	put(scene->path, 10, 10, 'b');
+}
+
+static void
 allocate_in_renamed_folder(struct scene *scene)
 {
 	char inner[2 * PATH_MAX];
@@ -312,6 +321,7 @@ the_ways_of_databases_lose_nothing(void **state)
 {
 	assert_false(can_be_lost(*state, install_by_link, 0, 0));
 	assert_false(can_be_lost(*state, rotate_log, 0, 0));
+	assert_false(can_be_lost(*state, append_to_renamed_log, 0, 0));
 	assert_false(can_be_lost(*state, allocate_in_renamed_folder, 0, 0));
 }
 

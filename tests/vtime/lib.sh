@@ -30,7 +30,7 @@ hot_functions='hot_few_stops hot_descriptors hot_time_left hot_long_writes hot_b
 	hot_waiting_sockets hot_socket_edges'
 # Those of processes.py, which the real kernel passes too.
 # shellcheck disable=SC2034
-process_functions='ids signal_descriptors segments shared_locks pool shm_folder unix_streams unix_datagrams'
+process_functions='ids signal_descriptors segments shared_locks sent_file pool shm_folder unix_streams unix_datagrams'
 
 # repeats N FLAG...: so many runs are valid, and have one hash.
 repeats() {

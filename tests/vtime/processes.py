@@ -165,6 +165,24 @@ def shared_locks():
     libc.sem_wait(first)
     child(os.kill, holder, signal.SIGKILL)
     assert libc.pthread_mutex_lock(mutex) == errno.EOWNERDEAD
+    libc.pthread_mutexattr_setprotocol(attributes, 1)  # the library asks whether the kernel has priority inheritance
+    free = mapped(256)
+    assert libc.pthread_mutex_init(free, attributes) == 0
+    assert libc.pthread_mutex_lock(free) == libc.pthread_mutex_unlock(free) == 0
+
+
+def sent_file():
+    def send():
+        with socket.create_connection(listener.getsockname()) as connection, open("sent", "rb") as file:
+            assert os.sendfile(connection.fileno(), file.fileno(), 5, 3) == 3 and file.tell() == 0
+            assert os.sendfile(connection.fileno(), file.fileno(), None, 2 * len(data)) == len(data) == file.tell()
+            assert os.sendfile(connection.fileno(), file.fileno(), None, 1) == 0
+
+    data, listener = os.urandom(1 << 20), socket.create_server(("127.0.0.1", 0))
+    Path("sent").write_bytes(data)
+    pid = child(send)
+    assert listener.accept()[0].makefile("rb").read() == data[5:8] + data
+    join(pid)
 
 
 def pool():

@@ -32,13 +32,6 @@ sys_denied(struct thread *t)
 	return refusal_deny(t, ENOSYS);
 }
 
-/* Go and Java copy to sockets with these calls, and only fall back on reading and writing after EINVAL. */
-static bool
-sys_splice(struct thread *t)
-{
-	return thread_answer(t, t->machine->bells != NULL ? -EINVAL : -ENOSYS);
-}
-
 /* A process that forbids dumps of its memory would lock eddy out. It writes none anyway. */
 static bool
 sys_dumpable(struct thread *t)
@@ -163,7 +156,7 @@ static sys_fn *const handlers[] = {
     [SYS_splice] = sys_splice,
     [SYS_tee] = sys_missing,
     [SYS_vmsplice] = sys_missing,
-    [SYS_sendfile] = sys_splice,
+    [SYS_sendfile] = sys_sendfile,
     [CALL_EPOLL_PWAIT2] = sys_missing,
     [CALL_FUTEX_WAITV] = sys_missing,
     [CALL_FUTEX_WAKE] = sys_missing,

@@ -179,6 +179,8 @@ sys_futex(struct thread *t)
 			return thread_answer(t, -EAGAIN);
 		woken = wake(t, t->args[0], any, most, 0);
 		return thread_answer(t, woken + wake(t, t->args[0], any, (int)t->args[3], t->args[4]));
+	case FUTEX_UNLOCK_PI: /* nobody waits: the C library only asks whether the kernel has such locks */
+		return true;
 	case FUTEX_WAKE_OP:
 		return thread_answer(t, -ENOSYS);
 	default:

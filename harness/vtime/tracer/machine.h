@@ -490,7 +490,7 @@ void sockets_notice_closings(struct machine *);
 /* To be called when the node has been killed. */
 void sockets_end(struct machine *);
 void unix_sockets_end(struct machine *);
-sys_fn sys_socket, sys_bind, sys_listen, sys_connect, sys_accept, sys_about_socket, sys_ioctl;
+sys_fn sys_socket, sys_bind, sys_listen, sys_connect, sys_accept, sys_about_socket, sys_splice, sys_sendfile, sys_ioctl;
 
 /* ---- hardware.c: the computer that a program sees -------------------------------- */
 

@@ -35,6 +35,7 @@ struct rename {
 	SLIST_ENTRY(rename) link;
 	char *from, *to;
 	ino_t moved;
+	off_t length; /* of that file, then */
 	int64_t period;
 	char *replaced; /* a name in the attic for the file that `to` was; NULL: there was none */
 };
@@ -206,6 +207,7 @@ power_rename(struct power *power, const char *from, const char *to)
 	*pending = (struct rename){.from = memory_copy(from, strlen(from)),
 	    .to = memory_copy(to, strlen(to)),
 	    .moved = moved.st_ino,
+	    .length = moved.st_size,
 	    .period = power->period,
 	    .replaced = replaces ? memory_copy(kept.bytes, kept.length) : NULL};
 	SLIST_INSERT_HEAD(&power->renames, pending, link);
@@ -311,17 +313,20 @@ relative(const struct power *power, const char *path)
 }
 
 /*
- * A rename is durable if its file has been deleted since. So it is if a safe file has taken the old name, as when a log
- * with O_DSYNC is rotated: each write to that was a sync.
+ * A rename is durable if its file has been deleted since. Each write to a log with O_DSYNC is a sync. So it is also
+ * durable if the file is safe and has grown since, or if a safe file has taken the old name.
  */
 static bool
 can_undo(struct power *power, const struct rename *pending)
 {
-	const struct file *successor = file_at(power, pending->from);
+	const struct file *moved = file_at(power, pending->to), *successor = file_at(power, pending->from);
 	struct stat status;
 
-	return lstat(pending->to, &status) == 0 && status.st_ino == pending->moved &&
-	       (successor == NULL || !successor->safe);
+	if (lstat(pending->to, &status) == -1 || status.st_ino != pending->moved)
+		return false;
+	if (moved != NULL && moved->safe && status.st_size > pending->length)
+		return false;
+	return successor == NULL || !successor->safe;
 }
 
 /* Undoes the latest renames. If one is durable, so are all before it. */

@@ -105,8 +105,8 @@ refusal_exiting(const struct thread *t)
 		return;
 	refusal_name_call(t, denial->call, &culprit);
 	guest_warn(t->machine->guest, "absent",
-	    "asked for what eddy does not simulate: %s, got \"%s\", and failed soon after", buffer_string(&culprit),
-	    strerror(denial->error));
+	    "asked for %s eddy does not simulate: %s, got \"%s\", and failed soon after",
+	    denial->call == SYS_socket ? "IPv6, which" : "what", buffer_string(&culprit), strerror(denial->error));
 	buffer_free(&culprit);
 }
 #endif

@@ -136,6 +136,19 @@ sockets_receive(struct thread *t, struct bell *bell, int copy)
 
 /* ---- writing ------------------------------------------------------------- */
 
+static int64_t
+send_bytes(struct thread *t, struct bell *bell, const char *bytes, size_t length, const struct ip_address *to)
+{
+	const int64_t result = ip_send(bell->socket, bytes, length, to);
+
+	if (result >= 0) {
+		t->machine->guest->has_sent |=
+		    ip_is_remote(bell->socket, to != NULL ? *to : ip_status(bell->socket)->peer);
+		t->spins = 0;
+	}
+	return result;
+}
+
 /* Returns how many bytes it has sent behind those that the call has sent already, or a negative errno. */
 static int64_t
 send_some(struct thread *t, struct bell *bell, const struct pieces *pieces, const struct ip_address *to)
@@ -145,16 +158,23 @@ send_some(struct thread *t, struct bell *bell, const struct pieces *pieces, cons
 	const bool has_room = (ip_events(bell->socket) & IP_WRITABLE) != 0;
 	const size_t length = MIN(pieces->length - t->hold.done, has_room ? most : 1);
 	struct buffer *bytes = &t->machine->scratch;
-	int64_t result;
 
 	bytes->length = 0;
 	if (!sockets_copy_pieces(t, pieces, t->hold.done, NULL, buffer_reserve(bytes, length), length))
 		return -EFAULT;
-	if ((result = ip_send(bell->socket, bytes->bytes, length, to)) >= 0) {
-		t->machine->guest->has_sent |= ip_is_remote(bell->socket, to != NULL ? *to : status->peer);
-		t->spins = 0;
-	}
-	return result;
+	return send_bytes(t, bell, bytes->bytes, length, to);
+}
+
+/* Ends or holds a call whose last attempt to send has had this result. */
+static bool
+finish_sending(struct thread *t, struct bell *bell, int copy, int64_t result)
+{
+	bell_update(bell, copy);
+	if (result == -EAGAIN)
+		return sockets_wait(t, copy, SO_SNDTIMEO, result);
+	if (result == -EPIPE && t->hold.done == 0 && is_stream(bell) && (transfer_flags(t) & MSG_NOSIGNAL) == 0)
+		t->machine->signalled |= syscall(SYS_tkill, t->tid, SIGPIPE) == 0;
+	return finish(t, t->hold.done > 0 ? (int64_t)t->hold.done : result);
 }
 
 bool
@@ -180,11 +200,55 @@ sockets_send(struct thread *t, struct bell *bell, int copy)
 			break;
 		t->hold.done += (size_t)result;
 	}
-	bell_update(bell, copy);
-	if (result == -EAGAIN)
-		return sockets_wait(t, copy, SO_SNDTIMEO, result);
-	if (result == -EPIPE && t->hold.done == 0 && is_stream(bell) && (flags & MSG_NOSIGNAL) == 0)
-		t->machine->signalled |= syscall(SYS_tkill, t->tid, SIGPIPE) == 0;
-	return finish(t, t->hold.done > 0 ? (int64_t)t->hold.done : result);
+	return finish_sending(t, bell, copy, result);
+}
+
+/* ---- from files ---------------------------------------------------------- */
+
+/* Go and Java copy to sockets with these calls, and only fall back on reading and writing after EINVAL. */
+bool
+sys_splice(struct thread *t)
+{
+	return thread_answer(t, t->machine->bells != NULL ? -EINVAL : -ENOSYS);
+}
+
+/* Sends the next part of a file, and moves the position behind it. Returns its length, or a negative errno. */
+static int64_t
+send_from_file(struct thread *t, struct bell *bell, int file)
+{
+	off_t at = lseek(file, 0, SEEK_CUR);
+	char bytes[GUEST_CHUNK];
+	int64_t result;
+
+	if (t->args[2] != 0 && !thread_read(t, t->args[2], &at, sizeof(at)))
+		return -EFAULT;
+	if ((result = pread(file, bytes, MIN(t->args[3] - t->hold.done, sizeof(bytes)), at)) <= 0)
+		return result == 0 ? 0 : -EINVAL;
+	if ((result = send_bytes(t, bell, bytes, (size_t)result, NULL)) < 0)
+		return result;
+	at += result;
+	if (t->args[2] != 0)
+		thread_write(t, t->args[2], &at, sizeof(at));
+	else
+		lseek(file, at, SEEK_SET);
+	return result;
+}
+
+bool
+sys_sendfile(struct thread *t)
+{
+	const int copy = descriptors_watch(t, (int)t->args[0], POLLOUT);
+	struct bell *bell = bells_find(t->machine, copy);
+	int64_t result;
+	int file;
+
+	if (bell == NULL || !is_stream(bell))
+		return sys_splice(t);
+	if ((file = thread_descriptor(t, (int)t->args[1])) == -1)
+		return thread_answer(t, -EBADF);
+	while ((result = send_from_file(t, bell, file)) > 0)
+		t->hold.done += (size_t)result;
+	close(file);
+	return finish_sending(t, bell, copy, result);
 }
 #endif
