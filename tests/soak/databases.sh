@@ -66,7 +66,7 @@ prove_standby() {
 	run="-w lin-kv $pair --node-files $scratch/pg --concurrency 2n --rate 100 --time-limit 2"
 	shows 'a read is stale' '^A read of key' $run
 	passes remote_apply $run -- --commit remote_apply
-	run="-w g-set $pair --node-files $scratch/pg --time-limit 5 --nemesis partition --nemesis-interval 2"
+	run="-w g-set $pair --node-files $scratch/pg --time-limit 15 --nemesis partition --nemesis-interval 2"
 	shows 'a failover loses a commit' 'was acknowledged, but is missing' $run
 	passes 'synchronous commit' $run -- --commit on
 	check 'a standby can start from a base backup' serve -w g-set $pair --time-limit 2 --availability total
@@ -105,8 +105,8 @@ nats_of() {
 }
 
 prove_nats() {
-	run='-w g-set --bin examples/servers/jetstream.py --node-count 3 --time-limit 10 --nemesis kill,disk
-		--nemesis-interval 2'
+	run='-w g-set --bin examples/servers/jetstream.py --node-count 3 --concurrency 3n --time-limit 30
+		--nemesis kill,disk --nemesis-interval 4'
 	shows 'a power failure loses a write' 'was acknowledged, but is missing' $run -- --server "$(nats_of trixie)"
 	passes 'sync_interval: always' $run -- --server "$(nats_of trixie)" --sync-always
 	check 'an older server is refused' \
