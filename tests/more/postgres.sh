@@ -17,6 +17,12 @@ skew='--replay examples/servers/write-skew --minimise-budget 0'
 prepared="--node-files $scratch/pg"
 failures='--concurrency 10 --rate 10 --time-limit 30 --nemesis kill,disk --nemesis-interval 2'
 
+# passes_twice FLAG...: a run is valid, and a second one has its hash.
+passes_twice() {
+	says 0 '^hash ' serve -q --minimise-budget 0 "$@" &&
+		says_text 0 "$(grep '^hash ' "$said")" serve -q --minimise-budget 0 "$@"
+}
+
 check 'a folder is prepared' examples/servers/postgres.py --prepare "$scratch/pg"
 check 'repeatable read has write skew' says 1 'write skew, G2-item' serve $skew $prepared -- --isolation repeatable-read
 check 'the transcript has the SQL' has_line ' c3: UPDATE lists SET list = list \|\| 20 WHERE key = 1$'

@@ -25,7 +25,7 @@ shows() {
 	name=$1 line=$2
 	shift 2
 	rm -f "$scratch/scenario"
-	check "$name" says 1 '^minimised .* still workload' serve --seeds "1..$seeds" --minimise-work 120 "$@"
+	check "$name" says 1 '^minimised .* still workload' serve --seeds "1..$seeds" "$@"
 	check 'the scenario fits on a screen' awk '{ print } END { exit NR > 24 }' "$scratch/scenario"
 	check 'and shows the anomaly' says 1 "$line" serve --replay "$scratch/scenario" --minimise-budget 0
 }
@@ -38,10 +38,9 @@ passes() {
 	name=$1
 	shift
 	for seed in $(seq $repeated); do
-		check "$name passes seed $seed twice with one hash" passes_twice --seed "$seed" "$@"
+		check "$name repeats the hash of seed $seed" same_hash 2 --minimise-budget 0 --seed "$seed" "$@"
 	done
-	check "$name passes the other seeds up to $seeds" \
-		says 0 ': all valid$' serve --seeds "$((repeated + 1))..$seeds" --minimise-budget 0 "$@"
+	check "$name passes $seeds seeds" says 0 ': all valid$' serve --seeds "1..$seeds" --minimise-budget 0 "$@"
 	check 'over a quarter of their operations succeed' gets_work_done
 }
 
@@ -105,8 +104,8 @@ nats_of() {
 }
 
 prove_nats() {
-	run='-w g-set --bin examples/servers/jetstream.py --node-count 3 --concurrency 3n --time-limit 30
-		--nemesis kill,disk --nemesis-interval 4'
+	run='-w g-set --bin examples/servers/jetstream.py --node-count 3 --concurrency 10n --time-limit 15
+		--nemesis kill,disk --nemesis-interval 5 --recovery 30'
 	shows 'a power failure loses a write' 'was acknowledged, but is missing' $run -- --server "$(nats_of trixie)"
 	passes 'sync_interval: always' $run -- --server "$(nats_of trixie)" --sync-always
 	check 'an older server is refused' \
@@ -116,7 +115,7 @@ prove_nats() {
 prove_zookeeper() {
 	run='-w lin-kv --bin examples/servers/zookeeper.py --node-count 3 --concurrency 2n --rate 100 --latency 20
 		--time-limit 3 --recovery 0'
-	shows 'a read is stale' '^A read of key' $run
+	shows 'a read is stale' '^A read of key' $run --minimise-work 120
 	passes 'a write before each read' $run -- --before-read write
 	deposed='--replay examples/servers/deposed-leader --minimise-budget 0'
 	check 'a sync is no cure' says 1 'returned 1, but the key should have held 2' serve $deposed

@@ -34,12 +34,6 @@ find_postgres() {
 # serve FLAG...: `eddy sim` on a machine that may be slow.
 serve() { "$eddy" sim --turn-limit 600 --scenario "$scratch/scenario" "$@"; }
 
-# passes_twice FLAG...: a run is valid, and a second one has its hash.
-passes_twice() {
-	says 0 '^hash ' serve -q --minimise-budget 0 "$@" &&
-		says_text 0 "$(grep '^hash ' "$said")" serve -q --minimise-budget 0 "$@"
-}
-
 # same_hash N FLAG...: so many runs have one hash, whatever their verdict.
 same_hash() {
 	runs=$1
