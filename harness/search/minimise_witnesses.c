@@ -102,7 +102,7 @@ make_focused(void *arg, size_t number, struct parts *parts)
 		keep_company(&now->parts, (ptrdiff_t)i, -1, companies[number], keep);
 		keep_company(&now->parts, (ptrdiff_t)i, 1, companies[number], keep);
 	}
-	is_useful = memchr(keep, true, count) != NULL && memchr(keep, false, count) != NULL;
+	is_useful = memchr(keep, 1, count) != NULL && memchr(keep, 0, count) != NULL;
 	if (is_useful)
 		*parts = parts_keep(&now->parts, PART_OPS, keep);
 	free(keep);

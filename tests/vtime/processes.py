@@ -64,6 +64,9 @@ def ids():
     assert int(os.read(r, 20)) == pid == os.getpgid(pid)
     assert os.readlink(f"/proc/{pid}/task/{pid}/exe") == os.readlink(f"/proc/{os.getpid()}/exe")
     fcntl.fcntl(r, fcntl.F_SETOWN, pid)
+    header, capabilities = (ctypes.c_int * 2)(0, os.getpid()), (ctypes.c_uint * 6)()
+    libc.capget(header, None)  # fills in the version
+    assert libc.capget(header, capabilities) == libc.capset(header, capabilities) == 0 and header[1] == os.getpid()
     os.killpg(pid, signal.SIGTERM)
     assert signal.sigwaitinfo([signal.SIGCHLD]).si_pid == pid
     assert os.waitid(os.P_PID, pid, os.WEXITED | os.WNOWAIT).si_pid == pid

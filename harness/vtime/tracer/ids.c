@@ -91,6 +91,19 @@ sys_with_id(struct thread *t)
 	return thread_answer(t, returns && result > 0 ? ids_told(t->machine, (pid_t)result) : result);
 }
 
+/* capget(2) and capset(2) have the id in a header, behind its version. */
+bool
+sys_capabilities(struct thread *t)
+{
+	const uint64_t address = t->args[0] + sizeof(uint32_t);
+	pid_t given, real;
+
+	thread_read(t, address, &given, sizeof(given));
+	if ((real = ids_real(t->machine, given)) == given || !thread_write(t, address, &real, sizeof(real)))
+		return true;
+	return thread_answer_with(t, thread_execute(t, t->call, t->args), address, &given, sizeof(given));
+}
+
 /* clock_getcpuclockid(3) asks for it, to see whether a process exists. */
 bool
 sys_clock_resolution(struct thread *t)

@@ -429,7 +429,7 @@ pid_t ids_told(struct machine *, pid_t);
 bool ids_make_real(struct thread *, int argument);
 /* Runs a thread with `forked` to the end of its call, which returns that. Returns false if the thread has ended. */
 bool ids_return_from_fork(struct thread *);
-sys_fn sys_identity, sys_with_id, sys_clock_resolution;
+sys_fn sys_identity, sys_with_id, sys_capabilities, sys_clock_resolution;
 
 /* ---- users.c, shared_memory.c: what servers of several processes need ------------- */
 

@@ -45,7 +45,7 @@ netlink_sweep(struct machine *m, bool all)
 }
 
 int64_t
-netlink_open(struct thread *t, int type, int flags, int protocol)
+netlink_open(struct thread *t, int type, int flags)
 {
 	struct netlink *netlink;
 	struct socket_pair pair;
@@ -53,8 +53,6 @@ netlink_open(struct thread *t, int type, int flags, int protocol)
 
 	if (type != SOCK_RAW && type != SOCK_DGRAM)
 		return -ESOCKTNOSUPPORT;
-	if (protocol != NETLINK_ROUTE)
-		return -EPROTONOSUPPORT;
 	netlink_sweep(t->machine, false);
 	if ((fd = bells_pair(t, SOCK_SEQPACKET | flags, &pair)) < 0)
 		return fd;

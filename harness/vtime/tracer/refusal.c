@@ -106,7 +106,7 @@ refusal_exiting(const struct thread *t)
 	refusal_name_call(t, denial->call, &culprit);
 	guest_warn(t->machine->guest, "absent",
 	    "asked for %s eddy does not simulate: %s, got \"%s\", and failed soon after",
-	    denial->call == SYS_socket ? "IPv6, which" : "what", buffer_string(&culprit), strerror(denial->error));
+	    denial->error == EAFNOSUPPORT ? "IPv6, which" : "what", buffer_string(&culprit), strerror(denial->error));
 	buffer_free(&culprit);
 }
 #endif

@@ -2,6 +2,7 @@
 #include "sockets.h"
 
 #if TRACER
+#include <linux/netlink.h>
 #include <netinet/in.h>
 #include <sys/param.h>
 #include <sys/time.h>
@@ -75,8 +76,10 @@ sys_socket(struct thread *t)
 
 	if (family == AF_UNIX)
 		return true;
+	if (family == AF_NETLINK && protocol != NETLINK_ROUTE)
+		return refusal_deny(t, EPROTONOSUPPORT);
 	if (family == AF_NETLINK)
-		return thread_answer(t, netlink_open(t, type, flags, protocol));
+		return thread_answer(t, netlink_open(t, type, flags));
 	if (family == AF_INET6)
 		return refusal_deny(t, EAFNOSUPPORT);
 	if (family != AF_INET || (type != SOCK_STREAM && type != SOCK_DGRAM))

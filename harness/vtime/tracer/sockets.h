@@ -106,7 +106,7 @@ struct interface interfaces_get(const struct machine *, int);
 /* ---- netlink.c: the list of interfaces ------------------------------------ */
 
 /* Does socket(2), with SOCK_NONBLOCK and SOCK_CLOEXEC in `flags`. Returns the descriptor, or a negative errno. */
-int64_t netlink_open(struct thread *, int type, int flags, int protocol);
+int64_t netlink_open(struct thread *, int type, int flags);
 /* Returns the socket that eddy's copy of a descriptor leads to, or NULL. -1 is allowed. */
 struct netlink *netlink_find(const struct machine *, int copy);
 /* Frees those that the program has closed, or all. */
