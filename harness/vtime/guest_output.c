@@ -99,9 +99,8 @@ guest_advise(const struct server *server, struct buffer *text)
 	else if (guest->status != 0 && (path = program_find(guest->node.options->bin, &ignored)) != NULL)
 		program_doubt(path, text);
 	else if (!guest->killed && server->out.lines <= 1 && guest->driver->intercept == NULL)
-		buffer_append_string(text, "does the program end each message with a newline, and flush after it?\n");
-	if (!guest->killed && guest->status == 0 && server->out.lines == 0)
-		buffer_append_string(text, SERVER_STARTING_ADVICE);
+		buffer_printf(text, "does the program end each message with a newline, and flush after it?\n%s",
+		    server->out.lines == 0 ? SERVER_STARTING_ADVICE : "");
 	free(path);
 	buffer_free(&ignored);
 }
