@@ -12,6 +12,7 @@ Body = dict[str, Any]
 Result = TypeVar("Result")
 
 TIMEOUT, UNAVAILABLE, NO_KEY, MISMATCH, CONFLICT = 0, 11, 20, 22, 30
+ANSWER_WITHIN = 4  # seconds
 
 current = threading.local()  # has the request that a thread works on
 
@@ -63,7 +64,7 @@ def serve(start: Callable[[str, list[str]], None], handle: Callable[[Body], Body
 
     def answer(request: Body) -> None:
         current.request = request
-        body = request["body"]
+        body, began = request["body"], time.monotonic()
         reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
         try:
             if body["type"] == "init":
@@ -74,6 +75,8 @@ def serve(start: Callable[[str, list[str]], None], handle: Callable[[Body], Body
             reply.update(type="error", code=refusal.code, text=str(refusal))
         except OSError as error:
             reply.update(type="error", code=TIMEOUT, text=str(error))
+        if body["type"] != "init" and time.monotonic() - began > ANSWER_WITHIN:
+            return  # The client may be gone.
         with printing:
             print(json.dumps({"src": request["dest"], "dest": request["src"], "body": reply}), flush=True)
 

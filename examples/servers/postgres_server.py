@@ -12,7 +12,7 @@ from typing import Any, Iterator
 
 from adapter import CONFLICT, TIMEOUT, UNAVAILABLE, Refusal, require, retry, spawn, step
 
-SERVER = shutil.which("postgres") or max(glob.glob("/usr/lib/postgresql/*/bin/postgres"), default="")
+SERVER = shutil.which("postgres") or max(["", *glob.glob("/usr/lib/postgresql/*/bin/postgres")])
 require(SERVER and find_spec("psycopg2"), "postgresql python3-psycopg2")
 
 import psycopg2  # type: ignore
