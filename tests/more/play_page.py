@@ -119,7 +119,9 @@ class Page:
         self.wait("document.querySelector('#report iframe')")
         self.browser.command("SwitchToFrame", id=0)
         try:
-            poll(lambda: self.each("#drawing *"), lambda: "the diagram is empty")
+            # Firefox answers a script with null if the blank page gives way to the diagram meanwhile.
+            poll(lambda: self.browser.run("document.querySelectorAll('#drawing *').length"),
+                 lambda: "the diagram is empty")
             yield
         finally:
             self.browser.command("SwitchToFrame", id=None)
