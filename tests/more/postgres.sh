@@ -5,6 +5,7 @@
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
+[ "$(id -u)" -ne 0 ] || export TEST_OUT=/tmp TMPDIR=/tmp # the user nobody must reach them
 . tests/lib.sh
 about='PostgreSQL: '
 . tests/vtime/lib.sh

@@ -9,6 +9,7 @@ set -u
 cd "$(dirname "$0")/../.." || exit 1
 all='postgres standby chapter mariadb nats zookeeper znodes'
 [ "${1:-}" != --list ] || exec printf '%s\n' $all
+[ "$(id -u)" -ne 0 ] || export TEST_OUT=/tmp TMPDIR=/tmp # the user nobody must reach them
 . tests/lib.sh
 end_together
 . tests/vtime/lib.sh
