@@ -51,8 +51,9 @@ def spawn(*command: str, **how: Any) -> None:
     threading.Thread(target=lambda: os._exit(child.wait() or 1), daemon=True).start()
 
 
-def serve(start: Callable[[str, list[str]], None], handle: Callable[[Body], Body]) -> None:
-    """Calls start(node_id, node_ids) for init, and handle(body) for any other request, each in a thread of its own."""
+def serve(start: Callable[[str, list[str]], None], handle: Callable[[Body], Body], drop_late: bool = False) -> None:
+    """Calls start(node_id, node_ids) for init, and handle(body) for any other request, each in a thread of its own.
+    Set drop_late if handle() has no time-out of its own."""
     printing = threading.Lock()
 
     def start_or_end(body: Body) -> None:
@@ -64,7 +65,7 @@ def serve(start: Callable[[str, list[str]], None], handle: Callable[[Body], Body
 
     def answer(request: Body) -> None:
         current.request = request
-        body, began = request["body"], time.monotonic()
+        body, began = request["body"], time.monotonic() if drop_late else 0
         reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
         try:
             if body["type"] == "init":
@@ -75,7 +76,7 @@ def serve(start: Callable[[str, list[str]], None], handle: Callable[[Body], Body
             reply.update(type="error", code=refusal.code, text=str(refusal))
         except OSError as error:
             reply.update(type="error", code=TIMEOUT, text=str(error))
-        if body["type"] != "init" and time.monotonic() - began > ANSWER_WITHIN:
+        if drop_late and body["type"] != "init" and time.monotonic() - began > ANSWER_WITHIN:
             return  # The client may be gone.
         with printing:
             print(json.dumps({"src": request["dest"], "dest": request["src"], "body": reply}), flush=True)

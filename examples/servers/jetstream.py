@@ -87,4 +87,4 @@ def handle(body: Body) -> Body:
 
 if options.sync_always:
     check_version()
-serve(start, handle)
+serve(start, handle, drop_late=True)

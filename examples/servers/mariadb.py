@@ -88,4 +88,4 @@ def handle(body: Body) -> Body:
     return {"txn": results}
 
 
-serve(start, handle)
+serve(start, handle, drop_late=True)

@@ -58,4 +58,4 @@ def handle(body: Body) -> Body:
 if options.prepare:
     server.prepare(options.prepare)
 else:
-    serve(start, handle)
+    serve(start, handle, drop_late=True)

@@ -114,4 +114,4 @@ def handle(body: Body) -> Body:
     return {}
 
 
-serve(start, handle)
+serve(start, handle, drop_late=True)

@@ -2,13 +2,14 @@
 """lin-kv on PySyncObj, with its own TCP transport and a journal. Reads go through the log, too."""
 import json
 import threading
-from importlib.util import find_spec
 from typing import Any
 
 from adapter import MISMATCH, NO_KEY, TIMEOUT, UNAVAILABLE, Body, Refusal, require, serve
 
-require(find_spec("pysyncobj"), "python3-pysyncobj")
-from pysyncobj import SyncObj, SyncObjConf, SyncObjException, replicated  # type: ignore
+try:
+    from pysyncobj import SyncObj, SyncObjConf, SyncObjException, replicated  # type: ignore
+except ImportError:
+    require(False, "python3-pysyncobj")
 
 PORT = 4321
 

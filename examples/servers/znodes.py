@@ -150,4 +150,4 @@ def handle(body: Body) -> Body:
 
 
 argparse.ArgumentParser(description=__doc__).parse_args()
-serve(start_member, handle)
+serve(start_member, handle, drop_late=True)

@@ -80,4 +80,4 @@ def handle(body: Body) -> Body:
         raise Refusal(TIMEOUT, repr(error)) from error
 
 
-serve(start, handle)
+serve(start, handle, drop_late=True)
