@@ -72,6 +72,9 @@ bool check_is_eventual(const struct check_options *);
 /* Whether this is one of the consistency models. */
 bool check_has_model(const struct check_options *, const char *name);
 
+/* Whether they name monotonic-reads. A stronger model does not count, since the default one is for transactions. */
+bool check_wants_monotonic_reads(const struct check_options *);
+
 /* The result is allocated in the arena and may refer to values of the history, which must live as long. */
 typedef const struct value *check_fn(struct arena *, const struct history *, const struct check_options *);
 
@@ -133,6 +136,8 @@ const char *verdict_name(enum verdict); /* "valid", "unknown", "invalid" */
 bool results_lack_transactions(const struct value *results);
 /* The same for the result of the workload's checker alone. */
 bool result_lacks_transactions(const struct value *);
+/* Whether that result is invalid for any other reason. */
+bool result_is_failure(const struct value *);
 
 /* Why the verdict of these results is unknown, in words; NULL if no part of them is. */
 const char *results_unknown_reason(const struct value *results);
@@ -154,8 +159,21 @@ const struct value *check_warn_first(struct arena *, const struct value *result,
  */
 const struct value *check_overlooked(
     struct arena *, const struct value *result, const struct check_options *, const char *what);
+/* Only the warning of check_overlooked(). */
+const struct value *check_warn_overlooked(struct arena *, const struct value *result, const char *what);
+/*
+ * A copy of a result that says what Jepsen's checker has overlooked, beside the verdict of its result `jepsen`. Nothing
+ * is added if that has found a fault itself, or has such a note already.
+ */
+#define CHECK_OVERLOOKED "eddy/overlooked"
+const struct value *check_beside_jepsen(
+    struct arena *, const struct value *result, const struct value *jepsen, const char *what);
+/* Both verdicts of these results in a clause: "valid for Maelstrom, but ...". NULL: Jepsen has overlooked nothing. */
+const char *results_overlooked(struct arena *, const struct value *results);
 /* A copy of a result in which this keyword has the value, or is gone if that is NULL. */
 const struct value *check_with(struct arena *, const struct value *result, const char *key, const struct value *);
+/* A copy of the results of all checkers with another result of the workload's, which may make the verdict worse. */
+const struct value *check_with_workload(struct arena *, const struct value *results, const struct value *result);
 
 /*
  * For :eddy/explanation, a vector of lines: appends one. Beyond CHECK_LINES_MAX lines, the last one only says that

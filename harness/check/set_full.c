@@ -259,15 +259,13 @@ duplicated(struct set *set)
 }
 
 static const struct value *
-report(struct set *set, bool strict)
+report(struct set *set, const struct check_options *options)
 {
 	struct value *result = value_collection(set->arena, VALUE_MAP);
 	const struct value *lost = list(set, LOST), *repeated = duplicated(set);
 	size_t stable = list(set, STABLE | STALE)->count;
 	enum verdict verdict = lost->count > 0 ? VERDICT_INVALID : stable == 0 ? VERDICT_UNKNOWN : VERDICT_VALID;
 
-	if (strict && repeated->count > 0)
-		verdict = VERDICT_INVALID;
 	value_put_keyword(set->arena, result, "valid?", verdict_value(verdict));
 	value_put_int(set->arena, result, "attempt-count", (int64_t)set->count);
 	value_put_int(set->arena, result, "stable-count", (int64_t)stable);
@@ -281,12 +279,10 @@ report(struct set *set, bool strict)
 	value_put_keyword(set->arena, result, "duplicated", value_collection(set->arena, VALUE_MAP));
 	value_put_int(set->arena, result, "eddy/duplicated-count", (int64_t)repeated->count / 2);
 	value_put_keyword(set->arena, result, "eddy/duplicated", repeated);
-	if (repeated->count > 0)
-		value_put_keyword(set->arena, result, "eddy/warning",
-		    value_printf(set->arena,
-			"a read returned %s more than once. Jepsen ignores that; --strict does not",
-			check_text(set->arena, repeated->items[0])));
-	return result;
+	if (repeated->count == 0)
+		return result;
+	return check_overlooked(set->arena, result, options,
+	    arena_printf(set->arena, "a read returned %s more than once", check_text(set->arena, repeated->items[0])));
 }
 
 /* Adds the elements that are not lost, although a final read lacks them. */
@@ -346,7 +342,7 @@ check_set_full_of(
 	else if (!judge_added(&set))
 		result = check_failed(arena, "the elements cannot be compared: they are not of one kind");
 	else
-		result = with_left_behind(&set, report(&set, options->strict), options);
+		result = with_left_behind(&set, report(&set, options), options);
 	if (elements.error == NULL && (wrong = invented(&set)) != NULL)
 		result = check_overlooked(arena, result, options, wrong);
 	free(set.added);

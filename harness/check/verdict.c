@@ -94,6 +94,14 @@ check_with(struct arena *arena, const struct value *result, const char *key, con
 }
 
 const struct value *
+check_with_workload(struct arena *arena, const struct value *results, const struct value *result)
+{
+	enum verdict verdict = verdict_worse(verdict_of(results), verdict_of(result));
+
+	return check_with(arena, check_with(arena, results, "workload", result), "valid?", verdict_value(verdict));
+}
+
+const struct value *
 check_warn(struct arena *arena, const struct value *result, const char *warning)
 {
 	const struct value *before = value_get(result, "eddy/warning");
@@ -112,17 +120,50 @@ check_warn_first(struct arena *arena, const struct value *result, const char *wa
 }
 
 const struct value *
+check_warn_overlooked(struct arena *arena, const struct value *result, const char *what)
+{
+	return check_warn(arena, result, arena_printf(arena, "%s. Jepsen ignores that; --strict does not", what));
+}
+
+const struct value *
+check_beside_jepsen(struct arena *arena, const struct value *result, const struct value *jepsen, const char *what)
+{
+	struct value *note = value_collection(arena, VALUE_MAP);
+
+	if (result_is_failure(jepsen) || value_get(jepsen, CHECK_OVERLOOKED) != NULL)
+		return result;
+	value_put_keyword(arena, note, "valid-for-jepsen?", value_bool(verdict_of(jepsen) == VERDICT_VALID));
+	value_put_keyword(arena, note, "but", value_string(arena, what));
+	return check_with(arena, result, CHECK_OVERLOOKED, note);
+}
+
+const struct value *
 check_overlooked(struct arena *arena, const struct value *result, const struct check_options *options, const char *what)
 {
 	struct value *lines;
 
+	result = check_beside_jepsen(arena, result, result, what);
 	if (!options->strict || verdict_of(result) == VERDICT_INVALID)
-		return check_warn(
-		    arena, result, arena_printf(arena, "%s. Jepsen ignores that; --strict does not", what));
+		return check_warn_overlooked(arena, result, what);
 	lines = value_collection(arena, VALUE_VECTOR);
 	check_say(arena, lines, "%s", what);
 	result = check_with(arena, check_with(arena, result, "error", NULL), "valid?", &value_false);
 	return check_with(arena, result, "eddy/explanation", lines);
+}
+
+const char *
+results_overlooked(struct arena *arena, const struct value *results)
+{
+	static const char *const parts[] = {"stats", "availability", "protocol", NULL};
+	const struct value *note = value_get(value_get(results, "workload"), CHECK_OVERLOOKED);
+	const struct value *what = value_get(note, "but"), *valid = value_get(note, "valid-for-jepsen?");
+	bool is_valid = valid != NULL && value_equal(valid, &value_true);
+
+	if (what == NULL || what->type != VALUE_STRING)
+		return NULL;
+	for (const char *const *part = parts; *part != NULL; part++)
+		is_valid &= value_get(results, *part) == NULL || verdict_of(value_get(results, *part)) == VERDICT_VALID;
+	return arena_printf(arena, "%s for Maelstrom, but %s", is_valid ? "valid" : "no anomaly", what->text);
 }
 
 const char *
@@ -151,6 +192,12 @@ result_lacks_transactions(const struct value *result)
 }
 
 bool
+result_is_failure(const struct value *result)
+{
+	return verdict_of(result) == VERDICT_INVALID && !result_lacks_transactions(result);
+}
+
+bool
 results_lack_transactions(const struct value *results)
 {
 	return result_lacks_transactions(value_get(results, "workload"));
@@ -163,6 +210,12 @@ check_has_model(const struct check_options *options, const char *name)
 		if (strcmp(*model, name) == 0)
 			return true;
 	return false;
+}
+
+bool
+check_wants_monotonic_reads(const struct check_options *options)
+{
+	return check_has_model(options, "monotonic-reads");
 }
 
 /* Results in Jepsen's form have no place for a reason, so it is read from their figures. */

@@ -168,6 +168,16 @@ with_evasions(struct arena *arena, const struct value *results, const struct his
 	return evasion_judge_finals(arena, results, history, workload, SIZE_MAX, decides || test->check.strict);
 }
 
+static const struct value *
+with_rules(struct arena *arena, const struct value *results, const struct history *history,
+    const struct workload *workload, const struct check_options *check)
+{
+	if (workload == NULL)
+		return results;
+	return check_with_workload(
+	    arena, results, rules_judge_file(arena, value_get(results, "workload"), history, &workload->rules, check));
+}
+
 /* `plain` is the history without its keys; `pairs` is NULL if it has none. */
 static struct judgement
 judge_as(struct arena *arena, const struct keyed_history *histories, const struct subject *subject,
@@ -184,6 +194,8 @@ judge_as(struct arena *arena, const struct keyed_history *histories, const struc
 	if ((why = obstacle(arena, plain, subject, &check->reading)) != NULL)
 		return check_unjudged(arena, plain, why);
 	results = run_checker(arena, keyed ? histories->pairs : plain, subject, keyed, *check);
+	if (!keyed)
+		results = with_rules(arena, results, plain, subject->workload, check);
 	return (struct judgement){
 	    .results = with_evasions(arena, results, plain, subject->workload, test, check),
 	    .name = subject->name,

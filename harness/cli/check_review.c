@@ -47,11 +47,16 @@ add_part(struct arena *arena, struct judgement *judgement, const char *name, con
 }
 
 static void
-add_what_only_the_run_saw(struct arena *arena, struct judgement *judgement, const struct stored_run *run)
+add_what_only_the_run_saw(
+    struct arena *arena, struct judgement *judgement, const struct options *user, const struct stored_run *run)
 {
 	static const char *const parts[] = {"protocol", "liveness", NULL};
-	const struct value *results = check_run_results(arena, run);
+	const struct value *results = check_run_results(arena, run), *workload = value_get(results, "workload");
 
+	/* The rules of a workload may have judged replies that are no part of a history. */
+	if (result_is_failure(workload) && value_get(workload, CHECK_OVERLOOKED) != NULL && !check_has_flags(user) &&
+	    !result_is_failure(value_get(judgement->results, "workload")))
+		add_part(arena, judgement, "workload", workload);
 	for (const char *const *name = parts; *name != NULL; name++) {
 		const struct value *part = value_get(results, *name);
 
@@ -108,7 +113,7 @@ check_review(struct arena *arena, struct judgement *judgement, const struct opti
 	if (was_valid && run->flags != NULL && !check_has_flags(user))
 		spare_as_the_run_was(arena, judgement, run);
 	if (!was_valid && run->is_whole)
-		add_what_only_the_run_saw(arena, judgement, run);
+		add_what_only_the_run_saw(arena, judgement, user, run);
 	if (strcmp(verdict_name(verdict_of(judgement->results)), run->verdict) != 0)
 		warn(arena, judgement,
 		    arena_printf(arena, "the run itself was %s%s%s%s", run->verdict, run->failure != NULL ? ": " : "",

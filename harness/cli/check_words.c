@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "harness/run/workload.h"
 #include "harness/value/excerpt.h"
 
 #define VALUE_MAX 200 /* bytes of a value that is shown */
@@ -115,8 +116,14 @@ check_words(struct buffer *text, const char *path, const struct judgement *judge
 {
 	const struct value *results = judgement->results, *workload = value_get(results, "workload");
 	const char *reason = results_unknown_reason(results);
+	struct arena arena = {0};
+	const bool is_of_maelstrom = judgement->is_workload && !workload_find(judgement->name)->maelstrom_lacks;
+	const char *both = is_of_maelstrom ? results_overlooked(&arena, results) : NULL;
 
 	buffer_printf(text, "%s: %s\n", path, verdict_name(verdict_of(results)));
+	if (both != NULL)
+		buffer_printf(text, "  %s\n", both);
+	arena_free(&arena);
 	if (reason != NULL)
 		buffer_printf(text, "  %s\n", reason);
 	add_explanation(text, workload);

@@ -75,6 +75,8 @@ void finding_moment(struct finding *, int64_t time_ns, const char *node, const c
 const char *finding_cite(struct finding *, const struct op *);
 /* Sets the title to the first sentence of an error's meaning, or to its name if it has none. */
 void finding_title_of_error(struct finding *, const struct evidence *, const char *name);
+/* If all acknowledged values have reached all nodes after the test, it adds that to `seen`, and returns true. */
+finding_fn finding_is_late;
 /* Makes the whole finding for a final read that has failed. `result` says what the checker made of that. */
 void finding_final_failure(struct finding *, const struct evidence *, const struct op *, const char *result);
 
@@ -84,6 +86,7 @@ finding_fn finding_of_counter;  /* for check_counter() */
 finding_fn finding_of_register; /* for check_linearizable() */
 finding_fn finding_of_txn;      /* for Elle's checkers */
 finding_fn finding_of_pair;     /* for named errors whose :ops are two operations that contradict each other */
+finding_fn finding_of_review;   /* for the errors of the rules (harness/run/rules.h) */
 finding_fn finding_of_set;      /* for check_set_full() */
 finding_fn finding_of_slow_set; /* a `slow` for it */
 /* Sets `seen` and the witnesses from one of Elle's cycles: {:cycle [...], :steps [...]}. */

@@ -77,6 +77,9 @@ finding_of_counter(struct finding *finding, const struct evidence *evidence)
 	}
 	finding->seen = words_join(arena, finding->seen, " ", other_reads(arena, h, read));
 	finding_subject(finding, read->value);
+	if (finding_is_late(finding, evidence))
+		finding_printf(
+		    finding, title, "The counter is late: %s, and the right sum came only afterwards", answer);
 
 	/* Only all adds together prove the sum. */
 	if (adds.count + adds.unknown < FINDING_OPS)

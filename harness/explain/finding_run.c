@@ -147,7 +147,7 @@ find_anomaly(struct finding *finding, const struct evidence *evidence)
 {
 	finding_fn *find = evidence->explainer->find;
 
-	return find_told(finding, evidence) ||
+	return finding_of_review(finding, evidence) || find_told(finding, evidence) ||
 	       (find != NULL && evidence_is_invalid(evidence, "workload") && find(finding, evidence));
 }
 

@@ -146,7 +146,7 @@ find_missing(struct finding *finding, const struct evidence *evidence, const str
 	const struct value *lost = behind != NULL ? behind : value_get(result, "lost");
 	const size_t number = value_table_find(&set->table, evidence_item(lost, 0));
 	const struct set_element *element = number != VALUE_TABLE_NONE ? &set->elements[number] : NULL;
-	const struct op **reads, *failed;
+	const struct op **reads, *failed, *add;
 
 	if (evidence_length(lost) == 0 || element == NULL || element->known == NULL || element->last_absent == NULL ||
 	    element->last_absent->pair < 0)
@@ -162,6 +162,10 @@ find_missing(struct finding *finding, const struct evidence *evidence, const str
 	}
 	tell_missing(finding, evidence->history, element);
 	tell_extent(finding, evidence->history, reads);
+	add = find_add(evidence->history, element->value);
+	if (add != NULL && add->type == OP_OK && finding_is_late(finding, evidence))
+		finding_printf(finding, title, "Value %s was acknowledged, but is late at %s",
+		    words_value(finding->arena, element->value), evidence_node(element->last_absent));
 	return true;
 }
 

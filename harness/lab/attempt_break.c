@@ -109,7 +109,7 @@ write_head(struct buffer *text, const struct submission *s, const struct stage *
 	if (mystery && stage->wrong == NULL)
 		shell_words_add_flag(&words, "--bug", arena_printf(s->arena, "%d", stage->number));
 	attempt_options(&options, COMMAND_SIM, &words);
-	options.test.schedule.skips_inspection = true; /* as in attempt_run() */
+	options.test.schedule.inspects = INSPECTS_NOTHING; /* as in attempt_run() */
 	scenario_write_run(text, &options);
 	buffer_append_string(text, "conclude\n");
 }
@@ -246,7 +246,7 @@ read_answer(struct scenario *scenario, const struct submission *s, const struct 
 	if (!scenario_parse(scenario, text.bytes, text.length, NULL, &error))
 		return renumber(s->arena, answer->name, buffer_string(&error));
 	scenario->operations.end = end_of(scenario, answer);
-	scenario->options.test.schedule.skips_inspection = true;
+	scenario->options.test.schedule.inspects = INSPECTS_NOTHING;
 	return NULL;
 }
 

@@ -76,7 +76,7 @@ attempt_passes(const struct test_case *line, struct options *options, struct tri
 
 	test->quiet = true;
 	test->store = NULL;
-	test->schedule.skips_inspection = true; /* stages bound what the last reads of their own runs return */
+	test->schedule.inspects = INSPECTS_NOTHING; /* stages bound what the last reads of their own runs return */
 	if (attempt_needs_messages(line, test->workload) && (test->messages = tmpfile()) == NULL)
 		trouble_err("a temporary file");
 	run_test(&run, test);
@@ -145,7 +145,7 @@ attempt_run(const struct submission *s, const struct stage *stage, const struct 
 
 	test->quiet = true;
 	test->store = folder_path(s->arena, s->out, ATTEMPT_RUNS);
-	test->schedule.skips_inspection = true;
+	test->schedule.inspects = INSPECTS_NOTHING;
 	folder_remove(test->store);
 	run_test(&run, test);
 	attempt_check_workload(test->workload);

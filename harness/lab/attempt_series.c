@@ -240,7 +240,8 @@ show_unsuccessful(const struct runs *runs)
 	struct screen screen = {0};
 	struct run run;
 
-	test->quiet = test->schedule.skips_inspection = true;
+	test->quiet = true;
+	test->schedule.inspects = INSPECTS_NOTHING;
 	test->store = NULL;
 	run_test(&run, test);
 	report_explain_unsuccessful(&run, test, &screen);

@@ -614,7 +614,7 @@ const struct flag flags[] = {
     {"availability", 0, IN_ALL, "EXPECTED", parse_availability, 0, 0, 0,
 	"the fraction of operations that must succeed, or total for all"},
     {"consistency-models", 'c', IN_ALL, "MODELS", parse_models, 0, 0, 0,
-	"consistency models that transactions must satisfy; eventual for register and bank [strict-serializable]"},
+	"consistency models for transactions; also eventual, or monotonic-reads [strict-serializable]"},
     {"strict", 0, IN_ALL, NULL, parse_bool, AT(test.check.strict), 0, 0,
 	"fail on wrong answers that Jepsen's checker overlooks, instead of a warning [on in swarms and labs]"},
     {"anomalies", 'a', IN_CHECK, "NAMES", parse_anomalies, 0, 0, 0,

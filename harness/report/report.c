@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "harness/explain/words.h"
 #include "harness/run/fault.h"
 #include "harness/run/jepsen_log.h"
 #include "harness/run/workload.h"
@@ -124,7 +125,7 @@ print_details(const struct explainer *explainer, const struct value *result)
 		if (is_empty(value) || (explainer->says_nothing != NULL && explainer->says_nothing(value)) ||
 		    value_is_keyword(key, "valid?") || value_is_keyword(key, "worst-stale") ||
 		    value_is_keyword(key, "eddy/warning") || value_is_keyword(key, "results") ||
-		    (explained && value_is_keyword(key, "anomalies")))
+		    value_is_keyword(key, CHECK_OVERLOOKED) || (explained && value_is_keyword(key, "anomalies")))
 			continue;
 		printf("  %*s", COLUMN + 2, "");
 		print_value(key);
@@ -285,6 +286,10 @@ print_tried(const struct run *run, const struct test_options *options)
 const char *
 report_verdict(struct arena *arena, const struct run *run)
 {
+	const char *both = results_overlooked(arena, run->results);
+
+	if (both != NULL)
+		both = arena_printf(arena, "%c%s.", toupper((unsigned char)both[0]), both + 1);
 	if (run->signal != 0)
 		return "Interrupted: there is no verdict.";
 	if (run->workload_failed)
@@ -293,6 +298,8 @@ report_verdict(struct arena *arena, const struct run *run)
 		return "Crashed: there is no verdict.";
 	switch (run->verdict) {
 	case VERDICT_VALID:
+		if (both != NULL)
+			return arena_printf(arena, "%s --strict fails such a run, and shows why.", both);
 		return "Valid: the checkers found no broken promise.";
 	case VERDICT_UNKNOWN:
 		return arena_printf(arena, "Unknown: %s.", results_unknown_reason(run->results));
@@ -301,7 +308,7 @@ report_verdict(struct arena *arena, const struct run *run)
 	}
 	if (report_is_too_short(run))
 		return "Invalid: the run was too short, but showed no bug. Raise --time-limit or --rate.";
-	return "Invalid: a promise was broken.";
+	return words_join(arena, "Invalid: a promise was broken.", " ", both);
 }
 
 /* The run's own report quotes a node that has crashed, so the explanation need not. */

@@ -52,7 +52,7 @@ run_again(struct run *again, const struct run *run, const struct test_options *o
 
 	if (!can_run_again(run, options) || (test.messages = tmpfile()) == NULL)
 		return NULL;
-	test.quiet = true;
+	test.quiet = test.only_decides = true;
 	test.trace = test.log_net_send = test.log_net_recv = false;
 	test.store = NULL;
 	test.repeat = NULL; /* it only works for options from the command line, not for a copy */

@@ -12,7 +12,8 @@
 #include "harness/run/workload.h"
 #include "markup.h"
 
-#define ENTRY_MAX 16384 /* bytes of a test.json */
+#define ENTRY_MAX  16384 /* bytes of a test.json */
+#define ENDING_MAX 24    /* bytes at the end of a results.edn, which have only one verdict */
 
 static const char head[] =
     "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><meta name=\"viewport\" "
@@ -42,6 +43,8 @@ index_entry_write(const struct recording *r, FILE *out)
 	put_text(&arena, map, "command", r->command);
 	put_text(&arena, map, "verdict", verdict_name(recording_verdict(r)));
 	put_text(&arena, map, "failure", r->explanation != NULL ? r->explanation->finding.title : NULL);
+	if (results_overlooked(&arena, r->results) != NULL)
+		put_text(&arena, map, "overlooked", results_overlooked(&arena, r->results));
 	json_write(&json, map);
 	fprintf(out, "%s\n", buffer_string(&json));
 	buffer_free(&json);
@@ -74,6 +77,55 @@ index_verdict(struct arena *arena, const char *run)
 	return NULL;
 }
 
+/* ---- Maelstrom's runs ------------------------------------------------------------------- */
+
+/* The verdict is the last entry of results.edn, which may be large. NULL: the run has none. */
+static const char *
+verdict_in_results(struct arena *arena, const char *run)
+{
+	static const char *const endings[] = {[VERDICT_VALID] = ":valid? true}",
+	    [VERDICT_UNKNOWN] = ":valid? :unknown}",
+	    [VERDICT_INVALID] = ":valid? false}"};
+	struct buffer text = {0};
+	const char *name = NULL;
+
+	file_read_end(&text, arena_printf(arena, "%s/results.edn", run), ENDING_MAX);
+	for (enum verdict verdict = VERDICT_VALID; verdict <= VERDICT_INVALID; verdict++)
+		if (strstr(buffer_string(&text), endings[verdict]) != NULL)
+			name = verdict_name(verdict);
+	buffer_free(&text);
+	return name;
+}
+
+/* The log begins with the command line. NULL: it names no program. */
+static const char *
+program_in_log(struct arena *arena, const char *run)
+{
+	static const char flag[] = " --bin ";
+	struct buffer text = {0};
+	const char *path;
+
+	file_read(&text, arena_printf(arena, "%s/jepsen.log", run), ENTRY_MAX);
+	if ((path = strstr(buffer_string(&text), flag)) != NULL)
+		path = arena_copy(arena, path + strlen(flag), strcspn(path + strlen(flag), " \r\n"));
+	buffer_free(&text);
+	return path != NULL && strchr(path, '/') != NULL ? strrchr(path, '/') + 1 : path;
+}
+
+/* Returns the run's test.json, or what its other files have of that. */
+static const struct value *
+find_entry(struct arena *arena, const char *run)
+{
+	const struct value *entry = read_entry(arena, run);
+	struct value *map = value_collection(arena, VALUE_MAP);
+
+	if (entry != NULL)
+		return entry;
+	put_text(arena, map, "node", program_in_log(arena, run));
+	put_text(arena, map, "verdict", verdict_in_results(arena, run));
+	return map;
+}
+
 /* ---- the list --------------------------------------------------------------------------- */
 
 /* By the name of the folder, which is the time, from the newest to the oldest. */
@@ -103,7 +155,7 @@ index_find_runs(const char *store, glob_t *runs)
 static void
 write_cell(FILE *out, const struct value *entry, const char *key)
 {
-	const struct value *value = entry != NULL ? value_get(entry, key) : NULL;
+	const struct value *value = value_get(entry, key);
 
 	fputs("<td>", out);
 	if (value != NULL && value->type == VALUE_STRING)
@@ -116,8 +168,8 @@ static void
 write_run(FILE *out, const char *directory, const char *run)
 {
 	struct arena arena = {0};
-	const struct value *entry = read_entry(&arena, directory);
-	const struct value *verdict = entry != NULL ? value_get(entry, "verdict") : NULL;
+	const struct value *entry = find_entry(&arena, directory);
+	const struct value *verdict = value_get(entry, "verdict");
 	const char *name = verdict != NULL && verdict->type == VALUE_STRING ? verdict->text : "";
 	bool has_page = access(arena_printf(&arena, "%s/report.html", directory), R_OK) == 0;
 
@@ -134,7 +186,7 @@ write_run(FILE *out, const char *directory, const char *run)
 	fputs("\">", out);
 	markup_text(out, name);
 	fputs("</td>", out);
-	write_cell(out, entry, "failure");
+	write_cell(out, entry, value_get(entry, "overlooked") != NULL ? "overlooked" : "failure");
 	fputs("<td><a href=\"", out);
 	markup_text(out, run);
 	fputs("/\">files</a></td></tr>\n", out);

@@ -14,7 +14,7 @@ void index_entry_write(const struct recording *, FILE *);
 const char *index_verdict(struct arena *, const char *run);
 /*
  * Lists the runs in <store>/index.html, the newest first. Returns false, with one line in `error`, if the file could
- * not be written. A run without test.json is listed without a verdict.
+ * not be written. A run without test.json is listed with the verdict of its results.edn, as are Maelstrom's.
  */
 bool index_write(const char *store, struct buffer *error);
 /* Finds the folders of all runs in the store, the newest first. Free them with globfree(3). */

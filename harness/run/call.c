@@ -53,6 +53,12 @@ call_memory(struct call *call, size_t size)
 	return client_memory(call->client, call->arena, size);
 }
 
+void
+call_note(struct call *call, const void *notes)
+{
+	call->op.notes = notes;
+}
+
 int64_t
 call_latency_ms(const struct call *call)
 {

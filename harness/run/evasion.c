@@ -20,14 +20,6 @@
 
 #define REQUEST_SHOWN 200 /* bytes */
 
-static const struct value *
-with_workload_result(struct arena *arena, const struct value *results, const struct value *result)
-{
-	enum verdict verdict = verdict_worse(verdict_of(results), verdict_of(result));
-
-	return check_with(arena, check_with(arena, results, "workload", result), "valid?", verdict_value(verdict));
-}
-
 /* ---- groups of operations ---------------------------------------------------------- */
 
 /* The operations of one kind at one node. */
@@ -220,8 +212,8 @@ evasion_judge_errors(struct arena *arena, const struct value *results, const str
 		return results;
 	if (decides && refusals.occasions >= OCCASIONS_MIN && refusals.count * ONE_IN >= refusals.operations &&
 	    verdict_of(result) != VERDICT_INVALID && !result_lacks_transactions(result))
-		return with_workload_result(arena, results, with_error(arena, result, &refusals));
-	return with_workload_result(arena, results, check_warn(arena, result, tell(arena, &refusals)));
+		return check_with_workload(arena, results, with_error(arena, result, &refusals));
+	return check_with_workload(arena, results, check_warn(arena, result, tell(arena, &refusals)));
 }
 
 /* ---- the final state ----------------------------------------------------------------- */
@@ -238,7 +230,7 @@ evasion_unchecked(struct arena *arena, const struct value *results, const char *
 	else
 		result = check_with(arena, check_with(arena, result, "valid?", verdict_value(VERDICT_UNKNOWN)), "error",
 		    value_string(arena, why));
-	return with_workload_result(arena, results, result);
+	return check_with_workload(arena, results, result);
 }
 
 static bool

@@ -15,7 +15,7 @@
  *	generator_reaction.c	operations that follow an answer or a fault at once
  *	generator_probe.c	the liveness phase
  *	generator_final.c	the final phase
- *	inspection.c		reads after the end of the test
+ *	inspection.c		questions after the end of the test
  */
 #include <stdlib.h>
 
@@ -218,6 +218,7 @@ static void
 begin_recovery(struct generator *g, double seconds)
 {
 	g->progress.phase = PHASE_RECOVERY;
+	g->recovery_began = generator_elapsed(g);
 	loop_cancel(g->loop, g->timer);
 	g->timer = loop_after(g->loop, (int64_t)(seconds * (double)S_NS), final_begin, g);
 }

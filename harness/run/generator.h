@@ -38,6 +38,13 @@ struct recorder {
 	void *arg;
 };
 
+/* Which of the workload's rules (rules.h) a test applies. Labs have figures instead, and a scenario says it. */
+enum inspects {
+	INSPECTS_ALL,
+	INSPECTS_MISSING, /* only that no key stays empty, and only where the checker is blind to that */
+	INSPECTS_NOTHING,
+};
+
 /* When clients do operations. */
 struct schedule {
 	double rate; /* operations per second, on average; 0: none */
@@ -47,7 +54,7 @@ struct schedule {
 	uint64_t message_budget; /* the main phase ends after this many deliveries; 0: only with the time limit */
 	uint64_t message_limit;  /* so many deliveries cut the run short; 0: it follows from the budget (budget.h) */
 	unsigned habits;         /* a set of HABIT_BIT */
-	bool skips_inspection;   /* the test ends without one, even if its workload has one (inspection.h) */
+	enum inspects inspects;
 
 	/*
 	 * The operations come from one of these. `operations`: a given list. draw_ops: a list of this many, drawn from

@@ -41,7 +41,7 @@ struct generator {
 	void *state; /* the workload's generator state */
 	int64_t cutoff, gap_ns, due;
 	int64_t reaction_due; /* NEVER: no reaction waits */
-	int64_t final_cutoff;
+	int64_t recovery_began, final_cutoff;
 	uint64_t message_budget; /* of the main phase; 0: it has none */
 	bool advancing;          /* generator_advance() is running */
 	unsigned healed;         /* the kinds of faults that have ended for good */
@@ -136,7 +136,7 @@ bool final_is_over(struct generator *); /* as probing_is_over() */
 
 /* ---- inspection.c --------------------------------------------------------------------- */
 
-/* Learns of a read that has just been appended to the history. */
+/* Learns of a completed operation. */
 void inspection_learn(struct generator *, const struct worker *, const struct op *);
 bool inspection_is_over(struct generator *); /* does what is due, and returns whether the inspection is over */
 

@@ -75,7 +75,7 @@ completed(void *arg, const struct op *completion)
 		final_learn(g, worker, &op);
 	if (g->inspection != NULL)
 		inspection_learn(g, worker, &op);
-	if (g->options->workload->generator.update != NULL && !list_has_finals(g))
+	else if (g->options->workload->generator.update != NULL && !list_has_finals(g))
 		g->options->workload->generator.update(g->state, &g->history->arena, worker->index, &op);
 	reaction_to_answer(g, worker, &op);
 	if (op.type == OP_INFO) {

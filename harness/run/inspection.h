@@ -1,47 +1,61 @@
 /*
- * The inspection: reads after the end of a test, for workloads whose checker cannot see whether writes ever reach the
- * other nodes. All faults end, and each node is asked for what it has not shown yet. A read that misses something is
- * repeated until the nodes have had ample time to recover, so the inspection of correct nodes is short.
+ * The inspection asks every node for everything, after the end of a test and of all faults. It goes in rounds: the
+ * workload's rules (rules.h) review the history, and the workers ask the questions of that review. It ends when no
+ * question is left, or when the nodes have had ample time and get no further. So that of right nodes is short.
  *
- * With --strict these reads are part of the history, and a miss makes the run invalid. Otherwise they are off the
- * record: they change no history, log of messages, figure or hash, and a miss is a warning.
+ * The checker judges the test alone, as under Maelstrom. With --strict the inspection of a test that has passed is a
+ * part of the run, and can fail it. Any other one is off the record: it changes no history, log of messages, figure or
+ * hash. If the test has failed, the inspection only finds out whether what was missing is lost or late.
  */
 #ifndef INSPECTION_H
 #define INSPECTION_H
 
+#include "rules.h"
 #include "run.h"
 
 struct generator;
 
-/* The last reads of the nodes that still missed something when their time was up, at most one for each node. */
-struct misses {
-	struct op *reads; /* completions */
-	size_t count;
-	int64_t waited_ns;  /* the time that the nodes had, without any fault */
-	const char *evader; /* a node whose last read has failed instead, or NULL */
+/* Zero-initialise it. Times are on the clock of the history. */
+struct inspection {
+	/* The outcome. */
+	struct review review; /* the last one */
+	enum {
+		INSPECTION_NONE,       /* no question has been asked */
+		INSPECTION_UNFINISHED, /* it broke off, so the review proves nothing */
+		INSPECTION_FINISHED,   /* the errors of the review have lasted */
+		INSPECTION_UNANSWERED, /* the node `silent` has failed to answer the last round */
+	} outcome;
+	const char *silent;
+	int64_t patience_ns; /* the time that nodes have to put an error right */
+	int64_t quiet_since; /* the end of the last fault or write */
+	int64_t ended;
+	const char *late; /* the title of an error that has outlasted the settling time; NULL: none has */
+
+	/* The rounds. */
+	struct check_options options;
+	size_t from;       /* for each review */
+	bool only_missing; /* the same */
+	int rounds;
+	int64_t due, pause_ns; /* when the present round begins, and the pause that it has waited for */
+	int64_t deadline;      /* a round from then on that gets no further is the last one */
+	size_t asked;          /* the round has so many of the review's questions */
+	size_t *next;          /* by node: the place among these where its next one is looked for */
 };
 
-/* The workload's part. */
-struct inspector {
-	/* Returns whether the workload's checker is blind to missing writes under these options. */
-	bool (*is_needed)(const struct check_options *);
-	const char *f; /* of the reads */
-	/* Returns the values of the reads that a node is to do, as a vector in the arena. */
-	const struct value *(*reads)(struct arena *, const struct history *, const char *node);
-	/* Returns whether a read that succeeded has missed a write. */
-	bool (*misses)(const struct op *);
-	/* Returns the workload's result for a run with misses, in the arena of its history. */
-	const struct value *(*judge)(struct run *, const struct test_options *, const struct misses *);
-};
-
-/* Returns whether a test ends with an inspection, unless its faults rule that out. */
+/* Returns whether any rule of the test's workload has a function that it would apply. */
 bool inspection_is_wanted(const struct test_options *);
 
 /*
- * Begins the inspection, once the generator is done. It calls its `done` again at the end. The reads go to `history`,
- * which may be another one than the run's. `misses` is filled in as they complete, and points into that history's
- * arena. Returns false, and does nothing, if there is nothing to read, or if a fault may have destroyed a write.
+ * Reviews the history once the generator is done. Returns whether there are questions, and may be called again.
+ * `has_failed` says that the checker has found a fault already.
  */
-bool inspection_begin(struct generator *, struct history *, struct misses *);
+bool inspection_prepare(struct inspection *, struct generator *, bool has_failed);
+/*
+ * Begins to ask them. The generator calls its `done` again at the end. The operations go to `history`, which is the
+ * run's or a copy of it.
+ */
+void inspection_begin(struct inspection *, struct generator *, struct history *);
+/* Frees its review. */
+void inspection_free(struct inspection *);
 
 #endif

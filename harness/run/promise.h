@@ -18,6 +18,9 @@ struct workload;
 /* All that can happen to honest nodes. */
 #define EVERYTHING "partition,kill,pause,loss,duplicate,clock,slow,disk"
 
+/* The flags of a node that never takes back what it has shown, although its workload would allow that. */
+#define MONOTONIC_READS "--consistency-models monotonic-reads"
+
 /* The clusters and networks in which a node keeps its promises. */
 struct reach {
 	int nodes;        /* from 1 to so many */

@@ -53,11 +53,11 @@ struct test {
 	struct clients clients;
 	struct state_log states;
 	struct cluster_options cluster_options;
-	struct misses misses;
+	struct inspection inspection;
 	size_t restarts, faults_counted; /* see work_so_far() */
 	struct run *aside;     /* gets what happens in an inspection that is off the record; NULL: there is none */
 	const char *why_cut;   /* how a budget has cut it short */
-	const char *warning;   /* of a storm in real time; NULL: there is none */
+	const char *warning;   /* of a storm in real time, or a crash off the record; NULL: there is none */
 	const char *full_disk; /* see find_full_disk(); it is looked for before the files of the nodes are removed */
 	bool ended;            /* early: by a crash, a broken claim, a storm, a budget or a signal */
 	bool probing;          /* the history is complete, and storm_probe() is at work */
@@ -590,35 +590,64 @@ run_loop(struct test *test)
 	buffer_free(&sanitized);
 }
 
-/* With --strict the inspection is a part of the run. */
+/* Judges the test itself, unless that has been done. */
+static void
+check_test(struct test *test)
+{
+	struct run *run = test->run;
+
+	if (run->results != NULL)
+		return;
+	run->final_from = generator_progress(test->generator)->final_from;
+	run_check(run, test->options, generator_liveness(test->generator, &run->history.arena));
+}
+
+/* Returns whether the inspection has questions. These depend on the verdict, so the test is judged then. */
+static bool
+prepare_inspection(struct test *test)
+{
+	if (test->generator == NULL || test->ended || test->probing || interrupt_of_run() != 0 ||
+	    !inspection_prepare(&test->inspection, test->generator, false))
+		return false;
+	test->run->net = *net_stats(test->net);
+	check_test(test);
+	return !run_has_failure(test->run) || (workload_has_final(test->options->workload) &&
+						  inspection_prepare(&test->inspection, test->generator, true));
+}
+
 static void
 inspect_strictly(struct test *test)
 {
-	if (test->options->check.strict && test->generator != NULL && !test->ended &&
-	    inspection_begin(test->generator, &test->run->history, &test->misses))
-		run_loop(test);
+	if (!test->options->check.strict || !prepare_inspection(test) || run_has_failure(test->run))
+		return;
+	inspection_begin(&test->inspection, test->generator, &test->run->history);
+	run_loop(test);
 }
 
-/* Otherwise the run is complete, and another one takes whatever the nodes do from here on, even a crash. */
+/* The run is complete, and another one takes whatever the nodes do from here on, even a crash. */
 static void
 inspect_off_record(struct test *test)
 {
 	struct run *run = test->run, *aside;
 
-	if (test->options->check.strict || test->generator == NULL || test->ended || test->probing ||
-	    !inspection_is_wanted(test->options))
+	if (test->options->only_decides || test->inspection.outcome != INSPECTION_NONE || !prepare_inspection(test))
 		return;
-	run->net = *net_stats(test->net);
 	run->hash = loop_hash(test->loop);
+	run->work = work_so_far(test);
 	test->run = test->aside = aside = memory_zero(sizeof(*aside));
+	for (size_t i = 0; i < run->history.count; i++)
+		history_append(&aside->history, &run->history.ops[i]);
 	aside->protocol.arena = &aside->history.arena;
 	test->clients.protocol = &aside->protocol;
 	net_message_log(test->net, NULL);
 	test->states.file = NULL;
 	net_log(test->net, false, false);
 	loop_trace_to(test->loop, NULL);
-	if (inspection_begin(test->generator, &aside->history, &test->misses))
-		run_loop(test);
+	inspection_begin(&test->inspection, test->generator, &aside->history);
+	run_loop(test);
+	if (aside->crashed && aside->mishap.node != NULL)
+		test->warning = arena_printf(&run->history.arena, "%s ended while eddy asked for its final state: %.*s",
+		    aside->mishap.node, (int)strcspn(aside->mishap.how, "\n"), aside->mishap.how);
 	test->run = run;
 	test->ended = false;
 }
@@ -756,6 +785,10 @@ judge(struct test *test)
 	struct run *run = test->run;
 	struct arena *arena = &run->history.arena;
 
+	if (test->ended || run->crashed || run->signal != 0) { /* perhaps in the inspection, after check_test() */
+		run->results = NULL;
+		run->workload = NULL;
+	}
 	if (run->crashed || run->signal != 0)
 		return;
 	if (run->claims.broken != NULL) {
@@ -769,8 +802,8 @@ judge(struct test *test)
 			value_bool(run->cut == CUT_MESSAGES)));
 	} else if (!test->abandoned) {
 		progress_checking(test->progress);
-		run_check(run, test->options, generator_liveness(test->generator, arena));
-		run_check_further(run, test->options, &test->misses);
+		check_test(test);
+		run_check_further(run, test->options, &test->inspection);
 		if (test->warning != NULL)
 			run_warn(run, test->warning);
 	}
@@ -853,10 +886,12 @@ run_test(struct run *run, const struct test_options *options)
 		run_phases(&test);
 		if (test.aside == NULL && !test.probing)
 			run->net = *net_stats(test.net);
-		if (test.aside == NULL)
+		if (test.aside == NULL) {
 			run->hash = loop_hash(test.loop);
-		run->work = work_so_far(&test);
+			run->work = work_so_far(&test);
+		}
 		judge(&test);
+		inspection_free(&test.inspection);
 		note_workload_failure(&test);
 		note_leak(run);
 		note_lack_of_room(&test);

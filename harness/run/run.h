@@ -15,7 +15,7 @@
 #include "test.h"
 
 struct cause;
-struct misses;
+struct inspection;
 struct screen;
 
 /* The first thing that `report` tells of: why the run crashed, or a node that never answered. */
@@ -93,11 +93,14 @@ struct check_options run_check_options(const struct test_options *);
 void run_check(struct run *, const struct test_options *, const struct value *liveness);
 /* The same for a run that a broken claim has ended. Its history is not whole, so no checker sees it. */
 void run_check_claims(struct run *);
-/*
- * Adds to the results of run_check() what Jepsen does not look for: the misses of the inspection (inspection.h), and a
- * warning if a valid run has time-outs that no fault explains. Does nothing to a run that run_check() has not judged.
+/* Returns whether run_check() has found anything wrong with the nodes, even if that is only a warning without --strict.
  */
-void run_check_further(struct run *, const struct test_options *, const struct misses *);
+bool run_has_failure(const struct run *);
+/*
+ * Adds to the results of run_check() what Jepsen does not look for: the errors that the workload's rules find
+ * (rules.h), and a warning if a valid run has time-outs that no fault explains.
+ */
+void run_check_further(struct run *, const struct test_options *, struct inspection *);
 /* The same for a run that was ended for another reason: `part` has it, with the verdict, and is put under the key. */
 void run_check_ended(struct run *, const char *key, const struct value *part);
 /* Adds a warning to the results, where results_warning() finds it. */

@@ -2,8 +2,10 @@
 #include <string.h>
 
 #include "evasion.h"
+#include "failure.h"
 #include "fault.h"
 #include "harness/check/silence.h"
+#include "harness/explain/words.h"
 #include "harness/network/loop.h"
 #include "inspection.h"
 #include "run.h"
@@ -116,6 +118,9 @@ run_check(struct run *run, const struct test_options *test, const struct value *
 	run->workload = test->workload;
 	results = check_all(
 	    arena, &run->history, &options, run->workload->checker.check, run->workload->checker.explain.meanings);
+	if (run->workload->maelstrom_lacks) /* there is no second verdict */
+		results = check_with_workload(
+		    arena, results, check_with(arena, value_get(results, "workload"), CHECK_OVERLOOKED, NULL));
 	if (!options.is_never_calm)
 		results = evasion_judge_errors(
 		    arena, results, &run->history, run->workload, &options, test_forbids_evasion(test));
@@ -161,32 +166,128 @@ replace_workload_result(struct run *run, const struct value *result)
 	run->results = check_with(arena, run->results, "valid?", verdict_value(run->verdict));
 }
 
+bool
+run_has_failure(const struct run *run)
+{
+	char failure[FAILURE_MAX];
+
+	failure_of_run(failure, run);
+	return failure[0] != '\0' || value_get(value_get(run->results, "workload"), CHECK_OVERLOOKED) != NULL;
+}
+
+/* ---- beyond Jepsen --------------------------------------------------------------------------- */
+
+/* Where a workload has no final phase, its checker may find an anomaly in the reads of the inspection. */
+static void
+check_again(struct run *run, const struct test_options *test, const struct inspection *in)
+{
+	const struct workload_checker *checker = &run->workload->checker;
+	const struct value *before = value_get(run->results, "workload"), *result, *names;
+	struct check_options options = in->options;
+	struct arena *arena = &run->history.arena;
+	const char *what;
+
+	if (options.strict && run->store_path.length > 0)
+		options.directory = buffer_string(&run->store_path);
+	options.strict = true;
+	result = value_get(
+	    check_one(arena, in->review.history, &options, checker->check, checker->explain.meanings), "workload");
+	if (!result_is_failure(result))
+		return;
+	names = value_get(result, "anomaly-types");
+	what = arena_printf(arena, "the reads after the test show an anomaly%s%s", names != NULL ? " " : "",
+	    names != NULL ? check_text(arena, names) : "");
+	result = test->check.strict ? result : check_warn_overlooked(arena, before, what);
+	replace_workload_result(run, check_beside_jepsen(arena, result, before, what));
+}
+
+static void
+apply_rules(struct run *run, const struct test_options *test, struct inspection *in)
+{
+	struct check_options options = run_check_options(test);
+	struct review *review = &in->review;
+
+	options.nodes = test->cluster.nodes;
+	if (in->outcome != INSPECTION_FINISHED) {
+		const struct history *history = review->history != NULL ? review->history : &run->history;
+
+		review_free(review);
+		review_begin(review, history, &options, history->count);
+	}
+	if (run->workload->rules.answers.apply != NULL && test->schedule.inspects == INSPECTS_ALL)
+		run->workload->rules.answers.apply(review);
+	replace_workload_result(
+	    run, review_result(review, &run->history.arena, value_get(run->results, "workload"), options.strict));
+	review_free(review);
+}
+
+/* All nodes have caught up, but only during the inspection. */
+static void
+note_lateness(struct run *run, const struct inspection *in)
+{
+	struct arena *arena = &run->history.arena;
+	struct value *late = value_collection(arena, VALUE_MAP);
+
+	value_put_int(arena, late, "time", in->ended);
+	value_put_int(arena, late, "recovery", in->ended - in->quiet_since);
+	replace_workload_result(run, check_with(arena, value_get(run->results, "workload"), "eddy/late", late));
+	if (in->late != NULL)
+		run_warn(run, arena_printf(arena, "late, not lost: %s after the recovery, but no longer at %s",
+				  in->late, words_time(arena, in->ended)));
+}
+
+/* Without --strict this decides only if the checker alone proves nothing. */
+static void
+note_unchecked(struct run *run, const struct test_options *test, const struct inspection *in)
+{
+	struct arena *arena = &run->history.arena;
+	const char *why = arena_printf(arena,
+	    "%s failed to answer its last read, %lld s after the test, so its final state could not be checked",
+	    in->silent, (long long)(in->patience_ns / S_NS));
+	const bool decides = test->check.strict || (test_checker_is_blind(test) && test_forbids_evasion(test));
+	const struct value *results = evasion_unchecked(arena, run->results, why, decides);
+
+	run->verdict = verdict_of(results);
+	run->results = results;
+}
+
+/* A node may have violated the protocol since run_check(). */
+static void
+update_protocol(struct run *run, const struct test_options *test)
+{
+	struct arena *arena = &run->history.arena;
+
+	if (run->protocol.errors > 0)
+		run->verdict = VERDICT_INVALID;
+	run->results = check_with(arena, run->results, "protocol", protocol_part(run, test));
+	run->results = check_with(arena, run->results, "valid?", verdict_value(run->verdict));
+}
+
 void
-run_check_further(struct run *run, const struct test_options *test, const struct misses *misses)
+run_check_further(struct run *run, const struct test_options *test, struct inspection *in)
 {
 	const struct check_options options = run_check_options(test);
+	const bool has_caught_up = in->outcome == INSPECTION_FINISHED && in->rounds > 0 && in->review.error_count == 0;
 	struct arena *arena = &run->history.arena;
 	const struct op *unanswered;
 	const char *silence;
 
-	if (run->workload == NULL)
-		return;
-	if (misses->count > 0)
-		replace_workload_result(run, run->workload->checker.inspector->judge(run, test, misses));
+	if (has_caught_up && (in->late != NULL || run_has_failure(run)))
+		note_lateness(run, in);
+	update_protocol(run, test);
+	if (in->rounds > 0 && !workload_has_final(run->workload))
+		check_again(run, test, in);
+	if (inspection_is_wanted(test) && !run_has_failure(run))
+		apply_rules(run, test, in);
 	if (run->verdict == VERDICT_VALID &&
 	    (silence = silence_warning(arena, &run->history, &options, test->cluster.nodes, &unanswered)) != NULL)
 		replace_workload_result(
 		    run, check_with(arena, check_warn_first(arena, value_get(run->results, "workload"), silence),
 			     SILENCE_KEY, value_int(arena, unanswered->index)));
-	if (misses->evader != NULL && run->verdict == VERDICT_VALID) {
-		run->results = evasion_unchecked(arena, run->results,
-		    arena_printf(arena,
-			"%s failed to answer its last read, %lld s after the test, so its final state could not be "
-			"checked",
-			misses->evader, (long long)(misses->waited_ns / S_NS)),
-		    test_forbids_evasion(test) || options.strict);
-		run->verdict = verdict_of(run->results);
-	}
+	if (run->verdict == VERDICT_VALID && in->outcome == INSPECTION_UNANSWERED)
+		note_unchecked(run, test, in);
+	if (run->verdict == VERDICT_VALID && in->outcome == INSPECTION_UNFINISHED)
+		run_warn(run, "the final state was not checked, since the questions after the test came to no end");
 }
 
 void

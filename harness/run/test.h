@@ -48,6 +48,7 @@ struct test_options {
 	struct check_options check;
 	bool as_maelstrom; /* only the checkers decide, and a breach that `cuts_off` does so (protocol.h) */
 	bool brief;        /* a short run, one of many in a sweep: the verdict ignores :stats */
+	bool only_decides; /* only the failure signature is of interest, so nothing happens off the record */
 	double work_limit; /* more work (budget_work()) cuts a simulation short; 0: there is no limit */
 
 	/* What eddy shows and stores. */

@@ -22,6 +22,7 @@
 #include "harness/value/value.h"
 #include "node.h"
 #include "promise.h"
+#include "rules.h"
 #include "schema.h"
 #include "test.h"
 
@@ -50,6 +51,8 @@ struct arena *call_arena(struct call *);
  * new client. Always ask for the same size.
  */
 void *call_memory(struct call *, size_t size);
+/* Sets the `notes` of the operation's completion, however it ends. They must live as long as the history. */
+void call_note(struct call *, const void *notes);
 /* Returns the mean latency of messages between servers, in milliseconds. */
 int64_t call_latency_ms(const struct call *);
 /* Returns whether a value is the id of one of the cluster's nodes. */
@@ -131,7 +134,6 @@ int op_template_choose_worker(struct op_template *, struct random *);
 
 /* ---- figures for labs -------------------------------------------------------- */
 
-struct inspector;
 struct run;
 struct trace;
 
@@ -257,8 +259,6 @@ struct workload_checker {
 	bool may_be_eventual; /* the checker knows --consistency-models eventual */
 	/* The history ends with :stored, all numbers in the values that these services took. Ends with NULL. */
 	const char *const *stores;
-	/* Reads after the test, for what check() cannot see (inspection.h). */
-	const struct inspector *inspector;
 	/* Turns the result of check() into words, and into a failure signature. */
 	struct explainer explain;
 	/* How `eddy check` recognises the workload's histories. */
@@ -325,6 +325,7 @@ struct workload {
 	struct workload_generator generator;
 	struct workload_client client;
 	struct workload_checker checker;
+	struct workload_rules rules; /* rules.h */
 	struct workload_liveness liveness;
 	struct workload_faults faults;
 	struct workload_flags flags;
@@ -361,6 +362,13 @@ static inline bool
 test_forbids_evasion(const struct test_options *test)
 {
 	return !test->as_maelstrom || test->workload->maelstrom_lacks;
+}
+
+/* Returns whether only the inspection (inspection.h) can show that the nodes of a test store anything. */
+static inline bool
+test_checker_is_blind(const struct test_options *test)
+{
+	return test->workload->rules.checker_is_blind != NULL && test->workload->rules.checker_is_blind(&test->check);
 }
 
 /* ---- call.c ---------------------------------------------------------------- */

@@ -15,12 +15,12 @@ brief_is_wanted(const struct options *o)
 }
 
 void
-brief_print_verdict(const struct test_options *test, enum screen_mood mood, const char *word)
+brief_print_verdict(const struct test_options *test, enum screen_mood mood, const char *word, const char *rest)
 {
 	struct buffer subject = {0};
 
 	buffer_printf(&subject, "%s on the workload %s", test->program_name, test->workload->name);
-	screen_print_verdict(buffer_string(&subject), mood, word, "", stdout);
+	screen_print_verdict(buffer_string(&subject), mood, word, rest, stdout);
 	putchar('\n');
 	buffer_free(&subject);
 }
@@ -31,12 +31,16 @@ print_stored(const struct run *run, const struct test_options *test)
 	const char *word = run->crashed ? "CRASHED" : run->verdict == VERDICT_UNKNOWN ? "UNKNOWN" : "INVALID";
 	struct screen screen = {0};
 	struct arena arena = {0};
+	const char *both = results_overlooked(&arena, run->results);
 	bool loaded;
 
 	report_explain(run, test, NULL);
 	if ((loaded = screen_load(&screen, arena_printf(&arena, "%s/latest", test->store)))) {
-		brief_print_verdict(
-		    test, !run->crashed && run->verdict == VERDICT_UNKNOWN ? SCREEN_DOUBTFUL : SCREEN_BAD, word);
+		brief_print_verdict(test,
+		    !run->crashed && run->verdict == VERDICT_UNKNOWN ? SCREEN_DOUBTFUL : SCREEN_BAD, word,
+		    both != NULL
+			? arena_printf(&arena, " (%.*s, but this promise is broken)", (int)strcspn(both, ","), both)
+			: "");
 		screen_print(&screen, stdout);
 	}
 	screen_free(&screen);

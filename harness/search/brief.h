@@ -11,8 +11,8 @@
 /* Returns whether stdout is a terminal, and neither -v, -q nor the name `maelstrom` asks for another form. */
 bool brief_is_wanted(const struct options *);
 
-/* Prints the first line of a failure, and an empty one. */
-void brief_print_verdict(const struct test_options *, enum screen_mood, const char *word);
+/* Prints the first line of a failure, and an empty one. `rest` follows the word. */
+void brief_print_verdict(const struct test_options *, enum screen_mood, const char *word, const char *rest);
 
 /*
  * Prints the verdict and the screen of a run that has failed, and writes its pages. A simulation without a store is

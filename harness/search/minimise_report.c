@@ -228,7 +228,7 @@ retell(struct retelling *r)
 	test->transcript = r->options->test.transcript;
 	if (r->cause->hash == 0 && observation_explain_end(&r->footer, &r->minimised->scenario, r->cause)) {
 		if (r->brief)
-			brief_print_verdict(&r->options->test, SCREEN_BAD, "CRASHED");
+			brief_print_verdict(&r->options->test, SCREEN_BAD, "CRASHED", "");
 		screen_print(&r->footer, stdout);
 		return true;
 	}

@@ -35,8 +35,9 @@
  *	--liveness every node must do every kind of operation, also if some are
  *	listed for that phase, and if no `final` is listed the workload does its own
  *	final operations. Without this line only what is listed happens.
- * inspect	the run ends with the reads of the workload's inspection, if it has
- *	one (harness/run/inspection.h).
+ * inspect	with the word `all`: the rules of the workload apply (harness/run/rules.h),
+ *	and the run ends with their inspection. Without that word only transactions are
+ *	inspected, and only for keys that stay empty.
  * fault	an event of the nemesis. A start has its kind, how its nodes were
  *	chosen (- if unknown), and a map: from each node to a vector of the fault's
  *	parameters, or, for a partition, to the set of nodes that it does not hear.
@@ -69,7 +70,7 @@ struct scenario {
 	struct fault_list faults;
 	struct choice_list choices;
 	struct controlled_scheduler scheduler;
-	bool inspects; /* it has the line `inspect` */
+	enum inspects inspects;
 	struct arena arena;
 	char **words;
 	const char *comment; /* on the first line, where the minimiser records the failure; NULL: there is none */

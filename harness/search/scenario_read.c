@@ -171,18 +171,31 @@ read_format(struct scenario_reader *r)
 	return line_integer(r, "a format", SCENARIO_FORMAT, &r->format) && line_is_at_end(r);
 }
 
+/* Takes the next word if it is this one, and returns whether it has. */
+static bool
+take_word(struct scenario_reader *r, const char *wanted)
+{
+	const char *rest = r->cursor, *word = line_word(r);
+
+	if (word != NULL && strcmp(word, wanted) == 0)
+		return true;
+	r->cursor = rest;
+	return false;
+}
+
 static bool
 read_end(struct scenario_reader *r)
 {
-	const char *rest, *word;
-
 	if (!line_time(r, &r->scenario->operations.end))
 		return false;
-	rest = r->cursor;
-	if ((word = line_word(r)) != NULL && strcmp(word, "exactly") == 0)
-		r->scenario->operations.is_exact = true;
-	else
-		r->cursor = rest;
+	r->scenario->operations.is_exact |= take_word(r, "exactly");
+	return line_is_at_end(r);
+}
+
+static bool
+read_inspect(struct scenario_reader *r)
+{
+	r->scenario->inspects = take_word(r, "all") ? INSPECTS_ALL : INSPECTS_MISSING;
 	return line_is_at_end(r);
 }
 
@@ -209,7 +222,7 @@ read_line(struct scenario_reader *r)
 	if (strcmp(word, "conclude") == 0)
 		return (r->scenario->operations.continues = true) && line_is_at_end(r);
 	if (strcmp(word, "inspect") == 0)
-		return (r->scenario->inspects = true) && line_is_at_end(r);
+		return read_inspect(r);
 	if (strcmp(word, "fault") == 0)
 		return scenario_read_fault(r) && line_is_at_end(r);
 	if (strcmp(word, "choice") == 0)
@@ -280,7 +293,7 @@ finish(struct scenario *scenario)
 		(!options->explore.wanted || options->test.workload->generator.final.due != NULL));
 	options->test.schedule.operations = &scenario->operations;
 	options->test.nemesis.list = &scenario->faults;
-	options->test.schedule.skips_inspection = !scenario->inspects;
+	options->test.schedule.inspects = scenario->inspects;
 	options->test.brief = true;
 	if (!options->transit_given)
 		options->test.transit_us = 0;
@@ -298,6 +311,7 @@ scenario_parse(struct scenario *scenario, const char *text, size_t length, char 
 	struct scenario_reader r = {.scenario = scenario, .error = error, .extra = extra};
 
 	scenario->operations.end = -1;
+	scenario->inspects = INSPECTS_NOTHING;
 	if (!read_lines(&r, text, length))
 		return false;
 	if (length > 2 && memcmp(text, "# ", 2) == 0) {

@@ -165,8 +165,9 @@ scenario_write_run(struct buffer *text, const struct options *options)
 	written.test.transcript = false;
 	options_replay(&written, options->test.seed, &command);
 	buffer_printf(text, "format %d\nrun%s\n", SCENARIO_FORMAT, buffer_string(&command) + strlen("sim"));
-	if (options->test.check.strict && inspection_is_wanted(&options->test))
-		buffer_append_string(text, "inspect\n");
+	if (inspection_is_wanted(&options->test))
+		buffer_append_string(
+		    text, options->test.schedule.inspects == INSPECTS_ALL ? "inspect all\n" : "inspect\n");
 	buffer_free(&command);
 }
 

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "harness/run/fault.h"
+#include "harness/run/registry.h"
 #include "harness/run/strikes.h"
 #include "harness/run/workload.h"
 #include "harness/shell/shell_words.h"
@@ -60,6 +61,21 @@ promise_of(const struct options *o)
 {
 	return o->test.cluster.node.simulator != NULL ? &promise_unlisted
 						      : promise_find(o->test.workload, o->test.program_name);
+}
+
+/* Returns whether the node is a changed copy of one of ours that promises monotonic reads: it still has its summary. */
+static bool
+is_monotonic_copy(const struct options *o)
+{
+	const struct program *copy = o->test.cluster.node.program, *original;
+	const char *flags;
+
+	if (copy == NULL || copy->name == NULL || copy->summary == NULL || !options_has_own_program(o))
+		return false;
+	original = registry_find(copy->name);
+	flags = promise_find(o->test.workload, copy->name)->flags;
+	return original != NULL && strcmp(original->summary, copy->summary) == 0 && flags != NULL &&
+	       strstr(flags, MONOTONIC_READS) != NULL;
 }
 
 /* ---- words ------------------------------------------------------------------------- */
@@ -532,6 +548,7 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 		shell_words_add_flag(&d.words, "--node-count", "4"); /* among fewer nobody lies */
 	fit_latency(&d, promise, &swarm->options.test);
 	add_all(&d, has_fault(&swarm->options, promise->unless) ? promise->otherwise : promise->flags);
+	add_all(&d, is_monotonic_copy(o) ? MONOTONIC_READS : NULL);
 	variant = draw_variant(&d, promise, &swarm->options);
 	if (state_bytes > 0) {
 		add_number(&d, "--liveness", 0);

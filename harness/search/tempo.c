@@ -70,6 +70,7 @@ run_trial(void *arg)
 	test->schedule.message_budget = MESSAGES_MAX;
 	test->schedule.liveness_s = 0;
 	test->schedule.recovery_s = 0;
+	test->schedule.inspects = INSPECTS_NOTHING;
 	test->store = NULL;
 	test->repeat = NULL;
 	run_test(&run, test);

@@ -40,6 +40,7 @@ run_trial(void *arg)
 	if (trial->job > 0)
 		status_mute();
 	test.messages = trial->messages;
+	test.only_decides = true;
 	test.store = NULL;
 	test.repeat = NULL;
 	budget_set_time(budget_time_left() / SHARE);

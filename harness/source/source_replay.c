@@ -116,6 +116,7 @@ simulate(void)
 	char failure[FAILURE_MAX];
 	struct run run;
 
+	replay->test.only_decides = true;
 	run_test(&run, &replay->test);
 	failure_of_run(failure, &run);
 	follower_end(&replay->follower, failure);

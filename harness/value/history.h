@@ -32,6 +32,7 @@ struct op {
 	const struct value *error;     /* NULL: none */
 	const struct value *exception; /* a map as Clojure's (datafy Throwable) gives it; NULL: none */
 	const struct value *refused;   /* the last request that got an error; only in a run of our own */
+	const void *notes;             /* what else the workload's client saw, or NULL; only in a run of our own */
 	const char *node;              /* the node that it asked; NULL: unknown */
 	const struct value *extra;     /* a map of all other keys, which may be of any type; NULL: none */
 	int64_t pair;                  /* where in `ops` its completion or invocation is; -1: there is none */

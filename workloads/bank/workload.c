@@ -206,6 +206,10 @@ const struct workload bank_workload = {
     .checker.histories.exceeds_model = has_snapshots,
     .checker.figures = bank_figures,
 
+    .rules.answers.otherwise = "the checker compares all balances with the total and the transfers so far",
+    .rules.end.otherwise = "each worker reads all accounts in the final phase",
+    .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
+
     .liveness.kinds = kinds,
     .liveness.answers = answers,
     .liveness.collisions = collisions,

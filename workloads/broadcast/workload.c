@@ -1,6 +1,7 @@
 /* Values told to one node reach all (maelstrom.workload.broadcast). */
 #include <string.h>
 
+#include "../g-set/set_rules.h"
 #include "broadcast.h"
 #include "harness/explain/finding.h"
 #include "harness/explain/signature.h"
@@ -227,8 +228,13 @@ const struct workload broadcast_workload = {
     .checker.check = check_broadcast,
     .checker.explain = {.find = finding_of_set, .slow = finding_of_slow_set, .signature = signature_of_set},
     .checker.histories.is_one_object = true,
+    .checker.histories.flags = FUNCTIONS("consistency-models"),
     .checker.histories.functions = FUNCTIONS("broadcast", "read"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 5, .functions = FUNCTIONS("broadcast")},
+
+    .rules.answers.apply = set_judge_answers,
+    .rules.end.apply = set_judge_end,
+    .rules.evidence.otherwise = "adds commute, so the final set proves no order",
 
     .liveness.kinds = kinds,
 

@@ -127,6 +127,10 @@ const struct workload cache_workload = {
 	.functions = FUNCTIONS("get", "put"),
 	.fits = is_keyed},
 
+    .rules.answers.otherwise = "a value was put, and was the current one a short time before",
+    .rules.end.otherwise = "with --clients audit, each node gets each key",
+    .rules.evidence.otherwise = "the checker compares the puts with what the service has stored",
+
     .liveness.kinds = kinds,
 
     .faults.promises = promises,

@@ -135,6 +135,10 @@ const struct workload causal_workload = {
     .checker.histories.functions = FUNCTIONS("post", "read"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 50, .functions = FUNCTIONS("post")},
 
+    .rules.answers.otherwise = "each post was made, and follows the one that it answers",
+    .rules.end.otherwise = "each worker reads all posts in the final phase",
+    .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
+
     .liveness.kinds = kinds,
 
     .faults.promises = promises,

@@ -66,6 +66,10 @@ const struct workload clock_workload = {
     .checker.histories.functions = kinds,
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 85, .functions = kinds},
 
+    .rules.answers.otherwise = "one true time fits all intervals, and none is too wide",
+    .rules.end.otherwise = "nodes keep nothing that a client could ask for",
+    .rules.evidence.otherwise = "there is no final state",
+
     .liveness.kinds = kinds,
 
     .faults.promises = promises,

@@ -229,6 +229,10 @@ const struct workload consensus_workload = {
     .checker.histories.functions = FUNCTIONS("propose"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 83, .functions = FUNCTIONS("propose")},
 
+    .rules.answers.otherwise = "a value was proposed, and is the same in all answers",
+    .rules.end.otherwise = "each node is asked for a sample of the instances in the final phase",
+    .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
+
     .liveness.kinds = kinds,
     .liveness.collisions = collisions,
 

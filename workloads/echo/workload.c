@@ -61,6 +61,10 @@ const struct workload echo_workload = {
     .checker.histories.functions = FUNCTIONS("echo"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 10, .functions = FUNCTIONS("echo")},
 
+    .rules.answers.otherwise = "the checker compares each echo with its request",
+    .rules.end.otherwise = "nodes keep nothing that a client could ask for",
+    .rules.evidence.otherwise = "there is no final state",
+
     .liveness.kinds = kinds,
 
     .faults.promises = promises,

@@ -130,6 +130,10 @@ const struct workload election_workload = {
     .checker.histories.functions = FUNCTIONS("leader"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 20, .functions = FUNCTIONS("leader")},
 
+    .rules.answers.otherwise = "a term has one leader, and does not fall in a stable majority",
+    .rules.end.otherwise = "each node names its leader in the final phase",
+    .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
+
     .liveness.kinds = kinds,
 
     .faults.long_kills = true,

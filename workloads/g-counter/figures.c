@@ -1,6 +1,6 @@
 /*
- * The checker judges only the final reads. These figures judge all reads. No delta is negative, so a read that is less
- * than the sum of some adds has missed one of them.
+ * The figures of a counter's reads. No delta is negative, so a read that is less than the sum of some adds has missed
+ * one of them.
  */
 #include <inttypes.h>
 

@@ -4,6 +4,7 @@
 #include "harness/explain/finding.h"
 #include "harness/explain/signature.h"
 #include "harness/run/workload.h"
+#include "set_rules.h"
 
 static const struct rpc add = {"add", "add_ok", {{0}}};
 static const struct rpc read_set = {"read", "read_ok", {{"value", SCHEMA_ARRAY}}};
@@ -106,8 +107,13 @@ const struct workload g_set_workload = {
     .checker.check = check_set_full,
     .checker.explain = {.find = finding_of_set, .signature = signature_of_set},
     .checker.histories.is_one_object = true,
+    .checker.histories.flags = FUNCTIONS("consistency-models"),
     .checker.histories.functions = FUNCTIONS("add", "read"),
     .checker.histories.clues[0] = {.rank = CLUE_ADD + 30, .functions = FUNCTIONS("add"), .fits = has_final_reads},
+
+    .rules.answers.apply = set_judge_answers,
+    .rules.end.apply = set_judge_end,
+    .rules.evidence.otherwise = "adds commute, so the final set proves no order",
 
     .liveness.kinds = kinds,
 

@@ -307,6 +307,10 @@ const struct workload gfs_workload = {
 	.functions = FUNCTIONS("append"),
 	.fits = appends_records},
 
+    .rules.answers.otherwise = "records do not overlap, and reads have them at their offsets",
+    .rules.end.otherwise = "the replicas of each chunk are read in the final phase",
+    .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
+
     .liveness.kinds = kinds,
 
     .faults.promises = promises,

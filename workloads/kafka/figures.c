@@ -1,6 +1,6 @@
 /*
- * What the checker does not look at: committed offsets, how late polls are, and operations that fail. The history has
- * no commits, and not the offsets that a poll asks for. So these come from the clients' messages.
+ * What a lab may demand beyond the rules: that lists and polls are up to date, and that no operation fails. The history
+ * does not have the offsets that an empty poll has asked for, so these come from the clients' messages.
  */
 #include <inttypes.h>
 
@@ -8,8 +8,7 @@
 #include "harness/explain/trace.h"
 #include "harness/run/run.h"
 #include "kafka.h"
-
-#define NO_OFFSET (-1)
+#include "logs.h"
 
 /* The requests of one type that clients sent. `reply` is NULL unless the client got one that says "ok". */
 struct requests {
@@ -50,13 +49,6 @@ offset_or_none(const struct value *offset)
 	return offset != NULL && offset->type == VALUE_INT ? offset->integer : NO_OFFSET;
 }
 
-/* Returns what the member "offsets" of a message has for a key. */
-static int64_t
-offset_in(const struct trace_message *m, const struct value *key)
-{
-	return offset_or_none(value_find(value_get(m->body, "offsets"), key));
-}
-
 static const char *
 node_of(const struct trace *trace, const struct exchange *exchange)
 {
@@ -72,73 +64,52 @@ show(struct finding *finding, const struct exchange *exchange)
 
 /* ---- committed offsets ------------------------------------------------------------------ */
 
-/* What a list of committed offsets may say of a key. */
-struct bounds {
-	int64_t least, most;
-	const struct exchange *acknowledged; /* the commit of `least` */
-};
-
-static struct bounds
-bounds_of(const struct requests *commits, const struct exchange *list, const struct value *key)
-{
-	struct bounds bounds = {.least = NO_OFFSET, .most = NO_OFFSET};
-
-	for (size_t i = 0; i < commits->count && commits->items[i].request->sent < list->reply->sent; i++) {
-		int64_t offset = offset_in(commits->items[i].request, key);
-
-		if (offset > bounds.most)
-			bounds.most = offset;
-		if (offset > bounds.least && precedes(&commits->items[i], list)) {
-			bounds.least = offset;
-			bounds.acknowledged = &commits->items[i];
-		}
-	}
-	return bounds;
-}
-
 static void
-tell_wrong_commit(struct finding *finding, const struct trace *trace, const struct exchange *list,
-    const struct value *key, const struct bounds *bounds)
+tell_wrong_commit(struct finding *finding, const struct listing *l)
 {
 	struct arena *arena = finding->arena;
-	int64_t listed = offset_in(list->reply, key);
 	const char *answer =
 	    arena_printf(arena, "At %s, %s was asked for the committed offset of key %s, and answered %s",
-		words_time(arena, list->request->sent_ns), node_of(trace, list), words_value(arena, key),
-		listed == NO_OFFSET ? "that there is none" : arena_printf(arena, "%" PRId64, listed));
+		words_time(arena, l->op->time), l->op->node, words_value(arena, l->log->key),
+		l->offset == NO_OFFSET ? "that there is none" : arena_printf(arena, "%" PRId64, l->offset));
 
 	finding->promised =
 	    "The committed offset of a key is the highest one that clients have committed, at any node.";
-	show(finding, list);
-	if (bounds->acknowledged == NULL || listed > bounds->most) {
+	finding_op(finding, l->op);
+	finding_subject(finding, l->log->key);
+	if (l->acknowledged == NULL || l->offset > l->highest) {
 		finding_printf(finding, seen, "%s. No client had committed that offset.", answer);
 		return;
 	}
 	finding_printf(finding, seen, "%s. But %s had acknowledged a commit of %" PRId64 " at %s.", answer,
-	    node_of(trace, bounds->acknowledged), bounds->least,
-	    words_time(arena, bounds->acknowledged->reply->sent_ns));
-	show(finding, bounds->acknowledged);
+	    l->acknowledged->poll->node, l->acknowledged->offset, words_time(arena, l->acknowledged->poll->time));
+	finding_op(finding, l->acknowledged->poll);
+}
+
+/* -1 may stand for no commit. */
+static bool
+is_wrong(const struct listing *l)
+{
+	return (l->acknowledged != NULL && l->offset < l->acknowledged->offset) ||
+	       (l->offset > l->highest && l->offset != -1);
 }
 
 static int64_t
 wrong_commits(struct finding *finding, const struct run *run, const struct trace *trace)
 {
-	struct requests commits = requests_of(finding->arena, trace, "commit_offsets");
-	struct requests lists = requests_of(finding->arena, trace, "list_committed_offsets");
+	struct known_logs logs = logs_of(&run->history);
 	int64_t count = 0;
 
-	(void)run;
-	for (const struct exchange *list = lists.items; list < lists.items + lists.count; list++) {
-		const struct value *keys = value_get(list->request->body, "keys");
+	(void)trace;
+	for (size_t i = 0; i < run->history.count; i++) {
+		for (size_t k = 0; k < commits_listed(&run->history.ops[i]); k++) {
+			const struct listing listing = commits_listing(&logs, &run->history.ops[i], k);
 
-		for (size_t i = 0; list->reply != NULL && i < keys->count; i++) {
-			struct bounds bounds = bounds_of(&commits, list, keys->items[i]);
-			int64_t listed = offset_in(list->reply, keys->items[i]);
-
-			if ((listed < bounds.least || listed > bounds.most) && count++ == 0)
-				tell_wrong_commit(finding, trace, list, keys->items[i], &bounds);
+			if (is_wrong(&listing) && count++ == 0)
+				tell_wrong_commit(finding, &listing);
 		}
 	}
+	logs_free(&logs);
 	return count;
 }
 
@@ -231,7 +202,7 @@ failed_operations(struct finding *finding, const struct run *run, const struct t
 }
 
 const struct workload_figure kafka_figures[] = {
-    {"wrong-commits", "of the listed offsets had a wrong value", wrong_commits, true},
+    {"wrong-commits", "of the listed offsets had a wrong value", wrong_commits, false},
     {"stale-ms", "milliseconds after a message was acknowledged, a poll missed it", stale_ms, true},
     {"failed-operations", "of the operations ended with an error or without an answer", failed_operations, true},
     {0},

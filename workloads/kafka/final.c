@@ -33,15 +33,14 @@ assign_all(const struct kafka_state *state, struct arena *arena, struct op_templ
 }
 
 static void
-poll(struct arena *arena, struct op_template *next)
+poll(const struct kafka_state *state, struct arena *arena, struct op_template *next)
 {
-	struct value *operations = value_collection(arena, VALUE_VECTOR);
-	struct value *operation = value_collection(arena, VALUE_VECTOR), *extra = value_collection(arena, VALUE_MAP);
+	struct value *extra = value_collection(arena, VALUE_MAP);
 
-	value_push(arena, operation, value_keyword(arena, "poll"));
-	value_push(arena, operations, operation);
 	value_put_int(arena, extra, "poll-ms", 1000); /* it says so, and nobody heeds it */
-	next->value = operations;
+	if (state->audits)
+		value_put_keyword(arena, extra, "commit?", &value_false);
+	next->value = kafka_operation(arena, &(struct key_draw){.writes = false});
 	next->extra = extra;
 }
 
@@ -60,7 +59,7 @@ kafka_final_generate(void *arg, struct random *random, struct arena *arena, int 
 	if (final->next == FINAL_ASSIGN)
 		assign_all(state, arena, next);
 	if (final->next == FINAL_POLL) {
-		poll(arena, next);
+		poll(state, arena, next);
 		final->due = next->now + (int64_t)random_below(random, POLL_NS);
 	} else {
 		final->next++;

@@ -23,6 +23,8 @@ begin(struct kafka_state *state, struct arena *arena, const struct test_options 
 		return;
 	key_pool_init(&state->keys, arena, options->key_count, options->max_writes_per_key);
 	state->keys.scrambles = has_habit(options, HABIT_SCRAMBLE);
+	state->audits = (options->schedule.habits & HABIT_BIT(HABIT_AUDIT)) != 0 && options->check.strict &&
+			options->schedule.inspects == INSPECTS_ALL;
 	state->finals = arena_zero(arena, (size_t)options->concurrency * sizeof(*state->finals));
 }
 
@@ -85,20 +87,19 @@ assign(const struct kafka_state *state, struct random *random, struct arena *are
 
 /* ---- send and poll ---------------------------------------------------------------- */
 
-static void
-send_or_poll(const struct key_draw *draw, struct arena *arena, struct op_template *next)
+const struct value *
+kafka_operation(struct arena *arena, const struct key_draw *draw)
 {
 	struct value *operations = value_collection(arena, VALUE_VECTOR);
 	struct value *operation = value_collection(arena, VALUE_VECTOR);
 
-	next->f = draw->writes ? "send" : "poll";
-	value_push(arena, operation, value_keyword(arena, next->f));
+	value_push(arena, operation, value_keyword(arena, draw->writes ? "send" : "poll"));
 	if (draw->writes) {
 		value_push(arena, operation, value_printf(arena, "%lld", (long long)draw->key));
 		value_push(arena, operation, value_int(arena, draw->value));
 	}
 	value_push(arena, operations, operation);
-	next->value = operations;
+	return operations;
 }
 
 bool
@@ -115,10 +116,12 @@ kafka_generate(
 	if (!state->drawn)
 		state->next = key_pool_draw(&state->keys, random);
 	state->drawn = random_below(random, ASSIGN_ONE_IN) == 0;
-	if (state->drawn)
+	if (state->drawn) {
 		assign(state, random, arena, next);
-	else
-		send_or_poll(&state->next, arena, next);
+	} else {
+		next->f = state->next.writes ? "send" : "poll";
+		next->value = kafka_operation(arena, &state->next);
+	}
 	return true;
 }
 

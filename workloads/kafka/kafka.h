@@ -29,12 +29,35 @@ struct kafka_state {
 	struct kafka_tracked *tracked;  /* in the order of keys */
 	size_t tracked_count, capacity; /* of it */
 	struct kafka_final *finals;     /* by worker */
+	bool audits; /* the final polls commit nothing, so that the inspection finds what the test has left */
 };
+
+/* What a client has seen of an operation beyond its value. Each is a map from keys to offsets, or NULL. */
+struct kafka_notes {
+	const struct value *asked, *committed; /* of a poll that has returned messages */
+	const struct value *listed;            /* of an assign */
+};
+
+/* Returns them. An operation from a file has none. */
+static inline struct kafka_notes
+kafka_notes_of(const struct op *op)
+{
+	return op->notes != NULL ? *(const struct kafka_notes *)op->notes : (struct kafka_notes){0};
+}
+
+/* ---- workload.c --------------------------------------------------------------- */
+
+/* Returns the pair under a poll's :from, or NULL. It asks for that key and offset, whatever its client was assigned. */
+const struct value *kafka_poll_from(const struct op *);
+/* Returns whether a poll commits its messages. It does, unless it has :commit? false. */
+bool kafka_poll_commits(const struct op *);
 
 /* ---- generate.c --------------------------------------------------------------- */
 
 bool kafka_generate(void *state, struct random *, struct arena *, const struct test_options *, struct op_template *);
 void kafka_skip(void *state, struct arena *, const struct test_options *, const char *f, const struct value *);
+/* Returns the value of a send if the draw writes, and otherwise that of a poll. */
+const struct value *kafka_operation(struct arena *, const struct key_draw *);
 
 /* ---- final.c ------------------------------------------------------------------- */
 
@@ -60,6 +83,10 @@ bool kafka_is_unseen(const struct kafka_tracked *);
 /* ---- check.c ------------------------------------------------------------------- */
 
 check_fn check_kafka;
+
+/* ---- rules.c ------------------------------------------------------------------- */
+
+rule_fn kafka_judge_answers, kafka_judge_end;
 
 /* ---- figures.c ----------------------------------------------------------------- */
 

@@ -49,6 +49,12 @@ fields(struct arena *arena, const char *name, const struct value *value)
 	return map;
 }
 
+static void
+note(struct call *call, struct kafka_notes notes)
+{
+	call_note(call, memcpy(arena_alloc(call_arena(call), sizeof(notes)), &notes, sizeof(notes)));
+}
+
 /* ---- assign ------------------------------------------------------------------------- */
 
 /* A key that was assigned before is read on from where its consumer is, if it may; all others from the beginning. */
@@ -84,6 +90,7 @@ static void
 listed(struct call *call, const struct value *reply)
 {
 	compare_keys(call, reply, value_get(reply, "offsets"), is_to_be_assigned);
+	note(call, (struct kafka_notes){.listed = value_get(reply, "offsets")});
 	assign(call, true);
 }
 
@@ -131,6 +138,23 @@ begin_send(struct call *call)
 }
 
 /* ---- poll ------------------------------------------------------------------------------ */
+
+const struct value *
+kafka_poll_from(const struct op *op)
+{
+	const struct value *from = value_get(op->extra, "from");
+
+	return value_is_pair(from) && from->items[0]->type == VALUE_STRING && from->items[1]->type == VALUE_INT ? from
+														: NULL;
+}
+
+bool
+kafka_poll_commits(const struct op *op)
+{
+	const struct value *commits = value_get(op->extra, "commit?");
+
+	return commits == NULL || !value_equal(commits, &value_false);
+}
 
 static void
 committed(struct call *call, const struct value *reply)
@@ -254,9 +278,11 @@ polled(struct call *call, const struct value *reply)
 		call_throw(call, "java.lang.ArithmeticException", "long overflow");
 		return;
 	}
+	commit = c->polled->count > 0 && kafka_poll_commits(call_op(call)) ? to_commit(arena, c->polled) : NULL;
+	if (c->polled->count > 0)
+		note(call, (struct kafka_notes){.asked = c->offsets, .committed = commit});
 	c->offsets = offsets;
-	commit = to_commit(arena, c->polled);
-	if (commit->count > 0)
+	if (commit != NULL)
 		call_rpc(call, &commit_offsets, fields(arena, "offsets", commit), 0, committed);
 	else
 		committed(call, NULL);
@@ -266,8 +292,10 @@ static void
 begin_poll(struct call *call)
 {
 	struct arena *arena = call_arena(call);
-	const struct value *offsets = consumer(call)->offsets;
+	const struct value *offsets = consumer(call)->offsets, *from = kafka_poll_from(call_op(call));
 
+	if (from != NULL)
+		offsets = consumer(call)->offsets = fields(arena, from->items[0]->text, from->items[1]);
 	if (offsets == NULL)
 		offsets = value_collection(arena, VALUE_MAP);
 	call_rpc(call, &poll_logs, fields(arena, "offsets", offsets), 0, polled);
@@ -315,12 +343,13 @@ static const char *const idempotent[] = {"assign", NULL};
 static const struct promise promises[] = {
     {.node = "kafka",
 	.faults = EVERYTHING,
+	.flags = MONOTONIC_READS,
 	.variants = {{.args = ""}, {.args = "--acks majority"}, {.args = "--batch-ms 50"}, {.args = "--lag-ms 0"}}},
-    {.node = "kafka-plain", .faults = "partition,pause,loss,clock,slow"},
+    {.node = "kafka-plain", .faults = "partition,pause,loss,clock,slow", .flags = MONOTONIC_READS},
     {.node = "kafka-lin-kv",
 	.core = "one",
 	.faults = EVERYTHING,
-	.flags = "--max-writes-per-key 16 --message-budget 2000"},
+	.flags = MONOTONIC_READS " --max-writes-per-key 16 --message-budget 2000"},
     {0},
 };
 
@@ -375,6 +404,10 @@ const struct workload kafka_workload = {
     .checker.histories.clues[1] = {.rank = CLUE_TXN + 30, .functions = FUNCTIONS("txn"), .fits = sends_or_polls},
     .checker.histories.has_other_values = has_other_transactions,
     .checker.figures = kafka_figures,
+
+    .rules.answers.apply = kafka_judge_answers,
+    .rules.end.apply = kafka_judge_end,
+    .rules.evidence.otherwise = "offsets give the order, and the checker compares the final polls with all others",
 
     .liveness.kinds = kinds,
 

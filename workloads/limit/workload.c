@@ -114,6 +114,10 @@ const struct workload limit_workload = {
     .checker.histories.functions = FUNCTIONS("take"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 60, .functions = FUNCTIONS("take")},
 
+    .rules.answers.otherwise = "the checker judges each grant and each refusal",
+    .rules.end.otherwise = "buckets fill up again, so no state lasts",
+    .rules.evidence.otherwise = "there is no final state",
+
     .liveness.kinds = kinds,
     .liveness.collisions = collisions,
 

@@ -451,6 +451,10 @@ const struct workload lin_kv_workload = {
     /* Maelstrom also writes a history for each key, which is that of a single register. */
     .checker.histories.stand_in = "cas-register",
 
+    .rules.answers.otherwise = "each value and each error fits one linearization",
+    .rules.end.otherwise = "with --clients audit, each node reads each key",
+    .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
+
     .liveness.kinds = kinds,
     .liveness.answers = answers,
 

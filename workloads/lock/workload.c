@@ -175,6 +175,10 @@ const struct workload lock_workload = {
     .checker.histories.functions = FUNCTIONS("acquire", "release", "write"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_VALUES + 10, .functions = FUNCTIONS("acquire"), .fits = expires},
 
+    .rules.answers.otherwise = "a token is greater than all earlier ones",
+    .rules.end.otherwise = "locks expire, and cannot be read",
+    .rules.evidence.otherwise = "there is no final state",
+
     .liveness.kinds = kinds,
     .liveness.answers = answers,
     .liveness.collisions = collisions,

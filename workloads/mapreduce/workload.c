@@ -118,6 +118,10 @@ const struct workload mapreduce_workload = {
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 75, .functions = FUNCTIONS("job")},
     .checker.figures = mapreduce_figures,
 
+    .rules.answers.otherwise = "the checker counts the words of each job itself",
+    .rules.end.otherwise = "nodes keep nothing that a client could ask for",
+    .rules.evidence.otherwise = "there is no final state",
+
     .liveness.kinds = kinds,
     .liveness.collisions = collisions,
 

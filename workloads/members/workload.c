@@ -81,6 +81,10 @@ const struct workload members_workload = {
     .checker.histories.functions = FUNCTIONS("members"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 25, .functions = FUNCTIONS("members")},
 
+    .rules.answers.otherwise = "a list has the living nodes, once they have had time to notice",
+    .rules.end.otherwise = "each node lists the members in the final phase",
+    .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
+
     .liveness.kinds = kinds,
 
     .faults.long_kills = true,

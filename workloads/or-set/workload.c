@@ -112,6 +112,10 @@ const struct workload or_set_workload = {
     .checker.histories.functions = FUNCTIONS("add", "read", "remove"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 55, .functions = FUNCTIONS("remove")},
 
+    .rules.answers.otherwise = "the adds and removes that a read must know of allow its elements",
+    .rules.end.otherwise = "each worker reads the set in the final phase",
+    .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
+
     .liveness.kinds = kinds,
 
     .faults.promises = promises,

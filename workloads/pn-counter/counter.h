@@ -10,4 +10,12 @@ void counter_invoke(struct call *);
 /* Adds that raise the counter, and those that lower it. A node without any state can acknowledge an add of 0. */
 extern const struct subkind counter_subkinds[];
 
+/* ---- rules.c ---- */
+
+/* A read lies within what the adds so far allow. With the model monotonic-reads, a counter that only grows never
+ * shrinks. */
+rule_fn counter_judge_answers;
+/* Every node returns a possible sum, and all return the same one. */
+rule_fn counter_judge_end;
+
 #endif

@@ -115,11 +115,16 @@ const struct workload pn_counter_workload = {
     .checker.explain = {.find = finding_of_counter, .signature = signature_of_counter},
     .checker.histories.is_one_object = true,
     .checker.histories.needs_finals = true,
+    .checker.histories.flags = FUNCTIONS("consistency-models"),
     .checker.histories.functions = FUNCTIONS("add", "read"),
     .checker.histories.clues[0] = {.rank = CLUE_ADD + 10,
 	.functions = FUNCTIONS("add"),
 	.fits = is_sum_with_final_reads},
     .checker.histories.has_other_values = history_shape_reads_several,
+
+    .rules.answers.apply = counter_judge_answers,
+    .rules.end.apply = counter_judge_end,
+    .rules.evidence.otherwise = "adds commute, so the final sum proves no order",
 
     .liveness.kinds = kinds,
     .liveness.subkinds = counter_subkinds,

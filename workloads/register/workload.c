@@ -224,6 +224,10 @@ const struct workload register_workload = {
 	.fits = has_keys_and_final_reads},
     .checker.histories.exceeds_model = has_keys_and_final_reads,
 
+    .rules.answers.otherwise = "a value was written, and fits the consistency model",
+    .rules.end.otherwise = "each node reads each key in the final phase",
+    .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
+
     .liveness.kinds = kinds,
 
     .faults.promises = promises,

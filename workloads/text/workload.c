@@ -254,6 +254,10 @@ const struct workload text_workload = {
 	.functions = FUNCTIONS("insert"),
 	.fits = has_documents},
 
+    .rules.answers.otherwise = "a text has the typed characters in one order, and the edit at its index",
+    .rules.end.otherwise = "each node reads each document in the final phase",
+    .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
+
     .liveness.kinds = kinds,
 
     .faults.promises = promises,

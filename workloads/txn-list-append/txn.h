@@ -38,5 +38,13 @@ extern const struct allowed_error txn_allowed_errors[];
 /* Sends the operation's transaction; `answered` is called with a reply and passes it on to txn_answered(). */
 void txn_invoke(struct call *, call_fn *answered);
 void txn_answered(const struct txn_kind *, struct call *, const struct value *reply);
+/* What a reply promises, for the explainer. */
+extern const struct meaning txn_promises[];
+
+/* ---- final_state.c ---- */
+
+/* The rule `end` and the `checker_is_blind` of both workloads (harness/run/rules.h). */
+rule_fn txn_judge_end;
+bool txn_checker_is_blind(const struct check_options *);
 
 #endif

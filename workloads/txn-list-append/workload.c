@@ -9,10 +9,10 @@
 
 #include <string.h>
 
+#include "harness/explain/finding.h"
 #include "harness/explain/signature.h"
 #include "harness/explain/words.h"
 #include "harness/run/habits.h"
-#include "visibility.h"
 
 #define LENGTH_MAX 65536 /* operations in a transaction */
 
@@ -309,6 +309,11 @@ static const char *const collisions[] = {"txn-conflict", NULL};
 
 static const struct op_kind ops[] = {{"txn", OP_SCHEMA_TXN}, {NULL, OP_SCHEMA_ANY}};
 
+const struct meaning txn_promises[] = {
+    {"reply", "txn_ok must repeat every operation of the request, writes too, with the value of each read filled in."},
+    {0},
+};
+
 const struct allowed_error txn_allowed_errors[] = {
     {.code = ERROR_TEMPORARILY_UNAVAILABLE}, /* the node does not lead */
     {.code = ERROR_TXN_CONFLICT},            /* another transaction was in the way */
@@ -336,12 +341,13 @@ const struct workload txn_list_append_workload = {
 
     .checker.check = check_list_append,
     .checker.allowed_errors = txn_allowed_errors,
-    .checker.inspector = &txn_inspector,
-    .checker.explain = {.find = txn_finding,
-	.promises = txn_promises,
-	.meanings = txn_meanings,
-	.signature = signature_of_txn},
+    .checker.explain = {.find = finding_of_txn, .promises = txn_promises, .signature = signature_of_txn},
     .checker.histories.flags = FUNCTIONS("anomalies", "consistency-models", "elle"),
+
+    .rules.answers.otherwise = "the client compares a reply with its request, and Elle judges each list",
+    .rules.end.apply = txn_judge_end,
+    .rules.evidence.otherwise = "Elle takes the order of all appends from the final lists",
+    .rules.checker_is_blind = txn_checker_is_blind,
 
     .liveness.kinds = kinds,
     .liveness.collisions = collisions,

@@ -6,4 +6,7 @@
 
 extern const struct workload_figure txn_rw_register_figures[];
 
+/* The rules `answers` and `evidence`: see versions.h. */
+rule_fn txn_rw_register_judge_answers, txn_rw_register_judge_evidence;
+
 #endif

@@ -4,7 +4,7 @@
  * replaces what was there.
  */
 #include "../txn-list-append/txn.h"
-#include "../txn-list-append/visibility.h"
+#include "harness/explain/finding.h"
 #include "harness/explain/signature.h"
 #include "txn_rw_register.h"
 
@@ -76,14 +76,15 @@ const struct workload txn_rw_register_workload = {
 
     .checker.check = check_rw_register,
     .checker.allowed_errors = txn_allowed_errors,
-    .checker.inspector = &txn_inspector,
-    .checker.explain = {.find = txn_finding,
-	.promises = txn_promises,
-	.meanings = txn_meanings,
-	.signature = signature_of_txn},
+    .checker.explain = {.find = finding_of_txn, .promises = txn_promises, .signature = signature_of_txn},
     .checker.figures = txn_rw_register_figures,
     .checker.histories.flags =
 	FUNCTIONS("anomalies", "consistency-models", "elle", "initial", "linearizable-keys", "sequential-keys"),
+
+    .rules.answers.apply = txn_rw_register_judge_answers,
+    .rules.end.apply = txn_judge_end,
+    .rules.evidence.apply = txn_rw_register_judge_evidence,
+    .rules.checker_is_blind = txn_checker_is_blind,
 
     .liveness.kinds = kinds,
     .liveness.collisions = collisions,

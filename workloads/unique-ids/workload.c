@@ -62,6 +62,10 @@ const struct workload unique_ids_workload = {
     .checker.histories.functions = FUNCTIONS("generate"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 15, .functions = FUNCTIONS("generate")},
 
+    .rules.answers.otherwise = "the checker compares each id with all others",
+    .rules.end.otherwise = "nodes keep nothing that a client could ask for",
+    .rules.evidence.otherwise = "there is no final state",
+
     .liveness.kinds = kinds,
 
     .faults.promises = promises,

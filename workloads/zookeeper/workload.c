@@ -36,6 +36,10 @@ const struct workload zookeeper_workload = {
     .checker.histories.functions = FUNCTIONS("children", "close", "create", "delete", "get", "set", "wait"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 68, .functions = FUNCTIONS("children")},
 
+    .rules.answers.otherwise = "each reply fits a model of the tree at its zxid",
+    .rules.end.otherwise = "each worker reads the tree in the final phase",
+    .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
+
     .liveness.kinds = kinds,
 
     .faults.promises = promises,

@@ -10,9 +10,9 @@
 /* What tools note about an operation: where it ran, how long, under which number, and what went wrong. */
 static const char *const notes[] = {"addr", "address", "attempt", "client", "client-id", "client_id", "conn",
     "connection", "coordinator", "debug", "duration", "elapsed", "endpoint", "error", "exception", "final?", "host",
-    "latency", "leader", "msg-id", "msg_id", "node", "op-id", "op-index", "op_id", "peer", "process", "replica",
-    "request-id", "request_id", "retries", "seq", "server", "session", "thread", "time-ms", "time-ns", "time_ms",
-    "time_ns", "timestamp", "trace", "ts", "worker", NULL};
+    "inspection?", "latency", "leader", "msg-id", "msg_id", "node", "op-id", "op-index", "op_id", "peer", "process",
+    "replica", "request-id", "request_id", "retries", "seq", "server", "session", "thread", "time-ms", "time-ns",
+    "time_ms", "time_ns", "timestamp", "trace", "ts", "worker", NULL};
 
 /* Names that say that a field is the key, the most usual one first. */
 static const char *const key_names[] = {

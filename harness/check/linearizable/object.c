@@ -121,9 +121,11 @@ object_run_passes(struct object_pass *pass, const struct value *(*judge)(struct 
 	pass->exact = true;
 	pass->budget = budget_of(pass->options);
 	exact = judge(pass);
-	if (pass->options->strict)
-		return exact;
 	if (verdict_of(exact) != VERDICT_INVALID)
+		return pass->options->strict ? exact : result;
+	result = check_beside_jepsen(pass->arena, pass->options->strict ? exact : result, result,
+	    "a read of null, or an error 20 or 22, is false");
+	if (pass->options->strict)
 		return result;
 	return with(pass->arena, result, "eddy/warning",
 	    value_printf(pass->arena,

@@ -1,0 +1,15 @@
+/* The rules (harness/run/rules.h) of a set that only grows, for g-set and broadcast. All but a read is an add. */
+#ifndef SET_RULES_H
+#define SET_RULES_H
+
+#include "harness/run/rules.h"
+
+/*
+ * With the model monotonic-reads, a read has all that the node's last read had. The checker and the client already
+ * reject an element that nobody has added, or that a read has twice.
+ */
+rule_fn set_judge_answers;
+/* Every node has every element that was acknowledged, or that any node has in the end. */
+rule_fn set_judge_end;
+
+#endif
