@@ -26,7 +26,7 @@
 #define TRACK_SUMMARY "summary.json" /* of a search */
 
 #define TRACK_CHALLENGES_MAX 32
-#define TRACK_TRIALS_MAX     4 /* marks or searches of one challenge */
+#define TRACK_TRIALS_MAX     5 /* marks or searches of one challenge */
 
 /* A line `mark` or `search`. */
 struct trial {

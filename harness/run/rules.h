@@ -26,7 +26,7 @@ struct rule {
 	const char *otherwise; /* how its own checker and final phase keep the rule, or why there is nothing to keep */
 };
 
-/* A field of a reply that may have any value. tests/unit/test_reply_fields.c falsifies all the others. */
+/* A field of a reply that may have any value. tests/unit/more_reply_fields.c falsifies all the others. */
 struct free_field {
 	const char *reply, *field, *reason;
 };

@@ -1,9 +1,8 @@
 /* The figures that workloads measure for labs, on runs that are written by hand: each with a right twin. */
+#include "events.h"
 #include "harness/explain/finding.h"
 #include "harness/explain/trace.h"
 #include "runs.h"
-
-#define EVENTS_MAX 16
 
 static int64_t
 measure(const char *workload, const char *name, struct run *run, const struct trace *trace)
@@ -20,62 +19,23 @@ measure(const char *workload, const char *name, struct run *run, const struct tr
 	return number;
 }
 
-/* An operation that succeeds. Each has a client of its own. */
-struct event {
-	const char *node;
-	int from_ms, to_ms;
-	const char *f, *value;
-};
-
-static void
-append(struct history *history, const struct event *event, int64_t process, enum op_type type)
-{
-	const char *cursor = event->value, *error;
-	struct op op = {.time = (type == OP_OK ? event->to_ms : event->from_ms) * MS_NS,
-	    .process = process,
-	    .type = type,
-	    .f = event->f,
-	    .node = event->node,
-	    .value = edn_read(&history->arena, &cursor, cursor + strlen(cursor), &error)};
-
-	history_append(history, &op);
-}
-
-/* The final phase begins at 1000 ms. */
 static int64_t
 of_history(const char *workload, const char *name, const struct event *events)
 {
 	struct run run = {0};
 
-	for (int ms = 0; ms < 2000; ms++) {
-		if (ms == 1000)
-			run.final_from = run.history.count;
-		for (int i = 0; events[i].node != NULL; i++)
-			if (ms == events[i].from_ms || ms == events[i].to_ms)
-				append(&run.history, &events[i], i, ms == events[i].to_ms ? OP_OK : OP_INVOKE);
-	}
+	run.final_from = events_append(&run.history, events);
 	return measure(workload, name, &run, &(struct trace){0});
 }
 
 #define COUNTER(name, ...) of_history("g-counter", name, (struct event[EVENTS_MAX]){__VA_ARGS__})
+#define WRONG_COMMITS(...) of_history("kafka", "wrong-commits", (struct event[EVENTS_MAX]){__VA_ARGS__})
 #define TXNS(name, ...)    of_history("txn-rw-register", name, (struct event[EVENTS_MAX]){__VA_ARGS__})
-
-static struct event
-add(int from_ms, int to_ms, const char *delta)
-{
-	return (struct event){"n0", from_ms, to_ms, "add", delta};
-}
 
 static struct event
 total(int from_ms, int to_ms, const char *value)
 {
-	return (struct event){"n1", from_ms, to_ms, "read", value};
-}
-
-static struct event
-txn(const char *node, int from_ms, const char *items)
-{
-	return (struct event){node, from_ms, from_ms + 5, "txn", items};
+	return event("n1", from_ms, to_ms, "read", value);
 }
 
 static void
@@ -173,16 +133,6 @@ of_calls(const char *name, const struct call_at *calls)
 }
 
 #define LOG(name, ...) of_calls(name, (struct call_at[EVENTS_MAX]){__VA_ARGS__})
-#define COMMIT(from, to, offset)                                                         \
-	{                                                                                \
-		from, to, "\"type\":\"commit_offsets\",\"offsets\":{\"7\":" #offset "}", \
-		    "\"type\":\"commit_offsets_ok\""                                     \
-	}
-#define LIST(from, to, offsets)                                                        \
-	{                                                                              \
-		from, to, "\"type\":\"list_committed_offsets\",\"keys\":[\"7\"]",      \
-		    "\"type\":\"list_committed_offsets_ok\",\"offsets\":{" offsets "}" \
-	}
 #define SEND(from, to)                                                                                      \
 	{                                                                                                   \
 		from, to, "\"type\":\"send\",\"key\":\"7\",\"msg\":41", "\"type\":\"send_ok\",\"offset\":3" \
@@ -197,11 +147,11 @@ static void
 test_log(void **state)
 {
 	(void)state;
-	assert_int_equal(LOG("wrong-commits", COMMIT(1, 2, 8), COMMIT(3, 4, 5), LIST(5, 6, "\"7\":8")), 0);
-	assert_int_equal(LOG("wrong-commits", COMMIT(1, 2, 8), COMMIT(3, 4, 5), LIST(5, 6, "\"7\":5")), 1);
-	assert_int_equal(LOG("wrong-commits", COMMIT(1, 2, 0), LIST(5, 6, "")), 1);
-	assert_int_equal(LOG("wrong-commits", COMMIT(1, 9, 8), LIST(5, 6, ""), LIST(7, 8, "\"7\":8")), 0);
-	assert_int_equal(LOG("wrong-commits", LIST(5, 6, "\"7\":0"), COMMIT(7, 8, 0)), 1);
+	assert_int_equal(WRONG_COMMITS(commit("n0", 1, 2, "8"), commit("n0", 3, 4, "5"), list("n0", 5, "8")), 0);
+	assert_int_equal(WRONG_COMMITS(commit("n0", 1, 2, "8"), commit("n0", 3, 4, "5"), list("n0", 5, "5")), 1);
+	assert_int_equal(WRONG_COMMITS(commit("n0", 1, 2, "0"), list("n0", 5, "")), 1);
+	assert_int_equal(WRONG_COMMITS(commit("n0", 1, 9, "8"), list("n0", 5, ""), list("n0", 7, "8")), 0);
+	assert_int_equal(WRONG_COMMITS(list("n0", 5, "0"), commit("n0", 7, 8, "0")), 1);
 	assert_int_equal(LOG("stale-ms", SEND(1, 10), POLL(30, 31, 3, "\"7\":[]")), 21);
 	assert_int_equal(LOG("stale-ms", SEND(1, 10), POLL(30, 31, 3, "\"7\":[[3,41]]"), POLL(40, 41, 4, "")), 0);
 	assert_int_equal(LOG("stale-ms", SEND(1, 35), POLL(30, 40, 0, "")), 0);

@@ -279,6 +279,11 @@ appends_records(const struct history_shape *shape)
 	return false;
 }
 
+static const struct free_field free_fields[] = {
+    {"read_ok", "server", "it may be any node, since no client sees where bytes are kept"},
+    {0},
+};
+
 const struct workload gfs_workload = {
     .name = "gfs",
     .summary = "record append: every acknowledged record is whole, at its offset, in every replica that is read",
@@ -308,6 +313,7 @@ const struct workload gfs_workload = {
 	.fits = appends_records},
 
     .rules.answers.otherwise = "records do not overlap, and reads have them at their offsets",
+    .rules.free_fields = free_fields,
     .rules.end.otherwise = "the replicas of each chunk are read in the final phase",
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 

@@ -4,7 +4,7 @@
  * G0), which is all that read uncommitted forbids. Clients know more:
  *
  * - Any write replaces what its transaction has last read or written. As in Maelstrom, writes follow reads.
- * - If a transaction reads another value than it has just written, that value has replaced its own.
+ * - If a transaction reads another value than it has just written, that value must be a later one.
  * - The value on which all nodes agree in the end has replaced all other values of its key.
  */
 #ifndef TXN_VERSIONS_H
@@ -26,8 +26,8 @@ struct dependency {
 /* ---- versions_cycles.c ---- */
 
 /*
- * Reports a cycle of dependencies: G0, or G1c if it needs one that is a READ. Asks again for the final values that any
- * cycle rests on.
+ * Reports a cycle of dependencies: G0, or G1c if it needs a READ, or a hidden write if it needs a READ_INSTEAD. Asks
+ * again for the final values that any cycle rests on.
  */
 void versions_judge_cycles(const struct accesses *, const struct dependency *, size_t count);
 

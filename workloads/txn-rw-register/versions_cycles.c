@@ -7,12 +7,18 @@
 
 #define STARTS_MAX 32 /* searches, of which the shortest cycle is shown */
 
-enum { WRITE_EDGE = 1, READ_EDGE = 2 };
+enum { WRITE_EDGE = 1, READ_EDGE = 2, INSTEAD_EDGE = 4 };
+
+static const uint8_t edge_types[] = {
+    [OVERWROTE] = WRITE_EDGE, [READ_INSTEAD] = INSTEAD_EDGE, [OUTLASTED] = WRITE_EDGE, [READ] = READ_EDGE};
 
 static const struct error_kind g0 = {"G0", GRAVITY_ORDER,
     "Read uncommitted forbids write cycles: the writes of any two transactions take effect in one order."};
 static const struct error_kind g1c = {"G1c", GRAVITY_ORDER,
     "Read committed forbids a cycle of transactions in which each reads or replaces a write of the one before."};
+/* Either the writes of two transactions were interleaved, or a read has ignored the write before it. */
+static const struct error_kind hidden = {"hidden-own-write", GRAVITY_ORDER,
+    "A transaction reads its own write, unless a later transaction has replaced that."};
 
 struct search {
 	const struct accesses *all;
@@ -28,9 +34,8 @@ edge_of(const struct search *s, const struct dependency *d)
 {
 	const struct op *ops = s->all->review->history->ops;
 
-	return (struct graph_edge){.from = (uint32_t)(d->from->txn - ops),
-	    .to = (uint32_t)(d->to->txn - ops),
-	    .types = d->reason == READ ? READ_EDGE : WRITE_EDGE};
+	return (struct graph_edge){
+	    .from = (uint32_t)(d->from->txn - ops), .to = (uint32_t)(d->to->txn - ops), .types = edge_types[d->reason]};
 }
 
 static bool
@@ -120,8 +125,12 @@ tell_cycle(const struct search *s, const struct error_kind *kind)
 		}
 	}
 	find_cycle(s, at, before);
-	review_title(s->all->review, "each of %zu transactions %s a write of the %s (%s)", shortest,
-	    kind == &g0 ? "replaced" : "read or replaced", shortest == 2 ? "other" : "next", kind->name);
+	if (kind == &hidden)
+		review_title(
+		    s->all->review, "a transaction read the value of an earlier one in place of its own write");
+	else
+		review_title(s->all->review, "each of %zu transactions %s a write of the %s (%s)", shortest,
+		    kind == &g0 ? "replaced" : "read or replaced", shortest == 2 ? "other" : "next", kind->name);
 	for (size_t i = 1; i <= shortest; i++, at = before[at])
 		witness_dependency(s->all, dependency_between(s, before[at], at), i % shortest + 1, i);
 }
@@ -169,7 +178,7 @@ versions_judge_cycles(const struct accesses *all, const struct dependency *depen
 		edges[i] = edge_of(&s, &dependencies[i]);
 	graph_build(&s.graph, edges, count, (uint32_t)all->review->history->count);
 	free(edges);
-	if (!judge(&s, WRITE_EDGE, &g0))
-		judge(&s, WRITE_EDGE | READ_EDGE, &g1c);
+	if (!judge(&s, WRITE_EDGE, &g0) && !judge(&s, WRITE_EDGE | READ_EDGE, &g1c))
+		judge(&s, WRITE_EDGE | READ_EDGE | INSTEAD_EDGE, &hidden);
 	graph_free(&s.graph);
 }

@@ -12,6 +12,11 @@ static const struct promise promises[] = {
 static const char *const kinds[] = {"create", "delete", "set", "get", "children", "wait", "close", NULL};
 static const char *const idempotent[] = {"get", "children", "wait", NULL};
 
+static const struct free_field free_fields[] = {
+    {"sync_ok", "zxid", "a sync is a part of the read that follows it, whose zxid is judged"},
+    {0},
+};
+
 const struct workload zookeeper_workload = {
     .name = "zookeeper",
     .summary = "a tree of znodes: writes are linearizable, sessions never go back, and watches fire in time",
@@ -37,6 +42,7 @@ const struct workload zookeeper_workload = {
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 68, .functions = FUNCTIONS("children")},
 
     .rules.answers.otherwise = "each reply fits a model of the tree at its zxid",
+    .rules.free_fields = free_fields,
     .rules.end.otherwise = "each worker reads the tree in the final phase",
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 
