@@ -54,6 +54,7 @@ struct check_options {
 	bool strict;                 /* what Jepsen's checker overlooks decides, and is not just a warning */
 	int64_t search_budget;       /* millions of steps for each search for a linearization; 0: the default */
 	const struct value *initial; /* what each register, key or counter holds at first; NULL: nothing */
+	int64_t max_txn_length;      /* of the run */
 	struct reading reading;      /* only for `eddy check` */
 	/* Of the run, for checkers that allow nodes some time (calm.h). */
 	int64_t latency_ms, node_count;

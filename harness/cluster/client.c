@@ -88,6 +88,12 @@ client_memory(struct client *client, struct arena *arena, size_t size)
 }
 
 int64_t
+client_now(const struct client *client)
+{
+	return loop_now(client->all->loop);
+}
+
+int64_t
 client_latency_ms(const struct client *client)
 {
 	return net_latency_mean_ms(client->all->net);

@@ -45,6 +45,8 @@ const char *client_id(const struct client *);
 int client_number(const struct client *); /* 7 for c7 */
 /* Returns memory that belongs to the client. The first call allocates `size` zeroed bytes in the arena. */
 void *client_memory(struct client *, struct arena *, size_t size);
+/* Returns the time on the loop's clock. */
+int64_t client_now(const struct client *);
 /* Returns the network's mean latency in milliseconds, from which some workloads derive their time-outs. */
 int64_t client_latency_ms(const struct client *);
 /* Returns whether the id is that of one of the cluster's nodes. */

@@ -60,6 +60,12 @@ call_note(struct call *call, const void *notes)
 }
 
 int64_t
+call_now(const struct call *call)
+{
+	return client_now(call->client);
+}
+
+int64_t
 call_latency_ms(const struct call *call)
 {
 	return client_latency_ms(call->client);

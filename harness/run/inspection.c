@@ -6,13 +6,14 @@
 #include "generator_internal.h"
 #include "harness/check/calm.h"
 
-/* While the nodes get no further, the pause between two rounds doubles within these limits, ... */
+/* While the nodes get no further, the pause between two rounds doubles, up to this part of the patience. */
 #define FIRST_PAUSE_NS (100 * MS_NS)
-#define PAUSE_MAX_NS   (2 * S_NS)
-/* ... and a round has only so many questions for each node. The last round has all of them again. */
+#define PAUSE_MAX_PART 30
+/* Such a round has only so many questions for each node. The last round has all of them again. */
 #define WAITING_QUESTIONS 2
 
-#define ROUNDS_MAX 2000 /* a node may show a long log message by message */
+#define CONFIRMING_QUESTIONS 16  /* for each node, at least */
+#define ROUNDS_MAX           400 /* a node may show a long log message by message */
 
 /* Simulated time is cheap, so nodes that back off for long get so many times the settling time. */
 #define SIMULATED_PATIENCE 6
@@ -56,6 +57,12 @@ may_ask(const struct generator *g)
 
 /* ---- rounds -------------------------------------------------------------------------------- */
 
+static int64_t
+recovery_ns(const struct generator *g)
+{
+	return (int64_t)(g->options->schedule.recovery_s * (double)S_NS);
+}
+
 static void
 review(struct inspection *in, const struct generator *g)
 {
@@ -65,9 +72,6 @@ review(struct inspection *in, const struct generator *g)
 	review_final_state(&in->review, &g->options->workload->rules);
 	in->asked = in->review.question_count;
 	in->next = review_array(&in->review, in->review.nodes.count, sizeof(*in->next));
-	in->ended = generator_elapsed(g);
-	if (in->asked == 0)
-		in->outcome = INSPECTION_FINISHED;
 }
 
 /*
@@ -87,25 +91,36 @@ inspection_prepare(struct inspection *in, struct generator *g, bool has_failed)
 	in->only_missing = has_failed || o->schedule.inspects == INSPECTS_MISSING;
 	in->patience_ns = calm_begin(&in->options).settle_ns * (is_simulated ? SIMULATED_PATIENCE : 1);
 	in->due = generator_elapsed(g);
-	in->quiet_since = g->progress.final_from != SIZE_MAX ? g->recovery_began : in->due;
+	in->recovery_began = g->progress.final_from != SIZE_MAX ? g->recovery_began : in->due;
 	in->from = MIN(g->progress.final_from, g->history->count);
 	if (test_checker_is_blind(o) && is_simulated && !in->only_missing) {
-		in->due = MAX(in->due, in->quiet_since + (int64_t)(o->schedule.recovery_s * (double)S_NS));
+		in->due = MAX(in->due, in->recovery_began + recovery_ns(g));
 		in->from = g->history->count;
 	}
 	in->deadline = in->due + in->patience_ns;
 	review(in, g);
+	in->outcome = in->asked > 0 ? INSPECTION_NONE : INSPECTION_FINISHED;
 	return in->asked > 0;
 }
 
-/* The review has an error that nodes have shown at this time. */
+/* Notes how long after the last fault or write the review still has an error, and when that is gone. */
 static void
-note_lateness(struct inspection *in, const struct generator *g, int64_t time)
+note_delay(struct inspection *in, const struct generator *g)
 {
 	const struct review_error *error = review_gravest(&in->review);
+	const int64_t delay = in->due - MAX(in->recovery_began, in->review.written);
 
-	if (error != NULL && time - in->quiet_since >= calm_begin(&in->options).settle_ns)
+	if (error == NULL) {
+		if (in->caught_up == 0 && in->silent == NULL && (!in->only_missing || in->review.question_count == 0))
+			in->caught_up = generator_elapsed(g);
+		return;
+	}
+	if (in->late == NULL || in->only_missing)
+		in->caught_up = 0;
+	if (in->late == NULL && delay >= calm_begin(&in->options).settle_ns)
 		in->late = arena_printf(&g->history->arena, "%s", value_get(error->example, "title")->text);
+	if (in->doubt == DOUBT_NONE && delay >= recovery_ns(g) && g->options->schedule.inspects == INSPECTS_ALL)
+		in->doubt = DOUBT_OPEN;
 }
 
 void
@@ -114,22 +129,60 @@ inspection_begin(struct inspection *in, struct generator *g, struct history *his
 	in->outcome = INSPECTION_UNFINISHED;
 	g->inspection = in;
 	g->history = g->nemesis.history = history;
-	note_lateness(in, g, in->ended);
+	note_delay(in, g);
 	generator_heal(g, 0);
 	generator_wake_at(g, loop_now(g->loop));
 }
 
-/* Reviews the answers of a round, and plans the next one. Returns false if there is none. */
-static bool
-next_round(struct inspection *in, const struct generator *g)
+/* Forgets all answers so far, and asks for everything at this time. */
+static void
+begin_anew(struct inspection *in, const struct generator *g, int64_t time)
 {
-	const size_t were_open = in->review.question_count;
+	in->from = g->history->count;
+	in->due = time;
+	in->deadline = time + in->patience_ns;
+	review(in, g);
+}
+
+/* No question is left. Returns whether there is another round all the same. */
+static bool
+confirm(struct inspection *in, const struct generator *g)
+{
+	if (in->doubt == DOUBT_NONE || in->review.error_count > 0)
+		return false;
+	if (in->doubt == DOUBT_OPEN) {
+		in->doubt = DOUBT_CONFIRMING;
+		in->confirmed_from = g->history->count;
+	}
+	if ((g->history->count - in->confirmed_from) / 2 >= CONFIRMING_QUESTIONS * in->review.nodes.count)
+		return false;
+	begin_anew(in, g, generator_elapsed(g));
+	return in->asked > 0;
+}
+
+/* An error has come back. Returns whether the nodes get time for another try. */
+static bool
+forgive_relapse(struct inspection *in, const struct generator *g)
+{
+	if (in->doubt == DOUBT_LAST_CHANCE)
+		return false;
+	in->doubt = DOUBT_LAST_CHANCE;
+	in->confirmed_from = g->history->count;
+	in->caught_up = 0;
+	begin_anew(in, g, generator_elapsed(g) + in->patience_ns);
+	return true;
+}
+
+/* Plans the next round, after one that had so many questions open. Returns false if there is none. */
+static bool
+plan_round(struct inspection *in, const struct generator *g, size_t were_open)
+{
 	const int64_t now = generator_elapsed(g);
 
-	review(in, g);
-	note_lateness(in, g, in->due);
-	if (++in->rounds == ROUNDS_MAX || in->outcome == INSPECTION_FINISHED)
-		return false;
+	if (in->review.question_count == 0)
+		return confirm(in, g);
+	if (in->review.error_count > 0 && in->doubt >= DOUBT_CONFIRMING)
+		return forgive_relapse(in, g);
 	if (in->review.error_count == 0 && in->silent == NULL) {
 		in->deadline = now + in->patience_ns;
 		in->pause_ns = 0;
@@ -137,16 +190,31 @@ next_round(struct inspection *in, const struct generator *g)
 	} else if (in->review.question_count < were_open) {
 		in->due = now;
 	} else if (in->due < in->deadline) {
-		in->pause_ns = MIN(MAX(2 * in->pause_ns, FIRST_PAUSE_NS), PAUSE_MAX_NS);
+		in->pause_ns = MIN(MAX(2 * in->pause_ns, FIRST_PAUSE_NS), in->patience_ns / PAUSE_MAX_PART);
 		in->due = MAX(now, MIN(now + in->pause_ns, in->deadline));
 		if (in->due < in->deadline)
 			in->asked = MIN(in->asked, WAITING_QUESTIONS * in->review.nodes.count);
 	} else {
-		in->outcome = in->silent != NULL ? INSPECTION_UNANSWERED : INSPECTION_FINISHED;
+		return false;
+	}
+	return true;
+}
+
+/* Reviews the answers of a round. Returns whether another one follows. */
+static bool
+end_round(struct inspection *in, const struct generator *g)
+{
+	const size_t were_open = in->review.question_count;
+
+	in->rounds++;
+	review(in, g);
+	note_delay(in, g);
+	if (!plan_round(in, g, were_open)) {
+		in->outcome = in->silent != NULL && in->asked > 0 ? INSPECTION_UNANSWERED : INSPECTION_FINISHED;
 		return false;
 	}
 	in->silent = NULL;
-	return true;
+	return in->rounds < ROUNDS_MAX;
 }
 
 void
@@ -183,8 +251,6 @@ ask(struct generator *g, struct worker *worker, const struct question *question)
 	if (question->needs_new_process || worker->node != (int)question->node)
 		g->processes[worker->index] += g->options->concurrency;
 	worker->node = (int)question->node;
-	if (question->writes)
-		g->inspection->quiet_since = generator_elapsed(g);
 	generator_invoke(g, generator_take(g, generator_place_of(g, worker)), &next, false);
 }
 
@@ -212,6 +278,6 @@ inspection_is_over(struct generator *g)
 				ask(g, &g->workers[i], question);
 		if (g->free_count < g->options->concurrency)
 			return generator_wake_at(g, NEVER);
-	} while (next_round(in, g));
+	} while (end_round(in, g));
 	return true;
 }

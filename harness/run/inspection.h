@@ -3,6 +3,9 @@
  * workload's rules (rules.h) review the history, and the workers ask the questions of that review. It ends when no
  * question is left, or when the nodes have had ample time and get no further. So that of right nodes is short.
  *
+ * A node that is right only now and then must not pass as a slow one. So if an error has outlasted the recovery and
+ * then goes away, the inspection begins anew, until the nodes have answered everything without a relapse.
+ *
  * The checker judges the test alone, as under Maelstrom. With --strict the inspection of a test that has passed is a
  * part of the run, and can fail it. Any other one is off the record: it changes no history, log of messages, figure or
  * hash. If the test has failed, the inspection only finds out whether what was missing is lost or late.
@@ -27,9 +30,9 @@ struct inspection {
 	} outcome;
 	const char *silent;
 	int64_t patience_ns; /* the time that nodes have to put an error right */
-	int64_t quiet_since; /* the end of the last fault or write */
-	int64_t ended;
-	const char *late; /* the title of an error that has outlasted the settling time; NULL: none has */
+	int64_t recovery_began;
+	const char *late;  /* the title of the first error that has outlasted the settling time; NULL: none has */
+	int64_t caught_up; /* when that error, or the one that has failed the test, was gone */
 
 	/* The rounds. */
 	struct check_options options;
@@ -38,6 +41,13 @@ struct inspection {
 	int rounds;
 	int64_t due, pause_ns; /* when the present round begins, and the pause that it has waited for */
 	int64_t deadline;      /* a round from then on that gets no further is the last one */
+	enum {
+		DOUBT_NONE,
+		DOUBT_OPEN,        /* an error has outlasted the recovery */
+		DOUBT_CONFIRMING,  /* it is gone, and everything is being asked anew */
+		DOUBT_LAST_CHANCE, /* the same after a relapse, and another one is final */
+	} doubt;
+	size_t confirmed_from; /* the place in the history where the confirmation has begun */
 	size_t asked;          /* the round has so many of the review's questions */
 	size_t *next;          /* by node: the place among these where its next one is looked for */
 };

@@ -74,6 +74,24 @@ review_ask(struct review *review, struct question question)
 	review->questions[review->question_count++] = question;
 }
 
+void
+review_ask_batched(struct review *review, size_t node, const char *f, const struct value *item, size_t most)
+{
+	if (review->batches == NULL)
+		review->batches = review_array(review, review->nodes.count, sizeof(struct value *));
+	if (review->batches[node] == NULL || review->batches[node]->count >= most) {
+		review->batches[node] = value_collection(&review->arena, VALUE_VECTOR);
+		review_ask(review, (struct question){.node = node, .f = f, .value = review->batches[node]});
+	}
+	value_push(&review->arena, review->batches[node], item);
+}
+
+bool
+review_is_question(const struct op *op)
+{
+	return value_get(op->extra, RULES_QUESTION_KEY) != NULL;
+}
+
 bool
 review_error(struct review *review, const struct error_kind *kind, const struct value *key, const struct value *value)
 {
@@ -216,12 +234,6 @@ review_result(const struct review *review, struct arena *arena, const struct val
 	return check_beside_jepsen(arena, result, before, title);
 }
 
-static bool
-is_final(const struct op *op)
-{
-	return op->final || value_get(op->extra, RULES_QUESTION_KEY) != NULL;
-}
-
 const struct value *
 rules_judge_file(struct arena *arena, const struct value *result, const struct history *history,
     const struct workload_rules *rules, const struct check_options *options)
@@ -232,7 +244,7 @@ rules_judge_file(struct arena *arena, const struct value *result, const struct h
 	assert(options->nodes == NULL);
 	if (result_is_failure(result) || value_get(result, "error") != NULL)
 		return result;
-	while (from < history->count && !is_final(&history->ops[from]))
+	while (from < history->count && !history->ops[from].final && !review_is_question(&history->ops[from]))
 		from++;
 	review_begin(&review, history, options, from);
 	review_final_state(&review, rules);

@@ -1,10 +1,9 @@
 /*
  * Three rules that hold for every workload, whatever Jepsen's checker for it overlooks:
  *
- *	answers		Every answer is judged. Each field of each reply fits what clients have asked so far.
- *	end		In the end every node is asked for everything. It shows all that was acknowledged, and all nodes
- *agree. evidence	The final state is evidence. What the nodes agree on is the last version, and the history must
- *fit that.
+ * - answers: Every answer is judged. Each field of each reply fits what clients have asked so far.
+ * - end: In the end every node is asked for everything. It shows all that was acknowledged, and all nodes agree.
+ * - evidence: The final state is evidence. What the nodes agree on is the last version of its key.
  *
  * A rule reads a history, and writes a review: the promises that are broken, and the questions that nodes have yet to
  * answer. It keeps no state. The inspection (inspection.h) asks these questions, and applies the rule again to the
@@ -55,7 +54,6 @@ struct question {
 	const char *f;
 	const struct value *value, *extra; /* either may be NULL */
 	bool needs_new_process;            /* it does not continue what its worker did before */
-	bool writes;                       /* nodes need time to spread it */
 };
 
 #define REVIEW_KINDS_MAX 8
@@ -70,8 +68,10 @@ struct review {
 	bool has_evidence; /* the rule `evidence` has been applied, which may cover a part of `answers` */
 	struct value_table nodes; /* see review_node() */
 
+	int64_t written; /* a rule may set when clients last wrote what it asks for, if that was after the recovery */
 	struct question *questions;
 	size_t question_count, question_capacity;
+	struct value **batches; /* by node: the value of its last question of review_ask_batched() */
 	struct review_error {
 		const struct error_kind *kind;
 		size_t count;
@@ -98,6 +98,10 @@ const struct op **review_last_answers(struct review *, const char *f);
 
 /* Adds a question. A rule asks what no node has answered yet, and asks again whatever is part of an error. */
 void review_ask(struct review *, struct question);
+/* The same for an operation whose value is a vector. So many items for one node share a question. */
+void review_ask_batched(struct review *, size_t node, const char *f, const struct value *item, size_t most);
+/* Returns whether an operation is such a question. */
+bool review_is_question(const struct op *);
 
 /*
  * Counts an error. Returns true if it is the first of its kind: then describe it with the functions below. It is about

@@ -98,6 +98,7 @@ run_check_options(const struct test_options *test)
 	options.latency_ms = test->latency.mean_ms + test->transit_us / 1000;
 	if (test->cluster.node.races != RACES_NONE)
 		options.latency_ms += RACES_DELAY_MS;
+	options.max_txn_length = test->max_txn_length;
 	options.node_count = test->cluster.node_count;
 	options.recovery_s = test->schedule.recovery_s;
 	options.is_never_calm = test->scheduler != NULL;
@@ -228,12 +229,12 @@ note_lateness(struct run *run, const struct inspection *in)
 	struct arena *arena = &run->history.arena;
 	struct value *late = value_collection(arena, VALUE_MAP);
 
-	value_put_int(arena, late, "time", in->ended);
-	value_put_int(arena, late, "recovery", in->ended - in->quiet_since);
+	value_put_int(arena, late, "time", in->caught_up);
+	value_put_int(arena, late, "recovery", in->caught_up - in->recovery_began);
 	replace_workload_result(run, check_with(arena, value_get(run->results, "workload"), "eddy/late", late));
 	if (in->late != NULL)
-		run_warn(run, arena_printf(arena, "late, not lost: %s after the recovery, but no longer at %s",
-				  in->late, words_time(arena, in->ended)));
+		run_warn(run, arena_printf(arena, "late, not lost: after the recovery %s, but the nodes catch up by %s",
+				  in->late, words_time(arena, in->caught_up)));
 }
 
 /* Without --strict this decides only if the checker alone proves nothing. */
@@ -267,7 +268,8 @@ void
 run_check_further(struct run *run, const struct test_options *test, struct inspection *in)
 {
 	const struct check_options options = run_check_options(test);
-	const bool has_caught_up = in->outcome == INSPECTION_FINISHED && in->rounds > 0 && in->review.error_count == 0;
+	const bool has_caught_up =
+	    in->outcome == INSPECTION_FINISHED && in->doubt != DOUBT_NONE && in->review.error_count == 0;
 	struct arena *arena = &run->history.arena;
 	const struct op *unanswered;
 	const char *silence;

@@ -53,6 +53,8 @@ struct arena *call_arena(struct call *);
 void *call_memory(struct call *, size_t size);
 /* Sets the `notes` of the operation's completion, however it ends. They must live as long as the history. */
 void call_note(struct call *, const void *notes);
+/* Returns the time in nanoseconds, from any origin. */
+int64_t call_now(const struct call *);
 /* Returns the mean latency of messages between servers, in milliseconds. */
 int64_t call_latency_ms(const struct call *);
 /* Returns whether a value is the id of one of the cluster's nodes. */

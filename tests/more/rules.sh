@@ -67,8 +67,16 @@ check 'several must agree on it' finds diverged-commits --max-writes-per-key 64 
 copy kafka 's/offset < next_offset\(k, key\);/offset < next_offset(k, key) \&\& json_array_size(pairs) == 0;/'
 check 'a poll may return one message at a time' passes --max-writes-per-key 16
 
+copy kafka 's/json_array_size\(pairs\) > 0/& \&\& json_integer_value(first) == 0/'
+check 'no poll from the middle of a log' finds missing-message
+copy kafka 's/if \(offset != NULL\)/if (offset != NULL \&\& i == 0)/; s/logs with one owner/other logs/'
+check 'a list of only the first key' finds missing-commit
+check 'a commit of a final poll is not late at once' says 0 'all valid' \
+	"$eddy" sim -w kafka --node kafka-plain --node-count 3 --concurrency 2 --rate 50 --time-limit 3 --seeds 1..10
+check 'so it gets no warning' lacks warning
+
 copy kafka 's/(define BATCH_MS +)100/\140000/'
-check 'slow copies are late' says 0 '^warning: late, not lost: .* no longer at ' short --strict
+check 'slow copies are late' says 0 '^warning: late, not lost: .* catch up by ' short --strict
 
 # ---- counters and sets ----------------------------------------------------------
 
@@ -82,8 +90,10 @@ check 'unless that is asked for' says 1 'The counter went back' short --strict -
 
 copy g-counter 's/(define GOSSIP_MS +)300/\125000/'
 check 'a slow counter is late' says 1 'The counter is late.* caught up by 2[4-7]\.' unwrapped short
+copy g-counter 's/"value", value\(n\)/& * (json_int_t)node_random(n, 2)/'
+check 'one that is right now and then is not' says 1 'The counter is wrong' short --concurrency 10 --minimise=false
 copy g-counter 's/node_count\(n\) > 1/false/'
-check 'one without gossip is not' says 1 'The counter is wrong' short
+check 'nor is one without gossip' says 1 'The counter is wrong' short
 check 'a node without a client is asked, too' says 1 'counter at n1 is not the sum' short --strict --concurrency 1
 
 copy broadcast 's/(define BATCH_MS +)[0-9]+/\125000/'
@@ -96,6 +106,9 @@ check 'a tie that each node wins' finds diverged-key -c read-uncommitted
 
 copy txn-rw-register 's/"time", s->clock,/"time", timestamp_of(json_object_get(s->versions, key)).time + 1,/'
 check 'a clock for each key' finds G0 -c read-uncommitted
+
+copy txn-rw-register 's/return value != NULL/& \&\& s->clock % 2 == 0/'
+check 'reads that are right now and then' finds forgotten-write -c read-uncommitted --node-count 1 --max-txn-length 1
 
 copy txn-rw-register 's/(define BATCH_MS +)100/\130000/'
 check 'slow registers are late' passes -c read-atomic

@@ -58,6 +58,7 @@ test_counter(void **state)
 	(void)state;
 	IS("right", "g-counter", USUAL, got("n1", 10, "3"), add(12, 30, "3"));
 	IS("impossible-read", "g-counter", USUAL, got("n1", 10, "3"), add(20, 30, "3"));
+	IS("impossible-read", "g-counter", USUAL, ending(OP_FAIL, three), got("n1", 10, "3"));
 	IS("right", "pn-counter", MONOTONIC, three, add(3, 4, "-2"), got("n1", 10, "3"), got("n1", 20, "-2"));
 	IS("impossible-read", "pn-counter", USUAL, three, add(3, 4, "-2"), got("n1", 10, "-3"));
 	IS("right", "g-counter", USUAL, three, got("n1", 10, "3"), got("n1", 20, "0"));
@@ -143,6 +144,9 @@ test_cycles(void **state)
 	REGISTERS("G0", UNCOMMITTED, ones, twos, AGREE("[[:r 1 1] [:r 2 2]]"));
 	REGISTERS("right", MONOTONIC, ones, twos, AGREE("[[:r 1 1] [:r 2 2]]"));
 	REGISTERS("right", UNCOMMITTED, ones, reader, AGREE("[[:r 1 1] [:r 2 1]]"));
+	REGISTERS("right", UNCOMMITTED, ones, txn("n1", 10, "[[:r 1 1] [:w 1 2]]"), AGREE("[[:r 1 1] [:r 2 1]]"));
+	REGISTERS(
+	    "wrong-final-value", UNCOMMITTED, ones, txn("n0", 10, "[[:r 1 1] [:w 1 2]]"), AGREE("[[:r 1 1] [:r 2 1]]"));
 	REGISTERS("G1c", "read-committed", ones, reader, AGREE("[[:r 1 1] [:r 2 1]]"));
 	REGISTERS("G0", UNCOMMITTED, txn("n0", 1, "[[:w 3 4] [:r 3 6] [:w 3 5]]"), txn("n0", 2, "[[:r 3 4] [:w 3 6]]"));
 	REGISTERS("right", UNCOMMITTED, ones, txn("n0", 2, "[[:w 1 2] [:r 1 1]]"));

@@ -1,10 +1,11 @@
-/* Both rules look for the first element of an earlier operation that a read lacks. */
+/* Compares reads with the elements of earlier operations. */
 #include "set_rules.h"
 
 #include "harness/explain/words.h"
 
 static const struct error_kind nonmonotonic = {
     "nonmonotonic-read", GRAVITY_ORDER, "With monotonic reads, a node never drops a value that it has shown."};
+static const struct error_kind repeated = {"repeated-value", GRAVITY_WRONG, "A read returns each value once."};
 static const struct error_kind missing = {
     "missing-value", GRAVITY_MISSING, "Once faults have ended, every node has every value."};
 
@@ -75,12 +76,31 @@ judge_order(struct review *r, const struct op *before, const struct op *read)
 	value_table_free(&shown);
 }
 
+static void
+judge_repeats(struct review *r, const struct op *read)
+{
+	struct value_table seen = {0};
+	size_t i = 0;
+
+	while (i < size_of(read) && value_table_add(&seen, value_at(read->value, i)) == i)
+		i++;
+	if (i < size_of(read) && review_error(r, &repeated, NULL, value_at(read->value, i))) {
+		review_title(r, "a read returned %s more than once", review_text(r, value_at(read->value, i)));
+		review_witness(r, read, "A read at %s returned %s", review_name(r, read), review_text(r, read->value));
+	}
+	value_table_free(&seen);
+}
+
 void
 set_judge_answers(struct review *r)
 {
 	const struct op **last = review_array(r, r->nodes.count, sizeof(const struct op *));
+	const bool is_monotonic = check_wants_monotonic_reads(r->options);
 
-	for (size_t i = 0; check_wants_monotonic_reads(r->options) && i < r->history->count; i++) {
+	for (size_t i = 0; r->can_ask && i < r->history->count; i++)
+		if (review_is_question(&r->history->ops[i]))
+			judge_repeats(r, &r->history->ops[i]);
+	for (size_t i = 0; is_monotonic && i < r->history->count; i++) {
 		const struct op *op = &r->history->ops[i], *end = op_partner(r->history, op);
 
 		if (review_is_ok(op, "read"))

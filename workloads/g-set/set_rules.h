@@ -5,8 +5,8 @@
 #include "harness/run/rules.h"
 
 /*
- * With the model monotonic-reads, a read has all that the node's last read had. The checker and the client already
- * reject an element that nobody has added, or that a read has twice.
+ * No read of the inspection has an element twice; the checker sees to that for all others. With the model
+ * monotonic-reads, a read has all that the node's last read had.
  */
 rule_fn set_judge_answers;
 /* Every node has every element that was acknowledged, or that any node has in the end. */

@@ -32,10 +32,11 @@ struct kafka_state {
 	bool audits; /* the final polls commit nothing, so that the inspection finds what the test has left */
 };
 
-/* What a client has seen of an operation beyond its value. Each is a map from keys to offsets, or NULL. */
+/* What a client has seen of an operation beyond its value. The maps are from keys to offsets, and may be NULL. */
 struct kafka_notes {
 	const struct value *asked, *committed; /* of a poll that has returned messages */
 	const struct value *listed;            /* of an assign */
+	int64_t time;                          /* call_now() when it sent the commit, or got the list */
 };
 
 /* Returns them. An operation from a file has none. */
@@ -47,7 +48,7 @@ kafka_notes_of(const struct op *op)
 
 /* ---- workload.c --------------------------------------------------------------- */
 
-/* Returns the pair under a poll's :from, or NULL. It asks for that key and offset, whatever its client was assigned. */
+/* Returns the map under a poll's :from, or NULL. It asks for these offsets, whatever its client was assigned. */
 const struct value *kafka_poll_from(const struct op *);
 /* Returns whether a poll commits its messages. It does, unless it has :commit? false. */
 bool kafka_poll_commits(const struct op *);

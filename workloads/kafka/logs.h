@@ -52,8 +52,8 @@ int64_t logs_offset_of(const struct value *pair);
 void messages_judge_answers(struct review *, const struct known_logs *);
 /* Every node shows every message. */
 void messages_judge_end(struct review *, const struct known_logs *);
-/* Asks a node for a log, as a consumer would that has read `count` of its messages. */
-void messages_ask(struct review *, size_t node, const struct known_log *, size_t count, bool commits);
+/* Asks a node for a log, from this offset on. */
+void messages_ask(struct review *, size_t node, const struct known_log *, int64_t offset, bool commits);
 
 /* ---- rules_commits.c ---- */
 

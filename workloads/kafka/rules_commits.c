@@ -11,6 +11,8 @@
 #include "kafka.h"
 #include "logs.h"
 
+#define KEYS_IN_QUESTION 3 /* a node may need a round trip for each */
+
 static const struct error_kind invented = {"invented-commit", GRAVITY_SLIGHT,
     "A node lists only offsets that clients have committed, and leaves out other keys."};
 static const struct error_kind nonmonotonic = {
@@ -39,7 +41,7 @@ commits_listing(const struct known_logs *logs, const struct op *op, size_t place
 	for (size_t i = 0; i < l.log->commit_count; i++) {
 		const struct known_commit *commit = &l.log->commits[i];
 
-		if (commit->poll->pair > op->index)
+		if (commit->poll->pair > op->index || kafka_notes_of(commit->poll).time > kafka_notes_of(op).time)
 			continue;
 		if (commit->offset == l.offset)
 			l.same = commit;
@@ -184,15 +186,6 @@ judge_key(struct review *r, const struct listing *last)
 	return other == NULL;
 }
 
-static void
-ask(struct review *r, size_t node, const struct known_log *log)
-{
-	struct value *keys = value_collection(&r->arena, VALUE_VECTOR);
-
-	value_push(&r->arena, keys, log->key);
-	review_ask(r, (struct question){.node = node, .f = "assign", .value = keys});
-}
-
 void
 commits_judge_end(struct review *r, const struct known_logs *logs)
 {
@@ -213,6 +206,6 @@ commits_judge_end(struct review *r, const struct known_logs *logs)
 
 		for (size_t node = 0; node < r->nodes.count; node++)
 			if (!is_right || last[node].op == NULL)
-				ask(r, node, &logs->items[key]);
+				review_ask_batched(r, node, "assign", logs->items[key].key, KEYS_IN_QUESTION);
 	}
 }

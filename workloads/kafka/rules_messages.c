@@ -24,21 +24,32 @@ witness_message(struct review *r, const struct known_log *log, const struct know
 	    logs_polled(message->op) != NULL ? "polled" : "acknowledged", review_name(r, message->op), message->offset);
 }
 
+/* Returns whether the pair [offset message] is at this place of the log. */
+static bool
+is_at(const struct known_log *log, size_t place, const struct value *pair)
+{
+	return place < log->message_count && logs_offset_of(pair) == log->messages[place].offset &&
+	       value_equal(pair->items[1], log->messages[place].value);
+}
+
 /* ---- every answer -------------------------------------------------------------------------- */
 
 static void
-judge_beginning(struct review *r, const struct op *poll, const struct known_log *log, int64_t asked, int64_t first)
+judge_log(
+    struct review *r, const struct op *poll, const struct known_log *log, int64_t asked, const struct value *pairs)
 {
-	const size_t place = logs_place(log, asked);
+	size_t place = logs_place(log, asked), i = 0;
 
-	if ((first >= asked && log->messages[place].offset == first) || !review_error(r, &misplaced, log->key, NULL))
+	while (i < pairs->count && is_at(log, place + i, pairs->items[i]))
+		i++;
+	if (i == pairs->count || !review_error(r, &misplaced, log->key, pairs->items[i]))
 		return;
-	review_title(r, "a poll of key %s began too %s", review_text(r, log->key), first < asked ? "early" : "late");
-	if (first > asked)
-		witness_message(r, log, &log->messages[place]);
-	review_witness(r, poll,
-	    "A poll at %s asked from offset %" PRId64 " on, and its first message had offset %" PRId64,
-	    review_name(r, poll), asked, first);
+	review_title(
+	    r, "a poll of key %s did not return the log from the requested offset on", review_text(r, log->key));
+	if (place + i < log->message_count)
+		witness_message(r, log, &log->messages[place + i]);
+	review_witness(r, poll, "A poll at %s asked from offset %" PRId64 " on, and got %s", review_name(r, poll),
+	    asked, review_text(r, pairs));
 }
 
 void
@@ -52,33 +63,41 @@ messages_judge_answers(struct review *r, const struct known_logs *logs)
 			const struct value *asked = value_find(kafka_notes_of(poll).asked, polled->items[k]);
 
 			if (asked != NULL)
-				judge_beginning(r, poll, logs_find(logs, polled->items[k]), asked->integer,
-				    logs_offset_of(polled->items[k + 1]->items[0]));
+				judge_log(
+				    r, poll, logs_find(logs, polled->items[k]), asked->integer, polled->items[k + 1]);
 		}
 	}
 }
 
 /* ---- the end ------------------------------------------------------------------------------- */
 
-/* What one node has shown of one log. */
-struct copy {
-	size_t count;           /* so many messages from the beginning, without a gap */
-	const struct op *stuck; /* the last poll, if it has asked for the next message and brought nothing new */
-};
-
+/* What the nodes have shown in their final polls. */
 struct copies {
 	struct review *review;
 	const struct known_logs *logs;
-	struct copy **of_nodes;    /* each by the number of the key; NULL: the node has no final poll */
+	struct number_map counts;  /* see count_of() */
 	struct number_map rewinds; /* by process: the place of the assign that has set it to the beginning; -1: none */
+	struct copy {
+		const struct op *stuck; /* a poll that has brought nothing new, and nor has any since; or NULL */
+		const struct known_log *lacking; /* a log whose next message it has asked for */
+		bool has_failed;                 /* one of its polls */
+	} * of_nodes;
 };
 
-static struct copy *
-copy_of(struct copies *c, size_t node, const struct known_log *log)
+/* How many messages of a log a node has shown, from the beginning and without a gap. */
+static int64_t *
+count_of(struct copies *c, size_t node, const struct known_log *log)
 {
-	if (c->of_nodes[node] == NULL)
-		c->of_nodes[node] = review_array(c->review, c->logs->keys.count, sizeof(struct copy));
-	return &c->of_nodes[node][log - c->logs->items];
+	return number_map_add(&c->counts, node * c->logs->keys.count + (size_t)(log - c->logs->items), 0);
+}
+
+/* Returns the message behind these, or NULL. */
+static const struct known_message *
+next_of(struct copies *c, size_t node, const struct known_log *log)
+{
+	const size_t count = (size_t)*count_of(c, node, log);
+
+	return count < log->message_count ? &log->messages[count] : NULL;
 }
 
 /* Returns whether the poll has brought anything new. A node may return as few messages as it likes. */
@@ -90,15 +109,11 @@ take_messages(struct copies *c, size_t node, const struct value *polled)
 	for (size_t i = 0; i < polled->count; i += 2) {
 		const struct known_log *log = logs_find(c->logs, polled->items[i]);
 		const struct value *pairs = polled->items[i + 1];
-		struct copy *copy = copy_of(c, node, log);
+		int64_t *count = count_of(c, node, log);
 
-		for (size_t k = 0; value_is_sequence(pairs) && k < pairs->count && copy->count < log->message_count;
-		     k++) {
-			const struct known_message *next = &log->messages[copy->count];
-
-			if (logs_offset_of(pairs->items[k]) == next->offset &&
-			    value_equal(pairs->items[k]->items[1], next->value)) {
-				*copy = (struct copy){.count = copy->count + 1};
+		for (size_t k = 0; value_is_sequence(pairs) && k < pairs->count; k++) {
+			if (is_at(log, (size_t)*count, pairs->items[k])) {
+				++*count;
 				is_new = true;
 			}
 		}
@@ -106,15 +121,20 @@ take_messages(struct copies *c, size_t node, const struct value *polled)
 	return is_new;
 }
 
+/* The poll has asked for these keys, which are a sequence or those of a map. */
 static void
-note_stuck(struct copies *c, const struct op *poll, const struct value *key)
+note_stuck(struct copies *c, size_t node, const struct op *poll, const struct value *keys)
 {
-	const struct known_log *log = logs_find(c->logs, key);
-	struct copy *copy = log != NULL ? copy_of(c, review_node(c->review, poll), log) : NULL;
+	for (size_t i = 0; i < keys->count; i += keys->type == VALUE_MAP ? 2 : 1) {
+		const struct known_log *log = logs_find(c->logs, keys->items[i]);
+		const struct known_message *next = log != NULL ? next_of(c, node, log) : NULL;
 
-	if (copy != NULL && copy->count < log->message_count &&
-	    log->messages[copy->count].op < op_partner(c->review->history, poll))
-		copy->stuck = poll;
+		if (next != NULL && next->op < op_partner(c->review->history, poll)) {
+			c->of_nodes[node].stuck = poll;
+			c->of_nodes[node].lacking = log;
+			return;
+		}
+	}
 }
 
 /* The final polls are those of the inspection, and those of a consumer that has begun anew and missed no answer. */
@@ -123,74 +143,101 @@ take_completion(struct copies *c, const struct op *op)
 {
 	int64_t *rewind = number_map_add(&c->rewinds, (uint64_t)op->process, -1);
 	const struct op *assign = *rewind >= 0 ? &c->review->history->ops[*rewind] : NULL;
-	const struct value *polled = logs_polled(op), *from = kafka_poll_from(op);
+	const struct value *polled = logs_polled(op), *from = review_is_question(op) ? kafka_poll_from(op) : NULL;
+	const size_t node = review_node(c->review, op);
 
 	if (polled == NULL) {
 		const bool rewinds = review_is_ok(op, "assign") && value_is_sequence(op->value) &&
 				     value_get(op->extra, "seek-to-beginning?") != NULL;
 
 		*rewind = rewinds ? op - c->review->history->ops : -1;
+		c->of_nodes[node].has_failed |= strcmp(op->f, "poll") == 0;
+	} else if (from == NULL && assign == NULL) {
 		return;
+	} else if (take_messages(c, node, polled)) {
+		c->of_nodes[node].stuck = NULL;
+	} else if (from != NULL) {
+		note_stuck(c, node, op, from);
+	} else if (polled->count == 0 && assign->time >= 0 && op->time >= TRIED_NS &&
+		   op->time - TRIED_NS >= assign->time) {
+		note_stuck(c, node, op, assign->value);
 	}
-	if ((from == NULL && assign == NULL) || take_messages(c, review_node(c->review, op), polled))
-		return;
-	if (from != NULL)
-		note_stuck(c, op, from->items[0]);
-	else if (polled->count == 0 && assign->time >= 0 && op->time >= TRIED_NS && op->time - TRIED_NS >= assign->time)
-		for (size_t i = 0; i < assign->value->count; i++)
-			note_stuck(c, op, assign->value->items[i]);
 }
 
 static void
-tell_missing(struct review *r, const struct known_log *log, const struct copy *copy)
+tell_missing(struct review *r, const struct copy *copy, const struct known_message *message)
 {
-	const struct known_message *message = &log->messages[copy->count];
+	const struct known_log *log = copy->lacking;
 
 	if (!review_error(r, &missing, log->key, message->value))
 		return;
 	review_title(r, "message %s of key %s is missing at %s", review_text(r, message->value),
 	    review_text(r, log->key), review_name(r, copy->stuck));
 	witness_message(r, log, message);
-	review_witness(r, copy->stuck, "The polls at %s had not returned it by %s", review_name(r, copy->stuck),
-	    words_time(&r->arena, copy->stuck->time));
+	review_witness(r, copy->stuck, "At %s, a poll at %s asked for it, and got nothing new",
+	    words_time(&r->arena, copy->stuck->time), review_name(r, copy->stuck));
 }
 
-/* It asks for one key at a time, since a node may need a round trip for each message. */
-void
-messages_ask(struct review *r, size_t node, const struct known_log *log, size_t count, bool commits)
+static void
+ask_from(struct review *r, size_t node, const struct value *offsets, bool commits)
 {
-	struct arena *arena = &r->arena;
-	struct value *extra = value_collection(arena, VALUE_MAP);
-	const int64_t from = count > 0 ? log->messages[count - 1].offset + 1 : 0;
+	struct value *extra = value_collection(&r->arena, VALUE_MAP);
+	const struct value *poll = kafka_operation(&r->arena, &(struct key_draw){.writes = false});
 
-	value_put_keyword(arena, extra, "from", value_pair(arena, log->key, value_int(arena, from)));
-	value_put_keyword(arena, extra, "commit?", value_bool(commits));
-	review_ask(r, (struct question){.node = node,
-			  .f = "poll",
-			  .value = kafka_operation(arena, &(struct key_draw){.writes = false}),
-			  .extra = extra,
-			  .needs_new_process = true,
-			  .writes = commits});
+	value_put_keyword(&r->arena, extra, "from", offsets);
+	value_put_keyword(&r->arena, extra, "commit?", value_bool(commits));
+	review_ask(
+	    r, (struct question){.node = node, .f = "poll", .value = poll, .extra = extra, .needs_new_process = true});
+}
+
+void
+messages_ask(struct review *r, size_t node, const struct known_log *log, int64_t offset, bool commits)
+{
+	struct value *offsets = value_collection(&r->arena, VALUE_MAP);
+
+	value_put(&r->arena, offsets, log->key, value_int(&r->arena, offset));
+	ask_from(r, node, offsets, commits);
+}
+
+/* Goes on as the final polls would, with all keys at once. If that has been too much for a node, it takes one by one.
+ */
+static void
+ask_for_rest(struct copies *c, size_t node)
+{
+	struct review *r = c->review;
+	struct value *offsets = value_collection(&r->arena, VALUE_MAP);
+	bool is_complete = true;
+
+	for (size_t key = 0; key < c->logs->keys.count; key++) {
+		const struct known_log *log = &c->logs->items[key];
+		const int64_t count = *count_of(c, node, log),
+			      offset = count > 0 ? log->messages[count - 1].offset + 1 : 0;
+
+		if (log->message_count > 0)
+			value_put(&r->arena, offsets, log->key, value_int(&r->arena, offset));
+		if ((size_t)count < log->message_count && c->of_nodes[node].has_failed)
+			messages_ask(r, node, log, offset, false);
+		else if ((size_t)count < log->message_count)
+			is_complete = false;
+	}
+	if (!is_complete)
+		ask_from(r, node, offsets, false);
 }
 
 void
 messages_judge_end(struct review *r, const struct known_logs *logs)
 {
-	struct copies c = {
-	    .review = r, .logs = logs, .of_nodes = review_array(r, r->nodes.count, sizeof(struct copy *))};
+	struct copies c = {.review = r, .logs = logs, .of_nodes = review_array(r, r->nodes.count, sizeof(struct copy))};
 
 	for (size_t i = r->can_ask ? r->from : 0; i < r->history->count; i++) /* files do not mark the final polls */
 		if (r->history->ops[i].type != OP_INVOKE && op_is_client(&r->history->ops[i]))
 			take_completion(&c, &r->history->ops[i]);
-	for (size_t key = 0; key < logs->keys.count; key++) {
-		for (size_t node = 0; node < r->nodes.count; node++) {
-			const struct copy copy = c.of_nodes[node] != NULL ? c.of_nodes[node][key] : (struct copy){0};
-
-			if (copy.stuck != NULL)
-				tell_missing(r, &logs->items[key], &copy);
-			if (r->can_ask && copy.count < logs->items[key].message_count)
-				messages_ask(r, node, &logs->items[key], copy.count, false);
-		}
+	for (size_t node = 0; node < r->nodes.count; node++) {
+		if (c.of_nodes[node].stuck != NULL)
+			tell_missing(r, &c.of_nodes[node], next_of(&c, node, c.of_nodes[node].lacking));
+		if (r->can_ask)
+			ask_for_rest(&c, node);
 	}
+	number_map_free(&c.counts);
 	number_map_free(&c.rewinds);
 }

@@ -52,6 +52,7 @@ fields(struct arena *arena, const char *name, const struct value *value)
 static void
 note(struct call *call, struct kafka_notes notes)
 {
+	notes.time = call_now(call);
 	call_note(call, memcpy(arena_alloc(call_arena(call), sizeof(notes)), &notes, sizeof(notes)));
 }
 
@@ -144,8 +145,12 @@ kafka_poll_from(const struct op *op)
 {
 	const struct value *from = value_get(op->extra, "from");
 
-	return value_is_pair(from) && from->items[0]->type == VALUE_STRING && from->items[1]->type == VALUE_INT ? from
-														: NULL;
+	if (from == NULL || from->type != VALUE_MAP)
+		return NULL;
+	for (size_t i = 0; i < from->count; i += 2)
+		if (from->items[i]->type != VALUE_STRING || from->items[i + 1]->type != VALUE_INT)
+			return NULL;
+	return from;
 }
 
 bool
@@ -295,7 +300,7 @@ begin_poll(struct call *call)
 	const struct value *offsets = consumer(call)->offsets, *from = kafka_poll_from(call_op(call));
 
 	if (from != NULL)
-		offsets = consumer(call)->offsets = fields(arena, from->items[0]->text, from->items[1]);
+		offsets = consumer(call)->offsets = from;
 	if (offsets == NULL)
 		offsets = value_collection(arena, VALUE_MAP);
 	call_rpc(call, &poll_logs, fields(arena, "offsets", offsets), 0, polled);

@@ -36,6 +36,15 @@ struct bounds {
 	int64_t least, most;
 };
 
+static bool
+begins_add(const struct history *history, const struct op *op)
+{
+	const struct op *end = op->pair >= 0 ? op_partner(history, op) : op;
+
+	return (op->type == OP_INVOKE || op->pair < 0) && end->type != OP_FAIL && strcmp(op->f, "add") == 0 &&
+	       op->value->type == VALUE_INT;
+}
+
 static void
 widen(struct bounds *bounds, int64_t delta)
 {
@@ -80,8 +89,7 @@ judge_all_bounds(struct review *r)
 	for (size_t i = 0; i < r->history->count; i++) {
 		const struct op *op = &r->history->ops[i];
 
-		if ((op->type == OP_INVOKE || op->pair < 0) && strcmp(op->f, "add") == 0 &&
-		    op->value->type == VALUE_INT)
+		if (begins_add(r->history, op))
 			widen(&bounds, op->value->integer);
 		else if (is_read(op))
 			judge_bounds(r, op, bounds);

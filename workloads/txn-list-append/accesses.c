@@ -65,7 +65,8 @@ accesses_of(struct review *r)
 		if (access->is_write) {
 			access->next_write = all.writes[access->key];
 			all.writes[access->key] = access;
-		} else if (access->txn->pair >= (int64_t)r->from && all.writes[access->key] == NULL) {
+		} else if (access->txn->pair >= (int64_t)r->from && access->txn->node != NULL &&
+			   all.writes[access->key] == NULL) {
 			note_final(&all, access);
 		}
 	}
@@ -96,6 +97,6 @@ accesses_ask(const struct accesses *all, size_t key, size_t node)
 	struct review *r = all->review;
 
 	if (r->can_ask)
-		review_ask(r, (struct question){
-				  .node = node, .f = "txn", .value = txn_reading(&r->arena, all->keys.values[key])});
+		review_ask_batched(r, node, "txn", txn_reading(&r->arena, all->keys.values[key])->items[0],
+		    r->only_missing ? 1 : (size_t)r->options->max_txn_length);
 }

@@ -143,7 +143,7 @@ txn_judge_end(struct review *r)
 		return;
 	all = accesses_of(r);
 	for (size_t key = 0; key < all.keys.count; key++)
-		if (all.writes[key] != NULL)
+		if (all.writes[key] != NULL && (r->can_ask || all.finals != NULL))
 			judge_key(&all, key);
 	accesses_free(&all);
 }

@@ -16,6 +16,7 @@ struct versions {
 	struct number_map writes; /* by version_of(): the place of its write among the accesses, or one of these: */
 #define UNWRITTEN (-1)
 #define AMBIGUOUS (-2)
+	const struct access **replaced; /* by the place of a write: the write that its transaction had read, or NULL */
 	struct dependency *dependencies;
 	size_t count;
 };
@@ -68,6 +69,7 @@ versions_of(struct review *r)
 {
 	struct versions v = {.all = accesses_of(r), .forbidden = forbidden_by(r->options)};
 
+	v.replaced = review_array(r, v.all.count, sizeof(const struct access *));
 	v.dependencies = arena_alloc(&r->arena, (2 * v.all.count + 1) * sizeof(*v.dependencies));
 	for (size_t i = 0; i < v.all.count; i++) {
 		int64_t *place = v.all.items[i].is_write ? version_of(&v, &v.all.items[i]) : NULL;
@@ -133,6 +135,7 @@ follow_transactions(struct versions *v, bool judges_reads)
 		if (last->txn != a->txn)
 			*last = (struct last){.txn = a->txn};
 		if (a->is_write) {
+			v->replaced[a - v->all.items] = last->source;
 			depend(v, (struct dependency){.reason = OVERWROTE, .from = last->source, .to = a});
 			*last = (struct last){.txn = a->txn, .write = a};
 			continue;
@@ -162,7 +165,8 @@ txn_rw_register_judge_answers(struct review *r)
 static const char *
 why_later(const struct versions *v, const struct access *final, const struct access *other)
 {
-	const struct op *began = op_partner(v->all.review->history, other->txn);
+	const struct review *r = v->all.review;
+	const struct op *began = op_partner(r->history, other->txn);
 
 	if (final->txn->type != OP_OK || other->txn->type != OP_OK || other <= final)
 		return NULL;
@@ -170,9 +174,11 @@ why_later(const struct versions *v, const struct access *final, const struct acc
 		return "The same transaction then";
 	if (other->txn->process == final->txn->process && forbids(v, ANOMALY_G0_PROCESS))
 		return "The same client then";
-	if (began != NULL && began > final->txn && forbids(v, ANOMALY_G0_REALTIME))
-		return "A transaction that began after its end";
-	return NULL;
+	if (began == NULL || began < final->txn)
+		return NULL;
+	if (v->replaced[other - v->all.items] == final && review_node(r, other->txn) == review_node(r, final->txn))
+		return "A later one at the same node read that, and";
+	return forbids(v, ANOMALY_G0_REALTIME) ? "A transaction that began after its end" : NULL;
 }
 
 /* `later` is NULL if the transaction of the final value has failed. */

@@ -5,12 +5,10 @@
 #include "memory.h"
 #include "versions.h"
 
-#define STARTS_MAX 32 /* searches, of which the shortest cycle is shown */
+#define STARTS_MAX  32 /* searches, of which the shortest cycle is shown */
+#define STEPS_SHOWN 16 /* of a cycle */
 
-enum { WRITE_EDGE = 1, READ_EDGE = 2, INSTEAD_EDGE = 4 };
-
-static const uint8_t edge_types[] = {
-    [OVERWROTE] = WRITE_EDGE, [READ_INSTEAD] = INSTEAD_EDGE, [OUTLASTED] = WRITE_EDGE, [READ] = READ_EDGE};
+#define EDGE(reason) (1U << (reason))
 
 static const struct error_kind g0 = {"G0", GRAVITY_ORDER,
     "Read uncommitted forbids write cycles: the writes of any two transactions take effect in one order."};
@@ -19,6 +17,21 @@ static const struct error_kind g1c = {"G1c", GRAVITY_ORDER,
 /* Either the writes of two transactions were interleaved, or a read has ignored the write before it. */
 static const struct error_kind hidden = {"hidden-own-write", GRAVITY_ORDER,
     "A transaction reads its own write, unless a later transaction has replaced that."};
+
+/*
+ * The kinds of cycles, of which the first one found counts. None mixes OVERWROTE with OUTLASTED: under read
+ * uncommitted, a store may order its transactions by timestamps that ignore what they have read.
+ */
+static const struct {
+	uint8_t types;
+	const struct error_kind *kind;
+} cycles[] = {
+    {EDGE(OUTLASTED), &g0},
+    {EDGE(OVERWROTE), &g0},
+    {EDGE(OUTLASTED) | EDGE(READ), &g1c},
+    {EDGE(OUTLASTED) | EDGE(READ) | EDGE(READ_INSTEAD), &hidden},
+    {EDGE(OVERWROTE) | EDGE(READ_INSTEAD), &hidden},
+};
 
 struct search {
 	const struct accesses *all;
@@ -35,7 +48,7 @@ edge_of(const struct search *s, const struct dependency *d)
 	const struct op *ops = s->all->review->history->ops;
 
 	return (struct graph_edge){
-	    .from = (uint32_t)(d->from->txn - ops), .to = (uint32_t)(d->to->txn - ops), .types = edge_types[d->reason]};
+	    .from = (uint32_t)(d->from->txn - ops), .to = (uint32_t)(d->to->txn - ops), .types = EDGE(d->reason)};
 }
 
 static bool
@@ -131,7 +144,7 @@ tell_cycle(const struct search *s, const struct error_kind *kind)
 	else
 		review_title(s->all->review, "each of %zu transactions %s a write of the %s (%s)", shortest,
 		    kind == &g0 ? "replaced" : "read or replaced", shortest == 2 ? "other" : "next", kind->name);
-	for (size_t i = 1; i <= shortest; i++, at = before[at])
+	for (size_t i = 1; i <= shortest && i <= STEPS_SHOWN; i++, at = before[at])
 		witness_dependency(s->all, dependency_between(s, before[at], at), i % shortest + 1, i);
 }
 
@@ -178,7 +191,8 @@ versions_judge_cycles(const struct accesses *all, const struct dependency *depen
 		edges[i] = edge_of(&s, &dependencies[i]);
 	graph_build(&s.graph, edges, count, (uint32_t)all->review->history->count);
 	free(edges);
-	if (!judge(&s, WRITE_EDGE, &g0) && !judge(&s, WRITE_EDGE | READ_EDGE, &g1c))
-		judge(&s, WRITE_EDGE | READ_EDGE | INSTEAD_EDGE, &hidden);
+	for (size_t i = 0; i < sizeof(cycles) / sizeof(cycles[0]); i++)
+		if (judge(&s, cycles[i].types, cycles[i].kind))
+			break;
 	graph_free(&s.graph);
 }
