@@ -157,27 +157,37 @@ net_add(struct net *net, const char *id, deliver_fn *deliver, void *arg)
 	return endpoint;
 }
 
+static void
+forget_queue(struct endpoint *endpoint, struct packet_queue *queue)
+{
+	while (queue->count > 0)
+		packet_forget(endpoint, packet_pop(queue));
+	packet_queue_free(queue);
+}
+
+/* Frees all that waits for an endpoint. It need not be registered: messages also wait for a node yet to start. */
+static void
+forget_messages(struct endpoint *endpoint)
+{
+	loop_cancel(endpoint->net->loop, endpoint->event);
+	loop_cancel(endpoint->net->loop, endpoint->late_event);
+	endpoint->event = endpoint->late_event = 0;
+	if (endpoint->taken != NULL)
+		packet_forget(endpoint, endpoint->taken);
+	endpoint->taken = NULL;
+	forget_queue(endpoint, &endpoint->queue);
+	forget_queue(endpoint, &endpoint->late);
+	forget_queue(endpoint, &endpoint->withheld);
+	forget_queue(endpoint, &endpoint->kept);
+	link_free_all(endpoint);
+}
+
 void
 net_remove(struct net *net, struct endpoint *endpoint)
 {
 	assert(endpoint->net == net && endpoint->deliver != NULL);
 	endpoint->deliver = NULL;
-	loop_cancel(net->loop, endpoint->event);
-	endpoint->event = 0;
-	if (endpoint->taken != NULL)
-		packet_forget(endpoint, endpoint->taken);
-	endpoint->taken = NULL;
-	while (endpoint->queue.count > 0)
-		packet_forget(endpoint, packet_pop(&endpoint->queue));
-	while (endpoint->late.count > 0)
-		packet_forget(endpoint, packet_pop(&endpoint->late));
-	while (endpoint->withheld.count > 0)
-		packet_forget(endpoint, packet_pop(&endpoint->withheld));
-	while (endpoint->kept.count > 0)
-		packet_forget(endpoint, packet_pop(&endpoint->kept));
-	link_free_all(endpoint);
-	loop_cancel(net->loop, endpoint->late_event);
-	endpoint->late_event = 0;
+	forget_messages(endpoint);
 	endpoint->delivering = endpoint->blocked = endpoint->paused = endpoint->suspended = false;
 }
 
@@ -200,13 +210,8 @@ net_has_node(const struct net *net, const char *id)
 static void
 endpoint_free(struct net *net, struct endpoint *endpoint)
 {
-	if (endpoint->deliver != NULL)
-		net_remove(net, endpoint);
+	forget_messages(endpoint);
 	RB_REMOVE(endpoint_tree, &net->endpoints, endpoint);
-	packet_queue_free(&endpoint->queue);
-	packet_queue_free(&endpoint->late);
-	packet_queue_free(&endpoint->withheld);
-	packet_queue_free(&endpoint->kept);
 	liar_free(endpoint->liar);
 	free(endpoint->drops);
 	free(endpoint->cuts);

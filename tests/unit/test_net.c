@@ -724,6 +724,16 @@ test_what_is_late_for_the_removed_is_lost(void **state)
 	send("n0", "n5", "3"); /* and with the network */
 }
 
+/* A run may end before all nodes have started. tear_down() must free the message and its link. */
+static void
+test_a_receiver_may_never_start(void **state)
+{
+	(void)state;
+	net_order_links(net);
+	net_announce(net, "n5");
+	assert_int_equal(net_send(net, "n0", "n5", "1", 1), NET_EARLY);
+}
+
 /* A fault's draws are its own: what else happens is as without it. */
 static void
 test_faults_have_their_own_streams(void **state)
@@ -1051,6 +1061,7 @@ main(void)
 	    cmocka_unit_test_setup_teardown(test_slow_reorders, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_services_are_silent_or_slow, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_what_is_late_for_the_removed_is_lost, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(test_a_receiver_may_never_start, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_faults_have_their_own_streams, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_lose_what_waits, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_ten_wait_for_a_paused_node, set_up, tear_down),
