@@ -10,6 +10,7 @@
 #   availability  how soon lin-kv is available after a partition
 #   memory        whether an hour of lin-kv takes more memory than some minutes
 #   out-of-memory what every node does when any of its allocations fails
+#   survival      that eddy survives 1,000 failing nodes in each way of running them
 #   libraries     etcd's and HashiCorp's Raft behind the adapters of docs/libraries.md
 #   servers       etcd, Redis and PySyncObj behind the adapters of docs/servers.md
 #   databases     the anomalies of the databases on that page, and their cures over DATABASE_SEEDS (100) seeds
@@ -109,6 +110,8 @@ part_out_of_memory() { unit 'every allocation that fails is reported' EVERY=1 te
 
 part_libraries() { tests/soak/libraries.sh "$1"; }
 
+part_survival() { SURVIVAL_SEEDS=1..1000 tests/quick/survival.sh "$1"; }
+
 part_servers() { tests/soak/servers.sh; }
 part_databases() { tests/soak/databases.sh "$1"; }
 
@@ -174,7 +177,7 @@ part_image() { tests/debian/image.sh; }
 list_parts() {
 	printf 'upkeep/%s\n' valgrind load bench-count test-arm coverage search length minimise/{python,gallery} macos first-run
 	printf '%s\n' debian-13 image always first-command availability memory out-of-memory traced/{races,files}
-	printf '%s\n' libraries/{etcd,hashicorp} servers
+	printf '%s\n' libraries/{etcd,hashicorp} servers survival/{real,traced,cooperative,linked}
 	tests/soak/databases.sh --list | sed 's,^,databases/,'
 	nodes | sed 's, ,/,; s,^,swarm/,'
 	gallery_parts | sed 's,^,gallery/,'
