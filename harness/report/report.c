@@ -299,7 +299,8 @@ report_verdict(struct arena *arena, const struct run *run)
 	switch (run->verdict) {
 	case VERDICT_VALID:
 		if (both != NULL)
-			return arena_printf(arena, "%s --strict fails such a run, and shows why.", both);
+			return arena_printf(arena, "%s%s --strict fails such a run, and shows why.",
+			    strncmp(both, "Valid", strlen("Valid")) == 0 ? "" : "Valid. ", both);
 		return "Valid: the checkers found no broken promise.";
 	case VERDICT_UNKNOWN:
 		return arena_printf(arena, "Unknown: %s.", results_unknown_reason(run->results));
