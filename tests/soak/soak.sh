@@ -17,6 +17,7 @@
 #   labs          that right solutions keep their points, how rarely each mistake escapes, and that causes are true
 #   traced        that swarms find each race of tests/races/, and that right threads and SQLite pass
 #   gallery       that the right nodes pass 2,000 seeds of each run of the gallery
+#   mutation      that a swarm catches each mutant of the six plain nodes, or a list says why it cannot
 #   upkeep        the checks that have make targets of their own, and the first commands on a fresh Debian 12
 #   debian-13     the packages and the tarball in a fresh Debian 13, as root
 #   image         the Dockerfile, with buildah on a fresh Debian 12, as root
@@ -156,6 +157,11 @@ gallery_parts() {
 	done | awk '{ name = $1; $1 = "" } !seen[$0]++ { print "right/" name }'
 }
 
+part_mutation() {
+	check "the mutants of $1" tests/mutation/mutate.py "${1%-plain}" "$1" --expect "tests/mutation/survivors/$1"
+	finish
+}
+
 make_it() { ${MAKE:-make} --no-print-directory BUILD="$build" SEEDS= "$@"; }
 
 part_upkeep() {
@@ -180,6 +186,7 @@ list_parts() {
 	printf '%s\n' libraries/{etcd,hashicorp} servers survival/{real,traced,cooperative,linked}
 	tests/soak/databases.sh --list | sed 's,^,databases/,'
 	nodes | sed 's, ,/,; s,^,swarm/,'
+	printf '%s\n' tests/mutation/survivors/* | sed 's,.*/,mutation/,'
 	gallery_parts | sed 's,^,gallery/,'
 	lab_parts | sed 's,^,labs/,'
 	printf 'partitions/%s\n' "${ordered[@]}" "${convergent[@]}"
