@@ -27,6 +27,7 @@ MODES = {
     "set-keeps-data": ("wrong-state", "changes only the version in a set"),
     "delete-keeps": ("wrong-state", "answers a delete without doing it"),
     "deletes-nothing": ("wrong-state", "deletes a znode that does not exist"),
+    "empties-directories": ("wrong-state", "forgets the data of a znode when it gets a child"),
     "lists-two": ("wrong-state", "lists at most two children"),
     "lists-paths": (MALFORMED, "lists paths in place of names"),
     "begins-at-one": ("wrong-version", "creates a znode with version 1"),
@@ -205,6 +206,8 @@ def create(session, request):
     is_ephemeral = request["ephemeral"] or MODE == "all-ephemeral"
     tree[path] = Znode(request["data"], int(MODE == "begins-at-one"), session.id if is_ephemeral else -1)
     fire("data", path)
+    if MODE == "empties-directories":
+        tree[parent] = replace(tree[parent], data=0)
     if MODE != "deaf-to-new-child":
         fire("children", parent)
     return {"path": path}

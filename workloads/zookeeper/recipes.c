@@ -267,7 +267,7 @@ recipes_update(void *arg, struct arena *arena, int worker, const struct op *op)
 	struct recipes *all = arg;
 	const struct value *children = value_get(op->value, "children");
 
-	(void)arena;
+	zookeeper_final_update(all, arena, worker, op);
 	if (op->type != OP_OK || all->cooks == NULL)
 		return;
 	if (zookeeper_kind(op->f) == CREATE && value_is_string(value_get(op->value, "path"), SERVICES))

@@ -23,10 +23,11 @@ const struct workload zookeeper_workload = {
     .maelstrom_lacks = true,
 
     .generator.state_size = sizeof(struct recipes),
+    .generator.begin = zookeeper_final_begin,
     .generator.generate = recipes_generate,
     .generator.skip = recipes_skip,
     .generator.update = recipes_update,
-    .generator.final = {.f = "children", .flagged = true},
+    .generator.final = {.flagged = true, .due = zookeeper_final_due, .generate = zookeeper_final_generate},
 
     .client.ops = zookeeper_ops,
     .client.invoke = zookeeper_invoke,

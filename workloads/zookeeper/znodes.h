@@ -59,6 +59,11 @@ struct recipes {
 	int64_t next_data;  /* no data is written twice, and no name of a service is used twice */
 	int64_t entrants;   /* of all barriers */
 	bool has_directory; /* /services is known to exist */
+
+	/* For the final phase. */
+	struct value *paths;          /* that clients have tried to create, each once */
+	struct final_reader *readers; /* by worker */
+	int node_count;
 };
 
 bool recipes_generate(void *, struct random *, struct arena *, const struct test_options *, struct op_template *);
@@ -66,6 +71,13 @@ void recipes_skip(void *, struct arena *, const struct test_options *, const cha
 void recipes_update(void *, struct arena *, int worker, const struct op *);
 
 #define SERVICES "/services" /* the directory of service discovery; `children` without a path lists it */
+
+/* ---- final.c ------------------------------------------------------------------- */
+
+void zookeeper_final_begin(void *, struct arena *, const struct test_options *);
+void zookeeper_final_update(struct recipes *, struct arena *, int worker, const struct op *);
+int64_t zookeeper_final_due(const void *, int worker);
+void zookeeper_final_generate(void *, struct random *, struct arena *, int worker, struct op_template *);
 
 /* ---- check.c and replay.c -------------------------------------------------------- */
 
