@@ -14,6 +14,7 @@ MODES = {
     "forgets-files": ("missing-record", "keeps only the last three files"),
     "false-20": ("missing-record", "gives error 20 for every chunk but the first"),
     "false-20-for-replicas": ("missing-record", "gives error 20 for every replica but the first"),
+    "hides-refused": ("refused-record", "writes a few refused records into a chunk of their own"),
     "refuses-after-writing": ("refused-record", "gives error 14 for some records that it has written"),
     "one-file": ("refused-record", "has the same chunks for all files"),
     "empty-files": ("phantom-chunk", "reads a file without appends as an empty chunk"),
@@ -25,7 +26,6 @@ MODES = {
     "no-final-reads": ("unknown", "refuses reads once the appends have ended"),
     "one-replica": (UNSEEN, "has a lagging third replica, but gives every read the first"),
     "wrong-server": (UNSEEN, "names the client's node as the server of every replica"),
-    "hides-refused": (UNSEEN, "writes a few refused records into a chunk of their own"),
 }
 CHUNK_BYTES = 64
 REPLICAS = 3

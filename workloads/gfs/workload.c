@@ -22,6 +22,7 @@ static const struct rpc read_chunk = {"read", "read_ok", {{"server", SCHEMA_ANY}
 struct state {
 	int64_t file, records;
 	struct value *chunks; /* [file chunk] of each chunk with an acknowledged record */
+	struct value *finals; /* those, and the chunks that a refused append may have begun */
 	int workers;
 	struct reader {
 		size_t done; /* so many of its final reads */
@@ -38,6 +39,7 @@ begin(void *arg, struct arena *arena, const struct test_options *options)
 	struct state *state = arg;
 
 	state->chunks = value_collection(arena, VALUE_VECTOR);
+	state->finals = value_collection(arena, VALUE_VECTOR);
 	state->workers = options->concurrency;
 	state->readers = arena_zero(arena, (size_t)state->workers * sizeof(*state->readers));
 }
@@ -136,23 +138,43 @@ read_back(struct arena *arena, const struct op *op, struct op_template *next)
 }
 
 static void
+add_chunk(struct arena *arena, struct value *chunks, const struct value *file, int64_t number)
+{
+	for (size_t i = chunks->count; i-- > 0;)
+		if (value_equal(chunks->items[i]->items[0], file) && chunks->items[i]->items[1]->integer == number)
+			return;
+	value_push(arena, chunks, value_pair(arena, file, value_int(arena, number)));
+}
+
+/* Returns the number after that of the file's newest chunk with an acknowledged record, or 0. */
+static int64_t
+next_chunk(const struct state *state, const struct value *file)
+{
+	for (size_t i = state->chunks->count; i-- > 0;)
+		if (value_equal(state->chunks->items[i]->items[0], file))
+			return state->chunks->items[i]->items[1]->integer + 1;
+	return 0;
+}
+
+static void
 update(void *arg, struct arena *arena, int worker, const struct op *op)
 {
 	struct state *state = arg;
-	const struct value *chunk;
+	const struct value *file = chunks_text(op->value, "file");
 
 	if (op->final) {
 		state->readers[worker].due = op->time + MS_NS; /* explanations tell requests apart by their times */
 		state->readers[worker].done += op->type == OP_OK;
 		state->readers[worker].failures = op->type == OP_OK ? 0 : state->readers[worker].failures + 1;
 	}
-	if (op->type != OP_OK || strcmp(op->f, "append") != 0)
+	if (file == NULL || strcmp(op->f, "append") != 0)
 		return;
-	chunk = value_pair(arena, value_get(op->value, "file"), value_get(op->value, "chunk"));
-	for (size_t i = state->chunks->count; i-- > 0;)
-		if (value_equal(state->chunks->items[i], chunk))
-			return;
-	value_push(arena, state->chunks, chunk);
+	if (op->type == OP_OK) {
+		add_chunk(arena, state->chunks, file, chunks_number(op->value, "chunk"));
+		add_chunk(arena, state->finals, file, chunks_number(op->value, "chunk"));
+	} else if (op->type == OP_FAIL && next_chunk(state, file) < FAR_CHUNK) {
+		add_chunk(arena, state->finals, file, next_chunk(state, file));
+	}
 }
 
 /* The workers share the final reads. Returns the number of a worker's next one. */
@@ -168,7 +190,7 @@ final_due(const void *arg, int worker)
 	const struct state *state = arg;
 	bool has_given_up = state->readers[worker].failures >= FINAL_READS_FAILURES;
 
-	return has_given_up || final_read_of(state, worker) >= state->chunks->count * REPLICAS
+	return has_given_up || final_read_of(state, worker) >= state->finals->count * REPLICAS
 		   ? INT64_MAX
 		   : state->readers[worker].due;
 }
@@ -178,7 +200,7 @@ final_generate(void *arg, struct random *random, struct arena *arena, int worker
 {
 	const struct state *state = arg;
 	size_t number = final_read_of(state, worker);
-	const struct value *chunk = state->chunks->items[number / REPLICAS];
+	const struct value *chunk = state->finals->items[number / REPLICAS];
 
 	(void)random;
 	make_read(arena, chunk->items[0], chunk->items[1], (int64_t)(number % REPLICAS), next);
