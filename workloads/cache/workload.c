@@ -57,6 +57,16 @@ skip(void *arg, struct arena *arena, const struct test_options *options, const c
 		state->value = written->integer;
 }
 
+static bool
+read_back(struct arena *arena, const struct op *op, struct op_template *next)
+{
+	if (strcmp(op->f, "put") != 0)
+		return false;
+	next->f = "get";
+	next->value = pair(arena, op->value->items[0], &value_nil);
+	return true;
+}
+
 static void
 answered(struct call *call, const struct value *reply)
 {
@@ -111,6 +121,7 @@ const struct workload cache_workload = {
     .generator.state_size = sizeof(struct state),
     .generator.generate = generate,
     .generator.skip = skip,
+    .generator.read_back = read_back,
 
     .client.ops = ops,
     .client.invoke = invoke,
