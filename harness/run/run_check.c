@@ -115,6 +115,8 @@ run_check(struct run *run, const struct test_options *test, const struct value *
 
 	options.nodes = test->cluster.nodes;
 	options.net = &run->net;
+	if (server_is_simulated(&test->cluster.node))
+		options.date_ns = server_epoch_ms(&test->cluster.node) * MS_NS + run->remarks.origin;
 	options.directory = run->store_path.length > 0 ? buffer_string(&run->store_path) : NULL;
 	run->workload = test->workload;
 	results = check_all(
