@@ -5,6 +5,7 @@
  *	coasting   its wall clock at the start, plus its monotonic clock: the same, once that drifts
  *	cautious   like coasting, but it allows for the drift: :imprecise, since its intervals keep growing
  *	stopped    its wall clock at the start: :wrong-time
+ *	zoned      its wall clock plus an hour: :wrong-date in a simulation
  *	vague      its wall clock, give or take a week: :imprecise
  *	refusing   error 11: :imprecise
  *	silent     no answer but the runtime's error 0: :imprecise
@@ -13,7 +14,8 @@
 
 #include "node.h"
 
-#define WEEK_MS (7 * 24 * 3600 * 1000)
+#define HOUR_MS (3600 * 1000)
+#define WEEK_MS (7 * 24 * HOUR_MS)
 
 struct lazy {
 	const char *mistake;
@@ -41,6 +43,8 @@ handle_now(struct node *n, const struct message *m)
 		answer(n, m, s->start_wall_ms + age_ms, 100 + age_ms / 19);
 	else if (strcmp(s->mistake, "stopped") == 0)
 		answer(n, m, s->start_wall_ms, 100);
+	else if (strcmp(s->mistake, "zoned") == 0)
+		answer(n, m, node_wall_ms(n) + HOUR_MS, 100);
 	else if (strcmp(s->mistake, "vague") == 0)
 		answer(n, m, node_wall_ms(n), WEEK_MS);
 	else if (strcmp(s->mistake, "refusing") == 0)
@@ -62,7 +66,7 @@ static const struct route routes[] = {{"now", handle_now}, {NULL, NULL}};
 
 static const struct option_spec options[] = {
     {.name = "mistake",
-	.help = "trusting, coasting, cautious, stopped, vague, refusing or silent",
+	.help = "trusting, coasting, cautious, stopped, zoned, vague, refusing or silent",
 	.type = OPTION_TEXT,
 	.offset = offsetof(struct lazy, mistake),
 	.text = "stopped"},

@@ -114,6 +114,7 @@ static const struct {
 	"The count of \"p9\" is 2, but should be 1|n3 -> n5 map {text: \"p9 ran\"} map_ok|n3 -> n2 map {text: \"p9 "
 	"ran\"} map_ok"},
     {"-w clock --node broken:clock-lazy --time-limit 5 -- --mistake stopped", "ms too early"},
+    {"-w clock --node broken:clock-lazy --time-limit 5 -- --mistake zoned", "The true time was"},
     {"-w clock --node broken:clock-lazy --time-limit 10 -- --mistake vague", "an interval of at most 500 ms"},
     {"-w consensus --node broken:consensus-lazy --time-limit 5", "has two decisions"},
     {"-w consensus --node broken:consensus-lazy --time-limit 5 -- --mistake zero", "no client had proposed that value"},

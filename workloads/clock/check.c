@@ -8,6 +8,8 @@
  *	at 0 s	now	[5000 5100]	the origin is at least 5000
  *	at 1 s	now	[5900 5950]	the origin is at most 4950
  *
+ * A simulation also knows the true origin, which must fit, too.
+ *
  * No algorithm can outvote half of the clocks. So answers are judged only if fewer than half have been wrong since the
  * last fault-free period.
  */
@@ -30,7 +32,7 @@
 #define STREAK_REQUESTS 5
 #define STREAK_MS       5000
 
-enum { WRONG_TIME, IMPRECISE, ERRORS };
+enum { WRONG_TIME, IMPRECISE, WRONG_DATE, ERRORS };
 
 /* A bound on the origin, and the answer that it follows from. */
 struct bound {
@@ -49,6 +51,7 @@ struct clocks {
 	struct arena *arena;
 	const struct history *history;
 	int64_t node_count, width_ms;
+	int64_t date_ns;          /* the true origin; 0: it is not known */
 	struct value_table asked; /* the names of the nodes that clients asked */
 	struct streak *streaks;   /* by the numbers of these names */
 
@@ -133,7 +136,7 @@ note_fault(struct clocks *c, const struct op *op)
 	}
 }
 
-/* ---- the two rules ------------------------------------------------------------------------- */
+/* ---- the rules ----------------------------------------------------------------------------- */
 
 /* The first bound comes from the answer that is ahead. */
 static void
@@ -162,6 +165,20 @@ judge_time(struct clocks *c, const struct op *request, const struct op *answer)
 		if (c->upper.op == NULL || upper.ns < c->upper.ns)
 			c->upper = upper;
 	}
+}
+
+/* Answers that agree with each other may all be off by the same amount. */
+static void
+judge_date(struct clocks *c)
+{
+	const struct op *op = c->lower.ns > c->date_ns ? c->lower.op : c->upper.ns < c->date_ns ? c->upper.op : NULL;
+
+	if (c->date_ns == 0 || op == NULL || c->errors[WRONG_TIME].count > 0)
+		return;
+	named_error_tell(c->arena, &c->errors[WRONG_DATE], NULL, op,
+	    "A node answered %s. The true time was %lld at the request, and %lld at the answer.",
+	    check_text(c->arena, op->value), (long long)((c->date_ns + op_partner(c->history, op)->time) / MS_NS),
+	    (long long)((c->date_ns + op->time) / MS_NS));
 }
 
 /* Returns whether a precise answer has been due at all times since a request. */
@@ -256,6 +273,7 @@ judge(struct clocks *c)
 			judge_completion(c, op);
 	}
 	free(c->streaks);
+	judge_date(c);
 	if (c->judged == 0)
 		unproven = c->excused == 0 ? "no node has told the time"
 					   : "half of the clocks or more had been wrong before every answer";
@@ -272,9 +290,12 @@ check_clock(struct arena *arena, const struct history *history, const struct che
 	    .arena = arena,
 	    .history = history,
 	    .node_count = options->node_count,
+	    .date_ns = options->date_ns,
 	    .width_ms = WIDTH_MS + WIDTH_LATENCIES * options->latency_ms,
 	    .calm = calm_begin(options),
-	    .errors = {[WRONG_TIME] = {.name = "wrong-time"}, [IMPRECISE] = {.name = "imprecise"}},
+	    .errors = {[WRONG_TIME] = {.name = "wrong-time"},
+		[IMPRECISE] = {.name = "imprecise"},
+		[WRONG_DATE] = {.name = "wrong-date"}},
 	};
 	const char *fault = survey(&c, options);
 	const struct value *result;

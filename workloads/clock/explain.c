@@ -7,6 +7,7 @@
 const struct meaning clock_meanings[] = {
     /* Errors. */
     {"imprecise", "A node kept answering with wide intervals, late or not at all, while most clocks were right."},
+    {"wrong-date", "An interval does not contain the true time."},
     {"wrong-time", "Two intervals cannot both contain the true time."},
 
     /* Other keys of the result. */
