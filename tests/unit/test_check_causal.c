@@ -61,6 +61,19 @@ posts_stay(void **state)
 }
 
 static void
+a_post_that_was_read_spreads(void **state)
+{
+	static const char history[] = ASK(0, post, "[1 0]") END(0, info, post, "[1 0]") READ(1, "[1]") FINAL(2, "[]");
+	static const struct check_options in_a_lab = {.is_graded = true};
+
+	(void)state;
+	assert_result(check_causal, history, "bad-error-types", "(:stranded-post)");
+	assert_result_of(check_causal, &in_a_lab, history, "valid?", "true");
+	assert_result(check_causal, ASK(0, post, "[1 0]") END(0, info, post, "[1 0]") FINAL(1, "[1]") FINAL(2, "[]"),
+	    "valid?", "true");
+}
+
+static void
 each_post_is_there_once(void **state)
 {
 	(void)state;
@@ -158,7 +171,7 @@ is_right_read(const struct story *story, int number, bool one_order)
 		    (read->final || (earlier->client == read->client && !one_order)) &&
 		    place_in(read, earlier->post) < 0)
 			return false;
-		for (int k = 0; earlier->post < 0 && earlier->client == read->client && k < earlier->count; k++)
+		for (int k = 0; (read->final || earlier->client == read->client) && k < earlier->count; k++)
 			if (place_in(read, earlier->posts[k]) < 0)
 				return false;
 	}
@@ -293,6 +306,7 @@ main(void)
 	    cmocka_unit_test(what_cannot_be_judged),
 	    cmocka_unit_test(answers_come_later),
 	    cmocka_unit_test(posts_stay),
+	    cmocka_unit_test(a_post_that_was_read_spreads),
 	    cmocka_unit_test(each_post_is_there_once),
 	    cmocka_unit_test(there_may_be_one_order),
 	    cmocka_unit_test(agrees_with_the_definition),

@@ -38,6 +38,18 @@ the_living_are_named(void **state)
 }
 
 static void
+no_node_is_ever_invented(void **state)
+{
+	static const char history[] = TOLD(1, 0, "[\"n0\" \"c0\"]") TOLD(10, 0, "[\"n0\"]");
+	struct check_options run = {.nodes = (const char *const[]){"n0"}, .node_count = 1};
+
+	(void)state;
+	assert_result_of(check_members, &run, history, "bad-error-types", "(:unknown-member)");
+	run.is_graded = true;
+	assert_result_of(check_members, &run, history, "valid?", "true");
+}
+
+static void
 only_quiet_stretches_count(void **state)
 {
 	(void)state;
@@ -250,6 +262,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_living_are_named),
+	    cmocka_unit_test(no_node_is_ever_invented),
 	    cmocka_unit_test(only_quiet_stretches_count),
 	    cmocka_unit_test(others_histories),
 	    cmocka_unit_test(what_cannot_be_judged),

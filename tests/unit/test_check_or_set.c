@@ -63,6 +63,17 @@ what_must_be_gone(void **state)
 }
 
 static void
+each_element_is_there_once(void **state)
+{
+	static const char history[] = DO(0, add, "1") DO(1, add, "1") FINAL(0, "[1 1]");
+	static const struct check_options in_a_lab = {.is_graded = true};
+
+	(void)state;
+	assert_result(check_or_set, history, "bad-error-types", "(:repeated-element)");
+	assert_result_of(check_or_set, &in_a_lab, history, "valid?", "true");
+}
+
+static void
 final_reads_are_equal(void **state)
 {
 	(void)state;
@@ -220,6 +231,7 @@ main(void)
 	    cmocka_unit_test(nothing_read_is_unknown),
 	    cmocka_unit_test(what_must_be_there),
 	    cmocka_unit_test(what_must_be_gone),
+	    cmocka_unit_test(each_element_is_there_once),
 	    cmocka_unit_test(final_reads_are_equal),
 	    cmocka_unit_test(agrees_with_the_definition),
 	};

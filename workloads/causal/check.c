@@ -5,7 +5,7 @@
  * - It must return no post that no client has asked for, or that was refused before.
  * - A client's reads must not lose a post that it has read before.
  * - A client must read its own posts, and those of others once they have had time to spread (calm.h).
- * - Final reads must return every acknowledged post.
+ * - Final reads must return every acknowledged post, and every post that a read before them has shown.
  * - With the consistency model "prefix", of any two reads one must be the beginning of the other. A node
  *   that is cut off cannot know the place of a new post, so its own clients wait like all others.
  *
@@ -34,6 +34,7 @@ struct post {
 	const struct op *asked;        /* NULL: nobody asked for it, or it was refused */
 	const struct value *read;      /* what its client had read last; NULL: nothing */
 	const struct op *acknowledged; /* NULL: it was not */
+	const struct op *shown;        /* the first read that returned it, or NULL */
 	size_t in_read, place;         /* the number of the last read that returned it, and where it stood there */
 };
 
@@ -42,7 +43,7 @@ struct reader {
 	const struct value *read; /* its last read */
 };
 
-enum { EARLY_ANSWER, REPEATED, UNASKED, FORGOTTEN, LOST, OTHER_ORDER, OWN_UNSEEN, UNSEEN, REFUSED, ERRORS };
+enum { EARLY_ANSWER, REPEATED, UNASKED, FORGOTTEN, LOST, OTHER_ORDER, OWN_UNSEEN, UNSEEN, STRANDED, REFUSED, ERRORS };
 
 struct forum {
 	struct arena *arena;
@@ -54,7 +55,7 @@ struct forum {
 	size_t reader_count, reader_capacity;
 	size_t reads;
 	struct calm calm;
-	bool one_order;
+	bool one_order, is_graded;
 	const struct op *longest; /* read; NULL: there was none */
 	struct named_error errors[ERRORS];
 };
@@ -111,6 +112,7 @@ find_places(struct forum *forum, const struct op *read)
 		}
 		post->in_read = forum->reads;
 		post->place = i;
+		post->shown = post->shown != NULL ? post->shown : read;
 	}
 }
 
@@ -177,6 +179,21 @@ judge_missing(struct forum *forum, const struct op *read)
 	}
 }
 
+/* A post without an answer may take effect at any time, even between two final reads. But then it must spread. */
+static void
+judge_unanswered(struct forum *forum, const struct op *final)
+{
+	for (size_t i = 0; i < forum->table.count; i++) {
+		const struct post *post = &forum->posts[i];
+		bool is_unanswered = post->asked != NULL && post->acknowledged == NULL;
+
+		if (is_unanswered && post->shown != NULL && !post->shown->final && post->in_read != forum->reads)
+			named_error_tell(forum->arena, &forum->errors[STRANDED], post->shown, final,
+			    "Post %s was not acknowledged, but a read returned it at %.3f s. A final read lacks it.",
+			    check_text(forum->arena, forum->table.values[i]), named_error_seconds(post->shown));
+	}
+}
+
 /* All reads are beginnings of each other if all are beginnings of the longest one. */
 static void
 judge_order(struct forum *forum, const struct op *read)
@@ -227,6 +244,8 @@ judge_read(struct forum *forum, const struct op *op)
 	judge_answers(forum, op);
 	judge_memory(forum, op);
 	judge_missing(forum, op);
+	if (op->final && !forum->is_graded)
+		judge_unanswered(forum, op);
 	judge_order(forum, op);
 	return NULL;
 }
@@ -280,7 +299,9 @@ check_causal(struct arena *arena, const struct history *history, const struct ch
 		[OTHER_ORDER] = {.name = "other-order"},
 		[OWN_UNSEEN] = {.name = "own-write-unseen"},
 		[UNSEEN] = {.name = "unseen-write"},
+		[STRANDED] = {.name = "stranded-post"},
 		[REFUSED] = {.name = REFUSALS_ERROR}},
+	    .is_graded = options->is_graded,
 	    .calm = calm_begin(options),
 	    .one_order = check_has_model(options, "prefix"),
 	};

@@ -9,6 +9,7 @@ const struct meaning causal_meanings[] = {
     {"lost-post", "A final read lacks a post that was acknowledged."},
     {"other-order", "Two reads returned posts in different orders, or one left out what the other began with."},
     {"repeated-post", "A read returned a post more than once."},
+    {"stranded-post", "A final read lacks a post that an earlier read had returned."},
     {"unasked-post", "A read returned a post that nobody had asked for, or that had been refused."},
 
     /* Other keys of the result. */

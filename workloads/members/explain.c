@@ -25,9 +25,12 @@ tell_member(struct finding *finding, const struct evidence *evidence, const char
 	finding_subject(finding, member);
 	finding_printf(finding, seen, "A request to %s returned %s%s.", evidence_node(op),
 	    words_value(finding->arena, op->value), finding_cite(finding, op));
-	if (strcmp(error, "unknown-member") == 0)
+	if (strcmp(error, "unknown-member") == 0) {
+		finding->promised = "A node names only nodes of the cluster.";
 		finding_printf(finding, seen, "%s The cluster has no node %s.", finding->seen, name);
-	else if (strcmp(error, "missing-member") == 0)
+		return;
+	}
+	if (strcmp(error, "missing-member") == 0)
 		finding_printf(finding, seen, "%s That leaves out %s, which was alive.", finding->seen, name);
 	else if (kill != NULL)
 		finding_printf(finding, seen, "%s But %s was killed at %s.", finding->seen, name,

@@ -51,7 +51,7 @@ struct element {
 	bool in_first;              /* the first final read returned it */
 };
 
-enum { MISSING, REMOVED, UNEQUAL, OWN_UNSEEN, UNSEEN, INVENTED, KEPT, REFUSED, ERRORS };
+enum { MISSING, REMOVED, UNEQUAL, OWN_UNSEEN, UNSEEN, INVENTED, KEPT, REPEATED, REFUSED, ERRORS };
 
 struct set {
 	struct arena *arena;
@@ -60,6 +60,7 @@ struct set {
 	struct element *elements; /* by number in the table */
 	size_t capacity;
 	uint64_t reads, final_reads;
+	bool is_graded;
 	struct calm calm;
 	struct named_error errors[ERRORS];
 };
@@ -242,6 +243,9 @@ judge_read(struct set *set, const struct op *read)
 	for (size_t i = 0; i < read->value->count; i++) {
 		struct element *element = element_of(set, value_at(read->value, i));
 
+		if (element->read == set->reads && !set->is_graded)
+			named_error_tell(set->arena, &set->errors[REPEATED], NULL, read,
+			    "A read returned %s more than once.", check_text(set->arena, value_at(read->value, i)));
 		element->read = set->reads;
 		judge_sighting(set, element, read);
 	}
@@ -306,7 +310,9 @@ check_or_set(struct arena *arena, const struct history *history, const struct ch
 		[UNSEEN] = {.name = "unseen-write"},
 		[INVENTED] = {.name = "invented-read"},
 		[KEPT] = {.name = "kept-element"},
+		[REPEATED] = {.name = "repeated-element"},
 		[REFUSED] = {.name = REFUSALS_ERROR}},
+	    .is_graded = options->is_graded,
 	    .calm = calm_begin(options),
 	};
 	const char *error = judge(&set);

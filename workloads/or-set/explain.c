@@ -9,6 +9,7 @@ const struct meaning or_set_meanings[] = {
 	"A final read lacks an element that was added, with an acknowledgement, after every remove of it had ended."},
     {"removed-element",
 	"A final read returned an element although each node that had added it removed it later, or nobody added it."},
+    {"repeated-element", "A read returned an element more than once."},
     {"unequal-reads", "Final reads returned different elements."},
 
     /* Other keys of the result. */
@@ -20,6 +21,7 @@ const struct meaning or_set_meanings[] = {
 
 const struct meaning or_set_promises[] = {
     {"own-write-unseen", "A client sees its own changes at once."},
+    {"repeated-element", "A set has each element once, however often it was added."},
     {"unseen-write", "Without faults, every node soon has every change."},
     {0},
 };
