@@ -601,7 +601,7 @@ const struct flag flags[] = {
 	"kinds of partitions; also one-way, flaky [one,minority-third,majority,majorities-ring]"},
     {"adversary", 0, IN_SIM, "TACTIC", parse_tactic, 0, 0, 0,
 	"inject the faults of --nemesis when a node takes a rare step, not at random times: isolate, restart, echo, "
-	"stall, crash, mixed, depose [none]"},
+	"stall, crash, mixed, depose, comeback [none]"},
     {"clients", 0, IN_RUN, "PATTERNS", parse_habits, AT(test.schedule.habits), 0, 0,
 	"client patterns that Maelstrom lacks, separated by commas: unique, chain, recall, chase, crowd, "
 	"bursts, audit, scramble [plain]"},

@@ -48,7 +48,7 @@ adversary_new(struct loop *loop, const struct fault_world *world, const struct n
 	if (a->seed != seed)
 		random_seed(&a->random, seed, "adversary", 1);
 	a->strikes = strikes_new(loop, world->node_count, arena, fn, arg);
-	if (plan->adversary == TACTIC_DEPOSE)
+	if (plan->adversary == TACTIC_DEPOSE || plan->adversary == TACTIC_COMEBACK)
 		a->depose = depose_new(loop, world->node_count, plan, a->strikes, seed);
 	a->timer = loop_after(loop, draw_duration(a), on_timer, a);
 	adversary_watch(a);

@@ -62,7 +62,7 @@ struct adversary {
 	struct random random;
 	struct temper profile; /* how likely each fault is in this run */
 	struct strikes *strikes;
-	struct depose *depose; /* NULL, unless that is the tactic */
+	struct depose *depose; /* NULL, unless the tactic is depose or comeback */
 	uint64_t timer, step_count;
 	struct episode episode;
 	uint64_t init_type, error_type;          /* these types of messages, as message_shape() gives them */

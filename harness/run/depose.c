@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "comeback.h"
 #include "harness/value/random.h"
 #include "memory.h"
 
@@ -68,6 +69,7 @@ struct depose {
 	struct nemesis_plan plan;
 	struct random random;
 	int node_count;
+	struct comeback *comeback; /* the tactic that acts in place of this one, or NULL */
 
 	struct type types[TYPES_MAX + 1]; /* the last one stands for all further ones */
 	const struct type *order;         /* NULL: it is not known yet */
@@ -318,6 +320,30 @@ on_obeyed(struct depose *d, int node, int leader)
 	}
 }
 
+static bool
+is_reply(const struct step *step, int dest)
+{
+	return dest == step->src && step->receivers == NODE_BIT(dest);
+}
+
+static void
+tell_comeback(struct depose *d, int node, int dest, bool is_broadcast)
+{
+	const struct step *step = &d->steps[node];
+
+	if (step->sent == d->order) {
+		comeback_orders(d->comeback, node);
+	} else if (is_reply(step, dest)) {
+		step->cause->is_request = true;
+		if (step->cause == d->order)
+			comeback_obeyed(d->comeback, node, dest);
+		else if (is_bid(d, step->cause))
+			comeback_vote(d->comeback, node, dest);
+	} else if (is_broadcast && is_bid(d, step->sent)) {
+		comeback_bid(d->comeback, node);
+	}
+}
+
 void
 depose_received(struct depose *d, int node, int src, uint64_t hash)
 {
@@ -351,14 +377,16 @@ depose_sent(struct depose *d, int node, int dest, uint64_t hash)
 	    (d->order == NULL || type->broadcasts > d->order->broadcasts))
 		d->order = type;
 
-	if (type == d->order) {
+	if (d->comeback != NULL) {
+		tell_comeback(d, node, dest, is_broadcast);
+	} else if (type == d->order) {
 		if (!step->has_ordered)
 			on_orders(d, node);
 		step->has_ordered = true;
 		hold(d, node, dest, HOLD_ORDER_CHANCE);
 	} else if (node == d->leader && is_rare_order(d, type)) {
 		hold(d, node, dest, HOLD_RARE_ORDER_CHANCE);
-	} else if (dest == step->src && step->receivers == NODE_BIT(dest)) {
+	} else if (is_reply(step, dest)) {
 		step->cause->is_request |= node != d->leader;
 		if (step->cause == d->order)
 			on_obeyed(d, node, dest);
@@ -384,6 +412,8 @@ depose_new(struct loop *loop, int node_count, const struct nemesis_plan *plan, s
 	for (int node = 0; node < node_count; node++)
 		d->steps[node].time = -1;
 	random_seed(&d->random, seed, "depose", 0);
+	if (plan->adversary == TACTIC_COMEBACK)
+		d->comeback = comeback_new(loop, node_count, plan, strikes, seed);
 	return d;
 }
 
@@ -393,5 +423,6 @@ depose_free(struct depose *d)
 	if (d == NULL)
 		return;
 	loop_cancel(d->loop, d->falling_timer);
+	comeback_free(d->comeback);
 	free(d);
 }

@@ -9,6 +9,8 @@
  * - A reply goes back to the sender of the message that a node is handling. The reply to a bid is a vote.
  *
  * It follows the pace of the nodes and not the clock, so their time-outs do not matter.
+ *
+ * Under --adversary comeback it only tells the messages apart, and comeback.h acts on them, if the run allows that.
  */
 #ifndef DEPOSE_H
 #define DEPOSE_H

@@ -200,6 +200,16 @@ strike_isolate(struct strikes *s, node_set group, bool hears, int64_t duration_n
 }
 
 void
+strike_heal(struct strikes *s)
+{
+	if (all_isolated(s) == 0)
+		return;
+	while (all_isolated(s) != 0)
+		forget(oldest_group(s));
+	tell_partition(s);
+}
+
+void
 strike_cut(struct strikes *s, int node, node_set others, int64_t duration_ns)
 {
 	if (others == 0 || s->cut.nodes != 0)

@@ -35,6 +35,8 @@ void strikes_free(struct strikes *);
  * stays connected: the groups that were cut off first come back to make room.
  */
 void strike_isolate(struct strikes *, node_set group, bool hears, int64_t duration_ns);
+/* Lets all groups come back that are cut off. */
+void strike_heal(struct strikes *);
 /* Cuts only the links between a node and some others, and drops what it has sent them. Not while such a cut lasts. */
 void strike_cut(struct strikes *, int node, node_set others, int64_t duration_ns);
 /* Kills or pauses nodes. After that time all nodes go on that have this fault. */

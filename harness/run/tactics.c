@@ -3,7 +3,8 @@
 
 #include "fault.h"
 
-const char *const tactic_names[TACTICS] = {"none", "isolate", "restart", "echo", "mixed", "depose", "stall", "crash"};
+const char *const tactic_names[TACTICS] = {
+    "none", "isolate", "restart", "echo", "mixed", "depose", "stall", "crash", "comeback"};
 
 static const enum fault_kind needs[ACTIONS] = {
     [ACTION_ISOLATE] = FAULT_PARTITION,
@@ -40,8 +41,9 @@ static const struct temper tempers[TACTICS] = {
 	.upheaval_chance = 500,
 	.rebirth_chance = 500,
 	.reminder_chance = 300},
-    /* It only stirs a cluster in which it finds no leader. */
+    /* These two only stir a cluster in which they find no leader. */
     [TACTIC_DEPOSE] = {.plans = {[ACTION_NONE] = 1}, .stirs = {[ACTION_ISOLATE] = 3, [ACTION_RESTART] = 1}},
+    [TACTIC_COMEBACK] = {.plans = {[ACTION_NONE] = 1}, .stirs = {[ACTION_NONE] = 2, [ACTION_ISOLATE] = 1}},
     [TACTIC_STALL] = {.plans = {[ACTION_NONE] = 4, [ACTION_RESTART] = 3, [ACTION_HOLD] = 1, [ACTION_STALL] = 3},
 	.stirs = {[ACTION_STALL] = 6, [ACTION_ISOLATE] = 1},
 	.stir_chance = 6,
@@ -100,7 +102,7 @@ temper_draw(enum tactic tactic, unsigned allowed, struct random *random)
 	t.again_chance = one_in(random, 2) ? 600 : 900;
 	t.by_form = one_in(random, 2);
 	t.kinds = kinds_taken(allowed, random);
-	if (tactic == TACTIC_DEPOSE || tactic == TACTIC_STALL)
+	if (tactic == TACTIC_DEPOSE || tactic == TACTIC_COMEBACK || tactic == TACTIC_STALL)
 		t.kinds |= FAULT_BIT(FAULT_SLOW);
 	if (tactic == TACTIC_MIXED)
 		mix(&t, random);

@@ -10,16 +10,17 @@
 #include "harness/value/random.h"
 
 enum tactic {
-	TACTIC_NONE,    /* there is no adversary */
-	TACTIC_ISOLATE, /* cuts off whoever has just done something rare, such as winning an election */
-	TACTIC_RESTART, /* restarts nodes often and at once, and cuts single links: for what should have been stored */
-	TACTIC_ECHO,    /* lets the cluster get far, and brings old messages back whenever a node drops out */
-	TACTIC_MIXED,   /* some of everything, drawn anew for each run */
-	TACTIC_DEPOSE,  /* leaves no leader in peace; it has no plans for kinds of steps, but its own (depose.h) */
-	TACTIC_STALL,   /* holds up single links until their receivers have moved on or restarted */
-	TACTIC_CRASH,   /* kills nodes in the middle of a broadcast, and then those that clean up after them */
+	TACTIC_NONE,     /* there is no adversary */
+	TACTIC_ISOLATE,  /* cuts off whoever has just done something rare, such as winning an election */
+	TACTIC_RESTART,  /* restarts nodes often and at once, and cuts single links: for what should have been stored */
+	TACTIC_ECHO,     /* lets the cluster get far, and brings old messages back whenever a node drops out */
+	TACTIC_MIXED,    /* some of everything, drawn anew for each run */
+	TACTIC_DEPOSE,   /* leaves no leader in peace; it has no plans for kinds of steps, but its own (depose.h) */
+	TACTIC_STALL,    /* holds up single links until their receivers have moved on or restarted */
+	TACTIC_CRASH,    /* kills nodes in the middle of a broadcast, and then those that clean up after them */
+	TACTIC_COMEBACK, /* holds the replies to a node until it has lost its role and got it back (comeback.h) */
 };
-#define TACTICS 8
+#define TACTICS 9
 
 extern const char *const tactic_names[TACTICS];
 

@@ -295,6 +295,8 @@ struct workload_faults {
 	/* The faults that the known nodes tolerate (promise.h). Ends with a NULL node. */
 	const struct promise *promises;
 	bool long_kills; /* some kills last long enough for the others to notice (nemesis.h) */
+	/* Nodes usually elect a leader, so some runs of a swarm aim at it (styles.h). */
+	bool has_leaders;
 };
 
 /* These flags make a run test the nodes harder, where the usual ones would not. Nothing is required. */

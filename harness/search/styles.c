@@ -96,6 +96,16 @@ static const struct style styles[] = {
 	.operations = 600,
 	.seconds = 60,
 	.messages = 4000},
+    /* It has no share: swarm.c draws it, for workloads whose nodes usually have a leader. */
+    {.tactic = TACTIC_COMEBACK,
+	.needs = PARTITION | FAULT_BIT(FAULT_SLOW),
+	.faults = PARTITION | FAULT_BIT(FAULT_SLOW),
+	.settings = {{"--node-count", {"3", "5", "5", "5", "5"}}, {"--concurrency", {"4n"}}, {"--latency", {"2", "5"}}},
+	.intervals = {1.5, 2},
+	.rates = {10, 20},
+	.operations = 1000,
+	.seconds = 60,
+	.messages = 8000},
 };
 #define STYLES (sizeof(styles) / sizeof(styles[0]))
 
@@ -116,6 +126,15 @@ const struct style style_of_quiet = {.faults = PARTITION,
     .operations = 200,
     .seconds = 400,
     .messages = 10000};
+
+const struct style style_of_outages = {.needs = PARTITION,
+    .faults = PARTITION,
+    .settings = {{"--node-count", {"3", "5"}}, {"--partitions", {"majority"}}},
+    .intervals = {20},
+    .rates = {2},
+    .operations = 400,
+    .seconds = 200,
+    .messages = 20000};
 
 static int
 share_of(const struct style *style, unsigned allowed)

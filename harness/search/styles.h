@@ -35,6 +35,8 @@ struct style {
 extern const struct style style_of_locks;
 /* Few requests on a slow network, so that nodes hear nothing for seconds. */
 extern const struct style style_of_quiet;
+/* Clean partitions that outlast the settling time, so that the majority must replace a leader. */
+extern const struct style style_of_outages;
 
 /* Returns the style of a seed. `allowed` are the faults that an adversary may inject; with 0 the style has none. */
 const struct style *style_of(uint64_t seed, unsigned allowed);

@@ -29,6 +29,10 @@
 #define QUIET_ALWAYS_EVERY 5
 #define QUIET_EVERY        25
 
+/* If nodes usually have a leader, one in so many runs has each of these styles. */
+#define COMEBACK_EVERY 20
+#define OUTAGES_EVERY  10
+
 #define FAULTLESS_S 10 /* a run without faults lasts so long at least, to show whether refusals are systematic */
 
 /* The faults that leave every node running. */
@@ -464,6 +468,12 @@ draw_quiet(const struct drawing *d, const struct options *o)
 	return promise_of(o) != &promise_unlisted && draw(d, "quiet", QUIET_EVERY) == 0;
 }
 
+static bool
+can_attack_leaders(const struct options *o, const struct style *style)
+{
+	return o->test.workload->faults.has_leaders && (style->needs & ~allowed_faults(o)) == 0;
+}
+
 /*
  * The adversary needs faults, and cannot follow any number of nodes. A checker that waits until faults have lasted
  * sees little under it, so such a workload gets it half as often.
@@ -480,8 +490,13 @@ draw_style(const struct drawing *d, const struct options *o)
 		return &style_of_locks;
 	if (draw_quiet(d, o))
 		return &style_of_quiet;
+	if (o->test.workload->faults.long_kills && can_attack_leaders(o, &style_of_outages) &&
+	    draw(d, "outages", OUTAGES_EVERY) == 0)
+		return &style_of_outages;
 	if (o->test.workload->faults.long_kills && draw(d, "lasting", 2) != 0)
 		adversary = false;
+	if (adversary && can_attack_leaders(o, style_for(TACTIC_COMEBACK)) && draw(d, "comeback", COMEBACK_EVERY) == 0)
+		return style_for(TACTIC_COMEBACK);
 	return style_of(d->seed, adversary ? allowed_faults(o) : 0);
 }
 
@@ -505,6 +520,7 @@ draw_flags(struct drawing *d, const struct options *o, const struct promise *pro
 	draw_dimensions(d, o, dimensions, DIMENSIONS);
 	if (server_is_traced(&o->test.cluster.node))
 		draw_dimensions(d, o, &races, 1);
+	draw_partitions(d);
 	draw_dimensions(d, o, d->style->settings, STYLE_SETTINGS);
 	if (is_short(d->style))
 		draw_short(d, o, promise);
@@ -514,12 +530,11 @@ draw_flags(struct drawing *d, const struct options *o, const struct promise *pro
 		shell_words_add_flag(
 		    &d->words, "--node-count", arena_printf(d->words.arena, "%d", 3 * (int)o->test.nemesis.liars + 1));
 	draw_habits(d);
-	draw_partitions(d);
 	add_all(d, o->test.workload->flags.swarm);
-	if (d->style == &style_of_quiet) {
+	if (d->style == &style_of_quiet || d->style == &style_of_outages)
 		draw_style_length(d); /* again, whatever the workload prefers */
+	if (d->style == &style_of_quiet)
 		draw_beyond(d, "--latency", 1, LATENCY_LISTED_MS, promise_reach(promise).latency_ms);
-	}
 }
 
 /* The node's arguments and the flags of its promise depend on the faults, so a line without them is parsed first. */

@@ -136,6 +136,7 @@ const struct workload election_workload = {
 
     .liveness.kinds = kinds,
 
+    .faults.has_leaders = true,
     .faults.long_kills = true,
     .faults.promises = promises,
 

@@ -458,5 +458,6 @@ const struct workload lin_kv_workload = {
     .liveness.kinds = kinds,
     .liveness.answers = answers,
 
+    .faults.has_leaders = true,
     .faults.promises = promises,
 };
