@@ -56,8 +56,9 @@ struct check_options {
 	const struct value *initial; /* what each register, key or counter holds at first; NULL: nothing */
 	int64_t max_txn_length;      /* of the run */
 	struct reading reading;      /* only for `eddy check` */
-	/* A lab grades the run. Grades never change, so rules that are younger than the workload's lab do not apply. */
-	bool is_graded;
+	/* The run is a lab's, or a scenario without `inspect all`. Its result must not change, so no newer rule
+	 * applies. */
+	bool keeps_result;
 	/* What a right wall clock showed at time 0 of the history, in nanoseconds since 1970; 0: it is not known. */
 	int64_t date_ns;
 	/* Of the run, for checkers that allow nodes some time (calm.h). */

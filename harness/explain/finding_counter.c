@@ -78,8 +78,7 @@ finding_of_counter(struct finding *finding, const struct evidence *evidence)
 	finding->seen = words_join(arena, finding->seen, " ", other_reads(arena, h, read));
 	finding_subject(finding, read->value);
 	if (finding_is_late(finding, evidence))
-		finding_printf(
-		    finding, title, "The counter is late: %s, and the right sum came only afterwards", answer);
+		finding_printf(finding, title, "The counter is late%s", strchr(finding->title, ':'));
 
 	/* Only all adds together prove the sum. */
 	if (adds.count + adds.unknown < FINDING_OPS)

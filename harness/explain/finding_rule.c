@@ -35,7 +35,7 @@ finding_is_late(struct finding *finding, const struct evidence *evidence)
 		return false;
 	finding->seen = words_join(finding->arena, finding->seen, " ",
 	    arena_printf(finding->arena,
-		"That is late, not lost: eddy went on asking, and every node had caught up by %s, "
+		"That is late, not lost: eddy asked again, and every node had caught up by %s, "
 		"which is %s after the recovery began.",
 		words_time(finding->arena, evidence_number(late, "time")),
 		words_time(finding->arena, evidence_number(late, "recovery"))));

@@ -54,6 +54,7 @@ struct refusals {
 	struct groups kinds;     /* each with its first success */
 	size_t open, operations; /* under way, and completed */
 	size_t count, occasions;
+	size_t given_up; /* operations that got an outage after a second or more, once the cluster had started */
 	const struct op *first, *occasion; /* the first refusal of all, and of the present occasion */
 };
 
@@ -138,6 +139,8 @@ count_refusals(struct refusals *refusals, const struct history *history, const s
 		kind = group_of(&refusals->kinds, "", op->f);
 		if (op->type == OP_OK && kind->success == NULL)
 			kind->success = op;
+		refusals->given_up += error_of(op) != NULL && is_outage(op) && kind->success != NULL &&
+				      kind->success < invocation && op->time - invocation->time >= OUTAGE_NS;
 		if (error_of(op) != NULL && !is_allowed(workload, op, refusals->open > 0 || invocation + 1 < op) &&
 		    !is_excused(refusals, invocation, op))
 			count_refusal(refusals, op);
@@ -208,8 +211,13 @@ evasion_judge_errors(struct arena *arena, const struct value *results, const str
 	if (has_errors(history))
 		count_refusals(&refusals, history, workload);
 	free(refusals.kinds.items);
+	if (refusals.given_up >= OCCASIONS_MIN)
+		result = check_warn(arena, result,
+		    arena_printf(arena,
+			"nodes gave up %zu of %zu operations after a second or more, although there was no fault",
+			refusals.given_up, refusals.operations));
 	if (refusals.count == 0)
-		return results;
+		return check_with_workload(arena, results, result);
 	if (decides && refusals.occasions >= OCCASIONS_MIN && refusals.count * ONE_IN >= refusals.operations &&
 	    verdict_of(result) != VERDICT_INVALID && !result_lacks_transactions(result))
 		return check_with_workload(arena, results, with_error(arena, result, &refusals));

@@ -99,6 +99,7 @@ run_check_options(const struct test_options *test)
 	if (test->cluster.node.races != RACES_NONE)
 		options.latency_ms += RACES_DELAY_MS;
 	options.max_txn_length = test->max_txn_length;
+	options.keeps_result = test->schedule.inspects != INSPECTS_ALL;
 	options.node_count = test->cluster.node_count;
 	options.recovery_s = test->schedule.recovery_s;
 	options.is_never_calm = test->scheduler != NULL;
@@ -115,7 +116,7 @@ run_check(struct run *run, const struct test_options *test, const struct value *
 
 	options.nodes = test->cluster.nodes;
 	options.net = &run->net;
-	if (server_is_simulated(&test->cluster.node))
+	if (server_is_simulated(&test->cluster.node) && !options.keeps_result)
 		options.date_ns = server_epoch_ms(&test->cluster.node) * MS_NS + run->remarks.origin;
 	options.directory = run->store_path.length > 0 ? buffer_string(&run->store_path) : NULL;
 	run->workload = test->workload;

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "harness/explain/words.h"
-#include "harness/run/inspection.h"
 #include "harness/run/single_fault.h"
 #include "harness/shell/shell_words.h"
 #include "scenario.h"
@@ -165,7 +164,7 @@ scenario_write_run(struct buffer *text, const struct options *options)
 	written.test.transcript = false;
 	options_replay(&written, options->test.seed, &command);
 	buffer_printf(text, "format %d\nrun%s\n", SCENARIO_FORMAT, buffer_string(&command) + strlen("sim"));
-	if (inspection_is_wanted(&options->test))
+	if (options->test.schedule.inspects != INSPECTS_NOTHING)
 		buffer_append_string(
 		    text, options->test.schedule.inspects == INSPECTS_ALL ? "inspect all\n" : "inspect\n");
 	buffer_free(&command);

@@ -75,6 +75,9 @@ check 'a commit of a final poll is not late at once' says 0 'all valid' \
 	"$eddy" sim -w kafka --node kafka-plain --node-count 3 --concurrency 2 --rate 50 --time-limit 3 --seeds 1..10
 check 'so it gets no warning' lacks warning
 
+copy kafka 's/node_rpc\(n, node_peer\(n, owner\)/if (node_random(n, 4) > 0) &/'
+check 'requests that a node gives up get a warning' says 0 'nodes gave up [0-9]+ of' short --time-limit 30
+
 copy kafka 's/(define BATCH_MS +)100/\140000/'
 check 'slow copies are late' says 0 '^warning: late, not lost: .* catch up by ' short --strict
 
@@ -113,6 +116,20 @@ check 'reads that are right now and then' finds forgotten-write -c read-uncommit
 copy txn-rw-register 's/(define BATCH_MS +)100/\130000/'
 check 'slow registers are late' passes -c read-atomic
 check 'and called so' has_line 'late, not lost'
+
+# ---- the bank -------------------------------------------------------------------
+
+# bank BALANCES: one final read has a transfer that had no answer, and another begins with these balances.
+bank() {
+	rest='2 10 3 10 4 10 5 10 6 10 7 10 8 10 9 10'
+	{
+		printf '{:process 0 :f :transfer :value {:from 0 :to 1 :amount 1} :type :%s}\n' invoke ok invoke info
+		printf '{:process 1 :f :read :final? true :type :%s :value %s}\n' \
+			invoke nil ok "{0 8 1 12 $rest}" invoke nil ok "{$1 $rest}"
+	} | "$eddy" check -w bank -c eventual -
+}
+check 'final balances that agree' bank '0 8 1 12'
+check 'and ones that do not' says 1 unequal-reads bank '0 9 1 11'
 
 # ---- Maelstrom's own runs --------------------------------------------------------
 

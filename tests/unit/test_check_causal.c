@@ -64,7 +64,7 @@ static void
 a_post_that_was_read_spreads(void **state)
 {
 	static const char history[] = ASK(0, post, "[1 0]") END(0, info, post, "[1 0]") READ(1, "[1]") FINAL(2, "[]");
-	static const struct check_options in_a_lab = {.is_graded = true};
+	static const struct check_options in_a_lab = {.keeps_result = true};
 
 	(void)state;
 	assert_result(check_causal, history, "bad-error-types", "(:stranded-post)");

@@ -45,7 +45,7 @@ no_node_is_ever_invented(void **state)
 
 	(void)state;
 	assert_result_of(check_members, &run, history, "bad-error-types", "(:unknown-member)");
-	run.is_graded = true;
+	run.keeps_result = true;
 	assert_result_of(check_members, &run, history, "valid?", "true");
 }
 

@@ -66,7 +66,7 @@ static void
 each_element_is_there_once(void **state)
 {
 	static const char history[] = DO(0, add, "1") DO(1, add, "1") FINAL(0, "[1 1]");
-	static const struct check_options in_a_lab = {.is_graded = true};
+	static const struct check_options in_a_lab = {.keeps_result = true};
 
 	(void)state;
 	assert_result(check_or_set, history, "bad-error-types", "(:repeated-element)");

@@ -18,7 +18,18 @@
 #include "harness/check/refusals.h"
 #include "ledger.h"
 
-enum { WRONG_TOTAL, WRONG_SNAPSHOT, NEGATIVE, WRONG_BALANCE, IMPOSSIBLE, FALSE_REFUSAL, NO_ORDER, REFUSED, ERRORS };
+enum {
+	WRONG_TOTAL,
+	WRONG_SNAPSHOT,
+	NEGATIVE,
+	WRONG_BALANCE,
+	IMPOSSIBLE,
+	FALSE_REFUSAL,
+	NO_ORDER,
+	REFUSED,
+	UNEQUAL,
+	ERRORS
+};
 
 /* The ledger judges error 22. Under heavy demand a kind may lose every conflict, and a saga may refund any transfer. */
 static const char *const excuses[] = {"precondition-failed", "txn-conflict", NULL};
@@ -164,6 +175,26 @@ follow_accounts(struct audit *a, const struct history *history)
 	return ledger.is_strict ? ledger_check_order(&ledger, &a->errors[NO_ORDER], &a->loose) : NULL;
 }
 
+/* Without one order of everything, each final read by itself may or may not have a transfer that had no answer. */
+static void
+compare_finals(struct audit *a, const struct history *history)
+{
+	const struct op *first = NULL;
+
+	for (size_t i = 0; i < history->count; i++) {
+		const struct op *op = &history->ops[i];
+
+		if (!op->final || op->type != OP_OK || strcmp(op->f, "read") != 0)
+			continue;
+		if (first == NULL)
+			first = op;
+		else if (!value_equal(op->value, first->value))
+			named_error_tell(a->arena, &a->errors[UNEQUAL], first, op,
+			    "One final read returned %s, and another %s.", check_text(a->arena, first->value),
+			    check_text(a->arena, op->value));
+	}
+}
+
 const struct value *
 check_accounts(struct arena *arena, const struct history *history, const struct check_options *options)
 {
@@ -172,7 +203,7 @@ check_accounts(struct arena *arena, const struct history *history, const struct 
 	    .options = options,
 	    .errors = {{.name = "wrong-total"}, {.name = "wrong-snapshot"}, {.name = "negative-value"},
 		{.name = "wrong-balance"}, {.name = "impossible-balance"}, {.name = "false-refusal"},
-		{.name = "no-order"}, {.name = REFUSALS_ERROR}},
+		{.name = "no-order"}, {.name = REFUSALS_ERROR}, {.name = "unequal-reads"}},
 	    .total = options->total_amount != 0 ? options->total_amount : (int64_t)ACCOUNTS * ACCOUNTS_BALANCE,
 	};
 	struct value *result = value_collection(arena, VALUE_MAP);
@@ -186,6 +217,8 @@ check_accounts(struct arena *arena, const struct history *history, const struct 
 			    arena, "operation %lld is no transfer, read or snapshot of accounts", (long long)op->index);
 	}
 	given_up = follow_accounts(&a, history);
+	if (check_is_eventual(options) && !options->keeps_result)
+		compare_finals(&a, history);
 	refusals_judge(
 	    arena, history, options, check_is_eventual(options) ? saga_excuses : excuses, &a.errors[REFUSED]);
 	named_errors_put(arena, result, a.errors, ERRORS,

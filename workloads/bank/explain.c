@@ -10,6 +10,7 @@ const struct meaning bank_meanings[] = {
     {"impossible-balance", "A balance does not follow from the transfers."},
     {"negative-value", "An account was overdrawn."},
     {"no-order", "The bank is not strict serializable."},
+    {"unequal-reads", "Final reads returned different balances."},
     {"wrong-balance", "A final balance does not follow from the transfers."},
     {"wrong-snapshot", "The balances of a snapshot and its money under way do not add up to the total."},
     {"wrong-total", "The balances of a read do not add up to the total."},

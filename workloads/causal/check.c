@@ -55,7 +55,7 @@ struct forum {
 	size_t reader_count, reader_capacity;
 	size_t reads;
 	struct calm calm;
-	bool one_order, is_graded;
+	bool one_order, keeps_result;
 	const struct op *longest; /* read; NULL: there was none */
 	struct named_error errors[ERRORS];
 };
@@ -244,7 +244,7 @@ judge_read(struct forum *forum, const struct op *op)
 	judge_answers(forum, op);
 	judge_memory(forum, op);
 	judge_missing(forum, op);
-	if (op->final && !forum->is_graded)
+	if (op->final && !forum->keeps_result)
 		judge_unanswered(forum, op);
 	judge_order(forum, op);
 	return NULL;
@@ -301,7 +301,7 @@ check_causal(struct arena *arena, const struct history *history, const struct ch
 		[UNSEEN] = {.name = "unseen-write"},
 		[STRANDED] = {.name = "stranded-post"},
 		[REFUSED] = {.name = REFUSALS_ERROR}},
-	    .is_graded = options->is_graded,
+	    .keeps_result = options->keeps_result,
 	    .calm = calm_begin(options),
 	    .one_order = check_has_model(options, "prefix"),
 	};

@@ -164,7 +164,7 @@ is_quiet(const struct members *members, const struct op *request)
 static bool
 are_names_always_judged(const struct members *members)
 {
-	return members->options->nodes != NULL && !members->options->is_graded;
+	return members->options->nodes != NULL && !members->options->keeps_result;
 }
 
 /* Returns why the history cannot be judged, or NULL. */

@@ -60,7 +60,7 @@ struct set {
 	struct element *elements; /* by number in the table */
 	size_t capacity;
 	uint64_t reads, final_reads;
-	bool is_graded;
+	bool keeps_result;
 	struct calm calm;
 	struct named_error errors[ERRORS];
 };
@@ -243,7 +243,7 @@ judge_read(struct set *set, const struct op *read)
 	for (size_t i = 0; i < read->value->count; i++) {
 		struct element *element = element_of(set, value_at(read->value, i));
 
-		if (element->read == set->reads && !set->is_graded)
+		if (element->read == set->reads && !set->keeps_result)
 			named_error_tell(set->arena, &set->errors[REPEATED], NULL, read,
 			    "A read returned %s more than once.", check_text(set->arena, value_at(read->value, i)));
 		element->read = set->reads;
@@ -312,7 +312,7 @@ check_or_set(struct arena *arena, const struct history *history, const struct ch
 		[KEPT] = {.name = "kept-element"},
 		[REPEATED] = {.name = "repeated-element"},
 		[REFUSED] = {.name = REFUSALS_ERROR}},
-	    .is_graded = options->is_graded,
+	    .keeps_result = options->keeps_result,
 	    .calm = calm_begin(options),
 	};
 	const char *error = judge(&set);
