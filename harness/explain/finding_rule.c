@@ -31,13 +31,10 @@ finding_is_late(struct finding *finding, const struct evidence *evidence)
 {
 	const struct value *late = value_get(value_get(evidence->results, "workload"), "eddy/late");
 
-	if (late == NULL)
+	if (late == NULL || late->type != VALUE_INT)
 		return false;
 	finding->seen = words_join(finding->arena, finding->seen, " ",
-	    arena_printf(finding->arena,
-		"That is late, not lost: eddy asked again, and every node had caught up by %s, "
-		"which is %s after the recovery began.",
-		words_time(finding->arena, evidence_number(late, "time")),
-		words_time(finding->arena, evidence_number(late, "recovery"))));
+	    arena_printf(
+		finding->arena, "Asked again, all caught up by %s.", words_time(finding->arena, late->integer)));
 	return true;
 }

@@ -29,6 +29,7 @@
 #include "memory.h"
 #include "nemesis.h"
 #include "progress.h"
+#include "rehearsal.h"
 #include "spectator.h"
 #include "state_log.h"
 #include "store.h"
@@ -624,6 +625,20 @@ inspect_strictly(struct test *test)
 	run_loop(test);
 }
 
+static void
+rehearse(void *test)
+{
+	run_loop(test);
+}
+
+/* Our own nodes are trusted as long as they have passed. */
+static bool
+may_end_eddy(const struct test_options *o, const struct run *run)
+{
+	return o->cluster.node.program != NULL &&
+	       (run_has_failure(run) || promise_find(o->workload, o->program_name) == &promise_unlisted);
+}
+
 /* The run is complete, and another one takes whatever the nodes do from here on, even a crash. */
 static void
 inspect_off_record(struct test *test)
@@ -644,7 +659,10 @@ inspect_off_record(struct test *test)
 	net_log(test->net, false, false);
 	loop_trace_to(test->loop, NULL);
 	inspection_begin(&test->inspection, test->generator, &aside->history);
-	run_loop(test);
+	if (may_end_eddy(test->options, run) && rehearsal_fails(rehearse, test))
+		test->warning = "a node crashed or hung while eddy asked for the final state";
+	else
+		run_loop(test);
 	if (aside->crashed && aside->mishap.node != NULL)
 		test->warning = arena_printf(&run->history.arena, "%s ended while eddy asked for its final state: %.*s",
 		    aside->mishap.node, (int)strcspn(aside->mishap.how, "\n"), aside->mishap.how);

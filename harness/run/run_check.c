@@ -230,10 +230,8 @@ static void
 note_lateness(struct run *run, const struct inspection *in)
 {
 	struct arena *arena = &run->history.arena;
-	struct value *late = value_collection(arena, VALUE_MAP);
+	const struct value *late = value_int(arena, in->caught_up);
 
-	value_put_int(arena, late, "time", in->caught_up);
-	value_put_int(arena, late, "recovery", in->caught_up - in->recovery_began);
 	replace_workload_result(run, check_with(arena, value_get(run->results, "workload"), "eddy/late", late));
 	if (in->late != NULL)
 		run_warn(run, arena_printf(arena, "late, not lost: after the recovery %s, but the nodes catch up by %s",

@@ -211,7 +211,10 @@ def kafka(body):
                 for offset, _ in found[key]:
                     yield "lin-kv", {"type": "write", "key": key, "value": offset}
         return {"msgs": found}
-    return {"offsets": {}} if body["type"] == "list_committed_offsets" else {}
+    if body["type"] == "commit_offsets":
+        store.update(body["offsets"])
+        return {}
+    return {"offsets": {key: store[key] for key in body["keys"] if key in store}}
 
 
 def txn_rw_register(body):

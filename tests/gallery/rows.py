@@ -245,6 +245,10 @@ class Explanation:
             op = run.starts.get(index, run.history[index])
             assert op["index"] in marked or "client" not in op, f"the witness {index} is not marked"
         moments = {*run.times, *(one["time"] for one in run.history + self.data["rows"])}
+        if "all caught up by" in seen:  # the questions after a failed test are off the record
+            late = int(re.search(r":eddy/late (\d+)", (run.folder / "results.edn").read_text())[1])
+            assert late >= max(moments), "the nodes caught up before the end of the test"
+            moments.add(late)
         assert set(re.findall(TIME, seen)) <= set(map(seconds, moments)), "nothing happened at a time of the finding"
         for clause, number in re.findall(r"(.*?) \(row (\d+)\)", seen):
             assert self.rows[int(number)]["witness"], f"row {number} is cited, but not marked"

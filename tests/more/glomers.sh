@@ -131,15 +131,15 @@ in_log() {
 		--nemesis lag --nemesis-interval 0.04 --minimise-budget 0 --seeds 1..2
 }
 
-check 'retries in the order of arrival are enough' in_txn '' --strict --seeds 1..3
-check 'storing nothing is a warning' says 0 'no read ever saw a write.*never exchanged a message' in_txn forgets
-check 'so is not replicating' says 0 'no write at n. was ever read at n.' in_txn alone --store aside
+check 'retries in the order of arrival are enough for one write to a key' in_txn '' --strict --seeds 1..3
+check 'storing nothing is a warning' says 0 'but a write to key .* at (n.) is not visible at \1' in_txn forgets
+check 'so is not replicating' says 0 'but a write to key .* at n1 is not visible at n0' in_txn alone --store aside
 check 'and its reads are off the record' expect 1 grep -Eq ':time [0-9]{11}' aside/latest/history.edn
 check '--strict demands the write' says 1 'A write to key .* at (n.) is not visible at \1' \
 	in_txn forgets --strict --minimise-budget 0
 check 'sending once loses one' says 1 'writes: ..11.: 1.. +lost .partition.$' \
 	in_txn once --strict --minimise-budget 0
-check 'retries that arrive in vain are shown' says 1 'writes: ..11.: 1..( +[^l ].*)?$' \
+check 'retries that arrive in vain are shown' says 1 'writes: ..9.: 1, .8.: 1..( +[^l ].*)?$' \
 	in_txn strings --strict --minimise-budget 0
 cat >one-write <<EOF
 format 2

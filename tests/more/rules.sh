@@ -95,8 +95,10 @@ copy g-counter 's/(define GOSSIP_MS +)300/\125000/'
 check 'a slow counter is late' says 1 'The counter is late.* caught up by 2[4-7]\.' unwrapped short
 copy g-counter 's/"value", value\(n\)/& * (json_int_t)node_random(n, 2)/'
 check 'one that is right now and then is not' says 1 'The counter is wrong' short --concurrency 10 --minimise=false
+copy g-counter 's/"value", value\(n\)/"value", (assert(node_now_ms(n) < 20000), value(n) + 1)/'
+check 'a crash after the test leaves the verdict alone' says 1 'a node crashed or hung while eddy asked' short
 copy g-counter 's/node_count\(n\) > 1/false/'
-check 'nor is one without gossip' says 1 'The counter is wrong' short
+check 'one without gossip is not late' says 1 'The counter is wrong' short
 check 'a node without a client is asked, too' says 1 'counter at n1 is not the sum' short --strict --concurrency 1
 
 copy broadcast 's/(define BATCH_MS +)[0-9]+/\125000/'
