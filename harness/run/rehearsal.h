@@ -1,5 +1,4 @@
-/* A linked node that crashes or hangs ends eddy (watchdog.h). What must not change a verdict is therefore tried first.
- */
+/* A linked node that crashes or hangs ends eddy (watchdog.h). So what must not change a verdict is tried first. */
 #ifndef REHEARSAL_H
 #define REHEARSAL_H
 

@@ -48,7 +48,8 @@ replay(char failure[FAILURE_MAX], const struct buffer *text, const char *node)
 static bool
 is_strict(const struct promise *promise)
 {
-	return promise->flags == NULL || strstr(promise->flags, "--consistency-models") == NULL;
+	return promise->flags == NULL || strstr(promise->flags, "--consistency-models") == NULL ||
+	       strstr(promise->flags, MONOTONIC_READS) != NULL;
 }
 
 static void

@@ -28,8 +28,7 @@ kafka_judge_answers(struct review *r)
 	logs_free(&logs);
 }
 
-/* How far the inspection has come with its own logs. Each step is tried once, since a node may refuse it, or be full.
- */
+/* How far the inspection has come with its own logs. Each step is tried once, since a node may refuse it. */
 struct trial {
 	int64_t sent; /* the last message: 0, 1 or 2 */
 	bool has_committed;

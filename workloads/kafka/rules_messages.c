@@ -199,8 +199,7 @@ messages_ask(struct review *r, size_t node, const struct known_log *log, int64_t
 	ask_from(r, node, offsets, commits);
 }
 
-/* Goes on as the final polls would, with all keys at once. If that has been too much for a node, it takes one by one.
- */
+/* Goes on as the final polls would, with all keys at once. A node that has failed such a poll gets single keys. */
 static void
 ask_for_rest(struct copies *c, size_t node)
 {
