@@ -67,19 +67,22 @@ promise_of(const struct options *o)
 						      : promise_find(o->test.workload, o->test.program_name);
 }
 
-/* Returns whether the node is a changed copy of one of ours that promises monotonic reads: it still has its summary. */
-static bool
-is_monotonic_copy(const struct options *o)
+/*
+ * A changed copy of one of our nodes still has its summary. If that node promises monotonic reads, the copy must give
+ * them under the same faults, since partitions alone hardly reorder messages. Returns that promise, or else NULL.
+ */
+static const struct promise *
+inherited_promise(const struct options *o)
 {
 	const struct program *copy = o->test.cluster.node.program, *original;
-	const char *flags;
+	const struct promise *promise;
 
 	if (copy == NULL || copy->name == NULL || copy->summary == NULL || !options_has_own_program(o))
-		return false;
-	original = registry_find(copy->name);
-	flags = promise_find(o->test.workload, copy->name)->flags;
-	return original != NULL && strcmp(original->summary, copy->summary) == 0 && flags != NULL &&
-	       strstr(flags, MONOTONIC_READS) != NULL;
+		return NULL;
+	if ((original = registry_find(copy->name)) == NULL || strcmp(original->summary, copy->summary) != 0)
+		return NULL;
+	promise = promise_find(o->test.workload, copy->name);
+	return promise->flags != NULL && strstr(promise->flags, MONOTONIC_READS) != NULL ? promise : NULL;
 }
 
 /* ---- words ------------------------------------------------------------------------- */
@@ -256,10 +259,11 @@ append_name(struct buffer *list, const char *name)
 static unsigned
 allowed_faults(const struct options *o)
 {
+	const struct promise *inherited = inherited_promise(o);
 	unsigned kinds = o->test.nemesis.faults;
 
 	for (int i = 0; o->test.nemesis.faults == 0 && i < FAULT_KINDS; i++)
-		if (promise_includes(promise_of(o), faults[i].name))
+		if (promise_includes(inherited != NULL ? inherited : promise_of(o), faults[i].name))
 			kinds |= FAULT_BIT(i);
 	return kinds;
 }
@@ -563,7 +567,7 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 		shell_words_add_flag(&d.words, "--node-count", "4"); /* among fewer nobody lies */
 	fit_latency(&d, promise, &swarm->options.test);
 	add_all(&d, has_fault(&swarm->options, promise->unless) ? promise->otherwise : promise->flags);
-	add_all(&d, is_monotonic_copy(o) ? MONOTONIC_READS : NULL);
+	add_all(&d, inherited_promise(o) != NULL ? MONOTONIC_READS : NULL);
 	variant = draw_variant(&d, promise, &swarm->options);
 	if (state_bytes > 0) {
 		add_number(&d, "--liveness", 0);
@@ -633,6 +637,11 @@ swarm_explain(const struct options *o)
 
 	if (o->test.quiet || o->test.nemesis.faults != 0 || promise_of(o) != &promise_unlisted)
 		return;
+	if (inherited_promise(o) != NULL) {
+		fprintf(stderr, "eddy: %s has the summary of %s, so it must also read monotonically under %s\n",
+		    o->test.program_name, inherited_promise(o)->node, inherited_promise(o)->faults);
+		return;
+	}
 	for (int i = 0; i < FAULT_KINDS; i++)
 		if (i != FAULT_LIE && i != FAULT_LAG && !promise_includes(&promise_unlisted, faults[i].name))
 			append_name(&others, faults[i].name);

@@ -60,7 +60,7 @@ check 'the end of the log in place of a commit' finds invented-commit --node-cou
 copy kafka 's/offset = json_integer_value\(first\);/offset = json_integer_value(first) + (node_now_ms(n) < 5000 \&\& json_integer_value(first) == 0);/'
 check 'a first poll that begins too late' finds misplaced-poll
 
-copy kafka 's/if \(json_integer_value\(offset\) >= json_integer_value.*/if (true)/; s/logs with one owner/other logs/'
+copy kafka 's/if \(json_integer_value\(offset\) >= json_integer_value.*/if (true)/'
 check 'one node may keep the latest commit' passes --node-count 1
 check 'several must agree on it' finds diverged-commits --max-writes-per-key 64 --key-count 1
 
@@ -69,7 +69,7 @@ check 'a poll may return one message at a time' passes --max-writes-per-key 16
 
 copy kafka 's/json_array_size\(pairs\) > 0/& \&\& json_integer_value(first) == 0/'
 check 'no poll from the middle of a log' finds missing-message
-copy kafka 's/if \(offset != NULL\)/if (offset != NULL \&\& i == 0)/; s/logs with one owner/other logs/'
+copy kafka 's/if \(offset != NULL\)/if (offset != NULL \&\& i == 0)/'
 check 'a list of only the first key' finds missing-commit
 check 'a commit of a final poll is not late at once' says 0 'all valid' \
 	"$eddy" sim -w kafka --node kafka-plain --node-count 3 --concurrency 2 --rate 50 --time-limit 3 --seeds 1..10
@@ -87,9 +87,10 @@ copy g-counter 's/"value", value\(n\)/& + (node_now_ms(n) < 1000)/'
 check 'a counter that reads too much for a while' finds impossible-read
 
 copy g-counter 's/"value", value\(n\)/& * (node_now_ms(n) \/ 1000 != 1)/'
-check 'a copy of ours must not go back' finds nonmonotonic-read
-check 'any other counter may' short --strict
+check 'a counter may go back' short --strict
 check 'unless that is asked for' says 1 'The counter went back' short --strict -c monotonic-reads
+copy g-counter 's/theirs > counter->counts\[i\]/strcmp(node_peer(n, i), m->src) == 0/; s/<assert.h>/&\n#include <string.h>/'
+check 'a swarm asks a copy of ours for it' finds nonmonotonic-read
 
 copy g-counter 's/(define GOSSIP_MS +)300/\125000/'
 check 'a slow counter is late' says 1 'The counter is late.* caught up by 2[4-7]\.' unwrapped short

@@ -350,7 +350,7 @@ static const struct promise promises[] = {
 	.faults = EVERYTHING,
 	.flags = MONOTONIC_READS,
 	.variants = {{.args = ""}, {.args = "--acks majority"}, {.args = "--batch-ms 50"}, {.args = "--lag-ms 0"}}},
-    {.node = "kafka-plain", .faults = "partition,pause,loss,clock,slow", .flags = MONOTONIC_READS},
+    {.node = "kafka-plain", .faults = "partition,pause,loss,clock,slow"},
     {.node = "kafka-lin-kv",
 	.core = "one",
 	.faults = EVERYTHING,
