@@ -245,7 +245,7 @@ class Explanation:
             op = run.starts.get(index, run.history[index])
             assert op["index"] in marked or "client" not in op, f"the witness {index} is not marked"
         moments = {*run.times, *(one["time"] for one in run.history + self.data["rows"])}
-        if "all caught up by" in seen:  # the questions after a failed test are off the record
+        if "reads caught up by" in seen:  # the questions after a failed test are off the record
             late = int(re.search(r":eddy/late (\d+)", (run.folder / "results.edn").read_text())[1])
             assert late >= max(moments), "the nodes caught up before the end of the test"
             moments.add(late)
