@@ -158,8 +158,7 @@ gallery_parts() {
 }
 
 part_mutation() {
-	check "the mutants of $1" tests/mutation/mutate.py "${1%-plain}" "$1" --seeds 1..300 \
-		--expect "tests/mutation/survivors/$1"
+	check "the mutants of $1" tests/mutation/mutate.py "${1%-plain}" "$1" --expect "tests/mutation/survivors/$1"
 	finish
 }
 
