@@ -158,7 +158,8 @@ a_start_or_a_time_out_is_no_refusal(void **state)
 	assert_int_equal(judge(workload_find("text"), &text, true), INVALID);
 	add(&text, EVERY(1000, 9, ABORT, .f = "read"));
 	assert_int_equal(judge(workload_find("text"), &text, true), INVALID);
-	assert_int_equal(after_success("text", EVERY(2000, 9, ERROR("timeout"), .takes_ms = 1000)), NOTHING);
+	assert_int_equal(after_success("text", EVERY(2000, 4, ERROR("timeout"), .takes_ms = 1000)), NOTHING);
+	assert_int_equal(after_success("text", EVERY(2000, 9, ERROR("timeout"), .takes_ms = 1000)), WARNING);
 	assert_int_equal(after_success("text", EVERY(2000, 9, ABORT, .takes_ms = 1000)), INVALID);
 }
 
