@@ -2,77 +2,45 @@
 #include <string.h>
 
 #include "casefile.h"
+#include "harness/options/flags.h"
 
-static const struct own_flag {
-	const char *name;
-	bool has_value;
-	bool matters; /* to whether a bug shows */
-} own_flags[] = {
-    {"--nemesis", true, false}, /* partitions are put back */
-    {"--partitions", true, true},
-    {"--liveness", true, true},
-    {"--core", true, true},
-    {"--ordered-ids", true, true},
-    {"--live-keys", true, true},
-    {"--liars", true, true},
-    {"--strict", false, true},
-    {"--strict-start", false, true},
-    {"--fresh-reads", false, true},
-    {"--sequential-keys", false, true},
-    {"--linearizable-keys", false, true},
-    {"--recovery", true, false},
-    {"--init-timeout", true, false},
-    {"--seed", true, false},
-    {"--seeds", true, false},
-    {"--message-budget", true, false},
-    {"--message-limit", true, false},
-    {"--time-budget", true, false},
-    {"--jobs", true, false},
-    {"--failures", true, false},
-    {"--minimise-budget", true, false},
-    {"--minimise-work", true, false},
-    {"--store", true, false},
-    {0},
-};
-
-static const struct own_flag *
-find_own(const char *word)
+/* If the two commands have different flags of one name, Maelstrom's is that of `eddy test`. */
+static const struct flag *
+find_flag(const char *word)
 {
-	size_t length = strcspn(word, "=");
+	const struct flag *flag = flag_of_word(word, IN_TEST);
 
-	for (const struct own_flag *own = own_flags; own->name != NULL; own++)
-		if (strlen(own->name) == length && strncmp(word, own->name, length) == 0)
-			return own;
-	return NULL;
+	return flag != NULL ? flag : flag_of_word(word, IN_SIM);
 }
 
 const char *
 case_fit_to_maelstrom(struct arena *arena, struct test_case *c)
 {
-	const char *faults = case_flag(c, "--nemesis"), *lacking = NULL;
+	const char *nemesis = case_flag(c, "--nemesis"), *lacking = NULL;
 	size_t count = 0, kept = 0;
-	char **flags;
+	char **words;
 
 	while (c->flags[count] != NULL)
 		count++;
-	flags = arena_zero(arena, (count + 3) * sizeof(*flags));
-	if (faults != NULL && strcmp(faults, "partition") != 0)
-		lacking = arena_printf(arena, "--nemesis %s", faults);
+	words = arena_zero(arena, (count + 3) * sizeof(*words));
+	if (nemesis != NULL && strcmp(nemesis, "partition") != 0)
+		lacking = arena_printf(arena, "--nemesis %s", nemesis);
 	for (size_t i = 0; i < count; i++) {
-		const struct own_flag *own = find_own(c->flags[i]);
+		const struct flag *flag = find_flag(c->flags[i]);
 
-		if (own == NULL) {
-			flags[kept++] = c->flags[i];
+		/* Values and unknown words stay. Of --nemesis only the partitions are put back, below. */
+		if (flag == NULL || (flag->maelstrom == MAELSTROM_HAS && strcmp(flag->name, "nemesis") != 0)) {
+			words[kept++] = c->flags[i];
 			continue;
 		}
-		if (own->matters && lacking == NULL)
-			lacking = own->name;
-		i += own->has_value && strchr(c->flags[i], '=') == NULL;
+		if (lacking == NULL && flag->role == ROLE_RUN && flag->maelstrom == MAELSTROM_LACKS)
+			lacking = arena_printf(arena, "--%s", flag->name);
+		i += (size_t)flag_word_count(flag, c->flags[i]) - 1;
 	}
-	if (faults != NULL && strstr(faults, "partition") != NULL) {
-		flags[kept] = arena_printf(arena, "--nemesis");
-		flags[kept + 1] = arena_printf(arena, "partition");
+	if (nemesis != NULL && strstr(nemesis, "partition") != NULL) {
+		words[kept] = arena_printf(arena, "--nemesis");
+		words[kept + 1] = arena_printf(arena, "partition");
 	}
-	c->flags = flags;
+	c->flags = words;
 	return lacking;
 }

@@ -38,12 +38,9 @@ outcome_name(enum outcome outcome)
 static bool
 needs_value(const char *word)
 {
-	if (strchr(word, '=') != NULL)
-		return false;
-	for (const struct flag *flag = flags; flag->name != NULL; flag++)
-		if (strncmp(word, "--", 2) == 0 && strcmp(word + 2, flag->name) == 0)
-			return flag->metavar != NULL;
-	return true;
+	const struct flag *flag = flag_of_word(word, IN_ALL);
+
+	return flag != NULL ? flag_word_count(flag, word) == 2 : strchr(word, '=') == NULL;
 }
 
 static bool

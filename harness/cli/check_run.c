@@ -17,34 +17,15 @@
 
 /* ---- flags on a command line ----------------------------------------------------------------- */
 
-/* The flag of these commands that a word is; NULL: none. *taken is the number of words that it takes. */
-static const struct flag *
-flag_of(const char *word, int commands, int *taken)
-{
-	bool is_long = strncmp(word, "--", 2) == 0;
-	size_t length = is_long ? strcspn(word, "=") : 2;
-
-	*taken = 1;
-	for (const struct flag *flag = flags; flag->name != NULL && word[0] == '-' && word[1] != '\0'; flag++) {
-		if ((flag->commands & commands) == 0)
-			continue;
-		if (is_long ? strlen(flag->name) != length - 2 || strncmp(flag->name, word + 2, length - 2) != 0
-			    : flag->letter != word[1])
-			continue;
-		*taken += flag->metavar != NULL && word[length] == '\0';
-		return flag;
-	}
-	return NULL;
-}
-
 bool
 check_has_flag(const struct options *options, const char *name)
 {
 	int taken;
 
 	for (const char *const *word = options->given; *word != NULL; word += taken) {
-		const struct flag *flag = flag_of(*word, IN_CHECK, &taken);
+		const struct flag *flag = flag_of_word(*word, IN_CHECK);
 
+		taken = flag_word_count(flag, *word);
 		if (flag != NULL && strcmp(flag->name, name) == 0)
 			return true;
 	}
@@ -156,8 +137,9 @@ value_of(const struct shell_words *words, const char *name)
 
 	for (int i = 0, taken; i < words->count && strcmp(words->items[i], "--") != 0; i += taken) {
 		const char *word = words->items[i];
-		const struct flag *flag = flag_of(word, IN_RUN, &taken);
+		const struct flag *flag = flag_of_word(word, IN_RUN);
 
+		taken = flag_word_count(flag, word);
 		if (flag == NULL || strcmp(flag->name, name) != 0)
 			continue;
 		if (taken == 2)
@@ -208,8 +190,9 @@ add_flags(struct shell_words *to, const char *const *words, int commands)
 	int taken;
 
 	for (; *words != NULL && strcmp(*words, "--") != 0 && to->count < SHELL_WORDS_MAX - 2; words += taken) {
-		const struct flag *flag = flag_of(*words, commands, &taken);
+		const struct flag *flag = flag_of_word(*words, commands);
 
+		taken = flag_word_count(flag, *words);
 		if (taken == 2 && words[1] == NULL)
 			return;
 		if (flag == NULL || (flag->commands & IN_CHECK) == 0 || flag->letter == 'w' || flag->letter == 'm' ||

@@ -9,6 +9,7 @@
 #include "harness/cases/case_run.h"
 #include "harness/check/check.h"
 #include "harness/exit.h"
+#include "harness/options/flags.h"
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
 #include "harness/run/store.h"
@@ -32,9 +33,10 @@ begin_command(const struct submission *s, const char *command, const struct test
 	shell_words_add_flag(words, s->eddy, command);
 	shell_words_add_flag(words, "-w", c->workload);
 	for (char *const *word = c->flags; *word != NULL; word++) {
-		if (strcmp(command, "test") == 0 &&
-		    (strcmp(*word, "--transit") == 0 || strcmp(*word, "--message-limit") == 0))
-			word++; /* real messages take their own time, and a real run ends by the clock */
+		const struct flag *flag = flag_of_word(*word, IN_SIM);
+
+		if (flag != NULL && (flag->commands & IN_TEST) == 0 && strcmp(command, "test") == 0)
+			word += flag_word_count(flag, *word) - 1; /* only a simulation has it */
 		else
 			shell_words_add(words, *word);
 	}
@@ -326,12 +328,12 @@ bool
 track_run_glance(
     struct track_run *run, const struct entrant *e, const struct test_case *c, const char *seconds, const char *folder)
 {
-	struct shell_words flags = {.arena = e->submission->arena};
+	struct shell_words words = {.arena = e->submission->arena};
 	struct test_case brief = *c;
 
 	for (char *const *word = c->flags; *word != NULL; word++)
-		shell_words_add(&flags, word > c->flags && strcmp(word[-1], "--time-limit") == 0 ? seconds : *word);
-	brief.flags = flags.items;
+		shell_words_add(&words, word > c->flags && strcmp(word[-1], "--time-limit") == 0 ? seconds : *word);
+	brief.flags = words.items;
 	*run = track_run_probe(e, &brief, folder, NULL);
 	if (!is_beyond_repair(run->results))
 		return false;

@@ -1,6 +1,6 @@
 /*
- * The table of flags. Names, values and rules are Maelstrom's
- * (maelstrom.core/opt-spec, jepsen.cli/test-opt-spec); eddy's own follow.
+ * The table of the flags of `eddy test`, `eddy sim` and `eddy check`. All that eddy knows about a flag is in its row.
+ * Maelstrom's flags have the same names, values and rules as there (maelstrom.core/opt-spec, jepsen.cli/test-opt-spec).
  */
 #ifndef FLAGS_H
 #define FLAGS_H
@@ -13,63 +13,90 @@
 #define IN_RUN   (IN_TEST | IN_SIM)
 #define IN_ALL   (IN_RUN | IN_CHECK)
 
-struct names {
-	const char **items;
-	int count;
+/* The headings of the help, in their order. */
+enum flag_group {
+	GROUP_SUBJECT,
+	GROUP_NODES,
+	GROUP_CLIENTS,
+	GROUP_NETWORK,
+	GROUP_HISTORY,
+	GROUP_CHECKS,
+	GROUP_SEEDS,
+	GROUP_SCENARIOS,
+	GROUP_SEARCH,
+	GROUP_LIMITS,
+	GROUP_OUTPUT,
+	GROUP_HIDDEN, /* the help does not show these flags */
 };
 
-/* The state of parsing a command line. Some values can only be combined at its end. */
-struct parsing {
-	struct options *options;
-	struct buffer *text;
-	const char *workload; /* the folder of -w, which is loaded when all flags are known; NULL: it names none */
-	const char *concurrency;
-	int64_t node_count;
-	struct names hosts, list, file; /* --node, --nodes, --nodes-file */
-	struct names env;
-	const char **given; /* that of the options; it has room for --date and its value */
-	int given_count;
+/* What a flag has to do with a single run. This decides which of the commands that eddy prints have the flag. */
+enum flag_role {
+	ROLE_RUN,      /* it defines the run or its verdict, so scenarios and commands that repeat the run have it */
+	ROLE_SEED,     /* it does so too, but each run has its own value, so `given` in the options lacks it */
+	ROLE_HANDLING, /* it says how a run is shown, searched or shrunk; only commands made from `given` have it */
+	ROLE_COMMAND,  /* it selects runs, or says where their results go; no command for one run has it */
 };
 
-struct flag;
-/* Takes the value of a flag. Returns false after flag_bad() if it is not allowed. */
-typedef bool parse_fn(struct parsing *, const struct flag *, const char *value);
+enum flag_maelstrom {
+	MAELSTROM_LACKS,
+	MAELSTROM_HAS,
+	MAELSTROM_DOES_WITHOUT, /* it lacks this flag of a run, but a bug shows there all the same */
+};
+
+/* What a flag needs to have an effect. unused.c has the test and the warning for each. */
+enum flag_need {
+	NEEDS_SWEEP = 1 << 0,
+	NEEDS_SEARCH = 1 << 1,
+	NEEDS_DRAWN_RUN = 1 << 2,
+	NEEDS_PARTITIONS = 1 << 3,
+	NEEDS_LIES = 1 << 4,
+	NEEDS_TRACER = 1 << 5,
+	NEEDS_POWER_FAILURES = 1 << 6,
+	NEEDS_PROCESS = 1 << 7,
+	NEEDS_GO_SOURCE = 1 << 8,
+};
 
 struct flag {
+	/* Every row begins with these five. */
 	const char *name;
-	char letter;         /* 0: it has none */
-	int commands;        /* a set of IN_*: the commands that accept it */
-	const char *metavar; /* the name of its value in the help; NULL: it needs none, and parse() may get NULL */
-	parse_fn *parse;
-	size_t offset;    /* of the member of struct options that parse() sets */
-	double min, max;  /* the range of a number */
-	const char *help; /* NULL: the help does not show it */
+	int commands; /* a set of IN_*: the commands that accept it */
+	enum flag_group group;
+	enum flag_role role;
+	const struct flag_type *type; /* see flag_types.h */
+
+	char letter;                /* its short form; 0: it has none */
+	const char *metavar;        /* the name of its value in the help; NULL: it is a switch */
+	size_t offset;              /* the member of struct options that its type sets */
+	size_t given;               /* a bool in struct options that says whether it was given; 0: there is none */
+	double min, max;            /* the range of a number */
+	const char *const *choices; /* the words of a choice */
+	int choice_count;
+
+	const char *initial;   /* its default, as one would type it; NULL: its member starts as zero */
+	int initial_in;        /* a set of IN_*: the only commands with that default; 0: all have it */
+	const char *otherwise; /* words for the help: what that zero means, or where the default differs */
+
+	enum flag_maelstrom maelstrom;
+	unsigned needs;  /* a set of NEEDS_* */
+	bool is_for_bin; /* commands for a linked node leave it out */
+	const char *help;
 };
 
-/* Ends with a NULL name. */
+/* The rows, in the order in which commands and scenarios have their flags. The last has a NULL name. */
 extern const struct flag flags[];
 
-/* Sets the error message, and returns false. */
-bool flag_bad(struct parsing *, const char *, ...) __attribute__((format(printf, 2, 3)));
+/* Returns the flag with this name of `length` bytes, if one of the `commands` (IN_*) accepts it. Otherwise NULL. */
+const struct flag *flag_named(const char *name, size_t length, int commands);
+/* Does the same for a word of a command line: "--rate", "--rate=5", "-w" or "-wecho". */
+const struct flag *flag_of_word(const char *word, int commands);
+/* Returns 2 if the value of the flag is in the word after this one, and otherwise 1. The flag may be NULL. */
+int flag_word_count(const struct flag *, const char *word);
+/* Returns whether a run cannot be repeated without the flag. */
+bool flag_defines_run(const struct flag *);
 
 /* ---- help.c ---------------------------------------------------------------------- */
 
 /* Appends what --help prints. */
 void flags_help(enum command, struct buffer *);
-
-/* ---- names.c --------------------------------------------------------------------- */
-
-/* Appends a name, which is borrowed. The list ends with NULL and is in the arena of the options. */
-void names_add(struct parsing *, struct names *, const char *name);
-/*
- * Appends the names in a flag's value, without the white space around them. As in Maelstrom the text may end with
- * separators.
- */
-bool names_split(struct parsing *, const struct flag *, struct names *, const char *text, char separator);
-
-/* For --node, --nodes, --nodes-file and --node-count. */
-parse_fn names_parse_host, names_parse_list, names_parse_file, names_parse_count;
-/* Names the nodes as these flags say. Returns false after flag_bad() if a name cannot be used. */
-bool names_finish(struct parsing *);
 
 #endif

@@ -41,62 +41,45 @@ static const struct {
 	"  eddy check store/latest\n"},
 };
 
-/* A flag that no group names is listed in the last one. */
-static const struct {
-	const char *heading, *names;
-} groups[] = {
-    {"What to test", "workload model bin node cooperative env"},
-    {"Nodes", "node-count nodes nodes-file date init-timeout turn-limit races node-files no-files strict-start"},
-    {"Clients", "rate time-limit concurrency clients recovery topology key-count live-keys max-txn-length "
-		"max-writes-per-key"},
-    {"Network and faults", "latency latency-dist transit ordered-links nemesis nemesis-interval partitions "
-			   "adversary liars keep-unsynced writeback fresh-reads"},
-    {"Reading the history", "key independent value ignore order initial"},
-    {"Checks", "consistency-models anomalies availability liveness core strict as-maelstrom sequential-keys "
-	       "linearizable-keys ordered-ids elle allow-negative-balances total-amount group-size"},
-    {"Seeds and repeated runs", "seed seeds swarm jobs failures test-count"},
-    {"Minimising and replaying a failure", "minimise minimise-work minimise-budget scenario replay"},
-    {"Systematic search", "explore ops depth states timers drops duplicates crashes"},
-    {"Limits", "time-budget message-budget message-limit search-budget memory-limit workload-limit"},
-    {"Output", "verbose quiet edn json store trace log-stderr log-net-send log-net-recv junit summary help"},
-    {"Other flags", ""},
+static const char *const headings[GROUP_HIDDEN] = {
+    [GROUP_SUBJECT] = "What to test",
+    [GROUP_NODES] = "Nodes",
+    [GROUP_CLIENTS] = "Clients",
+    [GROUP_NETWORK] = "Network and faults",
+    [GROUP_HISTORY] = "Reading the history",
+    [GROUP_CHECKS] = "Checks",
+    [GROUP_SEEDS] = "Seeds and repeated runs",
+    [GROUP_SCENARIOS] = "Minimising and replaying a failure",
+    [GROUP_SEARCH] = "Systematic search",
+    [GROUP_LIMITS] = "Limits",
+    [GROUP_OUTPUT] = "Output",
 };
 
-#define GROUPS (sizeof(groups) / sizeof(groups[0]))
-
-/* Returns where a list of names has this one, or NULL. */
-static const char *
-find_name(const char *names, const char *name)
+/* Appends the default in brackets, if the flag has one. */
+static void
+put_default(const struct flag *flag, struct buffer *text)
 {
-	size_t length = strlen(name);
-
-	for (const char *at = names; (at = strstr(at, name)) != NULL; at += length)
-		if ((at == names || at[-1] == ' ') && (at[length] == ' ' || at[length] == '\0'))
-			return at;
-	return NULL;
-}
-
-static bool
-has_group(const struct flag *flag)
-{
-	for (size_t i = 0; i < GROUPS; i++)
-		if (find_name(groups[i].names, flag->name) != NULL)
-			return true;
-	return false;
+	if (flag->initial != NULL && flag->otherwise != NULL)
+		buffer_printf(text, " [%s; %s]", flag->initial, flag->otherwise);
+	else if (flag->initial != NULL || flag->otherwise != NULL)
+		buffer_printf(text, " [%s]", flag->initial != NULL ? flag->initial : flag->otherwise);
 }
 
 static void
 put_flag(const struct flag *flag, struct buffer *text)
 {
 	size_t start = text->length;
+	struct buffer help = {0};
 
+	buffer_append_string(&help, flag->help);
+	put_default(flag, &help);
 	buffer_printf(text, "  %c%c%c --%s%s%s", flag->letter ? '-' : ' ', flag->letter ? flag->letter : ' ',
 	    flag->letter ? ',' : ' ', flag->name, flag->metavar != NULL ? " " : "",
 	    flag->metavar != NULL ? flag->metavar : "");
-	for (const char *word = flag->help; *word != '\0'; word += strspn(word, " ")) {
+	for (const char *word = buffer_string(&help); *word != '\0'; word += strspn(word, " ")) {
 		size_t length = strcspn(word, " "), column = text->length - start;
 
-		if (word == flag->help ? column + 2 > MARGIN : column + 1 + length > WIDTH) {
+		if (word == help.bytes ? column + 2 > MARGIN : column + 1 + length > WIDTH) {
 			buffer_append_char(text, '\n');
 			start = text->length;
 			column = 0;
@@ -105,42 +88,29 @@ put_flag(const struct flag *flag, struct buffer *text)
 		word += length;
 	}
 	buffer_append_char(text, '\n');
+	buffer_free(&help);
 }
 
-static bool
-is_shown(const struct flag *flag, enum command command)
-{
-	return (flag->commands & 1 << command) != 0 && flag->help != NULL;
-}
-
-/* Appends the flags of a group, in the order of its names. */
 static void
-put_group(size_t group, enum command command, struct buffer *text)
+put_group(enum flag_group group, enum command command, struct buffer *text)
 {
-	const char *names = groups[group].names;
+	int count = 0;
 
-	for (const char *at = names; *at != '\0'; at += strcspn(at, " "), at += *at == ' ')
-		for (const struct flag *f = flags; f->name != NULL; f++)
-			if (is_shown(f, command) && find_name(names, f->name) == at)
-				put_flag(f, text);
-	for (const struct flag *f = flags; group == GROUPS - 1 && f->name != NULL; f++)
-		if (is_shown(f, command) && !has_group(f))
-			put_flag(f, text);
+	for (const struct flag *flag = flags; flag->name != NULL; flag++) {
+		if (flag->group != group || (flag->commands & 1 << command) == 0)
+			continue;
+		if (count++ == 0)
+			buffer_printf(text, "\n%s:\n", headings[group]);
+		put_flag(flag, text);
+	}
 }
 
 void
 flags_help(enum command command, struct buffer *text)
 {
-	struct buffer group = {0};
-
 	buffer_printf(text, "usage: %s\n\n%s", commands[command].usage, commands[command].examples);
-	for (size_t i = 0; i < GROUPS; i++) {
-		group.length = 0;
-		put_group(i, command, &group);
-		if (group.length > 0)
-			buffer_printf(text, "\n%s:\n%s", groups[i].heading, buffer_string(&group));
-	}
-	buffer_free(&group);
+	for (enum flag_group group = 0; group < GROUP_HIDDEN; group++)
+		put_group(group, command, text);
 	buffer_append_string(text, "\nDefaults are in [brackets].\n"
 				   "Exit status: 0 valid, 1 invalid, 2 unknown, 254 bad arguments, 255 crash.\n");
 	if (command == COMMAND_TEST)

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "common/json/utf8.h"
-#include "flags.h"
+#include "flag_types.h"
 #include "harness/os/file_read.h"
 #include "harness/value/decimal.h"
 
@@ -47,8 +47,8 @@ names_split(struct parsing *p, const struct flag *flag, struct names *names, con
 
 /* ---- the flags ------------------------------------------------------------ */
 
-bool
-names_parse_host(struct parsing *p, const struct flag *flag, const char *value)
+static bool
+parse_host(struct parsing *p, const struct flag *flag, const char *value)
 {
 	if (p->hosts.count >= NODES_MAX)
 		return flag_bad(p, "--%s: more than %d nodes", flag->name, NODES_MAX);
@@ -56,12 +56,37 @@ names_parse_host(struct parsing *p, const struct flag *flag, const char *value)
 	return true;
 }
 
-bool
-names_parse_list(struct parsing *p, const struct flag *flag, const char *value)
+const struct flag_type flag_host = {.parse = parse_host};
+
+/* Returns whether the nodes have the names that --node-count gives them. */
+static bool
+are_counted(const struct options *o)
+{
+	char name[16];
+
+	for (int i = 0; i < o->test.cluster.node_count; i++) {
+		snprintf(name, sizeof(name), "n%d", i);
+		if (strcmp(o->test.cluster.nodes[i], name) != 0)
+			return false;
+	}
+	return true;
+}
+
+static bool
+parse_list(struct parsing *p, const struct flag *flag, const char *value)
 {
 	p->list = (struct names){0};
 	return names_split(p, flag, &p->list, value, ',');
 }
+
+static void
+write_list(const struct options *o, const struct flag *flag, struct buffer *line)
+{
+	if (!are_counted(o))
+		flag_put_list(o, flag, o->test.cluster.nodes, line);
+}
+
+const struct flag_type flag_nodes = {.parse = parse_list, .write = write_list};
 
 /* Takes the names in a file, which it reads into `text`. */
 static bool
@@ -77,8 +102,8 @@ read_names(struct parsing *p, const struct flag *flag, const char *path, struct 
 	return p->file.count > 0 || flag_bad(p, "--%s: no name is in %s", flag->name, path);
 }
 
-bool
-names_parse_file(struct parsing *p, const struct flag *flag, const char *value)
+static bool
+parse_file(struct parsing *p, const struct flag *flag, const char *value)
 {
 	struct buffer text = {0};
 	bool good = read_names(p, flag, value, &text);
@@ -87,13 +112,24 @@ names_parse_file(struct parsing *p, const struct flag *flag, const char *value)
 	return good;
 }
 
-bool
-names_parse_count(struct parsing *p, const struct flag *flag, const char *value)
+const struct flag_type flag_nodes_file = {.parse = parse_file};
+
+static bool
+parse_count(struct parsing *p, const struct flag *flag, const char *value)
 {
 	if (decimal_integer(value, 1, NODES_MAX, &p->node_count))
 		return true;
 	return flag_bad(p, "--%s: expected an integer from 1 to %d, not '%s'", flag->name, NODES_MAX, value);
 }
+
+static void
+write_count(const struct options *o, const struct flag *flag, struct buffer *line)
+{
+	if (are_counted(o))
+		buffer_printf(line, " --%s %d", flag->name, o->test.cluster.node_count);
+}
+
+const struct flag_type flag_node_count = {.parse = parse_count, .write = write_count};
 
 /* ---- all of them together -------------------------------------------------- */
 

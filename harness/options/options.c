@@ -9,14 +9,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "flags.h"
+#include "flag_types.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/compile/bin_source.h"
 #include "harness/compile/node_source.h"
 #include "harness/exit.h"
 #include "harness/os/home.h"
 #include "harness/outside/outside.h"
-#include "harness/run/partition.h"
 #include "harness/run/strikes.h"
 #include "harness/run/workload.h"
 #include "harness/shell/pasted.h"
@@ -27,33 +26,13 @@ static const char *const command_names[] = {[COMMAND_TEST] = "test", [COMMAND_SI
 
 /* ---- the line ------------------------------------------------------------------ */
 
-/* Finds a flag of a command by its name, which has `length` bytes. */
-static const struct flag *
-find(enum command command, const char *name, size_t length)
-{
-	for (const struct flag *f = flags; f->name != NULL; f++)
-		if ((f->commands & 1 << command) != 0 && strlen(f->name) == length &&
-		    memcmp(f->name, name, length) == 0)
-			return f;
-	return NULL;
-}
-
-static const struct flag *
-find_letter(enum command command, char letter)
-{
-	for (const struct flag *f = flags; f->name != NULL; f++)
-		if ((f->commands & 1 << command) != 0 && f->letter == letter)
-			return f;
-	return NULL;
-}
-
 static bool
 unknown_flag(struct parsing *p, const char *word)
 {
 	int length = (int)strcspn(word, "=");
 
 	for (enum command c = COMMAND_TEST; c <= COMMAND_CHECK; c++)
-		if (word[1] == '-' && find(c, word + 2, (size_t)length - 2) != NULL)
+		if (word[1] == '-' && flag_of_word(word, 1 << c) != NULL)
 			return flag_bad(p, "%.*s is a flag of `eddy %s` (see `eddy %s --help`)", length, word,
 			    command_names[c], command_names[p->options->command]);
 	return flag_bad(p, "unknown flag %.*s (see `eddy %s --help`; flags of the node go after --)", length, word,
@@ -74,7 +53,7 @@ is_mistyped(struct parsing *p, const char *word)
 		flag_bad(p, "'%s' has %s in it, as web pages do: type %s", word, pasted_character(word),
 		    buffer_string(&meant));
 	else if (word[0] == '-' && word[1] != '-' && word[1] != '\0' && word[2] != '\0' &&
-		 find(p->options->command, word + 1, strcspn(word + 1, "=")) != NULL)
+		 flag_named(word + 1, strcspn(word + 1, "="), 1 << p->options->command) != NULL)
 		mistyped = !flag_bad(p, "'%s' has one dash: type -%s", word, word);
 	buffer_free(&meant);
 	return mistyped;
@@ -107,23 +86,18 @@ is_quoted_in_vain(struct parsing *p, const struct flag *flag, const char *value)
 
 /* Parses a flag and its value. Returns how many words they took, or 0 on an error. */
 static int
-take_flag(struct parsing *p, char *const words[], bool *wants_help)
+take_flag(struct parsing *p, const struct flag *flag, char *const words[], bool *wants_help)
 {
 	const char *word = words[0], *value = NULL;
-	const struct flag *flag;
 	int taken = 1;
 
 	if (word[1] == '-') {
 		size_t length = strcspn(word + 2, "=");
 
-		flag = find(p->options->command, word + 2, length);
 		value = word[2 + length] == '=' ? word + 2 + length + 1 : NULL;
 	} else {
-		flag = find_letter(p->options->command, word[1]);
 		value = word[2] != '\0' ? word + 2 + (word[2] == '=') : NULL;
 	}
-	if (flag == NULL)
-		return unknown_flag(p, word), 0;
 	if (flag->metavar == NULL && value != NULL && word[1] != '-')
 		return flag_bad(p, "-%c takes no value, unlike '%s'", flag->letter, word), 0;
 	if (flag->metavar != NULL && value == NULL) {
@@ -134,37 +108,24 @@ take_flag(struct parsing *p, char *const words[], bool *wants_help)
 	*wants_help |= flag->letter == 'h';
 	if (flag->metavar != NULL && is_quoted_in_vain(p, flag, value))
 		return 0;
-	if (flag->parse(p, flag, value))
+	if (flag->given != 0)
+		*(bool *)((char *)p->options + flag->given) = true;
+	if (flag->type->parse(p, flag, value))
 		return taken;
 	if (value != NULL)
 		explain_value(p, value);
 	return 0;
 }
 
-static bool
-is_flag(const char *word, const char *name)
+/* A command also gets the defaults of flags that it does not accept, since it shares code with the others. */
+static void
+take_defaults(struct parsing *p)
 {
-	size_t length = strcspn(word, "=");
+	const int command = 1 << p->options->command;
 
-	return length == strlen(name) + 2 && strncmp(word, "--", 2) == 0 && strncmp(word + 2, name, length - 2) == 0;
-}
-
-/*
- * Returns whether a word is a flag that selects runs, or says where their results go, but does not change what a run
- * does.
- */
-static bool
-is_about_runs(const char *word)
-{
-	static const char *const names[] = {"seed", "seeds", "swarm", "jobs", "failures", "time-budget", "summary",
-	    "junit", "store", "record", "quiet", "verbose", NULL};
-
-	if (word[1] != '-')
-		return word[1] == 'q' || word[1] == 'v';
-	for (const char *const *name = names; *name != NULL; name++)
-		if (is_flag(word, *name))
-			return true;
-	return false;
+	for (const struct flag *flag = flags; flag->name != NULL; flag++)
+		if (flag->initial != NULL && (flag->initial_in == 0 || (flag->initial_in & command) != 0))
+			flag->type->parse(p, flag, flag->initial);
 }
 
 static bool
@@ -179,7 +140,7 @@ take_words(struct parsing *p, int argc, char *argv[], bool *wants_help)
 	o->given = p->given = arena_zero(&o->arena, sizeof(*p->given) * (size_t)(argc + 3));
 	o->beside = beside;
 	for (int i = 0, taken; i < argc; i += taken) {
-		bool flag = argv[i][0] == '-' && argv[i][1] != '\0';
+		const struct flag *flag = flag_of_word(argv[i], 1 << o->command);
 
 		taken = 1;
 		if (strcmp(argv[i], "--") == 0) {
@@ -189,13 +150,17 @@ take_words(struct parsing *p, int argc, char *argv[], bool *wants_help)
 		}
 		if (is_mistyped(p, argv[i]))
 			return false;
-		if (!flag)
-			args[count++] = argv[i];
-		else if ((taken = take_flag(p, argv + i, wants_help)) == 0)
+		if (flag == NULL && argv[i][0] == '-' && argv[i][1] != '\0')
+			return unknown_flag(p, argv[i]);
+		if (flag == NULL) {
+			args[count++] = beside[others++] = argv[i];
+			continue;
+		}
+		if ((taken = take_flag(p, flag, argv + i, wants_help)) == 0)
 			return false;
-		for (int k = 0; k < taken && flag && !is_about_runs(argv[i]); k++)
+		for (int k = 0; k < taken && (flag->role == ROLE_RUN || flag->role == ROLE_HANDLING); k++)
 			p->given[p->given_count++] = argv[i + k];
-		for (int k = 0; k < taken && !is_flag(argv[i], "replay"); k++)
+		for (int k = 0; k < taken && flag->type != &flag_replay; k++)
 			beside[others++] = argv[i + k];
 	}
 	return true;
@@ -206,7 +171,7 @@ take_words(struct parsing *p, int argc, char *argv[], bool *wants_help)
 static bool
 finish_concurrency(struct parsing *p)
 {
-	const char *text = p->concurrency != NULL ? p->concurrency : "1n";
+	const char *text = p->concurrency;
 	long long count = strtoll(text, NULL, 10);
 
 	if (strchr(text, 'n') != NULL)
@@ -439,35 +404,13 @@ finish(struct parsing *p)
 enum parse
 options_parse(struct options *o, enum command command, int argc, char *argv[], struct buffer *text)
 {
-	static const char *const models[] = {"strict-serializable", NULL};
+	const char *const *models;
 	struct parsing p = {.options = o, .text = text};
 	bool wants_help = false;
 
-	*o = (struct options){
-	    .command = command,
-	    .test =
-		{
-		    .seed = 1,
-		    .transit_us = NET_TRANSIT_US,
-		    .cluster.node.turn_limit_s = VTIME_TURN_LIMIT_S,
-		    .cluster.node.writeback_s = WRITEBACK_S,
-		    .schedule = {.rate = 5, .time_limit_s = 60, .recovery_s = 10},
-		    .nemesis = {.partitions = PARTITIONS_USUAL, .interval_s = 10},
-		    .topology = TOPOLOGY_GRID,
-		    .max_txn_length = 4,
-		    .max_writes_per_key = 16,
-		    .check.consistency_models = models,
-		    .store = command == COMMAND_TEST ? "store" : NULL,
-		    .repeat = options_repeat,
-		},
-	    .workload_limit_s = OUTSIDE_LIMIT_S,
-	    .test_count = 1,
-	    .minimise_s = 30,
-	    .explore = {.ops = 6, .depth = 40, .states = 100000, .timers = 6},
-	    .last_seed = 1,
-	    .failures = 1,
-	    .memory_mib = 4096,
-	};
+	*o = (struct options){.command = command, .test.repeat = options_repeat};
+	take_defaults(&p);
+	models = o->test.check.consistency_models;
 	if (!take_words(&p, argc, argv, &wants_help) && !wants_help)
 		return PARSE_BAD;
 	if (wants_help) {

@@ -122,9 +122,4 @@ void options_replay(const struct options *, uint64_t seed, struct buffer *);
 /* The `repeat` of struct test_options. The test must be a member of a struct options. */
 bool options_repeat(const struct test_options *, bool sanitized, struct buffer *command);
 
-/* Return the names that --topology and --latency-dist take. */
-const char *topology_name(enum topology);
-const char *latency_dist_name(enum latency_dist);
-const char *race_points_name(enum race_points);
-
 #endif

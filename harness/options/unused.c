@@ -2,9 +2,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "flags.h"
 #include "harness/compile/bin_source.h"
 #include "harness/run/fault.h"
-#include "options.h"
 
 static bool
 is_sweep(const struct options *o)
@@ -68,32 +68,27 @@ has_race_detector(const struct options *o)
 
 /* A flag has an effect only if all its rules hold. */
 static const struct rule {
-	const char *flags; /* with a blank before and behind each */
+	enum flag_need need;
 	bool (*holds)(const struct options *);
 	const char *otherwise;
 } rules[] = {
-    {" summary failures ", is_sweep, "without --seeds"},
-    {" ops depth states timers drops duplicates crashes ", is_search, "without --explore"},
-    {" swarm rate partitions nemesis-interval liars ", is_drawn,
-	"on a scenario, which lists its operations and faults"},
-    {" partitions ", has_partitions, "without --nemesis partition"},
-    {" liars ", has_lies, "without --nemesis lie"},
-    {" keep-unsynced writeback ", is_traced, "unless the program is traced"},
-    {" writeback ", has_power_failures, "without --nemesis disk, or with --keep-unsynced"},
-    {" cooperative no-files ", is_process, "without --bin"},
-    {" race-detector ", has_race_detector, "unless --bin names Go source"},
+    {NEEDS_SWEEP, is_sweep, "without --seeds"},
+    {NEEDS_SEARCH, is_search, "without --explore"},
+    {NEEDS_DRAWN_RUN, is_drawn, "on a scenario, which lists its operations and faults"},
+    {NEEDS_PARTITIONS, has_partitions, "without --nemesis partition"},
+    {NEEDS_LIES, has_lies, "without --nemesis lie"},
+    {NEEDS_TRACER, is_traced, "unless the program is traced"},
+    {NEEDS_POWER_FAILURES, has_power_failures, "without --nemesis disk, or with --keep-unsynced"},
+    {NEEDS_PROCESS, is_process, "without --bin"},
+    {NEEDS_GO_SOURCE, has_race_detector, "unless --bin names Go source"},
 };
 
 static void
-check_flag(const struct options *o, const char *word)
+check_flag(const struct options *o, const struct flag *flag)
 {
-	const int length = (int)strcspn(word + 2, "=");
-	char name[32];
-
-	snprintf(name, sizeof(name), " %.*s ", length, word + 2);
 	for (const struct rule *rule = rules; rule < rules + sizeof(rules) / sizeof(*rules); rule++) {
-		if (strstr(rule->flags, name) != NULL && !rule->holds(o)) {
-			fprintf(stderr, "eddy: warning: --%.*s has no effect %s\n", length, word + 2, rule->otherwise);
+		if ((flag->needs & rule->need) != 0 && !rule->holds(o)) {
+			fprintf(stderr, "eddy: warning: --%s has no effect %s\n", flag->name, rule->otherwise);
 			return;
 		}
 	}
@@ -102,7 +97,10 @@ check_flag(const struct options *o, const char *word)
 void
 options_warn_of_unused(const struct options *o, char *const *words)
 {
-	for (; words != NULL && *words != NULL && strcmp(*words, "--") != 0; words++)
-		if (strncmp(*words, "--", 2) == 0)
-			check_flag(o, *words);
+	for (; words != NULL && *words != NULL && strcmp(*words, "--") != 0; words++) {
+		const struct flag *flag = flag_of_word(*words, 1 << o->command);
+
+		if (flag != NULL)
+			check_flag(o, flag);
+	}
 }

@@ -18,8 +18,6 @@
 
 #include "harness/run/workload.h"
 
-#define OUTSIDE_LIMIT_S 30 /* the default of --workload-limit */
-
 /* Returns whether the value of -w names a folder. It does if it has a slash. */
 bool outside_is_folder(const char *name);
 

@@ -7,9 +7,6 @@
 
 #include "harness/cluster/server.h"
 
-/* The default of --turn-limit: seconds that a program may take for one message or timer. */
-#define VTIME_TURN_LIMIT_S 10
-
 /* Starts a program that speaks the protocol of docs/cooperation.md. It needs nothing but POSIX. */
 server_simulator vtime_cooperative;
 /* Starts any program under the tracer (tracer/machine.h). Only one run at a time may use it in a process. */
