@@ -17,12 +17,13 @@
 #include "harness/cli/debug_command.h"
 #include "harness/cli/maelstrom_command.h"
 #include "harness/cli/serve_command.h"
+#include "harness/cli/unknown_command.h"
 #include "harness/cli/why_command.h"
 #include "harness/cluster/interrupt.h"
 #include "harness/compile/node_source.h"
 #include "harness/lab/lab_command.h"
 #include "harness/lab/sandbox_server.h"
-#include "harness/options/options.h"
+#include "harness/options/flags.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
 #include "harness/os/safe_output.h"
@@ -84,23 +85,24 @@ list(int argc, char *argv[])
 static int
 usage(FILE *out)
 {
-	fputs(
-	    "usage: eddy glomers 3c ./my-node                                      a challenge of the Gossip Glomers\n"
-	    "       eddy test  -w WORKLOAD --bin FILE [flags] [--] [arguments]      real processes, real time\n"
-	    "       eddy sim   -w WORKLOAD --node PROGRAM [flags] [--] [arguments]  linked-in nodes, virtual time\n"
-	    "       eddy sim   -w WORKLOAD --bin FILE [flags] [--] [arguments]      real processes, virtual time\n"
-	    "       eddy play  [--port N] FLAGS-OF-SIM | RUN | SCENARIO             a cluster to play with, in a "
-	    "browser\n"
-	    "       eddy build [-o FILE] NODE.c                                     compile a node in C\n"
-	    "       eddy check [-w WORKLOAD] [flags] HISTORY...                     judge histories\n"
-	    "       eddy why   [RUN] [VALUE]                                        why a stored run failed\n"
-	    "       eddy debug [RUN] [ROW]                                          a debugger in a simulated node\n"
-	    "       eddy tla   export [RUN] | validate SPEC [RUN...]                stored runs against TLA+\n"
-	    "       eddy serve [--store DIR]                                        stored runs in a browser\n"
-	    "       eddy cases [flags]                                              run the table of cases\n"
-	    "       eddy lab   [start LAB | hint | list | grade CLASS]              a course with automatic grading\n"
-	    "       eddy list                                                       workloads and programs\n"
-	    "       eddy COMMAND --help\n",
+	fputs("usage: eddy sim NODE                 simulate one of ours, held to its promises\n"
+	      "       eddy sim WORKLOAD PROGRAM     simulate any program or source\n"
+	      "       eddy sim FILE                 replay a scenario\n"
+	      "       eddy test ...                 as sim, with real processes in real time\n"
+	      "       eddy play ...                 as sim, with a cluster to click on\n"
+	      "       eddy glomers 3c PROGRAM       a challenge of the Gossip Glomers\n"
+	      "       eddy list [NAME]              our nodes and workloads, or one of them\n"
+	      "       eddy demo                     test our nodes on Maelstrom's workloads\n"
+	      "       eddy why [RUN] [VALUE]        why a stored run failed\n"
+	      "       eddy debug [RUN] [ROW]        a debugger in a simulated node\n"
+	      "       eddy serve                    stored runs in a browser\n"
+	      "       eddy analyze [RUN]            judge a stored run again\n"
+	      "       eddy check HISTORY...         judge histories\n"
+	      "       eddy tla export|validate ...  stored runs against TLA+\n"
+	      "       eddy build NODE.c             compile a node in C\n"
+	      "       eddy cases                    run the table of cases\n"
+	      "       eddy lab [list|start|...]     a course with automatic grading\n"
+	      "       eddy help [COMMAND]           the usage and the flags of a command\n",
 	    out);
 	return out == stdout ? 0 : EXIT_ARGUMENTS;
 }
@@ -170,47 +172,86 @@ run_command(enum command command, int argc, char *argv[])
 }
 
 static int
+test_main(int argc, char *argv[])
+{
+	return run_command(COMMAND_TEST, argc, argv);
+}
+
+static int
+sim_main(int argc, char *argv[])
+{
+	return run_command(COMMAND_SIM, argc, argv);
+}
+
+static int
+check_main(int argc, char *argv[])
+{
+	return run_command(COMMAND_CHECK, argc, argv);
+}
+
+static eddy_main_fn dispatch;
+
+static int
+help_main(int argc, char *argv[])
+{
+	char flag[] = "--help";
+
+	return argc > 1 ? dispatch(3, (char *[]){os_arguments[0], argv[1], flag, NULL}) : usage(stdout);
+}
+
+static int
+version_main(int argc, char *argv[])
+{
+	(void)argc, (void)argv;
+	printf("eddy %s\n", version_of_eddy);
+	return 0;
+}
+
+static const struct command_row {
+	const char *name;
+	int (*run)(int argc, char *argv[]); /* argv[0] is the name */
+	bool lacks_help;                    /* eddy's usage is all its help */
+	bool limits_memory;                 /* it does so itself, and names the input that needs more */
+} commands[] = {
+    {.name = "sim", .run = sim_main},
+    {.name = "test", .run = test_main},
+    {.name = "play", .run = play_main},
+    {.name = "glomers", .run = glomers_main},
+    {.name = "why", .run = why_main},
+    {.name = "debug", .run = debug_main},
+    {.name = "serve", .run = serve_main},
+    {.name = "tla", .run = tla_main},
+    {.name = "build", .run = build_main},
+    {.name = "cases", .run = cases_main},
+    {.name = "lab", .run = lab_main},
+    {.name = "check", .run = check_main, .limits_memory = true},
+    {.name = "list", .run = list, .lacks_help = true},
+    {.name = "help", .run = help_main, .lacks_help = true},
+    {.name = "version", .run = version_main, .lacks_help = true},
+    {.name = "--version", .run = version_main},
+    {0},
+};
+
+static int
 dispatch(int argc, char *argv[])
 {
-	const char *command = argc > 1 ? argv[1] : "";
+	const struct command_row *command = commands;
 
-	if (strcmp(command, "check") != 0) /* it limits its own memory, and names a history that needs more */
+	if (argc < 2)
+		return usage(stderr);
+	if (help_of_word(argv[1]) != HELP_NONE)
+		return usage(stdout);
+	if (maelstrom_shares_command(argv[1]))
+		return maelstrom_main(argc, argv, dispatch);
+	while (command->name != NULL && strcmp(command->name, argv[1]) != 0)
+		command++;
+	if (command->name == NULL)
+		return unknown_command_advise(argv + 1) ? EXIT_ARGUMENTS : usage(stderr);
+	if (command->lacks_help && argc > 2 && help_of_word(argv[argc - 1]) != HELP_NONE)
+		return usage(stdout);
+	if (!command->limits_memory)
 		trouble_open();
-	if (strcmp(command, "test") == 0)
-		return run_command(COMMAND_TEST, argc - 1, argv + 1);
-	if (strcmp(command, "sim") == 0)
-		return run_command(COMMAND_SIM, argc - 1, argv + 1);
-	if (strcmp(command, "check") == 0)
-		return run_command(COMMAND_CHECK, argc - 1, argv + 1);
-	if (strcmp(command, "play") == 0)
-		return play_main(argc - 1, argv + 1);
-	if (strcmp(command, "build") == 0)
-		return build_main(argc - 1, argv + 1);
-	if (strcmp(command, "why") == 0)
-		return why_main(argc - 1, argv + 1);
-	if (strcmp(command, "debug") == 0)
-		return debug_main(argc - 1, argv + 1);
-	if (strcmp(command, "tla") == 0)
-		return tla_main(argc - 1, argv + 1);
-	if (strcmp(command, "serve") == 0)
-		return serve_main(argc - 1, argv + 1);
-	if (strcmp(command, "lab") == 0)
-		return lab_main(argc - 1, argv + 1);
-	if (strcmp(command, "glomers") == 0)
-		return glomers_main(argc - 1, argv + 1);
-	if (strcmp(command, "cases") == 0)
-		return cases_main(argc - 1, argv + 1);
-	if (strcmp(command, "list") == 0 && argc == 3 && strcmp(argv[2], "--help") == 0)
-		return usage(stdout);
-	if (strcmp(command, "list") == 0)
-		return list(argc - 1, argv + 1);
-	if (strcmp(command, "--help") == 0 || strcmp(command, "-h") == 0)
-		return usage(stdout);
-	if (strcmp(command, "--version") == 0)
-		return printf("eddy %s\n", version_of_eddy), 0;
-	if (argc > 1)
-		fprintf(stderr, "eddy: unknown command '%s'\n", command);
-	return usage(stderr);
+	return command->run(argc - 1, argv + 1);
 }
 
 /* Returns the exit status, which is no success if output was lost. A reader that closed the pipe has all it wanted. */

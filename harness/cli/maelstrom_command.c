@@ -8,6 +8,7 @@
 
 #include "harness/cases/casefile.h"
 #include "harness/exit.h"
+#include "harness/options/flags.h"
 #include "harness/os/home.h"
 #include "harness/report/store_index.h"
 #include "harness/run/jepsen_log.h"
@@ -22,6 +23,15 @@ static const char usage[] =
     "       maelstrom serve [-p PORT] [-b ADDRESS]          stored runs in a browser\n"
     "       maelstrom doc                                   write doc/protocol.md and doc/workloads.md\n"
     "This is eddy under another name, and its own commands work, too: sim, build, check, why, cases, lab and list.\n";
+
+static const char demo_usage[] = "usage: eddy demo [flags]\n"
+				 "Tests one of our nodes on each of Maelstrom's workloads, with real processes.\n"
+				 "It passes the flags on to `eddy test`.\n";
+
+static const char analyze_usage[] = "usage: eddy analyze [RUN] [flags]\n"
+				    "Judges a stored run again, by default the newest one in ./store.\n"
+				    "It passes other flags on to `eddy check`.\n"
+				    "  -t, --test RUN  a run's folder, or its number: 0 is the oldest, -1 the newest\n";
 
 static void
 add_words(struct shell_words *line, char *const *words)
@@ -47,7 +57,7 @@ find_demo(struct arena *arena, const char *workload)
 		if (found->expected == OUTCOME_VALID && !case_is_broken(found) && found->node_args[0] == NULL)
 			break;
 	if (found == NULL)
-		fprintf(stderr, "maelstrom demo: %s\n", buffer_string(&error));
+		fprintf(stderr, "%s demo: %s\n", home_called(), buffer_string(&error));
 	buffer_free(&error);
 	return found;
 }
@@ -117,10 +127,11 @@ run_at(struct arena *arena, long index)
 	if (index >= -count && index < count)
 		path = arena_printf(arena, "%s", runs.gl_pathv[index < 0 ? -1 - index : count - 1 - index]);
 	else if (count == 0)
-		fprintf(stderr, "maelstrom analyze: no run in ./store: run a test here first, or give -t a folder\n");
+		fprintf(stderr, "%s analyze: no run in ./store: run a test here first, or give -t a folder\n",
+		    home_called());
 	else
-		fprintf(stderr, "maelstrom analyze: no run %ld in ./store: expected %ld to %ld\n", index, -count,
-		    count - 1);
+		fprintf(stderr, "%s analyze: no run %ld in ./store: expected %ld to %ld\n", home_called(), index,
+		    -count, count - 1);
 	globfree(&runs);
 	return path;
 }
@@ -138,12 +149,13 @@ find_run(struct arena *arena, const char *wanted)
 	return strcmp(name, "test.jepsen") == 0 ? arena_printf(arena, "%.*s.", (int)(name - wanted), wanted) : wanted;
 }
 
+/* Returns whether a word names the run: by its folder, or under eddy's own name also by its history. */
 static bool
-is_folder(const char *path)
+is_run(const char *path)
 {
 	struct stat status;
 
-	return stat(path, &status) == 0 && S_ISDIR(status.st_mode);
+	return stat(path, &status) == 0 && (S_ISDIR(status.st_mode) || !home_is_maelstrom());
 }
 
 /* Returns the run that the words name, and adds all other words to the line. Returns NULL after a message. */
@@ -159,12 +171,12 @@ take_run(char *const *words, struct shell_words *line)
 			wanted = *++word;
 		else if (strncmp(*word, "--test=", strlen("--test=")) == 0)
 			wanted = *word + strlen("--test=");
-		else if (!is_value && is_folder(*word))
+		else if (!is_value && is_run(*word))
 			wanted = *word;
 		else
 			shell_words_add(line, *word);
 		if (wanted == NULL) {
-			fputs("maelstrom analyze: --test needs the folder of a run, or its number\n", stderr);
+			fprintf(stderr, "%s analyze: --test needs the folder of a run, or its number\n", home_called());
 			return NULL;
 		}
 	}
@@ -180,26 +192,22 @@ analyze(char *argv[], eddy_main_fn *eddy)
 	int status = EXIT_ARGUMENTS;
 
 	shell_words_add(&line, argv[0]);
-	shell_words_add_flag(&line, "check", "--edn");
+	shell_words_add(&line, "check");
+	if (home_is_maelstrom())
+		shell_words_add(&line, "--edn");
 	if ((run = take_run(argv + 2, &line)) != NULL) {
 		fprintf(stderr, "Analyzing %s\n", run);
 		shell_words_add_flag(&line, "--", run);
 		status = eddy(line.count, line.items);
 	}
 	for (enum verdict verdict = VERDICT_VALID; verdict <= VERDICT_INVALID; verdict++)
-		if (status == verdict_exit_status(verdict))
+		if (status == verdict_exit_status(verdict) && home_is_maelstrom())
 			printf("\n\n%s\n", jepsen_log_verdict(verdict));
 	arena_free(&arena);
 	return status;
 }
 
 /* ---- commands --------------------------------------------------------------------------- */
-
-static bool
-is_help(const char *word)
-{
-	return strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0;
-}
 
 static int
 doc(char *argv[], eddy_main_fn *eddy)
@@ -211,25 +219,47 @@ doc(char *argv[], eddy_main_fn *eddy)
 	return EXIT_ARGUMENTS;
 }
 
+static const struct maelstrom_command {
+	const char *name;
+	int (*run)(char *argv[], eddy_main_fn *);
+	const char *eddy_usage; /* its help under eddy's own name; NULL: eddy lacks the command */
+} commands[] = {
+    {"demo", demo, demo_usage},
+    {"analyze", analyze, analyze_usage},
+    {"analyse", analyze, analyze_usage},
+    {"doc", doc, NULL},
+};
+
+static const struct maelstrom_command *
+find_command(const char *name)
+{
+	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++)
+		if (strcmp(name, commands[i].name) == 0)
+			return &commands[i];
+	return NULL;
+}
+
+bool
+maelstrom_shares_command(const char *name)
+{
+	const struct maelstrom_command *command = find_command(name);
+
+	return command != NULL && command->eddy_usage != NULL;
+}
+
 int
 maelstrom_main(int argc, char *argv[], eddy_main_fn *eddy)
 {
-	static const struct {
-		const char *name;
-		int (*run)(char *argv[], eddy_main_fn *);
-	} commands[] = {{"demo", demo}, {"analyze", analyze}, {"doc", doc}};
+	const struct maelstrom_command *command;
 
 	if (argc < 2)
 		return fputs(usage, stderr), EXIT_ARGUMENTS;
-	if (is_help(argv[1]))
+	if (help_of_word(argv[1]) != HELP_NONE)
 		return fputs(usage, stdout), 0;
-	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
-		if (strcmp(argv[1], commands[i].name) != 0)
-			continue;
-		for (int k = 2; k < argc; k++)
-			if (is_help(argv[k]))
-				return fputs(usage, stdout), 0;
-		return commands[i].run(argv, eddy);
-	}
-	return eddy(argc, argv);
+	if ((command = find_command(argv[1])) == NULL)
+		return eddy(argc, argv);
+	for (int i = 2; i < argc; i++)
+		if (help_of_word(argv[i]) != HELP_NONE)
+			return fputs(home_is_maelstrom() ? usage : command->eddy_usage, stdout), 0;
+	return command->run(argv, eddy);
 }

@@ -43,15 +43,20 @@ static const char usage[] =
     "  --lab LAB              the lab, by its name or the path of its folder\n"
     "  --seeds SECRET         draws the seeds from this text, in place of 1, 2, 3, ... ($" CONFINEMENT_SECRET ")\n"
     "  --date DATE            the date at which the simulated clocks start, such as 2031-05-17 (the next midnight)\n"
+    "  --jobs N               runs at a time, or for grade submissions (one for each processor)\n"
+    "  --junit FILE           also writes the outcome as JUnit's XML\n"
+    "\n"
+    "--help-all adds the flags for teachers and for the authors of labs.\n";
+
+static const char more_usage[] =
+    "\n"
     "  --node PROGRAM         runs the build stages with a program of eddy's, such as the reference lab:LAB\n"
     "  --bug N                with a reference: plants the bug of stage N\n"
     "  --confine HOW          sandbox (the default of grade); user, for root in a container; or only limits\n"
     "  --stage-limit SECONDS  real time for a stage (1800)\n"
     "  --minimise-budget S    seconds for finding the cause of the first failure (15; with --confine 0: none)\n"
-    "  --jobs N               runs at a time, or for grade submissions (one for each processor)\n"
     "  --rates N              with --stage: does N runs of each line `run`, and counts those that fail\n"
     "  --run N                with --rates: only the Nth line `run` of the stage\n"
-    "  --junit FILE           also writes the outcome as JUnit's XML\n"
     "\n"
     "`eddy lab --lab glomers --stage 3c --bin FILE` is another way to write `eddy glomers 3c FILE`.\n";
 
@@ -109,7 +114,7 @@ static const struct command_flag flags[] = {
     {.name = "stage-limit", .offset = AT(stage_limit), .subcommands = MARK | GRADE | GLOMERS},
     {.name = "jobs", .offset = AT(jobs), .subcommands = MARK | GRADE | GLOMERS},
     {.name = "junit", .offset = AT(junit), .subcommands = MARK | GRADE | GLOMERS},
-    {.name = "minimise-budget", .offset = AT(minimise_budget), .subcommands = MARK},
+    {.name = "minimise-budget", .alias = "minimize-budget", .offset = AT(minimise_budget), .subcommands = MARK},
     {.name = "rates", .offset = AT(rates), .subcommands = MARK},
     {.name = "run", .offset = AT(run), .subcommands = MARK},
     {.name = "bin", .offset = AT(bin), .subcommands = GLOMERS},
@@ -284,7 +289,7 @@ check_flags(const struct arguments *a, const struct subcommand *c)
 		const char *value = command_flags_given(flag, a);
 
 		if (value != NULL && (flag->subcommands & c->bit) == 0)
-			errx(EXIT_ARGUMENTS, "--%s is not for this command: see `eddy %s --help`", flag->name,
+			errx(EXIT_ARGUMENTS, "--%s is not for this command: see `eddy %s --help-all`", flag->name,
 			    c == &track_command ? TRACK_NAME : "lab");
 		if (value != NULL && value[0] == '\0')
 			errx(EXIT_ARGUMENTS, "--%s needs a value that is not empty", flag->name);
@@ -345,9 +350,9 @@ run(const struct subcommand *command, const struct arguments *a)
 
 /* Reads the flags, and returns the other words. Exits after --help, or at an unknown flag. */
 static char **
-read_flags(struct arguments *a, int argc, char *argv[], const char *help)
+read_flags(struct arguments *a, int argc, char *argv[], const char *help, const char *more_help)
 {
-	const struct command_syntax syntax = {.usage = help, .flags = flags};
+	const struct command_syntax syntax = {.usage = help, .more_usage = more_help, .flags = flags};
 	int status;
 	char **words = command_flags_parse(&syntax, a, argc, argv, &status);
 
@@ -365,7 +370,7 @@ lab_main(int argc, char *argv[])
 
 	while (dashes < argc && strcmp(argv[dashes], "--") != 0)
 		dashes++;
-	words = read_flags(&a, argc, argv, usage);
+	words = read_flags(&a, argc, argv, usage, more_usage);
 	/* The parser has moved all other words in front of those behind "--". */
 	a.program = MAX(words, argv + MIN(dashes + 1, argc));
 	return run(choose(&a, words, a.bin != NULL ? a.program : argv + argc), &a);
@@ -382,7 +387,7 @@ int
 glomers_main(int argc, char *argv[])
 {
 	struct arguments a = {0};
-	char *const *words = read_flags(&a, argc, argv, glomers_usage);
+	char *const *words = read_flags(&a, argc, argv, glomers_usage, NULL);
 
 	if (a.stage == NULL && *words != NULL && names_challenge(*words))
 		a.stage = *words++;

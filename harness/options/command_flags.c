@@ -4,32 +4,51 @@
 #include <assert.h>
 #include <getopt.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "harness/exit.h"
 
+#define HELP_ALL   "help-all"
 #define FLAGS_MAX  32
 #define FIRST_CODE 256 /* getopt_long(3) answers a long flag with this + its index, which is no letter */
 
 /* The flags as getopt_long(3) wants them. Zero-initialise before use. */
 struct translation {
-	struct option names[FLAGS_MAX + 1];
+	struct option names[2 * FLAGS_MAX + 1];
 	char letters[sizeof("+") + 2 * FLAGS_MAX];
 };
 
-static void
-translate(struct translation *t, const struct command_syntax *syntax)
+/* Returns whether one of the words is the flag with this name, in full. */
+static bool
+is_typed(const char *name, char *const *words)
 {
+	const size_t length = strlen(name);
+
+	for (; *words != NULL; words++)
+		if (strncmp(*words, "--", 2) == 0 && strcspn(*words + 2, "=") == length &&
+		    strncmp(*words + 2, name, length) == 0)
+			return true;
+	return false;
+}
+
+/* getopt_long(3) learns of an alias only if it was typed. Otherwise --hel and --min could be ambiguous. */
+static void
+translate(struct translation *t, const struct command_syntax *syntax, char *const argv[])
+{
+	struct option *name = t->names;
 	char *letter = t->letters;
 
 	if (syntax->flags_come_first)
 		*letter++ = '+';
 	for (int i = 0; syntax->flags[i].name != NULL; i++) {
 		const struct command_flag *flag = &syntax->flags[i];
+		const char *alias = flag->kind == FLAG_HELP ? HELP_ALL : flag->alias;
+		const int has_arg = flag->kind == FLAG_VALUE ? required_argument : no_argument;
 
 		assert(i < FLAGS_MAX);
-		t->names[i] = (struct option){.name = flag->name,
-		    .has_arg = flag->kind == FLAG_VALUE ? required_argument : no_argument,
-		    .val = FIRST_CODE + i};
+		*name++ = (struct option){.name = flag->name, .has_arg = has_arg, .val = FIRST_CODE + i};
+		if (alias != NULL && is_typed(alias, argv))
+			*name++ = (struct option){.name = alias, .has_arg = has_arg, .val = FIRST_CODE + i};
 		if (flag->letter != 0)
 			*letter++ = flag->letter;
 		if (flag->letter != 0 && flag->kind == FLAG_VALUE)
@@ -94,7 +113,7 @@ command_flags_parse(const struct command_syntax *syntax, void *arguments, int ar
 	struct translation t = {0};
 	int code;
 
-	translate(&t, syntax);
+	translate(&t, syntax, argv);
 	optind = 0; /* makes getopt_long(3) begin anew */
 	opterr = syntax->complain == NULL;
 	*status = EXIT_ARGUMENTS;
@@ -107,6 +126,8 @@ command_flags_parse(const struct command_syntax *syntax, void *arguments, int ar
 		}
 		if (flag->kind == FLAG_HELP) {
 			fputs(syntax->usage, stdout);
+			if (syntax->more_usage != NULL && is_typed(HELP_ALL, argv))
+				fputs(syntax->more_usage, stdout);
 			*status = 0;
 			return NULL;
 		}

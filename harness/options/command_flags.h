@@ -12,12 +12,13 @@
 enum command_flag_kind {
 	FLAG_VALUE,  /* it needs a value, and its member is a `const char *` that borrows it */
 	FLAG_SWITCH, /* it takes none, and its member is a `bool` */
-	FLAG_HELP,   /* it prints the usage, and ends the command */
+	FLAG_HELP,   /* it prints the usage, and ends the command; so does --help-all */
 };
 
 struct command_flag {
-	const char *name; /* without the dashes */
-	char letter;      /* of its short form; 0: it has none */
+	const char *name;  /* without the dashes */
+	const char *alias; /* another name, which cannot be abbreviated; NULL: it has none */
+	char letter;       /* of its short form; 0: it has none */
 	enum command_flag_kind kind;
 	size_t offset; /* of its member in the arguments */
 	/*
@@ -44,6 +45,7 @@ struct command_mistake {
 
 struct command_syntax {
 	const char *usage;
+	const char *more_usage;           /* what --help-all prints after it; NULL: nothing */
 	const struct command_flag *flags; /* ends with a NULL name */
 	bool flags_come_first;            /* they end at the first other word; otherwise they may follow it, too */
 	/* Prints an error. NULL: stderr gets the message of getopt_long(3), and the usage. */

@@ -721,16 +721,26 @@ parse_replay(struct parsing *p, const struct flag *flag, const char *value)
 
 const struct flag_type flag_replay = {.parse = parse_replay};
 
+/* Reads "A..B", or "N" for 1..N. */
+static bool
+read_seeds(const char *text, uint64_t *first, uint64_t *last)
+{
+	const char *dots = strstr(text, ".."), *end = text + strlen(text);
+
+	if (dots != NULL)
+		return decimal_unsigned(text, dots, first) && decimal_unsigned(dots + 2, end, last);
+	*first = 1;
+	return decimal_unsigned(text, end, last);
+}
+
 static bool
 parse_seeds(struct parsing *p, const struct flag *flag, const char *value)
 {
-	const char *dots = strstr(value, "..");
+	struct options *o = p->options;
 
-	if (dots == NULL || !decimal_unsigned(value, dots, &p->options->test.seed) ||
-	    !decimal_unsigned(dots + 2, value + strlen(value), &p->options->last_seed) ||
-	    p->options->test.seed > p->options->last_seed)
-		return bad_value(p, flag, "a range of seeds, FIRST..LAST", value);
-	p->options->sweep = true;
+	if (!read_seeds(value, &o->test.seed, &o->last_seed) || o->test.seed > o->last_seed)
+		return bad_value(p, flag, "a number of seeds, or a range FIRST..LAST", value);
+	o->sweep = true;
 	return true;
 }
 

@@ -22,7 +22,7 @@ const struct flag flags[] = {
 	.otherwise = "lin-kv", .maelstrom = MAELSTROM_HAS,
 	.help = "what clients do and how it is checked: a name from `eddy list`, or ./FOLDER with your own"},
     {"workload", IN_CHECK, GROUP_SUBJECT, ROLE_RUN, &flag_model, .letter = 'w', .metavar = "NAME",
-	.otherwise = "guessed from the operations",
+	.otherwise = "guessed from the operations", .summary = {IN_CHECK, "a workload or model, if eddy guesses wrong"},
 	.help = "the workload or model to check against: a name from `eddy list`, or ./FOLDER"},
     {"model", IN_CHECK, GROUP_SUBJECT, ROLE_RUN, &flag_model, .letter = 'm', .metavar = "NAME",
 	.help = "the same, under elle-cli's name"},
@@ -66,26 +66,29 @@ const struct flag flags[] = {
 
     /* The cluster, its clients and its faults. */
     {"seed", IN_RUN, GROUP_SEEDS, ROLE_SEED, &flag_seed, .metavar = "N", .given = AT(seed_given), .initial = "1",
-	.otherwise = "random in test", .help = "the seed of all randomness"},
+	.otherwise = "random in test", .summary = {IN_RUN, "the seed of the run"},
+	.help = "the seed of all randomness"},
     {"date", IN_SIM, GROUP_NODES, ROLE_RUN, &flag_date, .metavar = "DATE", .offset = AT(test.cluster.node.date_s),
 	.otherwise = "the next midnight; " START_DATE_FIXED " for eddy's own nodes and in a scenario",
 	.help = "the date in UTC at which the clocks of the nodes start, such as 2031-05-17"},
     {"node-count", IN_ALL, GROUP_NODES, ROLE_RUN, &flag_node_count, .metavar = "NUM", .maelstrom = MAELSTROM_HAS,
-	.help = "number of nodes, named n0, n1, ...; overrides --nodes"},
+	.summary = {IN_RUN, "the number of nodes"}, .help = "number of nodes, named n0, n1, ...; overrides --nodes"},
     {"nodes", IN_ALL, GROUP_NODES, ROLE_RUN, &flag_nodes, .metavar = "LIST", .otherwise = "n1,n2,n3,n4,n5",
 	.maelstrom = MAELSTROM_HAS, .help = "names of the nodes, separated by commas"},
-    {"node", IN_TEST, GROUP_SUBJECT, ROLE_RUN, &flag_host, .letter = 'n', .metavar = "HOSTNAME",
+    {"node", IN_TEST, GROUP_NODES, ROLE_RUN, &flag_host, .letter = 'n', .metavar = "HOSTNAME",
 	.maelstrom = MAELSTROM_HAS, .help = "name of one node; may be repeated"},
     {"nodes-file", IN_RUN, GROUP_NODES, ROLE_RUN, &flag_nodes_file, .metavar = "FILE", .maelstrom = MAELSTROM_HAS,
 	.help = "a file with the names of nodes, one per line"},
     {"concurrency", IN_RUN, GROUP_CLIENTS, ROLE_RUN, &flag_concurrency, .metavar = "NUMBER", .initial = "1n",
-	.maelstrom = MAELSTROM_HAS, .help = "number of concurrent clients; 4n means four for each node"},
+	.maelstrom = MAELSTROM_HAS, .summary = {IN_RUN, "the number of clients; 2n is two a node"},
+	.help = "number of concurrent clients; 4n means four for each node"},
     {"rate", IN_RUN, GROUP_CLIENTS, ROLE_RUN, &flag_number, .metavar = "RATE", .offset = AT(test.schedule.rate),
 	.max = 1e9, .initial = "5", .maelstrom = MAELSTROM_HAS, .needs = NEEDS_DRAWN_RUN,
-	.help = "operations per second, on average"},
+	.summary = {IN_RUN, "operations per second"}, .help = "operations per second, on average"},
     {"time-limit", IN_RUN, GROUP_CLIENTS, ROLE_RUN, &flag_integer, .metavar = "SECONDS",
 	.offset = AT(test.schedule.time_limit_s), .min = 1, .max = SECONDS_MAX, .initial = "60",
-	.maelstrom = MAELSTROM_HAS, .help = "how long clients send requests"},
+	.maelstrom = MAELSTROM_HAS, .summary = {IN_RUN, "how long clients send requests"},
+	.help = "how long clients send requests"},
     {"init-timeout", IN_RUN, GROUP_NODES, ROLE_RUN, &flag_number, .metavar = "SECONDS",
 	.offset = AT(test.cluster.init_timeout_s), .min = 0.001, .max = SECONDS_MAX, .otherwise = "10",
 	.maelstrom = MAELSTROM_DOES_WITHOUT, .help = "how long a node may take to start and answer init"},
@@ -102,7 +105,7 @@ const struct flag flags[] = {
 		"other nodes"},
     {"latency", IN_ALL, GROUP_NETWORK, ROLE_RUN, &flag_integer, .metavar = "MILLIS", .offset = AT(test.latency.mean_ms),
 	.max = LATENCY_MS_MAX, .initial = "0", .maelstrom = MAELSTROM_HAS,
-	.help = "mean latency of messages between nodes"},
+	.summary = {IN_RUN, "the mean latency between nodes"}, .help = "mean latency of messages between nodes"},
     {"latency-dist", IN_RUN, GROUP_NETWORK, ROLE_RUN, &flag_choice, .metavar = "TYPE", .offset = AT(test.latency.dist),
 	CHOICES(latency_dists), .initial = "constant", .maelstrom = MAELSTROM_HAS,
 	.help = "distribution of the latency: constant, uniform or exponential"},
@@ -117,7 +120,7 @@ const struct flag flags[] = {
 	.help = "client patterns that Maelstrom lacks, separated by commas: unique, chain, recall, chase, crowd, "
 		"bursts, audit, scramble"},
     {"nemesis", IN_RUN, GROUP_NETWORK, ROLE_RUN, &flag_faults, .metavar = "FAULTS", .offset = AT(test.nemesis.faults),
-	.maelstrom = MAELSTROM_HAS,
+	.maelstrom = MAELSTROM_HAS, .summary = {IN_RUN, "partition, loss, duplicate, pause, kill, ..."},
 	.help = "faults to inject, separated by commas: partition, loss, duplicate, slow, service, lag, pause, kill, "
 		"lie; in `eddy sim` also clock, disk"},
     {"partitions", IN_RUN, GROUP_NETWORK, ROLE_RUN, &flag_partitions, .metavar = "KINDS",
@@ -148,12 +151,13 @@ const struct flag flags[] = {
 
     /* The checks, the keys and the length of a run. */
     {"availability", IN_ALL, GROUP_CHECKS, ROLE_RUN, &flag_availability, .metavar = "EXPECTED",
-	.maelstrom = MAELSTROM_HAS, .help = "the fraction of operations that must succeed, or total for all"},
+	.maelstrom = MAELSTROM_HAS, .summary = {IN_TEST | IN_CHECK, "the fraction that must succeed, or total"},
+	.help = "the fraction of operations that must succeed, or total for all"},
     {"consistency-models", IN_ALL, GROUP_CHECKS, ROLE_RUN, &flag_models, .letter = 'c', .metavar = "MODELS",
-	.initial = "strict-serializable", .maelstrom = MAELSTROM_HAS,
+	.initial = "strict-serializable", .maelstrom = MAELSTROM_HAS, .summary = {IN_ALL, "for transactions"},
 	.help = "consistency models for transactions; also eventual, or monotonic-reads"},
     {"strict", IN_ALL, GROUP_CHECKS, ROLE_RUN, &flag_switch, .offset = AT(test.check.strict),
-	.otherwise = "on in swarms and labs",
+	.otherwise = "on in swarms and labs", .summary = {IN_CHECK, "fail on wrong answers that Jepsen overlooks"},
 	.help = "fail on wrong answers that Jepsen's checker overlooks, instead of a warning"},
     {"sequential-keys", IN_ALL, GROUP_CHECKS, ROLE_RUN, &flag_switch, .offset = AT(test.check.sequential_keys),
 	.help = "assume that each single register is sequentially consistent, to find more anomalies"},
@@ -200,7 +204,7 @@ const struct flag flags[] = {
 	.offset = AT(test.check.group_size), .max = NUMBERS, .otherwise = "any",
 	.help = "the number of keys in each read of long-fork"},
     {"key", IN_CHECK, GROUP_HISTORY, ROLE_RUN, &flag_fields, .metavar = "FIELDS", .offset = AT(test.check.reading.keys),
-	.otherwise = "key, if there is one",
+	.otherwise = "key, if there is one", .summary = {IN_CHECK, "the fields that name an operation's object"},
 	.help = "the fields that name an operation's object; each object is checked separately"},
     {"independent", IN_CHECK, GROUP_HISTORY, ROLE_RUN, &flag_independent, .otherwise = "guessed from the operations",
 	.help = "values are pairs of key and value; with =false a pair is one value"},
@@ -212,14 +216,17 @@ const struct flag flags[] = {
     {"order", IN_CHECK, GROUP_HISTORY, ROLE_RUN, &flag_order, .metavar = "ORDER",
 	.help = "what orders the operations if lines and times disagree: file, time, index"},
     {"initial", IN_CHECK, GROUP_HISTORY, ROLE_RUN, &flag_initial, .metavar = "VALUE", .otherwise = "nothing",
+	.summary = {IN_CHECK, "what each register holds at first"},
 	.help = "what each register, key or counter holds at first, in EDN"},
     {"memory-limit", IN_CHECK, GROUP_LIMITS, ROLE_RUN, &flag_integer, .metavar = "MIB", .offset = AT(memory_mib),
 	.min = 1, .max = NUMBERS, .initial = "4096", .help = "the memory that each history may take"},
 
     /* Many runs. */
-    {"seeds", IN_SIM, GROUP_SEEDS, ROLE_COMMAND, &flag_seeds, .metavar = "A..B", .given = AT(seed_given),
-	.help = "a sweep: run all these seeds, and stop at the first failure"},
+    {"seeds", IN_SIM, GROUP_SEEDS, ROLE_COMMAND, &flag_seeds, .metavar = "N|A..B", .given = AT(seed_given),
+	.summary = {IN_SIM, "run seeds 1 to N, or A to B, until one fails"},
+	.help = "a sweep: run the seeds from 1 to N, or from A to B, and stop at the first failure"},
     {"swarm", IN_SIM, GROUP_SEEDS, ROLE_COMMAND, &flag_switch, .offset = AT(swarm), .needs = NEEDS_DRAWN_RUN,
+	.summary = {IN_SIM, "each seed picks its own cluster and faults"},
 	.help = "each seed picks the flags that you leave out: cluster size, latency, rate, and faults that the node "
 		"must tolerate"},
     {"jobs", IN_SIM, GROUP_SEEDS, ROLE_COMMAND, &flag_integer, .metavar = "N", .offset = AT(jobs), .min = 1,
@@ -235,18 +242,18 @@ const struct flag flags[] = {
 	.help = "the command ends after this much real time, unless --minimise-work or --minimise-budget gives "
 		"minimising its own"},
     {"minimise", IN_SIM, GROUP_SCENARIOS, ROLE_HANDLING, &flag_switch, .offset = AT(minimise),
-	.given = AT(minimise_given),
+	.given = AT(minimise_given), .alias = "minimize",
 	.help = "shrink a failing run as far as possible, and write it to a scenario file; =false: never do that"},
     {"minimise-work", IN_SIM, GROUP_SCENARIOS, ROLE_HANDLING, &flag_minimise_budget, .metavar = "SECONDS",
 	.offset = AT(minimise_s), .given = AT(minimise_s_given), .max = SECONDS_MAX, .initial = "30",
-	.otherwise = "8 unasked after one seed",
+	.otherwise = "8 unasked after one seed", .alias = "minimize-work",
 	.help = "minimise for as many runs as two processors do in about this time; the result is the same on any "
 		"machine"},
     {"minimise-budget", IN_SIM, GROUP_SCENARIOS, ROLE_HANDLING, &flag_minimise_budget, .metavar = "SECONDS",
-	.offset = AT(minimise_s), .given = AT(minimise_s_given), .max = SECONDS_MAX,
+	.offset = AT(minimise_s), .given = AT(minimise_s_given), .max = SECONDS_MAX, .alias = "minimize-budget",
 	.help = "limit minimising by the clock instead; 0: only minimise with --minimise"},
     {"scenario", IN_SIM, GROUP_SCENARIOS, ROLE_HANDLING, &flag_text, .metavar = "FILE", .offset = AT(scenario),
-	.otherwise = "scenario-WORKLOAD-SEED, in the directory of --store if given",
+	.otherwise = "scenario-WORKLOAD-SEED, in the directory of --store if given", .alias = "save-scenario",
 	.help = "the scenario file to write"},
     {"record", IN_SIM, GROUP_SCENARIOS, ROLE_COMMAND, &flag_text, .metavar = "FILE", .offset = AT(record),
 	.help = "write the whole run to this file as a scenario, whatever its verdict"},
@@ -277,26 +284,31 @@ const struct flag flags[] = {
 
     /* Output. */
     {"verbose", IN_RUN, GROUP_OUTPUT, ROLE_COMMAND, &flag_switch, .letter = 'v', .offset = AT(test.verbose),
+	.summary = {IN_RUN, "print all details of a failure"},
 	.help = "print all details of a failure, also on a terminal"},
     {"quiet", IN_CHECK, GROUP_OUTPUT, ROLE_COMMAND, &flag_switch, .letter = 'q', .offset = AT(test.quiet),
-	.otherwise = "if there are several",
+	.otherwise = "if there are several", .summary = {IN_CHECK, "print one line for each history"},
 	.help = "print one line for each history: its name, and true, false or unknown"},
     {"quiet", IN_RUN, GROUP_OUTPUT, ROLE_COMMAND, &flag_switch, .letter = 'q', .offset = AT(test.quiet),
 	.help = "print no progress, and only the verdict at the end"},
     {"edn", IN_CHECK, GROUP_OUTPUT, ROLE_HANDLING, &flag_answer, .otherwise = "if not on a terminal",
 	.help = "print everything that was found, as EDN"},
-    {"json", IN_CHECK, GROUP_OUTPUT, ROLE_HANDLING, &flag_answer, .help = "the same as JSON"},
+    {"json", IN_CHECK, GROUP_OUTPUT, ROLE_HANDLING, &flag_answer,
+	.summary = {IN_CHECK, "print everything that was found, as JSON"}, .help = "the same as JSON"},
     {"store", IN_RUN, GROUP_OUTPUT, ROLE_COMMAND, &flag_text, .metavar = "DIR", .offset = AT(test.store),
 	.initial = "store", .initial_in = IN_TEST, .otherwise = "in sim only for a failure on a terminal",
 	.help = "store results in DIR/<workload>/<time>"},
     {"trace", IN_SIM, GROUP_OUTPUT, ROLE_HANDLING, &flag_switch, .offset = AT(test.trace),
+	.summary = {IN_SIM, "print every event"},
 	.help = "print every delivery, timer, fault, operation and line of stderr with its time"},
     {"transcript", IN_RUN, GROUP_OUTPUT, ROLE_HANDLING, &flag_switch, .offset = AT(test.transcript),
 	.help = "print all rows of the run, also of a valid one, and do not shrink it"},
     {"log-stderr", IN_RUN, GROUP_OUTPUT, ROLE_HANDLING, &flag_switch, .offset = AT(test.cluster.node.log_stderr),
-	.maelstrom = MAELSTROM_HAS, .help = "show what nodes write to stderr"},
+	.maelstrom = MAELSTROM_HAS, .summary = {IN_RUN, "show what nodes write to stderr"},
+	.help = "show what nodes write to stderr"},
     {"log-net-send", IN_RUN, GROUP_OUTPUT, ROLE_HANDLING, &flag_switch, .offset = AT(test.log_net_send),
-	.maelstrom = MAELSTROM_HAS, .help = "show messages as they are sent"},
+	.maelstrom = MAELSTROM_HAS, .summary = {IN_TEST, "show messages as they are sent"},
+	.help = "show messages as they are sent"},
     {"log-net-recv", IN_RUN, GROUP_OUTPUT, ROLE_HANDLING, &flag_switch, .offset = AT(test.log_net_recv),
 	.maelstrom = MAELSTROM_HAS, .help = "show messages as they are received"},
     {"junit", IN_RUN, GROUP_OUTPUT, ROLE_COMMAND, &flag_text, .metavar = "FILE", .offset = AT(junit),
@@ -305,7 +317,8 @@ const struct flag flags[] = {
 	.needs = NEEDS_SWEEP,
 	.help = "write the result of a sweep as JSON: seeds, runs, messages, failures, first failing seed"},
     {"help", IN_ALL, GROUP_OUTPUT, ROLE_HANDLING, &flag_ignored, .letter = 'h', .maelstrom = MAELSTROM_HAS,
-	.help = "print this help"},
+	.help = "print the flags that most people need"},
+    {"help-all", IN_ALL, GROUP_OUTPUT, ROLE_HANDLING, &flag_ignored, .help = "print all flags"},
 
     /* elle-cli's flags for forms that eddy recognises by itself, and for plots and time-outs that it does not have. */
     {"format", IN_CHECK, GROUP_HIDDEN, ROLE_HANDLING, &flag_ignored, .letter = 'f', .metavar = "FORMAT"},
@@ -333,14 +346,15 @@ const struct flag flags[] = {
 static bool
 is_spelled(const char *known, const char *name, size_t length)
 {
-	return strncmp(known, name, length) == 0 && known[length] == '\0';
+	return known != NULL && strncmp(known, name, length) == 0 && known[length] == '\0';
 }
 
 const struct flag *
 flag_named(const char *name, size_t length, int commands)
 {
 	for (const struct flag *flag = flags; flag->name != NULL; flag++)
-		if ((flag->commands & commands) != 0 && is_spelled(flag->name, name, length))
+		if ((flag->commands & commands) != 0 &&
+		    (is_spelled(flag->name, name, length) || is_spelled(flag->alias, name, length)))
 			return flag;
 	return NULL;
 }

@@ -64,6 +64,7 @@ struct flag {
 	enum flag_role role;
 	const struct flag_type *type; /* see flag_types.h */
 
+	const char *alias;          /* another name for it; NULL: it has none */
 	char letter;                /* its short form; 0: it has none */
 	const char *metavar;        /* the name of its value in the help; NULL: it is a switch */
 	size_t offset;              /* the member of struct options that its type sets */
@@ -79,7 +80,12 @@ struct flag {
 	enum flag_maelstrom maelstrom;
 	unsigned needs;  /* a set of NEEDS_* */
 	bool is_for_bin; /* commands for a linked node leave it out */
-	const char *help;
+
+	const char *help; /* its text in --help-all and in the manual page */
+	struct {
+		int commands;     /* a set of IN_*: the commands whose --help shows the flag */
+		const char *text; /* its text there, which must fit the line */
+	} summary;
 };
 
 /* The rows, in the order in which commands and scenarios have their flags. The last has a NULL name. */
@@ -96,7 +102,17 @@ bool flag_defines_run(const struct flag *);
 
 /* ---- help.c ---------------------------------------------------------------------- */
 
-/* Appends what --help prints. */
-void flags_help(enum command, struct buffer *);
+enum help {
+	HELP_NONE,
+	HELP_SHORT, /* --help: one screen */
+	HELP_ALL,   /* --help-all */
+};
+
+/* Returns the help that a word of a command line asks for. */
+enum help help_of_word(const char *word);
+/* Appends the help of a command. */
+void flags_help(enum command, enum help, struct buffer *);
+/* Appends only the flags of `eddy sim` that define a run, for the help of another command that takes them. */
+void flags_help_of_run(enum help, struct buffer *);
 
 #endif

@@ -33,9 +33,9 @@ unknown_flag(struct parsing *p, const char *word)
 
 	for (enum command c = COMMAND_TEST; c <= COMMAND_CHECK; c++)
 		if (word[1] == '-' && flag_of_word(word, 1 << c) != NULL)
-			return flag_bad(p, "%.*s is a flag of `eddy %s` (see `eddy %s --help`)", length, word,
+			return flag_bad(p, "%.*s is a flag of `eddy %s` (see `eddy %s --help-all`)", length, word,
 			    command_names[c], command_names[p->options->command]);
-	return flag_bad(p, "unknown flag %.*s (see `eddy %s --help`; flags of the node go after --)", length, word,
+	return flag_bad(p, "unknown flag %.*s (see `eddy %s --help-all`; flags of the node go after --)", length, word,
 	    command_names[p->options->command]);
 }
 
@@ -86,7 +86,7 @@ is_quoted_in_vain(struct parsing *p, const struct flag *flag, const char *value)
 
 /* Parses a flag and its value. Returns how many words they took, or 0 on an error. */
 static int
-take_flag(struct parsing *p, const struct flag *flag, char *const words[], bool *wants_help)
+take_flag(struct parsing *p, const struct flag *flag, char *const words[], enum help *help)
 {
 	const char *word = words[0], *value = NULL;
 	int taken = 1;
@@ -105,7 +105,8 @@ take_flag(struct parsing *p, const struct flag *flag, char *const words[], bool 
 			return flag_bad(p, "--%s: %s is missing", flag->name, flag->metavar), 0;
 		taken = 2;
 	}
-	*wants_help |= flag->letter == 'h';
+	if (help_of_word(word) > *help)
+		*help = help_of_word(word);
 	if (flag->metavar != NULL && is_quoted_in_vain(p, flag, value))
 		return 0;
 	if (flag->given != 0)
@@ -129,7 +130,7 @@ take_defaults(struct parsing *p)
 }
 
 static bool
-take_words(struct parsing *p, int argc, char *argv[], bool *wants_help)
+take_words(struct parsing *p, int argc, char *argv[], enum help *help)
 {
 	struct options *o = p->options;
 	char **args = arena_zero(&o->arena, sizeof(*args) * (size_t)(argc + 1));
@@ -156,7 +157,7 @@ take_words(struct parsing *p, int argc, char *argv[], bool *wants_help)
 			args[count++] = beside[others++] = argv[i];
 			continue;
 		}
-		if ((taken = take_flag(p, flag, argv + i, wants_help)) == 0)
+		if ((taken = take_flag(p, flag, argv + i, help)) == 0)
 			return false;
 		for (int k = 0; k < taken && (flag->role == ROLE_RUN || flag->role == ROLE_HANDLING); k++)
 			p->given[p->given_count++] = argv[i + k];
@@ -406,16 +407,16 @@ options_parse(struct options *o, enum command command, int argc, char *argv[], s
 {
 	const char *const *models;
 	struct parsing p = {.options = o, .text = text};
-	bool wants_help = false;
+	enum help help = HELP_NONE;
 
 	*o = (struct options){.command = command, .test.repeat = options_repeat};
 	take_defaults(&p);
 	models = o->test.check.consistency_models;
-	if (!take_words(&p, argc, argv, &wants_help) && !wants_help)
+	if (!take_words(&p, argc, argv, &help) && help == HELP_NONE)
 		return PARSE_BAD;
-	if (wants_help) {
+	if (help != HELP_NONE) {
 		text->length = 0;
-		flags_help(command, text);
+		flags_help(command, help, text);
 		return PARSE_HELP;
 	}
 	if (o->test.check.anomalies != NULL && o->test.check.consistency_models == models)

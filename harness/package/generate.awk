@@ -16,7 +16,9 @@ sub(/^(usage:)? +eddy /, "") {
 		name = $1
 		sub(/.*  /, "")
 		summary[name] = $0
-	} else if ($1 == command && $2 ~ /^[a-z]+$/)
+	} else if ($1 == command && ($2 == "NODE" || $2 == "[NAME]"))
+		takes_name[command] = 1
+	else if ($1 == command && $2 ~ /^[a-z]+$/)
 		subcommands[command] = subcommands[command] " " $2
 	next
 }
@@ -27,7 +29,7 @@ sub(/^(usage:)? +eddy /, "") {
 	first = flags[command] + 1
 	sub(/^ +/, "")
 	do {
-		match($0, /^-[a-z0-9-]+( [A-Z][A-Z.]*| [a-z]+\|[a-z|]+)?/)
+		match($0, /^-[a-z0-9-]+( [A-Z][A-Z.|]*| [a-z]+\|[a-z|]+)?/)
 		split(substr($0, 1, RLENGTH), parts, " ")
 		$0 = substr($0, RLENGTH + 1)
 		i = ++flags[command]
@@ -47,7 +49,12 @@ sub(/^(usage:)? +eddy /, "") {
 # The words that a flag takes.
 function choices(c, i,    words) {
 	words = metavars[c, i]
-	return gsub(/\|/, " ", words) ? words : words == "HOSTNAME" ? "" : values[c, long[c, i]]
+	return words ~ /^[a-z]/ && gsub(/\|/, " ", words) ? words : words == "HOSTNAME" ? "" : values[c, long[c, i]]
+}
+
+# The words that may follow a command: its subcommands, or the names of nodes and workloads.
+function first_words(c) {
+	return (c in takes_name) ? values[c, "--node"] " " values[c, "--workload"] : subcommands[c]
 }
 
 # Workloads may be folders, too.
@@ -61,15 +68,15 @@ function bash(    k, c, i, all, list) {
 	print "# Completion of eddy for bash, made from its table of flags.\n\n_eddy_words() {\n\tcase $1 in"
 	for (k = 1; k <= command_count; k++) {
 		all = all (c = commands[k]) " "
-		list = "--help"
+		list = "--help --help-all"
 		for (i = 1; i <= flags[c]; i++) {
-			if (names[c, i] != "--help")
+			if (names[c, i] !~ /^--help/)
 				list = list " " names[c, i]
 			if (metavars[c, i] != "")
 				printf "\t'%s %s') echo '%s' ;;\n", c, names[c, i], choices(c, i)
 		}
 		printf "\t'flags of %s') echo '%s' ;;\n", c, list
-		printf "\t'words of %s') echo '%s' ;;\n", c, subcommands[c]
+		printf "\t'words of %s') echo '%s' ;;\n", c, first_words(c)
 	}
 	printf "\tcommands) echo '%s--help --version' ;;\n\t*) return 1 ;;\n\tesac\n}\n\n", all
 }
@@ -100,7 +107,9 @@ function zsh(    k, c, i) {
 		for (i = 1; i <= flags[c]; i++)
 			printf "\t'%s%s[%s]%s' \\\n", names[c, i], (metavars[c, i] != "" ? "=" : ""),
 			    zsh_text(help[c, row_of[c, i]]), zsh_value(c, i)
-		if (subcommands[c] != "")
+		if (c in takes_name)
+			printf "\t'1:name:{compadd %s || _files}' \\\n", zsh_text(first_words(c))
+		else if (subcommands[c] != "")
 			printf "\t'1:command:(%s)' \\\n", subcommands[c]
 		print "\t'*:file:_files' ;;"
 	}

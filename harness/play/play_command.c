@@ -7,6 +7,7 @@
 
 #include "harness/compile/node_source.h"
 #include "harness/exit.h"
+#include "harness/options/flags.h"
 #include "harness/os/os.h"
 #include "harness/report/stored_run.h"
 #include "harness/search/stored_test.h"
@@ -16,16 +17,15 @@
 #include "play.h"
 #include "play_server.h"
 
-static const char usage[] =
-    "usage: eddy play [--port N] -w WORKLOAD --node PROGRAM|--bin FILE [flags of eddy sim]\n"
-    "       eddy play [--port N] SCENARIO [flags of eddy sim]\n"
-    "       eddy play [--port N] RUN\n"
-    "Serves a page on which you watch a simulated cluster, send it requests, and inject faults.\n"
-    "  SCENARIO   a file as `eddy sim --replay` takes it; the flags override those in it\n"
-    "  RUN        the folder of a stored simulation, or a store for its latest one\n"
-    "  --port N   the port on 127.0.0.1 (default 8080; 0: any free one)\n"
-    "Example:\n"
-    "  eddy play -w lin-kv --node lin-kv-plain --concurrency 2n --latency 50 --rate 1 -- --data-dir disk\n";
+static const char usage[] = "usage: eddy play NODE [flags]              one of ours, held to what it promises\n"
+			    "       eddy play WORKLOAD PROGRAM [flags]  any program or source\n"
+			    "       eddy play FILE [flags]              a scenario\n"
+			    "       eddy play RUN                       a stored simulation, or a store\n"
+			    "Serves a page on which you watch a simulated cluster, send it requests, and\n"
+			    "inject faults. It takes the flags of `eddy sim`. Words after -- go to the node.\n"
+			    "Example: eddy play lin-kv-plain --latency 50 --rate 1\n"
+			    "\n"
+			    "      --port N                     the port on 127.0.0.1; 0: any free one [8080]\n";
 
 struct arguments {
 	struct arena arena;
@@ -169,13 +169,21 @@ play(struct scenario *scenario, int port, struct buffer *error)
 	return serve(scenario, port, error);
 }
 
+/* Prints the help if one of the words asks for it. Returns whether it did. */
 static bool
-asks_for_help(char *const *words)
+print_help(char *const *words)
 {
-	for (; *words != NULL && strcmp(*words, "--") != 0; words++)
-		if (strcmp(*words, "--help") == 0 || strcmp(*words, "-h") == 0)
-			return true;
-	return false;
+	struct buffer text = {0};
+	enum help help = HELP_NONE;
+
+	for (; help == HELP_NONE && *words != NULL && strcmp(*words, "--") != 0; words++)
+		help = help_of_word(*words);
+	if (help == HELP_NONE)
+		return false;
+	flags_help_of_run(help, &text);
+	printf("%s%s", usage, buffer_string(&text));
+	buffer_free(&text);
+	return true;
 }
 
 int
@@ -188,8 +196,8 @@ play_main(int argc, char *argv[])
 	int64_t port;
 	int status = EXIT_ARGUMENTS;
 
-	if (asks_for_help(argv))
-		return fputs(usage, stdout), 0;
+	if (print_help(argv))
+		return 0;
 	take_port(&a, argc, argv);
 	if (!decimal_integer(a.port, 0, UINT16_MAX, &port))
 		buffer_printf(&error, "--port takes a number from 0 to 65535, not '%s'", a.port);

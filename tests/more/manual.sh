@@ -54,7 +54,7 @@ describes_commands() {
 	local command
 	for command in $(eddy --help | grep -o 'eddy [a-z]\+' | cut -c 6-); do
 		grep -qx ".Ss eddy $command" "$1" || ! echo "no section: $command" || return
-		mentions "$1" "$command" $(eddy "$command" --help | grep '^ *-' | grep -o -e '--[a-z][a-z-]*') || return
+		mentions "$1" "$command" $(eddy "$command" --help-all | grep '^ *-' | grep -o -e '--[a-z][a-z-]*') || return
 	done
 }
 
@@ -93,6 +93,9 @@ cat >lines <<'END'
 eddy bui|ld
 eddy sim --seed 1 --swa|rm
 eddy sim -w g-se|t
+eddy sim kafka-pl|ain
+eddy sim ./my-no|de.c
+eddy sim --keep-un|synced
 eddy sim --workload=g-se|t
 eddy sim --node lin-kv-casp|axos
 eddy sim --node broken:broadcast-onc|e

@@ -73,8 +73,8 @@ new_folder() {
 has_flags() { # COMMAND
 	local words help flag
 	read -ra words <<<"${1%% -- *}"
-	[[ ${words[2]:-} =~ ^[a-z]+$ ]] || words[2]=--help
-	help=$("$built/bin/eddy" "${words[1]}" "${words[2]}" --help 2>&1)
+	[[ ${words[2]:-} =~ ^[a-z]+$ ]] || words[2]=--help-all
+	help=$("$built/bin/eddy" "${words[1]}" "${words[2]}" --help-all 2>&1)
 	for flag in "${words[@]}"; do
 		[[ $flag != --[a-z]* || $flag == --help ]] || grep -q -w -e "${flag%=*}" <<<"$help" || ! echo "no flag $flag" || return
 	done

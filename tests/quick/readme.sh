@@ -107,7 +107,7 @@ done
 check 'docs/queue can be copied' sh -c "cp -R docs/queue '$scratch' && test -f '$scratch/queue/workload.py'"
 missing=
 for command in test sim check cases why; do
-	for flag in $("$build/bin/eddy" $command --help | grep -o ' --[a-z][a-z-]*'); do
+	for flag in $("$build/bin/eddy" $command --help-all | grep -o ' --[a-z][a-z-]*'); do
 		grep -q -e "$flag\b" docs/eddy.md docs/simulation.md docs/checking.md || missing="$missing $flag"
 	done
 done

@@ -248,6 +248,7 @@ rows_are_complete(void **state)
 	(void)state;
 	for (const struct flag *flag = flags; flag->name != NULL; flag++) {
 		assert_ptr_equal(flag_named(flag->name, strlen(flag->name), flag->commands), flag);
+		assert_int_equal(flag->summary.commands & ~flag->commands, 0);
 		assert_int_equal(flag->help == NULL, flag->group == GROUP_HIDDEN);
 		if (flag->initial != NULL && !flag->type->parse(&parsing, flag, flag->initial))
 			fail_msg("a bad default: %s", buffer_string(&error));

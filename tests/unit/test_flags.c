@@ -187,6 +187,14 @@ test_sim_flags(void **state)
 	assert_true(o->sweep && o->test.seed == 3 && o->last_seed == UINT64_MAX);
 	assert_true(o->time_budget_s == 1.5 && o->test.schedule.message_budget == 5000);
 	done(&line);
+	parse_good(&line, COMMAND_SIM, SIM "--seed 7 --seeds 100 --minimize --minimize-work=4 --save-scenario file");
+	assert_true(o->sweep && o->test.seed == 1 && o->last_seed == 100);
+	assert_true(o->minimise && o->minimise_s == 4 && !o->minimise_by_clock);
+	assert_string_equal(o->scenario, "file");
+	done(&line);
+	parse_good(&line, COMMAND_SIM, SIM "--minimize-budget 5");
+	assert_true(o->minimise_s == 5 && o->minimise_by_clock);
+	done(&line);
 	parse_good(&line, COMMAND_SIM, SIM "--seeds 3..5 --seed 12 --store s");
 	assert_true(!o->sweep && o->test.seed == 12 && o->last_seed == 12);
 	assert_string_equal(o->test.store, "s");
@@ -465,7 +473,7 @@ test_bad_values(void **state)
 		assert_refused(COMMAND_TEST, text, bad[i][1]);
 	}
 	assert_refused(COMMAND_SIM, SIM "--seeds 5..4", "FIRST..LAST");
-	assert_refused(COMMAND_SIM, SIM "--seeds 5", "FIRST..LAST");
+	assert_refused(COMMAND_SIM, SIM "--seeds 0", "FIRST..LAST");
 	assert_refused(COMMAND_SIM, SIM "--seeds ..", "FIRST..LAST");
 	assert_refused(COMMAND_SIM, SIM "--message-budget 0", "from 1");
 }
@@ -525,7 +533,7 @@ test_help(void **state)
 		parse(&line, c, "--frob --help");
 		assert_int_equal(line.result, PARSE_BAD); /* stops at the first fault */
 		done(&line);
-		parse(&line, c, "-h");
+		parse(&line, c, "--help-all");
 		assert_int_equal(line.result, PARSE_HELP);
 		assert_non_null(strstr(buffer_string(&line.text), "--consistency-models"));
 		assert_null(strstr(line.text.bytes, "--username"));

@@ -1,0 +1,53 @@
+#!/bin/sh
+#
+# Commands that one might guess without reading a page: each works, or says what to type.
+# shellcheck disable=SC2086 # flags that are words
+
+set -u
+cd "$(dirname "$0")/../.." || exit 1
+. tests/lib.sh
+. tests/labs/lib.sh
+about='guesses: '
+wrong='-w echo --node broken:echo-wrong --time-limit 2 --jobs 1 -q'
+cd "$scratch" || exit 1
+
+# ---- help -------------------------------------------------------------------
+
+# fits COLUMNS ARGUMENT...: eddy must print a usage that leaves one of 24 lines for the prompt.
+fits() {
+	columns=$1
+	shift
+	says 0 '^usage: eddy' "$eddy" "$@" && lacks "^.{$columns}." && [ "$(wc -l <"$said")" -lt 24 ]
+}
+
+check 'eddy help' fits 80 help
+for command in $("$eddy" --help | sed 's/.* eddy \([a-z]*\) .*/\1/' | uniq); do
+	check "eddy help $command" fits 120 help "$command"
+	check "eddy $command --help-all" says 0 '^usage: eddy' "$eddy" "$command" --help-all
+done
+for command in sim test play check; do
+	check "eddy $command -h fits a narrow screen" fits 80 $command -h
+	check "eddy $command --help-all has a rare flag" says 0 '^ +--search-budget ' "$eddy" $command --help-all
+done
+check 'eddy lab --help-all has a rare flag' says 0 '^ +--rates ' "$eddy" lab --help-all
+check 'an abbreviation of --help' fits 120 why --hel
+for flag in --min --minimize-budget; do
+	check "eddy lab $flag" says 254 'minimise-budget is not for this command' "$eddy" lab list $flag 1
+done
+
+# ---- commands ---------------------------------------------------------------
+
+check 'eddy version' test "$("$eddy" version)" = "$("$eddy" --version)"
+check 'eddy run' says 254 '^Type: .*eddy sim NODE$' "$eddy" run
+check 'eddy replay FILE' says 254 "^Type: .*eddy sim 'a file'\$" "$eddy" replay 'a file'
+check 'a node without a command' says 254 '^Type: .*eddy sim kafka --rate 9$' "$eddy" kafka --rate 9
+check 'a challenge without a command' says 254 '^Type: .*eddy glomers 3c PROGRAM$' "$eddy" 3c
+check 'any other word gets the usage' says 254 '^usage: eddy' "$eddy" bogus
+check 'eddy demo tests each workload' says 255 '^kafka +crashed' "$eddy" demo --bin ./none --store demo
+check 'eddy analyze without a run' says 254 '^eddy analyze: no run in ./store' "$eddy" analyze
+"$eddy" sim $wrong --store store >/dev/null
+for words in analyze 'analyse store/latest' 'analyze store/latest/history.edn'; do
+	check "eddy $words" says 1 ':valid\? false' "$eddy" $words
+done
+
+finish
