@@ -56,7 +56,7 @@ confinement_begin(struct submission *s)
 		errx(EXIT_ARGUMENTS, "--confine takes sandbox, user or limits, not '%s'", s->confine);
 	if (confinement_is(s, "user") && s->secret != NULL)
 		errx(EXIT_ARGUMENTS,
-		    "with --confine user, nodes could read --seeds: put the secret into $" CONFINEMENT_SECRET);
+		    "with --confine user, nodes could read --secret: put the secret into $" CONFINEMENT_SECRET);
 	if (confinement_is(s, "user") && geteuid() != 0)
 		errx(EXIT_ARGUMENTS, "--confine user needs root, since it runs each node as another user");
 	if (confinement_is(s, "user") && !os_forbid_sockets())

@@ -4,7 +4,7 @@
 
 #include "kit.h"
 
-#define CONFINEMENT_SECRET "EDDY_SECRET" /* the variable in place of --seeds: other users can read a command line */
+#define CONFINEMENT_SECRET "EDDY_SECRET" /* in place of --secret: other users can read a command line */
 
 /* Returns whether submissions are confined in this way: "sandbox", "user" or "limits". */
 bool confinement_is(const struct submission *, const char *how);

@@ -87,7 +87,8 @@ gradebook_write_results(const struct submission *s, const json_t *marks, const c
 		output = arena_printf(
 		    s->arena, "%s\nThis score of 0 is not a grade. Hand in again, or tell your teacher.", output);
 	else if (*output != '\0' && s->secret != NULL)
-		output = "These runs had other seeds than yours. `eddy lab --seeds WORD` draws new ones from any word.";
+		output =
+		    "These runs had other seeds than yours. `eddy lab --secret WORD` draws new ones from any word.";
 	if (*notes != '\0')
 		output = arena_printf(s->arena, "%s%sNotes: %s.", output, *output != '\0' ? "\n" : "", notes);
 	results = json_pack("{s:I, s:s, s:s, s:s, s:o}", "score", json_integer_value(json_object_get(marks, "points")),

@@ -41,7 +41,7 @@ static const char usage[] =
     "  --in DIR               the student's folder, in place of the current one\n"
     "  --out DIR              the folder to create, in place of LAB, " SUBMISSION_RESULTS " or marks\n"
     "  --lab LAB              the lab, by its name or the path of its folder\n"
-    "  --seeds SECRET         draws the seeds from this text, in place of 1, 2, 3, ... ($" CONFINEMENT_SECRET ")\n"
+    "  --secret TEXT          draws the seeds from this text, in place of 1, 2, 3, ... ($" CONFINEMENT_SECRET ")\n"
     "  --date DATE            the date at which the simulated clocks start, such as 2031-05-17 (the next midnight)\n"
     "  --jobs N               runs at a time, or for grade submissions (one for each processor)\n"
     "  --junit FILE           also writes the outcome as JUnit's XML\n"
@@ -76,7 +76,7 @@ static const char glomers_usage[] =
     "  -v, --verbose          all commands, and all details of a failure\n"
     "  --real                 runs the program in real time, even if it could be simulated\n"
     "  --search SECONDS       real time for each further test (20); 0: there are none\n"
-    "  --seeds SECRET         draws the seed from this text, in place of 1\n"
+    "  --secret TEXT          draws the seed from this text, in place of 1\n"
     "  --date DATE            the date at which the simulated clocks start, such as 2031-05-17 (the next midnight)\n"
     "  --out DIR              the folder to create, in place of " SUBMISSION_RESULTS "/" TRACK_NAME "\n"
     "  --stage-limit SECONDS  real time for one simulation (1800)\n"
@@ -87,7 +87,7 @@ static const char glomers_usage[] =
 
 /* The values of the flags, as they were typed; NULL: the flag was not given. */
 struct arguments {
-	const char *lang, *stage, *in, *out, *lab, *seeds, *node, *bug, *confine, *stage_limit;
+	const char *lang, *stage, *in, *out, *lab, *secret, *seeds, *node, *bug, *confine, *stage_limit;
 	const char *jobs, *junit, *minimise_budget, *rates, *run, *bin, *search, *date;
 	bool pay, real, verbose;
 	const char *operand;
@@ -106,6 +106,7 @@ static const struct command_flag flags[] = {
     {.name = "in", .offset = AT(in), .subcommands = MARK | HINT},
     {.name = "out", .offset = AT(out), .subcommands = MARK | START | GRADE | GLOMERS},
     {.name = "lab", .offset = AT(lab), .subcommands = MARK | GRADE | GLOMERS},
+    {.name = "secret", .offset = AT(secret), .subcommands = MARK | GRADE | GLOMERS},
     {.name = "seeds", .offset = AT(seeds), .subcommands = MARK | GRADE | GLOMERS},
     {.name = "date", .offset = AT(date), .subcommands = MARK | GRADE | GLOMERS},
     {.name = "node", .offset = AT(node), .subcommands = MARK},
@@ -146,6 +147,20 @@ date_of(const struct arguments *a)
 		errx(EXIT_ARGUMENTS, "%s takes " START_DATE_FORM ", not '%s'",
 		    a->date != NULL ? "--date" : START_DATE_VARIABLE, date);
 	return date;
+}
+
+/* --seeds is the older name of --secret. In `eddy sim` it takes a range or a number, which it does not mean here. */
+static const char *
+secret_of(const struct arguments *a)
+{
+	if (a->seeds == NULL)
+		return a->secret;
+	if (a->secret != NULL)
+		errx(EXIT_ARGUMENTS, "--seeds is another name for --secret here: leave it out");
+	if (a->seeds[strspn(a->seeds, "0123456789.")] == '\0')
+		warnx("warning: here --seeds takes a secret from which the seeds are drawn, and adds no runs.\n"
+		      "If you mean that, write --secret. To run many seeds: eddy sim WORKLOAD PROGRAM --seeds 100");
+	return a->seeds;
 }
 
 static void
@@ -326,7 +341,7 @@ run(const struct subcommand *command, const struct arguments *a)
 	struct submission s = {.arena = &arena,
 	    .eddy = self != NULL ? self : os_arguments[0],
 	    .out = a->out,
-	    .secret = a->seeds,
+	    .secret = secret_of(a),
 	    .confine = a->confine,
 	    .node = a->node,
 	    .bug = a->bug,

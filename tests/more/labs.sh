@@ -43,7 +43,7 @@ check_whole() {
 	solve "$lab" c "$student"
 	check 'the solution in C has all points' says 0 '^100 of 100 points' "$eddy" lab --in "$student"
 	for secret in $(seq "${SECRETS:-10}"); do
-		check "the reference passes with the secret $secret" "$eddy" lab --in "$student" --node "lab:$lab" --seeds "$secret"
+		check "the reference passes with the secret $secret" "$eddy" lab --in "$student" --node "lab:$lab" --secret "$secret"
 	done
 	for stage in $(stages build); do
 		[ "$stage" -gt 1 ] || grep -q 'BUG_[A-Z_]* = 1\b' "tests/labs/$lab/node.c" || continue

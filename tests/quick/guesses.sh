@@ -50,4 +50,15 @@ for words in analyze 'analyse store/latest' 'analyze store/latest/history.edn'; 
 	check "eddy $words" says 1 ':valid\? false' "$eddy" $words
 done
 
+# ---- a secret ---------------------------------------------------------------
+
+# draws FLAG: with this flag, the text 1..100 must be the secret.
+draws() { says 0 ' --seed 821918 ' "$eddy" glomers 1 "${eddy%/*}/echo" -v --search 0 "$1" 1..100; }
+warns_of_range() { draws --seeds && has_line 'warning: here --seeds takes a secret'; }
+takes_secret() { draws --secret && lacks 'warning: here'; }
+
+check 'eddy glomers --seeds warns of a range' warns_of_range
+check 'eddy glomers --secret does not warn' takes_secret
+check 'not both' says 254 'another name for --secret' "$eddy" glomers 1 ./none --secret a --seeds b
+
 finish
