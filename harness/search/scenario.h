@@ -91,7 +91,12 @@ void scenario_free(struct scenario *);
 void scenario_write(struct buffer *, const struct scenario *);
 /* Returns it in the arena. */
 const char *scenario_text(struct arena *, const struct scenario *);
-/* Writes it to a file, below a comment of one line. Returns false, with one line in `error`, if that fails. */
+/*
+ * Call it before you overwrite a file. Unless the file is as scenario_save() left it, this copies it to PATH.1, or the
+ * next free number, and warns on stderr. Returns false, with one line in `error`, if it cannot make that copy.
+ */
+bool scenario_keep_edited(const char *path, struct buffer *error);
+/* Does that, and writes the scenario to the file, below a comment of one line. It reports failure alike. */
 bool scenario_save(const char *path, const struct scenario *, const char *comment, struct buffer *error);
 /* Appends only the first lines of a scenario, `format` and `run`. */
 void scenario_write_run(struct buffer *, const struct options *);

@@ -4,6 +4,7 @@
 #include <err.h>
 #include <sys/param.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "harness/exit.h"
 #include "harness/os/trouble.h"
@@ -21,12 +22,14 @@ scenario_record_first_end(struct buffer *text, const struct schedule *schedule)
 FILE *
 scenario_record_open(const char *path, const struct options *options)
 {
-	struct buffer head = {0};
+	struct buffer head = {0}, error = {0};
 	struct stat status;
 	FILE *file;
 
 	if (stat(path, &status) == 0 && !S_ISREG(status.st_mode))
 		errx(EXIT_ARGUMENTS, "--record: %s is not a regular file: name one", path);
+	if (!scenario_keep_edited(path, &error))
+		errx(EXIT_ARGUMENTS, "--record: %s", buffer_string(&error));
 	if ((file = fopen(path, "we")) == NULL)
 		err(EXIT_ARGUMENTS, "--record: %s", path);
 	scenario_write_run(&head, options);
@@ -48,6 +51,8 @@ scenario_record_close(const char *path, FILE *file)
 		trouble_err("%s", path);
 	if (!scenario_read(&scenario, path, NULL, &error))
 		warnx("warning: --replay will refuse %s; record a shorter run", buffer_string(&error));
+	else if (truncate(path, 0) == -1) /* the draft needs no copy */
+		trouble_err("%s", path);
 	else if (!scenario_save(path, &scenario, "A whole run, written by eddy sim --record.", &error))
 		trouble_errx("%s", buffer_string(&error));
 	scenario_free(&scenario);

@@ -1,5 +1,4 @@
 /* Writes scenarios, whole or line by line while a run goes on. */
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -203,23 +202,4 @@ scenario_text(struct arena *arena, const struct scenario *scenario)
 
 	scenario_write(&text, scenario);
 	return words_take(arena, &text);
-}
-
-bool
-scenario_save(const char *path, const struct scenario *scenario, const char *comment, struct buffer *error)
-{
-	struct buffer text = {0};
-	FILE *file = fopen(path, "w");
-	bool saved = file != NULL;
-
-	buffer_printf(&text, "# %s\n", comment);
-	scenario_write(&text, scenario);
-	if (saved)
-		saved = fwrite(text.bytes, 1, text.length, file) == text.length;
-	if (file != NULL)
-		saved = fclose(file) == 0 && saved;
-	if (!saved)
-		buffer_printf(error, "%s: %s", path, strerror(errno));
-	buffer_free(&text);
-	return saved;
 }

@@ -61,4 +61,34 @@ check 'eddy glomers --seeds warns of a range' warns_of_range
 check 'eddy glomers --secret does not warn' takes_secret
 check 'not both' says 254 'another name for --secret' "$eddy" glomers 1 ./none --secret a --seeds b
 
+# ---- an edited scenario -----------------------------------------------------
+
+replaces_its_own() {
+	expect 1 "$eddy" sim $wrong --record own && expect 1 "$eddy" sim $wrong --scenario own &&
+		expect 1 "$eddy" sim $wrong --scenario own --seed 2 && has_line ' --seed 2 ' own && [ ! -e own.1 ]
+}
+
+# keeps_edited FLAG COPY
+keeps_edited() {
+	echo "# before $1" >>edited && cp edited wanted &&
+		says 1 "^To replay that: .*eddy sim $2\$" "$eddy" sim $wrong "$1" edited &&
+		cmp wanted "$2" && lacks '^# before' edited
+}
+
+# The name is as long as a name can be, so there is none for a copy.
+stays_without_a_copy() {
+	name=$(printf '%0255d' 0)
+	echo '# mine' >"$name" && says 254 'name another file' "$eddy" sim $wrong --record "$name" && has_line mine "$name"
+}
+
+touch -d '2020-01-01 00:00:00.123456789' precise
+if [ "$(date -r precise +%N)" = 123456789 ]; then
+	check 'eddy replaces its own scenario without a copy' replaces_its_own
+else
+	echo 'skipped replacing a scenario without a copy: the times of this file system are too coarse'
+fi
+check '--scenario keeps a copy of an edited file' keeps_edited --scenario edited.1
+check '--record keeps one, and leaves the first copy alone' keeps_edited --record edited.2
+check 'a file that cannot be copied is not overwritten' stays_without_a_copy
+
 finish
