@@ -10,6 +10,7 @@
 
 #include "confinement.h"
 #include "folder.h"
+#include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
 #include "harness/options/command_flags.h"
 #include "harness/options/options.h"
@@ -398,11 +399,28 @@ names_challenge(const char *word)
 	return isdigit((unsigned char)word[0]) && strpbrk(word, "/.") == NULL;
 }
 
+/* As read_flags(), but the -m of `python3 -m module` stays among the other words: the parser sees a stand-in. */
+static char **
+read_glomers_flags(struct arguments *a, int argc, char *argv[])
+{
+	static char stand_in[] = "m", module_flag[] = "-m";
+	char **words;
+
+	for (int i = 1; i < argc; i++)
+		if (program_is_module_flag(argv[i - 1], argv[i]))
+			argv[i] = stand_in;
+	words = read_flags(a, argc, argv, glomers_usage, NULL);
+	for (int i = 1; i < argc; i++)
+		if (argv[i] == stand_in)
+			argv[i] = module_flag;
+	return words;
+}
+
 int
 glomers_main(int argc, char *argv[])
 {
 	struct arguments a = {0};
-	char *const *words = read_flags(&a, argc, argv, glomers_usage, NULL);
+	char *const *words = read_glomers_flags(&a, argc, argv);
 
 	if (a.stage == NULL && *words != NULL && names_challenge(*words))
 		a.stage = *words++;

@@ -5,6 +5,7 @@
  */
 #include "options.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -151,7 +152,8 @@ take_words(struct parsing *p, int argc, char *argv[], enum help *help)
 		}
 		if (is_mistyped(p, argv[i]))
 			return false;
-		if (flag == NULL && argv[i][0] == '-' && argv[i][1] != '\0')
+		if (flag == NULL && argv[i][0] == '-' && argv[i][1] != '\0' &&
+		    !(i > 0 && program_is_module_flag(argv[i - 1], argv[i])))
 			return unknown_flag(p, argv[i]);
 		if (flag == NULL) {
 			args[count++] = beside[others++] = argv[i];
@@ -255,6 +257,29 @@ finish_script(struct options *o)
 	free(path);
 }
 
+/*
+ * For `python3 -m module`: Python looks for the module in its working directory, and nodes run in another one. So this
+ * directory joins PYTHONPATH, unless --env gives that a value. Scenarios then have the flag, and work from anywhere.
+ */
+static void
+finish_module(struct parsing *p)
+{
+	struct node_options *node = &p->options->test.cluster.node;
+	const char *inherited = getenv("PYTHONPATH");
+	char here[PATH_MAX];
+
+	if (!program_runs_local_module(node->bin, node->args) || realpath(".", here) == NULL)
+		return;
+	for (int i = 0; i < p->env.count; i++)
+		if (strncmp(p->env.items[i], "PYTHONPATH=", strlen("PYTHONPATH=")) == 0)
+			return;
+	if (inherited != NULL && inherited[0] != '\0')
+		names_add(p, &p->env, arena_printf(&p->options->arena, "PYTHONPATH=%s:%s", inherited, here));
+	else
+		names_add(p, &p->env, arena_printf(&p->options->arena, "PYTHONPATH=%s", here));
+	node->env = p->env.items;
+}
+
 /* A flag that would silently do nothing could make a test look harder than it is. */
 static bool
 finish_tracing(struct parsing *p)
@@ -315,6 +340,7 @@ finish_program(struct parsing *p)
 		o->test.cluster.node.simulator = o->test.cluster.node.cooperative ? vtime_cooperative : vtime_traced;
 	slash = strrchr(o->test.cluster.node.bin, '/');
 	o->test.program_name = slash != NULL ? slash + 1 : o->test.cluster.node.bin;
+	finish_module(p);
 	finish_script(o);
 	use_built_program(o);
 	return true;

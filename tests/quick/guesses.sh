@@ -91,4 +91,18 @@ check '--scenario keeps a copy of an edited file' keeps_edited --scenario edited
 check '--record keeps one, and leaves the first copy alone' keeps_edited --record edited.2
 check 'a file that cannot be copied is not overwritten' stays_without_a_copy
 
+# ---- python3 -m -------------------------------------------------------------
+
+has_python 10 || skip_rest 'python3 -m: no python3 from 3.10 on'
+mkdir package && cp "$root/workloads/echo/example.py" package/node.py && cp package/node.py single.py
+short='-w echo --node-count 1 --time-limit 1 --rate 50 --init-timeout 600 -q'
+
+check 'a module in eddy test' "$eddy" test $short --bin python3 -m single
+check 'a command in quotes' says 254 'end the command with: python3 -- -m single$' "$eddy" glomers 1 'python3 -m single'
+"$eddy" sim $short --bin "${eddy%/*}/echo" >/dev/null 2>&1 || skip_rest 'modules in simulations: this machine cannot trace'
+check 'a module in eddy sim' "$eddy" sim $short --turn-limit 600 --record module --bin python3 -- -u -m package.node
+check 'its scenario works in another folder' env -C package "$eddy" sim --replay ../module
+check 'a module in eddy glomers' says 0 PASSED "$eddy" glomers 1 python3 -m package.node --search 0
+check 'a module in eddy lab' says 0 PASSED "$eddy" lab --lab glomers --stage 1 --search 0 --bin python3 -- -m single
+
 finish

@@ -33,18 +33,24 @@ program_is_in_path(const char *bin)
 	return found != NULL;
 }
 
-/* If the name contains typographic characters, and a file exists under the name with plain ones, says so. */
+/* Recognises the name of a file with typographic characters in it, and a whole command in one word. */
 static void
 explain_missing(const char *bin, struct buffer *error)
 {
-	struct buffer plain = {0};
+	const size_t length = strcspn(bin, " ");
+	struct buffer plain = {0}, first = {0};
 
+	buffer_append(&first, bin, length);
 	pasted_plain(bin, &plain);
 	if (pasted_character(bin) != NULL && is_file(buffer_string(&plain)))
 		buffer_printf(error, "; it has %s in it: %s is there", pasted_character(bin), buffer_string(&plain));
+	else if (os_is_program(buffer_string(&first)) || program_is_in_path(buffer_string(&first)))
+		buffer_printf(error, "; leave out the quotes, and end the command with: %s --%s", buffer_string(&first),
+		    bin + length);
 	else if (strchr(bin, '/') == NULL)
 		buffer_append_string(error, ", neither here nor in PATH");
 	buffer_free(&plain);
+	buffer_free(&first);
 }
 
 char *
@@ -78,6 +84,39 @@ program_script(char *const args[])
 		if (args[i][0] != '-' && stat(args[i], &status) == 0 && S_ISREG(status.st_mode))
 			return args[i][0] == '/' ? -1 : i;
 	return -1;
+}
+
+bool
+program_is_module_flag(const char *before, const char *word)
+{
+	const char *slash = strrchr(before, '/'), *name = slash != NULL ? slash + 1 : before;
+
+	return strcmp(word, "-m") == 0 && (strncmp(name, "python", 6) == 0 || strncmp(name, "pypy", 4) == 0);
+}
+
+/* The module "a.b" is here if the folder a is, and "a" also if a.py is. */
+static bool
+is_local_module(const char *module)
+{
+	struct buffer path = {0};
+	bool is_here;
+
+	buffer_append(&path, module, strcspn(module, "."));
+	is_here = access(buffer_string(&path), F_OK) == 0;
+	buffer_append_string(&path, ".py");
+	is_here = is_here || is_file(buffer_string(&path));
+	buffer_free(&path);
+	return is_here;
+}
+
+bool
+program_runs_local_module(const char *bin, char *const args[])
+{
+	/* The words after a script are its own. */
+	for (; args != NULL && *args != NULL && !is_file(*args); args++)
+		if (program_is_module_flag(bin, *args))
+			return args[1] != NULL && is_local_module(args[1]);
+	return false;
 }
 
 /* ---- what it is --------------------------------------------------------------------- */

@@ -29,6 +29,11 @@ bool program_is_in_path(const char *bin);
  */
 int program_script(char *const args[]);
 
+/* Returns whether these two words of a command line are a Python interpreter and its flag -m. */
+bool program_is_module_flag(const char *before, const char *word);
+/* Returns whether the program is Python, and its arguments run a module of the current directory with -m. */
+bool program_runs_local_module(const char *bin, char *const args[]);
+
 /* Returns whether a file that the kernel refuses to execute is text, so that a shell may run it. */
 bool program_is_text(const char *path);
 
