@@ -5,29 +5,16 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "case_judge.h"
+#include "case_overview.h"
 #include "harness/os/safe_output.h"
 
-#define LIVE_MS    300 /* the interval at which runs under way are redrawn */
-#define ROW_FORMAT "%-10s %-26s %5s  %-20s"
+#define LIVE_MS 300 /* the interval at which runs under way are redrawn */
 
 /* ---- cells ------------------------------------------------------------------ */
-
-/* Writes the name of a single fault, or the number of several, since the column is narrow. */
-static void
-faults_write(const char *faults, struct buffer *out)
-{
-	int count = 1;
-
-	for (const char *c = faults; *c != '\0'; c++)
-		count += *c == ',';
-	if (count == 1)
-		buffer_append_string(out, faults);
-	else
-		buffer_printf(out, "%d faults", count);
-}
 
 static void
 faults(const struct test_case *c, struct buffer *out)
@@ -36,7 +23,7 @@ faults(const struct test_case *c, struct buffer *out)
 	const char *dist = case_flag(c, "--latency-dist");
 
 	if (nemesis != NULL)
-		faults_write(nemesis, out);
+		buffer_append_string(out, nemesis);
 	if (latency != NULL)
 		buffer_printf(out, "%s%s ms%s%.3s", nemesis != NULL ? ", " : "", latency, dist != NULL ? " " : "",
 		    dist != NULL ? dist : "");
@@ -128,6 +115,8 @@ verdict(const struct row *row, struct buffer *out)
 	}
 	if (row->count > 1)
 		sweep(row->runs[1], out);
+	if (case_row_passed(row) && run->outcome != OUTCOME_VALID)
+		buffer_append_string(out, case_is_broken(row->test) ? " (planted bug, caught)" : " (as expected)");
 }
 
 /* ---- rows ------------------------------------------------------------------- */
@@ -139,13 +128,41 @@ agree(const struct row *row)
 	       !row->runs[0]->job.timed_out && !row->runs[1]->job.timed_out;
 }
 
+/* Makes each column as wide as its heading and its longest cell. */
 static void
-row_head(const struct row *row, struct buffer *out)
+measure_columns(struct case_table *view)
+{
+	struct buffer text = {0};
+
+	view->workload_width = (int)strlen("workload");
+	view->node_width = (int)strlen("node");
+	view->faults_width = (int)strlen("faults");
+	for (size_t i = 0; i < view->count; i++) {
+		const struct test_case *c = view->rows[i].test;
+
+		text.length = 0;
+		faults(c, &text);
+		view->workload_width = MAX(view->workload_width, (int)strlen(c->workload));
+		view->node_width = MAX(view->node_width, (int)strlen(c->node));
+		view->faults_width = MAX(view->faults_width, (int)text.length);
+	}
+	buffer_free(&text);
+}
+
+static void
+row_names(const struct case_table *view, const char *workload, const char *node, struct buffer *out)
+{
+	buffer_printf(out, "%-*s %-*s ", view->workload_width, workload, view->node_width, node);
+}
+
+static void
+row_head(const struct case_table *view, const struct row *row, struct buffer *out)
 {
 	struct buffer text = {0};
 
 	faults(row->test, &text);
-	buffer_printf(out, ROW_FORMAT, row->test->workload, row->test->node, nodes(row->test), buffer_string(&text));
+	row_names(view, row->test->workload, row->test->node, out);
+	buffer_printf(out, "%5s  %-*s", nodes(row->test), view->faults_width, buffer_string(&text));
 	buffer_free(&text);
 }
 
@@ -163,7 +180,7 @@ row_compare(const struct row *row, struct buffer *out)
 static void
 row_result(const struct case_table *view, const struct row *row, struct buffer *out)
 {
-	row_head(row, out);
+	row_head(view, row, out);
 	if (view->compare) {
 		row_compare(row, out);
 		return;
@@ -182,17 +199,29 @@ row_ended(const struct row *row)
 	return true;
 }
 
+bool
+case_row_passed(const struct row *row)
+{
+	for (size_t i = 0; i < row->count; i++)
+		if (!row->runs[i]->passed)
+			return false;
+	return true;
+}
+
 static void
 print_header(const struct case_table *view)
 {
-	static const char cells[] = "    ops    ok msgs/op  ";
+	static const char cells[] = "    ops    ok  msgs/op  verdict";
+	struct buffer head = {0};
 
+	row_names(view, "workload", "node", &head);
+	buffer_printf(&head, "nodes  %-*s", view->faults_width, "faults");
 	if (view->compare) {
-		printf(ROW_FORMAT " %-34s %-34s\n", "", "", "", "", "  eddy test", "  maelstrom");
-		printf(ROW_FORMAT "%sverdict   %sverdict\n", "workload", "node", "nodes", "faults", cells, cells);
-	} else {
-		printf(ROW_FORMAT "%sverdict\n", "workload", "node", "nodes", "faults", cells);
+		printf("%*s    %-*s  maelstrom\n", (int)head.length, "", (int)strlen(cells), "eddy test");
+		buffer_printf(&head, "%s  ", cells);
 	}
+	printf("%s%s\n", buffer_string(&head), cells);
+	buffer_free(&head);
 }
 
 /* ---- the lines that are redrawn ------------------------------------------------ */
@@ -228,10 +257,9 @@ live_line(const struct case_table *view, const struct row *row, struct buffer *o
 	const struct case_run *run = find_running(row);
 
 	if (run != NULL) {
-		row_head(row, out);
-		buffer_append_char(out, ' ');
+		row_names(view, row->test->workload, row->test->node, out);
 		case_run_last_line(run, out);
-	} else if (row_ended(row)) {
+	} else if (row_ended(row) && !view->overview) {
 		row_result(view, row, out);
 	}
 	return out->length > 0;
@@ -280,7 +308,10 @@ case_table_begin(struct case_table *view)
 
 	view->terminal = isatty(1) && term != NULL && strcmp(term, "dumb") != 0;
 	view->started_ms = pool_now_ms();
-	print_header(view);
+	view->overview = view->terminal && view->prefers_overview && view->first_group > 0 && !view->compare;
+	measure_columns(view);
+	if (!view->overview)
+		print_header(view);
 	fflush(stdout);
 }
 
@@ -291,6 +322,8 @@ case_table_update(struct case_table *view)
 
 	wipe(view);
 	for (; view->printed < view->count && row_ended(&view->rows[view->printed]); view->printed++) {
+		if (view->overview)
+			continue;
 		if (view->printed > 0 && view->printed == view->first_group)
 			putchar('\n');
 		line.length = 0;
@@ -324,11 +357,13 @@ explain(const struct case_table *view, const struct row *row, const struct case_
 }
 
 bool
-case_table_failures(struct case_table *view)
+case_table_end(struct case_table *view)
 {
 	bool passed = true;
 
 	wipe(view);
+	if (view->overview)
+		case_overview_print(view);
 	for (size_t i = 0; i < view->count; i++) {
 		struct row *row = &view->rows[i];
 
@@ -358,7 +393,7 @@ explain_missed(const struct case_table *view)
 
 	for (size_t i = 0; i < view->count; i++)
 		missed += view->rows[i].runs[0]->missed != NULL;
-	if (missed > 0 && !view->compare)
+	if (missed > 0 && !view->compare && !view->overview)
 		printf("! %zu missed a performance target, which is no failure in real time: the machine may have been "
 		       "busy\n",
 		    missed);
@@ -383,4 +418,6 @@ case_table_summary(const struct case_table *view)
 	}
 	printf("%zu %s, %zu %s in %lld s\n", passed, view->compare ? "agree" : "passed", failed,
 	    view->compare ? "differ" : "failed", (long long)(pool_now_ms() - view->started_ms) / 1000);
+	if (view->overview)
+		case_overview_print_next(view);
 }

@@ -16,15 +16,20 @@ struct row {
 	size_t count;
 };
 
+/* Returns whether each run of a row has ended as its case expects. */
+bool case_row_passed(const struct row *);
+
 /* Zero-initialise it, and set the first members, before use. */
 struct case_table {
 	struct row *rows;
 	size_t count;
-	size_t first_group; /* an empty line sets off so many rows from the others; 0: there is no such line */
-	bool compare;       /* the runs of a case are under two harnesses, which must agree */
+	size_t first_group;    /* an empty line sets off so many rows from the others; 0: there is no such line */
+	bool compare;          /* the runs of a case are under two harnesses, which must agree */
+	bool prefers_overview; /* a terminal gets case_overview.h in place of the rows */
 
 	/* Private. */
-	bool terminal;
+	bool terminal, overview;
+	int workload_width, node_width, faults_width;
 	size_t printed; /* rows that were printed for good, in order: each waits for those before it */
 	int live;       /* lines below them, which are redrawn */
 	int64_t started_ms, shown_ms;
@@ -35,10 +40,10 @@ void case_table_update(struct case_table *); /* prints new rows; call it when a 
 void case_table_tick(struct case_table *);   /* redraws the runs under way; call it a few times per second */
 /* Returns whether a run that has ended counts as passed. */
 bool case_table_passed(const struct case_table *, const struct row *, const struct case_run *);
-/* Prints each failure, with its command and last lines of output. Returns whether there was none. */
-bool case_table_failures(struct case_table *);
+/* Prints the overview, if any, and each failure with its command and last lines. Returns whether none has failed. */
+bool case_table_end(struct case_table *);
 void case_table_interrupted(struct case_table *);
-/* Prints the last line: "N passed, N failed". */
+/* Prints "N passed, N failed". That is the last line, unless an overview adds what to type next. */
 void case_table_summary(const struct case_table *);
 
 #endif

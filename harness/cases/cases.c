@@ -226,12 +226,18 @@ static int
 list_cases(const struct batch *b)
 {
 	const struct test_case *c;
+	int workload_width = 0, node_width = 0;
 
+	STAILQ_FOREACH (c, &b->cases, link) {
+		workload_width = MAX(workload_width, (int)strlen(c->workload));
+		node_width = MAX(node_width, (int)strlen(c->node));
+	}
 	STAILQ_FOREACH (c, &b->cases, link) {
 		struct buffer rest = {0};
 
 		write_case(c, &rest);
-		printf("%-10s %-26s %-8s%s\n", c->workload, c->node, outcome_name(c->expected), buffer_string(&rest));
+		printf("%-*s %-*s %-8s%s\n", workload_width, c->workload, node_width, c->node,
+		    outcome_name(c->expected), buffer_string(&rest));
 		buffer_free(&rest);
 	}
 	return 0;
@@ -412,6 +418,7 @@ run_cases(struct batch *b)
 	make_batch_directory(b);
 	make_runs(b);
 	b->view.compare = b->options.harness == HARNESS_COMPARE;
+	b->view.prefers_overview = b->options.brief && b->options.workload == NULL && b->options.node == NULL;
 	case_table_begin(&b->view);
 	b->pool.capacity = b->options.capacity;
 	b->pool.ended = job_ended;
@@ -423,7 +430,7 @@ run_cases(struct batch *b)
 		nftw(b->directory, remove_entry, 16, FTW_DEPTH | FTW_PHYS);
 		return 128 + signal_number;
 	}
-	status = finish(b, case_table_failures(&b->view));
+	status = finish(b, case_table_end(&b->view));
 	case_table_summary(&b->view);
 	return write_junit(b) || status != 0 ? status : EXIT_CRASH;
 }

@@ -181,6 +181,36 @@ begins_with_the_challenges() {
 check 'the workloads of the Gossip Glomers come first, as a group' begins_with_the_challenges
 has_no_empty_line() { ! cases 'echo valid --node-count 1 --time-limit 1' | grep -x ''; }
 check 'one group alone is not set off' has_no_empty_line
+
+# A table of two workloads, of which only the first has a challenge.
+mkdir -p "$scratch/two/echo" "$scratch/two/g-set"
+short='--node-count 2 --time-limit 2 --rate 30'
+printf '%s\n' "echo valid $short --nemesis loss,partition" "broken:echo-wrong invalid $short" >"$scratch/two/echo/cases"
+echo "g-set valid $short" >"$scratch/two/g-set/cases"
+# two [COMMAND...]: runs that table, under this command.
+two() { TMPDIR=$scratch TERM=xterm "$@" "$build/bin/eddy" cases --workloads-dir "$scratch/two" --harness sim --seeds 2 --brief; }
+
+has_marked_rows() {
+	says 0 '^echo +broken:echo-wrong .* invalid.* \(planted bug, caught\)$' two &&
+		has_line '^echo +echo +2  loss,partition .* valid; 2 seeds$' &&
+		[ "$(awk 'match($0, /  (verdict|valid|invalid)/) { print RSTART }' "$said" | uniq | wc -l)" -eq 1 ]
+}
+has_overview() {
+	says 0 '^echo +1 program +passed +partition, loss' two python3 tests/terminal.py 80 &&
+		has_line '^ +planted bug +caught +broken:echo-wrong' && has_line '^1 other workload: 1 of 1 programs passed' &&
+		has_line '^To see a bug caught: .*eddy sim echo broken:echo-wrong' && lacks 'msgs/op'
+}
+has_failures_in_overview() {
+	printf '%s\n' "echo valid $short ok-fraction<1" "broken:echo-wrong invalid $short lost" >"$scratch/two/echo/cases"
+	says 1 '^echo +1 program +1 FAILED' two python3 tests/terminal.py 80 &&
+		has_line '^ +planted bug +MISSED' && has_line '^echo echo: ok-fraction is 1'
+}
+check 'a pipe gets aligned rows, with faults by name and bugs marked as caught' has_marked_rows
+if has python3; then
+	check 'a terminal gets an overview' has_overview
+	check 'the overview hides no failure' has_failures_in_overview
+fi
+
 check 'a bad flag' is 1 'FAILED: exit status 254' cases 'echo valid --bogus 1'
 check 'a bad table' is 254 'echo/cases:1: not a verdict' cases 'echo perhaps'
 check 'a node that is not there, for real' is 0 '^1 passed' cases 'bogus crash --time-limit 2' --harness test
