@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "common/fnv.h"
+#include "fnv.h"
 #include "harness/os/file_read.h"
 #include "harness/os/os.h"
 #include "harness/shell/shell_words.h"
@@ -29,13 +29,20 @@ checksum(const struct buffer *text)
 	return 1 + (long)(hash % (CHECKSUMS - 1));
 }
 
+/* /dev/stdout does not count, even if it leads to a file. */
+static bool
+is_regular(const char *path, struct stat *status)
+{
+	return strcmp(path, "/dev/stdout") != 0 && stat(path, status) == 0 && S_ISREG(status->st_mode);
+}
+
 static void
 mark_as_unedited(const char *path, const struct buffer *text)
 {
 	struct stat status;
 	struct timespec modified;
 
-	if (stat(path, &status) == -1 || !S_ISREG(status.st_mode))
+	if (!is_regular(path, &status))
 		return;
 	modified = status.st_mtim;
 	modified.tv_nsec += checksum(text) - modified.tv_nsec % CHECKSUMS;
@@ -94,7 +101,7 @@ scenario_keep_edited(const char *path, struct buffer *error)
 	struct stat status;
 	bool is_safe;
 
-	if (stat(path, &status) == -1 || !S_ISREG(status.st_mode) || status.st_size == 0 || access(path, W_OK) == -1)
+	if (!is_regular(path, &status) || status.st_size == 0 || access(path, W_OK) == -1)
 		return true;
 	is_safe = file_read(&text, path, FILE_READ_ALL) &&
 		  (status.st_mtim.tv_nsec % CHECKSUMS == checksum(&text) || write_copy(path, &text));

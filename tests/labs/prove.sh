@@ -138,7 +138,7 @@ prove_right() {
 		return
 	fi
 	for secret in $(seq "${SECRETS:-3}"); do
-		check "$1 $2 has all points with the secret $secret" mark --seeds "$secret"
+		check "$1 $2 has all points with the secret $secret" mark --secret "$secret"
 	done
 }
 
