@@ -35,7 +35,7 @@ is_typed(const char *name, char *const *words)
 static void
 translate(struct translation *t, const struct command_syntax *syntax, char *const argv[])
 {
-	struct option *name = t->names;
+	struct option *next = t->names;
 	char *letter = t->letters;
 
 	if (syntax->flags_come_first)
@@ -46,9 +46,9 @@ translate(struct translation *t, const struct command_syntax *syntax, char *cons
 		const int has_arg = flag->kind == FLAG_VALUE ? required_argument : no_argument;
 
 		assert(i < FLAGS_MAX);
-		*name++ = (struct option){.name = flag->name, .has_arg = has_arg, .val = FIRST_CODE + i};
+		*next++ = (struct option){.name = flag->name, .has_arg = has_arg, .val = FIRST_CODE + i};
 		if (alias != NULL && is_typed(alias, argv))
-			*name++ = (struct option){.name = alias, .has_arg = has_arg, .val = FIRST_CODE + i};
+			*next++ = (struct option){.name = alias, .has_arg = has_arg, .val = FIRST_CODE + i};
 		if (flag->letter != 0)
 			*letter++ = flag->letter;
 		if (flag->letter != 0 && flag->kind == FLAG_VALUE)
