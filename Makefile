@@ -99,12 +99,19 @@ harness_o += $(patsubst %,$(BUILD)/gen/%.o,python_loader_py python_probe_py java
 libdw	  := $(if $(portable),,$(shell pkg-config --cflags --libs libdw 2>/dev/null))
 programs  := $(nodes:%=$(BUILD)/bin/%) $(broken:%=$(BUILD)/broken/%)
 
+# Fails if one of these nodes is missing. Their own recipes succeed in spite of errors.
+need_nodes = missing=; for program in $(1); do [ -e $$program ] || missing="$$missing $$(basename $$program)"; done; \
+	[ -z "$$missing" ] || { echo "make: not built, because of the errors above:$$missing (all else is)" >&2; exit 1; }
+
 .PHONY: all test test-more fuzzers sanitize valgrind soak gallery renew specs coverage load bench bench-count tidy format \
-	rewrite install uninstall handout deb dist archive release arm64 test-arm check-macos clean help programs FORCE
+	rewrite install uninstall handout deb dist archive release arm64 test-arm check-macos clean help programs six FORCE
 ## builds eddy and all nodes, as `make` alone does
 all programs: $(programs) $(BUILD)/bin/eddy $(if $(libdw),$(BUILD)/eddy-symbols)
-	@missing=; for program in $(programs); do [ -e $$program ] || missing="$$missing $${program##*/}"; done; \
-	[ -z "$$missing" ] || { echo "make: not built, because of the errors above:$$missing (all else is)" >&2; exit 1; }
+	@$(call need_nodes,$(programs))
+
+## builds only the six plain nodes of the README, for Maelstrom
+six: $(addprefix $(BUILD)/bin/,echo unique-ids broadcast-plain g-counter-plain kafka-plain txn-rw-register-plain)
+	@$(call need_nodes,$^)
 
 ## prints this list
 help:
@@ -163,6 +170,17 @@ $(BUILD)/obj/harness/vtime/tracer/shim.o $(BUILD)/fuzz/obj/harness/vtime/tracer/
 $(BUILD)/libcommon.a: $(common_o) $(BUILD)/obj/common/runtime/library_main.o
 	$(call say,AR,$@)rm -f $@ && $(AR) qcs $@ $^
 
+# A node of this tree takes only the pieces of that library that it includes, so it builds without the others.
+core_o	:= $(filter $(BUILD)/obj/common/runtime/% $(BUILD)/obj/common/json/%,$(common_o))
+$(BUILD)/obj/common/core.a: $(core_o)
+$(BUILD)/obj/common/extras.a: $(filter-out $(core_o) $(BUILD)/obj/nodes/%,$(common_o))
+$(foreach folder,$(algorithms),$(eval $(BUILD)/obj/$(folder).a: $(call object,$(wildcard $(folder)/*.c))))
+$(patsubst %,$(BUILD)/obj/%.a,common/core common/extras $(algorithms)):
+	$(mkdir)
+	$(quiet)rm -f $@ && $(AR) qcs $@ $^
+uses	:= $(shell harness/make/uses.sh $(wildcard nodes/*.c nodes/*/*.[ch]))
+$(foreach use,$(uses),$(eval $(BUILD)/bin/$(subst :,: $(BUILD)/,$(use))))
+
 # One main() serves every node: the file's name is the program's.
 symbol = $(subst -,_,$(notdir $(1)))_program
 $(BUILD)/main/%.o: common/runtime/main.c $(BUILD)/config.mk $(precompiled)
@@ -201,7 +219,7 @@ $(BUILD)/bin/eddy: $(BUILD)/obj/harness/main.o $(BUILD)/gen/version.o $(BUILD)/l
 	$(call say,LD,$@)$(link)
 $(BUILD)/eddy-symbols: $(symbols_c) $(wildcard harness/source/symbols/*.h) $(BUILD)/config.mk
 	$(call say,LD,$@)$(CC) -std=c11 $(warnings) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS) -o $@ $(symbols_c) $(libdw)
-$(BUILD)/bin/%: $(BUILD)/main/nodes/%.o $(BUILD)/obj/nodes/%.o $(BUILD)/libcommon.a
+$(BUILD)/bin/%: $(BUILD)/main/nodes/%.o $(BUILD)/obj/nodes/%.o
 	$(call link_node,nodes)
 $(BUILD)/broken/%: $(BUILD)/main/broken/%.o $(BUILD)/obj/tests/broken/%.o $(BUILD)/libcommon.a
 	$(call link_node,tests/broken)

@@ -13,14 +13,18 @@ users() {
 	written_in sh '\(ba\)\{0,1\}sh' | grep -v -e '^tests/' -e '^\.ci/' |
 		xargs grep -l -E "(^|[^-a-z.])awk +[-'\"]" Makefile | LC_ALL=C sort | xargs
 }
-check 'awks: each script that uses awk is known' test "$(users)" = "harness/make/registry.sh harness/package/deb.sh \
-harness/package/describe.sh harness/package/install.sh harness/search/eddy-sweep.sh"
+check 'awks: each script that uses awk is known' test "$(users)" = "harness/make/registry.sh harness/make/uses.sh \
+harness/package/deb.sh harness/package/describe.sh harness/package/install.sh harness/search/eddy-sweep.sh"
 
 # Makes the tables of this build once more.
 registers() {
 	mkdir -p "$work/gen" && ln -s "$(cd "$build/obj" && pwd)" "$work/obj" &&
 		harness/make/registry.sh "$work" 'echo g-set unbuilt' 'g-set-once' '' 'echo lin-kv' &&
 		grep -F '{"broken:g-set-once", &g_set_once_program},' "$work/gen/registry.c"
+}
+
+lists_uses() {
+	harness/make/uses.sh nodes/*.c nodes/*/*.[ch] >"$work/gen/uses" && grep -x lin-kv:obj/nodes/raft.a "$work/gen/uses"
 }
 
 # Other tests use the build meanwhile, so it is taken as it is.
@@ -57,6 +61,7 @@ for awk in original-awk mawk gawk; do
 	mkdir -p "$work/bin" && ln -s "$(command -v $awk)" "$work/bin/awk"
 	PATH=$work/bin:$PATH
 	check 'the registry' registers
+	check 'the libraries of the nodes' lists_uses
 	check 'the Debian packages' names_the_maintainer
 	check 'make install' installs
 	check 'the manual has the flags' grep -F '.It Fl -seeds Ar A..B' "$work/prefix/share/man/man1/eddy.1"

@@ -105,6 +105,31 @@ flags_for() {
 		grep -F " $file" | tr ' ' '\n' | grep -e '^-[Og]' | xargs
 }
 
+# compiled_for TARGET: prints the programs and the folders that a new build would compile for it.
+compiled_for() {
+	MAKEFLAGS='' MAKELEVEL=0 make -n BUILD=new "$1" | sed -n "s/^echo 'CC \([^/]*.[^/']*\).*/\1/p" | LC_ALL=C sort -u
+}
+
+algorithms_for() { compiled_for "new/bin/$1" | grep '^nodes/[^.]*$' | xargs; }
+
+six_are_those_of_readme() {
+	printf '%s\n' common/json common/runtime >wanted
+	sed -n 's,^| .*maelstrom test .* --bin build/bin/\([^ ]*\) .*,nodes/\1.c,p' "$tree/README.md" | LC_ALL=C sort >>wanted
+	compiled_for six | diff wanted -
+}
+
+unknown_include_gets_all() {
+	echo '#include "mine.h"' >nodes/mine.c
+	algorithms_for mine >output
+	rm nodes/mine.c && has_line 'nodes/paxos .*nodes/raft' output
+}
+
+check 'a plain node compiles only the runtime' \
+	test "$(compiled_for new/bin/kafka-plain | xargs)" = 'common/json common/runtime nodes/kafka-plain.c'
+check 'another one compiles its algorithm, and what that uses' \
+	test "$(algorithms_for zookeeper)" = 'nodes/zab nodes/zookeeper'
+check 'a node with a header of its own may use any algorithm' unknown_include_gets_all
+check 'six compiles only the nodes of the README' six_are_those_of_readme
 check 'help has a line for each target' help_has_every_target
 check 'a node can be debugged' test "$(flags_for nodes/echo.c)" = '-O2 -g -O1'
 check 'the runtime is fast, and can be debugged' test "$(flags_for common/runtime/stdio.c)" = '-O2 -g'
