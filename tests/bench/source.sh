@@ -27,14 +27,16 @@ compare() {
 	shift
 
 	read -r ratio without with < <(for _ in 1 2 3 4 5; do measure "$@"; done | median)
-	row "$name, from $without s to $with s" "$ratio" times '<=' 1.25
+	row "$name, from $without s to $with s" "$ratio" times "${bound[@]}"
 	commands+=("eddy sim $*")
 }
 
 broadcast=(-w broadcast --node-count 5 --time-limit 20 --rate 10 --nemesis partition)
 commands=()
 table 'against EDDY_SOURCE=off'
+bound=() # Its run is so short that the fixed time to read eddy's symbols decides the ratio.
 compare 'a node that is a part of eddy' "${broadcast[@]}" --node broken:broadcast-once
+bound=('<=' 1.25)
 compare 'a C file that is linked in' "${broadcast[@]}" --node tests/broken/broadcast-once.c
 compare 'a program in C' "${broadcast[@]}" --bin "$build/broken/broadcast-once"
 compare 'one in Python' "${broadcast[@]}" --latency 10 --seeds 1..50 --bin tests/vtime/broadcast.py -- --hasty

@@ -9,7 +9,6 @@ cd "$(dirname "$0")/../.." || exit 1
 about='arm64: '
 archive=$scratch/eddy-linux-aarch64.tar.gz
 home=$scratch/home
-size_max=4500000
 
 skip() { skip_rest "the build for arm64: $1"; }
 
@@ -44,5 +43,5 @@ check 'a seed gives the same run' same_run
 check 'a node answers' answers_init qemu-aarch64 "$home/bin/lin-kv"
 check 'it has the tracer' is_linux_side
 check 'nothing names the cross compiler' forgets_the_cross_build
-check 'the archive is small' test "$(wc -c <"$archive")" -le $size_max
+check 'the archive has not doubled in size' has_not_doubled "$archive"
 finish

@@ -9,7 +9,6 @@ cd "$(dirname "$0")/../.." || exit 1
 about='release: '
 root=$scratch/root
 home="$root/any where"
-size_max=4500000
 
 # ---- versions ---------------------------------------------------------------
 
@@ -62,7 +61,7 @@ fi
 # Other tests use the build meanwhile, so it is taken as it is.
 unpacks() {
 	archive=$(${MAKE:-make} -s --no-print-directory -o all BUILD="$build" ARCHIVES="$scratch" archive) &&
-		[ "$(wc -c <"$archive")" -le $size_max ] && mkdir -p "$home" && tar -xzf "$archive" -C "$home" --strip-components=1
+		has_not_doubled "$archive" && mkdir -p "$home" && tar -xzf "$archive" -C "$home" --strip-components=1
 }
 
 is_stripped() { [ -z "$(nm "$home/bin/eddy" 2>/dev/null)" ] && ! grep -l debug_info "$home"/lib/*.a; }
@@ -84,7 +83,7 @@ runs_main_job() {
 }
 
 grep -q '^program_libs := -static ' "$build/config.mk" || skip_rest 'the archive: this build is not static'
-check 'make archive packs a small one' unpacks
+check 'make archive packs one that has not doubled in size' unpacks
 check 'it is stripped' is_stripped
 check 'all of it has one version' has_one_version
 check 'it simulates a node from its source' "$home/bin/eddy" sim -q -w g-set --node nodes/g-set.c --time-limit 3
