@@ -11,9 +11,8 @@ work=$build/deb/eddy-$version
 maintainer="${DEBFULLNAME:-The eddy authors} <${DEBEMAIL:-eddy@example.org}>"
 
 rm -rf "$build/deb"
-mkdir -p "$work/objects/gen"
-cp -a "$build/config.mk" "$build/obj" "$build/main" "$work/objects"
-cp -a "$build"/gen/*.[cho] "$work/objects/gen"
+mkdir -p "$work/objects"
+cp -a "$build/config.mk" "$build/gen" "$build/obj" "$build/main" "$work/objects"
 find "$work" -name '*.d' -delete
 # Names such as `broadcast` are too common for /usr/bin, so nodes are no commands here.
 # shellcheck disable=SC2016 # for make
