@@ -32,9 +32,12 @@ HOST_EDDY ?= $(BUILD)/bin/eddy
 warnings = -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wcast-qual -Wwrite-strings
 # Without it the build takes a little less time.
 DEBUG_INFO ?= -g
-# CFLAGS that you give apply to every file as they are. Without them, the build saves what time it can.
+# CFLAGS that you give apply to every file as they are. Without them, or with SAVINGS=yes, the build saves what time it can.
 ifeq ($(origin CFLAGS),undefined)
 CFLAGS	 = -O2 $(DEBUG_INFO)
+SAVINGS	 = yes
+endif
+ifeq ($(SAVINGS),yes)
 # Simulations and checks spend their time in the hot folders, and next to none in the cold ones. In all other folders,
 # -O1 gives about the speed of -O2.
 hot	:= common/% harness/check/% harness/network/% harness/value/% workloads/%
@@ -42,8 +45,9 @@ cold	:= $(patsubst %,harness/%/%,cases cli compile lab options outside shell sou
 savings	 = $(if $(filter $(hot),$<),,$(if $(filter $(cold),$<),-Og,-O1))
 # People debug nodes and the runtime. Of eddy's own code, a debugger only learns the functions and lines.
 savings	+= $(if $(filter harness/% workloads/%,$<),$(DEBUG_INFO:-g=-g1))
-# gcc parses the usual system headers only once. Other compilers just include them.
-savings	+= -include usual_headers.h -pipe
+savings	+= -pipe
+# gcc parses the usual system headers only once, if they come first. Other compilers just include them.
+usual_headers = -include usual_headers.h
 precompiled = $(BUILD)/gen/usual_headers.h.gch
 node_linker = $(fast_linker)
 endif
@@ -55,7 +59,7 @@ ifdef portable
 # Fused multiplications would round otherwise on ARM, and a seed would give another run.
 override CPPFLAGS += -DOS_PORTABLE -I$(compat) -include compat.h -ffp-contract=off
 endif
-compile  = $(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(savings) -MMD -MP -c -o $@ $<
+compile  = $(CC) -std=c11 $(warnings) $(usual_headers) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(savings) -MMD -MP -c -o $@ $<
 link     = $(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(program_libs)
 
 # $(call say,CC,$<)COMMAND shows one short line in place of the command; V=1 shows the command, and -s nothing.
@@ -143,9 +147,10 @@ $(BUILD)/gen/toolchain.h: harness/make/toolchain.sh $(BUILD)/config.mk
 	@$< '$(NODE_CC)' '$(sanitizers)' '$(call node_cflags,"$$home")' \
 	    '$(call on_target,$(filter-out -static,$(program_libs)))' >$@
 
-$(BUILD)/gen/usual_headers.h.gch: $(BUILD)/config.mk
+$(BUILD)/gen/usual_headers.h.gch: $(BUILD)/config.mk $(if $(portable),$(compat)/compat.h)
 	$(mkdir)
-	@printf '#include <%s.h>\n' assert inttypes jansson stdarg stdbool stddef stdio stdlib string >$(basename $@)
+	@printf '#include <%s.h>\n' $(if $(portable),compat) assert inttypes jansson stdarg stdbool stddef stdio stdlib \
+	    string >$(basename $@)
 	$(quiet)$(CC) -std=c11 $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) -x c-header -o $@ $(basename $@)
 
 $(BUILD)/obj/%.o: %.c $(BUILD)/config.mk $(precompiled)
@@ -294,7 +299,9 @@ $(BUILD)/replay/%: tests/fuzz/%.c tests/fuzz/replay.c $(BUILD)/libharness.a $(BU
 	    -o $@ $^ $(pkg_libs)
 
 # libFuzzer comes with clang: all sources once more with its instrumentation, for every target.
-FUZZ_CFLAGS ?= -O1 -g
+# Optimising instrumented code takes longer than the short runs of `make test-more`, but for the code that all input
+# passes through. For long runs, give FUZZ_CFLAGS='-O1 -g'.
+FUZZ_CFLAGS ?= -g1 $(if $(filter common/json/% common/runtime/% harness/network/% harness/value/%,$<),-O1,-O0)
 fuzz_cc = clang -std=c11 $(CPPFLAGS) $(pkg_cflags) $(FUZZ_CFLAGS) -fno-sanitize-recover=undefined
 fuzz_o := $(patsubst $(BUILD)/%,$(BUILD)/fuzz/%,$(common_o) $(harness_o) $(nodes_o))
 $(BUILD)/fuzz/obj/%.o: %.c $(BUILD)/config.mk
@@ -306,7 +313,8 @@ $(BUILD)/fuzz/gen/%.o: $(BUILD)/gen/%.c $(BUILD)/config.mk
 $(BUILD)/fuzz/all.a: $(fuzz_o)
 	$(call say,AR,$@)rm -f $@ && $(AR) qcs $@ $^
 $(BUILD)/fuzz/%: tests/fuzz/%.c $(BUILD)/fuzz/all.a
-	$(call say,CC,$<)$(fuzz_cc) -fsanitize=fuzzer,address,undefined -MMD -MP -o $@ $< $(BUILD)/fuzz/all.a $(pkg_libs)
+	$(call say,CC,$<)$(fuzz_cc) -fsanitize=fuzzer,address,undefined $(test_linker) -MMD -MP -o $@ $< \
+	    $(BUILD)/fuzz/all.a $(pkg_libs)
 
 $(BUILD)/bench/%: tests/bench/%.c $(BUILD)/libharness.a $(BUILD)/libcommon.a
 	$(mkdir)
@@ -329,8 +337,8 @@ test-more: all $(BUILD)/test-deps
 	+@$(call programs_for,tests/run.sh more)
 	@BUILD=$(BUILD) MAKE='$(MAKE)' $(patching) tests/run.sh more
 
-with_sanitizers = $(MAKE) BUILD=$(BUILD)/sanitize \
-	CFLAGS='-O1 -g -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=undefined'
+with_sanitizers = $(MAKE) BUILD=$(BUILD)/sanitize SAVINGS=yes \
+	CFLAGS='-O1 $(DEBUG_INFO) -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=undefined'
 ## runs the quick tests under AddressSanitizer and UBSan
 sanitize:
 	+@$(with_sanitizers) test
@@ -352,8 +360,9 @@ soak: all $(BUILD)/unit/test_lin_kv_availability $(BUILD)/unit/test_lin_kv_memor
 	$(BUILD)/unit/more_first_command
 	@BUILD=$(BUILD) MAKE='$(MAKE)' $(patching) tests/soak/soak.sh
 
-# How tests/gallery/patches.sh builds an eddy with a planted bug.
-patching = COMPILE='$(CC) -std=c11 $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(LDFLAGS)' LIBRARIES='$(test_linker) $(pkg_libs)'
+# How tests/gallery/patches.sh builds an eddy with a planted bug. It optimises no more than for the right node.
+patching = COMPILE='$(CC) -std=c11 $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(if $(savings),-O1) $(LDFLAGS)' \
+	LIBRARIES='$(test_linker) $(pkg_libs)'
 
 # NAME='one another' for some of them; BRIEF=1 without the sweeps of right nodes; TABLE=1 for the table in Markdown;
 # RUN=NAME for the known run of one, or with FLAGS='--seed 7' for another.

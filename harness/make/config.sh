@@ -32,6 +32,10 @@ links $test_linker "$@" || test_linker=
 fast_linker=$test_linker
 links "$fast_linker $static_libs" "$@" && "$file.new" 2>/dev/null || fast_linker=
 
+# lld halves the time of the tests again, if it starts no threads and merges no strings.
+lld='-fuse-ld=lld -Wl,--threads=1,-O0'
+! links "$lld" "$@" || test_linker=$lld
+
 # make must never read half of the file.
 cat >"$file.new" <<END && mv "$file.new" "$file"
 pkg_cflags := $(pkg-config --cflags $libraries)

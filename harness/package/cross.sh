@@ -2,7 +2,8 @@
 #
 # cross.sh BUILD arm64|amd64 [ARGUMENT...] runs make for Linux on that processor, with Debian's cross compiler, in
 # BUILD/cross/arm64 or amd64. Debian's libraries for it are unpacked beside that folder: the machine's packages stay as
-# they are. The exit status is 69 if the compiler or the libraries cannot be had. CROSS_CFLAGS replaces -O2.
+# they are. The exit status is 69 if the compiler or the libraries cannot be had.
+# It optimises as a plain `make` does, unless CROSS_CFLAGS has flags for every file.
 
 set -eu
 . harness/package/own_apt.sh
@@ -37,7 +38,8 @@ fetch_libraries() (
 ./run.sh --deps "cross_$architecture" >&2 || lacks "no $triple-gcc"
 [ -d "$root" ] || said=$(fetch_libraries 2>&1) || lacks "apt did not get Debian's libraries: $said"
 
+if [ -n "${CROSS_CFLAGS:-}" ]; then savings=no; else savings=yes; fi
 export PKG_CONFIG_PATH='' PKG_CONFIG_LIBDIR="$root/usr/lib/$triple/pkgconfig" PKG_CONFIG_SYSROOT_DIR="$root"
 exec ${MAKE:-make} --no-print-directory BUILD="$build/cross/$architecture" HOST_EDDY="$build/bin/eddy" \
 	CC="$triple-gcc" AR="$triple-ar" OBJCOPY="$triple-objcopy" STRIP="$triple-strip" NODE_CC=cc CFLAGS="${CROSS_CFLAGS:--O2}" \
-	PORTABLE=no STATIC=yes "$@"
+	SAVINGS=$savings DEBUG_INFO= PORTABLE=no STATIC=yes "$@"

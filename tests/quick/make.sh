@@ -101,7 +101,8 @@ help_has_every_target() {
 flags_for() {
 	file=$1
 	shift
-	env -u CFLAGS -u DEBUG_INFO MAKEFLAGS='' MAKELEVEL=0 BUILD=build make -n -W "$file" "$@" "build/obj/${file%.c}.o" |
+	env -u CFLAGS -u DEBUG_INFO -u SAVINGS MAKEFLAGS='' MAKELEVEL=0 BUILD=build \
+		make -n -W "$file" "$@" "build/obj/${file%.c}.o" |
 		grep -F " $file" | tr ' ' '\n' | grep -e '^-[Og]' | xargs
 }
 
