@@ -127,8 +127,7 @@ check_own(const struct submission *s, const struct stage *stage, bool mystery)
 	write_head(&text, s, stage, mystery);
 	if (!scenario_parse(&scenario, text.bytes, text.length, NULL, &error))
 		errx(EXIT_ARGUMENTS, "the flags of this stage: %s", buffer_string(&error));
-	scenario.options.test.quiet = true;
-	scenario.options.test.store = NULL;
+	test_silence(&scenario.options.test, TEST_NEEDS_VERDICT);
 	run_test(&run, &scenario.options.test);
 	if (run.crashed)
 		errx(EXIT_ARGUMENTS, "%s does not run: %s", own_program(s, stage, mystery), buffer_string(&run.report));

@@ -74,8 +74,7 @@ attempt_passes(const struct test_case *line, struct options *options, struct tri
 	struct run run;
 	bool passes;
 
-	test->quiet = true;
-	test->store = NULL;
+	test_silence(test, TEST_NEEDS_REPORT);
 	test->schedule.inspects = INSPECTS_NOTHING; /* stages bound what the last reads of their own runs return */
 	if (attempt_needs_messages(line, test->workload) && (test->messages = tmpfile()) == NULL)
 		trouble_err("a temporary file");

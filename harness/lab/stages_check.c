@@ -94,10 +94,7 @@ trial_results(struct run *run, const struct options *options)
 	test.nemesis = (struct nemesis_plan){0};
 	test.schedule.time_limit_s = TRIAL_S;
 	test.schedule.message_budget = TRIAL_MESSAGES;
-	test.quiet = true;
-	test.trace = test.log_net_send = test.log_net_recv = false;
-	test.store = NULL;
-	test.repeat = NULL;
+	test_silence(&test, TEST_NEEDS_REPORT);
 	if (test.cluster.node.program == NULL)
 		return NULL;
 	run_test(run, &test);

@@ -435,7 +435,7 @@ options_parse(struct options *o, enum command command, int argc, char *argv[], s
 	struct parsing p = {.options = o, .text = text};
 	enum help help = HELP_NONE;
 
-	*o = (struct options){.command = command, .test.repeat = options_repeat};
+	*o = (struct options){.command = command, .test.repeat = {.options = o, .write = options_repeat}};
 	take_defaults(&p);
 	models = o->test.check.consistency_models;
 	if (!take_words(&p, argc, argv, &help) && help == HELP_NONE)

@@ -119,7 +119,7 @@ bool options_has_own_program(const struct options *);
 void options_command(const struct options *, uint64_t seed, struct buffer *);
 void options_replay(const struct options *, uint64_t seed, struct buffer *);
 
-/* The `repeat` of struct test_options. The test must be a member of a struct options. */
-bool options_repeat(const struct test_options *, bool sanitized, struct buffer *command);
+/* Does the work of test_repeat(). The test takes the place of the options' own, so it may be a changed copy. */
+bool options_repeat(const struct options *, const struct test_options *, bool sanitized, struct buffer *command);
 
 #endif

@@ -1,6 +1,5 @@
 /* Writes the commands that repeat a test: as it was, or with the node rebuilt for AddressSanitizer. */
 #include <inttypes.h>
-#include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -119,18 +118,19 @@ put_sanitized_eddy(const struct options *o, struct buffer *command)
 }
 
 bool
-options_repeat(const struct test_options *test, bool sanitized, struct buffer *command)
+options_repeat(const struct options *parsed, const struct test_options *test, bool sanitized, struct buffer *command)
 {
-	const struct options *o = (const struct options *)((const char *)test - offsetof(struct options, test));
+	struct options o = *parsed;
 	size_t before = command->length;
 
+	o.test = *test;
 	if (sanitized) {
-		(o->command == COMMAND_TEST ? put_sanitized_node : put_sanitized_eddy)(o, command);
+		(o.command == COMMAND_TEST ? put_sanitized_node : put_sanitized_eddy)(&o, command);
 		return command->length > before;
 	}
-	if (o->command == COMMAND_TEST)
-		put_test(o, options_bin(o), command);
+	if (o.command == COMMAND_TEST)
+		put_test(&o, options_bin(&o), command);
 	else
-		options_command(o, test->seed, command);
+		options_command(&o, test->seed, command);
 	return true;
 }

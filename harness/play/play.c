@@ -96,16 +96,6 @@ is_event(const char *line)
 	return *line == '\n' || *line == '\0';
 }
 
-static void
-silence(struct test_options *test)
-{
-	test->quiet = true;
-	test->trace = test->transcript = test->log_net_send = test->log_net_recv = test->cluster.node.log_stderr =
-	    false;
-	test->store = NULL;
-	test->repeat = NULL;
-}
-
 /* Each of the events follows a newline. Returns why they or the head cannot be taken, or NULL. */
 static const char *
 read_scenario(struct play_request *r, const char *head, const char *events, struct buffer *error)
@@ -124,7 +114,8 @@ read_scenario(struct play_request *r, const char *head, const char *events, stru
 	if (r->scenario.options.explore.wanted)
 		return "--explore makes many runs: play the scenario that it writes";
 	r->test = &r->scenario.options.test;
-	silence(r->test);
+	test_silence(r->test, TEST_NEEDS_REPORT);
+	r->test->transcript = false;
 	return play_refusal(arena, r->test);
 }
 

@@ -306,7 +306,7 @@ play_view(struct play_request *r)
 	    .looks_away = v.from > 0 && r->test->scheduler == NULL};
 	if (!v.spectator.looks_away)
 		traffic_begin(&v.traffic, r->answer);
-	r->test->only_decides = true;
+	test_silence(r->test, TEST_NEEDS_VERDICT);
 	r->test->spectator = &v.spectator;
 	r->test->onlooker = (struct net_onlooker){.follow = on_message, .stored = on_stored, .arg = &v};
 	run_test(&run, r->test);

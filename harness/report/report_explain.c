@@ -52,10 +52,7 @@ run_again(struct run *again, const struct run *run, const struct test_options *o
 
 	if (!can_run_again(run, options) || (test.messages = tmpfile()) == NULL)
 		return NULL;
-	test.quiet = test.only_decides = true;
-	test.trace = test.log_net_send = test.log_net_recv = false;
-	test.store = NULL;
-	test.repeat = NULL; /* it only works for options from the command line, not for a copy */
+	test_silence(&test, TEST_NEEDS_VERDICT);
 	run_test(again, &test);
 	rewind(test.messages);
 	/* How far a node gets before it counts as hung depends on the machine. */
@@ -147,7 +144,7 @@ find_failure(struct explanation *e, const struct run *run, const struct run *log
 	struct finding *finding = &e->finding;
 
 	evidence.check = &options->check;
-	evidence.ignores_stats = options->brief;
+	evidence.ignores_stats = options->is_short;
 	if (run->crashed) {
 		if (finding_of_crash(finding, run) &&
 		    (finding->fact == NULL || run->mishap.ending.kind != ENDING_NO_ANSWER))
@@ -281,7 +278,7 @@ write_pages(const struct run *run, const struct test_options *options, struct re
 	if (run->store_path.length == 0)
 		return;
 	buffer_append(&directory, run->store_path.bytes, run->store_path.length);
-	if (options->repeat != NULL && options->repeat(options, false, &command))
+	if (test_repeat(options, false, &command))
 		recording->command = buffer_string(&command);
 	if (!pages_write(recording, buffer_string(&directory), &error) ||
 	    (options->called_maelstrom && !pages_write_as_maelstrom(recording, buffer_string(&directory), &error)) ||

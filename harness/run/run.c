@@ -555,15 +555,14 @@ advise(const struct test_options *o, struct buffer *again, struct buffer *saniti
 {
 	struct buffer command = {0};
 
-	if (o->repeat == NULL)
+	if (!test_repeat(o, false, &command))
 		return;
-	o->repeat(o, false, &command);
 	if (o->schedule.operations != NULL)
 		buffer_printf(again, "the scenario comes from: %s\n", buffer_string(&command));
-	else if (!o->brief)
+	else if (!o->is_short)
 		buffer_printf(again, "again with: %s\n", buffer_string(&command));
 	command.length = 0;
-	if (o->schedule.operations == NULL && !o->quiet && o->repeat(o, true, &command))
+	if (o->schedule.operations == NULL && !o->quiet && test_repeat(o, true, &command))
 		buffer_printf(sanitized, "to see where, under AddressSanitizer: %s\n", buffer_string(&command));
 	buffer_free(&command);
 }
@@ -722,7 +721,7 @@ prepare_cluster(struct test *test, struct cluster_setup *setup)
 	test->cluster_options.node.log_stderr &= !jepsen_log_is_shown(o); /* that has the lines */
 	test->cluster_options.node.slow_stores = o->nemesis.adversary != TACTIC_NONE;
 	test->cluster_options.node.power_fails = test_has_power_failures(o);
-	if (!server_is_simulated(&o->cluster.node) && o->repeat != NULL && o->repeat(o, true, &command))
+	if (!server_is_simulated(&o->cluster.node) && test_repeat(o, true, &command))
 		test->cluster_options.node.advice =
 		    arena_printf(arena, "to see where, under AddressSanitizer: %s\n", buffer_string(&command));
 	buffer_free(&command);

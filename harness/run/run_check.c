@@ -83,7 +83,7 @@ judge(const struct run *run, const struct test_options *test, const struct value
 {
 	enum verdict verdict = run->protocol.errors > 0 ? VERDICT_INVALID : VERDICT_VALID;
 
-	if (!test->brief)
+	if (!test->is_short)
 		return verdict_worse(verdict, verdict_of(results));
 	if (!results_lack_transactions(results) && !lacks_operations(run, test, results))
 		verdict = verdict_worse(verdict, verdict_under(results, "workload"));

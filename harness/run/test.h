@@ -19,11 +19,19 @@
 #include "nemesis.h"
 
 struct controlled_scheduler;
+struct options;
 struct spectator;
+struct test_options;
 struct workload;
 
 /* The neighbours that broadcast's topology message gives to each node. */
 enum topology { TOPOLOGY_LINE, TOPOLOGY_GRID, TOPOLOGY_TREE2, TOPOLOGY_TREE3, TOPOLOGY_TREE4, TOPOLOGY_TOTAL };
+
+/* The command line that a test comes from, for test_repeat(). It is all zero if there is none. */
+struct test_command {
+	const struct options *options; /* the parsed line, which must stay in place while a copy of the test is used */
+	bool (*write)(const struct options *, const struct test_options *, bool sanitized, struct buffer *command);
+};
 
 /* Strings, and whatever else is pointed to, are borrowed for the length of the run. */
 struct test_options {
@@ -47,8 +55,8 @@ struct test_options {
 	struct nemesis_plan nemesis;
 	struct check_options check;
 	bool as_maelstrom; /* only the checkers decide, and a breach that `cuts_off` does so (protocol.h) */
-	bool brief;        /* a short run, one of many in a sweep: the verdict ignores :stats */
-	bool only_decides; /* only the failure signature is of interest, so nothing happens off the record */
+	bool is_short;     /* a short run, one of many in a sweep: the verdict ignores :stats */
+	bool only_decides; /* nothing happens off the record; test_silence() sets it */
 	double work_limit; /* more work (budget_work()) cuts a simulation short; 0: there is no limit */
 
 	/* What eddy shows and stores. */
@@ -68,12 +76,26 @@ struct test_options {
 
 	/* Chooses each next event of a simulation in place of the generator and the clock; NULL: they decide. */
 	const struct controlled_scheduler *scheduler;
-	/*
-	 * Appends the command line that repeats this test, with the node built for AddressSanitizer if `sanitized`.
-	 * Returns false if there is no such command. May be NULL, if the caller has no command line.
-	 */
-	bool (*repeat)(const struct test_options *, bool sanitized, struct buffer *command);
+	struct test_command repeat;
 };
+
+/* What the caller needs of a silent run. */
+enum test_need {
+	TEST_NEEDS_VERDICT, /* its events, its verdict and its failure signature */
+	TEST_NEEDS_REPORT,  /* also what eddy finds when it inspects the nodes off the record (inspection.h) */
+};
+
+/*
+ * Makes a test silent, for a run that the user has not asked for. It then prints nothing, stores nothing, and names no
+ * command. Its events stay the same, and `messages`, `journal`, the onlooker and the spectator still get them.
+ */
+void test_silence(struct test_options *, enum test_need);
+
+/*
+ * Appends the command line that repeats this test, with the node built for AddressSanitizer if `sanitized`. Returns
+ * false if there is no such command.
+ */
+bool test_repeat(const struct test_options *, bool sanitized, struct buffer *command);
 
 /* Returns whether the test checks progress while faults last (healthy_core.h). */
 static inline bool

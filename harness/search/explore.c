@@ -367,7 +367,7 @@ explore_run_options(const struct options *options)
 {
 	struct options one = *options;
 
-	one.test.brief = one.test.quiet = true;
+	one.test.is_short = one.test.quiet = true;
 	one.test.store = NULL;
 	one.test.schedule.draw_ops = options->test.schedule.operations == NULL ? options->explore.ops : 0;
 	one.test.nemesis.list = NULL;

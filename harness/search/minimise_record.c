@@ -185,7 +185,7 @@ minimiser_record(
 		return false;
 	}
 	recorder = scenario_recorder(lines);
-	test.brief = true;
+	test.is_short = true;
 	test.schedule.recorder = &recorder;
 	if (choices != NULL)
 		test.scheduler = &scheduler;

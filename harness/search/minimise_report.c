@@ -193,7 +193,7 @@ retell_in_child(void *arg)
 	struct run run;
 
 	test->quiet = true;
-	test->repeat = NULL; /* only the scenario repeats it */
+	test->repeat = (struct test_command){0}; /* only the scenario repeats it */
 	run_test(&run, test);
 	if (run.cut == CUT_TIME) {
 		run_free(&run);

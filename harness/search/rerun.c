@@ -82,10 +82,7 @@ run_here(struct rerun *rerun, const struct test_options *options)
 	rerun->finding = WATCHDOG_NOTHING;
 	watchdog_report_to(&rerun->finding);
 	test.work_limit = rerun->work_limit;
-	test.quiet = test.only_decides = true;
-	test.trace = test.log_net_send = test.log_net_recv = false;
-	test.store = NULL;
-	test.repeat = NULL; /* it only works for options from the command line, not for a copy */
+	test_silence(&test, TEST_NEEDS_VERDICT);
 	run_test(&run, &test);
 	if (test.messages != NULL)
 		fflush(test.messages);

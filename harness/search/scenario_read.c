@@ -294,7 +294,7 @@ finish(struct scenario *scenario)
 	options->test.schedule.operations = &scenario->operations;
 	options->test.nemesis.list = &scenario->faults;
 	options->test.schedule.inspects = scenario->inspects;
-	options->test.brief = true;
+	options->test.is_short = true;
 	if (!options->transit_given)
 		options->test.transit_us = 0;
 	if (!options->writeback_given)

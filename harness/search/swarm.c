@@ -442,7 +442,7 @@ parse(struct swarm *swarm, struct drawing *d, const struct options *o, struct bu
 		return false;
 	swarm->options.test.seed = swarm->options.last_seed = d->seed;
 	swarm->options.test.cluster.node.program = o->test.cluster.node.program;
-	swarm->options.test.brief = true;
+	swarm->options.test.is_short = true;
 	swarm->options.test.store = o->test.store;
 	swarm->options.test.quiet = o->test.quiet;
 	return true;

@@ -153,7 +153,7 @@ add_replay(struct screen *footer, const struct options *given)
 	struct buffer command = {0};
 
 	whole.test.transcript = true;
-	options_repeat(&whole.test, false, &command);
+	test_repeat(&whole.test, false, &command);
 	screen_add(footer, given->command == COMMAND_SIM ? SCREEN_REPLAY : SCREEN_AGAIN, buffer_string(&command));
 	buffer_free(&command);
 }
@@ -225,7 +225,7 @@ run_seed(void *arg, uint64_t seed, struct workers_figures *figures)
 	int status;
 
 	one.test.seed = seed;
-	one.test.brief = true;
+	one.test.is_short = true;
 	if (!finish(&f, &one, NULL))
 		return EXIT_ARGUMENTS;
 	figures->messages = f.run.net.all.received;
@@ -547,7 +547,7 @@ explain_first(struct sweep *sweep)
 
 	first->options = *o;
 	first->options.test.seed = sweep->first_failing;
-	first->options.test.brief = true;
+	first->options.test.is_short = true;
 	showing_begin(o);
 	if (sweep->status != EXIT_ARGUMENTS && sweep->signal == 0 && !sweep->workload_failed && minimises_first(o) &&
 	    minimise_report(&first->options, NULL, NULL, &first->footer)) {
@@ -579,7 +579,7 @@ explain_unsuccessful(struct sweep *sweep, uint64_t seed)
 	struct finished f;
 
 	one.test.seed = seed;
-	one.test.quiet = one.test.brief = true;
+	one.test.quiet = one.test.is_short = true;
 	one.test.store = NULL;
 	if (sweep->options->test.quiet || sweep->failures > 0 || sweep->cut > 0 || !finish(&f, &one, NULL))
 		return;

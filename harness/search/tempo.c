@@ -71,8 +71,7 @@ run_trial(void *arg)
 	test->schedule.liveness_s = 0;
 	test->schedule.recovery_s = 0;
 	test->schedule.inspects = INSPECTS_NOTHING;
-	test->store = NULL;
-	test->repeat = NULL;
+	test_silence(test, TEST_NEEDS_VERDICT);
 	run_test(&run, test);
 	return tempo_of_history(&run.history);
 }

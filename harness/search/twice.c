@@ -40,9 +40,7 @@ run_trial(void *arg)
 	if (trial->job > 0)
 		status_mute();
 	test.messages = trial->messages;
-	test.only_decides = true;
-	test.store = NULL;
-	test.repeat = NULL;
+	test_silence(&test, TEST_NEEDS_VERDICT);
 	budget_set_time(budget_time_left() / SHARE);
 	run_test(&run, &test);
 	return fflush(trial->messages) == EOF || ferror(trial->messages) || run.crashed || run.cut == CUT_TIME;

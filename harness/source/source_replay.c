@@ -116,7 +116,6 @@ simulate(void)
 	char failure[FAILURE_MAX];
 	struct run run;
 
-	replay->test.only_decides = true;
 	run_test(&run, &replay->test);
 	failure_of_run(failure, &run);
 	follower_end(&replay->follower, failure);
@@ -247,11 +246,8 @@ observe(void)
 	observer = &watching;
 	replay->follower.tell = take_news;
 	test->onlooker = (struct net_onlooker){.see = follower_see, .arg = &replay->follower};
-	test->quiet = true;
-	test->trace = test->log_net_send = test->log_net_recv = test->cluster.node.log_stderr = false;
+	test_silence(test, TEST_NEEDS_VERDICT);
 	test->messages = test->journal = NULL;
-	test->store = NULL;
-	test->repeat = NULL;
 	if (test->cluster.node.program != NULL)
 		linked_run(replay, simulate);
 	else

@@ -56,7 +56,7 @@ test_recorded_runs_are_the_same(void **state)
 		parse(&line, COMMAND_SIM, lines[i]);
 		recorder = scenario_recorder(file);
 		line.options.test.schedule.recorder = &recorder;
-		line.options.test.brief = true;
+		line.options.test.is_short = true;
 		run_test(&first, &line.options.test);
 		read_recording(file, &line.options, &scenario);
 		assert_int_equal(scenario.faults.count, first.fault_count);

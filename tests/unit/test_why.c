@@ -150,7 +150,7 @@ explain(const char *command)
 
 		snprintf(words, sizeof(words), "--transit 0 %.*s --seed %d%s", flags, command, seed, command + flags);
 		parse(&line, COMMAND_SIM, words);
-		line.options.test.brief = true; /* a kind of operation that never succeeds is not the bug here */
+		line.options.test.is_short = true; /* a kind of operation that never succeeds is not the bug here */
 		run_test(&run, &line.options.test);
 		if (run_exit_status(&run) != 0) {
 			out = open_memstream(&text, &length);
