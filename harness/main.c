@@ -37,7 +37,7 @@
 #include "harness/run/run.h"
 #include "harness/run/workload.h"
 #include "harness/search/scenario.h"
-#include "harness/search/sweep.h"
+#include "harness/search/wanted.h"
 #include "harness/tla/tla_command.h"
 #include "harness/value/json_blocks.h"
 
@@ -109,11 +109,12 @@ usage(FILE *out)
 
 /* The details of a failure are the explanation that was shown, unless the workload itself has failed. */
 static void
-add_run(struct junit *report, const char *group, const char *name, int status, const char *failure)
+add_run(struct junit *report, const char *group, const char *name, int status, const struct screen *shown,
+    const char *failure)
 {
 	struct buffer text = {0};
 
-	screen_write(&text, screen_shown());
+	screen_write(&text, shown);
 	junit_add_run(report, group, name, status, failure != NULL ? failure : buffer_string(&text));
 	buffer_free(&text);
 }
@@ -123,6 +124,7 @@ static int
 run_tests(struct options *o)
 {
 	struct junit report = {0};
+	struct screen shown = {0};
 	int status;
 
 	if (!junit_begin("eddy", o->junit))
@@ -132,16 +134,17 @@ run_tests(struct options *o)
 	if ((status = options_build(o)) != 0)
 		return status;
 	if (o->replay != NULL) {
-		status = run_scenario(o->replay, o->beside);
-		add_run(&report, "scenario", o->replay, status, NULL);
+		status = run_scenario(o->replay, o->beside, &shown);
+		add_run(&report, "scenario", o->replay, status, &shown, NULL);
 	} else {
 		options_warn_of_unused(o, o->beside);
-		status = run_wanted(o);
+		status = run_wanted(o, &shown);
 		if (o->sweep)
 			return status;
-		add_run(
-		    &report, o->test.workload->name, o->test.program_name, status, workload_failure(o->test.workload));
+		add_run(&report, o->test.workload->name, o->test.program_name, status, &shown,
+		    workload_failure(o->test.workload));
 	}
+	screen_free(&shown);
 	return junit_save(&report, "eddy", o->junit) || status != 0 ? status : EXIT_CRASH;
 }
 

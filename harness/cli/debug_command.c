@@ -11,7 +11,6 @@
 #include "harness/options/command_flags.h"
 #include "harness/os/os.h"
 #include "harness/report/stored_run.h"
-#include "harness/search/minimise.h"
 #include "harness/search/stored_test.h"
 #include "harness/shell/shell_words.h"
 #include "harness/source/source.h"
@@ -56,7 +55,7 @@ take_arguments(struct request *r, char *const words[])
 		return REFUSE("--port takes a number from 1 to 65535, not '%s'", r->port);
 	if (r->target.at_sender && r->row == NULL)
 		return REFUSE("--sender needs a row");
-	r->run = r->run != NULL ? stored_test_folder(&r->arena, r->run) : minimise_latest(&r->arena, r->store);
+	r->run = r->run != NULL ? stored_test_folder(&r->arena, r->run) : stored_test_latest(&r->arena, r->store);
 	return 0;
 }
 

@@ -12,7 +12,7 @@
 #include "harness/options/command_flags.h"
 #include "harness/report/screen.h"
 #include "harness/report/stored_run.h"
-#include "harness/search/minimise.h"
+#include "harness/search/stored_test.h"
 #include "harness/source/source.h"
 
 static const char usage[] =
@@ -170,7 +170,7 @@ why_main(int argc, char *argv[])
 	if (request.run != NULL)
 		buffer_append_string(&path, request.run);
 	else if (request.value == NULL)
-		buffer_append_string(&path, minimise_latest(&run.history.arena, request.store));
+		buffer_append_string(&path, stored_test_latest(&run.history.arena, request.store));
 	else
 		buffer_printf(&path, "%s/latest", request.store);
 	if (request.value == NULL && !request.transcript && load_saved(&saved, buffer_string(&path))) {

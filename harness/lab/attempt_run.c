@@ -95,18 +95,6 @@ attempt_passes(const struct test_case *line, struct options *options, struct tri
 	return passes;
 }
 
-static void
-judge_valid(const struct submission *s, const struct stage *stage, const struct test_case *line,
-    const struct test_options *test, const struct run *run, const struct trace *trace, struct screen *screen)
-{
-	struct finding finding = {.arena = s->arena};
-
-	if (!attempt_budgets(&finding, line, test, run, trace))
-		report_own_verdict(run, test, trace, &finding, screen);
-	else if (stage->task == TASK_BREAK || s->only > 0)
-		report_explain(run, test, NULL);
-}
-
 /* The flags of a stage are too many for a screen, so they go into a script. A class gets no files, only the text. */
 static void
 offer_replay(
@@ -138,6 +126,8 @@ attempt_run(const struct submission *s, const struct stage *stage, const struct 
 {
 	struct test_options *test = &options->test;
 	struct screen footer = {0}, screen = {0};
+	const struct report_context context = {.footer = &footer};
+	struct finding finding = {.arena = s->arena};
 	struct trace trace = {0};
 	const char *why;
 	struct run run;
@@ -151,14 +141,15 @@ attempt_run(const struct submission *s, const struct stage *stage, const struct 
 	offer_replay(s, stage, options, &footer);
 	if (stage->task != TASK_BREAK && run.mishap.ending.kind == ENDING_SIGNALLED)
 		screen_add(&footer, SCREEN_HINT, SANITIZE);
-	run.footer = &footer;
 	*verdict = run.crashed ? VERDICT_UNKNOWN : run.verdict;
 	why = (run.crashed ? run.mishap.node != NULL : run.results != NULL) ? read_trace(s->arena, &run, &trace) : NULL;
 	if (why == NULL) {
-		if (run_exit_status(&run) == 0)
-			judge_valid(s, stage, line, test, &run, &trace, &screen);
-		else
-			report_explain(&run, test, &screen);
+		if (run_exit_status(&run) != 0)
+			report_explain(&run, test, &context, &screen);
+		else if (!attempt_budgets(&finding, line, test, &run, &trace))
+			report_own_verdict(&run, test, &context, &trace, &finding, &screen);
+		else if (stage->task == TASK_BREAK || s->only > 0)
+			report_explain(&run, test, &context, NULL);
 		why = screen_text(s->arena, &screen, SCREEN_TITLE);
 		if (why == NULL && run_exit_status(&run) != 0)
 			why = report_verdict(s->arena, &run);

@@ -16,9 +16,8 @@
 #include "harness/child/in_child.h"
 #include "harness/exit.h"
 #include "harness/os/status_line.h"
-#include "harness/report/report.h"
-#include "harness/search/minimise.h"
-#include "harness/search/showing.h"
+#include "harness/search/present.h"
+#include "harness/search/rendering.h"
 #include "harness/search/swarm.h"
 #include "harness/search/worker_pool.h"
 #include "harness/value/random.h"
@@ -238,16 +237,11 @@ show_unsuccessful(const struct runs *runs)
 	struct setup setup;
 	struct test_options *test = &setup_run(&setup, runs, 0)->test;
 	struct screen screen = {0};
-	struct run run;
 
-	test->quiet = true;
 	test->schedule.inspects = INSPECTS_NOTHING;
-	test->store = NULL;
-	run_test(&run, test);
-	report_explain_unsuccessful(&run, test, &screen);
+	rendering_add_unsuccessful(&screen, test, false);
 	screen_print(&screen, stdout);
 	screen_free(&screen);
-	run_free(&run);
 	setup_free(&setup);
 }
 
@@ -275,13 +269,16 @@ attempt_minimise(const struct submission *s, const struct shell_words *program)
 	const struct runs runs = plan(s, s->failed->stage, s->failed->series, program);
 	struct setup setup;
 	struct options *options = setup_run(&setup, &runs, s->failed->number);
+	struct shown_run found;
 
 	options->minimise_s = s->minimise_s;
 	options->minimise_by_clock = s->minimise_by_clock;
 	options->jobs = s->jobs;
 	options->test.store = folder_path(s->arena, s->out, ATTEMPT_RUNS);
-	showing_begin(options);
-	minimise_report(options, NULL, NULL, NULL);
+	if (!shown_run_init(&found, options, SHOWN_FOUND))
+		exit(EXIT_ARGUMENTS);
+	present_run(&found, NULL);
+	shown_run_free(&found);
 	setup_free(&setup);
 }
 

@@ -18,7 +18,7 @@
 #include "harness/outside/outside.h"
 #include "harness/report/junit.h"
 #include "harness/report/screen.h"
-#include "harness/search/minimise.h"
+#include "harness/search/stored_test.h"
 #include "memory.h"
 
 #define REASON_MAX 300 /* bytes */
@@ -246,7 +246,7 @@ has_logs(struct arena *arena, const char *logs)
 bool
 submission_print_screen(const struct submission *s, const char *store)
 {
-	const char *run = folder_path(s->arena, store, MINIMISE_STORE "/latest"), *logs;
+	const char *run = folder_path(s->arena, store, STORED_TEST_SHRUNK "/latest"), *logs;
 	struct screen screen = {0};
 
 	if (!screen_load(&screen, run) && !screen_load(&screen, run = folder_path(s->arena, store, "latest")))

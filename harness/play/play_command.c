@@ -12,7 +12,7 @@
 #include "harness/report/stored_run.h"
 #include "harness/search/stored_test.h"
 #include "harness/search/swarm.h"
-#include "harness/search/sweep.h"
+#include "harness/search/wanted.h"
 #include "harness/value/decimal.h"
 #include "play.h"
 #include "play_server.h"

@@ -21,7 +21,7 @@ add_finding(struct answer_writer *a, const struct run *run, const struct test_op
 {
 	struct screen screen = {0};
 
-	report_explain(run, test, &screen);
+	report_explain(run, test, &(struct report_context){0}, &screen);
 	answer_text(a, "title", screen_text(&a->arena, &screen, SCREEN_TITLE));
 	answer_text(a, "seen", screen_text(&a->arena, &screen, SCREEN_SEEN));
 	answer_text(a, "printed", screen_text(&a->arena, &screen, SCREEN_PRINTED));

@@ -312,33 +312,10 @@ report_verdict(struct arena *arena, const struct run *run)
 	return words_join(arena, "Invalid: a promise was broken.", " ", both);
 }
 
-/* The run's own report quotes a node that has crashed, so the explanation need not. */
-static void
-print_failure(const struct run *run, const struct test_options *options, struct screen *later)
-{
-	struct screen now = {0}, *screen = later != NULL ? later : &now;
-
-	if (run->report.length > 0)
-		printf("%.*s", (int)run->report.length, run->report.bytes);
-	if (run->results != NULL || (run->crashed && run->mishap.node != NULL))
-		report_explain(run, options, options->quiet && !options->transcript ? NULL : screen);
-	if (run->crashed && run->mishap.ending.kind != ENDING_RACE) /* its report lacks the source lines */
-		screen_remove(screen, SCREEN_PRINTED);
-	screen_print_apart(&now);
-	screen_free(&now);
-}
-
 void
-report_run(const struct run *run, const struct test_options *options)
-{
-	report_run_deferring(run, options, NULL);
-}
-
-void
-report_run_deferring(const struct run *run, const struct test_options *options, struct screen *later)
+report_print_results(const struct run *run, const struct test_options *options)
 {
 	const struct value *results = run->results;
-	struct arena arena = {0};
 
 	for (size_t i = 0; results != NULL && !options->quiet && i + 1 < results->count; i += 2) {
 		const char *name = results->items[i]->text;
@@ -351,9 +328,17 @@ report_run_deferring(const struct run *run, const struct test_options *options, 
 		print_protocol(run);
 	if (!options->quiet)
 		print_faults(run);
-	print_failure(run, options, later);
-	if (results != NULL)
-		results_print_warnings(results, "warning: ", "\n", options->quiet ? stderr : stdout);
+	if (run->report.length > 0)
+		printf("%.*s", (int)run->report.length, run->report.bytes);
+}
+
+void
+report_print_verdict(const struct run *run, const struct test_options *options)
+{
+	struct arena arena = {0};
+
+	if (run->results != NULL)
+		results_print_warnings(run->results, "warning: ", "\n", options->quiet ? stderr : stdout);
 	if (run_exit_status(run) == 0 && !options->quiet)
 		print_tried(run, options);
 	printf("%s\n", report_verdict(&arena, run));

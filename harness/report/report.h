@@ -5,10 +5,18 @@
 #include "harness/run/run.h"
 #include "screen.h"
 
-/* Prints the report on stdout, with the explanation of a failure. Adds pages to a stored run. */
-void report_run(const struct run *, const struct test_options *);
-/* The same, but it adds the explanation to `later`: the caller may find a better one. NULL: it is printed. */
-void report_run_deferring(const struct run *, const struct test_options *, struct screen *later);
+/* What an explanation needs beside the run itself. Each member may be zero. */
+struct report_context {
+	const struct cause *cause;   /* what experiments have shown (harness/search/experiment.h) */
+	const struct screen *footer; /* further lines for the screen, such as commands */
+	const char *scenario;        /* the text of the scenario that was run */
+	bool shows_source;           /* the run is replayed for its source lines (harness/source/source.h) */
+};
+
+/* Prints the first half of the report on stdout: the checkers' results, the faults, and why the run has crashed. */
+void report_print_results(const struct run *, const struct test_options *);
+/* Prints the second half: the warnings, the verdict, the folder and the hash. An explanation goes between the two. */
+void report_print_verdict(const struct run *, const struct test_options *);
 /* The verdict in a sentence. */
 const char *report_verdict(struct arena *, const struct run *);
 /* Whether the run is not valid only because it was too short (evidence_is_too_short()). */
@@ -18,14 +26,16 @@ void report_figures(struct buffer *, const char *checker, const struct value *re
 
 /*
  * Adds the explanation of a failed run to the screen, unless that is NULL, and adds pages to any run that was stored
- * (pages.h). A simulation that was not stored is done once more, to learn its messages.
+ * (pages.h). A simulation that was not stored is done once more to learn its messages, unless the test's `messages` has
+ * them. Returns whether it has stored the pages of a failure.
  */
-void report_explain(const struct run *, const struct test_options *, struct screen *);
+bool report_explain(const struct run *, const struct test_options *, const struct report_context *, struct screen *);
 /* The same for a run that fails for a reason that its checkers do not know. The finding points into the trace. */
-void report_own_verdict(
-    const struct run *, const struct test_options *, const struct trace *, const struct finding *, struct screen *);
+void report_own_verdict(const struct run *, const struct test_options *, const struct report_context *,
+    const struct trace *, const struct finding *, struct screen *);
 /* Adds the failed operations of a run that counts as valid. It writes no pages. */
-void report_explain_unsuccessful(const struct run *, const struct test_options *, struct screen *);
+void report_explain_unsuccessful(
+    const struct run *, const struct test_options *, const struct report_context *, struct screen *);
 /*
  * Writes report.html for a run that is not stored, but whose test has `messages` and `keeps_remarks`. `verdict` is the
  * sentence for a run without a failure; with NULL the page explains the failure.

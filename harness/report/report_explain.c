@@ -30,14 +30,14 @@ has_hung(const struct run *run)
 	return run->mishap.ending.kind == ENDING_HUNG || run->cut == CUT_TIME;
 }
 
+/* Returns whether a run that is not stored is explained with its messages, and not only with its history. */
 static bool
-can_run_again(const struct run *run, const struct test_options *options)
+gets_messages(const struct run *run, const struct test_options *options)
 {
 	const bool met_given_limit = run->cut == CUT_MESSAGES && options->schedule.message_limit > 0;
 	const enum ending_kind ending = run->mishap.ending.kind;
 
-	if (!server_is_simulated(&options->cluster.node) || (run->cut != CUT_NONE && !met_given_limit) ||
-	    budget_time_left() <= 0)
+	if (!server_is_simulated(&options->cluster.node) || (run->cut != CUT_NONE && !met_given_limit))
 		return false;
 	/* A flood, or a node that hung or was stopped, would take as long again. */
 	return options->transcript || (run->net.all.sent <= TRACE_MESSAGES_MAX &&
@@ -50,11 +50,10 @@ run_again(struct run *again, const struct run *run, const struct test_options *o
 {
 	struct test_options test = *options;
 
-	if (!can_run_again(run, options) || (test.messages = tmpfile()) == NULL)
+	if (budget_time_left() <= 0 || (test.messages = tmpfile()) == NULL)
 		return NULL;
 	test_silence(&test, TEST_NEEDS_VERDICT);
 	run_test(again, &test);
-	rewind(test.messages);
 	/* How far a node gets before it counts as hung depends on the machine. */
 	if (again->hash == run->hash ||
 	    (again->mishap.ending.kind == ENDING_HUNG && run->mishap.ending.kind == ENDING_HUNG))
@@ -69,13 +68,19 @@ static void
 read_messages(struct trace *trace, struct run *again, const struct run *run, const struct test_options *options)
 {
 	struct buffer path = {0}, error = {0};
-	FILE *file;
+	FILE *file = NULL;
 
-	if (run->store_path.length > 0)
+	if (run->store_path.length > 0) {
 		buffer_printf(&path, "%.*s/messages.jsonl", (int)run->store_path.length, run->store_path.bytes);
-	if ((file = path.length > 0 ? fopen(buffer_string(&path), "re") : run_again(again, run, options)) != NULL) {
+		file = fopen(buffer_string(&path), "re");
+	} else if (gets_messages(run, options)) {
+		file = options->messages != NULL ? options->messages : run_again(again, run, options);
+	}
+	if (file != NULL) {
+		rewind(file);
 		trace_read(trace, file, &error);
-		fclose(file);
+		if (file != options->messages)
+			fclose(file);
 	}
 	buffer_free(&path);
 	buffer_free(&error);
@@ -216,7 +221,7 @@ report_finish(struct explanation *e, const struct test_options *options)
 /* ---- its views ---------------------------------------------------------------------------- */
 
 static bool
-store_replay(const struct run *run, const struct test_options *options, const struct recording *r,
+store_replay(const struct run *run, const struct test_options *options, const char *scenario, const struct recording *r,
     const char *directory, struct buffer *error)
 {
 	struct arena arena = {0};
@@ -226,8 +231,8 @@ store_replay(const struct run *run, const struct test_options *options, const st
 
 	if (getcwd(folder, sizeof(folder)) != NULL)
 		value_put_string(&arena, map, "folder", value_string(&arena, folder));
-	if (run->scenario != NULL)
-		value_put_string(&arena, map, "scenario", value_string(&arena, run->scenario));
+	if (scenario != NULL)
+		value_put_string(&arena, map, "scenario", value_string(&arena, scenario));
 	else if (r->command != NULL && options->schedule.operations == NULL)
 		value_put_string(&arena, map, "command", value_string(&arena, r->command));
 	if (test_has_power_failures(options))
@@ -270,31 +275,37 @@ recording_of(const struct run *run, const struct test_options *options, const st
 	};
 }
 
-static void
-write_pages(const struct run *run, const struct test_options *options, struct recording *recording)
+/* Returns whether the run's folder has got its pages and its explanation. */
+static bool
+write_pages(
+    const struct run *run, const struct test_options *options, const char *scenario, struct recording *recording)
 {
-	struct buffer command = {0}, error = {0}, directory = {0};
+	struct buffer command = {0}, error = {0}, path = {0};
+	const char *directory;
+	bool written;
 
 	if (run->store_path.length == 0)
-		return;
-	buffer_append(&directory, run->store_path.bytes, run->store_path.length);
+		return false;
+	buffer_append(&path, run->store_path.bytes, run->store_path.length);
+	directory = buffer_string(&path);
 	if (test_repeat(options, false, &command))
 		recording->command = buffer_string(&command);
-	if (!pages_write(recording, buffer_string(&directory), &error) ||
-	    (options->called_maelstrom && !pages_write_as_maelstrom(recording, buffer_string(&directory), &error)) ||
-	    (recording->explanation != NULL && !store_explanation(recording, buffer_string(&directory), &error)) ||
-	    (recording->simulated && !store_replay(run, options, recording, buffer_string(&directory), &error)) ||
+	written = pages_write(recording, directory, &error) &&
+		  (!options->called_maelstrom || pages_write_as_maelstrom(recording, directory, &error)) &&
+		  (recording->explanation == NULL || store_explanation(recording, directory, &error));
+	if (!written || (recording->simulated && !store_replay(run, options, scenario, recording, directory, &error)) ||
 	    !index_write(options->store, &error))
 		printf("%s\n", buffer_string(&error));
 	buffer_free(&command);
 	buffer_free(&error);
-	buffer_free(&directory);
+	buffer_free(&path);
+	return written;
 }
 
 /* Finishes the explanation, and lays it out. A run in real time cannot be replayed, so its rows come from the store. */
 static void
 fill_screen(struct screen *screen, struct explanation *e, const struct run *run, const struct test_options *options,
-    bool failed)
+    const struct report_context *context, bool failed)
 {
 	char *failure = arena_alloc(&e->arena, FAILURE_MAX);
 	struct buffer command = {0};
@@ -302,11 +313,11 @@ fill_screen(struct screen *screen, struct explanation *e, const struct run *run,
 	if (failed && e->finding.title == NULL)
 		e->finding.title = report_verdict(&e->arena, run);
 	report_finish(e, options);
-	screen_add_all(screen, run->footer);
+	screen_add_all(screen, context->footer);
 	failure_of_run(failure, run);
 	e->failure = failure;
 	e->has_hung = has_hung(run);
-	if (run->shows_source && (e->is_whole || !report_is_too_short(run)))
+	if (context->shows_source && (e->is_whole || !report_is_too_short(run)))
 		screen_observe(screen, e, options,
 		    run->store_path.length > 0 ? arena_printf(&e->arena, "%s/latest", options->store) : NULL);
 	screen_add_explanation(screen, e, failed ? options->workload : NULL);
@@ -319,25 +330,26 @@ fill_screen(struct screen *screen, struct explanation *e, const struct run *run,
 }
 
 void
-report_own_verdict(const struct run *run, const struct test_options *options, const struct trace *trace,
-    const struct finding *finding, struct screen *screen)
+report_own_verdict(const struct run *run, const struct test_options *options, const struct report_context *context,
+    const struct trace *trace, const struct finding *finding, struct screen *screen)
 {
 	struct explanation e;
 	struct recording recording;
 
 	explanation_begin(&e, &run->history, trace);
 	e.finding = *finding;
-	fill_screen(screen, &e, run, options, true);
+	fill_screen(screen, &e, run, options, context, true);
 	recording = recording_of(run, options, trace, arena_printf(&e.arena, "Failed: %s.", finding->title));
 	recording.failed = true;
 	recording.explanation = &e;
 	recording.screen = screen;
-	write_pages(run, options, &recording);
+	write_pages(run, options, context->scenario, &recording);
 	explanation_free(&e);
 }
 
 void
-report_explain_unsuccessful(const struct run *run, const struct test_options *options, struct screen *screen)
+report_explain_unsuccessful(const struct run *run, const struct test_options *options,
+    const struct report_context *context, struct screen *screen)
 {
 	const struct evidence evidence = evidence_of(run, options->workload);
 	struct trace trace = {0};
@@ -349,14 +361,15 @@ report_explain_unsuccessful(const struct run *run, const struct test_options *op
 	if (!finding_of_silence(&e.finding, &evidence) && !finding_of_never(&e.finding, &evidence, evidence_has_failed))
 		finding_of_failed(
 		    &e.finding, &evidence, evidence_first_failure(&evidence, evidence_has_failed), "The first failure");
-	fill_screen(screen, &e, run, options, true);
+	fill_screen(screen, &e, run, options, context, true);
 	explanation_free(&e);
 	trace_free(&trace);
 	run_free(&again);
 }
 
-void
-report_explain(const struct run *run, const struct test_options *options, struct screen *screen)
+bool
+report_explain(const struct run *run, const struct test_options *options, const struct report_context *context,
+    struct screen *screen)
 {
 	const bool stored = run->store_path.length > 0, failed = run->crashed || run->verdict != VERDICT_VALID;
 	const bool has_rows = failed || options->transcript;
@@ -365,29 +378,31 @@ report_explain(const struct run *run, const struct test_options *options, struct
 	struct screen lines = {0};
 	struct run again = {0};
 	struct recording recording;
+	bool has_pages;
 
 	if (!stored && (screen == NULL || !has_rows))
-		return;
+		return false;
 	read_messages(&trace, &again, run, options);
 	if (has_rows) {
 		explanation_begin(&e, &run->history, &trace);
 		find_failure(&e, run, stored ? run : &again, options);
 		/* The rows of the cause are those of another run if the program does not repeat itself. */
-		e.cause =
-		    run->cause != NULL && run->cause->hash == run->hash && trace.message_count > 0 ? run->cause : NULL;
-		fill_screen(&lines, &e, run, options, failed);
+		if (context->cause != NULL && context->cause->hash == run->hash && trace.message_count > 0)
+			e.cause = context->cause;
+		fill_screen(&lines, &e, run, options, context, failed);
 	}
 	recording = recording_of(run, options, &trace, report_verdict(&e.arena, run));
 	recording.explanation = failed ? &e : NULL;
 	recording.source = e.source;
 	recording.screen = &lines;
-	write_pages(run, options, &recording);
+	has_pages = write_pages(run, options, context->scenario, &recording);
 	if (screen != NULL)
 		screen_add_all(screen, &lines);
 	screen_free(&lines);
 	explanation_free(&e);
 	trace_free(&trace);
 	run_free(&again);
+	return has_pages && failed;
 }
 
 void
@@ -406,7 +421,7 @@ report_page(const struct run *run, const struct test_options *options, const cha
 	explanation_begin(&e, &run->history, &trace);
 	if (failed)
 		find_failure(&e, run, run, options);
-	fill_screen(&lines, &e, run, options, failed);
+	fill_screen(&lines, &e, run, options, &(struct report_context){0}, failed);
 	recording = recording_of(run, options, &trace, failed ? report_verdict(&e.arena, run) : verdict);
 	recording.explanation = failed ? &e : NULL;
 	recording.screen = &lines;

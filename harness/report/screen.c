@@ -166,23 +166,6 @@ screen_save(const struct screen *screen, const char *folder, struct buffer *erro
 }
 
 bool
-screen_amend(const struct screen *screen, const char *folder, struct buffer *error)
-{
-	struct screen saved = {0};
-	struct buffer path = {0};
-	bool amended = true;
-
-	buffer_printf(&path, "%s/" SCREEN_FILE, folder);
-	if (screen->lines.length > 0 && file_read(&saved.lines, buffer_string(&path), FILE_MAX)) {
-		screen_add_all(&saved, screen);
-		amended = screen_save(&saved, folder, error);
-	}
-	screen_free(&saved);
-	buffer_free(&path);
-	return amended;
-}
-
-bool
 screen_load(struct screen *screen, const char *folder)
 {
 	struct buffer path = {0};

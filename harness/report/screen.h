@@ -78,8 +78,6 @@ void screen_free(struct screen *);
 
 /* Writes SCREEN_FILE into a folder. Returns false, and appends one line to `error`, if that fails. */
 bool screen_save(const struct screen *, const char *folder, struct buffer *error);
-/* The same, but adds the lines to those that the folder has saved. It does nothing if that has saved none. */
-bool screen_amend(const struct screen *, const char *folder, struct buffer *error);
 /* Adds the lines that a run's folder has saved, and the path of its diagram. Returns false if it has saved none. */
 bool screen_load(struct screen *, const char *folder);
 
@@ -100,8 +98,6 @@ void screen_observe(struct screen *, struct explanation *, const struct test_opt
  * nodes may have written, become '?'.
  */
 void screen_print(const struct screen *, FILE *);
-/* Returns the last explanation that this process has printed on stdout. Replace it if a child has printed one. */
-struct screen *screen_shown(void);
 /* Appends what a pipe would get. */
 void screen_write(struct buffer *, const struct screen *);
 /* Prints it on stdout, between two empty lines. An empty screen prints nothing. */

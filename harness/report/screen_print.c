@@ -221,14 +221,6 @@ print_line(struct printer *p, const struct screen_line *line, bool continues)
 	putc('\n', p->out);
 }
 
-struct screen *
-screen_shown(void)
-{
-	static struct screen shown;
-
-	return &shown;
-}
-
 void
 screen_print(const struct screen *screen, FILE *out)
 {
@@ -255,10 +247,6 @@ screen_print(const struct screen *screen, FILE *out)
 			putc('\n', out);
 	}
 	fflush(out);
-	if (out == stdout && screen_has(screen, SCREEN_TITLE)) {
-		screen_free(screen_shown());
-		screen_add_all(screen_shown(), screen);
-	}
 	arena_free(&arena);
 }
 

@@ -14,9 +14,7 @@
 #include "remarks.h"
 #include "test.h"
 
-struct cause;
 struct inspection;
-struct screen;
 
 /* The first thing that `report` tells of: why the run crashed, or a node that never answered. */
 struct mishap {
@@ -61,12 +59,7 @@ struct run {
 	double work;                  /* what a simulation has cost: see budget_work() */
 	int64_t duration_ns;          /* on the run's clock, which is virtual in a simulation */
 	struct remarks remarks;       /* only of a run whose messages are kept */
-	const struct cause *cause;    /* what experiments have shown (harness/search/experiment.h); NULL: nothing */
-	const struct screen
-	    *footer;          /* further lines for its screen, such as commands (harness/report/screen.h); NULL: none */
-	bool shows_source;    /* its explanation is worth a replay for the source lines (harness/source/source.h) */
-	const char *scenario; /* the text of the one that it has run; NULL: it comes from a seed */
-	struct buffer store_path; /* the directory with the stored results; empty: nothing was stored */
+	struct buffer store_path;     /* the directory with the stored results; empty: nothing was stored */
 };
 
 /*

@@ -28,6 +28,8 @@
 #include "harness/options/options.h"
 #include "harness/run/controlled_scheduler.h"
 
+struct screen;
+
 /* How a search ended. */
 enum explore_end {
 	EXPLORE_ALL,   /* it has seen every state within its depth and budgets */
@@ -59,8 +61,8 @@ struct options explore_run_options(const struct options *);
 
 /*
  * Does `eddy sim --explore`: searches, prints the outcome, and minimises a path that is not valid. Returns an exit
- * status.
+ * status. The explanation that was printed replaces `shown`, unless that is NULL.
  */
-int run_explore(const struct options *);
+int run_explore(const struct options *, struct screen *shown);
 
 #endif

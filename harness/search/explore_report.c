@@ -3,14 +3,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "brief.h"
 #include "explore.h"
 #include "harness/cluster/interrupt.h"
 #include "harness/exit.h"
 #include "memory.h"
-#include "minimise.h"
+#include "present.h"
 #include "showing.h"
-#include "sweep.h"
+#include "wanted.h"
 
 static void
 print_effort(const struct explored *explored)
@@ -55,23 +54,27 @@ print_path(const struct explored *explored)
 
 /* A terminal gets the path only if it gets no screen. */
 static void
-explain_path(struct explored *explored, const struct options *options)
+explain_path(struct explored *explored, const struct options *options, struct screen *shown)
 {
-	const bool brief = brief_is_wanted(options);
+	const bool only_screen = showing_is_only_screen(options);
 	const struct choice_list path = {.items = explored->path, .count = (size_t)explored->depth};
 	struct options one = explore_run_options(options);
+	struct shown_run found;
 
-	one.test.quiet = !brief;
+	one.test.quiet = options->test.quiet;
 	one.test.store = options->test.store;
-	if (!brief)
+	if (!only_screen)
 		print_path(explored);
-	showing_begin(options);
-	if (!minimise_report(&one, &path, NULL, NULL) && brief)
+	if (!shown_run_init(&found, &one, SHOWN_FOUND))
+		return;
+	found.choices = &path;
+	if (present_run(&found, shown) == PRESENTED_NOTHING && only_screen)
 		print_path(explored);
+	shown_run_free(&found);
 }
 
 int
-run_explore(const struct options *options)
+run_explore(const struct options *options, struct screen *shown)
 {
 	struct explored *explored;
 	int status;
@@ -86,7 +89,7 @@ run_explore(const struct options *options)
 		status = EXIT_CRASH;
 	} else if (explored->end == EXPLORE_FOUND) {
 		status = explored->status == 1 ? 1 : EXIT_CRASH;
-		explain_path(explored, options);
+		explain_path(explored, options, shown);
 	}
 	fflush(stdout);
 	free(explored);

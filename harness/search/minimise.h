@@ -20,7 +20,6 @@
 #include "scenario.h"
 
 struct run;
-struct screen;
 
 #define MINIMISE_RUN_S    20   /* seconds of processor time for one attempt; one that needs more is discarded */
 #define MINIMISE_LINE_MAX 1024 /* bytes, with the NUL */
@@ -84,22 +83,5 @@ bool minimise(struct minimised *, const struct options *, const struct choice_li
 void minimised_free(struct minimised *);
 /* Returns whether a scenario of this size is more than a reader can follow. */
 bool minimised_is_large(struct minimised_size);
-
-/*
- * The same for people: prints the outcome, and the explanation of the minimised run with its cause (experiment.h). If
- * the options have a store, that run is kept in its folder MINIMISE_STORE, which is a store of its own. The scenario is
- * written to options->scenario, or to a file named after the run, and then it prints how to replay that. A single run
- * that has neither a store nor --minimise leaves no file. On a terminal it prints a screen instead (brief.h).
- * Returns whether it has explained the failure. It only writes the scenario if the options turn minimising off.
- *
- * It keeps the deadline of budget.h, which the caller has set with showing_begin(). If it gives up, it adds
- * the command that would go on to the screen, which may be NULL.
- */
-#define MINIMISE_STORE "minimised"
-bool minimise_report(const struct options *, const struct choice_list *, const struct recorded_run *, struct screen *);
-/* Returns the folder of the newest run in a store, which may be a minimised one. */
-const char *minimise_latest(struct arena *, const char *store);
-/* Call it at the end of a command, with its exit status. It says so on stderr if --scenario has got no file. */
-void minimise_warn_of_no_file(const struct options *, int status);
 
 #endif

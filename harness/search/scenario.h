@@ -57,6 +57,8 @@
 #include "harness/run/nemesis.h"
 #include "harness/run/op_list.h"
 
+struct screen;
+
 #define SCENARIO_FORMAT 2 /* the number that is written */
 
 /* Larger scenarios are refused. */
@@ -111,7 +113,10 @@ struct recorder scenario_recorder(FILE *);
 
 /* Returns the command that replays a file with --transcript, in the arena. `extra` is as above. */
 const char *scenario_command(struct arena *, const char *path, char *const *extra);
-/* Runs `eddy sim --replay FILE` with the flags beside it, and prints the result. Returns an exit status. */
-int run_scenario(const char *path, char *const *extra);
+/*
+ * Runs `eddy sim --replay FILE` with the flags beside it, and prints the result. Returns an exit status. The
+ * explanation that was printed replaces `shown`, unless that is NULL.
+ */
+int run_scenario(const char *path, char *const *extra, struct screen *shown);
 
 #endif

@@ -3,23 +3,19 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "brief.h"
-#include "experiment.h"
 #include "explore.h"
 #include "harness/compile/node_source.h"
 #include "harness/exit.h"
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
-#include "harness/report/report.h"
 #include "harness/run/budget.h"
 #include "harness/run/failure.h"
 #include "harness/run/run.h"
 #include "harness/shell/shell_words.h"
-#include "minimise.h"
 #include "observation.h"
+#include "present.h"
 #include "scenario.h"
-#include "showing.h"
-#include "sweep.h"
+#include "shrunk_run.h"
 
 const char *
 scenario_command(struct arena *arena, const char *path, char *const *extra)
@@ -79,31 +75,6 @@ warn_of_rest(const char *path, const struct scenario *scenario, const struct run
 		    has_end ? "the line 'end'" : "--time-limit", end_s);
 }
 
-/* Unless it is to be minimised, a scenario is tried without each of its faults. */
-static const struct cause *
-find_cause(const struct scenario *scenario, struct run *run)
-{
-	const struct options *o = &scenario->options;
-	char failure[FAILURE_MAX];
-
-	if (o->test.quiet || o->minimise || options_forbid_minimising(o) || run->signal != 0 || run->workload_failed)
-		return NULL;
-	failure_of_run(failure, run);
-	return experiment_cause(&run->history.arena, scenario, failure, o->minimise_s);
-}
-
-/* Returns whether it has explained the failure. */
-static bool
-minimise_again(const struct scenario *scenario, const struct run *run)
-{
-	const struct options *o = &scenario->options;
-
-	if ((!o->minimise && o->scenario == NULL) || run_exit_status(run) == 0 || run->signal != 0 ||
-	    run->workload_failed || run->cut != CUT_NONE)
-		return false;
-	return minimise_report(o, scenario->choices.count > 0 ? &scenario->choices : NULL, NULL, NULL);
-}
-
 /* A linked node that crashes ends this process, so its transcript must come first. */
 static void
 explain_end(const struct scenario *scenario)
@@ -119,48 +90,38 @@ explain_end(const struct scenario *scenario)
 }
 
 static int
-run_once(const char *path, char *const *extra, const struct scenario *scenario)
+run_once(const char *path, char *const *extra, struct scenario *scenario, struct screen *shown)
 {
-	const bool may_minimise = scenario->options.minimise || scenario->options.scenario != NULL;
-	struct screen footer = {0}, later = {0};
-	struct run run;
+	const struct options *options = &scenario->options;
+	struct shown_run replay;
 	int status;
 
-	options_warn_of_unused(&scenario->options, extra);
-	if (scenario->options.test.quiet)
+	options_warn_of_unused(options, extra);
+	if (options->test.quiet)
 		status_mute();
 	explain_end(scenario);
+	shown_run_init(&replay, options, SHOWN_REPLAY);
+	replay.scenario = scenario;
+	replay.replay = options->test.transcript ? NULL : scenario_command(&scenario->arena, path, extra);
+	replay.choices = scenario->choices.count > 0 ? &scenario->choices : NULL;
+
 	budget_guard_begin();
-	run_test(&run, &scenario->options.test);
+	shown_run_do(&replay);
 	budget_guard_end();
-	showing_begin(&scenario->options);
-	warn_of_rest(path, scenario, &run);
-	run.cause = find_cause(scenario, &run);
-	run.footer = &footer;
-	run.shows_source = !may_minimise && showing_has_source(&scenario->options);
-	run.scenario = scenario_text(&run.history.arena, scenario);
-	if (!scenario->options.test.transcript)
-		screen_add(&footer, SCREEN_REPLAY, scenario_command(&run.history.arena, path, extra));
-	if (!brief_is_wanted(&scenario->options)) {
-		report_run_deferring(&run, &scenario->options.test, may_minimise ? &later : NULL);
-		if (!minimise_again(scenario, &run))
-			screen_print_apart(&later);
-	} else if (!minimise_again(scenario, &run) && !brief_report(&scenario->options, &run)) {
-		report_run(&run, &scenario->options.test);
-	}
-	compare_with_record(path, scenario, &run);
-	status = run_exit_status(&run);
-	run_free(&run);
-	screen_free(&footer);
-	screen_free(&later);
+	warn_of_rest(path, scenario, &replay.run);
+	present_run(&replay, shown);
+	compare_with_record(path, scenario, &replay.run);
+
+	status = run_exit_status(&replay.run);
+	shown_run_free(&replay);
 	return status;
 }
 
 static int
-search(const char *path, const struct scenario *scenario)
+search(const char *path, const struct scenario *scenario, struct screen *shown)
 {
 	if (scenario->choices.count == 0 && scenario->faults.count == 0 && scenario->operations.count > 0)
-		return run_explore(&scenario->options);
+		return run_explore(&scenario->options, shown);
 	fprintf(stderr, "eddy: %s: a search needs operations, and makes choices and faults itself\n", path);
 	return EXIT_ARGUMENTS;
 }
@@ -178,7 +139,7 @@ compile(const char *path, const char *source)
 }
 
 int
-run_scenario(const char *path, char *const *extra)
+run_scenario(const char *path, char *const *extra, struct screen *shown)
 {
 	struct scenario scenario = {0};
 	struct buffer error = {0};
@@ -191,8 +152,9 @@ run_scenario(const char *path, char *const *extra)
 	else if (scenario.options.source != NULL)
 		status = compile(path, scenario.options.source);
 	else if ((status = options_build(&scenario.options)) == 0)
-		status = scenario.options.explore.wanted ? search(path, &scenario) : run_once(path, extra, &scenario);
-	minimise_warn_of_no_file(&scenario.options, status);
+		status = scenario.options.explore.wanted ? search(path, &scenario, shown)
+							 : run_once(path, extra, &scenario, shown);
+	shrunk_run_warn_of_no_file(&scenario.options, status);
 	budget_set_time(0);
 	scenario_free(&scenario);
 	buffer_free(&error);

@@ -2,19 +2,34 @@
 #include "stored_test.h"
 
 #include <errno.h>
+#include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "harness/explain/finding.h"
 #include "harness/shell/shell_words.h"
-#include "minimise.h"
+
+/* Runs are named after their start. */
+const char *
+stored_test_latest(struct arena *arena, const char *store)
+{
+	const char *links[] = {
+	    arena_printf(arena, "%s/latest", store), arena_printf(arena, "%s/" STORED_TEST_SHRUNK "/latest", store)};
+	char *whole = realpath(links[0], NULL), *small = realpath(links[1], NULL);
+	const bool is_newer = small != NULL && (whole == NULL || strcmp(strrchr(small, '/'), strrchr(whole, '/')) > 0);
+
+	free(whole);
+	free(small);
+	return links[is_newer];
+}
 
 const char *
 stored_test_folder(struct arena *arena, const char *folder)
 {
 	const bool is_store = access(arena_printf(arena, "%s/latest", folder), F_OK) == 0 ||
-			      access(arena_printf(arena, "%s/" MINIMISE_STORE, folder), F_OK) == 0;
+			      access(arena_printf(arena, "%s/" STORED_TEST_SHRUNK, folder), F_OK) == 0;
 
-	return is_store ? minimise_latest(arena, folder) : folder;
+	return is_store ? stored_test_latest(arena, folder) : folder;
 }
 
 /* The first two words are "eddy sim". */

@@ -3,8 +3,6 @@
  * are handled in the order of their seeds, and those after the last failure that
  * counts are discarded. So the output is what a single worker would give.
  */
-#include <sys/param.h>
-
 #include <errno.h>
 #include <inttypes.h>
 #include <math.h>
@@ -13,44 +11,34 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "brief.h"
-#include "explore.h"
 #include "harness/check/silence.h"
-#include "harness/child/in_child.h"
 #include "harness/cluster/interrupt.h"
-#include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
 #include "harness/report/junit.h"
-#include "harness/report/report.h"
 #include "harness/report/screen.h"
 #include "harness/run/budget.h"
 #include "harness/run/run.h"
 #include "harness/run/workload.h"
-#include "harness/vtime/vtime.h"
 #include "memory.h"
-#include "minimise.h"
-#include "scenario_record.h"
+#include "present.h"
+#include "rendering.h"
 #include "showing.h"
 #include "swarm.h"
 #include "sweep.h"
-#include "twice.h"
 #include "worker_pool.h"
 
 #define AHEAD_MAX 1024 /* seeds that may be started before the first one under way is done */
-#define UNASKED_S 8    /* the budget for minimising a single run without --minimise */
 #define TICK_MS   100  /* the longest wait between updates of the progress line */
 
-/* The first failing seed, and what is known of it. */
-struct first_failure {
+/* A seed that has failed. */
+struct failing_seed {
 	struct workers_result result;
-	struct buffer output; /* of its worker: the report, and then the explanation */
-	size_t report_length;
-	bool is_reported; /* that report has been printed */
-	struct options options;
-	struct screen footer; /* from minimise_report() */
+	struct buffer report;      /* the output of its worker */
+	struct buffer explanation; /* the text that the report has left out, since a shrunk run may replace it */
+	bool is_reported;          /* the report has been printed */
 };
 
 struct sweep {
@@ -78,8 +66,7 @@ struct sweep {
 	struct buffer first_cut; /* how */
 	bool outgrown; /* the limit on messages has cut one of them, so the node may have a bug that it hides */
 	double started;
-	bool brief; /* brief_is_wanted() */
-	struct first_failure first;
+	struct failing_seed first;
 	struct junit junit;
 };
 
@@ -91,110 +78,14 @@ runs_judged(const struct sweep *sweep)
 
 /* ---- one run ---------------------------------------------------------------------- */
 
-/* A test that has ended, with the configuration that its seed has drawn if it is of a swarm. */
-struct finished {
-	struct swarm swarm;
-	const struct options *options;
-	struct run run;
-};
-
-/*
- * Returns false if the swarm cannot draw the seed. Otherwise call finished_free(). The run is recorded in `lines`,
- * unless that is NULL, or else in the file of --record.
- */
-static bool
-finish(struct finished *f, struct options *options, FILE *lines)
+static struct options
+options_of_seed(const struct sweep *sweep, uint64_t seed)
 {
-	struct recorder recorder;
-	struct test_options *test = options->swarm ? &f->swarm.options.test : &options->test;
+	struct options one = *sweep->options;
 
-	f->swarm = (struct swarm){0};
-	f->options = options->swarm ? &f->swarm.options : options;
-	if (options->swarm && !swarm_draw(&f->swarm, options, options->test.seed))
-		return false;
-	if (options->record != NULL)
-		lines = scenario_record_open(options->record, f->options);
-	recorder = scenario_recorder(lines);
-	test->schedule.recorder = lines != NULL ? &recorder : NULL;
-	run_test(&f->run, test);
-	test->schedule.recorder = NULL;
-	if (options->record != NULL)
-		scenario_record_close(options->record, lines);
-	return true;
-}
-
-static void
-finished_free(struct finished *f)
-{
-	run_free(&f->run);
-	swarm_free(&f->swarm);
-}
-
-/* Returns whether the user has asked for the scenario of a failure. Then not even -q prevents it. */
-static bool
-wants_scenario(const struct options *o)
-{
-	return o->minimise || o->scenario != NULL;
-}
-
-/* Returns whether the first failure of a sweep is minimised. */
-static bool
-minimises_first(const struct options *o)
-{
-	return wants_scenario(o) || (!o->test.quiet && !o->test.transcript && !options_forbid_minimising(o));
-}
-
-/* Adds the command that repeats the run, with all rows. For a swarm, that of the user's own options is the shorter one.
- */
-static void
-add_replay(struct screen *footer, const struct options *given)
-{
-	struct options whole = *given;
-	struct buffer command = {0};
-
-	whole.test.transcript = true;
-	test_repeat(&whole.test, false, &command);
-	screen_add(footer, given->command == COMMAND_SIM ? SCREEN_REPLAY : SCREEN_AGAIN, buffer_string(&command));
-	buffer_free(&command);
-}
-
-/* `later` gets the explanation of a failure that can be minimised, unless it is NULL. */
-static void
-report_in_full(struct finished *f, const struct options *given, struct screen *later)
-{
-	char failure[FAILURE_MAX];
-	struct screen footer = {0};
-
-	failure_of_run(failure, &f->run);
-	if (run_exit_status(&f->run) != 0)
-		add_replay(&footer, given);
-	f->run.footer = &footer;
-	report_run_deferring(&f->run, &f->options->test, failure[0] != '\0' ? later : NULL);
-	f->run.footer = NULL;
-	if (f->options == &f->swarm.options)
-		swarm_print(&f->swarm);
-	fflush(stdout);
-	screen_free(&footer);
-}
-
-static bool
-report_briefly(struct finished *f, const struct options *given, struct screen *footer)
-{
-	bool printed;
-
-	add_replay(footer, given);
-	f->run.footer = footer;
-	printed = brief_report(f->options, &f->run);
-	f->run.footer = NULL;
-	return printed;
-}
-
-/* For a failure that gets no screen: the footer is only worth printing if it says how to shrink it. */
-static void
-print_footer(const struct screen *footer)
-{
-	if (screen_has(footer, SCREEN_SHRINK))
-		screen_print(footer, stdout);
+	one.test.seed = seed;
+	one.test.is_short = true;
+	return one;
 }
 
 /* Takes the checker's first warning, or else one of the protocol. Right nodes also send errors, and talk too early. */
@@ -219,37 +110,30 @@ note_warning(struct workers_figures *figures, const struct value *results)
 static int
 run_seed(void *arg, uint64_t seed, struct workers_figures *figures)
 {
-	const struct sweep *sweep = arg;
-	struct options one = *sweep->options;
-	struct finished f;
+	const struct options one = options_of_seed(arg, seed);
+	struct shown_run shown;
+	const struct run *run = &shown.run;
 	int status;
 
-	one.test.seed = seed;
-	one.test.is_short = true;
-	if (!finish(&f, &one, NULL))
+	if (!shown_run_init(&shown, &one, SHOWN_SWEEP))
 		return EXIT_ARGUMENTS;
-	figures->messages = f.run.net.all.received;
-	figures->late = f.run.late > 0;
-	figures->silent = value_get(value_get(f.run.results, "workload"), SILENCE_KEY) != NULL;
-	figures->workload_failed = f.run.workload_failed;
-	figures->tried = tried_of_run(&f.run, &f.options->test);
-	if (f.run.results != NULL)
-		note_warning(figures, f.run.results);
-	status = run_exit_status(&f.run);
-	figures->cut = status == verdict_exit_status(VERDICT_UNKNOWN) ? f.run.cut : CUT_NONE;
+	shown_run_do(&shown);
+	figures->messages = run->net.all.received;
+	figures->late = run->late > 0;
+	figures->silent = value_get(value_get(run->results, "workload"), SILENCE_KEY) != NULL;
+	figures->workload_failed = run->workload_failed;
+	figures->tried = tried_of_run(run, &shown.options->test);
+	if (run->results != NULL)
+		note_warning(figures, run->results);
+	status = run_exit_status(run);
+	figures->cut = status == verdict_exit_status(VERDICT_UNKNOWN) ? run->cut : CUT_NONE;
 	if (figures->cut != CUT_NONE) {
-		strlcpy(figures->warning, results_unknown_reason(f.run.results), sizeof(figures->warning));
+		strlcpy(figures->warning, results_unknown_reason(run->results), sizeof(figures->warning));
 		status = 0;
 	}
-	if (status != 0) {
-		struct screen later = {0};
-
-		report_in_full(&f, &one, minimises_first(&one) ? &later : NULL);
-		figures->explanation = lseek(STDOUT_FILENO, 0, SEEK_CUR);
-		screen_print_apart(&later);
-		screen_free(&later);
-	}
-	finished_free(&f);
+	if (status != 0)
+		present_report(&shown, &figures->explanation);
+	shown_run_free(&shown);
 	return status;
 }
 
@@ -319,11 +203,45 @@ print_failing(const struct sweep *sweep, uint64_t seed)
 	buffer_free(&command);
 }
 
-/* Prints so much of a seed's output. */
-static void
-print_seed(const struct sweep *sweep, const struct workers_result *result, struct buffer *output, size_t length)
+/* Moves the output and the explanation out of a result. */
+static struct failing_seed
+failing_seed_of(struct workers_result *result)
 {
-	fwrite(buffer_string(output), 1, length, stdout);
+	struct screen *explanation = &result->figures.explanation;
+	struct failing_seed seed = {0};
+
+	workers_read(&seed.report, result->output);
+	if (explanation->lines.length > 0) {
+		buffer_append_char(&seed.explanation, '\n');
+		screen_write(&seed.explanation, explanation);
+		buffer_append_char(&seed.explanation, '\n');
+	}
+	screen_free(explanation);
+	seed.result = *result;
+	return seed;
+}
+
+static void
+failing_seed_free(struct failing_seed *seed)
+{
+	buffer_free(&seed->report);
+	buffer_free(&seed->explanation);
+}
+
+/* Puts the explanation at the end of the report, once it is clear that no shrunk run replaces it. */
+static void
+join_explanation(struct failing_seed *seed)
+{
+	buffer_append_string(&seed->report, buffer_string(&seed->explanation));
+}
+
+/* Prints the report of a seed, and the command that repeats it. */
+static void
+print_seed(const struct sweep *sweep, struct failing_seed *seed)
+{
+	const struct workers_result *result = &seed->result;
+
+	fwrite(buffer_string(&seed->report), 1, seed->report.length, stdout);
 	if (result->status == EXIT_ARGUMENTS)
 		return;
 	if (result->status == WORKERS_CRASHED && sweep->options->swarm)
@@ -331,31 +249,28 @@ print_seed(const struct sweep *sweep, const struct workers_result *result, struc
 	print_failing(sweep, result->task);
 }
 
-/* The explanation of the first failure waits for the minimiser. A terminal gets nothing else. */
+/* The explanation of the first failure waits for the end of the sweep. A terminal gets nothing else. */
 static void
-report_seed(struct sweep *sweep, const struct workers_result *result)
+report_seed(struct sweep *sweep, struct workers_result *result)
 {
 	const bool is_first = sweep->failures == 1;
-	const bool in_full = !sweep->brief || result->status == EXIT_ARGUMENTS || result->figures.workload_failed;
-	struct buffer output = {0};
-	size_t length;
+	struct failing_seed seed = failing_seed_of(result);
 
 	status_erase();
-	workers_read(&output, result->output);
-	length = output.length;
-	if (is_first && result->figures.explanation > 0)
-		length = MIN(length, (size_t)result->figures.explanation);
-	if (in_full)
-		print_seed(sweep, result, &output, length);
+	seed.is_reported = !showing_is_only_screen(sweep->options) || result->status == EXIT_ARGUMENTS ||
+			   result->figures.workload_failed;
+	if (!is_first)
+		join_explanation(&seed);
+	if (seed.is_reported)
+		print_seed(sweep, &seed);
 	else if (sweep->options->failures > 1)
 		print_failing(sweep, result->task);
 	if (is_first) {
-		sweep->first = (struct first_failure){
-		    .result = *result, .output = output, .report_length = length, .is_reported = in_full};
+		sweep->first = seed;
 		return;
 	}
-	add_failure(sweep, result, buffer_string(&output));
-	buffer_free(&output);
+	add_failure(sweep, result, buffer_string(&seed.report));
+	failing_seed_free(&seed);
 }
 
 static void
@@ -443,7 +358,7 @@ static void
 take(struct sweep *sweep)
 {
 	while (sweep->taken < sweep->given && sweep->ahead[sweep->taken % AHEAD_MAX].done && !is_over(sweep)) {
-		const struct workers_result *result = &sweep->ahead[sweep->taken % AHEAD_MAX].result;
+		struct workers_result *result = &sweep->ahead[sweep->taken % AHEAD_MAX].result;
 
 		sweep->ahead[sweep->taken++ % AHEAD_MAX].done = false;
 		sweep->messages += result->figures.messages;
@@ -513,83 +428,82 @@ await(struct sweep *sweep)
 	}
 }
 
-/* Closes the output of seeds after the last one that counts. */
+/* Discards the results of seeds after the last one that counts. */
 static void
 discard_rest(struct sweep *sweep)
 {
-	for (uint64_t i = sweep->taken; i < sweep->given; i++)
-		if (sweep->ahead[i % AHEAD_MAX].done && sweep->ahead[i % AHEAD_MAX].result.output != -1)
-			close(sweep->ahead[i % AHEAD_MAX].result.output);
+	for (uint64_t i = sweep->taken; i < sweep->given; i++) {
+		struct workers_result *result = &sweep->ahead[i % AHEAD_MAX].result;
+
+		if (sweep->ahead[i % AHEAD_MAX].done && result->output != -1) {
+			close(result->output);
+			screen_free(&result->figures.explanation);
+		}
+	}
 }
 
-/* Runs in a child process. Returns 0 if it has printed a screen. */
-static int
-show_again(void *arg)
+/* Does present_run() for the first failing seed, unless no more runs can be made. */
+static enum presented
+present_first(const struct sweep *sweep, struct screen *screen)
 {
-	struct first_failure *first = arg;
-	struct finished f;
-	bool printed;
+	const struct options one = options_of_seed(sweep, sweep->first_failing);
+	struct shown_run shown;
+	enum presented presented;
 
-	if (!finish(&f, &first->options, NULL))
-		return 1;
-	printed = f.run.cut != CUT_TIME && report_briefly(&f, &first->options, &first->footer);
-	finished_free(&f);
-	return printed ? 0 : 1;
+	if (sweep->status == EXIT_ARGUMENTS || sweep->signal != 0 || sweep->workload_failed ||
+	    !shown_run_init(&shown, &one, SHOWN_SWEEP))
+		return PRESENTED_NOTHING;
+	shown.ends_process = sweep->first.result.status == WORKERS_CRASHED;
+	presented = present_run(&shown, screen);
+	shown_run_free(&shown);
+	return presented;
 }
 
-/* Minimises the first failing seed if that is wanted, and prints what is still due of it. */
+/* Explains the first failing seed, if need be with what its worker has left. It comes first in JUnit's report, too. */
 static void
 explain_first(struct sweep *sweep)
 {
-	const struct options *o = sweep->options;
-	struct first_failure *first = &sweep->first;
+	struct failing_seed *first = &sweep->first;
 	struct buffer later_cases = sweep->junit.cases;
+	struct screen screen = {0};
+	const enum presented presented = present_first(sweep, &screen);
 
-	first->options = *o;
-	first->options.test.seed = sweep->first_failing;
-	first->options.test.is_short = true;
-	showing_begin(o);
-	if (sweep->status != EXIT_ARGUMENTS && sweep->signal == 0 && !sweep->workload_failed && minimises_first(o) &&
-	    minimise_report(&first->options, NULL, NULL, &first->footer)) {
-		first->output.length = first->report_length;
-		screen_write(&first->output, screen_shown());
-	} else if (first->is_reported) {
-		fputs(buffer_string(&first->output) + first->report_length, stdout);
-	} else if (sweep->signal != 0 || first->result.status == WORKERS_CRASHED || budget_time_left() <= 0 ||
-		   in_child_run(show_again, first, false) != 0) {
-		print_seed(sweep, &first->result, &first->output, first->output.length);
-		print_footer(&first->footer);
+	if (presented == PRESENTED_SHRUNK)
+		screen_write(&first->report, &screen);
+	else
+		join_explanation(first);
+	if (presented == PRESENTED_NOTHING && first->is_reported) {
+		fputs(buffer_string(&first->explanation), stdout);
+	} else if (presented == PRESENTED_NOTHING) {
+		print_seed(sweep, first);
+		screen_print(&screen, stdout);
 	}
 	if (!first->is_reported)
 		putchar('\n');
 	sweep->junit.cases = (struct buffer){0};
-	add_failure(sweep, &first->result, buffer_string(&first->output));
+	add_failure(sweep, &first->result, buffer_string(&first->report));
 	buffer_append_string(&sweep->junit.cases, buffer_string(&later_cases));
 	buffer_free(&later_cases);
-	screen_free(&first->footer);
-	buffer_free(&first->output);
+	screen_free(&screen);
+	failing_seed_free(first);
 }
 
 /* Prints the operations that failed in a seed which counts as valid. */
 static void
 explain_unsuccessful(struct sweep *sweep, uint64_t seed)
 {
-	struct options one = *sweep->options;
+	const struct options one = options_of_seed(sweep, seed);
 	struct screen screen = {0};
-	struct finished f;
+	struct shown_run shown;
 
-	one.test.seed = seed;
-	one.test.quiet = one.test.is_short = true;
-	one.test.store = NULL;
-	if (sweep->options->test.quiet || sweep->failures > 0 || sweep->cut > 0 || !finish(&f, &one, NULL))
+	if (one.test.quiet || sweep->failures > 0 || sweep->cut > 0 || !shown_run_init(&shown, &one, SHOWN_SWEEP))
 		return;
-	f.run.shows_source = showing_has_source(sweep->options);
-	report_explain_unsuccessful(&f.run, &f.options->test, &screen);
-	add_replay(&screen, &one);
+	rendering_add_unsuccessful(&screen, &shown.options->test, showing_has_source(&one));
+	shown_run_add_command(&shown, &screen);
 	screen_print_apart(&screen);
 	screen_write(&sweep->unsuccessful, &screen);
 	screen_free(&screen);
-	finished_free(&f);
+	shown_run_free(&shown);
 }
 
 /* One short run may have no success of some kind. All of them together must, or nothing was put to the test. */
@@ -644,7 +558,6 @@ run_sweep(const struct options *options)
 	sweep->started = stopwatch_seconds();
 	if (isinf(budget_time_left()))
 		budget_set_time(options->time_budget_s);
-	sweep->brief = brief_is_wanted(options);
 	sweep->pool = workers_start(jobs < WORKERS_MAX ? jobs : WORKERS_MAX, run_seed, sweep);
 	run_all(sweep);
 	status_erase();
@@ -669,204 +582,5 @@ run_sweep(const struct options *options)
 	buffer_free(&sweep->in_vain);
 	buffer_free(&sweep->unsuccessful);
 	free(sweep);
-	return status;
-}
-
-/* ---- all kinds of command lines ------------------------------------------------------- */
-
-bool
-run_refused(const struct options *options)
-{
-	struct arena arena = {0};
-	const char *why = workload_refusal(&arena, &options->test);
-
-	if (why != NULL)
-		fprintf(stderr, "eddy: %s\n", why);
-	arena_free(&arena);
-	return why != NULL;
-}
-
-/* Returns whether the user's flags go with what a swarm draws. The first seed shows most conflicts. */
-static bool
-can_draw(const struct options *options)
-{
-	struct swarm swarm;
-	bool drawn = swarm_draw(&swarm, options, options->test.seed);
-
-	swarm_free(&swarm);
-	return drawn;
-}
-
-/* If it cannot, no seed is to blame. */
-bool
-run_can_simulate(const struct node_options *node)
-{
-	struct buffer error = {0};
-	char *path = program_find(node->bin, &error);
-	bool can = path != NULL && (node->cooperative || vtime_can_trace(&error));
-
-	if (!can)
-		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
-	free(path);
-	buffer_free(&error);
-	return can;
-}
-
-/*
- * Returns whether a single simulation is recorded, for its failure. One that breaks a promise is also minimised
- * unasked, for the sake of its cause, unless that is in the way of whoever reads a trace.
- */
-static bool
-may_minimise(const struct options *o)
-{
-	return wants_scenario(o) || (o->command == COMMAND_SIM && !o->test.quiet && !o->test.trace &&
-					!o->test.transcript && !options_forbid_minimising(o));
-}
-
-static bool
-will_minimise(const struct options *options, const struct run *run)
-{
-	const int status = run_exit_status(run);
-
-	return status != 0 && !run->workload_failed && run->mishap.ending.kind != ENDING_NO_NODE &&
-	       run->cut == CUT_NONE && interrupt_signal() == 0 && may_minimise(options) &&
-	       (wants_scenario(options) || status == verdict_exit_status(VERDICT_INVALID));
-}
-
-/* Returns whether it has explained the failure. */
-static bool
-minimise_one(const struct options *options, const struct run *run, FILE *lines, struct screen *screen)
-{
-	struct options one = *options;
-
-	if (!one.minimise && !one.minimise_s_given)
-		one.minimise_s = UNASKED_S;
-	return minimise_report(&one, NULL, lines != NULL ? &(struct recorded_run){run, lines} : NULL, screen);
-}
-
-/* The screen of a stored run is for another process to print. */
-static void
-store_footer(struct run *run, const struct screen *footer)
-{
-	struct buffer error = {0};
-
-	if (run->store_path.length > 0 && !screen_amend(footer, buffer_string(&run->store_path), &error))
-		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
-	buffer_free(&error);
-}
-
-/* The screen has no source lines yet, since a minimised run was expected to replace it. */
-static void
-explain_again(struct finished *f, const struct options *given, struct screen *screen)
-{
-	struct screen footer = {0};
-
-	if (budget_time_left() <= 0)
-		return;
-	add_replay(&footer, given);
-	f->run.footer = &footer;
-	screen_free(screen);
-	report_explain(&f->run, &f->options->test, screen);
-	f->run.footer = NULL;
-	screen_free(&footer);
-}
-
-/* There is one explanation: that of the minimised run, if there is one. */
-static int
-run_one(const struct options *options)
-{
-	const bool brief = brief_is_wanted(options);
-	FILE *lines = may_minimise(options) && options->record == NULL ? tmpfile() : NULL;
-	struct options one = *options;
-	struct screen footer = {0}, later = {0};
-	char failure[FAILURE_MAX];
-	struct finished f;
-	bool told;
-	int status;
-
-	if (one.command == COMMAND_TEST && !one.seed_given)
-		arc4random_buf(&one.test.seed, sizeof(one.test.seed));
-	budget_guard_begin();
-	if (!finish(&f, &one, lines))
-		exit(EXIT_ARGUMENTS);
-	budget_guard_end();
-	status = run_exit_status(&f.run);
-	if (status != 0 && one.command == COMMAND_SIM)
-		showing_begin(&one);
-	failure_of_run(failure, &f.run);
-	f.run.shows_source = (!will_minimise(&one, &f.run) || failure[0] == '\0') && showing_has_source(&one);
-	if (!brief)
-		report_in_full(&f, &one, will_minimise(&one, &f.run) ? &later : NULL);
-	told = will_minimise(&one, &f.run) && minimise_one(&one, &f.run, lines, &footer);
-	if (lines != NULL)
-		fclose(lines);
-	f.run.shows_source = !told && showing_has_source(&one);
-	if (told) {
-		if (brief)
-			report_explain(&f.run, &f.options->test, NULL);
-	} else if (!brief) {
-		if (later.lines.length > 0 && f.run.shows_source)
-			explain_again(&f, &one, &later);
-		screen_print_apart(&later);
-		store_footer(&f.run, &footer);
-	} else if (!report_briefly(&f, &one, &footer)) {
-		report_in_full(&f, &one, NULL);
-		print_footer(&footer);
-	}
-	screen_free(&later);
-	screen_free(&footer);
-	finished_free(&f);
-	return status;
-}
-
-static int
-run_seeds(const struct options *options)
-{
-	int status = 0;
-
-	if (options->sweep && options->test.cluster.node.simulator != NULL && !options->test.quiet)
-		twice_warn(options);
-	if (options->sweep)
-		return run_sweep(options);
-	for (int64_t i = 0; status == 0 && i < options->test_count; i++)
-		status = run_one(options);
-	return status;
-}
-
-static int
-run_swarm(const struct options *options)
-{
-	struct options paced = *options;
-
-	if (!can_draw(options))
-		return EXIT_ARGUMENTS;
-	swarm_explain(options);
-	paced.tempo = swarm_tempo(options);
-	return run_seeds(&paced);
-}
-
-static int
-run_kind(const struct options *options)
-{
-	if (options->test.cluster.node.simulator != NULL && !run_can_simulate(&options->test.cluster.node))
-		return EXIT_CRASH;
-	if (options->explore.wanted)
-		return run_explore(options);
-	if (options->swarm)
-		return run_swarm(options);
-	if ((options->sweep || options->minimise) && run_refused(options))
-		return EXIT_CRASH;
-	return run_seeds(options);
-}
-
-int
-run_wanted(const struct options *options)
-{
-	int status;
-
-	budget_set_time(options->time_budget_s);
-	status = run_kind(options);
-	minimise_warn_of_no_file(options, status);
-	budget_set_time(0);
 	return status;
 }

@@ -1,14 +1,8 @@
-/* Runs what a command line of `eddy test` or `eddy sim` asks for: one test, several in a row, or a sweep over seeds. */
+/* `eddy sim --seeds`: runs many seeds, and sums them up. */
 #ifndef SWEEP_H
 #define SWEEP_H
 
 #include "harness/options/options.h"
-
-/*
- * Does what the options ask for: a search, a sweep, or single runs until one is not valid, which it minimises if
- * --minimise is given. (run_scenario() replays scenarios.) Prints the results, and returns an exit status.
- */
-int run_wanted(const struct options *);
 
 /*
  * Runs every seed from options->test.seed to last_seed, several at a time in worker processes. It ends after
@@ -17,19 +11,11 @@ int run_wanted(const struct options *);
  * outcome is unknown. A seed whose process dies counts as not valid. The verdict of a seed ignores :stats, since the
  * runs are short. But the sweep is invalid if a kind of operation succeeded in none of them.
  *
- * Prints each failure with the command that repeats it, minimises the first one (showing.h), prints the totals,
+ * Prints each failure with the command that repeats it, minimises the first one (present.h), prints the totals,
  * and writes them as JSON to options->summary. The output does not depend on the number of workers, except for times,
  * and unless a time budget ends the sweep. Returns the exit status of the first failure, or 128 + the signal that
  * interrupted the sweep.
  */
 int run_sweep(const struct options *);
-
-/*
- * Returns whether the workload refuses such a test, and prints the reason to stderr. A single run would crash for that
- * reason, as in Maelstrom; a sweep or search does not start.
- */
-bool run_refused(const struct options *);
-/* Returns whether the program of --bin exists and can be simulated here. If not, it prints the reason to stderr. */
-bool run_can_simulate(const struct node_options *);
 
 #endif

@@ -40,7 +40,7 @@ struct worker_pool {
 	struct pollfd *fds; /* for each worker, then for `signals` */
 };
 
-/* The message in which a worker reports the outcome of a task. */
+/* The message in which a worker reports the outcome of a task. The lines of its explanation follow. */
 struct outcome {
 	int status;
 	struct workers_figures figures;
@@ -71,11 +71,25 @@ set_up(const struct worker_pool *pool, const struct worker *worker)
 	}
 }
 
+static void
+send_all(int socket, const void *bytes, size_t length)
+{
+	for (size_t done = 0; done < length;) {
+		const ssize_t sent = send(socket, (const char *)bytes + done, length - done, MSG_NOSIGNAL);
+
+		if (sent == -1 && errno != EINTR)
+			_exit(EXIT_CRASH);
+		if (sent > 0)
+			done += (size_t)sent;
+	}
+}
+
 /* Runs tasks until there are no more. Also ends after a task that failed, so that its output is kept. */
 static void
 work(const struct worker_pool *pool, int socket)
 {
 	struct outcome outcome = {0};
+	struct screen *explanation = &outcome.figures.explanation;
 	uint64_t task;
 
 	while (outcome.status == 0 && recv(socket, &task, sizeof(task), MSG_WAITALL) == (ssize_t)sizeof(task)) {
@@ -84,8 +98,9 @@ work(const struct worker_pool *pool, int socket)
 		outcome.figures = (struct workers_figures){0};
 		outcome.status = pool->run(pool->arg, task, &outcome.figures);
 		fflush(NULL);
-		if (send(socket, &outcome, sizeof(outcome), MSG_NOSIGNAL) == -1)
-			_exit(EXIT_CRASH);
+		send_all(socket, &outcome, sizeof(outcome));
+		send_all(socket, explanation->lines.bytes, explanation->lines.length);
+		screen_free(explanation);
 	}
 	/* Unlike _exit() this lets a sanitizer look for leaks. */
 	exit(0);
@@ -141,6 +156,24 @@ write_end(int output, int status)
 		dprintf(output, "The run ended the process with status %d.\n", WEXITSTATUS(status));
 }
 
+/* Receives a screen of this many bytes, or as much of it as the worker has sent before it died. */
+static struct screen
+receive_screen(int socket, size_t length)
+{
+	struct screen screen = {0};
+
+	while (screen.lines.length < length) {
+		char bytes[BUFSIZ];
+		const ssize_t received = recv(socket, bytes, sizeof(bytes), 0);
+
+		if (received > 0)
+			buffer_append(&screen.lines, bytes, (size_t)received);
+		else if (received == 0 || errno != EINTR)
+			break;
+	}
+	return screen;
+}
+
 /*
  * Receives the outcome of a worker's task, or finds that the worker has died. Replaces it if the task did not return 0.
  */
@@ -158,6 +191,7 @@ receive(struct worker_pool *pool, struct worker *worker, struct workers_result *
 	if (received) {
 		result->status = outcome.status;
 		result->figures = outcome.figures;
+		result->figures.explanation = receive_screen(worker->socket, outcome.figures.explanation.lines.length);
 	}
 	if (result->status == 0)
 		return;

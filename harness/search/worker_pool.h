@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "harness/report/screen.h"
 #include "harness/report/tried.h"
 
 #define WORKERS_MAX 1024
@@ -24,8 +25,10 @@ struct workers_figures {
 	bool late;            /* the run had late replies that its faults excuse */
 	bool silent;          /* it had time-outs that no fault explains */
 	enum run_cut cut;     /* a budget has cut the run short, so it tells nothing; `warning` says how */
-	off_t explanation;    /* where it begins in the output, if it is at the end; 0: it is not */
 	char warning[256];    /* the beginning of its first warning; empty: there is none */
+
+	/* The explanation that a failed task has not printed. The caller of workers_wait() frees it. */
+	struct screen explanation;
 };
 
 /* The outcome of a task. */

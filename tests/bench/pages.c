@@ -25,7 +25,7 @@ main(int argc, char *argv[])
 	began = stopwatch_seconds();
 	run_test(&run, &options.test);
 	ran = stopwatch_seconds();
-	report_explain(&run, &options.test, NULL);
+	report_explain(&run, &options.test, &(struct report_context){0}, NULL);
 	printf("%" PRIu64 " %.3f %.3f\n", run.net.all.sent, ran - began, stopwatch_seconds() - ran);
 	run_free(&run);
 	options_free(&options);

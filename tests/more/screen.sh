@@ -71,6 +71,8 @@ once='-w broadcast --node broken:broadcast-once --node-count 3 --time-limit 5 --
 	check 'are all named' test "$(grep -c 'failing seed' shown)" -eq 3
 	check 'a store of your own' replays 1 sim $once --store 'my store'
 	check 'has the whole run, too' test -s 'my store/latest/report.html'
+	check 'a replay that minimises' one_screen 1 sim --replay store/scenario-broadcast-1 --minimise --store replayed-store
+	check 'stores the pages of the whole run, too' test -s replayed-store/latest/report.html
 	check 'a search' replays 1 sim --replay "$root/tests/explore/lin-kv-forgets"
 	check 'a real run' one_screen 1 test -w echo --bin "$nodes/../broken/echo-wrong" --seed 1 \
 		--node-count 1 --time-limit 1 --rate 200
@@ -170,6 +172,8 @@ compare_views() {
 	check 'also without explanation.json' tells_same_rows "$folder"
 	on_terminal sim "$@" >terminal
 	check 'and a terminal' has_same_rows terminal
+	"$eddy" sim "$@" >unstored
+	check 'and a pipe without a store' has_same_rows unstored
 	about='screen: '
 }
 
@@ -203,6 +207,23 @@ is_sliced_in_real_time() {
 check 'a large run in real time gets a slice' is_sliced_in_real_time
 check 'and a command for all rows' gives_all_rows Replay 0
 check 'and one for a new run' has_line '^Again .* test --bin ' shown
+
+# ---- eddy repeats a failing run in silence
+
+# logs_once COMMAND...: the node logs each message, and each of these lines must be printed exactly once.
+logs_once() {
+	says 1 '^n0: .* receive .*"init"' "$@" -w echo --node-count 1 --time-limit 5 --log-stderr -- --log-level trace &&
+		grep '^n0: ' "$said" | sort | uniq -d | expect 1 grep .
+}
+
+about='screen: --log-stderr prints each line once: '
+for budget in 0 1; do
+	check "in a pipe, with a budget of $budget" logs_once "$eddy" sim --node broken:echo-wrong --minimise-work $budget
+	check "on a terminal, with a budget of $budget" logs_once on_terminal sim --node broken:echo-wrong --minimise-work $budget
+done
+check 'in a sweep' logs_once "$eddy" sim --node broken:echo-wrong --seeds 1..2
+check 'of a traced node' logs_once "$eddy" sim --bin "$nodes/../broken/echo-wrong" --transcript
+about='screen: '
 
 # ---- failures that are no anomaly of the workload
 

@@ -20,6 +20,7 @@
 #include "harness/run/workload.h"
 #include "harness/search/scenario.h"
 #include "harness/search/sweep.h"
+#include "harness/search/wanted.h"
 
 static char directory[64];
 
@@ -133,7 +134,7 @@ run_text(const char *text, char *const *extra, FILE *stream, char *output, size_
 	fputs(text, file);
 	fclose(file);
 	saved = keep(stream);
-	status = run_scenario(path, extra);
+	status = run_scenario(path, extra, NULL);
 	kept(stream, saved, output, size);
 	return status;
 }

@@ -19,7 +19,7 @@ replay(const char *expected, const char *name, int wanted, const char *found)
 
 	snprintf(path, sizeof(path), "%.*s/%s", (int)(strrchr(expected, '/') - expected), expected, name);
 	saved = keep(stdout);
-	status = run_scenario(path, NULL);
+	status = run_scenario(path, NULL, NULL);
 	kept(stdout, saved, output, sizeof(output));
 	if (status != wanted || strstr(output, found) == NULL)
 		fail_msg("%s: exit status %d; wanted are %d and, in this report, '%s':\n%s", path, status, wanted,

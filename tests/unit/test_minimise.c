@@ -417,7 +417,7 @@ test_sweep_leaves_a_scenario(void **state)
 	snprintf(text, sizeof(text), " sim --replay %s --transcript\n", path);
 	assert_shows(output, text);
 	saved = keep(stdout);
-	assert_int_equal(run_scenario(path, NULL), 1);
+	assert_int_equal(run_scenario(path, NULL, NULL), 1);
 	kept(stdout, saved, output, sizeof(output));
 	assert_shows(output, "lost");
 }
@@ -435,7 +435,7 @@ test_search_leaves_a_scenario(void **state)
 	parse(&line, COMMAND_SIM, "-w txn-list-append --node broken:txn-lost-update --node-count 3 --explore");
 	line.options.scenario = path;
 	saved = keep(stdout);
-	assert_int_equal(run_explore(&line.options), 1);
+	assert_int_equal(run_explore(&line.options, NULL), 1);
 	kept(stdout, saved, output, sizeof(output));
 	options_free(&line.options);
 	assert_shows(output, "departures from the usual order");
@@ -443,7 +443,7 @@ test_search_leaves_a_scenario(void **state)
 	snprintf(text, sizeof(text), " sim --replay '%s' --transcript\n", path);
 	assert_shows(output, text);
 	saved = keep(stdout);
-	assert_int_equal(run_scenario(path, NULL), 1);
+	assert_int_equal(run_scenario(path, NULL, NULL), 1);
 	kept(stdout, saved, output, sizeof(output));
 	assert_shows(output, ":anomaly-types (:G-single-item");
 }

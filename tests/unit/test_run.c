@@ -501,15 +501,13 @@ static void
 show(const char *text, char *output, size_t size)
 {
 	struct line line;
-	struct run run;
 	int saved;
 
 	parse(&line, COMMAND_SIM, text);
-	run_test(&run, &line.options.test);
+	line.options.minimise_s = 0;
 	saved = keep(stdout);
-	report_run(&run, &line.options.test);
+	run_wanted(&line.options, NULL);
 	kept(stdout, saved, output, size);
-	run_free(&run);
 	options_free(&line.options);
 }
 

@@ -111,7 +111,7 @@ test_exit_status_of_malformed_files(void **state)
 	assert_int_equal(run_text(RUN "op 0 0 burn nil\n", NULL, stderr, output, sizeof(output)), EXIT_ARGUMENTS);
 	assert_shows(output, "line 2: lin-kv has no operation 'burn'\n");
 	saved = keep(stderr);
-	status = run_scenario("/nowhere", NULL);
+	status = run_scenario("/nowhere", NULL, NULL);
 	kept(stderr, saved, output, sizeof(output));
 	assert_int_equal(status, EXIT_ARGUMENTS);
 	assert_string_equal(output, "eddy: /nowhere: No such file or directory\n");

@@ -274,7 +274,7 @@ again(const char *output, const char *mark)
 	*strchr(words, '\n') = '\0';
 	parse(&line, COMMAND_SIM, words);
 	saved = keep(stdout);
-	assert_int_equal(run_wanted(&line.options), 1);
+	assert_int_equal(run_wanted(&line.options, NULL), 1);
 	kept(stdout, saved, text, sizeof(text));
 	options_free(&line.options);
 	return hash_of(text);
@@ -309,7 +309,7 @@ test_what_fails_is_minimised(void **state)
 	    "-w g-set --node broken:g-set-overwrites --swarm --seed 1 --minimise --scenario %s -q", path);
 	parse(&line, COMMAND_SIM, words);
 	saved = keep(stdout);
-	assert_int_equal(run_wanted(&line.options), 1);
+	assert_int_equal(run_wanted(&line.options, NULL), 1);
 	kept(stdout, saved, output, sizeof(output));
 	options_free(&line.options);
 	assert_shows(output, "\nminimised in ");

@@ -403,7 +403,7 @@ assert_ends(const char *flags, int status, FILE *stream, const char *why)
 	    "-w lin-kv --node lin-kv --node-count 3 --concurrency 5 --time-limit 1 --scenario %s %s", path, flags);
 	parse(&line, COMMAND_SIM, words);
 	saved = keep(stream);
-	assert_int_equal(run_wanted(&line.options), status);
+	assert_int_equal(run_wanted(&line.options, NULL), status);
 	kept(stream, saved, output, sizeof(output));
 	options_free(&line.options);
 	assert_shows(output, why);

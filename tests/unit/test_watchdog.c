@@ -95,7 +95,7 @@ run_sim(const void *text)
 	struct line line;
 
 	parse(&line, COMMAND_SIM, text);
-	_exit(run_wanted(&line.options));
+	_exit(run_wanted(&line.options, NULL));
 }
 
 static void

@@ -154,7 +154,7 @@ explain(const char *command)
 		run_test(&run, &line.options.test);
 		if (run_exit_status(&run) != 0) {
 			out = open_memstream(&text, &length);
-			report_explain(&run, &line.options.test, &screen);
+			report_explain(&run, &line.options.test, &(struct report_context){0}, &screen);
 			screen_print(&screen, out);
 			screen_free(&screen);
 			fclose(out);

@@ -122,7 +122,7 @@ test_crashes(void **state)
 		snprintf(flags, sizeof(flags), "%s --store %s/store", crashes[i].flags, directory);
 		parse_scripted(&line, flags, crashes[i].cases);
 		run_test(&run, &line.options.test);
-		report_explain(&run, &line.options.test, &screen);
+		report_explain(&run, &line.options.test, &(struct report_context){0}, &screen);
 		assert_string_equal(screen_text(arena, &screen, SCREEN_TITLE), crashes[i].title);
 		assert_shows(rows_of(arena, &screen), crashes[i].row);
 		hint = screen_text(arena, &screen, SCREEN_HINT);
@@ -148,7 +148,7 @@ test_output(void **state)
 	snprintf(flags, sizeof(flags), TWO " --minimise-budget 0 --store %s/store", directory);
 	parse_scripted(&line, flags, crashes[0].cases);
 	saved = keep(stdout);
-	assert_int_equal(run_wanted(&line.options), 255);
+	assert_int_equal(run_wanted(&line.options, NULL), 255);
 	kept(stdout, saved, output, sizeof(output));
 	options_free(&line.options);
 	assert_shows(output, "node n0 ended before the test did: exited with status 1\n");
