@@ -22,11 +22,16 @@ def text_of(row):
     return f"{'>' if row['witness'] else ' '} {row.get('row', '')} {time}  {words} {notes}"
 
 
-path = Path(sys.argv[1])
-text = path.read_text()
-if path.suffix == ".json":
-    text = "\n".join(text_of(row) for row in json.loads(text)["rows"])
-elif path.suffix in (".html", ".xml"):
-    text = html.unescape(re.sub('<span class="place">.*?</span>|<[^>\n]*>', "", text))
-for mark, number, rest in re.findall(r"^([> ]) +(\d+) +((?:set-up|[\d.]+ s)  .*(?:\n {20}\S.*)*)", text, re.M):
-    print(number, "".join((mark + PLACE.sub("", rest)).split()))
+def main() -> None:
+    path = Path(sys.argv[1])
+    text = path.read_text()
+    if path.suffix == ".json":
+        text = "\n".join(text_of(row) for row in json.loads(text)["rows"])
+    elif path.suffix in (".html", ".xml"):
+        text = html.unescape(re.sub('<span class="place">.*?</span>|<[^>\n]*>', "", text))
+    for mark, number, rest in re.findall(r"^([> ]) +(\d+) +((?:set-up|[\d.]+ s)  .*(?:\n {20}\S.*)*)", text, re.M):
+        print(number, "".join((mark + PLACE.sub("", rest)).split()))
+
+
+if __name__ == "__main__":
+    main()

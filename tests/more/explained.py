@@ -1,0 +1,67 @@
+#!/usr/bin/env python3
+"""explained.py EXPLANATION OUTPUT CLAIM...: checks a run's explanation.json. OUTPUT has what eddy printed.
+
+    finding: TEXT       the finding's texts have this one, after that of the last such claim
+    advice: TEXT        the same for the hints
+    output: TEXT        the same for the output; this is only for facts that the explanation lacks
+    TEXT                the same for the rows
+    PATH = JSON         a member has this value, as in `cause.faults.needed = [1]`
+    !TEXT               none of these parts has the text
+"""
+import json
+import re
+import sys
+from pathlib import Path
+from typing import Any
+
+sys.dont_write_bytecode = True
+from rows import text_of
+
+
+def parts_of(explanation: dict[str, Any], output: str) -> dict[str, str]:
+    """Returns the text of each part, as one line with single spaces."""
+    finding = explanation["finding"]
+    parts = {
+        "finding": " ".join(finding.get(key, "") for key in ("title", "seen", "promised", "printed")),
+        "rows": " ".join(text_of(row) for row in explanation["rows"]),
+        "advice": explanation.get("advice", ""),
+        "output": output,
+    }
+    return {name: " ".join(text.split()) for name, text in parts.items()}
+
+
+def member(value: Any, path: str) -> Any:
+    for key in path.split("."):
+        value = value.get(key) if isinstance(value, dict) else None
+    return value
+
+
+def false_claims(explanation: dict[str, Any], output: str, claims: list[str]) -> list[str]:
+    parts = parts_of(explanation, output)
+    unread = dict(parts)
+    false = []
+    for claim in claims:
+        if claim.startswith("!"):
+            holds = not any(claim[1:] in text for text in parts.values())
+        elif equation := re.fullmatch(r"([a-z.-]+) = (.*)", claim):
+            holds = member(explanation, equation[1]) == json.loads(equation[2])
+        else:
+            name, _, text = claim.partition(": ")
+            if name not in parts:
+                name, text = "rows", claim
+            holds = text in unread[name]
+            unread[name] = unread[name].split(text, 1)[-1]
+        if not holds:
+            false.append(claim)
+    return false
+
+
+def main() -> None:
+    explanation = json.loads(Path(sys.argv[1]).read_text())
+    false = false_claims(explanation, Path(sys.argv[2]).read_text(), sys.argv[3:])
+    if false:
+        print(*map(text_of, explanation.pop("rows")), json.dumps(explanation), sep="\n")
+        sys.exit("\n".join(f"not as expected: {claim}" for claim in false))
+
+
+main()
