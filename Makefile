@@ -272,6 +272,10 @@ FORCE:
 
 -include $(shell find $(BUILD) -type f -name '*.d' 2>/dev/null)
 
+# The playground's menu of nodes.
+$(BUILD)/gen/nodes.json: $(BUILD)/bin/eddy
+	@$< list --json >$@
+
 .PHONY: playground
 ## builds build/playground/index.html, a page with eddy and all nodes in WebAssembly
 playground:

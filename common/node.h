@@ -44,6 +44,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "node_about.h"
+
 struct node; /* one running node. The runtime makes and frees it, and passes it to every handler */
 
 /* ---- the program: what you define ------------------------------------------ */
@@ -101,6 +103,7 @@ struct program {
 	 * shapes.h has parts for it.
 	 */
 	json_t *(*describe)(struct node *);
+	const struct node_about *about; /* its workload and its promise, for eddy; may be NULL */
 };
 
 /* ---- the node and its peers -------------------------------------------------- */

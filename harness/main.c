@@ -15,6 +15,7 @@
 #include "harness/cli/build_command.h"
 #include "harness/cli/check_command.h"
 #include "harness/cli/debug_command.h"
+#include "harness/cli/list_command.h"
 #include "harness/cli/maelstrom_command.h"
 #include "harness/cli/serve_command.h"
 #include "harness/cli/unknown_command.h"
@@ -40,45 +41,6 @@
 #include "harness/search/wanted.h"
 #include "harness/tla/tla_command.h"
 #include "harness/value/json_blocks.h"
-
-/* ---- eddy list ------------------------------------------------------------------------ */
-
-static int
-list(int argc, char *argv[])
-{
-	(void)argv;
-	if (argc > 1) {
-		fprintf(stderr, "eddy: list takes no arguments\n");
-		return EXIT_ARGUMENTS;
-	}
-	printf("workloads:\n");
-	for (const struct workload *const *w = workloads; *w != NULL; w++)
-		printf("  %-20s %s\n", (*w)->name, (*w)->summary);
-	printf("models (eddy check):\n");
-	for (const struct check_model *m = check_models; m->name != NULL; m++)
-		printf("  %-20s %s\n", m->name, m->summary);
-	printf("programs:\n");
-	for (const struct registered *r = registry; r->name != NULL; r++)
-		printf("  %-20s %s\n", r->name, r->program->summary);
-	printf("what nodes withstand (--nemesis, --swarm):\n");
-	for (const struct workload *const *w = workloads; *w != NULL; w++)
-		for (const struct promise *p = (*w)->faults.promises; p != NULL && p->node != NULL; p++)
-			printf("  %-20s %-24s %s\n", (*w)->name, p->node, p->faults);
-	printf("how far they reach (nodes and ms at a constant latency; the same at a random one; nodes times ms):\n");
-	for (const struct workload *const *w = workloads; *w != NULL; w++)
-		for (const struct promise *p = (*w)->faults.promises; p != NULL && p->node != NULL; p++) {
-			struct reach reach = promise_reach(p);
-
-			printf("  %-20s %-24s %4d %5d %4d %5d %6d\n", (*w)->name, p->node, reach.nodes,
-			    reach.latency_ms, reach.random_nodes, reach.random_ms, reach.path_ms);
-		}
-	printf("where they serve while faults last (--core):\n");
-	for (const struct workload *const *w = workloads; *w != NULL; w++)
-		for (const struct promise *p = (*w)->faults.promises; p != NULL && p->node != NULL; p++)
-			if (p->core != NULL)
-				printf("  %-20s %-24s %s\n", (*w)->name, p->node, p->core);
-	return 0;
-}
 
 /* ---- commands --------------------------------------------------------------------------- */
 
@@ -228,7 +190,7 @@ static const struct command_row {
     {.name = "cases", .run = cases_main},
     {.name = "lab", .run = lab_main},
     {.name = "check", .run = check_main, .limits_memory = true},
-    {.name = "list", .run = list, .lacks_help = true},
+    {.name = "list", .run = list_main},
     {.name = "help", .run = help_main, .lacks_help = true},
     {.name = "version", .run = version_main, .lacks_help = true},
     {.name = "--version", .run = version_main},

@@ -37,6 +37,26 @@
  */
 #include "broadcast_star.h"
 
+static const struct node_about about = {
+    .workload = "broadcast",
+    .faults = NODE_ALL_FAULTS,
+    .core = "one",
+    .always = true,
+    .variants = {{.args = ""}, {.args = "--batch-ms 0"}, {.args = "--batch-ms 1000"}},
+
+    .topic = "The six workloads",
+    .order = 125,
+    .algorithm = "a hub that forwards values in batches ([a star](broadcast_star/README.md)), and anti-entropy while "
+		 "the hub is silent",
+    .source = "Demers et al. 1987",
+    .promise = "as for `broadcast-plain`; after a partition has healed, all values reach all nodes within about 4 s",
+    .without_disk = "values that no other node had are lost; the node gets the other values back from its peers",
+    .state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
+    .breaks = {{.assumes = "a disk",
+	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
+	.says = "was acknowledged, but"}},
+};
+
 const struct program broadcast_program = {
     .name = "broadcast",
     .summary = "broadcast with few messages: a star with batches, others are asked while the hub is silent",
@@ -46,4 +66,5 @@ const struct program broadcast_program = {
     .routes = broadcast_star_routes,
     .options = broadcast_star_options,
     .describe = broadcast_star_describe,
+    .about = &about,
 };

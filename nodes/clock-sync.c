@@ -248,6 +248,22 @@ static const struct option_spec options[] = {
     {0},
 };
 
+static const struct node_about about = {
+    .workload = "clock",
+    .faults = NODE_ALL_FAULTS,
+
+    .topic = "Clocks",
+    .order = 420,
+    .algorithm = "nodes read each other's clocks, and intersect the intervals",
+    .source = "Cristian 1989; Marzullo 1984",
+    .promise = "every answer contains the true time, if fewer than half of the wall clocks are wrong",
+    .available = "at a node that has once read about half of the clocks; its intervals grow while it is cut off",
+    .play = "--node-count 3",
+    .breaks = {{.assumes = "a bound on the drift",
+	.flags = "--nemesis clock -- --drift-ppm 0",
+	.says = "Two intervals cannot both contain the true time"}},
+};
+
 const struct program clock_sync_program = {
     .name = "clock-sync",
     .summary = "clock synchronisation: Cristian's readings, combined by Marzullo's algorithm",
@@ -256,4 +272,5 @@ const struct program clock_sync_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
+    .about = &about,
 };

@@ -249,6 +249,24 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
+static const struct node_about about = {
+    .workload = "election",
+    .faults = NODE_ALL_BUT_KILLS,
+    .core = "one",
+
+    .topic = "Elections and locks",
+    .order = 805,
+    .algorithm = "the bully algorithm: the highest-ranked living node leads",
+    .source = "Garcia-Molina 1982",
+    .promise =
+	"as for `election-raft`; in addition, the highest-ranked node leads, and each side of a partition has a leader",
+    .available = "at every node, once it has heard of a first leader",
+    .after_kill = "the node must not be restarted, because it would reuse terms in which it has already led",
+    .breaks = {{.assumes = "that messages arrive in time",
+	.flags = "--time-limit 10 --latency 30000",
+	.says = "In the end a node did not say who leads"}},
+};
+
 const struct program election_bully_program = {
     .name = "election-bully",
     .summary = "elects the strongest node that is alive, on each side of a partition",
@@ -256,4 +274,5 @@ const struct program election_bully_program = {
     .start = start,
     .routes = routes,
     .describe = describe,
+    .about = &about,
 };

@@ -371,6 +371,24 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
+static const struct node_about about = {
+    .workload = "election",
+    .faults = NODE_ALL_BUT_KILLS,
+    .core = "one",
+    .rounds = 4,
+
+    .topic = "Elections and locks",
+    .order = 810,
+    .algorithm = "candidates' names travel round a ring, and each node drops the names of lower-ranked nodes",
+    .source = "Chang and Roberts 1979",
+    .promise = "as for `election-bully`, but agreement takes up to 10 s plus four rounds of the ring",
+    .available = "as for `election-bully`",
+    .after_kill = "the node must not be restarted, because it would reuse terms in which it has already led",
+    .breaks = {{.assumes = "that a round takes less than 3 s",
+	.flags = "--rate 50 --time-limit 10 --latency 2000",
+	.says = "named different leaders"}},
+};
+
 const struct program election_ring_program = {
     .name = "election-ring",
     .summary = "elects the strongest node by messages round a ring, which skips silent nodes",
@@ -379,4 +397,5 @@ const struct program election_ring_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
+    .about = &about,
 };

@@ -167,6 +167,26 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
+static const struct node_about about = {
+    .workload = "g-counter",
+    .faults = NODE_ALL_BUT_KILLS,
+    .checks = "--consistency-models monotonic-reads",
+    .core = "one",
+    .always = true,
+
+    .topic = "The six workloads",
+    .order = 130,
+    .algorithm = "state-based CRDT: a count for each node, by gossip",
+    .source = "Shapiro et al. 2011",
+    .promise = "the sum is exact as soon as the last messages have arrived; an add that would overflow is refused",
+    .after_kill = "the node stores nothing. Adds that no other node had heard of are lost, and adds just after the "
+		  "restart may be lost too",
+    .state_limit = "none: it assumes that what it must send fits into a message",
+    .breaks = {{.assumes = "that no node is killed",
+	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
+	.says = "The counter is wrong"}},
+};
+
 const struct program g_counter_plain_program = {
     .name = "g-counter-plain",
     .summary = "grow-only counter: nodes gossip a count for each node and take the maximum",
@@ -174,4 +194,5 @@ const struct program g_counter_plain_program = {
     .start = start,
     .routes = routes,
     .describe = describe,
+    .about = &about,
 };

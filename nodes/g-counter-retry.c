@@ -258,6 +258,26 @@ static const struct option_spec options[] = {
     {0},
 };
 
+static const struct node_about about = {
+    .workload = "g-counter",
+    .faults = NODE_ALL_BUT_KILLS,
+    .checks = "--consistency-models monotonic-reads",
+    .core = "one",
+    .always = true,
+
+    .topic = "Whole systems",
+    .order = 1425,
+    .algorithm = "remote procedure calls to one server: at most, at least or exactly once",
+    .source = "Birrell and Nelson 1984",
+    .promise = "as for `g-counter-plain`",
+    .after_kill = "the node stores nothing, and must not be restarted: the server would forget the counter, and a "
+		  "caller's new calls would pass for duplicates",
+    .play = "--node-count 3",
+    .breaks = {{.assumes = "that no node is killed",
+	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
+	.says = "The counter is wrong"}},
+};
+
 const struct program g_counter_retry_program = {
     .name = "g-counter-retry",
     .summary = "grow-only counter at one server, which is called at most, at least or exactly once",
@@ -266,4 +286,5 @@ const struct program g_counter_retry_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
+    .about = &about,
 };

@@ -34,6 +34,25 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
+static const struct node_about about = {
+    .workload = "g-counter",
+    .faults = NODE_ALL_FAULTS,
+    .checks = "--consistency-models monotonic-reads",
+    .core = "one",
+    .always = true,
+    .variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}},
+
+    .topic = "The six workloads",
+    .order = 135,
+    .algorithm = "state-based CRDT that sends only changes",
+    .source = "Shapiro et al. 2011",
+    .promise = "as for `g-counter-plain`",
+    .without_disk = "adds that no other node had heard of may be lost",
+    .breaks = {{.assumes = "a disk",
+	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
+	.says = "The counter is wrong"}},
+};
+
 const struct program g_counter_program = {
     .name = "g-counter",
     .summary = "grow-only counter, a state-based CRDT",
@@ -43,4 +62,5 @@ const struct program g_counter_program = {
     .routes = routes,
     .options = pn_counter_options,
     .describe = pn_counter_describe,
+    .about = &about,
 };

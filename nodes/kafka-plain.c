@@ -338,6 +338,25 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
+static const struct node_about about = {
+    .workload = "kafka",
+    .faults = "partition,pause,loss,clock,slow",
+
+    .topic = "The six workloads",
+    .order = 140,
+    .algorithm = "an owner for each key, which copies its log to all nodes",
+    .source = "Kreps, Narkhede and Rao 2011",
+    .promise = "no acknowledged message is lost, moved or repeated, and no poll skips one, unless the network "
+	       "duplicates messages",
+    .available = "polls and commits at every node; a send where the key's owner is reachable",
+    .after_kill = "the node stores nothing, and must not be restarted, because it would assign offsets a second time",
+    .state_limit = "none: it assumes that what it must send fits into a message",
+    .play = "--node-count 3 --key-count 2",
+    .breaks = {{.assumes = "that a forwarded send arrives once",
+	.flags = "--rate 50 --time-limit 10 --nemesis duplicate",
+	.says = "was reported at two offsets"}},
+};
+
 const struct program kafka_plain_program = {
     .name = "kafka-plain",
     .summary = "logs with one owner each, which copies them to all nodes",
@@ -345,4 +364,5 @@ const struct program kafka_plain_program = {
     .start = start,
     .routes = routes,
     .describe = describe,
+    .about = &about,
 };

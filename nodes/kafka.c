@@ -443,6 +443,27 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
+static const struct node_about about = {
+    .workload = "kafka",
+    .faults = NODE_ALL_FAULTS,
+    .checks = "--consistency-models monotonic-reads",
+    .variants = {{.args = ""}, {.args = "--acks majority"}, {.args = "--batch-ms 50"}, {.args = "--lag-ms 0"}},
+
+    .topic = "The six workloads",
+    .order = 145,
+    .algorithm = "an owner for each key, by rendezvous hashing; all nodes copy its log",
+    .source = "Kreps, Narkhede and Rao 2011; Thaler and Ravishankar 1998",
+    .promise = "no acknowledged message is lost, moved or repeated, and no poll at any node skips one",
+    .available = "always for polls and commits. A send needs the key's owner, and with `--acks majority` also a "
+		 "majority of the nodes",
+    .without_disk = "the node must not be restarted, because it would assign offsets that it has already assigned",
+    .state_limit = "none: it never sends its whole state",
+    .play = "--node-count 3 --key-count 2",
+    .breaks = {{.assumes = "that an owner remembers its offsets",
+	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
+	.says = "but no poll returned it"}},
+};
+
 const struct program kafka_program = {
     .name = "kafka",
     .summary = "logs by key: an owner for each key, a copy of its log on every node, few messages",
@@ -452,4 +473,5 @@ const struct program kafka_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
+    .about = &about,
 };

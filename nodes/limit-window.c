@@ -290,6 +290,23 @@ static const struct option_spec options[] = {
     {0},
 };
 
+static const struct node_about about = {
+    .workload = "limit",
+    .faults = "partition,kill,pause,loss,clock,slow,disk",
+
+    .topic = "Whole systems",
+    .order = 1415,
+    .algorithm = "a sliding window: a home node logs the recent grants; optionally fixed windows",
+    .source = "Desgats 2017",
+    .promise = "all nodes together stay within a key's rate and burst; a take that fits into the window is granted, "
+	       "unless the network duplicates messages",
+    .available = "where the key's home node is reachable, from one window after its start",
+    .play = "--node-count 3",
+    .breaks = {{.assumes = "that no message arrives twice",
+	.flags = "--rate 50 --time-limit 60 --nemesis duplicate",
+	.says = "A take was refused although demand was low"}},
+};
+
 const struct program limit_window_program = {
     .name = "limit-window",
     .summary = "rate limit: a home node counts the grants in a sliding or a fixed window",
@@ -299,4 +316,5 @@ const struct program limit_window_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
+    .about = &about,
 };

@@ -846,6 +846,28 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
+static const struct node_about about = {
+    .workload = "lin-kv",
+    .faults = "partition,kill,pause,loss,clock,slow,disk",
+    .core = "majority,clean",
+    .reach = {.latency_ms = 250,
+	.random_ms = 150,
+	.because = "its election time-out is fixed, and a round trip must be well below it"},
+
+    .topic = "Consensus",
+    .order = 1005,
+    .algorithm = "Raft's Figure 2 and nothing else",
+    .source = "Ongaro and Ousterhout 2014",
+    .promise = "linearizable, unless the network duplicates messages",
+    .available = "in a connected majority, if the other nodes are down or [cut off "
+		 "completely](raft/README.md#when-a-link-fails); an election takes 1 to 2 s",
+    .without_disk = "the node must not be restarted, because it would forget its vote and its log",
+    .state_limit = "none: it assumes that what it must send fits into a message",
+    .breaks = {{.assumes = "that a forwarded command arrives once",
+	.flags = "--seed 7 --node-count 3 --concurrency 2n --rate 30 --time-limit 10 --nemesis duplicate",
+	.says = "A read of key"}},
+};
+
 const struct program lin_kv_plain_program = {
     .name = "lin-kv-plain",
     .summary = "registers on Raft as in Figure 2 of the paper, in one file",
@@ -854,4 +876,5 @@ const struct program lin_kv_plain_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
+    .about = &about,
 };

@@ -66,6 +66,23 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
+static const struct node_about about = {
+    .workload = "members",
+    .faults = NODE_ALL_FAULTS,
+    .core = "one",
+    .always = true,
+
+    .topic = "Failure detection",
+    .order = 515,
+    .algorithm = "[SWIM](swim/README.md): indirect pings through other nodes, and suspicions that a living node can "
+		 "refute. The cost for each node does not grow with the cluster",
+    .source = "Das, Gupta and Motivala 2002",
+    .promise = "as for `members-heartbeat`",
+    .breaks = {{.assumes = "that a suspect can object in time",
+	.flags = "--time-limit 30 --latency 3000",
+	.says = "A live node is missing from the list of members"}},
+};
+
 const struct program members_swim_program = {
     .name = "members-swim",
     .summary = "SWIM: pings one node at a time, and suspects it before it declares it dead",
@@ -74,4 +91,5 @@ const struct program members_swim_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
+    .about = &about,
 };

@@ -52,6 +52,24 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
+static const struct node_about about = {
+    .workload = "pn-counter",
+    .faults = NODE_ALL_FAULTS,
+    .core = "one",
+    .always = true,
+    .variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}},
+
+    .topic = "Replicated data types",
+    .order = 320,
+    .algorithm = "[two grow-only counters](pn_counter/README.md), one for increments and one for decrements",
+    .source = "Shapiro et al. 2011",
+    .promise = "as for `g-counter-plain`",
+    .without_disk = "adds that no other node had heard of may be lost",
+    .breaks = {{.assumes = "a disk",
+	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
+	.says = "The counter is wrong"}},
+};
+
 const struct program pn_counter_program = {
     .name = "pn-counter",
     .summary = "counter, a state-based CRDT",
@@ -61,4 +79,5 @@ const struct program pn_counter_program = {
     .routes = routes,
     .options = pn_counter_options,
     .describe = pn_counter_describe,
+    .about = &about,
 };

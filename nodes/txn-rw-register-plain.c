@@ -261,6 +261,26 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
+static const struct node_about about = {
+    .workload = "txn-rw-register",
+    .faults = NODE_ALL_BUT_KILLS,
+    .model = "read-atomic",
+    .core = "one",
+    .always = true,
+
+    .topic = "The six workloads",
+    .order = 150,
+    .algorithm = "local transactions with Lamport timestamps; the last writer wins",
+    .source = "Bailis et al. 2013",
+    .promise = "read committed and read atomic; all nodes converge",
+    .after_kill = "the node stores nothing, and does not get back what it had acknowledged to its peers",
+    .state_limit = "none: it assumes that what it must send fits into a message",
+    .play = "--node-count 3 --key-count 3 --max-txn-length 2",
+    .breaks = {{.assumes = "that a lost update does no harm",
+	.flags = "--rate 50 --time-limit 10 --key-count 4 --consistency-models snapshot-isolation",
+	.says = "lost-update"}},
+};
+
 const struct program txn_rw_register_plain_program = {
     .name = "txn-rw-register-plain",
     .summary = "read committed without waiting: Lamport clocks, and the last writer wins",
@@ -268,4 +288,5 @@ const struct program txn_rw_register_plain_program = {
     .start = start,
     .routes = routes,
     .describe = describe,
+    .about = &about,
 };

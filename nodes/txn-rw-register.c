@@ -11,6 +11,25 @@ start(struct node *n)
 	txn_replica_start(n, TXN_WRITE);
 }
 
+static const struct node_about about = {
+    .workload = "txn-rw-register",
+    .faults = NODE_ALL_FAULTS,
+    .core = "majority",
+    .variants = {{.args = ""}, {.args = "--lease", .unless = "clock"}},
+
+    .topic = "Transactions",
+    .order = 1340,
+    .algorithm = "`txn-list-append`, with registers",
+    .source = "Schneider 1990",
+    .promise = "strict serializable; no transaction is aborted because of another",
+    .without_disk = "the node no longer takes part",
+    .state_limit = "256 MiB. Near this limit, a snapshot stalls the leader for a while",
+    .play = "--node-count 3 --key-count 3 --max-txn-length 2",
+    .breaks = {{.assumes = "disks, or a node that survives",
+	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 --liveness 10",
+	.says = "G-single-item-realtime"}},
+};
+
 const struct program txn_rw_register_program = {
     .name = "txn-rw-register",
     .summary = "strict serializable transactions over registers, on Raft",
@@ -20,4 +39,5 @@ const struct program txn_rw_register_program = {
     .routes = txn_replica_routes,
     .options = txn_replica_options,
     .describe = txn_replica_describe,
+    .about = &about,
 };

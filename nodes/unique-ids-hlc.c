@@ -105,6 +105,27 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
+static const struct node_about about = {
+    .workload = "unique-ids",
+    .faults = NODE_ALL_FAULTS,
+    .checks = "--ordered-ids 1",
+    .unless = "clock",
+    .core = "one",
+    .always = true,
+    .variants = {{.args = ""}, {.args = "--gossip-ms 5"}},
+
+    .topic = "The six workloads",
+    .order = 115,
+    .algorithm = "hybrid logical clocks",
+    .source = "Kulkarni et al. 2014",
+    .promise = "ids are unique, and a later id is greater. The order holds at once if the clocks are right, and "
+	       "otherwise as soon as the node has heard of the earlier id",
+    .play = "--node-count 3",
+    .breaks = {{.assumes = "that wall clocks agree",
+	.flags = "--rate 50 --time-limit 10 --nemesis clock --nemesis-interval 2 --ordered-ids 1",
+	.says = "An id is not greater"}},
+};
+
 const struct program unique_ids_hlc_program = {
     .name = "unique-ids-hlc",
     .summary = "a hybrid logical clock and a random incarnation: unique ids in the order of time",
@@ -113,4 +134,5 @@ const struct program unique_ids_hlc_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
+    .about = &about,
 };

@@ -54,6 +54,23 @@ describe(struct node *n)
 
 static const struct route routes[] = {{"generate", handle_generate}, {NULL, NULL}};
 
+static const struct node_about about = {
+    .workload = "unique-ids",
+    .faults = NODE_ALL_FAULTS,
+    .core = "one",
+    .always = true,
+
+    .topic = "The six workloads",
+    .order = 110,
+    .algorithm = "a random number for each incarnation, and a counter; no coordination",
+    .source = "RFC 4122",
+    .promise = "no id is given out twice, whatever happens to clocks and processes",
+    .play = "--node-count 3",
+    .breaks = {{.assumes = "that nobody needs them in order",
+	.flags = "--rate 50 --time-limit 10 --ordered-ids 1000",
+	.says = "An id is not greater"}},
+};
+
 const struct program unique_ids_program = {
     .name = "unique-ids",
     .summary = "random incarnation and a counter: unique without coordination",
@@ -61,4 +78,5 @@ const struct program unique_ids_program = {
     .start = start,
     .routes = routes,
     .describe = describe,
+    .about = &about,
 };

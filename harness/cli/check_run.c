@@ -20,16 +20,7 @@
 bool
 check_has_flag(const struct options *options, const char *name)
 {
-	int taken;
-
-	for (const char *const *word = options->given; *word != NULL; word += taken) {
-		const struct flag *flag = flag_of_word(*word, IN_CHECK);
-
-		taken = flag_word_count(flag, *word);
-		if (flag != NULL && strcmp(flag->name, name) == 0)
-			return true;
-	}
-	return false;
+	return flag_is_among(name, options->given, IN_CHECK);
 }
 
 static bool

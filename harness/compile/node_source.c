@@ -203,7 +203,7 @@ refuse_globals(struct build *b)
 		return 0;
 	return run(b, command,
 	    "has the global or static variables above, which all simulated nodes would share. Move them into "
-	    "node_state(), or make them const. Or give each node a process: `eddy build`, then `eddy sim --bin`");
+	    "node_state(), or make them const. Or give each node a process: `eddy sim -w WORKLOAD --bin FILE`");
 }
 
 static const char *

@@ -288,7 +288,7 @@ try_program(const struct submission *s, const struct stage *stage, const struct 
 	why = attempt_run(s, stage, stage->series[0].run, &scenario.options, &verdict);
 	if (mystery ? why != NULL && verdict != VERDICT_UNKNOWN : why == NULL)
 		return NULL;
-	printf("To see every message, until you run eddy lab again: eddy sim --replay %s --transcript\n",
+	printf("To see every message, until you run eddy lab again: eddy sim %s --transcript\n",
 	    quoted_path(s->arena, s->out, "scenario"));
 	if (mystery && why != NULL)
 		return arena_printf(s->arena, "%s must lead to a wrong answer, but gives no verdict: %s", name, why);

@@ -78,6 +78,17 @@ blame(const struct check *c, const struct series *series, const char *mistake)
 	return shared != NULL && strcmp(shared, mistake) == 0 ? series->shared_line : series->line;
 }
 
+/* Returns a node that solves the workload, or else any node. */
+static const char *
+right_node(const struct workload *workload)
+{
+	struct arena arena = {0};
+	const char *node = promise_nodes(&arena, workload)[0];
+
+	arena_free(&arena);
+	return node != NULL ? node : registry[0].name;
+}
+
 /*
  * Only the checkers know which figures they report. So this does a short run without faults, with a right node if eddy
  * has one. Returns its results, or NULL.
@@ -87,9 +98,8 @@ trial_results(struct run *run, const struct options *options)
 {
 	static char *const no_arguments[] = {NULL};
 	struct test_options test = options->test;
-	const struct promise *right = test.workload != NULL ? test.workload->faults.promises : NULL;
 
-	test.program_name = right != NULL && right->node != NULL ? right->node : registry[0].name;
+	test.program_name = right_node(test.workload);
 	test.cluster.node = (struct node_options){.program = registry_find(test.program_name), .args = no_arguments};
 	test.nemesis = (struct nemesis_plan){0};
 	test.schedule.time_limit_s = TRIAL_S;

@@ -4,6 +4,7 @@
 #include "flag_types.h"
 #include "harness/os/os.h"
 #include "harness/shell/shell_words.h"
+#include "short_form.h"
 
 /* A swarm needs only the flags that were given: the seed draws the others again. */
 static void
@@ -47,7 +48,19 @@ options_replay(const struct options *o, uint64_t seed, struct buffer *line)
 void
 options_command(const struct options *o, uint64_t seed, struct buffer *line)
 {
+	struct buffer long_form = {0};
+
+	options_replay(o, seed, &long_form);
 	shell_words_quote(line, os_arguments[0]);
 	buffer_append_char(line, ' ');
-	options_replay(o, seed, line);
+	short_form_write(o, buffer_string(&long_form), line);
+	buffer_free(&long_form);
+}
+
+void
+options_scenario_command(const char *path, char *const *extra, struct buffer *line)
+{
+	shell_words_quote(line, os_arguments[0]);
+	buffer_append_string(line, short_form_fits_scenario(path, extra) ? " sim " : " sim --replay ");
+	shell_words_quote(line, path);
 }

@@ -18,8 +18,13 @@ struct parsing {
 	int64_t node_count;
 	struct names hosts, list, file; /* --node, --nodes, --nodes-file */
 	struct names env;
-	const char **given; /* that of the options; it has room for --date and its value */
+	const char **given; /* that of the options; it has room for the flags that eddy adds */
 	int given_count;
+
+	/* For short_form.h. */
+	int bare_count;         /* the number of the node's first arguments that were typed before "--" */
+	bool is_short;          /* whether the line has a short form */
+	const char *short_node; /* the node that it names, as --node would; NULL: another program */
 };
 
 struct flag_type {
@@ -51,6 +56,11 @@ extern const struct flag_type flag_anomalies, flag_answer, flag_availability, fl
 bool flag_bad(struct parsing *, const char *, ...) __attribute__((format(printf, 2, 3)));
 /* Appends the flag with a NULL-terminated list as its value, unless that is empty, NULL or the default. */
 void flag_put_list(const struct options *, const struct flag *, const char *const *items, struct buffer *line);
+
+/* ---- options.c ------------------------------------------------------------------- */
+
+/* Takes flags as if they were typed, but for those that the line has already. The words end with NULL. */
+bool options_imply(struct parsing *, char *const *words);
 
 /* ---- names.c --------------------------------------------------------------------- */
 

@@ -383,6 +383,20 @@ flag_word_count(const struct flag *flag, const char *word)
 }
 
 bool
+flag_is_among(const char *name, const char *const *words, int commands)
+{
+	for (; *words != NULL && strcmp(*words, "--") != 0; words++) {
+		const struct flag *flag = flag_of_word(*words, commands);
+
+		if (flag != NULL && strcmp(flag->name, name) == 0)
+			return true;
+		if (flag_word_count(flag, *words) == 2 && words[1] != NULL)
+			words++;
+	}
+	return false;
+}
+
+bool
 flag_defines_run(const struct flag *flag)
 {
 	return flag->role == ROLE_RUN || flag->role == ROLE_SEED;

@@ -97,6 +97,8 @@ const struct flag *flag_named(const char *name, size_t length, int commands);
 const struct flag *flag_of_word(const char *word, int commands);
 /* Returns 2 if the value of the flag is in the word after this one, and otherwise 1. The flag may be NULL. */
 int flag_word_count(const struct flag *, const char *word);
+/* Returns whether the NULL-terminated words of a line have the flag of this name, in any spelling, before a "--". */
+bool flag_is_among(const char *name, const char *const *words, int commands);
 /* Returns whether a run cannot be repeated without the flag. */
 bool flag_defines_run(const struct flag *);
 

@@ -15,16 +15,15 @@ static const struct {
 } commands[] = {
     [COMMAND_TEST] = {"usage: eddy test NODE [flags]              one of ours, held to what it promises\n"
 		      "       eddy test WORKLOAD PROGRAM [flags]  any program or source\n"
-		      "       eddy test FILE [flags]              a scenario\n"
 		      "       eddy test -w WORKLOAD --bin FILE    as in Maelstrom\n"
 		      "Tests a program with real processes in real time. Words after -- go to the node.\n"
 		      "Example: eddy test broadcast ./my-node --time-limit 20 --nemesis partition\n",
 	"  # One node must answer echo requests for 5 s.\n"
-	"  eddy test -w echo --bin ./my-node --node-count 1 --time-limit 5\n"
+	"  eddy test echo ./my-node --node-count 1 --time-limit 5\n"
 	"  # Five nodes must spread broadcasts while the network is partitioned.\n"
-	"  eddy test -w broadcast --bin ./my-node --time-limit 20 --rate 10 --nemesis partition\n"
+	"  eddy test broadcast ./my-node --time-limit 20 --rate 10 --nemesis partition\n"
 	"  # Show what the nodes write to stderr, and every message.\n"
-	"  eddy test -w broadcast --bin ./my-node --time-limit 5 --log-stderr --log-net-send\n"},
+	"  eddy test broadcast ./my-node --time-limit 5 --log-stderr --log-net-send\n"},
     [COMMAND_SIM] = {"usage: eddy sim NODE [flags]              one of ours, held to what it promises\n"
 		     "       eddy sim WORKLOAD PROGRAM [flags]  any program or source\n"
 		     "       eddy sim FILE [flags]              a scenario\n"
@@ -32,11 +31,11 @@ static const struct {
 		     "Words after -- go to the node.\n"
 		     "Example: eddy sim broadcast ./my-node --swarm --seeds 100\n",
 	"  # One run of your program while the network is partitioned.\n"
-	"  eddy sim -w broadcast --bin ./my-node --nemesis partition\n"
+	"  eddy sim broadcast ./my-node --nemesis partition\n"
 	"  # Search for bugs: each seed draws its own faults, and the first failure is minimised.\n"
-	"  eddy sim -w broadcast --bin ./my-node --swarm --seeds 1..100\n"
+	"  eddy sim broadcast ./my-node --swarm --seeds 100\n"
 	"  # Watch every event in a short run of a node that comes with eddy.\n"
-	"  eddy sim -w broadcast --node broadcast --node-count 3 --time-limit 2 --trace\n"},
+	"  eddy sim broadcast --node-count 3 --time-limit 2 --trace\n"},
     [COMMAND_CHECK] = {"usage: eddy check [-w WORKLOAD] [flags] HISTORY...\n"
 		       "Checks histories that eddy, Maelstrom, Jepsen or your own tools have recorded.\n"
 		       "Example: eddy check store/latest\n",

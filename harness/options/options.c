@@ -21,7 +21,10 @@
 #include "harness/run/workload.h"
 #include "harness/shell/pasted.h"
 #include "harness/vtime/vtime.h"
+#include "short_form.h"
 #include "start_date.h"
+
+#define ADDED_MAX (SHELL_WORDS_MAX + 6) /* the words of a promise, and of -w, the program and --date */
 
 static const char *const command_names[] = {[COMMAND_TEST] = "test", [COMMAND_SIM] = "sim", [COMMAND_CHECK] = "check"};
 
@@ -136,10 +139,10 @@ take_words(struct parsing *p, int argc, char *argv[], enum help *help)
 	struct options *o = p->options;
 	char **args = arena_zero(&o->arena, sizeof(*args) * (size_t)(argc + 1));
 	char **beside = arena_zero(&o->arena, sizeof(*beside) * (size_t)(argc + 1));
-	int count = 0, others = 0;
+	int others = 0;
 
 	o->test.cluster.node.args = args;
-	o->given = p->given = arena_zero(&o->arena, sizeof(*p->given) * (size_t)(argc + 3));
+	o->given = p->given = arena_zero(&o->arena, sizeof(*p->given) * (size_t)(argc + ADDED_MAX + 1));
 	o->beside = beside;
 	for (int i = 0, taken; i < argc; i += taken) {
 		const struct flag *flag = flag_of_word(argv[i], 1 << o->command);
@@ -147,7 +150,7 @@ take_words(struct parsing *p, int argc, char *argv[], enum help *help)
 		taken = 1;
 		if (strcmp(argv[i], "--") == 0) {
 			memcpy(beside + others, argv + i, sizeof(*argv) * (size_t)(argc - i));
-			memcpy(args + count, argv + i + 1, sizeof(*argv) * (size_t)(argc - i - 1));
+			memcpy(args + p->bare_count, argv + i + 1, sizeof(*argv) * (size_t)(argc - i - 1));
 			break;
 		}
 		if (is_mistyped(p, argv[i]))
@@ -156,7 +159,7 @@ take_words(struct parsing *p, int argc, char *argv[], enum help *help)
 		    !(i > 0 && program_is_module_flag(argv[i - 1], argv[i])))
 			return unknown_flag(p, argv[i]);
 		if (flag == NULL) {
-			args[count++] = beside[others++] = argv[i];
+			args[p->bare_count++] = beside[others++] = argv[i];
 			continue;
 		}
 		if ((taken = take_flag(p, flag, argv + i, help)) == 0)
@@ -165,6 +168,28 @@ take_words(struct parsing *p, int argc, char *argv[], enum help *help)
 			p->given[p->given_count++] = argv[i + k];
 		for (int k = 0; k < taken && flag->type != &flag_replay; k++)
 			beside[others++] = argv[i + k];
+	}
+	return true;
+}
+
+bool
+options_imply(struct parsing *p, char *const *words)
+{
+	const int command = 1 << p->options->command;
+	enum help help = HELP_NONE;
+
+	for (int taken; *words != NULL; words += taken) {
+		const struct flag *flag = flag_of_word(*words, command);
+
+		taken = flag_word_count(flag, *words);
+		if (flag == NULL || words[taken - 1] == NULL)
+			return flag_bad(p, "the node's record has '%s' where it needs a flag with its value", *words);
+		if (flag_is_among(flag->name, p->given, command))
+			continue;
+		if (take_flag(p, flag, words, &help) == 0)
+			return false;
+		for (int k = 0; k < taken; k++)
+			p->given[p->given_count++] = words[k];
 	}
 	return true;
 }
@@ -332,8 +357,10 @@ finish_program(struct parsing *p)
 	if (o->test.cluster.node.program != NULL || o->source != NULL)
 		return true;
 	if (o->test.cluster.node.bin == NULL || o->test.cluster.node.bin[0] == '\0')
-		return flag_bad(p, "expected %s--bin FILE, the program to run as a node",
-		    o->command == COMMAND_SIM ? "--node PROGRAM or " : "");
+		return flag_bad(p,
+		    "expected the program to run as a node: `eddy %s WORKLOAD ./my-node`, or `eddy %s NODE` "
+		    "with one from `eddy list`",
+		    command_names[o->command], command_names[o->command]);
 	if (o->test.cluster.node.no_files && !o->test.cluster.node.cooperative)
 		return flag_bad(p, "--no-files is for programs that cooperate: add --cooperative, or leave it out");
 	if (o->command == COMMAND_SIM)
@@ -388,6 +415,16 @@ refuse_eventual(struct parsing *p)
 	return false;
 }
 
+/* A C file that is yet to be compiled may name another workload. */
+static bool
+finish_model(struct parsing *p)
+{
+	const struct options *o = p->options;
+
+	return o->test.workload == NULL || o->test.workload->checker.may_be_eventual || o->source != NULL ||
+	       !check_is_eventual(&o->test.check) || refuse_eventual(p);
+}
+
 /* Loads a workload outside the tree, if -w has named one. */
 static bool
 finish_workload(struct parsing *p)
@@ -407,14 +444,14 @@ finish(struct parsing *p)
 {
 	struct options *o = p->options;
 
+	if (!short_form_take(p))
+		return false;
 	if (o->replay != NULL)
 		return true; /* the scenario has all other options */
 	if (!finish_workload(p))
 		return false;
 	if (o->test.workload == NULL && o->command != COMMAND_CHECK)
 		o->test.workload = workload_default();
-	if (o->test.workload != NULL && !o->test.workload->checker.may_be_eventual && check_is_eventual(&o->test.check))
-		return refuse_eventual(p);
 	if (o->test.store != NULL && o->test.store[0] == '\0')
 		return flag_bad(p, "--store: expected a directory");
 	if (o->explore.wanted && (o->swarm || o->sweep))
@@ -424,8 +461,11 @@ finish(struct parsing *p)
 	if (o->explore.wanted) /* it chooses the order of messages itself */
 		o->test.transit_us = 0;
 	o->test.keeps_messages = o->test.as_maelstrom || home_is_maelstrom();
-	return finish_program(p) && finish_date(p) && finish_tracing(p) && names_finish(p) && finish_concurrency(p) &&
-	       finish_liveness(p) && finish_core(p) && finish_adversary(p) && finish_liars(p);
+	if (!finish_program(p) || !finish_date(p) || !finish_tracing(p) || !names_finish(p) || !finish_concurrency(p))
+		return false;
+	/* A short form may add clients. */
+	return short_form_finish(p) && finish_concurrency(p) && finish_model(p) && finish_liveness(p) &&
+	       finish_core(p) && finish_adversary(p) && finish_liars(p);
 }
 
 enum parse

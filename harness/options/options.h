@@ -74,7 +74,7 @@ struct options {
 
 	const char *record; /* the file that gets the whole run as a scenario; NULL: none */
 	const char *replay; /* the file of a scenario to run, which has all other options */
-	char **beside;      /* all words of the command line but those of --replay, NULL-terminated */
+	char **beside;      /* all words of the command line but those that name a scenario, NULL-terminated */
 
 	/* For `eddy check`. */
 	const char *const *histories;    /* the files to judge, NULL-terminated; "-" is standard input */
@@ -89,8 +89,8 @@ enum parse { PARSE_OK, PARSE_HELP, PARSE_BAD };
 
 /*
  * Parses the words after "eddy test|sim|check". `text` gets one line on PARSE_BAD, and the help on PARSE_HELP. Strings
- * are borrowed from argv. As in Maelstrom, words that are no flags are arguments of the node, and so is everything
- * after "--". Call options_free() in any case.
+ * are borrowed from argv. Words that are no flags name what is tested (short_form.h), or else are arguments of the
+ * node, as is everything after "--". Call options_free() in any case.
  */
 enum parse options_parse(struct options *, enum command, int argc, char *argv[], struct buffer *text);
 void options_free(struct options *);
@@ -114,12 +114,14 @@ bool options_has_own_program(const struct options *);
 
 /*
  * Appends the command that repeats the same simulation with this seed, quoted for a shell. options_replay() leaves out
- * the name of this program.
+ * the name of this program, and always writes the long form.
  */
 void options_command(const struct options *, uint64_t seed, struct buffer *);
 void options_replay(const struct options *, uint64_t seed, struct buffer *);
+/* Appends the beginning of a command that replays a scenario. `extra` has the words that will follow, or is NULL. */
+void options_scenario_command(const char *path, char *const *extra, struct buffer *);
 
 /* Does the work of test_repeat(). The test takes the place of the options' own, so it may be a changed copy. */
-bool options_repeat(const struct options *, const struct test_options *, bool sanitized, struct buffer *command);
+bool options_repeat(const struct options *, const struct test_options *, enum repeat_form, struct buffer *command);
 
 #endif

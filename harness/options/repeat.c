@@ -7,7 +7,7 @@
 #include "harness/os/home.h"
 #include "harness/os/os.h"
 #include "harness/shell/shell_words.h"
-#include "options.h"
+#include "short_form.h"
 
 /*
  * Returns the source tree in which the program was built, which the caller frees, and appends the program's path below
@@ -30,12 +30,11 @@ find_tree(const char *program, struct buffer *name)
 	return tree;
 }
 
-/* Appends the flags that were given, with this program and the seed. */
+/* Appends "test" and the flags that were given, with this program and the seed. */
 static void
 put_test(const struct options *o, const char *program, struct buffer *line)
 {
-	shell_words_quote(line, os_arguments[0]);
-	buffer_append_string(line, " test --bin ");
+	buffer_append_string(line, "test --bin ");
 	shell_words_quote(line, program);
 	for (const char *const *word = o->given; word != NULL && *word != NULL; word++) {
 		if (strcmp(*word, "--bin") == 0)
@@ -85,6 +84,8 @@ put_sanitized_node(const struct options *o, struct buffer *command)
 	find_rebuild(o->test.cluster.node.bin, &node);
 	if (node.make.length > 0) {
 		buffer_printf(command, "%s && ", buffer_string(&node.make));
+		shell_words_quote(command, os_arguments[0]);
+		buffer_append_char(command, ' ');
 		put_test(o, buffer_string(&node.program), command);
 	}
 	buffer_free(&node.make);
@@ -118,19 +119,28 @@ put_sanitized_eddy(const struct options *o, struct buffer *command)
 }
 
 bool
-options_repeat(const struct options *parsed, const struct test_options *test, bool sanitized, struct buffer *command)
+options_repeat(
+    const struct options *parsed, const struct test_options *test, enum repeat_form form, struct buffer *command)
 {
 	struct options o = *parsed;
+	struct buffer line = {0};
 	size_t before = command->length;
 
 	o.test = *test;
-	if (sanitized) {
+	if (form == REPEAT_SANITIZED) {
 		(o.command == COMMAND_TEST ? put_sanitized_node : put_sanitized_eddy)(&o, command);
 		return command->length > before;
 	}
 	if (o.command == COMMAND_TEST)
-		put_test(&o, options_bin(&o), command);
+		put_test(&o, options_bin(&o), &line);
 	else
-		options_command(&o, test->seed, command);
+		options_replay(&o, test->seed, &line);
+	shell_words_quote(command, os_arguments[0]);
+	buffer_append_char(command, ' ');
+	if (form == REPEAT_SHOWN && !home_is_maelstrom())
+		short_form_write(&o, buffer_string(&line), command);
+	else
+		buffer_append_string(command, buffer_string(&line));
+	buffer_free(&line);
 	return true;
 }

@@ -31,7 +31,7 @@ describe_cluster(struct play_request *r)
 {
 	const struct test_options *test = r->test;
 	const struct program *linked = test->cluster.node.program;
-	const struct promise *promise = promise_find(test->workload, test->program_name);
+	const struct node_about *promise = promise_find(test->workload, test->program_name);
 	struct answer_writer *a = r->answer;
 	struct value *nodes = value_collection(&a->arena, VALUE_VECTOR);
 

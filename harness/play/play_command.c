@@ -5,11 +5,15 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "harness/cli/node_facts.h"
+#include "harness/compile/bin_source.h"
 #include "harness/compile/node_source.h"
 #include "harness/exit.h"
+#include "harness/options/bare_word.h"
 #include "harness/options/flags.h"
 #include "harness/os/os.h"
 #include "harness/report/stored_run.h"
+#include "harness/run/promise.h"
 #include "harness/search/stored_test.h"
 #include "harness/search/swarm.h"
 #include "harness/search/wanted.h"
@@ -23,7 +27,7 @@ static const char usage[] = "usage: eddy play NODE [flags]              one of o
 			    "       eddy play RUN                       a stored simulation, or a store\n"
 			    "Serves a page on which you watch a simulated cluster, send it requests, and\n"
 			    "inject faults. It takes the flags of `eddy sim`. Words after -- go to the node.\n"
-			    "Example: eddy play lin-kv-plain --latency 50 --rate 1\n"
+			    "Example: eddy play lin-kv-plain\n"
 			    "\n"
 			    "      --port N                     the port on 127.0.0.1; 0: any free one [8080]\n";
 
@@ -107,16 +111,35 @@ read_flags(struct scenario *scenario, struct arguments *a, struct buffer *error)
 	return is_read;
 }
 
+/* A node with a record and no flags gets the cluster that it has in the playground. */
+static bool
+read_node(struct scenario *scenario, struct arguments *a, struct buffer *error)
+{
+	struct shell_words *words = arena_zero(&a->arena, sizeof(*words));
+
+	words->arena = &a->arena;
+	node_facts_add_play(words, a->words[0]);
+	return options_parse(&scenario->options, COMMAND_SIM, words->count, words->items, error) == PARSE_OK;
+}
+
 static bool
 read_test(struct scenario *scenario, struct arguments *a, struct buffer *error)
 {
+	const char *first = a->words[0];
+	const struct node_about *about = promise_of_node(first);
 	struct stat status;
+	const bool exists = stat(first, &status) == 0, names_program = a->count > 1 && a->words[1][0] != '-';
 
-	if (a->words[0][0] == '-')
+	if (first[0] == '-')
 		return read_flags(scenario, a, error);
-	if (stat(a->words[0], &status) == 0 && S_ISDIR(status.st_mode))
+	if (bare_word_is_scenario(first))
+		return scenario_read(scenario, first, a->words + 1, error);
+	if (exists && S_ISDIR(status.st_mode) && !names_program && !bin_source_is(first))
 		return read_run(scenario, a, error);
-	return scenario_read(scenario, a->words[0], a->words + 1, error);
+	if (a->count == 1 && about != NULL && promise_mistake(&a->arena, about) == NULL &&
+	    (!exists || node_source_is(first)))
+		return read_node(scenario, a, error);
+	return read_flags(scenario, a, error);
 }
 
 static int

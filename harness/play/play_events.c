@@ -166,7 +166,7 @@ play_offer(struct play_request *r)
 static unsigned
 faults_to_try(const struct play_request *r)
 {
-	const struct promise *promise = promise_find(r->test->workload, r->test->program_name);
+	const struct node_about *promise = promise_find(r->test->workload, r->test->program_name);
 	unsigned claimed = 0;
 
 	for (int kind = 0; kind < FAULT_KINDS; kind++)

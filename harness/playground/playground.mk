@@ -38,13 +38,6 @@ $(wasm)/gen/%.o: $(BUILD)/gen/%.c $(wasm)/config.mk
 $(wasm)/libraries/%.o: $(wasm)/libraries/%.c $(wasm)/config.mk
 	$(call say,WASM,$<)$(wasm_cc) -O2 -w -DHAVE_STDINT_H -DHAVE_UNISTD_H -I$(<D) -c -o $@ $<
 
-# The native registry would need all native programs.
-$(wasm)/gen/registry.c: $(wasm_nodes_o) FORCE
-	$(mkdir)
-	@harness/make/registry.sh $(wasm) '$(nodes)' '$(broken)' '$(labs)' '$(workloads)'
-$(wasm)/gen/registry.o: $(wasm)/gen/registry.c $(wasm)/config.mk
-	$(call say,WASM,$<)$(wasm_compile)
-
 $(wasm)/libnodes.a: $(wasm_nodes_o)
 $(wasm)/libharness.a: $(wasm_harness_o)
 $(wasm)/libnodes.a $(wasm)/libharness.a:
@@ -58,7 +51,7 @@ $(wasm)/worker.js: harness/playground/worker.js $(wasm)/eddy.wasm
 	@cat $(wasm)/linked.js $< >$@
 $(wasm)/payload.html: harness/playground/payload.sh $(wasm)/eddy.wasm $(wasm)/worker.js LICENSE
 	@$< $(wasm) >$@
-$(wasm)/texts.html: harness/playground/texts.sh harness/playground/clusters \
+$(wasm)/texts.html: harness/playground/texts.sh $(BUILD)/gen/nodes.json \
 	$(sort $(wildcard harness/playground/puzzles/*.scenario))
 	@$^ >$@
 

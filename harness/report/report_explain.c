@@ -189,11 +189,22 @@ has_unclaimed_fault(const struct transcript *t, enum fault_kind kind, unsigned c
 	return false;
 }
 
-/* Only a linked node is certainly the one that the workload's table means. */
+/* Of other models than the default, eddy does not know whether the node's own implies them. */
+static const char *
+weaker_model(struct arena *arena, const struct node_about *promise, const struct test_options *options)
+{
+	const char *const *asked = options->check.consistency_models;
+
+	if (promise->model == NULL || asked == NULL || asked[0] == NULL || strcmp(asked[0], "strict-serializable") != 0)
+		return NULL;
+	return arena_printf(arena, "%s promises only --consistency-models %s.", options->program_name, promise->model);
+}
+
+/* Only a linked node is certainly the one that a record of its name means. */
 static const char *
 find_caveat(struct explanation *e, const struct test_options *options)
 {
-	const struct promise *promise = promise_find(options->workload, options->program_name);
+	const struct node_about *promise = promise_find(options->workload, options->program_name);
 	const char *beyond[FAULT_ROWS];
 	unsigned claimed = 0;
 	size_t count = 0;
@@ -205,7 +216,7 @@ find_caveat(struct explanation *e, const struct test_options *options)
 	for (enum fault_kind kind = 0; kind < FAULT_ROWS; kind++)
 		if (has_unclaimed_fault(&e->transcript, kind, claimed))
 			beyond[count++] = faults[kind].name;
-	return count == 0 ? NULL
+	return count == 0 ? weaker_model(&e->arena, promise, options)
 			  : arena_printf(&e->arena, "This run has faults that %s does not claim to tolerate: %s.",
 				options->program_name, words_list(&e->arena, beyond, count));
 }
@@ -288,7 +299,7 @@ write_pages(
 		return false;
 	buffer_append(&path, run->store_path.bytes, run->store_path.length);
 	directory = buffer_string(&path);
-	if (test_repeat(options, false, &command))
+	if (test_repeat(options, REPEAT_STORED, &command))
 		recording->command = buffer_string(&command);
 	written = pages_write(recording, directory, &error) &&
 		  (!options->called_maelstrom || pages_write_as_maelstrom(recording, directory, &error)) &&

@@ -427,3 +427,12 @@ fault_apply(const struct fault_world *world, const struct fault_event *event, st
 		return apply_interception(world, event, arena);
 	return event->start ? begin(world, event, arena) : end(world, event, arena);
 }
+
+unsigned
+fault_bit(const char *name)
+{
+	for (int kind = 0; name != NULL && kind < FAULT_KINDS; kind++)
+		if (strcmp(name, faults[kind].name) == 0)
+			return FAULT_BIT(kind);
+	return 0;
+}

@@ -161,4 +161,7 @@ bool faults_stall(unsigned kinds);
 /* Returns the value of the event's invocation in the history. */
 const struct value *fault_intent(const struct fault_event *, struct arena *);
 
+/* Returns FAULT_BIT() of the fault that --nemesis knows by this name. Any other name, and NULL, gives 0. */
+unsigned fault_bit(const char *name);
+
 #endif

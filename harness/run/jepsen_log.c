@@ -222,7 +222,7 @@ say_beginning(struct jepsen_log *log)
 	const struct test_options *o = log->options;
 	struct buffer command = {0}, program = {0};
 
-	if (test_repeat(o, false, &command))
+	if (test_repeat(o, REPEAT_STORED, &command))
 		say(log, "INFO", RUNNER, "jepsen.core", "Command line:\n%s", buffer_string(&command));
 	say_of_nodes(log, "Setting up");
 	buffer_append_string(&program, o->cluster.node.bin != NULL ? o->cluster.node.bin : o->program_name);

@@ -20,6 +20,14 @@ registry_find(const char *name)
 	return NULL;
 }
 
+const char *
+registry_broken_name(const char *name)
+{
+	static const char prefix[] = "broken:";
+
+	return strncmp(name, prefix, strlen(prefix)) == 0 ? name + strlen(prefix) : NULL;
+}
+
 const struct workload *
 workload_find(const char *name)
 {

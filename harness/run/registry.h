@@ -15,5 +15,7 @@ extern const struct registered registry[];
 extern const struct registered registry_of_labs[];
 /* Returns the program of that name in either table, or NULL. */
 const struct program *registry_find(const char *name);
+/* Returns the rest of a name that begins with "broken:", or else NULL. */
+const char *registry_broken_name(const char *name);
 
 #endif

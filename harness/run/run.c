@@ -4,6 +4,7 @@
  * records why and stops the loop; the clean-up is the same in all cases.
  */
 #include "run.h"
+#include "harness/compile/node_source.h"
 #include "harness/exit.h"
 
 #include <errno.h>
@@ -555,14 +556,14 @@ advise(const struct test_options *o, struct buffer *again, struct buffer *saniti
 {
 	struct buffer command = {0};
 
-	if (!test_repeat(o, false, &command))
+	if (!test_repeat(o, REPEAT_SHOWN, &command))
 		return;
 	if (o->schedule.operations != NULL)
 		buffer_printf(again, "the scenario comes from: %s\n", buffer_string(&command));
 	else if (!o->is_short)
 		buffer_printf(again, "again with: %s\n", buffer_string(&command));
 	command.length = 0;
-	if (o->schedule.operations == NULL && !o->quiet && test_repeat(o, true, &command))
+	if (o->schedule.operations == NULL && !o->quiet && test_repeat(o, REPEAT_SANITIZED, &command))
 		buffer_printf(sanitized, "to see where, under AddressSanitizer: %s\n", buffer_string(&command));
 	buffer_free(&command);
 }
@@ -635,7 +636,8 @@ static bool
 may_end_eddy(const struct test_options *o, const struct run *run)
 {
 	return o->cluster.node.program != NULL &&
-	       (run_has_failure(run) || promise_find(o->workload, o->program_name) == &promise_unlisted);
+	       (run_has_failure(run) || o->cluster.node.program == node_source_program ||
+		   promise_find(o->workload, o->program_name) == &promise_unlisted);
 }
 
 /* The run is complete, and another one takes whatever the nodes do from here on, even a crash. */
@@ -721,7 +723,7 @@ prepare_cluster(struct test *test, struct cluster_setup *setup)
 	test->cluster_options.node.log_stderr &= !jepsen_log_is_shown(o); /* that has the lines */
 	test->cluster_options.node.slow_stores = o->nemesis.adversary != TACTIC_NONE;
 	test->cluster_options.node.power_fails = test_has_power_failures(o);
-	if (!server_is_simulated(&o->cluster.node) && test_repeat(o, true, &command))
+	if (!server_is_simulated(&o->cluster.node) && test_repeat(o, REPEAT_SANITIZED, &command))
 		test->cluster_options.node.advice =
 		    arena_printf(arena, "to see where, under AddressSanitizer: %s\n", buffer_string(&command));
 	buffer_free(&command);

@@ -15,7 +15,7 @@ test_silence(struct test_options *test, enum test_need need)
 }
 
 bool
-test_repeat(const struct test_options *test, bool sanitized, struct buffer *command)
+test_repeat(const struct test_options *test, enum repeat_form form, struct buffer *command)
 {
-	return test->repeat.write != NULL && test->repeat.write(test->repeat.options, test, sanitized, command);
+	return test->repeat.write != NULL && test->repeat.write(test->repeat.options, test, form, command);
 }

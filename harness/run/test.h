@@ -27,10 +27,17 @@ struct workload;
 /* The neighbours that broadcast's topology message gives to each node. */
 enum topology { TOPOLOGY_LINE, TOPOLOGY_GRID, TOPOLOGY_TREE2, TOPOLOGY_TREE3, TOPOLOGY_TREE4, TOPOLOGY_TOTAL };
 
+/* The purposes of a command that repeats a test. */
+enum repeat_form {
+	REPEAT_SHOWN,     /* people read it, so it may have a short form */
+	REPEAT_STORED,    /* eddy reads it later, so it must not depend on what a node promises then */
+	REPEAT_SANITIZED, /* it first builds the node for AddressSanitizer */
+};
+
 /* The command line that a test comes from, for test_repeat(). It is all zero if there is none. */
 struct test_command {
 	const struct options *options; /* the parsed line, which must stay in place while a copy of the test is used */
-	bool (*write)(const struct options *, const struct test_options *, bool sanitized, struct buffer *command);
+	bool (*write)(const struct options *, const struct test_options *, enum repeat_form, struct buffer *command);
 };
 
 /* Strings, and whatever else is pointed to, are borrowed for the length of the run. */
@@ -91,11 +98,8 @@ enum test_need {
  */
 void test_silence(struct test_options *, enum test_need);
 
-/*
- * Appends the command line that repeats this test, with the node built for AddressSanitizer if `sanitized`. Returns
- * false if there is no such command.
- */
-bool test_repeat(const struct test_options *, bool sanitized, struct buffer *command);
+/* Appends the command line that repeats this test. Returns false if there is no such command. */
+bool test_repeat(const struct test_options *, enum repeat_form, struct buffer *command);
 
 /* Returns whether the test checks progress while faults last (healthy_core.h). */
 static inline bool

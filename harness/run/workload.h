@@ -292,8 +292,6 @@ struct workload_liveness {
 
 /* The swarm and the nemesis learn here which faults to inject. Nothing is required. */
 struct workload_faults {
-	/* The faults that the known nodes tolerate (promise.h). Ends with a NULL node. */
-	const struct promise *promises;
 	bool long_kills; /* some kills last long enough for the others to notice (nemesis.h) */
 	/* Nodes usually elect a leader, so some runs of a swarm aim at it (styles.h). */
 	bool has_leaders;
@@ -325,6 +323,9 @@ struct workload {
 	 * run crashes, as in Maelstrom.
 	 */
 	const char *(*refuse)(struct arena *, const struct test_options *);
+	int nodes_max; /* the largest cluster that refuse() accepts; 0: any */
+	/* The record of the node that has the workload's name, if the node's own file has none. */
+	const struct node_about *about_namesake;
 
 	struct workload_generator generator;
 	struct workload_client client;

@@ -6,7 +6,6 @@
 #include "explore.h"
 #include "harness/compile/node_source.h"
 #include "harness/exit.h"
-#include "harness/os/os.h"
 #include "harness/os/status_line.h"
 #include "harness/run/budget.h"
 #include "harness/run/failure.h"
@@ -23,9 +22,7 @@ scenario_command(struct arena *arena, const char *path, char *const *extra)
 	struct buffer command = {0};
 	const char *text;
 
-	shell_words_quote(&command, os_arguments[0]);
-	buffer_append_string(&command, " sim --replay ");
-	shell_words_quote(&command, path);
+	options_scenario_command(path, extra, &command);
 	buffer_append_string(&command, " --transcript");
 	for (; extra != NULL && *extra != NULL; extra++) {
 		if (strcmp(*extra, "--transcript") == 0)

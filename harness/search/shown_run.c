@@ -39,7 +39,7 @@ add_seed_command(const struct options *given, struct screen *screen)
 	struct buffer command = {0};
 
 	whole.transcript = true;
-	test_repeat(&whole, false, &command);
+	test_repeat(&whole, REPEAT_SHOWN, &command);
 	screen_add(screen, given->command == COMMAND_SIM ? SCREEN_REPLAY : SCREEN_AGAIN, buffer_string(&command));
 	buffer_free(&command);
 }

@@ -9,7 +9,6 @@
 #include "experiment.h"
 #include "harness/cluster/interrupt.h"
 #include "harness/exit.h"
-#include "harness/os/os.h"
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
 #include "harness/run/budget.h"
@@ -87,12 +86,10 @@ minimise_command(struct arena *arena, const struct options *options, const char 
 	const char *command;
 
 	bare.test.cluster.node.args = NULL;
-	if (path != NULL) {
-		shell_words_quote(&line, os_arguments[0]);
-		shell_words_quote_all(&line, (const char *const[]){"sim", "--replay", path, NULL});
-	} else {
+	if (path != NULL)
+		options_scenario_command(path, NULL, &line);
+	else
 		options_command(&bare, options->test.seed, &line);
-	}
 	buffer_printf(&line, " --minimise --minimise-work %g", work_s);
 	if (path == NULL && args != NULL && args[0] != NULL) {
 		buffer_append_string(&line, " --");

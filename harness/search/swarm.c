@@ -60,7 +60,7 @@ static const struct dimension dimensions[] = {
 static const struct dimension races = {"--races", {"none", "none", "calls"}};
 
 /* The program of --bin is a stranger, even if it has the name of one of our nodes. */
-static const struct promise *
+static const struct node_about *
 promise_of(const struct options *o)
 {
 	return o->test.cluster.node.simulator != NULL ? &promise_unlisted
@@ -68,21 +68,23 @@ promise_of(const struct options *o)
 }
 
 /*
- * A changed copy of one of our nodes still has its summary. If that node promises monotonic reads, the copy must give
- * them under the same faults, since partitions alone hardly reorder messages. Returns that promise, or else NULL.
+ * A copy of one of our nodes from a release without records still has its summary. If that node promises monotonic
+ * reads, the copy must give them under the same faults, since partitions alone hardly reorder messages. Returns the
+ * original's record in that case, or else NULL.
  */
-static const struct promise *
+static const struct node_about *
 inherited_promise(const struct options *o)
 {
 	const struct program *copy = o->test.cluster.node.program, *original;
-	const struct promise *promise;
+	const struct node_about *promise;
 
-	if (copy == NULL || copy->name == NULL || copy->summary == NULL || !options_has_own_program(o))
+	if (copy == NULL || copy->about != NULL || copy->name == NULL || copy->summary == NULL ||
+	    !options_has_own_program(o))
 		return NULL;
 	if ((original = registry_find(copy->name)) == NULL || strcmp(original->summary, copy->summary) != 0)
 		return NULL;
 	promise = promise_find(o->test.workload, copy->name);
-	return promise->flags != NULL && strstr(promise->flags, MONOTONIC_READS) != NULL ? promise : NULL;
+	return promise->checks != NULL && strstr(promise->checks, "monotonic-reads") != NULL ? promise : NULL;
 }
 
 /* ---- words ------------------------------------------------------------------------- */
@@ -95,18 +97,6 @@ struct drawing {
 	unsigned faults; /* those of this run */
 	int tempo;       /* the factor for its times (tempo.h) */
 };
-
-/* Adds the words of a text, which are separated by blanks. NULL is allowed. */
-static void
-add_all(struct drawing *d, const char *text)
-{
-	for (; text != NULL && *text != '\0'; text += strspn(text, " ")) {
-		size_t length = strcspn(text, " ");
-
-		shell_words_add(&d->words, arena_copy(d->words.arena, text, length));
-		text += length;
-	}
-}
 
 static void
 add_number(struct drawing *d, const char *flag, double number)
@@ -200,9 +190,9 @@ draw_beyond(struct drawing *d, const char *flag, int every, int listed, int most
  * may have to take turns, for a lock or a key.
  */
 static void
-fit_latency(struct drawing *d, const struct promise *promise, const struct test_options *so_far)
+fit_latency(struct drawing *d, const struct node_about *promise, const struct test_options *so_far)
 {
-	const struct reach reach = promise_reach(promise);
+	const struct node_reach reach = promise_reach(promise);
 	int count = so_far->cluster.node_count;
 	double ms = (double)so_far->latency.mean_ms, round_s;
 
@@ -259,7 +249,7 @@ append_name(struct buffer *list, const char *name)
 static unsigned
 allowed_faults(const struct options *o)
 {
-	const struct promise *inherited = inherited_promise(o);
+	const struct node_about *inherited = inherited_promise(o);
 	unsigned kinds = o->test.nemesis.faults;
 
 	for (int i = 0; o->test.nemesis.faults == 0 && i < FAULT_KINDS; i++)
@@ -349,25 +339,22 @@ draw_partitions(struct drawing *d)
 static bool
 has_fault(const struct options *o, const char *name)
 {
-	for (int i = 0; i < FAULT_KINDS; i++)
-		if (name != NULL && strcmp(name, faults[i].name) == 0)
-			return (o->test.nemesis.faults & FAULT_BIT(i)) != 0;
-	return false;
+	return (o->test.nemesis.faults & fault_bit(name)) != 0;
 }
 
 /* Draws a set of the node's arguments. It is left out if its promises do not hold under one of the faults. */
-static struct variant
-draw_variant(const struct drawing *d, const struct promise *promise, const struct options *so_far)
+static struct node_variant
+draw_variant(const struct drawing *d, const struct node_about *promise, const struct options *so_far)
 {
-	struct variant variant = {0};
+	struct node_variant variant = {0};
 	uint64_t count = 0;
 
-	while (count < VARIANTS_MAX && promise->variants[count].args != NULL)
+	while (count < NODE_VARIANTS_MAX && promise->variants[count].args != NULL)
 		count++;
 	if (count > 0)
 		variant = promise->variants[draw(d, "variant", count)];
 	if (has_fault(so_far, variant.unless))
-		return (struct variant){0};
+		return (struct node_variant){0};
 	return variant;
 }
 
@@ -378,7 +365,7 @@ draw_variant(const struct drawing *d, const struct promise *promise, const struc
 static void
 draw_core(struct drawing *d, const struct options *o, const struct test_options *so_far, const char *core)
 {
-	const struct reach reach = promise_reach(promise_of(o));
+	const struct node_reach reach = promise_reach(promise_of(o));
 	int room_ms = so_far->latency.dist == LATENCY_CONSTANT ? reach.latency_ms : reach.random_ms;
 
 	if (core == NULL || o->test.cluster.node.args[0] != NULL || 2 * so_far->latency.mean_ms > room_ms)
@@ -505,7 +492,7 @@ draw_style(const struct drawing *d, const struct options *o)
 }
 
 static void
-draw_short(struct drawing *d, const struct options *o, const struct promise *promise)
+draw_short(struct drawing *d, const struct options *o, const struct node_about *promise)
 {
 	draw_short_length(d);
 	draw_beyond(d, "--latency", SLOW_EVERY, LATENCY_LISTED_MS, promise_reach(promise).latency_ms);
@@ -516,7 +503,7 @@ draw_short(struct drawing *d, const struct options *o, const struct promise *pro
 }
 
 static void
-draw_flags(struct drawing *d, const struct options *o, const struct promise *promise)
+draw_flags(struct drawing *d, const struct options *o, const struct node_about *promise)
 {
 	add_number(d, "--liveness", SWARM_LIVENESS_S);
 	shell_words_add(&d->words, "--strict");
@@ -534,7 +521,7 @@ draw_flags(struct drawing *d, const struct options *o, const struct promise *pro
 		shell_words_add_flag(
 		    &d->words, "--node-count", arena_printf(d->words.arena, "%d", 3 * (int)o->test.nemesis.liars + 1));
 	draw_habits(d);
-	add_all(d, o->test.workload->flags.swarm);
+	shell_words_add_all(&d->words, o->test.workload->flags.swarm);
 	if (d->style == &style_of_quiet || d->style == &style_of_outages)
 		draw_style_length(d); /* again, whatever the workload prefers */
 	if (d->style == &style_of_quiet)
@@ -545,9 +532,9 @@ draw_flags(struct drawing *d, const struct options *o, const struct promise *pro
 static bool
 draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buffer *text)
 {
-	const struct promise *promise = promise_of(o);
+	const struct node_about *promise = promise_of(o), *inherited = inherited_promise(o);
 	struct drawing d = {.words.arena = &swarm->arena, .seed = seed};
-	struct variant variant;
+	struct node_variant variant;
 	const char *why;
 	int state_bytes, drawn;
 
@@ -566,8 +553,8 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 	if (has_fault(&swarm->options, "lie") && swarm->options.test.cluster.node_count < 4 && !are_named(o))
 		shell_words_add_flag(&d.words, "--node-count", "4"); /* among fewer nobody lies */
 	fit_latency(&d, promise, &swarm->options.test);
-	add_all(&d, has_fault(&swarm->options, promise->unless) ? promise->otherwise : promise->flags);
-	add_all(&d, inherited_promise(o) != NULL ? MONOTONIC_READS : NULL);
+	promise_add_checks(&d.words, inherited != NULL ? inherited : promise, swarm->options.test.nemesis.faults);
+	shell_words_add_all(&d.words, promise->swarm);
 	variant = draw_variant(&d, promise, &swarm->options);
 	if (state_bytes > 0) {
 		add_number(&d, "--liveness", 0);
@@ -583,7 +570,7 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 	}
 	if (state_bytes > 0)
 		add_number(&d, "--state-bytes", state_bytes);
-	add_all(&d, variant.args);
+	shell_words_add_all(&d.words, variant.args);
 	add_node_arguments(&d, o);
 	options_free(&swarm->options);
 	if (!parse(swarm, &d, o, text))
@@ -619,9 +606,9 @@ swarm_tempo(const struct options *o)
 
 	if (!are_named(o))
 		shell_words_add_flag(&d.words, "--node-count", "3");
-	add_all(&d, o->test.workload->flags.swarm);
+	shell_words_add_all(&d.words, o->test.workload->flags.swarm);
 	add_given(&d, o);
-	add_all(&d, TEMPO_TRIAL_FLAGS " --");
+	shell_words_add_all(&d.words, TEMPO_TRIAL_FLAGS " --");
 	add_node_arguments(&d, o);
 	if (parse(&trial, &d, o, &text))
 		tempo = tempo_measure(&trial.options.test);
@@ -639,16 +626,16 @@ swarm_explain(const struct options *o)
 		return;
 	if (inherited_promise(o) != NULL) {
 		fprintf(stderr, "eddy: %s has the summary of %s, so it must also read monotonically under %s\n",
-		    o->test.program_name, inherited_promise(o)->node, inherited_promise(o)->faults);
+		    o->test.program_name, o->test.cluster.node.program->name, inherited_promise(o)->faults);
 		return;
 	}
 	for (int i = 0; i < FAULT_KINDS; i++)
 		if (i != FAULT_LIE && i != FAULT_LAG && !promise_includes(&promise_unlisted, faults[i].name))
 			append_name(&others, faults[i].name);
 	fprintf(stderr,
-	    "eddy: the workload %s does not say which faults %s tolerates, so only partitions are drawn. "
+	    "eddy: %s does not say which faults it tolerates, so only partitions are drawn. "
 	    "To draw others, too: --nemesis partition,%s\n",
-	    o->test.workload->name, o->test.program_name, buffer_string(&others));
+	    o->test.program_name, buffer_string(&others));
 	buffer_free(&others);
 }
 

@@ -32,7 +32,7 @@ void swarm_free(struct swarm *);
 int swarm_tempo(const struct options *);
 
 /*
- * Explains on stderr which faults are drawn, if no workload says which faults the node withstands. Prints
+ * Explains on stderr which faults are drawn, if the node has no record that names them. Prints
  * nothing with --quiet or --nemesis.
  */
 void swarm_explain(const struct options *);

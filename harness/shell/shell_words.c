@@ -17,6 +17,17 @@ shell_words_add(struct shell_words *words, const char *word)
 }
 
 void
+shell_words_add_all(struct shell_words *words, const char *text)
+{
+	while (text != NULL && *(text += strspn(text, " ")) != '\0') {
+		const size_t length = strcspn(text, " ");
+
+		shell_words_add(words, arena_copy(words->arena, text, length));
+		text += length;
+	}
+}
+
+void
 shell_words_add_flag(struct shell_words *words, const char *flag, const char *value)
 {
 	shell_words_add(words, flag);

@@ -17,6 +17,8 @@ struct shell_words {
 void shell_words_add(struct shell_words *, const char *word);
 /* Adds two words. */
 void shell_words_add_flag(struct shell_words *, const char *flag, const char *value);
+/* Adds the words of a text, which blanks separate. The text may be NULL. */
+void shell_words_add_all(struct shell_words *, const char *text);
 
 /*
  * Appends a word so that a shell, and shell_words_split(), reads exactly this word again. It is put

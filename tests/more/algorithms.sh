@@ -1,8 +1,8 @@
 #!/bin/sh
 #
-# Every node has a row in nodes/README.md with the right number of messages, and a command
-# in docs/algorithms.md that ends as invalid with the words that the page quotes. Where a plain
-# node compares itself with its tuned sibling, the figures are right. REWRITE=1 writes all numbers anew.
+# Every node is valid by its name alone, and has a command in docs/algorithms.md that ends as invalid with the words that
+# the page quotes. The manual's tables agree with the nodes' records. Where a plain node compares itself with its tuned
+# sibling, the figures are right. REWRITE=1 writes the tables and all numbers anew.
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
@@ -10,9 +10,9 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 about='algorithms: '
 page=docs/algorithms.md
-table=nodes/README.md
 eddy=$build/bin/eddy
-cost_flags=$(sed -n 's/.* -w WORKLOAD --node NODE //p' $table)
+
+check 'the tables agree with the records' tests/catalogue.py "$eddy"
 
 # One line for each command: what eddy says|its arguments.
 awk '
@@ -56,22 +56,17 @@ compares_truly() { # FILE
 	return 1
 }
 
-is_listed() { # NODE
-	workload=$(sed -n "s/.* -w \([^ ]*\) --node $1 .*/\1/p" "$scratch/commands" | head -n 1)
-	[ -n "$workload" ] || { echo "$page needs a command for $1" && return 1; }
-	cost=$("$eddy" sim -w "$workload" --node "$1" $cost_flags | figure 'messages per operation')
-	if [ -n "${REWRITE:-}" ]; then
-		sed "/^| \[$1\]/s/[^|]*|\$/ $cost |/" $table >"$scratch/page" && cp "$scratch/page" $table
-	fi
-	grep -q "^| \[$1\]($1.c) |.*| $cost |\$" $table && return
-	echo "$table needs a row for $1 with $cost messages; \`make renew\` writes the numbers"
+can_be_broken() { # NODE
+	grep -q -F -e " --node $1 " "$scratch/commands" && return
+	echo "nodes/$1.c needs a record with .breaks, as common/node_about.h describes it"
 	return 1
 }
 
 export LC_ALL=C
 for file in nodes/*.c; do
 	node=$(basename "$file" .c)
-	check "$node is listed with its cost" is_listed "$node"
+	check "$node says what breaks it" can_be_broken "$node"
+	check "eddy sim $node" says 0 '^Valid' "$eddy" sim "$node"
 done
 for node in broadcast g-counter kafka txn-rw-register; do
 	check "$node-plain compares itself with its sibling" compares_truly "nodes/$node-plain.c"

@@ -238,7 +238,7 @@ def maelstrom_store(folder):
 
 
 def lab_output(output):
-    path = re.search(r"^Replay .* --replay (\S+)", output, re.M)
+    path = re.search(r"^Replay .* sim (\S+) --transcript", output, re.M)
     if path:
         check_explanation(output, f"{os.path.dirname(path[1])}/minimised/latest", Scenario(path[1]))
     else:  # a budget was missed, or too little has succeeded

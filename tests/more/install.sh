@@ -53,7 +53,7 @@ check 'it runs as the same node in eddy does' same_run eddy ./my-node.c
 check 'eddy build --sim' keeps_simulator
 check 'a path is only a path' odd_path
 check 'a node may use names that eddy has' names_of_eddy
-check 'a wrong echo.c is not the echo of eddy' says 1 'again with: eddy sim -w echo --node ./echo.c' \
+check 'a wrong echo.c is not the echo of eddy' says 1 'again with: eddy sim echo ./echo.c' \
 	eddy sim -w echo --node ./echo.c --seeds 1..9 --failures 2 --junit bad.xml
 check 'its scenario fails' says 1 Invalid eddy sim --replay scenario-echo-1 --junit replay.xml
 cp "$tree/nodes/echo.c" .

@@ -206,7 +206,7 @@ is_sliced_in_real_time() {
 }
 check 'a large run in real time gets a slice' is_sliced_in_real_time
 check 'and a command for all rows' gives_all_rows Replay 0
-check 'and one for a new run' has_line '^Again .* test --bin ' shown
+check 'and one for a new run' has_line '^Again .* test unique-ids ' shown
 
 # ---- eddy repeats a failing run in silence
 

@@ -18,21 +18,23 @@ simulate_node(struct run *run, const char *workload, const char *node, int laten
 static void
 nobody_answers_who_is_gone(void **unused)
 {
+	struct arena arena = {0};
 	int nodes = 0;
 
 	(void)unused;
 	for (const struct workload *const *w = workloads; *w != NULL; w++)
-		for (const struct promise *p = (*w)->faults.promises; p != NULL && p->node != NULL; p++, nodes++)
+		for (const char **node = promise_nodes(&arena, *w); *node != NULL; node++, nodes++)
 			for (int seed = 1; seed <= SEEDS; seed++) {
 				struct run run;
 
 				simulate_node(
-				    &run, (*w)->name, p->node, 500, seed, "--nemesis partition --nemesis-interval 5");
+				    &run, (*w)->name, *node, 500, seed, "--nemesis partition --nemesis-interval 5");
 				if (run.protocol.errors > 0)
-					fail_msg("%s, seed %d: %s", p->node, seed, run.protocol.entries[0].cause);
+					fail_msg("%s, seed %d: %s", *node, seed, run.protocol.entries[0].cause);
 				run_free(&run);
 			}
 	assert_true(nodes > 0);
+	arena_free(&arena);
 }
 
 static void

@@ -44,18 +44,11 @@ replay(char failure[FAILURE_MAX], const struct buffer *text, const char *node)
 	scenario_free(&scenario);
 }
 
-/* Returns whether a right node passes the workload with its default consistency models. */
-static bool
-is_strict(const struct promise *promise)
-{
-	return promise->flags == NULL || strstr(promise->flags, "--consistency-models") == NULL ||
-	       strstr(promise->flags, MONOTONIC_READS) != NULL;
-}
-
 static void
 check_scenario(const struct minimised *minimised, const char *node)
 {
-	const struct promise *promise = minimised->scenario.options.test.workload->faults.promises;
+	const struct workload *workload = minimised->scenario.options.test.workload;
+	struct arena arena = {0};
 	char failure[FAILURE_MAX];
 	struct buffer text = {0};
 	int passed = 0;
@@ -65,14 +58,15 @@ check_scenario(const struct minimised *minimised, const char *node)
 	replay(failure, &text, node);
 	if (!failure_is_same(minimised->failure, failure))
 		fail_msg("%s, but %s: %s", minimised->failure, failure, buffer_string(&text));
-	for (; promise->node != NULL; promise++) {
-		if (!is_strict(promise))
+	for (const char **right = promise_nodes(&arena, workload); *right != NULL; right++) {
+		if (promise_of_node(*right)->model != NULL)
 			continue;
-		replay(failure, &text, promise->node);
+		replay(failure, &text, *right);
 		if (failure[0] != '\0')
-			fail_msg("%s: %s: %s", promise->node, failure, buffer_string(&text));
+			fail_msg("%s: %s: %s", *right, failure, buffer_string(&text));
 		passed++;
 	}
+	arena_free(&arena);
 	assert_true(passed > 0);
 	buffer_free(&text);
 }

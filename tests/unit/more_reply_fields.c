@@ -75,7 +75,8 @@ swarm_fails(const struct workload *workload, uint64_t seeds)
 	struct line line;
 
 	parse(&line, COMMAND_SIM,
-	    arena_printf(&lies.arena, "-q --swarm -w %s --node %s", workload->name, workload->faults.promises->node));
+	    arena_printf(
+		&lies.arena, "-q --swarm -w %s --node %s", workload->name, promise_nodes(&lies.arena, workload)[0]));
 	for (uint64_t seed = 1; seed <= seeds && failure[0] == '\0'; seed++) {
 		struct swarm swarm;
 		struct run run;

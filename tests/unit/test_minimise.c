@@ -414,7 +414,7 @@ test_sweep_leaves_a_scenario(void **state)
 		options_free(&line.options);
 	}
 	assert_shows(output, "minimised in ");
-	snprintf(text, sizeof(text), " sim --replay %s --transcript\n", path);
+	snprintf(text, sizeof(text), " sim %s --transcript\n", path);
 	assert_shows(output, text);
 	saved = keep(stdout);
 	assert_int_equal(run_scenario(path, NULL, NULL), 1);
@@ -440,7 +440,7 @@ test_search_leaves_a_scenario(void **state)
 	options_free(&line.options);
 	assert_shows(output, "departures from the usual order");
 	assert_shows(output, "deliver n1 n0 0");
-	snprintf(text, sizeof(text), " sim --replay '%s' --transcript\n", path);
+	snprintf(text, sizeof(text), " sim '%s' --transcript\n", path);
 	assert_shows(output, text);
 	saved = keep(stdout);
 	assert_int_equal(run_scenario(path, NULL, NULL), 1);

@@ -92,7 +92,7 @@ test_everything_is_drawn(void **state)
 	}
 	assert_int_equal(partitions, (1u << PARTITION_KINDS) - 1);
 	for (int i = 0; i < FAULT_KINDS; i++)
-		assert_true(((with & FAULT_BIT(i)) != 0) == (strstr(EVERYTHING, faults[i].name) != NULL) &&
+		assert_true(((with & FAULT_BIT(i)) != 0) == (strstr(NODE_ALL_FAULTS, faults[i].name) != NULL) &&
 			    (without & FAULT_BIT(i)) != 0);
 	assert_int_equal(dists, 7);
 	assert_int_equal(sizes, 0x7fe); /* 1 to 10 */
@@ -201,9 +201,8 @@ test_promises(void **state)
 	assert_false(promise_includes(promise_find(lin_kv, "lin-kv"), "ill"));
 	assert_true(promise_includes(promise_find(lin_kv, "broken:lin-kv-stale"), "partition"));
 	assert_false(promise_includes(promise_find(lin_kv, "broken:lin-kv-stale"), "kill"));
-	for (const struct workload *const *w = workloads; *w != NULL; w++)
-		for (const struct promise *p = (*w)->faults.promises; p != NULL && p->node != NULL; p++)
-			assert_non_null(registry_find(p->node));
+	assert_ptr_equal(promise_find(lin_kv, "kafka"), &promise_unlisted);
+	assert_null(promise_of_node("broken:kafka-reuses"));
 }
 
 /* Flags that a promise needs are left out under the fault that breaks it, and give way to the user's. */

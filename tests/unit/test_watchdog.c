@@ -122,7 +122,7 @@ test_nodes_that_crash(void **state)
 		assert_shows(output, "eddy: node n");
 		assert_shows(output, mistakes[i].cause);
 		assert_shows(output, " s of virtual time; it was handling {\"id\":");
-		assert_shows(output, "sim -w echo --node broken:echo-crashes --seed 1 --node-count 2 -- --mistake ");
+		assert_shows(output, "sim echo broken:echo-crashes --seed 1 --node-count 2 -- --mistake ");
 		if (mistakes[i].status != 255)
 			assert_shows(output, "\nusual causes of this signal: ");
 	}

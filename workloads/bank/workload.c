@@ -132,28 +132,6 @@ invoke(struct call *call)
 
 static const char *const idempotent[] = {"read", "snapshot", NULL};
 
-static const struct promise promises[] = {
-    {.node = "bank-2pc", .faults = EVERYTHING, .reach.path_ms = 2500},
-    {.node = "bank-3pc",
-	.faults = "kill,duplicate,clock",
-	.variants = {{.args = ""}, {.args = "--claims"}},
-	.reach = {.random_ms = 100, .path_ms = 2500}},
-    {.node = "bank-checkpoint",
-	.faults = "partition,kill,pause,loss,clock,slow,disk",
-	.flags = "--consistency-models eventual",
-	.reach = {.latency_ms = 100, .random_ms = 100}},
-    {.node = "bank-deadlock", .faults = "partition,pause,loss,duplicate,clock,slow", .reach.path_ms = 1000},
-    {.node = "bank-events",
-	.core = "one",
-	.faults = EVERYTHING ",service",
-	.variants = {{.args = ""}, {.args = "--snapshot-every 3"}, {.args = "--snapshot-every 1 --poll-ms 5000"}}},
-    {.node = "bank-saga",
-	.faults = EVERYTHING,
-	.flags = "--consistency-models eventual",
-	.variants = {{.args = ""}, {.args = "--ceiling 12"}}},
-    {0},
-};
-
 static const char *const kinds[] = {"transfer", "read", "snapshot", NULL};
 static const char *const answers[] = {"precondition-failed", "abort", NULL};
 static const char *const collisions[] = {"txn-conflict", NULL};
@@ -213,6 +191,4 @@ const struct workload bank_workload = {
     .liveness.kinds = kinds,
     .liveness.answers = answers,
     .liveness.collisions = collisions,
-
-    .faults.promises = promises,
 };

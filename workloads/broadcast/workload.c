@@ -176,34 +176,6 @@ invoke(struct call *call)
 
 static const char *const idempotent[] = {"read", NULL};
 
-static const struct promise promises[] = {
-    {.node = "broadcast",
-	.always = true,
-	.core = "one",
-	.faults = EVERYTHING,
-	.variants = {{.args = ""}, {.args = "--batch-ms 0"}, {.args = "--batch-ms 1000"}}},
-    {.node = "broadcast-plain", .always = true, .core = "one", .faults = "partition,pause,loss,duplicate,clock,slow"},
-    {.node = "broadcast-direct", .always = true, .core = "one", .faults = EVERYTHING},
-    {.node = "broadcast-flood",
-	.always = true,
-	.core = "one",
-	.faults = EVERYTHING,
-	.flags = "--rate 5 --message-budget 1000",
-	.rounds = 2},
-    {.node = "broadcast-plumtree", .always = true, .core = "one", .faults = EVERYTHING, .rounds = 2},
-    {.node = "broadcast-bfs",
-	.always = true,
-	.core = "one",
-	.faults = "partition,pause,loss,duplicate,clock,slow",
-	.rounds = 2},
-    {.node = "broadcast-mst",
-	.always = true,
-	.core = "one",
-	.faults = "partition,pause,loss,duplicate,clock,slow",
-	.rounds = 2},
-    {0},
-};
-
 static const char *const kinds[] = {"broadcast", "read", NULL};
 
 static const struct op_kind ops[] = {{"broadcast", OP_SCHEMA_ANY}, {"read", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
@@ -237,6 +209,4 @@ const struct workload broadcast_workload = {
     .rules.evidence.otherwise = "adds commute, so the final set proves no order",
 
     .liveness.kinds = kinds,
-
-    .faults.promises = promises,
 };

@@ -88,13 +88,6 @@ invoke(struct call *call)
 	call_rpc(call, rpc, fields, 0, answered);
 }
 
-static const struct promise promises[] = {
-    {.node = "cache",
-	.faults = EVERYTHING ",service",
-	.variants = {{.args = ""}, {.args = ""}, {.args = "--bytes 200"}}},
-    {0},
-};
-
 static const char *const idempotent[] = {"get", NULL};
 static const char *const stores[] = {"lin-kv", NULL};
 
@@ -143,8 +136,6 @@ const struct workload cache_workload = {
     .rules.evidence.otherwise = "the checker compares the puts with what the service has stored",
 
     .liveness.kinds = kinds,
-
-    .faults.promises = promises,
 
     .flags.faults = "--nemesis service --concurrency 4n", /* a node's only client never asks twice in a second */
     /* Long enough for values to grow old, and for breakers to open. */

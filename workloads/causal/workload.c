@@ -92,22 +92,6 @@ invoke(struct call *call)
 
 static const char *const idempotent[] = {"read", NULL};
 
-static const struct promise promises[] = {
-    {.node = "causal-vector",
-	.always = true,
-	.core = "one",
-	.faults = EVERYTHING,
-	.variants = {{.args = ""}, {.args = "--gossip-ms 1"}}},
-    {.node = "causal-total",
-	.always = true,
-	.core = "one",
-	.faults = EVERYTHING,
-	.flags = "--consistency-models prefix",
-	.variants = {{.args = ""}, {.args = "--gossip-ms 1"}}},
-    {.node = "causal-matrix", .always = true, .core = "one", .faults = "partition,pause,loss,duplicate,clock,slow"},
-    {0},
-};
-
 static const char *const kinds[] = {"post", "read", NULL};
 
 static const struct op_kind ops[] = {{"post", OP_SCHEMA_KEYED}, {"read", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
@@ -140,6 +124,4 @@ const struct workload causal_workload = {
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 
     .liveness.kinds = kinds,
-
-    .faults.promises = promises,
 };

@@ -35,8 +35,6 @@ invoke(struct call *call)
 	call_rpc(call, &now, NULL, 0, answered);
 }
 
-static const struct promise promises[] = {{.node = "clock-sync", .faults = EVERYTHING}, {0}};
-
 static const char *const kinds[] = {"now", NULL};
 
 static const struct op_kind ops[] = {{"now", OP_SCHEMA_NIL}, {NULL, OP_SCHEMA_ANY}};
@@ -71,8 +69,6 @@ const struct workload clock_workload = {
     .rules.evidence.otherwise = "there is no final state",
 
     .liveness.kinds = kinds,
-
-    .faults.promises = promises,
 
     .flags.faults = "--nemesis clock",
     /* Clocks take seconds to drift apart, and few answers are judged if faults follow each other closely. */

@@ -176,25 +176,6 @@ invoke(struct call *call)
 
 /* ---- the workload -------------------------------------------------------------------------- */
 
-static const struct promise promises[] = {
-    /* The swarm's kills restart nodes, and may hit all of them. tests/more/floodset.sh tries crashes instead. */
-    {.node = "consensus-floodset",
-	.faults = "duplicate",
-	.always = true,
-	.reach = {.latency_ms = 250, .random_ms = 10}},
-    {.node = "consensus-paxos",
-	.faults = EVERYTHING,
-	.core = "majority,clean",
-	.reach = {.latency_ms = 250, .random_ms = 150}},
-    /* A pause that lasts is a crash. The rounds are for a long run of unlucky coins. */
-    {.node = "consensus-ben-or",
-	.faults = "partition,pause,loss,duplicate,clock,slow",
-	.core = "majority",
-	.reach = {.nodes = 7, .latency_ms = 100, .random_ms = 100},
-	.rounds = 40},
-    {0},
-};
-
 static const char *const kinds[] = {"propose", NULL};
 static const char *const collisions[] = {"abort", "txn-conflict", NULL};
 
@@ -235,6 +216,4 @@ const struct workload consensus_workload = {
 
     .liveness.kinds = kinds,
     .liveness.collisions = collisions,
-
-    .faults.promises = promises,
 };

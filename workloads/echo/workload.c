@@ -30,14 +30,20 @@ invoke(struct call *call)
 	call_rpc(call, &echo, fields, 0, echoed);
 }
 
-static const struct promise promises[] = {
-    {.node = "echo", .always = true, .core = "one", .faults = EVERYTHING},
-    {.node = "echo-balancer",
-	.always = true,
-	.core = "one",
-	.faults = EVERYTHING,
-	.variants = {{.args = ""}, {.args = "--work-ms 1 --hedge-ms 10"}, {.args = "--choices 1 --hedge-ms 0"}}},
-    {0},
+/* The record of nodes/echo.c is here, since that file shows the least that a node needs. */
+static const struct node_about about = {
+    .workload = "echo",
+    .faults = NODE_ALL_FAULTS,
+    .core = "one",
+    .always = true,
+
+    .topic = "The six workloads",
+    .order = 105,
+    .promise = "any JSON value comes back unchanged",
+    .play = "--node-count 3",
+    .breaks = {{.assumes = "that the node is alive",
+	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 --availability total",
+	.says = "Too few operations succeeded"}},
 };
 
 static const char *const kinds[] = {"echo", NULL};
@@ -48,6 +54,7 @@ const struct workload echo_workload = {
     .name = "echo",
     .summary = "a message comes back as it was sent",
     .challenge = 1,
+    .about_namesake = &about,
 
     .generator.generate = generate,
     .generator.each_thread = true,
@@ -66,6 +73,4 @@ const struct workload echo_workload = {
     .rules.evidence.otherwise = "there is no final state",
 
     .liveness.kinds = kinds,
-
-    .faults.promises = promises,
 };

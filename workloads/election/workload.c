@@ -83,17 +83,6 @@ refuse(struct arena *arena, const struct test_options *options)
 
 static const char *const idempotent[] = {"leader", NULL};
 
-static const struct promise promises[] = {
-    {.node = "election-raft",
-	.core = "majority,clean",
-	.faults = EVERYTHING,
-	.flags = "--consistency-models monotonic-reads"},
-    {.node = "election-bully", .core = "one", .faults = "partition,pause,loss,duplicate,clock,slow"},
-    {.node = "election-ring", .core = "one", .faults = "partition,pause,loss,duplicate,clock,slow", .rounds = 4},
-    {.node = "election-floodmax", .faults = "loss,duplicate,clock,slow", .rounds = 1},
-    {0},
-};
-
 /* Their compare-and-set can elect a leader. */
 static const char *const stores[] = {"lin-kv", "seq-kv", NULL};
 
@@ -138,7 +127,6 @@ const struct workload election_workload = {
 
     .faults.has_leaders = true,
     .faults.long_kills = true,
-    .faults.promises = promises,
 
     /* Long enough for a majority to last. */
     .flags.swarm = "--time-limit 30 --rate 5 --message-budget 10000",

@@ -15,27 +15,6 @@ generate(void *state, struct random *random, struct arena *arena, const struct t
 	return true;
 }
 
-static const struct promise promises[] = {
-    {.node = "g-counter",
-	.always = true,
-	.core = "one",
-	.faults = EVERYTHING,
-	.flags = MONOTONIC_READS,
-	.variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}}},
-    {.node = "g-counter-plain",
-	.always = true,
-	.core = "one",
-	.faults = "partition,pause,loss,duplicate,clock,slow",
-	.flags = MONOTONIC_READS},
-    {.node = "g-counter-retry",
-	.always = true,
-	.core = "one",
-	.faults = "partition,pause,loss,duplicate,clock,slow",
-	.flags = MONOTONIC_READS},
-    {.node = "g-counter-seq-kv", .core = "one", .faults = EVERYTHING, .flags = MONOTONIC_READS},
-    {0},
-};
-
 static const char *const kinds[] = {"add", "read", NULL};
 
 static const struct op_kind ops[] = {{"add", OP_SCHEMA_INT}, {"read", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
@@ -74,6 +53,4 @@ const struct workload g_counter_workload = {
 
     .liveness.kinds = kinds,
     .liveness.subkinds = counter_subkinds,
-
-    .faults.promises = promises,
 };

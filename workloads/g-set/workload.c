@@ -67,17 +67,6 @@ invoke(struct call *call)
 	call_rpc(call, &add, fields, 0, added);
 }
 
-static const struct promise promises[] = {
-    {.node = "g-set",
-	.always = true,
-	.core = "one",
-	.faults = EVERYTHING,
-	.variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}}},
-    {.node = "g-set-plain", .always = true, .core = "one", .faults = "partition,pause,loss,duplicate,clock,slow"},
-    {.node = "g-set-merkle", .always = true, .core = "one", .faults = "partition,pause,loss,duplicate,clock,slow"},
-    {0},
-};
-
 static const char *const kinds[] = {"add", "read", NULL};
 
 /* Errors are not caught: so it is in Maelstrom. */
@@ -116,6 +105,4 @@ const struct workload g_set_workload = {
     .rules.evidence.otherwise = "adds commute, so the final set proves no order",
 
     .liveness.kinds = kinds,
-
-    .faults.promises = promises,
 };

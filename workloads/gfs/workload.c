@@ -277,15 +277,6 @@ invoke(struct call *call)
 
 /* ---- the workload ------------------------------------------------------------------- */
 
-static const struct promise promises[] = {
-    {.node = "gfs",
-	.faults = EVERYTHING,
-	.variants = {{.args = ""}, {.args = "--replicas 2"}, {.args = "--replicas 4"}, {.args = "--chunk-bytes 128"},
-	    {.args = "--chunk-bytes 1024"}},
-	.reach = {.latency_ms = 100, .random_ms = 50}},
-    {0},
-};
-
 static const char *const kinds[] = {"append", "read", NULL};
 static const char *const idempotent[] = {"read", NULL};
 
@@ -340,6 +331,4 @@ const struct workload gfs_workload = {
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 
     .liveness.kinds = kinds,
-
-    .faults.promises = promises,
 };

@@ -345,19 +345,6 @@ refuse(struct arena *arena, const struct test_options *options)
 
 static const char *const idempotent[] = {"assign", NULL};
 
-static const struct promise promises[] = {
-    {.node = "kafka",
-	.faults = EVERYTHING,
-	.flags = MONOTONIC_READS,
-	.variants = {{.args = ""}, {.args = "--acks majority"}, {.args = "--batch-ms 50"}, {.args = "--lag-ms 0"}}},
-    {.node = "kafka-plain", .faults = "partition,pause,loss,clock,slow"},
-    {.node = "kafka-lin-kv",
-	.core = "one",
-	.faults = EVERYTHING,
-	.flags = MONOTONIC_READS " --max-writes-per-key 16 --message-budget 2000"},
-    {0},
-};
-
 static const char *const kinds[] = {"send", "poll", "assign", NULL};
 
 static const struct op_kind ops[] = {{"send", OP_SCHEMA_SEND}, {"poll", OP_SCHEMA_ANY}, {"assign", OP_SCHEMA_KEYS},
@@ -415,8 +402,6 @@ const struct workload kafka_workload = {
     .rules.evidence.otherwise = "offsets give the order, and the checker compares the final polls with all others",
 
     .liveness.kinds = kinds,
-
-    .faults.promises = promises,
 
     .flags.contention = "--key-count 1 --max-writes-per-key 1000",
 };

@@ -79,12 +79,6 @@ invoke(struct call *call)
 	call_rpc(call, &take, fields, 0, granted);
 }
 
-static const struct promise promises[] = {
-    {.node = "limit-bucket", .faults = EVERYTHING},
-    {.node = "limit-window", .faults = "partition,kill,pause,loss,clock,slow,disk"},
-    {0},
-};
-
 static const char *const kinds[] = {"take", NULL};
 static const char *const collisions[] = {"temporarily-unavailable", NULL}; /* others may have taken the tokens */
 
@@ -120,8 +114,6 @@ const struct workload limit_workload = {
 
     .liveness.kinds = kinds,
     .liveness.collisions = collisions,
-
-    .faults.promises = promises,
 
     /* Several phases, and enough demand for one key that its shares move. */
     .flags.swarm = "--time-limit 14 --rate 30 --key-count 1",

@@ -345,60 +345,6 @@ invoke(struct call *call)
 
 static const char *const idempotent[] = {"read", NULL};
 
-static const struct promise promises[] = {
-    {.node = "lin-kv",
-	.core = "majority",
-	.reach.nodes = PROCESSES_MAX / 2,
-	.faults = EVERYTHING,
-	/* The voters move in one run of three. */
-	.variants = {{.args = ""}, {.args = ""}, {.args = "--reconfigure-every 300", .core = "all"},
-	    {.args = "--lease", .unless = "clock"}, {.args = "--lease", .unless = "clock"},
-	    {.args = "--lease --reconfigure-every 100", .unless = "clock", .core = "all"}}},
-    {.node = "lin-kv-plain",
-	.core = "majority,clean",
-	.reach = {.nodes = PROCESSES_MAX / 2, .latency_ms = 250, .random_ms = 150},
-	.faults = "partition,kill,pause,loss,clock,slow,disk"},
-    {.node = "lin-kv-caspaxos", .core = "majority", .reach.nodes = PROCESSES_MAX / 2, .faults = EVERYTHING},
-    {.node = "lin-kv-paxos",
-	.core = "majority",
-	.reach.nodes = PROCESSES_MAX / 2,
-	.faults = EVERYTHING,
-	/* Majorities come twice as often. The other quorums are those that fit every size of cluster. */
-	.variants = {{.args = ""}, {.args = ""}, {.args = "--quorums n,1", .core = "all"}, {.args = "--keep 2"},
-	    {.args = "--keep 2"}, {.args = "--quorums 1,n --keep 2", .core = "all"}}},
-    {.node = "lin-kv-epaxos",
-	.core = "majority",
-	.reach.nodes = PROCESSES_MAX / 2,
-	.faults = EVERYTHING,
-	.variants = {{.args = ""}, {.args = "--keep 2"}}},
-    {.node = "lin-kv-pbft", .core = "two-thirds", .reach.nodes = PROCESSES_MAX / 2, .faults = EVERYTHING ",lie"},
-    {.node = "lin-kv-hotstuff",
-	.core = "two-thirds",
-	.reach = {.nodes = PROCESSES_MAX / 2, .latency_ms = 90, .random_ms = 75},
-	.faults = EVERYTHING ",lie"},
-    {.node = "lin-kv-tendermint",
-	.core = "two-thirds",
-	.reach = {.nodes = PROCESSES_MAX / 2, .latency_ms = 90, .random_ms = 50},
-	.faults = EVERYTHING ",lie"},
-    {.node = "lin-kv-proxy", .core = "one", .reach.nodes = PROCESSES_MAX / 2, .faults = EVERYTHING},
-    {.node = "lin-kv-chain",
-	.reach = {.nodes = 8, .random_nodes = 6, .path_ms = 3000},
-	.faults = EVERYTHING ",service",
-	.variants = {{.args = ""}, {.args = "--lease-ms 600"}}},
-    {.node = "lin-kv-sharded",
-	.core = "majority",
-	.reach.nodes = PROCESSES_MAX / 2,
-	.faults = EVERYTHING,
-	.flags = "--live-keys 20",
-	.variants = {{.args = "--move-every 200"}, {.args = "--move-every 1000"}}},
-    {.node = "lin-kv-bigtable",
-	.reach = {.nodes = PROCESSES_MAX / 2, .latency_ms = 50, .random_ms = 25},
-	.faults = "partition,kill,pause,loss,clock,slow,disk,service",
-	.flags = "--live-keys 20",
-	.variants = {{.args = ""}, {.args = "--log-records 2"}, {.args = "--log-records 1 --split-rows 2"}}},
-    {0},
-};
-
 static const char *const kinds[] = {"read", "write", "cas", NULL};
 static const char *const answers[] = {"key-does-not-exist", "precondition-failed", NULL};
 
@@ -427,6 +373,7 @@ const struct workload lin_kv_workload = {
     .summary = "a key-value store that behaves as if there were one copy: linearizable reads, writes, compare-and-sets",
     .is_default = true,
     .refuse = refuse,
+    .nodes_max = PROCESSES_MAX / 2,
 
     .generator.state_size = sizeof(struct state),
     .generator.generate = generate,
@@ -459,5 +406,4 @@ const struct workload lin_kv_workload = {
     .liveness.answers = answers,
 
     .faults.has_leaders = true,
-    .faults.promises = promises,
 };

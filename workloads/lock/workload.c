@@ -114,17 +114,6 @@ invoke(struct call *call)
 
 /* ---- the workload ------------------------------------------------------------------- */
 
-static const struct promise promises[] = {
-    {.node = "lock-lease", .core = "majority", .faults = EVERYTHING},
-    {.node = "lock-ricart-agrawala", .faults = "partition,pause,loss,duplicate,clock,slow"},
-    {.node = "lock-redlock",
-	.core = "majority",
-	.faults = "partition,loss,duplicate",
-	.variants = {{.args = ""}, {.args = "--fence"}},
-	.reach = {.nodes = 9, .latency_ms = 50, .random_ms = 10}},
-    {0},
-};
-
 static const char *const kinds[] = {"acquire", "release", "write", NULL};
 /* A token may be old, and the lock may be somebody else's. */
 static const char *const answers[] = {"precondition-failed", NULL};
@@ -182,6 +171,4 @@ const struct workload lock_workload = {
     .liveness.kinds = kinds,
     .liveness.answers = answers,
     .liveness.collisions = collisions,
-
-    .faults.promises = promises,
 };

@@ -77,16 +77,6 @@ invoke(struct call *call)
 	call_rpc(call, &job, fields, 0, counted);
 }
 
-static const struct promise promises[] = {
-    {.node = "mapreduce",
-	.faults = EVERYTHING,
-	.core = "one",
-	.variants = {{.args = ""}, {.args = "--reducers 1"}, {.args = "--reducers 5"}, {.args = "--straggler n0"},
-	    {.args = "--no-backups"}},
-	.reach = {.latency_ms = 100, .random_ms = 100}},
-    {0},
-};
-
 static const char *const kinds[] = {"job", NULL};
 static const char *const collisions[] = {"temporarily-unavailable", NULL}; /* other jobs may fill a node */
 
@@ -124,8 +114,6 @@ const struct workload mapreduce_workload = {
 
     .liveness.kinds = kinds,
     .liveness.collisions = collisions,
-
-    .faults.promises = promises,
 
     /* Tasks take time, so a cluster can do only so many jobs. */
     .flags.swarm = "--rate 4",

@@ -50,13 +50,6 @@ refuse(struct arena *arena, const struct test_options *options)
 
 static const char *const idempotent[] = {"members", NULL};
 
-static const struct promise promises[] = {
-    {.node = "members-heartbeat", .always = true, .core = "one", .faults = EVERYTHING},
-    {.node = "members-phi", .always = true, .core = "one", .faults = EVERYTHING, .reach.random_ms = 100},
-    {.node = "members-swim", .always = true, .core = "one", .faults = EVERYTHING},
-    {0},
-};
-
 static const char *const kinds[] = {"members", NULL};
 
 static const struct op_kind ops[] = {{"members", OP_SCHEMA_NIL}, {NULL, OP_SCHEMA_ANY}};
@@ -88,7 +81,6 @@ const struct workload members_workload = {
     .liveness.kinds = kinds,
 
     .faults.long_kills = true,
-    .faults.promises = promises,
 
     .flags.faults = "--nemesis kill",
     /* Long enough for long kills, and for all messages of that time. More operations would show no more. */

@@ -76,15 +76,6 @@ invoke(struct call *call)
 
 static const char *const idempotent[] = {"read", NULL};
 
-static const struct promise promises[] = {
-    {.node = "or-set",
-	.always = true,
-	.core = "one",
-	.faults = EVERYTHING,
-	.variants = {{.args = ""}, {.args = "--gossip-ms 20"}}},
-    {0},
-};
-
 static const char *const kinds[] = {"add", "remove", "read", NULL};
 
 static const struct op_kind ops[] = {
@@ -117,6 +108,4 @@ const struct workload or_set_workload = {
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 
     .liveness.kinds = kinds,
-
-    .faults.promises = promises,
 };

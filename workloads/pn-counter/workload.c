@@ -73,15 +73,6 @@ generate(void *state, struct random *random, struct arena *arena, const struct t
 	return true;
 }
 
-static const struct promise promises[] = {
-    {.node = "pn-counter",
-	.always = true,
-	.core = "one",
-	.faults = EVERYTHING,
-	.variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}}},
-    {0},
-};
-
 static const char *const kinds[] = {"add", "read", NULL};
 
 static const struct op_kind ops[] = {{"add", OP_SCHEMA_INT}, {"read", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
@@ -128,6 +119,4 @@ const struct workload pn_counter_workload = {
 
     .liveness.kinds = kinds,
     .liveness.subkinds = counter_subkinds,
-
-    .faults.promises = promises,
 };

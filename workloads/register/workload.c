@@ -154,28 +154,6 @@ invoke(struct call *call)
 
 static const char *const idempotent[] = {"read", NULL};
 
-static const struct promise promises[] = {
-    {.node = "register-abd", .core = "majority", .faults = EVERYTHING},
-    {.node = "register-dynamo", .core = "majority", .faults = EVERYTHING, .flags = "--consistency-models eventual"},
-    {.node = "register-chord",
-	.core = "one,clean",
-	.faults = EVERYTHING,
-	.flags = "--consistency-models eventual",
-	.reach = {.random_ms = 200},
-	.rounds = 2},
-    {.node = "register-kademlia",
-	.always = true,
-	.core = "one",
-	.faults = EVERYTHING,
-	.flags = "--consistency-models eventual",
-	.variants = {{.args = ""}, {.args = "--alpha 1"}, {.args = "--bucket-size 3"}, {.args = "--bucket-size 8"}},
-	.reach = {.latency_ms = 200, .random_ms = 100}},
-    {.node = "register-parity",
-	.faults = "partition,pause,loss,clock",
-	.reach = {.latency_ms = 100, .random_ms = 100, .path_ms = 400}},
-    {0},
-};
-
 static const char *const kinds[] = {"read", "write", NULL};
 
 static const struct op_kind ops[] = {{"read", OP_SCHEMA_KEYED}, {"write", OP_SCHEMA_KEYED}, {NULL, OP_SCHEMA_ANY}};
@@ -229,8 +207,6 @@ const struct workload register_workload = {
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 
     .liveness.kinds = kinds,
-
-    .faults.promises = promises,
 
     .flags.swarm = "--max-writes-per-key 16", /* with fewer, most of a run would be final reads */
 };

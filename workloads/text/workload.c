@@ -205,15 +205,6 @@ invoke(struct call *call)
 
 /* ---- the workload ------------------------------------------------------------------- */
 
-static const struct promise promises[] = {
-    {.node = "text-fugue",
-	.always = true,
-	.core = "one",
-	.faults = EVERYTHING,
-	.variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--rga"}}},
-    {0},
-};
-
 static const char *const kinds[] = {"insert", "delete", "read", NULL};
 static const char *const idempotent[] = {"read", NULL};
 
@@ -259,6 +250,4 @@ const struct workload text_workload = {
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 
     .liveness.kinds = kinds,
-
-    .faults.promises = promises,
 };

@@ -275,35 +275,6 @@ invoke(struct call *call)
 	txn_invoke(call, answered);
 }
 
-static const struct promise promises[] = {
-    {.node = "txn-list-append",
-	.core = "majority",
-	.faults = EVERYTHING,
-	.variants = {{.args = ""}, {.args = "--lease", .unless = "clock"}}},
-    /* It has no core: the one node that is missing may be the only up-to-date replica of a partition. */
-    {.node = "txn-list-append-calvin",
-	.faults = EVERYTHING,
-	.variants = {{.args = ""}, {.args = "--replicas 1"}, {.args = "--replicas 3"}}},
-    {.node = "txn-list-append-datomic",
-	.core = "one",
-	.faults = EVERYTHING,
-	.variants = {{.args = ""}, {.args = "--recent 0"}, {.args = "--recent 4"}}},
-    {.node = "txn-list-append-mvcc",
-	.core = "one",
-	.reach = {.latency_ms = 300, .random_ms = 150},
-	.faults = EVERYTHING,
-	.flags = "--consistency-models strong-snapshot-isolation"},
-    {.node = "txn-list-append-spanner",
-	.core = "majority",
-	.reach = {.latency_ms = 300, .random_ms = 150},
-	.faults = EVERYTHING,
-	.unless = "clock",
-	.otherwise = "--consistency-models serializable",
-	.variants = {{.args = ""}, {.args = "--clock-drift 50"}, {.args = "--clock-error 0 --clock-drift 0"},
-	    {.args = "--clock-error 10 --clock-drift 20"}}},
-    {0},
-};
-
 static const char *const kinds[] = {"txn", NULL};
 static const char *const collisions[] = {"txn-conflict", NULL};
 
@@ -352,6 +323,4 @@ const struct workload txn_list_append_workload = {
     .liveness.kinds = kinds,
     .liveness.collisions = collisions,
     .liveness.subkinds = txn_subkinds,
-
-    .faults.promises = promises,
 };

@@ -29,30 +29,6 @@ invoke(struct call *call)
 	txn_invoke(call, answered);
 }
 
-static const struct promise promises[] = {
-    {.node = "txn-rw-register",
-	.core = "majority",
-	.faults = EVERYTHING,
-	.variants = {{.args = ""}, {.args = "--lease", .unless = "clock"}}},
-    {.node = "txn-rw-register-plain",
-	.always = true,
-	.core = "one",
-	.faults = "partition,pause,loss,duplicate,clock,slow",
-	.flags = "--consistency-models read-atomic"},
-    {.node = "txn-rw-register-hat",
-	.always = true,
-	.core = "one",
-	.faults = EVERYTHING,
-	.flags = "--consistency-models causal-cerone",
-	.variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}}},
-    {.node = "txn-rw-register-mvcc",
-	.core = "one",
-	.reach = {.latency_ms = 300, .random_ms = 150},
-	.faults = EVERYTHING,
-	.flags = "--consistency-models strong-snapshot-isolation"},
-    {0},
-};
-
 static const char *const kinds[] = {"txn", NULL};
 static const char *const collisions[] = {"txn-conflict", NULL};
 
@@ -89,6 +65,4 @@ const struct workload txn_rw_register_workload = {
     .liveness.kinds = kinds,
     .liveness.collisions = collisions,
     .liveness.subkinds = txn_subkinds,
-
-    .faults.promises = promises,
 };

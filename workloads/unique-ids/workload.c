@@ -25,18 +25,6 @@ invoke(struct call *call)
 	call_rpc(call, &generate_id, NULL, 0, generated);
 }
 
-static const struct promise promises[] = {
-    {.node = "unique-ids", .always = true, .core = "one", .faults = EVERYTHING},
-    {.node = "unique-ids-hlc",
-	.always = true,
-	.core = "one",
-	.faults = EVERYTHING,
-	.flags = "--ordered-ids 1",
-	.unless = "clock",
-	.variants = {{.args = ""}, {.args = "--gossip-ms 5"}}},
-    {0},
-};
-
 static const char *const kinds[] = {"generate", NULL};
 
 static const struct op_kind ops[] = {{"generate", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
@@ -67,6 +55,4 @@ const struct workload unique_ids_workload = {
     .rules.evidence.otherwise = "there is no final state",
 
     .liveness.kinds = kinds,
-
-    .faults.promises = promises,
 };

@@ -1,14 +1,6 @@
 /* A tree of small znodes with sessions and watches, as ZooKeeper offers it. */
 #include "znodes.h"
 
-static const struct promise promises[] = {
-    {.node = "zookeeper",
-	.faults = EVERYTHING,
-	.core = "majority,clean",
-	.reach = {.nodes = 9, .latency_ms = 250, .random_ms = 150}},
-    {0},
-};
-
 static const char *const kinds[] = {"create", "delete", "set", "get", "children", "wait", "close", NULL};
 static const char *const idempotent[] = {"get", "children", "wait", NULL};
 
@@ -48,6 +40,4 @@ const struct workload zookeeper_workload = {
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 
     .liveness.kinds = kinds,
-
-    .faults.promises = promises,
 };

@@ -99,7 +99,7 @@ class Session {
     const href = URL.createObjectURL(new Blob([comments, file], { type: "application/octet-stream" }));
     Object.assign(document.createElement("a"), { href, download: name }).click();
     this.saved = this.player.scenario;
-    say(`${rest}To repeat the run up to here${hash ? `, with the hash ${hash}` : ""}: eddy sim --replay ${name}`);
+    say(`${rest}To repeat the run up to here${hash ? `, with the hash ${hash}` : ""}: eddy sim ${name}`);
   }
 
   async toggleSearch() {

@@ -3,14 +3,12 @@
 /**
  * Starts the playground. What it shows follows the end of its address:
  *
- *   #node=NAME                        a cluster from the file `clusters`
+ *   #node=NAME                        the cluster of `eddy play NAME`
  *   #puzzle=NAME                      one of puzzles/
  *   #at=SECONDS&scenario=PACKED       a scenario of link.js; with puzzle=NAME, an attempt at that puzzle
  */
 
 const FIRST_NODE = "broadcast-plain";
-const USUAL_FLAGS =
-  "--node-count 5 --concurrency 2n --rate 1 --latency 100 --time-limit 120 --max-writes-per-key 200 --strict";
 
 /** The files that texts.sh has put into the page, by their names. */
 const texts = new Map(
@@ -24,17 +22,16 @@ const texts = new Map(
 function listClusters() {
   /** @type {Map<string, string>} */
   const clusters = new Map();
-  const menu = byId("node-menu");
-  for (const line of texts.get("clusters")?.split("\n") ?? []) {
-    const [node, ...flags] = line.split(/\s+/);
-    if (node === "" || node === "#") continue;
-    if (line.endsWith(":")) {
-      menu.append(Object.assign(document.createElement("optgroup"), { label: line.slice(0, -1) }));
-    } else {
-      menu.lastElementChild?.append(new Option(node, node));
-      clusters.set(node, `format 2\nrun ${USUAL_FLAGS} --node ${node} -w ${flags.join(" ")} -- --data-dir disk\n`);
-    }
+  /** @type {{ name: string, topic: string, play: string }[]} What `eddy list --json` has printed. */
+  const nodes = JSON.parse(texts.get("nodes.json") ?? "[]");
+  /** @type {Map<string, HTMLOptGroupElement>} */
+  const topics = new Map();
+  for (const { name, topic, play } of nodes) {
+    const group = entry(topics, topic, Object.assign(document.createElement("optgroup"), { label: topic }));
+    group.append(new Option(name, name));
+    clusters.set(name, `format 2\nrun ${play}\n`);
   }
+  byId("node-menu").append(...topics.values());
   return clusters;
 }
 

@@ -1,0 +1,74 @@
+/*
+ * What a node says about itself: an optional record, which the member `about` of its struct program points to. eddy
+ * holds a linked node to it, and `eddy list` prints it. The node itself never reads it. Only two members are required:
+ *
+ *	static const struct node_about about = {.workload = "g-set", .faults = "partition,loss"};
+ *
+ * node.h includes this header.
+ */
+#ifndef NODE_ABOUT_H
+#define NODE_ABOUT_H
+
+#include <stdbool.h>
+
+/* All faults that can happen to honest nodes, and those of them that leave each node its memory. */
+#define NODE_ALL_FAULTS    "partition,kill,pause,loss,duplicate,clock,slow,disk"
+#define NODE_ALL_BUT_KILLS "partition,pause,loss,duplicate,clock,slow"
+
+#define NODE_VARIANTS_MAX 6
+#define NODE_BREAKS_MAX   2
+
+/* The clusters and networks in which a node keeps its promise. A member that is 0 has the value in brackets. */
+struct node_reach {
+	int nodes;           /* the largest cluster [25, or the most that the workload allows] */
+	int latency_ms;      /* the longest constant latency [500] */
+	int random_ms;       /* the longest mean of uniform and exponential latencies [250] */
+	int random_nodes;    /* the largest cluster with such latencies [nodes] */
+	int path_ms;         /* the largest product of nodes and latency, if nodes take turns [no limit] */
+	const char *because; /* the reason for these limits, in words */
+};
+
+/* A set of the node's arguments with which it also keeps its promise. */
+struct node_variant {
+	const char *args;   /* the arguments; "" is none */
+	const char *unless; /* a fault that the node does not tolerate with them, or NULL */
+	const char *core;   /* the node's `core` with them; NULL: the usual one */
+};
+
+/* A run that violates an assumption of the algorithm, and is therefore invalid. */
+struct node_break {
+	const char *assumes; /* the assumption, as the rest of the sentence "It assumes ..." */
+	const char *flags;   /* the rest of the command `eddy sim -w WORKLOAD --node NODE ...` */
+	const char *says;    /* a part of eddy's finding */
+};
+
+struct node_about {
+	/* What eddy tests. */
+	const char *workload;  /* the workload that the node solves, as -w takes it */
+	const char *faults;    /* the faults that it tolerates with a --data-dir, as --nemesis takes them */
+	const char *model;     /* its consistency model, if that is weaker than the workload's */
+	const char *checks;    /* flags that hold it to more than the workload asks */
+	const char *unless;    /* a fault under which `model` and `checks` do not hold */
+	const char *otherwise; /* its consistency model under that fault */
+	const char *core;      /* the nodes that serve while faults last, as --core takes it */
+	bool always;           /* whether every operation succeeds while all nodes are running */
+	struct node_reach reach;
+	int rounds; /* the times that a message must pass all nodes in a row before they have recovered */
+	struct node_variant variants[NODE_VARIANTS_MAX]; /* the arguments that a swarm draws from */
+	const char *swarm;                               /* flags that each run of a swarm has in place of drawn ones */
+
+	/* What people read. The texts may have `code` and [links](relative/to/the/node), as in Markdown. */
+	const char *topic;        /* its heading in the catalogue and in the playground's menu */
+	int order;                /* its place among all nodes in reading order; 0: the end of its topic */
+	const char *algorithm;    /* the algorithm in a line; NULL: the program's summary */
+	const char *source;       /* the authors and years of its papers */
+	const char *promise;      /* what its clients can rely on */
+	const char *available;    /* when it answers; NULL: what `always` or `core` says */
+	const char *after_kill;   /* what a kill does to it despite a --data-dir; NULL: what `faults` says */
+	const char *without_disk; /* what a kill does without a --data-dir; NULL: the same */
+	const char *state_limit;  /* the most that its state may hold */
+	const char *play;         /* flags that make its cluster easier to watch in `eddy play` */
+	struct node_break breaks[NODE_BREAKS_MAX];
+};
+
+#endif

@@ -1,0 +1,106 @@
+/* Looks at the file that a word names. */
+#include "bare_word.h"
+
+#include <sys/stat.h>
+
+#include <fnmatch.h>
+#include <string.h>
+
+#include "harness/compile/bin_source.h"
+#include "harness/compile/node_source.h"
+#include "harness/os/file_read.h"
+#include "harness/os/home.h"
+#include "harness/os/os.h"
+#include "harness/run/registry.h"
+
+#define READ_MAX        (1 << 20) /* the bytes of a file that decide what it is */
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
+
+/* The programs that run a script which cannot start by itself. */
+static const struct interpreter {
+	const char *files, *name, *arguments;
+} interpreters[] = {
+    {"*.py", "python3", ""},
+    {"*.js", "node", ""},
+    {"*.[cm]js", "node", ""},
+    {"*.rb", "ruby", ""},
+    {"*.pl", "perl", ""},
+    {"*.sh", "sh", ""},
+    {"*.jar", "java", "-jar"},
+    {0},
+};
+
+static bool
+is_file(const char *path)
+{
+	struct stat status;
+
+	return stat(path, &status) == 0 && S_ISREG(status.st_mode);
+}
+
+/* Returns the beginning of a regular file, or else "". */
+static const char *
+text_of(struct arena *arena, const char *path, size_t max)
+{
+	struct buffer text = {0};
+	const char *copy = "";
+
+	if (is_file(path) && file_read(&text, path, max))
+		copy = arena_copy(arena, buffer_string(&text), text.length);
+	buffer_free(&text);
+	return copy;
+}
+
+/* Any other C file can still run as a process. */
+static bool
+is_on_runtime(struct arena *arena, const char *path)
+{
+	const char *text = node_source_is(path) ? text_of(arena, path, READ_MAX) : "";
+
+	return strstr(text, "struct program") != NULL && strstr(text, "node_main") == NULL;
+}
+
+static const char *
+path_of_node(struct arena *arena, const char *name)
+{
+	const char *broken = registry_broken_name(name);
+
+	if (broken != NULL)
+		return arena_printf(arena, "%s/../broken/%s", home_path(HOME_PROGRAMS), broken);
+	return arena_printf(arena, "%s/%s", home_path(HOME_PROGRAMS), name);
+}
+
+struct bare_program
+bare_word_program(struct arena *arena, const char *word)
+{
+	const bool is_ours = registry_find(word) != NULL && !node_source_is(word);
+
+	if (is_ours && !is_file(word) && !bin_source_is(word))
+		return (struct bare_program){.node = word, .bin = path_of_node(arena, word)};
+	if (is_ours) /* PATH may have our node, too */
+		return (struct bare_program){.bin = arena_printf(arena, "./%s", word)};
+	for (const struct interpreter *i = interpreters; i->name != NULL; i++)
+		if (fnmatch(i->files, word, 0) == 0 && is_file(word) &&
+		    (!os_is_program(word) || strcmp(text_of(arena, word, 2), "#!") != 0))
+			return (struct bare_program){.bin = i->name, .arguments = i->arguments};
+	return (struct bare_program){.node = is_on_runtime(arena, word) ? word : NULL, .bin = word};
+}
+
+bool
+bare_word_is_scenario(const char *word)
+{
+	struct arena arena = {0};
+	struct stat status;
+	const char *text;
+	bool is_scenario;
+
+	if (stat(word, &status) == 0 && S_ISFIFO(status.st_mode))
+		return true;
+	text = text_of(&arena, word, READ_MAX);
+	while (*(text += strspn(text, BYTE_ORDER_MARK " \t\r\n")) == '#')
+		text += strcspn(text, "\r\n");
+	text = arena_copy(&arena, text, strcspn(text, " \t\r\n"));
+	is_scenario = strcmp(text, "format") == 0 || strcmp(text, "run") == 0;
+	arena_free(&arena);
+	return is_scenario;
+}

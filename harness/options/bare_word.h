@@ -1,0 +1,22 @@
+/* What a word without a flag names on a command line: a scenario, or a program and the way to run it. */
+#ifndef BARE_WORD_H
+#define BARE_WORD_H
+
+#include <stdbool.h>
+
+#include "harness/value/arena.h"
+
+/* How to run a program, in the terms of the flags --node and --bin. */
+struct bare_program {
+	const char *node;      /* the value of --node, if it is one of eddy's nodes or a C file on its runtime */
+	const char *bin;       /* the value of --bin that runs it as a process */
+	const char *arguments; /* the words between an interpreter in `bin` and the script; NULL: it needs none */
+};
+
+/* Returns how to run the program. A file comes before one of eddy's nodes, and that before a program in PATH. */
+struct bare_program bare_word_program(struct arena *, const char *word);
+
+/* Returns whether the word names a file that begins like a scenario, or a pipe. */
+bool bare_word_is_scenario(const char *word);
+
+#endif
