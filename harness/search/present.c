@@ -1,6 +1,7 @@
 /* Calls the steps in their order, and prints what they return. Begin with present_run(), at the end. */
 #include "present.h"
 
+#include <assert.h>
 #include <stdio.h>
 
 #include "experiment.h"
@@ -147,6 +148,7 @@ present_report(const struct shown_run *shown, struct screen *deferred)
 {
 	struct presenter p = presenter_of(shown);
 
+	assert(p.run != NULL);
 	if (p.plan.is_deferred) {
 		explain_whole(&p, false);
 		add_whole(&p, deferred);
