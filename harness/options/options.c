@@ -17,6 +17,7 @@
 #include "harness/exit.h"
 #include "harness/os/home.h"
 #include "harness/outside/outside.h"
+#include "harness/run/fault.h"
 #include "harness/run/strikes.h"
 #include "harness/run/workload.h"
 #include "harness/shell/pasted.h"
@@ -39,6 +40,8 @@ unknown_flag(struct parsing *p, const char *word)
 		if (word[1] == '-' && flag_of_word(word, 1 << c) != NULL)
 			return flag_bad(p, "%.*s is a flag of `eddy %s` (see `eddy %s --help-all`)", length, word,
 			    command_names[c], command_names[p->options->command]);
+	if (p->options->command != COMMAND_CHECK && word[1] == '-' && fault_bit(word + 2) != 0)
+		return flag_bad(p, "unknown flag %s: for that fault, type --nemesis %s", word, word + 2);
 	return flag_bad(p, "unknown flag %.*s (see `eddy %s --help-all`; flags of the node go after --)", length, word,
 	    command_names[p->options->command]);
 }

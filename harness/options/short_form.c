@@ -191,6 +191,10 @@ take_lone_program(struct parsing *p)
 	if (p->bare_count > 1 && workload_find(p->options->test.cluster.node.args[1]) != NULL)
 		return flag_bad(
 		    p, "the workload comes first: %s %s %s", command, p->options->test.cluster.node.args[1], word);
+	if (p->bare_count > 1 && registry_find(word) != NULL)
+		return flag_bad(p,
+		    "%s is a node. Its arguments go after --, and another program after its workload: %s WORKLOAD %s",
+		    word, command, p->options->test.cluster.node.args[1]);
 	if (!take_program(p))
 		return false;
 	if (p->options->source != NULL)

@@ -74,6 +74,8 @@ check 'a workload alone' says 254 'eddy sim bank-2pc' sim bank
 check 'an unknown name' says 254 'eddy list raft' sim raft
 check 'a program alone' says 254 'eddy sim WORKLOAD ./mine' sim ./mine
 check 'the wrong order' says 254 'eddy sim echo ./mine$' sim ./mine echo
+check 'two programs' says 254 'eddy sim WORKLOAD ./mine$' sim kafka-plain ./mine
+check 'a fault as a flag' says 254 'type --nemesis partition$' sim kafka --partition
 mv mine echo
 check "a user's file is not taken for our node" says 1 '^Invalid' "$eddy" test echo echo --time-limit 1 --rate 100 --init-timeout 600
 check 'alone, such a name is refused' says 254 'eddy sim echo ./echo' sim echo
