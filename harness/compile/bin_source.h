@@ -25,8 +25,6 @@ int bin_source_build(const char *bin, enum bin_variant, bool quiet);
  */
 const char *bin_source_program(const char *bin, enum bin_variant);
 
-/* Returns whether the path names a file or a folder of source. */
-bool bin_source_is(const char *path);
 /* Returns whether `bin` is source that eddy can build with a race detector. */
 bool bin_source_has_race_detector(const char *bin);
 

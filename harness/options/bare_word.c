@@ -5,8 +5,8 @@
 
 #include <fnmatch.h>
 #include <string.h>
+#include <unistd.h>
 
-#include "harness/compile/bin_source.h"
 #include "harness/compile/node_source.h"
 #include "harness/os/file_read.h"
 #include "harness/os/home.h"
@@ -51,13 +51,15 @@ text_of(struct arena *arena, const char *path, size_t max)
 	return copy;
 }
 
-/* Any other C file can still run as a process. */
-static bool
-is_on_runtime(struct arena *arena, const char *path)
+/* A C file that is not taken for a node on our runtime can still run as a process. */
+static struct bare_program
+program_in_c(struct arena *arena, const char *path)
 {
-	const char *text = node_source_is(path) ? text_of(arena, path, READ_MAX) : "";
+	const char *text = text_of(arena, path, READ_MAX);
+	const bool is_node = strstr(text, "struct program") != NULL && strstr(text, "node_main(&") == NULL;
 
-	return strstr(text, "struct program") != NULL && strstr(text, "node_main") == NULL;
+	return (struct bare_program){
+	    .node = is_node ? path : NULL, .bin = path, .has_record = strstr(text, "struct node_about") != NULL};
 }
 
 static const char *
@@ -75,7 +77,7 @@ bare_word_program(struct arena *arena, const char *word)
 {
 	const bool is_ours = registry_find(word) != NULL && !node_source_is(word);
 
-	if (is_ours && !is_file(word) && !bin_source_is(word))
+	if (is_ours && access(word, F_OK) == -1)
 		return (struct bare_program){.node = word, .bin = path_of_node(arena, word)};
 	if (is_ours) /* PATH may have our node, too */
 		return (struct bare_program){.bin = arena_printf(arena, "./%s", word)};
@@ -83,7 +85,7 @@ bare_word_program(struct arena *arena, const char *word)
 		if (fnmatch(i->files, word, 0) == 0 && is_file(word) &&
 		    (!os_is_program(word) || strcmp(text_of(arena, word, 2), "#!") != 0))
 			return (struct bare_program){.bin = i->name, .arguments = i->arguments};
-	return (struct bare_program){.node = is_on_runtime(arena, word) ? word : NULL, .bin = word};
+	return node_source_is(word) ? program_in_c(arena, word) : (struct bare_program){.bin = word};
 }
 
 bool

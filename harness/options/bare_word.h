@@ -11,9 +11,10 @@ struct bare_program {
 	const char *node;      /* the value of --node, if it is one of eddy's nodes or a C file on its runtime */
 	const char *bin;       /* the value of --bin that runs it as a process */
 	const char *arguments; /* the words between an interpreter in `bin` and the script; NULL: it needs none */
+	bool has_record;       /* whether it is a C file with a record, which eddy can only read if it links the file */
 };
 
-/* Returns how to run the program. A file comes before one of eddy's nodes, and that before a program in PATH. */
+/* Returns how to run the program. A path comes before one of eddy's nodes, and that before a program in PATH. */
 struct bare_program bare_word_program(struct arena *, const char *word);
 
 /* Returns whether the word names a file that begins like a scenario, or a pipe. */

@@ -361,9 +361,10 @@ finish_program(struct parsing *p)
 		return true;
 	if (o->test.cluster.node.bin == NULL || o->test.cluster.node.bin[0] == '\0')
 		return flag_bad(p,
-		    "expected the program to run as a node: `eddy %s WORKLOAD ./my-node`, or `eddy %s NODE` "
-		    "with one from `eddy list`",
-		    command_names[o->command], command_names[o->command]);
+		    "expected %s--bin FILE, the program to run as a node. Shorter: `eddy %s WORKLOAD ./my-node`, or "
+		    "`eddy %s NODE` with one from `eddy list`",
+		    o->command == COMMAND_SIM ? "--node PROGRAM or " : "", command_names[o->command],
+		    command_names[o->command]);
 	if (o->test.cluster.node.no_files && !o->test.cluster.node.cooperative)
 		return flag_bad(p, "--no-files is for programs that cooperate: add --cooperative, or leave it out");
 	if (o->command == COMMAND_SIM)

@@ -25,13 +25,13 @@ is_linked(const struct options *o, const struct bare_program *program, const cha
 	return o->command == COMMAND_SIM && program->node != NULL;
 }
 
-/* Returns the record that a short form holds the node to, or NULL. A swarm reads the record itself. */
+/* Returns the record that a short form holds the node to, or NULL. A swarm reads that of a linked node itself. */
 static const struct node_about *
 binding_record(const struct options *o, const char *node)
 {
 	const struct node_about *about = promise_find(o->test.workload, node);
 
-	return about != &promise_unlisted && !o->swarm ? about : NULL;
+	return about != &promise_unlisted && !(o->swarm && o->test.cluster.node.program != NULL) ? about : NULL;
 }
 
 static void
@@ -118,6 +118,20 @@ prepend_arguments(struct options *o, const struct shell_words *words)
 }
 
 static bool
+advise_other_program(struct parsing *p, const char *scenario, const char *word)
+{
+	const struct bare_program program = bare_word_program(&p->options->arena, word);
+
+	flag_bad(p,
+	    "a scenario names its program, and the words after -- replace its arguments. To try another one: "
+	    "eddy sim %s %s %s --",
+	    scenario, program.node != NULL ? "--node" : "--bin", program.node != NULL ? program.node : program.bin);
+	if (program.arguments != NULL)
+		buffer_printf(p->text, " %s%s%s", program.arguments, program.arguments[0] != '\0' ? " " : "", word);
+	return false;
+}
+
+static bool
 take_scenario(struct parsing *p)
 {
 	const char *path = take(p);
@@ -125,8 +139,7 @@ take_scenario(struct parsing *p)
 	if (p->options->command != COMMAND_SIM)
 		return flag_bad(p, "%s is a scenario, which only a simulation can repeat: eddy sim %s", path, path);
 	if (peek(p) != NULL)
-		return flag_bad(p, "a scenario names its program. To try another one: eddy sim %s --%s %s", path,
-		    bare_word_program(&p->options->arena, peek(p)).node != NULL ? "node" : "bin", peek(p));
+		return advise_other_program(p, path, peek(p));
 	p->options->replay = path;
 	return true;
 }
@@ -142,6 +155,10 @@ take_program(struct parsing *p)
 	p->short_node = program.node;
 	if (is_linked(o, &program, p->given))
 		return imply(p, "--node", program.node);
+	if (program.has_record && !is_given(p, "consistency-models"))
+		warnx("warning: %s runs as a process, so eddy cannot read its record. If that has a .model, give it "
+		      "with -c",
+		    word);
 	if (program.arguments != NULL) {
 		shell_words_add_all(&script, program.arguments);
 		shell_words_add(&script, word);
@@ -186,8 +203,9 @@ take_lone_program(struct parsing *p)
 	if (workload_find(word) != NULL && promise_of_node(word) == NULL)
 		return lacks_program(p, workload_find(word));
 	if (registry_find(word) == NULL && access(word, F_OK) == -1)
-		return flag_bad(
-		    p, "there is no node, workload or file '%s'; try `eddy list %s`, or `eddy list`", word, word);
+		return flag_bad(p,
+		    "there is no node, workload or file '%s'; `eddy list` shows all, and `eddy list %s` searches", word,
+		    word);
 	if (p->bare_count > 1 && workload_find(p->options->test.cluster.node.args[1]) != NULL)
 		return flag_bad(
 		    p, "the workload comes first: %s %s %s", command, p->options->test.cluster.node.args[1], word);
@@ -206,7 +224,9 @@ take_lone_program(struct parsing *p)
 		    "%s is both in this folder and one of eddy's nodes. For yours: `%s %s ./%s`; for "
 		    "eddy's: `eddy sim --node %s`",
 		    word, command, promise_of_node(word)->workload, word, word);
-	return flag_bad(p, "%s is no scenario, and names no workload: type `%s WORKLOAD %s`, with one from `eddy list`",
+	return flag_bad(p,
+	    "if %s is a program, name its workload: `%s WORKLOAD %s`. A scenario begins with 'format' or "
+	    "'run', and a stored run is for `eddy why` or `eddy play`",
 	    word, command, word);
 }
 
@@ -228,14 +248,11 @@ take_beside_program(struct parsing *p)
 	const bool names_scenario = peek(p) != NULL && bare_word_is_scenario(peek(p));
 	const bool names_workload = peek(p) != NULL && workload_find(peek(p)) != NULL;
 
-	if (is_given(p, "workload"))
-		return true;
-	if ((is_given(p, "concurrency") || o->swarm) && !is_stranger) {
-		if (names_scenario || names_workload)
-			warnx("warning: this tests %s, and gives the node the argument '%s'. If that is not what you "
-			      "mean, "
-			      "write %s %s",
-			    workload_default()->name, peek(p), names_scenario ? "--replay" : "-w", peek(p));
+	if (is_given(p, "workload") || ((is_given(p, "concurrency") || o->swarm) && !is_stranger)) {
+		if (names_scenario || (names_workload && !is_given(p, "workload")))
+			warnx("warning: '%s' is only an argument of the node here. If that is not what you mean, write "
+			      "%s %s",
+			    peek(p), names_scenario ? "--replay" : "-w", peek(p));
 		return true;
 	}
 	if (names_scenario)
@@ -245,6 +262,9 @@ take_beside_program(struct parsing *p)
 		p->is_short = true;
 		return imply(p, "-w", take(p));
 	}
+	if (about == NULL && o->source == NULL)
+		warnx("warning: no workload is named, so this tests %s. For another one: %s WORKLOAD PROGRAM",
+		    workload_default()->name, command_of(p));
 	p->is_short = about != NULL;
 	return about == NULL || take_workload_of(p, node);
 }

@@ -4,9 +4,9 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "harness/cli/node_facts.h"
-#include "harness/compile/bin_source.h"
 #include "harness/compile/node_source.h"
 #include "harness/exit.h"
 #include "harness/options/bare_word.h"
@@ -123,6 +123,12 @@ read_node(struct scenario *scenario, struct arguments *a, struct buffer *error)
 }
 
 static bool
+has_run(struct arena *arena, const char *folder)
+{
+	return access(arena_printf(arena, "%s/history.edn", stored_test_folder(arena, folder)), F_OK) == 0;
+}
+
+static bool
 read_test(struct scenario *scenario, struct arguments *a, struct buffer *error)
 {
 	const char *first = a->words[0];
@@ -134,7 +140,7 @@ read_test(struct scenario *scenario, struct arguments *a, struct buffer *error)
 		return read_flags(scenario, a, error);
 	if (bare_word_is_scenario(first))
 		return scenario_read(scenario, first, a->words + 1, error);
-	if (exists && S_ISDIR(status.st_mode) && !names_program && !bin_source_is(first))
+	if (exists && S_ISDIR(status.st_mode) && !names_program && (about == NULL || has_run(&a->arena, first)))
 		return read_run(scenario, a, error);
 	if (a->count == 1 && about != NULL && promise_mistake(&a->arena, about) == NULL &&
 	    (!exists || node_source_is(first)))

@@ -113,8 +113,11 @@ promise_mistake(struct arena *arena, const struct node_about *about)
 	if (fault != NULL)
 		return arena_printf(
 		    arena, "there is no fault '%s'; .faults takes names as in \"" NODE_ALL_FAULTS "\"", fault);
-	if (about->unless != NULL && fault_bit(about->unless) == 0)
-		return arena_printf(arena, "there is no fault '%s'; .unless takes one of .faults", about->unless);
+	for (int i = 0; i <= NODE_VARIANTS_MAX; i++) {
+		fault = i < NODE_VARIANTS_MAX ? about->variants[i].unless : about->unless;
+		if (fault != NULL && fault_bit(fault) == 0)
+			return arena_printf(arena, "there is no fault '%s'; .unless takes one of .faults", fault);
+	}
 	return NULL;
 }
 

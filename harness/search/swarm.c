@@ -185,6 +185,16 @@ draw_beyond(struct drawing *d, const char *flag, int every, int listed, int most
 	add_number(d, flag, most);
 }
 
+/* The tables have larger clusters than a node with a small reach allows. */
+static void
+fit_nodes(struct drawing *d, const struct options *o, int count)
+{
+	const int most = promise_reach(promise_of(o)).nodes;
+
+	if (most < NODES_LISTED && count > most && !are_named(o))
+		add_number(d, "--node-count", most);
+}
+
 /*
  * Keeps the network within the node's reach. A large, slow cluster gets more time to show that it is alive: its nodes
  * may have to take turns, for a lock or a key.
@@ -552,6 +562,7 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 		shell_words_add_flag(&d.words, "--concurrency", "2n");
 	if (has_fault(&swarm->options, "lie") && swarm->options.test.cluster.node_count < 4 && !are_named(o))
 		shell_words_add_flag(&d.words, "--node-count", "4"); /* among fewer nobody lies */
+	fit_nodes(&d, o, swarm->options.test.cluster.node_count);
 	fit_latency(&d, promise, &swarm->options.test);
 	promise_add_checks(&d.words, inherited != NULL ? inherited : promise, swarm->options.test.nemesis.faults);
 	shell_words_add_all(&d.words, promise->swarm);

@@ -21,7 +21,7 @@ cat >>parrot.c <<'END'
 static const struct node_about about = {
     .workload = "echo",
     .faults = "loss,pause",
-    .reach = {.nodes = 9, .because = "a perch is short"},
+    .reach = {.nodes = 3, .because = "a perch is short"},
     .topic = "Gossip",
     .source = "Polly 1719",
     .after_kill = "it stays dead",
@@ -55,6 +55,7 @@ echo 'parrot valid --node-count 1 --time-limit 3' >>workloads/echo/cases
 check 'it builds' make all build/gen/nodes.json
 check 'its name is enough' says 0 '^Valid' "$eddy" sim parrot
 check 'a swarm draws its faults' draws_its_faults parrot "$(seq 20)"
+check 'and keeps to its reach' lacks ' --node-count ([4-9]|[0-9][0-9])' runs
 check "it is in the tests' swarms" says 0 '^ok +swarm: echo:parrot$' tests/run.sh swarm/echo
 check 'its workload lists it' says 0 '^  nodes .*, parrot$' "$eddy" list echo
 check 'the list has its source' says 0 '^  source +Polly 1719$' "$eddy" list parrot
@@ -64,7 +65,7 @@ check 'the manual is outdated' says 1 'make renew' tests/catalogue.py "$eddy"
 check 'it can be renewed' env REWRITE=1 tests/catalogue.py "$eddy"
 sed -n '/^## Gossip/,/^## /p' nodes/README.md >topic
 check 'the catalogue has it under its topic' has_line '^\| \[parrot\]\(parrot.c\) \| repeats \(Polly 1719\) ' topic
-check 'the manual has its reach' has_line 'parrot.* 9 nodes .*a perch is short' docs/nodes.md
+check 'the manual has its reach' has_line 'parrot.* 3 nodes .*a perch is short' docs/nodes.md
 check 'the manual says what a kill does' has_line 'parrot.*it stays dead' docs/nodes.md
 check 'the manual says what breaks it' has_line ' --node parrot --nemesis kill ' docs/algorithms.md
 finish

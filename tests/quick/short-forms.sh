@@ -45,6 +45,7 @@ check "Maelstrom's default workload gets nothing" means '--node lin-kv --concurr
 check 'a bare word beside --node and -w is an argument' says 255 kafka sim -w echo --node echo kafka
 check 'one of ours in real time' "$eddy" test unique-ids --time-limit 1 --rate 50 --node-count 1 --init-timeout 600
 check 'real kills need a folder' says 254 'add -- --data-dir' "$eddy" test kafka --nemesis kill
+check 'a process in a swarm keeps its model' says 0 '^drawn: .* read-atomic' sim $plain --swarm --seed 2 --cooperative --turn-limit 600
 
 # ---- printed commands -------------------------------------------------------
 
@@ -63,7 +64,7 @@ check 'a stored run keeps its model' "$eddy" check store/latest
 sim echo broken:echo-wrong --record failing >/dev/null
 check 'a scenario' says 1 '^Invalid' "$eddy" sim failing
 check 'a scenario with another node' says 0 '^Valid' "$eddy" sim failing --node echo
-check 'a program beside a scenario needs its flag' says 254 'eddy sim failing --node echo$' "$eddy" sim failing echo
+check 'a program beside a scenario needs its flag' says 254 'eddy sim failing --node echo --$' "$eddy" sim failing echo
 check 'a scenario in real time' says 254 'eddy sim failing$' "$eddy" test failing
 check 'a workload beside --node' means 'echo --node broken:echo-wrong' 'echo broken:echo-wrong'
 
@@ -79,7 +80,11 @@ check 'a fault as a flag' says 254 'type --nemesis partition$' sim kafka --parti
 mv mine echo
 check "a user's file is not taken for our node" says 1 '^Invalid' "$eddy" test echo echo --time-limit 1 --rate 100 --init-timeout 600
 check 'alone, such a name is refused' says 254 'eddy sim echo ./echo' sim echo
-rm echo
+rm echo && mkdir echo
+check 'nor is a folder' says 255 'cannot start ./echo' "$eddy" test echo echo
+rmdir echo
+check 'a missing workload is named' says 255 'eddy sim WORKLOAD PROGRAM$' sim --node broken:echo-wrong
+check 'a scenario that is only an argument' says 255 'write --replay failing$' sim failing -w echo --node echo
 
 # ---- eddy list --------------------------------------------------------------
 
