@@ -106,3 +106,12 @@ bare_word_is_scenario(const char *word)
 	arena_free(&arena);
 	return is_scenario;
 }
+
+bool
+bare_word_is_data(const char *word)
+{
+	const char *slash = strrchr(word, '/'), *suffix = strrchr(slash != NULL ? slash : word, '.');
+
+	return is_file(word) && !os_is_program(word) &&
+	       (suffix == NULL || strcmp(suffix, ".scenario") == 0 || strcmp(suffix, ".txt") == 0);
+}

@@ -19,5 +19,7 @@ struct bare_program bare_word_program(struct arena *, const char *word);
 
 /* Returns whether the word names a file that begins like a scenario, or a pipe. */
 bool bare_word_is_scenario(const char *word);
+/* Returns whether it names a file that cannot be a program: it is not executable, and has no suffix of a language. */
+bool bare_word_is_data(const char *word);
 
 #endif

@@ -206,6 +206,9 @@ take_lone_program(struct parsing *p)
 		return flag_bad(p,
 		    "there is no node, workload or file '%s'; `eddy list` shows all, and `eddy list %s` searches", word,
 		    word);
+	if (p->bare_count == 1 && registry_find(word) == NULL && p->options->command == COMMAND_SIM &&
+	    bare_word_is_data(word))
+		return take_scenario(p); /* its reader says what is wrong with it */
 	if (p->bare_count > 1 && workload_find(p->options->test.cluster.node.args[1]) != NULL)
 		return flag_bad(
 		    p, "the workload comes first: %s %s %s", command, p->options->test.cluster.node.args[1], word);

@@ -11,7 +11,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/labs/lib.sh
 about='explanation: '
 store=$scratch/store terminal=''
-whole='left-out = 0'
+whole='whole run'
 
 # reports TEXT...: the report must have the texts in this order, also across lines.
 # It must lack any text that begins with "!".

@@ -62,7 +62,7 @@ check 'a first poll that begins too late' finds misplaced-poll
 
 copy kafka 's/if \(json_integer_value\(offset\) >= json_integer_value.*/if (true)/'
 check 'one node may keep the latest commit' passes --node-count 1
-check 'several must agree on it' finds diverged-commits --max-writes-per-key 64 --key-count 1
+check 'several must agree on it' finds diverged-commits --max-writes-per-key 64 --key-count 1 --nemesis partition
 
 copy kafka 's/offset < next_offset\(k, key\);/offset < next_offset(k, key) \&\& json_array_size(pairs) == 0;/'
 check 'a poll may return one message at a time' passes --max-writes-per-key 16
@@ -91,6 +91,8 @@ check 'a counter may go back' short --strict
 check 'unless that is asked for' says 1 'The counter went back' short --strict -c monotonic-reads
 copy g-counter 's/theirs > counter->counts\[i\]/strcmp(node_peer(n, i), m->src) == 0/; s/<assert.h>/&\n#include <string.h>/'
 check 'a swarm asks a copy of ours for it' finds nonmonotonic-read
+sed -i '/\.about = /d' "$node"
+check 'also a copy without a record' finds nonmonotonic-read
 
 copy g-counter 's/(define GOSSIP_MS +)300/\125000/'
 check 'a slow counter is late' says 1 'The counter is late.* caught up by 2[4-7]\.' unwrapped short
