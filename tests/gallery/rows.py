@@ -7,6 +7,7 @@
 This is a second implementation of docs/why.md. explanation.json only splits a row into columns, and says which messages
 it means. A note that this script does not know is an error. tests/more/causes.py checks the experiments.
 """
+import gc
 import json
 import re
 import sys
@@ -345,6 +346,7 @@ def check_logged(output, log):
 
 
 if __name__ == "__main__":
+    gc.disable()  # all messages live until the end, so it would only walk through them again and again
     try:
         if Path(sys.argv[1]).is_dir():
             check_stored(sys.stdin.read(), sys.argv[1])
