@@ -63,6 +63,9 @@ look_fuzz() {
 	fi
 }
 
+# Tests link faster with it, if it is there before the build begins (config.sh).
+look_linker() { have ld.lld || need 'lld, which is optional' lld lld lld; }
+
 look_gallery() {
 	have patch || need patch patch patch ''
 	have python3 || need Python python3 python3 python
@@ -204,6 +207,15 @@ look_tidy() {
 	have clang-tidy || need clang-tidy clang-tidy clang-tools-extra llvm
 	have cppcheck || need cppcheck cppcheck cppcheck cppcheck
 	have shellcheck || need shellcheck shellcheck ShellCheck shellcheck
+}
+
+# All that `make test-more` would install bit by bit.
+look_ci() {
+	look_more
+	look_languages
+	look_pages
+	look_firefox
+	look_playground
 }
 
 look_valgrind() {
