@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "harness/check/check.h"
+#include "harness/value/value_table.h"
 
 const struct value *
 signature_kinds(struct signature *signature, const struct explainer *explainer)
@@ -102,33 +103,36 @@ add_extent(struct signature *signature, const char *kind, struct reads reads)
 
 /* ---- sets: acknowledged elements that final reads lack ------------------------------ */
 
-static bool
-holds(const struct value *collection, const struct value *element)
+/* Notes for each lost element whether this read has it. */
+static void
+note_read(struct reads *reads, const struct value *lost, const struct value *read)
 {
-	for (size_t i = 0; i < collection->count; i++)
-		if (value_equal(value_at(collection, i), element))
-			return true;
-	return false;
+	struct value_table has = {0};
+
+	for (size_t i = 0; i < read->count; i++)
+		value_table_add(&has, value_at(read, i));
+	for (size_t i = 0; i < lost->count; i++) {
+		if (value_table_find(&has, lost->items[i]) != VALUE_TABLE_NONE)
+			reads[i].right = true;
+		else
+			reads[i].wrong = true;
+	}
+	value_table_free(&has);
 }
 
 static void
 add_lost(struct signature *signature, const struct value *lost)
 {
-	for (size_t i = 0; i < lost->count; i++) {
-		struct reads reads = {0};
+	struct reads *reads = arena_zero(signature->arena, lost->count * sizeof(*reads));
 
-		for (size_t k = signature->final_from; k < signature->history->count; k++) {
-			const struct op *op = &signature->history->ops[k];
+	for (size_t i = signature->final_from; i < signature->history->count; i++) {
+		const struct op *op = &signature->history->ops[i];
 
-			if (op->type != OP_OK || strcmp(op->f, "read") != 0)
-				continue;
-			if (holds(op->value, lost->items[i]))
-				reads.right = true;
-			else
-				reads.wrong = true;
-		}
-		add_extent(signature, "lost", reads);
+		if (op->type == OP_OK && strcmp(op->f, "read") == 0)
+			note_read(reads, lost, op->value);
 	}
+	for (size_t i = 0; i < lost->count; i++)
+		add_extent(signature, "lost", reads[i]);
 }
 
 void

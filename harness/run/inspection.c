@@ -9,7 +9,10 @@
 /* While the nodes get no further, the pause between two rounds doubles, up to this part of the patience. */
 #define FIRST_PAUSE_NS (100 * MS_NS)
 #define PAUSE_MAX_PART 30
-/* Such a round has only so many questions for each node. The last round has all of them again. */
+/*
+ * Such a round has only this many questions for each node. After a failed test it has this many in all, since only the
+ * time matters at which the last node catches up. The last round has all questions again.
+ */
 #define WAITING_QUESTIONS 2
 
 #define CONFIRMING_QUESTIONS 16  /* for each node, at least */
@@ -88,6 +91,7 @@ inspection_prepare(struct inspection *in, struct generator *g, bool has_failed)
 		return false;
 	in->options = run_check_options(o);
 	in->options.nodes = o->cluster.nodes;
+	in->has_failed = has_failed;
 	in->only_missing = has_failed || o->schedule.inspects == INSPECTS_MISSING;
 	in->patience_ns = calm_begin(&in->options).settle_ns * (is_simulated ? SIMULATED_PATIENCE : 1);
 	in->due = generator_elapsed(g);
@@ -193,7 +197,7 @@ plan_round(struct inspection *in, const struct generator *g, size_t were_open)
 		in->pause_ns = MIN(MAX(2 * in->pause_ns, FIRST_PAUSE_NS), in->patience_ns / PAUSE_MAX_PART);
 		in->due = MAX(now, MIN(now + in->pause_ns, in->deadline));
 		if (in->due < in->deadline)
-			in->asked = MIN(in->asked, WAITING_QUESTIONS * in->review.nodes.count);
+			in->asked = MIN(in->asked, WAITING_QUESTIONS * (in->has_failed ? 1 : in->review.nodes.count));
 	} else {
 		return false;
 	}

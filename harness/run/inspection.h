@@ -38,6 +38,7 @@ struct inspection {
 	struct check_options options;
 	size_t from;       /* for each review */
 	bool only_missing; /* the same */
+	bool has_failed;   /* whether the checker has found a fault already */
 	int rounds;
 	int64_t due, pause_ns; /* when the present round begins, and the pause that it has waited for */
 	int64_t deadline;      /* a round from then on that gets no further is the last one */

@@ -125,10 +125,30 @@ tell_missing(struct review *r, const struct value *element, const struct op *rea
 	review_witness(r, read, "A read at %s still lacked it at %s", read->node, words_time(&r->arena, read->time));
 }
 
+/* Adds the elements of a read to the set. Returns the lowest number that none of them has there. */
+static size_t
+add_until_gap(struct review *r, struct value_table *set, const struct op *read)
+{
+	const size_t size = size_of(read);
+	bool *has = review_array(r, size + 1, sizeof(*has));
+	size_t gap = 0;
+
+	for (size_t i = 0; i < size; i++) {
+		const size_t number = value_table_add(set, value_at(read->value, i));
+
+		if (number < size)
+			has[number] = true;
+	}
+	while (has[gap])
+		gap++;
+	return gap;
+}
+
 void
 set_judge_end(struct review *r)
 {
 	const struct op **last = review_last_answers(r, "read");
+	size_t *gaps = review_array(r, r->nodes.count, sizeof(*gaps));
 	struct value_table all = {0};
 
 	if (!r->can_ask) /* the checker compares the final reads of a file */
@@ -137,9 +157,9 @@ set_judge_end(struct review *r)
 		if (is_acknowledged_add(&r->history->ops[i]))
 			value_table_add(&all, r->history->ops[i].value);
 	for (size_t node = 0; node < r->nodes.count; node++)
-		add_elements(&all, last[node]);
+		gaps[node] = add_until_gap(r, &all, last[node]);
 	for (size_t node = 0; node < r->nodes.count; node++) {
-		const struct value *element = first_lacking(&all, last[node]);
+		const struct value *element = gaps[node] < all.count ? all.values[gaps[node]] : NULL;
 
 		if (element != NULL)
 			review_ask(r, (struct question){.node = node, .f = "read"});
