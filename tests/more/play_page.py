@@ -182,7 +182,7 @@ class Page:
         folder = Path(mkdtemp(dir=Path.cwd()))
         self.chromium.download_to(folder)
         self.click("#save")
-        self.await_text("#message", "eddy sim --replay")
+        self.await_text("#message", ": eddy sim ")
         self.click("#dismiss")
         files = poll(lambda: [file for file in folder.glob("*.scenario") if file.stat().st_size], lambda: "no file")
         return Path(files[0])

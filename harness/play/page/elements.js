@@ -35,6 +35,18 @@ const areSame = (facts, old) => old?.length === facts.length && old.every((fact,
 const shownFacts = new WeakMap();
 
 /**
+ * Moves a slider, unless it is there already. A browser would paint it again, in every frame of a page that stands still.
+ * @param {HTMLInputElement} slider
+ * @param {{ min: number, max: number, value: number }} wanted
+ */
+function setSlider(slider, wanted) {
+  const facts = () => [...Object.values(wanted), slider.value];
+  if (areSame(facts(), shownFacts.get(slider))) return;
+  Object.assign(slider, wanted);
+  shownFacts.set(slider, facts());
+}
+
+/**
  * Fills an element anew, unless it shows these facts already. The focus stays at its place in the element.
  * @param {HTMLElement} element
  * @param {unknown[]} facts

@@ -39,7 +39,7 @@ class Session {
     const { scenario, film, now, isPlaying, pending, earlier, takesClicks, allowed } = this.player;
     const last = Math.max(scenario.end, now, film.isLast ? film.to : 0);
     const faults = () => scenario.events.filter(({ line }) => line.startsWith("fault")).slice(0, SHOWN.marks);
-    if (pending === 0) Object.assign(inputById("time"), { min: film.beginning, max: last, value: now });
+    if (pending === 0) setSlider(inputById("time"), { min: film.beginning, max: last, value: now });
     byId("time").setAttribute("aria-valuetext", timeInWords(now));
     refill(byId("faults"), [scenario], () => faults().map(({ time }) => new Option("", String(time))));
     setText(byId("clock"), timeInWords(now));
