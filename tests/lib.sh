@@ -10,6 +10,9 @@ export BUILD="$build"
 export EDDY_PROGRESS=off # or the output of eddy would depend on the speed of the machine
 export EDDY_SHOW_WITHIN=100000 # the same for how small the runs on a screen are
 export EDDY_DATE=2020-01-01 # or runs would depend on the day
+# Node.js takes three times as long to start if it has further certificates to load, and only npm needs them.
+export NPM_CERTIFICATES="${NODE_EXTRA_CA_CERTS:-${NPM_CERTIFICATES:-}}"
+unset NODE_EXTRA_CA_CERTS
 # A suite (tests/parts.sh) sets TEST_OUT for the scripts that it runs, and removes it if it is interrupted.
 scratch=$(mktemp -d "${TEST_OUT:-${TMPDIR:-/tmp}}/eddy-test.XXXXXX") || exit 1
 trap 'rm -rf "$scratch"' EXIT

@@ -15,7 +15,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 . tests/bench/figures.sh
 . tests/vtime/lib.sh
-unset PYTHONUNBUFFERED NODE_EXTRA_CA_CERTS # either gives the nodes work that is no part of the test
+unset PYTHONUNBUFFERED # it gives the nodes work that is no part of the test
 baseline=${BASELINE:-0ac77010}
 earlier=$build_path/baseline/$baseline/build
 rounds=${ROUNDS:-4}

@@ -35,6 +35,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/gallery/patches.sh
 seeds=${SEEDS:-2000}
 store=$scratch/store
+has_replayed='' # the bug whose minimised run has just failed as expected, and is in $store
 # A seed may show a bug in another way than its patch says. A test gives up after so many, since each is minimised.
 other_ways_max=20
 [ -z "${REWRITE:-}" ] || other_ways_max=$seeds
@@ -76,6 +77,7 @@ cause_of() {
 
 # replay NAME EDDY: replays the minimised run and stores it, and fails if it is valid. $replayed gets the output.
 replay() {
+	[ "$1" != "$has_replayed" ] || return 0
 	rm -rf "$store"
 	! replayed=$("$2" sim --replay "$build/gallery/$1/scenario" --store "$store" 2>&1)
 }
@@ -162,8 +164,10 @@ expected_of() { field "$1" Found | sed 's/^[^:]*:[[:space:]]*//'; }
 shows() {
 	local name=$1 eddy=$build/gallery/$1/eddy flags=() expected output status
 
-	expected=$(expected_of "$name")
+	expected=$(expected_of "$name") has_replayed=''
 	[ -n "$expected" ] || flags=(--minimise-budget 0 --store "$store")
+	# A suite keeps all processors busy. More jobs would only try runs ahead, and discard many of them.
+	[ -z "${PART_RESULTS:-}" ] || flags+=(--jobs 1)
 	rm -rf "$store" "$build/gallery/$name/scenario"
 	output=$(simulate "$eddy" "$name" "${flags[@]}" --scenario "$build/gallery/$name/scenario" --seeds "$2..$2")
 	status=$?
@@ -177,6 +181,7 @@ shows() {
 	elif ! grep -Eq -e "$expected" <<<"$replayed" || ! is_explained "$name"; then
 		tail -n 20 <<<"$replayed" && echo "Made small, seed $2 does not say $expected and $(cause_of "$name")"
 	else
+		has_replayed=$name
 		return 0
 	fi
 	return 1

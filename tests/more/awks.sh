@@ -64,7 +64,7 @@ for awk in original-awk mawk gawk; do
 	check 'the libraries of the nodes' lists_uses
 	check 'the Debian packages' names_the_maintainer
 	check 'make install' installs
-	check 'the manual has the flags' grep -F '.It Fl -seeds Ar A..B' "$work/prefix/share/man/man1/eddy.1"
+	check 'the manual has the flags' grep -F '.It Fl -seeds Ar N|A..B' "$work/prefix/share/man/man1/eddy.1"
 	for made in gen prefix/share/man prefix/share/zsh prefix/share/bash-completion; do
 		[ -z "$first" ] || check "$made is as with $first" diff -r "$scratch/$first/$made" "$work/$made"
 	done

@@ -40,6 +40,28 @@ library() (
 			"Libs: -L$out/$name -l$name" >"$out/$name.pc"
 )
 
+# write_compiler TARGET: writes the script $cc, which spares each file two steps that take longer than compiling it.
+# `zig cc` would start zig once more as `zig clang`, so the script calls that with the same flags. And all our files begin
+# with compat.h, so it is parsed only once.
+# shellcheck disable=SC2086 # commands with their flags
+write_compiler() {
+	zig_cc="$zig cc -target $1 -O0 -g0 -fno-sanitize=undefined"
+	: >"$scratch/empty.c"
+	ZIG_VERBOSE_CC=1 $zig_cc -c -o "$scratch/empty.o" "$scratch/empty.c" 2>"$scratch/command"
+	flags=$(sed -n 's/ -MD -MV -MF [^ ]*//; s/.*empty\.c \(.*\) -c -o .*/\1/p' "$scratch/command")
+	[ -n "$flags" ] || { cat "$scratch/command" && echo 'zig does not tell its flags: use version 0.15' && return 1; }
+	"$zig" clang $flags -std=c11 -Wall -Wextra -Wwrite-strings -Werror -D_GNU_SOURCE -ffp-contract=off \
+		-x c-header -c -o "$scratch/compat.pch" harness/os/portable/include/compat.h || return
+	cat >"$cc" <<-END && chmod +x "$cc"
+		#!/bin/sh
+		case " \$* " in
+		*' -ffreestanding '*) ;;
+		*' compat.h '*' -c '*) exec $zig clang $flags -include-pch "$scratch/compat.pch" "\$@" ;;
+		esac
+		exec $zig_cc "\$@"
+	END
+}
+
 links() {
 	case $1 in
 	*-macos) system=Darwin version=.12.3 mark=libSystem ;;
@@ -47,8 +69,8 @@ links() {
 	*-netbsd) system=NetBSD version='' mark=ld.elf_so ;;
 	*) echo 'expected PROCESSOR-macos, -freebsd or -netbsd' && return 1 ;;
 	esac
-	out=$cross/$1 cc="$zig cc -target $1$version -O0 -g0 -fno-sanitize=undefined"
-	library jansson && library zlib || return
+	out=$cross/$1 cc=$scratch/cc
+	write_compiler "$1$version" && library jansson && library zlib || return
 	MAKEFLAGS='' PKG_CONFIG_PATH='' PKG_CONFIG_LIBDIR=$out ${MAKE:-make} -s -k -j "${JOBS:-$(getconf _NPROCESSORS_ONLN)}" \
 		BUILD="$build/cross/$1" SYSTEM="$system" PORTABLE=yes CC="$cc" AR="$zig ar" CFLAGS=-Werror STATIC=no all &&
 		grep -q "$mark" "$out/bin/eddy"

@@ -16,7 +16,8 @@ needs_tracing
 runtimes=${XDG_CACHE_HOME:-$HOME/.cache}/eddy/runtimes
 PATH=$PATH:$runtimes/node_modules/.bin:$runtimes/dotnet/lib/dotnet
 {
-	command -v tsx || npm install --prefix "$runtimes" --no-audit --no-fund --ignore-scripts tsx@4
+	command -v tsx ||
+		NODE_EXTRA_CA_CERTS=$NPM_CERTIFICATES npm install --prefix "$runtimes" --no-audit --no-fund --ignore-scripts tsx@4
 	command -v dotnet || micromamba create -y -p "$runtimes/dotnet" -c conda-forge dotnet-sdk=8
 } >/dev/null 2>&1
 
