@@ -11,9 +11,9 @@ need_emscripten() {
 		skip_rest "the playground: apt cannot fetch Debian's sources of jansson and zlib"
 }
 
-# Succeeds if the playground builds without a warning.
+# Succeeds if the playground builds without a warning. Other tests use the native eddy meanwhile, so it stays as it is.
 builds_playground() {
 	in_turn env MAKEFLAGS='' "${MAKE:-make}" -s -j "$(getconf _NPROCESSORS_ONLN)" BUILD="$build" playground \
-		>"$said" 2>&1 || { cat "$said" && return 1; }
+		-o "$build/bin/eddy" >"$said" 2>&1 || { cat "$said" && return 1; }
 	lacks 'warning:'
 }

@@ -76,7 +76,7 @@ has_flags() { # COMMAND
 	[[ ${words[2]:-} =~ ^[a-z]+$ ]] || words[2]=--help-all
 	help=$("$built/bin/eddy" "${words[1]}" "${words[2]}" --help-all 2>&1)
 	for flag in "${words[@]}"; do
-		[[ $flag != --[a-z]* || $flag == --help ]] || grep -q -w -e "${flag%=*}" <<<"$help" || ! echo "no flag $flag" || return
+		[[ $flag != --[a-z]* || $flag == --help || $flag == --help-all ]] || grep -q -w -e "${flag%=*}" <<<"$help" || ! echo "no flag $flag" || return
 	done
 }
 
