@@ -303,9 +303,7 @@ $(BUILD)/replay/%: tests/fuzz/%.c tests/fuzz/replay.c $(BUILD)/libharness.a $(BU
 	    -o $@ $^ $(pkg_libs)
 
 # libFuzzer comes with clang: all sources once more with its instrumentation, for every target.
-# Optimising instrumented code takes longer than the short runs of `make test-more`, but for the code that all input
-# passes through. For long runs, give FUZZ_CFLAGS='-O1 -g'.
-FUZZ_CFLAGS ?= -g1 $(if $(filter common/json/% common/runtime/% harness/network/% harness/value/%,$<),-O1,-O0)
+FUZZ_CFLAGS ?= -O1 -g1
 fuzz_cc = clang -std=c11 $(CPPFLAGS) $(pkg_cflags) $(FUZZ_CFLAGS) -fno-sanitize-recover=undefined
 fuzz_o := $(patsubst $(BUILD)/%,$(BUILD)/fuzz/%,$(common_o) $(harness_o) $(nodes_o))
 $(BUILD)/fuzz/obj/%.o: %.c $(BUILD)/config.mk

@@ -15,7 +15,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 . tests/bench/figures.sh
 . tests/vtime/lib.sh
-unset PYTHONUNBUFFERED # it gives the nodes work that is no part of the test
+unset PYTHONUNBUFFERED NODE_EXTRA_CA_CERTS # either gives the nodes work that is no part of the test
 baseline=${BASELINE:-0ac77010}
 earlier=$build_path/baseline/$baseline/build
 rounds=${ROUNDS:-4}
@@ -92,10 +92,9 @@ row_linked() {
 	simulated "1000 nodes of \`broadcast\`" -w broadcast --node broadcast --node-count 1000 --rate 5 --time-limit 5 --latency 20
 }
 
-# Both builds must do the same job, so this is a node that describes its state in neither of them.
 row_pages() {
-	compare "an invalid run, its explanation and its pages" 1 run sim -q -w g-set --node-count 25 --time-limit 10 \
-		--node broken:g-set-once --nemesis partition --nemesis-interval 3 --rate 250 --minimise-budget 0 --store STORE
+	compare "an invalid run, its explanation and its pages" 1 run sim -q -w broadcast --node-count 25 --time-limit 10 \
+		--node broken:broadcast-once --nemesis partition --nemesis-interval 3 --rate 250 --minimise-budget 0 --store STORE
 }
 
 # ---- real processes ---------------------------------------------------------------

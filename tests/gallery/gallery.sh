@@ -166,8 +166,6 @@ shows() {
 
 	expected=$(expected_of "$name") has_replayed=''
 	[ -n "$expected" ] || flags=(--minimise-budget 0 --store "$store")
-	# A suite keeps all processors busy. More jobs would only try runs ahead, and discard many of them.
-	[ -z "${PART_RESULTS:-}" ] || flags+=(--jobs 1)
 	rm -rf "$store" "$build/gallery/$name/scenario"
 	output=$(simulate "$eddy" "$name" "${flags[@]}" --scenario "$build/gallery/$name/scenario" --seeds "$2..$2")
 	status=$?

@@ -39,7 +39,7 @@ same_hash() {
 	runs=$1
 	shift
 	for _ in $(seq "$runs"); do
-		"$eddy" sim --turn-limit 600 -q --minimise=false "$@" | grep '^hash '
+		serve -q "$@" | grep '^hash '
 	done >"$scratch/hashes"
 	cat "$scratch/hashes"
 	[ "$(wc -l <"$scratch/hashes")" -eq "$runs" ] && [ "$(sort -u "$scratch/hashes" | wc -l)" -eq 1 ]
