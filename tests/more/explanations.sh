@@ -78,18 +78,10 @@ prints() {
 	check_case reports "$@"
 }
 
-# examines WORKLOAD MISTAKE FLAGS CLAIM...: the claims must hold for the scenario whose other lines are on stdin.
-examines() {
-	write_scenario "$1" "$2" "$3"
-	simulate --replay "$scratch/scenario" --store "$store"
-	check_case holds "$@"
-}
-
-# replays: the same in one run, without experiments and source lines. It is for cases whose rows do not depend on the
-# cause. Use examines() for a claim about the cause or a hint, and for a text that must be absent.
+# replays WORKLOAD MISTAKE FLAGS CLAIM...: the claims must hold for the scenario whose other lines are on stdin.
 replays() {
 	write_scenario "$1" "$2" "$3"
-	simulate --replay "$scratch/scenario" --store "$store" --minimise-budget 0
+	simulate --replay "$scratch/scenario" --store "$store"
 	check_case holds "$@"
 }
 
@@ -220,7 +212,7 @@ op 0 0 write [0 1]
 op 0.1 0 cas [0 [1 2]]
 op 0.2 1 read [0 nil]
 EOF
-examines lin-kv denies-write '--node-count 1 --concurrency 2' 'finding: Only refused operations had tried to write 4' \
+replays lin-kv denies-write '--node-count 1 --concurrency 2' 'finding: Only refused operations had tried to write 4' \
 	'n0 write {key: 0, value: 4} error {code: 11}' 'lin-kv write {key: 0, value: 4} write_ok' \
 	'!should have held' <<EOF
 op 0 0 write [0 1]
@@ -233,14 +225,14 @@ op 0 0 write [0 1]
 op 0.1 0 cas [0 [1 2]]
 op 0.101 1 cas [0 [1 3]]
 EOF
-with_screen examines lin-kv counts-replies '--node-count 3 --concurrency 6 --latency 5 --strict' \
+with_screen replays lin-kv counts-replies '--node-count 3 --concurrency 6 --latency 5 --strict' \
 	'finding: A read of key 0 returned null' "$whole" 'n0 -> n1 copy {key: 0, value: 1} copy_ok' \
 	'reply arrives 2 times' 'n2 read' 'cause.faults.needed = [1]' '!n0 -> n2' <<EOF
 op 0 0 write [0 1]
 op 0.5 2 read [0 nil]
 fault 0 start duplicate - {"n1" [1000 10]}
 EOF
-examines lin-kv own-order '--node-count 2 --concurrency 4 --latency 5' 'finding: which fits no order' "$whole" \
+replays lin-kv own-order '--node-count 2 --concurrency 4 --latency 5' 'finding: which fits no order' "$whole" \
 	'n0 write {key: 0, value: 1}' 'n1 write {key: 0, value: 2}' 'n1 read {key: 0} read_ok {value: 2}' \
 	'n0 read {key: 0} read_ok {value: 1}' '!but the key' '!n1 -> n0' <<EOF
 op 0 0 write [0 1]
@@ -271,7 +263,7 @@ fault 0.11 start copy - {"n0" #{"n1"}, "n1" #{}}
 fault 0.3 start release - {"n0" #{"n1"}, "n1" #{}}
 EOF
 done
-examines lin-kv stores-from '--node-count 3 --concurrency 6' 'finding: A read of key 0 returned 1' \
+replays lin-kv stores-from '--node-count 3 --concurrency 6' 'finding: A read of key 0 returned 1' \
 	'n0 cas {key: 0, from: 1, to: 2} cas_ok' 'n0 read {key: 0} read_ok {value: 1}' \
 	'cause.without.faults = "same"' <<EOF
 op 0 0 write [0 1]
@@ -280,7 +272,7 @@ op 0.2 0 read [0 nil]
 fault 0 start partition one {"n0" #{"n2"}, "n1" #{}, "n2" #{"n0"}}
 EOF
 for worker in 0 1; do
-	examines lin-kv one-copy '--node-count 2 --concurrency 4 --strict' 'finding: A read of key 0 returned null' \
+	replays lin-kv one-copy '--node-count 2 --concurrency 4 --strict' 'finding: A read of key 0 returned null' \
 		'n1 -> n0 write {key: 0, value: 7} write_ok' 'n0 is killed' 'n0 read {key: 0} read_ok {value: null}' \
 		'advice: has only what it had stored' <<EOF
 op 0.1 1 write [0 7]
@@ -305,13 +297,13 @@ op 0.1 0 write [0 1]
 op 2 0 write [0 4]
 op 2.1 0 read [0 nil]
 EOF
-examines lin-kv denies-write '--node-count 1 --concurrency 2' 'finding: Only refused operations had tried to write 4' \
+replays lin-kv denies-write '--node-count 1 --concurrency 2' 'finding: Only refused operations had tried to write 4' \
 	'value: 4} error {code: 11}' 'from: 4, to: 4} cas_ok' '!should have held' <<EOF
 op 0 0 write [0 1]
 op 0.1 0 write [0 4]
 op 0.2 0 cas [0 [4 4]]
 EOF
-examines lin-kv never-compares '--node-count 2 --concurrency 4 --latency 20' 'finding: At n0, a write of 1 succeeded' \
+replays lin-kv never-compares '--node-count 2 --concurrency 4 --latency 20' 'finding: At n0, a write of 1 succeeded' \
 	'finding: No other operation had tried to write 3' 'from: 3, to: 4} cas_ok' \
 	'cause.without.faults = "same"' <<EOF
 op 0 0 write [0 1]
@@ -321,7 +313,7 @@ op 0.5 0 write [0 5]
 fault 0.11 start copy - {"n0" #{"n1"}, "n1" #{}}
 fault 0.3 start release - {"n0" #{"n1"}, "n1" #{}}
 EOF
-with_screen examines lin-kv first-wins '--node-count 2 --concurrency 4' 'finding: A read of key 0 returned 1' \
+with_screen replays lin-kv first-wins '--node-count 2 --concurrency 4' 'finding: A read of key 0 returned 1' \
 	'n1 -> n0 copy {key: 0, value: 2, step: 0} copy_ok' 'n0 read {key: 0} read_ok {value: 1}' \
 	'cause.operations.needed = [1, 7, 13]' <<EOF
 op 0 0 write [0 1]
@@ -329,7 +321,7 @@ op 0.1 1 write [0 2]
 op 0.2 0 read [0 nil]
 op 0.5 0 write [0 9]
 EOF
-examines kafka keeps-last '--node-count 1' 'finding: polls passed over it' \
+replays kafka keeps-last '--node-count 1' 'finding: polls passed over it' \
 	'poll {offsets: {"9": 0}} poll_ok {msgs: {"9": [[1,2],[2,3]]}}' '!No poll ever' <<EOF
 end 1
 op 0.1 0 send [[:send "9" 1]]
@@ -398,7 +390,7 @@ conclude
 fault 0.5 start partition one {"n0" #{}, "n1" #{"n0"}}
 fault 1.5 stop partition
 EOF
-with_screen examines g-counter counts-retries '--node-count 2 --latency 10' 'finding: returned 2 instead of 1' \
+with_screen replays g-counter counts-retries '--node-count 2 --latency 10' 'finding: returned 2 instead of 1' \
 	'credit {delta: 1} credit_ok' 'credit {delta: 1} credit_ok' 'cause.without.faults = "same"' <<EOF
 end 1
 op 0.1 0 add 1
@@ -415,7 +407,7 @@ op 0.2 1 get [3 nil]
 op 0.3 0 put [3 2018]
 op 3 1 get [3 nil]
 EOF
-with_screen examines cache invalidates-once '--node-count 2' 'finding: A get returned a value that had been replaced' \
+with_screen replays cache invalidates-once '--node-count 2' 'finding: A get returned a value that had been replaced' \
 	'n1 -> lin-kv read {key: "k3"}' 'invalidate {key: 3} lost (partition)' 'get_ok {value: 1009}' <<EOF
 op 0.1 0 put [3 1009]
 op 0.2 1 get [3 nil]
@@ -428,7 +420,7 @@ check 'a screen has the later loss of an equal message' reports \
 	'0.300 s n0 -> n1 invalidate {key: 3} lost (partition)'
 # Jepsen sees only the final read that began last.
 for worker in 0 1; do
-	examines g-set alone '--node-count 2 --strict' "finding: the final read at n$((1 - worker)) lacks it" "$whole" \
+	replays g-set alone '--node-count 2 --strict' "finding: the final read at n$((1 - worker)) lacks it" "$whole" \
 		"n$worker add {element: 7} add_ok" "!n$worker ->" <<EOF
 end 1
 op 0.1 $worker add 7
@@ -470,7 +462,7 @@ op 0.1 0 broadcast 1
 conclude
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}, "n2" #{}}
 EOF
-examines broadcast never-relays '--node-count 2' 'finding: Value 7 was acknowledged, but is missing at n1' \
+replays broadcast never-relays '--node-count 2' 'finding: Value 7 was acknowledged, but is missing at n1' \
 	'n0 -> n1 news {message: 7} (arrives 2 times' '6 1.000 s n1 is killed' 'cause.faults.needed = [6]' \
 	'!may arrive twice' <<EOF
 end 2
@@ -481,7 +473,7 @@ fault 1 start kill - {"n1" []}
 fault 1.1 stop kill
 EOF
 
-examines unique-ids takes-twice '--node-count 3 --latency 5' 'finding: Id 0 was given out more than once' \
+replays unique-ids takes-twice '--node-count 3 --latency 5' 'finding: Id 0 was given out more than once' \
 	'n1 -> n0 take (arrives 2 times' 'n0 -> n2 next {id: 1}' 'n0 -> n2 next {id: 0} (caused by row 3)' \
 	'advice: Any message may arrive twice' <<EOF
 op 0.1 1 generate nil
@@ -526,7 +518,7 @@ conclude
 fault 0 start slow - {"n1" [2000]}
 fault 0.11 stop slow
 EOF
-examines or-set forgets '--node-count 2' 'finding: A read of process 0 lacked it' '{tags: [[0,7]]}' 'n0 is killed' \
+replays or-set forgets '--node-count 2' 'finding: A read of process 0 lacked it' '{tags: [[0,7]]}' 'n0 is killed' \
 	'{tags: [[0,8]]}' 'advice: has only what it had stored' <<EOF
 end 2
 op 0.1 0 add 7
@@ -554,13 +546,13 @@ replays gfs own-offsets '--node-count 2' 'finding: A replica has other bytes' 'n
 	'n0 -> n1 write {record: "<1aa>"}' 'data: "<2bbb><1aa>"' <<EOF
 $appends
 EOF
-with_screen examines gfs own-offsets '--node-count 2' 'finding: A replica lacks an acknowledged record' \
+with_screen replays gfs own-offsets '--node-count 2' 'finding: A replica lacks an acknowledged record' \
 	'n0 -> n1 write {record: "<1aa>"}' 'n1 is killed' 'data: ""' 'cause.without.faults = "other"' <<EOF
 $appends
 fault 0.6 start kill - {"n1" []}
 fault 0.7 stop kill
 EOF
-examines limit own-buckets '--node-count 2' 'finding: clients got 40 tokens' "$whole" 'n0 take {key: 0, tokens: 20,' \
+replays limit own-buckets '--node-count 2' 'finding: clients got 40 tokens' "$whole" 'n0 take {key: 0, tokens: 20,' \
 	'n1 take {key: 0, tokens: 20,' '!n0 -> n1' '!n1 -> n0' <<EOF
 op 0.1 0 take [0 20 10 20]
 op 0.2 1 take [0 20 10 20]
@@ -584,7 +576,7 @@ op 14 0 members nil
 fault 2 start kill - {"n1" []}
 fault 2.1 stop kill
 EOF
-examines members believes-old-news '--node-count 3' 'finding: A node was reported alive' 'n1 is killed' \
+replays members believes-old-news '--node-count 3' 'finding: A node was reported alive' 'n1 is killed' \
 	'n2 -> n0 beats {counts: {n2: 5, n0: 4, n1: 4}}' '(last: {n2: 28, n0: 27, n1: 4})' \
 	'!has only what it had stored' <<EOF
 op 0.1 0 members nil
@@ -592,7 +584,7 @@ op 14 0 members nil
 fault 2 start kill - {"n1" []}
 fault 15 stop kill
 EOF
-examines members believes-old-news '--node-count 3' 'finding: A node was reported alive' 'n1 is killed' \
+replays members believes-old-news '--node-count 3' 'finding: A node was reported alive' 'n1 is killed' \
 	'n2 -> n0 beats' 'n1: 4}} (timer; 26 times until 15.599 s' <<EOF
 op 0.1 0 members nil
 op 16 0 members nil
@@ -661,7 +653,7 @@ op 1 1 read [0 nil]
 fault 0.5 start kill - {"n0" []}
 fault 0.6 stop kill
 EOF
-examines txn-rw-register alone '--node-count 2' 'finding: (lost-update)' 'txn_ok {txn: [["r",0,null],["w",0,1]]}' \
+replays txn-rw-register alone '--node-count 2' 'finding: (lost-update)' 'txn_ok {txn: [["r",0,null],["w",0,1]]}' \
 	'txn_ok {txn: [["r",0,null],["w",0,2]]}' '!transactions form a cycle' <<EOF
 op 0 0 txn [[:r 0 nil] [:w 0 1]]
 op 0 1 txn [[:r 0 nil] [:w 0 2]]
