@@ -16,12 +16,14 @@
 #include "harness/source/source.h"
 
 static const char usage[] =
-    "usage: eddy debug [--store DIR] [--sender] [--port N] [RUN] [ROW]\n"
+    "usage: eddy debug [--store DIR] [--reply] [--sender | --timer] [--port N] [RUN] [ROW]\n"
     "Repeats a simulation, and opens gdb, Delve or pdb in the node that is about to handle a row.\n"
-    "  RUN           the folder of a run (default: the latest one in the store)\n"
+    "  RUN           the folder of a run (default: the last failure, or a newer run in the store)\n"
     "  ROW           its number in the transcript (default: the step whose source the screen shows first)\n"
     "  --store DIR   the folder with all runs (default store)\n"
     "  --sender      stop in the node that sends the row\n"
+    "  --reply       take the row's reply in place of its request\n"
+    "  --timer       stop at the receiver's next step that no message begins\n"
     "  --port N      wait for an editor on this port of 127.0.0.1\n";
 
 struct request {
@@ -33,6 +35,8 @@ struct request {
 static const struct command_flag flags[] = {
     {.name = "store", .offset = offsetof(struct request, store)},
     {.name = "sender", .kind = FLAG_SWITCH, .offset = offsetof(struct request, target.at_sender)},
+    {.name = "reply", .kind = FLAG_SWITCH, .offset = offsetof(struct request, target.at_reply)},
+    {.name = "timer", .kind = FLAG_SWITCH, .offset = offsetof(struct request, target.at_timer)},
     {.name = "port", .offset = offsetof(struct request, port)},
     {.name = "help", .letter = 'h', .kind = FLAG_HELP},
     {0},
@@ -53,8 +57,10 @@ take_arguments(struct request *r, char *const words[])
 		return REFUSE("a row is a number from 1 on, not '%s'", r->row);
 	if (r->port != NULL && (r->target.port = (int)strtonum(r->port, 1, UINT16_MAX, NULL)) == 0)
 		return REFUSE("--port takes a number from 1 to 65535, not '%s'", r->port);
-	if (r->target.at_sender && r->row == NULL)
-		return REFUSE("--sender needs a row");
+	if ((r->target.at_sender || r->target.at_reply || r->target.at_timer) && r->row == NULL)
+		return REFUSE("--sender, --reply and --timer need a row");
+	if (r->target.at_sender && r->target.at_timer)
+		return REFUSE("--timer is about the receiver. For a row that a timer has sent, --sender is enough");
 	r->run = r->run != NULL ? stored_test_folder(&r->arena, r->run) : stored_test_latest(&r->arena, r->store);
 	return 0;
 }
@@ -70,6 +76,8 @@ check_row(const struct request *r, const struct transcript *t)
 		return REFUSE("the run has only %zu rows: `eddy why --transcript` lists them", t->count);
 	if (row != 0 && t->rows[row].message == NULL)
 		return REFUSE("row %zu is no message, so no node handles it: name another", row);
+	if (r->target.at_reply && transcript_entry(t, t->rows[row].message)->reply == NULL)
+		return REFUSE("row %zu has no reply: leave out --reply", row);
 	return 0;
 }
 
@@ -108,6 +116,10 @@ debug_in_simulator(struct request *r, const char *run, const char *source)
 		shell_words_add_flag(words, "--port", r->port);
 	if (r->target.at_sender)
 		shell_words_add(words, "--sender");
+	if (r->target.at_reply)
+		shell_words_add(words, "--reply");
+	if (r->target.at_timer)
+		shell_words_add(words, "--timer");
 	shell_words_add(words, run);
 	if (r->row != NULL)
 		shell_words_add(words, r->row);
@@ -119,7 +131,7 @@ int
 debug_main(int argc, char *argv[])
 {
 	const struct command_syntax syntax = {.usage = usage, .flags = flags};
-	struct request r = {.store = "store"};
+	struct request r = {0};
 	struct stored_run run = {0};
 	struct scenario test = {0};
 	struct buffer error = {0};

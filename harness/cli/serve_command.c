@@ -15,18 +15,21 @@
 #include <unistd.h>
 
 #include "harness/exit.h"
+#include "harness/explain/explanation.h"
 #include "harness/options/command_flags.h"
 #include "harness/report/markup.h"
 #include "harness/report/store_index.h"
+#include "harness/search/stored_test.h"
 #include "http.h"
 
 #define PORT "8080"
 
-static const char usage[] = "usage: eddy serve [--store DIR] [-p N] [-b ADDRESS]\n"
-			    "Shows the stored runs in a browser, by default on this machine only.\n"
-			    "  --store DIR          the folder with all runs (default store)\n"
-			    "  -p, --port N         the port (default 8080; 0: any free one)\n"
-			    "  -b, --host ADDRESS   where to listen (default 127.0.0.1; 0.0.0.0: on all interfaces)\n";
+static const char usage[] =
+    "usage: eddy serve [--store DIR] [-p N] [-b ADDRESS]\n"
+    "Shows the stored runs in a browser, by default on this machine only.\n"
+    "  --store DIR          the folder with all runs (default: that of the last failure, or store)\n"
+    "  -p, --port N         the port (default 8080; 0: any free one)\n"
+    "  -b, --host ADDRESS   where to listen (default 127.0.0.1; 0.0.0.0: on all interfaces)\n";
 
 struct arguments {
 	const char *store, *port, *host;
@@ -177,8 +180,9 @@ answer(void *arg, const struct http_exchange *exchange)
 /* ---- the server ---------------------------------------------------------------------------- */
 
 static int
-serve(const char *directory, const char *host, int port)
+serve(struct arena *arena, const char *directory, const char *host, int port)
 {
+	const char *latest = stored_test_latest(arena, directory), *url;
 	struct serve_address address;
 	struct buffer error = {0};
 	char store[PATH_MAX];
@@ -202,9 +206,10 @@ serve(const char *directory, const char *host, int port)
 	if (!index_write(store, &error))
 		fprintf(stderr, "eddy serve: %s\n", buffer_string(&error));
 	buffer_free(&error);
-	printf(
-	    strchr(host, ':') != NULL ? "%s is at http://[%s]:%d/" : "%s is at http://%s:%d/", directory, host, port);
-	printf(" until you press Ctrl-C\n");
+	url = arena_printf(arena, strchr(host, ':') != NULL ? "http://[%s]:%d" : "http://%s:%d", host, port);
+	printf("%s is at %s/ until you press Ctrl-C\n", directory, url);
+	if (access(arena_printf(arena, "%s/" EXPLANATION_FILE, latest), F_OK) == 0)
+		printf("The last failure: %s%s/report.html\n", url, latest + strlen(directory));
 	if (!address.is_loopback)
 		printf("Anyone who can reach this machine can read it.\n");
 	http_serve(listener, &address, 0, answer, store);
@@ -214,7 +219,8 @@ int
 serve_main(int argc, char *argv[])
 {
 	const struct command_syntax syntax = {.usage = usage, .flags = flags};
-	struct arguments a = {.store = "store", .port = PORT, .host = "127.0.0.1"};
+	struct arguments a = {.port = PORT, .host = "127.0.0.1"};
+	struct arena arena = {0};
 	int status;
 	char **words = command_flags_parse(&syntax, &a, argc, argv, &status), *end;
 	long port;
@@ -224,5 +230,7 @@ serve_main(int argc, char *argv[])
 	port = strtol(a.port, &end, 10);
 	if (*words != NULL || *a.port == '\0' || *end != '\0' || port < 0 || port > 65535)
 		return fputs(usage, stderr), EXIT_ARGUMENTS;
-	return serve(a.store, a.host, (int)port);
+	status = serve(&arena, a.store != NULL ? a.store : stored_test_default(&arena), a.host, (int)port);
+	arena_free(&arena);
+	return status;
 }

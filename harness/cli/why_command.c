@@ -16,17 +16,18 @@
 #include "harness/source/source.h"
 
 static const char usage[] =
-    "usage: eddy why [--store DIR] [-w WORKLOAD] [--transcript] [RUN] [VALUE]\n"
+    "usage: eddy why [--store DIR] [-w WORKLOAD] [--transcript] [--code] [RUN] [VALUE]\n"
     "Explains why a run is invalid. With a value, an id or a key it tells what became of that, in valid runs, too.\n"
-    "  RUN           the folder of a run (default: the latest one in the store)\n"
+    "  RUN           the folder of a run (default: the last failure, or a newer run in the store)\n"
     "  VALUE         as in history.edn: 17, or \"k\" for text\n"
     "  --store DIR   the folder with all runs (default store)\n"
     "  --transcript  print all rows of the run, also of a valid one\n"
+    "  --code        print all functions that the nodes ran, with their rows\n"
     "  -w WORKLOAD   what was tested, if the folder's name does not tell\n";
 
 struct request {
 	const char *store, *run, *value;
-	bool transcript;
+	bool transcript, code;
 	const struct workload *workload; /* NULL: as the folder is called */
 };
 
@@ -123,6 +124,23 @@ tell(const struct stored_run *run, const char *directory, const struct request *
 	return told || (is_general && is_valid) ? 0 : 1;
 }
 
+static int
+tell_code(const struct stored_run *run, const char *directory)
+{
+	struct screen screen = {0};
+
+	if (*evidence_text(run->source, "code") == '\0') {
+		fprintf(stderr,
+		    "eddy why: %s has no source lines. Only a simulation whose screen shows code has them\n",
+		    directory);
+		return 1;
+	}
+	screen_add(&screen, SCREEN_SOURCE, evidence_text(run->source, "code"));
+	screen_print(&screen, stdout);
+	screen_free(&screen);
+	return 0;
+}
+
 static bool
 take_workload(void *arguments, const char *name)
 {
@@ -137,6 +155,7 @@ static const struct command_flag flags[] = {
     {.name = "store", .offset = offsetof(struct request, store)},
     {.name = "workload", .letter = 'w', .take = take_workload},
     {.name = "transcript", .kind = FLAG_SWITCH, .offset = offsetof(struct request, transcript)},
+    {.name = "code", .kind = FLAG_SWITCH, .offset = offsetof(struct request, code)},
     {.name = "help", .letter = 'h', .kind = FLAG_HELP},
     {0},
 };
@@ -149,6 +168,9 @@ take_arguments(struct request *request, char *const words[])
 		request->run = *words++;
 	if (*words != NULL)
 		request->value = *words++;
+	if (request->code && (request->value != NULL || request->transcript))
+		return bad("--code takes only the folder of a run, not ",
+		    request->transcript ? "--transcript" : request->value);
 	if (*words != NULL && request->run == NULL)
 		return bad("there is no folder of a run called ", request->value);
 	return *words != NULL ? bad("only one value at a time: ", *words) : 0;
@@ -158,7 +180,7 @@ int
 why_main(int argc, char *argv[])
 {
 	const struct command_syntax syntax = {.usage = usage, .flags = flags};
-	struct request request = {.store = "store"};
+	struct request request = {0};
 	struct stored_run run = {0};
 	struct screen saved = {0};
 	struct buffer path = {0}, error = {0};
@@ -172,15 +194,17 @@ why_main(int argc, char *argv[])
 	else if (request.value == NULL)
 		buffer_append_string(&path, stored_test_latest(&run.history.arena, request.store));
 	else
-		buffer_printf(&path, "%s/latest", request.store);
-	if (request.value == NULL && !request.transcript && load_saved(&saved, buffer_string(&path))) {
+		buffer_printf(&path, "%s/latest",
+		    request.store != NULL ? request.store : stored_test_default(&run.history.arena));
+	if (request.value == NULL && !request.transcript && !request.code && load_saved(&saved, buffer_string(&path))) {
 		screen_print(&saved, stdout);
 		status = 0;
 	} else if (stored_run_read(&run, buffer_string(&path), request.workload, &error)) {
 		if (run.trace.message_count == 0)
 			fprintf(
 			    stderr, "eddy why: there is no messages.jsonl, so the explanation uses only the history\n");
-		status = tell(&run, buffer_string(&path), &request);
+		status =
+		    request.code ? tell_code(&run, buffer_string(&path)) : tell(&run, buffer_string(&path), &request);
 	} else {
 		status = bad(buffer_string(&error),
 		    is_directory(buffer_string(&path)) ? ""

@@ -18,26 +18,37 @@
 #define PROGRAM "node-" /* and the digest of its contents */
 
 const char *
-build_cache_folder(struct arena *arena, const char *source, const char *kind)
+build_cache_path(struct arena *arena, const char *part, const char *path)
 {
 	const char *cache = getenv("XDG_CACHE_HOME"), *home = getenv("HOME");
 
 	if (cache == NULL || cache[0] != '/')
 		cache = arena_printf(arena, "%s/.cache", home != NULL && home[0] == '/' ? home : "");
-	return arena_printf(
-	    arena, "%s/eddy/built/%016" PRIx64 "-%s", cache, digest_bytes(0, source, strlen(source)), kind);
+	return arena_printf(arena, "%s/eddy/%s/%016" PRIx64, cache, part, digest_bytes(0, path, strlen(path)));
+}
+
+bool
+build_cache_make_parents(struct arena *arena, const char *path)
+{
+	for (const char *slash = path; (slash = strchr(slash + 1, '/')) != NULL;)
+		if (mkdir(arena_copy(arena, path, (size_t)(slash - path)), 0700) == -1 && errno != EEXIST)
+			return false;
+	return true;
+}
+
+const char *
+build_cache_folder(struct arena *arena, const char *source, const char *kind)
+{
+	return arena_printf(arena, "%s-%s", build_cache_path(arena, "built", source), kind);
 }
 
 int
 build_cache_lock(struct arena *arena, const char *folder)
 {
 	const char *path = arena_printf(arena, "%s/lock", folder);
-	bool made = true;
 	int lock;
 
-	for (const char *slash = path; made && (slash = strchr(slash + 1, '/')) != NULL;)
-		made = mkdir(arena_copy(arena, path, (size_t)(slash - path)), 0700) == 0 || errno == EEXIST;
-	if (!made || (lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600)) == -1)
+	if (!build_cache_make_parents(arena, path) || (lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600)) == -1)
 		return tool_fail(-1, "%s: %s; set XDG_CACHE_HOME to another folder", folder, strerror(errno));
 	if (flock(lock, LOCK_EX) == 0)
 		return lock;

@@ -5,7 +5,14 @@
 #ifndef BUILD_CACHE_H
 #define BUILD_CACHE_H
 
+#include <stdbool.h>
+
 #include "harness/value/arena.h"
+
+/* Returns where a part of the cache, such as "built", has its entry for an absolute path. */
+const char *build_cache_path(struct arena *, const char *part, const char *path);
+/* Makes the folders above such an entry. Returns false, and sets errno, if that fails. */
+bool build_cache_make_parents(struct arena *, const char *path);
 
 /* Returns the folder for one kind of build of a source. Both paths are absolute. The folder need not exist. */
 const char *build_cache_folder(struct arena *, const char *source, const char *kind);

@@ -108,21 +108,6 @@ walk_back(struct walk *w, const struct finding *finding, size_t end)
 	}
 }
 
-/* Returns when the last witness ends, or INT64_MAX if there is none. */
-static int64_t
-end_of(const struct finding *finding)
-{
-	int64_t end = finding->from_ns < finding->to_ns ? finding->to_ns : INT64_MIN;
-
-	for (size_t i = 0; i < finding->op_count; i++)
-		end = MAX(end, finding->ops[i]->type != OP_INVOKE ? finding->ops[i]->time : INT64_MAX);
-	for (size_t i = 0; i < finding->message_count; i++)
-		end = MAX(end, finding->messages[i]->ended_ns);
-	for (size_t i = 0; i < finding->moment_count; i++)
-		end = MAX(end, finding->moments[i].time_ns);
-	return end != INT64_MIN ? end : INT64_MAX;
-}
-
 /*
  * The history has no causes, so there the distance is the number of such rows up to the next origin. An operation that
  * no chain of messages links to a witness may be the very one that it should have heard of.
@@ -149,7 +134,7 @@ distance_of_rows(struct arena *arena, const struct transcript *t, const struct f
     const struct fold *folds, const bool *is_witness, const bool *is_origin)
 {
 	const struct trace *trace = t->trace;
-	const int64_t end_ns = end_of(finding);
+	const int64_t end_ns = finding_end(finding);
 	int64_t *rows = arena_alloc(arena, (t->count + 1) * sizeof(*rows));
 	struct walk w = {.t = t,
 	    .folds = folds,

@@ -53,7 +53,8 @@ explanation_finish(struct explanation *e)
 {
 	const struct finding_moment *moment = e->finding.moments, *end = moment + e->finding.moment_count;
 
-	e->slice = slice_make(&e->arena, &e->transcript, &e->finding, e->cause, e->is_whole);
+	e->trail = trail_follow(&e->transcript, &e->finding);
+	e->slice = slice_make(&e->transcript, &e->finding, &e->trail, e->cause, e->is_whole);
 	e->rows = arena_zero(&e->arena, (e->slice.count + e->slice.step_count + FINDING_MOMENTS) * sizeof(*e->rows));
 	for (size_t shown = 0, step = 0; shown < e->slice.count || step < e->slice.step_count;) {
 		struct explanation_row row;
@@ -183,12 +184,15 @@ explanation_write(struct buffer *to, const struct explanation *e)
 		value_push(&arena, rows, row_value(&arena, e, &e->rows[i]));
 	put_value(&arena, map, "rows", rows);
 	value_put_int(&arena, map, "row-count", (int64_t)e->transcript.count);
-	value_put_int(&arena, map, "left-out", (int64_t)(e->slice.left_out + e->slice.background_rows));
+	value_put_int(
+	    &arena, map, "left-out", (int64_t)(e->slice.left_out + e->slice.background_rows + e->slice.later));
+	value_put_int(&arena, map, "later", (int64_t)e->slice.later);
 	if (e->transcript.trace->step_count > 0) {
 		value_put_int(&arena, map, "segments-left-out", (int64_t)e->slice.segments_left_out);
 		value_put_int(&arena, map, "steps-left-out", (int64_t)e->slice.steps_left_out);
 	}
 	put_value(&arena, map, "cause", e->cause != NULL ? cause_value(&arena, e->cause) : NULL);
+	put_text(&arena, map, "trail", e->trail.words);
 	put_text(&arena, map, "advice", e->advice);
 	json_write(to, map);
 	buffer_append_char(to, '\n');

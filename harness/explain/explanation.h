@@ -2,7 +2,7 @@
  * All that eddy says about a failure. Each part is true by construction:
  *
  *	history      -> checker      -> finding      finding.h
- *	message log  -> fold, slice  -> transcript   transcript.h, slice.h
+ *	message log  -> fold, slice  -> transcript   transcript.h, trail.h, slice.h
  *	reruns       -> experiments  -> cause        cause.h
  *
  * The terminal, labs, JUnit and the page all show it as a screen (harness/report/screen.h). No part knows an algorithm
@@ -42,6 +42,7 @@ struct explanation {
 	const char *failure; /* its signature (harness/run/failure.h); NULL: it has none */
 	bool has_hung;       /* a node was stopped in an endless turn, at a point that depends on the machine */
 
+	struct trail trail;
 	struct slice slice;
 	struct explanation_row *rows;
 	size_t row_count;

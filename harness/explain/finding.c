@@ -1,6 +1,8 @@
 /* What all findings are made with. */
 #include "finding.h"
 
+#include <sys/param.h>
+
 #include "harness/value/bisect.h"
 #include "transcript.h"
 
@@ -56,6 +58,20 @@ finding_title_of_error(struct finding *finding, const struct evidence *evidence,
 		finding_printf(finding, title, "%.*s", (int)strcspn(meaning, "."), meaning);
 	else
 		finding_printf(finding, title, "%s", name);
+}
+
+int64_t
+finding_end(const struct finding *finding)
+{
+	int64_t end = finding->from_ns < finding->to_ns ? finding->to_ns : INT64_MIN;
+
+	for (size_t i = 0; i < finding->op_count; i++)
+		end = MAX(end, finding->ops[i]->type != OP_INVOKE ? finding->ops[i]->time : INT64_MAX);
+	for (size_t i = 0; i < finding->message_count; i++)
+		end = MAX(end, finding->messages[i]->ended_ns);
+	for (size_t i = 0; i < finding->moment_count; i++)
+		end = MAX(end, finding->moments[i].time_ns);
+	return end != INT64_MIN ? end : INT64_MAX;
 }
 
 /* ---- reading the evidence --------------------------------------------------------------- */

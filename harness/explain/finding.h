@@ -26,6 +26,7 @@ struct finding {
 	const char *title;    /* one line without a full stop. It also stands alone, so it cites no row */
 	const char *seen;     /* a sentence or two about the witnesses */
 	const char *promised; /* a sentence */
+	bool seen_says_all;   /* so a short screen needs neither the title nor the promise */
 	const struct value *expected, *actual; /* the part of an answer that is wrong, where that is one value */
 
 	/* The witnesses: completions, or invocations that have none. */
@@ -34,6 +35,11 @@ struct finding {
 	/* The elements, keys or ids in question. No row elides them, and a slice prefers messages that have them. */
 	const struct value *subjects[FINDING_SUBJECTS];
 	size_t subject_count;
+	struct finding_followed {
+		const struct value *value; /* NULL: there is none to follow through the messages (trail.h) */
+		const struct op *write;    /* has sent it, and the read lacks it; NULL: none has, but the read has it */
+		const struct op *read;
+	} followed;
 	int64_t from_ns, to_ns; /* of a failure that lasts, such as a stall; equal: it does not */
 
 	/* The rest is for failures that are not in the history, such as a crash or a protocol violation. */
@@ -75,6 +81,8 @@ void finding_moment(struct finding *, int64_t time_ns, const char *node, const c
 const char *finding_cite(struct finding *, const struct op *);
 /* Sets the title to the first sentence of an error's meaning, or to its name if it has none. */
 void finding_title_of_error(struct finding *, const struct evidence *, const char *name);
+/* Returns when the last witness ends, or INT64_MAX if there is none. */
+int64_t finding_end(const struct finding *);
 /* If all acknowledged values have reached all nodes after the test, it adds that to `seen`, and returns true. */
 finding_fn finding_is_late;
 /* Makes the whole finding for a final read that has failed. `result` says what the checker made of that. */

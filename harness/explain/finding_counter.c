@@ -64,6 +64,7 @@ finding_of_counter(struct finding *finding, const struct evidence *evidence)
 	answer = arena_printf(arena, "%s returned %s", words_join(arena, "the final read", " at ", read->node),
 	    words_value(arena, read->value));
 	finding->promised = "After the last add, every node eventually returns the sum of all adds.";
+	finding->seen_says_all = true;
 	finding->actual = read->value;
 	finding_printf(finding, seen, "The acknowledged adds sum to %" PRId64 ", but %s%s.", adds.sum, answer,
 	    finding_cite(finding, read));

@@ -34,6 +34,7 @@ finding_is_late(struct finding *finding, const struct evidence *evidence)
 	if (late == NULL || late->type != VALUE_INT)
 		return false;
 	finding->seen = words_join(finding->arena, finding->seen, " ",
-	    arena_printf(finding->arena, "Later reads caught up by %s.", words_time(finding->arena, late->integer)));
+	    arena_printf(finding->arena, "Later reads caught up by %s, so it is late, not lost.",
+		words_time(finding->arena, late->integer)));
 	return true;
 }

@@ -125,6 +125,9 @@ tell_missing(struct finding *finding, const struct history *h, const struct set_
 
 	finding_op(finding, add);
 	finding_subject(finding, element->value);
+	if (add != NULL)
+		finding->followed = (struct finding_followed){.value = element->value, .write = add, .read = read};
+	finding->seen_says_all = true;
 	finding_printf(finding, title, "Value %s was %s, but is missing at %s", name, how, node);
 	finding->promised = "Every value that was acknowledged is in every node's reads in the end.";
 	finding_printf(finding, seen, "Value %s was %s%s, but the %s read at %s lacks it%s.", name, how,
@@ -183,6 +186,7 @@ find_repeated(struct finding *finding, const struct history *h, const struct set
 	finding_op(finding, find_add(h, element->value));
 	finding_subject(finding, element->value);
 	finding_printf(finding, title, "A read returned %s more than once", name);
+	finding->seen_says_all = true;
 	finding->promised = "A read returns each value once.";
 	finding_printf(finding, seen, "A read at %s returned %s%s. Value %s is in it %zu times.", evidence_node(read),
 	    words_value(finding->arena, read->value), finding_cite(finding, read), name,
@@ -201,12 +205,14 @@ find_invented(struct finding *finding, const struct history *h, const struct set
 		return false;
 	name = words_value(finding->arena, element->value);
 	finding_subject(finding, element->value);
+	finding->seen_says_all = true;
 	finding->promised = "A read returns only values that clients have added.";
 	if ((add = find_add(h, element->value)) != NULL) {
 		finding_printf(finding, title, "Value %s was refused, but a read returned it", name);
 		finding_printf(finding, seen, "The %s of %s got a definite error%s, but a read at %s returned it%s.",
 		    add->f, name, finding_cite(finding, add), evidence_node(read), finding_cite(finding, read));
 	} else {
+		finding->followed = (struct finding_followed){.value = element->value, .read = read};
 		finding_printf(finding, title, "A read returned %s, which no client added", name);
 		finding_printf(finding, seen, "A read at %s returned %s%s, but no client sent %s.", evidence_node(read),
 		    words_value(finding->arena, read->value), finding_cite(finding, read), name);

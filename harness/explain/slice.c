@@ -14,7 +14,9 @@ struct choosing {
 	const struct fold *folds;
 	int64_t *distances;
 	bool *is_shown, *is_witness;
-	bool *is_origin; /* the witnesses, and the rows that the cause names */
+	bool *is_origin;         /* the witnesses, and the rows that the trail and the cause name */
+	const bool *is_eligible; /* the rows among which a large run chooses; NULL: all */
+	int64_t end_ns;          /* later rows are not shown, unless they are origins */
 	bool hides_background;
 	size_t count;
 	struct number_map all_kinds, kinds; /* how many different rows of each kind there are, and are shown */
@@ -39,10 +41,16 @@ is_hidden(const struct choosing *c, size_t row)
 	return c->hides_background && transcript_is_background(c->t, row);
 }
 
+static bool
+is_later(const struct choosing *c, size_t row)
+{
+	return c->t->rows[row].time_ns > c->end_ns;
+}
+
 static void
 show(struct choosing *c, size_t row)
 {
-	if (row == 0 || row > c->t->count || c->is_shown[row] || is_hidden(c, row))
+	if (row == 0 || row > c->t->count || c->is_shown[row] || is_hidden(c, row) || is_later(c, row))
 		return;
 	c->is_shown[row] = true;
 	c->count++;
@@ -90,6 +98,8 @@ cheapest(struct choosing *c)
 	size_t best = 0;
 
 	for (size_t row = 1; row <= c->t->count; row++) {
+		if (is_later(c, row) || (c->is_eligible != NULL && !c->is_eligible[row]))
+			continue;
 		if (c->is_shown[row] || is_hidden(c, row) || c->distances[row] >= MIN(least, DISTANCE_FAR) ||
 		    is_mere_repeat(&c->folds[row]) || c->t->rows[row].kind == TRANSCRIPT_HEALING ||
 		    serves_other_read(c, row) || cost_of(c, row) >= least)
@@ -196,7 +206,7 @@ choose(struct choosing *c, size_t further, bool whole)
 	for (row = c->t->count; row > 0; row--) {
 		const size_t earlier = c->folds[row].repeats;
 
-		different += earlier == 0 && !is_hidden(c, row);
+		different += earlier == 0 && !is_hidden(c, row) && !is_later(c, row);
 		*number_map_add(&c->all_kinds, c->folds[row].kind, 0) += earlier == 0;
 		c->distances[earlier] =
 		    MIN(c->distances[earlier], c->distances[row] * (c->folds[row].follows_news ? DETOUR : 1));
@@ -252,7 +262,7 @@ static struct slice
 collect(struct arena *arena, const struct choosing *c)
 {
 	const struct transcript *t = c->t;
-	size_t *indices = arena_zero(arena, (t->count + 1) * sizeof(*indices));
+	size_t *indices = arena_zero(arena, (t->count + 1) * sizeof(*indices)), later = 0;
 	struct slice slice = {.rows = arena_zero(arena, c->count * sizeof(*slice.rows)),
 	    .shown_as = arena_zero(arena, (t->count + 1) * sizeof(*slice.shown_as)),
 	    .next = arena_zero(arena, (t->count + 1) * sizeof(*slice.next))};
@@ -272,20 +282,57 @@ collect(struct arena *arena, const struct choosing *c)
 			slice.background_rows++;
 		} else {
 			slice.left_out++;
+			later += is_later(c, row);
 			slice.faults_left_out += t->rows[row].kind == TRANSCRIPT_FAULT;
 		}
+	}
+	if (later == slice.left_out) {
+		slice.later = later;
+		slice.left_out = slice.faults_left_out = 0;
 	}
 	for (size_t i = 0; i < t->trace->message_count; i++)
 		slice.segments_left_out += is_hidden(c, t->entries[i].row) && slice.shown_as[t->entries[i].row] == 0;
 	return slice;
 }
 
-struct slice
-slice_make(struct arena *arena, const struct transcript *t, const struct finding *finding, const struct cause *cause,
-    bool whole)
+/* A lost message comes with the faults of that time, and with the next one of its type on its link. */
+static void
+show_loss(struct choosing *c, const struct trace_message *lost)
 {
-	struct choosing c = {
-	    .t = t, .folds = fold_rows(arena, t, finding), .is_shown = arena_zero(arena, t->count + 1)};
+	for (size_t row = 1; row <= c->t->count && c->t->rows[row].time_ns <= lost->ended_ns; row++)
+		if (c->t->rows[row].end != NULL && c->t->rows[row].end->time >= lost->sent_ns)
+			show(c, row);
+	for (const struct trace_message *m = lost + 1; m < c->t->trace->messages + c->t->trace->message_count; m++) {
+		if (m->src == lost->src && m->dest == lost->dest && m->copies > 0 && strcmp(m->type, lost->type) == 0) {
+			show(c, transcript_entry(c->t, m)->row);
+			return;
+		}
+	}
+}
+
+/* Returns how many further rows a large run gets. */
+static size_t
+narrow_down(struct choosing *c, const struct finding *finding, const struct trail *trail)
+{
+	if (show_cycle(finding->arena, c, finding))
+		return SLICE_STALL_ROWS;
+	if (trail->words == NULL || (trail->end != TRAIL_ATTEMPTED && trail->end != TRAIL_STRANDED))
+		return SLICE_ROWS;
+	if (trail->message->dropped != NULL)
+		show_loss(c, trail->message);
+	c->is_eligible = trail->has_value;
+	return SLICE_TRAIL_ROWS;
+}
+
+struct slice
+slice_make(const struct transcript *t, const struct finding *finding, const struct trail *trail,
+    const struct cause *cause, bool whole)
+{
+	struct arena *arena = finding->arena;
+	struct choosing c = {.t = t,
+	    .folds = fold_rows(arena, t, finding),
+	    .is_shown = arena_zero(arena, t->count + 1),
+	    .end_ns = INT64_MAX};
 	struct slice slice;
 
 	for (size_t i = 0; i < finding->op_count; i++)
@@ -293,6 +340,8 @@ slice_make(struct arena *arena, const struct transcript *t, const struct finding
 	for (size_t i = 0; i < finding->message_count; i++)
 		show(&c, transcript_entry(t, finding->messages[i])->row);
 	c.is_witness = memcpy(arena_alloc(arena, t->count + 1), c.is_shown, t->count + 1);
+	if (trail->message != NULL)
+		show(&c, transcript_entry(t, trail->message)->row);
 	if (cause != NULL) {
 		show(&c, cause->parting.row);
 		show(&c, cause->faults.count > 0 ? cause->faults.rows[cause->faults.count - 1] : 0);
@@ -304,8 +353,9 @@ slice_make(struct arena *arena, const struct transcript *t, const struct finding
 	}
 	c.is_origin = memcpy(arena_alloc(arena, t->count + 1), c.is_shown, t->count + 1);
 	c.hides_background = !whole; /* only now, since a row that a sentence cites must be there */
+	c.end_ns = whole ? INT64_MAX : finding_end(finding);
 	c.distances = distance_of_rows(arena, t, finding, c.folds, c.is_witness, c.is_origin);
-	choose(&c, show_cycle(arena, &c, finding) ? SLICE_STALL_ROWS : SLICE_ROWS, whole);
+	choose(&c, narrow_down(&c, finding, trail), whole);
 	number_map_free(&c.kinds);
 	number_map_free(&c.all_kinds);
 	slice = collect(arena, &c);

@@ -1,16 +1,16 @@
 /*
- * The rows of a transcript that a reader gets. A small run is shown whole, with its repetitions folded. A large one
- * gives the witnesses and the rows that are nearest to them (distance.h).
+ * The rows of a transcript that a reader gets. A small run is shown up to its last witness, with its repetitions
+ * folded. A large one gives the witnesses and the rows that are nearest to them (distance.h).
  */
 #ifndef SLICE_H
 #define SLICE_H
 
 #include "cause.h"
-#include "finding.h"
-#include "transcript.h"
+#include "trail.h"
 
 #define SLICE_WHOLE_ROWS 26 /* a run with no more different rows is small */
 #define SLICE_ROWS       14 /* of a large run, beside those that the finding and the cause name */
+#define SLICE_TRAIL_ROWS 6  /* in place of these if a value got lost on its way, and all of them have it */
 #define SLICE_CYCLE_ROWS 2  /* a stall that repeats no more different rows shows those instead, */
 #define SLICE_STALL_ROWS 2  /* and so many others */
 #define SLICE_ROW_STEPS  12 /* of one request */
@@ -32,15 +32,19 @@ struct slice {
 	size_t *shown_as; /* by the number of a row: that of the row which stands for it; 0: it is left out */
 	size_t *next;     /* the same for the next row that is folded into that one; 0: there is none */
 	size_t left_out, faults_left_out;
+	size_t later; /* the rows after the last witness, if no others are left out. Not in `left_out` */
 	/* The rows that only a whole slice has (transcript_is_background()), and their messages. Not in `left_out`. */
 	size_t background_rows, segments_left_out;
 	struct trace_step *steps; /* of the rows that are shown, in their order */
 	size_t step_count, steps_left_out;
 };
 
-/* Makes a slice in the arena. It has the rows that the cause names, which may be NULL. `whole` leaves nothing out. */
+/*
+ * Makes a slice in the finding's arena. It has the rows that the trail and the cause name. The cause may be NULL.
+ * `whole` leaves nothing out.
+ */
 struct slice slice_make(
-    struct arena *, const struct transcript *, const struct finding *, const struct cause *, bool whole);
+    const struct transcript *, const struct finding *, const struct trail *, const struct cause *, bool whole);
 /* slice_steps.c: the part of that which adds the steps to the rows. */
 void slice_add_steps(struct arena *, struct slice *, const struct transcript *, bool whole);
 

@@ -17,7 +17,7 @@
 #include "harness/os/trouble.h"
 #include "harness/outside/outside.h"
 #include "harness/report/junit.h"
-#include "harness/report/screen.h"
+#include "harness/report/last_failure.h"
 #include "harness/search/stored_test.h"
 #include "memory.h"
 
@@ -230,29 +230,17 @@ find_cause(const struct submission *s)
 	return text != NULL ? printable(s->arena, text, false) : "";
 }
 
-static bool
-has_logs(struct arena *arena, const char *logs)
-{
-	struct stat status;
-
-	if (folder_type(logs) != S_IFDIR)
-		return false;
-	for (char **name = folder_names(arena, logs, S_IFREG); *name != NULL; name++)
-		if (stat(folder_path(arena, logs, *name), &status) == 0 && status.st_size > 0)
-			return true;
-	return false;
-}
-
+/* The students of a class do not read their screens in this directory. */
 bool
 submission_print_screen(const struct submission *s, const char *store)
 {
-	const char *run = folder_path(s->arena, store, STORED_TEST_SHRUNK "/latest"), *logs;
+	const char *run = folder_path(s->arena, store, STORED_TEST_SHRUNK "/latest");
 	struct screen screen = {0};
 
 	if (!screen_load(&screen, run) && !screen_load(&screen, run = folder_path(s->arena, store, "latest")))
 		return false;
-	if (has_logs(s->arena, logs = folder_path(s->arena, run, "node-logs")))
-		screen_add(&screen, SCREEN_LOGS, logs);
+	if (s->confine == NULL)
+		last_failure_shorten(&screen, run);
 	screen_print(&screen, stdout);
 	screen_free(&screen);
 	return true;

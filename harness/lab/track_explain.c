@@ -8,8 +8,8 @@
 #include "harness/cases/case_judge.h"
 #include "harness/check/silence.h"
 #include "harness/explain/finding_run.h"
+#include "harness/report/last_failure.h"
 #include "harness/report/output_file.h"
-#include "harness/report/screen.h"
 #include "harness/report/stored_run.h"
 #include "harness/search/stored_test.h"
 #include "harness/source/source.h"
@@ -58,6 +58,21 @@ add_source(struct screen *screen, struct explanation *e, const struct stored_run
 	buffer_free(&error);
 }
 
+/* Lets `eddy why` print it again, and shortens it. */
+static void
+keep_screen(struct screen *screen, struct explanation *e, const char *folder)
+{
+	struct buffer json = {0}, error = {0};
+
+	explanation_write(&json, e);
+	if (output_text(folder, EXPLANATION_FILE, words_take(&e->arena, &json), &error) &&
+	    screen_save(screen, folder, &error))
+		last_failure_shorten(screen, folder);
+	else
+		puts(buffer_string(&error));
+	buffer_free(&error);
+}
+
 bool
 track_explain(struct arena *arena, const struct test_case *c, const struct track_run *run)
 {
@@ -90,6 +105,8 @@ track_explain(struct arena *arena, const struct test_case *c, const struct track
 		explanation_finish(&e);
 		add_source(&screen, &e, &stored, missed != NULL || is_silent ? latest : NULL);
 		screen_add_explanation(&screen, &e, stored.workload);
+		if (missed != NULL || is_silent)
+			keep_screen(&screen, &e, latest);
 		putchar('\n');
 		screen_print(&screen, stdout);
 	}

@@ -132,7 +132,6 @@ struct net {
 	bool frozen;                /* by storm_freeze() */
 
 	struct ip_host *hosts; /* of all nodes, or of none */
-	bool has_listened;     /* see ip_has_listened() */
 	size_t host_count;
 
 	bool holds;

@@ -21,15 +21,16 @@
 #include "play.h"
 #include "play_server.h"
 
-static const char usage[] = "usage: eddy play NODE [flags]              one of ours, held to what it promises\n"
-			    "       eddy play WORKLOAD PROGRAM [flags]  any program or source\n"
-			    "       eddy play FILE [flags]              a scenario\n"
-			    "       eddy play RUN                       a stored simulation, or a store\n"
-			    "Serves a page on which you watch a simulated cluster, send it requests, and\n"
-			    "inject faults. It takes the flags of `eddy sim`. Words after -- go to the node.\n"
-			    "Example: eddy play lin-kv-plain\n"
-			    "\n"
-			    "      --port N                     the port on 127.0.0.1; 0: any free one [8080]\n";
+static const char usage[] =
+    "usage: eddy play NODE [flags]              one of ours, held to what it promises\n"
+    "       eddy play WORKLOAD PROGRAM [flags]  any program or source\n"
+    "       eddy play FILE [flags]              a scenario\n"
+    "       eddy play [RUN]                     a stored simulation; default: the last failure\n"
+    "Serves a page on which you watch a simulated cluster, send it requests, and\n"
+    "inject faults. It takes the flags of `eddy sim`. Words after -- go to the node.\n"
+    "Example: eddy play lin-kv-plain\n"
+    "\n"
+    "      --port N                     the port on 127.0.0.1; 0: any free one [8080]\n";
 
 struct arguments {
 	struct arena arena;
@@ -43,7 +44,7 @@ take_port(struct arguments *a, int argc, char *argv[])
 {
 	bool are_flags = true;
 
-	a->words = arena_zero(&a->arena, (size_t)argc * sizeof(*a->words));
+	a->words = arena_zero(&a->arena, ((size_t)argc + 1) * sizeof(*a->words));
 	for (int i = 1; i < argc; i++) {
 		are_flags = are_flags && strcmp(argv[i], "--") != 0;
 		if (are_flags && strcmp(argv[i], "--port") == 0)
@@ -64,19 +65,18 @@ refuse(struct buffer *error, const char *why)
 
 /* Reading a run changes to its directory, and the simulator for a C file does this command again from there. */
 static void
-make_absolute(struct arena *arena, const char *word)
+make_absolute(struct arguments *a)
 {
-	char **words, path[PATH_MAX];
-	size_t count = 0;
+	struct shell_words *words = arena_zero(&a->arena, sizeof(*words));
+	const char *path = realpath(a->words[0], arena_alloc(&a->arena, PATH_MAX));
 
-	if (realpath(word, path) == NULL)
+	if (path == NULL)
 		return;
-	while (os_arguments[count] != NULL)
-		count++;
-	words = arena_zero(arena, (count + 1) * sizeof(*words));
-	for (size_t i = 0; i < count; i++)
-		words[i] = os_arguments[i] == word ? arena_copy(arena, path, strlen(path)) : os_arguments[i];
-	os_arguments = words;
+	words->arena = &a->arena;
+	shell_words_add_flag(words, os_arguments[0], "play");
+	shell_words_add(words, path);
+	shell_words_add_flag(words, "--port", a->port);
+	os_arguments = words->items;
 }
 
 static bool
@@ -87,7 +87,7 @@ read_run(struct scenario *scenario, struct arguments *a, struct buffer *error)
 
 	if (a->count > 1)
 		return refuse(error, "a stored run takes no flags but --port");
-	make_absolute(&a->arena, a->words[0]);
+	make_absolute(a);
 	is_read = stored_run_read(&run, stored_test_folder(&a->arena, a->words[0]), NULL, error) &&
 		  stored_test_read(scenario, run.replay, error);
 	stored_run_free(&run);
@@ -228,6 +228,8 @@ play_main(int argc, char *argv[])
 	if (print_help(argv))
 		return 0;
 	take_port(&a, argc, argv);
+	if (a.count == 0 && has_run(&a.arena, stored_test_latest(&a.arena, NULL)))
+		a.words[a.count++] = arena_printf(&a.arena, "%s", stored_test_latest(&a.arena, NULL));
 	if (!decimal_integer(a.port, 0, UINT16_MAX, &port))
 		buffer_printf(&error, "--port takes a number from 0 to 65535, not '%s'", a.port);
 	else if (a.count == 0)

@@ -1,4 +1,7 @@
 /* Keeps the lines of a screen as text, which is also the form of its file. */
+#include <sys/stat.h>
+
+#include <dirent.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,6 +33,8 @@ static const char *const names[SCREEN_KINDS] = {
     [SCREEN_REPLAY] = "replay",
     [SCREEN_DEBUG] = "debug",
     [SCREEN_SHRINK] = "shrink",
+    [SCREEN_NEXT] = "next",
+    [SCREEN_SUMMARY] = "summary",
 };
 
 /* A title or a row is one line, whatever a node has put into it. */
@@ -126,6 +131,23 @@ screen_remove(struct screen *screen, enum screen_kind kind)
 	arena_free(&arena);
 }
 
+void
+screen_shorten(struct screen *screen)
+{
+	static const enum screen_kind paths[] = {
+	    SCREEN_DIAGRAM, SCREEN_LOGS, SCREEN_MISTAKES, SCREEN_REPLAY, SCREEN_DEBUG};
+	struct arena arena = {0};
+	const char *summary = screen_text(&arena, screen, SCREEN_SUMMARY);
+
+	for (enum screen_kind kind = SCREEN_TITLE; summary != NULL && kind <= SCREEN_EXPECTED; kind++)
+		screen_remove(screen, kind);
+	for (char *rest = summary != NULL ? arena_printf(&arena, "%s", summary) : NULL; rest != NULL;)
+		screen_add(screen, SCREEN_TITLE, strsep(&rest, "\n"));
+	for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]); i++)
+		screen_remove(screen, paths[i]);
+	arena_free(&arena);
+}
+
 const char *
 screen_text(struct arena *arena, const struct screen *screen, enum screen_kind kind)
 {
@@ -165,6 +187,23 @@ screen_save(const struct screen *screen, const char *folder, struct buffer *erro
 	return output_close(file, folder, SCREEN_FILE, error);
 }
 
+static bool
+has_logs(const char *path)
+{
+	DIR *folder = opendir(path);
+	const struct dirent *entry;
+	struct stat status;
+	bool has_any = false;
+
+	if (folder == NULL)
+		return false;
+	while (!has_any && (entry = readdir(folder)) != NULL)
+		has_any = fstatat(dirfd(folder), entry->d_name, &status, 0) == 0 && S_ISREG(status.st_mode) &&
+			  status.st_size > 0;
+	closedir(folder);
+	return has_any;
+}
+
 bool
 screen_load(struct screen *screen, const char *folder)
 {
@@ -179,6 +218,10 @@ screen_load(struct screen *screen, const char *folder)
 	buffer_printf(&path, "%s/report.html", folder);
 	if (loaded && access(buffer_string(&path), F_OK) == 0)
 		screen_add(screen, SCREEN_DIAGRAM, buffer_string(&path));
+	path.length = 0;
+	buffer_printf(&path, "%s/node-logs", folder);
+	if (loaded && has_logs(buffer_string(&path)))
+		screen_add(screen, SCREEN_LOGS, buffer_string(&path));
 	buffer_free(&path);
 	return loaded;
 }

@@ -37,7 +37,7 @@ enum screen_kind {
 	SCREEN_CAUSE, /* all of them make one paragraph */
 	SCREEN_HINT,
 
-	SCREEN_SOURCE, /* a line that begins with a blank is code: it is cut, and not broken */
+	SCREEN_SOURCE, /* a line that begins with a blank is code: it is cut, and dimmed if it has not run */
 
 	SCREEN_DIAGRAM, /* a path or a command, never broken either */
 	SCREEN_LOGS,
@@ -46,6 +46,9 @@ enum screen_kind {
 	SCREEN_REPLAY,
 	SCREEN_DEBUG,
 	SCREEN_SHRINK,
+	SCREEN_NEXT, /* commands, with commas between them */
+
+	SCREEN_SUMMARY, /* is not printed: it replaces the finding on a short screen */
 	SCREEN_KINDS,
 };
 
@@ -68,6 +71,8 @@ void screen_add_at(struct screen *, enum screen_kind, int64_t ns, const char *te
 void screen_add_all(struct screen *, const struct screen *other);
 /* Removes the lines of a kind. */
 void screen_remove(struct screen *, enum screen_kind);
+/* Makes it say the finding once, and removes the paths that `eddy why` can tell. */
+void screen_shorten(struct screen *);
 /* Returns the lines in the order of printing, in the arena. Leaves out those that are malformed. */
 struct screen_line *screen_lines(struct arena *, const struct screen *, size_t *count);
 /* Returns those of one kind with newlines between them, in the arena, or NULL. */
@@ -78,7 +83,8 @@ void screen_free(struct screen *);
 
 /* Writes SCREEN_FILE into a folder. Returns false, and appends one line to `error`, if that fails. */
 bool screen_save(const struct screen *, const char *folder, struct buffer *error);
-/* Adds the lines that a run's folder has saved, and the path of its diagram. Returns false if it has saved none. */
+/* Adds the lines that a run's folder has saved, and the paths of its diagram and logs. Returns false if it has saved
+ * none. */
 bool screen_load(struct screen *, const char *folder);
 
 /* ---- screen_explanation.c ---- */

@@ -14,11 +14,13 @@
 #define WHO_WIDTH  14
 #define WHAT_WIDTH 42
 
-/* In lines. The source gets what is left of the screen, within its limits. */
-#define HEIGHT       40
-#define LATER_HEIGHT 6 /* the verdict, the diagram, and rows that their places make longer */
-#define SOURCE_MIN   7
-#define SOURCE_MAX   24
+/* In lines. The source fills up a screen to the first height that leaves it the minimum. */
+#define SMALL_HEIGHT 35
+#define LARGE_HEIGHT 42
+#define LATER_HEIGHT 6 /* the verdict, the next steps, and a row that its place makes longer, with empty lines */
+#define SOURCE_MIN   12
+#define SOURCE_LARGE 14 /* if neither does */
+#define SOURCE_WHOLE 24 /* with --transcript */
 
 struct columns {
 	int number, who, what;
@@ -38,8 +40,28 @@ measure(const struct explanation *e)
 	return widths;
 }
 
+/*
+ * Returns the place of a row without its file, if the last place has named only that one. The set-up has long rows, and
+ * gets a place only if it has failed.
+ */
+static const char *
+short_place(struct arena *arena, const struct explanation_row *row, const char **last)
+{
+	const char *before = *last, *file;
+	size_t length;
+
+	if (row->place == NULL || *row->place == '\0' || (row->time_ns < 0 && !explanation_is_witness(row)))
+		return NULL;
+	*last = file = row->place + (strncmp(row->place, "after ", strlen("after ")) == 0 ? strlen("after ") : 0);
+	length = strcspn(file, ":");
+	if (strncmp(before, file, length + 1) != 0 || strchr(before, ':') != strrchr(before, ':'))
+		return row->place;
+	return arena_printf(arena, "%.*s%s", (int)(file - row->place), row->place, file + length);
+}
+
 static void
-add_row(struct screen *screen, struct arena *arena, const struct explanation_row *row, struct columns widths)
+add_row(struct screen *screen, struct arena *arena, const struct explanation_row *row, struct columns widths,
+    const char *place)
 {
 	const bool is_marked = explanation_is_witness(row), is_event = *row->who == '\0';
 	const char *notes = *row->notes != '\0' ? arena_printf(arena, "(%s)", row->notes) : "";
@@ -56,7 +78,7 @@ add_row(struct screen *screen, struct arena *arena, const struct explanation_row
 	    row->time_ns >= 0 ? words_time(arena, row->time_ns) : "set-up", words_join(arena, text, "  ", rest));
 	for (char *tab = line; (tab = strchr(tab, '\t')) != NULL;)
 		*tab = ' ';
-	text = words_join(arena, line, "\t", row->place);
+	text = words_join(arena, line, "\t", place);
 	if (is_marked)
 		screen_add_at(screen, SCREEN_WITNESS, row->time_ns, text);
 	else
@@ -88,6 +110,8 @@ extent_words(struct arena *arena, const struct explanation *e)
 
 	if (omission_words(arena, slice) != NULL)
 		extent = "This is the rest of the run:";
+	if (slice->later > 0)
+		extent = arena_printf(arena, "%.*s, up to the failure:", (int)strlen(extent) - 1, extent);
 	if (slice->left_out > 0)
 		extent = arena_printf(arena, "These are the nearest rows. %zu of %zu are left out%s:", slice->left_out,
 		    e->transcript.count - slice->background_rows,
@@ -105,18 +129,21 @@ void
 screen_add_explanation(struct screen *screen, const struct explanation *e, const struct workload *workload)
 {
 	const struct columns widths = measure(e);
+	const char *last_place = "";
 	struct arena arena = {0};
 
 	screen_add(screen, SCREEN_CAVEAT, e->caveat);
 	screen_add(screen, SCREEN_TITLE, e->finding.title);
 	screen_add(screen, SCREEN_SEEN, e->finding.seen);
 	screen_add(screen, SCREEN_EXPECTED, e->finding.promised);
+	screen_add(screen, SCREEN_SUMMARY, e->finding.seen_says_all ? e->finding.seen : NULL);
 	screen_add(screen, SCREEN_EXTENT, omission_words(&arena, &e->slice));
 	screen_add(screen, SCREEN_EXTENT, e->transcript.count > 0 ? extent_words(&arena, e) : NULL);
 	for (size_t i = 0; i < e->row_count; i++)
-		add_row(screen, &arena, &e->rows[i], widths);
+		add_row(screen, &arena, &e->rows[i], widths, short_place(&arena, &e->rows[i], &last_place));
 	screen_add(screen, SCREEN_PRINTED, e->finding.printed);
 	screen_add(screen, SCREEN_CAUSE, e->cause != NULL ? cause_words(&arena, e->cause) : NULL);
+	screen_add(screen, SCREEN_CAUSE, e->trail.words);
 	screen_add(screen, SCREEN_HINT, e->advice);
 	screen_add(screen, SCREEN_SOURCE, evidence_text(e->source, "listing"));
 	for (const struct workload *const *own = workloads; *own != NULL; own++) {
@@ -129,20 +156,21 @@ screen_add_explanation(struct screen *screen, const struct explanation *e, const
 }
 
 static int
-room_for_source(const struct screen *screen, const struct explanation *e, const struct workload *workload)
+room_for_source(const struct screen *screen, const struct explanation *e)
 {
-	struct screen whole = {0};
+	struct screen rest = {0};
 	struct buffer text = {0};
-	int room = HEIGHT - LATER_HEIGHT;
+	int height = LATER_HEIGHT;
 
-	screen_add_all(&whole, screen);
-	screen_add_explanation(&whole, e, workload);
-	screen_write(&text, &whole);
+	screen_add_all(&rest, screen);
+	screen_add_explanation(&rest, e, NULL);
+	screen_shorten(&rest);
+	screen_write(&text, &rest);
 	for (size_t i = 0; i < text.length; i++)
-		room -= text.bytes[i] == '\n';
+		height += text.bytes[i] == '\n';
 	buffer_free(&text);
-	screen_free(&whole);
-	return MAX(SOURCE_MIN, MIN(room, SOURCE_MAX));
+	screen_free(&rest);
+	return SMALL_HEIGHT - height >= SOURCE_MIN ? SMALL_HEIGHT - height : MAX(LARGE_HEIGHT - height, SOURCE_LARGE);
 }
 
 void
@@ -150,8 +178,7 @@ screen_observe(struct screen *screen, struct explanation *e, const struct test_o
 {
 	struct buffer command = {0};
 
-	source_attach(
-	    e, source_observe(e, test, e->is_whole ? SOURCE_MAX : room_for_source(screen, e, test->workload)));
+	source_attach(e, source_observe(e, test, e->is_whole ? SOURCE_WHOLE : room_for_source(screen, e)));
 	if (folder == NULL || value_get(e->source, "deciding") == NULL)
 		return;
 	shell_words_quote(&command, os_arguments[0]);

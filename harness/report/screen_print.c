@@ -49,12 +49,12 @@ static const struct {
     [SCREEN_REPLAY] = {PART_NEXT, "Replay   ", BOLD, NULL},
     [SCREEN_DEBUG] = {PART_NEXT, "Debug    ", BOLD, NULL},
     [SCREEN_SHRINK] = {PART_NEXT, "Shrink   ", BOLD, NULL},
+    [SCREEN_NEXT] = {PART_NEXT, "Next: ", BOLD, NULL},
 };
 
 struct printer {
 	FILE *out;
-	int width, edge;   /* the places of the rows end at the edge */
-	const char *place; /* of the last row that had one; NULL: none had */
+	int width, edge; /* the places of the rows end at the edge */
 	bool coloured;
 };
 
@@ -143,37 +143,23 @@ row_break(const char *text, size_t room)
 	return room + strcspn(text + room, " ");
 }
 
-/* Returns the place without its file, if the one before has named that. */
-static const char *
-shorten_place(const struct printer *p, const char *place)
-{
-	const size_t file = strcspn(place, ":");
-
-	return p->place != NULL && strncmp(p->place, place, file + 1) == 0 &&
-		       strchr(p->place, ':') == strrchr(p->place, ':') && memchr(place, ' ', file) == NULL
-		   ? place + file
-		   : place;
-}
-
 /* The place stands at the edge of the first line that has room for it, or else on a line of its own. */
 static void
-print_row(struct printer *p, const char *row)
+print_row(const struct printer *p, const char *row)
 {
 	char *copy = memory_copy(row, strcspn(row, "\t"));
-	const char *text = copy, *whole = row[strlen(copy)] != '\0' ? row + strlen(copy) + 1 : NULL;
+	const char *text = copy, *place = row[strlen(copy)] != '\0' ? row + strlen(copy) + 1 : NULL;
 
-	for (int margin = 0; *text != '\0' || whole != NULL; margin = ROW_MARGIN) {
+	for (int margin = 0; *text != '\0' || place != NULL; margin = ROW_MARGIN) {
 		const size_t length = row_break(text, (size_t)(p->width - margin));
 		const int room = p->edge - margin - (int)length;
-		const char *place = whole != NULL && (int)strlen(whole) + 2 > room ? shorten_place(p, whole) : whole;
 
 		fprintf(p->out, "%s%*s", margin > 0 ? "\n" : "", margin, "");
 		screen_print_plain(p->out, text, length);
 		if (place != NULL && ((int)strlen(place) + 2 <= room || length == 0)) {
 			fprintf(p->out, "%*s", MAX(room - (int)strlen(place), 0), "");
 			screen_print_plain(p->out, place, strlen(place));
-			p->place = whole;
-			whole = NULL;
+			place = NULL;
 		}
 		text += length + strspn(text + length, " ");
 	}
@@ -185,11 +171,33 @@ static void
 print_code(const struct printer *p, const char *text)
 {
 	size_t length = strlen(text) > (size_t)p->width ? (size_t)p->width - strlen("...") : strlen(text);
+	const char *bar = text + strspn(text, " 0123456789");
+	const char *colour = *bar == '|' && bar - text >= 2 && bar[-2] == ' ' ? FAINT : NULL;
 
 	while ((text[length] & 0xc0) == 0x80)
 		length--;
+	begin_colour(p, colour);
 	screen_print_plain(p->out, text, length);
 	fputs(text[length] != '\0' ? "..." : "", p->out);
+	end_colour(p, colour);
+}
+
+/* It breaks only between two commands. */
+static void
+print_commands(const struct printer *p, const char *text, int margin)
+{
+	for (int column = margin; *text != '\0';) {
+		const char *next = strstr(text, "), ");
+		const int length = next != NULL ? (int)(next - text) + 2 : (int)strlen(text);
+
+		if (column > margin && column + 1 + length > p->width)
+			fprintf(p->out, "\n%*s", column = margin, "");
+		else if (column > margin)
+			column += fprintf(p->out, " ");
+		screen_print_plain(p->out, text, (size_t)length);
+		column += length;
+		text += length + (next != NULL);
+	}
 }
 
 /* A hint that ends with a command has no full stop, and must not be broken. */
@@ -200,7 +208,7 @@ may_end_in_command(const struct screen_line *line)
 }
 
 static void
-print_line(struct printer *p, const struct screen_line *line, bool continues)
+print_line(const struct printer *p, const struct screen_line *line, bool continues)
 {
 	const enum part part = styles[line->kind].part;
 	const char *label = styles[line->kind].label;
@@ -213,6 +221,8 @@ print_line(struct printer *p, const struct screen_line *line, bool continues)
 		print_row(p, line->text);
 	else if (part == PART_SOURCE && *line->text == ' ')
 		print_code(p, line->text);
+	else if (line->kind == SCREEN_NEXT)
+		print_commands(p, line->text, (int)strlen(label));
 	else if (part == PART_PRINTED || part == PART_NEXT || may_end_in_command(line))
 		screen_print_plain(p->out, line->text, strlen(line->text));
 	else
@@ -229,6 +239,8 @@ screen_print(const struct screen *screen, FILE *out)
 	size_t count;
 	struct screen_line *lines = screen_lines(&arena, screen, &count);
 
+	while (count > 0 && lines[count - 1].kind == SCREEN_SUMMARY)
+		count--;
 	for (size_t i = 0; i < count; i++)
 		if (screen_is_row(lines[i].kind) && strchr(lines[i].text, '\t') != NULL)
 			p.edge = (int)MIN((size_t)p.width, MAX((size_t)p.edge, strlen(lines[i].text) + 1));

@@ -22,7 +22,6 @@
 #include "harness/cluster/process/placement.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/cluster/watchdog.h"
-#include "harness/network/ip/ip.h"
 #include "harness/os/trouble.h"
 #include "harness/shell/shell_words.h"
 #include "inspection.h"
@@ -778,7 +777,6 @@ run_phases(struct test *test)
 	storm_end(test->net);
 	test->run->disks = cluster_disk_use(test->cluster);
 	test->run->threaded = has_threads(test);
-	test->run->has_servers = ip_has_listened(test->net);
 	test->run->raced = o->cluster.node.races != RACES_NONE;
 	note_workload_failure(test);
 	report_silence(test);

@@ -53,7 +53,6 @@ struct run {
 	size_t final_from;            /* index in the history where the final phase begins; SIZE_MAX: there was none */
 	struct disk_use disks;        /* in the end */
 	bool threaded;                /* a traced node has run several threads */
-	bool has_servers;             /* a traced node has listened on a socket */
 	bool raced;                   /* the seed was allowed to switch between threads */
 	uint64_t hash;                /* of all events of a simulation: the same for the same seed */
 	double work;                  /* what a simulation has cost: see budget_work() */

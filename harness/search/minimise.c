@@ -230,6 +230,7 @@ shrink_all(struct minimiser *m, struct minimised *minimised, struct minimise_lim
 	if (is_focused) {
 		minimiser_make_fair(m);
 		minimiser_shrink_roughly(m);
+		minimiser_shrink_nodes(m); /* by now, starting them is most of what an attempt costs */
 	} else if (is_easy || !lighten(m, &model)) {
 		if (limits.gives_up && !is_affordable(m, limits)) {
 			minimised->ended = minimised->gave_up = true;

@@ -14,7 +14,7 @@ struct witnesses {
 	size_t count;
 };
 
-/* Returns those of a run of servers that the workload's checker has rejected. Any other run has none. */
+/* Returns those of a run of a traced program that the workload's checker has rejected. Any other run has none. */
 struct witnesses witnesses_of(const struct run *, const struct test_options *);
 
 /*

@@ -244,8 +244,8 @@ remove_node(struct minimiser *m, int node)
 }
 
 /* A stall keeps two nodes. Without any fault nothing would tell it from that of a lone node which waits for peers. */
-static bool
-shrink_nodes(struct minimiser *m)
+bool
+minimiser_shrink_nodes(struct minimiser *m)
 {
 	const int *count = &m->now.parts.options.test.cluster.node_count;
 	const int least =
@@ -422,7 +422,7 @@ minimiser_shrink(struct minimiser *m)
 		bool any = shrink(m, PART_FAULTS);
 
 		any |= shrink(m, PART_TARGETS);
-		any |= !whole && shrink_nodes(m);
+		any |= !whole && minimiser_shrink_nodes(m);
 		any |= shrink(m, PART_CHOICES);
 		any |= !whole && parts_count(now, PART_OPS) > MANY_OPS && shrink(m, PART_KEYS);
 		any |= !whole && shrink(m, PART_OPS);

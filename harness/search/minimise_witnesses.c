@@ -1,6 +1,6 @@
 /*
- * A server costs about as much to start as to run, so short runs save little, and a budget has room for few attempts.
- * Halving would use them up. But the checker has already said which operations show the failure.
+ * A traced program may cost about as much to start as to run, so short runs save little, and a budget has room for few
+ * attempts. Halving would use them up. But the checker has already said which operations show the failure.
  */
 #include <stdlib.h>
 
@@ -48,7 +48,8 @@ witnesses_of(const struct run *run, const struct test_options *test)
 	struct witnesses witnesses = {0};
 	struct explanation e;
 
-	if (!run->has_servers || run->results == NULL || !evidence_is_invalid(&evidence, "workload"))
+	if (!server_is_traced(&test->cluster.node) || run->results == NULL ||
+	    !evidence_is_invalid(&evidence, "workload"))
 		return witnesses;
 	explanation_begin(&e, &run->history, &(struct trace){0});
 	evidence.anomaly = gravest_kind(&e.arena, run);

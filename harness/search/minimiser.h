@@ -64,6 +64,8 @@ bool minimiser_cut_faults(struct minimiser *);
 void minimiser_simplify(struct minimiser *);
 /* Leaves out large parts of the faults and operations. That costs few attempts, and shows how well a run shrinks. */
 void minimiser_shrink_roughly(struct minimiser *);
+/* Removes nodes, one at a time. Returns whether any could go. */
+bool minimiser_shrink_nodes(struct minimiser *);
 /* Shortens each list in turn until nothing more can be left out. Returns false if a limit has ended that. */
 bool minimiser_shrink(struct minimiser *);
 

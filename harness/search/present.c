@@ -7,6 +7,7 @@
 #include "experiment.h"
 #include "harness/cluster/interrupt.h"
 #include "harness/exit.h"
+#include "harness/report/last_failure.h"
 #include "harness/run/budget.h"
 #include "harness/run/workload.h"
 #include "rendering.h"
@@ -65,20 +66,37 @@ print_verdict(struct presenter *p, const struct rendering_verdict *verdict)
 	putchar('\n');
 }
 
+/* Whoever has asked for a scenario, or for many runs, still gets the command that repeats this one. */
+static void
+print_short(struct presenter *p, const char *folder)
+{
+	struct screen screen = {0};
+
+	screen_add_all(&screen, &p->printed);
+	last_failure_shorten(&screen, folder);
+	if (p->plan.is_asked && !screen_has(&screen, SCREEN_REPLAY))
+		screen_add(&screen, SCREEN_REPLAY, screen_text(&p->arena, &p->printed, SCREEN_REPLAY));
+	screen_print(&screen, stdout);
+	screen_free(&screen);
+}
+
 static void
 print_rendering(struct presenter *p, const struct rendering *rendering)
 {
-	const char *diagram = rendering->kind == RENDERING_STORED
-				  ? arena_printf(&p->arena, "%s/latest/report.html", rendering->store)
-				  : NULL;
+	const char *folder =
+	    rendering->kind == RENDERING_STORED ? arena_printf(&p->arena, "%s/latest", rendering->store) : NULL;
+	const char *diagram = folder != NULL ? arena_printf(&p->arena, "%s/report.html", folder) : NULL;
 
 	screen_free(&p->printed);
 	screen_add_all(&p->printed, &rendering->screen);
 	if (p->plan.only_screen && rendering->kind != RENDERING_PLAIN) {
 		screen_add(&p->printed, SCREEN_DIAGRAM, diagram);
 		print_verdict(p, &rendering->verdict);
-		screen_print(&p->printed, stdout);
-	} else if (rendering->kind == RENDERING_ENDED) {
+		print_short(p, folder);
+		return;
+	}
+	last_failure_note(folder);
+	if (rendering->kind == RENDERING_ENDED) {
 		screen_print(&p->printed, stdout);
 	} else {
 		screen_print_apart(&p->printed);
@@ -125,6 +143,17 @@ add_whole(const struct presenter *p, struct screen *screen)
 		screen_remove(screen, SCREEN_PRINTED);
 }
 
+static void
+print_whole(struct presenter *p)
+{
+	const struct buffer *folder = &p->run->store_path;
+
+	add_whole(p, &p->printed);
+	screen_print_apart(&p->printed);
+	if (screen_has(&p->printed, SCREEN_TITLE))
+		last_failure_note(folder->length > 0 ? arena_copy(&p->arena, folder->bytes, folder->length) : NULL);
+}
+
 /* A deferred explanation is made now only if the store needs its pages, or if there may be no time for it later. */
 static void
 print_report(struct presenter *p, bool defers)
@@ -132,8 +161,7 @@ print_report(struct presenter *p, bool defers)
 	report_print_results(p->run, p->test);
 	if (!defers) {
 		explain_whole(p, p->plan.has_source);
-		add_whole(p, &p->printed);
-		screen_print_apart(&p->printed);
+		print_whole(p);
 	} else if (!p->is_explained && (p->run->store_path.length > 0 || budget_time_left() < AMPLE_TIME_S)) {
 		explain_whole(p, false);
 	}
@@ -317,8 +345,7 @@ complete_report(struct presenter *p)
 	if (p->plan.is_deferred) {
 		if (!p->is_explained || (p->plan.has_source && budget_time_left() > 0))
 			explain_whole(p, p->plan.has_source);
-		add_whole(p, &p->printed);
-		screen_print_apart(&p->printed);
+		print_whole(p);
 	}
 	store_offer(p);
 	return true;

@@ -16,9 +16,9 @@
 #include "harness/shell/shell_words.h"
 #include "stored_test.h"
 
-/* The steps end at these shares of the time that is left when they begin. The screen gets the rest. */
-#define SHRINK_SHARE     0.75
-#define EXPERIMENT_SHARE 0.5
+/* The steps end at these shares of the time that is left when they begin. The source lines get the rest. */
+#define SHRINK_SHARE     0.65
+#define EXPERIMENT_SHARE 0.35
 
 #define MORE_WORK_S 300 /* the least that the command for shrinking further gives */
 

@@ -7,20 +7,43 @@
 #include <unistd.h>
 
 #include "harness/explain/finding.h"
+#include "harness/report/last_failure.h"
 #include "harness/shell/shell_words.h"
 
-/* Runs are named after their start. */
+/* Returns the first folder, unless the second has a newer run. Runs are named after their start. */
+static const char *
+newer_of(const char *first, const char *second)
+{
+	char *a = realpath(first, NULL), *b = second != NULL ? realpath(second, NULL) : NULL;
+	const bool is_newer = b != NULL && (a == NULL || strcmp(strrchr(b, '/'), strrchr(a, '/')) > 0);
+
+	free(a);
+	free(b);
+	return is_newer ? second : first;
+}
+
 const char *
 stored_test_latest(struct arena *arena, const char *store)
 {
-	const char *links[] = {
-	    arena_printf(arena, "%s/latest", store), arena_printf(arena, "%s/" STORED_TEST_SHRUNK "/latest", store)};
-	char *whole = realpath(links[0], NULL), *small = realpath(links[1], NULL);
-	const bool is_newer = small != NULL && (whole == NULL || strcmp(strrchr(small, '/'), strrchr(whole, '/')) > 0);
+	if (store == NULL)
+		return newer_of(stored_test_latest(arena, STORED_TEST_DEFAULT), last_failure_find(arena));
+	return newer_of(
+	    arena_printf(arena, "%s/latest", store), arena_printf(arena, "%s/" STORED_TEST_SHRUNK "/latest", store));
+}
 
-	free(whole);
-	free(small);
-	return links[is_newer];
+/* A run is STORE/WORKLOAD/TIME. */
+const char *
+stored_test_default(struct arena *arena)
+{
+	char *path = arena_printf(arena, "%s", stored_test_latest(arena, NULL)), *slash;
+
+	if (*path != '/')
+		return STORED_TEST_DEFAULT;
+	for (int i = 0;
+	     (slash = strrchr(path, '/')) != path && (i < 2 || (i == 2 && strcmp(slash + 1, STORED_TEST_SHRUNK) == 0));
+	     i++)
+		*slash = '\0';
+	return path;
 }
 
 const char *

@@ -7,8 +7,13 @@
 #define STORED_TEST_DEFAULT "store"     /* the store for the run on a terminal's screen, if the options name none */
 #define STORED_TEST_SHRUNK  "minimised" /* the folder of a store that has its shrunk runs; it is a store of its own */
 
-/* Returns the folder of the newest run in a store, which may be a shrunk one. */
+/*
+ * Returns the folder of the newest run in a store, which may be a shrunk one. For NULL it returns the failure that was
+ * last shown here (last_failure.h), unless STORED_TEST_DEFAULT has a newer run.
+ */
 const char *stored_test_latest(struct arena *, const char *store);
+/* Returns the store that has the run of stored_test_latest(NULL). */
+const char *stored_test_default(struct arena *);
 
 /* Returns the latest run if the folder is a store, and otherwise the folder itself. */
 const char *stored_test_folder(struct arena *, const char *folder);

@@ -1,24 +1,21 @@
 /*
- * Shows the source of an episode, in the manner of rustc:
+ * Prints source as it stands in its file. A star marks each line that ran:
  *
- *	  --> node.py:34, in handle_broadcast
- *	  32 * |  seen.add(value)   => seen = {2}
- *	  33 * |  for peer in peers:
- *	  34 * |      send(peer, type="gossip", message=value)
- *	       |      ^^^ sends row 3
- *
- * If not all lines fit, it prefers those that the fewest other steps have run, and then those that change something.
+ *	n1 ran the lines with * for row 3, in handle_broadcast (node.py:34):
+ *	   32 * | seen.add(value)  => seen = {2}
+ *	   33 * | for peer in peers:
+ *	   34 * |     send(peer, type="gossip", message=value)  <- sends row 3
  */
 #ifndef CODE_LISTING_H
 #define CODE_LISTING_H
 
-#include "episode.h"
+#include "passage.h"
 
-#define CODE_LISTING_LINES_MIN 3
-
-/* Appends at most `room` lines, and returns how many. It marks the functions that it shows as named. */
-int code_listing_write(struct buffer *, struct execution *, const struct episode *, int room);
-/* Returns the other functions that an episode ran, "learn (node.py:12) and ...", or NULL. It marks them as named. */
-const char *code_listing_rest(struct execution *, const struct episode *);
+/* Appends a passage below its heading. Returns the number of lines. */
+int code_listing_write(struct buffer *, struct execution *, const struct passage *);
+/* Appends where the strands of a silent node wait. Returns the number of lines. */
+int code_listing_write_waits(struct buffer *, struct execution *);
+/* Appends every function that eddy saw running, below the rows for which it ran. */
+void code_listing_write_all(struct buffer *, const struct episodes *);
 
 #endif

@@ -1,24 +1,55 @@
-/* The first points get a listing, as far as there is room. Of the others only the functions are named. */
+/* Collects the points from the finding, the trail and the cause. */
 #include "deciding.h"
 
-#include <sys/param.h>
+#define ROW_POINTS   4 /* that add_row() adds */
+#define OTHER_POINTS 16
 
-#include "code_listing.h"
+struct choosing {
+	const struct explanation *e;
+	const struct transcript *t;
+	struct deciding_point *points;
+	size_t count;
+};
 
-#define LISTING_ROOM 7  /* a second listing needs so many lines */
-#define FIRST_ROOM   11 /* and leaves so many to the first */
-#define RESTS_MAX    2
-#define WAITS_MAX    3
-
-/* ---- points ----------------------------------------------------------------------- */
-
-struct deciding_point
-deciding_point_of(const struct trace *trace, const struct trace_message *m)
+enum point_kind
+deciding_kind_of(const struct trace *trace, const struct trace_message *m)
 {
-	const bool is_handled = m->copies > 0 && trace->endpoints[m->dest].kind == ENDPOINT_NODE;
-
-	return (struct deciding_point){.kind = is_handled ? POINT_ARRIVAL : POINT_SENDING, .message = m};
+	return m->copies > 0 && trace->endpoints[m->dest].kind == ENDPOINT_NODE ? POINT_ARRIVAL : POINT_SENDING;
 }
+
+/* Points of the same weight keep their order. */
+static void
+insert(struct choosing *c, struct deciding_point point)
+{
+	size_t at = c->count++;
+
+	for (; at > 0 && c->points[at - 1].weight < point.weight; at--)
+		c->points[at] = c->points[at - 1];
+	c->points[at] = point;
+}
+
+/* It ignores NULL, and what follows a message that no node has got. */
+static void
+add(struct choosing *c, enum point_kind kind, const struct trace_message *m, enum point_weight weight)
+{
+	if (m != NULL && (kind == POINT_SENDING || deciding_kind_of(c->t->trace, m) == POINT_ARRIVAL))
+		insert(c, (struct deciding_point){.kind = kind, .message = m, .weight = weight});
+}
+
+static void
+add_row(struct choosing *c, size_t number, enum point_weight weight)
+{
+	const struct trace_message *m = number != 0 && number <= c->t->count ? c->t->rows[number].message : NULL;
+
+	if (m == NULL)
+		return;
+	add(c, POINT_SENDING, m, weight);
+	add(c, POINT_SENDING, transcript_entry(c->t, m)->reply, weight);
+	add(c, POINT_ARRIVAL, m, weight);
+	add(c, POINT_ARRIVAL, transcript_entry(c->t, m)->reply, weight);
+}
+
+/* ---- failures that are in one step ---------------------------------------------------- */
 
 /* If a later witness has its reply, the time-out is no failure: it only leaves open what the operation did. */
 const struct trace_message *
@@ -40,20 +71,6 @@ deciding_unanswered(const struct explanation *e, int64_t *until_ns)
 		first = m;
 	}
 	return first;
-}
-
-/* A reply may come from a later step than the one that has handled the request. */
-static struct deciding_point *
-add_row(struct deciding_point *point, const struct transcript *t, size_t number)
-{
-	const struct trace_message *m = number != 0 && number <= t->count ? t->rows[number].message : NULL;
-
-	if (m == NULL)
-		return point;
-	*point++ = (struct deciding_point){.kind = POINT_SENDING, .message = m};
-	*point++ = (struct deciding_point){.kind = POINT_SENDING, .message = transcript_entry(t, m)->reply};
-	*point++ = deciding_point_of(t->trace, m);
-	return point;
 }
 
 /* Returns the end of the exchange that nodes repeat most in a stall, or NULL. */
@@ -86,164 +103,148 @@ is_passed_on(const struct trace *trace, const struct trace_message *request)
 	return false;
 }
 
+static void
+add_exact(struct choosing *c)
+{
+	const struct finding *finding = &c->e->finding;
+	const struct trace_message *unanswered = deciding_unanswered(c->e, &(int64_t){0});
+	const struct trace_message *repeated = most_repeated(c->e);
+
+	for (size_t i = finding->moment_count; i-- > 0;) {
+		const struct finding_moment *moment = &finding->moments[i];
+		const int node = moment->node != NULL ? trace_endpoint(c->t->trace, moment->node) : -1;
+
+		if (node >= 0)
+			insert(c, (struct deciding_point){.kind = POINT_MOMENT,
+				      .node = node,
+				      .time_ns = moment->time_ns,
+				      .printed = finding->printed,
+				      .weight = WEIGHT_EXACT});
+	}
+	for (size_t i = finding->message_count; i-- > 0 && finding->moment_count == 0;)
+		add(c, POINT_SENDING, finding->messages[i], WEIGHT_EXACT);
+	if (unanswered != NULL && (repeated == NULL || !is_passed_on(c->t->trace, unanswered)))
+		add(c, POINT_ARRIVAL, unanswered, WEIGHT_EXACT);
+	if (repeated != NULL)
+		add(c, deciding_kind_of(c->t->trace, repeated), repeated, WEIGHT_TRAIL);
+}
+
+/* ---- the value, and the state --------------------------------------------------------- */
+
+/* A node that has not passed a value on might have done so at once, or on a timer. */
+static void
+add_trail(struct choosing *c, const struct trail *trail)
+{
+	const struct trace_message *m = trail->message;
+
+	if (trail->end == TRAIL_ARRIVED || trail->end == TRAIL_STRANDED)
+		add(c, deciding_kind_of(c->t->trace, m), m, trail->words != NULL ? WEIGHT_TRAIL : WEIGHT_STATE);
+	else
+		add(c, POINT_SENDING, m, WEIGHT_TRAIL);
+	if (trail->end == TRAIL_STRANDED && c->e->slice.left_out == 0)
+		add(c, POINT_TIMER, m, WEIGHT_TRAIL);
+}
+
+static bool
+has_written(const struct transcript *t, const struct trace_message *m)
+{
+	const struct trace_message *reply = transcript_entry(t, m)->reply;
+
+	return t->trace->endpoints[m->dest].kind == ENDPOINT_SERVICE && transcript_written(m) != NULL &&
+	       reply != NULL && strcmp(reply->type, "error") != 0;
+}
+
+/*
+ * An answer comes from the state of a service or of its node. Of the rows that are shown, this adds the last write to a
+ * service before it, and the last message with any content that its node got from another one.
+ */
+static void
+add_writers(struct choosing *c, const struct trace_message *answer)
+{
+	const struct trace_message *write = NULL, *news = NULL;
+
+	for (const struct trace_message *m = c->t->trace->messages; m < answer; m++) {
+		const struct transcript_entry *entry = transcript_entry(c->t, m);
+
+		if (c->e->slice.shown_as[entry->row] != entry->row || m->copies == 0 || m->ended > answer->sent)
+			continue;
+		if (has_written(c->t, m) &&
+		    (write == NULL || entry->replaced != NULL || transcript_entry(c->t, write)->replaced == NULL))
+			write = m;
+		for (size_t i = 0; m->dest == answer->src && i < trace_field_count(m); i++)
+			if (c->t->trace->endpoints[m->src].kind == ENDPOINT_NODE &&
+			    !trace_is_envelope(trace_field_name(m, i)->text))
+				news = m;
+	}
+	add(c, POINT_SENDING, write, WEIGHT_STATE);
+	add(c, POINT_ARRIVAL, news, WEIGHT_STATE);
+}
+
+/* Returns the last reply to a client among the witnesses, or NULL. */
+static const struct trace_message *
+last_answer(const struct explanation *e)
+{
+	for (size_t i = e->slice.count; i-- > 0;) {
+		const struct transcript_row *row = &e->transcript.rows[e->slice.rows[i].number];
+
+		if (e->slice.rows[i].is_witness && row->op != NULL && row->message != NULL)
+			return transcript_entry(&e->transcript, row->message)->reply;
+	}
+	return NULL;
+}
+
+/* A read only answers, unless its node sends something else first. */
+static void
+add_operation(struct choosing *c, size_t row)
+{
+	const struct trace_message *m = row <= c->t->count ? c->t->rows[row].message : NULL;
+	const struct trace_message *reply = m != NULL ? transcript_entry(c->t, m)->reply : NULL;
+	bool only_answers = reply != NULL && strcmp(reply->type, "read_ok") == 0;
+
+	for (const struct trace_message *sent = m; only_answers && sent < reply; sent++)
+		only_answers = sent->src != m->dest || sent->sent < m->ended;
+	add_row(c, row, only_answers ? WEIGHT_ANSWER : WEIGHT_STATE);
+}
+
+/* ---- all of them ------------------------------------------------------------------ */
+
 struct deciding_point *
 deciding_points(struct arena *arena, const struct explanation *e, size_t *count)
 {
-	const struct transcript *t = &e->transcript;
-	const struct trace_message *unanswered = deciding_unanswered(e, &(int64_t){0}), *repeated = most_repeated(e);
-	const size_t rows = 2 + 2 * e->slice.count + CAUSE_TRIED_MAX;
-	struct deciding_point *first = arena_alloc(arena, (FINDING_MOMENTS + 3 * rows) * sizeof(*first)),
-			      *point = first;
+	const size_t rows = e->slice.count + CAUSE_TRIED_MAX;
+	const size_t most = ROW_POINTS * rows + FINDING_MOMENTS + FINDING_MESSAGES + OTHER_POINTS;
+	struct choosing c = {.e = e, .t = &e->transcript, .points = arena_alloc(arena, most * sizeof(*c.points))};
+	const struct trace_message *answer = last_answer(e);
 
-	for (size_t i = e->finding.moment_count; i-- > 0;) {
-		const struct finding_moment *moment = &e->finding.moments[i];
-		const int node = moment->node != NULL ? trace_endpoint(t->trace, moment->node) : -1;
-
-		if (node >= 0)
-			*point++ =
-			    (struct deciding_point){.kind = POINT_MOMENT, .node = node, .time_ns = moment->time_ns};
-	}
-	if (unanswered != NULL && (repeated == NULL || !is_passed_on(t->trace, unanswered)))
-		*point++ = deciding_point_of(t->trace, unanswered);
-	if (repeated != NULL)
-		*point++ = deciding_point_of(t->trace, repeated);
+	add_exact(&c);
+	add_trail(&c, &e->trail);
 	if (e->cause != NULL && e->slice.left_out == 0) /* in a large run, that row is mostly a lost heartbeat */
-		point = add_row(point, t, e->cause->parting.row);
-	for (size_t i = e->slice.count; i-- > 0;)
+		add_row(&c, e->cause->parting.row, WEIGHT_TRAIL);
+	if (answer != NULL && (e->trail.end == TRAIL_NONE || e->trail.end == TRAIL_ARRIVED))
+		add_writers(&c, answer);
+	for (size_t i = e->slice.count; i-- > 0;) {
 		if (e->slice.rows[i].is_witness)
-			point = add_row(point, t, e->slice.rows[i].number);
+			add_operation(&c, e->slice.rows[i].number);
+		else if (e->slice.left_out == 0 && !e->is_whole)
+			add_row(&c, e->slice.rows[i].number, WEIGHT_REST);
+	}
 	for (size_t i = e->cause != NULL ? e->cause->operations.count : 0; i-- > 0;)
-		point = add_row(point, t, e->cause->operations.rows[i]);
-	*point++ = (struct deciding_point){.kind = POINT_SENDING, .begins_rest = true};
-	for (size_t i = e->slice.count; i-- > 0 && e->slice.left_out == 0 && !e->is_whole;)
-		point = add_row(point, t, e->slice.rows[i].number);
-	*count = (size_t)(point - first);
-	return first;
+		add_operation(&c, e->cause->operations.rows[i]);
+	*count = c.count;
+	return c.points;
 }
 
 struct episode
 deciding_episode(const struct episodes *all, struct deciding_point point)
 {
-	if (point.kind == POINT_MOMENT)
-		return episode_of_moment(all, point.node, point.time_ns);
-	return (point.kind == POINT_ARRIVAL ? episode_of_arrival : episode_of_sending)(all, point.message);
-}
-
-/* ---- where strands wait ------------------------------------------------------------- */
-
-/* Returns "node.go:32 in learn, from node.go:61 in handle". */
-static const char *
-wait_words(struct execution *x, const struct strand *strand)
-{
-	const struct code_stack *stack = &strand->wait;
-	const struct code_file *file = stack->frames[0]->function->file;
-	const char *words = NULL;
-	size_t i = 0;
-
-	while (stack->frames[i] != execution_wait(strand))
-		i++;
-	for (size_t j = 0; j < MIN(stack->count, MAX(i, 1) + 1); j++)
-		if (j == 0 || j >= i)
-			words = words_join(&x->arena, words, ", from ",
-			    arena_printf(&x->arena, "%s in %s",
-				execution_place(x, stack->frames[j]) +
-				    (j > 0 && stack->frames[j]->function->file == file ? strlen(file->name) : 0),
-				stack->frames[j]->function->name));
-	return words;
-}
-
-/* Returns how many lines it has written. */
-static int
-write_waits(struct buffer *to, struct execution *x)
-{
-	struct value_table places = {0};
-	struct number_map counts = {0};
-	int node = -1;
-
-	for (const struct strand *s = x->strands; s != NULL; s = s->next) {
-		if (execution_wait(s) != NULL) {
-			++*number_map_add(
-			    &counts, value_table_add(&places, value_string(&x->arena, wait_words(x, s))), 0);
-			node = s->node;
-		}
+	switch (point.kind) {
+	case POINT_ARRIVAL:
+		return episode_of_arrival(all, point.message);
+	case POINT_SENDING:
+		return episode_of_sending(all, point.message);
+	case POINT_TIMER:
+		return episode_of_timer(all, point.message);
+	default:
+		return episode_of_moment(all, point.node, point.time_ns, point.printed);
 	}
-	for (size_t i = 0; i < MIN(places.count, WAITS_MAX); i++) { /* the oldest first */
-		const size_t place = places.count - 1 - i, count = (size_t)*number_map_add(&counts, place, 0);
-
-		buffer_printf(to, "At %s, %s of %s wait%s at %s.", words_time(&x->arena, x->waits_ns),
-		    words_count(&x->arena, count, x->strand_word), trace_name(x->trace, node), count == 1 ? "s" : "",
-		    places.values[place]->text);
-		if (i + 1 == WAITS_MAX && place > 0)
-			buffer_printf(to, " Others wait at %s.", words_count(&x->arena, place, "more place"));
-		buffer_append_char(to, '\n');
-	}
-	return (int)MIN(places.count, WAITS_MAX);
-}
-
-/* ---- all of it -------------------------------------------------------------------- */
-
-/* Leaves out an empty episode, and one that repeats the step or the lines of an earlier one. */
-static bool
-is_new(const struct episode *episodes, size_t i)
-{
-	const struct episode *e = &episodes[i];
-
-	for (const struct episode *earlier = episodes; earlier < e; earlier++)
-		if (earlier->step == e->step || (earlier->anchor == e->anchor && earlier->count == e->count))
-			return false;
-	return e->anchor != NULL;
-}
-
-static void
-write_rests(struct buffer *to, struct execution *x, const struct episode *episodes, size_t count)
-{
-	for (size_t i = 0, written = 0; i < count && written < RESTS_MAX; i++) {
-		const char *rest = code_listing_rest(x, &episodes[i]);
-
-		if (rest != NULL) {
-			buffer_printf(to, "%s also ran %s %s.\n", trace_name(x->trace, episodes[i].node), rest,
-			    episodes[i].occasion);
-			written++;
-		}
-	}
-}
-
-/* Returns how many lines it has written. */
-static int
-write_listing(struct buffer *to, struct execution *x, const struct episode *e, int room)
-{
-	buffer_printf(
-	    to, "%s ran the line%s with * %s:\n", trace_name(x->trace, e->node), e->count > 0 ? "s" : "", e->occasion);
-	return 1 + code_listing_write(to, x, e, MAX(room - 1, CODE_LISTING_LINES_MIN));
-}
-
-const struct deciding_point *
-deciding_write(
-    struct buffer *to, const struct episodes *all, const struct deciding_point *points, size_t count, int room)
-{
-	struct execution *x = all->execution;
-	struct episode *episodes = arena_alloc(&x->arena, count * sizeof(*episodes));
-	const struct deciding_point *first = NULL;
-	struct buffer waits = {0};
-	size_t found = 0, second = 1;
-
-	for (size_t i = 0; i < count && (found > 0 || !points[i].begins_rest); i++) {
-		episodes[found] = deciding_episode(all, points[i]);
-		if (points[i].kind == POINT_SENDING && episodes[found].anchor != NULL) /* its row names it */
-			episodes[found].anchor->function->is_named = true;
-		if (is_new(episodes, found) && found++ == 0)
-			first = &points[i];
-	}
-	while (second < found && episodes[second].anchor == episodes[0].anchor &&
-	       episodes[second].count <= episodes[0].count)
-		second++;
-	room -= write_waits(&waits, x) + 1; /* and a line of other functions */
-	if (found > 0)
-		room -= write_listing(
-		    to, x, &episodes[0], second < found ? MAX(MIN(room, FIRST_ROOM), room - LISTING_ROOM) : room);
-	buffer_append_string(to, words_take(&x->arena, &waits));
-	if (second < found && room >= LISTING_ROOM)
-		write_listing(to, x, &episodes[second], room);
-	write_rests(to, x, episodes, found);
-	return first;
 }

@@ -96,10 +96,7 @@ episode_of_sending(const struct episodes *all, const struct trace_message *m)
 	if (sender == NULL || sender->line == NULL)
 		return e;
 	own = &x->steps[sender->step];
-	e = (struct episode){.node = m->src,
-	    .anchor = sender->line,
-	    .step = sender->step,
-	    .creator = execution_sending(x, m)->stack.creator};
+	e = (struct episode){.node = m->src, .anchor = sender->line, .step = sender->step};
 	e.label = arena_printf(&x->arena, sender->is_before ? "then it sends %s" : "sends %s", row_words(all, m));
 	e.occasion = arena_printf(&x->arena, "for row %zu", transcript_entry(all->transcript, m)->row);
 	if (request_of(all, own->strand) != NULL)
@@ -116,17 +113,15 @@ struct episode
 episode_of_arrival(const struct episodes *all, const struct trace_message *m)
 {
 	struct execution *x = all->execution;
-	struct episode e = episode_of_sending(all, transcript_entry(all->transcript, m)->reply);
-	bool has_own = false;
-
-	if (e.anchor != NULL && (x->steps[e.step].turn.after == m || request_of(all, x->steps[e.step].strand) == m))
-		return e;
-	e = (struct episode){
+	const struct episode reply = episode_of_sending(all, transcript_entry(all->transcript, m)->reply);
+	struct episode e = {
 	    .node = m->dest, .occasion = arena_printf(&x->arena, "after %s arrived", row_words(all, m))};
+	bool has_own = false, has_reply = false;
+
 	for (size_t i = 1; i <= x->step_count; i++) {
 		const struct strand *strand = x->steps[i].strand;
-		const bool is_own =
-		    x->steps[strand->first_step].turn.after == m && !strand->is_lasting && strand->replies == 0;
+		const bool is_own = request_of(all, strand) == m || (x->steps[strand->first_step].turn.after == m &&
+									!strand->is_lasting && strand->replies == 0);
 		const bool is_others = request_of(all, strand) != NULL && request_of(all, strand) != m;
 
 		if (!is_own && (x->steps[i].turn.after != m || is_others))
@@ -135,26 +130,68 @@ episode_of_arrival(const struct episodes *all, const struct trace_message *m)
 		if (is_own || !has_own)
 			anchor_at_end(&e, x, i, is_own);
 		has_own |= is_own;
+		has_reply |= i == reply.step;
+	}
+	if (has_reply) {
+		e.anchor = reply.anchor;
+		e.label = reply.label;
 	}
 	return e;
 }
 
+static struct episode
+episode_of_step(struct execution *x, size_t number)
+{
+	const int64_t time_ns = x->steps[number].turn.time_ns;
+	struct episode e = {.node = x->steps[number].strand->node};
+
+	e.occasion = time_ns < 0 ? "in the set-up" : arena_printf(&x->arena, "at %s", words_time(&x->arena, time_ns));
+	add_step(&e, x, number);
+	anchor_at_end(&e, x, number, false);
+	return e;
+}
+
 struct episode
-episode_of_moment(const struct episodes *all, int node, int64_t time_ns)
+episode_of_timer(const struct episodes *all, const struct trace_message *m)
 {
 	struct execution *x = all->execution;
-	struct episode e = {.node = node};
+
+	for (size_t i = 1; i <= x->step_count; i++) {
+		const struct code_step *step = &x->steps[i];
+
+		if (step->strand->node == m->dest && step->turn.time_ns > m->ended_ns && step->turn.after == NULL &&
+		    last_line(x, step) != NULL && !execution_is_plumbing(last_line(x, step)))
+			return episode_of_step(x, i);
+	}
+	return (struct episode){0};
+}
+
+/* A helper that sends has only written what its caller gave it. */
+static struct episode
+episode_of_print(struct execution *x, const struct code_sending *print)
+{
+	struct episode e = episode_of_step(x, print->step);
+
+	e.anchor = print->stack.frames[0];
+	e.label = "writes that to stdout";
+	for (size_t i = print->stack.count; i-- > 0 && print->content != 0;)
+		if (!execution_is_plumbing(print->stack.frames[i]))
+			e.anchor = print->stack.frames[i];
+	return e;
+}
+
+struct episode
+episode_of_moment(const struct episodes *all, int node, int64_t time_ns, const char *printed)
+{
+	struct execution *x = all->execution;
 	size_t i = x->step_count;
 
+	for (const struct code_sending *s = x->nodes[node].unsent; printed != NULL && s != NULL; s = s->next)
+		if (s->stack.count > 0 && strstr(printed, s->text) != NULL)
+			return episode_of_print(x, s);
 	while (i > 0 && (x->steps[i].strand->node != node || x->steps[i].turn.time_ns > time_ns))
 		i--;
-	if (i == 0)
-		return e;
-	time_ns = x->steps[i].turn.time_ns;
-	e.occasion = time_ns < 0 ? "in the set-up" : arena_printf(&x->arena, "at %s", words_time(&x->arena, time_ns));
-	add_step(&e, x, i);
-	anchor_at_end(&e, x, i, false);
-	return e;
+	return i > 0 ? episode_of_step(x, i) : (struct episode){0};
 }
 
 /* A function's arguments cannot be read at its head yet. */

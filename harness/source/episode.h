@@ -9,11 +9,10 @@ struct episode {
 	int node;
 	size_t *visits; /* the indices of its visits, ascending */
 	size_t count, capacity;
-	const struct code_line *anchor;  /* where it has sent the message, or waits, or has ended; NULL: it is empty */
-	const char *label;               /* says which: "sends row 3" */
-	const char *occasion;            /* "after row 3 arrived" */
-	const struct code_line *creator; /* of its goroutine; NULL: unknown */
-	size_t step;                     /* that of the anchor */
+	const struct code_line *anchor; /* where it has sent the message, or waits, or has ended; NULL: it is empty */
+	const char *label;              /* says which: "sends row 3" */
+	const char *occasion;           /* "after row 3 arrived" */
+	size_t step;                    /* that of the anchor */
 };
 
 /* What episodes are made from. */
@@ -25,10 +24,15 @@ struct episodes {
 
 /* Returns what the sender of a message ran for it. The message may be NULL. */
 struct episode episode_of_sending(const struct episodes *, const struct trace_message *);
-/* Returns what its receiver ran: for its reply if that came at once, or else all that followed its arrival. */
+/* Returns what its receiver ran when it arrived, and what the strands that began then ran later. */
 struct episode episode_of_arrival(const struct episodes *, const struct trace_message *);
-/* Returns the last step of a node up to this time. */
-struct episode episode_of_moment(const struct episodes *, int node, int64_t time_ns);
+/* Returns what its receiver ran next without a message. */
+struct episode episode_of_timer(const struct episodes *, const struct trace_message *);
+/*
+ * Returns the step in which a node wrote a line of `printed` to stdout that has not become a message, or else its last
+ * step up to this time. `printed` may be NULL.
+ */
+struct episode episode_of_moment(const struct episodes *, int node, int64_t time_ns, const char *printed);
 
 /* Returns the visit at which a debugger is to stop: where the episode enters the first function that is no routine. */
 size_t episode_beginning(const struct execution *, const struct episode *);

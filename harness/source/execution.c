@@ -1,6 +1,7 @@
 /* Collects what native.c and probe.c have seen, and finds the message that each printed line has become. */
 #include "execution.h"
 
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include <fnmatch.h>
@@ -10,6 +11,8 @@
 #include "fnv.h"
 #include "harness/os/file_read.h"
 #include "harness/value/digest.h"
+
+#define TAB_COLUMNS 4
 
 void
 execution_begin(struct execution *x, const struct trace *trace)
@@ -116,6 +119,54 @@ const char *
 execution_text(const struct code_line *line)
 {
 	return line->function->file->lines[line->number];
+}
+
+const char *
+code_unindented(const char *text)
+{
+	return text + strspn(text, " \t");
+}
+
+int
+code_indentation(const char *text)
+{
+	int columns = 0;
+
+	for (; *text == ' ' || *text == '\t'; text++)
+		columns += *text == '\t' ? TAB_COLUMNS : 1;
+	return columns;
+}
+
+int
+execution_head(const struct code_line *line)
+{
+	const struct code_function *f = line->function;
+	int number = line->number;
+
+	if (f->first > 0)
+		return MIN(f->first, number);
+	while (number > 1 && strchr(" \t", *f->file->lines[number]) != NULL)
+		number--;
+	return number;
+}
+
+int
+execution_end(const struct code_line *line)
+{
+	const struct code_file *file = line->function->file;
+	const int margin = code_indentation(file->lines[execution_head(line)]);
+	int end = line->number;
+
+	for (int number = end + 1; number <= file->count; number++) {
+		const char *text = file->lines[number];
+
+		if (*code_unindented(text) == '\0')
+			continue;
+		if (code_indentation(text) <= margin)
+			return *code_unindented(text) == '}' && code_indentation(text) == margin ? number : end;
+		end = number;
+	}
+	return end;
 }
 
 bool
@@ -245,15 +296,12 @@ parse_content(const char *at, const char *end)
 }
 
 static void
-add_unsent(struct execution *x, struct strand *strand, struct code_sending sending)
+add_unsent(struct execution *x, struct code_node *node, struct code_sending sending)
 {
-	struct code_node *node = &x->nodes[strand->node];
 	struct code_sending **last = &node->unsent;
 
 	for (size_t i = 0; i < sending.stack.count; i++)
 		note_routine(&node->turn, sending.stack.frames[i]);
-	current_step(x, strand);
-	sending.step = x->step_count;
 	while (*last != NULL)
 		last = &(*last)->next;
 	*last = arena_alloc(&x->arena, sizeof(sending));
@@ -264,21 +312,37 @@ void
 execution_print(
     struct execution *x, struct strand *strand, const struct code_stack *stack, const char *bytes, size_t length)
 {
-	struct buffer *text = &x->nodes[strand->node].printing;
-	struct code_sending sending = {.visits = x->visit_count};
+	struct code_node *node = &x->nodes[strand->node];
+	struct buffer *text = &node->printing;
+	struct code_sending ended = {.visits = x->visit_count, .stack = *stack};
 
+	current_step(x, strand);
+	ended.step = x->step_count;
+	if (text->length == 0)
+		node->begun = ended;
 	buffer_append(text, bytes, length);
 	if (length == 0 || bytes[length - 1] != '\n')
 		return;
-	if (!(sending.is_batched = memchr(text->bytes, '\n', text->length - 1) != NULL))
-		sending.stack = *stack;
+	if ((ended.is_batched = memchr(text->bytes, '\n', text->length - 1) != NULL))
+		ended.stack = (struct code_stack){0};
 	for (const char *line = text->bytes, *end = line + text->length, *newline; line < end; line = newline + 1) {
+		struct code_sending sending = ended;
+
 		newline = memchr(line, '\n', (size_t)(end - line));
-		if ((sending.content = parse_content(line, newline)) != 0)
-			add_unsent(x, strand, sending);
+		if ((sending.content = parse_content(line, newline)) == 0)
+			sending = node->begun;
+		memcpy(sending.text, line, MIN((size_t)(newline - line), sizeof(sending.text) - 1));
+		add_unsent(x, node, sending);
 	}
 	text->length = 0;
 	x->epoch++;
+}
+
+void
+execution_queue(struct execution *x, int node)
+{
+	for (struct code_sending *s = x->nodes[node].unsent; s != NULL; s = s->next)
+		s->is_queued |= s->next == NULL;
 }
 
 void
@@ -286,7 +350,7 @@ execution_sent(struct execution *x, const struct trace_message *m, uint64_t cont
 {
 	struct code_sending **at = &x->nodes[m->src].unsent;
 
-	while (*at != NULL && (*at)->content != content)
+	while (*at != NULL && ((*at)->content != content || (*at)->is_void))
 		at = &(*at)->next;
 	if (*at == NULL || m->untrue)
 		return;
@@ -301,7 +365,8 @@ execution_sent(struct execution *x, const struct trace_message *m, uint64_t cont
 void
 execution_kill(struct execution *x, int node)
 {
-	x->nodes[node].unsent = NULL;
+	for (struct code_sending *s = x->nodes[node].unsent; s != NULL; s = s->next)
+		s->is_void = true;
 	x->nodes[node].printing.length = 0;
 	for (struct strand *strand = x->strands; strand != NULL; strand = strand->next)
 		if (strand->node == node)

@@ -28,7 +28,6 @@ struct code_function {
 	int first;       /* the line of its head; 0: unknown */
 	bool is_routine; /* one of its lines is */
 	bool is_helper;  /* it sends messages for others (senders.h) */
-	bool is_named;   /* on the screen so far */
 };
 
 /* A line of a function. There is only one struct for each, and likewise for functions and files. */
@@ -43,7 +42,6 @@ struct code_line {
 struct code_stack {
 	struct code_line *frames[EXECUTION_FRAMES];
 	size_t count;
-	const struct code_line *creator; /* has started the goroutine; NULL: unknown */
 };
 
 /* A thread, a goroutine or a coroutine. */
@@ -81,8 +79,11 @@ struct code_step {
 struct code_sending {
 	size_t step, visits; /* the number of its step, and how many visits came before it */
 	struct code_stack stack;
-	bool is_batched; /* it was written together with other lines */
-	uint64_t content;
+	bool is_batched;  /* it was written together with other lines */
+	bool is_queued;   /* it has waited in the startup queue of eddy's runtime */
+	bool is_void;     /* its node has ended before it was sent */
+	uint64_t content; /* 0: the line is no message. Then the step and the stack are those of its first byte */
+	char text[64];    /* its beginning */
 	struct code_sending *next;
 };
 
@@ -90,6 +91,7 @@ struct code_node {
 	struct code_turn turn;
 	struct code_sending *unsent; /* what it has printed, and the network has not seen yet */
 	struct buffer printing;      /* the beginning of a line */
+	struct code_sending begun;   /* who wrote that */
 };
 
 struct execution {
@@ -130,17 +132,26 @@ void execution_turn(struct execution *, int node, struct code_turn);
 void execution_visit(struct execution *, struct strand *, struct code_line *, const char *values);
 /* Notes that a strand with this stack writes to stdout. Several messages in one write get no stack. */
 void execution_print(struct execution *, struct strand *, const struct code_stack *, const char *bytes, size_t length);
+/* Notes that the last line of a node waits in the startup queue. */
+void execution_queue(struct execution *, int node);
 /* Returns a digest by which a printed line is matched with its message. */
 uint64_t execution_content(const char *dest, const struct value *body);
 /* Notes that a message with this digest has reached the network. */
 void execution_sent(struct execution *, const struct trace_message *, uint64_t content);
-/* Forgets what a killed node has not sent, and where its strands stood. */
+/* Notes that a node has ended, and forgets where its strands stood. */
 void execution_kill(struct execution *, int node);
 
 /* Returns how a message was sent, or NULL. The message may be NULL. */
 const struct code_sending *execution_sending(const struct execution *, const struct trace_message *);
 /* Returns the text of a line. */
 const char *execution_text(const struct code_line *);
+/* Return such a text without its indentation, and the width of that. */
+const char *code_unindented(const char *);
+int code_indentation(const char *);
+/* Return the numbers of the first and the last line of a line's function. Symbols lack the end, so indentation tells.
+ */
+int execution_head(const struct code_line *);
+int execution_end(const struct code_line *);
 /* Returns whether a line is routine, or a part of a helper. */
 bool execution_is_plumbing(const struct code_line *);
 /* Returns whether it has only brackets, or the head of its function. */

@@ -178,6 +178,8 @@ load(struct image *image, pid_t pid)
 		add_address(image, image->hook);
 		add_address(image, image_number(image, "symbol send_line")); /* a stop between two of the hook */
 	}
+	if (image->hook != 0 && (image->queue_hook = image_number(image, "symbol startup_queue_take")) != 0)
+		add_address(image, image->queue_hook);
 	qsort(image->addresses, image->count, sizeof(*image->addresses), by_address);
 }
 

@@ -191,6 +191,8 @@ native_trapped(struct execution *x, const struct thread *stopped, int node)
 	n->last = i;
 	if (is_watched && address == image->hook)
 		note_hook(image, &t, node);
+	else if (is_watched && address == image->queue_hook)
+		execution_queue(x, node);
 	else if (is_watched && (line = image_line(image, address)) != NULL)
 		execution_visit(x, strand_of(image, &t, node), line, NULL);
 	return true;

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "code_listing.h"
 #include "harness/child/in_child.h"
 #include "harness/compile/node_source.h"
 #include "harness/os/file_read.h"
@@ -24,7 +25,10 @@
 #define SMALL_LINKED_RUN 50
 #define SMALL_WHOLE_RUN  3000 /* with --transcript */
 #define ROWS_WATCHED_MAX 500
-#define HUNG_LIMIT_S     1 /* in place of --turn-limit, for a run that is known to hang */
+#define HUNG_LIMIT_S     1           /* in place of --turn-limit, for a run that is known to hang */
+#define TIMER_WITHIN_NS  (10 * S_NS) /* so long a node is watched for POINT_TIMER */
+#define REPLAY_SHARE     0.8         /* of the time that is left. The rest is for the pages */
+#define NO_TIME          "there was no time for another replay"
 
 struct plan {
 	struct source_replay replay; /* first */
@@ -50,12 +54,32 @@ slack_of(const struct test_options *test)
 	return node->slow_stores ? MS_NS / 10 : 0;
 }
 
+/* A node's startup queue is open from its init to the next request of a client. So it may have written `m` then. */
+static void
+watch_startup(struct follower *f, const struct trace_message *m)
+{
+	for (const struct trace_message *request = m; request > f->trace->messages;) {
+		if ((--request)->dest != m->src || !trace_is_client(f->trace, request->src) ||
+		    request->ended_ns >= m->sent_ns - f->slack_ns)
+			continue;
+		if (strcmp(request->type, "init") == 0 &&
+		    m->sent_ns - request->ended_ns <= (NODE_STARTUP_MS + 1) * MS_NS)
+			follower_watch(f, m->src, request->ended_ns, m->sent_ns);
+		return;
+	}
+}
+
 static void
 watch_exchange(struct plan *p, const struct trace_message *m)
 {
-	follower_watch_message(&p->replay.follower, m);
-	if (m != NULL)
-		follower_watch_message(&p->replay.follower, transcript_entry(&p->explanation->transcript, m)->reply);
+	struct follower *f = &p->replay.follower;
+
+	if (m == NULL)
+		return;
+	follower_watch_message(f, m);
+	follower_watch_message(f, transcript_entry(&p->explanation->transcript, m)->reply);
+	if (trace_is_inside(f->trace, m) && !m->is_segment)
+		watch_startup(f, m);
 }
 
 static void
@@ -75,6 +99,9 @@ begin_plan(struct plan *p, const struct test_options *test)
 	for (const struct deciding_point *point = p->points; point < p->points + p->point_count; point++) {
 		if (point->kind == POINT_MOMENT)
 			follower_watch(f, point->node, point->time_ns, point->time_ns);
+		if (point->kind == POINT_TIMER)
+			follower_watch(f, point->message->dest, point->message->ended_ns,
+			    point->message->ended_ns + TIMER_WITHIN_NS);
 		watch_exchange(p, point->message);
 	}
 }
@@ -130,7 +157,7 @@ find_obstacle(struct source_replay *r)
 	if (image != NULL && image->newer != NULL)
 		return arena_printf(arena, "%s has changed since the program was built. Build it again", image->newer);
 	if (budget_time_left() <= 0)
-		return "there was no time for another replay";
+		return NO_TIME;
 	if (r->has_departed)
 		return arena_printf(
 		    arena, "the program did not repeat the run while eddy watched it: %s", r->difference);
@@ -148,6 +175,38 @@ write_result(struct plan *p, struct value *map, const char *key, const char *tex
 	buffer_free(&json);
 }
 
+/* A long label takes a line of its own, so the first choice of passages may not fit. Returns the point of the first. */
+static const struct deciding_point *
+write_passages(struct buffer *to, const struct plan *p, const struct episodes *all, int room)
+{
+	struct passage passages[PASSAGES_MAX];
+
+	for (int spare = 0, height = INT32_MAX; height > room && spare <= PASSAGES_MAX; spare++) {
+		passage_choose(passages, all, p->points, p->point_count, room - spare);
+		to->length = 0;
+		height = 0;
+		for (int i = 0; i < PASSAGES_MAX && passages[i].line != NULL; i++)
+			height += code_listing_write(to, all->execution, &passages[i]);
+	}
+	return passages[0].point;
+}
+
+static const char *
+all_code(const struct source_replay *r, const struct episodes *all)
+{
+	struct buffer code = {0};
+
+	if (r->execution.visit_count == 0)
+		buffer_append_string(&code, "In this language eddy sees only the functions that send.\n");
+	else if (r->follower.watches_all)
+		buffer_append_string(&code, "Up to the last row, the nodes ran the lines with *.\n");
+	else
+		buffer_append_string(
+		    &code, "This run is long. Around the rows that are shown, the nodes ran the lines with *.\n");
+	code_listing_write_all(&code, all);
+	return words_take(&all->execution->arena, &code);
+}
+
 /* It says nothing where the user could do nothing: for other languages, and for the nodes of an installed eddy. */
 static void
 finish_observing(struct source_replay *r)
@@ -158,7 +217,8 @@ finish_observing(struct source_replay *r)
 	struct value *map = value_collection(&x->arena, VALUE_MAP);
 	const char *obstacle = find_obstacle(r);
 	const struct deciding_point *point;
-	struct buffer listing = {0};
+	struct buffer listing = {0}, waits = {0};
+	int room = p->room - (r->difference != NULL);
 
 	if (x->step_count == 0 &&
 	    (r->image == NULL || (r->test.cluster.node.program != NULL && node_source_path == NULL)))
@@ -167,12 +227,15 @@ finish_observing(struct source_replay *r)
 		write_result(p, map, "listing", arena_printf(&x->arena, "No source lines: %s.", obstacle));
 		return;
 	}
-	if ((point = deciding_write(&listing, &all, p->points, p->point_count, p->room)) != NULL && x->visit_count > 0)
+	room -= code_listing_write_waits(&waits, x);
+	if ((point = write_passages(&listing, p, &all, room)) != NULL && x->visit_count > 0)
 		value_put_string(&x->arena, map, "deciding", source_data_of_point(x, point));
+	buffer_append_string(&listing, words_take(&x->arena, &waits));
 	if (r->difference != NULL)
 		buffer_append_string(&listing,
 		    "These lines are from a replay with the same rows and failure, but with some other values.\n");
 	source_data_put(map, &all);
+	value_put_string(&x->arena, map, "code", value_string(&x->arena, all_code(r, &all)));
 	write_result(p, map, "listing", words_take(&x->arena, &listing));
 }
 
@@ -220,10 +283,9 @@ watch_rows(struct plan *p)
 	}
 	if ((r->unanswered = deciding_unanswered(e, &r->waits_ns)) != NULL)
 		r->follower.end_ns = MAX(r->follower.end_ns, r->waits_ns);
-	if (r->follower.trace->message_count <= (e->is_whole ? SMALL_WHOLE_RUN : small)) {
-		r->follower.watches_all = true;
+	r->follower.watches_all = r->follower.trace->message_count <= (e->is_whole ? SMALL_WHOLE_RUN : small);
+	if (r->follower.watches_all && e->slice.left_out + e->slice.later == 0)
 		r->follower.end_ns = INT64_MAX;
-	}
 }
 
 const struct value *
@@ -235,30 +297,61 @@ source_observe(struct explanation *e, const struct test_options *test, int room)
 	const struct value *source;
 
 	if ((setting != NULL && strcmp(setting, "off") == 0) || !server_is_simulated(&test->cluster.node) ||
-	    e->transcript.trace->message_count == 0 || budget_time_left() <= 0)
+	    e->transcript.trace->message_count == 0)
 		return NULL;
 	p.points = deciding_points(&e->arena, e, &p.point_count);
 	begin_plan(&p, test);
 	watch_rows(&p);
 	p.replay.follower.failure = e->failure != NULL ? e->failure : "";
-	budget_set_deadline(stopwatch_seconds() + MIN(budget_time_left() / 2, SOURCE_LIMIT_S));
-	source = carry_out(&e->arena, &p, finish_observing);
+	budget_set_deadline(stopwatch_seconds() + MIN(budget_time_left() * REPLAY_SHARE, SOURCE_LIMIT_S));
+	source = budget_time_left() > 0 ? carry_out(&e->arena, &p, finish_observing) : NULL;
+	if (source == NULL && budget_time_left() <= 0) {
+		struct value *map = value_collection(&e->arena, VALUE_MAP);
+
+		value_put_string(&e->arena, map, "listing", value_string(&e->arena, "No source lines: " NO_TIME "."));
+		source = map;
+	}
 	budget_set_deadline(deadline);
 	free(p.replay.follower.windows);
 	return source;
 }
 
-static const char *
-place_of(const struct value *senders, const struct trace_message *m)
+/* Returns nil if it is unknown. The message may be NULL. */
+static const struct value *
+sender_of(const struct value *senders, const struct trace_message *m)
 {
 	size_t i;
 
 	if (m == NULL)
-		return "";
+		return &value_nil;
 	BISECT(i, 0, evidence_length(senders), evidence_number(evidence_item(senders, i), "message") >= m->id);
-	return evidence_number(evidence_item(senders, i), "message") == m->id
-		   ? evidence_text(evidence_item(senders, i), "place")
-		   : "";
+	return evidence_number(evidence_item(senders, i), "message") == m->id ? evidence_item(senders, i) : &value_nil;
+}
+
+static void
+note_queue(struct arena *arena, struct explanation_row *row, const struct value *sender)
+{
+	const int64_t written_ns = evidence_number(sender, "queued");
+	const char *when =
+	    written_ns < 0 ? "in the set-up" : arena_printf(arena, "at %s", words_time(arena, written_ns));
+
+	if (value_get(sender, "queued") != NULL && written_ns < row->time_ns)
+		row->notes = words_join(
+		    arena, arena_printf(arena, "written %s, waited in the startup queue", when), "; ", row->notes);
+}
+
+/* Leaves out the file if it is that of the request. An "after" before the request then holds for both. */
+static const char *
+reply_place(struct arena *arena, const char *request, const char *reply)
+{
+	const size_t file = strcspn(request, ":") + 1, after = strncmp(reply, "after ", 6) == 0 ? 6 : 0;
+
+	if (strchr(request, ':') == NULL)
+		return reply;
+	if (strncmp(request, reply, file) == 0)
+		return reply + file;
+	return strncmp(request, reply + after, file) == 0 ? arena_printf(arena, "after %s", reply + after + file)
+							  : reply;
 }
 
 void
@@ -273,10 +366,11 @@ source_attach(struct explanation *e, const struct value *source)
 
 		if (own == NULL || own->kind != TRANSCRIPT_MESSAGE)
 			continue;
-		request = place_of(senders, own->message);
-		reply = place_of(senders, transcript_entry(&e->transcript, own->message)->reply);
-		if (strchr(request, ':') != NULL && strncmp(request, reply, strcspn(request, ":") + 1) == 0)
-			reply += strcspn(request, ":") + 1;
+		note_queue(&e->arena, row, sender_of(senders, own->message));
+		request = evidence_text(sender_of(senders, own->message), "place");
+		reply =
+		    evidence_text(sender_of(senders, transcript_entry(&e->transcript, own->message)->reply), "place");
+		reply = reply_place(&e->arena, request, reply);
 		if (*request != '\0' || e->transcript.trace->endpoints[own->message->src].kind != ENDPOINT_NODE)
 			row->place = words_join(&e->arena, request, " -> ", reply);
 	}
@@ -292,6 +386,16 @@ finish_too_early(struct source_replay *r)
 	in_child_exit(1);
 }
 
+static struct deciding_point
+point_of_target(const struct transcript *t, struct source_target target)
+{
+	const struct trace_message *request = t->rows[target.row].message;
+	const struct trace_message *m = target.at_reply ? transcript_entry(t, request)->reply : request;
+	const enum point_kind kind = target.at_timer ? POINT_TIMER : deciding_kind_of(t->trace, m);
+
+	return (struct deciding_point){.kind = target.at_sender ? POINT_SENDING : kind, .message = m};
+}
+
 int
 source_debug(
     struct explanation *e, const struct test_options *test, const struct value *source, struct source_target target)
@@ -302,8 +406,7 @@ source_debug(
 	int status = 1;
 
 	if (target.row != 0) {
-		point = deciding_point_of(e->transcript.trace, e->transcript.rows[target.row].message);
-		point.kind = target.at_sender ? POINT_SENDING : point.kind;
+		point = point_of_target(&e->transcript, target);
 	} else if (!source_data_point(&point, e->transcript.trace, value_get(source, "deciding"))) {
 		p.points = deciding_points(&e->arena, e, &p.point_count);
 	}

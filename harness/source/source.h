@@ -4,7 +4,7 @@
  *	source_replay.h   runs it; follower.h checks that it stays the same run
  *	native.h, probe.h watch the user's code, with what source_language.h knows
  *	execution.h       keeps what they see
- *	senders.h, episode.h, deciding.h, code_listing.h   choose and word the part that people get
+ *	senders.h, episode.h, deciding.h, passage.h, code_listing.h   choose and word the part that people get
  */
 #ifndef SOURCE_H
 #define SOURCE_H
@@ -18,7 +18,8 @@
 
 /*
  * Replays the simulation of a finished explanation. Returns a map in the explanation's arena, or NULL if there is
- * nothing to say. Its "listing" has about `room` lines for the screen, or says why there are none.
+ * nothing to say. Its "listing" has about `room` lines for the screen, or says why there are none. Its "code" has
+ * all functions that ran.
  */
 const struct value *source_observe(struct explanation *, const struct test_options *, int room);
 /* Adds such a map to the explanation, and gives the rows their places. It may be NULL, or come from a damaged file. */
@@ -28,6 +29,8 @@ void source_attach(struct explanation *, const struct value *source);
 struct source_target {
 	size_t row;     /* one with a message; 0: the deciding step */
 	bool at_sender; /* otherwise at the receiver, if that is a node and has got it */
+	bool at_reply;  /* where its reply arrives, or with `at_sender` where that is sent */
+	bool at_timer;  /* at the next step of that receiver which no message begins */
 	int port;       /* as for debugger_open() */
 };
 

@@ -1,7 +1,8 @@
 /* Messages are named by their ids, and files by their places in "files". */
 #include "source_data.h"
 
-static const char *const point_keys[] = {[POINT_ARRIVAL] = "arrival", [POINT_SENDING] = "sending"};
+static const char *const point_keys[] = {
+    [POINT_ARRIVAL] = "arrival", [POINT_SENDING] = "sending", [POINT_TIMER] = "timer"};
 
 static const struct value *
 files_value(struct execution *x)
@@ -71,6 +72,8 @@ sender_value(struct execution *x, const struct trace_message *m, const struct se
 	    value_printf(&x->arena, "%s%s", sender->is_before ? "after " : "", execution_place(x, sender->line)));
 	value_put_string(&x->arena, map, "line", line_value(&x->arena, sender->line, NULL));
 	value_put_int(&x->arena, map, "step", (int64_t)sender->step - 1);
+	if (execution_sending(x, m)->is_queued)
+		value_put_int(&x->arena, map, "queued", x->steps[execution_sending(x, m)->step].turn.time_ns);
 	return map;
 }
 
@@ -99,6 +102,8 @@ source_data_of_point(struct execution *x, const struct deciding_point *point)
 	if (point->kind == POINT_MOMENT) {
 		value_put_string(&x->arena, map, "node", value_string(&x->arena, trace_name(x->trace, point->node)));
 		value_put_int(&x->arena, map, "time", point->time_ns);
+		if (point->printed != NULL)
+			value_put_string(&x->arena, map, "printed", value_string(&x->arena, point->printed));
 	} else {
 		value_put_int(&x->arena, map, point_keys[point->kind], point->message->id);
 	}
@@ -110,8 +115,9 @@ source_data_point(struct deciding_point *point, const struct trace *trace, const
 {
 	*point = (struct deciding_point){.kind = POINT_MOMENT,
 	    .node = trace_endpoint(trace, evidence_text(map, "node")),
-	    .time_ns = evidence_number(map, "time")};
-	for (int kind = POINT_ARRIVAL; kind <= POINT_SENDING; kind++)
+	    .time_ns = evidence_number(map, "time"),
+	    .printed = value_get(map, "printed") != NULL ? evidence_text(map, "printed") : NULL};
+	for (int kind = POINT_ARRIVAL; kind <= POINT_TIMER; kind++)
 		for (size_t i = 0; value_get(map, point_keys[kind]) != NULL && i < trace->message_count; i++)
 			if (trace->messages[i].id == evidence_number(map, point_keys[kind]))
 				*point = (struct deciding_point){.kind = kind, .message = &trace->messages[i]};

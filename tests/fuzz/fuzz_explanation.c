@@ -21,14 +21,15 @@ int LLVMFuzzerTestOneInput(const uint8_t *, size_t);
 static void
 check_slice(const struct explanation *e)
 {
-	size_t count = e->slice.left_out + e->slice.background_rows;
+	size_t count = e->slice.left_out + e->slice.later + e->slice.background_rows;
 
 	for (size_t i = 0; i < e->slice.count; i++) {
 		assert(i == 0 || e->slice.rows[i - 1].number < e->slice.rows[i].number);
 		count += e->slice.rows[i].times;
 	}
 	assert(count == e->transcript.count);
-	assert(!e->is_whole || e->slice.left_out + e->slice.background_rows + e->slice.steps_left_out == 0);
+	assert(!e->is_whole ||
+	       e->slice.left_out + e->slice.later + e->slice.background_rows + e->slice.steps_left_out == 0);
 }
 
 /* A step is one short line, and the row of its request is shown. */

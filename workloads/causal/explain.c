@@ -129,6 +129,9 @@ tell_lost(struct finding *finding, const struct wrong_read *w)
 {
 	finding_printf(
 	    finding, title, "Post %s was acknowledged, but is missing at %s", w->name, evidence_node(w->read));
+	finding->followed =
+	    (struct finding_followed){.value = w->posted != NULL ? w->post : NULL, .write = w->posted, .read = w->read};
+	finding->seen_says_all = true;
 	finding->promised = "Every post that was acknowledged is in every node's reads in the end.";
 	finding_printf(finding, seen, "Post %s was acknowledged%s, but the final read at %s lacks it%s.", w->name,
 	    finding_cite(finding, w->posted), evidence_node(w->read), finding_cite(finding, w->read));

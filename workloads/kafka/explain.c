@@ -251,7 +251,9 @@ tell_unseen(struct finding *finding, const struct evidence *evidence, const stru
 	}
 	finding_printf(finding, title, "Message %s of key %s was acknowledged, but no poll returned it",
 	    words_value(arena, message), words_value(arena, key));
-	tell_op(finding, polls.empty != NULL ? polls.empty : polls.full, key);
+	finding->followed = (struct finding_followed){
+	    .value = message, .write = send, .read = polls.empty != NULL ? polls.empty : polls.full};
+	tell_op(finding, finding->followed.read, key);
 	if (!has_polled_anything(h))
 		add_sentence(finding, "No poll of the whole run returned any message.");
 	else if (polls.empty == NULL && polls.full != NULL)
@@ -323,6 +325,7 @@ tell_lost(struct finding *finding, const struct evidence *evidence, const struct
 
 	finding_printf(finding, title, "Message %s of key %s was acknowledged, but polls passed over it",
 	    words_value(finding->arena, message), words_value(finding->arena, key));
+	finding->followed = (struct finding_followed){.value = message, .write = send, .read = poll};
 	if (poll != NULL) /* so that no row elides the gap */
 		finding_subject(finding, first_past(polled_log(poll, key), evidence_item(sent_to(send, key), 0)));
 	tell_op(finding, poll != NULL ? poll : evidence_op(evidence, value_get(error, "max-read")), key);

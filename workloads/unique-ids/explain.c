@@ -42,6 +42,7 @@ unique_ids_finding(struct finding *finding, const struct evidence *evidence)
 	if ((first = next_with(h, h->ops, id)) == NULL || (again = next_with(h, first + 1, id)) == NULL)
 		return false;
 	finding_printf(finding, title, "Id %s was given out more than once", words_value(finding->arena, id));
+	finding->seen_says_all = true;
 	finding->promised = "No two requests get the same id.";
 	finding_printf(finding, seen, "A generate at %s returned %s%s, and so did another at %s%s.",
 	    evidence_node(first), words_value(finding->arena, id), finding_cite(finding, first), evidence_node(again),

@@ -46,10 +46,6 @@ void ip_crash(struct ip_host *);
 /* Says that the node has just synced a file. That is part of the shape of what it sends at this time. */
 void ip_synced(struct ip_host *);
 
-/* Notes that the node listens on a socket of any kind, and returns whether any node has ever done so. */
-void ip_note_listener(struct ip_host *);
-bool ip_has_listened(const struct net *);
-
 /* Handles a message with a cargo. The receiver may be dead. */
 void ip_receive(const struct envelope *);
 /* For the network: such a message has been lost. */

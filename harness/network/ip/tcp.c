@@ -57,18 +57,6 @@ ip_listen(struct ip_socket *s, int backlog)
 	return 0;
 }
 
-void
-ip_note_listener(struct ip_host *host)
-{
-	host->net->has_listened = true;
-}
-
-bool
-ip_has_listened(const struct net *net)
-{
-	return net->has_listened;
-}
-
 struct ip_socket *
 tcp_enqueue(struct ip_socket *listener, struct ip_address from, struct ip_address to)
 {

@@ -18,7 +18,7 @@ enum { G_RUNNABLE = 1, G_WAITING = 4 };
 
 struct go {
 	const char *folder, *module; /* the folder ends with a slash; without a go.mod the module is NULL */
-	uint64_t id, creator;        /* offsets in a `struct g` */
+	uint64_t id;                 /* its offset in a `struct g` */
 };
 
 /* ---- the user's code ---------------------------------------------------------------- */
@@ -70,7 +70,6 @@ go_new(struct image *image)
 	go->folder = arena_copy(arena, path, (size_t)(length > 0 ? length : folder_length(path, (int)strlen(path))));
 	go->module = read_module(arena, go->folder);
 	go->id = image_number(image, "member runtime.g goid");
-	go->creator = image_number(image, "member runtime.g gopc");
 	return go;
 }
 
@@ -137,14 +136,12 @@ key_of(const struct go *go, const struct thread *t, uint64_t g)
 
 /* A frame begins with the caller's frame and the return address. */
 static struct code_stack
-stack_from(struct image *image, const struct thread *t, uint64_t g, uint64_t frame)
+stack_from(struct image *image, const struct thread *t, uint64_t frame)
 {
-	const struct go *go = image->of_language;
 	struct code_stack stack = {0};
 
 	for (int i = 0; i < FRAMES_MAX && frame != 0; i++, frame = word_at(t, frame))
 		image_push(image, &stack, word_at(t, frame + sizeof(frame)) - 1);
-	stack.creator = image_line(image, word_at(t, g + go->creator) - 1);
 	return stack;
 }
 
@@ -157,7 +154,7 @@ strand(struct image *image, const struct thread *t)
 static struct code_stack
 stack(struct image *image, const struct thread *t)
 {
-	return stack_from(image, t, running_g(t), thread_get(t, CPU_FRAME));
+	return stack_from(image, t, thread_get(t, CPU_FRAME));
 }
 
 static void
@@ -175,7 +172,7 @@ note_waits(struct image *image, const struct thread *t, int node)
 
 		if (state == G_WAITING || state == G_RUNNABLE)
 			execution_strand(image->execution, node, key_of(image->of_language, t, g))->wait =
-			    stack_from(image, t, g, word_at(t, g + frame));
+			    stack_from(image, t, word_at(t, g + frame));
 	}
 }
 

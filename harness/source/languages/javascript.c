@@ -9,7 +9,8 @@ extern const char javascript_probe_js[];
 static const char *
 load_probe(struct arena *arena, const char *folder, const char *old)
 {
-	return words_join(arena, arena_printf(arena, "--require \"%s/" PROBE "\"", folder), " ", old);
+	return words_join(
+	    arena, arena_printf(arena, "--enable-source-maps --require \"%s/" PROBE "\"", folder), " ", old);
 }
 
 const struct source_language javascript_language = {.interpreter = "*/bin/node*",

@@ -138,7 +138,6 @@ sys_listen(struct thread *t)
 	struct bell *bell = bells_find(t->machine, copy);
 	int result;
 
-	ip_note_listener(t->machine->host);
 	if (bell == NULL)
 		return true;
 	if ((result = ip_listen(bell->socket, (int)t->args[1])) == 0)

@@ -1,0 +1,153 @@
+/*
+ * A small number may also be a term or an offset. So a field of a type of message does not count if it has had the
+ * number while its sender could not know the value. The trail then says nothing of what messages lack.
+ */
+#include "trail.h"
+
+#include "harness/value/digest.h"
+
+struct following {
+	const struct transcript *t;
+	const struct trace *trace;
+	struct arena *arena;
+	const struct value *value, *text;    /* JSON has a number as text if it is the key of a map */
+	const struct trace_message *request; /* with which a client has sent the value */
+	const struct trace_message *answer;  /* of the read */
+	struct number_map other_fields;
+
+	bool *has_value;                      /* by the indices of messages */
+	const struct trace_message **brought; /* by endpoints: the first such message that has arrived */
+};
+
+static bool
+contains(const struct following *f, const struct value *whole)
+{
+	const bool has_items = whole->type == VALUE_MAP || value_is_sequence(whole);
+
+	for (size_t i = 0; has_items && i < whole->count; i++)
+		if (contains(f, value_at(whole, i)))
+			return true;
+	if (whole->type == VALUE_REAL && f->value->type == VALUE_INT)
+		return whole->real == (double)f->value->integer;
+	return value_equal(whole, f->value) || value_equal(whole, f->text);
+}
+
+static bool
+carries(struct following *f, const struct trace_message *m)
+{
+	bool has_value = false;
+
+	for (size_t i = 0; i < trace_field_count(m); i++) {
+		uint64_t field;
+
+		if (!contains(f, trace_field(m, i)) || trace_is_envelope(trace_field_name(m, i)->text))
+			continue;
+		field = digest_number(trace_type(m), value_hash(trace_field_name(m, i)));
+		if (f->request != NULL && f->brought[m->src] == NULL)
+			number_map_add(&f->other_fields, field, 0);
+		has_value |= !number_map_has(&f->other_fields, field);
+	}
+	return has_value;
+}
+
+/* Sets `has_value` and `brought`, from the events before the answer. */
+static void
+spread(struct following *f)
+{
+	f->has_value = arena_zero(f->arena, f->trace->message_count);
+	f->brought = arena_zero(f->arena, f->trace->endpoint_count * sizeof(struct trace_message *));
+	for (const struct trace_event *e = f->trace->events; e < f->trace->events + f->answer->sent; e++) {
+		const struct trace_message *m = &f->trace->messages[e->message];
+
+		if (e->what == TRACE_SEND)
+			f->has_value[e->message] = m == f->request || (trace_is_inside(f->trace, m) && carries(f, m));
+		else if (e->what == TRACE_RECEIVE && f->has_value[e->message] && f->brought[m->dest] == NULL)
+			f->brought[m->dest] = m;
+	}
+}
+
+/* Of several attempts, one to the reader counts first. */
+static struct trail
+find_end(const struct following *f)
+{
+	const struct trace_message *attempt = NULL, *arrival = NULL;
+	const int reader = f->answer->src;
+
+	for (const struct trace_message *m = f->trace->messages; m < f->answer; m++) {
+		if (!f->has_value[m - f->trace->messages])
+			continue;
+		if (f->request == NULL)
+			return (struct trail){.end = TRAIL_INVENTED, .message = m};
+		if (m == f->brought[reader])
+			return (struct trail){.end = TRAIL_ARRIVED, .message = m};
+		if (m == f->brought[m->dest] && (arrival == NULL || m->ended > arrival->ended))
+			arrival = m;
+		if (f->brought[m->dest] == NULL && (attempt == NULL || attempt->dest != reader || m->dest == reader))
+			attempt = m;
+	}
+	if (f->request == NULL)
+		return (struct trail){.end = TRAIL_INVENTED, .message = f->answer};
+	if (attempt != NULL)
+		return (struct trail){.end = TRAIL_ATTEMPTED, .message = attempt};
+	return (struct trail){.end = arrival != NULL ? TRAIL_STRANDED : TRAIL_NONE, .message = arrival};
+}
+
+static const char *
+end_words(const struct following *f, const struct trail *trail)
+{
+	const struct trace_message *m = trail->message;
+	const char *value = words_value(f->arena, f->value), *dest = trace_name(f->trace, m->dest);
+	const size_t row = transcript_entry(f->t, m)->row, read = transcript_entry(f->t, f->answer)->row;
+	const size_t after = (size_t)(m - f->trace->messages) + 1;
+
+	if (trail->end == TRAIL_ARRIVED && m != f->request)
+		return arena_printf(f->arena, "%s got a message with %s in row %zu.", dest, value, row);
+	if (trail->end == TRAIL_ARRIVED || f->other_fields.count > 0)
+		return NULL;
+	if (trail->end == TRAIL_ATTEMPTED)
+		return arena_printf(
+		    f->arena, "Up to row %zu, the last attempt to send %s to %s is row %zu.", read, value, dest, row);
+	if (!trace_is_inside(f->trace, m) && memchr(f->has_value + after, 1, f->trace->message_count - after) == NULL)
+		return arena_printf(f->arena, "Up to row %zu, no message between nodes contains %s.", read, value);
+	if (trail->end == TRAIL_INVENTED)
+		return arena_printf(f->arena, "The first message between nodes with %s is in row %zu.", value, row);
+	return arena_printf(f->arena, "Up to row %zu, no message to %s contains %s. It got as far as %s, in row %zu.",
+	    read, trace_name(f->trace, f->answer->src), value, dest, row);
+}
+
+/* The log has only the beginning of a segment, and as text. */
+static bool
+has_segments(const struct trace *trace)
+{
+	for (size_t i = 0; i < trace->message_count; i++)
+		if (trace->messages[i].is_segment)
+			return true;
+	return false;
+}
+
+struct trail
+trail_follow(const struct transcript *t, const struct finding *finding)
+{
+	const struct finding_followed *followed = &finding->followed;
+	struct following f = {.t = t, .trace = t->trace, .arena = finding->arena, .value = followed->value};
+	struct trail trail = {.end = TRAIL_NONE};
+	bool *rows;
+
+	if (followed->value == NULL || followed->read == NULL || has_segments(t->trace))
+		return trail;
+	f.text = value_string(f.arena, words_value(f.arena, f.value));
+	f.request = followed->write != NULL ? trace_exchange(t->trace, t->history, followed->write).request : NULL;
+	f.answer = trace_exchange(t->trace, t->history, followed->read).reply;
+	if (f.answer == NULL || (followed->write != NULL && f.request == NULL))
+		return trail;
+	spread(&f);
+	if (f.other_fields.count > 0)
+		spread(&f);
+	trail = find_end(&f);
+	trail.words = trail.end != TRAIL_NONE ? end_words(&f, &trail) : NULL;
+	trail.has_value = rows = arena_zero(f.arena, t->count + 1);
+	for (size_t i = 0; i < t->trace->message_count; i++)
+		rows[t->entries[i].row] |= f.has_value[i];
+	number_map_free(&f.other_fields);
+	return trail;
+}

@@ -1,0 +1,27 @@
+/*
+ * Follows the value of a finding through the messages between nodes and services, up to the read that gets it wrong.
+ * It only compares: it cannot see a value that a program has encoded, as in a range or a checksum.
+ */
+#ifndef TRAIL_H
+#define TRAIL_H
+
+#include "finding.h"
+#include "transcript.h"
+
+struct trail {
+	enum trail_end {
+		TRAIL_NONE,      /* there is no value to follow */
+		TRAIL_ARRIVED,   /* the message is the first that has brought the value to the reader */
+		TRAIL_ATTEMPTED, /* it is the last one with the value to a node that did not get it in time */
+		TRAIL_STRANDED,  /* its receiver was the last to get the value. If a client sent it, nobody else did */
+		TRAIL_INVENTED,  /* it is the first one with a value that no client has sent */
+	} end;
+	const struct trace_message *message;
+	const bool *has_value; /* by the numbers of rows */
+	const char *words;     /* say where it ends; NULL: the finding does */
+};
+
+/* Makes the trail in the finding's arena. */
+struct trail trail_follow(const struct transcript *, const struct finding *);
+
+#endif

@@ -1,0 +1,80 @@
+/* The note is a symbolic link in eddy's cache, so that the user's directory gets no further file. */
+#include "last_failure.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "harness/compile/build_cache.h"
+#include "harness/os/os.h"
+#include "harness/shell/shell_words.h"
+#include "stored_run.h"
+
+static const char *
+link_path(struct arena *arena)
+{
+	char here[PATH_MAX];
+
+	return getcwd(here, sizeof(here)) != NULL ? build_cache_path(arena, "shown", here) : "/";
+}
+
+bool
+last_failure_note(const char *folder)
+{
+	struct arena arena = {0};
+	const char *link = link_path(&arena);
+	char run[PATH_MAX];
+	bool is_noted;
+
+	unlink(link);
+	is_noted = folder != NULL && realpath(folder, run) != NULL && build_cache_make_parents(&arena, link) &&
+		   symlink(run, link) == 0;
+	arena_free(&arena);
+	return is_noted;
+}
+
+const char *
+last_failure_find(struct arena *arena)
+{
+	const char *link = link_path(arena);
+
+	if (access(arena_printf(arena, "%s/" SCREEN_FILE, link), F_OK) == -1)
+		return NULL;
+	return realpath(link, arena_alloc(arena, PATH_MAX));
+}
+
+static void
+add_command(struct buffer *line, const char *words)
+{
+	buffer_append_string(line, line->length > 0 ? ", " : "");
+	shell_words_quote(line, os_arguments[0]);
+	buffer_printf(line, " %s", words);
+}
+
+static const char *
+next_words(struct arena *arena, const struct screen *screen, const char *folder)
+{
+	const char *source = screen_text(arena, screen, SCREEN_SOURCE);
+	const bool is_simulated = access(arena_printf(arena, "%s/" STORED_REPLAY, folder), F_OK) == 0;
+	struct buffer line = {0};
+
+	if (screen_has(screen, SCREEN_DEBUG))
+		add_command(&line, "debug (a debugger there)");
+	add_command(&line, is_simulated ? "play (in a browser)" : "serve (a diagram)");
+	add_command(&line, "why (more)");
+	if (source != NULL && strstr(source, "\n ") != NULL)
+		add_command(&line, "why --code (all code)");
+	return words_take(arena, &line);
+}
+
+void
+last_failure_shorten(struct screen *screen, const char *folder)
+{
+	struct arena arena = {0};
+
+	if (!last_failure_note(folder))
+		return;
+	screen_add(screen, SCREEN_NEXT, next_words(&arena, screen, folder));
+	screen_shorten(screen);
+	arena_free(&arena);
+}

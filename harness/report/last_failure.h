@@ -1,0 +1,17 @@
+/*
+ * Remembers which stored failure eddy has last shown in the current directory. So `eddy why`, `debug`, `play` and
+ * `serve` need no argument, and a screen needs no paths.
+ */
+#ifndef LAST_FAILURE_H
+#define LAST_FAILURE_H
+
+#include "screen.h"
+
+/* Remembers the folder of a run. NULL: the failure was not stored. Returns whether it can be found again. */
+bool last_failure_note(const char *folder);
+/* Returns the absolute path of that folder, or NULL if there is none, or it is gone. */
+const char *last_failure_find(struct arena *);
+/* Remembers a run. If that works, it calls screen_shorten(), and names those commands in place of the paths. */
+void last_failure_shorten(struct screen *, const char *folder);
+
+#endif
