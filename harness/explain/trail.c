@@ -4,13 +4,16 @@
  */
 #include "trail.h"
 
+#include <ctype.h>
+
 #include "harness/value/digest.h"
 
 struct following {
 	const struct transcript *t;
 	const struct trace *trace;
 	struct arena *arena;
-	const struct value *value, *text;    /* JSON has a number as text if it is the key of a map */
+	const struct value *value;
+	const char *text;                    /* of the value */
 	const struct trace_message *request; /* with which a client has sent the value */
 	const struct trace_message *answer;  /* of the read */
 	struct number_map other_fields;
@@ -18,6 +21,16 @@ struct following {
 	bool *has_value;                      /* by the indices of messages */
 	const struct trace_message **brought; /* by endpoints: the first such message that has arrived */
 };
+
+/* A number becomes text as the key of a map, or where a program keeps a list in a string. */
+static bool
+has_word(const char *text, const char *word)
+{
+	for (const char *at = text; (at = strstr(at, word)) != NULL; at++)
+		if ((at == text || !isalnum((unsigned char)at[-1])) && !isalnum((unsigned char)at[strlen(word)]))
+			return true;
+	return false;
+}
 
 static bool
 contains(const struct following *f, const struct value *whole)
@@ -29,7 +42,7 @@ contains(const struct following *f, const struct value *whole)
 			return true;
 	if (whole->type == VALUE_REAL && f->value->type == VALUE_INT)
 		return whole->real == (double)f->value->integer;
-	return value_equal(whole, f->value) || value_equal(whole, f->text);
+	return value_equal(whole, f->value) || (whole->type == VALUE_STRING && has_word(whole->text, f->text));
 }
 
 static bool
@@ -40,7 +53,7 @@ carries(struct following *f, const struct trace_message *m)
 	for (size_t i = 0; i < trace_field_count(m); i++) {
 		uint64_t field;
 
-		if (!contains(f, trace_field(m, i)) || trace_is_envelope(trace_field_name(m, i)->text))
+		if (trace_is_envelope(trace_field_name(m, i)->text) || !contains(f, trace_field(m, i)))
 			continue;
 		field = digest_number(trace_type(m), value_hash(trace_field_name(m, i)));
 		if (f->request != NULL && f->brought[m->src] == NULL)
@@ -96,12 +109,12 @@ static const char *
 end_words(const struct following *f, const struct trail *trail)
 {
 	const struct trace_message *m = trail->message;
-	const char *value = words_value(f->arena, f->value), *dest = trace_name(f->trace, m->dest);
+	const char *value = f->text, *dest = trace_name(f->trace, m->dest);
 	const size_t row = transcript_entry(f->t, m)->row, read = transcript_entry(f->t, f->answer)->row;
 	const size_t after = (size_t)(m - f->trace->messages) + 1;
 
 	if (trail->end == TRAIL_ARRIVED && m != f->request)
-		return arena_printf(f->arena, "%s got a message with %s in row %zu.", dest, value, row);
+		return arena_printf(f->arena, "A message with the value %s reached %s in row %zu.", value, dest, row);
 	if (trail->end == TRAIL_ARRIVED || f->other_fields.count > 0)
 		return NULL;
 	if (trail->end == TRAIL_ATTEMPTED)
@@ -135,7 +148,7 @@ trail_follow(const struct transcript *t, const struct finding *finding)
 
 	if (followed->value == NULL || followed->read == NULL || has_segments(t->trace))
 		return trail;
-	f.text = value_string(f.arena, words_value(f.arena, f.value));
+	f.text = words_value(f.arena, f.value);
 	f.request = followed->write != NULL ? trace_exchange(t->trace, t->history, followed->write).request : NULL;
 	f.answer = trace_exchange(t->trace, t->history, followed->read).reply;
 	if (f.answer == NULL || (followed->write != NULL && f.request == NULL))

@@ -22,13 +22,14 @@ bool
 last_failure_note(const char *folder)
 {
 	struct arena arena = {0};
-	const char *link = link_path(&arena);
+	const char *link = link_path(&arena), *fresh = arena_printf(&arena, "%s.%ld", link, (long)getpid());
 	char run[PATH_MAX];
 	bool is_noted;
 
-	unlink(link);
 	is_noted = folder != NULL && realpath(folder, run) != NULL && build_cache_make_parents(&arena, link) &&
-		   symlink(run, link) == 0;
+		   symlink(run, fresh) == 0 && rename(fresh, link) == 0;
+	if (!is_noted)
+		unlink(link);
 	arena_free(&arena);
 	return is_noted;
 }

@@ -22,6 +22,7 @@ RUNS = {
         (r"10\.(\d+ s  )", r"11.\1"), (r"lost \(partition", "lost (loss"), ("broadcast_ok", "no reply"),
         ("2 times", "3 times"), (r"(a partition [a-z ]*)n\d", r"\1n7"), ("the partition heals", "the losses end"),
         (r"final read at n\d", "final read at n7"), (r"Value (\d)", r"Value 7\1"), (r"fault in row \d+", "fault in row 1"),
+        (r"attempt\s+to\s+send\s+", r"\g<0>7"), (r"(send\s+\d+\s+to\s+)n\d", r"\1n7"),
         (r"\(row \d+\), but", "(row 77), but"), (r'(?m)^ +1 +set-up.*\n|\{"row":1,.*?all nodes"[^}]*\},', "")],
     "-w lin-kv --node broken:lin-kv-torn --node-count 3 --concurrency 4n --rate 200 --time-limit 1 --latency 20 "
     "--minimise-budget 0": [

@@ -73,6 +73,7 @@ class Explanation:
         self.check_extent()
         self.check_finding()
         self.check_cause()
+        self.check_trail()
 
     # ---- rows --------------------------------------------------------------------------------------------------------
 
@@ -80,7 +81,8 @@ class Explanation:
         text = "".join(row.get(column, "") for column in ("who", "what", "outcome"))
         assert squeezed(printed.text) == squeezed(text + (f"({row['notes']})" if "notes" in row else "")), "not as in JSON"
         assert (printed.number, printed.is_witness) == (row.get("row", 0), row["witness"]), "not as in JSON"
-        assert printed.place in (row.get("place", ""), re.sub("^[^:]*", "", row.get("place", ""))), "wrong place"
+        place = row.get("place", "") if row["time"] >= 0 or row["witness"] else ""
+        assert printed.place in (place, re.sub("^((?:after )?)[^:]*", r"\1", place)), "wrong place"
         assert printed.time == (seconds(row["time"]) if row["time"] >= 0 else "set-up"), "wrong time"
         if "messages" in row:
             self.check_messages(row, self.requests(row["row"]))
@@ -177,6 +179,10 @@ class Explanation:
             late = [one.reply if "reply" in said[1] else one for one in group if said[2] in (None, one.dest)]
             return late and all(one and one.arrivals and self.arrives_after(one, int(said[4])) and
                                 said[3] in (None, seconds(self.run.times[one.arrivals[0]])) for one in late)
+        if said := re.fullmatch(rf"written (?:in the set-up|at {TIME}), waited in the startup queue", note):
+            asked = [one for one in self.run.messages.values() if is_client(one.src) and one.dest == m.src and
+                     one.arrivals and self.run.times[one.arrivals[0]] < (float(said[1][:-2]) - 0.001) * 1e9] if said[1] else []
+            return not asked or (asked[-1].type == "init" and float(said[1][:-2]) <= round(m.time / 1e9, 3))
         if said := re.fullmatch(r"replaces (.*), which (\S+) wrote", note):
             value, writer = self.stored_before(m)
             return shows(said[1], value) and said[2] == writer != m.src and value != m.body.get("value")
@@ -229,6 +235,10 @@ class Explanation:
         left_out, count = len(run.groups) - len(covered) + len(hidden), len(run.groups) + len(run.faults)
         faults = sum(run.history[i]["f"] in FAULTS for i in hidden)
         figures = [n for n in (left_out, count, faults) if n and left_out]
+        if "up to the last marked row" in self.screen.extent:
+            marked, figures = max(row["time"] for row in self.data["rows"] if row["witness"]), []
+            unshown = [run.groups[i][0].time for i in run.groups.keys() - covered] + [run.history[i]["time"] for i in hidden]
+            assert min(unshown) > marked and self.data["later"] == left_out, "an earlier row is left out"
         assert list(map(int, re.findall(r"\d+", self.screen.extent))) == figures, f"wrong extent: it is {figures}"
         assert (self.data["left-out"], self.data["row-count"]) == (left_out, count), f"wrong extent: {count} rows"
         times = sorted([group[0].time for group in run.groups.values()] + [run.history[i]["time"] for i in run.faults])
@@ -240,7 +250,8 @@ class Explanation:
     def check_finding(self):
         run, finding = self.run, self.data["finding"]
         seen = finding.get("seen", "")
-        assert unwrapped(f"{finding['title']} {seen}") in self.screen.finding, "the finding is not as in JSON"
+        assert (unwrapped(f"{finding['title']} {seen}") in self.screen.finding or
+                unwrapped(seen) == self.screen.finding), "the finding is not as in JSON"
         marked = {row.get("operation") for row in self.rows.values() if row["witness"]}
         for index in finding["witnesses"]:
             op = run.starts.get(index, run.history[index])
@@ -297,6 +308,40 @@ class Explanation:
             r"Value (\d+) [^.]* lacks it \(row (\d+)\)":
                 lambda value, row: int(value) not in (self.operation(row)[1]["value"] or []),
         }
+
+    def carriers(self, value, before=None):
+        """Returns the messages between nodes that have a value: all, or those before the reply in a row."""
+        end = self.requests(before)[0].reply.place if before else float("inf")
+        word = re.compile(rf"(?<![A-Za-z\d]){re.escape(value)}(?![A-Za-z\d])")
+        return [m for m in self.run.messages.values() if m.place < end and not is_client(m.src) and
+                not is_client(m.dest) and word.search(json.dumps(list(m.fields.values())))]
+
+    def check_trail(self):
+        def in_row(messages, node, number):
+            return [m for one in self.requests(number) for m in (one, one.reply) if m in messages and node in (m.dest, None)]
+
+        def reached(value, node, number):
+            return any(m.arrivals for m in in_row(self.carriers(value), node, number))
+
+        def sent_to(node, value, read):
+            return [m for m in self.carriers(value, read) if m.dest == node]
+
+        trail = self.data.get("trail", "")
+        sentences = {
+            "": lambda: True,
+            r"A message with the value (.+) reached (\S+) in row (\d+)\.": reached,
+            r"The first message between nodes with (.+) is in row (\d+)\.":
+                lambda value, number: in_row(self.carriers(value)[:1], None, number),
+            r"Up to row (\d+), no message between nodes contains (.+)\.": lambda read, value: not self.carriers(value, read),
+            r"Up to row (\d+), the last attempt to send (.+) to (\S+) is row (\d+)\.":
+                lambda read, value, node, number: in_row(sent_to(node, value, read)[-1:], node, number),
+            r"Up to row (\d+), no message to (\S+) contains (.+)\. It got as far as (\S+), in row (\d+)\.":
+                lambda read, node, value, last, number: not sent_to(node, value, read) and
+                (reached(value, last, number) or is_client(self.requests(number)[0].src)),
+        }
+        assert any((said := re.fullmatch(pattern, trail)) and holds(*said.groups())
+                   for pattern, holds in sentences.items()), f"the trail is false: {trail}"
+        assert trail in self.screen.cause, "the trail is not as in JSON"
 
     def check_cause(self):
         cause, cited = self.data.get("cause", {}), self.screen.cited

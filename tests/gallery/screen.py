@@ -16,7 +16,7 @@ from typing import NamedTuple
 EXTENT = r"^.*(?:This is the whole run|These are the nearest rows|These are all rows)[^:]*:\n"
 ROW = r"^([> ]) +(?:(\d+) +)?(set-up|\d+\.\d{3} s)  (.*(?:\n {20}.*)*)"
 PLACE = re.compile(r"  +((?:after )?\S*:\d+(?: -> (?:after )?(?:\S+:)?\d+)?)$", re.M)
-SOURCE = r"^\S+ ran the lines? with \* |^No source lines: |^At \S+ s, \d+ \w+ of \S+ wait"
+SOURCE = r"^\S+ ran the (?:lines with \*|marked line) |^No source lines: |^At \S+ s, \d+ \w+ of \S+ wait"
 
 
 class Row(NamedTuple):
@@ -42,7 +42,7 @@ class Screen:
                          "".join(PLACE.findall(text)))
                      for mark, number, time, text in re.findall(ROW, table, re.M)]
         self.by_number = {row.number: row for row in self.rows}
-        self.cause = unwrapped(re.split(r"^(?:Mistakes|Replay) |" + SOURCE, rest, flags=re.M)[0])
+        self.cause = unwrapped(re.split(r"^(?:Mistakes|Replay|Next:) |" + SOURCE, rest, flags=re.M)[0])
 
     def cited(self, pattern):
         """Returns the numbers that stand for ROWS in the cause."""

@@ -238,12 +238,13 @@ def maelstrom_store(folder):
 
 
 def lab_output(output):
-    path = re.search(r"^Replay .* sim (\S+) --transcript", output, re.M)
+    paths = eddy("why")[1] if re.search("^Next: ", output, re.M) else output
+    path = re.search(r"^Replay .* sim (\S+) --transcript", paths, re.M)
     if path:
         check_explanation(output, f"{os.path.dirname(path[1])}/minimised/latest", Scenario(path[1]))
     else:  # a budget was missed, or too little has succeeded
         assert not re.search("It (needs the|needs faults|fails without)", output), output
-        folder = re.search(r"^Diagram +(.*)/report.html", output, re.M)
+        folder = re.search(r"^Diagram +(.*)/report.html", paths, re.M)
         if folder and os.path.exists(f"{folder[1]}/explanation.json"):
             rows.check_stored(output, folder[1])
 

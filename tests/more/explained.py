@@ -6,7 +6,7 @@
     output: TEXT        the same for the output; this is only for facts that the explanation lacks
     TEXT                the same for the rows
     PATH = JSON         a member has this value, as in `cause.faults.needed = [1]`
-    whole run           no row is left out, and the output says so, which it only does if it has all messages
+    whole run           no row before the failure is left out, and the output says so, which needs all messages
     !TEXT               none of these parts has the text
 """
 import json
@@ -45,7 +45,7 @@ def false_claims(explanation: dict[str, Any], output: str, claims: list[str]) ->
         if claim.startswith("!"):
             holds = not any(claim[1:] in text for text in parts.values())
         elif claim == "whole run":
-            holds = explanation["left-out"] == 0 and "This is the whole run:" in parts["output"]
+            holds = explanation["left-out"] == explanation["later"] and "This is the whole run" in parts["output"]
         elif equation := re.fullmatch(r"([a-z.-]+) = (.*)", claim):
             holds = member(explanation, equation[1]) == json.loads(equation[2])
         else:

@@ -92,7 +92,7 @@ with_screen() {
 	"$@"
 	terminal=''
 	sed -E -f tests/without-source.sed "$scratch/report" |
-		sed "s|$scratch/||g; s|$eddy|eddy|; s|^Mistakes .*/workloads/|Mistakes workloads/|" >"$scratch/screen"
+		sed "s|$scratch/||g; s|$eddy|eddy|g" >"$scratch/screen"
 	[ -z "${REWRITE:-}" ] || cp "$scratch/screen" "$screen"
 	check "$2, $3: the whole screen" diff "$screen" "$scratch/screen"
 }

@@ -193,7 +193,10 @@ check 'rates count on after a failure' says 0 ': ([2-9]|1[0-9]) of 20 failed' li
 check 'a later run decides, too' says 1 'The run was: .*--nemesis [a-z,]*kill' linked -v --bug 4
 check 'only that run is stored' test "$(find "$me/eddy-results/runs" -name history.edn | wc -l)" -eq 1
 check 'a failed stage has a cause' says 1 'It needs the faults? in row' linked --bug 4 --minimise-budget 3600
-has_true_cause() { linked --bug 4 --minimise-budget 3600 | tests/more/causes.py "$build" -; }
+has_true_cause() (
+	export XDG_CACHE_HOME="$scratch/cache" # other tests show their failures in this directory, too
+	linked --bug 4 --minimise-budget 3600 | tests/more/causes.py "$build" -
+)
 check 'and it is true' has_true_cause
 check 'marks do not depend on the number of jobs' test "$(linked --bug 4 --seeds s --jobs 1)" = \
 	"$(linked --bug 4 --seeds s --jobs 4)"

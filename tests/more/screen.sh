@@ -15,10 +15,12 @@ around_max=24 # lines around the rows
 # The source may fill up a screen to the first height, or else add the second.
 with_source_max=42 source_max=15
 cd "$scratch" || exit 1
-export NO_COLOR=1 TERM=xterm
+mkdir bin && ln -s "$eddy" bin/eddy # the length of its path must not break the lines
+export NO_COLOR=1 TERM=xterm XDG_CACHE_HOME="$scratch/cache" PATH="$scratch/bin:$PATH"
 
-on_terminal() { python3 "$root/tests/terminal.py" "${columns:-110}" "$eddy" "$@"; }
-next_step() { sed -n "s/^$1  *//p" shown; }
+on_terminal() { python3 "$root/tests/terminal.py" "${columns:-110}" eddy "$@"; }
+# A short screen leaves its paths to `eddy why`.
+next_step() { { cat shown && grep -q '^Next: ' shown && "$eddy" why; } | sed -n "s/^$1  *//p" | head -n 1; }
 rows() { "$root/tests/more/rows.py" "$1"; }
 
 # shows STATUS WORDS...: runs eddy on a terminal, and keeps what it shows.
@@ -38,7 +40,7 @@ is_one_screen() {
 		{ [ "$(wc -l <shown)" -le $with_source_max ] || [ "$(wc -l <shown)" -le $(($(wc -l <plain) + source_max)) ]; } &&
 		[ "$(rows shown | wc -l)" -le $rows_max ] && [ -n "$(rows shown)" ] &&
 		[ "$(grep -c -v -E '^[> ] +[0-9]|^ {20}' plain)" -le $around_max ] &&
-		[ "$(grep -c -E '^Diagram ' shown)" -eq 1 ] &&
+		[ "$(grep -c -E '^Next: ' shown)" -eq 1 ] && lacks '^(Diagram|Mistakes|Debug) ' shown &&
 		lacks '^  (workload|stats|promised|seen) |^hash |^drawn: ' shown && [ -s "$(next_step Diagram)" ]
 }
 
@@ -51,7 +53,7 @@ gives_all_rows() {
 
 one_screen() { shows "$@" && is_one_screen; }
 replays() { one_screen "$@" && gives_all_rows Replay "$1"; }
-in_full() { has_line '^  workload +invalid' shown && has_line '^Invalid: ' shown && has_line '^hash ' shown && lacks '^Diagram ' shown; }
+in_full() { has_line '^  workload +invalid' shown && has_line '^Invalid: ' shown && has_line '^hash ' shown && lacks '^(Diagram|Next:) ' shown; }
 
 once='-w broadcast --node broken:broadcast-once --node-count 3 --time-limit 5 --rate 20 --nemesis partition --nemesis-interval 2'
 
@@ -88,10 +90,12 @@ once='-w broadcast --node broken:broadcast-once --node-count 3 --time-limit 5 --
 
 	columns=70
 	check 'a narrow terminal' shows 1 sim $once
-	check 'gets short lines' expect 1 sh -c "grep -v -E '^(Replay|Mistakes)' shown | grep -E '^.{71}'"
+	check 'gets short lines' expect 1 grep -E '^.{71}' shown
 	check 'NO_COLOR' lacks "$escape" shown
 	unset NO_COLOR
 	check 'without it' shows 1 sim $once
+	check 'a line that has not run is dim' has_line "$escape\\[2m +[0-9]+   \\|" shown
+	check 'and no other' lacks "$escape\\[2m +[0-9]+ \\*" shown
 	check 'the verdict is red' has_line "$escape\\[1;31mINVALID" shown
 	"$eddy" glomers 3c "$nodes/../broken/broadcast-once" >shown 2>/dev/null
 	check 'a pipe has no colours' lacks "$escape" shown

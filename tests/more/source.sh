@@ -8,17 +8,13 @@ cd "$(dirname "$0")/../.." || exit 1
 about='source: '
 . tests/source/lib.sh
 
-# points_at FILE MARK LABEL: the listing must have the label under a line with this mark.
-points_at() {
-	grep -A 2 -E "^ +$(line_of "$1" "$2") \\* \\|" "$said" | grep -E "\\^\\^\\^ $3" || { cat "$said" && return 1; }
-}
-
 # names_sender FILE FLAG...
 names_sender() {
 	file=$1 about="source: $*: "
 	shift
 	check 'fails' echoes 1 "$@"
-	check 'a row names the handler' has_line " $file:$(line_of "$file" SENDS)\$"
+	check 'a row names the handler' has_line " ($file)?:$(line_of "$file" SENDS)\$"
+	check 'and its file' has_line " $file:[0-9]+\$"
 	check 'and so does the listing' points_at "$file" SENDS '.*sends the reply in row 3$'
 	check 'which has no line of the helper' lacks 'in reply|in_reply_to"'
 }
@@ -50,7 +46,7 @@ shows_end() {
 refuses() {
 	reason=$1
 	shift
-	echoes 1 "$@" && tr '\n' ' ' <"$said" | grep -E "No source lines: .*$reason" && lacks ':[0-9]+$|\^\^\^|^Debug'
+	echoes 1 "$@" && tr '\n' ' ' <"$said" | grep -E "No source lines: .*$reason" && lacks ':[0-9]+$| <- |^Debug'
 }
 
 shows_lines echo.py --bin ./echo.py -- wrong

@@ -12,6 +12,12 @@ cd "$scratch" || exit 1
 # line_of FILE MARK: prints the numbers of the lines with this mark, as a regular expression.
 line_of() { echo "($(grep -n " $2\\b" "$1" | cut -d : -f 1 | paste -s -d '|'))"; }
 
+# points_at FILE MARK LABEL: the listing must have the label beside or under a line with this mark.
+points_at() {
+	awk '/^ +\^ / { sub(/^ +\^/, " <-"); printf "%s", $0; next } { printf "\n%s", $0 }' "$said" |
+		grep -E "^ +$(line_of "$1" "$2") (\\* )?\\|.* <- $3" || { cat "$said" && return 1; }
+}
+
 # echoes STATUS FLAG...: simulates one echo node. The output is then in $said.
 echoes() {
 	echoes_status=$1

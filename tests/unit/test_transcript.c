@@ -364,6 +364,117 @@ the_history_alone_gives_rows(void **state)
 				    ">5|process 1|read null|ok 0|ends at 0.007 s\n");
 }
 
+/* ---- the trail of a value -------------------------------------------------------------------- */
+
+/* A client adds 7 at n0. Returns the id of the reply. */
+static int
+add_seven(void)
+{
+	return call(TRACE_UNKNOWN, "c1", "n0", "add :element 7", "add_ok");
+}
+
+/* Ends the log with a read at n1 that is wrong about 7, and one more message. Returns the words of the trail. */
+static const char *
+trail_after(int added, bool is_invented)
+{
+	const int read = call(TRACE_UNKNOWN, "c2", "n1", "read", "read_ok");
+	struct buffer history = {0};
+
+	tell("n0", "n1", "late :values [7]");
+	for (int i = 0; i < 4; i++)
+		buffer_printf(&history,
+		    "{:time %" PRId64 " :process %d :type :%s :f :%s :node \"n%d\" :client \"c%d\"}\n",
+		    ((i < 2 ? added : read) - 1 + i % 2) * MS_NS, i / 2, i % 2 == 0 ? "invoke" : "ok",
+		    i < 2 ? "add" : "read", i / 2, 1 + i / 2);
+	begin(words_take(&run.arena, &history));
+	e.finding.followed = (struct finding_followed){.value = value_int(&run.arena, 7),
+	    .write = is_invented ? NULL : &run.history.ops[1],
+	    .read = &run.history.ops[3]};
+	finding_op(&e.finding, e.finding.followed.write);
+	finding_op(&e.finding, e.finding.followed.read);
+	finding_subject(&e.finding, e.finding.followed.value);
+	rows();
+	return e.trail.words != NULL ? e.trail.words : "";
+}
+
+static void
+a_value_is_found_in_any_form(void **state)
+{
+	static const char *const forms[] = {"7", "7.0", "[[1 7]]", "{\"7\" true}", "\"6,7\""};
+
+	for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
+		const int added = add_seven();
+
+		tell("n0", "n1", text("news :values %s", forms[i]));
+		assert_string_equal(trail_after(added, false), "A message with the value 7 reached n1 in row 2.");
+		tear_down(state);
+	}
+}
+
+static void
+ids_and_later_messages_are_no_trail(void **state)
+{
+	const int added = add_seven();
+
+	(void)state;
+	tell("n0", "n1", "news :msg_id 7 :values [77 \"n7\"]");
+	assert_string_equal(trail_after(added, false), "Up to row 3, no message between nodes contains 7.");
+	assert_int_equal(e.slice.later, 1);
+	assert_int_equal(e.row_count, 3);
+}
+
+static void
+a_field_that_had_the_number_before_is_no_trail(void **state)
+{
+	int added;
+
+	(void)state;
+	tell("n0", "n1", "beat :term 7");
+	added = add_seven();
+	tell("n0", "n1", "beat :term 7");
+	assert_string_equal(trail_after(added, false), "");
+	assert_int_equal(e.trail.end, TRAIL_STRANDED);
+}
+
+static void
+a_trail_ends_at_the_last_node_that_it_reaches(void **state)
+{
+	const int added = add_seven();
+
+	(void)state;
+	tell("n0", "n2", "news :value 7");
+	tell("n2", "n0", "news :value 7");
+	assert_string_equal(
+	    trail_after(added, false), "Up to row 4, no message to n1 contains 7. It got as far as n2, in row 2.");
+}
+
+static void
+an_invented_value_is_followed_to_its_first_message(void **state)
+{
+	const int added = call(TRACE_UNKNOWN, "c1", "n0", "add :element 6", "add_ok");
+
+	(void)state;
+	tell("n0", "n2", "news :value 6");
+	tell("n2", "n1", "news :value 7");
+	assert_string_equal(trail_after(added, true), "The first message between nodes with 7 is in row 3.");
+}
+
+static void
+a_slice_of_a_lost_value_has_no_other_rows(void **state)
+{
+	const int added = add_seven();
+
+	(void)state;
+	end("drop", post(TRACE_UNKNOWN, "n0", "n1", "news :value 7"));
+	for (int i = 0; i < 2 * SLICE_WHOLE_ROWS; i++)
+		tell("n0", "n1", text("other%d", i));
+	end("drop", post(TRACE_UNKNOWN, "n0", "n1", "again :value 7"));
+	end("drop", post(TRACE_UNKNOWN, "n0", "n2", "again :value 7"));
+	assert_string_equal(trail_after(added, false), "Up to row 57, the last attempt to send 7 to n1 is row 55.");
+	assert_rows_have("2|n0 -> n1|news");
+	assert_null(strstr(rows(), "other"));
+}
+
 int
 main(void)
 {
@@ -382,6 +493,12 @@ main(void)
 	    cmocka_unit_test_teardown(a_subject_is_never_elided, tear_down),
 	    cmocka_unit_test_teardown(a_subject_is_never_folded_away, tear_down),
 	    cmocka_unit_test_teardown(the_history_alone_gives_rows, tear_down),
+	    cmocka_unit_test_teardown(a_value_is_found_in_any_form, tear_down),
+	    cmocka_unit_test_teardown(ids_and_later_messages_are_no_trail, tear_down),
+	    cmocka_unit_test_teardown(a_field_that_had_the_number_before_is_no_trail, tear_down),
+	    cmocka_unit_test_teardown(a_trail_ends_at_the_last_node_that_it_reaches, tear_down),
+	    cmocka_unit_test_teardown(an_invented_value_is_followed_to_its_first_message, tear_down),
+	    cmocka_unit_test_teardown(a_slice_of_a_lost_value_has_no_other_rows, tear_down),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -127,7 +127,7 @@ static const struct {
     {"-w cache --node broken:cache-island --node-count 2 --rate 20 --time-limit 5",
 	"A get of key 2 at n1 ended with 1009|n0 put {key: 2, value: 2018} put_ok"},
     {"-w members --node broken:members-all --node-count 3 --time-limit 60 --nemesis kill",
-	"A request to n2 returned [\"n0\",\"n1\",\"n2\"]|This is the whole run:|10.210 s n1 is killed"},
+	"A request to n2 returned [\"n0\",\"n1\",\"n2\"]|This is the whole run|10.210 s n1 is killed"},
     {"-w members --node members-heartbeat --node-count 2 --time-limit 3 --latency 4000",
 	"That leaves out n1, which was alive.|n0 -> n1 ask alive {silence: {n1: 0}}"},
 };
