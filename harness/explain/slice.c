@@ -41,16 +41,10 @@ is_hidden(const struct choosing *c, size_t row)
 	return c->hides_background && transcript_is_background(c->t, row);
 }
 
-static bool
-is_later(const struct choosing *c, size_t row)
-{
-	return c->t->rows[row].time_ns > c->end_ns;
-}
-
 static void
 show(struct choosing *c, size_t row)
 {
-	if (row == 0 || row > c->t->count || c->is_shown[row] || is_hidden(c, row) || is_later(c, row))
+	if (row == 0 || row > c->t->count || c->is_shown[row] || is_hidden(c, row))
 		return;
 	c->is_shown[row] = true;
 	c->count++;
@@ -98,7 +92,7 @@ cheapest(struct choosing *c)
 	size_t best = 0;
 
 	for (size_t row = 1; row <= c->t->count; row++) {
-		if (is_later(c, row) || (c->is_eligible != NULL && !c->is_eligible[row]))
+		if (c->is_eligible != NULL && !c->is_eligible[row])
 			continue;
 		if (c->is_shown[row] || is_hidden(c, row) || c->distances[row] >= MIN(least, DISTANCE_FAR) ||
 		    is_mere_repeat(&c->folds[row]) || c->t->rows[row].kind == TRANSCRIPT_HEALING ||
@@ -206,7 +200,7 @@ choose(struct choosing *c, size_t further, bool whole)
 	for (row = c->t->count; row > 0; row--) {
 		const size_t earlier = c->folds[row].repeats;
 
-		different += earlier == 0 && !is_hidden(c, row) && !is_later(c, row);
+		different += earlier == 0 && !is_hidden(c, row);
 		*number_map_add(&c->all_kinds, c->folds[row].kind, 0) += earlier == 0;
 		c->distances[earlier] =
 		    MIN(c->distances[earlier], c->distances[row] * (c->folds[row].follows_news ? DETOUR : 1));
@@ -282,7 +276,7 @@ collect(struct arena *arena, const struct choosing *c)
 			slice.background_rows++;
 		} else {
 			slice.left_out++;
-			later += is_later(c, row);
+			later += t->rows[row].time_ns > c->end_ns;
 			slice.faults_left_out += t->rows[row].kind == TRANSCRIPT_FAULT;
 		}
 	}
@@ -316,7 +310,7 @@ narrow_down(struct choosing *c, const struct finding *finding, const struct trai
 {
 	if (show_cycle(finding->arena, c, finding))
 		return SLICE_STALL_ROWS;
-	if (trail->words == NULL || (trail->end != TRAIL_ATTEMPTED && trail->end != TRAIL_STRANDED))
+	if (trail->words == NULL || trail->was_kept || trail->end == TRAIL_INVENTED)
 		return SLICE_ROWS;
 	if (trail->message->dropped != NULL)
 		show_loss(c, trail->message);
@@ -332,7 +326,7 @@ slice_make(const struct transcript *t, const struct finding *finding, const stru
 	struct choosing c = {.t = t,
 	    .folds = fold_rows(arena, t, finding),
 	    .is_shown = arena_zero(arena, t->count + 1),
-	    .end_ns = INT64_MAX};
+	    .end_ns = whole ? INT64_MAX : finding_end(finding)};
 	struct slice slice;
 
 	for (size_t i = 0; i < finding->op_count; i++)
@@ -353,9 +347,10 @@ slice_make(const struct transcript *t, const struct finding *finding, const stru
 	}
 	c.is_origin = memcpy(arena_alloc(arena, t->count + 1), c.is_shown, t->count + 1);
 	c.hides_background = !whole; /* only now, since a row that a sentence cites must be there */
-	c.end_ns = whole ? INT64_MAX : finding_end(finding);
 	c.distances = distance_of_rows(arena, t, finding, c.folds, c.is_witness, c.is_origin);
 	choose(&c, narrow_down(&c, finding, trail), whole);
+	for (size_t row = t->count; row > 0 && t->rows[row].time_ns > c.end_ns; row--)
+		c.is_shown[row] = c.is_origin[row];
 	number_map_free(&c.kinds);
 	number_map_free(&c.all_kinds);
 	slice = collect(arena, &c);

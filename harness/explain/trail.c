@@ -128,6 +128,21 @@ end_words(const struct following *f, const struct trail *trail)
 	    read, trace_name(f->trace, f->answer->src), value, dest, row);
 }
 
+static bool
+was_kept(struct following *f)
+{
+	const int reader = f->answer->src;
+	const struct trace_message *got = f->brought[reader];
+
+	for (size_t i = 0; i < f->trace->endpoint_count; i++)
+		if (f->brought[i] != NULL && f->trace->endpoints[i].kind == ENDPOINT_SERVICE)
+			return true;
+	for (const struct trace_message *m = got; got != NULL && m < f->answer; m++)
+		if (m->src == reader && m->sent > got->ended && carries(f, m))
+			return true;
+	return false;
+}
+
 /* The log has only the beginning of a segment, and as text. */
 static bool
 has_segments(const struct trace *trace)
@@ -158,6 +173,7 @@ trail_follow(const struct transcript *t, const struct finding *finding)
 		spread(&f);
 	trail = find_end(&f);
 	trail.words = trail.end != TRAIL_NONE ? end_words(&f, &trail) : NULL;
+	trail.was_kept = was_kept(&f);
 	trail.has_value = rows = arena_zero(f.arena, t->count + 1);
 	for (size_t i = 0; i < t->trace->message_count; i++)
 		rows[t->entries[i].row] |= f.has_value[i];

@@ -17,6 +17,7 @@ struct trail {
 		TRAIL_INVENTED,  /* it is the first one with a value that no client has sent */
 	} end;
 	const struct trace_message *message;
+	bool was_kept; /* a service got it, or the reader has passed it on. So a later step may have removed it */
 	const bool *has_value; /* by the numbers of rows */
 	const char *words;     /* say where it ends; NULL: the finding does */
 };

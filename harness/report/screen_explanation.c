@@ -14,12 +14,12 @@
 #define WHO_WIDTH  14
 #define WHAT_WIDTH 42
 
-/* In lines. The source fills up a screen to the first height that leaves it the minimum. */
+/* In lines. The source fills up a screen to the first height that has room for it. */
 #define SMALL_HEIGHT 35
 #define LARGE_HEIGHT 42
 #define LATER_HEIGHT 6 /* the verdict, the next steps, and a row that its place makes longer, with empty lines */
-#define SOURCE_MIN   12
-#define SOURCE_LARGE 14 /* if neither does */
+#define SOURCE_MIN   11
+#define SOURCE_AMPLE 14 /* if neither has, but the rest of the screen fits the second */
 #define SOURCE_WHOLE 24 /* with --transcript */
 
 struct columns {
@@ -170,7 +170,9 @@ room_for_source(const struct screen *screen, const struct explanation *e)
 		height += text.bytes[i] == '\n';
 	buffer_free(&text);
 	screen_free(&rest);
-	return SMALL_HEIGHT - height >= SOURCE_MIN ? SMALL_HEIGHT - height : MAX(LARGE_HEIGHT - height, SOURCE_LARGE);
+	if (height + SOURCE_MIN <= SMALL_HEIGHT)
+		return SMALL_HEIGHT - height;
+	return height <= LARGE_HEIGHT ? MAX(LARGE_HEIGHT - height, SOURCE_AMPLE) : SOURCE_MIN;
 }
 
 void

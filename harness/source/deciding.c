@@ -138,11 +138,22 @@ add_trail(struct choosing *c, const struct trail *trail)
 	const struct trace_message *m = trail->message;
 
 	if (trail->end == TRAIL_ARRIVED || trail->end == TRAIL_STRANDED)
-		add(c, deciding_kind_of(c->t->trace, m), m, trail->words != NULL ? WEIGHT_TRAIL : WEIGHT_STATE);
+		add(c, deciding_kind_of(c->t->trace, m), m,
+		    trail->words != NULL && !trail->was_kept ? WEIGHT_TRAIL : WEIGHT_STATE);
 	else
 		add(c, POINT_SENDING, m, WEIGHT_TRAIL);
-	if (trail->end == TRAIL_STRANDED && c->e->slice.left_out == 0)
+	if (trail->end == TRAIL_STRANDED && !trail->was_kept && c->e->slice.left_out == 0)
 		add(c, POINT_TIMER, m, WEIGHT_TRAIL);
+}
+
+/* In a large run, the first message that is lost is mostly a heartbeat. */
+static void
+add_parting(struct choosing *c, size_t row)
+{
+	const struct trace_message *m = row <= c->t->count ? c->t->rows[row].message : NULL;
+
+	if (m != NULL && (m->dropped == NULL || c->e->slice.left_out == 0))
+		add_row(c, row, WEIGHT_TRAIL);
 }
 
 static bool
@@ -155,8 +166,9 @@ has_written(const struct transcript *t, const struct trace_message *m)
 }
 
 /*
- * An answer comes from the state of a service or of its node. Of the rows that are shown, this adds the last write to a
- * service before it, and the last message with any content that its node got from another one.
+ * An answer comes from the state of a service or of its node. Of the rows that are shown before it, this adds the first
+ * write that has replaced another node's value, or else the last write, and the last news that its node got from a
+ * peer.
  */
 static void
 add_writers(struct choosing *c, const struct trace_message *answer)
@@ -168,8 +180,7 @@ add_writers(struct choosing *c, const struct trace_message *answer)
 
 		if (c->e->slice.shown_as[entry->row] != entry->row || m->copies == 0 || m->ended > answer->sent)
 			continue;
-		if (has_written(c->t, m) &&
-		    (write == NULL || entry->replaced != NULL || transcript_entry(c->t, write)->replaced == NULL))
+		if (has_written(c->t, m) && (write == NULL || transcript_entry(c->t, write)->replaced == NULL))
 			write = m;
 		for (size_t i = 0; m->dest == answer->src && i < trace_field_count(m); i++)
 			if (c->t->trace->endpoints[m->src].kind == ENDPOINT_NODE &&
@@ -218,9 +229,9 @@ deciding_points(struct arena *arena, const struct explanation *e, size_t *count)
 
 	add_exact(&c);
 	add_trail(&c, &e->trail);
-	if (e->cause != NULL && e->slice.left_out == 0) /* in a large run, that row is mostly a lost heartbeat */
-		add_row(&c, e->cause->parting.row, WEIGHT_TRAIL);
-	if (answer != NULL && (e->trail.end == TRAIL_NONE || e->trail.end == TRAIL_ARRIVED))
+	if (e->cause != NULL)
+		add_parting(&c, e->cause->parting.row);
+	if (answer != NULL && (e->trail.words == NULL || e->trail.was_kept))
 		add_writers(&c, answer);
 	for (size_t i = e->slice.count; i-- > 0;) {
 		if (e->slice.rows[i].is_witness)

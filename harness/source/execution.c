@@ -264,8 +264,8 @@ execution_visit(struct execution *x, struct strand *strand, struct code_line *li
 	x->visits[x->visit_count++] =
 	    (struct code_visit){line, values != NULL ? arena_printf(&x->arena, "%s", values) : NULL};
 	step->end++;
-	line->steps += line->last_step != x->step_count;
-	line->last_step = x->step_count;
+	if (turn->after != NULL && trace_is_client(x->trace, turn->after->src))
+		line->requests |= UINT64_C(1) << trace_type(turn->after) % 64;
 	note_routine(turn, line);
 	if (++turn->visits == EXECUTION_TURN_VISITS)
 		step->turn.is_watched = turn->is_watched = false;

@@ -34,8 +34,8 @@ struct code_function {
 struct code_line {
 	struct code_function *function;
 	int number;
-	size_t steps, last_step; /* how many steps have run it, and the number of the last */
-	bool is_routine;         /* init has run it too, as it does the main loop and the helpers that send */
+	uint64_t requests; /* a bit for each type of the clients' requests after which it has run */
+	bool is_routine;   /* init has run it too, as it does the main loop and the helpers that send */
 };
 
 /* The user's frames, the innermost first. */

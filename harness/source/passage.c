@@ -33,7 +33,10 @@ key_of(const struct code_file *file, int number)
 	return (uint64_t)file->number << 32 | (uint64_t)number;
 }
 
-/* Lines with the same text share their weight. So the usual decoding, locking and checking of errors weighs little. */
+/*
+ * Lines with the same text share their weight, and so do the types of requests that run one line. So the usual
+ * decoding, locking and checking of errors weighs little.
+ */
 static double
 substance_of(const struct code_line *line)
 {
@@ -45,7 +48,7 @@ substance_of(const struct code_line *line)
 		return 0;
 	for (int i = 1; i <= file->count; i++)
 		others += i != line->number && strcmp(code_unindented(file->lines[i]), code_unindented(text)) == 0;
-	return 1.0 / (1 + others + line->function->is_helper);
+	return 1.0 / (MAX(1, __builtin_popcountll(line->requests)) + others + line->function->is_helper);
 }
 
 static struct weighed *
