@@ -190,11 +190,39 @@ show_cycle(struct arena *arena, struct choosing *c, const struct finding *findin
 	return true;
 }
 
+/* A lost message comes with the faults of that time, and with the next one of its type on its link. */
 static void
-choose(struct choosing *c, size_t further, bool whole)
+show_loss(struct choosing *c, const struct trace_message *lost)
 {
-	const size_t enough = c->count + further;
-	size_t different = 0, row;
+	for (size_t row = 1; row <= c->t->count && c->t->rows[row].time_ns <= lost->ended_ns; row++)
+		if (c->t->rows[row].end != NULL && c->t->rows[row].end->time >= lost->sent_ns)
+			show(c, row);
+	for (const struct trace_message *m = lost + 1; m < c->t->trace->messages + c->t->trace->message_count; m++) {
+		if (m->src == lost->src && m->dest == lost->dest && m->copies > 0 && strcmp(m->type, lost->type) == 0) {
+			show(c, transcript_entry(c->t, m)->row);
+			return;
+		}
+	}
+}
+
+/* Returns how many further rows the run gets. */
+static size_t
+narrow_down(struct choosing *c, const struct finding *finding, const struct trail *trail, bool is_small)
+{
+	if (show_cycle(finding->arena, c, finding))
+		return SLICE_STALL_ROWS;
+	if (is_small || trail->words == NULL || trail->was_kept || trail->end == TRAIL_INVENTED)
+		return SLICE_ROWS;
+	if (trail->message->dropped != NULL)
+		show_loss(c, trail->message);
+	c->is_eligible = trail->has_value;
+	return SLICE_TRAIL_ROWS;
+}
+
+static void
+choose(struct choosing *c, const struct finding *finding, const struct trail *trail, bool whole)
+{
+	size_t different = 0, enough, row;
 
 	/* The first of some repetitions is as near as the nearest, unless news lies between them. */
 	for (row = c->t->count; row > 0; row--) {
@@ -205,6 +233,8 @@ choose(struct choosing *c, size_t further, bool whole)
 		c->distances[earlier] =
 		    MIN(c->distances[earlier], c->distances[row] * (c->folds[row].follows_news ? DETOUR : 1));
 	}
+	enough = narrow_down(c, finding, trail, different <= SLICE_WHOLE_ROWS);
+	enough += c->count;
 	for (row = 1; different <= SLICE_WHOLE_ROWS && row <= c->t->count; row++)
 		if (c->folds[row].repeats == 0)
 			show(c, row);
@@ -289,35 +319,6 @@ collect(struct arena *arena, const struct choosing *c)
 	return slice;
 }
 
-/* A lost message comes with the faults of that time, and with the next one of its type on its link. */
-static void
-show_loss(struct choosing *c, const struct trace_message *lost)
-{
-	for (size_t row = 1; row <= c->t->count && c->t->rows[row].time_ns <= lost->ended_ns; row++)
-		if (c->t->rows[row].end != NULL && c->t->rows[row].end->time >= lost->sent_ns)
-			show(c, row);
-	for (const struct trace_message *m = lost + 1; m < c->t->trace->messages + c->t->trace->message_count; m++) {
-		if (m->src == lost->src && m->dest == lost->dest && m->copies > 0 && strcmp(m->type, lost->type) == 0) {
-			show(c, transcript_entry(c->t, m)->row);
-			return;
-		}
-	}
-}
-
-/* Returns how many further rows a large run gets. */
-static size_t
-narrow_down(struct choosing *c, const struct finding *finding, const struct trail *trail)
-{
-	if (show_cycle(finding->arena, c, finding))
-		return SLICE_STALL_ROWS;
-	if (trail->words == NULL || trail->was_kept || trail->end == TRAIL_INVENTED)
-		return SLICE_ROWS;
-	if (trail->message->dropped != NULL)
-		show_loss(c, trail->message);
-	c->is_eligible = trail->has_value;
-	return SLICE_TRAIL_ROWS;
-}
-
 struct slice
 slice_make(const struct transcript *t, const struct finding *finding, const struct trail *trail,
     const struct cause *cause, bool whole)
@@ -348,7 +349,7 @@ slice_make(const struct transcript *t, const struct finding *finding, const stru
 	c.is_origin = memcpy(arena_alloc(arena, t->count + 1), c.is_shown, t->count + 1);
 	c.hides_background = !whole; /* only now, since a row that a sentence cites must be there */
 	c.distances = distance_of_rows(arena, t, finding, c.folds, c.is_witness, c.is_origin);
-	choose(&c, narrow_down(&c, finding, trail), whole);
+	choose(&c, finding, trail, whole);
 	for (size_t row = t->count; row > 0 && t->rows[row].time_ns > c.end_ns; row--)
 		c.is_shown[row] = c.is_origin[row];
 	number_map_free(&c.kinds);

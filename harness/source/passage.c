@@ -34,7 +34,7 @@ key_of(const struct code_file *file, int number)
 }
 
 /*
- * Lines with the same text share their weight, and so do the types of requests that run one line. So the usual
+ * Lines with the same text share their weight, and one that serves many types of request has less. So the usual
  * decoding, locking and checking of errors weighs little.
  */
 static double
@@ -42,13 +42,14 @@ substance_of(const struct code_line *line)
 {
 	const struct code_file *file = line->function->file;
 	const char *text = execution_text(line);
+	const int types = MAX(1, __builtin_popcountll(line->requests));
 	int others = 0;
 
 	if (line->is_routine || execution_is_bare(line))
 		return 0;
 	for (int i = 1; i <= file->count; i++)
 		others += i != line->number && strcmp(code_unindented(file->lines[i]), code_unindented(text)) == 0;
-	return 1.0 / (MAX(1, __builtin_popcountll(line->requests)) + others + line->function->is_helper);
+	return 1.0 / (types * types + others + line->function->is_helper);
 }
 
 static struct weighed *

@@ -523,7 +523,7 @@ replays or-set forgets '--node-count 2' 'finding: A read of process 0 lacked it'
 end 2
 op 0.1 0 add 7
 op 1.1 0 add 8
-op 1.2 0 read nil
+op 1.8 0 read nil
 fault 0.6 start kill - {"n0" []}
 fault 0.7 stop kill
 EOF
