@@ -6,7 +6,7 @@
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
-about='tutorial: '
+about='as maelstrom: '
 bin=$(cd "$build/bin" && pwd) && cd "$scratch" && ln -s "$bin/eddy" maelstrom || exit 1
 run=store/latest
 tab=$'\t'
