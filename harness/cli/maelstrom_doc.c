@@ -104,13 +104,17 @@ save(const char *name, struct buffer *text, struct buffer *error)
 bool
 maelstrom_doc_write(void)
 {
-	struct buffer protocol = {0}, all = {0}, error = {0};
-	bool good = append_page(&protocol, home_path(HOME_DOCS), "protocol.md", &error) &&
-		    append_workloads(&all, &error) && output_folder(FOLDER, &error) &&
-		    save("protocol.md", &protocol, &error) && save("workloads.md", &all, &error);
+	struct buffer folder = {0}, protocol = {0}, all = {0}, error = {0};
+	bool good;
+
+	buffer_printf(&folder, "%s/reference", home_path(HOME_DOCS));
+	good = append_page(&protocol, buffer_string(&folder), "protocol.md", &error) &&
+	       append_workloads(&all, &error) && output_folder(FOLDER, &error) &&
+	       save("protocol.md", &protocol, &error) && save("workloads.md", &all, &error);
 
 	if (!good)
 		fprintf(stderr, "maelstrom doc: %s\n", buffer_string(&error));
+	buffer_free(&folder);
 	buffer_free(&protocol);
 	buffer_free(&all);
 	buffer_free(&error);
