@@ -29,7 +29,7 @@ sub(/^(usage:)? +eddy /, "") {
 	first = flags[command] + 1
 	sub(/^ +/, "")
 	do {
-		match($0, /^-[a-z0-9-]+( [A-Z][A-Z.|]*| [a-z]+\|[a-z|]+)?/)
+		match($0, /^-[a-z0-9-]+( [A-Z][A-Z.|]*(\[[=,][A-Za-z]+\])?| [a-z]+\|[a-z|]+)?/)
 		split(substr($0, 1, RLENGTH), parts, " ")
 		$0 = substr($0, RLENGTH + 1)
 		i = ++flags[command]
@@ -60,6 +60,12 @@ function first_words(c) {
 # Workloads may be folders, too.
 function takes_file(c, i) {
 	return metavars[c, i] ~ /^(FILE|DIR|PATH|PROGRAM|LAB)$/ || (long[c, i] == "--workload" && c != "cases")
+}
+
+# Notes that a row of a command's help is being listed. Returns false if it was already listed for `other`.
+function is_new(c, row, head, other) {
+	listed[c, head, help[c, row]] = 1
+	return !((other, head, help[c, row]) in listed)
 }
 
 # ---- bash: eddy.bash follows ---------------------------------------------------
@@ -119,8 +125,8 @@ function zsh(    k, c, i) {
 # ---- mdoc ----------------------------------------------------------------------
 
 function sentence(text,    words, count, i, line) {
-	if (sub(/\]$/, ")", text))
-		sub(/\[/, "(default: ", text)
+	gsub(/\[/, "(default: ", text)
+	gsub(/\]/, ")", text)
 	gsub(/`/, "\"", text)
 	gsub(/--/, "\\-\\-", text)
 	count = split(toupper(substr(text, 1, 1)) substr(text, 2) ".", words, " ")
@@ -145,8 +151,7 @@ function mdoc_flags(c, other,    row, i, head) {
 			if (row_of[c, i] == row)
 				head = head (head != "" ? " ," : "") " Fl " substr(names[c, i], 2) \
 				    (metavars[c, i] != "" ? " Ar " metavars[c, i] : "")
-		listed[c, head, help[c, row]] = 1
-		if ((other, head, help[c, row]) in listed)
+		if (!is_new(c, row, head, other))
 			continue
 		print ".It" head
 		sentence(help[c, row])
@@ -163,11 +168,43 @@ function mdoc(page) {
 			print
 }
 
+# ---- Markdown ------------------------------------------------------------------
+
+function markdown_flags(c, other,    row, i, head, text) {
+	for (row = 1; row <= rows[c]; row++) {
+		head = ""
+		for (i = 1; i <= flags[c]; i++)
+			if (row_of[c, i] == row)
+				head = head (head != "" ? ", " : "") "`" names[c, i] \
+				    (metavars[c, i] != "" && names[c, i] == long[c, i] ? " " metavars[c, i] : "") "`"
+		text = help[c, row]
+		gsub(/</, "\\&lt;", text)
+		if (is_new(c, row, head, other))
+			print "- " head ": " text
+	}
+}
+
+# Copies a page. The lines from a comment "flags of COMMAND [but OTHER]" to the next empty line become their list.
+function markdown(page,    in_list) {
+	while ((getline <page) > 0) {
+		if (NF == 0)
+			in_list = 0
+		if (!in_list)
+			print
+		if ($1 == "<!--" && $2 == "flags") {
+			markdown_flags($4, $6)
+			in_list = 1
+		}
+	}
+}
+
 END {
 	if (wanted == "bash")
 		bash()
 	else if (wanted == "zsh")
 		zsh()
+	else if (wanted ~ /\.md$/)
+		markdown(wanted)
 	else
 		mdoc(wanted)
 }
