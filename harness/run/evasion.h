@@ -17,7 +17,7 @@ struct workload;
 /*
  * Looks for errors that the workload does not allow (`allowed_errors`), before the first fault. Any of them gets a
  * warning that shows the request. They make the verdict invalid if they are systematic: they come on five separate
- * occasions, and hit one operation in a hundred. docs/verdicts.md has the details.
+ * occasions, and hit one operation in a hundred.
  */
 const struct value *evasion_judge_errors(struct arena *, const struct value *results, const struct history *,
     const struct workload *, const struct check_options *, bool decides);

@@ -1,29 +1,24 @@
 #!/bin/sh
 #
-# Every node is valid by its name alone, and has a command in docs/algorithms.md that ends as invalid with the words that
-# the page quotes. The manual's tables agree with the nodes' records. Where a plain node compares itself with its tuned
-# sibling, the figures are right. REWRITE=1 writes the tables and all numbers anew.
+# Every node is valid by its name alone, and its record has a command that ends as invalid with the words that the record
+# quotes. The catalogue agrees with the records. Where a plain node compares itself with its tuned sibling, the figures
+# are right. REWRITE=1 writes the catalogue and all numbers anew.
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 about='algorithms: '
-page=docs/algorithms.md
 eddy=$build/bin/eddy
 
-check 'the tables agree with the records' tests/catalogue.py "$eddy"
+check 'the catalogue agrees with the records' tests/catalogue.py "$eddy"
 
 # One line for each command: what eddy says|its arguments.
-awk '
-	/^    # / { split($0, parts, "\""); says = parts[2] }
-	/^    build\/bin\/eddy / {
-		while (sub(/\\$/, "") && (getline more) > 0)
-			$0 = $0 more
-		$1 = ""
-		print says "|" $0
-		says = ""
-	}' $page >"$scratch/commands"
+"$eddy" list --json | python3 -c '
+import json, sys
+for node in json.load(sys.stdin):
+    for run in node["breaks"]:
+        print(run["says"] + "|" + run["command"].removeprefix("eddy"))' >"$scratch/commands"
 
 breaks() { # WORDS ARGUMENTS
 	expect 1 "$eddy" sim --minimise-budget 0 ${2# sim} >"$scratch/report" && [ -n "$1" ] && grep -v '^ ' "$scratch/report" | grep -qF -e "$1" && return

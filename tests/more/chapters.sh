@@ -1,7 +1,7 @@
 #!/bin/sh
 #
-# Follows the chapter of each lab, or of those that are named, in a new student's folder. docs/labs.md says how a
-# chapter is written. Its commands must print the lines that it quotes, and draw the figures that it shows.
+# Follows the chapter of each lab, or of those that are named, in a new student's folder. Its commands must print the
+# lines that it quotes (tests/quotes.sh). A figure must equal the messages.svg that the preceding command wrote.
 # REWRITE=1 draws the figures anew.
 
 set -u

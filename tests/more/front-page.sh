@@ -26,6 +26,11 @@ for workload in echo unique-ids broadcast g-counter kafka txn-rw-register; do
 	done
 done
 
+figures=$(sed -n 's/^|.*benchmarks\.md.* | //p' README.md | sed 's/Challenge.*//' | grep -o '[0-9][0-9.,]*')
+for figure in $figures; do
+	check "the figure $figure is in the benchmarks" grep -q -w -F "$figure" docs/reference/benchmarks.md
+done
+
 take_apart README.md "$scratch/steps"
 flags=$(sed 's,^build/bin/eddy sim \(.*\) --store .*,\1,' "$scratch/steps/001.command")
 check 'the failed run fails' expect 1 "$eddy" sim $flags --minimise-budget 3600 --store "$scratch/store"

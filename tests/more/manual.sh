@@ -12,6 +12,7 @@ tree=$(pwd)
 export share=$scratch/share
 
 check 'make install' "${MAKE:-make}" -s -o all install BUILD="$build" PREFIX="$scratch"
+check 'it installs the guide with its folders' diff -r -x man -x __pycache__ docs "$share/eddy/docs"
 mkdir "$scratch/work" && cd "$scratch/work" || exit 1
 export PATH="$scratch/bin:$PATH" PKG_CONFIG_PATH="$scratch/lib/pkgconfig"
 

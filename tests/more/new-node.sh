@@ -65,7 +65,7 @@ check 'the manual is outdated' says 1 'make renew' tests/catalogue.py "$eddy"
 check 'it can be renewed' env REWRITE=1 tests/catalogue.py "$eddy"
 sed -n '/^## Gossip/,/^## /p' nodes/README.md >topic
 check 'the catalogue has it under its topic' has_line '^\| \[parrot\]\(parrot.c\) \| repeats \(Polly 1719\) ' topic
-check 'the manual has its reach' has_line 'parrot.* 3 nodes .*a perch is short' docs/nodes.md
-check 'the manual says what a kill does' has_line 'parrot.*it stays dead' docs/nodes.md
-check 'the manual says what breaks it' has_line ' --node parrot --nemesis kill ' docs/algorithms.md
+check 'the list has its reach' says 0 'up to 3 nodes .*a perch is short' unwrapped "$eddy" list parrot
+check 'it says what a kill does' has_line 'after a kill it stays dead'
+check 'it says what breaks it' has_line ' --node parrot --nemesis kill '
 finish

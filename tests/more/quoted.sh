@@ -15,7 +15,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 . tests/quotes.sh
 root=$PWD built=$(cd "$build" && pwd)
-tested_elsewhere=' docs/algorithms.md docs/isolation.md docs/libraries.md docs/servers.md docs/specs.md docs/why.md '
+tested_elsewhere=" docs/real-servers.md $(echo docs/reference/{isolation,libraries,servers,specs,why}.md) "
 
 # ---- commands that run ------------------------------------------------------
 
@@ -56,16 +56,13 @@ prints() { # STEP
 	if [ -e "$1.quote" ]; then has_lines "$1.quote" "$1.output"; else return $status; fi
 }
 
-# The reader's own files are nodes for g-set, and the programs of the tutorial.
+# The reader's own files are nodes for g-set.
 new_folder() {
 	folder=$(mktemp -d "$scratch/page.XXXXXX")
 	ln -s "$built" "$folder/build"
 	ln -s "$root"/{examples,nodes,tests,workloads} "$folder"
 	sed 's/g_set_plain_program/my_node_program/' nodes/g-set-plain.c >"$folder/my-node.c"
 	cut_out python docs/protocol.md 'class Node' >"$folder/my-node.py" && chmod +x "$folder/my-node.py"
-	for name in g-set-gossip broadcast-retry counter-seq-kv; do
-		cut_out c docs/writing-a-node.md "\"$name\"" >"$folder/$name.c"
-	done
 }
 
 # ---- commands that do not ---------------------------------------------------
@@ -127,7 +124,7 @@ follow() { # PAGE
 			check "$command" can_make "$command"
 		elif ! runs_here "$1" "$command"; then
 			[[ ! $command =~ ^(build/bin/)?eddy\  ]] || check "the flags of $command" has_flags "$command"
-		elif [[ $command == *--bin\ [!b]* || $command == *glomers* ]] && ! $can_trace; then
+		elif [[ $command =~ --bin\ [^b]|glomers|my-node\.py ]] && ! $can_trace; then
 			echo "skipped $about$command: this machine cannot trace"
 		elif [[ $command == jq* ]] && ! has jq; then
 			continue
@@ -142,7 +139,8 @@ follow() { # PAGE
 can_trace=true
 "$built/bin/eddy" sim -q -w echo --bin "$built/bin/echo" --time-limit 1 >/dev/null 2>&1 || can_trace=false
 # The chapters of the labs have tests/more/chapters.sh.
-[ $# -gt 0 ] || set -- README.md {docs,examples,harness,nodes,tests}/*.md {nodes,tests,workloads}/*/README.md nodes/*.c
+[ $# -gt 0 ] || set -- README.md {docs,docs/reference,examples,harness,nodes,tests}/*.md \
+	{nodes,tests,workloads}/*/README.md nodes/*.c
 for page; do
 	follow "$page"
 done
