@@ -1,14 +1,14 @@
 /*
  * Everything a node needs: this is the one header to read before you write
- * one. It is in reading order, and the limits are at the end.
+ * one. It is in reading order, and includes headers for the rarer needs.
  *
  * A node is a state machine. The runtime calls it with a message or a due
  * timer; the node answers by sending messages and setting timers. Handlers run
  * one at a time and never block. A node has no clock, no randomness and no
  * files of its own: it asks for them below. That is why the same object file
  * runs as a process under Maelstrom and, many at a time, inside eddy's
- * simulator. For the same reason it has no global or static variables that
- * change: all its state is in node_state().
+ * simulator. Keep all state in node_state(): with global or static variables
+ * that change, the simulator needs a process for each node, which is slower.
  *
  * The protocol is Maelstrom's: JSON lines {"src", "dest", "body"}. Each body
  * has a "type". A request also has a "msg_id", and its reply carries that
@@ -44,13 +44,21 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "node_about.h"
+#include "node_about.h"      /* what a node promises */
+#include "node_claims.h"     /* invariants across nodes */
+#include "node_limits.h"     /* the constants NODE_..._MAX and NODE_..._MS, and limits of your own */
+#include "node_options.h"    /* command-line options */
+#include "node_signatures.h" /* signatures, for clusters in which nodes may lie */
+#include "node_storage.h"    /* state that survives a kill */
 
 struct node; /* one running node. The runtime makes and frees it, and passes it to every handler */
 
 /* ---- the program: what you define ------------------------------------------ */
 
-/* An incoming message. All of it is borrowed and valid only until the handler returns. */
+/*
+ * An incoming message. All of it is borrowed and valid only until the handler returns. To answer later, keep the
+ * request with node_defer(), and values of its body with json_incref().
+ */
 struct message {
 	const char *src, *dest, *type;
 	int64_t msg_id, in_reply_to; /* -1 if absent */
@@ -69,25 +77,6 @@ struct route {
 	handler_fn *handler;
 };
 
-enum option_type {
-	OPTION_INT,  /* an int64_t from min to max */
-	OPTION_FLAG, /* a bool, false unless the option is given; takes no value */
-	OPTION_TEXT, /* a const char * that lives as long as the node */
-};
-
-/*
- * A command-line option --name. The runtime checks its value and stores it in
- * the node's state, `offset` bytes from the beginning (use offsetof), before it
- * calls start(). A table of options ends with a NULL name.
- */
-struct option_spec {
-	const char *name, *help;
-	enum option_type type;
-	size_t offset;
-	int64_t initial, min, max; /* OPTION_INT: the default and the range */
-	const char *text;          /* OPTION_TEXT: the default; may be NULL */
-};
-
 /* A node's program. The file nodes/my-node.c defines one of these, named my_node_program. */
 struct program {
 	const char *name;
@@ -100,7 +89,7 @@ struct program {
 	/*
 	 * Describes the state for people, as a new JSON value; it must change nothing. May be NULL. `eddy sim --store`
 	 * calls it after each message and timer, less often once that has cost megabytes. report.html shows the result.
-	 * shapes.h has parts for it.
+	 * The page draws only the end of a long collection. shapes.h has parts that keep the description itself small.
 	 */
 	json_t *(*describe)(struct node *);
 	const struct node_about *about; /* its workload and its promise, for eddy; may be NULL */
@@ -223,8 +212,8 @@ void node_cancel(struct node *, uint64_t handle);
 /* ---- requests to others (RPC) ---------------------------------------------------- */
 
 /*
- * Gets the reply, of whatever type, errors included; or NULL if none came in time. The reply is borrowed. Every RPC
- * needs such a function, even if it has nothing to do.
+ * Gets the reply, of whatever type, errors included; or NULL if none came in time. The reply is borrowed. An RPC may
+ * have NULL in place of this function, and of its `arg` and `drop`.
  */
 typedef void reply_fn(struct node *, const struct message *reply, void *arg);
 
@@ -316,8 +305,8 @@ bool request_closed(const struct request *);
  * Milliseconds on a clock that never jumps, for measuring time; it may run a
  * little fast or slow. It stands still while handlers run: the runtime works in
  * turns, and reads the clock once at the beginning of each. In a turn it runs
- * due timers, hands over the messages that have come, stores records (see
- * below), and then sends what the node has sent.
+ * due timers, hands over the messages that have come, stores records
+ * (node_storage.h), and then sends what the node has sent.
  */
 int64_t node_now_ms(const struct node *);
 /* Milliseconds since 1970. This clock may jump, forwards or back. */
@@ -335,141 +324,5 @@ enum log_level { LOG_LEVEL_ERROR, LOG_LEVEL_WARN, LOG_LEVEL_INFO, LOG_LEVEL_DEBU
 void node_log(struct node *, enum log_level, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 /* Returns whether lines of that level are shown, for when it costs something to make one up. */
 bool node_logs(const struct node *, enum log_level);
-
-/* ---- durable state -------------------------------------------------------------------- */
-
-/*
- * With --data-dir a node has a file of records, which are JSON values of any
- * form you like. It outlives the process: a node that is killed and started
- * again reads in start() what it had stored. Without --data-dir the functions
- * below do nothing and find nothing.
- *
- * If you call node_sync() in a turn, all records of that turn are on the disk
- * before any message of that turn is sent. So to make a promise, append it,
- * sync, and reply, in any order within one handler. If the disk fails, or a
- * record is longer than NODE_RECORD_MAX, the process ends.
- *
- * The file also holds the program's name, the node's id and the cluster's ids.
- * If they are not this node's, it ends before start(), unless it was given
- * --adopt-data. The member "eddy-store" of a record is reserved for this.
- */
-
-/* Returns whether the node has a --data-dir. */
-bool node_is_durable(const struct node *);
-
-/*
- * Call it in start(): returns the next record, the oldest first, or NULL after
- * the last one. It is borrowed until the next call. Records that were not
- * synced before a kill may be missing, the newest first. All records that you
- * find are synced before anything that start() sends leaves the node.
- */
-json_t *node_next_record(struct node *);
-
-/* Appends a record (stolen). It may be lost in a kill until it is synced. */
-void node_append(struct node *, json_t *record);
-/* Syncs all records at the end of this turn, before its messages leave. */
-void node_sync(struct node *);
-/*
- * Replaces all earlier records by those in an array (stolen), and syncs. After a
- * kill there are either all the old records or all the new ones.
- */
-void node_rewrite(struct node *, json_t *records);
-
-/* Returns how many bytes the records take, with those of this turn, so that you can tell when to rewrite them. */
-size_t node_stored(const struct node *);
-/*
- * Returns whether they take more than `factor` times as many bytes as after this process's last node_rewrite(), plus
- * `slack`. If you rewrite them only then, the work for that is proportional to what you append.
- */
-bool node_is_overgrown(const struct node *, size_t factor, size_t slack);
-/*
- * Returns the number of syncs that are done. Each is done at the end of its
- * turn; once the number has grown, everything appended before is durable.
- */
-uint64_t node_syncs(const struct node *);
-
-/*
- * For a node that cannot go on, for instance because of the records it found:
- * logs the reason and returns. At the end of the turn the process exits with
- * status 1; nothing of this turn is sent or stored.
- */
-void node_fail(struct node *, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-
-/* ---- signatures ------------------------------------------------------------------------- */
-
-/*
- * Where nodes may lie, a signature proves to a third node what another has said.
- * These are for tests and stop no attacker: a node's key is derived from its id.
- * eddy's fault `lie` keeps to the rules, and signs with a liar's key only.
- */
-
-/*
- * Adds "signer" and "signature" to an object, and returns the same object. The
- * signature covers all other members, in any order. RPCs and replies get a msg_id
- * or in_reply_to later, so there sign an object inside the body.
- */
-json_t *node_sign(const struct node *, json_t *object);
-/* Returns the index of the node that has signed a value (borrowed; may be NULL), or -1 if none has signed it as it is.
- */
-int node_verify(const struct node *, json_t *value);
-
-/* ---- invariants across nodes ------------------------------------------------------------ */
-
-/*
- * The simulator can check while it runs that all nodes of a cluster agree, for
- * instance that each of Raft's terms has one leader. A node claims a value for
- * (what, a, b), here ("leader", term, 0), and gets the value that was claimed for
- * it first. If that is another than its own, the invariant is broken. Value 0
- * claims nothing and only asks; the answer is 0 if nobody has claimed anything.
- * `what` must be constant text. Outside the simulator the answer is always
- * `value`.
- */
-uint64_t node_claim(struct node *, const char *what, int64_t a, int64_t b, uint64_t value);
-/* Returns whether claims are compared at all, for when it costs something to make one. */
-bool node_claims(const struct node *);
-/*
- * Prints "invariant broken: " and a text, and aborts. eddy takes the first words of the text as the kind of the
- * failure, so begin with what is broken, and put numbers and names behind that.
- */
-_Noreturn void node_broken(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
-
-/* ---- limits ------------------------------------------------------------------------------- */
-
-/* Returns how many bytes of data the node should take from its clients: --state-bytes, or else `usual`. */
-size_t node_state_limit(const struct node *, size_t usual);
-
-/*
- * Returns the value of one of your own limits: a window, the size of a batch or a cache, a threshold for compaction.
- * That is `usual`, unless the node was given --small-limits SEED, as in most runs of `eddy sim --swarm`. Then a third
- * of the names keep `usual`, a third get `least`, and a third get a few times that, but never more than `usual`. So
- * short tests reach the code behind a limit, as with FoundationDB's BUGGIFY. The node must keep its promises with each
- * such value.
- *
- * The value depends on SEED and the arguments alone. Give all nodes of a cluster the same SEED, and keep it for as long
- * as their data: then a limit may also shape messages and records.
- */
-size_t node_limit(const struct node *, const char *name, size_t usual, size_t least);
-
-/* What happens beyond a limit is said at the function that meets it, or else here. */
-#define NODE_LINE_MAX          ((size_t)64 << 20) /* bytes of a line without its newline; longer input is skipped */
-#define NODE_DEPTH_MAX         1024               /* nesting of objects and arrays; clients get error 12 beyond it */
-#define NODE_RPCS_MAX          65536              /* RPCs that wait for a reply */
-#define NODE_TIMERS_MAX        1048576            /* timers that are set */
-#define NODE_REQUESTS_MAX      65536              /* deferred requests */
-#define NODE_EARLY_MAX         1024               /* peers' messages kept until init; later ones are dropped */
-#define NODE_STARTUP_QUEUE_MAX 4096               /* messages that wait for their receiver to exist */
-#define NODE_TASKS_MAX         4096               /* tasks that run at once (task.h) */
-#define NODE_RECORD_MAX        ((size_t)1 << 30)  /* bytes of one record's JSON */
-
-#define NODE_STARTUP_MS  2000 /* after init, messages wait in the startup queue for at most this long */
-#define NODE_DEADLINE_MS 4000 /* a client's request is answered with error 0 this long after it was read ... */
-#define NODE_LATEST_MS   4250 /* ... or this long after it may have been sent, whichever is earlier */
-#define NODE_SILENCE_MS  4500 /* a request that is this old after a stall gets no answer at all */
-#define NODE_STALL_MS    500  /* if turns are further apart than this, the process stood still */
-#define NODE_RESUME_MS   100  /* requests that come this soon after a stall may have waited since it began */
-
-/* Older names of the same limits. */
-#define NODE_HELD_MAX NODE_STARTUP_QUEUE_MAX
-#define NODE_HOLD_MS  NODE_STARTUP_MS
 
 #endif

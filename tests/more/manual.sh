@@ -63,7 +63,7 @@ describes_commands() {
 declares_truly() {
 	shown "$1" | sed '1,/^SYNOPSIS/d; /^DESCRIPTION/,$d' >synopsis.c &&
 		${CC:-cc} $(pkg-config --cflags eddy-node) -fsyntax-only synopsis.c &&
-		! grep -o '[a-z_]*(' synopsis.c | grep -vxF "$(grep -o '[a-z_]*(' "$tree/common/node.h")"
+		! grep -o '[a-z_]*(' synopsis.c | grep -vxF "$(grep -h -o '[a-z_]*(' "$tree"/common/node*.h)"
 }
 
 # The page has an entry for each public header, and for no other.
