@@ -189,6 +189,7 @@ struct node {
 	struct decoded decoded; /* the line that is being handled */
 	struct buffer output;
 	const struct message *current; /* the message whose handler is running, or NULL */
+	struct message handled;        /* the copy of it that the handler gets; marked as gone afterwards */
 	bool answered;                 /* that handler has replied or deferred */
 	handler_fn *direct;            /* of wire_direct_handler(), or NULL */
 
@@ -297,6 +298,15 @@ const char *string_text(const json_t *);
  * returns false. The message's body is NULL while its members are only listed.
  */
 bool message_parse(struct node *, const char *line, size_t length, struct message *);
+
+/* ---- messages that are kept too long (message_gone.c) ---------------------- */
+
+/* Called when a handler has returned. A program that has kept its message then reads no freed memory through it. */
+void message_gone_mark(struct node *);
+/* Aborts with advice if the handler of this message has returned. */
+void message_gone_check(const struct node *, const struct message *);
+/* The same if the argument for a callback is a handler's message, since that will be gone when the callback runs. */
+void message_gone_check_arg(const struct node *, const void *arg);
 
 /* ---- startup queue (startup_queue.c) --------------------------------------- */
 

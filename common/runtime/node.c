@@ -127,12 +127,13 @@ static void
 handle_request(struct node *node, const struct message *message, const struct route *route)
 {
 	node->current = message;
+	node->handled = *message;
 	node->answered = false;
 	if (route != NULL)
-		route->handler(node, message);
+		route->handler(node, &node->handled);
 	else
 		handle_unknown(node, message);
-	node->current = NULL;
+	message_gone_mark(node);
 	if (!node->answered && message->msg_id != -1 && is_client(message->src))
 		request_forgotten(node, message);
 }

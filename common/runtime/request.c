@@ -187,6 +187,7 @@ defer(struct node *node, const struct message *message)
 struct request *
 node_defer(struct node *node, const struct message *message)
 {
+	message_gone_check(node, message);
 	return send_mark_answered(node, message) ? defer(node, message) : request_new(node, message);
 }
 

@@ -70,7 +70,8 @@ rpc_end(struct node *node, struct rpc *rpc, const struct message *message)
 	void *arg = rpc->arg;
 
 	rpc_free(node, rpc);
-	reply(node, message, arg);
+	if (reply != NULL)
+		reply(node, message, arg);
 }
 
 static void
@@ -183,6 +184,7 @@ rpc_new(struct node *node, const char *dest, reply_fn *reply, void *arg, drop_fn
 {
 	struct rpc *rpc = memory_zero(sizeof(*rpc));
 
+	message_gone_check_arg(node, arg);
 	*rpc = (struct rpc){
 	    .alarm.kind = &rpc_kind, .msg_id = node->next_msg_id++, .reply = reply, .arg = arg, .drop = drop};
 	rpc->begun_ms = node->now_ms;

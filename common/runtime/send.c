@@ -176,6 +176,7 @@ send_mark_answered(struct node *node, const struct message *message)
 void
 node_reply(struct node *node, const struct message *message, json_t *body)
 {
+	message_gone_check(node, message);
 	if (message->msg_id != -1 && send_mark_answered(node, message))
 		send_reply(node, NULL, message, body);
 	json_decref(body);

@@ -87,6 +87,7 @@ timer_new(struct node *node, int64_t delay_ms, int64_t period_ms, timer_fn *fn, 
 {
 	struct timer *timer = memory_alloc(sizeof(*timer));
 
+	message_gone_check_arg(node, arg);
 	timer_count_one(node);
 	*timer = (struct timer){.alarm.kind = &timer_kind, .period_ms = period_ms, .fn = fn, .arg = arg, .drop = drop};
 	timer->handle = handle_new(&node->handles, &timer->alarm);

@@ -110,6 +110,25 @@ passes_a_reply_to_its_callback(void **state)
 }
 
 static void
+needs_no_callback(void **state)
+{
+	const struct retry retry = {.initial_ms = 100, .cap_ms = 100};
+	struct fake fake;
+
+	(void)state;
+	begin(&fake);
+	node_rpc_retry(fake.node, "n1", json_pack("{s:s}", "type", "read"), &retry, NULL, NULL, NULL);
+	answer(&fake, "n1", sent(&fake, "n1"), "'type':'read_ok'");
+	assert_int_equal(node_due(fake.node), INT64_MAX);
+
+	node_rpc(fake.node, "n1", json_pack("{s:s}", "type", "read"), 100, NULL, NULL, NULL);
+	sent(&fake, "n1");
+	node_turn(fake.node, 10100);
+	assert_int_equal(node_due(fake.node), INT64_MAX);
+	fake_close(&fake);
+}
+
+static void
 drops_replies_that_nobody_waits_for(void **state)
 {
 	struct outcome a = {0};
@@ -439,6 +458,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(passes_a_reply_to_its_callback),
+	    cmocka_unit_test(needs_no_callback),
 	    cmocka_unit_test(drops_replies_that_nobody_waits_for),
 	    cmocka_unit_test(calls_itself_through_the_network),
 	    cmocka_unit_test(times_out),
