@@ -5,14 +5,17 @@ import sys
 from pathlib import Path
 from typing import Any
 
+WHOLE_LOGS = {"kafka-plain"}  # the nodes that let the page trim their logs
+
 
 def as_list(value: Any) -> list[Any]:
     return value if isinstance(value, list) else [value]
 
 
-def check_log(log: dict[str, Any]) -> None:
+def check_log(log: dict[str, Any], node: str) -> None:
     assert set(log) <= {"entries", "first", "committed"}, "a log has a further member"
-    assert isinstance(log["entries"], list) and len(log["entries"]) <= 10, "a log has no short list of entries"
+    assert isinstance(log["entries"], list), "a log has no list of entries"
+    assert len(log["entries"]) <= 10 or node in WHOLE_LOGS, "a log is long"
     assert all(isinstance(log.get(name, 0), int) for name in ("first", "committed")), "an index is no integer"
     for entry in log["entries"]:
         values = list(entry.values()) if isinstance(entry, dict) else [entry]
@@ -26,24 +29,24 @@ def check_ring(view: dict[str, Any]) -> None:
         assert all(name in view["ring"] for name in as_list(view[arrow])), "an arrow leaves the ring"
 
 
-def check_value(value: Any) -> None:
+def check_value(value: Any, node: str) -> None:
     if isinstance(value, list):
         for item in value:
-            check_value(item)
+            check_value(item, node)
     elif isinstance(value, dict):
         if "entries" in value:
-            check_log(value)
+            check_log(value, node)
         elif "ring" in value:
             check_ring(value)
         else:
-            check_value(list(value.values()))
+            check_value(list(value.values()), node)
 
 
-def check_state(state: Any) -> None:
+def check_state(state: Any, node: str) -> None:
     assert isinstance(state, dict) and state, "the state is no object with members"
     role = state.get("role", "")
     assert isinstance(role, str) and len(role) <= 14, "the role is no short text"
-    check_value(state)
+    check_value(state, node)
 
 
 def check_store(store: str) -> None:
@@ -53,7 +56,7 @@ def check_store(store: str) -> None:
         sys.exit(f"{store}: no node has reported a state")
     for state in states:
         try:
-            check_state(state)
+            check_state(state, Path(store).stem)
         except AssertionError as error:
             sys.exit(f"{store}: {error}: {json.dumps(state)}")
 

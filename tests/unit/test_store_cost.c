@@ -17,20 +17,30 @@ simulate_stored(struct run *run, const char *flags)
 	assert_int_equal(run_exit_status(run), 0);
 }
 
-/* A single node of this program is right, and describes all its values: many megabytes in all. */
+/* A single node of these programs is right, and describes all its values: many megabytes in all. */
 static void
 test_a_growing_state_is_described_less_often(void **state)
 {
-	struct run run;
-	size_t bytes = 0;
+	static const struct {
+		const char *flags;
+		size_t least_bytes; /* only states that have changed are kept, and most polls change nothing */
+	} tests[] = {
+	    {"-w txn-list-append --node broken:txn-torn --rate 400 --time-limit 12", 4 << 20},
+	    {"-w kafka --node kafka-plain --max-writes-per-key 1 --rate 400 --time-limit 12", 2 << 20},
+	};
 
 	(void)state;
-	simulate_stored(&run, "-w txn-list-append --node broken:txn-torn --rate 400 --time-limit 12");
-	for (const struct remark *r = run.remarks.items; r < run.remarks.items + run.remarks.count; r++)
-		bytes += r->head + strlen(r->text) + r->tail;
-	assert_in_range(bytes, 4 << 20, (4 << 20) + 512 * run.net.all.received);
-	assert_true(run.remarks.items[run.remarks.count - 1].at.time > 11 * S_NS);
-	run_free(&run);
+	for (size_t i = 0; i < sizeof(tests) / sizeof(tests[0]); i++) {
+		struct run run;
+		size_t bytes = 0;
+
+		simulate_stored(&run, tests[i].flags);
+		for (const struct remark *r = run.remarks.items; r < run.remarks.items + run.remarks.count; r++)
+			bytes += r->head + strlen(r->text) + r->tail;
+		assert_in_range(bytes, tests[i].least_bytes, (4 << 20) + 512 * run.net.all.received);
+		assert_true(run.remarks.items[run.remarks.count - 1].at.time > 11 * S_NS);
+		run_free(&run);
+	}
 }
 
 /* These nodes show a few of their keys, but look at all of them. */
@@ -38,7 +48,7 @@ static void
 test_omitted_items_count_too(void **state)
 {
 	static const char *const nodes[] = {"txn-list-append --node txn-list-append",
-	    "txn-rw-register --node txn-rw-register-plain", "kafka --node kafka-plain"};
+	    "txn-rw-register --node txn-rw-register-plain", "kafka --node kafka"};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(nodes) / sizeof(nodes[0]); i++) {
