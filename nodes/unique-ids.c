@@ -1,15 +1,24 @@
 /*
- * Unique ids without coordination: 128 random bits drawn once an incarnation,
- * then a counter.
+ * Unique ids without coordination: an id is a random prefix and a count.
  *
- * Promises: total availability, also under partitions (no node is ever asked),
- * and ids that differ within an incarnation for certain and between any two
- * incarnations but for a chance of 2^-128 each pair: on other nodes, after a
- * restart, whatever the clocks say, for none is read. By the birthday bound
- * 2^32 incarnations collide with a chance of about 2^-65.
+ * A node draws a prefix of 128 random bits when it starts, and then counts the ids
+ * that it gives out. A node that is killed and restarted is a new incarnation: it
+ * draws a new prefix, and counts from 1 again.
  *
- * Assumes a host whose random bits are independent from one incarnation to the
- * next. The ids are not ordered.
+ * Why it works: two ids of one incarnation have different counts. Two ids of
+ * different incarnations have different prefixes, unless both drew the same bits.
+ * Even among 2^32 incarnations, the chance of such a pair is only about 2^-65.
+ *
+ * Messages:
+ *	generate  client to node; the reply is generate_ok {id}
+ *
+ * Promises: every node answers at any time, and no id is given out twice. A node
+ * needs no peer, disk or clock, so it tolerates partitions, kills and wrong clocks.
+ * The ids are not ordered.
+ *
+ * Assumes: each incarnation gets random bits that are independent of all others.
+ *
+ * unique-ids-hlc.c also puts the ids into the order of time.
  *
  * Source: Leach, Mealling and Salz, RFC 4122, section 4.4 (random UUIDs).
  */
@@ -20,7 +29,7 @@
 
 struct unique_ids {
 	uint64_t high, low; /* the incarnation's random bits */
-	uint64_t count;     /* of the ids that this incarnation has given out */
+	uint64_t count;     /* the number of ids that it has given out */
 };
 
 static void
