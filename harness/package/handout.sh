@@ -1,8 +1,9 @@
 #!/bin/sh
 #
 # `make handout`: handout.sh BUILD OBJECT... packs an installation for students into BUILD/eddy-handout.tar.gz. The
-# nodes of tests/broken/ are taken out, since their names tell their bugs, and so are the solutions. So eddy is linked
-# anew, from the objects and a registry without those nodes. The Makefile sets what install.sh needs, and:
+# nodes of tests/broken/ are taken out, since their names tell their bugs, and so are the solutions and the tutorial.
+# So eddy is linked anew, from the objects and a registry without those nodes. The Makefile sets what install.sh needs,
+# and:
 #
 #	COMPILE, LINK, AR	the commands, with their flags
 #	PROGRAM_LIBS		the libraries that eddy needs
@@ -21,7 +22,7 @@ harness/package/install.sh "$build" "$handout" ''
 # The handout is unpacked anywhere, where neither pkg-config nor a shell would look.
 (cd "$handout" && rm -rf lib/pkgconfig share/bash-completion share/zsh)
 
-rm -r "$handout/lib/eddy/broken"
+rm -r "$handout/lib/eddy/broken" "$handout/share/eddy/docs/tutorial"
 left_out='broken:[^ "]*'
 for node in $SOLUTIONS; do
 	rm "$handout/bin/$node" "$handout/lib/eddy/bin/$node"

@@ -1,0 +1,28 @@
+/* An id is the node's name and a count. A restarted node repeats its ids. */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "node.h"
+
+struct unique_ids {
+	uint64_t count; /* the number of ids that it has given out */
+};
+
+static void
+handle_generate(struct node *n, const struct message *m)
+{
+	struct unique_ids *u = node_state(n);
+	char id[64];
+
+	u->count++;
+	snprintf(id, sizeof(id), "%s-%" PRIu64, node_id(n), u->count);
+	node_reply(n, m, json_pack("{s:s, s:s}", "type", "generate_ok", "id", id));
+}
+
+static const struct route routes[] = {{"generate", handle_generate}, {NULL, NULL}};
+
+const struct program unique_ids_program = {
+    .name = "unique-ids",
+    .state_size = sizeof(struct unique_ids),
+    .routes = routes,
+};

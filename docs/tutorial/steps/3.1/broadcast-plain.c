@@ -1,0 +1,61 @@
+/* Broadcast on one node. No other node hears of a value. */
+#include "node.h"
+
+struct broadcast {
+	json_t *values; /* an array of all values that this node has learned */
+};
+
+static void
+learn(struct node *n, json_t *value, const char *from)
+{
+	struct broadcast *b = node_state(n);
+
+	json_array_append(b->values, value);
+}
+
+static void
+handle_broadcast(struct node *n, const struct message *m)
+{
+	json_t *value;
+
+	if (!node_unpack(n, m, "{s:o}", "message", &value))
+		return; /* the client has been sent an error */
+	learn(n, value, m->src);
+	node_reply_type(n, m, "broadcast_ok");
+}
+
+static void
+handle_read(struct node *n, const struct message *m)
+{
+	const struct broadcast *b = node_state(n);
+
+	node_reply(n, m, json_pack("{s:s, s:O}", "type", "read_ok", "messages", b->values));
+}
+
+static void
+handle_topology(struct node *n, const struct message *m)
+{
+	node_reply_type(n, m, "topology_ok");
+}
+
+static void
+start(struct node *n)
+{
+	struct broadcast *b = node_state(n);
+
+	b->values = node_keep(n, json_array());
+}
+
+static const struct route routes[] = {
+    {"broadcast", handle_broadcast},
+    {"read", handle_read},
+    {"topology", handle_topology},
+    {NULL, NULL},
+};
+
+const struct program broadcast_plain_program = {
+    .name = "broadcast-plain",
+    .state_size = sizeof(struct broadcast),
+    .start = start,
+    .routes = routes,
+};

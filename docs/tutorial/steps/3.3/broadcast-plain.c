@@ -1,0 +1,98 @@
+/* Broadcast that repeats each value until each node has acknowledged it. That takes many messages. */
+#include <stdlib.h>
+
+#include "node.h"
+
+static const struct retry until_acknowledged = {.initial_ms = 1000, .cap_ms = 1000};
+
+struct broadcast {
+	json_t *values; /* an array of all values that this node has learned */
+	json_t *known;  /* a hash table with the JSON text of each of them */
+};
+
+static void
+tell(struct node *n, int peer, json_t *value)
+{
+	json_t *gossip = json_pack("{s:s, s:[O]}", "type", "gossip", "values", value);
+
+	node_rpc_retry(n, node_peer(n, peer), gossip, &until_acknowledged, NULL, NULL, NULL);
+}
+
+/* Stores a new value. If it came from a client, it is sent to each other node. */
+static void
+learn(struct node *n, json_t *value, const char *from)
+{
+	struct broadcast *b = node_state(n);
+	char *text = json_dumps(value, JSON_ENCODE_ANY | JSON_SORT_KEYS); /* equal values have the same text */
+
+	if (json_object_get(b->known, text) == NULL) {
+		json_object_set_new(b->known, text, json_true());
+		json_array_append(b->values, value);
+		for (int i = 0; i < node_count(n); i++)
+			if (is_client(from) && i != node_index(n))
+				tell(n, i, value);
+	}
+	free(text);
+}
+
+static void
+handle_broadcast(struct node *n, const struct message *m)
+{
+	json_t *value;
+
+	if (!node_unpack(n, m, "{s:o}", "message", &value))
+		return; /* the client has been sent an error */
+	learn(n, value, m->src);
+	node_reply_type(n, m, "broadcast_ok");
+}
+
+static void
+handle_read(struct node *n, const struct message *m)
+{
+	const struct broadcast *b = node_state(n);
+
+	node_reply(n, m, json_pack("{s:s, s:O}", "type", "read_ok", "messages", b->values));
+}
+
+static void
+handle_topology(struct node *n, const struct message *m)
+{
+	node_reply_type(n, m, "topology_ok");
+}
+
+static void
+handle_gossip(struct node *n, const struct message *m)
+{
+	json_t *values, *value;
+	size_t i;
+
+	if (!node_unpack(n, m, "{s:o}", "values", &values))
+		return;
+	json_array_foreach (values, i, value)
+		learn(n, value, m->src);
+	node_reply_type(n, m, "gossip_ok");
+}
+
+static void
+start(struct node *n)
+{
+	struct broadcast *b = node_state(n);
+
+	b->values = node_keep(n, json_array());
+	b->known = node_keep(n, json_object());
+}
+
+static const struct route routes[] = {
+    {"broadcast", handle_broadcast},
+    {"read", handle_read},
+    {"topology", handle_topology},
+    {"gossip", handle_gossip},
+    {NULL, NULL},
+};
+
+const struct program broadcast_plain_program = {
+    .name = "broadcast-plain",
+    .state_size = sizeof(struct broadcast),
+    .start = start,
+    .routes = routes,
+};
