@@ -5,6 +5,7 @@
 #include "node_source.h"
 
 #include <ctype.h>
+#include <err.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,6 +24,8 @@
 #define SYMBOL   "program_named_after_the_file"
 #define COMPILER TOOL_CC " " TOOLCHAIN_SANITIZERS
 
+#define UNLINKABLE_VARIABLE "EDDY_UNLINKABLE" /* the source in which eddy has found global variables */
+
 struct build {
 	struct arena arena;
 	const char *source, *symbol;
@@ -37,6 +40,14 @@ node_source_is(const char *name)
 	size_t length = strlen(name);
 
 	return length > 2 && strcmp(name + length - 2, ".c") == 0;
+}
+
+bool
+node_source_is_unlinkable(const char *source)
+{
+	const char *unlinkable = getenv(UNLINKABLE_VARIABLE);
+
+	return unlinkable != NULL && strcmp(unlinkable, source) == 0;
 }
 
 static void
@@ -185,25 +196,50 @@ export_program(struct build *b)
 	    arena_printf(&b->arena, "must define 'const struct program %s', named after the file", b->symbol));
 }
 
+/* Starts this eddy again with the same command line, in which the file then counts as a program for --bin. */
+static int
+simulate_as_processes(struct build *b, const char *globals)
+{
+	char *self = os_self();
+	int status;
+
+	warnx("%s runs as a process for each node, since it has global variables:%s", b->source, globals);
+	remove_folder(b->folder);
+	setenv(UNLINKABLE_VARIABLE, b->source, 1);
+	execvp(self != NULL ? self : os_arguments[0], os_arguments);
+	status = tool_fail(EXIT_CRASH, "%s: %s", os_arguments[0], strerror(errno));
+	free(self);
+	return status;
+}
+
 /*
  * Simulated nodes live in one process. They would share a global or static variable, and so agree without a message.
  * Such variables are in the sections .data and .bss, or on macOS __data, __bss and __common. Names that begin with two
  * underscores are the compiler's.
  */
 static int
-refuse_globals(struct build *b)
+find_globals(struct build *b)
 {
 	const char *command = arena_printf(&b->arena,
-	    "object=%s/node.o; ! { nm -f sysv \"$object\"; nm -m \"$object\"; } 2>/dev/null | sed -nE "
-	    "-e '/^(__|[.])| ___|[.]rel[.]ro|" SYMBOL "/d' -e 's/.*,__(data|bss|common)[)].* _/  shared: /p' "
-	    "-e 's/^([^ |]*).*[|]([.][lst]?(data|bss).*|[*]COM[*])$/  shared: \\1/p' | grep . >&2",
+	    "object=%s/node.o; { nm -f sysv \"$object\"; nm -m \"$object\"; } 2>/dev/null | sed -nE "
+	    "-e '/^(__|[.])| ___|[.]rel[.]ro|" SYMBOL "/d' -e 's/.*,__(data|bss|common)[)].* _/ /p' "
+	    "-e 's/^([^ |]*).*[|]([.][lst]?(data|bss).*|[*]COM[*])$/ \\1/p' | tr -d '\\n'",
 	    quoted(b, b->folder));
+	const struct tool tool = {.source = b->source, .missing = "needs sed and tr"};
+	char *names;
+	int status;
 
 	if (b->product != NODE_SIMULATOR)
 		return 0;
-	return run(b, command,
-	    "has the global or static variables above, which all simulated nodes would share. Move them into "
-	    "node_state(), or make them const. Or give each node a process: `eddy sim -w WORKLOAD --bin FILE`");
+	status = tool_ask(&tool, command, "has symbols that cannot be listed", &b->arena, &names);
+	if (status != 0 || names[0] == '\0')
+		return status;
+	if (b->output == NULL)
+		return simulate_as_processes(b, names);
+	return tool_fail(EXIT_CRASH,
+	    "%s: all nodes of this simulator would share its global or static variables:%s. Move them into "
+	    "node_state(), or make them const. `eddy sim WORKLOAD FILE` takes the file as it is",
+	    b->source, names);
 }
 
 static const char *
@@ -236,7 +272,7 @@ static int
 build(struct build *b)
 {
 	static int (*const steps[])(struct build *) = {
-	    check_source, check_home, make_folder, compile, export_program, refuse_globals, write_glue, link_all};
+	    check_source, check_home, make_folder, compile, export_program, find_globals, write_glue, link_all};
 	int status = 0;
 
 	for (size_t i = 0; status == 0 && i < sizeof(steps) / sizeof(*steps); i++)

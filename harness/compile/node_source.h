@@ -26,9 +26,11 @@ int node_source_build(const char *source, enum node_product, const char *output)
 
 /*
  * Builds a temporary simulator, which replaces this process and gets the same command line. Only returns if that fails,
- * as node_source_build() does.
+ * as node_source_build() does. If the source has global variables, this eddy itself starts again instead.
  */
 int node_source_simulate(const char *source);
+/* Returns whether eddy has started again because of this source. Each of its nodes then needs a process. */
+bool node_source_is_unlinkable(const char *source);
 /* Call it first in main(): a temporary simulator removes its own files. */
 void node_source_begin(void);
 

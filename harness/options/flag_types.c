@@ -510,6 +510,13 @@ parse_program(struct parsing *p, const struct flag *flag, const char *value)
 		node->env = NULL;
 		node->node_files = NULL;
 	}
+	if (node_source_is_unlinkable(value)) { /* it runs as in a lab, which needs no tracer */
+		node->program = NULL;
+		p->options->source = NULL;
+		node->bin = value;
+		node->cooperative = true;
+		return true;
+	}
 	node->program = registry_find(value);
 	p->options->test.program_name = value;
 	p->options->source = node->program == NULL ? value : NULL;

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "bare_word.h"
+#include "harness/compile/node_source.h"
 #include "harness/outside/outside.h"
 #include "harness/run/fault.h"
 #include "harness/run/registry.h"
@@ -150,15 +151,16 @@ take_program(struct parsing *p)
 	struct options *o = p->options;
 	const char *word = take(p);
 	const struct bare_program program = bare_word_program(&o->arena, word);
+	const bool linked = is_linked(o, &program, p->given);
 	struct shell_words script = {.arena = &o->arena};
 
 	p->short_node = program.node;
-	if (is_linked(o, &program, p->given))
-		return imply(p, "--node", program.node);
-	if (program.has_record && !is_given(p, "consistency-models"))
+	if ((!linked || node_source_is_unlinkable(word)) && program.has_record && !is_given(p, "consistency-models"))
 		warnx("warning: %s runs as a process, so eddy cannot read its record. If that has a .model, give it "
 		      "with -c",
 		    word);
+	if (linked)
+		return imply(p, "--node", program.node);
 	if (program.arguments != NULL) {
 		shell_words_add_all(&script, program.arguments);
 		shell_words_add(&script, word);

@@ -79,7 +79,7 @@ cp echo.c other.c && cp echo.c 2pc.c && echo 'int unfinished = ;' >unfinished.c 
 misnamed_by_hand() { with_pkg_config other.c && says 1 'named after the file' ./a.out; }
 shares() {
 	mkdir globals && { cat echo.c && echo 'int total = 1; int f(void) { static int calls; return calls++; }'; } >globals/echo.c &&
-		says 255 node_state eddy sim -w echo --node globals/echo.c && [ "$(grep -c 'shared: .*\(total\|calls\)' "$said")" = 2 ]
+		says 255 node_state eddy build --sim globals/echo.c && has_line 'variables:.* total' && has_line 'variables:.*calls'
 }
 copied_alone() { mkdir -p alone/bin && cp "$prefix/bin/eddy" alone/bin && alone/bin/eddy build echo.c; }
 
