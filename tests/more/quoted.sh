@@ -15,7 +15,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 . tests/quotes.sh
 root=$PWD built=$(cd "$build" && pwd)
-tested_elsewhere=" docs/real-servers.md $(echo docs/reference/{isolation,libraries,servers,specs,why}.md) "
+tested_elsewhere=" docs/real-servers.md $(echo docs/reference/{specs,why}.md examples/{libraries,servers,specs}/*.md) "
 
 # ---- commands that run ------------------------------------------------------
 
@@ -139,7 +139,7 @@ follow() { # PAGE
 can_trace=true
 "$built/bin/eddy" sim -q -w echo --bin "$built/bin/echo" --time-limit 1 >/dev/null 2>&1 || can_trace=false
 # The chapters of the labs have tests/more/chapters.sh.
-[ $# -gt 0 ] || set -- README.md {docs,docs/reference,examples,harness,nodes,tests}/*.md \
+[ $# -gt 0 ] || set -- README.md {docs,docs/reference,examples,harness,nodes,tests}/*.md examples/*/*.md \
 	{nodes,tests,workloads}/*/README.md nodes/*.c
 for page; do
 	follow "$page"

@@ -9,7 +9,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 . tests/quotes.sh
 about='readme: '
-pages='README.md */README.md docs/*.md docs/reference/*.md docs/tutorial/*.md nodes/*/README.md'
+pages='README.md */README.md docs/*.md docs/reference/*.md docs/tutorial/*.md examples/*/*.md nodes/*/README.md'
 
 if [ "${1:-}" = --python ]; then
 	page=docs/reference/protocol.md
