@@ -28,8 +28,8 @@ usage: ./run.sh                     a case of each node and a planted bug of eac
   --deps WHAT           only check (and install) what is needed to build, test, tidy, valgrind, bench or deb, or for
                         `make test-more` (more), parts of which are fuzz, gallery, sweep, pages, languages, manual,
                         arm64 and packages; or for `make test-arm` (arm_system) or `make release` (cross_arm64,
-                        cross_amd64); or the libraries of docs/libraries.md (libraries); or the servers of
-                        docs/servers.md (servers, databases); or the test of the Dockerfile (image); or for
+                        cross_amd64); or the libraries of examples/libraries/README.md (libraries); or the servers of
+                        examples/servers/README.md (servers, databases); or the test of the Dockerfile (image); or for
                         `make playground` (playground) and its tests (firefox)
 
 Exit status: 0 if every verdict is as expected (or both harnesses agree), 1 if not, 254 for bad arguments.

@@ -1,4 +1,4 @@
-# eddy with Go, Python, Node.js and a C compiler, for x86-64 and arm64. docs/install.md says how to use it.
+# eddy with Go, Python, Node.js and a C compiler, for x86-64 and arm64. docs/reference/install.md says how to use it.
 # In the checkout:
 #
 #	docker build -t eddy -f .devcontainer/Dockerfile .

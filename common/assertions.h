@@ -1,8 +1,8 @@
 /*
  * Assertions that eddy checks while a node runs, whether it is linked, traced or a real process. If one fails, eddy
- * ends the run and minimises it. Each is a line in the node's log (docs/claims.md), so Maelstrom only logs it, and the
- * node goes on. A key or text must not have a newline. All but a failed node_assert() need --log-level info, the
- * default.
+ * ends the run and minimises it. Each is a line in the node's log (docs/reference/claims.md), so Maelstrom only logs
+ * it, and the node goes on. A key or text must not have a newline. All but a failed node_assert() need --log-level
+ * info, the default.
  */
 #ifndef ASSERTIONS_H
 #define ASSERTIONS_H

@@ -268,7 +268,7 @@ struct request;
  * neither answers nor defers gets error 0 at the deadline, too. Requests from
  * other nodes have no deadline.
  *
- * Some cases are rarer. docs/protocol.md says what they guarantee:
+ * Some cases are rarer. docs/reference/runtime.md says what they guarantee:
  * - With a slow network, Maelstrom may deliver a request late, behind a message
  *   from a peer. If that may have happened, the deadline comes earlier: by less
  *   than a second, unless that message is a reply that has taken longer.

@@ -89,11 +89,12 @@ answers_init() {
 	echo '{"src":"c1","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}' | "$@" | grep init_ok
 }
 
-# has_not_doubled ARCHIVE: an archive of `make release` must be less than twice as large as docs/install.md says.
+# has_not_doubled ARCHIVE: an archive of `make release` must be less than twice as large as docs/reference/install.md
+# says.
 has_not_doubled() {
-	documented_mb=$(sed -n 's/^Each archive is about \([0-9.]*\) MB.*/\1/p' docs/install.md)
+	documented_mb=$(sed -n 's/^Each archive is about \([0-9.]*\) MB.*/\1/p' docs/reference/install.md)
 	wc -c <"$1" | awk -v mb="$documented_mb" '{
-		print "It has " $1 " bytes, and docs/install.md says " mb " MB."
+		print "It has " $1 " bytes, and docs/reference/install.md says " mb " MB."
 		small = $1 < 2e6 * mb
 	} END { exit !small }'
 }

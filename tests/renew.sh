@@ -5,7 +5,7 @@
 #
 #	seed/NAME		the context and the known seed of a planted bug in C
 #	scenario/NAME		the context and the scenario of a bug of the Raft in Python
-#	bench/simulated		the table of simulated figures in docs/benchmarks.md
+#	bench/simulated		the table of simulated figures in docs/reference/benchmarks.md
 #	unit|quick|more/NAME	each test in these folders that reads the variable REWRITE; make builds the unit tests
 #
 #	tests/renew.sh [--list] [PART...]

@@ -1,7 +1,7 @@
 /*
  * Fingerprints of JSON values, and the signatures that are made of them. They stand in for cryptography, and stop no
- * attacker: the hash is no cryptographic one, and anybody can derive a node's key from its id. docs/faults.md has the
- * recipe for other languages.
+ * attacker: the hash is no cryptographic one, and anybody can derive a node's key from its id. docs/reference/faults.md
+ * has the recipe for other languages.
  */
 #ifndef FINGERPRINT_H
 #define FINGERPRINT_H

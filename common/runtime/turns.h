@@ -1,4 +1,4 @@
-/* The host of a node that is a process under `eddy sim --cooperative` (docs/cooperation.md). */
+/* The host of a node that is a process under `eddy sim --cooperative` (docs/reference/cooperation.md). */
 #ifndef TURNS_H
 #define TURNS_H
 

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""txn-list-append on one PostgreSQL server, at the isolation level of your choice. docs/isolation.md explains it."""
+"""txn-list-append on one PostgreSQL server, at the isolation level of your choice. examples/servers/isolation.md explains it."""
 import argparse
 import json
 import os

@@ -1,5 +1,5 @@
 /*
- * What programs in any language say on stderr to be checked (docs/claims.md):
+ * What programs in any language say on stderr to be checked (docs/reference/claims.md):
  *
  *	@claim KEY = VALUE		all nodes that ever speak of this key name the same value
  *	@monotonic KEY = NUMBERS	at this node the value never decreases, until the node is started again

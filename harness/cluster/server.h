@@ -110,7 +110,7 @@ struct server_events {
 	/* A simulated node ended because its disk failed, which a fault made it do; treat it as killed. May be NULL. */
 	loop_fn *disk_failed;
 	void *disk_arg;
-	/* The node has said what its state is, in any of the ways of docs/claims.md. May be NULL. */
+	/* The node has said what its state is, in any of the ways of docs/reference/claims.md. May be NULL. */
 	void (*state)(void *arg, struct server *, const char *json, size_t length);
 	/* A linked node is asked for its state just while this is false. NULL: unless that has cost too much. */
 	const bool *skips_states;

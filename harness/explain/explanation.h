@@ -56,7 +56,7 @@ void explanation_finish(struct explanation *);
 void explanation_free(struct explanation *);
 /* Returns whether a row is a witness or a moment of the finding. */
 bool explanation_is_witness(const struct explanation_row *);
-/* Appends a finished explanation as JSON (docs/history.md). */
+/* Appends a finished explanation as JSON (docs/reference/history.md). */
 void explanation_write(struct buffer *, const struct explanation *);
 
 /* row_words.c: words one row of the slice. */

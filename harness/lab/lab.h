@@ -1,6 +1,6 @@
 /*
  * A lab: the folder workloads/<name>/lab, or workloads/<name>/lab-<more> for the lab <name>-<more>. Its file `stages`
- * says what a student must do. docs/labs.md describes each line:
+ * says what a student must do. docs/reference/labs.md describes each line:
  *
  *	week 3 Gossip
  *	flags -w broadcast --rate 20

@@ -4,7 +4,7 @@
  *
  *	{"type":"send","time":NS,"id":N,"message":{"src":..,"dest":..,"body":..}}
  *	{"type":"recv", ...}                      its receiver has it; a second time if the network doubled it
- *	{"type":"drop", ..., "why":"partition"}   it is lost: "partition", "loss" and so on (docs/history.md)
+ *	{"type":"drop", ..., "why":"partition"}   it is lost: "partition", "loss" and so on (docs/reference/history.md)
  *
  * "why":"lie" marks the drop of a message that a liar has withheld or altered, and the sending and receiving of one
  * that it has made up. "why":"old" marks the sending of an answer of seq-kv that its newest state would not have given.

@@ -1,6 +1,6 @@
 /*
- * The answers of a workload's program (docs/own-workload.md), each one line of JSON. People write these programs, so
- * everything is checked, and a key that eddy does not know is a mistake.
+ * The answers of a workload's program (docs/reference/own-workload.md), each one line of JSON. People write these
+ * programs, so everything is checked, and a key that eddy does not know is a mistake.
  *
  * Each function reads the answer to one kind of question into a struct, all of which then lives in the arena. It
  * returns NULL, or a phrase that says what is wrong.

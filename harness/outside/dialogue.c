@@ -129,7 +129,7 @@ bool
 dialogue_accept(struct dialogue *d, const char *wrong)
 {
 	if (wrong != NULL)
-		reject_answer(d, wrong, "See docs/own-workload.md for the answers");
+		reject_answer(d, wrong, "See docs/reference/own-workload.md for the answers");
 	return dialogue_failure(d) == NULL;
 }
 

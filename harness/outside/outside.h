@@ -1,6 +1,7 @@
 /*
- * Workloads outside the tree: `-w ./queue` names a folder with a program in any language. docs/own-workload.md has the
- * protocol. This module makes a `struct workload` whose functions put questions to that program.
+ * Workloads outside the tree: `-w ./queue` names a folder with a program in any language.
+ * docs/reference/own-workload.md has the protocol. This module makes a `struct workload` whose functions put questions
+ * to that program.
  *
  * An answer depends on its question alone. So one process serves any number of runs, a scenario is replayed without the
  * generator, and eddy can test that the program is deterministic: it asks again.

@@ -1,6 +1,6 @@
 /*
- * The questions that eddy asks a workload's program (docs/own-workload.md). Each is a JSON object whose first key is
- * "ask", and is allocated in the arena. It may refer to the values that it was made from.
+ * The questions that eddy asks a workload's program (docs/reference/own-workload.md). Each is a JSON object whose first
+ * key is "ask", and is allocated in the arena. It may refer to the values that it was made from.
  */
 #ifndef QUESTIONS_H
 #define QUESTIONS_H

@@ -1,4 +1,4 @@
-/* `eddy play` serves a page on which people play with a simulated cluster (docs/play.md). */
+/* `eddy play` serves a page on which people play with a simulated cluster (docs/reference/play.md). */
 #ifndef PLAY_COMMAND_H
 #define PLAY_COMMAND_H
 

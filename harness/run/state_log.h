@@ -1,6 +1,6 @@
 /*
  * Writes states.jsonl: the states that nodes report, and what else is needed to cut a run into steps.
- * docs/history.md describes its lines. The file stays empty until some node reports a state.
+ * docs/reference/history.md describes its lines. The file stays empty until some node reports a state.
  */
 #ifndef STATE_LOG_H
 #define STATE_LOG_H

@@ -1,5 +1,6 @@
 /*
- * From a failing run to the lines of the program (docs/debugging.md). It takes one more replay, in a child process:
+ * From a failing run to the lines of the program (docs/reference/debugging.md). It takes one more replay, in a child
+ * process:
  *
  *	source_replay.h   runs it; follower.h checks that it stays the same run
  *	native.h, probe.h watch the user's code, with what source_language.h knows
@@ -12,7 +13,7 @@
 #include "harness/explain/explanation.h"
 #include "harness/run/test.h"
 
-#define SOURCE_FILE     "source.json" /* in a stored run: the result of source_observe() (docs/history.md) */
+#define SOURCE_FILE     "source.json" /* in a stored run: the result of source_observe() (docs/reference/history.md) */
 #define SOURCE_VARIABLE "EDDY_SOURCE" /* with the value "off" there is no such replay */
 #define SOURCE_LIMIT_S  30            /* for the replay, unless the budget (budget.h) ends sooner */
 

@@ -54,7 +54,10 @@ void steps_free(struct steps *);
 /* Appends the link to a moment of a node on the run's page, relative to the run's folder. */
 void steps_link(struct buffer *, const struct steps *, int node, struct moment);
 
-/* Writes a line of JSON for each step, with only such values as TLC can read. docs/specs.md describes the lines. */
+/*
+ * Writes a line of JSON for each step, with only such values as TLC can read. docs/reference/specs.md describes the
+ * lines.
+ */
 void steps_export(const struct steps *, FILE *);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * The driver of programs that cooperate (docs/cooperation.md). A turn is one line to the program, and the lines that it
- * prints up to "done".
+ * The driver of programs that cooperate (docs/reference/cooperation.md). A turn is one line to the program, and the
+ * lines that it prints up to "done".
  */
 #include <errno.h>
 #include <inttypes.h>

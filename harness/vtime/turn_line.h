@@ -1,4 +1,4 @@
-/* Reads the lines that a cooperative program prints for eddy itself (docs/cooperation.md). */
+/* Reads the lines that a cooperative program prints for eddy itself (docs/reference/cooperation.md). */
 #ifndef TURN_LINE_H
 #define TURN_LINE_H
 

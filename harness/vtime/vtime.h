@@ -7,7 +7,7 @@
 
 #include "harness/cluster/server.h"
 
-/* Starts a program that speaks the protocol of docs/cooperation.md. It needs nothing but POSIX. */
+/* Starts a program that speaks the protocol of docs/reference/cooperation.md. It needs nothing but POSIX. */
 server_simulator vtime_cooperative;
 /* Starts any program under the tracer (tracer/machine.h). Only one run at a time may use it in a process. */
 server_simulator vtime_traced;

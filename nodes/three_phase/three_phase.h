@@ -20,7 +20,7 @@ struct three_phase_options {
 	 * the next one's. It must leave room for syncs, and for clocks that run at different rates.
 	 */
 	int64_t delay_ms;
-	bool claims; /* log each decision as a claim (docs/claims.md) */
+	bool claims; /* log each decision as a claim (docs/reference/claims.md) */
 };
 
 struct three_phase; /* one node's part in the cluster */

@@ -1,13 +1,13 @@
 #!/bin/sh
 #
-# Writes the figures of the table "Messages, simulated" in docs/benchmarks.md
+# Writes the figures of the table "Messages, simulated" in docs/reference/benchmarks.md
 # anew, for the nodes and flags that stand there. It is a part of `make renew`, and
 # gives the same on every machine.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 eddy=${BUILD:-build}/bin/eddy
-page=docs/benchmarks.md
+page=docs/reference/benchmarks.md
 new=$(mktemp)
 trap 'rm -f "$new"' EXIT
 

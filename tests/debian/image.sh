@@ -1,7 +1,7 @@
 #!/bin/sh
 #
-# Builds .devcontainer/Dockerfile with buildah, and uses the image as docs/install.md says. The base is a fresh Debian 12
-# (only root can make one), so nothing is pulled from a registry. To save time eddy is not optimised.
+# Builds .devcontainer/Dockerfile with buildah, and uses the image as docs/reference/install.md says. The base is a
+# fresh Debian 12 (only root can make one), so nothing is pulled from a registry. To save time eddy is not optimised.
 # IMAGES: a folder that keeps the images for the next time.
 
 set -u

@@ -1,4 +1,4 @@
-"""Reads a stored run, and arranges its messages and faults as docs/why.md describes. It never reads the explanation."""
+"""Reads a stored run, and arranges its messages and faults as docs/reference/why.md describes. It never reads the explanation."""
 import json
 import re
 from dataclasses import dataclass, field

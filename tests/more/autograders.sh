@@ -141,7 +141,7 @@ fi
 # ---- GitHub Classroom -------------------------------------------------------
 
 check 'no workflow needs what GitHub keeps from forks' \
-	expect 1 grep -E '\{\{.*(vars|secrets)\.' docs/ci.md $kit/github/classroom.yml
+	expect 1 grep -E '\{\{.*(vars|secrets)\.' docs/reference/ci.md $kit/github/classroom.yml
 
 workspace=$scratch/workspace
 mkdir -p "$workspace/class" "$scratch/temp" && rm "$scratch/stubs/bwrap"

@@ -5,7 +5,7 @@ Whatever a cause blames must be needed: this script takes its line out of the sc
 must part from the failing one where eddy says. tests/gallery/rows.py checks the rows.
 
 It tries the runs of tests/causes/mistakes, each broken node of the cases, each bug of the Raft in Python from its
-scenario, the examples of docs/why.md, and the stores of Maelstrom in tests/golden/. PATTERN picks some by name.
+scenario, the examples of docs/reference/why.md, and the stores of Maelstrom in tests/golden/. PATTERN picks some by name.
 With `-` it checks the output of `eddy lab` on stdin instead, for `tests/labs/prove.sh --causes`.
 """
 import glob
@@ -218,7 +218,7 @@ def raft_bug(patch):
 
 
 def documented():
-    page = open(f"{ROOT}/docs/why.md").read().replace("\\\n", "")
+    page = open(f"{ROOT}/docs/reference/why.md").read().replace("\\\n", "")
     for command, quote in re.findall(r"^\$ build/bin/eddy (.*)\n((?:[^$`].*\n)*)", page, re.M):
         words = shlex.split(command)
         _, output = eddy(*words, *(UNHURRIED if words[0] == "sim" else []))
@@ -256,7 +256,7 @@ def all_trials():
     yield from broken_nodes()
     for patch in sorted(glob.glob(f"{ROOT}/tests/search/raft/*.patch")):
         yield "Raft: " + os.path.basename(patch), raft_bug, patch
-    yield "docs/why.md", documented
+    yield "docs/reference/why.md", documented
     for results in sorted(glob.glob(f"{ROOT}/tests/golden/*/*/results.edn")):
         if re.search(r":valid\? false}\s*$", open(results).read()):
             yield os.path.relpath(results, ROOT), maelstrom_store, os.path.dirname(results)

@@ -50,9 +50,9 @@ printf '#!/bin/sh\nprintf "<%%s>" "$@"\n' >"$scratch/bin/eddy" && chmod +x "$scr
 enter() { (cd "$scratch" && PATH=$scratch/bin:$PATH "$root/.devcontainer/entrypoint.sh" "$@"); }
 
 if find_actionlint >/dev/null 2>&1; then
-	sed -n '/^## GitHub Actions/,/^## GitLab/p' docs/ci.md | sed '1,/^```yaml/d; /^```/,$d' >"$scratch/ci.yml"
+	sed -n '/^## GitHub Actions/,/^## GitLab/p' docs/reference/ci.md | sed '1,/^```yaml/d; /^```/,$d' >"$scratch/ci.yml"
 	check 'actionlint' "$actionlint" .github/workflows/*.yml
-	check 'actionlint: the workflow of docs/ci.md' "$actionlint" "$scratch/ci.yml"
+	check 'actionlint: the workflow of docs/reference/ci.md' "$actionlint" "$scratch/ci.yml"
 else
 	echo 'skipped the lint of workflows: no actionlint; put it on the PATH, or set ACTIONLINT'
 fi

@@ -1,7 +1,7 @@
 #!/bin/sh
 #
-# `eddy sim --bin --cooperative`: the helpers of docs/cooperation.md, faults, minimising, and programs that break the
-# protocol.
+# `eddy sim --bin --cooperative`: the helpers of docs/reference/cooperation.md, faults, minimising, and programs that
+# break the protocol.
 # shellcheck disable=SC2086 # flags that are words
 
 set -u

@@ -149,11 +149,11 @@ check "the runtime's own stamp does not count as bytes of a message" \
 
 own=$scratch/own
 mkdir "$own"
-sed -n '/^    week /,/^[A-Z|]/s/^    //p' docs/labs.md >"$scratch/stages"
+sed -n '/^    week /,/^[A-Z|]/s/^    //p' docs/reference/labs.md >"$scratch/stages"
 cp "$scratch/stages" "$own"
 for language in c python; do
 	begin "$own" $language "$own-$language"
-	check "the lab in docs/labs.md runs, in $language" fails_at 1 'n[0-9] ' --in "$me"
+	check "the lab in docs/reference/labs.md runs, in $language" fails_at 1 'n[0-9] ' --in "$me"
 done
 check 'and can be passed' "$eddy" lab --in "$me" --node g-set
 

@@ -64,7 +64,7 @@ for folder in workloads/*/lab workloads/*/lab-*; do
 	about="lab $lab: "
 	check 'has two kinds of task' test -n "$(stages 'break|judge|repair')"
 	check 'its page lists its stages' test "$(sed -n 's/^\([0-9]*\)\. .*/\1/p' "$folder/README.md")" = "$(stages '[a-z]*')"
-	check 'is in the course' grep -q "($(echo "../$folder/README.md" | sed 's/\./\\./g'))" docs/course.md
+	check 'is in the course' grep -q "($(echo "../$folder/README.md" | sed 's/\./\\./g'))" docs/teaching.md
 	if [ -n "${WHOLE:-}" ]; then check_whole; else check_sample; fi
 done
 finish

@@ -1,7 +1,7 @@
 #!/bin/sh
 #
 # Workloads outside the tree in sweeps, labs and real time, and the queue of
-# docs/own-workload.md: with its two nodes, and with nodes that are subtly wrong.
+# docs/reference/own-workload.md: with its two nodes, and with nodes that are subtly wrong.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -85,7 +85,7 @@ if ! has python3; then
 fi
 cp -R "$root/examples/queue" .
 
-printed() { awk '/^```python$/ { inside = 1; next } /^```$/ { inside = 0 } inside' "$root/docs/own-workload.md"; }
+printed() { awk '/^```python$/ { inside = 1; next } /^```$/ { inside = 0 } inside' "$root/docs/reference/own-workload.md"; }
 printed >printed.py
 sed -n '/^def answer/,$p' queue/workload.py >end.py
 check 'the page shows the end of the workload as it is' cmp printed.py end.py

@@ -50,14 +50,15 @@ as_user() {
 		chmod -R a+rX /tmp; runuser -u user -- sh -e ~user/commands'
 }
 
-# The commands of the workflows in docs/ci.md. Their packages must be all that libeddy-node-dev needs for a node.
+# The commands of the workflows in docs/reference/ci.md. Their packages must be all that libeddy-node-dev needs for a
+# node.
 use_release() {
-	installs=$(sed -n 's/^ *- run: sudo .* install -y//p' docs/ci.md)
+	installs=$(sed -n 's/^ *- run: sudo .* install -y//p' docs/reference/ci.md)
 	for package in $(dpkg-deb -f "$build"/deb/libeddy-node-dev_*.deb Depends | sed 's/|[^,]*//g' | grep -o '[a-z0-9]*-dev'); do
 		echo "$installs" | grep -w -e "$package" || return
 	done
 	inside "$root" "$apt $installs" &&
-		as_user 'export EDDY_RELEASE=file:///tmp' "$(sed -n '/sudo/d; s/^ *- run: //p' docs/ci.md)" 'test -s report.xml' \
+		as_user 'export EDDY_RELEASE=file:///tmp' "$(sed -n '/sudo/d; s/^ *- run: //p' docs/reference/ci.md)" 'test -s report.xml' \
 			'export PATH=$HOME/eddy/bin:$PATH PKG_CONFIG_PATH=$HOME/eddy/lib/pkgconfig' "$builds"
 }
 
@@ -87,7 +88,7 @@ try() {
 	if prepare "$1" "$2" >"$scratch/log" 2>&1; then
 		use_packages
 		check 'the tools of a user' inside "$root" "$apt passwd $2"
-		check 'the workflow of docs/ci.md, with the release' use_release
+		check 'the workflow of docs/reference/ci.md, with the release' use_release
 		check "$3" "$4"
 	else
 		echo "skipped a fresh Debian $1: $(tail -n 1 "$scratch/log")"

@@ -62,7 +62,7 @@ new_folder() {
 	ln -s "$built" "$folder/build"
 	ln -s "$root"/{examples,nodes,tests,workloads} "$folder"
 	sed 's/g_set_plain_program/my_node_program/' nodes/g-set-plain.c >"$folder/my-node.c"
-	cut_out python docs/protocol.md 'class Node' >"$folder/my-node.py" && chmod +x "$folder/my-node.py"
+	cut_out python docs/reference/protocol.md 'class Node' >"$folder/my-node.py" && chmod +x "$folder/my-node.py"
 }
 
 # ---- commands that do not ---------------------------------------------------

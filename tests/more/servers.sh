@@ -1,6 +1,6 @@
 #!/bin/sh
 #
-# Short runs of the real servers of docs/servers.md. tests/soak/servers.sh has the swarms.
+# Short runs of the real servers of examples/servers/README.md. tests/soak/servers.sh has the swarms.
 # shellcheck disable=SC2086 # flags that are words
 
 set -u

@@ -1,8 +1,8 @@
 #!/bin/sh
 #
-# databases.sh [SERVER...] proves what docs/servers.md says of databases. Each anomaly is found within DATABASE_SEEDS
-# (100) seeds and minimised, its cure passes as many, and a fifth of those repeat their hashes. `--list` names the
-# servers, and `make soak` runs them all.
+# databases.sh [SERVER...] proves what examples/servers/README.md says of databases. Each anomaly is found within
+# DATABASE_SEEDS (100) seeds and minimised, its cure passes as many, and a fifth of those repeat their hashes. `--list`
+# names the servers, and `make soak` runs them all.
 # shellcheck disable=SC2086,SC2317 # flags that are words, and functions that are called by their names
 
 set -u
@@ -78,12 +78,12 @@ prints() {
 	[ ! -e "$1.quote" ] || has_lines "$1.quote" "$1.output"
 }
 
-# The sweeps of docs/isolation.md are those of prove_postgres.
+# The sweeps of examples/servers/isolation.md are those of prove_postgres.
 prove_chapter() {
 	find_postgres
 	mkdir -p "$scratch/reader/build"
 	ln -s "$build_path/bin" "$scratch/reader/build" && ln -s "$PWD/examples" "$scratch/reader"
-	take_apart docs/isolation.md "$scratch/steps"
+	take_apart examples/servers/isolation.md "$scratch/steps"
 	for command in "$scratch"/steps/*.command; do
 		check "$(cat "$command")" prints "${command%.command}"
 	done

@@ -1,7 +1,7 @@
 #!/bin/sh
 #
-# Proves docs/libraries.md: both adapters pass LIBRARY_SEEDS (300) seeds of two swarms, their runs repeat and send
-# snapshots, and each planted mistake is found. `make soak` runs it. An argument chooses etcd or hashicorp.
+# Proves examples/libraries/README.md: both adapters pass LIBRARY_SEEDS (300) seeds of two swarms, their runs repeat and
+# send snapshots, and each planted mistake is found. `make soak` runs it. An argument chooses etcd or hashicorp.
 # shellcheck disable=SC2086 # flags that are words
 
 set -u

@@ -1,7 +1,7 @@
 #!/bin/sh
 #
-# Proves docs/servers.md: etcd passes SERVER_SEEDS (200) seeds of a swarm, the failures are found and fit on a screen,
-# and runs repeat. `make soak` runs it.
+# Proves examples/servers/README.md: etcd passes SERVER_SEEDS (200) seeds of a swarm, the failures are found and fit on
+# a screen, and runs repeat. `make soak` runs it.
 # shellcheck disable=SC2086 # flags that are words
 
 set -u

@@ -11,8 +11,8 @@
 #   memory        whether an hour of lin-kv takes more memory than some minutes
 #   out-of-memory what every node does when any of its allocations fails
 #   survival      that eddy survives 1,000 failing nodes in each way of running them
-#   libraries     etcd's and HashiCorp's Raft behind the adapters of docs/libraries.md
-#   servers       etcd, Redis and PySyncObj behind the adapters of docs/servers.md
+#   libraries     etcd's and HashiCorp's Raft behind the adapters of examples/libraries/README.md
+#   servers       etcd, Redis and PySyncObj behind the adapters of examples/servers/README.md
 #   databases     the anomalies of the databases on that page, and their cures over DATABASE_SEEDS (100) seeds
 #   labs          that right solutions keep their points, how rarely each mistake escapes, and that causes are true
 #   traced        that swarms find each race of tests/races/, and that right threads and SQLite pass

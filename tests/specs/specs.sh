@@ -8,7 +8,7 @@
 #   variant  TLC accepts a right Raft that is built in another way
 #   planted  TLC rejects a run of a wrong program that the checkers call valid, and accepts that seed of the right one
 #   errors   eddy explains mistakes in a user's module
-#   chapter  the commands of docs/specs.md print what it quotes
+#   chapter  the commands of examples/specs/README.md print what it quotes
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -211,7 +211,7 @@ part_chapter() {
 	mkdir "$scratch/root"
 	ln -s "${eddy%/bin/eddy}" "$scratch/root/build"
 	ln -s "$PWD/examples" "$PWD/nodes" "$scratch/root"
-	take_apart docs/specs.md "$scratch/steps"
+	take_apart examples/specs/README.md "$scratch/steps"
 	for command in "$scratch"/steps/*.command; do
 		(cd "$scratch/root" && sh "$command") >"$scratch/output" 2>&1
 		touch "${command%.command}.quote"
@@ -243,7 +243,7 @@ list_parts() {
 
 begin_suite "$@"
 if [ ! -f "${TLA2TOOLS:-}" ] || ! command -v java >/dev/null; then
-	echo 'These checks need java, and the path of tla2tools.jar in TLA2TOOLS. docs/specs.md says where to get them.' >&2
+	echo 'These checks need java, and the path of tla2tools.jar in TLA2TOOLS. examples/specs/README.md says where to get them.' >&2
 	exit 254
 fi
 if ! java -cp "$TLA2TOOLS" tlc2.TLC -help 2>&1 | grep -q -e -noGenerateSpecTE; then

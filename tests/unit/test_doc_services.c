@@ -1,5 +1,5 @@
 /*
- * docs/services.md is right: each of its conversations is one that eddy's
+ * docs/reference/services.md is right: each of its conversations is one that eddy's
  * services can have. A request and its reply stand one below the other; what
  * the services leave to chance comes out so for one seed at least.
  */
@@ -16,7 +16,7 @@
 
 #include "harness/cluster/service.h"
 
-#define PAGE      "docs/services.md"
+#define PAGE      "docs/reference/services.md"
 #define LINE_SIZE 1000
 #define SEEDS     1000
 

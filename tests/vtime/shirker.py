@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Nodes that shirk, for tests/more/verdicts.sh. The arguments are a workload and a vice; without a vice it is right.
 
-One node is the whole cluster, except in election, g-counter and echo. It cooperates (docs/cooperation.md).
+One node is the whole cluster, except in election, g-counter and echo. It cooperates (docs/reference/cooperation.md).
 """
 import json
 import sys

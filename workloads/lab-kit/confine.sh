@@ -80,7 +80,8 @@ if [ "$how" = sandbox ] && [ -n "${EDDY_FORK:-}" ]; then
 	[ $status -lt 128 ] || exit $status
 fi
 
-# A node must not start its own successors (docs/cooperation.md): they would share a sandbox, and what is in its /tmp.
+# A node must not start its own successors (docs/reference/cooperation.md): they would share a sandbox, and what is in
+# its /tmp.
 exec 3>&-
 ulimit -t $cpu_s
 

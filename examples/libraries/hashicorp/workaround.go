@@ -1,4 +1,4 @@
-// A workaround for the library's livelocks, which docs/libraries.md describes. They have one cause: a follower refuses
+// A workaround for the library's livelocks, which examples/libraries/README.md describes. They have one cause: a follower refuses
 // requests that reach back into its snapshot. A snapshot holds only committed entries, and every leader of the current
 // term has those, too. So the follower may skip that part of a request without comparing anything.
 

@@ -1,6 +1,6 @@
 // @ts-check
 
-/** A puzzle is a scenario that fails, with comments that say what to do. docs/play.md lists them. */
+/** A puzzle is a scenario that fails, with comments that say what to do. field() lists them. */
 
 class Puzzle {
   /**

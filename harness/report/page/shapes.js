@@ -1,7 +1,7 @@
 // @ts-check
 
 /**
- * Draws a value from a node's state by its structure alone: as a log, a ring, a set, a vector or a table. docs/play.md
+ * Draws a value from a node's state by its structure alone: as a log, a ring, a set, a vector or a table. docs/reference/play.md
  * describes these shapes. Any JSON is drawn in some way.
  *
  * @typedef {{ entries: unknown[], first?: unknown, committed?: unknown }} Log

@@ -1,6 +1,6 @@
 /*
- * Provokes races between the threads of a machine (--races, docs/races.md). The scheduler asks at each stop whether the
- * thread goes on. All answers follow from the seed.
+ * Provokes races between the threads of a machine (--races, docs/reference/tracing.md). The scheduler asks at each stop
+ * whether the thread goes on. All answers follow from the seed.
  *
  * Threads have random priorities, and the highest runs until a change point puts it last, as in PCT (Burckhardt et al.,
  * A Randomized Scheduler with Probabilistic Guarantees of Finding Bugs, ASPLOS 2010). That alone finds little here:

@@ -4,7 +4,7 @@
 
 #define OTHER_WAYS                                                                                             \
 	"Without tracing, `eddy test` runs any program in real time, and `eddy sim --cooperative` simulates\n" \
-	"one that cooperates (docs/cooperation.md)."
+	"one that cooperates (docs/reference/cooperation.md)."
 
 #if TRACER
 #include "harness/network/ip/ip.h"

@@ -68,7 +68,7 @@ function showState() {
 }
 
 /**
- * Takes turns from the simulator (eddy's docs/cooperation.md).
+ * Takes turns from the simulator (eddy's docs/reference/cooperation.md).
  * @type {(take: (turn: Body) => string[]) => void}
  */
 function simulate(take) {

@@ -17,7 +17,7 @@ _requests: dict[int, tuple[Callable[[Body], object], _Timer]] = {}  # those that
 _describe: Optional[Callable[[], object]] = None
 _shown, _allowance = "", 4 << 20  # the last state, and how many bytes further states may take
 
-# The node works in turns (eddy's docs/cooperation.md). Without the simulator, helper_real.py plays its part.
+# The node works in turns (eddy's docs/reference/cooperation.md). Without the simulator, helper_real.py plays its part.
 _turns: Iterable[Body]
 _host: Any  # takes the lines of a turn
 _claims: Any  # takes those for the log

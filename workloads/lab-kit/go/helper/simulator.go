@@ -53,7 +53,7 @@ func init() {
 	runtime.GOMAXPROCS(1) // tasks take turns anyway
 }
 
-// simulator speaks the protocol of eddy's docs/cooperation.md.
+// simulator speaks the protocol of eddy's docs/reference/cooperation.md.
 type simulator struct {
 	in  *json.Decoder
 	out *bufio.Writer
