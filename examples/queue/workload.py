@@ -14,6 +14,8 @@ def invalid(kind: str, why: str, *ops: Json) -> Json:
 
 
 def judge(history: list[Json]) -> Json:
+    """Compares only pairs of operations, so it can miss a slow dequeue that finds nothing in a queue that was never
+    empty. The final phase may be cut short, so an element counts as lost only if a dequeue has overtaken it."""
     enqueues = {op["value"]: op for op in history if op["f"] == "enqueue" and op["outcome"] != "fail"}
     dequeues = [op for op in history if op["f"] == "dequeue" and op["outcome"] == "ok"]
     in_doubt = [op for op in history if op["f"] == "dequeue" and op["outcome"] == "info"]

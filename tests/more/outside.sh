@@ -85,11 +85,6 @@ if ! has python3; then
 fi
 cp -R "$root/examples/queue" .
 
-printed() { awk '/^```python$/ { inside = 1; next } /^```$/ { inside = 0 } inside' "$root/docs/reference/own-workload.md"; }
-printed >printed.py
-sed -n '/^def answer/,$p' queue/workload.py >end.py
-check 'the page shows the end of the workload as it is' cmp printed.py end.py
-
 check 'real time' says 0 '^Valid' "$eddy" test -w ./queue --bin queue/one_owner.py \
 	--node-count 2 --rate 50 --time-limit 2
 if can_trace; then

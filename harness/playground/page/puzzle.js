@@ -15,7 +15,18 @@ class Puzzle {
     this.solved = Scenario.parse(text);
   }
 
-  /** @param {string} key */
+  /**
+   * Joins the comments "# KEY TEXT" with this key. They follow the first line, which has the failure signature.
+   *
+   * - title, task, hint, lesson: the texts
+   * - goal: beginnings of words, of which the signature of a solution must have one
+   * - allow: the faults that the player gets
+   * - start: the time at which the player begins
+   * - cure, remains: for the test, flags with which the solution passes, or else the signature that it then has
+   * - solution: the lines below it are left out until the player asks for them
+   *
+   * @param {string} key
+   */
   field(key) {
     return [...this.text.matchAll(new RegExp(`^# ${key} (.*)$`, "gm"))].map(([, value]) => value).join(" ");
   }
