@@ -1,4 +1,5 @@
-# Reads what describe.sh has asked of eddy, and writes what is `wanted`.
+# Reads what describe.sh has asked of eddy, and writes what is `wanted`: the completion for bash or zsh, or a page
+# in mdoc or Markdown with its lists of flags.
 
 $1 == "@command" { commands[++command_count] = command = $2; next }
 $1 == "@values" { flag = $2; sub(/^[^ ]* [^ ]* /, ""); values[command, flag] = $0; next }

@@ -27,6 +27,7 @@ for workload in echo unique-ids broadcast g-counter kafka txn-rw-register; do
 done
 
 figures=$(sed -n 's/^|.*benchmarks\.md.* | //p' README.md | sed 's/Challenge.*//' | grep -o '[0-9][0-9.,]*')
+check 'it has figures' test -n "$figures"
 for figure in $figures; do
 	check "the figure $figure is in the benchmarks" grep -q -w -F "$figure" docs/reference/benchmarks.md
 done
