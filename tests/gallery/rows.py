@@ -11,6 +11,7 @@ import gc
 import json
 import re
 import sys
+from functools import cache
 from pathlib import Path
 
 from screen import Screen, unwrapped
@@ -19,18 +20,24 @@ from stored import FAULTS, Message, Run, is_client, targets
 TIME = r"(-?\d+\.\d{3} s)"
 NODE = r"\bn\d+\b"
 
+to_json = json.JSONEncoder(ensure_ascii=False).encode
+
 
 def seconds(ns):
     return f"{ns / 1e9:.3f} s"
+
+
+@cache
+def written_key(key):
+    return key if re.fullmatch(r"[A-Za-z][\w-]{0,63}", key, re.A) else to_json(key)
 
 
 def written(value):
     if isinstance(value, Message):
         return f"{value.type} {written(value.fields)}" if value.fields else value.type
     if isinstance(value, dict):
-        keys = [key if re.fullmatch(r"[A-Za-z][\w-]{0,63}", key, re.A) else written(key) for key in value]
-        return "{" + ", ".join(f"{key}: {written(item)}" for key, item in zip(keys, value.values())) + "}"
-    return "[" + ",".join(map(written, value)) + "]" if isinstance(value, list) else json.dumps(value, ensure_ascii=False)
+        return "{" + ", ".join(f"{written_key(key)}: {written(item)}" for key, item in value.items()) + "}"
+    return "[" + ",".join(map(written, value)) + "]" if isinstance(value, list) else to_json(value)
 
 
 def squeezed(text):
@@ -40,8 +47,12 @@ def squeezed(text):
 
 def shows(text, value):
     """Whether the text is the value or the message. `...` stands for anything but a whole field of a message."""
-    pattern = ".+?".join(map(re.escape, squeezed(text).split("...")))
-    return re.fullmatch(pattern, squeezed(written(value))) and all(key in text for key in getattr(value, "fields", ()))
+    if not all(key in text for key in getattr(value, "fields", ())):
+        return False
+    pieces, whole = squeezed(text).split("..."), squeezed(written(value))
+    if len(pieces) == 1:  # compiling a pattern for each row would take most of the time
+        return pieces[0] == whole
+    return re.fullmatch(".+?".join(map(re.escape, pieces)), whole)
 
 
 def words(text):

@@ -2,6 +2,7 @@
 import json
 import re
 from dataclasses import dataclass, field
+from functools import cache
 from pathlib import Path
 
 # For each start of a fault in the history: words of its row, its stop, and words of that row.
@@ -24,6 +25,13 @@ FAULTS = {
 }
 
 
+@cache
+def atom_of(token):
+    if re.match(r'"|-?\d', token):
+        return json.loads(token, strict=False)
+    return {"nil": None, "true": True, "false": False}.get(token, token.lstrip(":"))
+
+
 def from_edn(text):
     """Keywords, symbols and the keys of maps become strings, and sets become lists."""
     stack = [[]]
@@ -33,10 +41,8 @@ def from_edn(text):
         elif token in "])}":
             bracket, *items = stack.pop()
             stack[-1].append(dict(zip(map(str, items[::2]), items[1::2])) if bracket == "{" else items)
-        elif re.match(r'"|-?\d', token):
-            stack[-1].append(json.loads(token, strict=False))
         else:
-            stack[-1].append({"nil": None, "true": True, "false": False}.get(token, token.lstrip(":")))
+            stack[-1].append(atom_of(token))
     return stack[0]
 
 
@@ -64,7 +70,10 @@ class Message:
         self.type = self.body.get("type")
         self.fields = {key: value for key, value in self.body.items() if key not in ("type", "msg_id", "in_reply_to")}
         self.is_inside = not is_client(self.src) and not is_client(self.dest)
-        self.link = tuple("client" if is_client(name) else name for name in (self.src, self.dest))
+
+    @property
+    def link(self):
+        return tuple("client" if is_client(name) else name for name in (self.src, self.dest))
 
     def fate(self):
         return self.type, self.why, self.dropped, len(self.arrivals), self.reply and self.reply.fate()
