@@ -110,12 +110,22 @@ class Chromium(Browser):
         "SwitchToFrame": "POST /frame",
         "TakeScreenshot": "GET /screenshot",
     }
+    # With these, Chromium prepares a new process or frame for each page, and further ones for toolbars that nobody sees.
+    WASTEFUL = [
+        "BackForwardCache",
+        "RenderDocument",
+        "SpareRendererForSitePerProcess",
+        "InitialWebUI",
+        "WebUIOmniboxPopup",
+        "WebUIOmniboxAimPopup",
+    ]
     FLAGS = [
         "--headless=new",
         *(["--no-sandbox"] if os.geteuid() == 0 else []),  # as root, Chromium does not start with its sandbox
         "--disable-gpu",
         "--disable-background-networking",
         "--disable-component-update",
+        f"--disable-features={','.join(WASTEFUL)}",
         "--no-proxy-server",
         "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
     ]
