@@ -238,7 +238,8 @@ def maelstrom_store(folder):
 
 
 def lab_output(output):
-    paths = eddy("why")[1] if re.search("^Next: ", output, re.M) else output
+    is_short = re.search("^Next: ", output, re.M)
+    paths = subprocess.check_output([EDDY, "why"], cwd=ROOT, text=True) if is_short else output
     path = re.search(r"^Replay .* sim (\S+) --transcript", paths, re.M)
     if path:
         check_explanation(output, f"{os.path.dirname(path[1])}/minimised/latest", Scenario(path[1]))

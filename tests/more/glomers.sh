@@ -44,7 +44,7 @@ fi
 
 check 'gossip passes 3c' says 0 'messages between servers per operation +[0-9.]+ +[0-9.]+$' in_python 3c ''
 check 'sending once passes 3b' in_python 3b once
-check 'but not 3c' says 1 'was acknowledged, but is missing' in_python 3c once
+check 'but not 3c' says 1 'was acknowledged .*, but the final read at n. lacks it' in_python 3c once
 check 'the short command, with words for the program' says 1 'n. -> n. .* lost \(partition\)' \
 	"$eddy" glomers 3c "$python" "$root/tests/labs/glomers/node.py" once
 check '-v has the checkers' says 1 'workload +invalid' "$eddy" glomers 3c "$nodes/../broken/broadcast-once" -v

@@ -12,17 +12,21 @@ about='steps: '
 run=$scratch/store/latest
 node="-w txn-list-append --bin $PWD/tests/more/stepper.py --consistency-models serializable"
 
-# skew ARGUMENT FLAG...: two transactions at n1 each read what the other one writes. Two equal ones follow.
+# skew ARGUMENT FLAG...: two transactions at n1 each read what the other one writes. Two equal ones come before them, or
+# after them if `last` is set.
 skew() {
-	cat >"$scratch/skew" <<-END
-		format 2
-		run $node --seed 1 --node-count 2 --concurrency 4 --turn-limit 600 --time-limit 200000 --nemesis pause -- $1
-		op 0.100 1 txn [[:r 1 nil] [:append 2 1]]
-		op 0.101 3 txn [[:r 2 nil] [:append 1 1]]
+	[ -z "${last:-}" ] && second=3 || second=0
+	sort -s -n -k 2,2 >"$scratch/events" <<-END
+		op $second.100 1 txn [[:r 1 nil] [:append 2 1]]
+		op $second.101 3 txn [[:r 2 nil] [:append 1 1]]
 		fault 0.5 start pause - {"n0" []}
 		fault 0.6 stop pause
 		op 1 1 txn [[:r 3 nil]]
 		op ${last:-2} 1 txn [[:r 3 nil]]
+	END
+	cat - "$scratch/events" >"$scratch/skew" <<-END
+		format 2
+		run $node --seed 1 --node-count 2 --concurrency 4 --turn-limit 600 --time-limit 200000 --nemesis pause -- $1
 	END
 	shift
 	"$eddy" sim --replay "$scratch/skew" "$@"
@@ -30,7 +34,10 @@ skew() {
 
 has_schedule() {
 	says 1 . skew "$@" && sed -n 's/^ *[0-9.]* s  c[0-9]*: //p' "$said" | xargs | grep -x \
-		'BEGIN BEGIN SELECT 1 SELECT 2 INSERT 2 INSERT 1 COMMIT COMMIT BEGIN SELECT 3 COMMIT BEGIN SELECT 3 COMMIT'
+		'BEGIN SELECT 3 COMMIT BEGIN SELECT 3 COMMIT BEGIN BEGIN SELECT 1 SELECT 2 INSERT 2 INSERT 1 COMMIT COMMIT'
+}
+has_step_of_first_witness() {
+	jq -e --arg what "$1" '.rows | map(select(.witness))[0].row == map(select(.what == $what))[0]["step-of"]' "$run/explanation.json"
 }
 hash_of() { skew "$1" | grep -o '^hash [0-9a-f]*'; }
 
@@ -41,7 +48,7 @@ check 'which are not shown' lacks 'n1 -> n0'
 check 'but counted' has_line "shows $(grep -c '^{"type":"send".*"socket"' "$run/messages.jsonl") TCP or UDP segments"
 check 'faults remain' has_line '0.500 s .*pause'
 check 'the page has steps' has_line '<button.*: INSERT 2</button>' "$run/report.html"
-check 'so has the JSON' has_line '"step-of":1,[^}]*"what":"INSERT 2"' "$run/explanation.json"
+check 'so has the JSON' has_step_of_first_witness 'INSERT 2'
 check 'and eddy why' says 0 ': INSERT 2$' "$eddy" why "$run"
 check 'also for a value' says 0 ': SELECT 3$' "$eddy" why "$run" 3
 check '--transcript has the datagrams' says 0 'n1 -> n0 +udp' "$eddy" why --transcript "$run"
@@ -53,7 +60,7 @@ check '--transcript has all' says 1 ': SAVEPOINT 19$' skew many --transcript
 
 check 'odd bytes are harmless' says 1 ': <script> \[2J .* odd$' skew odd --store "$scratch/store"
 check 'a long step loses its middle' has_line ' \.\.\. long'
-check 'a line without a request is no step' lacks stray
+check 'a line without a request is no step' lacks '^[^|]*stray'
 check 'but it is in the log' has_line stray "$run/node-logs/n1.log"
 check 'the page escapes steps' lacks ': <script>' "$run/report.html"
 check 'the log of messages is still JSON' python3 -m json.tool --json-lines "$run/messages.jsonl"

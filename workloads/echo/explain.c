@@ -17,7 +17,7 @@ echo_finding(struct finding *finding, const struct evidence *evidence)
 			continue;
 		finding->title = op->type == OP_OK ? "An echo came back changed" : "An echo was refused";
 		finding->promised = "A node answers an echo with the same text.";
-		finding->seen_says_all = true;
+		finding->seen_says_all = op->type == OP_OK;
 		finding->expected = asked->value;
 		finding->actual = echo;
 		finding_printf(finding, seen, "A client sent %s to %s, but got %s back%s.",
