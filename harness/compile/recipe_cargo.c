@@ -1,9 +1,11 @@
 /* Builds one binary of a Cargo project, which is named by its main file or by the project's folder. */
 #include <jansson.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "build_cache.h"
 #include "harness/exit.h"
+#include "harness/os/file_read.h"
 #include "recipe.h"
 
 /* These override Cargo.toml. */
@@ -64,16 +66,54 @@ consider(const struct recipe_job *job, const json_t *package, struct choice *cho
 	}
 }
 
-/* The binaries of a workspace share their dependencies. Cargo says where it has put the program. */
+static size_t
+count_warnings(const char *text)
+{
+	size_t count = 0;
+
+	for (const char *at = text; (at = strstr(at, "warning")) != NULL; at++)
+		count += at == text || at[-1] == '\n';
+	return count;
+}
+
+/* Cargo repeats its warnings even if it builds nothing. The file `shown` has those that the user has seen last. */
+static void
+show_warnings(const struct recipe_job *job, const char *said, const char *shown)
+{
+	struct buffer now = {0}, before = {0};
+	size_t count;
+
+	file_read(&now, said, FILE_READ_ALL);
+	file_read(&before, shown, FILE_READ_ALL);
+	count = count_warnings(buffer_string(&now));
+	if (count > 0 && strcmp(buffer_string(&now), buffer_string(&before)) == 0)
+		fprintf(stderr, "eddy: %s still has %zu warning%s; `cargo check` shows %s\n", job->tool.source, count,
+		    count == 1 ? "" : "s", count == 1 ? "it" : "them");
+	else
+		fputs(buffer_string(&now), stderr);
+	rename(said, shown);
+	buffer_free(&now);
+	buffer_free(&before);
+}
+
+/*
+ * The binaries of a workspace share their dependencies. Cargo says where it has put the program. A build that fails is
+ * repeated on eddy's own stderr, so that its errors have their colours.
+ */
 static int
 compile(struct recipe_job *job, const char *workspace, const char *flags)
 {
-	const char *command = arena_printf(job->arena,
+	const char *said = arena_printf(job->arena, "%s.said", job->output);
+	const char *shown = arena_printf(job->arena, "%s.warnings", job->output);
+	const char *cargo = arena_printf(job->arena,
 	    "cd %s && " DEBUG " cargo build --quiet --message-format json-render-diagnostics --target-dir %s %s",
 	    job->folder, tool_quote(job->arena, build_cache_folder(job->arena, workspace, "cargo")), flags);
+	const char *command = arena_printf(job->arena, "(%s) 2>%s || (%s)", cargo, tool_quote(job->arena, said), cargo);
 	char *lines;
 	int status = tool_ask(&job->tool, command, "does not compile", job->arena, &lines);
 
+	if (status == 0 && !job->tool.quiet)
+		show_warnings(job, said, shown);
 	while (lines != NULL) {
 		json_auto_t *message = json_loads(strsep(&lines, "\n"), 0, NULL);
 

@@ -157,6 +157,10 @@ if has cargo; then
 	check 'a Cargo project repeats' repeats 2 -w unique-ids --bin crate -- right
 	check 'it has debug information' grep -q -F src/main.rs/@/ "$(programs)"
 	check 'and no folder target' test ! -e crate/target
+	printf 'fn idle() {}\nfn unused() {}\n' >>crate/src/main.rs
+	check 'new warnings are shown' says 0 '^warning: function .*idle' ids --bin crate -- right
+	check 'and then counted' says 0 '^eddy: crate still has 2 warnings' ids --bin crate -- right
+	check 'but not repeated' lacks idle
 	echo 'fn main() { mistake }' >crate/src/bin/bad.rs
 	check 'several binaries' says 254 'crate/src/bin/bad.rs' ids --bin crate
 	check 'one of them' ids --bin crate/src/main.rs -- right
