@@ -45,6 +45,7 @@ struct finding {
 	/* The rest is for failures that are not in the history, such as a crash or a protocol violation. */
 	const struct trace_message *messages[FINDING_MESSAGES]; /* further witnesses */
 	size_t message_count;
+	bool is_of_traffic; /* they are only examples of very many */
 	struct finding_moment {
 		int64_t time_ns;
 		const char *node, *text; /* "n1", "exited with status 1" */

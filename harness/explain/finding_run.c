@@ -8,68 +8,6 @@
 /* ---- too many messages ------------------------------------------------------------------- */
 
 static bool
-is_server_request(const struct transcript *t, const struct trace_message *m)
-{
-	return trace_is_inside(t->trace, m) && transcript_entry(t, m)->request == NULL;
-}
-
-/* Makes witnesses of the first and the last copy of the body that servers have sent most often. */
-static void
-tell_commonest(struct finding *finding)
-{
-	const struct transcript *t = finding->transcript;
-	const struct trace_message *last = NULL, *end = t->trace->messages + t->trace->message_count;
-	struct number_map counts = {0}, links = {0};
-	int64_t most = 0;
-
-	for (const struct trace_message *m = t->trace->messages; m < end; m++)
-		if (is_server_request(t, m) && ++*number_map_add(&counts, trace_content(m), 0) > most) {
-			most++;
-			last = m;
-		}
-	for (const struct trace_message *m = t->trace->messages; most > 1 && m <= last; m++) {
-		if (!is_server_request(t, m) || trace_content(m) != trace_content(last))
-			continue;
-		finding_message(finding, links.count == 0 || m == last ? m : NULL);
-		number_map_add(&links, trace_link(t->trace, m), 0);
-	}
-	if (most > 1)
-		finding_printf(finding, seen, "%s The marked request was sent most often: %" PRId64 " times, on %s.",
-		    finding->seen, most, words_count(finding->arena, links.count, "link"));
-	number_map_free(&counts);
-	number_map_free(&links);
-}
-
-void
-finding_of_traffic(struct finding *finding)
-{
-	const struct trace *trace = finding->transcript->trace;
-	size_t *counts = arena_zero(finding->arena, trace->message_count * sizeof(*counts)), total = 0;
-	struct value_table types = {0};
-	const char **parts;
-	int64_t end_ns = 0;
-
-	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++) {
-		const struct value *type = value_get(m->body, "type");
-
-		if (!trace_is_inside(trace, m))
-			continue;
-		counts[value_table_add(&types, type != NULL ? type : &value_nil)]++;
-		total++;
-		end_ns = m->sent_ns;
-	}
-	parts = arena_alloc(finding->arena, types.count * sizeof(*parts));
-	for (size_t i = 0; i < types.count; i++)
-		parts[i] =
-		    arena_printf(finding->arena, "%zu %s", counts[i], words_value(finding->arena, types.values[i]));
-	if (total > 0)
-		finding_printf(finding, seen, "Servers sent %zu messages in %s: %s.", total,
-		    words_time(finding->arena, end_ns), words_list(finding->arena, parts, types.count));
-	value_table_free(&types);
-	tell_commonest(finding);
-}
-
-static bool
 is_set(const struct value *map, const char *key)
 {
 	return value_get(map, key) != NULL && value_equal(value_get(map, key), &value_true);
@@ -78,10 +16,16 @@ is_set(const struct value *map, const char *key)
 static bool
 find_message_limit(struct finding *finding, const struct evidence *evidence)
 {
-	if (!is_set(value_get(evidence->results, "budget"), "too-many-messages?"))
+	const struct value *budget = value_get(evidence->results, "budget");
+
+	if (!is_set(budget, "too-many-messages?"))
 		return false;
 	finding->title = "The run had too many messages, so eddy ended it early and could not check it";
 	finding_of_traffic(finding);
+	if (value_get(budget, "limit") != NULL)
+		finding->seen = words_join(finding->arena, finding->seen, "\n",
+		    arena_printf(finding->arena, "The limit was %" PRId64 " delivered messages (--message-limit).",
+			evidence_number(budget, "limit")));
 	return true;
 }
 

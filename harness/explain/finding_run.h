@@ -13,7 +13,10 @@
 finding_fn finding_of_run;
 /* Of the operations that have a key, or else a value, in any run. */
 bool finding_of_subject(struct finding *, const struct value *);
-/* Counts the messages between servers by their types. The caller sets the title. */
+
+/* ---- finding_traffic.c ---- */
+
+/* Counts the messages between servers, and marks the requests that repeat most. The caller sets the title. */
 void finding_of_traffic(struct finding *);
 
 /* ---- finding_short.c ---- */

@@ -288,6 +288,20 @@ watch_rows(struct plan *p)
 		r->follower.end_ns = INT64_MAX;
 }
 
+/* Each millisecond of a storm has hundreds of steps. So only the examples are watched. */
+static void
+watch_only_examples(struct plan *p)
+{
+	const struct finding *finding = &p->explanation->finding;
+	struct follower *f = &p->replay.follower;
+
+	f->window_count = 0;
+	f->end_ns = 0;
+	f->slack_ns = MIN(f->slack_ns, MS_NS);
+	for (size_t i = 0; i < finding->message_count; i++)
+		follower_watch_message(f, finding->messages[i]);
+}
+
 const struct value *
 source_observe(struct explanation *e, const struct test_options *test, int room)
 {
@@ -301,7 +315,10 @@ source_observe(struct explanation *e, const struct test_options *test, int room)
 		return NULL;
 	p.points = deciding_points(&e->arena, e, &p.point_count);
 	begin_plan(&p, test);
-	watch_rows(&p);
+	if (e->finding.is_of_traffic && e->transcript.trace->message_count > SMALL_WHOLE_RUN)
+		watch_only_examples(&p);
+	else
+		watch_rows(&p);
 	p.replay.follower.failure = e->failure != NULL ? e->failure : "";
 	budget_set_deadline(stopwatch_seconds() + MIN(budget_time_left() * REPLAY_SHARE, SOURCE_LIMIT_S));
 	source = budget_time_left() > 0 ? carry_out(&e->arena, &p, finish_observing) : NULL;

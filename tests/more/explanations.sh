@@ -177,10 +177,11 @@ check 'messages with different fates have different rows' holds 'finding: No wri
 # ---- too many messages
 
 wanted=2 flood='--node-count 2 --latency 50 --message-limit 300'
-explains broadcast resends "$flood" 'finding: The run had too many messages' 'finding: 11 times, on 1 link' \
+explains broadcast resends "$flood" 'finding: The run had too many messages' \
+	'finding: 143 times on 2 links, with 13 different contents. Timers sent 143' \
 	'0.059 s n0 -> n1 news {message: 0} news_ok (timer; reply after row' 'times until'
 explains broadcast ignores-acks "$flood --latency 1" 'finding: The run had too many messages' \
-	'n0 -> n1 news {message: 0} news_ok (timer; 43 times'
+	'n0 -> n1 news {message: 0} news_ok (timer; 42 times'
 explains broadcast never-acks "$flood" 'finding: The run had too many messages' 'n0 -> n1 news {message: 0} (timer;' \
 	'times until' '!news_ok'
 prints broadcast answers-in-kind "$flood" 'The run had too many messages' '267 "news".' 'n1 -> n0 news' \
