@@ -11,6 +11,7 @@ enum ending_kind {
 	ENDING_SIGNALLED,    /* by the signal `number` */
 	ENDING_RACE,         /* its race detector has reported a data race */
 	ENDING_HUNG,         /* a turn of a simulated process did not end */
+	ENDING_SPINS,        /* the same, but it has threads: in real time another one might have ended the loop */
 	ENDING_STOPPED,      /* eddy has stopped it, since it exceeded a limit or broke a rule of its turns */
 	ENDING_UNSUPPORTED,  /* it did something that cannot be simulated */
 	ENDING_NOT_STARTED,  /* it could not be started */
@@ -19,6 +20,13 @@ enum ending_kind {
 	ENDING_SILENT,       /* it answered none of `number` requests of clients; only this does not end the run */
 	ENDING_NO_NODE,      /* the test itself could not go on: its options, its workload or its store */
 };
+
+/* Returns whether eddy has stopped the node because its turn did not end. */
+static inline bool
+ending_is_endless_turn(enum ending_kind kind)
+{
+	return kind == ENDING_HUNG || kind == ENDING_SPINS;
+}
 
 /* Its strings are borrowed. */
 struct ending {

@@ -13,11 +13,11 @@
 #include "server.h"
 
 #define SAME_S 0.2 /* timeout(1) signals a process and then its group: both count as one */
+#define TURN_S 0.5 /* after SIGTERM, for a node to end its turn */
 
 static volatile sig_atomic_t own, *came = &own; /* shared with children after interrupt_open() */
-static volatile sig_atomic_t catching, looping;
+static volatile sig_atomic_t catching, looping, spares_runs;
 static volatile double caught_at; /* by this process; 0: never */
-static bool spares_runs;
 static int wake[2] = {-1, -1};
 
 static const int signals[] = {SIGINT, SIGTERM, SIGHUP};
@@ -36,7 +36,7 @@ on_signal(int number)
 {
 	if (caught_at > 0 && !looping && stopwatch_seconds() - caught_at < SAME_S)
 		return;
-	if (caught_at > 0 || (catching == 0 && !looping))
+	if (caught_at > 0 || (catching == 0 && !looping) || (number == SIGTERM && spares_runs))
 		give_up(number);
 	caught_at = stopwatch_seconds();
 	*came = number;
@@ -95,8 +95,17 @@ interrupt_note(int signal)
 {
 	if (came == &own)
 		return;
+	if (signal == SIGTERM && spares_runs)
+		give_up(signal);
 	caught_at = stopwatch_seconds();
 	*came = signal;
+}
+
+void
+interrupt_end_if_overdue(void)
+{
+	if (*came == SIGTERM && caught_at > 0 && stopwatch_seconds() - caught_at > TURN_S)
+		give_up(SIGTERM);
 }
 
 void

@@ -6,6 +6,7 @@
  */
 #include "watchdog.h"
 #include "harness/exit.h"
+#include "interrupt.h"
 
 #include <signal.h>
 #include <stdatomic.h>
@@ -174,6 +175,7 @@ on_tick(int number)
 	(void)number;
 	if (watched == NULL)
 		return;
+	interrupt_end_if_overdue();
 	time = loop_now(watched);
 	seen.still = time == seen.time ? seen.still + 1 : 0;
 	seen.stuck = time == seen.time && now.turns == seen.turns ? seen.stuck + 1 : 0;

@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 #include <err.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -71,7 +72,7 @@ static const char glomers_usage[] =
     "  $ eddy glomers 3 python3 node.py    3a to 3e, a line for each\n"
     "  $ eddy glomers ./my-node            all challenges whose requests the program answers\n"
     "\n"
-    "The challenges: 1 (echo), 2 (unique ids), 3a to 3e (broadcast), 4 (a counter), 5a to 5c (a log),\n"
+    "Challenges: 1 (echo), 2 (unique ids), 3a to 3e (broadcast), 4 (a counter), 5a to 5c (a log), "
     "6a to 6c (transactions).\n"
     "\n"
     "  -v, --verbose          all commands, and all details of a failure\n"
@@ -81,15 +82,16 @@ static const char glomers_usage[] =
     "  --date DATE            the date at which the simulated clocks start, such as 2031-05-17 (the next midnight)\n"
     "  --out DIR              the folder to create, in place of " SUBMISSION_RESULTS "/" TRACK_NAME "\n"
     "  --stage-limit SECONDS  real time for one simulation (1800)\n"
+    "  --message-limit N      messages after which a simulation ends without a verdict (it grows with the run)\n"
     "  --jobs N               runs at a time (one for each processor)\n"
     "  --junit FILE           also writes the outcome as JUnit's XML\n"
     "\n"
-    "Exit status: 0 passed, 1 failed, 254 bad arguments, 255 eddy could not go on.\n";
+    "Exit status: 0 passed, 1 not passed, 254 bad arguments, 255 eddy could not go on.\n";
 
 /* The values of the flags, as they were typed; NULL: the flag was not given. */
 struct arguments {
 	const char *lang, *stage, *in, *out, *lab, *secret, *seeds, *node, *bug, *confine, *stage_limit;
-	const char *jobs, *junit, *minimise_budget, *rates, *run, *bin, *search, *date;
+	const char *jobs, *junit, *minimise_budget, *rates, *run, *bin, *search, *date, *message_limit;
 	bool pay, real, verbose;
 	const char *operand;
 	char *const *program; /* the arguments of the program of --bin */
@@ -122,6 +124,7 @@ static const struct command_flag flags[] = {
     {.name = "bin", .offset = AT(bin), .subcommands = GLOMERS},
     {.name = "real", .kind = FLAG_SWITCH, .offset = AT(real), .subcommands = GLOMERS},
     {.name = "search", .offset = AT(search), .subcommands = GLOMERS},
+    {.name = "message-limit", .offset = AT(message_limit), .subcommands = GLOMERS},
     {.name = "verbose", .letter = 'v', .kind = FLAG_SWITCH, .offset = AT(verbose), .subcommands = MARK | GLOMERS},
     {.name = "help", .letter = 'h', .kind = FLAG_HELP},
     {0},
@@ -269,6 +272,7 @@ glomers(struct submission *s, const struct arguments *a)
 	    .bin = a->bin,
 	    .arguments = a->program,
 	    .real = a->real,
+	    .message_limit = number_of("--message-limit", a->message_limit, INT_MAX, 0),
 	    .search_s = a->search != NULL && strcmp(a->search, "0") == 0
 			    ? 0
 			    : number_of("--search", a->search, STAGE_LIMIT_S_MAX, SEARCH_S)};

@@ -56,6 +56,7 @@ struct entrant {
 	char *const *arguments; /* the list ends with NULL */
 	bool real;              /* it runs in real time, even if it could be simulated */
 	int search_s;           /* real time for each search; 0: there are none */
+	int message_limit;      /* of each simulation; 0: the default */
 };
 
 /* ---- track.c ---- */
@@ -80,6 +81,8 @@ struct track_run {
 
 /* Returns whether a node has broken a rule of the protocol that Maelstrom lets pass. The results may be NULL. */
 bool track_has_breaches(const struct value *results);
+/* Returns whether a test has this flag, such as "--race-detector". */
+bool track_has_flag(const struct test_case *, const char *flag);
 /*
  * Simulates only the first seconds of a test. Returns whether they show an anomaly that no later operation could make
  * good. Then the user need not wait for the rest.

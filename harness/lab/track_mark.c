@@ -39,6 +39,7 @@ struct mark {
 	int count;
 	struct track_run ours; /* without a folder if our node has not run yet */
 	bool valid;            /* all runs are */
+	bool lacks_verdict;    /* the last run has reached the limit on messages */
 	bool at_a_glance;      /* it has failed in its first seconds */
 	const char *why;       /* it has failed; NULL: it has passed */
 };
@@ -75,20 +76,28 @@ trim(const struct marking *m, const struct challenge *challenge, const char *spa
 
 /* ---- the mark ------------------------------------------------------------------------ */
 
-/* Only a mark with a bound on messages has a --message-limit. */
 static bool
 has_too_many_messages(const struct track_run *run)
 {
 	return value_get(run->results, "budget") != NULL;
 }
 
+/* Only a test with a bound on messages has a limit of its own. To reach any other limit breaks no rule. */
+static bool
+lacks_verdict(const struct trial *trial, const struct track_run *run)
+{
+	return has_too_many_messages(run) && !track_has_flag(trial->run, "--message-limit");
+}
+
 static const char *
-verdict_words(const struct track_run *run)
+verdict_words(const struct trial *trial, const struct track_run *run)
 {
 	if (run->timed_out)
 		return "did not end in time (--stage-limit)";
 	if (run->results == NULL)
 		return "crashed";
+	if (lacks_verdict(trial, run))
+		return "has no verdict, since it reached the limit on messages (--message-limit N raises it)";
 	if (has_too_many_messages(run))
 		return "had far more messages than the bound allows";
 	return run->status == 0 ? "is valid" : run->status == 1 ? "is invalid" : "cannot be judged";
@@ -98,7 +107,7 @@ static const char *
 outcome_words(struct arena *arena, const struct trial *trial, const struct track_run *run)
 {
 	return arena_printf(
-	    arena, "the test %s%s%s", trial->title, *trial->title != '\0' ? " " : "", verdict_words(run));
+	    arena, "the test %s%s%s", trial->title, *trial->title != '\0' ? " " : "", verdict_words(trial, run));
 }
 
 /* Fills in all runs that the simulation can give. */
@@ -143,12 +152,15 @@ mark_challenge(struct marking *m, const struct challenge *challenge, bool with_o
 			*run = track_run_settle(m->entrant, trial->run, run);
 		not_simulated = run->not_simulated;
 		mark.valid = run->results != NULL && run->status == 0;
+		mark.lacks_verdict = lacks_verdict(trial, run);
 		mark.why =
 		    mark.valid ? track_missed(m->arena, trial->run, run->results) : outcome_words(m->arena, trial, run);
 	}
 	junit_add(&m->junit, &(struct junit_case){.group = TRACK_NAME,
 				 .name = arena_printf(m->arena, "%s %s", challenge->name, challenge->title),
-				 .outcome = mark.why == NULL ? JUNIT_PASSED : JUNIT_FAILED,
+				 .outcome = mark.why == NULL     ? JUNIT_PASSED
+					    : mark.lacks_verdict ? JUNIT_ERROR
+								 : JUNIT_FAILED,
 				 .message = mark.why,
 				 .details = mark.why != NULL ? mark.runs[mark.count - 1].output : NULL});
 	return mark;
@@ -219,7 +231,8 @@ print_search(const struct marking *m, const struct trial *trial, const struct tr
 	else if (run->results != NULL && run->status == 0)
 		printf("nothing found in %" PRId64 " run%s\n", summary_number(run, "runs"),
 		    summary_number(run, "runs") == 1 ? "" : "s");
-	else if (run->results != NULL && summary_number(run, "runs") == 0)
+	else if (run->results != NULL && summary_number(run, "runs") == 0 &&
+		 summary_number(run, "too_many_messages") == 0)
 		puts("no run has finished in time. --search gives it more.");
 	else if (run->results != NULL && summary_number(run, "cut_short") > 0)
 		printf("no result, since runs had too many messages; see %s/output.txt\n", run->folder);
@@ -234,12 +247,9 @@ print_search(const struct marking *m, const struct trial *trial, const struct tr
 static bool
 prepare_search(const struct entrant *e, const struct trial *trial)
 {
-	char *const *flag = trial->run->flags;
 	int status;
 
-	while (*flag != NULL && strcmp(*flag, "--race-detector") != 0)
-		flag++;
-	if (*flag == NULL)
+	if (!track_has_flag(trial->run, "--race-detector"))
 		return true;
 	if (!bin_source_has_race_detector(e->bin))
 		return false;
@@ -290,7 +300,9 @@ print_verdict(const struct marking *m, const struct challenge *challenge, const 
 	const char *const *warnings = warnings_of(m->arena, mark);
 	const char *title = challenge->marks[mark->count - 1].title;
 
-	if (mark->at_a_glance)
+	if (mark->lacks_verdict)
+		screen_print_verdict(subject, SCREEN_DOUBTFUL, "NO VERDICT", "", stdout);
+	else if (mark->at_a_glance)
 		screen_print_verdict(subject, SCREEN_BAD, "FAILED",
 		    arena_printf(m->arena, " in the first %s s of the test", challenge->glance_s), stdout);
 	else if (mark->why != NULL)
@@ -373,6 +385,7 @@ mark_several(struct marking *m, const struct challenge *const *chosen)
 {
 	const struct challenge *broken = NULL, *failed = NULL;
 	struct track_run failure = {0}; /* the first run that is not valid */
+	const char *obstacle = "";      /* what is the matter with `broken` */
 	int passed = 0, count = 0;
 
 	for (; chosen[count] != NULL; count++) {
@@ -381,8 +394,8 @@ mark_several(struct marking *m, const struct challenge *const *chosen)
 
 		fflush(stdout);
 		if (broken != NULL && broken->probe == challenge->probe) {
-			printf(
-			    "%-3s %-32s not tried, since %s fails\n", challenge->name, challenge->title, broken->name);
+			printf("%-3s %-32s not tried, since %s %s\n", challenge->name, challenge->title, broken->name,
+			    obstacle);
 			junit_add(
 			    &m->junit, &(struct junit_case){.group = TRACK_NAME,
 					   .name = arena_printf(m->arena, "%s %s", challenge->name, challenge->title),
@@ -394,6 +407,7 @@ mark_several(struct marking *m, const struct challenge *const *chosen)
 			trim(m, challenge, NULL);
 		passed += mark.why == NULL;
 		broken = mark.valid ? NULL : challenge;
+		obstacle = mark.lacks_verdict ? "has no verdict" : "fails";
 		printf("%-3s %-32s ", challenge->name, challenge->title);
 		printf("%s%s\n", mark.why == NULL ? "passed" : "not passed: ", mark.why == NULL ? "" : mark.why);
 		if (mark.runs[mark.count - 1].not_simulated != NULL)

@@ -24,6 +24,15 @@
 
 /* ---- commands ----------------------------------------------------------------------- */
 
+bool
+track_has_flag(const struct test_case *c, const char *flag)
+{
+	for (char *const *word = c->flags; *word != NULL; word++)
+		if (strcmp(*word, flag) == 0)
+			return true;
+	return false;
+}
+
 static struct shell_words *
 begin_command(const struct submission *s, const char *command, const struct test_case *c)
 {
@@ -54,6 +63,15 @@ add_seed(struct shell_words *words, const struct submission *s)
 		seed = random_below(&random, SECRET_SEEDS);
 	}
 	shell_words_add_flag(words, "--seed", arena_printf(s->arena, "%" PRIu64, seed));
+}
+
+/* The limit of a challenge follows from its bound, so the user's does not replace it. */
+static void
+add_simulation_flags(struct shell_words *words, const struct entrant *e, const struct test_case *c)
+{
+	shell_words_add_flag(words, "--date", e->submission->date);
+	if (e->message_limit > 0 && !track_has_flag(c, "--message-limit"))
+		shell_words_add_flag(words, "--message-limit", arena_printf(words->arena, "%d", e->message_limit));
 }
 
 static void
@@ -119,7 +137,7 @@ prepare_program(const struct entrant *e, const struct test_case *c, const char *
 	shell_words_add(words, "--as-maelstrom");
 	add_seed(words, s);
 	if (not_simulated == NULL)
-		shell_words_add_flag(words, "--date", s->date);
+		add_simulation_flags(words, e, c);
 	add_program(words, "--bin", e->bin, e->arguments);
 	test = prepare(s, words, own, folder, s->limit_s + (not_simulated != NULL ? REAL_TEST_S : 0));
 	test.run.not_simulated = not_simulated;
@@ -227,6 +245,7 @@ execute(const struct submission *s, struct prepared commands[], int count, const
 	struct pool pool = {.jobs = jobs,
 	    .count = (size_t)count,
 	    .capacity = s->jobs,
+	    .passes_sigint = true,
 	    .ended = collect,
 	    .tick = show_progress,
 	    .arg = &b};
@@ -404,7 +423,7 @@ track_run_search(const struct entrant *e, const struct test_case *c, const char 
 	    "--minimise-work", MINIMISE_S, "--jobs", arena_printf(s->arena, "%d", s->jobs), NULL};
 	struct shell_words *words = begin_command(s, "sim", c);
 
-	shell_words_add_flag(words, "--date", s->date);
+	add_simulation_flags(words, e, c);
 	add_program(words, "--bin", e->bin, e->arguments);
 	return execute_alone(s, prepare(s, words, own, folder, s->limit_s + e->search_s), TRACK_SUMMARY);
 }

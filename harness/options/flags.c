@@ -186,8 +186,8 @@ const struct flag flags[] = {
 	.help = "end the main phase after N delivered messages"},
     {"message-limit", IN_SIM, GROUP_LIMITS, ROLE_RUN, &flag_integer, .metavar = "N",
 	.offset = AT(test.schedule.message_limit), .min = 1, .max = NUMBERS, .maelstrom = MAELSTROM_DOES_WITHOUT,
-	.help = "cut a run short after N delivered messages, without a verdict (100 times --message-budget, at least "
-		"100000)"},
+	.help = "cut a run short after N delivered messages, without a verdict (a limit that grows with "
+		"its operations, nodes and time)"},
 
     /* Only for `eddy check`. */
     {"anomalies", IN_CHECK, GROUP_CHECKS, ROLE_RUN, &flag_anomalies, .letter = 'a', .metavar = "NAMES",

@@ -35,11 +35,22 @@ what_it_did(struct arena *arena, const struct ending *ending)
 		return "reported a data race";
 	case ENDING_HUNG:
 		return "hung";
+	case ENDING_SPINS:
+		return "began to spin";
 	case ENDING_UNSUPPORTED:
 		return "did something that eddy cannot simulate";
 	default:
 		return "had to be stopped";
 	}
+}
+
+/* If the set-up has not ended, the messages have the times of the run's own clock. */
+static int64_t
+time_of_death(const struct run *run, const struct trace *trace)
+{
+	if (run->mishap.at_work)
+		return run->mishap.time;
+	return trace->message_count > 0 ? run->duration_ns : -1;
 }
 
 /* With threads, the one that ends the node may still be at work on an earlier message. */
@@ -53,7 +64,7 @@ tell_death(struct finding *finding, const struct run *run)
 	const char *type = evidence_text(value_get(handling, "body"), "type");
 
 	finding_printf(finding, title, "%s %s", mishap->node, did);
-	finding_moment(finding, mishap->at_work ? mishap->time : -1, mishap->node, did);
+	finding_moment(finding, time_of_death(run, finding->transcript->trace), mishap->node, did);
 	if (!mishap->at_work && mishap->remains.lines == 0) {
 		finding_printf(finding, title, "%s before it answered init", finding->title);
 	} else if (handling != NULL && kind != ENDING_RACE) {

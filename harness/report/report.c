@@ -294,6 +294,8 @@ report_verdict(struct arena *arena, const struct run *run)
 		return "Interrupted: there is no verdict.";
 	if (run->workload_failed)
 		return "The workload failed, not a node: there is no verdict.";
+	if (run->mishap.ending.kind == ENDING_SPINS)
+		return "A thread that spins cannot be simulated: there is no verdict.";
 	if (run->crashed)
 		return "Crashed: there is no verdict.";
 	switch (run->verdict) {

@@ -21,6 +21,8 @@ void report_print_verdict(const struct run *, const struct test_options *);
 const char *report_verdict(struct arena *, const struct run *);
 /* Whether the run is not valid only because it was too short (evidence_is_too_short()). */
 bool report_is_too_short(const struct run *);
+/* Whether Ctrl-C has ended a simulation in which servers sent messages. report_explain() shows those. */
+bool report_explains_interrupt(const struct run *, const struct test_options *);
 /* Appends the figures of a checker's result that people look at first. */
 void report_figures(struct buffer *, const char *checker, const struct value *result);
 
@@ -33,7 +35,7 @@ bool report_explain(const struct run *, const struct test_options *, const struc
 /* The same for a run that fails for a reason that its checkers do not know. The finding points into the trace. */
 void report_own_verdict(const struct run *, const struct test_options *, const struct report_context *,
     const struct trace *, const struct finding *, struct screen *);
-/* Adds the failed operations of a run that counts as valid. It writes no pages. */
+/* Adds the failed operations of a run that counts as valid, or the messages of one that was cut. It writes no pages. */
 void report_explain_unsuccessful(
     const struct run *, const struct test_options *, const struct report_context *, struct screen *);
 /*

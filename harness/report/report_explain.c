@@ -1,9 +1,12 @@
 /* Explains a run that has just ended, and writes its pages. */
 #include <ctype.h>
 #include <limits.h>
+#include <signal.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "finding_crash.h"
+#include "harness/cluster/interrupt.h"
 #include "harness/explain/finding_run.h"
 #include "harness/explain/single_words.h"
 #include "harness/explain/traceback.h"
@@ -22,41 +25,67 @@
 #include "store_index.h"
 #include "stored_run.h"
 
+/* After Ctrl-C the user waits, so eddy looks only at the beginning of a long run. */
+#define INTERRUPTED_MESSAGES 100000
+#define INTERRUPTED_REPLAY_S 3 /* to learn these messages */
+#define INTERRUPTED_SOURCE_S 10
+
+#define SPIN_LIMIT_S 1 /* in place of --turn-limit, for a run that is known to spin */
+
 /* ---- the messages ------------------------------------------------------------------------ */
 
+/* Returns whether the run has ended at a point that depends on the machine. */
 static bool
 has_hung(const struct run *run)
 {
-	return run->mishap.ending.kind == ENDING_HUNG || run->cut == CUT_TIME;
+	return ending_is_endless_turn(run->mishap.ending.kind) || run->cut == CUT_TIME || run->signal != 0;
+}
+
+bool
+report_explains_interrupt(const struct run *run, const struct test_options *options)
+{
+	return run->signal == SIGINT && !run->crashed && server_is_simulated(&options->cluster.node) &&
+	       run->net.servers.sent > 0;
 }
 
 /* Returns whether a run that is not stored is explained with its messages, and not only with its history. */
 static bool
 gets_messages(const struct run *run, const struct test_options *options)
 {
-	const bool met_given_limit = run->cut == CUT_MESSAGES && options->schedule.message_limit > 0;
 	const enum ending_kind ending = run->mishap.ending.kind;
 
-	if (!server_is_simulated(&options->cluster.node) || (run->cut != CUT_NONE && !met_given_limit))
+	if (run->cut == CUT_MESSAGES || report_explains_interrupt(run, options))
+		return true;
+	if (!server_is_simulated(&options->cluster.node) || run->cut != CUT_NONE)
 		return false;
 	/* A flood, or a node that hung or was stopped, would take as long again. */
-	return options->transcript || (run->net.all.sent <= TRACE_MESSAGES_MAX &&
-					  (!run->crashed || ending == ENDING_EXITED || ending == ENDING_SIGNALLED));
+	return options->transcript ||
+	       (run->net.all.sent <= TRACE_MESSAGES_MAX &&
+		   (!run->crashed || ending == ENDING_EXITED || ending == ENDING_SIGNALLED || ending == ENDING_SPINS));
 }
 
-/* A simulation without a store has kept no messages. It is done once more to get them: it is the same again. */
+/*
+ * A simulation without a store has kept no messages. It is done once more to get them: it is the same again. If it had
+ * no end of its own, the first `wanted` messages are enough.
+ */
 static FILE *
-run_again(struct run *again, const struct run *run, const struct test_options *options)
+run_again(struct run *again, const struct run *run, const struct test_options *options, size_t wanted)
 {
+	const bool is_partial = run->signal != 0 || (run->cut == CUT_MESSAGES && run->net.all.received > wanted);
 	struct test_options test = *options;
 
 	if (budget_time_left() <= 0 || (test.messages = tmpfile()) == NULL)
 		return NULL;
 	test_silence(&test, TEST_NEEDS_VERDICT);
+	if (is_partial)
+		test.schedule.message_limit = MIN(run->net.all.received, wanted);
+	if (run->mishap.ending.kind == ENDING_SPINS && !options->transcript)
+		test.cluster.node.turn_limit_s = MIN(test.cluster.node.turn_limit_s, SPIN_LIMIT_S);
 	run_test(again, &test);
-	/* How far a node gets before it counts as hung depends on the machine. */
-	if (again->hash == run->hash ||
-	    (again->mishap.ending.kind == ENDING_HUNG && run->mishap.ending.kind == ENDING_HUNG))
+	/* How far a node gets in its last turn before it counts as hung depends on the machine. */
+	if (again->hash == run->hash || (is_partial && !again->crashed) ||
+	    (ending_is_endless_turn(again->mishap.ending.kind) && ending_is_endless_turn(run->mishap.ending.kind) &&
+		again->duration_ns == run->duration_ns))
 		return test.messages;
 	fclose(test.messages);
 	run_free(again);
@@ -74,7 +103,7 @@ read_messages(struct trace *trace, struct run *again, const struct run *run, con
 		buffer_printf(&path, "%.*s/messages.jsonl", (int)run->store_path.length, run->store_path.bytes);
 		file = fopen(buffer_string(&path), "re");
 	} else if (gets_messages(run, options)) {
-		file = options->messages != NULL ? options->messages : run_again(again, run, options);
+		file = options->messages != NULL ? options->messages : run_again(again, run, options, trace->limit);
 	}
 	if (file != NULL) {
 		rewind(file);
@@ -82,6 +111,8 @@ read_messages(struct trace *trace, struct run *again, const struct run *run, con
 		if (file != options->messages)
 			fclose(file);
 	}
+	if (again->cut != CUT_NONE && trace->message_count < run->net.all.sent)
+		trace->limit = trace->message_count; /* it is not whole */
 	buffer_free(&path);
 	buffer_free(&error);
 }
@@ -159,6 +190,11 @@ find_failure(struct explanation *e, const struct run *run, const struct run *log
 		    (strcasestr(finding->printed, "permission denied") != NULL ||
 			strcasestr(finding->printed, "file too large") != NULL))
 			finding->fact = "no-files";
+		return;
+	}
+	if (run->signal != 0) {
+		finding->title = "The run was interrupted, so eddy could not check it";
+		finding_of_traffic(finding);
 		return;
 	}
 	add_logs(e, &logged->remarks);
@@ -330,7 +366,9 @@ fill_screen(struct screen *screen, struct explanation *e, const struct run *run,
 	e->has_hung = has_hung(run);
 	if (context->shows_source && (e->is_whole || !report_is_too_short(run)))
 		screen_observe(screen, e, options,
-		    run->store_path.length > 0 ? arena_printf(&e->arena, "%s/latest", options->store) : NULL);
+		    run->store_path.length > 0 && run->signal == 0
+			? arena_printf(&e->arena, "%s/latest", options->store)
+			: NULL);
 	screen_add_explanation(screen, e, failed ? options->workload : NULL);
 	if (server_is_simulated(&options->cluster.node) || run->store_path.length == 0)
 		return;
@@ -363,16 +401,43 @@ report_explain_unsuccessful(const struct run *run, const struct test_options *op
     const struct report_context *context, struct screen *screen)
 {
 	const struct evidence evidence = evidence_of(run, options->workload);
-	struct trace trace = {0};
+	struct trace trace = {.limit = TRACE_MESSAGES_MAX};
 	struct run again = {0};
 	struct explanation e;
 
 	read_messages(&trace, &again, run, options);
 	explanation_begin(&e, &run->history, &trace);
-	if (!finding_of_silence(&e.finding, &evidence) && !finding_of_never(&e.finding, &evidence, evidence_has_failed))
+	if (run->cut != CUT_NONE || run->signal != 0)
+		find_failure(&e, run, run, options);
+	else if (!finding_of_silence(&e.finding, &evidence) &&
+		 !finding_of_never(&e.finding, &evidence, evidence_has_failed))
 		finding_of_failed(
 		    &e.finding, &evidence, evidence_first_failure(&evidence, evidence_has_failed), "The first failure");
 	fill_screen(screen, &e, run, options, context, true);
+	explanation_free(&e);
+	trace_free(&trace);
+	run_free(&again);
+}
+
+/* The replays for this explanation must not stop at the signal. A second one ends eddy. It writes no pages. */
+static void
+explain_interrupted(const struct run *run, const struct test_options *options, const struct report_context *context,
+    struct screen *screen)
+{
+	const double deadline = budget_deadline();
+	struct trace trace = {.limit = INTERRUPTED_MESSAGES};
+	struct run again = {0};
+	struct explanation e;
+
+	interrupt_spare_runs(true);
+	budget_set_time(INTERRUPTED_REPLAY_S);
+	read_messages(&trace, &again, run, options);
+	budget_set_time(INTERRUPTED_SOURCE_S);
+	explanation_begin(&e, &run->history, &trace);
+	find_failure(&e, run, run, options);
+	fill_screen(screen, &e, run, options, context, false);
+	budget_set_deadline(deadline);
+	interrupt_spare_runs(false);
 	explanation_free(&e);
 	trace_free(&trace);
 	run_free(&again);
@@ -391,6 +456,10 @@ report_explain(const struct run *run, const struct test_options *options, const 
 	struct recording recording;
 	bool has_pages;
 
+	if (screen != NULL && report_explains_interrupt(run, options)) {
+		explain_interrupted(run, options, context, screen);
+		return false;
+	}
 	if (!stored && (screen == NULL || !has_rows))
 		return false;
 	read_messages(&trace, &again, run, options);

@@ -1,6 +1,7 @@
 /* Keeps the deadline, and derives the limit on messages. */
 #include "budget.h"
 
+#include <sys/param.h>
 #include <sys/wait.h>
 
 #include <errno.h>
@@ -93,18 +94,41 @@ budget_guard_end(void)
 
 /* ---- messages ---------------------------------------------------------------------- */
 
-/* A scenario lists its operations, and is replayed to its end. */
-uint64_t
-budget_message_limit(const struct schedule *schedule)
+/* The default limit. Among n nodes it counts n * n links. */
+#define AT_START           20000
+#define PER_OPERATION      100
+#define PER_OPERATION_LINK 4    /* twice a flood with acknowledgements */
+#define PER_OPERATION_PEER 8    /* for each client: twice a read and a cas that are repeated because of it */
+#define PER_SECOND_LINK    200  /* a request and its reply every 10 ms */
+#define PER_SECOND_LEAST   5000 /* a token that circles without a pause, at the default --transit */
+#define SCENARIO_FACTOR    50   /* a scenario may have lost the operations that gave its run room */
+
+static uint64_t
+default_limit(const struct test_options *test, uint64_t operations, int64_t time_ns)
 {
-	uint64_t limit;
+	const uint64_t links = (uint64_t)test->cluster.node_count * (uint64_t)test->cluster.node_count;
+	const uint64_t per_operation =
+	    PER_OPERATION + PER_OPERATION_LINK * links + PER_OPERATION_PEER * (uint64_t)test->concurrency;
+	const uint64_t seconds = (uint64_t)(time_ns / S_NS) + 1;
+
+	return AT_START + per_operation * operations + MAX(PER_SECOND_LINK * links, PER_SECOND_LEAST) * seconds;
+}
+
+uint64_t
+budget_message_limit(const struct test_options *test, uint64_t operations, int64_t time_ns)
+{
+	const struct schedule *schedule = &test->schedule;
+	const uint64_t limit = default_limit(test, operations, time_ns);
+	uint64_t of_budget;
 
 	if (schedule->message_limit > 0)
 		return schedule->message_limit;
-	if (schedule->message_budget == 0 || schedule->operations != NULL ||
-	    __builtin_mul_overflow(schedule->message_budget, BUDGET_MESSAGES_FACTOR, &limit))
-		return UINT64_MAX;
-	return limit > BUDGET_MESSAGES_MIN ? limit : BUDGET_MESSAGES_MIN;
+	if (schedule->operations != NULL)
+		return SCENARIO_FACTOR * limit;
+	if (schedule->message_budget == 0 ||
+	    __builtin_mul_overflow(schedule->message_budget, BUDGET_MESSAGES_FACTOR, &of_budget))
+		return limit;
+	return MIN(limit, MAX(of_budget, BUDGET_MESSAGES_MIN));
 }
 
 double

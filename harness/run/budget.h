@@ -10,7 +10,7 @@
 
 #include "generator.h"
 
-/* Without --message-limit, a whole run may deliver so many times its --message-budget, and at least the minimum. */
+/* Without --message-limit, a run delivers at most so many times its --message-budget, or else the minimum. */
 #define BUDGET_MESSAGES_FACTOR 100
 #define BUDGET_MESSAGES_MIN    100000
 
@@ -33,8 +33,11 @@ double budget_deadline(void);
 void budget_guard_begin(void);
 void budget_guard_end(void);
 
-/* Returns the most messages that a run may deliver in all its phases; UINT64_MAX if there is no limit. */
-uint64_t budget_message_limit(const struct schedule *);
+/*
+ * Returns how many messages a simulation may have delivered when it has begun so many operations, and has run for so
+ * long. Without --message-limit this grows with both, so that a storm does not use up the share of the whole run.
+ */
+uint64_t budget_message_limit(const struct test_options *, uint64_t operations, int64_t time_ns);
 
 /*
  * Returns the work of a simulation with so many events and starts of nodes: the seconds of processor time that it

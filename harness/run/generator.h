@@ -52,7 +52,7 @@ struct schedule {
 	double recovery_s;       /* the pause before the final operations */
 	double liveness_s;       /* the longest duration of the liveness phase; 0: there is no such phase */
 	uint64_t message_budget; /* the main phase ends after this many deliveries; 0: only with the time limit */
-	uint64_t message_limit;  /* so many deliveries cut the run short; 0: it follows from the budget (budget.h) */
+	uint64_t message_limit;  /* so many deliveries cut the run short; 0: see budget_message_limit() */
 	unsigned habits;         /* a set of HABIT_BIT */
 	enum inspects inspects;
 

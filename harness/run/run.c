@@ -435,6 +435,14 @@ work_so_far(struct test *test)
 	    test->options, loop_events_set(test->loop), (size_t)test->options->cluster.node_count + test->restarts);
 }
 
+static uint64_t
+message_limit(const struct test *test)
+{
+	const uint64_t operations = test->generator != NULL ? generator_progress(test->generator)->invoked : 0;
+
+	return budget_message_limit(test->options, operations, loop_now(test->loop));
+}
+
 static void
 cut_short(struct test *test, enum run_cut cut)
 {
@@ -446,7 +454,7 @@ cut_short(struct test *test, enum run_cut cut)
 		buffer_append_string(&text, "the limit on its work cut the run short ");
 	else
 		buffer_printf(&text, "the limit of %" PRIu64 " messages (--message-limit) cut the run short ",
-		    budget_message_limit(&test->options->schedule));
+		    message_limit(test));
 	progress_describe(test->progress, &text);
 	test->why_cut = arena_copy(&test->run->history.arena, text.bytes, text.length);
 	test->run->cut = cut;
@@ -471,7 +479,7 @@ on_poll(void *arg)
 
 	if (interrupt_of_run() != 0)
 		end_early(test);
-	else if (net_stats(test->net)->all.received >= budget_message_limit(&test->options->schedule))
+	else if (net_stats(test->net)->all.received >= message_limit(test))
 		cut_short(test, CUT_MESSAGES);
 	else if (budget_time_left() < 0)
 		cut_short(test, CUT_TIME);
@@ -796,11 +804,21 @@ run_phases(struct test *test)
 	note_interrupt(test, interrupt_of_run());
 }
 
+static const struct value *
+result_of_cut(const struct test *test)
+{
+	struct arena *arena = &test->run->history.arena;
+	const bool too_many = test->run->cut == CUT_MESSAGES;
+	const struct value *result =
+	    check_with(arena, check_failed(arena, "%s", test->why_cut), "too-many-messages?", value_bool(too_many));
+
+	return too_many ? check_with(arena, result, "limit", value_int(arena, (int64_t)message_limit(test))) : result;
+}
+
 static void
 judge(struct test *test)
 {
 	struct run *run = test->run;
-	struct arena *arena = &run->history.arena;
 
 	if (test->ended || run->crashed || run->signal != 0) { /* perhaps in the inspection, after check_test() */
 		run->results = NULL;
@@ -814,9 +832,7 @@ judge(struct test *test)
 	} else if (run->storm != NULL) {
 		run_check_ended(run, "storm", run->storm);
 	} else if (run->cut != CUT_NONE) {
-		run_check_ended(run, "budget",
-		    check_with(arena, check_failed(arena, "%s", test->why_cut), "too-many-messages?",
-			value_bool(run->cut == CUT_MESSAGES)));
+		run_check_ended(run, "budget", result_of_cut(test));
 	} else if (!test->abandoned) {
 		progress_checking(test->progress);
 		check_test(test);

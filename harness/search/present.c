@@ -60,6 +60,8 @@ print_verdict(struct presenter *p, const struct rendering_verdict *verdict)
 
 	if (verdict->status == verdict_exit_status(VERDICT_UNKNOWN))
 		screen_print_verdict(subject, SCREEN_DOUBTFUL, "UNKNOWN", verdict->remark, stdout);
+	else if (verdict->spins)
+		screen_print_verdict(subject, SCREEN_DOUBTFUL, "CANNOT BE SIMULATED", verdict->remark, stdout);
 	else
 		screen_print_verdict(subject, SCREEN_BAD, verdict->status == EXIT_CRASH ? "CRASHED" : "INVALID",
 		    verdict->remark, stdout);
@@ -118,7 +120,8 @@ static void
 explain_whole(struct presenter *p, bool shows_source)
 {
 	const struct run *run = p->run;
-	const bool is_explicable = run->results != NULL || (run->crashed && run->mishap.node != NULL);
+	const bool is_explicable = run->results != NULL || (run->crashed && run->mishap.node != NULL) ||
+				   report_explains_interrupt(run, p->test);
 	struct report_context context = p->context;
 	struct screen footer = {0};
 

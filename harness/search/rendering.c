@@ -43,7 +43,8 @@ blames_nodes(const struct run *run)
 static struct rendering_verdict
 verdict_of_run(const struct run *run)
 {
-	struct rendering_verdict verdict = {.status = run_exit_status(run)};
+	struct rendering_verdict verdict = {
+	    .status = run_exit_status(run), .spins = run->mishap.ending.kind == ENDING_SPINS};
 	struct arena arena = {0};
 	const char *overlooked = results_overlooked(&arena, run->results);
 
@@ -88,7 +89,7 @@ rendering_of_run(const struct run *run, const struct test_options *test, const s
 {
 	if (blames_nodes(run) && run->store_path.length > 0)
 		return render(run, test, context);
-	if (blames_nodes(run) && test->store == NULL && run->cut == CUT_NONE && budget_time_left() > 0)
+	if (blames_nodes(run) && test->store == NULL && run->cut != CUT_TIME && budget_time_left() > 0)
 		return store_and_render(run->hash, test, context);
 	return (struct rendering){.kind = RENDERING_NONE};
 }

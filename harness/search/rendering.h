@@ -18,6 +18,7 @@ enum rendering_kind {
 /* What stands above a screen on a terminal. */
 struct rendering_verdict {
 	int status;      /* the run's exit status */
+	bool spins;      /* it has ended with ENDING_SPINS */
 	char remark[96]; /* the words after the verdict, if Maelstrom judges otherwise; or empty */
 };
 
@@ -42,7 +43,7 @@ struct rendering rendering_of_test(const struct test_options *, const struct rep
  */
 struct rendering rendering_of_scenario(const struct scenario *, const struct report_context *, bool wants_diagram);
 
-/* Repeats a simulation that counts as valid, and adds its failed operations to the screen. */
+/* Repeats a simulation that counts as valid, or was cut short, and calls report_explain_unsuccessful(). */
 void rendering_add_unsuccessful(struct screen *, const struct test_options *, bool shows_source);
 
 #endif

@@ -89,7 +89,8 @@ run_here(struct rerun *rerun, const struct test_options *options)
 	if (test.journal != NULL)
 		fflush(test.journal);
 	rerun->valid = run_exit_status(&run) == 0;
-	rerun->is_cut = run.cut == CUT_TIME || run.cut == CUT_WORK;
+	rerun->is_cut =
+	    run.cut == CUT_TIME || run.cut == CUT_WORK || (run.cut == CUT_MESSAGES && run.verdict == VERDICT_UNKNOWN);
 	rerun->hash = run.hash;
 	rerun->work = run.work;
 	if (test.schedule.recorder != NULL)

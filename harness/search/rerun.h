@@ -15,7 +15,7 @@ typedef bool rerun_next_fn(void *arg, struct parts *);
 struct rerun {
 	char failure[FAILURE_MAX]; /* its signature; empty: it has none, or there is an obstacle */
 	bool valid;
-	bool is_cut;                      /* by the time budget or by `work_limit`, so it tells nothing */
+	bool is_cut;                      /* by a budget (budget.h) or by `work_limit`, so it tells nothing */
 	double work;                      /* see budget_work(); 0: it has ended its process */
 	uint64_t hash;                    /* of its events; 0: it has ended its process */
 	char obstacle[MINIMISE_LINE_MAX]; /* as in struct minimised: it stays for later runs */

@@ -64,7 +64,8 @@ struct sweep {
 	bool workload_failed;    /* in the last seed that was handled; further seeds would tell nothing of the node */
 	uint64_t cut;            /* seeds that a budget has cut short: neither valid nor failures */
 	struct buffer first_cut; /* how */
-	bool outgrown; /* the limit on messages has cut one of them, so the node may have a bug that it hides */
+	uint64_t outgrown;       /* of them, by the limit on messages: the node may have a bug that it hides */
+	uint64_t first_outgrown;
 	double started;
 	struct failing_seed first;
 	struct junit junit;
@@ -291,7 +292,7 @@ summarize(const struct sweep *sweep)
 		printf("the last one could not be drawn\n");
 	else if (runs_judged(sweep) == 0)
 		printf("unknown, since no run has finished\n");
-	else if (sweep->failures == 0 && sweep->outgrown)
+	else if (sweep->failures == 0 && sweep->outgrown > 0)
 		printf("unknown, since runs had too many messages to finish\n");
 	else if (sweep->failures > 1)
 		printf("%" PRIu64 " not valid\n", sweep->failures);
@@ -317,6 +318,8 @@ write_summary(const struct sweep *sweep)
 		    sweep->options->test.seed, runs_judged(sweep), sweep->messages, sweep->failures);
 		if (sweep->cut > 0)
 			fprintf(file, ", \"cut_short\": %" PRIu64, sweep->cut);
+		if (sweep->outgrown > 0)
+			fprintf(file, ", \"too_many_messages\": %" PRIu64, sweep->outgrown);
 		if (sweep->failures > 0)
 			fprintf(file, ", \"first_failing_seed\": %" PRIu64, sweep->first_failing);
 		if (sweep->late > 0)
@@ -364,7 +367,8 @@ take(struct sweep *sweep)
 		sweep->messages += result->figures.messages;
 		if (sweep->most < result->figures.messages)
 			sweep->most = result->figures.messages;
-		sweep->outgrown |= result->figures.cut == CUT_MESSAGES;
+		if (result->figures.cut == CUT_MESSAGES && sweep->outgrown++ == 0)
+			sweep->first_outgrown = result->task;
 		if (result->figures.cut != CUT_NONE && sweep->cut++ == 0)
 			buffer_printf(&sweep->first_cut, "seed %" PRIu64 ": %s", result->task, result->figures.warning);
 		if (result->figures.cut != CUT_NONE)
@@ -488,7 +492,7 @@ explain_first(struct sweep *sweep)
 	failing_seed_free(first);
 }
 
-/* Prints the operations that failed in a seed which counts as valid. */
+/* Prints the operations that failed in a seed which counts as valid, or the messages of one that had too many. */
 static void
 explain_unsuccessful(struct sweep *sweep, uint64_t seed)
 {
@@ -496,7 +500,8 @@ explain_unsuccessful(struct sweep *sweep, uint64_t seed)
 	struct screen screen = {0};
 	struct shown_run shown;
 
-	if (one.test.quiet || sweep->failures > 0 || sweep->cut > 0 || !shown_run_init(&shown, &one, SHOWN_SWEEP))
+	if (one.test.quiet || sweep->failures > 0 || (sweep->cut > 0 && sweep->outgrown == 0) ||
+	    !shown_run_init(&shown, &one, SHOWN_SWEEP))
 		return;
 	rendering_add_unsuccessful(&screen, &shown.options->test, showing_has_source(&one));
 	shown_run_add_command(&shown, &screen);
@@ -520,7 +525,7 @@ judge_all(struct sweep *sweep)
 		fprintf(o->test.quiet ? stderr : stdout, "%" PRIu64 " run%s no verdict; %s%s\n", sweep->cut,
 		    sweep->cut == 1 ? " has" : "s have", sweep->cut == 1 ? "" : "the first is ",
 		    buffer_string(&sweep->first_cut));
-	if (sweep->status == 0 && (runs_judged(sweep) == 0 || sweep->outgrown))
+	if (sweep->status == 0 && (runs_judged(sweep) == 0 || sweep->outgrown > 0))
 		sweep->status = verdict_exit_status(VERDICT_UNKNOWN);
 	if ((sweep->status != 0 && !is_undecided) || sweep->signal != 0)
 		return;
@@ -567,6 +572,8 @@ run_sweep(const struct options *options)
 	status_clear(STATUS_STEP);
 	if (sweep->failures > 0)
 		explain_first(sweep);
+	else if (sweep->outgrown > 0 && sweep->signal == 0 && budget_time_left() > 0)
+		explain_unsuccessful(sweep, sweep->first_outgrown);
 	budget_set_time(0);
 	if (sweep->signal == 0)
 		sweep->signal = interrupt_signal();

@@ -224,6 +224,29 @@ wait_signal(const sigset_t *set)
 	return is_end_signal(number) ? number : 0;
 }
 
+/* Waits until the first job that runs has ended by SIGINT. A further signal ends the wait. */
+static void
+pass_sigint(struct pool *pool, const sigset_t *set)
+{
+	const int64_t began_ms = pool_now_ms();
+	struct job *first = NULL;
+
+	for (size_t i = 0; i < pool->count; i++) {
+		if (pool->jobs[i]->state != JOB_RUNNING)
+			continue;
+		if (first == NULL)
+			first = pool->jobs[i];
+		else
+			terminate(pool->jobs[i]);
+	}
+	if (first == NULL)
+		return;
+	kill(first->pid, SIGINT);
+	while (!reap(first) && pool_now_ms() - began_ms < JOB_REPORT_MS)
+		if (wait_signal(set) != 0 && pool_now_ms() - began_ms > TICK_MS) /* timeout(1) sends each one twice */
+			return;
+}
+
 static void
 end_all(struct pool *pool, const sigset_t *set)
 {
@@ -256,6 +279,8 @@ pool_run(struct pool *pool)
 		if (pool->tick != NULL)
 			pool->tick(pool->arg);
 	}
+	if (end == SIGINT && pool->passes_sigint)
+		pass_sigint(pool, &set);
 	end_all(pool, &set);
 	sigprocmask(SIG_SETMASK, &before, NULL);
 	return end;

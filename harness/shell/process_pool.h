@@ -11,7 +11,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#define JOB_GRACE_MS 4000 /* the time to clean up between SIGTERM and SIGKILL */
+#define JOB_GRACE_MS  4000  /* the time to clean up between SIGTERM and SIGKILL */
+#define JOB_REPORT_MS 20000 /* the time to report between SIGINT and SIGTERM: see `passes_sigint` */
 
 enum job_state { JOB_WAITING, JOB_RUNNING, JOB_DONE };
 
@@ -39,6 +40,7 @@ struct pool {
 	struct job **jobs; /* started in this order, as capacity allows; at least one runs */
 	size_t count;
 	int capacity;
+	bool passes_sigint; /* the first job that runs gets SIGINT as it is, in place of SIGTERM */
 	/* Called when a job has ended. Returns true to run it again; it may have changed the job. */
 	bool (*ended)(void *arg, struct job *);
 	void (*tick)(void *arg); /* called a few times per second; may be NULL */

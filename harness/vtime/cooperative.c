@@ -12,6 +12,7 @@
 
 #include "fork_server.h"
 #include "guest.h"
+#include "harness/cluster/interrupt.h"
 #include "harness/cluster/process/spawn.h"
 #include "harness/os/affinity.h"
 #include "harness/os/stopwatch.h"
@@ -314,6 +315,7 @@ cooperative_turn(struct guest *guest, const struct buffer *message)
 		write_input(c);
 	}
 	while (c->working && guest_runs(guest)) {
+		interrupt_end_if_overdue();
 		if (c->pipes[ANSWER].fd != -1 && c->pipes[ANSWER].revents != 0) {
 			take_answer(guest);
 		} else if (!serve_pipes(guest, LOOK_MS) && has_ended(c) && !serve_pipes(guest, 0)) {

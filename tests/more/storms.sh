@@ -28,6 +28,7 @@ check 'and replayed' says 1 '^Message storm' "$eddy" sim --replay "$scratch/scen
 for way in gossip token ping-pong; do
 	check "$way is none" is_chatty $way --node-count 2 --transit 600
 done
+check 'a token stays below the limit on messages' is_chatty token --node-count 2 --recovery 7
 check 'gossip beside a thread is none' is_chatty thread-gossip --node-count 2 --latency 20
 check 'retries during a partition are none' is_chatty resend --node-count 2 --nemesis partition --nemesis-interval 0.3
 check 'contention is none' is_chatty cas --node-count 2 --concurrency 20 --rate 200 --latency 2

@@ -634,7 +634,12 @@ static int
 run_pool(struct job *a, struct job *b, int capacity, struct log *log)
 {
 	struct job *jobs[] = {a, b};
-	struct pool pool = {jobs, b == NULL ? 1 : 2, capacity, on_ended, on_tick, log};
+	struct pool pool = {.jobs = jobs,
+	    .count = b == NULL ? 1 : 2,
+	    .capacity = capacity,
+	    .ended = on_ended,
+	    .tick = on_tick,
+	    .arg = log};
 
 	log->pool = &pool;
 	return pool_run(&pool);

@@ -10,6 +10,7 @@
 #include <sys/time.h>
 #include <time.h>
 
+#include "harness/cluster/interrupt.h"
 #include "harness/cluster/watchdog.h"
 
 #define TICK_NS (100 * MS_NS)
@@ -68,6 +69,7 @@ on_tick(int number)
 	int saved = errno, state = turn.pid != 0 ? thread_kernel_state(turn.tid) : 0;
 
 	sigaction(number, &(struct sigaction){.sa_handler = on_tick, .sa_flags = state == 'Z' ? 0 : SA_RESTART}, NULL);
+	interrupt_end_if_overdue();
 	if (turn.pid != 0 && turn.verdict == IN_TIME)
 		look(turn.pid, state);
 	errno = saved;
@@ -130,7 +132,8 @@ void
 overtime_report(struct guest *guest)
 {
 	if (turn.verdict == COMPUTED)
-		guest_fail(guest, ENDING_HUNG, "it-computed-for-s-without-waiting",
+		guest_fail(guest, guest->server.threaded ? ENDING_SPINS : ENDING_HUNG,
+		    "it-computed-for-s-without-waiting",
 		    "it computed for %g s without waiting (--turn-limit)\n%sis it in an endless loop? One thread runs "
 		    "at "
 		    "a time, so a loop that waits for another one must sleep or take a lock; `eddy test` has no such "
