@@ -5,9 +5,10 @@
 
 #include "distance.h"
 
+#define CYCLE_TIMES 10   /* a row that is repeated more often belongs to the cycle of a stall */
+#define STORM_ROWS  1000 /* among more, the neighbours of an example of traffic say little */
 /* A row counts as so many times farther unless it has a subject or a fault, and again if it is dull. */
-#define CYCLE_TIMES 10 /* a row that is repeated more often belongs to the cycle of a stall */
-#define DETOUR      4
+#define DETOUR 4
 
 struct choosing {
 	const struct transcript *t;
@@ -209,7 +210,7 @@ show_loss(struct choosing *c, const struct trace_message *lost)
 static size_t
 narrow_down(struct choosing *c, const struct finding *finding, const struct trail *trail, bool is_small)
 {
-	if (show_cycle(finding->arena, c, finding))
+	if (show_cycle(finding->arena, c, finding) || (finding->is_of_traffic && c->t->count > STORM_ROWS))
 		return SLICE_STALL_ROWS;
 	if (is_small || trail->words == NULL || trail->was_kept || trail->end == TRAIL_INVENTED)
 		return SLICE_ROWS;

@@ -6,7 +6,7 @@
  * repeat if its cascade has already sent the same gist (gist.h) from this sender to this receiver, or if it only passes
  * on its cause. Heartbeats, gossip and retries after a pause come from timers, so each begins a new cascade. A token
  * that circles by design is one endless cascade. In a storm the repeats multiply, or ever more cascades are endless.
- * docs/reference/simulation.md has the main thresholds, and what they miss.
+ * docs/reference/simulation.md says which storms the thresholds miss.
  */
 #ifndef STORM_H
 #define STORM_H

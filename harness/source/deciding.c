@@ -121,7 +121,7 @@ add_exact(struct choosing *c)
 				      .printed = finding->printed,
 				      .weight = WEIGHT_EXACT});
 	}
-	for (size_t i = finding->message_count; i-- > 0 && finding->moment_count == 0;)
+	for (size_t i = 0; i < finding->message_count && finding->moment_count == 0; i++)
 		add(c, POINT_SENDING, finding->messages[i], WEIGHT_EXACT);
 	if (unanswered != NULL && (repeated == NULL || !is_passed_on(c->t->trace, unanswered)))
 		add(c, POINT_ARRIVAL, unanswered, WEIGHT_EXACT);

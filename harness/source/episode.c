@@ -99,6 +99,9 @@ episode_of_sending(const struct episodes *all, const struct trace_message *m)
 	e = (struct episode){.node = m->src, .anchor = sender->line, .step = sender->step};
 	e.label = arena_printf(&x->arena, sender->is_before ? "then it sends %s" : "sends %s", row_words(all, m));
 	e.occasion = arena_printf(&x->arena, "for row %zu", transcript_entry(all->transcript, m)->row);
+	if (own->turn.after != NULL && strcmp(own->turn.after->type, m->type) == 0 &&
+	    trace_is_inside(x->trace, own->turn.after))
+		e.occasion = arena_printf(&x->arena, "%s, after another %s arrived", e.occasion, m->type);
 	if (request_of(all, own->strand) != NULL)
 		until = x->steps[execution_sending(x, own->strand->reply)->step].turn.number;
 	for (size_t i = 1; i <= x->step_count; i++)
