@@ -84,13 +84,21 @@ anchor_at_end(struct episode *e, struct execution *x, size_t number, bool is_las
 
 /* ---- episodes --------------------------------------------------------------------- */
 
+/* Returns whether a peer's message of the same type has begun the step. That is how messages multiply. */
+static bool
+follows_its_like(const struct execution *x, const struct code_step *step, const struct trace_message *m)
+{
+	return step->turn.after != NULL && trace_is_inside(x->trace, step->turn.after) &&
+	       strcmp(step->turn.after->type, m->type) == 0;
+}
+
 struct episode
 episode_of_sending(const struct episodes *all, const struct trace_message *m)
 {
 	struct execution *x = all->execution;
 	const struct sender *sender = m != NULL ? &all->senders[m - x->trace->messages] : NULL;
 	const struct code_step *own;
-	size_t until = 0; /* the turn in which a strand has answered the request that it was started for */
+	size_t until = 0; /* up to this turn, a strand has worked on the message that it was started for */
 	struct episode e = {0};
 
 	if (sender == NULL || sender->line == NULL)
@@ -99,9 +107,11 @@ episode_of_sending(const struct episodes *all, const struct trace_message *m)
 	e = (struct episode){.node = m->src, .anchor = sender->line, .step = sender->step};
 	e.label = arena_printf(&x->arena, sender->is_before ? "then it sends %s" : "sends %s", row_words(all, m));
 	e.occasion = arena_printf(&x->arena, "for row %zu", transcript_entry(all->transcript, m)->row);
-	if (own->turn.after != NULL && strcmp(own->turn.after->type, m->type) == 0 &&
-	    trace_is_inside(x->trace, own->turn.after))
+	if (follows_its_like(x, own, m) ||
+	    (!own->strand->is_lasting && follows_its_like(x, &x->steps[own->strand->first_step], m))) {
 		e.occasion = arena_printf(&x->arena, "%s, after another %s arrived", e.occasion, m->type);
+		until = follows_its_like(x, own, m) ? 0 : own->turn.number;
+	}
 	if (request_of(all, own->strand) != NULL)
 		until = x->steps[execution_sending(x, own->strand->reply)->step].turn.number;
 	for (size_t i = 1; i <= x->step_count; i++)

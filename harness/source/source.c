@@ -288,11 +288,12 @@ watch_rows(struct plan *p)
 		r->follower.end_ns = INT64_MAX;
 }
 
-/* Each millisecond of a storm has hundreds of steps. So only the examples are watched. */
+/* Each millisecond of a storm has hundreds of steps. So it watches only the examples, and what leads to the first. */
 static void
 watch_only_examples(struct plan *p)
 {
 	const struct finding *finding = &p->explanation->finding;
+	const struct trace_message *first = finding->messages[0];
 	struct follower *f = &p->replay.follower;
 
 	f->window_count = 0;
@@ -300,6 +301,7 @@ watch_only_examples(struct plan *p)
 	f->slack_ns = MIN(f->slack_ns, MS_NS);
 	for (size_t i = 0; i < finding->message_count; i++)
 		follower_watch_message(f, finding->messages[i]);
+	follower_watch(f, first->src, first->sent_ns - EXPLANATION_SOON_NS / 2, first->sent_ns);
 }
 
 const struct value *
