@@ -1,8 +1,6 @@
 /* Keeps the deliveries in a ring, and ranks them for each new message. */
 #include "causes.h"
 
-#include "gist.h"
-
 #define RECENT_NS (20 * MS_NS) /* Go's runtime sleeps for up to 10 ms */
 #define MOMENT_NS (MS_NS / 4)  /* so soon after a delivery, contents need not match */
 
@@ -29,60 +27,73 @@ causes_add(struct causes *causes, struct packet *copy, const struct endpoint *de
 	forget_old(causes, dest->net);
 	if (causes->count == CAUSES_MAX)
 		forget_first(causes, dest->net);
-	causes->recent[(causes->first + causes->count++) % CAUSES_MAX] =
-	    (struct delivery){copy, dest, loop_now(dest->net->loop), -1};
+	causes->recent[(causes->first + causes->count++) % CAUSES_MAX] = (struct delivery){.packet = copy,
+	    .dest = dest,
+	    .time = loop_now(dest->net->loop),
+	    .used = -1,
+	    .gist = gist_of(body_of(copy))};
 }
 
+/* The message whose cause is wanted. */
+struct effect {
+	struct body_text body;
+	struct gist gist;
+	const struct endpoint *dest;
+	int64_t time;
+};
+
+/* A match below `least` is of no use, so it may come out even lower. This saves most comparisons of bodies. */
 static enum match
-match(const struct delivery *d, const struct packet *packet, const struct endpoint *dest, int64_t now)
+match(const struct delivery *d, const struct effect *e, enum match least)
 {
-	const struct body_text before = body_of(d->packet), after = body_of(packet);
-	const bool is_free = d->used == -1 || d->used == now, is_fresh = now - d->time <= MOMENT_NS;
-	struct gist a, b;
+	const bool is_free = d->used == -1 || d->used == e->time, is_fresh = e->time - d->time <= MOMENT_NS;
+	const bool is_reply = e->gist.is_reply;
 
 	if (!is_free && !is_fresh)
 		return MATCH_NONE;
-	a = gist_of(before);
-	b = gist_of(after);
 	/* A reply goes to the sender of its cause. */
-	if (a.hash == b.hash && (!b.is_reply || d->packet->src == dest))
-		return b.is_reply ? MATCH_COUNT : MATCH_CONTENT;
-	if (d->packet->src->is_client && gist_quotes(before, after))
+	if (d->gist.hash == e->gist.hash && (!is_reply || d->packet->src == e->dest))
+		return is_reply ? MATCH_COUNT : MATCH_CONTENT;
+	if (least > MATCH_REQUEST)
+		return MATCH_NONE;
+	if (d->packet->src->is_client && gist_quotes(body_of(d->packet), e->body))
 		return MATCH_REQUEST;
-	if ((b.is_reply ? is_free : d->used == -1) && d->packet->src == dest && a.is_reply != b.is_reply)
+	if ((is_reply ? is_free : d->used == -1) && d->packet->src == e->dest && d->gist.is_reply != is_reply)
 		return MATCH_SENDER;
-	if (!b.is_reply && gist_is_passed_on(before, after))
+	if (least <= MATCH_COUNT && !is_reply && gist_is_passed_on(body_of(d->packet), e->body))
 		return MATCH_COUNT;
-	return is_fresh || d->packet->src == dest ? MATCH_TIME : MATCH_NONE;
+	return is_fresh || d->packet->src == e->dest ? MATCH_TIME : MATCH_NONE;
 }
 
 struct packet *
 causes_find(struct causes *causes, const struct packet *packet, const struct endpoint *dest)
 {
-	const uint64_t type = gist_of(body_of(packet)).type;
-	const int64_t now = loop_now(dest->net->loop);
+	const struct effect effect = {
+	    .body = body_of(packet), .gist = gist_of(body_of(packet)), .dest = dest, .time = loop_now(dest->net->loop)};
 	struct delivery *best = NULL;
 	enum match best_match = MATCH_NONE;
 
 	for (size_t i = 0; i < causes->timed_count; i++)
-		if (causes->timed[i] == type)
+		if (causes->timed[i] == effect.gist.type)
 			return NULL;
 	forget_old(causes, dest->net);
 	for (size_t i = causes->count; i > 0 && best_match != MATCH_CONTENT; i--) {
 		struct delivery *d = &causes->recent[(causes->first + i - 1) % CAUSES_MAX];
-		const enum match m = d->dest == packet->src ? match(d, packet, dest, now) : MATCH_NONE;
+		const bool wins_tie = best != NULL && best->used != -1 && d->used == -1;
+		const enum match least = wins_tie ? best_match : best_match + 1;
+		const enum match m = d->dest == packet->src ? match(d, &effect, least) : MATCH_NONE;
 
-		if (m > best_match || (m == best_match && best != NULL && best->used != -1 && d->used == -1)) {
+		if (m >= least) {
 			best = d;
 			best_match = m;
 		}
 	}
 	if (best != NULL) {
-		best->used = now;
+		best->used = effect.time;
 		return best->packet;
 	}
 	if (causes->timed_count < CAUSES_TYPES)
-		causes->timed[causes->timed_count++] = type;
+		causes->timed[causes->timed_count++] = effect.gist.type;
 	return NULL;
 }
 

@@ -7,6 +7,7 @@
 #ifndef CAUSES_H
 #define CAUSES_H
 
+#include "gist.h"
 #include "net_internal.h"
 
 #define CAUSES_MAX   1024 /* deliveries that are remembered */
@@ -19,6 +20,7 @@ struct causes {
 		struct packet *packet;
 		const struct endpoint *dest;
 		int64_t time, used; /* used: when it last was a cause; -1: never */
+		struct gist gist;
 	} recent[CAUSES_MAX];
 	size_t first, count;
 	uint64_t timed[CAUSES_TYPES];

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/json/plain.h"
 #include "harness/value/digest.h"
 
 #define DIGITS_MAX 18 /* of a count */
@@ -32,28 +33,33 @@ is_word(const struct scanner *s, const char *word)
 	return is_same(s->word, (struct body_text){word, strlen(word)});
 }
 
-static bool
+static inline bool
 is_punctuation(char c)
 {
-	return (unsigned char)c <= ' ' || c == ',' || c == ':' || c == '{' || c == '}' || c == '[' || c == ']';
+	static const bool marks[256] = {
+	    [','] = true, [':'] = true, ['{'] = true, ['}'] = true, ['['] = true, [']'] = true};
+
+	return (unsigned char)c <= ' ' || marks[(unsigned char)c];
 }
 
 static bool
 scan(struct scanner *s)
 {
-	while (s->at < s->end && is_punctuation(*s->at))
-		s->at++;
-	if (s->at == s->end)
+	const char *at = s->at, *end = s->end, *word;
+
+	while (at < end && is_punctuation(*at))
+		at++;
+	if (at == end)
 		return false;
-	s->word.bytes = s->at++;
-	if (s->word.bytes[0] == '"')
-		while (s->at < s->end && *s->at != '"')
-			s->at += *s->at == '\\' && s->at + 1 < s->end ? 2 : 1;
+	word = at++;
+	if (*word == '"')
+		while ((at = plain_skip(at, end)) < end && *at != '"')
+			at += *at == '\\' && at + 1 < end ? 2 : 1;
 	else
-		while (s->at < s->end && !is_punctuation(*s->at))
-			s->at++;
-	s->word.length = (size_t)(s->at - s->word.bytes);
-	s->at += s->word.bytes[0] == '"' && s->at < s->end;
+		while (at < end && !is_punctuation(*at))
+			at++;
+	s->word = (struct body_text){word, (size_t)(at - word)};
+	s->at = at + (*word == '"' && at < end);
 	return true;
 }
 
