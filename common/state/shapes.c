@@ -209,9 +209,12 @@ shape_add_some(json_t *description, const char *name, json_t *some, size_t total
 
 	json_object_set_new(description, name, some);
 	if (shown < total) {
-		json_auto_t *omitted = json_sprintf("%s_omitted", name);
+		struct buffer omitted = {0};
 
-		json_object_set_new(description, json_string_value(omitted), json_integer((json_int_t)(total - shown)));
+		buffer_append_string(&omitted, name);
+		buffer_append_string(&omitted, "_omitted");
+		json_object_set_new(description, buffer_string(&omitted), json_integer((json_int_t)(total - shown)));
+		buffer_free(&omitted);
 	}
 	return description;
 }

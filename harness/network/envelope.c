@@ -9,10 +9,10 @@
 
 #include "common/json/plain.h"
 #include "harness/value/text/json_scan.h"
+#include "harness/value/text/json_usual.h"
 
 /* A usual line stays far below all of Jackson's limits. */
 #define USUAL_BYTES_MAX 32768
-#define USUAL_DEPTH_MAX 32
 
 /* ---- the parts of a message --------------------------------------------------- */
 
@@ -138,48 +138,6 @@ scan_message(struct scan *scan, struct parsed_envelope *parsed)
 
 /* ---- the usual line --------------------------------------------------------- */
 
-static const char *skip_container(const char *at, const char *end, int depth);
-
-/* Skips compact JSON that has only what plain.h reads. Returns NULL for anything else. */
-static inline const char *
-skip_usual(const char *at, const char *end, int depth)
-{
-	int64_t number;
-
-	switch (at < end ? *at : '\0') {
-	case '{':
-	case '[':
-		return depth < USUAL_DEPTH_MAX ? skip_container(at, end, depth + 1) : NULL;
-	case '"':
-		return plain_string(at, end);
-	case 't':
-		return plain_word(at, end, "true");
-	case 'f':
-		return plain_word(at, end, "false");
-	case 'n':
-		return plain_word(at, end, "null");
-	default:
-		return plain_integer(at, end, &number);
-	}
-}
-
-/* The same for the object or array that begins here. */
-static const char *
-skip_container(const char *at, const char *end, int depth)
-{
-	const char close = *at == '{' ? '}' : ']';
-
-	if (++at < end && *at == close)
-		return at + 1;
-	do {
-		if (close == '}' && (at = plain_word(plain_string(at, end), end, ":")) == NULL)
-			return NULL;
-		if ((at = skip_usual(at, end, depth)) == NULL || at == end)
-			return NULL;
-	} while (*at++ == ',');
-	return at[-1] == close ? at : NULL;
-}
-
 /* Reads the id that follows `before` into `text`. Like plain_word(), it takes and returns NULL. */
 static inline __attribute__((always_inline)) const char *
 read_usual_id(const char *at, const char *end, const char *before, struct buffer *text)
@@ -206,7 +164,7 @@ parse_usual(struct parsed_envelope *parsed, const char *line, size_t length)
 	at = read_usual_id(line, end, "{\"src\":", &parsed->src);
 	at = read_usual_id(at, end, ",\"dest\":", &parsed->dest);
 	at = plain_word(at, end, ",\"body\":");
-	if (plain_word(at, end, "{") == NULL || skip_container(at, end, 1) != end)
+	if (plain_word(at, end, "{") == NULL || json_usual_skip(at, end) != end)
 		return false;
 	parsed->body = at;
 	parsed->length = (size_t)(end - at);

@@ -5,8 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/json/plain.h"
 #include "common/toolkit/array.h"
 #include "harness/value/excerpt.h"
+#include "harness/value/text/json_usual.h"
+#include "harness/value/value_table.h"
 
 /* Now and then a member is kept whole, so that a page can begin at any moment without all that came before. */
 #define WHOLE_MAX  100 /* bytes of a member that is always kept whole */
@@ -130,21 +133,56 @@ as_members(struct arena *arena, const struct value *state)
 	return whole;
 }
 
-static void
-add_state(struct remarks *r, struct remarks_node *node, struct remark_origin at, const char *text, size_t length)
+/* Returns a map from the names of a state's members to strings with their JSON. */
+static const struct value *
+split_any(struct arena *arena, const char *text, size_t length)
 {
-	const struct value *state = as_members(&r->scratch, remarks_read_state(&r->scratch, text, length));
+	const struct value *state = as_members(arena, remarks_read_state(arena, text, length));
+	struct value *members = value_collection(arena, VALUE_MAP);
 	struct buffer json = {0};
 
-	for (struct member *m = node->members; m < node->members + REMARK_MEMBERS; m++)
-		if (m->json.length > 0 && value_get(state, m->name) == NULL)
-			change_member(r, at, m, "", 0);
 	for (size_t i = 0; i < state->count; i += 2) {
 		json.length = 0;
 		json_write(&json, state->items[i + 1]);
-		change_member(r, at, member_named(r, node, state->items[i]->text), json.bytes, json.length);
+		value_put(arena, members, state->items[i], value_string_n(arena, json.bytes, json.length));
 	}
 	buffer_free(&json);
+	return members;
+}
+
+/* The same, but much faster. Returns NULL unless the state is an object in the usual JSON, with few members. */
+static const struct value *
+split_usual(struct arena *arena, const char *at, const char *end)
+{
+	struct value *members = value_collection(arena, VALUE_MAP);
+
+	for (const char *name = plain_word(at, end, "{"); name != NULL; name = plain_word(at, end, ",")) {
+		const char *json = plain_word(plain_string(name, end), end, ":");
+
+		if (json == NULL || members->count / 2 == REMARK_MEMBERS || (at = json_usual_skip(json, end)) == NULL)
+			return NULL;
+		value_put(arena, members, value_string_n(arena, name + 1, strcspn(name + 1, "\"")),
+		    value_string_n(arena, json, (size_t)(at - json)));
+	}
+	value_dedupe(members);
+	return members->count > 0 && plain_word(at, end, "}") == end ? members : NULL;
+}
+
+static void
+add_state(struct remarks *r, struct remarks_node *node, struct remark_origin at, const char *text, size_t length)
+{
+	const struct value *members = split_usual(&r->scratch, text, text + length);
+
+	if (members == NULL)
+		members = split_any(&r->scratch, text, length);
+	for (struct member *m = node->members; m < node->members + REMARK_MEMBERS; m++)
+		if (m->json.length > 0 && value_get(members, m->name) == NULL)
+			change_member(r, at, m, "", 0);
+	for (size_t i = 0; i < members->count; i += 2) {
+		const struct value *name = members->items[i], *json = members->items[i + 1];
+
+		change_member(r, at, member_named(r, node, name->text), json->text, json->length);
+	}
 	arena_clear(&r->scratch);
 }
 

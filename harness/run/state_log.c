@@ -1,9 +1,9 @@
 /* Each line goes to the file at once, so a run that crashes leaves its states, too. */
 #include "state_log.h"
 
-#include <inttypes.h>
-
+#include "encode.h"
 #include "harness/value/digest.h"
+#include "harness/value/text/json_usual.h"
 
 static const char *const mark_names[] = {
     [MARK_WAKE] = "wake", [MARK_INTERRUPT] = "interrupt", [MARK_RESTART] = "restart", [MARK_GAP] = "gap"};
@@ -23,10 +23,16 @@ begin_line(struct state_log *log, const char *type, struct remark_origin at)
 	log->line.length = 0;
 	if (log->bytes == 0 && !log->simulated)
 		buffer_append_string(&log->line, "{\"type\":\"real-time\"}\n");
-	buffer_printf(&log->line, "{\"type\":\"%s\",", type);
-	if (log->begun)
-		buffer_printf(&log->line, "\"time\":%" PRId64 ",", at.time - log->origin);
-	buffer_printf(&log->line, "\"place\":%zu,\"node\":", at.place);
+	buffer_append_string(&log->line, "{\"type\":\"");
+	buffer_append_string(&log->line, type);
+	buffer_append_char(&log->line, '"');
+	if (log->begun) {
+		buffer_append_string(&log->line, ",\"time\":");
+		encode_integer(&log->line, at.time - log->origin);
+	}
+	buffer_append_string(&log->line, ",\"place\":");
+	encode_integer(&log->line, (int64_t)at.place);
+	buffer_append_string(&log->line, ",\"node\":");
 	json_write(&log->line, &node);
 }
 
@@ -60,7 +66,10 @@ state_log_state(struct state_log *log, struct remark_origin at, const char *text
 	*last_state(log, at.node) = hash;
 	begin_line(log, "state", at);
 	buffer_append_string(&log->line, ",\"state\":");
-	json_write(&log->line, remarks_read_state(&log->scratch, text, length));
+	if (json_usual_skip(text, text + length) == text + length)
+		buffer_append(&log->line, text, length);
+	else
+		json_write(&log->line, remarks_read_state(&log->scratch, text, length));
 	end_line(log);
 	arena_clear(&log->scratch);
 }

@@ -59,6 +59,26 @@ test_other_states_are_taken_whole(void **state)
 }
 
 static void
+test_compact_states_are_split_like_others(void **state)
+{
+	static const char *const broken[] = {"{\"a\":1,}", "{\"a\":1}}", "{\"a\":1,", "{\"a\":[1}", "}", "{"};
+	struct remarks remarks = {0};
+
+	(void)state;
+	say(&remarks, REMARK_STATE, "n0", "{\"a\":1,\"\":{\"b\":[true,\",}\"]},\"a\":-2}");
+	say(&remarks, REMARK_STATE, "n0", "{\"a\": -2, \"\": {\"b\": [true, \",}\"]}}");
+	assert_int_equal(remarks.count, 2);
+	assert_change(&remarks, 0, "a", "-2");
+	assert_change(&remarks, 1, "", "{\"b\":[true,\",}\"]}");
+	for (size_t i = 0; i < sizeof(broken) / sizeof(broken[0]); i++) {
+		say(&remarks, REMARK_STATE, "n1", broken[i]);
+		assert_int_equal(remarks.count, 3 + i);
+		assert_string_equal(remarks.items[2 + i].member, "state");
+	}
+	remarks_free(&remarks);
+}
+
+static void
 test_a_growing_list_costs_its_items(void **state)
 {
 	struct remarks remarks = {0};
@@ -120,6 +140,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_only_members_that_change_are_kept),
 	    cmocka_unit_test(test_other_states_are_taken_whole),
+	    cmocka_unit_test(test_compact_states_are_split_like_others),
 	    cmocka_unit_test(test_a_growing_list_costs_its_items),
 	    cmocka_unit_test(test_limits),
 	};
