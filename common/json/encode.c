@@ -15,6 +15,9 @@
 
 #define INTEGER_MAX 20 /* bytes of -9223372036854775808 */
 
+/* The items of an array that has grown over time lie all over the heap. They are fetched so many places ahead. */
+#define AHEAD 24
+
 /* ---- strings ------------------------------------------------------------- */
 
 /* What follows the backslash in an escape. Other control characters become \u00XX. */
@@ -81,8 +84,8 @@ encode_string(struct buffer *buffer, const char *bytes, size_t length)
 static const char pairs[] = TEN("0") TEN("1") TEN("2") TEN("3") TEN("4") TEN("5") TEN("6") TEN("7") TEN("8") TEN("9");
 
 /* Counts the digits first, so that it can write them in place, two at a time. */
-void
-encode_integer(struct buffer *buffer, int64_t number)
+static __attribute__((noinline)) void
+append_any_integer(struct buffer *buffer, int64_t number)
 {
 	uint64_t rest = number < 0 ? -(uint64_t)number : (uint64_t)number;
 	char *to = buffer_reserve(buffer, INTEGER_MAX);
@@ -98,6 +101,27 @@ encode_integer(struct buffer *buffer, int64_t number)
 		memcpy(to - 2, &pairs[rest * 2], 2);
 	else
 		to[-1] = (char)('0' + rest);
+}
+
+/* Most numbers are small. They need no loop. If their length is odd, the first pair begins behind its zero. */
+void
+encode_integer(struct buffer *buffer, int64_t number)
+{
+	const size_t small = (uint16_t)number, length = 1u + (small >= 10) + (small >= 100) + (small >= 1000);
+	char *to;
+
+	if (number < 0 || number >= 10000 || buffer->capacity - buffer->length < 4) {
+		append_any_integer(buffer, number);
+		return;
+	}
+	to = buffer->bytes + buffer->length;
+	buffer->length += length;
+	if (length > 2) {
+		memcpy(to, &pairs[small / 100 * 2 + length % 2], 2);
+		memcpy(to + length - 2, &pairs[small % 100 * 2], 2);
+	} else {
+		memcpy(to, &pairs[small * 2 + length % 2], 2);
+	}
 }
 
 static void
@@ -136,9 +160,16 @@ elements(struct buffer *buffer, const json_t *array, int depth)
 	size_t count = json_array_size(array);
 
 	for (size_t i = 0; i < count; i++) {
+		json_t *item = json_array_get(array, i);
+
 		if (i > 0)
 			buffer_append_char(buffer, ',');
-		encode(buffer, json_array_get(array, i), depth);
+		if (i + AHEAD < count)
+			__builtin_prefetch(json_array_get(array, i + AHEAD));
+		if (json_typeof(item) == JSON_INTEGER)
+			encode_integer(buffer, json_integer_value(item));
+		else
+			encode(buffer, item, depth);
 	}
 }
 

@@ -59,15 +59,37 @@ excerpt_items(struct buffer *to, const char *text, size_t length, size_t max)
 		    text[length - tail] == ' ' ? tail - 1 : tail);
 }
 
+/*
+ * An item takes at least two bytes with its separator, so an excerpt shows none in the middle of a long vector. Returns
+ * the vector without them, or any other value as it is.
+ */
+static const struct value *
+without_middle(struct arena *arena, const struct value *value, size_t max)
+{
+	const size_t kept = max / 4 + strlen(ELLIPSIS); /* at each end */
+	struct value *ends;
+
+	if (value->type != VALUE_VECTOR || value->count <= 2 * kept)
+		return value;
+	ends = value_collection(arena, VALUE_VECTOR);
+	for (size_t i = 0; i < kept; i++)
+		value_push(arena, ends, value_at(value, i));
+	for (size_t i = value->count - kept; i < value->count; i++)
+		value_push(arena, ends, value_at(value, i));
+	return ends;
+}
+
 static void
 excerpt_value(
     struct buffer *to, const struct value *value, size_t max, void (*write)(struct buffer *, const struct value *))
 {
+	struct arena arena = {0};
 	struct buffer text = {0};
 
-	write(&text, value);
+	write(&text, without_middle(&arena, value, max));
 	excerpt_text(to, text.bytes, text.length, max);
 	buffer_free(&text);
+	arena_free(&arena);
 }
 
 void

@@ -7,7 +7,8 @@
 
 #include "memory.h"
 
-#define ITEMS_FIRST 4 /* room in a collection when it gets its first item */
+#define ITEMS_FIRST 4    /* room in a collection when it gets its first item */
+#define SHARED_INTS 4096 /* the numbers from 0 up to this are shared */
 
 const struct value value_nil = {.type = VALUE_NIL};
 const struct value value_true = {.type = VALUE_BOOL, .boolean = true};
@@ -47,6 +48,18 @@ value_int(struct arena *arena, int64_t integer)
 
 	value->integer = integer;
 	return value;
+}
+
+const struct value *
+value_shared_int(struct arena *arena, int64_t integer)
+{
+	static struct value shared[SHARED_INTS];
+
+	if (integer < 0 || integer >= SHARED_INTS)
+		return value_int(arena, integer);
+	shared[integer].type = VALUE_INT;
+	shared[integer].integer = integer;
+	return &shared[integer];
 }
 
 struct value *
@@ -182,23 +195,27 @@ value_tagged(struct arena *arena, const char *tag, const struct value *item)
 	return value;
 }
 
+static __attribute__((noinline)) void
+grow(struct arena *arena, struct value *collection)
+{
+	const size_t capacity = collection->capacity > 0 ? (size_t)collection->capacity * 2 : ITEMS_FIRST;
+	const struct value **items;
+
+	if (capacity > UINT32_MAX)
+		memory_exhausted();
+	items = arena_alloc(arena, capacity * sizeof(*items));
+	if (collection->count > 0)
+		memcpy(items, collection->items, collection->count * sizeof(*items));
+	collection->items = items;
+	collection->capacity = (uint32_t)capacity;
+}
+
 void
 value_push(struct arena *arena, struct value *collection, const struct value *item)
 {
-	const struct value **items;
-	size_t capacity;
-
 	assert(item != NULL);
-	if (collection->count == collection->capacity) {
-		capacity = collection->capacity > 0 ? (size_t)collection->capacity * 2 : ITEMS_FIRST;
-		if (capacity > UINT32_MAX)
-			memory_exhausted();
-		items = arena_alloc(arena, capacity * sizeof(*items));
-		if (collection->count > 0)
-			memcpy(items, collection->items, collection->count * sizeof(*items));
-		collection->items = items;
-		collection->capacity = (uint32_t)capacity;
-	}
+	if (collection->count == collection->capacity)
+		grow(arena, collection);
 	collection->items[collection->count++] = item;
 }
 
@@ -244,6 +261,8 @@ value_copy(struct arena *arena, const struct value *value)
 	struct value *copy;
 	size_t i;
 
+	if (value->type == VALUE_INT)
+		return value_shared_int(arena, value->integer);
 	if (value->type == VALUE_TAGGED)
 		return value_tagged(arena, value_tag(value), value_copy(arena, value->items[0]));
 	copy = arena_alloc(arena, sizeof(*copy));
@@ -293,29 +312,33 @@ value_find(const struct value *map, const struct value *key)
 	return NULL;
 }
 
-static const struct value *
-find_text(const struct value *map, enum value_type type, const char *text)
+/* Keys are short, and most differ in their first byte. So a loop is faster than strlen(3) and memcmp(3). */
+static inline bool
+has_text(const struct value *value, const char *text)
 {
-	size_t i, length = strlen(text);
-	const struct value *key;
+	size_t i = 0;
 
-	for (i = 0; i < map->count; i += 2) {
-		key = map->items[i];
-		if (key->type == type && key->length == length && memcmp(key->text, text, length) == 0)
-			return map->items[i + 1];
-	}
-	return NULL;
+	while (i < value->length && text[i] != '\0' && text[i] == value->text[i])
+		i++;
+	return i == value->length && text[i] == '\0';
 }
 
 const struct value *
 value_get(const struct value *map, const char *key)
 {
-	const struct value *found;
+	const struct value *by_string = NULL;
 
 	if (map == NULL || map->type != VALUE_MAP)
 		return NULL;
-	found = find_text(map, VALUE_KEYWORD, key);
-	return found != NULL ? found : find_text(map, VALUE_STRING, key);
+	for (size_t i = 0; i < map->count; i += 2) {
+		const struct value *name = map->items[i];
+
+		if (name->type == VALUE_KEYWORD && has_text(name, key))
+			return map->items[i + 1];
+		if (by_string == NULL && name->type == VALUE_STRING && has_text(name, key))
+			by_string = map->items[i + 1];
+	}
+	return by_string;
 }
 
 bool

@@ -67,6 +67,8 @@ extern const struct value value_nil, value_true, value_false;
 
 const struct value *value_bool(bool);
 struct value *value_int(struct arena *, int64_t);
+/* The same, but a small number takes no memory: all callers get the same value for it. */
+const struct value *value_shared_int(struct arena *, int64_t);
 struct value *value_real(struct arena *, double);
 struct value *value_float(struct arena *, double);
 struct value *value_string(struct arena *, const char *);

@@ -246,8 +246,8 @@ hash_content(const struct value *value)
 	}
 }
 
-uint64_t
-value_hash(const struct value *value)
+static __attribute__((noinline)) uint64_t
+hash_any(const struct value *value)
 {
 	enum value_type type = value->type;
 
@@ -256,6 +256,13 @@ value_hash(const struct value *value)
 	if (type == VALUE_FLOAT)
 		type = VALUE_REAL;
 	return mix(hash_content(value) ^ (uint64_t)type << 56);
+}
+
+/* Most values are integers. */
+uint64_t
+value_hash(const struct value *value)
+{
+	return value->type == VALUE_INT ? mix((uint64_t)value->integer ^ (uint64_t)VALUE_INT << 56) : hash_any(value);
 }
 
 /* ---- order ---------------------------------------------------------------- */

@@ -62,7 +62,7 @@ grow(struct value_table *table, size_t count)
 }
 
 /* Where the number of a value is, or 0 if it has none. Small integers have no hash. */
-static uint32_t *
+static inline uint32_t *
 find(const struct value_table *table, const struct value *value, uint64_t *hash)
 {
 	if (is_small(table, value))
@@ -108,6 +108,12 @@ value_table_free(struct value_table *table)
 
 /* ---- duplicates --------------------------------------------------------------- */
 
+static bool
+differ_in_length(const struct value *a, const struct value *b)
+{
+	return a->type == VALUE_STRING && b->type == VALUE_STRING && a->length != b->length;
+}
+
 /* Where an item equal to items[i] is among the first `count`; `count` if there is none. */
 static size_t
 place_of(const struct value *collection, size_t stride, size_t count, size_t i)
@@ -115,7 +121,8 @@ place_of(const struct value *collection, size_t stride, size_t count, size_t i)
 	size_t j;
 
 	for (j = 0; j < count; j += stride)
-		if (value_equal(collection->items[j], collection->items[i]))
+		if (!differ_in_length(collection->items[j], collection->items[i]) &&
+		    value_equal(collection->items[j], collection->items[i]))
 			return j;
 	return count;
 }

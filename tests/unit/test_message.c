@@ -103,6 +103,9 @@ assert_integer(int64_t number)
 	snprintf(expected, sizeof(expected), "%" PRId64, number);
 	encode_integer(&text, number);
 	assert_string_equal(buffer_string(&text), expected);
+	text.length = 0; /* now the buffer has room */
+	encode_integer(&text, number);
+	assert_string_equal(buffer_string(&text), expected);
 	buffer_free(&text);
 }
 
@@ -110,6 +113,8 @@ static void
 encodes_integers_of_all_lengths(void **state)
 {
 	(void)state;
+	for (int small = 0; small < 10000; small++)
+		assert_integer(small);
 	for (uint64_t power = 1;; power *= 10) {
 		for (uint64_t i = 0; i < 5; i++) {
 			assert_integer((int64_t)(power - 2 + i));

@@ -508,6 +508,30 @@ excerpts_keep_items_whole(void **state)
 	is_cut_to("abcdefghijklmnopqrstuvwxyz0123456789", "abcdefghijkl ... yz0123456789");
 }
 
+static void
+an_excerpt_of_a_vector_is_that_of_its_text(void **state)
+{
+	struct arena own = {0};
+	struct value *digits = value_collection(&own, VALUE_VECTOR);
+	struct buffer whole = {0}, expected = {0}, cut = {0};
+
+	(void)state;
+	for (int count = 0; count < 60; count++) {
+		for (size_t max = 0; max < 60; max++) {
+			whole.length = expected.length = cut.length = 0;
+			json_write(&whole, digits);
+			excerpt_text(&expected, whole.bytes, whole.length, max);
+			excerpt_json(&cut, digits, max);
+			assert_string_equal(buffer_string(&cut), buffer_string(&expected));
+		}
+		value_push(&own, digits, value_shared_int(&own, count % 10));
+	}
+	buffer_free(&whole);
+	buffer_free(&expected);
+	buffer_free(&cut);
+	arena_free(&own);
+}
+
 int
 main(void)
 {
@@ -517,6 +541,7 @@ main(void)
 	    cmocka_unit_test_teardown(sets_and_finds_pairs, teardown),
 	    cmocka_unit_test_teardown(copies_are_independent, teardown),
 	    cmocka_unit_test_teardown(equal_within_a_class_only, teardown),
+	    cmocka_unit_test(an_excerpt_of_a_vector_is_that_of_its_text),
 	    cmocka_unit_test_teardown(hashes_are_fixed, teardown),
 	    cmocka_unit_test_teardown(compares_as_clojure, teardown),
 	    cmocka_unit_test_teardown(orders_what_clojure_cannot_compare, teardown),

@@ -138,9 +138,15 @@ write_flat(struct buffer *out, const struct value *value, size_t limit)
 	}
 	buffer_append_string(out, brackets.open);
 	for (i = 0; i < value->count; i++) {
+		const struct value *item = value_at(value, i);
+
+		if (i > 0 && value->type == VALUE_MAP && i % 2 == 0)
+			buffer_append_char(out, ',');
 		if (i > 0)
-			buffer_append_string(out, value->type == VALUE_MAP && i % 2 == 0 ? ", " : " ");
-		if (!write_flat(out, value_at(value, i), limit))
+			buffer_append_char(out, ' ');
+		if (item->type == VALUE_INT && out->length <= limit) /* long collections consist of these */
+			encode_integer(out, item->integer);
+		else if (!write_flat(out, item, limit))
 			return false;
 	}
 	buffer_append_string(out, brackets.close);

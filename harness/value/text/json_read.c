@@ -79,18 +79,29 @@ real(struct reader *reader, const char *start)
 	return value_real(reader->arena, strtod(text, NULL));
 }
 
+/* Returns NULL, and takes nothing, unless an integer of plain.h comes next. */
+static inline const struct value *
+read_plain_integer(struct reader *reader)
+{
+	int64_t integer;
+	const char *behind = plain_integer(reader->cursor, reader->end, &integer);
+
+	if (behind == NULL)
+		return NULL;
+	reader->cursor = behind;
+	return value_shared_int(reader->arena, integer);
+}
+
 static const struct value *
 read_number(struct reader *reader)
 {
-	const char *start = reader->cursor, *digits_start, *behind;
+	const char *start = reader->cursor, *digits_start;
 	bool is_real = false;
 	size_t digits, more;
-	int64_t integer;
+	const struct value *plain = read_plain_integer(reader);
 
-	if ((behind = plain_integer(start, reader->end, &integer)) != NULL) {
-		reader->cursor = behind;
-		return value_int(reader->arena, integer);
-	}
+	if (plain != NULL)
+		return plain;
 	skip_if(reader, '-');
 	digits_start = reader->cursor;
 	digits = skip_digits(reader);
@@ -159,7 +170,8 @@ read_array(struct reader *reader)
 	reader->cursor++;
 	if (peek(reader) != ']') {
 		do {
-			if ((item = read_value(reader)) == NULL)
+			/* Long arrays consist of integers. */
+			if ((item = read_plain_integer(reader)) == NULL && (item = read_value(reader)) == NULL)
 				return NULL;
 			value_push(reader->arena, array, item);
 			skip_space(reader);

@@ -38,11 +38,9 @@ append(struct text *text, int32_t c)
 static struct value *
 copied(struct arena *arena, enum value_type type, const char *bytes, size_t length)
 {
-	struct value *value = arena_zero(arena, sizeof(*value));
+	struct value *value = arena_alloc(arena, sizeof(*value));
 
-	value->type = type;
-	value->text = arena_copy(arena, bytes, length);
-	value->length = length;
+	*value = (struct value){.type = type, .text = arena_copy(arena, bytes, length), .length = length};
 	return value;
 }
 
