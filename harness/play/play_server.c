@@ -2,6 +2,7 @@
 #include "play_server.h"
 
 #include <errno.h>
+#include <sysexits.h>
 #include <unistd.h>
 
 #include "answer.h"
@@ -35,7 +36,7 @@ do_job(void *arg)
 	dup2(fileno(job->errors), STDERR_FILENO);
 	budget_set_time(0); /* the parent keeps the time */
 	play_answer(job->head, job->request, job->out);
-	return 0;
+	return ferror(job->out) == 0 ? 0 : EX_IOERR;
 }
 
 static void
@@ -51,29 +52,55 @@ tell_crash(struct answer_writer *answer, FILE *errors)
 	buffer_free(&excerpt);
 }
 
+/* The child flushes each line. A browser would wake up for each, so they wait in a file, and go out together. */
 static void
-run_request(const char *head, const struct http_exchange *exchange)
+send_lines(FILE *lines, FILE *out)
 {
-	struct job job = {.head = head, .request = exchange->body, .out = exchange->out, .errors = tmpfile()};
+	struct buffer all = {0};
+
+	rewind(lines);
+	file_read_stream(&all, lines, FILE_READ_ALL);
+	while (all.length > 0 && all.bytes[all.length - 1] != '\n')
+		all.length--;
+	fwrite(buffer_string(&all), 1, all.length, out);
+	buffer_free(&all);
+}
+
+static void
+answer_job(struct job *job, const struct http_exchange *exchange)
+{
 	struct answer_writer answer = {.out = exchange->out};
 	int status;
 
-	if (job.errors == NULL) {
-		http_refuse(exchange, "500 Internal Server Error", "eddy cannot make a temporary file.\n");
-		return;
-	}
 	http_begin(exchange, "200 OK", "text/plain; charset=utf-8");
 	fflush(exchange->out);
 	budget_set_time(PLAY_ANSWER_S);
-	status = in_child_run(do_job, &job, false);
+	status = in_child_run(do_job, job, false);
+	send_lines(job->out, exchange->out);
 	if (status == IN_CHILD_LATE)
 		answer_say(&answer, "error",
 		    arena_printf(
 			&answer.arena, "the run takes more than %d s: lower --time-limit or --rate", PLAY_ANSWER_S));
+	else if (status == EX_IOERR)
+		answer_say(&answer, "error", "eddy cannot write a temporary file");
 	else if (status != 0)
-		tell_crash(&answer, job.errors);
+		tell_crash(&answer, job->errors);
 	answer_free(&answer);
-	fclose(job.errors);
+}
+
+static void
+run_request(const char *head, const struct http_exchange *exchange)
+{
+	struct job job = {.head = head, .request = exchange->body, .out = tmpfile(), .errors = tmpfile()};
+
+	if (job.out != NULL && job.errors != NULL)
+		answer_job(&job, exchange);
+	else
+		http_refuse(exchange, "500 Internal Server Error", "eddy cannot make a temporary file.\n");
+	if (job.out != NULL)
+		fclose(job.out);
+	if (job.errors != NULL)
+		fclose(job.errors);
 }
 
 static void

@@ -89,20 +89,31 @@ function check(eddy, job, printed) {
   return { status, text: printed.map((line) => `${line}\n`).join("") };
 }
 
+/** @param {WebAssembly.Module} module */
+async function prepare(module) {
+  /** @type {string[]} */
+  const printed = [];
+  return { eddy: await instantiate(module, printed), printed };
+}
+
+/** @type {Promise<{ eddy: EddyInstance, printed: string[] } | undefined>[]} Made ahead, to save clicks the wait. */
+const spares = [];
+
 /**
  * @param {WebAssembly.Module} module
  * @param {PlayJob | CheckJob} job
  * @returns {Promise<JobReply>}
  */
 async function runJob(module, job) {
-  /** @type {string[]} */
-  const printed = [];
   try {
-    const eddy = await instantiate(module, printed);
+    const { eddy, printed } = (await spares.pop()) ?? (await prepare(module));
     return "head" in job ? play(eddy, job, printed) : check(eddy, job, printed);
   } catch (error) {
     return { error: error instanceof Error ? error.message : String(error) };
   }
 }
 
-self.onmessage = async (event) => self.postMessage(await runJob(event.data.module, event.data.job));
+self.onmessage = async ({ data: { module, job } }) => {
+  self.postMessage(await runJob(module, job));
+  spares.push(prepare(module).catch(() => undefined));
+};

@@ -202,6 +202,7 @@ class Actions {
     if (this.offeredFor === scenario || this.isAsking) return;
     this.offeredFor = scenario;
     this.isAsking = true;
+    await nextFrame();
     this.offers = await simulator.offers(scenario).finally(() => (this.isAsking = false));
   }
 }

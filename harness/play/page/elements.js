@@ -19,6 +19,9 @@ function say(text) {
   byId("notice").hidden = text === "";
 }
 
+/** Lets the browser paint first. A request that begins within a frame would hold up what a click has changed. */
+const nextFrame = () => new Promise(requestAnimationFrame);
+
 /** @param {unknown} error */
 const messageOf = (error) => (error instanceof Error ? error.message : String(error));
 

@@ -68,10 +68,10 @@ class Player {
    * Returns a film that covers the time, or else the end of the run.
    * @param {Scenario} scenario
    * @param {number} time
+   * @param {number} margin how far it reaches back. It reaches twice as far ahead.
    * @returns {Promise<Film>}
    */
-  async filmAround(scenario, time) {
-    const margin = Math.max(SECOND, 2 * this.speed * SECOND);
+  async filmAround(scenario, time, margin = Math.max(SECOND, 2 * this.speed * SECOND)) {
     const film = await this.simulator.view(scenario, time - margin, time + 2 * margin);
     if (film.to < film.from) return this.filmAround(scenario, film.to);
     const isTooFull = film.to <= time && !film.isLast;
@@ -92,7 +92,9 @@ class Player {
    */
   async show(scenario, time) {
     const isAtHand = scenario === this.scenario && this.film.covers(time);
-    const film = isAtHand ? undefined : await this.filmAround(scenario, time);
+    // A click waits for its film. While time stands still, a short one is enough.
+    const margin = scenario !== this.scenario && !this.isPlaying ? Math.ceil(this.afterglow) : undefined;
+    const film = isAtHand ? undefined : await this.filmAround(scenario, time, margin);
     this.scenario = scenario;
     this.now = time;
     if (film) this.insert(film);

@@ -67,6 +67,7 @@ class Referee {
     this.isAsking = true;
     try {
       const [run, isWhole] = [this.player.played, isOver || now >= scenario.end];
+      await nextFrame();
       const verdict = await this.simulator.judge(run, "explain");
       if (!isWanted()) return;
       if (verdict.failure) this.showFailure(verdict, run, isWhole);
