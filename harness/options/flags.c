@@ -298,6 +298,8 @@ const struct flag flags[] = {
     {"store", IN_RUN, GROUP_OUTPUT, ROLE_COMMAND, &flag_text, .metavar = "DIR", .offset = AT(test.store),
 	.initial = "store", .initial_in = IN_TEST, .otherwise = "in sim only for a failure on a terminal",
 	.help = "store results in DIR/<workload>/<time>"},
+    {"results-only", IN_SIM, GROUP_OUTPUT, ROLE_COMMAND, &flag_switch, .offset = AT(test.results_only),
+	.help = "with --store: keep only the history and the results, which is faster"},
     {"trace", IN_SIM, GROUP_OUTPUT, ROLE_HANDLING, &flag_switch, .offset = AT(test.trace),
 	.summary = {IN_SIM, "print every event"},
 	.help = "print every delivery, timer, fault, operation and line of stderr with its time"},

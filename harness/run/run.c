@@ -859,7 +859,7 @@ open_store(struct test *test)
 	struct buffer error = {0};
 
 	net_message_log(test->net, test->options->messages);
-	if (test->options->store == NULL)
+	if (test->options->store == NULL || test->options->results_only)
 		return true;
 	test->store = store_open(test->options, &error);
 	if (test->store == NULL) {
@@ -885,9 +885,11 @@ finish_store(struct test *test)
 
 	net_message_log(test->net, NULL);
 	state_log_free(&test->states);
-	if (test->store == NULL)
+	if (test->options->store == NULL)
 		return;
-	if (!store_finish(test->store, test->run, &error))
+	if (test->options->results_only)
+		test->store = store_open(test->options, &error);
+	if (test->store == NULL || !store_finish(test->store, test->run, &error))
 		lose_store(test, buffer_string(&error));
 	buffer_free(&error);
 	store_close(test->store);

@@ -184,7 +184,8 @@ open_in(struct store *store, const struct test_options *options, const char *par
 	file_path(store, "node-logs", &logs);
 	opened = make_directory(buffer_string(&logs), error) && point_from(parent, "latest", time, error) &&
 		 point_from(options->store, "latest", target, error) &&
-		 point_from(options->store, "current", target, error) && open_streams(store, error);
+		 point_from(options->store, "current", target, error) &&
+		 (options->results_only || open_streams(store, error));
 	buffer_free(&logs);
 	return opened;
 }

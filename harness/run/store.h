@@ -22,7 +22,10 @@
 
 struct store;
 
-/* Creates the directories and opens the logs. Returns NULL, with one line in `error`, if that fails. */
+/*
+ * Creates the directories, and opens the logs unless the options say `results_only`. Returns NULL, with one line in
+ * `error`, if that fails.
+ */
 struct store *store_open(const struct test_options *, struct buffer *error);
 /* Returns the path of the run's directory, which lives as long as the store. */
 const char *store_path(const struct store *);

@@ -10,6 +10,7 @@ test_silence(struct test_options *test, enum test_need need)
 	test->log_net_recv = false;
 	test->cluster.node.log_stderr = false;
 	test->store = NULL;
+	test->results_only = false;
 	test->repeat = (struct test_command){0};
 	test->only_decides = need == TEST_NEEDS_VERDICT;
 }

@@ -75,6 +75,7 @@ struct test_options {
 	bool transcript;        /* show all rows of the run, also of a valid one */
 	const char *store;      /* the directory that keeps the results of runs; NULL: store nothing */
 	bool store_is_optional; /* if it cannot be written, only this run crashes, and eddy goes on (trouble.h) */
+	bool results_only;      /* it gets only the history and the results; otherwise the run counts as not stored */
 	FILE *messages;         /* gets the messages of a run that is not stored (message_log.h); NULL: nobody does */
 	FILE *journal;          /* the same for its history */
 	bool keeps_remarks;     /* it has all its remarks in the end, as a stored one has (remarks.h) */
