@@ -24,6 +24,7 @@
 /* In the folder of a command. */
 #define TRACK_OUTPUT  "output.txt"
 #define TRACK_SUMMARY "summary.json" /* of a search */
+#define TRACK_FIGURES "figures.edn"  /* of our node */
 
 #define TRACK_CHALLENGES_MAX 32
 #define TRACK_TRIALS_MAX     5 /* marks or searches of one challenge */
@@ -107,6 +108,8 @@ void track_run_together(
 struct track_run track_run_settle(const struct entrant *, const struct test_case *, const struct track_run *simulated);
 /* Simulates our own node on the first mark of a challenge. */
 struct track_run track_run_ours(const struct entrant *, const struct challenge *, const char *folder);
+/* Returns the command of that simulation, quoted for a shell. */
+const char *track_command_of_ours(const struct submission *, const struct challenge *);
 /* Does a search, until a run fails or its time is up. */
 struct track_run track_run_search(const struct entrant *, const struct test_case *, const char *folder);
 
@@ -114,13 +117,21 @@ struct track_run track_run_search(const struct entrant *, const struct test_case
 
 #define TRACK_MESSAGES "servers.msgs-per-op" /* the name of a figure */
 
-/* Prints the figures of the program's run beside those of our node's, and the bounds. Both must have results. */
-void track_figures(
-    struct arena *, const struct challenge *, const struct track_run *theirs, const struct track_run *ours);
+/* Returns a map from the names of the figures that are shown to their numbers. The run must have results. */
+const struct value *track_figures_of(struct arena *, const struct track_run *);
+/* Prints the figures of the program beside those of our node, and the bounds. */
+void track_figures(struct arena *, const struct challenge *, const struct value *theirs, const struct value *ours);
 /* Returns in words which bounds of the case the results miss, or NULL if they keep all. */
 const char *track_missed(struct arena *, const struct test_case *, const struct value *results);
 /* Returns the first of them, or NULL. */
 const struct figure *track_first_missed(const struct test_case *, const struct value *results);
+
+/* ---- track_ours.c ---- */
+
+/* Returns the figures of a run of our node, and keeps them in its folder. Returns NULL if it has no results. */
+const struct value *track_ours_keep(const struct submission *, const struct challenge *, const struct track_run *);
+/* Returns the figures in this folder, if the same build of eddy has made them with the same command. Otherwise NULL. */
+const struct value *track_ours_recall(const struct submission *, const struct challenge *, const char *folder);
 
 /* ---- track_explain.c ---- */
 

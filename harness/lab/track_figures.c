@@ -108,25 +108,56 @@ print_row(const char *words, const char *theirs, const char *ours, const char *b
 	printf("  %-44s %9s %9s%s%s\n", words, theirs, ours, *bound != '\0' ? "   " : "", bound);
 }
 
-void
-track_figures(struct arena *arena, const struct challenge *challenge, const struct track_run *theirs,
-    const struct track_run *ours)
+const struct value *
+track_figures_of(struct arena *arena, const struct track_run *run)
 {
-	const struct test_case *c = challenge->marks[0].run;
-	const struct waits their = waits_of(arena, theirs), our = waits_of(arena, ours);
+	const struct waits waits = waits_of(arena, run);
+	struct value *figures = value_collection(arena, VALUE_MAP);
 
-	print_row("", "yours", "ours", c->figure_count > 0 ? "bound" : "");
 	for (size_t i = 0; i < SHOWN; i++)
-		if (!isnan(number_of(ours->results, shown[i].name)))
-			print_row(shown[i].words, cell(arena, number_of(theirs->results, shown[i].name)),
-			    cell(arena, number_of(ours->results, shown[i].name)), bound_of(arena, c, shown[i].name));
-	print_row("median wait of a client, ms", cell(arena, round(their.median_ms * 10) / 10),
-	    cell(arena, round(our.median_ms * 10) / 10), "");
-	print_row("longest wait of a client, ms", cell(arena, round(their.longest_ms * 10) / 10),
-	    cell(arena, round(our.longest_ms * 10) / 10), "");
-	if (their.timeouts + our.timeouts > 0)
-		print_row("operations that timed out", cell(arena, (double)their.timeouts),
-		    cell(arena, (double)our.timeouts), "");
+		value_put_string(
+		    arena, figures, shown[i].name, value_real(arena, number_of(run->results, shown[i].name)));
+	value_put_string(arena, figures, "wait.p50", value_real(arena, round(waits.median_ms * 10) / 10));
+	value_put_string(arena, figures, "wait.max", value_real(arena, round(waits.longest_ms * 10) / 10));
+	value_put_string(arena, figures, "timeouts", value_real(arena, (double)waits.timeouts));
+	return figures;
+}
+
+static double
+figure_of(const struct value *figures, const char *name)
+{
+	const struct value *figure = value_get(figures, name);
+
+	return figure != NULL && figure->type == VALUE_REAL ? figure->real : NAN;
+}
+
+struct comparison {
+	struct arena *arena;
+	const struct test_case *test;
+	const struct value *theirs, *ours;
+};
+
+static void
+print_figure(const struct comparison *c, const char *name, const char *words)
+{
+	print_row(words, cell(c->arena, figure_of(c->theirs, name)), cell(c->arena, figure_of(c->ours, name)),
+	    bound_of(c->arena, c->test, name));
+}
+
+void
+track_figures(
+    struct arena *arena, const struct challenge *challenge, const struct value *theirs, const struct value *ours)
+{
+	const struct comparison c = {.arena = arena, .test = challenge->marks[0].run, .theirs = theirs, .ours = ours};
+
+	print_row("", "yours", "ours", c.test->figure_count > 0 ? "bound" : "");
+	for (size_t i = 0; i < SHOWN; i++)
+		if (!isnan(figure_of(ours, shown[i].name)))
+			print_figure(&c, shown[i].name, shown[i].words);
+	print_figure(&c, "wait.p50", "median wait of a client, ms");
+	print_figure(&c, "wait.max", "longest wait of a client, ms");
+	if (figure_of(theirs, "timeouts") + figure_of(ours, "timeouts") > 0)
+		print_figure(&c, "timeouts", "operations that timed out");
 	printf("  Ours is the node %s, simulated with the same flags and seed.\n", challenge->node[0]);
 }
 

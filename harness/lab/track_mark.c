@@ -322,18 +322,24 @@ print_verdict(const struct marking *m, const struct challenge *challenge, const 
 		    mark->runs[i].command);
 }
 
+/* `ours` are the figures of our node from an earlier marking, or NULL. */
 static void
-print_figures(const struct marking *m, const struct challenge *challenge, const struct mark *mark)
+print_figures(
+    const struct marking *m, const struct challenge *challenge, const struct mark *mark, const struct value *ours)
 {
-	const struct track_run ours = mark->ours.folder != NULL
-					  ? mark->ours
-					  : track_run_ours(m->entrant, challenge, folder_for(m, challenge, "ours", 0));
+	const char *folder = folder_for(m, challenge, "ours", 0);
 
+	if (ours == NULL) {
+		const struct track_run run =
+		    mark->ours.folder != NULL ? mark->ours : track_run_ours(m->entrant, challenge, folder);
+
+		ours = track_ours_keep(m->entrant->submission, challenge, &run);
+	}
 	putchar('\n');
-	if (ours.results != NULL)
-		track_figures(m->arena, challenge, &mark->runs[0], &ours);
+	if (ours != NULL)
+		track_figures(m->arena, challenge, track_figures_of(m->arena, &mark->runs[0]), ours);
 	else
-		printf("  There are no figures of our node: see %s/output.txt\n", ours.folder);
+		printf("  There are no figures of our node: see %s/output.txt\n", folder);
 	if (mark->why == NULL && challenge->note != NULL)
 		printf("  %s\n", challenge->note);
 	if (mark->why == NULL && mark->runs[0].not_simulated == NULL)
@@ -348,7 +354,9 @@ print_figures(const struct marking *m, const struct challenge *challenge, const 
 static bool
 mark_one(struct marking *m, const struct challenge *challenge)
 {
-	const struct mark mark = mark_challenge(m, challenge, true);
+	const struct value *ours =
+	    track_ours_recall(m->entrant->submission, challenge, folder_for(m, challenge, "ours", 0));
+	const struct mark mark = mark_challenge(m, challenge, ours == NULL);
 	const struct track_run *last = &mark.runs[mark.count - 1];
 	const char *found = NULL;
 	bool explained = false;
@@ -371,7 +379,7 @@ mark_one(struct marking *m, const struct challenge *challenge)
 		if ((explained = track_explain(m->arena, challenge->marks[i].run, &mark.runs[i])))
 			found = mark.runs[i].folder;
 	fflush(stdout);
-	print_figures(m, challenge, &mark);
+	print_figures(m, challenge, &mark, ours);
 	if (!explained && m->entrant->search_s > 0)
 		found = search(m, challenge, &mark);
 	if (mark.why == NULL)

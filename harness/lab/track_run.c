@@ -144,14 +144,28 @@ prepare_program(const struct entrant *e, const struct test_case *c, const char *
 	return test;
 }
 
-static struct prepared
-prepare_ours(const struct submission *s, const struct challenge *challenge, const char *folder)
+static const struct shell_words *
+words_of_ours(const struct submission *s, const struct challenge *challenge)
 {
 	struct shell_words *words = begin_command(s, "sim", challenge->marks[0].run);
 
 	add_seed(words, s);
 	add_program(words, "--node", challenge->node[0], challenge->node + 1);
-	return prepare(s, words, NULL, folder, s->limit_s + REAL_TEST_S);
+	return words;
+}
+
+const char *
+track_command_of_ours(const struct submission *s, const struct challenge *challenge)
+{
+	return quoted(words_of_ours(s, challenge));
+}
+
+static struct prepared
+prepare_ours(const struct submission *s, const struct challenge *challenge, const char *folder)
+{
+	const char *const own[] = {"--results-only", NULL};
+
+	return prepare(s, words_of_ours(s, challenge), own, folder, s->limit_s + REAL_TEST_S);
 }
 
 /* ---- running commands ---------------------------------------------------------------- */

@@ -11,7 +11,8 @@
 static bool
 is_summary(const char *name)
 {
-	static const char *const names[] = {TRACK_OUTPUT, TRACK_SUMMARY, "results.edn", "results.json", "test.json"};
+	static const char *const names[] = {
+	    TRACK_OUTPUT, TRACK_SUMMARY, TRACK_FIGURES, "results.edn", "results.json", "test.json"};
 
 	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
 		if (strcmp(name, names[i]) == 0)

@@ -114,6 +114,34 @@ check 'the screen has the command for the page' \
 	env PATH="$nodes:$PATH" sh -c "$(sed -n 's/^Diagram .* on request: //p' passed)"
 check 'which is then where the screen says' test -s "$(awk '/^Diagram/ { print $2 }' passed)"
 
+# ---- the wait for a pass -------------------------------------------------------
+
+# runs_ours FLAG...: passes challenge 1, and succeeds if that has simulated our node.
+runs_ours() {
+	rm -f eddy-results/glomers/1-ours/output.txt
+	"$eddy" glomers 1 "$nodes/echo" --search 0 "$@" >figures || return 2
+	test -e eddy-results/glomers/1-ours/output.txt
+}
+
+echo '{"half a file' >eddy-results/glomers/1-ours/figures.edn
+check 'our node runs if its figures cannot be read' runs_ours
+mv figures first-figures
+check 'but only once' expect 1 runs_ours
+check 'and the figures are the same' diff first-figures figures
+check 'it runs again for another seed' runs_ours --secret another
+
+"$eddy" sim -q echo --time-limit 1 --store whole >/dev/null
+check '--results-only' "$eddy" sim -q echo --time-limit 1 --store lean --results-only
+check 'keeps the same history' cmp whole/latest/history.edn lean/latest/history.edn
+check 'and the same results' cmp whole/latest/results.edn lean/latest/results.edn
+check 'but no messages' test ! -e lean/latest/messages.jsonl
+check 'a failure is still explained' says 1 'c. -> n. +echo' "$eddy" sim -w echo --node broken:echo-wrong --store lean --results-only
+
+printf '#!/bin/sh\nif [ -d "%s" ]; then while :; do :; done; fi\nexec "%s"\n' "$PWD/stuck/1-search" "$nodes/echo" >stalls
+chmod +x stalls
+check 'a further test that finishes no run says so' says 0 'a swarm: no run has finished in time' \
+	"$eddy" glomers 1 ./stalls --search 1 --jobs 1 --out stuck
+
 # ---- what Maelstrom overlooks -------------------------------------------------
 
 # simulate PROGRAM MISTAKE FLAGS...
