@@ -3,11 +3,11 @@
 # `make bench PARTS=paired`: guards against getting slower than an earlier commit. Both builds do the same job at the
 # same time and on the same processor, so that a noisy machine is as slow for one as for the other. Prints Markdown.
 #
-#	BASELINE=COMMIT		the earlier commit; it is built in build/baseline/, which takes a few minutes once
+#	BASELINE=COMMIT		another commit for all rows but `verdicts`. Each is built in build/baseline/ once
 #	ROUNDS=4		a row that misses its limit is measured again, up to so many times in all
 #	ROWS='NAME...'		only these rows, which are the functions row_NAME below
 #
-# To accept a slowdown, or to keep a gain, change the default of BASELINE below.
+# To accept a slowdown, or to keep a gain, change a commit at the end of this file.
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
@@ -16,8 +16,6 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/bench/figures.sh
 . tests/vtime/lib.sh
 unset PYTHONUNBUFFERED NODE_EXTRA_CA_CERTS # either gives the nodes work that is no part of the test
-baseline=${BASELINE:-0ac77010}
-earlier=$build_path/baseline/$baseline/build
 rounds=${ROUNDS:-4}
 limit=1.25
 processor=$(sed -n 's/^Cpus_allowed_list:.*[^0-9]\([0-9]*\)$/\1/p' /proc/self/status)
@@ -122,17 +120,48 @@ row_checkers() {
 	judged objects mutex 100000 10 50 0 1 500
 }
 
+# ---- the Gossip Glomers -----------------------------------------------------------
+
+# verdict LIMIT CHALLENGE WORKLOAD: the first pass of a program in Go, for which eddy also simulates our node.
+verdict() {
+	local limit=$1
+
+	compare "the verdict of $2 on a program in Go" 0 run glomers "$2" "$scratch/solver" "$3" --search 0 --jobs 1 --out STORE
+}
+
+row_verdicts() {
+	has go && go build -o "$scratch/solver" tests/labs/glomers/node.go || return
+	verdict 1 3d broadcast
+	verdict 0.95 5b kafka
+}
+
 # ---- all of them ------------------------------------------------------------------
 
-if ! git cat-file -e "$baseline^{commit}" 2>/dev/null; then
-	echo "skipped: this is no checkout that has the commit $baseline"
-	exit
-fi
-table "processor time of eddy and all nodes, against $baseline"
-build_baseline >&2 || { row "the build of $baseline" '' && exit 1; }
-: >"$scratch/commands"
-for name in ${ROWS:-c go python node kills cooperative linked pages real checkers}; do
-	case $name in c | go | python | node | kills) can_trace || continue ;; esac
-	"row_$name"
+# against COMMIT ROW...: prints a table with those of the rows that are wanted.
+against() {
+	local baseline=$1 earlier=$build_path/baseline/$1/build name wanted=()
+
+	for name in "${@:2}"; do
+		[[ " ${ROWS:-$name} " != *" $name "* ]] || wanted+=("$name")
+	done
+	[ ${#wanted[@]} -gt 0 ] || return 0
+	if ! git cat-file -e "$baseline^{commit}" 2>/dev/null; then
+		echo "skipped: this is no checkout that has the commit $baseline"
+		return
+	fi
+	table "processor time of eddy and all nodes, against $baseline"
+	build_baseline >&2 || { row "the build of $baseline" '' && exit 1; }
+	: >"$scratch/commands"
+	for name in "${wanted[@]}"; do
+		case $name in c | go | python | node | kills | verdicts) can_trace || continue ;; esac
+		"row_$name"
+	done
+	awk '!seen[$0]++' "$scratch/commands"
+	echo
+}
+
+for name in ${ROWS:-}; do
+	declare -F "row_$name" >/dev/null || { echo "there is no row '$name'" >&2 && exit 1; }
 done
-awk '!seen[$0]++' "$scratch/commands"
+against "${BASELINE:-0ac77010}" c go python node kills cooperative linked pages real checkers
+against 2e411051 verdicts
