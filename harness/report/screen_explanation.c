@@ -17,9 +17,9 @@
 /* In lines. The source fills up a screen to the first height that has room for it. */
 #define SMALL_HEIGHT 35
 #define LARGE_HEIGHT 42
-#define LATER_HEIGHT 6 /* the verdict, the next steps, and a row that its place makes longer, with empty lines */
+#define LATER_HEIGHT 5 /* the verdict and the next steps, with the empty lines */
 #define SOURCE_MIN   11
-#define SOURCE_AMPLE 14 /* if neither has, but the rest of the screen fits the second */
+#define SOURCE_ADDED 14 /* to a larger screen, with the lines that the places of its rows need */
 #define SOURCE_WHOLE 24 /* with --transcript */
 
 struct columns {
@@ -155,12 +155,13 @@ screen_add_explanation(struct screen *screen, const struct explanation *e, const
 	arena_free(&arena);
 }
 
+/* Returns the height of the short screen. A long name of eddy makes its last line wrap. */
 static int
-room_for_source(const struct screen *screen, const struct explanation *e)
+height_of(const struct screen *screen, const struct explanation *e)
 {
 	struct screen rest = {0};
 	struct buffer text = {0};
-	int height = LATER_HEIGHT;
+	int height = LATER_HEIGHT + (strlen(os_arguments[0]) > strlen("eddy"));
 
 	screen_add_all(&rest, screen);
 	screen_add_explanation(&rest, e, NULL);
@@ -170,17 +171,34 @@ room_for_source(const struct screen *screen, const struct explanation *e)
 		height += text.bytes[i] == '\n';
 	buffer_free(&text);
 	screen_free(&rest);
-	if (height + SOURCE_MIN <= SMALL_HEIGHT)
+	return height;
+}
+
+struct layout {
+	const struct screen *screen;
+	int bare_height; /* without places */
+};
+
+static int
+room_for_source(const void *arg, const struct explanation *e)
+{
+	const struct layout *layout = arg;
+	const int height = height_of(layout->screen, e);
+
+	if (e->is_whole)
+		return SOURCE_WHOLE;
+	if (height + SOURCE_MIN < SMALL_HEIGHT)
 		return SMALL_HEIGHT - height;
-	return height <= LARGE_HEIGHT ? MAX(LARGE_HEIGHT - height, SOURCE_AMPLE) : SOURCE_MIN;
+	return MAX(MAX(LARGE_HEIGHT, layout->bare_height + SOURCE_ADDED) - height, SOURCE_MIN);
 }
 
 void
 screen_observe(struct screen *screen, struct explanation *e, const struct test_options *test, const char *folder)
 {
+	const struct layout layout = {.screen = screen, .bare_height = height_of(screen, e)};
 	struct buffer command = {0};
 
-	source_attach(e, source_observe(e, test, e->is_whole ? SOURCE_WHOLE : room_for_source(screen, e)));
+	source_attach(e, source_observe(e, test, (struct source_room){.measure = room_for_source, .arg = &layout}));
 	if (folder == NULL || value_get(e->source, "deciding") == NULL)
 		return;
 	shell_words_quote(&command, os_arguments[0]);

@@ -146,12 +146,23 @@ add_trail(struct choosing *c, const struct trail *trail)
 		add(c, POINT_TIMER, m, WEIGHT_TRAIL);
 }
 
-/* In a large run, the first message that is lost is mostly a heartbeat. */
+/*
+ * Of several stale answers, the last one is nearest to the failure. In a large run, the first message that is lost is
+ * mostly a heartbeat.
+ */
 static void
-add_parting(struct choosing *c, size_t row)
+add_parting(struct choosing *c, const struct cause_parting *parting)
 {
-	const struct trace_message *m = row <= c->t->count ? c->t->rows[row].message : NULL;
+	const struct trace_message *m = parting->row <= c->t->count ? c->t->rows[parting->row].message : NULL;
+	size_t row = parting->row;
 
+	for (size_t i = 0; parting->condition == CAUSE_STALE_READS && i < c->e->slice.count; i++) {
+		const struct trace_message *asked = c->t->rows[c->e->slice.rows[i].number].message;
+		const struct trace_message *reply = asked != NULL ? transcript_entry(c->t, asked)->reply : NULL;
+
+		if (reply != NULL && reply->old && transcript_written(asked) == NULL)
+			row = c->e->slice.rows[i].number;
+	}
 	if (m != NULL && (m->dropped == NULL || c->e->slice.left_out == 0))
 		add_row(c, row, WEIGHT_TRAIL);
 }
@@ -166,20 +177,22 @@ has_written(const struct transcript *t, const struct trace_message *m)
 }
 
 /*
- * An answer comes from the state of a service or of its node. Of the rows that are shown before it, this adds the first
- * write that has replaced another node's value, or else the last write, and the last news that its node got from a
- * peer.
+ * An answer comes from the state of a service or of its node. Of the rows that are shown before it, this adds the last
+ * call that was refused, the first write that has replaced another node's value or else the last write, and the last
+ * news that its node got from a peer.
  */
 static void
 add_writers(struct choosing *c, const struct trace_message *answer)
 {
-	const struct trace_message *write = NULL, *news = NULL;
+	const struct trace_message *write = NULL, *news = NULL, *refused = NULL;
 
 	for (const struct trace_message *m = c->t->trace->messages; m < answer; m++) {
 		const struct transcript_entry *entry = transcript_entry(c->t, m);
 
 		if (c->e->slice.shown_as[entry->row] != entry->row || m->copies == 0 || m->ended > answer->sent)
 			continue;
+		if (trace_is_inside(c->t->trace, m) && strcmp(m->type, "error") == 0)
+			refused = entry->request;
 		if (has_written(c->t, m) && (write == NULL || transcript_entry(c->t, write)->replaced == NULL))
 			write = m;
 		for (size_t i = 0; m->dest == answer->src && i < trace_field_count(m); i++)
@@ -188,6 +201,7 @@ add_writers(struct choosing *c, const struct trace_message *answer)
 				news = m;
 	}
 	add(c, POINT_SENDING, write, WEIGHT_STATE);
+	add_row(c, refused != NULL ? transcript_entry(c->t, refused)->row : 0, WEIGHT_STATE);
 	add(c, POINT_ARRIVAL, news, WEIGHT_STATE);
 }
 
@@ -230,7 +244,7 @@ deciding_points(struct arena *arena, const struct explanation *e, size_t *count)
 	add_exact(&c);
 	add_trail(&c, &e->trail);
 	if (e->cause != NULL)
-		add_parting(&c, e->cause->parting.row);
+		add_parting(&c, &e->cause->parting);
 	if (answer != NULL && (e->trail.words == NULL || e->trail.was_kept))
 		add_writers(&c, answer);
 	for (size_t i = e->slice.count; i-- > 0;) {

@@ -70,6 +70,7 @@ anchor_at_end(struct episode *e, struct execution *x, size_t number, bool is_las
 
 	if (wait != NULL && (is_last || wait == last)) {
 		e->anchor = wait;
+		e->stack = &step->strand->wait;
 		e->label = arena_printf(&x->arena, "waits here at %s", words_time(&x->arena, x->waits_ns));
 		e->step = number;
 	} else if (last != NULL &&
@@ -104,7 +105,8 @@ episode_of_sending(const struct episodes *all, const struct trace_message *m)
 	if (sender == NULL || sender->line == NULL)
 		return e;
 	own = &x->steps[sender->step];
-	e = (struct episode){.node = m->src, .anchor = sender->line, .step = sender->step};
+	e = (struct episode){
+	    .node = m->src, .anchor = sender->line, .stack = &execution_sending(x, m)->stack, .step = sender->step};
 	e.label = arena_printf(&x->arena, sender->is_before ? "then it sends %s" : "sends %s", row_words(all, m));
 	e.occasion = arena_printf(&x->arena, "for row %zu", transcript_entry(all->transcript, m)->row);
 	if (follows_its_like(x, own, m) ||

@@ -12,6 +12,7 @@ struct episode {
 	const struct code_line *anchor; /* where it has sent the message, or waits, or has ended; NULL: it is empty */
 	const char *label;              /* says which: "sends row 3" */
 	const char *occasion;           /* "after row 3 arrived" */
+	const struct code_stack *stack; /* at the anchor; NULL: unknown */
 	size_t step;                    /* that of the anchor */
 };
 

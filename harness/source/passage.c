@@ -7,14 +7,14 @@
 
 #include "common/toolkit/array.h"
 
-#define LINES_MIN     5
-#define SECOND_SHARE  0.7 /* of the weight of a second passage counts, since one long passage is easier to read */
-#define ANCHOR_FACTOR 3   /* for a line that sends a message to a node or a service, or at which the failure is */
+#define LINES_MIN     4
+#define SECOND_SHARE  0.6 /* of the weight of a second passage counts, since one long passage is easier to read */
+#define ANCHOR_FACTOR 3   /* for the stack that sends to a node or a service, or in which the failure is */
 
 struct weighed {
 	const struct code_line *line;
 	size_t point; /* the first that ran it */
-	double weight;
+	double substance, weight;
 };
 
 struct scales {
@@ -52,17 +52,18 @@ substance_of(const struct code_line *line)
 	return 1.0 / (types * types + others + line->function->is_helper);
 }
 
-static struct weighed *
-add_line(struct scales *s, const struct code_line *line, size_t point)
+static void
+add_line(struct scales *s, const struct code_line *line, size_t point, double factor)
 {
 	const uint64_t key = key_of(line->function->file, line->number);
 	const size_t index = (size_t)*number_map_add(&s->indices, key, (int64_t)s->count);
 
 	if (index == s->count) {
 		ARRAY_GROW(s->lines, s->count, s->capacity);
-		s->lines[s->count++] = (struct weighed){line, point, substance_of(line) * s->points[point].weight};
+		s->lines[s->count++] = (struct weighed){.line = line, .point = point, .substance = substance_of(line)};
 	}
-	return &s->lines[index];
+	s->lines[index].weight =
+	    MAX(s->lines[index].weight, factor * s->lines[index].substance * s->points[point].weight);
 }
 
 static bool
@@ -77,12 +78,15 @@ add_episode(struct scales *s, const struct execution *x, size_t point)
 {
 	const struct episode *e = &s->episodes[point];
 	const double factor = is_about_anchor(x->trace, &s->points[point]) ? ANCHOR_FACTOR : 1;
-	struct weighed *anchor = add_line(s, e->anchor, point);
+	const bool must_weigh = s->count == 0; /* the first point has a passage in any case */
 
-	if (!e->anchor->is_routine || s->count == 1)
-		anchor->weight = MAX(anchor->weight, factor * s->points[point].weight);
+	add_line(s, e->anchor, point, factor);
+	if (must_weigh)
+		s->lines[0].weight = MAX(s->lines[0].weight, 1);
+	for (size_t i = 0; e->stack != NULL && e->count > 0 && i < e->stack->count; i++)
+		add_line(s, e->stack->frames[i], point, 1 + (factor - 1) / (double)(1 + i));
 	for (size_t i = 0; i < e->count; i++)
-		add_line(s, x->visits[e->visits[i]].line, point);
+		add_line(s, x->visits[e->visits[i]].line, point, 1);
 }
 
 /* ---- passages --------------------------------------------------------------------- */
@@ -134,9 +138,9 @@ is_elsewhere(const struct passage *p, const struct passage *other)
 	       (p->point != other->point && MAX(p->first - other->last, other->first - p->last) > LINES_MIN);
 }
 
-/* Without another passage, it must be of the first point, and have its anchor if that is what the point is about. */
+/* Without another passage, it must be of the first point, and have its anchor if the failure is there. */
 static struct passage
-best_passage(struct scales *s, const struct trace *trace, int length, const struct passage *other)
+best_passage(struct scales *s, int length, const struct passage *other)
 {
 	const struct deciding_point *first = &s->points[s->lines[0].point];
 	const struct code_line *anchor = s->lines[0].line;
@@ -144,7 +148,7 @@ best_passage(struct scales *s, const struct trace *trace, int length, const stru
 
 	for (const struct weighed *start = s->lines; start < s->lines + s->count; start++) {
 		const struct passage p = passage_from(s, start, length, other);
-		const bool may_lead = p.point == first && (!is_about_anchor(trace, first) ||
+		const bool may_lead = p.point == first && (first->weight != WEIGHT_EXACT ||
 							      covers(&p, anchor->function->file, anchor->number));
 
 		if (start->weight > 0 && p.weight > best.weight &&
@@ -174,9 +178,10 @@ static void
 add_context(struct passage p[PASSAGES_MAX], int room)
 {
 	static const bool upwards[] = {true, false, true};
+	const int shorter = height_of(&p[1]) < height_of(&p[0]); /* it begins */
 
 	for (int turn = 0, turns = 3 * PASSAGES_MAX * room; room > 0 && turn < turns; turn++)
-		room -= widen(&p[turn / 3 % 2], &p[1 - turn / 3 % 2], upwards[turn % 3]);
+		room -= widen(&p[(shorter + turn / 3) % 2], &p[1 - (shorter + turn / 3) % 2], upwards[turn % 3]);
 	for (int i = 0; i < PASSAGES_MAX && p[i].line != NULL; i++) {
 		const char **lines = p[i].line->function->file->lines;
 
@@ -200,9 +205,9 @@ passage_choose(struct passage chosen[PASSAGES_MAX], const struct episodes *all, 
 			add_episode(&s, x, i);
 	chosen[0] = chosen[1] = none;
 	for (int length = MAX(room - 1, LINES_MIN); s.count > 0 && length >= LINES_MIN; length--) {
-		const struct passage first = best_passage(&s, x->trace, length, &none);
+		const struct passage first = best_passage(&s, length, &none);
 		const int left = room - MAX(height_of(&first), 1 + LINES_MIN) - 1;
-		const struct passage second = left >= LINES_MIN ? best_passage(&s, x->trace, left, &first) : none;
+		const struct passage second = left >= LINES_MIN ? best_passage(&s, left, &first) : none;
 
 		if (first.weight + SECOND_SHARE * second.weight > chosen[0].weight + SECOND_SHARE * chosen[1].weight) {
 			chosen[0] = first;

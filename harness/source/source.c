@@ -32,10 +32,10 @@
 
 struct plan {
 	struct source_replay replay; /* first */
-	const struct explanation *explanation;
+	struct explanation *explanation;
 	const struct deciding_point *points;
 	size_t point_count;
-	int room;
+	struct source_room room;
 	FILE *result; /* gets a map as JSON */
 };
 
@@ -218,7 +218,7 @@ finish_observing(struct source_replay *r)
 	const char *obstacle = find_obstacle(r);
 	const struct deciding_point *point;
 	struct buffer listing = {0}, waits = {0};
-	int room = p->room - (r->difference != NULL);
+	int room;
 
 	if (x->step_count == 0 &&
 	    (r->image == NULL || (r->test.cluster.node.program != NULL && node_source_path == NULL)))
@@ -227,14 +227,16 @@ finish_observing(struct source_replay *r)
 		write_result(p, map, "listing", arena_printf(&x->arena, "No source lines: %s.", obstacle));
 		return;
 	}
-	room -= code_listing_write_waits(&waits, x);
+	source_data_put(map, &all);
+	source_attach(p->explanation, map);
+	room = p->room.measure(p->room.arg, p->explanation) - (r->difference != NULL) -
+	       code_listing_write_waits(&waits, x);
 	if ((point = write_passages(&listing, p, &all, room)) != NULL && x->visit_count > 0)
 		value_put_string(&x->arena, map, "deciding", source_data_of_point(x, point));
 	buffer_append_string(&listing, words_take(&x->arena, &waits));
 	if (r->difference != NULL)
 		buffer_append_string(&listing,
 		    "These lines are from a replay with the same rows and failure, but with some other values.\n");
-	source_data_put(map, &all);
 	value_put_string(&x->arena, map, "code", value_string(&x->arena, all_code(r, &all)));
 	write_result(p, map, "listing", words_take(&x->arena, &listing));
 }
@@ -305,7 +307,7 @@ watch_only_examples(struct plan *p)
 }
 
 const struct value *
-source_observe(struct explanation *e, const struct test_options *test, int room)
+source_observe(struct explanation *e, const struct test_options *test, struct source_room room)
 {
 	const char *setting = getenv(SOURCE_VARIABLE);
 	const double deadline = budget_deadline();

@@ -17,12 +17,18 @@
 #define SOURCE_VARIABLE "EDDY_SOURCE" /* with the value "off" there is no such replay */
 #define SOURCE_LIMIT_S  30            /* for the replay, unless the budget (budget.h) ends sooner */
 
+/* Says how many lines of source fit on the screen of an explanation whose rows have their places. */
+struct source_room {
+	int (*measure)(const void *arg, const struct explanation *);
+	const void *arg;
+};
+
 /*
  * Replays the simulation of a finished explanation. Returns a map in the explanation's arena, or NULL if there is
- * nothing to say. Its "listing" has about `room` lines for the screen, or says why there are none. Its "code" has
+ * nothing to say. Its "listing" has the lines for the screen, or says why there are none. Its "code" has
  * all functions that ran.
  */
-const struct value *source_observe(struct explanation *, const struct test_options *, int room);
+const struct value *source_observe(struct explanation *, const struct test_options *, struct source_room);
 /* Adds such a map to the explanation, and gives the rows their places. It may be NULL, or come from a damaged file. */
 void source_attach(struct explanation *, const struct value *source);
 

@@ -47,8 +47,8 @@ begins_report(const char *line, size_t length)
 	static const char *const inside[] = {"ERROR: AddressSanitizer", "ERROR: LeakSanitizer",
 	    "WARNING: ThreadSanitizer", "WARNING: MemorySanitizer", ": runtime error: "};
 	static const char *const first[] = {"panic: ", "fatal error: ", "Exception in thread "};
-	const bool has_label =
-	    has(line, length, ": "); /* as all of `inside` have, but no logged message in compact JSON */
+	/* All of `inside` have a label, but no logged message in compact JSON has. */
+	const bool has_label = has(line, length, ": ");
 
 	for (size_t i = 0; has_label && i < sizeof(inside) / sizeof(inside[0]); i++)
 		if (has(line, length, inside[i]))
