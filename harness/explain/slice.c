@@ -328,7 +328,7 @@ slice_make(const struct transcript *t, const struct finding *finding, const stru
 	struct choosing c = {.t = t,
 	    .folds = fold_rows(arena, t, finding),
 	    .is_shown = arena_zero(arena, t->count + 1),
-	    .end_ns = whole ? INT64_MAX : finding_end(finding)};
+	    .end_ns = whole || finding_end(finding) < 0 ? INT64_MAX : finding_end(finding)};
 	struct slice slice;
 
 	for (size_t i = 0; i < finding->op_count; i++)

@@ -22,12 +22,18 @@ struct following {
 	const struct trace_message **brought; /* by endpoints: the first such message that has arrived */
 };
 
+static bool
+joins_words(char c)
+{
+	return isalnum((unsigned char)c) || c == '.' || c == '-' || c == '_';
+}
+
 /* A number becomes text as the key of a map, or where a program keeps a list in a string. */
 static bool
 has_word(const char *text, const char *word)
 {
 	for (const char *at = text; (at = strstr(at, word)) != NULL; at++)
-		if ((at == text || !isalnum((unsigned char)at[-1])) && !isalnum((unsigned char)at[strlen(word)]))
+		if ((at == text || !joins_words(at[-1])) && !joins_words(at[strlen(word)]))
 			return true;
 	return false;
 }
@@ -45,10 +51,11 @@ contains(const struct following *f, const struct value *whole)
 	return value_equal(whole, f->value) || (whole->type == VALUE_STRING && has_word(whole->text, f->text));
 }
 
-static bool
-carries(struct following *f, const struct trace_message *m)
+/* Returns the name of a field that has the value, or NULL. */
+static const struct value *
+carrier(struct following *f, const struct trace_message *m)
 {
-	bool has_value = false;
+	const struct value *name = NULL;
 
 	for (size_t i = 0; i < trace_field_count(m); i++) {
 		uint64_t field;
@@ -58,9 +65,10 @@ carries(struct following *f, const struct trace_message *m)
 		field = digest_number(trace_type(m), value_hash(trace_field_name(m, i)));
 		if (f->request != NULL && f->brought[m->src] == NULL)
 			number_map_add(&f->other_fields, field, 0);
-		has_value |= !number_map_has(&f->other_fields, field);
+		if (!number_map_has(&f->other_fields, field))
+			name = trace_field_name(m, i);
 	}
-	return has_value;
+	return name;
 }
 
 /* Sets `has_value` and `brought`, from the events before the answer. */
@@ -73,7 +81,8 @@ spread(struct following *f)
 		const struct trace_message *m = &f->trace->messages[e->message];
 
 		if (e->what == TRACE_SEND)
-			f->has_value[e->message] = m == f->request || (trace_is_inside(f->trace, m) && carries(f, m));
+			f->has_value[e->message] =
+			    m == f->request || (trace_is_inside(f->trace, m) && carrier(f, m) != NULL);
 		else if (e->what == TRACE_RECEIVE && f->has_value[e->message] && f->brought[m->dest] == NULL)
 			f->brought[m->dest] = m;
 	}
@@ -106,7 +115,7 @@ find_end(const struct following *f)
 }
 
 static const char *
-end_words(const struct following *f, const struct trail *trail)
+end_words(struct following *f, const struct trail *trail)
 {
 	const struct trace_message *m = trail->message;
 	const char *value = f->text, *dest = trace_name(f->trace, m->dest);
@@ -114,18 +123,22 @@ end_words(const struct following *f, const struct trail *trail)
 	const size_t after = (size_t)(m - f->trace->messages) + 1;
 
 	if (trail->end == TRAIL_ARRIVED && m != f->request)
-		return arena_printf(f->arena, "A message with the value %s reached %s in row %zu.", value, dest, row);
+		return arena_printf(f->arena, "Row %zu brought %s a message with %s in %s.", row, dest, value,
+		    words_value(f->arena, carrier(f, m)));
 	if (trail->end == TRAIL_ARRIVED || f->other_fields.count > 0)
 		return NULL;
 	if (trail->end == TRAIL_ATTEMPTED)
-		return arena_printf(
-		    f->arena, "Up to row %zu, the last attempt to send %s to %s is row %zu.", read, value, dest, row);
+		return arena_printf(f->arena,
+		    "Before the reply in row %zu, the last attempt to send %s to %s is row %zu.", read, value, dest,
+		    row);
 	if (!trace_is_inside(f->trace, m) && memchr(f->has_value + after, 1, f->trace->message_count - after) == NULL)
-		return arena_printf(f->arena, "Up to row %zu, no message between nodes contains %s.", read, value);
+		return arena_printf(
+		    f->arena, "Before the reply in row %zu, no message between nodes contains %s.", read, value);
 	if (trail->end == TRAIL_INVENTED)
 		return arena_printf(f->arena, "The first message between nodes with %s is in row %zu.", value, row);
-	return arena_printf(f->arena, "Up to row %zu, no message to %s contains %s. It got as far as %s, in row %zu.",
-	    read, trace_name(f->trace, f->answer->src), value, dest, row);
+	return arena_printf(f->arena,
+	    "Before the reply in row %zu, no message to %s contains %s. It got as far as %s, in row %zu.", read,
+	    trace_name(f->trace, f->answer->src), value, dest, row);
 }
 
 static bool
@@ -138,7 +151,7 @@ was_kept(struct following *f)
 		if (f->brought[i] != NULL && f->trace->endpoints[i].kind == ENDPOINT_SERVICE)
 			return true;
 	for (const struct trace_message *m = got; got != NULL && m < f->answer; m++)
-		if (m->src == reader && m->sent > got->ended && carries(f, m))
+		if (m->src == reader && m->sent > got->ended && carrier(f, m) != NULL)
 			return true;
 	return false;
 }
@@ -169,8 +182,8 @@ trail_follow(const struct transcript *t, const struct finding *finding)
 	if (f.answer == NULL || (followed->write != NULL && f.request == NULL))
 		return trail;
 	spread(&f);
-	if (f.other_fields.count > 0)
-		spread(&f);
+	for (size_t known = 0; known < f.other_fields.count; spread(&f))
+		known = f.other_fields.count;
 	trail = find_end(&f);
 	trail.words = trail.end != TRAIL_NONE ? end_words(&f, &trail) : NULL;
 	trail.was_kept = was_kept(&f);

@@ -19,7 +19,7 @@ struct trail {
 	const struct trace_message *message;
 	bool was_kept; /* a service got it, or the reader has passed it on. So a later step may have removed it */
 	const bool *has_value; /* by the numbers of rows */
-	const char *words;     /* say where it ends; NULL: the finding does */
+	const char *words;     /* say where it ends; NULL: the finding does, or that is uncertain */
 };
 
 /* Makes the trail in the finding's arena. */

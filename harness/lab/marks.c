@@ -230,16 +230,16 @@ find_cause(const struct submission *s)
 	return text != NULL ? printable(s->arena, text, false) : "";
 }
 
-/* The students of a class do not read their screens in this directory. */
+/* It keeps its paths if another screen may follow, and for a class, which does not read it in this directory. */
 bool
-submission_print_screen(const struct submission *s, const char *store)
+submission_print_screen(const struct submission *s, const char *store, bool is_last)
 {
 	const char *run = folder_path(s->arena, store, STORED_TEST_SHRUNK "/latest");
 	struct screen screen = {0};
 
 	if (!screen_load(&screen, run) && !screen_load(&screen, run = folder_path(s->arena, store, "latest")))
 		return false;
-	if (s->confine == NULL)
+	if (is_last && s->confine == NULL)
 		last_failure_shorten(&screen, run);
 	screen_print(&screen, stdout);
 	screen_free(&screen);
@@ -256,7 +256,7 @@ print_stage(const struct sheet *sheet, const struct submission *s)
 	putchar('\n');
 	if (s->minimise_s > 0 && sheet->failures > 0 && s->failed->stage == sheet->shown.stage)
 		cause = find_cause(s);
-	if (!s->verbose && submission_print_screen(s, store))
+	if (!s->verbose && submission_print_screen(s, store, true))
 		return;
 	fputs(sheet->shown.details, stdout);
 	if (folder_has(s->arena, run, "report.html"))

@@ -69,9 +69,9 @@ bool submission_mark(struct submission *);
 
 /*
  * Prints the screen of the failed run in a store (screen.h), or of the minimised one if there is one. Returns false,
- * and prints nothing, if neither has a screen.
+ * and prints nothing, if neither has a screen. `is_last` says that no other screen follows.
  */
-bool submission_print_screen(const struct submission *, const char *store);
+bool submission_print_screen(const struct submission *, const char *store, bool is_last);
 
 /* ---- attempt_node.c ---- */
 

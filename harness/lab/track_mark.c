@@ -205,7 +205,7 @@ print_failure(const struct marking *m, const struct track_run *run)
 	const struct submission *s = m->entrant->submission;
 
 	putchar('\n');
-	if (s->verbose || !submission_print_screen(s, run->folder))
+	if (s->verbose || !submission_print_screen(s, run->folder, true))
 		fputs(run->output, stdout);
 }
 
@@ -368,7 +368,7 @@ mark_one(struct marking *m, const struct challenge *challenge)
 		if (mark.runs[i].hung == NULL)
 			continue;
 		puts("\nIn the simulation:");
-		submission_print_screen(m->entrant->submission, mark.runs[i].hung);
+		submission_print_screen(m->entrant->submission, mark.runs[i].hung, false);
 		puts("\nIn real time:");
 	}
 	if (!mark.valid) {

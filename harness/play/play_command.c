@@ -25,7 +25,7 @@ static const char usage[] =
     "usage: eddy play NODE [flags]              one of ours, held to what it promises\n"
     "       eddy play WORKLOAD PROGRAM [flags]  any program or source\n"
     "       eddy play FILE [flags]              a scenario\n"
-    "       eddy play [RUN]                     a stored simulation; default: the last failure\n"
+    "       eddy play [RUN]                     a stored run; default: the last failure\n"
     "Serves a page on which you watch a simulated cluster, send it requests, and\n"
     "inject faults. It takes the flags of `eddy sim`. Words after -- go to the node.\n"
     "Example: eddy play lin-kv-plain\n"

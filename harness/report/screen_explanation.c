@@ -111,7 +111,8 @@ extent_words(struct arena *arena, const struct explanation *e)
 	if (omission_words(arena, slice) != NULL)
 		extent = "This is the rest of the run:";
 	if (slice->later > 0)
-		extent = arena_printf(arena, "%.*s, up to the last marked row:", (int)strlen(extent) - 1, extent);
+		extent = arena_printf(arena, "%.*s, up to %s:", (int)strlen(extent) - 1, extent,
+		    words_time(arena, finding_end(&e->finding)));
 	if (slice->left_out > 0)
 		extent = arena_printf(arena, "These are the nearest rows. %zu of %zu are left out%s:", slice->left_out,
 		    e->transcript.count - slice->background_rows,

@@ -153,7 +153,7 @@ print_whole(struct presenter *p)
 
 	add_whole(p, &p->printed);
 	screen_print_apart(&p->printed);
-	if (screen_has(&p->printed, SCREEN_TITLE))
+	if (screen_has(&p->printed, SCREEN_TITLE) && p->run->signal == 0)
 		last_failure_note(folder->length > 0 ? arena_copy(&p->arena, folder->bytes, folder->length) : NULL);
 }
 

@@ -36,6 +36,8 @@ write_line(struct buffer *to, struct execution *x, const struct passage *p, int 
 	const char *values = NULL, *text;
 	bool has_run = is_anchor;
 
+	for (size_t i = 0; e->stack != NULL && i < e->stack->count; i++)
+		has_run |= is_at(e->stack->frames[i], p, number);
 	for (size_t i = 0; i < e->count; i++) {
 		const struct code_visit *visit = &x->visits[e->visits[i]];
 

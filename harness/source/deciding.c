@@ -141,7 +141,7 @@ add_trail(struct choosing *c, const struct trail *trail)
 		add(c, deciding_kind_of(c->t->trace, m), m,
 		    trail->words != NULL && !trail->was_kept ? WEIGHT_TRAIL : WEIGHT_STATE);
 	else
-		add(c, POINT_SENDING, m, WEIGHT_TRAIL);
+		add(c, POINT_SENDING, m, trail->words != NULL ? WEIGHT_TRAIL : WEIGHT_STATE);
 	if (trail->end == TRAIL_STRANDED && !trail->was_kept && c->e->slice.left_out == 0)
 		add(c, POINT_TIMER, m, WEIGHT_TRAIL);
 }

@@ -3,8 +3,10 @@
 
 #include <sys/param.h>
 
+#include <stdlib.h>
+
 #include "common/toolkit/array.h"
-#include "harness/explain/words.h"
+#include "harness/explain/explanation.h"
 
 #define DISPATCH_LINES 1 /* with which a main loop calls a handler */
 
@@ -150,6 +152,8 @@ episode_of_arrival(const struct episodes *all, const struct trace_message *m)
 	if (has_reply) {
 		e.anchor = reply.anchor;
 		e.label = reply.label;
+		e.stack = reply.stack;
+		e.step = reply.step;
 	}
 	return e;
 }
@@ -188,11 +192,20 @@ episode_of_print(struct execution *x, const struct code_sending *print)
 	struct episode e = episode_of_step(x, print->step);
 
 	e.anchor = print->stack.frames[0];
-	e.label = "writes that to stdout";
+	e.label = print->text[0] != '\0' ? "writes that to stdout" : "writes an empty line to stdout";
 	for (size_t i = print->stack.count; i-- > 0 && print->content != 0;)
 		if (!execution_is_plumbing(print->stack.frames[i]))
 			e.anchor = print->stack.frames[i];
 	return e;
+}
+
+/* An empty line cannot be quoted, so only its time tells. */
+static bool
+is_quoted(const struct execution *x, const struct code_sending *print, int64_t time_ns, const char *printed)
+{
+	if (print->text[0] == '\0')
+		return llabs(x->steps[print->step].turn.time_ns - time_ns) < EXPLANATION_SOON_NS;
+	return strncmp(printed, print->text, sizeof(print->text) - 1) == 0;
 }
 
 struct episode
@@ -202,7 +215,7 @@ episode_of_moment(const struct episodes *all, int node, int64_t time_ns, const c
 	size_t i = x->step_count;
 
 	for (const struct code_sending *s = x->nodes[node].unsent; printed != NULL && s != NULL; s = s->next)
-		if (s->stack.count > 0 && strstr(printed, s->text) != NULL)
+		if (s->stack.count > 0 && is_quoted(x, s, time_ns, printed))
 			return episode_of_print(x, s);
 	while (i > 0 && (x->steps[i].strand->node != node || x->steps[i].turn.time_ns > time_ns))
 		i--;

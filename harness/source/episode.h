@@ -30,8 +30,8 @@ struct episode episode_of_arrival(const struct episodes *, const struct trace_me
 /* Returns what its receiver ran next without a message. */
 struct episode episode_of_timer(const struct episodes *, const struct trace_message *);
 /*
- * Returns the step in which a node wrote a line of `printed` to stdout that has not become a message, or else its last
- * step up to this time. `printed` may be NULL.
+ * Returns the step in which a node wrote the line `printed` to stdout, if that has not become a message, or else its
+ * last step up to this time. `printed` may be NULL.
  */
 struct episode episode_of_moment(const struct episodes *, int node, int64_t time_ns, const char *printed);
 

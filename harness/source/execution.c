@@ -13,6 +13,7 @@
 #include "harness/value/digest.h"
 
 #define TAB_COLUMNS 4
+#define STRAYS_MAX  16 /* that are kept of a node */
 
 void
 execution_begin(struct execution *x, const struct trace *trace)
@@ -329,10 +330,11 @@ execution_print(
 		struct code_sending sending = ended;
 
 		newline = memchr(line, '\n', (size_t)(end - line));
-		if ((sending.content = parse_content(line, newline)) == 0)
+		if ((sending.content = parse_content(line, newline)) == 0 && line == text->bytes)
 			sending = node->begun;
 		memcpy(sending.text, line, MIN((size_t)(newline - line), sizeof(sending.text) - 1));
-		add_unsent(x, node, sending);
+		if (sending.content != 0 || node->strays++ < STRAYS_MAX)
+			add_unsent(x, node, sending);
 	}
 	text->length = 0;
 	x->epoch++;

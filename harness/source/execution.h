@@ -92,6 +92,7 @@ struct code_node {
 	struct code_sending *unsent; /* what it has printed, and the network has not seen yet */
 	struct buffer printing;      /* the beginning of a line */
 	struct code_sending begun;   /* who wrote that */
+	size_t strays;               /* its lines that were no messages */
 };
 
 struct execution {

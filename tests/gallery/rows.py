@@ -246,10 +246,11 @@ class Explanation:
         left_out, count = len(run.groups) - len(covered) + len(hidden), len(run.groups) + len(run.faults)
         faults = sum(run.history[i]["f"] in FAULTS for i in hidden)
         figures = [n for n in (left_out, count, faults) if n and left_out]
-        if "up to the last marked row" in self.screen.extent:
-            marked, figures = max(row["time"] for row in self.data["rows"] if row["witness"]), []
+        if said := re.search(r"up to (\d+)\.(\d+) s", self.screen.extent):
+            marked, figures = max(row["time"] for row in self.data["rows"] if row["witness"]), [int(said[1]), int(said[2])]
             unshown = [run.groups[i][0].time for i in run.groups.keys() - covered] + [run.history[i]["time"] for i in hidden]
             assert min(unshown) > marked and self.data["later"] == left_out, "an earlier row is left out"
+            assert min(unshown) / 1e6 >= int(said[1] + said[2]) - 0.5, "wrong end"
         assert list(map(int, re.findall(r"\d+", self.screen.extent))) == figures, f"wrong extent: it is {figures}"
         assert (self.data["left-out"], self.data["row-count"]) == (left_out, count), f"wrong extent: {count} rows"
         times = sorted([group[0].time for group in run.groups.values()] + [run.history[i]["time"] for i in run.faults])
@@ -323,7 +324,7 @@ class Explanation:
     def carriers(self, value, before=None):
         """Returns the messages between nodes that have a value: all, or those before the reply in a row."""
         end = self.requests(before)[0].reply.place if before else float("inf")
-        word = re.compile(rf"(?<![A-Za-z\d]){re.escape(value)}(?![A-Za-z\d])")
+        word = re.compile(rf"(?<![\w.-]){re.escape(value)}(\.0)?(?![\w.-])")
         return [m for m in self.run.messages.values() if m.place < end and not is_client(m.src) and
                 not is_client(m.dest) and word.search(json.dumps(list(m.fields.values())))]
 
@@ -340,13 +341,15 @@ class Explanation:
         trail = self.data.get("trail", "")
         sentences = {
             "": lambda: True,
-            r"A message with the value (.+) reached (\S+) in row (\d+)\.": reached,
+            r'Row (\d+) brought (\S+) a message with (.+) in "(.*)"\.':
+                lambda number, node, value, field: any(m.arrivals and value in json.dumps(m.fields.get(field))
+                                                       for m in in_row(self.carriers(value), node, number)),
             r"The first message between nodes with (.+) is in row (\d+)\.":
                 lambda value, number: in_row(self.carriers(value)[:1], None, number),
-            r"Up to row (\d+), no message between nodes contains (.+)\.": lambda read, value: not self.carriers(value, read),
-            r"Up to row (\d+), the last attempt to send (.+) to (\S+) is row (\d+)\.":
+            r"Before the reply in row (\d+), no message between nodes contains (.+)\.": lambda read, value: not self.carriers(value, read),
+            r"Before the reply in row (\d+), the last attempt to send (.+) to (\S+) is row (\d+)\.":
                 lambda read, value, node, number: in_row(sent_to(node, value, read)[-1:], node, number),
-            r"Up to row (\d+), no message to (\S+) contains (.+)\. It got as far as (\S+), in row (\d+)\.":
+            r"Before the reply in row (\d+), no message to (\S+) contains (.+)\. It got as far as (\S+), in row (\d+)\.":
                 lambda read, node, value, last, number: not sent_to(node, value, read) and
                 (reached(value, last, number) or is_client(self.requests(number)[0].src)),
         }

@@ -32,7 +32,7 @@ serves() {
 
 check 'a value that a reply brings in vain' fails '--bin ./spread.py -- drops'
 row=$(row_of '.outcome == "pull_ok {values: [7]}"')
-check 'is followed there' tells "A message with the value 7 reached n0 in row $row\\."
+check 'is followed there' tells "Row $row brought n0 a message with 7 in .values"
 check 'its handler comes first' shows_first DROPS
 check 'the source is unbroken' is_unbroken
 check 'the screen has at most 35 lines' test "$(wc -l <"$said")" -le 35

@@ -406,7 +406,7 @@ a_value_is_found_in_any_form(void **state)
 		const int added = add_seven();
 
 		tell("n0", "n1", text("news :values %s", forms[i]));
-		assert_string_equal(trail_after(added, false), "A message with the value 7 reached n1 in row 2.");
+		assert_string_equal(trail_after(added, false), "Row 2 brought n1 a message with 7 in \"values\".");
 		tear_down(state);
 	}
 }
@@ -417,8 +417,9 @@ ids_and_later_messages_are_no_trail(void **state)
 	const int added = add_seven();
 
 	(void)state;
-	tell("n0", "n1", "news :msg_id 7 :values [77 \"n7\"]");
-	assert_string_equal(trail_after(added, false), "Up to row 3, no message between nodes contains 7.");
+	tell("n0", "n1", "news :msg_id 7 :values [77 \"n7\" \"1.7\" \"n1-7\"]");
+	assert_string_equal(
+	    trail_after(added, false), "Before the reply in row 3, no message between nodes contains 7.");
 	assert_int_equal(e.slice.later, 1);
 	assert_int_equal(e.row_count, 3);
 }
@@ -444,8 +445,8 @@ a_trail_ends_at_the_last_node_that_it_reaches(void **state)
 	(void)state;
 	tell("n0", "n2", "news :value 7");
 	tell("n2", "n0", "news :value 7");
-	assert_string_equal(
-	    trail_after(added, false), "Up to row 4, no message to n1 contains 7. It got as far as n2, in row 2.");
+	assert_string_equal(trail_after(added, false),
+	    "Before the reply in row 4, no message to n1 contains 7. It got as far as n2, in row 2.");
 }
 
 static void
@@ -470,7 +471,8 @@ a_slice_of_a_lost_value_has_no_other_rows(void **state)
 		tell("n0", "n1", text("other%d", i));
 	end("drop", post(TRACE_UNKNOWN, "n0", "n1", "again :value 7"));
 	end("drop", post(TRACE_UNKNOWN, "n0", "n2", "again :value 7"));
-	assert_string_equal(trail_after(added, false), "Up to row 57, the last attempt to send 7 to n1 is row 55.");
+	assert_string_equal(
+	    trail_after(added, false), "Before the reply in row 57, the last attempt to send 7 to n1 is row 55.");
 	assert_rows_have("2|n0 -> n1|news");
 	assert_null(strstr(rows(), "other"));
 }

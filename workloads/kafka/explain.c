@@ -134,6 +134,19 @@ tell_place(struct finding *finding, const struct history *h, const struct value 
 		}
 }
 
+/* Each key numbers its messages from 1. One can only be followed if no other key has got the same number. */
+static void
+follow(struct finding *finding, const struct history *h, const struct value *message, const struct op *send,
+    const struct op *poll)
+{
+	size_t count = 0;
+
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
+		count += op->type == OP_INVOKE && value_equal(evidence_item(evidence_item(op->value, 0), 2), message);
+	if (count == 1 && send != NULL)
+		finding->followed = (struct finding_followed){.value = message, .write = send, .read = poll};
+}
+
 /* ---- messages that no poll returned ------------------------------------------------------ */
 
 /* What the final polls made of a key. All are completions, or NULL. */
@@ -228,7 +241,7 @@ tell_unseen(struct finding *finding, const struct evidence *evidence, const stru
 	const size_t place = choose_unseen(h, messages, &unread);
 	const struct value *key = messages->items[place], *message = evidence_item(messages->items[place + 1], 0);
 	const struct final_polls polls = find_final_polls(h, key);
-	const struct op *send;
+	const struct op *send, *poll;
 	size_t total = 0;
 
 	for (size_t i = 1; i < messages->count; i += 2)
@@ -251,9 +264,9 @@ tell_unseen(struct finding *finding, const struct evidence *evidence, const stru
 	}
 	finding_printf(finding, title, "Message %s of key %s was acknowledged, but no poll returned it",
 	    words_value(arena, message), words_value(arena, key));
-	finding->followed = (struct finding_followed){
-	    .value = message, .write = send, .read = polls.empty != NULL ? polls.empty : polls.full};
-	tell_op(finding, finding->followed.read, key);
+	poll = polls.empty != NULL ? polls.empty : polls.full;
+	follow(finding, h, message, send, poll);
+	tell_op(finding, poll, key);
 	if (!has_polled_anything(h))
 		add_sentence(finding, "No poll of the whole run returned any message.");
 	else if (polls.empty == NULL && polls.full != NULL)
@@ -325,7 +338,7 @@ tell_lost(struct finding *finding, const struct evidence *evidence, const struct
 
 	finding_printf(finding, title, "Message %s of key %s was acknowledged, but polls passed over it",
 	    words_value(finding->arena, message), words_value(finding->arena, key));
-	finding->followed = (struct finding_followed){.value = message, .write = send, .read = poll};
+	follow(finding, evidence->history, message, send, poll);
 	if (poll != NULL) /* so that no row elides the gap */
 		finding_subject(finding, first_past(polled_log(poll, key), evidence_item(sent_to(send, key), 0)));
 	tell_op(finding, poll != NULL ? poll : evidence_op(evidence, value_get(error, "max-read")), key);
