@@ -21,16 +21,15 @@
 #include "play.h"
 #include "play_server.h"
 
-static const char usage[] =
-    "usage: eddy play NODE [flags]              one of ours, held to what it promises\n"
-    "       eddy play WORKLOAD PROGRAM [flags]  any program or source\n"
-    "       eddy play FILE [flags]              a scenario\n"
-    "       eddy play [RUN]                     a stored run; default: the last failure\n"
-    "Serves a page on which you watch a simulated cluster, send it requests, and\n"
-    "inject faults. It takes the flags of `eddy sim`. Words after -- go to the node.\n"
-    "Example: eddy play lin-kv-plain\n"
-    "\n"
-    "      --port N                     the port on 127.0.0.1; 0: any free one [8080]\n";
+static const char usage[] = "usage: eddy play NODE [flags]              one of ours, held to what it promises\n"
+			    "       eddy play WORKLOAD PROGRAM [flags]  any program or source\n"
+			    "       eddy play FILE [flags]              a scenario\n"
+			    "       eddy play [RUN]                     a stored run, or the last failure\n"
+			    "Serves a page on which you watch a simulated cluster, send it requests, and\n"
+			    "inject faults. It takes the flags of `eddy sim`. Words after -- go to the node.\n"
+			    "Example: eddy play lin-kv-plain\n"
+			    "\n"
+			    "      --port N                     the port on 127.0.0.1; 0: any free one [8080]\n";
 
 struct arguments {
 	struct arena arena;

@@ -135,7 +135,7 @@ if has go; then
 		s/body\["id"\] = .*/body["echo"] = m.Body["echo"]/' "$root/tests/races/ids.go" >1/ids.go
 	check 'a further test finds a race' shows_both_accesses 0 'race detector: run . fails' \
 		"$eddy" glomers 1 1 --search 600 -- bare
-	check 'its command repeats it' shows_both_accesses 255 'data race' sh -c "$(sed -n 's/^Replay  *//p' "$said")"
+	check 'its command repeats it' shows_both_accesses 255 'data race' sh -c "$("$eddy" why | sed -n 's/^Replay  *//p')"
 	check 'it is skipped without a C compiler' says 0 'race detector: skipped' \
 		env CC=no-such-compiler CGO_ENABLED=0 "$eddy" glomers 1 1 --search 1 -- right
 

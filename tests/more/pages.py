@@ -411,11 +411,11 @@ class Tests:
             assert "pass 5" in self.browser.sees("text"), name
 
     def decisive_message(self) -> None:
-        """The page opens at the lost message, with the whole explanation in view."""
+        """The page opens at the last attempt to send the value, with the whole explanation in view."""
         scenario = self.store / "cut-off.scenario"
         scenario.write_text(LOST.replace('#{"n0"}', '#{"n0" "n1"}'))
         self.open_report(self.store_run("sim", "--replay", scenario))
-        assert self.step().endswith("pass from n0 to n2 is lost: partition"), self.step()
+        assert self.step().endswith("pass from n1 to n2 is lost: partition"), self.step()
         told = {text.split(": ")[-1] for text in self.browser.sees("#diagram .caption.told")}
         assert told == {"broadcast 5", "pass 5", "broadcast_ok", "read", "read_ok []"}, told
         assert self.browser.sees("#home") == ["Lost message"]
@@ -491,10 +491,10 @@ class Tests:
     def source(self) -> None:
         browser = self.browser
         self.open_source("set.py", FORGETFUL)
-        assert self.texts("#transcript .witness .place") == ["set.py:19", "set.py:16"], self.texts(".place")
+        assert self.texts("#transcript .witness .place") == [":19", ":16"], self.texts(".place")
         assert re.search(r"^ +\d+ \* \| ", self.texts("#deciding")[0], re.M), self.texts("#deciding")
         assert "eddy debug " in self.texts("#debug code")[0]
-        browser.click("set.py:16")
+        browser.click(":16")
         assert self.texts("#source h3") == ["The receiver n0 ran the lines with * after read arrived"]
         assert browser.sees("#source mark")[0].startswith("↑ sends read_ok to c")
         assert self.texts("#source .line:has(mark) .number") == ["16 *"]
@@ -510,14 +510,14 @@ class Tests:
 
     def hostile_source(self) -> None:
         self.open_source("set.py", FORGETFUL)
-        self.browser.click("set.py:16")
+        self.browser.click(":16")
         lines = self.texts("#source .line")
         assert any(line.endswith(f"{HOSTILE!r}  # \ufffd\ufffd ⇒ text = {HOSTILE!r}") for line in lines), lines
         assert max(map(len, lines)) < 300 and not self.texts("#evil")
 
     def source_of_large_run(self) -> None:
         self.open_source("set.py", FORGETFUL, adds=400)
-        self.browser.click("set.py:16")
+        self.browser.click(":16")
         assert self.browser.sees("#source mark")
         self.browser.run("visit(stepAt(200e6))")
         assert "only steps near the rows" in self.browser.sees("#source p")[0]
@@ -526,7 +526,7 @@ class Tests:
         padding = "".join(f"    {'v' * 150} = {i}\n" for i in range(150))
         run = self.open_source("set.py", FORGETFUL.replace("src, body):\n", "src, body):\n" + padding), adds=200)
         assert (run / "report.html").stat().st_size < 3 << 20 < (run / "source.json").stat().st_size
-        self.browser.click("set.py:166")
+        self.browser.click(":166")
         assert self.texts("#source .line:has(mark) .number") == ["166 *"], "the failure's step is left out"
 
     def senders_only(self) -> None:

@@ -370,6 +370,7 @@ the_history_alone_gives_rows(void **state)
 static int
 add_seven(void)
 {
+	start_nodes();
 	return call(TRACE_UNKNOWN, "c1", "n0", "add :element 7", "add_ok");
 }
 
