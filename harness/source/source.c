@@ -179,7 +179,7 @@ write_result(struct plan *p, struct value *map, const char *key, const char *tex
 static const struct deciding_point *
 write_passages(struct buffer *to, const struct plan *p, const struct episodes *all, int room)
 {
-	struct passage passages[PASSAGES_MAX];
+	struct passage passages[PASSAGES_MAX] = {0};
 
 	for (int spare = 0, height = INT32_MAX; height > room && spare <= PASSAGES_MAX; spare++) {
 		passage_choose(passages, all, p->points, p->point_count, room - spare);
