@@ -61,6 +61,9 @@ check '--transcript has all' says 1 ': SAVEPOINT 19$' skew many --transcript
 check 'odd bytes are harmless' says 1 ': <script> \[2J .* odd$' skew odd --store "$scratch/store"
 check 'a long step loses its middle' has_line ' \.\.\. long'
 check 'a line without a request is no step' lacks '^[^|]*stray'
+without_source() (export EDDY_SOURCE=off && "$@")
+check 'without the source' says 1 ' odd$' without_source skew odd
+check 'it is nowhere on the screen' lacks stray
 check 'but it is in the log' has_line stray "$run/node-logs/n1.log"
 check 'the page escapes steps' lacks ': <script>' "$run/report.html"
 check 'the log of messages is still JSON' python3 -m json.tool --json-lines "$run/messages.jsonl"

@@ -51,6 +51,7 @@ if has python3; then
 	check 'a program that needs what is absent' says 255 'python.* called io_uring_setup\(\), got' calls needs_ring
 	check 'one that has done without it' says 255 'exited with status 1' calls needs_no_ring
 	check 'is told nothing of that' lacks '^[^|]*io_uring'
+	check 'only its listing may have the word' expect 1 sh -c "grep -v -E '^ +[0-9]+ [* ] [|]' '$said' | grep io_uring"
 	check 'spinning' says 255 'computed for 1 s without waiting' calls spinning --turn-limit 1
 	check 'a call that waits in the kernel' says 255 'in a system call that cannot' calls file_lock --turn-limit 5
 	check 'it is named' has_line 'python.* called flock\(\)$'
