@@ -93,6 +93,12 @@ struct program {
 	 */
 	json_t *(*describe)(struct node *);
 	const struct node_about *about; /* its workload and its promise, for eddy; may be NULL */
+	/*
+	 * `eddy play` draws the time until a node's next timer. If that is only a tick, return the time-out that
+	 * matters instead: when it ends by node_now_ms(), or INT64_MAX if none runs. It must change nothing. May be
+	 * NULL.
+	 */
+	int64_t (*describe_timer)(struct node *);
 };
 
 /* ---- the node and its peers -------------------------------------------------- */

@@ -69,6 +69,7 @@ struct node_about {
 	const char *state_limit;  /* the most that its state may hold */
 	const char *play;         /* flags that make its cluster easier to watch in `eddy play` */
 	struct node_break breaks[NODE_BREAKS_MAX];
+	const char *title; /* the algorithm's name in menus: short, unique, and plain text; NULL: the node's name */
 };
 
 #endif

@@ -112,6 +112,7 @@ static const struct node_about about = {
 		   "longer than `--delay-ms`"},
     .variants = {{.args = ""}, {.args = "--claims"}},
 
+    .title = "Three-phase commit",
     .topic = "Transactions",
     .order = 1310,
     .algorithm = "[three-phase commit](three_phase/README.md), with elections and recovery from total failure",

@@ -715,6 +715,7 @@ static const struct node_about about = {
 	.random_ms = 100,
 	.because = "a request and its vote may pass along a chain of ten cohorts, and the time-out is 2.5 s"},
 
+    .title = "Koo-Toueg checkpoints",
     .topic = "Transactions",
     .order = 1325,
     .algorithm = "coordinated checkpoints and rollback recovery; a reply waits for a permanent checkpoint",

@@ -556,6 +556,7 @@ static const struct node_about about = {
     .reach = {.path_ms = 1000,
 	.because = "a transaction may wait for one of every other node, and its client waits only for 4 s"},
 
+    .title = "Deadlock detection",
     .topic = "Transactions",
     .order = 1315,
     .algorithm = "two-phase locking without time-outs; probes along the wait-for graph find deadlocks",

@@ -187,6 +187,7 @@ static const struct node_about about = {
     .core = "one",
     .variants = {{.args = ""}, {.args = "--snapshot-every 3"}, {.args = "--snapshot-every 1 --poll-ms 5000"}},
 
+    .title = "Event sourcing",
     .topic = "Transactions",
     .order = 1330,
     .algorithm = "[event sourcing](event_store/README.md) on the service `lin-kv`: optimistic appends, projections and "

@@ -296,6 +296,7 @@ static const struct node_about about = {
     .model = "eventual",
     .variants = {{.args = ""}, {.args = "--ceiling 12"}},
 
+    .title = "Sagas",
     .topic = "Transactions",
     .order = 1320,
     .algorithm =

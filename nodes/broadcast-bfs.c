@@ -361,6 +361,7 @@ static const struct node_about about = {
     .always = true,
     .rounds = 2,
 
+    .title = "Breadth-first tree",
     .topic = "Gossip",
     .order = 220,
     .algorithm = "a breadth-first tree of the topology, built layer by layer",

@@ -32,6 +32,7 @@ static const struct node_about about = {
     .core = "one",
     .always = true,
 
+    .title = "Direct mail",
     .topic = "Gossip",
     .order = 210,
     .algorithm = "direct mail: each value goes straight to every node, and the star of `broadcast` repairs losses",

@@ -190,6 +190,7 @@ static const struct node_about about = {
     .rounds = 2,
     .swarm = "--rate 5 --message-budget 1000",
 
+    .title = "Flooding",
     .topic = "Gossip",
     .order = 205,
     .algorithm = "the textbook algorithm: flooding over the topology, with acknowledgements and retries",

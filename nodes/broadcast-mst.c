@@ -627,6 +627,7 @@ static const struct node_about about = {
     .always = true,
     .rounds = 2,
 
+    .title = "Minimum spanning tree (GHS)",
     .topic = "Gossip",
     .order = 225,
     .algorithm = "the minimum spanning tree of the topology",

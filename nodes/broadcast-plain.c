@@ -205,6 +205,7 @@ static const struct node_about about = {
     .core = "one",
     .always = true,
 
+    .title = "Star broadcast, plain",
     .topic = "The six workloads",
     .order = 120,
     .algorithm = "a star, with batches that are repeated until they are acknowledged",

@@ -196,6 +196,7 @@ static const struct node_about about = {
     .always = true,
     .rounds = 2,
 
+    .title = "Plumtree",
     .topic = "Gossip",
     .order = 215,
     .algorithm =

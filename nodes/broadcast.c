@@ -44,6 +44,7 @@ static const struct node_about about = {
     .always = true,
     .variants = {{.args = ""}, {.args = "--batch-ms 0"}, {.args = "--batch-ms 1000"}},
 
+    .title = "Star broadcast",
     .topic = "The six workloads",
     .order = 125,
     .algorithm = "a hub that forwards values in batches ([a star](broadcast_star/README.md)), and anti-entropy while "

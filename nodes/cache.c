@@ -407,6 +407,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS ",service",
     .variants = {{.args = ""}, {.args = ""}, {.args = "--bytes 200"}},
 
+    .title = "Cache with a circuit breaker",
     .topic = "Whole systems",
     .order = 1405,
     .algorithm = "LRU, a Bloom filter and a circuit breaker in front of the service `lin-kv`",

@@ -359,6 +359,7 @@ static const struct node_about about = {
     .core = "one",
     .always = true,
 
+    .title = "Matrix clocks",
     .topic = "Clocks",
     .order = 415,
     .algorithm = "a replicated log with matrix clocks",

@@ -319,6 +319,7 @@ static const struct node_about about = {
     .always = true,
     .variants = {{.args = ""}, {.args = "--gossip-ms 1"}},
 
+    .title = "Lamport clocks",
     .topic = "Clocks",
     .order = 410,
     .algorithm = "Lamport's clock",

@@ -250,6 +250,7 @@ static const struct node_about about = {
     .always = true,
     .variants = {{.args = ""}, {.args = "--gossip-ms 1"}},
 
+    .title = "Vector clocks",
     .topic = "Clocks",
     .order = 405,
     .algorithm = "vector clocks",

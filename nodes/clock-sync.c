@@ -252,6 +252,7 @@ static const struct node_about about = {
     .workload = "clock",
     .faults = NODE_ALL_FAULTS,
 
+    .title = "Clock synchronisation",
     .topic = "Clocks",
     .order = 420,
     .algorithm = "nodes read each other's clocks, and intersect the intervals",

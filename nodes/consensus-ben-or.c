@@ -420,6 +420,7 @@ static const struct node_about about = {
 	.because = "the expected number of rounds can grow exponentially with the nodes"},
     .rounds = 40,
 
+    .title = "Ben-Or",
     .topic = "One decision",
     .order = 915,
     .algorithm = "randomised binary consensus: coins break the ties",

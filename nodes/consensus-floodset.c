@@ -269,6 +269,7 @@ static const struct node_about about = {
     .always = true,
     .reach = {.latency_ms = 250, .random_ms = 10, .because = "every message must arrive within its round of 300 ms"},
 
+    .title = "FloodSet",
     .topic = "One decision",
     .order = 905,
     .algorithm = "FloodSet: nodes flood the values that they have seen for f + 1 synchronous rounds",

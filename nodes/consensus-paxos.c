@@ -501,6 +501,7 @@ static const struct node_about about = {
 	.random_ms = 150,
 	.because = "a ballot takes two round trips, and the next one begins after 1 to 2 s"},
 
+    .title = "Single-decree Paxos",
     .topic = "One decision",
     .order = 910,
     .algorithm = "single-decree Paxos without a leader",

@@ -523,6 +523,7 @@ static const struct node_about about = {
     .always = true,
     .variants = {{.args = ""}, {.args = "--work-ms 1 --hedge-ms 10"}, {.args = "--choices 1 --hedge-ms 0"}},
 
+    .title = "Load balancer",
     .topic = "Whole systems",
     .order = 1420,
     .algorithm = "a proxy with two random choices, hedged requests and a bulkhead for each tenant",

@@ -254,6 +254,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_BUT_KILLS,
     .core = "one",
 
+    .title = "Bully election",
     .topic = "Elections and locks",
     .order = 805,
     .algorithm = "the bully algorithm: the highest-ranked living node leads",

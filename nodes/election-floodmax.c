@@ -252,6 +252,7 @@ static const struct node_about about = {
     .faults = "loss,duplicate,clock,slow",
     .rounds = 1,
 
+    .title = "FloodMax",
     .topic = "Elections and locks",
     .order = 815,
     .algorithm = "FloodMax on a grid, in the rounds of a synchronizer",

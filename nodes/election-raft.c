@@ -307,6 +307,7 @@ static const struct node_about about = {
     .checks = "--consistency-models monotonic-reads",
     .core = "majority,clean",
 
+    .title = "Raft's election",
     .topic = "Elections and locks",
     .order = 820,
     .algorithm = "Raft's leader election: the node with the votes of a majority leads",

@@ -377,6 +377,7 @@ static const struct node_about about = {
     .core = "one",
     .rounds = 4,
 
+    .title = "Ring election",
     .topic = "Elections and locks",
     .order = 810,
     .algorithm = "candidates' names travel round a ring, and each node drops the names of lower-ranked nodes",

@@ -174,6 +174,7 @@ static const struct node_about about = {
     .core = "one",
     .always = true,
 
+    .title = "G-Counter, plain",
     .topic = "The six workloads",
     .order = 130,
     .algorithm = "state-based CRDT: a count for each node, by gossip",

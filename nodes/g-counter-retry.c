@@ -265,6 +265,7 @@ static const struct node_about about = {
     .core = "one",
     .always = true,
 
+    .title = "Remote procedure calls",
     .topic = "Whole systems",
     .order = 1425,
     .algorithm = "remote procedure calls to one server: at most, at least or exactly once",

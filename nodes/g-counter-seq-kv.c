@@ -248,6 +248,7 @@ static const struct node_about about = {
     .checks = "--consistency-models monotonic-reads",
     .core = "one",
 
+    .title = "Counter on seq-kv",
     .topic = "Nodes on a service",
     .order = 610,
     .algorithm = "one key for each node on the sequentially consistent service `seq-kv`",

@@ -42,6 +42,7 @@ static const struct node_about about = {
     .always = true,
     .variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}},
 
+    .title = "G-Counter",
     .topic = "The six workloads",
     .order = 135,
     .algorithm = "state-based CRDT that sends only changes",

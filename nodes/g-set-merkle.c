@@ -305,6 +305,7 @@ static const struct node_about about = {
     .core = "one",
     .always = true,
 
+    .title = "Merkle trees",
     .topic = "Replicated data types",
     .order = 315,
     .algorithm = "anti-entropy by Merkle trees",

@@ -154,6 +154,7 @@ static const struct node_about about = {
     .core = "one",
     .always = true,
 
+    .title = "G-Set, plain",
     .topic = "Replicated data types",
     .order = 305,
     .algorithm = "state-based CRDT that gossips the whole set",

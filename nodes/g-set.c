@@ -120,6 +120,7 @@ static const struct node_about about = {
     .always = true,
     .variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}},
 
+    .title = "G-Set with deltas",
     .topic = "Replicated data types",
     .order = 310,
     .algorithm = "delta-state CRDT",

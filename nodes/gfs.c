@@ -88,6 +88,7 @@ static const struct node_about about = {
     .variants = {{.args = ""}, {.args = "--replicas 2"}, {.args = "--replicas 4"}, {.args = "--chunk-bytes 128"},
 	{.args = "--chunk-bytes 1024"}},
 
+    .title = "Google File System",
     .topic = "Whole systems",
     .order = 1435,
     .algorithm = "[GFS](gfs/README.md): record append, with a master, leases and chunk versions",

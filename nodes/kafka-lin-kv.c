@@ -440,6 +440,7 @@ static const struct node_about about = {
     .core = "one",
     .swarm = "--max-writes-per-key 16 --message-budget 2000",
 
+    .title = "Kafka-style log on lin-kv",
     .topic = "Nodes on a service",
     .order = 615,
     .algorithm = "logs in chunks on the service `lin-kv`",

@@ -329,6 +329,7 @@ static const struct node_about about = {
     .workload = "kafka",
     .faults = "partition,pause,loss,clock,slow",
 
+    .title = "Kafka-style log, plain",
     .topic = "The six workloads",
     .order = 140,
     .algorithm = "an owner for each key, which copies its log to all nodes",

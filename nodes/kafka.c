@@ -449,6 +449,7 @@ static const struct node_about about = {
     .checks = "--consistency-models monotonic-reads",
     .variants = {{.args = ""}, {.args = "--acks majority"}, {.args = "--batch-ms 50"}, {.args = "--lag-ms 0"}},
 
+    .title = "Kafka-style log",
     .topic = "The six workloads",
     .order = 145,
     .algorithm = "an owner for each key, by rendezvous hashing; all nodes copy its log",

@@ -450,6 +450,7 @@ static const struct node_about about = {
     .workload = "limit",
     .faults = NODE_ALL_FAULTS,
 
+    .title = "Token buckets",
     .topic = "Whole systems",
     .order = 1410,
     .algorithm = "token buckets; shares of the rate move to the nodes where clients ask",

@@ -294,6 +294,7 @@ static const struct node_about about = {
     .workload = "limit",
     .faults = "partition,kill,pause,loss,clock,slow,disk",
 
+    .title = "Sliding window",
     .topic = "Whole systems",
     .order = 1415,
     .algorithm = "a sliding window: a home node logs the recent grants; optionally fixed windows",

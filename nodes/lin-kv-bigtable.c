@@ -102,6 +102,7 @@ static const struct node_about about = {
     .variants = {{.args = ""}, {.args = "--log-records 2"}, {.args = "--log-records 1 --split-rows 2"}},
     .swarm = "--live-keys 20",
 
+    .title = "Bigtable",
     .topic = "Whole systems",
     .order = 1440,
     .algorithm =

@@ -79,6 +79,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS,
     .core = "majority",
 
+    .title = "CASPaxos",
     .topic = "Consensus",
     .order = 1020,
     .algorithm = "[CASPaxos](caspaxos/README.md): no leader, no log",

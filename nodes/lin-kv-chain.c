@@ -106,6 +106,7 @@ static const struct node_about about = {
 	.because = "a write passes through all members, and its client waits only for ten latencies"},
     .variants = {{.args = ""}, {.args = "--lease-ms 600"}},
 
+    .title = "Chain replication",
     .topic = "Quorums and chains",
     .order = 715,
     .algorithm = "[chain replication](chain/README.md) and CRAQ: reads at any member",

@@ -102,6 +102,7 @@ static const struct node_about about = {
     .core = "majority",
     .variants = {{.args = ""}, {.args = "--keep 2"}},
 
+    .title = "EPaxos",
     .topic = "Consensus",
     .order = 1025,
     .algorithm = "[Egalitarian Paxos](epaxos/README.md): no leader, and only conflicts are ordered",

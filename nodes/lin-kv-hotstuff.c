@@ -93,6 +93,7 @@ static const struct node_about about = {
 	.because = "an operation can take ten latencies, and a client waits only for ten latencies or 1 s. With 100 to "
 		   "400 ms, a few operations in a hundred time out"},
 
+    .title = "HotStuff",
     .topic = "Byzantine consensus",
     .order = 1115,
     .algorithm = "[chained HotStuff](hotstuff/README.md): a leader collects the votes",

@@ -132,6 +132,7 @@ static const struct node_about about = {
     .variants = {{.args = ""}, {.args = ""}, {.args = "--quorums n,1", .core = "all"}, {.args = "--keep 2"},
 	{.args = "--keep 2"}, {.args = "--quorums 1,n --keep 2", .core = "all"}},
 
+    .title = "Multi-Paxos",
     .topic = "Consensus",
     .order = 1015,
     .algorithm = "[Multi-Paxos](paxos/README.md), optionally with flexible quorums",

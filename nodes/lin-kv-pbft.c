@@ -78,6 +78,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS ",lie",
     .core = "two-thirds",
 
+    .title = "PBFT",
     .topic = "Byzantine consensus",
     .order = 1105,
     .algorithm = "[PBFT](pbft/README.md)",

@@ -854,6 +854,7 @@ static const struct node_about about = {
 	.random_ms = 150,
 	.because = "its election time-out is fixed, and a round trip must be well below it"},
 
+    .title = "Raft, plain",
     .topic = "Consensus",
     .order = 1005,
     .algorithm = "Raft's Figure 2 and nothing else",

@@ -87,6 +87,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS,
     .core = "one",
 
+    .title = "Proxy for lin-kv",
     .topic = "Nodes on a service",
     .order = 605,
     .algorithm = "passes each request on to the service `lin-kv`",

@@ -98,6 +98,7 @@ static const struct node_about about = {
 	.random_ms = 50,
 	.because = "its time-outs begin anew at each height, and a proposal must come within 0.3 s"},
 
+    .title = "Tendermint",
     .topic = "Byzantine consensus",
     .order = 1110,
     .algorithm =

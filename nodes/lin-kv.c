@@ -198,6 +198,7 @@ static const struct node_about about = {
 	{.args = "--lease", .unless = "clock"}, {.args = "--lease", .unless = "clock"},
 	{.args = "--lease --reconfigure-every 100", .unless = "clock", .core = "all"}},
 
+    .title = "Raft",
     .topic = "Consensus",
     .order = 1010,
     .algorithm = "[Raft](raft/README.md), with snapshots, pre-votes and reads that need no log entry",

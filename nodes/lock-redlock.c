@@ -355,6 +355,7 @@ static const struct node_about about = {
 		   "nobody queues, so many clients get in each other's way"},
     .variants = {{.args = ""}, {.args = "--fence"}},
 
+    .title = "Redlock",
     .topic = "Elections and locks",
     .order = 835,
     .algorithm = "Redlock: keys that expire, at a majority of independent instances",

@@ -318,6 +318,7 @@ static const struct node_about about = {
     .workload = "lock",
     .faults = NODE_ALL_BUT_KILLS,
 
+    .title = "Ricart-Agrawala",
     .topic = "Elections and locks",
     .order = 825,
     .algorithm = "Lamport clocks: all other nodes must agree, and there is no leader",

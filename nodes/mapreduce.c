@@ -152,6 +152,7 @@ static const struct node_about about = {
     .variants = {{.args = ""}, {.args = "--reducers 1"}, {.args = "--reducers 5"}, {.args = "--straggler n0"},
 	{.args = "--no-backups"}},
 
+    .title = "MapReduce",
     .topic = "Whole systems",
     .order = 1430,
     .algorithm = "[MapReduce](mapreduce/README.md): a coordinator and workers, re-execution, backup tasks, and an "

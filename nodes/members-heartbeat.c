@@ -156,6 +156,7 @@ static const struct node_about about = {
     .core = "one",
     .always = true,
 
+    .title = "Gossiped heartbeats",
     .topic = "Failure detection",
     .order = 505,
     .algorithm = "nodes gossip when they last heard of each node",

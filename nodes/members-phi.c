@@ -171,6 +171,7 @@ static const struct node_about about = {
 	.because = "it considers a peer with regular heartbeats dead after 2.4 s of silence, and one late message "
 		   "delays the messages that follow it"},
 
+    .title = "Phi accrual detector",
     .topic = "Failure detection",
     .order = 510,
     .algorithm = "the phi accrual detector, which learns how long each node is usually silent",

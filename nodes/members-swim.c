@@ -72,6 +72,7 @@ static const struct node_about about = {
     .core = "one",
     .always = true,
 
+    .title = "SWIM",
     .topic = "Failure detection",
     .order = 515,
     .algorithm = "[SWIM](swim/README.md): indirect pings through other nodes, and suspicions that a living node can "

@@ -441,6 +441,7 @@ static const struct node_about about = {
     .always = true,
     .variants = {{.args = ""}, {.args = "--gossip-ms 20"}},
 
+    .title = "OR-Set",
     .topic = "Replicated data types",
     .order = 325,
     .algorithm = "observed-remove set, a state-based CRDT without tombstones",

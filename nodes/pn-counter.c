@@ -59,6 +59,7 @@ static const struct node_about about = {
     .always = true,
     .variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}},
 
+    .title = "PN-Counter",
     .topic = "Replicated data types",
     .order = 320,
     .algorithm = "[two grow-only counters](pn_counter/README.md), one for increments and one for decrements",

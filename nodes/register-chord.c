@@ -185,6 +185,7 @@ static const struct node_about about = {
 	.because = "among 25 nodes a lookup can take five messages in a row, and must end within 4 s"},
     .rounds = 2,
 
+    .title = "Chord",
     .topic = "Partitioning",
     .order = 1210,
     .algorithm = "[Chord](chord/README.md): a ring with fingers, and copies on successors",

@@ -647,6 +647,7 @@ static const struct node_about about = {
     .model = "eventual",
     .core = "majority",
 
+    .title = "Dynamo",
     .topic = "Quorums and chains",
     .order = 710,
     .algorithm = "sloppy quorums, version vectors, read repair, hinted hand-off",

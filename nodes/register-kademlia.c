@@ -135,6 +135,7 @@ static const struct node_about about = {
 	.because = "a question times out after 0.8 s, and a lookup takes several in a row"},
     .variants = {{.args = ""}, {.args = "--alpha 1"}, {.args = "--bucket-size 3"}, {.args = "--bucket-size 8"}},
 
+    .title = "Kademlia",
     .topic = "Partitioning",
     .order = 1215,
     .algorithm = "[Kademlia](kademlia/README.md): buckets of contacts by XOR distance, parallel lookups, and copies on "

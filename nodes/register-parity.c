@@ -414,6 +414,7 @@ static const struct node_about about = {
 	.path_ms = 400,
 	.because = "all clients may want the same stripe, and a write holds it for three round trips"},
 
+    .title = "RAID 5",
     .topic = "Partitioning",
     .order = 1220,
     .algorithm = "one controller stripes keys over disks with rotating parity, as in RAID 5",

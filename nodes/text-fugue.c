@@ -186,6 +186,7 @@ static const struct node_about about = {
     .always = true,
     .variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--rga"}},
 
+    .title = "Fugue",
     .topic = "Replicated data types",
     .order = 330,
     .algorithm = "[Fugue](fugue/README.md): a sequence CRDT, in which characters form a tree",

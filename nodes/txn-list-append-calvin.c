@@ -104,6 +104,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS,
     .variants = {{.args = ""}, {.args = "--replicas 1"}, {.args = "--replicas 3"}},
 
+    .title = "Calvin",
     .topic = "Transactions",
     .order = 1360,
     .algorithm =

@@ -392,6 +392,7 @@ static const struct node_about about = {
     .core = "one",
     .variants = {{.args = ""}, {.args = "--recent 0"}, {.args = "--recent 4"}},
 
+    .title = "Datomic",
     .topic = "Transactions",
     .order = 1345,
     .algorithm = "immutable maps, and optimistic changes of their root in the service `lin-kv`",

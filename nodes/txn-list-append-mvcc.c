@@ -22,6 +22,7 @@ static const struct node_about about = {
 	.random_ms = 150,
 	.because = "a transaction takes five round trips or more, and must end within 4 s"},
 
+    .title = "Percolator, lists",
     .topic = "Transactions",
     .order = 1350,
     .algorithm = "[Percolator](percolator/README.md) on the services `lin-kv` and `lin-tso`",

@@ -126,6 +126,7 @@ static const struct node_about about = {
     .variants = {{.args = ""}, {.args = "--clock-drift 50"}, {.args = "--clock-error 0 --clock-drift 0"},
 	{.args = "--clock-error 10 --clock-drift 20"}},
 
+    .title = "Spanner",
     .topic = "Transactions",
     .order = 1365,
     .algorithm = "[Spanner](spanner/README.md): two-phase commit over Raft groups, TrueTime with commit wait, reads "

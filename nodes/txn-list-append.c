@@ -34,6 +34,7 @@ static const struct node_about about = {
     .core = "majority",
     .variants = {{.args = ""}, {.args = "--lease", .unless = "clock"}},
 
+    .title = "Transactions on Raft, lists",
     .topic = "Transactions",
     .order = 1335,
     .algorithm = "a replicated state machine on Raft: a transaction is one command",

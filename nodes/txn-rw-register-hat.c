@@ -229,6 +229,7 @@ static const struct node_about about = {
     .always = true,
     .variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}},
 
+    .title = "Highly available transactions",
     .topic = "The six workloads",
     .order = 155,
     .algorithm = "highly available transactions, with Lamport clocks and deltas",

@@ -46,6 +46,7 @@ static const struct node_about about = {
 	.random_ms = 150,
 	.because = "a transaction takes five round trips or more, and must end within 4 s"},
 
+    .title = "Percolator, registers",
     .topic = "Transactions",
     .order = 1355,
     .algorithm = "`txn-list-append-mvcc`, with registers",

@@ -268,6 +268,7 @@ static const struct node_about about = {
     .core = "one",
     .always = true,
 
+    .title = "Last-writer-wins transactions",
     .topic = "The six workloads",
     .order = 150,
     .algorithm = "local transactions with Lamport timestamps; the last writer wins",

@@ -17,6 +17,7 @@ static const struct node_about about = {
     .core = "majority",
     .variants = {{.args = ""}, {.args = "--lease", .unless = "clock"}},
 
+    .title = "Transactions on Raft, registers",
     .topic = "Transactions",
     .order = 1340,
     .algorithm = "`txn-list-append`, with registers",

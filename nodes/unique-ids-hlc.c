@@ -114,6 +114,7 @@ static const struct node_about about = {
     .always = true,
     .variants = {{.args = ""}, {.args = "--gossip-ms 5"}},
 
+    .title = "Hybrid logical clocks",
     .topic = "The six workloads",
     .order = 115,
     .algorithm = "hybrid logical clocks",

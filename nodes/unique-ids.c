@@ -69,6 +69,7 @@ static const struct node_about about = {
     .core = "one",
     .always = true,
 
+    .title = "Unique ids",
     .topic = "The six workloads",
     .order = 110,
     .algorithm = "a random number for each incarnation, and a counter; no coordination",

@@ -65,6 +65,7 @@ static const struct node_about about = {
 	.random_ms = 150,
 	.because = "its time-outs are fixed, and nodes without a leader keep writing to all others"},
 
+    .title = "ZooKeeper",
     .topic = "Whole systems",
     .order = 1445,
     .algorithm =

@@ -102,6 +102,7 @@ node_facts(const char *node)
 	promise_add_checks(&checks, about, 0);
 	node_facts_add_play(&play, node);
 	put(facts, "name", node);
+	put(facts, "title", about->title != NULL ? about->title : node);
 	put(facts, "workload", about->workload);
 	put(facts, "topic", about->topic != NULL ? about->topic : "Other nodes");
 	put(facts, "algorithm", about->algorithm != NULL ? about->algorithm : registry_find(node)->summary);

@@ -37,6 +37,7 @@ static const struct node_about about = {
     .core = "one",
     .always = true,
 
+    .title = "Echo",
     .topic = "The six workloads",
     .order = 105,
     .promise = "any JSON value comes back unchanged",
