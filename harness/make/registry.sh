@@ -2,10 +2,13 @@
 #
 # registry.sh BUILD 'NODE...' 'BROKEN...' 'LAB...' 'WORKLOAD...' writes BUILD/gen/registry.c, the tables of the programs
 # and workloads that eddy knows (harness/run/registry.h). A node that did not build has no object, and is left out.
+# Further arguments are C files that count as nodes: a/b-1.c must define a_b_1_c_program.
 # shellcheck disable=SC2046,SC2086 # lists of names are words
 
 set -eu
 build=$1 nodes=$2 broken=$3 labs=$4 workloads=$5
+shift 5
+files=$*
 file=$build/gen/registry.c
 
 # each TEMPLATE NAME...: prints the template for each name. NAME stands for the name, and SYMBOL for its form in C.
@@ -14,7 +17,7 @@ each() {
 	shift
 	printf '%s\n' "$@" | awk -v template="$template" 'NF > 0 {
 		symbol = $0
-		gsub(/-/, "_", symbol)
+		gsub("[-/.]", "_", symbol)
 		line = template
 		sub(/SYMBOL/, symbol, line)
 		sub(/NAME/, $0, line)
@@ -35,9 +38,9 @@ registry() {
 	echo '#include "harness/run/registry.h"'
 	echo '#include "harness/run/workload.h"'
 
-	each 'extern const struct program SYMBOL_program;' $nodes $broken
+	each 'extern const struct program SYMBOL_program;' $nodes $broken $files
 	echo 'const struct registered registry[] = {'
-	each '{"NAME", &SYMBOL_program},' $(built nodes $nodes)
+	each '{"NAME", &SYMBOL_program},' $(built nodes $nodes) $files
 	each '{"broken:NAME", &SYMBOL_program},' $(built tests/broken $broken)
 	echo '{0}};'
 

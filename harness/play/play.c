@@ -6,6 +6,8 @@
 #include "harness/value/decimal.h"
 #include "play_internal.h"
 
+#define REFERENCES_MAX 4 /* from one promise to another, in a row */
+
 bool
 play_lacks_disks(const struct test_options *test)
 {
@@ -26,6 +28,24 @@ play_refusal(struct arena *arena, const struct test_options *test)
 	return workload_refusal(arena, test);
 }
 
+/* A promise may begin with "as for `NODE`", which suits the catalogue. The page shows a node alone. */
+static const char *
+promise_in_full(struct arena *arena, const char *promise)
+{
+	for (int i = 0; promise != NULL && i < REFERENCES_MAX; i++) {
+		const struct node_about *other;
+		char name[64];
+		int length = 0;
+
+		if (sscanf(promise, "as for `%63[^`]`%n", name, &length) != 1 || length == 0)
+			break;
+		if ((other = promise_of_node(name)) == NULL || other->promise == NULL)
+			break;
+		promise = arena_printf(arena, "%s%s", other->promise, promise + length);
+	}
+	return promise;
+}
+
 static void
 describe_cluster(struct play_request *r)
 {
@@ -41,6 +61,9 @@ describe_cluster(struct play_request *r)
 	answer_text(a, "workload", test->workload->name);
 	answer_text(a, "program", test->program_name);
 	answer_text(a, "summary", linked != NULL ? linked->summary : NULL);
+	answer_text(a, "title", promise->title);
+	answer_text(a, "job", test->workload->summary);
+	answer_text(a, "promise", promise_in_full(&a->arena, promise->promise));
 	answer_value(a, "nodes", nodes);
 	answer_number(a, "workers", test->concurrency);
 	answer_number(a, "latency", test->latency.mean_ms * MS_NS);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "common/toolkit/array.h"
+#include "handlers.h"
 #include "harness/explain/fault_words.h"
 #include "harness/explain/single_words.h"
 #include "harness/explain/words.h"
@@ -277,6 +278,15 @@ on_message(void *arg, const struct envelope *envelope, struct net_happening happ
 	end_if_full(v);
 }
 
+static void
+on_sight(void *arg, enum net_sight sight, const char *node, int64_t now, const struct envelope *envelope)
+{
+	struct view *v = arg;
+
+	if (!v->spectator.looks_away && !v->spectator.has_left)
+		handlers_note(v->answer, sight, node, now, envelope);
+}
+
 /* ---- the command --------------------------------------------------------- */
 
 static void
@@ -308,7 +318,8 @@ play_view(struct play_request *r)
 		traffic_begin(&v.traffic, r->answer);
 	test_silence(r->test, TEST_NEEDS_VERDICT);
 	r->test->spectator = &v.spectator;
-	r->test->onlooker = (struct net_onlooker){.follow = on_message, .stored = on_stored, .arg = &v};
+	r->test->onlooker =
+	    (struct net_onlooker){.see = on_sight, .follow = on_message, .stored = on_stored, .arg = &v};
 	run_test(&run, r->test);
 	answer_begin(r->answer, v.spectator.has_left ? "more" : "over");
 	answer_number(r->answer, "time", v.spectator.has_left ? run.duration_ns - 1 : run.duration_ns);

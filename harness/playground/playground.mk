@@ -15,9 +15,16 @@ $(wasm)/config.mk: harness/playground/config.sh $(BUILD)/config.mk
 wasm_absent := $(patsubst %,$(BUILD)/obj/harness/%/%,cases lab os/linux outside tla vtime)
 # Only the server has this page in it. So a change of the page needs no linking.
 wasm_absent += $(BUILD)/gen/play_html.o
+# The runs that the page offers: puzzles, the failures of the tutorial, and those that the nodes' lessons replay.
+page_runs	:= $(sort $(wildcard harness/playground/*/*.scenario) \
+	$(shell sed -n 's,.*--replay \(tests/scenarios/[a-z0-9/-]*\).*,\1,p' nodes/*.c))
+tutorial_c	:= $(sort $(shell grep -h -o 'docs/tutorial/steps/[^ ]*' $(page_runs)))
+# The sources that it shows.
+shown_c		:= $(sort $(wildcard nodes/*.c nodes/*/*.c tests/broken/*.c common/replication/*.c common/services/*.c)) \
+	$(tutorial_c)
 for_wasm	 = $(patsubst $(BUILD)/%,$(wasm)/%,$(1))
 wasm_own_o	:= $(call for_wasm,$(call object,$(playground_c)))
-wasm_nodes_o	:= $(call for_wasm,$(common_o) $(nodes_o) $(call object,$(labs:%=tests/labs/%/node.c)))
+wasm_nodes_o	:= $(call for_wasm,$(common_o) $(nodes_o) $(call object,$(tutorial_c) $(labs:%=tests/labs/%/node.c)))
 wasm_harness_o	:= $(call for_wasm,$(filter-out $(wasm_absent),$(harness_o)) $(BUILD)/gen/version.o \
 	$(call object,$(wildcard harness/os/portable/*.c)))
 wasm_harness_o	:= $(sort $(filter-out $(wasm_nodes_o) %/version_unknown.o,$(wasm_harness_o))) $(wasm_libraries:.c=.o)
@@ -25,7 +32,7 @@ wasm_harness_o	:= $(sort $(filter-out $(wasm_nodes_o) %/version_unknown.o,$(wasm
 wasm_flags = -std=c11 $(warnings) -D_GNU_SOURCE -DOS_PORTABLE -I. $(public:%=-I%) -I$(BUILD)/gen -I$(compat) \
 	$(patsubst %,-isystem $(wasm)/%,include libraries/jansson libraries/zlib) \
 	-include harness/playground/libc.h -include compat.h -ffp-contract=off
-wasm_compile = $(wasm_cc) $(wasm_flags) $(if $(filter $(hot),$<),-O2,-Os) -MMD -MP -c -o $@ $<
+wasm_compile = $(wasm_cc) $(wasm_flags) $(if $(filter $(hot),$*),-O2,-Os) -MMD -MP -c -o $@ $<
 
 $(wasm)/obj/tests/labs/%.o: wasm_flags += -Dnode_program=lab_$(call symbol,$(@D))
 $(wasm)/obj/harness/compile/node_source.o $(wasm)/obj/harness/compile/recipe_c.o: $(BUILD)/gen/toolchain.h
@@ -37,6 +44,25 @@ $(wasm)/gen/%.o: $(BUILD)/gen/%.c $(wasm)/config.mk
 	$(call say,WASM,$<)$(wasm_compile)
 $(wasm)/libraries/%.o: $(wasm)/libraries/%.c $(wasm)/config.mk
 	$(call say,WASM,$<)$(wasm_cc) -O2 -w -DHAVE_STDINT_H -DHAVE_UNISTD_H -I$(<D) -c -o $@ $<
+
+# The sources that the page shows are compiled from copies, in which each function says that it was entered. Only the
+# body of a function begins with a brace on a line of its own. A broken node may include the copy of a right one.
+marked_c := $(shown_c:%=$(wasm)/marked/%)
+$(marked_c): $(wasm)/marked/%: %
+	$(mkdir)
+	@{ echo '#line 1 "$<"' && sed 's/^{$$/{ ENTERED();/' $<; } >$@
+$(shown_c:%.c=$(wasm)/obj/%.o): $(wasm)/obj/%.o: $(wasm)/marked/%.c $(wasm)/config.mk | $(marked_c)
+	$(mkdir)
+	$(call say,WASM,$*.c)$(wasm_compile) -iquote $(*D) -include harness/play/entered.h
+
+# The steps of the tutorial are nodes here, named by their paths. So a saved scenario also runs in the project's folder.
+$(wasm)/obj/docs/%.o: wasm_flags += -Wno-unused-parameter -Wno-cast-qual \
+	-D$(call symbol,$*)=$(call symbol,$(subst /,_,$(subst .,_,$*.c)))
+$(wasm)/gen/registry.c: $(BUILD)/gen/registry.c $(wasm_nodes_o)
+	$(mkdir)
+	@harness/make/registry.sh $(wasm) '$(nodes)' '$(broken)' '$(labs)' '$(workloads)' $(tutorial_c)
+$(wasm)/gen/registry.o: $(wasm)/gen/registry.c $(wasm)/config.mk
+	$(call say,WASM,$<)$(wasm_compile)
 
 $(wasm)/libnodes.a: $(wasm_nodes_o)
 $(wasm)/libharness.a: $(wasm_harness_o)
@@ -51,12 +77,12 @@ $(wasm)/worker.js: harness/playground/worker.js $(wasm)/eddy.wasm
 	@cat $(wasm)/linked.js $< >$@
 $(wasm)/payload.html: harness/playground/payload.sh $(wasm)/eddy.wasm $(wasm)/worker.js LICENSE
 	@$< $(wasm) >$@
-$(wasm)/texts.html: harness/playground/texts.sh $(BUILD)/gen/nodes.json \
-	$(sort $(wildcard harness/playground/puzzles/*.scenario))
+$(wasm)/texts.html: harness/playground/texts.sh $(BUILD)/gen/nodes.json $(page_runs) $(shown_c)
 	@$^ >$@
 
 playground: $(BUILD)/playground/index.html
 $(BUILD)/playground/index.html: $(play_page) $(wasm)/payload.html $(wasm)/texts.html \
-	$(addprefix harness/playground/page/,playground.html playground.css engine.js link.js puzzle.js files.js menu.js)
+	$(addprefix harness/playground/page/,playground.html playground.css engine.js link.js texts.js listing.js \
+	    handler.js lesson.js puzzle.js path.js files.js menu.js)
 	$(mkdir)
 	$(call say,PAGE,$@)$^ >$@

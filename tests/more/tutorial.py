@@ -16,6 +16,8 @@ match when the page is rewritten. OUTPUT has what they match. With "status 1, ro
 last row, without the places in the source.
 
 A paragraph that begins with "The same command passes now" repeats the last quoted command, which must succeed.
+
+The run of each failing `eddy sim` must be a scenario in harness/playground/tutorial/, from where the playground has it.
 """
 import argparse
 import difflib
@@ -27,6 +29,7 @@ from pathlib import Path
 from tutorial_code import as_typed, difference, new_definitions
 
 TESTS = Path(__file__).resolve().parent.parent
+FAILURES = TESTS.parent / "harness/playground/tutorial"
 COLUMNS = 110
 LINES = r"(?:(?!```).*\n)*"
 COMMAND = r"(?:.*\\\n)*.*\n"
@@ -74,6 +77,8 @@ class Reader:
         self.program = ""
         self.last_quoted = ""
         self.files: set[Path] = set()
+        self.file = Path()
+        self.failures: dict[Path, str] = {}
 
     def run(self, command: str, status: int) -> str:
         words = [sys.executable, TESTS / "terminal.py", str(COLUMNS), "sh", "-c", f"exec 2>&1; {command}"]
@@ -85,8 +90,26 @@ class Reader:
     def type_in(self, file: Path, kind: str) -> str:
         before, self.program = self.program, as_typed(file)
         (self.folder / file.name).write_text(self.program)
-        self.files.add(file.resolve())
+        self.file = file.resolve()
+        self.files.add(self.file)
         return difference(before, self.program) if kind == "diff" else new_definitions(before, self.program)
+
+    def take_scenario(self, status: int) -> str:
+        """Returns the run that the last quoted command has shown, for any date and with the file of this step."""
+        if not any(self.folder.glob("store/scenario-*")):  # nothing was shrunk
+            (self.folder / "store").mkdir(exist_ok=True)
+            self.run(f"{self.last_quoted.strip()} --record store/scenario-whole", status)
+        [file] = self.folder.glob("store/scenario-*")
+        node = self.file.stem if self.file.parent.name == "nodes" else self.file.relative_to(TESTS.parent)
+        text = re.sub(r" --date \S+", "", file.read_text()).replace(f"--node {self.file.name}", f"--node {node}")
+        file.unlink()
+        return text
+
+    def keep_failure(self, part: re.Match[str]) -> None:
+        chapter, *_, section = re.findall(r"^##? (.*)", part.string[: part.start()], re.MULTILINE)
+        name = f"{self.page.name[0]}-{len(self.failures) + 1}.scenario"
+        title = f"# title {chapter}: {section[0].lower()}{section[1:]}\n# chapter {self.page}\n"
+        self.failures[FAILURES / name] = self.take_scenario(int(part["status"])) + title
 
     def follow(self, part: re.Match[str]) -> str:
         """Does what a part of the page says, and returns the part as it should be."""
@@ -95,6 +118,8 @@ class Reader:
         if part["quoted"]:
             self.last_quoted = part["quoted"]
             output = self.run(part["quoted"], int(part["status"]))
+            if part["status"] != "0" and part["quoted"].startswith("eddy sim "):
+                self.keep_failure(part)
             return with_group(part, "output", excerpt(output, part["patterns"].split(" | "), bool(part["rows"])))
         if part["again"]:
             self.run(self.last_quoted, 0)
@@ -112,6 +137,20 @@ class Reader:
             sys.exit("The page must lead to one file in nodes/")
 
 
+def compare(file: Path, true: str, rewrites: bool) -> None:
+    """An empty text stands for no file."""
+    written = file.read_text() if file.exists() else ""
+    if true == written:
+        return
+    if not rewrites:
+        sys.stdout.writelines(difflib.unified_diff(written.splitlines(True), true.splitlines(True), "file", "true"))
+        sys.exit(f"{file} is outdated: make renew ONLY=more/tutorial")
+    if true:
+        file.write_text(true)
+    else:
+        file.unlink()
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("page", type=Path)
@@ -121,14 +160,11 @@ def main() -> None:
     args = parser.parse_args()
 
     reader = Reader(args.page, args.folder, args.challenges)
-    written = args.page.read_text()
-    true = PARTS.sub(reader.follow, written)
+    true = PARTS.sub(reader.follow, args.page.read_text())
     reader.check_files()
-    if true != written and args.rewrite:
-        args.page.write_text(true)
-    elif true != written:
-        sys.stdout.writelines(difflib.unified_diff(written.splitlines(True), true.splitlines(True), "page", "true"))
-        sys.exit(f"{args.page} is outdated: make renew ONLY=more/tutorial")
+    compare(args.page, true, args.rewrite)
+    for file in {*reader.failures, *FAILURES.glob(f"{args.page.name[0]}-*")}:
+        compare(file, reader.failures.get(file, ""), args.rewrite)
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@
 # Follows the chapters of the tutorial, or those whose numbers are given. tests/more/tutorial.py says how a chapter is
 # written.
 #
-#	REWRITE=1	writes the code and the outputs of the pages anew
+#	REWRITE=1	writes the code and the outputs of the pages anew, and the scenarios of their failures
 #	CHALLENGES=1	also runs their commands `eddy glomers`, which take minutes. tests/more/plain.sh always gives
 #			these challenges to the plain nodes, with which the chapters end
 

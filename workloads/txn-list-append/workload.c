@@ -297,7 +297,7 @@ const struct allowed_error txn_allowed_errors[] = {
 const struct workload txn_list_append_workload = {
     .name = "txn-list-append",
     .summary =
-	"transactions that read lists and append to them: strict serializable, or what --consistency-models says",
+	"transactions that read lists and append to them: strict serializable, unless a weaker model is chosen",
     .refuse = txn_refuse,
 
     .generator.state_size = sizeof(struct txn_state),

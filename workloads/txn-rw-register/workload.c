@@ -36,7 +36,7 @@ static const struct op_kind ops[] = {{"txn", OP_SCHEMA_TXN}, {NULL, OP_SCHEMA_AN
 
 const struct workload txn_rw_register_workload = {
     .name = "txn-rw-register",
-    .summary = "transactions that read and write registers: strict serializable, or what --consistency-models says",
+    .summary = "transactions that read and write registers: strict serializable, unless a weaker model is chosen",
     .challenge = 6,
     .refuse = txn_refuse,
 

@@ -58,6 +58,10 @@ class Film {
     this.isLast = last?.type !== "more";
     /** The node whose crash has ended it. */
     this.crashed = last?.type === "over" ? last.crashed : undefined;
+    /** @type {Turn[]} Only the playground's nodes have them. */
+    this.turns = [];
+    /** @type {EnteredFunction[]} */
+    this.functions = [];
     /** @type {Map<number, Flight[]>} */
     this.copies = new Map();
     /** @type {Map<string, Remark[]>} */

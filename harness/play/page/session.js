@@ -1,13 +1,12 @@
 // @ts-check
 
-/** One scenario on the page, with all that draws it. */
+/** One scenario on the page, with all that draws it. Each new picture is also an event "moment" on the document. */
 class Session {
   /**
    * @param {Player} player
    * @param {Simulator} background for the requests that no click waits for
    */
   constructor(player, background) {
-    const { program, workload, summary } = player.cluster;
     this.player = player;
     this.background = background;
     this.stage = new Stage(player);
@@ -22,9 +21,7 @@ class Session {
     /** @type {unknown[]} What the picture was last drawn from. */
     this.drawn = [];
 
-    document.title = `${program} · eddy`;
-    setText(byId("program"), program);
-    setText(byId("summary"), summary ?? workload);
+    showIntro(player.cluster);
     inputById("speed").value = String(player.speed);
     showVerdict("unknown", "Checking…", []);
     this.showCluster();
@@ -58,6 +55,7 @@ class Session {
     if (!areSame(facts, this.drawn)) {
       this.drawn = facts;
       this.stage.update();
+      document.dispatchEvent(new Event("moment"));
       this.cards.update();
       showHistory(player);
       showEvents(player);

@@ -6,6 +6,7 @@
  * @typedef {{
  *   workload: string, program: string, summary?: string, nodes: string[], workers: number, latency: number,
  *   lacksDisks: boolean, disclaimsKills: boolean, hasChoices: boolean,
+ *   title?: string, job?: string, promise?: string,
  * }} Cluster
  * @typedef {{ f: string, value?: string, extra?: string }} Offer
  *
@@ -16,9 +17,14 @@
  *   title?: string, seen?: string, printed?: string, caveat?: string,
  * }} Verdict
  *
+ * A turn names its message by the id, or has -1. It numbers functions from 1, in the order of their lines (handlers.c).
+ * @typedef {{ at: number, node: string, message: number, functions: number[] }} Turn
+ * @typedef {{ file: string, line: number }} EnteredFunction
+ *
  * @typedef {{ text: string }} Said
  * @typedef {{
  *   cluster: Cluster, offer: Offer, verdict: Verdict, event: Said, file: Said, report: Said, error: Said, crash: Said,
+ *   turn: Turn, function: EnteredFunction,
  * }} AnswerLines
  */
 
@@ -92,8 +98,9 @@ class Simulator {
    * @param {number} to
    */
   async view(scenario, from, to) {
-    const { lines } = await this.ask(`view ${Math.max(from, 0)} ${Math.max(to, 0)}`, scenario);
-    return new Film(/** @type {FilmLine[]} */ (lines.filter((line) => "time" in line)), from);
+    const answer = await this.ask(`view ${Math.max(from, 0)} ${Math.max(to, 0)}`, scenario);
+    const film = new Film(/** @type {FilmLine[]} */ (answer.lines.filter((line) => "time" in line)), from);
+    return Object.assign(film, { turns: answer.all("turn"), functions: answer.all("function") });
   }
 
   /** @param {Scenario} scenario */

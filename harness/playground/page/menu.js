@@ -4,48 +4,38 @@
  * Starts the playground. What it shows follows the end of its address:
  *
  *   #node=NAME                        the cluster of `eddy play NAME`
+ *   #node=NAME&lesson=N               a run of its lesson
+ *   #tutorial=CHAPTER-N               one of tutorial/
  *   #puzzle=NAME                      one of puzzles/
  *   #at=SECONDS&scenario=PACKED       a scenario of link.js; with puzzle=NAME, an attempt at that puzzle
  */
 
 const FIRST_NODE = "broadcast-plain";
+/** A time after the end of any run. The player stops at the end. */
+const AFTER_THE_END = 1e5 * SECOND;
 
-/** The files that texts.sh has put into the page, by their names. */
-const texts = new Map(
-  [...document.querySelectorAll("[data-file]")].map((one) => [
-    one.getAttribute("data-file") ?? "",
-    one.textContent ?? "",
-  ]),
-);
+/**
+ * What the page was asked to open.
+ * @typedef {{ time?: number, node?: string, lesson?: string, tutorial?: string, puzzle?: Puzzle }} Origin
+ */
 
-/** Fills the menu of nodes, and returns the scenario of each. */
-function listClusters() {
-  /** @type {Map<string, string>} */
-  const clusters = new Map();
-  /** @type {{ name: string, topic: string, play: string }[]} What `eddy list --json` has printed. */
-  const nodes = JSON.parse(texts.get("nodes.json") ?? "[]");
+/** Fills the menu of algorithms, and returns the facts of each node. */
+function listNodes() {
   /** @type {Map<string, HTMLOptGroupElement>} */
   const topics = new Map();
-  for (const { name, topic, play } of nodes) {
+  for (const { name, title, topic } of catalogue) {
     const group = entry(topics, topic, Object.assign(document.createElement("optgroup"), { label: topic }));
-    group.append(new Option(name, name));
-    clusters.set(name, `format 2\nrun ${play}\n`);
+    group.append(new Option(title, name));
   }
   byId("node-menu").append(...topics.values());
-  return clusters;
+  return new Map(catalogue.map((facts) => [facts.name, facts]));
 }
 
-/** The same for the puzzles. */
-function listPuzzles() {
-  /** @type {Map<string, Puzzle>} */
-  const puzzles = new Map();
-  for (const [file, text] of texts) {
-    const [, number, name] = /^(\d+)-(.*)\.scenario$/.exec(file) ?? [];
-    if (name === undefined) continue;
-    const puzzle = entry(puzzles, name, new Puzzle(name, text));
-    byId("puzzle-menu").append(new Option(`${Number(number)}. ${puzzle.field("title")}`, name));
-  }
-  return puzzles;
+/** Fills the menu of the tutorial's failures, and returns the scenario of each. */
+function listFailures() {
+  const failures = textsMatching(/\/tutorial\/(.*)\.scenario$/);
+  for (const [name, text] of failures) byId("tutorial-menu").append(new Option(commentsOf(text, "title")[0], name));
+  return failures;
 }
 
 /**
@@ -63,22 +53,28 @@ class Playground {
   /** @param {Page} page */
   constructor(page) {
     this.page = page;
-    this.clusters = listClusters();
-    this.puzzles = listPuzzles();
-    /** @type {Puzzle | undefined} */
-    this.puzzle = undefined;
+    this.nodes = listNodes();
+    this.failures = listFailures();
+    this.path = new PuzzlePath();
+    /** @type {HandlerPane | undefined} */
+    this.pane = undefined;
     /** The end of the address that belongs to what the page shows. */
     this.address = "";
     /** @type {Scenario | undefined} The one that it stands for. */
     this.remembered = undefined;
 
-    for (const kind of ["node", "puzzle"]) {
+    for (const kind of ["node", "puzzle", "tutorial"]) {
       const menu = inputById(`${kind}-menu`);
       menu.addEventListener("change", () => (location.hash = `${kind}=${menu.value}`));
     }
     page.on("link", "click", ({ player }) => this.share(player));
-    page.on("hint", "click", () => say(this.puzzle?.field("hint") ?? ""));
-    page.on("solution", "click", ({ player }) => this.puzzle?.reveal(player));
+    page.on("hint", "click", () => say(this.path.present?.field("hint") ?? ""));
+    page.on("solution", "click", ({ player }) => this.path.present?.reveal(player));
+    page.on("fold", "click", ({ cards }) => {
+      setText(byId("fold"), byId("code").classList.toggle("folded") ? "Show" : "Hide");
+      cards.fit(0);
+    });
+    document.addEventListener("moment", () => this.pane?.update());
     document.addEventListener("verdict", (event) => {
       this.takeVerdict(/** @type {CustomEvent<Verdict>} */ (event).detail);
     });
@@ -86,21 +82,53 @@ class Playground {
   }
 
   /**
-   * @param {string} text of a scenario
-   * @param {{ time?: number, node?: string, puzzle?: Puzzle }} origin
+   * Returns one thing to try.
+   * @param {Origin} origin
+   * @param {Lesson} [lesson]
    */
-  async open(text, { time, node, puzzle }) {
+  advice({ lesson: run, tutorial }, lesson) {
+    const watch = "You see its end. Press Play to watch it from the start, or Diagram to read it.";
+    const breaks = lesson?.facts.breaks.slice(0, 1).map((one) => lesson.drawBreak(one)) ?? [];
+    if (tutorial !== undefined) {
+      const [title, chapter] = ["title", "chapter"].map((key) => commentsOf(this.failures.get(tutorial) ?? "", key));
+      return [html("b", "", `${title}. `), `This is the run from ${chapter}. ${watch}`];
+    }
+    if (lesson && run !== undefined) return [...lesson.drawRun(run), watch];
+    return [html("b", "", "Try it: "), "click on a node, cut its links, and send it a request. ", ...breaks];
+  }
+
+  /**
+   * @param {Cluster} cluster
+   * @param {Origin} origin
+   */
+  showGuide({ program }, origin) {
+    const facts = this.nodes.get(program);
+    const lesson = facts && new Lesson(facts);
+    const puzzles = this.path.puzzles.filter(({ solved }) => solved.head.includes(`--node ${program} `));
+    byId("guide").hidden = this.path.present !== undefined;
+    byId("advice").replaceChildren(...this.advice(origin, lesson));
+    byId("begin").replaceChildren((origin.lesson ?? origin.tutorial) ? "" : this.path.drawNext());
+    byId("read-lesson").hidden = !lesson;
+    byId("lesson-text").replaceChildren(...(lesson?.draw(puzzles) ?? []));
+  }
+
+  /**
+   * @param {string} text of a scenario
+   * @param {Origin} origin
+   */
+  async open(text, origin) {
+    const { time, node, lesson, tutorial, puzzle } = origin;
     const player = await this.page.open(text, time).catch((error) => {
       throw new Error(`The scenario cannot be opened: ${shorten(messageOf(error), 500)}`);
     });
     if (!player) return;
     this.address = location.hash;
     this.remembered = player.scenario;
-    this.puzzle = puzzle?.solved.head === player.scenario.head ? puzzle : undefined;
-    this.puzzle?.begin(player);
-    byId("puzzle").hidden = !this.puzzle;
-    inputById("node-menu").value = node ?? "";
-    inputById("puzzle-menu").value = this.puzzle?.name ?? "";
+    this.pane = new HandlerPane(player);
+    this.path.begin(player, puzzle);
+    this.showGuide(player.cluster, origin);
+    inputById("node-menu").value = lesson ? "" : (node ?? "");
+    inputById("tutorial-menu").value = tutorial ?? "";
     say("");
   }
 
@@ -114,16 +142,21 @@ class Playground {
 
   /** @param {string} fragment */
   async openLink(fragment) {
-    const { node, puzzle: name, scenario, at = "0" } = Object.fromEntries(new URLSearchParams(fragment));
-    const puzzle = name === undefined ? undefined : choiceNamed(this.puzzles, name);
-    if (!/^\d{1,6}(\.\d+)?$/.test(at) || (scenario ?? name ?? node) === undefined) {
+    const fields = Object.fromEntries(new URLSearchParams(fragment));
+    const { node, lesson, tutorial, puzzle: name, scenario, at = "0" } = fields;
+    const puzzle = name === undefined ? undefined : choiceNamed(this.path.byName, name);
+    if (!/^\d{1,6}(\.\d+)?$/.test(at) || (scenario ?? name ?? tutorial ?? node) === undefined) {
       throw new Error("The link is damaged. Copy the whole link again.");
     }
     if (scenario !== undefined) {
       return this.open(await unpackScenario(scenario), { time: Math.round(Number(at) * SECOND), puzzle });
     }
     if (puzzle) return this.open(puzzle.unsolved, { time: puzzle.start, puzzle });
-    return this.open(choiceNamed(this.clusters, node), { node });
+    if (tutorial !== undefined)
+      return this.open(choiceNamed(this.failures, tutorial), { time: AFTER_THE_END, tutorial });
+    const facts = choiceNamed(this.nodes, node);
+    if (lesson === undefined) return this.open(`format 2\nrun ${facts.play}\n`, { node });
+    return this.open(choiceNamed(new Lesson(facts).runs, lesson), { time: AFTER_THE_END, node, lesson });
   }
 
   /** A bad link leaves the page as it is, or opens the first node. */
@@ -146,7 +179,7 @@ class Playground {
     const { scenario, now } = player;
     this.remembered = scenario;
     const packed = await packScenario(`${scenario.head}\n${scenario.body}\n`);
-    const puzzle = this.puzzle ? `puzzle=${this.puzzle.name}&` : "";
+    const puzzle = this.path.present ? `puzzle=${this.path.present.name}&` : "";
     if (location.hash !== this.address || player !== this.page.session?.player) return;
     history.replaceState(null, "", `#${puzzle}at=${timeInFile(Math.max(now, 0))}&scenario=${packed}`);
     this.address = location.hash;
@@ -158,7 +191,7 @@ class Playground {
    */
   takeVerdict({ failure }) {
     const player = this.page.session?.player;
-    this.puzzle?.show(failure);
+    this.path.takeVerdict(failure);
     if (player && player.scenario !== this.remembered) this.remember(player).catch(() => undefined);
   }
 
@@ -173,11 +206,21 @@ class Playground {
   }
 }
 
+/** @param {string} id */
+const dialogById = (id) => /** @type {HTMLDialogElement} */ (byId(id));
+
 byId("tools").prepend(...byId("menus").children);
 byId("tools").append(...byId("more-tools").children);
 byId("verdict").before(byId("puzzle"));
+byId("intro").append(byId("guide"));
+byId("cards").after(byId("code"));
 byId("about-text").append(byId("licences"));
-byId("help").addEventListener("click", () => /** @type {HTMLDialogElement} */ (byId("about")).showModal());
+byId("help").addEventListener("click", () => dialogById("about").showModal());
+byId("read-lesson").addEventListener("click", () => dialogById("lesson").showModal());
+byId("lesson").addEventListener(
+  "click",
+  ({ target }) => target instanceof HTMLAnchorElement && dialogById("lesson").close(),
+);
 
 const page = new Page();
 const playground = new Playground(page);

@@ -13,12 +13,17 @@ class Puzzle {
     this.start = Math.round(Number(this.field("start")) * SECOND);
     this.unsolved = `${text.split(/^# solution/m)[0]}end ${timeInFile(this.start + MORE_TIME)}\n`;
     this.solved = Scenario.parse(text);
+    this.tour = commentsOf(text, "tour").map((line) => {
+      const [control, words] = line.split(" | ");
+      return { control, words };
+    });
   }
 
   /**
    * Joins the comments "# KEY TEXT" with this key. They follow the first line, which has the failure signature.
    *
    * - title, task, hint, lesson: the texts
+   * - tour: each line is "SELECTOR | TEXT". The text shows until the player has used that control
    * - goal: beginnings of words, of which the signature of a solution must have one
    * - allow: the faults that the player gets
    * - start: the time at which the player begins
@@ -28,23 +33,13 @@ class Puzzle {
    * @param {string} key
    */
   field(key) {
-    return [...this.text.matchAll(new RegExp(`^# ${key} (.*)$`, "gm"))].map(([, value]) => value).join(" ");
+    return commentsOf(this.text, key).join(" ");
   }
 
-  /** @param {Player} player */
-  begin(player) {
-    player.allowed = this.field("allow").split(" ");
-    this.show("");
-  }
-
-  /** @param {string} failure the signature of the run so far */
-  show(failure) {
+  /** @param {string} failure the signature of a run */
+  isSolvedBy(failure) {
     const goals = this.field("goal").split(" ");
-    const isSolved = failure.split(" ").some((word) => goals.some((goal) => word.startsWith(goal)));
-    const miss = failure === "" ? "" : " (The run fails, but not in this way.)";
-    byId("puzzle").classList.toggle("solved", isSolved);
-    setText(byId("title"), isSolved ? "★ Solved!" : `${this.field("title")}.`);
-    setText(byId("task"), isSolved ? this.field("lesson") : this.field("task") + miss);
+    return failure.split(" ").some((word) => goals.some((goal) => word.startsWith(goal)));
   }
 
   /** @param {Player} player */
