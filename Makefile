@@ -244,9 +244,10 @@ page_scripts := tools shapes data steps echoes states hearsay phases replacement
 $(BUILD)/gen/page_js.c: $(page_scripts:%=harness/report/page/%.js) harness/make/embed.sh
 	@$(embed)
 # The page of `eddy play` and of the playground. Each adds the scripts that connect it to its simulator.
-play_scripts := scenario film simulator search player elements stage cards lists actions verdict session main
+play_scripts := scenario film simulator search player elements graph places legend clients stage cards lists \
+	actions verdict session main
 play_page := harness/make/play_page.sh $(addprefix harness/report/page/,colours.css shapes.css tools.js shapes.js) \
-	$(addprefix harness/play/page/,play.html play.css $(play_scripts:%=%.js))
+	$(addprefix harness/play/page/,play.html play.css stage.css $(play_scripts:%=%.js))
 $(BUILD)/gen/play.html: $(play_page) harness/play/page/server.js
 	$(mkdir)
 	@$^ >$@

@@ -80,4 +80,16 @@ json_t *shape_add_keys(
 /* The same as a vector of brief values. If `values` is no object, it is added as one brief value. */
 json_t *shape_add_values(json_t *description, const char *name, json_t *values);
 
+/*
+ * `eddy play` draws two members between the nodes. "neighbours" are fixed, and decide where the nodes stand. "links"
+ * are those that the algorithm has chosen, such as a parent. It is enough that one end names the other.
+ */
+typedef bool shape_peer_fn(struct node *, int peer);
+/* Adds "neighbours": the peers that pass the test. */
+json_t *shape_add_neighbours(json_t *description, struct node *, shape_peer_fn *);
+/* Adds "neighbours" for a star around the node with this index. */
+json_t *shape_add_star(json_t *description, const struct node *, int hub);
+/* Adds "links", with one peer. They are empty if the index is that of no other node. */
+json_t *shape_add_link(json_t *description, const struct node *, int peer);
+
 #endif

@@ -323,6 +323,14 @@ stop(struct node *n)
 	json_set_free(&b->values);
 }
 
+static bool
+is_neighbour(struct node *n, int peer)
+{
+	const struct bfs *b = node_state(n);
+
+	return b->edges[peer] != EDGE_ABSENT;
+}
+
 static json_t *
 describe(struct node *n)
 {
@@ -335,6 +343,8 @@ describe(struct node *n)
 			json_array_append_new(children, shape_node(n, i));
 	description = json_pack("{s:o, s:o, s:o, s:o}", "role", role, "parent", shape_node(n, b->parent), "children",
 	    children, "waits_for", shape_nodes(n, b->awaited));
+	shape_add_neighbours(description, n, is_neighbour);
+	shape_add_link(description, n, b->parent);
 	return shape_add_set(description, "values", b->values.items);
 }
 

@@ -606,7 +606,12 @@ describe(struct node *n)
 	const struct ghs *g = node_state(n);
 	json_t *description = json_pack("{s:s, s:i, s:I, s:o}", "role", g->find ? "find" : "found", "level", g->level,
 	    "fragment", g->fragment, "in_branch", shape_node(n, g->in_branch));
+	json_t *neighbours = describe_edges(n, EDGE_BASIC);
 
+	json_object_update_new(neighbours, describe_edges(n, EDGE_BRANCH));
+	json_object_update_new(neighbours, describe_edges(n, EDGE_REJECTED));
+	json_object_set_new(description, "neighbours", neighbours);
+	json_object_set_new(description, "links", describe_edges(n, EDGE_BRANCH));
 	json_object_set_new(description, "branches", describe_edges(n, EDGE_BRANCH));
 	json_object_set_new(description, "basic", describe_edges(n, EDGE_BASIC));
 	return shape_add_set(description, "values", g->values.items);

@@ -180,15 +180,18 @@ describe(struct node *n)
 {
 	const struct broadcast *b = node_state(n);
 	const size_t shown = 20, count = json_array_size(b->values), omitted = count > shown ? count - shown : 0;
-	json_t *newest = json_array(), *waiting = json_object();
+	json_t *newest = json_array(), *waiting = json_object(), *neighbours = json_array();
 
 	for (size_t i = omitted; i < count; i++)
 		json_array_append(newest, json_array_get(b->values, i));
-	for (int i = 0; i < node_count(n); i++)
+	for (int i = 0; i < node_count(n); i++) {
+		if (is_neighbour(n, i))
+			json_array_append_new(neighbours, json_string(node_peer(n, i)));
 		if (b->peers[i].waiting > 0)
 			json_object_set_new(waiting, node_peer(n, i), json_integer(b->peers[i].waiting));
-	return json_pack("{s:s, s:o, s:I, s:o}", "role", node_index(n) == HUB ? "hub" : "spoke", "values", newest,
-	    "values_omitted", (json_int_t)omitted, "unacknowledged", waiting);
+	}
+	return json_pack("{s:s, s:o, s:I, s:o, s:o}", "role", node_index(n) == HUB ? "hub" : "spoke", "values", newest,
+	    "values_omitted", (json_int_t)omitted, "unacknowledged", waiting, "neighbours", neighbours);
 }
 
 static const struct route routes[] = {

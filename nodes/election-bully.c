@@ -241,6 +241,14 @@ describe(struct node *n)
 	    shape_node(n, leader(n)), "term", e->term);
 }
 
+static int64_t
+describe_timer(struct node *n)
+{
+	const struct election *e = node_state(n);
+
+	return leader(n) == node_index(n) ? INT64_MAX : e->due_ms;
+}
+
 static const struct route routes[] = {
     {"leader", handle_leader},
     {"elect", handle_elect},
@@ -275,5 +283,6 @@ const struct program election_bully_program = {
     .start = start,
     .routes = routes,
     .describe = describe,
+    .describe_timer = describe_timer,
     .about = &about,
 };

@@ -223,13 +223,14 @@ describe(struct node *n)
 {
 	const struct floodmax *f = node_state(n);
 	const char *status = f->max_uid == node_index(n) ? "leader" : "follower";
-	json_t *awaited = json_array();
+	json_t *awaited = json_array(), *description;
 
 	for (int i = 0; i < node_count(n); i++)
 		if (waits_for(n, i))
 			json_array_append_new(awaited, shape_node(n, i));
-	return json_pack("{s:s, s:o, s:i, s:i, s:o}", "role", has_decided(f) ? status : "unknown", "max_uid",
+	description = json_pack("{s:s, s:o, s:i, s:i, s:o}", "role", has_decided(f) ? status : "unknown", "max_uid",
 	    shape_node(n, f->max_uid), "rounds", f->rounds, "diam", (int)f->diam, "waits_for", awaited);
+	return shape_add_neighbours(description, n, is_neighbour);
 }
 
 static const struct route routes[] = {

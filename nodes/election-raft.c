@@ -293,6 +293,14 @@ describe(struct node *n)
 	    stands ? shape_nodes(n, e->has_voted) : NULL);
 }
 
+static int64_t
+describe_timer(struct node *n)
+{
+	const struct election *e = node_state(n);
+
+	return e->leader == node_index(n) ? INT64_MAX : e->due_ms;
+}
+
 static const struct route routes[] = {
     {"leader", handle_leader},
     {"ask_vote", handle_ask_vote},
@@ -330,5 +338,6 @@ const struct program election_raft_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
+    .describe_timer = describe_timer,
     .about = &about,
 };

@@ -358,10 +358,19 @@ describe(struct node *n)
 {
 	struct election *e = node_state(n);
 	const char *role = e->leader.node == node_index(n) ? "leader" : "follower";
+	json_t *circle = describe_ring(n);
 
-	return json_pack("{s:s, s:o, s:I, s:o, s:o}", "role", is_candidate(n) ? "candidate" : role, "leader",
-	    shape_node(n, e->leader.node), "number", e->leader.number, "circle", describe_ring(n), "silent",
-	    shape_nodes(n, e->is_silent));
+	return json_pack("{s:s, s:o, s:I, s:o, s:o, s:[O]}", "role", is_candidate(n) ? "candidate" : role, "leader",
+	    shape_node(n, e->leader.node), "number", e->leader.number, "circle", circle, "silent",
+	    shape_nodes(n, e->is_silent), "links", json_object_get(circle, "successor"));
+}
+
+static int64_t
+describe_timer(struct node *n)
+{
+	const struct election *e = node_state(n);
+
+	return e->leader.node == node_index(n) && !is_candidate(n) ? INT64_MAX : e->heard_ms + patience_ms(n);
 }
 
 static const struct route routes[] = {
@@ -398,5 +407,6 @@ const struct program election_ring_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
+    .describe_timer = describe_timer,
     .about = &about,
 };

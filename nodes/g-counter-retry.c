@@ -237,8 +237,9 @@ describe(struct node *n)
 	if (node_index(n) == SERVER)
 		return json_pack("{s:s, s:I, s:o}", "role", "server", "value", counter->value, "executed",
 		    shape_vector(n, counter->executed));
-	return json_pack("{s:s, s:I, s:I, s:{s:I, s:I}}", "role", "caller", "value", counter->value, "sequence",
-	    counter->sequence, "deltas", "calling", counter->calling, "waiting", counter->waiting);
+	return json_pack("{s:s, s:I, s:I, s:{s:I, s:I}, s:[s]}", "role", "caller", "value", counter->value, "sequence",
+	    counter->sequence, "deltas", "calling", counter->calling, "waiting", counter->waiting, "neighbours",
+	    node_peer(n, SERVER));
 }
 
 static const struct route routes[] = {

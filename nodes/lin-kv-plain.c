@@ -106,6 +106,7 @@ struct server {
 	int leader_id;      /* in current_term, or NOBODY */
 	struct peer *peers; /* by the index of the node, this one included */
 	uint64_t election_timer;
+	int64_t election_due_ms; /* only for describe_timer() */
 	size_t log_capacity;
 
 	/* The state machine: a hash table from the JSON text of each key to its value. */
@@ -311,6 +312,7 @@ reset_election_timer(struct node *n)
 
 	node_cancel(n, s->election_timer);
 	s->election_timer = node_after(n, timeout_ms, start_election, NULL, NULL);
+	s->election_due_ms = node_now_ms(n) + timeout_ms;
 }
 
 /* Raises commit_index to `index`, and applies the entries up to there (5.3). */
@@ -835,6 +837,14 @@ describe(struct node *n)
 	return state;
 }
 
+static int64_t
+describe_timer(struct node *n)
+{
+	const struct server *s = node_state(n);
+
+	return s->role == LEADER ? INT64_MAX : s->election_due_ms;
+}
+
 static const struct route routes[] = {
     {"read", handle_command},
     {"write", handle_command},
@@ -877,5 +887,6 @@ const struct program lin_kv_plain_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
+    .describe_timer = describe_timer,
     .about = &about,
 };

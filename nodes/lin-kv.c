@@ -168,6 +168,14 @@ describe(struct node *n)
 	return raft_describe(store->raft);
 }
 
+static int64_t
+describe_timer(struct node *n)
+{
+	const struct store *store = node_state(n);
+
+	return raft_describe_timer(store->raft);
+}
+
 static const struct route routes[] = {
     {"read", handle_read},
     {"write", handle_update},
@@ -222,5 +230,6 @@ const struct program lin_kv_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
+    .describe_timer = describe_timer,
     .about = &about,
 };

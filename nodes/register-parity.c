@@ -395,7 +395,8 @@ describe(struct node *n)
 	if (node_index(n) == CONTROLLER)
 		return json_pack("{s:s, s:I, s:o, s:i}", "role", "controller", "stripes", (json_int_t)stripe_count(n),
 		    "failed", shape_node(n, failed_disk(n)), "rebuilt", raid->rebuilt);
-	return shape_add_keys(json_pack("{s:s}", "role", "disk"), "blocks", blocks, SHAPE_ROWS, describe_block, n);
+	return shape_add_keys(shape_add_star(json_pack("{s:s}", "role", "disk"), n, CONTROLLER), "blocks", blocks,
+	    SHAPE_ROWS, describe_block, n);
 }
 
 static const struct route routes[] = {

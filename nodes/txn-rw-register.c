@@ -40,5 +40,6 @@ const struct program txn_rw_register_program = {
     .routes = txn_replica_routes,
     .options = txn_replica_options,
     .describe = txn_replica_describe,
+    .describe_timer = txn_replica_describe_timer,
     .about = &about,
 };

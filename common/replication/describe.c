@@ -9,8 +9,10 @@ replication_describe(struct node *n, json_t *description)
 	const struct replication *r = node_state(n);
 	json_t *silent = json_array();
 
-	if (r->hub != -1)
+	if (r->hub != -1) {
 		json_object_set_new(description, "role", json_string(r->hub == node_index(n) ? "hub" : "spoke"));
+		shape_add_star(description, n, r->hub);
+	}
 	for (int peer = 0; peer < node_count(n); peer++)
 		if (replication_is_silent(n, peer))
 			json_array_append_new(silent, shape_node(n, peer));

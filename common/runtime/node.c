@@ -275,6 +275,14 @@ node_describe(struct node *node)
 }
 
 int64_t
+node_describe_timer(struct node *node)
+{
+	if (!node->started || node->failed || node->program->describe_timer == NULL)
+		return node_due(node);
+	return node->program->describe_timer(node);
+}
+
+int64_t
 node_omitted_bytes(json_t *description)
 {
 	int64_t bytes = 0;

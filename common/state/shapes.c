@@ -39,6 +39,40 @@ shape_vector(const struct node *n, const int64_t *numbers)
 	return vector;
 }
 
+/* ---- links ----------------------------------------------------------------- */
+
+json_t *
+shape_add_neighbours(json_t *description, struct node *n, shape_peer_fn *is_neighbour)
+{
+	json_t *ids = json_array();
+
+	for (int i = 0; i < node_count(n); i++)
+		if (i != node_index(n) && is_neighbour(n, i))
+			json_array_append_new(ids, shape_node(n, i));
+	json_object_set_new(description, "neighbours", ids);
+	return description;
+}
+
+/* Only the spokes name the hub, so its description does not grow with the cluster. */
+json_t *
+shape_add_star(json_t *description, const struct node *n, int hub)
+{
+	if (hub != node_index(n))
+		json_object_set_new(description, "neighbours", json_pack("[o]", shape_node(n, hub)));
+	return description;
+}
+
+json_t *
+shape_add_link(json_t *description, const struct node *n, int peer)
+{
+	json_t *ids = json_array();
+
+	if (peer >= 0 && peer < node_count(n) && peer != node_index(n))
+		json_array_append_new(ids, shape_node(n, peer));
+	json_object_set_new(description, "links", ids);
+	return description;
+}
+
 /* ---- texts ----------------------------------------------------------------- */
 
 /* Cuts a text between two characters of UTF-8. */

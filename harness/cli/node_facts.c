@@ -7,8 +7,9 @@
 #include "harness/run/promise.h"
 #include "harness/run/registry.h"
 
-#define PLAY_FLAGS \
-	"--node-count 5 --concurrency 2n --rate 1 --latency 100 --time-limit 120 --max-writes-per-key 200 --strict"
+#define PLAY_FLAGS                                                                                                   \
+	"--node-count 5 --concurrency 2n --rate 1 --latency 100 --time-limit 120 --max-writes-per-key 200 --strict " \
+	"--opening 1"
 
 void
 node_facts_add_play(struct shell_words *words, const char *node)

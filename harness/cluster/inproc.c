@@ -120,6 +120,16 @@ stands_still(const struct inproc *inproc)
 	return inproc->killed || inproc->paused || inproc->syncing != 0;
 }
 
+static void
+tell_timer(const struct inproc *inproc)
+{
+	const struct server_events *events = &inproc->server.events;
+	const int64_t due_ms = stands_still(inproc) ? INT64_MAX : node_describe_timer(inproc->node);
+
+	events->timer(events->arg, &inproc->server,
+	    due_ms < INT64_MAX / MS_NS ? node_clocks_when(&inproc->clocks, due_ms * MS_NS) : INT64_MAX);
+}
+
 static void wake(void *arg);
 
 static void
@@ -127,6 +137,8 @@ set_wake(struct inproc *inproc)
 {
 	int64_t due_ms = stands_still(inproc) ? INT64_MAX : node_due(inproc->node);
 
+	if (inproc->server.events.timer != NULL)
+		tell_timer(inproc);
 	if (inproc->wake != 0 && due_ms == inproc->wake_ms)
 		return;
 	loop_cancel(inproc->server.loop, inproc->wake);

@@ -116,6 +116,11 @@ struct server_events {
 	const bool *skips_states;
 	/* One of these has happened to the node. Must not stop the server. May be NULL. */
 	void (*mark)(void *arg, struct server *, enum server_mark);
+	/*
+	 * The next timer of a simulated node may have changed. `due` is on the loop's clock; INT64_MAX: it has none, or
+	 * stands still. Must only take note, as a server_*() function may be running. May be NULL.
+	 */
+	void (*timer)(void *arg, const struct server *, int64_t due);
 	/* The node has printed a line on stderr that is for people. Must not stop the server. May be NULL. */
 	void (*print)(void *arg, struct server *, const char *line, size_t length);
 	/* The node has claimed something, or reached a place: the text for claims_take(). May be NULL. */

@@ -67,8 +67,11 @@ packet_show(const struct endpoint *dest, const struct packet *packet, enum net_f
 		const struct envelope envelope = packet_envelope(packet, dest);
 
 		net->onlooker.follow(net->onlooker.arg, &envelope,
-		    (struct net_happening){
-			.fate = fate, .now = loop_now(net->loop), .due = packet->deadline, .why = why});
+		    (struct net_happening){.fate = fate,
+			.now = loop_now(net->loop),
+			.due = packet->deadline,
+			.why = why,
+			.untrue = packet->untrue});
 	}
 }
 

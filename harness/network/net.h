@@ -236,6 +236,8 @@ void net_mark_trigger(struct net *, enum net_trigger);
 void net_on_unanswered(struct net *, void (*fn)(void *arg, const char *node), void *arg);
 /* Until it is set to 0, the node lies in this many per thousand of its messages to other nodes (liar.h). */
 void net_lie(struct net *, const char *node, int permille, int tactic); /* an enum liar_tactic */
+/* Returns whether that is in force. */
+bool net_lies(struct net *, const char *node);
 
 /* What can be done to the messages that are under way from one node to another at this moment. */
 enum interception {
@@ -288,6 +290,7 @@ struct net_happening {
 	enum net_fate fate;
 	int64_t now, due; /* `due`: when the message would arrive if nothing were in its way */
 	const char *why;  /* it is dropped, as in the log of messages: a constant; otherwise NULL */
+	bool untrue;      /* a liar has made it up */
 };
 struct net_onlooker {
 	net_onlooker_fn *see;                                                     /* NULL: nobody looks on */

@@ -261,6 +261,12 @@ net_lie(struct net *net, const char *node, int permille, int tactic)
 	net->shaped = true;
 }
 
+bool
+net_lies(struct net *net, const char *node)
+{
+	return net_endpoint(net, node)->lies > 0;
+}
+
 /* A false message is one of its own, so that the log shows both what the node said and what was made of it. */
 static void
 send_lie(struct endpoint *dest, struct packet *packet)

@@ -119,6 +119,9 @@ const struct flag flags[] = {
 	.offset = AT(test.schedule.habits), .initial = "plain",
 	.help = "client patterns that Maelstrom lacks, separated by commas: unique, chain, recall, chase, crowd, "
 		"bursts, audit, scramble"},
+    {"opening", IN_SIM, GROUP_CLIENTS, ROLE_RUN, &flag_integer, .metavar = "MILLIS",
+	.offset = AT(test.schedule.opening_ms), .min = 1, .max = 1e6, .otherwise = "no opening",
+	.help = "clients begin at this time, and first do the workload's example, such as a write and a read"},
     {"nemesis", IN_RUN, GROUP_NETWORK, ROLE_RUN, &flag_faults, .metavar = "FAULTS", .offset = AT(test.nemesis.faults),
 	.maelstrom = MAELSTROM_HAS, .summary = {IN_RUN, "partition, loss, duplicate, pause, kill, ..."},
 	.help = "faults to inject, separated by commas: partition, loss, duplicate, slow, service, lag, pause, kill, "

@@ -25,6 +25,7 @@ struct speaker {
 	char *name;
 	struct buffer state, line; /* the last ones before the period */
 	struct writes writes;
+	int64_t timer_since, timer_due; /* its next timer; INT64_MAX: none is due */
 };
 
 struct view {
@@ -67,6 +68,17 @@ tell_remark(struct view *v, enum remark_kind kind, struct remark_origin at, cons
 }
 
 static void
+tell_timer(struct view *v, const struct speaker *s)
+{
+	answer_begin(v->answer, "timer");
+	answer_number(v->answer, "time", s->timer_since);
+	answer_text(v->answer, "node", s->name);
+	if (s->timer_due != INT64_MAX)
+		answer_number(v->answer, "wait", s->timer_due - s->timer_since);
+	answer_end(v->answer);
+}
+
+static void
 tell_last_remarks(struct view *v, const struct speaker *s)
 {
 	const struct remark_origin at = {.node = s->name, .time = loop_now(v->world.loop)};
@@ -84,7 +96,7 @@ tell_outage(struct view *v)
 	struct answer_writer *a = v->answer;
 	struct arena *arena = &a->arena;
 	struct value *dead = value_collection(arena, VALUE_VECTOR), *paused = value_collection(arena, VALUE_VECTOR);
-	struct value *cuts = value_collection(arena, VALUE_VECTOR);
+	struct value *cuts = value_collection(arena, VALUE_VECTOR), *lying = value_collection(arena, VALUE_VECTOR);
 
 	for (int src = 0; src < cluster->node_count; src++) {
 		const struct value *name = value_string(arena, cluster->nodes[src]);
@@ -93,6 +105,8 @@ tell_outage(struct view *v)
 			value_push(arena, dead, name);
 		else if (cluster_is_paused(v->world.cluster, src))
 			value_push(arena, paused, name);
+		if (net_lies(v->world.net, cluster->nodes[src]))
+			value_push(arena, lying, name);
 		for (int dest = 0; dest < cluster->node_count; dest++)
 			if (net_separates(v->world.net, cluster->nodes[src], cluster->nodes[dest]))
 				value_push(
@@ -103,7 +117,24 @@ tell_outage(struct view *v)
 	answer_value(a, "dead", dead);
 	answer_value(a, "paused", paused);
 	answer_value(a, "cuts", cuts);
+	answer_value(a, "lying", lying);
 	answer_end(a);
+}
+
+/* Clients avoid these nodes from the start of the run (nemesis.h). */
+static void
+tell_liars(struct view *v)
+{
+	const struct fault_list *listed = v->test->nemesis.list;
+
+	for (int node = 0; listed != NULL && node < v->test->cluster.node_count; node++) {
+		if (!fault_list_lies(listed, node))
+			continue;
+		answer_begin(v->answer, "liar");
+		answer_number(v->answer, "time", v->origin);
+		answer_text(v->answer, "node", v->test->cluster.nodes[node]);
+		answer_end(v->answer);
+	}
 }
 
 static void
@@ -160,8 +191,11 @@ begin_period(void *arg)
 		if (v->entries_told + ENTRIES_BEFORE >= history->count || history->ops[v->entries_told].pair < 0)
 			tell_entry(v, &history->ops[v->entries_told]);
 	tell_outage(v);
-	for (size_t i = 0; i < v->speaker_count; i++)
+	for (size_t i = 0; i < v->speaker_count; i++) {
+		if (v->speakers[i].timer_due != INT64_MAX)
+			tell_timer(v, &v->speakers[i]);
 		tell_last_remarks(v, &v->speakers[i]);
+	}
 	for (int node = 0; v->test->cluster.node.program != NULL && node < v->test->cluster.node_count; node++)
 		server_describe(cluster_server(v->world.cluster, node));
 }
@@ -202,6 +236,7 @@ on_ready(void *arg, const struct world *world)
 	v->world = *world;
 	v->origin = loop_now(world->loop);
 	tell_time(v, "ready", v->origin);
+	tell_liars(v);
 	if (v->spectator.looks_away)
 		loop_after(world->loop, v->from, begin_period, v);
 	if (may_set_events(v))
@@ -229,7 +264,8 @@ speaker_named(struct view *v, const char *name)
 		if (strcmp(v->speakers[i].name, name) == 0)
 			return &v->speakers[i];
 	ARRAY_GROW(v->speakers, v->speaker_count, v->speaker_capacity);
-	v->speakers[v->speaker_count] = (struct speaker){.name = memory_copy(name, strlen(name))};
+	v->speakers[v->speaker_count] =
+	    (struct speaker){.name = memory_copy(name, strlen(name)), .timer_due = INT64_MAX};
 	return &v->speakers[v->speaker_count++];
 }
 
@@ -247,6 +283,22 @@ on_remark(void *arg, enum remark_kind kind, struct remark_origin at, const char 
 		buffer_append(last, text, length);
 	} else {
 		tell_remark(v, kind, at, text, length);
+		end_if_full(v);
+	}
+}
+
+static void
+on_timer(void *arg, const char *node, int64_t now, int64_t due)
+{
+	struct view *v = arg;
+	struct speaker *s = speaker_named(v, node);
+
+	if (due == s->timer_due || v->spectator.has_left)
+		return;
+	s->timer_since = now;
+	s->timer_due = due;
+	if (!v->spectator.looks_away) {
+		tell_timer(v, s);
 		end_if_full(v);
 	}
 }
@@ -302,6 +354,7 @@ play_view(struct play_request *r)
 	v.spectator = (struct spectator){.ready = on_ready,
 	    .recorded = on_recorded,
 	    .remark = on_remark,
+	    .timer = on_timer,
 	    .arg = &v,
 	    .looks_away = v.from > 0 && r->test->scheduler == NULL};
 	if (!v.spectator.looks_away)

@@ -64,6 +64,8 @@ tell(struct answer_writer *a, const struct envelope *e, struct net_happening hap
 	answer_text(a, "why", happening.why);
 	if (happening.fate == FATE_SENT) {
 		answer_number(a, "due", happening.due);
+		if (happening.untrue)
+			answer_value(a, "isLie", value_bool(true));
 		add_content(a, e);
 	}
 	answer_end(a);

@@ -12,6 +12,7 @@
  *
  *	generator_op.c		operations: which worker does the next one, its outcome
  *	generator_list.c	listed operations, and control by a scheduler
+ *	generator_opening.c	the workload's example, for --opening
  *	generator_reaction.c	operations that follow an answer or a fault at once
  *	generator_probe.c	the liveness phase
  *	generator_final.c	the final phase
@@ -46,6 +47,8 @@ act(struct generator *g)
 		reaction_act(g);
 		return;
 	}
+	if (opening_act(g))
+		return;
 	if (!habits_recall(&g->habits, &next) &&
 	    !workload->generator.generate(g->state, &g->random, &g->history->arena, g->options, &next)) {
 		g->exhausted = true;
@@ -415,6 +418,7 @@ generator_start(struct clients *clients, struct cluster *cluster, const struct t
 	make_nemesis(g, cluster);
 	make_workers(g);
 	habits_init(&g->habits, options, history);
+	opening_begin(g);
 	list_begin(g);
 	g->timer = loop_at(g->loop, g->progress.started, generator_advance, g);
 	return g;

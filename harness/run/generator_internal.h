@@ -51,8 +51,9 @@ struct generator {
 	struct adversary *adversary; /* NULL: there is none, or the main phase has ended */
 	struct liveness liveness;
 	struct habits habits;
-	struct inspection *inspection; /* NULL: none is under way */
-	int probed;                    /* the worker that the liveness phase asks next */
+	const struct opening_op *opening; /* the next one; may be NULL */
+	struct inspection *inspection;    /* NULL: none is under way */
+	int probed;                       /* the worker that the liveness phase asks next */
 	uint64_t timer;
 
 	struct worker *workers;
@@ -113,6 +114,12 @@ int64_t list_due(struct generator *); /* when the next listed operation is due; 
 bool list_is_due(struct generator *);
 bool list_is_done(struct generator *);
 void list_invoke(struct generator *, struct worker *, bool final_phase);
+
+/* ---- generator_opening.c -------------------------------------------------------------- */
+
+void opening_begin(struct generator *);
+/* Begins the next operation of the opening, or postpones it. Returns false if none is left. */
+bool opening_act(struct generator *);
 
 /* ---- generator_reaction.c ------------------------------------------------------------- */
 

@@ -337,6 +337,15 @@ on_mark(void *arg, struct server *server, enum server_mark mark)
 	state_log_mark(&test->states, now_at(test, server), mark);
 }
 
+static void
+on_node_timer(void *arg, const struct server *server, int64_t due)
+{
+	const struct test *test = arg;
+	const struct spectator *spectator = test->options->spectator;
+
+	spectator->timer(spectator->arg, server_id(server), loop_now(test->loop), due);
+}
+
 /*
  * Reports nodes that never answered a client although no fault stopped them. What the first one wrote may explain it,
  * and then the others as well. A partition that lasts (--core) can also keep a node from answering.
@@ -757,6 +766,7 @@ run_phases(struct test *test)
 		.state = takes_remarks ? on_state : NULL,
 		.skips_states = o->spectator != NULL ? &o->spectator->looks_away : NULL,
 		.mark = test->store != NULL ? on_mark : NULL,
+		.timer = o->spectator != NULL ? on_node_timer : NULL,
 		.print = takes_remarks ? on_print : NULL,
 		.claim = on_claim,
 		.leak = on_leak,

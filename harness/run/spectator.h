@@ -13,6 +13,8 @@ struct spectator {
 	void (*recorded)(void *arg);
 	/* A node has printed a line, claimed something, or reported its state. */
 	void (*remark)(void *arg, enum remark_kind, struct remark_origin, const char *text, size_t length);
+	/* A node's next timer may have changed: see `timer` in struct server_events. */
+	void (*timer)(void *arg, const char *node, int64_t now, int64_t due);
 	void *arg;
 
 	/* The spectator may change these at any time. */

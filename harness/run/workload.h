@@ -134,6 +134,16 @@ struct op_template {
 /* Gives the operation to one of the free workers, each as likely as the others, and returns that worker. */
 int op_template_choose_worker(struct op_template *, struct random *);
 
+#define OPENING_BEAT_MS 200
+
+/* An operation of the example for --opening. It begins at the first beat at which no other one is under way. */
+struct opening_op {
+	int worker; /* modulo the number of workers */
+	const char *f;
+	const char *value; /* EDN; NULL: nil */
+	int spread_ms;     /* delays the next beat, so that the effect can reach the other nodes */
+};
+
 /* ---- figures for labs -------------------------------------------------------- */
 
 struct run;
@@ -165,6 +175,8 @@ struct workload_generator {
 	    void *state, struct random *, struct arena *, const struct test_options *, struct op_template *);
 	/* true: a random free worker gets the next operation (gen/each-thread). false: workers take turns. */
 	bool each_thread;
+	/* A few operations that show a node at work, where drawn ones may take long to do so. Ends with a NULL f. */
+	const struct opening_op *opening;
 
 	/* Learns of an operation from a list (op_list.h), so that generate() does not write the same value again. */
 	void (*skip)(void *state, struct arena *, const struct test_options *, const char *f, const struct value *);

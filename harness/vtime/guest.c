@@ -40,16 +40,21 @@ static void wake(void *arg);
 static void
 set_wake(struct guest *guest)
 {
+	const struct server_events *events = &guest->server.events;
 	struct loop *loop = guest->server.loop;
+	const bool runs = guest_runs(guest) && !guest->paused;
+	/* A century: later times could overflow on a slow clock. */
+	const bool has_timer = runs && guest->due < GUEST_NEVER / 2;
+	const int64_t due = has_timer ? node_clocks_when(&guest->clocks, guest->due) : INT64_MAX;
 
 	loop_cancel(loop, guest->wake);
 	guest->wake = 0;
-	if (!guest_runs(guest) || guest->paused)
-		return;
-	if (guest->unfinished || guest->stirred)
+	if (runs && (guest->unfinished || guest->stirred))
 		guest->wake = loop_after(loop, 0, wake, guest);
-	else if (guest->due < GUEST_NEVER / 2) /* a century: later times could overflow on a slow clock */
-		guest->wake = loop_at(loop, node_clocks_when(&guest->clocks, guest->due), wake, guest);
+	else if (has_timer)
+		guest->wake = loop_at(loop, due, wake, guest);
+	if (events->timer != NULL)
+		events->timer(events->arg, &guest->server, due);
 }
 
 /* Lets messages in again, unless something still stops the guest. */

@@ -74,5 +74,6 @@ chain_describe(const struct chain *c)
 	json_object_set_new(description, "may commit", json_boolean(chain_may_commit(c)));
 	json_object_set_new(description, "committed", json_integer(c->committed));
 	json_object_set_new(description, "sent", describe_sent(c));
+	shape_add_link(description, c->node, c->successor.node);
 	return shape_add_values(description, "state", c->registers.values);
 }

@@ -156,5 +156,6 @@ chord_describe(const struct chord *c)
 	json_object_set_new(description, "successors", chord_encode_list(c->node, &c->successors));
 	json_object_set_new(description, "predecessors", chord_encode_list(c->node, &c->predecessors));
 	json_object_set_new(description, "fingers", describe_fingers(c));
+	shape_add_link(description, c->node, c->successors.count > 0 ? c->successors.nodes[0] : -1);
 	return shape_add_keys(description, "keys", chord_versions(c), SHAPE_CELLS, describe_version, NULL);
 }

@@ -74,9 +74,12 @@ describe_tree(const struct tree *tree)
 json_t *
 plumtree_describe(const struct plumtree *p)
 {
-	json_t *trees = json_array();
+	json_t *trees = json_array(), *neighbours = json_array();
 
+	for (int peer = 0; peer < node_count(p->node); peer++)
+		if (p->links[peer].is_neighbour)
+			json_array_append_new(neighbours, shape_node(p->node, peer));
 	for (size_t i = p->tree_count > SHAPE_ITEMS ? p->tree_count - SHAPE_ITEMS : 0; i < p->tree_count; i++)
 		json_array_append_new(trees, describe_tree(p->trees[i]));
-	return shape_add_some(json_object(), "trees", trees, p->tree_count);
+	return shape_add_some(json_pack("{s:o}", "neighbours", neighbours), "trees", trees, p->tree_count);
 }

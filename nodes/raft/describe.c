@@ -82,6 +82,12 @@ raft_describe(const struct raft *r)
 	return shape_add_values(raft_describe_consensus(r, shape_command), "state", state);
 }
 
+int64_t
+raft_describe_timer(const struct raft *r)
+{
+	return r->role == ROLE_LEADER ? INT64_MAX : election_timer_next(r);
+}
+
 static json_t *
 describe_each(struct raft_groups *groups, json_t *(*describe)(const struct raft *))
 {

@@ -184,6 +184,8 @@ void raft_transfer(struct raft *, int peer);
  * leader's indices, the state, and the configuration if the voters were ever changed.
  */
 json_t *raft_describe(const struct raft *);
+/* For the program's describe_timer(): the election time-out. A leader has none. */
+int64_t raft_describe_timer(const struct raft *);
 /* Returns a few words for a command (borrowed), as a new string. A faulty peer may have sent any value. */
 typedef json_t *raft_command_text_fn(json_t *command);
 /* Like raft_describe(), but without the state, and with the program's own words for its commands. */

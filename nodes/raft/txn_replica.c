@@ -138,6 +138,14 @@ txn_replica_describe(struct node *n)
 	return shape_add_values(raft_describe_consensus(replica->raft, shape_command), "state", replica->values);
 }
 
+int64_t
+txn_replica_describe_timer(struct node *n)
+{
+	const struct txn_replica *replica = node_state(n);
+
+	return raft_describe_timer(replica->raft);
+}
+
 const struct route txn_replica_routes[] = {
     {"txn", handle_txn},
     RAFT_ROUTES(handle_raft),

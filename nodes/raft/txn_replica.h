@@ -30,6 +30,8 @@ void txn_replica_start(struct node *, enum txn_f writes);
 void txn_replica_stop(struct node *);
 /* The program's describe(). */
 json_t *txn_replica_describe(struct node *);
+/* The program's describe_timer(). */
+int64_t txn_replica_describe_timer(struct node *);
 
 /* The program's routes and options. */
 extern const struct route txn_replica_routes[];

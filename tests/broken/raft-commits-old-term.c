@@ -37,4 +37,5 @@ const struct program raft_commits_old_term_program = {
     .stop = stop,
     .routes = planted_routes,
     .describe = describe,
+    .describe_timer = describe_timer,
 };

@@ -180,6 +180,12 @@ static const char *const kinds[] = {"broadcast", "read", NULL};
 
 static const struct op_kind ops[] = {{"broadcast", OP_SCHEMA_ANY}, {"read", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
 
+static const struct opening_op opening[] = {
+    {.worker = 1, .f = "broadcast", .value = "1", .spread_ms = 1000},
+    {.worker = 2, .f = "read"},
+    {.f = NULL},
+};
+
 const struct workload broadcast_workload = {
     .name = "broadcast",
     .summary = "values told to one node reach all, in spite of partitions",
@@ -187,6 +193,7 @@ const struct workload broadcast_workload = {
 
     .generator.state_size = sizeof(struct state),
     .generator.generate = generate,
+    .generator.opening = opening,
     .generator.skip = skip,
     .generator.final = {.f = "read", .flagged = true},
 

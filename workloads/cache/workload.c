@@ -106,6 +106,13 @@ static const struct allowed_error allowed_errors[] = {
     {0},
 };
 
+static const struct opening_op opening[] = {
+    {.worker = 0, .f = "put", .value = "[0 1009]"},
+    {.worker = 1, .f = "get", .value = "[0 nil]"},
+    {.worker = 1, .f = "get", .value = "[0 nil]"},
+    {.f = NULL},
+};
+
 const struct workload cache_workload = {
     .name = "cache",
     .summary = "values from the service lin-kv that are at most 2 s old, and no flood of requests when it fails",
@@ -113,6 +120,7 @@ const struct workload cache_workload = {
 
     .generator.state_size = sizeof(struct state),
     .generator.generate = generate,
+    .generator.opening = opening,
     .generator.skip = skip,
     .generator.read_back = read_back,
 

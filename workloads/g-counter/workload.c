@@ -26,12 +26,19 @@ static const struct allowed_error allowed_errors[] = {
     {0},
 };
 
+static const struct opening_op opening[] = {
+    {.worker = 1, .f = "add", .value = "3", .spread_ms = 1000},
+    {.worker = 2, .f = "read"},
+    {.f = NULL},
+};
+
 const struct workload g_counter_workload = {
     .name = "g-counter",
     .summary = "a counter that only goes up: in the end every node reads the sum of all additions",
     .challenge = 4,
 
     .generator.generate = generate,
+    .generator.opening = opening,
     .generator.final = {.f = "read", .flagged = true},
 
     .client.ops = ops,

@@ -79,12 +79,19 @@ has_final_reads(const struct history_shape *shape)
 	return shape->has_final;
 }
 
+static const struct opening_op opening[] = {
+    {.worker = 1, .f = "add", .value = "1", .spread_ms = 1000},
+    {.worker = 2, .f = "read"},
+    {.f = NULL},
+};
+
 const struct workload g_set_workload = {
     .name = "g-set",
     .summary = "a set that only grows: every added element is in every node's set in the end",
 
     .generator.state_size = sizeof(struct state),
     .generator.generate = generate,
+    .generator.opening = opening,
     .generator.skip = skip,
     /* Maelstrom does not flag these reads, but the checker must know them to compare them. */
     .generator.final = {.f = "read", .flagged = true},

@@ -297,6 +297,12 @@ static const struct free_field free_fields[] = {
     {0},
 };
 
+static const struct opening_op opening[] = {
+    {.worker = 1, .f = "append", .value = "{:file \"f0\", :record \"<1bbbb>\"}"},
+    {.worker = 2, .f = "read", .value = "{:file \"f0\", :chunk 0, :replica 0}"},
+    {.f = NULL},
+};
+
 const struct workload gfs_workload = {
     .name = "gfs",
     .summary = "record append: every acknowledged record is whole, at its offset, in every replica that is read",
@@ -305,6 +311,7 @@ const struct workload gfs_workload = {
     .generator.state_size = sizeof(struct state),
     .generator.begin = begin,
     .generator.generate = generate,
+    .generator.opening = opening,
     .generator.each_thread = true,
     .generator.skip = skip,
     .generator.read_back = read_back,

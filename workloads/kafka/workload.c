@@ -370,6 +370,19 @@ static const struct allowed_error allowed_errors[] = {
     {0},
 };
 
+/* A drawn assign is rare, and until then a poll returns nothing. So the other workers get their keys here, too. */
+static const struct opening_op opening[] = {
+    {.worker = 2, .f = "assign", .value = "[\"0\" \"1\"]"},
+    {.worker = 1, .f = "send", .value = "[[:send \"0\" 1]]", .spread_ms = 400},
+    {.worker = 2, .f = "poll", .value = "[[:poll]]"},
+    {.worker = 0, .f = "assign", .value = "[\"0\" \"1\"]"},
+    {.worker = 1, .f = "assign", .value = "[\"0\" \"1\"]"},
+    {.worker = 3, .f = "assign", .value = "[\"0\" \"1\"]"},
+    {.worker = 4, .f = "assign", .value = "[\"0\" \"1\"]"},
+    {.worker = 5, .f = "assign", .value = "[\"0\" \"1\"]"},
+    {.f = NULL},
+};
+
 const struct workload kafka_workload = {
     .name = "kafka",
     .summary = "append-only logs: no acknowledged message is lost, and all are read in order",
@@ -378,6 +391,7 @@ const struct workload kafka_workload = {
 
     .generator.state_size = sizeof(struct kafka_state),
     .generator.generate = kafka_generate,
+    .generator.opening = opening,
     .generator.skip = kafka_skip,
     .generator.update = update,
     .generator.final = {.due = kafka_final_due, .generate = kafka_final_generate, .limit_s = 10},

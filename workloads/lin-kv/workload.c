@@ -368,6 +368,13 @@ static const struct allowed_error allowed_errors[] = {
     {0},
 };
 
+static const struct opening_op opening[] = {
+    {.worker = 0, .f = "write", .value = "[0 3]"},
+    {.worker = 1, .f = "read", .value = "[0 nil]"},
+    {.worker = 2, .f = "cas", .value = "[0 [3 4]]"},
+    {.f = NULL},
+};
+
 const struct workload lin_kv_workload = {
     .name = "lin-kv",
     .summary = "a key-value store that behaves as if there were one copy: linearizable reads, writes, compare-and-sets",
@@ -377,6 +384,7 @@ const struct workload lin_kv_workload = {
 
     .generator.state_size = sizeof(struct state),
     .generator.generate = generate,
+    .generator.opening = opening,
     .generator.skip = skip,
     .generator.update = update,
     .generator.read_back = read_back,

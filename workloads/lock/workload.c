@@ -144,6 +144,14 @@ static const struct allowed_error allowed_errors[] = {
     {0},
 };
 
+static const struct opening_op opening[] = {
+    {.worker = 0, .f = "acquire", .value = "2000"},
+    {.worker = 0, .f = "write"},
+    {.worker = 0, .f = "release"},
+    {.worker = 1, .f = "acquire", .value = "1000"},
+    {.f = NULL},
+};
+
 const struct workload lock_workload = {
     .name = "lock",
     .summary = "a lock that one client holds at a time, until it releases it or its time is up",
@@ -151,6 +159,7 @@ const struct workload lock_workload = {
 
     .generator.state_size = sizeof(struct state),
     .generator.generate = generate,
+    .generator.opening = opening,
     .generator.update = update,
 
     .client.ops = ops,

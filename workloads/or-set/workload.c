@@ -81,6 +81,14 @@ static const char *const kinds[] = {"add", "remove", "read", NULL};
 static const struct op_kind ops[] = {
     {"add", OP_SCHEMA_ANY}, {"remove", OP_SCHEMA_ANY}, {"read", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
 
+static const struct opening_op opening[] = {
+    {.worker = 1, .f = "add", .value = "1", .spread_ms = 1000},
+    {.worker = 2, .f = "read"},
+    {.worker = 2, .f = "remove", .value = "1", .spread_ms = 1000},
+    {.worker = 1, .f = "read"},
+    {.f = NULL},
+};
+
 const struct workload or_set_workload = {
     .name = "or-set",
     .summary = "a set from which elements can be removed: an add wins against a remove that did not know of it",
@@ -88,6 +96,7 @@ const struct workload or_set_workload = {
 
     .generator.state_size = sizeof(struct state),
     .generator.generate = generate,
+    .generator.opening = opening,
     .generator.skip = skip,
     .generator.final = {.f = "read", .flagged = true},
 

@@ -91,11 +91,18 @@ static const struct allowed_error allowed_errors[] = {
     {0},
 };
 
+static const struct opening_op opening[] = {
+    {.worker = 1, .f = "add", .value = "3", .spread_ms = 1000},
+    {.worker = 2, .f = "read"},
+    {.f = NULL},
+};
+
 const struct workload pn_counter_workload = {
     .name = "pn-counter",
     .summary = "a counter that goes up and down: in the end every node reads the sum of all changes",
 
     .generator.generate = generate,
+    .generator.opening = opening,
     .generator.final = {.f = "read", .flagged = true},
 
     .client.ops = ops,

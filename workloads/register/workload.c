@@ -171,6 +171,12 @@ has_keys_and_final_reads(const struct history_shape *shape)
 
 static const struct allowed_error allowed_errors[] = {ALLOWED_IN_COLLISIONS, {0}};
 
+static const struct opening_op opening[] = {
+    {.worker = 0, .f = "write", .value = "[9 1000001]"},
+    {.worker = 1, .f = "read", .value = "[9 nil]"},
+    {.f = NULL},
+};
+
 const struct workload register_workload = {
     .name = "register",
     .summary = "registers that are read and written: linearizable, or at least equal in the end",
@@ -179,6 +185,7 @@ const struct workload register_workload = {
 
     .generator.state_size = sizeof(struct state),
     .generator.generate = generate,
+    .generator.opening = opening,
     .generator.each_thread = true,
     .generator.skip = skip,
     .generator.read_back = read_back,

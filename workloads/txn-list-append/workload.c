@@ -294,6 +294,12 @@ const struct allowed_error txn_allowed_errors[] = {
     {0},
 };
 
+static const struct opening_op opening[] = {
+    {.worker = 0, .f = "txn", .value = "[[:append 1 1] [:append 2 1]]"},
+    {.worker = 1, .f = "txn", .value = "[[:r 1 nil] [:r 2 nil]]"},
+    {.f = NULL},
+};
+
 const struct workload txn_list_append_workload = {
     .name = "txn-list-append",
     .summary =
@@ -302,6 +308,7 @@ const struct workload txn_list_append_workload = {
 
     .generator.state_size = sizeof(struct txn_state),
     .generator.generate = generate,
+    .generator.opening = opening,
     .generator.skip = txn_skip,
     .generator.read_back = txn_read_back,
 

@@ -34,6 +34,12 @@ static const char *const collisions[] = {"txn-conflict", NULL};
 
 static const struct op_kind ops[] = {{"txn", OP_SCHEMA_TXN}, {NULL, OP_SCHEMA_ANY}};
 
+static const struct opening_op opening[] = {
+    {.worker = 0, .f = "txn", .value = "[[:w 1 1] [:w 2 1]]", .spread_ms = 600},
+    {.worker = 1, .f = "txn", .value = "[[:r 1 nil] [:r 2 nil]]"},
+    {.f = NULL},
+};
+
 const struct workload txn_rw_register_workload = {
     .name = "txn-rw-register",
     .summary = "transactions that read and write registers: strict serializable, or what --consistency-models says",
@@ -42,6 +48,7 @@ const struct workload txn_rw_register_workload = {
 
     .generator.state_size = sizeof(struct txn_state),
     .generator.generate = generate,
+    .generator.opening = opening,
     .generator.skip = txn_skip,
     .generator.read_back = txn_read_back,
 

@@ -3,6 +3,12 @@
 /** The panel under the picture. It offers what can be done to the selected node, link or message. */
 
 const MORE_TIME = 60 * SECOND;
+/** The parameters are those of the fault `lie`: its permille and its tactic (harness/network/liar.h). */
+const LIES = [
+  { name: "Garble", parameters: [1000, 0], title: "It changes or withholds its messages" },
+  { name: "Equivocate", parameters: [500, 1], title: "It tells some of the nodes another story" },
+  { name: "Replay", parameters: [1000, 2], title: "It sends earlier messages again" },
+];
 
 /**
  * @param {string} title
@@ -65,6 +71,19 @@ class Actions {
   }
 
   /**
+   * This is the only click that can change the past, so the page says it.
+   * @param {string} node
+   * @param {number[]} parameters
+   */
+  async addLies(node, parameters) {
+    const { pending, film } = this.player;
+    if (pending > 0) return;
+    await this.player.add("fault", `start lie - {${JSON.stringify(node)} [${parameters.join(" ")}]}`);
+    if (!film.liars.has(node))
+      say(`${node} lies from now on. Clients avoid a liar in the whole run, so their earlier requests have moved, too.`);
+  }
+
+  /**
    * @param {string} text
    * @param {string[]} words of the scenario's line
    */
@@ -123,15 +142,28 @@ class Actions {
   }
 
   /** @param {string} node */
+  lieButtons(node) {
+    const { film, now, cluster, allowed } = this.player;
+    if (!(allowed?.includes("lie") ?? (cluster.mayLie || film.liars.size > 0))) return [];
+    if (film.liesAt(node, now)) return [button("Stop all lies", () => this.addFault(["stop", "lie"]))];
+    if (cluster.nodes.every((other) => other === node || film.liars.has(other))) return ["Clients need an honest node."];
+    return LIES.map(({ name, parameters, title }) => button(name, () => this.addLies(node, parameters), title));
+  }
+
+  /** @param {string} node */
+  requestsTo(node) {
+    if (this.player.film.liars.has(node)) return ["Clients do not ask a node that lies in this run."];
+    if (this.workerAt(node) === undefined) return ["This node has no client: raise --concurrency."];
+    return this.offers.map((offer) => this.requestControls(node, offer));
+  }
+
+  /** @param {string} node */
   forNode(node) {
     const others = this.player.cluster.nodes.filter((other) => other !== node);
-    const requests =
-      this.workerAt(node) === undefined
-        ? ["This node has no client: raise --concurrency."]
-        : this.offers.map((offer) => this.requestControls(node, offer));
     return [
-      actionRow(`Ask ${node}`, ...requests),
+      actionRow(`Ask ${node}`, ...this.requestsTo(node)),
       actionRow("Node", ...this.processButtons(node)),
+      actionRow("Lie", ...this.lieButtons(node)),
       actionRow("Links", ...others.map((other) => this.linkButton([node, other], other))),
     ];
   }
@@ -152,7 +184,7 @@ class Actions {
 
   /** @param {Flight} flight */
   forFlight(flight) {
-    const { kind, src, dest, body } = flight.message;
+    const { kind, src, dest, body, isLie } = flight.message;
     const name = this.nameOf(flight);
     const joinsNodes = src !== dest && [src, dest].every((end) => this.player.cluster.nodes.includes(end));
     const buttons =
@@ -163,8 +195,19 @@ class Actions {
             this.faultButton("Hold", ["hold", ...name], "It waits until you release it"),
             joinsNodes ? this.faultButton("Duplicate", ["copy", ...name], "The copy waits until you release it") : "",
           ];
-    const title = html("b", "", `${shorten(kind, 40)} from ${src} to ${dest}`);
+    const title = html("b", "", `${isLie ? "false " : ""}${shorten(kind, 40)} from ${src} to ${dest}`);
     return [html("div", "row", title, ...(this.player.takesClicks ? buttons : [])), html("code", "", body)];
+  }
+
+  /** @param {Flight[]} spared messages that will cross a cut link */
+  forSpared(spared) {
+    if (spared.length === 0) return "";
+    const buttons = spared.map((flight) => {
+      const { src, dest } = flight.message;
+      return this.faultButton(`Drop ${src}→${dest}`, ["drop", ...this.nameOf(flight)]);
+    });
+    const words = "As in Maelstrom, a cut spares the next message that a node is to get.";
+    return html("div", "row spared", words, ...(this.player.takesClicks ? buttons : []));
   }
 
   // ---- the panel
@@ -196,9 +239,11 @@ class Actions {
   async update() {
     const { film, now, selected, scenario, takesClicks, simulator } = this.player;
     const flight = film.flightsAt(now).find(({ key }) => selected && "flight" in selected && selected.flight === key);
-    const outage = { dead: [], paused: [], cuts: [], ...lastAt(film.outages, now), type: "", time: 0 };
-    const facts = JSON.stringify([outage, this.offers, flight && [this.nameOf(flight), heldSince(flight, now)]]);
-    refill(byId("actions"), [scenario, selected, takesClicks, facts], () => this.content(flight));
+    const outage = { dead: [], paused: [], cuts: [], lying: [], ...lastAt(film.outages, now), type: "", time: 0 };
+    const spared = film.flightsAt(now).filter((one) => film.escapesCut(one, now));
+    const names = [...spared, flight].map((one) => one && [this.nameOf(one), heldSince(one, now)]);
+    const facts = [scenario, selected, takesClicks, JSON.stringify([outage, this.offers, names])];
+    refill(byId("actions"), facts, () => [...this.content(flight), this.forSpared(spared)]);
     if (this.offeredFor === scenario || this.isAsking) return;
     this.offeredFor = scenario;
     this.isAsking = true;

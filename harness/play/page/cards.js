@@ -57,6 +57,7 @@ class Card {
   drawMember(name, members) {
     if (name.endsWith(OMITTED) && members.has(name.slice(0, -OMITTED.length))) return "";
     const value = members.get(name);
+    if (edgesIn(name, value, this.player.cluster.nodes)) return ""; // the picture has them
     const hasChanged = this.shown.size > 0 && JSON.stringify(this.shown.get(name)) !== JSON.stringify(value);
     return html(
       "div",

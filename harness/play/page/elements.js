@@ -11,6 +11,15 @@ function setText(element, text) {
 }
 
 /**
+ * @param {Element} element
+ * @param {(string | false | undefined)[]} names those that are false are left out
+ */
+function setClasses(element, ...names) {
+  const classes = names.filter(Boolean).join(" ");
+  if (element.getAttribute("class") !== classes) element.setAttribute("class", classes);
+}
+
+/**
  * Tells the user something, until the next message. "" removes it.
  * @param {string} text
  */
@@ -51,7 +60,7 @@ function setSlider(slider, wanted) {
 
 /**
  * Fills an element anew, unless it shows these facts already. The focus stays at its place in the element.
- * @param {HTMLElement} element
+ * @param {HTMLElement | SVGElement} element
  * @param {unknown[]} facts
  * @param {() => (Node | string)[]} makeContent
  */

@@ -5,17 +5,22 @@
  *
  * @typedef {{
  *   type: "send", time: number, id: number, due: number, src: string, dest: string, kind: string, body: string,
+ *   isLie?: boolean,
  * }} Sending
  * @typedef {{ type: "receive" | "drop" | "copy" | "hold" | "release", time: number, id: number, why?: string }} Fate
  * @typedef {{ type: "state" | "print", time: number, node: string, text: string }} Remark
- * @typedef {{ type: "outage", time: number, dead: string[], paused: string[], cuts: [string, string][] }} Outage
+ * @typedef {{
+ *   type: "outage", time: number, dead: string[], paused: string[], cuts: [string, string][], lying: string[],
+ * }} Outage
+ * @typedef {{ type: "timer", time: number, node: string, wait?: number }} NextTimer
+ * @typedef {{ type: "liar", time: number, node: string }} Liar
  * @typedef {{
  *   type: "op", time: number, worker: number, node: string, outcome: "invoke" | "ok" | "fail" | "info",
  *   f: string, value: string, error?: string,
  * }} Operation
  * @typedef {{ type: "fault", time: number, text: string }} Fault
  * @typedef {{ type: "ready" | "passed" | "more" | "over", time: number, crashed?: string }} Boundary
- * @typedef {Sending | Fate | Remark | Outage | Operation | Fault | Boundary} FilmLine
+ * @typedef {Sending | Fate | Remark | Outage | NextTimer | Liar | Operation | Fault | Boundary} FilmLine
  *
  * One copy of a message on its way. `switches` are the times at which it is held, released, held again and so on.
  * @typedef {{ key: string, message: Sending, from: number, to: number, lost?: string, switches: number[] }} Flight
@@ -49,7 +54,8 @@ class Film {
    */
   constructor(lines, from) {
     const origin = lines.find(({ type }) => type === "ready")?.time ?? 0;
-    const last = lines[lines.length - 1];
+    const happenings = lines.filter(({ type }) => type !== "timer");
+    const last = happenings[happenings.length - 1];
     /** When the first node starts. Operations can begin at 0. */
     this.beginning = -origin;
     this.from = from > 0 ? from : this.beginning;
@@ -64,6 +70,10 @@ class Film {
     this.remarks = new Map();
     /** @type {Outage[]} */
     this.outages = [];
+    /** @type {Map<string, NextTimer[]>} */
+    this.timers = new Map();
+    /** @type {Set<string>} The nodes that lie at any time of the run. They have no clients. */
+    this.liars = new Set();
     /** @type {(Operation | Fault)[]} */
     this.history = [];
 
@@ -77,7 +87,7 @@ class Film {
       .flat()
       .filter(({ message }) => !isClient(message.src) && !isClient(message.dest));
     /** The times at which something happens. */
-    this.steps = lines.flatMap(({ type, time }) => (type !== "more" && time > this.from ? [time] : []));
+    this.steps = happenings.flatMap(({ type, time }) => (type !== "more" && time > this.from ? [time] : []));
   }
 
   /** @param {FilmLine} line */
@@ -86,6 +96,8 @@ class Film {
     else if ("id" in line) this.takeFate(line);
     else if (line.type === "op" || line.type === "fault") this.history.push(line);
     else if (line.type === "outage") this.outages.push(line);
+    else if (line.type === "timer") entry(this.timers, line.node, []).push(line);
+    else if (line.type === "liar") this.liars.add(line.node);
     else if ("node" in line) entry(this.remarks, `${line.type} ${line.node}`, []).push(line);
   }
 
@@ -139,6 +151,23 @@ class Film {
   }
 
   /**
+   * @param {string} node
+   * @param {number} time
+   */
+  liesAt(node, time) {
+    return lastAt(this.outages, time)?.lying.includes(node) ?? false;
+  }
+
+  /**
+   * Returns since when the node waits for its next timer, and for how long in all.
+   * @param {string} node
+   * @param {number} time
+   */
+  timerAt(node, time) {
+    return this.statusAt(node, time) === "running" ? lastAt(this.timers.get(node) ?? [], time) : undefined;
+  }
+
+  /**
    * Returns the directions in which the link between two nodes is cut.
    * @param {string[]} ends
    * @param {number} time
@@ -146,6 +175,17 @@ class Film {
   cutsAt([a, b], time) {
     const cuts = lastAt(this.outages, time)?.cuts ?? [];
     return cuts.filter(([src, dest]) => (src === a && dest === b) || (src === b && dest === a));
+  }
+
+  /**
+   * Returns whether a message will arrive, although its link has been cut since it was sent, and stays cut.
+   * @param {Flight} flight
+   * @param {number} time
+   */
+  escapesCut({ message, to, lost }, time) {
+    const { src, dest } = message;
+    const isCut = (/** @type {number} */ when) => this.cutsAt([src, dest], when).some(([from]) => from === src);
+    return to < Infinity && lost === undefined && isCut(time) && isCut(to) && !isCut(message.time);
   }
 
   /** @param {number} time */

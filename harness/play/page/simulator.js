@@ -5,7 +5,7 @@
  *
  * @typedef {{
  *   workload: string, program: string, summary?: string, nodes: string[], workers: number, latency: number,
- *   lacksDisks: boolean, disclaimsKills: boolean, hasChoices: boolean,
+ *   mayLie: boolean, lacksDisks: boolean, disclaimsKills: boolean, hasChoices: boolean,
  * }} Cluster
  * @typedef {{ f: string, value?: string, extra?: string }} Offer
  *

@@ -1,90 +1,41 @@
 // @ts-check
 
-/**
- * The picture of the cluster: nodes on a circle, services in its middle, and the messages between them.
- *
- * @typedef {{ x: number, y: number }} Point
- */
+/** The picture of the cluster: nodes with their timers and clients, services, links, and the messages on them. */
 
-const ORBIT = 190; // the radius of the circle
-const MARGIN = 72; // above and below the nodes' centres
-const LANE = 14; // from a link to the messages on it
+const LAYERS = ["wires", "links", "traces", "clients", "nodes", "flights"]; // from the bottom
+const LANE = 13; // from a link to the messages on it
 const FLIGHTS_SHOWN = 300;
-const MESH_MAX = 9; // with more nodes, only the links that are cut are drawn
-
-/** @param {Point} point */
-const movedTo = ({ x, y }) => `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
-
-/** @param {string | undefined} text of a state */
-function roleOf(text) {
-  const state = parse(text ?? "null");
-  return isObject(state) && typeof state.role === "string" ? state.role : "";
-}
-
-/**
- * Returns the role that most nodes have. It gets the plainest colour.
- * @param {Player} player
- */
-function usualRole({ cluster, film }) {
-  /** @type {Map<string, number>} */
-  const counts = new Map();
-  for (const node of cluster.nodes) tally(counts, roleOf(film.remarkAt("state", node, film.to)));
-  return ranked(counts)[0];
-}
-
-/** @param {Operation} op */
-function operationWords({ outcome, f, value }) {
-  const sign = { invoke: "…", ok: "✓", fail: "✗", info: "?" }[outcome];
-  return `${sign} ${f}${value === "nil" ? "" : ` ${value}`}`;
-}
-
-/** Gives each type of message a few letters and a colour, and lists them under the picture. */
-class Legend {
-  constructor() {
-    /** @type {Map<string, { letters: string, tint: string }>} */
-    this.badges = new Map();
-    byId("legend").replaceChildren();
-  }
-
-  /** @param {string} kind */
-  badgeOf(kind) {
-    return this.badges.get(kind) ?? this.add(kind);
-  }
-
-  /** @param {string} kind */
-  add(kind) {
-    const words = kind.split(" in ")[0].match(/\p{Lu}?[\p{Ll}\d]+|\p{L}+/gu) ?? ["?"];
-    const initials = words.map((word) => word[0].toUpperCase()).join("");
-    const whole = words.length > 1 ? initials : words[0];
-    const short = whole.length > 4 ? whole.slice(0, 3) : whole;
-    const taken = [...this.badges.values()].map(({ letters }) => letters);
-    const letters = taken.includes(short) ? `${short.slice(0, 2)}${this.badges.size}` : short;
-    const badge = { letters, tint: `tint${(this.badges.size + 1) % TINTS}` };
-    byId("legend").append(html("li", "", html("b", badge.tint, letters), ` ${shorten(kind, 30)}`));
-    this.badges.set(kind, badge);
-    return badge;
-  }
-}
+const MESH_MAX = 9; // with more nodes, a link is drawn only if a state names it or it is cut
 
 class Stage {
-  /** @param {Player} player */
+  /**
+   * The nodes get their places from the end of the first film, and keep them.
+   * @param {Player} player
+   */
   constructor(player) {
     const { nodes } = player.cluster;
-    const turn = nodes.length === 2 ? 0.75 : 0;
     this.player = player;
     this.legend = new Legend();
-    this.radius = Math.min(44, (2.5 * ORBIT) / nodes.length);
-    /** @type {Map<string, Point>} */
-    this.places = new Map(nodes.map((node, i) => [node, onCircle(turn + i / nodes.length, ORBIT)]));
+    this.graph = new Graph(nodes, this.statesAt(player.film.to));
+    this.places = new Places(this.graph);
     /** @type {Map<string, Element>} */
     this.flights = new Map();
-    /** @type {Map<string, string>} */
-    this.roles = new Map([[usualRole(player), "tint0"]]);
-    const bottom = Math.max(ORBIT / 2, ...[...this.places.values()].map(({ y }) => y));
-    byId("stage").setAttribute("viewBox", `-280 ${-ORBIT - MARGIN} 560 ${ORBIT + bottom + 2 * MARGIN}`);
-    for (const layer of byId("stage").children) layer.replaceChildren();
-    this.links = nodes.flatMap((a, i) => nodes.slice(i + 1).map((b) => this.addLink([a, b])));
-    this.nodes = nodes.map((node) => this.addNode(node));
+    /** @type {Map<string, string>} The usual role gets the plainest colour. */
+    this.roles = new Map([[this.graph.usualRole, "tint0"]]);
+    this.serviceCount = 0;
+    const { x, y } = this.places.corner;
+    byId("stage").setAttribute("viewBox", `${-x} ${-y} ${2 * x} ${2 * y}`);
+    byId("stage").replaceChildren();
+    for (const id of LAYERS) draw(byId("stage"), "g", { id });
+    this.updates = [
+      ...nodes.flatMap((a, i) => nodes.slice(i + 1).map((b) => this.addLink([a, b]))),
+      ...nodes.flatMap((node) => [this.addNode(node), this.addClients(node)]),
+    ];
+  }
+
+  /** @param {number} time */
+  statesAt(time) {
+    return this.player.cluster.nodes.map((node) => this.player.film.remarkAt("state", node, time));
   }
 
   /**
@@ -97,7 +48,7 @@ class Stage {
     const group = draw(byId(layer), "g", {
       role: "button",
       "aria-label": label,
-      tabindex: "link" in selected ? -1 : 0,
+      tabindex: ["nodes", "flights"].includes(layer) ? 0 : -1,
     });
     const select = () => {
       this.player.selected = selected;
@@ -117,88 +68,105 @@ class Stage {
     return group;
   }
 
-  // ---- places
-
   /**
-   * A service appears with its first message.
-   * @param {string} name
+   * @param {string} src
+   * @param {string} dest
    */
-  placeOf(name) {
-    const known = this.places.get(name);
-    if (known) return known;
-    const place = { x: 0, y: [0, 64, -64, 128][this.places.size - this.nodes.length] ?? 0 };
-    if (this.nodes.length === 2) place.y += 110;
-    const group = draw(byId("nodes"), "g", { class: "service", transform: movedTo(place) });
-    draw(group, "rect", { x: -36, y: -18, width: 72, height: 36, rx: 4 });
-    draw(group, "text", {}, name);
-    return entry(this.places, name, place);
+  pathOf(src, dest) {
+    const [from, control, to] = this.places.way(src, dest).map(({ x, y }) => `${x} ${y}`);
+    return `M${from}Q${control} ${to}`;
   }
 
-  /**
-   * Returns a point on the way of a message. Traffic keeps to the right.
-   * @param {Sending} message
-   * @param {number} share of the way that lies behind it
-   * @param {number} aside how far it is from the link
-   */
-  pointOn({ src, dest }, share, aside) {
-    const [from, to] = [this.placeOf(src), this.placeOf(dest)];
-    const margin = this.radius + 20;
-    if (src === dest) {
-      const { x, y } = onCircle(share, margin);
-      return { x: from.x + x, y: from.y + y };
-    }
-    const length = Math.hypot(to.x - from.x, to.y - from.y);
-    const [dx, dy] = [(to.x - from.x) / length, (to.y - from.y) / length];
-    const way = Math.max(length - 2 * margin, 0);
-    const along = (length - way) / 2 + share * way;
-    return { x: from.x + dx * along - dy * aside, y: from.y + dy * along + dx * aside };
-  }
+  // ---- nodes and links: each function that adds one returns a function that brings it up to date
 
-  // ---- nodes and links: each function returns one that brings the drawing up to date
+  /**
+   * Returns the class of a link. The more the states say about links, the fainter the other ones are.
+   * @param {string[]} ends
+   */
+  rankOf(ends) {
+    const { graph } = this;
+    if (graph.named("links", ends).length > 0) return "chosen";
+    if (graph.named("neighbours", ends).length > 0) return graph.has("links") ? "plain" : "fixed";
+    if (graph.has("neighbours") || graph.nodes.length > MESH_MAX) return "unseen";
+    return graph.has("links") ? "faint" : "plain";
+  }
 
   /** @param {string[]} ends */
   addLink(ends) {
-    const [from, to] = ends.map((end) => this.placeOf(end));
-    const group = this.addTarget("links", `link ${ends.join(" ")}`, { link: ends });
-    const line = { x1: from.x, y1: from.y, x2: to.x, y2: to.y };
-    draw(group, "line", { ...line, class: "grip" });
-    draw(group, "line", line);
-    const label = draw(group, "text", { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 });
+    const [src, dest] = ends;
+    const group = this.addTarget("links", `link ${src} ${dest}`, { link: ends });
+    for (const name of ["grip", "wire"]) draw(group, "path", { d: this.pathOf(src, dest), class: name });
+    const arrows = ends.map((end, i) => {
+      const tip = this.places.along({ src: ends[1 - i], dest: end }, 1);
+      return draw(group, "path", { d: "M10 0L-6 -8V8z", transform: `${movedTo(tip)} rotate(${tip.degrees})` });
+    });
+    const label = draw(group, "text", { transform: movedTo(this.places.along({ src, dest }, 0.5)) });
     return () => {
-      const { film, now, selected, cluster } = this.player;
+      const { film, now, selected } = this.player;
       const cuts = film.cutsAt(ends, now);
-      group.classList.toggle("cut", cuts.length > 0);
-      group.classList.toggle("unseen", cuts.length === 0 && cluster.nodes.length > MESH_MAX);
-      group.classList.toggle("selected", selected !== undefined && "link" in selected && selected.link === ends);
-      setText(label, cuts.length === 1 ? `cut ${cuts[0].join("→")}` : cuts.length > 1 ? "cut" : "");
+      const named = this.graph.named("links", ends);
+      const isSelected = selected !== undefined && "link" in selected && selected.link === ends;
+      const cut = cuts.length === 1 ? `cut ${cuts[0].join("→")}` : cuts.length > 1 ? "cut" : "";
+      setClasses(group, this.rankOf(ends), cut && "cut", isSelected && "selected");
+      for (const [i, arrow] of arrows.entries()) setClasses(arrow, areSame(named, [ends[i]]) ? "arrow" : "unseen");
+      setText(label, cut || shorten(this.graph.labelOf(ends), 10));
     };
   }
 
   /** @param {string} node */
   addNode(node) {
-    const place = this.placeOf(node);
-    const isSmall = this.radius < 35;
     const group = this.addTarget("nodes", `node ${node}`, { node });
-    group.setAttribute("transform", movedTo(place));
-    draw(group, "circle", { r: this.radius });
-    const name = draw(group, "text", { class: isSmall ? "" : "name" }, shorten(node, 7));
-    const role = draw(group, "text", { class: "role", y: 12 });
-    const client = draw(group, "text", { class: "client", y: (this.radius + 15) * (place.y > 1 ? 1 : -1) });
+    group.setAttribute("transform", movedTo(this.places.of(node)));
+    draw(group, "circle", { r: NODE_RADIUS, class: "body" });
+    const name = draw(group, "text", {}, shorten(node, 7));
+    const role = draw(group, "text", { y: 7 });
+    draw(group, "text", { class: "liar note", y: -NODE_RADIUS }, "lying");
+    const updateTimer = this.addTimer(group, node);
     return () => {
       const { film, now, selected } = this.player;
       const status = film.statusAt(node, now);
-      const words = status === "running" ? roleOf(film.remarkAt("state", node, now)) : status;
+      const words = status === "running" ? this.graph.roleOf(node) : status;
       const isSelected = selected !== undefined && "node" in selected && selected.node === node;
-      const op = this.currentOperation(node);
-      group.setAttribute(
-        "class",
-        `${status} ${this.tintOfRole(status === "running" ? words : "")} ${isSelected ? "selected" : ""}`,
-      );
-      name.setAttribute("y", words === "" || isSmall ? "0" : "-10");
-      role.classList.toggle("long", words.length > 9);
-      setText(role, isSmall ? "" : shorten(words, 14));
-      setText(client, op && !isSmall ? shorten(operationWords(op), Math.abs(place.x) < 1 ? 50 : 24) : "");
+      setClasses(group, status, this.tintOfRole(status === "running" ? words : ""), isSelected && "selected", film.liesAt(node, now) && "lying");
+      setClasses(name, "name", words && "raised");
+      setClasses(role, "role", words.length > 8 && (words.length > 10 ? "longer" : "long"));
+      setText(role, shorten(words, 14));
+      updateTimer();
     };
+  }
+
+  /**
+   * An arc around the node shrinks until its timer fires. One that is too short for the eye needs a slower speed.
+   * @param {Element} group
+   * @param {string} node
+   */
+  addTimer(group, node) {
+    const arc = draw(group, "circle", { r: NODE_RADIUS + 4, pathLength: 100, transform: "rotate(-90)", class: "timer" });
+    const words = draw(group, "text", { class: "left", y: 22 });
+    return () => {
+      const { film, now, afterglow } = this.player;
+      const { time = 0, wait = 0 } = film.timerAt(node, now) ?? {};
+      const left = wait > afterglow ? Math.max(time + wait - now, 0) : 0;
+      arc.style.strokeDasharray = `${left && Math.ceil((100 * left) / wait)} 100`;
+      setText(words, left > 0 ? `${(Math.ceil((10 * left) / SECOND) / 10).toFixed(1)} s` : "");
+    };
+  }
+
+  /** @param {string} node */
+  addClients(node) {
+    const clients = new Clients(this.addTarget("clients", `clients of ${node}`, { node }), this.places, node);
+    return () => clients.update(this.player);
+  }
+
+  /** A service appears with its first message. */
+  drawNewServices() {
+    for (const [name, place] of [...this.places.services].slice(this.serviceCount)) {
+      const group = draw(byId("nodes"), "g", { class: "service", transform: movedTo(place) });
+      draw(group, "rect", { x: -36, y: -18, width: 72, height: 36, rx: 4, class: "body" });
+      draw(group, "text", {}, name);
+      for (const node of this.places.nodes.keys()) draw(byId("wires"), "path", { d: this.pathOf(node, name) });
+      this.serviceCount++;
+    }
   }
 
   /** @param {string} role */
@@ -206,29 +174,18 @@ class Stage {
     return role === "" ? "tint0" : entry(this.roles, role, `tint${this.roles.size % TINTS}`);
   }
 
-  /**
-   * Returns an operation that is under way at the node, or has just ended.
-   * @param {string} node
-   */
-  currentOperation(node) {
-    const { film, now, afterglow } = this.player;
-    const all = film.clientsAt(node, now);
-    return all.filter(({ outcome, time }) => outcome === "invoke" || now - time < 6 * afterglow).pop();
-  }
-
   // ---- messages
 
   /** @param {Flight} flight */
-  addFlight({ key, message: { kind, src, dest } }) {
+  addFlight({ key, message }) {
+    const { kind, src, dest, isLie } = message;
     const { letters, tint } = this.legend.badgeOf(kind);
-    const group = this.addTarget("flights", `${kind} from ${src} to ${dest}`, { flight: key });
-    const [from, to] = [this.placeOf(src), this.placeOf(dest)];
-    const degrees = (Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI;
-    group.classList.add(tint);
-    draw(group, "path", { d: "M23 0L12 -9V9z", transform: `rotate(${degrees})` });
-    draw(group, "circle", { r: 15 });
+    const group = this.addTarget("flights", `${isLie ? "false " : ""}${kind} from ${src} to ${dest}`, { flight: key });
+    setClasses(group, tint, isLie && "lie");
+    draw(group, "path", { d: "M21 0L11 -8V8z", transform: `rotate(${this.places.along(message, 0.5).degrees})` });
+    draw(group, "circle", { r: 14, class: "body" });
     draw(group, "text", { class: letters.length > 3 ? "long" : "" }, letters);
-    draw(group, "text", { class: "note", y: 25 }, "held");
+    draw(group, "text", { class: "note", y: 23 });
     return group;
   }
 
@@ -242,12 +199,14 @@ class Stage {
     for (const flight of flights) {
       const { key, message } = flight;
       const held = heldSince(flight, now);
-      const id = `${key} ${message.src} ${message.dest} ${message.kind}`;
+      const id = `${key} ${message.src} ${message.dest} ${message.kind} ${message.isLie}`;
       const group = this.flights.get(id) ?? entry(this.flights, id, this.addFlight(flight));
       const lane = entry(lanes, `${message.src} ${message.dest} ${held !== undefined}`, []);
       const share = freeShare(lane, held === undefined ? shareOf(message, now) : 0.5);
-      group.setAttribute("transform", movedTo(this.pointOn(message, share, held === undefined ? LANE : 3 * LANE)));
+      group.setAttribute("transform", movedTo(this.places.along(message, share, held === undefined ? LANE : 3 * LANE)));
       group.classList.toggle("held", held !== undefined);
+      const note = held !== undefined ? "held" : film.escapesCut(flight, now) ? "past the cut" : message.isLie && "lie";
+      if (group.lastElementChild) setText(group.lastElementChild, note || "");
       group.classList.toggle("selected", selected !== undefined && "flight" in selected && selected.flight === key);
       gone.delete(id);
     }
@@ -266,17 +225,20 @@ class Stage {
       if (lost === undefined && to - message.time > afterglow / 5) continue;
       const { letters } = this.legend.badgeOf(message.kind);
       const share = lost === undefined ? 1 : Math.max(shareOf(message, to), 0.2);
-      const [start, end] = [this.pointOn(message, 0, LANE), this.pointOn(message, share, LANE)];
+      const [start, end] = [this.places.along(message, 0, LANE), this.places.along(message, share, LANE)];
       const group = draw(byId("traces"), "g", { class: lost ? "lost" : "", opacity: 1 - (now - to) / afterglow });
       draw(group, "line", { x1: start.x, y1: start.y, x2: end.x, y2: end.y });
-      draw(group, "text", end, lost ? `✗ ${letters}` : letters);
+      draw(group, "text", { x: end.x, y: end.y }, lost ? `✗ ${letters}` : letters);
     }
   }
 
   update() {
-    for (const update of [...this.links, ...this.nodes]) update();
+    const texts = this.statesAt(this.player.now);
+    if (!areSame(texts, this.graph.texts)) this.graph = new Graph(this.graph.nodes, texts);
+    for (const update of this.updates) update();
     this.drawFlights();
     this.drawTraces();
+    this.drawNewServices();
   }
 }
 
