@@ -415,7 +415,7 @@ static const struct node_about about = {
     .promise =
 	"a get returns a value that was current within the last 2 s; a silent service gets at most one probe a second",
     .available = "where the key's owner is reachable, if the owner has the answer or can get it from the service",
-    .play = "--node-count 3 --rate 4",
+    .play = "--node-count 3 --rate 4 --opening 2100",
     .breaks = {{.assumes = "that values are dropped within the 2 s that clients allow",
 	.flags = "--rate 50 --time-limit 10 -- --max-age 5000",
 	.says = "A get returned a value that had been replaced"}},

@@ -328,7 +328,7 @@ static const struct node_about about = {
     .available = "always, but no new post appears while any node is unreachable; a post waits up to 3 s to appear",
     .without_disk = "the node must not be restarted, because its logical clock would start again from zero",
     .state_limit = "32 MiB, divided equally among the nodes for what each one accepts",
-    .play = "--node-count 3",
+    .play = "--node-count 3 --opening 1000",
     .breaks = {{.assumes = "that a clock is never forgotten",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
 	.says = "was read, but a later read lacks it"}},

@@ -259,7 +259,7 @@ static const struct node_about about = {
     .source = "Cristian 1989; Marzullo 1984",
     .promise = "every answer contains the true time, if fewer than half of the wall clocks are wrong",
     .available = "at a node that has once read about half of the clocks; its intervals grow while it is cut off",
-    .play = "--node-count 3",
+    .play = "--node-count 3 --opening 2500",
     .breaks = {{.assumes = "a bound on the drift",
 	.flags = "--nemesis clock -- --drift-ppm 0",
 	.says = "Two intervals cannot both contain the true time"}},

@@ -325,6 +325,7 @@ static const struct node_about about = {
     .available = "at every node that knows of a leader; electing one needs a connected majority, and a node that is "
 		 "heard but hears nobody keeps deposing it",
     .without_disk = "the node must not be restarted, because it could vote twice in a term",
+    .play = "--opening 3700",
     .breaks = {{.assumes = "that votes are never forgotten",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 --seed 13",
 	.says = "Two nodes were named as the leader of the same term"}},

@@ -128,6 +128,7 @@ static const struct node_about about = {
     .promise = "as for `g-set-plain`",
     .without_disk = "values that no other node had are lost; the node gets the other values back from its peers",
     .state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
+    .play = "--opening 1000",
     .breaks = {{.assumes = "a disk",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
 	.says = "was acknowledged, but"}},

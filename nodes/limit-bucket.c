@@ -458,7 +458,7 @@ static const struct node_about about = {
     .promise = "all nodes together stay within a key's rate and burst; without faults, steady demand below 80 % of the "
 	       "rate is granted",
     .available = "where the key's home node is reachable",
-    .play = "--node-count 3",
+    .play = "--node-count 3 --opening 1000",
     .breaks = {{.assumes = "that a limit's home answers in time",
 	.flags = "--rate 1 --time-limit 20 --latency 2000",
 	.says = "A take was refused although demand was low"}},

@@ -302,7 +302,7 @@ static const struct node_about about = {
     .promise = "all nodes together stay within a key's rate and burst; a take that fits into the window is granted, "
 	       "unless the network duplicates messages",
     .available = "where the key's home node is reachable, from one window after its start",
-    .play = "--node-count 3",
+    .play = "--node-count 3 --opening 2100",
     .breaks = {{.assumes = "that no message arrives twice",
 	.flags = "--rate 50 --time-limit 60 --nemesis duplicate",
 	.says = "A take was refused although demand was low"}},

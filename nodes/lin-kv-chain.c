@@ -116,7 +116,7 @@ static const struct node_about about = {
 		 "after each change of the chain",
     .without_disk = "the node joins again; if it was the last member, the data is lost and all requests get error 11",
     .state_limit = "32 MiB",
-    .play = "--node-count 4",
+    .play = "--node-count 4 --opening 2100",
     .breaks = {{.assumes = "a disk, or a member that survives",
 	.flags = "--node-count 3 --concurrency 2n --rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 "
 		 "--liveness 20",

@@ -87,7 +87,7 @@ static const struct node_about about = {
     .available = "where more than (n + f) / 2 honest nodes are connected: 3 of 4 nodes, but 4 of 5",
     .without_disk = "the node counts as one of the f liars",
     .state_limit = "32 MiB. A snapshot also holds up to 256 recent answers for each node, of up to 32 KiB each",
-    .play = "--node-count 4 --latency 20 --rate 2",
+    .play = "--node-count 4 --latency 20 --rate 2 --opening 2100",
     .breaks = {{.assumes = "that fewer than a third lie",
 	.flags = "--seed 2 --node-count 3 --liars 1 --concurrency 2n --rate 20 --time-limit 3 --nemesis lie",
 	.says = "was never written"}},

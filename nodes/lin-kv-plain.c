@@ -874,6 +874,7 @@ static const struct node_about about = {
 		 "completely](raft/README.md#when-a-link-fails); an election takes 1 to 2 s",
     .without_disk = "the node must not be restarted, because it would forget its vote and its log",
     .state_limit = "none: it assumes that what it must send fits into a message",
+    .play = "--opening 3000",
     .breaks = {{.assumes = "that a forwarded command arrives once",
 	.flags = "--seed 7 --node-count 3 --concurrency 2n --rate 30 --time-limit 10 --nemesis duplicate",
 	.says = "A read of key"}},

@@ -108,7 +108,7 @@ static const struct node_about about = {
     .available = "as for `lin-kv-pbft`; each turn of a dead node costs about 0.4 s",
     .without_disk = "the node counts as one of the f liars",
     .state_limit = "32 MiB. A snapshot also holds up to 256 recent answers for each node, of up to 32 KiB each",
-    .play = "--node-count 4 --latency 20 --rate 2",
+    .play = "--node-count 4 --latency 20 --rate 2 --opening 2100",
     .breaks = {{.assumes = "that more than two thirds of the nodes are connected",
 	.flags = "--node-count 4 --concurrency 2n --rate 20 --time-limit 10 --nemesis partition --nemesis-interval 2 "
 		 "--availability total",

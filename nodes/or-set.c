@@ -449,7 +449,7 @@ static const struct node_about about = {
     .promise = "a remove cancels exactly the adds that its node knows of; all nodes converge to the same set",
     .without_disk = "values that no other node had are lost; the node gets the other values back from its peers",
     .state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
-    .play = "--node-count 3",
+    .play = "--node-count 3 --opening 1000",
     .breaks = {{.assumes = "a disk",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
 	.says = "was added, but a read lacks it"}},

@@ -66,6 +66,7 @@ static const struct node_about about = {
     .source = "Shapiro et al. 2011",
     .promise = "as for `g-counter-plain`",
     .without_disk = "adds that no other node had heard of may be lost",
+    .play = "--opening 1000",
     .breaks = {{.assumes = "a disk",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
 	.says = "The counter is wrong"}},

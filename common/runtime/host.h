@@ -117,7 +117,7 @@ void node_has_stored(struct node *);
 
 /* What the program says of the node's state, for the caller to release; NULL: it says nothing, or is not running. */
 json_t *node_describe(struct node *);
-/* What the program's describe_timer() says, or else node_due(). */
+/* What the program's describe_timer() says, or else when the next timer or time-out is due. INT64_MAX: never. */
 int64_t node_describe_timer(struct node *);
 /*
  * A state that grows, described after every turn, would make the cost of a run quadratic. So a node may describe so

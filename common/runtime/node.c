@@ -277,9 +277,11 @@ node_describe(struct node *node)
 int64_t
 node_describe_timer(struct node *node)
 {
-	if (!node->started || node->failed || node->program->describe_timer == NULL)
-		return node_due(node);
-	return node->program->describe_timer(node);
+	if (!node->started || node->failed)
+		return INT64_MAX;
+	if (node->program->describe_timer != NULL)
+		return node->program->describe_timer(node);
+	return node->alarms.count > 0 ? node->alarms.heap[1]->due : INT64_MAX;
 }
 
 int64_t

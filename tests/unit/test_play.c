@@ -202,7 +202,16 @@ follow_message(json_t *picture, const char *key, json_t *news)
 		json_object_del(picture, key);
 }
 
-/* Returns the states, the outage and the messages under way at a time, as a new object. */
+static void
+follow_timer(json_t *picture, const char *key, json_t *news)
+{
+	if (json_object_get(news, "wait") != NULL)
+		json_object_set(picture, key, news);
+	else
+		json_object_del(picture, key);
+}
+
+/* Returns the states, the timers, the outage and the messages under way at a time, as a new object. */
 static json_t *
 picture_at(struct game *g, int64_t from, int64_t time)
 {
@@ -213,6 +222,8 @@ picture_at(struct game *g, int64_t from, int64_t time)
 	json_array_foreach (lines, i, line) {
 		if (is(line, "state"))
 			json_object_set(picture, text_of(line, "node"), json_object_get(line, "text"));
+		else if (is(line, "timer"))
+			follow_timer(picture, arena_printf(&g->arena, "timer %s", text_of(line, "node")), line);
 		else if (is(line, "outage"))
 			json_object_update_existing(picture, line);
 		else if (json_object_get(line, "id") != NULL)

@@ -370,13 +370,13 @@ static const struct allowed_error allowed_errors[] = {
     {0},
 };
 
-/* A drawn assign is rare, and until then a poll returns nothing. So the other workers get their keys here, too. */
+/* A drawn assign is rare, and until then a poll returns nothing. So the first six workers get their keys here. */
 static const struct opening_op opening[] = {
+    {.worker = 0, .f = "assign", .value = "[\"0\" \"1\"]"},
+    {.worker = 1, .f = "assign", .value = "[\"0\" \"1\"]"},
     {.worker = 2, .f = "assign", .value = "[\"0\" \"1\"]"},
     {.worker = 1, .f = "send", .value = "[[:send \"0\" 1]]", .spread_ms = 400},
     {.worker = 2, .f = "poll", .value = "[[:poll]]"},
-    {.worker = 0, .f = "assign", .value = "[\"0\" \"1\"]"},
-    {.worker = 1, .f = "assign", .value = "[\"0\" \"1\"]"},
     {.worker = 3, .f = "assign", .value = "[\"0\" \"1\"]"},
     {.worker = 4, .f = "assign", .value = "[\"0\" \"1\"]"},
     {.worker = 5, .f = "assign", .value = "[\"0\" \"1\"]"},

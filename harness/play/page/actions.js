@@ -80,7 +80,7 @@ class Actions {
     if (pending > 0) return;
     await this.player.add("fault", `start lie - {${JSON.stringify(node)} [${parameters.join(" ")}]}`);
     if (!film.liars.has(node))
-      say(`${node} lies from now on. Clients avoid a liar in the whole run, so their earlier requests have moved, too.`);
+      say(`${node} lies from now on. Clients avoid a liar in the whole run, so earlier requests have moved, too.`);
   }
 
   /**
@@ -146,7 +146,7 @@ class Actions {
     const { film, now, cluster, allowed } = this.player;
     if (!(allowed?.includes("lie") ?? (cluster.mayLie || film.liars.size > 0))) return [];
     if (film.liesAt(node, now)) return [button("Stop all lies", () => this.addFault(["stop", "lie"]))];
-    if (cluster.nodes.every((other) => other === node || film.liars.has(other))) return ["Clients need an honest node."];
+    if (cluster.nodes.every((one) => one === node || film.liars.has(one))) return ["Clients need an honest node."];
     return LIES.map(({ name, parameters, title }) => button(name, () => this.addLies(node, parameters), title));
   }
 

@@ -86,10 +86,11 @@ class Clients {
 
   /** @param {Player} player */
   update({ film, now, cluster }) {
-    const recent = film.clientsAt(this.node, now).filter((op) => op.outcome === "invoke" || now - op.time < ANSWER_SHOWN);
+    const { node } = this;
+    const recent = film.clientsAt(node, now).filter((op) => op.outcome === "invoke" || now - op.time < ANSWER_SHOWN);
     const op = recent.pop();
     const others = recent.filter(({ outcome }) => outcome === "invoke").length;
-    const exist = op !== undefined || (cluster.nodes.indexOf(this.node) < cluster.workers && !film.liars.has(this.node));
+    const exist = op !== undefined || (cluster.nodes.indexOf(node) < cluster.workers && !film.liars.has(node));
     refill(this.group, [JSON.stringify(op), others, exist], () => (exist ? [this.draw(op, others)] : []));
   }
 }

@@ -7,15 +7,16 @@ class Legend {
     this.badges = new Map();
     byId("legend").replaceChildren();
     this.addSign("person", PERSON, "clients");
-    this.addSign("timer", "M0 -6A6 6 0 1 1 -6 0", "timer");
   }
 
   /**
+   * Explains a sign of the picture, unless that has been done.
    * @param {string} className
    * @param {string} path
    * @param {string} meaning
    */
   addSign(className, path, meaning) {
+    if (byId("legend").querySelector(`.${className}`)) return;
     const item = byId("legend").appendChild(html("li", ""));
     draw(draw(item, "svg", { viewBox: "-8 -8 16 16" }), "path", { class: className, d: path });
     item.append(` ${meaning}`);

@@ -87,7 +87,8 @@ function relaxed(start, hops) {
   const points = [...start];
   for (let round = 0; round < RELAXATIONS; round++) {
     for (const [i, row] of hops.entries()) {
-      const wanted = points.map((other, k) => pointBetween(other, points[i], row[k] / (distanceOf(other, points[i]) || 1)));
+      const own = points[i];
+      const wanted = points.map((other, k) => pointBetween(other, own, row[k] / (distanceOf(other, own) || 1)));
       const weights = row.map((count) => count && count ** -2);
       points[i] = middleOf(wanted, weights);
     }

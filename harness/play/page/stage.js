@@ -1,9 +1,13 @@
 // @ts-check
 
-/** The picture of the cluster: nodes with their timers and clients, services, links, and the messages on them. */
+/**
+ * The picture of the cluster: nodes with their timers, services, links, and the messages on them. Its other parts are
+ * graph.js, places.js, clients.js and legend.js.
+ */
 
 const LAYERS = ["wires", "links", "traces", "clients", "nodes", "flights"]; // from the bottom
 const LANE = 13; // from a link to the messages on it
+const SPACING = 26; // between two messages in a lane
 const FLIGHTS_SHOWN = 300;
 const MESH_MAX = 9; // with more nodes, a link is drawn only if a state names it or it is cut
 
@@ -127,7 +131,8 @@ class Stage {
       const status = film.statusAt(node, now);
       const words = status === "running" ? this.graph.roleOf(node) : status;
       const isSelected = selected !== undefined && "node" in selected && selected.node === node;
-      setClasses(group, status, this.tintOfRole(status === "running" ? words : ""), isSelected && "selected", film.liesAt(node, now) && "lying");
+      const tint = this.tintOfRole(status === "running" ? words : "");
+      setClasses(group, status, tint, isSelected && "selected", film.liesAt(node, now) && "lying");
       setClasses(name, "name", words && "raised");
       setClasses(role, "role", words.length > 8 && (words.length > 10 ? "longer" : "long"));
       setText(role, shorten(words, 14));
@@ -141,12 +146,14 @@ class Stage {
    * @param {string} node
    */
   addTimer(group, node) {
-    const arc = draw(group, "circle", { r: NODE_RADIUS + 4, pathLength: 100, transform: "rotate(-90)", class: "timer" });
+    const r = NODE_RADIUS + 4;
+    const arc = draw(group, "circle", { r, pathLength: 100, transform: "rotate(-90)", class: "timer" });
     const words = draw(group, "text", { class: "left", y: 22 });
     return () => {
       const { film, now, afterglow } = this.player;
       const { time = 0, wait = 0 } = film.timerAt(node, now) ?? {};
       const left = wait > afterglow ? Math.max(time + wait - now, 0) : 0;
+      if (left > 0) this.legend.addSign("timer", "M0 -6A6 6 0 1 1 -6 0", "timer");
       arc.style.strokeDasharray = `${left && Math.ceil((100 * left) / wait)} 100`;
       setText(words, left > 0 ? `${(Math.ceil((10 * left) / SECOND) / 10).toFixed(1)} s` : "");
     };
@@ -202,7 +209,8 @@ class Stage {
       const id = `${key} ${message.src} ${message.dest} ${message.kind} ${message.isLie}`;
       const group = this.flights.get(id) ?? entry(this.flights, id, this.addFlight(flight));
       const lane = entry(lanes, `${message.src} ${message.dest} ${held !== undefined}`, []);
-      const share = freeShare(lane, held === undefined ? shareOf(message, now) : 0.5);
+      const length = 2 * distanceOf(this.places.along(message, 0), this.places.along(message, 0.5));
+      const share = freeShare(lane, held === undefined ? shareOf(message, now) : 0.5, Math.min(SPACING / length, 0.5));
       group.setAttribute("transform", movedTo(this.places.along(message, share, held === undefined ? LANE : 3 * LANE)));
       group.classList.toggle("held", held !== undefined);
       const note = held !== undefined ? "held" : film.escapesCut(flight, now) ? "past the cut" : message.isLie && "lie";
@@ -253,9 +261,9 @@ const shareOf = ({ time, due }, now) => (now >= due ? 1 : (now - time) / (due - 
  * Takes the place in a lane that is closest to the wanted one, and at which no other message is.
  * @param {number[]} lane
  * @param {number} wanted
+ * @param {number} gap
  */
-function freeShare(lane, wanted) {
-  const gap = 0.2;
+function freeShare(lane, wanted, gap) {
   const near = [0, -1, 1, -2, 2, -3, 3, -4, 4, -5, 5].map((steps) => wanted + steps * gap);
   const isFree = (/** @type {number} */ share) => lane.every((other) => Math.abs(other - share) > 0.9 * gap);
   lane.push(near.find((share) => share >= 0 && share <= 1 && isFree(share)) ?? wanted);
