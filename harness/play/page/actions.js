@@ -240,7 +240,7 @@ class Actions {
     const { film, now, selected, scenario, takesClicks, simulator } = this.player;
     const flight = film.flightsAt(now).find(({ key }) => selected && "flight" in selected && selected.flight === key);
     const outage = { dead: [], paused: [], cuts: [], lying: [], ...lastAt(film.outages, now), type: "", time: 0 };
-    const spared = film.flightsAt(now).filter((one) => film.escapesCut(one, now));
+    const spared = film.flightsAt(now).filter((one) => selected && film.escapesCut(one, now));
     const names = [...spared, flight].map((one) => one && [this.nameOf(one), heldSince(one, now)]);
     const facts = [scenario, selected, takesClicks, JSON.stringify([outage, this.offers, names])];
     refill(byId("actions"), facts, () => [...this.content(flight), this.forSpared(spared)]);

@@ -8,6 +8,7 @@
 const LAYERS = ["wires", "links", "traces", "clients", "nodes", "flights"]; // from the bottom
 const LANE = 13; // from a link to the messages on it
 const SPACING = 26; // between two messages in a lane
+const TICK = SECOND / 10; // a timer that is no longer would only flicker
 const FLIGHTS_SHOWN = 300;
 const MESH_MAX = 9; // with more nodes, a link is drawn only if a state names it or it is cut
 
@@ -124,7 +125,7 @@ class Stage {
     draw(group, "circle", { r: NODE_RADIUS, class: "body" });
     const name = draw(group, "text", {}, shorten(node, 7));
     const role = draw(group, "text", { y: 7 });
-    draw(group, "text", { class: "liar note", y: -NODE_RADIUS }, "lying");
+    draw(group, "text", { class: "liar note", y: -NODE_RADIUS - 15 }, "lying");
     const updateTimer = this.addTimer(group, node);
     return () => {
       const { film, now, selected } = this.player;
@@ -141,7 +142,7 @@ class Stage {
   }
 
   /**
-   * An arc around the node shrinks until its timer fires. One that is too short for the eye needs a slower speed.
+   * An arc around the node shrinks until its timer fires. One that is too short for the eye is left out.
    * @param {Element} group
    * @param {string} node
    */
@@ -152,7 +153,7 @@ class Stage {
     return () => {
       const { film, now, afterglow } = this.player;
       const { time = 0, wait = 0 } = film.timerAt(node, now) ?? {};
-      const left = wait > afterglow ? Math.max(time + wait - now, 0) : 0;
+      const left = wait > Math.max(TICK, afterglow) ? Math.max(time + wait - now, 0) : 0;
       if (left > 0) this.legend.addSign("timer", "M0 -6A6 6 0 1 1 -6 0", "timer");
       arc.style.strokeDasharray = `${left && Math.ceil((100 * left) / wait)} 100`;
       setText(words, left > 0 ? `${(Math.ceil((10 * left) / SECOND) / 10).toFixed(1)} s` : "");
@@ -189,6 +190,7 @@ class Stage {
     const { letters, tint } = this.legend.badgeOf(kind);
     const group = this.addTarget("flights", `${isLie ? "false " : ""}${kind} from ${src} to ${dest}`, { flight: key });
     setClasses(group, tint, isLie && "lie");
+    if (isLie) this.legend.addSign("lie", "M0 -6a6 6 0 1 0 .01 0z", "lie");
     draw(group, "path", { d: "M21 0L11 -8V8z", transform: `rotate(${this.places.along(message, 0.5).degrees})` });
     draw(group, "circle", { r: 14, class: "body" });
     draw(group, "text", { class: letters.length > 3 ? "long" : "" }, letters);
@@ -213,8 +215,8 @@ class Stage {
       const share = freeShare(lane, held === undefined ? shareOf(message, now) : 0.5, Math.min(SPACING / length, 0.5));
       group.setAttribute("transform", movedTo(this.places.along(message, share, held === undefined ? LANE : 3 * LANE)));
       group.classList.toggle("held", held !== undefined);
-      const note = held !== undefined ? "held" : film.escapesCut(flight, now) ? "past the cut" : message.isLie && "lie";
-      if (group.lastElementChild) setText(group.lastElementChild, note || "");
+      const note = held !== undefined ? "held" : film.escapesCut(flight, now) ? "past the cut" : "";
+      if (group.lastElementChild) setText(group.lastElementChild, note);
       group.classList.toggle("selected", selected !== undefined && "flight" in selected && selected.flight === key);
       gone.delete(id);
     }
