@@ -241,6 +241,14 @@ describe(struct node *n)
 	    shape_node(n, leader(n)), "term", e->term);
 }
 
+static int64_t
+describe_timer(struct node *n)
+{
+	const struct election *e = node_state(n);
+
+	return leader(n) == node_index(n) ? INT64_MAX : e->due_ms;
+}
+
 static const struct route routes[] = {
     {"leader", handle_leader},
     {"elect", handle_elect},
@@ -263,6 +271,7 @@ static const struct node_about about = {
 	"as for `election-raft`; in addition, the highest-ranked node leads, and each side of a partition has a leader",
     .available = "at every node, once it has heard of a first leader",
     .after_kill = "the node must not be restarted, because it would reuse terms in which it has already led",
+    .play = "--opening 3700",
     .breaks = {{.assumes = "that messages arrive in time",
 	.flags = "--time-limit 10 --latency 30000",
 	.says = "In the end a node did not say who leads"}},
@@ -275,5 +284,6 @@ const struct program election_bully_program = {
     .start = start,
     .routes = routes,
     .describe = describe,
+    .describe_timer = describe_timer,
     .about = &about,
 };

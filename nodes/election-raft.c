@@ -293,6 +293,14 @@ describe(struct node *n)
 	    stands ? shape_nodes(n, e->has_voted) : NULL);
 }
 
+static int64_t
+describe_timer(struct node *n)
+{
+	const struct election *e = node_state(n);
+
+	return e->leader == node_index(n) ? INT64_MAX : e->due_ms;
+}
+
 static const struct route routes[] = {
     {"leader", handle_leader},
     {"ask_vote", handle_ask_vote},
@@ -317,6 +325,7 @@ static const struct node_about about = {
     .available = "at every node that knows of a leader; electing one needs a connected majority, and a node that is "
 		 "heard but hears nobody keeps deposing it",
     .without_disk = "the node must not be restarted, because it could vote twice in a term",
+    .play = "--opening 3700",
     .breaks = {{.assumes = "that votes are never forgotten",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 --seed 13",
 	.says = "Two nodes were named as the leader of the same term"}},
@@ -330,5 +339,6 @@ const struct program election_raft_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
+    .describe_timer = describe_timer,
     .about = &about,
 };

@@ -237,8 +237,9 @@ describe(struct node *n)
 	if (node_index(n) == SERVER)
 		return json_pack("{s:s, s:I, s:o}", "role", "server", "value", counter->value, "executed",
 		    shape_vector(n, counter->executed));
-	return json_pack("{s:s, s:I, s:I, s:{s:I, s:I}}", "role", "caller", "value", counter->value, "sequence",
-	    counter->sequence, "deltas", "calling", counter->calling, "waiting", counter->waiting);
+	return json_pack("{s:s, s:I, s:I, s:{s:I, s:I}, s:[s]}", "role", "caller", "value", counter->value, "sequence",
+	    counter->sequence, "deltas", "calling", counter->calling, "waiting", counter->waiting, "neighbours",
+	    node_peer(n, SERVER));
 }
 
 static const struct route routes[] = {
@@ -273,7 +274,7 @@ static const struct node_about about = {
     .promise = "as for `g-counter-plain`",
     .after_kill = "the node stores nothing, and must not be restarted: the server would forget the counter, and a "
 		  "caller's new calls would pass for duplicates",
-    .play = "--node-count 3",
+    .play = "--node-count 3 --opening 1000",
     .breaks = {{.assumes = "that no node is killed",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
 	.says = "The counter is wrong"}},

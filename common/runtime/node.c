@@ -275,6 +275,16 @@ node_describe(struct node *node)
 }
 
 int64_t
+node_describe_timer(struct node *node)
+{
+	if (!node->started || node->failed)
+		return INT64_MAX;
+	if (node->program->describe_timer != NULL)
+		return node->program->describe_timer(node);
+	return node->alarms.count > 0 ? node->alarms.heap[1]->due : INT64_MAX;
+}
+
+int64_t
 node_omitted_bytes(json_t *description)
 {
 	int64_t bytes = 0;
