@@ -4,7 +4,6 @@
 #include <sys/param.h>
 
 #include "harness/os/status_line.h"
-#include "harness/os/stopwatch.h"
 #include "harness/run/budget.h"
 #include "harness/value/bisect.h"
 #include "observation.h"
@@ -20,7 +19,7 @@ struct experiment {
 	struct observation failing;
 	const char *failure;
 	struct runner runner;
-	double deadline;
+	double work_left; /* for single faults and operations; see budget_work() */
 	struct cause *cause;
 	size_t last_needed; /* the index of that fault */
 };
@@ -35,6 +34,7 @@ try_parts(struct experiment *e, struct parts parts)
 	if (has_time) {
 		runner_begin(&e->runner, &parts);
 		runner_await(&e->runner);
+		e->work_left -= rerun->work;
 	}
 	parts_free(&parts);
 	if (!has_time || rerun->is_cut) {
@@ -153,7 +153,7 @@ try_each_fault(struct experiment *e)
 	for (size_t i = 0; i < list->count; i++)
 		starts += list->events[i].start;
 	for (size_t i = 0; i < list->count; i++) {
-		const bool may_try = starts == 1 || (starts <= CAUSE_TRIED_MAX && stopwatch_seconds() < e->deadline);
+		const bool may_try = starts == 1 || (starts <= CAUSE_TRIED_MAX && e->work_left > 0);
 
 		if (list->events[i].start && try_item(e, &e->cause->faults, PART_FAULTS, i, may_try))
 			e->last_needed = i;
@@ -168,7 +168,7 @@ try_each_operation(struct experiment *e)
 	const bool are_few = !minimised_is_large((struct minimised_size){.operations = count});
 
 	for (size_t i = 0; i < count; i++)
-		try_item(e, &e->cause->operations, PART_OPS, i, are_few && stopwatch_seconds() < e->deadline);
+		try_item(e, &e->cause->operations, PART_OPS, i, are_few && e->work_left > 0);
 }
 
 /* ---- the nearest run without the failure ------------------------------------------------------ */
@@ -286,7 +286,7 @@ try_all(struct experiment *e, double budget_s)
 	const bool is_long = minimised_is_large((struct minimised_size){
 	    .operations = parts_count(&e->parts, PART_OPS), .faults = parts_count(&e->parts, PART_FAULTS)});
 
-	e->deadline = stopwatch_seconds() + budget_s;
+	e->work_left = budget_s * WORK_PER_S;
 	rerun_limit(e->runner.rerun, work);
 	try_conditions(e);
 	if (e->cause->without[CAUSE_FAULTS] >= CAUSE_GONE)
