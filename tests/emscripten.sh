@@ -17,3 +17,16 @@ builds_playground() {
 		-o "$build/bin/eddy" >"$said" 2>&1 || { cat "$said" && return 1; }
 	lacks 'warning:'
 }
+
+# tests_playground SCRIPT [PATTERN]: builds the playground, and runs tests that use it in browsers.
+tests_playground() {
+	need_emscripten
+	./run.sh --deps pages >/dev/null 2>&1 || skip_rest 'the page of the playground: no Chromium with its driver'
+	./run.sh --deps firefox >/dev/null 2>&1 # without it, one test is skipped
+	if builds_playground; then
+		"$1" "$build" "$scratch" "${2:-}"
+	else
+		fail 'the playground builds without a warning'
+		finish
+	fi
+}

@@ -306,6 +306,8 @@ turn(struct inproc *inproc, const struct buffer *line)
 	watchdog_enter(
 	    inproc->server.id, "a timer", line != NULL ? line->bytes : NULL, line != NULL ? line->length : 0);
 	node_turn(inproc->node, now_ms);
+	if (line != NULL && by_line != TRIGGER_DELIVERY)
+		net_show_turn(inproc->server.net, SIGHT_TIMERS_DONE, inproc->server.id);
 	if (line != NULL)
 		node_receive(inproc->node, line->bytes, line->length);
 	watchdog_leave();

@@ -280,9 +280,9 @@ void net_watch(struct net *, const struct net_watcher *);
 
 /*
  * Sees each message that anybody sends, and each turn of a node before it begins: for a message, or without one. Of a
- * linked node it also sees the end of the turn.
+ * linked node it also sees the end of the turn, and that of any timers which the turn runs before its message.
  */
-enum net_sight { SIGHT_SENT, SIGHT_RECEIVED, SIGHT_WOKEN, SIGHT_DONE };
+enum net_sight { SIGHT_SENT, SIGHT_RECEIVED, SIGHT_WOKEN, SIGHT_TIMERS_DONE, SIGHT_DONE };
 typedef void net_onlooker_fn(void *arg, enum net_sight, const char *node, int64_t now, const struct envelope *);
 /* All that can happen to a message. A copy has the id of its original, and fates of its own. */
 enum net_fate { FATE_SENT, FATE_RECEIVED, FATE_DROPPED, FATE_COPIED, FATE_HELD, FATE_RELEASED };
@@ -300,7 +300,7 @@ struct net_onlooker {
 	void *arg;
 };
 void net_look_on(struct net *, struct net_onlooker);
-/* Tells it of SIGHT_WOKEN or SIGHT_DONE. */
+/* Tells it of a sight that has no message. */
 void net_show_turn(struct net *, enum net_sight, const char *node);
 
 /* If the id is one of Maelstrom's services, returns its name as a constant that is never freed; else NULL. */

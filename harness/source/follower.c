@@ -174,7 +174,7 @@ follower_see(void *arg, enum net_sight sight, const char *name, int64_t now, con
 		see_arrival(f, now - f->origin_ns, e);
 	if (node >= 0 && sight == SIGHT_DONE)
 		f->tell(&(struct news){.kind = NEWS_DONE, .node = node});
-	else if (node >= 0 && !f->has_departed)
+	else if (node >= 0 && sight != SIGHT_TIMERS_DONE && !f->has_departed)
 		see_turn(f, node, now - f->origin_ns, sight == SIGHT_RECEIVED);
 }
 

@@ -7,12 +7,4 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 . tests/emscripten.sh
 
-need_emscripten
-./run.sh --deps pages >/dev/null 2>&1 || skip_rest 'the page of the playground: no Chromium with its driver'
-./run.sh --deps firefox >/dev/null 2>&1 # without it, one test is skipped
-if builds_playground; then
-	tests/more/playground.py "$build" "$scratch" "$@"
-else
-	fail 'the playground builds without a warning'
-	finish
-fi
+tests_playground tests/more/playground.py "$@"

@@ -9,6 +9,7 @@
  *   player.js     time, edits and undo           verdict.js   the checker's verdict
  *   search.js     finds a failure                lists.js     the history and the events
  *   session.js    all these, for one scenario    elements.js  what they all use
+ *   intro.js      the program and its promise
  */
 
 /** @type {Record<string, (session: Session) => unknown>} By the id of the button. */

@@ -35,13 +35,14 @@ class Referee {
   showFailure({ title, seen, printed, caveat }, run, isWhole) {
     const kills = run.events.some(({ line }) => /^fault\s+\S+\s+(start\s+)?kill\s/.test(line));
     const hasOwnValues = run.events.some(({ isTyped }) => isTyped) && !this.player.allowed;
-    showVerdict("invalid", `✗ ${isWhole ? "The run fails" : "If the run ends here, it fails"}: ${title}`, [
+    const sentences = [
       seen?.replace(/\(row (\d+)\)/, "(row $1 of the diagram)"),
       caveat,
       kills && this.player.cluster.lacksDisks && "A node was killed without --data-dir, so it lost its state.",
       hasOwnValues && "You have typed values: the checker may rely on their form, and on none being written twice.",
-      printed && `\n${printed}`,
-    ]);
+    ];
+    const fails = isWhole ? "The run fails" : "If the run ends here, it fails";
+    showVerdict("invalid", `✗ ${fails}: ${title}`, sentences, printed);
   }
 
   /**
@@ -86,9 +87,11 @@ class Referee {
  * @param {"valid" | "invalid" | "unknown"} mood
  * @param {string} headline
  * @param {(string | false | undefined)[]} sentences
+ * @param {string} printed by a node that has crashed. If it is long, its end is in view.
  */
-function showVerdict(mood, headline, sentences) {
+function showVerdict(mood, headline, sentences, printed = "") {
   for (const one of ["valid", "invalid", "unknown"]) byId("verdict").classList.toggle(one, one === mood);
   setText(byId("headline"), headline);
   setText(byId("finding"), sentences.filter(Boolean).join(" "));
+  setText(byId("printed"), printed);
 }

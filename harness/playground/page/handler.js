@@ -27,13 +27,33 @@ const turnInWords = ({ node, message }) =>
   `${node}: ${message ? `${shorten(message.kind, 40)} from ${message.src}` : "a timer"}`;
 
 /**
- * Chooses where to begin reading. The first functions of a turn may only pass its message on.
+ * Chooses where to begin reading. A peer's message often passes a dispatcher first, so the names decide: raft_append
+ * leads to follower_append(). The other functions of the turn are one click away.
  * @param {Definition[]} entered
  * @param {VisibleTurn} turn
  */
 function handlerAmong(entered, { message }) {
-  const [type] = message?.kind.split(" ") ?? [];
-  return entered.find(({ name }) => type && `_${name}`.endsWith(`_${type}`)) ?? entered[0];
+  const [first] = entered;
+  if (!message || isClient(message.src)) return first;
+  const word = message.kind.split(" ")[0].replace(/_ok$/, "").split("_").pop();
+  const namesakes = entered.filter(({ name }) => `_${name}`.includes(`_${word}`));
+  const handler = namesakes.find(({ name }) => /(^|_)(handle|on|receive)(_|$)/.test(name));
+  if (!first.name.startsWith("handle")) return handler ?? first;
+  return handler ?? entered.find(({ name }) => name.includes("_on_")) ?? namesakes[0] ?? first;
+}
+
+/**
+ * Fills a menu, and acts on its chosen item, now and at each change.
+ * @template T
+ * @param {string} id
+ * @param {{ items: T[], chosen?: T, words: (item: T) => string, act: (item?: T) => void }} choice
+ */
+function offerChoice(id, { items, chosen, words, act }) {
+  const menu = inputById(id);
+  menu.replaceChildren(...items.map((item, i) => new Option(words(item), String(i), false, item === chosen)));
+  menu.disabled = items.length === 0;
+  menu.onchange = () => act(items[Number(menu.value)]);
+  act(chosen);
 }
 
 class HandlerPane {
@@ -49,7 +69,8 @@ class HandlerPane {
 
     const path = sourcePathOf(player.cluster.program);
     byId("code").hidden = textOfFile(path) === "";
-    this.showDefinition(Listing.of(path).definitions[0]);
+    const { definitions } = Listing.of(path);
+    this.showDefinition(definitions.find(({ name }) => name.startsWith("handle")) ?? definitions[0]);
   }
 
   /** @param {Definition} definition */
@@ -60,61 +81,40 @@ class HandlerPane {
   }
 
   /**
-   * Fills a row with buttons of which one is pressed, and acts on that one.
-   * @template T
-   * @param {string} id
-   * @param {{ items: T[], chosen?: T, words: (item: T) => string, act: (item?: T) => void }} choice
-   */
-  offer(id, { items, chosen, words, act }) {
-    const buttons = items.map((item) => button(words(item), () => choose(item)));
-    const choose = (/** @type {T | undefined} */ item) => {
-      for (const [i, one] of buttons.entries()) one.setAttribute("aria-pressed", String(items[i] === item));
-      act(item);
-    };
-    const row = byId(id);
-    row.replaceChildren(...buttons);
-    choose(chosen);
-    if (chosen) row.scrollLeft = buttons[items.indexOf(chosen)].offsetLeft - row.clientWidth / 2;
-  }
-
-  /**
    * @param {Film} film
    * @param {VisibleTurn} [turn]
    */
   showTurn({ functions }, turn) {
     const places = turn?.functions.map((number) => functions[number - 1]) ?? [];
     const entered = places.map(({ file, line }) => Listing.of(file).definitionAt(line));
-    this.offer("entered", {
+    /** @type {Set<Element>} */
+    const elements = new Set(entered.map(({ element }) => element));
+    offerChoice("entered", {
       items: entered,
       chosen: turn && handlerAmong(entered, turn),
-      words: ({ name }) => name,
+      words: ({ name }) => `ran ${name}()`,
       act: (chosen) => {
         if (chosen) this.showDefinition(chosen);
         for (const one of byId("listing").querySelectorAll(".definition")) {
           one.classList.toggle("present", one === chosen?.element);
-          one.classList.toggle(
-            "entered",
-            entered.map(({ element }) => element).some((element) => element === one),
-          );
+          one.classList.toggle("entered", elements.has(one));
         }
       },
     });
   }
 
-  /** Shows the last moment at which code has run. Of its turns, that of the selected node comes first. */
+  /** Shows the last moment at which code has run. Of its turns, the selected node and messages come first. */
   update() {
     const { film, now, selected } = this.player;
     if (film !== this.film) [this.film, this.turns] = [film, visibleTurns(film)];
     const time = lastAt(this.turns, now)?.time;
     const turns = this.turns.filter((turn) => turn.time === time);
-    const chosen = turns.find(({ node }) => selected && "node" in selected && selected.node === node) ?? turns[0];
+    const own = turns.filter(({ node }) => selected && "node" in selected && selected.node === node);
+    const chosen = own.find(({ message }) => message) ?? own[0] ?? turns.find(({ message }) => message) ?? turns[0];
     const shown = JSON.stringify([time, turns.map(turnInWords), chosen?.node]);
     if (shown === this.shown) return;
     this.shown = shown;
-    setText(
-      byId("code-time"),
-      time === undefined ? "Press Step to see the code that runs next." : `at ${timeInWords(time)}`,
-    );
-    this.offer("turns", { items: turns, chosen, words: turnInWords, act: (turn) => this.showTurn(film, turn) });
+    setText(byId("code-time"), time === undefined ? "" : `at ${timeInWords(time)}`);
+    offerChoice("turns", { items: turns, chosen, words: turnInWords, act: (turn) => this.showTurn(film, turn) });
   }
 }

@@ -8,19 +8,25 @@
 
 const C_TOKENS = new RegExp(
   [
-    /(?<comment>\/\*[^]*?\*\/)/,
+    /(?<comment>\/\*.*?(?:\*\/|$)|^\t* \*.*)/,
     /(?<string>"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*')/,
     /(?<defined>^\w+(?=\())/,
     /(?<keyword>^#\w+|\b(?:break|case|const|continue|default|do|else|enum|for|if|return|static|struct|switch|while)\b)/,
   ]
     .map(({ source }) => source)
     .join("|"),
-  "gm",
+  "g",
 );
 
-/** @param {string} code */
-function colouredC(code) {
-  const coloured = html("code", "");
+/**
+ * The pane is narrow. So a level is indented by two characters, and a long line wraps.
+ * @param {string} code
+ * @param {number} number
+ */
+function drawLineOfC(code, number) {
+  const coloured = html("div", "");
+  coloured.dataset.line = String(number);
+  coloured.style.setProperty("--indent", `${code.replace(/\t| {4}/g, "  ").search(/\S|$/)}ch`);
   let done = 0;
   for (const { 0: token, index = 0, groups = {} } of code.matchAll(C_TOKENS)) {
     coloured.append(
@@ -65,10 +71,8 @@ class Listing {
   /** A turn enters more files than people look at, so a file is only drawn when it is needed. */
   get element() {
     if (this.#element) return this.#element;
-    for (const { first, lines, element } of this.definitions) {
-      element.append(html("span", "numbers", lines.map((_, i) => first + i).join("\n")), colouredC(lines.join("\n")));
-      element.style.setProperty("--lines", String(lines.length));
-    }
+    for (const { first, lines, element } of this.definitions)
+      element.append(...lines.map((line, i) => drawLineOfC(line, first + i)));
     return (this.#element = html("div", "", ...this.definitions.map(({ element }) => element)));
   }
 }

@@ -71,7 +71,7 @@ class Playground {
     page.on("hint", "click", () => say(this.path.present?.field("hint") ?? ""));
     page.on("solution", "click", ({ player }) => this.path.present?.reveal(player));
     page.on("fold", "click", ({ cards }) => {
-      setText(byId("fold"), byId("code").classList.toggle("folded") ? "Show" : "Hide");
+      setText(byId("fold"), byId("code").classList.toggle("folded") ? "Code" : "Hide");
       cards.fit(0);
     });
     document.addEventListener("moment", () => this.pane?.update());
@@ -213,7 +213,7 @@ byId("tools").prepend(...byId("menus").children);
 byId("tools").append(...byId("more-tools").children);
 byId("verdict").before(byId("puzzle"));
 byId("intro").append(byId("guide"));
-byId("cards").after(byId("code"));
+byId("right").after(byId("code"));
 byId("about-text").append(byId("licences"));
 byId("help").addEventListener("click", () => dialogById("about").showModal());
 byId("read-lesson").addEventListener("click", () => dialogById("lesson").showModal());

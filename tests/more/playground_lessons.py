@@ -1,0 +1,142 @@
+#!/usr/bin/env python3
+"""Tests what the playground teaches: its first screen, the source, lessons, the tutorial and the path of puzzles."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+import subprocess
+import sys
+
+from play_page import PLAYGROUND, Page, run_in_chromium
+from playground import choose, fits_the_width, is_solved
+from playing import EDDY, ROOT, contains, equal, found, hash_in
+
+
+def test_the_first_screen_says_what_is_checked(page: Page) -> None:
+    page.browser.resize(1366, 768)
+    page.load(PLAYGROUND)
+    equal(page.browser.sees("h1"), ["eddy"])
+    contains(page.browser.sees("#promise")[0], "promise: no acknowledged value is lost")
+    contains(page.browser.sees("#advice")[0], "Try it")
+    equal(page.browser.sees("#code-file"), ["nodes/broadcast-plain.c"])
+    equal(page.text("#node-menu [value=lin-kv]"), "Raft")
+    choose(page, "node", "broadcast-flood")  # its promise refers to one that refers to a third
+    contains(page.text("#promise"), "promise: no acknowledged value is lost")
+
+
+# ---- the source
+
+
+def handler(page: Page) -> str:
+    """Returns the name of the marked function. It must be in view, with the lines of its file."""
+    lines = (ROOT / page.text("#code-file")).read_text().split("\n")
+    equal(page.each(".present > div"), [lines[int(n) - 1] for n in page.each(".present > div", "dataset.line")])
+    return page.browser.sees(".present .defined")[0]
+
+
+def step_to(page: Page, turn: str) -> None:
+    page.step_until(lambda: turn in page.text("#turns :checked"))
+
+
+def test_the_source_follows_the_steps(page: Page) -> None:
+    page.load(PLAYGROUND)
+    page.seek(0)
+    for turn, function in (
+        ("n1: broadcast from c", "handle_broadcast"),
+        ("n0: gossip from n1", "handle_gossip"),
+        ("n1: gossip_ok from n0", "on_acknowledged"),
+    ):
+        step_to(page, turn)
+        equal(handler(page), function)
+    equal(page.each("#entered option"), ["ran on_acknowledged()"])  # although the timer of the batches is due, too
+    page.click("#fold")
+    equal(page.browser.sees(".present .defined"), [])
+
+
+def test_the_handler_of_raft_is_in_its_library(page: Page) -> None:
+    page.load(f"{PLAYGROUND}#node=lin-kv")
+    page.seek(0.3)
+    step_to(page, "raft_append from")
+    equal((page.text("#code-file"), handler(page)), ("nodes/raft/follower.c", "follower_append"))
+    page.browser.click_on("#entered option")
+    equal((page.text("#code-file"), handler(page)), ("nodes/lin-kv.c", "handle_raft"))
+
+
+# ---- lessons and the tutorial
+
+
+def test_a_lesson_opens_its_runs(page: Page) -> None:
+    page.browser.resize(390, 844)
+    page.load(f"{PLAYGROUND}#node=limit-window")
+    page.seek(0)
+    page.click("#read-lesson")
+    contains(page.text("#lesson"), "The lesson: the limit is 20 tokens")
+    fits_the_width(page)
+    page.browser.click_on("#lesson pre a")
+    page.await_text("#advice", "edge -- --fixed")
+    contains(page.verdict(), "clients got 40 tokens")
+    equal(page.each("#lesson", "open"), [False])
+    choose(page, "node", "g-counter-plain")
+    page.browser.click_on("#advice a")
+    page.await_text("#advice", "assumes that no node is killed. This run breaks")
+    contains(page.verdict(), "✗ The run fails")
+
+
+def test_each_run_of_a_lesson_is_that_of_its_command(page: Page) -> None:
+    page.load(f"{PLAYGROUND}#puzzle=drop-a-message")
+    commands = page.browser.run("catalogue.flatMap((facts) => new Lesson(facts).commands)")
+    assert len(commands) > len(list(ROOT.glob("nodes/*.c")))
+    wrong = []
+    for command in commands:
+        opened = f"page.background.open(scenarioOfCommand({json.dumps(command)}))"
+        verdict = page.browser.run(f"{opened}.then(({{ scenario }}) => page.background.judge(scenario))")
+        flags = shlex.split(re.split(r"2>&1|\|", command.split("eddy sim ")[1])[0])
+        native = subprocess.run([EDDY, "sim", "--minimise-budget", "0", *flags], cwd=ROOT, capture_output=True,
+                                text=True, check=False)
+        if (verdict.get("hash"), verdict.get("status")) != (hash_in(native.stdout + native.stderr), native.returncode):
+            wrong.append(command)
+    equal(wrong, [])
+
+
+def test_each_failure_of_the_tutorial_opens(page: Page) -> None:
+    files = sorted(ROOT.glob("harness/playground/tutorial/*.scenario"))
+    page.load(PLAYGROUND)
+    equal(page.each("#tutorial-menu :enabled", "value"), [file.stem for file in files])
+    for file in files:
+        choose(page, "tutorial", file.stem)
+        contains(page.verdict(), "✗ The run fails")
+        text = file.read_text()
+        equal(page.browser.run("playground.path.failure"), found(r"\A# (.*)", text) if text[0] == "#" else "crash")
+        contains(page.text("#code-file"), found(r"--node (\S+)", text))
+
+
+# ---- the path
+
+
+def test_the_first_puzzle_teaches_the_controls(page: Page) -> None:
+    page.load(PLAYGROUND)
+    page.seek(0)
+    page.click("#begin a", "Begin with puzzle 1")
+    for words, control in (
+        ("Click on n0", "#nodes g"),
+        ('Press "broadcast"', ".request button"),
+        ("Press Step", "#step"),
+        ("Press Back", "#back"),
+        ("click on the message", "#flights g"),
+        ("Press Drop", "#actions button"),
+    ):
+        page.await_text("#tour", words)
+        assert not is_solved(page)
+        page.click(control)
+    assert is_solved(page)
+    page.click("#next a")
+    page.await_text("#title", "Puzzle 2 of")
+    page.load(PLAYGROUND)
+    equal([title for title in page.each("#puzzle-menu option") if "★" in title], ["1. Drop a message ★"])
+    contains(page.text("#begin"), "Go on with puzzle 2")
+
+
+if __name__ == "__main__":
+    sys.exit(run_in_chromium("lessons", globals()))
