@@ -1,4 +1,4 @@
-/* Writes each kind of thing as an array of rows. Times are microseconds. */
+/* Writes each kind of thing as an array of rows. Times are microseconds, but those of faults are nanoseconds. */
 #include "page_data.h"
 
 #include <inttypes.h>
@@ -273,10 +273,10 @@ add_spells(struct writer *w)
 		add_string(w, spell->node);
 		add_string(w, spell->begins);
 		add_string(w, spell->ends);
-		add_time(w, spell->from_ns);
-		add_time(w, spell->to_ns);
 		add_number(w, (int64_t)spell->from);
 		add_number(w, spell->to != TRACE_NEVER ? (int64_t)spell->to : -1);
+		add_number(w, spell->from_ns);
+		add_number(w, spell->to_ns);
 		end_row(w);
 	}
 }
@@ -300,6 +300,7 @@ add_operation(struct writer *w, const struct op *op, bool told)
 	add_time(w, op->time);
 	add_number(w, told);
 	add_number(w, told && op->timed_out ? (int64_t)focus_place_at(w->recording->trace, op->time) : -1);
+	add_number(w, told ? (int64_t)focus_place_at(w->recording->trace, op->time + 1) : -1);
 	end_row(w);
 }
 

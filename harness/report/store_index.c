@@ -15,6 +15,8 @@
 #define ENTRY_MAX  16384 /* bytes of a test.json */
 #define ENDING_MAX 24    /* bytes at the end of a results.edn, which have only one verdict */
 
+#define RUNS "/*/[0-9]*T*[0-9Z]" /* the zone is Z, or like +0100 */
+
 static const char head[] =
     "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><meta name=\"viewport\" "
     "content=\"width=device-width, initial-scale=1\"><link rel=\"icon\" href=\"data:,\"><title>eddy: "
@@ -137,19 +139,32 @@ by_time(const void *a, const void *b)
 	return strcmp(other, one);
 }
 
-void
-index_find_runs(const char *store, glob_t *runs)
+static void
+find_runs(const char *store, bool with_shrunk, glob_t *runs)
 {
 	struct buffer pattern = {0};
+	size_t length;
 
 	for (const char *c = store; *c != '\0'; c++)
 		buffer_printf(&pattern, "%s%c", strchr("*?[\\", *c) != NULL ? "\\" : "", *c);
-	buffer_append_string(&pattern, "/*/[0-9]*T*[0-9Z]"); /* the zone is Z, or like +0100 */
+	length = pattern.length;
+	buffer_append_string(&pattern, RUNS);
 	*runs = (glob_t){0};
 	glob(buffer_string(&pattern), GLOB_NOSORT, NULL, runs);
+	if (with_shrunk) {
+		pattern.length = length;
+		buffer_append_string(&pattern, "/" INDEX_SHRUNK RUNS);
+		glob(buffer_string(&pattern), GLOB_NOSORT | GLOB_APPEND, NULL, runs);
+	}
 	if (runs->gl_pathc > 0)
 		qsort(runs->gl_pathv, runs->gl_pathc, sizeof(*runs->gl_pathv), by_time);
 	buffer_free(&pattern);
+}
+
+void
+index_find_runs(const char *store, glob_t *runs)
+{
+	find_runs(store, false, runs);
 }
 
 static void
@@ -163,7 +178,7 @@ write_cell(FILE *out, const struct value *entry, const char *key)
 	fputs("</td>", out);
 }
 
-/* `run` is relative to the store: <workload>/<time>. */
+/* `run` is relative to the store: <workload>/<time>, after INDEX_SHRUNK for a shrunk one. */
 static void
 write_run(FILE *out, const char *directory, const char *run)
 {
@@ -171,14 +186,16 @@ write_run(FILE *out, const char *directory, const char *run)
 	const struct value *entry = find_entry(&arena, directory);
 	const struct value *verdict = value_get(entry, "verdict");
 	const char *name = verdict != NULL && verdict->type == VALUE_STRING ? verdict->text : "";
+	const bool is_shrunk = strchr(run, '/') != strrchr(run, '/');
+	const char *workload = is_shrunk ? strchr(run, '/') + 1 : run;
 	bool has_page = access(arena_printf(&arena, "%s/report.html", directory), R_OK) == 0;
 
 	fputs("<tr><td><a href=\"", out);
 	markup_text(out, run);
 	fprintf(out, "/%s\">", has_page ? "report.html" : "");
 	markup_text(out, strrchr(run, '/') + 1);
-	fputs("</a></td><td>", out);
-	markup_text(out, arena_printf(&arena, "%.*s", (int)(strrchr(run, '/') - run), run));
+	fprintf(out, "%s</a></td><td>", is_shrunk ? " (shrunk)" : "");
+	markup_text(out, arena_copy(&arena, workload, strcspn(workload, "/")));
 	fputs("</td>", out);
 	write_cell(out, entry, "node");
 	fputs("<td class=\"", out);
@@ -220,7 +237,7 @@ index_write(const char *store, struct buffer *error)
 
 	buffer_printf(&path, "%s/index.html", store);
 	buffer_printf(&fresh, "%s.%ld", buffer_string(&path), (long)getpid());
-	index_find_runs(store, &runs);
+	find_runs(store, true, &runs);
 	out = fopen(buffer_string(&fresh), "we");
 	if (out != NULL)
 		write_runs(out, store, &runs);

@@ -6,18 +6,20 @@
 
 #include "recording.h"
 
-#define INDEX_RUNS 1000 /* the newest ones are listed */
+#define INDEX_SHRUNK "minimised" /* the folder of a store that has its shrunk runs; it is a store of its own */
+#define INDEX_RUNS   1000        /* the newest ones are listed */
 
 /* Writes test.json into a run's folder: what was tested, the command that repeats it, and what came out. */
 void index_entry_write(const struct recording *, FILE *);
 /* Returns the verdict that the test.json in a run's folder names, or NULL. */
 const char *index_verdict(struct arena *, const char *run);
 /*
- * Lists the runs in <store>/index.html, the newest first. Returns false, with one line in `error`, if the file could
- * not be written. A run without test.json is listed with the verdict of its results.edn, as are Maelstrom's.
+ * Lists the runs and the shrunk runs in <store>/index.html, the newest first. Returns false, with one line in `error`,
+ * if the file could not be written. A run without test.json is listed with the verdict of its results.edn, as are
+ * Maelstrom's.
  */
 bool index_write(const char *store, struct buffer *error);
-/* Finds the folders of all runs in the store, the newest first. Free them with globfree(3). */
+/* Finds the folders of all runs in the store but the shrunk ones, the newest first. Free them with globfree(3). */
 void index_find_runs(const char *store, glob_t *runs);
 
 #endif

@@ -256,6 +256,16 @@ print_shrinking(struct presenter *p, const struct shrunk_run *shrunk)
 	}
 }
 
+/* A store that cannot be written has been reported with its run. */
+static void
+renew_index(const char *store)
+{
+	struct buffer error = {0};
+
+	index_write(store, &error);
+	buffer_free(&error);
+}
+
 static struct rendering
 render_shrunk(struct presenter *p, struct shrunk_run *shrunk, const struct cause *cause)
 {
@@ -273,6 +283,8 @@ render_shrunk(struct presenter *p, struct shrunk_run *shrunk, const struct cause
 	context.scenario = scenario_text(&p->arena, scenario);
 	shrunk_run_describe(shrunk, &footer);
 	rendering = rendering_of_scenario(scenario, &context, p->plan.only_screen);
+	if (given->store != NULL)
+		renew_index(given->store);
 	screen_free(&footer);
 	return rendering;
 }

@@ -2,10 +2,11 @@
 #ifndef STORED_TEST_H
 #define STORED_TEST_H
 
+#include "harness/report/store_index.h"
 #include "scenario.h"
 
-#define STORED_TEST_DEFAULT "store"     /* the store for the run on a terminal's screen, if the options name none */
-#define STORED_TEST_SHRUNK  "minimised" /* the folder of a store that has its shrunk runs; it is a store of its own */
+#define STORED_TEST_DEFAULT "store" /* the store for the run on a terminal's screen, if the options name none */
+#define STORED_TEST_SHRUNK  INDEX_SHRUNK
 
 /*
  * Returns the folder of the newest run in a store, which may be a shrunk one. For NULL it returns the failure that was

@@ -538,6 +538,16 @@ class Tests:
         self.open_talker("sim", "--cooperative")
         assert not self.browser.sees("#follow") and not self.texts("#source *, #deciding, #debug, .place")
 
+    def shrunk_run_is_listed(self) -> None:
+        store = self.store / "readme"
+        flags = "--node-count 3 --rate 1 --time-limit 2 --latency 10 --nemesis partition --nemesis-interval 1 --seed 12"
+        command = [self.eddy, "sim", "broadcast", "broken:broadcast-once", *flags.split(), "--store", store]
+        subprocess.run([*command, "--minimise-budget", "3600"], stdout=subprocess.DEVNULL, check=False)
+        self.browser.open((store / "index.html").as_uri())
+        assert [text.endswith("(shrunk)") for text in self.texts("td:first-child")] == [True, False]
+        link = self.browser.run("document.querySelector('td a').href")
+        assert link == (store / "minimised/latest/report.html").resolve().as_uri(), link
+
     def served(self) -> None:
         server = subprocess.Popen(
             [self.eddy, "serve", "--store", self.store, "--port", "0"], stdout=subprocess.PIPE, text=True
@@ -595,6 +605,7 @@ def main() -> int:
             tests.check("a late failure in a long run", tests.late_failure)
             tests.check("a page of 100,000 messages", tests.large)
             tests.check("text of nodes stays text", tests.hostile_text)
+            tests.check("the list has the shrunk run", tests.shrunk_run_is_listed)
             tests.check("eddy serve", tests.served)
     finally:
         browser.close()

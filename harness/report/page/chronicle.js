@@ -29,13 +29,13 @@ function toldEntries() {
   const told = messages.filter((message) => message.told);
   const toldOperations = operations.filter((operation) => operation.told);
   /** @type {Entry[]} */
-  const entries = toldOperations.map(({ client, start, end, text }) => {
-    const reply = told.find(
-      ({ dest, ends }) => dest === client && ends.some((i) => steps[i].time > start && steps[i].time <= end),
-    );
-    const error = reply?.type === "error" ? ` (${bareCaption(reply)})` : "";
+  const entries = toldOperations.map(({ client, start, end, nextPlace, text }) => {
+    const past = steps.filter((step) => step.place < nextPlace && step.time <= end);
+    const arrival = past.filter(({ got, time }) => got?.told && got.dest === client && time >= start).pop();
     const timeout = steps.find((step) => step.time === end && step.timeout?.startsWith(`${client} `));
-    return { step: reply?.ends[0] ?? timeout?.index ?? stepAt(end), time: end, kind: "told", text: text + error };
+    const reply = timeout ? undefined : arrival?.got;
+    const error = reply?.type === "error" ? ` (${bareCaption(reply)})` : "";
+    return { step: (timeout ?? arrival ?? past.pop())?.index ?? 0, time: end, kind: "told", text: text + error };
   });
   for (const message of told) {
     const { src, dest, dropped, sent, ends } = message;
@@ -74,7 +74,11 @@ function replacementEntries() {
 function faultEntries() {
   /** @type {Map<string, Step[]>} */
   const alike = new Map();
-  for (const step of steps) if (step.fault) entry(alike, `${step.time} ${step.fault.text}`, []).push(step);
+  for (const step of steps) {
+    if (!step.fault) continue;
+    const { spell, text } = step.fault;
+    entry(alike, `${spell.firstStep === step.index ? spell.fromNs : spell.toNs} ${text}`, []).push(step);
+  }
   return [...alike.values()].map((all) => {
     const nodes = all.flatMap(({ lane }) => lanes[lane] ?? []).join(", ");
     return entryAt("fault", all[0], `${nodes && `${shorten(nodes, 60)}: `}${all[0].fault?.text}`);

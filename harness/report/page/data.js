@@ -22,12 +22,12 @@
  *     member: string, head: number, tail: number,
  *   ][],
  *   spells: [
- *     kind: string, node: string, begins: string, ends: string, from: number, to: number,
- *     fromPlace: number, toPlace: number,
+ *     kind: string, node: string, begins: string, ends: string, fromPlace: number, toPlace: number,
+ *     fromNs: number, toNs: number,
  *   ][],
  *   operations: [
  *     process: number, client: string, node: string, f: string, value: string, outcome: string,
- *     start: number, end: number, told: number, timeoutPlace: number,
+ *     start: number, end: number, told: number, timeoutPlace: number, nextPlace: number,
  *   ][],
  * }} Run
  */
@@ -66,15 +66,17 @@ const messages = run.messages.map(([src, dest, type, caption, body, dropped, tol
 }));
 /** @typedef {(typeof messages)[number]} Message */
 
-/** A partition has the lane -1. */
-const spells = run.spells.map(([kind, node, begins, ends, from, to, fromPlace, toPlace]) => ({
+/** A partition has the lane -1. Clicks may be a nanosecond apart, so only `fromNs` and `toNs` give their order. */
+const spells = run.spells.map(([kind, node, begins, ends, fromPlace, toPlace, fromNs, toNs]) => ({
   kind,
   lane: node === "" ? -1 : lanes.indexOf(node),
   stops: kind === "kill" || kind === "pause",
   begins,
   ends,
-  from,
-  to,
+  from: Math.trunc(fromNs / 1000),
+  to: Math.trunc(toNs / 1000),
+  fromNs,
+  toNs,
   fromPlace,
   toPlace,
   firstStep: 0,
@@ -82,11 +84,15 @@ const spells = run.spells.map(([kind, node, begins, ends, from, to, fromPlace, t
 }));
 /** @typedef {(typeof spells)[number]} Spell */
 
-/** Only an operation of the explanation, whose client gave up, has a `timeoutPlace`; for others it is -1. */
-const operations = run.operations.map(([process, client, node, f, value, outcome, start, end, told, timeoutPlace]) => {
+/**
+ * An operation of the explanation has the `nextPlace` after its end, and a `timeoutPlace` if its client gave up.
+ * Otherwise they are -1.
+ */
+const operations = run.operations.map((row) => {
+  const [process, client, node, f, value, outcome, start, end, told, timeoutPlace, nextPlace] = row;
   const ending = { invoke: "no answer", info: "outcome unknown", fail: "failed" }[outcome] ?? outcome;
   const text = `${client} (process ${process})${node && ` at ${node}`}: ${f} ${shorten(value, 50)} → ${ending}`;
-  return { client, outcome, start, end, told: told > 0, timeoutPlace, text };
+  return { client, outcome, start, end, told: told > 0, timeoutPlace, nextPlace, text };
 });
 
 /** The message at which the page opens. */

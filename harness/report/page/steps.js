@@ -127,8 +127,8 @@ const visit = (index) => document.dispatchEvent(new CustomEvent("visit", { detai
   const items = [
     ...run.remarks.map((remark) => ({ place: remark[0], time: remark[1], take: () => takeRemark(remark) })),
     ...spells.flatMap((spell) => [
-      { place: spell.fromPlace, time: spell.from, take: () => takeFault(spell, true) },
-      { place: spell.toPlace, time: spell.to, take: () => takeFault(spell, false) },
+      { place: spell.fromPlace, time: spell.fromNs / 1000, take: () => takeFault(spell, true) },
+      { place: spell.toPlace, time: spell.toNs / 1000, take: () => takeFault(spell, false) },
     ]),
     ...operations.map(({ timeoutPlace: place, end: time, client }) => ({
       place,
