@@ -140,8 +140,8 @@ node_cflags = -I$(1) $(public:%=-I$(1)/%) -D_GNU_SOURCE $(if $(portable),-I$(1)/
 # A cross build has its libraries under a root of their own.
 on_target   = $(subst $(PKG_CONFIG_SYSROOT_DIR),,$(1))
 sanitizers  = $(filter -fsanitize=% --coverage,$(CFLAGS))
-$(BUILD)/obj/harness/compile/node_source.o $(BUILD)/fuzz/obj/harness/compile/node_source.o: $(BUILD)/gen/toolchain.h
-$(BUILD)/obj/harness/compile/recipe_c.o $(BUILD)/fuzz/obj/harness/compile/recipe_c.o: $(BUILD)/gen/toolchain.h
+toolchain_users := $(patsubst %,obj/harness/compile/%.o,c_includes node_source recipe_c)
+$(toolchain_users:%=$(BUILD)/%) $(toolchain_users:%=$(BUILD)/fuzz/%): $(BUILD)/gen/toolchain.h
 $(BUILD)/gen/toolchain.h: harness/make/toolchain.sh $(BUILD)/config.mk
 	$(mkdir)
 	@$< '$(NODE_CC)' '$(sanitizers)' '$(call node_cflags,"$$home")' \
@@ -247,7 +247,7 @@ $(BUILD)/gen/page_js.c: $(page_scripts:%=harness/report/page/%.js) harness/make/
 play_scripts := scenario film simulator search player elements stage cards lists actions verdict session main
 play_page := harness/make/play_page.sh $(addprefix harness/report/page/,colours.css shapes.css tools.js shapes.js) \
 	$(addprefix harness/play/page/,play.html play.css $(play_scripts:%=%.js))
-$(BUILD)/gen/play.html: $(play_page) harness/play/page/server.js
+$(BUILD)/gen/play.html: $(play_page) harness/play/page/tab.js harness/play/page/server.js
 	$(mkdir)
 	@$^ >$@
 $(BUILD)/gen/play_html.c: $(BUILD)/gen/play.html harness/make/embed.sh

@@ -1,6 +1,7 @@
 /* Reads a request, checks where it comes from, and passes it on. */
 #include "http.h"
 
+#include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -125,6 +126,7 @@ serve_client(int client, const struct serve_address *address, size_t body_max, h
 	    .in = fdopen(client, "r"), .exchange = {.out = fdopen(client, "w"), .is_interactive = body_max > 0}};
 
 	signal(SIGCHLD, SIG_DFL);
+	fcntl(client, F_SETFL, 0); /* on the BSDs it inherits O_NONBLOCK */
 	setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
 	setsockopt(client, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout));
 	if (c.in != NULL && c.exchange.out != NULL && read_request(&c, address, body_max))
@@ -135,20 +137,16 @@ serve_client(int client, const struct serve_address *address, size_t body_max, h
 }
 
 void
-http_serve(int listener, const struct serve_address *address, size_t body_max, http_answer_fn *answer, void *arg)
+http_serve_next(int listener, const struct serve_address *address, size_t body_max, http_answer_fn *answer, void *arg)
 {
-	fflush(stdout);
-	signal(SIGCHLD, SIG_IGN); /* children need not be waited for */
-	for (;;) {
-		const int client = accept(listener, NULL, NULL);
+	const int client = accept(listener, NULL, NULL);
 
-		if (client == -1)
-			continue;
-		/* Browsers open connections that they may never use: none must block another. */
-		if (fork() == 0) {
-			close(listener);
-			serve_client(client, address, body_max, answer, arg);
-		}
-		close(client);
+	if (client == -1)
+		return;
+	/* Browsers open connections that they may never use: none must block another. */
+	if (fork() == 0) {
+		close(listener);
+		serve_client(client, address, body_max, answer, arg);
 	}
+	close(client);
 }

@@ -18,10 +18,11 @@ struct http_exchange {
 typedef void http_answer_fn(void *arg, const struct http_exchange *);
 
 /*
- * Answers requests until a signal ends eddy. It refuses those that do not name this machine (serve_address.h), and a
- * POST unless it comes from this server's own page and has at most `body_max` bytes. With 0 it refuses every POST.
+ * Accepts a connection, and forks a child that answers it. The child refuses a request that does not name this machine
+ * (serve_address.h), and a POST unless it comes from this server's own page and has at most `body_max` bytes. With 0 it
+ * refuses every POST.
  */
-_Noreturn void http_serve(int listener, const struct serve_address *, size_t body_max, http_answer_fn *, void *arg);
+void http_serve_next(int listener, const struct serve_address *, size_t body_max, http_answer_fn *, void *arg);
 
 /* Writes the head of the reply. Returns whether the body is to follow. */
 bool http_begin(const struct http_exchange *, const char *status, const char *type);

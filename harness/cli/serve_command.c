@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -212,7 +213,10 @@ serve(struct arena *arena, const char *directory, const char *host, int port)
 		printf("The last failure: %s%s/report.html\n", url, latest + strlen(directory));
 	if (!address.is_loopback)
 		printf("Anyone who can reach this machine can read it.\n");
-	http_serve(listener, &address, 0, answer, store);
+	fflush(stdout);
+	signal(SIGCHLD, SIG_IGN); /* children need not be waited for */
+	for (;;)
+		http_serve_next(listener, &address, 0, answer, store);
 }
 
 int

@@ -20,6 +20,7 @@
 #include "harness/os/trouble.h"
 #include "harness/value/digest.h"
 #include "recipe.h"
+#include "watched.h"
 
 static const struct recipe *const recipes[] = {&recipe_cargo, &recipe_go, &recipe_c, NULL};
 
@@ -107,6 +108,15 @@ bin_source_program(const char *bin, enum bin_variant variant)
 	return program;
 }
 
+/* The build that follows says what is wrong with the source. */
+static void
+watch(const struct recipe *recipe, struct recipe_job job)
+{
+	job.tool.quiet = true;
+	watched_file(job.path);
+	recipe->watch(&job);
+}
+
 static int
 build(const struct recipe *recipe, struct recipe_job *job, const char *variable)
 {
@@ -116,6 +126,8 @@ build(const struct recipe *recipe, struct recipe_job *job, const char *variable)
 	if (lock == -1)
 		return EXIT_CRASH;
 	job->output = arena_printf(job->arena, "%s/output", folder);
+	if (watched_is_used())
+		watch(recipe, *job);
 	status = recipe->build(job);
 	if (status == 0 && setenv(variable, build_cache_keep(job->arena, folder, job->output), 1) == -1)
 		trouble_err("setenv");

@@ -14,6 +14,7 @@
 #include <toolchain.h> /* generated: the flags that eddy's libraries were built for */
 #include <unistd.h>
 
+#include "c_includes.h"
 #include "harness/exit.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
@@ -303,5 +304,6 @@ node_source_simulate(const char *source)
 	if (node_source_path != NULL)
 		return tool_fail(
 		    EXIT_ARGUMENTS, "this eddy was built for --node %s, not for %s", node_source_path, source);
+	c_includes_watch(source);
 	return build(&(struct build){.source = source, .product = NODE_SIMULATOR});
 }

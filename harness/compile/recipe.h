@@ -18,8 +18,9 @@ struct recipe {
 	const char *manifest; /* a folder with this file is a project; NULL: there are none */
 	bool builds_folders;  /* any folder with source files is one, too */
 	bool has_race_detector;
-	const char *missing;               /* as in struct tool */
-	int (*build)(struct recipe_job *); /* returns an exit status, as bin_source_build() does */
+	const char *missing;                      /* as in struct tool */
+	void (*watch)(const struct recipe_job *); /* adds all files of the build to watched.h */
+	int (*build)(struct recipe_job *);        /* returns an exit status, as bin_source_build() does */
 };
 
 extern const struct recipe recipe_c, recipe_cargo, recipe_go;

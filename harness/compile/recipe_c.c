@@ -3,6 +3,7 @@
 #include <string.h>
 #include <toolchain.h>
 
+#include "c_includes.h"
 #include "harness/os/home.h"
 #include "node_source.h"
 #include "recipe.h"
@@ -48,4 +49,10 @@ build(struct recipe_job *job)
 	    "does not compile. Further files and libraries go into LDFLAGS");
 }
 
-const struct recipe recipe_c = {.files = "*.c", .missing = TOOL_CC_MISSING, .build = build};
+static void
+watch(const struct recipe_job *job)
+{
+	c_includes_watch(job->path);
+}
+
+const struct recipe recipe_c = {.files = "*.c", .missing = TOOL_CC_MISSING, .watch = watch, .build = build};

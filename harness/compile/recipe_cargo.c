@@ -7,6 +7,7 @@
 #include "harness/exit.h"
 #include "harness/os/file_read.h"
 #include "recipe.h"
+#include "watched.h"
 
 /* These override Cargo.toml. */
 #define DEBUG "CARGO_PROFILE_DEV_DEBUG=true CARGO_PROFILE_DEV_STRIP=false CARGO_PROFILE_DEV_OPT_LEVEL=0"
@@ -123,21 +124,30 @@ compile(struct recipe_job *job, const char *workspace, const char *flags)
 	return status;
 }
 
+/* Returns an exit status. The caller frees *project, which may be NULL. */
 static int
-build(struct recipe_job *job)
+read_project(const struct recipe_job *job, json_t **project)
 {
 	const char *command =
 	    arena_printf(job->arena, "cd %s && cargo metadata --quiet --no-deps --format-version 1", job->folder);
+	char *answer;
+	int status = tool_ask(&job->tool, command, "needs a Cargo.toml that Cargo can read", job->arena, &answer);
+
+	*project = json_loads(answer, 0, NULL);
+	return status;
+}
+
+static int
+build(struct recipe_job *job)
+{
 	struct choice choice = {.all = ""};
 	json_auto_t *project = NULL;
 	const json_t *package;
-	char *answer;
 	size_t i;
-	int status = tool_ask(&job->tool, command, "needs a Cargo.toml that Cargo can read", job->arena, &answer);
+	int status = read_project(job, &project);
 
 	if (status != 0)
 		return status;
-	project = json_loads(answer, 0, NULL);
 	json_array_foreach (json_object_get(project, "packages"), i, package)
 		consider(job, package, &choice);
 	if (choice.count == 1)
@@ -148,9 +158,31 @@ build(struct recipe_job *job)
 	    choice.count > 1 ? "has several binaries" : "is no binary", choice.all);
 }
 
+static void
+watch_crates(const char *folder)
+{
+	watched_folder(folder, recipe_cargo.files, WATCHED_DEPTH);
+	watched_folder(folder, recipe_cargo.manifest, WATCHED_DEPTH);
+}
+
+static void
+watch(const struct recipe_job *job)
+{
+	json_auto_t *project = NULL;
+	const json_t *package, *dependency;
+	size_t i, j;
+
+	read_project(job, &project);
+	watch_crates(text_of(project, "workspace_root"));
+	json_array_foreach (json_object_get(project, "packages"), i, package)
+		json_array_foreach (json_object_get(package, "dependencies"), j, dependency)
+			watch_crates(text_of(dependency, "path"));
+}
+
 const struct recipe recipe_cargo = {
     .files = "*.rs",
     .manifest = "Cargo.toml",
     .missing = "needs Cargo: install Rust, and put cargo into PATH",
+    .watch = watch,
     .build = build,
 };

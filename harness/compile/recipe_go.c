@@ -4,8 +4,13 @@
 #include "harness/exit.h"
 #include "harness/os/os.h"
 #include "recipe.h"
+#include "watched.h"
 
 #define DEBUG "-N -l"
+/* A template for `go list`: the folder of a package, its go.mod and its other files. Downloaded ones never change. */
+#define PACKAGE_PATHS                                                                                   \
+	"{{if not (or .Standard (and .Module .Module.Version (not .Module.Replace)))}}{{println .Dir}}" \
+	"{{with .Module}}{{println .GoMod}}{{end}}{{range .EmbedFiles}}{{$.Dir}}/{{println .}}{{end}}{{end}}"
 
 static int
 ask(const struct recipe_job *job, const char *question, char **answer)
@@ -83,11 +88,26 @@ build(struct recipe_job *job)
 	return status != 0 ? status : compile(job, flags, package);
 }
 
+static void
+watch(const struct recipe_job *job)
+{
+	const char *packages = job->is_file ? tool_quote(job->arena, job->path) : "./...", *path;
+	char *lines;
+
+	watched_folder(job->path, "*.go", 0); /* outside a module Go lists no folder */
+	ask(job, arena_printf(job->arena, "list -e -deps -buildvcs=false -f '" PACKAGE_PATHS "' %s", packages), &lines);
+	while ((path = strsep(&lines, "\n")) != NULL) {
+		watched_file(path);
+		watched_folder(path, "*.go", 0);
+	}
+}
+
 const struct recipe recipe_go = {
     .files = "*.go",
     .manifest = "go.mod",
     .builds_folders = true,
     .has_race_detector = true,
     .missing = "needs Go 1.18 or later: install it, and put go into PATH",
+    .watch = watch,
     .build = build,
 };

@@ -88,6 +88,15 @@ bare_word_program(struct arena *arena, const char *word)
 	return node_source_is(word) ? program_in_c(arena, word) : (struct bare_program){.bin = word};
 }
 
+const char *
+bare_word_script_pattern(const char *word)
+{
+	for (const struct interpreter *i = interpreters; i->name != NULL; i++)
+		if (fnmatch(i->files, word, 0) == 0)
+			return i->files;
+	return NULL;
+}
+
 bool
 bare_word_is_scenario(const char *word)
 {

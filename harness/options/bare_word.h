@@ -16,6 +16,8 @@ struct bare_program {
 
 /* Returns how to run the program. A path comes before one of eddy's nodes, and that before a program in PATH. */
 struct bare_program bare_word_program(struct arena *, const char *word);
+/* Returns a pattern such as "*.py" if the word has the suffix of a script, or else NULL. */
+const char *bare_word_script_pattern(const char *word);
 
 /* Returns whether the word names a file that begins like a scenario, or a pipe. */
 bool bare_word_is_scenario(const char *word);

@@ -19,7 +19,8 @@
 #include "harness/search/wanted.h"
 #include "harness/value/decimal.h"
 #include "play.h"
-#include "play_server.h"
+#include "play_reload.h"
+#include "program_files.h"
 
 static const char usage[] = "usage: eddy play NODE [flags]              one of ours, held to what it promises\n"
 			    "       eddy play WORKLOAD PROGRAM [flags]  any program or source\n"
@@ -148,19 +149,19 @@ read_test(struct scenario *scenario, struct arguments *a, struct buffer *error)
 }
 
 static int
-serve(struct scenario *scenario, int port, struct buffer *error)
+serve(struct scenario *scenario)
 {
 	const char *why = play_refusal(&scenario->arena, &scenario->options.test);
 
 	if (why == NULL)
-		return play_serve(scenario, port);
-	refuse(error, why);
+		return play_reload_serve(scenario);
+	fprintf(stderr, "eddy play: %s\n", why);
 	return EXIT_ARGUMENTS;
 }
 
 /* Serves the flags that the swarm draws for the seed. */
 static int
-serve_swarm(struct options *options, int port, struct buffer *error)
+serve_swarm(struct options *options)
 {
 	struct swarm swarm;
 	int status = EXIT_ARGUMENTS;
@@ -169,7 +170,7 @@ serve_swarm(struct options *options, int port, struct buffer *error)
 	if (swarm_draw(&swarm, options, options->test.seed)) {
 		struct scenario drawn = {.options = swarm.options};
 
-		status = serve(&drawn, port, error);
+		status = serve(&drawn);
 		arena_free(&drawn.arena);
 	}
 	swarm_free(&swarm);
@@ -177,24 +178,30 @@ serve_swarm(struct options *options, int port, struct buffer *error)
 }
 
 static int
-play(struct scenario *scenario, int port, struct buffer *error)
+build_and_serve(struct scenario *scenario)
 {
 	struct options *options = &scenario->options;
 	int status;
 
-	if (options->sweep || options->explore.wanted) {
-		refuse(error, "--seeds and --explore make many runs: name one with --seed, or play its scenario");
-		return EXIT_ARGUMENTS;
-	}
 	if (options->source != NULL)
 		return node_source_simulate(options->source);
 	if ((status = options_build(options)) != 0)
 		return status;
+	program_files_watch(options);
 	if (options->test.cluster.node.simulator != NULL && !run_can_simulate(&options->test.cluster.node))
 		return EXIT_CRASH;
 	if (options->swarm && options->test.schedule.operations == NULL)
-		return serve_swarm(options, port, error);
-	return serve(scenario, port, error);
+		return serve_swarm(options);
+	return serve(scenario);
+}
+
+static int
+play(struct scenario *scenario, int port, struct buffer *error)
+{
+	if (!scenario->options.sweep && !scenario->options.explore.wanted)
+		return play_reload_run(build_and_serve, scenario, port);
+	refuse(error, "--seeds and --explore make many runs: name one with --seed, or play its scenario");
+	return EXIT_ARGUMENTS;
 }
 
 /* Prints the help if one of the words asks for it. Returns whether it did. */
@@ -226,6 +233,8 @@ play_main(int argc, char *argv[])
 
 	if (print_help(argv))
 		return 0;
+	if (play_reload_resume())
+		return play_reload_run(build_and_serve, NULL, 0);
 	take_port(&a, argc, argv);
 	if (a.count == 0 && has_run(&a.arena, stored_test_latest(&a.arena, NULL)))
 		a.words[a.count++] = arena_printf(&a.arena, "%s", stored_test_latest(&a.arena, NULL));

@@ -1,32 +1,50 @@
 /* Keeps the head of the scenario to itself, and runs each request in a child, which a node's crash may end. */
 #include "play_server.h"
 
-#include <errno.h>
+#include <poll.h>
+#include <string.h>
 #include <sysexits.h>
 #include <unistd.h>
 
 #include "answer.h"
 #include "harness/child/in_child.h"
 #include "harness/cli/http.h"
-#include "harness/exit.h"
 #include "harness/os/file_read.h"
-#include "harness/os/status_line.h"
 #include "harness/run/budget.h"
+#include "harness/value/decimal.h"
 #include "harness/value/excerpt.h"
-#include "play.h"
 
-#define CRASH_MAX 2000 /* bytes of what a crashed child has printed */
+#define CRASH_MAX  2000 /* bytes of what a crashed child has printed */
+#define PLAIN_TEXT "text/plain; charset=utf-8"
 
 extern const char play_html[]; /* from the files in page/ */
 
-struct site {
-	struct buffer head, scenario;
+struct visit {
+	const struct play_site *site;
+	int64_t version; /* that this process can run; 0: none */
 };
 
 struct job {
-	const char *head, *request;
+	const struct visit *visit;
+	const char *request;
 	FILE *out, *errors;
 };
+
+/* The supervisor withdraws a version before it accepts the edited files, so the order matters. */
+static bool
+is_current(const struct play_site *site, int64_t version)
+{
+	return version != 0 && watched_change() == NULL && site->ready == version;
+}
+
+/* ---- runs ------------------------------------------------------------------ */
+
+static void
+tell_change(const struct http_exchange *exchange)
+{
+	http_begin(exchange, "200 OK", PLAIN_TEXT);
+	fputs("{\"type\":\"changed\"}\n", exchange->out);
+}
 
 static int
 do_job(void *arg)
@@ -35,7 +53,7 @@ do_job(void *arg)
 
 	dup2(fileno(job->errors), STDERR_FILENO);
 	budget_set_time(0); /* the parent keeps the time */
-	play_answer(job->head, job->request, job->out);
+	play_answer(job->visit->site->head, job->request, job->out);
 	return ferror(job->out) == 0 ? 0 : EX_IOERR;
 }
 
@@ -72,10 +90,13 @@ answer_job(struct job *job, const struct http_exchange *exchange)
 	struct answer_writer answer = {.out = exchange->out};
 	int status;
 
-	http_begin(exchange, "200 OK", "text/plain; charset=utf-8");
-	fflush(exchange->out);
 	budget_set_time(PLAY_ANSWER_S);
 	status = in_child_run(do_job, job, false);
+	if (!is_current(job->visit->site, job->visit->version)) {
+		tell_change(exchange);
+		return;
+	}
+	http_begin(exchange, "200 OK", PLAIN_TEXT);
 	send_lines(job->out, exchange->out);
 	if (status == IN_CHILD_LATE)
 		answer_say(&answer, "error",
@@ -89,9 +110,9 @@ answer_job(struct job *job, const struct http_exchange *exchange)
 }
 
 static void
-run_request(const char *head, const struct http_exchange *exchange)
+run_request(const struct visit *visit, const struct http_exchange *exchange)
 {
-	struct job job = {.head = head, .request = exchange->body, .out = tmpfile(), .errors = tmpfile()};
+	struct job job = {.visit = visit, .request = exchange->body, .out = tmpfile(), .errors = tmpfile()};
 
 	if (job.out != NULL && job.errors != NULL)
 		answer_job(&job, exchange);
@@ -104,6 +125,41 @@ run_request(const char *head, const struct http_exchange *exchange)
 }
 
 static void
+ask(const struct visit *visit, const struct http_exchange *exchange, const char *query)
+{
+	int64_t wanted = visit->version;
+
+	if (query != NULL && !decimal_integer(query, 1, INT64_MAX, &wanted))
+		http_refuse(exchange, "400 Bad Request", "The query must be a version that /program has given.\n");
+	else if (wanted == visit->version && is_current(visit->site, wanted))
+		run_request(visit, exchange);
+	else
+		tell_change(exchange);
+}
+
+/* ---- the other addresses --------------------------------------------------- */
+
+static void
+tell_program(const struct play_site *site, const struct http_exchange *exchange)
+{
+	struct answer_writer answer = {.out = exchange->out};
+	const int64_t version = site->ready;
+	const char *change = watched_change(), *edited = change != NULL ? change : site->edited;
+	const char *slash = strrchr(edited, '/');
+
+	http_begin(exchange, "200 OK", PLAIN_TEXT);
+	answer_begin(&answer, "program");
+	if (edited[0] != '\0')
+		answer_text(&answer, "edited", slash != NULL ? slash + 1 : edited);
+	if (is_current(site, version))
+		answer_number(&answer, "version", version);
+	else if (change == NULL && site->is_broken)
+		answer_text(&answer, "problem", site->problem);
+	answer_end(&answer);
+	answer_free(&answer);
+}
+
+static void
 send_text(const struct http_exchange *exchange, const char *type, const char *text)
 {
 	if (http_begin(exchange, "200 OK", type))
@@ -113,42 +169,30 @@ send_text(const struct http_exchange *exchange, const char *type, const char *te
 static void
 route(void *arg, const struct http_exchange *exchange)
 {
-	struct site *site = arg;
+	const struct visit *visit = arg;
 	const bool is_post = exchange->method == HTTP_POST;
+	char *query = exchange->path;
+	const char *path = strsep(&query, "?");
 
-	if (!is_post && strcmp(exchange->path, "/") == 0)
+	if (!is_post && strcmp(path, "/") == 0)
 		send_text(exchange, "text/html; charset=utf-8", play_html);
-	else if (is_post && strcmp(exchange->path, "/scenario") == 0)
-		send_text(exchange, "text/plain; charset=utf-8", buffer_string(&site->scenario));
-	else if (is_post && strcmp(exchange->path, "/ask") == 0)
-		run_request(buffer_string(&site->head), exchange);
+	else if (is_post && strcmp(path, "/program") == 0)
+		tell_program(visit->site, exchange);
+	else if (is_post && strcmp(path, "/scenario") == 0)
+		send_text(exchange, PLAIN_TEXT, visit->site->scenario);
+	else if (is_post && strcmp(path, "/ask") == 0)
+		ask(visit, exchange, query);
 	else
 		http_refuse(exchange, "404 Not Found", "");
 }
 
-int
-play_serve(const struct scenario *scenario, int port)
+void
+play_serve_next(const struct play_site *site, int64_t version)
 {
-	const struct test_options *test = &scenario->options.test;
-	struct serve_address address;
-	struct site site = {0};
-	int listener;
+	struct visit visit = {.site = site, .version = version};
 
-	serve_address_parse(&address, "127.0.0.1", port);
-	if ((listener = serve_address_listen(&address, &port)) == -1) {
-		fprintf(stderr, "eddy play: port %d: %s (--port 0 takes a free one)\n", port, strerror(errno));
-		return EXIT_ARGUMENTS;
-	}
-	status_mute();
-	scenario_write_run(&site.head, &scenario->options);
-	for (size_t i = 0; i < scenario->choices.count; i++)
-		scenario_write_choice(&site.head, &scenario->choices.items[i]);
-	if (test->schedule.operations != NULL)
-		scenario_write(&site.scenario, scenario);
-	else
-		scenario_write_run(&site.scenario, &scenario->options);
-	printf("%s is at http://127.0.0.1:%d/ until you press Ctrl-C\n", test->program_name, port);
-	if (test->latency.mean_ms == 0)
-		printf("Messages arrive at once. To see them travel, add --latency 50.\n");
-	http_serve(listener, &address, PLAY_REQUEST_MAX, route, &site);
+	/* Meanwhile it may have become the turn of another process. */
+	if (poll(&(struct pollfd){.fd = site->listener, .events = POLLIN}, 1, PLAY_TICK_MS) == 1 &&
+	    site->ready == version)
+		http_serve_next(site->listener, &site->address, PLAY_REQUEST_MAX, route, &visit);
 }

@@ -1,18 +1,43 @@
 /*
- * The server of `eddy play`. It listens on 127.0.0.1, and has three addresses: the page at /, the scenario with which
- * the page begins at /scenario, and /ask for the requests of play.h.
+ * The server of `eddy play`. It listens on 127.0.0.1, and has these addresses:
+ *
+ *	/		the page
+ *	/program	the state of the program, as a line of JSON (page/server.js)
+ *	/scenario	the scenario with which the page begins
+ *	/ask?VERSION	a request of play.h; without a version, for the present one
+ *
+ * Each edit of the program makes a new version. If a request is for another version, or a file changes before its run
+ * is over, the whole answer is a line of the type "changed".
  */
 #ifndef PLAY_SERVER_H
 #define PLAY_SERVER_H
 
-#include "harness/search/scenario.h"
+#include <sys/types.h>
 
-#define PLAY_ANSWER_S 60 /* for one request */
+#include "harness/cli/serve_address.h"
+#include "harness/compile/watched.h"
+#include "play.h"
 
-/*
- * Serves the page for a scenario whose program is ready to run. One that has only options stands for the run from their
- * seed. Returns only if it cannot begin, with an exit status.
- */
-int play_serve(const struct scenario *, int port);
+#define PLAY_ANSWER_S    60    /* for one request */
+#define PLAY_PROBLEM_MAX 16384 /* the bytes of a compiler's output that the page gets */
+#define PLAY_TICK_MS     100   /* between two looks at the program's files */
+
+/* What all processes of `eddy play` share (play_reload.h). */
+struct play_site {
+	pid_t supervisor;
+	struct serve_address address;
+	int listener, port;
+	char head[PLAY_REQUEST_MAX], scenario[PLAY_REQUEST_MAX]; /* "" until the first version is built */
+
+	int64_t newest;        /* the version that is being built, or was built last */
+	_Atomic int64_t ready; /* the version that a worker serves; 0: none */
+	char edited[PATH_MAX]; /* the file whose change has made the newest version; "": it is the first */
+	atomic_bool is_broken; /* the newest version does not build */
+	char problem[PLAY_PROBLEM_MAX];
+	struct watched files;
+};
+
+/* Waits a tick for a connection, and has a child answer it. `version` is the one that this process can run, or 0. */
+void play_serve_next(const struct play_site *, int64_t version);
 
 #endif

@@ -21,7 +21,7 @@ typed_js() {
 # typed_player FILE...: the page that plays with a cluster, with the files that connect it to a simulator.
 typed_player() {
 	typed_js --lib es2020,dom,dom.iterable harness/report/page/tools.js harness/report/page/shapes.js \
-		$(printf '%s\n' harness/play/page/*.js | grep -v /server.js) "$@"
+		$(printf '%s\n' harness/play/page/*.js | grep -v -e /server.js -e /tab.js) "$@"
 }
 
 # mypy takes only one module of a name, so it checks copies. Files that share a name, as the skeletons do, are named
@@ -71,7 +71,7 @@ each() {
 check 'Python' pyflakes3 $(written_in py python)
 check 'types of Python' typed_python
 check 'types of the scripts of the page' typed_js --lib es2020,dom,dom.iterable harness/report/page/*.js
-check 'types of the page of eddy play' typed_player harness/play/page/server.js
+check 'types of the page of eddy play' typed_player harness/play/page/tab.js harness/play/page/server.js
 check 'types of the playground' typed_player harness/playground/types.d.ts harness/playground/page/*.js
 check 'types of its worker' typed_js --lib es2020,webworker harness/playground/types.d.ts harness/playground/worker.js
 check 'types of JavaScript for Node.js' typed_node_js

@@ -188,8 +188,8 @@ divert_to_shm(const struct thread *t, int from, const char *name, char to[PATH_M
 	       snprintf(to, PATH_MAX, "%s/shm/%s", paths_transient(t->machine), name) < PATH_MAX;
 }
 
-static bool
-is_private(const struct machine *m, const char *path)
+bool
+paths_is_private(const struct machine *m, const char *path)
 {
 	return paths_is_below(path, files_directory(m->guest)) ||
 	       (m->transient != NULL && paths_is_below(path, m->transient));
@@ -219,7 +219,7 @@ paths_of_socket(const struct thread *t, int from, const char *name, char to[PATH
 		follow_dangling(t, path, target);
 	else if (stat(target, &file) == 0 && !S_ISSOCK(file.st_mode))
 		return true; /* the kernel refuses it */
-	if (!is_private(t->machine, target))
+	if (!paths_is_private(t->machine, target))
 		snprintf(to, PATH_MAX, "%s/%016" PRIx64, paths_transient(t->machine),
 		    digest_bytes(0, target, strlen(target)));
 	return true;
@@ -275,6 +275,8 @@ paths_divert(struct thread *t)
 		diverted = divert_to_shm(t, from, name, to) || divert_to_process(t, name, to);
 		if (!diverted && kinds[i] == 'p' && name[0] != '\0')
 			diverted = is_socket = (is_socket ? paths_of_socket : divert_to_socket)(t, from, name, to);
+		if (!diverted)
+			inputs_watch(t, from, name);
 		if (diverted && thread_write(t, room, to, strlen(to) + 1)) {
 			t->args[i] = room;
 			room += PATH_MAX;

@@ -22,6 +22,8 @@ bool paths_resolve(const struct thread *, int from, const char *name, char path[
 const char *paths_transient(struct machine *);
 /* Removes that folder. */
 void paths_end(struct machine *);
+/* Returns whether a resolved path is in that folder, or in the node's directory. */
+bool paths_is_private(const struct machine *, const char *path);
 /* Sets `to` to the name under which the kernel knows the machine's socket of this name. Fails as paths_resolve(). */
 bool paths_of_socket(const struct thread *, int from, const char *name, char to[PATH_MAX]);
 
@@ -29,6 +31,8 @@ bool paths_of_socket(const struct thread *, int from, const char *name, char to[
 bool paths_are_taken_by(long call);
 /* For a thread at such a call: replaces the paths in `args` that lead elsewhere. Returns whether there were any. */
 bool paths_divert(struct thread *);
+/* For one of its paths that leads to the host: adds the file to harness/compile/watched.h, if that is in use. */
+void inputs_watch(const struct thread *, int from, const char *name);
 
 #endif
 #endif
