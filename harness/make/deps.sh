@@ -86,7 +86,15 @@ look_pages() {
 
 look_firefox() { have firefox-esr || have firefox || need Firefox firefox-esr firefox firefox; }
 
+# The playground takes two libraries from Debian's source packages, and needs at least the emscripten of Debian 12.
+suits_playground() {
+	release=$(cat /etc/os-release 2>/dev/null)
+	echo "$release" | grep -q -x ID=debian && ! echo "$release" | grep -q -x -E 'VERSION_ID="(.|10|11)"'
+}
+
 look_playground() {
+	have emcc || suits_playground ||
+		fail 'the playground needs Debian 12 or later, so emscripten is not installed. A container of debian:13 will do'
 	look_build
 	have emcc || need emscripten emscripten '' emscripten
 	have bzip2 || need bzip2 bzip2 bzip2 bzip2 # for the sources of zlib
@@ -215,7 +223,7 @@ look_ci() {
 	look_languages
 	look_pages
 	look_firefox
-	look_playground
+	! suits_playground || look_playground
 }
 
 look_valgrind() {

@@ -36,11 +36,28 @@ ASYNCIFY("stop_unwind") void stop_unwind(void);
 ASYNCIFY("start_rewind") void start_rewind(struct saved *);
 ASYNCIFY("stop_rewind") void stop_rewind(void);
 
-/* emscripten's access to the stack pointer. */
-char *stack_pointer_get(void) __asm__("stackSave");
-void stack_pointer_set(char *) __asm__("stackRestore");
-
 static struct coroutine *running; /* NULL: the simulator runs */
+
+/*
+ * The pointer of the second stack is a global variable of WebAssembly, with the same name in every version of LLVM.
+ * emscripten's functions for it differ between versions. These two must have no frames of their own.
+ */
+#define STACK_POINTER ".globaltype __stack_pointer, i32\n"
+
+static inline __attribute__((always_inline)) char *
+stack_pointer_get(void)
+{
+	char *pointer;
+
+	__asm__ volatile(STACK_POINTER "global.get __stack_pointer\nlocal.set %0" : "=r"(pointer));
+	return pointer;
+}
+
+static inline __attribute__((always_inline)) void
+stack_pointer_set(const char *pointer)
+{
+	__asm__ volatile(STACK_POINTER "local.get %0\nglobal.set __stack_pointer" : : "r"(pointer) : "memory");
+}
 
 int
 getcontext(ucontext_t *context)

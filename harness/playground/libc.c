@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/time.h>
 #include <unistd.h>
 
 #include "memory.h"
@@ -122,6 +123,17 @@ int
 sigaltstack(const stack_t *stack, stack_t *before)
 {
 	(void)stack, (void)before;
+	errno = ENOSYS;
+	return -1;
+}
+
+/* The timers of a recent emscripten fire only when the job is over, and would then call into a crashed instance. */
+int refuse_timer(int, const struct itimerval *, struct itimerval *) __asm__("setitimer");
+
+int
+refuse_timer(int which, const struct itimerval *timer, struct itimerval *before)
+{
+	(void)which, (void)timer, (void)before;
 	errno = ENOSYS;
 	return -1;
 }

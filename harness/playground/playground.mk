@@ -28,7 +28,7 @@ wasm_flags = -std=c11 $(warnings) -D_GNU_SOURCE -DOS_PORTABLE -I. $(public:%=-I%
 wasm_compile = $(wasm_cc) $(wasm_flags) $(if $(filter $(hot),$<),-O2,-Os) -MMD -MP -c -o $@ $<
 
 $(wasm)/obj/tests/labs/%.o: wasm_flags += -Dnode_program=lab_$(call symbol,$(@D))
-$(wasm)/obj/harness/compile/node_source.o $(wasm)/obj/harness/compile/recipe_c.o: $(BUILD)/gen/toolchain.h
+$(toolchain_users:%=$(wasm)/%): $(BUILD)/gen/toolchain.h
 $(wasm)/obj/%.o: %.c $(wasm)/config.mk
 	$(mkdir)
 	$(call say,WASM,$<)$(wasm_compile)
@@ -54,6 +54,10 @@ $(wasm)/payload.html: harness/playground/payload.sh $(wasm)/eddy.wasm $(wasm)/wo
 $(wasm)/texts.html: harness/playground/texts.sh $(BUILD)/gen/nodes.json \
 	$(sort $(wildcard harness/playground/puzzles/*.scenario))
 	@$^ >$@
+
+$(wasm)/payload.html: | $(wasm)/same-hash
+$(wasm)/same-hash: harness/playground/same_hash.sh $(wasm)/worker.js $(BUILD)/bin/eddy
+	$(call say,CHECK,$(wasm)/eddy.wasm)$< $(wasm) $(BUILD)/bin/eddy && touch $@
 
 playground: $(BUILD)/playground/index.html
 $(BUILD)/playground/index.html: $(play_page) $(wasm)/payload.html $(wasm)/texts.html \

@@ -20,6 +20,7 @@
 #   mutation      that a swarm catches each mutant of the six plain nodes, or a list says why it cannot
 #   upkeep        the checks that have make targets of their own, and the first commands on a fresh Debian 12
 #   debian-13     the packages and the tarball in a fresh Debian 13, as root
+#   emscripten    that the playground has the native hashes with the emscripten of Debian 13, as root
 #   image         the Dockerfile, with buildah on a fresh Debian 12, as root
 #
 # The results stay in BUILD/soak. A part that has passed on this version of the tree does not run again, so the soak
@@ -176,13 +177,14 @@ part_upkeep() {
 }
 
 part_debian_13() { tests/more/packages.sh 13; }
+part_emscripten() { tests/debian/playground.sh; }
 part_image() { tests/debian/image.sh; }
 
 # ---- all of them ----------------------------------------------------------------
 
 list_parts() {
 	printf 'upkeep/%s\n' valgrind load bench-count test-arm coverage search length minimise/{python,gallery} macos first-run
-	printf '%s\n' debian-13 image always first-command availability memory out-of-memory traced/{races,files}
+	printf '%s\n' debian-13 emscripten image always first-command availability memory out-of-memory traced/{races,files}
 	printf '%s\n' libraries/{etcd,hashicorp} servers survival/{real,traced,cooperative,linked}
 	tests/soak/databases.sh --list | sed 's,^,databases/,'
 	nodes | sed 's, ,/,; s,^,swarm/,'
