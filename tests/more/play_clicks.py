@@ -299,7 +299,7 @@ def test_text_of_nodes_stays_text(page: Page) -> None:
         contains(page.each("#history .words", "title")[-1], MARKUP)
         page.ask("n0", "broadcast", "666")
         contains(page.verdict(), "fails")
-        page.shows_as_text("#finding", MARKUP)
+        page.shows_as_text("#printed", MARKUP)
         with page.diagram():
             page.shows_as_text("body > :not(script)", MARKUP)
 
