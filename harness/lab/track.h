@@ -80,10 +80,6 @@ struct track_run {
 	const char *hung;            /* the store of that simulation, if a node hung in it; otherwise NULL */
 };
 
-/* Returns whether a node has broken a rule of the protocol that Maelstrom lets pass. The results may be NULL. */
-bool track_has_breaches(const struct value *results);
-/* Returns whether a test has this flag, such as "--race-detector". */
-bool track_has_flag(const struct test_case *, const char *flag);
 /*
  * Simulates only the first seconds of a test. Returns whether they show an anomaly that no later operation could make
  * good. Then the user need not wait for the rest.
@@ -113,6 +109,25 @@ const char *track_command_of_ours(const struct submission *, const struct challe
 /* Does a search, until a run fails or its time is up. */
 struct track_run track_run_search(const struct entrant *, const struct test_case *, const char *folder);
 
+/* ---- track_verdict.c ---- */
+
+#define TRACK_WARNINGS_MAX 4
+
+/* Returns whether a node has broken a rule of the protocol that Maelstrom lets pass. The results may be NULL. */
+bool track_has_breaches(const struct value *results);
+/* Returns whether a test has this flag, such as "--race-detector". */
+bool track_has_flag(const struct test_case *, const char *flag);
+/* Returns whether the results, which may be NULL, show an anomaly that no later operation could make good. */
+bool track_is_beyond_repair(const struct value *results);
+/* Returns whether a limit on messages has ended the run. */
+bool track_has_too_many_messages(const struct track_run *);
+/* Returns whether it has, although the test has no bound on messages. */
+bool track_lacks_verdict(const struct trial *, const struct track_run *);
+/* Returns how the run of a mark has ended, as words that follow "the test". */
+const char *track_verdict_words(const struct trial *, const struct track_run *);
+/* Adds what Maelstrom lets pass, though it is wrong. `all` has room for TRACK_WARNINGS_MAX and a NULL behind them. */
+void track_add_warnings(struct arena *, const char **all, const struct value *results);
+
 /* ---- track_figures.c ---- */
 
 #define TRACK_MESSAGES "servers.msgs-per-op" /* the name of a figure */
@@ -121,6 +136,8 @@ struct track_run track_run_search(const struct entrant *, const struct test_case
 const struct value *track_figures_of(struct arena *, const struct track_run *);
 /* Prints the figures of the program beside those of our node, and the bounds. */
 void track_figures(struct arena *, const struct challenge *, const struct value *theirs, const struct value *ours);
+/* Returns a line for each bound of the case, with the figure of the results unless they are NULL; NULL: it has none. */
+const char *track_bounds(struct arena *, const struct test_case *, const struct value *results);
 /* Returns in words which bounds of the case the results miss, or NULL if they keep all. */
 const char *track_missed(struct arena *, const struct test_case *, const struct value *results);
 /* Returns the first of them, or NULL. */

@@ -6,6 +6,7 @@
 
 #include "folder.h"
 #include "harness/cases/case_judge.h"
+#include "harness/explain/words.h"
 #include "harness/run/workload.h"
 #include "harness/value/history.h"
 #include "track.h"
@@ -181,21 +182,42 @@ track_first_missed(const struct test_case *c, const struct value *results)
 	return NULL;
 }
 
+static const char *
+words_of(const struct figure *figure)
+{
+	for (size_t i = 0; i < SHOWN; i++)
+		if (strcmp(shown[i].name, figure->name) == 0)
+			return shown[i].words;
+	return figure->name;
+}
+
+const char *
+track_bounds(struct arena *arena, const struct test_case *c, const struct value *results)
+{
+	const char *all = NULL;
+
+	for (const struct figure *figure = c->figures; figure < c->figures + c->figure_count; figure++) {
+		const char *verb = "must be";
+
+		if (results != NULL)
+			verb = arena_printf(arena, "%s is%s", cell(arena, number_of(results, figure->name)),
+			    is_missed(figure, results) ? " not" : "");
+		all = words_join(arena, all, "\n",
+		    arena_printf(arena, "%s: %s %s", words_of(figure), verb, bound_words(arena, figure)));
+	}
+	return all;
+}
+
 const char *
 track_missed(struct arena *arena, const struct test_case *c, const struct value *results)
 {
 	const char *all = NULL;
 
 	for (const struct figure *figure = c->figures; figure < c->figures + c->figure_count; figure++) {
-		const char *words = figure->name;
-
-		for (size_t k = 0; k < SHOWN; k++)
-			if (strcmp(shown[k].name, figure->name) == 0)
-				words = shown[k].words;
 		if (is_missed(figure, results))
-			all =
-			    arena_printf(arena, "%s%s%s: %s is not %s", all != NULL ? all : "", all != NULL ? "; " : "",
-				words, cell(arena, number_of(results, figure->name)), bound_words(arena, figure));
+			all = arena_printf(arena, "%s%s%s: %s is not %s", all != NULL ? all : "",
+			    all != NULL ? "; " : "", words_of(figure), cell(arena, number_of(results, figure->name)),
+			    bound_words(arena, figure));
 	}
 	return all;
 }

@@ -21,8 +21,6 @@
 #include "harness/vtime/vtime.h"
 #include "track.h"
 
-#define WARNINGS_MAX 4
-
 struct marking {
 	const struct entrant *entrant;
 	struct arena *arena;
@@ -76,38 +74,11 @@ trim(const struct marking *m, const struct challenge *challenge, const char *spa
 
 /* ---- the mark ------------------------------------------------------------------------ */
 
-static bool
-has_too_many_messages(const struct track_run *run)
-{
-	return value_get(run->results, "budget") != NULL;
-}
-
-/* Only a test with a bound on messages has a limit of its own. To reach any other limit breaks no rule. */
-static bool
-lacks_verdict(const struct trial *trial, const struct track_run *run)
-{
-	return has_too_many_messages(run) && !track_has_flag(trial->run, "--message-limit");
-}
-
-static const char *
-verdict_words(const struct trial *trial, const struct track_run *run)
-{
-	if (run->timed_out)
-		return "did not end in time (--stage-limit)";
-	if (run->results == NULL)
-		return "crashed";
-	if (lacks_verdict(trial, run))
-		return "has no verdict, since it reached the limit on messages (--message-limit N raises it)";
-	if (has_too_many_messages(run))
-		return "had far more messages than the bound allows";
-	return run->status == 0 ? "is valid" : run->status == 1 ? "is invalid" : "cannot be judged";
-}
-
 static const char *
 outcome_words(struct arena *arena, const struct trial *trial, const struct track_run *run)
 {
 	return arena_printf(
-	    arena, "the test %s%s%s", trial->title, *trial->title != '\0' ? " " : "", verdict_words(trial, run));
+	    arena, "the test %s%s%s", trial->title, *trial->title != '\0' ? " " : "", track_verdict_words(trial, run));
 }
 
 /* Fills in all runs that the simulation can give. */
@@ -152,7 +123,7 @@ mark_challenge(struct marking *m, const struct challenge *challenge, bool with_o
 			*run = track_run_settle(m->entrant, trial->run, run);
 		not_simulated = run->not_simulated;
 		mark.valid = run->results != NULL && run->status == 0;
-		mark.lacks_verdict = lacks_verdict(trial, run);
+		mark.lacks_verdict = track_lacks_verdict(trial, run);
 		mark.why =
 		    mark.valid ? track_missed(m->arena, trial->run, run->results) : outcome_words(m->arena, trial, run);
 	}
@@ -166,35 +137,14 @@ mark_challenge(struct marking *m, const struct challenge *challenge, bool with_o
 	return mark;
 }
 
-static void
-add_warning(const char **all, const char *warning)
-{
-	int count = 0;
-
-	while (all[count] != NULL && strcmp(all[count], warning) != 0)
-		count++;
-	if (count < WARNINGS_MAX)
-		all[count] = warning;
-}
-
 /* Returns what Maelstrom lets pass, though it is wrong: the gravest first, and NULL at the end. */
 static const char *const *
 warnings_of(struct arena *arena, const struct mark *mark)
 {
-	const char **all = arena_zero(arena, (WARNINGS_MAX + 1) * sizeof(*all));
+	const char **all = arena_zero(arena, (TRACK_WARNINGS_MAX + 1) * sizeof(*all));
 
-	for (int i = 0; i < mark->count && mark->runs[i].results != NULL; i++) {
-		const struct value *results = mark->runs[i].results, *protocol = value_get(results, "protocol");
-		const struct value *breaches = protocol != NULL ? value_get(protocol, "warnings") : NULL;
-		char *lines =
-		    results_warning(results) != NULL ? arena_printf(arena, "%s", results_warning(results)) : NULL;
-
-		while (lines != NULL)
-			add_warning(all, strsep(&lines, "\n"));
-		for (size_t k = 0; value_is_sequence(breaches) && k < breaches->count; k++)
-			add_warning(all, arena_printf(arena, "%s %s", value_get(breaches->items[k], "node")->text,
-					     value_get(breaches->items[k], "cause")->text));
-	}
+	for (int i = 0; i < mark->count && mark->runs[i].results != NULL; i++)
+		track_add_warnings(arena, all, mark->runs[i].results);
 	return all;
 }
 
@@ -362,7 +312,7 @@ mark_one(struct marking *m, const struct challenge *challenge)
 	bool explained = false;
 
 	print_verdict(m, challenge, &mark);
-	if (last->timed_out || has_too_many_messages(last))
+	if (last->timed_out || track_has_too_many_messages(last))
 		printf("T%s.\n", mark.why + 1);
 	for (int i = 0; i < mark.count; i++) {
 		if (mark.runs[i].hung == NULL)

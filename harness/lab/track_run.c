@@ -24,15 +24,6 @@
 
 /* ---- commands ----------------------------------------------------------------------- */
 
-bool
-track_has_flag(const struct test_case *c, const char *flag)
-{
-	for (char *const *word = c->flags; *word != NULL; word++)
-		if (strcmp(*word, flag) == 0)
-			return true;
-	return false;
-}
-
 static struct shell_words *
 begin_command(const struct submission *s, const char *command, const struct test_case *c)
 {
@@ -332,32 +323,6 @@ track_run_together(
 }
 
 bool
-track_has_breaches(const struct value *results)
-{
-	const struct value *warnings = value_get(value_get(results, "protocol"), "warnings");
-
-	return warnings != NULL && warnings->count > 0;
-}
-
-/* A storm stays, and so does a reply that breaks the checker. But a later poll may return a message that is missing. */
-static bool
-is_beyond_repair(const struct value *results)
-{
-	const struct value *workload = value_get(results, "workload"), *names = value_get(workload, "bad-error-types");
-
-	if (value_get(results, "storm") != NULL)
-		return true;
-	if (value_get(workload, "error") != NULL)
-		return track_has_breaches(results);
-	if (workload == NULL || verdict_of(workload) != VERDICT_INVALID || results_lack_transactions(results))
-		return false;
-	for (size_t i = 0; value_is_sequence(names) && i < names->count; i++)
-		if (!value_is_keyword(names->items[i], "unseen") && !value_is_keyword(names->items[i], "lost-write"))
-			return true;
-	return names == NULL;
-}
-
-bool
 track_run_glance(
     struct track_run *run, const struct entrant *e, const struct test_case *c, const char *seconds, const char *folder)
 {
@@ -368,10 +333,10 @@ track_run_glance(
 		shell_words_add(&words, word > c->flags && strcmp(word[-1], "--time-limit") == 0 ? seconds : *word);
 	brief.flags = words.items;
 	*run = track_run_probe(e, &brief, folder, NULL);
-	if (!is_beyond_repair(run->results))
+	if (!track_is_beyond_repair(run->results))
 		return false;
 	*run = track_run_once(e, &brief, folder, NULL); /* only now it is worth minimising */
-	return is_beyond_repair(run->results);
+	return track_is_beyond_repair(run->results);
 }
 
 /*

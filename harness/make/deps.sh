@@ -90,6 +90,7 @@ look_playground() {
 	look_build
 	have emcc || need emscripten emscripten '' emscripten
 	have bzip2 || need bzip2 bzip2 bzip2 bzip2 # for the sources of zlib
+	[ -d /usr/share/javascript/codemirror ] || need CodeMirror libjs-codemirror '' ''
 }
 
 look_lint() {

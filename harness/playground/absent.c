@@ -29,12 +29,6 @@ vtime_traced(const struct simulated_node *node, struct buffer *error)
 	return NULL;
 }
 
-struct server *
-vtime_cooperative(const struct simulated_node *node, struct buffer *error)
-{
-	return vtime_traced(node, error);
-}
-
 bool
 vtime_can_copy(const char *folder, struct buffer *error)
 {

@@ -3,12 +3,15 @@
  *
  *	play HEAD REQUEST ANSWER	reads two files, and writes the third (harness/play/play.h)
  *	check FLAG... HISTORY		prints what `eddy check` says on a terminal
+ *	exercise ANSWER [TEST]		lists the challenges, or runs one of their tests (exercise.h)
  */
 #include <signal.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "absent.h"
+#include "exercise.h"
 #include "harness/cli/check_command.h"
 #include "harness/exit.h"
 #include "harness/os/file_read.h"
@@ -18,6 +21,7 @@
 #include "harness/play/play.h"
 #include "harness/search/scenario.h"
 #include "harness/value/json_blocks.h"
+#include "script.h"
 
 static const char *
 read_whole(struct buffer *text, const char *path)
@@ -25,6 +29,22 @@ read_whole(struct buffer *text, const char *path)
 	if (!file_read(text, path, SIZE_MAX))
 		trouble_err("%s", path);
 	return buffer_string(text);
+}
+
+static struct answer_writer
+open_answer(const char *path)
+{
+	const struct answer_writer answer = {.out = fopen(path, "w")};
+
+	if (answer.out == NULL)
+		trouble_err("%s", path);
+	return answer;
+}
+
+static bool
+can_run(const struct node_options *node)
+{
+	return node->program != NULL || (node->cooperative && strcmp(node->bin, SCRIPT_BIN) == 0);
 }
 
 /* Other mistakes in the head are left to play_answer(). */
@@ -37,7 +57,7 @@ names_own_program(const char *head)
 	bool is_own;
 
 	scenario_parse(&scenario, head, strlen(head), NULL, &error);
-	is_own = o->source != NULL || (options_bin(o) != NULL && o->test.cluster.node.program == NULL);
+	is_own = o->source != NULL || (options_bin(o) != NULL && !can_run(&o->test.cluster.node));
 	scenario_free(&scenario);
 	buffer_free(&error);
 	return is_own;
@@ -47,14 +67,26 @@ static int
 play(const char *head_path, const char *request_path, const char *answer_path)
 {
 	struct buffer head = {0}, request = {0};
-	struct answer_writer answer = {.out = fopen(answer_path, "w")};
+	struct answer_writer answer = open_answer(answer_path);
 
-	if (answer.out == NULL)
-		trouble_err("%s", answer_path);
 	if (names_own_program(read_whole(&head, head_path)))
 		answer_say(&answer, "error", "the scenario names a program or a C file, but " ABSENT_REMEDY);
 	else
 		play_answer(buffer_string(&head), read_whole(&request, request_path), answer.out);
+	fclose(answer.out);
+	trouble_check();
+	return 0;
+}
+
+static int
+exercise(const char *answer_path, const char *test)
+{
+	struct answer_writer answer = open_answer(answer_path);
+
+	if (test == NULL)
+		exercise_list(&answer);
+	else
+		exercise_test(&answer, (int)strtol(test, NULL, 10));
 	fclose(answer.out);
 	trouble_check();
 	return 0;
@@ -100,6 +132,8 @@ main(int argc, char *argv[])
 	sigaction(SIGURG, &(struct sigaction){.sa_handler = on_no_memory}, NULL);
 	if (argc == 5 && strcmp(argv[1], "play") == 0)
 		return play(argv[2], argv[3], argv[4]);
+	if (argc > 2 && strcmp(argv[1], "exercise") == 0)
+		return exercise(argv[2], argv[3]);
 	if (argc > 1 && strcmp(argv[1], "check") == 0)
 		return check(argc - 2, argv + 2);
 	return EXIT_ARGUMENTS;

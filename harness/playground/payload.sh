@@ -30,6 +30,8 @@ notice zlib cat "$folder/libraries/zlib/LICENSE"
 notice 'queue.h of libbsd' sed '/\*\//q' "$folder/include/sys/queue.h"
 notice Emscripten emscripten_licence
 notice musl cat "$(em-config EMSCRIPTEN_ROOT)/system/lib/libc/musl/COPYRIGHT"
+notice CodeMirror sed -n '/^Files: \*$/{n;p;}; /^ Permission is hereby granted, free of charge, to any person obt/,${s/^ \.$//;p;}' \
+	/usr/share/doc/libjs-codemirror/copyright
 echo '</details>'
 
 # In Base64 nothing can end the element early.

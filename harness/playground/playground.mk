@@ -15,8 +15,9 @@ $(wasm)/config.mk: harness/playground/config.sh $(BUILD)/config.mk
 wasm_absent := $(patsubst %,$(BUILD)/obj/harness/%/%,cases lab os/linux outside tla vtime)
 # Only the server has this page in it. So a change of the page needs no linking.
 wasm_absent += $(BUILD)/gen/play_html.o
+include harness/playground/editor.mk
 for_wasm	 = $(patsubst $(BUILD)/%,$(wasm)/%,$(1))
-wasm_own_o	:= $(call for_wasm,$(call object,$(playground_c)))
+wasm_own_o	:= $(call for_wasm,$(call object,$(playground_c) $(editor_c)))
 wasm_nodes_o	:= $(call for_wasm,$(common_o) $(nodes_o) $(call object,$(labs:%=tests/labs/%/node.c)))
 wasm_harness_o	:= $(call for_wasm,$(filter-out $(wasm_absent),$(harness_o)) $(BUILD)/gen/version.o \
 	$(call object,$(wildcard harness/os/portable/*.c)))
@@ -46,9 +47,9 @@ $(wasm)/libnodes.a $(wasm)/libharness.a:
 # ---- the page ------------------------------------------------------------------
 
 $(wasm)/eddy.wasm: harness/playground/link.sh $(wasm_own_o) $(wasm)/libharness.a $(wasm)/libnodes.a
-	$(call say,LD,$@)$< $(wasm) $(wasm_own_o)
+	$(call say,LD,$@)$< $(wasm) $(wasm_own_o) $(editor_link)
 $(wasm)/worker.js: harness/playground/worker.js $(wasm)/eddy.wasm
-	@cat $(wasm)/linked.js $< >$@
+	@cat $(wasm)/linked.js $(editor_worker) $< >$@
 $(wasm)/payload.html: harness/playground/payload.sh $(wasm)/eddy.wasm $(wasm)/worker.js LICENSE
 	@$< $(wasm) >$@
 $(wasm)/texts.html: harness/playground/texts.sh $(BUILD)/gen/nodes.json \
@@ -56,7 +57,7 @@ $(wasm)/texts.html: harness/playground/texts.sh $(BUILD)/gen/nodes.json \
 	@$^ >$@
 
 playground: $(BUILD)/playground/index.html
-$(BUILD)/playground/index.html: $(play_page) $(wasm)/payload.html $(wasm)/texts.html \
+$(BUILD)/playground/index.html: $(play_page) $(wasm)/payload.html $(wasm)/texts.html $(editor_page) \
 	$(addprefix harness/playground/page/,playground.html playground.css engine.js link.js puzzle.js files.js menu.js)
 	$(mkdir)
 	$(call say,PAGE,$@)$^ >$@

@@ -1,5 +1,5 @@
 // Runs the jobs of engine.js. Each gets a new instance of eddy (main.c), so leaks and crashes do no harm.
-// The build puts emscripten's runtime in front of this file.
+// The build puts emscripten's runtime, script_node.js and script_host.js in front of this file.
 
 const TROUBLE_STATUS = 253; // harness/os/trouble.h
 const CRASH_STATUS = 255; // harness/exit.h
@@ -89,6 +89,21 @@ function check(eddy, job, printed) {
   return { status, text: printed.map((line) => `${line}\n`).join("") };
 }
 
+/**
+ * @param {EddyInstance} eddy
+ * @param {ExerciseJob} job
+ * @param {string[]} printed
+ * @returns {JobResult}
+ */
+function exercise(eddy, job, printed) {
+  eddy.FS.mkdir("workloads");
+  eddy.FS.mkdir("workloads/lab-kit");
+  eddy.FS.writeFile("workloads/lab-kit/glomers", new TextEncoder().encode(job.track));
+  const status = runMain(eddy, ["exercise", "answer", ...(job.test === undefined ? [] : [`${job.test}`])], printed);
+  if (status !== 0) throw new Error(`eddy itself has failed. ${printed.slice(-CRASH_LINES).join("\n")}`);
+  return { status, text: new TextDecoder().decode(eddy.FS.readFile("answer")) };
+}
+
 /** @param {WebAssembly.Module} module */
 async function prepare(module) {
   /** @type {string[]} */
@@ -101,13 +116,17 @@ const spares = [];
 
 /**
  * @param {WebAssembly.Module} module
- * @param {PlayJob | CheckJob} job
+ * @param {Job} job
  * @returns {Promise<JobReply>}
  */
 async function runJob(module, job) {
   try {
     const { eddy, printed } = (await spares.pop()) ?? (await prepare(module));
-    return "head" in job ? play(eddy, job, printed) : check(eddy, job, printed);
+    scriptHost.begin("head" in job ? JSON.parse(job.tape ?? "[]") : undefined);
+    if ("track" in job) return exercise(eddy, job, printed);
+    if ("bytes" in job) return check(eddy, job, printed);
+    const result = play(eddy, job, printed);
+    return scriptHost.program ? { ...result, text: JSON.stringify(scriptHost.tape) } : result;
   } catch (error) {
     return { error: error instanceof Error ? error.message : String(error) };
   }

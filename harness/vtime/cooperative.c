@@ -1,7 +1,4 @@
-/*
- * The driver of programs that cooperate (docs/reference/cooperation.md). A turn is one line to the program, and the
- * lines that it prints up to "done".
- */
+/* The driver of programs that cooperate. It starts their processes, and carries the lines of turn_protocol.h. */
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
@@ -16,20 +13,18 @@
 #include "harness/cluster/process/spawn.h"
 #include "harness/os/affinity.h"
 #include "harness/os/stopwatch.h"
-#include "harness/value/excerpt.h"
 #include "memory.h"
 #include "tracer/machine.h"
-#include "turn_line.h"
+#include "turn_protocol.h"
 #include "vtime.h"
 
-#define LOOK_MS    20                  /* how often a silent program is checked for its end */
-#define SLEEPS_MAX 1000                /* in one turn under the tracer */
-#define SHOWN_MAX  200                 /* bytes of a wrong line in its error message */
-#define STORED_MAX ((size_t)256 << 20) /* bytes in all records of a node */
+#define LOOK_MS    20   /* how often a silent program is checked for its end */
+#define SLEEPS_MAX 1000 /* in one turn under the tracer */
 
 enum { IN, OUT, ERR, ANSWER, PIPES }; /* ANSWER: the socket of an invitation (fork_server.h) */
 
 struct cooperative {
+	struct turn_protocol turns; /* first */
 	const struct node_options *options;
 	uint32_t seed;
 	bool forked; /* by the fork server; otherwise it is eddy's own child */
@@ -37,13 +32,9 @@ struct cooperative {
 	pid_t process;              /* child.pid as eddy sees it: a fork server may have a namespace of its own */
 	int status;                 /* as of waitpid(2), if it has ended by itself */
 	struct pollfd pipes[PIPES]; /* a descriptor is -1 while there is nothing to write, or after its end */
-	struct buffer input;        /* the line of this turn; the bytes before `written` have gone out */
-	size_t written;
-	bool greeted; /* it has been given its first line */
-	bool placed;  /* it has been moved to eddy's processor */
-	bool working; /* it has been given a line, and has not said "done" */
-	size_t stored;
-	struct machine *machine; /* has the process and its pipes, if it is observed */
+	size_t written;             /* bytes of this turn's line that have gone out */
+	bool placed;                /* it has been moved to eddy's processor */
+	struct machine *machine;    /* has the process and its pipes, if it is observed */
 };
 
 static int placed_count; /* eddy is bound to its processor while any node is */
@@ -136,129 +127,17 @@ place(struct cooperative *c)
 	c->placed = true;
 }
 
-/* ---- lines to the program ------------------------------------------------ */
-
-/* The disk has the records of one write on each line. A last line that a crash has torn is removed. */
-static void
-put_records(struct cooperative *c, struct disk *disk)
-{
-	struct storing whole = {.replace = true, .sync = true};
-	struct buffer *records = &whole.bytes;
-
-	disk_load(disk, records);
-	while (records->length > 0 && records->bytes[records->length - 1] != '\n')
-		records->length--;
-	disk_store(disk, &whole);
-	c->stored = records->length;
-	buffer_append_string(&c->input, ",\"stored\":[");
-	for (size_t i = 0; i + 1 < records->length; i++)
-		buffer_append(&c->input, records->bytes[i] == '\n' ? "," : &records->bytes[i], 1);
-	buffer_append_char(&c->input, ']');
-	buffer_free(records);
-}
+/* ---- turns --------------------------------------------------------------- */
 
 static void
 write_input(struct cooperative *c)
 {
-	ssize_t put = write(c->child.in, c->input.bytes + c->written, c->input.length - c->written);
+	ssize_t put = write(c->child.in, c->turns.input.bytes + c->written, c->turns.input.length - c->written);
 
 	if (put > 0)
 		c->written += (size_t)put;
-	c->pipes[IN].fd = c->written == c->input.length || (put == -1 && errno == EPIPE) ? -1 : c->child.in;
+	c->pipes[IN].fd = c->written == c->turns.input.length || (put == -1 && errno == EPIPE) ? -1 : c->child.in;
 }
-
-static void
-begin_turn(struct guest *guest, const struct buffer *message)
-{
-	struct cooperative *c = guest->process;
-
-	c->input.length = c->written = 0;
-	buffer_printf(&c->input, "{\"now\":%" PRId64 ",\"wall\":%" PRId64, guest_monotonic(guest) / MS_NS,
-	    guest_wall(guest) / MS_NS);
-	if (guest->resumed)
-		buffer_printf(&c->input, ",\"paused\":[%" PRId64 ",%" PRId64 "]", guest->paused_at / MS_NS,
-		    guest->resumed_at / MS_NS);
-	guest->resumed = false;
-	if (!c->greeted && guest->server.events.state != NULL)
-		buffer_append_string(&c->input, ",\"watched\":true");
-	if (!c->greeted)
-		put_records(c, guest->node.disk);
-	if (message != NULL) {
-		buffer_append_char(&c->input, ',');
-		buffer_append(&c->input, message->bytes + 1, message->length - 2);
-	}
-	buffer_append_string(&c->input, "}\n");
-	c->greeted = c->working = true;
-}
-
-/* ---- lines from the program ---------------------------------------------- */
-
-static void
-store(struct guest *guest, const struct turn_line *line)
-{
-	struct cooperative *c = guest->process;
-	struct storing *storing = &guest->storing;
-
-	storing->replace = line->kind == TURN_REPLACE;
-	storing->bytes.length = 0;
-	buffer_append(&storing->bytes, line->json, line->length);
-	if (line->length > 0)
-		buffer_append_char(&storing->bytes, '\n');
-	c->stored = (storing->replace ? 0 : c->stored) + storing->bytes.length;
-	if (c->stored > STORED_MAX)
-		guest_fail(guest, ENDING_STOPPED, "it-stored-more-than-mib",
-		    "it stored more than %zu MiB; drop old records with \"replace\"", STORED_MAX >> 20);
-	else
-		guest_store(guest);
-}
-
-static void
-refuse(
-    struct guest *guest, const char *text, size_t length, const char *signature, const char *rule, const char *expected)
-{
-	struct buffer shown = {0};
-
-	excerpt_text(&shown, text, length, SHOWN_MAX);
-	guest_fail(guest, ENDING_STOPPED, signature, "%s%s\nthe line was: %s", rule, expected, buffer_string(&shown));
-	buffer_free(&shown);
-}
-
-static bool
-cooperative_intercept(struct guest *guest, const char *text, size_t length)
-{
-	const struct server_events *events = &guest->server.events;
-	struct cooperative *c = guest->process;
-	const struct turn_line line = turn_line_parse(text, length);
-	int64_t next_ms = (guest_monotonic(guest) / MS_NS + 1) * MS_NS;
-
-	if (!c->working) {
-		refuse(guest, text, length, "it-printed-a-line-after",
-		    "it printed a line after \"done\", which must be the last of a turn", "");
-		return true;
-	}
-	switch (line.kind) {
-	case TURN_MESSAGE:
-		return false;
-	case TURN_DONE:
-		c->working = false;
-		guest->due = line.due > next_ms ? line.due : next_ms;
-		break;
-	case TURN_STORE:
-	case TURN_REPLACE:
-		store(guest, &line);
-		break;
-	case TURN_STATE:
-		if (events->state != NULL)
-			events->state(events->arg, &guest->server, line.json, line.length);
-		break;
-	case TURN_BAD:
-		refuse(guest, text, length, "it-printed-a-line-whose-first-word-must",
-		    "it printed a line whose first word must be followed by ", line.expected);
-	}
-	return true;
-}
-
-/* ---- turns --------------------------------------------------------------- */
 
 /*
  * Serves the pipes that are ready within this time. Returns false if there were none. stderr is read behind stdout,
@@ -308,26 +187,27 @@ cooperative_turn(struct guest *guest, const struct buffer *message)
 	struct cooperative *c = guest->process;
 	double limit = c->options->turn_limit_s, deadline = stopwatch_seconds() + limit;
 
-	if (c->working) {
+	if (c->turns.working) {
 		guest_take_lines(guest);
 	} else {
-		begin_turn(guest, message);
+		turn_protocol_begin(guest, message);
+		c->written = 0;
 		write_input(c);
 	}
-	while (c->working && guest_runs(guest)) {
+	while (c->turns.working && guest_runs(guest)) {
 		interrupt_end_if_overdue();
 		if (c->pipes[ANSWER].fd != -1 && c->pipes[ANSWER].revents != 0) {
 			take_answer(guest);
 		} else if (!serve_pipes(guest, LOOK_MS) && has_ended(c) && !serve_pipes(guest, 0)) {
 			guest_exited(guest, c->status);
-		} else if (c->working && guest_runs(guest) && stopwatch_seconds() > deadline) {
+		} else if (c->turns.working && guest_runs(guest) && stopwatch_seconds() > deadline) {
 			guest_fail(guest, ENDING_HUNG, "it-did-not-say-within-s",
 			    "it did not say \"done\" within %g s (--turn-limit)\nis it in a loop? With --cooperative a "
 			    "program must answer each line with \"done\", and flush",
 			    limit);
 		}
 	}
-	if (!c->working && !c->placed) {
+	if (!c->turns.working && !c->placed) {
 		if (c->pipes[ANSWER].fd != -1)
 			take_answer(guest);
 		place(c);
@@ -342,7 +222,7 @@ cooperative_start(struct guest *guest, struct buffer *error)
 	struct cooperative *c = memory_zero(sizeof(*c));
 
 	c->options = guest->node.options;
-	c->seed = (uint32_t)random_next(&guest->random);
+	c->seed = turn_protocol_seed(guest);
 	for (int i = 0; i < PIPES; i++)
 		c->pipes[i] = (struct pollfd){.fd = -1, .events = i == IN ? POLLOUT : POLLIN};
 	if (!launch(c, error)) {
@@ -368,7 +248,7 @@ cooperative_end(struct guest *guest)
 		close(c->pipes[ANSWER].fd);
 	if (c->placed && --placed_count == 0)
 		affinity_release();
-	buffer_free(&c->input);
+	turn_protocol_free(&c->turns);
 	free(c);
 }
 
@@ -380,7 +260,7 @@ observed_start(struct guest *guest, struct buffer *error)
 {
 	struct cooperative *c = memory_zero(sizeof(*c));
 
-	c->seed = (uint32_t)random_next(&guest->random);
+	c->seed = turn_protocol_seed(guest);
 	export_seed(c);
 	if ((c->machine = machine_start(guest, error)) != NULL)
 		return c;
@@ -393,15 +273,15 @@ static void
 observed_turn(struct guest *guest, const struct buffer *message)
 {
 	struct cooperative *c = guest->process;
-	const bool is_new = !c->working;
+	const bool is_new = !c->turns.working;
 	int64_t due;
 
 	if (is_new) {
-		begin_turn(guest, message);
-		c->input.length--; /* the machine adds the newline */
+		turn_protocol_begin(guest, message);
+		c->turns.input.length--; /* the machine adds the newline */
 	}
-	due = machine_turn(c->machine, is_new ? &c->input : NULL);
-	for (int i = 0; i < SLEEPS_MAX && c->working && guest_runs(guest) && due != GUEST_NEVER; i++) {
+	due = machine_turn(c->machine, is_new ? &c->turns.input : NULL);
+	for (int i = 0; i < SLEEPS_MAX && c->turns.working && guest_runs(guest) && due != GUEST_NEVER; i++) {
 		c->machine->now = due;
 		due = machine_run(c->machine);
 	}
@@ -413,14 +293,14 @@ observed_end(struct guest *guest)
 	struct cooperative *c = guest->process;
 
 	machine_end(c->machine);
-	buffer_free(&c->input);
+	turn_protocol_free(&c->turns);
 	free(c);
 }
 
 static const struct guest_driver observed_driver = {.start = observed_start,
     .turn = observed_turn,
     .end = observed_end,
-    .intercept = cooperative_intercept,
+    .intercept = turn_protocol_intercept,
     .finish = files_end};
 #endif
 
@@ -430,7 +310,7 @@ vtime_cooperative(const struct simulated_node *node, struct buffer *error)
 	static const struct guest_driver driver = {.start = cooperative_start,
 	    .turn = cooperative_turn,
 	    .end = cooperative_end,
-	    .intercept = cooperative_intercept};
+	    .intercept = turn_protocol_intercept};
 
 #if TRACER
 	if (observer != NULL)

@@ -43,7 +43,14 @@ typed_python() {
 typed_node_js() {
 	typed_js --lib es2020 --moduleResolution node tests/lint/node.d.ts \
 		$(find_files -name '*.js' | not_old |
-			grep -v -E '^harness/((report|play|playground)/page/|playground/worker)')
+			grep -v -E '^harness/((report|play|playground)/page/|playground/[^/]*$)' | grep -v /exercises/)
+}
+
+# The code of the playground's editor finds the helper beside itself.
+typed_exercises() {
+	mkdir "$scratch/exercises"
+	cp workloads/lab-kit/javascript/helper*.js harness/playground/exercises/*.js tests/exercises/*.js "$scratch/exercises"
+	typed_js --lib es2020 --moduleResolution node tests/lint/node.d.ts "$scratch"/exercises/*.js
 }
 
 # Ubuntu 22.04 has Node.js 12, which knows ES2019. tsc refuses newer functions, and rewrites newer syntax.
@@ -72,8 +79,9 @@ check 'Python' pyflakes3 $(written_in py python)
 check 'types of Python' typed_python
 check 'types of the scripts of the page' typed_js --lib es2020,dom,dom.iterable harness/report/page/*.js
 check 'types of the page of eddy play' typed_player harness/play/page/server.js
-check 'types of the playground' typed_player harness/playground/types.d.ts harness/playground/page/*.js
-check 'types of its worker' typed_js --lib es2020,webworker harness/playground/types.d.ts harness/playground/worker.js
+check 'types of the playground' typed_player harness/playground/types.d.ts harness/playground/page/*.[jt]s
+check 'types of its worker' typed_js --lib es2020,webworker harness/playground/*.[jt]s
+check 'types of its exercises' typed_exercises
 check 'types of JavaScript for Node.js' typed_node_js
 check 'what students get runs on Node.js 12' fits_node_12
 each js node --check

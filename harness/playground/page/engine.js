@@ -24,6 +24,8 @@ async function loadEngineCode() {
 class Engine {
   /** @type {ReturnType<typeof loadEngineCode> | undefined} All engines share it. */
   static code;
+  /** @type {Sandbox | undefined} It has the code for the scenarios that name node.js. */
+  static sandbox;
   /** @type {Worker | undefined} */
   #worker;
   /** @type {Promise<unknown>} It is fulfilled when all earlier jobs have ended. */
@@ -35,7 +37,16 @@ class Engine {
    * @param {string} request
    */
   async ask(head, request) {
-    return (await this.#enqueue({ head, request }, ASK_LIMIT_S)).text;
+    const tape = namesNodeFile(head) ? await Engine.sandbox?.record(head, request) : undefined;
+    return (await this.#enqueue({ head, request, tape }, ASK_LIMIT_S)).text;
+  }
+
+  /**
+   * Returns the lines of exercise_list() (exercise.h).
+   * @param {string} track the file with the challenges
+   */
+  async challenges(track) {
+    return (await this.#enqueue({ track }, ASK_LIMIT_S)).text;
   }
 
   /**
@@ -49,7 +60,7 @@ class Engine {
   }
 
   /**
-   * @param {PlayJob | CheckJob} job
+   * @param {Job} job
    * @param {number} limit in seconds, without the wait for earlier jobs
    */
   #enqueue(job, limit) {
@@ -62,7 +73,7 @@ class Engine {
   }
 
   /**
-   * @param {PlayJob | CheckJob} job
+   * @param {Job} job
    * @param {number} limit
    */
   async #run(job, limit) {

@@ -1,6 +1,6 @@
 // @ts-check
 
-/** Takes a file that is dropped on the page or chosen. It opens a scenario, and checks all else as a history. */
+/** Takes a file that is dropped on the page or chosen. It opens code and scenarios, and checks all else as a history. */
 
 const HISTORY_MAX = 200e6; // bytes
 
@@ -50,9 +50,13 @@ class FileDrop {
     const text = decodeText(bytes.subarray(0, SCENARIO_MAX));
     const dialog = /** @type {HTMLDialogElement} */ (byId("checker"));
     dialog.close();
+    if (/\.c?js$/i.test(file.name)) {
+      if (file.size > SCENARIO_MAX) throw new Error(`${file.name} has more than ${SCENARIO_MAX} bytes. Use eddy glomers.`);
+      return editor.openCode(text);
+    }
     if (/^[ \t]*run[ \t]+-/m.test(text)) {
       if (file.size > SCENARIO_MAX) throw new Error(`${file.name} has more than ${SCENARIO_MAX} bytes. Use eddy play.`);
-      return this.openScenario(text);
+      return namesNodeFile(text) ? editor.openScenario(text) : this.openScenario(text);
     }
     this.history = { name: file.name, bytes };
     inputById("flags").value = "";

@@ -6,6 +6,7 @@
  *   #node=NAME                        the cluster of `eddy play NAME`
  *   #puzzle=NAME                      one of puzzles/
  *   #at=SECONDS&scenario=PACKED       a scenario of link.js; with puzzle=NAME, an attempt at that puzzle
+ *   #exercise=NAME                    the editor; editor.js has the rest of such an address
  */
 
 const FIRST_NODE = "broadcast-plain";
@@ -94,6 +95,7 @@ class Playground {
       throw new Error(`The scenario cannot be opened: ${shorten(messageOf(error), 500)}`);
     });
     if (!player) return;
+    editor.giveWayTo(player);
     this.address = location.hash;
     this.remembered = player.scenario;
     this.puzzle = puzzle?.solved.head === player.scenario.head ? puzzle : undefined;
@@ -114,6 +116,7 @@ class Playground {
 
   /** @param {string} fragment */
   async openLink(fragment) {
+    if (new URLSearchParams(fragment).has("exercise")) return editor.openLink(fragment);
     const { node, puzzle: name, scenario, at = "0" } = Object.fromEntries(new URLSearchParams(fragment));
     const puzzle = name === undefined ? undefined : choiceNamed(this.puzzles, name);
     if (!/^\d{1,6}(\.\d+)?$/.test(at) || (scenario ?? name ?? node) === undefined) {
@@ -146,7 +149,7 @@ class Playground {
     const { scenario, now } = player;
     this.remembered = scenario;
     const packed = await packScenario(`${scenario.head}\n${scenario.body}\n`);
-    const puzzle = this.puzzle ? `puzzle=${this.puzzle.name}&` : "";
+    const puzzle = this.puzzle ? `puzzle=${this.puzzle.name}&` : await editor.linkFor(player);
     if (location.hash !== this.address || player !== this.page.session?.player) return;
     history.replaceState(null, "", `#${puzzle}at=${timeInFile(Math.max(now, 0))}&scenario=${packed}`);
     this.address = location.hash;
@@ -181,5 +184,6 @@ byId("help").addEventListener("click", () => /** @type {HTMLDialogElement} */ (b
 
 const page = new Page();
 const playground = new Playground(page);
+const editor = new Editor(playground);
 new FileDrop((text) => playground.openFile(text));
 playground.followLink();

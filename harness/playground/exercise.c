@@ -1,0 +1,306 @@
+/* `eddy glomers` starts a command for each test. Here the same flags are run in this process. */
+#include "exercise.h"
+
+#include <inttypes.h>
+
+#include "harness/explain/words.h"
+#include "harness/lab/track.h"
+#include "harness/os/status_line.h"
+#include "harness/os/trouble.h"
+#include "harness/report/report.h"
+#include "harness/report/tried.h"
+#include "harness/search/experiment.h"
+#include "harness/search/shrunk_run.h"
+#include "script.h"
+
+#define TESTS_MAX  (2 * TRACK_TRIALS_MAX) /* of a challenge; an id is its index times this, plus that of the test */
+#define MINIMISE_S 8                      /* see struct minimise_limits */
+
+#define MARK_FLAGS "--as-maelstrom --seed 1"
+#define SLOW_FLAGS "--seed 1 --rate 2 --latency 100" /* for a run that the eye can follow */
+
+/* The words in `more` override the flags of the test. The options are in the arena, and need not be freed. */
+static struct options *
+options_of(struct arena *arena, const struct test_case *test, const char *more)
+{
+	struct options *options = arena_zero(arena, sizeof(*options));
+	struct shell_words *words = arena_zero(arena, sizeof(*words));
+	struct buffer error = {0};
+
+	words->arena = arena;
+	shell_words_add_flag(words, "-w", test->workload);
+	for (char *const *word = test->flags; *word != NULL; word++)
+		shell_words_add(words, *word);
+	shell_words_add_all(words, more);
+	shell_words_add_all(words, "--quiet --cooperative --bin " SCRIPT_BIN);
+	if (options_parse(options, COMMAND_SIM, (int)words->count, words->items, &error) != PARSE_OK)
+		trouble_errx("%s", buffer_string(&error));
+	return options;
+}
+
+/* A scenario that has only flags stands for the run from their seed. */
+static void
+add_whole_run(struct answer_writer *a, const struct options *options)
+{
+	struct buffer text = {0};
+
+	scenario_write_run(&text, options);
+	answer_text(a, "scenario", words_take(&a->arena, &text));
+}
+
+/* ---- the list ------------------------------------------------------------ */
+
+static const struct trial *
+test_of(const struct challenge *challenge, int index)
+{
+	return index < challenge->mark_count ? &challenge->marks[index]
+					     : &challenge->searches[index - challenge->mark_count];
+}
+
+static void
+list_test(struct answer_writer *a, const struct challenge *challenge, int id)
+{
+	const struct trial *test = test_of(challenge, id % TESTS_MAX);
+	struct buffer flags = {0};
+
+	if (track_has_flag(test->run, "--race-detector"))
+		return;
+	shell_words_quote_all(&flags, (const char *const *)test->run->flags);
+	answer_begin(a, "test");
+	answer_number(a, "id", id);
+	answer_text(a, "title", test->title);
+	answer_text(a, "flags", words_take(&a->arena, &flags));
+	answer_text(a, "bounds", track_bounds(&a->arena, test->run, NULL));
+	answer_value(a, "decides", value_bool(id % TESTS_MAX < challenge->mark_count));
+	answer_end(a);
+}
+
+void
+exercise_list(struct answer_writer *a)
+{
+	struct arena arena = {0};
+	const struct track *track = track_load(&arena);
+
+	for (int i = 0; i < track->count; i++) {
+		const struct challenge *challenge = &track->challenges[i];
+
+		answer_begin(a, "challenge");
+		answer_text(a, "name", challenge->name);
+		answer_text(a, "title", challenge->title);
+		answer_text(a, "workload", challenge->probe->workload);
+		answer_text(a, "note", challenge->note);
+		add_whole_run(a, options_of(&a->arena, challenge->marks[0].run, SLOW_FLAGS));
+		answer_end(a);
+		for (int k = 0; k < challenge->mark_count + challenge->search_count; k++)
+			list_test(a, challenge, i * TESTS_MAX + k);
+	}
+	arena_free(&arena);
+}
+
+/* ---- a failure ----------------------------------------------------------- */
+
+static void
+add_explanation(
+    struct answer_writer *a, const struct run *run, const struct test_options *test, struct report_context context)
+{
+	static const char *const names[SCREEN_KINDS] = {
+	    [SCREEN_CAVEAT] = "caveat",
+	    [SCREEN_TITLE] = "title",
+	    [SCREEN_SEEN] = "seen",
+	    [SCREEN_EXPECTED] = "expected",
+	    [SCREEN_EXTENT] = "extent",
+	    [SCREEN_PRINTED] = "printed",
+	    [SCREEN_CAUSE] = "cause",
+	};
+	struct screen screen = {0};
+	struct buffer rows = {0};
+
+	report_explain(run, test, &context, &screen);
+	for (enum screen_kind kind = 0; kind < SCREEN_KINDS; kind++) {
+		if (names[kind] != NULL)
+			answer_text(a, names[kind], screen_text(&a->arena, &screen, kind));
+		if (!screen_is_row(kind))
+			screen_remove(&screen, kind);
+	}
+	screen_write(&rows, &screen);
+	answer_text(a, "rows", words_take(&a->arena, &rows));
+	screen_free(&screen);
+}
+
+static void
+add_shrunk_run(struct answer_writer *a, struct shrunk_run *shrunk)
+{
+	const struct scenario *scenario = &shrunk->minimised.scenario;
+	const struct cause *cause = experiment_cause(&a->arena, scenario, shrunk->minimised.failure, MINIMISE_S);
+	struct test_options test = scenario->options.test;
+	struct screen size = {0};
+	struct run run;
+
+	answer_text(a, "scenario", scenario_text(&a->arena, scenario));
+	answer_value(a, "isShrunk", value_bool(true));
+	shrunk_run_describe(shrunk, &size);
+	test_silence(&test, TEST_NEEDS_REPORT);
+	run_test(&run, &test);
+	add_explanation(a, &run, &test, (struct report_context){.cause = cause, .footer = &size});
+	run_free(&run);
+	screen_free(&size);
+}
+
+/* A run stays whole if it has no failure signature, or costs too much. */
+static void
+add_failure(struct answer_writer *a, const struct run *run, const struct options *options)
+{
+	const struct minimise_limits limits = {.seconds = MINIMISE_S, .jobs = 1, .gives_up = true};
+	struct shrunk_run shrunk = {0};
+	struct minimised *minimised = &shrunk.minimised;
+	struct buffer error = {0};
+	char failure[FAILURE_MAX];
+
+	status_set(STATUS_STEP, "shrinking a run that fails");
+	failure_of_run(failure, run);
+	if (failure[0] != '\0' && minimise(minimised, options, NULL, NULL, limits, &error) && !minimised->gave_up &&
+	    minimised->failure[0] != '\0') {
+		add_shrunk_run(a, &shrunk);
+	} else {
+		add_whole_run(a, options);
+		add_explanation(a, run, &options->test, (struct report_context){0});
+	}
+	shrunk_run_free(&shrunk);
+	buffer_free(&error);
+}
+
+/* ---- tests --------------------------------------------------------------- */
+
+static void
+add_result(struct answer_writer *a, const char *result, const char *words)
+{
+	answer_text(a, "result", result);
+	answer_text(a, "words", words);
+}
+
+static void
+add_warnings(struct answer_writer *a, const struct value *results)
+{
+	const char *warnings[TRACK_WARNINGS_MAX + 1] = {0}, *lines = NULL;
+
+	track_add_warnings(&a->arena, warnings, results);
+	for (const char **warning = warnings; *warning != NULL; warning++)
+		lines = words_join(&a->arena, lines, "\n", arena_printf(&a->arena, "Warning: %s.", *warning));
+	answer_text(a, "warnings", lines);
+}
+
+static bool
+fails_at_a_glance(struct answer_writer *a, const struct test_case *test, const char *seconds)
+{
+	const struct options *options =
+	    options_of(&a->arena, test, arena_printf(&a->arena, MARK_FLAGS " --time-limit %s", seconds));
+	struct run run;
+	bool fails;
+
+	run_test(&run, &options->test);
+	if ((fails = track_is_beyond_repair(run.results))) {
+		add_result(a, "failed", arena_printf(&a->arena, "it fails in its first %s s", seconds));
+		add_failure(a, &run, options);
+	}
+	run_free(&run);
+	return fails;
+}
+
+static void
+mark(struct answer_writer *a, const struct trial *test)
+{
+	const struct options *options = options_of(&a->arena, test->run, MARK_FLAGS);
+	struct track_run ended = {0};
+	struct run run;
+
+	run_test(&run, &options->test);
+	ended.results = run.results;
+	ended.status = run_exit_status(&run);
+	if (ended.status != 0) {
+		add_result(a, track_lacks_verdict(test, &ended) ? "unknown" : "failed",
+		    arena_printf(&a->arena, "it %s", track_verdict_words(test, &ended)));
+		add_failure(a, &run, options);
+	} else {
+		if (track_first_missed(test->run, run.results) != NULL)
+			add_result(a, "failed", "it is valid, but misses a bound");
+		else
+			add_result(a, "passed", "it is valid");
+		answer_text(a, "bounds", track_bounds(&a->arena, test->run, run.results));
+		add_warnings(a, run.results);
+	}
+	run_free(&run);
+}
+
+/* What the seeds of a search have shown so far. */
+struct tally {
+	struct tried tried;
+	size_t runs, cut;
+};
+
+/* Returns false after it has added a failure to the answer. */
+static bool
+try_seed(struct answer_writer *a, const struct options *options, struct tally *tally)
+{
+	struct shown_run shown;
+	bool passes = true;
+	int status;
+
+	if (!shown_run_init(&shown, options, SHOWN_SWEEP))
+		trouble_errx("the swarm cannot draw a run");
+	shown_run_do(&shown);
+	status = run_exit_status(&shown.run);
+	tally->runs++;
+	if (status == 0) {
+		const struct tried tried = tried_of_run(&shown.run, &shown.options->test);
+
+		tried_add(&tally->tried, &tried);
+	} else if (status == verdict_exit_status(VERDICT_UNKNOWN) && shown.run.cut != CUT_NONE) {
+		tally->cut++;
+	} else {
+		add_result(a, "failed", arena_printf(&a->arena, "run %zu fails", tally->runs));
+		add_failure(a, &shown.run, shown.options);
+		passes = false;
+	}
+	shown_run_free(&shown);
+	return passes;
+}
+
+static void
+search(struct answer_writer *a, const struct trial *test)
+{
+	struct options *options = options_of(&a->arena, test->run, "");
+	const uint64_t count = options->last_seed - options->test.seed + 1;
+	struct buffer in_vain = {0};
+	struct tally tally = {0};
+	const char *runs = words_count(&a->arena, (size_t)count, "run");
+
+	if (options->swarm)
+		options->tempo = swarm_tempo(options);
+	options->test.is_short = true;
+	for (; tally.runs < count; options->test.seed++) {
+		status_set(STATUS_STEP, "run %zu of %" PRIu64, tally.runs + 1, count);
+		if (!try_seed(a, options, &tally))
+			return;
+	}
+	if (tally.cut > 0)
+		add_result(a, "unknown", arena_printf(&a->arena, "%zu of %s had too many messages", tally.cut, runs));
+	else if (tried_in_vain(&tally.tried, options->test.workload, "any run", &in_vain))
+		add_result(a, "unknown", words_take(&a->arena, &in_vain));
+	else
+		add_result(a, "passed", arena_printf(&a->arena, "nothing found in %s", runs));
+}
+
+void
+exercise_test(struct answer_writer *a, int id)
+{
+	const struct challenge *challenge = &track_load(&a->arena)->challenges[id / TESTS_MAX];
+	const int index = id % TESTS_MAX;
+	const struct trial *test = test_of(challenge, index);
+
+	answer_begin(a, "outcome");
+	if (index >= challenge->mark_count)
+		search(a, test);
+	else if (index > 0 || challenge->glance_s == NULL || !fails_at_a_glance(a, test->run, challenge->glance_s))
+		mark(a, test);
+	answer_end(a);
+}

@@ -1,0 +1,330 @@
+// @ts-check
+
+/**
+ * The view in which the user writes a node. Its address is #exercise=WORKLOAD, and may go on with:
+ *
+ *   &challenge=NAME                one of the workload's challenges
+ *   &code=PACKED                   code, as link.js packs it
+ *   &at=SECONDS&scenario=PACKED    a run of that code
+ *
+ * No address and no file runs any code. Only test() and watch() do, and they follow from a button or its key.
+ *
+ *   drafts.js   the user's own code      sandbox.js     runs code
+ *   exam.js     the tests and results    node_file.js   the file to download
+ *
+ * @typedef {{ text: string, time?: number, about?: string }} OfferedRun A scenario that the user may watch.
+ */
+
+const AFTER_ANY_RUN = 3600 * SECOND;
+
+/** @param {Challenge} challenge */
+const addressOf = ({ workload, name }) => `exercise=${workload}&challenge=${name}`;
+
+/**
+ * @param {Challenge} challenge
+ * @param {string} code
+ */
+async function addressWithCode(challenge, code) {
+  const packed = await packScenario(code).catch(() => {
+    throw new Error("This code is too large for a link. Download it, and share the file.");
+  });
+  return `${addressOf(challenge)}&code=${packed}`;
+}
+
+class Editor {
+  /** @type {Promise<Challenge[]> | undefined} */
+  #challenges;
+  /** @type {CodeView | undefined} */
+  #view;
+  /** @type {Exam | undefined} It has the present challenge. */
+  #exam;
+  /** @type {OfferedRun | undefined} */
+  #offered;
+  /** @type {{ clear(): void } | undefined} The exception below its line. */
+  #remark;
+  /** @type {string | undefined} The code that the results are about. */
+  #tested;
+
+  /** @param {Playground} playground */
+  constructor(playground) {
+    this.playground = playground;
+    this.drafts = new Drafts();
+
+    const menu = inputById("exercise-menu");
+    menu.append(...[...this.drafts.skeletons.keys()].map((name, i) => new Option(`${i + 1}. ${name}`, name)));
+    menu.addEventListener("change", () => (location.hash = `exercise=${menu.value}`));
+    byId("puzzle-menu").after(menu);
+    byId("verdict").before(byId("own-run"));
+    byId("report").after(byId("editor"));
+
+    /** @type {Record<string, (challenge: Challenge) => unknown>} By the id of the button. */
+    const controls = {
+      "test-code": (challenge) => (this.#exam?.isRunning ? this.#exam.stop() : this.test(challenge)),
+      "play-code": ({ scenario }) => this.watch({ text: scenario }),
+      "watch-run": () => this.#offered && this.watch(this.#offered),
+      "undo-code": () => this.view.undo(),
+      "reset-code": (challenge) => this.replaceDraft(challenge, choiceNamed(this.drafts.skeletons, challenge.workload)),
+      "keep-code": (challenge) => this.replaceDraft(challenge, this.view.getValue()),
+      "own-code": (challenge) => this.go(challenge),
+      "back-to-code": (challenge) => this.go(challenge, this.view.getValue()),
+      "download-code": (challenge) => this.download(challenge),
+      "share-code": (challenge) => this.share(challenge),
+    };
+    for (const [id, act] of Object.entries(controls)) {
+      byId(id).addEventListener("click", () => this.#exam && act(this.#exam.challenge));
+    }
+  }
+
+  get challenges() {
+    return (this.#challenges ??= listChallenges(this.playground.page.foreground.engine));
+  }
+
+  get view() {
+    if (this.#view) return this.#view;
+    const test = () => byId("test-code").click();
+    this.#view = CodeMirror(byId("code"), {
+      lineNumbers: true,
+      lineWrapping: true,
+      matchBrackets: true,
+      dragDrop: false, // a dropped file must not become a part of the user's own code
+      theme: "eddy",
+      screenReaderLabel: "The code of the node. Escape leaves it",
+      extraKeys: {
+        "Ctrl-Enter": test,
+        "Cmd-Enter": test,
+        Tab: "indentMore",
+        "Shift-Tab": "indentLess",
+        Esc: () => byId("exam").focus(),
+      },
+    });
+    this.#view.on("change", () => this.noteChange());
+    return this.#view;
+  }
+
+  // ---- coming and going
+
+  /**
+   * Shows the editor. Code that differs from the user's own is only there to be read and run.
+   * @param {Challenge} challenge
+   * @param {string} [code]
+   */
+  async show(challenge, code) {
+    const siblings = (await this.challenges).filter(({ workload }) => workload === challenge.workload);
+    const draft = this.drafts.of(challenge.workload);
+    const shown = code === undefined || code === draft.getValue() ? draft : CodeMirror.Doc(code, "javascript");
+    this.takeOverPage(challenge);
+    if (challenge !== this.#exam?.challenge || shown.getValue() !== this.view.getValue()) this.clearResults(challenge);
+    if (shown !== this.view.getDoc()) this.view.swapDoc(shown);
+    this.view.setOption("readOnly", shown !== draft);
+    this.view.refresh();
+    byId("foreign").hidden = shown === draft;
+    inputById("undo-code").disabled = inputById("reset-code").disabled = shown !== draft;
+    refill(byId("challenges"), [challenge], () =>
+      siblings.map((one) => {
+        const tab = button(one.name, () => this.go(one, this.view.getValue()), capitalised(one.title));
+        tab.setAttribute("aria-pressed", String(one === challenge));
+        return tab;
+      }),
+    );
+  }
+
+  /**
+   * Ends the player's session. While the cluster is hidden, its shortcuts are off.
+   * @param {Challenge} challenge
+   */
+  takeOverPage({ workload }) {
+    const { page } = this.playground;
+    page.opened++;
+    page.session?.close();
+    page.session = undefined;
+    this.closeSandbox();
+    byId("cluster").hidden = true;
+    document.body.classList.add("writing");
+    document.title = `${workload}: write a node · eddy`;
+    setText(byId("program"), `Your ${workload} node`);
+    setText(byId("summary"), "Write it in JavaScript, and eddy tests it in this browser");
+    inputById("node-menu").value = inputById("puzzle-menu").value = "";
+    inputById("exercise-menu").value = workload;
+    say("");
+  }
+
+  closeSandbox() {
+    Engine.sandbox?.close();
+    Engine.sandbox = undefined;
+  }
+
+  /**
+   * The playground calls it for each scenario that it has opened.
+   * @param {Player} player
+   */
+  giveWayTo(player) {
+    const isOwn = namesNodeFile(player.scenario.head);
+    this.#exam?.stop();
+    if (!isOwn) this.closeSandbox();
+    document.body.classList.remove("writing");
+    byId("own-run").hidden = !isOwn;
+    inputById("exercise-menu").value = "";
+  }
+
+  /**
+   * As show(), with a new entry in the browser's history.
+   * @param {Challenge} challenge
+   * @param {string} [code]
+   */
+  async go(challenge, code) {
+    await this.show(challenge, code);
+    const plain = addressOf(challenge);
+    const address = byId("foreign").hidden ? plain : await addressWithCode(challenge, code ?? "").catch(() => plain);
+    history.pushState(null, "", `#${address}`);
+  }
+
+  /** @param {string} fragment */
+  async openLink(fragment) {
+    const { exercise, challenge: name, code, scenario, at } = Object.fromEntries(new URLSearchParams(fragment));
+    choiceNamed(this.drafts.skeletons, exercise);
+    const all = (await this.challenges).filter(({ workload }) => workload === exercise);
+    const challenge = name === undefined ? all[0] : choiceNamed(new Map(all.map((one) => [one.name, one])), name);
+    const [source, text] = await Promise.all([code, scenario].map((packed) => packed && unpackScenario(packed)));
+    if (location.hash.slice(1) !== fragment) return;
+    await this.show(challenge, source);
+    if (text) this.offer({ text, time: Math.round(Number(at) * SECOND) || 0 }, "Watch the run of the link");
+  }
+
+  /** @param {string} text of a file */
+  async openCode(text) {
+    const { code, name } = readNodeFile(text);
+    const challenge = (await this.challenges).find((one) => one.name === name) ?? this.#exam?.challenge;
+    if (!challenge) throw new Error('Choose the exercise for this code under "Write a node…", and open the file again.');
+    await this.go(challenge, code);
+  }
+
+  /** @param {string} text of a file that names node.js */
+  async openScenario(text) {
+    const { workload } = (await this.playground.page.foreground.ask("open", { head: text, body: "" })).one("cluster");
+    const challenge = [this.#exam?.challenge, ...(await this.challenges)].find((one) => one?.workload === workload);
+    if (!challenge) throw new Error(`The playground has no exercise for ${workload}. Use eddy play.`);
+    await this.go(challenge, challenge === this.#exam?.challenge ? this.view.getValue() : undefined);
+    this.offer({ text, time: 0 }, "Watch the run of the file");
+  }
+
+  /**
+   * Returns what a link to the player's scenario must begin with.
+   * @param {Player} player
+   */
+  async linkFor(player) {
+    if (!namesNodeFile(player.scenario.head) || !this.#exam || !Engine.sandbox) return "";
+    return `${await addressWithCode(this.#exam.challenge, Engine.sandbox.code)}&`;
+  }
+
+  // ---- running the code
+
+  /** @param {Challenge} challenge */
+  clearResults(challenge) {
+    this.#exam?.stop();
+    this.#tested = undefined;
+    this.offer(undefined, "");
+    this.noteChange();
+    return (this.#exam = new Exam(challenge));
+  }
+
+  noteChange() {
+    this.#remark?.clear();
+    this.#remark = undefined;
+    byId("exam-stale").hidden = this.#tested === undefined || this.#tested === this.view.getValue();
+  }
+
+  /**
+   * @param {OfferedRun | undefined} run
+   * @param {string} label
+   */
+  offer(run, label) {
+    this.#offered = run;
+    setText(byId("watch-run"), label);
+    byId("watch-run").hidden = !run;
+  }
+
+  /**
+   * Shows an exception below its line. A text that names no line is ignored.
+   * @param {string} printed
+   */
+  pointAt(printed) {
+    const [, message, number] = /^(.*)\n\s*at node\.js:(\d+)$/m.exec(printed) ?? [];
+    const line = Number(number) - 1;
+    if (!(line >= 0 && line < this.view.lineCount())) return;
+    this.#remark?.clear();
+    this.#remark = this.view.addLineWidget(line, html("p", "exception", `Line ${number}: ${message.trim()}`));
+    this.view.scrollIntoView({ line, ch: 0 }, 80);
+  }
+
+  /**
+   * A failure opens in the player, unless an exception explains it, or the user has gone on typing.
+   * @param {Challenge} challenge
+   */
+  async test(challenge) {
+    const exam = this.clearResults(challenge);
+    const code = (this.#tested = this.view.getValue());
+    say("");
+    byId("exam-result").scrollIntoView({ block: "nearest" });
+    const { scenario, isShrunk, printed } = await exam.run(code);
+    const about = `${exam.headline}. This is the end of the shrunk run: press Play to watch it from the start.`;
+    const run = scenario ? { text: scenario, ...(isShrunk && { time: AFTER_ANY_RUN, about }) } : undefined;
+    this.offer(run, "Watch this run");
+    if (code !== this.view.getValue()) return;
+    if (printed) this.pointAt(printed);
+    else if (run && isShrunk) await this.watch(run);
+  }
+
+  /**
+   * Opens a run of the present code in the player.
+   * @param {OfferedRun} run
+   */
+  async watch({ text, time, about }) {
+    const code = this.view.getValue();
+    this.closeSandbox();
+    Engine.sandbox = new Sandbox(code);
+    setText(byId("own-run-text"), (code === this.#tested && about) || "These nodes run the code of the editor.");
+    say("Starting the nodes…");
+    await this.playground.open(text, { time }).catch((error) => {
+      this.pointAt(messageOf(error).replace(/^.*?: /, ""));
+      throw error;
+    });
+    const player = this.playground.page.session?.player;
+    if (!player) return;
+    history.pushState(null, "", "#");
+    this.playground.address = "";
+    await this.playground.remember(player).catch(() => undefined);
+  }
+
+  // ---- the code itself
+
+  /**
+   * @param {Challenge} challenge
+   * @param {string} code
+   */
+  async replaceDraft(challenge, code) {
+    this.drafts.of(challenge.workload).setValue(code);
+    await this.go(challenge);
+    say("Your code has been replaced. Undo brings it back, until you leave the page.");
+  }
+
+  /** @param {Challenge} challenge */
+  download(challenge) {
+    const file = new Blob([writeNodeFile(this.view.getValue(), challenge)], { type: "application/octet-stream" });
+    Object.assign(document.createElement("a"), { href: URL.createObjectURL(file), download: "node.js" }).click();
+    const caution = byId("foreign").hidden ? "" : "Read it first: outside this page it has no sandbox. ";
+    say(`${caution}To test the file with Node.js: chmod +x node.js && eddy glomers ${challenge.name} ./node.js`);
+  }
+
+  /**
+   * The page's own address stays, so that a reload shows the latest code.
+   * @param {Challenge} challenge
+   */
+  async share(challenge) {
+    const link = new URL(`#${await addressWithCode(challenge, this.view.getValue())}`, location.href).href;
+    say(`This link holds the code: ${link}`);
+    await navigator.clipboard?.writeText(link).then(
+      () => say(`This link holds the code, and is in your clipboard: ${link}`),
+      () => undefined,
+    );
+  }
+}

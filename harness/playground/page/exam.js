@@ -1,0 +1,177 @@
+// @ts-check
+
+/**
+ * Runs the tests of a challenge, and shows how they go. These are the lines of exercise.h:
+ *
+ * @typedef {{ id: number, title: string, flags: string, bounds?: string, decides: boolean }} ChallengeTest
+ * @typedef {{
+ *   name: string, title: string, workload: string, note?: string, scenario: string, tests: ChallengeTest[],
+ * }} Challenge
+ *
+ * `result` is "passed", "failed" or "unknown". The members from `caveat` on are parts of a screen (screen.h).
+ * @typedef {Partial<Record<
+ *   "result" | "words" | "bounds" | "warnings" | "scenario" | "isShrunk" |
+ *   "caveat" | "title" | "seen" | "expected" | "extent" | "rows" | "printed" | "cause", string>>} Outcome
+ */
+
+const trackText = () => texts.get("glomers") ?? "";
+
+/** @param {Engine} engine */
+async function listChallenges(engine) {
+  /** @type {Challenge[]} */
+  const challenges = [];
+  for (const text of (await engine.challenges(trackText())).trim().split("\n")) {
+    const line = JSON.parse(text);
+    if (line.type === "challenge") challenges.push({ ...line, tests: [] });
+    else challenges[challenges.length - 1].tests.push(line);
+  }
+  return challenges;
+}
+
+/**
+ * The line comes from a sandbox, so all of it is made text.
+ * @param {string} line
+ * @returns {Outcome}
+ */
+const readOutcome = (line) => Object.fromEntries(Object.entries(JSON.parse(line)).map(([key, item]) => [key, `${item}`]));
+
+/** @param {string} text */
+const capitalised = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** One test in the list. */
+class TestRow {
+  /** @param {ChallengeTest} test */
+  constructor(test) {
+    this.test = test;
+    this.words = html("span", "words");
+    this.details = html("p", "", test.bounds ?? "");
+    const title = test.decides ? `The challenge's test ${test.title}` : `Further: ${test.title}`;
+    const flags = html("code", "dim", ...test.flags.split(/ (?=--)/).filter(Boolean).map((one) => html("span", "", one)));
+    this.element = html("li", "", html("b", "", title.trim()), this.words, flags, this.details);
+  }
+
+  /**
+   * @param {"running" | "passed" | "failed" | "unknown"} state
+   * @param {string} words
+   */
+  show(state, words) {
+    this.element.className = state;
+    setText(this.words, words && `: ${words}`);
+  }
+}
+
+class Exam {
+  /** @type {Sandbox | undefined} */
+  #sandbox;
+  /** @type {TestRow | undefined} */
+  #running;
+
+  /**
+   * Shows the tests, none of which has run yet.
+   * @param {Challenge} challenge
+   */
+  constructor(challenge) {
+    this.challenge = challenge;
+    this.rows = challenge.tests.map((test) => new TestRow(test));
+    this.headline = "";
+    byId("exam-tests").replaceChildren(...this.rows.map(({ element }) => element));
+    setText(byId("exam-note"), challenge.note ?? "");
+    this.#announce("", "not tested yet");
+    this.explain({});
+  }
+
+  get isRunning() {
+    return this.#running !== undefined;
+  }
+
+  /**
+   * @param {string} mood
+   * @param {string} words
+   */
+  #announce(mood, words) {
+    this.headline = `Challenge ${this.challenge.name} (${this.challenge.title}): ${words}`;
+    byId("exam-result").className = mood;
+    setText(byId("exam-result"), this.headline);
+    setText(byId("test-code"), this.isRunning ? "Stop" : "Test");
+    byId("exam").setAttribute("aria-busy", String(this.isRunning));
+  }
+
+  /** @param {Outcome} outcome */
+  explain({ caveat, title, seen, expected, printed, extent, rows, cause }) {
+    const parts = [
+      ["h3", title && capitalised(title)],
+      ["p", caveat],
+      ["p", seen],
+      ["p", expected && `Expected: ${expected}`],
+      ["pre", printed],
+      ["p", extent],
+      ["pre", rows?.replace(/^\n+/, "")],
+      ["p", cause],
+    ];
+    byId("exam-finding").replaceChildren(...parts.flatMap(([tag, text]) => (tag && text ? [html(tag, "", text)] : [])));
+  }
+
+  /**
+   * @param {Sandbox} sandbox
+   * @param {TestRow} row
+   * @returns {Promise<Outcome>}
+   */
+  async #runTest(sandbox, row) {
+    row.show("running", "starting");
+    try {
+      const job = { track: trackText(), test: row.test.id };
+      return readOutcome(await sandbox.test(job, (status) => row.show("running", status || "running")));
+    } catch (error) {
+      const message = messageOf(error);
+      if (!(error instanceof CodeError)) return { result: "unknown", words: "it has no result", seen: message };
+      return message === ENDLESS_LOOP
+        ? { result: "failed", words: "it was stopped", seen: message }
+        : { result: "failed", words: "the code cannot start", printed: message };
+    }
+  }
+
+  /**
+   * As in `eddy glomers`, the first failure ends the tests, and the further ones do not decide the result.
+   * @param {string} code
+   * @returns {Promise<Outcome>} that of the last test that has run. After stop() it is never fulfilled.
+   */
+  async run(code) {
+    const sandbox = (this.#sandbox = new Sandbox(code));
+    /** @type {Outcome} */
+    let outcome = {};
+    let [mood, words] = ["passed", "PASSED"];
+    for (const row of this.rows) {
+      const { decides, bounds } = row.test;
+      this.#running = row;
+      this.#announce("", decides ? "testing…" : "PASSED. Further tests are running…");
+      outcome = await this.#runTest(sandbox, row);
+      const result = outcome.result === "passed" || outcome.result === "failed" ? outcome.result : "unknown";
+      row.show(result, outcome.words ?? "");
+      setText(row.details, [outcome.bounds ?? bounds, outcome.warnings].filter(Boolean).join("\n"));
+      if (outcome.warnings) [mood, words] = ["unknown", "PASSED, but with a warning"];
+      if (result === "passed") continue;
+      this.explain(outcome);
+      if (decides) [mood, words] = [result, result === "failed" ? "FAILED" : "NO VERDICT"];
+      else [mood, words] = ["unknown", `PASSED, but a further test ${result === "failed" ? "fails" : "has no result"}`];
+      if (decides || result === "failed") break;
+    }
+    this.#end(mood, words);
+    return outcome;
+  }
+
+  stop() {
+    if (!this.#running) return;
+    this.#running.show("unknown", "you have stopped it");
+    this.#end("unknown", this.#running.test.decides ? "stopped" : "PASSED, but the further tests were stopped");
+  }
+
+  /**
+   * @param {string} mood
+   * @param {string} words
+   */
+  #end(mood, words) {
+    this.#sandbox?.close();
+    this.#running = undefined;
+    this.#announce(mood, words);
+  }
+}
