@@ -125,8 +125,11 @@ bool track_has_too_many_messages(const struct track_run *);
 bool track_lacks_verdict(const struct trial *, const struct track_run *);
 /* Returns how the run of a mark has ended, as words that follow "the test". */
 const char *track_verdict_words(const struct trial *, const struct track_run *);
-/* Adds what Maelstrom lets pass, though it is wrong. `all` has room for TRACK_WARNINGS_MAX and a NULL behind them. */
-void track_add_warnings(struct arena *, const char **all, const struct value *results);
+/*
+ * Adds what Maelstrom lets pass, though it is wrong. `all` has room for TRACK_WARNINGS_MAX and a NULL behind them.
+ * `with_early` includes messages to nodes that had not started yet.
+ */
+void track_add_warnings(struct arena *, const char **all, const struct value *results, bool with_early);
 
 /* ---- track_figures.c ---- */
 

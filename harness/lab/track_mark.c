@@ -144,7 +144,7 @@ warnings_of(struct arena *arena, const struct mark *mark)
 	const char **all = arena_zero(arena, (TRACK_WARNINGS_MAX + 1) * sizeof(*all));
 
 	for (int i = 0; i < mark->count && mark->runs[i].results != NULL; i++)
-		track_add_warnings(arena, all, mark->runs[i].results);
+		track_add_warnings(arena, all, mark->runs[i].results, true);
 	return all;
 }
 

@@ -78,7 +78,7 @@ add_warning(const char **all, const char *warning)
 }
 
 void
-track_add_warnings(struct arena *arena, const char **all, const struct value *results)
+track_add_warnings(struct arena *arena, const char **all, const struct value *results, bool with_early)
 {
 	const struct value *protocol = value_get(results, "protocol");
 	const struct value *breaches = protocol != NULL ? value_get(protocol, "warnings") : NULL;
@@ -87,6 +87,7 @@ track_add_warnings(struct arena *arena, const char **all, const struct value *re
 	while (lines != NULL)
 		add_warning(all, strsep(&lines, "\n"));
 	for (size_t k = 0; value_is_sequence(breaches) && k < breaches->count; k++)
-		add_warning(all, arena_printf(arena, "%s %s", value_get(breaches->items[k], "node")->text,
-				     value_get(breaches->items[k], "cause")->text));
+		if (with_early || !value_is_keyword(value_get(breaches->items[k], "rule"), "early"))
+			add_warning(all, arena_printf(arena, "%s %s", value_get(breaches->items[k], "node")->text,
+					     value_get(breaches->items[k], "cause")->text));
 }

@@ -20,7 +20,7 @@ cat <<'END'
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; img-src data:;
-  script-src 'unsafe-inline' 'wasm-unsafe-eval'; worker-src blob:; connect-src 'self'">
+  script-src 'unsafe-inline' 'wasm-unsafe-eval' blob:; worker-src blob:; connect-src 'self'">
 <link rel="icon" href="data:,">
 <title>eddy</title>
 <style>

@@ -178,12 +178,13 @@ add_result(struct answer_writer *a, const char *result, const char *words)
 	answer_text(a, "words", words);
 }
 
+/* Early messages are no mistake here, since the helper holds them back under Maelstrom. */
 static void
 add_warnings(struct answer_writer *a, const struct value *results)
 {
 	const char *warnings[TRACK_WARNINGS_MAX + 1] = {0}, *lines = NULL;
 
-	track_add_warnings(&a->arena, warnings, results);
+	track_add_warnings(&a->arena, warnings, results, false);
 	for (const char **warning = warnings; *warning != NULL; warning++)
 		lines = words_join(&a->arena, lines, "\n", arena_printf(&a->arena, "Warning: %s.", *warning));
 	answer_text(a, "warnings", lines);

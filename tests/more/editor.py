@@ -106,7 +106,7 @@ def test_a_naive_broadcast_fails_and_its_fix_passes(page: Page) -> None:
               f"tell(src, body) {{}},{ARROW_LEFT * 2} values.add(body.value); ")
     equal(result(page), "FAILED")
     contains(page.text("#exam-finding"), "shrunk to 2 nodes")
-    contains(page.text("#exam-finding"), "lost in the partition")
+    contains(page.text("#exam-finding"), "lost (partition)")
     await_player(page)
     contains(page.verdict(), "✗ The run fails")
     with page.diagram():
@@ -151,7 +151,7 @@ def test_right_solutions_of_all_six_pass(page: Page) -> None:
     for workload, challenge in challenges.items():
         go(page, workload, challenge)
         paste(page, solution(workload))
-        assert result(page) == "PASSED", page.text("#exam")
+        assert result(page) == "PASSED", page.text("#exam-finding, #exam-tests")
         equal(page.each("html", "scrollWidth"), page.each("html", "clientWidth"))
 
 
@@ -183,7 +183,7 @@ def test_mistakes_are_named(page: Page) -> None:
     page.browser.click_on("#test-code")
     page.browser.click("Stop")
     contains(page.text("#exam-result"), "stopped")
-    equal(page.each("body > iframe"), [])
+    equal(page.each(".sandbox"), [])
     for code, words in (
         (echo_with("shared = 1;"), "shared is not defined"),  # or all nodes would see it
         (echo_with("setTimeout(() => {}, 5);"), "use helper.after"),
@@ -276,9 +276,10 @@ def keeps_a_link_in(page: Page) -> None:
         scenario = "format 2\nrun -w echo --bin ./node.js --cooperative --node-count 1 --seed 1\nend 5\n"
         load(page, f"{address}/#exercise=echo&code={packed(code)}&at=1&scenario={packed(scenario)}")
         page.await_text("#watch-run", "of the link")
-        equal((code_in(page), page.each("#foreign", "hidden"), page.each("iframe")), (code, [False], []))
+        equal((code_in(page), page.each("#foreign", "hidden"), page.each(".sandbox")), (code, [False], []))
         page.browser.click_on("#watch-run")
         await_player(page)
+        equal(len(page.each(".sandbox")), 1)
         shown = "page.session.player.begin(1e9).then(nextFrame).then(() => byId('cards').textContent)"
         poll(lambda: "open ways" in page.browser.run(shown), lambda: page.text("#cards"))
         contains(page.text("#cards"), "open ways: none")
@@ -327,7 +328,7 @@ def test_shared_code_replaces_nothing_unasked(page: Page) -> None:
     equal(code_in(page), "// shared ü")
     page.chromium.drop(written("other.js", "// dropped"))
     poll(lambda: code_in(page) == "// dropped", lambda: code_in(page))
-    equal((page.each("#foreign", "hidden"), page.each("iframe")), ([False], []))
+    equal((page.each("#foreign", "hidden"), page.each(".sandbox")), ([False], []))
     page.browser.click_on("#keep-code")
     page.await_text("#message", "has been replaced")
     page.browser.click_on("#undo-code")

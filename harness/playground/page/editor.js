@@ -121,7 +121,7 @@ class Editor {
     inputById("undo-code").disabled = inputById("reset-code").disabled = shown !== draft;
     refill(byId("challenges"), [challenge], () =>
       siblings.map((one) => {
-        const tab = button(one.name, () => this.go(one, this.view.getValue()), capitalised(one.title));
+        const tab = button(one.name, () => this.go(one, this.view.getValue()), one.title);
         tab.setAttribute("aria-pressed", String(one === challenge));
         return tab;
       }),

@@ -35,9 +35,6 @@ async function listChallenges(engine) {
  */
 const readOutcome = (line) => Object.fromEntries(Object.entries(JSON.parse(line)).map(([key, item]) => [key, `${item}`]));
 
-/** @param {string} text */
-const capitalised = (text) => text.charAt(0).toUpperCase() + text.slice(1);
-
 /** One test in the list. */
 class TestRow {
   /** @param {ChallengeTest} test */
@@ -99,7 +96,7 @@ class Exam {
   /** @param {Outcome} outcome */
   explain({ caveat, title, seen, expected, printed, extent, rows, cause }) {
     const parts = [
-      ["h3", title && capitalised(title)],
+      ["h3", title],
       ["p", caveat],
       ["p", seen],
       ["p", expected && `Expected: ${expected}`],

@@ -11,7 +11,7 @@
  * gets that of the page's own eddy, which plays a tape of what the nodes have printed (script_host.js).
  */
 
-const SANDBOX_POLICY = "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval'; worker-src blob:";
+const SANDBOX_POLICY = "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval' blob:; worker-src blob:";
 const TURN_LIMIT_S = 5;
 const ENDLESS_LOOP =
   `An endless loop: your code did not return within ${TURN_LIMIT_S} s, and was stopped. ` +
@@ -30,12 +30,19 @@ class CodeError extends Error {}
  */
 async function relayInFrame({ data: { script, wasm }, ports: [port] }) {
   const module = await WebAssembly.compile(wasm);
-  const worker = new Worker(URL.createObjectURL(new Blob([script], { type: "text/javascript" })));
+  const addressFor = (/** @type {string} */ text) => URL.createObjectURL(new Blob([text], { type: "text/javascript" }));
+  const report = (/** @type {ErrorEvent} */ event) => {
+    event.preventDefault();
+    port.postMessage({ error: event.message ?? "This browser cannot run the code.", line: event.lineno });
+  };
+  const address = addressFor(script);
+  const worker = new Worker(address);
   port.onmessage = ({ data: job }) => worker.postMessage({ module, job });
   worker.onmessage = ({ data }) => port.postMessage(data);
-  worker.onerror = (error) => {
-    error.preventDefault();
-    port.postMessage({ error: error.message ?? "This browser cannot run the code. Try another one.", line: error.lineno });
+  worker.onerror = (event) => {
+    // Firefox describes a syntax error only in an imported script.
+    if (event.message) report(event);
+    else new Worker(addressFor(`importScripts("${address}")`)).onerror = report;
   };
 }
 
@@ -56,7 +63,7 @@ function sandboxScript(code) {
 }
 
 class Sandbox {
-  /** @type {{ frame: HTMLIFrameElement, port: MessagePort, linesBefore: number } | undefined} */
+  /** @type {{ holder: HTMLElement, port: MessagePort, linesBefore: number } | undefined} */
   #link;
   /** @type {Promise<unknown>} It is fulfilled when all earlier jobs have ended. */
   #idle = Promise.resolve();
@@ -96,20 +103,22 @@ class Sandbox {
 
   #disconnect() {
     this.#link?.port.close();
-    this.#link?.frame.remove();
+    this.#link?.holder.remove();
     this.#link = undefined;
   }
 
   #connect() {
     const { script, linesBefore } = sandboxScript(this.code);
     const { port1, port2 } = new MessageChannel();
-    const frame = Object.assign(document.createElement("iframe"), { hidden: true });
+    const frame = document.createElement("iframe");
+    const holder = Object.assign(html("div", "sandbox"), { hidden: true });
     frame.sandbox.add("allow-scripts");
     frame.srcdoc = `<meta http-equiv="Content-Security-Policy" content="${SANDBOX_POLICY}">
       \x3cscript>onmessage = ${relayInFrame}\x3c/script>`;
     frame.onload = () => frame.contentWindow?.postMessage({ script, wasm: embeddedFile("eddy.wasm") }, "*", [port2]);
-    document.body.append(frame);
-    return { frame, port: port1, linesBefore };
+    holder.attachShadow({ mode: "closed" }).append(frame); // so no other window can address it
+    document.body.append(holder);
+    return { holder, port: port1, linesBefore };
   }
 
   /**
