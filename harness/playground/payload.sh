@@ -23,6 +23,11 @@ emscripten_licence() {
 	sed -n '/./{H;$!d;}; x; s/^\nFiles:\n \*\n//p; /^\nLicense: Expat\n/p' $debian_notes | sed 's/^ \.$//'
 }
 
+codemirror_licence() {
+	sed -n '/./{H;$!d;}; x; s/^\nFiles: \*\n//p; /^\nLicense: Expat\n/p' /usr/share/doc/libjs-codemirror/copyright |
+		sed 's/^ \.$//'
+}
+
 echo '<details id="licences"><summary>Licences</summary>'
 notice eddy cat LICENSE
 notice Jansson cat "$folder/libraries/jansson/LICENSE"
@@ -30,8 +35,7 @@ notice zlib cat "$folder/libraries/zlib/LICENSE"
 notice 'queue.h of libbsd' sed '/\*\//q' "$folder/include/sys/queue.h"
 notice Emscripten emscripten_licence
 notice musl cat "$(em-config EMSCRIPTEN_ROOT)/system/lib/libc/musl/COPYRIGHT"
-notice CodeMirror sed -n '/^Files: \*$/{n;p;}; /^ Permission is hereby granted, free of charge, to any person obt/,${s/^ \.$//;p;}' \
-	/usr/share/doc/libjs-codemirror/copyright
+notice CodeMirror codemirror_licence
 echo '</details>'
 
 # In Base64 nothing can end the element early.

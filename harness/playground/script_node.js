@@ -67,15 +67,16 @@ class ScriptNode {
     this.program.helper({ ...shared, module, process, require: () => ({ createInterface: () => stdin }) });
 
     // Nobody would see the exceptions of an async handler, nor what it does after an await.
-    const { run } = module.exports;
-    module.exports.run = (/** @type {Record<string, unknown>} */ handlers, /** @type {unknown} */ start) => {
+    const { exports: helper } = module;
+    const { run } = helper;
+    helper.run = (/** @type {Record<string, unknown>} */ handlers, /** @type {unknown} */ start) => {
       for (const [name, handler] of Object.entries({ start, ...handlers })) {
         const isAsync = Object(handler)[Symbol.toStringTag] === "AsyncFunction";
         if (isAsync) throw new Error(`${name} must not be async: ${USE_CALLBACKS}`);
       }
       run(handlers, start);
     };
-    return module.exports;
+    return helper;
   }
 
   /** Runs the top level of the code. */

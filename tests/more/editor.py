@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import base64
 import json
+import os
 import shutil
 import sys
 import threading
@@ -142,16 +143,18 @@ def test_a_naive_broadcast_fails_and_its_fix_passes(page: Page) -> None:
 
 
 def test_right_solutions_of_all_six_pass(page: Page) -> None:
-    challenges = {"echo": "1", "unique-ids": "2", "broadcast": "3e", "g-counter": "4", "kafka": "5b",
-                  "txn-rw-register": "6c"}
+    workloads = ["echo", "unique-ids", "broadcast", "g-counter", "kafka", "txn-rw-register"]
     page.browser.resize(390, 844)
     load(page, f"{PLAYGROUND}#exercise=echo")
-    equal(page.each("#exercise-menu :enabled", "value"), list(challenges))
-    contains(page.text("#licences"), "Marijn Haverbeke")
-    for workload, challenge in challenges.items():
-        go(page, workload, challenge)
+    equal(page.each("#exercise-menu :enabled", "value"), workloads)
+    contains(page.text("#licences"), "<marijnh@gmail.com>\nLicense: Expat\n\nLicense: Expat\n Permission is hereby")
+    for workload in workloads:
+        page.browser.click_on(f"#exercise-menu [value={workload}]")
+        page.await_text("#editor-title", workload)
         paste(page, solution(workload))
-        assert result(page) == "PASSED", page.text("#exam-finding, #exam-tests")
+        for challenge in page.each("#challenges button")[: None if os.environ.get("ALL_CHALLENGES") else 1]:
+            go(page, workload, challenge)
+            assert result(page) == "PASSED", page.text("#exam-result, #exam-finding, #exam-tests")
         equal(page.each("html", "scrollWidth"), page.each("html", "clientWidth"))
 
 
@@ -160,6 +163,14 @@ def test_a_missed_bound_fails(page: Page) -> None:
     paste(page, solution("broadcast").replace("after(80", "after(900"))
     equal(result(page), "FAILED")
     contains(page.text("#exam-tests .failed"), "is not < 400")
+
+
+def test_typing_cancels_a_player_that_is_starting(page: Page) -> None:
+    load(page, f"{PLAYGROUND}#exercise=echo")
+    paste(page, "while (true);")
+    page.browser.click_on("#play-code")
+    type_over(page, "true", "u u")  # these are shortcuts of the player
+    equal((code_in(page), page.each(".sandbox"), page.text("#message")), ("while (u u);", [], ""))
 
 
 def echo_with(statement: str) -> str:

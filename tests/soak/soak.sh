@@ -10,6 +10,7 @@
 #   availability  how soon lin-kv is available after a partition
 #   memory        whether an hour of lin-kv takes more memory than some minutes
 #   out-of-memory what every node does when any of its allocations fails
+#   exercises     that right solutions pass every challenge in the playground's editor
 #   survival      that eddy survives 1,000 failing nodes in each way of running them
 #   libraries     etcd's and HashiCorp's Raft behind the adapters of examples/libraries/README.md
 #   servers       etcd, Redis and PySyncObj behind the adapters of examples/servers/README.md
@@ -112,6 +113,7 @@ part_out_of_memory() { unit 'every allocation that fails is reported' EVERY=1 te
 part_libraries() { tests/soak/libraries.sh "$1"; }
 
 part_survival() { SURVIVAL_SEEDS=1..1000 tests/quick/survival.sh "$1"; }
+part_exercises() { ALL_CHALLENGES=1 tests/more/playground-editor.sh 'all six'; }
 
 part_servers() { tests/soak/servers.sh; }
 part_databases() { tests/soak/databases.sh "$1"; }
@@ -185,6 +187,7 @@ list_parts() {
 	printf '%s\n' debian-13 image always first-command availability memory out-of-memory traced/{races,files}
 	printf '%s\n' libraries/{etcd,hashicorp} servers survival/{real,traced,cooperative,linked}
 	tests/soak/databases.sh --list | sed 's,^,databases/,'
+	echo exercises
 	nodes | sed 's, ,/,; s,^,swarm/,'
 	printf '%s\n' tests/mutation/survivors/* | sed 's,.*/,mutation/,'
 	gallery_parts | sed 's,^,gallery/,'

@@ -9,15 +9,12 @@ class Drafts {
   #documents = new Map();
 
   constructor() {
-    /** @type {Map<string, string>} The files of exercises/, by their workloads. */
-    this.skeletons = new Map();
-    for (const [file, text] of texts) {
-      const [, workload] = /^\d-(.*)\.js$/.exec(file) ?? [];
-      if (workload !== undefined) this.skeletons.set(workload, text);
-    }
+    /** The files of exercises/, by their workloads. */
+    this.skeletons = textsMatching(/\/exercises\/\d-(.*)\.js$/);
     window.addEventListener("storage", ({ key }) => {
       for (const [workload, draft] of this.#documents) {
-        if (key === DRAFT_KEY + workload) draft.replaceRange(this.#load(workload), { line: 0, ch: 0 }, { line: Infinity }, "tab");
+        if (key !== DRAFT_KEY + workload) continue;
+        draft.replaceRange(this.#load(workload), { line: 0, ch: 0 }, { line: Infinity }, "tab");
       }
     });
   }

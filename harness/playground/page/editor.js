@@ -82,7 +82,7 @@ class Editor {
   get view() {
     if (this.#view) return this.#view;
     const test = () => byId("test-code").click();
-    this.#view = CodeMirror(byId("code"), {
+    this.#view = CodeMirror(byId("editor-code"), {
       lineNumbers: true,
       lineWrapping: true,
       matchBrackets: true,
@@ -141,9 +141,8 @@ class Editor {
     byId("cluster").hidden = true;
     document.body.classList.add("writing");
     document.title = `${workload}: write a node · eddy`;
-    setText(byId("program"), `Your ${workload} node`);
-    setText(byId("summary"), "Write it in JavaScript, and eddy tests it in this browser");
-    inputById("node-menu").value = inputById("puzzle-menu").value = "";
+    setText(byId("editor-title"), `Your ${workload} node, in JavaScript`);
+    for (const menu of byId("tools").querySelectorAll("select")) menu.value = "";
     inputById("exercise-menu").value = workload;
     say("");
   }
@@ -194,7 +193,7 @@ class Editor {
   async openCode(text) {
     const { code, name } = readNodeFile(text);
     const challenge = (await this.challenges).find((one) => one.name === name) ?? this.#exam?.challenge;
-    if (!challenge) throw new Error('Choose the exercise for this code under "Write a node…", and open the file again.');
+    if (!challenge) throw new Error('Choose an exercise under "Write a node…", and open the file again.');
     await this.go(challenge, code);
   }
 
@@ -227,7 +226,13 @@ class Editor {
     return (this.#exam = new Exam(challenge));
   }
 
+  /** A player that is still starting must not interrupt the user. */
   noteChange() {
+    if (Engine.sandbox && !this.playground.page.session) {
+      this.playground.page.opened++;
+      this.closeSandbox();
+      say("");
+    }
     this.#remark?.clear();
     this.#remark = undefined;
     byId("exam-stale").hidden = this.#tested === undefined || this.#tested === this.view.getValue();

@@ -14,7 +14,7 @@
  *   "caveat" | "title" | "seen" | "expected" | "extent" | "rows" | "printed" | "cause", string>>} Outcome
  */
 
-const trackText = () => texts.get("glomers") ?? "";
+const trackText = () => textOfFile("workloads/lab-kit/glomers");
 
 /** @param {Engine} engine */
 async function listChallenges(engine) {
@@ -33,7 +33,8 @@ async function listChallenges(engine) {
  * @param {string} line
  * @returns {Outcome}
  */
-const readOutcome = (line) => Object.fromEntries(Object.entries(JSON.parse(line)).map(([key, item]) => [key, `${item}`]));
+const readOutcome = (line) =>
+  Object.fromEntries(Object.entries(JSON.parse(line)).map(([key, item]) => [key, `${item}`]));
 
 /** One test in the list. */
 class TestRow {
@@ -43,7 +44,8 @@ class TestRow {
     this.words = html("span", "words");
     this.details = html("p", "", test.bounds ?? "");
     const title = test.decides ? `The challenge's test ${test.title}` : `Further: ${test.title}`;
-    const flags = html("code", "dim", ...test.flags.split(/ (?=--)/).filter(Boolean).map((one) => html("span", "", one)));
+    const flags = html("code", "dim");
+    for (const flag of test.flags.trim().split(/ (?=--)/)) flags.append(html("span", "", flag));
     this.element = html("li", "", html("b", "", title.trim()), this.words, flags, this.details);
   }
 

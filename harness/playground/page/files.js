@@ -1,6 +1,6 @@
 // @ts-check
 
-/** Takes a file that is dropped on the page or chosen. It opens code and scenarios, and checks all else as a history. */
+/** Takes a file that is dropped or chosen. It opens code and scenarios, and checks all else as a history. */
 
 const HISTORY_MAX = 200e6; // bytes
 
@@ -51,7 +51,7 @@ class FileDrop {
     const dialog = /** @type {HTMLDialogElement} */ (byId("checker"));
     dialog.close();
     if (/\.c?js$/i.test(file.name)) {
-      if (file.size > SCENARIO_MAX) throw new Error(`${file.name} has more than ${SCENARIO_MAX} bytes. Use eddy glomers.`);
+      if (file.size > SCENARIO_MAX) throw new Error(`${file.name} has more than ${SCENARIO_MAX} bytes. Shorten it.`);
       return editor.openCode(text);
     }
     if (/^[ \t]*run[ \t]+-/m.test(text)) {

@@ -11,13 +11,27 @@
 
 const FIRST_NODE = "broadcast-plain";
 
-/** The files that texts.sh has put into the page, by their names. */
-const texts = new Map(
-  [...document.querySelectorAll("[data-file]")].map((one) => [
-    one.getAttribute("data-file") ?? "",
-    one.textContent ?? "",
-  ]),
+/** The files that texts.sh has put into the page, by their paths. */
+const textElements = new Map(
+  [...document.querySelectorAll("[data-file]")].map((one) => [one.getAttribute("data-file") ?? "", one]),
 );
+
+/**
+ * Returns "" for a file that the page lacks.
+ * @param {string} path
+ */
+const textOfFile = (path) => textElements.get(path)?.textContent ?? "";
+
+/**
+ * Returns the texts of the files whose paths match, by the pattern's first group.
+ * @param {RegExp} pattern
+ */
+function textsMatching(pattern) {
+  const paths = [...textElements.keys()].filter((path) => pattern.test(path));
+  return new Map(paths.map((path) => [pattern.exec(path)?.[1] ?? "", textOfFile(path)]));
+}
+
+const texts = textsMatching(/([^/]*)$/);
 
 /** Fills the menu of nodes, and returns the scenario of each. */
 function listClusters() {

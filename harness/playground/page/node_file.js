@@ -5,6 +5,9 @@
 const NODE_FILE_BEGIN = 'function main(require) { "use strict";\n';
 const NODE_FILE_END = "\n} // The end of your code. The rest is the helper of eddy's labs.\n";
 
+/** @param {string} name of a file of the helper */
+const helperText = (name) => textOfFile(`workloads/lab-kit/javascript/${name}`);
+
 /**
  * Whether a scenario is for that program (script.h).
  * @param {string} scenario
@@ -15,12 +18,14 @@ const namesNodeFile = (scenario) => /^[ \t]*run\s.*--bin \.\/node\.js\s/m.test(`
  * @param {string} code
  * @param {Challenge} challenge
  */
-function writeNodeFile(code, { name, workload, tests }) {
-  const modules = ["helper.js", "helper_real.js"].map((file) => `"./${file}"(require, module) {\n${texts.get(file)}},`);
+function writeNodeFile(code, { name, workload }) {
+  const modules = ["helper.js", "helper_real.js"].map(
+    (file) => `"./${file}"(require, module) {\n${helperText(file)}},`,
+  );
   return `#!/usr/bin/env node
 // After chmod +x node.js, test it with either of these:
 //   eddy glomers ${name} ./node.js
-//   maelstrom test -w ${workload} --bin ./node.js ${/--node-count \d+/.exec(tests[0].flags)?.[0] ?? ""} --time-limit 20
+//   maelstrom test -w ${workload} --bin ./node.js [the flags of the challenge]
 ${NODE_FILE_BEGIN}${code}${NODE_FILE_END}
 const sources = {
 ${modules.join("\n")}

@@ -19,7 +19,8 @@ const ENDLESS_LOOP =
 
 /** What ScriptNode gives the code in place of the global names. */
 const NODE_SCOPE =
-  "require, console, Math, setTimeout, setInterval, queueMicrotask, Promise, Date, performance, crypto, globalThis, self";
+  "require, console, Math, setTimeout, setInterval, queueMicrotask, Promise, " +
+  "Date, performance, crypto, globalThis, self";
 
 /** A mistake of the code that leaves no run to show. */
 class CodeError extends Error {}
@@ -55,7 +56,7 @@ function sandboxScript(code) {
     ${new TextDecoder().decode(embeddedFile("worker.js"))}
     scriptHost.program = program;
   })({
-    helper({ require, module, process, console, Math }) { ${texts.get("helper.js")} },`;
+    helper({ require, module, process, console, Math }) { ${helperText("helper.js")} },`;
   const linesBefore = before.split("\n").length + 1;
   const script = `${before}
     linesBefore: ${linesBefore}, code: ({ ${NODE_SCOPE} }) => (function () { "use strict";\n${code}\n}) });`;
@@ -152,8 +153,8 @@ class Sandbox {
   }
 
   /**
-   * While nodes run, the worker reports a few times a second, between two turns. The limits count ticks, so they spare a
-   * page that was asleep.
+   * While nodes run, the worker reports a few times a second, between two turns. The limits count ticks, so they
+   * spare a page that was asleep.
    * @param {Job} job
    * @param {number} limit
    * @param {(status: string) => void} tell
