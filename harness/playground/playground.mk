@@ -15,6 +15,7 @@ $(wasm)/config.mk: harness/playground/config.sh $(BUILD)/config.mk
 wasm_absent := $(patsubst %,$(BUILD)/obj/harness/%/%,cases lab os/linux outside tla vtime)
 # Only the server has this page in it. So a change of the page needs no linking.
 wasm_absent += $(BUILD)/gen/play_html.o
+include harness/playground/editor.mk
 # The runs that the page offers: puzzles, the failures of the tutorial, and those that the nodes' lessons replay.
 page_runs	:= $(sort $(wildcard harness/playground/*/*.scenario) \
 	$(shell sed -n 's,.*--replay \(tests/scenarios/[a-z0-9/-]*\).*,\1,p' nodes/*.c))
@@ -23,7 +24,7 @@ tutorial_c	:= $(sort $(shell grep -h -o 'docs/tutorial/steps/[^ ]*' $(page_runs)
 shown_c		:= $(sort $(wildcard nodes/*.c nodes/*/*.c tests/broken/*.c common/replication/*.c common/services/*.c)) \
 	$(tutorial_c)
 for_wasm	 = $(patsubst $(BUILD)/%,$(wasm)/%,$(1))
-wasm_own_o	:= $(call for_wasm,$(call object,$(playground_c)))
+wasm_own_o	:= $(call for_wasm,$(call object,$(playground_c) $(editor_c)))
 wasm_nodes_o	:= $(call for_wasm,$(common_o) $(nodes_o) $(call object,$(tutorial_c) $(labs:%=tests/labs/%/node.c)))
 wasm_harness_o	:= $(call for_wasm,$(filter-out $(wasm_absent),$(harness_o)) $(BUILD)/gen/version.o \
 	$(call object,$(wildcard harness/os/portable/*.c)))
@@ -72,9 +73,9 @@ $(wasm)/libnodes.a $(wasm)/libharness.a:
 # ---- the page ------------------------------------------------------------------
 
 $(wasm)/eddy.wasm: harness/playground/link.sh $(wasm_own_o) $(wasm)/libharness.a $(wasm)/libnodes.a
-	$(call say,LD,$@)$< $(wasm) $(wasm_own_o)
+	$(call say,LD,$@)$< $(wasm) $(wasm_own_o) $(editor_link)
 $(wasm)/worker.js: harness/playground/worker.js $(wasm)/eddy.wasm
-	@cat $(wasm)/linked.js $< >$@
+	@cat $(wasm)/linked.js $(editor_worker) $< >$@
 $(wasm)/payload.html: harness/playground/payload.sh $(wasm)/eddy.wasm $(wasm)/worker.js LICENSE
 	@$< $(wasm) >$@
 $(wasm)/texts.html: harness/playground/texts.sh $(BUILD)/gen/nodes.json $(page_runs) $(shown_c)
@@ -85,7 +86,7 @@ $(wasm)/same-hash: harness/playground/same_hash.sh $(wasm)/worker.js $(BUILD)/bi
 	$(call say,CHECK,$(wasm)/eddy.wasm)$< $(wasm) $(BUILD)/bin/eddy && touch $@
 
 playground: $(BUILD)/playground/index.html
-$(BUILD)/playground/index.html: $(play_page) $(wasm)/payload.html $(wasm)/texts.html \
+$(BUILD)/playground/index.html: $(play_page) $(wasm)/payload.html $(wasm)/texts.html $(editor_page) \
 	$(addprefix harness/playground/page/,playground.html playground.css engine.js link.js texts.js listing.js \
 	    handler.js lesson.js puzzle.js path.js files.js menu.js)
 	$(mkdir)

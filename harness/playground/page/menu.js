@@ -8,6 +8,7 @@
  *   #tutorial=CHAPTER-N               one of tutorial/
  *   #puzzle=NAME                      one of puzzles/
  *   #at=SECONDS&scenario=PACKED       a scenario of link.js; with puzzle=NAME, an attempt at that puzzle
+ *   #exercise=NAME                    the editor; editor.js has the rest of such an address
  */
 
 const FIRST_NODE = "broadcast-plain";
@@ -122,6 +123,7 @@ class Playground {
       throw new Error(`The scenario cannot be opened: ${shorten(messageOf(error), 500)}`);
     });
     if (!player) return;
+    editor.giveWayTo(player);
     this.address = location.hash;
     this.remembered = player.scenario;
     this.pane = new HandlerPane(player);
@@ -143,6 +145,7 @@ class Playground {
   /** @param {string} fragment */
   async openLink(fragment) {
     const fields = Object.fromEntries(new URLSearchParams(fragment));
+    if ("exercise" in fields) return editor.openLink(fragment);
     const { node, lesson, tutorial, puzzle: name, scenario, at = "0" } = fields;
     const puzzle = name === undefined ? undefined : choiceNamed(this.path.byName, name);
     if (!/^\d{1,6}(\.\d+)?$/.test(at) || (scenario ?? name ?? tutorial ?? node) === undefined) {
@@ -179,7 +182,7 @@ class Playground {
     const { scenario, now } = player;
     this.remembered = scenario;
     const packed = await packScenario(`${scenario.head}\n${scenario.body}\n`);
-    const puzzle = this.path.present ? `puzzle=${this.path.present.name}&` : "";
+    const puzzle = this.path.present ? `puzzle=${this.path.present.name}&` : await editor.linkFor(player);
     if (location.hash !== this.address || player !== this.page.session?.player) return;
     history.replaceState(null, "", `#${puzzle}at=${timeInFile(Math.max(now, 0))}&scenario=${packed}`);
     this.address = location.hash;
@@ -224,5 +227,6 @@ byId("lesson").addEventListener(
 
 const page = new Page();
 const playground = new Playground(page);
+const editor = new Editor(playground);
 new FileDrop((text) => playground.openFile(text));
 playground.followLink();
