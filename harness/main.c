@@ -38,6 +38,8 @@
 #include "harness/run/run.h"
 #include "harness/run/workload.h"
 #include "harness/search/scenario.h"
+#include "harness/search/sweep_journal.h"
+#include "harness/search/sweep_merge.h"
 #include "harness/search/wanted.h"
 #include "harness/tla/tla_command.h"
 #include "harness/value/json_blocks.h"
@@ -60,6 +62,7 @@ usage(FILE *out)
 	      "       eddy serve                    stored runs in a browser\n"
 	      "       eddy analyze [RUN]            judge a stored run again\n"
 	      "       eddy check HISTORY...         judge histories\n"
+	      "       eddy merge --seeds N PART...  judge the parts of a sweep together\n"
 	      "       eddy tla export|validate ...  stored runs against TLA+\n"
 	      "       eddy build NODE.c             compile a node in C\n"
 	      "       eddy cases                    run the table of cases\n"
@@ -89,6 +92,8 @@ run_tests(struct options *o)
 	struct screen shown = {0};
 	int status;
 
+	if (o->sweep)
+		totals_remove_summary(o->summary);
 	if (!junit_begin("eddy", o->junit))
 		return EXIT_ARGUMENTS;
 	if (o->source != NULL)
@@ -100,6 +105,8 @@ run_tests(struct options *o)
 		add_run(&report, "scenario", o->replay, status, &shown, NULL);
 	} else {
 		options_warn_of_unused(o, o->beside);
+		if (o->sweep)
+			journal_choose(o);
 		status = run_wanted(o, &shown);
 		if (o->sweep)
 			return status;
@@ -185,6 +192,7 @@ static const struct command_row {
     {.name = "why", .run = why_main},
     {.name = "debug", .run = debug_main},
     {.name = "serve", .run = serve_main},
+    {.name = "merge", .run = merge_main},
     {.name = "tla", .run = tla_main},
     {.name = "build", .run = build_main},
     {.name = "cases", .run = cases_main},

@@ -7,6 +7,7 @@
 #include <ctype.h>
 #include <err.h>
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,6 +19,7 @@
 #include "harness/os/home.h"
 #include "harness/os/os.h"
 #include "harness/os/version.h"
+#include "harness/value/path_digest.h"
 #include "tool.h"
 
 /* The node's struct program is compiled under this name: eddy may have a node of the same name in it. */
@@ -134,6 +136,16 @@ define_text(FILE *out, const char *name, const char *text)
 	fputs(text != NULL ? ";\n" : "0;\n", out);
 }
 
+static const char *
+digest_of(struct build *b)
+{
+	uint64_t digest = path_digest(0, arena_printf(&b->arena, "%s/node.o", b->folder));
+
+	digest = path_digest(digest, home_path(HOME_NODE_LIBRARY));
+	digest = path_digest(digest, home_path(HOME_HARNESS_LIBRARY));
+	return arena_printf(&b->arena, "%016" PRIx64, digest);
+}
+
 static int
 write_glue(struct build *b)
 {
@@ -152,6 +164,7 @@ write_glue(struct build *b)
 		define_text(out, "version_of_eddy", version_of_eddy);
 		define_text(out, "node_source_path", b->source);
 		define_text(out, "node_source_folder", b->output == NULL ? b->folder : NULL);
+		define_text(out, "node_source_digest", digest_of(b));
 	}
 	return fclose(out) == 0 ? 0 : tool_fail(EXIT_CRASH, "%s: %s", path, strerror(errno));
 }

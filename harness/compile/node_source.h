@@ -38,5 +38,6 @@ void node_source_begin(void);
 extern const char *const node_source_path;
 extern const struct program *const node_source_program;
 extern const char *const node_source_folder; /* the folder of a temporary one */
+extern const char *const node_source_digest; /* of the compiled node and of eddy's libraries */
 
 #endif

@@ -131,6 +131,7 @@ confinement_try_language(const struct submission *given, const struct language *
 	mode_t mask = umask(022); /* as for a submission: the sandbox may have a user of its own */
 
 	s.limit_s = MAX(s.limit_s, SKELETON_LIMIT_S);
+	folder_remove(builds); /* of a grading that was interrupted */
 	confinement_create_builds(&s, builds);
 	folder = folder_path(s.arena, folder_absolute(s.arena, builds), "node");
 	folder_create(folder, 0777);

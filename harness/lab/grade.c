@@ -17,6 +17,7 @@
 #include "harness/shell/shell_words.h"
 #include "intake.h"
 #include "names.h"
+#include "unfinished.h"
 
 #define SLACK_S 60 /* for a submission, beyond the limits of its stages */
 
@@ -25,6 +26,9 @@
 #define EXPORT_ENTRIES_MAX 500000
 
 #define EXIT_UNMARKED 2 /* a submission needs a person's decision */
+
+#define NOT_YET  "not marked: the grading has not finished"
+#define STUDENTS "students" /* in the folder `out` */
 
 /* In the folder `out`, while submissions are read. */
 #define EXPORT   "export"
@@ -35,9 +39,10 @@
 #define REPORT   "report.txt"
 
 struct marking {
-	const char *out;
-	const char *doubt; /* as in struct intake */
-	json_t *marks;     /* borrowed from the class */
+	const char *student, *out;
+	const char *digest; /* see unfinished.h */
+	const char *doubt;  /* as in struct intake */
+	json_t *marks;      /* borrowed from the class */
 	struct shell_words command;
 	struct job job;
 };
@@ -47,6 +52,7 @@ struct grading {
 	json_t *all;
 	json_t *languages; /* for those that were tried: why nothing in it works, or an empty text */
 	struct pool pool;
+	struct unfinished unfinished;
 	bool broke; /* eddy itself could not go on with some submission */
 };
 
@@ -62,7 +68,7 @@ static json_t *
 blank_marks(struct arena *arena, const struct student *student)
 {
 	json_t *marks = json_pack("{s:s, s:n, s:n, s:s, s:[], s:s, s:s, s:b, s:s, s:[]}", "student",
-	    name_shown(arena, student->label), "points", "possible", "reason", "", "stages", "name",
+	    name_shown(arena, student->label), "points", "possible", "reason", NOT_YET, "stages", "name",
 	    name_shown(arena, student->name), "id", name_shown(arena, student->id), "late", student->late, "notes", "",
 	    "entries");
 
@@ -90,7 +96,6 @@ conclude(const struct submission *s, const struct marking *marking, const char *
 	if (fclose(report) == EOF)
 		err(EXIT_CRASH, "%s", path);
 	gradebook_write_results(s, marking->marks, marking->out);
-	gradebook_print(s->arena, marking->marks);
 }
 
 /* Returns NULL, or why the points may be lost through no fault of the student's. */
@@ -115,13 +120,32 @@ unfair(const struct grading *g, const struct marking *marking, const json_t *sta
 	return NULL;
 }
 
+/* Returns what `eddy lab` has written for a submission, or NULL. */
+static json_t *
+load_marks(struct arena *arena, const struct marking *marking)
+{
+	return json_load_file(folder_path(arena, marking->out, SUBMISSION_RESULTS "/" SUBMISSION_MARKS), 0, NULL);
+}
+
+/* The tables are up to date however eddy ends. JUnit's report may go to a pipe, so it is written only once. */
+static void
+write_tables(const struct grading *g)
+{
+	struct arena arena = {0};
+	struct submission brief = *g->s;
+
+	brief.arena = &arena;
+	brief.junit = NULL;
+	gradebook_write(&brief, g->all);
+	arena_free(&arena);
+}
+
 static bool
 collect(void *arg, struct job *job)
 {
 	struct grading *g = arg;
 	const struct marking *marking = job->arg;
-	const char *path = folder_path(g->s->arena, marking->out, SUBMISSION_RESULTS "/" SUBMISSION_MARKS);
-	json_auto_t *marks = job->status <= 1 ? json_load_file(path, 0, NULL) : NULL;
+	json_auto_t *marks = job->status <= 1 ? load_marks(g->s->arena, marking) : NULL;
 	const char *refusal = marks != NULL ? unfair(g, marking, json_object_get(marks, "stages")) : "see " REPORT;
 
 	g->broke |= marks == NULL;
@@ -129,7 +153,10 @@ collect(void *arg, struct job *job)
 		json_object_update(marking->marks, marks);
 	status_erase();
 	conclude(g->s, marking, refusal);
-	fflush(stdout);
+	if (refusal == NULL)
+		unfinished_note(&g->unfinished, marking->student, marking->digest);
+	write_tables(g);
+	gradebook_print(g->s->arena, marking->marks);
 	return false;
 }
 
@@ -232,22 +259,54 @@ add_job(struct grading *g, struct marking *marking, size_t students)
 }
 
 static void
+remove_all(struct arena *arena, const char *folder, const char *const *names)
+{
+	for (; *names != NULL; names++)
+		folder_remove(folder_path(arena, folder, *names));
+}
+
+/* Takes the mark that an interrupted grading has given to the same files, or else removes what that has left. */
+static bool
+recall(const struct grading *g, struct marking *marking)
+{
+	struct arena *arena = g->s->arena;
+	json_auto_t *marks = NULL;
+
+	marking->digest = unfinished_digest(&g->unfinished, folder_path(arena, marking->out, ARRANGED));
+	if (unfinished_recall(&g->unfinished, marking->student, marking->digest))
+		marks = load_marks(arena, marking);
+	if (marks != NULL)
+		json_object_update(marking->marks, marks);
+	else
+		remove_all(
+		    arena, marking->out, (const char *const[]){SUBMISSION_RESULTS, REPORT, GRADEBOOK_RESULTS, NULL});
+	return marks != NULL;
+}
+
+static void
 prepare(struct grading *g, const struct roster *roster, const struct student *student)
 {
 	const struct submission *s = g->s;
 	struct marking *marking = arena_alloc(s->arena, sizeof(*marking));
 	const char *refusal;
 
-	*marking = (struct marking){.out = arena_printf(s->arena, "%s/students/%s", s->out, student->label),
+	*marking = (struct marking){.student = student->label,
+	    .out = arena_printf(s->arena, "%s/" STUDENTS "/%s", s->out, student->label),
 	    .marks = blank_marks(s->arena, student),
 	    .command.arena = s->arena};
 	json_array_append_new(g->all, marking->marks);
-	folder_create(marking->out, 0777);
-	if ((refusal = arrange(s, roster, student, marking)) != NULL ||
-	    (refusal = lacking_tools(g, roster, marking)) != NULL)
+	if (folder_type(marking->out) == 0)
+		folder_create(marking->out, 0777);
+	folder_remove(folder_path(s->arena, marking->out, ARRANGED));
+	refusal = arrange(s, roster, student, marking);
+	if (recall(g, marking)) {
+		gradebook_print(s->arena, marking->marks);
+	} else if (refusal != NULL || (refusal = lacking_tools(g, roster, marking)) != NULL) {
 		conclude(s, marking, refusal);
-	else
+		gradebook_print(s->arena, marking->marks);
+	} else {
 		add_job(g, marking, roster->count);
+	}
 }
 
 /* ---- the class ------------------------------------------------------------------------------ */
@@ -269,28 +328,51 @@ read_class(struct roster *roster, const struct submission *s)
 	return roster->refusal;
 }
 
-/* Creates the folder `out`, unless nobody can be marked. */
+/* Removes the folders of students who have left the class since the grading began. */
 static void
-begin(struct roster *roster, const struct submission *s, const char *class)
+remove_former(const struct roster *roster, const char *students)
 {
-	const char *why;
+	for (char **name = folder_entries(roster->arena, students); name != NULL && *name != NULL; name++) {
+		size_t i = 0;
 
-	folder_create(s->out, 0700);
-	if ((why = read_class(roster, s)) != NULL) {
-		folder_remove(s->out);
-		errx(EXIT_ARGUMENTS, "%s %s", class, name_shown(s->arena, why));
+		while (i < roster->count && strcmp(roster->students[i].label, *name) != 0)
+			i++;
+		if (i == roster->count)
+			folder_remove(folder_path(roster->arena, students, *name));
 	}
-	if ((why = confinement_try(s)) != NULL) {
-		folder_remove(s->out);
-		errx(EXIT_CRASH, "%s", why);
-	}
-	folder_create(folder_path(s->arena, s->out, "students"), 0777);
+}
+
+/* Nobody can be marked, so a new folder `out` does not stay. */
+static _Noreturn void
+refuse(const struct grading *g, int status, const char *why)
+{
+	if (!g->unfinished.is_resumed)
+		folder_remove(g->s->out);
+	errx(status, "%s", why);
+}
+
+static void
+begin(struct roster *roster, const struct grading *g, const char *class)
+{
+	const struct submission *s = g->s;
+	const char *students = folder_path(s->arena, s->out, STUDENTS), *why;
+
+	remove_all(s->arena, s->out, (const char *const[]){EXPORT, UNPACKED, GRADEBOOK_CSV, SUBMISSION_MARKS, NULL});
+	if ((why = read_class(roster, s)) != NULL)
+		refuse(g, EXIT_ARGUMENTS, arena_printf(s->arena, "%s %s", class, name_shown(s->arena, why)));
+	if ((why = confinement_try(s)) != NULL)
+		refuse(g, EXIT_CRASH, why);
+	if (folder_type(students) == 0)
+		folder_create(students, 0777);
+	remove_former(roster, students);
+	if (g->unfinished.is_resumed)
+		printf("Going on with the unfinished grading in %s.\n", s->out);
 	if (*roster->left_out != '\0')
 		printf("Left out, since they belong to no student: %s\n", name_shown(s->arena, roster->left_out));
 }
 
 static int
-finish(const struct grading *g)
+finish(const struct grading *g, int interrupt)
 {
 	size_t i, marked = 0, count = json_array_size(g->all);
 	const json_t *marks;
@@ -298,6 +380,13 @@ finish(const struct grading *g)
 	json_array_foreach (g->all, i, marks)
 		marked += gradebook_has_mark(marks);
 	gradebook_write(g->s, g->all);
+	unfinished_close(&g->unfinished, interrupt == 0 && !g->broke);
+	if (interrupt != 0) {
+		printf("Interrupted: %zu of %zu submissions marked, in %s/" GRADEBOOK_CSV
+		       ". The same command goes on.\n",
+		    marked, count, g->s->out);
+		return 128 + interrupt;
+	}
 	printf("%zu of %zu submissions graded: %s has marks.csv, marks.json and students/NAME/" REPORT "\n", marked,
 	    count, g->s->out);
 	if (marked < count)
@@ -318,7 +407,8 @@ submission_grade(const struct submission *given)
 
 	if ((s.folder = realpath(given->folder, class)) == NULL)
 		err(EXIT_ARGUMENTS, "%s", given->folder);
-	begin(&roster, &s, given->folder);
+	unfinished_open(&g.unfinished, &s);
+	begin(&roster, &g, given->folder);
 	/* A mere user can find the programs of other submissions that are being marked. */
 	g.pool = (struct pool){
 	    .capacity = confinement_is(&s, "user") ? 1 : s.jobs, .ended = collect, .tick = show_progress, .arg = &g};
@@ -328,10 +418,8 @@ submission_grade(const struct submission *given)
 	folder_remove(folder_path(s.arena, s.out, EXPORT));
 	if (s.secret != NULL)
 		setenv(CONFINEMENT_SECRET, s.secret, 1);
-	if ((interrupt = pool_run(&g.pool)) != 0) {
-		status_interrupted();
-		return 128 + interrupt;
-	}
+	write_tables(&g);
+	interrupt = pool_run(&g.pool);
 	status_clear(STATUS_TASK);
-	return finish(&g);
+	return finish(&g, interrupt);
 }

@@ -93,7 +93,7 @@ gradebook_write_results(const struct submission *s, const json_t *marks, const c
 		output = arena_printf(s->arena, "%s%sNotes: %s.", output, *output != '\0' ? "\n" : "", notes);
 	results = json_pack("{s:I, s:s, s:s, s:s, s:o}", "score", json_integer_value(json_object_get(marks, "points")),
 	    "output", output, "output_format", "text", "stdout_visibility", "after_published", "tests", tests);
-	write_json(s, folder, "results.json", results);
+	write_json(s, folder, GRADEBOOK_RESULTS, results);
 }
 
 /* ---- the class ----------------------------------------------------------------------- */
@@ -137,7 +137,7 @@ write_csv(const struct submission *s, const json_t *all)
 		add_cell(&csv, text_in(marks, "notes"));
 		buffer_append_char(&csv, '\n');
 	}
-	folder_write(s->arena, s->out, "marks.csv", buffer_string(&csv));
+	folder_write(s->arena, s->out, GRADEBOOK_CSV, buffer_string(&csv));
 	buffer_free(&csv);
 }
 

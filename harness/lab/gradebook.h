@@ -10,6 +10,9 @@
 
 #include "submission.h"
 
+#define GRADEBOOK_CSV     "marks.csv"
+#define GRADEBOOK_RESULTS "results.json"
+
 /* Returns whether the student has got a mark. */
 bool gradebook_has_mark(const json_t *marks);
 /* Prints a student's row. */

@@ -260,6 +260,7 @@ grade(struct submission *s, const struct arguments *a)
 	if (s->lab == NULL)
 		errx(EXIT_ARGUMENTS, "lab grade needs --lab LAB: `eddy lab list` shows the labs");
 	s->folder = a->operand;
+	s->date_given = a->date != NULL || s->date == getenv(START_DATE_VARIABLE);
 	s->out = s->out != NULL ? s->out : "marks";
 	s->confine = s->confine != NULL ? s->confine : "sandbox";
 	return submission_grade(s);

@@ -28,6 +28,7 @@ struct submission {
 	const char *node;    /* a linked program in place of the student's */
 	const char *bug;     /* the number of its planted bug */
 	const char *date;    /* at which simulated programs start (start_date.h); never NULL */
+	bool date_given;     /* by a flag or a variable */
 	const char *junit;
 	bool verbose;              /* print all details of a failure, in place of its screen */
 	int only;                  /* the one stage to run */
@@ -81,7 +82,9 @@ bool submission_rates(const struct submission *);
 
 /* ---- grade.c ---- */
 
-/* Marks the class in `folder`, which may be an archive, and writes the marks of all to `out`. Returns an exit status.
+/*
+ * Marks the class in `folder`, which may be an archive, and writes the marks of all to `out`. It goes on with a grading
+ * that was interrupted there (unfinished.h). Returns an exit status.
  */
 int submission_grade(const struct submission *);
 

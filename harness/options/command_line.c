@@ -34,15 +34,54 @@ put_all(const struct options *o, uint64_t seed, struct buffer *line)
 			flag->type->write(&run, flag, line);
 }
 
+static void
+put_arguments(const struct options *o, struct buffer *line)
+{
+	if (o->test.cluster.node.args != NULL && o->test.cluster.node.args[0] != NULL)
+		buffer_append_string(line, " --");
+	shell_words_quote_all(line, (const char *const *)o->test.cluster.node.args);
+}
+
 void
 options_replay(const struct options *o, uint64_t seed, struct buffer *line)
 {
 	(o->swarm ? put_swarm : put_all)(o, seed, line);
 	if (o->test.transcript)
 		buffer_append_string(line, " --transcript");
-	if (o->test.cluster.node.args != NULL && o->test.cluster.node.args[0] != NULL)
-		buffer_append_string(line, " --");
-	shell_words_quote_all(line, (const char *const *)o->test.cluster.node.args);
+	put_arguments(o, line);
+}
+
+/* Appends a flag as often as it was given, with its values as they were typed. */
+static void
+put_given(const struct options *o, const struct flag *wanted, struct buffer *line)
+{
+	for (const char *const *word = o->given; *word != NULL; word++) {
+		const struct flag *flag = flag_of_word(*word, IN_SIM);
+		const char *value = *word + ((*word)[1] == '-' ? strcspn(*word, "=") : strlen("-w"));
+
+		value = flag_word_count(flag, *word) == 2 ? *++word : value + (*value == '=');
+		if (flag != wanted)
+			continue;
+		buffer_printf(line, " --%s", flag->name);
+		shell_words_quote_all(line, (const char *const[]){*value != '\0' ? value : NULL, NULL});
+	}
+}
+
+/* A swarm draws the flags that were not given, so there even a flag with its default counts. */
+void
+options_identity(const struct options *o, struct buffer *line)
+{
+	for (const struct flag *flag = flags; flag->name != NULL; flag++) {
+		if (flag->role != ROLE_RUN || flag->type == &flag_date)
+			continue;
+		if (o->swarm)
+			put_given(o, flag, line);
+		else if (is_written(o, flag))
+			flag->type->write(o, flag, line);
+	}
+	if (o->swarm)
+		buffer_append_string(line, " --swarm");
+	put_arguments(o, line);
 }
 
 void

@@ -729,15 +729,15 @@ parse_replay(struct parsing *p, const struct flag *flag, const char *value)
 const struct flag_type flag_replay = {.parse = parse_replay};
 
 /* Reads "A..B", or "N" for 1..N. */
-static bool
-read_seeds(const char *text, uint64_t *first, uint64_t *last)
+bool
+options_read_seeds(const char *text, uint64_t *first, uint64_t *last)
 {
 	const char *dots = strstr(text, ".."), *end = text + strlen(text);
 
-	if (dots != NULL)
-		return decimal_unsigned(text, dots, first) && decimal_unsigned(dots + 2, end, last);
 	*first = 1;
-	return decimal_unsigned(text, end, last);
+	if (dots != NULL && !decimal_unsigned(text, dots, first))
+		return false;
+	return decimal_unsigned(dots != NULL ? dots + 2 : text, end, last) && *first <= *last;
 }
 
 static bool
@@ -745,7 +745,7 @@ parse_seeds(struct parsing *p, const struct flag *flag, const char *value)
 {
 	struct options *o = p->options;
 
-	if (!read_seeds(value, &o->test.seed, &o->last_seed) || o->test.seed > o->last_seed)
+	if (!options_read_seeds(value, &o->test.seed, &o->last_seed))
 		return bad_value(p, flag, "a number of seeds, or a range FIRST..LAST", value);
 	o->sweep = true;
 	return true;

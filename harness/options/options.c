@@ -399,6 +399,8 @@ finish_date(struct parsing *p)
 		return true;
 	date = start_date_default();
 	p->given[p->given_count++] = "--date";
+	if (date != getenv(START_DATE_VARIABLE))
+		o->default_date = &p->given[p->given_count];
 	p->given[p->given_count++] = date;
 	return start_date_parse(date, &o->test.cluster.node.date_s) ||
 	       flag_bad(p, START_DATE_VARIABLE ": expected " START_DATE_FORM ", not '%s'", date);

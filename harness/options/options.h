@@ -45,12 +45,13 @@ enum check_answer {
 struct options {
 	enum command command;
 	struct test_options test;
-	const char *const *given; /* the flags that define a run, as they were typed; NULL-terminated */
-	const char *source;       /* the C file of --node, if it has yet to be compiled (node_source.h) */
-	const char *bin_source;   /* --bin as it was typed, if test.cluster.node.bin was built from it; or NULL */
-	bool race_detector;       /* it is built with one */
-	const char *junit;        /* the file for a report in JUnit's XML; NULL: none */
-	double workload_limit_s;  /* for each answer of a workload outside the tree */
+	const char *const *given;  /* the flags that define a run, as they were typed; NULL-terminated */
+	const char *source;        /* the C file of --node, if it has yet to be compiled (node_source.h) */
+	const char *bin_source;    /* --bin as it was typed, if test.cluster.node.bin was built from it; or NULL */
+	bool race_detector;        /* it is built with one */
+	const char *junit;         /* the file for a report in JUnit's XML; NULL: none */
+	double workload_limit_s;   /* for each answer of a workload outside the tree */
+	const char **default_date; /* the date among `given`, if eddy has chosen it; otherwise NULL */
 	bool seed_given;
 	bool transit_given, writeback_given;
 	int64_t test_count; /* run the test this many times, or until it is not valid */
@@ -62,6 +63,8 @@ struct options {
 	int tempo;            /* a swarm stretches its times by this factor (tempo.h); 0: it was not measured */
 	double time_budget_s; /* for all runs of the command, in real time (budget.h); 0: no limit */
 	const char *summary;  /* a sweep's figures go into this file, as JSON; NULL: nowhere */
+	const char *part;     /* the result of each seed goes into this file (sweep_journal.h); NULL: nowhere */
+	bool part_is_cached;  /* eddy has chosen that file */
 	int64_t jobs;         /* seeds that run at a time; 0: one for each processor */
 	int64_t failures;     /* a sweep stops after this many failing seeds */
 	struct explore_limits explore;
@@ -104,6 +107,9 @@ int options_build(struct options *);
 /* Returns --bin as the user has typed it, which is how commands and scenarios name the program. */
 const char *options_bin(const struct options *);
 
+/* Reads the value of --seeds. Returns false if it is neither N nor FIRST..LAST, or if it has no seed. */
+bool options_read_seeds(const char *text, uint64_t *first, uint64_t *last);
+
 /* Prints a warning on stderr for each flag among these words that has no effect. They end with NULL, or are NULL. */
 void options_warn_of_unused(const struct options *, char *const *words);
 
@@ -118,6 +124,8 @@ bool options_has_own_program(const struct options *);
  */
 void options_command(const struct options *, uint64_t seed, struct buffer *);
 void options_replay(const struct options *, uint64_t seed, struct buffer *);
+/* Appends a text that is the same for all command lines that give the same runs for the same seeds and date. */
+void options_identity(const struct options *, struct buffer *);
 /* Appends the beginning of a command that replays a scenario. `extra` has the words that will follow, or is NULL. */
 void options_scenario_command(const char *path, char *const *extra, struct buffer *);
 

@@ -29,6 +29,12 @@ kind_at(const struct workload *workload, int number)
 	return subkind != NULL ? subkind[number] : (struct subkind){0};
 }
 
+const char *
+tried_kind_name(const struct workload *workload, int number)
+{
+	return kind_at(workload, number).name;
+}
+
 static void
 count_operation(struct tried *tried, const struct workload *workload, const struct op *asked, bool has_succeeded)
 {
@@ -195,18 +201,19 @@ print_untried_lag(const struct test_options *o)
 void
 tried_print(const struct tried *tried, const struct test_options *options)
 {
+	const bool advises = options != NULL && options->schedule.operations == NULL;
 	struct buffer flags = {0};
 
-	if (options->schedule.operations == NULL)
+	if (advises)
 		suggest(tried, options, &flags);
 	printf("Tried: %" PRIu64 " of %" PRIu64 " operations succeeded, %" PRIu64 " of them overlapping; %" PRIu64
 	       " fault%s.%s%s\n",
 	    tried->successes, tried->operations, tried->overlapping, tried->faults, tried->faults == 1 ? "" : "s",
 	    flags.length > 0 ? " For more:" : "", buffer_string(&flags));
 	buffer_free(&flags);
-	if (tried->threaded && !tried->raced && options->schedule.operations == NULL)
+	if (tried->threaded && !tried->raced && advises)
 		puts("Not tried: races between the threads of a node. For those: --races calls, or --swarm");
-	if (tried->uses_services && tried->faults == 0 && options->schedule.operations == NULL)
+	if (tried->uses_services && tried->faults == 0 && advises)
 		print_untried_lag(options);
 	print_places(&tried->places);
 }

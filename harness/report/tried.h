@@ -21,11 +21,14 @@ struct tried {
 	struct places places;
 };
 
+/* Returns the name of kinds[number], or NULL for the number after the last one. */
+const char *tried_kind_name(const struct workload *, int number);
+
 struct tried tried_of_run(const struct run *, const struct test_options *);
 void tried_add(struct tried *sum, const struct tried *);
 
 /* Prints one line with the figures and, where they are low, the flags that raise them. Then says which races
- * were not tried, and lists the places reached. */
+ * were not tried, and lists the places reached. Without options it gives no advice. */
 void tried_print(const struct tried *, const struct test_options *);
 /*
  * Appends a line for each kind of operation that was asked for and never succeeded in `where` ("any seed"). Returns

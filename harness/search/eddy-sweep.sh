@@ -1,75 +1,54 @@
 #!/bin/sh
 #
-# eddy-sweep(1) sweeps over seeds on several machines, with GNU parallel, and collects the seeds that fail. The same
-# command continues where an earlier one stopped. If a machine is lost, others do its work.
+# eddy-sweep(1) shares out the seeds of a sweep with GNU parallel. It judges nothing: the machines run `eddy sim --part`,
+# and `eddy merge` says which seeds are missing and gives the verdict. If a machine is lost, others do its work.
 
 set -u
 # shellcheck disable=SC2016 # backquotes that are text
 usage='usage: eddy-sweep [option]... [--] flag...
 Sweeps seeds of `eddy sim flag...` over machines. In DIR are then:
   failing     one line a seed that failed: the seed, and the command that runs it again
-  chunks/     what eddy printed for each chunk of seeds
+  chunks/     what eddy printed for each chunk of seeds, and its part for `eddy merge`
   date        the default of --date, which is the same for all chunks
-  joblog      which chunks are done; the same command goes on from there
+  joblog      which machine ran which chunk
+The same command goes on with the seeds that are missing.
   --seeds A..B     which (default 1..10000)
   --chunk N        seeds at a time (default 100)
   --sshlogin LIST  machines, as GNU parallel has them: "8/one,4/user@two,:" (default $SSHLOGIN, or this one)
   --remote DIR     where eddy runs on each of them (default: where it runs here). That is the top of its
                    checkout; an installed eddy runs in the current directory, and needs the same path everywhere
   --dir DIR        where the results go (default: sweep)
+  --junit FILE, --summary FILE   as for eddy sim, over all chunks
   --help           this
-Exit status: 0 all valid, 1 some seeds are not, 2 some chunks are not done, 254 bad arguments.'
+Exit status: 0 all valid, 1 some seeds are not, 2 some are missing or have no verdict,
+254 bad arguments, or DIR has results of another sweep or program.'
 
 bad() {
 	echo "eddy-sweep: $*" >&2
 	exit 254
 }
 
-# simulate A..B flag...: sweeps these seeds here. What follows a "--" among the flags is the node's.
-# shellcheck disable=SC2086 # $own is words
-simulate() {
-	own="--jobs 1 --failures 1000000 --minimise-budget 0 -q --seeds $1"
-	shift
+# GNU parallel calls `--run DIR EDDY DATE A..B flag...` on the machines. The part and eddy's exit status come back on
+# stderr, in marked lines, since a login may print there, too. If eddy was stopped, another machine tries again.
+if [ "${1:-}" = --run ]; then
+	cd "$2" && part=$(mktemp) || exit 1
+	trap 'rm -f "$part"' EXIT
+	trap : INT TERM HUP
+	eddy=$3 range=$5
+	export EDDY_DATE="$4"
+	shift 5
 	for word; do
 		shift
-		if [ "$word" = -- ]; then
-			set -- "$@" $own
-			own=
+		if [ "$word" = -- ] && [ -n "$range" ]; then
+			set -- "$@" --jobs 1 --failures 1000000 --minimise-budget 0 -q --seeds "$range" --part "$part"
+			seeds=$range range=
 		fi
 		set -- "$@" "$word"
 	done
-	"$eddy" sim "$@" $own
-}
-
-# outcome A..B: reads what eddy printed for a chunk. If all its seeds have run, and each has a verdict, it prints
-# "failing SEED COMMAND" for those that failed, and then "runs N". Otherwise it fails. Seeds are only text in here.
-outcome() {
-	LC_ALL=C awk -v range="$1" '
-		{ end = $0 }
-		sub(/^(first )?failing seed /, "") && sub(/; again with:/, "") { failing[++count] = $0 }
-		# In this chunk a kind of operation never succeeded. Its first seed stands for it.
-		sub(/^to see one run:/, "") { failing[++count] = substr(range, 1, index(range, ".") - 1) $0 }
-		/^[0-9]+ runs? ha(s|ve) no verdict; / { cut = 1 }
-		END {
-			if (cut || index(end, "seeds " range ": ") != 1 || end !~ (count > 0 ? " not valid$" : " all valid$"))
-				exit 1
-			for (i = 1; i <= count; i++)
-				print "failing", failing[i]
-			split(end, words, " ")
-			print "runs", words[3]
-		}'
-}
-
-# GNU parallel calls `--run DIR EDDY DATE A..B flag...` on the machines. It succeeds if all seeds have run, also if some
-# have failed. Otherwise another machine tries them again.
-if [ "${1:-}" = --run ]; then
-	cd "$2" || exit 1
-	eddy=$3
-	export EDDY_DATE="$4"
-	shift 4
-	output=$(simulate "$@" 2>&1)
-	printf '%s\n' "$output"
-	printf '%s\n' "$output" | outcome "$1" >/dev/null
+	"$eddy" sim "$@" 2>&1
+	echo "eddy-status $?" >&2
+	LC_ALL=C sed 's/^/eddy-part /' "$part" >&2
+	[ -s "$part" ] && ! "$eddy" merge -q --seeds "$seeds" "$part" 2>&1 | grep -q '^missing seeds '
 	exit
 fi
 
@@ -110,19 +89,21 @@ is_at_most() {
 	[ $at_most -eq 1 ]
 }
 
-# Prints A..B for each chunk.
-ranges() {
-	go_to "$first"
-	while is_at_most "$last"; do
-		from=$seed
-		advance $((size - 1))
-		is_at_most "$last" || go_to "$last"
-		echo "$from..$seed" || return
-		advance 1
+# Reads ranges of seeds, and prints A..B for each of their chunks.
+chunks() {
+	while read -r range; do
+		go_to "${range%..*}"
+		while is_at_most "${range#*..}"; do
+			from=$seed
+			advance $((size - 1))
+			is_at_most "${range#*..}" || go_to "${range#*..}"
+			echo "$from..$seed" || return
+			advance 1
+		done
 	done
 }
 
-# ---- the sweep ----------------------------------------------------------------
+# ---- the command line ---------------------------------------------------------
 
 # In an installation this script lies beside eddy. Relative paths begin at $here, or at --remote on the machines.
 folder=$(cd "$(dirname "$0")" && pwd) || exit 1
@@ -132,11 +113,11 @@ else
 	here=$(cd "$folder/../.." && pwd) eddy=${BUILD:-build}/bin/eddy self=
 fi
 
-seeds=1..10000 chunk=100 dir=sweep remote=$here sshlogin=${SSHLOGIN:-:}
+seeds=1..10000 chunk=100 dir=sweep remote=$here sshlogin=${SSHLOGIN:-:} junit='' summary=''
 while [ $# -gt 0 ]; do
 	case $1 in
 	--help) echo "$usage" && exit 0 ;;
-	--seeds | --chunk | --sshlogin | --remote | --dir)
+	--seeds | --chunk | --sshlogin | --remote | --dir | --junit | --summary)
 		[ $# -gt 1 ] || bad "$1: a value is missing"
 		case $1 in
 		--seeds) seeds=$2 ;;
@@ -144,6 +125,8 @@ while [ $# -gt 0 ]; do
 		--sshlogin) sshlogin=$2 ;;
 		--remote) remote=$2 ;;
 		--dir) dir=$2 ;;
+		--junit) junit=$2 ;;
+		--summary) summary=$2 ;;
 		esac
 		shift 2
 		;;
@@ -163,61 +146,122 @@ are_seeds || bad "--seeds takes A..B with 0 <= A <= B <= $seed_max, not '$seeds'
 size=$(number "$chunk" 18) || size=0
 [ "$size" -gt 0 ] || bad "--chunk takes a number from 1 to 10^18 - 1, not '$chunk'"
 command -v parallel >/dev/null || bad "GNU parallel is missing: install the package parallel"
-(cd "$here" && simulate "$first..$first" "$@" >/dev/null)
-[ $? -ne 254 ] || bad "eddy does not take these flags"
-
-mkdir -p "$dir/chunks" || exit 1
-dir=$(cd "$dir" && pwd)
 what="--seeds $seeds --chunk $chunk -- $*"
-[ -e "$dir/command" ] || printf '%s\n' "$what" >"$dir/command"
-[ "$(cat "$dir/command")" = "$what" ] || bad "$dir is of another sweep: $(cat "$dir/command")"
 
-# All chunks simulate the same date, on whichever day they run. The second form of date(1) is that of the BSDs.
-if [ ! -s "$dir/date" ]; then
-	echo "${EDDY_DATE:-$(date -u -d tomorrow +%F 2>/dev/null || date -u -v+1d +%F)}" >"$dir/date" || exit 2
+# The reports are for the merge, also if they stand among the flags. These then always have a "--", before the node's.
+before=
+for word; do
+	shift
+	case $before/$word in
+	--/*) set -- "$@" "$word" && continue ;;
+	--junit/*) junit=$word ;;
+	--summary/*) summary=$word ;;
+	/--junit=*) junit=${word#*=} ;;
+	/--summary=*) summary=${word#*=} ;;
+	/--junit | /--summary) ;;
+	*) set -- "$@" "$word" ;;
+	esac
+	case $word in -- | --junit | --summary) before=$word ;; *) before= ;; esac
+done
+case $before in '') set -- "$@" -- ;; --?*) bad "$before: a value is missing" ;; esac
+
+# ---- the sweep ----------------------------------------------------------------
+
+absolute() { case $1 in /* | '') printf '%s\n' "$1" ;; *) printf '%s\n' "$PWD/$1" ;; esac }
+
+# merge ARGUMENT...: the output goes to $dir/merged.
+merge() { (cd "$here" && "$eddy" merge -q --seeds "$seeds" "$@" >"$dir/merged"); }
+
+# said SCRIPT: picks lines of that output with sed(1).
+said() { LC_ALL=C sed -n "$1" "$dir/merged"; }
+
+# distribute RANGES FOLDER JOBLOG flag...: runs each chunk on some machine. A signal only ends GNU parallel.
+distribute() {
+	ranges=$1 results=$2 joblog=$3
+	shift 3
+	[ -n "$ranges" ] && [ -z "$stopped" ] || return
+	[ ! -s "$joblog" ] || joblog=+$joblog
+	echo "$ranges" | chunks | parallel --will-cite --quote --sshlogin "$sshlogin" --joblog "$joblog" --retries 3 \
+		--results "$results/{}" "${self:-$remote/harness/search/eddy-sweep.sh}" --run "$remote" "$eddy" "$date" \
+		'{}' "$@" >/dev/null 2>"$dir/stderr" &
+	trap 'stopped=yes; kill $! 2>/dev/null; wait $!' INT TERM HUP
+	wait $!
+	trap - INT TERM HUP
+	grep -a -v -E '^eddy-(part|status) ' "$dir/stderr" >"$dir/errors"
+	rm "$dir/stderr"
+}
+
+# collect FOLDER: takes the parts out of what the machines have sent.
+collect() {
+	for sent in "$1"/*.err; do
+		[ ! -f "$sent" ] || { LC_ALL=C sed -n 's/^eddy-part //p' "$sent" >"${sent%.err}.part" && rm "$sent"; }
+	done
+}
+
+# Runs the first seed. That tries the flags, and its part, without the result, says what the program is now.
+probe() {
+	distribute "$first..$first" "$dir/probe" /dev/null "$@"
+	if grep -q -s -x 'eddy-status 254' "$dir/probe/$first..$first.err"; then
+		cat "$dir/probe/$first..$first" >&2
+		bad "eddy does not take these flags"
+	fi
+	collect "$dir/probe"
+	grep -a -s -v '^{"seed":' "$dir/probe/$first..$first.part" >"$dir/now.part"
+}
+
+merge_chunks() {
+	collect "$dir/chunks"
+	merge "$@" "$dir/now.part" "$dir/chunks"
+	status=$?
+	[ $status -ne 254 ] || [ -s "$dir/merged" ] || bad "to begin anew, remove $dir or name another one with --dir"
+}
+
+began=$(date +%s) stopped=''
+dir=$(absolute "${dir:-.}") junit=$(absolute "$junit") summary=$(absolute "$summary")
+rm -rf "$dir/probe" && mkdir -p "$dir/chunks" "$dir/probe" || exit 2
+
+# GNU parallel measures command lines with the first `echo` in PATH, and a checkout has a node of that name.
+if [ "$(env echo works 2>&1 </dev/null)" != works ]; then
+	ln -s /bin/echo "$dir/probe/echo" && PATH=$dir/probe:$PATH
 fi
 
-began=$(date +%s)
-ranges | parallel --will-cite --quote --sshlogin "$sshlogin" --joblog "$dir/joblog" --resume-failed --retries 3 \
-	--results "$dir/chunks/{}" "${self:-$remote/harness/search/eddy-sweep.sh}" --run "$remote" "$eddy" \
-	"$(cat "$dir/date")" '{}' "$@" >/dev/null 2>"$dir/errors"
+# Until the end, the reports say that all seeds are missing.
+[ ! -f "$summary" ] || merge --summary "$summary" "$dir/probe"
+[ -p "$junit" ] || [ -c "$junit" ] || merge ${junit:+--junit "$junit"} "$dir/probe" || [ $? -ne 254 ] || exit 254
+[ ! -e "$dir/command" ] || [ "$(cat "$dir/command")" = "$what" ] || bad "$dir is of another sweep: $(cat "$dir/command")"
+rm -f "$dir/failing" "$dir/summary.json"
+
+# All chunks simulate the same date, on whichever day they run. The second form of date(1) is that of the BSDs.
+date=${EDDY_DATE:-$(date -u -d tomorrow +%F 2>/dev/null || date -u -v+1d +%F)}
+[ ! -s "$dir/date" ] || date=$(cat "$dir/date")
+
+if ! probe "$@"; then
+	cat "$dir/probe/$first..$first" "$dir/errors" 2>/dev/null | tail -n 5 >&2
+	echo "seeds $seeds: 0 passed, 0 failed, since no machine has run the first one; in $dir"
+	exit 2
+fi
+printf '%s\n' "$what" >"$dir/command" && echo "$date" >"$dir/date" || exit 2
+
+merge_chunks
+distribute "$(said 's/^missing seeds //p')" "$dir/chunks" "$dir/joblog" "$@"
+merge_chunks --summary "$dir/summary.json" ${junit:+--junit "$junit"}
 
 # ---- what came of it ----------------------------------------------------------
 
-# A chunk counts by what eddy printed for it, whatever its job's status was.
-total=0 done=0
-: >"$dir/found" && : >"$dir/undone" || exit 2
-for range in $(ranges); do
-	total=$((total + 1))
-	if [ -f "$dir/chunks/$range" ] && outcome "$range" <"$dir/chunks/$range" >>"$dir/found"; then
-		done=$((done + 1))
-	else
-		echo $total >>"$dir/undone"
-	fi
-done
-runs=0
-# shellcheck disable=SC2013 # each line is one word
-for count in $(LC_ALL=C sed -n 's/^runs //p' "$dir/found"); do
-	runs=$((runs + count))
-done
-LC_ALL=C sed -n 's/^failing //p' "$dir/found" >"$dir/failing" || exit 2
-LC_ALL=C sort -n -o "$dir/failing" "$dir/failing" || exit 2
-cat "$dir/failing"
-failed=$(wc -l <"$dir/failing")
+figure() { sed -n "s/.*\"$1\": \\([0-9]*\\).*/\\1/p" "$dir/summary.json"; }
 
-# The runs that eddy has counted must lead from the first seed to the last.
-go_to "$first"
-advance $runs
-if is_at_most "$last"; then
+[ -z "$summary" ] || cat "$dir/summary.json" >"$summary" || exit 2
+# If a kind of operation never succeeded, the first seed stands for all.
+said "s/^\\(first \\)\\{0,1\\}failing seed \\([0-9]*\\); again with:/\\2/p; s/^to see one run:/$first/p" >"$dir/failing"
+cat "$dir/failing"
+said '/^\(first \)\{0,1\}failing seed /d; /^to see one run:/d; $!p; $s/.*: \(the workload failed\)$/\1/p'
+runs=$(figure runs) failed=$(wc -l <"$dir/failing")
+if [ -n "$(said '/^missing seeds /p; /: the workload failed$/p')" ]; then
 	status=2
-	# GNU parallel would not repeat a job that has ended with status 0, which is the seventh column of its log.
-	awk -F '\t' 'FILENAME == ARGV[1] { undone[$1] = 1; next } !($1 in undone && $7 == 0)' \
-		"$dir/undone" "$dir/joblog" >"$dir/found" && mv "$dir/found" "$dir/joblog"
 	tail -n 5 "$dir/errors" >&2
-	echo "$done of $total chunks are done: the same command goes on with the rest"
-else
-	status=$((failed > 0))
+	[ -z "$(figure missing)" ] || echo "$(figure missing) seeds are missing: the same command goes on with them"
+elif [ $status -ne 0 ]; then
+	status=$((failed > 0 ? 1 : 2))
 fi
-rm -f "$dir/found" "$dir/undone"
 echo "seeds $seeds: $((runs - failed)) passed, $((failed)) failed in $(($(date +%s) - began)) s; in $dir"
 exit $status

@@ -3,7 +3,6 @@
  * are handled in the order of their seeds, and those after the last failure that
  * counts are discarded. So the output is what a single worker would give.
  */
-#include <errno.h>
 #include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
@@ -17,7 +16,7 @@
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
-#include "harness/report/junit.h"
+#include "harness/os/trouble.h"
 #include "harness/report/screen.h"
 #include "harness/run/budget.h"
 #include "harness/run/run.h"
@@ -28,54 +27,28 @@
 #include "showing.h"
 #include "swarm.h"
 #include "sweep.h"
-#include "worker_pool.h"
+#include "sweep_journal.h"
 
 #define AHEAD_MAX 1024 /* seeds that may be started before the first one under way is done */
 #define TICK_MS   100  /* the longest wait between updates of the progress line */
 
-/* A seed that has failed. */
-struct failing_seed {
-	struct workers_result result;
-	struct buffer report;      /* the output of its worker */
-	struct buffer explanation; /* the text that the report has left out, since a shrunk run may replace it */
-	bool is_reported;          /* the report has been printed */
-};
-
 struct sweep {
 	const struct options *options;
+	pid_t process;
 	struct worker_pool *pool;
-	uint64_t given, taken; /* how many seeds were given to workers, and how many results were handled */
-	struct {
+	struct journal journal;
+	struct totals totals;
+	uint64_t given; /* how many seeds were given to workers, or found in the journal */
+	struct slot {
 		bool done;
-		struct workers_result result;
-	} ahead[AHEAD_MAX];      /* results that were not handled yet, by the seed's index modulo AHEAD_MAX */
-	uint64_t messages, most; /* messages delivered in all runs, and the most in one run */
-	struct tried tried;
-	uint64_t late;                 /* valid seeds with late replies */
-	uint64_t first_late;           /* the first of them */
-	uint64_t silent, first_silent; /* the same for time-outs that no fault explains */
-	uint64_t warnings;             /* of valid seeds */
-	struct buffer warning;         /* the first one */
-	struct buffer in_vain;         /* what succeeded in no seed */
-	struct buffer unsuccessful;    /* the rows that were shown of it */
-	uint64_t failures, first_failing;
-	int status;              /* the exit status of the first failing seed; 0: none has failed */
-	int signal;              /* the signal that interrupted the sweep; 0: none */
-	bool workload_failed;    /* in the last seed that was handled; further seeds would tell nothing of the node */
-	uint64_t cut;            /* seeds that a budget has cut short: neither valid nor failures */
-	struct buffer first_cut; /* how */
-	uint64_t outgrown;       /* of them, by the limit on messages: the node may have a bug that it hides */
-	uint64_t first_outgrown;
+		struct seed_result result;
+	} ahead[AHEAD_MAX];    /* results that the totals have not taken yet, by the seed's index modulo AHEAD_MAX */
+	uint64_t finished;     /* seeds from the first one on, up to one that real time has cut short */
+	uint64_t new_messages; /* of the runs that were not in the journal */
 	double started;
-	struct failing_seed first;
-	struct junit junit;
 };
 
-static uint64_t
-runs_judged(const struct sweep *sweep)
-{
-	return sweep->taken - sweep->cut;
-}
+static struct sweep *running; /* for on_early_exit() */
 
 /* ---- one run ---------------------------------------------------------------------- */
 
@@ -143,8 +116,8 @@ run_seed(void *arg, uint64_t seed, struct workers_figures *figures)
 static void
 show(const struct sweep *sweep)
 {
-	status_set(STATUS_STEP, "seed %" PRIu64 ", %" PRIu64 " done", sweep->options->test.seed + sweep->taken,
-	    runs_judged(sweep));
+	status_set(STATUS_STEP, "seed %" PRIu64 ", %" PRIu64 " done", sweep->options->test.seed + sweep->totals.taken,
+	    sweep->totals.runs);
 }
 
 /* Prints the configuration of a swarm's run that crashed before it could do so itself. */
@@ -158,198 +131,88 @@ report_drawn(const struct options *options, uint64_t seed)
 	swarm_free(&swarm);
 }
 
-/* Adds a failing seed to the report of --junit, with the end of its output and the command that repeats it. */
-static void
-add_failure(struct sweep *sweep, const struct workers_result *result, const char *output)
-{
-	const struct options *o = sweep->options;
-	const size_t most = JUNIT_TEXT_MAX / 2, size = strlen(output);
-	struct buffer name = {0}, text = {0};
-
-	buffer_printf(&text, "%sagain with: ", output + (size > most ? size - most : 0));
-	options_command(o, result->task, &text);
-	buffer_printf(&name, "%s seed %" PRIu64, o->test.program_name, result->task);
-	junit_add_run(
-	    &sweep->junit, o->test.workload->name, buffer_string(&name), result->status, buffer_string(&text));
-	buffer_free(&name);
-	buffer_free(&text);
-}
-
-/* Saves that report. Without failing seeds the whole sweep is one test. */
-static bool
-write_junit(struct sweep *sweep, int status)
-{
-	const struct options *o = sweep->options;
-	struct buffer name = {0};
-
-	buffer_printf(&name, "%s seeds %" PRIu64 "..%" PRIu64, o->test.program_name, o->test.seed,
-	    o->test.seed + (sweep->taken > 0 ? sweep->taken - 1 : 0));
-	buffer_append_string(&sweep->unsuccessful, buffer_string(&sweep->in_vain));
-	if (sweep->failures == 0)
-		junit_add_run(&sweep->junit, o->test.workload->name, buffer_string(&name), status,
-		    buffer_string(&sweep->unsuccessful));
-	buffer_free(&name);
-	return junit_save(&sweep->junit, "eddy", o->junit);
-}
-
-static void
-print_failing(const struct sweep *sweep, uint64_t seed)
-{
-	struct buffer command = {0};
-
-	options_command(sweep->options, seed, &command);
-	printf("%sfailing seed %" PRIu64 "; again with: %s\n", seed == sweep->first_failing ? "first " : "", seed,
-	    buffer_string(&command));
-	fflush(stdout);
-	buffer_free(&command);
-}
-
-/* Moves the output and the explanation out of a result. */
-static struct failing_seed
-failing_seed_of(struct workers_result *result)
-{
-	struct screen *explanation = &result->figures.explanation;
-	struct failing_seed seed = {0};
-
-	workers_read(&seed.report, result->output);
-	if (explanation->lines.length > 0) {
-		buffer_append_char(&seed.explanation, '\n');
-		screen_write(&seed.explanation, explanation);
-		buffer_append_char(&seed.explanation, '\n');
-	}
-	screen_free(explanation);
-	seed.result = *result;
-	return seed;
-}
-
-static void
-failing_seed_free(struct failing_seed *seed)
-{
-	buffer_free(&seed->report);
-	buffer_free(&seed->explanation);
-}
-
-/* Puts the explanation at the end of the report, once it is clear that no shrunk run replaces it. */
-static void
-join_explanation(struct failing_seed *seed)
-{
-	buffer_append_string(&seed->report, buffer_string(&seed->explanation));
-}
-
 /* Prints the report of a seed, and the command that repeats it. */
 static void
-print_seed(const struct sweep *sweep, struct failing_seed *seed)
+print_seed(const struct sweep *sweep, struct seed_result *result, bool explains)
 {
-	const struct workers_result *result = &seed->result;
-
-	fwrite(buffer_string(&seed->report), 1, seed->report.length, stdout);
+	fwrite(buffer_string(&result->report), 1, result->report.length, stdout);
+	if (explains)
+		fputs(buffer_string(&result->explanation), stdout);
 	if (result->status == EXIT_ARGUMENTS)
 		return;
 	if (result->status == WORKERS_CRASHED && sweep->options->swarm)
-		report_drawn(sweep->options, result->task);
-	print_failing(sweep, result->task);
+		report_drawn(sweep->options, result->seed);
+	totals_print_failing(&sweep->totals, result->seed);
+}
+
+static bool
+is_reported_at_once(const struct sweep *sweep, const struct seed_result *result)
+{
+	return !showing_is_only_screen(sweep->options) || result->status == EXIT_ARGUMENTS ||
+	       result->figures.workload_failed;
 }
 
 /* The explanation of the first failure waits for the end of the sweep. A terminal gets nothing else. */
 static void
-report_seed(struct sweep *sweep, struct workers_result *result)
+report_seed(const struct sweep *sweep, struct seed_result *result)
 {
-	const bool is_first = sweep->failures == 1;
-	struct failing_seed seed = failing_seed_of(result);
-
 	status_erase();
-	seed.is_reported = !showing_is_only_screen(sweep->options) || result->status == EXIT_ARGUMENTS ||
-			   result->figures.workload_failed;
-	if (!is_first)
-		join_explanation(&seed);
-	if (seed.is_reported)
-		print_seed(sweep, &seed);
+	if (is_reported_at_once(sweep, result))
+		print_seed(sweep, result, sweep->totals.failed.count > 0);
 	else if (sweep->options->failures > 1)
-		print_failing(sweep, result->task);
-	if (is_first) {
-		sweep->first = seed;
-		return;
-	}
-	add_failure(sweep, result, buffer_string(&seed.report));
-	failing_seed_free(&seed);
+		totals_print_failing(&sweep->totals, result->seed);
 }
 
 static void
 summarize(const struct sweep *sweep)
 {
-	double elapsed = stopwatch_seconds() - sweep->started;
-	uint64_t first = sweep->options->test.seed;
+	const double elapsed = stopwatch_seconds() - sweep->started;
+	struct buffer speed = {0};
 
-	printf("seeds %" PRIu64 "..%" PRIu64 ": %" PRIu64 " runs, %" PRIu64 " messages (at most %" PRIu64
-	       " a run), %.1f s (%.0f messages/s): ",
-	    first, first + (sweep->taken > 0 ? sweep->taken - 1 : 0), runs_judged(sweep), sweep->messages, sweep->most,
-	    elapsed, (double)sweep->messages / (elapsed > 0 ? elapsed : 1));
-	if (sweep->signal != 0)
-		printf("interrupted\n");
-	else if (sweep->workload_failed)
-		printf("the workload failed\n");
-	else if (sweep->status == EXIT_ARGUMENTS)
-		printf("the last one could not be drawn\n");
-	else if (runs_judged(sweep) == 0)
-		printf("unknown, since no run has finished\n");
-	else if (sweep->failures == 0 && sweep->outgrown > 0)
-		printf("unknown, since runs had too many messages to finish\n");
-	else if (sweep->failures > 1)
-		printf("%" PRIu64 " not valid\n", sweep->failures);
-	else
-		printf("%s\n", sweep->status == 0 ? "all valid" : "not valid");
-	fflush(stdout);
+	buffer_printf(
+	    &speed, ", %.1f s (%.0f messages/s)", elapsed, (double)sweep->new_messages / (elapsed > 0 ? elapsed : 1));
+	totals_print(&sweep->totals, buffer_string(&speed));
+	buffer_free(&speed);
 }
 
-/* Writes the totals as JSON. Returns false, after one line on stderr, if that fails. */
-static bool
-write_summary(const struct sweep *sweep)
+/* Saves what an interrupted sweep has finished, and says how to go on. */
+static void
+break_off(struct sweep *sweep)
 {
-	const char *path = sweep->options->summary;
-	FILE *file = path != NULL ? fopen(path, "w") : NULL;
-	bool written = file != NULL;
+	const struct options *o = sweep->options;
+	const uint64_t reached = o->test.seed + sweep->finished - 1;
 
-	if (path == NULL)
-		return true;
-	if (written) {
-		fprintf(file,
-		    "{\"first_seed\": %" PRIu64 ", \"runs\": %" PRIu64 ", \"messages\": %" PRIu64
-		    ", \"failures\": %" PRIu64,
-		    sweep->options->test.seed, runs_judged(sweep), sweep->messages, sweep->failures);
-		if (sweep->cut > 0)
-			fprintf(file, ", \"cut_short\": %" PRIu64, sweep->cut);
-		if (sweep->outgrown > 0)
-			fprintf(file, ", \"too_many_messages\": %" PRIu64, sweep->outgrown);
-		if (sweep->failures > 0)
-			fprintf(file, ", \"first_failing_seed\": %" PRIu64, sweep->first_failing);
-		if (sweep->late > 0)
-			fprintf(file, ", \"first_late_seed\": %" PRIu64, sweep->first_late);
-		if (sweep->warnings > 0)
-			fprintf(file, ", \"warnings\": %" PRIu64, sweep->warnings);
-		if (sweep->in_vain.length > 0)
-			fputs(", \"never_succeeded\": true", file);
-		fputs("}\n", file);
-		written = fclose(file) == 0;
+	journal_save(&sweep->journal);
+	if (sweep->finished == 0) {
+		printf("The sweep stopped in its first seed, %" PRIu64 ".\n", o->test.seed);
+		return;
 	}
-	if (!written)
-		fprintf(stderr, "eddy: %s: %s\n", path, strerror(errno));
-	return written;
+	printf("The sweep has finished seeds %" PRIu64 "..%" PRIu64 ".", o->test.seed, reached);
+	if (sweep->journal.keeps)
+		printf(" The same command goes on from there.");
+	else if (reached < o->last_seed)
+		printf(" For the rest: --seeds %" PRIu64 "..%" PRIu64 "%s", reached + 1, o->last_seed,
+		    o->part == NULL || o->part_is_cached ? ". With --part FILE, the same command would go on." : "");
+	putchar('\n');
+}
+
+/* Trouble (trouble.h) ends the process wherever it is found. */
+static void
+on_early_exit(void)
+{
+	if (running != NULL && running->process == getpid())
+		break_off(running);
 }
 
 /* ---- the sweep -------------------------------------------------------------------------- */
-
-static bool
-is_over(const struct sweep *sweep)
-{
-	return sweep->signal != 0 || sweep->workload_failed || sweep->failures >= (uint64_t)sweep->options->failures;
-}
 
 static bool
 may_give(const struct sweep *sweep)
 {
 	const struct options *o = sweep->options;
 
-	if (is_over(sweep) || sweep->given - sweep->taken == AHEAD_MAX || !workers_is_idle(sweep->pool))
+	if (totals_are_final(&sweep->totals) || sweep->given - sweep->totals.taken == AHEAD_MAX ||
+	    !workers_is_idle(sweep->pool))
 		return false;
 	if (sweep->given > 0 && sweep->given - 1 == o->last_seed - o->test.seed)
 		return false;
@@ -360,51 +223,69 @@ may_give(const struct sweep *sweep)
 static void
 take(struct sweep *sweep)
 {
-	while (sweep->taken < sweep->given && sweep->ahead[sweep->taken % AHEAD_MAX].done && !is_over(sweep)) {
-		struct workers_result *result = &sweep->ahead[sweep->taken % AHEAD_MAX].result;
+	struct totals *totals = &sweep->totals;
 
-		sweep->ahead[sweep->taken++ % AHEAD_MAX].done = false;
-		sweep->messages += result->figures.messages;
-		if (sweep->most < result->figures.messages)
-			sweep->most = result->figures.messages;
-		if (result->figures.cut == CUT_MESSAGES && sweep->outgrown++ == 0)
-			sweep->first_outgrown = result->task;
-		if (result->figures.cut != CUT_NONE && sweep->cut++ == 0)
-			buffer_printf(&sweep->first_cut, "seed %" PRIu64 ": %s", result->task, result->figures.warning);
-		if (result->figures.cut != CUT_NONE)
-			continue;
-		tried_add(&sweep->tried, &result->figures.tried);
-		if (result->status == 0 && result->figures.warning[0] != '\0' && sweep->warnings++ == 0)
-			buffer_printf(&sweep->warning, "seed %" PRIu64 ": %s", result->task, result->figures.warning);
-		if (result->status == 0 && result->figures.late && sweep->late++ == 0)
-			sweep->first_late = result->task;
-		if (result->status == 0 && result->figures.silent && sweep->silent++ == 0)
-			sweep->first_silent = result->task;
-		if (result->status == 0)
-			continue;
-		sweep->workload_failed = result->figures.workload_failed;
-		if (sweep->failures++ == 0)
-			sweep->first_failing = result->task;
-		if (sweep->status == 0)
-			sweep->status = result->status == WORKERS_CRASHED ? EXIT_CRASH : result->status;
-		report_seed(sweep, result);
+	while (sweep->ahead[totals->taken % AHEAD_MAX].done && !totals_are_final(totals)) {
+		struct slot *slot = &sweep->ahead[totals->taken % AHEAD_MAX];
+
+		slot->done = false;
+		if (sweep->finished == totals->taken && slot->result.figures.cut != CUT_TIME)
+			sweep->finished++;
+		if (slot->result.status != 0)
+			report_seed(sweep, &slot->result);
+		totals_add(totals, &slot->result);
 	}
+}
+
+static void
+give(struct sweep *sweep)
+{
+	struct slot *slot = &sweep->ahead[sweep->given % AHEAD_MAX];
+	const uint64_t seed = sweep->options->test.seed + sweep->given++;
+
+	slot->done = journal_get(&sweep->journal, seed, &slot->result);
+	if (slot->done)
+		take(sweep);
+	else
+		workers_give(sweep->pool, seed);
 }
 
 /* Gives up the seeds that are under way. Later ones may have finished, and failed. */
 static void
 give_up(struct sweep *sweep, const char *why)
 {
-	for (uint64_t i = sweep->taken; i < sweep->given; i++) {
-		struct workers_result *result = &sweep->ahead[i % AHEAD_MAX].result;
+	for (uint64_t i = sweep->totals.taken; i < sweep->given; i++) {
+		struct slot *slot = &sweep->ahead[i % AHEAD_MAX];
 
-		if (sweep->ahead[i % AHEAD_MAX].done)
+		if (slot->done)
 			continue;
-		sweep->ahead[i % AHEAD_MAX].done = true;
-		*result = (struct workers_result){
-		    .task = sweep->options->test.seed + i, .figures.cut = CUT_TIME, .output = -1};
-		strlcpy(result->figures.warning, why, sizeof(result->figures.warning));
+		slot->done = true;
+		slot->result = (struct seed_result){.seed = sweep->options->test.seed + i, .figures.cut = CUT_TIME};
+		strlcpy(slot->result.figures.warning, why, sizeof(slot->result.figures.warning));
 	}
+	take(sweep);
+}
+
+/* Takes the output and the explanation that a worker has left. */
+static void
+receive(struct sweep *sweep, const struct workers_result *from)
+{
+	struct slot *slot = &sweep->ahead[(from->task - sweep->options->test.seed) % AHEAD_MAX];
+	struct seed_result *result = &slot->result;
+	struct screen *explanation = &result->figures.explanation;
+
+	*result = (struct seed_result){.seed = from->task, .status = from->status, .figures = from->figures};
+	if (from->output != -1)
+		workers_read(&result->report, from->output);
+	if (explanation->lines.length > 0) {
+		buffer_append_char(&result->explanation, '\n');
+		screen_write(&result->explanation, explanation);
+		buffer_append_char(&result->explanation, '\n');
+	}
+	screen_free(explanation);
+	slot->done = true;
+	sweep->new_messages += result->figures.messages;
+	journal_put(&sweep->journal, result);
 	take(sweep);
 }
 
@@ -412,84 +293,91 @@ static void
 await(struct sweep *sweep)
 {
 	struct workers_result result;
-	uint64_t place;
 
 	switch (workers_wait(sweep->pool, TICK_MS, &result)) {
 	case WORKERS_RESULT:
-		place = (result.task - sweep->options->test.seed) % AHEAD_MAX;
-		sweep->ahead[place].result = result;
-		sweep->ahead[place].done = true;
-		take(sweep);
+		receive(sweep, &result);
 		break;
 	case WORKERS_SIGNAL:
 		give_up(sweep, "it was interrupted");
-		sweep->signal = result.status;
+		sweep->totals.signal = result.status;
 		break;
 	case WORKERS_TIMEOUT:
 		if (budget_time_left() < -BUDGET_GRACE_S)
 			give_up(sweep, "--time-budget ended " BUDGET_COMPUTING);
 		break;
 	}
+	journal_tick(&sweep->journal);
+	trouble_check();
+	show(sweep);
 }
 
-/* Discards the results of seeds after the last one that counts. */
 static void
-discard_rest(struct sweep *sweep)
+run_all(struct sweep *sweep)
 {
-	for (uint64_t i = sweep->taken; i < sweep->given; i++) {
-		struct workers_result *result = &sweep->ahead[i % AHEAD_MAX].result;
+	const int jobs = sweep->options->jobs > 0 ? (int)sweep->options->jobs : os_processors();
+	struct totals *totals = &sweep->totals;
 
-		if (sweep->ahead[i % AHEAD_MAX].done && result->output != -1) {
-			close(result->output);
-			screen_free(&result->figures.explanation);
-		}
+	sweep->pool = workers_start(jobs < WORKERS_MAX ? jobs : WORKERS_MAX, run_seed, sweep);
+	for (;;) {
+		while (may_give(sweep))
+			give(sweep);
+		if (totals_are_final(totals) || totals->taken == sweep->given)
+			break;
+		await(sweep);
 	}
+	status_erase();
+	for (uint64_t i = totals->taken; i < sweep->given; i++)
+		seed_result_free(&sweep->ahead[i % AHEAD_MAX].result);
+	/* From here on a signal may end eddy at once. */
+	if (sweep->journal.file != NULL || totals->signal != 0)
+		journal_save(&sweep->journal);
+	if (!workers_stop(sweep->pool) && totals->status == 0)
+		totals->status = EXIT_CRASH;
+	status_clear(STATUS_STEP);
+	trouble_check();
 }
+
+/* ---- its end ---------------------------------------------------------------------------- */
 
 /* Does present_run() for the first failing seed, unless no more runs can be made. */
 static enum presented
 present_first(const struct sweep *sweep, struct screen *screen)
 {
-	const struct options one = options_of_seed(sweep, sweep->first_failing);
+	const struct totals *totals = &sweep->totals;
+	const struct options one = options_of_seed(sweep, totals->failed.first);
 	struct shown_run shown;
 	enum presented presented;
 
-	if (sweep->status == EXIT_ARGUMENTS || sweep->signal != 0 || sweep->workload_failed ||
+	if (totals->status == EXIT_ARGUMENTS || totals->signal != 0 || totals->workload_failed ||
 	    !shown_run_init(&shown, &one, SHOWN_SWEEP))
 		return PRESENTED_NOTHING;
-	shown.ends_process = sweep->first.result.status == WORKERS_CRASHED;
+	shown.ends_process = totals->first_failure.status == WORKERS_CRASHED;
 	presented = present_run(&shown, screen);
 	shown_run_free(&shown);
 	return presented;
 }
 
-/* Explains the first failing seed, if need be with what its worker has left. It comes first in JUnit's report, too. */
+/* Explains the first failing seed, if need be with what its worker has left. */
 static void
 explain_first(struct sweep *sweep)
 {
-	struct failing_seed *first = &sweep->first;
-	struct buffer later_cases = sweep->junit.cases;
+	struct seed_result *first = &sweep->totals.first_failure;
+	const bool is_reported = is_reported_at_once(sweep, first);
 	struct screen screen = {0};
 	const enum presented presented = present_first(sweep, &screen);
 
-	if (presented == PRESENTED_SHRUNK)
-		screen_write(&first->report, &screen);
-	else
-		join_explanation(first);
-	if (presented == PRESENTED_NOTHING && first->is_reported) {
+	if (presented == PRESENTED_SHRUNK) {
+		screen_write(&sweep->totals.screen, &screen);
+	} else if (presented == PRESENTED_NOTHING && is_reported) {
 		fputs(buffer_string(&first->explanation), stdout);
 	} else if (presented == PRESENTED_NOTHING) {
-		print_seed(sweep, first);
+		print_seed(sweep, first, true);
 		screen_print(&screen, stdout);
 	}
-	if (!first->is_reported)
+	if (!is_reported)
 		putchar('\n');
-	sweep->junit.cases = (struct buffer){0};
-	add_failure(sweep, &first->result, buffer_string(&first->report));
-	buffer_append_string(&sweep->junit.cases, buffer_string(&later_cases));
-	buffer_free(&later_cases);
 	screen_free(&screen);
-	failing_seed_free(first);
 }
 
 /* Prints the operations that failed in a seed which counts as valid, or the messages of one that had too many. */
@@ -497,97 +385,86 @@ static void
 explain_unsuccessful(struct sweep *sweep, uint64_t seed)
 {
 	const struct options one = options_of_seed(sweep, seed);
+	struct totals *totals = &sweep->totals;
 	struct screen screen = {0};
 	struct shown_run shown;
 
-	if (one.test.quiet || sweep->failures > 0 || (sweep->cut > 0 && sweep->outgrown == 0) ||
+	if (one.test.quiet || totals->failed.count > 0 || (totals->cut.count > 0 && totals->outgrown.count == 0) ||
 	    !shown_run_init(&shown, &one, SHOWN_SWEEP))
 		return;
 	rendering_add_unsuccessful(&screen, &shown.options->test, showing_has_source(&one));
 	shown_run_add_command(&shown, &screen);
 	screen_print_apart(&screen);
-	screen_write(&sweep->unsuccessful, &screen);
+	if (seed == totals_shown_seed(totals))
+		screen_write(&totals->screen, &screen);
 	screen_free(&screen);
 	shown_run_free(&shown);
 }
 
-/* One short run may have no success of some kind. All of them together must, or nothing was put to the test. */
 static void
 judge_all(struct sweep *sweep)
 {
 	const struct options *o = sweep->options;
-	const bool is_undecided = sweep->status == verdict_exit_status(VERDICT_UNKNOWN); /* by a seed */
+	struct totals *totals = &sweep->totals;
 
-	if (sweep->warnings > 0)
-		fprintf(o->test.quiet ? stderr : stdout, "warning in %" PRIu64 " of %" PRIu64 " runs, first in %s\n",
-		    sweep->warnings, runs_judged(sweep), buffer_string(&sweep->warning));
-	if (sweep->cut > 0)
-		fprintf(o->test.quiet ? stderr : stdout, "%" PRIu64 " run%s no verdict; %s%s\n", sweep->cut,
-		    sweep->cut == 1 ? " has" : "s have", sweep->cut == 1 ? "" : "the first is ",
-		    buffer_string(&sweep->first_cut));
-	if (sweep->status == 0 && (runs_judged(sweep) == 0 || sweep->outgrown > 0))
-		sweep->status = verdict_exit_status(VERDICT_UNKNOWN);
-	if ((sweep->status != 0 && !is_undecided) || sweep->signal != 0)
-		return;
-	if (tried_in_vain(&sweep->tried, o->test.workload, "any seed", &sweep->in_vain)) {
-		sweep->status = verdict_exit_status(VERDICT_INVALID);
+	totals_judge(totals, o->test.quiet ? stderr : stdout);
+	if (totals->signal != 0) {
+		break_off(sweep);
+	} else if (totals->in_vain.length > 0) {
 		explain_unsuccessful(sweep, o->test.seed);
-		buffer_append_string(&sweep->in_vain, "to see one run: ");
-		options_command(o, o->test.seed, &sweep->in_vain);
-		puts(buffer_string(&sweep->in_vain));
-	} else if (!o->test.quiet && !is_undecided) {
-		if (sweep->silent > 0)
-			explain_unsuccessful(sweep, sweep->first_silent);
-		tried_print(&sweep->tried, &o->test);
+		puts(buffer_string(&totals->in_vain));
+		if (o->part != NULL && !o->part_is_cached)
+			puts("That holds for this part alone. `eddy merge` judges all parts together.");
+	} else if (totals->status == 0 && !o->test.quiet) {
+		if (totals->silent.count > 0)
+			explain_unsuccessful(sweep, totals->silent.first);
+		tried_print(&totals->tried, &o->test);
 	}
 }
 
-static void
-run_all(struct sweep *sweep)
+static int
+conclude(struct sweep *sweep)
 {
-	do {
-		while (may_give(sweep))
-			workers_give(sweep->pool, sweep->options->test.seed + sweep->given++);
-		await(sweep);
-		show(sweep);
-	} while (!is_over(sweep) && (sweep->taken < sweep->given || may_give(sweep)));
+	struct totals *totals = &sweep->totals;
+
+	if (totals->failed.count > 0)
+		explain_first(sweep);
+	else if (totals->outgrown.count > 0 && totals->signal == 0 && budget_time_left() > 0)
+		explain_unsuccessful(sweep, totals->outgrown.first);
+	budget_set_time(0);
+	if (totals->signal == 0)
+		totals->signal = interrupt_signal();
+	judge_all(sweep);
+	journal_put_screen(&sweep->journal, totals_shown_seed(totals), &totals->screen);
+	summarize(sweep);
+	return totals_save(totals, sweep->options->summary, sweep->options->junit);
 }
 
 int
 run_sweep(const struct options *options)
 {
+	static bool is_registered;
 	struct sweep *sweep = memory_zero(sizeof(*sweep));
-	int jobs = options->jobs > 0 ? (int)options->jobs : os_processors(), status;
+	int status = EXIT_ARGUMENTS;
 
 	sweep->options = options;
+	sweep->process = getpid();
 	sweep->started = stopwatch_seconds();
-	if (isinf(budget_time_left()))
-		budget_set_time(options->time_budget_s);
-	sweep->pool = workers_start(jobs < WORKERS_MAX ? jobs : WORKERS_MAX, run_seed, sweep);
-	run_all(sweep);
-	status_erase();
-	discard_rest(sweep);
-	if (!workers_stop(sweep->pool) && sweep->status == 0)
-		sweep->status = EXIT_CRASH;
-	status_clear(STATUS_STEP);
-	if (sweep->failures > 0)
-		explain_first(sweep);
-	else if (sweep->outgrown > 0 && sweep->signal == 0 && budget_time_left() > 0)
-		explain_unsuccessful(sweep, sweep->first_outgrown);
-	budget_set_time(0);
-	if (sweep->signal == 0)
-		sweep->signal = interrupt_signal();
-	judge_all(sweep);
-	summarize(sweep);
-	if (!write_summary(sweep) && sweep->status == 0)
-		sweep->status = EXIT_CRASH;
-	status = sweep->signal != 0 ? 128 + sweep->signal : sweep->status;
-	if (!write_junit(sweep, status) && status == 0)
-		status = EXIT_CRASH;
-	buffer_free(&sweep->warning);
-	buffer_free(&sweep->first_cut);
-	buffer_free(&sweep->in_vain);
-	buffer_free(&sweep->unsuccessful);
+	sweep->totals = (struct totals){.subject = &sweep->journal.head.subject,
+	    .first_seed = options->test.seed,
+	    .failures_max = (uint64_t)options->failures};
+	if (!is_registered)
+		is_registered = atexit(on_early_exit) == 0;
+	if (journal_open(&sweep->journal, options)) {
+		if (isinf(budget_time_left()))
+			budget_set_time(options->time_budget_s);
+		running = sweep;
+		run_all(sweep);
+		status = conclude(sweep);
+		running = NULL;
+	}
+	journal_close(&sweep->journal, sweep->totals.signal == 0);
+	totals_free(&sweep->totals);
 	free(sweep);
 	return status;
 }

@@ -11,6 +11,9 @@
  * outcome is unknown. A seed whose process dies counts as not valid. The verdict of a seed ignores :stats, since the
  * runs are short. But the sweep is invalid if a kind of operation succeeded in none of them.
  *
+ * Seeds whose results are in options->part (sweep_journal.h) do not run again. A sweep that is interrupted, or that
+ * cannot go on, says how far it came.
+ *
  * Prints each failure with the command that repeats it, minimises the first one (present.h), prints the totals,
  * and writes them as JSON to options->summary. The output does not depend on the number of workers, except for times,
  * and unless a time budget ends the sweep. Returns the exit status of the first failure, or 128 + the signal that

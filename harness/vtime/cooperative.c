@@ -20,6 +20,7 @@
 #include "memory.h"
 #include "tracer/machine.h"
 #include "turn_line.h"
+#include "used_files.h"
 #include "vtime.h"
 
 #define LOOK_MS    20                  /* how often a silent program is checked for its end */
@@ -433,7 +434,7 @@ vtime_cooperative(const struct simulated_node *node, struct buffer *error)
 	    .intercept = cooperative_intercept};
 
 #if TRACER
-	if (observer != NULL)
+	if (observer != NULL || used_files_traces_all())
 		return guest_new(&observed_driver, node, error);
 #endif
 	return guest_new(&driver, node, error);

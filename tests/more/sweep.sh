@@ -93,24 +93,63 @@ check 'a machine that prints nothing' sweep mute 2 --sshlogin 1/mute
 touch "$scratch/speak"
 check 'its chunks are done again' finds_them mute 1 --sshlogin 1/mute
 
-# with_eddy COMMANDS: sweeps seeds 1 to 3 with these commands in place of eddy.
+# with_eddy COMMANDS: sweeps seeds 1 to 3 with these commands in place of `eddy sim`. They find the real one in $real.
+real=$(cd "$build/bin" && pwd)/eddy
+# shellcheck disable=SC2016 # for the stand-in
 with_eddy() {
 	fake=$(mktemp -d "$scratch/fake.XXXXXX")
-	printf '#!/bin/sh\n%s\n' "$1" >"$fake/eddy" && chmod +x "$fake/eddy" && cp $script "$fake" &&
-		"$fake/${script##*/}" --dir "$fake/sweep" --seeds 1..3
+	printf '#!/bin/sh\n[ "$1" = sim ] || exec "$real" "$@"\n%s\n' "$1" >"$fake/eddy" && chmod +x "$fake/eddy" &&
+		cp $script "$fake" && real=$real "$fake/${script##*/}" --dir "$fake/sweep" --seeds 1..3 echo --time-limit 1
 }
-check 'a stand-in for eddy' with_eddy 'echo "seeds 1..3: 3 runs: all valid"'
 # shellcheck disable=SC2016 # for the stand-in
-for commands in : 'kill -KILL $$' 'echo "seeds 1..2: 2 runs: all valid"' 'echo "seeds 1..3: 2 runs: all valid"' \
-	'echo "seeds 1..3: 3 runs: not valid"' 'echo "seeds 1..3: 3 runs: the workload failed"'; do
+check 'a stand-in for eddy' with_eddy '"$real" "$@"'
+# shellcheck disable=SC2016 # for the stand-in
+for commands in : 'kill -KILL $$' 'echo "seeds 1..3: 3 runs: all valid"' '"$real" $(echo "$@" | sed s/1[.][.]3/1..2/)'; do
 	check "an eddy that does: $commands" expect 2 with_eddy "$commands"
 done
 
-for tool in awk parallel; do
+for tool in sed parallel; do
 	mkdir "$scratch/no-$tool" && printf '#!/bin/sh\n' >"$scratch/no-$tool/$tool"
 	chmod +x "$scratch/no-$tool/$tool"
 	check "$tool does nothing" expect 2 env PATH="$scratch/no-$tool:$PATH" \
 		"$script" --dir "$scratch/no-$tool/sweep" --seeds 1..3 -- -w echo --node echo --time-limit 1
 done
+
+# ---- eddy judges --------------------------------------------------------------
+
+# as_one STATUS SEEDS CHUNK FLAG...: the status, the summary and the report are those of a single sweep.
+as_one() {
+	out=$(mktemp -d "$scratch/one.XXXXXX") verdict=$1 seeds=$2 chunk=$3
+	shift 3
+	expect "$verdict" "$build/bin/eddy" sim "$@" -q --seeds "$seeds" --failures 100 --junit "$out/1.xml" \
+		--summary "$out/1.json" &&
+		says "$verdict" '^seeds ' "$script" --dir "$out" --seeds "$seeds" --chunk "$chunk" -- "$@" \
+			--junit "$out/2.xml" --summary="$out/2.json" &&
+		diff "$out/1.xml" "$out/2.xml" && diff "$out/1.json" "$out/2.json"
+}
+check 'failures beside seeds without a verdict' as_one 1 1..12 5 -w broadcast --node broken:broadcast-once --rate 20 \
+	--nemesis partition --nemesis-interval 1 --node-count 5 --time-limit 6 --message-limit 500
+check 'those are listed' has_line '^no verdict for seed [0-9]+$'
+check 'only seeds without a verdict' as_one 2 1..2 1 echo --message-limit 20
+check 'a right node in small chunks' as_one 0 1..6 1 lin-kv --node-count 1 --time-limit 4
+
+edited() {
+	set -- "$script" --dir "$scratch/edited" --seeds 1..2 -- -w echo --bin "$scratch/node" --cooperative --time-limit 1 \
+		--junit "$scratch/edited.xml"
+	cp "$build/bin/echo" "$scratch/node" && "$@" && cp "$build/bin/g-set" "$scratch/node" &&
+		says 254 'is stale' "$@" && has_line 'errors="1"' "$scratch/edited.xml"
+}
+check 'the results of another program are refused' edited
+
+interrupted() {
+	"$script" --dir "$scratch/long" --seeds 1..1000000000 --chunk 2 --sshlogin 1/: echo --time-limit 1 &
+	until [ -e "$scratch/long/chunks/3..4" ]; do kill -0 $! && sleep 0.1 || return; done
+	kill $!
+	wait $!
+}
+check 'an interrupted sweep says how far it came' says 2 '^missing seeds ([3-9]|[0-9]{2,})\.\.1000000000$' interrupted
+
+check 'the node echo in PATH' env HOME="$scratch" PATH="${real%/*}:$PATH" \
+	"$script" --dir "$scratch/path" --seeds 1..1 echo --time-limit 1
 
 finish

@@ -4,14 +4,24 @@
  */
 #include "machine.h"
 
-#if TRACER
 #include "harness/shell/shell_words.h"
+#include "harness/vtime/vtime.h"
 
 static const char *const prefixes[] = {"PATH=", "HOME=", "LANG=", "LC_", "TZ=", "LD_", "PYTHON", "PYENV_",
     "VIRTUAL_ENV=", "RUBY", "RBENV_", "GEM_", "BUNDLE_", "NODE_",
     "GODEBUG=", "GOGC=", "GOMAXPROCS=", "GORACE=", "JAVA_", "CLASSPATH=", "RUST_", "ASAN_", "UBSAN_", "TSAN_",
     "DOTNET_", "ERL_", "TSX_"};
 
+bool
+vtime_passes_on(const char *variable)
+{
+	for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++)
+		if (strncmp(variable, prefixes[i], strlen(prefixes[i])) == 0)
+			return true;
+	return false;
+}
+
+#if TRACER
 /* These keep runtimes from leaving files that the next run would find. */
 static const char *const settings[] = {
     "PYTHONDONTWRITEBYTECODE=1", "_JAVA_OPTIONS=-XX:-UsePerfData", "DOTNET_EnableDiagnostics=0", "TSX_DISABLE_CACHE=1"};
@@ -38,9 +48,8 @@ void
 environment_choose(struct shell_words *chosen, const struct node_options *options)
 {
 	for (char **variable = environ; *variable != NULL; variable++)
-		for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++)
-			if (options->cooperative || strncmp(*variable, prefixes[i], strlen(prefixes[i])) == 0)
-				set(chosen, *variable);
+		if (options->cooperative || vtime_passes_on(*variable))
+			set(chosen, *variable);
 	for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++)
 		set(chosen, settings[i]);
 	for (const char *const *given = options->env; given != NULL && *given != NULL; given++) {
