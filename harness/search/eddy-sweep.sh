@@ -254,6 +254,7 @@ figure() { sed -n "s/.*\"$1\": \\([0-9]*\\).*/\\1/p" "$dir/summary.json"; }
 # If a kind of operation never succeeded, the first seed stands for all.
 said "s/^\\(first \\)\\{0,1\\}failing seed \\([0-9]*\\); again with:/\\2/p; s/^to see one run:/$first/p" >"$dir/failing"
 cat "$dir/failing"
+# shellcheck disable=SC2016 # sed's last line
 said '/^\(first \)\{0,1\}failing seed /d; /^to see one run:/d; $!p; $s/.*: \(the workload failed\)$/\1/p'
 runs=$(figure runs) failed=$(wc -l <"$dir/failing")
 if [ -n "$(said '/^missing seeds /p; /: the workload failed$/p')" ]; then

@@ -50,6 +50,13 @@ struct sweep {
 
 static struct sweep *running; /* for on_early_exit() */
 
+/* Returns whether the user has given --part. */
+static bool
+is_part(const struct options *o)
+{
+	return o->part != NULL && !o->part_is_cached;
+}
+
 /* ---- one run ---------------------------------------------------------------------- */
 
 static struct options
@@ -192,7 +199,7 @@ break_off(struct sweep *sweep)
 		printf(" The same command goes on from there.");
 	else if (reached < o->last_seed)
 		printf(" For the rest: --seeds %" PRIu64 "..%" PRIu64 "%s", reached + 1, o->last_seed,
-		    o->part == NULL || o->part_is_cached ? ". With --part FILE, the same command would go on." : "");
+		    !is_part(o) ? ". With --part FILE, the same command would go on." : "");
 	putchar('\n');
 }
 
@@ -380,9 +387,9 @@ explain_first(struct sweep *sweep)
 	screen_free(&screen);
 }
 
-/* Prints the operations that failed in a seed which counts as valid, or the messages of one that had too many. */
-static void
-explain_unsuccessful(struct sweep *sweep, uint64_t seed)
+/* Renders the operations that failed in a seed which counts as valid, or the messages of one that had too many. */
+static struct screen
+render_unsuccessful(struct sweep *sweep, uint64_t seed)
 {
 	const struct options one = options_of_seed(sweep, seed);
 	struct totals *totals = &sweep->totals;
@@ -391,14 +398,37 @@ explain_unsuccessful(struct sweep *sweep, uint64_t seed)
 
 	if (one.test.quiet || totals->failed.count > 0 || (totals->cut.count > 0 && totals->outgrown.count == 0) ||
 	    !shown_run_init(&shown, &one, SHOWN_SWEEP))
-		return;
+		return screen;
 	rendering_add_unsuccessful(&screen, &shown.options->test, showing_has_source(&one));
 	shown_run_add_command(&shown, &screen);
-	screen_print_apart(&screen);
 	if (seed == totals_shown_seed(totals))
 		screen_write(&totals->screen, &screen);
-	screen_free(&screen);
 	shown_run_free(&shown);
+	return screen;
+}
+
+static void
+explain_unsuccessful(struct sweep *sweep, uint64_t seed)
+{
+	struct screen screen = render_unsuccessful(sweep, seed);
+
+	screen_print_apart(&screen);
+	screen_free(&screen);
+}
+
+/* Other parts may try in vain what this one has not tried at all. Their merge then shows the first seed. */
+static void
+render_for_merge(struct sweep *sweep)
+{
+	const struct totals *totals = &sweep->totals;
+	struct screen screen = {0};
+	int kind = 0;
+
+	while (totals->subject->kinds[kind] != NULL && totals->tried.kinds[kind].operations > 0)
+		kind++;
+	if (totals->subject->kinds[kind] != NULL && totals->screen.length == 0)
+		screen = render_unsuccessful(sweep, totals->first_seed);
+	screen_free(&screen);
 }
 
 static void
@@ -413,12 +443,14 @@ judge_all(struct sweep *sweep)
 	} else if (totals->in_vain.length > 0) {
 		explain_unsuccessful(sweep, o->test.seed);
 		puts(buffer_string(&totals->in_vain));
-		if (o->part != NULL && !o->part_is_cached)
+		if (is_part(o))
 			puts("That holds for this part alone. `eddy merge` judges all parts together.");
 	} else if (totals->status == 0 && !o->test.quiet) {
 		if (totals->silent.count > 0)
 			explain_unsuccessful(sweep, totals->silent.first);
 		tried_print(&totals->tried, &o->test);
+		if (is_part(o))
+			render_for_merge(sweep);
 	}
 }
 

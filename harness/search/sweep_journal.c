@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <stdlib.h>
 #include <sys/stat.h>
 #include <sys/utsname.h>
 #include <time.h>
@@ -110,6 +111,7 @@ cached_path(struct arena *arena)
 	const char *path;
 
 	buffer_append_string(&command, place_of(arena));
+	shell_words_quote_all(&command, (const char *const[]){getenv("PATH"), NULL});
 	shell_words_quote_all(&command, (const char *const *)os_arguments);
 	path = build_cache_path(arena, "sweeps", buffer_string(&command));
 	buffer_free(&command);

@@ -11,7 +11,7 @@
 #include "digest.h"
 
 #ifdef __APPLE__
-#define st_ctim st_ctimespec
+#define st_mtim st_mtimespec
 #endif
 
 #define BLOCK_BYTES 16384
@@ -84,5 +84,5 @@ path_stamp(const char *path)
 	if (stat(path, &file) == -1)
 		return PATH_ABSENT;
 	stamp = digest_number(digest_number(0, file.st_ino), (uint64_t)file.st_size);
-	return digest_number(digest_number(stamp, (uint64_t)file.st_ctim.tv_sec), (uint64_t)file.st_ctim.tv_nsec) | 1;
+	return digest_number(digest_number(stamp, (uint64_t)file.st_mtim.tv_sec), (uint64_t)file.st_mtim.tv_nsec) | 1;
 }

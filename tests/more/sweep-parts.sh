@@ -50,7 +50,7 @@ printf precious >notes
 check '--part keeps another file' keeps notes 'is not a file that'
 check 'and another sweep' keeps a.part 'is of another sweep'
 
-{ cat "$eddy" && echo; } >eddy && chmod +x eddy
+cp "$eddy" eddy && echo >>eddy
 check 'another build' says 0 'since the build of eddy has changed' \
 	./eddy sim -q -w echo --node echo --time-limit 1 --seeds 3..4 --part a.part
 check 'is not merged' says 254 'the build of eddy differs' "$eddy" merge --seeds 8 a.part b.part
@@ -79,6 +79,9 @@ check 'its summary says so' has_line '"interrupted": true' summary
 ! has ps || check 'so does one that loses a worker' says 255 "$how_far" stop kill_children
 check 'no seed has run twice' test -z "$(grep -h '^{"seed"' cache/eddy/sweeps/* | sort | uniq -d)"
 
+ends() { "$eddy" $endless --time-budget 1.5; [ "$(find cache -type f | wc -l)" -eq 1 ]; }
+check 'a sweep that ends leaves nothing in the cache' ends
+
 # ---- programs that change -----------------------------------------------------
 
 # notices WHAT EDIT FLAG...: a part is believed until the command EDIT has broken the node.
@@ -92,10 +95,10 @@ notices() {
 		says 254 'is stale|do not belong' "$eddy" merge --seeds 2 old.part p.part
 }
 
-mkdir c && : >c/twist.h
-printf '#include "%s"\n' node.h twist.h | cat - "$root/nodes/echo.c" >c/echo.c
+mkdir c && : >twist.h
+printf '#include "%s"\n' node.h ../twist.h | cat - "$root/nodes/echo.c" >c/echo.c
 check 'a header of a linked node' notices 'the program' \
-	"echo '#define json_object_get(body, key) json_null()' >c/twist.h" --node c/echo.c
+	"echo '#define json_pack(form, a, b, key, value) json_pack(form, a, b, key, json_null())' >twist.h" --node c/echo.c
 
 has_python 9 || skip_rest "${about}programs in Python"
 python=$(python3 -c 'import sys; print(sys.executable)')
@@ -145,5 +148,16 @@ elsewhere() {
 		"$eddy" merge --seeds 3 ../d.part ../e.part
 }
 check 'parts from two folders merge in a third' elsewhere
+
+edit_meanwhile() {
+	"$eddy" sim -q -w echo --time-limit 1 --node-count 1 --jobs 1 --seeds 1000000000 --part m.part $node &
+	until grep -q -s '^{"seed"' m.part; do kill -0 $! && sleep 0.1 || return; done
+	echo '# edited' >>lib/twist.py
+	until [ "$(grep -c 'twist.py"' m.part)" -gt 1 ]; do kill -0 $! && sleep 0.1 || return; done
+	kill $!
+	wait $!
+	mend && says 254 'twist.py changed while it ran' "$eddy" merge --seeds 1 m.part
+}
+check 'an edit during the sweep, even if it is undone' edit_meanwhile
 
 finish

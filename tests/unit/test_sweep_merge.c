@@ -11,25 +11,27 @@
 #include "harness/os/file_read.h"
 #include "harness/search/sweep_merge.h"
 #include "harness/shell/shell_words.h"
+#include "harness/source/source.h"
 #include "harness/value/random.h"
 
 #define SEEDS  12
 #define SPLITS 3
 
 #define LOSSY "-w broadcast --node broken:broadcast-once --nemesis partition --nemesis-interval 1 "
-#define RARE  LOSSY "--node-count 3 --rate 2 --time-limit 2 "
+#define RARE  LOSSY "--node-count 3 --rate 1 --time-limit 2 "
 
 static const struct sample {
 	const char *flags;
 	const char *shows; /* in the outcome of the single sweep */
 } samples[] = {
     /* Single seeds of this right node have no successful cas. */
-    {"-w lin-kv --node lin-kv --node-count 1 --concurrency 2 --time-limit 4", "status 0"},
+    {"-w lin-kv --node lin-kv --node-count 1 --concurrency 2 --time-limit 4 -q", "status 0"},
     {RARE "-q", "\"failures\": 1,"},
-    {RARE "--failures 2 --minimise-work 0.1", "Without the partition"},
+    {RARE "--failures 2 --minimise-work 0.1", "The run was shrunk"},
     {LOSSY "--node-count 5 --rate 20 --time-limit 6 --message-limit 500 --failures 100 -q", "\"cut_short\""},
-    {"-w echo --node echo --time-limit 2 --message-limit 30 --minimise-budget 0", "status 2"},
-    {"-w lin-kv --node lin-kv --node-count 2 --concurrency 4 --time-limit 1 --latency 3000 -q", "never_succeeded"},
+    {"-w echo --node echo --time-limit 12 --message-limit 125", "status 2"},
+    {"-w lin-kv --node lin-kv --node-count 2 --concurrency 4 --time-limit 1 --rate 1 --latency 3000",
+	"never_succeeded"},
     {"-w echo --node echo --swarm --time-limit 1 --rate 5 -q", "status 0"},
 };
 
@@ -149,6 +151,7 @@ test_parts_give_the_single_sweep(void **state)
 	const char *splits = getenv("SPLITS");
 
 	(void)state;
+	setenv(SOURCE_VARIABLE, "off", 1);
 	assert_int_equal(chdir(directory), 0);
 	for (size_t i = 0; i < sizeof(samples) / sizeof(*samples); i++)
 		check_sample(&samples[i], splits != NULL ? strtoull(splits, NULL, 10) : SPLITS);
