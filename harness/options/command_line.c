@@ -59,7 +59,7 @@ put_given(const struct options *o, const struct flag *wanted, struct buffer *lin
 		const struct flag *flag = flag_of_word(*word, IN_SIM);
 		const char *value = *word + ((*word)[1] == '-' ? strcspn(*word, "=") : strlen("-w"));
 
-		value = flag_word_count(flag, *word) == 2 ? *++word : value + (*value == '=');
+		value = flag_word_count(flag, *word) == 2 && word[1] != NULL ? *++word : value + (*value == '=');
 		if (flag != wanted)
 			continue;
 		buffer_printf(line, " --%s", flag->name);

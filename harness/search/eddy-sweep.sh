@@ -1,6 +1,6 @@
 #!/bin/sh
 #
-# eddy-sweep(1) shares out the seeds of a sweep with GNU parallel. It judges nothing: the machines run `eddy sim --part`,
+# eddy-sweep(1) shares out the seeds of a sweep with GNU parallel. It judges nothing: machines run `eddy sim --part`,
 # and `eddy merge` says which seeds are missing and gives the verdict. If a machine is lost, others do its work.
 
 set -u
@@ -54,7 +54,7 @@ fi
 
 # ---- seeds --------------------------------------------------------------------
 
-# Seeds go up to 2^64 - 1, which is more than awk and the shell can count. So a seed is $high * $billion + $low.
+# Seeds go up to 2^64 - 1, which is more than the shell can count. So a seed is $high * $billion + $low.
 billion=1000000000 seed_max=18446744073709551615
 
 # number TEXT DIGITS: prints a number without leading zeros. Fails if the text is no number, or has more digits.
@@ -228,7 +228,8 @@ fi
 # Until the end, the reports say that all seeds are missing.
 [ ! -f "$summary" ] || merge --summary "$summary" "$dir/probe"
 [ -p "$junit" ] || [ -c "$junit" ] || merge ${junit:+--junit "$junit"} "$dir/probe" || [ $? -ne 254 ] || exit 254
-[ ! -e "$dir/command" ] || [ "$(cat "$dir/command")" = "$what" ] || bad "$dir is of another sweep: $(cat "$dir/command")"
+[ ! -e "$dir/command" ] || [ "$(cat "$dir/command")" = "$what" ] ||
+	bad "$dir is of another sweep: $(cat "$dir/command")"
 rm -f "$dir/failing" "$dir/summary.json"
 
 # All chunks simulate the same date, on whichever day they run. The second form of date(1) is that of the BSDs.

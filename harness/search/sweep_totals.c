@@ -24,9 +24,9 @@ put_command(struct buffer *text, const struct totals *totals, uint64_t seed)
 static uint64_t
 last_seed(const struct totals *totals)
 {
-	const uint64_t count = totals->taken + totals->missing;
-
-	return totals->first_seed + (count > 0 ? count - 1 : 0);
+	if (totals->taken == 0 && totals->missing == 0)
+		return totals->first_seed;
+	return totals->first_seed + totals->taken + totals->missing - 1;
 }
 
 /* ---- counting ----------------------------------------------------------------------- */

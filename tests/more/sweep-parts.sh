@@ -1,7 +1,7 @@
 #!/bin/sh
 #
-# Sweeps in parts, and interrupted ones: stale results are never believed, `eddy merge` names what is missing or does not
-# belong, and the same command goes on. tests/unit/test_sweep_merge.c compares merged parts with a single sweep.
+# Sweeps in parts, and interrupted ones: stale results are never believed, `eddy merge` names what is missing or does
+# not belong, and the same command goes on. tests/unit/test_sweep_merge.c compares merged parts with a single sweep.
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
@@ -98,7 +98,8 @@ notices() {
 mkdir c && : >twist.h
 printf '#include "%s"\n' node.h ../twist.h | cat - "$root/nodes/echo.c" >c/echo.c
 check 'a header of a linked node' notices 'the program' \
-	"echo '#define json_pack(form, a, b, key, value) json_pack(form, a, b, key, json_null())' >twist.h" --node c/echo.c
+	"echo '#define json_pack(form, a, b, key, value) json_pack(form, a, b, key, json_null())' >twist.h" \
+	--node c/echo.c
 
 has_python 9 || skip_rest "${about}programs in Python"
 python=$(python3 -c 'import sys; print(sys.executable)')

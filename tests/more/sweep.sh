@@ -99,12 +99,14 @@ real=$(cd "$build/bin" && pwd)/eddy
 with_eddy() {
 	fake=$(mktemp -d "$scratch/fake.XXXXXX")
 	printf '#!/bin/sh\n[ "$1" = sim ] || exec "$real" "$@"\n%s\n' "$1" >"$fake/eddy" && chmod +x "$fake/eddy" &&
-		cp $script "$fake" && real=$real "$fake/${script##*/}" --dir "$fake/sweep" --seeds 1..3 echo --time-limit 1
+		cp $script "$fake" &&
+		real=$real "$fake/${script##*/}" --dir "$fake/sweep" --seeds 1..3 echo --time-limit 1
 }
 # shellcheck disable=SC2016 # for the stand-in
 check 'a stand-in for eddy' with_eddy '"$real" "$@"'
 # shellcheck disable=SC2016 # for the stand-in
-for commands in : 'kill -KILL $$' 'echo "seeds 1..3: 3 runs: all valid"' '"$real" $(echo "$@" | sed s/1[.][.]3/1..2/)'; do
+for commands in : 'kill -KILL $$' 'echo "seeds 1..3: 3 runs: all valid"' \
+	'"$real" $(echo "$@" | sed s/1[.][.]3/1..2/)'; do
 	check "an eddy that does: $commands" expect 2 with_eddy "$commands"
 done
 
@@ -134,8 +136,8 @@ check 'only seeds without a verdict' as_one 2 1..2 1 echo --message-limit 20
 check 'a right node in small chunks' as_one 0 1..6 1 lin-kv --node-count 1 --time-limit 4
 
 edited() {
-	set -- "$script" --dir "$scratch/edited" --seeds 1..2 -- -w echo --bin "$scratch/node" --cooperative --time-limit 1 \
-		--junit "$scratch/edited.xml"
+	set -- "$script" --dir "$scratch/edited" --seeds 1..2 -- -w echo --bin "$scratch/node" --cooperative \
+		--time-limit 1 --junit "$scratch/edited.xml"
 	cp "$build/bin/echo" "$scratch/node" && "$@" && cp "$build/bin/g-set" "$scratch/node" &&
 		says 254 'is stale' "$@" && has_line 'errors="1"' "$scratch/edited.xml"
 }
