@@ -15,8 +15,6 @@
  * @typedef {{ text: string, time?: number, about?: string }} OfferedRun A scenario that the user may watch.
  */
 
-const AFTER_ANY_RUN = 3600 * SECOND;
-
 /** @param {Challenge} challenge */
 const addressOf = ({ workload, name }) => `exercise=${workload}&challenge=${name}`;
 
@@ -53,7 +51,7 @@ class Editor {
     const menu = inputById("exercise-menu");
     menu.append(...[...this.drafts.skeletons.keys()].map((name, i) => new Option(`${i + 1}. ${name}`, name)));
     menu.addEventListener("change", () => (location.hash = `exercise=${menu.value}`));
-    byId("puzzle-menu").after(menu);
+    byId("tutorial-menu").after(menu);
     byId("verdict").before(byId("own-run"));
     byId("report").after(byId("editor"));
 
@@ -272,7 +270,7 @@ class Editor {
     byId("exam-result").scrollIntoView({ block: "nearest" });
     const { scenario, isShrunk, printed } = await exam.run(code);
     const about = `${exam.headline}. This is the end of the shrunk run: press Play to watch it from the start.`;
-    const run = scenario ? { text: scenario, ...(isShrunk && { time: AFTER_ANY_RUN, about }) } : undefined;
+    const run = scenario ? { text: scenario, ...(isShrunk && { time: AFTER_THE_END, about }) } : undefined;
     this.offer(run, "Watch this run");
     if (code !== this.view.getValue()) return;
     if (printed) this.pointAt(printed);

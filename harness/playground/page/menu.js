@@ -106,7 +106,7 @@ class Playground {
     const facts = this.nodes.get(program);
     const lesson = facts && new Lesson(facts);
     const puzzles = this.path.puzzles.filter(({ solved }) => solved.head.includes(`--node ${program} `));
-    byId("guide").hidden = this.path.present !== undefined;
+    byId("guide").hidden = this.path.present !== undefined || !byId("own-run").hidden;
     byId("advice").replaceChildren(...this.advice(origin, lesson));
     byId("begin").replaceChildren((origin.lesson ?? origin.tutorial) ? "" : this.path.drawNext());
     byId("read-lesson").hidden = !lesson;
