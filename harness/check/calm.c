@@ -67,7 +67,7 @@ calm_note(struct calm *calm, const struct op *op)
 	unsigned bit = CALM_FOREIGN;
 	bool ends = false;
 
-	if (op_is_client(op) || strcmp(op->f, "no-effect") == 0)
+	if (op_is_client(op) || strcmp(op->f, "no-effect") == 0 || strcmp(op->f, "aftermath") == 0)
 		return;
 	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
 		if (strcmp(op->f, kinds[i].begin) == 0 || strcmp(op->f, kinds[i].end) == 0) {

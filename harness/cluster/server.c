@@ -497,6 +497,23 @@ server_is_threaded(const struct server *server)
 	return server->threaded;
 }
 
+int64_t
+server_most_changes(const struct server *server)
+{
+	return server->changes.most;
+}
+
+bool
+server_stop_before_change(struct server *server, int64_t count, loop_fn *reached, void *arg)
+{
+	if (!server->changes.are_seen)
+		return false;
+	server->changes.left = count;
+	server->changes.reached = reached;
+	server->changes.arg = arg;
+	return true;
+}
+
 bool
 server_stopped(const struct server *server)
 {

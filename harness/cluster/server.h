@@ -41,6 +41,9 @@ enum race_points { RACES_NONE, RACES_CALLS, RACES_LOCKS };
 #define WRITEBACK_S     30
 #define WRITEBACK_NEVER 0
 
+/* Values of --disk-model. The second one only keeps the results of older scenarios. */
+enum disk_model { DISK_ORDERED, DISK_LEGACY };
+
 /* How to start a node. */
 struct node_options {
 	const char *bin;               /* for a process: a path, or a name that is looked up in PATH */
@@ -57,6 +60,8 @@ struct node_options {
 	bool keep_unsynced;            /* a traced program's files lose nothing, whatever the faults */
 	bool power_fails;              /* they may lose what was not synced, when it is killed */
 	int64_t writeback_s;           /* but no change that is so old; or WRITEBACK_NEVER */
+	bool crashes;                  /* the run has the fault kill or disk, and the program is traced */
+	enum disk_model disk_model;
 	enum race_points races;
 	double turn_limit_s; /* how long a simulated process may take for one message or timer */
 	int64_t date_s;      /* what its simulated wall clock shows first, in seconds since 1970; 0: SERVER_EPOCH_MS */
@@ -122,6 +127,8 @@ struct server_events {
 	void (*claim)(void *arg, struct server *, const char *text, size_t length);
 	/* The node uses a file that is left from before the run. Must not stop the server. May be NULL. */
 	void (*leak)(void *arg, const struct server *, const char *path);
+	/* A clause says what a kill has done to the node's files. Also called within server_kill(). May be NULL. */
+	void (*aftermath)(void *arg, const char *text);
 	/* A race detector's report on stderr is only text. Otherwise the node is killed, and died() is called. */
 	bool tolerates_races;
 };
@@ -209,6 +216,13 @@ void server_excuse_late_replies(struct server *);
 void server_note(struct server *, uint64_t);
 /* Traced programs only: returns whether the node has ever had several threads. */
 bool server_is_threaded(const struct server *);
+/* Returns the most calls that change or sync files which a traced node has made in one instant. Others have 0. */
+int64_t server_most_changes(const struct server *);
+/*
+ * Stops the node before the `count`th such call from now, and then calls reached(arg), which must kill it. A count of 0
+ * cancels that. Returns false, and does nothing, unless the node is traced.
+ */
+bool server_stop_before_change(struct server *, int64_t count, loop_fn *reached, void *arg);
 /* Drops all messages that this incarnation prints from now on. */
 void server_cut_off(struct server *);
 /* Appends the last lines of the node's stdout and stderr, then advice that follows from them and from how it ended. */

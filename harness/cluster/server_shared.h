@@ -52,6 +52,16 @@ struct server_kind {
 	void (*advise)(const struct server *, struct buffer *);
 };
 
+/* The calls with which a node changes or syncs its files. */
+struct server_changes {
+	bool are_seen;
+	int64_t instant, count; /* the time of the last one, and how many had that time */
+	int64_t most;           /* the highest such count */
+	int64_t left;           /* these three are from server_stop_before_change() */
+	loop_fn *reached;
+	void *arg;
+};
+
 /* The first member of the struct of each kind. */
 struct server {
 	const struct server_kind *kind;
@@ -68,6 +78,7 @@ struct server {
 	struct buffer claims; /* lines that wait for server_commit_claims() */
 	int incarnation; /* how often it was revived; each kind counts it, once the old process has said its last */
 	struct ending ending;
+	struct server_changes changes;
 	const struct buffer *handling; /* the message of a simulated node's current turn; NULL: there is none */
 	bool log_stderr;
 	bool cut_off;     /* by server_cut_off() */

@@ -73,6 +73,12 @@ fault_is_start(const struct op *op)
 }
 
 bool
+fault_is_aftermath(const struct op *op)
+{
+	return op->process == PROCESS_NEMESIS && strcmp(op->f, "aftermath") == 0 && op->value->type == VALUE_STRING;
+}
+
+bool
 fault_is_ended_by(const struct op *start, const struct op *op)
 {
 	return wording_of(start)->stop != NULL && strcmp(wording_of(start)->stop, op->f) == 0;
@@ -81,7 +87,7 @@ fault_is_ended_by(const struct op *start, const struct op *op)
 bool
 fault_follows_sending(const struct op *op)
 {
-	return wording_of(op)->follows_sending && !fault_is_stop(op);
+	return fault_is_aftermath(op) || (wording_of(op)->follows_sending && !fault_is_stop(op));
 }
 
 /* Returns the set of nodes that the map gives this value. */

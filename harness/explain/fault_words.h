@@ -8,7 +8,9 @@
 bool fault_is_start(const struct op *);
 /* Whether it stops the faults of some kind. There may be none to stop. */
 bool fault_is_stop(const struct op *);
-/* Whether it stops those of the kind of `start`. */
+/* Whether its value is a clause that says what a kill has done to a node's files. */
+bool fault_is_aftermath(const struct op *);
+/* Whether it stops the faults of the kind of `start`. */
 bool fault_is_ended_by(const struct op *start, const struct op *);
 /* Whether it is a fault that acts on what has been sent already, or ends the sending. */
 bool fault_follows_sending(const struct op *);

@@ -274,6 +274,8 @@ explanation_row(const struct explanation *e, const struct slice_row *shown)
 		word_operation(&w, &words);
 	else if (row->kind == TRANSCRIPT_RESTART)
 		words.what = arena_printf(w.arena, "%s restarts", trace_name(w.t->trace, row->message->dest));
+	else if (row->kind == TRANSCRIPT_AFTERMATH)
+		words.what = row->op->value->text;
 	else
 		words.what = fault_words(w.arena, w.t->history, row->op);
 	if (row->end != NULL && e->slice.left_out > 0)

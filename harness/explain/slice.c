@@ -351,6 +351,9 @@ slice_make(const struct transcript *t, const struct finding *finding, const stru
 	c.hides_background = !whole; /* only now, since a row that a sentence cites must be there */
 	c.distances = distance_of_rows(arena, t, finding, c.folds, c.is_witness, c.is_origin);
 	choose(&c, finding, trail, whole);
+	for (size_t row = 1; row < t->count; row++)
+		if (c.is_shown[row] && t->rows[row + 1].kind == TRANSCRIPT_AFTERMATH)
+			show(&c, row + 1);
 	for (size_t row = t->count; row > 0 && t->rows[row].time_ns > c.end_ns; row--)
 		c.is_shown[row] = c.is_origin[row];
 	number_map_free(&c.kinds);

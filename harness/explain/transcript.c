@@ -138,6 +138,8 @@ add_op(struct transcript *t, const struct op *op, bool has_messages)
 		add_row_of(t, TRANSCRIPT_OPERATION, op);
 	else if (fault_is_start(op))
 		add_row_of(t, TRANSCRIPT_FAULT, op);
+	else if (fault_is_aftermath(op))
+		add_row_of(t, TRANSCRIPT_AFTERMATH, op);
 	else if ((single_is_stop(op) || (fault_is_stop(op) && end_faults(t, op))) &&
 		 !is_told_otherwise(op, has_messages))
 		add_row_of(t, TRANSCRIPT_HEALING, op);

@@ -11,6 +11,7 @@ enum transcript_kind {
 	TRANSCRIPT_MESSAGE,
 	TRANSCRIPT_OPERATION, /* of a client, where the trace lacks its messages */
 	TRANSCRIPT_FAULT,
+	TRANSCRIPT_AFTERMATH, /* what a kill has done to files */
 	TRANSCRIPT_HEALING,
 	TRANSCRIPT_RESTART, /* its message is the init */
 };

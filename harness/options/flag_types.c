@@ -603,6 +603,15 @@ write_writeback(const struct options *o, const struct flag *flag, struct buffer 
 
 const struct flag_type flag_writeback = {.parse = parse_writeback, .write = write_writeback};
 
+static void
+write_disk_model(const struct options *o, const struct flag *flag, struct buffer *line)
+{
+	if (test_has_crashes(&o->test))
+		write_choice(o, flag, line);
+}
+
+const struct flag_type flag_disk_model = {.parse = parse_choice, .write = write_disk_model};
+
 static bool
 parse_date(struct parsing *p, const struct flag *flag, const char *value)
 {

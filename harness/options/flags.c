@@ -15,6 +15,7 @@
 static const char *const topologies[] = {"line", "grid", "tree2", "tree3", "tree4", "total"};
 static const char *const latency_dists[] = {"constant", "uniform", "exponential"};
 static const char *const race_points[] = {"none", "calls", "locks"};
+static const char *const disk_models[] = {"ordered", "legacy"};
 
 const struct flag flags[] = {
     /* What is tested. */
@@ -60,6 +61,11 @@ const struct flag flags[] = {
 	.initial = TEXT_OF(WRITEBACK_S), .otherwise = "never in a scenario",
 	.needs = NEEDS_TRACER | NEEDS_POWER_FAILURES, .is_for_bin = true,
 	.help = "the fault `disk` loses no write that is so old; with `never`, only a sync saves it"},
+    {"disk-model", IN_SIM, GROUP_NETWORK, ROLE_RUN, &flag_disk_model, .metavar = "MODEL",
+	.offset = AT(test.cluster.node.disk_model), .given = AT(disk_model_given), CHOICES(disk_models),
+	.initial = "ordered", .otherwise = "legacy in a scenario", .needs = NEEDS_TRACER, .is_for_bin = true,
+	.help = "what kills and power failures do to files: ordered (like ext4), or legacy (repeats the runs of "
+		"earlier releases)"},
     {"turn-limit", IN_SIM, GROUP_NODES, ROLE_RUN, &flag_number, .metavar = "SECONDS",
 	.offset = AT(test.cluster.node.turn_limit_s), .min = 0.001, .max = SECONDS_MAX, .initial = "10",
 	.is_for_bin = true, .help = "how long the program of --bin may work on one message or timer"},

@@ -52,7 +52,7 @@ struct options {
 	const char *junit;        /* the file for a report in JUnit's XML; NULL: none */
 	double workload_limit_s;  /* for each answer of a workload outside the tree */
 	bool seed_given;
-	bool transit_given, writeback_given;
+	bool transit_given, writeback_given, disk_model_given;
 	int64_t test_count; /* run the test this many times, or until it is not valid */
 
 	/* Runs over many seeds. */

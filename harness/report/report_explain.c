@@ -284,6 +284,8 @@ store_replay(const struct run *run, const struct test_options *options, const ch
 		value_put_string(&arena, map, "command", value_string(&arena, r->command));
 	if (test_has_power_failures(options))
 		value_put_string(&arena, map, "writeback", value_int(&arena, options->cluster.node.writeback_s));
+	if (test_has_crashes(options) && options->cluster.node.disk_model == DISK_ORDERED)
+		value_put_string(&arena, map, "disk-model", value_string(&arena, "ordered"));
 	value_put_string(&arena, map, "hung", value_bool(has_hung(run)));
 	stored =
 	    output_json(directory, STORED_REPLAY, map, error) && output_json(directory, SOURCE_FILE, r->source, error);

@@ -96,8 +96,8 @@ lie(const struct fault_world *world, const struct fault_target *target)
 static bool
 kill_node(const struct fault_world *world, const struct fault_target *target)
 {
-	if (target->values[0] > 0)
-		net_unsend(world->net, world->nodes[target->node], target->values[0]);
+	if (target->values[KILL_BEFORE_MESSAGE] > 0)
+		net_unsend(world->net, world->nodes[target->node], target->values[KILL_BEFORE_MESSAGE]);
 	return cluster_kill(world->cluster, target->node);
 }
 
@@ -218,9 +218,9 @@ const struct fault faults[FAULT_ROWS] = {
 	.start_f = "kill",
 	.stop_f = "start",
 	.stop_spec = "all",
-	.values = {"before-message"},
-	.ranges = {{0, FAULT_MESSAGES_MAX}},
-	.last_is_optional = true,
+	.values = {"before-message", "before-change"},
+	.ranges = {{0, FAULT_MESSAGES_MAX}, {0, FAULT_CHANGES_MAX}},
+	.optional = 2,
 	.did = "killed",
 	.undid = "started",
 	.was_so = "already-running",
@@ -232,7 +232,7 @@ const struct fault faults[FAULT_ROWS] = {
 	.stop_f = "stop-lie",
 	.values = {"permille", "tactic"},
 	.ranges = {{0, 1000}, {0, LIAR_TACTICS - 1}},
-	.last_is_optional = true,
+	.optional = 1,
 	.draw = draw_lie,
 	.start = lie},
     [FAULT_LAG] = {.name = "lag",
@@ -312,7 +312,9 @@ fault_value_count(const struct fault *fault, const struct fault_target *target)
 
 	while (count < FAULT_VALUES && fault->values[count] != NULL)
 		count++;
-	return count > 0 && fault->last_is_optional && target->values[count - 1] == 0 ? count - 1 : count;
+	for (int i = 0; i < fault->optional && count > 0 && target->values[count - 1] == 0; i++)
+		count--;
+	return count;
 }
 
 bool

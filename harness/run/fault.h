@@ -49,7 +49,11 @@ enum fault_kind {
 /* Limits of parameters. */
 #define FAULT_DELAY_MS_MAX 1000000
 #define FAULT_MESSAGES_MAX 1000000
+#define FAULT_CHANGES_MAX  1000000
 #define FAULT_JUMP_MS_MAX  INT64_C(1000000000)
+
+/* The parameters of a kill: see net_unsend() and aim.h. */
+enum { KILL_BEFORE_MESSAGE, KILL_BEFORE_CHANGE };
 
 /* A node that a fault affects, and the fault's parameters there, as named in `values` of the table's row. */
 struct fault_target {
@@ -119,8 +123,8 @@ struct fault {
 	const char *did, *undid, *was_so;
 	unsigned case_of; /* an interception: the kinds of which it is a case; otherwise 0 */
 	enum interception interception;
-	bool last_is_optional; /* its last parameter is not written if it is 0 */
-	bool stalls;           /* it can stall a node, so that late replies are excused */
+	int optional; /* so many of its last parameters may be left out, and are then 0 */
+	bool stalls;  /* it can stall a node, so that late replies are excused */
 	/* Draws the parameters of one target; NULL: it has none. */
 	void (*draw)(struct random *, int64_t values[FAULT_VALUES]);
 	/*

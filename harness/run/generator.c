@@ -334,6 +334,22 @@ on_unanswered(void *arg, const char *node)
 	generator_trace(g);
 }
 
+void
+generator_note_aftermath(struct generator *g, const char *text)
+{
+	nemesis_aftermath(&g->nemesis, generator_elapsed(g), text);
+	generator_trace(g);
+}
+
+static void
+on_aim_reached(void *arg)
+{
+	struct generator *g = arg;
+
+	nemesis_end_wait(&g->nemesis, generator_elapsed(g));
+	generator_trace(g);
+}
+
 /* The nemesis does what the adversary orders, just as it does what a scenario lists. */
 static void
 on_strike(void *arg, const struct fault_event *ordered)
@@ -374,7 +390,8 @@ make_nemesis(struct generator *g, struct cluster *cluster)
 	plan.long_kills = o->workload->faults.long_kills;
 	nemesis_init(&g->nemesis, &world, &plan, g->history, o->seed);
 	g->nemesis.announce = on_fault;
-	g->nemesis.announce_arg = g;
+	g->nemesis.aim_reached = on_aim_reached;
+	g->nemesis.arg = g;
 	if (plan.adversary != TACTIC_NONE && plan.list == NULL) {
 		g->adversary = adversary_new(g->loop, &world, &plan, o->seed, &g->history->arena, on_strike, g);
 		g->nemesis.clocked &= ~adversary_kinds(g->adversary);

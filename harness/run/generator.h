@@ -88,6 +88,8 @@ struct generator *generator_start(
 const struct generator_progress *generator_progress(const struct generator *);
 struct generator_answers generator_answers(const struct generator *, int node);
 const struct nemesis *generator_nemesis(const struct generator *);
+/* Calls nemesis_aftermath(). */
+void generator_note_aftermath(struct generator *, const char *text);
 /* Returns how many of the listed operations have not begun. */
 size_t generator_ops_left(const struct generator *);
 

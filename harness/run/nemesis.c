@@ -37,6 +37,26 @@ nemesis_unanswered(struct nemesis *nemesis, int64_t now, const char *node)
 }
 
 void
+nemesis_aftermath(struct nemesis *nemesis, int64_t now, const char *text)
+{
+	if (nemesis->is_applying)
+		buffer_append(&nemesis->aftermath, text, strlen(text) + 1);
+	else
+		note_twice(nemesis->history, now, "aftermath", value_string(&nemesis->history->arena, text));
+}
+
+static void
+end_applying(struct nemesis *nemesis, int64_t now)
+{
+	struct buffer *texts = &nemesis->aftermath;
+
+	nemesis->is_applying = false;
+	for (size_t at = 0; at < texts->length; at += strlen(texts->bytes + at) + 1)
+		nemesis_aftermath(nemesis, now, texts->bytes + at);
+	texts->length = 0;
+}
+
+void
 nemesis_stored(struct nemesis *nemesis, const char *json)
 {
 	for (char *end; (json = strpbrk(json, "0123456789")) != NULL; json = end) {
@@ -83,9 +103,8 @@ nemesis_calm_for(const struct nemesis *nemesis, int64_t now)
 
 /* ---- events -------------------------------------------------------------- */
 
-/* Applies an event, and writes it to the history. */
 static void
-perform(struct nemesis *nemesis, const struct fault_event *event, int64_t now)
+perform_whole(struct nemesis *nemesis, const struct fault_event *event, int64_t now)
 {
 	const struct fault *fault = &faults[event->kind];
 	const char *f = event->start ? fault->start_f : fault->stop_f;
@@ -131,6 +150,27 @@ perform_single(struct nemesis *nemesis, const struct fault_event *event, int64_t
 	}
 }
 
+/* Applies an event, and writes it to the history. */
+static void
+perform(struct nemesis *nemesis, const struct fault_event *event, int64_t now)
+{
+	nemesis->is_applying = true;
+	if (event->single != NULL)
+		perform_single(nemesis, event, now);
+	else
+		perform_whole(nemesis, event, now);
+	end_applying(nemesis, now);
+}
+
+void
+nemesis_end_wait(struct nemesis *nemesis, int64_t now)
+{
+	const struct fault_event *kill = aim_end_wait(&nemesis->aim);
+
+	if (kill != NULL)
+		perform(nemesis, kill, now);
+}
+
 /* Draws the next start or stop of a kind. */
 static void
 draw_event(struct nemesis *nemesis, struct fault_event *event, enum fault_kind kind, int64_t now)
@@ -145,6 +185,8 @@ draw_event(struct nemesis *nemesis, struct fault_event *event, enum fault_kind k
 	else
 		fault_draw(
 		    event, kind, nemesis->partitions, nemesis->world.node_count, &nemesis->streams[kind].random, arena);
+	if (kind == FAULT_KILL && event->start)
+		aim_draw(&nemesis->aim, event, arena);
 	event->time = now;
 }
 
@@ -203,6 +245,8 @@ schedule(struct nemesis *nemesis, const struct fault_event *event, int64_t now)
 
 	if (nemesis->long_kills && event->kind == FAULT_KILL && event->start && random_below(random, 4) == 0)
 		keep_quiet(nemesis, now);
+	if (event->kind == FAULT_KILL && !event->start && aim_draw_recovery(&nemesis->aim))
+		due = now;
 	nemesis->streams[event->kind].due = due > nemesis->quiet_until ? due : nemesis->quiet_until;
 }
 
@@ -212,16 +256,15 @@ nemesis_act(struct nemesis *nemesis, int64_t now)
 	struct fault_event *event = arena_zero(&nemesis->history->arena, sizeof(*event));
 	bool listed = listed_due(nemesis) == nemesis_due(nemesis);
 
+	nemesis_end_wait(nemesis, now);
 	if (listed)
 		*event = nemesis->list->events[nemesis->next++];
 	else
 		draw_event(nemesis, event, (enum fault_kind)next_kind(nemesis), now);
 	if (nemesis->announce != NULL)
-		nemesis->announce(nemesis->announce_arg, event);
+		nemesis->announce(nemesis->arg, event);
 	outage_note(&nemesis->outage, event);
-	if (event->single != NULL)
-		perform_single(nemesis, event, now);
-	else
+	if (!aim_begin_wait(&nemesis->aim, event, nemesis->aim_reached, nemesis->arg))
 		perform(nemesis, event, now);
 	fault_list_add(&nemesis->done, event);
 	nemesis->faults |= FAULT_BIT(event->kind);
@@ -232,6 +275,7 @@ nemesis_act(struct nemesis *nemesis, int64_t now)
 void
 nemesis_heal(struct nemesis *nemesis, unsigned kinds, int64_t now)
 {
+	nemesis_end_wait(nemesis, now);
 	for (int kind = 0; kind < FAULT_ROWS; kind++) {
 		const struct fault_event stop = {.time = now, .kind = (enum fault_kind)kind};
 
@@ -328,6 +372,7 @@ nemesis_init(struct nemesis *nemesis, const struct fault_world *world, const str
 		seed_stream(nemesis, (enum fault_kind)kind, seed);
 	for (size_t i = 0; list != NULL && i < list->count; i++)
 		nemesis->faults |= FAULT_BIT(list->events[i].kind);
+	aim_init(&nemesis->aim, &nemesis->world, seed);
 	choose_liars(nemesis, plan);
 	nemesis->outage = outage_none(world->node_count, nemesis->liars, &history->arena);
 }
@@ -336,6 +381,7 @@ void
 nemesis_free(struct nemesis *nemesis)
 {
 	value_table_free(&nemesis->stored);
+	buffer_free(&nemesis->aftermath);
 	free(nemesis->ordered.events);
 	free(nemesis->done.events);
 }

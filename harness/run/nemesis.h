@@ -10,6 +10,7 @@
 #ifndef NEMESIS_H
 #define NEMESIS_H
 
+#include "aim.h"
 #include "fault.h"
 #include "harness/value/history.h"
 #include "harness/value/value_table.h"
@@ -56,9 +57,13 @@ struct nemesis {
 	struct value_table stored; /* see nemesis_stored() */
 	struct fault_list done;    /* all events so far, except for those of nemesis_heal() */
 	struct outage outage;      /* what they have left in force */
+	struct aim aim;
+	bool is_applying;        /* an event, whose outcome is not in the history yet */
+	struct buffer aftermath; /* strings that follow that outcome */
 	/* Is told of each such event before it acts, since a node may crash by it. May be NULL. */
 	void (*announce)(void *arg, const struct fault_event *);
-	void *announce_arg;
+	loop_fn *aim_reached; /* must call nemesis_end_wait(); only needed for traced nodes */
+	void *arg;            /* of these two */
 };
 
 /* Initialises the nemesis, which must not move afterwards. It writes its events to the history, and allocates them in
@@ -74,6 +79,8 @@ void nemesis_order(struct nemesis *, const struct fault_event *);
 int64_t nemesis_due(const struct nemesis *);
 /* Performs the next event at the time `now`, and schedules the one after it. */
 void nemesis_act(struct nemesis *, int64_t now);
+/* Performs the kill that waits for a call of its node (aim.h), if there is one. */
+void nemesis_end_wait(struct nemesis *, int64_t now);
 /* Draws no more faults by the clock, and orders the events of core_draw() for this time. */
 void nemesis_leave_core(struct nemesis *, struct core_promise, uint64_t seed, int64_t time);
 /* Returns the faults in force, in the arena of the history. It ignores nemesis_heal(). */
@@ -86,6 +93,8 @@ void nemesis_heal(struct nemesis *, unsigned kinds, int64_t now);
 
 /* Writes to the history that a node has sent a request to a silent service: :unanswered, with the node's id. */
 void nemesis_unanswered(struct nemesis *, int64_t now, const char *node);
+/* Writes to the history what a kill has done to a node's files: :aftermath, with a copy of the text. */
+void nemesis_aftermath(struct nemesis *, int64_t now, const char *text);
 /* Notes the numbers in a value that a service has taken; and writes all of them to the history. */
 void nemesis_stored(struct nemesis *, const char *json);
 void nemesis_tell_stored(struct nemesis *, int64_t now);

@@ -172,6 +172,15 @@ on_breach(void *arg, struct server *server, const struct breach *breach)
 }
 
 static void
+on_aftermath(void *arg, const char *text)
+{
+	const struct test *test = arg;
+
+	if (test->generator != NULL)
+		generator_note_aftermath(test->generator, text);
+}
+
+static void
 on_leak(void *arg, const struct server *server, const char *path)
 {
 	struct run *run = ((struct test *)arg)->run;
@@ -730,6 +739,7 @@ prepare_cluster(struct test *test, struct cluster_setup *setup)
 	test->cluster_options.node.log_stderr &= !jepsen_log_is_shown(o); /* that has the lines */
 	test->cluster_options.node.slow_stores = o->nemesis.adversary != TACTIC_NONE;
 	test->cluster_options.node.power_fails = test_has_power_failures(o);
+	test->cluster_options.node.crashes = test_has_crashes(o);
 	if (!server_is_simulated(&o->cluster.node) && test_repeat(o, REPEAT_SANITIZED, &command))
 		test->cluster_options.node.advice =
 		    arena_printf(arena, "to see where, under AddressSanitizer: %s\n", buffer_string(&command));
@@ -760,6 +770,7 @@ run_phases(struct test *test)
 		.print = takes_remarks ? on_print : NULL,
 		.claim = on_claim,
 		.leak = on_leak,
+		.aftermath = on_aftermath,
 		.tolerates_races = o->as_maelstrom},
 	};
 	bool real = !loop_is_virtual(test->loop);

@@ -110,6 +110,14 @@ test_has_core(const struct test_options *test)
 	       (test->nemesis.faults & CORE_FAULTS) != 0;
 }
 
+/* Returns whether its faults end a traced program, so that the model of the disk matters. */
+static inline bool
+test_has_crashes(const struct test_options *test)
+{
+	return server_is_traced(&test->cluster.node) &&
+	       (test->nemesis.faults & (FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_DISK))) != 0;
+}
+
 /* Returns whether a kill may take from a traced program's files what it has not synced. */
 static inline bool
 test_has_power_failures(const struct test_options *test)

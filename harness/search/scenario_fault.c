@@ -22,18 +22,19 @@ static bool
 read_target(struct scenario_reader *r, enum fault_kind kind, const struct value *values, struct fault_target *target)
 {
 	const struct fault_range *ranges = faults[kind].ranges;
-	size_t wanted = 0;
+	size_t least, wanted = 0;
 
 	while (wanted < FAULT_VALUES && faults[kind].values[wanted] != NULL)
 		wanted++;
-	if (faults[kind].last_is_optional && values->type == VALUE_VECTOR && values->count == wanted - 1)
-		wanted--;
-	else if (faults[kind].last_is_optional && (values->type != VALUE_VECTOR || values->count != wanted))
-		return line_bad(r, "%s: expected a vector of %zu or %zu numbers for each node", faults[kind].name,
-		    wanted - 1, wanted);
-	if (values->type != VALUE_VECTOR || values->count != wanted)
-		return line_bad(r, "%s: expected a vector of %zu numbers for each node", faults[kind].name, wanted);
-	for (size_t i = 0; i < wanted; i++) {
+	least = wanted - (size_t)faults[kind].optional;
+	if (values->type != VALUE_VECTOR || values->count < least || values->count > wanted) {
+		if (least == wanted)
+			return line_bad(
+			    r, "%s: expected a vector of %zu numbers for each node", faults[kind].name, wanted);
+		return line_bad(r, "%s: expected a vector of %zu %s %zu numbers for each node", faults[kind].name,
+		    least, least + 1 == wanted ? "or" : "to", wanted);
+	}
+	for (size_t i = 0; i < values->count; i++) {
 		if (!is_number_in(values->items[i], ranges[i].min, ranges[i].max))
 			return line_bad(r, "%s: expected an integer from %lld to %lld", faults[kind].values[i],
 			    (long long)ranges[i].min, (long long)ranges[i].max);

@@ -299,6 +299,8 @@ finish(struct scenario *scenario)
 		options->test.transit_us = 0;
 	if (!options->writeback_given)
 		options->test.cluster.node.writeback_s = WRITEBACK_NEVER;
+	if (!options->disk_model_given)
+		options->test.cluster.node.disk_model = DISK_LEGACY;
 	if (scenario->choices.count == 0)
 		return;
 	scenario->scheduler = (struct controlled_scheduler){choices_follow, &scenario->choices};

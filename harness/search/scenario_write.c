@@ -160,6 +160,9 @@ scenario_write_run(struct buffer *text, const struct options *options)
 	written.writeback_given = options->test.cluster.node.writeback_s != WRITEBACK_NEVER;
 	if (!written.writeback_given)
 		written.test.cluster.node.writeback_s = WRITEBACK_S;
+	/* And for --disk-model, with legacy. */
+	written.disk_model_given = options->test.cluster.node.disk_model != DISK_LEGACY;
+	written.test.cluster.node.disk_model = DISK_ORDERED;
 	written.test.transcript = false;
 	options_replay(&written, options->test.seed, &command);
 	buffer_printf(text, "format %d\nrun%s\n", SCENARIO_FORMAT, buffer_string(&command) + strlen("sim"));

@@ -84,8 +84,10 @@ stored_test_read(struct scenario *scenario, const struct value *replay, struct b
 		return scenario_parse(scenario, text, strlen(text), NULL, error);
 	if (!parse_command(scenario, evidence_text(replay, "command"), error))
 		return false;
-	/* The command leaves out the default. Earlier releases had no writeback, and their stores lack this key. */
+	/* The command leaves out defaults. Earlier releases had other ones, and their stores lack these keys. */
 	if (value_get(replay, "writeback") == NULL)
 		scenario->options.test.cluster.node.writeback_s = WRITEBACK_NEVER;
+	if (value_get(replay, "disk-model") == NULL)
+		scenario->options.test.cluster.node.disk_model = DISK_LEGACY;
 	return true;
 }

@@ -249,6 +249,15 @@ sync_time(struct guest *guest)
 	return time == 0 && guest->has_sent && guest->node.options->slow_stores ? SLOW_STORE_NS : time;
 }
 
+/* Interrupts the turn, and calls fn(guest) after that time. */
+static void
+suspend(struct guest *guest, int64_t time, loop_fn *fn)
+{
+	endpoint_pause(guest->server.endpoint);
+	guest->unfinished = true;
+	guest->syncing = loop_after(guest->server.loop, time, fn, guest);
+}
+
 void
 guest_store(struct guest *guest)
 {
@@ -263,12 +272,36 @@ guest_store(struct guest *guest)
 		if (server->events.disk_failed != NULL)
 			server->events.disk_failed(server->events.disk_arg);
 	} else if ((time = sync_time(guest)) > 0) {
-		endpoint_pause(server->endpoint);
-		guest->unfinished = true;
-		guest->syncing = loop_after(server->loop, time, synced, guest);
+		suspend(guest, time, synced);
 	} else {
 		disk_sync(guest->node.disk, &guest->storing);
 	}
+}
+
+static void
+reach_change(void *arg)
+{
+	struct guest *guest = arg;
+
+	guest->syncing = 0;
+	guest->server.changes.reached(guest->server.changes.arg);
+}
+
+bool
+guest_may_change(struct guest *guest)
+{
+	struct server_changes *changes = &guest->server.changes;
+	const int64_t now = loop_now(guest->server.loop);
+
+	assert(guest->in_turn && guest_runs(guest));
+	changes->count = changes->instant == now ? changes->count + 1 : 1;
+	changes->instant = now;
+	if (changes->count > changes->most)
+		changes->most = changes->count;
+	if (changes->left == 0 || --changes->left > 0)
+		return true;
+	suspend(guest, 0, reach_change);
+	return false;
 }
 
 /* ---- beginning and end --------------------------------------------------- */

@@ -72,6 +72,8 @@ int64_t guest_wall(const struct guest *);
 void guest_stir(struct guest *);
 /* Writes `storing` to its disk and syncs it. A faulty disk takes time for that, or ends the guest. */
 void guest_store(struct guest *);
+/* Counts a call that is about to change or sync a file. Returns false, and ends the turn, if a kill comes first. */
+bool guest_may_change(struct guest *);
 /*
  * Ends the guest, and with it the run. `signature` is as in struct ending. The first line of the text says what the
  * guest did ("it computed for 10 s"), and further ones give advice. Only the first call counts.

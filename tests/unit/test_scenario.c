@@ -57,7 +57,7 @@ static const struct {
     {RUN "fault 1 start kill\n", "line 2: the word that says how nodes were chosen is missing"},
     {RUN "fault 1 start kill one\n", "line 2: expected a map"},
     {RUN "fault 1 start kill one {\"n7\" []}\n", "line 2: the fault names an unknown node"},
-    {RUN "fault 1 start kill one {\"n1\" [5 5]}\n", "line 2: kill: expected a vector of 0 or 1 numbers"},
+    {RUN "fault 1 start kill one {\"n1\" [5 5 5]}\n", "line 2: kill: expected a vector of 0 to 2 numbers"},
     {RUN "fault 1 start clock one {\"n1\" [0 50001]}\n", "line 2: drift-ppm: expected an integer from -50000 to 50000"},
     {RUN "fault 1 start loss one {\"n1\" [nil]}\n", "line 2: permille: expected an integer from 0 to 1000"},
     {RUN "fault 1 start partition one {\"n1\" #{\"n9\"}}\n", "line 2: the partition names an unknown node"},

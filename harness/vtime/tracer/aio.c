@@ -194,7 +194,9 @@ static int
 submit(struct thread *t, struct aio_context *context)
 {
 	struct io_event event = {0};
+	struct file_write written;
 	struct iocb request;
+	bool is_followed;
 	int error;
 
 	if (!thread_read(t, t->args[2] + t->hold.done * sizeof(event.obj), &event.obj, sizeof(event.obj)) ||
@@ -205,13 +207,20 @@ submit(struct thread *t, struct aio_context *context)
 	if ((error = check(t, &request)) != 0 || (error = notify(t, &request)) != 0)
 		return error;
 	descriptors_forget(t);
+	written = (struct file_write){
+	    .fd = (int)request.aio_fildes, .offset = request.aio_offset, .flags = request.aio_rw_flags};
+	is_followed = writes(&request) && files_begin_write(t, &written);
+	if (!guest_runs(t->machine->guest))
+		return 0;
 	event.data = request.aio_data;
 	event.res = syncs(&request) ? 0 : transfer(t, &request);
 	buffer_append(&context->events, &event, sizeof(event));
 	stir_waiters(t);
 	t->spins = 0;
-	if (syncs(&request) || (writes(&request) && event.res > 0 && (request.aio_rw_flags & SYNCING) != 0))
-		files_sync(t, (int)request.aio_fildes);
+	if (is_followed)
+		files_end_write(t, &written, event.res);
+	else if (syncs(&request) || (writes(&request) && event.res > 0 && (request.aio_rw_flags & SYNCING) != 0))
+		files_sync(t, (int)request.aio_fildes, request.aio_lio_opcode == IOCB_CMD_FSYNC);
 	return 0;
 }
 

@@ -65,11 +65,11 @@ static sys_fn *const handlers[] = {
     [SYS_pselect6] = sys_select,
     [SYS_epoll_wait] = sys_epoll_wait,
     [SYS_epoll_pwait] = sys_epoll_wait,
-    [SYS_fsync] = sys_sync,
-    [SYS_fdatasync] = sys_sync,
+    [SYS_fsync] = sys_fsync,
+    [SYS_fdatasync] = sys_fsync,
     [SYS_sync] = sys_sync,
     [SYS_syncfs] = sys_sync,
-    [SYS_msync] = sys_sync,
+    [SYS_msync] = sys_msync,
     [SYS_open] = sys_open,
     [SYS_openat] = sys_open,
     [SYS_rename] = sys_rename,
@@ -219,6 +219,10 @@ static sys_fn *const quick_handlers[CALLS] = {
     [SYS_fstatfs] = sys_statfs,
     [SYS_fallocate] = sys_resize,
     [SYS_ftruncate] = sys_resize,
+    [SYS_fchmod] = sys_change,
+    [SYS_pwrite64] = sys_change,
+    [SYS_pwritev] = sys_change,
+    [SYS_copy_file_range] = sys_change,
     [SYS_getpgrp] = sys_with_id,
     [SYS_setsid] = sys_with_id,
     [SYS_move_pages] = sys_with_id,
@@ -247,8 +251,8 @@ calls_intercept(struct thread *t)
 	if ((size_t)t->call < CALLS && quick_handlers[t->call] != NULL)
 		return quick_handlers[t->call](t);
 	if (diverted && t->call != SYS_execve)
-		return thread_answer(t, thread_execute(t, t->call, t->args));
-	return takes_paths ? !is_scheduled(t) : descriptors_intercept(t);
+		return files_change(t) || thread_answer(t, thread_execute(t, t->call, t->args));
+	return takes_paths ? !is_scheduled(t) && sys_change(t) : descriptors_intercept(t);
 }
 
 /* ---- the filter ---------------------------------------------------------- */

@@ -1,4 +1,4 @@
-/* An image is an array of blocks. The bytes of its last block that lie behind its length mean nothing. */
+/* An image is an array of pages. The bytes of its last page that lie behind its length are zeros. */
 #include "file_image.h"
 
 #include "machine.h"
@@ -8,11 +8,11 @@
 #include <sys/param.h>
 
 #include "harness/os/trouble.h"
+#include "harness/os/zeroed_array.h"
 
-#define BLOCK      ((size_t)8 << 10)
 #define SPARSE_MIN ((size_t)256 << 10) /* it is quicker to read a smaller file than to ask for its holes */
 
-static const char zeros[BLOCK];
+static const char zeros[FILE_PAGE];
 
 /* ---- views: they map one byte more, as a mapping cannot be empty ---------- */
 
@@ -56,118 +56,160 @@ file_view_close(struct file_view *view)
 	munmap(view->bytes, view->length + 1);
 }
 
-/* ---- reading a file from front to back ------------------------------------ */
-
-struct scan {
-	const struct file_view *view;
-	int fd;            /* -1: all of the file counts as data */
-	size_t data, hole; /* where the present or next run of data begins and ends */
-};
-
-static struct scan
-scan_begin(const struct file_view *view, const char *path)
-{
-	const int fd = view->length >= SPARSE_MIN ? open(path, O_RDONLY | O_CLOEXEC) : -1;
-
-	return (struct scan){.view = view, .fd = fd, .hole = fd == -1 ? SIZE_MAX : 0};
-}
-
-static void
-find_data(struct scan *scan, size_t from)
-{
-	const off_t data = lseek(scan->fd, (off_t)from, SEEK_DATA);
-	const off_t hole = data != -1 ? lseek(scan->fd, data, SEEK_HOLE) : -1;
-
-	if (data != -1)
-		scan->data = (size_t)data;
-	else
-		scan->data = errno == ENXIO ? SIZE_MAX : from;
-	scan->hole = hole != -1 ? (size_t)hole : SIZE_MAX;
-}
-
-static const char *
-block_at(const struct file_image *image, size_t at)
-{
-	return image->blocks[at / BLOCK] != NULL ? image->blocks[at / BLOCK] : zeros;
-}
-
-/* Returns whether the block at an offset differs between the file and an image of the same length. */
-static bool
-scan_differs(struct scan *scan, const struct file_image *image, size_t at)
-{
-	const char *old = block_at(image, at), *now;
-
-	if (at >= scan->hole)
-		find_data(scan, at);
-	now = at + BLOCK <= scan->data ? zeros : scan->view->bytes + at;
-	return old != now && memcmp(old, now, MIN(BLOCK, image->length - at)) != 0;
-}
-
-static void
-scan_end(const struct scan *scan)
-{
-	if (scan->fd != -1)
-		close(scan->fd);
-}
-
 /* ---- images -------------------------------------------------------------- */
 
-static void
-set_length(struct file_image *image, size_t length)
+/* Returns the part of a range that lies in its first page. */
+static struct file_range
+first_part(size_t from, size_t to)
 {
-	const size_t before = howmany(image->length, BLOCK), after = howmany(length, BLOCK);
+	return (struct file_range){from, MIN(to, from - from % FILE_PAGE + FILE_PAGE)};
+}
 
-	for (size_t i = after; i < before; i++)
-		free(image->blocks[i]);
-	if (after > before)
-		image->blocks = memory_resize(image->blocks, after, sizeof(*image->blocks));
-	for (size_t i = before; i < after; i++)
-		image->blocks[i] = NULL;
-	image->length = length;
+static bool
+is_hole(const struct file_image *image, size_t offset)
+{
+	return offset / FILE_PAGE >= image->page_count || image->pages[offset / FILE_PAGE] == NULL;
 }
 
 void
-file_image_update(struct file_image *image, const struct file_view *view, const char *path)
+file_image_resize(struct file_image *image, size_t length)
 {
-	struct scan scan = scan_begin(view, path);
+	while (image->page_count > howmany(length, FILE_PAGE))
+		free(image->pages[--image->page_count]);
+	if (length < image->length && !is_hole(image, length))
+		memset(image->pages[length / FILE_PAGE] + length % FILE_PAGE, 0, FILE_PAGE - length % FILE_PAGE);
+	image->length = length;
+}
 
-	set_length(image, view->length);
-	for (size_t at = 0; at < image->length; at += BLOCK) {
-		char **block = &image->blocks[at / BLOCK];
-
-		if (!scan_differs(&scan, image, at))
-			continue;
-		if (*block == NULL)
-			*block = memory_zero(BLOCK);
-		memcpy(*block, view->bytes + at, MIN(BLOCK, image->length - at));
-	}
-	scan_end(&scan);
+const char *
+file_image_at(const struct file_image *image, size_t offset)
+{
+	return (is_hole(image, offset) ? zeros : image->pages[offset / FILE_PAGE]) + offset % FILE_PAGE;
 }
 
 bool
-file_image_is_current(const struct file_image *image, const struct file_view *view, const char *path)
+file_image_write(struct file_image *image, struct file_range part, const char *bytes)
 {
-	struct scan scan = scan_begin(view, path);
-	bool equal = image->length == view->length;
+	const size_t page = part.from / FILE_PAGE;
+	const bool was_hole = is_hole(image, part.from);
 
-	for (size_t at = 0; equal && at < image->length; at += BLOCK)
-		equal = !scan_differs(&scan, image, at);
-	scan_end(&scan);
-	return equal;
+	ZEROED_ARRAY_EXTEND(image->pages, image->page_count, page);
+	if (was_hole)
+		image->pages[page] = memory_zero(FILE_PAGE);
+	memcpy(image->pages[page] + part.from % FILE_PAGE, bytes, part.to - part.from);
+	return was_hole;
+}
+
+void
+file_image_extend(struct file_image *image, const struct file_image *other)
+{
+	const size_t begin = image->length, end = MIN(other->length, other->page_count * FILE_PAGE);
+
+	file_image_resize(image, other->length);
+	for (size_t at = begin; at < end; at = first_part(at, end).to)
+		if (!is_hole(other, at))
+			file_image_write(image, first_part(at, end), file_image_at(other, at));
 }
 
 void
 file_image_read(const struct file_image *image, struct buffer *bytes)
 {
-	for (size_t at = 0; at < image->length; at += BLOCK)
-		buffer_append(bytes, block_at(image, at), MIN(BLOCK, image->length - at));
+	for (size_t at = 0; at < image->length; at += FILE_PAGE)
+		buffer_append(bytes, file_image_at(image, at), MIN(FILE_PAGE, image->length - at));
 }
 
 void
 file_image_free(struct file_image *image)
 {
-	set_length(image, 0);
-	free(image->blocks);
-	image->blocks = NULL;
+	file_image_resize(image, 0);
+	free(image->pages);
+	image->pages = NULL;
+}
+
+/* ---- images and files ---------------------------------------------------- */
+
+/* Returns the present or next run of data. Without a descriptor all of the file counts as data. */
+static struct file_range
+find_data(int fd, size_t from)
+{
+	off_t data;
+
+	if (fd == -1)
+		return FILE_WHOLE;
+	if ((data = lseek(fd, (off_t)from, SEEK_DATA)) == -1)
+		return (struct file_range){errno == ENXIO ? SIZE_MAX : from, SIZE_MAX};
+	return (struct file_range){(size_t)data, (size_t)lseek(fd, data, SEEK_HOLE)};
+}
+
+void
+file_image_compare(const struct file_image *image, const struct file_view *view, const char *path,
+    struct file_range range, void (*fn)(void *arg, struct file_range), void *arg)
+{
+	const size_t common = MIN(image->length, view->length), end = MIN(range.to, common);
+	const int fd = end >= range.from + SPARSE_MIN ? open(path, O_RDONLY | O_CLOEXEC) : -1;
+	struct file_range data = {0};
+
+	for (size_t at = range.from; at < end;) {
+		const struct file_range part = first_part(at, end);
+		const char *old = file_image_at(image, at), *now;
+
+		if (at >= data.to)
+			data = find_data(fd, at);
+		now = part.to <= data.from ? zeros : view->bytes + at;
+		if (old != now && memcmp(old, now, part.to - at) != 0)
+			fn(arg, part);
+		at = part.to;
+		if (at / FILE_PAGE >= image->page_count)
+			at = MAX(at, data.from - data.from % FILE_PAGE);
+	}
+	if (fd != -1)
+		close(fd);
+}
+
+struct copying {
+	struct file_image *image;
+	const struct file_view *view;
+	bool fills_hole;
+};
+
+static void
+copy_part(void *arg, struct file_range part)
+{
+	struct copying *c = arg;
+
+	c->fills_hole |= file_image_write(c->image, part, c->view->bytes + part.from);
+}
+
+bool
+file_image_copy(struct file_image *image, const struct file_view *view, const char *path, struct file_range range)
+{
+	struct copying c = {.image = image, .view = view};
+
+	file_image_compare(image, view, path, range, copy_part, &c);
+	return c.fills_hole;
+}
+
+void
+file_image_update(struct file_image *image, const struct file_view *view, const char *path)
+{
+	file_image_resize(image, view->length);
+	file_image_copy(image, view, path, FILE_WHOLE);
+}
+
+static void
+note_difference(void *are_equal, struct file_range part)
+{
+	(void)part;
+	*(bool *)are_equal = false;
+}
+
+bool
+file_image_is_current(const struct file_image *image, const struct file_view *view, const char *path)
+{
+	bool are_equal = image->length == view->length;
+
+	if (are_equal)
+		file_image_compare(image, view, path, FILE_WHOLE, note_difference, &are_equal);
+	return are_equal;
 }
 #endif

@@ -1,23 +1,10 @@
-/* The system calls that open files for writing, rename and sync them. They inform power.h and leaks.h. */
+/* The files of a node through a run: what a kill does to them, and which of them lie outside its directory. */
+#include "files.h"
+
 #include "leaks.h"
-#include "paths.h"
-#include "power.h"
 
 #if TRACER
-#include <fcntl.h>
-#include <limits.h>
-#include <sys/mman.h>
-
-#include "harness/network/ip/ip.h"
-
-/* What a node has of files in one run, through all its incarnations. */
-struct files {
-	const char *directory;
-	char *attic;
-	struct power *power; /* NULL: it never fails */
-	char synced[64];     /* the file of the sync that is under way; "": all of them */
-	bool syncing;
-};
+#define LOSSES_TOLD 6 /* the transcript names so many losses of a power failure, and the node's log all */
 
 static int nodes; /* that have files; 0: the run is over */
 
@@ -28,15 +15,21 @@ files_begin(struct guest *guest, const char *directory, struct buffer *error)
 	struct files *files = memory_alloc(sizeof(*files));
 
 	*files = (struct files){.directory = directory};
+	files->is_ordered = node->options->crashes && node->options->disk_model == DISK_ORDERED;
 	guest->lasting = files;
+	guest->server.changes.are_seen = true;
 	nodes++;
 	if (node->options->node_files != NULL && !node_files_copy(node->options->node_files, directory, error))
 		return false;
 	if (!node->options->power_fails)
 		return true;
-	if ((files->attic = workdir_new(error)) != NULL)
+	if ((files->attic = workdir_new(error)) == NULL)
+		return false;
+	if (files->is_ordered)
 		files->power = power_new(directory, files->attic, node->seed, node->index);
-	return files->attic != NULL;
+	else
+		files->legacy = legacy_power_new(directory, files->attic, node->seed, node->index);
+	return true;
 }
 
 void
@@ -46,27 +39,9 @@ files_write_back(struct guest *guest)
 	const int64_t writeback_s = guest->node.options->writeback_s;
 
 	if (files->power != NULL && writeback_s != WRITEBACK_NEVER)
-		power_advance(files->power, loop_now(guest->server.loop), writeback_s * 1000 * MS_NS);
-}
-
-void
-files_lose(struct guest *guest)
-{
-	struct files *files = guest->lasting;
-	struct buffer losses = {0}, line = {0};
-
-	if (files == NULL || files->power == NULL)
-		return;
-	files->syncing = false;
-	files_write_back(guest);
-	power_fail(files->power, &losses);
-	for (const char *at = buffer_string(&losses); *at != '\0'; at += strcspn(at, "\n") + 1) {
-		line.length = 0;
-		buffer_printf(&line, "eddy: the power fails: %.*s", (int)strcspn(at, "\n"), at);
-		guest_log(guest, line.bytes, line.length);
-	}
-	buffer_free(&losses);
-	buffer_free(&line);
+		power_advance(files->power, loop_now(guest->server.loop), writeback_s * S_NS);
+	if (files->legacy != NULL && writeback_s != WRITEBACK_NEVER)
+		legacy_power_advance(files->legacy, loop_now(guest->server.loop), writeback_s * S_NS);
 }
 
 void
@@ -80,6 +55,10 @@ files_end(struct guest *guest)
 	if (guest->node.files != NULL && !workdir_copy(files->directory, guest->node.files, &error))
 		guest_warn(guest, "files", "wrote files that are not all in the store: %s", buffer_string(&error));
 	power_free(files->power);
+	legacy_power_free(files->legacy);
+	buffer_free(&files->moment);
+	for (int i = 0; i < FILES_OUTSIDE_MAX; i++)
+		free(files->outside[i]);
 	if (files->attic != NULL)
 		rmdir(files->attic);
 	free(files->attic);
@@ -87,6 +66,141 @@ files_end(struct guest *guest)
 	buffer_free(&error);
 	if (--nodes == 0)
 		leaks_forget();
+}
+
+/* ---- kills --------------------------------------------------------------- */
+
+bool
+files_are_watched(const struct thread *t)
+{
+	return files_of(t)->is_ordered || t->machine->guest->server.changes.left > 0;
+}
+
+void
+files_note_moment(const struct thread *t, const char *words, const struct file_place *place)
+{
+	struct files *files = files_of(t);
+
+	files->moment.length = 0;
+	buffer_append_string(&files->moment, words);
+	if (place == NULL)
+		return;
+	if (!place->is_inside)
+		buffer_append_string(&files->moment, " an outside file");
+	else if (strstr(place->name, " (deleted)") != NULL) /* /proc may call it by its inode, which would not repeat */
+		buffer_append_string(&files->moment, " a file without a name");
+	else if (strcmp(place->name, files->directory) == 0)
+		buffer_append_string(&files->moment, " its directory");
+	else
+		buffer_printf(&files->moment, " %s", file_names_relative(files->directory, place->name));
+}
+
+/* What the node has printed before the call still leaves. */
+bool
+files_may_change(struct thread *t, const char *words, const struct file_place *place)
+{
+	struct guest *guest = t->machine->guest;
+
+	if (!files_are_watched(t) || (place != NULL && !place->is_inside))
+		return true;
+	if (guest->server.changes.left == 1)
+		machine_poll(t->machine);
+	if (guest_runs(guest) && guest_may_change(guest))
+		return true;
+	files_note_moment(t, words, place);
+	return false;
+}
+
+/* The name of a file may contain newlines. */
+static const char *
+as_one_line(struct buffer *text)
+{
+	for (size_t i = 0; i < text->length; i++)
+		if (text->bytes[i] == '\n')
+			text->bytes[i] = '?';
+	return buffer_string(text);
+}
+
+/* Writes each loss to the node's log, and appends the first ones to a summary. */
+static void
+tell_losses(struct guest *guest, const struct buffer *losses, struct buffer *summary)
+{
+	struct buffer line = {0};
+	size_t count = 0;
+
+	for (size_t at = 0; at < losses->length; at += strlen(losses->bytes + at) + 1, count++) {
+		line.length = 0;
+		buffer_printf(&line, "eddy: the power fails: %s", losses->bytes + at);
+		guest_log(guest, as_one_line(&line), line.length);
+		if (count < LOSSES_TOLD)
+			buffer_printf(summary, "%s %s", count == 0 ? ":" : ";", losses->bytes + at);
+	}
+	if (count == 0)
+		buffer_append_string(summary, ": nothing is lost");
+	if (count > LOSSES_TOLD)
+		buffer_printf(summary, "; and %zu more, which its log names", count - LOSSES_TOLD);
+	buffer_free(&line);
+}
+
+static bool
+is_regular(const char *path)
+{
+	struct stat file;
+
+	return path != NULL && stat(path, &file) == 0 && S_ISREG(file.st_mode);
+}
+
+static void
+warn_of_exempt(struct guest *guest, const struct files *files)
+{
+	struct buffer list = {0};
+
+	for (int i = 0; i < FILES_OUTSIDE_MAX; i++)
+		if (is_regular(files->outside[i]))
+			buffer_printf(&list, "%s%s", list.length > 0 ? ", " : "", files->outside[i]);
+	if (list.length > 0)
+		guest_warn(guest, "exempt", "wrote outside its directory, where power failures take nothing back: %s",
+		    as_one_line(&list));
+	buffer_free(&list);
+}
+
+static void
+fail_power(struct guest *guest, const struct files *files, struct buffer *summary)
+{
+	struct buffer losses = {0};
+
+	files_write_back(guest);
+	if (files->power != NULL) {
+		power_fail(files->power, &losses);
+		warn_of_exempt(guest, files);
+	} else {
+		legacy_power_fail(files->legacy, &losses);
+		guest_warn(guest, "disk-model",
+		    "has the disk of earlier releases: for the present one, add --disk-model ordered");
+	}
+	tell_losses(guest, &losses, summary);
+	buffer_free(&losses);
+}
+
+/* The history of a node without files, or of an older scenario, gets no aftermath. */
+void
+files_lose(struct guest *guest)
+{
+	const struct server *server = &guest->server;
+	const bool power_fails = guest->node.options->power_fails;
+	struct files *files = guest->lasting;
+	struct buffer text = {0};
+
+	buffer_printf(&text, "%s %s", server->id, power_fails ? "loses power" : "dies");
+	if (files->moment.length > 0)
+		buffer_printf(&text, " %s", buffer_string(&files->moment));
+	if (power_fails)
+		fail_power(guest, files, &text);
+	if ((power_fails || files->moment.length > 0) && server->changes.most > 0 && server->events.aftermath != NULL)
+		server->events.aftermath(server->events.arg, as_one_line(&text));
+	files->sync.kind = SYNC_NONE;
+	files->moment.length = 0;
+	buffer_free(&text);
 }
 
 /* ---- paths --------------------------------------------------------------- */
@@ -97,6 +211,19 @@ files_directory(const struct guest *guest)
 	const struct files *files = guest->lasting;
 
 	return files->directory;
+}
+
+bool
+files_find(const struct thread *t, int fd, struct file_place *place)
+{
+	ssize_t length;
+
+	snprintf(place->path, sizeof(place->path), "/proc/%d/fd/%d", t->tid, fd);
+	if ((length = readlink(place->path, place->name, sizeof(place->name) - 1)) == -1)
+		return false;
+	place->name[length] = '\0';
+	place->is_inside = paths_is_below(place->name, files_of(t)->directory);
+	return true;
 }
 
 /* paths_resolve() for the arguments of a call. */
@@ -126,6 +253,27 @@ report_leak(const struct thread *t, const char *path)
 		server->events.leak(server->events.arg, server, path);
 }
 
+/* The new path takes the place of a file that is gone. */
+void
+files_note_outside(const struct thread *t, const char *path)
+{
+	struct files *files = files_of(t);
+
+	if (paths_is_below(path, "/proc") ||
+	    (t->machine->transient != NULL && paths_is_below(path, t->machine->transient)))
+		return;
+	for (int i = 0; i < FILES_OUTSIDE_MAX; i++)
+		if (files->outside[i] != NULL && strcmp(files->outside[i], path) == 0)
+			return;
+	for (int i = 0; i < FILES_OUTSIDE_MAX; i++) {
+		if (!is_regular(files->outside[i])) {
+			free(files->outside[i]);
+			files->outside[i] = memory_copy(path, strlen(path));
+			return;
+		}
+	}
+}
+
 /*
  * What lies below /dev and /proc is another file for eddy than for the thread: /dev/stderr, say. A database reads in
  * ways that eddy does not see, so O_RDWR counts as a read. But with O_APPEND that is the usual way to open a log in Go.
@@ -143,7 +291,7 @@ write_outside(const struct thread *t, const char *path, int flags)
 	report_leak(t, leaks_write(path, (flags & O_TRUNC) != 0));
 }
 
-/* ---- system calls -------------------------------------------------------- */
+/* ---- the system calls that leaks.h or legacy_power.h hear of -------------- */
 
 void
 files_read(const struct thread *t, const struct stat *file)
@@ -163,15 +311,13 @@ sys_open(struct thread *t)
 	int64_t fd;
 
 	if (!resolve(t, at ? t->args[0] : (uint64_t)AT_FDCWD, t->args[at], path))
-		return true;
-	if (!is_own(files, path)) {
+		return sys_change(t);
+	if (!is_own(files, path))
 		write_outside(t, path, flags);
-		return true;
-	}
-	if (files->power == NULL)
+	if (files_change(t) || files->legacy == NULL || !is_own(files, path))
 		return true;
 	if ((fd = thread_execute(t, t->call, t->args)) >= 0)
-		power_opened(files->power, path, flags);
+		legacy_power_opened(files->legacy, path, flags);
 	return thread_answer(t, fd);
 }
 
@@ -185,17 +331,17 @@ sys_rename(struct thread *t)
 	char from[PATH_MAX], to[PATH_MAX];
 
 	if (!resolve(t, args[0], args[1], from) || !resolve(t, args[2], args[3], to))
-		return true;
+		return sys_change(t);
 	if (!is_own(files, to))
 		write_outside(t, to, O_WRONLY | O_TRUNC);
-	if (files->power == NULL || !is_own(files, from) || !is_own(files, to))
+	if (files_change(t) || files->legacy == NULL || !is_own(files, from) || !is_own(files, to))
 		return true;
 	if (flags != 0 && (flags != RENAME_NOREPLACE || access(to, F_OK) == 0))
 		return true; /* an exchange is durable at once */
-	return thread_answer(t, power_rename(files->power, from, to));
+	return thread_answer(t, legacy_power_rename(files->legacy, from, to));
 }
 
-/* For fallocate(2) and ftruncate(2). The harsh model takes them for writes. */
+/* For fallocate(2) and ftruncate(2). Without writeback the legacy model takes them for writes. */
 bool
 sys_resize(struct thread *t)
 {
@@ -206,56 +352,11 @@ sys_resize(struct thread *t)
 	int64_t result;
 
 	snprintf(path, sizeof(path), "/proc/%d/fd/%d", t->tid, (int)t->args[0]);
-	if (files->power == NULL || guest->node.options->writeback_s == WRITEBACK_NEVER || stat(path, &before) == -1)
+	if (files_change(t) || files->legacy == NULL || guest->node.options->writeback_s == WRITEBACK_NEVER ||
+	    stat(path, &before) == -1)
 		return true;
 	if ((result = thread_execute(t, t->call, t->args)) == 0)
-		power_resized(files->power, path, (size_t)before.st_size);
+		legacy_power_resized(files->legacy, path, (size_t)before.st_size);
 	return thread_answer(t, result);
-}
-
-void
-files_synced(struct machine *m)
-{
-	struct files *files = m->guest->lasting;
-
-	if (files->syncing && files->power != NULL)
-		power_sync(files->power, files->synced[0] != '\0' ? files->synced : NULL);
-	if (files->syncing)
-		ip_synced(m->host);
-	files->syncing = false;
-}
-
-/* The simulated disk decides how long a sync takes, and whether it ends the node. */
-bool
-files_sync(struct thread *t, int fd)
-{
-	struct machine *m = t->machine;
-	struct files *files = m->guest->lasting;
-
-	files->synced[0] = '\0';
-	if (fd != -1) {
-		snprintf(files->synced, sizeof(files->synced), "/proc/%d/fd/%d", t->tid, fd);
-		if (access(files->synced, F_OK) == -1)
-			return false;
-	}
-	files->syncing = true;
-	machine_poll(m);
-	if (guest_runs(m->guest))
-		guest_store(m->guest);
-	if (guest_runs(m->guest))
-		files_synced(m);
-	return true;
-}
-
-/* msync(2) counts for all files. The kernel refuses a bad descriptor. */
-bool
-sys_sync(struct thread *t)
-{
-	const bool one_file = t->call == SYS_fsync || t->call == SYS_fdatasync;
-	const int fd = one_file ? (int)t->args[0] : -1;
-
-	if ((one_file && fd < 0) || (t->call == SYS_msync && (t->args[2] & MS_SYNC) == 0))
-		return true;
-	return !files_sync(t, fd) || thread_answer(t, 0);
 }
 #endif

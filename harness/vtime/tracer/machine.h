@@ -520,11 +520,27 @@ void files_end(struct guest *);
 const char *files_directory(const struct guest *);
 /* To be called when a thread reads from a descriptor, with its fstat(2). */
 void files_read(const struct thread *, const struct stat *);
-/* Syncs the file of a descriptor, or all for -1, which may end the turn or the node. Returns false for a bad one. */
-bool files_sync(struct thread *, int fd);
+sys_fn sys_open, sys_rename, sys_resize;
+
+/* ---- file_changes.c, file_syncs.c: any of these may end the turn or the node ------- */
+
+struct file_write {
+	int fd;
+	int64_t offset;       /* -1: the descriptor's position */
+	int flags;            /* those of pwritev2(2) */
+	size_t length_before; /* of the file; files_begin_write() sets it */
+};
+
+/* To be called before any call that may change a file. Returns true if it has made the call, or a kill comes first. */
+bool files_change(struct thread *);
+/* To be called before a write that eddy makes. Returns whether files_end_write() must follow with its result. */
+bool files_begin_write(struct thread *, struct file_write *);
+void files_end_write(struct thread *, const struct file_write *, int64_t result);
+/* Does fsync(2), or without times fdatasync(2). Returns false for a bad descriptor. */
+bool files_sync(struct thread *, int fd, bool with_times);
 /* Finishes the sync that has interrupted the last turn, if there is one. */
 void files_synced(struct machine *);
-sys_fn sys_open, sys_rename, sys_resize, sys_sync;
+sys_fn sys_change, sys_fsync, sys_sync, sys_msync;
 
 /* ---- aio.c: asynchronous reads and writes of files -------------------------------- */
 

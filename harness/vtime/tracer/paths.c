@@ -257,6 +257,22 @@ divert_to_process(const struct thread *t, const char *name, char to[PATH_MAX])
 
 /* ---- system calls -------------------------------------------------------- */
 
+static int
+origin_of(const struct thread *t, int argument)
+{
+	return argument > 0 && signatures[t->call][argument - 1] == 'd' ? (int)t->args[argument - 1] : AT_FDCWD;
+}
+
+int
+paths_argument(const struct thread *t, int which, char name[PATH_MAX])
+{
+	const char *kinds = signatures[t->call];
+	const int argument = (int)(which == 0 ? strcspn(kinds, "pf") : strlen(kinds) - 1);
+
+	paths_read(t, t->args[argument], name);
+	return origin_of(t, argument);
+}
+
 bool
 paths_divert(struct thread *t)
 {
@@ -265,7 +281,7 @@ paths_divert(struct thread *t)
 	bool is_socket = false; /* the first path; the second one of link(2) and rename(2) then becomes a socket */
 
 	for (int i = 0; kinds[i] != '\0'; i++) {
-		const int from = i > 0 && kinds[i - 1] == 'd' ? (int)t->args[i - 1] : AT_FDCWD;
+		const int from = origin_of(t, i);
 		char name[PATH_MAX], to[PATH_MAX];
 		bool diverted;
 

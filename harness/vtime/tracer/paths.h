@@ -27,6 +27,8 @@ bool paths_of_socket(const struct thread *, int from, const char *name, char to[
 
 /* Returns whether a system call takes a path. The filter stops all such calls. */
 bool paths_are_taken_by(long call);
+/* For a thread at such a call: copies its first (0) or second (1) path, and returns the `from` of that. */
+int paths_argument(const struct thread *, int which, char name[PATH_MAX]);
 /* For a thread at such a call: replaces the paths in `args` that lead elsewhere. Returns whether there were any. */
 bool paths_divert(struct thread *);
 

@@ -1,56 +1,63 @@
-/* Files are known by their inodes, so that they stay the same under a new name. */
+/*
+ * The real directory always has the newest state. So a failure undoes the changes of names that it does not keep,
+ * while a change of length reaches the file's durable image only when it is committed.
+ */
 #include "power.h"
 
-#include "machine.h"
+#include "paths.h"
 
 #if TRACER
-#include <fcntl.h>
-#include <inttypes.h>
 #include <sys/param.h>
-#include <sys/stat.h>
 #include <sys/tree.h>
 
-#include "file_image.h"
-#include "harness/os/trouble.h"
+#include "cached_file.h"
 
-#define NEW_FILES_MAX 32 /* after so many new files, deleted ones are looked for */
+#define NEW_FILES_MIN 32 /* after so many new files at least, deleted ones are looked for */
 
+/* Files are known by their inodes, so that they stay the same under a new name. */
 struct file {
 	RB_ENTRY(file) link;
 	dev_t device;
 	ino_t inode;
-	char *first_path;
-	struct file_view view;
-	struct file_image durable;
-	struct file_image waiting; /* what it held when this period began */
-	size_t leap_from, leap_to; /* it has had no length between these since the last sync; 0 and 0: none */
-	bool waits;                /* that is newer than `durable`, and replaces it when the period ends */
-	bool emptied;              /* by O_TRUNC, since it held `durable` */
-	bool emptied_lately;       /* and in this period */
-	bool safe;                 /* it loses nothing: it was opened with O_SYNC or O_DSYNC, or is too large to copy */
-	bool found;                /* during forget_deleted() */
+	char *first_path; /* that of its descriptor, if it had no name (O_TMPFILE) */
+	struct cached_file contents;
+	int entries;                     /* in the log that point here */
+	const struct entry *last_resize; /* in the log; NULL: there is none */
+	uint64_t grew_after;             /* `changes` of the log when it last got an ENTRY_APPEND */
+	size_t limit;                    /* during a failure: see cached_file_lose() */
+	bool has_new_times;
+	bool found; /* during forget_deleted() */
 };
 
-struct rename {
-	SLIST_ENTRY(rename) link;
-	char *from, *to;
-	ino_t moved;
-	off_t length; /* of that file, then */
-	int64_t period;
-	char *replaced; /* a name in the attic for the file that `to` was; NULL: there was none */
+enum entry_kind {
+	ENTRY_NAME,
+	ENTRY_RESIZE,
+	ENTRY_APPEND, /* no change, but a mark: what is appended from here on cannot outlast an earlier change */
 };
+
+struct entry {
+	TAILQ_ENTRY(entry) link;
+	enum entry_kind kind;
+	int64_t period;
+	ino_t inode;              /* that it is about */
+	struct name_change *name; /* only of ENTRY_NAME, while the other kinds have the members below */
+	struct file *file;
+	size_t common;          /* the shorter one of the lengths before and after it */
+	struct file_image tail; /* of ENTRY_RESIZE: the new length, and the bytes that had been appended before */
+};
+
+TAILQ_HEAD(entries, entry);
+RB_HEAD(inodes, file);
 
 struct power {
-	const char *directory, *attic;
+	struct file_names names;
 	struct random random;
-	RB_HEAD(file_tree, file)
-	files;
-	int new_files;  /* since forget_deleted() */
-	int64_t period; /* the number of the present one, for writeback */
-	SLIST_HEAD(, rename)
-	renames; /* that are not durable, the latest first */
-	uint64_t replacements;
-	struct buffer *losses; /* during a failure */
+	struct inodes files;
+	size_t file_count, living_files; /* now, and after forget_deleted() */
+	struct entries log;              /* what is not durable, the oldest first */
+	uint64_t changes;                /* that have ever been in it */
+	int64_t period;                  /* the number of the present one, for writeback */
+	struct buffer *losses;           /* during a failure */
 };
 
 /* ---- files --------------------------------------------------------------- */
@@ -58,54 +65,51 @@ struct power {
 static int
 by_inode(const struct file *a, const struct file *b)
 {
-	if (a->device != b->device)
-		return a->device < b->device ? -1 : 1;
-	return (a->inode > b->inode) - (a->inode < b->inode);
+	if (a->inode != b->inode)
+		return a->inode < b->inode ? -1 : 1;
+	return (a->device > b->device) - (a->device < b->device);
 }
 
-RB_GENERATE_INTERNAL(file_tree, file, link, by_inode, static __attribute__((unused)))
+RB_GENERATE_INTERNAL(inodes, file, link, by_inode, static __attribute__((unused)))
 
+/* These two return a file that is followed, with its view ready, or NULL. */
 static struct file *
-add_file(struct power *power, const char *path, const struct stat *status)
+file_of(struct power *power, const struct stat *status)
 {
-	struct file_view view;
-	struct file *file;
+	struct file key = {.device = status->st_dev, .inode = status->st_ino};
+	struct file *file = RB_FIND(inodes, &power->files, &key);
 
-	if (!file_view_open(&view, path))
-		return NULL;
-	file = memory_alloc(sizeof(*file));
-	*file = (struct file){.device = status->st_dev, .inode = status->st_ino, .view = view};
-	if ((file->first_path = realpath(path, NULL)) == NULL)
-		file->first_path = memory_copy(path, strlen(path));
-	RB_INSERT(file_tree, &power->files, file);
-	power->new_files++;
+	if (file != NULL)
+		file_view_resize(&file->contents.view, (size_t)status->st_size);
 	return file;
 }
 
-/* Returns the entry of a regular file, which may be new, or NULL. Unless the file is safe, its view is ready. */
 static struct file *
 file_at(struct power *power, const char *path)
 {
 	struct stat status;
-	struct file *file, key;
 
-	if (stat(path, &status) == -1 || !S_ISREG(status.st_mode))
-		return NULL;
-	key = (struct file){.device = status.st_dev, .inode = status.st_ino};
-	if ((file = RB_FIND(file_tree, &power->files, &key)) == NULL && (file = add_file(power, path, &status)) == NULL)
-		return NULL;
-	file->safe |= (size_t)status.st_size > POWER_FILE_MAX;
-	file_view_resize(&file->view, file->safe ? 0 : (size_t)status.st_size);
-	return file;
+	return stat(path, &status) == 0 ? file_of(power, &status) : NULL;
+}
+
+/* Calls fn with a path of each file that a failure could bring back or leave in the directory. */
+static void
+each_file(struct power *power, void (*fn)(void *power, const char *path))
+{
+	if (power->file_count == 0)
+		return;
+	file_names_unlock(&power->names);
+	workdir_each_file(power->names.directory, fn, power);
+	workdir_each_file(power->names.attic, fn, power);
+	file_names_lock(&power->names);
 }
 
 static void
 forget_file(struct power *power, struct file *file)
 {
-	RB_REMOVE(file_tree, &power->files, file);
-	file_view_close(&file->view);
-	file_image_free(&file->durable);
-	file_image_free(&file->waiting);
+	RB_REMOVE(inodes, &power->files, file);
+	power->file_count--;
+	cached_file_free(&file->contents);
 	free(file->first_path);
 	free(file);
 }
@@ -119,177 +123,291 @@ mark_found(void *power, const char *path)
 		file->found = true;
 }
 
-/* A file that was synced outside the directory, or without a name (O_TMPFILE), may still move in. */
+/* Returns whether a file is still outside the directory, or without a name. */
 static bool
-is_at_first_path(const struct file *file)
+may_move_in(struct power *power, const struct file *file)
 {
-	struct stat status;
-
-	return stat(file->first_path, &status) == 0 && status.st_dev == file->device && status.st_ino == file->inode;
+	return !paths_is_below(file->first_path, power->names.directory) && file_at(power, file->first_path) == file;
 }
 
-/* All renames must be durable, so that no file is in the attic. */
 static void
 forget_deleted(struct power *power)
 {
 	struct file *file, *next;
 
-	workdir_each_file(power->directory, mark_found, power);
-	RB_FOREACH_SAFE (file, file_tree, &power->files, next) {
-		if (file->found || is_at_first_path(file))
+	each_file(power, mark_found);
+	RB_FOREACH_SAFE (file, inodes, &power->files, next) {
+		if (file->found || file->entries > 0 || may_move_in(power, file))
 			file->found = false;
 		else
 			forget_file(power, file);
 	}
-	power->new_files = 0;
+	power->living_files = power->file_count;
 }
 
-static void
-sync_file(void *power, const char *path)
+static bool
+open_view(struct file_view *view, const char *path, mode_t mode)
 {
-	struct file *file = file_at(power, path);
+	const bool was_locked = (mode & S_IRUSR) == 0 && chmod(path, mode | S_IRUSR) == 0;
+	const bool is_open = file_view_open(view, path);
 
-	if (file == NULL || file->safe)
-		return;
-	file_image_update(&file->durable, &file->view, path);
-	file_image_free(&file->waiting);
-	file->leap_from = file->leap_to = 0;
-	file->waits = file->emptied = file->emptied_lately = false;
+	if (was_locked)
+		chmod(path, mode);
+	return is_open;
 }
 
 void
-power_opened(struct power *power, const char *path, int flags)
+power_follow(struct power *power, struct power_target target)
 {
-	struct file *file = (flags & (O_TRUNC | O_DSYNC)) != 0 ? file_at(power, path) : NULL;
+	struct file_view view;
+	struct stat status;
+	struct file *file;
 
-	if (file != NULL) {
-		file->emptied |= (flags & O_TRUNC) != 0;
-		file->emptied_lately |= (flags & O_TRUNC) != 0;
-		file->safe |= (flags & O_DSYNC) != 0; /* O_SYNC has this bit, too */
-	}
-}
-
-/* Several leaps count as one. */
-void
-power_resized(struct power *power, const char *path, size_t before)
-{
-	struct file *file = file_at(power, path);
-
-	if (file == NULL || file->view.length <= before)
+	if (stat(target.path, &status) == -1 || !S_ISREG(status.st_mode) || file_of(power, &status) != NULL)
 		return;
-	file->leap_from = file->leap_to == 0 ? before : MIN(file->leap_from, before);
-	file->leap_to = MAX(file->leap_to, file->view.length);
-}
-
-/* ---- names --------------------------------------------------------------- */
-
-int
-power_rename(struct power *power, const char *from, const char *to)
-{
-	struct buffer kept = {0};
-	struct rename *pending;
-	struct stat moved;
-	bool replaces;
-
-	if (lstat(from, &moved) == -1)
-		return -errno;
-	buffer_printf(&kept, "%s/%" PRIu64, power->attic, power->replacements++);
-	replaces = link(to, buffer_string(&kept)) == 0;
-	if (rename(from, to) == -1) {
-		int error = errno;
-
-		unlink(buffer_string(&kept));
-		buffer_free(&kept);
-		return -error;
-	}
-	file_at(power, to); /* from now on no other file can get the number of its inode */
-	pending = memory_alloc(sizeof(*pending));
-	*pending = (struct rename){.from = memory_copy(from, strlen(from)),
-	    .to = memory_copy(to, strlen(to)),
-	    .moved = moved.st_ino,
-	    .length = moved.st_size,
-	    .period = power->period,
-	    .replaced = replaces ? memory_copy(kept.bytes, kept.length) : NULL};
-	SLIST_INSERT_HEAD(&power->renames, pending, link);
-	buffer_free(&kept);
-	return 0;
-}
-
-/* Takes a rename out of the list. `place` is the pointer that leads to it. */
-static void
-forget_rename(struct rename **place)
-{
-	struct rename *gone = *place;
-
-	*place = SLIST_NEXT(gone, link);
-	if (gone->replaced != NULL)
-		unlink(gone->replaced);
-	free(gone->from);
-	free(gone->to);
-	free(gone->replaced);
-	free(gone);
-}
-
-/* Makes the renames durable, up to those of this period. */
-static void
-commit_renames(struct power *power, int64_t period)
-{
-	struct rename **place = &SLIST_FIRST(&power->renames);
-
-	while (*place != NULL && (*place)->period > period)
-		place = &SLIST_NEXT(*place, link);
-	while (*place != NULL)
-		forget_rename(place);
-	if (power->new_files >= NEW_FILES_MAX && SLIST_EMPTY(&power->renames))
+	if ((!target.is_inside && status.st_size > 0) || !open_view(&view, target.path, status.st_mode))
+		return;
+	if (power->file_count >= 2 * power->living_files + NEW_FILES_MIN)
 		forget_deleted(power);
+	file_view_resize(&view, (size_t)status.st_size);
+	file = memory_alloc(sizeof(*file));
+	*file =
+	    (struct file){.device = status.st_dev, .inode = status.st_ino, .contents.view = view, .limit = SIZE_MAX};
+	if ((file->first_path = realpath(target.path, NULL)) == NULL)
+		file->first_path = memory_copy(target.path, strlen(target.path));
+	file_image_update(&file->contents.durable, &view, target.path);
+	RB_INSERT(inodes, &power->files, file);
+	power->file_count++;
+}
+
+/* ---- the log ------------------------------------------------------------- */
+
+static struct entry *
+add_entry(struct power *power, struct entry fields)
+{
+	struct entry *entry = memory_alloc(sizeof(*entry));
+
+	*entry = fields;
+	entry->period = power->period;
+	if (entry->file != NULL) {
+		entry->inode = entry->file->inode;
+		entry->file->entries++;
+	}
+	power->changes += entry->kind != ENTRY_APPEND;
+	TAILQ_INSERT_TAIL(&power->log, entry, link);
+	return entry;
+}
+
+static void
+remove_entry(struct power *power, struct entry *entry)
+{
+	TAILQ_REMOVE(&power->log, entry, link);
+	if (entry->kind == ENTRY_NAME) {
+		file_names_forget(&power->names, entry->name);
+	} else {
+		entry->file->entries--;
+		if (entry->file->last_resize == entry)
+			entry->file->last_resize = NULL;
+	}
+	file_image_free(&entry->tail);
+	free(entry);
+}
+
+/* The image that waits for writeback is from the beginning of this period, so it has the earlier changes. */
+static void
+commit_entry(struct power *power, struct entry *entry)
+{
+	if (entry->kind == ENTRY_RESIZE) {
+		struct cached_file *contents = &entry->file->contents;
+
+		file_image_extend(&contents->durable, &entry->tail);
+		if (contents->waits && entry->period == power->period)
+			file_image_extend(&contents->waiting, &entry->tail);
+	}
+	remove_entry(power, entry);
+}
+
+/* Makes the entries before `end` durable. NULL: all of them. */
+static void
+commit(struct power *power, const struct entry *end)
+{
+	for (struct entry *entry = TAILQ_FIRST(&power->log), *next; entry != end; entry = next) {
+		next = TAILQ_NEXT(entry, link);
+		commit_entry(power, entry);
+	}
+}
+
+/* Commits the log up to the last change of an inode. An exchange or a rename may be about two. */
+static void
+commit_inode(struct power *power, ino_t inode)
+{
+	const struct entry *entry;
+
+	TAILQ_FOREACH_REVERSE (entry, &power->log, entries, link) {
+		if ((entry->kind != ENTRY_APPEND && entry->inode == inode) ||
+		    (entry->kind == ENTRY_NAME && entry->name->before.st_ino == inode)) {
+			commit(power, TAILQ_NEXT(entry, link));
+			return;
+		}
+	}
+}
+
+struct name_change *
+power_begin_change(struct power *power, enum name_action action, const char *path, const char *from)
+{
+	return file_names_prepare(&power->names, action, path, from);
+}
+
+/* A rename between two names of one file succeeds, and does nothing. */
+void
+power_end_change(struct power *power, struct name_change *change, bool has_happened)
+{
+	struct stat now;
+
+	if (lstat(change->path, &now) == -1)
+		now = (struct stat){0};
+	if (has_happened && (now.st_ino != change->before.st_ino || now.st_mode != change->before.st_mode))
+		add_entry(power, (struct entry){.kind = ENTRY_NAME, .inode = now.st_ino, .name = change});
+	else
+		file_names_forget(&power->names, change);
+}
+
+void
+power_written(struct power *power, struct power_target target, size_t before)
+{
+	struct file *file = file_at(power, target.path);
+
+	if (file == NULL)
+		return;
+	file->has_new_times = true;
+	if (before == 0)
+		file->contents.first_length = file->contents.view.length;
+	if (file->contents.view.length > before && file->grew_after != power->changes) {
+		add_entry(power, (struct entry){.kind = ENTRY_APPEND, .file = file, .common = before});
+		file->grew_after = power->changes;
+	}
+}
+
+void
+power_resized(struct power *power, struct power_target target, size_t before)
+{
+	struct file *file = file_at(power, target.path);
+	const struct file_view *view;
+	struct file_range appended;
+	struct entry *entry;
+
+	if (file == NULL)
+		return;
+	view = &file->contents.view;
+	file->has_new_times = true;
+	if (view->length == before)
+		return;
+	appended.from = file->last_resize != NULL ? file->last_resize->tail.length : file->contents.durable.length;
+	appended.to = MIN(before, view->length);
+	entry = add_entry(power, (struct entry){.kind = ENTRY_RESIZE, .file = file, .common = appended.to});
+	file_image_resize(&entry->tail, view->length);
+	file_image_copy(&entry->tail, view, target.path, appended);
+	if (target.is_inside || file->last_resize != NULL)
+		file->last_resize = entry;
+	else
+		commit_entry(power, entry);
 }
 
 /* ---- syncs and writeback -------------------------------------------------- */
 
-void
-power_sync(struct power *power, const char *path)
+static void
+sync_file(struct power *power, struct file *file, struct power_target target, struct file_range range, bool with_times)
 {
-	if (path != NULL)
-		sync_file(power, path);
-	else
-		workdir_each_file(power->directory, sync_file, power);
-	commit_renames(power, power->period);
+	bool commits = with_times && file->has_new_times;
+
+	if (target.is_inside || file->last_resize != NULL)
+		commit_inode(power, file->inode);
+	commits |= cached_file_sync(&file->contents, target.path, range);
+	if (commits && target.is_inside) {
+		commit(power, NULL);
+		file->has_new_times = false;
+	}
+}
+
+void
+power_sync(struct power *power, struct power_target target, struct file_range range, bool with_times)
+{
+	struct stat status;
+	struct file *file;
+
+	if (stat(target.path, &status) == -1)
+		return;
+	if ((file = file_of(power, &status)) != NULL)
+		sync_file(power, file, target, range, with_times);
+	else if (target.is_inside && S_ISDIR(status.st_mode))
+		commit(power, NULL);
+	else if (target.is_inside)
+		commit_inode(power, status.st_ino);
+}
+
+/* On some file systems /proc names another device for a mapping than stat(2) does. */
+void
+power_sync_mapped(struct power *power, ino_t inode, struct power_target target, struct file_range range)
+{
+	struct file *file = file_at(power, target.path);
+
+	if (file == NULL && target.is_inside)
+		file = RB_NFIND(inodes, &power->files, &(struct file){.inode = inode});
+	if (file != NULL && file->inode == inode)
+		sync_file(power, file, target, range, false);
 }
 
 static void
-note_waiting(void *power, const char *path)
+sync_whole(void *power, const char *path)
 {
 	struct file *file = file_at(power, path);
 
-	if (file == NULL || file->safe || file_image_is_current(&file->durable, &file->view, path))
-		return;
-	file_image_update(&file->waiting, &file->view, path);
-	file->waits = true;
+	if (file != NULL)
+		cached_file_sync(&file->contents, path, FILE_WHOLE);
 }
 
 static void
-write_back(struct file *file)
+schedule(void *power, const char *path)
 {
-	if (file->waits) {
-		file_image_free(&file->durable);
-		file->durable = file->waiting;
-		file->waiting = (struct file_image){0};
-	}
-	file->emptied = file->emptied_lately;
-	file->waits = file->emptied_lately = false;
+	struct file *file = file_at(power, path);
+
+	if (file != NULL &&
+	    (file->last_resize != NULL || !file_image_is_current(&file->contents.durable, &file->contents.view, path)))
+		cached_file_schedule(&file->contents, path);
+}
+
+/* Writeback leaves outside files alone, since another run may cut them while eddy reads their views. */
+static void
+write_all_back(struct power *power)
+{
+	commit(power, NULL);
+	each_file(power, sync_whole);
+}
+
+void
+power_sync_all(struct power *power)
+{
+	struct file *file;
+
+	write_all_back(power);
+	RB_FOREACH (file, inodes, &power->files)
+		if (may_move_in(power, file))
+			sync_whole(power, file->first_path);
 }
 
 /* The state at the beginning of this period becomes durable. The present state waits for the end of the next one. */
 static void
 end_period(struct power *power)
 {
+	const struct entry *young = TAILQ_FIRST(&power->log);
 	struct file *file;
 
-	commit_renames(power, power->period - 1);
-	RB_FOREACH (file, file_tree, &power->files)
-		write_back(file);
-	workdir_each_file(power->directory, note_waiting, power);
-	workdir_each_file(power->attic, note_waiting, power);
+	while (young != NULL && young->period < power->period)
+		young = TAILQ_NEXT(young, link);
+	commit(power, young);
+	RB_FOREACH (file, inodes, &power->files)
+		cached_file_write_back(&file->contents);
+	each_file(power, schedule);
 }
 
 void
@@ -300,125 +418,86 @@ power_advance(struct power *power, int64_t now, int64_t writeback)
 	if (period == power->period + 1)
 		end_period(power);
 	else if (period > power->period)
-		power_sync(power, NULL);
+		write_all_back(power);
 	power->period = period;
 }
 
 /* ---- the failure --------------------------------------------------------- */
 
-static const char *
-relative(const struct power *power, const char *path)
+/* Returns the first change that is lost, or NULL. The log survives wholly, not at all, or up to any point. */
+static const struct entry *
+draw_cut(struct power *power)
 {
-	return path + strlen(power->directory) + 1;
-}
+	const struct entry *entry;
+	int64_t count = 0, kept;
 
-/*
- * A rename is durable if its file has been deleted since. Each write to a log with O_DSYNC is a sync. So it is also
- * durable if the file is safe and has grown since, or if a safe file has taken the old name.
- */
-static bool
-can_undo(struct power *power, const struct rename *pending)
-{
-	const struct file *moved = file_at(power, pending->to), *successor = file_at(power, pending->from);
-	struct stat status;
-
-	if (lstat(pending->to, &status) == -1 || status.st_ino != pending->moved)
-		return false;
-	if (moved != NULL && moved->safe && status.st_size > pending->length)
-		return false;
-	return successor == NULL || !successor->safe;
-}
-
-/* Undoes the latest renames. If one is durable, so are all before it. */
-static void
-undo_renames(struct power *power)
-{
-	const struct rename *latest;
-
-	while ((latest = SLIST_FIRST(&power->renames)) != NULL && random_below(&power->random, 2) == 0) {
-		if (!can_undo(power, latest) || rename(latest->to, latest->from) == -1)
+	TAILQ_FOREACH (entry, &power->log, link)
+		count += entry->kind != ENTRY_APPEND;
+	kept = (int64_t)random_below(&power->random, (uint64_t)count + 1);
+	kept = ONE_OF(&power->random, 0, kept, kept, count);
+	TAILQ_FOREACH (entry, &power->log, link)
+		if (entry->kind != ENTRY_APPEND && kept-- == 0)
 			break;
-		if (latest->replaced != NULL)
-			rename(latest->replaced, latest->to);
-		buffer_printf(power->losses, "the rename of %s to %s is undone: no sync followed it\n",
-		    relative(power, latest->from), relative(power, latest->to));
-		forget_rename(&SLIST_FIRST(&power->renames));
+	return entry;
+}
+
+static void
+undo_log(struct power *power)
+{
+	const struct entry *entry;
+
+	TAILQ_FOREACH_REVERSE (entry, &power->log, entries, link) {
+		if (entry->kind != ENTRY_NAME)
+			entry->file->limit = MIN(entry->file->limit, entry->common);
+		else if (file_names_undo(&power->names, entry->name, power->losses))
+			buffer_append_char(power->losses, '\0');
 	}
-	commit_renames(power, power->period);
 }
 
-/* Turns the old contents into a mixture with the new ones: some of the changed sectors, and the first added ones. */
 static void
-tear(struct random *random, struct buffer *old, const struct file *file)
+fail_file(void *arg, const char *path)
 {
-	const struct file_view *new = &file->view;
-	size_t common = MIN(old->length, new->length), grown = 0;
+	struct power *power = arg;
+	struct file *file = file_at(power, path);
+	size_t before;
 
-	if (new->length > old->length)
-		grown = old->length + (size_t)random_below(random, new->length - old->length + 1);
-	grown -= grown % POWER_SECTOR;
-	if (file->leap_from < grown && grown < file->leap_to)
-		grown = file->leap_from;
-	for (size_t at = 0; at < common; at += POWER_SECTOR)
-		if (random_below(random, 2) == 0 || (at + POWER_SECTOR > old->length && grown > old->length))
-			memcpy(old->bytes + at, new->bytes + at, MIN(POWER_SECTOR, common - at));
-	if (grown > old->length)
-		buffer_append(old, new->bytes + old->length, grown - old->length);
-}
-
-static bool
-are_equal(const struct file_view *a, const struct buffer *b)
-{
-	return a->length == b->length && (a->length == 0 || memcmp(a->bytes, b->bytes, a->length) == 0);
-}
-
-static bool
-overwrite(const char *path, const struct buffer *bytes)
-{
-	int fd = open(path, O_WRONLY | O_TRUNC | O_CLOEXEC);
-
-	if (fd == -1) /* the node has made it read-only */
-		return false;
-	if (write(fd, bytes->bytes, bytes->length) != (ssize_t)bytes->length || close(fd) == -1)
-		trouble_err("%s", path);
-	return true;
-}
-
-/* All, some or none of the changes are lost. */
-static void
-lose_changes(struct power *power, const struct file *file, const char *path)
-{
-	const enum { KEPT, TORN, LOST, FATES } fate = random_below(&power->random, FATES);
-	struct buffer left = {0};
-
-	if (fate == KEPT)
+	if (file == NULL)
 		return;
-	if (!file->emptied || (fate == LOST && random_below(&power->random, 2) != 0))
-		file_image_read(&file->durable, &left);
-	if (fate == TORN)
-		tear(&power->random, &left, file);
-	if (!are_equal(&file->view, &left) && overwrite(path, &left))
-		buffer_printf(power->losses, "%s loses writes that were not synced: it had %zu bytes, and has %zu\n",
-		    relative(power, path), file->view.length, left.length);
-	buffer_free(&left);
+	before = file->contents.view.length;
+	if (!cached_file_lose(&file->contents, path, file->limit, &power->random))
+		return;
+	buffer_printf(power->losses, "%s loses %s that were not synced",
+	    file_names_relative(power->names.directory, path), file->last_resize != NULL ? "changes" : "writes");
+	if (file->contents.view.length != before)
+		buffer_printf(power->losses, " (it had %zu bytes, and has %zu)", before, file->contents.view.length);
+	buffer_append_char(power->losses, '\0');
 }
 
+/* Takes the directory for durable as it is. */
 static void
-fail_file(void *power, const char *path)
+forget_all(struct power *power)
 {
-	const struct file *file = file_at(power, path);
+	struct entry *entry, *later;
+	struct file *file, *next;
 
-	if (file != NULL && !file->safe && (file->emptied || !file_image_is_current(&file->durable, &file->view, path)))
-		lose_changes(power, file, path);
-	sync_file(power, path);
+	TAILQ_FOREACH_SAFE (entry, &power->log, link, later)
+		remove_entry(power, entry);
+	RB_FOREACH_SAFE (file, inodes, &power->files, next)
+		forget_file(power, file);
+	power->living_files = 0;
+	workdir_clear(power->names.attic);
 }
 
 void
 power_fail(struct power *power, struct buffer *losses)
 {
 	power->losses = losses;
-	undo_renames(power);
-	workdir_each_file(power->directory, fail_file, power);
+	commit(power, draw_cut(power));
+	file_names_unlock(&power->names);
+	undo_log(power);
+	workdir_each_file(power->names.directory, fail_file, power);
+	file_names_lock(&power->names);
+	forget_all(power);
 	power->losses = NULL;
 }
 
@@ -427,22 +506,18 @@ power_new(const char *directory, const char *attic, uint64_t seed, int index)
 {
 	struct power *power = memory_alloc(sizeof(*power));
 
-	*power = (struct power){.directory = directory, .attic = attic};
+	*power = (struct power){.names = {.directory = directory, .attic = attic}};
+	TAILQ_INIT(&power->log);
 	random_seed(&power->random, seed, "power", (uint64_t)index);
-	power_sync(power, NULL);
 	return power;
 }
 
 void
 power_free(struct power *power)
 {
-	struct file *file, *next;
-
 	if (power == NULL)
 		return;
-	commit_renames(power, power->period);
-	RB_FOREACH_SAFE (file, file_tree, &power->files, next)
-		forget_file(power, file);
+	forget_all(power);
 	free(power);
 }
 #endif

@@ -1,19 +1,18 @@
 /*
- * Power failures for the real files in a node's directory. eddy keeps a copy of each file as it was last synced or
- * written back, and a list of the renames since then. A failure goes back to that, or a part of the way.
+ * Power failures for the real files in a node's directory, modelled on ext4 with data=ordered and noauto_da_alloc.
+ * See Pillai et al., "All File Systems Are Not Created Equal" (OSDI 2014), sections 4.4 and 4.5.
  *
- * It only leaves what POSIX allows and a disk can do, and is as kind as ext4 in these points: a sector is written
- * whole, a file grows in order, new and deleted names are durable at once, and any sync makes all earlier renames
- * durable.
+ * Changes of names, modes and lengths form one ordered log, and a failure keeps a prefix of it. Written bytes reach the
+ * disk apart from that, in any order (cached_file.h).
+ *
+ * A file is durable until the node first opens it for writing. A file outside the directory loses nothing and has no
+ * part in the log. But if it began empty, eddy notes what is synced of it, since it may still move in.
  */
 #ifndef POWER_H
 #define POWER_H
 
-#include "common/runtime/buffer.h"
-#include "harness/value/random.h"
-
-#define POWER_SECTOR   512
-#define POWER_FILE_MAX ((size_t)64 << 20) /* a larger file loses nothing */
+#include "file_image.h"
+#include "file_names.h"
 
 struct power;
 
@@ -28,18 +27,34 @@ void power_free(struct power *); /* NULL is allowed */
  */
 void power_advance(struct power *, int64_t now, int64_t writeback);
 
-/* In the following, a path may be any that leads to the file now, like /proc/7/fd/3. */
+/* Call these around a change in the directory. The arguments are those of file_names_prepare(). */
+struct name_change *power_begin_change(struct power *, enum name_action, const char *path, const char *from);
+void power_end_change(struct power *, struct name_change *, bool has_happened);
 
-/* Makes a file or directory durable. NULL: all of them. */
-void power_sync(struct power *, const char *path);
-/* Notes that a file has been opened for writing, with these flags of open(2). */
-void power_opened(struct power *, const char *path, int flags);
-/* Notes that a file has got a new length without a write. If it has grown, it did so all at once. */
-void power_resized(struct power *, const char *path, size_t before);
-/* Does rename(2), and returns 0 or -errno. The paths are absolute, and stay valid when the node has ended. */
-int power_rename(struct power *, const char *from, const char *to);
+/* A file or directory as a system call finds it. */
+struct power_target {
+	const char *path; /* any that leads to it now, like /proc/7/fd/3 */
+	bool is_inside;   /* the directory */
+};
 
-/* Lets the power fail, after all processes of the node have ended. Appends a line for each loss. */
+/* Call this before the contents of a file can first change. Further calls do nothing. */
+void power_follow(struct power *, struct power_target);
+/* Call these after a write, and after a call that sets the length. `before` is the length that the file had. */
+void power_written(struct power *, struct power_target, size_t before);
+void power_resized(struct power *, struct power_target, size_t before);
+
+/*
+ * Makes a range of a file durable, and the log up to the file's last entry. If ext4 would have to commit its journal,
+ * all of the log becomes durable: for a directory, for a file that needs more room, and for one that was written if
+ * its times count, as they do for fsync(2) but not for fdatasync(2).
+ */
+void power_sync(struct power *, struct power_target, struct file_range, bool with_times);
+/* The same, without times, for a mapped file. The path may no longer lead to it. */
+void power_sync_mapped(struct power *, ino_t, struct power_target, struct file_range);
+/* Makes everything durable. */
+void power_sync_all(struct power *);
+
+/* Lets the power fail, after all processes of the node have ended. Appends a clause and a NUL for each loss. */
 void power_fail(struct power *, struct buffer *losses);
 
 #endif

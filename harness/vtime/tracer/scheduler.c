@@ -95,6 +95,7 @@ take_call(struct thread *t)
 	return t->call == SYS_futex && t->answered && races_preempt(t) ? STEP_GIVE_WAY : STEP_GO_ON;
 }
 
+/* Returns the next stop for the scheduler, or 0 if an intercepted call has ended the turn. */
 static int
 resume(struct thread *t, int signal)
 {
@@ -110,7 +111,7 @@ resume(struct thread *t, int signal)
 		vclock_trap_reading(t);
 	stop = run(t, request, signal);
 	while (stop == STOP_CALL && calls_intercept(t))
-		stop = run(t, request, 0);
+		stop = guest_runs(t->machine->guest) ? run(t, request, 0) : 0;
 	return stop;
 }
 
@@ -135,7 +136,7 @@ run_to_stop(struct thread *t)
 
 		if (stop == SIGSTOP) /* from overtime.c */
 			stop_spinning(t);
-		if (stop == SIGSTOP || trap == TRAP_STALLED)
+		if (stop == 0 || stop == SIGSTOP || trap == TRAP_STALLED)
 			return 0;
 		signal = trap == TRAP_OF_PROGRAM ? signals_deliver(t, stop) : 0;
 	}

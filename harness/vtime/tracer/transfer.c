@@ -257,12 +257,13 @@ print(struct thread *t, int stream, const struct pieces *pieces)
 }
 
 /*
- * In a long write the kernel might wait for a reader that is held. So eddy does that write itself, piece by piece. A
- * write that is to sync is refused as by an older kernel, since files.c would not hear of it.
+ * In a long write the kernel might wait for a reader that is held. So eddy does that write itself, piece by piece. The
+ * legacy model of the disk refuses a write that is to sync.
  */
 bool
 sys_write(struct thread *t)
 {
+	const struct node_options *options = t->machine->guest->node.options;
 	const int fd = (int)t->args[0];
 	const bool standard = fd != STDIN_FILENO && streams_is_standard(t, fd);
 	struct pieces pieces;
@@ -286,12 +287,13 @@ sys_write(struct thread *t)
 	}
 	if (pieces.name != 0)
 		return unix_sockets_address(t, copy, pieces.name, pieces.name_length);
-	if (has_offset(t) && (t->args[5] & (RWF_DSYNC | RWF_SYNC)) != 0)
+	if (has_offset(t) && (t->args[5] & (RWF_DSYNC | RWF_SYNC)) != 0 && options->crashes &&
+	    options->disk_model == DISK_LEGACY)
 		return thread_answer(t, -EOPNOTSUPP);
 	if (has_offset(t) && (int64_t)t->args[3] != -1)
-		return true;
+		return sys_change(t);
 	if (t->hold.done == 0 && (pieces.length <= PIPE_BUF || !transfer_blocks(t, copy) || !is_stream(copy)))
-		return is_ready(t) || has_waited(t, copy, SO_SNDTIMEO);
+		return is_ready(t) ? sys_change(t) : has_waited(t, copy, SO_SNDTIMEO);
 	while (t->hold.done < pieces.length) {
 		if (t->hold.interrupted || !is_ready(t))
 			return has_waited(t, copy, SO_SNDTIMEO);

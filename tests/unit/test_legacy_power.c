@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
+#include "harness/vtime/tracer/legacy_power.h"
 #include "harness/vtime/tracer/machine.h"
-#include "harness/vtime/tracer/power.h"
 
 #if TRACER
 #include <limits.h>
@@ -19,7 +19,7 @@
 #define SEEDS     400
 #define FEW_SEEDS 24
 #define WRITEBACK 30
-#define BYTES_MAX ((size_t)8 * POWER_SECTOR)
+#define BYTES_MAX ((size_t)8 * FILE_SECTOR)
 
 struct contents {
 	size_t length;
@@ -29,7 +29,7 @@ struct contents {
 struct scene {
 	char *directory, *attic;
 	char path[PATH_MAX], other[PATH_MAX];
-	struct power *power;
+	struct legacy_power *power;
 	struct buffer losses;
 };
 
@@ -53,7 +53,7 @@ tear_down(void **state)
 {
 	struct scene *scene = *state;
 
-	power_free(scene->power);
+	legacy_power_free(scene->power);
 	buffer_free(&scene->losses);
 	free(scene->directory);
 	free(scene->attic);
@@ -63,10 +63,10 @@ tear_down(void **state)
 static void
 begin(struct scene *scene, uint64_t seed)
 {
-	power_free(scene->power);
+	legacy_power_free(scene->power);
 	assert_int_equal(workdir_digest(scene->attic), 0);
 	workdir_clear(scene->directory);
-	scene->power = power_new(scene->directory, scene->attic, seed, 0);
+	scene->power = legacy_power_new(scene->directory, scene->attic, seed, 0);
 	scene->losses.length = 0;
 }
 
@@ -98,7 +98,7 @@ get(const char *path)
 static bool
 has_sector(const struct contents *of, const struct contents *left, size_t at)
 {
-	size_t length = left->length - at < POWER_SECTOR ? left->length - at : POWER_SECTOR;
+	size_t length = left->length - at < FILE_SECTOR ? left->length - at : FILE_SECTOR;
 
 	return at + length <= of->length && memcmp(of->bytes + at, left->bytes + at, length) == 0;
 }
@@ -116,17 +116,17 @@ sectors_are_old_or_new(void **state)
 		random_seed(&random, seed, "writes", 0);
 		begin(scene, seed);
 		put(scene->path, 0, random_below(&random, BYTES_MAX / 2), 'a');
-		power_sync(scene->power, scene->path);
+		legacy_power_sync(scene->power, scene->path);
 		old = get(scene->path);
 		put(scene->path, random_below(&random, old.length + 1), 1 + random_below(&random, BYTES_MAX / 2), 'b');
 		written = get(scene->path);
-		power_fail(scene->power, &scene->losses);
+		legacy_power_fail(scene->power, &scene->losses);
 		left = get(scene->path);
 
 		assert_in_range(left.length, old.length, written.length);
 		assert_true(
-		    left.length == old.length || left.length == written.length || left.length % POWER_SECTOR == 0);
-		for (size_t at = 0; at < left.length; at += POWER_SECTOR)
+		    left.length == old.length || left.length == written.length || left.length % FILE_SECTOR == 0);
+		for (size_t at = 0; at < left.length; at += FILE_SECTOR)
 			assert_true(has_sector(&old, &left, at) || has_sector(&written, &left, at));
 		assert_int_equal(scene->losses.length > 0, memcmp(&left, &written, sizeof(left)) != 0);
 		kept += scene->losses.length == 0;
@@ -134,7 +134,7 @@ sectors_are_old_or_new(void **state)
 		torn += scene->losses.length > 0 && memcmp(&left, &old, sizeof(left)) != 0;
 
 		scene->losses.length = 0;
-		power_fail(scene->power, &scene->losses);
+		legacy_power_fail(scene->power, &scene->losses);
 		assert_int_equal(scene->losses.length, 0); /* what has survived is on the disk */
 	}
 	assert_true(torn > SEEDS / 10 && lost > SEEDS / 10 && kept > SEEDS / 10);
@@ -152,12 +152,12 @@ a_rename_needs_a_sync(void **state)
 		begin(scene, seed);
 		put(scene->path, 0, 10, 'a');
 		put(scene->other, 0, 20, 'b');
-		power_sync(scene->power, NULL);
-		assert_int_equal(power_rename(scene->power, scene->other, scene->path), 0);
-		assert_int_equal(power_rename(scene->power, scene->other, scene->path), -ENOENT);
+		legacy_power_sync(scene->power, NULL);
+		assert_int_equal(legacy_power_rename(scene->power, scene->other, scene->path), 0);
+		assert_int_equal(legacy_power_rename(scene->power, scene->other, scene->path), -ENOENT);
 		if (synced)
-			power_sync(scene->power, scene->directory);
-		power_fail(scene->power, &scene->losses);
+			legacy_power_sync(scene->power, scene->directory);
+		legacy_power_fail(scene->power, &scene->losses);
 
 		if (scene->losses.length > 0) {
 			assert_false(synced);
@@ -178,10 +178,10 @@ a_deleted_file_does_not_return(void **state)
 	for (uint64_t seed = 0; seed < SEEDS / 10; seed++) {
 		begin(scene, seed);
 		put(scene->path, 0, 10, 'a');
-		power_sync(scene->power, scene->path);
+		legacy_power_sync(scene->power, scene->path);
 		unlink(scene->path);
 		put(scene->path, 0, 20, 'b');
-		power_fail(scene->power, &scene->losses);
+		legacy_power_fail(scene->power, &scene->losses);
 		assert_int_not_equal(get(scene->path).bytes[0], 'a');
 	}
 }
@@ -207,14 +207,14 @@ static void
 change_by_emptying(struct scene *scene)
 {
 	assert_int_equal(truncate(scene->path, 0), 0);
-	power_opened(scene->power, scene->path, O_WRONLY | O_TRUNC);
+	legacy_power_opened(scene->power, scene->path, O_WRONLY | O_TRUNC);
 	put(scene->path, 0, 10, 'a');
 }
 
 static void
 change_by_rename(struct scene *scene)
 {
-	assert_int_equal(power_rename(scene->power, scene->path, scene->other), 0);
+	assert_int_equal(legacy_power_rename(scene->power, scene->path, scene->other), 0);
 }
 
 /* Returns whether any seed loses a change of this age. In every other seed the node sleeps until the failure. */
@@ -224,12 +224,12 @@ can_be_lost(struct scene *scene, void (*change)(struct scene *), int64_t time, i
 	for (uint64_t seed = 0; seed < FEW_SEEDS; seed++) {
 		begin(scene, seed);
 		put(scene->path, 0, 10, 'a');
-		power_sync(scene->power, NULL);
-		power_advance(scene->power, time, WRITEBACK);
+		legacy_power_sync(scene->power, NULL);
+		legacy_power_advance(scene->power, time, WRITEBACK);
 		change(scene);
 		for (int64_t now = seed % 2 == 0 ? time : time + age; now <= time + age; now++)
-			power_advance(scene->power, now, WRITEBACK);
-		power_fail(scene->power, &scene->losses);
+			legacy_power_advance(scene->power, now, WRITEBACK);
+		legacy_power_fail(scene->power, &scene->losses);
 		if (scene->losses.length > 0)
 			return true;
 	}
@@ -261,12 +261,12 @@ a_busy_file_keeps_what_is_old_or_synced(void **state)
 
 		begin(scene, seed);
 		for (size_t now = 0; now <= end; now++) {
-			power_advance(scene->power, (int64_t)now, WRITEBACK);
+			legacy_power_advance(scene->power, (int64_t)now, WRITEBACK);
 			put(scene->path, now, 1, 'a');
 			if (now == synced)
-				power_sync(scene->power, scene->path);
+				legacy_power_sync(scene->power, scene->path);
 		}
-		power_fail(scene->power, &scene->losses);
+		legacy_power_fail(scene->power, &scene->losses);
 		assert_true(get(scene->path).length > end - WRITEBACK && get(scene->path).length > synced);
 	}
 }
@@ -275,7 +275,7 @@ static void
 install_by_link(struct scene *scene)
 {
 	put(scene->other, 0, 10, 'b');
-	power_sync(scene->power, scene->other);
+	legacy_power_sync(scene->power, scene->other);
 	assert_int_equal(unlink(scene->path), 0);
 	assert_int_equal(link(scene->other, scene->path), 0);
 	assert_int_equal(unlink(scene->other), 0);
@@ -286,15 +286,15 @@ rotate_log(struct scene *scene)
 {
 	change_by_rename(scene);
 	change_by_write(scene);
-	power_opened(scene->power, scene->path, O_WRONLY | O_DSYNC);
+	legacy_power_opened(scene->power, scene->path, O_WRONLY | O_DSYNC);
 }
 
 static void
 append_to_renamed_log(struct scene *scene)
 {
 	put(scene->other, 0, 10, 'b');
-	power_opened(scene->power, scene->other, O_WRONLY | O_DSYNC);
-	assert_int_equal(power_rename(scene->power, scene->other, scene->path), 0);
+	legacy_power_opened(scene->power, scene->other, O_WRONLY | O_DSYNC);
+	assert_int_equal(legacy_power_rename(scene->power, scene->other, scene->path), 0);
 	put(scene->path, 10, 10, 'b');
 }
 
@@ -310,10 +310,10 @@ allocate_in_renamed_folder(struct scene *scene)
 	assert_int_equal(posix_fallocate(fd, 0, 1 << 20), 0);
 	close(fd);
 	put(inner, 1 << 19, 10, 'b');
-	power_sync(scene->power, inner);
+	legacy_power_sync(scene->power, inner);
 	assert_int_equal(unlink(scene->path), 0);
-	assert_int_equal(power_rename(scene->power, scene->other, scene->path), 0);
-	power_sync(scene->power, scene->directory);
+	assert_int_equal(legacy_power_rename(scene->power, scene->other, scene->path), 0);
+	legacy_power_sync(scene->power, scene->directory);
 }
 
 static void
@@ -337,12 +337,12 @@ files_need_no_descriptors(void **state)
 	setrlimit(RLIMIT_NOFILE, &(struct rlimit){.rlim_cur = 64, .rlim_max = usual.rlim_max});
 	for (int i = 0; i < 300; i++) {
 		put(scene->path, 0, 10, 'a');
-		power_sync(scene->power, scene->path);
+		legacy_power_sync(scene->power, scene->path);
 		snprintf(path, sizeof(path), "%s/%d", scene->directory, i % 200);
-		assert_int_equal(power_rename(scene->power, scene->path, path), 0);
+		assert_int_equal(legacy_power_rename(scene->power, scene->path, path), 0);
 	}
-	power_sync(scene->power, scene->directory);
-	power_fail(scene->power, &scene->losses);
+	legacy_power_sync(scene->power, scene->directory);
+	legacy_power_fail(scene->power, &scene->losses);
 	setrlimit(RLIMIT_NOFILE, &usual);
 	assert_int_equal(scene->losses.length, 0);
 }
