@@ -37,6 +37,7 @@ def start(me: str, nodes: list[str]) -> None:
     os.makedirs("data", exist_ok=True)
     spawn(SERVER, "--no-defaults", f"--datadir={os.path.abspath('data')}", "--tmpdir=.", f"--user={os.geteuid()}",
           "--socket=socket", "--skip-networking", "--skip-grant-tables",
+          "--loose-innodb-snapshot-isolation=OFF",  # ON since 11.6.2. With "loose", a server without it starts, too.
           "--innodb-buffer-pool-size=8M", "--innodb-log-file-size=4M", "--innodb-log-buffer-size=2M",
           "--aria-pagecache-buffer-size=1M", "--key-buffer-size=0", f"--transaction-isolation={options.isolation}")
     cursor = retry(connect, Refusal)

@@ -38,7 +38,8 @@ static const struct advice {
     {NEEDED_CONDITION, CAUSE_STALE_READS,
 	.text = "Only lin-kv always reads the newest value. seq-kv may show a node any state since the last one that "
 		"this node has read or changed."},
-    {NEEDED_CONDITION, CAUSE_POWER, .text = "Add --trace to the replay to see which file loses what."},
+    {NEEDED_CONDITION, CAUSE_POWER,
+	.text = "New bytes need a sync of their file, and a rename one of its directory. --trace lists every loss."},
 };
 
 /* A kill counts only if the node was restarted before a witness. */

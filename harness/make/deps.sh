@@ -126,6 +126,8 @@ has_module() { /usr/bin/python3 -c "import $1" 2>/dev/null; }
 look_servers() {
 	have redis-check-rdb || need Redis redis-tools '' ''
 	has_module pysyncobj || need PySyncObj python3-pysyncobj '' ''
+	has_module lmdb || need LMDB python3-lmdb '' ''
+	has_module plyvel || need LevelDB python3-plyvel '' ''
 	has_module psycopg2 || need Psycopg python3-psycopg2 '' ''
 	have xmllint || need "PostgreSQL's libraries" libxml2-utils '' ''
 	[ -d /usr/share/zoneinfo ] || need 'time zones' tzdata '' ''

@@ -6,6 +6,8 @@ import os
 import sqlite3
 import sys
 
+from one_set import serve
+
 way, path = sys.argv[1], sys.argv[2] if len(sys.argv) > 2 else "set"
 
 
@@ -27,6 +29,9 @@ class Journal:
         whole = text if way == "journal-trusts-tail" else text[:text.rfind("\n") + 1]
         self.items = {json.loads(line)[0] for line in whole.splitlines()}
         self.fd = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_APPEND | (os.O_DSYNC if way == "journal-dsync" else 0))
+        if way == "journal-rewritten":
+            os.ftruncate(self.fd, 0)
+            os.write(self.fd, whole.encode())
         os.ftruncate(self.fd, len(whole))
         os.fsync(self.fd)
         sync_directory()
@@ -80,7 +85,7 @@ class Sqlite:
     def __init__(self):
         self.db = sqlite3.connect(path, isolation_level=None)
         pragmas = {"sqlite-wal": "journal_mode = wal", "sqlite-truncate": "journal_mode = truncate",
-                   "sqlite-unsynced": "synchronous = off"}
+                   "sqlite-extra": "synchronous = extra", "sqlite-unsynced": "synchronous = off"}
         if way in pragmas:
             self.db.execute("pragma " + pragmas[way])
         self.db.execute("create table if not exists items (item, padding)")
@@ -90,15 +95,4 @@ class Sqlite:
         self.db.execute("insert into items values (?, ?)", (element, "x" * 300))
 
 
-for line in sys.stdin:
-    m = json.loads(line)
-    body = m["body"]
-    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
-    if body["type"] == "init":
-        store = globals()[way.split("-")[0].capitalize()]()
-    elif body["type"] == "add":
-        store.items.add(body["element"])
-        store.add(body["element"])
-    else:
-        reply["value"] = sorted(store.items)
-    print(json.dumps({"src": m["dest"], "dest": m["src"], "body": reply}), flush=True)
+serve(globals()[way.split("-")[0].capitalize()])

@@ -26,10 +26,10 @@ caught() {
 
 if has python3; then
 	for way in journal-unsynced journal-trusts-tail whole-in-place whole-unsynced whole-rename-unsynced \
-		mapped-unsynced sqlite-unsynced; do
+		mapped-unsynced sqlite sqlite-unsynced; do
 		check "$way is caught" caught $way
 	done
-	for way in journal journal-dsync journal-sync-all whole mapped sqlite sqlite-wal sqlite-truncate; do
+	for way in journal journal-dsync journal-sync-all whole mapped sqlite-extra sqlite-wal sqlite-truncate; do
 		check "$way passes" keep -q --seeds "1..$([ -n "${ALL:-}" ] && echo 300 || echo 3)" -- $way
 	done
 	check 'kills alone lose nothing' keep -q --seeds 1..3 --nemesis kill -- journal-unsynced

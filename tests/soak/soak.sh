@@ -182,7 +182,7 @@ part_image() { tests/debian/image.sh; }
 
 list_parts() {
 	printf 'upkeep/%s\n' valgrind load bench-count test-arm coverage search length minimise/{python,gallery} macos first-run
-	printf '%s\n' debian-13 image always first-command availability memory out-of-memory traced/{races,files}
+	printf '%s\n' debian-13 image always first-command availability memory out-of-memory traced/{races,files,disk}
 	printf '%s\n' libraries/{etcd,hashicorp} servers survival/{real,traced,cooperative,linked}
 	tests/soak/databases.sh --list | sed 's,^,databases/,'
 	nodes | sed 's, ,/,; s,^,swarm/,'

@@ -433,6 +433,8 @@ draw_cut(struct power *power)
 
 	TAILQ_FOREACH (entry, &power->log, link)
 		count += entry->kind != ENTRY_APPEND;
+	if (count == 0)
+		return NULL;
 	kept = (int64_t)random_below(&power->random, (uint64_t)count + 1);
 	kept = ONE_OF(&power->random, 0, kept, kept, count);
 	TAILQ_FOREACH (entry, &power->log, link)
