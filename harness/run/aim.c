@@ -6,7 +6,8 @@
 #include "harness/cluster/cluster.h"
 
 #define AIMED_ONE_IN    2 /* of the kills */
-#define RECOVERY_ONE_IN 4 /* of the restarts */
+#define RECOVERY_ONE_IN 3 /* of the restarts */
+#define RECOVERY_SHARE  4 /* an extra kill lasts this fraction of the time until the next one */
 #define NEAR_CALLS      8
 
 void
@@ -37,6 +38,7 @@ aim_draw(struct aim *aim, struct fault_event *kill, struct arena *arena)
 	const size_t size = (size_t)kill->target_count * sizeof(*kill->targets);
 	struct fault_target *targets;
 
+	aim->last = kill;
 	if (size == 0 || (!aim->is_at_recovery && random_below(&aim->random, AIMED_ONE_IN) != 0))
 		return;
 	targets = memcpy(arena_alloc(arena, size), kill->targets, size);
@@ -46,15 +48,23 @@ aim_draw(struct aim *aim, struct fault_event *kill, struct arena *arena)
 	kill->targets = targets;
 }
 
-bool
-aim_draw_recovery(struct aim *aim)
+int64_t
+aim_draw_recovery(struct aim *aim, int64_t now, int64_t due)
 {
 	bool has_files = false;
 
-	for (int node = 0; node < aim->world->node_count; node++)
-		has_files |= most_changes(aim, node) > 0;
+	for (int i = 0; aim->last != NULL && i < aim->last->target_count; i++)
+		has_files |= most_changes(aim, aim->last->targets[i].node) > 0;
 	aim->is_at_recovery = has_files && random_below(&aim->random, RECOVERY_ONE_IN) == 0;
-	return aim->is_at_recovery;
+	aim->regular_due = due;
+	return aim->is_at_recovery ? now : due;
+}
+
+int64_t
+aim_pass_recovery(struct aim *aim, const struct fault_event *event, int64_t now)
+{
+	aim->is_at_recovery = event->start;
+	return event->start ? now + (aim->regular_due - now) / RECOVERY_SHARE : aim->regular_due;
 }
 
 bool

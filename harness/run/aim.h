@@ -5,6 +5,9 @@
  * A kill with the parameter KILL_BEFORE_CHANGE waits until its node is about to make the call with that number, counted
  * from the time of the event. All its targets die then. It waits no longer than until the next event of any fault, so
  * the history has the events in their order.
+ *
+ * Some restarts are followed at once by an extra kill of the same nodes, which is aimed at their recovery. It is short,
+ * and leaves the times of the other kills as they are.
  */
 #ifndef AIM_H
 #define AIM_H
@@ -15,8 +18,10 @@
 struct aim {
 	const struct fault_world *world;
 	struct random random;
-	bool is_at_recovery;               /* the next kill follows a restart at once */
+	const struct fault_event *last;    /* the kill that was drawn last */
 	const struct fault_event *waiting; /* NULL: no kill waits */
+	bool is_at_recovery;               /* the next start or stop is that of an extra kill */
+	int64_t regular_due;               /* when the kill after that one comes */
 };
 
 /* Initialises it. The world is borrowed. */
@@ -24,8 +29,11 @@ void aim_init(struct aim *, const struct fault_world *, uint64_t seed);
 
 /* Draws whether a new kill waits, and for which call. It never waits for a node that has not changed a file yet. */
 void aim_draw(struct aim *, struct fault_event *kill, struct arena *);
-/* Draws whether the next kill is aimed at the recovery of the nodes that restart now. It must then be drawn at once. */
-bool aim_draw_recovery(struct aim *);
+/* For a restart, after which the next kill is `due`: draws whether an extra one comes now, and returns the next time.
+ */
+int64_t aim_draw_recovery(struct aim *, int64_t now, int64_t due);
+/* For the start or the stop of an extra kill: returns when the next stop or start is due. */
+int64_t aim_pass_recovery(struct aim *, const struct fault_event *, int64_t now);
 
 /* Returns whether an event is a kill that waits. It is then borrowed, and reached(arg) is called when it is due. */
 bool aim_begin_wait(struct aim *, const struct fault_event *, loop_fn *reached, void *arg);

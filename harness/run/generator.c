@@ -155,6 +155,17 @@ main_is_over(struct generator *g)
 /* ---- the phases ----------------------------------------------------------------------- */
 
 static void
+end_wait_of_kill(void *arg)
+{
+	struct generator *g = arg;
+
+	if (g->nemesis.aim.waiting == NULL)
+		return;
+	nemesis_end_wait(&g->nemesis, generator_elapsed(g));
+	generator_trace(g);
+}
+
+static void
 end_adversary(struct generator *g)
 {
 	adversary_free(g->adversary);
@@ -184,6 +195,7 @@ leave_core(struct generator *g)
 static void
 end_main(struct generator *g)
 {
+	end_wait_of_kill(g);
 	end_adversary(g);
 	if (g->options->schedule.recorder != NULL)
 		g->options->schedule.recorder->end(g->options->schedule.recorder->arg, generator_elapsed(g));
@@ -341,15 +353,6 @@ generator_note_aftermath(struct generator *g, const char *text)
 	generator_trace(g);
 }
 
-static void
-on_aim_reached(void *arg)
-{
-	struct generator *g = arg;
-
-	nemesis_end_wait(&g->nemesis, generator_elapsed(g));
-	generator_trace(g);
-}
-
 /* The nemesis does what the adversary orders, just as it does what a scenario lists. */
 static void
 on_strike(void *arg, const struct fault_event *ordered)
@@ -390,7 +393,7 @@ make_nemesis(struct generator *g, struct cluster *cluster)
 	plan.long_kills = o->workload->faults.long_kills;
 	nemesis_init(&g->nemesis, &world, &plan, g->history, o->seed);
 	g->nemesis.announce = on_fault;
-	g->nemesis.aim_reached = on_aim_reached;
+	g->nemesis.aim_reached = end_wait_of_kill;
 	g->nemesis.arg = g;
 	if (plan.adversary != TACTIC_NONE && plan.list == NULL) {
 		g->adversary = adversary_new(g->loop, &world, &plan, o->seed, &g->history->arena, on_strike, g);

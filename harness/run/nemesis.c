@@ -179,6 +179,8 @@ draw_event(struct nemesis *nemesis, struct fault_event *event, enum fault_kind k
 
 	if (nemesis->streams[kind].event != NULL)
 		event->kind = kind;
+	else if (kind == FAULT_KILL && nemesis->aim.is_at_recovery)
+		*event = *nemesis->aim.last;
 	else if (kind == FAULT_LIE)
 		fault_draw_lies(
 		    event, nemesis->liars, nemesis->world.node_count, &nemesis->streams[kind].random, arena);
@@ -241,12 +243,17 @@ static void
 schedule(struct nemesis *nemesis, const struct fault_event *event, int64_t now)
 {
 	struct random *random = &nemesis->streams[event->kind].random;
-	int64_t due = now + (nemesis->gap_ns > 0 ? (int64_t)random_below(random, (uint64_t)nemesis->gap_ns) : 0);
+	int64_t due;
 
+	if (event->kind == FAULT_KILL && nemesis->aim.is_at_recovery) {
+		nemesis->streams[FAULT_KILL].due = aim_pass_recovery(&nemesis->aim, event, now);
+		return;
+	}
+	due = now + (nemesis->gap_ns > 0 ? (int64_t)random_below(random, (uint64_t)nemesis->gap_ns) : 0);
 	if (nemesis->long_kills && event->kind == FAULT_KILL && event->start && random_below(random, 4) == 0)
 		keep_quiet(nemesis, now);
-	if (event->kind == FAULT_KILL && !event->start && aim_draw_recovery(&nemesis->aim))
-		due = now;
+	if (event->kind == FAULT_KILL && !event->start)
+		due = aim_draw_recovery(&nemesis->aim, now, due);
 	nemesis->streams[event->kind].due = due > nemesis->quiet_until ? due : nemesis->quiet_until;
 }
 
@@ -275,7 +282,6 @@ nemesis_act(struct nemesis *nemesis, int64_t now)
 void
 nemesis_heal(struct nemesis *nemesis, unsigned kinds, int64_t now)
 {
-	nemesis_end_wait(nemesis, now);
 	for (int kind = 0; kind < FAULT_ROWS; kind++) {
 		const struct fault_event stop = {.time = now, .kind = (enum fault_kind)kind};
 

@@ -79,7 +79,7 @@ void nemesis_order(struct nemesis *, const struct fault_event *);
 int64_t nemesis_due(const struct nemesis *);
 /* Performs the next event at the time `now`, and schedules the one after it. */
 void nemesis_act(struct nemesis *, int64_t now);
-/* Performs the kill that waits for a call of its node (aim.h), if there is one. */
+/* Performs the kill that waits for a call of its node (aim.h), if there is one. Call it before healing, too. */
 void nemesis_end_wait(struct nemesis *, int64_t now);
 /* Draws no more faults by the clock, and orders the events of core_draw() for this time. */
 void nemesis_leave_core(struct nemesis *, struct core_promise, uint64_t seed, int64_t time);

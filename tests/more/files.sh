@@ -71,9 +71,9 @@ if has python3; then
 	check 'nor is that warned of' lacks 'left from before'
 fi
 
-# installed FLAG...: the nodes write a file once, and never sync it. In seed 1 the first kill comes minutes later.
+# installed FLAG...: the nodes write a file once, and sync only its name. In seed 1 the first kill comes minutes later.
 installed() {
-	around "[ -e file ] || echo text >file; [ -s file ] && exec $build_path/bin/echo; exit 3" -q -w echo --rate 0.1 \
+	around "[ -e file ] || echo text >file; sync .; [ -s file ] && exec $build_path/bin/echo; exit 3" -q -w echo --rate 0.1 \
 		--time-limit 3600 --nemesis kill,disk --nemesis-interval 600 --minimise=false "$@"
 }
 
