@@ -26,10 +26,10 @@ caught() {
 
 if has python3; then
 	for way in journal-unsynced journal-trusts-tail whole-in-place whole-unsynced whole-rename-unsynced \
-		mapped-unsynced sqlite-unsynced; do
+		mapped-unsynced sqlite sqlite-unsynced; do
 		check "$way is caught" caught $way
 	done
-	for way in journal journal-dsync journal-sync-all whole mapped sqlite sqlite-wal sqlite-truncate; do
+	for way in journal journal-dsync journal-sync-all whole mapped sqlite-extra sqlite-wal sqlite-truncate; do
 		check "$way passes" keep -q --seeds "1..$([ -n "${ALL:-}" ] && echo 300 || echo 3)" -- $way
 	done
 	check 'kills alone lose nothing' keep -q --seeds 1..3 --nemesis kill -- journal-unsynced
@@ -71,9 +71,9 @@ if has python3; then
 	check 'nor is that warned of' lacks 'left from before'
 fi
 
-# installed FLAG...: the nodes write a file once, and never sync it. In seed 1 the first kill comes minutes later.
+# installed FLAG...: the nodes write a file once, and sync only its name. In seed 1 the first kill comes minutes later.
 installed() {
-	around "[ -e file ] || echo text >file; [ -s file ] && exec $build_path/bin/echo; exit 3" -q -w echo --rate 0.1 \
+	around "[ -e file ] || echo text >file; sync .; [ -s file ] && exec $build_path/bin/echo; exit 3" -q -w echo --rate 0.1 \
 		--time-limit 3600 --nemesis kill,disk --nemesis-interval 600 --minimise=false "$@"
 }
 

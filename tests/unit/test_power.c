@@ -1,4 +1,7 @@
-/* Power failures on real files: random writes, syncs and renames, and what may be left of them. */
+/*
+ * Random writes, truncations, syncs and pauses on one real file. A power failure must leave only bytes and a length
+ * that the file has had since they were last saved. tests/more/disk.sh tests names, through the system calls.
+ */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -11,388 +14,231 @@
 
 #if TRACER
 #include <limits.h>
-#include <sys/mman.h>
-#include <sys/resource.h>
+#include <sys/param.h>
 
-#include "harness/vtime/tracer/file_image.h"
-
-#define SEEDS     400
-#define FEW_SEEDS 24
+#define SEEDS     600
+#define STEPS     12
+#define PAGES     4
+#define BYTES     (PAGES * FILE_PAGE)
 #define WRITEBACK 30
-#define BYTES_MAX ((size_t)8 * POWER_SECTOR)
 
-struct contents {
+struct version {
+	int64_t time;
 	size_t length;
-	char bytes[BYTES_MAX];
+	char bytes[BYTES];
 };
 
-struct scene {
-	char *directory, *attic;
-	char path[PATH_MAX], other[PATH_MAX];
+static struct {
+	char *directory, *attic, path[PATH_MAX];
+	struct power_target target;
 	struct power *power;
-	struct buffer losses;
-};
+	struct random random;
+	int fd;
+	int64_t now;
+	struct version versions[STEPS + 1];
+	int count;
+	int saved[PAGES]; /* the oldest version that each page may have */
+} s;
 
-static int
-set_up(void **state)
+static struct version
+look(void)
 {
-	static struct scene scene;
-	struct buffer error = {0};
+	struct version version = {.time = s.now};
 
-	scene = (struct scene){.directory = workdir_new(&error), .attic = workdir_new(&error)};
-	if (scene.directory == NULL || scene.attic == NULL)
-		return 1;
-	snprintf(scene.path, sizeof(scene.path), "%s/file", scene.directory);
-	snprintf(scene.other, sizeof(scene.other), "%s/other", scene.directory);
-	*state = &scene;
-	return 0;
-}
-
-static int
-tear_down(void **state)
-{
-	struct scene *scene = *state;
-
-	power_free(scene->power);
-	buffer_free(&scene->losses);
-	free(scene->directory);
-	free(scene->attic);
-	return 0;
+	version.length = (size_t)pread(s.fd, version.bytes, BYTES, 0);
+	return version;
 }
 
 static void
-begin(struct scene *scene, uint64_t seed)
+begin(uint64_t seed)
 {
-	power_free(scene->power);
-	assert_int_equal(workdir_digest(scene->attic), 0);
-	workdir_clear(scene->directory);
-	scene->power = power_new(scene->directory, scene->attic, seed, 0);
-	scene->losses.length = 0;
+	workdir_clear(s.directory);
+	s.fd = open(s.path, O_RDWR | O_CREAT, 0600);
+	s.power = power_new(s.directory, s.attic, seed, 0);
+	power_follow(s.power, s.target);
+	random_seed(&s.random, seed, "steps", 0);
+	memset(s.saved, 0, sizeof(s.saved));
+	s.now = 0;
+	s.versions[0] = look();
+	s.count = 1;
+}
+
+static struct version
+fail_power(void)
+{
+	const struct version before = look();
+	struct buffer losses = {0};
+	struct version left;
+
+	power_fail(s.power, &losses);
+	left = look();
+	assert_int_equal(memmem(buffer_string(&losses), losses.length, "file loses", strlen("file loses")) != NULL,
+	    memcmp(&left, &before, sizeof(left)) != 0);
+	power_free(s.power);
+	buffer_free(&losses);
+	close(s.fd);
+	return left;
 }
 
 static void
-put(const char *path, size_t at, size_t length, char letter)
+put(size_t from, size_t to, char letter)
 {
-	char bytes[BYTES_MAX];
-	int fd = open(path, O_WRONLY | O_CREAT, 0666);
+	const size_t before = look().length;
+	char bytes[BYTES];
 
-	memset(bytes, letter, length);
-	assert_int_equal(pwrite(fd, bytes, length, (off_t)at), length);
-	close(fd);
+	memset(bytes, letter, sizeof(bytes));
+	assert_int_equal(pwrite(s.fd, bytes, to - from, (off_t)from), to - from);
+	power_written(s.power, s.target, before);
 }
 
-/* A file that is missing is empty. */
-static struct contents
-get(const char *path)
+static void
+resize(size_t length)
 {
-	struct contents contents = {0};
-	int fd = open(path, O_RDONLY);
+	const size_t before = look().length;
 
-	if (fd != -1) {
-		contents.length = (size_t)read(fd, contents.bytes, sizeof(contents.bytes));
-		close(fd);
+	assert_int_equal(ftruncate(s.fd, (off_t)length), 0);
+	power_resized(s.power, s.target, before);
+}
+
+static void
+pass_time(int64_t span)
+{
+	s.now += span;
+	power_advance(s.power, s.now, WRITEBACK);
+	for (int v = 0; v < s.count && s.versions[v].time <= s.now - WRITEBACK; v++)
+		for (int page = 0; page < PAGES; page++)
+			s.saved[page] = MAX(s.saved[page], v);
+}
+
+static void
+take_step(void)
+{
+	enum { WRITE, RESIZE, SYNC, COMMIT, PAUSE };
+	const size_t from = random_below(&s.random, BYTES), to = from + 1 + random_below(&s.random, BYTES - from);
+
+	switch (ONE_OF(&s.random, WRITE, WRITE, WRITE, RESIZE, RESIZE, SYNC, COMMIT, PAUSE, PAUSE)) {
+	case WRITE:
+		put(from, to, (char)('a' + s.count));
+		break;
+	case RESIZE:
+		resize(from);
+		break;
+	case SYNC:
+		power_sync(s.power, s.target, (struct file_range){from, to}, false);
+		for (size_t page = from / FILE_PAGE; page * FILE_PAGE < to; page++)
+			s.saved[page] = s.count;
+		break;
+	case COMMIT:
+		power_sync(s.power, (struct power_target){.path = s.directory, .is_inside = true}, FILE_WHOLE, true);
+		break;
+	default:
+		pass_time((int64_t)random_below(&s.random, WRITEBACK));
 	}
-	return contents;
+	s.versions[s.count++] = look();
+}
+
+/* Returns -1 behind the end. */
+static int
+byte_at(const struct version *version, size_t at)
+{
+	return at < version->length ? version->bytes[at] : -1;
 }
 
 static bool
-has_sector(const struct contents *of, const struct contents *left, size_t at)
+has_had(size_t at, int byte)
 {
-	size_t length = left->length - at < POWER_SECTOR ? left->length - at : POWER_SECTOR;
-
-	return at + length <= of->length && memcmp(of->bytes + at, left->bytes + at, length) == 0;
-}
-
-static void
-sectors_are_old_or_new(void **state)
-{
-	struct scene *scene = *state;
-	int torn = 0, lost = 0, kept = 0;
-
-	for (uint64_t seed = 0; seed < SEEDS; seed++) {
-		struct contents old, written, left;
-		struct random random;
-
-		random_seed(&random, seed, "writes", 0);
-		begin(scene, seed);
-		put(scene->path, 0, random_below(&random, BYTES_MAX / 2), 'a');
-		power_sync(scene->power, scene->path);
-		old = get(scene->path);
-		put(scene->path, random_below(&random, old.length + 1), 1 + random_below(&random, BYTES_MAX / 2), 'b');
-		written = get(scene->path);
-		power_fail(scene->power, &scene->losses);
-		left = get(scene->path);
-
-		assert_in_range(left.length, old.length, written.length);
-		assert_true(
-		    left.length == old.length || left.length == written.length || left.length % POWER_SECTOR == 0);
-		for (size_t at = 0; at < left.length; at += POWER_SECTOR)
-			assert_true(has_sector(&old, &left, at) || has_sector(&written, &left, at));
-		assert_int_equal(scene->losses.length > 0, memcmp(&left, &written, sizeof(left)) != 0);
-		kept += scene->losses.length == 0;
-		lost += memcmp(&left, &old, sizeof(left)) == 0;
-		torn += scene->losses.length > 0 && memcmp(&left, &old, sizeof(left)) != 0;
-
-		scene->losses.length = 0;
-		power_fail(scene->power, &scene->losses);
-		assert_int_equal(scene->losses.length, 0); /* what has survived is on the disk */
-	}
-	assert_true(torn > SEEDS / 10 && lost > SEEDS / 10 && kept > SEEDS / 10);
-}
-
-static void
-a_rename_needs_a_sync(void **state)
-{
-	struct scene *scene = *state;
-	int undone = 0;
-
-	for (uint64_t seed = 0; seed < SEEDS; seed++) {
-		bool synced = seed % 2 == 0;
-
-		begin(scene, seed);
-		put(scene->path, 0, 10, 'a');
-		put(scene->other, 0, 20, 'b');
-		power_sync(scene->power, NULL);
-		assert_int_equal(power_rename(scene->power, scene->other, scene->path), 0);
-		assert_int_equal(power_rename(scene->power, scene->other, scene->path), -ENOENT);
-		if (synced)
-			power_sync(scene->power, scene->directory);
-		power_fail(scene->power, &scene->losses);
-
-		if (scene->losses.length > 0) {
-			assert_false(synced);
-			undone++;
-		}
-		assert_int_equal(get(scene->path).length, scene->losses.length > 0 ? 10 : 20);
-		assert_int_equal(get(scene->other).length, scene->losses.length > 0 ? 20 : 0);
-	}
-	assert_in_range(undone, SEEDS / 8, SEEDS / 2 - SEEDS / 8);
-}
-
-/* A deleted file's inode is often given to the next one, as with the journal of SQLite. */
-static void
-a_deleted_file_does_not_return(void **state)
-{
-	struct scene *scene = *state;
-
-	for (uint64_t seed = 0; seed < SEEDS / 10; seed++) {
-		begin(scene, seed);
-		put(scene->path, 0, 10, 'a');
-		power_sync(scene->power, scene->path);
-		unlink(scene->path);
-		put(scene->path, 0, 20, 'b');
-		power_fail(scene->power, &scene->losses);
-		assert_int_not_equal(get(scene->path).bytes[0], 'a');
-	}
-}
-
-static void
-change_by_write(struct scene *scene)
-{
-	put(scene->path, 0, 10, 'b');
-}
-
-static void
-change_by_mapping(struct scene *scene)
-{
-	int fd = open(scene->path, O_RDWR);
-	char *bytes = mmap(NULL, 1, PROT_WRITE, MAP_SHARED, fd, 0);
-
-	bytes[0] = 'b';
-	munmap(bytes, 1);
-	close(fd);
-}
-
-static void
-change_by_emptying(struct scene *scene)
-{
-	assert_int_equal(truncate(scene->path, 0), 0);
-	power_opened(scene->power, scene->path, O_WRONLY | O_TRUNC);
-	put(scene->path, 0, 10, 'a');
-}
-
-static void
-change_by_rename(struct scene *scene)
-{
-	assert_int_equal(power_rename(scene->power, scene->path, scene->other), 0);
-}
-
-/* Returns whether any seed loses a change of this age. In every other seed the node sleeps until the failure. */
-static bool
-can_be_lost(struct scene *scene, void (*change)(struct scene *), int64_t time, int64_t age)
-{
-	for (uint64_t seed = 0; seed < FEW_SEEDS; seed++) {
-		begin(scene, seed);
-		put(scene->path, 0, 10, 'a');
-		power_sync(scene->power, NULL);
-		power_advance(scene->power, time, WRITEBACK);
-		change(scene);
-		for (int64_t now = seed % 2 == 0 ? time : time + age; now <= time + age; now++)
-			power_advance(scene->power, now, WRITEBACK);
-		power_fail(scene->power, &scene->losses);
-		if (scene->losses.length > 0)
+	for (int v = s.saved[at / FILE_PAGE]; v < s.count; v++)
+		if (byte_at(&s.versions[v], at) == byte)
 			return true;
-	}
 	return false;
 }
 
 static void
-only_young_changes_are_lost(void **state)
+nothing_saved_is_lost_and_nothing_is_invented(void **state)
 {
-	void (*const changes[])(struct scene *) = {
-	    change_by_write, change_by_mapping, change_by_emptying, change_by_rename};
+	int losing = 0;
 
-	for (size_t i = 0; i < sizeof(changes) / sizeof(*changes); i++) {
-		for (int64_t time = WRITEBACK - 1; time <= WRITEBACK; time++) {
-			assert_true(can_be_lost(*state, changes[i], time, 1));
-			assert_true(can_be_lost(*state, changes[i], time, WRITEBACK / 2));
-			assert_false(can_be_lost(*state, changes[i], time, WRITEBACK));
-		}
+	(void)state;
+	for (uint64_t seed = 0; seed < SEEDS; seed++) {
+		struct version left;
+
+		begin(seed);
+		while (s.count <= STEPS)
+			take_step();
+		left = fail_power();
+		for (size_t at = 0; at < BYTES; at++)
+			if (!has_had(at, byte_at(&left, at)))
+				fail_msg("seed %d: byte %zu is %d", (int)seed, at, byte_at(&left, at));
+		losing += memcmp(&left, &s.versions[STEPS], sizeof(left)) != 0;
 	}
+	assert_in_range(losing, SEEDS / 4, SEEDS - SEEDS / 8);
 }
 
 static void
-a_busy_file_keeps_what_is_old_or_synced(void **state)
+a_truncation_parts_old_bytes_from_new_ones(void **state)
 {
-	struct scene *scene = *state;
+	int old = 0, empty = 0, torn = 0;
 
-	for (uint64_t seed = 0; seed < FEW_SEEDS; seed++) {
-		const size_t end = 100, synced = 4 * seed;
+	(void)state;
+	for (uint64_t seed = 0; seed < SEEDS / 10; seed++) {
+		struct version left;
 
-		begin(scene, seed);
-		for (size_t now = 0; now <= end; now++) {
-			power_advance(scene->power, (int64_t)now, WRITEBACK);
-			put(scene->path, now, 1, 'a');
-			if (now == synced)
-				power_sync(scene->power, scene->path);
-		}
-		power_fail(scene->power, &scene->losses);
-		assert_true(get(scene->path).length > end - WRITEBACK && get(scene->path).length > synced);
+		begin(seed);
+		put(0, 3000, 'a');
+		power_sync_all(s.power);
+		pass_time(WRITEBACK - 1);
+		resize(0);
+		put(0, 3000, 'b');
+		pass_time(WRITEBACK / 2);
+		left = fail_power();
+		assert_int_equal(strspn(left.bytes, left.bytes[0] == 'a' ? "a" : "b"), left.length);
+		old += left.bytes[0] == 'a';
+		empty += left.length == 0;
+		torn += left.length > 0 && left.length < 3000;
 	}
+	assert_true(old > 0 && empty > 0 && torn > 0);
 }
 
 static void
-install_by_link(struct scene *scene)
+an_append_does_not_outlast_an_earlier_name(void **state)
 {
-	put(scene->other, 0, 10, 'b');
-	power_sync(scene->power, scene->other);
-	assert_int_equal(unlink(scene->path), 0);
-	assert_int_equal(link(scene->other, scene->path), 0);
-	assert_int_equal(unlink(scene->other), 0);
-}
+	char folder[PATH_MAX];
+	int lengths[PAGES + 1] = {0};
 
-static void
-rotate_log(struct scene *scene)
-{
-	change_by_rename(scene);
-	change_by_write(scene);
-	power_opened(scene->power, scene->path, O_WRONLY | O_DSYNC);
-}
+	(void)state;
+	snprintf(folder, sizeof(folder), "%s/folder", s.directory);
+	for (uint64_t seed = 0; seed < SEEDS / 3; seed++) {
+		struct name_change *change;
+		size_t length;
 
-static void
-append_to_renamed_log(struct scene *scene)
-{
-	put(scene->other, 0, 10, 'b');
-	power_opened(scene->power, scene->other, O_WRONLY | O_DSYNC);
-	assert_int_equal(power_rename(scene->power, scene->other, scene->path), 0);
-	put(scene->path, 10, 10, 'b');
-}
-
-static void
-allocate_in_renamed_folder(struct scene *scene)
-{
-	char inner[2 * PATH_MAX];
-	int fd;
-
-	snprintf(inner, sizeof(inner), "%s/log", scene->other);
-	assert_int_equal(mkdir(scene->other, 0700), 0);
-	fd = open(inner, O_WRONLY | O_CREAT, 0600);
-	assert_int_equal(posix_fallocate(fd, 0, 1 << 20), 0);
-	close(fd);
-	put(inner, 1 << 19, 10, 'b');
-	power_sync(scene->power, inner);
-	assert_int_equal(unlink(scene->path), 0);
-	assert_int_equal(power_rename(scene->power, scene->other, scene->path), 0);
-	power_sync(scene->power, scene->directory);
-}
-
-static void
-the_ways_of_databases_lose_nothing(void **state)
-{
-	assert_false(can_be_lost(*state, install_by_link, 0, 0));
-	assert_false(can_be_lost(*state, rotate_log, 0, 0));
-	assert_false(can_be_lost(*state, append_to_renamed_log, 0, 0));
-	assert_false(can_be_lost(*state, allocate_in_renamed_folder, 0, 0));
-}
-
-static void
-files_need_no_descriptors(void **state)
-{
-	struct scene *scene = *state;
-	struct rlimit usual;
-	char path[PATH_MAX];
-
-	begin(scene, 0);
-	getrlimit(RLIMIT_NOFILE, &usual);
-	setrlimit(RLIMIT_NOFILE, &(struct rlimit){.rlim_cur = 64, .rlim_max = usual.rlim_max});
-	for (int i = 0; i < 300; i++) {
-		put(scene->path, 0, 10, 'a');
-		power_sync(scene->power, scene->path);
-		snprintf(path, sizeof(path), "%s/%d", scene->directory, i % 200);
-		assert_int_equal(power_rename(scene->power, scene->path, path), 0);
+		begin(seed);
+		put(0, 2 * FILE_PAGE, 'a');
+		change = power_begin_change(s.power, NAME_CREATE, folder, "");
+		power_end_change(s.power, change, mkdir(folder, 0700) == 0);
+		put(2 * FILE_PAGE, BYTES, 'b');
+		length = fail_power().length;
+		assert_true(length <= 2 * FILE_PAGE || access(folder, F_OK) == 0);
+		assert_int_equal(length % FILE_PAGE, 0);
+		lengths[length / FILE_PAGE]++;
 	}
-	power_sync(scene->power, scene->directory);
-	power_fail(scene->power, &scene->losses);
-	setrlimit(RLIMIT_NOFILE, &usual);
-	assert_int_equal(scene->losses.length, 0);
-}
-
-static void
-an_image_follows_a_sparse_file(void **state)
-{
-	struct scene *scene = *state;
-	struct file_image image = {0};
-	struct buffer bytes = {0};
-	struct file_view view;
-	struct random random;
-
-	random_seed(&random, 1, "writes", 0);
-	put(scene->path, 0, 1, 'a');
-	assert_true(file_view_open(&view, scene->path));
-	for (int i = 0; i < SEEDS / 2; i++) {
-		const size_t length = BYTES_MAX + 1 + random_below(&random, 1 << 20);
-
-		assert_int_equal(truncate(scene->path, (off_t)random_below(&random, 4 * length)), 0);
-		assert_int_equal(truncate(scene->path, (off_t)length), 0);
-		put(scene->path, random_below(&random, length - BYTES_MAX), BYTES_MAX, (char)i);
-		file_view_resize(&view, length);
-		file_image_update(&image, &view, scene->path);
-		assert_true(file_image_is_current(&image, &view, scene->path));
-		bytes.length = 0;
-		file_image_read(&image, &bytes);
-		assert_true(bytes.length == length && memcmp(bytes.bytes, view.bytes, length) == 0);
-		put(scene->path, random_below(&random, length), 1, (char)(i + 1));
-		assert_false(file_image_is_current(&image, &view, scene->path));
-	}
-	file_view_close(&view);
-	file_image_free(&image);
-	buffer_free(&bytes);
+	for (int pages = 0; pages <= PAGES; pages++)
+		assert_int_equal(lengths[pages] > 0, pages != 1); /* only the first write is never torn */
 }
 
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test_setup_teardown(sectors_are_old_or_new, set_up, tear_down),
-	    cmocka_unit_test_setup_teardown(a_rename_needs_a_sync, set_up, tear_down),
-	    cmocka_unit_test_setup_teardown(a_deleted_file_does_not_return, set_up, tear_down),
-	    cmocka_unit_test_setup_teardown(only_young_changes_are_lost, set_up, tear_down),
-	    cmocka_unit_test_setup_teardown(a_busy_file_keeps_what_is_old_or_synced, set_up, tear_down),
-	    cmocka_unit_test_setup_teardown(the_ways_of_databases_lose_nothing, set_up, tear_down),
-	    cmocka_unit_test_setup_teardown(files_need_no_descriptors, set_up, tear_down),
-	    cmocka_unit_test_setup_teardown(an_image_follows_a_sparse_file, set_up, tear_down),
+	    cmocka_unit_test(nothing_saved_is_lost_and_nothing_is_invented),
+	    cmocka_unit_test(a_truncation_parts_old_bytes_from_new_ones),
+	    cmocka_unit_test(an_append_does_not_outlast_an_earlier_name),
 	};
+	struct buffer error = {0};
 
+	if ((s.directory = workdir_new(&error)) == NULL || (s.attic = workdir_new(&error)) == NULL)
+		return 1;
+	snprintf(s.path, sizeof(s.path), "%s/file", s.directory);
+	s.target = (struct power_target){.path = s.path, .is_inside = true};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
 #else
