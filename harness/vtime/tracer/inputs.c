@@ -32,7 +32,7 @@ only_reads(const struct thread *t)
 }
 
 void
-inputs_watch(const struct thread *t, int from, const char *name)
+inputs_note(const struct thread *t, int from, const char *name)
 {
 	char resolved[PATH_MAX], real[PATH_MAX];
 	const char *path;

@@ -330,7 +330,7 @@ paths_divert(struct thread *t)
 		if (!diverted && kinds[i] == 'p' && name[0] != '\0')
 			diverted = is_socket = (is_socket ? paths_of_socket : divert_to_socket)(t, from, name, to);
 		if (!diverted)
-			inputs_watch(t, from, name);
+			inputs_note(t, from, name);
 		if (!diverted && name[0] != '\0' && used_files_are_wanted())
 			note_use(t, from, name, changes_file(t, i));
 		if (diverted && thread_write(t, room, to, strlen(to) + 1)) {

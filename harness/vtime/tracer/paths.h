@@ -34,7 +34,7 @@ int paths_argument(const struct thread *, int which, char name[PATH_MAX]);
 /* For a thread at such a call: replaces the paths in `args` that lead elsewhere. Returns whether there were any. */
 bool paths_divert(struct thread *);
 /* For one of its paths that leads to the host: adds the file to harness/compile/watched.h, if that is in use. */
-void inputs_watch(const struct thread *, int from, const char *name);
+void inputs_note(const struct thread *, int from, const char *name);
 
 #endif
 #endif
