@@ -56,7 +56,9 @@ class Listing {
     /** @type {Definition[]} */
     this.definitions = [];
     let first = 1;
-    for (const text of textOfFile(path).split(/\n\n(?=\S)(?!\w+:\n)/)) {
+    for (const text of textOfFile(path)
+      .trimEnd()
+      .split(/\n\n(?=\S)(?!\w+:\n)/)) {
       const [lines, name] = [text.split("\n"), /^\w+(?=\()/m.exec(text)?.[0] ?? ""];
       this.definitions.push({ listing: this, name, first, lines, element: html("div", "definition") });
       first += lines.length + 1;

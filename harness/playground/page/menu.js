@@ -216,7 +216,7 @@ byId("tools").prepend(...byId("menus").children);
 byId("tools").append(...byId("more-tools").children);
 byId("verdict").before(byId("puzzle"));
 byId("intro").append(byId("guide"));
-byId("right").after(byId("code"));
+byId("right").prepend(Object.assign(html("div", "", byId("cards"), byId("code")), { id: "panes" }));
 byId("about-text").append(byId("licences"));
 byId("help").addEventListener("click", () => dialogById("about").showModal());
 byId("read-lesson").addEventListener("click", () => dialogById("lesson").showModal());

@@ -43,7 +43,7 @@ class PuzzlePath {
     const next = following ?? this.puzzles.find((puzzle) => !this.solved.has(puzzle));
     if (!next) return pageLink("All puzzles are solved: write a node of your own", "exercise=echo");
     const lead = this.solved.size === 0 ? "New here? Begin with puzzle" : "Go on with puzzle";
-    return pageLink(`${lead} ${this.puzzles.indexOf(next) + 1}: ${next.field("title")}`, `puzzle=${next.name}`);
+    return pageLink(`${lead} ${this.puzzles.indexOf(next) + 1}`, `puzzle=${next.name}`);
   }
 
   /**
