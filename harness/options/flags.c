@@ -319,7 +319,7 @@ const struct flag flags[] = {
 	.needs = NEEDS_SWEEP,
 	.help = "write the result of a sweep as JSON: seeds, runs, messages, failures, first failing seed"},
     {"part", IN_SIM, GROUP_SEEDS, ROLE_COMMAND, &flag_text, .metavar = "FILE", .offset = AT(part), .needs = NEEDS_SWEEP,
-	.help = "keep the result of each seed in this file, for `eddy merge`; seeds that it has do not run again"},
+	.help = "keep the result of each seed in this file, for `eddy merge`; seeds that passed do not run again"},
     {"help", IN_ALL, GROUP_OUTPUT, ROLE_HANDLING, &flag_ignored, .letter = 'h', .maelstrom = MAELSTROM_HAS,
 	.help = "print the flags that most people need"},
     {"help-all", IN_ALL, GROUP_OUTPUT, ROLE_HANDLING, &flag_ignored, .help = "print all flags"},

@@ -262,8 +262,7 @@ journal_get(struct journal *journal, uint64_t seed, struct seed_result *result)
 
 	if (entry == NULL)
 		return false;
-	if (part_get_result(fileno(journal->file), entry, result) && result->status >= 0 &&
-	    result->status <= verdict_exit_status(VERDICT_UNKNOWN))
+	if (part_get_result(fileno(journal->file), entry, result) && result->status == 0)
 		return true;
 	seed_result_free(result);
 	return false;

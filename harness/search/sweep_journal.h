@@ -35,7 +35,10 @@ void journal_choose(struct options *);
  * false, after a message, if the file of --part cannot be used. Call journal_close() in either case.
  */
 bool journal_open(struct journal *, const struct options *);
-/* Gets an earlier result, which the caller frees. A crash is not believed, since the interruption may be its cause. */
+/*
+ * Gets an earlier result, which the caller frees. A failure is not believed: its cause may be the interruption, a busy
+ * machine, or a module that was missing.
+ */
 bool journal_get(struct journal *, uint64_t seed, struct seed_result *);
 
 /* Adds a result, unless real time has cut its run short. */

@@ -144,6 +144,13 @@ keeps_its_date() {
 }
 check 'a sweep goes on with its date' keeps_its_date
 
+# Python finds modules by listing folders, so no input shows this change.
+supplied() {
+	rm lib/twist.py && ! traced --seeds 1 --part s.part && mend && traced --seeds 1 --part s.part &&
+		"$eddy" merge --seeds 1 s.part
+}
+check 'a failure does not outlive its cause' supplied
+
 elsewhere() {
 	mkdir other bare && cp -R app lib other && (cd other && traced --seeds 3..3 --part ../e.part) && cd bare &&
 		"$eddy" merge --seeds 3 ../d.part ../e.part
