@@ -339,8 +339,11 @@ run_all(struct sweep *sweep)
 	/* From here on a signal may end eddy at once. */
 	if (sweep->journal.file != NULL || totals->signal != 0)
 		journal_save(&sweep->journal);
-	if (!workers_stop(sweep->pool) && totals->status == 0)
+	/* A sanitizer finds leaks when a worker ends. No seed has that failure, so a merge of them would pass. */
+	if (!workers_stop(sweep->pool) && totals->status == 0) {
 		totals->status = EXIT_CRASH;
+		journal_discard(&sweep->journal);
+	}
 	status_clear(STATUS_STEP);
 	trouble_check();
 }

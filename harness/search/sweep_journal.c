@@ -350,6 +350,14 @@ journal_tick(struct journal *journal)
 }
 
 void
+journal_discard(struct journal *journal)
+{
+	journal->keeps = false;
+	if (journal->file != NULL && ftruncate(fileno(journal->file), 0) == -1)
+		trouble_note(errno, "%s", journal->options->part);
+}
+
+void
 journal_close(struct journal *journal, bool has_ended)
 {
 	if (!has_ended || !journal->options->part_is_cached)

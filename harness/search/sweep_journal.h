@@ -48,6 +48,8 @@ void journal_put_screen(struct journal *, uint64_t seed, const struct buffer *sc
 void journal_save(struct journal *);
 /* Does the same if it is time. Call it often. */
 void journal_tick(struct journal *);
+/* Empties the part, and takes no further results. */
+void journal_discard(struct journal *);
 
 /* Saves the part, or removes it from the cache if the sweep `has_ended`. */
 void journal_close(struct journal *, bool has_ended);

@@ -101,6 +101,17 @@ check 'a header of a linked node' notices 'the program' \
 	"echo '#define json_pack(form, a, b, key, value) json_pack(form, a, b, key, json_null())' >twist.h" \
 	--node c/echo.c
 
+# Like a sanitizer that has found a leak, this node fails only when its worker ends.
+cat - "$root/nodes/echo.c" >c/leaky.c <<'END'
+#include <stdlib.h>
+#include "node.h"
+static void fail_at_exit(void) { _Exit(23); }
+#define json_pack(...) (atexit(fail_at_exit), json_pack(__VA_ARGS__))
+END
+check 'a failure of no single seed' says 255 'not valid$' \
+	"$eddy" sim -q -w echo --node c/leaky.c --time-limit 1 --jobs 1 --seeds 2 --part l.part
+check 'does not pass in a merge' says 2 '^missing seeds 1\.\.2$' "$eddy" merge --seeds 2 l.part
+
 has_python 9 || skip_rest "${about}programs in Python"
 python=$(python3 -c 'import sys; print(sys.executable)')
 mkdir app lib files && cp "$root/workloads/lab-kit/python/helper.py" app
