@@ -20,7 +20,7 @@ The same command goes on with the seeds that are missing.
   --dir DIR        where the results go (default: sweep)
   --junit FILE, --summary FILE   as for eddy sim, over all chunks
   --help           this
-Exit status: 0 all valid, 1 some seeds are not, 2 some are missing or have no verdict,
+Exit status: 0 all valid, 1 some seeds are not, 2 some are missing or the verdict is unknown,
 254 bad arguments, or DIR has results of another sweep or program.'
 
 bad() {
@@ -198,7 +198,7 @@ collect() {
 	done
 }
 
-# Runs the first seed. That tries the flags, and its part, without the result, says what the program is now.
+# Runs the first seed. That tries the flags, and its part says what the program is and does now.
 probe() {
 	distribute "$first..$first" "$dir/probe" /dev/null "$@"
 	if grep -q -s -x 'eddy-status 254' "$dir/probe/$first..$first.err"; then
@@ -206,12 +206,12 @@ probe() {
 		bad "eddy does not take these flags"
 	fi
 	collect "$dir/probe"
-	grep -a -s -v '^{"seed":' "$dir/probe/$first..$first.part" >"$dir/now.part"
+	[ -s "$dir/probe/$first..$first.part" ]
 }
 
 merge_chunks() {
 	collect "$dir/chunks"
-	merge "$@" "$dir/now.part" "$dir/chunks"
+	merge "$@" "$dir/chunks"
 	status=$?
 	[ $status -ne 254 ] || [ -s "$dir/merged" ] || bad "to begin anew, remove $dir or name another one with --dir"
 }
@@ -243,6 +243,8 @@ if ! probe "$@"; then
 fi
 printf '%s\n' "$what" >"$dir/command" && echo "$date" >"$dir/date" || exit 2
 
+# Earlier chunks must agree with the probe. They alone say what is missing, so that chunks keep their bounds.
+merge_chunks "$dir/probe"
 merge_chunks
 distribute "$(said 's/^missing seeds //p')" "$dir/chunks" "$dir/joblog" "$@"
 merge_chunks --summary "$dir/summary.json" ${junit:+--junit "$junit"}

@@ -143,6 +143,17 @@ edited() {
 }
 check 'the results of another program are refused' edited
 
+# No file that the node reads has changed: it only lists a folder.
+unseen() {
+	mkdir "$scratch/plugins" && touch "$scratch/plugins/echo" || return
+	# shellcheck disable=SC2016 # for the node
+	printf '#!/bin/sh\nset -- "%s"/*\nexec "%s/${1##*/}"\n' "$scratch/plugins" "${real%/*}" >"$scratch/lister"
+	set -- "$script" --dir "$scratch/unseen" --seeds 1..2 -- -w echo --bin "$scratch/lister" --cooperative --time-limit 1
+	chmod +x "$scratch/lister" && "$@" && mv "$scratch/plugins/echo" "$scratch/plugins/g-set" &&
+		says 254 'different results for seed 1' "$@"
+}
+check 'so are those of one that only behaves differently' unseen
+
 interrupted() {
 	"$script" --dir "$scratch/long" --seeds 1..1000000000 --chunk 2 --sshlogin 1/: echo --time-limit 1 &
 	until [ -e "$scratch/long/chunks/3..4" ]; do kill -0 $! && sleep 0.1 || return; done
