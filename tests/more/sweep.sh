@@ -110,6 +110,17 @@ for commands in : 'kill -KILL $$' 'echo "seeds 1..3: 3 runs: all valid"' \
 	check "an eddy that does: $commands" expect 2 with_eddy "$commands"
 done
 
+# with_part SCRIPT: eddy says that all seeds are valid, but sed(1) changes its part, which is its last flag.
+# shellcheck disable=SC2016 # for the stand-in
+with_part() {
+	with_eddy '"$real" "$@"; shift $(($# - 2)); part=$(sed '"'$1'"' "$1"); printf "%s\n" "$part" >"$1"'
+}
+check 'a part that lacks a seed' says 2 '^missing seeds 2\.\.2$' with_part '/^{"seed":"2"/d'
+check 'a part that is not valid, without a failing seed' says 1 '^no echo succeeded in any seed' \
+	with_part '/^{"seed"/s/,[0-9]*]]/,0]]/'
+check 'a part whose workload has failed' says 2 '^the workload failed$' \
+	with_part 's/"3","status":0/"3","status":255,"workload_failed":true/'
+
 for tool in sed parallel; do
 	mkdir "$scratch/no-$tool" && printf '#!/bin/sh\n' >"$scratch/no-$tool/$tool"
 	chmod +x "$scratch/no-$tool/$tool"
