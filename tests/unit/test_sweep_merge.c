@@ -27,7 +27,8 @@ static const struct sample {
     /* Single seeds of this right node have no successful cas. */
     {"-w lin-kv --node lin-kv --node-count 1 --concurrency 2 --time-limit 4 -q", "status 0"},
     {RARE "-q", "\"failures\": 1,"},
-    {RARE "--failures 2 --minimise-work 0.1", "The run was shrunk"},
+    /* The search for a cause ends by the clock after as many seconds, so the budget is ample. */
+    {RARE "--failures 2 --minimise-work 3600", "The run was shrunk"},
     {LOSSY "--node-count 5 --rate 20 --time-limit 6 --message-limit 500 --failures 100 -q", "\"cut_short\""},
     {"-w echo --node echo --time-limit 12 --message-limit 125", "status 2"},
     {"-w lin-kv --node lin-kv --node-count 2 --concurrency 4 --time-limit 1 --rate 1 --latency 3000",
@@ -139,8 +140,10 @@ check_sample(const struct sample *sample, uint64_t splits)
 
 		random_seed(&random, split, sample->flags, 0);
 		merged = merge(make_parts(&random, sample->flags));
-		if (strcmp(merged, single) != 0)
-			fail_msg("split %d of %s gives\n%s\nand not\n%s", (int)split, sample->flags, merged, single);
+		if (strcmp(merged, single) != 0) {
+			printf("merged:\n%s\nsingle:\n%s\n", merged, single); /* too long for fail_msg() */
+			fail_msg("split %d of %s differs", (int)split, sample->flags);
+		}
 	}
 	arena_free(&arena);
 }
