@@ -67,20 +67,25 @@ put_given(const struct options *o, const struct flag *wanted, struct buffer *lin
 	}
 }
 
+static bool
+identifies(const struct flag *flag)
+{
+	return flag->role == ROLE_RUN && flag->type != &flag_date;
+}
+
 /* A swarm draws the flags that were not given, so there even a flag with its default counts. */
 void
 options_identity(const struct options *o, struct buffer *line)
 {
-	for (const struct flag *flag = flags; flag->name != NULL; flag++) {
-		if (flag->role != ROLE_RUN || flag->type == &flag_date)
-			continue;
-		if (o->swarm)
-			put_given(o, flag, line);
-		else if (is_written(o, flag))
+	for (const struct flag *flag = flags; flag->name != NULL; flag++)
+		if (identifies(flag) && is_written(o, flag))
 			flag->type->write(o, flag, line);
-	}
-	if (o->swarm)
+	if (o->swarm) {
 		buffer_append_string(line, " --swarm");
+		for (const struct flag *flag = flags; flag->name != NULL; flag++)
+			if (identifies(flag))
+				put_given(o, flag, line);
+	}
 	put_arguments(o, line);
 }
 

@@ -50,6 +50,10 @@ printf precious >notes
 check '--part keeps another file' keeps notes 'is not a file that'
 check 'and another sweep' keeps a.part 'is of another sweep'
 
+named() { echo "$1" >names && right --swarm --rate 5 --nodes-file names --seeds 1 --part n.part; }
+check 'a swarm with a file of nodes' named n1
+check 'depends on its contents' says 254 'is of another sweep' named n2
+
 cp "$eddy" eddy && echo >>eddy
 check 'another build' says 0 'since the build of eddy has changed' \
 	./eddy sim -q -w echo --node echo --time-limit 1 --seeds 3..4 --part a.part
@@ -82,6 +86,9 @@ check 'no seed has run twice' test -z "$(grep -h '^{"seed"' cache/eddy/sweeps/* 
 ends() { "$eddy" $endless --time-budget 1.5; [ "$(find cache -type f | wc -l)" -eq 1 ]; }
 check 'a sweep that ends leaves nothing in the cache' ends
 
+without_cache() { XDG_CACHE_HOME=$scratch/notes "$eddy" $endless --time-budget 1.5 || [ $? -eq 2 ]; }
+check 'a sweep needs no cache' says 0 '^seeds 1\.\.' without_cache
+
 # ---- programs that change -----------------------------------------------------
 
 # notices WHAT EDIT FLAG...: a part is believed until the command EDIT has broken the node.
@@ -102,14 +109,14 @@ check 'a header of a linked node' notices 'the program' \
 	--node c/echo.c
 
 # Like a sanitizer that has found a leak, this node fails only when its worker ends.
-cat - "$root/nodes/echo.c" >c/leaky.c <<'END'
+cat - "$root/nodes/echo.c" >c/echo.c <<'END'
 #include <stdlib.h>
 #include "node.h"
 static void fail_at_exit(void) { _Exit(23); }
 #define json_pack(...) (atexit(fail_at_exit), json_pack(__VA_ARGS__))
 END
 check 'a failure of no single seed' says 255 'not valid$' \
-	"$eddy" sim -q -w echo --node c/leaky.c --time-limit 1 --jobs 1 --seeds 2 --part l.part
+	"$eddy" sim -q -w echo --node c/echo.c --time-limit 1 --jobs 1 --seeds 2 --part l.part
 check 'does not pass in a merge' says 2 '^missing seeds 1\.\.2$' "$eddy" merge --seeds 2 l.part
 
 has_python 9 || skip_rest "${about}programs in Python"
