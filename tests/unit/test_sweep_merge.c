@@ -27,8 +27,10 @@ static const struct sample {
     /* Single seeds of this right node have no successful cas. */
     {"-w lin-kv --node lin-kv --node-count 1 --concurrency 2 --time-limit 4 -q", "status 0"},
     {RARE "-q", "\"failures\": 1,"},
+    {RARE "--failures 2 --minimise=false", "\"failures\": 2,"},
     /* The search for a cause ends by the clock after as many seconds, so the budget is ample. */
-    {RARE "--failures 2 --minimise-work 3600", "The run was shrunk"},
+    {"-w echo --node broken:echo-wrong --node-count 1 --time-limit 1 --rate 2 --failures 2 --minimise-work 3600",
+	"The run was shrunk"},
     {LOSSY "--node-count 5 --rate 20 --time-limit 6 --message-limit 500 --failures 100 -q", "\"cut_short\""},
     {"-w echo --node echo --time-limit 12 --message-limit 125", "status 2"},
     {"-w lin-kv --node lin-kv --node-count 2 --concurrency 4 --time-limit 1 --rate 1 --latency 3000",
