@@ -19,7 +19,7 @@ update_tree() {
 	find "$tree" -path "$tree/build" -prune -o ! -type d -printf '%P\n' | grep -v -x -F -f "$scratch/files" |
 		while read -r file; do rm "$tree/$file"; done
 	while read -r file; do
-		cmp -s "$file" "$tree/$file" || cp -P --parents "$file" "$tree" || return
+		cmp -s "$file" "$tree/$file" 2>/dev/null || cp -P --parents "$file" "$tree" || return
 	done <"$scratch/files"
 	cp "$build/bin/eddy" "$tree/build/bin" && rm -f "$tree/build/gen/nodes.json"
 }
