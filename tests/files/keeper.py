@@ -69,15 +69,16 @@ class Mapped:
 
     def __init__(self):
         fd = os.open(path, os.O_RDWR | os.O_CREAT)
-        os.ftruncate(fd, 1 << 14)
-        os.fsync(fd)
-        sync_directory()
+        if way != "mapped-installed":
+            os.ftruncate(fd, 1 << 14)
+            os.fsync(fd)
+            sync_directory()
         self.map = mmap.mmap(fd, 0)
         self.items = {i for i, byte in enumerate(self.map[:]) if byte}
 
     def add(self, element):
         self.map[element] = 1
-        if way != "mapped-unsynced":
+        if way == "mapped":
             self.map.flush()
 
 

@@ -100,6 +100,9 @@ check 'the transcript names an undone rename' says 1 'n0 loses power.*: .*the re
 	unwrapped crash keeper.py --seeds 1..50 --transcript -- whole-rename-unsynced
 check 'and lost writes' says 1 'n0 loses power.*: set loses writes that were not synced \(it had [0-9]+ bytes' \
 	unwrapped crash keeper.py --seeds 1..50 --transcript -- journal-unsynced
+mkdir "$scratch/installed" && truncate -s 16K "$scratch/installed/set"
+check 'also if no call has changed a file' says 1 'n0 loses power: set loses writes' \
+	unwrapped crash keeper.py --node-files "$scratch/installed" --seeds 1..50 --transcript -- mapped-installed
 check 'and a failure without a loss' says 0 'n0 loses power before it writes set: nothing is lost' aimed 1 --nemesis kill,disk -- journal
 check 'an exempt file is named' says 0 'power failures take nothing back: .*/outside/set' \
 	crash keeper.py -q --seeds 1..1 -- journal-unsynced "$scratch/outside/set"

@@ -164,10 +164,12 @@ warn_of_exempt(struct guest *guest, const struct files *files)
 	buffer_free(&list);
 }
 
-static void
+/* Returns whether anything is lost. */
+static bool
 fail_power(struct guest *guest, const struct files *files, struct buffer *summary)
 {
 	struct buffer losses = {0};
+	bool has_lost;
 
 	files_write_back(guest);
 	if (files->power != NULL) {
@@ -179,7 +181,9 @@ fail_power(struct guest *guest, const struct files *files, struct buffer *summar
 		    "has the disk of earlier releases: for the present one, add --disk-model ordered");
 	}
 	tell_losses(guest, &losses, summary);
+	has_lost = losses.length > 0;
 	buffer_free(&losses);
+	return has_lost;
 }
 
 /* The history of a node without files, or of an older scenario, gets no aftermath. */
@@ -189,14 +193,15 @@ files_lose(struct guest *guest)
 	const struct server *server = &guest->server;
 	const bool power_fails = guest->node.options->power_fails;
 	struct files *files = guest->lasting;
+	bool has_files = server->changes.most > 0;
 	struct buffer text = {0};
 
 	buffer_printf(&text, "%s %s", server->id, power_fails ? "loses power" : "dies");
 	if (files->moment.length > 0)
 		buffer_printf(&text, " %s", buffer_string(&files->moment));
-	if (power_fails)
-		fail_power(guest, files, &text);
-	if ((power_fails || files->moment.length > 0) && server->changes.most > 0 && server->events.aftermath != NULL)
+	if (power_fails && fail_power(guest, files, &text) && files->is_ordered)
+		has_files = true; /* a write through a mapping needs no call */
+	if ((power_fails || files->moment.length > 0) && has_files && server->events.aftermath != NULL)
 		server->events.aftermath(server->events.arg, as_one_line(&text));
 	files->sync.kind = SYNC_NONE;
 	files->moment.length = 0;
