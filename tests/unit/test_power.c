@@ -200,6 +200,20 @@ a_truncation_parts_old_bytes_from_new_ones(void **state)
 }
 
 static void
+a_sync_saves_a_truncation_that_was_not_seen(void **state)
+{
+	(void)state;
+	for (off_t length = 0; length < 2; length++) {
+		begin(0);
+		put(0, 3000, 'a');
+		power_sync_all(s.power);
+		assert_int_equal(ftruncate(s.fd, length), 0);
+		power_sync(s.power, s.target, FILE_WHOLE, true);
+		assert_int_equal(fail_power().length, length);
+	}
+}
+
+static void
 an_append_does_not_outlast_an_earlier_name(void **state)
 {
 	char folder[PATH_MAX];
@@ -231,6 +245,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(nothing_saved_is_lost_and_nothing_is_invented),
 	    cmocka_unit_test(a_truncation_parts_old_bytes_from_new_ones),
+	    cmocka_unit_test(a_sync_saves_a_truncation_that_was_not_seen),
 	    cmocka_unit_test(an_append_does_not_outlast_an_earlier_name),
 	};
 	struct buffer error = {0};

@@ -30,11 +30,14 @@ save(struct file_image *image, const struct file_view *view, const char *path, s
 	return file_image_copy(image, view, path, range) || grows;
 }
 
+/* The images are longer than the file only if eddy has missed a truncation, like one by the path /dev/stdout. */
 bool
 cached_file_sync(struct cached_file *file, const char *path, struct file_range range)
 {
 	const size_t length = file->view.length;
 
+	file_image_resize(&file->durable, MIN(file->durable.length, length));
+	file_image_resize(&file->waiting, MIN(file->waiting.length, length));
 	range.from -= range.from % FILE_PAGE;
 	range.to = range.to < length ? MIN(roundup(range.to, FILE_PAGE), length) : length;
 	if (range.from >= range.to)
