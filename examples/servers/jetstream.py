@@ -56,6 +56,7 @@ def create_stream(replicas: int) -> None:
     """All nodes ask for the same stream. They sync it as if it were old, so that only its messages are at stake."""
     stream = {"name": "set", "subjects": ["add"], "storage": "file", "num_replicas": replicas}
     retry(lambda: ask("$JS.API.STREAM.CREATE.set", stream), Refusal)
+    Path("created").touch()
     os.sync()
 
 
@@ -69,7 +70,6 @@ def start(me: str, nodes: list[str]) -> None:
     retry(lambda: check(nats.natsConnection_ConnectTo(ctypes.byref(connection), b"127.0.0.1"), UNAVAILABLE), Refusal)
     if not os.path.exists("created"):
         create_stream(len(nodes))
-        Path("created").touch()
 
 
 def handle(body: Body) -> Body:
