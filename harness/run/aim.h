@@ -29,8 +29,7 @@ void aim_init(struct aim *, const struct fault_world *, uint64_t seed);
 
 /* Draws whether a new kill waits, and for which call. It never waits for a node that has not changed a file yet. */
 void aim_draw(struct aim *, struct fault_event *kill, struct arena *);
-/* For a restart, after which the next kill is `due`: draws whether an extra one comes now, and returns the next time.
- */
+/* At a restart: draws whether an extra kill comes `now`, before the one that is `due`. Returns one of the two. */
 int64_t aim_draw_recovery(struct aim *, int64_t now, int64_t due);
 /* For the start or the stop of an extra kill: returns when the next stop or start is due. */
 int64_t aim_pass_recovery(struct aim *, const struct fault_event *, int64_t now);

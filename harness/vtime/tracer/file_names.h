@@ -36,8 +36,7 @@ struct name_change {
 /* Returns a path of the directory as the node would write it. */
 const char *file_names_relative(const char *directory, const char *path);
 
-/* Let eddy read and write all in the directory whatever its modes, and put these back. The node must not run meanwhile.
- */
+/* Give eddy access to all in the directory, and put the modes back. The node must not run in between. */
 void file_names_unlock(struct file_names *);
 void file_names_lock(struct file_names *);
 

@@ -1,6 +1,7 @@
 /* The files of a node through a run: what a kill does to them, and which of them lie outside its directory. */
 #include "files.h"
 
+#include "common/json/utf8.h"
 #include "leaks.h"
 
 #if TRACER
@@ -111,14 +112,16 @@ files_may_change(struct thread *t, const char *words, const struct file_place *p
 	return false;
 }
 
-/* The name of a file may contain newlines. */
+/* The name of a file may contain newlines, and need not be UTF-8. */
 static const char *
 as_one_line(struct buffer *text)
 {
-	for (size_t i = 0; i < text->length; i++)
-		if (text->bytes[i] == '\n')
-			text->bytes[i] = '?';
-	return buffer_string(text);
+	const char *begin = buffer_string(text), *end = begin + text->length;
+
+	for (const char *at = begin, *next = begin; at < end; at = next)
+		if (utf8_next(&next, end) == UTF8_REPLACEMENT || *at == '\n')
+			memset(text->bytes + (at - begin), '?', (size_t)(next - at));
+	return begin;
 }
 
 /* Writes each loss to the node's log, and appends the first ones to a summary. */
