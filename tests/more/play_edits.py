@@ -87,6 +87,9 @@ def test_a_fixed_script_gets_the_same_clicks(page: Page) -> None:
         page.ask("n0", "broadcast")
         page.seek(1)
         contains(page.verdict(), "KeyError: 'val'")
+        page.browser.resize(1366, 768)
+        equal(page.each("#verdict", "scrollHeight"), page.each("#verdict", "clientHeight"))
+        assert page.text("#printed").rstrip().endswith("KeyError: 'val'")  # that end is in view
         contains(page.text("#cluster"), "Crashed")
         clicks, now = page.events(), page.now()
         reloads_to(page, lambda: edit("typo.py", "set()", "set("), "#verdict, #message", "SyntaxError")

@@ -79,6 +79,7 @@ def test_a_lesson_opens_its_runs(page: Page) -> None:
     contains(page.verdict(), "clients got 40 tokens")
     equal(page.each("#lesson", "open"), [False])
     choose(page, "node", "g-counter-plain")
+    page.seek(0)
     page.browser.click_on("#advice a")
     page.await_text("#advice", "assumes that no node is killed. This run breaks")
     contains(page.verdict(), "✗ The run fails")

@@ -5,7 +5,8 @@
  * link to its run.
  */
 
-const SIM_COMMAND = /^\s*(?:\$ build\/bin\/)?eddy sim (.*)/;
+/** In a comment, only a command with a prompt is complete. */
+const SIM_COMMAND = /^(?:\t\$ build\/bin\/)?eddy sim (.*)/;
 
 /**
  * Returns the scenario of a command. Its flags follow those of the file that it replays, and its arguments for the node
