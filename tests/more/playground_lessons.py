@@ -24,6 +24,8 @@ def test_the_first_screen_says_what_is_checked(page: Page) -> None:
     equal(page.text("#node-menu [value=lin-kv]"), "Raft")
     choose(page, "node", "broadcast-flood")  # its promise refers to one that refers to a third
     contains(page.text("#promise"), "promise: no acknowledged value is lost")
+    choose(page, "node", "txn-rw-register-plain")
+    contains(page.text("#promise"), "Checked as: read-")
 
 
 # ---- the source

@@ -302,8 +302,7 @@ static const struct opening_op opening[] = {
 
 const struct workload txn_list_append_workload = {
     .name = "txn-list-append",
-    .summary =
-	"transactions that read lists and append to them: strict serializable, unless a weaker model is chosen",
+    .summary = "transactions that read lists and append to them: strict serializable, unless a weaker model is chosen",
     .refuse = txn_refuse,
 
     .generator.state_size = sizeof(struct txn_state),

@@ -233,6 +233,7 @@ class Actions {
     if (selected && "node" in selected) return this.forNode(selected.node);
     const link =
       selected && "link" in selected && actionRow("Link", this.linkButton(selected.link, selected.link.join("–")));
+    if (link === "") return ["This puzzle does not let you cut or heal this link."];
     return [link || html("p", "dim", "Click on a node, a link or a message.")];
   }
 

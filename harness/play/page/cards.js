@@ -117,7 +117,9 @@ class Cards {
     const box = byId("cards");
     this.scale = scale;
     box.style.setProperty("--scale", String(TEXT_SCALES[scale]));
-    if (box.scrollHeight > box.clientHeight && scale + 1 < TEXT_SCALES.length) this.fit(scale + 1);
+    if (scale + 1 === TEXT_SCALES.length) return;
+    const isTooWide = [...box.querySelectorAll(".members")].some((one) => one.scrollWidth > one.clientWidth);
+    if (isTooWide || box.scrollHeight > box.clientHeight) this.fit(scale + 1);
   }
 
   update() {

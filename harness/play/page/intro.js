@@ -11,13 +11,19 @@ function drawRecordText(text) {
   return parts.map((part, i) => (i % 2 === 1 ? html("code", "", part) : part));
 }
 
-/** @param {Cluster} cluster */
-function showIntro({ program, title, summary, workload, job, promise }) {
+/** @param {Player} player */
+function showIntro({ cluster, scenario }) {
+  const { program, title, summary, workload, job, promise } = cluster;
+  const [, model] = /.*--consistency-models[ =](\S+)/.exec(scenario.head.split(" -- ")[0]) ?? [];
   const fact = (/** @type {string} */ name, /** @type {string | undefined} */ text) =>
     text ? html("span", "", html("b", "", `${name}: `), ...drawRecordText(`${text}. `)) : "";
   document.title = `${title ?? program} · eddy`;
   setText(byId("algorithm"), title ?? "");
   setText(byId("program"), program);
   setText(byId("summary"), summary ?? workload);
-  byId("promise").replaceChildren(fact("The job", job), fact("These nodes promise", promise));
+  byId("promise").replaceChildren(
+    fact("The job", job),
+    fact("Checked as", model),
+    fact("These nodes promise", promise),
+  );
 }

@@ -21,7 +21,7 @@ class Session {
     /** @type {unknown[]} What the picture was last drawn from. */
     this.drawn = [];
 
-    showIntro(player.cluster);
+    showIntro(player);
     inputById("speed").value = String(player.speed);
     showVerdict("unknown", "Checking…", []);
     this.showCluster();

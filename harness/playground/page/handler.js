@@ -33,7 +33,7 @@ const turnInWords = ({ node, message }) =>
  * @param {VisibleTurn} turn
  */
 function handlerAmong(entered, { message }) {
-  const [first] = entered;
+  const first = entered.find(({ listing }) => !listing.path.startsWith("common/")) ?? entered[0];
   if (!message || isClient(message.src)) return first;
   const word = message.kind.split(" ")[0].replace(/_ok$/, "").split("_").pop();
   const namesakes = entered.filter(({ name }) => `_${name}`.includes(`_${word}`));
