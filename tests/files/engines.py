@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A set on one node, kept by a storage engine: sqlite JOURNAL SYNCHRONOUS, lmdb [OPTION=0|1]..., or leveldb sync=0|1."""
+"""A set on one node, in a storage engine: sqlite JOURNAL SYNCHRONOUS, lmdb [OPTION=0|1]..., or leveldb sync=0|1."""
 import sys
 
 from one_set import serve

@@ -92,7 +92,8 @@ done
 check 'a kill waits only until the next fault' says 0 '4.000 s +n0 is killed' aimed 6 -- whole
 check 'a kill leaves a truncated file empty' says 1 'n0 dies before it writes set' aimed 2 -- whole-in-place
 check 'a sweep finds that' says 1 'is missing' crash keeper.py --nemesis kill --seeds 1..50 -- whole-in-place
-check 'and the same mistake in a recovery' says 1 'is missing' crash keeper.py --nemesis kill --seeds 1..100 -- journal-rewritten
+check 'and the same mistake in a recovery' says 1 'is missing' \
+	crash keeper.py --nemesis kill --seeds 1..100 -- journal-rewritten
 check 'but not with a rename' crash keeper.py -q --nemesis kill --seeds "1..$seeds" -- whole-unsynced
 check 'a scenario repeats such kills' replays_its_hash
 
@@ -100,7 +101,8 @@ check 'the transcript names an undone rename' says 1 'n0 loses power.*: .*the re
 	unwrapped crash keeper.py --seeds 1..50 --transcript -- whole-rename-unsynced
 check 'and lost writes' says 1 'n0 loses power.*: set loses writes that were not synced \(it had [0-9]+ bytes' \
 	unwrapped crash keeper.py --seeds 1..50 --transcript -- journal-unsynced
-check 'and a failure without a loss' says 0 'n0 loses power before it writes set: nothing is lost' aimed 1 --nemesis kill,disk -- journal
+check 'and a failure without a loss' says 0 'n0 loses power before it writes set: nothing is lost' \
+	aimed 1 --nemesis kill,disk -- journal
 check 'an exempt file is named' says 0 'power failures take nothing back: .*/outside/set' \
 	crash keeper.py -q --seeds 1..1 -- journal-unsynced "$scratch/outside/set"
 

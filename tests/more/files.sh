@@ -73,8 +73,8 @@ fi
 
 # installed FLAG...: the nodes write a file once, and sync only its name. In seed 1 the first kill comes minutes later.
 installed() {
-	around "[ -e file ] || echo text >file; sync .; [ -s file ] && exec $build_path/bin/echo; exit 3" -q -w echo --rate 0.1 \
-		--time-limit 3600 --nemesis kill,disk --nemesis-interval 600 --minimise=false "$@"
+	around "[ -e file ] || echo text >file; sync .; [ -s file ] && exec $build_path/bin/echo; exit 3" \
+		-q -w echo --rate 0.1 --time-limit 3600 --nemesis kill,disk --nemesis-interval 600 --minimise=false "$@"
 }
 
 check 'old files survive' installed --seeds 1..1
