@@ -92,7 +92,8 @@ done
 check 'a kill waits only until the next fault' says 0 '4.000 s +n0 is killed' aimed 6 -- whole
 check 'a kill leaves a truncated file empty' says 1 'n0 dies before it writes set' aimed 2 -- whole-in-place
 check 'a sweep finds that' says 1 'is missing' crash keeper.py --nemesis kill --seeds 1..50 -- whole-in-place
-check 'and the same mistake in a recovery' says 1 'is missing' crash keeper.py --nemesis kill --seeds 1..100 -- journal-rewritten
+check 'and the same mistake in a recovery' says 1 'is missing' \
+	crash keeper.py --nemesis kill --seeds 1..100 -- journal-rewritten
 check 'but not with a rename' crash keeper.py -q --nemesis kill --seeds "1..$seeds" -- whole-unsynced
 check 'a scenario repeats such kills' replays_its_hash
 
@@ -103,7 +104,8 @@ check 'and lost writes' says 1 'n0 loses power.*: set loses writes that were not
 mkdir "$scratch/installed" && truncate -s 16K "$scratch/installed/set"
 check 'also if no call has changed a file' says 1 'n0 loses power: set loses writes' \
 	unwrapped crash keeper.py --node-files "$scratch/installed" --seeds 1..50 --transcript -- mapped-installed
-check 'and a failure without a loss' says 0 'n0 loses power before it writes set: nothing is lost' aimed 1 --nemesis kill,disk -- journal
+check 'and a failure without a loss' says 0 'n0 loses power before it writes set: nothing is lost' \
+	aimed 1 --nemesis kill,disk -- journal
 check 'an exempt file is named' says 0 'power failures take nothing back: .*/outside/set' \
 	crash keeper.py -q --seeds 1..1 -- journal-unsynced "$scratch/outside/set"
 
