@@ -34,7 +34,8 @@ add_endpoint(struct trace *trace, const struct value *name)
 	name = value_string_n(&trace->arena, name->text, name->length);
 	index = value_table_add(&trace->names, name);
 	ARRAY_GROW(trace->endpoints, trace->endpoint_count, trace->endpoint_capacity);
-	trace->endpoints[trace->endpoint_count++] = (struct trace_endpoint){name->text, kind_of(name->text)};
+	trace->endpoints[trace->endpoint_count++] =
+	    (struct trace_endpoint){.name = name->text, .kind = kind_of(name->text), .hash = value_hash(name)};
 	return (int)index;
 }
 
@@ -77,8 +78,8 @@ trace_client_of(const struct trace *trace, const struct op *op)
 uint64_t
 trace_link(const struct trace *trace, const struct trace_message *m)
 {
-	const uint64_t src = trace_is_client(trace, m->src) ? 0 : value_hash(trace->names.values[m->src]);
-	const uint64_t dest = trace_is_client(trace, m->dest) ? 0 : value_hash(trace->names.values[m->dest]);
+	const uint64_t src = trace_is_client(trace, m->src) ? 0 : trace->endpoints[m->src].hash;
+	const uint64_t dest = trace_is_client(trace, m->dest) ? 0 : trace->endpoints[m->dest].hash;
 
 	return digest_number(digest_number(1, src), dest);
 }
@@ -103,9 +104,15 @@ trace_field_count(const struct trace_message *m)
 	return m != NULL && m->body->type == VALUE_MAP ? m->body->count / 2 : 0;
 }
 
-/* The order of the fields does not count. */
 uint64_t
 trace_content(const struct trace_message *m)
+{
+	return m != NULL ? m->content : 0;
+}
+
+/* The order of the fields does not count. */
+static uint64_t
+hash_content(const struct trace_message *m)
 {
 	uint64_t fields = 0;
 
@@ -156,6 +163,7 @@ keep_body(struct trace *trace, struct trace_message *message, const struct value
 		message->excerpt = arena_copy(&trace->arena, text.bytes, text.length);
 	} else {
 		message->body = value_copy(&trace->arena, body);
+		message->content = hash_content(message);
 	}
 	buffer_free(&text);
 }
@@ -198,12 +206,28 @@ read_cause(const struct trace *trace, const struct value *cause)
 	return value_is_string(cause, "timer") ? TRACE_TIMER : TRACE_UNKNOWN;
 }
 
-static const char *
-add_sent(struct trace *trace, int64_t id, int64_t time, const struct value *line)
+/* The members of a line of the type "send". Any may be NULL. */
+struct sending {
+	const struct value *src, *dest, *body, *why, *cause;
+};
+
+static struct sending
+sending_of(const struct value *line)
 {
-	const struct value *message = value_get(line, "message"), *why = value_get(line, "why");
-	const struct value *src = value_get(message, "src"), *dest = value_get(message, "dest"),
-			   *body = value_get(message, "body"), *type = value_get(body, "type");
+	const struct value *message = value_get(line, "message");
+
+	return (struct sending){.src = value_get(message, "src"),
+	    .dest = value_get(message, "dest"),
+	    .body = value_get(message, "body"),
+	    .why = value_get(line, "why"),
+	    .cause = value_get(line, "cause")};
+}
+
+static const char *
+add_sent(struct trace *trace, int64_t id, int64_t time, struct sending sending)
+{
+	const struct value *src = sending.src, *dest = sending.dest, *body = sending.body, *why = sending.why;
+	const struct value *type = value_get(body, "type");
 	struct trace_message *added;
 
 	if (src == NULL || src->type != VALUE_STRING || dest == NULL || dest->type != VALUE_STRING || body == NULL)
@@ -219,7 +243,7 @@ add_sent(struct trace *trace, int64_t id, int64_t time, const struct value *line
 	    .untrue = why != NULL && value_is_string(why, "lie"),
 	    .is_segment = why != NULL && value_is_string(why, "socket"),
 	    .old = why != NULL && value_is_string(why, "old"),
-	    .cause = read_cause(trace, value_get(line, "cause")),
+	    .cause = read_cause(trace, sending.cause),
 	    .sent_ns = time,
 	    .ended_ns = time,
 	    .ended = TRACE_NEVER};
@@ -264,7 +288,7 @@ add_line(struct trace *trace, const struct value *line)
 	if (type == NULL || time == NULL || time->type != VALUE_INT || id == NULL || id->type != VALUE_INT)
 		return "a line needs type, time and id";
 	if (value_is_string(type, "send"))
-		return add_sent(trace, id->integer, time->integer, line);
+		return add_sent(trace, id->integer, time->integer, sending_of(line));
 	if (value_is_string(type, "recv"))
 		add_end(trace, id->integer, time->integer, NULL);
 	else if (value_is_string(type, "drop"))
@@ -282,16 +306,49 @@ take_line(void *arg, const struct value *line, bool *stop)
 	return why;
 }
 
-/* Half of all lines say that a message has arrived, and repeat it. If eddy wrote one, its beginning is enough. */
-static bool
-skim_received(void *trace, const char *at, const char *end)
+/* ---- the usual lines, as eddy writes them, need no maps ---------------------------------- */
+
+/* Reads the value behind a word, and moves `at` behind it. Returns NULL, and leaves `at`, if there is none. */
+static const struct value *
+read_after(struct arena *arena, const char **at, const char *end, const char *word)
 {
+	const char *next = plain_word(*at, end, word), *error;
+	const struct value *value = next != NULL ? json_read(arena, &next, end, &error) : NULL;
+
+	if (value != NULL)
+		*at = next;
+	return value;
+}
+
+/* The message that reaches the limit is left to take_line(), as are all errors. */
+static bool
+skim_sent(struct trace *trace, int64_t id, int64_t time, const char *at, const char *end)
+{
+	struct arena *scratch = &trace->scratch;
+	struct sending sending = {0};
+
+	arena_clear(scratch);
+	sending.src = read_after(scratch, &at, end, ",\"message\":{\"src\":");
+	sending.dest = read_after(scratch, &at, end, ",\"dest\":");
+	sending.body = read_after(scratch, &at, end, ",\"body\":");
+	sending.cause = read_after(scratch, &at, end, "},\"cause\":");
+	return plain_word(at, end, sending.cause != NULL ? "}\n" : "}}\n") != NULL &&
+	       trace->message_count + 1 < trace->limit && add_sent(trace, id, time, sending) == NULL;
+}
+
+/* A line that says that a message has arrived repeats the message, so its beginning is enough. */
+static bool
+skim_line(void *trace, const char *line, const char *end)
+{
+	const char *sent = plain_word(line, end, "{\"type\":\"send\",\"time\":");
+	const char *at = sent != NULL ? sent : plain_word(line, end, "{\"type\":\"recv\",\"time\":");
 	int64_t time, id;
 
-	if ((at = plain_word(at, end, "{\"type\":\"recv\",\"time\":")) == NULL ||
-	    (at = plain_word(plain_integer(at, end, &time), end, ",\"id\":")) == NULL ||
-	    plain_integer(at, end, &id) == NULL || plain_word(end - 2, end, "}\n") == NULL)
+	if (at == NULL || (at = plain_word(plain_integer(at, end, &time), end, ",\"id\":")) == NULL ||
+	    (at = plain_integer(at, end, &id)) == NULL || plain_word(end - 2, end, "}\n") == NULL)
 		return false;
+	if (sent != NULL)
+		return skim_sent(trace, id, time, at, end);
 	add_end(trace, id, time, NULL);
 	return true;
 }
@@ -301,7 +358,7 @@ trace_read(struct trace *trace, FILE *file, struct buffer *error)
 {
 	if (trace->limit == 0)
 		trace->limit = TRACE_MESSAGES_MAX;
-	return json_lines_read(file, skim_received, take_line, trace, error);
+	return json_lines_read(file, skim_line, take_line, trace, error);
 }
 
 bool
@@ -320,6 +377,7 @@ trace_free(struct trace *trace)
 	number_map_free(&trace->requests);
 	value_table_free(&trace->names);
 	arena_free(&trace->arena);
+	arena_free(&trace->scratch);
 	*trace = (struct trace){0};
 }
 

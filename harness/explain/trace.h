@@ -24,6 +24,7 @@ enum endpoint_kind { ENDPOINT_CLIENT, ENDPOINT_NODE, ENDPOINT_SERVICE };
 struct trace_endpoint {
 	const char *name;
 	enum endpoint_kind kind;
+	uint64_t hash; /* of its name */
 };
 
 struct trace_message {
@@ -31,6 +32,7 @@ struct trace_message {
 	int src, dest;            /* indices of endpoints */
 	const char *type;         /* the body's; "" if it has none */
 	const struct value *body; /* NULL in a brief trace */
+	uint64_t content;         /* see trace_content() */
 	const char *excerpt;      /* only there: the body as JSON, cut to about TRACE_EXCERPT_MAX bytes */
 	int64_t sent_ns, ended_ns;
 	size_t sent, ended; /* places; `ended`: when it was first received, or dropped; TRACE_NEVER: it was under way */
@@ -64,6 +66,7 @@ struct trace {
 	size_t limit; /* the most messages that are read; 0: TRACE_MESSAGES_MAX */
 	bool brief;   /* keep only excerpts of bodies: enough for pictures, but not for explanations */
 	struct arena arena;
+	struct arena scratch;           /* for the line that is being read */
 	struct trace_message *messages; /* in the order in which they were sent */
 	size_t message_count, message_capacity;
 	struct trace_event *events; /* an event's place is its index */
