@@ -64,7 +64,7 @@ class Film {
     this.isLast = last?.type !== "more";
     /** The node whose crash has ended it. */
     this.crashed = last?.type === "over" ? last.crashed : undefined;
-    /** @type {Turn[]} Only the playground's nodes have them. */
+    /** @type {RecordedTurn[]} Only the playground's nodes have them. */
     this.turns = [];
     /** @type {EnteredFunction[]} */
     this.functions = [];

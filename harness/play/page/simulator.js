@@ -18,13 +18,13 @@
  * }} Verdict
  *
  * A turn names its message by the id, or has -1. It numbers functions from 1, in the order of their lines (handlers.c).
- * @typedef {{ at: number, node: string, message: number, functions: number[] }} Turn
+ * @typedef {{ at: number, node: string, message: number, functions: number[] }} RecordedTurn
  * @typedef {{ file: string, line: number }} EnteredFunction
  *
  * @typedef {{ text: string }} Said
  * @typedef {{
  *   cluster: Cluster, offer: Offer, verdict: Verdict, event: Said, file: Said, report: Said, error: Said, crash: Said,
- *   turn: Turn, function: EnteredFunction,
+ *   turn: RecordedTurn, function: EnteredFunction,
  * }} AnswerLines
  */
 
