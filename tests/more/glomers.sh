@@ -64,7 +64,8 @@ check 'a search does not change the mark' says 0 '^Challenge 3a is passed, but a
 check 'and keeps its failure' test -s eddy-results/glomers/3a-search/latest/messages.jsonl
 check 'a wrong echo fails' says 1 '^Challenge 1 \(echo\): FAILED$' glomers --stage 1 --bin "$nodes/../broken/echo-wrong" --junit junit.xml
 check 'also for JUnit' grep -q '<failure' junit.xml
-check 'a crash at work is final' says 1 '^Next: .* play ' glomers --stage 1 --bin "$nodes/../broken/echo-crashes"
+check 'a crash at work is final' says 1 ' Next: .*eddy play \(in a browser\)' \
+	unwrapped glomers --stage 1 --bin "$nodes/../broken/echo-crashes"
 glomers --stage 3d --bin "$nodes/broadcast" -- --batch-ms 1100 --collect-ms 500 >slow
 check 'a bound decides' test $? -eq 1
 check 'and is named' grep -e 'misses a bound. Median latency .* is not < 400' slow
