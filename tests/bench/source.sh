@@ -14,12 +14,12 @@ seconds() {
 	{ time "$build/bin/eddy" sim --store "$scratch/store" "$@" >"$scratch/output" 2>&1; } 2>&1
 }
 
-# Prints the ratio, and the two times.
+# Prints the ratio, and the two times, if the screen has a line of source that ran.
 measure() {
 	local without with
 
 	without=$(EDDY_SOURCE=off seconds "$@") with=$(seconds "$@")
-	grep -q '\^\^\^' "$scratch/output" && echo "$(calc %.2f "$with / $without") $without $with"
+	grep -q -E '^ +[0-9]+ \* \| ' "$scratch/output" && echo "$(calc %.2f "$with / $without") $without $with"
 }
 
 compare() {
