@@ -25,10 +25,12 @@ emcc -O1 --profiling-funcs --js-library "$folder/imports.js" -Wl,--fatal-warning
 	-sTOTAL_STACK=16MB -sINITIAL_MEMORY=64MB -sALLOW_MEMORY_GROWTH -sMAXIMUM_MEMORY=2GB \
 	-o "$folder/linked.js" "$@" "$folder/libharness.a" "$folder/libnodes.a"
 
-# Asyncify makes functions larger and slower (context.c). A task waits only in the code of nodes, so eddy's is left out.
+# Asyncify makes functions larger and slower (context.c). A task waits only in libnodes.a, so the other library is left
+# out. Static functions that share a name have a number after it, and are left out only if no node has that name.
 functions_of "$folder/libnodes.a" >"$folder/of-nodes"
 functions_of "$folder/libharness.a" | comm -23 - "$folder/of-nodes" >"$folder/of-eddy"
-"$wasm_opt" -q --print-function-map "$folder/linked.wasm" | cut -d : -f 2 | sort |
-	comm -12 - "$folder/of-eddy" | paste -s -d , - | tr -d '\n' >"$folder/never-waiting"
+"$wasm_opt" -q --print-function-map "$folder/linked.wasm" | cut -d : -f 2 |
+	awk -F . 'NR == FNR { of_eddy[$0]; next } $1 in of_eddy' "$folder/of-eddy" - |
+	paste -s -d , - | tr -d '\n' >"$folder/never-waiting"
 "$wasm_opt" --strip-dwarf --asyncify --pass-arg=asyncify-ignore-imports \
 	--pass-arg="asyncify-removelist@@$folder/never-waiting" -O1 -o "$folder/eddy.wasm" "$folder/linked.wasm"

@@ -65,10 +65,12 @@ $(wasm)/gen/registry.c: $(BUILD)/gen/registry.c $(wasm_nodes_o)
 $(wasm)/gen/registry.o: $(wasm)/gen/registry.c $(wasm)/config.mk
 	$(call say,WASM,$<)$(wasm_compile)
 
-$(wasm)/libnodes.a: $(wasm_nodes_o)
-$(wasm)/libharness.a: $(wasm_harness_o)
-$(wasm)/libnodes.a $(wasm)/libharness.a:
-	$(call say,AR,$@)rm -f $@ && emar qcs $@ $^
+# Only the code in libnodes.a can wait in a task (link.sh). In the core of the runtime, only task.c does that.
+never_waiting_o := $(call for_wasm,$(filter-out %/task.o,$(core_o)))
+$(wasm)/libnodes.a: $(filter-out $(never_waiting_o),$(wasm_nodes_o))
+$(wasm)/libharness.a: $(wasm_harness_o) $(never_waiting_o)
+$(wasm)/libnodes.a $(wasm)/libharness.a: harness/playground/playground.mk
+	$(call say,AR,$@)rm -f $@ && emar qcs $@ $(filter %.o,$^)
 
 # ---- the page ------------------------------------------------------------------
 
