@@ -29,7 +29,7 @@ function say(text) {
 }
 
 /** Lets the browser paint first. A request that begins within a frame would hold up what a click has changed. */
-const nextFrame = () => new Promise(requestAnimationFrame);
+const nextFrame = () => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
 
 /** @param {unknown} error */
 const messageOf = (error) => (error instanceof Error ? error.message : String(error));
