@@ -10,6 +10,7 @@
 #include "harness/report/last_failure.h"
 #include "harness/run/budget.h"
 #include "harness/run/workload.h"
+#include "harness/source/source.h"
 #include "rendering.h"
 #include "shrunk_run.h"
 #include "stored_test.h"
@@ -360,6 +361,8 @@ complete_report(struct presenter *p)
 	if (p->plan.is_deferred) {
 		if (!p->is_explained || (p->plan.has_source && budget_time_left() > 0))
 			explain_whole(p, p->plan.has_source);
+		else if (p->plan.has_source && source_is_observable(p->test) && p->whole.lines.length > 0)
+			screen_add(&p->whole, SCREEN_SOURCE, SOURCE_TOO_LATE);
 		print_whole(p);
 	}
 	store_offer(p);

@@ -28,7 +28,6 @@
 #define HUNG_LIMIT_S     1           /* in place of --turn-limit, for a run that is known to hang */
 #define TIMER_WITHIN_NS  (10 * S_NS) /* so long a node is watched for POINT_TIMER */
 #define REPLAY_SHARE     0.8         /* of the time that is left. The rest is for the pages */
-#define NO_TIME          "there was no time for another replay"
 
 struct plan {
 	struct source_replay replay; /* first */
@@ -157,7 +156,7 @@ find_obstacle(struct source_replay *r)
 	if (image != NULL && image->newer != NULL)
 		return arena_printf(arena, "%s has changed since the program was built. Build it again", image->newer);
 	if (budget_time_left() <= 0)
-		return NO_TIME;
+		return SOURCE_NO_TIME;
 	if (r->has_departed)
 		return arena_printf(
 		    arena, "the program did not repeat the run while eddy watched it: %s", r->difference);
@@ -306,16 +305,22 @@ watch_only_examples(struct plan *p)
 	follower_watch(f, first->src, first->sent_ns - EXPLANATION_SOON_NS / 2, first->sent_ns);
 }
 
+bool
+source_is_observable(const struct test_options *test)
+{
+	const char *setting = getenv(SOURCE_VARIABLE);
+
+	return (setting == NULL || strcmp(setting, "off") != 0) && server_is_simulated(&test->cluster.node);
+}
+
 const struct value *
 source_observe(struct explanation *e, const struct test_options *test, struct source_room room)
 {
-	const char *setting = getenv(SOURCE_VARIABLE);
 	const double deadline = budget_deadline();
 	struct plan p = {.explanation = e, .room = room};
 	const struct value *source;
 
-	if ((setting != NULL && strcmp(setting, "off") == 0) || !server_is_simulated(&test->cluster.node) ||
-	    e->transcript.trace->message_count == 0)
+	if (!source_is_observable(test) || e->transcript.trace->message_count == 0)
 		return NULL;
 	p.points = deciding_points(&e->arena, e, &p.point_count);
 	begin_plan(&p, test);
@@ -329,7 +334,7 @@ source_observe(struct explanation *e, const struct test_options *test, struct so
 	if (source == NULL && budget_time_left() <= 0) {
 		struct value *map = value_collection(&e->arena, VALUE_MAP);
 
-		value_put_string(&e->arena, map, "listing", value_string(&e->arena, "No source lines: " NO_TIME "."));
+		value_put_string(&e->arena, map, "listing", value_string(&e->arena, SOURCE_TOO_LATE));
 		source = map;
 	}
 	budget_set_deadline(deadline);

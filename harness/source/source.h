@@ -17,11 +17,18 @@
 #define SOURCE_VARIABLE "EDDY_SOURCE" /* with the value "off" there is no such replay */
 #define SOURCE_LIMIT_S  30            /* for the replay, unless the budget (budget.h) ends sooner */
 
+/* The reason, and the whole sentence, for a screen whose deadline has passed. */
+#define SOURCE_NO_TIME  "there was no time for another replay"
+#define SOURCE_TOO_LATE "No source lines: " SOURCE_NO_TIME "."
+
 /* Says how many lines of source fit on the screen of an explanation whose rows have their places. */
 struct source_room {
 	int (*measure)(const void *arg, const struct explanation *);
 	const void *arg;
 };
+
+/* Returns whether a run is simulated, and SOURCE_VARIABLE allows its replay. */
+bool source_is_observable(const struct test_options *);
 
 /*
  * Replays the simulation of a finished explanation. Returns a map in the explanation's arena, or NULL if there is

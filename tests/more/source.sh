@@ -103,6 +103,11 @@ without_libdw() { EDDY_SYMBOLS=/nowhere refuses libdw --bin ./in-c; }
 check 'without libdw' without_libdw
 turned_off() { EDDY_SOURCE=off echoes 1 --bin ./in-c && lacks 'threads\.c|No source'; }
 check 'EDDY_SOURCE=off' turned_off
+# No replay of this node ends, so shrinking uses up the time on any machine.
+too_late() {
+	EDDY_SHOW_WITHIN=1 refuses 'no time' --turn-limit 1000000 --bin "$root/tests/vtime/moody.py" -- once "$PWD/has-run"
+}
+has python3 && check 'a deadline that has passed' too_late
 touch -d tomorrow threads.c
 check 'a source that has changed' refuses 'threads.c has changed' --bin ./in-c
 
