@@ -10,7 +10,7 @@
 #include "harness/options/options.h"
 #include "harness/outside/outside.h"
 
-#define SHELL_WORDS_MAX 64
+#define WORDS_MAX 64
 
 /* Like assert(3), but also with NDEBUG. */
 #define check(truth) ((truth) ? (void)0 : abort())
@@ -22,7 +22,7 @@ split_lines(char *text, char *words[])
 {
 	int count = 0;
 
-	for (char *end; text != NULL && count < SHELL_WORDS_MAX; text = end == NULL ? NULL : end + 1) {
+	for (char *end; text != NULL && count < WORDS_MAX; text = end == NULL ? NULL : end + 1) {
 		if ((end = strchr(text, '\n')) != NULL)
 			*end = '\0';
 		words[count++] = text;
@@ -38,7 +38,7 @@ split_shell(char *line, char *words[])
 	int count = 0;
 	char *out = line;
 
-	while (*line != '\0' && count < SHELL_WORDS_MAX * 2) {
+	while (*line != '\0' && count < WORDS_MAX * 2) {
 		words[count++] = out;
 		for (; *line != '\0' && *line != ' '; line++) {
 			if (*line == '\\') {
@@ -63,7 +63,7 @@ static void
 replay(const struct options *options)
 {
 	struct buffer first = {0}, second = {0}, text = {0}, copy = {0};
-	char *words[SHELL_WORDS_MAX * 2 + 1];
+	char *words[WORDS_MAX * 2 + 1];
 	struct options again;
 	int count;
 
@@ -113,7 +113,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *, size_t);
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	char *words[SHELL_WORDS_MAX + 1], *text;
+	char *words[WORDS_MAX + 1], *text;
 	int count;
 
 	if (size == 0 || size > 2000 || memchr(data, '\0', size) != NULL)

@@ -16,12 +16,12 @@
 #include "harness/run/workload.h"
 #include "harness/value/decimal.h"
 
-#define SHELL_WORDS_MAX 40
+#define WORDS_MAX 40
 
 struct line {
 	struct options options;
 	struct buffer text;
-	char *words[SHELL_WORDS_MAX];
+	char *words[WORDS_MAX];
 	char copy[1024];
 	enum parse result;
 };
