@@ -96,7 +96,7 @@ if has dlv; then
 	export GO111MODULE=off GOPATH=/usr/share/gocode
 	mkdir hashicorp && cp "$root"/examples/libraries/*.go "$root"/examples/libraries/hashicorp/*.go hashicorp
 	[ -d $GOPATH/src/github.com/hashicorp/raft-boltdb ] || skip_rest "${about}no Raft of HashiCorp"
-	check "HashiCorp's Raft builds" env -C hashicorp go build -gcflags='all=-N -l' -o node
+	check "HashiCorp's Raft builds" env -C hashicorp go build -gcflags='github.com/hashicorp/raft=-N -l' -o node
 	check 'and runs' raft append_entries Term --bin hashicorp/node
 	read -r row term <wanted
 	check 'has its term' says 0 "^$term\$" \
