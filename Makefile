@@ -42,7 +42,8 @@ ifeq ($(SAVINGS),yes)
 # -O1 gives about the speed of -O2.
 hot	:= common/% harness/check/% harness/network/% harness/value/% workloads/%
 cold	:= $(patsubst %,harness/%/%,cases cli compile lab options outside shell source tla) tests/%
-savings	 = $(if $(filter $(hot),$<),,$(if $(filter $(cold),$<),-Og,-O1))
+# With sanitizers, -O1 takes twice as long as -Og, which only the hot folders win back.
+savings	 = $(if $(filter $(hot),$<),,$(if $(filter $(cold),$<)$(sanitizers),-Og,-O1))
 # People debug nodes and the runtime. Of eddy's own code, a debugger only learns the functions and lines.
 savings	+= $(if $(filter harness/% workloads/%,$<),$(DEBUG_INFO:-g=-g1))
 savings	+= -pipe
@@ -303,8 +304,9 @@ $(BUILD)/replay/%: tests/fuzz/%.c tests/fuzz/replay.c $(BUILD)/libharness.a $(BU
 	$(call say,CC,$<)$(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(test_linker) $(LDFLAGS) -MMD -MP \
 	    -o $@ $^ $(pkg_libs)
 
-# libFuzzer comes with clang: all sources once more with its instrumentation, for every target.
-FUZZ_CFLAGS ?= -O1 -g1
+# libFuzzer comes with clang: all sources once more with its instrumentation, for every target. To optimise all of them
+# takes three times as long, which only pays for hours of fuzzing: FUZZ_CFLAGS='-O1 -g1'.
+FUZZ_CFLAGS ?= $(if $(filter common/json/% common/runtime/% harness/value/%,$<),-O1,-O0) -g1
 fuzz_cc = clang -std=c11 $(CPPFLAGS) $(pkg_cflags) $(FUZZ_CFLAGS) -fno-sanitize-recover=undefined
 fuzz_o := $(patsubst $(BUILD)/%,$(BUILD)/fuzz/%,$(common_o) $(harness_o) $(nodes_o))
 $(BUILD)/fuzz/obj/%.o: %.c $(BUILD)/config.mk
@@ -340,8 +342,10 @@ test-more: all $(BUILD)/test-deps
 	+@$(call programs_for,tests/run.sh more)
 	@BUILD=$(BUILD) MAKE='$(MAKE)' $(patching) tests/run.sh more
 
+# How undefined behaviour ends a program.
+UBSAN_FLAGS ?= -fno-sanitize-recover=undefined
 with_sanitizers = $(MAKE) BUILD=$(BUILD)/sanitize SAVINGS=yes \
-	CFLAGS='-O1 $(DEBUG_INFO) -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=undefined'
+	CFLAGS='-O1 $(DEBUG_INFO) -fno-omit-frame-pointer -fsanitize=address,undefined $(UBSAN_FLAGS)'
 ## runs the quick tests under AddressSanitizer and UBSan
 sanitize:
 	+@$(with_sanitizers) test

@@ -18,7 +18,7 @@ cd "$(dirname "$0")/.." || exit 1
 . tests/parts.sh
 eddy=$build/bin/eddy
 fuzz_runs=5000 # of each target ...
-fuzz_s=45      # ... or as many as a slow machine can do in 45 s
+fuzz_s=120     # ... or as many as a slow machine can do in so many seconds
 hang_s=1200    # unit tests take seconds: they hang if they take this long
 
 suite='' case_seeds=2 swarm_seeds=2

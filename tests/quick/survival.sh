@@ -134,7 +134,7 @@ has_report() {
 survives() {
 	own='Assertion|ERROR: [A-Za-z]*Sanitizer|runtime error|eddy itself|eddy: cannot go on' aborts=0
 	[ $failure = abort ] || own="$own|run was ended by signal|still signal:" aborts=1
-	ASAN_OPTIONS=log_path=$PWD/sanitizer:handle_abort=$aborts UBSAN_OPTIONS=log_path=$PWD/sanitizer \
+	ASAN_OPTIONS=${ASAN_OPTIONS:-}:log_path=$PWD/sanitizer:handle_abort=$aborts UBSAN_OPTIONS=log_path=$PWD/sanitizer \
 		timeout -k 10 $hang_s "$@" >output 2>&1 </dev/null
 	status=$?
 	cat sanitizer.* >>output 2>/dev/null
