@@ -30,7 +30,6 @@ emcc -O1 --profiling-funcs --js-library "$folder/imports.js" -Wl,--fatal-warning
 functions_of "$folder/libnodes.a" >"$folder/of-nodes"
 functions_of "$folder/libharness.a" | comm -23 - "$folder/of-nodes" >"$folder/of-eddy"
 "$wasm_opt" -q --print-function-map "$folder/linked.wasm" | cut -d : -f 2 |
-	awk -F . 'NR == FNR { of_eddy[$0]; next } $1 in of_eddy' "$folder/of-eddy" - |
-	paste -s -d , - | tr -d '\n' >"$folder/never-waiting"
+	sort -t . -k 1,1 | join -t . - "$folder/of-eddy" | paste -s -d , - | tr -d '\n' >"$folder/never-waiting"
 "$wasm_opt" --strip-dwarf --asyncify --pass-arg=asyncify-ignore-imports \
 	--pass-arg="asyncify-removelist@@$folder/never-waiting" -O1 -o "$folder/eddy.wasm" "$folder/linked.wasm"
