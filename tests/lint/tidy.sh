@@ -28,10 +28,10 @@ formatted() { clang-format --dry-run -Werror $sources docs/tutorial/steps/*/*.c;
 
 # Old unit tests are left out. DEPTH limits the paths that the analyzer follows in one function.
 linted() {
-	# The analyzer allocates much, and page faults are slow in a virtual machine. It also reuses its memory sooner.
+	# The analyzer allocates much, and page faults are slow in a virtual machine.
 	export GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=16777216
 	tidy_flags="-x c -std=c11 $flags -Itests/lint/include $(pkg-config --cflags cmocka)"
-	tidy_flags="$tidy_flags -Xclang -analyzer-config -Xclang max-nodes=${DEPTH:-40000},graph-trim-interval=100"
+	tidy_flags="$tidy_flags -Xclang -analyzer-config -Xclang max-nodes=${DEPTH:-40000}"
 	printf '%s\n' $(printf '%s\n' $sources | grep '\.c$' | grep -v '^tests/unit/') $new_tests | sort -u |
 		FLAGS=$tidy_flags xargs -P "$processors" -n 1 sh -c 'clang-tidy --quiet "$1" -- $FLAGS 2>/dev/null' - |
 		grep -E ':[0-9]+: (error|warning): ' | sort -u >"$scratch/clang-tidy"

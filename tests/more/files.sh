@@ -19,7 +19,7 @@ keep() {
 
 # caught WAY: one of 30 seeds fails, and passes if the power does not.
 caught() {
-	keep -q --seeds 1..30 --minimise=false -- "$1" >"$said" 2>&1
+	keep -q --seeds 1..30 -- "$1" >"$said" 2>&1
 	seed=$(sed -n 's/^first failing seed \([0-9]*\);.*/\1/p' "$said")
 	[ -n "$seed" ] && keep -q --seed "$seed" --keep-unsynced -- "$1"
 }
