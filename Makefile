@@ -292,17 +292,27 @@ $(BUILD)/test-deps: harness/make/deps.sh
 	@./run.sh --deps test >&2
 	@touch $@
 
+# Tests keep their objects, so a change of the libraries only links them again.
+unit_o	 := $(call object,$(wildcard tests/unit/*.c))
+replay_o := $(call object,$(wildcard tests/fuzz/*.c))
+compile_test = $(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) -MMD -MP -c -o $@ $<
+link_test    = $(CC) $(CFLAGS) $(test_linker) $(LDFLAGS) -o $@ $^ $(pkg_libs)
+
 # Optimising a test takes longer than running it.
-$(BUILD)/unit/%: tests/unit/%.c $(BUILD)/libharness.a $(BUILD)/libcommon.a $(BUILD)/test-deps
+$(unit_o): $(BUILD)/obj/%.o: %.c $(BUILD)/config.mk $(BUILD)/test-deps
 	$(mkdir)
-	$(call say,CC,$<)$(CC) -std=c11 $(warnings) $(CPPFLAGS) -Itests/unit $(pkg_cflags) $$(pkg-config --cflags cmocka) $(CFLAGS) -O0 -MMD -MP \
-	    $(test_linker) $(LDFLAGS) -o $@ $< $(BUILD)/libharness.a $(BUILD)/libcommon.a $(pkg_libs) $$(pkg-config --libs cmocka)
+	$(call say,CC,$<)$(compile_test) -O0 -Itests/unit $$(pkg-config --cflags cmocka)
+$(BUILD)/unit/%: $(BUILD)/obj/tests/unit/%.o $(BUILD)/libharness.a $(BUILD)/libcommon.a
+	$(mkdir)
+	$(call say,LD,$@)$(link_test) $$(pkg-config --libs cmocka)
 
 # The targets of fuzzing with a main() that gives them files, for any compiler.
-$(BUILD)/replay/%: tests/fuzz/%.c tests/fuzz/replay.c $(BUILD)/libharness.a $(BUILD)/libcommon.a
+$(replay_o): $(BUILD)/obj/%.o: %.c $(BUILD)/config.mk
 	$(mkdir)
-	$(call say,CC,$<)$(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(test_linker) $(LDFLAGS) -MMD -MP \
-	    -o $@ $^ $(pkg_libs)
+	$(call say,CC,$<)$(compile_test)
+$(BUILD)/replay/%: $(BUILD)/obj/tests/fuzz/%.o $(BUILD)/obj/tests/fuzz/replay.o $(BUILD)/libharness.a $(BUILD)/libcommon.a
+	$(mkdir)
+	$(call say,LD,$@)$(link_test)
 
 # libFuzzer comes with clang: all sources once more with its instrumentation, for every target. To optimise all of them
 # takes three times as long, which only pays for hours of fuzzing: FUZZ_CFLAGS='-O1 -g1'.
@@ -342,10 +352,8 @@ test-more: all $(BUILD)/test-deps
 	+@$(call programs_for,tests/run.sh more)
 	@BUILD=$(BUILD) MAKE='$(MAKE)' $(patching) tests/run.sh more
 
-# How undefined behaviour ends a program.
-UBSAN_FLAGS ?= -fno-sanitize-recover=undefined
 with_sanitizers = $(MAKE) BUILD=$(BUILD)/sanitize SAVINGS=yes \
-	CFLAGS='-O1 $(DEBUG_INFO) -fno-omit-frame-pointer -fsanitize=address,undefined $(UBSAN_FLAGS)'
+	CFLAGS='-O1 $(DEBUG_INFO) -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=undefined'
 ## runs the quick tests under AddressSanitizer and UBSan
 sanitize:
 	+@$(with_sanitizers) test
@@ -433,7 +441,7 @@ test-arm: all
 
 ## checks that all programs compile and link for macOS
 check-macos:
-	@BUILD=$(BUILD) MAKE='$(MAKE)' tests/more/cross.sh aarch64-macos x86_64-macos
+	@BUILD=$(BUILD) MAKE='$(MAKE)' tests/more/ports/cross.sh aarch64-macos x86_64-macos
 
 # ---- upkeep --------------------------------------------------------------------
 

@@ -122,9 +122,11 @@ finish() {
 	[ "$failed" -eq 0 ]
 }
 
-# Ends the processes that the script has started, too, if it is interrupted.
+# end_together [COMMAND]: if the script is interrupted, it runs the command, and ends the processes that it has started.
+# shellcheck disable=SC2120 # optional
 end_together() {
-	trap 'rm -rf "$scratch"; trap - TERM; kill 0' INT TERM HUP
+	last_words=${1:-:}
+	trap '$last_words; rm -rf "$scratch"; trap - TERM; kill 0' INT TERM HUP
 }
 
 # Prints the names of the labs.

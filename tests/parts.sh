@@ -34,6 +34,7 @@ choose_parts() {
 	list_parts | awk '!seen[$0]++' >"$scratch/all"
 	set -f
 	for pattern in $only; do
+		! grep -q -x -F -e "$pattern" "$scratch/all" || continue
 		[ -z "$(matching "$pattern" <"$scratch/all")" ] || continue
 		echo "There is no part '$pattern'. The names of parts begin with:" \
 			"$(cut -d / -f 1 "$scratch/all" | sort -u | xargs). \`$0 ${suite:+$suite }--list\` prints them." >&2
@@ -117,6 +118,15 @@ print_counts() {
 	}'
 }
 
+# Names the parts that have begun and not ended, each after the end of its output.
+print_unfinished() {
+	for log in "$results"/*.log; do
+		[ -e "$log" ] && [ ! -e "${log%.log}.row" ] || continue
+		tail -n 3 "$log"
+		echo "FAILED  $(basename "$log" .log | tr + /): stopped"
+	done
+}
+
 # ---- a suite ------------------------------------------------------------------
 
 # begin_suite ARGUMENT...: chooses the parts; names as arguments replace ONLY. It does all the work of a script
@@ -131,7 +141,7 @@ begin_suite() {
 	[ $# -eq 0 ] || only=$*
 	choose_parts
 	! $listing || { cat "$scratch/chosen" && exit; }
-	end_together
+	end_together print_unfinished
 }
 
 # run_suite N: runs the chosen parts, N at a time, and prints their costs and the counts.

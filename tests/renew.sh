@@ -25,13 +25,13 @@ stamps=$build/renew
 
 part_unit() { REWRITE=1 check "$1" "$build/unit/$1"; finish; }
 part_quick() { SEEDS='' REWRITE=1 "tests/quick/$1.sh"; }
-part_more() { SEEDS='' REWRITE=1 "tests/more/$1.sh"; }
+part_more() { SEEDS='' REWRITE=1 tests/more/*/"$1.sh"; }
 part_bench() { check "$1" "tests/bench/$1.sh"; finish; }
 part_seed() { QUICK='' REWRITE=1 tests/gallery/gallery.sh --brief "$1"; }
 
 # ---- bugs of the Raft in Python, with a scenario ------------------------------------
 
-is_explained() { tests/more/causes.py "$build" "^Raft: $1\\.patch"; }
+is_explained() { tests/more/verdicts/causes.py "$build" "^Raft: $1\\.patch"; }
 
 # A scenario was written or shrunk with care, so it first gets other seeds. Only then does a swarm look for a new one.
 part_scenario() {
@@ -94,7 +94,8 @@ write_stamps() {
 # ---- all of them --------------------------------------------------------------------
 
 list_parts() {
-	grep -l -E '\$\{?REWRITE|"REWRITE"' tests/unit/*.c tests/quick/*.sh tests/more/*.sh | sed 's,^tests/,,; s,\.[a-z]*$,,'
+	grep -l -E '\$\{?REWRITE|"REWRITE"' tests/unit/*.c tests/quick/*.sh tests/more/*/*.sh |
+		sed 's,^tests/,,; s,/.*/,/,; s,\.[a-z]*$,,'
 	echo bench/simulated
 	printf '%s\n' tests/search/raft/*.patch tests/broken/*.patch tests/search/mutants/*.patch |
 		sed 's,\.patch$,,; s,^tests/search/raft,scenario,; s,^tests/.*/,seed/,'

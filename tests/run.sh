@@ -2,7 +2,8 @@
 #
 # `make test`: everything that needs nothing but a C compiler and eddy's own
 # libraries. `tests/run.sh more` is `make test-more`: what needs further packages
-# or other languages. SEEDS=n sets the length of the sweeps.
+# or other languages. SEEDS=n sets the length of the sweeps, and FIRST_SEED=n (1)
+# where the swarms begin.
 #
 #	tests/run.sh [more] [PART...]			runs these parts, or all; tests/parts.sh says how to name them
 #	tests/run.sh [more] --list [PART...]		prints their names
@@ -81,8 +82,10 @@ part_cases() {
 
 # Simulates a swarm of every node of a workload.
 part_swarm() {
+	first=${FIRST_SEED:-1}
+	last=$((first + ${SEEDS:-$swarm_seeds} - 1))
 	for node in $("$eddy" cases --list --no-broken --workload "$1" | awk '{ print $2 }' | sort -u); do
-		check "swarm: $1:$node" "$eddy" sim -w "$1" --node "$node" --swarm -q --seeds "1..${SEEDS:-$swarm_seeds}"
+		check "swarm: $1:$node" "$eddy" sim -w "$1" --node "$node" --swarm -q --seeds "$first..$last"
 	done
 	finish
 }
@@ -146,11 +149,11 @@ part_determinism() {
 
 part_quick() { "tests/quick/$1.sh"; }
 
-part_more() { "tests/more/$1.sh"; }
+part_more() { tests/more/*/"$1.sh"; }
 
 part_python_example() { tests/quick/readme.sh --python; }
 
-part_lab() { tests/more/labs.sh "$1"; }
+part_lab() { tests/labs/check.sh "$1"; }
 
 # eddy must find a planted bug. SEEDS is meant for other sweeps, and must not shorten this one.
 part_planted() {
@@ -188,7 +191,7 @@ swarm/&,'
 more_parts() {
 	printf '%s\n' more/packages pages more/arm64 more/cross more/wasm more/playground more/play languages \
 		python-example unit/more_first_command more/races
-	named more tests/more/*.sh | grep -v -x more/labs
+	named more tests/more/*/*.sh
 	named unit tests/unit/more_*.c
 	lab_names | sed 's,^,lab/,'
 	named fuzz tests/fuzz/fuzz_*.c

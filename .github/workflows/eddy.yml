@@ -1,5 +1,5 @@
-# Runs the main job on Linux and macOS. For a tag it also builds the archives and the image, and keeps them as artifacts
-# of the run. It publishes nothing.
+# Runs the main job on Linux and macOS, and the core and each group of .ci/run side by side. For a tag it also builds
+# the archives and the image, and keeps them as artifacts of the run. It publishes nothing.
 name: eddy
 on: [push, pull_request]
 permissions:
@@ -25,9 +25,38 @@ jobs:
           name: store-${{ matrix.os }}
           path: store
 
+  groups:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v7
+      - id: list
+        run: .ci/run --list | jq -R -n -r '"names=\([inputs])"' >>"$GITHUB_OUTPUT"
+        shell: bash
+
+  tests:
+    needs: groups
+    strategy:
+      fail-fast: false
+      matrix:
+        group: ${{ fromJSON(needs.groups.outputs.names) }}
+    runs-on: ubuntu-latest
+    # The tests take Debian's packages, make sandboxes and fresh systems, and look for processes that are left over.
+    container:
+      image: debian:12
+      options: --privileged --init
+    timeout-minutes: 90
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v7
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run ${{ matrix.group }}
+
   archives:
     if: github.ref_type == 'tag'
-    needs: run
+    needs: [run, tests]
     runs-on: ubuntu-latest
     # make release takes Debian's libraries for the other processor.
     container: debian:12
@@ -49,7 +78,7 @@ jobs:
 
   image:
     if: github.ref_type == 'tag'
-    needs: run
+    needs: [run, tests]
     # Each on its own processor: eddy cannot trace under an emulator.
     strategy:
       matrix:

@@ -467,7 +467,7 @@ part_pages() {
 }
 
 part_click() {
-	local click=(env PYTHONPATH=tests/more tests/bench/click.py "$build") limit=100
+	local click=(env PYTHONPATH=tests/more/pages tests/bench/click.py "$build") limit=100
 
 	heading "A click"
 	./run.sh --deps pages >/dev/null 2>&1 || { echo "skipped: no Chromium with its driver" && return; }

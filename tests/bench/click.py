@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Prints the milliseconds from a click on Kill to the frame that shows it, in Chromium: the median of several clicks.
 
-usage: PYTHONPATH=tests/more tests/bench/click.py BUILD linked|python|playground
+usage: PYTHONPATH=tests/more/pages tests/bench/click.py BUILD linked|python|playground
 """
 
 import statistics

@@ -1,7 +1,7 @@
 #!/bin/sh
 #
 # Builds the playground with the emscripten of Debian 13, in a minimal system of its own (only root can do that). Then
-# tests/more/wasm.sh compares that build with this machine's native eddy, which `make` must have built.
+# tests/more/pages/wasm.sh compares that build with this machine's native eddy, which `make` must have built.
 # SYSTEM: a folder that keeps the system and its objects for the next time.
 
 set -u
@@ -31,4 +31,4 @@ update_tree || exit 1
 inside "$root" 'cd eddy; ./run.sh --deps playground; emcc --version | sed 1q' || exit 1
 inside "$root" "cd eddy; make -s -j $(nproc) playground -o build/bin/eddy" >"$said" 2>&1 || { cat "$said"; exit 1; }
 lacks 'warning:' || exit 1
-BUILT=$tree/build tests/more/wasm.sh
+BUILT=$tree/build tests/more/pages/wasm.sh

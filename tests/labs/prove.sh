@@ -22,7 +22,7 @@
 # SECRETS (3) is the number of markings of each right program, and JOBS that of runs at a time.
 #
 # --sample is cheap: the first right program does one run of each line, and the first mistake is marked, once.
-# --causes marks each mistake once, and has tests/more/causes.py check by replay what eddy says of it.
+# --causes marks each mistake once, and has tests/more/verdicts/causes.py check by replay what eddy says of it.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -105,7 +105,7 @@ measure() {
 # The cause must be true however far minimising has come in its time.
 has_true_cause() {
 	mark -v --stage "$1" --minimise-budget "${MINIMISE_S:-15}" >"$scratch/said"
-	[ $? -eq 1 ] && tests/more/causes.py "$build" - <"$scratch/said"
+	[ $? -eq 1 ] && tests/more/verdicts/causes.py "$build" - <"$scratch/said"
 }
 
 prove_wrong() {

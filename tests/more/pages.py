@@ -16,11 +16,12 @@ import subprocess
 import sys
 import tempfile
 import time
-import traceback
 from collections.abc import Callable
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parent / "pages"))
 from browsers import ARROW_LEFT, ARROW_RIGHT, END, ENTER, HOME, Chromium
+from named_tests import run_named
 
 ROOT = Path(__file__).resolve().parents[2]
 HOSTILE = "</script><b id=evil>&amp;<!--"
@@ -117,31 +118,23 @@ RUNS = {
 
 
 class Tests:
-    """Stores runs, opens their pages, and counts."""
+    """Stores runs, and opens their pages."""
 
-    def __init__(self, build: Path, store: Path, browser: Chromium, pattern: str) -> None:
-        self.pattern = pattern
+    def __init__(self, build: Path, store: Path, browser: Chromium) -> None:
         self.eddy = build / "bin" / "eddy"
         self.store = store
         self.browser = browser
-        self.passed = self.failed = 0
+        self.named = []
         self.printed = ""
         browser.open("about:blank")
         self.blank = len(browser.screenshot())
 
     def check(self, name: str, test: Callable[[], None]) -> None:
-        if not re.search(self.pattern, name):
-            return
-        try:
+        def without_complaints() -> None:
             test()
             assert not (complaints := self.browser.complaints()), complaints
-        except Exception as error:  # any failure of one page must leave the others
-            lines = [frame.lineno for frame in traceback.extract_tb(error.__traceback__) if frame.filename == __file__]
-            print(f"FAILED  {name}: {type(error).__name__} in the lines {lines[1:]}: {error}")
-            self.failed += 1
-        else:
-            print(f"ok      {name}")
-            self.passed += 1
+
+        self.named.append((name, without_complaints))
 
     def store_run(self, command: str, *arguments: str | Path) -> Path:
         """Returns the folder of the run, and keeps what eddy has printed."""
@@ -573,7 +566,7 @@ def main() -> int:
     browser = Chromium()
     try:
         with tempfile.TemporaryDirectory() as store:
-            tests = Tests(build, Path(store), browser, sys.argv[2] if len(sys.argv) > 2 else "")
+            tests = Tests(build, Path(store), browser)
             for workload, node in RUNS.items():
                 tests.check(f"page of {workload}, {node}", lambda w=workload, n=node: tests.report(w, n))
             tests.check("a page by keyboard", tests.keyboard)
@@ -607,10 +600,9 @@ def main() -> int:
             tests.check("text of nodes stays text", tests.hostile_text)
             tests.check("the list has the shrunk run", tests.shrunk_run_is_listed)
             tests.check("eddy serve", tests.served)
+            return run_named(tests.named, "".join(sys.argv[2:]))
     finally:
         browser.close()
-    print(f"{tests.passed} passed, {tests.failed} failed")
-    return 1 if tests.failed else 0
 
 
 if __name__ == "__main__":

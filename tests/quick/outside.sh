@@ -1,7 +1,7 @@
 #!/bin/sh
 #
 # Workloads outside the tree, without Python: one in sh that names a model, and
-# each way in which a workload can fail. tests/more/outside.sh has the rest.
+# each way in which a workload can fail. tests/more/core/outside.sh has the rest.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1

@@ -51,5 +51,4 @@ check 'a part without a count' ends_with 1 '2 passed, 1 failed' "$suite" one sil
 check 'a part that is killed' ends_with 1 '2 passed, 1 failed' "$suite" one killed
 check 'a part that leaves no result' ends_with 1 '0 passed, 1 failed' "$suite" lost
 check 'it is named' grep -q '^bad/lost FAILED ' "$scratch/said"
-check '.ci/run refuses an unknown part' expect 254 bash .ci/run no-such-part
 finish

@@ -1,6 +1,6 @@
 #!/bin/sh
 #
-# Message storms, and chatty nodes that are none. tests/more/storms.sh has the slower ones.
+# Message storms, and chatty nodes that are none. tests/more/verdicts/storms.sh has the slower ones.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1

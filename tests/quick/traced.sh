@@ -1,6 +1,6 @@
 #!/bin/sh
 #
-# `eddy sim --bin` with programs in C and Python. tests/more/traced*.sh have the rest.
+# `eddy sim --bin` with programs in C and Python. tests/more/*/traced*.sh have the rest.
 # shellcheck disable=SC2046,SC2086 # flags that are words
 
 set -u

@@ -103,7 +103,7 @@ unit() {
 	finish
 }
 
-part_always() { SEEDS=1000 tests/more/always.sh; }
+part_always() { SEEDS=1000 tests/more/nodes/always.sh; }
 part_first_command() { unit 'the cases of run.sh do not depend on luck' SEEDS=1000 more_first_command; }
 part_availability() { unit 'lin-kv is soon available' AVAILABILITY_SEEDS=$((seeds / 80 + 1)) test_lin_kv_availability; }
 part_memory() { unit 'an hour of lin-kv stays flat' MEMORY_MINUTES=60 test_lin_kv_memory; }
@@ -114,7 +114,7 @@ part_out_of_memory() { unit 'every allocation that fails is reported' EVERY=1 te
 part_libraries() { tests/soak/libraries.sh "$1"; }
 
 part_survival() { SURVIVAL_SEEDS=1..1000 tests/quick/survival.sh "$1"; }
-part_exercises() { ALL_CHALLENGES=1 tests/more/playground-editor.sh 'all six'; }
+part_exercises() { ALL_CHALLENGES=1 tests/more/pages/playground-editor.sh 'all six'; }
 
 part_servers() { tests/soak/servers.sh; }
 part_databases() { tests/soak/databases.sh "$1"; }
@@ -122,10 +122,10 @@ part_databases() { tests/soak/databases.sh "$1"; }
 # The lines of a lab's proof are parts of their own: labs/bank/wrong/node.py/aborts-alone/3.
 part_labs() {
 	case $1/${2:-} in
-	helpers/) ALL=1 tests/more/lab-helpers.sh ;;
-	glomers/) ALL=1 tests/more/glomers.sh ;;
-	causes/) tests/more/causes.py "$build" '^broken:' ;;
-	*/whole) WHOLE=1 tests/more/labs.sh "$1" ;;
+	helpers/) ALL=1 tests/more/core/lab-helpers.sh ;;
+	glomers/) ALL=1 tests/more/languages/glomers.sh ;;
+	causes/) tests/more/verdicts/causes.py "$build" '^broken:' ;;
+	*/whole) WHOLE=1 tests/labs/check.sh "$1" ;;
 	*/right | */wrong) tests/labs/prove.sh "$1" "$(line_of "${@:2}")" ;;
 	*/cause) tests/labs/prove.sh --causes "$1" "$(line_of wrong "${@:3}")" ;;
 	esac
@@ -146,7 +146,7 @@ lab_parts() {
 	done
 }
 
-part_traced() { ALL=1 "tests/more/$1.sh"; }
+part_traced() { ALL=1 tests/more/*/"$1.sh"; }
 
 # SEEDS is meant for the partitions, so the gallery and the make targets do not get it.
 part_gallery() { SEEDS='' tests/gallery/gallery.sh --right "$2"; }
@@ -173,12 +173,12 @@ part_upkeep() {
 	coverage) make_it coverage SEEDS=10 ;; # the part swarm has its seeds
 	search | length) make_it bench PARTS="$1" ;;
 	minimise) make_it bench PARTS=minimise NAMES="$2" ;;
-	macos) tests/more/cross.sh x86_64-macos ;;
+	macos) tests/more/ports/cross.sh x86_64-macos ;;
 	first-run) tests/debian/first-run.sh ;;
 	esac
 }
 
-part_debian_13() { tests/more/packages.sh 13; }
+part_debian_13() { tests/more/release/packages.sh 13; }
 part_emscripten() { tests/debian/playground.sh; }
 part_image() { tests/debian/image.sh; }
 

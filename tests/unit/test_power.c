@@ -1,6 +1,6 @@
 /*
  * Random writes, truncations, syncs and pauses on one real file. A power failure must leave only bytes and a length
- * that the file has had since they were last saved. tests/more/disk.sh tests names, through the system calls.
+ * that the file has had since they were last saved. tests/more/servers/disk.sh tests names, through the system calls.
  */
 #include <setjmp.h>
 #include <stdarg.h>

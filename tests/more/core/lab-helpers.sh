@@ -1,0 +1,93 @@
+#!/bin/sh
+#
+# The labs' helpers, with the nodes in tests/labs/helpers: in the simulator, and as ordinary programs. The tracer gives
+# their real timers and files a virtual clock, so that nothing here depends on the speed of the machine. With
+# ALL=1, as in `make soak`, it does more: the node in Go takes the whole lab.
+
+set -u
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/lib.sh
+. tests/labs/lib.sh
+
+# begin LANGUAGE SUFFIX: builds the node of this language as $program.
+begin() {
+	about="helper for $1: " me=$scratch/$1
+	program=$me/eddy-results/build/node/program
+	"$eddy" lab start broadcast --lang "$1" --out "$me" >/dev/null
+	sed 's|"\.\./.*/helper|"./helper|' "tests/labs/helpers/node.$2" >"$me/node.$2"
+	check 'builds' "$eddy" lab --in "$me" --stage 1
+	check 'without a word' test ! -s "$me/eddy-results/build/node.log"
+}
+
+faulty() {
+	"$eddy" sim -w broadcast --bin "$program" --node-count 2 --concurrency 10n --rate 20 --time-limit 3 --recovery 3 \
+		--latency 10 --nemesis kill,partition --nemesis-interval 1 --seed 3 --minimise-budget 0 "$@"
+}
+
+simulated() {
+	faulty --cooperative --store "$me/store" >"$me/first"
+	check 'survives kills' grep -q '^Valid' "$me/first"
+	check 'a request times out' grep -q 'a request times out' "$me/first"
+	check 'the run repeats' test "$(grep ^hash "$me/first")" = "$(faulty --cooperative | grep ^hash)"
+	check 'the page has the state' grep -q known "$me/store/latest/report.html"
+	check 'claims reach the log' grep -q '@claim nodes = \["n0", *"n1"\]' "$me/store/latest/node-logs/n0.log"
+}
+
+# tell BODY...: gives an ordinary process its init, and these requests.
+tell() {
+	printf '{"src":"c1","dest":"n0","body":{"msg_id":1,%s}}\n' '"type":"init","node_id":"n0","node_ids":["n0","n1"]' "$@" |
+		"$program" --data-dir "$me/data"
+}
+
+ordinary() {
+	check 'stores in a file' tell '"type":"broadcast","message":1' '"type":"broadcast","message":7'
+	printf '[8' >>"$me/data/n0.jsonl"
+	check 'cuts off a write that was not finished' tell '"type":"broadcast","message":9'
+	check 'and finds the rest again' says 0 '"messages": *\[([179],? *){3}\]' tell '"type":"read"'
+	printf '[8\n[9]\n' >>"$me/data/n0.jsonl"
+	check 'refuses a damaged file' says 1 'n0.jsonl: line 4 is damaged' tell
+	check 'refuses --data-dir alone' says 1 'needs the name of a folder' "$program" --data-dir
+	if [ "$traces" = no ]; then
+		echo "skipped ${about}real timers: this machine cannot trace"
+		return
+	fi
+	check 'survives kills with --data-dir' faulty -- --data-dir=data
+	[ -z "${ALL:-}" ] || check 'and forgets without it' says 1 lost faulty
+}
+
+traces=yes
+"$eddy" sim -q -w echo --bin "$build/bin/echo" --time-limit 1 >/dev/null 2>&1 || traces=no
+
+begin python py && simulated && ordinary
+echo 'import sys; print(sys.argv[1:])' >"$me/node.py"
+check 'a simulated node gets no arguments' says 0 '^\[\]$' env EDDY_SEED=1 "$program" --data-dir disk
+
+if command -v node >/dev/null; then
+	begin javascript js && simulated && ordinary
+else
+	echo 'skipped the helper for JavaScript: no node'
+fi
+
+about='helper for c: '
+states() {
+	printf '{"now":0,"wall":0,"stored":[],"watched":%s,"src":"c0","dest":"n0","body":%s}\n' "$1" \
+		'{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}' | EDDY_SEED=1 "$build/bin/g-set" 2>&1 | grep -c '^@state '
+}
+check 'a node describes itself only if it is watched' test "$(states true) $(states false)" = '1 0'
+
+command -v go >/dev/null || skip_rest 'the helper for Go: no go'
+begin go go && simulated && ordinary
+if [ -n "${ALL:-}" ]; then
+	cp tests/labs/broadcast/break-*.txt "$me"
+	check 'the lab can be solved' says 0 '^100 of 100' "$eddy" lab --in "$me"
+fi
+if bwrap --unshare-all --ro-bind / / --proc /proc env PATH=/usr/local/bin:/usr/bin:/bin go version >/dev/null 2>&1; then
+	check 'in the sandbox, too' "$eddy" lab --in "$me" --stage 1 --confine sandbox
+	check 'with the order of maps fixed' expect 1 grep 'order of maps' "$me/eddy-results/details.txt"
+else
+	echo "skipped ${about}the sandbox: no bubblewrap, no namespaces, or no Go in /usr"
+fi
+sed 's/s\.Go(func() { s.tell(neighbour) })/go func(string) { time.Sleep(time.Hour) }(neighbour)/' \
+	tests/labs/helpers/node.go >"$me/node.go"
+check "a goroutine of one's own is named" says 1 'use n.Go' "$eddy" lab --in "$me" --stage 2
+finish

@@ -1,0 +1,31 @@
+#!/bin/sh
+#
+# Follows the chapters of the tutorial, or those whose numbers are given. tests/more/core/tutorial.py says how a chapter is
+# written.
+#
+#	REWRITE=1	writes the code and the outputs of the pages anew, and the scenarios of their failures
+#	CHALLENGES=1	also runs their commands `eddy glomers`, which take minutes. tests/more/nodes/plain.sh always gives
+#			these challenges to the plain nodes, with which the chapters end
+
+set -u
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/lib.sh
+about='tutorial: '
+has python3 || skip_rest "${about}all"
+
+# The reader's PATH. A test under Maelstrom is simulated, with Maelstrom's verdict.
+mkdir "$scratch/bin" && ln -s "$(cd "$build/bin" && pwd)/eddy" "$scratch/bin" || exit 1
+cat >"$scratch/bin/maelstrom" <<'END'
+#!/bin/sh
+[ "$1" = test ] && shift && exec eddy sim --as-maelstrom --cooperative "$@"
+END
+chmod +x "$scratch/bin/maelstrom"
+export PATH="$scratch/bin:$PATH" CFLAGS=-Werror NO_COLOR=1
+
+[ $# -gt 0 ] || set -- 1 2 3 4 5 6
+for chapter; do
+	mkdir "$scratch/$chapter"
+	check "chapter $chapter" python3 -B tests/more/core/tutorial.py docs/tutorial/"$chapter"-*.md "$scratch/$chapter" \
+		${REWRITE:+--rewrite} ${CHALLENGES:+--challenges}
+done
+finish

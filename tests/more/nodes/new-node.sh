@@ -1,0 +1,71 @@
+#!/bin/sh
+#
+# A node describes itself once. Its file and a case are enough to put it into swarms, `eddy list`, the playground's menu
+# and the manual. Works on a copy of the tree with its build, so that only a few files are compiled.
+
+set -u
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/lib.sh
+about='a new node: '
+has python3 || skip_rest "${about}all"
+
+mkdir -p "$scratch/tests" "$scratch/build" && cp -a Makefile run.sh common docs harness nodes workloads "$scratch" &&
+	cp -a tests/broken tests/labs tests/catalogue.py tests/run.sh tests/lib.sh tests/parts.sh "$scratch/tests" &&
+	(cd "$build" && cp -a config.mk obj main gen bin broken ./*.a "$scratch/build") || exit 1
+cd "$scratch" || exit 1
+export BUILD=build MAKEFLAGS='' MAKELEVEL=0
+eddy=build/bin/eddy
+
+sed '/^const struct program /,$d' nodes/echo.c >parrot.c
+cat >>parrot.c <<'END'
+static const struct node_about about = {
+    .workload = "echo",
+    .faults = "loss,pause",
+    .reach = {.nodes = 3, .because = "a perch is short"},
+    .topic = "Gossip",
+    .source = "Polly 1719",
+    .after_kill = "it stays dead",
+    .play = "--node-count 2",
+    .breaks = {{.assumes = "that it lives", .flags = "--nemesis kill --availability total", .says = "Too few"}},
+};
+
+const struct program parrot_program = {.name = "parrot", .summary = "repeats", .routes = routes, .about = &about};
+END
+
+# draws_its_faults NODE SEEDS: these runs of a swarm must be valid, and together have just the faults of the record.
+draws_its_faults() {
+	for seed in $2; do
+		"$eddy" sim "$1" --swarm --seed "$seed" || return
+	done >runs
+	drawn=$(sed -n 's/^drawn: .* --nemesis \([^ ]*\).*/\1/p' runs | tr , '\n' | sort -u | xargs)
+	[ "$drawn" = 'loss pause' ] || { cat runs && return 1; }
+}
+
+# ---- in the user's own folder -----------------------------------------------
+
+check 'a C file has its record' draws_its_faults ./parrot.c '1 2 3'
+mkdir typo && sed 's/loss,pause/loss,paws/' parrot.c >typo/parrot.c
+check 'a mistake in it is named' says 254 "there is no fault 'paws'" "$eddy" sim typo/parrot.c
+check 'a C file without a record needs a workload' says 254 'eddy sim WORKLOAD nodes/echo.c' "$eddy" sim nodes/echo.c
+
+# ---- in the tree ------------------------------------------------------------
+
+mv parrot.c nodes
+echo 'parrot valid --node-count 1 --time-limit 3' >>workloads/echo/cases
+check 'it builds' make all build/gen/nodes.json
+check 'its name is enough' says 0 '^Valid' "$eddy" sim parrot
+check 'a swarm draws its faults' draws_its_faults parrot "$(seq 20)"
+check 'and keeps to its reach' lacks ' --node-count ([4-9]|[0-9][0-9])' runs
+check "it is in the tests' swarms" says 0 '^ok +swarm: echo:parrot$' tests/run.sh swarm/echo
+check 'its workload lists it' says 0 '^  nodes .*, parrot$' "$eddy" list echo
+check 'the list has its source' says 0 '^  source +Polly 1719$' "$eddy" list parrot
+check "the playground's menu has its cluster" has_line '"play": .* --node parrot -w echo --node-count 2 ' build/gen/nodes.json
+
+check 'the manual is outdated' says 1 'make renew' tests/catalogue.py "$eddy"
+check 'it can be renewed' env REWRITE=1 tests/catalogue.py "$eddy"
+sed -n '/^## Gossip/,/^## /p' nodes/README.md >topic
+check 'the catalogue has it under its topic' has_line '^\| \[parrot\]\(parrot.c\) \| repeats \(Polly 1719\) ' topic
+check 'the list has its reach' says 0 'up to 3 nodes .*a perch is short' unwrapped "$eddy" list parrot
+check 'it says what a kill does' has_line 'after a kill it stays dead'
+check 'it says what breaks it' has_line ' --node parrot --nemesis kill '
+finish

@@ -1,0 +1,10 @@
+#!/bin/sh
+#
+# Looks at the picture of `eddy play`, in Chromium. An argument chooses tests, as playing.py says.
+
+set -u
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/lib.sh
+
+./run.sh --deps pages >/dev/null 2>&1 || skip_rest 'the picture of eddy play: no Chromium with its driver'
+tests/more/pages/play_picture.py "$build" "$scratch" "$@"

@@ -1,0 +1,52 @@
+#!/bin/sh
+#
+# Runs that would have no end: the default limit on messages, Ctrl-C, SIGTERM, and a thread that spins.
+# shellcheck disable=SC2086 # flags that are words
+
+set -u
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/lib.sh
+about='endless: '
+. tests/vtime/lib.sh
+. tests/storms/lib.sh
+node=tests/storms/endless.py
+run="sim -w broadcast --bin $node --node-count 1 --rate 10 --turn-limit 600"
+out=$scratch/out err=$scratch/err
+
+# place MARK: prints the file and the line that has this comment.
+place() { echo "endless.py:$(grep -n "# $1" $node | cut -d: -f1)"; }
+
+# signalled SIGNAL REGEX ARGUMENT...: starts eddy, and sends the signal once its stderr has such a line.
+signalled() {
+	signal=$1 awaited=$2
+	shift 2
+	: >"$err"
+	EDDY_PROGRESS='' "$eddy" "$@" >"$out" 2>"$err" &
+	until grep -q -E "$awaited" "$err" || ! kill -0 $!; do
+		sleep 0.1
+	done
+	kill -s "$signal" $!
+	wait $!
+}
+
+check 'a challenge ends at the default limit' says 1 '^Challenge 3a .*: NO VERDICT' \
+	"$eddy" glomers 3a $node --out "$scratch/glomers" --junit "$scratch/junit" -- offers
+check 'it names the exchange' tests/more/verdicts/explained.py "$scratch/glomers/3a-test/latest/explanation.json" "$said" \
+	'finding: too many messages' 'finding: "offer" (as in row' 'finding: The arrival of "offer" caused' \
+	'finding: --message-limit'
+check 'and its line' has_line "$(place REPEATS)"
+check 'JUnit has no verdict either' has_line '<error' "$scratch/junit"
+check 'a flag sets the limit' says 1 'The limit was 300 ' \
+	unwrapped "$eddy" glomers 3a $node --out "$scratch/low" --message-limit 300 -- offers
+check 'a sweep shows the line, too' says 2 "$(place REPEATS)" "$eddy" $run --seeds 1..2 --message-limit 300 -- offers
+
+check 'Ctrl-C ends a challenge' expect 130 signalled INT ' [0-9]{4,} messages' \
+	glomers 3a $node --out "$scratch/high" --message-limit 1000000000 -- offers
+check 'and names the exchange' has_line '"offer" \(as in row' "$out"
+check 'without a verdict' has_line '^Interrupted: there is no verdict' "$out"
+
+check 'SIGTERM does not wait for a turn' expect 143 signalled TERM polling $run --turn-limit 1000000 -- spins "$err"
+check 'a thread that spins' says 255 'cannot be simulated' "$eddy" $run --turn-limit 2 -- spins /dev/null
+check 'has not crashed' lacks 'Crashed|hung'
+check 'its loop is named' has_line "$(place SPINS)"
+finish
