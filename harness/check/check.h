@@ -74,6 +74,8 @@ struct check_options {
 
 /* Whether the only consistency model is `eventual`: a workload that has it then judges only how things end. */
 bool check_is_eventual(const struct check_options *);
+/* The opposite. */
+bool check_judges_all_reads(const struct check_options *);
 
 /* Whether this is one of the consistency models. */
 bool check_has_model(const struct check_options *, const char *name);

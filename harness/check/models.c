@@ -225,6 +225,12 @@ check_model_find(const char *name)
 }
 
 bool
+check_judges_all_reads(const struct check_options *options)
+{
+	return !check_is_eventual(options);
+}
+
+bool
 check_is_eventual(const struct check_options *options)
 {
 	const char *const *models = options->consistency_models;

@@ -6,6 +6,7 @@
 
 struct evidence;  /* finding.h */
 struct finding;   /* finding.h */
+struct gallery;   /* picture.h */
 struct signature; /* signature.h */
 
 /* Says what the workload's checker has found. Returns false, and leaves the finding alone, if it has nothing to say. */
@@ -13,6 +14,12 @@ typedef bool finding_fn(struct finding *, const struct evidence *);
 
 /* Adds the kinds of errors in an invalid result to the signature, the gravest first. */
 typedef void signature_fn(struct signature *);
+
+/* Adds pictures of a run, valid or not. It gets only the history and the results of the evidence. */
+typedef void pictures_fn(struct gallery *, const struct evidence *);
+
+/* Returns a sentence with what a valid result has measured, or NULL. */
+typedef const char *measures_fn(struct arena *, const struct value *result);
 
 /* All members are optional. */
 struct explainer {
@@ -31,6 +38,9 @@ struct explainer {
 	signature_fn *signature;
 	/* Returns whether the summary of a run had better leave out this value of the result, which is not empty. */
 	bool (*says_nothing)(const struct value *);
+	/* Without it, a pass lists the numbers in the result by their names. */
+	measures_fn *measures;
+	pictures_fn *pictures;
 };
 
 #endif

@@ -91,6 +91,9 @@ void finding_final_failure(struct finding *, const struct evidence *, const stru
 
 /* ---- findings that several workloads use ------------------------------------------------ */
 
+measures_fn measures_of_set; /* for check_set_full() */
+pictures_fn pictures_of_txn; /* for Elle's checkers */
+
 finding_fn finding_of_counter;  /* for check_counter() */
 finding_fn finding_of_register; /* for check_linearizable() */
 finding_fn finding_of_txn;      /* for Elle's checkers */

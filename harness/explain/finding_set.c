@@ -258,3 +258,16 @@ finding_of_slow_set(struct finding *finding, const struct evidence *evidence)
 	    finding_cite(finding, op_partner(evidence->history, asked)));
 	return true;
 }
+
+const char *
+measures_of_set(struct arena *arena, const struct value *result)
+{
+	const struct value *latencies = value_get(result, "stable-latencies");
+	const struct value *median = value_find(latencies, value_real(arena, 0.5));
+	const struct value *longest = value_find(latencies, value_int(arena, 1));
+
+	if (median == NULL || longest == NULL)
+		return NULL;
+	return arena_printf(arena, "All reads had a value after %s ms in the median, and after %s ms at most.",
+	    words_value(arena, median), words_value(arena, longest));
+}

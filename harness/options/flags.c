@@ -293,8 +293,7 @@ const struct flag flags[] = {
 
     /* Output. */
     {"verbose", IN_RUN, GROUP_OUTPUT, ROLE_COMMAND, &flag_switch, .letter = 'v', .offset = AT(test.verbose),
-	.summary = {IN_RUN, "print all details of a failure"},
-	.help = "print all details of a failure, also on a terminal"},
+	.summary = {IN_RUN, "print all details of a run"}, .help = "print all details of a run, also on a terminal"},
     {"quiet", IN_CHECK, GROUP_OUTPUT, ROLE_COMMAND, &flag_switch, .letter = 'q', .offset = AT(test.quiet),
 	.otherwise = "if there are several", .summary = {IN_CHECK, "print one line for each history"},
 	.help = "print one line for each history: its name, and true, false or unknown"},

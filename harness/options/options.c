@@ -147,6 +147,9 @@ take_words(struct parsing *p, int argc, char *argv[], enum help *help)
 	o->test.cluster.node.args = args;
 	o->given = p->given = arena_zero(&o->arena, sizeof(*p->given) * (size_t)(argc + ADDED_MAX + 1));
 	o->beside = beside;
+	o->typed = arena_zero(&o->arena, sizeof(*argv) * (size_t)(argc + 1));
+	for (int i = 0; i < argc; i++)
+		o->typed[i] = argv[i];
 	for (int i = 0, taken; i < argc; i += taken) {
 		const struct flag *flag = flag_of_word(argv[i], 1 << o->command);
 

@@ -45,6 +45,7 @@ enum check_answer {
 struct options {
 	enum command command;
 	struct test_options test;
+	char **typed;              /* all words of the command line; NULL-terminated */
 	const char *const *given;  /* the flags that define a run, as they were typed; NULL-terminated */
 	const char *source;        /* the C file of --node, if it has yet to be compiled (node_source.h) */
 	const char *bin_source;    /* --bin as it was typed, if test.cluster.node.bin was built from it; or NULL */
@@ -128,6 +129,10 @@ void options_replay(const struct options *, uint64_t seed, struct buffer *);
 void options_identity(const struct options *, struct buffer *);
 /* Appends the beginning of a command that replays a scenario. `extra` has the words that will follow, or is NULL. */
 void options_scenario_command(const char *path, char *const *extra, struct buffer *);
+
+/* Append the test as it was typed, as a swarm of simulations, or with its seed and --strict. It must be no scenario. */
+void options_swarm_command(const struct options *, struct buffer *);
+void options_strict_command(const struct options *, struct buffer *);
 
 /* Does the work of test_repeat(). The test takes the place of the options' own, so it may be a changed copy. */
 bool options_repeat(const struct options *, const struct test_options *, enum repeat_form, struct buffer *command);

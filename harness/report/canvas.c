@@ -11,14 +11,26 @@
 
 static const char style[] =
     "<style>.chart{font:12px system-ui,sans-serif;color:#222;background:#fff}.chart text{fill:currentColor}"
-    ".chart .grid{stroke:currentColor;opacity:.15}.chart .fault{fill:#c60;opacity:.14}"
-    ".chart path{fill:none;stroke-width:1.5}.chart .dots{stroke-width:3;stroke-linecap:round;opacity:.7}"
-    ".chart .ok{stroke:#2878b8}.chart .info{stroke:#d89000}.chart .fail{stroke:#c03040}.chart .other{stroke:#30a060}"
-    "@media(prefers-color-scheme:dark){.chart{color:#ddd;background:#181a1c}.chart .ok{stroke:#6ab0e8}"
-    ".chart .fail{stroke:#f06070}}</style>\n";
+    ".chart .grid{opacity:.15}.chart .fault{fill:#c60;opacity:.14}.chart text.fail{font-weight:700}"
+    ".chart path{fill:none;stroke:currentColor;stroke-width:1.5}.chart .area{fill:currentColor;stroke:none}"
+    ".chart .dots{stroke-width:3;stroke-linecap:round;opacity:.7}"
+    ".chart .ok{color:#2878b8}.chart .info{color:#d89000}.chart .fail{color:#c03040}.chart .other{color:#30a060}"
+    ".chart .violet{color:#9060d0}.chart .teal{color:#20b8c0}.chart .pink{color:#e880c0}.chart .grey{color:#999}"
+    "@media(prefers-color-scheme:dark){.chart{color:#ddd;background:#181a1c}.chart .ok{color:#6ab0e8}"
+    ".chart .fail{color:#f06070}}</style>\n";
 
 static const char *const classes[INKS] = {
-    [INK_GRID] = "grid", [INK_OK] = "ok", [INK_FAIL] = "fail", [INK_INFO] = "info", [INK_OTHER] = "other"};
+    [INK_GRID] = "grid",
+    [INK_OK] = "ok",
+    [INK_FAIL] = "fail",
+    [INK_INFO] = "info",
+    [INK_OTHER] = "other",
+    [INK_VIOLET] = "violet",
+    [INK_TEAL] = "teal",
+    [INK_PINK] = "pink",
+    [INK_GREY] = "grey",
+    [INK_TEXT] = "",
+};
 
 enum colour { COLOUR_PAPER, COLOUR_TEXT, COLOUR_SHADE, COLOUR_INK, COLOURS = COLOUR_INK + INKS };
 
@@ -31,6 +43,11 @@ static const uint32_t palette[COLOURS] = {
     [COLOUR_INK + INK_FAIL] = 0xc03040,
     [COLOUR_INK + INK_INFO] = 0xd89000,
     [COLOUR_INK + INK_OTHER] = 0x30a060,
+    [COLOUR_INK + INK_VIOLET] = 0x9060d0,
+    [COLOUR_INK + INK_TEAL] = 0x20b8c0,
+    [COLOUR_INK + INK_PINK] = 0xe880c0,
+    [COLOUR_INK + INK_GREY] = 0x999999,
+    [COLOUR_INK + INK_TEXT] = 0x222222,
 };
 
 /* The lengths of a dash, a gap, a dash and a gap. */
@@ -42,17 +59,26 @@ pixels(double units)
 	return (int)lround(units * SCALE);
 }
 
+struct pen
+canvas_pen(int number)
+{
+	const int colours = INK_TEXT - INK_OK;
+
+	return (struct pen){.ink = INK_OK + number % colours, .dashes = number / colours % PEN_DASHES};
+}
+
 void
 canvas_begin(struct canvas *canvas, enum picture_format format, int width, int height, const char *title, FILE *out)
 {
 	*canvas = (struct canvas){.format = format, .out = out};
-	if (format == PICTURE_PNG)
+	if (format == PICTURE_PNG) {
 		raster_init(&canvas->raster, pixels(width), pixels(height));
-	else
-		fprintf(out,
-		    "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"chart\" viewBox=\"0 0 %d %d\" role=\"img\" "
-		    "aria-label=\"%s\">\n%s",
-		    width, height, title, style);
+		return;
+	}
+	fprintf(out, "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"chart\" viewBox=\"0 0 %d %d\" ", width, height);
+	fputs("role=\"img\" aria-label=\"", out);
+	markup_text(out, title);
+	fprintf(out, "\">\n%s", style);
 }
 
 void
@@ -65,8 +91,8 @@ canvas_end(struct canvas *canvas)
 	raster_free(&canvas->raster);
 }
 
-void
-canvas_text(struct canvas *canvas, double x, double y, enum text_anchor anchor, const char *text)
+static void
+write_text(struct canvas *canvas, double x, double y, enum text_anchor anchor, const char *text, bool is_marked)
 {
 	static const struct {
 		const char *name;
@@ -78,9 +104,22 @@ canvas_text(struct canvas *canvas, double x, double y, enum text_anchor anchor, 
 		raster_text(&canvas->raster, pixels(x), pixels(y - RASTER_LETTER_HEIGHT), SCALE, text, COLOUR_TEXT);
 		return;
 	}
-	fprintf(canvas->out, "<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"%s\">", x, y, anchors[anchor].name);
+	fprintf(canvas->out, "<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"%s\"%s>", x, y, anchors[anchor].name,
+	    is_marked ? " class=\"fail\"" : "");
 	markup_text(canvas->out, text);
 	fputs("</text>\n", canvas->out);
+}
+
+void
+canvas_text(struct canvas *canvas, double x, double y, enum text_anchor anchor, const char *text)
+{
+	write_text(canvas, x, y, anchor, text, false);
+}
+
+void
+canvas_marked_text(struct canvas *canvas, double x, double y, enum text_anchor anchor, const char *text)
+{
+	write_text(canvas, x, y, anchor, text, true);
 }
 
 void
@@ -143,7 +182,7 @@ canvas_path_begin(struct canvas *canvas, struct pen pen)
 	canvas->length = 0;
 	if (canvas->format == PICTURE_PNG)
 		return;
-	fprintf(canvas->out, "<path class=\"%s%s\"", pen.dots ? "dots " : "", classes[pen.ink]);
+	fprintf(canvas->out, "<path class=\"%s%s\"", pen.dots ? "dots " : pen.fills ? "area " : "", classes[pen.ink]);
 	if (pen.dashes != 0)
 		fprintf(
 		    canvas->out, " stroke-dasharray=\"%d %d %d %d\"", pattern[0], pattern[1], pattern[2], pattern[3]);
@@ -171,4 +210,13 @@ canvas_path_end(struct canvas *canvas)
 {
 	if (canvas->format == PICTURE_SVG)
 		fputs("\"/>\n", canvas->out);
+}
+
+void
+canvas_line(struct canvas *canvas, struct pen pen, double from_x, double from_y, double to_x, double to_y)
+{
+	canvas_path_begin(canvas, pen);
+	canvas_path_point(canvas, from_x, from_y);
+	canvas_path_point(canvas, to_x, to_y);
+	canvas_path_end(canvas);
 }

@@ -1,4 +1,4 @@
-/* Draws the three charts in one frame: seconds to the right, a value upwards. */
+/* Draws the three charts that every run has. */
 #include "charts.h"
 
 #include <math.h>
@@ -6,114 +6,30 @@
 #include <string.h>
 
 #include "bands.h"
+#include "chart_frame.h"
+#include "harness/check/check.h"
 #include "harness/network/loop.h"
 #include "memory.h"
 
-/* Units of the picture. */
-#define WIDTH  900
-#define HEIGHT 260
-#define LEFT   64
-#define RIGHT  (WIDTH - 8)
-#define TOP    24
-#define BOTTOM (HEIGHT - 28)
-#define CELLS  ((size_t)WIDTH * HEIGHT)
+#define PANEL_HEIGHT 170
+#define PANELS_MAX   16
+#define WINDOWS      60 /* for what is counted over time */
+#define LABEL_MAX    64
+#define LINES        12 /* of the chart of rates */
 
-#define WINDOWS   60 /* for what is counted over time */
-#define LABEL_MAX 64
-#define LINES     12 /* of the chart of rates */
-
-struct chart {
-	struct canvas canvas;
-	int64_t end;      /* of the run, in nanoseconds */
-	double low, high; /* values at the bottom and at the top */
-	bool log;         /* the scale is logarithmic; low is above 0 */
+/* The part of a latency chart that has one kind of operation. Of too many kinds, the last panel has all the rest. */
+struct panel {
+	struct chart chart;
+	const struct history *history;
+	const char *kinds[PANELS_MAX]; /* of all panels */
+	int number, count;
 };
-
-static double
-x_of(const struct chart *chart, int64_t time)
-{
-	return LEFT + (double)(RIGHT - LEFT) * (double)time / (double)chart->end;
-}
-
-static double
-y_of(const struct chart *chart, double value)
-{
-	double share;
-
-	value = value < chart->low ? chart->low : value;
-	share = chart->log ? log(value / chart->low) / log(chart->high / chart->low)
-			   : (value - chart->low) / (chart->high - chart->low);
-	return BOTTOM - (BOTTOM - TOP) * share;
-}
-
-/* ---- the frame ------------------------------------------------------------------------- */
-
-/* 1, 2 or 5 times a power of ten, so that about `count` of them fill the range. */
-static double
-round_step(double range, int count)
-{
-	double step = pow(10, floor(log10(range / count)));
-
-	return range / step > 5 * count   ? 10 * step
-	       : range / step > 2 * count ? 5 * step
-	       : range / step > count     ? 2 * step
-					  : step;
-}
-
-static void
-draw_level_line(struct chart *chart, struct pen pen, double from, double to, double y)
-{
-	canvas_path_begin(&chart->canvas, pen);
-	canvas_path_point(&chart->canvas, from, y);
-	canvas_path_point(&chart->canvas, to, y);
-	canvas_path_end(&chart->canvas);
-}
-
-static void
-draw_line_of_grid(struct chart *chart, double value)
-{
-	char label[LABEL_MAX];
-
-	snprintf(label, sizeof(label), "%g", value);
-	draw_level_line(chart, (struct pen){.ink = INK_GRID}, LEFT, RIGHT, y_of(chart, value));
-	canvas_text(&chart->canvas, LEFT - 6, y_of(chart, value) + 4, ANCHOR_END, label);
-}
-
-static void
-begin(struct chart *chart, const struct history *history, const char *title, enum picture_format format, FILE *out)
-{
-	struct band bands[BANDS_MAX];
-	size_t count = bands_find(history, bands);
-	double seconds = (double)chart->end / S_NS, step = round_step(seconds, 8);
-	char label[LABEL_MAX];
-
-	canvas_begin(&chart->canvas, format, WIDTH, HEIGHT, title, out);
-	canvas_text(&chart->canvas, LEFT, 14, ANCHOR_START, title);
-	for (size_t i = 0; i < count; i++)
-		canvas_shade(&chart->canvas, x_of(chart, bands[i].from), TOP,
-		    x_of(chart, bands[i].to) - x_of(chart, bands[i].from), BOTTOM - TOP, bands[i].name);
-	for (int i = 0; i * step <= seconds; i++) {
-		snprintf(label, sizeof(label), "%g s", i * step);
-		canvas_text(&chart->canvas, x_of(chart, (int64_t)(i * step * S_NS)), BOTTOM + 18, ANCHOR_MIDDLE, label);
-	}
-	if (chart->log) {
-		for (int power = (int)ceil(log10(chart->low)); pow(10, power) <= chart->high; power++)
-			draw_line_of_grid(chart, pow(10, power));
-		return;
-	}
-	step = round_step(chart->high - chart->low, 4);
-	for (int i = 0; chart->low + i * step <= chart->high; i++)
-		draw_line_of_grid(chart, chart->low + i * step);
-}
 
 /* Names a pen, as the `index`th entry from the right. */
 static void
 name_line(struct chart *chart, int index, const char *name, struct pen pen)
 {
-	int x = RIGHT - 108 * (index + 1);
-
-	draw_level_line(chart, pen, x, x + 14, 10);
-	canvas_text(&chart->canvas, x + 18, 14, ANCHOR_START, name);
+	chart_name_pen(chart, CHART_RIGHT - 108 * (index + 1), chart->top + 14, name, pen);
 }
 
 static enum ink
@@ -133,60 +49,105 @@ latency_ms(const struct history *history, const struct op *op)
 		   : -1;
 }
 
-/* Not with fmax(3): gcc 12 for arm64 crashes when it vectorises a loop over that. */
-static void
-make_room(struct chart *chart, double value)
+/* Returns the number of the operation's panel, or `count` if its kind needs a new one. */
+static int
+panel_of(const struct panel *panel, const struct op *op)
 {
-	if (value > chart->high)
-		chart->high = value;
+	int number = 0;
+
+	while (number < panel->count && number < PANELS_MAX - 1 && strcmp(panel->kinds[number], op->f) != 0)
+		number++;
+	return number;
 }
 
-static struct chart
-latency_chart(const struct history *history)
+/* The crash of a client is no request, so it has no latency to show. */
+static bool
+needs_panel(const struct history *history, const struct op *op)
 {
-	struct chart chart = {.end = history_end(history), .low = 0.1, .high = 10, .log = true};
+	return latency_ms(history, op) >= 0 && !stats_may_fail(op->f);
+}
 
-	for (size_t i = 0; i < history->count; i++)
-		make_room(&chart, latency_ms(history, &history->ops[i]));
-	return chart;
+static bool
+is_in_panel(const struct panel *panel, const struct op *op, enum op_type type)
+{
+	return op->type == type && needs_panel(panel->history, op) && panel_of(panel, op) == panel->number;
+}
+
+/* All panels have the same scale. */
+static void
+draw_panels(const struct history *history, const char *title, void (*draw)(struct panel *), enum picture_format format,
+    FILE *out)
+{
+	struct canvas canvas;
+	struct panel panel = {
+	    .chart = {.canvas = &canvas, .end = history_end(history), .low = 0.1, .high = 10, .log = true},
+	    .history = history,
+	};
+
+	for (size_t i = 0; i < history->count; i++) {
+		const struct op *op = &history->ops[i];
+
+		chart_make_room(&panel.chart, latency_ms(history, op));
+		if (needs_panel(history, op) && panel_of(&panel, op) == panel.count)
+			panel.kinds[panel.count++] = op->f;
+	}
+	if (panel.count == 0)
+		panel.kinds[panel.count++] = "none";
+	panel.kinds[PANELS_MAX - 1] = "all others";
+	panel.chart.height = panel.count > 1 ? PANEL_HEIGHT : CHART_HEIGHT;
+
+	canvas_begin(&canvas, format, CHART_WIDTH, panel.count * panel.chart.height, title, out);
+	for (; panel.number < panel.count; panel.number++) {
+		struct buffer heading = {0};
+
+		buffer_printf(&heading, "%s: %s", title, panel.kinds[panel.number]);
+		panel.chart.top = panel.number * panel.chart.height;
+		chart_draw_frame(&panel.chart, history, buffer_string(&heading));
+		draw(&panel);
+		buffer_free(&heading);
+	}
+	canvas_end(&canvas);
 }
 
 /* Dots at the same place are drawn once, so the picture stays small, however many operations there are. */
 static void
-draw_dots(struct chart *chart, const struct history *history, enum op_type type)
+draw_dots(struct panel *panel, enum op_type type)
 {
-	bool *taken = memory_zero(CELLS);
+	const struct history *history = panel->history;
+	struct chart *chart = &panel->chart;
+	struct number_map taken = {0};
 
-	canvas_path_begin(&chart->canvas, (struct pen){.ink = ink_of(type), .dots = true});
+	canvas_path_begin(chart->canvas, (struct pen){.ink = ink_of(type), .dots = true});
 	for (size_t i = 0; i < history->count; i++) {
 		const struct op *op = &history->ops[i];
-		double latency = latency_ms(history, op);
 		int x, y;
 
-		if (op->type != type || latency < 0)
+		if (!is_in_panel(panel, op, type))
 			continue;
-		x = (int)x_of(chart, history->ops[op->pair].time);
-		y = (int)y_of(chart, latency);
-		if (taken[(size_t)y * WIDTH + (size_t)x])
-			continue;
-		taken[(size_t)y * WIDTH + (size_t)x] = true;
-		canvas_path_point(&chart->canvas, x, y);
+		x = (int)chart_x(chart, history->ops[op->pair].time);
+		y = (int)chart_y(chart, latency_ms(history, op));
+		if ((*number_map_add(&taken, (uint64_t)y * CHART_WIDTH + (uint64_t)x, 0))++ == 0)
+			canvas_path_point(chart->canvas, x, y);
 	}
-	canvas_path_end(&chart->canvas);
-	free(taken);
+	canvas_path_end(chart->canvas);
+	number_map_free(&taken);
+}
+
+static void
+draw_outcomes(struct panel *panel)
+{
+	for (enum op_type type = OP_OK; type <= OP_INFO; type++) {
+		draw_dots(panel, type);
+		if (panel->number == 0)
+			name_line(
+			    &panel->chart, OP_INFO - (int)type, op_type_name(type), (struct pen){.ink = ink_of(type)});
+	}
 }
 
 void
 chart_latencies(const struct history *history, enum picture_format format, FILE *out)
 {
-	struct chart chart = latency_chart(history);
-
-	begin(&chart, history, "Latency of each operation, ms", format, out);
-	for (enum op_type type = OP_OK; type <= OP_INFO; type++) {
-		draw_dots(&chart, history, type);
-		name_line(&chart, OP_INFO - (int)type, op_type_name(type), (struct pen){.ink = ink_of(type)});
-	}
-	canvas_end(&chart.canvas);
+	draw_panels(history, "Latency of each operation, ms", draw_outcomes, format, out);
 }
 
 /* ---- quantiles ------------------------------------------------------------------------------ */
@@ -207,8 +168,8 @@ window_of(const struct chart *chart, int64_t time)
 	return window < 0 ? 0 : window < WINDOWS ? window : WINDOWS - 1;
 }
 
-void
-chart_quantiles(const struct history *history, enum picture_format format, FILE *out)
+static void
+draw_quantiles(struct panel *panel)
 {
 	static const struct {
 		double share;
@@ -216,34 +177,40 @@ chart_quantiles(const struct history *history, enum picture_format format, FILE 
 		enum ink ink;
 	} quantiles[] = {
 	    {1, "longest", INK_FAIL}, {0.99, "99 %", INK_INFO}, {0.95, "95 %", INK_OTHER}, {0.5, "median", INK_OK}};
-	struct chart chart = latency_chart(history);
+	const struct history *history = panel->history;
+	struct chart *chart = &panel->chart;
 	double *sorted = memory_alloc((history->count + 1) * sizeof(*sorted));
 
-	begin(&chart, history, "Latency of operations that succeeded, ms", format, out);
 	for (size_t q = 0; q < sizeof(quantiles) / sizeof(quantiles[0]); q++) {
 		const struct pen pen = {.ink = quantiles[q].ink};
 
-		name_line(&chart, (int)q, quantiles[q].name, pen);
-		canvas_path_begin(&chart.canvas, pen);
+		if (panel->number == 0)
+			name_line(chart, (int)q, quantiles[q].name, pen);
+		canvas_path_begin(chart->canvas, pen);
 		for (size_t i = 0, count = 0; i < history->count; i++) {
 			const struct op *op = &history->ops[i];
-			int window = window_of(&chart, op->time);
+			int window = window_of(chart, op->time);
 
-			if (op->type == OP_OK && latency_ms(history, op) >= 0)
+			if (is_in_panel(panel, op, OP_OK))
 				sorted[count++] = latency_ms(history, op);
 			if (count == 0 ||
-			    (i + 1 < history->count && window_of(&chart, history->ops[i + 1].time) == window))
+			    (i + 1 < history->count && window_of(chart, history->ops[i + 1].time) == window))
 				continue;
 			qsort(sorted, count, sizeof(*sorted), by_number);
-			canvas_path_point(&chart.canvas,
-			    x_of(&chart, (int64_t)((window + 0.5) / WINDOWS * (double)chart.end)),
-			    y_of(&chart, sorted[(size_t)ceil(quantiles[q].share * (double)count) - 1]));
+			canvas_path_point(chart->canvas,
+			    chart_x(chart, (int64_t)((window + 0.5) / WINDOWS * (double)chart->end)),
+			    chart_y(chart, sorted[(size_t)ceil(quantiles[q].share * (double)count) - 1]));
 			count = 0;
 		}
-		canvas_path_end(&chart.canvas);
+		canvas_path_end(chart->canvas);
 	}
-	canvas_end(&chart.canvas);
 	free(sorted);
+}
+
+void
+chart_quantiles(const struct history *history, enum picture_format format, FILE *out)
+{
+	draw_panels(history, "Latency of operations that succeeded, ms", draw_quantiles, format, out);
 }
 
 /* ---- rates ------------------------------------------------------------------------------------ */
@@ -279,15 +246,19 @@ count_rates(const struct chart *chart, const struct history *history, struct rat
 void
 chart_rate(const struct history *history, enum picture_format format, FILE *out)
 {
-	struct chart chart = {.end = history_end(history), .low = 0, .high = 1};
+	const char *title = "Completions a second";
+	struct canvas canvas;
+	struct chart chart = {
+	    .canvas = &canvas, .height = CHART_HEIGHT, .end = history_end(history), .low = 0, .high = 1};
 	double window_s = (double)chart.end / S_NS / WINDOWS;
 	struct rate rates[LINES];
 	size_t count = count_rates(&chart, history, rates);
 
 	for (size_t k = 0; k < count; k++)
 		for (int w = 0; w < WINDOWS; w++)
-			make_room(&chart, rates[k].counts[w] / window_s);
-	begin(&chart, history, "Completions a second", format, out);
+			chart_make_room(&chart, rates[k].counts[w] / window_s);
+	canvas_begin(&canvas, format, CHART_WIDTH, CHART_HEIGHT, title, out);
+	chart_draw_frame(&chart, history, title);
 	for (size_t k = 0; k < count; k++) {
 		const struct pen pen = {.ink = ink_of(rates[k].type), .dashes = (int)(k % PEN_DASHES)};
 		char name[LABEL_MAX];
@@ -295,12 +266,11 @@ chart_rate(const struct history *history, enum picture_format format, FILE *out)
 		snprintf(name, sizeof(name), "%s %s", rates[k].f, op_type_name(rates[k].type));
 		if (k < 6)
 			name_line(&chart, (int)k, name, pen);
-		canvas_path_begin(&chart.canvas, pen);
+		canvas_path_begin(&canvas, pen);
 		for (int w = 0; w < WINDOWS; w++)
-			canvas_path_point(&chart.canvas,
-			    x_of(&chart, (int64_t)((w + 0.5) / WINDOWS * (double)chart.end)),
-			    y_of(&chart, rates[k].counts[w] / window_s));
-		canvas_path_end(&chart.canvas);
+			canvas_path_point(&canvas, chart_x(&chart, (int64_t)((w + 0.5) / WINDOWS * (double)chart.end)),
+			    chart_y(&chart, rates[k].counts[w] / window_s));
+		canvas_path_end(&canvas);
 	}
-	canvas_end(&chart.canvas);
+	canvas_end(&canvas);
 }

@@ -1,4 +1,4 @@
-/* Latencies and rates over time. Faults are shaded. */
+/* Latencies and rates over time. Faults are shaded, and latencies have a panel for each kind of operation. */
 #ifndef CHARTS_H
 #define CHARTS_H
 

@@ -9,7 +9,10 @@
 #include "harness/run/workload.h"
 #include "markup.h"
 #include "page_data.h"
+#include "picture_draw.h"
 #include "report.h"
+
+#define PICTURES_OPEN 3 /* further ones are folded */
 
 /* Beside the page, for those who want to know all. */
 static const char *const files[] = {
@@ -158,6 +161,22 @@ write_first_screen(const struct recording *r, const struct page_extent *extent, 
 }
 
 static void
+write_pictures(const struct scene *scene, FILE *out)
+{
+	int count = 0;
+
+	if (scene->gallery.first == NULL)
+		return;
+	fputs("<section id=\"pictures\"><h2>What the clients saw</h2>\n", out);
+	for (const struct picture *picture = scene->gallery.first; picture != NULL; picture = picture->next) {
+		if (count++ == PICTURES_OPEN)
+			fputs("<details><summary>More pictures</summary>\n", out);
+		picture_draw(picture, scene->recording->history, out);
+	}
+	fprintf(out, "%s</section>\n", count > PICTURES_OPEN ? "</details>" : "");
+}
+
+static void
 write_files(FILE *out)
 {
 	fputs("<section><h2>Files</h2>\n<p>", out);
@@ -182,7 +201,8 @@ page_write(const struct scene *scene, FILE *out)
 		fputs("</code></p></section>\n", out);
 	}
 	write_figures(r, out);
-	fputs("<section><h2>Latency and throughput</h2>\n", out);
+	write_pictures(scene, out);
+	fputs("<section id=\"charts\"><h2>Latency and throughput</h2>\n", out);
 	chart_latencies(r->history, PICTURE_SVG, out);
 	chart_quantiles(r->history, PICTURE_SVG, out);
 	chart_rate(r->history, PICTURE_SVG, out);

@@ -8,6 +8,7 @@
 #include "key_folders.h"
 #include "output_file.h"
 #include "page.h"
+#include "picture_draw.h"
 #include "store_index.h"
 #include "timeline.h"
 
@@ -56,6 +57,21 @@ write_charts(const struct history *history, enum picture_format format, const ch
 	return true;
 }
 
+static bool
+write_pictures(struct scene *scene, const char *directory, struct buffer *error)
+{
+	for (const struct picture *picture = scene->gallery.first; picture != NULL; picture = picture->next) {
+		const char *name = arena_printf(&scene->arena, "%s.svg", picture->name);
+		FILE *out = output_open(directory, name);
+
+		if (out != NULL)
+			picture_draw(picture, scene->recording->history, out);
+		if (!output_close(out, directory, name, error))
+			return false;
+	}
+	return true;
+}
+
 bool
 pages_write(const struct recording *r, const char *directory, struct buffer *error)
 {
@@ -70,6 +86,7 @@ pages_write(const struct recording *r, const char *directory, struct buffer *err
 			files[i].write(&scene, out);
 		good = output_close(out, directory, files[i].name, error);
 	}
+	good = good && write_pictures(&scene, directory, error);
 	scene_free(&scene);
 	return good && write_charts(r->history, PICTURE_SVG, directory, error);
 }

@@ -335,6 +335,14 @@ report_print_results(const struct run *run, const struct test_options *options)
 }
 
 void
+report_print_incidents(const struct run *run)
+{
+	print_protocol(run);
+	if (run->report.length > 0)
+		printf("%.*s", (int)run->report.length, run->report.bytes);
+}
+
+void
 report_print_verdict(const struct run *run, const struct test_options *options)
 {
 	struct arena arena = {0};

@@ -17,6 +17,8 @@ struct report_context {
 void report_print_results(const struct run *, const struct test_options *);
 /* Prints the second half: the warnings, the verdict, the folder and the hash. An explanation goes between the two. */
 void report_print_verdict(const struct run *, const struct test_options *);
+/* Prints what has gone wrong in a valid run: warnings about the protocol, and nodes that never answered. */
+void report_print_incidents(const struct run *);
 /* The verdict in a sentence. */
 const char *report_verdict(struct arena *, const struct run *);
 /* Whether the run is not valid only because it was too short (evidence_is_too_short()). */

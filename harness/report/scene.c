@@ -4,7 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "bands.h"
+#include "harness/explain/finding.h"
 #include "harness/run/remarks.h"
+#include "harness/run/workload.h"
 
 #define EVENTS_MIN   200
 #define REMARKS_COST ((size_t)3 << 20) /* about the bytes that remarks may add to a page */
@@ -68,6 +71,10 @@ scene_make(struct scene *s, const struct recording *r)
 	} while (events >= EVENTS_MIN && cost_of_remarks(r->remarks, s->first, s->end) > REMARKS_COST);
 	find_flow(s);
 	s->spells = spells_find(r, &s->arena, &s->spell_count);
+	s->gallery = (struct gallery){.arena = &s->arena, .end_ns = history_end(r->history)};
+	if (r->workload->checker.explain.pictures != NULL)
+		r->workload->checker.explain.pictures(
+		    &s->gallery, &(struct evidence){.history = r->history, .results = r->results});
 }
 
 void

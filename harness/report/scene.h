@@ -4,6 +4,7 @@
 
 #include "flow.h"
 #include "focus.h"
+#include "harness/explain/picture.h"
 #include "spells.h"
 
 #define SCENE_MESSAGES 20000 /* the most messages that a page holds, and the most operations */
@@ -17,6 +18,7 @@ struct scene {
 	struct flow flow; /* it knows the repetitions only among those */
 	struct spell *spells;
 	size_t spell_count;
+	struct gallery gallery; /* the workload's own pictures */
 };
 
 /* The scene borrows the recording. */

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <math.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "harness/run/workload.h"
 
@@ -40,7 +41,7 @@ count_operation(struct tried *tried, const struct workload *workload, const stru
 {
 	tried->operations++;
 	tried->successes += has_succeeded;
-	for (int i = 0; kind_at(workload, i).name != NULL; i++) {
+	for (int i = 0; workload != NULL && kind_at(workload, i).name != NULL; i++) {
 		const struct subkind kind = kind_at(workload, i);
 
 		if (kind.includes != NULL ? kind.includes(asked) : strcmp(asked->f, kind.name) == 0) {
@@ -52,12 +53,11 @@ count_operation(struct tried *tried, const struct workload *workload, const stru
 
 /* Final reads all begin at once, and change nothing. */
 static uint64_t
-count_overlapping(const struct run *run)
+count_overlapping(const struct op *ops, size_t end)
 {
-	const struct op *ops = run->history.ops;
 	uint64_t count = 0, open = 0, together = 0;
 
-	for (size_t i = 0; i < run->history.count && i < run->final_from; i++) {
+	for (size_t i = 0; i < end; i++) {
 		if (!op_is_client(&ops[i]) || ops[i].pair < 0)
 			continue;
 		if (ops[ops[i].pair].type == OP_OK) {
@@ -85,10 +85,37 @@ count_waited(const struct run *run, double limit_s)
 	return waited;
 }
 
+/* Counts those that begin before the place `end`. */
+static void
+count_operations(struct tried *tried, const struct history *history, const struct workload *workload, size_t end)
+{
+	tried->operations = tried->successes = 0;
+	memset(tried->kinds, 0, sizeof(tried->kinds));
+	for (size_t i = 0; i < end; i++) {
+		const struct op *op = &history->ops[i];
+
+		if (op_is_client(op) && op->type == OP_INVOKE && op->pair >= 0)
+			count_operation(tried, workload, op, history->ops[op->pair].type == OP_OK);
+	}
+}
+
+void
+tried_count_test(struct tried *tried, const struct history *history, const struct workload *workload, size_t final_from)
+{
+	size_t end = 0;
+
+	for (; end < history->count && !review_is_question(&history->ops[end]); end++)
+		if (history->ops[end].final)
+			final_from = MIN(final_from, end);
+	count_operations(tried, history, workload, end);
+	tried->overlapping = count_overlapping(history->ops, MIN(final_from, end));
+}
+
 struct tried
 tried_of_run(const struct run *run, const struct test_options *o)
 {
-	struct tried tried = {.overlapping = count_overlapping(run),
+	struct tried tried = {
+	    .overlapping = count_overlapping(run->history.ops, MIN(run->history.count, run->final_from)),
 	    .seconds = (double)o->concurrency * (double)o->schedule.time_limit_s,
 	    .waited = count_waited(run, (double)o->schedule.time_limit_s),
 	    .threaded = run->threaded,
@@ -96,12 +123,7 @@ tried_of_run(const struct run *run, const struct test_options *o)
 	    .uses_services = run->net.to_services > 0,
 	    .places = run->claims.places};
 
-	for (size_t i = 0; i < run->history.count; i++) {
-		const struct op *op = &run->history.ops[i];
-
-		if (op_is_client(op) && op->type == OP_INVOKE && op->pair >= 0)
-			count_operation(&tried, o->workload, op, run->history.ops[op->pair].type == OP_OK);
-	}
+	count_operations(&tried, &run->history, o->workload, run->history.count);
 	for (size_t i = 0; i < run->fault_count; i++)
 		tried.faults += fault_event_hits(&run->faults[i]);
 	return tried;
@@ -198,22 +220,39 @@ print_untried_lag(const struct test_options *o)
 }
 
 /* No flag changes what a scenario lists. */
+static bool
+advises(const struct test_options *options)
+{
+	return options != NULL && options->schedule.operations == NULL;
+}
+
+void
+tried_suggest(const struct tried *tried, const struct test_options *options, struct buffer *flags)
+{
+	if (advises(options))
+		suggest(tried, options, flags);
+}
+
 void
 tried_print(const struct tried *tried, const struct test_options *options)
 {
-	const bool advises = options != NULL && options->schedule.operations == NULL;
 	struct buffer flags = {0};
 
-	if (advises)
-		suggest(tried, options, &flags);
+	tried_suggest(tried, options, &flags);
 	printf("Tried: %" PRIu64 " of %" PRIu64 " operations succeeded, %" PRIu64 " of them overlapping; %" PRIu64
 	       " fault%s.%s%s\n",
 	    tried->successes, tried->operations, tried->overlapping, tried->faults, tried->faults == 1 ? "" : "s",
 	    flags.length > 0 ? " For more:" : "", buffer_string(&flags));
 	buffer_free(&flags);
-	if (tried->threaded && !tried->raced && advises)
+	tried_print_gaps(tried, options);
+}
+
+void
+tried_print_gaps(const struct tried *tried, const struct test_options *options)
+{
+	if (tried->threaded && !tried->raced && advises(options))
 		puts("Not tried: races between the threads of a node. For those: --races calls, or --swarm");
-	if (tried->uses_services && tried->faults == 0 && advises)
+	if (tried->uses_services && tried->faults == 0 && advises(options))
 		print_untried_lag(options);
 	print_places(&tried->places);
 }

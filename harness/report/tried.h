@@ -25,11 +25,19 @@ struct tried {
 const char *tried_kind_name(const struct workload *, int number);
 
 struct tried tried_of_run(const struct run *, const struct test_options *);
+/*
+ * Counts the operations anew, without the inspection's, as :stats does. `final_from` is as in struct run. Without a
+ * workload it counts no kinds.
+ */
+void tried_count_test(struct tried *, const struct history *, const struct workload *, size_t final_from);
 void tried_add(struct tried *sum, const struct tried *);
 
 /* Prints one line with the figures and, where they are low, the flags that raise them. Then says which races
  * were not tried, and lists the places reached. Without options it gives no advice. */
 void tried_print(const struct tried *, const struct test_options *);
+/* Two parts of that: the flags, each after a blank, and all lines but the first. */
+void tried_suggest(const struct tried *, const struct test_options *, struct buffer *flags);
+void tried_print_gaps(const struct tried *, const struct test_options *);
 /*
  * Appends a line for each kind of operation that was asked for and never succeeded in `where` ("any seed"). Returns
  * whether there is one.

@@ -54,6 +54,7 @@ struct run {
 	struct disk_use disks;        /* in the end */
 	bool threaded;                /* a traced node has run several threads */
 	bool raced;                   /* the seed was allowed to switch between threads */
+	bool kept_answers, kept_end;  /* these rules (rules.h) were applied in full, and have found no error */
 	uint64_t hash;                /* of all events of a simulation: the same for the same seed */
 	double work;                  /* what a simulation has cost: see budget_work() */
 	int64_t duration_ns;          /* on the run's clock, which is virtual in a simulation */

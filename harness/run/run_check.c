@@ -220,6 +220,8 @@ apply_rules(struct run *run, const struct test_options *test, struct inspection 
 	}
 	if (run->workload->rules.answers.apply != NULL && test->schedule.inspects == INSPECTS_ALL)
 		run->workload->rules.answers.apply(review);
+	run->kept_answers = test->schedule.inspects == INSPECTS_ALL && review->error_count == 0;
+	run->kept_end = run->kept_answers && in->outcome == INSPECTION_FINISHED;
 	replace_workload_result(
 	    run, review_result(review, &run->history.arena, value_get(run->results, "workload"), options.strict));
 	review_free(review);

@@ -262,9 +262,21 @@ struct allowed_error {
 	ALLOWED_IF_BUSY(ERROR_TEMPORARILY_UNAVAILABLE), ALLOWED_IF_BUSY(ERROR_CRASH), ALLOWED_IF_BUSY(ERROR_ABORT), \
 	    ALLOWED_IF_BUSY(ERROR_TXN_CONFLICT)
 
+/* A line in the summary of a pass. It must hold for every run in which its judge has found no error. */
+struct checked_promise {
+	const char *text;                                       /* "no poll skips a message" */
+	enum { JUDGE_CHECKER, JUDGE_ANSWERS, JUDGE_END } judge; /* check(), or one of the rules (rules.h) */
+	const char *f;     /* the kind of operation whose successes have tested it; NULL: no single one */
+	const char *noun;  /* for such an operation; NULL: its f */
+	bool names_models; /* the consistency models complete the text */
+	bool (*applies)(const struct check_options *); /* NULL: whatever the options are */
+};
+
 /* The checker judges the history of a run, and explains its verdict. Only `check` is required. */
 struct workload_checker {
 	check_fn *check;
+	/* Ends with a NULL text. NULL: the workload's summary says what is checked. */
+	const struct checked_promise *promises;
 	/*
 	 * Any other error is a refusal, and a node that keeps refusing is wrong (evasion.h). Ends with a code of 0.
 	 * NULL allows none. If an error says something of the state, check() must test whether that is true.

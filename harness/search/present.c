@@ -8,9 +8,11 @@
 #include "harness/cluster/interrupt.h"
 #include "harness/exit.h"
 #include "harness/report/last_failure.h"
+#include "harness/report/summary.h"
 #include "harness/run/budget.h"
 #include "harness/run/workload.h"
 #include "harness/source/source.h"
+#include "passed.h"
 #include "rendering.h"
 #include "shrunk_run.h"
 #include "stored_test.h"
@@ -56,8 +58,7 @@ presenter_free(struct presenter *p)
 static void
 print_verdict(struct presenter *p, const struct rendering_verdict *verdict)
 {
-	const char *subject =
-	    arena_printf(&p->arena, "%s on the workload %s", p->test->program_name, p->test->workload->name);
+	const char *subject = summary_subject(&p->arena, p->test);
 
 	if (verdict->status == verdict_exit_status(VERDICT_UNKNOWN))
 		screen_print_verdict(subject, SCREEN_DOUBTFUL, "UNKNOWN", verdict->remark, stdout);
@@ -383,7 +384,7 @@ render_whole(const struct presenter *p, const struct screen *footer)
 	return (struct rendering){.kind = RENDERING_NONE};
 }
 
-/* A run that is valid, or has no diagram, gets the report after all. Returns whether it has printed anything. */
+/* A failure without a diagram gets the report after all. Returns whether it has printed anything. */
 static bool
 print_whole_screen(struct presenter *p)
 {
@@ -395,6 +396,10 @@ print_whole_screen(struct presenter *p)
 	rendering = render_whole(p, &footer);
 	if (rendering.kind == RENDERING_STORED) {
 		print_rendering(p, &rendering);
+	} else if (p->run != NULL && run_exit_status(p->run) == 0) {
+		explain_whole(p, p->plan.has_source);
+		print_whole(p);
+		passed_print_run(p->shown);
 	} else if (p->run != NULL) {
 		print_report(p, false);
 		if (screen_has(&footer, SCREEN_SHRINK))

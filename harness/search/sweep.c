@@ -22,6 +22,7 @@
 #include "harness/run/run.h"
 #include "harness/run/workload.h"
 #include "memory.h"
+#include "passed.h"
 #include "present.h"
 #include "rendering.h"
 #include "showing.h"
@@ -451,7 +452,10 @@ judge_all(struct sweep *sweep)
 	} else if (totals->status == 0 && !o->test.quiet) {
 		if (totals->silent.count > 0)
 			explain_unsuccessful(sweep, totals->silent.first);
-		tried_print(&totals->tried, &o->test);
+		if (showing_is_only_screen(o))
+			passed_print_sweep(o, totals);
+		else
+			tried_print(&totals->tried, &o->test);
 		if (is_part(o))
 			render_for_merge(sweep);
 	}

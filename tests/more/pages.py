@@ -150,7 +150,7 @@ class Tests:
         assert not (complaints := self.browser.complaints()), complaints
         assert self.browser.run("!document.getElementById('view').hidden"), "the picture is hidden"
         assert self.browser.run("document.querySelectorAll('#diagram .message').length") > 0, "no messages"
-        assert self.browser.run("document.querySelectorAll('svg.chart').length") == 3, "charts are missing"
+        assert self.browser.run("document.querySelectorAll('#charts svg.chart').length") == 3, "charts are missing"
 
     def report(self, workload: str, node: str) -> None:
         run = self.store_run(

@@ -159,6 +159,12 @@ static const struct allowed_error allowed_errors[] = {
     {0},
 };
 
+static const struct checked_promise checked[] = {
+    {.text = "each final read finds all the money", .f = "transfer"},
+    {.text = "so does every other read", .f = "read", .applies = check_judges_all_reads},
+    {0},
+};
+
 const struct workload bank_workload = {
     .name = "bank",
     .summary = "transfers between accounts: reads and snapshots must find all the money",
@@ -176,6 +182,7 @@ const struct workload bank_workload = {
     .client.reusable = true,
 
     .checker.check = check_accounts,
+    .checker.promises = checked,
     .checker.allowed_errors = allowed_errors,
     .checker.may_be_eventual = true,
     .checker.explain = {.find = bank_finding, .meanings = bank_meanings},

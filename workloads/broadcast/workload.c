@@ -186,6 +186,16 @@ static const struct opening_op opening[] = {
     {.f = NULL},
 };
 
+static const struct checked_promise checked[] = {
+    {.text = "no acknowledged value is lost", .f = "broadcast"},
+    {.text = "a node never drops what it has shown",
+	.judge = JUDGE_ANSWERS,
+	.f = "read",
+	.applies = check_wants_monotonic_reads},
+    {.text = "every node has every value in the end", .judge = JUDGE_END},
+    {0},
+};
+
 const struct workload broadcast_workload = {
     .name = "broadcast",
     .summary = "values told to one node reach all, in spite of partitions",
@@ -205,7 +215,9 @@ const struct workload broadcast_workload = {
     .client.idempotent = idempotent,
 
     .checker.check = check_broadcast,
+    .checker.promises = checked,
     .checker.explain = {.find = finding_of_set, .slow = finding_of_slow_set, .signature = signature_of_set},
+    .checker.explain.measures = measures_of_set,
     .checker.histories.is_one_object = true,
     .checker.histories.flags = FUNCTIONS("consistency-models"),
     .checker.histories.functions = FUNCTIONS("broadcast", "read"),

@@ -51,6 +51,11 @@ static const char *const kinds[] = {"echo", NULL};
 
 static const struct op_kind ops[] = {{"echo", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
 
+static const struct checked_promise checked[] = {
+    {.text = "each reply has the value of its request", .f = "echo", .noun = "request"},
+    {0},
+};
+
 const struct workload echo_workload = {
     .name = "echo",
     .summary = "a message comes back as it was sent",
@@ -65,6 +70,7 @@ const struct workload echo_workload = {
     .client.catches_errors = true,
 
     .checker.check = check_echo,
+    .checker.promises = checked,
     .checker.explain = {.find = echo_finding, .signature = signature_of_echo, .says_nothing = echo_says_nothing},
     .checker.histories.functions = FUNCTIONS("echo"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 10, .functions = FUNCTIONS("echo")},

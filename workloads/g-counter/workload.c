@@ -32,6 +32,17 @@ static const struct opening_op opening[] = {
     {.f = NULL},
 };
 
+static const struct checked_promise checked[] = {
+    {.text = "each final read is a possible sum of the adds", .f = "add"},
+    {.text = "each read fits the adds so far", .judge = JUDGE_ANSWERS, .f = "read"},
+    {.text = "the counter never shrinks at a node",
+	.judge = JUDGE_ANSWERS,
+	.f = "read",
+	.applies = check_wants_monotonic_reads},
+    {.text = "all nodes return the same sum in the end", .judge = JUDGE_END},
+    {0},
+};
+
 const struct workload g_counter_workload = {
     .name = "g-counter",
     .summary = "a counter that only goes up: in the end every node reads the sum of all additions",
@@ -45,6 +56,7 @@ const struct workload g_counter_workload = {
     .client.invoke = counter_invoke,
 
     .checker.check = check_counter,
+    .checker.promises = checked,
     .checker.allowed_errors = allowed_errors,
     .checker.explain = {.find = finding_of_counter, .signature = signature_of_counter},
     .checker.histories.is_one_object = true,

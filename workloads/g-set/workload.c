@@ -85,6 +85,16 @@ static const struct opening_op opening[] = {
     {.f = NULL},
 };
 
+static const struct checked_promise checked[] = {
+    {.text = "no acknowledged element is lost", .f = "add"},
+    {.text = "a node never drops what it has shown",
+	.judge = JUDGE_ANSWERS,
+	.f = "read",
+	.applies = check_wants_monotonic_reads},
+    {.text = "every node has every element in the end", .judge = JUDGE_END},
+    {0},
+};
+
 const struct workload g_set_workload = {
     .name = "g-set",
     .summary = "a set that only grows: every added element is in every node's set in the end",
@@ -101,7 +111,9 @@ const struct workload g_set_workload = {
     .client.replies_grow = true,
 
     .checker.check = check_set_full,
+    .checker.promises = checked,
     .checker.explain = {.find = finding_of_set, .signature = signature_of_set},
+    .checker.explain.measures = measures_of_set,
     .checker.histories.is_one_object = true,
     .checker.histories.flags = FUNCTIONS("consistency-models"),
     .checker.histories.functions = FUNCTIONS("add", "read"),

@@ -46,6 +46,8 @@ struct lag {
 	size_t consumer_capacity;
 	struct position *offsets; /* for one operation, the highest offset of each key */
 	size_t count, capacity;
+	kafka_lag_fn *listener; /* may be NULL */
+	void *arg;
 	/* The longest lag so far. */
 	bool any;
 	int64_t worst_time, worst_process, worst;
@@ -264,7 +266,7 @@ static void
 poll(struct lag *lag, struct consumer *consumer, size_t op)
 {
 	const struct op *completion = &lag->kafka->history->ops[op];
-	int64_t time = lag->kafka->history->ops[completion->pair].time, late;
+	int64_t time = lag->kafka->history->ops[completion->pair].time, late, longest = 0;
 	size_t i, before = consumer->count;
 
 	gather_offsets(lag, op);
@@ -276,6 +278,7 @@ poll(struct lag *lag, struct consumer *consumer, size_t op)
 		put_in_order(lag, consumer);
 	for (i = 0; i < consumer->count; i++) {
 		late = behind(&lag->grown[consumer->items[i].key], consumer->items[i].offset, time);
+		longest = late > longest ? late : longest;
 		if (lag->any && late <= lag->worst)
 			continue;
 		lag->any = true;
@@ -284,6 +287,8 @@ poll(struct lag *lag, struct consumer *consumer, size_t op)
 		lag->worst_process = completion->process;
 		lag->worst_key = consumer->items[i].key;
 	}
+	if (lag->listener != NULL && consumer->count > 0)
+		lag->listener(lag->arg, completion, time, longest);
 }
 
 static void
@@ -320,25 +325,38 @@ report(struct lag *lag)
 	return map;
 }
 
+/* Goes through the history, and keeps only the longest lag. */
+static void
+measure(struct lag *lag)
+{
+	const struct kafka *kafka = lag->kafka;
+	size_t i;
+
+	lag->grown = memory_zero(kafka->key_names.count * sizeof(*lag->grown));
+	grow_all(lag);
+	for (i = 0; i < kafka->history->count; i++)
+		follow(lag, i);
+	for (i = 0; i < kafka->key_names.count; i++)
+		free(lag->grown[i].items);
+	for (i = 0; i < lag->processes.count; i++)
+		free(lag->consumers[i].items);
+	value_table_free(&lag->processes);
+	free(lag->grown);
+	free(lag->consumers);
+	free(lag->offsets);
+}
+
 const struct value *
 kafka_worst_lag(struct kafka *kafka)
 {
 	struct lag lag = {.kafka = kafka};
-	const struct value *result;
-	size_t i;
 
-	lag.grown = memory_zero(kafka->key_names.count * sizeof(*lag.grown));
-	grow_all(&lag);
-	for (i = 0; i < kafka->history->count; i++)
-		follow(&lag, i);
-	result = report(&lag);
-	for (i = 0; i < kafka->key_names.count; i++)
-		free(lag.grown[i].items);
-	for (i = 0; i < lag.processes.count; i++)
-		free(lag.consumers[i].items);
-	value_table_free(&lag.processes);
-	free(lag.grown);
-	free(lag.consumers);
-	free(lag.offsets);
-	return result;
+	measure(&lag);
+	return report(&lag);
+}
+
+void
+kafka_each_lag(struct kafka *kafka, kafka_lag_fn *listener, void *arg)
+{
+	measure(&(struct lag){.kafka = kafka, .listener = listener, .arg = arg});
 }

@@ -99,4 +99,8 @@ finding_fn kafka_finding;
 signature_fn signature_of_kafka;
 extern const struct meaning kafka_meanings[];
 
+/* ---- pictures.c ---------------------------------------------------------------- */
+
+pictures_fn kafka_pictures;
+
 #endif

@@ -14,6 +14,8 @@
 
 #include "common/toolkit/array.h"
 #include "harness/check/check.h"
+#include "harness/explain/explainer.h"
+#include "harness/explain/picture.h"
 #include "harness/value/value_table.h"
 
 #define KAFKA_NONE SIZE_MAX
@@ -218,5 +220,14 @@ const struct value *kafka_explain_component(struct kafka *, const uint32_t *memb
 
 /* The oldest poll, as a map with :time, :process, :key and :lag. Times are in seconds. */
 const struct value *kafka_worst_lag(struct kafka *);
+/* Calls the function for each poll of a client that has keys, with the longest lag among these. */
+typedef void kafka_lag_fn(void *arg, const struct op *poll, int64_t began_ns, int64_t lag_ns);
+void kafka_each_lag(struct kafka *, kafka_lag_fn *, void *arg);
+
+/* ---- picture_plots.c and picture_orders.c: they need the logs, and add to the gallery ------------- */
+
+void kafka_picture_unseen(struct gallery *, struct kafka *);
+void kafka_picture_lag(struct gallery *, struct kafka *);
+void kafka_picture_orders(struct gallery *, struct kafka *, const struct evidence *);
 
 #endif

@@ -383,6 +383,15 @@ static const struct opening_op opening[] = {
     {.f = NULL},
 };
 
+static const struct checked_promise checked[] = {
+    {.text = "an offset always has the same message", .f = "send"},
+    {.text = "no acknowledged message is lost or duplicated", .f = "send"},
+    {.text = "no poll skips a message, or goes back", .f = "poll"},
+    {.text = "nodes list only offsets that clients have committed", .judge = JUDGE_ANSWERS},
+    {.text = "every node has every message in the end", .judge = JUDGE_END},
+    {0},
+};
+
 const struct workload kafka_workload = {
     .name = "kafka",
     .summary = "append-only logs: no acknowledged message is lost, and all are read in order",
@@ -402,8 +411,10 @@ const struct workload kafka_workload = {
     .client.idempotent = idempotent,
 
     .checker.check = check_kafka,
+    .checker.promises = checked,
     .checker.allowed_errors = allowed_errors,
     .checker.explain = {.find = kafka_finding, .meanings = kafka_meanings, .signature = signature_of_kafka},
+    .checker.explain.pictures = kafka_pictures,
     .checker.histories.functions = FUNCTIONS("assign", "poll", "send", "subscribe", "txn"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 30,
 	.functions = FUNCTIONS("assign", "poll", "send", "subscribe")},

@@ -375,6 +375,11 @@ static const struct opening_op opening[] = {
     {.f = NULL},
 };
 
+static const struct checked_promise checked[] = {
+    {.text = "the operations on each key are linearizable"},
+    {0},
+};
+
 const struct workload lin_kv_workload = {
     .name = "lin-kv",
     .summary = "a key-value store that behaves as if there were one copy: linearizable reads, writes, compare-and-sets",
@@ -396,6 +401,7 @@ const struct workload lin_kv_workload = {
     .client.reusable = true,
 
     .checker.check = check_linearizable,
+    .checker.promises = checked,
     .checker.allowed_errors = allowed_errors,
     .checker.explain = {.find = finding_of_register, .signature = signature_of_register},
     .checker.histories.flags = FUNCTIONS("initial", "search-budget"),

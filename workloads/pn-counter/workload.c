@@ -97,6 +97,13 @@ static const struct opening_op opening[] = {
     {.f = NULL},
 };
 
+static const struct checked_promise checked[] = {
+    {.text = "each final read is a possible sum of the adds", .f = "add"},
+    {.text = "each read fits the adds so far", .judge = JUDGE_ANSWERS, .f = "read"},
+    {.text = "all nodes return the same sum in the end", .judge = JUDGE_END},
+    {0},
+};
+
 const struct workload pn_counter_workload = {
     .name = "pn-counter",
     .summary = "a counter that goes up and down: in the end every node reads the sum of all changes",
@@ -109,6 +116,7 @@ const struct workload pn_counter_workload = {
     .client.invoke = counter_invoke,
 
     .checker.check = check_counter,
+    .checker.promises = checked,
     .checker.allowed_errors = allowed_errors,
     .checker.explain = {.find = finding_of_counter, .signature = signature_of_counter},
     .checker.histories.is_one_object = true,

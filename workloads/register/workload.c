@@ -177,6 +177,13 @@ static const struct opening_op opening[] = {
     {.f = NULL},
 };
 
+static const struct checked_promise checked[] = {
+    {.text = "each read returns a value that was written, or nothing", .f = "read"},
+    {.text = "the operations on each key are linearizable", .applies = check_judges_all_reads},
+    {.text = "the final reads of each key are equal", .applies = check_is_eventual},
+    {0},
+};
+
 const struct workload register_workload = {
     .name = "register",
     .summary = "registers that are read and written: linearizable, or at least equal in the end",
@@ -199,6 +206,7 @@ const struct workload register_workload = {
     .client.reusable = true,
 
     .checker.check = check_registers,
+    .checker.promises = checked,
     .checker.allowed_errors = allowed_errors,
     .checker.may_be_eventual = true,
     .checker.explain = {.find = registers_finding, .meanings = register_meanings, .signature = signature_of_register},

@@ -40,6 +40,8 @@ void txn_invoke(struct call *, call_fn *answered);
 void txn_answered(const struct txn_kind *, struct call *, const struct value *reply);
 /* What a reply promises, for the explainer. */
 extern const struct meaning txn_promises[];
+/* What a pass has shown. */
+extern const struct checked_promise txn_checked[];
 
 /* ---- final_state.c ---- */
 

@@ -300,6 +300,12 @@ static const struct opening_op opening[] = {
     {.f = NULL},
 };
 
+const struct checked_promise txn_checked[] = {
+    {.text = "no anomaly violates", .f = "txn", .noun = "transaction", .names_models = true},
+    {.text = "all nodes have the same values in the end", .judge = JUDGE_END},
+    {0},
+};
+
 const struct workload txn_list_append_workload = {
     .name = "txn-list-append",
     .summary = "transactions that read lists and append to them: strict serializable, unless a weaker model is chosen",
@@ -317,8 +323,10 @@ const struct workload txn_list_append_workload = {
     .client.reusable = true,
 
     .checker.check = check_list_append,
+    .checker.promises = txn_checked,
     .checker.allowed_errors = txn_allowed_errors,
     .checker.explain = {.find = finding_of_txn, .promises = txn_promises, .signature = signature_of_txn},
+    .checker.explain.pictures = pictures_of_txn,
     .checker.histories.flags = FUNCTIONS("anomalies", "consistency-models", "elle"),
 
     .rules.answers.otherwise = "the client compares a reply with its request, and Elle judges each list",

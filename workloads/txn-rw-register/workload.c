@@ -58,8 +58,10 @@ const struct workload txn_rw_register_workload = {
     .client.reusable = true,
 
     .checker.check = check_rw_register,
+    .checker.promises = txn_checked,
     .checker.allowed_errors = txn_allowed_errors,
     .checker.explain = {.find = finding_of_txn, .promises = txn_promises, .signature = signature_of_txn},
+    .checker.explain.pictures = pictures_of_txn,
     .checker.figures = txn_rw_register_figures,
     .checker.histories.flags =
 	FUNCTIONS("anomalies", "consistency-models", "elle", "initial", "linearizable-keys", "sequential-keys"),

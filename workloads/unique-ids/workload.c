@@ -29,6 +29,18 @@ static const char *const kinds[] = {"generate", NULL};
 
 static const struct op_kind ops[] = {{"generate", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
 
+static bool
+wants_order(const struct check_options *options)
+{
+	return options->ordered_ids_ms > 0;
+}
+
+static const struct checked_promise checked[] = {
+    {.text = "no id is given out twice", .f = "generate", .noun = "id"},
+    {.text = "ids that are far enough apart in time are in order", .applies = wants_order},
+    {0},
+};
+
 const struct workload unique_ids_workload = {
     .name = "unique-ids",
     .summary = "every id that any node gives out is a new one",
@@ -42,6 +54,7 @@ const struct workload unique_ids_workload = {
     .client.reusable = true,
 
     .checker.check = check_unique_ids,
+    .checker.promises = checked,
     .checker.explain = {.find = unique_ids_finding,
 	.promises = unique_ids_promises,
 	.meanings = unique_ids_meanings,

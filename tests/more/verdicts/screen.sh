@@ -85,7 +85,7 @@ once='-w broadcast --node broken:broadcast-once --node-count 3 --time-limit 5 --
 	check 'has the whole report' in_full
 	"$eddy" sim $once >shown
 	check 'and so has a pipe' in_full
-	check 'a valid run' shows 0 sim -w echo --node echo --time-limit 1
+	check 'a valid run with -v' shows 0 sim -w echo --node echo --time-limit 1 -v
 	check 'keeps its figures' has_line '^  stats +valid' shown
 
 	columns=70

@@ -1,0 +1,43 @@
+/*
+ * What a terminal shows of a pass: what was checked, the figures, what was not tried, and the next command. `eddy sim`,
+ * `test`, `check` and `compare` share it. Pipes and -v get the report of report.h instead.
+ */
+#ifndef SUMMARY_H
+#define SUMMARY_H
+
+#include "tried.h"
+
+/* All pointers are borrowed, and only `subject` is required. */
+struct summary {
+	const char *subject; /* "node.py on the workload kafka" */
+	const char *next;    /* commands, as for SCREEN_NEXT */
+
+	/* What was checked. */
+	const struct workload *workload;
+	const char *promise;               /* in one line, if there is no workload */
+	const struct check_options *check; /* NULL: it has differed from run to run */
+	bool has_doubts;                   /* a warning may contradict the promises, so they are left out */
+
+	/* What was tried. */
+	struct tried tried;
+	const struct history *history;   /* of a single run */
+	const struct value *results;     /* the same */
+	const struct run *run;           /* the same, if eddy has just done it */
+	const struct test_options *test; /* for the flags that make a run harder */
+};
+
+/*
+ * Return the summary of a valid history, or run. The workload may be NULL. The caller adds `subject` and `next`. The
+ * summary has the warnings of the results.
+ */
+struct summary summary_of_history(
+    const struct history *, const struct value *results, const struct workload *, const struct check_options *);
+struct summary summary_of_run(const struct run *, const struct test_options *);
+
+/* Returns the subject for a test. */
+const char *summary_subject(struct arena *, const struct test_options *);
+
+/* Prints it on stdout. */
+void summary_print(const struct summary *);
+
+#endif

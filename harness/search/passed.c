@@ -1,0 +1,67 @@
+/* Fills in the summary of a pass, and chooses the next command. */
+#include "passed.h"
+
+#include "harness/explain/words.h"
+#include "harness/report/summary.h"
+#include "harness/vtime/vtime.h"
+
+static const char *
+swarm_command(struct arena *arena, const struct options *given)
+{
+	struct buffer text = {0};
+	const bool can_simulate = given->command == COMMAND_SIM || vtime_can_trace(&text);
+
+	buffer_free(&text);
+	if (!can_simulate)
+		return NULL;
+	options_swarm_command(given, &text);
+	return words_take(arena, &text);
+}
+
+/* No seed changes what a scenario lists, so all that is left is to read its rows. */
+static const char *
+next_command(struct arena *arena, const struct shown_run *shown, bool has_doubts)
+{
+	struct buffer text = {0};
+
+	if (shown->origin == SHOWN_REPLAY)
+		return shown->options->test.transcript ? NULL : shown->replay;
+	if (!has_doubts)
+		return swarm_command(arena, shown->given);
+	options_strict_command(shown->given, &text);
+	return words_take(arena, &text);
+}
+
+void
+passed_print_run(const struct shown_run *shown)
+{
+	struct summary summary = summary_of_run(&shown->run, &shown->options->test);
+	struct arena arena = {0};
+
+	summary.subject = summary_subject(&arena, &shown->options->test);
+	summary.next = next_command(&arena, shown, summary.has_doubts);
+	if (shown->options != shown->given)
+		swarm_print(&shown->swarm);
+	summary_print(&summary);
+	arena_free(&arena);
+}
+
+/* A swarm takes the checker's flags from the record of a linked node, according to the faults of each run. */
+void
+passed_print_sweep(const struct options *o, const struct totals *totals)
+{
+	struct arena arena = {0};
+	const struct summary summary = {
+	    .subject = summary_subject(&arena, &o->test),
+	    .next = o->swarm ? NULL : swarm_command(&arena, o),
+	    .workload = o->test.workload,
+	    .check = o->swarm && o->test.cluster.node.program != NULL ? NULL : &o->test.check,
+	    .has_doubts = totals->warned.count > 0,
+	    .tried = totals->tried,
+	    .test = &o->test,
+	};
+
+	summary_print(&summary);
+	putchar('\n');
+	arena_free(&arena);
+}
