@@ -1,0 +1,49 @@
+#!/bin/sh
+#
+# The stored parts of sweeps, links of the playground and code of its editor must still open (tests/data/README.md).
+# The page's own scripts read them here, in Node.js, so this needs neither a browser nor emscripten.
+
+set -u
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/lib.sh
+about='earlier data: '
+eddy=$build/bin/eddy stored=tests/data/playground page=harness/playground/page
+
+# A merge believes only the results of its own version, so the part gets that one.
+merge() {
+	version=$("$eddy" --version | awk 'NR == 1 { print $2 }')
+	sed "1s/\"version\":\"[^\"]*/\"version\":\"$version/" "tests/data/parts/$1.part" >"$scratch/part" &&
+		"$eddy" merge --seeds 2 "$scratch/part"
+}
+
+unpack_link() {
+	node -e "$(cat $page/link.js)
+		unpackScenario(process.argv[1]).then((text) => process.stdout.write(text));" "$(cat $stored/link)" |
+		cmp - $stored/played
+}
+
+# The first lines stand in for the browser and the rest of the page.
+load_draft() {
+	node -e "const stored = require('./$stored/storage.json');
+		const localStorage = { getItem: (key) => stored[key] ?? null }, window = { addEventListener() {} };
+		const CodeMirror = { Doc: (text) => ({ text, on() {} }) };
+		const textsMatching = () => [], choiceNamed = () => 'a skeleton', entry = (map, key, value) => value;
+		$(cat $page/drafts.js)
+		require('assert').equal(new Drafts().of('echo').text, stored['eddy.code.echo']);
+		console.log(stored['eddy.code.echo']);" >"$scratch/echo.js"
+}
+
+run_draft() {
+	cp workloads/lab-kit/javascript/helper*.js "$scratch" &&
+		"$eddy" sim -w echo --cooperative --bin "$(command -v node)" --node-count 1 --time-limit 2 \
+			--turn-limit 600 -- "$scratch/echo.js"
+}
+
+check 'a valid part' says 0 '^seeds 1\.\.2: 2 runs, 66 messages .*all valid$' merge valid
+check 'a part with a failure' says 1 '^Value 1 was acknowledged, but is missing at n1$' merge invalid
+check 'a played scenario' says 1 'Value 1 .* n2' "$eddy" sim $stored/played
+node -e DecompressionStream 2>/dev/null || skip_rest "the playground's links and saved code: no Node.js from 18 on"
+check 'its link' unpack_link
+check 'saved code is found' load_draft
+check 'and runs' run_draft
+finish
