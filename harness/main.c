@@ -18,6 +18,7 @@
 #include "harness/cli/list_command.h"
 #include "harness/cli/maelstrom_command.h"
 #include "harness/cli/serve_command.h"
+#include "harness/cli/sim_of_run.h"
 #include "harness/cli/unknown_command.h"
 #include "harness/cli/why_command.h"
 #include "harness/cluster/interrupt.h"
@@ -52,6 +53,7 @@ usage(FILE *out)
 	fputs("usage: eddy sim NODE                 simulate one of ours, held to its promises\n"
 	      "       eddy sim WORKLOAD PROGRAM     simulate any program or source\n"
 	      "       eddy sim FILE                 replay a scenario\n"
+	      "       eddy sim RUN                  simulate a real run's test until it fails\n"
 	      "       eddy test ...                 as sim, with real processes in real time\n"
 	      "       eddy play ...                 as sim, with a cluster to click on\n"
 	      "       eddy glomers 3c PROGRAM       a challenge of the Gossip Glomers\n"
@@ -150,9 +152,15 @@ test_main(int argc, char *argv[])
 }
 
 static int
-sim_main(int argc, char *argv[])
+simulate(int argc, char *argv[])
 {
 	return run_command(COMMAND_SIM, argc, argv);
+}
+
+static int
+sim_main(int argc, char *argv[])
+{
+	return sim_of_run_main(argc, argv, simulate);
 }
 
 static int

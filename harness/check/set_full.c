@@ -58,6 +58,7 @@ struct set {
 	const struct set_elements *elements;
 	struct judged *added; /* in order of their values */
 	size_t count;
+	bool lacks_end; /* of the history: then only a final read shows that an element is lost */
 };
 
 /* ---- outcomes ------------------------------------------------------------------------ */
@@ -78,7 +79,7 @@ latency_ms(const struct op *known, const struct op *last)
 }
 
 static struct judged
-judge(const struct set_element *element)
+judge(const struct set *set, const struct set_element *element)
 {
 	struct judged judged = {.element = element, .outcome = NEVER_READ};
 	int64_t present = index_of(element->last_present), absent = index_of(element->last_absent);
@@ -87,7 +88,7 @@ judge(const struct set_element *element)
 		judged.latency = latency_ms(element->known, element->last_absent);
 		judged.outcome = judged.latency > 0 ? STALE : STABLE;
 	} else if (element->known != NULL && element->last_absent != NULL && present < absent &&
-		   element->known->index < absent) {
+		   element->known->index < absent && (!set->lacks_end || element->last_absent->final)) {
 		judged.outcome = LOST;
 		judged.latency = latency_ms(element->known, element->last_present);
 	}
@@ -118,7 +119,7 @@ judge_added(struct set *set)
 	for (size_t i = 0; i < set->elements->table.count; i++) {
 		if (!set->elements->elements[i].added)
 			continue;
-		set->added[set->count] = judge(&set->elements->elements[i]);
+		set->added[set->count] = judge(set, &set->elements->elements[i]);
 		set->added[set->count++].comparable = &comparable;
 	}
 	qsort(set->added, set->count, sizeof(*set->added), by_value);
@@ -333,7 +334,7 @@ check_set_full_of(
     struct arena *arena, const struct history *history, const struct check_options *options, const char *add)
 {
 	struct set_elements elements = {.arena = arena, .add = add};
-	struct set set = {.arena = arena, .elements = &elements};
+	struct set set = {.arena = arena, .elements = &elements, .lacks_end = history->lacks_end};
 	const struct value *result;
 	const char *wrong;
 

@@ -154,7 +154,7 @@ check_overlooked(struct arena *arena, const struct value *result, const struct c
 const char *
 results_overlooked(struct arena *arena, const struct value *results)
 {
-	static const char *const parts[] = {"stats", "availability", "protocol", NULL};
+	static const char *const parts[] = {"stats", "availability", "protocol", "run", NULL};
 	const struct value *note = value_get(value_get(results, "workload"), CHECK_OVERLOOKED);
 	const struct value *what = value_get(note, "but"), *valid = value_get(note, "valid-for-jepsen?");
 	bool is_valid = valid != NULL && value_equal(valid, &value_true);

@@ -10,8 +10,11 @@
 #include "harness/exit.h"
 #include "harness/explain/finding_run.h"
 #include "harness/options/command_flags.h"
+#include "harness/report/maelstrom_report.h"
+#include "harness/report/next_command.h"
 #include "harness/report/screen.h"
 #include "harness/report/stored_run.h"
+#include "harness/search/real_run.h"
 #include "harness/search/stored_test.h"
 #include "harness/source/source.h"
 
@@ -58,10 +61,14 @@ read_value(struct arena *arena, const char *text)
 
 /* A number may also be the name of a key, which is text. */
 static bool
-find(struct finding *finding, const struct evidence *evidence, const char *text)
+find(struct finding *finding, const struct stored_run *run, const char *text)
 {
+	const struct evidence evidence = stored_run_evidence(run);
+
+	if (text == NULL && run->maelstrom != NULL)
+		return maelstrom_report_find(finding, run->maelstrom, run->results);
 	if (text == NULL)
-		return finding_of_run(finding, evidence);
+		return finding_of_run(finding, &evidence);
 	return finding_of_subject(finding, read_value(finding->arena, text)) ||
 	       finding_of_subject(finding, value_string(finding->arena, text));
 }
@@ -91,10 +98,23 @@ merge_saved(struct screen *screen, const char *directory)
 	screen_free(&saved);
 }
 
+/* The saved screen of a run in real time has no lines of code. A simulation may have. */
+static void
+propose_simulation(struct screen *screen, const char *directory)
+{
+	struct arena arena = {0};
+	struct buffer error = {0};
+	struct real_run real;
+
+	if (real_run_read(&real, &arena, directory, &error) && real.bin != NULL)
+		screen_add(screen, SCREEN_NEXT, next_command_simulate(&arena, directory, real.bin));
+	buffer_free(&error);
+	arena_free(&arena);
+}
+
 static int
 tell(const struct stored_run *run, const char *directory, const struct request *request)
 {
-	const struct evidence evidence = stored_run_evidence(run);
 	const bool is_valid = verdict_of(run->results) == VERDICT_VALID, is_general = request->value == NULL;
 	struct screen screen = {0};
 	struct explanation e;
@@ -102,7 +122,9 @@ tell(const struct stored_run *run, const char *directory, const struct request *
 
 	explanation_begin(&e, &run->history, &run->trace);
 	e.is_whole = request->transcript;
-	if ((told = find(&e.finding, &evidence, request->value) || (is_general && e.is_whole))) {
+	if (run->maelstrom != NULL)
+		maelstrom_report_add_caveats(&screen, run->maelstrom);
+	if ((told = find(&e.finding, run, request->value) || (is_general && e.is_whole))) {
 		explanation_finish(&e);
 		source_attach(&e, run->source);
 		screen_add_explanation(&screen, &e, is_general && !is_valid ? run->workload : NULL);
@@ -111,10 +133,13 @@ tell(const struct stored_run *run, const char *directory, const struct request *
 			merge_saved(&screen, directory);
 		else
 			screen_remove(&screen, SCREEN_SOURCE);
-		screen_print(&screen, stdout);
-	} else if (!is_general) {
+		if (run->maelstrom != NULL && !is_valid)
+			maelstrom_report_add_next(&screen, run->maelstrom);
+	}
+	screen_print(&screen, stdout);
+	if (!told && !is_general) {
 		printf("%s: nothing to tell about %s. No operation has it in its value.\n", directory, request->value);
-	} else {
+	} else if (!told) {
 		printf("%s: %s\n", directory,
 		    is_valid ? "the run is valid. Name a value or a key to see what became of it: eddy why 17"
 			     : "results.edn names nothing that could be explained");
@@ -197,12 +222,13 @@ why_main(int argc, char *argv[])
 		buffer_printf(&path, "%s/latest",
 		    request.store != NULL ? request.store : stored_test_default(&run.history.arena));
 	if (request.value == NULL && !request.transcript && !request.code && load_saved(&saved, buffer_string(&path))) {
+		propose_simulation(&saved, buffer_string(&path));
 		screen_print(&saved, stdout);
 		status = 0;
 	} else if (stored_run_read(&run, buffer_string(&path), request.workload, &error)) {
 		if (run.trace.message_count == 0)
-			fprintf(
-			    stderr, "eddy why: there is no messages.jsonl, so the explanation uses only the history\n");
+			fprintf(stderr, "eddy why: there is no %s, so the explanation uses only the history\n",
+			    run.maelstrom != NULL ? "journal of messages" : "messages.jsonl");
 		status =
 		    request.code ? tell_code(&run, buffer_string(&path)) : tell(&run, buffer_string(&path), &request);
 	} else {

@@ -50,6 +50,8 @@ client_open(struct clients *clients)
 
 	client->all = clients;
 	client->number = clients->next++;
+	if (clients->net == NULL)
+		return client;
 	snprintf(id, sizeof(id), "c%d", client->number);
 	client->endpoint = net_add(clients->net, id, receive, client);
 	endpoint_pause(client->endpoint);
@@ -61,8 +63,10 @@ client_close(struct client *client)
 {
 	if (client == NULL)
 		return;
-	loop_cancel(client->all->loop, client->timeout);
-	net_remove(client->all->net, client->endpoint);
+	if (client->endpoint != NULL) {
+		loop_cancel(client->all->loop, client->timeout);
+		net_remove(client->all->net, client->endpoint);
+	}
 	buffer_free(&client->line);
 	free(client);
 }
@@ -90,19 +94,19 @@ client_memory(struct client *client, struct arena *arena, size_t size)
 int64_t
 client_now(const struct client *client)
 {
-	return loop_now(client->all->loop);
+	return client->all->loop != NULL ? loop_now(client->all->loop) : client->all->now;
 }
 
 int64_t
 client_latency_ms(const struct client *client)
 {
-	return net_latency_mean_ms(client->all->net);
+	return client->all->net != NULL ? net_latency_mean_ms(client->all->net) : 0;
 }
 
 bool
 client_knows_node(const struct client *client, const char *id)
 {
-	return net_has_node(client->all->net, id);
+	return client->all->net != NULL && net_has_node(client->all->net, id);
 }
 
 struct written *
@@ -130,8 +134,10 @@ static void
 finish(struct client *client, enum answer answer, const struct value *body)
 {
 	client->waiting = false;
-	endpoint_pause(client->endpoint);
-	loop_cancel(client->all->loop, client->timeout);
+	if (client->endpoint != NULL) {
+		endpoint_pause(client->endpoint);
+		loop_cancel(client->all->loop, client->timeout);
+	}
 	client->timeout = 0;
 	client->answer(client->arg, answer, body);
 }
@@ -267,7 +273,6 @@ client_request(struct client *client, const char *dest, struct arena *arena, con
 	client->arena = arena;
 	client->answer = answer;
 	client->arg = arg;
-	client->timeout = loop_after(client->all->loop, timeout_ms * MS_NS, timed_out, client);
 
 	client->line.length = 0;
 	json_write(&client->line, body);
@@ -275,6 +280,33 @@ client_request(struct client *client, const char *dest, struct arena *arena, con
 	buffer_append_string(&client->line, body->count > 0 ? ",\"msg_id\":" : "\"msg_id\":");
 	encode_integer(&client->line, client->msg_id);
 	buffer_append_char(&client->line, '}');
+	if (client->endpoint == NULL)
+		return;
+	client->timeout = loop_after(client->all->loop, timeout_ms * MS_NS, timed_out, client);
 	net_send(client->all->net, client_id(client), dest, client->line.bytes, client->line.length);
 	endpoint_resume(client->endpoint);
+}
+
+/* ---- without a network ---------------------------------------------------------- */
+
+const char *
+client_pending(struct client *client)
+{
+	return client->waiting ? buffer_string(&client->line) : NULL;
+}
+
+bool
+client_deliver(struct client *client, const char *node, const char *body)
+{
+	const int64_t msg_id = client->msg_id;
+
+	receive(client, &(struct envelope){.src = node, .body = body, .length = strlen(body)});
+	return !client->waiting || client->msg_id != msg_id;
+}
+
+void
+client_time_out(struct client *client)
+{
+	assert(client->waiting);
+	timed_out(client);
 }

@@ -22,6 +22,7 @@ struct client;
 
 /*
  * What all clients of a run share. Set `loop`, `net` and `protocol`, zero the rest, and call clients_free() at the end.
+ * Clients that repeat a recorded run have neither a loop nor a network: see client_pending().
  */
 struct clients {
 	struct loop *loop;
@@ -31,6 +32,7 @@ struct clients {
 	struct written written;    /* the values that any client has asked nodes to write */
 	struct value_pool
 	    replies;          /* if you set its arena, all replies live there, and share what they have in common */
+	int64_t now;          /* without a loop, the owner sets the time */
 	struct arena scratch; /* then the last reply is read into this first */
 };
 void clients_free(struct clients *);
@@ -73,5 +75,14 @@ typedef void answer_fn(void *arg, enum answer, const struct value *body);
  */
 void client_request(struct client *, const char *dest, struct arena *, const struct value *body, int64_t timeout_ms,
     answer_fn *, void *arg);
+
+/* ---- without a network, the owner does its work ---- */
+
+/* Returns the body of the request under way as JSON, or NULL if there is none. */
+const char *client_pending(struct client *);
+/* Gives a waiting client a message of a node, whose body is JSON. Returns whether it was the answer. */
+bool client_deliver(struct client *, const char *node, const char *body);
+/* Ends the wait without an answer. */
+void client_time_out(struct client *);
 
 #endif

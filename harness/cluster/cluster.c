@@ -55,6 +55,18 @@ struct cluster {
 /* The signature of a wrong answer of which no more is known. It says nothing, but scenario files have it. */
 #define WRONG_ANSWER "last-lines-of-stdout"
 
+struct ending
+cluster_setup_ending(struct arena *arena, const char *request, bool has_answered)
+{
+	const char *unit = strcmp(request, "init") == 0 ? "s" : "ms";
+
+	if (has_answered)
+		return (struct ending){.kind = ENDING_WRONG_ANSWER, .request = request, .signature = WRONG_ANSWER};
+	return (struct ending){.kind = ENDING_NO_ANSWER,
+	    .request = request,
+	    .signature = arena_printf(arena, "node-did-not-answer-%s-within-%s", request, unit)};
+}
+
 static void
 fail(struct member *member, struct ending ending, struct buffer *why)
 {
@@ -89,12 +101,10 @@ setup_answered(void *arg, enum answer answer, const struct value *body)
 	struct member *member = arg;
 	struct cluster *cluster = member->cluster;
 	struct buffer why = {0}, misfit = {0};
-	struct ending ending = {
-	    .kind = ENDING_WRONG_ANSWER, .request = cluster->setup.rpc->request, .signature = WRONG_ANSWER};
+	struct ending ending =
+	    cluster_setup_ending(cluster->arena, cluster->setup.rpc->request, answer != ANSWER_TIMEOUT);
 
 	if (answer == ANSWER_TIMEOUT) {
-		ending.kind = ENDING_NO_ANSWER;
-		ending.signature = arena_printf(cluster->arena, "node-did-not-answer-%s-within-ms", ending.request);
 		buffer_printf(&why, "did not answer %s within %d ms", cluster->setup.rpc->request, CLIENT_TIMEOUT_MS);
 	} else if (answer == ANSWER_ERROR || !rpc_fits(cluster->setup.rpc, body, &misfit)) {
 		buffer_printf(&why, "answered %s with ", cluster->setup.rpc->request);
@@ -141,12 +151,10 @@ init_timeout_ms(const struct cluster *cluster)
 static bool
 is_init_ok(struct member *member, enum answer answer, const struct value *body)
 {
-	struct ending ending = {.kind = ENDING_WRONG_ANSWER, .request = "init", .signature = WRONG_ANSWER};
+	struct ending ending = cluster_setup_ending(member->cluster->arena, "init", answer != ANSWER_TIMEOUT);
 	struct buffer why = {0};
 
 	if (answer == ANSWER_TIMEOUT) {
-		ending.kind = ENDING_NO_ANSWER;
-		ending.signature = "node-did-not-answer-init-within-s";
 		buffer_printf(&why, "did not answer init within %g s (--init-timeout)",
 		    (double)init_timeout_ms(member->cluster) / 1000);
 	} else if (!value_is_string(value_get(body, "type"), "init_ok")) {

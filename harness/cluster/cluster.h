@@ -114,4 +114,7 @@ struct disk_use cluster_disk_use(const struct cluster *);
 /* Stops all nodes and services without warning them, and frees the cluster. NULL is allowed. */
 void cluster_stop(struct cluster *);
 
+/* Returns the ending of a node that has not answered this request of the set-up, or else has answered wrongly. */
+struct ending cluster_setup_ending(struct arena *, const char *request, bool has_answered);
+
 #endif

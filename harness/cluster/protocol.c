@@ -30,6 +30,7 @@ describe(struct protocol *protocol, const char *node, const struct breach *breac
 	    .line = value_string_n(protocol->arena, breach->line, length),
 	    .warning = breach->warning || protocol->lenient,
 	    .excused = !breach->warning && protocol->lenient,
+	    .cuts_off = breach->cuts_off,
 	    .count = 1,
 	};
 	if (protocol->notice != NULL)

@@ -31,7 +31,8 @@ struct protocol_entry {
 	const char *node, *rule, *signature, *cause;
 	const struct value *line; /* a string */
 	bool warning;
-	bool excused; /* it is a warning only because the protocol is `lenient` */
+	bool excused;  /* it is a warning only because the protocol is `lenient` */
+	bool cuts_off; /* as in the first violation */
 	uint64_t count;
 	int64_t time; /* of the first one, on the history's clock; -1: in the set-up */
 };

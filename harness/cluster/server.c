@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "bad_line.h"
 #include "claims.h"
 #include "encode.h"
 #include "memory.h"
@@ -272,32 +273,22 @@ static void
 breach(
     struct server *server, const char *line, size_t length, const char *rule, const char *signature, const char *cause)
 {
-	bool unreadable = strcmp(rule, "stdout") == 0 || strcmp(rule, "json") == 0;
-	const struct breach breach = {.rule = rule,
-	    .signature = signature,
-	    .cause = cause,
-	    .line = line,
-	    .length = length,
-	    .cuts_off = unreadable};
+	const struct breach breach = {
+	    .rule = rule, .signature = signature, .cause = cause, .line = line, .length = length};
 
 	server->events.breach(server->events.arg, server, &breach);
 }
 
-/* The same, with the cause "<kind->cause><id as JSON><after>". */
+/* The same for a message that the network has refused, or has delayed, because of one of its addresses. */
 static void
-breach_of(struct server *server, const char *line, size_t length, const struct breach *kind, const struct buffer *id,
-    const char *after)
+refuse_address(struct server *server, const char *line, size_t length, enum bad_address kind)
 {
-	struct breach breach = *kind;
+	const struct buffer *id = kind == BAD_SRC ? &server->parsed.src : &server->parsed.dest;
+	struct breach bad = bad_line_address(&server->cause, kind, id->bytes, id->length);
 
-	server->cause.length = 0;
-	buffer_append_string(&server->cause, kind->cause);
-	encode_string(&server->cause, id->bytes, id->length);
-	buffer_append_string(&server->cause, after);
-	breach.cause = buffer_string(&server->cause);
-	breach.line = line;
-	breach.length = length;
-	server->events.breach(server->events.arg, server, &breach);
+	bad.line = line;
+	bad.length = length;
+	server->events.breach(server->events.arg, server, &bad);
 }
 
 static void
@@ -313,53 +304,19 @@ flooded(struct server *server)
 	    buffer_string(&server->cause));
 }
 
-/* Returns the first character from `at` on that is not blank, or 0. */
-static char
-first_character(const char *at, const char *end)
-{
-	while (at < end && (*at == ' ' || *at == '\t' || *at == '\r'))
-		at++;
-	return at < end ? *at : '\0';
-}
-
-/* An empty line shows nothing, so this quotes the one before it. */
-static void
-refuse_empty_line(struct server *server)
-{
-	const bool is_first = server->out.lines == 1;
-	size_t length = 0;
-	const char *before = is_first ? "" : tail_line(&server->out, server->out.lines - 2, &length);
-
-	buffer_printf(&server->cause, "printed an empty line%s: each line of stdout must be exactly one message",
-	    is_first ? "" : " after the one quoted");
-	breach(server, before, kept(length), "stdout", "printed-an-empty-line", buffer_string(&server->cause));
-}
-
-/*
- * Reports a line that is not a message. Text that was printed by mistake is distinguished from a message with a mistake
- * in it.
- */
+/* Reports a line that is not a message. An empty line shows nothing, so then this quotes the one before it. */
 static void
 refuse_line(struct server *server, const char *line, size_t length, const char *why)
 {
-	static const char mark[] = "\xef\xbb\xbf";
-	const char *end = line + length, *brace = memchr(line, '{', length);
+	const char *before = NULL;
+	size_t before_length = 0;
+	struct breach bad;
 
-	server->cause.length = 0;
-	if (length >= strlen(mark) && memcmp(line, mark, strlen(mark)) == 0) {
-		breach(server, line, length, "json", "printed-a-line-that-begins-with-a-byte",
-		    "printed a line that begins with a byte order mark: write UTF-8 without one");
-	} else if (first_character(line, end) == '\0') {
-		refuse_empty_line(server);
-	} else if (first_character(line, end) != '{') {
-		breach(server, line, length, "stdout", "printed-other-text",
-		    "printed other text, but stdout is for messages only: log to stderr");
-	} else {
-		buffer_printf(&server->cause, "printed a message that cannot be read: %s%s", why,
-		    first_character(brace + 1, end) == '\'' ? "; JSON needs double quotes" : "");
-		breach(server, line, length, "json", "printed-a-message-that-cannot-be-read",
-		    buffer_string(&server->cause));
-	}
+	if (server->out.lines > 1)
+		before = tail_line(&server->out, server->out.lines - 2, &before_length);
+	bad = bad_line_is_empty(line, length) ? bad_line_empty(&server->cause, before, kept(before_length))
+					      : bad_line_unreadable(&server->cause, line, length, why);
+	server->events.breach(server->events.arg, server, &bad);
 }
 
 /*
@@ -384,17 +341,6 @@ check_source(struct server *server, const char *line, size_t length)
 void
 server_output(struct server *server, const char *line, size_t length)
 {
-	static const struct breach stranger = {.rule = "src",
-	    .signature = "sent-a-message-whose-src-is-not-there",
-	    .cause = "sent a message whose src ",
-	    .cuts_off = true};
-	static const struct breach unknown = {.rule = "dest",
-	    .signature = "sent-a-message-whose-dest-is-not-there",
-	    .cause = "sent a message whose dest ",
-	    .cuts_off = true};
-	static const struct breach closed = {
-	    .rule = "late-reply", .signature = "answered-too-late", .cause = "answered too late: ", .cuts_off = true};
-	static const struct breach early = {.rule = "early", .cause = "wrote to ", .warning = true};
 	struct parsed_envelope *parsed = &server->parsed;
 	const char *cause;
 
@@ -412,24 +358,19 @@ server_output(struct server *server, const char *line, size_t length)
 	case NET_OK:
 		return;
 	case NET_UNKNOWN_SRC:
-		breach_of(
-		    server, line, length, &stranger, &parsed->src, " does not exist: src must be the node's own id");
+		refuse_address(server, line, length, BAD_SRC);
 		return;
 	case NET_EARLY:
-		breach_of(server, line, length, &early, &parsed->dest,
-		    " before that node had started: on a slow machine Maelstrom would ignore the sender from then on "
-		    "(--strict-start makes this an error)");
+		refuse_address(server, line, length, BAD_EARLY);
 		return;
 	case NET_UNKNOWN_DEST:
-		breach_of(server, line, length, &unknown, &parsed->dest,
-		    " does not exist: no node, service or client has that name");
+		refuse_address(server, line, length, BAD_DEST);
 		return;
 	case NET_CLOSED_CLIENT:
 		if (server->events.late != NULL)
 			server->events.late(server->events.arg, server, parsed->dest.bytes);
 		else if (!server->may_be_late)
-			breach_of(server, line, length, &closed, &parsed->dest,
-			    " has timed out and is gone: answer within 4 s, or not at all");
+			refuse_address(server, line, length, BAD_LATE);
 		return;
 	case NET_FLOODED:
 		flooded(server);

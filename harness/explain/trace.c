@@ -254,8 +254,18 @@ add_sent(struct trace *trace, int64_t id, int64_t time, struct sending sending)
 	return NULL;
 }
 
-static void
-add_end(struct trace *trace, int64_t id, int64_t time, const char *dropped)
+int64_t
+trace_add_message(
+    struct trace *trace, int64_t time, const struct value *src, const struct value *dest, const struct value *body)
+{
+	const int64_t id = (int64_t)trace->message_count;
+
+	add_sent(trace, id, time, (struct sending){.src = src, .dest = dest, .body = body});
+	return id;
+}
+
+void
+trace_add_end(struct trace *trace, int64_t id, int64_t time, const char *dropped)
 {
 	struct trace_message *message = find_message(trace, id);
 	size_t place;
@@ -290,9 +300,9 @@ add_line(struct trace *trace, const struct value *line)
 	if (value_is_string(type, "send"))
 		return add_sent(trace, id->integer, time->integer, sending_of(line));
 	if (value_is_string(type, "recv"))
-		add_end(trace, id->integer, time->integer, NULL);
+		trace_add_end(trace, id->integer, time->integer, NULL);
 	else if (value_is_string(type, "drop"))
-		add_end(trace, id->integer, time->integer, keep_text(trace, why, "loss"));
+		trace_add_end(trace, id->integer, time->integer, keep_text(trace, why, "loss"));
 	return NULL;
 }
 
@@ -349,7 +359,7 @@ skim_line(void *trace, const char *line, const char *end)
 		return false;
 	if (sent != NULL)
 		return skim_sent(trace, id, time, at, end);
-	add_end(trace, id, time, NULL);
+	trace_add_end(trace, id, time, NULL);
 	return true;
 }
 
@@ -364,7 +374,7 @@ trace_read(struct trace *trace, FILE *file, struct buffer *error)
 bool
 trace_is_whole(const struct trace *trace)
 {
-	return trace->message_count > 0 && trace->message_count < trace->limit;
+	return trace->message_count > 0 && trace->message_count < trace->limit && !trace->has_gaps;
 }
 
 void

@@ -63,8 +63,9 @@ struct trace_event {
 
 /* Zero-initialise before use; `limit` and `brief` may be set. */
 struct trace {
-	size_t limit; /* the most messages that are read; 0: TRACE_MESSAGES_MAX */
-	bool brief;   /* keep only excerpts of bodies: enough for pictures, but not for explanations */
+	size_t limit;  /* the most messages that are read; 0: TRACE_MESSAGES_MAX */
+	bool brief;    /* keep only excerpts of bodies: enough for pictures, but not for explanations */
+	bool has_gaps; /* any event may be missing, so that absence proves nothing */
 	struct arena arena;
 	struct arena scratch;           /* for the line that is being read */
 	struct trace_message *messages; /* in the order in which they were sent */
@@ -83,9 +84,15 @@ struct trace {
 /* Reads the file to its end, or until there are too many messages. On an error it returns false and appends one line
  * with the line's number to `error`. */
 bool trace_read(struct trace *, FILE *, struct buffer *error);
-/* trace_steps.c: the part of that for the line of a step. It ignores one that names no request which has arrived. */
+/* For other logs than messages.jsonl: adds a copy of a message, and returns its id. `src` and `dest` are strings. */
+int64_t trace_add_message(
+    struct trace *, int64_t time_ns, const struct value *src, const struct value *dest, const struct value *body);
+/* Adds that a message was received, or else why it was dropped. It borrows that text. */
+void trace_add_end(struct trace *, int64_t id, int64_t time_ns, const char *dropped);
+/* trace_steps.c: the part of trace_read() for the line of a step. It ignores one that names no request which has
+ * arrived. */
 void trace_add_step(struct trace *, const struct value *line);
-/* Whether there was a log, and it had no more messages than the limit. */
+/* Whether there was a log without gaps, and it had no more messages than the limit. */
 bool trace_is_whole(const struct trace *);
 void trace_free(struct trace *);
 

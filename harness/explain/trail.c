@@ -174,7 +174,7 @@ trail_follow(const struct transcript *t, const struct finding *finding)
 	struct trail trail = {.end = TRAIL_NONE};
 	bool *rows;
 
-	if (followed->value == NULL || followed->read == NULL || has_segments(t->trace))
+	if (followed->value == NULL || followed->read == NULL || t->trace->has_gaps || has_segments(t->trace))
 		return trail;
 	f.text = words_value(f.arena, f.value);
 	f.request = followed->write != NULL ? trace_exchange(t->trace, t->history, followed->write).request : NULL;

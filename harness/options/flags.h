@@ -102,6 +102,17 @@ bool flag_is_among(const char *name, const char *const *words, int commands);
 /* Returns whether a run cannot be repeated without the flag. */
 bool flag_defines_run(const struct flag *);
 
+/* Returns the value of the flag that is the first of these words: "" for a plain switch, and NULL if it is missing. */
+static inline const char *
+flag_word_value(const struct flag *flag, const char *const *words)
+{
+	const char *word = words[0];
+
+	if (flag_word_count(flag, word) == 2)
+		return words[1];
+	return word[1] != '-' ? word + 2 : word + strcspn(word, "=") + (strchr(word, '=') != NULL);
+}
+
 /* ---- help.c ---------------------------------------------------------------------- */
 
 enum help {

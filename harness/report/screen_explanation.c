@@ -121,6 +121,8 @@ extent_words(struct arena *arena, const struct explanation *e)
 			: "");
 	if (trace->message_count == 0)
 		return arena_printf(arena, "There is no log of messages, only the history. %s", extent);
+	if (trace->has_gaps)
+		return arena_printf(arena, "The log of messages has gaps. %s", extent);
 	if (!trace_is_whole(trace))
 		return arena_printf(arena, "Only the first %zu messages were read. %s", trace->message_count, extent);
 	return extent;

@@ -45,6 +45,8 @@ index_entry_write(const struct recording *r, FILE *out)
 	put_text(&arena, map, "command", r->command);
 	put_text(&arena, map, "verdict", verdict_name(recording_verdict(r)));
 	put_text(&arena, map, "failure", r->explanation != NULL ? r->explanation->finding.title : NULL);
+	if (r->explanation != NULL && r->explanation->failure != NULL && !r->simulated)
+		put_text(&arena, map, "signature", r->explanation->failure);
 	if (results_overlooked(&arena, r->results) != NULL)
 		put_text(&arena, map, "overlooked", results_overlooked(&arena, r->results));
 	json_write(&json, map);
@@ -53,8 +55,8 @@ index_entry_write(const struct recording *r, FILE *out)
 	arena_free(&arena);
 }
 
-static const struct value *
-read_entry(struct arena *arena, const char *run)
+const struct value *
+index_entry_read(struct arena *arena, const char *run)
 {
 	struct buffer text = {0};
 	const struct value *entry = NULL;
@@ -71,7 +73,7 @@ read_entry(struct arena *arena, const char *run)
 const char *
 index_verdict(struct arena *arena, const char *run)
 {
-	const struct value *verdict = value_get(read_entry(arena, run), "verdict");
+	const struct value *verdict = value_get(index_entry_read(arena, run), "verdict");
 
 	for (enum verdict known = VERDICT_VALID; known <= VERDICT_INVALID; known++)
 		if (value_is_string(verdict, verdict_name(known)))
@@ -118,7 +120,7 @@ program_in_log(struct arena *arena, const char *run)
 static const struct value *
 find_entry(struct arena *arena, const char *run)
 {
-	const struct value *entry = read_entry(arena, run);
+	const struct value *entry = index_entry_read(arena, run);
 	struct value *map = value_collection(arena, VALUE_MAP);
 
 	if (entry != NULL)

@@ -11,6 +11,8 @@
 
 /* Writes test.json into a run's folder: what was tested, the command that repeats it, and what came out. */
 void index_entry_write(const struct recording *, FILE *);
+/* Returns the test.json in a run's folder, or NULL. */
+const struct value *index_entry_read(struct arena *, const char *run);
 /* Returns the verdict that the test.json in a run's folder names, or NULL. */
 const char *index_verdict(struct arena *, const char *run);
 /*

@@ -6,10 +6,12 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "harness/maelstrom/maelstrom_run.h"
 #include "harness/os/file_read.h"
 #include "harness/outside/outside.h"
 #include "harness/run/store.h"
 #include "harness/source/source.h"
+#include "memory.h"
 
 const struct workload *
 stored_run_workload(const char *name)
@@ -90,21 +92,6 @@ read_results(struct stored_run *run, FILE *file, struct buffer *error)
 	return run->results != NULL;
 }
 
-static const struct workload *
-workload_of(const char *directory)
-{
-	char *path = realpath(directory, NULL), *slash;
-	const struct workload *found = NULL;
-
-	if (path != NULL && (slash = strrchr(path, '/')) != NULL) {
-		*slash = '\0';
-		slash = strrchr(path, '/');
-		found = stored_run_workload(slash != NULL ? slash + 1 : path);
-	}
-	free(path);
-	return found;
-}
-
 static bool
 is_missing(struct stored_run *run, const char *directory, const char *name)
 {
@@ -125,9 +112,29 @@ read_json(struct arena *arena, const char *directory, const char *name)
 	return value;
 }
 
+/* The history stays that of the other run, which has pointers into it. Only its arena is this run's own. */
+static bool
+read_of_maelstrom(struct stored_run *run, const char *directory, const struct workload *workload, struct buffer *error)
+{
+	struct maelstrom_run *m = run->maelstrom = memory_alloc(sizeof(*m));
+	const struct arena own = run->history.arena;
+
+	if (!maelstrom_run_read(m, directory, workload, error))
+		return false;
+	maelstrom_run_judge(m);
+	maelstrom_run_trace(m, &run->trace);
+	run->workload = m->run.workload;
+	run->results = m->run.results;
+	run->history = m->run.history;
+	run->history.arena = own;
+	return true;
+}
+
 bool
 stored_run_read(struct stored_run *run, const char *directory, const struct workload *workload, struct buffer *error)
 {
+	if (maelstrom_run_is_in(directory))
+		return read_of_maelstrom(run, directory, workload, error);
 	if (!read_file(run, directory, "history.edn", read_history, error))
 		return false;
 	if (!is_missing(run, directory, STORE_CRASH))
@@ -139,7 +146,7 @@ stored_run_read(struct stored_run *run, const char *directory, const struct work
 	if (outside_has_judged(run->results))
 		run->workload = outside_stored();
 	else
-		run->workload = workload != NULL ? workload : workload_of(directory);
+		run->workload = workload != NULL ? workload : store_workload_of(directory);
 	if (run->workload == NULL) {
 		buffer_printf(error, "%s: the folder above is not named after a workload: name it with -w", directory);
 		return false;
@@ -152,6 +159,11 @@ stored_run_read(struct stored_run *run, const char *directory, const struct work
 void
 stored_run_free(struct stored_run *run)
 {
+	if (run->maelstrom != NULL) {
+		run->history = (struct history){.arena = run->history.arena};
+		maelstrom_run_free(run->maelstrom);
+		free(run->maelstrom);
+	}
 	history_free(&run->history);
 	trace_free(&run->trace);
 	*run = (struct stored_run){0};

@@ -17,12 +17,15 @@ struct stored_run {
 	struct trace trace;
 	const char *cause;                   /* NULL: none is stored */
 	const struct value *replay, *source; /* STORED_REPLAY and SOURCE_FILE; NULL: it is missing or damaged */
+	struct maelstrom_run *maelstrom;     /* NULL: eddy has stored the run */
 };
 
 /*
  * Reads the run in this directory. The workload is known from the directory's path, <store>/<workload>/<time>, unless
  * it is given, or the results are those of one outside the tree. Returns false, with one line in `error`, if a file is
- * missing or cannot be understood. Only the cause and messages.jsonl may be missing, as in runs of Maelstrom's.
+ * missing or cannot be understood. Only the cause and messages.jsonl may be missing.
+ *
+ * A run of the real Maelstrom gets the results of eddy's checkers (harness/maelstrom/maelstrom_run.h).
  */
 bool stored_run_read(struct stored_run *, const char *directory, const struct workload *, struct buffer *error);
 void stored_run_free(struct stored_run *);

@@ -361,3 +361,18 @@ store_close(struct store *store)
 	buffer_free(&store->path);
 	free(store);
 }
+
+const struct workload *
+store_workload_of(const char *run)
+{
+	char *path = realpath(run, NULL), *slash;
+	const struct workload *found = NULL;
+
+	if (path != NULL && (slash = strrchr(path, '/')) != NULL) {
+		*slash = '\0';
+		slash = strrchr(path, '/');
+		found = workload_find(slash != NULL ? slash + 1 : path);
+	}
+	free(path);
+	return found;
+}

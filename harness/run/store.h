@@ -44,4 +44,7 @@ bool store_finish(struct store *, const struct run *, struct buffer *error);
 /* Frees the store. NULL is allowed. */
 void store_close(struct store *);
 
+/* Returns the workload after which the folder above a run is named, or NULL. */
+const struct workload *store_workload_of(const char *run);
+
 #endif

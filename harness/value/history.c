@@ -86,6 +86,22 @@ history_append(struct history *history, const struct op *op)
 }
 
 void
+history_break_off(struct history *history, const char *why)
+{
+	history->unfinished = why;
+	history->lacks_end = true;
+	for (size_t i = 0, count = history->count; i < count && history->fault == NULL; i++) {
+		struct op end = history->ops[i];
+
+		if (end.type != OP_INVOKE || !op_is_client(&end) || end.pair >= 0)
+			continue;
+		end.type = OP_INFO;
+		end.time = history->ops[count - 1].time;
+		history_append(history, &end);
+	}
+}
+
+void
 history_free(struct history *history)
 {
 	free(history->ops);
@@ -114,6 +130,7 @@ history_derive(struct arena *arena, const struct history *like, struct op *ops, 
 	    .fault = keep_text(arena, pairing.fault),
 	    .clash = keep_text(arena, pairing.clash),
 	    .exact = like->exact,
+	    .lacks_end = like->lacks_end,
 	    .lacks_fields = like->lacks_fields,
 	    .lacks_finals = like->lacks_finals,
 	    .others = like->others,

@@ -32,11 +32,13 @@ struct op {
 	const struct value *error;     /* NULL: none */
 	const struct value *exception; /* a map as Clojure's (datafy Throwable) gives it; NULL: none */
 	const struct value *refused;   /* the last request that got an error; only in a run of our own */
-	const void *notes;             /* what else the workload's client saw, or NULL; only in a run of our own */
+	const void *notes;             /* what else the workload's client saw, or NULL; never from a file */
 	const char *node;              /* the node that it asked; NULL: unknown */
 	const struct value *extra;     /* a map of all other keys, which may be of any type; NULL: none */
 	int64_t pair;                  /* where in `ops` its completion or invocation is; -1: there is none */
 };
+
+#define HISTORY_UNFINISHED "the run did not finish: "
 
 /* Zero-initialise before use, and free with history_free(). */
 struct history {
@@ -58,6 +60,11 @@ struct history {
 	 * may have read anything, and what failed tells nothing.
 	 */
 	bool exact;
+	/* Says that its run did not finish, and why; NULL: it did, or nothing tells. */
+	const char *unfinished;
+	/* The run broke off, or lost a node. So what its reads lack might still have come. */
+	bool lacks_end;
+	const char *command; /* the command line in a log of Maelstrom; NULL: it is no such log */
 	/* What the form of the file has no room for. */
 	bool lacks_fields;      /* a log or history.txt: all but process, type, function, value and error */
 	bool lacks_finals;      /* history.txt: which reads are the final ones */
@@ -83,6 +90,8 @@ void history_free(struct history *);
 const struct history *history_derive(struct arena *, const struct history *like, struct op *, size_t count);
 /* Returns a copy of all operations in the arena, to change them for history_derive(). */
 struct op *history_copy_ops(struct arena *, const struct history *);
+/* Marks a history whose run broke off, and gives each open operation of a client an unknown outcome. */
+void history_break_off(struct history *, const char *why);
 /* Returns whether any operation is a client's. */
 bool history_has_clients(const struct history *);
 /* Returns whether an operation with this function has succeeded. */
@@ -120,6 +129,9 @@ bool history_import(struct history *, struct buffer *text, struct buffer *error)
  * history.txt in the same folder, if there is one.
  */
 bool history_load(struct history *, const char *path, struct buffer *error);
+
+/* Returns the first time such as 2026-01-05 10:00:00,100 in a line of a log, in nanoseconds; -1: there is none. */
+int64_t history_logged_time(const char *line, const char *end);
 
 /* Returns an operation's value from JSON as checkers want it: [["append", 1, 2]] becomes [[:append 1 2]]. */
 const struct value *history_value_from_json(struct arena *, const struct value *);

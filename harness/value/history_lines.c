@@ -11,6 +11,7 @@
  */
 #include <ctype.h>
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -134,9 +135,8 @@ logged_op(const char *line, const char *end)
 	return NULL;
 }
 
-/* The first time such as 2026-01-05 10:00:00,100 in the text, in nanoseconds; -1: there is none. */
-static int64_t
-logged_time(const char *p, const char *end)
+int64_t
+history_logged_time(const char *p, const char *end)
 {
 	char stamp[STAMP_MAX] = "";
 	struct tm tm = {0};
@@ -250,14 +250,92 @@ take_line(struct history_reader *reader, const char *at, const char *end, int64_
 	return true;
 }
 
+/* Returns what follows if the logger has said these words first in this line, and otherwise NULL. */
+static const char *
+said_by(const char *line, const char *end, const char *logger, const char *words)
+{
+	const char *at = find(line, end, logger);
+
+	if (at == NULL)
+		return NULL;
+	at = skip_any(at + strlen(logger), end, ": ");
+	return (size_t)(end - at) >= strlen(words) && memcmp(at, words, strlen(words)) == 0 ? at + strlen(words) : NULL;
+}
+
+/* If a client throws an exception, the log has "Process 7 crashed" in place of the completion. */
+static void
+take_exception(struct history_reader *reader, const char *process, const char *end, int64_t time)
+{
+	struct history *history = reader->history;
+	const uint64_t number = strtoull(arena_copy(&reader->scratch, process, (size_t)(end - process)), NULL, 10);
+	const int64_t open = *number_map_add(&history->open, number, -1);
+	struct op op;
+
+	if (open < 0 || process == end || !isdigit((unsigned char)*process))
+		return;
+	op = history->ops[open];
+	op.type = OP_INFO;
+	op.time = time;
+	history_append(history, &op);
+}
+
+/* The command is in the line after its label. In JSON, both lines are in one entry. */
+static void
+take_command(struct history_reader *reader, const char *line, const char *end)
+{
+	const char *at = reader->log.awaits_command ? line : said_by(line, end, "jepsen.core", "Command line:");
+
+	if (at == NULL || reader->log.command != NULL)
+		return;
+	at = skip_any(at, end, "\n");
+	reader->log.awaits_command = at == end;
+	if (at < end)
+		reader->log.command = arena_copy(&reader->history->arena, at, (size_t)(end - at));
+}
+
+static void
+take_progress(struct history_reader *reader, const char *line, const char *end, int64_t time)
+{
+	const char *process = said_by(line, end, "jepsen.generator.interpreter", "Process ");
+	const char *recovery = find(line, end, "Waiting for recovery...");
+	struct history_log_state *log = &reader->log;
+
+	if (recovery != NULL && (recovery == line || recovery[-1] != '"')) /* the printed test quotes it */
+		reader->recovered = true;
+	if (process != NULL && log->is_maelstrom)
+		take_exception(reader, process, end, time);
+	log->is_complete |= said_by(line, end, "jepsen.core", "Run complete") != NULL;
+	log->is_analysed |= said_by(line, end, "jepsen.core", "Analysis complete") != NULL;
+	log->has_crashed |= said_by(line, end, "jepsen.core", "Test crashed") != NULL;
+}
+
+void
+history_end_log(struct history_reader *reader)
+{
+	const struct history_log_state *log = &reader->log;
+
+	if (!log->is_maelstrom)
+		return;
+	reader->history->command = log->command;
+	if (log->is_analysed)
+		return;
+	if (log->has_crashed)
+		history_break_off(reader->history, HISTORY_UNFINISHED "the test crashed");
+	else if (!log->is_complete)
+		history_break_off(reader->history, HISTORY_UNFINISHED "its log ends in the middle of the test");
+	else
+		reader->history->unfinished = HISTORY_UNFINISHED "its log ends before the results";
+}
+
 /* Takes note of a line of a log that is no operation. */
 static bool
-take_message(struct history_reader *reader, const char *line, const char *end)
+take_message(struct history_reader *reader, const char *line, const char *end, int64_t time)
 {
+	reader->log.is_maelstrom |= said_by(line, end, "maelstrom.net", "Starting Maelstrom network") != NULL;
 	if (quotes_a_node(line, end))
 		return true;
-	if (find(line, end, "Waiting for recovery...") != NULL)
-		reader->recovered = true;
+	take_command(reader, line, end);
+	take_progress(reader, line, end, time);
 	if (reader->history->count > 0 && find(line, end, "jepsen.core") != NULL &&
 	    find(line, end, "Running test") != NULL)
 		return history_refuse(reader, "a second test begins here: give each one a file of its own", NULL);
@@ -270,12 +348,13 @@ history_read_log(struct history_reader *reader)
 	reader->history->lacks_fields = true;
 	while (reader->cursor < reader->end) {
 		const char *line = reader->cursor, *end = line_end(line, reader->end), *at = logged_op(line, end);
+		const int64_t time = history_logged_time(line, at != NULL ? at : end);
 
 		if (at != NULL && reader->history->count == 0)
 			reader->history->exact = find(line, at, "jepsen.util -") != NULL;
 		if (at == NULL && end == reader->end)
 			history_warn(reader, "the file ends without a line end, in a line that has no operation");
-		if (at != NULL ? !take_line(reader, at, end, logged_time(line, at)) : !take_message(reader, line, end))
+		if (at != NULL ? !take_line(reader, at, end, time) : !take_message(reader, line, end, time))
 			return false;
 		reader->cursor = end + (end < reader->end);
 	}
@@ -294,10 +373,10 @@ history_take_log_entry(struct history_reader *reader, const struct value *entry)
 	if (logger->type != VALUE_STRING || message == NULL || message->type != VALUE_STRING)
 		return history_refuse(reader, "an entry of a log must have strings as logger_name and message", entry);
 	if (stamp != NULL && stamp->type == VALUE_STRING)
-		time = logged_time(stamp->text, stamp->text + stamp->length);
-	line = value_printf(&reader->scratch, "%s %s", logger->text, message->text);
+		time = history_logged_time(stamp->text, stamp->text + stamp->length);
+	line = value_printf(&reader->scratch, " %s %s", logger->text, message->text);
 	if ((at = logged_op(line->text, line->text + line->length)) == NULL)
-		return take_message(reader, line->text, line->text + line->length);
+		return take_message(reader, line->text, line->text + line->length, time);
 	return take_line(reader, at, line_end(at, line->text + line->length), time);
 }
 

@@ -148,6 +148,7 @@ history_reader_start(
 bool
 history_reader_end(struct history_reader *reader, bool good)
 {
+	history_end_log(reader);
 	value_pool_free(&reader->pool);
 	value_pool_free(&reader->fleeting);
 	arena_free(&reader->scratch);

@@ -21,6 +21,11 @@ struct history_reader {
 	bool anonymous;                  /* they have no process */
 	int64_t time_unit;               /* once a :time had a fraction, all are multiplied by this; 0: none had */
 	bool recovered;                  /* a log has announced the final reads */
+	struct history_log_state {
+		bool is_maelstrom, awaits_command;
+		bool is_complete, is_analysed, has_crashed;
+		const char *command;
+	} log; /* what else a log has said so far */
 };
 
 /* The keys of an operation that have a member in struct op, in the order in which Jepsen writes them. */
@@ -98,6 +103,8 @@ bool history_is_table(const struct history_reader *);
 /* Read all of it. */
 bool history_read_log(struct history_reader *);
 bool history_read_table(struct history_reader *);
+/* At the end of any text: if it was a log of Maelstrom, this tells the history what became of its run. */
+void history_end_log(struct history_reader *);
 /* Takes an entry of a log in JSON: an object with logger_name and message. */
 bool history_take_log_entry(struct history_reader *, const struct value *entry);
 

@@ -117,15 +117,17 @@ add_messages(struct report *report)
 	    {KAFKA_G1A, kafka_aborted_reads},
 	    {KAFKA_LOST_WRITE, kafka_lost_writes},
 	};
+	const bool lacks_end = report->kafka->history->lacks_end; /* the final polls might have found any message */
 	const struct value *errors;
 	size_t i, count;
 
 	for (i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
 		errors = kinds[i].find(report->kafka, &count);
-		add_error(report, kinds[i].error, errors, count);
+		if (!lacks_end || kinds[i].error != KAFKA_LOST_WRITE)
+			add_error(report, kinds[i].error, errors, count);
 	}
 	errors = kafka_unseen(report->kafka);
-	if (errors != NULL)
+	if (errors != NULL && !lacks_end)
 		value_put_keyword(report->kafka->arena, report->errors, kafka_error_name(KAFKA_UNSEEN), errors);
 }
 

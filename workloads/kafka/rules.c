@@ -18,11 +18,8 @@
 void
 kafka_judge_answers(struct review *r)
 {
-	struct known_logs logs;
+	struct known_logs logs = logs_of(r->history);
 
-	if (!r->can_ask) /* a file has neither the commits nor the offsets that polls have asked for */
-		return;
-	logs = logs_of(r->history);
 	messages_judge_answers(r, &logs);
 	commits_judge_answers(r, &logs);
 	logs_free(&logs);

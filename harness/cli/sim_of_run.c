@@ -1,0 +1,240 @@
+/* Makes an ordinary command line: the run's flags, and then the user's, which override them. */
+#include "sim_of_run.h"
+
+#include <inttypes.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "harness/cluster/interrupt.h"
+#include "harness/cluster/process/program_file.h"
+#include "harness/compile/node_source.h"
+#include "harness/exit.h"
+#include "harness/options/flags.h"
+#include "harness/search/recurrence.h"
+#include "harness/search/wanted.h"
+
+struct request {
+	struct arena arena;
+	const char *folder;
+	char **words; /* the user's others */
+	struct real_run real;
+	const char *bin; /* NULL: the user has named a program */
+};
+
+/* ---- the command line -------------------------------------------------------------------- */
+
+static int
+words_of_flag(char *const *word)
+{
+	return word[1] != NULL ? flag_word_count(flag_of_word(*word, IN_SIM), *word) : 1;
+}
+
+/* Returns the first word that is no flag, or NULL. */
+static char **
+find_bare_word(char **word)
+{
+	for (; *word != NULL && strcmp(*word, "--") != 0; word += words_of_flag(word))
+		if (**word != '-')
+			return word;
+	return NULL;
+}
+
+static bool
+has_flag(const struct request *r, const char *name)
+{
+	return flag_is_among(name, (const char *const *)r->words, IN_SIM);
+}
+
+/* A run is STORE/WORKLOAD/TIME, and a test writes to ./store by default. Returns NULL if the program is not there. */
+static const char *
+find_program(struct request *r)
+{
+	const char *bin = r->real.bin, *base = arena_printf(&r->arena, "%s/../..", r->folder), *beside;
+	char store[PATH_MAX], here[PATH_MAX], *name;
+
+	if (bin[0] != '/' && realpath(base, store) != NULL && realpath(".", here) != NULL &&
+	    strcmp(name = strrchr(store, '/'), "/store") == 0) {
+		*name = '\0';
+		beside = arena_printf(&r->arena, "%s/%s", store, strncmp(bin, "./", 2) == 0 ? bin + 2 : bin);
+		if (strcmp(store, here) != 0 && access(beside, F_OK) == 0)
+			return beside;
+	}
+	return access(bin, F_OK) == 0 || program_is_in_path(bin) ? bin : NULL;
+}
+
+static bool
+read_request(struct request *r, struct buffer *error)
+{
+	if (has_flag(r, "swarm") || has_flag(r, "explore") || has_flag(r, "replay")) {
+		buffer_append_string(error, "a stored run gives the test: leave out --swarm, --explore and --replay");
+		return false;
+	}
+	if (find_bare_word(r->words) != NULL) {
+		buffer_printf(
+		    error, "a stored run names its program. To try another one: --bin %s", *find_bare_word(r->words));
+		return false;
+	}
+	if (!real_run_read(&r->real, &r->arena, r->folder, error))
+		return false;
+	if (has_flag(r, "bin") || has_flag(r, "node"))
+		return true;
+	if (r->real.bin == NULL)
+		buffer_printf(error, "%s does not name its program: give it with --bin", r->folder);
+	else if ((r->bin = find_program(r)) == NULL)
+		buffer_printf(error,
+		    "the run has tested %s, which is not there: go to the directory of that test, or give --bin",
+		    r->real.bin);
+	return r->bin != NULL;
+}
+
+/* A seed replaces the user's --seeds. */
+static struct shell_words
+make_line(struct request *r, const char *seed)
+{
+	struct shell_words line = {.arena = &r->arena};
+	char **word = r->words;
+
+	shell_words_add(&line, "sim");
+	for (int i = 0; i < r->real.flags.count; i++)
+		shell_words_add(&line, r->real.flags.items[i]);
+	if (r->bin != NULL)
+		shell_words_add_flag(&line, "--bin", r->bin);
+	for (; *word != NULL && strcmp(*word, "--") != 0; word += words_of_flag(word))
+		if (seed == NULL || flag_of_word(*word, IN_SIM) != flag_of_word("--seeds", IN_SIM))
+			for (int i = 0; i < words_of_flag(word); i++)
+				shell_words_add(&line, word[i]);
+	if (seed != NULL)
+		shell_words_add_flag(&line, "--seed", seed);
+	if (*word == NULL && r->real.args.count > 0) {
+		shell_words_add(&line, "--");
+		word = r->real.args.items;
+	}
+	for (; *word != NULL; word++)
+		shell_words_add(&line, *word);
+	return line;
+}
+
+/* ---- the outcome ------------------------------------------------------------------------- */
+
+static const char *
+failure_words(struct arena *arena, const char *failure)
+{
+	return *failure != '\0' ? arena_copy(arena, failure, strcspn(failure, " ")) : "too little succeeded";
+}
+
+static void
+tell_found(struct request *r, const struct recurrence *found)
+{
+	const char *wanted = failure_words(&r->arena, r->real.failure), *how;
+	struct screen screen = {0};
+
+	if (!r->real.has_failed)
+		how = "fails, although no failure is known of the stored run";
+	else
+		how = arena_printf(&r->arena, "fails in the same way (%s)%s", wanted,
+		    found->likeness == LIKENESS_PARTLY ? ", and also in a graver one, which is shown" : "");
+	screen_add(&screen, SCREEN_CAVEAT,
+	    arena_printf(&r->arena, "This is another run, simulated with the flags of %s. Its seed %" PRIu64 " %s.",
+		r->folder, found->seed, how));
+	screen_print(&screen, stdout);
+	putchar('\n');
+	fflush(stdout);
+	screen_free(&screen);
+}
+
+/* Returns the exit status, which is that of a sweep over these seeds. */
+static int
+tell_none(struct request *r, const struct options *options, const struct recurrence *found)
+{
+	struct arena *arena = &r->arena;
+	struct buffer command = {0};
+	struct screen screen = {0};
+
+	screen_add(&screen, SCREEN_TITLE,
+	    !r->real.has_failed ? "No simulation failed, and no failure is known of the stored run"
+				: arena_printf(arena, "No simulation failed as the stored run did (%s)",
+				      failure_words(arena, r->real.failure)));
+	screen_add(&screen, SCREEN_SEEN,
+	    arena_printf(arena, "eddy tried %s with seeds %" PRIu64 " to %" PRIu64 "%s. %" PRIu64 " of them passed.",
+		options->test.program_name, options->test.seed, options->test.seed + found->tried - 1,
+		found->is_out_of_time ? ", until the time was up" : "", found->valid));
+	if (found->likeness == LIKENESS_OTHER)
+		screen_add(&screen, SCREEN_SEEN,
+		    arena_printf(arena, "Seed %" PRIu64 " failed in another way (%s).", found->seed,
+			failure_words(arena, found->failure)));
+	options_command(options, found->likeness == LIKENESS_OTHER ? found->seed : options->test.seed, &command);
+	screen_add(&screen, SCREEN_REPLAY, words_take(arena, &command));
+	screen_add(&screen, SCREEN_HINT,
+	    "--seeds 1000 tries more seeds. If the program has threads, --races locks also varies their order.");
+	screen_print(&screen, stdout);
+	screen_free(&screen);
+	if (found->likeness == LIKENESS_OTHER)
+		return verdict_exit_status(VERDICT_INVALID);
+	return verdict_exit_status(found->valid > 0 ? VERDICT_VALID : VERDICT_UNKNOWN);
+}
+
+/* ---- the command ------------------------------------------------------------------------- */
+
+static int
+search(struct request *r, struct options *options, int (*sim)(int, char *[]))
+{
+	const struct node_options *node = &options->test.cluster.node;
+	struct recurrence found;
+	struct shell_words line;
+	int status;
+
+	if (options->source != NULL)
+		return node_source_simulate(options->source);
+	if ((status = options_build(options)) != 0)
+		return status;
+	if ((node->simulator != NULL && !run_can_simulate(node)) || run_refused(options))
+		return EXIT_CRASH;
+	found = recurrence_find(options, &r->real);
+	if (interrupt_signal() != 0)
+		return EXIT_CRASH;
+	if (found.likeness < LIKENESS_PARTLY)
+		return tell_none(r, options, &found);
+	tell_found(r, &found);
+	line = make_line(r, arena_printf(&r->arena, "%" PRIu64, found.seed));
+	return sim(line.count, line.items);
+}
+
+/* `sim` words the mistakes in a line, and prints the help. */
+static int
+simulate(struct request *r, int (*sim)(int, char *[]))
+{
+	struct shell_words line = make_line(r, NULL);
+	struct buffer text = {0};
+	struct options options;
+	const enum parse parsed = options_parse(&options, COMMAND_SIM, line.count - 1, line.items + 1, &text);
+	const int status = parsed == PARSE_OK ? search(r, &options, sim) : sim(line.count, line.items);
+
+	options_free(&options);
+	buffer_free(&text);
+	return status;
+}
+
+int
+sim_of_run_main(int argc, char *argv[], int (*sim)(int, char *[]))
+{
+	char **run = find_bare_word(argv + 1);
+	struct request r = {0};
+	struct buffer error = {0};
+	int status = EXIT_ARGUMENTS;
+
+	if (run == NULL || !real_run_is_in(*run))
+		return sim(argc, argv);
+	r.folder = *run;
+	r.words = arena_zero(&r.arena, (size_t)argc * sizeof(*r.words));
+	for (int i = 1, count = 0; i < argc; i++)
+		if (argv + i != run)
+			r.words[count++] = argv[i];
+	if (read_request(&r, &error))
+		status = simulate(&r, sim);
+	else
+		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
+	buffer_free(&error);
+	arena_free(&r.arena);
+	return status;
+}

@@ -1,0 +1,86 @@
+/* Text that was printed by mistake is distinguished from a message with a mistake in it. */
+#include "bad_line.h"
+
+#include "encode.h"
+
+/* Returns the first character from `at` on that is not blank, or 0. */
+static char
+first_character(const char *at, const char *end)
+{
+	while (at < end && (*at == ' ' || *at == '\t' || *at == '\r'))
+		at++;
+	return at < end ? *at : '\0';
+}
+
+bool
+bad_line_is_empty(const char *line, size_t length)
+{
+	return first_character(line, line + length) == '\0';
+}
+
+struct breach
+bad_line_empty(struct buffer *cause, const char *before, size_t length)
+{
+	cause->length = 0;
+	buffer_printf(cause, "printed an empty line%s: each line of stdout must be exactly one message",
+	    before != NULL ? " after the one quoted" : "");
+	return (struct breach){.rule = "stdout",
+	    .signature = "printed-an-empty-line",
+	    .cause = buffer_string(cause),
+	    .line = before != NULL ? before : "",
+	    .length = length,
+	    .cuts_off = true};
+}
+
+struct breach
+bad_line_unreadable(struct buffer *cause, const char *line, size_t length, const char *why)
+{
+	static const char mark[] = "\xef\xbb\xbf";
+	const char *end = line + length, *brace = memchr(line, '{', length);
+	struct breach breach = {.rule = "json", .line = line, .length = length, .cuts_off = true};
+
+	cause->length = 0;
+	if (length >= strlen(mark) && memcmp(line, mark, strlen(mark)) == 0) {
+		breach.signature = "printed-a-line-that-begins-with-a-byte";
+		buffer_append_string(
+		    cause, "printed a line that begins with a byte order mark: write UTF-8 without one");
+	} else if (first_character(line, end) != '{') {
+		breach.rule = "stdout";
+		breach.signature = "printed-other-text";
+		buffer_append_string(cause, "printed other text, but stdout is for messages only: log to stderr");
+	} else {
+		breach.signature = "printed-a-message-that-cannot-be-read";
+		buffer_printf(cause, "printed a message that cannot be read: %s%s", why,
+		    first_character(brace + 1, end) == '\'' ? "; JSON needs double quotes" : "");
+	}
+	breach.cause = buffer_string(cause);
+	return breach;
+}
+
+struct breach
+bad_line_address(struct buffer *cause, enum bad_address kind, const char *id, size_t length)
+{
+	static const struct {
+		const char *rule, *signature, *before_id, *after_id;
+	} kinds[] = {
+	    [BAD_SRC] = {"src", "sent-a-message-whose-src-is-not-there", "sent a message whose src ",
+		" does not exist: src must be the node's own id"},
+	    [BAD_DEST] = {"dest", "sent-a-message-whose-dest-is-not-there", "sent a message whose dest ",
+		" does not exist: no node, service or client has that name"},
+	    [BAD_LATE] = {"late-reply", "answered-too-late",
+		"answered too late: ", " has timed out and is gone: answer within 4 s, or not at all"},
+	    [BAD_EARLY] = {"early", NULL, "wrote to ",
+		" before that node had started: on a slow machine Maelstrom would ignore the sender from then on "
+		"(--strict-start makes this an error)"},
+	};
+
+	cause->length = 0;
+	buffer_append_string(cause, kinds[kind].before_id);
+	encode_string(cause, id, length);
+	buffer_append_string(cause, kinds[kind].after_id);
+	return (struct breach){.rule = kinds[kind].rule,
+	    .signature = kinds[kind].signature,
+	    .cause = buffer_string(cause),
+	    .warning = kind == BAD_EARLY,
+	    .cuts_off = kind != BAD_EARLY};
+}

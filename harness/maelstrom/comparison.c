@@ -1,0 +1,261 @@
+/* Walks through both results together. A few fields have a rule of their own, since chance decides them in Jepsen. */
+#include "comparison.h"
+
+#include <sys/param.h>
+
+#include <stdlib.h>
+
+#include "common/toolkit/array.h"
+#include "harness/check/recognition.h"
+#include "harness/explain/finding.h"
+
+/* Where the walk is. */
+struct spot {
+	struct comparison *comparison;
+	struct arena *arena;
+	const char *path, *key;
+	enum difference_kind kind; /* of a difference here */
+};
+
+static void compare(struct spot, const struct value *theirs, const struct value *ours);
+
+/* ---- the rules --------------------------------------------------------------------------- */
+
+static bool
+draws_pictures(const char *key)
+{
+	return recognition_lists(FUNCTIONS("perf", "timeline"), key);
+}
+
+static bool
+is_left_out(const struct value *key)
+{
+	return key->type == VALUE_KEYWORD && (strncmp(key->text, "eddy/", strlen("eddy/")) == 0 ||
+						 strcmp(key->text, "protocol") == 0 || draws_pictures(key->text));
+}
+
+/* Knossos races two searches, and Elle reports the first cycle that it meets. */
+static bool
+is_example(const char *key, const struct value *theirs, const struct value *ours)
+{
+	const struct value *first = evidence_item(theirs, 0);
+
+	if (recognition_lists(FUNCTIONS("analyzer", "configs", "final-paths", "last-op", "model"), key))
+		return true;
+	return evidence_length(ours) > 0 && (value_get(first, "cycle") != NULL || value_get(first, "scc") != NULL);
+}
+
+/* Elle limits its search by the clock. */
+static bool
+has_timed_out(const struct value *result)
+{
+	return value_get(value_get(result, "anomalies"), "cycle-search-timeout") != NULL;
+}
+
+/* Jepsen turns an exception into :error, and Knossos names the :cause for which it gave up. */
+static bool
+has_given_up(const struct value *result)
+{
+	return value_is_keyword(value_get(result, "valid?"), "unknown") &&
+	       (value_get(result, "error") != NULL || value_get(result, "cause") != NULL);
+}
+
+/* Returns whether a checker in these results has come to no end. Then the verdicts above it may be too mild. */
+static bool
+is_undecided(const struct value *result)
+{
+	for (size_t i = 1; result->type == VALUE_MAP && i < result->count; i += 2)
+		if (is_undecided(result->items[i]))
+			return true;
+	return has_given_up(result) || has_timed_out(result);
+}
+
+static bool
+includes(const struct value *ours, const struct value *theirs)
+{
+	for (size_t i = 0; i < evidence_length(theirs); i++)
+		if (!value_is_keyword(theirs->items[i], "cycle-search-timeout") &&
+		    evidence_occurrences(ours, theirs->items[i]) == 0)
+			return false;
+	return true;
+}
+
+/* What Maelstrom has found before it gave up, eddy must find as well. */
+static bool
+is_excused(const char *key, const struct value *result, const struct value *theirs, const struct value *ours)
+{
+	if (strcmp(key, "valid?") == 0)
+		return verdict_of(result) != VERDICT_INVALID && is_undecided(result);
+	if (recognition_lists(FUNCTIONS("anomaly-types", "failures"), key))
+		return is_undecided(result) && includes(ours, theirs);
+	return has_timed_out(result);
+}
+
+/* ---- the walk ---------------------------------------------------------------------------- */
+
+static void
+add_difference(struct spot at, const struct value *theirs, const struct value *ours, bool is_of_items)
+{
+	struct comparison *c = at.comparison;
+
+	ARRAY_GROW(c->differences, c->count, c->capacity);
+	c->differences[c->count++] = (struct difference){
+	    .kind = at.kind, .path = at.path, .theirs = theirs, .ours = ours, .is_of_items = is_of_items};
+	c->worst = MAX(c->worst, at.kind);
+}
+
+static void
+compare_field(struct spot at, const struct value *their_map, const struct value *key, const struct value *theirs,
+    const struct value *ours)
+{
+	if (is_left_out(key))
+		return;
+	at.key = key->type == VALUE_KEYWORD ? key->text : "";
+	at.path = words_join(at.arena, at.path, " ", check_text(at.arena, key));
+	if (is_example(at.key, theirs, ours))
+		at.kind = DIFFERENCE_EXAMPLE;
+	else if (has_given_up(theirs) || is_excused(at.key, their_map, theirs, ours))
+		at.kind = DIFFERENCE_UNDECIDED;
+	compare(at, theirs, ours);
+}
+
+static void
+compare_maps(struct spot at, const struct value *theirs, const struct value *ours)
+{
+	const struct value *maps[] = {theirs, ours};
+	const struct value **values =
+	    arena_zero(at.arena, (theirs->count + ours->count) * sizeof(const struct value *));
+	struct value_table keys = {0};
+
+	for (size_t side = 0; side < 2; side++)
+		for (size_t i = 0; i < maps[side]->count; i += 2)
+			values[2 * value_table_add(&keys, maps[side]->items[i]) + side] = maps[side]->items[i + 1];
+	for (size_t i = 0; i < keys.count; i++)
+		compare_field(at, theirs, keys.values[i], values[2 * i], values[2 * i + 1]);
+	value_table_free(&keys);
+}
+
+/* Returns the items of a collection that another one has less often. */
+static const struct value *
+surplus(struct arena *arena, const struct value *of, const struct value *other)
+{
+	int64_t *counts = arena_zero(arena, (of->count + other->count) * sizeof(*counts));
+	struct value *items = value_collection(arena, VALUE_LIST);
+	struct value_table table = {0};
+
+	for (size_t i = 0; i < other->count; i++)
+		counts[value_table_add(&table, other->items[i])]++;
+	for (size_t i = 0; i < of->count; i++)
+		if (counts[value_table_add(&table, of->items[i])]-- <= 0)
+			value_push(arena, items, of->items[i]);
+	value_table_free(&table);
+	return items;
+}
+
+/* Jepsen's lists of findings often have the order of a hash table. Only a client's own data has one that matters. */
+static bool
+is_unordered(struct spot at, const struct value *value)
+{
+	return value->type == VALUE_SET ||
+	       (value_is_sequence(value) && !recognition_lists(FUNCTIONS("value", "mop"), at.key));
+}
+
+/* If the sides have equally many maps left over, these are compared in their order, to name the field. */
+static void
+compare_items(struct spot at, const struct value *their_items, const struct value *our_items)
+{
+	const struct value *theirs = surplus(at.arena, their_items, our_items),
+			   *ours = surplus(at.arena, our_items, their_items);
+	const enum value_type type = evidence_item(theirs, 0)->type;
+
+	at.comparison->field_count++;
+	if (theirs->count == ours->count && (type == VALUE_MAP || type == VALUE_TAGGED))
+		for (size_t i = 0; i < theirs->count; i++)
+			compare(at, theirs->items[i], ours->items[i]);
+	else if (theirs->count + ours->count > 0)
+		add_difference(at, theirs, ours, true);
+}
+
+static const struct value *
+untagged(const struct value *value)
+{
+	return value != NULL && value->type == VALUE_TAGGED ? value->items[0] : value;
+}
+
+static void
+compare(struct spot at, const struct value *theirs, const struct value *ours)
+{
+	const bool has_parts = theirs != NULL && ours != NULL && at.kind == DIFFERENCE_REAL;
+
+	theirs = untagged(theirs);
+	ours = untagged(ours);
+	if (has_parts && theirs->type == VALUE_MAP && ours->type == VALUE_MAP) {
+		compare_maps(at, theirs, ours);
+	} else if (has_parts && is_unordered(at, theirs) && is_unordered(at, ours)) {
+		compare_items(at, theirs, ours);
+	} else {
+		at.comparison->field_count++;
+		if (theirs == NULL || ours == NULL || !value_equal(theirs, ours))
+			add_difference(at, theirs, ours, false);
+	}
+}
+
+/* ---- eddy's side ------------------------------------------------------------------------- */
+
+static struct net_count
+their_count(const struct value *results, const char *which)
+{
+	const struct value *counts = value_get(value_get(results, "net"), which);
+
+	return (struct net_count){.sent = (uint32_t)evidence_number(counts, "send-count"),
+	    .received = (uint32_t)evidence_number(counts, "recv-count")};
+}
+
+/* Without a whole journal, eddy can only work out the rest of :net from Maelstrom's own counts. */
+static const struct value *
+derived_net(struct maelstrom_run *m)
+{
+	struct net_stats net = {
+	    .clients = their_count(m->theirs, "clients"), .servers = their_count(m->theirs, "servers")};
+
+	net.all.sent = net.clients.sent + net.servers.sent;
+	net.all.received = net.clients.received + net.servers.received;
+	return check_net(&m->run.history.arena, &m->run.history, &(struct check_options){.net = &net});
+}
+
+/* Returns a value as it would come from a file, where a float has only its shortest digits. */
+static const struct value *
+as_written(struct arena *arena, const struct value *value)
+{
+	struct buffer text = {0};
+	const struct value *read;
+	const char *at, *error;
+
+	edn_write(&text, value);
+	at = text.bytes;
+	read = edn_read(arena, &at, at + text.length, &error);
+	buffer_free(&text);
+	return read != NULL ? read : value_copy(arena, value);
+}
+
+struct comparison
+comparison_of(struct maelstrom_run *m)
+{
+	struct comparison c = {.theirs = m->theirs, .ours = m->ours};
+	struct arena *arena = &m->run.history.arena;
+
+	if (value_get(c.ours, "net") == NULL) {
+		c.ours = check_with(arena, c.ours, "net", derived_net(m));
+		c.net_caveat = m->survey.has_journal ? "the journal is not whole" : "the run has no journal";
+	}
+	c.ours = as_written(arena, c.ours);
+	compare((struct spot){.comparison = &c, .arena = arena, .key = "", .kind = DIFFERENCE_REAL}, c.theirs, c.ours);
+	return c;
+}
+
+void
+comparison_free(struct comparison *c)
+{
+	free(c->differences);
+	*c = (struct comparison){0};
+}

@@ -1,0 +1,38 @@
+/* Compares Maelstrom's results for a run with eddy's, field by field. */
+#ifndef COMPARISON_H
+#define COMPARISON_H
+
+#include "maelstrom_run.h"
+
+/* In rising order. */
+enum difference_kind {
+	DIFFERENCE_NONE,
+	DIFFERENCE_EXAMPLE,   /* two searches have chosen other examples for the same finding */
+	DIFFERENCE_UNDECIDED, /* Maelstrom's checker has given up, or has thrown an exception */
+	DIFFERENCE_REAL,
+};
+
+struct difference {
+	enum difference_kind kind;
+	const char *path;                  /* ":stats :by-f :read :count" */
+	const struct value *theirs, *ours; /* NULL: it is missing there */
+	bool is_of_items;                  /* they are the items of a collection that the other side lacks */
+};
+
+struct comparison {
+	const struct value *theirs, *ours; /* the results, as they were compared */
+	const char *net_caveat;            /* why the counts of messages were not compared; NULL: they were */
+	size_t field_count;
+	struct difference *differences;
+	size_t count, capacity;
+	enum difference_kind worst;
+};
+
+/*
+ * Compares a judged run that has results of Maelstrom. It leaves out the keys that only eddy has, and the checkers that
+ * only draw pictures. Texts and values live as long as the run. Call comparison_free() afterwards.
+ */
+struct comparison comparison_of(struct maelstrom_run *);
+void comparison_free(struct comparison *);
+
+#endif

@@ -1,0 +1,61 @@
+/*
+ * Reads a folder that the real Maelstrom has stored into the data that eddy's own runs have. It writes nothing, and
+ * starts no program.
+ *
+ *	jepsen.log    -> flags, crash, unreadable lines       maelstrom_log.h, maelstrom_flags.h, incidents.c
+ *	net-journal   -> counts, answers, trace               fressian.h, net_journal.h, survey.h
+ *	history.edn   -> operations with nodes and clients    playback.h
+ *	results.edn   -> Maelstrom's own results              comparison.h
+ */
+#ifndef MAELSTROM_RUN_H
+#define MAELSTROM_RUN_H
+
+#include "harness/run/run.h"
+#include "maelstrom_flags.h"
+#include "survey.h"
+
+/* It points into itself, so do not move it. All texts and values are in the arena of the history. */
+struct maelstrom_run {
+	const char *folder;
+	bool has_flags; /* otherwise the test has the defaults, and only its workload is known */
+	struct maelstrom_flags flags;
+	struct options options;
+	struct maelstrom_log log;
+	struct survey survey;
+	int64_t origin; /* time 0 of the history, on the clock of the journal */
+
+	/* What could not be read is among the warnings of its history. Its remarks have no times. */
+	struct run run;
+	const struct value *theirs; /* Maelstrom's results; NULL: there are none */
+	const struct value *ours;   /* eddy's by the same rules, after maelstrom_run_judge() */
+};
+
+/* Returns whether the real Maelstrom has stored a run in this folder. */
+bool maelstrom_run_is_in(const char *folder);
+/*
+ * Reads such a folder. The workload, which may be NULL, counts if the folder has no flags. Returns false, with one line
+ * in `error`, if there is no history that can be read. Call maelstrom_run_free() in either case.
+ */
+bool maelstrom_run_read(struct maelstrom_run *, const char *folder, const struct workload *, struct buffer *error);
+/* Reads its messages into an empty trace. */
+void maelstrom_run_trace(struct maelstrom_run *, struct trace *);
+void maelstrom_run_free(struct maelstrom_run *);
+
+/* ---- maelstrom_judge.c ---- */
+
+/* Sets `ours`, and the run's results. These are the same, unless only --strict finds a failure: then they have that. */
+void maelstrom_run_judge(struct maelstrom_run *);
+/*
+ * Adds what only the folder knows to results for its history: the counts of messages, the violations of the protocol,
+ * and time-outs without a cause. As in Maelstrom, a violation changes no verdict, unless the check is `strict`.
+ */
+const struct value *maelstrom_run_complete(struct maelstrom_run *, const struct value *results, bool strict);
+
+/* ---- incidents.c, for maelstrom_run_read() ---- */
+
+/* Adds a violation of the protocol for each line after which Maelstrom has ignored a node. */
+void incidents_add_cutoffs(struct maelstrom_run *);
+/* Reads the ends of the nodes' logs, and sets the run's mishap if a node has made the test crash. */
+void incidents_add_crash(struct maelstrom_run *);
+
+#endif

@@ -1,0 +1,193 @@
+/* Maelstrom notices a crash only at the end. So this shows where the node fell silent, and blames no message. */
+#include "maelstrom_report.h"
+
+#include "finding_crash.h"
+#include "harness/explain/finding_run.h"
+#include "harness/run/workload.h"
+#include "next_command.h"
+#include "page.h"
+#include "report.h"
+#include "scene.h"
+
+/* ---- crashes ----------------------------------------------------------------------------- */
+
+/* Returns the first message that a node got after the last one that it sent, or NULL. */
+static const struct trace_message *
+first_after_silence(const struct trace *trace, int node)
+{
+	const struct trace_message *first = NULL;
+
+	for (size_t i = trace->event_count; i-- > 0;) {
+		const struct trace_message *m = &trace->messages[trace->events[i].message];
+
+		if (trace->events[i].what == TRACE_SEND && m->src == node)
+			break;
+		if (trace->events[i].what == TRACE_RECEIVE && m->dest == node)
+			first = m;
+	}
+	return first;
+}
+
+/* Returns the request of a client from which on a node has answered none, or NULL. */
+static const struct trace_message *
+first_unanswered(const struct transcript *t, int node)
+{
+	const struct trace_message *first = NULL;
+
+	for (size_t i = t->trace->message_count; i-- > 0;) {
+		const struct trace_message *m = &t->trace->messages[i];
+
+		if (m->dest != node || !trace_is_client(t->trace, m->src))
+			continue;
+		if (transcript_entry(t, m)->reply != NULL)
+			break;
+		first = m;
+	}
+	return first;
+}
+
+static void
+tell_silence(struct finding *finding, const char *name)
+{
+	const struct transcript *t = finding->transcript;
+	const int node = trace_is_whole(t->trace) ? trace_endpoint(t->trace, name) : -1;
+	const struct trace_message *got = first_after_silence(t->trace, node), *asked = first_unanswered(t, node);
+
+	finding->moment_count = 0;
+	finding_printf(finding, seen, "Maelstrom does not record when %s crashed.", name);
+	if (got != NULL && transcript_entry(t, got)->row > 0) {
+		finding_message(finding, got);
+		finding_printf(finding, seen,
+		    "%s The journal has no message from it after it got %.60s from %s (row %zu).", finding->seen,
+		    words_article(finding->arena, *got->type != '\0' ? got->type : "message"),
+		    trace_name(t->trace, got->src), transcript_entry(t, got)->row);
+	}
+	if (asked != NULL && asked != got) {
+		finding_message(finding, asked);
+		finding_printf(finding, seen, "%s From row %zu on, no client got an answer from it.", finding->seen,
+		    transcript_entry(t, asked)->row);
+	}
+}
+
+static void
+find_crash(struct finding *finding, const struct run *run)
+{
+	finding_of_crash(finding, run);
+	if (run->mishap.ending.kind == ENDING_EXITED || run->mishap.ending.kind == ENDING_SIGNALLED) {
+		tell_silence(finding, run->mishap.node);
+	} else if (run->mishap.remains.lines == 0) { /* it may have written a part of a line */
+		finding->seen = "Maelstrom got no message from it.";
+		finding->fact = "no-newline";
+	}
+}
+
+bool
+maelstrom_report_find(struct finding *finding, const struct maelstrom_run *m, const struct value *results)
+{
+	const struct evidence evidence = {
+	    .explainer = &m->run.workload->checker.explain,
+	    .history = finding->transcript->history,
+	    .results = results,
+	    .refusals = m->run.workload->liveness.answers,
+	};
+
+	if (m->run.crashed) {
+		find_crash(finding, &m->run);
+		return true;
+	}
+	if (!finding_of_run(finding, &evidence))
+		return false;
+	finding_add_exception(finding, &m->run, &m->options.test.cluster);
+	return true;
+}
+
+/* ---- screens ----------------------------------------------------------------------------- */
+
+void
+maelstrom_report_add_caveats(struct screen *screen, const struct maelstrom_run *m)
+{
+	const struct history *history = &m->run.history;
+	struct arena arena = {0};
+
+	for (size_t i = 0; i < evidence_length(history->warnings); i++)
+		screen_add(
+		    screen, SCREEN_CAVEAT, arena_printf(&arena, "Warning: %s.", history->warnings->items[i]->text));
+	if (history->unfinished != NULL && !m->run.crashed && m->run.verdict == VERDICT_INVALID)
+		screen_add(screen, SCREEN_CAVEAT, arena_printf(&arena, "Warning: %s.", history->unfinished));
+	if (m->theirs != NULL && verdict_of(m->theirs) != m->run.verdict)
+		screen_add(screen, SCREEN_CAVEAT,
+		    arena_printf(&arena, "The run is %s for Maelstrom, but %s.", verdict_name(verdict_of(m->theirs)),
+			m->run.results != m->ours ? "its checkers do not look for this"
+						  : "not for eddy: see `eddy compare`"));
+	for (size_t i = 0; i < m->run.protocol.entry_count; i++)
+		if (m->run.protocol.entries[i].cuts_off)
+			screen_add(screen, SCREEN_CAUSE,
+			    arena_printf(&arena,
+				"After a line that it could not take, Maelstrom ignored all messages of %s.",
+				m->run.protocol.entries[i].node));
+	arena_free(&arena);
+}
+
+void
+maelstrom_report_add_next(struct screen *screen, const struct maelstrom_run *m)
+{
+	struct arena arena = {0};
+
+	if (m->flags.bin != NULL)
+		screen_add(screen, SCREEN_NEXT, next_command_simulate(&arena, m->folder, m->flags.bin));
+	arena_free(&arena);
+}
+
+/* ---- the page ---------------------------------------------------------------------------- */
+
+/* A page without a failure has no screen, so the warnings join its verdict. */
+static const char *
+verdict_words(struct arena *arena, const struct maelstrom_run *m, const struct screen *unshown)
+{
+	const char *both = results_overlooked(arena, m->ours);
+
+	if (both != NULL && verdict_of(m->ours) == VERDICT_VALID)
+		return arena_printf(arena, "The run is %s.", both);
+	return words_join(arena, report_verdict(arena, &m->run), " ", screen_text(arena, unshown, SCREEN_CAVEAT));
+}
+
+void
+maelstrom_report_page(struct maelstrom_run *m, FILE *out)
+{
+	const struct remarks untimed = {0}; /* the nodes' lines have no place in the diagram */
+	const struct screen none = {0};
+	struct trace trace = {0};
+	struct screen screen = {0};
+	struct explanation e;
+	struct recording recording;
+	struct scene scene;
+	bool has_failed;
+
+	maelstrom_run_trace(m, &trace);
+	explanation_begin(&e, &m->run.history, &trace);
+	maelstrom_report_add_caveats(&screen, m);
+	if ((has_failed = maelstrom_report_find(&e.finding, m, m->run.results))) {
+		explanation_finish(&e);
+		screen_add_explanation(&screen, &e, NULL);
+	}
+	recording = (struct recording){
+	    .workload = m->run.workload,
+	    .program = m->flags.bin,
+	    .verdict = verdict_words(&e.arena, m, has_failed ? &none : &screen),
+	    .history = &m->run.history,
+	    .results = m->run.results,
+	    .trace = &trace,
+	    .sent = m->run.net.all.sent,
+	    .lacks_files = true,
+	    .remarks = &untimed,
+	    .claims = &m->run.claims,
+	    .explanation = has_failed ? &e : NULL,
+	    .screen = &screen,
+	};
+	scene_make(&scene, &recording);
+	page_write(&scene, out);
+	scene_free(&scene);
+	screen_free(&screen);
+	explanation_free(&e);
+	trace_free(&trace);
+}
