@@ -24,7 +24,8 @@ usage: ./run.sh                     a case of each node and a planted bug of eac
   --maelstrom           run them under the real Maelstrom: $MAELSTROM, or maelstrom on the PATH.
                         Workloads that it lacks are skipped
   --install-maelstrom   the same, after downloading its release 0.2.4 to a cache directory if there is none
-  --compare             run both harnesses and lay the verdicts side by side
+  --compare             run both harnesses and lay the verdicts side by side; eddy's checkers must also agree
+                        with Maelstrom's about Maelstrom's run
   --deps WHAT           only check (and install) what is needed to build, test, tidy, valgrind, bench or deb, or for
                         `make test-more` (more), parts of which are fuzz, gallery, sweep, pages, languages, manual,
                         arm64 and packages; or for `make test-arm` (arm_system) or `make release` (cross_arm64,

@@ -14,6 +14,7 @@
 #include "harness/cases/cases.h"
 #include "harness/cli/build_command.h"
 #include "harness/cli/check_command.h"
+#include "harness/cli/compare_command.h"
 #include "harness/cli/debug_command.h"
 #include "harness/cli/list_command.h"
 #include "harness/cli/maelstrom_command.h"
@@ -64,6 +65,7 @@ usage(FILE *out)
 	      "       eddy serve                    stored runs in a browser\n"
 	      "       eddy analyze [RUN]            judge a stored run again\n"
 	      "       eddy check HISTORY...         judge histories\n"
+	      "       eddy compare [RUN...]         Maelstrom's results beside eddy's\n"
 	      "       eddy merge --seeds N PART...  judge the parts of a sweep together\n"
 	      "       eddy tla export|validate ...  stored runs against TLA+\n"
 	      "       eddy build NODE.c             compile a node in C\n"
@@ -206,6 +208,7 @@ static const struct command_row {
     {.name = "cases", .run = cases_main},
     {.name = "lab", .run = lab_main},
     {.name = "check", .run = check_main, .limits_memory = true},
+    {.name = "compare", .run = compare_main},
     {.name = "list", .run = list_main},
     {.name = "help", .run = help_main, .lacks_help = true},
     {.name = "version", .run = version_main, .lacks_help = true},

@@ -9,6 +9,7 @@
 
 #include "case_judge.h"
 #include "harness/os/file_read.h"
+#include "harness/report/side_by_side.h"
 
 #define TAIL_LINES  15
 #define OUTPUT_MAX  ((size_t)1 << 20)
@@ -122,6 +123,32 @@ judge(struct case_run *run)
 	buffer_free(&why);
 }
 
+static void
+compare_checkers(struct case_run *run)
+{
+	const char *folder = arena_printf(run->arena, "%s/store/latest", run->directory);
+	struct comparison comparison = {0};
+	struct buffer text = {0};
+	struct maelstrom_run m;
+
+	if (!maelstrom_run_is_in(folder))
+		return;
+	if (!maelstrom_run_read(&m, folder, NULL, &text)) {
+		buffer_append_char(&text, '\n');
+	} else if (m.theirs != NULL) {
+		maelstrom_run_judge(&m);
+		comparison = comparison_of(&m);
+	}
+	if (comparison.worst == DIFFERENCE_REAL)
+		side_by_side_differences(&text, &comparison, false);
+	if (text.length > 0)
+		run->disagreement =
+		    arena_printf(run->arena, "the checkers disagree about %s\n%s", folder, buffer_string(&text));
+	comparison_free(&comparison);
+	maelstrom_run_free(&m);
+	buffer_free(&text);
+}
+
 /* Returns whether to try again, since a planted bug shows in real time only if messages cross by chance. */
 static bool
 must_repeat(const struct case_run *run)
@@ -191,7 +218,9 @@ case_run_ended(struct case_run *run)
 	if (run->engine == ENGINE_SWEEP)
 		return sweep_ended(run);
 	judge(run);
-	return must_repeat(run);
+	if (run->engine == ENGINE_MAELSTROM && run->options->compares)
+		compare_checkers(run);
+	return run->disagreement == NULL && must_repeat(run);
 }
 
 /* ---- its output ------------------------------------------------------------ */

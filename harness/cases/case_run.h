@@ -38,6 +38,7 @@ struct case_run_options {
 	const char *recovery; /* --recovery of ENGINE_TEST, in seconds; NULL: its default */
 	uint64_t seeds;       /* the seeds of a sweep; 0: the numbers above */
 	double sweep_s;       /* how long a sweep continues after these seeds, in seconds */
+	bool compares;        /* eddy's checkers judge each run of Maelstrom, too */
 };
 
 struct case_run {
@@ -62,6 +63,9 @@ struct case_run {
 	bool passed;
 	const char *why;    /* if it has not passed: the reason, in one line */
 	const char *missed; /* the figures that a run in real time has missed, in one line; NULL: none */
+	/* Lines on the fields in which eddy's checkers disagree with Maelstrom's about this run; NULL: there are none.
+	 */
+	const char *disagreement;
 };
 
 /* Prepares a run, whose job the caller starts. `directory` must exist. The run is in the arena. */

@@ -125,7 +125,7 @@ static bool
 agree(const struct row *row)
 {
 	return row->runs[0]->outcome == row->runs[1]->outcome && row->runs[0]->outcome != OUTCOME_FAILED &&
-	       !row->runs[0]->job.timed_out && !row->runs[1]->job.timed_out;
+	       !row->runs[0]->job.timed_out && !row->runs[1]->job.timed_out && row->runs[1]->disagreement == NULL;
 }
 
 /* Makes each column as wide as its heading and its longest cell. */
@@ -174,6 +174,7 @@ row_compare(const struct row *row, struct buffer *out)
 		buffer_printf(out, "  %-9s", engine_verdict(row->runs[i]));
 	}
 	buffer_append_string(out, agree(row) ? "  agree" : "  DIFFER");
+	buffer_append_string(out, row->runs[1]->disagreement != NULL ? " (checkers)" : "");
 }
 
 /* Writes a row whose runs have ended. */
@@ -353,6 +354,8 @@ explain(const struct case_table *view, const struct row *row, const struct case_
 	text.length = 0;
 	case_run_tail(run, &text);
 	printf("  its last lines:\n%s\n", buffer_string(&text));
+	if (run->disagreement != NULL)
+		fputs(run->disagreement, stdout);
 	buffer_free(&text);
 }
 

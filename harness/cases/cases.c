@@ -262,6 +262,10 @@ add_test(struct junit *report, const struct case_table *view, const struct row *
 		case_run_tail(run, &details);
 		test.outcome = JUNIT_FAILED;
 		test.message = view->compare ? "the verdicts differ" : run->why;
+		if (view->compare && row->runs[1]->disagreement != NULL) {
+			test.message = "the checkers disagree";
+			buffer_printf(&details, "\n%s", row->runs[1]->disagreement);
+		}
 		test.details = buffer_string(&details);
 	}
 	junit_add(report, &test);

@@ -189,6 +189,7 @@ cases_parse(struct cases_options *o, int argc, char *argv[])
 		cases_bad("unknown argument: %s (see --help)", *words);
 	if (o->flags != NULL && o->workload == NULL)
 		cases_bad("flags after -- need a --workload");
+	o->run.compares = o->harness == HARNESS_COMPARE;
 	o->counts_runs = o->capacity > 0 && (o->harness == HARNESS_MAELSTROM || o->harness == HARNESS_COMPARE);
 	if (o->capacity == 0)
 		o->capacity = o->harness == HARNESS_SIM ? (int)sysconf(_SC_NPROCESSORS_ONLN) : REAL_TIME_CAPACITY;

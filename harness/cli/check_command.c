@@ -11,6 +11,7 @@
 
 #include "check_doubts.h"
 #include "check_review.h"
+#include "check_screen.h"
 #include "check_words.h"
 #include "harness/child/in_child.h"
 #include "harness/exit.h"
@@ -46,19 +47,18 @@ named(struct arena *arena, const struct options *options, const char *path, cons
 	return map;
 }
 
-/* `run_flags` are those that were taken from the history's run; NULL: none. */
 static void
 answer(struct arena *arena, const struct options *options, const char *path, const struct judgement *judgement,
-    const char *run_flags)
+    const struct checked_run *run)
 {
 	const struct value *results = judgement->results;
 	struct buffer text = {0}, warnings = {0};
 
-	if (run_flags != NULL)
-		results = check_with(arena, results, "eddy/flags", value_string(arena, run_flags));
+	if (run->flags != NULL)
+		results = check_with(arena, results, "eddy/flags", value_string(arena, run->flags));
 	switch (answer_of(options)) {
 	case ANSWER_WORDS:
-		check_words(&text, path, judgement, run_flags);
+		check_screen(path, judgement, run);
 		break;
 	case ANSWER_LINE:
 		check_line(&text, path, results);
@@ -73,7 +73,7 @@ answer(struct arena *arena, const struct options *options, const char *path, con
 		buffer_append_char(&text, '\n');
 	}
 	fputs(buffer_string(&warnings), stderr);
-	fwrite(text.bytes, 1, text.length, stdout);
+	fwrite(buffer_string(&text), 1, text.length, stdout);
 	fflush(stdout);
 	buffer_free(&text);
 	buffer_free(&warnings);
@@ -110,21 +110,17 @@ limit_memory(int64_t mib)
 }
 
 static int
-judge_history(struct history *history, const struct job *job)
+judge_history(const struct checked_run *run, const struct job *job)
 {
-	struct stored_run run;
+	struct arena *arena = &run->history->arena;
 	struct judgement judgement;
-	int status;
 
-	check_run_find(&run, job->path, job->options);
 	status_set(STATUS_RUN, "checking %s", job->path);
-	judgement = check_with_doubts(&history->arena, history, &run.options);
-	check_review(&history->arena, &judgement, job->options, &run);
+	judgement = check_with_doubts(arena, run->history, &run->options);
+	check_review(arena, &judgement, job->options, run);
 	status_clear(STATUS_RUN);
-	answer(&history->arena, job->options, job->path, &judgement, run.flags);
-	status = verdict_exit_status(verdict_of(judgement.results));
-	check_run_free(&run);
-	return status;
+	answer(arena, job->options, job->path, &judgement, run);
+	return verdict_exit_status(verdict_of(judgement.results));
 }
 
 /* Judges one history, in a process of its own. Returns the exit status. */
@@ -132,7 +128,7 @@ static int
 judge_file(void *arg)
 {
 	const struct job *job = arg;
-	struct history history = {0};
+	struct checked_run run;
 	struct buffer error = {0};
 	int status = EXIT_ARGUMENTS;
 	bool loaded;
@@ -140,14 +136,14 @@ judge_file(void *arg)
 	limit_memory(job->options->memory_mib);
 	status_set(STATUS_RUN, "reading %s", job->path);
 	status_tick_while_computing(true);
-	loaded = history_load(&history, job->path, &error);
+	loaded = check_run_read(&run, job->path, job->options, &error);
 	status_clear(STATUS_RUN);
 	if (loaded)
-		status = judge_history(&history, job);
+		status = judge_history(&run, job);
 	else
 		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
 	buffer_free(&error);
-	history_free(&history);
+	check_run_free(&run);
 	return status;
 }
 
@@ -194,7 +190,7 @@ tell_crash(const struct options *options, const char *path, int status)
 	else
 		why = arena_printf(&none.arena, "eddy crashed with status %d", status);
 	judgement = check_unjudged(&none.arena, &none, why);
-	answer(&none.arena, options, path, &judgement, NULL);
+	answer(&none.arena, options, path, &judgement, &(struct checked_run){0});
 	history_free(&none);
 }
 

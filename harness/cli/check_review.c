@@ -1,6 +1,8 @@
 /* Warns of flags without an effect, and adds what a stored run knows beyond its history. */
 #include "check_review.h"
 
+#include "harness/check/unfinished_run.h"
+
 /* ---- flags ------------------------------------------------------------------------------------ */
 
 static void
@@ -48,7 +50,7 @@ add_part(struct arena *arena, struct judgement *judgement, const char *name, con
 
 static void
 add_what_only_the_run_saw(
-    struct arena *arena, struct judgement *judgement, const struct options *user, const struct stored_run *run)
+    struct arena *arena, struct judgement *judgement, const struct options *user, const struct checked_run *run)
 {
 	static const char *const parts[] = {"protocol", "liveness", NULL};
 	const struct value *results = check_run_results(arena, run), *workload = value_get(results, "workload");
@@ -86,9 +88,10 @@ finds_the_same(const struct judgement *judgement, const struct value *stored)
 
 /* Some runs are valid although too little succeeded: the short ones of a sweep, and those without operations. */
 static void
-spare_as_the_run_was(struct arena *arena, struct judgement *judgement, const struct stored_run *run)
+spare_as_the_run_was(struct arena *arena, struct judgement *judgement, const struct checked_run *run)
 {
 	if (verdict_of(judgement->results) == VERDICT_VALID ||
+	    (run->theirs != NULL && history_has_clients(run->history)) ||
 	    !finds_the_same(judgement, check_run_results(arena, run)))
 		return;
 	judgement->results = check_with(arena, judgement->results, "valid?", &value_true);
@@ -97,7 +100,8 @@ spare_as_the_run_was(struct arena *arena, struct judgement *judgement, const str
 }
 
 void
-check_review(struct arena *arena, struct judgement *judgement, const struct options *user, const struct stored_run *run)
+check_review(
+    struct arena *arena, struct judgement *judgement, const struct options *user, const struct checked_run *run)
 {
 	bool was_valid = run->verdict != NULL && strcmp(run->verdict, verdict_name(VERDICT_VALID)) == 0;
 
@@ -105,16 +109,23 @@ check_review(struct arena *arena, struct judgement *judgement, const struct opti
 		warn_of_idle_flags(arena, judgement, user);
 	if (run->warning != NULL)
 		warn(arena, judgement, run->warning);
-	if (run->is_whole && check_run_has(arena, run, "messages.jsonl") && !check_run_has(arena, run, "results.edn"))
-		add_part(arena, judgement, "run",
-		    check_failed(arena, "the run did not end: it crashed, or was interrupted"));
+	if (run->maelstrom != NULL)
+		judgement->results =
+		    maelstrom_run_complete(run->maelstrom, judgement->results, run->options.test.check.strict);
+	judgement->results = check_unfinished(arena, judgement->results, run->history);
 	if (run->verdict == NULL)
 		return;
-	if (was_valid && run->flags != NULL && !check_has_flags(user))
+	if (was_valid && run->history->unfinished == NULL && run->flags != NULL && !check_has_flags(user))
 		spare_as_the_run_was(arena, judgement, run);
 	if (!was_valid && run->is_whole)
 		add_what_only_the_run_saw(arena, judgement, user, run);
-	if (strcmp(verdict_name(verdict_of(judgement->results)), run->verdict) != 0)
+	if (strcmp(verdict_name(verdict_of(judgement->results)), run->verdict) == 0)
+		return;
+	if (run->theirs != NULL)
+		warn(arena, judgement,
+		    arena_printf(arena, "the run itself was %s for Maelstrom: see `eddy compare %s`", run->verdict,
+			run->folder));
+	else
 		warn(arena, judgement,
 		    arena_printf(arena, "the run itself was %s%s%s%s", run->verdict, run->failure != NULL ? ": " : "",
 			run->failure != NULL ? run->failure : "",

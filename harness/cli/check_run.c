@@ -62,14 +62,14 @@ head_of(struct arena *arena, const char *folder, const char *name)
 	return head;
 }
 
-bool
-check_run_has(struct arena *arena, const struct stored_run *run, const char *name)
+static bool
+has_file(struct checked_run *run, const char *name)
 {
-	return access(arena_printf(arena, "%s/%s", run->folder, name), F_OK) == 0;
+	return access(arena_printf(&run->arena, "%s/%s", run->folder, name), F_OK) == 0;
 }
 
 const struct value *
-check_run_results(struct arena *arena, const struct stored_run *run)
+check_run_results(struct arena *arena, const struct checked_run *run)
 {
 	const char *path = arena_printf(arena, "%s/results.edn", run->folder), *cursor, *why;
 	struct buffer text = {0};
@@ -96,7 +96,7 @@ text_under(const struct value *entry, const char *key)
  * Maelstrom's runs. Other tests of Jepsen have flags of the same names with other meanings.
  */
 static const char *
-find_command(struct stored_run *run)
+find_command(struct checked_run *run)
 {
 	static const char label[] = "Command line:\n";
 	const char *json = head_of(&run->arena, run->folder, "test.json"), *cursor = json, *error, *log;
@@ -113,7 +113,7 @@ find_command(struct stored_run *run)
 		return NULL;
 	log += strlen(label);
 	log = arena_copy(&run->arena, log, strcspn(log, "\r\n"));
-	if (!check_run_has(&run->arena, run, "messages.jsonl")) /* only eddy writes that */
+	if (!has_file(run, "messages.jsonl")) /* only eddy writes that */
 		return strstr(log, " --bin") != NULL ? log : NULL;
 	if (run->verdict == NULL && (results = check_run_results(&run->arena, run)) != NULL)
 		run->verdict = verdict_name(verdict_of(results));
@@ -131,12 +131,8 @@ value_of(const struct shell_words *words, const char *name)
 		const struct flag *flag = flag_of_word(word, IN_RUN);
 
 		taken = flag_word_count(flag, word);
-		if (flag == NULL || strcmp(flag->name, name) != 0)
-			continue;
-		if (taken == 2)
-			value = words->items[i + 1];
-		else
-			value = word[1] != '-' ? word + 2 : word + strcspn(word, "=") + (strchr(word, '=') != NULL);
+		if (flag != NULL && strcmp(flag->name, name) == 0)
+			value = flag_word_value(flag, (const char *const *)words->items + i);
 	}
 	return value;
 }
@@ -205,7 +201,7 @@ joined(struct arena *arena, const struct workload *workload, const struct shell_
 }
 
 static void
-take_flags(struct stored_run *run, const struct shell_words *command, const struct workload *workload,
+take_flags(struct checked_run *run, const struct shell_words *command, const struct workload *workload,
     const struct options *user)
 {
 	struct shell_words words = {.arena = &run->arena};
@@ -240,18 +236,13 @@ check_has_flags(const struct options *user)
 	return false;
 }
 
-void
-check_run_find(struct stored_run *run, const char *path, const struct options *user)
+static void
+take_command(struct checked_run *run, const struct options *user)
 {
 	struct shell_words words = {.arena = &run->arena};
+	const char *command = find_command(run), *name;
 	const struct workload *workload;
-	const char *command, *name;
 
-	*run = (struct stored_run){.options = *user};
-	run->options.arena = (struct arena){0};
-	if ((run->folder = folder_of(&run->arena, path, &run->is_whole)) == NULL)
-		return;
-	command = find_command(run);
 	if (command == NULL || (!run->is_whole && check_has_flags(user)))
 		return;
 	if (!split(&words, command)) {
@@ -267,9 +258,99 @@ check_run_find(struct stored_run *run, const char *path, const struct options *u
 	take_flags(run, &words, workload, user);
 }
 
-void
-check_run_free(struct stored_run *run)
+/* ---- Maelstrom's runs ---------------------------------------------------------------------------- */
+
+static void
+take_maelstrom_flags(struct checked_run *run, const struct maelstrom_flags *f, const struct options *user)
 {
+	take_flags(run, &f->words, workload_find(value_of(&f->words, "workload")), user);
+}
+
+static void
+take_their_results(struct checked_run *run, const struct value *theirs)
+{
+	run->theirs = theirs != NULL ? value_copy(&run->arena, theirs) : NULL;
+	run->verdict = theirs != NULL ? verdict_name(verdict_of(theirs)) : NULL;
+}
+
+static bool
+read_maelstrom_folder(struct checked_run *run, const struct options *user, struct buffer *error)
+{
+	struct maelstrom_run *m = run->maelstrom = arena_alloc(&run->arena, sizeof(*m));
+
+	run->history = &m->run.history;
+	if (!maelstrom_run_read(m, run->folder, user->test.workload, error))
+		return false;
+	if (m->has_flags)
+		take_maelstrom_flags(run, &m->flags, user);
+	run->options.test.as_maelstrom = true;
+	take_their_results(run, m->theirs);
+	return true;
+}
+
+/* Of one file in such a folder, the messages are not read. */
+static void
+take_maelstrom_folder(struct checked_run *run, const struct options *user)
+{
+	struct maelstrom_run m;
+
+	maelstrom_run_open(&m, run->folder);
+	if (m.has_flags && !check_has_flags(user) && run->history->command == NULL)
+		take_maelstrom_flags(run, &m.flags, user);
+	if (m.theirs == NULL && m.log.has_opened_journal && !m.log.is_analysed && !check_has_flags(user) &&
+	    run->history->unfinished == NULL)
+		history_break_off(
+		    run->history, HISTORY_UNFINISHED "its folder has no results, and `eddy why` tells more");
+	take_their_results(run, m.theirs);
+	maelstrom_run_free(&m);
+}
+
+/* The command of `maelstrom demo` names no program, and does not tell what was tested. */
+static void
+take_maelstrom_log(struct checked_run *run, const struct options *user)
+{
+	struct maelstrom_flags f;
+
+	maelstrom_flags_read(&f, &run->arena, run->history->command, &(struct maelstrom_log){0});
+	if (f.bin != NULL)
+		take_maelstrom_flags(run, &f, user);
+}
+
+/* ---- any run ------------------------------------------------------------------------------------- */
+
+bool
+check_run_read(struct checked_run *run, const char *path, const struct options *user, struct buffer *error)
+{
+	bool is_of_maelstrom;
+
+	*run = (struct checked_run){.options = *user};
+	run->options.arena = (struct arena){0};
+	run->folder = folder_of(&run->arena, path, &run->is_whole);
+	is_of_maelstrom = run->folder != NULL && maelstrom_run_is_in(run->folder);
+	if (is_of_maelstrom && run->is_whole)
+		return read_maelstrom_folder(run, user, error);
+
+	run->history = arena_zero(&run->arena, sizeof(*run->history));
+	if (!history_load(run->history, path, error))
+		return false;
+	if (is_of_maelstrom)
+		take_maelstrom_folder(run, user);
+	if (run->history->command != NULL)
+		take_maelstrom_log(run, user);
+	else if (run->folder != NULL && !is_of_maelstrom)
+		take_command(run, user);
+	if (run->is_whole && has_file(run, "messages.jsonl") && !has_file(run, "results.edn"))
+		history_break_off(run->history, "the run did not end: it crashed, or was interrupted");
+	return true;
+}
+
+void
+check_run_free(struct checked_run *run)
+{
+	if (run->maelstrom != NULL)
+		maelstrom_run_free(run->maelstrom);
+	else
+		history_free(run->history);
 	options_free(&run->options);
 	arena_free(&run->arena);
 }

@@ -2,10 +2,14 @@
 #ifndef CHECK_RUN_H
 #define CHECK_RUN_H
 
-#include "harness/options/options.h"
+#include "harness/maelstrom/maelstrom_run.h"
 
-/* What the folder of a run says about it. */
-struct stored_run {
+/* A history, and what the folder of its run says about it. */
+struct checked_run {
+	struct history *history;
+	struct maelstrom_run *maelstrom; /* it owns the history; NULL: the path is no folder of Maelstrom */
+	const struct value *theirs;      /* Maelstrom's results for the run; NULL: there are none */
+
 	struct options options; /* the user's, with the run's flags where the user gave none */
 	const char *folder;     /* NULL: the path is no part of a run */
 	bool is_whole;          /* the user has named the folder, not a file in it */
@@ -17,16 +21,16 @@ struct stored_run {
 };
 
 /*
- * Finds the run that a path belongs to, by its test.json or else its jepsen.log. Its flags are taken if the path
- * is its folder, or if it is one of its histories and the user has given no flags. Otherwise the options are just the
- * user's, which are borrowed in any case. No program of the folder is run. Call check_run_free() afterwards.
+ * Reads the history at a path, and finds its run by test.json or jepsen.log. The run's flags are taken if the path is
+ * its folder or a log of Maelstrom, or if it is one of its histories and the user has given no flags. Otherwise the
+ * options are just the user's, which are borrowed in any case. No program of the folder is run.
+ *
+ * Returns false, with one line in `error`, if there is no history. Call check_run_free() in either case.
  */
-void check_run_find(struct stored_run *, const char *path, const struct options *user);
-void check_run_free(struct stored_run *);
-/* Whether the run's folder has a file of this name. */
-bool check_run_has(struct arena *, const struct stored_run *, const char *name);
+bool check_run_read(struct checked_run *, const char *path, const struct options *user, struct buffer *error);
+void check_run_free(struct checked_run *);
 /* What its results.edn holds, in the arena; NULL: nothing that can be read. */
-const struct value *check_run_results(struct arena *, const struct stored_run *);
+const struct value *check_run_results(struct arena *, const struct checked_run *);
 
 /* Whether the user has given the flag of this name, in any of its spellings. */
 bool check_has_flag(const struct options *user, const char *name);

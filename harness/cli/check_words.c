@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "harness/run/workload.h"
+#include "harness/explain/words.h"
 #include "harness/value/excerpt.h"
 
 #define VALUE_MAX 200 /* bytes of a value that is shown */
@@ -67,20 +67,6 @@ add_availability(struct buffer *text, const struct value *availability)
 
 /* ---- the whole answer --------------------------------------------------------------------- */
 
-static void
-add_counts(struct buffer *text, const struct history *history)
-{
-	static const char *const outcomes[] = {"invoked", "succeeded", "failed", "with an unknown outcome"};
-	size_t counts[OP_INFO + 1] = {0};
-
-	for (size_t i = 0; i < history->count; i++)
-		if (op_is_client(&history->ops[i]))
-			counts[history->ops[i].type]++;
-	for (int type = OP_OK; type <= OP_INFO; type++)
-		if (counts[type] > 0 || type == OP_OK)
-			buffer_printf(text, "%s%zu %s", type > OP_OK ? ", " : "", counts[type], outcomes[type]);
-}
-
 void
 check_warnings(struct buffer *text, const char *prefix, const struct value *results)
 {
@@ -92,46 +78,52 @@ check_warnings(struct buffer *text, const char *prefix, const struct value *resu
 	}
 }
 
-static void
-add_subject(struct buffer *text, const struct judgement *judgement, const char *run_flags)
+const char *
+check_reading(struct arena *arena, const struct judgement *judgement, const char *run_flags)
 {
-	const struct value *unused = value_get(value_get(judgement->results, "workload"), "eddy/unused");
+	const struct value *workload = value_get(judgement->results, "workload"),
+			   *unused = value_get(workload, "eddy/unused");
+	struct buffer text = {0};
 
-	buffer_printf(text, "judged as %s", judgement->name);
+	if (judgement->name == NULL || value_get(workload, "error") != NULL)
+		return NULL;
+	buffer_printf(&text, "The history was judged as %s", judgement->name);
 	if (judgement->has_pairs)
-		buffer_append_string(text, " for each key");
+		buffer_append_string(&text, " for each key");
 	for (const char *const *key = judgement->keys; key != NULL && *key != NULL; key++)
-		buffer_printf(text, "%s :%s", key == judgement->keys ? " for each" : " and", *key);
-	buffer_append_string(text, "; operations: ");
-	add_counts(text, judgement->history);
-	for (size_t i = 0; unused != NULL && i < unused->count; i++)
-		buffer_printf(text, "%s :%s", i == 0 ? "; not used:" : ",", unused->items[i]->text);
-	buffer_append_char(text, '\n');
+		buffer_printf(&text, "%s :%s", key == judgement->keys ? " for each" : " and", *key);
 	if (run_flags != NULL)
-		buffer_printf(text, "with the flags of the run: %s\n", run_flags);
+		buffer_printf(&text, ", with the flags of its run (%s)", run_flags);
+	for (size_t i = 0; unused != NULL && i < unused->count; i++)
+		buffer_printf(&text, "%s :%s", i == 0 ? ". These fields were not used:" : ",", unused->items[i]->text);
+	buffer_append_char(&text, '.');
+	return words_take(arena, &text);
+}
+
+void
+check_reasons(struct buffer *text, const struct value *results)
+{
+	const char *reason = results_unknown_reason(results);
+
+	if (reason != NULL)
+		buffer_printf(text, "  %s\n", reason);
+	add_explanation(text, value_get(results, "workload"));
+	add_stats(text, value_get(results, "stats"));
+	add_availability(text, value_get(results, "availability"));
 }
 
 void
 check_words(struct buffer *text, const char *path, const struct judgement *judgement, const char *run_flags)
 {
-	const struct value *results = judgement->results, *workload = value_get(results, "workload");
-	const char *reason = results_unknown_reason(results);
 	struct arena arena = {0};
-	const bool is_of_maelstrom = judgement->is_workload && !workload_find(judgement->name)->maelstrom_lacks;
-	const char *both = is_of_maelstrom ? results_overlooked(&arena, results) : NULL;
+	const char *reading = check_reading(&arena, judgement, run_flags);
 
-	buffer_printf(text, "%s: %s\n", path, verdict_name(verdict_of(results)));
-	if (both != NULL)
-		buffer_printf(text, "  %s\n", both);
+	buffer_printf(text, "%s: %s\n", path, verdict_name(verdict_of(judgement->results)));
+	check_reasons(text, judgement->results);
+	check_warnings(text, "  ", judgement->results);
+	if (reading != NULL)
+		buffer_printf(text, "%s\n", reading);
 	arena_free(&arena);
-	if (reason != NULL)
-		buffer_printf(text, "  %s\n", reason);
-	add_explanation(text, workload);
-	check_warnings(text, "  ", results);
-	add_stats(text, value_get(results, "stats"));
-	add_availability(text, value_get(results, "availability"));
-	if (judgement->name != NULL && value_get(workload, "error") == NULL)
-		add_subject(text, judgement, run_flags);
 }
 
 void

@@ -4,10 +4,14 @@
 
 #include "check_judge.h"
 
+/* Appends the checkers' own lines on why the results are not valid. */
+void check_reasons(struct buffer *, const struct value *results);
 /*
- * Appends the answer in words: the verdict, then what is wrong and which operations show it, and last what was judged.
- * `run_flags` are those that were taken from the history's run; NULL: none.
+ * Returns a sentence on what the history was judged as, or NULL if nothing was judged. `run_flags` are those that were
+ * taken from the history's run; NULL: none.
  */
+const char *check_reading(struct arena *, const struct judgement *, const char *run_flags);
+/* Appends a whole answer in plain lines, for a lab: the verdict, the reasons, the warnings and that sentence. */
 void check_words(struct buffer *, const char *path, const struct judgement *, const char *run_flags);
 /* Appends a line for each warning, with the prefix in front. */
 void check_warnings(struct buffer *, const char *prefix, const struct value *results);

@@ -18,12 +18,14 @@
 #include "harness/exit.h"
 #include "harness/explain/explanation.h"
 #include "harness/options/command_flags.h"
+#include "harness/report/maelstrom_report.h"
 #include "harness/report/markup.h"
 #include "harness/report/store_index.h"
 #include "harness/search/stored_test.h"
 #include "http.h"
 
 #define PORT "8080"
+#define PAGE "report.html"
 
 static const char usage[] =
     "usage: eddy serve [--store DIR] [-p N] [-b ADDRESS]\n"
@@ -89,6 +91,8 @@ send_listing(const struct http_exchange *exchange, const char *path)
 		return;
 	count = scandir(path, &entries, NULL, alphasort);
 	fputs("<!DOCTYPE html><html lang=\"en\"><meta charset=\"utf-8\"><title>Files</title><ul>\n", out);
+	if (maelstrom_run_is_in(path))
+		fputs("<li><a href=\"" PAGE "\">" PAGE "</a> (made by eddy)\n", out);
 	for (int i = 0; i < count; i++) {
 		if (entries[i]->d_name[0] != '.') {
 			fputs("<li><a href=\"", out);
@@ -102,6 +106,24 @@ send_listing(const struct http_exchange *exchange, const char *path)
 	if (count >= 0)
 		free(entries);
 	fputs("</ul></html>\n", out);
+}
+
+/* The page of one of Maelstrom's runs is made for each request, so that nothing is written into its folder. */
+static void
+send_maelstrom_page(const struct http_exchange *exchange, const char *folder)
+{
+	struct maelstrom_run m;
+	struct buffer error = {0};
+
+	if (!maelstrom_run_read(&m, folder, NULL, &error)) {
+		http_refuse(
+		    exchange, "500 Internal Server Error", "The run cannot be read, and `eddy check` says why.\n");
+	} else if (http_begin(exchange, "200 OK", type_of(PAGE))) {
+		maelstrom_run_judge(&m);
+		maelstrom_report_page(&m, exchange->out);
+	}
+	maelstrom_run_free(&m);
+	buffer_free(&error);
 }
 
 /* ---- requests --------------------------------------------------------------------------- */
@@ -139,6 +161,36 @@ find_file(const char *store, const char *path, char found[PATH_MAX])
 	       (found[length] == '/' || found[length] == '\0');
 }
 
+/* Returns whether a link in a folder, or in its own folders, leads out of the store. */
+static bool
+leads_outside(const char *store, const char *path, int depth)
+{
+	char found[PATH_MAX], below[PATH_MAX];
+	bool leads = !find_file(store, path, found);
+	DIR *folder = !leads && depth > 0 ? opendir(found) : NULL;
+
+	if (folder == NULL)
+		return leads;
+	for (const struct dirent *entry; !leads && (entry = readdir(folder)) != NULL;)
+		if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0)
+			leads = snprintf(below, sizeof(below), "%s/%s", path, entry->d_name) >= (int)sizeof(below) ||
+				leads_outside(store, below, depth - 1);
+	closedir(folder);
+	return leads;
+}
+
+/* Finds the run of Maelstrom whose page this path names. The page quotes its files, so they must be in the store. */
+static bool
+find_maelstrom_run(const char *store, const char *path, char found[PATH_MAX])
+{
+	const char *name = strrchr(path, '/') + 1;
+	char folder[PATH_MAX];
+
+	snprintf(folder, sizeof(folder), "%.*s", (int)(name - path), path);
+	return strcmp(name, PAGE) == 0 && find_file(store, folder, found) && maelstrom_run_is_in(found) &&
+	       !leads_outside(store, folder, 2);
+}
+
 /* Relative links in a folder's page need the slash at the end of its address. */
 static void
 answer_folder(const struct http_exchange *exchange, const char *store, const char *path, const char *folder)
@@ -153,6 +205,9 @@ answer_folder(const struct http_exchange *exchange, const char *store, const cha
 			fprintf(out, strchr("/-_.", *at) != NULL || (*at >= '0' && *at <= 'z') ? "%c" : "%%%02x",
 			    (unsigned char)*at);
 		fputs("/\r\n\r\n", out);
+	} else if (strcmp(folder, store) == 0 && !maelstrom_run_is_in(store)) {
+		if (http_begin(exchange, "200 OK", type_of(PAGE)))
+			index_serve(store, out);
 	} else if (snprintf(page, sizeof(page), "%s/index.html", path) < (int)sizeof(page) &&
 		   find_file(store, page, page)) {
 		send_file(exchange, page);
@@ -169,8 +224,10 @@ answer(void *arg, const struct http_exchange *exchange)
 	struct stat status;
 
 	decode_path(path);
-	if (!find_file(store, path, found) || stat(found, &status) != 0 ||
-	    (!S_ISDIR(status.st_mode) && !S_ISREG(status.st_mode)))
+	if (find_maelstrom_run(store, path, found))
+		send_maelstrom_page(exchange, found);
+	else if (!find_file(store, path, found) || stat(found, &status) != 0 ||
+		 (!S_ISDIR(status.st_mode) && !S_ISREG(status.st_mode)))
 		http_refuse(exchange, "404 Not Found", "");
 	else if (S_ISDIR(status.st_mode))
 		answer_folder(exchange, store, path, found);
@@ -204,13 +261,15 @@ serve(struct arena *arena, const char *directory, const char *host, int port)
 								    : "--port 0 takes a free one");
 		return EXIT_ARGUMENTS;
 	}
-	if (!index_write(store, &error))
+	if (!maelstrom_run_is_in(store) && !index_write(store, &error))
 		fprintf(stderr, "eddy serve: %s\n", buffer_string(&error));
 	buffer_free(&error);
 	url = arena_printf(arena, strchr(host, ':') != NULL ? "http://[%s]:%d" : "http://%s:%d", host, port);
 	printf("%s is at %s/ until you press Ctrl-C\n", directory, url);
 	if (access(arena_printf(arena, "%s/" EXPLANATION_FILE, latest), F_OK) == 0)
 		printf("The last failure: %s%s/report.html\n", url, latest + strlen(directory));
+	else if (maelstrom_run_is_in(latest))
+		printf("Maelstrom's last run: %s%s/" PAGE "\n", url, latest + strlen(directory));
 	if (!address.is_loopback)
 		printf("Anyone who can reach this machine can read it.\n");
 	fflush(stdout);

@@ -66,7 +66,7 @@ find(struct finding *finding, const struct stored_run *run, const char *text)
 	const struct evidence evidence = stored_run_evidence(run);
 
 	if (text == NULL && run->maelstrom != NULL)
-		return maelstrom_report_find(finding, run->maelstrom, run->results);
+		return maelstrom_report_find(finding, run->maelstrom, &evidence);
 	if (text == NULL)
 		return finding_of_run(finding, &evidence);
 	return finding_of_subject(finding, read_value(finding->arena, text)) ||
@@ -227,8 +227,8 @@ why_main(int argc, char *argv[])
 		status = 0;
 	} else if (stored_run_read(&run, buffer_string(&path), request.workload, &error)) {
 		if (run.trace.message_count == 0)
-			fprintf(stderr, "eddy why: there is no %s, so the explanation uses only the history\n",
-			    run.maelstrom != NULL ? "journal of messages" : "messages.jsonl");
+			fprintf(stderr, "eddy why: %s, so the explanation uses only the history\n",
+			    run.maelstrom != NULL ? "no messages could be read" : "there is no messages.jsonl");
 		status =
 		    request.code ? tell_code(&run, buffer_string(&path)) : tell(&run, buffer_string(&path), &request);
 	} else {

@@ -9,12 +9,15 @@
 #include "harness/check/recognition.h"
 #include "harness/explain/finding.h"
 
+#define TIME_OUT "cycle-search-timeout"
+
 /* Where the walk is. */
 struct spot {
 	struct comparison *comparison;
 	struct arena *arena;
 	const char *path, *key;
 	enum difference_kind kind; /* of a difference here */
+	bool has_searched_less;    /* this is in a result in which Elle may have missed cycles */
 };
 
 static void compare(struct spot, const struct value *theirs, const struct value *ours);
@@ -34,22 +37,58 @@ is_left_out(const struct value *key)
 						 strcmp(key->text, "protocol") == 0 || draws_pictures(key->text));
 }
 
-/* Knossos races two searches, and Elle reports the first cycle that it meets. */
+static bool
+are_cycles(const struct value *examples)
+{
+	return value_get(evidence_item(examples, 0), "cycle") != NULL ||
+	       value_get(evidence_item(examples, 0), "scc") != NULL;
+}
+
+/* Knossos races two searches. Elle reports the first cycle that it meets, and the first two lists that clash. */
 static bool
 is_example(const char *key, const struct value *theirs, const struct value *ours)
 {
-	const struct value *first = evidence_item(theirs, 0);
-
-	if (recognition_lists(FUNCTIONS("analyzer", "configs", "final-paths", "last-op", "model"), key))
+	if (recognition_lists(FUNCTIONS("analyzer", "configs", "final-paths", "last-op", "model", "values"), key))
 		return true;
-	return evidence_length(ours) > 0 && (value_get(first, "cycle") != NULL || value_get(first, "scc") != NULL);
+	return are_cycles(theirs) && are_cycles(ours);
+}
+
+/* For registers, Maelstrom takes a time-out out of the anomalies. That shows only if it was the only one. */
+static bool
+hides_time_out(const struct value *result)
+{
+	const struct value *anomalies = value_get(result, "anomalies");
+
+	return verdict_of(result) == VERDICT_VALID && anomalies != NULL && anomalies->type == VALUE_MAP &&
+	       anomalies->count == 0;
 }
 
 /* Elle limits its search by the clock. */
 static bool
 has_timed_out(const struct value *result)
 {
-	return value_get(value_get(result, "anomalies"), "cycle-search-timeout") != NULL;
+	return value_get(value_get(result, "anomalies"), TIME_OUT) != NULL || hides_time_out(result);
+}
+
+/* After a hidden time-out, or if other cycles imply them, an invalid result lacks kinds of cycle that eddy has. */
+static bool
+lacks_cycles(const struct value *theirs, const struct value *ours)
+{
+	const struct value *all = value_get(ours, "anomalies"), *found = value_get(theirs, "anomalies");
+
+	for (size_t i = 0;
+	     verdict_of(theirs) == VERDICT_INVALID && all != NULL && all->type == VALUE_MAP && i < all->count; i += 2)
+		if (are_cycles(all->items[i + 1]) && value_find(found, all->items[i]) == NULL &&
+		    evidence_occurrences(value_get(theirs, "anomaly-types"), all->items[i]) == 0)
+			return true;
+	return false;
+}
+
+/* If its search has not found a cycle that must be there, Elle says only that one exists. */
+static bool
+is_sign_of_time_out(const char *anomaly)
+{
+	return strcmp(anomaly, TIME_OUT) == 0 || strstr(anomaly, "-cycle-exists") != NULL;
 }
 
 /* Jepsen turns an exception into :error, and Knossos names the :cause for which it gave up. */
@@ -70,25 +109,35 @@ is_undecided(const struct value *result)
 	return has_given_up(result) || has_timed_out(result);
 }
 
+/* Returns whether eddy has all that Maelstrom has found. */
 static bool
 includes(const struct value *ours, const struct value *theirs)
 {
 	for (size_t i = 0; i < evidence_length(theirs); i++)
-		if (!value_is_keyword(theirs->items[i], "cycle-search-timeout") &&
+		if (!is_sign_of_time_out(evidence_name(theirs->items[i])) &&
 		    evidence_occurrences(ours, theirs->items[i]) == 0)
 			return false;
 	return true;
 }
 
-/* What Maelstrom has found before it gave up, eddy must find as well. */
+/* What Maelstrom has found before it gave up, eddy must find as well. `map` is Maelstrom's, and has the field. */
 static bool
-is_excused(const char *key, const struct value *result, const struct value *theirs, const struct value *ours)
+is_excused(struct spot at, const struct value *map, const struct value *theirs, const struct value *ours)
 {
-	if (strcmp(key, "valid?") == 0)
-		return verdict_of(result) != VERDICT_INVALID && is_undecided(result);
-	if (recognition_lists(FUNCTIONS("anomaly-types", "failures"), key))
-		return is_undecided(result) && includes(ours, theirs);
-	return has_timed_out(result);
+	if (strcmp(at.key, "valid?") == 0 && verdict_of(map) == VERDICT_VALID)
+		return hides_time_out(map) || hides_time_out(value_get(map, "workload"));
+	if (strcmp(at.key, "valid?") == 0)
+		return value_is_keyword(theirs, "unknown") && is_undecided(map);
+	if (strcmp(at.key, "failures") == 0)
+		return is_undecided(map) && includes(ours, theirs);
+	if (!at.has_searched_less)
+		return false;
+	if (strcmp(at.key, "anomaly-types") == 0)
+		return includes(ours, theirs);
+	if (strcmp(at.key, "anomalies") == 0)
+		return ours == NULL || ours->type != VALUE_MAP;
+	return recognition_lists(FUNCTIONS("not", "also-not"), at.key) || is_sign_of_time_out(at.key) ||
+	       (theirs == NULL && are_cycles(ours));
 }
 
 /* ---- the walk ---------------------------------------------------------------------------- */
@@ -114,7 +163,7 @@ compare_field(struct spot at, const struct value *their_map, const struct value 
 	at.path = words_join(at.arena, at.path, " ", check_text(at.arena, key));
 	if (is_example(at.key, theirs, ours))
 		at.kind = DIFFERENCE_EXAMPLE;
-	else if (has_given_up(theirs) || is_excused(at.key, their_map, theirs, ours))
+	else if (has_given_up(theirs) || is_excused(at, their_map, theirs, ours))
 		at.kind = DIFFERENCE_UNDECIDED;
 	compare(at, theirs, ours);
 }
@@ -127,6 +176,7 @@ compare_maps(struct spot at, const struct value *theirs, const struct value *our
 	    arena_zero(at.arena, (theirs->count + ours->count) * sizeof(const struct value *));
 	struct value_table keys = {0};
 
+	at.has_searched_less |= has_timed_out(theirs) || lacks_cycles(theirs, ours);
 	for (size_t side = 0; side < 2; side++)
 		for (size_t i = 0; i < maps[side]->count; i += 2)
 			values[2 * value_table_add(&keys, maps[side]->items[i]) + side] = maps[side]->items[i + 1];
@@ -136,7 +186,7 @@ compare_maps(struct spot at, const struct value *theirs, const struct value *our
 }
 
 /* Returns the items of a collection that another one has less often. */
-static const struct value *
+static struct value *
 surplus(struct arena *arena, const struct value *of, const struct value *other)
 {
 	int64_t *counts = arena_zero(arena, (of->count + other->count) * sizeof(*counts));
@@ -160,15 +210,33 @@ is_unordered(struct spot at, const struct value *value)
 	       (value_is_sequence(value) && !recognition_lists(FUNCTIONS("value", "mop"), at.key));
 }
 
-/* If the sides have equally many maps left over, these are compared in their order, to name the field. */
+static int
+by_key(const void *a, const void *b)
+{
+	const struct value *const *x = a, *const *y = b;
+	bool comparable;
+
+	return value_compare(evidence_field(*x, "key"), evidence_field(*y, "key"), &comparable);
+}
+
+static void
+sort_by_key(struct value *maps)
+{
+	if (value_get(evidence_item(maps, 0), "key") != NULL)
+		qsort(maps->items, maps->count, sizeof(const struct value *), by_key);
+}
+
+/* If the sides have equally many maps left over, these are compared in pairs, to name the field. */
 static void
 compare_items(struct spot at, const struct value *their_items, const struct value *our_items)
 {
-	const struct value *theirs = surplus(at.arena, their_items, our_items),
-			   *ours = surplus(at.arena, our_items, their_items);
+	struct value *theirs = surplus(at.arena, their_items, our_items),
+		     *ours = surplus(at.arena, our_items, their_items);
 	const enum value_type type = evidence_item(theirs, 0)->type;
 
 	at.comparison->field_count++;
+	sort_by_key(theirs);
+	sort_by_key(ours);
 	if (theirs->count == ours->count && (type == VALUE_MAP || type == VALUE_TAGGED))
 		for (size_t i = 0; i < theirs->count; i++)
 			compare(at, theirs->items[i], ours->items[i]);
@@ -248,6 +316,9 @@ comparison_of(struct maelstrom_run *m)
 		c.ours = check_with(arena, c.ours, "net", derived_net(m));
 		c.net_caveat = m->survey.has_journal ? "the journal is not whole" : "the run has no journal";
 	}
+	if (m->log.test != NULL && maelstrom_log_option(arena, &m->log, "availability") == NULL &&
+	    value_get(c.theirs, "availability") == NULL)
+		c.ours = check_with(arena, c.ours, "availability", NULL); /* early releases lack that checker */
 	c.ours = as_written(arena, c.ours);
 	compare((struct spot){.comparison = &c, .arena = arena, .key = "", .kind = DIFFERENCE_REAL}, c.theirs, c.ours);
 	return c;

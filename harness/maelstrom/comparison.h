@@ -8,7 +8,7 @@
 enum difference_kind {
 	DIFFERENCE_NONE,
 	DIFFERENCE_EXAMPLE,   /* two searches have chosen other examples for the same finding */
-	DIFFERENCE_UNDECIDED, /* Maelstrom's checker has given up, or has thrown an exception */
+	DIFFERENCE_UNDECIDED, /* Maelstrom's checker has searched less, or has thrown an exception */
 	DIFFERENCE_REAL,
 };
 

@@ -32,11 +32,20 @@ split(struct shell_words *words, const char *at)
 	return words->count < WORDS_MAX;
 }
 
+/* The parser warns of a test without -w. */
+static void
+name_workload(struct shell_words *words)
+{
+	if (!flag_is_among("workload", (const char *const *)words->items, IN_TEST))
+		shell_words_add_flag(words, "-w", workload_default()->name);
+}
+
 bool
 maelstrom_flags_parse(const struct maelstrom_flags *f, struct options *options, struct buffer *error)
 {
 	struct shell_words line = f->words;
 
+	name_workload(&line);
 	shell_words_add_flag(&line, "--bin", f->bin != NULL && *f->bin != '\0' ? f->bin : "./the program");
 	return options_parse(options, COMMAND_TEST, line.count, line.items, error) == PARSE_OK;
 }
@@ -148,4 +157,6 @@ maelstrom_flags_read(
 		add_from_log(f, log, "nodes");
 	if (strcmp(subcommand, "demo") == 0)
 		add_demo(f, log);
+	if (f->words.count > 0 || f->bin != NULL)
+		name_workload(&f->words);
 }

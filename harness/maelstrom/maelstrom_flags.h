@@ -7,7 +7,7 @@
 #include "maelstrom_log.h"
 
 struct maelstrom_flags {
-	struct shell_words words; /* the flags that define the run, but for --bin */
+	struct shell_words words; /* the flags that define the run, but for --bin; none: they are not known */
 	const char *bin;          /* NULL: it is not known */
 	struct shell_words args;  /* of the program */
 	const char *refusal;      /* why a flag was left out, in a clause; NULL: none was */

@@ -64,6 +64,7 @@ take_entry(struct maelstrom_log *log, struct arena *arena, struct entry *entry)
 	log->has_opened_journal |= says(entry, "maelstrom.net", "Starting Maelstrom network");
 	log->has_closed_journal |= says(entry, "maelstrom.net", "Shutting down Maelstrom network");
 	log->is_tearing_down |= says(entry, "maelstrom.db", "Tearing down");
+	log->is_complete |= says(entry, "jepsen.core", "Run complete");
 	log->is_analysed |= says(entry, "jepsen.core", "Analysis complete");
 }
 

@@ -14,7 +14,7 @@ struct maelstrom_log {
 	const char *test;    /* the printed map of the test */
 	const char *crash;   /* the exception that has ended the test, with its stack */
 	int64_t origin;      /* time 0 of the history; -1: the set-up did not end */
-	bool has_opened_journal, has_closed_journal, is_tearing_down, is_analysed;
+	bool has_opened_journal, is_complete, is_tearing_down, has_closed_journal, is_analysed;
 
 	/* The exceptions after which Maelstrom has read nothing more from a node, up to the teardown. */
 	struct maelstrom_cutoff {

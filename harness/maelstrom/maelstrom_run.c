@@ -7,12 +7,12 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "common/toolkit/array.h"
 #include "harness/explain/words.h"
 #include "harness/os/file_read.h"
 #include "harness/run/guess.h"
 #include "harness/run/store.h"
 #include "harness/run/workload.h"
-#include "memory.h"
 #include "net_journal.h"
 #include "playback.h"
 
@@ -91,9 +91,6 @@ read_log(struct maelstrom_run *m)
 	m->log = maelstrom_log_read(&history->arena, file);
 	if (file != NULL)
 		fclose(file);
-	/* Operations that come from the log have the time of day. */
-	for (size_t i = 0; history->lacks_fields && m->log.origin >= 0 && i < history->count; i++)
-		history->ops[i].time = MAX(history->ops[i].time - m->log.origin, 0);
 }
 
 static void
@@ -126,17 +123,22 @@ guess_workload(struct history *history)
 	return workload_default();
 }
 
-static bool
-read_flags(struct maelstrom_run *m, const struct workload *workload, struct buffer *error)
+static void
+read_flags(struct maelstrom_run *m)
 {
 	struct arena *arena = &m->run.history.arena;
 	const char *command =
 	    m->log.command != NULL ? m->log.command : read_text(arena, m->folder, "command", HEAD_MAX);
 
 	maelstrom_flags_read(&m->flags, arena, command, &m->log);
-	m->has_flags = m->flags.words.count > 0 || m->flags.bin != NULL;
+	m->has_flags = m->flags.words.count > 0;
 	if (m->flags.refusal != NULL)
 		add_warning(&m->run.history, "a flag of the run was left out: %s", m->flags.refusal);
+}
+
+static bool
+make_test(struct maelstrom_run *m, const struct workload *workload, struct buffer *error)
+{
 	if (!maelstrom_flags_parse(&m->flags, &m->options, error))
 		return false;
 	if (!m->has_flags) {
@@ -182,6 +184,8 @@ note_end(struct maelstrom_run *m)
 	else if (crash != NULL)
 		history->unfinished = arena_printf(&history->arena, HISTORY_UNFINISHED "Maelstrom crashed with %.*s",
 		    (int)MIN(strcspn(crash, "\n"), 2 * PROTOCOL_LINE_MAX), crash);
+	else if (m->log.is_complete)
+		history->unfinished = HISTORY_UNFINISHED "its log ends before the results";
 	else if (history->unfinished == NULL)
 		history_break_off(history, HISTORY_UNFINISHED "Maelstrom has stored no results");
 }
@@ -213,27 +217,46 @@ join_messages(struct maelstrom_run *m)
 		    played.misfit->index);
 }
 
-bool
-maelstrom_run_read(struct maelstrom_run *m, const char *folder, const struct workload *workload, struct buffer *error)
+void
+maelstrom_run_open(struct maelstrom_run *m, const char *folder)
+{
+	*m = (struct maelstrom_run){.run.protocol.arena = &m->run.history.arena};
+	m->folder = arena_printf(&m->run.history.arena, "%s", folder);
+	read_log(m);
+	read_results(m);
+	read_flags(m);
+}
+
+static bool
+read_history(struct maelstrom_run *m, struct buffer *error)
 {
 	struct history *history = &m->run.history;
 
-	*m = (struct maelstrom_run){.run.protocol.arena = &history->arena};
-	m->folder = arena_printf(&history->arena, "%s", folder);
-	if (!history_load(history, folder, error))
+	if (!history_load(history, m->folder, error))
 		return false;
-	if (history->ops == NULL) /* loops add the count to it */
-		history->ops = memory_zero(sizeof(*history->ops));
-	read_log(m);
-	read_results(m);
-	if (!read_flags(m, workload, error))
+	ARRAY_GROW(
+	    history->ops, history->count, history->capacity); /* loops add the count to it, so it must not be NULL */
+	if (history->lacks_fields && m->theirs != NULL)
+		add_warning(
+		    history, "history.edn is missing, so the operations lack their exact times and other fields");
+	/* Operations that come from the log have the time of day. */
+	for (size_t i = 0; history->lacks_fields && m->log.origin >= 0 && i < history->count; i++)
+		history->ops[i].time = MAX(history->ops[i].time - m->log.origin, 0);
+	return true;
+}
+
+bool
+maelstrom_run_read(struct maelstrom_run *m, const char *folder, const struct workload *workload, struct buffer *error)
+{
+	maelstrom_run_open(m, folder);
+	if (!read_history(m, error) || !make_test(m, workload, error))
 		return false;
 	survey_read(&m->survey, folder);
 	m->run.net = m->survey.net;
 	incidents_add_cutoffs(m);
 	incidents_add_crash(m);
 	note_end(m);
-	m->run.final_from = find_final_phase(history, &m->options.test);
+	m->run.final_from = find_final_phase(&m->run.history, &m->options.test);
 	join_messages(m);
 	return true;
 }

@@ -37,6 +37,8 @@ bool maelstrom_run_is_in(const char *folder);
  * in `error`, if there is no history that can be read. Call maelstrom_run_free() in either case.
  */
 bool maelstrom_run_read(struct maelstrom_run *, const char *folder, const struct workload *, struct buffer *error);
+/* Reads only its log, its flags and Maelstrom's results. Call maelstrom_run_free() afterwards. */
+void maelstrom_run_open(struct maelstrom_run *, const char *folder);
 /* Reads its messages into an empty trace. */
 void maelstrom_run_trace(struct maelstrom_run *, struct trace *);
 void maelstrom_run_free(struct maelstrom_run *);

@@ -110,7 +110,7 @@ answer_request(struct stage *stage, struct player *player)
 	client_time_out(player->client);
 }
 
-/* Returns whether the operation has made the thread's requests, and has ended as the history says. */
+/* Returns whether the operation has made the thread's requests, and has succeeded just if the history says so. */
 static bool
 end_op(struct stage *stage, struct player *player, const struct op *completion)
 {
@@ -124,7 +124,8 @@ end_op(struct stage *stage, struct player *player, const struct op *completion)
 			answer_request(stage, player);
 		}
 	}
-	return !player->is_astray && player->is_done && player->outcome.type == completion->type &&
+	return !player->is_astray && player->is_done &&
+	       (player->outcome.type == OP_OK) == (completion->type == OP_OK) &&
 	       strcmp(player->outcome.f, completion->f) == 0;
 }
 

@@ -82,21 +82,20 @@ find_crash(struct finding *finding, const struct run *run)
 }
 
 bool
-maelstrom_report_find(struct finding *finding, const struct maelstrom_run *m, const struct value *results)
+maelstrom_report_find(struct finding *finding, const struct maelstrom_run *m, const struct evidence *evidence)
 {
-	const struct evidence evidence = {
-	    .explainer = &m->run.workload->checker.explain,
-	    .history = finding->transcript->history,
-	    .results = results,
-	    .refusals = m->run.workload->liveness.answers,
-	};
-
 	if (m->run.crashed) {
 		find_crash(finding, &m->run);
 		return true;
 	}
-	if (!finding_of_run(finding, &evidence))
+	if (m->run.history.unfinished != NULL && verdict_of(evidence->results) == VERDICT_UNKNOWN) {
+		finding_printf(finding, title, "There is no verdict, since %s", m->run.history.unfinished);
+		finding->seen = history_has_clients(evidence->history)
+				    ? "eddy finds no mistake in the operations up to then."
+				    : NULL;
+	} else if (!finding_of_run(finding, evidence)) {
 		return false;
+	}
 	finding_add_exception(finding, &m->run, &m->options.test.cluster);
 	return true;
 }
@@ -116,9 +115,9 @@ maelstrom_report_add_caveats(struct screen *screen, const struct maelstrom_run *
 		screen_add(screen, SCREEN_CAVEAT, arena_printf(&arena, "Warning: %s.", history->unfinished));
 	if (m->theirs != NULL && verdict_of(m->theirs) != m->run.verdict)
 		screen_add(screen, SCREEN_CAVEAT,
-		    arena_printf(&arena, "The run is %s for Maelstrom, but %s.", verdict_name(verdict_of(m->theirs)),
-			m->run.results != m->ours ? "its checkers do not look for this"
-						  : "not for eddy: see `eddy compare`"));
+		    arena_printf(&arena, "The run is %s for Maelstrom, %s.", verdict_name(verdict_of(m->theirs)),
+			m->run.results != m->ours ? "whose checkers do not look for this"
+						  : "but not for eddy: see `eddy compare`"));
 	for (size_t i = 0; i < m->run.protocol.entry_count; i++)
 		if (m->run.protocol.entries[i].cuts_off)
 			screen_add(screen, SCREEN_CAUSE,
@@ -138,6 +137,14 @@ maelstrom_report_add_next(struct screen *screen, const struct maelstrom_run *m)
 	arena_free(&arena);
 }
 
+const char *
+maelstrom_report_after_pass(struct arena *arena, const struct maelstrom_run *m, const struct value *results)
+{
+	if (results_overlooked(arena, results) != NULL)
+		return next_command(arena, "why", m->folder, "what Maelstrom has overlooked");
+	return m->flags.bin != NULL ? next_command_simulate(arena, m->folder, m->flags.bin) : NULL;
+}
+
 /* ---- the page ---------------------------------------------------------------------------- */
 
 /* A page without a failure has no screen, so the warnings join its verdict. */
@@ -155,6 +162,12 @@ void
 maelstrom_report_page(struct maelstrom_run *m, FILE *out)
 {
 	const struct remarks untimed = {0}; /* the nodes' lines have no place in the diagram */
+	const struct evidence evidence = {
+	    .explainer = &m->run.workload->checker.explain,
+	    .history = &m->run.history,
+	    .results = m->run.results,
+	    .refusals = m->run.workload->liveness.answers,
+	};
 	const struct screen none = {0};
 	struct trace trace = {0};
 	struct screen screen = {0};
@@ -166,7 +179,7 @@ maelstrom_report_page(struct maelstrom_run *m, FILE *out)
 	maelstrom_run_trace(m, &trace);
 	explanation_begin(&e, &m->run.history, &trace);
 	maelstrom_report_add_caveats(&screen, m);
-	if ((has_failed = maelstrom_report_find(&e.finding, m, m->run.results))) {
+	if ((has_failed = maelstrom_report_find(&e.finding, m, &evidence))) {
 		explanation_finish(&e);
 		screen_add_explanation(&screen, &e, NULL);
 	}

@@ -5,12 +5,14 @@
 #include "harness/maelstrom/maelstrom_run.h"
 #include "screen.h"
 
-/* Finds the crash of a node, or else the failure in these results. Returns false if there is neither. */
-bool maelstrom_report_find(struct finding *, const struct maelstrom_run *, const struct value *results);
+/* Finds the crash of a node, or else the failure in the evidence. Returns false if there is neither. */
+bool maelstrom_report_find(struct finding *, const struct maelstrom_run *, const struct evidence *);
 /* Adds what could not be read of a judged run, and Maelstrom's verdict if it is another one. */
 void maelstrom_report_add_caveats(struct screen *, const struct maelstrom_run *);
 /* Adds the command that simulates a failed run, with the name of the program that it would start. */
 void maelstrom_report_add_next(struct screen *, const struct maelstrom_run *);
+/* Returns the next command after these valid results, or NULL. */
+const char *maelstrom_report_after_pass(struct arena *, const struct maelstrom_run *, const struct value *results);
 /* Writes report.html for a judged run. */
 void maelstrom_report_page(struct maelstrom_run *, FILE *);
 

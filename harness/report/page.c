@@ -114,10 +114,9 @@ static void
 write_extent(const struct recording *r, const struct page_extent *extent, FILE *out)
 {
 	if (extent->messages < r->sent)
-		fprintf(out,
-		    "<p>This page shows %zu of %" PRIu64
-		    " messages, from %.3f s to %.3f s. messages.jsonl has all of them.</p>\n",
-		    extent->messages, r->sent, (double)extent->from_ns / S_NS, (double)extent->to_ns / S_NS);
+		fprintf(out, "<p>This page shows %zu of %" PRIu64 " messages, from %.3f s to %.3f s. %s</p>\n",
+		    extent->messages, r->sent, (double)extent->from_ns / S_NS, (double)extent->to_ns / S_NS,
+		    r->lacks_files ? "" : "messages.jsonl has all of them.");
 	if (extent->lacks_lines)
 		fputs(
 		    "<p>The nodes printed more than this page can hold. Some lines are missing, and states may be out "

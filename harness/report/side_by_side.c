@@ -156,8 +156,8 @@ void
 side_by_side_differences(struct buffer *out, const struct comparison *c, bool all)
 {
 	add_differences(out, c, DIFFERENCE_REAL, "These fields differ:\n", all);
+	add_differences(out, c, DIFFERENCE_UNDECIDED,
+	    "These fields differ since a checker of Maelstrom has not gone as far as eddy's:\n", all);
 	add_differences(
-	    out, c, DIFFERENCE_UNDECIDED, "These fields differ since a checker of Maelstrom came to no end:\n", all);
-	add_differences(
-	    out, c, DIFFERENCE_EXAMPLE, "In these fields the two searches have only chosen other examples:\n", all);
+	    out, c, DIFFERENCE_EXAMPLE, "These fields differ, but only illustrate the same findings:\n", all);
 }

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "harness/check/check.h"
+#include "harness/maelstrom/maelstrom_run.h"
 #include "harness/os/file_read.h"
 #include "harness/run/workload.h"
 #include "markup.h"
@@ -182,7 +183,7 @@ write_cell(FILE *out, const struct value *entry, const char *key)
 
 /* `run` is relative to the store: <workload>/<time>, after INDEX_SHRUNK for a shrunk one. */
 static void
-write_run(FILE *out, const char *directory, const char *run)
+write_run(FILE *out, const char *directory, const char *run, bool is_served)
 {
 	struct arena arena = {0};
 	const struct value *entry = find_entry(&arena, directory);
@@ -192,6 +193,7 @@ write_run(FILE *out, const char *directory, const char *run)
 	const char *workload = is_shrunk ? strchr(run, '/') + 1 : run;
 	bool has_page = access(arena_printf(&arena, "%s/report.html", directory), R_OK) == 0;
 
+	has_page |= is_served && maelstrom_run_is_in(directory);
 	fputs("<tr><td><a href=\"", out);
 	markup_text(out, run);
 	fprintf(out, "/%s\">", has_page ? "report.html" : "");
@@ -213,7 +215,7 @@ write_run(FILE *out, const char *directory, const char *run)
 }
 
 static void
-write_runs(FILE *out, const char *store, const glob_t *runs)
+write_runs(FILE *out, const char *store, const glob_t *runs, bool is_served)
 {
 	size_t skip = strlen(store) + 1;
 
@@ -224,8 +226,18 @@ write_runs(FILE *out, const char *store, const glob_t *runs)
 	      "</tr>\n",
 	    out);
 	for (size_t i = 0; i < runs->gl_pathc && i < INDEX_RUNS; i++)
-		write_run(out, runs->gl_pathv[i], runs->gl_pathv[i] + skip);
+		write_run(out, runs->gl_pathv[i], runs->gl_pathv[i] + skip, is_served);
 	fputs("</table></body></html>\n", out);
+}
+
+void
+index_serve(const char *store, FILE *out)
+{
+	glob_t runs;
+
+	find_runs(store, true, &runs);
+	write_runs(out, store, &runs, true);
+	globfree(&runs);
 }
 
 /* Several runs may end at once: each writes a file of its own, which then takes the place of the list. */
@@ -242,7 +254,7 @@ index_write(const char *store, struct buffer *error)
 	find_runs(store, true, &runs);
 	out = fopen(buffer_string(&fresh), "we");
 	if (out != NULL)
-		write_runs(out, store, &runs);
+		write_runs(out, store, &runs, false);
 	good = out != NULL && ferror(out) == 0;
 	good = (out == NULL || fclose(out) == 0) && good && rename(buffer_string(&fresh), buffer_string(&path)) == 0;
 	if (!good) {

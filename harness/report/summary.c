@@ -299,6 +299,8 @@ summary_print(const struct summary *s)
 	print_hardship(&arena, s);
 	if (s->run != NULL)
 		print_origin(s->run, s->test);
+	if (s->origin != NULL)
+		say(SCREEN_EXTENT, "%s", s->origin);
 	if (s->next != NULL) {
 		putchar('\n');
 		say(SCREEN_NEXT, "%s", s->next);

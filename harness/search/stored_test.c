@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "harness/explain/finding.h"
+#include "harness/maelstrom/maelstrom_run.h"
 #include "harness/report/last_failure.h"
 #include "harness/shell/shell_words.h"
 
@@ -25,10 +26,15 @@ newer_of(const char *first, const char *second)
 const char *
 stored_test_latest(struct arena *arena, const char *store)
 {
+	const char *latest, *current;
+
 	if (store == NULL)
 		return newer_of(stored_test_latest(arena, STORED_TEST_DEFAULT), last_failure_find(arena));
-	return newer_of(
-	    arena_printf(arena, "%s/latest", store), arena_printf(arena, "%s/" STORED_TEST_SHRUNK "/latest", store));
+	latest = arena_printf(arena, "%s/latest", store);
+	current = arena_printf(arena, "%s/current", store);
+	if (maelstrom_run_is_in(current)) /* if Maelstrom is killed, only this link leads to its run */
+		latest = newer_of(latest, current);
+	return newer_of(latest, arena_printf(arena, "%s/" STORED_TEST_SHRUNK "/latest", store));
 }
 
 /* A run is STORE/WORKLOAD/TIME. */
