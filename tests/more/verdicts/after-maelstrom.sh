@@ -1,0 +1,126 @@
+#!/bin/sh
+#
+# Tests the way from `maelstrom test` to the wrong line: all of Maelstrom's workloads, a terminal, the page,
+# `./run.sh --compare` and `eddy sim RUN`. tests/quick/stores.sh has the rest.
+# shellcheck disable=SC2086 # flags that are words
+
+set -u
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/lib.sh
+about='after Maelstrom: '
+root=$(pwd) bin=$(cd "$build/bin" && pwd)
+eddy=$bin/eddy runs=$root/tests/maelstrom
+export XDG_CACHE_HOME="$scratch/cache" NO_COLOR=1
+cd "$scratch" || exit 1
+has python3 || skip_rest 'all of it'
+
+# ---- eddy's own runs, in Maelstrom's formats ------------------------------------------
+
+# disguise NODE FLAG...: simulates into own/latest, and writes that as the folder `run`.
+disguise() {
+	node=$1
+	shift
+	rm -rf own run
+	"$eddy" sim -q --as-maelstrom --minimise=false --store own --node "$node" "$@" >/dev/null 2>&1
+	"$runs/disguise.py" own/latest run "$@" --bin node
+}
+
+# Prints the finding, and each row that has lost messages, with its number.
+facts() { "$eddy" why --transcript "$1" | awk '!/./ { rest = 1 } !rest || /lost .partition/ { print $1, $4, $5, $6, $7, $NF }'; }
+reads_the_same() { facts own/latest >own.facts && facts run | diff own.facts - && test -s own.facts; }
+
+faults='--node-count 3 --concurrency 4n --rate 40 --time-limit 4 --latency 20 --nemesis partition --nemesis-interval 1'
+for test in echo:echo-wrong unique-ids:unique-ids-counter broadcast:broadcast-once g-set:g-set-once \
+	g-counter:counter-island pn-counter:counter-twice kafka:kafka-reuses lin-kv:lin-kv-stale \
+	txn-list-append:txn-aborted txn-rw-register:txn-aborted; do
+	disguise "broken:${test#*:}" -w "${test%:*}" $faults
+	check "$test: the checkers agree" says 0 'AGREE .invalid for both' "$eddy" compare run
+	check "$test: every operation has its messages" lacks 'net-journal'
+	check "$test: the explanation is that of the original" reads_the_same
+done
+
+disguise kafka-plain -w kafka --node-count 2 --concurrency 2n --rate 100 --time-limit 5
+check 'a right log' says 0 'AGREE .valid for both' "$eddy" compare run
+sed '/list_committed_offsets_ok/s/\("offsets":{"[0-9]*":\)[0-9]*/\1999/' own/latest/messages.jsonl >changed
+mv changed own/latest/messages.jsonl
+"$runs/disguise.py" own/latest invented -w kafka --node-count 2 --concurrency 2n
+check 'an offset that only the journal has' says 0 'n[01] listed 999 for key' unwrapped "$eddy" why invented
+for stripe in run/net-journal/*; do
+	mv "$stripe" aside
+	check "no commit is invented without $stripe" says 0 'cut or damaged' "$eddy" check --strict run
+	mv aside "$stripe"
+done
+
+# ---- terminals, logs in JSON, and pages -------------------------------------------------
+
+on_terminal() { unwrapped python3 "$root/tests/terminal.py" 100 "$eddy" "$@"; }
+check 'check explains as why does' says 1 'INVALID Value 1 was .* missing at n1 .* lost .partition.* for Maelstrom, too' \
+	on_terminal check "$runs/broadcast-lost"
+check 'also a bare history' says 1 'The acknowledged adds sum to ' on_terminal check "$root/tests/golden/g-counter/drop/history.edn"
+for command in check compare; do
+	check "$command sums up a pass" says 0 ': VALID .* operations succeeded.* Next: ' on_terminal $command "$runs/echo-values"
+done
+
+cp -R "$runs/echo-crash" json && rm json/history.edn
+python3 - "$runs/echo-crash/jepsen.log" >json/jepsen.log <<'END'
+import json, re, sys
+parts = re.split(r"(?m)^(\S+) (\S+)\{GMT\}\t(\w+)\t\[(.*?)\] (\S+): ", open(sys.argv[1]).read())[1:]
+for day, time, level, thread, logger, text in zip(*[iter(parts)] * 6):
+    message, stack = text.split("\n", 1) if level == "WARN" else (text[:-1], "")
+    print(json.dumps({"@timestamp": f"{day}T{time.replace(',', '.')}Z", "message": message, "logger_name": logger,
+                      "thread_name": thread, "stack_trace": stack}))
+END
+check '--logging-json' says 0 'n0 exited with status 1 .* no reply in 5.0 s' unwrapped "$eddy" why json
+
+# page PATH: prints what `eddy serve` answers.
+page() {
+	python3 -c '
+import http.client, re, subprocess, sys
+with subprocess.Popen([sys.argv[1], "serve", "--port", "0", "--store", "served"], stdout=subprocess.PIPE, text=True) as server:
+    try:
+        connection = http.client.HTTPConnection(re.search("http://(.*?)/", server.stdout.readline())[1])
+        connection.request("GET", sys.argv[2])
+        sys.stdout.buffer.write(connection.getresponse().read())
+    finally:
+        server.kill()' "$eddy" "$1"
+}
+time=20200101T000000.000Z
+mkdir -p served/echo served/kafka
+cp -R "$runs/echo-values" served/echo/$time && cp -R "$runs/kafka-offsets" served/kafka/$time
+check 'the list links to a page' says_text 0 "echo/$time/report.html" page /
+check 'the page has the messages' says 0 'Grüße 日本' page /echo/$time/report.html
+check 'their values stay text' lacks 'u0000 <b>'
+check 'the pictures of kafka' says 0 'order of key' page /kafka/$time/report.html
+check "Maelstrom's files are as they were" diff -r "$runs/kafka-offsets" served/kafka/$time
+ln -sf "$scratch/json/node-logs/n0.log" served/kafka/$time/node-logs/n0.log
+check 'a page quotes nothing from outside the store' says 0 '^404' page /kafka/$time/report.html
+
+# ---- ./run.sh --compare -------------------------------------------------------------------
+
+cp -R "$runs/echo-values" recorded
+printf '#!/bin/sh\nmkdir store && cp -R "%s/recorded" store/latest\n' "$scratch" >stand-in && chmod +x stand-in
+both() { "$eddy" cases --compare --maelstrom "$scratch/stand-in" --workload echo --node echo -- --node-count 1 --time-limit 1; }
+check 'both harnesses and both checkers agree' says 0 '^1 agree' both
+sed 's/:fail-count 0/:fail-count 1/' "$runs/echo-values/results.edn" >recorded/results.edn
+check 'the verdicts agree, but not the checkers' says 1 'DIFFER .checkers.* :stats :fail-count' unwrapped both
+
+# ---- eddy sim RUN ---------------------------------------------------------------------------
+
+sim() { unwrapped "$eddy" sim "$@"; }
+check 'a program that is gone' says 254 'has tested ./broadcast-plain, which is not there' sim "$runs/broadcast-lost"
+check 'a stored simulation' says 254 'is no run of .eddy test. or of Maelstrom' sim own/latest
+check 'a right program' says 0 'No simulation failed as .* seeds 1 to 3. 3 of them passed.* --nemesis partition' \
+	sim "$runs/broadcast-lost" --node broadcast-plain --seeds 3
+check 'another failure' says 1 'No simulation failed as .* Seed 1 failed in another way' \
+	sim "$runs/echo-print" --node broken:echo-wrong --seeds 2 --
+check 'the same failure is shrunk' says 1 'This is another run.* fails in the same way .* was shrunk' \
+	sim --seeds 5 "$runs/broadcast-lost" --node broken:broadcast-once
+
+"$eddy" sim -q -w echo --bin "$bin/echo" --time-limit 1 >/dev/null 2>&1 || skip_rest 'programs: this machine cannot trace'
+mkdir -p work/store/echo && cp "$runs/odd.py" work && cp -R "$runs/echo-crash" "$runs/echo-print" work/store/echo
+check 'a crash, with the program beside the store' says 255 'same way .crash:exited.* odd.py:20' sim work/store/echo/echo-crash
+check 'a printed line' says 1 'same way .protocol:printed-other-text' sim work/store/echo/echo-print --minimise=false
+"$eddy" test -q -w echo --bin "$bin/../broken/echo-wrong" -n a -n b --rate 100 --time-limit 1 --store real >/dev/null
+check "why proposes it for eddy's own run" says 0 'sim real/latest .simulates .*echo-wrong' unwrapped "$eddy" why real/latest
+check 'that run fails again' says 1 'fails in the same way .workload' sim real/latest --minimise=false
+finish
