@@ -11,6 +11,7 @@
 #include "harness/compile/node_source.h"
 #include "harness/exit.h"
 #include "harness/options/flags.h"
+#include "harness/report/next_command.h"
 #include "harness/search/recurrence.h"
 #include "harness/search/wanted.h"
 
@@ -225,7 +226,7 @@ sim_of_run_main(int argc, char *argv[], int (*sim)(int, char *[]))
 
 	if (run == NULL || !real_run_is_in(*run))
 		return sim(argc, argv);
-	r.folder = *run;
+	r.folder = next_command_folder(&r.arena, *run);
 	r.words = arena_zero(&r.arena, (size_t)argc * sizeof(*r.words));
 	for (int i = 1, count = 0; i < argc; i++)
 		if (argv + i != run)

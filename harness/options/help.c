@@ -26,7 +26,7 @@ static const struct {
 	"  eddy test broadcast ./my-node --time-limit 5 --log-stderr --log-net-send\n"},
     [COMMAND_SIM] = {"usage: eddy sim NODE [flags]              one of ours, held to what it promises\n"
 		     "       eddy sim WORKLOAD PROGRAM [flags]  any program or source\n"
-		     "       eddy sim FILE [flags]              a scenario\n"
+		     "       eddy sim FILE|RUN [flags]          a scenario, or a real run's test\n"
 		     "Tests a program in simulated time, so that a seed gives the same run again.\n"
 		     "Words after -- go to the node.\n"
 		     "Example: eddy sim broadcast ./my-node --swarm --seeds 100\n",

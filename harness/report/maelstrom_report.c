@@ -166,6 +166,7 @@ maelstrom_report_page(struct maelstrom_run *m, FILE *out)
 	    .explainer = &m->run.workload->checker.explain,
 	    .history = &m->run.history,
 	    .results = m->run.results,
+	    .check = &m->options.test.check,
 	    .refusals = m->run.workload->liveness.answers,
 	};
 	const struct screen none = {0};

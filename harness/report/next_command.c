@@ -1,9 +1,25 @@
 /* A command calls eddy as the user has. */
 #include "next_command.h"
 
+#include <limits.h>
+#include <unistd.h>
+
 #include "harness/explain/words.h"
 #include "harness/os/os.h"
 #include "harness/shell/shell_words.h"
+
+const char *
+next_command_folder(struct arena *arena, const char *run)
+{
+	const char *slash = strrchr(run, '/');
+	char target[PATH_MAX];
+	const ssize_t length = readlink(run, target, sizeof(target));
+
+	if (length <= 0)
+		return run;
+	return arena_printf(arena, "%.*s%.*s", slash != NULL && target[0] != '/' ? (int)(slash + 1 - run) : 0, run,
+	    (int)length, target);
+}
 
 const char *
 next_command(struct arena *arena, const char *command, const char *run, const char *purpose)
@@ -12,7 +28,7 @@ next_command(struct arena *arena, const char *command, const char *run, const ch
 
 	shell_words_quote(&line, os_arguments[0]);
 	buffer_printf(&line, " %s ", command);
-	shell_words_quote(&line, run);
+	shell_words_quote(&line, next_command_folder(arena, run));
 	buffer_printf(&line, " (%s)", purpose);
 	return words_take(arena, &line);
 }

@@ -178,5 +178,6 @@ stored_run_evidence(const struct stored_run *run)
 	return (struct evidence){.explainer = &run->workload->checker.explain,
 	    .history = run->history.count > 0 ? &run->history : &empty,
 	    .results = run->results,
+	    .check = run->maelstrom != NULL ? &run->maelstrom->options.test.check : NULL,
 	    .refusals = run->workload->liveness.answers};
 }

@@ -105,7 +105,9 @@ real_run_read(struct real_run *real, struct arena *arena, const char *folder, st
 	if (shell_words_split(arena, command, strlen(command), line.items, SHELL_WORDS_MAX / 2) < 2 ||
 	    strcmp(line.items[1], "test") != 0) {
 		buffer_printf(error,
-		    "%s is no run of `eddy test` or of Maelstrom. `eddy why` shows how to repeat a simulation", folder);
+		    "%s is no run of `eddy test` or of Maelstrom. Name the folder of such a run, or let `eddy why` "
+		    "show how to repeat a simulation",
+		    folder);
 		return false;
 	}
 	take_test_flags(real, line.items + 2);

@@ -16,7 +16,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/emscripten.sh
 eddy=$build/bin/eddy
 rounds=5 # of what is repeated
-parts="machine counts paired length echo start saturation delivered simulation traced servers large raft checkers histories linearizable pages click source class sandbox messages"
+parts="machine counts paired length echo start saturation delivered simulation traced servers large raft checkers histories linearizable journal pages click source class sandbox messages"
 
 # ---- help -------------------------------------------------------------------
 
@@ -448,6 +448,30 @@ part_linearizable() {
 part_source() {
 	heading "Source lines"
 	tests/bench/source.sh
+}
+
+# journal_cost STATUS COMMAND: prints the processor time and the memory of eddy on the run in $scratch/journal.
+journal_cost() {
+	expect "$1" "$build/bench/usage" "$scratch/usage" "$eddy" "$2" "$scratch/journal" >/dev/null &&
+		awk '{ printf "%.2f %d\n", $1 + $2, $3 / 1024 }' "$scratch/usage"
+}
+
+part_journal() {
+	local millions seconds mib checked=()
+
+	heading "Maelstrom's journal"
+	table "processor time for a stored run, a tenth of whose messages are those of clients"
+	for millions in 1 10; do
+		"$build/bench/journal" "$scratch/journal" "${millions}000000"
+		read -r seconds mib < <(journal_cost 1 check)
+		row "\`eddy check\`, $millions million messages" "$seconds" "s, $mib MiB"
+		checked+=("$seconds")
+		read -r seconds mib < <(journal_cost 0 why)
+		row "\`eddy why\`" "$seconds" "s, $mib MiB"
+		rm -r "$scratch/journal"
+	done
+	row "checking ten times as many costs" "$(calc %.1f "${checked[1]} / ${checked[0]}")" "times as much" '<=' 15
+	command_line "$build/bench/journal DIR 1000000; $eddy check DIR; $eddy why DIR"
 }
 
 part_pages() {

@@ -13,14 +13,18 @@ cd "$(dirname "$0")/../../.." || exit 1
 about='tutorial: '
 has python3 || skip_rest "${about}all"
 
-# The reader's PATH. A test under Maelstrom is simulated, with Maelstrom's verdict.
+# The reader's PATH. A test under Maelstrom is simulated, with Maelstrom's verdict, and stored in its formats.
 mkdir "$scratch/bin" && ln -s "$(cd "$build/bin" && pwd)/eddy" "$scratch/bin" || exit 1
 cat >"$scratch/bin/maelstrom" <<'END'
 #!/bin/sh
-[ "$1" = test ] && shift && exec eddy sim --as-maelstrom --cooperative "$@"
+[ "$1" = test ] && shift || exit 254
+eddy sim --as-maelstrom --cooperative --minimise=false --store simulated "$@" >/dev/null
+status=$? run=$(readlink simulated/latest)
+"$DISGUISE" simulated/latest "store/$run" "$@" && ln -sfn "$run" store/latest && exit $status
+exit 255
 END
 chmod +x "$scratch/bin/maelstrom"
-export PATH="$scratch/bin:$PATH" CFLAGS=-Werror NO_COLOR=1
+export PATH="$scratch/bin:$PATH" CFLAGS=-Werror NO_COLOR=1 DISGUISE="$PWD/tests/maelstrom/disguise.py"
 
 [ $# -gt 0 ] || set -- 1 2 3 4 5 6
 for chapter; do

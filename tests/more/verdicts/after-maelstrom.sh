@@ -25,9 +25,12 @@ disguise() {
 	"$runs/disguise.py" own/latest run "$@" --bin node
 }
 
-# Prints the finding, and each row that has lost messages, with its number.
-facts() { "$eddy" why --transcript "$1" | awk '!/./ { rest = 1 } !rest || /lost .partition/ { print $1, $4, $5, $6, $7, $NF }'; }
-reads_the_same() { facts own/latest >own.facts && facts run | diff own.facts - && test -s own.facts; }
+# Prints the finding, and the rows that are marked or lost. Only a simulation knows the causes of messages.
+facts() { "$eddy" why --transcript "$1" | awk '!/./ { rest = 1 } !rest || /^>|lost .partition/' | sed 's/[0-9.]* s//g'; }
+reads_the_same() {
+	sed 's/,"cause":[^,}]*//' own/latest/messages.jsonl >plain && mv plain own/latest/messages.jsonl
+	facts own/latest >own.facts && facts run | diff own.facts - && test -s own.facts
+}
 
 faults='--node-count 3 --concurrency 4n --rate 40 --time-limit 4 --latency 20 --nemesis partition --nemesis-interval 1'
 for test in echo:echo-wrong unique-ids:unique-ids-counter broadcast:broadcast-once g-set:g-set-once \
@@ -118,9 +121,9 @@ check 'the same failure is shrunk' says 1 'This is another run.* fails in the sa
 
 "$eddy" sim -q -w echo --bin "$bin/echo" --time-limit 1 >/dev/null 2>&1 || skip_rest 'programs: this machine cannot trace'
 mkdir -p work/store/echo && cp "$runs/odd.py" work && cp -R "$runs/echo-crash" "$runs/echo-print" work/store/echo
-check 'a crash, with the program beside the store' says 255 'same way .crash:exited.* odd.py:20' sim work/store/echo/echo-crash
+check 'a crash, with the program beside the store' says 255 'same way .crash:exited.* while it handled an echo' sim work/store/echo/echo-crash
 check 'a printed line' says 1 'same way .protocol:printed-other-text' sim work/store/echo/echo-print --minimise=false
 "$eddy" test -q -w echo --bin "$bin/../broken/echo-wrong" -n a -n b --rate 100 --time-limit 1 --store real >/dev/null
-check "why proposes it for eddy's own run" says 0 'sim real/latest .simulates .*echo-wrong' unwrapped "$eddy" why real/latest
+check "why proposes it for eddy's own run" says 0 'sim real/echo/2[^ ]* .simulates .*echo-wrong' unwrapped "$eddy" why real/latest
 check 'that run fails again' says 1 'fails in the same way .workload' sim real/latest --minimise=false
 finish
