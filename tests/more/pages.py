@@ -111,6 +111,7 @@ RUNS = {
     "election": "election-raft",
     "members": "members-heartbeat",
     "gfs": "gfs",
+    "index": "index-by-document",
     "mapreduce": "mapreduce",
     "text": "text-fugue",
     "zookeeper": "zookeeper",
