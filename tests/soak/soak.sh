@@ -18,7 +18,7 @@
 #   labs          that right solutions keep their points, how rarely each mistake escapes, and that causes are true
 #   traced        that swarms find each race of tests/races/, and that right threads and SQLite pass
 #   gallery       that the right nodes pass 2,000 seeds of each run of the gallery
-#   mutation      that a swarm catches each mutant of the six plain nodes, or a list says why it cannot
+#   mutation      that a swarm catches each mutant of the nodes in tests/mutation/survivors/, or their list says why not
 #   upkeep        the checks that have make targets of their own, and the first commands on a fresh Debian 12
 #   debian-13     the packages and the tarball in a fresh Debian 13, as root
 #   emscripten    that the playground has the native hashes with the emscripten of Debian 13, as root
@@ -161,7 +161,10 @@ gallery_parts() {
 }
 
 part_mutation() {
-	check "the mutants of $1" tests/mutation/mutate.py "${1%-plain}" "$1" --expect "tests/mutation/survivors/$1"
+	local workload
+
+	workload=$("$build/bin/eddy" cases --list --no-broken | awk -v node="$1" '$2 == node { print $1; exit }')
+	check "the mutants of $1" tests/mutation/mutate.py "$workload" "$1" --expect "tests/mutation/survivors/$1"
 	finish
 }
 

@@ -27,6 +27,7 @@ EFFECTS = {
     "g-counter": ":read, :value 3,",
     "g-set": ":read, :value [1]",
     "gfs": ':data "<1bbbb>"',
+    "index": ':find, :value ["red" ["k3"]]',
     "kafka": '[[:poll {"0" [[0 1]]}]]',
     "lin-kv": ":read, :value [0 3]",
     "or-set": ":read, :value [1]",
@@ -47,6 +48,24 @@ def opens_well(node: dict[str, str]) -> None:
     shown = next(i for i, answer in enumerate(answers) if EFFECTS.get(node["workload"], "") in answer)
     assert all(good[: max(FIRST, shown + 1)]), answers[: FIRST + shown]
     assert int(found(r":time (\d+)", answers[shown])) < SOON_S * 1e9, answers[shown]
+
+
+def opening_of(name: str) -> str:
+    node = next(node for node in NODES if node["name"] == name)
+    flags = shlex.split(node["play"].replace(" -- ", " --time-limit 4 -- "))
+    return eddy("sim", "--transcript", "--store", "store", *flags)
+
+
+def test_only_the_index_by_term_opens_on_a_stale_find() -> None:
+    for name, is_stale in (("index-by-document", False), ("index-by-term", True)):
+        opening_of(name)
+        finds = re.findall(r':find, :value \["red" \[(.*?)\]', Path("store/latest/history.edn").read_text())
+        equal(["k1" in keys for keys in finds[:3]], [True, is_stale, False])
+
+
+def test_spark_opens_on_three_stages_without_a_failure() -> None:
+    rows = opening_of("mapreduce-spark")
+    equal(set(re.findall(r"stage: \d|fetch_failed", rows)), {"stage: 0", "stage: 1", "stage: 2"})
 
 
 def test_titles_are_short_and_unique() -> None:
