@@ -295,7 +295,10 @@ static void
 stops_reading_when_the_output_is_full(void **state)
 {
 	enum { COUNT = 40 };
-	static const char more[] = ECHO("1") "\n";
+	/* They are from no client, whose requests the node would rightly drop on a machine that takes seconds. */
+	static const char large[] = "{\"src\":\"s\",\"dest\":\"n0\",\"body\":{\"type\":\"blow\",\"msg_id\":3}}\n";
+	static const char more[] =
+	    "{\"src\":\"s\",\"dest\":\"n0\",\"body\":{\"type\":\"echo\",\"msg_id\":2,\"echo\":1}}\n";
 	struct child child;
 	size_t consumed = 0;
 	int unread = 0;
@@ -303,7 +306,7 @@ stops_reading_when_the_output_is_full(void **state)
 	(void)state;
 	begin(&child);
 	for (int i = 0; i < COUNT; i++)
-		say(&child, REQUEST("blow") "}}\n");
+		say(&child, large);
 	assert_in_range(count_in_log(&child, "blown\n", 16), 16, 18);
 	say(&child, more);
 	usleep(50000);
@@ -314,7 +317,8 @@ stops_reading_when_the_output_is_full(void **state)
 		assert_true(consumed > (size_t)1 << 20);
 	}
 	child_line(&child, consumed);
-	assert_string_equal(child.text, ECHO_OK("1"));
+	assert_string_equal(
+	    child.text, "{\"src\":\"n0\",\"dest\":\"s\",\"body\":{\"type\":\"echo_ok\",\"echo\":1,\"in_reply_to\":2}}");
 	finish(&child);
 }
 
