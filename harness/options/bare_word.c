@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include <fnmatch.h>
+#include <regex.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -51,12 +52,26 @@ text_of(struct arena *arena, const char *path, size_t max)
 	return copy;
 }
 
+static bool
+has_match(const char *text, const char *pattern)
+{
+	regex_t regex;
+	bool is_found;
+
+	if (regcomp(&regex, pattern, REG_EXTENDED | REG_NOSUB) != 0)
+		return false;
+	is_found = regexec(&regex, text, 0, NULL, 0) == 0;
+	regfree(&regex);
+	return is_found;
+}
+
 /* A C file that is not taken for a node on our runtime can still run as a process. */
 static struct bare_program
 program_in_c(struct arena *arena, const char *path)
 {
 	const char *text = text_of(arena, path, READ_MAX);
-	const bool is_node = strstr(text, "struct program") != NULL && strstr(text, "node_main(&") == NULL;
+	const bool is_node =
+	    has_match(text, "struct program[[:space:]]") && !has_match(text, "int[[:space:]]+main[[:space:]]*\\(");
 
 	return (struct bare_program){
 	    .node = is_node ? path : NULL, .bin = path, .has_record = strstr(text, "struct node_about") != NULL};

@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "harness/run/fault.h"
-#include "harness/run/registry.h"
 #include "harness/run/strikes.h"
 #include "harness/run/workload.h"
 #include "harness/shell/shell_words.h"
@@ -65,26 +64,6 @@ promise_of(const struct options *o)
 {
 	return o->test.cluster.node.simulator != NULL ? &promise_unlisted
 						      : promise_find(o->test.workload, o->test.program_name);
-}
-
-/*
- * A copy of one of our nodes from a release without records still has its summary. If that node promises monotonic
- * reads, the copy must give them under the same faults, since partitions alone hardly reorder messages. Returns the
- * original's record in that case, or else NULL.
- */
-static const struct node_about *
-inherited_promise(const struct options *o)
-{
-	const struct program *copy = o->test.cluster.node.program, *original;
-	const struct node_about *promise;
-
-	if (copy == NULL || copy->about != NULL || copy->name == NULL || copy->summary == NULL ||
-	    !options_has_own_program(o))
-		return NULL;
-	if ((original = registry_find(copy->name)) == NULL || strcmp(original->summary, copy->summary) != 0)
-		return NULL;
-	promise = promise_find(o->test.workload, copy->name);
-	return promise->checks != NULL && strstr(promise->checks, "monotonic-reads") != NULL ? promise : NULL;
 }
 
 /* ---- words ------------------------------------------------------------------------- */
@@ -259,11 +238,10 @@ append_name(struct buffer *list, const char *name)
 static unsigned
 allowed_faults(const struct options *o)
 {
-	const struct node_about *inherited = inherited_promise(o);
 	unsigned kinds = o->test.nemesis.faults;
 
 	for (int i = 0; o->test.nemesis.faults == 0 && i < FAULT_KINDS; i++)
-		if (promise_includes(inherited != NULL ? inherited : promise_of(o), faults[i].name))
+		if (promise_includes(promise_of(o), faults[i].name))
 			kinds |= FAULT_BIT(i);
 	return kinds;
 }
@@ -542,7 +520,7 @@ draw_flags(struct drawing *d, const struct options *o, const struct node_about *
 static bool
 draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buffer *text)
 {
-	const struct node_about *promise = promise_of(o), *inherited = inherited_promise(o);
+	const struct node_about *promise = promise_of(o);
 	struct drawing d = {.words.arena = &swarm->arena, .seed = seed};
 	struct node_variant variant;
 	const char *why;
@@ -564,7 +542,7 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 		shell_words_add_flag(&d.words, "--node-count", "4"); /* among fewer nobody lies */
 	fit_nodes(&d, o, swarm->options.test.cluster.node_count);
 	fit_latency(&d, promise, &swarm->options.test);
-	promise_add_checks(&d.words, inherited != NULL ? inherited : promise, swarm->options.test.nemesis.faults);
+	promise_add_checks(&d.words, promise, swarm->options.test.nemesis.faults);
 	shell_words_add_all(&d.words, promise->swarm);
 	variant = draw_variant(&d, promise, &swarm->options);
 	if (state_bytes > 0) {
@@ -635,11 +613,6 @@ swarm_explain(const struct options *o)
 
 	if (o->test.quiet || o->test.nemesis.faults != 0 || promise_of(o) != &promise_unlisted)
 		return;
-	if (inherited_promise(o) != NULL) {
-		fprintf(stderr, "eddy: %s has the summary of %s, so it must also read monotonically under %s\n",
-		    o->test.program_name, o->test.cluster.node.program->name, inherited_promise(o)->faults);
-		return;
-	}
 	for (int i = 0; i < FAULT_KINDS; i++)
 		if (i != FAULT_LIE && i != FAULT_LAG && !promise_includes(&promise_unlisted, faults[i].name))
 			append_name(&others, faults[i].name);

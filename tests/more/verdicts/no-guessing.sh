@@ -1,0 +1,26 @@
+#!/bin/sh
+#
+# Neither a word in a program's text, nor a stall of the machine, nor a pipe changes what eddy says of the program.
+
+set -u
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/lib.sh
+about='no guessing: '
+root=$PWD eddy=$(cd "$build/bin" && pwd)/eddy
+cd "$scratch" || exit 1
+export XDG_CACHE_HOME="$scratch/cache"
+
+# drawn SCRIPT: prints the run that a swarm draws for a copy of our counter without its record.
+drawn() {
+	sed "/\\.about = /d; $1" "$root/nodes/g-counter-plain.c" >g-counter-plain.c &&
+		"$eddy" sim g-counter g-counter-plain.c --swarm --seed 1 2>/dev/null | grep '^drawn: '
+}
+summary_is_ignored() { drawn '' >same && drawn 's/\.summary = "/&a copy: /' | cmp - same && lacks monotonic same; }
+check 'a summary promises nothing' summary_is_ignored
+
+[ "$(uname)" = Linux ] || skip_rest "${about}no tracer"
+for name in program_state program; do
+	printf 'struct %s { int a; };\nint\nmain(void) { return 7; }\n' $name >own.c
+	check "C with main() and a struct $name is a process" says 255 'status 7' "$eddy" sim echo own.c
+done
+finish
