@@ -26,6 +26,7 @@ class Journal:
 
     def __init__(self):
         text = text_of(path)
+        text = text.partition("\0")[0]  # a page that never reached the disk
         whole = text if way == "journal-trusts-tail" else text[:text.rfind("\n") + 1]
         self.items = {json.loads(line)[0] for line in whole.splitlines()}
         self.fd = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_APPEND | (os.O_DSYNC if way == "journal-dsync" else 0))

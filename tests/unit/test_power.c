@@ -1,6 +1,7 @@
 /*
  * Random writes, truncations, syncs and pauses on one real file. A power failure must leave only bytes and a length
- * that the file has had since they were last saved. tests/more/servers/disk.sh tests names, through the system calls.
+ * that the file has had since they were last saved, or zeros in place of an append.
+ * tests/more/servers/disk.sh tests names, through the system calls.
  */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -167,7 +168,7 @@ nothing_saved_is_lost_and_nothing_is_invented(void **state)
 			take_step();
 		left = fail_power();
 		for (size_t at = 0; at < BYTES; at++)
-			if (!has_had(at, byte_at(&left, at)))
+			if (!has_had(at, byte_at(&left, at)) && !(byte_at(&left, at) == 0 && has_had(at, -1)))
 				fail_msg("seed %d: byte %zu is %d", (int)seed, at, byte_at(&left, at));
 		losing += memcmp(&left, &s.versions[STEPS], sizeof(left)) != 0;
 	}
@@ -177,10 +178,10 @@ nothing_saved_is_lost_and_nothing_is_invented(void **state)
 static void
 a_truncation_parts_old_bytes_from_new_ones(void **state)
 {
-	int old = 0, empty = 0, torn = 0;
+	int old = 0, empty = 0, torn = 0, zeros = 0;
 
 	(void)state;
-	for (uint64_t seed = 0; seed < SEEDS / 10; seed++) {
+	for (uint64_t seed = 0; seed < SEEDS / 3; seed++) {
 		struct version left;
 
 		begin(seed);
@@ -191,12 +192,14 @@ a_truncation_parts_old_bytes_from_new_ones(void **state)
 		put(0, 3000, 'b');
 		pass_time(WRITEBACK / 2);
 		left = fail_power();
-		assert_int_equal(strspn(left.bytes, left.bytes[0] == 'a' ? "a" : "b"), left.length);
+		for (size_t at = 0; at < left.length; at++)
+			assert_int_equal(left.bytes[at], left.bytes[0]);
+		zeros += left.length == 3000 && left.bytes[0] == 0;
 		old += left.bytes[0] == 'a';
 		empty += left.length == 0;
 		torn += left.length > 0 && left.length < 3000;
 	}
-	assert_true(old > 0 && empty > 0 && torn > 0);
+	assert_true(old > 0 && empty > 0 && torn > 0 && zeros > 0);
 }
 
 static void
@@ -236,7 +239,7 @@ an_append_does_not_outlast_an_earlier_name(void **state)
 		lengths[length / FILE_PAGE]++;
 	}
 	for (int pages = 0; pages <= PAGES; pages++)
-		assert_int_equal(lengths[pages] > 0, pages != 1); /* only the first write is never torn */
+		assert_true(lengths[pages] > 0);
 }
 
 int

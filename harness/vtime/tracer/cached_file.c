@@ -1,4 +1,4 @@
-/* As with ext4's data=ordered, a file's length on the disk never covers appended bytes that are not there. */
+/* Moves a file's bytes from the cache to the disk, and draws what a power failure leaves of the rest. */
 #include "cached_file.h"
 
 #include "machine.h"
@@ -91,31 +91,40 @@ save_some_sectors(void *arg, struct file_range part)
 	}
 }
 
-/*
- * Draws how far a file has come that was growing to `end`. A file of whole pages stays one. If it began with one write
- * of whole pages, it has all of these or none: ext4 allocates them together, and databases create their files so.
- */
-static size_t
-draw_length(const struct cached_file *file, size_t end, struct random *random)
+/* The file has come only a part of the way to `end`. A file of whole pages stays one. */
+static void
+append_prefix(struct failure *f, size_t end)
 {
+	struct cached_file *file = f->file;
 	const size_t begin = file->durable.length;
-	size_t length = begin + (size_t)random_below(random, end - begin + 1);
+	size_t length = begin + (size_t)random_below(f->random, end - begin + 1);
 
 	length -= length % (begin % FILE_PAGE == 0 && end % FILE_PAGE == 0 ? FILE_PAGE : FILE_SECTOR);
-	if (begin == 0 && file->first_length % FILE_PAGE == 0 && length < file->first_length)
-		return 0;
-	return length;
+	if (length > begin)
+		save(&file->durable, &file->view, f->path, (struct file_range){begin - begin % FILE_SECTOR, length});
+}
+
+/* With dioread_nolock, ext4 logs the new length when it submits the pages. Those that never arrive read as zeros. */
+static void
+append_some_pages(struct failure *f, size_t end)
+{
+	struct cached_file *file = f->file;
+	const size_t begin = file->durable.length;
+
+	file_image_resize(&file->durable, end);
+	for (size_t at = begin - begin % FILE_PAGE; at < end; at += FILE_PAGE)
+		if (random_below(f->random, 2) == 0)
+			save(&file->durable, &file->view, f->path, (struct file_range){at, MIN(at + FILE_PAGE, end)});
 }
 
 static void
 tear(struct failure *f, size_t end)
 {
 	struct cached_file *file = f->file;
-	const size_t begin = file->durable.length, length = end > begin ? draw_length(file, end, f->random) : begin;
 
 	file_image_compare(&file->durable, &file->view, f->path, (struct file_range){0, end}, save_some_sectors, f);
-	if (length > begin)
-		save(&file->durable, &file->view, f->path, (struct file_range){begin - begin % FILE_SECTOR, length});
+	if (end > file->durable.length)
+		(random_below(f->random, 2) == 0 ? append_prefix : append_some_pages)(f, end);
 }
 
 static void

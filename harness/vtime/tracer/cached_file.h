@@ -14,7 +14,6 @@ struct cached_file {
 	struct file_image durable;
 	struct file_image waiting; /* what the next writeback makes durable */
 	bool waits;                /* there is such an image */
-	size_t first_length;       /* after the last write that found the file empty */
 };
 
 /* Frees the images, and closes the view. */

@@ -280,8 +280,6 @@ power_written(struct power *power, struct power_target target, size_t before)
 	if (file == NULL)
 		return;
 	file->has_new_times = true;
-	if (before == 0)
-		file->contents.first_length = file->contents.view.length;
 	if (file->contents.view.length > before && file->grew_after != power->changes) {
 		add_entry(power, (struct entry){.kind = ENTRY_APPEND, .file = file, .common = before});
 		file->grew_after = power->changes;

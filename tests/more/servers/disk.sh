@@ -118,16 +118,27 @@ check 'in which it fails' says 1 'the removal of set-journal is undone' unwrappe
 
 /usr/bin/python3 -c 'import lmdb, plyvel' 2>/dev/null || skip_rest "${about}python3-lmdb or python3-plyvel is missing"
 
+# LMDB does not sync the first two pages of a new file, and cannot open it if they are torn. So it gets an empty one.
+mkdir "$scratch/lmdb" && /usr/bin/python3 -c 'import lmdb, sys; lmdb.open(sys.argv[1], lock=False)' "$scratch/lmdb/db"
+
+# engine 'FLAG...' SETTING...
+engine() {
+	engine_flags=$1
+	shift
+	if [ "$1" = lmdb ]; then set -- --node-files "$scratch/lmdb" -- "$@"; else set -- -- "$@"; fi
+	crash engines.py -q $engine_flags "$@"
+}
+
 # caught SETTING...: a seed fails, and passes if the power does not.
 caught() {
-	crash engines.py -q --seeds 1..50 -- "$@" >"$said" 2>&1
+	engine '--seeds 1..50' "$@" >"$said" 2>&1
 	seed=$(sed -n 's/^first failing seed \([0-9]*\);.*/\1/p' "$said")
-	[ -n "$seed" ] && crash engines.py -q --seed "$seed" --keep-unsynced -- "$@"
+	[ -n "$seed" ] && engine "--seed $seed --keep-unsynced" "$@"
 }
 
 for setting in 'sqlite delete extra' 'sqlite truncate full' 'sqlite persist full' 'sqlite wal full' lmdb \
 	'lmdb writemap=1' 'leveldb sync=1'; do
-	check "$setting is safe" says 0 ': all valid$' crash engines.py -q --seeds "1..$seeds" -- $setting
+	check "$setting is safe" says 0 ': all valid$' engine "--seeds 1..$seeds" $setting
 done
 for setting in 'sqlite delete full' 'sqlite delete off' 'sqlite wal normal' 'sqlite wal off' 'lmdb sync=0' \
 	'lmdb metasync=0' 'lmdb writemap=1 map_async=1' 'leveldb sync=0'; do
