@@ -94,11 +94,13 @@ void scenario_write(struct buffer *, const struct scenario *);
 /* Returns it in the arena. */
 const char *scenario_text(struct arena *, const struct scenario *);
 /*
- * Call it before you overwrite a file. Unless the file is as scenario_save() left it, this copies it to PATH.1, or the
- * next free number, and warns on stderr. Returns false, with one line in `error`, if it cannot make that copy.
+ * Call it before you overwrite a file. If that has any text, this copies it to PATH.1, or the next free number, and
+ * puts that name into `copy`. Returns false, with one line in `error`, if it cannot make the copy.
  */
-bool scenario_keep_edited(const char *path, struct buffer *error);
-/* Does that, and writes the scenario to the file, below a comment of one line. It reports failure alike. */
+bool scenario_copy_old(const char *path, struct buffer *copy, struct buffer *error);
+/* Call it afterwards. It removes the copy if the text is the same, and otherwise names it on stderr. Frees `copy`. */
+void scenario_settle_copy(const char *path, struct buffer *copy);
+/* Does both, and writes the scenario to the file, below a comment of one line. It reports failure alike. */
 bool scenario_save(const char *path, const struct scenario *, const char *comment, struct buffer *error);
 /* Appends only the first lines of a scenario, `format` and `run`. */
 void scenario_write_run(struct buffer *, const struct options *);

@@ -12,6 +12,8 @@
 
 #define OVERTIME_S 30 /* operations under way at the time limit prolong the main phase, and so does --core */
 
+static struct buffer old_copy; /* of the one file that is being recorded */
+
 void
 scenario_record_first_end(struct buffer *text, const struct schedule *schedule)
 {
@@ -28,7 +30,7 @@ scenario_record_open(const char *path, const struct options *options)
 
 	if (stat(path, &status) == 0 && !S_ISREG(status.st_mode))
 		errx(EXIT_ARGUMENTS, "--record: %s is not a regular file: name one", path);
-	if (!scenario_keep_edited(path, &error))
+	if (!scenario_copy_old(path, &old_copy, &error))
 		errx(EXIT_ARGUMENTS, "--record: %s", buffer_string(&error));
 	if ((file = fopen(path, "we")) == NULL)
 		err(EXIT_ARGUMENTS, "--record: %s", path);
@@ -55,6 +57,7 @@ scenario_record_close(const char *path, FILE *file)
 		trouble_err("%s", path);
 	else if (!scenario_save(path, &scenario, "A whole run, written by eddy sim --record.", &error))
 		trouble_errx("%s", buffer_string(&error));
+	scenario_settle_copy(path, &old_copy);
 	scenario_free(&scenario);
 	buffer_free(&error);
 }

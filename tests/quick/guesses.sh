@@ -70,9 +70,11 @@ check 'not both' says 254 'another name for --secret' "$eddy" glomers 1 ./none -
 
 # ---- an edited scenario -----------------------------------------------------
 
-replaces_its_own() {
-	expect 1 "$eddy" sim $wrong --record own && expect 1 "$eddy" sim $wrong --scenario own &&
-		expect 1 "$eddy" sim $wrong --scenario own --seed 2 && has_line ' --seed 2 ' own && [ ! -e own.1 ]
+# copies_only_other_text FLAG
+copies_only_other_text() {
+	rm -f own own.1 && expect 1 "$eddy" sim $wrong "$1" own && cp own wanted && touch own &&
+		expect 1 "$eddy" sim $wrong "$1" own && [ ! -e own.1 ] &&
+		expect 1 "$eddy" sim $wrong "$1" own --seed 2 && has_line ' --seed 2 ' own && cmp wanted own.1
 }
 
 # keeps_edited FLAG COPY
@@ -88,12 +90,9 @@ stays_without_a_copy() {
 	echo '# mine' >"$name" && says 254 'name another file' "$eddy" sim $wrong --record "$name" && has_line mine "$name"
 }
 
-touch -d '2020-01-01 00:00:00.123456789' precise
-if [ "$(date -r precise +%N)" = 123456789 ]; then
-	check 'eddy replaces its own scenario without a copy' replaces_its_own
-else
-	echo 'skipped replacing a scenario without a copy: the times of this file system are too coarse'
-fi
+for flag in --scenario --record; do
+	check "$flag keeps another run, but no copy of the same" copies_only_other_text $flag
+done
 check '--scenario keeps a copy of an edited file' keeps_edited --scenario edited.1
 check '--record keeps one, and leaves the first copy alone' keeps_edited --record edited.2
 check 'a file that cannot be copied is not overwritten' stays_without_a_copy
