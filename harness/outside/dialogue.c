@@ -246,7 +246,7 @@ serve_pipes(struct dialogue *d, struct exchange_state *x)
 static void
 await_answer(struct dialogue *d)
 {
-	double deadline = stopwatch_seconds() + d->limit_s;
+	struct stopwatch_wait wait = {0};
 	struct exchange_state x = {0};
 
 	write_question(d, &x);
@@ -255,7 +255,7 @@ await_answer(struct dialogue *d)
 			look_for_end(d);
 		if (interrupt_signal() != 0)
 			fail_to_answer(d, "eddy was interrupted");
-		else if (!x.is_answered && stopwatch_seconds() > deadline)
+		else if (!x.is_answered && stopwatch_waited(&wait) > d->limit_s)
 			fail_to_answer(d,
 			    "did not answer within %g s. It must end each answer with a newline, and flush stdout. "
 			    "If it needs longer, raise --workload-limit",
