@@ -28,15 +28,26 @@ bad() {
 	exit 254
 }
 
-# GNU parallel calls `--run DIR EDDY DATE A..B flag...` on the machines. The part and eddy's exit status come back on
+# GNU parallel replaces {} and its relatives in a command, and splits that at :::. So words travel with the escapes of
+# printf's %b. The full stop keeps a word that is empty, or that ends with a newline.
+escape() { printf '%s.\n' "$1" | LC_ALL=C sed 's/\\/&&/g; s/{/\\0173/g; s/:/\\0072/g'; }
+
+# GNU parallel calls `--run A..B DIR EDDY DATE flag...` on the machines. The part and eddy's exit status come back on
 # stderr, in marked lines, since a login may print there, too. If eddy was stopped, another machine tries again.
 if [ "${1:-}" = --run ]; then
-	cd "$2" && part=$(mktemp) || exit 1
+	range=$2
+	shift 2
+	for word; do
+		shift
+		word=$(printf %b "$word")
+		set -- "$@" "${word%.}"
+	done
+	cd "$1" && part=$(mktemp) || exit 1
 	trap 'rm -f "$part"' EXIT
 	trap : INT TERM HUP
-	eddy=$3 range=$5
-	export EDDY_DATE="$4"
-	shift 5
+	eddy=$2
+	export EDDY_DATE="$3"
+	shift 3
 	for word; do
 		shift
 		if [ "$word" = -- ] && [ -n "$range" ]; then
@@ -181,9 +192,14 @@ distribute() {
 	shift 3
 	[ -n "$ranges" ] && [ -z "$stopped" ] || return
 	[ ! -s "$joblog" ] || joblog=+$joblog
+	set -- "$remote" "$eddy" "$date" "$@"
+	for word; do
+		shift
+		set -- "$@" "$(escape "$word")"
+	done
 	echo "$ranges" | chunks | parallel --will-cite --quote --sshlogin "$sshlogin" --joblog "$joblog" --retries 3 \
-		--results "$results/{}" "${self:-$remote/harness/search/eddy-sweep.sh}" --run "$remote" "$eddy" "$date" \
-		'{}' "$@" >/dev/null 2>"$dir/stderr" &
+		--results "$results/{}" "${self:-$remote/harness/search/eddy-sweep.sh}" --run '{}' "$@" \
+		>/dev/null 2>"$dir/stderr" &
 	trap 'stopped=yes; kill $! 2>/dev/null; wait $!' INT TERM HUP
 	wait $!
 	trap - INT TERM HUP

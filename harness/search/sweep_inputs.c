@@ -81,6 +81,9 @@ inputs_digest(struct arena *arena, const char *name)
 {
 	if (name[0] != '/' && name[0] != '.')
 		return NULL;
+	if (path_is_listing(name))
+		return path_stamp(name) != PATH_ABSENT ? arena_printf(arena, "%016" PRIx64, path_stamp(name))
+						       : INPUT_ABSENT;
 	if (name[strlen(name) - 1] == '/' ? access(name, F_OK) == -1 : !is_file(name))
 		return INPUT_ABSENT;
 	return arena_printf(arena, "%016" PRIx64, path_digest(0, name));
@@ -232,10 +235,29 @@ use_compiled(const char *source)
 		use_sources(path, *suffix);
 }
 
+/* People keep logs and reports beside a script, so of that folder only the names with its suffix count. */
+static void
+use_names_beside(const char *script)
+{
+	char path[PATH_MAX];
+	const char *slash = realpath(script, path) != NULL ? strrchr(path, '/') : NULL;
+	struct arena arena = {0};
+	const char *all;
+
+	if (slash == NULL || matches(system_files, path))
+		return;
+	all = arena_printf(&arena, "%.*s/*", (int)(slash - path), path);
+	used_files_add(all, true, all);
+	if (strrchr(slash, '.') != NULL)
+		use(arena_printf(&arena, "%s%s", all, strrchr(slash, '.')));
+	arena_free(&arena);
+}
+
 /* The first file among the arguments of an interpreter is its script. */
 static void
-use_program(const struct node_options *node)
+use_program(const struct options *o)
 {
+	const struct node_options *node = &o->test.cluster.node;
 	struct buffer error = {0};
 	char *path = program_find(node->bin, &error);
 	char *const *script = node->args;
@@ -246,6 +268,8 @@ use_program(const struct node_options *node)
 		script++;
 	if (*script != NULL && node->cooperative && program_is_in_path(node->bin))
 		use_script(*script);
+	if (path != NULL && o->bin_source == NULL)
+		use_names_beside(*script != NULL && program_is_in_path(node->bin) ? *script : path);
 	buffer_free(&error);
 	free(path);
 }
@@ -302,7 +326,7 @@ inputs_watch(struct input_watch *watch, const struct options *o)
 	if (o->test.workload->folder != NULL)
 		use_matches(o->test.workload->folder, "workload*", use_script);
 	if (node->simulator != NULL)
-		use_program(node);
+		use_program(o);
 	if (node->simulator != NULL && node->cooperative)
 		in_child_run(trace_one_run, &trial, true);
 }
@@ -340,6 +364,14 @@ take_file(struct input_watch *watch, json_t *news, const char *name, uint64_t st
 
 /* A file that is written has the stamp null. */
 static void
+take_written(struct input_watch *watch, json_t *news, const char *name)
+{
+	inputs_set(news, name, INPUT_WRITTEN);
+	json_object_set_new_nocheck(watch->stamps, name, json_null());
+}
+
+/* The listing of a folder changes by itself if nodes write there, as eddy does in the working directory. */
+static void
 take_used(struct input_watch *watch, json_t *news)
 {
 	struct arena arena = {0};
@@ -351,11 +383,13 @@ take_used(struct input_watch *watch, json_t *news)
 	while (used_files_next(&file)) {
 		const char *name = name_of(&arena, file.path, here);
 
-		if (matches(unsteady_files, file.path))
+		if (matches(unsteady_files, file.path) || strcmp(name, "./*") == 0)
 			continue;
 		if (file.is_written) {
-			inputs_set(news, name, INPUT_WRITTEN);
-			json_object_set_new_nocheck(watch->stamps, name, json_null());
+			take_written(watch, news, name);
+			if (strchr(name, '/') != NULL)
+				take_written(watch, news,
+				    arena_printf(&arena, "%.*s/*", (int)(strrchr(name, '/') - name), name));
 		} else if (json_object_get(watch->stamps, name) == NULL) {
 			take_file(watch, news, name, file.stamp);
 		}

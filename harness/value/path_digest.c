@@ -2,6 +2,7 @@
 #include "path_digest.h"
 
 #include <dirent.h>
+#include <fnmatch.h>
 #include <limits.h>
 #include <stdio.h>
 #include <sys/stat.h>
@@ -75,12 +76,42 @@ path_digest(uint64_t digest, const char *path)
 	return S_ISREG(file.st_mode) ? digest_file(digest, path) : digest;
 }
 
+bool
+path_is_listing(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+
+	return slash != NULL && slash[1] == '*';
+}
+
+static uint64_t
+digest_listing(const char *path)
+{
+	const char *pattern = strrchr(path, '/') + 1;
+	const struct dirent *entry;
+	char name[PATH_MAX];
+	uint64_t sum = PATH_ABSENT;
+	DIR *folder;
+
+	snprintf(name, sizeof(name), "%.*s", (int)(pattern - path), path);
+	if ((folder = opendir(name)) == NULL)
+		return sum;
+	while ((entry = readdir(folder)) != NULL)
+		if (fnmatch(pattern, entry->d_name, FNM_PERIOD) == 0 && fnmatch("*.part", entry->d_name, 0) != 0 &&
+		    strcmp(entry->d_name, "__pycache__") != 0)
+			sum += digest_bytes(0, entry->d_name, strlen(entry->d_name));
+	closedir(folder);
+	return sum;
+}
+
 uint64_t
 path_stamp(const char *path)
 {
 	struct stat file;
 	uint64_t stamp;
 
+	if (path_is_listing(path))
+		return digest_listing(path);
 	if (stat(path, &file) == -1)
 		return PATH_ABSENT;
 	stamp = digest_number(digest_number(0, file.st_ino), (uint64_t)file.st_size);

@@ -2,6 +2,7 @@
 #ifndef PATH_DIGEST_H
 #define PATH_DIGEST_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #define PATH_ABSENT 0 /* the stamp of a path that leads nowhere */
@@ -14,5 +15,12 @@ uint64_t path_digest(uint64_t digest, const char *path);
 
 /* Returns a number that changes whenever a file does, without reading it. It is only valid on this machine. */
 uint64_t path_stamp(const char *path);
+
+/*
+ * Returns whether the path stands for a listing: its last part is a star, perhaps with a suffix. The stamp of a listing
+ * is a digest of the names that match, or PATH_ABSENT if none does. It is the same on all machines. Hidden files,
+ * __pycache__ and the parts of sweeps are left out.
+ */
+bool path_is_listing(const char *path);
 
 #endif

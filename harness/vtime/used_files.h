@@ -12,7 +12,7 @@
 struct used_file {
 	uint64_t stamp;      /* its path_stamp() when it was used */
 	bool is_written;     /* otherwise it was read, or looked for */
-	char path[PATH_MAX]; /* absolute */
+	char path[PATH_MAX]; /* absolute; it may be a listing (path_is_listing()) */
 };
 
 void used_files_open(void);

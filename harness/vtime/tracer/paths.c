@@ -293,6 +293,22 @@ note_use(const struct thread *t, int from, const char *name, bool is_written)
 	used_files_add(path, is_written, listed);
 }
 
+/* Programs read a folder's entries without a stop, so each folder that they open counts as listed. */
+static void
+note_listing(const struct thread *t, int argument, int from, const char *name)
+{
+	char path[PATH_MAX];
+	struct stat status;
+
+	if (t->call != SYS_open && t->call != SYS_openat)
+		return;
+	reach(t, from, name, path);
+	if ((t->args[argument + 1] & O_DIRECTORY) == 0 && (stat(path, &status) == -1 || !S_ISDIR(status.st_mode)))
+		return;
+	if (snprintf(path, sizeof(path), "%s/*", name) < PATH_MAX)
+		note_use(t, from, path, false);
+}
+
 /* ---- system calls -------------------------------------------------------- */
 
 static int
@@ -331,8 +347,10 @@ paths_divert(struct thread *t)
 			diverted = is_socket = (is_socket ? paths_of_socket : divert_to_socket)(t, from, name, to);
 		if (!diverted)
 			inputs_note(t, from, name);
-		if (!diverted && name[0] != '\0' && used_files_are_wanted())
+		if (!diverted && name[0] != '\0' && used_files_are_wanted()) {
 			note_use(t, from, name, changes_file(t, i));
+			note_listing(t, i, from, name);
+		}
 		if (diverted && thread_write(t, room, to, strlen(to) + 1)) {
 			t->args[i] = room;
 			room += PATH_MAX;

@@ -121,14 +121,15 @@ check 'does not pass in a merge' says 2 '^missing seeds 1\.\.2$' "$eddy" merge -
 
 has_python 9 || skip_rest "${about}programs in Python"
 python=$(python3 -c 'import sys; print(sys.executable)')
-mkdir app lib files && cp "$root/workloads/lab-kit/python/helper.py" app
+mkdir app conf.d lib files && cp "$root/workloads/lab-kit/python/helper.py" app
 cat >app/node.py <<'END'
-import json, os, sys
+import glob, json, os, sys
 home = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path.append(home + "/lib")
 import twist
 open(home + "/log", "a").write("started\n")
 wrong = twist.WRONG or os.path.exists(home + "/wrong") or os.path.exists("planted-file") or os.getenv("WRONG")
+wrong = wrong or glob.glob(home + "/conf.d/*.json")
 if "EDDY_SEED" in os.environ:
     import helper
     helper.run({"echo": lambda src, body: helper.reply(src, body, {"type": "echo_ok", "echo": wrong or body["echo"]})})
@@ -140,7 +141,7 @@ for m in map(json.loads, sys.stdin):
 END
 PATH=${python%/*}:$PATH
 node="--bin ${python##*/} -- app/node.py" twist="echo 'WRONG = True' >lib/twist.py"
-mend() { echo 'WRONG = 0' >lib/twist.py && rm -f wrong; }
+mend() { echo 'WRONG = 0' >lib/twist.py && rm -f wrong conf.d/new.json app/twist.py; }
 mend
 "$eddy" sim -q -w echo --time-limit 1 --node-count 1 $node >/dev/null 2>&1 || skip_rest "${about}no tracer"
 
@@ -152,17 +153,21 @@ check 'one of a cooperative program' notices ./lib/twist.py "$twist" --cooperati
 mend
 check 'a file that was absent' notices ./wrong 'touch wrong' $node
 mend
+check 'a new file in a listed folder' notices './conf.d/*' 'touch conf.d/new.json' $node
+mend
+check 'a module that hides another' notices './app/*.py' "echo 'WRONG = True' >app/twist.py" $node
+mend
 check 'the files of the nodes' notices ./files/ 'touch files/planted-file' --node-files files $node
 export WRONG=
 check 'a variable' notices "\$WRONG" 'WRONG=yes' --env WRONG $node
 
 traced() { "$eddy" sim -q -w echo --time-limit 1 --node-count 1 --turn-limit 600 --jobs 1 "$@" $node; }
 keeps_its_date() {
-	traced --seeds 1 --part d.part && unset EDDY_DATE && says 0 'going on' traced --seeds 2 --part d.part
+	traced --seeds 1 --part d.part && touch app/notes && unset EDDY_DATE &&
+		says 0 'going on' traced --seeds 2 --part d.part
 }
-check 'a sweep goes on with its date' keeps_its_date
+check 'a sweep goes on with its date, and in spite of notes beside the script' keeps_its_date
 
-# Python finds modules by listing folders, so no input shows this change.
 supplied() {
 	rm lib/twist.py && ! traced --seeds 1 --part s.part && mend && traced --seeds 1 --part s.part &&
 		"$eddy" merge --seeds 1 s.part

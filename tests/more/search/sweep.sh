@@ -154,13 +154,21 @@ edited() {
 }
 check 'the results of another program are refused' edited
 
-# No file that the node reads has changed: it only lists a folder.
+keeps_arguments() {
+	set -- '{}' '{.}' '{= 1 =}' ::: '' 'a\\nb c'
+	printf '#!/bin/sh\nprintf "<%%s>" "$@" >"%s"\n' "$scratch/arguments" >"$scratch/teller" && chmod +x "$scratch/teller"
+	"$script" --dir "$scratch/told" --seeds 1..1 -- -w echo --node-count 1 --bin "$scratch/teller" --cooperative -- "$@"
+	printf '<%s>' "$@" | cmp - "$scratch/arguments"
+}
+check "a node's arguments arrive as they were typed" keeps_arguments
+
+# No file that the node reads has changed: it only lists hidden ones.
 unseen() {
-	mkdir "$scratch/plugins" && touch "$scratch/plugins/echo" || return
+	mkdir "$scratch/plugins" && touch "$scratch/plugins/.echo" || return
 	# shellcheck disable=SC2016 # for the node
-	printf '#!/bin/sh\nset -- "%s"/*\nexec "%s/${1##*/}"\n' "$scratch/plugins" "${real%/*}" >"$scratch/lister"
+	printf '#!/bin/sh\nset -- "%s"/.[a-z]*\nexec "%s/${1##*/.}"\n' "$scratch/plugins" "${real%/*}" >"$scratch/lister"
 	set -- "$script" --dir "$scratch/unseen" --seeds 1..2 -- -w echo --bin "$scratch/lister" --cooperative --time-limit 1
-	chmod +x "$scratch/lister" && "$@" && mv "$scratch/plugins/echo" "$scratch/plugins/g-set" &&
+	chmod +x "$scratch/lister" && "$@" && mv "$scratch/plugins/.echo" "$scratch/plugins/.g-set" &&
 		says 254 'different results for seed 1' "$@"
 }
 check 'so are those of one that only behaves differently' unseen
