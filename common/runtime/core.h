@@ -283,6 +283,14 @@ void reply_before_init(struct node *, const struct message *, enum error, const 
  */
 bool send_mark_answered(struct node *, const struct message *);
 
+/* Logs and answers a message whose body does not fit the format of node_unpack(). */
+static inline void
+send_refuse_malformed(struct node *node, const struct message *message, const char *why)
+{
+	node_log(node, LOG_LEVEL_DEBUG, "malformed %s from %s: %s", message->type, message->src, why);
+	node_error(node, message, ERROR_MALFORMED_REQUEST, "%s: %s", message->type, why);
+}
+
 /* Like node_error_body(). */
 json_t *error_body_v(int code, const char *fmt, va_list) __attribute__((format(printf, 2, 0)));
 json_t *type_body(const char *type);

@@ -210,7 +210,6 @@ node_unpack(struct node *node, const struct message *message, const char *fmt, .
 	va_end(ap);
 	if (result == 0)
 		return true;
-	node_log(node, LOG_LEVEL_DEBUG, "malformed %s from %s: %s", message->type, message->src, error.text);
-	node_error(node, message, ERROR_MALFORMED_REQUEST, "%s: %s", message->type, error.text);
+	send_refuse_malformed(node, message, error.text);
 	return false;
 }

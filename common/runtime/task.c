@@ -234,7 +234,7 @@ node_answer_by_task(struct node *node, const struct message *message, task_answe
 static bool
 may_wait(const struct node *node)
 {
-	assert(node->task != NULL);
+	assert(node->task != NULL && "a node may wait only inside a task");
 	return !node->task->cancelled && node->phase != PHASE_ENDING;
 }
 
@@ -346,7 +346,7 @@ task_each(struct node *node, task_fn *fn, void *items, size_t count, size_t size
 	struct join join = {.task = node->task, .fn = fn, .unfinished = count};
 	struct part *parts = memory_zero((count > 0 ? count : 1) * sizeof(*parts));
 
-	assert(node->task != NULL);
+	assert(node->task != NULL && "a node may wait only inside a task");
 	for (size_t i = 0; i < count; i++) {
 		parts[i] = (struct part){&join, (char *)items + i * size};
 		if (!node_task(node, do_part, &parts[i]))

@@ -9,20 +9,22 @@
 #include "harness/options/command_flags.h"
 
 static const char usage[] =
-    "usage: eddy build [--sim] [-o FILE] NODE.c\n"
+    "usage: eddy build [--sim | --checked] [-o FILE] NODE.c\n"
     "Compiles a node in C with eddy's runtime. my-node.c must define my_node_program.\n"
     "  -o, --output FILE   the program to make (default: NODE, or NODE-sim, in this folder)\n"
     "  --sim               make an eddy with the node in it, for a debugger or another machine\n"
+    "  --checked           make the checked build, which stops at an error in C and names its line\n"
     "CC names the compiler; CFLAGS and LDFLAGS are added to its flags.\n";
 
 struct arguments {
 	const char *output;
-	bool sim;
+	bool sim, checked;
 };
 
 static const struct command_flag flags[] = {
     {.name = "output", .letter = 'o', .offset = offsetof(struct arguments, output)},
     {.name = "sim", .kind = FLAG_SWITCH, .offset = offsetof(struct arguments, sim)},
+    {.name = "checked", .kind = FLAG_SWITCH, .offset = offsetof(struct arguments, checked)},
     {.name = "help", .letter = 'h', .kind = FLAG_HELP},
     {0},
 };
@@ -75,5 +77,7 @@ build_main(int argc, char *argv[])
 		return status;
 	if (words[0] == NULL || words[1] != NULL)
 		return bad("expected one C file", "");
-	return build(words[0], a.sim ? NODE_SIMULATOR : NODE_PROGRAM, a.output);
+	if (a.sim && a.checked)
+		return bad("--sim and --checked make different programs: give one of them", "");
+	return build(words[0], a.sim ? NODE_SIMULATOR : a.checked ? NODE_CHECKED : NODE_PROGRAM, a.output);
 }

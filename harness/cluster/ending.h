@@ -32,6 +32,7 @@ ending_is_endless_turn(enum ending_kind kind)
 struct ending {
 	enum ending_kind kind;
 	int number;
+	bool is_error_in_c;  /* a checked build has aborted, and the `errors` of its remains are the report */
 	const char *request; /* the type of a request of the set-up: "init", "topology" */
 	/*
 	 * The words for the failure signature (harness/run/failure.h). Scenario files record them, so they never

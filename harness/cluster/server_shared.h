@@ -39,6 +39,8 @@ struct server_kind {
 	int64_t (*until_timer)(const struct server *);
 	/* Puts its clocks forward, and wakes it at once. Only simulated nodes have these two. */
 	void (*skip)(struct server *, int64_t ns);
+	/* Gives a simulated process a turn with a line that is no message, unless it stands still. Others have NULL. */
+	void (*tell)(struct server *, const char *line);
 	void (*stop)(struct server *); /* ends the node, and releases processes, pipes and files */
 	void (*free)(struct server *); /* frees the memory: calls server_end() and frees the struct */
 	/*

@@ -120,13 +120,14 @@ watch(const struct recipe *recipe, struct recipe_job job)
 static int
 build(const struct recipe *recipe, struct recipe_job *job, const char *variable)
 {
-	const char *folder = build_cache_folder(job->arena, job->path, job->detects_races ? "race" : "plain");
+	const char *kind = job->is_checked ? "checked" : job->detects_races ? "race" : "plain";
+	const char *folder = build_cache_folder(job->arena, job->path, kind);
 	int lock = build_cache_lock(job->arena, folder), status;
 
 	if (lock == -1)
 		return EXIT_CRASH;
 	job->output = arena_printf(job->arena, "%s/output", folder);
-	if (watched_is_used())
+	if (watched_is_used() && !job->is_checked)
 		watch(recipe, *job);
 	status = recipe->build(job);
 	if (status == 0 && setenv(variable, build_cache_keep(job->arena, folder, job->output), 1) == -1)
@@ -147,7 +148,7 @@ bin_source_build(const char *bin, enum bin_variant variant, bool quiet)
 
 	if (recipe == NULL || bin_source_program(bin, variant) != NULL || realpath(bin, path) == NULL)
 		return 0;
-	if ((why = why_not_built(bin)) != NULL) {
+	if (variant != BIN_CHECKED && (why = why_not_built(bin)) != NULL) {
 		warnx("warning: %s is not built, since %s", bin, why);
 		return 0;
 	}
@@ -157,6 +158,7 @@ bin_source_build(const char *bin, enum bin_variant variant, bool quiet)
 	    .path = path,
 	    .is_file = is_file(path),
 	    .detects_races = variant == BIN_RACE_DETECTOR && recipe->has_race_detector,
+	    .is_checked = variant == BIN_CHECKED,
 	};
 	job.folder = tool_quote(&arena, job.is_file ? dirname(arena_printf(&arena, "%s", path)) : path);
 	status = build(recipe, &job, variable_for(&arena, path, variant));

@@ -10,6 +10,7 @@
 enum bin_variant {
 	BIN_PLAIN,
 	BIN_RACE_DETECTOR, /* the same as BIN_PLAIN, unless bin_source_has_race_detector() */
+	BIN_CHECKED,       /* only for the source of a node in C: see NODE_CHECKED */
 };
 
 /*

@@ -8,6 +8,8 @@
 #include <err.h>
 #include <errno.h>
 #include <inttypes.h>
+#include <limits.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,7 +17,9 @@
 #include <toolchain.h> /* generated: the flags that eddy's libraries were built for */
 #include <unistd.h>
 
+#include "bin_source.h"
 #include "c_includes.h"
+#include "checked_build.h"
 #include "harness/exit.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
@@ -32,6 +36,7 @@
 struct build {
 	struct arena arena;
 	const char *source, *symbol;
+	char path[PATH_MAX]; /* of the source, absolute */
 	enum node_product product;
 	const char *output; /* NULL: a temporary simulator */
 	char *folder;       /* for the files in between */
@@ -43,6 +48,14 @@ node_source_is(const char *name)
 	size_t length = strlen(name);
 
 	return length > 2 && strcmp(name + length - 2, ".c") == 0;
+}
+
+bool
+node_source_is_checked(void)
+{
+	const char *setting = getenv(NODE_SOURCE_CHECKED_VARIABLE);
+
+	return setting == NULL || strcmp(setting, "off") != 0;
 }
 
 bool
@@ -83,7 +96,7 @@ check_source(struct build *b)
 
 	if (!node_source_is(name))
 		return tool_fail(EXIT_ARGUMENTS, "%s: expected a C file, such as my-node.c", b->source);
-	if (stat(b->source, &status) == -1 || access(b->source, R_OK) == -1)
+	if (stat(b->source, &status) == -1 || access(b->source, R_OK) == -1 || realpath(b->source, b->path) == NULL)
 		return tool_fail(EXIT_ARGUMENTS, "%s: %s", b->source, strerror(errno));
 	if (!S_ISREG(status.st_mode))
 		return tool_fail(EXIT_ARGUMENTS, "%s: not a file", b->source);
@@ -156,7 +169,13 @@ write_glue(struct build *b)
 	if (out == NULL)
 		return tool_fail(EXIT_CRASH, "%s: %s", path, strerror(errno));
 	fputs("extern const struct program " SYMBOL ";\n", out);
-	if (b->product != NODE_SIMULATOR) {
+	if (b->product == NODE_CHECKED) {
+		define_text(out, "checked_source", b->path);
+		fputs("#define CHECKED_SOURCE checked_source\n"
+		      "#define CHECKED_PROGRAM " SYMBOL "\n"
+		      "#include \"common/checked/checked_main.h\"\n",
+		    out);
+	} else if (b->product != NODE_SIMULATOR) {
 		fputs("int node_main(const struct program *, int, char **);\n"
 		      "int main(int argc, char **argv) { return node_main(&" SYMBOL ", argc, argv); }\n",
 		    out);
@@ -277,7 +296,32 @@ link_all(struct build *b)
 		b->output != NULL ? "-g $CFLAGS" : "$CFLAGS -g0", folder, quoted(b, output_path(b)), folder, folder,
 		harness, quoted(b, home_path(HOME_NODE_LIBRARY)), TOOLCHAIN_LIBS);
 
-	return run(b, command, "does not link");
+	return run(b, b->output == NULL ? tool_link_quickly(&b->arena, command) : command, "does not link");
+}
+
+static int
+build_checked(struct build *b)
+{
+	return checked_build(&(struct checked_job){
+	    .arena = &b->arena,
+	    .name = b->source,
+	    .home = quoted(b, home_path(HOME_HEADERS)),
+	    .compiler = arena_printf(&b->arena, COMPILER " %s -D%s=" SYMBOL, TOOLCHAIN_CFLAGS, b->symbol),
+	    .source = quoted(b, b->path),
+	    .folder = quoted(b, b->folder),
+	    .libraries = arena_printf(&b->arena, "%s %s", quoted(b, home_path(HOME_NODE_LIBRARY)), TOOLCHAIN_LIBS),
+	    .output = quoted(b, b->output),
+	});
+}
+
+/* A temporary simulator could not find eddy's headers. It also works without a checked build. */
+static int
+add_checked(struct build *b)
+{
+	if (b->output == NULL && node_source_is_checked() &&
+	    bin_source_build(b->source, BIN_CHECKED, false) == 128 + SIGINT)
+		return 128 + SIGINT;
+	return 0;
 }
 
 /* ---- all of it ------------------------------------------------------------- */
@@ -285,12 +329,14 @@ link_all(struct build *b)
 static int
 build(struct build *b)
 {
-	static int (*const steps[])(struct build *) = {
-	    check_source, check_home, make_folder, compile, export_program, find_globals, write_glue, link_all};
+	typedef int step_fn(struct build *);
+	static step_fn *const plain[] = {check_source, check_home, make_folder, compile, export_program, find_globals,
+	    write_glue, link_all, add_checked, NULL};
+	static step_fn *const checked[] = {check_source, check_home, make_folder, write_glue, build_checked, NULL};
 	int status = 0;
 
-	for (size_t i = 0; status == 0 && i < sizeof(steps) / sizeof(*steps); i++)
-		status = steps[i](b);
+	for (step_fn *const *step = b->product == NODE_CHECKED ? checked : plain; status == 0 && *step != NULL; step++)
+		status = (*step)(b);
 	if (status == 0 && b->output == NULL) {
 		const char *path = output_path(b);
 

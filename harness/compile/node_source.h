@@ -11,8 +11,13 @@
 enum node_product {
 	NODE_PROGRAM,       /* for `eddy test --bin` and Maelstrom */
 	NODE_DEBUG_PROGRAM, /* the same, but optimised only as far as a debugger can follow */
+	NODE_CHECKED,       /* a program that finds errors in C (checked_build.h) */
 	NODE_SIMULATOR,     /* an eddy whose `sim --node SOURCE` compiles nothing, if SOURCE is spelled as here */
 };
+
+/* Returns whether nodes in C get a checked build unasked. They do unless this variable is "off". */
+#define NODE_SOURCE_CHECKED_VARIABLE "EDDY_CHECKED"
+bool node_source_is_checked(void);
 
 /* Returns whether a node's name is that of a C file. */
 bool node_source_is(const char *name);
@@ -27,6 +32,7 @@ int node_source_build(const char *source, enum node_product, const char *output)
 /*
  * Builds a temporary simulator, which replaces this process and gets the same command line. Only returns if that fails,
  * as node_source_build() does. If the source has global variables, this eddy itself starts again instead.
+ * bin_source_program() has the checked build of the source then, if there is one.
  */
 int node_source_simulate(const char *source);
 /* Returns whether eddy has started again because of this source. Each of its nodes then needs a process. */

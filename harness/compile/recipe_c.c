@@ -22,7 +22,7 @@ has_main(const char *code)
 }
 
 static int
-build(struct recipe_job *job)
+build_plain(struct recipe_job *job)
 {
 	struct arena *arena = job->arena;
 	const char *cc = arena_printf(arena, "home=%s; " TOOL_CC, tool_quote(arena, home_path(HOME_HEADERS)));
@@ -47,6 +47,12 @@ build(struct recipe_job *job)
 	    arena_printf(arena, "%s " TOOL_CC_DEBUG " -pthread %s $CFLAGS -o %s %s $LDFLAGS %s -lm", cc, flags,
 		tool_quote(arena, job->output), source, libraries),
 	    "does not compile. Further files and libraries go into LDFLAGS");
+}
+
+static int
+build(struct recipe_job *job)
+{
+	return job->is_checked ? node_source_build(job->tool.source, NODE_CHECKED, job->output) : build_plain(job);
 }
 
 static void

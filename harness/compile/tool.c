@@ -45,6 +45,13 @@ tool_quote(struct arena *arena, const char *path)
 	return copy;
 }
 
+const char *
+tool_link_quickly(struct arena *arena, const char *command)
+{
+	return arena_printf(
+	    arena, "{ { command -v ld.gold && %s -fuse-ld=gold; } >/dev/null 2>&1 || %s; }", command, command);
+}
+
 /* As system(3), with the descriptor `out` as stdout. */
 static int
 shell(const char *command, int out, bool quiet)

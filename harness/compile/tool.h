@@ -26,6 +26,8 @@ int tool_run(const struct tool *, const char *command, const char *problem);
 /* The same, but `answer` gets the command's stdout, in the arena. */
 int tool_ask(const struct tool *, const char *command, const char *problem, struct arena *, char **answer);
 
+/* Returns a command that first tries a command of the C compiler with gold, which links in half the time. */
+const char *tool_link_quickly(struct arena *, const char *command);
 /* Quotes a path for the shell, and keeps a compiler from taking it for a flag or a file of flags. */
 const char *tool_quote(struct arena *, const char *path);
 /* Prints a message on stderr, and returns `status`. */

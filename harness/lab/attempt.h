@@ -15,14 +15,17 @@
 #include "harness/shell/shell_words.h"
 #include "submission.h"
 
-#define ATTEMPT_RUNS   "runs"  /* the store, in the folder `out`; it has only the last run */
-#define ATTEMPT_BUILDS "build" /* there, too: a folder for each program */
+#define ATTEMPT_RUNS    "runs"    /* the store, in the folder `out`; it has only the last run */
+#define ATTEMPT_BUILDS  "build"   /* there, too: a folder for each program */
+#define ATTEMPT_CHECKED "checked" /* there, too: the store of a run with an error in C, if there is one */
 
 /* One for each kind of task: attempt_node.c, attempt_break.c and attempt_judge.c. */
 typedef const char *attempt_fn(const struct submission *, const struct stage *);
 attempt_fn attempt_build, attempt_repair, attempt_break, attempt_judge;
 /* Minimises the submission's failed run, which is of this stage, and prints its explanation. */
 attempt_fn attempt_cause;
+/* Tries this stage on the checked build of a program in C (c_review.h), and prints its warnings. */
+attempt_fn attempt_review;
 
 /* ---- attempt_program.c ---- */
 
@@ -31,6 +34,8 @@ attempt_fn attempt_cause;
  * `words`, ending with "--" and its first arguments.
  */
 const char *attempt_program(const struct submission *, const struct stage *, struct shell_words *words);
+/* The same for the checked build of a program that has been built. Returns false if there is none. */
+bool attempt_checked_program(const struct submission *, const struct stage *, struct shell_words *words);
 /* Checks that the program to repair differs from the lab's in few lines. */
 const char *attempt_changes(const struct submission *, const struct stage *);
 
@@ -58,6 +63,9 @@ const char *attempt_series(
     const struct submission *, const struct stage *, const struct series *, const struct shell_words *program);
 /* What attempt_cause() does, once it has the program. */
 void attempt_minimise(const struct submission *, const struct shell_words *program);
+/* Reviews the run of the line that has failed, or else its first. Returns whether that has an error in C. */
+bool attempt_review_series(
+    const struct submission *, const struct stage *, const struct series *, const struct shell_words *checked);
 /* Does `rates` runs of the line, whatever comes of them, and prints how many have failed. */
 void attempt_rate(
     const struct submission *, const struct stage *, const struct series *, const struct shell_words *program);

@@ -56,7 +56,7 @@ build_own(const struct submission *s, const struct language *language, const cha
 		folder_create(folder, 0700);
 		kit_copy_helper(s->arena, language, folder);
 		copy_own(s, name, folder, source);
-		if (!kit_build(&trusted, language, folder, source, folder, &said))
+		if (!kit_build(&trusted, language, KIT_BUILD, folder, source, folder, &said))
 			errx(EXIT_ARGUMENTS, "%s does not build (as %s):\n%s", name, source, said);
 	}
 	return folder_path(s->arena, folder, "program");

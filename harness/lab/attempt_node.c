@@ -3,6 +3,7 @@
 
 #include "attempt.h"
 #include "folder.h"
+#include "harness/cluster/checked_node.h"
 #include "harness/outside/outside.h"
 
 /* Adds the flags of eddy sim that name the program, as attempt_program() does. */
@@ -46,6 +47,21 @@ attempt_cause(const struct submission *s, const struct stage *stage)
 
 	if (choose_program(s, stage, &program) == NULL)
 		attempt_minimise(s, &program);
+	return NULL;
+}
+
+const char *
+attempt_review(const struct submission *s, const struct stage *stage)
+{
+	struct shell_words program = {.arena = s->arena};
+
+	if (!attempt_checked_program(s, stage, &program))
+		return NULL;
+	checked_warnings_begin();
+	for (int i = 0; i < stage->series_count; i++)
+		if (attempt_review_series(s, stage, &stage->series[i], &program))
+			break;
+	fputs(checked_warnings_end(s->arena, "Warning: "), stdout);
 	return NULL;
 }
 

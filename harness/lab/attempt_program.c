@@ -113,7 +113,8 @@ copy_sources(const struct submission *s, const struct stage *stage, const struct
 /* Makes the file `program` in the folder. Trusted code is built where it is, so that errors name the student's files.
  */
 static const char *
-build(const struct submission *s, const struct stage *stage, const struct source *source, const char *folder)
+build(const struct submission *s, const struct stage *stage, const struct source *source, const char *script,
+    const char *folder)
 {
 	const char *why, *said;
 	bool copied = s->confine != NULL || stage->task == TASK_REPAIR, built;
@@ -121,22 +122,42 @@ build(const struct submission *s, const struct stage *stage, const struct source
 	folder_create(folder, 0777);
 	if (copied && (why = copy_sources(s, stage, source, folder)) != NULL)
 		return why;
-	built = kit_build(s, source->language, copied ? folder : s->folder, source->name, folder, &said);
+	built = kit_build(s, source->language, script, copied ? folder : s->folder, source->name, folder, &said);
 	fputs(said, stdout);
 	return built ? NULL : arena_printf(s->arena, "%s does not build", source->name);
+}
+
+/* `name` is that of the program's folder. */
+static const char *
+add_program(const struct submission *s, const struct stage *stage, const struct source *source, const char *script,
+    const char *name, struct shell_words *words)
+{
+	const char *builds = folder_absolute(s->arena, folder_path(s->arena, s->out, ATTEMPT_BUILDS));
+	const char *folder = folder_path(s->arena, builds, name);
+
+	kit_add_program(
+	    s, s->confine != NULL ? folder : arena_printf(s->arena, "%s/" ATTEMPT_BUILDS "/%s", s->out, name), words);
+	return folder_has(s->arena, builds, name) ? NULL : build(s, stage, source, script, folder);
 }
 
 const char *
 attempt_program(const struct submission *s, const struct stage *stage, struct shell_words *words)
 {
-	const char *builds = folder_absolute(s->arena, folder_path(s->arena, s->out, ATTEMPT_BUILDS)), *folder;
 	struct source source;
 
-	if (!find_source(&source, s, stage))
-		return source.why;
-	folder = folder_path(s->arena, builds, source.stem);
-	kit_add_program(s,
-	    s->confine != NULL ? folder : arena_printf(s->arena, "%s/" ATTEMPT_BUILDS "/%s", s->out, source.stem),
-	    words);
-	return folder_has(s->arena, builds, source.stem) ? NULL : build(s, stage, &source, folder);
+	return find_source(&source, s, stage) ? add_program(s, stage, &source, KIT_BUILD, source.stem, words)
+					      : source.why;
+}
+
+bool
+attempt_checked_program(const struct submission *s, const struct stage *stage, struct shell_words *words)
+{
+	struct source source;
+
+	if (!find_source(&source, s, stage) || !folder_has(s->arena, source.language->folder, KIT_CHECK) ||
+	    !folder_has(s->arena, s->out, arena_printf(s->arena, ATTEMPT_BUILDS "/%s/program", source.stem)))
+		return false;
+	shell_words_add(words, "--checked");
+	return add_program(s, stage, &source, KIT_CHECK, arena_printf(s->arena, "%s-checked", source.stem), words) ==
+	       NULL;
 }

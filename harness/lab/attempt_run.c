@@ -12,8 +12,7 @@
 #include "harness/run/workload.h"
 #include "harness/search/scenario.h"
 
-#define REPLAY   "replay.sh"
-#define SANITIZE "In C, `CFLAGS=-fsanitize=address eddy lab` shows the line of a crash."
+#define REPLAY "replay.sh"
 
 void
 attempt_add(struct shell_words *words, char *const *list)
@@ -139,8 +138,6 @@ attempt_run(const struct submission *s, const struct stage *stage, const struct 
 	run_test(&run, test);
 	attempt_check_workload(test->workload);
 	offer_replay(s, stage, options, &footer);
-	if (stage->task != TASK_BREAK && run.mishap.ending.kind == ENDING_SIGNALLED)
-		screen_add(&footer, SCREEN_HINT, SANITIZE);
 	*verdict = run.crashed ? VERDICT_UNKNOWN : run.verdict;
 	why = (run.crashed ? run.mishap.node != NULL : run.results != NULL) ? read_trace(s->arena, &run, &trace) : NULL;
 	if (why == NULL) {

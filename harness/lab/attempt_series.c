@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "attempt.h"
+#include "c_review.h"
 #include "folder.h"
 #include "harness/child/in_child.h"
 #include "harness/exit.h"
@@ -280,6 +281,20 @@ attempt_minimise(const struct submission *s, const struct shell_words *program)
 	present_run(&found, NULL);
 	shown_run_free(&found);
 	setup_free(&setup);
+}
+
+bool
+attempt_review_series(const struct submission *s, const struct stage *stage, const struct series *series,
+    const struct shell_words *checked)
+{
+	const bool has_failed = s->failed->series == series;
+	const struct runs runs = plan(s, stage, series, checked);
+	struct setup setup;
+	const bool found = c_review_run(s, setup_run(&setup, &runs, has_failed ? s->failed->number : 0),
+	    has_failed ? CHECK_ALL : CHECK_BRIEFLY, folder_path(s->arena, s->out, ATTEMPT_CHECKED));
+
+	setup_free(&setup);
+	return found;
 }
 
 void

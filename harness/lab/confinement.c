@@ -137,7 +137,7 @@ confinement_try_language(const struct submission *given, const struct language *
 	folder_create(folder, 0777);
 	kit_copy_helper(s.arena, language, folder);
 	folder_copy(s.arena, language->folder, folder, source);
-	if (!kit_build(&s, language, folder, source, folder, said))
+	if (!kit_build(&s, language, KIT_BUILD, folder, source, folder, said))
 		fails = "builds";
 	else if (!starts(&s, folder, said))
 		fails = "runs";

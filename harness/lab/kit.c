@@ -71,7 +71,7 @@ kit_copy_helper(struct arena *arena, const struct language *language, const char
 	const char *why;
 
 	for (char **name = folder_tree(arena, language->folder, &why); name != NULL && *name != NULL; name++)
-		if (!is_node(*name) && strcmp(*name, KIT_BUILD) != 0)
+		if (!is_node(*name) && strcmp(*name, KIT_BUILD) != 0 && strcmp(*name, KIT_CHECK) != 0)
 			folder_copy(arena, language->folder, folder, *name);
 }
 
@@ -94,10 +94,10 @@ kit_run(const struct submission *s, const char *directory, const char *output, c
 }
 
 bool
-kit_build(const struct submission *s, const struct language *language, const char *from, const char *source,
-    const char *folder, const char **said)
+kit_build(const struct submission *s, const struct language *language, const char *name, const char *from,
+    const char *source, const char *folder, const char **said)
 {
-	const char *script = folder_path(s->arena, language->folder, KIT_BUILD), *why;
+	const char *script = folder_path(s->arena, language->folder, name), *why;
 	const char *const plain[] = {script, source, folder_path(s->arena, folder, "program"), NULL};
 	const char *const confined[] = {
 	    kit_path(s->arena, KIT_CONFINE), s->confine, folder, "build", script, source, NULL};

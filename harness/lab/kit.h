@@ -9,6 +9,7 @@
 #include "submission.h"
 
 #define KIT_BUILD   "build.sh"
+#define KIT_CHECK   "check.sh" /* makes a checked build in the same way; only C has one */
 #define KIT_CONFINE "confine.sh"
 #define KIT_TRY     "try.sh"
 
@@ -37,9 +38,10 @@ bool kit_run(const struct submission *, const char *directory, const char *outpu
 /*
  * Builds a source that is in the folder `from`, and makes the file `program` in `folder`, an absolute path. If the
  * submission is confined, so is the compiler, and both folders must be the same. *said gets the compiler's output.
+ * The script is KIT_BUILD or KIT_CHECK.
  */
-bool kit_build(const struct submission *, const struct language *, const char *from, const char *source,
-    const char *folder, const char **said);
+bool kit_build(const struct submission *, const struct language *, const char *script, const char *from,
+    const char *source, const char *folder, const char **said);
 /*
  * Adds the flags of eddy sim that run the program which kit_build() made in `folder`, confined as the submission is.
  * They end with "--" and the program's first arguments. If the submission is confined, `folder` must be absolute.

@@ -9,9 +9,11 @@
 #include <unistd.h>
 
 #include "attempt.h"
+#include "c_review.h"
 #include "confinement.h"
 #include "folder.h"
 #include "harness/child/in_child.h"
+#include "harness/compile/node_source.h"
 #include "harness/exit.h"
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
@@ -24,6 +26,7 @@
 #define REASON_MAX 300 /* bytes */
 #define DETAILS    "details.txt"
 #define CAUSE      "cause.txt"
+#define REVIEW     "review.txt"
 
 /* What eddy itself may use for a stage of a confined submission, since it keeps all that nodes send and store. */
 #define STAGE_MEMORY_MAX ((rlim_t)2 << 30)
@@ -51,7 +54,9 @@ struct sheet {
 	int points, possible;
 	int width;        /* of the longest title */
 	struct row shown; /* the first stage that failed, or else the last one that passed */
-	bool locks;       /* a build stage has failed */
+	const struct stage
+	    *reviewed; /* the last build stage that ran, or a repair that was the first failure; or NULL */
+	bool locks;    /* a build stage has failed */
 	int failures;
 	struct buffer locked;
 	struct value *stages;
@@ -190,6 +195,9 @@ record(struct sheet *sheet, const struct submission *s, const struct row *row)
 	sheet->possible += stage->points;
 	if (sheet->failures == 0)
 		sheet->shown = *row;
+	if (stage->task == TASK_BUILD ? row->outcome != ROW_LOCKED
+				      : stage->task == TASK_REPAIR && sheet->failures == 0 && (failed || s->only > 0))
+		sheet->reviewed = stage;
 	sheet->failures += failed;
 	sheet->locks |= failed && stage->task == TASK_BUILD;
 	if (row->outcome == ROW_LOCKED)
@@ -267,15 +275,38 @@ print_stage(const struct sheet *sheet, const struct submission *s)
 		printf("\n%s", cause);
 }
 
+/* Prints what the checked build of a program in C finds. Returns whether that is an error. */
+static bool
+review(const struct stage *stage, const struct submission *s)
+{
+	struct attempt a = {.submission = s, .stage = stage, .fn = attempt_review, .output = REVIEW};
+	const char *why, *warnings;
+
+	folder_remove(folder_path(s->arena, s->out, ATTEMPT_CHECKED));
+	if (stage == NULL || s->node != NULL || !node_source_is_checked())
+		return false;
+	in_child_run(attempt_in_child, &a, false);
+	if ((warnings = folder_text(s->arena, s->out, REVIEW, &why)) != NULL && *warnings != '\0')
+		printf("\n%s", printable(s->arena, warnings, false));
+	folder_remove(folder_path(s->arena, s->out, REVIEW));
+	if (!folder_has(s->arena, s->out, ATTEMPT_CHECKED))
+		return false;
+	c_review_print(s, folder_path(s->arena, s->out, ATTEMPT_CHECKED));
+	return true;
+}
+
 static void
 print_end(struct sheet *sheet, const struct submission *s)
 {
+	bool shows_stage;
+
 	if (sheet->locked.length > 0)
 		printf("   locked: %s\n", buffer_string(&sheet->locked));
-	if (sheet->failures > 1)
+	shows_stage = !review(sheet->reviewed, s) || s->verbose || s->confine != NULL;
+	if (shows_stage && sheet->failures > 1)
 		printf("\nWhat follows is about stage %d. For another one: eddy lab --stage N\n",
 		    sheet->shown.stage->number);
-	if (sheet->failures > 0 || s->only > 0)
+	if (shows_stage && (sheet->failures > 0 || s->only > 0))
 		print_stage(sheet, s);
 	printf("\n%d of %d points.%s\n", sheet->points, sheet->possible,
 	    sheet->failures > 0 && s->confine == NULL && s->node == NULL ? " For a hint: eddy lab hint" : "");

@@ -106,6 +106,11 @@ struct track_run track_run_settle(const struct entrant *, const struct test_case
 struct track_run track_run_ours(const struct entrant *, const struct challenge *, const char *folder);
 /* Returns the command of that simulation, quoted for a shell. */
 const char *track_command_of_ours(const struct submission *, const struct challenge *);
+/*
+ * Tries a test on the checked build of a node in C, as c_review_run() does: the whole of it if it `has_failed`. Returns
+ * whether `folder` now has a run with an error in C.
+ */
+bool track_run_review(const struct entrant *, const struct test_case *, bool has_failed, const char *folder);
 /* Does a search, until a run fails or its time is up. */
 struct track_run track_run_search(const struct entrant *, const struct test_case *, const char *folder);
 

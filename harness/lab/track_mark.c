@@ -11,11 +11,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "c_review.h"
 #include "folder.h"
 #include "harness/check/check.h"
+#include "harness/cluster/checked_node.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/compile/bin_source.h"
+#include "harness/compile/node_source.h"
 #include "harness/exit.h"
+#include "harness/options/checked_options.h"
 #include "harness/report/junit.h"
 #include "harness/report/screen.h"
 #include "harness/vtime/vtime.h"
@@ -26,6 +30,7 @@ struct marking {
 	struct arena *arena;
 	const char *out;
 	const char *not_simulated; /* why all runs are in real time; NULL: they need not be */
+	bool is_checked;           /* the program is a node in C, and has a checked build */
 	struct junit junit;
 	const struct track *track;
 	bool locked[TRACK_CHALLENGES_MAX];
@@ -161,6 +166,23 @@ print_failure(const struct marking *m, const struct track_run *run)
 
 /* ---- further tests --------------------------------------------------------------------- */
 
+/* Tries the last test of a challenge on the checked build. Returns the folder of a run with an error in C, or NULL. */
+static const char *
+review(const struct marking *m, const struct challenge *challenge, const struct mark *mark, const char *indent)
+{
+	const char *folder = folder_for(m, challenge, "checked", 0);
+	const struct track_run *last = &mark->runs[mark->count - 1];
+	const bool has_failed = !mark->valid && !last->timed_out && !track_has_too_many_messages(last);
+	bool found;
+
+	if (!m->is_checked)
+		return NULL;
+	checked_warnings_begin();
+	found = track_run_review(m->entrant, challenge->marks[mark->count - 1].run, has_failed, folder);
+	fputs(checked_warnings_end(m->arena, arena_printf(m->arena, "%sWarning: ", indent)), stdout);
+	return found ? folder : NULL;
+}
+
 static int64_t
 summary_number(const struct track_run *run, const char *key)
 {
@@ -221,6 +243,8 @@ search(const struct marking *m, const struct challenge *challenge, const struct 
 		puts("\nThere are no further tests, since they need the simulation.");
 		return NULL;
 	}
+	if (m->is_checked)
+		unsetenv(NODE_SOURCE_CHECKED_VARIABLE);
 	puts("\nFurther tests (they do not affect the result):");
 	for (int i = 0, done = 0; i < challenge->search_count; i++) {
 		const struct trial *trial = &challenge->searches[i];
@@ -308,12 +332,16 @@ mark_one(struct marking *m, const struct challenge *challenge)
 	    track_ours_recall(m->entrant->submission, challenge, folder_for(m, challenge, "ours", 0));
 	const struct mark mark = mark_challenge(m, challenge, ours == NULL);
 	const struct track_run *last = &mark.runs[mark.count - 1];
-	const char *found = NULL;
+	const char *found;
 	bool explained = false;
 
 	print_verdict(m, challenge, &mark);
 	if (last->timed_out || track_has_too_many_messages(last))
 		printf("T%s.\n", mark.why + 1);
+	if ((found = review(m, challenge, &mark, "")) != NULL) {
+		c_review_print(m->entrant->submission, found);
+		return mark.why == NULL;
+	}
 	for (int i = 0; i < mark.count; i++) {
 		if (mark.runs[i].hung == NULL)
 			continue;
@@ -344,6 +372,7 @@ mark_several(struct marking *m, const struct challenge *const *chosen)
 	const struct challenge *broken = NULL, *failed = NULL;
 	struct track_run failure = {0}; /* the first run that is not valid */
 	const char *obstacle = "";      /* what is the matter with `broken` */
+	const char *error_in_c = NULL;  /* the folder of the first run that has one */
 	int passed = 0, count = 0;
 
 	for (; chosen[count] != NULL; count++) {
@@ -372,12 +401,16 @@ mark_several(struct marking *m, const struct challenge *const *chosen)
 			printf("    It ran in real time, since %s.\n", mark.runs[mark.count - 1].not_simulated);
 		for (const char *const *warning = warnings_of(m->arena, &mark); *warning != NULL; warning++)
 			printf("    Warning: %s.\n", *warning);
+		if (error_in_c == NULL)
+			error_in_c = review(m, challenge, &mark, "    ");
 		if (!mark.valid && failure.folder == NULL)
 			failure = mark.runs[mark.count - 1];
 		if (mark.why != NULL && failed == NULL)
 			failed = challenge;
 	}
-	if (failure.folder != NULL)
+	if (error_in_c != NULL)
+		c_review_print(m->entrant->submission, error_in_c);
+	else if (failure.folder != NULL)
 		print_failure(m, &failure);
 	printf("\n%d of %d challenges passed. For the figures and further tests of one, name it alone: eddy " TRACK_NAME
 	       " %s ...\n",
@@ -453,6 +486,18 @@ check_program(const struct entrant *e)
 	return why;
 }
 
+/* Returns whether the program has a checked build. The runs that give the result never use it. */
+static bool
+build_checked(const struct entrant *e)
+{
+	const int status = checked_options_wanted(e->bin) ? bin_source_build(e->bin, BIN_CHECKED, false) : EXIT_CRASH;
+
+	if (status == 128 + SIGINT)
+		exit(status);
+	setenv(NODE_SOURCE_CHECKED_VARIABLE, "off", 1);
+	return status == 0;
+}
+
 /* Each run replaces only its own folder. The results of other challenges and labs stay. */
 static const char *
 create_out(const struct submission *s)
@@ -485,6 +530,7 @@ track_mark(const struct entrant *e, const char *stage)
 		choose_named(m.arena, track, stage, chosen);
 	if ((status = bin_source_build(e->bin, BIN_PLAIN, false)) != 0)
 		return status;
+	m.is_checked = build_checked(e);
 	m.not_simulated = check_program(e);
 	m.out = create_out(e->submission);
 	if (stage == NULL && !choose_known(&m, track, m.not_simulated, chosen) && m.not_simulated == NULL)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "attempt.h"
+#include "c_review.h"
 #include "folder.h"
 #include "harness/cases/case_run.h"
 #include "harness/check/check.h"
@@ -15,6 +16,7 @@
 #include "harness/run/store.h"
 #include "harness/shell/process_pool.h"
 #include "harness/value/random.h"
+#include "harness/vtime/vtime.h"
 #include "track.h"
 
 #define RESULTS      "latest/results.edn"
@@ -391,6 +393,29 @@ struct track_run
 track_run_ours(const struct entrant *e, const struct challenge *challenge, const char *folder)
 {
 	return execute_alone(e->submission, prepare_ours(e->submission, challenge, folder), RESULTS);
+}
+
+bool
+track_run_review(const struct entrant *e, const struct test_case *c, bool has_failed, const char *folder)
+{
+	const struct submission *s = e->submission;
+	struct shell_words words = {.arena = s->arena};
+	struct buffer ignored = {0};
+	struct options options;
+	bool found;
+
+	shell_words_add_flag(&words, "-w", c->workload);
+	attempt_add(&words, c->flags);
+	shell_words_add_all(&words, vtime_can_trace(&ignored) ? "--checked" : "--checked --cooperative");
+	shell_words_add(&words, "--as-maelstrom");
+	add_seed(&words, s);
+	add_simulation_flags(&words, e, c);
+	add_program(&words, "--bin", e->bin, e->arguments);
+	attempt_options(&options, COMMAND_SIM, &words);
+	found = c_review_run(s, &options, has_failed ? CHECK_ALL : CHECK_BRIEFLY, folder);
+	options_free(&options);
+	buffer_free(&ignored);
+	return found;
 }
 
 struct track_run

@@ -500,11 +500,22 @@ parse_answer(struct parsing *p, const struct flag *flag, const char *value)
 
 const struct flag_type flag_answer = {.parse = parse_answer};
 
+/* These flags were for the program that another one replaces. */
+static void
+forget_checks(struct node_options *node)
+{
+	if (node->bin == NULL)
+		return;
+	node->cooperative &= !node->as_linked;
+	node->checked = node->as_linked = false;
+}
+
 static bool
 parse_program(struct parsing *p, const struct flag *flag, const char *value)
 {
 	struct node_options *node = &p->options->test.cluster.node;
 
+	forget_checks(node);
 	if (node->bin != NULL) { /* these flags were for the program that this one replaces */
 		node->races = RACES_NONE;
 		node->env = NULL;
@@ -538,6 +549,7 @@ const struct flag_type flag_program = {.parse = parse_program, .write = write_pr
 static bool
 parse_bin(struct parsing *p, const struct flag *flag, const char *value)
 {
+	forget_checks(&p->options->test.cluster.node);
 	p->options->test.cluster.node.program = NULL;
 	p->options->source = NULL;
 	return parse_text(p, flag, value);

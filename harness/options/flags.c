@@ -41,6 +41,12 @@ const struct flag flags[] = {
 	.needs = NEEDS_PROCESS, .is_for_bin = true,
 	.help = "do not trace the program of --bin: it reads the time from eddy, and prints \"done\" after each "
 		"message"},
+    {"checked", IN_SIM, GROUP_SUBJECT, ROLE_RUN, &flag_switch, .offset = AT(test.cluster.node.checked),
+	.needs = NEEDS_PROCESS, .is_for_bin = true,
+	.help = "run only the checked build of a node in C, so that all of every run is checked"},
+    {"as-linked", IN_SIM, GROUP_NODES, ROLE_RUN, &flag_switch, .offset = AT(test.cluster.node.as_linked),
+	.needs = NEEDS_PROCESS, .is_for_bin = true,
+	.help = "with --checked and --cooperative: repeat the run that the node has when it is linked in"},
     {"node-files", IN_RUN, GROUP_NODES, ROLE_RUN, &flag_text, .metavar = "FOLDER",
 	.offset = AT(test.cluster.node.node_files), .otherwise = "empty", .is_for_bin = true,
 	.help = "the directory of each node that `eddy sim` traces starts as a copy of this folder"},

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "checked_options.h"
 #include "flag_types.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/compile/bin_source.h"
@@ -337,7 +338,9 @@ variant_of(const struct options *o)
 static void
 use_built_program(struct options *o)
 {
-	const char *source = options_bin(o), *program = bin_source_program(source, variant_of(o));
+	const char *source = options_bin(o);
+	const bool is_checked = o->test.cluster.node.checked && node_source_is(source);
+	const char *program = bin_source_program(source, is_checked ? BIN_CHECKED : variant_of(o));
 	char *path;
 
 	if (program == NULL || (path = realpath(source, NULL)) == NULL)
@@ -522,6 +525,8 @@ options_build(struct options *o)
 	if (!check_node_files(o->test.cluster.node.node_files))
 		return EXIT_ARGUMENTS;
 	status = bin_source_build(options_bin(o), variant_of(o), false);
+	if (status == 0)
+		status = checked_options_build(o);
 	use_built_program(o);
 	return status;
 }

@@ -100,11 +100,8 @@ put_sanitized_eddy(const struct options *o, struct buffer *command)
 	static bool searched;
 	char *self;
 
-	if (node_source_is(o->test.program_name)) {
-		buffer_append_string(command, "CFLAGS=-fsanitize=address,undefined ");
-		options_command(o, o->test.seed, command);
+	if (node_source_is(o->test.program_name)) /* it has a checked build */
 		return;
-	}
 	if (!searched && (self = os_self()) != NULL) {
 		find_rebuild(self, &eddy);
 		free(self);

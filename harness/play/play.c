@@ -2,6 +2,7 @@
 #include "play.h"
 
 #include "harness/run/workload.h"
+#include "harness/search/checked_run.h"
 #include "harness/shell/shell_words.h"
 #include "harness/value/decimal.h"
 #include "play_internal.h"
@@ -155,6 +156,10 @@ play_answer(const char *head, const char *request, FILE *out)
 	const char *why =
 	    command != NULL ? read_scenario(&r, head, request + length, &error) : "there is no such command";
 
+	if (why == NULL && command != describe_cluster) {
+		checked_run_begin(&r.scenario.options);
+		checked_run_choose(&r.scenario.options, CHECK_BRIEFLY);
+	}
 	if (why == NULL)
 		command(&r);
 	else

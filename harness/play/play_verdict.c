@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "harness/cluster/checked_node.h"
 #include "harness/os/trouble.h"
 #include "harness/report/report.h"
 #include "harness/run/failure.h"
@@ -34,11 +35,12 @@ static void
 add_doubts(struct answer_writer *a, const struct run *run)
 {
 	const struct value *stats = value_get(run->results, "stats");
+	const char *in_c = checked_warnings_end(&a->arena, "");
 	const bool gave_up = run->cut != CUT_NONE || value_get(value_get(run->results, "workload"), "error") != NULL;
 
 	if (run->verdict == VERDICT_UNKNOWN)
 		answer_text(a, gave_up ? "obstacle" : "doubt", results_unknown_reason(run->results));
-	answer_text(a, "warning", results_warning(run->results));
+	answer_text(a, "warning", *in_c != '\0' ? in_c : results_warning(run->results));
 	answer_value(a, "lacksSuccess",
 	    value_bool(stats != NULL && verdict_of(stats) == VERDICT_INVALID && !report_is_too_short(run)));
 }

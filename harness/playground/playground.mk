@@ -25,7 +25,8 @@ shown_c		:= $(sort $(wildcard nodes/*.c nodes/*/*.c tests/broken/*.c common/repl
 	$(tutorial_c)
 for_wasm	 = $(patsubst $(BUILD)/%,$(wasm)/%,$(1))
 wasm_own_o	:= $(call for_wasm,$(call object,$(playground_c) $(editor_c)))
-wasm_nodes_o	:= $(call for_wasm,$(common_o) $(nodes_o) $(call object,$(tutorial_c) $(labs:%=tests/labs/%/node.c)))
+wasm_nodes_o	:= $(call for_wasm,$(filter-out $(BUILD)/obj/common/checked/%,$(common_o)) $(nodes_o) \
+	$(call object,$(tutorial_c) $(labs:%=tests/labs/%/node.c)))
 wasm_harness_o	:= $(call for_wasm,$(filter-out $(wasm_absent),$(harness_o)) $(BUILD)/gen/version.o \
 	$(call object,$(wildcard harness/os/portable/*.c)))
 wasm_harness_o	:= $(sort $(filter-out $(wasm_nodes_o) %/version_unknown.o,$(wasm_harness_o))) $(wasm_libraries:.c=.o)

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "common/runtime/host.h"
+#include "harness/cluster/checked_node.h"
 #include "harness/explain/traceback.h"
 #include "harness/explain/transcript.h"
 #include "harness/os/file_read.h"
@@ -26,6 +27,8 @@ sentence(struct arena *arena, const char *text, bool full_stop)
 static const char *
 what_it_did(struct arena *arena, const struct ending *ending)
 {
+	if (ending->is_error_in_c)
+		return "met an error in C";
 	switch (ending->kind) {
 	case ENDING_EXITED:
 		return arena_printf(arena, "exited with status %d", ending->number);
@@ -67,6 +70,8 @@ tell_death(struct finding *finding, const struct run *run)
 	finding_moment(finding, time_of_death(run, finding->transcript->trace), mishap->node, did);
 	if (!mishap->at_work && mishap->remains.lines == 0) {
 		finding_printf(finding, title, "%s before it answered init", finding->title);
+	} else if (handling != NULL && value_get(handling, "src") == NULL) { /* see checked_node_end() */
+		finding_printf(finding, title, "%s while it freed its state at the end", finding->title);
 	} else if (handling != NULL && kind != ENDING_RACE) {
 		finding_printf(finding, title, "%s %s %.60s from %s", finding->title,
 		    run->threaded || run->raced ? "just after it got" : "while it handled",
@@ -81,6 +86,18 @@ tell_death(struct finding *finding, const struct run *run)
 		finding->seen = sentence(finding->arena, mishap->how, true);
 	if (kind == ENDING_EXITED && mishap->ending.number == 0)
 		finding->fact = "exit-0";
+}
+
+static void
+tell_error_in_c(struct finding *finding, const struct run *run)
+{
+	const struct error_in_c error = checked_node_error(finding->arena, run->mishap.remains.errors);
+
+	tell_death(finding, run);
+	finding_printf(finding, title, "%s: %s", finding->title, error.title);
+	finding->seen = error.explanation;
+	finding->promised = NULL;
+	finding->printed = error.places;
 }
 
 /* Returns the first violation of the protocol by the node of the mishap, or NULL. */
@@ -165,6 +182,10 @@ finding_of_crash(struct finding *finding, const struct run *run)
 	}
 	if (run->mishap.ending.kind == ENDING_NONE)
 		return false;
+	if (run->mishap.ending.is_error_in_c) {
+		tell_error_in_c(finding, run);
+		return true;
+	}
 	tell_mishap(finding, run);
 	traceback = traceback_find(finding->arena, run->mishap.remains.errors);
 	if (traceback.recognised || run->mishap.ending.kind != ENDING_SILENT)

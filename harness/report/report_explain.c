@@ -58,8 +58,8 @@ gets_messages(const struct run *run, const struct test_options *options)
 		return true;
 	if (!server_is_simulated(&options->cluster.node) || run->cut != CUT_NONE)
 		return false;
-	/* A flood, or a node that hung or was stopped, would take as long again. */
-	return options->transcript ||
+	/* A flood, or a node that hung or was stopped, would take as long again. checked_run.c has cut that time. */
+	return options->transcript || (options->cluster.node.as_linked && ending == ENDING_HUNG) ||
 	       (run->net.all.sent <= TRACE_MESSAGES_MAX &&
 		   (!run->crashed || ending == ENDING_EXITED || ending == ENDING_SIGNALLED || ending == ENDING_SPINS));
 }

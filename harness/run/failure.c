@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/checked/checked_lines.h"
 #include "harness/exit.h"
 #include "harness/explain/signature.h"
 #include "harness/network/invariants.h"
@@ -219,6 +220,10 @@ add_crash(char failure[FAILURE_MAX], const struct mishap *mishap)
 	bool explained = ending->kind == ENDING_RACE || mishap->remains.advice[0] != '\0';
 	char how[FAILURE_MAX], section[FAILURE_MAX + 8];
 
+	if (ending->is_error_in_c) {
+		add_cause(failure, "error-in-c", mishap->remains.errors + strlen(CHECKED_ERROR), "\n");
+		return;
+	}
 	if (ending->kind == ENDING_EXITED)
 		snprintf(how, sizeof(how), "exited-with-status-%d", ending->number);
 	else if (ending->kind == ENDING_SIGNALLED)

@@ -16,6 +16,7 @@
 #include "budget.h"
 #include "controlled_scheduler.h"
 #include "generator.h"
+#include "harness/cluster/checked_node.h"
 #include "harness/cluster/cluster.h"
 #include "harness/cluster/interrupt.h"
 #include "harness/cluster/process/crash.h"
@@ -90,6 +91,8 @@ keep_mishap(struct test *test, struct ending ending, const char *node, const str
 	    .at_work = server != NULL && test->generator != NULL,
 	    .remains = server != NULL ? server_remains(server, arena)
 				      : (struct remains){.errors = "", .last_error = "", .advice = "", .handling = ""}};
+	test->run->mishap.ending.is_error_in_c =
+	    ending.kind == ENDING_SIGNALLED && checked_node_has_error(test->run->mishap.remains.errors);
 }
 
 /* Notes that the test itself cannot go on. */
@@ -696,6 +699,16 @@ inspect_off_record(struct test *test)
 	test->ended = false;
 }
 
+/* An error in stop() is one of the run. So nothing happens off the record before it, which a replay would lack. */
+static void
+end_checked_nodes(struct test *test)
+{
+	if (test->generator == NULL || test->abandoned || interrupt_of_run() != 0)
+		return;
+	for (int i = 0; i < test->options->cluster.node_count && !test->run->crashed; i++)
+		checked_node_end(cluster_server(test->cluster, i));
+}
+
 static void
 keep_faults(struct test *test)
 {
@@ -814,7 +827,10 @@ run_phases(struct test *test)
 		count_left(test);
 		test->run->final_from = generator_progress(test->generator)->final_from;
 	}
-	inspect_off_record(test);
+	if (o->cluster.node.checked && !real)
+		end_checked_nodes(test);
+	else
+		inspect_off_record(test);
 	test->full_disk = find_full_disk(&o->cluster.node);
 	cluster_stop(test->cluster);
 	jepsen_log_teardown(test->log);

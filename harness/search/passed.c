@@ -40,7 +40,7 @@ passed_print_run(const struct shown_run *shown)
 
 	summary.subject = summary_subject(&arena, &shown->options->test);
 	summary.next = next_command(&arena, shown, summary.has_doubts);
-	if (shown->options != shown->given)
+	if (shown_run_is_drawn(shown))
 		swarm_print(&shown->swarm);
 	summary_print(&summary);
 	arena_free(&arena);

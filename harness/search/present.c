@@ -171,7 +171,7 @@ print_report(struct presenter *p, bool defers)
 		explain_whole(p, false);
 	}
 	report_print_verdict(p->run, p->test);
-	if (p->shown->options != p->shown->given)
+	if (shown_run_is_drawn(p->shown))
 		swarm_print(&p->shown->swarm);
 	fflush(stdout);
 }

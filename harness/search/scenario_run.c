@@ -96,6 +96,8 @@ run_once(const char *path, char *const *extra, struct scenario *scenario, struct
 	options_warn_of_unused(options, extra);
 	if (options->test.quiet)
 		status_mute();
+	checked_run_begin(options);
+	checked_run_choose(&scenario->options, CHECK_ALL);
 	explain_end(scenario);
 	shown_run_init(&replay, options, SHOWN_REPLAY);
 	replay.scenario = scenario;
@@ -108,6 +110,7 @@ run_once(const char *path, char *const *extra, struct scenario *scenario, struct
 	warn_of_rest(path, scenario, &replay.run);
 	present_run(&replay, shown);
 	compare_with_record(path, scenario, &replay.run);
+	checked_run_end();
 
 	status = run_exit_status(&replay.run);
 	shown_run_free(&replay);

@@ -74,12 +74,13 @@ is_shrinkable(const struct run *run)
 	       interrupt_signal() == 0;
 }
 
-/* Unasked, a single run is shrunk only if it breaks a promise, and with a small budget. */
+/* Unasked, a single run is shrunk only if it breaks a promise or has an error in C, and with a small budget. */
 static void
 plan_single(struct showing *plan, const struct options *o, const struct run *run)
 {
 	plan->shrinks &= is_shrinkable(run) && run->mishap.ending.kind != ENDING_NO_NODE &&
-			 (wants_scenario(o) || run_exit_status(run) == verdict_exit_status(VERDICT_INVALID));
+			 (wants_scenario(o) || run->mishap.ending.is_error_in_c ||
+			     run_exit_status(run) == verdict_exit_status(VERDICT_INVALID));
 	plan->is_deferred = plan->shrinks && has_signature(run);
 	plan->has_source = showing_has_source(o);
 	if (!o->minimise && !o->minimise_s_given)

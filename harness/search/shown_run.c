@@ -1,13 +1,22 @@
 /* Draws the options of a seed, and runs and records it. */
 #include "shown_run.h"
 
+#include <unistd.h>
+
+#include "harness/os/trouble.h"
 #include "scenario_record.h"
+
+bool
+shown_run_is_drawn(const struct shown_run *shown)
+{
+	return shown->given->swarm && shown->origin != SHOWN_REPLAY;
+}
 
 bool
 shown_run_init(struct shown_run *shown, const struct options *given, enum shown_origin origin)
 {
 	*shown = (struct shown_run){.origin = origin, .given = given, .options = given};
-	if (!given->swarm || origin == SHOWN_REPLAY)
+	if (!shown_run_is_drawn(shown))
 		return true;
 	shown->options = &shown->swarm.options;
 	if (swarm_draw(&shown->swarm, given, given->test.seed))
@@ -29,6 +38,38 @@ shown_run_do(struct shown_run *shown)
 	shown->has_run = true;
 	if (path != NULL)
 		scenario_record_close(path, lines);
+}
+
+enum checked_outcome
+shown_run_check(struct shown_run *shown, enum checked_extent extent)
+{
+	enum checked_outcome outcome;
+
+	shown->checked = *shown->options;
+	if ((outcome = checked_run_choose(&shown->checked, extent)) == CHECKED_FAILS) {
+		shown->options = &shown->checked;
+		shown->ends_process = false;
+	}
+	return outcome;
+}
+
+bool
+shown_run_do_checked(struct shown_run *shown, enum checked_extent extent)
+{
+	const enum checked_outcome outcome = shown_run_check(shown, extent);
+	struct run *run = &shown->run;
+
+	shown_run_do(shown);
+	if (outcome != CHECKED_PARTLY || run_exit_status(run) == 0 || run->signal != 0 || run->cut != CUT_NONE)
+		return outcome == CHECKED_PARTLY;
+	if (shown_run_check(shown, CHECK_ALL) != CHECKED_FAILS)
+		return false;
+	if (shown->recording != NULL &&
+	    (fseek(shown->recording, 0, SEEK_SET) == -1 || ftruncate(fileno(shown->recording), 0) == -1))
+		trouble_err("a temporary file");
+	run_free(run);
+	shown_run_do(shown);
+	return false;
 }
 
 /* For a swarm, the user's own options give the shorter command. */

@@ -23,7 +23,9 @@ run_single(const struct options *options, struct screen *shown)
 		single.recording = tmpfile();
 
 	budget_guard_begin();
-	shown_run_do(&single);
+	if (shown_run_do_checked(&single, CHECK_BRIEFLY) && !one.test.quiet)
+		fputs("eddy: only the beginning of this long run was checked for errors in C; --checked checks all\n",
+		    stderr);
 	budget_guard_end();
 	present_run(&single, shown);
 

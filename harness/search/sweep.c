@@ -92,14 +92,15 @@ note_warning(struct workers_figures *figures, const struct value *results)
 static int
 run_seed(void *arg, uint64_t seed, struct workers_figures *figures)
 {
-	const struct options one = options_of_seed(arg, seed);
+	const struct sweep *sweep = arg;
+	const struct options one = options_of_seed(sweep, seed);
 	struct shown_run shown;
 	const struct run *run = &shown.run;
 	int status;
 
 	if (!shown_run_init(&shown, &one, SHOWN_SWEEP))
 		return EXIT_ARGUMENTS;
-	shown_run_do(&shown);
+	shown_run_do_checked(&shown, seed - sweep->options->test.seed < CHECKED_SEEDS ? CHECK_BRIEFLY : CHECK_NOTHING);
 	figures->messages = run->net.all.received;
 	figures->late = run->late > 0;
 	figures->silent = value_get(value_get(run->results, "workload"), SILENCE_KEY) != NULL;
@@ -364,6 +365,7 @@ present_first(const struct sweep *sweep, struct screen *screen)
 	    !shown_run_init(&shown, &one, SHOWN_SWEEP))
 		return PRESENTED_NOTHING;
 	shown.ends_process = totals->first_failure.status == WORKERS_CRASHED;
+	shown_run_check(&shown, CHECK_ALL);
 	presented = present_run(&shown, screen);
 	shown_run_free(&shown);
 	return presented;

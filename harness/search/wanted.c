@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "checked_run.h"
 #include "explore.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
@@ -80,13 +81,25 @@ run_swarm(const struct options *options, struct screen *shown)
 	return run_seeds(&paced, shown);
 }
 
+/* A search has too many runs for the checked build, so that gets one usual run before it. */
+static int
+run_search(const struct options *options, struct screen *shown)
+{
+	struct options usual = *options;
+
+	usual.explore.wanted = false;
+	if (checked_run_choose(&usual, CHECK_BRIEFLY) == CHECKED_FAILS && checked_run_has_error(&usual, CHECK_ALL))
+		return run_single(&usual, shown);
+	return run_explore(options, shown);
+}
+
 static int
 run_kind(const struct options *options, struct screen *shown)
 {
 	if (options->test.cluster.node.simulator != NULL && !run_can_simulate(&options->test.cluster.node))
 		return EXIT_CRASH;
 	if (options->explore.wanted)
-		return run_explore(options, shown);
+		return run_search(options, shown);
 	if (options->swarm)
 		return run_swarm(options, shown);
 	if ((options->sweep || options->minimise) && run_refused(options))
@@ -100,7 +113,9 @@ run_wanted(const struct options *options, struct screen *shown)
 	int status;
 
 	budget_set_time(options->time_budget_s);
+	checked_run_begin(options);
 	status = run_kind(options, shown);
+	checked_run_end();
 	shrunk_run_warn_of_no_file(options, status);
 	budget_set_time(0);
 	return status;

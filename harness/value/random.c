@@ -6,6 +6,7 @@
 
 #include <assert.h>
 
+#include "common/toolkit/xoshiro.h"
 #include "fnv.h"
 
 /* ---- the generator ------------------------------------------------------- */
@@ -32,24 +33,10 @@ random_seed(struct random *r, uint64_t seed, const char *name, uint64_t number)
 		r->state[i] = split(&x);
 }
 
-static uint64_t
-rotate(uint64_t x, int by)
-{
-	return x << by | x >> (64 - by);
-}
-
 uint64_t
 random_next(struct random *r)
 {
-	uint64_t *s = r->state, result = rotate(s[1] * 5, 7) * 9, t = s[1] << 17;
-
-	s[2] ^= s[0];
-	s[3] ^= s[1];
-	s[1] ^= s[2];
-	s[0] ^= s[3];
-	s[2] ^= t;
-	s[3] = rotate(s[3], 45);
-	return result;
+	return xoshiro_next(r->state);
 }
 
 /* ---- distributions ------------------------------------------------------- */

@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "common/checked/checked_lines.h"
 #include "fork_server.h"
 #include "guest.h"
 #include "harness/cluster/interrupt.h"
@@ -28,7 +29,8 @@ struct cooperative {
 	struct turn_protocol turns; /* first */
 	const struct node_options *options;
 	uint32_t seed;
-	bool forked; /* by the fork server; otherwise it is eddy's own child */
+	struct random random; /* the stream that a linked node would have */
+	bool forked;          /* by the fork server; otherwise it is eddy's own child */
 	struct spawned child;
 	pid_t process;              /* child.pid as eddy sees it: a fork server may have a namespace of its own */
 	int status;                 /* as of waitpid(2), if it has ended by itself */
@@ -43,10 +45,23 @@ static int placed_count; /* eddy is bound to its processor while any node is */
 /* ---- the process --------------------------------------------------------- */
 
 static void
+export_random(const uint64_t state[4])
+{
+	char words[4 * sizeof("0123456789abcdef")];
+
+	snprintf(words, sizeof(words), "%" PRIx64 " %" PRIx64 " %" PRIx64 " %" PRIx64, state[0], state[1], state[2],
+	    state[3]);
+	if (setenv(CHECKED_RANDOM_VARIABLE, words, 1) == -1)
+		memory_exhausted();
+}
+
+static void
 export_seed(const struct cooperative *c)
 {
 	char seed[16];
 
+	if (c->options->as_linked)
+		export_random(c->random.state);
 	snprintf(seed, sizeof(seed), "%" PRIu32, c->seed);
 	if (setenv("EDDY_SEED", seed, 1) == -1 || setenv("PYTHONHASHSEED", seed, 1) == -1)
 		memory_exhausted();
@@ -63,6 +78,7 @@ spawn_seeded(struct cooperative *c, bool invite, struct buffer *error)
 	else
 		started = spawn_node(&c->child, c->options, -1, error);
 	unsetenv("EDDY_SEED");
+	unsetenv(CHECKED_RANDOM_VARIABLE);
 	unsetenv("PYTHONHASHSEED");
 	return started;
 }
@@ -182,6 +198,24 @@ take_answer(struct guest *guest)
 	buffer_free(&error);
 }
 
+/* The author of a node on our runtime has nothing to do with "done". */
+static void
+give_up_turn(struct guest *guest, double limit)
+{
+	static const char signature[] = "it-did-not-say-within-s";
+	struct buffer ignored = {0};
+
+	if (guest->node.options->checked)
+		guest_fail(guest, ENDING_HUNG, signature, "its code did not return within %g s (--turn-limit)%s", limit,
+		    vtime_can_trace(&ignored) ? "" : "\nthe line is unknown, since eddy cannot trace programs here.");
+	else
+		guest_fail(guest, ENDING_HUNG, signature,
+		    "it did not say \"done\" within %g s (--turn-limit)\nis it in a loop? With --cooperative a "
+		    "program must answer each line with \"done\", and flush",
+		    limit);
+	buffer_free(&ignored);
+}
+
 static void
 cooperative_turn(struct guest *guest, const struct buffer *message)
 {
@@ -202,10 +236,7 @@ cooperative_turn(struct guest *guest, const struct buffer *message)
 		} else if (!serve_pipes(guest, LOOK_MS) && has_ended(c) && !serve_pipes(guest, 0)) {
 			guest_exited(guest, c->status);
 		} else if (c->turns.working && guest_runs(guest) && stopwatch_seconds() > deadline) {
-			guest_fail(guest, ENDING_HUNG, "it-did-not-say-within-s",
-			    "it did not say \"done\" within %g s (--turn-limit)\nis it in a loop? With --cooperative a "
-			    "program must answer each line with \"done\", and flush",
-			    limit);
+			give_up_turn(guest, limit);
 		}
 	}
 	if (!c->turns.working && !c->placed) {
@@ -223,6 +254,7 @@ cooperative_start(struct guest *guest, struct buffer *error)
 	struct cooperative *c = memory_zero(sizeof(*c));
 
 	c->options = guest->node.options;
+	c->random = guest->random;
 	c->seed = turn_protocol_seed(guest);
 	for (int i = 0; i < PIPES; i++)
 		c->pipes[i] = (struct pollfd){.fd = -1, .events = i == IN ? POLLOUT : POLLIN};
@@ -261,6 +293,8 @@ observed_start(struct guest *guest, struct buffer *error)
 {
 	struct cooperative *c = memory_zero(sizeof(*c));
 
+	c->options = guest->node.options;
+	c->random = guest->random;
 	c->seed = turn_protocol_seed(guest);
 	export_seed(c);
 	if ((c->machine = machine_start(guest, error)) != NULL)

@@ -47,14 +47,20 @@ set_wake(struct guest *guest)
 	const bool has_timer = runs && guest->due < GUEST_NEVER / 2;
 	const int64_t due = has_timer ? node_clocks_when(&guest->clocks, guest->due) : INT64_MAX;
 
-	loop_cancel(loop, guest->wake);
-	guest->wake = 0;
-	if (runs && (guest->unfinished || guest->stirred))
-		guest->wake = loop_after(loop, 0, wake, guest);
-	else if (has_timer)
-		guest->wake = loop_at(loop, due, wake, guest);
 	if (events->timer != NULL)
 		events->timer(events->arg, &guest->server, due);
+	/* The event of a linked node keeps its place among those of the same time. */
+	if (guest->node.options->as_linked && guest->wake != 0 && has_timer && guest->wake_due == guest->due)
+		return;
+	loop_cancel(loop, guest->wake);
+	guest->wake = 0;
+	guest->wake_due = -1;
+	if (runs && (guest->unfinished || guest->stirred)) {
+		guest->wake = loop_after(loop, 0, wake, guest);
+	} else if (has_timer) {
+		guest->wake = loop_at(loop, due, wake, guest);
+		guest->wake_due = guest->due;
+	}
 }
 
 /* Lets messages in again, unless something still stops the guest. */
@@ -158,6 +164,18 @@ deliver(void *arg, const struct envelope *envelope)
 	return true;
 }
 
+static void
+guest_tell(struct server *server, const char *line)
+{
+	struct guest *guest = (struct guest *)server;
+
+	if (!guest_runs(guest) || guest->paused || guest->unfinished)
+		return;
+	guest->line.length = 0;
+	buffer_append_string(&guest->line, line);
+	turn(guest, &guest->line);
+}
+
 /* ---- faults -------------------------------------------------------------- */
 
 static void
@@ -212,6 +230,7 @@ guest_disturb_clocks(struct server *server, int64_t jump_ms, int64_t drift_ppm)
 	struct guest *guest = (struct guest *)server;
 
 	node_clocks_disturb(&guest->clocks, loop_now(server->loop), jump_ms, drift_ppm);
+	guest->wake_due = -1;
 	set_wake(guest);
 }
 
@@ -393,6 +412,7 @@ static const struct server_kind guest_kind = {
     .clocks = guest_disturb_clocks,
     .until_timer = guest_until_timer,
     .skip = guest_skip,
+    .tell = guest_tell,
     .stop = guest_kill,
     .free = guest_free,
     .unfinished = guest_unfinished,

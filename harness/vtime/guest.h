@@ -54,6 +54,7 @@ struct guest {
 	bool unfinished;        /* a sync has interrupted its turn */
 	bool stirred;           /* by guest_stir(), since its last turn */
 	uint64_t wake, syncing; /* events; 0: none */
+	int64_t wake_due;       /* the `due` for which `wake` was set; -1: it has another reason */
 	int status;             /* as of waitpid(2), if it has ended by itself */
 	size_t logged;          /* bytes in its log */
 	struct buffer line;     /* the message of this turn */

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "guest.h"
+#include "harness/cluster/checked_node.h"
 #include "harness/cluster/process/crash.h"
 #include "harness/cluster/process/program_file.h"
 
@@ -25,6 +26,8 @@ guest_log(struct guest *guest, const char *line, size_t length)
 {
 	FILE *log = guest->node.log;
 
+	if (guest->node.options->checked && checked_warnings_take(line, length))
+		return;
 	server_log(&guest->server, line, length);
 	if (log == NULL || server_stopped(&guest->server) || guest->logged >= SERVER_LOG_MAX)
 		return;
@@ -94,6 +97,8 @@ guest_advise(const struct server *server, struct buffer *text)
 	struct buffer ignored = {0};
 	char *path = NULL;
 
+	if (guest->node.options->checked && WIFSIGNALED(status))
+		return; /* it has ruled out the usual causes, or named one */
 	if (cause != NULL)
 		buffer_printf(text, "usual causes of this signal: %s\n", cause);
 	else if (guest->status != 0 && (path = program_find(guest->node.options->bin, &ignored)) != NULL)

@@ -116,7 +116,7 @@ turn_protocol_intercept(struct guest *guest, const char *text, size_t length)
 		return false;
 	case TURN_DONE:
 		p->working = false;
-		guest->due = line.due > next_ms ? line.due : next_ms;
+		guest->due = line.due > next_ms || guest->node.options->as_linked ? line.due : next_ms;
 		break;
 	case TURN_STORE:
 	case TURN_REPLACE:

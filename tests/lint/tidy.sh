@@ -20,7 +20,7 @@ scripts=$(find_files -name '*.sh')
 new_tests=$(printf '%s\n' $sources | grep '^tests/' | not_old)
 # The core: it must not use clocks, randomness, output or global state.
 core=$(find nodes common -name '*.c' ! -path common/runtime/stdio.c ! -path common/runtime/turns.c \
-	! -path 'common/runtime/*main.c' | sort)
+	! -path 'common/runtime/*main.c' ! -path 'common/checked/*' | sort)
 
 # ---- tools ------------------------------------------------------------------
 

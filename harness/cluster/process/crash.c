@@ -4,6 +4,8 @@
 #include <signal.h>
 #include <string.h>
 
+#include "common/checked/checked_lines.h"
+
 #define REPORT_LINES    40   /* lines of a report that are shown ... */
 #define REPORT_LINE_MAX 1000 /* ... and bytes of each */
 #define RACE_LINES      300  /* of a data race, whose second access comes behind the whole stack of the first */
@@ -46,7 +48,7 @@ begins_report(const char *line, size_t length)
 {
 	static const char *const inside[] = {"ERROR: AddressSanitizer", "ERROR: LeakSanitizer",
 	    "WARNING: ThreadSanitizer", "WARNING: MemorySanitizer", ": runtime error: "};
-	static const char *const first[] = {"panic: ", "fatal error: ", "Exception in thread "};
+	static const char *const first[] = {"panic: ", "fatal error: ", "Exception in thread ", CHECKED_ERROR};
 	/* All of `inside` have a label, but no logged message in compact JSON has. */
 	const bool has_label = has(line, length, ": ");
 

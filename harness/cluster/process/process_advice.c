@@ -66,7 +66,7 @@ advise_crashed(const struct process *process, int signal, struct buffer *text)
 	if (cause == NULL)
 		return;
 	buffer_printf(text, "usual causes of this signal: %s\n", cause);
-	if (signal == SIGKILL)
+	if (signal == SIGKILL || process->options->checked)
 		return;
 	if (process->options->advice != NULL)
 		buffer_append_string(text, process->options->advice);

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "harness/cluster/checked_node.h"
 #include "harness/os/trouble.h"
 #include "process_internal.h"
 
@@ -64,7 +65,8 @@ write_log(struct process *process, const char *bytes, size_t length)
 static void
 take_line(struct process *process)
 {
-	server_log(&process->server, process->line.bytes, process->line.length);
+	if (!process->options->checked || !checked_warnings_take(process->line.bytes, process->line.length))
+		server_log(&process->server, process->line.bytes, process->line.length);
 	server_commit_claims(&process->server);
 	process->line.length = 0;
 }

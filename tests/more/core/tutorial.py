@@ -101,7 +101,10 @@ class Reader:
             self.run(f"{self.last_quoted.strip()} --record store/scenario-whole", status)
         [file] = self.folder.glob("store/scenario-*")
         node = self.file.stem if self.file.parent.name == "nodes" else self.file.relative_to(TESTS.parent)
-        text = re.sub(r" --date \S+", "", file.read_text()).replace(f"--node {self.file.name}", f"--node {node}")
+        text = re.sub(r" --date \S+", "", file.read_text())
+        text = re.sub(r"--bin (\S+) --cooperative --checked --as-linked", r"--node \1", text)  # a page has no processes
+        text = re.sub(r"\A# error-in-c:.*\n", "", text)
+        text = text.replace(f"--node {self.file.name}", f"--node {node}")
         file.unlink()
         return text
 

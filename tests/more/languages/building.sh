@@ -15,7 +15,7 @@ mkdir "$scratch/it's here" "$scratch/tools" && cd "$scratch/it's here" || exit 1
 
 ids() { "$eddy" sim -w unique-ids --node-count 2 --time-limit 2 --turn-limit 600 "$@"; }
 inside() (cd "$1" && shift && "$@")
-programs() { find "$XDG_CACHE_HOME" -name 'node-*' -type f; }
+programs() { find "$XDG_CACHE_HOME" -name 'node-*' -type f | sort; }
 forget() { rm -rf "$XDG_CACHE_HOME"; }
 without_tools() { env PATH=/nowhere "$eddy" sim --bin "$1"; }
 

@@ -40,6 +40,7 @@ saves_debug_information() {
 if command -v clang >/dev/null; then
 	check 'eddy build keeps the debug information' saves_debug_information 1 build -o "$scratch/echo" nodes/echo.c
 	export CFLAGS=-g
+	export EDDY_CHECKED=off # the checked build keeps its own in the cache
 	check 'eddy sim leaves none behind' saves_debug_information 0 sim -q -w echo --node nodes/echo.c --time-limit 1
 else
 	echo "skipped ${about}debug information: no clang"

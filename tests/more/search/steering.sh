@@ -93,8 +93,10 @@ check 'one of a swarm' records 0 -w lin-kv --node lin-kv --swarm --seed 3
 check 'one that is idle before its liveness phase' records 0 -w members --node members-swim --swarm --seed 5
 check 'one whose faults wait for --core' records 0 -w txn-list-append --node txn-list-append --swarm --seed 31
 sed 's/exit(0)/abort()/; s/echo_crashes_program/aborts_program/' tests/broken/echo-crashes.c >"$scratch/aborts.c"
-check 'a linked node ends eddy' expect 134 "$eddy" sim -w echo --node "$scratch/aborts.c" --record "$file" -- --mistake exit
-check 'and does so again in the replay' expect 134 "$eddy" sim --replay "$file"
+check 'a linked node ends eddy' \
+	expect 134 env EDDY_CHECKED=off "$eddy" sim -w echo --node "$scratch/aborts.c" --record "$file" -- --mistake exit
+check 'and does so again in the replay' expect 134 env EDDY_CHECKED=off "$eddy" sim --replay "$file"
+check 'its checked build takes its place' says 255 'killed by signal 6' "$eddy" sim --replay "$file"
 for flags in '--seeds 1..2' --explore "--replay $file"; do
 	check "not with ${flags%% *}" says 254 'leave out' "$eddy" sim $once --record "$scratch/other" $flags
 done

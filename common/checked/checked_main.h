@@ -1,0 +1,146 @@
+/*
+ * The main() of a checked build, and all that must not be in the library, since any program might take it from there:
+ * the sanitizers' hooks, and functions that replace those of libc. eddy compiles it with these macros:
+ *
+ *	CHECKED_PROGRAM		the name of the struct program
+ *	CHECKED_SOURCE		a variable with the absolute path of its source
+ *	CHECKED_SEES_ALL	whether the program keeps its pointers only in variables and on the heap
+ *	CHECKED_UNSEEDED	whether it calls rand(), but nothing that seeds it
+ */
+#ifndef CHECKED_MAIN_H
+#define CHECKED_MAIN_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "checked_lines.h"
+#include "memory.h"
+
+struct program;
+
+/* The functions of AddressSanitizer. */
+struct checked_sanitizer {
+	void (*poison)(const volatile void *, size_t);
+	int (*is_poisoned)(const volatile void *);
+	const char *(*locate)(void *, char *name, size_t name_size, void **start, size_t *size);
+	size_t (*allocated_at)(void *, void **frames, size_t count, int *thread);
+	size_t (*freed_at)(void *, void **frames, size_t count, int *thread);
+	void (*symbolize)(void *return_address, const char *format, char *text, size_t size);
+	int (*watch_heap)(void (*allocated)(const volatile void *, size_t), void (*freed)(const volatile void *));
+	void (*report_to)(void *descriptor);
+};
+
+/* Call it before any code of the program runs. The sanitizer is NULL if the build has none. */
+void checked_begin(const char *source, const struct checked_sanitizer *, bool sees_all);
+/* As node_main(). */
+int checked_main(const struct program *, int argc, char *argv[]);
+
+/* These report an error. `kind` is AddressSanitizer's name for it. */
+_Noreturn void checked_on_bad_access(const char *kind, void *address);
+_Noreturn void checked_on_undefined(const char *message, const char *file, unsigned line);
+_Noreturn void checked_on_assertion(const char *condition, const char *file, unsigned line, const char *function);
+_Noreturn void checked_on_sleep(const char *function);
+/* Warns, and returns a number as rand(3) does. */
+int checked_on_unseeded(void);
+
+#ifdef CHECKED_PROGRAM
+
+#if MEMORY_WATCHED
+#include <sanitizer/asan_interface.h>
+
+/* gcc has no header for these. */
+int __sanitizer_install_malloc_and_free_hooks(void (*)(const volatile void *, size_t), void (*)(const volatile void *));
+void __ubsan_get_current_report_data(const char **, const char **, const char **, unsigned *, unsigned *, char **);
+
+const char *
+__asan_default_options(void)
+{
+	return "detect_leaks=0:handle_segv=0:handle_sigbus=0:handle_sigfpe=0:use_sigaltstack=0:malloc_context_size=2:"
+	       "detect_stack_use_after_return=1:max_uar_stack_size_log=16:quarantine_size_mb=4:strict_memcmp=0:"
+	       "allocator_may_return_null=1:allocator_release_to_os_interval_ms=-1:verify_asan_link_order=0:"
+	       "allow_addr2line=1";
+}
+
+void
+__ubsan_on_report(void)
+{
+	const char *kind, *message, *file;
+	unsigned line, column;
+	char *address;
+
+	__ubsan_get_current_report_data(&kind, &message, &file, &line, &column, &address);
+	checked_on_undefined(message, file, line);
+}
+
+static void
+on_report(const char *text)
+{
+	checked_on_bad_access(__asan_get_report_description(), __asan_get_report_address());
+}
+
+static const struct checked_sanitizer *
+open_sanitizer(void)
+{
+	static const struct checked_sanitizer sanitizer = {
+	    .poison = __asan_poison_memory_region,
+	    .is_poisoned = __asan_address_is_poisoned,
+	    .locate = __asan_locate_address,
+	    .allocated_at = __asan_get_alloc_stack,
+	    .freed_at = __asan_get_free_stack,
+	    .symbolize = __sanitizer_symbolize_pc,
+	    .watch_heap = __sanitizer_install_malloc_and_free_hooks,
+	    .report_to = __sanitizer_set_report_fd,
+	};
+
+	__asan_set_error_report_callback(on_report);
+	return &sanitizer;
+}
+#else
+#define open_sanitizer() NULL
+#endif
+
+/* They are weak, since the program may have functions with these names. */
+#define REFUSE_SLEEP(name)                    \
+	__attribute__((weak)) void name(void) \
+	{                                     \
+		checked_on_sleep(#name);      \
+	}
+
+REFUSE_SLEEP(sleep)
+REFUSE_SLEEP(usleep)
+REFUSE_SLEEP(nanosleep)
+REFUSE_SLEEP(clock_nanosleep)
+REFUSE_SLEEP(thrd_sleep)
+
+#ifdef __GLIBC__
+void
+__assert_fail(const char *condition, const char *file, unsigned line, const char *function)
+{
+	checked_on_assertion(condition, file, line, function);
+}
+#endif
+
+#if CHECKED_UNSEEDED
+int
+rand(void)
+{
+	return checked_on_unseeded();
+}
+#endif
+
+__attribute__((constructor(101))) static void
+begin(void)
+{
+	checked_begin(CHECKED_SOURCE, open_sanitizer(), CHECKED_SEES_ALL);
+}
+
+int
+main(int argc, char *argv[])
+{
+	if (argc == 2 && __builtin_strcmp(argv[1], CHECKED_TRIAL_FLAG) == 0)
+		return 0;
+	return checked_main(&CHECKED_PROGRAM, argc, argv);
+}
+
+#endif
+#endif
