@@ -378,6 +378,15 @@ service_register(void *arg)
 		all->ready(all->arg);
 }
 
+bool
+services_include(const char *name)
+{
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
+		if (strcmp(kinds[i].name, name) == 0)
+			return true;
+	return false;
+}
+
 void
 services_announce(struct net *net)
 {

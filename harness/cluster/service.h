@@ -15,6 +15,8 @@
 
 struct services;
 
+/* Returns whether a service has this name. */
+bool services_include(const char *name);
 /* Makes the names of all four known to the network before they start: see net_announce(). */
 void services_announce(struct net *);
 /*

@@ -5,8 +5,10 @@
 #include <sys/stat.h>
 
 #include "harness/cluster/bad_line.h"
+#include "harness/cluster/client.h"
 #include "harness/cluster/process/crash.h"
 #include "harness/cluster/server_shared.h"
+#include "harness/cluster/service.h"
 #include "harness/explain/finding.h"
 #include "harness/network/envelope.h"
 #include "harness/os/file_read.h"
@@ -88,7 +90,7 @@ kind_of_dest(const struct maelstrom_run *m, const char *dest)
 			return BAD_EARLY;
 	if (dest[0] == 'c' && (is_known || !m->survey.has_journal || m->survey.damage != NULL))
 		return BAD_LATE;
-	return is_known ? BAD_EARLY : BAD_DEST;
+	return services_include(dest) ? BAD_EARLY : BAD_DEST;
 }
 
 static struct breach
@@ -103,7 +105,7 @@ misaddressed(struct maelstrom_run *m, struct buffer *cause, const struct value *
 		breach.cause = arena_printf(arena, "wrote to %s before that had started: run the test again", id);
 		breach.warning = true;
 	}
-	breach.line = json_of(arena, message);
+	breach.line = value_get(message, "body") != NULL ? json_of(arena, message) : "";
 	breach.length = strlen(breach.line);
 	return breach;
 }
@@ -179,39 +181,79 @@ find_death(struct arena *arena, struct mishap *mishap, const char *exception)
 	return true;
 }
 
-static const struct value *
-body_of(struct arena *arena, const struct client_event *event)
+static void
+keep_answer(void *arg, enum answer answer, const struct value *body)
 {
-	const char *at = event->body, *error;
-
-	return json_read(arena, &at, at + strlen(at), &error);
+	(void)answer;
+	*(const struct value **)arg = body;
 }
 
-/* A thread of the set-up has one request. The first one to fail interrupts the others, so they lack answers, too. */
+/* Returns the answer that a thread of the set-up got to its one request, or NULL. The client reports other messages. */
+static const struct value *
+setup_answer(struct maelstrom_run *m, const struct client_thread *thread)
+{
+	struct arena *arena = &m->run.history.arena;
+	struct clients clients = {.protocol = &m->run.protocol};
+	struct client *client = client_open(&clients);
+	const struct value *answer = NULL;
+
+	client_request(
+	    client, thread->events->node, arena, value_collection(arena, VALUE_MAP), 0, keep_answer, &answer);
+	for (size_t i = 1; i < thread->count && !thread->events[i].is_request && answer == NULL; i++)
+		client_deliver(client, thread->events[i].node, thread->events[i].body);
+	client_close(client);
+	clients_free(&clients);
+	return answer;
+}
+
+/* Returns NULL if the answer is right, and otherwise how it misses its schema, which may be empty. */
+static const char *
+setup_mistake(struct maelstrom_run *m, const char *request, const struct value *answer)
+{
+	struct arena *arena = &m->run.history.arena;
+	struct buffer misfit = {0};
+	const struct rpc *rpc;
+
+	if (strcmp(request, "init") == 0)
+		return value_is_string(value_get(answer, "type"), "init_ok") ? NULL : "";
+	if (m->run.workload->client.setup == NULL)
+		return NULL;
+	if (value_is_string(value_get(answer, "type"), "error"))
+		return "";
+	m->run.workload->client.setup(arena, &m->options.test, &rpc);
+	return rpc_fits(rpc, answer, &misfit) ? NULL : words_take(arena, &misfit);
+}
+
+/* The first thread to fail interrupts the others. So only the log tells whether a node has had its time. */
+static bool
+has_timed_out(struct maelstrom_run *m, const char *node)
+{
+	return after(m->log.crash, arena_printf(&m->run.history.arena, "Expected node %s to respond", node)) != NULL ||
+	       (after(m->log.crash, CALL_TIMEOUT_TEXT) != NULL && m->survey.damage == NULL);
+}
+
 static void
 judge_setup(struct maelstrom_run *m, const struct client_thread *thread)
 {
 	struct arena *arena = &m->run.history.arena;
-	const struct client_event *last = &thread->events[thread->count - 1];
-	const struct value *request = body_of(arena, thread->events), *reply = body_of(arena, last);
-	const char *type = evidence_text(request, "type"), *node = thread->events->node, *crash = m->log.crash;
-	const bool is_answered =
-	    !last->is_request && value_equal(evidence_field(reply, "in_reply_to"), evidence_field(request, "msg_id"));
+	const char *body = thread->events->body, *error;
+	const char *request = evidence_text(json_read(arena, &body, body + strlen(body), &error), "type");
+	const struct value *answer = setup_answer(m, thread);
+	const char *mistake = answer != NULL ? setup_mistake(m, request, answer) : NULL;
 	struct mishap *mishap = &m->run.mishap;
 
-	if (!is_answered && (after(crash, arena_printf(arena, "Expected node %s to respond", node)) != NULL ||
-				(after(crash, CALL_TIMEOUT_TEXT) != NULL && m->survey.damage == NULL))) {
-		mishap->how = arena_printf(arena, "did not answer %s", type);
-	} else if (is_answered &&
-		   (!value_is_string(value_get(reply, "type"), arena_printf(arena, "%s_ok", type)) ||
-		       (strcmp(type, "init") != 0 &&
-			   after(crash, arena_printf(arena, "Maelstrom sent node %s the", node)) != NULL))) {
-		mishap->how = arena_printf(arena, "answered %s with %.200s", type, last->body);
-	} else {
+	if (answer != NULL ? mistake == NULL : !has_timed_out(m, thread->events->node))
+		return;
+	mishap->node = thread->events->node;
+	mishap->ending = cluster_setup_ending(arena, request, answer != NULL);
+	if (mistake == NULL) {
+		mishap->how = arena_printf(arena, "did not answer %s", request);
 		return;
 	}
-	mishap->ending = cluster_setup_ending(arena, type, is_answered);
-	mishap->node = node;
+	mishap->how = words_join(
+	    arena, arena_printf(arena, "answered %s with %.200s", request, json_of(arena, answer)), ": ", mistake);
+	if (*mistake != '\0')
+		mishap->ending.signature = mistake;
 }
 
 /* Keeps the last lines of a node's stderr as remarks. Returns those that tell most of a crash, as eddy keeps them. */

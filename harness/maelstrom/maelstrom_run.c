@@ -182,9 +182,10 @@ note_end(struct maelstrom_run *m)
 		history_break_off(
 		    history, arena_printf(&history->arena, HISTORY_UNFINISHED "%s %s", mishap->node, mishap->how));
 	else if (crash != NULL)
-		history->unfinished = arena_printf(&history->arena, HISTORY_UNFINISHED "Maelstrom crashed with %.*s",
-		    (int)MIN(strcspn(crash, "\n"), 2 * PROTOCOL_LINE_MAX), crash);
-	else if (m->log.is_complete)
+		history_break_off(
+		    history, arena_printf(&history->arena, HISTORY_UNFINISHED "Maelstrom crashed with %.*s",
+				 (int)MIN(strcspn(crash, "\n"), 2 * PROTOCOL_LINE_MAX), crash));
+	else if (m->log.is_complete && m->log.is_tearing_down)
 		history->unfinished = HISTORY_UNFINISHED "its log ends before the results";
 	else if (history->unfinished == NULL)
 		history_break_off(history, HISTORY_UNFINISHED "Maelstrom has stored no results");

@@ -54,6 +54,21 @@ for stripe in run/net-journal/*; do
 	mv aside "$stripe"
 done
 
+# setup_fails EXCEPTION SCRIPT: explains only the set-up of own/latest, after sed has changed its messages.
+setup_fails() {
+	rm -rf cut run && cp -R own/latest/. cut && : >cut/history.edn
+	grep -E '"type":"(init|topology)' own/latest/messages.jsonl | sed "$2" >cut/messages.jsonl
+	"$runs/disguise.py" cut run -w broadcast --node-count 2 && rm run/results.edn run/history.edn
+	printf '2020-01-01 00:00:01,000{GMT}\tWARN\t[main] jepsen.core: Test crashed!\n%s\n' "$1" >>run/jepsen.log
+	unwrapped "$eddy" why run
+}
+disguise broadcast-plain -w broadcast --node-count 2 --time-limit 1
+check 'no answer to init' says 0 'n1 did not answer init It sent init_ok without in_reply_to' \
+	setup_fails 'Expected node n1 to respond to an init message' '/topology/d; s/in_reply_to/reply/'
+check 'a wrong answer to topology' says 0 'n1 gave a wrong answer to topology .* "more" is not allowed' \
+	setup_fails 'Malformed RPC response.' '/"src":"n1"/s/"topology_ok"/&,"more":1/'
+check 'no node is to blame' says 0 'Maelstrom crashed with Cannot run program' setup_fails 'Cannot run program' '/_ok/d'
+
 # ---- terminals, logs in JSON, and pages -------------------------------------------------
 
 on_terminal() { unwrapped python3 "$root/tests/terminal.py" 100 "$eddy" "$@"; }
