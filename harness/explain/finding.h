@@ -150,7 +150,7 @@ evidence_field(const struct value *map, const char *key)
 static inline size_t
 evidence_length(const struct value *list)
 {
-	return value_is_sequence(list) || (list != NULL && list->type == VALUE_SET) ? list->count : 0;
+	return list != NULL && (value_is_sequence(list) || list->type == VALUE_SET) ? list->count : 0;
 }
 
 /* One of its items, or else nil. */

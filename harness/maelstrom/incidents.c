@@ -200,7 +200,8 @@ setup_answer(struct maelstrom_run *m, const struct client_thread *thread)
 	client_request(
 	    client, thread->events->node, arena, value_collection(arena, VALUE_MAP), 0, keep_answer, &answer);
 	for (size_t i = 1; i < thread->count && !thread->events[i].is_request && answer == NULL; i++)
-		client_deliver(client, thread->events[i].node, thread->events[i].body);
+		if (!thread->events[i].is_doubtful)
+			client_deliver(client, thread->events[i].node, thread->events[i].body);
 	client_close(client);
 	clients_free(&clients);
 	return answer;

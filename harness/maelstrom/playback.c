@@ -21,15 +21,16 @@ struct player {
 	bool is_astray;                     /* a request did not fit, so the later events mean nothing */
 
 	struct client *client;
-	int64_t process; /* for which the client was opened */
-	bool is_done;
-	struct op outcome; /* of its last operation, once that is done */
+	int64_t process;          /* for which the client was opened */
+	bool is_done, has_doubts; /* about a message of its last operation */
+	struct op outcome;        /* of its last operation, once that is done */
 };
 
 /* What the players of one playback share. */
 struct stage {
 	const struct workload *workload;
 	struct clients clients;
+	struct protocol *protocol; /* may be NULL */
 	struct arena *arena, scratch;
 };
 
@@ -79,7 +80,7 @@ begin_op(struct stage *stage, struct player *player, const struct op *invocation
 		player->client = client_open(&stage->clients);
 		player->process = invocation->process;
 	}
-	player->is_done = false;
+	player->is_done = player->has_doubts = false;
 	if (is_playable(stage->workload, invocation))
 		call_start(
 		    player->client, stage->workload, invocation->node, stage->arena, invocation, keep_outcome, player);
@@ -103,6 +104,8 @@ answer_request(struct stage *stage, struct player *player)
 {
 	for (const struct client_event *event; (event = next_event(player)) != NULL && !event->is_request;) {
 		player->next++;
+		player->has_doubts |= event->is_doubtful;
+		stage->clients.protocol = player->has_doubts ? NULL : stage->protocol;
 		stage->clients.now = event->time;
 		if (client_deliver(player->client, event->node, event->body))
 			return;
@@ -268,6 +271,8 @@ play_completion(struct playback *p, struct stage *stage, struct op *op)
 		*failed = earlier(*failed, invocation);
 		return;
 	}
+	if (player->has_doubts)
+		p->outcome.missing = earlier(p->outcome.missing, invocation);
 	op->refused = player->outcome.refused;
 	op->notes = is_playable(stage->workload, op) ? player->outcome.notes : NULL;
 	if (first == NULL || first == next_event(player) || !is_timed(invocation) || !is_timed(op))
@@ -287,7 +292,7 @@ note_time(void *arg, struct protocol_entry *entry)
 static void
 play_history(struct playback *p, struct protocol *protocol)
 {
-	struct stage stage = {.workload = p->test->workload, .clients.protocol = protocol, .arena = &p->history->arena};
+	struct stage stage = {.workload = p->test->workload, .protocol = protocol, .arena = &p->history->arena};
 	const struct op *op = NULL;
 
 	stage.clients.replies.arena = stage.workload->client.replies_grow ? stage.arena : NULL;

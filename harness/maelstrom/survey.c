@@ -68,7 +68,7 @@ digest_of(const struct net_event *event)
 	return (int64_t)(digest_number(link, value_hash(event->body)) | 1);
 }
 
-/* Returns false if a message arrives otherwise than it was sent. */
+/* Returns false if a message arrives that the journal does not have as sent. */
 static bool
 follow_message(struct survey *t, const struct net_event *event)
 {
@@ -82,16 +82,16 @@ follow_message(struct survey *t, const struct net_event *event)
 	digest = number_map_add(&t->under_way, (uint64_t)event->message_id, digest_of(event));
 	if (event->is_send)
 		return true;
-	is_same = *digest == digest_of(event);
+	is_same = was_sent && *digest == digest_of(event);
 	*digest = 0;
-	if (t->damage == NULL && (!is_same || !was_sent))
+	if (t->damage == NULL && !is_same)
 		t->damage =
 		    arena_printf(&t->arena, "message %" PRId64 " was not sent as it has arrived", event->message_id);
 	return is_same;
 }
 
 static void
-keep_for_client(struct survey *t, const struct net_event *event, struct buffer *text)
+keep_for_client(struct survey *t, const struct net_event *event, bool is_doubtful, struct buffer *text)
 {
 	struct client_thread *thread = &t->threads[event->stripe];
 	const int client = client_number_of(event->is_send ? event->src : event->dest);
@@ -107,6 +107,7 @@ keep_for_client(struct survey *t, const struct net_event *event, struct buffer *
 	thread->events[thread->count++] = (struct client_event){
 	    .client = client,
 	    .is_request = event->is_send,
+	    .is_doubtful = is_doubtful,
 	    .time = event->time,
 	    .node = t->names.values[node]->text,
 	    .body = arena_copy(&t->arena, text->bytes, text->length),
@@ -124,8 +125,7 @@ survey_read(struct survey *t, const char *run)
 	t->threads = arena_zero(&t->arena, t->thread_count * sizeof(*t->threads));
 	for (const struct net_event *event; (event = net_journal_next(&journal)) != NULL;) {
 		count_event(t, event);
-		if (follow_message(t, event))
-			keep_for_client(t, event, &text);
+		keep_for_client(t, event, !follow_message(t, event), &text);
 	}
 	if (journal.damage != NULL)
 		t->damage = arena_printf(&t->arena, "%s", journal.damage);

@@ -12,6 +12,7 @@
 struct client_event {
 	int client; /* 7 for c7 */
 	bool is_request;
+	bool is_doubtful; /* the journal lacks the same message as it was sent, so this copy may be damaged */
 	int64_t time;
 	const char *node; /* at the other end */
 	const char *body; /* JSON */

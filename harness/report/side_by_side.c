@@ -55,7 +55,8 @@ add_names(struct table *t, const char *label, const struct value *theirs, const 
 {
 	for (size_t i = 0; i < evidence_length(theirs) + evidence_length(ours); i++) {
 		const bool is_theirs = i < evidence_length(theirs);
-		const struct value *name = is_theirs ? theirs->items[i] : ours->items[i - evidence_length(theirs)];
+		const struct value *name =
+		    is_theirs ? evidence_item(theirs, i) : evidence_item(ours, i - evidence_length(theirs));
 
 		if (is_theirs || evidence_occurrences(theirs, name) == 0)
 			add_line(t, i == 0 ? label : "", is_theirs ? evidence_name(name) : "-",

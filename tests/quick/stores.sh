@@ -64,7 +64,7 @@ copy echo-values
 edit results.edn 's/:send-count 20/:send-count 21/'
 check 'another count' tells 1 'DISAGREE .* :net :servers :send-count Maelstrom 21 eddy 20' compare run "$runs/echo-crash"
 copy echo-values
-edit results.edn '1s/true/:unknown :error "no gnuplot"/; 3s/true/:unknown/; $s/true/:unknown/'
+edit results.edn '1s/true/:unknown :error "no gnuplot"/; 3s/true/:unknown/; /^ :valid/s/true/:unknown/'
 check 'without gnuplot' tells 0 ' AGREE .unknown for Maelstrom, which could not draw' compare run
 check 'check warns of another verdict' tells 0 'the run itself was unknown for Maelstrom' check run
 
@@ -79,6 +79,12 @@ for damage in "rm run/$stripe" ": >run/$stripe" "edit $stripe s/gossip/gossop/" 
 	check 'absence proves nothing' lacks 'lost \(|no reply|under way|last attempt|no message'
 	check 'the counts are not compared' tells 0 ' AGREE .* the journal is not whole' compare run
 done
+
+copy echo-values
+edit net-journal/6.fressian s/in_reply_to/in_reply_tk/
+check 'a damaged answer is not blamed on its node' tells 0 'cut or damaged' check --strict run
+rm run/net-journal/[1-5].fressian
+check 'nor if it is the only copy' tells 0 'cut or damaged' check --strict run
 
 # ---- what else the log may say ------------------------------------------------------
 

@@ -2,7 +2,6 @@
 #include <glob.h>
 
 #include "harness/check/recognition.h"
-#include "harness/explain/finding.h"
 #include "harness/maelstrom/comparison.h"
 #include "value_help.h"
 
@@ -30,7 +29,7 @@ is_free(const struct changing *c, const char *key, const struct value *value)
 	return recognition_lists(
 		   FUNCTIONS("perf", "timeline", "analyzer", "configs", "final-paths", "last-op", "model", "values"),
 		   key) ||
-	       value_get(evidence_item(value, 0), "cycle") != NULL ||
+	       (value->type == VALUE_VECTOR && value->count > 0 && value_get(value->items[0], "cycle") != NULL) ||
 	       (c->has_timed_out && recognition_lists(FUNCTIONS("cycle-search-timeout", "not", "also-not"), key));
 }
 
