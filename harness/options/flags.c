@@ -400,6 +400,16 @@ flag_word_count(const struct flag *flag, const char *word)
 	return word[2] != '\0' ? 1 : 2;
 }
 
+const char *
+flag_word_value(const struct flag *flag, const char *const *words)
+{
+	const char *word = words[0];
+
+	if (flag_word_count(flag, word) == 2)
+		return words[1];
+	return word[1] != '-' ? word + 2 : word + strcspn(word, "=") + (strchr(word, '=') != NULL);
+}
+
 bool
 flag_is_among(const char *name, const char *const *words, int commands)
 {

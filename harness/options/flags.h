@@ -97,21 +97,12 @@ const struct flag *flag_named(const char *name, size_t length, int commands);
 const struct flag *flag_of_word(const char *word, int commands);
 /* Returns 2 if the value of the flag is in the word after this one, and otherwise 1. The flag may be NULL. */
 int flag_word_count(const struct flag *, const char *word);
+/* Returns the value of the flag that begins these words: "" for a plain switch, and NULL if it is missing. */
+const char *flag_word_value(const struct flag *, const char *const *words);
 /* Returns whether the NULL-terminated words of a line have the flag of this name, in any spelling, before a "--". */
 bool flag_is_among(const char *name, const char *const *words, int commands);
 /* Returns whether a run cannot be repeated without the flag. */
 bool flag_defines_run(const struct flag *);
-
-/* Returns the value of the flag that is the first of these words: "" for a plain switch, and NULL if it is missing. */
-static inline const char *
-flag_word_value(const struct flag *flag, const char *const *words)
-{
-	const char *word = words[0];
-
-	if (flag_word_count(flag, word) == 2)
-		return words[1];
-	return word[1] != '-' ? word + 2 : word + strcspn(word, "=") + (strchr(word, '=') != NULL);
-}
 
 /* ---- help.c ---------------------------------------------------------------------- */
 

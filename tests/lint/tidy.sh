@@ -75,7 +75,7 @@ text_rules() {
 }
 
 # The folders of eddy, the lowest first. Each may use those before it, and common/.
-layers='os value shell compile network check explain cluster vtime run outside child options source report search cases cli play lab tla playground'
+layers='os value shell compile network check explain cluster vtime run outside child options maelstrom source report search cases cli play lab tla playground'
 
 # Headers in the same folder and public ones (in common/ and the folders of nodes/) are included by their bare names,
 # others by their path from the root. Nodes never include the harness, and common/ knows no algorithm. The headers in

@@ -3,7 +3,8 @@
 A block of code is followed by the link "[The whole file](PATH)", and that file becomes the reader's program. A block
 of the kind `c` must have all new and changed definitions, and one of the kind `diff` the whole difference.
 
-A command in an indented block must succeed. A command whose output is quoted looks like this:
+A command in an indented block must succeed, or find a failure if it says "# fails". A command whose output is
+quoted looks like this:
 
     <!-- status 1: PATTERN | PATTERN -->
     ```
@@ -129,7 +130,7 @@ class Reader:
         elif not part["indented"]:
             sys.exit(f"Nothing would check this block:\n{part.string[part.start() :][:200]}")
         elif self.takes_challenges or not part["indented"].startswith("eddy glomers "):
-            self.run(part["indented"], 0)
+            self.run(part["indented"], 1 if "# fails" in part["indented"] else 0)
         return part[0]
 
     def check_files(self) -> None:
