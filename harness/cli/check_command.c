@@ -49,7 +49,7 @@ named(struct arena *arena, const struct options *options, const char *path, cons
 
 static void
 answer(struct arena *arena, const struct options *options, const char *path, const struct judgement *judgement,
-    const struct checked_run *run)
+    const struct check_run *run)
 {
 	const struct value *results = judgement->results;
 	struct buffer text = {0}, warnings = {0};
@@ -110,7 +110,7 @@ limit_memory(int64_t mib)
 }
 
 static int
-judge_history(const struct checked_run *run, const struct job *job)
+judge_history(const struct check_run *run, const struct job *job)
 {
 	struct arena *arena = &run->history->arena;
 	struct judgement judgement;
@@ -128,7 +128,7 @@ static int
 judge_file(void *arg)
 {
 	const struct job *job = arg;
-	struct checked_run run;
+	struct check_run run;
 	struct buffer error = {0};
 	int status = EXIT_ARGUMENTS;
 	bool loaded;
@@ -190,7 +190,7 @@ tell_crash(const struct options *options, const char *path, int status)
 	else
 		why = arena_printf(&none.arena, "eddy crashed with status %d", status);
 	judgement = check_unjudged(&none.arena, &none, why);
-	answer(&none.arena, options, path, &judgement, &(struct checked_run){0});
+	answer(&none.arena, options, path, &judgement, &(struct check_run){0});
 	history_free(&none);
 }
 

@@ -50,7 +50,7 @@ add_part(struct arena *arena, struct judgement *judgement, const char *name, con
 
 static void
 add_what_only_the_run_saw(
-    struct arena *arena, struct judgement *judgement, const struct options *user, const struct checked_run *run)
+    struct arena *arena, struct judgement *judgement, const struct options *user, const struct check_run *run)
 {
 	static const char *const parts[] = {"protocol", "liveness", NULL};
 	const struct value *results = check_run_results(arena, run), *workload = value_get(results, "workload");
@@ -88,7 +88,7 @@ finds_the_same(const struct judgement *judgement, const struct value *stored)
 
 /* Some runs are valid although too little succeeded: the short ones of a sweep, and those without operations. */
 static void
-spare_as_the_run_was(struct arena *arena, struct judgement *judgement, const struct checked_run *run)
+spare_as_the_run_was(struct arena *arena, struct judgement *judgement, const struct check_run *run)
 {
 	if (verdict_of(judgement->results) == VERDICT_VALID ||
 	    (run->theirs != NULL && history_has_clients(run->history)) ||
@@ -100,8 +100,7 @@ spare_as_the_run_was(struct arena *arena, struct judgement *judgement, const str
 }
 
 void
-check_review(
-    struct arena *arena, struct judgement *judgement, const struct options *user, const struct checked_run *run)
+check_review(struct arena *arena, struct judgement *judgement, const struct options *user, const struct check_run *run)
 {
 	bool was_valid = run->verdict != NULL && strcmp(run->verdict, verdict_name(VERDICT_VALID)) == 0;
 

@@ -9,6 +9,6 @@
  * Warns of each flag that had no effect, and of a verdict that is not the run's own. For the folder of a run, it adds
  * what was wrong with the run and shows in no history: protocol errors, broken claims, liveness, a crash.
  */
-void check_review(struct arena *, struct judgement *, const struct options *user, const struct checked_run *);
+void check_review(struct arena *, struct judgement *, const struct options *user, const struct check_run *);
 
 #endif

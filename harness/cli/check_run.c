@@ -63,13 +63,13 @@ head_of(struct arena *arena, const char *folder, const char *name)
 }
 
 static bool
-has_file(struct checked_run *run, const char *name)
+has_file(struct check_run *run, const char *name)
 {
 	return access(arena_printf(&run->arena, "%s/%s", run->folder, name), F_OK) == 0;
 }
 
 const struct value *
-check_run_results(struct arena *arena, const struct checked_run *run)
+check_run_results(struct arena *arena, const struct check_run *run)
 {
 	const char *path = arena_printf(arena, "%s/results.edn", run->folder), *cursor, *why;
 	struct buffer text = {0};
@@ -96,7 +96,7 @@ text_under(const struct value *entry, const char *key)
  * Maelstrom's runs. Other tests of Jepsen have flags of the same names with other meanings.
  */
 static const char *
-find_command(struct checked_run *run)
+find_command(struct check_run *run)
 {
 	static const char label[] = "Command line:\n";
 	const char *json = head_of(&run->arena, run->folder, "test.json"), *cursor = json, *error, *log;
@@ -201,7 +201,7 @@ joined(struct arena *arena, const struct workload *workload, const struct shell_
 }
 
 static void
-take_flags(struct checked_run *run, const struct shell_words *command, const struct workload *workload,
+take_flags(struct check_run *run, const struct shell_words *command, const struct workload *workload,
     const struct options *user)
 {
 	struct shell_words words = {.arena = &run->arena};
@@ -237,7 +237,7 @@ check_has_flags(const struct options *user)
 }
 
 static void
-take_command(struct checked_run *run, const struct options *user)
+take_command(struct check_run *run, const struct options *user)
 {
 	struct shell_words words = {.arena = &run->arena};
 	const char *command = find_command(run), *name;
@@ -261,20 +261,20 @@ take_command(struct checked_run *run, const struct options *user)
 /* ---- Maelstrom's runs ---------------------------------------------------------------------------- */
 
 static void
-take_maelstrom_flags(struct checked_run *run, const struct maelstrom_flags *f, const struct options *user)
+take_maelstrom_flags(struct check_run *run, const struct maelstrom_flags *f, const struct options *user)
 {
 	take_flags(run, &f->words, workload_find(value_of(&f->words, "workload")), user);
 }
 
 static void
-take_their_results(struct checked_run *run, const struct value *theirs)
+take_their_results(struct check_run *run, const struct value *theirs)
 {
 	run->theirs = theirs != NULL ? value_copy(&run->arena, theirs) : NULL;
 	run->verdict = theirs != NULL ? verdict_name(verdict_of(theirs)) : NULL;
 }
 
 static bool
-read_maelstrom_folder(struct checked_run *run, const struct options *user, struct buffer *error)
+read_maelstrom_folder(struct check_run *run, const struct options *user, struct buffer *error)
 {
 	struct maelstrom_run *m = run->maelstrom = arena_alloc(&run->arena, sizeof(*m));
 
@@ -290,7 +290,7 @@ read_maelstrom_folder(struct checked_run *run, const struct options *user, struc
 
 /* Of one file in such a folder, the messages are not read. */
 static void
-take_maelstrom_folder(struct checked_run *run, const struct options *user)
+take_maelstrom_folder(struct check_run *run, const struct options *user)
 {
 	struct maelstrom_run m;
 
@@ -307,7 +307,7 @@ take_maelstrom_folder(struct checked_run *run, const struct options *user)
 
 /* The command of `maelstrom demo` names no program, and does not tell what was tested. */
 static void
-take_maelstrom_log(struct checked_run *run, const struct options *user)
+take_maelstrom_log(struct check_run *run, const struct options *user)
 {
 	struct maelstrom_flags f;
 
@@ -319,11 +319,11 @@ take_maelstrom_log(struct checked_run *run, const struct options *user)
 /* ---- any run ------------------------------------------------------------------------------------- */
 
 bool
-check_run_read(struct checked_run *run, const char *path, const struct options *user, struct buffer *error)
+check_run_read(struct check_run *run, const char *path, const struct options *user, struct buffer *error)
 {
 	bool is_of_maelstrom;
 
-	*run = (struct checked_run){.options = *user};
+	*run = (struct check_run){.options = *user};
 	run->options.arena = (struct arena){0};
 	run->folder = folder_of(&run->arena, path, &run->is_whole);
 	is_of_maelstrom = run->folder != NULL && maelstrom_run_is_in(run->folder);
@@ -345,7 +345,7 @@ check_run_read(struct checked_run *run, const char *path, const struct options *
 }
 
 void
-check_run_free(struct checked_run *run)
+check_run_free(struct check_run *run)
 {
 	if (run->maelstrom != NULL)
 		maelstrom_run_free(run->maelstrom);

@@ -5,7 +5,7 @@
 #include "harness/maelstrom/maelstrom_run.h"
 
 /* A history, and what the folder of its run says about it. */
-struct checked_run {
+struct check_run {
 	struct history *history;
 	struct maelstrom_run *maelstrom; /* it owns the history; NULL: the path is no folder of Maelstrom */
 	const struct value *theirs;      /* Maelstrom's results for the run; NULL: there are none */
@@ -27,10 +27,10 @@ struct checked_run {
  *
  * Returns false, with one line in `error`, if there is no history. Call check_run_free() in either case.
  */
-bool check_run_read(struct checked_run *, const char *path, const struct options *user, struct buffer *error);
-void check_run_free(struct checked_run *);
+bool check_run_read(struct check_run *, const char *path, const struct options *user, struct buffer *error);
+void check_run_free(struct check_run *);
 /* What its results.edn holds, in the arena; NULL: nothing that can be read. */
-const struct value *check_run_results(struct arena *, const struct checked_run *);
+const struct value *check_run_results(struct arena *, const struct check_run *);
 
 /* Whether the user has given the flag of this name, in any of its spellings. */
 bool check_has_flag(const struct options *user, const char *name);

@@ -11,7 +11,7 @@
 struct view {
 	struct arena arena;
 	const struct judgement *judgement;
-	const struct checked_run *run;
+	const struct check_run *run;
 	const struct workload *workload; /* NULL: a model has judged, or nothing has */
 	struct maelstrom_run *maelstrom; /* NULL: the user has named no folder of Maelstrom */
 	const char *subject;
@@ -150,7 +150,7 @@ print_pass(struct view *v)
 }
 
 void
-check_screen(const char *path, const struct judgement *judgement, const struct checked_run *run)
+check_screen(const char *path, const struct judgement *judgement, const struct check_run *run)
 {
 	const struct workload *given = run->options.test.workload;
 	struct view v = {.judgement = judgement, .run = run, .maelstrom = run->maelstrom, .subject = path};

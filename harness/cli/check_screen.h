@@ -6,6 +6,6 @@
 #include "check_run.h"
 
 /* Prints the answer for the history at this path. */
-void check_screen(const char *path, const struct judgement *, const struct checked_run *);
+void check_screen(const char *path, const struct judgement *, const struct check_run *);
 
 #endif
