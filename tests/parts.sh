@@ -121,7 +121,8 @@ print_counts() {
 # Names the parts that have begun and not ended, each after the end of its output.
 print_unfinished() {
 	for log in "$results"/*.log; do
-		[ -e "$log" ] && [ ! -e "${log%.log}.row" ] || continue
+		[ -e "$log" ] || return
+		[ ! -e "${log%.log}.row" ] || continue
 		tail -n 3 "$log"
 		echo "FAILED  $(basename "$log" .log | tr + /): stopped"
 	done

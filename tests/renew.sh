@@ -25,7 +25,7 @@ stamps=$build/renew
 
 part_unit() { REWRITE=1 check "$1" "$build/unit/$1"; finish; }
 part_quick() { SEEDS='' REWRITE=1 "tests/quick/$1.sh"; }
-part_more() { SEEDS='' REWRITE=1 tests/more/*/"$1.sh"; }
+part_more() { SEEDS='' REWRITE=1 env tests/more/*/"$1.sh"; }
 part_bench() { check "$1" "tests/bench/$1.sh"; finish; }
 part_seed() { QUICK='' REWRITE=1 tests/gallery/gallery.sh --brief "$1"; }
 

@@ -150,7 +150,7 @@ part_determinism() {
 
 part_quick() { "tests/quick/$1.sh"; }
 
-part_more() { tests/more/*/"$1.sh"; }
+part_more() { env tests/more/*/"$1.sh"; }
 
 part_python_example() { tests/quick/readme.sh --python; }
 

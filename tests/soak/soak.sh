@@ -146,7 +146,7 @@ lab_parts() {
 	done
 }
 
-part_traced() { ALL=1 tests/more/*/"$1.sh"; }
+part_traced() { ALL=1 env tests/more/*/"$1.sh"; }
 
 # SEEDS is meant for the partitions, so the gallery and the make targets do not get it.
 part_gallery() { SEEDS='' tests/gallery/gallery.sh --right "$2"; }
