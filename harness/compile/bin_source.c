@@ -81,6 +81,12 @@ why_not_built(const char *bin)
 }
 
 bool
+bin_source_is(const char *path)
+{
+	return recipe_for(path) != NULL;
+}
+
+bool
 bin_source_has_race_detector(const char *bin)
 {
 	const struct recipe *recipe = recipe_for(bin);

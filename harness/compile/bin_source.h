@@ -26,6 +26,8 @@ int bin_source_build(const char *bin, enum bin_variant, bool quiet);
  */
 const char *bin_source_program(const char *bin, enum bin_variant);
 
+/* Returns whether a file or folder is source for which eddy has a recipe. */
+bool bin_source_is(const char *path);
 /* Returns whether `bin` is source that eddy can build with a race detector. */
 bool bin_source_has_race_detector(const char *bin);
 

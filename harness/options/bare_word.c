@@ -88,12 +88,18 @@ path_of_node(struct arena *arena, const char *name)
 }
 
 struct bare_program
+bare_word_node(struct arena *arena, const char *name)
+{
+	return (struct bare_program){.node = name, .bin = path_of_node(arena, name)};
+}
+
+struct bare_program
 bare_word_program(struct arena *arena, const char *word)
 {
 	const bool is_ours = registry_find(word) != NULL && !node_source_is(word);
 
 	if (is_ours && access(word, F_OK) == -1)
-		return (struct bare_program){.node = word, .bin = path_of_node(arena, word)};
+		return bare_word_node(arena, word);
 	if (is_ours) /* PATH may have our node, too */
 		return (struct bare_program){.bin = arena_printf(arena, "./%s", word)};
 	for (const struct interpreter *i = interpreters; i->name != NULL; i++)

@@ -16,6 +16,8 @@ struct bare_program {
 
 /* Returns how to run the program. A path comes before one of eddy's nodes, and that before a program in PATH. */
 struct bare_program bare_word_program(struct arena *, const char *word);
+/* The same for one of eddy's nodes, whatever is in this folder. */
+struct bare_program bare_word_node(struct arena *, const char *name);
 /* Returns a pattern such as "*.py" if the word has the suffix of a script, or else NULL. */
 const char *bare_word_script_pattern(const char *word);
 

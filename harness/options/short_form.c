@@ -6,7 +6,9 @@
 #include <unistd.h>
 
 #include "bare_word.h"
+#include "harness/compile/bin_source.h"
 #include "harness/compile/node_source.h"
+#include "harness/os/os.h"
 #include "harness/outside/outside.h"
 #include "harness/run/fault.h"
 #include "harness/run/registry.h"
@@ -146,11 +148,10 @@ take_scenario(struct parsing *p)
 }
 
 static bool
-take_program(struct parsing *p)
+take_program_as(struct parsing *p, struct bare_program program)
 {
 	struct options *o = p->options;
 	const char *word = take(p);
-	const struct bare_program program = bare_word_program(&o->arena, word);
 	const bool linked = is_linked(o, &program, p->given);
 	struct shell_words script = {.arena = &o->arena};
 
@@ -167,6 +168,12 @@ take_program(struct parsing *p)
 		prepend_arguments(o, &script);
 	}
 	return imply(p, "--bin", program.bin);
+}
+
+static bool
+take_program(struct parsing *p)
+{
+	return take_program_as(p, bare_word_program(&p->options->arena, peek(p)));
 }
 
 static bool
@@ -218,6 +225,10 @@ take_lone_program(struct parsing *p)
 		return flag_bad(p,
 		    "%s is a node. Its arguments go after --, and another program after its workload: %s WORKLOAD %s",
 		    word, command, p->options->test.cluster.node.args[1]);
+	if (promise_of_node(word) != NULL && access(word, F_OK) == 0 && !os_is_program(word) && !bin_source_is(word)) {
+		warnx("warning: ./%s is no program, so this tests eddy's own node", word);
+		return take_program_as(p, bare_word_node(&p->options->arena, word)) && take_workload_of(p, word);
+	}
 	if (!take_program(p))
 		return false;
 	if (p->options->source != NULL)
