@@ -220,7 +220,8 @@ static void
 cooperative_turn(struct guest *guest, const struct buffer *message)
 {
 	struct cooperative *c = guest->process;
-	double limit = c->options->turn_limit_s, deadline = stopwatch_seconds() + limit;
+	const double limit = c->options->turn_limit_s;
+	struct stopwatch_wait wait = {0};
 
 	if (c->turns.working) {
 		guest_take_lines(guest);
@@ -235,7 +236,7 @@ cooperative_turn(struct guest *guest, const struct buffer *message)
 			take_answer(guest);
 		} else if (!serve_pipes(guest, LOOK_MS) && has_ended(c) && !serve_pipes(guest, 0)) {
 			guest_exited(guest, c->status);
-		} else if (c->turns.working && guest_runs(guest) && stopwatch_seconds() > deadline) {
+		} else if (c->turns.working && guest_runs(guest) && stopwatch_waited(&wait) > limit) {
 			give_up_turn(guest, limit);
 		}
 	}

@@ -18,6 +18,16 @@ drawn() {
 summary_is_ignored() { drawn '' >same && drawn 's/\.summary = "/&a copy: /' | cmp - same && lacks monotonic same; }
 check 'a summary promises nothing' summary_is_ignored
 
+# The node stops eddy for longer than a turn may take, and is still silent when eddy goes on.
+cat >stalls <<END
+#!/bin/sh
+sleep 0.1; kill -STOP \$PPID; sleep 6; kill -CONT \$PPID; sleep 0.1
+exec '${eddy%/*}/echo'
+END
+chmod +x stalls
+check 'a stall is not charged to a cooperative program' says 0 '^Valid' \
+	"$eddy" sim -w echo --bin ./stalls --cooperative --node-count 1 --time-limit 2 --turn-limit 5
+
 [ "$(uname)" = Linux ] || skip_rest "${about}no tracer"
 for name in program_state program; do
 	printf 'struct %s { int a; };\nint\nmain(void) { return 7; }\n' $name >own.c
