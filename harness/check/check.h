@@ -11,6 +11,7 @@
 #include "harness/value/history.h"
 #include "harness/value/value.h"
 #include "meanings.h"
+#include "ranks.h"
 
 /* In rising order: of several verdicts, the worst counts (jepsen.checker/merge-valid). */
 enum verdict { VERDICT_VALID, VERDICT_UNKNOWN, VERDICT_INVALID };
@@ -52,6 +53,7 @@ struct check_options {
 	int64_t group_size;          /* how many keys each read of long-fork asks for; 0: any number */
 	int64_t ordered_ids_ms;      /* ids this far apart must be in order; 0: in any order */
 	bool strict;                 /* what Jepsen's checker overlooks decides, and is not just a warning */
+	struct rank_choice choice;   /* which of these findings decide */
 	int64_t search_budget;       /* millions of steps for each search for a linearization; 0: the default */
 	const struct value *initial; /* what each register, key or counter holds at first; NULL: nothing */
 	int64_t max_txn_length;      /* of the run */
@@ -147,6 +149,8 @@ bool result_lacks_transactions(const struct value *);
 /* Whether that result is invalid for any other reason. */
 bool result_is_failure(const struct value *);
 
+#define CHECK_QUESTION_KEY "inspection?" /* marks the operations of an inspection in a history */
+
 /* Why the verdict of these results is unknown, in words; NULL if no part of them is. */
 const char *results_unknown_reason(const struct value *results);
 /* The workload's :eddy/warning: what its verdict does not tell, a line for each warning, the gravest first; or NULL. */
@@ -163,10 +167,12 @@ const struct value *check_warn(struct arena *, const struct value *result, const
 const struct value *check_warn_first(struct arena *, const struct value *result, const char *warning);
 /*
  * For a wrong answer that Jepsen's checker overlooks: a copy of the result with a warning, or with --strict an invalid
- * one that is explained by `what`.
+ * one that is explained by `what`. ranks.h has the kinds.
  */
 const struct value *check_overlooked(
-    struct arena *, const struct value *result, const struct check_options *, const char *what);
+    struct arena *, const struct value *result, const struct check_options *, const char *kind, const char *what);
+/* A copy of a result with a note (ranks.h), which is also a line of its :eddy/warning. */
+const struct value *check_note(struct arena *, const struct value *result, const char *kind, const char *what);
 /* Only the warning of check_overlooked(). */
 const struct value *check_warn_overlooked(struct arena *, const struct value *result, const char *what);
 /*

@@ -199,10 +199,10 @@ check_comments(struct arena *arena, const struct history *history, const struct 
 	if (c.lines->count > 0)
 		value_put_keyword(arena, result, "eddy/explanation", c.lines);
 	if (c.stale != NULL && c.errors->count == 0)
-		answer = check_overlooked(arena, result, options, c.stale);
+		answer = check_overlooked(arena, result, options, "wrong-answer", c.stale);
 	for (size_t i = 0; i < c.table.count && answer == result; i++)
 		if (c.rows[i].read > 0 && !c.rows[i].tried)
-			answer = check_overlooked(arena, result, options,
+			answer = check_overlooked(arena, result, options, "wrong-answer",
 			    arena_printf(
 				arena, "a read returned %s, which nobody wrote", check_text(arena, c.table.values[i])));
 	value_table_free(&c.table);

@@ -113,7 +113,7 @@ with_failed_adds(const struct final_set *set, const struct value *result, const 
 {
 	for (size_t i = 0; i < set->table.count; i++)
 		if (set->known[i] == (ATTEMPTED | READ))
-			return check_overlooked(set->arena, result, options,
+			return check_overlooked(set->arena, result, options, "wrong-answer",
 			    arena_printf(set->arena, "the last read has %s, which only failed operations tried to add",
 				check_text(set->arena, set->table.values[i])));
 	return result;

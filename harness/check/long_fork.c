@@ -241,7 +241,7 @@ check_long_fork(struct arena *arena, const struct history *history, const struct
 	if (fork.error != NULL)
 		result = check_failed(arena, "%s", fork.error);
 	else if ((wrong = unwritten(&fork)) != NULL)
-		result = check_overlooked(arena, result, options, wrong);
+		result = check_overlooked(arena, result, options, "wrong-answer", wrong);
 	value_table_free(&fork.writes);
 	value_table_free(&fork.groups);
 	value_table_free(&fork.written);

@@ -20,6 +20,7 @@ static const struct meaning shared[] = {
     {"eddy/duplicated", "Elements that a single read returned more than once, and how often."},
     {"eddy/duplicated-count", "How many elements a single read returned more than once."},
     {"eddy/explanation", "What is wrong, in words."},
+    {"eddy/findings", "What eddy has found beyond Jepsen's checker, each with its kind."},
     {"eddy/late", "When all nodes had caught up after the test, in nanoseconds."},
     {"eddy/left-behind", "Elements that a final read lacks, although another one returned them."},
     {"eddy/overlooked", "A broken promise that Jepsen's checker does not see, beside its verdict."},

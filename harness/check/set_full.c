@@ -260,7 +260,7 @@ duplicated(struct set *set)
 }
 
 static const struct value *
-report(struct set *set, const struct check_options *options)
+report(struct set *set)
 {
 	struct value *result = value_collection(set->arena, VALUE_MAP);
 	const struct value *lost = list(set, LOST), *repeated = duplicated(set);
@@ -280,9 +280,17 @@ report(struct set *set, const struct check_options *options)
 	value_put_keyword(set->arena, result, "duplicated", value_collection(set->arena, VALUE_MAP));
 	value_put_int(set->arena, result, "eddy/duplicated-count", (int64_t)repeated->count / 2);
 	value_put_keyword(set->arena, result, "eddy/duplicated", repeated);
+	return result;
+}
+
+static const struct value *
+with_repeats(struct set *set, const struct value *result, const struct check_options *options)
+{
+	const struct value *repeated = value_get(result, "eddy/duplicated");
+
 	if (repeated->count == 0)
 		return result;
-	return check_overlooked(set->arena, result, options,
+	return check_overlooked(set->arena, result, options, "repeated-value",
 	    arena_printf(set->arena, "a read returned %s more than once", check_text(set->arena, repeated->items[0])));
 }
 
@@ -308,6 +316,7 @@ with_left_behind(struct set *set, const struct value *result, const struct check
 	if (first == NULL || verdict_of(result) == VERDICT_INVALID)
 		return result;
 	return check_overlooked(set->arena, check_with(set->arena, result, "eddy/left-behind", items), options,
+	    "left-behind",
 	    arena_printf(set->arena, "the final read%s%s lacks %s, which another final read has%s",
 		first->node != NULL ? " at " : "", first->node != NULL ? first->node : "",
 		check_text(set->arena, items->items[0]),
@@ -343,9 +352,9 @@ check_set_full_of(
 	else if (!judge_added(&set))
 		result = check_failed(arena, "the elements cannot be compared: they are not of one kind");
 	else
-		result = with_left_behind(&set, report(&set, options), options);
+		result = with_repeats(&set, with_left_behind(&set, report(&set), options), options);
 	if (elements.error == NULL && (wrong = invented(&set)) != NULL)
-		result = check_overlooked(arena, result, options, wrong);
+		result = check_overlooked(arena, result, options, RANKS_UNWRITTEN, wrong);
 	free(set.added);
 	set_elements_free(&elements);
 	return result;

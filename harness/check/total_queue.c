@@ -151,7 +151,7 @@ judge(const struct queue *queue, const struct check_options *options)
 		result = check_warn(arena, result, "dequeues with an unknown outcome may have taken the lost items");
 	if (surplus == NULL)
 		return result;
-	return check_overlooked(arena, result, options,
+	return check_overlooked(arena, result, options, "wrong-answer",
 	    arena_printf(arena, "%s came out more often than it went in", check_text(arena, surplus)));
 }
 

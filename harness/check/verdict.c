@@ -138,12 +138,20 @@ check_beside_jepsen(struct arena *arena, const struct value *result, const struc
 }
 
 const struct value *
-check_overlooked(struct arena *arena, const struct value *result, const struct check_options *options, const char *what)
+check_note(struct arena *arena, const struct value *result, const char *kind, const char *what)
 {
+	return check_warn(arena, ranks_record(arena, result, kind, what, false), what);
+}
+
+const struct value *
+check_overlooked(struct arena *arena, const struct value *result, const struct check_options *options, const char *kind,
+    const char *what)
+{
+	const bool fails = ranks_fails(options->choice, kind, options->strict) && verdict_of(result) != VERDICT_INVALID;
 	struct value *lines;
 
-	result = check_beside_jepsen(arena, result, result, what);
-	if (!options->strict || verdict_of(result) == VERDICT_INVALID)
+	result = ranks_record(arena, check_beside_jepsen(arena, result, result, what), kind, what, fails);
+	if (!fails)
 		return check_warn_overlooked(arena, result, what);
 	lines = value_collection(arena, VALUE_VECTOR);
 	check_say(arena, lines, "%s", what);

@@ -1,7 +1,19 @@
-/* The entries are a short list, searched by node and rule. */
+/* The entries are a short list, searched by node and kind. */
 #include "protocol.h"
 
 #include <string.h>
+
+static const char *
+kind_of(const struct breach *breach)
+{
+	return breach->kind != NULL ? breach->kind : breach->rule;
+}
+
+static bool
+is_warning(const struct protocol *protocol, const struct breach *breach)
+{
+	return !ranks_fails(protocol->choice, kind_of(breach), !breach->warning && !protocol->lenient);
+}
 
 static struct protocol_entry *
 find(struct protocol *protocol, const char *node, const struct breach *breach)
@@ -9,7 +21,7 @@ find(struct protocol *protocol, const char *node, const struct breach *breach)
 	for (size_t i = 0; i < protocol->entry_count; i++) {
 		struct protocol_entry *entry = &protocol->entries[i];
 
-		if (strcmp(entry->node, node) == 0 && strcmp(entry->rule, breach->rule) == 0)
+		if (strcmp(entry->node, node) == 0 && strcmp(entry->kind, kind_of(breach)) == 0)
 			return entry;
 	}
 	return NULL;
@@ -24,12 +36,13 @@ describe(struct protocol *protocol, const char *node, const struct breach *breac
 	*entry = (struct protocol_entry){
 	    .node = arena_copy(protocol->arena, node, strlen(node)),
 	    .rule = arena_copy(protocol->arena, breach->rule, strlen(breach->rule)),
+	    .kind = arena_printf(protocol->arena, "%s", kind_of(breach)),
 	    .signature =
 		arena_printf(protocol->arena, "%s", breach->signature != NULL ? breach->signature : breach->rule),
 	    .cause = arena_copy(protocol->arena, breach->cause, strlen(breach->cause)),
 	    .line = value_string_n(protocol->arena, breach->line, length),
-	    .warning = breach->warning || protocol->lenient,
-	    .excused = !breach->warning && protocol->lenient,
+	    .warning = is_warning(protocol, breach),
+	    .excused = !breach->warning && is_warning(protocol, breach),
 	    .cuts_off = breach->cuts_off,
 	    .count = 1,
 	};
@@ -44,7 +57,7 @@ protocol_add(struct protocol *protocol, const char *node, const struct breach *b
 
 	if (protocol == NULL)
 		return;
-	if (breach->warning || protocol->lenient)
+	if (is_warning(protocol, breach))
 		protocol->warnings++;
 	else
 		protocol->errors++;
@@ -66,6 +79,8 @@ entry_value(struct arena *arena, const struct protocol_entry *entry)
 	value_put_keyword(arena, map, "line", entry->line);
 	value_put_int(arena, map, "count", (int64_t)entry->count);
 	value_put_int(arena, map, "time", entry->time);
+	if (strcmp(entry->kind, entry->rule) != 0)
+		value_put_keyword(arena, map, "kind", value_keyword(arena, entry->kind));
 	return map;
 }
 

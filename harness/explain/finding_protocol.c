@@ -46,8 +46,14 @@ find_reply(const struct trace *trace, const struct value *entry)
 static const char *
 promise_of(const struct evidence *evidence, const struct value *entry)
 {
-	if (has_rule(entry, "reply") && evidence_promise(evidence, "reply") != NULL)
-		return evidence_promise(evidence, "reply");
+	const char *own = evidence_promise(evidence, ranks_kind_of_violation(entry));
+
+	if (has_rule(entry, "reply") && own != NULL)
+		return own;
+	if (has_rule(entry, "error"))
+		return "A node has a handler for each request of the workload, and that does not fail.";
+	if (has_rule(entry, "early"))
+		return "A node writes only to nodes that have started.";
 	if (has_rule(entry, "schema"))
 		return "A reply has exactly the type, the keys and the kinds of values that the workload's protocol "
 		       "names.";
@@ -91,35 +97,86 @@ tell_entry(struct finding *finding, const struct evidence *evidence, const struc
 		finding_op(finding, first_time_out(evidence->history, node));
 }
 
+static bool
+has_stalled(const struct evidence *evidence)
+{
+	return evidence_is_invalid(evidence, "availability") || evidence_is_invalid(evidence, "liveness");
+}
+
+static enum gravity
+gravity_of(const struct value *entry)
+{
+	return ranks_gravity(ranks_kind_of_violation(entry));
+}
+
 /*
- * Where only the checkers decide, as in Maelstrom, all violations are warnings. Some of them still make the checkers
- * fail: those after which the node is cut off, and wrong replies that enter the history.
+ * Returns whether the workload has failed for something graver, which does not follow from a violation of this gravity:
+ * an error of its rules, or an anomaly of transactions, whose checker passes over values that nobody wrote.
  */
+static bool
+is_outranked(const struct evidence *evidence, enum gravity gravity)
+{
+	const struct value *result = value_get(evidence->results, "workload");
+	const struct ranked gravest = ranks_gravest(result);
+
+	if (ranks_checker_fails(result))
+		return gravity == GRAVITY_SLIGHT && value_get(result, "anomaly-types") != NULL;
+	return gravest.fails && gravest.gravity < gravity;
+}
+
+/*
+ * Where only the checkers decide, as in Maelstrom, all violations are warnings. A wrong reply that enters the history
+ * may still make the workload's checker fail. It never makes a node stall.
+ */
+static bool
+may_upset_checker(const struct evidence *evidence, enum gravity gravity)
+{
+	const struct value *result = value_get(evidence->results, "workload");
+
+	if (result == NULL || verdict_of(result) == VERDICT_VALID || is_outranked(evidence, gravity))
+		return false;
+	return result_is_failure(result) || !has_stalled(evidence);
+}
+
 static bool
 has_consequences(const struct transcript *t, const struct evidence *evidence, const struct value *warning)
 {
-	static const char *const cutting_off[] = {"json", "stdout", "src", "dest", "late-reply"};
 	const struct trace_message *request, *reply;
 
-	for (size_t i = 0; i < sizeof(cutting_off) / sizeof(cutting_off[0]); i++)
-		if (has_rule(warning, cutting_off[i]))
-			return true;
-	if (!has_rule(warning, "reply"))
+	if (!has_rule(warning, "reply") || !may_upset_checker(evidence, gravity_of(warning)))
 		return false;
 	reply = find_reply(t->trace, warning);
 	request = reply != NULL ? transcript_entry(t, reply)->request : NULL;
 	return request == NULL || history_has_success(evidence->history, request->type);
 }
 
+static bool
+is_failed_by_finding(const struct evidence *evidence)
+{
+	const struct value *result = value_get(evidence->results, "workload");
+
+	return result != NULL && result_is_failure(result) && !ranks_checker_fails(result);
+}
+
 static const struct value *
 leading_entry(const struct transcript *t, const struct evidence *evidence)
 {
 	const struct value *errors = entries(evidence, "errors"), *warnings = entries(evidence, "warnings");
+	const struct value *gravest = NULL;
 
 	/* A late reply is the result of a stall, which has an explanation of its own. */
 	for (size_t i = 0; i < errors->count; i++)
-		if (!has_rule(errors->items[i], "late-reply"))
-			return errors->items[i];
+		if (!has_rule(errors->items[i], "late-reply") &&
+		    (gravest == NULL || gravity_of(errors->items[i]) < gravity_of(gravest)))
+			gravest = errors->items[i];
+	if (evidence->check != NULL && evidence->check->choice.fail_on != NULL &&
+	    (gravest != NULL || is_failed_by_finding(evidence)))
+		return gravest;
+	if (gravest != NULL && !is_outranked(evidence, gravity_of(gravest)))
+		return gravest;
+	for (size_t i = 0; i < warnings->count; i++)
+		if (gravity_of(warnings->items[i]) == GRAVITY_CUT_OFF)
+			return warnings->items[i];
 	for (size_t i = 0; i < warnings->count; i++)
 		if (has_consequences(t, evidence, warnings->items[i]))
 			return warnings->items[i];
@@ -153,4 +210,47 @@ finding_of_rule(struct finding *finding, const struct evidence *evidence, const 
 			}
 		}
 	return false;
+}
+
+/* A reply with a wrong in_reply_to may well be the one that a client waits for. */
+bool
+findings_yield_to_stall(const struct value *results)
+{
+	struct ranked_list all = {0};
+	struct arena arena = {0};
+	bool has_slight = false, has_other = false;
+
+	if (!has_stalled(&(struct evidence){.results = results}) || ranks_checker_fails(value_get(results, "workload")))
+		return false;
+	ranks_collect(&all, &arena, results);
+	for (const struct ranked *f = all.items; f < all.items + all.count; f++) {
+		if (f->fails && f->gravity == GRAVITY_SLIGHT && strcmp(f->kind, "in-reply-to") != 0)
+			has_slight = true;
+		else if (f->fails || f->gravity == GRAVITY_CUT_OFF)
+			has_other = true;
+	}
+	arena_free(&arena);
+	return has_slight && !has_other;
+}
+
+struct ranked_list
+findings_beside_failure(struct arena *arena, const struct value *results)
+{
+	const struct evidence evidence = {.results = results};
+	const bool checker_fails = ranks_checker_fails(value_get(results, "workload"));
+	struct ranked_list all = {0}, others = {0};
+	bool is_told = findings_yield_to_stall(results); /* the failure has been passed */
+
+	ranks_collect(&all, arena, results);
+	for (const struct ranked *f = all.items; f < all.items + all.count; f++) {
+		if (!ranks_can_choose(f->kind) || f->gravity == GRAVITY_NOTE || (checker_fails && !f->is_violation))
+			continue;
+		if (f->gravity <= GRAVITY_FAILURE ||
+		    (!is_told &&
+			(f->fails ? !is_outranked(&evidence, f->gravity) : may_upset_checker(&evidence, f->gravity))))
+			is_told = true;
+		else
+			others.items[others.count++] = *f;
+	}
+	return others;
 }

@@ -121,6 +121,9 @@ finding_of_run(struct finding *finding, const struct evidence *evidence)
 {
 	if (evidence->results->type != VALUE_MAP || verdict_of(evidence->results) == VERDICT_VALID)
 		return false;
+	if ((evidence->check == NULL || evidence->check->choice.fail_on == NULL) &&
+	    findings_yield_to_stall(evidence->results) && finding_of_stall(finding, evidence))
+		return true;
 	if (find_storm(finding, evidence) || find_message_limit(finding, evidence) ||
 	    finding_of_violation(finding, evidence) ||
 	    (!evidence->ignores_stats && finding_of_never(finding, evidence, evidence_is_unhandled)) ||

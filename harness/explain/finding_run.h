@@ -50,5 +50,12 @@ bool evidence_is_unhandled(const struct op *);
 finding_fn finding_of_violation;
 /* Of the first violation of a rule (struct breach) by a node, also if it is only a warning. NULL: by any node. */
 bool finding_of_rule(struct finding *, const struct evidence *, const char *rule, const char *node);
+/* Returns whether a run has failed for a stall, and otherwise only for slight findings that cannot have caused that. */
+bool findings_yield_to_stall(const struct value *results);
+/*
+ * Returns the broken promises in the results of a failed run, which may be NULL, that finding_of_run() does not tell.
+ * --fail-on explains each of them.
+ */
+struct ranked_list findings_beside_failure(struct arena *, const struct value *results);
 
 #endif

@@ -40,6 +40,7 @@ read_trial(struct reader *r, char **words, struct trial *trials, int *count)
 		return mistake(r, "the challenge has too many such lines");
 	trial = &trials[(*count)++];
 	trial->title = words[1];
+	trial->is_beyond = strcmp(words[0], "beyond") == 0;
 	trial->run = read_case(r, r->probe->workload, words);
 	return trial->run != NULL;
 }
@@ -73,14 +74,14 @@ read_line(struct reader *r, const char *line)
 	last = &r->track->challenges[r->track->count - 1];
 	if (strcmp(words[0], "mark") == 0)
 		return read_trial(r, words, last->marks, &last->mark_count);
-	if (strcmp(words[0], "search") == 0)
+	if (strcmp(words[0], "search") == 0 || strcmp(words[0], "beyond") == 0)
 		return read_trial(r, words, last->searches, &last->search_count);
 	if (strcmp(words[0], "glance") == 0)
 		last->glance_s = words[1];
 	else if (strcmp(words[0], "note") == 0)
 		last->note = words[1];
 	else
-		return mistake(r, "expected workload, challenge, mark, glance, search or note");
+		return mistake(r, "expected workload, challenge, mark, glance, search, beyond or note");
 	return true;
 }
 

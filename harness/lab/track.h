@@ -7,6 +7,7 @@
  *		mark TITLE FLAGS BOUNDS       a run that decides the mark; the figures are those of the first one
  *		glance SECONDS                the first mark is tried for so long first; see track_run_glance()
  *		search TITLE FLAGS            a sweep or swarm behind the mark, which decides nothing
+ *		beyond TITLE FLAGS            a search that asks for more than the challenge does
  *		note TEXT                     what the mark does not say
  *
  * Each run is a command of eddy's in a process of its own, so the user can type the same.
@@ -14,6 +15,7 @@
 #ifndef TRACK_H
 #define TRACK_H
 
+#include "harness/check/ranks.h"
 #include "harness/shell/shell_words.h"
 #include "submission.h"
 
@@ -23,16 +25,18 @@
 
 /* In the folder of a command. */
 #define TRACK_OUTPUT  "output.txt"
+#define TRACK_RESULTS "latest/results.edn"
 #define TRACK_SUMMARY "summary.json" /* of a search */
 #define TRACK_FIGURES "figures.edn"  /* of our node */
 
 #define TRACK_CHALLENGES_MAX 32
 #define TRACK_TRIALS_MAX     5 /* marks or searches of one challenge */
 
-/* A line `mark` or `search`. */
+/* A line `mark`, `search` or `beyond`. */
 struct trial {
 	const char *title; /* may be empty */
 	const struct test_case *run;
+	bool is_beyond;
 };
 
 struct challenge {
@@ -111,12 +115,11 @@ const char *track_command_of_ours(const struct submission *, const struct challe
  * whether `folder` now has a run with an error in C.
  */
 bool track_run_review(const struct entrant *, const struct test_case *, bool has_failed, const char *folder);
-/* Does a search, until a run fails or its time is up. */
-struct track_run track_run_search(const struct entrant *, const struct test_case *, const char *folder);
+/* Does a search, until a run fails or its time is up. With a `known` kind of finding, it looks only for graver ones. */
+struct track_run track_run_search(
+    const struct entrant *, const struct test_case *, const char *known, const char *folder);
 
 /* ---- track_verdict.c ---- */
-
-#define TRACK_WARNINGS_MAX 4
 
 /* Returns whether a node has broken a rule of the protocol that Maelstrom lets pass. The results may be NULL. */
 bool track_has_breaches(const struct value *results);
@@ -130,11 +133,15 @@ bool track_has_too_many_messages(const struct track_run *);
 bool track_lacks_verdict(const struct trial *, const struct track_run *);
 /* Returns how the run of a mark has ended, as words that follow "the test". */
 const char *track_verdict_words(const struct trial *, const struct track_run *);
-/*
- * Adds what Maelstrom lets pass, though it is wrong. `all` has room for TRACK_WARNINGS_MAX and a NULL behind them.
- * `with_early` includes messages to nodes that had not started yet.
- */
-void track_add_warnings(struct arena *, const char **all, const struct value *results, bool with_early);
+
+/* ---- track_findings.c ---- */
+
+/* Prints a finding as a warning or a note. */
+void track_print_finding(const struct ranked *, const char *indent);
+/* Prints the command that explains it in the first of these runs that has it. A warning without a kind has none. */
+void track_print_explain(struct arena *, const struct ranked *, const struct track_run *runs, int count);
+/* Returns the finding that a search has failed on. A crash, a stall or a checker's own failure has only a gravity. */
+struct ranked track_failure_of_search(struct arena *, const struct track_run *);
 
 /* ---- track_figures.c ---- */
 
@@ -161,8 +168,9 @@ const struct value *track_ours_recall(const struct submission *, const struct ch
 /* ---- track_explain.c ---- */
 
 /*
- * Prints why a valid run misses a bound of its case, or else why clients timed out, and returns whether either is so.
- * Otherwise it explains the first failed operation if there are many, or else the first error 13.
+ * Prints why a valid run misses a bound of its case, or else why a node was ignored or clients timed out, and
+ * returns whether any of that is so. Otherwise it explains the first failed operation if there are many, or else the
+ * first error 13.
  */
 bool track_explain(struct arena *, const struct test_case *, const struct track_run *);
 

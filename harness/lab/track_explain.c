@@ -25,6 +25,17 @@ fails_often_in(const struct value *results)
 	return results_number(results, "ok-fraction", &share) && share < FEW_OK;
 }
 
+/* Returns whether a node has stopped answering, or was ignored after a bad message. */
+static bool
+has_silent_node(struct arena *arena, const struct value *results)
+{
+	struct ranked_list list = {0};
+
+	ranks_collect(&list, arena, results);
+	return value_get(value_get(results, "workload"), SILENCE_KEY) != NULL ||
+	       (list.count > 0 && list.items[0].gravity == GRAVITY_CUT_OFF);
+}
+
 /* The first bound that is missed gets the explanation. */
 static void
 find(struct finding *finding, const struct evidence *evidence, const struct figure *missed, bool fails_often)
@@ -33,7 +44,7 @@ find(struct finding *finding, const struct evidence *evidence, const struct figu
 		finding_of_traffic(finding);
 	else if (missed != NULL && evidence->explainer->slow != NULL)
 		evidence->explainer->slow(finding, evidence);
-	else if (missed != NULL || finding_of_silence(finding, evidence))
+	else if (missed != NULL || finding_of_violation(finding, evidence) || finding_of_silence(finding, evidence))
 		return;
 	else if (fails_often)
 		finding_of_failed(finding, evidence, evidence_first_failure(evidence, evidence_has_failed),
@@ -77,7 +88,7 @@ bool
 track_explain(struct arena *arena, const struct test_case *c, const struct track_run *run)
 {
 	const struct figure *missed = track_first_missed(c, run->results);
-	const bool is_silent = value_get(value_get(run->results, "workload"), SILENCE_KEY) != NULL;
+	const bool is_silent = has_silent_node(arena, run->results);
 	const bool fails_often = fails_often_in(run->results);
 	const char *latest = folder_path(arena, run->folder, "latest");
 	struct stored_run stored = {0};

@@ -19,6 +19,7 @@
 #include "harness/compile/bin_source.h"
 #include "harness/compile/node_source.h"
 #include "harness/exit.h"
+#include "harness/explain/finding_run.h"
 #include "harness/options/checked_options.h"
 #include "harness/report/junit.h"
 #include "harness/report/screen.h"
@@ -142,15 +143,17 @@ mark_challenge(struct marking *m, const struct challenge *challenge, bool with_o
 	return mark;
 }
 
-/* Returns what Maelstrom lets pass, though it is wrong: the gravest first, and NULL at the end. */
-static const char *const *
-warnings_of(struct arena *arena, const struct mark *mark)
+/* Returns what the runs have found beside the result. */
+static struct ranked_list
+findings_of(struct arena *arena, const struct mark *mark)
 {
-	const char **all = arena_zero(arena, (TRACK_WARNINGS_MAX + 1) * sizeof(*all));
+	struct ranked_list list = {0};
 
-	for (int i = 0; i < mark->count && mark->runs[i].results != NULL; i++)
-		track_add_warnings(arena, all, mark->runs[i].results, true);
-	return all;
+	if (!mark->valid)
+		return findings_beside_failure(arena, mark->runs[mark->count - 1].results);
+	for (int i = 0; i < mark->count; i++)
+		ranks_collect(&list, arena, mark->runs[i].results);
+	return list;
 }
 
 /* Prints the screen of a run that has failed, or with -v all that it has printed. */
@@ -193,7 +196,7 @@ summary_number(const struct track_run *run, const char *key)
 
 /* Returns whether the search has found a run that fails. */
 static bool
-print_search(const struct marking *m, const struct trial *trial, const struct track_run *run)
+print_search(const struct marking *m, const struct trial *trial, const struct track_run *run, const char *known)
 {
 	bool found = run->results != NULL && summary_number(run, "failures") > 0;
 
@@ -201,8 +204,8 @@ print_search(const struct marking *m, const struct trial *trial, const struct tr
 	if (found)
 		printf("run %" PRId64 " fails\n", summary_number(run, "runs"));
 	else if (run->results != NULL && run->status == 0)
-		printf("nothing found in %" PRId64 " run%s\n", summary_number(run, "runs"),
-		    summary_number(run, "runs") == 1 ? "" : "s");
+		printf("nothing %sfound in %" PRId64 " run%s\n", known != NULL ? "graver " : "",
+		    summary_number(run, "runs"), summary_number(run, "runs") == 1 ? "" : "s");
 	else if (run->results != NULL && summary_number(run, "runs") == 0 &&
 		 summary_number(run, "too_many_messages") == 0)
 		puts("no run has finished in time. --search gives it more.");
@@ -232,13 +235,50 @@ prepare_search(const struct entrant *e, const struct trial *trial)
 	return status == 0;
 }
 
+/* How far the further tests have come. */
+struct searching {
+	struct ranked_list listed; /* the findings that are on the screen already */
+	struct ranked known;       /* the gravest finding so far; it has no kind at first */
+	struct track_run shown;    /* the search that is to be explained; without a folder: none */
+	int done;
+};
+
+/* Repeats a search until it finds nothing graver. Returns false after a failure of the first rank. */
+static bool
+search_on(const struct marking *m, const struct challenge *challenge, const struct trial *trial, struct searching *s)
+{
+	do {
+		struct track_run run;
+
+		fflush(stdout);
+		run = track_run_search(
+		    m->entrant, trial->run, s->known.kind, folder_for(m, challenge, "search", s->done++));
+		if (!print_search(m, trial, &run, s->known.kind))
+			return true;
+		s->known = track_failure_of_search(m->arena, &run);
+		if (!trial->is_beyond || s->shown.folder == NULL)
+			s->shown = run;
+		if (s->known.gravity > GRAVITY_FAILURE && ranks_has(&s->listed, s->known.kind))
+			printf("    That is the finding %s again.\n", s->known.kind);
+		else if (s->known.gravity > GRAVITY_FAILURE)
+			printf("    Found: %s.\n    Explain it: %s\n", s->known.title, run.command);
+		else if (s->shown.folder != run.folder)
+			printf("    Explain it: %s\n", run.command);
+	} while (s->known.gravity > GRAVITY_FAILURE);
+	return false;
+}
+
 /*
- * Searches end with the first that finds something: the next would most likely find the same. Each uses all jobs.
- * Returns the folder of that search, or NULL.
+ * Does the further tests, each with all jobs, and explains the gravest failure. If the challenge's own run
+ * `is_explained`, only one of the first rank can be graver. Returns the folder of that search, or NULL.
  */
 static const char *
-search(const struct marking *m, const struct challenge *challenge, const struct mark *mark)
+search(const struct marking *m, const struct challenge *challenge, const struct mark *mark, bool is_explained)
 {
+	struct searching s = {.listed = findings_of(m->arena, mark)};
+
+	if (s.listed.count > 0 && s.listed.items[0].gravity == GRAVITY_CUT_OFF) /* nothing is graver */
+		return NULL;
 	if (mark->runs[mark->count - 1].not_simulated != NULL) {
 		puts("\nThere are no further tests, since they need the simulation.");
 		return NULL;
@@ -246,22 +286,15 @@ search(const struct marking *m, const struct challenge *challenge, const struct 
 	if (m->is_checked)
 		unsetenv(NODE_SOURCE_CHECKED_VARIABLE);
 	puts("\nFurther tests (they do not affect the result):");
-	for (int i = 0, done = 0; i < challenge->search_count; i++) {
-		const struct trial *trial = &challenge->searches[i];
-		struct track_run run;
-
-		if (!prepare_search(m->entrant, trial))
-			continue;
-		fflush(stdout);
-		run = track_run_search(m->entrant, trial->run, folder_for(m, challenge, "search", done++));
-		if (print_search(m, trial, &run)) {
-			print_failure(m, &run);
-			printf("\nChallenge %s is passed, but a further test has found the failure above.\n",
-			    challenge->name);
-			return run.folder;
-		}
-	}
-	return NULL;
+	for (const struct trial *trial = challenge->searches; trial < challenge->searches + challenge->search_count;
+	     trial++)
+		if (prepare_search(m->entrant, trial) && !search_on(m, challenge, trial, &s))
+			break;
+	if (s.shown.folder == NULL || (is_explained && s.known.gravity > GRAVITY_FAILURE))
+		return NULL;
+	print_failure(m, &s.shown);
+	printf("\nChallenge %s is passed, but a further test has found the failure above.\n", challenge->name);
+	return s.shown.folder;
 }
 
 /* ---- one challenge, or several ----------------------------------------------------------- */
@@ -271,7 +304,8 @@ print_verdict(const struct marking *m, const struct challenge *challenge, const 
 {
 	const char *subject = arena_printf(m->arena, "Challenge %s (%s)", challenge->name, challenge->title);
 	const char *not_simulated = mark->runs[mark->count - 1].not_simulated;
-	const char *const *warnings = warnings_of(m->arena, mark);
+	const struct ranked_list list = findings_of(m->arena, mark);
+	const bool has_but = mark->why == NULL && list.count > 0 && list.items[0].gravity < GRAVITY_NOTE;
 	const char *title = challenge->marks[mark->count - 1].title;
 
 	if (mark->lacks_verdict)
@@ -282,18 +316,33 @@ print_verdict(const struct marking *m, const struct challenge *challenge, const 
 	else if (mark->why != NULL)
 		screen_print_verdict(subject, SCREEN_BAD, "FAILED",
 		    *title != '\0' ? arena_printf(m->arena, " in the test %s", title) : "", stdout);
-	else if (*warnings != NULL)
-		screen_print_verdict(
-		    subject, SCREEN_DOUBTFUL, "PASSED", arena_printf(m->arena, ", but %s.", *warnings++), stdout);
+	else if (has_but)
+		screen_print_verdict(subject, SCREEN_DOUBTFUL, "PASSED",
+		    arena_printf(m->arena, ", but %s.", list.items[0].title), stdout);
 	else
 		screen_print_verdict(subject, SCREEN_GOOD, "PASSED", "", stdout);
-	for (; mark->valid && *warnings != NULL; warnings++)
-		printf("Warning: %s.\n", *warnings);
+	for (size_t i = 0; mark->valid && i < list.count; i++) {
+		if (i > 0 || !has_but)
+			track_print_finding(&list.items[i], "");
+		track_print_explain(m->arena, &list.items[i], mark->runs, mark->count);
+	}
 	if (not_simulated != NULL)
 		printf("It ran in real time, since %s.\n", not_simulated);
 	for (int i = 0; m->entrant->submission->verbose && i < mark->count; i++)
 		printf("T%s: %s\n", outcome_words(m->arena, &challenge->marks[i], &mark->runs[i]) + 1,
 		    mark->runs[i].command);
+}
+
+/* Lists what a run has found beside the failure that has been explained. */
+static void
+print_lesser(const struct marking *m, const struct mark *mark)
+{
+	const struct ranked_list list = findings_of(m->arena, mark);
+
+	for (size_t i = 0; i < list.count; i++) {
+		track_print_finding(&list.items[i], i == 0 ? "\n" : "");
+		track_print_explain(m->arena, &list.items[i], &mark->runs[mark->count - 1], 1);
+	}
 }
 
 /* `ours` are the figures of our node from an earlier marking, or NULL. */
@@ -332,7 +381,7 @@ mark_one(struct marking *m, const struct challenge *challenge)
 	    track_ours_recall(m->entrant->submission, challenge, folder_for(m, challenge, "ours", 0));
 	const struct mark mark = mark_challenge(m, challenge, ours == NULL);
 	const struct track_run *last = &mark.runs[mark.count - 1];
-	const char *found;
+	const char *found, *further;
 	bool explained = false;
 
 	print_verdict(m, challenge, &mark);
@@ -351,6 +400,7 @@ mark_one(struct marking *m, const struct challenge *challenge)
 	}
 	if (!mark.valid) {
 		print_failure(m, last);
+		print_lesser(m, &mark);
 		return false;
 	}
 	for (int i = mark.count; i-- > 0 && !explained;)
@@ -358,8 +408,8 @@ mark_one(struct marking *m, const struct challenge *challenge)
 			found = mark.runs[i].folder;
 	fflush(stdout);
 	print_figures(m, challenge, &mark, ours);
-	if (!explained && m->entrant->search_s > 0)
-		found = search(m, challenge, &mark);
+	if (mark.why == NULL && m->entrant->search_s > 0 && (further = search(m, challenge, &mark, explained)) != NULL)
+		found = further;
 	if (mark.why == NULL)
 		trim(m, challenge, found != NULL ? found : mark.runs[0].hung);
 	return mark.why == NULL;
@@ -377,6 +427,7 @@ mark_several(struct marking *m, const struct challenge *const *chosen)
 
 	for (; chosen[count] != NULL; count++) {
 		const struct challenge *challenge = chosen[count];
+		struct ranked_list findings;
 		struct mark mark;
 
 		fflush(stdout);
@@ -399,8 +450,9 @@ mark_several(struct marking *m, const struct challenge *const *chosen)
 		printf("%s%s\n", mark.why == NULL ? "passed" : "not passed: ", mark.why == NULL ? "" : mark.why);
 		if (mark.runs[mark.count - 1].not_simulated != NULL)
 			printf("    It ran in real time, since %s.\n", mark.runs[mark.count - 1].not_simulated);
-		for (const char *const *warning = warnings_of(m->arena, &mark); *warning != NULL; warning++)
-			printf("    Warning: %s.\n", *warning);
+		findings = findings_of(m->arena, &mark);
+		for (size_t i = 0; i < findings.count; i++)
+			track_print_finding(&findings.items[i], "    ");
 		if (error_in_c == NULL)
 			error_in_c = review(m, challenge, &mark, "    ");
 		if (!mark.valid && failure.folder == NULL)

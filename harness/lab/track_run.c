@@ -19,7 +19,6 @@
 #include "harness/vtime/vtime.h"
 #include "track.h"
 
-#define RESULTS      "latest/results.edn"
 #define MINIMISE_S   "10"
 #define SECRET_SEEDS 1000000 /* a secret seed is below this */
 #define REAL_TEST_S  120     /* no challenge takes longer in real time */
@@ -293,7 +292,7 @@ execute_alone(const struct submission *s, struct prepared command, const char *r
 struct track_run
 track_run_once(const struct entrant *e, const struct test_case *c, const char *folder, const char *not_simulated)
 {
-	return execute_alone(e->submission, prepare_program(e, c, NULL, folder, not_simulated), RESULTS);
+	return execute_alone(e->submission, prepare_program(e, c, NULL, folder, not_simulated), TRACK_RESULTS);
 }
 
 struct track_run
@@ -301,7 +300,7 @@ track_run_probe(const struct entrant *e, const struct test_case *c, const char *
 {
 	const char *const own[] = {not_simulated == NULL ? "--minimise=false" : NULL, NULL};
 
-	return execute_alone(e->submission, prepare_program(e, c, own, folder, not_simulated), RESULTS);
+	return execute_alone(e->submission, prepare_program(e, c, own, folder, not_simulated), TRACK_RESULTS);
 }
 
 void
@@ -319,7 +318,7 @@ track_run_together(
 		tests[count] = prepare_ours(e->submission, challenge, folders[count]);
 		count++;
 	}
-	execute(e->submission, tests, count, RESULTS);
+	execute(e->submission, tests, count, TRACK_RESULTS);
 	for (int i = 0; i < count; i++)
 		runs[i] = tests[i].run;
 }
@@ -392,7 +391,7 @@ track_run_settle(const struct entrant *e, const struct test_case *c, const struc
 struct track_run
 track_run_ours(const struct entrant *e, const struct challenge *challenge, const char *folder)
 {
-	return execute_alone(e->submission, prepare_ours(e->submission, challenge, folder), RESULTS);
+	return execute_alone(e->submission, prepare_ours(e->submission, challenge, folder), TRACK_RESULTS);
 }
 
 bool
@@ -419,7 +418,7 @@ track_run_review(const struct entrant *e, const struct test_case *c, bool has_fa
 }
 
 struct track_run
-track_run_search(const struct entrant *e, const struct test_case *c, const char *folder)
+track_run_search(const struct entrant *e, const struct test_case *c, const char *known, const char *folder)
 {
 	const struct submission *s = e->submission;
 	const char *summary = folder_path(s->arena, folder, TRACK_SUMMARY);
@@ -427,6 +426,8 @@ track_run_search(const struct entrant *e, const struct test_case *c, const char 
 	    "--minimise-work", MINIMISE_S, "--jobs", arena_printf(s->arena, "%d", s->jobs), NULL};
 	struct shell_words *words = begin_command(s, "sim", c);
 
+	if (known != NULL)
+		shell_words_add_flag(words, "--graver-than", known);
 	add_simulation_flags(words, e, c);
 	add_program(words, "--bin", e->bin, e->arguments);
 	return execute_alone(s, prepare(s, words, own, folder, s->limit_s + e->search_s), TRACK_SUMMARY);

@@ -65,29 +65,3 @@ track_verdict_words(const struct trial *trial, const struct track_run *run)
 		return "had far more messages than the bound allows";
 	return run->status == 0 ? "is valid" : run->status == 1 ? "is invalid" : "cannot be judged";
 }
-
-static void
-add_warning(const char **all, const char *warning)
-{
-	int count = 0;
-
-	while (all[count] != NULL && strcmp(all[count], warning) != 0)
-		count++;
-	if (count < TRACK_WARNINGS_MAX)
-		all[count] = warning;
-}
-
-void
-track_add_warnings(struct arena *arena, const char **all, const struct value *results, bool with_early)
-{
-	const struct value *protocol = value_get(results, "protocol");
-	const struct value *breaches = protocol != NULL ? value_get(protocol, "warnings") : NULL;
-	char *lines = results_warning(results) != NULL ? arena_printf(arena, "%s", results_warning(results)) : NULL;
-
-	while (lines != NULL)
-		add_warning(all, strsep(&lines, "\n"));
-	for (size_t k = 0; value_is_sequence(breaches) && k < breaches->count; k++)
-		if (with_early || !value_is_keyword(value_get(breaches->items[k], "rule"), "early"))
-			add_warning(all, arena_printf(arena, "%s %s", value_get(breaches->items[k], "node")->text,
-					     value_get(breaches->items[k], "cause")->text));
-}

@@ -749,6 +749,22 @@ parse_replay(struct parsing *p, const struct flag *flag, const char *value)
 
 const struct flag_type flag_replay = {.parse = parse_replay};
 
+static bool
+parse_finding(struct parsing *p, const struct flag *flag, const char *value)
+{
+	struct buffer expected = {0};
+
+	if (ranks_can_choose(value))
+		return parse_text(p, flag, value);
+	buffer_append_string(&expected, "one of ");
+	ranks_write_kinds(&expected);
+	bad_value(p, flag, buffer_string(&expected), value);
+	buffer_free(&expected);
+	return false;
+}
+
+const struct flag_type flag_finding = {.parse = parse_finding, .write = write_text};
+
 /* Reads "A..B", or "N" for 1..N. */
 bool
 options_read_seeds(const char *text, uint64_t *first, uint64_t *last)

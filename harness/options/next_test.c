@@ -47,10 +47,12 @@ options_swarm_command(const struct options *o, struct buffer *line)
 }
 
 void
-options_strict_command(const struct options *o, struct buffer *line)
+options_strict_command(const struct options *o, const char *kind, struct buffer *line)
 {
 	char *const *rest = put_typed(o, o->command, defines_run, line);
 
 	buffer_printf(line, "%s --seed %" PRIu64 " --strict", o->swarm ? " --swarm" : "", o->test.seed);
+	if (kind != NULL)
+		buffer_printf(line, " --fail-on %s", kind);
 	shell_words_quote_all(line, (const char *const *)rest);
 }

@@ -472,6 +472,7 @@ finish(struct parsing *p)
 		return flag_bad(p, "--record writes one run: leave out --seeds and --explore, and give a --seed");
 	if (o->explore.wanted) /* it chooses the order of messages itself */
 		o->test.transit_us = 0;
+	o->test.check.strict |= o->test.check.choice.fail_on != NULL;
 	o->test.keeps_messages = o->test.as_maelstrom || home_is_maelstrom();
 	if (!finish_program(p) || !finish_date(p) || !finish_tracing(p) || !names_finish(p) || !finish_concurrency(p))
 		return false;

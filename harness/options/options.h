@@ -132,7 +132,8 @@ void options_scenario_command(const char *path, char *const *extra, struct buffe
 
 /* Append the test as it was typed, as a swarm of simulations, or with its seed and --strict. It must be no scenario. */
 void options_swarm_command(const struct options *, struct buffer *);
-void options_strict_command(const struct options *, struct buffer *);
+/* That run fails only on this `kind` of finding, unless it is NULL. */
+void options_strict_command(const struct options *, const char *kind, struct buffer *);
 
 /* Does the work of test_repeat(). The test takes the place of the options' own, so it may be a changed copy. */
 bool options_repeat(const struct options *, const struct test_options *, enum repeat_form, struct buffer *command);

@@ -182,11 +182,14 @@ add_result(struct answer_writer *a, const char *result, const char *words)
 static void
 add_warnings(struct answer_writer *a, const struct value *results)
 {
-	const char *warnings[TRACK_WARNINGS_MAX + 1] = {0}, *lines = NULL;
+	struct ranked_list list = {0};
+	const char *lines = NULL;
 
-	track_add_warnings(&a->arena, warnings, results, false);
-	for (const char **warning = warnings; *warning != NULL; warning++)
-		lines = words_join(&a->arena, lines, "\n", arena_printf(&a->arena, "Warning: %s.", *warning));
+	ranks_collect(&list, &a->arena, results);
+	for (const struct ranked *finding = list.items; finding < list.items + list.count; finding++)
+		if (finding->kind == NULL || strcmp(finding->kind, "early") != 0)
+			lines =
+			    words_join(&a->arena, lines, "\n", arena_printf(&a->arena, "Warning: %s.", finding->title));
 	answer_text(a, "warnings", lines);
 }
 

@@ -285,18 +285,23 @@ call_writes(struct call *call, const struct value *key, const struct value *valu
 void
 call_has_read(struct call *call, const struct value *reply, const struct value *key, const struct value *value)
 {
+	struct breach breach = {.rule = "reply", .kind = RANKS_UNWRITTEN};
 	const char *text;
 
 	if (value->type == VALUE_NIL || written_has(client_written(call->client), key, value))
 		return;
 	text = call_text(call, value);
-	if (key == NULL)
-		call_breach(call, reply, "answered-a-read-with", "answered a read with %s, but %s was never written",
-		    text, text);
-	else
-		call_breach(call, reply, "answered-a-read-of-key-with",
-		    "answered a read of key %s with %s, but %s was never written to it", call_text(call, key), text,
-		    text);
+	if (key == NULL) {
+		breach.signature = "answered-a-read-with";
+		breach.cause =
+		    arena_printf(call->arena, "answered a read with %s, but %s was never written", text, text);
+	} else {
+		breach.signature = "answered-a-read-of-key-with";
+		breach.cause =
+		    arena_printf(call->arena, "answered a read of key %s with %s, but %s was never written to it",
+			call_text(call, key), text, text);
+	}
+	client_report(call->client, call->dest, reply, breach);
 }
 
 void

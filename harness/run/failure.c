@@ -10,6 +10,7 @@
 
 #include "common/checked/checked_lines.h"
 #include "harness/exit.h"
+#include "harness/explain/finding_run.h"
 #include "harness/explain/signature.h"
 #include "harness/network/invariants.h"
 #include "workload.h"
@@ -328,9 +329,17 @@ add_workload(char failure[FAILURE_MAX], const struct run *run, const struct valu
 	arena_free(&arena);
 }
 
+static void
+add_stall(char failure[FAILURE_MAX], const struct run *run)
+{
+	add_part(failure, run, "availability", NULL, NULL);
+	add_part(failure, run, "liveness", "unproven", "f");
+}
+
 void
 failure_of_run(char failure[FAILURE_MAX], const struct run *run)
 {
+	const bool stall_leads = run->protocol.choice.fail_on == NULL && findings_yield_to_stall(run->results);
 	const struct value *workload;
 
 	failure[0] = '\0';
@@ -338,13 +347,19 @@ failure_of_run(char failure[FAILURE_MAX], const struct run *run)
 		add_crash(failure, &run->mishap);
 	if (run->results == NULL)
 		return;
+	if (run->protocol.choice.fail_on != NULL && run->protocol.errors > 0) { /* the user has asked for this one */
+		add_protocol(failure, run);
+		return;
+	}
 	if (run->claims.broken != NULL)
 		add_cause(failure, "claim", run->claims.broken, CAUSE_ENDS);
 	add_part(failure, run, "storm", NULL, NULL);
+	if (stall_leads)
+		add_stall(failure, run);
 	workload = value_get(run->results, "workload");
 	if (is_invalid(workload) && !results_lack_transactions(run->results))
 		add_workload(failure, run, workload);
 	add_protocol(failure, run);
-	add_part(failure, run, "availability", NULL, NULL);
-	add_part(failure, run, "liveness", "unproven", "f");
+	if (!stall_leads)
+		add_stall(failure, run);
 }

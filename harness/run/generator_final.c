@@ -73,6 +73,25 @@ final_learn(struct generator *g, struct worker *worker, const struct op *op)
 		worker->final_due = op->time + RETRY_NS;
 }
 
+/* Returns whether it is too late for an operation. Nodes that made progress in the second half get the time again. */
+static bool
+is_cut_off(struct generator *g, int64_t when)
+{
+	const struct test_options *o = g->options;
+	const int64_t limit = o->workload->generator.final.limit_s * S_NS;
+
+	if (when < g->final_cutoff)
+		return false;
+	if (when == NEVER || o->workload->generator.final.progressed == NULL || o->as_maelstrom ||
+	    o->called_maelstrom || o->schedule.inspects != INSPECTS_ALL)
+		return true;
+	if (list_has_finals(g))
+		return false;
+	if (o->workload->generator.final.progressed(g->state) > g->final_cutoff - limit / 2)
+		g->final_cutoff += limit;
+	return when >= g->final_cutoff;
+}
+
 /*
  * Does everything that is due. Returns whether the final phase is over. A busy worker may have more to do afterwards.
  */
@@ -83,7 +102,7 @@ final_is_over(struct generator *g)
 		int64_t when;
 		int place = next_final(g, &when);
 
-		if (when >= g->final_cutoff)
+		if (is_cut_off(g, when))
 			return g->free_count == g->options->concurrency || generator_wake_at(g, NEVER);
 		if (when > generator_elapsed(g))
 			return generator_wake_at(g, g->progress.started + when);

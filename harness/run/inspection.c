@@ -15,8 +15,7 @@
  */
 #define WAITING_QUESTIONS 2
 
-#define CONFIRMING_QUESTIONS 16  /* for each node, at least */
-#define ROUNDS_MAX           400 /* a node may show a long log message by message */
+#define CONFIRMING_QUESTIONS 16 /* for each node, at least */
 
 /* Simulated time is cheap, so nodes that back off for long get so many times the settling time. */
 #define SIMULATED_PATIENCE 6
@@ -66,6 +65,20 @@ recovery_ns(const struct generator *g)
 	return (int64_t)(g->options->schedule.recovery_s * (double)S_NS);
 }
 
+/* Only a new low counts, so that nodes whose answers go back and forth come to an end. */
+static void
+note_progress(struct inspection *in, const struct generator *g)
+{
+	uint64_t wrong = in->review.error_count > 0 ? in->review.lacking : 0;
+
+	for (size_t i = 0; i < in->review.error_count; i++)
+		wrong += in->review.errors[i].count;
+	if (wrong < in->least_wrong)
+		in->progressed = generator_elapsed(g);
+	if (wrong < in->least_wrong || in->least_wrong == 0)
+		in->least_wrong = wrong;
+}
+
 static void
 review(struct inspection *in, const struct generator *g)
 {
@@ -73,6 +86,7 @@ review(struct inspection *in, const struct generator *g)
 	review_begin(&in->review, g->history, &in->options, in->from);
 	in->review.only_missing = in->only_missing;
 	review_final_state(&in->review, &g->options->workload->rules);
+	note_progress(in, g);
 	in->asked = in->review.question_count;
 	in->next = review_array(&in->review, in->review.nodes.count, sizeof(*in->next));
 }
@@ -92,6 +106,7 @@ inspection_prepare(struct inspection *in, struct generator *g, bool has_failed)
 	in->options = run_check_options(o);
 	in->options.nodes = o->cluster.nodes;
 	in->has_failed = has_failed;
+	in->least_wrong = 0;
 	in->only_missing = has_failed || o->schedule.inspects == INSPECTS_MISSING;
 	in->patience_ns = calm_begin(&in->options).settle_ns * (is_simulated ? SIMULATED_PATIENCE : 1);
 	in->due = generator_elapsed(g);
@@ -177,6 +192,16 @@ forgive_relapse(struct inspection *in, const struct generator *g)
 	return true;
 }
 
+/* While nodes make progress, nothing is lost. Progress right at the start has had nearly all of the patience since. */
+static void
+extend_deadline(struct inspection *in)
+{
+	const int64_t deadline = in->progressed + in->patience_ns;
+
+	if (!in->options.keeps_result && deadline - in->deadline > in->patience_ns / PAUSE_MAX_PART)
+		in->deadline = deadline;
+}
+
 /* Plans the next round, after one that had so many questions open. Returns false if there is none. */
 static bool
 plan_round(struct inspection *in, const struct generator *g, size_t were_open)
@@ -187,6 +212,7 @@ plan_round(struct inspection *in, const struct generator *g, size_t were_open)
 		return confirm(in, g);
 	if (in->review.error_count > 0 && in->doubt >= DOUBT_CONFIRMING)
 		return forgive_relapse(in, g);
+	extend_deadline(in);
 	if (in->review.error_count == 0 && in->silent == NULL) {
 		in->deadline = now + in->patience_ns;
 		in->pause_ns = 0;
@@ -218,7 +244,7 @@ end_round(struct inspection *in, const struct generator *g)
 		return false;
 	}
 	in->silent = NULL;
-	return in->rounds < ROUNDS_MAX;
+	return in->rounds < INSPECTION_ROUNDS_MAX;
 }
 
 void
@@ -250,7 +276,7 @@ ask(struct generator *g, struct worker *worker, const struct question *question)
 	const struct value *extra = question->extra != NULL ? value_copy(arena, question->extra) : &none;
 	const struct op_template next = {.f = question->f,
 	    .value = question->value != NULL ? value_copy(arena, question->value) : NULL,
-	    .extra = check_with(arena, extra, RULES_QUESTION_KEY, &value_true)};
+	    .extra = check_with(arena, extra, CHECK_QUESTION_KEY, &value_true)};
 
 	if (question->needs_new_process || worker->node != (int)question->node)
 		g->processes[worker->index] += g->options->concurrency;

@@ -16,6 +16,8 @@
 #include "rules.h"
 #include "run.h"
 
+#define INSPECTION_ROUNDS_MAX 400 /* a node may show a long log message by message */
+
 struct generator;
 
 /* Zero-initialise it. Times are on the clock of the history. */
@@ -42,6 +44,8 @@ struct inspection {
 	int rounds;
 	int64_t due, pause_ns; /* when the present round begins, and the pause that it has waited for */
 	int64_t deadline;      /* a round from then on that gets no further is the last one */
+	uint64_t least_wrong;  /* the least that was wrong since the last review without an error; 0: nothing */
+	int64_t progressed;    /* when that has last fallen */
 	enum {
 		DOUBT_NONE,
 		DOUBT_OPEN,        /* an error has outlasted the recovery */

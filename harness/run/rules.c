@@ -89,7 +89,7 @@ review_ask_batched(struct review *review, size_t node, const char *f, const stru
 bool
 review_is_question(const struct op *op)
 {
-	return value_get(op->extra, RULES_QUESTION_KEY) != NULL;
+	return value_get(op->extra, CHECK_QUESTION_KEY) != NULL;
 }
 
 bool
@@ -179,13 +179,19 @@ review_final_state(struct review *review, const struct workload_rules *rules)
 		rules->evidence.apply(review);
 }
 
+static enum gravity
+gravity_of(const struct review_error *error)
+{
+	return ranks_gravity(error->kind->name);
+}
+
 const struct review_error *
 review_gravest(const struct review *review)
 {
 	const struct review_error *gravest = NULL;
 
 	for (const struct review_error *e = review->errors; e < review->errors + review->error_count; e++)
-		if (gravest == NULL || e->kind->gravity < gravest->kind->gravity)
+		if (gravest == NULL || gravity_of(e) < gravity_of(gravest))
 			gravest = e;
 	return gravest;
 }
@@ -203,10 +209,11 @@ explanation_of(struct arena *arena, const struct review_error *error)
 	return lines;
 }
 
-/* The error takes the place of all that the checker has said, except for its warnings. */
+/* The error takes the place of all that the checker has said, except for its warnings and findings. */
 static const struct value *
 invalid_result(struct arena *arena, const struct value *before, const struct review_error *error)
 {
+	static const char *const kept[] = {"eddy/warning", CHECK_OVERLOOKED, RANKS_KEY, NULL};
 	struct value *result = value_collection(arena, VALUE_MAP);
 	struct named_error named = {.name = error->kind->name};
 
@@ -214,24 +221,49 @@ invalid_result(struct arena *arena, const struct value *before, const struct rev
 	named.count = error->count;
 	named_errors_put(arena, result, &named, 1, NULL);
 	value_put_keyword(arena, result, "eddy/explanation", explanation_of(arena, error));
-	return check_with(arena, result, "eddy/warning", value_get(before, "eddy/warning"));
+	for (const char *const *key = kept; *key != NULL; key++)
+		if (value_get(before, *key) != NULL)
+			value_put_keyword(arena, result, *key, value_get(before, *key));
+	return result;
+}
+
+/* The line with both verdicts names the gravest finding. */
+static const struct value *
+with_error(
+    const struct review *review, struct arena *arena, const struct value *result, const struct review_error *error)
+{
+	const char *kind = error->kind->name, *title = value_get(error->example, "title")->text;
+	const struct value *both = value_get(result, CHECK_OVERLOOKED);
+	const bool is_note = gravity_of(error) == GRAVITY_NOTE;
+	const bool is_gravest = gravity_of(error) < ranks_gravest(result).gravity;
+	const bool fails = ranks_fails(review->options->choice, kind, review->options->strict && !is_note) &&
+			   (is_gravest || !result_is_failure(result));
+
+	if (is_note && !fails)
+		return check_note(arena, result, kind, title);
+	if (both != NULL && (is_gravest || fails))
+		result = check_with(
+		    arena, result, CHECK_OVERLOOKED, check_with(arena, both, "but", value_string(arena, title)));
+	else if (!is_note)
+		result = check_beside_jepsen(arena, result, result, title);
+	result = ranks_record(arena, result, kind, title, fails);
+	return fails ? invalid_result(arena, result, error) : check_warn_overlooked(arena, result, title);
 }
 
 const struct value *
-review_result(const struct review *review, struct arena *arena, const struct value *before, bool decides)
+review_result(const struct review *review, struct arena *arena, const struct value *result)
 {
-	const struct review_error *gravest = review_gravest(review);
-	const struct value *result;
-	const char *title;
+	for (enum gravity gravity = 0; gravity <= GRAVITY_NOTE; gravity++)
+		for (size_t i = 0; i < review->error_count; i++)
+			if (gravity_of(&review->errors[i]) == gravity)
+				result = with_error(review, arena, result, &review->errors[i]);
+	return result;
+}
 
-	if (gravest == NULL)
-		return before;
-	title = value_get(gravest->example, "title")->text;
-	result = decides ? invalid_result(arena, before, gravest) : check_warn_overlooked(arena, before, title);
-	for (const struct review_error *e = review->errors; e < review->errors + review->error_count; e++)
-		if (e != gravest)
-			result = check_warn_overlooked(arena, result, value_get(e->example, "title")->text);
-	return check_beside_jepsen(arena, result, before, title);
+bool
+rules_are_moot(const struct value *result)
+{
+	return ranks_checker_fails(result) || ranks_gravest(result).gravity <= GRAVITY_MISSING;
 }
 
 const struct value *
@@ -242,7 +274,7 @@ rules_judge_file(struct arena *arena, const struct value *result, const struct h
 	size_t from = 0;
 
 	assert(options->nodes == NULL);
-	if (result_is_failure(result) || value_get(result, "error") != NULL)
+	if (rules_are_moot(result) || value_get(result, "error") != NULL)
 		return result;
 	while (from < history->count && !history->ops[from].final && !review_is_question(&history->ops[from]))
 		from++;
@@ -250,7 +282,7 @@ rules_judge_file(struct arena *arena, const struct value *result, const struct h
 	review_final_state(&review, rules);
 	if (rules->answers.apply != NULL)
 		rules->answers.apply(&review);
-	result = review_result(&review, arena, result, options->strict);
+	result = review_result(&review, arena, result);
 	review_free(&review);
 	return result;
 }

@@ -39,12 +39,9 @@ struct workload_rules {
 
 /* ---- writing a rule ---------------------------------------------------------------------- */
 
-/* The kinds of errors from the gravest on. Only the gravest error of a run is explained, and kept while it shrinks. */
-enum gravity { GRAVITY_FORGOTTEN, GRAVITY_MISSING, GRAVITY_WRONG, GRAVITY_DIVERGED, GRAVITY_ORDER, GRAVITY_SLIGHT };
-
+/* harness/check/ranks.c has the gravity of each. */
 struct error_kind {
-	const char *name; /* scenario files record it, so it must never change */
-	enum gravity gravity;
+	const char *name;    /* scenario files record it, so it must never change */
 	const char *promise; /* a sentence */
 };
 
@@ -68,7 +65,8 @@ struct review {
 	bool has_evidence; /* the rule `evidence` has been applied, which may cover a part of `answers` */
 	struct value_table nodes; /* see review_node() */
 
-	int64_t written; /* a rule may set when clients last wrote what it asks for, if that was after the recovery */
+	int64_t written;  /* a rule may set when clients last wrote what it asks for, if that was after the recovery */
+	uint64_t lacking; /* a rule may add how much the nodes lack, if the number of its errors does not tell */
 	struct question *questions;
 	size_t question_count, question_capacity;
 	struct value **batches; /* by node: the value of its last question of review_ask_batched() */
@@ -115,8 +113,6 @@ void review_witness(struct review *, const struct op *, const char *fmt, ...) __
 
 /* ---- applying the rules ------------------------------------------------------------------ */
 
-#define RULES_QUESTION_KEY "inspection?" /* marks the operations of an inspection in a history */
-
 /* Begins a review. `options->nodes` is NULL for a history from a file. Call review_free() in the end. */
 void review_begin(struct review *, const struct history *, const struct check_options *, size_t from);
 void review_free(struct review *);
@@ -126,10 +122,12 @@ void review_final_state(struct review *, const struct workload_rules *);
 const struct review_error *review_gravest(const struct review *);
 
 /*
- * Returns the result of a workload's checker with the errors of a review, in the arena. Each is a warning. If
- * `decides`, the gravest one makes the result invalid instead.
+ * Returns the result of a workload's checker with the errors of a review, in the arena. Each is a warning, but the
+ * gravest one that fails under the review's options makes the result invalid instead.
  */
-const struct value *review_result(const struct review *, struct arena *, const struct value *result, bool decides);
+const struct value *review_result(const struct review *, struct arena *, const struct value *result);
+/* Returns whether a workload's checker has found something so grave that the rules could only repeat it. */
+bool rules_are_moot(const struct value *result);
 
 /* Does all this for a history from a file, as far as it has the answers. */
 const struct value *rules_judge_file(struct arena *, const struct value *result, const struct history *,

@@ -950,8 +950,11 @@ run_test(struct run *run, const struct test_options *options)
 	test.clients = (struct clients){.loop = test.loop, .net = test.net, .protocol = &run->protocol};
 	if (options->workload->client.replies_grow)
 		test.clients.replies.arena = &run->history.arena;
-	run->protocol = (struct protocol){
-	    .arena = &run->history.arena, .notice = on_notice, .arg = &test, .lenient = options->as_maelstrom};
+	run->protocol = (struct protocol){.arena = &run->history.arena,
+	    .notice = on_notice,
+	    .arg = &test,
+	    .lenient = options->as_maelstrom,
+	    .choice = options->check.choice};
 	loop_trace_to(test.loop, options->trace ? stdout : NULL);
 	net_log(test.net, options->log_net_send, options->log_net_recv);
 	if (open_store(&test)) {

@@ -86,7 +86,7 @@ struct check_options run_check_options(const struct test_options *);
 void run_check(struct run *, const struct test_options *, const struct value *liveness);
 /* The same for a run that a broken claim has ended. Its history is not whole, so no checker sees it. */
 void run_check_claims(struct run *);
-/* Returns whether run_check() has found anything wrong with the nodes, even if that is only a warning. */
+/* Returns whether run_check() has found something so grave that the rules (rules.h) do not apply. */
 bool run_has_failure(const struct run *);
 /*
  * Adds to the results of run_check() what Jepsen does not look for: the errors that the workload's rules find

@@ -173,35 +173,49 @@ replace_workload_result(struct run *run, const struct value *result)
 bool
 run_has_failure(const struct run *run)
 {
+	static const char *const sections[] = {"crash", "claim", "storm", "availability", "liveness", NULL};
 	char failure[FAILURE_MAX];
 
 	failure_of_run(failure, run);
-	return failure[0] != '\0' || value_get(value_get(run->results, "workload"), CHECK_OVERLOOKED) != NULL;
+	for (const char *const *section = sections; *section != NULL; section++)
+		if (failure_has(failure, *section))
+			return true;
+	for (size_t i = 0; i < run->protocol.entry_count; i++)
+		if (!run->protocol.entries[i].warning && ranks_gravity(run->protocol.entries[i].kind) < GRAVITY_SLIGHT)
+			return true;
+	return rules_are_moot(value_get(run->results, "workload"));
 }
 
 /* ---- beyond Jepsen --------------------------------------------------------------------------- */
 
 /* Where a workload has no final phase, its checker may find an anomaly in the reads of the inspection. */
 static void
-check_again(struct run *run, const struct test_options *test, const struct inspection *in)
+check_again(struct run *run, const struct inspection *in)
 {
 	const struct workload_checker *checker = &run->workload->checker;
 	const struct value *before = value_get(run->results, "workload"), *result, *names;
 	struct check_options options = in->options;
 	struct arena *arena = &run->history.arena;
+	const bool fails = ranks_fails(options.choice, "final-anomaly", options.strict);
+	struct ranked overlooked;
 	const char *what;
 
 	if (options.strict && run->store_path.length > 0)
 		options.directory = buffer_string(&run->store_path);
-	options.strict = true;
 	result = value_get(
 	    check_one(arena, in->review.history, &options, checker->check, checker->explain.meanings), "workload");
-	if (!result_is_failure(result))
+	if (!ranks_checker_fails(result)) {
+		overlooked = ranks_gravest(result);
+		if (overlooked.gravity < ranks_gravest(before).gravity)
+			replace_workload_result(
+			    run, check_overlooked(arena, before, &options, overlooked.kind, overlooked.title));
 		return;
+	}
 	names = value_get(result, "anomaly-types");
 	what = arena_printf(arena, "the reads after the test show an anomaly%s%s", names != NULL ? " " : "",
 	    names != NULL ? check_text(arena, names) : "");
-	result = test->check.strict ? result : check_warn_overlooked(arena, before, what);
+	result = fails ? result : check_warn_overlooked(arena, before, what);
+	result = ranks_record(arena, result, "final-anomaly", what, fails);
 	replace_workload_result(run, check_beside_jepsen(arena, result, before, what));
 }
 
@@ -218,13 +232,37 @@ apply_rules(struct run *run, const struct test_options *test, struct inspection 
 		review_free(review);
 		review_begin(review, history, &options, history->count);
 	}
+	run->kept_end =
+	    test->schedule.inspects == INSPECTS_ALL && in->outcome == INSPECTION_FINISHED && review->error_count == 0;
 	if (run->workload->rules.answers.apply != NULL && test->schedule.inspects == INSPECTS_ALL)
 		run->workload->rules.answers.apply(review);
 	run->kept_answers = test->schedule.inspects == INSPECTS_ALL && review->error_count == 0;
-	run->kept_end = run->kept_answers && in->outcome == INSPECTION_FINISHED;
-	replace_workload_result(
-	    run, review_result(review, &run->history.arena, value_get(run->results, "workload"), options.strict));
+	replace_workload_result(run, review_result(review, &run->history.arena, value_get(run->results, "workload")));
 	review_free(review);
+}
+
+static void
+note_late(struct run *run, const char *what)
+{
+	replace_workload_result(
+	    run, check_note(&run->history.arena, value_get(run->results, "workload"), RANKS_LATE, what));
+}
+
+/* Maelstrom would have ended the final phase earlier. */
+static void
+note_overtime(struct run *run)
+{
+	const int limit_s = run->workload->generator.final.limit_s;
+	const struct history *h = &run->history;
+	int64_t took = 0;
+
+	for (size_t i = run->final_from; limit_s > 0 && i < h->count && !review_is_question(&h->ops[i]); i++)
+		if (h->ops[i].type == OP_INVOKE && op_is_client(&h->ops[i]))
+			took = h->ops[i].time - h->ops[run->final_from].time;
+	if (took > limit_s * S_NS)
+		note_late(run, arena_printf(&run->history.arena,
+				   "late, not lost: the final reads went on for %s, but Maelstrom ends them after %d s",
+				   words_duration(&run->history.arena, took), limit_s));
 }
 
 /* All nodes have caught up, but only during the inspection. */
@@ -236,8 +274,9 @@ note_lateness(struct run *run, const struct inspection *in)
 
 	replace_workload_result(run, check_with(arena, value_get(run->results, "workload"), "eddy/late", late));
 	if (in->late != NULL)
-		run_warn(run, arena_printf(arena, "late, not lost: after the recovery %s, but the nodes catch up by %s",
-				  in->late, words_time(arena, in->caught_up)));
+		note_late(
+		    run, arena_printf(arena, "late, not lost: after the recovery %s, but the nodes catch up by %s",
+			     in->late, words_time(arena, in->caught_up)));
 }
 
 /* Without --strict this decides only if the checker alone proves nothing. */
@@ -267,12 +306,23 @@ update_protocol(struct run *run, const struct test_options *test)
 	run->results = check_with(arena, run->results, "valid?", verdict_value(run->verdict));
 }
 
+/* Then the silence of that node needs no other explanation. */
+static bool
+ignores_a_node(const struct run *run, const struct test_options *test)
+{
+	for (size_t i = 0; test->as_maelstrom && i < run->protocol.entry_count; i++)
+		if (run->protocol.entries[i].cuts_off)
+			return true;
+	return false;
+}
+
 void
 run_check_further(struct run *run, const struct test_options *test, struct inspection *in)
 {
 	const struct check_options options = run_check_options(test);
-	const bool has_caught_up =
-	    in->outcome == INSPECTION_FINISHED && in->doubt != DOUBT_NONE && in->review.error_count == 0;
+	const bool was_behind =
+	    in->doubt != DOUBT_NONE || (in->has_failed && in->rounds > 0 && run->workload->generator.final.limit_s > 0);
+	const bool has_caught_up = in->outcome == INSPECTION_FINISHED && was_behind && in->review.error_count == 0;
 	struct arena *arena = &run->history.arena;
 	const struct op *unanswered;
 	const char *silence;
@@ -281,18 +331,24 @@ run_check_further(struct run *run, const struct test_options *test, struct inspe
 		note_lateness(run, in);
 	update_protocol(run, test);
 	if (in->rounds > 0 && !workload_has_final(run->workload))
-		check_again(run, test, in);
+		check_again(run, in);
 	if (inspection_is_wanted(test) && !run_has_failure(run))
 		apply_rules(run, test, in);
-	if (run->verdict == VERDICT_VALID &&
+	if (run->verdict == VERDICT_VALID && !ignores_a_node(run, test) &&
 	    (silence = silence_warning(arena, &run->history, &options, test->cluster.nodes, &unanswered)) != NULL)
 		replace_workload_result(
 		    run, check_with(arena, check_warn_first(arena, value_get(run->results, "workload"), silence),
 			     SILENCE_KEY, value_int(arena, unanswered->index)));
-	if (run->verdict == VERDICT_VALID && in->outcome == INSPECTION_UNANSWERED)
+	if (run->verdict == VERDICT_VALID && in->outcome == INSPECTION_UNANSWERED &&
+	    (options.strict || !ignores_a_node(run, test)))
 		note_unchecked(run, test, in);
 	if (run->verdict == VERDICT_VALID && in->outcome == INSPECTION_UNFINISHED)
-		run_warn(run, "the final state was not checked, since the questions after the test came to no end");
+		run_warn(run,
+		    in->rounds == INSPECTION_ROUNDS_MAX
+			? "the final state is unknown, since the nodes were still catching up when eddy stopped asking"
+			: "the final state was not checked, since the questions after the test came to no end");
+	if (run->verdict == VERDICT_VALID && !run_has_failure(run))
+		note_overtime(run);
 }
 
 void

@@ -207,6 +207,11 @@ struct workload_generator {
 		int64_t (*due)(const void *state, int worker);
 		void (*generate)(void *state, struct random *, struct arena *, int worker, struct op_template *);
 		int limit_s; /* no operation begins later than this after the phase began; 0: no limit */
+		/*
+		 * Returns when an operation has last brought anything new, or 0 if nothing is missing any more. Unless
+		 * the test is Maelstrom's or a lab's, the limit waits for such progress to end. May be NULL.
+		 */
+		int64_t (*progressed)(const void *state);
 	} final;
 };
 

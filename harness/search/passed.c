@@ -28,7 +28,7 @@ next_command(struct arena *arena, const struct shown_run *shown, bool has_doubts
 		return shown->options->test.transcript ? NULL : shown->replay;
 	if (!has_doubts)
 		return swarm_command(arena, shown->given);
-	options_strict_command(shown->given, &text);
+	options_strict_command(shown->given, NULL, &text);
 	return words_take(arena, &text);
 }
 

@@ -7,6 +7,7 @@
 #include "experiment.h"
 #include "harness/cluster/interrupt.h"
 #include "harness/exit.h"
+#include "harness/explain/finding_run.h"
 #include "harness/report/last_failure.h"
 #include "harness/report/summary.h"
 #include "harness/run/budget.h"
@@ -70,6 +71,24 @@ print_verdict(struct presenter *p, const struct rendering_verdict *verdict)
 	putchar('\n');
 }
 
+/* Lists what else the whole run has found. A report has that among the results of the checkers. */
+static void
+add_other_findings(struct presenter *p, struct screen *screen)
+{
+	const struct ranked_list list = findings_beside_failure(&p->arena, p->run != NULL ? p->run->results : NULL);
+
+	if (p->shown->origin == SHOWN_REPLAY || p->test->check.choice.fail_on != NULL)
+		return;
+	for (size_t i = 0; i < list.count; i++) {
+		struct buffer command = {0};
+
+		options_strict_command(p->shown->given, list.items[i].kind, &command);
+		screen_add(screen, SCREEN_HINT,
+		    arena_printf(&p->arena, "Also found: %s. Explain it: %s", list.items[i].title,
+			words_take(&p->arena, &command)));
+	}
+}
+
 /* Whoever has asked for a scenario, or for many runs, still gets the command that repeats this one. */
 static void
 print_short(struct presenter *p, const char *folder)
@@ -78,6 +97,7 @@ print_short(struct presenter *p, const char *folder)
 
 	screen_add_all(&screen, &p->printed);
 	last_failure_shorten(&screen, folder);
+	add_other_findings(p, &screen);
 	if (p->plan.is_asked && !screen_has(&screen, SCREEN_REPLAY))
 		screen_add(&screen, SCREEN_REPLAY, screen_text(&p->arena, &p->printed, SCREEN_REPLAY));
 	screen_print(&screen, stdout);

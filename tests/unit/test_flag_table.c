@@ -46,6 +46,7 @@ static const struct {
     {&flag_availability, "0"},
     {&flag_availability, "total"},
     {&flag_models, "strict-serializable,causal"},
+    {&flag_finding, "missing-commit"},
     {&flag_replay, "file"},
 };
 
@@ -96,13 +97,14 @@ make_plain(struct parsed *p)
 	move_list(p, &o->test.cluster.nodes);
 	move_list(p, &o->test.check.consistency_models);
 	for (const struct flag *flag = flags; flag->name != NULL; flag++) {
-		if (flag->type == &flag_text)
+		if (flag->type == &flag_text || flag->type == &flag_finding)
 			move_string(p, (const char **)((char *)o + flag->offset));
 		if (flag->given != 0)
 			*((bool *)o + flag->given) = false;
 	}
 	node->args = NULL;
 	o->given = NULL;
+	o->typed = NULL;
 	o->beside = NULL;
 	memset(&o->arena, 0, sizeof(o->arena));
 }
@@ -228,7 +230,8 @@ the_order_stays(void **state)
 	    " --ordered-links --clients chain --opening 1"
 	    " --nemesis partition,disk --partitions one --liars 1 --adversary echo"
 	    " --nemesis-interval 1 --topology line --as-maelstrom --strict-start --fresh-reads --availability total"
-	    " --consistency-models causal --strict --sequential-keys --linearizable-keys --ordered-ids 1"
+	    " --consistency-models causal --strict --fail-on G0 --graver-than G1c"
+	    " --sequential-keys --linearizable-keys --ordered-ids 1"
 	    " --search-budget 100 --key-count 1 --live-keys 1 --max-txn-length 1 --max-writes-per-key 1"
 	    " --message-budget 1 --message-limit 1 --transcript -- word";
 	struct parsed parsed;

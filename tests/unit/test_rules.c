@@ -19,6 +19,8 @@ judged(const char *workload, const char *model, const struct event *events)
 		assert_true(review.question_count > 0); /* the nodes may be slow */
 	if (rules->answers.apply != NULL)
 		rules->answers.apply(&review);
+	for (size_t i = 0; i < review.error_count; i++)
+		assert_true(ranks_can_choose(review.errors[i].kind->name));
 	name = review.error_count > 0 ? review_gravest(&review)->kind->name : "right";
 	review_free(&review);
 	history_free(&history);
@@ -96,9 +98,10 @@ test_commits(void **state)
 	IS("nonmonotonic-commit", "kafka", MONOTONIC, five, eight, list("n0", 10, "8"), list("n0", 20, "5"));
 	IS("invented-commit", "kafka", USUAL, five, eight, list("n1", 10, "6"));
 	IS("invented-commit", "kafka", USUAL, list("n1", 10, "5"), commit("n0", 20, 21, "5"));
-	IS("invented-commit", "kafka", USUAL, event("n0", 1, 2, "send", "[[:send \"7\" [0 1]]]"), list("n0", 10, "0"));
+	IS("uncommitted-zero", "kafka", USUAL, event("n0", 1, 2, "send", "[[:send \"7\" [0 1]]]"), list("n0", 10, "0"));
 	IS("right", "kafka", USUAL, event("n0", 1, 2, "send", "[[:send \"7\" [1 1]]]"), list("n0", 10, "0"));
 	IS("missing-commit", "kafka", USUAL, five, LISTS("5", ""));
+	IS("missing-commit", "kafka", USUAL, five, LISTS("5", "0"));
 	IS("missing-commit", "kafka", USUAL, five, eight, LISTS("5", "5"));
 	IS("right", "kafka", USUAL, ending(OP_INFO, five), eight, LISTS("5", "5"));
 	IS("right", "kafka", USUAL, ending(OP_INFO, five), LISTS("", "-1"));
@@ -121,6 +124,7 @@ test_final_state(void **state)
 	(void)state;
 	REGISTERS("forgotten-write", UNCOMMITTED, one, AGREE("[[:r 1 nil]]"));
 	REGISTERS("unreplicated-write", UNCOMMITTED, one, ENDS("[[:r 1 1]]", "[[:r 1 nil]]"));
+	REGISTERS("unreplicated-write", UNCOMMITTED, one, ENDS("[[:r 1 1]]", "[[:r 1 0]]"));
 	REGISTERS("right", UNCOMMITTED, ending(OP_INFO, one), AGREE("[[:r 1 nil]]"));
 	REGISTERS("diverged-key", UNCOMMITTED, one, two, ENDS("[[:r 1 2]]", "[[:r 1 1]]"));
 	REGISTERS("right", "serializable", one, two, AGREE("[[:r 1 1]]"));

@@ -1,13 +1,14 @@
 /* Compares reads with the elements of earlier operations. */
 #include "set_rules.h"
 
+#include <sys/param.h>
+
 #include "harness/explain/words.h"
 
 static const struct error_kind nonmonotonic = {
-    "nonmonotonic-read", GRAVITY_ORDER, "With monotonic reads, a node never drops a value that it has shown."};
-static const struct error_kind repeated = {"repeated-value", GRAVITY_WRONG, "A read returns each value once."};
-static const struct error_kind missing = {
-    "missing-value", GRAVITY_MISSING, "Once faults have ended, every node has every value."};
+    "nonmonotonic-read", "With monotonic reads, a node never drops a value that it has shown."};
+static const struct error_kind repeated = {"repeated-value", "A read returns each value once."};
+static const struct error_kind missing = {"missing-value", "Once faults have ended, every node has every value."};
 
 static size_t
 size_of(const struct op *read)
@@ -161,6 +162,7 @@ set_judge_end(struct review *r)
 	for (size_t node = 0; node < r->nodes.count; node++) {
 		const struct value *element = gaps[node] < all.count ? all.values[gaps[node]] : NULL;
 
+		r->lacking += all.count - MIN(all.count, size_of(last[node]));
 		if (element != NULL)
 			review_ask(r, (struct question){.node = node, .f = "read"});
 		if (element != NULL && last[node] != NULL)

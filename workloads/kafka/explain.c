@@ -273,7 +273,7 @@ tell_unseen(struct finding *finding, const struct evidence *evidence, const stru
 		add_sentence(finding, "That was the key's last final poll.");
 	if (total > 1)
 		add_sentence(finding, arena_printf(arena, "In all, %zu messages are unseen.", total));
-	if (polls.empty != NULL && finding_is_late(finding, evidence))
+	if (finding_is_late(finding, evidence))
 		finding_printf(finding, title,
 		    "Message %s of key %s was acknowledged, but came too late for the final polls",
 		    words_value(arena, message), words_value(arena, key));

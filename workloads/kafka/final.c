@@ -54,6 +54,9 @@ kafka_final_generate(void *arg, struct random *random, struct arena *arena, int 
 	if (final->reached == NULL) {
 		final->reached = arena_zero(arena, state->tracked_count * sizeof(*final->reached));
 		final->missing = state->tracked_count;
+		final->polled = arena_alloc(arena, state->tracked_count * sizeof(*final->polled));
+		for (size_t i = 0; i < state->tracked_count; i++)
+			final->polled[i] = -1;
 	}
 	next->f = names[final->next];
 	if (final->next == FINAL_ASSIGN)
@@ -69,8 +72,9 @@ kafka_final_generate(void *arg, struct random *random, struct arena *arena, int 
 /* ---- catching up ------------------------------------------------------------------ */
 
 struct catching_up {
-	const struct kafka_state *state;
+	struct kafka_state *state;
 	struct kafka_final *final;
+	int64_t now;
 };
 
 /* In one poll: Jepsen does not remember what earlier ones saw. */
@@ -79,9 +83,17 @@ reach(void *arg, int64_t key, int64_t offset)
 {
 	struct catching_up *c = arg;
 	size_t i = kafka_tracked_place(c->state, key);
-	const struct kafka_tracked *tracked = &c->state->tracked[i];
+	struct kafka_tracked *tracked = &c->state->tracked[i];
 
-	if (i == c->state->tracked_count || tracked->key != key || tracked->highest > offset || c->final->reached[i])
+	if (i == c->state->tracked_count || tracked->key != key)
+		return;
+	if (offset > c->final->polled[i] && !c->final->reached[i]) {
+		c->final->polled[i] = offset;
+		c->state->progressed = c->now;
+	}
+	if (offset > tracked->polled)
+		tracked->polled = offset;
+	if (tracked->highest > offset || c->final->reached[i])
 		return;
 	c->final->reached[i] = true;
 	c->final->missing--;
@@ -90,7 +102,18 @@ reach(void *arg, int64_t key, int64_t offset)
 void
 kafka_final_update(struct kafka_state *state, int worker, const struct op *op)
 {
-	struct catching_up c = {state, &state->finals[worker]};
+	struct catching_up c = {.state = state, .final = &state->finals[worker], .now = op->time};
 
 	kafka_polled_offsets(op, reach, &c);
+}
+
+int64_t
+kafka_final_progressed(const void *arg)
+{
+	const struct kafka_state *state = arg;
+
+	for (size_t i = 0; i < state->tracked_count; i++)
+		if (kafka_is_unseen(&state->tracked[i]))
+			return state->progressed;
+	return 0;
 }

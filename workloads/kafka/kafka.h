@@ -16,9 +16,10 @@ struct kafka_tracked {
 /* What a worker does in the end: it crashes, starts from the beginning, and polls until it has caught up. */
 struct kafka_final {
 	enum { FINAL_CRASH, FINAL_ASSIGN, FINAL_POLL } next;
-	int64_t due;    /* since the start */
-	bool *reached;  /* by place in `tracked`; NULL: it has not begun */
-	size_t missing; /* those that are not */
+	int64_t due;     /* since the start */
+	bool *reached;   /* by place in `tracked`; NULL: it has not begun */
+	size_t missing;  /* those that are not */
+	int64_t *polled; /* by the same place: the highest offset that it has got; -1: none */
 };
 
 struct kafka_state {
@@ -29,6 +30,7 @@ struct kafka_state {
 	struct kafka_tracked *tracked;  /* in the order of keys */
 	size_t tracked_count, capacity; /* of it */
 	struct kafka_final *finals;     /* by worker */
+	int64_t progressed;             /* when a final poll has last got further than its worker had been */
 	bool audits; /* the final polls commit nothing, so that the inspection finds what the test has left */
 };
 
@@ -65,6 +67,7 @@ const struct value *kafka_operation(struct arena *, const struct key_draw *);
 int64_t kafka_final_due(const void *state, int worker);
 void kafka_final_generate(void *state, struct random *, struct arena *, int worker, struct op_template *);
 /* An operation of the final phase succeeded. */
+int64_t kafka_final_progressed(const void *state);
 void kafka_final_update(struct kafka_state *, int worker, const struct op *);
 
 /* ---- offsets.c: the offsets in completed operations ------------------------------ */

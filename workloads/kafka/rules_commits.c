@@ -13,14 +13,16 @@
 
 #define KEYS_IN_QUESTION 3 /* a node may need a round trip for each */
 
-static const struct error_kind invented = {"invented-commit", GRAVITY_SLIGHT,
-    "A node lists only offsets that clients have committed, and leaves out other keys."};
+static const struct error_kind invented = {
+    "invented-commit", "A node lists only offsets that clients have committed, and leaves out other keys."};
+static const struct error_kind zero = {"uncommitted-zero",
+    "A node may leave out a key without a commit. If it lists 0, a client cannot tell that from a commit of 0."};
 static const struct error_kind nonmonotonic = {
-    "nonmonotonic-commit", GRAVITY_ORDER, "With monotonic reads, a node never lists a lower offset than before."};
-static const struct error_kind missing = {"missing-commit", GRAVITY_MISSING,
+    "nonmonotonic-commit", "With monotonic reads, a node never lists a lower offset than before."};
+static const struct error_kind missing = {"missing-commit",
     "Once faults have ended, every node lists an acknowledged commit, unless another one has replaced it."};
 static const struct error_kind diverged = {
-    "diverged-commits", GRAVITY_DIVERGED, "Once faults have ended, all nodes list the same committed offsets."};
+    "diverged-commits", "Once faults have ended, all nodes list the same committed offsets."};
 
 /* ---- listings ------------------------------------------------------------------------------ */
 
@@ -54,11 +56,14 @@ commits_listing(const struct known_logs *logs, const struct op *op, size_t place
 	return l;
 }
 
-/* To list -1, or 0 for a log that begins at 1, is another way to say that no message has been processed. */
+/*
+ * The protocol allows a node to leave out a key without a commit, but does not demand it. So -1, or a 0 that nobody has
+ * committed, is another way to say that no message has been processed.
+ */
 static int64_t
 offset_of(const struct listing *l)
 {
-	return l->offset <= 0 && logs_place(l->log, l->offset + 1) == 0 ? NO_OFFSET : l->offset;
+	return l->offset <= 0 && l->same == NULL ? NO_OFFSET : l->offset;
 }
 
 static void
@@ -90,6 +95,13 @@ judge_answer(struct review *r, const struct listing *l, const struct listing *hi
 {
 	if (offset_of(l) != NO_OFFSET && l->same == NULL && review_error(r, &invented, l->log->key, NULL)) {
 		review_title(r, "an offset of key %s was listed, although no client had committed it",
+		    review_text(r, l->log->key));
+		witness_listing(r, l);
+	}
+	if (l->offset == 0 && l->same == NULL && logs_place(l->log, 1) > 0 &&
+	    review_error(r, &zero, l->log->key, NULL)) {
+		review_title(r,
+		    "offset 0 was listed for key %s before any such commit, which is allowed, but ambiguous",
 		    review_text(r, l->log->key));
 		witness_listing(r, l);
 	}

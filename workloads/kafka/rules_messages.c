@@ -12,9 +12,9 @@
 #define TRIED_NS (9 * S_NS)
 
 static const struct error_kind misplaced = {
-    "misplaced-poll", GRAVITY_WRONG, "A poll returns messages from the requested offset on, and leaves none out."};
+    "misplaced-poll", "A poll returns messages from the requested offset on, and leaves none out."};
 static const struct error_kind missing = {
-    "missing-message", GRAVITY_MISSING, "Once faults have ended, every node returns every message."};
+    "missing-message", "Once faults have ended, every node returns every message."};
 
 static void
 witness_message(struct review *r, const struct known_log *log, const struct known_message *message)
@@ -212,6 +212,7 @@ ask_for_rest(struct copies *c, size_t node)
 		const int64_t count = *count_of(c, node, log),
 			      offset = count > 0 ? log->messages[count - 1].offset + 1 : 0;
 
+		r->lacking += log->message_count - (size_t)count;
 		if (log->message_count > 0)
 			value_put(&r->arena, offsets, log->key, value_int(&r->arena, offset));
 		if ((size_t)count < log->message_count && c->of_nodes[node].has_failed)

@@ -404,6 +404,7 @@ const struct workload kafka_workload = {
     .generator.skip = kafka_skip,
     .generator.update = update,
     .generator.final = {.due = kafka_final_due, .generate = kafka_final_generate, .limit_s = 10},
+    .generator.final.progressed = kafka_final_progressed,
 
     .client.ops = ops,
     .client.invoke = invoke,

@@ -2,19 +2,20 @@
  * The rules of both counters (harness/run/rules.h). Jepsen's checker looks only at the final reads, and at each one by
  * itself. So they may differ, if an add has an unknown outcome.
  */
+#include <sys/param.h>
+
 #include <inttypes.h>
 
 #include "counter.h"
 #include "harness/explain/words.h"
 
 static const struct error_kind impossible = {
-    "impossible-read", GRAVITY_WRONG, "A read counts no add twice, and none that nobody has asked for."};
+    "impossible-read", "A read counts no add twice, and none that nobody has asked for."};
 static const struct error_kind nonmonotonic = {
-    "nonmonotonic-read", GRAVITY_ORDER, "With monotonic reads, a counter that only grows never shrinks at a node."};
+    "nonmonotonic-read", "With monotonic reads, a counter that only grows never shrinks at a node."};
 static const struct error_kind wrong_sum = {
-    "wrong-sum", GRAVITY_MISSING, "After the last add, every node eventually returns the sum of all adds."};
-static const struct error_kind diverged = {
-    "diverged-reads", GRAVITY_DIVERGED, "Once faults have ended, all nodes return the same sum."};
+    "wrong-sum", "After the last add, every node eventually returns the sum of all adds."};
+static const struct error_kind diverged = {"diverged-reads", "Once faults have ended, all nodes return the same sum."};
 
 static bool
 is_read(const struct op *op)
@@ -117,13 +118,20 @@ counter_judge_answers(struct review *r)
 
 /* ---- the end ------------------------------------------------------------------------------- */
 
-static bool
-is_in(const struct value *ranges, int64_t sum)
+/* Returns how far a sum is from the nearest range, but at most UINT32_MAX. */
+static uint64_t
+distance_from(const struct value *ranges, int64_t sum)
 {
-	for (size_t i = 0; i < ranges->count; i++)
-		if (sum >= ranges->items[i]->items[0]->integer && sum <= ranges->items[i]->items[1]->integer)
-			return true;
-	return false;
+	uint64_t least = UINT32_MAX;
+
+	for (size_t i = 0; i < ranges->count; i++) {
+		const int64_t low = ranges->items[i]->items[0]->integer, high = ranges->items[i]->items[1]->integer;
+
+		if (sum >= low && sum <= high)
+			return 0;
+		least = MIN(least, sum < low ? (uint64_t)low - (uint64_t)sum : (uint64_t)sum - (uint64_t)high);
+	}
+	return least;
 }
 
 static void
@@ -146,7 +154,8 @@ counter_judge_end(struct review *r)
 
 		if (!is_read(read))
 			continue;
-		if (!is_in(sums, read->value->integer)) {
+		if (distance_from(sums, read->value->integer) > 0) {
+			r->lacking += distance_from(sums, read->value->integer);
 			if (!review_error(r, &wrong_sum, NULL, read->value))
 				continue;
 			review_title(r, "the counter at %s is not the sum of the adds", review_name(r, read));

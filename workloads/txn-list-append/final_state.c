@@ -12,10 +12,10 @@
 #define VISIBLE "Once faults have ended, an acknowledged write becomes visible at every node."
 
 /* The write is missing at the node that has acknowledged it, or at another one. */
-static const struct error_kind forgotten = {"forgotten-write", GRAVITY_FORGOTTEN, VISIBLE};
-static const struct error_kind unreplicated = {"unreplicated-write", GRAVITY_MISSING, VISIBLE};
+static const struct error_kind forgotten = {"forgotten-write", VISIBLE};
+static const struct error_kind unreplicated = {"unreplicated-write", VISIBLE};
 static const struct error_kind diverged = {
-    "diverged-key", GRAVITY_DIVERGED, "Once faults have ended, all nodes have the same value under each key."};
+    "diverged-key", "Once faults have ended, all nodes have the same value under each key."};
 
 /* Under a model that respects real time, a read that misses an acknowledged write is an anomaly. */
 bool
@@ -51,6 +51,16 @@ share_node(const struct review *r, const struct access *one, const struct access
 	return review_node(r, one->txn) == review_node(r, other->txn);
 }
 
+/* A register with a value that nobody has written shows no more of the writes than an empty one. */
+static bool
+shows_a_write(const struct accesses *all, const struct access *read)
+{
+	for (const struct access *write = all->writes[read->key]; write != NULL; write = write->next_write)
+		if (value_equal(write->value, read->value))
+			return true;
+	return false;
+}
+
 /* Returns an acknowledged write that a final read has missed, or NULL. It prefers one at the node that has read. */
 static const struct access *
 missed_by(const struct accesses *all, const struct access *read)
@@ -58,15 +68,17 @@ missed_by(const struct accesses *all, const struct access *read)
 	const struct access *missed = NULL;
 	struct value_table elements = {0};
 
-	if (!is_empty(read->value) && (!all->has_lists || all->review->only_missing))
+	if (!is_empty(read->value) && (all->review->only_missing || (!all->has_lists && shows_a_write(all, read))))
 		return NULL;
 	for (size_t i = 0; value_is_sequence(read->value) && i < read->value->count; i++)
 		value_table_add(&elements, read->value->items[i]);
 	for (const struct access *write = all->writes[read->key]; write != NULL; write = write->next_write) {
 		if (!all->has_lists && is_empty(write->value)) /* a scenario may write nil */
 			return NULL;
-		if (write->txn->type == OP_OK && value_table_find(&elements, write->value) == VALUE_TABLE_NONE &&
-		    (missed == NULL || share_node(all->review, write, read)))
+		if (write->txn->type != OP_OK || value_table_find(&elements, write->value) != VALUE_TABLE_NONE)
+			continue;
+		all->review->lacking++;
+		if (missed == NULL || share_node(all->review, write, read))
 			missed = write;
 	}
 	value_table_free(&elements);

@@ -282,6 +282,7 @@ static const struct op_kind ops[] = {{"txn", OP_SCHEMA_TXN}, {NULL, OP_SCHEMA_AN
 
 const struct meaning txn_promises[] = {
     {"reply", "txn_ok must repeat every operation of the request, writes too, with the value of each read filled in."},
+    {RANKS_UNWRITTEN, "A read returns only what clients wrote to its key. An empty key reads as null."},
     {0},
 };
 

@@ -4,9 +4,9 @@
 #include "harness/check/elle/consistency.h"
 #include "txn_rw_register.h"
 
-static const struct error_kind misread = {"misread-own-write", GRAVITY_WRONG,
+static const struct error_kind misread = {"misread-own-write",
     "The operations of a transaction take effect in their order, so a read sees the earlier writes and no later one."};
-static const struct error_kind not_last = {"wrong-final-value", GRAVITY_WRONG,
+static const struct error_kind not_last = {"wrong-final-value",
     "In the end a key has the last write of a transaction that has committed, and that no other one has followed."};
 
 struct versions {

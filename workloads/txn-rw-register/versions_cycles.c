@@ -10,13 +10,13 @@
 
 #define EDGE(reason) (1U << (reason))
 
-static const struct error_kind g0 = {"G0", GRAVITY_ORDER,
-    "Read uncommitted forbids write cycles: the writes of any two transactions take effect in one order."};
-static const struct error_kind g1c = {"G1c", GRAVITY_ORDER,
-    "Read committed forbids a cycle of transactions in which each reads or replaces a write of the one before."};
+static const struct error_kind g0 = {
+    "G0", "Read uncommitted forbids write cycles: the writes of any two transactions take effect in one order."};
+static const struct error_kind g1c = {
+    "G1c", "Read committed forbids a cycle of transactions in which each reads or replaces a write of the one before."};
 /* Either the writes of two transactions were interleaved, or a read has ignored the write before it. */
-static const struct error_kind hidden = {"hidden-own-write", GRAVITY_ORDER,
-    "A transaction reads its own write, unless a later transaction has replaced that."};
+static const struct error_kind hidden = {
+    "hidden-own-write", "A transaction reads its own write, unless a later transaction has replaced that."};
 
 /*
  * The kinds of cycles, of which the first one found counts. None mixes OVERWROTE with OUTLASTED: under read

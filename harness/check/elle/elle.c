@@ -146,7 +146,11 @@ elle_find_unwritten(const struct elle *elle, const struct value *result, const s
 		if (elle->txns[txn].type == OP_OK)
 			what = unwritten_in(elle, &elle->txns[txn], written);
 	free(written);
-	return what != NULL ? check_overlooked(elle->arena, result, options, what) : result;
+	if (what == NULL)
+		return result;
+	if (!elle->workload->lists && options->nodes != NULL)
+		what = arena_printf(elle->arena, "%s (an empty key must read as null)", what);
+	return check_overlooked(elle->arena, result, options, RANKS_UNWRITTEN, what);
 }
 
 /* ---- the result --------------------------------------------------------------------------------- */

@@ -1,0 +1,262 @@
+/* The table of kinds, and the sorted list of a run's findings. */
+#include "ranks.h"
+
+#include <string.h>
+
+#include "check.h"
+#include "silence.h"
+
+#define DIGITS "0123456789"
+
+/* The names are those of the protocol's rules (protocol.h), of the rules' errors (rules.h), and of check_overlooked().
+ */
+static const struct kind {
+	const char *name;
+	enum gravity gravity;
+} kinds[] = {
+    {"json", GRAVITY_CUT_OFF},
+    {"stdout", GRAVITY_CUT_OFF},
+    {"src", GRAVITY_CUT_OFF},
+    {"dest", GRAVITY_CUT_OFF},
+    {"late-reply", GRAVITY_CUT_OFF},
+    {"schema", GRAVITY_FAILURE},
+    {"line-length", GRAVITY_FAILURE},
+
+    {"forgotten-write", GRAVITY_FORGOTTEN},
+    {"final-anomaly", GRAVITY_MISSING},
+    {"left-behind", GRAVITY_MISSING},
+    {"missing-value", GRAVITY_MISSING},
+    {"missing-message", GRAVITY_MISSING},
+    {"missing-commit", GRAVITY_MISSING},
+    {"unreplicated-write", GRAVITY_MISSING},
+    {"wrong-sum", GRAVITY_MISSING},
+    {"reply", GRAVITY_WRONG},
+    {"wrong-answer", GRAVITY_WRONG},
+    {"impossible-read", GRAVITY_WRONG},
+    {"misplaced-poll", GRAVITY_WRONG},
+    {"misread-own-write", GRAVITY_WRONG},
+    {"wrong-final-value", GRAVITY_WRONG},
+    {"diverged-key", GRAVITY_DIVERGED},
+    {"diverged-reads", GRAVITY_DIVERGED},
+    {"diverged-commits", GRAVITY_DIVERGED},
+    {"G0", GRAVITY_ORDER},
+    {"G1c", GRAVITY_ORDER},
+    {"hidden-own-write", GRAVITY_ORDER},
+    {"nonmonotonic-read", GRAVITY_ORDER},
+    {"nonmonotonic-commit", GRAVITY_ORDER},
+    {RANKS_UNWRITTEN, GRAVITY_SLIGHT},
+    {"repeated-value", GRAVITY_SLIGHT},
+    {"invented-commit", GRAVITY_SLIGHT},
+    {"in-reply-to", GRAVITY_SLIGHT},
+
+    {RANKS_LATE, GRAVITY_NOTE},
+    {"error", GRAVITY_NOTE},
+    {"early", GRAVITY_NOTE},
+    {"uncommitted-zero", GRAVITY_NOTE},
+    {0},
+};
+
+static const struct kind *
+find_kind(const char *name)
+{
+	for (const struct kind *kind = kinds; name != NULL && kind->name != NULL; kind++)
+		if (strcmp(kind->name, name) == 0)
+			return kind;
+	return NULL;
+}
+
+enum gravity
+ranks_gravity(const char *kind)
+{
+	const struct kind *found = find_kind(kind);
+
+	return found != NULL ? found->gravity : GRAVITY_FAILURE;
+}
+
+bool
+ranks_can_choose(const char *kind)
+{
+	return find_kind(kind) != NULL && strcmp(kind, RANKS_LATE) != 0;
+}
+
+void
+ranks_write_kinds(struct buffer *text)
+{
+	for (const struct kind *kind = kinds; kind->name != NULL; kind++)
+		if (ranks_can_choose(kind->name))
+			buffer_printf(text, "%s%s", kind > kinds ? ", " : "", kind->name);
+}
+
+bool
+ranks_fails(struct rank_choice choice, const char *kind, bool usually)
+{
+	if (find_kind(kind) == NULL)
+		return usually;
+	if (choice.fail_on != NULL)
+		return strcmp(choice.fail_on, kind) == 0;
+	return usually && (choice.graver_than == NULL || ranks_gravity(kind) < ranks_gravity(choice.graver_than));
+}
+
+/* ---- the findings in results ---------------------------------------------------------------- */
+
+static size_t
+length_of(const struct value *list)
+{
+	return value_is_sequence(list) ? list->count : 0;
+}
+
+static const char *
+text_under(const struct value *map, const char *key)
+{
+	const struct value *text = value_get(map, key);
+
+	return text != NULL && (text->type == VALUE_STRING || text->type == VALUE_KEYWORD) ? text->text : "";
+}
+
+const struct value *
+ranks_record(struct arena *arena, const struct value *result, const char *kind, const char *title, bool fails)
+{
+	const struct value *before = value_get(result, RANKS_KEY);
+	struct value *all = value_collection(arena, VALUE_VECTOR), *entry = value_collection(arena, VALUE_MAP);
+
+	for (size_t i = 0; i < length_of(before); i++)
+		value_push(arena, all, value_at(before, i));
+	value_put_keyword(arena, entry, "kind", value_keyword(arena, kind));
+	value_put_keyword(arena, entry, "title", value_string(arena, title));
+	value_put_keyword(arena, entry, "fails?", value_bool(fails));
+	value_push(arena, all, entry);
+	return check_with(arena, result, RANKS_KEY, all);
+}
+
+/* Warnings without a name are of one kind if only their numbers differ. */
+static bool
+is_same_kind(const struct ranked *one, const struct ranked *other)
+{
+	const char *a = one->title, *b = other->title;
+
+	if (one->kind != NULL && other->kind != NULL)
+		return strcmp(one->kind, other->kind) == 0;
+	for (;; a++, b++) {
+		a += strspn(a, DIGITS);
+		b += strspn(b, DIGITS);
+		if (*a != *b || *a == '\0')
+			return *a == *b;
+	}
+}
+
+/* A full list loses its last finding. */
+static void
+insert(struct ranked_list *list, struct ranked finding)
+{
+	size_t place = 0;
+
+	for (struct ranked *known = list->items; known < list->items + list->count; known++) {
+		if (is_same_kind(known, &finding)) {
+			known->fails |= finding.fails;
+			known->is_violation |= finding.is_violation;
+			return;
+		}
+		place += known->gravity <= finding.gravity;
+	}
+	if (place == RANKED_MAX)
+		return;
+	list->count += list->count < RANKED_MAX;
+	for (size_t i = list->count - 1; i > place; i--)
+		list->items[i] = list->items[i - 1];
+	list->items[place] = finding;
+}
+
+static void
+collect_recorded(struct ranked_list *list, const struct value *result)
+{
+	const struct value *all = value_get(result, RANKS_KEY);
+
+	for (size_t i = 0; i < length_of(all); i++) {
+		const struct value *entry = value_at(all, i), *fails = value_get(entry, "fails?");
+
+		insert(list, (struct ranked){.kind = text_under(entry, "kind"),
+				 .title = text_under(entry, "title"),
+				 .gravity = ranks_gravity(text_under(entry, "kind")),
+				 .fails = fails != NULL && value_equal(fails, &value_true)});
+	}
+}
+
+struct ranked
+ranks_gravest(const struct value *result)
+{
+	struct ranked_list list = {0};
+
+	collect_recorded(&list, result);
+	return list.count > 0 ? list.items[0] : (struct ranked){.gravity = GRAVITY_NOTE};
+}
+
+bool
+ranks_checker_fails(const struct value *result)
+{
+	struct ranked_list list = {0};
+
+	collect_recorded(&list, result);
+	for (size_t i = 0; i < list.count; i++)
+		if (list.items[i].fails)
+			return false;
+	return result != NULL && result_is_failure(result);
+}
+
+const char *
+ranks_kind_of_violation(const struct value *entry)
+{
+	return text_under(entry, value_get(entry, "kind") != NULL ? "kind" : "rule");
+}
+
+static void
+collect_violations(struct ranked_list *list, struct arena *arena, const struct value *entries, bool fail)
+{
+	for (size_t i = 0; i < length_of(entries); i++) {
+		const struct value *entry = value_at(entries, i);
+		const char *kind = ranks_kind_of_violation(entry);
+
+		insert(list,
+		    (struct ranked){.kind = kind,
+			.title = arena_printf(arena, "%s %s", text_under(entry, "node"), text_under(entry, "cause")),
+			.gravity = fail || find_kind(kind) != NULL ? ranks_gravity(kind) : GRAVITY_SLIGHT,
+			.fails = fail,
+			.is_violation = true});
+	}
+}
+
+static bool
+is_recorded(const struct value *result, const char *warning)
+{
+	const struct value *all = value_get(result, RANKS_KEY);
+
+	for (size_t i = 0; i < length_of(all); i++)
+		if (strstr(warning, text_under(value_at(all, i), "title")) != NULL)
+			return true;
+	return false;
+}
+
+/* If nodes have stopped answering, the first warning says so. That is as grave as if they had forgotten their data. */
+void
+ranks_collect(struct ranked_list *list, struct arena *arena, const struct value *results)
+{
+	const struct value *result = value_get(results, "workload"), *protocol = value_get(results, "protocol");
+	char *lines = results_warning(results) != NULL ? arena_printf(arena, "%s", results_warning(results)) : NULL;
+
+	if (lines != NULL && value_get(result, SILENCE_KEY) != NULL)
+		insert(list, (struct ranked){.title = strsep(&lines, "\n"), .gravity = GRAVITY_FORGOTTEN});
+	collect_recorded(list, result);
+	for (const char *line; (line = strsep(&lines, "\n")) != NULL;)
+		if (!is_recorded(result, line))
+			insert(list, (struct ranked){.title = line, .gravity = GRAVITY_SLIGHT});
+	collect_violations(list, arena, value_get(protocol, "errors"), true);
+	collect_violations(list, arena, value_get(protocol, "warnings"), false);
+}
+
+bool
+ranks_has(const struct ranked_list *list, const char *kind)
+{
+	for (size_t i = 0; i < list->count; i++)
+		if (list->items[i].kind != NULL && strcmp(list->items[i].kind, kind) == 0)
+			return true;
+	return false;
+}

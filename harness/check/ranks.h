@@ -1,0 +1,82 @@
+/*
+ * A run may have several findings. Each is of a kind, and one table gives each kind its gravity, and so its rank. Only
+ * the gravest finding that fails a run is shrunk and explained.
+ */
+#ifndef RANKS_H
+#define RANKS_H
+
+#include "harness/value/value.h"
+
+/* From the gravest on. */
+enum gravity {
+	/* The first rank: the test cannot go on as it should, or its checkers fail it. */
+	GRAVITY_CUT_OFF, /* Maelstrom ignores the node from then on, so all else may follow from that */
+	GRAVITY_FAILURE,
+
+	/* The second rank: a promise is broken, but Maelstrom overlooks that. */
+	GRAVITY_FORGOTTEN,
+	GRAVITY_MISSING,
+	GRAVITY_WRONG,
+	GRAVITY_DIVERGED,
+	GRAVITY_ORDER,
+	GRAVITY_SLIGHT, /* the other answers still mean what they say, so all rules apply beside it */
+
+	/* The third rank: the task allows it. */
+	GRAVITY_NOTE,
+};
+
+#define RANKS_KEY       "eddy/findings"  /* in the result of a workload: [{:kind :title :fails?} ...] */
+#define RANKS_UNWRITTEN "unwritten-read" /* clients and checkers both find this kind */
+#define RANKS_LATE      "late"           /* it has no witness, so no run can fail on it */
+
+/* The kinds that the user has named. Either may be NULL. */
+struct rank_choice {
+	const char *fail_on;     /* of the kinds in the table, only this one fails a run */
+	const char *graver_than; /* only graver ones do */
+};
+
+/* Returns the gravity of a kind. One that the table lacks is a GRAVITY_FAILURE. */
+enum gravity ranks_gravity(const char *kind);
+/* Returns whether a user may name this kind, which may be NULL. */
+bool ranks_can_choose(const char *kind);
+/* Appends all such kinds from the gravest on, with commas between them. */
+void ranks_write_kinds(struct buffer *);
+/* Returns whether a finding fails its run. `usually`: whether it would without a choice. */
+bool ranks_fails(struct rank_choice, const char *kind, bool usually);
+
+/* ---- the findings in results ---------------------------------------------------------------- */
+
+struct ranked {
+	const char *kind;  /* NULL: it is a warning without a name */
+	const char *title; /* a clause that begins in lower case; NULL: there is no finding */
+	enum gravity gravity;
+	bool fails;        /* it has made the run invalid */
+	bool is_violation; /* of the protocol */
+};
+
+#define RANKED_MAX 16
+
+/* Each kind once, from the gravest on. Zero-initialise it. */
+struct ranked_list {
+	struct ranked items[RANKED_MAX];
+	size_t count;
+};
+
+/* Returns a copy of a workload's result with one more finding. It changes neither the verdict nor the warnings. */
+const struct value *ranks_record(
+    struct arena *, const struct value *result, const char *kind, const char *title, bool fails);
+/* Returns the gravest finding that a workload's result has recorded. Without one, the gravity is that of a note. */
+struct ranked ranks_gravest(const struct value *result);
+/* Returns whether a workload's checker has failed a history by itself, and not for such a finding. */
+bool ranks_checker_fails(const struct value *result);
+/* Returns the kind of an entry in the results of the protocol. */
+const char *ranks_kind_of_violation(const struct value *entry);
+/*
+ * Adds the findings, violations and warnings in the results of a run, which may be NULL or from a file. A checker's own
+ * failure is not among them.
+ */
+void ranks_collect(struct ranked_list *, struct arena *, const struct value *results);
+/* Returns whether a list has a finding of this kind. */
+bool ranks_has(const struct ranked_list *, const char *kind);
+
+#endif

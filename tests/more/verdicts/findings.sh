@@ -1,0 +1,90 @@
+#!/bin/sh
+#
+# Runs with several findings (harness/check/ranks.h), and nodes that are slow but make progress.
+
+set -u
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/lib.sh
+about='findings: '
+root=$PWD
+PATH=$(cd "$build/bin" && pwd):$PATH
+cd "$scratch" || exit 1
+
+# copy WORKLOAD SCRIPT...: edits the plain node with sed -E. The functions below run that copy.
+copy() {
+	workload=$1 node=./$1-plain.c
+	shift
+	cp "$root/nodes/$node" "$node"
+	for script; do
+		sed -E "$script" "$node" >edited
+		! cmp -s edited "$node" || fail "the script changes nothing: $script"
+		mv edited "$node"
+	done
+}
+short() { eddy sim -w "$workload" --node "$node" --jobs 1 --node-count 2 --rate 100 --time-limit 3 "$@"; }
+weak() { short -c read-uncommitted "$@"; }
+
+reads_zero='s/value : json_null\(\)/value : node_keep(n, json_integer(0))/; s/^read_register\(/&struct node *n, /; s/= read_register\(/&n, /'
+stays_alone='s/if \(peer->waiting \|\|/if (true ||/'
+
+# ---- the gravest one first ------------------------------------------------------
+
+copy txn-rw-register "$reads_zero" "$stays_alone"
+check 'a slight finding turns no rule off' says 0 '^Valid for Maelstrom, but a write .* is not visible' weak --as-maelstrom
+check 'the graver one is shrunk' says 1 'still workload:unreplicated-write' weak --strict
+check 'and explained' has_line '^A write to key .* is not visible at'
+check 'the requests of the inspection are marked' has_line '\(inspection'
+check '--fail-on explains the lesser one' says 1 'An empty key reads as null' unwrapped weak --fail-on unwritten-read
+check '--graver-than keeps the graver one' says 1 'still workload:unreplicated-write$' weak --strict --graver-than unwritten-read
+check 'and passes over the others' weak --strict --graver-than unreplicated-write
+check 'an unknown kind is refused' says 254 'expected one of .*unreplicated-write' weak --fail-on zero
+
+copy txn-rw-register "$reads_zero" 's/s->clock\+\+;/if (s->clock++ > 5) return;/'
+check 'a wrong read is not the reason for a hang' says 1 '^Too few operations succeeded' weak --as-maelstrom --availability total
+check 'so it is not explained' lacks '^n. answered a read'
+check 'nor is it if both fail the run' says 1 'still availability' weak --strict --availability total
+check 'then the hang is explained' has_line '^Too few operations succeeded'
+
+# ---- notes ------------------------------------------------------------------------
+
+copy kafka 's/if \(offset != NULL\)/json_object_set_new(offsets, json_string_value(key), json_integer(0)); &/'
+check 'a 0 without a commit is a note' says 0 'offset 0 was listed .* allowed' short --strict
+check 'which can be explained' says 1 'still workload:uncommitted-zero' short --fail-on uncommitted-zero
+
+# ---- progress ---------------------------------------------------------------------
+
+long_log() { short --key-count 1 --max-writes-per-key 1000 --rate 200 --time-limit 2 "$@"; }
+single='s/offset < next_offset\(k, key\);/offset < next_offset(k, key) \&\& json_array_size(pairs) == 0;/'
+copy kafka "$single"
+check 'final polls go on while they advance' says 0 'late, not lost: the final reads' long_log --strict --record polls
+check 'also in a replay' eddy sim --replay polls
+check 'Maelstrom ends them, but nothing is lost' says 1 'came too late for the final polls' \
+	unwrapped long_log --as-maelstrom --minimise=false
+copy kafka "$single" 's/json_array_size\(pairs\) == 0/& \&\& offset < 150/'
+check 'a loss behind many polls is still one' says 1 'no poll returned it' unwrapped long_log --minimise=false
+
+# The test ends at 3 s, and the key k stays hidden until 10 k s.
+hides='s/value = read_register/value = json_integer_value(key) * 10000 > node_now_ms(n) \&\& node_now_ms(n) > 9000 ? json_null() : read_register/'
+copy txn-rw-register "$hides"
+check 'nodes that still catch up are late' says 0 'late, not lost: .* catch up by [0-9]{3}\.' weak --strict
+copy txn-rw-register "$hides" 's/10000 > node_now_ms\(n\)/10000 > (node_now_ms(n) < 120000 ? node_now_ms(n) : 120000)/'
+check 'until they get no further' says 1 'forgotten-write' weak --strict --minimise=false
+
+# ---- challenges -------------------------------------------------------------------
+
+eddy sim -q -w echo --bin "$(command -v eddy | sed 's/eddy$/echo/')" --time-limit 1 >/dev/null 2>&1 ||
+	skip_rest "${about}the challenges: this machine cannot trace"
+
+challenge() { eddy glomers "$1" "$node" --jobs 1 --stage-limit 1200 --search "$2" >screen && cat screen; }
+
+copy txn-rw-register "$reads_zero" "$stays_alone"
+check 'a challenge begins with the gravest' says 0 'PASSED, but a write to key .* is not visible' challenge 6b 1200
+check 'its further tests go on' has_line 'a swarm with partitions: nothing graver found'
+check 'each kind is listed once' test "$(grep -c '^Warning: .*\(nobody wrote\|never written\)' screen)" -eq 1
+check 'with a command that explains it' says 1 'was never written' \
+	sh -c "$(sed -n 's/^  Explain it: \(.*unwritten-read.*\)/\1 --time-limit 1/p' screen)"
+
+copy g-counter 's/"value", value\(n\)/"value", (node_index(n) == 1 \&\& node_now_ms(n) > 25000 ? node_send(n, "nobody", json_pack("{s:s}", "type", "hello")) : (void)0, value(n))/'
+check 'a message after which a node is ignored comes first' says 0 'PASSED, but n1 sent a message whose dest' challenge 4 0
+check 'and is explained' has_line '^> .* breaks the rule'
+finish
