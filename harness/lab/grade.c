@@ -19,7 +19,7 @@
 #include "names.h"
 #include "unfinished.h"
 
-#define SLACK_S 60 /* for a submission, beyond the limits of its stages */
+#define SLACK_S 60 /* for a submission, beyond the limits of its stages and of the checked build */
 
 /* For a class that is an archive. */
 #define EXPORT_BYTES_MAX   (INT64_C(4) << 30) /* unpacked */
@@ -253,7 +253,7 @@ add_job(struct grading *g, struct marking *marking, size_t students)
 	marking->job = (struct job){.argv = command->items,
 	    .output = folder_path(s->arena, marking->out, REPORT),
 	    .weight = 1,
-	    .limit_ms = ((int64_t)s->limit_s * s->lab->stage_count + SLACK_S) * 1000,
+	    .limit_ms = ((int64_t)s->limit_s * (s->lab->stage_count + 1) + SLACK_S) * 1000,
 	    .arg = marking};
 	g->pool.jobs[g->pool.count++] = &marking->job;
 }
