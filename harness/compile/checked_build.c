@@ -3,6 +3,7 @@
 
 #include <err.h>
 #include <string.h>
+#include <sys/resource.h>
 
 #include "common/checked/checked_lines.h"
 #include "harness/exit.h"
@@ -50,18 +51,15 @@ compile(const struct checked_job *job, const struct attempt *attempt, char **imp
 	const char *command = arena_printf(job->arena,
 	    "home=%s object=%s/node.o; "
 	    "%s -std=gnu11 $CFLAGS -w -g -fno-omit-frame-pointer -fno-optimize-sibling-calls %s %s "
-	    "-c -o \"$object\" %s && nm -u \"$object\" | sed 's/.* //; s/^_//; s/.*/ & /'",
-	    job->home, job->folder, job->compiler, attempt->sanitizers, attempt->flags, job->source);
+	    "-c -o \"$object\" %s && %s && nm -u \"$object\" | sed 's/.* //; s/^_//; s/.*/ & /'",
+	    job->home, job->folder, job->compiler, attempt->sanitizers, attempt->flags, job->source, job->hide);
 
 	return tool_ask(&(struct tool){.source = job->name, .quiet = true}, command, NULL, job->arena, imports);
 }
 
-/*
- * It also starts the program, since a limit on memory or the kernel may keep AddressSanitizer from working. The glue
- * comes from stdin, so that the name of the folder stays out of the program.
- */
+/* The glue comes from stdin, so that the name of the folder stays out of the program. */
 static int
-link_and_start(const struct checked_job *job, const struct attempt *attempt, const char *imports)
+link_program(const struct checked_job *job, const struct attempt *attempt, const char *imports)
 {
 	const bool sees_all = find_import(job->arena, imports, hiding_pointers) == NULL;
 	const bool is_unseeded =
@@ -70,25 +68,52 @@ link_and_start(const struct checked_job *job, const struct attempt *attempt, con
 	    "%s $CFLAGS -w -g -O0 %s -DCHECKED_SEES_ALL=%d -DCHECKED_UNSEEDED=%d "
 	    "-o %s -x c - -x none \"$folder/node.o\" $LDFLAGS %s <\"$folder/glue.c\"",
 	    job->compiler, attempt->sanitizers, sees_all, is_unseeded, job->output, job->libraries);
-	const char *command = arena_printf(job->arena, "home=%s folder=%s; %s && PATH=. %s " CHECKED_TRIAL_FLAG,
-	    job->home, job->folder, tool_link_quickly(job->arena, link), job->output);
+	const char *command = arena_printf(
+	    job->arena, "home=%s folder=%s; %s", job->home, job->folder, tool_link_quickly(job->arena, link));
 
 	return tool_run(&(struct tool){.source = job->name, .quiet = true}, command, NULL);
+}
+
+/* The kernel may keep AddressSanitizer from working. */
+static int
+try_start(const struct checked_job *job)
+{
+	const char *command = arena_printf(job->arena, "PATH=. %s " CHECKED_TRIAL_FLAG, job->output);
+
+	return tool_run(&(struct tool){.source = job->name, .quiet = true}, command, NULL);
+}
+
+/*
+ * AddressSanitizer reserves terabytes. A class has such a limit, and there try_start() must not run: it would give a
+ * submission's constructors the rights of the compiler.
+ */
+static bool
+has_address_limit(void)
+{
+	struct rlimit limit;
+
+	return getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY;
 }
 
 int
 checked_build(const struct checked_job *job)
 {
 	for (const struct attempt *a = attempts; a < attempts + sizeof(attempts) / sizeof(attempts[0]); a++) {
+		const bool sanitizes = a->sanitizers[0] != '\0';
+		const char *obstacle;
 		char *imports;
-		int status = compile(job, a, &imports);
-		const char *obstacle = find_import(job->arena, imports, uncheckable);
+		int status;
 
-		if (obstacle != NULL)
+		if (sanitizes && has_address_limit())
+			continue;
+		status = compile(job, a, &imports);
+		if ((obstacle = find_import(job->arena, imports, uncheckable)) != NULL)
 			return tool_fail(
 			    EXIT_CRASH, "%s is not checked for errors in C, since it calls %s()", job->name, obstacle);
 		if (status == 0)
-			status = link_and_start(job, a, imports);
+			status = link_program(job, a, imports);
+		if (status == 0 && sanitizes)
+			status = try_start(job);
 		if (status == 0 && a->lacks != NULL)
 			warnx("%s is checked without %s", job->name, a->lacks);
 		if (status != EXIT_CRASH)

@@ -10,6 +10,7 @@ struct checked_job {
 	const char *name;     /* of the source, for messages */
 	const char *home;     /* the folder of eddy's headers */
 	const char *compiler; /* a command that finds them in $home */
+	const char *hide;     /* a command that hides the names in $object, as in the plain build */
 	const char *source;   /* its absolute path */
 	const char *folder;   /* has glue.c, and gets node.o */
 	const char *libraries;

@@ -31,6 +31,9 @@
 #define SYMBOL   "program_named_after_the_file"
 #define COMPILER TOOL_CC " " TOOLCHAIN_SANITIZERS
 
+/* A command that hides all other names in $object, since eddy or libc might have them, too. */
+#define HIDE_NAMES "{ objcopy -G " SYMBOL " -G _" SYMBOL " \"$object\" 2>/dev/null; :; }"
+
 #define UNLINKABLE_VARIABLE "EDDY_UNLINKABLE" /* the source in which eddy has found global variables */
 
 struct build {
@@ -216,13 +219,12 @@ compile(struct build *b)
 	return run(b, command, "does not compile");
 }
 
-/* Finds the program in the object file, and hides all other names in it, which eddy might have, too. */
+/* Finds the program in the object file, and hides all other names in it. */
 static int
 export_program(struct build *b)
 {
 	const char *command = arena_printf(&b->arena,
-	    "object=%s/node.o; { ! command -v nm || nm -g \"$object\" | grep " SYMBOL "; } >/dev/null && "
-	    "{ objcopy -G " SYMBOL " -G _" SYMBOL " \"$object\" 2>/dev/null; :; }",
+	    "object=%s/node.o; { ! command -v nm || nm -g \"$object\" | grep " SYMBOL "; } >/dev/null && " HIDE_NAMES,
 	    quoted(b, b->folder));
 
 	return run(b, command,
@@ -307,6 +309,7 @@ build_checked(struct build *b)
 	    .name = b->source,
 	    .home = quoted(b, home_path(HOME_HEADERS)),
 	    .compiler = arena_printf(&b->arena, COMPILER " %s -D%s=" SYMBOL, TOOLCHAIN_CFLAGS, b->symbol),
+	    .hide = HIDE_NAMES,
 	    .source = quoted(b, b->path),
 	    .folder = quoted(b, b->folder),
 	    .libraries = arena_printf(&b->arena, "%s %s", quoted(b, home_path(HOME_NODE_LIBRARY)), TOOLCHAIN_LIBS),

@@ -64,4 +64,24 @@ check 'a comma in a compound literal' with_code 0 'without the types' \
 check 'a declaration of a function of jansson' with_code 0 'without its formats' 'json_t *json_array(void);'
 check 'the node is still clean' is_clean unusual
 check 'a second process' with_code 255 'not checked .* calls fork' 'int fork(void); int f(void) { return fork(); }'
+
+# ---- what the checked build must not change -------------------------------------
+
+# builds_with CODE: the same, and the build has all checks.
+builds_with() { { cat unusual.c && echo "$1"; } >other/unusual.c && builds_silently other/unusual.c; }
+
+if has objcopy; then
+	check 'functions with names from libc and the runtime' builds_with \
+		'void read(void) { abort(); } void send_message(void) { abort(); }'
+	check 'replace nothing there' is_clean unusual
+fi
+
+# shellcheck disable=SC3045 # dash, bash and the BSDs' sh all have this flag
+as_in_class() (ulimit -v 2097152 && "$@")
+
+if as_in_class "$eddy" --version >/dev/null 2>&1; then
+	check 'a build under the limit of a class' as_in_class with_code 0 'without AddressSanitizer' \
+		'__attribute__((constructor)) static void begin(void) { fopen("has-run", "w"); }'
+	check 'runs no code of the node' test ! -e has-run
+fi
 finish
