@@ -61,7 +61,7 @@ take_arguments(struct request *r, char *const words[])
 		return REFUSE("--sender, --reply and --timer need a row");
 	if (r->target.at_sender && r->target.at_timer)
 		return REFUSE("--timer is about the receiver. For a row that a timer has sent, --sender is enough");
-	r->run = r->run != NULL ? stored_test_folder(&r->arena, r->run) : stored_test_latest(&r->arena, r->store);
+	r->run = r->run != NULL ? stored_test_folder(&r->arena, r->run) : stored_test_meant(&r->arena, r->store);
 	return 0;
 }
 

@@ -217,7 +217,7 @@ why_main(int argc, char *argv[])
 	if (request.run != NULL)
 		buffer_append_string(&path, request.run);
 	else if (request.value == NULL)
-		buffer_append_string(&path, stored_test_latest(&run.history.arena, request.store));
+		buffer_append_string(&path, stored_test_meant(&run.history.arena, request.store));
 	else
 		buffer_printf(&path, "%s/latest",
 		    request.store != NULL ? request.store : stored_test_default(&run.history.arena));

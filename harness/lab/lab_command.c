@@ -359,8 +359,7 @@ run(const struct subcommand *command, const struct arguments *a)
 	int status;
 
 	confinement_begin(&s);
-	if (command == &track_command || isatty(STDOUT_FILENO) == 1)
-		showing_is_awaited();
+	showing_is_awaited();
 	if (a->lab != NULL && command != &track_command)
 		s.lab = lab_load(&arena, a->lab);
 	status = junit_begin("eddy lab", s.junit) ? command->run(&s, a) : EXIT_ARGUMENTS;

@@ -316,7 +316,7 @@ const struct flag flags[] = {
     {"json", IN_CHECK, GROUP_OUTPUT, ROLE_HANDLING, &flag_answer,
 	.summary = {IN_CHECK, "print everything that was found, as JSON"}, .help = "the same as JSON"},
     {"store", IN_RUN, GROUP_OUTPUT, ROLE_COMMAND, &flag_text, .metavar = "DIR", .offset = AT(test.store),
-	.initial = "store", .initial_in = IN_TEST, .otherwise = "in sim only for a failure on a terminal",
+	.initial = "store", .initial_in = IN_TEST, .otherwise = "in sim only for a failure",
 	.help = "store results in DIR/<workload>/<time>"},
     {"results-only", IN_SIM, GROUP_OUTPUT, ROLE_COMMAND, &flag_switch, .offset = AT(test.results_only),
 	.help = "with --store: keep only the history and the results, which is faster"},

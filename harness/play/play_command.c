@@ -237,7 +237,7 @@ play_main(int argc, char *argv[])
 		return play_reload_run(build_and_serve, NULL, 0);
 	take_port(&a, argc, argv);
 	if (a.count == 0 && has_run(&a.arena, stored_test_latest(&a.arena, NULL)))
-		a.words[a.count++] = arena_printf(&a.arena, "%s", stored_test_latest(&a.arena, NULL));
+		a.words[a.count++] = arena_printf(&a.arena, "%s", stored_test_meant(&a.arena, NULL));
 	if (!decimal_integer(a.port, 0, UINT16_MAX, &port))
 		buffer_printf(&error, "--port takes a number from 0 to 65535, not '%s'", a.port);
 	else if (a.count == 0)

@@ -3,12 +3,19 @@
 
 #include <limits.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "harness/compile/build_cache.h"
 #include "harness/os/os.h"
 #include "harness/shell/shell_words.h"
 #include "stored_run.h"
+
+#define NOT_STORED "/dev/null" /* the link for a failure that has no folder */
+
+#ifdef __APPLE__
+#define st_mtim st_mtimespec
+#endif
 
 static const char *
 link_path(struct arena *arena)
@@ -24,14 +31,29 @@ last_failure_note(const char *folder)
 	struct arena arena = {0};
 	const char *link = link_path(&arena), *fresh = arena_printf(&arena, "%s.%ld", link, (long)getpid());
 	char run[PATH_MAX];
-	bool is_noted;
+	const bool is_stored = folder != NULL && realpath(folder, run) != NULL;
+	const bool is_noted = build_cache_make_parents(&arena, link) &&
+			      symlink(is_stored ? run : NOT_STORED, fresh) == 0 && rename(fresh, link) == 0;
 
-	is_noted = folder != NULL && realpath(folder, run) != NULL && build_cache_make_parents(&arena, link) &&
-		   symlink(run, fresh) == 0 && rename(fresh, link) == 0;
 	if (!is_noted)
 		unlink(link);
 	arena_free(&arena);
-	return is_noted;
+	return is_stored && is_noted;
+}
+
+bool
+last_failure_is_after(const char *run)
+{
+	struct arena arena = {0};
+	const char *link = link_path(&arena);
+	struct stat note, stored;
+	const bool are_there =
+	    stat(link, &note) == 0 && S_ISCHR(note.st_mode) && lstat(link, &note) == 0 && stat(run, &stored) == 0;
+
+	arena_free(&arena);
+	return are_there &&
+	       (note.st_mtim.tv_sec != stored.st_mtim.tv_sec ? note.st_mtim.tv_sec > stored.st_mtim.tv_sec
+							     : note.st_mtim.tv_nsec >= stored.st_mtim.tv_nsec);
 }
 
 const char *

@@ -11,6 +11,8 @@
 bool last_failure_note(const char *folder);
 /* Returns the absolute path of that folder, or NULL if there is none, or it is gone. */
 const char *last_failure_find(struct arena *);
+/* Returns whether a failure that was not stored has been shown here since this run was. */
+bool last_failure_is_after(const char *run);
 /* Remembers a run. If that works, it calls screen_shorten(), and names those commands in place of the paths. */
 void last_failure_shorten(struct screen *, const char *folder);
 

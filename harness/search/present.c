@@ -120,6 +120,10 @@ print_rendering(struct presenter *p, const struct rendering *rendering)
 		return;
 	}
 	last_failure_note(folder);
+	if (p->test->store == NULL) { /* the report of a seed is the same each time, so it names no new folder */
+		screen_remove(&p->printed, SCREEN_DEBUG);
+		diagram = NULL;
+	}
 	if (rendering->kind == RENDERING_ENDED) {
 		screen_print(&p->printed, stdout);
 	} else {
@@ -304,7 +308,7 @@ render_shrunk(struct presenter *p, struct shrunk_run *shrunk, const struct cause
 		test->store = arena_printf(&p->arena, "%s/" STORED_TEST_SHRUNK, given->store);
 	context.scenario = scenario_text(&p->arena, scenario);
 	shrunk_run_describe(shrunk, &footer);
-	rendering = rendering_of_scenario(scenario, &context, p->plan.only_screen);
+	rendering = rendering_of_scenario(scenario, &context, !given->quiet);
 	if (given->store != NULL)
 		renew_index(given->store);
 	screen_free(&footer);

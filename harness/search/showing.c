@@ -127,7 +127,7 @@ longest_wait(const struct options *o)
 	const char *text = getenv(SHOWING_VARIABLE);
 	double seconds;
 
-	if (text == NULL && !o->minimise_s_given && isatty(STDOUT_FILENO) == 1)
+	if (text == NULL && !o->minimise_s_given)
 		text = MINUTE_S;
 	return text != NULL && decimal_real(text, &seconds) ? seconds : HUGE_VAL;
 }

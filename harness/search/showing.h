@@ -4,7 +4,7 @@
 
 #include "shown_run.h"
 
-#define SHOWING_VARIABLE "EDDY_SHOW_WITHIN" /* seconds; it also holds without a terminal */
+#define SHOWING_VARIABLE "EDDY_SHOW_WITHIN" /* seconds */
 
 /* All decisions about one run. */
 struct showing {
@@ -37,7 +37,7 @@ bool showing_has_source(const struct options *);
  * that time. It changes how small the run is that eddy shows, but never a verdict.
  *
  * - --minimise-budget gives the time itself.
- * - Otherwise it is what --time-budget has left, and on a terminal at most a minute. --minimise-work lifts both.
+ * - Otherwise it is what --time-budget has left, and at most a minute. --minimise-work lifts both.
  * - SHOWING_VARIABLE replaces the minute, and holds in spite of --minimise-work.
  */
 void showing_begin(const struct options *);

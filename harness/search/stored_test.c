@@ -1,6 +1,7 @@
 /* Parses the scenario or the command line. */
 #include "stored_test.h"
 
+#include <err.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -35,6 +36,17 @@ stored_test_latest(struct arena *arena, const char *store)
 	if (maelstrom_run_is_in(current)) /* if Maelstrom is killed, only this link leads to its run */
 		latest = newer_of(latest, current);
 	return newer_of(latest, arena_printf(arena, "%s/" STORED_TEST_SHRUNK "/latest", store));
+}
+
+const char *
+stored_test_meant(struct arena *arena, const char *store)
+{
+	const char *run = stored_test_latest(arena, store);
+
+	if (store == NULL && last_failure_is_after(run))
+		warnx("warning: this is an earlier run, since the last failure was not stored. Repeat that with "
+		      "--store " STORED_TEST_DEFAULT);
+	return run;
 }
 
 /* A run is STORE/WORKLOAD/TIME. */

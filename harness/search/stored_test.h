@@ -13,6 +13,8 @@
  * last shown here (last_failure.h), unless STORED_TEST_DEFAULT has a newer run.
  */
 const char *stored_test_latest(struct arena *, const char *store);
+/* The same for a command that opens the run. It warns if the user has seen a later failure. */
+const char *stored_test_meant(struct arena *, const char *store);
 /* Returns the store that has the run of stored_test_latest(NULL). */
 const char *stored_test_default(struct arena *);
 
