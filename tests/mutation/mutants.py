@@ -56,6 +56,11 @@ def changes(code, text):
             yield f"{word[0]} becomes {opposite}", text[:word.start()] + opposite + text[word.end():]
 
 
+def numbered(name, seen):
+    seen[name] += 1
+    return f"{name} ({seen[name]})" if seen[name] > 1 else name
+
+
 def mutants_of(source):
     """Yields each mutant. Its name has the function, the statement and the change, and a number if that repeats."""
     code = PROSE.sub(lambda prose: " " * len(prose[0]), source)
@@ -66,8 +71,45 @@ def mutants_of(source):
         for start, end in statements(code, *function.span(2)):
             text = source[start:end]
             for change, changed in changes(code[start:end], text):
-                name = f"{function[1]}: {' '.join(text.split())}: {change}"
-                seen[name] += 1
-                if seen[name] > 1:
-                    name += f" ({seen[name]})"
+                name = numbered(f"{function[1]}: {' '.join(text.split())}: {change}", seen)
                 yield Mutant(name, source.count("\n", 0, start) + 1, source[:start] + changed + source[end:])
+
+
+# ---- errors in C
+
+FORMAT = re.compile(r'\b(?:json_pack|json_unpack|node_unpack)\([^";]*"([^"]*)"')
+OTHER_LETTERS = {"o": "O", "O": "o", "I": "i"}
+STORE = re.compile(r"\bjson_(?:object_(?:set|update)|array_(?:set|append|insert))(_new|)\(")
+COPY = re.compile(r"\bjson_(deep_)?copy(?=\()")
+DECREF = re.compile(r"\bjson_decref\(")
+AUTOMATIC = re.compile(r"\bjson_auto_t\b")
+
+
+def slips(source, code, start, end):
+    """Yields the span, the replacement and the name of each slip with a reference or a format in a function."""
+    for call in FORMAT.finditer(source, start, end):
+        for at in range(*call.span(1)):
+            if code[call.start()] != " " and (other := OTHER_LETTERS.get(source[at])):
+                yield at, at + 1, other, f"{source[at]} becomes {other}"
+    for call in STORE.finditer(code, start, end):
+        yield *call.span(1), "" if call[1] else "_new", "without _new" if call[1] else "with _new"
+    for call in COPY.finditer(code, start, end):
+        yield *call.span(), "", f"no {call[0]}"
+    for call in DECREF.finditer(code, start, end):
+        behind = find_outside_brackets(code, call.end(), ")") + 1
+        yield call.start(), behind, "(void)0", "json_decref dropped"
+        yield behind, behind, ", " + source[call.start():behind], "json_decref doubled"
+    for word in AUTOMATIC.finditer(code, start, end):
+        yield *word.span(), "json_t", "json_decref dropped"
+
+
+def errors_in_c_of(source):
+    """Yields each mutant with such a slip. Its name has the changed line in place of a statement."""
+    code = PROSE.sub(lambda prose: " " * len(prose[0]), source)
+    seen = collections.Counter()
+    for function in FUNCTION.finditer(code):
+        for start, end, text, change in sorted(slips(source, code, *function.span(2))):
+            line = source.count("\n", 0, start) + 1
+            statement = source.splitlines()[line - 1].split("/*")[0].strip()
+            name = numbered(f"{function[1]}: {statement}: {change}", seen)
+            yield Mutant(name, line, source[:start] + text + source[end:])

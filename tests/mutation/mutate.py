@@ -7,6 +7,7 @@ import argparse
 import collections
 import os
 import random
+import re
 import resource
 import subprocess
 import sys
@@ -14,7 +15,7 @@ import tempfile
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from mutants import mutants_of
+from mutants import errors_in_c_of, mutants_of
 
 BUILD = Path(os.environ.get("BUILD", "build"))
 CC = os.environ.get("CC", "cc").split()
@@ -70,6 +71,41 @@ class Swarm:
         return self.outcomes[code]
 
 
+class CheckedSwarm:
+    """Gives eddy each version as a user would. Only an error in C or a warning of a leak counts as caught."""
+
+    def __init__(self, args, folder):
+        self.args, self.file = args, folder / args.file.name
+        self.reports, self.shown = collections.Counter(), collections.Counter()
+        ended = self.simulate(args.file.read_text())
+        if ended.returncode != 0 or f"warning: {self.file.name}" in ended.stdout:
+            sys.exit(f"{ended.stdout}{args.file} itself fails its swarm, or gets a warning")
+
+    def simulate(self, source):
+        self.file.write_text(source)
+        command = [(BUILD / "bin/eddy").resolve(), "sim", self.args.workload, self.file.name, "--swarm",
+                   "--seeds", self.args.seeds, "--minimise=false", "--jobs", "1"]
+        environment = {**os.environ, "XDG_CACHE_HOME": str(self.file.parent), "CFLAGS": "-w"}
+        return subprocess.run(command, cwd=self.file.parent, env=environment, text=True, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT)
+
+    def outcome(self, mutant):
+        output = self.simulate(mutant.source).stdout
+        kind = "errors" if "error in C: " in output else "leaks" if " again and again: " in output else None
+        if kind is None:
+            return REJECTED if "does not compile" in output else SURVIVED
+        is_named = re.search(rf"{re.escape(self.file.name)}:{mutant.line}\b", output)
+        self.reports[kind] += 1
+        if is_named or mutant.source.splitlines()[mutant.line - 1].strip() in output:
+            self.shown[kind] += 1
+        else:
+            print(f"# one of the {kind}, but its line is not shown: {mutant.name}", flush=True)
+        return CAUGHT
+
+    def summary(self):
+        return ", ".join(f"{self.shown[kind]} of {self.reports[kind]} {kind}" for kind in ("errors", "leaks"))
+
+
 def read_names(path):
     """Returns the names in a list, each with its reason: the next indented line, or None."""
     reasons, reason = {}, None
@@ -110,6 +146,7 @@ def parse_arguments():
     parser.add_argument("workload")
     parser.add_argument("node")
     parser.add_argument("--file", type=Path, help="the file to change [nodes/NODE.c]")
+    parser.add_argument("--errors-in-c", action="store_true", help="change references and formats, not the logic")
     parser.add_argument("--seeds", default="1..100", metavar="A..B", help="the seeds of each swarm [1..100]")
     parser.add_argument("--sample", type=int, metavar="N", help="run only N mutants, drawn at random")
     parser.add_argument("--sample-seed", type=int, default=1, metavar="N", help="the seed of that draw [1]")
@@ -125,7 +162,7 @@ def parse_arguments():
 def main():
     args = parse_arguments()
     reasons = read_names(args.expect) if args.expect else {}
-    mutants = list(mutants_of(args.file.read_text()))
+    mutants = list((errors_in_c_of if args.errors_in_c else mutants_of)(args.file.read_text()))
     chosen = choose(mutants, args)
     if not chosen:
         sys.exit(f"{args.file} has no such mutant")
@@ -134,7 +171,7 @@ def main():
         return 0
     outcomes = {}
     with tempfile.TemporaryDirectory() as folder:
-        swarm = Swarm(args, Path(folder))
+        swarm = (CheckedSwarm if args.errors_in_c else Swarm)(args, Path(folder))
         for mutant in chosen:
             outcomes[mutant.name] = swarm.outcome(mutant)
             if outcomes[mutant.name] == SURVIVED:
@@ -142,6 +179,8 @@ def main():
     counts = collections.Counter(outcomes.values())
     print(f"# {args.file}, {len(chosen)} of {len(mutants)} mutants:",
           ", ".join(f"{counts[outcome]} {outcome}" for outcome in (SURVIVED, CAUGHT, UNCHANGED, REJECTED)))
+    if args.errors_in_c:
+        print(f"# the changed line is shown for {swarm.summary()}")
     wrong = list(differences(reasons, mutants, outcomes)) if args.expect else []
     for difference in wrong:
         print(f"{args.expect}: this mutant {difference}", file=sys.stderr)

@@ -43,4 +43,5 @@ check 'only the named mutants run' has_line '2 of 7 mutants'
 check 'a caught mutant must leave the list' has_line 'but caught: .*never'
 check 'so must one that is gone' has_line 'no longer exists: gone'
 check 'the original must pass' says 1 'fails its swarm' tests/mutation/mutate.py unique-ids echo --seeds 1..2
+check 'errors in C are reported with their lines' says 0 'shown for 1 of 1 errors, 1 of 1 leaks' mutate --errors-in-c
 finish
