@@ -125,20 +125,10 @@ sends(const json_t *body)
 	needs_value(body);
 	notes(body, EVENT_SENT);
 	uses_all(body);
-	if (json_is_object(body))
+	if (json_typeof(body) == JSON_OBJECT)
 		return;
 	checked_error(
 	    "a body is no object", "%s() needs an object, but got %s.", called(), type_words(json_typeof(body)));
-	checked_error_end();
-}
-
-static void
-keeps_for_callback(const void *arg)
-{
-	if (arg == NULL || arg != checked_process.message)
-		return;
-	checked_error("a message is gone when its handler returns, so a callback cannot get it",
-	    "To answer later, keep the request with node_defer(), and its values with json_incref().");
 	checked_error_end();
 }
 
@@ -147,15 +137,14 @@ sets_timer(timer_fn *fn, const void *arg)
 {
 	if (fn == NULL)
 		refuse_null("function");
-	keeps_for_callback(arg);
+	checked_callback_note(arg);
 }
 
 static void
-asks(const char *dest, const json_t *body, const void *arg, bool wants_reply)
+asks(const char *dest, const json_t *body, bool wants_reply)
 {
 	needs(dest, "receiver");
 	sends(body);
-	keeps_for_callback(arg);
 	if (wants_reply)
 		checked_requests_ask(body);
 }

@@ -111,10 +111,11 @@ CHECKED_RETURNS(uint64_t, node_every, (struct node *n, int64_t ms, timer_fn *fn,
     (n, ms, fn, arg, drop), sets_timer(fn, arg))
 CHECKED_RETURNS(uint64_t, node_rpc,
     (struct node *n, const char *dest, json_t *body, int64_t ms, reply_fn *fn, void *arg, drop_fn *drop),
-    (n, dest, body, ms, fn, arg, drop), asks(dest, body, arg, fn != NULL))
+    (n, dest, body, ms, fn, arg, drop), asks(dest, body, fn != NULL), checked_callback_wrap(&fn, &arg, &drop))
 CHECKED_RETURNS(uint64_t, node_rpc_retry,
     (struct node *n, const char *dest, json_t *body, const struct retry *retry, reply_fn *fn, void *arg, drop_fn *drop),
-    (n, dest, body, retry, fn, arg, drop), needs_retry(retry), asks(dest, body, arg, true))
+    (n, dest, body, retry, fn, arg, drop),
+    needs_retry(retry), asks(dest, body, true), checked_callback_wrap(&fn, &arg, &drop))
 CHECKED_RETURNS(struct request *, node_defer, (struct node *n, const struct message *m), (n, m),
     needs_message(m), checked_requests_defer())
 CHECKED_VOID(request_reply, (struct request *request, json_t *body), (request, body), answers(request), sends(body))

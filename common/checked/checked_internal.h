@@ -124,6 +124,7 @@ void *checked_own_memory(size_t);
 enum event_kind {
 	EVENT_MADE,
 	EVENT_BORROWED,
+	EVENT_USED,
 	EVENT_STORED,
 	EVENT_INCREF,
 	EVENT_KEPT, /* with this one and all that follow, the program gives up a reference */
@@ -145,8 +146,13 @@ void checked_value_lend_text(const json_t *);
 void checked_history_add(struct block *, enum event_kind, const void *where);
 /* Notes where a block is freed, or ends with an error if it must not be. */
 void checked_history_end(struct block *);
-/* Returns the site at which the program has got a reference of its own, or NULL. `last` gets its last other use. */
-const char *checked_history_origin(const struct block *, const char **last);
+/* What is known of a block that has leaked. Each member is a site, or NULL. */
+struct origin {
+	const char *owned_at;  /* the program has got a reference of its own */
+	const char *stored_at; /* it has stored the value later, with another reference */
+	const char *met_at;    /* it has first had the value, which a library may have made */
+};
+struct origin checked_history_origin(const struct block *);
 /* Reports that a freed block is used, or freed again. */
 _Noreturn void checked_freed_error(const struct block *, enum event_kind use);
 
@@ -158,6 +164,13 @@ extern struct checked_failed_pack {
 	const char *site; /* NULL: there is none */
 	json_error_t error;
 } checked_failed_pack;
+
+/* callbacks.c: the running wrapper gets the argument of a callback. Ends with an error if that is a message. */
+void checked_callback_note(const void *arg);
+/* Does the same for an RPC, and replaces all three, so that a reply is retired when its callback returns. */
+void checked_callback_wrap(reply_fn **, void **arg, drop_fn **);
+/* Returns the site that has last given a callback this address, or NULL. */
+const char *checked_callback_site(const void *arg);
 
 /* crashes.c: catches fatal signals. */
 void checked_crashes_begin(void);

@@ -76,7 +76,7 @@ checked_on_bad_access(const char *kind, void *address)
 	size_t size = 0;
 
 	if (block != NULL && block->is_freed)
-		checked_freed_error(block, EVENT_BORROWED);
+		checked_freed_error(block, EVENT_USED);
 	check_beyond_state(address);
 	if (address != NULL)
 		region = checked_process.sanitizer->locate(address, name, sizeof(name), &start, &size);
@@ -91,6 +91,7 @@ checked_on_bad_access(const char *kind, void *address)
 	} else {
 		checked_error(title_of(kind), "AddressSanitizer calls this %s.", kind);
 	}
+	checked_error_at(checked_callback_site(start != NULL ? start : address), "got its address for a callback");
 	checked_error_end();
 }
 
@@ -102,7 +103,7 @@ checked_read(const void *address)
 	char byte;
 
 	if (block != NULL && block->is_freed)
-		checked_freed_error(block, EVENT_BORROWED);
+		checked_freed_error(block, EVENT_USED);
 	if (address != NULL)
 		copy(&byte, address, 1);
 }
@@ -110,7 +111,7 @@ checked_read(const void *address)
 void
 checked_on_undefined(const char *message, const char *file, unsigned line)
 {
-	checked_error("an index or a number is out of range", "%s.", message);
+	checked_error("an operation is undefined in C", "%s.", message);
 	checked_error_end_at(checked_site_new(file, line));
 }
 

@@ -20,8 +20,9 @@ struct search {
 
 /* The blocks that have leaked from one line. */
 struct leak {
-	const char *site, *stored_at;
-	void *frame; /* of malloc(), if there is no site */
+	struct origin origin;
+	const char *site; /* the best one of these */
+	void *frame;      /* of malloc(), if there is no site */
 	bool is_value;
 	size_t count;
 };
@@ -127,12 +128,16 @@ warn(const struct leak *leak)
 
 	if (site == NULL)
 		return;
-	if (leak->stored_at != NULL) {
-		buffer_printf(&stored, ", and %s() at ", checked_site_function(leak->stored_at));
-		checked_site_write(&stored, leak->stored_at);
+	if (leak->origin.stored_at != NULL) {
+		buffer_printf(&stored, ", and %s() at ", checked_site_function(leak->origin.stored_at));
+		checked_site_write(&stored, leak->origin.stored_at);
 		buffer_append_string(&stored, " only adds another");
 	}
-	if (leak->is_value)
+	if (leak->is_value && leak->origin.owned_at == NULL)
+		checked_warn("leak", site, site,
+		    "values leak again and again: nothing frees a value that %s() handles here",
+		    checked_site_function(site));
+	else if (leak->is_value)
 		checked_warn("leak", site, site,
 		    "values leak again and again: nothing gives up the reference from %s()%s",
 		    checked_site_function(site), buffer_string(&stored));
@@ -145,11 +150,12 @@ warn(const struct leak *leak)
 static void
 count_leak(struct leak leaks[LINES_MAX], const struct block *block)
 {
-	struct leak found = {.is_value = block->kind == BLOCK_VALUE};
+	struct leak found = {.origin = checked_history_origin(block), .is_value = block->kind == BLOCK_VALUE};
 
+	found.site = found.origin.owned_at != NULL ? found.origin.owned_at : found.origin.met_at;
 	if (block->kind == BLOCK_OTHER)
 		found.frame = checked_heap_caller(block->start, false);
-	else if ((found.site = checked_history_origin(block, &found.stored_at)) == NULL)
+	else if (found.site == NULL)
 		return;
 	for (struct leak *leak = leaks; leak < leaks + LINES_MAX; leak++) {
 		if (leak->count == 0)

@@ -41,7 +41,7 @@ take_bsd(void *cookie, const char *bytes, int length)
 	return (int)take(cookie, bytes, (size_t)length);
 }
 
-#define open_own() fwopen(NULL, take_bsd)
+#define open_own() funopen(NULL, NULL, take_bsd, NULL, NULL)
 #endif
 
 void

@@ -133,8 +133,8 @@ void *
 checked_heap_caller(void *block, bool of_free)
 {
 	const struct checked_sanitizer *sanitizer = checked_process.sanitizer;
-	void *frames[2];
-	int thread;
+	void *frames[2] = {0};
+	int thread = 0;
 
 	if ((of_free ? sanitizer->freed_at : sanitizer->allocated_at)(block, frames, 2, &thread) < 2)
 		return NULL;

@@ -153,7 +153,7 @@ leave_program(struct node *node, size_t before)
 	if (node->output.length > before)
 		sent = checked_blocks_find_freed(buffer_string(&node->output) + before, node->output.length - before);
 	if (sent != NULL)
-		checked_freed_error(sent, EVENT_BORROWED);
+		checked_freed_error(sent, EVENT_USED);
 	checked_output_end();
 }
 

@@ -35,7 +35,7 @@ end_site(void)
 static _Noreturn void
 print_and_abort(void)
 {
-	dprintf(STDERR_FILENO, "%s", buffer_string(&report));
+	dprintf(STDERR_FILENO, "\n%s", buffer_string(&report)); /* the program may have begun a line */
 	signal(SIGABRT, SIG_DFL);
 	abort();
 }

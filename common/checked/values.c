@@ -49,13 +49,13 @@ drop_event(struct history *history)
 		history->events[i] = history->events[i + 1];
 }
 
-/* Borrowing changes nothing, so it counts only as the way in which the program first met a value. */
+/* Borrowing and using change nothing, so they count only as the way in which the program first met a value. */
 void
 checked_history_add(struct block *block, enum event_kind kind, const void *where)
 {
 	struct history *history;
 
-	if (block == NULL || (kind == EVENT_BORROWED && block->history != NULL))
+	if (block == NULL || ((kind == EVENT_BORROWED || kind == EVENT_USED) && block->history != NULL))
 		return;
 	if (block->history == NULL)
 		block->history = checked_own_memory(sizeof(*block->history));
@@ -90,17 +90,22 @@ checked_history_end(struct block *block)
 		checked_frames(history->freed_from, FREE_FRAMES);
 }
 
-const char *
-checked_history_origin(const struct block *block, const char **last)
+struct origin
+checked_history_origin(const struct block *block)
 {
-	const struct event *origin = find_event(block->history, EVENT_INCREF);
+	struct origin origin = {0};
 
-	if (origin == NULL && (origin = find_event(block->history, EVENT_MADE)) == NULL)
-		return NULL;
-	for (const struct event *event = origin; event < block->history->events + block->history->count; event++)
-		if (event->kind == EVENT_STORED)
-			*last = event->where;
-	return origin->where;
+	for (int i = 0; block->history != NULL && i < block->history->count; i++) {
+		const struct event *event = &block->history->events[i];
+
+		if (event->kind == EVENT_MADE || event->kind == EVENT_INCREF)
+			origin = (struct origin){.owned_at = event->where};
+		else if (event->kind == EVENT_STORED)
+			origin.stored_at = event->where;
+		if (i == 0 && block->kind == BLOCK_VALUE && event->kind < EVENT_KEPT)
+			origin.met_at = event->where;
+	}
+	return origin;
 }
 
 /* ---- errors ------------------------------------------------------------------- */
@@ -111,6 +116,7 @@ tell_history(const struct history *history)
 	static const char *const words[] = {
 	    [EVENT_MADE] = "made it",
 	    [EVENT_BORROWED] = "only borrowed it",
+	    [EVENT_USED] = "used it",
 	    [EVENT_STORED] = "stored it, with a new reference",
 	    [EVENT_INCREF] = "added a reference",
 	    [EVENT_KEPT] = "took over a reference, until the node ends",
@@ -147,7 +153,7 @@ void
 checked_freed_error(const struct block *block, enum event_kind use)
 {
 	const struct history *history = block->history;
-	const char *rule = has_given_up(history)
+	const char *rule = use >= EVENT_DECREF || has_given_up(history)
 			       ? "Each reference may be given up only once, and a borrowed one not at all. Sending, "
 				 "\"o\" in json_pack() and the functions with _new take one over."
 			       : "A borrowed value lasts only as long as the message or the value that contains it. "
@@ -201,7 +207,10 @@ live_block(const json_t *value, enum event_kind use)
 void
 checked_value_use(const json_t *value)
 {
-	live_block(value, EVENT_BORROWED);
+	struct block *block = live_block(value, EVENT_USED);
+
+	if (checked_process.call != NULL)
+		checked_history_add(block, EVENT_USED, checked_process.call);
 }
 
 static void
@@ -211,7 +220,7 @@ use_nested(json_t *value, int depth)
 	json_t *item;
 	size_t i;
 
-	if (live_block(value, EVENT_BORROWED) == NULL)
+	if (live_block(value, EVENT_USED) == NULL)
 		return;
 	if (depth == NESTING_MAX) {
 		checked_error(

@@ -61,8 +61,8 @@ checked_warnings_begin(void)
 		trouble_err("a temporary file");
 }
 
-bool
-checked_warnings_take(const char *line, size_t length)
+static bool
+collect(const char *line, size_t length)
 {
 	const char *prefix = begins(line, length, CHECKED_WARNING) ? CHECKED_WARNING : CHECKED_WITHDRAWAL;
 	const size_t head = strlen(prefix) + CHECKED_KEY_LENGTH;
@@ -76,6 +76,16 @@ checked_warnings_take(const char *line, size_t length)
 		dprintf(fileno(collected), "%.*s\n", (int)(length < WARNING_BYTES ? length : WARNING_BYTES), line);
 	}
 	return true;
+}
+
+/* The program may have begun the line with text of its own. */
+bool
+checked_warnings_take(const char *line, size_t length)
+{
+	for (const char *at = line, *end = line + length; at < end; at++)
+		if (*at == CHECKED_WARNING[0] && collect(at, (size_t)(end - at)))
+			return at == line;
+	return false;
 }
 
 static int

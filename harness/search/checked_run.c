@@ -12,9 +12,13 @@
 #include "harness/run/budget.h"
 #include "harness/run/failure.h"
 
-/* A brief check may do the work of so many events and starts of nodes. */
-#define BRIEF_EVENTS 6000
-#define BRIEF_STARTS 25
+/* A brief check does the work of so many events. A larger cluster gets fewer, since each process has its own costs. */
+#define BRIEF_EVENTS 10000
+#define BRIEF_NODES  5
+
+/* So many seeds at the beginning of a sweep are checked even if they pass. The tracer starts a checked build slowly. */
+#define FIRST_SEEDS        3
+#define FIRST_TRACED_SEEDS 1
 
 #define SUSPECT_TURN_S 2 /* after such a turn, the plain run shows whether the node hangs */
 
@@ -62,12 +66,13 @@ try_in_child(void *test)
 static enum trial
 try_run(const struct options *o, enum checked_extent extent)
 {
+	const size_t nodes = (size_t)o->test.cluster.node_count;
 	struct test_options test = o->test;
 	int status;
 
 	test_silence(&test, TEST_NEEDS_VERDICT);
 	if (extent == CHECK_BRIEFLY)
-		test.work_limit = budget_work(&test, BRIEF_EVENTS, (size_t)MAX(BRIEF_STARTS, test.cluster.node_count));
+		test.work_limit = budget_work(&test, BRIEF_EVENTS * BRIEF_NODES / MAX(BRIEF_NODES, nodes), nodes);
 	status = in_child_run(try_in_child, &test, true);
 	if (status == IN_CHILD_LATE)
 		return TRIAL_PASSED;
@@ -147,6 +152,14 @@ checked_run_choose(struct options *o, enum checked_extent extent)
 		o->test.cluster.node.turn_limit_s = c.checked.test.cluster.node.turn_limit_s;
 	}
 	return outcome;
+}
+
+enum checked_extent
+checked_run_extent(const struct options *sweep, uint64_t seed)
+{
+	const uint64_t count = server_is_traced(&sweep->test.cluster.node) ? FIRST_TRACED_SEEDS : FIRST_SEEDS;
+
+	return seed - sweep->test.seed < count ? CHECK_BRIEFLY : CHECK_NOTHING;
 }
 
 void

@@ -7,8 +7,6 @@
 
 #include "harness/options/options.h"
 
-#define CHECKED_SEEDS 3 /* the first so many of a sweep are checked even if they pass */
-
 enum checked_extent {
 	CHECK_NOTHING,
 	CHECK_BRIEFLY, /* the beginning of a long run, and all of any other */
@@ -20,6 +18,9 @@ enum checked_outcome {
 	CHECKED_PARTLY, /* it has passed as far as it was tried */
 	CHECKED_FAILS,
 };
+
+/* Returns how much of a seed in a sweep is checked before it has failed. */
+enum checked_extent checked_run_extent(const struct options *sweep, uint64_t seed);
 
 /* After CHECKED_FAILS the options are those of the checked run, and must stay in their place. */
 enum checked_outcome checked_run_choose(struct options *, enum checked_extent);

@@ -100,7 +100,7 @@ run_seed(void *arg, uint64_t seed, struct workers_figures *figures)
 
 	if (!shown_run_init(&shown, &one, SHOWN_SWEEP))
 		return EXIT_ARGUMENTS;
-	shown_run_do_checked(&shown, seed - sweep->options->test.seed < CHECKED_SEEDS ? CHECK_BRIEFLY : CHECK_NOTHING);
+	shown_run_do_checked(&shown, checked_run_extent(sweep->options, seed));
 	figures->messages = run->net.all.received;
 	figures->late = run->late > 0;
 	figures->silent = value_get(value_get(run->results, "workload"), SILENCE_KEY) != NULL;

@@ -3,7 +3,7 @@
 # `make bench PARTS=paired`: guards against getting slower than an earlier commit. Both builds do the same job at the
 # same time and on the same processor, so that a noisy machine is as slow for one as for the other. Prints Markdown.
 #
-#	BASELINE=COMMIT		another commit for all rows but `verdicts`. Each is built in build/baseline/ once
+#	BASELINE=COMMIT		another commit for all rows but `verdicts` and `checked`; built once, in build/baseline/
 #	ROUNDS=4		a row that misses its limit is measured again, up to so many times in all
 #	ROWS='NAME...'		only these rows, which are the functions row_NAME below
 #
@@ -135,6 +135,23 @@ row_verdicts() {
 	verdict 0.95 5b kafka
 }
 
+# ---- the tutorial -----------------------------------------------------------------
+
+# Its passing commands compile a C file, and now also make and run a checked build.
+row_checked() {
+	local limit=2 n=nodes
+
+	export XDG_CACHE_HOME=$scratch/cache
+	compare 'one echo node' 0 run sim echo $n/echo.c --node-count 1
+	compare '100 seeds with kills' 0 run sim unique-ids $n/unique-ids.c --node-count 3 --nemesis kill,partition,clock \
+		--seeds 1..100
+	compare '25 nodes' 0 run sim broadcast $n/broadcast-plain.c --node-count 25 --rate 100 --latency 100 --time-limit 20
+	compare 'a log' 0 run sim kafka $n/kafka-plain.c --node-count 2 --rate 50 --time-limit 5 --strict
+	can_trace || return 0
+	compare 'the shortest challenge' 0 run glomers 1 $n/echo.c --out STORE
+	compare 'three challenges' 0 run glomers 6 $n/txn-rw-register-plain.c --out STORE
+}
+
 # ---- all of them ------------------------------------------------------------------
 
 # against COMMIT ROW...: prints a table with those of the rows that are wanted.
@@ -165,3 +182,4 @@ for name in ${ROWS:-}; do
 done
 against "${BASELINE:-0ac77010}" c go python node kills cooperative linked pages real checkers
 against 2e411051 verdicts
+against 70c6e5df checked

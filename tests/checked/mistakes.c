@@ -33,6 +33,12 @@ read_reply(struct node *n, const struct message *reply, void *arg)
 }
 
 static void
+keep_reply(struct node *n, const struct message *reply, void *state)
+{
+	((struct state *)state)->message = reply;
+}
+
+static void
 write_value(struct node *n, void *value)
 {
 	task_kv_write(n, LIN_KV, json_true(), value, 100);
@@ -80,6 +86,14 @@ MISTAKE(keeps_message)
 	if (s->message != NULL)
 		node_reply_type(n, s->message, "echo_ok"); /* named */
 	s->message = m;
+}
+
+/* error: a message was used after */
+MISTAKE(keeps_reply)
+{
+	if (s->message != NULL)
+		s->value = s->message->body; /* named */
+	node_rpc(n, LIN_TSO, json_pack("{s:s}", "type", "ts"), 100, keep_reply, s, NULL);
 }
 
 /* error: json_auto_t gave up a reference */
@@ -240,7 +254,7 @@ MISTAKE(passes_local)
 {
 	int counter = 0;
 
-	node_after(n, 1, count_up, &counter, NULL);
+	node_after(n, 1, count_up, &counter, NULL); /* named */
 }
 
 /* error: a NULL pointer was used */
@@ -271,6 +285,7 @@ MISTAKE(asserts)
 /* error: node_peer() got the index -1 */
 MISTAKE(no_peer)
 {
+	fputs("no newline", stderr);
 	s->text = node_peer(n, node_find(n, m->src)); /* named */
 }
 
@@ -327,6 +342,13 @@ MISTAKE(leaks_argument)
 	node_after(n, 1, count_up, calloc(1, sizeof(int)), free); /* named */
 }
 
+/* warning: values leak again and again */
+MISTAKE(leaks_from_library)
+{
+	fputs("no newline", stderr);
+	json_object_size(node_error_body(ERROR_ABORT, "no")); /* named */
+}
+
 /* warning: got NULL in place of an array */
 MISTAKE(stores_into_null)
 {
@@ -360,6 +382,7 @@ handle_echo(struct node *n, const struct message *m)
 	TRY(keeps_text);
 	TRY(keeps_src);
 	TRY(keeps_message);
+	TRY(keeps_reply);
 	TRY(sends_automatic);
 	TRY(sends_twice);
 	TRY(forwards_body);
@@ -395,6 +418,7 @@ handle_echo(struct node *n, const struct message *m)
 	TRY(leaks_value);
 	TRY(leaks_text);
 	TRY(leaks_argument);
+	TRY(leaks_from_library);
 	TRY(stores_into_null);
 	TRY(too_many);
 	TRY(never_answers);

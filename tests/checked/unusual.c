@@ -61,7 +61,8 @@ formats(const struct state *s, const struct message *m)
 	char *text;
 
 	json_decref(json_pack("[i,i,b,f,I,I,n]", GREEN, s->bits, m != NULL, 1.0F, sizeof(id), m->msg_id));
-	json_decref(json_pack("{s+:s#+%, s:s?, s:o*}", "a", "b", bytes, 2, bytes + 2, (size_t)0, "c", NULL, "d", NULL));
+	json_decref(
+	    json_pack("{s+:s#+%, s:s?, s:o*}", "a", "b", bytes, 2, bytes + 2, (size_t)0, "c", NULL, "d", (void *)0));
 	json_decref(json_pack("[iiiiiiiiiiiiiiii iiiiiiiiiiiiiiii o]", FOUR(FOUR(1)), FOUR(FOUR('a')), json_array()));
 	json_decref(json_pack(s->bits == 0 ? "[i]" : "[i,i]", 1, 2));
 	json_decref(json_pack("[O]", json_object_get(m->body, "absent"))); /* NULL, as expected */

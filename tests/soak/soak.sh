@@ -19,6 +19,7 @@
 #   traced        that swarms find each race of tests/races/, and that right threads and SQLite pass
 #   gallery       that the right nodes pass 2,000 seeds of each run of the gallery
 #   mutation      that a swarm catches each mutant of the nodes in tests/mutation/survivors/, or their list says why not
+#   checked       that all our C is clean in the checked build
 #   upkeep        the checks that have make targets of their own, and the first commands on a fresh Debian 12
 #   debian-13     the packages and the tarball in a fresh Debian 13, as root
 #   emscripten    that the playground has the native hashes with the emscripten of Debian 13, as root
@@ -165,6 +166,8 @@ part_mutation() {
 
 	workload=$("$build/bin/eddy" cases --list --no-broken | awk -v node="$1" '$2 == node { print $1; exit }')
 	check "the mutants of $1" tests/mutation/mutate.py "$workload" "$1" --expect "tests/mutation/survivors/$1"
+	check "its errors in C" tests/mutation/mutate.py "${1%-plain}" "$1" --errors-in-c --seeds 1..10 \
+		--expect "tests/mutation/errors-in-c/$1"
 	finish
 }
 
@@ -183,6 +186,8 @@ part_upkeep() {
 
 part_debian_13() { tests/more/release/packages.sh 13; }
 part_emscripten() { tests/debian/playground.sh; }
+part_checked() { SEEDS=3 tests/checked/clean.sh; }
+
 part_image() { tests/debian/image.sh; }
 
 # ---- all of them ----------------------------------------------------------------
@@ -192,7 +197,7 @@ list_parts() {
 	printf '%s\n' debian-13 emscripten image always first-command availability memory out-of-memory traced/{races,files,disk}
 	printf '%s\n' libraries/{etcd,hashicorp} servers survival/{real,traced,cooperative,linked}
 	tests/soak/databases.sh --list | sed 's,^,databases/,'
-	echo exercises
+	printf '%s\n' exercises checked
 	nodes | sed 's, ,/,; s,^,swarm/,'
 	printf '%s\n' tests/mutation/survivors/* | sed 's,.*/,mutation/,'
 	gallery_parts | sed 's,^,gallery/,'

@@ -94,6 +94,8 @@ check 'processes may have them' eddy build globals/echo.c
 check 'no compiler' says 255 'needs a C compiler' env CC=no-such-compiler eddy build echo.c
 check 'no library' says 255 libeddy-node-dev copied_alone
 check 'a C file is built for --bin' env XDG_CACHE_HOME="$scratch/cache" eddy test -w echo --bin echo.c --time-limit 1
+mkdir slip && sed 's/s:O/s:o/' echo.c >slip/echo.c
+check 'and gets a checked build' says 255 'echo\.c:[0-9]+: json_pack.. took over' eddy sim echo slip/echo.c --minimise-budget 0
 check 'no temporary file is left' test -z "$(ls -A "$TMPDIR")"
 
 # ---- cases and --junit ------------------------------------------------------

@@ -121,6 +121,14 @@ def test_a_c_file_is_built_again(page: Page) -> None:
         equal((page.events(), page.each("#problem")), (clicks, []))
 
 
+def test_an_error_in_c_shows_its_line(page: Page) -> None:
+    written("set.c", GOSSIP_ONCE.replace('"{s:O}", "element"', '"{s:o}", "element"'))
+    with page.playing("-w", "g-set", "--node", "./set.c", *QUIET):
+        page.ask("n0", "add")
+        contains(page.verdict(), "fails")
+        page.await_text("body", "set.c:8: node_unpack() only borrowed it")
+
+
 def test_a_reload_loses_nothing(page: Page) -> None:
     def shown() -> list[Any]:
         return [page.verdict(), page.events(), page.now(), page.each("#speed", "value"), page.text("#actions, #message")]
