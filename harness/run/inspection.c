@@ -66,6 +66,17 @@ recovery_ns(const struct generator *g)
 }
 
 /* Only a new low counts, so that nodes whose answers go back and forth come to an end. */
+static bool
+is_new_low(uint64_t *least, uint64_t amount)
+{
+	const bool is_lower = amount < *least;
+
+	if (is_lower || *least == 0)
+		*least = amount;
+	return is_lower;
+}
+
+/* The errors may grow in spite of progress, if a node answers what it has rejected before. The questions do not. */
 static void
 note_progress(struct inspection *in, const struct generator *g)
 {
@@ -73,10 +84,10 @@ note_progress(struct inspection *in, const struct generator *g)
 
 	for (size_t i = 0; i < in->review.error_count; i++)
 		wrong += in->review.errors[i].count;
-	if (wrong < in->least_wrong)
+	if (is_new_low(&in->least_wrong, wrong))
 		in->progressed = generator_elapsed(g);
-	if (wrong < in->least_wrong || in->least_wrong == 0)
-		in->least_wrong = wrong;
+	if (is_new_low(&in->least_open, wrong > 0 ? in->review.question_count : 0))
+		in->progressed = generator_elapsed(g);
 }
 
 static void
@@ -106,7 +117,7 @@ inspection_prepare(struct inspection *in, struct generator *g, bool has_failed)
 	in->options = run_check_options(o);
 	in->options.nodes = o->cluster.nodes;
 	in->has_failed = has_failed;
-	in->least_wrong = 0;
+	in->least_wrong = in->least_open = 0;
 	in->only_missing = has_failed || o->schedule.inspects == INSPECTS_MISSING;
 	in->patience_ns = calm_begin(&in->options).settle_ns * (is_simulated ? SIMULATED_PATIENCE : 1);
 	in->due = generator_elapsed(g);
@@ -284,14 +295,20 @@ ask(struct generator *g, struct worker *worker, const struct question *question)
 	generator_invoke(g, generator_take(g, generator_place_of(g, worker)), &next, false);
 }
 
-/* A node that fails one question is spared the others of that round, since each might take as long as a time-out. */
+/*
+ * A node that fails one question is spared the others of that round, since each might take as long as a time-out. But a
+ * mere rejection does not end the round at the deadline, which must see any progress.
+ */
 void
 inspection_learn(struct generator *g, const struct worker *worker, const struct op *op)
 {
+	struct inspection *in = g->inspection;
+
 	if (op->type == OP_OK)
 		return;
-	g->inspection->silent = op->node;
-	g->inspection->next[worker->node] = g->inspection->asked;
+	in->silent = op->node;
+	if (op->type != OP_FAIL || op->timed_out || in->review.error_count == 0 || in->due < in->deadline)
+		in->next[worker->node] = in->asked;
 }
 
 bool

@@ -45,7 +45,8 @@ struct inspection {
 	int64_t due, pause_ns; /* when the present round begins, and the pause that it has waited for */
 	int64_t deadline;      /* a round from then on that gets no further is the last one */
 	uint64_t least_wrong;  /* the least that was wrong since the last review without an error; 0: nothing */
-	int64_t progressed;    /* when that has last fallen */
+	uint64_t least_open;   /* the same for its questions */
+	int64_t progressed;    /* when either has last fallen */
 	enum {
 		DOUBT_NONE,
 		DOUBT_OPEN,        /* an error has outlasted the recovery */

@@ -92,7 +92,7 @@ check 'unless that is asked for' says 1 'The counter went back' short --strict -
 copy g-counter 's/theirs > counter->counts\[i\]/strcmp(node_peer(n, i), m->src) == 0/; s/<assert.h>/&\n#include <string.h>/'
 check 'a swarm asks a copy of ours for it' finds nonmonotonic-read
 sed -i '/\.about = /d' "$node"
-check 'also a copy without a record' finds nonmonotonic-read
+check 'a copy without a record needs the flags' finds nonmonotonic-read -c monotonic-reads --nemesis partition,slow
 
 copy g-counter 's/(define GOSSIP_MS +)300/\125000/'
 check 'a slow counter is late' says 1 'The counter is late.* caught up by 2[4-7]\.' unwrapped short
