@@ -23,7 +23,7 @@ cat >suite <<'END'
 . tests/parts.sh
 list_parts() { printf 'p/%s\n' 0 1 2 3 4; }
 part_p() {
-	[ "$1" != "${HANGS:-}" ] || sleep 100000
+	[ "$1" != "${HANGS:-}" ] || { touch hanging && sleep 100000; }
 	check "part $1" test "$1" != "${FAILS:-}"
 	finish
 }
@@ -44,6 +44,14 @@ each_group_comes_first() {
 	return 1
 }
 
+stopped() {
+	rm -f hanging
+	HANGS=2 .ci/run a &
+	until [ -e hanging ]; do kill -0 $! && sleep 0.1 || return; done
+	kill $!
+	wait $!
+}
+
 check 'with enough time, all groups run' says 0 '^6 passed, 0 failed$' .ci/run
 check 'without any, only the core runs' says 0 '^3 passed, 0 failed, 3 skipped$' env CI_BUDGET_S=0 .ci/run
 check 'and the groups are named' has_line '^skipped these groups .*: \.ci/run [abc] [abc] [abc]$'
@@ -54,6 +62,8 @@ done
 check 'a group that hangs fails' says 1 '^FAILED +a:test-more: stopped at its limit' \
 	env HANGS=2 CI_GROUP_LIMIT_S=2 .ci/run a b
 check 'and the next one still runs' has_line '^---- b:test-more$'
+check 'a run that is stopped fails' says 1 '^1 passed, 1 failed$' stopped
+check 'and names the part that was running' has_line '^FAILED +p/2: stopped$'
 check 'a group by its name' says 0 '^2 passed, 0 failed$' .ci/run b
 check 'a suite' says 0 '^3 passed, 0 failed$' .ci/run test-more
 check 'parts of several suites' says 0 '^4 passed, 0 failed$' .ci/run 0 'p/[13]'
