@@ -48,6 +48,7 @@ simulate() {
 # run_seed WORKLOAD MISTAKE FLAGS: the run is minimised, unless the flags forbid it: that may be slow, or lead to
 # another mistake.
 run_seed() {
+	rm -f "$scratch/minimised"
 	# shellcheck disable=SC2086 # flags that are words
 	simulate -w "$1" --seed 1 --node-count 1 --rate 20 --time-limit 2 --minimise-work 2 --jobs 1 \
 		--scenario "$scratch/minimised" $3 --cooperative --turn-limit 600 --bin tests/causes/usual.py -- "$2" "$1"
