@@ -9,8 +9,8 @@
 #include "recipe.h"
 #include "watched.h"
 
-/* These override Cargo.toml. */
-#define DEBUG "CARGO_PROFILE_DEV_DEBUG=true CARGO_PROFILE_DEV_STRIP=false CARGO_PROFILE_DEV_OPT_LEVEL=0"
+/* These override Cargo.toml. Its opt-level stays, since it may make a slow program much faster to test. */
+#define DEBUG "CARGO_PROFILE_DEV_DEBUG=true CARGO_PROFILE_DEV_STRIP=false"
 
 struct choice {
 	int count;         /* of the binaries that the source may mean */

@@ -21,6 +21,7 @@
 #include "harness/report/junit.h"
 #include "harness/run/registry.h"
 #include "harness/search/showing.h"
+#include "launcher.h"
 #include "submission.h"
 #include "track.h"
 
@@ -269,7 +270,7 @@ grade(struct submission *s, const struct arguments *a)
 static int
 glomers(struct submission *s, const struct arguments *a)
 {
-	const struct entrant entrant = {.submission = s,
+	struct entrant entrant = {.submission = s,
 	    .bin = a->bin,
 	    .arguments = a->program,
 	    .real = a->real,
@@ -280,6 +281,7 @@ glomers(struct submission *s, const struct arguments *a)
 
 	if (entrant.bin == NULL)
 		errx(EXIT_ARGUMENTS, "this needs your program: " TRACK_USAGE);
+	launcher_prepare(&entrant, a->stage);
 	if (!home_is_maelstrom())
 		s->eddy = os_arguments[0]; /* the commands that runs print begin as the user's did */
 	return track_mark(&entrant, a->stage);
@@ -403,20 +405,57 @@ names_challenge(const char *word)
 	return isdigit((unsigned char)word[0]) && strpbrk(word, "/.") == NULL;
 }
 
-/* As read_flags(), but the -m of `python3 -m module` stays among the other words: the parser sees a stand-in. */
+/* Returns the flag of `eddy glomers` that a word gives or abbreviates, or NULL. */
+static const struct command_flag *
+glomers_flag(const char *word)
+{
+	const size_t length = strcspn(word, "=");
+
+	for (const struct command_flag *flag = flags; word[0] == '-' && length >= 2 && flag->name != NULL; flag++)
+		if ((flag->kind == FLAG_HELP || (flag->subcommands & GLOMERS) != 0) &&
+		    (word[1] == '-' ? strncmp(flag->name, word + 2, length - 2) == 0
+				    : length == 2 && word[1] == flag->letter))
+			return flag;
+	return NULL;
+}
+
+/*
+ * Hides the flags of a launcher (launcher.h) from the parser: they get a + in place of their first dash. They stand
+ * between it and its script or module, and are unknown to eddy, or a second --bin. Returns them.
+ */
+static struct shell_words
+hide_launcher_flags(char **word)
+{
+	struct shell_words hidden = {0};
+	const char *program = NULL;
+
+	for (; *word != NULL && strcmp(*word, "--") != 0 && hidden.count < SHELL_WORDS_MAX; word++) {
+		const struct command_flag *flag = glomers_flag(*word);
+		const bool is_bin = flag != NULL && strcmp(flag->name, "bin") == 0;
+
+		if (flag != NULL && !is_bin)
+			word += flag->kind == FLAG_VALUE && strchr(*word, '=') == NULL && word[1] != NULL;
+		else if (program == NULL)
+			program = **word != '-' && !names_challenge(*word) ? *word : NULL;
+		else if (folder_type(*word) == S_IFREG || program_is_module_flag(program, word[-1]))
+			break;
+		else if (**word == '-' && (program_is_in_path(program) || program_is_module_flag(program, *word)))
+			hidden.items[hidden.count++] = *word;
+	}
+	for (int i = 0; i < hidden.count; i++)
+		hidden.items[i][0] = '+';
+	return hidden;
+}
+
+/* As read_flags(), but the flags of a launcher stay among the other words. */
 static char **
 read_glomers_flags(struct arguments *a, int argc, char *argv[])
 {
-	static char stand_in[] = "m", module_flag[] = "-m";
-	char **words;
+	const struct shell_words hidden = hide_launcher_flags(argv + 1);
+	char **words = read_flags(a, argc, argv, glomers_usage, NULL);
 
-	for (int i = 1; i < argc; i++)
-		if (program_is_module_flag(argv[i - 1], argv[i]))
-			argv[i] = stand_in;
-	words = read_flags(a, argc, argv, glomers_usage, NULL);
-	for (int i = 1; i < argc; i++)
-		if (argv[i] == stand_in)
-			argv[i] = module_flag;
+	for (int i = 0; i < hidden.count; i++)
+		hidden.items[i][0] = '-';
 	return words;
 }
 

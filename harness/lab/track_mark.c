@@ -24,6 +24,7 @@
 #include "harness/report/junit.h"
 #include "harness/report/screen.h"
 #include "harness/vtime/vtime.h"
+#include "launcher.h"
 #include "track.h"
 
 struct marking {
@@ -43,7 +44,7 @@ struct mark {
 	int count;
 	struct track_run ours; /* without a folder if our node has not run yet */
 	bool valid;            /* all runs are */
-	bool lacks_verdict;    /* the last run has reached the limit on messages */
+	bool lacks_verdict;    /* the last run has reached the limit on messages, or has not started the program */
 	bool at_a_glance;      /* it has failed in its first seconds */
 	const char *why;       /* it has failed; NULL: it has passed */
 };
@@ -129,7 +130,7 @@ mark_challenge(struct marking *m, const struct challenge *challenge, bool with_o
 			*run = track_run_settle(m->entrant, trial->run, run);
 		not_simulated = run->not_simulated;
 		mark.valid = run->results != NULL && run->status == 0;
-		mark.lacks_verdict = track_lacks_verdict(trial, run);
+		mark.lacks_verdict = track_lacks_verdict(trial, run) || launcher_has_failed(m->entrant, run);
 		mark.why =
 		    mark.valid ? track_missed(m->arena, trial->run, run->results) : outcome_words(m->arena, trial, run);
 	}
@@ -387,6 +388,8 @@ mark_one(struct marking *m, const struct challenge *challenge)
 	print_verdict(m, challenge, &mark);
 	if (last->timed_out || track_has_too_many_messages(last))
 		printf("T%s.\n", mark.why + 1);
+	if (launcher_has_failed(m->entrant, last))
+		puts("The program may never have run. Nodes start in another directory, so name its built file.");
 	if ((found = review(m, challenge, &mark, "")) != NULL) {
 		c_review_print(m->entrant->submission, found);
 		return mark.why == NULL;

@@ -312,6 +312,8 @@ write_crash(const struct store *store, const struct run *run, struct buffer *err
 	value_put_string(&arena, map, "by-itself",
 	    value_bool(mishap->ending.kind == ENDING_EXITED || mishap->ending.kind == ENDING_SIGNALLED));
 	value_put_string(&arena, map, "hung", value_bool(ending_is_endless_turn(mishap->ending.kind)));
+	if (mishap->ending.kind == ENDING_NOT_STARTED)
+		value_put_string(&arena, map, "not-started", &value_true);
 	value_put_string(&arena, map, "operations", value_int(&arena, (int64_t)run->history.count));
 	json_write(&text, map);
 	buffer_append_char(&text, '\n');

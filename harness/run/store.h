@@ -8,7 +8,7 @@
  *
  * A run that crashed has STORE_CRASH in place of results: {"node": its name or null, "how": one line for people,
  * "by-itself": whether the node exited or died of a signal, "hung": whether a simulated turn did not end,
- * "operations": how many lines the history has}.
+ * "operations": how many lines the history has}. It also has "not-started" if the system could not start the node.
  */
 #ifndef STORE_H
 #define STORE_H
