@@ -230,14 +230,15 @@ def documented():
 
 
 def maelstrom_store(folder):
-    """Its history does not say which node was asked, and it has no messages."""
+    """It has no messages. Only its flags say which node a process has asked."""
     status, output = eddy("why", folder)
     assert status == 0 and not re.search(r"\(null\)| [.,]( |$)|\b(of|at|to|from)  ", output, re.M), output
     history = from_edn(open(f"{folder}/history.edn").read())
-    invoked = iter([(rows.seconds(op["time"]), ["process", str(op["process"]), op["f"]])
+    nodes = int(re.search(r"--node-count (\d+)", open(f"{folder}/command").read())[1])
+    invoked = iter([(rows.seconds(op["time"]), f"process {op['process']} -> n{op['process'] % nodes} {op['f']}".split())
                     for op in history if op["type"] == "invoke"])
     for row in Screen(output).rows:
-        assert not row.text.startswith("process ") or (row.time, row.text.split()[:3]) in invoked, f"{output}\nno {row}"
+        assert not row.text.startswith("process ") or (row.time, row.text.split()[:5]) in invoked, f"{output}\nno {row}"
 
 
 def lab_output(output):
