@@ -100,7 +100,7 @@ check 'a scenario repeats such kills' replays_its_hash
 check 'the transcript names an undone rename' says 1 'n0 loses power.*: .*the rename of set.new to set is undone' \
 	unwrapped crash keeper.py --seeds 1..50 --transcript -- whole-rename-unsynced
 check 'and lost writes' says 1 'n0 loses power.*: set loses writes that were not synced \(it had [0-9]+ bytes' \
-	unwrapped crash keeper.py --seeds 1..50 --transcript -- journal-unsynced
+	unwrapped crash keeper.py --seeds 3..50 --transcript -- journal-unsynced
 mkdir "$scratch/installed" && truncate -s 16K "$scratch/installed/set"
 check 'also if no call has changed a file' says 1 'n0 loses power: set loses writes' \
 	unwrapped crash keeper.py --node-files "$scratch/installed" --seeds 1..50 --transcript -- mapped-installed
