@@ -73,7 +73,8 @@ copy_routes(void)
 static void *
 guarded_state(size_t size)
 {
-	const size_t aligned = roundup(size, _Alignof(max_align_t)), usable = roundup(size, (size_t)getpagesize());
+	const size_t aligned = roundup(size, _Alignof(max_align_t)),
+		     usable = roundup(size, (size_t)sysconf(_SC_PAGESIZE));
 	char *pages = mmap(NULL, usable + STATE_GUARD, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0), *state;
 
 	if (pages == MAP_FAILED || (usable > 0 && mprotect(pages, usable, PROT_READ | PROT_WRITE) == -1))
