@@ -26,6 +26,7 @@ like_unforked() {
 	shift 2
 	set -- sim -q --cooperative --bin "$program" --node-count 2 --nemesis kill --seed 1 "$@"
 	sed 's/"EDDY_FORK"/"NO_FORK"/' examples/cooperation/turns.py >"$scratch/turns.py"
+	rm -f "$scratch/scenario" # or only the first run would tell of its copy
 	expect "$status" "$@" >"$scratch/unforked" 2>&1 || return
 	cp examples/cooperation/turns.py "$scratch"
 	expect "$status" "$@" 2>&1 | diff "$scratch/unforked" -
