@@ -10,3 +10,5 @@
 #define memory_serve_json() ((void)0)
 
 #include "common/runtime/stdio.c"
+
+#undef memory_serve_json

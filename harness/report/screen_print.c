@@ -15,6 +15,13 @@
 #define WIDTH_MAX  110 /* also that of a pipe */
 #define ROW_MARGIN 20  /* of the further lines of a row */
 
+/* The playground's stdout passes for a terminal, but its page shows plain text. */
+#ifdef __EMSCRIPTEN__
+#define HAS_COLOURS false
+#else
+#define HAS_COLOURS true
+#endif
+
 #define BOLD   "\033[1m"
 #define FAINT  "\033[2m"
 #define RED    "\033[1;31m"
@@ -70,7 +77,8 @@ printer_for(FILE *out)
 
 	if (fd == -1 || isatty(fd) != 1)
 		return p;
-	p.coloured = (no_color == NULL || *no_color == '\0') && (term == NULL || strcmp(term, "dumb") != 0);
+	p.coloured =
+	    HAS_COLOURS && (no_color == NULL || *no_color == '\0') && (term == NULL || strcmp(term, "dumb") != 0);
 	if (ioctl(fd, TIOCGWINSZ, &size) == 0 && size.ws_col > 0)
 		p.width = MAX(WIDTH_MIN, MIN(size.ws_col, WIDTH_MAX));
 	return p;

@@ -62,6 +62,7 @@ formats(const struct state *s, const struct message *m)
 
 	json_decref(json_pack("[i,i,b,f,I,I,n]", GREEN, s->bits, m != NULL, 1.0F, sizeof(id), m->msg_id));
 	json_decref(
+	    /* cppcheck-suppress varFuncNullUB ; the test is that eddy accepts this usual style */
 	    json_pack("{s+:s#+%, s:s?, s:o*}", "a", "b", bytes, 2, bytes + 2, (size_t)0, "c", NULL, "d", (void *)0));
 	json_decref(json_pack("[iiiiiiiiiiiiiiii iiiiiiiiiiiiiiii o]", FOUR(FOUR(1)), FOUR(FOUR('a')), json_array()));
 	json_decref(json_pack(s->bits == 0 ? "[i]" : "[i,i]", 1, 2));

@@ -11,6 +11,7 @@ from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any
 from unittest import SkipTest
+from unittest.mock import patch
 
 from playing import HANG_S, ROOT, contains, eddy, equal, hash_in, run_tests, serving, written
 
@@ -160,6 +161,7 @@ def test_a_workload_outside_suggests_no_value_twice() -> None:
     equal(len(set(events)), 8)
 
 
+@patch.dict("os.environ", EDDY_CHECKED="off")  # or the node would abort in a process of its own
 def test_the_server_outlives_a_node_that_aborts() -> None:
     source = (ROOT / "nodes/echo.c").read_text().replace("echo_program", "node_program")
     written("node.c", "#include <assert.h>\n" + source.replace("json_t *value;", 'json_t *value; assert(!"planted");'))

@@ -264,8 +264,8 @@ def test_a_dropped_history_is_checked(page: Page) -> None:
     begin(page, "lose-a-broadcast")
     golden = ROOT / "tests/golden/lin-kv"
     for text, words in (
-        ((golden / "ok/history.edn").read_text(), "history.edn: valid"),
-        ((golden / "stale/history.edn").read_text(), "history.edn: invalid"),
+        ((golden / "ok/history.edn").read_text(), "history.edn: VALID"),
+        ((golden / "stale/history.edn").read_text(), "history.edn: INVALID"),
         (f"{MARKUP} is no history\n", "line 1"),
     ):
         page.chromium.drop(written("history.edn", text))

@@ -66,7 +66,8 @@ use_release() {
 # sources as one file, compiles some, takes the other objects from this build, and links all programs.
 use_clone() {
 	mkdir "$root/tmp/built" && cp -R "$build/obj" "$build/main" "$root/tmp/built" && (
-		cd "$root/tmp/built/obj" && find . -name '*.o' | sed 's/^..//; s/o$/c/' | sort >"$scratch/sources" &&
+		cd "$root/tmp/built/obj" && rm -rf tests/unit tests/fuzz &&
+			find . -name '*.o' | sed 's/^..//; s/o$/c/' | sort >"$scratch/sources" &&
 			find .. -name '*.d' -delete && rm harness/main.o harness/compile/*.o nodes/echo.o
 	) || return
 	while read -r source; do
