@@ -286,12 +286,12 @@ allow_descriptors(void)
 static const struct program *
 node_called(const char *name)
 {
-	char broken[NAME_MAX + sizeof("broken:")];
+	char broken[NAME_MAX + sizeof(REGISTRY_BROKEN)];
 	const struct program *program = registry_find(name);
 
 	if (node_source_path != NULL)
 		return NULL;
-	snprintf(broken, sizeof(broken), "broken:%s", name);
+	snprintf(broken, sizeof(broken), REGISTRY_BROKEN "%s", name);
 	return program != NULL ? program : registry_find(broken);
 }
 

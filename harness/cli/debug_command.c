@@ -108,9 +108,8 @@ debug(const struct request *r, const struct stored_run *run, const struct test_o
 static int
 debug_in_simulator(struct request *r, const char *run, const char *source)
 {
-	struct shell_words *words = arena_zero(&r->arena, sizeof(*words));
+	struct shell_words *words = shell_words_new(&r->arena);
 
-	words->arena = &r->arena;
 	shell_words_add_flag(words, os_arguments[0], "debug");
 	if (r->port != NULL)
 		shell_words_add_flag(words, "--port", r->port);

@@ -33,13 +33,6 @@ static const char analyze_usage[] = "usage: eddy analyze [RUN] [flags]\n"
 				    "It passes other flags on to `eddy check`.\n"
 				    "  -t, --test RUN  a run's folder, or its number: 0 is the oldest, -1 the newest\n";
 
-static void
-add_words(struct shell_words *line, char *const *words)
-{
-	for (; *words != NULL; words++)
-		shell_words_add(line, *words);
-}
-
 /* ---- demo ------------------------------------------------------------------------------ */
 
 /* The first case of a workload is the simplest. Returns NULL, with a message, if none can be had. */
@@ -75,8 +68,8 @@ run_demo(struct arena *arena, const char *workload, char *argv[], eddy_main_fn *
 	shell_words_add(&line, "test");
 	shell_words_add_flag(&line, "-w", workload);
 	shell_words_add_flag(&line, "--bin", arena_printf(arena, "%s/%s", home_path(HOME_PROGRAMS), demo->node));
-	add_words(&line, demo->flags);
-	add_words(&line, argv + 2);
+	shell_words_add_list(&line, demo->flags);
+	shell_words_add_list(&line, argv + 2);
 	return eddy(line.count, line.items);
 }
 

@@ -111,8 +111,7 @@ make_line(struct request *r, const char *seed)
 		shell_words_add(&line, "--");
 		word = r->real.args.items;
 	}
-	for (; *word != NULL; word++)
-		shell_words_add(&line, *word);
+	shell_words_add_list(&line, word);
 	return line;
 }
 

@@ -67,12 +67,11 @@ refuse(struct buffer *error, const char *why)
 static void
 make_absolute(struct arguments *a)
 {
-	struct shell_words *words = arena_zero(&a->arena, sizeof(*words));
+	struct shell_words *words = shell_words_new(&a->arena);
 	const char *path = realpath(a->words[0], arena_alloc(&a->arena, PATH_MAX));
 
 	if (path == NULL)
 		return;
-	words->arena = &a->arena;
 	shell_words_add_flag(words, os_arguments[0], "play");
 	shell_words_add(words, path);
 	shell_words_add_flag(words, "--port", a->port);
@@ -115,9 +114,8 @@ read_flags(struct scenario *scenario, struct arguments *a, struct buffer *error)
 static bool
 read_node(struct scenario *scenario, struct arguments *a, struct buffer *error)
 {
-	struct shell_words *words = arena_zero(&a->arena, sizeof(*words));
+	struct shell_words *words = shell_words_new(&a->arena);
 
-	words->arena = &a->arena;
 	node_facts_add_play(words, a->words[0]);
 	return options_parse(&scenario->options, COMMAND_SIM, words->count, words->items, error) == PARSE_OK;
 }

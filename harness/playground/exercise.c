@@ -23,13 +23,11 @@ static struct options *
 options_of(struct arena *arena, const struct test_case *test, const char *more)
 {
 	struct options *options = arena_zero(arena, sizeof(*options));
-	struct shell_words *words = arena_zero(arena, sizeof(*words));
+	struct shell_words *words = shell_words_new(arena);
 	struct buffer error = {0};
 
-	words->arena = arena;
 	shell_words_add_flag(words, "-w", test->workload);
-	for (char *const *word = test->flags; *word != NULL; word++)
-		shell_words_add(words, *word);
+	shell_words_add_list(words, test->flags);
 	shell_words_add_all(words, more);
 	shell_words_add_all(words, "--quiet --cooperative --bin " SCRIPT_BIN);
 	if (options_parse(options, COMMAND_SIM, (int)words->count, words->items, &error) != PARSE_OK)

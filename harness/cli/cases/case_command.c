@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "harness/os/shell/shell_words.h"
+#include "harness/run/workload/registry.h"
 
 #define HANG_MS 300000 /* the time that a run may take beyond its length */
 
@@ -40,10 +41,10 @@ add_node_args(const struct case_run *run, struct shell_words *words)
 static const char *
 binary(const struct case_run *run)
 {
-	bool broken = case_is_broken(run->test);
+	const char *broken = registry_broken_name(run->test->node);
 
-	return arena_printf(run->arena, "%s/%s", broken ? run->options->broken_dir : run->options->bin_dir,
-	    run->test->node + (broken ? strlen("broken:") : 0));
+	return arena_printf(run->arena, "%s/%s", broken != NULL ? run->options->broken_dir : run->options->bin_dir,
+	    broken != NULL ? broken : run->test->node);
 }
 
 static const char *
@@ -52,21 +53,21 @@ number_text(struct arena *arena, double number)
 	return arena_printf(arena, "%g", number);
 }
 
+/* Adds the workload, the node as this flag names it, and the flags of the case. */
 static void
-add_flags(struct shell_words *words, const struct test_case *c)
+add_case(const struct case_run *run, struct shell_words *words, const char *flag, const char *node)
 {
-	for (char *const *flag = c->flags; *flag != NULL; flag++)
-		shell_words_add(words, *flag);
+	shell_words_add_flag(words, "-w", run->test->workload);
+	shell_words_add_flag(words, flag, node);
+	shell_words_add_list(words, run->test->flags);
+	add_default(words, run->test, "--time-limit", number_text(run->arena, CASE_TIME_LIMIT_S));
 }
 
 static void
 command_test(const struct case_run *run, struct shell_words *words)
 {
 	shell_words_add_flag(words, run->options->eddy, "test");
-	shell_words_add_flag(words, "-w", run->test->workload);
-	shell_words_add_flag(words, "--bin", binary(run));
-	add_flags(words, run->test);
-	add_default(words, run->test, "--time-limit", number_text(run->arena, CASE_TIME_LIMIT_S));
+	add_case(run, words, "--bin", binary(run));
 	if (run->options->recovery != NULL)
 		add_default(words, run->test, "--recovery", run->options->recovery);
 	shell_words_add_flag(words, "--store", run->directory);
@@ -76,20 +77,14 @@ static void
 command_maelstrom(const struct case_run *run, struct shell_words *words)
 {
 	shell_words_add_flag(words, run->options->maelstrom, "test");
-	shell_words_add_flag(words, "-w", run->test->workload);
-	shell_words_add_flag(words, "--bin", binary(run));
-	add_flags(words, run->test);
-	add_default(words, run->test, "--time-limit", number_text(run->arena, CASE_TIME_LIMIT_S));
+	add_case(run, words, "--bin", binary(run));
 }
 
 static void
 add_sim(const struct case_run *run, struct shell_words *words)
 {
 	shell_words_add_flag(words, run->options->eddy, "sim");
-	shell_words_add_flag(words, "-w", run->test->workload);
-	shell_words_add_flag(words, "--node", run->test->node);
-	add_flags(words, run->test);
-	add_default(words, run->test, "--time-limit", number_text(run->arena, CASE_TIME_LIMIT_S));
+	add_case(run, words, "--node", run->test->node);
 }
 
 static void
@@ -151,9 +146,8 @@ case_run_build(struct case_run *run)
 	    [ENGINE_SWEEP] = command_sweep,
 	    [ENGINE_MAELSTROM] = command_maelstrom,
 	};
-	struct shell_words *words = arena_zero(run->arena, sizeof(*words));
+	struct shell_words *words = shell_words_new(run->arena);
 
-	words->arena = run->arena;
 	run->data = data_directory(run);
 	commands[run->engine](run, words);
 	add_node_args(run, words);

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "harness/options/flags.h"
+#include "harness/run/workload/registry.h"
 
 #define CASE_WORDS_MAX 128
 
@@ -217,7 +218,7 @@ casefile_read(struct arena *arena, const char *path, const char *workload, struc
 bool
 case_is_broken(const struct test_case *c)
 {
-	return strncmp(c->node, "broken:", 7) == 0;
+	return registry_broken_name(c->node) != NULL;
 }
 
 const char *

@@ -15,13 +15,6 @@ real_run_is_in(const char *folder)
 	return is_ours || maelstrom_run_is_in(folder);
 }
 
-static void
-copy_words(struct shell_words *to, char *const *words)
-{
-	for (; *words != NULL; words++)
-		shell_words_add(to, *words);
-}
-
 /* ---- Maelstrom's ------------------------------------------------------------------------- */
 
 /* If Maelstrom has cut a node off, all else may follow from that. eddy goes on listening to such a node. */
@@ -50,8 +43,8 @@ read_of_maelstrom(struct real_run *real, const char *folder, struct buffer *erro
 	if (has_flags) {
 		if (m.flags.refusal != NULL)
 			fprintf(stderr, "eddy: warning: a flag of the run was left out: %s\n", m.flags.refusal);
-		copy_words(&real->flags, m.flags.words.items);
-		copy_words(&real->args, m.flags.args.items);
+		shell_words_add_list(&real->flags, m.flags.words.items);
+		shell_words_add_list(&real->args, m.flags.args.items);
 		real->bin = m.flags.bin != NULL ? arena_printf(real->flags.arena, "%s", m.flags.bin) : NULL;
 		maelstrom_run_judge(&m);
 		find_failure(real, &m);
@@ -89,7 +82,7 @@ take_test_flags(struct real_run *real, char *const *words)
 	if (nodes != NULL)
 		shell_words_add_flag(&real->flags, "--nodes", nodes);
 	if (*words != NULL)
-		copy_words(&real->args, words + 1);
+		shell_words_add_list(&real->args, words + 1);
 }
 
 bool

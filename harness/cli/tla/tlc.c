@@ -175,9 +175,8 @@ command(struct tlc *tlc, const struct tlc_search *search)
 	    arena_printf(arena, "-Djava.io.tmpdir=%s", scratch), arena_printf(arena, "-DTLA-Library=%s", tlc->library),
 	    "-cp", tlc->jar, "tlc2.TLC", "-workers", "1", "-fpmem", "0.02", "-checkpoint", "0", "-noGenerateSpecTE",
 	    "-metadir", scratch, "-config", arena_printf(arena, "%s/%s.cfg", own, name), tlc->module};
-	struct shell_words *list = arena_zero(arena, sizeof(*list));
+	struct shell_words *list = shell_words_new(arena);
 
-	list->arena = arena;
 	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
 		shell_words_add(list, words[i]);
 	return list->items;

@@ -29,9 +29,8 @@
 static struct shell_words *
 begin_command(const struct submission *s, const char *command, const struct test_case *c)
 {
-	struct shell_words *words = arena_zero(s->arena, sizeof(*words));
+	struct shell_words *words = shell_words_new(s->arena);
 
-	words->arena = s->arena;
 	shell_words_add_flag(words, s->eddy, command);
 	shell_words_add_flag(words, "-w", c->workload);
 	for (char *const *word = c->flags; *word != NULL; word++) {
@@ -73,7 +72,7 @@ add_program(struct shell_words *words, const char *flag, const char *program, ch
 	shell_words_add_flag(words, flag, program);
 	if (*arguments != NULL)
 		shell_words_add(words, "--");
-	attempt_add(words, arguments);
+	shell_words_add_list(words, arguments);
 }
 
 static const char *
@@ -98,14 +97,12 @@ static struct prepared
 prepare(const struct submission *s, const struct shell_words *words, const char *const own[], const char *folder,
     int limit_s)
 {
-	struct shell_words *all = arena_zero(s->arena, sizeof(*all));
+	struct shell_words *all = shell_words_new(s->arena);
 
-	all->arena = s->arena;
 	shell_words_add_flag(all, words->items[0], words->items[1]);
 	shell_words_add_flag(all, "--store", folder);
-	for (; own != NULL && *own != NULL; own++)
-		shell_words_add(all, *own);
-	attempt_add(all, words->items + 2);
+	shell_words_add_list(all, (char *const *)own);
+	shell_words_add_list(all, words->items + 2);
 	folder_remove(folder);
 	folder_create(folder, 0777);
 	return (struct prepared){.run = {.command = quoted(words), .again = quoted(all), .folder = folder},
@@ -402,7 +399,7 @@ glomers_run_review(const struct entrant *e, const struct test_case *c, bool has_
 	bool found;
 
 	shell_words_add_flag(&words, "-w", c->workload);
-	attempt_add(&words, c->flags);
+	shell_words_add_list(&words, c->flags);
 	shell_words_add_all(&words, vtime_can_trace(&ignored) ? "--checked" : "--checked --cooperative");
 	shell_words_add(&words, "--as-maelstrom");
 	add_seed(&words, s);

@@ -125,14 +125,13 @@ launcher_prepare(struct entrant *e, const char *stage)
 {
 	struct arena *arena = e->submission->arena;
 	const struct bare_program program = bare_word_program(arena, e->bin);
-	struct shell_words *words = arena_zero(arena, sizeof(*words));
+	struct shell_words *words = shell_words_new(arena);
 	bool is_for_launcher = program_is_in_path(e->bin) && !program_runs_local_module(e->bin, e->arguments);
 
 	if (!program_is_in_path(e->bin) && has_type(e->bin, S_IFDIR) && !bin_source_is(e->bin))
 		refuse_folder(arena, stage, e->bin);
 	refuse_run(e, stage);
 
-	words->arena = arena;
 	if (program.arguments != NULL) {
 		shell_words_add_all(words, program.arguments);
 		shell_words_add(words, e->bin);

@@ -41,8 +41,6 @@ const char *attempt_changes(const struct submission *, const struct stage *);
 
 /* ---- attempt_run.c ---- */
 
-/* Adds a list of words that ends with NULL. */
-void attempt_add(struct shell_words *, char *const *list);
 /* Parses the flags of a stage. */
 void attempt_options(struct options *, enum command, struct shell_words *);
 /* Exits if the workload, which may be NULL, has broken down: that is the lab's mistake, and must cost no points. */

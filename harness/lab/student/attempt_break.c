@@ -100,10 +100,10 @@ write_head(struct buffer *text, const struct submission *s, const struct stage *
 	shell_words_add_flag(&words, "--transit", "0"); /* students work out the times themselves */
 	if (own_program(s, stage, mystery) != NULL)
 		shell_words_add_flag(&words, "--date", s->date);
-	attempt_add(&words, stage->series[0].run->flags);
+	shell_words_add_list(&words, stage->series[0].run->flags);
 	takes_disk = add_program(&words, s, stage, mystery);
 	shell_words_add(&words, "--");
-	attempt_add(&words, stage->series[0].run->node_args);
+	shell_words_add_list(&words, stage->series[0].run->node_args);
 	if (takes_disk)
 		shell_words_add_flag(&words, "--data-dir", "disk");
 	if (mystery && stage->wrong == NULL)

@@ -47,7 +47,7 @@ try_model(struct arena *arena, const struct test_case *model, enum verdict wante
 	struct buffer text = {0};
 	struct options o;
 
-	attempt_add(&words, model->flags);
+	shell_words_add_list(&words, model->flags);
 	shell_words_add(&words, name);
 	attempt_options(&o, COMMAND_CHECK, &words);
 	called = o.model != NULL ? o.model->name : o.test.workload->name;

@@ -15,13 +15,6 @@
 #define REPLAY "replay.sh"
 
 void
-attempt_add(struct shell_words *words, char *const *list)
-{
-	for (; *list != NULL; list++)
-		shell_words_add(words, *list);
-}
-
-void
 attempt_options(struct options *options, enum command command, struct shell_words *words)
 {
 	struct buffer error = {0};

@@ -61,14 +61,13 @@ parse_given(struct setup *setup, const struct runs *runs, int number)
 	struct shell_words *words;
 
 	*setup = (struct setup){0};
-	words = arena_zero(&setup->arena, sizeof(*words));
-	words->arena = &setup->arena;
+	words = shell_words_new(&setup->arena);
 	shell_words_add(words, "--strict");
 	shell_words_add_flag(words, "--date", runs->submission->date);
-	attempt_add(words, runs->series->run->flags);
+	shell_words_add_list(words, runs->series->run->flags);
 	shell_words_add_flag(words, "--seed", arena_printf(&setup->arena, "%" PRIu64, seed_of(runs, number)));
-	attempt_add(words, runs->program->items);
-	attempt_add(words, runs->series->run->node_args);
+	shell_words_add_list(words, runs->program->items);
+	shell_words_add_list(words, runs->series->run->node_args);
 	shell_words_add_flag(words, "--data-dir", "disk");
 	attempt_options(&setup->given, COMMAND_SIM, words);
 }

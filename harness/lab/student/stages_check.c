@@ -55,7 +55,7 @@ parse(const struct check *c, struct options *options, enum command command, cons
 			if (strcspn(*word, "=") == strlen(*flag) && strncmp(*word, *flag, strlen(*flag)) == 0)
 				return arena_printf(
 				    c->arena, "leave out %s: a line 'seeds N' says which runs a stage has", *flag);
-	attempt_add(&words, line->flags);
+	shell_words_add_list(&words, line->flags);
 	if (command == COMMAND_SIM)
 		shell_words_add_flag(&words, "--bin", "node");
 	shell_words_add_flag(&words, "--", "history");

@@ -8,12 +8,28 @@
 
 #include "common/runtime/buffer.h"
 
+struct shell_words *
+shell_words_new(struct arena *arena)
+{
+	struct shell_words *words = arena_zero(arena, sizeof(*words));
+
+	words->arena = arena;
+	return words;
+}
+
 void
 shell_words_add(struct shell_words *words, const char *word)
 {
 	if (words->count == SHELL_WORDS_MAX)
 		errx(EXIT_ARGUMENTS, "a command line has more than %d words", SHELL_WORDS_MAX);
 	words->items[words->count++] = arena_copy(words->arena, word, strlen(word));
+}
+
+void
+shell_words_add_list(struct shell_words *words, char *const *list)
+{
+	for (; list != NULL && *list != NULL; list++)
+		shell_words_add(words, *list);
 }
 
 void

@@ -13,10 +13,14 @@ struct shell_words {
 	int count;
 };
 
+/* Returns an empty line that lasts as long as the arena. */
+struct shell_words *shell_words_new(struct arena *);
 /* Adds a copy of the word. eddy exits with a message if there are more than SHELL_WORDS_MAX. */
 void shell_words_add(struct shell_words *, const char *word);
 /* Adds two words. */
 void shell_words_add_flag(struct shell_words *, const char *flag, const char *value);
+/* Adds a list that ends with NULL. The list itself may be NULL. */
+void shell_words_add_list(struct shell_words *, char *const *list);
 /* Adds the words of a text, which blanks separate. The text may be NULL. */
 void shell_words_add_all(struct shell_words *, const char *text);
 

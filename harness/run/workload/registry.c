@@ -23,9 +23,7 @@ registry_find(const char *name)
 const char *
 registry_broken_name(const char *name)
 {
-	static const char prefix[] = "broken:";
-
-	return strncmp(name, prefix, strlen(prefix)) == 0 ? name + strlen(prefix) : NULL;
+	return strncmp(name, REGISTRY_BROKEN, strlen(REGISTRY_BROKEN)) == 0 ? name + strlen(REGISTRY_BROKEN) : NULL;
 }
 
 const struct workload *

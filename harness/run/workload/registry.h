@@ -4,8 +4,10 @@
 
 #include "node.h"
 
+#define REGISTRY_BROKEN "broken:"
+
 struct registered {
-	const char *name; /* the file's name; programs of tests/broken/ begin with "broken:" */
+	const char *name; /* the file's name; programs of tests/broken/ begin with REGISTRY_BROKEN */
 	const struct program *program;
 };
 
@@ -15,7 +17,7 @@ extern const struct registered registry[];
 extern const struct registered registry_of_labs[];
 /* Returns the program of that name in either table, or NULL. */
 const struct program *registry_find(const char *name);
-/* Returns the rest of a name that begins with "broken:", or else NULL. */
+/* Returns the rest of a name that begins with REGISTRY_BROKEN, or else NULL. */
 const char *registry_broken_name(const char *name);
 
 #endif

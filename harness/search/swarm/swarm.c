@@ -428,16 +428,8 @@ parse(struct swarm *swarm, struct drawing *d, const struct options *o, struct bu
 static void
 add_given(struct drawing *d, const struct options *o)
 {
-	for (const char *const *word = o->given; *word != NULL; word++)
-		shell_words_add(&d->words, *word);
+	shell_words_add_list(&d->words, (char *const *)o->given);
 	add_faults(d);
-}
-
-static void
-add_node_arguments(struct drawing *d, const struct options *o)
-{
-	for (char *const *arg = o->test.cluster.node.args; *arg != NULL; arg++)
-		shell_words_add(&d->words, *arg);
 }
 
 static bool
@@ -561,7 +553,7 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 	if (state_bytes > 0)
 		add_number(&d, "--state-bytes", state_bytes);
 	shell_words_add_all(&d.words, variant.args);
-	add_node_arguments(&d, o);
+	shell_words_add_list(&d.words, o->test.cluster.node.args);
 	options_free(&swarm->options);
 	if (!parse(swarm, &d, o, text))
 		return false;
@@ -599,7 +591,7 @@ swarm_time_scale(const struct options *o)
 	shell_words_add_all(&d.words, o->test.workload->flags.swarm);
 	add_given(&d, o);
 	shell_words_add_all(&d.words, TIME_SCALE_TRIAL_FLAGS " --");
-	add_node_arguments(&d, o);
+	shell_words_add_list(&d.words, o->test.cluster.node.args);
 	if (parse(&trial, &d, o, &text))
 		time_scale = time_scale_measure(&trial.options.test);
 	buffer_free(&text);

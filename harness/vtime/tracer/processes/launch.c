@@ -65,8 +65,7 @@ execute(struct progress *progress, const char *path, const struct node_options *
 
 	shell_words_add(&words, "/bin/sh");
 	shell_words_add(&words, path);
-	for (char *const *args = options->args; args != NULL && *args != NULL; args++)
-		shell_words_add(&words, *args);
+	shell_words_add_list(&words, options->args);
 	words.items[words.count] = NULL;
 	environment_choose(&environment, options);
 	if (options->no_files) /* a program that cooperates, under an observer */
