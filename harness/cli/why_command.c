@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "harness/cli/sim/real_run.h"
@@ -14,6 +13,7 @@
 #include "harness/explain/screen/screen.h"
 #include "harness/explain/source/source.h"
 #include "harness/options/command_flags.h"
+#include "harness/os/file_read.h"
 #include "harness/report/maelstrom_report.h"
 #include "harness/report/stored_run.h"
 #include "harness/run/scenario/stored_test.h"
@@ -39,14 +39,6 @@ bad(const char *what, const char *which)
 {
 	fprintf(stderr, "eddy why: %s%s\n", what, which);
 	return EXIT_ARGUMENTS;
-}
-
-static bool
-is_directory(const char *path)
-{
-	struct stat status;
-
-	return stat(path, &status) == 0 && S_ISDIR(status.st_mode);
 }
 
 /* Values are given as in history.edn; a word that is none stands for text. */
@@ -189,7 +181,7 @@ static const struct command_flag flags[] = {
 static int
 take_arguments(struct request *request, char *const words[])
 {
-	if (*words != NULL && is_directory(*words))
+	if (*words != NULL && file_is_folder(*words))
 		request->run = *words++;
 	if (*words != NULL)
 		request->value = *words++;
@@ -232,9 +224,10 @@ why_main(int argc, char *argv[])
 		status =
 		    request.code ? tell_code(&run, buffer_string(&path)) : tell(&run, buffer_string(&path), &request);
 	} else {
-		status = bad(buffer_string(&error),
-		    is_directory(buffer_string(&path)) ? ""
-						       : ": eddy test stores its runs, eddy sim does with --store DIR");
+		status =
+		    bad(buffer_string(&error), file_is_folder(buffer_string(&path))
+						   ? ""
+						   : ": eddy test stores its runs, eddy sim does with --store DIR");
 	}
 	screen_free(&saved);
 	stored_run_free(&run);

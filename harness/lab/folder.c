@@ -1,7 +1,6 @@
 /* Lists, reads, writes and removes files. */
 #include "folder.h"
 
-#include <dirent.h>
 #include <err.h>
 #include <errno.h>
 #include <ftw.h>
@@ -64,30 +63,9 @@ folder_parent(struct arena *arena, const char *path)
 }
 
 char **
-folder_entries(struct arena *arena, const char *folder)
-{
-	struct dirent **entries = NULL;
-	int count = scandir(folder, &entries, NULL, alphasort), kept = 0;
-	char **names;
-
-	if (count == -1)
-		return NULL;
-	names = arena_zero(arena, (size_t)(count + 1) * sizeof(*names));
-	for (int i = 0; i < count; i++) {
-		const char *name = entries[i]->d_name;
-
-		if (strcmp(name, ".") != 0 && strcmp(name, "..") != 0)
-			names[kept++] = arena_copy(arena, name, strlen(name));
-		free(entries[i]);
-	}
-	free(entries);
-	return names;
-}
-
-char **
 folder_names(struct arena *arena, const char *folder, mode_t type)
 {
-	char **names = folder_entries(arena, folder), **kept = names;
+	char **names = listing_names(arena, folder), **kept = names;
 
 	if (names == NULL)
 		return arena_zero(arena, sizeof(*names));
@@ -133,7 +111,7 @@ static const char *
 walk(struct tree *tree, const char *below, int depth)
 {
 	struct arena *arena = tree->arena;
-	char **names = folder_entries(arena, folder_path(arena, tree->root, below));
+	char **names = listing_names(arena, folder_path(arena, tree->root, below));
 	const char *why = NULL;
 
 	if (names == NULL)

@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <sys/stat.h>
 
-#include "harness/value/arena.h"
+#include "harness/value/listing.h"
 
 #define FOLDER_FILE_MAX  (256 << 10) /* bytes */
 #define FOLDER_FILES_MAX 1000        /* files and folders in a tree */
@@ -27,8 +27,6 @@ mode_t folder_type(const char *path);
 const char *folder_base(const char *path);
 /* Returns a relative path without its last part, or "." if it has only one. */
 const char *folder_parent(struct arena *, const char *path);
-/* Returns the sorted names of all entries. The list ends with NULL. Returns NULL, and sets errno, if that fails. */
-char **folder_entries(struct arena *, const char *folder);
 /* Returns the sorted names of one type, S_IFREG or S_IFDIR, without hidden ones. The list ends with NULL. */
 char **folder_names(struct arena *, const char *folder, mode_t type);
 

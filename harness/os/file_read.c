@@ -65,3 +65,11 @@ file_is_regular(const char *path)
 
 	return path != NULL && stat(path, &file) == 0 && S_ISREG(file.st_mode);
 }
+
+bool
+file_is_folder(const char *path)
+{
+	struct stat file;
+
+	return path != NULL && stat(path, &file) == 0 && S_ISDIR(file.st_mode);
+}

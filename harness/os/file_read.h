@@ -22,7 +22,8 @@ bool file_read(struct buffer *, const char *path, size_t max);
 bool file_read_stream_end(struct buffer *, FILE *, size_t max);
 bool file_read_end(struct buffer *, const char *path, size_t max);
 
-/* Returns whether a path, which may be NULL, leads to a regular file. */
+/* These return whether a path, which may be NULL, leads to a regular file, or to a folder. */
 bool file_is_regular(const char *path);
+bool file_is_folder(const char *path);
 
 #endif

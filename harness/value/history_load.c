@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "harness/os/file_read.h"
 #include "history_reader.h"
 
 #define MAPPED_MIN (1 << 20) /* bytes */
@@ -87,14 +88,6 @@ find_answers(struct history *history, const char *path)
 
 /* ---- files ------------------------------------------------------------------------------- */
 
-static bool
-is_directory(const char *path)
-{
-	struct stat status;
-
-	return stat(path, &status) == 0 && S_ISDIR(status.st_mode);
-}
-
 /* The best form that a run's folder has. Other programs write history.json. */
 static void
 find_file(struct buffer *name, const char *path)
@@ -102,7 +95,7 @@ find_file(struct buffer *name, const char *path)
 	static const char *const files[] = {"history.json", "history.edn", "history.json.gz", "history.edn.gz",
 	    "jepsen.log", "history.txt", "history.edn" /* for the error */};
 
-	if (!is_directory(path)) {
+	if (!file_is_folder(path)) {
 		buffer_append_string(name, path);
 		return;
 	}

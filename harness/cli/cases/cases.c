@@ -5,7 +5,6 @@
 #include "cases.h"
 #include "harness/exit.h"
 
-#include <dirent.h>
 #include <err.h>
 #include <errno.h>
 #include <ftw.h>
@@ -24,6 +23,7 @@
 #include "harness/options/start_date.h"
 #include "harness/report/junit.h"
 #include "harness/run/workload/workload.h"
+#include "harness/value/listing.h"
 
 /* What Windows and GitHub's upload-artifact refuse in the name of a file. */
 #define NOT_IN_NAMES "\"*/:<>?\\|"
@@ -83,19 +83,13 @@ read_cases(struct batch *b, const char *workload)
 static void
 read_all_cases(struct batch *b)
 {
-	struct dirent **entries;
-	int count = scandir(b->options.workloads_dir, &entries, NULL, alphasort);
+	char **names = listing_names(&b->arena, b->options.workloads_dir);
 
-	if (count == -1)
+	if (names == NULL)
 		cases_bad("%s: %s", b->options.workloads_dir, strerror(errno));
-	for (int i = 0; i < count; i++) {
-		const char *name = entries[i]->d_name;
-
-		if (name[0] != '.' && (b->options.workload == NULL || strcmp(name, b->options.workload) == 0))
-			read_cases(b, arena_copy(&b->arena, name, strlen(name)));
-		free(entries[i]);
-	}
-	free(entries);
+	for (; *names != NULL; names++)
+		if (**names != '.' && (b->options.workload == NULL || strcmp(*names, b->options.workload) == 0))
+			read_cases(b, *names);
 }
 
 /* Makes a case from the flags after "--". It must be valid. */

@@ -333,7 +333,7 @@ read_class(struct roster *roster, const struct submission *s)
 static void
 remove_former(const struct roster *roster, const char *students)
 {
-	for (char **name = folder_entries(roster->arena, students); name != NULL && *name != NULL; name++) {
+	for (char **name = listing_names(roster->arena, students); name != NULL && *name != NULL; name++) {
 		size_t i = 0;
 
 		while (i < roster->count && strcmp(roster->students[i].label, *name) != 0)

@@ -248,7 +248,7 @@ is_class(struct arena *arena, const char *folder, bool packed)
 		return false;
 	if (folder_has(arena, folder, SUBMITTERS) || name_match(arena, "-submissions$", folder) != NULL)
 		return true; /* Gradescope's export, or the clones of GitHub Classroom */
-	for (char **name = folder_entries(arena, folder); name != NULL && *name != NULL; name++) {
+	for (char **name = listing_names(arena, folder); name != NULL && *name != NULL; name++) {
 		if (is_left_out(*name))
 			continue;
 		entries++;
@@ -261,7 +261,7 @@ void
 roster_read(struct roster *roster, struct arena *arena, const char *folder, const char *out, bool packed)
 {
 	const char *submitters = folder_path(arena, folder, SUBMITTERS);
-	char **names = folder_entries(arena, folder);
+	char **names = listing_names(arena, folder);
 	size_t count = 0;
 	FILE *file;
 

@@ -24,7 +24,7 @@ is_summary(const char *name)
 static void
 trim_folder(struct arena *arena, const char *folder, int depth, off_t *left)
 {
-	for (char **name = folder_entries(arena, folder); name != NULL && *name != NULL; name++) {
+	for (char **name = listing_names(arena, folder); name != NULL && *name != NULL; name++) {
 		const char *path = folder_path(arena, folder, *name);
 		struct stat status;
 

@@ -2,8 +2,6 @@
 #include "launcher.h"
 
 #include <err.h>
-#include <glob.h>
-#include <sys/stat.h>
 
 #include "harness/cli/cases/case_run.h"
 #include "harness/cluster/compile/bin_source.h"
@@ -13,19 +11,12 @@
 #include "harness/explain/words.h"
 #include "harness/lab/folder.h"
 #include "harness/options/bare_word.h"
+#include "harness/os/file_read.h"
 #include "harness/os/os.h"
 #include "harness/run/store/store.h"
 
 #define LEVELS_MAX    3 /* of folders in which programs are looked for */
 #define PROPOSALS_MAX 20
-
-static bool
-has_type(const char *path, mode_t type)
-{
-	struct stat status;
-
-	return stat(path, &status) == 0 && (status.st_mode & S_IFMT) == type;
-}
 
 /* ---- proposals ------------------------------------------------------------------------------ */
 
@@ -47,24 +38,18 @@ is_program(const char *path)
 static _Noreturn void
 refuse_folder(struct arena *arena, const char *stage, const char *folder)
 {
-	struct buffer pattern = {0}, text = {0};
+	const char *pattern = folder[strlen(folder) - 1] == '/' ? "*" : "/*";
+	struct buffer text = {0};
 	size_t count = 0;
 
-	for (const char *c = folder; *c != '\0' && strcmp(c, "/") != 0; c++)
-		buffer_printf(&pattern, "%s%c", strchr("*?[\\", *c) != NULL ? "\\" : "", *c);
 	for (int level = 0; level < LEVELS_MAX && count == 0; level++) {
-		glob_t found = {0};
-
-		buffer_append_string(&pattern, "/*");
-		if (glob(buffer_string(&pattern), 0, NULL, &found) == 0)
-			for (size_t i = 0; i < found.gl_pathc; i++)
-				if (is_program(found.gl_pathv[i]) && count++ < PROPOSALS_MAX)
-					propose(&text, stage, found.gl_pathv[i]);
-		globfree(&found);
+		for (char **path = listing_paths(arena, folder, pattern); *path != NULL; path++)
+			if (is_program(*path) && count++ < PROPOSALS_MAX)
+				propose(&text, stage, *path);
+		pattern = arena_printf(arena, "%s/*", pattern);
 	}
 	if (count > PROPOSALS_MAX)
 		buffer_printf(&text, "\n  and %zu more", count - PROPOSALS_MAX);
-	buffer_free(&pattern);
 	errx(EXIT_ARGUMENTS,
 	    "%s is a folder, but no Go package or Cargo project. Name a script, or build the program and name its "
 	    "file.%s%s",
@@ -108,12 +93,12 @@ whole_paths(struct arena *arena, const char *value)
 	char *rest = arena_printf(arena, "%s", value);
 	struct buffer list = {0};
 
-	if (has_type(value, S_IFDIR))
+	if (file_is_folder(value))
 		return folder_absolute(arena, value);
 	for (const char *item; (item = strsep(&rest, ":")) != NULL;) {
 		const char *path = arena_copy(arena, item, strcspn(item, "*"));
 
-		if (*item != '/' && (has_type(path, S_IFDIR) || has_type(path, S_IFREG)))
+		if (*item != '/' && (file_is_folder(path) || file_is_regular(path)))
 			buffer_printf(&list, "%s/", folder_absolute(arena, "."));
 		buffer_printf(&list, "%s%s", item, rest != NULL ? ":" : "");
 	}
@@ -128,7 +113,7 @@ launcher_prepare(struct entrant *e, const char *stage)
 	struct shell_words *words = shell_words_new(arena);
 	bool is_for_launcher = program_is_in_path(e->bin) && !program_runs_local_module(e->bin, e->arguments);
 
-	if (!program_is_in_path(e->bin) && has_type(e->bin, S_IFDIR) && !bin_source_is(e->bin))
+	if (!program_is_in_path(e->bin) && file_is_folder(e->bin) && !bin_source_is(e->bin))
 		refuse_folder(arena, stage, e->bin);
 	refuse_run(e, stage);
 
@@ -140,7 +125,7 @@ launcher_prepare(struct entrant *e, const char *stage)
 	for (char *const *word = e->arguments; *word != NULL; word++) {
 		const bool is_value = word > e->arguments && word[-1][0] == '-';
 
-		is_for_launcher &= !has_type(*word, S_IFREG); /* the words after a script are its own */
+		is_for_launcher &= !file_is_regular(*word); /* the words after a script are its own */
 		shell_words_add(words, is_for_launcher && is_value ? whole_paths(arena, *word) : *word);
 	}
 	e->arguments = words->items;
@@ -150,7 +135,7 @@ static bool
 names_own_code(const struct entrant *e)
 {
 	for (char *const *word = e->arguments; *word != NULL; word++)
-		if (has_type(*word, S_IFREG))
+		if (file_is_regular(*word))
 			return true;
 	return !program_is_in_path(e->bin) || program_runs_local_module(e->bin, e->arguments);
 }

@@ -5,7 +5,6 @@
 #include "sweep_inputs.h"
 
 #include <fnmatch.h>
-#include <glob.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -19,6 +18,7 @@
 #include "harness/run/child/in_child.h"
 #include "harness/run/workload/workload.h"
 #include "harness/value/digest.h"
+#include "harness/value/listing.h"
 #include "harness/value/path_digest.h"
 #include "harness/vtime/vtime.h"
 
@@ -170,22 +170,13 @@ use(const char *path)
 	buffer_free(&whole);
 }
 
-/* Calls the function for the paths that a pattern finds in a folder, or beside a file. */
-static void
-use_matches(const char *path, const char *pattern, void (*use_one)(const char *))
+/* Returns the paths that a pattern finds in a folder, or beside a file. */
+static char **
+paths_near(struct arena *arena, const char *path, const char *pattern)
 {
 	const char *end = file_is_regular(path) ? strrchr(path, '/') : path + strlen(path);
-	struct buffer whole = {0};
-	glob_t found = {0};
 
-	for (const char *c = path; end != NULL && c < end; c++)
-		buffer_printf(&whole, "%s%c", strchr("*?[\\", *c) != NULL ? "\\" : "", *c);
-	buffer_printf(&whole, "%s%s", end != NULL ? "/" : "", pattern);
-	if (glob(buffer_string(&whole), 0, NULL, &found) == 0)
-		for (size_t i = 0; i < found.gl_pathc; i++)
-			use_one(found.gl_pathv[i]);
-	globfree(&found);
-	buffer_free(&whole);
+	return listing_paths(arena, end != NULL ? arena_printf(arena, "%.*s/", (int)(end - path), path) : "", pattern);
 }
 
 static void
@@ -195,7 +186,8 @@ use_sources(const char *path, const char *suffix)
 	const char *pattern = arena_printf(&arena, "*%s", suffix);
 
 	for (int level = 0; level < SOURCE_LEVELS; level++) {
-		use_matches(path, pattern, use);
+		for (char **source = paths_near(&arena, path, pattern); *source != NULL; source++)
+			use(*source);
 		pattern = arena_printf(&arena, "*/%s", pattern);
 	}
 	arena_free(&arena);
@@ -308,17 +300,20 @@ inputs_watch(struct input_watch *watch, const struct options *o)
 	const struct node_options *node = &o->test.cluster.node;
 	const char *source = node_source_folder != NULL ? node_source_path : o->bin_source;
 	struct options trial = *o;
+	struct arena arena = {0};
 
 	*watch = (struct input_watch){.options = o, .stamps = json_object(), .eddy_stamp = stamp_of_eddy()};
 	watched_open(-1);
 	if (source != NULL && !o->part_is_cached)
 		use_compiled(source);
 	if (o->test.workload->folder != NULL)
-		use_matches(o->test.workload->folder, "workload*", use_script);
+		for (char **path = paths_near(&arena, o->test.workload->folder, "workload*"); *path != NULL; path++)
+			use_script(*path);
 	if (node->simulator != NULL)
 		use_program(o);
 	if (node->simulator != NULL && node->cooperative)
 		in_child_run(trace_one_run, &trial, true);
+	arena_free(&arena);
 }
 
 /* A file below the working directory has the same name on every machine. */

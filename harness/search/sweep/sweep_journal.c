@@ -4,7 +4,6 @@
  */
 #include "sweep_journal.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -21,6 +20,7 @@
 #include "harness/os/stopwatch.h"
 #include "harness/os/trouble.h"
 #include "harness/os/version.h"
+#include "harness/value/listing.h"
 
 #define DAY_S 86400
 
@@ -125,17 +125,12 @@ cached_path(struct arena *arena)
 static void
 prune_cache(struct arena *arena, const char *part)
 {
-	DIR *folder = opendir(arena_copy(arena, part, (size_t)(strrchr(part, '/') - part)));
-	const struct dirent *entry;
+	const char *folder = arena_copy(arena, part, (size_t)(strrchr(part, '/') - part));
 	struct stat file;
 
-	if (folder == NULL)
-		return;
-	while ((entry = readdir(folder)) != NULL)
-		if (fstatat(dirfd(folder), entry->d_name, &file, 0) == 0 &&
-		    difftime(time(NULL), file.st_mtime) > JOURNAL_CACHED_DAYS * DAY_S)
-			unlinkat(dirfd(folder), entry->d_name, 0);
-	closedir(folder);
+	for (char **path = listing_paths(arena, folder, "/*"); *path != NULL; path++)
+		if (stat(*path, &file) == 0 && difftime(time(NULL), file.st_mtime) > JOURNAL_CACHED_DAYS * DAY_S)
+			unlink(*path);
 }
 
 /*

@@ -1,7 +1,6 @@
 /* Checks that the parts belong together, and gives their results to the totals in the order of the seeds. */
 #include "sweep.h"
 
-#include <dirent.h>
 #include <err.h>
 #include <errno.h>
 #include <fnmatch.h>
@@ -13,6 +12,7 @@
 #include "harness/exit.h"
 #include "harness/options/command_flags.h"
 #include "harness/os/version.h"
+#include "harness/value/listing.h"
 #include "sweep_inputs.h"
 #include "sweep_part.h"
 
@@ -112,20 +112,15 @@ add_path(struct merge *m, const char *path)
 static void
 find_parts(struct merge *m, const char *path)
 {
-	DIR *folder = opendir(path);
-	const struct dirent *entry;
+	char **names = listing_names(&m->arena, path);
 
-	if (folder == NULL) {
-		if (errno == ENOENT)
-			warn("warning: %s", path);
-		else
-			add_path(m, path);
-		return;
-	}
-	while ((entry = readdir(folder)) != NULL)
-		if (fnmatch("*.part", entry->d_name, FNM_PERIOD) == 0)
-			add_path(m, arena_printf(&m->arena, "%s/%s", path, entry->d_name));
-	closedir(folder);
+	if (names == NULL && errno == ENOENT)
+		warn("warning: %s", path);
+	else if (names == NULL)
+		add_path(m, path);
+	for (; names != NULL && *names != NULL; names++)
+		if (fnmatch("*.part", *names, FNM_PERIOD) == 0)
+			add_path(m, arena_printf(&m->arena, "%s/%s", path, *names));
 }
 
 static int
