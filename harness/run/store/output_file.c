@@ -6,6 +6,16 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+bool
+output_complain(struct buffer *error, const char *folder, const char *name)
+{
+	const int code = errno;
+
+	buffer_printf(error, "%s%s%s: %s", folder, *name != '\0' ? "/" : "", name, strerror(code));
+	errno = code;
+	return false;
+}
+
 FILE *
 output_open(const char *folder, const char *name)
 {
@@ -18,37 +28,32 @@ output_open(const char *folder, const char *name)
 	return out;
 }
 
+/* If a write failed long ago, errno no longer says why. One more byte meets the same error. */
 bool
 output_close(FILE *out, const char *folder, const char *name, struct buffer *error)
 {
-	bool good = out != NULL && ferror(out) == 0;
+	int reason = 0;
 
-	good = (out == NULL || fclose(out) == 0) && good;
-	if (!good)
-		buffer_printf(error, "%s/%s: %s", folder, name, strerror(errno));
-	return good;
-}
-
-/* `result` is that of the call that has just tried to create the path. */
-static bool
-is_made(int result, const char *path, struct buffer *error)
-{
-	if (result == 0 || errno == EEXIST)
-		return true;
-	buffer_printf(error, "%s: %s", path, strerror(errno));
-	return false;
+	if (out == NULL)
+		return output_complain(error, folder, name);
+	if (ferror(out))
+		reason = fputc('\n', out) == EOF || fflush(out) == EOF ? errno : EIO;
+	if (fclose(out) == EOF && reason == 0)
+		reason = errno;
+	errno = reason;
+	return reason == 0 || output_complain(error, folder, name);
 }
 
 bool
 output_folder(const char *path, struct buffer *error)
 {
-	return is_made(mkdir(path, 0777), path, error);
+	return mkdir(path, 0777) == 0 || errno == EEXIST || output_complain(error, path, "");
 }
 
 bool
 output_link(const char *path, const char *target, struct buffer *error)
 {
-	return is_made(symlink(target, path), path, error);
+	return symlink(target, path) == 0 || errno == EEXIST || output_complain(error, path, "");
 }
 
 bool

@@ -1,4 +1,4 @@
-/* Files and folders that are added to a stored run. A failure appends one line, with the path, to `error`. */
+/* Writes the files and folders of a stored run. A failure appends one line, with the path, to `error`. */
 #ifndef OUTPUT_FILE_H
 #define OUTPUT_FILE_H
 
@@ -6,6 +6,9 @@
 #include <stdio.h>
 
 #include "harness/value/value.h"
+
+/* Appends that line for errno, which it keeps, and returns false. The name may be empty. */
+bool output_complain(struct buffer *error, const char *folder, const char *name);
 
 /* Creates the file in the folder. Returns NULL if that fails; output_close() then tells why. */
 FILE *output_open(const char *folder, const char *name);
