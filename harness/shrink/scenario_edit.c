@@ -454,11 +454,9 @@ remove_ops(struct parts *parts, int node, int before)
 static const struct partition *
 shrink_partition(struct arena *arena, const struct partition *old, int node)
 {
-	struct partition *partition = arena_zero(arena, sizeof(*partition));
+	struct partition *partition = partition_new(arena, old->n - 1);
 
-	partition->n = old->n - 1;
 	partition->permille = old->permille;
-	partition->drops = arena_zero(arena, (size_t)(partition->n * partition->n) * sizeof(*partition->drops) + 1);
 	for (int dest = 0; dest < partition->n; dest++)
 		for (int src = 0; src < partition->n; src++)
 			partition->drops[dest * partition->n + src] =

@@ -108,10 +108,8 @@ link_of(const struct hits *hits, const struct trace_message *m)
 {
 	const struct cluster_options *cluster = &hits->parts->options.test.cluster;
 	const int n = cluster->node_count;
-	struct partition *link = arena_zero(hits->parts->arena, sizeof(*link));
+	struct partition *link = partition_new(hits->parts->arena, n);
 
-	*link = (struct partition){.n = n, .permille = 1000};
-	link->drops = arena_zero(hits->parts->arena, (size_t)n * (size_t)n * sizeof(*link->drops));
 	for (int dest = 0; dest < n; dest++)
 		for (int src = 0; src < n; src++)
 			link->drops[dest * n + src] =

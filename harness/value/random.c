@@ -8,6 +8,7 @@
 
 #include "common/toolkit/xoshiro.h"
 #include "fnv.h"
+#include "memory.h"
 
 /* ---- the generator ------------------------------------------------------- */
 
@@ -92,14 +93,19 @@ random_exponential(struct random *r, uint64_t mean)
 	return product > UINT64_MAX ? UINT64_MAX : (uint64_t)product;
 }
 
-void
-random_shuffle(struct random *r, int *items, size_t count)
+int *
+random_order(struct random *r, int count)
 {
-	for (size_t i = count; i > 1; i--) {
+	int *items = memory_alloc((size_t)count * sizeof(*items));
+
+	for (int i = 0; i < count; i++)
+		items[i] = i;
+	for (size_t i = (size_t)count; i > 1; i--) {
 		size_t j = random_below(r, i);
 		int swapped = items[i - 1];
 
 		items[i - 1] = items[j];
 		items[j] = swapped;
 	}
+	return items;
 }

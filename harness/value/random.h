@@ -23,7 +23,7 @@ uint64_t random_exponential(struct random *, uint64_t mean);
 /* Draws one of the integers that are listed. One that is listed more often is more likely. */
 #define ONE_OF(random, ...) \
 	((const int64_t[]){__VA_ARGS__}[random_below(random, sizeof((const int64_t[]){__VA_ARGS__}) / sizeof(int64_t))])
-/* Shuffles `count` ints (Fisher and Yates' method). */
-void random_shuffle(struct random *, int *items, size_t count);
+/* Returns the numbers from 0 to count - 1 in a random order (Fisher and Yates' method). The caller frees them. */
+int *random_order(struct random *, int count);
 
 #endif

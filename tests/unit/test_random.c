@@ -6,6 +6,8 @@
 
 #include <cmocka.h>
 
+#include <stdlib.h>
+
 #include "harness/value/random.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -148,17 +150,17 @@ test_shuffle_reaches_every_order(void **state)
 	(void)state;
 	random_seed(&random, 1, "test", 0);
 	for (int i = 0; i < 6000; i++) {
-		int items[] = {0, 1, 2};
+		int *items = random_order(&random, 3);
 
-		random_shuffle(&random, items, COUNT(items));
 		assert_int_equal(items[0] + items[1] + items[2], 3);
 		assert_int_equal(items[0] * items[1] * items[2], 0);
 		seen[items[0] * 9 + items[1] * 3 + items[2]]++;
+		free(items);
 	}
 	for (int i = 0; i < 27; i++)
 		assert_true(seen[i] == 0 || (seen[i] > 850 && seen[i] < 1150));
 	assert_true(seen[5] > 0 && seen[7] > 0 && seen[11] > 0 && seen[15] > 0 && seen[19] > 0 && seen[21] > 0);
-	random_shuffle(&random, NULL, 0);
+	free(random_order(&random, 0));
 }
 
 int

@@ -114,19 +114,19 @@ make_parts(struct random *random, const char *flags)
 {
 	const uint64_t size = (uint64_t)ONE_OF(random, 1, 4, 8, 2 * SEEDS);
 	const char *ranges[SEEDS];
-	int order[SEEDS], count = 0;
+	int *order, count = 0;
 
 	for (int first = 1, last; first <= SEEDS; first = last + 1) {
 		last = first + (int)random_below(random, size);
 		last = last < SEEDS ? last : SEEDS;
 		ranges[count] =
 		    arena_printf(&arena, "%d..%d", first - (first > 1 && random_below(random, 4) == 0), last);
-		order[count] = count;
 		count++;
 	}
-	random_shuffle(random, order, (size_t)count);
+	order = random_order(random, count);
 	for (int i = 0; i < count; i++)
 		make_part(random, flags, ranges[order[i]], i);
+	free(order);
 	return count;
 }
 

@@ -77,10 +77,9 @@ tell_stop(struct injector *s, enum fault_kind kind)
 static void
 tell_links(struct injector *s, enum fault_kind kind, const node_set *senders)
 {
-	struct partition *links = arena_alloc(s->arena, sizeof(*links));
+	struct partition *links = partition_new(s->arena, s->count);
 	int n = s->count;
 
-	*links = (struct partition){.n = n, .drops = arena_alloc(s->arena, (size_t)n * (size_t)n), .permille = 1000};
 	for (int dest = 0; dest < n; dest++)
 		for (int src = 0; src < n; src++)
 			links->drops[dest * n + src] = (senders[dest] & NODE_BIT(src)) != 0;

@@ -2,7 +2,6 @@
 #include <stdlib.h>
 
 #include "fault.h"
-#include "memory.h"
 
 /* How a set of nodes is chosen (jepsen.nemesis.combined/node-specs). */
 enum spec { SPEC_ANY, SPEC_ONE, SPEC_MINORITY_THIRD, SPEC_MINORITY, SPEC_MAJORITY, SPEC_ALL };
@@ -50,11 +49,8 @@ compare_ints(const void *a, const void *b)
 static int *
 choose(int n, int count, struct random *random)
 {
-	int *nodes = memory_alloc((size_t)n * sizeof(*nodes));
+	int *nodes = random_order(random, n);
 
-	for (int i = 0; i < n; i++)
-		nodes[i] = i;
-	random_shuffle(random, nodes, (size_t)n);
 	qsort(nodes, (size_t)count, sizeof(*nodes), compare_ints);
 	return nodes;
 }

@@ -1,6 +1,8 @@
 /* Draws a core, and the lasting faults of the nodes outside it. */
 #include "healthy_core.h"
 
+#include <stdlib.h>
+
 #define SPEC "lasting" /* how the nodes were chosen, in histories and scenarios */
 
 /* What happens to a node outside the core. A clean promise only has the first three. */
@@ -77,21 +79,20 @@ put_outside(struct drawing *d, const struct outage *now, int node)
 
 /* Liars are in no core. Half of the cores are as small as the promise allows. */
 static void
-draw_outsiders(struct drawing *d, const struct outage *now, struct arena *arena)
+draw_outsiders(struct drawing *d, const struct outage *now)
 {
 	int n = now->node_count, room = n - core_quorum(d->promise.size, n);
-	int *order = arena_alloc(arena, (size_t)n * sizeof(*order));
+	int *order;
 
 	if (room > 1 && random_below(d->random, 2) == 0)
 		room = 1 + (int)random_below(d->random, (uint64_t)room);
-	for (int node = 0; node < n; node++) {
-		order[node] = node;
+	for (int node = 0; node < n; node++)
 		room -= now->liars[node];
-	}
-	random_shuffle(d->random, order, (size_t)n);
+	order = random_order(d->random, n);
 	for (int i = 0; i < n && n > 1; i++)
 		if (now->liars[order[i]] || room-- > 0)
 			put_outside(d, now, order[i]);
+	free(order);
 }
 
 /* ---- events -------------------------------------------------------------- */
@@ -131,7 +132,7 @@ core_draw(struct fault_list *list, const struct outage *now, struct core_promise
 	struct drawing d = {outage_none(now->node_count, now->liars, arena), promise, allowed, random};
 
 	if ((allowed & CORE_FAULTS) != 0)
-		draw_outsiders(&d, now, arena);
+		draw_outsiders(&d, now);
 	for (int kind = 0; kind < FAULT_ROWS; kind++)
 		if ((now->open & FAULT_BIT(kind)) != 0 && faults[kind].stop_f != NULL)
 			fault_list_add(list, &(struct fault_event){.kind = (enum fault_kind)kind});

@@ -20,16 +20,14 @@ partition_name(enum partition_kind kind)
 	return names[kind];
 }
 
-/* Returns the indexes of n nodes in random order. The caller frees the array. */
-static int *
-shuffled(int n, struct random *random)
+struct partition *
+partition_new(struct arena *arena, int n)
 {
-	int *order = memory_alloc((size_t)n * sizeof(*order));
+	struct partition *partition = arena_alloc(arena, sizeof(*partition));
 
-	for (int i = 0; i < n; i++)
-		order[i] = i;
-	random_shuffle(random, order, (size_t)n);
-	return order;
+	*partition = (struct partition){.n = n, .permille = 1000};
+	partition->drops = arena_zero(arena, (size_t)n * (size_t)n * sizeof(*partition->drops));
+	return partition;
 }
 
 /*
@@ -91,7 +89,7 @@ stochastic_ring(struct partition *partition, struct random *random)
 		degree[i] = 1;
 	}
 	for (;;) {
-		int *order = shuffled(n, random);
+		int *order = random_order(random, n);
 		int a = least_connected(degree, order, n, NULL);
 		int b = least_connected(degree, order, n, partition->drops + a * n);
 
@@ -132,11 +130,9 @@ flaky(struct partition *partition, struct random *random)
 void
 partition_draw(struct partition *partition, enum partition_kind kind, int n, struct random *random, struct arena *arena)
 {
-	int *order = shuffled(n, random);
+	int *order = random_order(random, n);
 
-	partition->n = n;
-	partition->permille = 1000;
-	partition->drops = arena_zero(arena, (size_t)n * (size_t)n * sizeof(*partition->drops));
+	*partition = *partition_new(arena, n);
 	if (kind == PARTITION_ONE)
 		split(partition, order, 1);
 	else if (kind == PARTITION_MINORITY_THIRD)

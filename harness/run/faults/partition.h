@@ -29,6 +29,8 @@ struct partition {
 	int permille; /* how many of 1000 such messages are dropped; 1000: all */
 };
 
+/* Returns a partition of n nodes, in the arena, that drops nothing yet. Its permille is 1000. */
+struct partition *partition_new(struct arena *, int n);
 /* Draws a partition of a kind for n nodes (jepsen.nemesis.combined/partition). Its `drops` are in the arena. */
 void partition_draw(struct partition *, enum partition_kind, int n, struct random *, struct arena *);
 /* Makes the network drop these messages, until net_heal(). `nodes` are the names of the nodes. */

@@ -88,12 +88,9 @@ read_drops(struct scenario_reader *r, struct partition *partition, int dest, con
 static bool
 read_partition(struct scenario_reader *r, struct fault_event *event, const struct value *map)
 {
-	struct arena *arena = &r->scenario->arena;
-	struct partition *partition = arena_zero(arena, sizeof(*partition));
+	struct partition *partition = partition_new(&r->scenario->arena, r->scenario->options.test.cluster.node_count);
 	int64_t permille = 1000;
 
-	partition->n = r->scenario->options.test.cluster.node_count;
-	partition->drops = arena_zero(arena, (size_t)partition->n * (size_t)partition->n * sizeof(*partition->drops));
 	for (size_t i = 0; i < map->count; i += 2) {
 		int dest = find_node(&r->scenario->options, map->items[i]);
 

@@ -46,9 +46,7 @@ read_link(struct scenario_reader *r, struct fault_event *event)
 		return false;
 	if (a == b)
 		return line_bad(r, "'%s' takes two different nodes", event->single->verb->name);
-	link = arena_zero(&r->scenario->arena, sizeof(*link));
-	*link = (struct partition){.n = n, .permille = 1000};
-	link->drops = arena_zero(&r->scenario->arena, (size_t)n * (size_t)n * sizeof(*link->drops));
+	link = partition_new(&r->scenario->arena, n);
 	link->drops[a * n + b] = link->drops[b * n + a] = true;
 	event->partition = link;
 	return true;

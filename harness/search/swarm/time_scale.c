@@ -35,10 +35,8 @@ time_scale_of_history(const struct history *history)
 static const struct partition *
 cut_off(struct arena *arena, int node, int node_count)
 {
-	struct partition *cut = arena_alloc(arena, sizeof(*cut));
+	struct partition *cut = partition_new(arena, node_count);
 
-	*cut = (struct partition){.n = node_count, .permille = 1000};
-	cut->drops = arena_zero(arena, (size_t)node_count * (size_t)node_count);
 	for (int other = 0; other < node_count; other++) {
 		cut->drops[node * node_count + other] = other != node;
 		cut->drops[other * node_count + node] = other != node;
