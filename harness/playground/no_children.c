@@ -62,13 +62,12 @@ runner_free(struct runner *runner)
 void
 runner_begin(struct runner *runner, const struct parts *parts)
 {
-	struct buffer text = {0}, error = {0};
+	struct buffer error = {0};
 	struct scenario scenario = {0};
 
 	runner->rerun->obstacle[0] = '\0';
 	rerun_forget(runner->rerun);
-	parts_write(&text, parts);
-	if (scenario_parse(&scenario, text.bytes, text.length, NULL, &error)) {
+	if (parts_to_scenario(parts, &scenario, &error)) {
 		struct parts written = parts_of(&scenario, &scenario.arena);
 
 		written.drawn = parts->drawn;
@@ -79,7 +78,6 @@ runner_begin(struct runner *runner, const struct parts *parts)
 	runner->socket = fileno(runner->rerun->output); /* a file is always readable */
 	runner->is_busy = true;
 	scenario_free(&scenario);
-	buffer_free(&text);
 	buffer_free(&error);
 }
 

@@ -60,6 +60,18 @@ parts_write(struct buffer *text, const struct parts *parts)
 	scenario_write(text, &scenario);
 }
 
+bool
+parts_to_scenario(const struct parts *parts, struct scenario *scenario, struct buffer *error)
+{
+	struct buffer text = {0};
+	bool parsed;
+
+	parts_write(&text, parts);
+	parsed = scenario_parse(scenario, text.bytes, text.length, NULL, error);
+	buffer_free(&text);
+	return parsed;
+}
+
 /* ---- phases ------------------------------------------------------------------------- */
 
 /* Operations of the liveness phase are later than the end of the main phase. */
@@ -196,18 +208,6 @@ count_faults(const struct parts *parts)
 	for (size_t i = 0; i < parts->faults.count; i++)
 		count += parts->faults.events[i].start;
 	return count;
-}
-
-struct parts
-parts_first_faults(const struct parts *from, size_t count)
-{
-	bool *keep = memory_zero(from->faults.count + 1);
-	struct parts to;
-
-	memset(keep, true, count);
-	to = parts_keep(from, PART_FAULTS, keep);
-	free(keep);
-	return to;
 }
 
 struct parts
@@ -417,6 +417,20 @@ parts_keep(const struct parts *from, enum part part, const bool *keep)
 	struct parts to = parts_copy(from);
 
 	keepers[part](&to, keep);
+	return to;
+}
+
+struct parts
+parts_without_range(const struct parts *from, enum part part, size_t begin, size_t end)
+{
+	const size_t count = parts_count(from, part);
+	bool *keep = memory_alloc(count);
+	struct parts to;
+
+	for (size_t i = 0; i < count; i++)
+		keep[i] = i < begin || i >= end;
+	to = parts_keep(from, part, keep);
+	free(keep);
 	return to;
 }
 

@@ -265,14 +265,11 @@ static bool
 has_decisive_fault(struct shrinker *m)
 {
 	const size_t count = parts_count(&m->now.parts, PART_FAULTS);
-	bool keep[FEW_SINGLES], found = false;
+	bool found = false;
 
 	for (size_t fault = 0; fault < count && !found; fault++) {
-		struct parts fewer;
+		struct parts fewer = parts_without_range(&m->now.parts, PART_FAULTS, fault, fault + 1);
 
-		for (size_t i = 0; i < count; i++)
-			keep[i] = i != fault;
-		fewer = parts_keep(&m->now.parts, PART_FAULTS, keep);
 		rerun_parts(m->attempts.rerun, &fewer);
 		found = m->attempts.rerun->failure[0] == '\0' && !m->attempts.rerun->is_cut;
 		parts_free(&fewer);
@@ -317,19 +314,6 @@ conclude(struct shrinker *m, struct shrunk *minimised, struct shrink_limits limi
 
 /* ---- beginning and end ------------------------------------------------------------ */
 
-/* The outcome gets a scenario of its own, by way of its text. */
-static bool
-hand_over(const struct parts *parts, struct scenario *scenario, struct buffer *error)
-{
-	struct buffer text = {0};
-	bool parsed;
-
-	parts_write(&text, parts);
-	parsed = scenario_parse(scenario, text.bytes, text.length, NULL, error);
-	buffer_free(&text);
-	return parsed;
-}
-
 static void
 shrinker_free(struct shrinker *m)
 {
@@ -373,7 +357,7 @@ shrink(struct shrunk *minimised, const struct options *options, const struct cho
 		strlcpy(minimised->failure, m.now.failure, sizeof(minimised->failure));
 		minimised->after = size_of(&m.now.parts);
 	}
-	recorded = recorded && hand_over(&m.now.parts, &minimised->scenario, error);
+	recorded = recorded && parts_to_scenario(&m.now.parts, &minimised->scenario, error);
 	minimised->runs = m.attempts.runs;
 	strlcpy(minimised->obstacle, m.attempts.obstacle, sizeof(minimised->obstacle));
 	shrinker_free(&m);

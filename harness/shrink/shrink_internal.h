@@ -36,6 +36,8 @@ struct parts parts_copy(const struct parts *);
 void parts_free(struct parts *);
 /* Appends them as the text of a scenario. */
 void parts_write(struct buffer *, const struct parts *);
+/* Does scenario_parse() on that text, so the scenario shares nothing with them. */
+bool parts_to_scenario(const struct parts *, struct scenario *, struct buffer *error);
 
 /*
  * The lists that can be shortened: the operations of the main phase; their keys, if the workload tells them; the
@@ -61,9 +63,9 @@ bool parts_list_finals(const struct parts *);
  * parts_keep() shortens one list to the items for which `keep` is true. parts_without_node() removes a node with its
  * workers. parts_continuing() lets the workload continue after the main
  * phase, and removes the listed operations of the liveness phase (`probes`) and of the final phase (`finals`).
- * parts_first_faults() keeps so many faults. parts_from() leaves out the main phase between two times, and moves what
- * follows forward. parts_until() ends the main phase at an earlier time, and moves the final operations forward by as
- * much.
+ * parts_without_range() leaves out the items in [begin, end). parts_from() leaves out the main phase between two times,
+ * and moves what follows forward. parts_until() ends the main phase at an earlier time, and moves the final operations
+ * forward by as much.
  */
 struct parts parts_keep(const struct parts *, enum part, const bool *keep);
 struct parts parts_without_node(const struct parts *, int node);
@@ -71,7 +73,7 @@ struct parts parts_continuing(const struct parts *, bool probes, bool finals);
 /* Ends all faults with the main phase, and prolongs that to include the listed operations of the liveness phase. */
 struct parts parts_joining_probes(const struct parts *);
 struct parts parts_without_kinds(const struct parts *, unsigned kinds); /* a set of FAULT_BIT */
-struct parts parts_first_faults(const struct parts *, size_t count);
+struct parts parts_without_range(const struct parts *, enum part, size_t begin, size_t end);
 struct parts parts_from(const struct parts *, int64_t begin, int64_t end);
 struct parts parts_until(const struct parts *, int64_t end);
 

@@ -178,14 +178,11 @@ static bool
 shrink_by_chance(struct shrinker *m)
 {
 	size_t count = parts_count(&m->now.parts, PART_FAULTS);
-	bool keep[CHANCE_FAULTS];
 
-	for (size_t fault = 0; count <= CHANCE_FAULTS && fault < count; fault++) {
-		for (size_t i = 0; i < count; i++)
-			keep[i] = i != fault;
-		if (take_by_chance(m, parts_keep(&m->now.parts, PART_FAULTS, keep), FAULT_SEEDS, FAULT_SHARE))
+	for (size_t i = 0; count <= CHANCE_FAULTS && i < count; i++)
+		if (take_by_chance(
+			m, parts_without_range(&m->now.parts, PART_FAULTS, i, i + 1), FAULT_SEEDS, FAULT_SHARE))
 			return true;
-	}
 	return false;
 }
 
@@ -312,18 +309,15 @@ shrink_waiting(struct shrinker *m)
 	const struct parts *now = &m->now.parts;
 	const size_t count = parts_count(now, PART_OPS);
 	struct parts fewer;
-	bool *keep, fails;
+	bool fails;
 
 	if (count == 0 || now->faults.count == 0 || now->operations.end < 0 || parts_list_probes(now))
 		return false;
-	keep = memory_zero(count);
-	memset(keep, true, count - 1);
-	fewer = parts_keep(now, PART_OPS, keep);
+	fewer = parts_without_range(now, PART_OPS, count - 1, count);
 	fails = shrinker_take(m, parts_until(&fewer, fewer.operations.end + WAIT_NS));
 	if (fails)
 		shrinker_cut(m, CUT_STEPS);
 	parts_free(&fewer);
-	free(keep);
 	return fails;
 }
 
@@ -336,7 +330,7 @@ shrinker_cut_faults(struct shrinker *m)
 	for (size_t fewer = count - 1; least < count; fewer = least + (count - least) / 2) {
 		const size_t runs = m->attempts.runs;
 
-		if (shrinker_take(m, parts_first_faults(&m->now.parts, fewer)))
+		if (shrinker_take(m, parts_without_range(&m->now.parts, PART_FAULTS, fewer, count)))
 			count = fewer;
 		else if (m->attempts.runs > runs)
 			least = fewer + 1;
