@@ -6,8 +6,8 @@
  *	reruns       -> experiments  -> cause        cause.h
  *
  * The terminal, labs, JUnit and the page all show it as a screen (harness/explain/screen/screen.h). No part knows an
- *algorithm or a typical mistake. If a screen does not help, find the fact that it lacks, and record that for every
- *program.
+ * algorithm or a typical mistake. If a screen does not help, find the fact that it lacks, and record that for every
+ * program.
  */
 #ifndef EXPLANATION_H
 #define EXPLANATION_H

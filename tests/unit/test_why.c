@@ -1,7 +1,7 @@
 /*
  * The finding and the rows of each planted bug, in a run that is not minimised. Each line of the table is a run of
- * `eddy sim`, and the texts that its explanation must have. tests/more/causes.py tests the causes that experiments
- * find.
+ * `eddy sim`, and the texts that its explanation must have. tests/more/verdicts/causes.py tests the causes that
+ * experiments find.
  */
 #include "runs.h"
 
