@@ -245,7 +245,8 @@ start(struct arena *arena, const char *const arguments[])
 	int ends[2];
 
 	shell_words_add(&words, "bsdtar");
-	shell_words_add_list(&words, (char *const *)arguments);
+	for (; *arguments != NULL; arguments++)
+		shell_words_add(&words, *arguments);
 	if (bsdtar.errors == -1 || !os_pipe(ends) || (bsdtar.pid = os_fork(SIGKILL)) == -1)
 		err(EXIT_CRASH, "bsdtar");
 	if (bsdtar.pid == 0)

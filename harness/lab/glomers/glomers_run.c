@@ -101,7 +101,8 @@ prepare(const struct submission *s, const struct shell_words *words, const char 
 
 	shell_words_add_flag(all, words->items[0], words->items[1]);
 	shell_words_add_flag(all, "--store", folder);
-	shell_words_add_list(all, (char *const *)own);
+	for (; own != NULL && *own != NULL; own++)
+		shell_words_add(all, *own);
 	shell_words_add_list(all, words->items + 2);
 	folder_remove(folder);
 	folder_create(folder, 0777);

@@ -82,7 +82,8 @@ kit_run(const struct submission *s, const char *directory, const char *output, c
 	struct job job = {
 	    .argv = command.items, .directory = directory, .output = output, .limit_ms = (int64_t)s->limit_s * 1000};
 
-	shell_words_add_list(&command, (char *const *)words);
+	for (; *words != NULL; words++)
+		shell_words_add(&command, *words);
 	setenv("EDDY", s->eddy, 1);
 	setenv("EDDY_HEADERS", home_path(HOME_HEADERS), 1);
 	setenv("EDDY_LIBRARY", home_path(HOME_NODE_LIBRARY), 1);

@@ -428,7 +428,8 @@ parse(struct swarm *swarm, struct drawing *d, const struct options *o, struct bu
 static void
 add_given(struct drawing *d, const struct options *o)
 {
-	shell_words_add_list(&d->words, (char *const *)o->given);
+	for (const char *const *word = o->given; *word != NULL; word++)
+		shell_words_add(&d->words, *word);
 	add_faults(d);
 }
 
