@@ -1,4 +1,4 @@
-/* Reads the file with the challenges. */
+/* Reads the challenges from workloads/lab-kit/glomers. */
 #include "glomers.h"
 
 #include <err.h>

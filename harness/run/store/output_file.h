@@ -1,4 +1,7 @@
-/* Writes the files and folders of a stored run. A failure appends one line, with the path, to `error`. */
+/*
+ * Writes the files and folders of a stored run. A failure appends one line, with the path, to `error`, and leaves its
+ * reason in errno.
+ */
 #ifndef OUTPUT_FILE_H
 #define OUTPUT_FILE_H
 
