@@ -278,8 +278,8 @@ struct request;
  * - With a slow network, Maelstrom may deliver a request late, behind a message
  *   from a peer. If that may have happened, the deadline comes earlier: by less
  *   than a second, unless that message is a reply that has taken longer.
- * - If the process stood still for more than NODE_STALL_MS, all open requests of
- *   clients are dropped without an answer. A request that comes within
+ * - If the process stood still for more than NODE_STALL_MS, the requests that may
+ *   be NODE_SILENCE_MS old by now get no answer. A request that comes within
  *   NODE_RESUME_MS after a stall counts as sent when the stall began. So after one
  *   of NODE_SILENCE_MS it reaches no handler, whether that would defer it or not.
  * - A request that was sent before a restarted node's init reaches no handler.

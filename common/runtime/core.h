@@ -344,7 +344,7 @@ void startup_queue_free(struct node *);
 bool request_is_late(struct node *, const struct message *);
 /* Called after a handler that neither answered nor deferred a client's request: answers it at the deadline. */
 void request_forgotten(struct node *, const struct message *);
-/* Called after a stall of gap_ms: closes all requests of clients. */
+/* Called after a stall of gap_ms: closes the requests whose clients may have given up by now. */
 void requests_stalled(struct node *, int64_t gap_ms);
 void requests_free(struct node *);
 

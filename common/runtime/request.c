@@ -14,8 +14,8 @@
 #include "core.h"
 
 /*
- * A turn may come late for a deadline. If it is late by more than a stall, the request is dropped. Otherwise the error
- * must still be sent.
+ * A turn may come late for a deadline. If it is late by more than a stall, the request may be dropped. Otherwise the
+ * error must still be sent.
  */
 _Static_assert(NODE_DEADLINE_MS + NODE_STALL_MS <= NODE_SILENCE_MS, "a late turn could not send the error any more");
 _Static_assert(NODE_LATEST_MS < NODE_SILENCE_MS, "the error for a request that has waited could not be sent any more");
@@ -26,6 +26,7 @@ struct request {
 	struct node *node;
 	int64_t msg_id, read_ms;
 	int64_t sent_ms;   /* see backlog_sent_ms() */
+	int64_t oldest_ms; /* the earliest time at which it may have been sent */
 	int64_t usual_ms;  /* its deadline, unless the program sets one */
 	int64_t latest_ms; /* the latest deadline that the program may set */
 	enum error code;   /* the error that is sent at the deadline */
@@ -140,6 +141,7 @@ request_new(struct node *node, const struct message *message)
 	request->code = ERROR_TIMEOUT;
 	request->timed = is_client(message->src) && message->msg_id != -1;
 	request->sent_ms = backlog_sent_ms(node);
+	request->oldest_ms = MIN(request->sent_ms, backlog_queued(node).possible_ms);
 	request->usual_ms = request->timed ? latest(node, backlog_queued(node).likely_ms) : INT64_MAX;
 	request->latest_ms = request->timed ? latest(node, backlog_queued(node).possible_ms) : INT64_MAX;
 	memcpy(request->src, message->src, length);
@@ -252,19 +254,21 @@ request_closed(const struct request *request)
 void
 requests_stalled(struct node *node, int64_t gap_ms)
 {
+	const size_t were_open = node->open_count;
 	struct request *request, *next;
 
-	if (node->open_count == 0)
+	if (were_open == 0)
 		return;
-	node_log(node, LOG_LEVEL_WARN, "stood still for %lld ms: dropped %zu clients' requests", (long long)gap_ms,
-	    node->open_count);
 	TAILQ_FOREACH_SAFE (request, &node->requests, entry, next) {
-		if (!request->open || !request->timed)
+		if (!request->open || !request->timed || node->now_ms - request->oldest_ms < NODE_SILENCE_MS)
 			continue;
 		request_close(request);
 		if (request->forgotten)
 			request_free(request);
 	}
+	if (node->open_count < were_open)
+		node_log(node, LOG_LEVEL_WARN, "stood still for %lld ms: dropped %zu clients' requests",
+		    (long long)gap_ms, were_open - node->open_count);
 }
 
 void

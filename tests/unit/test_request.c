@@ -411,7 +411,25 @@ a_round_trip_tells_how_slow_the_network_is(void **unused)
 /* ---- stalls ----------------------------------------------------------------- */
 
 static void
-a_stall_drops_open_requests(void **unused)
+a_short_stall_drops_nothing(void **unused)
+{
+	struct fake fake;
+
+	(void)unused;
+	begin(&fake);
+	fake_from(&fake, "c1", "{'type':'defer','msg_id':1}");
+	fake_from(&fake, "c2", "{'type':'ignore','msg_id':2}");
+	node_turn(fake.node, READ + NODE_DEADLINE_MS - NODE_STALL_MS);
+	request_reply_type(kept(&fake, 0), "ok");
+	fake_expect_to(&fake, "c1", "{'type':'ok','in_reply_to':1}");
+	node_turn(fake.node, READ + NODE_SILENCE_MS - 1);
+	fake_expect_to(&fake, "c2", TIMED_OUT(2));
+	assert_false(fake_logged(&fake, "stood still"));
+	fake_close(&fake);
+}
+
+static void
+a_stall_drops_old_requests(void **unused)
 {
 	struct fake fake;
 
@@ -420,18 +438,36 @@ a_stall_drops_open_requests(void **unused)
 	fake_from(&fake, "c1", "{'type':'defer','msg_id':1}");
 	fake_from(&fake, "c2", "{'type':'ignore','msg_id':2}");
 	fake_from(&fake, "n1", "{'type':'defer','msg_id':3}");
-	node_turn(fake.node, READ + NODE_STALL_MS); /* no stall yet */
-	assert_false(request_closed(kept(&fake, 0)));
-	node_turn(fake.node, READ + NODE_STALL_MS * 2 + 1);
+	fake_until(&fake, READ + 1000);
+	fake_from(&fake, "c3", "{'type':'ignore','msg_id':4}");
+	node_turn(fake.node, READ + NODE_SILENCE_MS);
 	assert_true(request_closed(kept(&fake, 0)));
 	assert_false(request_closed(kept(&fake, 1)));
-	assert_true(fake_logged(&fake, "stood still for 501 ms: dropped 2 clients' requests"));
-	fake_from(&fake, "c3", "{'type':'ignore','msg_id':4}");
+	assert_true(fake_logged(&fake, "stood still for 3500 ms: dropped 2 clients' requests"));
 	request_reply_type(kept(&fake, 0), "ok");
 	request_reply_type(kept(&fake, 1), "ok");
 	fake_expect_to(&fake, "n1", "{'type':'ok','in_reply_to':3}");
 	fake_until(&fake, READ + 20000);
-	fake_expect_to(&fake, "c3", TIMED_OUT(4)); /* it was read after the stall */
+	fake_expect_to(&fake, "c3", TIMED_OUT(4));
+	fake_expect_nothing(&fake);
+	fake_close(&fake);
+}
+
+/* The request came behind a peer's message, after a silence. So it may have been 3 s old when it was read. */
+static void
+a_stall_counts_the_wait_before_reading(void **unused)
+{
+	struct fake fake;
+
+	(void)unused;
+	begin(&fake);
+	fake_until(&fake, READ + 5000);
+	fake_from(&fake, "n1", "{'type':'ignore'}");
+	fake_from(&fake, "c1", "{'type':'defer','msg_id':1}");
+	node_turn(fake.node, READ + 5700);
+	assert_false(request_closed(kept(&fake, 0)));
+	node_turn(fake.node, READ + 2000 + NODE_SILENCE_MS);
+	assert_true(request_closed(kept(&fake, 0)));
 	fake_expect_nothing(&fake);
 	fake_close(&fake);
 }
@@ -723,7 +759,9 @@ main(void)
 	    cmocka_unit_test(a_request_without_a_peers_message_did_not_wait),
 	    cmocka_unit_test(all_lines_of_a_burst_have_waited),
 	    cmocka_unit_test(a_round_trip_tells_how_slow_the_network_is),
-	    cmocka_unit_test(a_stall_drops_open_requests),
+	    cmocka_unit_test(a_short_stall_drops_nothing),
+	    cmocka_unit_test(a_stall_drops_old_requests),
+	    cmocka_unit_test(a_stall_counts_the_wait_before_reading),
 	    cmocka_unit_test(sends_nothing_after_a_long_stall),
 	    cmocka_unit_test(asks_for_turns_while_clients_wait),
 	    cmocka_unit_test(drops_what_comes_right_after_a_long_stall),
