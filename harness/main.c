@@ -243,11 +243,11 @@ dispatch(int argc, char *argv[])
 static int
 close_output(int status)
 {
-	bool failed = fflush(stdout) == EOF || ferror(stdout);
+	const int error = safe_output_error();
 
-	if (!failed || errno == EPIPE)
+	if (error == 0 || error == EPIPE)
 		return status;
-	fprintf(stderr, "eddy: stdout: %s\n", strerror(errno));
+	fprintf(stderr, "eddy: stdout: %s\n", strerror(error));
 	return status != 0 ? status : EXIT_CRASH;
 }
 

@@ -1,6 +1,7 @@
 /* Escapes are built by hand and nothing is allocated, since signal handlers print, too. */
 #include "safe_output.h"
 
+#include <errno.h>
 #include <stdbool.h>
 #include <string.h>
 #include <unistd.h>
@@ -14,7 +15,8 @@
 
 struct filter {
 	int fd;
-	bool failed;
+	bool failed;               /* in the current write */
+	int error;                 /* of the last write that has failed; 0: none has */
 	char begun[CHARACTER_MAX]; /* a write may end within a character */
 	size_t begun_length;
 	char text[4096]; /* escaped, and not yet written */
@@ -27,10 +29,12 @@ flush(struct filter *f)
 	for (size_t done = 0; done < f->length && !f->failed;) {
 		const ssize_t written = write(f->fd, f->text + done, f->length - done);
 
-		if (written > 0)
+		if (written > 0) {
 			done += (size_t)written;
-		else
+		} else {
 			f->failed = true;
+			f->error = errno;
+		}
 	}
 	f->length = 0;
 }
@@ -118,6 +122,8 @@ safe_output_write(int fd, const char *text, size_t length)
 
 /* ---- the streams ----------------------------------------------------------- */
 
+static struct filter out;
+
 #if defined(__NetBSD__) || defined(__EMSCRIPTEN__)
 
 /* Their stdout and stderr are no variables. */
@@ -175,13 +181,21 @@ open_stream(struct filter *f, int fd, int buffering)
 void
 safe_output_open(void)
 {
-	static struct filter out, errors;
+	static struct filter errors;
 
 	stdout = open_stream(&out, STDOUT_FILENO, isatty(STDOUT_FILENO) == 1 ? _IOLBF : _IOFBF);
 	stderr = open_stream(&errors, STDERR_FILENO, _IONBF);
 }
 
 #endif
+
+int
+safe_output_error(void)
+{
+	if (fflush(stdout) != EOF && !ferror(stdout))
+		return 0;
+	return out.error != 0 ? out.error : errno;
+}
 
 int
 safe_output_descriptor(FILE *stream)

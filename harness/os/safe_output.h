@@ -15,6 +15,8 @@
  * 1 and 2, so redirect them with dup2(2), not with freopen(3).
  */
 void safe_output_open(void);
+/* Flushes stdout. Returns the errno of the last write to it that has failed, however long ago, or else 0. */
+int safe_output_error(void);
 /* As fileno(3), which does not know those two streams. */
 int safe_output_descriptor(FILE *);
 /* Sends eddy's own control sequence, such as a colour, to the terminal behind a stream. */
