@@ -44,9 +44,10 @@ find_maelstrom() {
 		have "$maelstrom" || fail "MAELSTROM is not a command: $MAELSTROM"
 		return
 	fi
-	if ! have java || ! have gnuplot; then
-		fail "Maelstrom needs java and gnuplot: sudo apt-get install -y default-jre-headless gnuplot-nox graphviz"
-	fi
+	for tool in java git gnuplot dot; do
+		have $tool || fail "Maelstrom needs java, git, gnuplot and dot, but $tool is missing:" \
+			"sudo apt-get install -y default-jre-headless git gnuplot-nox graphviz"
+	done
 	maelstrom=maelstrom
 	have maelstrom && return
 	maelstrom=$cache/maelstrom/maelstrom

@@ -42,6 +42,13 @@ read_text(struct arena *arena, const char *folder, const char *name, size_t max)
 	return words_take(arena, &text);
 }
 
+/* A test that crashes before it begins logs only the exception, whose stack ends in Maelstrom's main function. */
+static bool
+is_maelstroms_log(const char *log)
+{
+	return strstr(log, "maelstrom.net$") != NULL || strstr(log, "at maelstrom.core") != NULL;
+}
+
 /* eddy has no :perf in its results, and other tests of Jepsen count no messages. */
 static bool
 has_signs(struct arena *arena, const char *folder)
@@ -51,7 +58,7 @@ has_signs(struct arena *arena, const char *folder)
 	if (find(arena, folder, "test.json", S_IFREG) != NULL || find(arena, folder, "messages.jsonl", S_IFREG) != NULL)
 		return false;
 	if (find(arena, folder, NET_JOURNAL, S_IFDIR) != NULL ||
-	    strstr(read_text(arena, folder, "jepsen.log", HEAD_MAX), "maelstrom.net$") != NULL ||
+	    is_maelstroms_log(read_text(arena, folder, "jepsen.log", HEAD_MAX)) ||
 	    strstr(read_text(arena, folder, "command", HEAD_MAX), "maelstrom test ") != NULL)
 		return true;
 	results = read_text(arena, folder, "results.edn", HEAD_MAX);
@@ -168,23 +175,27 @@ find_final_phase(const struct history *history, const struct test_options *test)
 
 /* ---- what became of it ------------------------------------------------------------------- */
 
+static const char *
+crash_words(struct maelstrom_run *m)
+{
+	return arena_printf(&m->run.history.arena, HISTORY_UNFINISHED "Maelstrom crashed with %.*s",
+	    (int)MIN(strcspn(m->log.crash, "\n"), 2 * PROTOCOL_LINE_MAX), m->log.crash);
+}
+
 /* Jepsen writes history.edn after the last operation, then stops the nodes, and then judges. */
 static void
 note_end(struct maelstrom_run *m)
 {
 	struct history *history = &m->run.history;
 	const struct mishap *mishap = &m->run.mishap;
-	const char *crash = m->log.crash;
 
 	if (m->theirs != NULL || m->log.is_analysed)
 		return;
 	if (mishap->node != NULL)
 		history_break_off(
 		    history, arena_printf(&history->arena, HISTORY_UNFINISHED "%s %s", mishap->node, mishap->how));
-	else if (crash != NULL)
-		history_break_off(
-		    history, arena_printf(&history->arena, HISTORY_UNFINISHED "Maelstrom crashed with %.*s",
-				 (int)MIN(strcspn(crash, "\n"), 2 * PROTOCOL_LINE_MAX), crash));
+	else if (m->log.crash != NULL)
+		history_break_off(history, crash_words(m));
 	else if (m->log.is_complete && m->log.is_tearing_down)
 		history->unfinished = HISTORY_UNFINISHED "its log ends before the results";
 	else if (history->unfinished == NULL)
@@ -233,8 +244,13 @@ read_history(struct maelstrom_run *m, struct buffer *error)
 {
 	struct history *history = &m->run.history;
 
-	if (!history_load(history, m->folder, error))
+	if (!history_load(history, m->folder, error)) {
+		if (m->log.crash != NULL && m->log.test == NULL) { /* the test has never begun */
+			error->length = 0;
+			buffer_printf(error, "%s: %s", m->folder, crash_words(m));
+		}
 		return false;
+	}
 	ARRAY_GROW(
 	    history->ops, history->count, history->capacity); /* loops add the count to it, so it must not be NULL */
 	if (history->lacks_fields && m->theirs != NULL)

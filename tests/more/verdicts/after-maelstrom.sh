@@ -69,6 +69,15 @@ check 'a wrong answer to topology' says 0 'n1 gave a wrong answer to topology .*
 	setup_fails 'Malformed RPC response.' '/"src":"n1"/s/"topology_ok"/&,"more":1/'
 check 'no node is to blame' says 0 'Maelstrom crashed with Cannot run program' setup_fails 'Cannot run program' '/_ok/d'
 
+mkdir unborn
+printf '%b\n' '2020-01-01 00:00:01,000{GMT}\tWARN\t[main] jepsen.core: Test crashed!' \
+	'java.io.IOException: Cannot run program "git": error=2, No such file or directory' \
+	'\tat jepsen.core.log_test_start_BANG_.invoke(core.clj:1)' '\tat maelstrom.core.main(Unknown Source)' >unborn/jepsen.log
+quotes_the_crash() { unwrapped "$eddy" "$1" unborn | grep 'Maelstrom crashed with .* Cannot run program "git"'; }
+for command in why compare check; do
+	check "$command: a test that crashed before it began" quotes_the_crash $command
+done
+
 # ---- terminals, logs in JSON, and pages -------------------------------------------------
 
 on_terminal() { unwrapped python3 "$root/tests/terminal.py" 100 "$eddy" "$@"; }
