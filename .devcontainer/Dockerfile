@@ -4,10 +4,11 @@
 #	docker build -t eddy -f .devcontainer/Dockerfile .
 
 # Debian 12 or later.
-ARG BASE=docker.io/library/debian:12-slim
+ARG BASE=docker.io/library/debian:13-slim
 
 FROM $BASE AS tools
-# Debian 12 has Go 1.19, which cannot read the go.mod of later versions. Its backports have one that can.
+# Debian 12 has Go 1.19, which cannot read the go.mod of later versions. Its backports have one that can, for as
+# long as the mirrors keep them.
 RUN set -eu; export DEBIAN_FRONTEND=noninteractive; \
 	apt-get update -qq; \
 	apt-get install -qq -y --no-install-recommends ca-certificates git nodejs passwd python3 tini \

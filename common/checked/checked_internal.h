@@ -183,6 +183,8 @@ void checked_leaks_find(void);
 /* output.c: between these two calls, stdout takes nothing but messages. */
 void checked_output_begin(void);
 void checked_output_end(void);
+/* Makes a stream the stdout, where the system allows that. */
+void checked_output_to(FILE *);
 
 /* requests.c: the program sends a one-way message, waits for a reply, or defers a request. */
 void checked_requests_sent(const json_t *body);

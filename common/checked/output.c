@@ -45,6 +45,16 @@ take_bsd(void *cookie, const char *bytes, int length)
 #endif
 
 void
+checked_output_to(FILE *stream)
+{
+#if defined(__NetBSD__) || defined(__EMSCRIPTEN__)
+	(void)stream; /* their stdout is no variable */
+#else
+	stdout = stream;
+#endif
+}
+
+void
 checked_output_begin(void)
 {
 	if (own == NULL) {
@@ -53,14 +63,14 @@ checked_output_begin(void)
 		setvbuf(own, NULL, _IONBF, 0);
 		real = stdout;
 	}
-	stdout = own;
+	checked_output_to(own);
 }
 
 void
 checked_output_end(void)
 {
 	fflush(own);
-	stdout = real;
+	checked_output_to(real);
 	for (const char *line = buffer_string(&printed); *line != '\0'; line += strcspn(line, "\n") + 1) {
 		const size_t length = strcspn(line, "\n");
 		json_auto_t *message = decode_json(line, length);

@@ -184,7 +184,7 @@ end_run(struct node *node)
 	checked_process.last_call = NULL;
 	tasks_cancel(node);
 	review(node);
-	stdout = stderr; /* nobody reads messages any more */
+	checked_output_to(stderr); /* nobody reads messages any more */
 	checked_node_free(node);
 	if (takes_turns)
 		dprintf(STDOUT_FILENO, "done\n");

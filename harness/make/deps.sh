@@ -30,6 +30,10 @@ look_build() {
 		need_compiler "${compiler%% *}"
 	elif ! echo '#include <stdlib.h>' | $compiler -E - >/dev/null 2>&1; then
 		need "the C library's headers" libc6-dev glibc-devel ''
+	else
+		case $($compiler -dumpmachine 2>/dev/null) in
+		*-musl*) fail "on Linux the runtime needs glibc, since musl has no swapcontext(3): use .devcontainer/Dockerfile" ;;
+		esac
 	fi
 	have $make || need $make make make $make
 	have pkg-config || need pkg-config pkg-config pkgconf-pkg-config pkg-config

@@ -1,7 +1,7 @@
 #!/bin/sh
 #
 # Builds .devcontainer/Dockerfile with buildah, and uses the image as docs/reference/install.md says. The base is a
-# fresh Debian 12 (only root can make one), so nothing is pulled from a registry. To save time eddy is not optimised.
+# fresh Debian 13 (only root can make one), so nothing is pulled from a registry. To save time eddy is not optimised.
 # IMAGES: a folder that keeps the images for the next time.
 
 set -u
@@ -26,7 +26,7 @@ own_buildah() {
 
 make_base() {
 	own_buildah inspect --type image localhost/base >/dev/null 2>&1 && return
-	new_root bookworm "$scratch/base" && empty=$(own_buildah from scratch) &&
+	new_root trixie "$scratch/base" && empty=$(own_buildah from scratch) &&
 		own_buildah add -q "$empty" "$scratch/base" / && own_buildah commit -q --rm "$empty" localhost/base
 }
 
