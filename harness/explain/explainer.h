@@ -36,6 +36,8 @@ struct explainer {
 	const struct meaning *meanings;
 	/* The checker's own names of errors are added after it, so most checkers that have names need none. */
 	signature_fn *signature;
+	/* The kinds of error, with blanks between them, that a right node also shows if its machine is too slow. */
+	const char *progress_errors;
 	/* Returns whether the summary of a run had better leave out this value of the result, which is not empty. */
 	bool (*says_nothing)(const struct value *);
 	/* Without it, a pass lists the numbers in the result by their names. */

@@ -37,7 +37,7 @@ struct explanation {
 	/* The caller sets these, between explanation_begin() and explanation_finish(). */
 	struct finding finding;
 	const struct cause *cause; /* NULL: there were no experiments */
-	const char *caveat;  /* the test went beyond the faults that the node claims to tolerate; NULL: it did not */
+	const char *caveat;  /* the test went beyond what the node claims, or the machine stalled; NULL: neither */
 	const char *advice;  /* beside that of advice.c; may be NULL */
 	bool is_whole;       /* show all rows, and elide much less */
 	const char *failure; /* its signature (harness/run/judge/failure.h); NULL: it has none */

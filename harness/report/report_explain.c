@@ -362,6 +362,9 @@ fill_screen(struct screen *screen, struct explanation *e, const struct run *run,
 	if (failed && e->finding.title == NULL)
 		e->finding.title = report_verdict(&e->arena, run);
 	report_finish(e, options);
+	/* Maelstrom ignores a node after a late reply, so anything may follow from that. */
+	if (run->stalls.only_progress || (run->judging.only_checkers && failure_has_late_reply(run)))
+		e->caveat = words_join(&e->arena, e->caveat, "\n", machine_stalls_words(&e->arena, run->stalls));
 	screen_add_all(screen, context->footer);
 	failure_of_run(failure, run);
 	e->failure = failure;

@@ -27,6 +27,7 @@
 #include "harness/os/trouble.h"
 #include "harness/run/faults/nemesis.h"
 #include "harness/run/generator/generator.h"
+#include "harness/run/judge/failure.h"
 #include "harness/run/judge/inspection.h"
 #include "harness/run/judge/storm_probe.h"
 #include "harness/run/judge/storm_result.h"
@@ -54,6 +55,7 @@ struct test {
 	struct progress *progress;
 	struct jepsen_log *log;      /* only of a run that is stored */
 	struct placement *placement; /* for processes, once they are set up */
+	struct stall_meter meter;    /* only in real time */
 	struct clients clients;
 	struct state_log states;
 	struct cluster_options cluster_options;
@@ -236,6 +238,17 @@ note_lack_of_room(const struct test *test)
 		    test->full_disk);
 	if (ending->kind == ENDING_SIGNALLED && ending->number == SIGXFSZ && !test->options->cluster.node.no_files)
 		trouble_note(EFBIG, "a file of node %s (see `ulimit -f`)", test->run->mishap.node);
+}
+
+/* A failure gets the stalls on its screen. A valid run only needs them beside a warning of time-outs. */
+static void
+note_stalls(struct run *run)
+{
+	if (run->stalls.count == 0)
+		return;
+	run->stalls.only_progress = failure_is_of_progress(run);
+	if (run_exit_status(run) == 0 && ranks_warning(value_get(run->results, "workload"), RANKS_UNANSWERED) != NULL)
+		buffer_printf(&run->report, "%s\n", machine_stalls_words(&run->history.arena, run->stalls));
 }
 
 /* Announces a violation at once, since the run may take long. The report has all of them. */
@@ -809,6 +822,8 @@ run_phases(struct test *test)
 	if (o->scheduler == NULL)
 		storm_watch(test->net, o->cluster.node_count, &(struct storm_events){calm_for, on_storm, test});
 	prepare_cluster(test, &setup);
+	if (real)
+		machine_stalls_begin(&test->meter, test->loop);
 	test->cluster =
 	    cluster_start(&test->clients, &test->cluster_options, &setup, o->seed, &test->run->history.arena, &events);
 	run_loop(test);
@@ -816,8 +831,10 @@ run_phases(struct test *test)
 	placement_end(test->placement);
 	test->run->duration_ns = loop_now(test->loop);
 	test->run->net = *net_stats(test->net);
-	if (real)
+	if (real) {
+		test->run->stalls = machine_stalls_end(&test->meter);
 		probe_for_storm(test);
+	}
 	storm_end(test->net);
 	test->run->disks = cluster_disk_use(test->cluster);
 	test->run->threaded = has_threads(test);
@@ -973,6 +990,7 @@ run_test(struct run *run, const struct test_options *options)
 		note_workload_failure(&test);
 		note_leak(run);
 		note_lack_of_room(&test);
+		note_stalls(run);
 		progress_say(test.progress, "%s",
 		    run->crashed       ? "crashed"
 		    : run->signal != 0 ? "interrupted"

@@ -12,6 +12,7 @@
 #include "harness/cluster/protocol.h"
 #include "harness/run/store/remarks.h"
 #include "harness/value/history.h"
+#include "machine_stalls.h"
 #include "test.h"
 
 /* The first thing that `report` tells of: why the run crashed, or a node that never answered. */
@@ -57,6 +58,7 @@ struct run {
 	uint64_t hash;                /* of all events of a simulation: the same for the same seed */
 	double work;                  /* what a simulation has cost: see budget_work() */
 	int64_t duration_ns;          /* on the run's clock, which is virtual in a simulation */
+	struct machine_stalls stalls; /* only of a run in real time */
 	struct remarks remarks;       /* only of a run whose messages are kept */
 	struct buffer store_path;     /* the directory with the stored results; empty: nothing was stored */
 };

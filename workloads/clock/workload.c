@@ -66,7 +66,7 @@ const struct workload clock_workload = {
 
     .checker.check = check_clock,
     .checker.allowed_errors = allowed_errors,
-    .checker.explain = {.find = clock_finding, .meanings = clock_meanings},
+    .checker.explain = {.find = clock_finding, .meanings = clock_meanings, .progress_errors = "imprecise"},
     .checker.histories.functions = kinds,
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 85, .functions = kinds},
 

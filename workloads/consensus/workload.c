@@ -212,7 +212,7 @@ const struct workload consensus_workload = {
 
     .checker.check = check_consensus,
     .checker.allowed_errors = allowed_errors,
-    .checker.explain = {.find = consensus_finding, .meanings = consensus_meanings},
+    .checker.explain = {.find = consensus_finding, .meanings = consensus_meanings, .progress_errors = "undecided"},
     .checker.histories.functions = FUNCTIONS("propose"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 83, .functions = FUNCTIONS("propose")},
 

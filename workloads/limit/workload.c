@@ -111,7 +111,7 @@ const struct workload limit_workload = {
 
     .checker.check = check_limit,
     .checker.allowed_errors = allowed_errors,
-    .checker.explain = {.find = limit_finding, .meanings = limit_meanings},
+    .checker.explain = {.find = limit_finding, .meanings = limit_meanings, .progress_errors = "needless-refusal"},
     .checker.histories.functions = FUNCTIONS("take"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 60, .functions = FUNCTIONS("take")},
 

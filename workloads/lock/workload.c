@@ -177,7 +177,10 @@ const struct workload lock_workload = {
 
     .checker.check = check_lock,
     .checker.allowed_errors = allowed_errors,
-    .checker.explain = {.find = finding_of_pair, .promises = lock_promises, .meanings = lock_meanings},
+    .checker.explain = {.find = finding_of_pair,
+	.promises = lock_promises,
+	.meanings = lock_meanings,
+	.progress_errors = "lock-stuck"},
     .checker.histories.foreign = "mutex",
     .checker.histories.functions = FUNCTIONS("acquire", "release", "write"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_VALUES + 10, .functions = FUNCTIONS("acquire"), .fits = expires},

@@ -70,7 +70,9 @@ const struct workload members_workload = {
     .client.reusable = true,
 
     .checker.check = check_members,
-    .checker.explain = {.find = members_finding, .meanings = members_meanings},
+    .checker.explain = {.find = members_finding,
+	.meanings = members_meanings,
+	.progress_errors = "dead-member missing-member no-answer"},
     .checker.histories.functions = FUNCTIONS("members"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 25, .functions = FUNCTIONS("members")},
 

@@ -12,6 +12,7 @@
 #include "harness/lab/folder.h"
 #include "harness/report/last_failure.h"
 #include "harness/report/stored_run.h"
+#include "harness/run/machine_stalls.h"
 #include "harness/run/scenario/stored_test.h"
 #include "harness/run/store/output_file.h"
 
@@ -113,6 +114,8 @@ glomers_explain(struct arena *arena, const struct test_case *c, const struct glo
 		find(&e.finding, &evidence, missed, fails_often);
 	}
 	if ((told = e.finding.title != NULL)) {
+		if (missed != NULL || is_silent || fails_often)
+			e.caveat = machine_stalls_words(arena, machine_stalls_read(latest));
 		explanation_finish(&e);
 		add_source(&screen, &e, &stored, missed != NULL || is_silent ? latest : NULL);
 		screen_add_explanation(&screen, &e, stored.workload);

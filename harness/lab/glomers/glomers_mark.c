@@ -24,6 +24,7 @@
 #include "harness/lab/student/c_review.h"
 #include "harness/options/checked_options.h"
 #include "harness/report/junit.h"
+#include "harness/run/machine_stalls.h"
 #include "harness/vtime/vtime.h"
 #include "launcher.h"
 
@@ -420,6 +421,15 @@ mark_one(struct marking *m, const struct challenge *challenge)
 	return mark.why == NULL;
 }
 
+static void
+print_stalls(struct arena *arena, const struct glomers_run *run)
+{
+	const struct machine_stalls stalls = machine_stalls_read(folder_path(arena, run->folder, "latest"));
+
+	if (stalls.count > 0)
+		printf("    %s\n", machine_stalls_words(arena, stalls));
+}
+
 /* A test that is not valid ends the challenges of its workload. A missed bound does not: the next has other bounds. */
 static bool
 mark_several(struct marking *m, const struct challenge *const *chosen)
@@ -455,6 +465,8 @@ mark_several(struct marking *m, const struct challenge *const *chosen)
 		printf("%s%s\n", mark.why == NULL ? "passed" : "not passed: ", mark.why == NULL ? "" : mark.why);
 		if (mark.runs[mark.count - 1].not_simulated != NULL)
 			printf("    It ran in real time, since %s.\n", mark.runs[mark.count - 1].not_simulated);
+		if (mark.valid && mark.why != NULL) /* a missed bound gets no screen here */
+			print_stalls(m->arena, &mark.runs[mark.count - 1]);
 		findings = findings_of(m->arena, &mark);
 		for (size_t i = 0; i < findings.count; i++)
 			glomers_print_finding(&findings.items[i], "    ");

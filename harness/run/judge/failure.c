@@ -363,3 +363,64 @@ failure_of_run(char failure[FAILURE_MAX], const struct run *run)
 	if (!stall_leads)
 		add_stall(failure, run);
 }
+
+/* ---- failures of progress ------------------------------------------------------- */
+
+static bool
+is_late_reply(const struct protocol_entry *entry)
+{
+	return strcmp(entry->rule, "late-reply") == 0;
+}
+
+bool
+failure_has_late_reply(const struct run *run)
+{
+	for (size_t i = 0; i < run->protocol.entry_count; i++)
+		if (is_late_reply(&run->protocol.entries[i]))
+			return true;
+	return false;
+}
+
+/* What a final read lacks was only late if the inspection has seen it arrive. */
+static bool
+is_progress_error(const struct run *run, const char *kind)
+{
+	const size_t length = strlen(kind);
+	const char *own = run->workload->checker.explain.progress_errors;
+	const bool has_caught_up = value_get(value_get(run->results, "workload"), "eddy/late") != NULL;
+
+	return has_word("always-refused", kind, length) || (own != NULL && has_word(own, kind, length)) ||
+	       (has_caught_up && has_word("lost-at-some below-at-some below-at-all", kind, length));
+}
+
+static bool
+has_only_progress_errors(const struct run *run, const struct value *result)
+{
+	char failure[FAILURE_MAX] = "", *rest = failure;
+
+	add_workload(failure, run, result);
+	for (const char *word; (word = strsep(&rest, " ")) != NULL;) {
+		const char *colon = strchr(word, ':');
+
+		if (colon == NULL || !is_progress_error(run, colon + 1))
+			return false;
+	}
+	return true;
+}
+
+bool
+failure_is_of_progress(const struct run *run)
+{
+	const struct value *result = value_get(run->results, "workload");
+
+	for (size_t i = 0; i < run->protocol.entry_count; i++)
+		if (!run->protocol.entries[i].warning && !is_late_reply(&run->protocol.entries[i]))
+			return false;
+	if (run->crashed)
+		return run->mishap.ending.kind == ENDING_NO_ANSWER;
+	if (result == NULL) /* a claim or a storm has ended the run */
+		return false;
+	if (value_get(result, "error") != NULL) /* the checker lacks final reads, or an answer has broken it */
+		return !is_invalid(result) && ranks_warning(result, RANKS_UNCHECKED) != NULL;
+	return !is_invalid(result) || results_lack_transactions(run->results) || has_only_progress_errors(run, result);
+}

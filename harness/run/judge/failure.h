@@ -41,4 +41,12 @@ bool failure_is_as_recorded(const char *failure, const char *recorded, bool roug
 /* Returns whether a section of the results ("availability") is in the signature. */
 bool failure_has(const char *failure, const char *section);
 
+/*
+ * Returns whether a run has failed only because something came late or never, if it has failed at all. A wrong answer,
+ * lost data and a node that has died are no such failures, whatever else the run has.
+ */
+bool failure_is_of_progress(const struct run *);
+/* Returns whether a node has answered a client that had given up, and no fault excuses that. */
+bool failure_has_late_reply(const struct run *);
+
 #endif

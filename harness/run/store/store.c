@@ -238,6 +238,7 @@ store_finish(struct store *store, const struct run *run, struct buffer *error)
 {
 	return close_stream(store, STREAM_MESSAGES, error) && close_stream(store, STREAM_STATES, error) &&
 	       write_history(store, run, error) && (run->results == NULL || write_results(store, run, error)) &&
+	       output_json(store->path, MACHINE_STALLS_FILE, machine_stalls_value(&store->arena, run->stalls), error) &&
 	       (!run->crashed || write_crash(store, run, error)) && close_stream(store, STREAM_JEPSEN_LOG, error) &&
 	       close_stream(store, STREAM_HISTORY_TXT, error);
 }
