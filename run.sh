@@ -20,7 +20,7 @@ usage: ./run.sh                     a case of each node and a planted bug of eac
 
   --node NAME           only cases of this node; with flags, the node to run (default: the workload's name)
   --list                print the cases
-  --jobs N              under Maelstrom, so many runs at a time (default: 3); otherwise about so many processes
+  --jobs N              at most so many runs of Maelstrom at a time (default: 3), or about so many processes
   --maelstrom           run them under the real Maelstrom: $MAELSTROM, or maelstrom on the PATH.
                         Workloads that it lacks are skipped
   --install-maelstrom   the same, after downloading its release 0.2.4 to a cache directory if there is none
@@ -90,9 +90,9 @@ run_cases() {
 	[ -z "$list" ] || exec "$build/bin/eddy" cases --list "$@"
 	[ -n "$all$workload$node" ] || [ "$harness" != test ] || set -- "$@" --brief
 	case $harness in
-	test) exec "$build/bin/eddy" cases --store store --recovery 5 "$@" ;;
-	maelstrom) exec "$build/bin/eddy" cases --store store --harness maelstrom --maelstrom "$maelstrom" "$@" ;;
-	compare) exec "$build/bin/eddy" cases --store store --compare --maelstrom "$maelstrom" "$@" ;;
+	test) exec "$build/bin/eddy" cases --store store --prune --recovery 5 "$@" ;;
+	maelstrom) exec "$build/bin/eddy" cases --store store --prune --harness maelstrom --maelstrom "$maelstrom" "$@" ;;
+	compare) exec "$build/bin/eddy" cases --store store --prune --compare --maelstrom "$maelstrom" "$@" ;;
 	esac
 }
 

@@ -102,6 +102,8 @@ check 'no libbsd on a Mac' is 1 '  brew install gcc make pkg-config jansson zlib
 rm "$scratch/bin/uname"
 check 'another compiler' is 1 'install -y --no-install-recommends clang-14 libc6-dev make' bare clang-14
 check 'a compiler nobody knows' is 1 'the compiler of CC is not there: bogus' bare bogus
+fake alpine-cc 'echo x86_64-alpine-linux-musl'
+check 'musl is refused' is 1 'the runtime needs glibc' bare alpine-cc
 check 'asks apt for nothing then' expect 1 test -e "$scratch/apt.log"
 
 fake id 'echo 0'
@@ -117,7 +119,7 @@ check 'by sudo' is 0 'update' cat "$scratch/apt.log"
 
 # ---- Maelstrom --------------------------------------------------------------
 
-for tool in java gnuplot bzip2 curl; do
+for tool in java git gnuplot dot bzip2 curl; do
 	# shellcheck disable=SC2016 # for the tool, not for us
 	fake $tool 'while [ $# -gt 1 ]; do [ "$1" != -o ] || echo rubbish >"$2"; shift; done'
 done
@@ -127,6 +129,13 @@ maelstrom() {
 	PATH=$scratch/bin:$PATH XDG_CACHE_HOME=$scratch/cache ./run.sh echo "$@"
 }
 
+without() (
+	unset MAELSTROM
+	cp -R "$scratch/bin" "$scratch/no-$1" && rm "$scratch/no-$1/$1" && PATH=$scratch/no-$1 ./run.sh echo --maelstrom
+)
+for tool in git dot; do
+	check "Maelstrom needs $tool" is 1 "but $tool is missing: .* git gnuplot-nox graphviz" without $tool
+done
 check 'a download that is not the release' is 1 'not Maelstrom 0.2.4: its sha256' maelstrom --install-maelstrom
 check 'is removed' expect 1 test -e "$scratch/cache/eddy/maelstrom.tar.bz2"
 fake curl 'exit 22'
@@ -250,6 +259,24 @@ has_portable_names() {
 		! (cd "$scratch/store" && find . | grep '[":<>|*?]')
 }
 check 'a store can be uploaded' has_portable_names
+
+# batch_of LINES [FLAG...]: runs these cases into one store, and prints the folder of their results.
+batch_of() { cases "$@" --store "$scratch/pruned" | sed -n 's/^results in //p'; }
+right='echo valid --node-count 1 --time-limit 1'
+unflagged=$(batch_of "$right")
+mv "$(batch_of "$right" --prune)" "$scratch/pruned/cases/renamed"
+earlier=$(batch_of "$right" --prune)
+mixed=$(batch_of "$right
+echo invalid --node-count 1 --time-limit 1" --prune)
+sleep 1 # the times of files may be as coarse as that
+echo mine >"${mixed:?}/01-echo-echo/notes"
+latest=$(batch_of "$right" --prune)
+check '--prune removes an earlier batch' test ! -e "${earlier:?}"
+check 'and of a mixed one what has passed, but not a file of the user' test "$(ls "$mixed/01-echo-echo")" = notes
+for kept in "$mixed/03" "$unflagged/01" "$scratch/pruned/cases/renamed/01" "$latest/01"; do
+	check 'it keeps failures, other batches and the latest' test -s "$kept-echo-echo/latest/results.edn"
+done
+check '--prune without a store' is 254 'prune needs a --store' cases "$right" --prune
 
 # ---- nothing is left running ------------------------------------------------
 

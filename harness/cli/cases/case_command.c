@@ -18,13 +18,13 @@ add_default(struct shell_words *words, const struct test_case *c, const char *fl
 		shell_words_add_flag(words, flag, value);
 }
 
-/* Each simulated run has disks of its own, so the name does not matter there. */
+/* Each simulated run has disks of its own, so the name does not matter there. Each real one gets a new folder. */
 static const char *
 data_directory(const struct case_run *run)
 {
 	bool simulated = run->engine == ENGINE_SIM || run->engine == ENGINE_SWEEP;
 
-	return simulated ? "data" : arena_printf(run->arena, "%s/data", run->directory);
+	return simulated ? "data" : arena_printf(run->arena, "%s/data%.0d", run->directory, run->attempts);
 }
 
 static void

@@ -10,6 +10,7 @@
 #include "case_judge.h"
 #include "harness/os/file_read.h"
 #include "harness/report/side_by_side.h"
+#include "harness/run/machine_stalls.h"
 
 #define TAIL_LINES  15
 #define OUTPUT_MAX  ((size_t)1 << 20)
@@ -151,10 +152,24 @@ compare_checkers(struct case_run *run)
 
 /* Returns whether to try again, since a planted bug shows in real time only if messages cross by chance. */
 static bool
-must_repeat(const struct case_run *run)
+needs_luck(const struct case_run *run)
 {
-	return is_real_time(run) && !run->passed && run->test->expected == OUTCOME_INVALID &&
+	return is_real_time(run) && run->test->expected == OUTCOME_INVALID && run->outcome != OUTCOME_CRASH &&
 	       run->attempts < REAL_TIME_RUNS;
+}
+
+/* Returns whether the machine may be to blame for a failure. Then the job's next run is alone. */
+static bool
+repeats_alone(struct case_run *run)
+{
+	const struct machine_stalls stalls = machine_stalls_read(arena_printf(run->arena, "%s/latest", run->directory));
+
+	if (run->repeated != NULL || !stalls.only_progress)
+		return false;
+	run->repeated =
+	    arena_printf(run->arena, "the machine stalled for %.1f s (%s)", (double)stalls.total_ms / 1000, run->why);
+	run->job.is_alone = true;
+	return true;
 }
 
 static bool
@@ -211,6 +226,7 @@ case_run_ended(struct case_run *run)
 	run->outcome = outcome_of_status(run->job.status);
 	run->attempts++;
 	run->why = run->missed = NULL;
+	run->results = NULL;
 	if (ended_badly(run))
 		return false;
 	if (run->outcome != OUTCOME_CRASH && (run->engine != ENGINE_SWEEP || run->step == STEP_REPLAY))
@@ -220,7 +236,10 @@ case_run_ended(struct case_run *run)
 	judge(run);
 	if (run->engine == ENGINE_MAELSTROM && run->options->compares)
 		compare_checkers(run);
-	return run->disagreement == NULL && must_repeat(run);
+	if (run->passed || run->disagreement != NULL || !(needs_luck(run) || repeats_alone(run)))
+		return false;
+	case_run_build(run);
+	return true;
 }
 
 /* ---- its output ------------------------------------------------------------ */

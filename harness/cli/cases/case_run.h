@@ -3,7 +3,8 @@
  * and results, and decides whether a further run is needed.
  *
  * In a simulation the figures of a case decide, like its verdict. In real time
- * they also depend on how busy the machine is, so only the verdict decides.
+ * they also depend on how busy the machine is, so only the verdict decides. A run
+ * that lacks only progress while the machine stalls is repeated once, alone.
  */
 #ifndef CASE_RUN_H
 #define CASE_RUN_H
@@ -26,8 +27,8 @@ enum engine {
 #define REAL_TIME_RUNS       3    /* attempts in real time to show a planted bug, which needs some luck */
 
 /*
- * The total weight of runs in real time that two cores can carry without delays. About one for each process: see
- * case_command.c.
+ * The most weight of runs in real time that overlap, about one for each process: see case_command.c. It bounds
+ * processes and memory. Below it, pace.h finds out how many the machine can carry.
  */
 #define REAL_TIME_CAPACITY 1000
 #define MAELSTROM_WEIGHT   333 /* a JVM */
@@ -57,7 +58,8 @@ struct case_run {
 	uint64_t seed_found; /* the failing seed; 0: none, since the test could not even start */
 	uint64_t seed_late;  /* the first valid seed with late replies; 0: none */
 
-	int attempts; /* how often the job has ended */
+	int attempts;         /* how often the job has ended */
+	const char *repeated; /* why the run was repeated alone, in one line; NULL: it was not */
 	enum outcome outcome;
 	const struct value *results; /* NULL: none */
 	bool passed;

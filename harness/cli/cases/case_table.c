@@ -106,13 +106,15 @@ verdict(const struct row *row, struct buffer *out)
 		anomalies(row->test, out);
 		if (run->outcome == OUTCOME_VALID)
 			stable_latencies(run, out);
-		if (run->attempts > 1)
+		if (run->attempts > 1 && run->repeated == NULL)
 			buffer_printf(out, " (in run %d)", run->attempts);
 		if (run->missed != NULL)
 			buffer_printf(out, " ! %s", run->missed);
 	} else {
 		buffer_printf(out, "FAILED: %s", run->why);
 	}
+	if (run->repeated != NULL)
+		buffer_append_string(out, " (repeated alone)");
 	if (row->count > 1)
 		sweep(row->runs[1], out);
 	if (case_row_passed(row) && run->outcome != OUTCOME_VALID)
@@ -285,7 +287,7 @@ case_table_tick(struct case_table *view)
 {
 	struct winsize size = {0};
 	int64_t now = pool_now_ms();
-	size_t ended = 0;
+	size_t ended = 0, running = 0;
 
 	if (!view->terminal || now - view->shown_ms < LIVE_MS)
 		return;
@@ -293,9 +295,14 @@ case_table_tick(struct case_table *view)
 	ioctl(1, TIOCGWINSZ, &size);
 	wipe(view);
 	live_rows(view, size.ws_row > 4 ? size.ws_row - 3 : 20, size.ws_col > 1 ? size.ws_col - 1 : 79);
-	for (size_t i = 0; i < view->count; i++)
+	for (size_t i = 0; i < view->count; i++) {
 		ended += row_ended(&view->rows[i]);
-	printf("%zu of %zu ended, %lld s\n", ended, view->count, (long long)(now - view->started_ms) / 1000);
+		running += find_running(&view->rows[i]) != NULL;
+	}
+	printf("%zu of %zu ended, %lld s", ended, view->count, (long long)(now - view->started_ms) / 1000);
+	if (ended + running < view->count)
+		printf("; %zu waiting until the machine has time", view->count - ended - running);
+	putchar('\n');
 	view->live++;
 	fflush(stdout);
 }
@@ -402,11 +409,21 @@ explain_missed(const struct case_table *view)
 		    missed);
 }
 
+static void
+list_repeated(const struct case_table *view)
+{
+	for (const struct row *row = view->rows; row < view->rows + view->count; row++)
+		if (row->runs[0]->repeated != NULL)
+			printf("%s %s was repeated alone, since %s\n", row->test->workload, row->test->node,
+			    row->runs[0]->repeated);
+}
+
 void
 case_table_summary(const struct case_table *view)
 {
 	size_t passed = 0, failed = 0;
 
+	list_repeated(view);
 	explain_missed(view);
 	for (size_t i = 0; i < view->count; i++) {
 		const struct row *row = &view->rows[i];

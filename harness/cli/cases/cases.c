@@ -5,18 +5,14 @@
 #include "cases.h"
 #include "harness/exit.h"
 
-#include <err.h>
 #include <errno.h>
-#include <ftw.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
-#include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "case_store.h"
 #include "case_table.h"
 #include "cases_options.h"
 #include "harness/options/options.h"
@@ -25,47 +21,15 @@
 #include "harness/run/workload/workload.h"
 #include "harness/value/listing.h"
 
-/* What Windows and GitHub's upload-artifact refuse in the name of a file. */
-#define NOT_IN_NAMES "\"*/:<>?\\|"
-
 struct batch {
 	struct cases_options options;
 	struct arena arena;
 	struct case_list cases;
-	char *directory; /* has a folder for each run */
+	const char *directory; /* has a folder for each run */
 	struct case_table view;
 	struct pool pool;
+	struct pace pace;
 };
-
-/* ---- directories ------------------------------------------------------------ */
-
-static void
-make_directory(const char *path)
-{
-	if (mkdir(path, 0777) == -1 && errno != EEXIST)
-		err(EXIT_CRASH, "%s", path);
-}
-
-/* Creates the directory for output and results: DIR/cases/<time>, or a temporary one. */
-static void
-make_batch_directory(struct batch *b)
-{
-	const char *tmp = getenv("TMPDIR");
-	char stamp[32], path[PATH_MAX];
-	time_t now = time(NULL);
-
-	if (b->options.store != NULL) {
-		make_directory(b->options.store);
-		make_directory(arena_printf(&b->arena, "%s/cases", b->options.store));
-		strftime(stamp, sizeof(stamp), "%Y%m%dT%H%M%S", localtime(&now));
-		b->directory = arena_printf(&b->arena, "%s/cases/%s.XXXXXX", b->options.store, stamp);
-	} else {
-		b->directory = arena_printf(&b->arena, "%s/eddy-cases.XXXXXX", tmp != NULL ? tmp : "/tmp");
-	}
-	if (mkdtemp(b->directory) == NULL || realpath(b->directory, path) == NULL)
-		err(EXIT_CRASH, "%s", b->directory);
-	b->directory = arena_copy(&b->arena, path, strlen(path));
-}
 
 /* ---- selecting cases --------------------------------------------------------- */
 
@@ -295,25 +259,12 @@ static const struct {
     [HARNESS_COMPARE] = {{ENGINE_TEST, ENGINE_MAELSTROM}, 2},
 };
 
-/* Returns the name for the folder of the next run. A dash replaces the colon of "broken:NAME", and its like. */
-static const char *
-folder_name(struct batch *b, const struct test_case *c)
-{
-	char *name = arena_printf(&b->arena, "%02zu-%s-%s", b->pool.count + 1, c->workload, c->node);
-
-	for (char *at = name; (at = strpbrk(at, NOT_IN_NAMES)) != NULL;)
-		*at = '-';
-	return name;
-}
-
 static void
 add_run(struct batch *b, struct row *row, enum engine engine)
 {
-	const char *directory = arena_printf(&b->arena, "%s/%s", b->directory, folder_name(b, row->test));
-	struct case_run *run;
+	const char *directory = case_store_add(&b->arena, b->directory, b->pool.count + 1, row->test);
+	struct case_run *run = case_run_new(&b->arena, &b->options.run, row->test, engine, directory);
 
-	make_directory(directory);
-	run = case_run_new(&b->arena, &b->options.run, row->test, engine, directory);
 	if (b->options.counts_runs)
 		run->job.weight = 1;
 	row->runs[row->count++] = run;
@@ -388,21 +339,16 @@ tick(void *arg)
 	case_table_tick(&b->view);
 }
 
-static int
-remove_entry(const char *path, const struct stat *status, int type, struct FTW *ftw)
-{
-	(void)status, (void)type, (void)ftw;
-	return remove(path);
-}
-
 /* Keeps the results after a failure, and with --store. Returns the exit status. */
 static int
 finish(struct batch *b, bool passed)
 {
 	if (b->options.store == NULL && passed)
-		nftw(b->directory, remove_entry, 16, FTW_DEPTH | FTW_PHYS);
+		case_store_remove(b->directory);
 	else
 		printf("results in %s\n", b->directory);
+	if (b->options.prunes)
+		case_store_prune(&b->arena, b->directory, &b->view);
 	return passed ? 0 : 1;
 }
 
@@ -413,19 +359,20 @@ run_cases(struct batch *b)
 
 	if (!junit_begin("eddy cases", b->options.junit))
 		return EXIT_ARGUMENTS;
-	make_batch_directory(b);
+	b->directory = case_store_create(&b->arena, b->options.store);
 	make_runs(b);
 	b->view.compare = b->options.harness == HARNESS_COMPARE;
 	b->view.prefers_overview = b->options.brief && b->options.workload == NULL && b->options.node == NULL;
 	case_table_begin(&b->view);
 	b->pool.capacity = b->options.capacity;
+	b->pool.pace = b->options.harness != HARNESS_SIM ? &b->pace : NULL;
 	b->pool.ended = job_ended;
 	b->pool.tick = tick;
 	b->pool.arg = b;
 	signal_number = pool_run(&b->pool);
 	if (signal_number != 0) {
 		case_table_interrupted(&b->view);
-		nftw(b->directory, remove_entry, 16, FTW_DEPTH | FTW_PHYS);
+		case_store_remove(b->directory);
 		return 128 + signal_number;
 	}
 	status = finish(b, case_table_end(&b->view));

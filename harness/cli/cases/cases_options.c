@@ -28,12 +28,13 @@ static const char usage[] =
     "  --recovery S                  pause before the final reads in eddy test, unless the case has its own\n"
     "  --seeds N                     seeds of each sweep (default 10; up to 1000 if one must fail)\n"
     "  --time-budget S               seconds for further seeds, which all sweeps share (default 0)\n"
-    "  --jobs N                      about so many processes at a time; with Maelstrom, so many runs\n"
+    "  --jobs N                      at most about so many processes at a time; with Maelstrom, so many runs\n"
     "  --maelstrom PATH              the command maelstrom\n"
     "  --workloads-dir DIR           the folder with the cases (default: workloads, or else eddy's own)\n"
     "  --bin-dir DIR                 the programs of the nodes (default: those that come with eddy)\n"
     "  --broken-dir DIR              those with planted bugs (default: broken/ beside that folder)\n"
     "  --store DIR                   keep the results of all runs there\n"
+    "  --prune                       remove the runs that passed in earlier calls with --prune and this store\n"
     "  --junit FILE                  write the outcome as JUnit's XML, for CI\n"
     "  -- flag...                    instead of the cases do one run of --workload with these flags\n";
 
@@ -145,6 +146,7 @@ static const struct command_flag flags[] = {
     {.name = "bin-dir", .offset = AT(run.bin_dir)},
     {.name = "broken-dir", .offset = AT(run.broken_dir)},
     {.name = "store", .offset = AT(store)},
+    {.name = "prune", .kind = FLAG_SWITCH, .offset = AT(prunes)},
     {.name = "junit", .offset = AT(junit)},
     {.name = "help", .kind = FLAG_HELP},
     {0},
@@ -189,6 +191,8 @@ cases_parse(struct cases_options *o, int argc, char *argv[])
 		cases_bad("unknown argument: %s (see --help)", *words);
 	if (o->flags != NULL && o->workload == NULL)
 		cases_bad("flags after -- need a --workload");
+	if (o->prunes && o->store == NULL)
+		cases_bad("--prune needs a --store");
 	o->run.compares = o->harness == HARNESS_COMPARE;
 	o->counts_runs = o->capacity > 0 && (o->harness == HARNESS_MAELSTROM || o->harness == HARNESS_COMPARE);
 	if (o->capacity == 0)

@@ -18,6 +18,7 @@
 #include "harness/os/file_read.h"
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
+#include "harness/os/stopwatch.h"
 #include "harness/os/trouble.h"
 
 #define REASON_TAIL 2048 /* bytes at the end of the output of a job that are searched for its trouble */
@@ -165,16 +166,43 @@ load(const struct pool *pool)
 	return sum;
 }
 
+/* Returns the first job that wants to be alone and has not ended, or NULL. */
+static const struct job *
+find_alone(const struct pool *pool)
+{
+	for (size_t i = 0; i < pool->count; i++)
+		if (pool->jobs[i]->is_alone && pool->jobs[i]->state != JOB_DONE)
+			return pool->jobs[i];
+	return NULL;
+}
+
+static bool
+may_start(const struct pool *pool, const struct job *job)
+{
+	const struct job *alone = find_alone(pool);
+
+	if (count_in(pool, JOB_RUNNING) == 0)
+		return alone == NULL || alone == job;
+	return alone == NULL && load(pool) + job->weight <= pool->capacity;
+}
+
+static bool
+is_pausing(const struct pool *pool)
+{
+	return pool->pace != NULL && !pace_allows(pool->pace) && count_in(pool, JOB_RUNNING) > 0;
+}
+
 static void
 start_what_fits(struct pool *pool, const sigset_t *mask)
 {
-	for (size_t i = 0; i < pool->count; i++) {
+	for (size_t i = 0; i < pool->count && !is_pausing(pool); i++) {
 		struct job *job = pool->jobs[i];
 
-		if (job->state != JOB_WAITING)
+		if (job->state != JOB_WAITING || !may_start(pool, job))
 			continue;
-		if (count_in(pool, JOB_RUNNING) == 0 || load(pool) + job->weight <= pool->capacity)
-			start(job, mask);
+		start(job, mask);
+		if (pool->pace != NULL)
+			pace_started(pool->pace, job->weight);
 	}
 }
 
@@ -215,11 +243,15 @@ is_end_signal(int number)
 
 /* Waits for a signal, at most for one tick. Returns it if it is to end the program, otherwise 0. */
 static int
-wait_signal(const sigset_t *set)
+wait_signal(struct pool *pool, const sigset_t *set)
 {
+	const bool measures = pool->pace != NULL && count_in(pool, JOB_WAITING) > 0;
+	const double began = stopwatch_seconds();
 	struct pollfd room;
-	int number = os_wait(&room, 0, set, TICK_MS);
+	int number = os_wait(&room, 0, set, measures ? PACE_TICK_MS : TICK_MS);
 
+	if (measures)
+		pace_waited(pool->pace, (stopwatch_seconds() - began) * 1000);
 	return is_end_signal(number) ? number : 0;
 }
 
@@ -242,7 +274,8 @@ pass_sigint(struct pool *pool, const sigset_t *set)
 		return;
 	kill(first->pid, SIGINT);
 	while (!reap(first) && pool_now_ms() - began_ms < JOB_REPORT_MS)
-		if (wait_signal(set) != 0 && pool_now_ms() - began_ms > TICK_MS) /* timeout(1) sends each one twice */
+		if (wait_signal(pool, set) != 0 &&
+		    pool_now_ms() - began_ms > TICK_MS) /* timeout(1) sends each one twice */
 			return;
 }
 
@@ -253,7 +286,7 @@ end_all(struct pool *pool, const sigset_t *set)
 		for (size_t i = 0; i < pool->count; i++)
 			if (pool->jobs[i]->state == JOB_RUNNING)
 				terminate(pool->jobs[i]);
-		wait_signal(set);
+		wait_signal(pool, set);
 		reap_all(pool, true);
 	}
 }
@@ -271,7 +304,7 @@ pool_run(struct pool *pool)
 	sigprocmask(SIG_BLOCK, &set, &before);
 	while (end == 0 && count_in(pool, JOB_DONE) < pool->count) {
 		start_what_fits(pool, &before);
-		end = wait_signal(&set);
+		end = wait_signal(pool, &set);
 		reap_all(pool, false);
 		end_late(pool);
 		status_tick();

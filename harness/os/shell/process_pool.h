@@ -11,6 +11,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "pace.h"
+
 #define JOB_GRACE_MS  4000  /* the time to clean up between SIGTERM and SIGKILL */
 #define JOB_REPORT_MS 20000 /* the time to report between SIGINT and SIGTERM: see `passes_sigint` */
 
@@ -22,6 +24,7 @@ struct job {
 	const char *directory; /* the working directory; NULL: the current one */
 	const char *output;    /* the file for stdout and stderr */
 	int weight;            /* its share of the pool's capacity */
+	bool is_alone;         /* it waits until no job runs, and none starts until it has ended */
 	int64_t limit_ms;      /* it is terminated after this time */
 	/* It is an eddy whose progress appears on the status line. After a signal pool_run_one() prints its output. */
 	bool is_watched;
@@ -40,6 +43,7 @@ struct pool {
 	struct job **jobs; /* started in this order, as capacity allows; at least one runs */
 	size_t count;
 	int capacity;
+	struct pace *pace;  /* jobs start only as fast as it allows; NULL: at once */
 	bool passes_sigint; /* the first job that runs gets SIGINT as it is, in place of SIGTERM */
 	/* Called when a job has ended. Returns true to run it again; it may have changed the job. */
 	bool (*ended)(void *arg, struct job *);

@@ -84,6 +84,7 @@ compat_qsort_r(void *items, size_t count, size_t size, int (*compare)(const void
 #define reallocarray    compat_reallocarray
 #define strchrnul       compat_strchrnul
 #ifdef __APPLE__
+#define st_ctim   st_ctimespec
 #define st_mtim   st_mtimespec
 #define fdatasync fsync
 #endif

@@ -1,0 +1,60 @@
+#!/bin/sh
+#
+# Tests runs in real time on a machine that stalls. A wrapper around the node stops eddy for a while, which eddy cannot
+# tell from a busy machine. Further stalls change no result here. tests/unit/test_stalls.c has runs without any.
+
+set -u
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/lib.sh
+about='stalls: '
+bin=$(cd "$build/bin" && pwd)
+eddy=$bin/eddy
+cd "$scratch" || exit 1
+mkdir bin
+
+# node NAME COMMAND: writes a program that stalls eddy at its start, and counts its starts in NAME.starts.
+node() {
+	cat >"bin/$1" <<-END
+		#!/bin/sh
+		echo "\$*" >>'$scratch/$1.starts'
+		starts=\$(wc -l <'$scratch/$1.starts')
+		hang() { head -n 1 | '$bin/echo'; exec sleep 1000; }
+		kill -STOP \$PPID; sleep 1; kill -CONT \$PPID
+		$2
+	END
+	chmod +x "bin/$1"
+}
+node slow-once "[ \$starts -gt 1 ] || hang; exec '$bin/echo'"
+node hangs hang
+node wrong "exec '$bin/../broken/echo-wrong'"
+node loses "exec '$bin/../broken/broadcast-forgetful'"
+node dies "head -n 1 | '$bin/echo'; exit 3"
+
+flags='--node-count 1 --time-limit 3 --rate 100 --recovery 1 --availability total'
+mkdir -p workloads/echo workloads/broadcast
+printf "%s valid $flags -- {data}\n" slow-once hangs wrong dies >workloads/echo/cases
+echo "loses valid $flags" >workloads/broadcast/cases
+
+ran() { test "$(wc -l <"$1.starts")" -eq "$2"; }
+check 'only the right node passes' says 1 '^1 passed, 4 failed' "$eddy" cases --bin-dir bin --store store
+check 'its row tells of the repetition' has_line '^echo +slow-once .* valid \(repeated alone\)$'
+check 'so does the end' has_line '^echo slow-once was repeated alone, since the machine stalled for [0-9.]+ s'
+check 'each run has data of its own' test "$(sort -u slow-once.starts | wc -l)" -eq 2
+check 'a node that hangs still fails' has_line '^echo +hangs .* FAILED: invalid.* \(repeated alone\)$'
+check 'after one repetition' ran hangs 2
+check 'its screen names the stall' says 0 '^The machine stalled' "$eddy" why store/cases/*/*-hangs/latest
+for name in wrong loses dies; do
+	check "$name: the stall was measured" test -s store/cases/*/*-$name/latest/stalls.json
+	check "$name: it is not repeated" ran $name 1
+	check "$name: nor excused" lacks 'machine stalled' store/cases/*/*-$name/output
+done
+check 'a challenge in real time' says 1 '^The machine stalled' "$eddy" glomers 1 bin/hangs --real
+
+# The reader has gone before eddy writes.
+into_closed_pipe() {
+	{ until [ -e closed ]; do sleep 0.1; done && "$eddy" "$@" 2>errors; echo $? >status; } | { exec <&- && touch closed; }
+	rm closed && lacks stdout errors && cat status
+}
+check 'a closed pipe ends a pass quietly' says 0 '^0$' into_closed_pipe sim echo "$bin/echo" --time-limit 1 --store piped
+check 'and a failure' says 0 '^1$' into_closed_pipe sim echo broken:echo-wrong --store piped
+finish
