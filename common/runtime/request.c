@@ -71,7 +71,7 @@ answer(struct request *request, json_t *body)
 		return;
 	}
 	if (request->timed)
-		backlog_answered(node, request->sent_ms);
+		backlog_answered(node, request->oldest_ms);
 	if (request->msg_id != -1)
 		send_message(node, NULL, request->src, body, "in_reply_to", request->msg_id);
 }

@@ -323,27 +323,19 @@ stops_reading_when_the_output_is_full(void **state)
 }
 
 static void
-sends_nothing_after_a_stall(void **state)
+answers_after_a_short_stall(void **state)
 {
 	struct child child;
-	char log[1000];
 
 	(void)state;
 	begin(&child);
-	say(&child, REQUEST("later") ",\"ms\":3000}}\n" ECHO("1") "\n");
+	say(&child, REQUEST("later") ",\"ms\":600}}\n" ECHO("1") "\n");
 	expect(&child, ECHO_OK("1"));
 	kill(child.pid, SIGSTOP);
 	usleep(600000);
 	kill(child.pid, SIGCONT);
-	usleep(50000);
-	say(&child, ECHO("2") "\n");
-	expect(&child, ECHO_OK("2"));
-	close(child.in);
-	child.in = -1;
-	read_all(child.err, log, sizeof(log));
-	assert_non_null(strstr(log, "dropped 1 clients' requests"));
-	assert_int_equal(child_status(&child), 0);
-	child_close(&child);
+	expect(&child, "{\"src\":\"n0\",\"dest\":\"c1\",\"body\":{\"type\":\"later_ok\",\"in_reply_to\":3}}");
+	finish(&child);
 }
 
 static void
@@ -372,16 +364,21 @@ goes_on_silently(struct child *child, const char *why)
 	child_close(child);
 }
 
-/* One node is stopped while it is idle, and one in the middle of a turn. A third one is only left alone. */
+/* Nodes are stopped while idle, with an open request, and in the middle of a turn. A fourth one is only left alone. */
 static void
 answers_no_client_that_is_gone(void **state)
 {
-	struct child idle, busy, quiet;
+	struct child idle, waiting, busy, quiet;
 
 	(void)state;
 	begin(&idle);
 	begin(&busy);
 	begin(&quiet);
+	begin(&waiting);
+	say(&waiting, REQUEST("later") ",\"ms\":3000}}\n" ECHO("1") "\n");
+	expect(&waiting, ECHO_OK("1"));
+	kill(waiting.pid, SIGSTOP);
+	await_stop(&waiting);
 	kill(idle.pid, SIGSTOP);
 	await_stop(&idle);
 	say(&idle, ECHO("1") "\n");
@@ -389,6 +386,7 @@ answers_no_client_that_is_gone(void **state)
 	await_stop(&busy);
 	sleep(5);
 	goes_on_silently(&idle, "dropped c1's 2: it may have waited");
+	goes_on_silently(&waiting, "dropped 1 clients' requests");
 	goes_on_silently(&busy, "dropped 1 replies");
 	say(&quiet, ECHO("1") "\n");
 	expect(&quiet, ECHO_OK("1"));
@@ -486,7 +484,7 @@ main(int argc, char *argv[])
 	    cmocka_unit_test(survives_signals),
 	    cmocka_unit_test(reads_on_while_its_reader_is_slow),
 	    cmocka_unit_test(stops_reading_when_the_output_is_full),
-	    cmocka_unit_test(sends_nothing_after_a_stall),
+	    cmocka_unit_test(answers_after_a_short_stall),
 	    cmocka_unit_test(answers_no_client_that_is_gone),
 	    cmocka_unit_test(logs_on_stderr),
 	    cmocka_unit_test(each_process_has_other_random_numbers),
