@@ -351,6 +351,19 @@ write_pages(
 	return written;
 }
 
+/* Returns what a screen says of the machine's stalls, or NULL. Beside a wrong answer they only concern a late reply. */
+static const char *
+stalls_beside(struct arena *arena, const struct run *run)
+{
+	const char *words = machine_stalls_words(arena, run->stalls);
+
+	if (words == NULL || run->stalls.only_progress)
+		return words;
+	if (run->judging.only_checkers && !run->crashed && failure_has_late_reply(run))
+		return arena_printf(arena, "A node answered too late, and was ignored from then on. %s", words);
+	return NULL;
+}
+
 /* Finishes the explanation, and lays it out. A run in real time cannot be replayed, so its rows come from the store. */
 static void
 fill_screen(struct screen *screen, struct explanation *e, const struct run *run, const struct test_options *options,
@@ -362,9 +375,7 @@ fill_screen(struct screen *screen, struct explanation *e, const struct run *run,
 	if (failed && e->finding.title == NULL)
 		e->finding.title = report_verdict(&e->arena, run);
 	report_finish(e, options);
-	/* Maelstrom ignores a node after a late reply, so anything may follow from that. */
-	if (run->stalls.only_progress || (run->judging.only_checkers && failure_has_late_reply(run)))
-		e->caveat = words_join(&e->arena, e->caveat, "\n", machine_stalls_words(&e->arena, run->stalls));
+	e->caveat = words_join(&e->arena, e->caveat, "\n", stalls_beside(&e->arena, run));
 	screen_add_all(screen, context->footer);
 	failure_of_run(failure, run);
 	e->failure = failure;

@@ -242,11 +242,11 @@ note_lack_of_room(const struct test *test)
 
 /* A failure gets the stalls on its screen. A valid run only needs them beside a warning of time-outs. */
 static void
-note_stalls(struct run *run)
+note_stalls(struct run *run, const struct test_options *options)
 {
 	if (run->stalls.count == 0)
 		return;
-	run->stalls.only_progress = failure_is_of_progress(run);
+	run->stalls.only_progress = failure_is_of_progress(run) && !judge_has_wrong_answer(run, options);
 	if (run_exit_status(run) == 0 && ranks_warning(value_get(run->results, "workload"), RANKS_UNANSWERED) != NULL)
 		buffer_printf(&run->report, "%s\n", machine_stalls_words(&run->history.arena, run->stalls));
 }
@@ -990,7 +990,7 @@ run_test(struct run *run, const struct test_options *options)
 		note_workload_failure(&test);
 		note_leak(run);
 		note_lack_of_room(&test);
-		note_stalls(run);
+		note_stalls(run, options);
 		progress_say(test.progress, "%s",
 		    run->crashed       ? "crashed"
 		    : run->signal != 0 ? "interrupted"

@@ -398,6 +398,8 @@ has_only_progress_errors(const struct run *run, const struct value *result)
 {
 	char failure[FAILURE_MAX] = "", *rest = failure;
 
+	if (evidence_length(value_get(result, "eddy/duplicated")) > 0) /* a signature omits that beside a loss */
+		return false;
 	add_workload(failure, run, result);
 	for (const char *word; (word = strsep(&rest, " ")) != NULL;) {
 		const char *colon = strchr(word, ':');
@@ -416,8 +418,8 @@ failure_is_of_progress(const struct run *run)
 	for (size_t i = 0; i < run->protocol.entry_count; i++)
 		if (!run->protocol.entries[i].warning && !is_late_reply(&run->protocol.entries[i]))
 			return false;
-	if (run->crashed)
-		return run->mishap.ending.kind == ENDING_NO_ANSWER;
+	if (run->crashed) /* no checker has seen its history */
+		return run->mishap.ending.kind == ENDING_NO_ANSWER && run->history.count == 0;
 	if (result == NULL) /* a claim or a storm has ended the run */
 		return false;
 	if (value_get(result, "error") != NULL) /* the checker lacks final reads, or an answer has broken it */

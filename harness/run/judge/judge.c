@@ -240,6 +240,24 @@ apply_rules(struct run *run, const struct test_options *test, struct inspection 
 	review_free(review);
 }
 
+bool
+judge_has_wrong_answer(const struct run *run, const struct test_options *test)
+{
+	const struct value *result = value_get(run->results, "workload");
+	struct check_options options = judge_options(test);
+	struct review review = {0};
+	bool has_errors;
+
+	if (result == NULL || run->workload->rules.answers.apply == NULL || rules_are_moot(result))
+		return false;
+	options.nodes = test->cluster.nodes;
+	review_begin(&review, &run->history, &options, run->history.count);
+	run->workload->rules.answers.apply(&review);
+	has_errors = review.error_count > 0;
+	review_free(&review);
+	return has_errors;
+}
+
 static void
 name_warning(struct run *run, const char *kind, const char *warning, const struct value *witnesses)
 {

@@ -28,5 +28,7 @@ void judge_further(struct run *, const struct test_options *, struct inspection 
 void judge_ended(struct run *, const char *key, const struct value *part);
 /* Adds a warning to the results, where results_warning() finds it. */
 void judge_warn(struct run *, const char *warning);
+/* Returns whether the rule on answers (rules.h) finds an error. judge_further() skips it in a run that has failed. */
+bool judge_has_wrong_answer(const struct run *, const struct test_options *);
 
 #endif

@@ -1,7 +1,7 @@
 #!/bin/sh
 #
 # Tests runs in real time on a machine that stalls. A wrapper around the node stops eddy for a while, which eddy cannot
-# tell from a busy machine. Further stalls change no result here. tests/unit/test_stalls.c has runs without any.
+# tell from a busy machine. tests/unit/test_stalls.c has runs without a stall.
 
 set -u
 cd "$(dirname "$0")/../../.." || exit 1
@@ -28,22 +28,25 @@ node slow-once "[ \$starts -gt 1 ] || hang; exec '$bin/echo'"
 node hangs hang
 node wrong "exec '$bin/../broken/echo-wrong'"
 node loses "exec '$bin/../broken/broadcast-forgetful'"
+# Only eddy's rules find this counter's reads wrong. It also stops answering, which alone would be repeated.
+node overcounts "sed -u 40q | '$bin/g-counter-plain' | sed -u 's/\"value\":[0-9]*/\"value\":99999/'; exec sleep 1000"
 node dies "head -n 1 | '$bin/echo'; exit 3"
 
 flags='--node-count 1 --time-limit 3 --rate 100 --recovery 1 --availability total'
-mkdir -p workloads/echo workloads/broadcast
+mkdir -p workloads/echo workloads/broadcast workloads/g-counter
+echo "overcounts valid $flags --as-maelstrom=true" >workloads/g-counter/cases
 printf "%s valid $flags -- {data}\n" slow-once hangs wrong dies >workloads/echo/cases
 echo "loses valid $flags" >workloads/broadcast/cases
 
 ran() { test "$(wc -l <"$1.starts")" -eq "$2"; }
-check 'only the right node passes' says 1 '^1 passed, 4 failed' "$eddy" cases --bin-dir bin --store store
+check 'only the right node passes' says 1 '^1 passed, 5 failed' "$eddy" cases --bin-dir bin --store store
 check 'its row tells of the repetition' has_line '^echo +slow-once .* valid \(repeated alone\)$'
 check 'so does the end' has_line '^echo slow-once was repeated alone, since the machine stalled for [0-9.]+ s'
 check 'each run has data of its own' test "$(sort -u slow-once.starts | wc -l)" -eq 2
 check 'a node that hangs still fails' has_line '^echo +hangs .* FAILED: invalid.* \(repeated alone\)$'
 check 'after one repetition' ran hangs 2
 check 'its screen names the stall' says 0 '^The machine stalled' "$eddy" why store/cases/*/*-hangs/latest
-for name in wrong loses dies; do
+for name in wrong loses overcounts dies; do
 	check "$name: the stall was measured" test -s store/cases/*/*-$name/latest/stalls.json
 	check "$name: it is not repeated" ran $name 1
 	check "$name: nor excused" lacks 'machine stalled' store/cases/*/*-$name/output
