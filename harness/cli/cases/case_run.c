@@ -150,12 +150,18 @@ compare_checkers(struct case_run *run)
 	buffer_free(&text);
 }
 
-/* Returns whether to try again, since a planted bug shows in real time only if messages cross by chance. */
+/*
+ * Returns whether to try again, since a planted bug shows in real time only if messages cross by chance. Its last run
+ * is alone: on a busy machine, clients may fall short of their rate without any stall.
+ */
 static bool
-needs_luck(const struct case_run *run)
+tries_luck_again(struct case_run *run)
 {
-	return is_real_time(run) && run->test->expected == OUTCOME_INVALID && run->outcome != OUTCOME_CRASH &&
-	       run->attempts < REAL_TIME_RUNS;
+	if (!is_real_time(run) || run->test->expected != OUTCOME_INVALID || run->outcome == OUTCOME_CRASH ||
+	    run->attempts >= REAL_TIME_RUNS)
+		return false;
+	run->job.is_alone = run->attempts == REAL_TIME_RUNS - 1;
+	return true;
 }
 
 /* Returns whether the machine may be to blame for a failure. Then the job's next run is alone. */
@@ -236,7 +242,7 @@ case_run_ended(struct case_run *run)
 	judge(run);
 	if (run->engine == ENGINE_MAELSTROM && run->options->compares)
 		compare_checkers(run);
-	if (run->passed || run->disagreement != NULL || !(needs_luck(run) || repeats_alone(run)))
+	if (run->passed || run->disagreement != NULL || !(tries_luck_again(run) || repeats_alone(run)))
 		return false;
 	case_run_build(run);
 	return true;

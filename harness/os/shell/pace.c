@@ -9,7 +9,7 @@
 
 /* The pause for each unit of weight: the least one, and what each millisecond of lateness adds. */
 #define PAUSE_MS          2.0
-#define PAUSE_PER_LATE_MS 20.0
+#define PAUSE_PER_LATE_MS 30.0
 
 void
 pace_waited(struct pace *pace, double ms)
