@@ -10,10 +10,10 @@
 #include "harness/exit.h"
 #include "harness/options/flags.h"
 #include "harness/os/home.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/report/store_index.h"
 #include "harness/run/store/jepsen_log.h"
 #include "harness/run/workload/workload.h"
+#include "harness/shell/shell_words.h"
 #include "maelstrom_doc.h"
 
 static const char usage[] =

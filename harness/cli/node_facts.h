@@ -4,7 +4,7 @@
 
 #include <jansson.h>
 
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 
 /*
  * Returns a new object with the facts of a node that has a record. Its members are strings in Markdown, named as in

@@ -7,9 +7,9 @@
 
 #include "harness/options/flags.h"
 #include "harness/os/os.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/run/workload/registry.h"
 #include "harness/run/workload/workload.h"
+#include "harness/shell/shell_words.h"
 
 static const struct synonym {
 	const char *words[4];

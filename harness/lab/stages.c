@@ -3,7 +3,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 #include "lab.h"
 
 #define BLANKS " \t\r"

@@ -3,7 +3,7 @@
 
 #include "flag_types.h"
 #include "harness/os/os.h"
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 #include "short_form.h"
 
 /* A swarm needs only the flags that were given: the seed draws the others again. */

@@ -11,11 +11,11 @@
 #include "bare_word.h"
 #include "checked_options.h"
 #include "harness/check/elle/consistency.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/run/faults/fault.h"
 #include "harness/run/outside/outside.h"
 #include "harness/run/workload/registry.h"
 #include "harness/run/workload/workload.h"
+#include "harness/shell/shell_words.h"
 #include "harness/value/decimal.h"
 #include "start_date.h"
 

@@ -3,7 +3,7 @@
 
 #include "flag_types.h"
 #include "harness/os/os.h"
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 
 static bool
 defines_run(const struct flag *flag)

@@ -6,7 +6,7 @@
 #include "harness/cluster/compile/node_source.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 #include "short_form.h"
 
 /*

@@ -2,8 +2,8 @@
 #include "play.h"
 
 #include "harness/explain/present/checked_run.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/run/workload/workload.h"
+#include "harness/shell/shell_words.h"
 #include "harness/value/decimal.h"
 #include "play_internal.h"
 

@@ -8,7 +8,7 @@
 
 #include "harness/cluster/compile/build_cache.h"
 #include "harness/os/os.h"
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 #include "stored_run.h"
 
 #define NOT_STORED "/dev/null" /* the link for a failure that has no folder */

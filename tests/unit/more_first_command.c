@@ -5,7 +5,7 @@
 #include "runs.h"
 
 #include "harness/cli/cases/case_judge.h"
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 
 #define CASES_MAX 200
 

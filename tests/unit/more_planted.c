@@ -9,8 +9,8 @@
 #include <stdio.h>
 
 #include "harness/cli/cases/casefile.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/run/judge/failure.h"
+#include "harness/shell/shell_words.h"
 #include "harness/shrink/shrink.h"
 
 #define BUDGET_S 600 /* no run is made small by the clock */

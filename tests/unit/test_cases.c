@@ -16,7 +16,7 @@
 #include "harness/cli/cases/case_judge.h"
 #include "harness/cli/cases/case_run.h"
 #include "harness/cli/cases/casefile.h"
-#include "harness/os/shell/process_pool.h"
+#include "harness/shell/process_pool.h"
 
 static struct arena arena;
 static char directory[] = "/tmp/eddy-test-cases.XXXXXX";

@@ -8,7 +8,7 @@
 
 #include "harness/exit.h"
 #include "harness/options/command_flags.h"
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 #include "harness/value/random.h"
 
 #define WORDS_MAX 32

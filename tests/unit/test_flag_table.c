@@ -11,7 +11,7 @@
 
 #include "harness/cli/cases/casefile.h"
 #include "harness/options/flag_types.h"
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 
 /* A run in which every flag has an effect. */
 #define BASE "-w echo --bin ./node --date 2030-01-01 --nemesis partition,disk --liveness 20"

@@ -4,9 +4,9 @@
 #include <glob.h>
 
 #include "harness/os/file_read.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/run/faults/single_fault.h"
 #include "harness/run/judge/failure.h"
+#include "harness/shell/shell_words.h"
 
 #define SOLUTION "\n# solution\n"
 #define PLAY_S   60 /* the time that a player gets */

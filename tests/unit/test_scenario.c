@@ -4,9 +4,9 @@
 
 #include <stdio.h>
 
-#include "harness/os/shell/shell_words.h"
 #include "harness/run/scenario/scenario.h"
 #include "harness/search/explore/explore.h"
+#include "harness/shell/shell_words.h"
 
 #define RUN "run -w lin-kv --node lin-kv --node-count 3 --concurrency 2n --time-limit 5\n"
 

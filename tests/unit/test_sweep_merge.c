@@ -9,9 +9,9 @@
 
 #include "harness/explain/source/source.h"
 #include "harness/os/file_read.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/run/child/in_child.h"
 #include "harness/search/sweep/sweep.h"
+#include "harness/shell/shell_words.h"
 #include "harness/value/random.h"
 
 #define SEEDS  12

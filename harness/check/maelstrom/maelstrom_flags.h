@@ -3,7 +3,7 @@
 #define MAELSTROM_FLAGS_H
 
 #include "harness/options/options.h"
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 #include "maelstrom_log.h"
 
 struct maelstrom_flags {

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "harness/os/shell/shell_words.h"
 #include "harness/run/workload/registry.h"
+#include "harness/shell/shell_words.h"
 
 #define HANG_MS 300000 /* the time that a run may take beyond its length */
 

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "harness/os/shell/shell_words.h"
 #include "harness/run/faults/fault.h"
+#include "harness/shell/shell_words.h"
 
 #define COLUMNS "%-16s %-12s "
 

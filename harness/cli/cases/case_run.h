@@ -10,7 +10,7 @@
 #define CASE_RUN_H
 
 #include "casefile.h"
-#include "harness/os/shell/process_pool.h"
+#include "harness/shell/process_pool.h"
 
 enum engine {
 	ENGINE_TEST,      /* eddy test: real processes */

@@ -2,8 +2,8 @@
 #ifndef REAL_RUN_H
 #define REAL_RUN_H
 
-#include "harness/os/shell/shell_words.h"
 #include "harness/run/judge/failure.h"
+#include "harness/shell/shell_words.h"
 
 struct real_run {
 	struct shell_words flags;  /* for `eddy sim`, without the program and the seed */

@@ -7,9 +7,9 @@
 #include "harness/os/file_read.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/os/status_line.h"
 #include "harness/run/store/output_file.h"
+#include "harness/shell/shell_words.h"
 #include "tlc_output.h"
 
 #define SETTINGS_MAX 65536 /* bytes of a user's .cfg */

@@ -5,7 +5,7 @@
 #ifndef TLC_H
 #define TLC_H
 
-#include "harness/os/shell/process_pool.h"
+#include "harness/shell/process_pool.h"
 #include "steps.h"
 
 #define TLC_VARIABLE "TLA2TOOLS" /* names tla2tools.jar */

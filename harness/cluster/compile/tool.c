@@ -13,9 +13,9 @@
 
 #include "harness/exit.h"
 #include "harness/os/file_read.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
+#include "harness/shell/shell_words.h"
 
 #define WAIT_MS   5   /* between two looks at a command */
 #define NOT_FOUND 127 /* the shell's exit status */

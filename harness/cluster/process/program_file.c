@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "harness/os/os.h"
-#include "harness/os/shell/pasted.h"
+#include "harness/shell/pasted.h"
 #include "unbuilt.h"
 
 #define HEAD 512 /* how many bytes of a file are examined */

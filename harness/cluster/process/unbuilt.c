@@ -6,7 +6,7 @@
 
 #include "harness/os/file_read.h"
 #include "harness/os/os.h"
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 #include "harness/value/arena.h"
 
 struct builder {

@@ -9,12 +9,12 @@
 #include "harness/cluster/interrupt.h"
 #include "harness/exit.h"
 #include "harness/explain/words.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
 #include "harness/run/budget.h"
 #include "harness/run/scenario/stored_test.h"
 #include "harness/run/workload/workload.h"
+#include "harness/shell/shell_words.h"
 #include "harness/shrink/cause/experiment.h"
 
 /* The steps end at these shares of the time that is left when they begin. The source lines get the rest. */

@@ -6,7 +6,7 @@
 
 #include "harness/explain/words.h"
 #include "harness/os/os.h"
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 
 const char *
 next_command_folder(struct arena *arena, const char *run)

@@ -6,8 +6,8 @@
 #include "harness/explain/source/source.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/run/workload/workload.h"
+#include "harness/shell/shell_words.h"
 #include "screen.h"
 
 /* Longer texts do not widen their column. */

@@ -19,9 +19,9 @@
 #include "harness/os/affinity.h"
 #include "harness/os/file_read.h"
 #include "harness/os/os.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/os/status_line.h"
 #include "harness/run/child/in_child.h"
+#include "harness/shell/shell_words.h"
 #include "harness/vtime/tracer/files/files.h"
 #include "harness/vtime/tracer/processes/processes.h"
 

@@ -18,7 +18,7 @@
 #include "harness/lab/folder.h"
 #include "harness/lab/names.h"
 #include "harness/os/os.h"
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 
 #define BLOCK        512
 #define BSDTAR_CPU_S 120 /* for a call */

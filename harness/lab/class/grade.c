@@ -14,9 +14,9 @@
 #include "harness/exit.h"
 #include "harness/lab/names.h"
 #include "harness/lab/student/confinement.h"
-#include "harness/os/shell/process_pool.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/os/status_line.h"
+#include "harness/shell/process_pool.h"
+#include "harness/shell/shell_words.h"
 #include "intake.h"
 #include "unfinished.h"
 

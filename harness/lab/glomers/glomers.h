@@ -18,7 +18,7 @@
 
 #include "harness/check/ranks.h"
 #include "harness/lab/student/submission.h"
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 
 #define GLOMERS_PAGES "https://fly.io/dist-sys/"
 

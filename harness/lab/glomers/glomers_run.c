@@ -14,10 +14,10 @@
 #include "harness/lab/student/attempt.h"
 #include "harness/lab/student/c_review.h"
 #include "harness/options/flags.h"
-#include "harness/os/shell/process_pool.h"
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
 #include "harness/run/store/store.h"
+#include "harness/shell/process_pool.h"
 #include "harness/value/random.h"
 #include "harness/vtime/vtime.h"
 

@@ -10,9 +10,9 @@
 #include "harness/explain/finding.h"
 #include "harness/explain/screen/screen.h"
 #include "harness/options/options.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/report/tried.h"
 #include "harness/run/run.h"
+#include "harness/shell/shell_words.h"
 #include "submission.h"
 
 #define ATTEMPT_RUNS    "runs"    /* the store, in the folder `out`; it has only the last run */

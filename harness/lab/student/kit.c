@@ -6,9 +6,9 @@
 
 #include "harness/lab/folder.h"
 #include "harness/os/home.h"
-#include "harness/os/shell/process_pool.h"
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
+#include "harness/shell/process_pool.h"
 
 static bool
 is_node(const char *name)

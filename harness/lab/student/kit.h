@@ -5,7 +5,7 @@
 #ifndef KIT_H
 #define KIT_H
 
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 #include "submission.h"
 
 #define KIT_BUILD   "build.sh"

@@ -6,7 +6,7 @@
 #include "harness/exit.h"
 #include "harness/lab/folder.h"
 #include "harness/os/home.h"
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 #include "kit.h"
 
 #define NAIVE "naive" /* begins the names of the programs that a lab's page runs */

@@ -8,7 +8,7 @@
 #include "harness/explain/words.h"
 #include "harness/os/file_read.h"
 #include "harness/os/os.h"
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 #include "scenario.h"
 
 /* /dev/stdout does not count, even if it leads to a file. */

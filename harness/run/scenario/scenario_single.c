@@ -1,7 +1,7 @@
 /* Reads the faults of a single node, link or message. */
 #include <string.h>
 
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 #include "harness/value/decimal.h"
 #include "scenario_internal.h"
 

@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "harness/explain/words.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/run/faults/single_fault.h"
+#include "harness/shell/shell_words.h"
 #include "scenario.h"
 
 static void

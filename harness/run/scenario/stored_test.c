@@ -9,8 +9,8 @@
 
 #include "harness/check/maelstrom/maelstrom_run.h"
 #include "harness/explain/finding.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/report/last_failure.h"
+#include "harness/shell/shell_words.h"
 
 /* Returns the first folder, unless the second has a newer run. Runs are named after their start. */
 static const char *

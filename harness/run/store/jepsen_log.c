@@ -9,7 +9,7 @@
 #include <time.h>
 
 #include "encode.h"
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 #include "memory.h"
 
 #define TICK_NS    (20 * MS_NS)       /* how soon the console shows an operation */

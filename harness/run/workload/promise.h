@@ -3,7 +3,7 @@
 #ifndef PROMISE_H
 #define PROMISE_H
 
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 #include "node.h"
 
 struct workload;

@@ -7,10 +7,10 @@
 #include <string.h>
 
 #include "harness/options/flags.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/run/adversary/injector.h"
 #include "harness/run/faults/fault.h"
 #include "harness/run/workload/workload.h"
+#include "harness/shell/shell_words.h"
 #include "harness/value/random.h"
 #include "styles.h"
 #include "time_scale.h"

@@ -16,10 +16,10 @@
 #include "harness/cluster/compile/build_cache.h"
 #include "harness/options/start_date.h"
 #include "harness/os/os.h"
-#include "harness/os/shell/shell_words.h"
 #include "harness/os/stopwatch.h"
 #include "harness/os/trouble.h"
 #include "harness/os/version.h"
+#include "harness/shell/shell_words.h"
 #include "harness/value/listing.h"
 
 #define DAY_S 86400

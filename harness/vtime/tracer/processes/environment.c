@@ -4,7 +4,7 @@
  */
 #include "processes.h"
 
-#include "harness/os/shell/shell_words.h"
+#include "harness/shell/shell_words.h"
 #include "harness/vtime/vtime.h"
 
 static const char *const prefixes[] = {"PATH=", "HOME=", "LANG=", "LC_", "TZ=", "LD_", "PYTHON", "PYENV_",
